@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"iter"
 	"runtime"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	"lightcone/sim"
@@ -120,4 +122,16 @@ func (a *attempt) failure() error {
 		return fmt.Errorf("seed %d: check: %w\n    %s", a.res.Seed, a.check, where(a.res))
 	}
 	return nil
+}
+
+// witness says in one line what was wrong at the end of a failed run.
+func (a *attempt) witness() string {
+	said := a.symptom()
+	if a.check != nil {
+		said = a.check.Error()
+	} else if i := slices.IndexFunc(a.res.Properties, func(p sim.PropertyResult) bool { return p.Verdict == a.res.Verdict }); i >= 0 {
+		said = fmt.Sprint(a.res.Properties[i].Detail)
+	}
+	line, _, _ := strings.Cut(said, "\n")
+	return line
 }

@@ -22,7 +22,11 @@
 //	        1.310394261s recover n1
 //	    replay: go test -run '^TestLease$' ./lease -sim.seed=4
 //	    picture: /tmp/lightcone-tests/lease/TestLease/seed-4.html
+//	        without the other faults, at 1.402207313s: n0 and n1 lead
 //	    keep: go test -run '^TestLease$' ./lease -sim.seed=4 -sim.keep
+//
+// The replay is the seed with all its faults. The picture is of the run with the few; beside the page are the picture as .svg and
+// the faults as .txt.
 //
 // The last line writes those faults to testdata/kept. They are run before all seeds from then on, whatever the seed would draw
 // by then, until the file is deleted. With go test -artifacts the picture is among the artifacts.

@@ -77,6 +77,8 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	html, err := os.ReadFile(page[1])
 	require.NoError(t, err)
 	require.Contains(t, string(html), "violation of n2 starts seldom")
+	require.FileExists(t, strings.TrimSuffix(page[1], ".html")+".svg")
+	require.Regexp(t, `without the other faults, at [\d.]+ms: it did\n`, told)
 	plan, err := os.ReadFile(strings.TrimSuffix(page[1], ".html") + ".txt")
 	require.NoError(t, err)
 	require.Regexp(t, `^[\d.]+ms crash n2\n[\d.]+ms recover n2\n$`, string(plan))
@@ -88,6 +90,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	calm := stormy(1) // the seeds would not fail any more, the kept faults do
 	calm.Faults = nil
 	require.Contains(t, swarmFailures(calm, Options{}, request{}), "kept case "+files[0]+": seed ")
+	require.Regexp(t, `recover n2\n +picture: `, swarmFailures(calm, Options{}, request{}))
 	require.Empty(t, swarmFailures(calm, Options{}, request{oneSeed: true, seed: 1}), "who asks for a seed has that one")
 	mended := calm
 	mended.Properties = stormy(2).Properties
@@ -115,6 +118,28 @@ func TestKeptActions(t *testing.T) {
 	_, read, err := readKept(name)
 	require.NoError(t, err)
 	require.Equal(t, all, read)
+}
+
+// reboot is an action that package sim does not have.
+type reboot struct{ Node sim.NodeID }
+
+func (a reboot) String() string { return "reboot " + a.Node.String() }
+func (a reboot) Apply(c *sim.Control) {
+	c.Crash(a.Node)
+	c.Later(c.Now()+1, sim.Recover{Node: a.Node})
+}
+
+// No line offers to keep what cannot be kept.
+func TestKeptActionsOfOnesOwn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	cfg, o := stormy(1), Options{Actions: []sim.Action{reboot{}}}
+	cfg.Faults = []sim.Fault{sim.Schedule{{Time: 7, Action: reboot{2}}}}
+	told := swarmFailures(cfg, Options{}, request{})
+	require.Contains(t, told, `kept: no: "reboot n2" is a simtest.reboot, want`)
+	require.NotContains(t, told, "-sim.keep")
+	require.Contains(t, swarmFailures(cfg, o, request{keep: true}), "kept: testdata")
+	cfg.Faults = nil
+	require.Regexp(t, `(?s)^kept case .*7ns reboot n2`, swarmFailures(cfg, o, request{}))
 }
 
 // A failure that depends on what is outside the run is called that.

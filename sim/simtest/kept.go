@@ -9,8 +9,10 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
 	"lightcone/sim"
+	"lightcone/sim/shrink"
 )
 
 // keptFormat names the form of a kept case.
@@ -25,7 +27,7 @@ type kept struct {
 	Faults  []keptFault `json:"faults"`
 }
 
-// keptFault is an action of package sim, with its time.
+// keptFault is an action, with its time.
 type keptFault struct {
 	At     sim.Time        `json:"at"`
 	Says   string          `json:"says"` // for who reads the file
@@ -33,26 +35,36 @@ type keptFault struct {
 	Of     json.RawMessage `json:"of"`
 }
 
-// actions are those that a kept case can have.
+// actions are those that every kept case can have.
 var actions = []sim.Action{
 	sim.Crash{}, sim.CrashDuring{}, sim.Recover{}, sim.Pause{}, sim.Resume{}, sim.Cut{}, sim.Heal{}, sim.StepWall{}, sim.StepClock{}, sim.Lie{},
 	sim.OmitSends{}, sim.OmitReceives{}, sim.Slow{}, sim.Drift{}, sim.Disturb{}, sim.SlowDisk{}, sim.FullDisk{}, sim.LoseWrites{}, sim.TearWrites{},
 	sim.LoseDisk{}, sim.OldDisk{}, sim.Backup{}, sim.Rot{},
 }
 
-// keep writes a failure to testdata/kept, and returns the file's name.
+// typeName is what a kept case calls the type of an action: Crash, fault.ByRole.
+func typeName(a sim.Action) string { return strings.TrimPrefix(fmt.Sprintf("%T", a), "sim.") }
+
+// keepable reports the first fault that could not be read again.
+func (s *swarm) keepable(faults sim.Schedule) error {
+	known := slices.Concat(actions, s.options.Actions)
+	for _, e := range faults {
+		if !slices.ContainsFunc(known, func(a sim.Action) bool { return reflect.TypeOf(a) == reflect.TypeOf(e.Action) }) {
+			return fmt.Errorf("%q is a %T, want an action of package sim or of Options.Actions", e.Action, e.Action)
+		}
+	}
+	return nil
+}
+
+// keep writes a keepable failure to testdata/kept, and returns the file's name.
 func (s *swarm) keep(f *found) (string, error) {
 	k := kept{Format: keptFormat, Test: s.t.Name(), Symptom: f.last.symptom(), Seed: f.last.cfg.Seed, Faults: []keptFault{}}
 	for _, e := range f.faults {
-		t := reflect.TypeOf(e.Action)
-		if !slices.ContainsFunc(actions, func(a sim.Action) bool { return reflect.TypeOf(a) == t }) {
-			return "", fmt.Errorf("%v cannot be kept: only actions of package sim can", e.Action)
-		}
 		of, err := json.Marshal(e.Action)
 		if err != nil {
 			return "", err
 		}
-		k.Faults = append(k.Faults, keptFault{e.Time, fmt.Sprintf("%v %v", e.Time, e.Action), t.Name(), of})
+		k.Faults = append(k.Faults, keptFault{e.Time, fmt.Sprintf("%v %v", e.Time, e.Action), typeName(e.Action), of})
 	}
 	body, err := json.MarshalIndent(k, "", "  ")
 	if err != nil {
@@ -76,7 +88,7 @@ func (s *swarm) again() error {
 
 // replay runs one kept case. One that the test's configuration has outgrown is an error too: it watches over nothing.
 func (s *swarm) replay(name string) error {
-	k, faults, err := readKept(name)
+	k, faults, err := readKept(name, s.options.Actions...)
 	if err != nil || k.Test != s.t.Name() {
 		return err
 	}
@@ -90,10 +102,15 @@ func (s *swarm) replay(name string) error {
 	if err != nil {
 		return err
 	}
-	return a.failure()
+	if err := a.failure(); err != nil {
+		n := len(shrink.Outages(faults))
+		f := &found{last: a, faults: faults, of: n, left: n}
+		return fmt.Errorf("%w%s%s", err, f.story(), s.picture(f))
+	}
+	return nil
 }
 
-func readKept(name string) (k kept, faults sim.Schedule, err error) {
+func readKept(name string, more ...sim.Action) (k kept, faults sim.Schedule, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return k, nil, err
@@ -106,12 +123,13 @@ func readKept(name string) (k kept, faults sim.Schedule, err error) {
 	if k.Format != keptFormat {
 		return k, nil, fmt.Errorf("format is %q, want %q", k.Format, keptFormat)
 	}
+	known := slices.Concat(actions, more)
 	for i, f := range k.Faults {
-		n := slices.IndexFunc(actions, func(a sim.Action) bool { return reflect.TypeOf(a).Name() == f.Action })
+		n := slices.IndexFunc(known, func(a sim.Action) bool { return typeName(a) == f.Action })
 		if n < 0 {
-			return k, nil, fmt.Errorf("faults[%d].action is %q, want an action of package sim", i, f.Action)
+			return k, nil, fmt.Errorf("faults[%d].action is %q, want an action of package sim or of Options.Actions", i, f.Action)
 		}
-		act := reflect.New(reflect.TypeOf(actions[n]))
+		act := reflect.New(reflect.TypeOf(known[n]))
 		if err := json.Unmarshal(f.Of, act.Interface()); err != nil {
 			return k, nil, fmt.Errorf("faults[%d].of: %w", i, err)
 		}

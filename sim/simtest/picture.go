@@ -16,6 +16,15 @@ import (
 // pictured is how many events before a failure its picture shows.
 const pictured = 2000
 
+// picture draws a failed run, and returns the line that says where.
+func (s *swarm) picture(f *found) string {
+	page, err := s.draw(f)
+	if err != nil {
+		return fmt.Sprintf("\n    picture: none: %v", err)
+	}
+	return "\n    picture: " + page
+}
+
 // draw runs a failed run once more and writes its picture and its faults where they outlive the test. It returns the page's
 // name.
 func (s *swarm) draw(f *found) (string, error) {
@@ -38,12 +47,16 @@ func (s *swarm) draw(f *found) (string, error) {
 	for _, e := range f.faults {
 		fmt.Fprintf(&plan, "%v %v\n", e.Time, e.Action)
 	}
-	page, err := os.Create(name + ".html")
-	if err != nil {
-		return "", err
+	for _, format := range []string{"html", "svg"} {
+		file, err := os.Create(name + "." + format)
+		if err != nil {
+			return "", err
+		}
+		if err := errors.Join(trace.Write(file, rec.Trace(), format, trace.Options{}), file.Close()); err != nil {
+			return "", err
+		}
 	}
-	err = trace.Write(page, rec.Trace(), "html", trace.Options{})
-	return name + ".html", errors.Join(err, page.Close(), os.WriteFile(name+".txt", []byte(plan.String()), 0o644))
+	return name + ".html", os.WriteFile(name+".txt", []byte(plan.String()), 0o644)
 }
 
 // outlives is a folder for the files of a failed test: that of go test -artifacts or, without it, one among the temporary files

@@ -22,6 +22,9 @@ type Options struct {
 	// Parallel runs seeds side by side, on all cores, with the same outcome. Nothing in the configuration may then keep anything
 	// from one run to another: New, Vary, Check, properties, observers.
 	Parallel bool
+	// Actions has a value of each type of action, beside those of package sim, that a kept case may have, such as fault.ByRole{}.
+	// Actions are kept as JSON: all their fields are exported.
+	Actions []sim.Action
 }
 
 // Run runs cfg over seeds and fails the test if a run fails, or if a Sometimes property held in none. cfg.Seed is not
@@ -104,7 +107,7 @@ func (s *swarm) judge(seed uint64, a *attempt) error {
 	}
 	story := ""
 	if len(s.failed) == 0 {
-		story = s.story(seed, a.symptom())
+		story = s.story(seed, a)
 	}
 	return fmt.Errorf("%w%s", failure, story)
 }
@@ -118,17 +121,18 @@ var errEndless = errors.New("\n    nothing ends this run: want Config.Until, or 
 func endless(cfg sim.Config) bool { return cfg.Until == 0 && cfg.Limits.Events == mostEvents }
 
 // story says which faults a failure needs, how to see it again, and how to keep it.
-func (s *swarm) story(seed uint64, symptom string) string {
+func (s *swarm) story(seed uint64, a *attempt) string {
 	again := "\n    replay: " + replayLine(s.t, seed)
-	f := s.search(seed, symptom)
+	f := s.search(seed, a.symptom())
 	if f == nil {
 		return again + "\n    it does not fail again in this process: something outside the run decides"
 	}
-	told := f.story() + again
-	if page, err := s.draw(f); err != nil {
-		told += fmt.Sprintf("\n    picture: none: %v", err)
-	} else {
-		told += "\n    picture: " + page
+	told := f.story() + again + s.picture(f)
+	if f.last.res.Digest != a.res.Digest {
+		told += fmt.Sprintf("\n        without the other faults, at %v: %s", f.last.res.Now, f.last.witness())
+	}
+	if err := s.keepable(f.faults); err != nil {
+		return told + fmt.Sprintf("\n    kept: no: %v", err)
 	}
 	if !s.request.keep {
 		return told + "\n    keep: " + replayLine(s.t, seed) + " -sim.keep"
