@@ -52,9 +52,10 @@ api: ## what the released version exports is there, and the same (needs git, wit
 studies: ## every study in full, and its committed figures byte for byte
 	go test -count=1 -run Figures ./experiments -experiments.figures
 
-tutorial: ## the pages word for word: a study in a fresh clone, and protocols in modules of their own (needs git)
-	go test -count=1 -v -run README ./cmd -readme.clone
+tutorial: ## the pages word for word: a study in a fresh clone, protocols in modules of their own, the lab in Go (needs git)
+	go test -count=1 -timeout 30m -v -run README ./cmd -readme.clone
 	go test -count=1 -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
+	go test -count=1 ./notebooks/solutions/election -modules
 
 race: ## the shorter tests of all that does several things at once, under the race detector (needs a C compiler)
 	@command -v gcc >/dev/null || command -v clang >/dev/null || { echo "make race: no C compiler: apt-get install gcc"; exit 1; }
