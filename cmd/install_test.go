@@ -33,15 +33,15 @@ func TestREADMEWaysToInstall(t *testing.T) {
 	for name, way := range map[string][]string{
 		"replace":   {"go mod edit -require lightcone@v0.0.0 -replace lightcone=" + here, "go get -tool lightcone/cmd/lightcone", runs, passes},
 		"workspace": {"go mod edit -tool lightcone/cmd/lightcone", "go work init . " + here, runs, passes},
-		"served": {"go mod edit -require lightcone@v0.0.0 -replace lightcone=example.org/lightcone@v0.1.0", "go get -t lightcone/protocols/pingpong",
-			"go test lightcone/protocols/pingpong", "ok "},
+		"served": {"go mod edit -require lightcone@v0.0.0 -replace lightcone=example.org/lightcone@v0.1.0", "go get -tool lightcone/cmd/lightcone", runs,
+			"go tool lightcone new ../next && cd ../next && go test ./lock && go list -m lightcone", "=> example.org/lightcone v0.1.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(home, name)
 			require.NoError(t, os.Mkdir(dir, 0o755))
 			said := run(t, dir, "go", "mod", "init", "example.org/mine")
 			for _, line := range way[:len(way)-1] {
-				if !strings.HasSuffix(line, "/pingpong") {
+				if !strings.Contains(line, " && ") {
 					require.Contains(t, page, "`"+strings.Replace(line, here, "../lightcone", 1)+"`")
 				}
 				c := exec.Command("sh", "-c", line)

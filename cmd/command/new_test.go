@@ -116,6 +116,8 @@ func TestAFailingTestIsTheAnswer(t *testing.T) {
 		return found[1]
 	}
 	require.Contains(t, fails(t, dir, says("replay")), fell)
+	_, seed, _ := strings.Cut(says("replay"), "-sim.seed=")
+	require.Contains(t, fails(t, dir, "LIGHTCONE_SEED="+seed+" go test -run TestLock ./..."), "seed "+seed+": violation")
 	require.FileExists(t, says("picture"))
 	keep := says("keep")
 	require.Contains(t, fails(t, dir, keep), "kept: testdata/kept/")
@@ -143,6 +145,7 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 	require.NoError(t, os.Remove(filepath.Join(dir, "main.go")))
 	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/own")))
 	succeeds(t, dir, "go test ./... && go build -o mine .")
+	measures := map[string]string{"commit": "commits", "lock": "times lent", "paxos": "ballots", "store": "availability"}
 	for protocol, bug := range map[string]string{"commit": "forgetful", "lock": "late", "paxos": "stubborn", "store": "hasty"} {
 		scenario := protocol
 		if protocol == "lock" {
@@ -163,5 +166,31 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 		require.Contains(t, errs, "\nmine made it, with protocols that lightcone may lack: want mine replay\n")
 		swept := succeeds(t, dir, "./mine sweep "+scenario+" --vary network.loss=0,0.1 --seeds 4 --out out/"+protocol+"-swept")
 		require.Regexp(t, `files in .*\.svg`, swept)
+		succeeds(t, dir, "./mine plot out/"+protocol+"-swept --x network.loss --y '"+measures[protocol]+"' --out "+protocol+".svg")
+		require.FileExists(t, filepath.Join(dir, protocol+".svg"))
+		require.Contains(t, succeeds(t, dir, "./mine run "+scenario), measures[protocol])
+		require.Contains(t, succeeds(t, dir, "./mine schema"), "params-of-"+protocol)
 	}
+}
+
+// A declaration is Protocol and build. The struct of the parameters and the functions that check properties come on top.
+func TestDeclarationsAreShort(t *testing.T) {
+	for _, dir := range []string{"_new/lock", "testdata/own/commit", "testdata/own/paxos", "testdata/own/store"} {
+		code, err := os.ReadFile(filepath.Join(dir, "declare.go"))
+		require.NoError(t, err)
+		funcs := regexp.MustCompile(`(?ms)^func [^\n]*declare\..*?^}\n`).FindAllString(string(code), -1)
+		require.NotEmpty(t, funcs, dir)
+		require.LessOrEqual(t, strings.Count(strings.Join(funcs, ""), "\n"), 20, dir)
+	}
+}
+
+// The documented line fails on a breach, and where the module lacks the tool.
+func TestNewDetvetCannotPassByAccident(t *testing.T) {
+	longer(t)
+	dir := newModule(t)
+	const line = "go tool detvet ./lock"
+	edit(t, filepath.Join(dir, "lock/lock.go"), "Ask{env.Now()}", "Ask{sim.Local(time.Now().UnixNano())}")
+	require.Regexp(t, `lock\.go:\d+.*time\.Now`, fails(t, dir, line))
+	succeeds(t, dir, "go mod edit -droptool lightcone/cmd/detvet")
+	require.Contains(t, fails(t, dir, line), "no such tool")
 }

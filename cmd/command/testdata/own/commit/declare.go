@@ -17,19 +17,16 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	return commits().Of(declare.Instance{
-		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
-		Properties: []sim.Property{{Name: "all or nothing", Check: agree}},
-	}), declare.AtLeast("commit", 2, nodes)
-}
-
-func commits() declare.Counting[int] {
-	return declare.Counting[int]{
+	commits := declare.Counting[int]{
 		Add: func(sum *int, l declare.Life) { *sum += l.Process.(*Process).Commits },
 		Measures: func(p *declare.Period[int]) []declare.Measure {
 			return []declare.Measure{p.Count("commits", "commits", func(n *int) int { return *n })}
 		},
 	}
+	return commits.Of(declare.Instance{
+		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
+		Properties: []sim.Property{{Name: "all or nothing", Check: agree}},
+	}), declare.AtLeast("commit", 2, nodes)
 }
 
 func agree(v sim.View) error {

@@ -18,19 +18,16 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	return ballots().Of(declare.Instance{
-		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
-		Properties: []sim.Property{{Name: "one value", Check: oneValue}, {Name: "a value is chosen", Mode: sim.Sometimes, Check: chosen}},
-	}), declare.AtLeast("paxos", 3, nodes)
-}
-
-func ballots() declare.Counting[int] {
-	return declare.Counting[int]{
+	ballots := declare.Counting[int]{
 		Add: func(sum *int, l declare.Life) { *sum += l.Process.(*Process).Ballots },
 		Measures: func(p *declare.Period[int]) []declare.Measure {
 			return []declare.Measure{p.Count("ballots", "ballots", func(n *int) int { return *n })}
 		},
 	}
+	return ballots.Of(declare.Instance{
+		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
+		Properties: []sim.Property{{Name: "one value", Check: oneValue}, {Name: "a value is chosen", Mode: sim.Sometimes, Check: chosen}},
+	}), declare.AtLeast("paxos", 3, nodes)
 }
 
 func values(v sim.View) (list []int) {
