@@ -47,12 +47,16 @@ func (s *swarm) draw(f *found) (string, error) {
 	for _, e := range f.faults {
 		fmt.Fprintf(&plan, "%v %v\n", e.Time, e.Action)
 	}
+	t, o := rec.Trace(), trace.Options{}
+	if res := f.last.res; res.Failed() { // Options.Check names no event
+		trace.At(res.Now, res.Records, f.last.witness()).Show(t, &o)
+	}
 	for _, format := range []string{"html", "svg"} {
 		file, err := os.Create(name + "." + format)
 		if err != nil {
 			return "", err
 		}
-		if err := errors.Join(trace.Write(file, rec.Trace(), format, trace.Options{}), file.Close()); err != nil {
+		if err := errors.Join(trace.Write(file, t, format, o), file.Close()); err != nil {
 			return "", err
 		}
 	}
