@@ -3,6 +3,7 @@ package command
 import (
 	"path"
 	"path/filepath"
+	"regexp"
 	"runtime/debug"
 	"strings"
 
@@ -12,6 +13,9 @@ import (
 	"lightcone/experiments/scenario"
 )
 
+// byGoRun matches where go run has its programs: a temporary folder, or an entry of the build cache, wherever GOCACHE is.
+var byGoRun = regexp.MustCompile(`/go-build|/[0-9a-f]{64}-d/`)
+
 // called returns what this program is called, and what runs it once more: what was typed, or go run.
 func called(typed string) (name, again string) {
 	built, _ := debug.ReadBuildInfo()
@@ -19,7 +23,7 @@ func called(typed string) (name, again string) {
 		return scenario.Lightcone, scenario.Lightcone
 	}
 	name = strings.TrimSuffix(filepath.Base(typed), ".exe")
-	if !strings.Contains(filepath.ToSlash(typed), "/go-build") {
+	if !byGoRun.MatchString(filepath.ToSlash(typed)) {
 		return name, typed
 	}
 	if built == nil || built.Path == "command-line-arguments" { // files were named, not a package

@@ -194,3 +194,10 @@ func TestNewDetvetCannotPassByAccident(t *testing.T) {
 	succeeds(t, dir, "go mod edit -droptool lightcone/cmd/detvet")
 	require.Contains(t, fails(t, dir, line), "no such tool")
 }
+
+func TestReplayLinesNameNoBuildCache(t *testing.T) {
+	_, again := called("/cache/3b/" + strings.Repeat("3b", 32) + "-d/mine")
+	require.Regexp(t, "^go run ", again)
+	_, again = called("./mine")
+	require.Equal(t, "./mine", again)
+}
