@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -11,6 +12,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 	modpath "golang.org/x/mod/module"
+	"golang.org/x/mod/sumdb/dirhash"
 
 	"lightcone/experiments/scenario"
 )
@@ -46,6 +48,9 @@ func requirements(module, from, dir string) (mod, sum string, err error) {
 			source = near
 		}
 		version.Path = filepath.ToSlash(source)
+	} else {
+		own, sumErr := sumsOf(source, version)
+		sums, err = append(sums, own...), errors.Join(err, sumErr)
 	}
 	err = errors.Join(err, f.AddReplace(scenario.Lightcone, "", version.Path, version.Version), f.AddTool(scenario.Lightcone+"/cmd/detvet"))
 	if err != nil {
@@ -53,6 +58,13 @@ func requirements(module, from, dir string) (mod, sum string, err error) {
 	}
 	text, err := f.Format()
 	return string(text), string(sums), err
+}
+
+// sumsOf returns the lines of go.sum for a module that was downloaded to a directory.
+func sumsOf(dir string, m debug.Module) (string, error) {
+	all, err := dirhash.HashDir(dir, m.Path+"@"+m.Version, dirhash.Hash1)
+	mod, modErr := dirhash.Hash1([]string{"go.mod"}, func(name string) (io.ReadCloser, error) { return os.Open(filepath.Join(dir, name)) })
+	return fmt.Sprintf("%[1]s %[2]s %[3]s\n%[1]s %[2]s/go.mod %[4]s\n", m.Path, m.Version, all, mod), errors.Join(err, modErr)
 }
 
 // sourceOf returns where lightcone's source is: what the user says, or what this program was built from. If that is a module
