@@ -22,6 +22,7 @@ func fingerprint(v any) uint64 {
 type printer struct {
 	h    uint64
 	path []uintptr
+	node *nodePrint // nil unless the value is the state of a node
 }
 
 const maxPrintDepth = 1000
@@ -42,7 +43,7 @@ func (f *printer) text(s string) {
 }
 
 func (f *printer) value(v reflect.Value, depth int) {
-	if depth > maxPrintDepth {
+	if f.node != nil && f.node.special(f, v, depth) || depth > maxPrintDepth {
 		return
 	}
 	f.word(uint64(v.Kind()))
@@ -115,7 +116,7 @@ func (f *printer) entries(v reflect.Value, depth int) {
 	}
 	var sum uint64
 	for it := v.MapRange(); it.Next(); {
-		e := printer{path: f.path}
+		e := printer{path: f.path, node: f.node}
 		e.value(it.Key(), depth+1)
 		e.value(it.Value(), depth+1)
 		sum += mix(e.h)

@@ -4,7 +4,10 @@ package sim
 type View struct{ w *World }
 
 // Now returns true time.
-func (v View) Now() Time { return v.w.now }
+func (v View) Now() Time {
+	v.w.looks++
+	return v.w.now
+}
 
 // Seed returns the run's seed.
 func (v View) Seed() uint64 { return v.w.cfg.Seed }

@@ -70,6 +70,7 @@ type World struct {
 	roles    roles
 
 	conditions []condition // in force, in the order of their beginning
+	looks      int         // calls of View.Now: see Steering.Looks
 }
 
 // misuse is what engine code panics with when a process breaks the rules.

@@ -1,0 +1,135 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Steering executes the events of a world in an order of the caller's choice, as package explore does. A steered world is
+// not run or stepped after its nodes have started. It has no Config.Faults, no Condition in force, and a Limits.Pending of
+// at most 65,536.
+type Steering struct{ w *World }
+
+// Steer returns the steering of the world.
+func (w *World) Steer() Steering { return Steering{w} }
+
+// Pending is an event that is still to happen. Link and Copy name it.
+type Pending struct {
+	Kind  Kind   // Deliver, Timeout or Durable
+	Copy  uint8  // Deliver: 0 for the message itself, 1, 2, ... for its duplicates
+	Node  NodeID // where it happens
+	From  NodeID // Deliver: the sender; else Node
+	Link  uint64 // its Send, TimerSet or Persist record
+	Due   Time   // when it would happen if nobody steered
+	Value any    // the message, or the tag of the timer
+}
+
+// Pending returns the messages under way, the timers and the writes in flight, in the order in which they were caused.
+func (s Steering) Pending() []Pending {
+	list := make([]Pending, 0, len(s.w.slots))
+	for k := range s.w.queued {
+		if p, ok := s.w.pendingAt(k); ok {
+			list = append(list, p)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Pending) int { return cmp.Or(cmp.Compare(a.Link, b.Link), cmp.Compare(a.Copy, b.Copy)) })
+	return list
+}
+
+// Advance moves true time forward to t, and executes nothing.
+func (s Steering) Advance(t Time) { s.w.now = max(s.w.now, t) }
+
+// Looks counts the calls of View.Now: a step in which the count grows may depend on true time.
+func (s Steering) Looks() int { return s.w.looks }
+
+// Take executes a pending event now, and returns how the run failed if it did. The writes of a node must be taken in order;
+// the messages that waited for a write leave with it. A message that has arrived before, while its receiver was paused, is
+// stopped by no cut.
+func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
+	w := s.w
+	for k := range w.queued {
+		if p, ok := w.pendingAt(k); ok && p.Link == link && p.Copy == copy {
+			return w.interfere(p.Node, func() { w.steerTo(k.slot(), p, arrived) })
+		}
+	}
+	return fmt.Errorf("sim: Take of what record %d caused, want a pending event", link)
+}
+
+// steerTo executes the event in slot i.
+func (w *World) steerTo(i uint32, p Pending, arrived bool) {
+	if p.Kind == Deliver {
+		w.held = arrived
+		w.arrive(i, &w.slots[i])
+		w.held = false
+		return
+	}
+	w.other(i, &w.slots[i])
+	if p.Kind != Durable || w.over {
+		return
+	}
+	for _, k := range w.diskQueue(p.Node) {
+		if w.slots[k.slot()].kind == slotDurable {
+			return
+		}
+		w.leaveDisk(k.slot())
+		w.closeHole()
+	}
+}
+
+func (w *World) closeHole() {
+	if w.hole != noSlot {
+		w.fillHole()
+	}
+}
+
+// queued yields the keys of the queue, in the order of their slots.
+func (w *World) queued(yield func(key) bool) {
+	w.closeHole()
+	for _, k := range w.queue.tree.leaves() {
+		if k != never && !yield(k) {
+			return
+		}
+	}
+}
+
+// pendingAt returns the event of a key; false if it is void or of another kind.
+func (w *World) pendingAt(k key) (Pending, bool) {
+	s := &w.slots[k.slot()]
+	switch s.kind {
+	case slotMessage, slotWords:
+		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.link, Due: Time(k.time), Value: s.message()}, true
+	case slotTimer:
+		return Pending{Kind: Timeout, Node: s.to, From: s.to, Link: s.link, Due: Time(s.words.A), Value: s.value}, w.lives(s.to, uint32(s.from))
+	case slotDurable:
+		for _, x := range w.cold[s.to].store.flight {
+			if x.number == s.words.A {
+				return Pending{Kind: Durable, Node: s.to, From: s.to, Link: x.link, Due: Time(k.time)}, true
+			}
+		}
+	}
+	return Pending{}, false
+}
+
+// lives reports whether a node is up in that incarnation.
+func (w *World) lives(id NodeID, incarnation uint32) bool {
+	return w.nodes[id].status&statusUp != 0 && w.nodes[id].incarnation == incarnation
+}
+
+// diskQueue returns the keys of a node's writes in flight and of the messages that wait for them, in the order of issue.
+func (w *World) diskQueue(id NodeID) (keys []key) {
+	for k := range w.queued {
+		switch s := &w.slots[k.slot()]; s.kind {
+		case slotDurable:
+			if _, ok := w.pendingAt(k); ok && s.to == id {
+				keys = append(keys, k)
+			}
+		case slotSend, slotSendWords:
+			if s.from == id && w.lives(id, s.k) {
+				keys = append(keys, k)
+			}
+		}
+	}
+	slices.SortStableFunc(keys, func(a, b key) int { return cmp.Compare(a.rank, b.rank) })
+	return keys
+}
