@@ -1,0 +1,56 @@
+package explore
+
+import (
+	"math/bits"
+
+	"lightcone/sim"
+)
+
+const (
+	million  = 1_000_000
+	maxDrift = million / 2
+)
+
+// clock runs at a constant rate, and counts how often it is read.
+type clock struct {
+	ppm         int
+	local, wall sim.Local // at time 0
+	reads       *int
+	last        sim.Time // of the latest reading
+}
+
+// clockOf returns the clock that starts as a node's own does, and has its mean rate over the first second.
+func clockOf(cfg *sim.Config, id sim.NodeID) clock {
+	if cfg.Clock == nil {
+		return clock{}
+	}
+	w, _ := sim.New(sim.Config{Seed: cfg.Seed, Nodes: cfg.Nodes, New: cfg.New, Clock: cfg.Clock}) // part of a valid Config
+	c := clock{local: w.View().Local(id), wall: w.View().Wall(id)}
+	w.Steer().Advance(1000 * million)
+	c.ppm = min(max(int(w.View().Local(id)-c.local-1000*million)/1000, -maxDrift), maxDrift)
+	return c
+}
+
+func (c *clock) Read(t sim.Time) sim.Local {
+	*c.reads++
+	c.last = t
+	return c.local + sim.Local(scale(uint64(t), uint64(million+c.ppm), million, 0))
+}
+
+func (c *clock) Wall(t sim.Time) sim.Local { return c.Read(t) - c.local + c.wall }
+
+// When is called for a timer, after a reading that no process sees. It rounds the timer's length up, whatever the instant at
+// which the timer is set: the search does not know that instant yet.
+func (c *clock) When(l sim.Local) sim.Time {
+	length, rate := min(l-c.Read(c.last), far), uint64(million+c.ppm)
+	*c.reads -= 2
+	return c.last + sim.Time(scale(uint64(length), million, rate, rate-1))
+}
+
+// scale returns (x*by + round) / over.
+func scale(x, by, over, round uint64) uint64 {
+	hi, lo := bits.Mul64(x, by)
+	lo, carry := bits.Add64(lo, round, 0)
+	q, _ := bits.Div64(hi+carry, lo, over)
+	return q
+}

@@ -1,0 +1,286 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/sim"
+)
+
+// Step is one step of a run, as data.
+type Step struct {
+	At      sim.Time   `json:"at"` // in ns
+	Do      Deed       `json:"do"`
+	Node    sim.NodeID `json:"node"`              // sim.Nobody for Start and Stated
+	Link    uint64     `json:"link,omitempty"`    // the record that caused the event (sim.Pending); Stated: which fault
+	Copy    uint8      `json:"copy,omitempty"`    // which duplicate of a message
+	Choices []int      `json:"choices,omitempty"` // what became of each clock, message and write of the step that had a choice
+}
+
+// Deed is what a Step does.
+type Deed string
+
+// The deeds.
+const (
+	Start   Deed = "start"    // all nodes start: the first of every run, and not counted
+	Handle  Deed = "handle"   // a message arrives, a timer fires, or a write is durable
+	Wait    Deed = "wait"     // a message or a timer finds its node paused
+	CatchUp Deed = "catch-up" // a node handles what has waited
+	Stated  Deed = "stated"   // the next of Config.Faults
+	Crash   Deed = "crash"
+	Recover Deed = "recover"
+	Pause   Deed = "pause"
+	Resume  Deed = "resume"
+	Isolate Deed = "isolate"
+	Rejoin  Deed = "rejoin"
+)
+
+// byChoice names the liar that the driver is.
+const byChoice = "choice"
+
+// driver takes steps in one world at a time. It is that world's network, disk and liar, and decides as the step's choices say.
+type driver struct {
+	*model
+	world     *sim.World
+	observers []sim.Observer
+	left      Budget
+	drifts    []int
+	liars     set
+	effects
+}
+
+// effects are what the driver has learnt of the latest step.
+type effects struct {
+	given        []int             // choices; those beyond them are 0
+	chosen, ways []int             // the choices that were made, and out of how many
+	reads        int               // of clocks: see looks
+	held         set               // properties that came true
+	shown        bool              // a property with memory was checked
+	delayed      []sim.MessageName // by Budget.Late
+	tearing      bool
+	notes        []sim.Event
+}
+
+// choose returns one of 0 to ways-1.
+func (e *effects) choose(ways int) int {
+	if ways == 1 {
+		return 0
+	}
+	c := 0
+	if i := len(e.chosen); i < len(e.given) {
+		c = min(max(e.given[i], 0), ways-1)
+	}
+	e.chosen, e.ways = append(e.chosen, c), append(e.ways, ways)
+	return c
+}
+
+// spend chooses whether to use one of what is left of a budget.
+func (e *effects) spend(left *int) bool {
+	if *left == 0 || e.choose(2) == 0 {
+		return false
+	}
+	*left--
+	return true
+}
+
+// otherwise returns the choices that come after those that were made, as on an odometer; nil after the last.
+func (e *effects) otherwise() []int {
+	for i, c := range slices.Backward(e.chosen) {
+		if c+1 < e.ways[i] {
+			return append(slices.Clone(e.chosen[:i]), c+1)
+		}
+	}
+	return nil
+}
+
+// looks counts how often processes and decisive properties have asked for the time in this step.
+func (d *driver) looks() int { return d.reads + d.world.Steer().Looks() }
+
+// timed reports whether what the step did may depend on its instant.
+func (d *driver) timed() bool {
+	return d.looks() != 0 || d.cfg.FailStop != nil && d.cfg.FailStop.Within > 0
+}
+
+// take takes a step, and returns how the run failed if it did.
+func (d *driver) take(s Step) error {
+	d.effects = effects{given: s.Choices, chosen: d.chosen[:0], ways: d.ways[:0], notes: d.notes[:0]}
+	if s.Do == Start {
+		return d.start()
+	}
+	d.reads -= d.looks()
+	d.world.Steer().Advance(s.At)
+	switch s.Do {
+	case Wait:
+		return nil
+	case Handle, CatchUp:
+		return d.world.Steer().Take(s.Link, s.Copy, s.Do == CatchUp)
+	}
+	return d.world.Act(d.fault(s))
+}
+
+// fault returns the action of a step, and pays for it.
+func (d *driver) fault(s Step) sim.Action {
+	switch s.Do {
+	case Crash:
+		d.left.Crashes--
+		return sim.Crash{Node: s.Node}
+	case Recover:
+		return sim.Recover{Node: s.Node}
+	case Pause:
+		d.left.Pauses--
+		return sim.Pause{Node: s.Node}
+	case Resume:
+		return sim.Resume{Node: s.Node}
+	case Isolate:
+		d.left.Partitions--
+		others := slices.DeleteFunc(slices.Clone(d.Frail), func(id sim.NodeID) bool { return id == s.Node })
+		return sim.Cut{Name: "of " + s.Node.String(), From: []sim.NodeID{s.Node}, To: others}
+	case Rejoin:
+		return sim.Heal{Name: "of " + s.Node.String()}
+	}
+	return d.stated[s.Link].Action
+}
+
+// start makes a world, chooses its clocks and liars, and starts its nodes.
+func (d *driver) start() error {
+	d.close()
+	d.left, d.drifts, d.liars = d.Budget, d.drifts[:0], 0
+	d.world, _ = sim.New(d.config()) // newModel has made one
+	for _, id := range d.Frail {
+		if d.spend(&d.left.Liars) {
+			d.liars |= 1 << id
+			d.world.Act(sim.Lie{Node: id, How: byChoice})
+		}
+	}
+	d.world.Steps(uint64(d.cfg.Nodes))
+	for _, e := range d.stated[:d.initial()] {
+		d.world.Act(e.Action)
+	}
+	return d.world.Err()
+}
+
+func (d *driver) close() {
+	if d.world != nil {
+		d.world.Close()
+	}
+}
+
+func (d *driver) config() sim.Config {
+	cfg := sim.Config{
+		Seed: d.cfg.Seed, Nodes: d.cfg.Nodes, New: d.cfg.New, FailStop: d.cfg.FailStop, Strict: d.cfg.Strict,
+		Network: d, Clock: d.clock, Liars: map[string]sim.Liar{byChoice: d}, Observers: append([]sim.Observer{d}, d.observers...),
+		Limits: sim.Limits{Pending: 1 << 16}, Properties: make([]sim.Property, len(d.cfg.Properties)),
+	}
+	if d.Write.Max > 0 {
+		cfg.Disk = d
+	}
+	for i, p := range d.cfg.Properties {
+		cfg.Properties[i] = sim.Property{Name: p.Name, Mode: p.Mode, OnChange: p.OnChange, Check: d.watched(i, p)}
+	}
+	return cfg
+}
+
+// watched returns the check of the i-th property, which also notes its effects.
+func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
+	check, counts, always := p.Check, decisive(p), p.Mode == sim.Always
+	if p.Fresh != nil {
+		check = p.Fresh()
+	}
+	return func(v sim.View) error {
+		before := d.looks()
+		err := check(v)
+		if !counts {
+			d.reads -= d.looks() - before
+		}
+		if err == nil && !always {
+			d.held |= 1 << i
+		}
+		d.shown = d.shown || d.remembering.has(i)
+		return err
+	}
+}
+
+func (d *driver) clock(id sim.NodeID, _ *sim.Rand) sim.Clock {
+	c := d.clocks[id]
+	if len(d.Drift) > 0 {
+		c.ppm = d.Drift[d.choose(len(d.Drift))]
+	}
+	c.reads, d.drifts = &d.reads, append(d.drifts, c.ppm)
+	return &c
+}
+
+// Wants asks for the notes, if somebody judges them.
+func (d *driver) Wants(k sim.Kind) bool { return k == sim.Note && len(d.Judges) > 0 }
+
+// Observe keeps a note.
+func (d *driver) Observe(e *sim.Event) {
+	d.reads -= 2 // Event.Local and Event.Wall, which no process sees
+	if d.Noted == nil || d.Noted(e.Value) {
+		d.notes = append(d.notes, *e)
+	}
+}
+
+// Route chooses the fate of a message. The delay of a copy is the longest that it may have.
+func (d *driver) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
+	if d.spend(&d.left.Losses) {
+		return append(dst, sim.Copy{Cause: sim.Loss})
+	}
+	for more := true; more; more = d.spend(&d.left.Duplicates) {
+		longest := d.Delay(p.From, p.To).Max
+		if longest != Forever && d.spend(&d.left.Late) {
+			longest, d.delayed = Forever, append(d.delayed, p.Name())
+		}
+		dst = append(dst, sim.Copy{Delay: longest})
+	}
+	return dst
+}
+
+// Latency keeps a write in flight until a step takes it.
+func (d *driver) Latency(sim.Time, sim.NodeID, string, any, *sim.Rand) time.Duration { return 1 }
+
+// Fate chooses what a crash makes of a write. The engine asks twice about a torn one.
+func (d *driver) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate {
+	if d.tearing {
+		d.tearing = false
+		return sim.WriteTorn
+	}
+	fate := d.Fates[d.choose(len(d.Fates))]
+	d.tearing = fate == sim.WriteTorn
+	return fate
+}
+
+// Tell chooses whether a liar leaves out the truth, and whether it adds the falsehood.
+func (d *driver) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
+	if d.choose(2) == 0 {
+		dst = append(dst, sim.Told{Message: p.Message})
+	}
+	if lie := falsehood(p); lie != nil && d.choose(2) == 1 {
+		dst = append(dst, sim.Told{Message: lie})
+	}
+	return dst
+}
+
+// falsehood returns what a message says that a liar makes of it; nil if it does not say.
+func falsehood(p *sim.Packet) sim.Message {
+	r := sim.NewRand(p.Seed, sim.ForStudy, uint64(p.From), uint64(p.To))
+	switch m := p.Message.(type) {
+	case interface {
+		Falsify(sim.NodeID, *sim.Rand) sim.Message
+	}:
+		return m.Falsify(p.To, &r)
+	case interface{ Corrupt(*sim.Rand) sim.Message }:
+		return m.Corrupt(&r)
+	}
+	return nil
+}
+
+// follow takes steps that have been taken before, in a new world.
+func (d *driver) follow(steps []Step) error {
+	for i, s := range steps {
+		if err := d.take(s); err != nil {
+			return fmt.Errorf("%w: step %d: %v", ErrDiverged, i, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package explore
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/sim"
+)
+
+// model is a world and what may happen in it. Nobody changes it during a search.
+type model struct {
+	Options
+	cfg    sim.Config
+	stated sim.Schedule // all of Config.Faults, in order of time
+	clocks []clock      // as the seed draws them
+
+	eventually, ending, remembering set // of Config.Properties
+	forkable                        bool
+
+	dated  bool // the time since the start matters: the run has an end, or somebody reads a clock
+	byPast bool // states differ by what properties with memory were shown
+}
+
+// set is a set of nodes or of properties, a bit each.
+type set uint64
+
+const setSize = 64
+
+func (s set) has(i int) bool { return s>>i&1 != 0 }
+
+func newModel(cfg sim.Config, o Options) (*model, error) {
+	if cfg.Nodes > MaxNodes || len(cfg.Properties)+len(o.Judges) > setSize {
+		return nil, fmt.Errorf("explore: the world has %d nodes and %d claims, want at most %d and %d", cfg.Nodes, len(cfg.Properties)+len(o.Judges), MaxNodes, setSize)
+	}
+	if _, err := sim.New(cfg); err != nil {
+		return nil, err
+	}
+	m := &model{Options: o, cfg: cfg, forkable: true, dated: cfg.Until > 0}
+	m.fillIn()
+	m.sortProperties()
+	for id := range sim.NodeID(cfg.Nodes) {
+		m.clocks = append(m.clocks, clockOf(&cfg, id))
+		if o.Frail == nil {
+			m.Frail = append(m.Frail, id)
+		}
+	}
+	return m, errors.Join(m.validate(cfg.Nodes), m.takeFaults())
+}
+
+// fillIn gives options their defaults.
+func (m *model) fillIn() {
+	m.Bounds.Depth = cmp.Or(m.Bounds.Depth, DefaultDepth)
+	m.Bounds.States, m.Bounds.Memory = cmp.Or(m.Bounds.States, DefaultStates), cmp.Or(m.Bounds.Memory, DefaultMemory)
+	if m.Delay == nil {
+		delay := Window{0, Forever}
+		if d, ok := m.cfg.Network.(sim.ConstantDelay); ok {
+			delay = Window{time.Duration(d), time.Duration(d)}
+		}
+		m.Delay = func(_, _ sim.NodeID) Window { return delay }
+	}
+	disk, known := m.cfg.Disk.(sim.LatentDisk)
+	if m.Write == nil {
+		m.Write = &Window{disk.Min, max(disk.Min, disk.Max)}
+		if m.cfg.Disk != nil && !known {
+			m.Write.Max = Forever
+		}
+	}
+	if len(m.Fates) == 0 {
+		m.Fates = []sim.WriteFate{sim.WriteGone, sim.WriteKept}
+		if disk.Torn > 0 {
+			m.Fates = append(m.Fates, sim.WriteTorn)
+		}
+	}
+	if m.Each == nil {
+		m.Each = func(n int, do func(int)) {
+			for i := range n {
+				do(i)
+			}
+		}
+	}
+}
+
+func (m *model) sortProperties() {
+	for i, p := range m.cfg.Properties {
+		if p.Mode == sim.Eventually {
+			m.eventually |= 1 << i
+		}
+		if p.Ends {
+			m.ending |= 1 << i
+		}
+		if p.Fresh != nil && decisive(p) {
+			m.remembering |= 1 << i
+		}
+		m.forkable = m.forkable && p.Fresh == nil
+	}
+}
+
+// decisive reports whether a property can fail a run or end it.
+func decisive(p sim.Property) bool { return p.Mode != sim.Sometimes || p.Ends }
+
+func (m *model) takeFaults() error {
+	var errs []error
+	if len(m.cfg.Drop) > 0 {
+		errs = append(errs, errors.New("explore: Config.Drop names messages, want Budget.Losses instead"))
+	}
+	for i, f := range m.cfg.Faults {
+		list, ok := f.(sim.Schedule)
+		if !ok {
+			errs = append(errs, fmt.Errorf("explore: Config.Faults[%d] is a %T, want a sim.Schedule, or a Budget instead", i, f))
+		}
+		for _, e := range list {
+			if !Allowed(e.Action) {
+				errs = append(errs, fmt.Errorf("explore: Config.Faults[%d] has %q, want crashes, pauses, cuts, lies and steps of wall clocks", i, e.Action))
+			}
+			if lie, ok := e.Action.(sim.Lie); ok {
+				lie.How = byChoice
+				e.Action = lie
+			}
+			m.stated = append(m.stated, e)
+		}
+	}
+	slices.SortStableFunc(m.stated, func(a, b sim.At) int { return cmp.Compare(a.Time, b.Time) })
+	return errors.Join(errs...)
+}
+
+// initial counts the stated faults of time 0, which are part of the start.
+func (m *model) initial() int {
+	n := 0
+	for n < len(m.stated) && m.stated[n].Time == 0 {
+		n++
+	}
+	return n
+}

@@ -1,0 +1,124 @@
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"lightcone/sim"
+	"lightcone/sim/trace"
+)
+
+// Run is one run of an explored world.
+type Run struct {
+	Steps   []Step // the Start, then those that count
+	Digest  uint64
+	Failure *Failure // nil if nothing fell
+	Trace   *trace.Trace
+
+	records []uint64 // the last record of each step
+	drifts  []int
+	delayed []sim.MessageName
+}
+
+// ErrDiverged says that steps did not do what they did before.
+var ErrDiverged = errors.New("the run does not repeat")
+
+// Replay takes the steps of a Run again, up to the first failure. The error is ErrDiverged if the Config and the Options do not
+// allow one of the steps at its time.
+func Replay(cfg sim.Config, o Options, steps []Step) (*Run, error) {
+	m, err := newModel(cfg, o)
+	if err != nil {
+		return nil, err
+	}
+	if len(steps) == 0 {
+		return nil, errors.New("explore: Replay of no steps, want at least the start")
+	}
+	return m.replay(steps)
+}
+
+func (m *model) replay(steps []Step) (*Run, error) {
+	recorder := &trace.Recorder{Header: trace.Header{Seed: m.cfg.Seed, Nodes: m.cfg.Nodes}}
+	d, s, r := &driver{model: m, observers: []sim.Observer{recorder}}, m.before(), &Run{}
+	defer d.close()
+	for i := 0; i < len(steps) && r.Failure == nil; i++ {
+		mv, err := d.find(s, steps[i])
+		if err != nil {
+			return nil, err
+		}
+		mv.zone = mv.zone.at(mv.time, mv.At)
+		o := d.play(s, mv)
+		s, r.Failure, r.delayed = o.state, o.failure, append(r.delayed, d.delayed...)
+		r.Steps, r.records = append(r.Steps, o.step), append(r.records, d.world.View().Records())
+	}
+	recorder.Header.End = d.world.Now()
+	r.Digest, r.Trace, r.drifts = d.world.Digest(), recorder.Trace(), d.drifts
+	r.Trace.Header.Digest = fmt.Sprintf("%016x", r.Digest)
+	return r, nil
+}
+
+// find returns the move that a step is.
+func (d *driver) find(s *state, step Step) (move, error) {
+	if s == nil {
+		return move{}, fmt.Errorf("%w: it ends before %v", ErrDiverged, step.At)
+	}
+	moves, _ := d.moves(s)
+	for _, mv := range moves {
+		first, last := mv.zone.span(mv.time)
+		if mv.Do == step.Do && mv.Node == step.Node && mv.Link == step.Link && mv.Copy == step.Copy && first <= step.At && step.At <= min(last, far) {
+			mv.Step = step
+			return mv, nil
+		}
+	}
+	return move{}, fmt.Errorf("%w: step %d (%.20q on %v at %v) cannot happen", ErrDiverged, s.depth+1, step.Do, step.Node, step.At)
+}
+
+// gap says that one step is at least so much later than another, which may be less than nothing.
+type gap struct {
+	step, other int
+	least       sim.Time
+}
+
+// realise makes a run of the path to a failure. The search took each step as early as the steps before it allow. The steps after
+// it may need it later: an answer misses its timeout only if the question was slow too.
+func (m *model) realise(path []Step, f *Failure) (*Run, error) {
+	gaps, err := m.gaps(path)
+	if err != nil {
+		return nil, err
+	}
+	steps := slices.Clone(path)
+	for moved := true; moved; { // ends, since the zones have shown that there are such times
+		moved = false
+		for _, g := range gaps {
+			if t := steps[g.other].At + g.least; t > steps[g.step].At {
+				steps[g.step].At, moved = t, true
+			}
+		}
+	}
+	r, err := m.replay(steps)
+	if err == nil && (r.Failure == nil || r.Failure.Name != f.Name) {
+		return nil, fmt.Errorf("%w: %q fell only the first time", ErrDiverged, f.Name)
+	}
+	return r, err
+}
+
+// gaps returns all that the windows of events ask of the times of a path.
+func (m *model) gaps(path []Step) (gaps []gap, err error) {
+	d, s := &driver{model: m}, m.before()
+	defer d.close()
+	for i, step := range path {
+		mv, err := d.find(s, step)
+		if err != nil {
+			return nil, err
+		}
+		gaps = append(gaps, gap{i, max(i-1, 0), 0})
+		for j, e := range s.events {
+			if firstEvent+j == mv.time {
+				gaps = append(gaps, gap{i, e.since, sim.Time(e.window.Min)})
+			}
+			gaps = append(gaps, gap{e.since, i, -sim.Time(e.window.Max)})
+		}
+		s = d.play(s, mv).state
+	}
+	return gaps, nil
+}

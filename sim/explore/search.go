@@ -1,0 +1,150 @@
+package explore
+
+import (
+	"slices"
+
+	"lightcone/sim"
+)
+
+// Search visits the states of a world until a claim falls, a bound is reached, or none is left. The Observers, Limits and
+// Meanwhile of the Config are not used. An error means that there was no search.
+func Search(cfg sim.Config, o Options) (*Result, error) {
+	m, err := newModel(cfg, o)
+	if err != nil {
+		return nil, err
+	}
+	first := run(*m)
+	last := first
+	if m.remembering != 0 && first.exhaustive() {
+		m.byPast, m.dated = true, first.dated
+		last = run(*m)
+	}
+	return conclude(first, last), nil
+}
+
+// search is one search, breadth first.
+type search struct {
+	model
+	Counts
+	traits
+	seen      map[uint64][]*visit // by key: those that no other covers
+	queue     []*visit
+	bytes     int64
+	held      set // properties
+	undecided set // judges
+
+	bound   Bound
+	failure *Failure
+	path    []Step // to the failure
+}
+
+// batch is how many visits are expanded at once. It does not depend on the number of cores, so no result does.
+const batch = 32
+
+func run(m model) *search {
+	s := &search{model: m, seen: map[uint64][]*visit{}, queue: []*visit{{state: m.before()}}}
+	for len(s.queue) > 0 && s.exhaustive() {
+		visits := s.dequeue()
+		expansions := make([]expansion, len(visits))
+		s.Each(len(visits), func(i int) { expansions[i] = s.expand(visits[i]) })
+		for i := 0; i < len(visits) && s.exhaustive(); i++ {
+			s.merge(visits[i], &expansions[i])
+		}
+		if s.traits&readsClocks != 0 && !s.dated { // visits that differ only in the time since the start were taken for one
+			m.dated = true
+			return run(m)
+		}
+		if s.More != nil && len(s.queue) > 0 && s.exhaustive() && !s.More(s.Visits, s.Depth) {
+			s.bound = TimeBound
+		}
+	}
+	s.seen, s.queue = nil, nil
+	return s
+}
+
+// exhaustive reports whether nothing has stopped the search.
+func (s *search) exhaustive() bool { return s.bound == "" && s.failure == nil }
+
+// dequeue returns the next visits, all of one depth.
+func (s *search) dequeue() (visits []*visit) {
+	for ; len(s.queue) > 0 && len(visits) < batch; s.queue = s.queue[1:] {
+		switch v := s.queue[0]; {
+		case v.state == nil:
+		case len(visits) > 0 && v.state.depth > visits[0].state.depth:
+			return visits
+		default:
+			visits = append(visits, v)
+		}
+	}
+	return visits
+}
+
+// merge takes in what follows a visit.
+func (s *search) merge(v *visit, x *expansion) {
+	s.traits |= x.traits
+	s.Depth = max(s.Depth, v.state.depth)
+	deepest := v.state.depth == s.Bounds.Depth
+	s.retire(v)
+	if x.err != nil {
+		s.failure = &Failure{sim.Nondeterminism, runItself, x.err.Error()}
+	}
+	for i := 0; i < len(x.outcomes) && s.exhaustive(); i++ {
+		o := &x.outcomes[i]
+		s.Steps++
+		s.undecided |= o.undecided
+		if o.state != nil {
+			s.held |= o.state.held
+		}
+		switch {
+		case o.failure == nil && o.state == nil:
+			s.bound = PendingBound
+		case o.failure == nil && s.covered(o.state):
+		case deepest:
+			s.bound = DepthBound
+		case o.failure != nil:
+			s.failure, s.path = o.failure, append(v.path(), o.step)
+		case s.Visits == s.Bounds.States:
+			s.bound = StatesBound
+		case s.bytes > s.Bounds.Memory:
+			s.bound = MemoryBound
+		default:
+			s.enqueue(&visit{v, o.step, o.state.zone, o.state.left, o.state})
+		}
+	}
+	if x.bytes > maxExpansion && s.exhaustive() {
+		s.bound = ChoicesBound
+	}
+}
+
+func (s *search) retire(v *visit) {
+	s.bytes -= v.state.open()
+	v.state = nil
+}
+
+// covers reports whether all can follow a visit that can follow its state with another zone and budget.
+func (s *search) covers(v *visit, z zone, left Budget) bool {
+	first := present
+	if s.dated {
+		first = origin
+	}
+	return v.left.covers(left) && v.zone.covers(z, first)
+}
+
+func (s *search) covered(st *state) bool {
+	return slices.ContainsFunc(s.seen[s.key(st)], func(v *visit) bool { return s.covers(v, st.zone, st.left) })
+}
+
+// enqueue adds a visit. A visit that it covers is expanded all the same if it is less deep: shortest runs may go through there.
+func (s *search) enqueue(v *visit) {
+	key := s.key(v.state)
+	others := slices.DeleteFunc(s.seen[key], func(o *visit) bool {
+		covered := s.covers(v, o.zone, o.left)
+		if covered && o.state != nil && o.state.depth == v.state.depth {
+			s.retire(o)
+		}
+		return covered
+	})
+	s.seen[key], s.queue = append(others, v), append(s.queue, v)
+	s.States, s.Visits = len(s.seen), s.Visits+1
+	s.bytes += v.state.kept() + v.state.open()
+}

@@ -1,0 +1,243 @@
+package explore
+
+import (
+	"cmp"
+	"slices"
+
+	"lightcone/sim"
+)
+
+// state is what the search knows of a world between two steps. The world itself is made again when it is needed.
+type state struct {
+	depth  int
+	zone   zone
+	left   Budget
+	nodes  []node
+	events []event // in the order of their labels, which is that of the zone
+	notes  []sim.Event
+
+	down, paused, isolated set    // by the budget
+	stated                 int    // how many of the stated faults have happened
+	held                   set    // properties that have come true
+	past                   uint64 // hash of what counts of the way here: clocks, liars, notes, what properties remember
+}
+
+// node is the state of a node, as hashes.
+type node struct {
+	print   uint64
+	handled uint64 // of all its steps
+	whole   bool   // the print says all
+}
+
+// event is a pending message, timer, write or stated fault.
+type event struct {
+	kind     sim.Kind // sim.Custom for a fault
+	copy     uint8
+	behind   bool // another event must happen first
+	to, from sim.NodeID
+	link     uint64
+
+	content uint64 // hash of what it is
+	label   uint64 // hash of that, and of its place among others
+	since   int    // the step from which its window counts
+	window  Window
+	waits   int // the step at which it found its node paused; 0 for none
+	place   int // in the zone before the latest step
+}
+
+func hash(words ...uint64) (h uint64) {
+	for _, w := range words {
+		h += w + 0x9e3779b97f4a7c15
+		h = (h ^ h>>30) * 0xbf58476d1ce4e5b9
+		h = (h ^ h>>27) * 0x94d049bb133111eb
+		h ^= h >> 31
+	}
+	return h
+}
+
+// before returns the state that the start follows.
+func (m *model) before() *state {
+	return &state{depth: -1, zone: newZone(firstEvent), nodes: make([]node, m.cfg.Nodes), stated: m.initial()}
+}
+
+// visible is a hash of what a property can see.
+func (s *state) visible() uint64 {
+	h := hash(uint64(s.down), uint64(s.paused), uint64(s.isolated), uint64(s.stated))
+	for _, n := range s.nodes {
+		if h = hash(h, n.print); !n.whole {
+			h = hash(h, n.handled)
+		}
+	}
+	return h
+}
+
+// key is a hash of a state without its zone and its budget.
+func (m *model) key(s *state) uint64 {
+	h := hash(s.visible(), s.past, uint64(s.held&(m.eventually|m.ending)))
+	for i := range s.events {
+		h = hash(h, s.events[i].label)
+	}
+	return h
+}
+
+// reached returns the state of the driver's world, in which a move from another state was just taken; nil if too much is pending.
+func (d *driver) reached(from *state, mv move) *state {
+	s := *from
+	s.depth, s.left, s.held = from.depth+1, d.left, from.held|d.held
+	var instant uint64
+	if d.timed() {
+		instant, mv.zone = uint64(mv.At), mv.zone.at(mv.time, mv.At)
+	}
+	d.noteFaults(&s, mv.Step)
+	d.noteNodes(&s, mv, instant)
+	for _, e := range d.notes {
+		s.notes, s.past = append(slices.Clip(s.notes), e), hash(s.past, uint64(e.Node), sim.Fingerprint(e.Value))
+	}
+	if d.byPast && d.shown {
+		s.past = hash(s.past, s.visible(), uint64(mv.Node), instant)
+	}
+	if s.events = d.events(&s, mv.Step); len(s.events) > MaxPending {
+		return nil
+	}
+	d.arrange(s.events)
+	times := append(make([]offset, 0, firstEvent+len(s.events)), offset{from: origin}, offset{from: mv.time})
+	for _, e := range s.events {
+		if e.since == s.depth {
+			times = append(times, after(mv.time, e.window))
+		} else {
+			times = append(times, offset{from: e.place})
+		}
+	}
+	s.zone = mv.zone.of(times)
+	return &s
+}
+
+// noteFaults keeps track of the faults in force.
+func (d *driver) noteFaults(s *state, step Step) {
+	switch step.Do {
+	case Start:
+		s.past = hash(uint64(d.liars), sim.Fingerprint(d.drifts))
+	case Stated:
+		if d.stated[s.stated].Action == (sim.Heal{}) {
+			s.isolated = 0
+		}
+		s.stated++
+	case Crash:
+		s.down |= 1 << step.Node
+	case Pause:
+		s.paused |= 1 << step.Node
+	case Isolate, Rejoin:
+		s.isolated ^= 1 << step.Node
+	}
+	for _, id := range d.Frail {
+		if d.world.View().Up(id) {
+			s.down &^= 1 << id
+		}
+		if !d.world.View().Paused(id) {
+			s.paused &^= 1 << id
+		}
+	}
+}
+
+// noteNodes hashes anew the nodes that a move may have changed.
+func (d *driver) noteNodes(s *state, mv move, instant uint64) {
+	what := hash(sim.Fingerprint(mv.Do), instant)
+	if mv.time >= firstEvent {
+		e := &s.events[mv.time-firstEvent]
+		if what = hash(what, e.label); !d.world.View().Connected(max(e.from, 0), max(e.to, 0)) {
+			what++
+		}
+	}
+	s.nodes = slices.Clone(s.nodes)
+	for i := range s.nodes {
+		if n, id := &s.nodes[i], sim.NodeID(i); mv.Node == id || mv.Node == sim.Nobody {
+			n.handled = hash(n.handled, n.print, what)
+			n.print, n.whole = d.world.Steer().Fingerprint(id)
+		}
+	}
+}
+
+// events returns what is pending after a step, in the order in which it was caused. The state still has the events before it.
+func (d *driver) events(s *state, step Step) []event {
+	pending := d.world.Steer().Pending()
+	if s.stated < len(d.stated) {
+		pending = append(pending, sim.Pending{Kind: sim.Custom, Node: sim.Nobody, From: sim.Nobody, Link: uint64(s.stated), Due: d.stated[s.stated].Time})
+	}
+	list := make([]event, 0, len(pending))
+	for _, p := range pending[:min(len(pending), MaxPending+1)] {
+		i := slices.IndexFunc(s.events, func(e event) bool { return e.link == p.Link && e.copy == p.Copy && e.kind == p.Kind })
+		if i < 0 {
+			list = append(list, event{kind: p.Kind, copy: p.Copy, to: p.Node, from: p.From, link: p.Link, since: s.depth, window: d.window(p, list),
+				content: hash(uint64(p.Kind), uint64(p.Node), uint64(p.From), sim.Fingerprint(p.Value))})
+			continue
+		}
+		e := s.events[i]
+		e.place = firstEvent + i
+		switch {
+		case step.Do == Wait && step.Node == e.to && step.Link == e.link && step.Copy == e.copy:
+			e.waits = s.depth
+			fallthrough
+		case e.waits > 0:
+			e.since, e.window = s.depth, Window{}
+			if d.world.View().Paused(e.to) {
+				e.window.Max = Forever
+			}
+		}
+		list = append(list, e)
+	}
+	return list
+}
+
+// window returns how long an event takes that was just caused.
+func (d *driver) window(p sim.Pending, older []event) Window {
+	length := p.Due.Sub(d.world.Now())
+	switch {
+	case p.Kind == sim.Durable:
+		return *d.Write
+	case p.From == p.Node:
+		return Window{length, length}
+	}
+	w := d.Delay(p.From, p.Node)
+	late := func(e event) bool {
+		return e.from == p.From && e.to == p.Node && e.waits == 0 && e.window.Max == Forever
+	}
+	if length > w.Max || d.FIFO && slices.ContainsFunc(older, late) {
+		w.Max = Forever
+	}
+	return w
+}
+
+// arrange labels events, which are in the order of their causes, and sorts them by their labels: equal states then have equal lists.
+func (m *model) arrange(events []event) {
+	for i := range events {
+		e := &events[i]
+		var ahead, twins uint64
+		for j := range events {
+			o := &events[j]
+			if o.to != e.to {
+				continue
+			}
+			if e.waits > 0 && o.waits > 0 && o.waits < e.waits || j < i && e.waits == 0 && o.waits == 0 && m.queued(o, e) {
+				ahead++
+			}
+			if j < i && e.kind == sim.Timeout && o.content == e.content {
+				twins++ // as sim.Steering.Fingerprint tells timers apart
+			}
+		}
+		e.behind, e.label = ahead > 0, hash(e.content, ahead, twins, uint64(min(e.waits, 1)))
+	}
+	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.label, b.label) })
+}
+
+// queued reports whether two events of one node happen in the order in which they were caused.
+func (m *model) queued(a, b *event) bool {
+	switch {
+	case a.kind != b.kind || a.from != b.from || a.kind == sim.Timeout:
+		return false
+	case a.kind == sim.Durable:
+		return true
+	case a.from == a.to:
+		return !m.cfg.Shuffle
+	}
+	return m.FIFO
+}
