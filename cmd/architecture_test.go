@@ -54,7 +54,7 @@ var floors = [][]string{
 	{"formula", "result", "schematest"},
 	{"grid"},
 	{"scenario"},
-	{"sweep", "hunt", "availability", "topics", "scenariotest"},
+	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
 	{"comparison", "studies", "hunttest"},
 	{"study"},
 	{"the catalogue"},

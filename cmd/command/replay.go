@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/explore"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
@@ -32,6 +33,9 @@ func (c *command) replayFile(name string, asJSON, strict bool) error {
 	data, err := document.ReadFile(name, scenario.MaxReproSize)
 	if err != nil {
 		return err
+	}
+	if explore.IsRepro(data) {
+		return c.replaySteps(name, data, asJSON, strict)
 	}
 	r, err := c.catalog.ReadRepro(name, data)
 	if err != nil {

@@ -1,0 +1,221 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"lightcone/experiments/explore"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	search "lightcone/sim/explore"
+)
+
+// exploring is the flags of explore.
+type exploring struct {
+	explore.Settings
+	bounds    explore.Bounds
+	megabytes int
+	time      time.Duration
+	set       []string
+	out       string
+	json      bool
+}
+
+// budgetFlag is the flag of one kind of fault.
+type budgetFlag struct {
+	name, about string
+	count       *int
+}
+
+func budgetFlags(b *explore.Budget) []budgetFlag {
+	return []budgetFlag{
+		{"crashes", "crashes, each for any time", &b.Crashes},
+		{"pauses", "pauses, each for any time", &b.Pauses},
+		{"partitions", "partitions that cut one server off from the others", &b.Partitions},
+		{"losses", "lost messages", &b.Losses},
+		{"duplicates", "duplicated messages", &b.Duplicates},
+		{"late", "messages that take any time longer than the network allows", &b.Late},
+		{"liars", "Byzantine servers", &b.Liars},
+	}
+}
+
+func (c *command) explore() *cobra.Command {
+	var x exploring
+	cmd := &cobra.Command{
+		Use:   "explore [SCENARIO]",
+		Short: "all runs of a small world: a shortest one that fails, or that none does",
+		Long: `Try every order of messages, timers and writes that the scenario's latencies and clocks allow, with faults up to a budget:
+by default one of each kind that the scenario leaves to chance. The search is breadth first, on all cores. A shortest run that
+fails is written to a directory: a repro to replay, the story and its picture. Begin with 2 to 4 nodes and a short duration.
+
+Exit codes: 0 exhaustive, and nothing fell; 1 something fell; 3 a run did not repeat; 4 a bound was reached.`,
+		Args: oneScenario,
+		RunE: func(cmd *cobra.Command, args []string) error { return c.exploreScenario(cmd, theScenario(args), x) },
+	}
+	f := cmd.Flags()
+	f.SortFlags = false
+	f.StringArrayVar(&x.set, "set", nil, "override a value of the scenario: --set nodes=3 (repeatable)")
+	for _, b := range budgetFlags(&x.Budget) {
+		f.IntVar(b.count, b.name, 0, "in a run at most so many "+b.about)
+	}
+	f.StringArrayVar(&x.One, "one", nil, "also claim that no two nodes have this role at once: --one primary (repeatable)")
+	f.Uint64Var(&x.Seed, "seed", 1, "the seed of what is held fixed, such as the random draws of processes")
+	f.IntVar(&x.bounds.Depth, "depth", search.DefaultDepth, "stop at runs of so many steps")
+	f.IntVar(&x.bounds.States, "states", search.DefaultStates, "stop after so many visits of states")
+	f.IntVar(&x.megabytes, "memory", search.DefaultMemory/1e6, "stop when the states take so many MB; with its garbage the program takes two to three times that")
+	f.DurationVar(&x.time, "time", 0, "stop after this time (the only thing that depends on the machine)")
+	f.BoolVar(&x.Strict, "strict", false, "check that processes keep to the rules (slower, same digest)")
+	f.StringVarP(&x.out, "out", "o", "", "the directory for the results (default out/SCENARIO-explored, if a run fails)")
+	f.BoolVar(&x.json, "json", false, "print one JSON document")
+	return cmd
+}
+
+// validate reports all flags that are out of range.
+func (x *exploring) validate(cmd *cobra.Command) error {
+	var errs []error
+	within := func(name string, got, least int) {
+		if cmd.Flags().Changed(name) && (got < least || got > math.MaxInt32) {
+			errs = append(errs, fmt.Errorf("lightcone: --%s is %d, want %d to %d", name, got, least, math.MaxInt32))
+		}
+	}
+	for _, b := range budgetFlags(&x.Budget) {
+		within(b.name, *b.count, 0)
+	}
+	within("depth", x.bounds.Depth, 1)
+	within("states", x.bounds.States, 1)
+	within("memory", x.megabytes, 1)
+	if cmd.Flags().Changed("time") && x.time <= 0 {
+		errs = append(errs, fmt.Errorf("lightcone: --time is %v, want more than 0s", x.time))
+	}
+	return errors.Join(errs...)
+}
+
+// world returns the world of a scenario, with the scenario's budget where no flag gives one.
+func (x *exploring) world(cmd *cobra.Command, s *scenario.Scenario) (*explore.World, error) {
+	usual := explore.SettingsOf(s).Budget
+	for i, b := range budgetFlags(&x.Budget) {
+		if !cmd.Flags().Changed(b.name) {
+			*b.count = *budgetFlags(&usual)[i].count
+		}
+	}
+	return explore.New(s, x.Settings)
+}
+
+func (c *command) exploreScenario(cmd *cobra.Command, arg string, x exploring) error {
+	if err := x.validate(cmd); err != nil {
+		return usage(cmd, err)
+	}
+	s, _, err := c.catalog.Open(arg, x.set...)
+	if err != nil {
+		return err
+	}
+	dir := cmp.Or(x.out, filepath.Join("out", s.Name+"-explored"))
+	w, err := x.world(cmd, s)
+	if err := errors.Join(err, result.CanSave(dir)); err != nil {
+		return err
+	}
+	found, err := c.exploreWorld(w, x)
+	if err != nil {
+		return err
+	}
+	c.code = exitCode(found.Verdict)
+	var files []result.File
+	if found.Run != nil || x.out != "" {
+		if files, err = found.ResultFiles(); err != nil {
+			return err
+		}
+		if err := uninterrupted(func() error { return result.Save(dir, files) }); err != nil {
+			return err
+		}
+	}
+	if x.json {
+		_, err = c.out.Write(result.Indented(found.Summary(paths(dir, files))))
+		return err
+	}
+	c.explored(found)
+	if found.Run != nil {
+		fmt.Fprintf(c.out, "\nreplay: %s replay %s\n", c.again, filepath.Join(dir, "repro.json"))
+	}
+	if files != nil {
+		c.where(dir, files)
+	}
+	return nil
+}
+
+// exploreWorld searches, and shows how far it is on standard error, if that is a terminal.
+func (c *command) exploreWorld(w *explore.World, x exploring) (*explore.Explored, error) {
+	began, shown, shows := time.Now(), time.Now(), terminal(c.err)
+	if shows {
+		defer fmt.Fprint(c.err, "\r\x1b[K")
+	}
+	x.bounds.Memory = int64(x.megabytes) * 1e6
+	collect(garbageUsual)
+	return w.Explore(x.bounds, func(visits, depth int) bool {
+		if shows && time.Since(shown) >= 200*time.Millisecond {
+			shown = time.Now()
+			fmt.Fprintf(c.err, "\r\x1b[K%s: %d visits, depth %d", w.Scenario.Name, visits, depth)
+		}
+		return x.time == 0 || time.Since(began) < x.time
+	})
+}
+
+// explored prints what an exploration came to.
+func (c *command) explored(e *explore.Explored) {
+	paint := painter(colours(c.out))
+	fmt.Fprintf(c.out, "%s  %s  %s\n\n", e.World.Scenario.Name, paint.verdict(e.Verdict), howItEnded(e))
+	if e.Failure != nil {
+		c.tellSteps(e.Run)
+		fmt.Fprintln(c.out, e.Failure)
+	} else {
+		t := table{}
+		for _, claim := range e.Claims {
+			t.row(claim.Name, paint.verdict(claim.Verdict), claim.Detail)
+		}
+		if len(e.Claims) == 0 {
+			t.row("nothing is claimed, but that no handler panics")
+		}
+		t.print(c.out)
+	}
+	fmt.Fprintf(c.out, "\nstates %d  visits %d  steps tried %d  depth %d\n", e.States, e.Visits, e.Steps, e.Depth)
+	if p := e.Pasts; p != nil {
+		fmt.Fprintf(c.out, "with their pasts, for properties with memory: states %d  visits %d  depth %d\n", p.States, p.Visits, p.Depth)
+	}
+	if varied := e.World.Varied(); len(varied) > 0 {
+		fmt.Fprintf(c.out, "varied: %s\n", strings.Join(varied, ", "))
+	}
+	for _, what := range e.Fixed {
+		fmt.Fprintf(c.out, "fixed: %s\n", what)
+	}
+	for _, what := range e.World.LeftOut {
+		fmt.Fprintf(c.out, "left out: %s\n", what)
+	}
+}
+
+// howItEnded says whether an exploration was exhaustive, or what ended it.
+func howItEnded(e *explore.Explored) string {
+	switch {
+	case e.Run != nil:
+		return "in a shortest run of " + many(len(e.Run.Steps)-1, "step")
+	case e.Exhaustive:
+		return "exhaustive"
+	case e.Bound == "":
+		return "not exhaustive"
+	case e.Bound == search.PendingBound || e.Bound == search.ChoicesBound:
+		return fmt.Sprintf("not exhaustive: a state has too many %s, want fewer nodes or faults", e.Bound)
+	}
+	return fmt.Sprintf("not exhaustive: bounded by --%s", e.Bound)
+}
+
+// tellSteps prints the story of a run, if there is a run.
+func (c *command) tellSteps(r *search.Run) {
+	if r != nil {
+		fmt.Fprintf(c.out, "%s\n\n", strings.Join(r.Story(), "\n"))
+	}
+}

@@ -1,0 +1,61 @@
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/check"
+	search "lightcone/sim/explore"
+)
+
+// alone is the claim that no two nodes show a role at once.
+func alone(role string) sim.Property {
+	return sim.Property{Name: "one " + role, Check: func(v sim.View) error {
+		if ids := v.Holders(role); len(ids) > 1 {
+			return fmt.Errorf("%v and %v are both %s", ids[0], ids[1], role)
+		}
+		return nil
+	}}
+}
+
+// ofClients reports whether a note is part of the history of clients.
+func ofClients(note any) bool {
+	switch note.(type) {
+	case kv.Invoked, kv.Returned:
+		return true
+	}
+	return false
+}
+
+// judge makes a check of the history so far. One operation is before another if the steps have it so, also within an instant.
+func judge(c check.Check, o check.Options, nodes int) search.Judge {
+	return search.Judge{Name: c.Name, Check: func(notes []sim.Event) error {
+		ranked := slices.Clone(notes)
+		for i := range ranked {
+			ranked[i].Time = sim.Time(i + 1)
+		}
+		r := c.Run(history(ranked, nodes), o)
+		if r.Verdict == check.Holds {
+			return nil
+		}
+		if r.Verdict != check.Violated {
+			return search.ErrUndecided
+		}
+		if timed := c.Run(history(notes, nodes), o); timed.Verdict == check.Violated {
+			r = timed // whose words have the times of the run
+		}
+		return errors.New(r.Detail)
+	}}
+}
+
+func history(notes []sim.Event, nodes int) check.History {
+	r := kv.NewRecorder()
+	r.Observe(&sim.Event{ID: 1, Kind: sim.Init, Node: sim.NodeID(nodes - 1)}) // by which it numbers the lives of clients
+	for i := range notes {
+		r.Observe(&notes[i])
+	}
+	return r.History(sim.Never)
+}

@@ -1,0 +1,75 @@
+package explore_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/experiments/explore"
+	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/generals"
+	"lightcone/protocols/primarybackup"
+	"lightcone/sim"
+)
+
+func open(t *testing.T, file string, sets ...string) *scenario.Scenario {
+	t.Helper()
+	catalog, err := scenario.NewCatalog([]declare.Protocol{generals.Protocol(), primarybackup.Protocol()}, nil)
+	require.NoError(t, err)
+	s, _, err := catalog.Open(file, sets...)
+	require.NoError(t, err)
+	return s
+}
+
+func explored(t *testing.T, s *scenario.Scenario, b explore.Budget, one ...string) *explore.Explored {
+	t.Helper()
+	w, err := explore.New(s, explore.Settings{Seed: 1, Budget: b, One: one})
+	require.NoError(t, err)
+	e, err := w.Explore(explore.Bounds{}, nil)
+	require.NoError(t, err)
+	return e
+}
+
+// Lamport, Shostak and Pease (1982): one liar is too many for three generals, unless they sign. The page has the four.
+func TestGenerals(t *testing.T) {
+	liar := explore.Budget{Liars: 1}
+	three := explored(t, open(t, "generals.yaml"), liar)
+	require.ErrorContains(t, three.Err(), "IC2")
+	require.Len(t, three.Run.Steps, 1+7, "the order, its two arrivals, two ends of round 1, the loyal relay, a decision")
+	require.NoError(t, explored(t, open(t, "generals.yaml", "params.signatures=true"), liar).Err())
+}
+
+// A slow general's relay comes too late for a fast one if 40ms/(1-rho) + 14ms >= 70ms/(1+rho): from rho = 0.1483 on.
+func TestRoundsNeedClocks(t *testing.T) {
+	require.NoError(t, explored(t, open(t, "generals.yaml", "clocks.drift=uniform(-148000ppm, 148000ppm)"), explore.Budget{}).Err())
+	require.Equal(t, sim.Violation, explored(t, open(t, "generals.yaml", "clocks.drift=uniform(-149000ppm, 149000ppm)"), explore.Budget{}).Verdict)
+}
+
+func TestNaiveFailover(t *testing.T) {
+	s := open(t, "naive.yaml")
+	require.NoError(t, explored(t, s, explore.Budget{Losses: 1}, "primary").Err(), "a timeout spans two heartbeats")
+	split := explored(t, s, explore.Budget{Losses: 2}, "primary")
+	require.ErrorContains(t, split.Err(), "n0 and n1 are both primary")
+	require.Len(t, split.Run.Steps, 1+8, "a heartbeat and its answer, two ticks of each, the timeout, the promotion")
+	require.Equal(t, "43deb19c3cab956c", scenario.Hex(split.Run.Digest), "pins what the steps of a repro mean")
+}
+
+func TestWhatBecomesOfAScenario(t *testing.T) {
+	s := open(t, "naive.yaml", "network.loss=0.1", "network.reorder={share: 0.1, by: 20ms}", "disk.latency=exponential(mean=1ms)",
+		"faults=[{kind: crash, up: 50ms, down: 10ms}, {kind: pause, at: 5ms, node: 0}, {kind: rot, at: 5ms, node: 0}]")
+	w, err := explore.New(s, explore.SettingsOf(s))
+	require.NoError(t, err)
+	require.Equal(t, []string{"messages take 1ms to 25ms", "writes take 0s or longer", "up to 1 crash", "up to 1 loss"}, w.Varied())
+	require.Equal(t, []sim.Fault{sim.Schedule{{Time: 5e6, Action: sim.Pause{}}}}, w.Config.Faults)
+	require.Equal(t, []string{`the fault "rot n0"`}, w.LeftOut)
+}
+
+func TestThePageShowsTheScenarios(t *testing.T) {
+	page, err := os.ReadFile("README.md")
+	require.NoError(t, err)
+	for _, file := range []string{"generals.yaml", "naive.yaml"} {
+		require.Contains(t, string(page), open(t, file).Source())
+	}
+}

@@ -1,0 +1,119 @@
+package explore
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	search "lightcone/sim/explore"
+	"lightcone/sim/trace"
+)
+
+// Explored is what an exploration came to.
+type Explored struct {
+	*search.Result
+	World *World
+}
+
+// Explore searches the world on all cores. More is asked now and then whether there is time to go on, and may be nil.
+func (w *World) Explore(b Bounds, more func(visits, depth int) bool) (*Explored, error) {
+	o := w.Options
+	o.Bounds, o.More, o.Each = b, more, onAllCores
+	r, err := search.Search(w.Config, o)
+	if err != nil {
+		return nil, err
+	}
+	if r.Run != nil {
+		h := &r.Run.Trace.Header
+		h.Scenario, h.Title, h.Lanes = w.Scenario.Name, w.Scenario.About, w.Scenario.Lanes()
+	}
+	return &Explored{r, w}, nil
+}
+
+func onAllCores(n int, do func(int)) {
+	var taken atomic.Int64
+	work := func() {
+		for i := int(taken.Add(1)); i <= n; i = int(taken.Add(1)) {
+			do(i - 1)
+		}
+	}
+	var others sync.WaitGroup
+	for range min(n, runtime.GOMAXPROCS(0)) - 1 {
+		others.Go(work)
+	}
+	work()
+	others.Wait()
+}
+
+// Summary is an exploration as one JSON document.
+type Summary struct {
+	Scenario string `json:"scenario"`
+	Version  string `json:"version"`
+	Settings
+	Verdict    string       `json:"verdict"`
+	Exhaustive bool         `json:"exhaustive"`
+	Bound      search.Bound `json:"bound"` // "" if none was reached
+	search.Counts
+	Pasts    *search.Counts          `json:"pasts,omitempty"` // the second search, for properties with memory
+	Verdicts []result.SummaryVerdict `json:"verdicts"`
+	Varied   []string                `json:"varied"`
+	Fixed    []string                `json:"fixed"`
+	LeftOut  []string                `json:"left_out"`
+	Failure  string                  `json:"failure,omitempty"`
+	Length   int                     `json:"length,omitempty"` // of the failing run, in steps
+	Digest   string                  `json:"digest,omitempty"`
+	Story    []string                `json:"story,omitempty"`
+	Files    []string                `json:"files"`
+}
+
+// Summary returns the account of the exploration; files are the names of its files.
+func (e *Explored) Summary(files []string) *Summary {
+	list := func(texts []string) []string { return append([]string{}, texts...) }
+	s := &Summary{Scenario: e.World.Scenario.Name, Version: scenario.Version, Settings: e.World.Settings, Verdict: e.Verdict.String(),
+		Exhaustive: e.Exhaustive, Bound: e.Bound, Counts: e.Counts, Pasts: e.Pasts, Verdicts: []result.SummaryVerdict{},
+		Varied: list(e.World.Varied()), Fixed: list(e.Fixed), LeftOut: list(e.World.LeftOut), Files: list(files)}
+	for _, c := range e.Claims {
+		s.Verdicts = append(s.Verdicts, result.SummaryVerdict{Name: c.Name, Verdict: c.Verdict.String(), Detail: c.Detail})
+	}
+	if e.Failure != nil {
+		s.Failure = e.Failure.String()
+	}
+	if e.Run != nil {
+		s.Length, s.Digest, s.Story = len(e.Run.Steps)-1, scenario.Hex(e.Run.Digest), e.Run.Story()
+	}
+	return s
+}
+
+// ResultFiles returns the scenario, the files of the failing run if there is one, the summary and the manifest.
+func (e *Explored) ResultFiles() ([]result.File, error) {
+	s := e.World.Scenario
+	files := []result.File{{Name: "scenario.yaml", Data: []byte(s.Source())}}
+	for _, a := range s.Files() {
+		files = append(files, result.File{Name: a.Name, Data: []byte(a.Text)})
+	}
+	if r := e.Run; r != nil {
+		files = append(files, result.File{Name: "repro.json", Data: result.Indented(e.World.repro(r))},
+			result.File{Name: "story.txt", Data: fmt.Appendf(nil, "%s\n%v\n", strings.Join(r.Transcript(), "\n"), r.Failure)})
+		for _, format := range []string{"jsonl", "svg", "html"} {
+			var b bytes.Buffer
+			if err := trace.Write(&b, r.Trace, format, r.Picture()); err != nil {
+				return nil, fmt.Errorf("explore: trace.%s: %w", format, err)
+			}
+			files = append(files, result.File{Name: "trace." + format, Data: b.Bytes()})
+		}
+	}
+	summary := e.Summary(append(result.Names(files), "summary.json", result.ManifestName))
+	files = append(files, result.File{Name: "summary.json", Data: result.Indented(summary)})
+	m := result.Manifest{Format: result.ManifestFormat, Version: scenario.Version, Scenario: s.Name, Seed: summary.Seed,
+		Set: append([]string{}, s.Set()...), Digest: summary.Digest}
+	for _, f := range files {
+		m.Files = append(m.Files, result.ManifestFile{Name: f.Name, Bytes: len(f.Data), SHA256: fmt.Sprintf("%x", sha256.Sum256(f.Data))})
+	}
+	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(m)}), nil
+}

@@ -1,0 +1,194 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+	"lightcone/sim/check"
+	search "lightcone/sim/explore"
+)
+
+type (
+	// Budget is how many faults of each kind one run has at most.
+	Budget = search.Budget
+	// Bounds end a search that is not exhaustive.
+	Bounds = search.Bounds
+)
+
+// Settings are what an exploration has beside its scenario.
+type Settings struct {
+	Seed   uint64   `json:"seed"` // of what is not explored: the draws of processes, the offsets of clocks
+	Budget Budget   `json:"budget"`
+	One    []string `json:"one,omitempty"` // roles of which it is claimed that no two nodes have them at once
+	Strict bool     `json:"strict,omitempty"`
+}
+
+// SettingsOf returns seed 1, and a budget of one fault of each kind that the scenario leaves to chance.
+func SettingsOf(s *scenario.Scenario) Settings {
+	var b Budget
+	for _, f := range s.Faults {
+		if n := share(&b, f.Kind); n != nil && f.At == nil {
+			*n = 1
+		}
+	}
+	n := &s.Network
+	lossy := n.Loss != nil && *n.Loss > 0 || n.Bursts != nil && n.Bursts.Loss > 0 || n.Corrupt != nil && n.Corrupt.Share > 0
+	if lossy && (n.Timing == nil || n.Timing.EarlyLoss) {
+		b.Losses = 1
+	}
+	if n.Duplicate != nil && *n.Duplicate > 0 {
+		b.Duplicates = 1
+	}
+	return Settings{Seed: 1, Budget: b}
+}
+
+// share returns the part of a budget that stands for a kind of fault; nil if none does.
+func share(b *Budget, kind string) *int {
+	return map[string]*int{"crash": &b.Crashes, "pause": &b.Pauses, "partition": &b.Partitions, "isolate": &b.Partitions,
+		"omit-send": &b.Losses, "omit-receive": &b.Losses, "lie": &b.Liars}[kind]
+}
+
+// World is a scenario, ready to be explored.
+type World struct {
+	Scenario *scenario.Scenario
+	Settings Settings
+	Config   sim.Config
+	Options  search.Options
+	LeftOut  []string // what the scenario has and the exploration has not, in words
+}
+
+// New returns the world of a scenario.
+func New(s *scenario.Scenario, set Settings) (*World, error) {
+	if n := s.Population(); n > search.MaxNodes {
+		return nil, fmt.Errorf("explore: %s has %d nodes, want at most %d, and better 2 to 5", s.Name, n, search.MaxNodes)
+	}
+	stated := *s
+	stated.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f scenario.Fault) bool { return f.At == nil })
+	stated.Domains, stated.Budget, stated.Availability = nil, nil, nil
+	if set.Budget.Duplicates > 0 {
+		stated.Network.Duplicate = new(document.Probability) // clients rely on a network without the key to make none
+	}
+	p, err := stated.Plan(set.Seed)
+	if err != nil {
+		return nil, err
+	}
+	delay, err := delays(s)
+	if err != nil {
+		return nil, err
+	}
+	write := window(s.Disk.Latency)
+	w := &World{Scenario: s, Settings: set, Config: p.Config, Options: search.Options{
+		Budget: set.Budget, Delay: func(from, to sim.NodeID) search.Window { return delay[from][to] }, FIFO: s.Network.FIFO,
+		Write: &write, Fates: fates(&s.Disk), Drift: drifts(&s.Clocks), Noted: ofClients,
+	}}
+	w.Config.Strict = set.Strict
+	for id := range sim.NodeID(s.NodeCount()) {
+		w.Options.Frail = append(w.Options.Frail, id)
+	}
+	w.takeFaults(p)
+	w.takeChecks(p)
+	w.noteTheRest()
+	return w, w.claimRoles()
+}
+
+func (w *World) leaveOut(so bool, what string) {
+	if so && !slices.Contains(w.LeftOut, what) {
+		w.LeftOut = append(w.LeftOut, what)
+	}
+}
+
+func (w *World) takeFaults(p *scenario.Plan) {
+	var list sim.Schedule
+	for _, e := range p.Faults {
+		if search.Allowed(e.Action) {
+			list = append(list, e)
+		} else {
+			w.leaveOut(true, fmt.Sprintf("the fault %q", e.Action))
+		}
+	}
+	w.Config.Faults = []sim.Fault{list}
+	for _, f := range w.Scenario.Faults {
+		if f.At == nil {
+			w.leaveOut(share(&Budget{}, f.Kind) == nil, "faults of kind "+f.Kind)
+			w.leaveOut(f.Node != nil || f.Nodes != nil, "whom drawn faults befall: the budget is for all servers")
+		}
+	}
+}
+
+func (w *World) takeChecks(p *scenario.Plan) {
+	options := check.Options{RealTime: slices.Contains(p.Instance.Promises, "linearizable")}
+	for _, c := range p.HistoryChecks() {
+		if c.Name == "convergence" || c.Name == "effects-once" {
+			w.leaveOut(true, "the check "+c.Name+", which needs replicas that have settled")
+		} else {
+			w.Options.Judges = append(w.Options.Judges, judge(c, options, w.Config.Nodes))
+		}
+	}
+}
+
+func (w *World) noteTheRest() {
+	s, n := w.Scenario, &w.Scenario.Network
+	w.leaveOut(s.Clients != nil && s.Checks == nil || slices.Contains(s.Checks, scenario.CheckProgress), "the check "+scenario.CheckProgress)
+	w.leaveOut(s.Domains != nil, "domains")
+	w.leaveOut(s.Budget != nil, "the scenario's own budget")
+	w.leaveOut(len(s.Clocks.Steps) > 0, "clocks.steps")
+	w.leaveOut(n.Bandwidth != nil, "network.bandwidth")
+	w.leaveOut(n.Corrupt != nil && n.Corrupt.Undetected > 0, "network.corrupt.undetected")
+	w.leaveOut(n.Timing != nil && n.Timing.GST != nil, "that the network is faster after gst: any message may take gst + delta")
+}
+
+func (w *World) claimRoles() error {
+	var roles []string
+	for _, p := range w.Scenario.Catalog().Protocols() {
+		if p.Name == w.Scenario.Protocol {
+			roles = p.Roles
+		}
+	}
+	for _, role := range w.Settings.One {
+		if len(roles) == 0 {
+			return fmt.Errorf("explore: the role is %q, want none: %s declares no roles", role, w.Scenario.Protocol)
+		}
+		if !slices.Contains(roles, role) {
+			return fmt.Errorf("explore: the role is %q, want %s", role, document.OneOf(role, roles))
+		}
+		w.Config.Properties = append(w.Config.Properties, alone(role))
+	}
+	return nil
+}
+
+// Varied says in words what differs from run to run.
+func (w *World) Varied() (list []string) {
+	if n := w.Config.Nodes; n > 1 {
+		all := w.Options.Delay(0, 1)
+		for i := range n * n {
+			if from, to := sim.NodeID(i/n), sim.NodeID(i%n); from != to {
+				link := w.Options.Delay(from, to)
+				all = search.Window{Min: min(all.Min, link.Min), Max: max(all.Max, link.Max)}
+			}
+		}
+		list = append(list, fmt.Sprintf("messages take %v", all))
+	}
+	if w.Options.Write.Max > 0 {
+		list = append(list, fmt.Sprintf("writes take %v", w.Options.Write))
+	}
+	upTo := func(n int, one, many string) {
+		if n == 1 {
+			many = one
+		}
+		if n > 0 {
+			list = append(list, fmt.Sprintf("up to %d %s", n, many))
+		}
+	}
+	b := w.Settings.Budget
+	upTo(b.Crashes, "crash", "crashes")
+	upTo(b.Pauses, "pause", "pauses")
+	upTo(b.Partitions, "server cut off", "servers cut off")
+	upTo(b.Losses, "loss", "losses")
+	upTo(b.Duplicates, "duplicate", "duplicates")
+	upTo(b.Late, "late message", "late messages")
+	upTo(b.Liars, "liar", "liars")
+	return list
+}
