@@ -53,18 +53,21 @@ type joint struct{ state, op int32 }
 
 // newKeySpace reads a key's history, and returns the items of a search through it.
 func newKeySpace(h History, ops []int32) (*keySpace, []item) {
-	k := newEmptySpace(h)
+	k := newEmptySpace(h, len(ops))
 	k.read(ops)
 	k.decode()
 	return k, k.items(k.sightings())
 }
 
-func newEmptySpace(h History) *keySpace {
-	return &keySpace{h: h, since: beginning, number: map[string]int32{}, text: []string{"", ""}, writers: map[string]int32{}, written: map[string]int{}, joined: map[joint]int32{}}
+// newEmptySpace has room for so many operations, if about half of them write.
+func newEmptySpace(h History, ops int) *keySpace {
+	return &keySpace{h: h, since: beginning, number: make(map[string]int32, ops/3), text: []string{"", ""},
+		writers: make(map[string]int32, ops/2), written: make(map[string]int, ops/2), joined: map[joint]int32{}}
 }
 
 // read takes in all operations that can have had an effect or a result.
 func (k *keySpace) read(ops []int32) {
+	k.ops, k.observed = slices.Grow(k.ops, len(ops)), slices.Grow(k.observed, len(ops)/2)
 	for _, i := range ops {
 		if o := &k.h[i]; o.Outcome == OK || o.Outcome == Unknown && o.Op.Kind != Get {
 			k.ops = append(k.ops, i)
@@ -125,10 +128,23 @@ func (k *keySpace) decode() {
 	k.unique = k.unique && ok
 }
 
+// accounted reports whether all that was read is certainly made of what was written.
+func (k *keySpace) accounted() bool {
+	w := written{values: k.writers}
+	if k.appends && k.unique {
+		w.code = k.code
+	}
+	return !slices.ContainsFunc(k.ops, func(i int32) bool {
+		o := &k.h[i]
+		return o.Op.Kind == Get && o.Result.Found && !w.possible(o.Result.Value)
+	})
+}
+
 // items makes the items of a search. What need not be searched is left out: operations of unknown outcome that nobody
 // can have noticed.
 func (k *keySpace) items(seen map[string]sim.Time) []item {
-	var items []item
+	items := make([]item, 0, len(k.ops))
+	k.acts, k.from = slices.Grow(k.acts, len(k.ops)), slices.Grow(k.from, len(k.ops))
 	twins := map[act]int32{}
 	for _, i := range k.ops {
 		o := &k.h[i]
@@ -302,10 +318,3 @@ func (k *keySpace) early(state int32) bool {
 
 // trap implements space: if all that changes the value appends to it, one that matters no more never will again.
 func (k *keySpace) trap(state int32) bool { return state == unseen && !k.covers && !k.deletes }
-
-// linearize looks for a linearization of the operations on one key.
-func linearize(h History, ops []int32, budget int64) (finding, *search) {
-	k, items := newKeySpace(h, ops)
-	s := newSearch(k, items, missing, budget)
-	return s.run(), s
-}

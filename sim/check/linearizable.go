@@ -112,10 +112,12 @@ func (j *judge) decide(ops []int32) Verdict {
 		bad, _ := l.decide()
 		return verdict(bad == nil)
 	}
-	if j.impossible(ops) != noOp {
+	k, items := newKeySpace(j.h, ops)
+	if !k.accounted() && j.impossible(ops) != noOp {
 		return Violated
 	}
-	f, s := linearize(j.h, ops, j.budget)
+	s := newSearch(k, items, missing, j.budget)
+	f := s.run()
 	j.steps += s.steps
 	if f == outOfBudget && j.wide {
 		if _, bad := newWindows(j, ops).find(); bad {
@@ -227,7 +229,7 @@ type written struct {
 }
 
 func newWritten(h History, ops []int32) *written {
-	w := &written{values: map[string]int32{}}
+	w := &written{values: make(map[string]int32, len(ops)/2)}
 	appends := false
 	for _, i := range ops {
 		if o := &h[i]; o.Outcome != Failed && o.Op.Kind.Writes() && o.Op.Kind != Delete {
@@ -254,7 +256,8 @@ func (w *written) possible(s string) bool {
 	case w.free:
 		return true
 	case w.code != nil:
-		_, ok := w.code.split(s, nil)
+		var few [8]string
+		_, ok := w.code.split(s, few[:0])
 		return ok
 	}
 	_, ok := w.values[s]

@@ -239,3 +239,10 @@ func anyOrder(h History, before func(a, b *Operation) bool) bool {
 	}
 	return try(0, map[string]register{})
 }
+
+// linearize looks for a linearization of the operations on one key.
+func linearize(h History, ops []int32, budget int64) (finding, *search) {
+	k, items := newKeySpace(h, ops)
+	s := newSearch(k, items, missing, budget)
+	return s.run(), s
+}

@@ -99,6 +99,7 @@ func newSearch(sp space, items []item, start int32, budget int64) *search {
 	for _, anchor := range [...]int32{s.closed(), s.open()} {
 		s.next[anchor], s.prev[anchor] = anchor, anchor
 	}
+	s.events = make([]event, 0, 2*n)
 	open := int32(0)
 	for i := range items {
 		s.events = append(s.events, event{items[i].call, int32(i), false})

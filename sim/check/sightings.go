@@ -9,7 +9,7 @@ import (
 
 // sightings returns, for each value that shows that its write took effect, the time by which it had.
 func (k *keySpace) sightings() map[string]sim.Time {
-	e := eye{k: k, seen: map[string]sim.Time{}}
+	e := eye{k: k, seen: make(map[string]sim.Time, len(k.observed))}
 	reads := slices.Clone(k.ops)
 	slices.SortStableFunc(reads, func(a, b int32) int { return compareTime(k.h[a].Return, k.h[b].Return) })
 	for again := true; again; {

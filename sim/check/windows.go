@@ -162,7 +162,7 @@ func (w *windows) space(win window, part History) (*keySpace, []item) {
 	for i := range all {
 		all[i] = int32(i)
 	}
-	k := newEmptySpace(part)
+	k := newEmptySpace(part, len(all))
 	k.since = win.from
 	k.read(all)
 	k.appends, k.unique, k.code = w.whole.appends, w.whole.unique, w.whole.code
