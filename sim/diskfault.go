@@ -151,11 +151,11 @@ func (a Backup) Apply(c *Control) {
 
 // disk is what is durable: values and, in strict mode, their fingerprints.
 type disk struct {
-	data   map[string]any
+	data   shelf
 	prints map[string]uint64
 }
 
-func (d disk) clone() disk { return disk{maps.Clone(d.data), maps.Clone(d.prints)} }
+func (d disk) clone() disk { return disk{d.data.clone(), maps.Clone(d.prints)} }
 
 func (c *Control) replaceDisk(id NodeID, a Action, d disk) {
 	c.w.node(id)
@@ -173,10 +173,10 @@ func (a Rot) Apply(c *Control) {
 	st := &w.coldOf(a.Node).store
 	r := NewRand(w.cfg.Seed, forCondition, rotting, uint64(a.Node), uint64(w.now), hashName(a.Key))
 	key := a.Key
-	if keys := slices.Sorted(maps.Keys(st.data)); key == "" && len(keys) > 0 {
+	if keys := slices.Sorted(maps.Keys(st.data.contents())); key == "" && len(keys) > 0 {
 		key = keys[r.IntN(len(keys))]
 	}
-	v, ok := st.data[key]
+	v, ok := st.data.get(key)
 	if !ok {
 		return
 	}

@@ -24,7 +24,7 @@ func (w *World) Fork(observers ...Observer) (*World, error) {
 	for _, o := range observers {
 		f.observer = append(f.observer, newWatcher(o))
 	}
-	f.env, f.current = Env{}, nil
+	f.env, f.current, f.shared = Env{}, nil, nil
 	f.cfg.Meanwhile = nil
 	f.schedulePause()
 	f.queue = w.queue.clone()
@@ -83,7 +83,7 @@ func (w *World) cloneNode(id NodeID, x *cold) error {
 		c.server.queue = slices.Clone(x.server.queue)
 		c.store.flight, c.store.ghosts = slices.Clone(x.store.flight), slices.Clone(x.store.ghosts)
 		c.store.stalled = slices.Clone(x.store.stalled)
-		c.store.data, c.store.prints = maps.Clone(x.store.data), maps.Clone(x.store.prints)
+		c.store.data, c.store.prints = x.store.data.clone(), maps.Clone(x.store.prints)
 		if k, ok := x.clock.(ClockCloner); ok {
 			c.clock = k.CloneClock()
 			c.waller, _ = c.clock.(Waller)

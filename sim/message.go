@@ -33,7 +33,11 @@ func (w *World) launch(i uint32, from, to NodeID) {
 	}
 	copies := w.network.Route(w.copies[:0], p, &w.rand)
 	if len(copies) == 1 && copies[0].Cause == Delivered && copies[0].Altered == nil && copies[0].Delay >= 0 {
-		w.schedule(i, s, copies[0].Delay)
+		if w.cfg.Shuffle || w.queue.radix != nil {
+			w.schedule(i, s, copies[0].Delay)
+		} else { // the same without a call
+			w.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.rank(i)})
+		}
 		return
 	}
 	w.scatter(i, copies)

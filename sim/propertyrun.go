@@ -25,55 +25,69 @@ func (w *World) check(touched NodeID) {
 	}
 	w.blame(Nobody)
 	w.touched = touched
+	w.rounds++
 	changed := w.versions == nil || w.changed(touched)
-	for i := range w.props {
+	i := 0
+	if !changed {
+		i = w.restless
+	}
+	for ; i < len(w.props); i++ {
 		p := &w.props[i]
-		if p.held || p.OnChange && !changed {
+		if p.held || !changed && p.OnChange {
 			continue
 		}
-		err := p.Check(View{w})
-		if err != nil {
-			p.why = err
-		}
-		if (err != nil) != (p.Mode == Always) {
-			continue
-		}
-		p.held, p.event, p.at = true, w.records, w.now
-		if p.Mode == Always {
-			w.err = w.newError(Violation, fmt.Sprintf("property %q fell: %v", p.Name, err), Nobody)
-			w.err.Cause, w.over = err, true
+		if err := p.Check(View{w}); (err != nil || p.Mode != Always) && w.settle(p, err) {
 			return
 		}
-		p.why = nil
-		w.over = w.over || p.Ends
 	}
+}
+
+// settle takes down what the check of a property said, and reports whether the property fell.
+func (w *World) settle(p *propertyRun, err error) (fell bool) {
+	p.why = err
+	if (err != nil) != (p.Mode == Always) {
+		return false
+	}
+	p.held, p.event, p.at = true, w.records, w.now
+	if p.Mode == Always {
+		w.err = w.newError(Violation, fmt.Sprintf("property %q fell: %v", p.Name, err), Nobody)
+		w.err.Cause, w.over = err, true
+		return true
+	}
+	w.over = w.over || p.Ends
+	return false
 }
 
 // version is that of a process, with its incarnation from 1; the zero version is that of none.
 type version struct {
-	incarnation uint32
+	of          Versioned // nil: the process is not
 	number      uint64
+	incarnation uint32
+	wrapped     bool // what is inside may be another process at any step
 }
 
 // changed reports whether a step may have changed something that a property with OnChange is about, and takes note of it.
 func (w *World) changed(touched NodeID) bool {
-	if touched == Nobody {
+	if touched == Nobody || w.nodes[touched].status&statusUp == 0 {
 		return true
 	}
-	p := View{w}.Process(touched)
-	if p == nil {
-		return true
+	n, v := &w.nodes[touched], &w.versions[touched]
+	started := v.incarnation != n.incarnation+1
+	if started || v.wrapped {
+		p := View{w}.Process(touched)
+		if p == nil {
+			return true
+		}
+		v.of, _ = p.(Versioned)
+		_, v.wrapped = n.proc.(Wrapper)
+		v.incarnation = n.incarnation + 1
 	}
-	v, ok := p.(Versioned)
-	if !ok {
+	if v.of == nil {
 		return false
 	}
-	now := version{w.nodes[touched].incarnation + 1, v.Version()}
-	if w.versions[touched] == now {
-		return false
-	}
-	w.versions[touched] = now
-	return true
+	was := v.number
+	v.number = v.of.Version()
+	return started || v.number != was
 }
 
 // result says how the property fared in a world.

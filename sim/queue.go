@@ -75,7 +75,7 @@ func (q *queue) grow(n int, now Time) {
 
 // tournament is a winner tree: nodes[size+s] is the key of slot s, never if it has none, and nodes[i] the less of
 // nodes[2i] and nodes[2i+1], so that nodes[1] is the least of all. A change of one leaf replays its path to the root,
-// without a branch that depends on the keys. (Knuth, The Art of Computer Programming, volume 3, section 5.4.1.)
+// without a branch that depends on who wins. (Knuth, The Art of Computer Programming, volume 3, section 5.4.1.)
 type tournament struct {
 	nodes []key
 	size  uint32 // leaves, a power of two
@@ -109,25 +109,44 @@ func (t *tournament) clone() tournament {
 	return tournament{nodes: append([]key(nil), t.nodes...), size: t.size}
 }
 
-// set gives slot s the key k and replays its matches.
+// set gives slot s the key k and replays its matches. Times alone decide them until two are equal: a match then waits for
+// the one before it by two instructions.
 func (t *tournament) set(s uint32, k key) {
 	nodes := t.nodes
-	i := t.size + s
-	nodes[i] = k
+	i := uint(t.size + s)
+	for ; i > 1; i >>= 1 {
+		nodes[i] = k
+		o := nodes[i^1]
+		if o.time == k.time {
+			replay(nodes, i, k)
+			return
+		}
+		if o.time < k.time {
+			k = o
+		}
+	}
+	nodes[1] = k
+}
+
+// replay plays the matches above node i, which has the key k, by times and ranks.
+func replay(nodes []key, i uint, k key) {
 	for i > 1 {
 		o := nodes[i^1]
 		_, b := bits.Sub64(o.rank, k.rank, 0)
 		_, b = bits.Sub64(o.time, k.time, b)
-		m := -b // all ones if o < k
-		k.time ^= (k.time ^ o.time) & m
-		k.rank ^= (k.rank ^ o.rank) & m
+		if b != 0 { // o < k
+			k = o
+		}
 		i >>= 1
 		nodes[i] = k
 	}
 }
 
 // remove takes slot s out.
-func (t *tournament) remove(s uint32) { t.set(s, never) }
+func (t *tournament) remove(s uint32) {
+	t.nodes[t.size+s] = never
+	replay(t.nodes, uint(t.size+s), never) // not set: empty leaves tie
+}
 
 // radixHeap is a monotone priority queue: no key is pushed before the last one popped. Bucket b > 0 holds keys whose
 // time differs from the last popped one first in bit b-1; bucket 0 those of that very time. Each key moves down at most

@@ -8,16 +8,22 @@ func (w *World) note(id NodeID, v any) {
 	if w.cfg.Strict {
 		w.content.add(uint64(uint32(id)), fingerprint(v), uint64(w.now))
 	}
-	w.mark(Event{Kind: Note, Node: id, Value: v})
+	if w.tally(Note, id, 0); w.wants(Note) {
+		w.tell(Event{Kind: Note, Node: id, Value: v})
+	}
 }
 
 // mark numbers, digests and tells a record that is not part of a message's way.
 func (w *World) mark(e Event) {
-	w.records++
-	w.digest.add(uint64(w.now), uint64(e.Kind)<<56|uint64(uint32(e.Node)), uint64(e.Step)^e.Link)
-	if w.wants(e.Kind) {
+	if w.tally(e.Kind, e.Node, uint64(e.Step)^e.Link); w.wants(e.Kind) {
 		w.tell(e)
 	}
+}
+
+// tally numbers and digests such a record. Frequent ones are made into an Event only if somebody wants them.
+func (w *World) tally(k Kind, id NodeID, detail uint64) {
+	w.records++
+	w.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
 }
 
 // tell completes a record and shows it to the observers, who do not keep it: it is the same one all the time.

@@ -55,6 +55,12 @@ func (s *slot) message() any {
 	return s.value
 }
 
+// delivery and origin are what the digest takes of the delivery of the message in a slot.
+func (s *slot) delivery() uint64 {
+	return uint64(Deliver)<<56 | uint64(s.copy)<<48 | uint64(uint32(s.to))
+}
+func (s *slot) origin() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
+
 // rank returns the next place in the order of causation, for slot i.
 func (w *World) rank(i uint32) uint64 {
 	w.seq++

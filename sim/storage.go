@@ -4,7 +4,7 @@ import "fmt"
 
 // storage is a node's durable state and the writes on their way to it.
 type storage struct {
-	data    map[string]any
+	data    shelf
 	prints  map[string]uint64 // strict: the fingerprints of data
 	flight  []write           // in the order of issue
 	written uint64            // writes issued so far
@@ -35,14 +35,7 @@ func (s *storage) apply(key string, value any, print uint64) {
 		}
 		s.prints[key] = print
 	}
-	if value == nil {
-		delete(s.data, key)
-		return
-	}
-	if s.data == nil {
-		s.data = map[string]any{}
-	}
-	s.data[key] = value
+	s.data.put(key, value)
 }
 
 func (w *World) writeRand(id NodeID, number uint64) Rand {
@@ -58,7 +51,9 @@ func (w *World) persist(e *Env, under string, value any) {
 	if w.cfg.Strict {
 		w.content.add(uint64(uint32(e.id)), print, uint64(w.now))
 	}
-	w.mark(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
+	if w.tally(Persist, e.id, 0); w.wants(Persist) {
+		w.tell(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
+	}
 	x := write{number: st.written, link: w.records, key: under, value: value, print: print, wait: st.full}
 	if st.full {
 		st.flight = append(st.flight, x)
@@ -111,7 +106,9 @@ func (w *World) land(id NodeID, x *write) {
 		}
 		st.apply(x.key, x.value, x.print)
 	}
-	w.mark(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+	if w.tally(Durable, id, x.link); w.wants(Durable) {
+		w.tell(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+	}
 }
 
 // completeWrite makes a write durable, unless a crash has already settled it.
@@ -209,7 +206,7 @@ func (w *World) recall(id NodeID, key string) (any, bool) {
 	if v, ok := x.store.ghost(key); ok {
 		return v, v != nil
 	}
-	v, ok := x.store.data[key]
+	v, ok := x.store.data.get(key)
 	if ok && w.cfg.Strict {
 		w.checkWritten(id, key, v, x.store.prints[key])
 	}
@@ -237,8 +234,7 @@ func (w *World) durable(id NodeID, key string) (any, bool) {
 	if w.cold[id] == nil {
 		return nil, false
 	}
-	v, ok := w.cold[id].store.data[key]
-	return v, ok
+	return w.cold[id].store.data.get(key)
 }
 
 // delaySend keeps the message in slot i until the write that it waits for is durable.

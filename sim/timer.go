@@ -91,9 +91,19 @@ func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
 		return false
 	}
 	i := uint32(uint64(t) & slotMask)
+	if due := uint64(w.now) + uint64(max(d, 0)); s.words.C <= due && due < uint64(Never) && w.plainTimers(id) {
+		w.records++ // put off, as most are: what is left of due, arm and advance, without a call
+		s.words.A, s.words.B, s.link = due, w.rank(i), w.records
+		return true
+	}
 	due := min(w.due(id, d), Never-1)
 	w.advance(s, key{uint64(due), w.arm(i, s, due)})
 	return true
+}
+
+// plainTimers reports whether the timers of a node run on true time, fire in the order of their arming, and are not observed.
+func (w *World) plainTimers(id NodeID) bool {
+	return w.nodes[id].status&statusClock == 0 && !w.cfg.Shuffle && !w.wants(TimerSet)
 }
 
 // advance sees to it that a timer that was given the final key k is not overlooked: if its key in the queue is later, or it

@@ -43,9 +43,12 @@ type World struct {
 	observer []watcher
 	wanted   kinds // what any of them wants
 	props    []propertyRun
+	restless int // the first of props that is not OnChange
+	shared   []shared
 
 	records  uint64 // records numbered so far
 	handlers uint64
+	rounds   uint64 // of checks
 	pause    uint64 // at so many handlers the loop takes stock
 	instant  uint64 // events executed at this very time
 	digest   digest
@@ -55,6 +58,7 @@ type World struct {
 	sunk     uint64 // keeps touch from being optimised away
 	starting int    // nodes whose first Init has run
 	watched  bool   // something wants to know when a handler has returned: see after
+	examined bool   // something wants to see what is delivered: see arrived
 	careful  bool   // sending takes more than naming, routing and queueing: see leaves
 	held     bool   // the message being executed has arrived before: see slotHeld
 	served   bool   // its slow receiver has worked on it: see slotWorkedOn
@@ -135,6 +139,9 @@ func New(cfg Config) (*World, error) {
 	}
 	for _, p := range cfg.Properties {
 		w.props = append(w.props, newPropertyRun(p))
+		if p.OnChange && w.restless == len(w.props)-1 {
+			w.restless++
+		}
 		if p.OnChange && w.versions == nil {
 			w.versions = make([]version, cfg.Nodes)
 		}
@@ -167,6 +174,7 @@ func (w *World) watch() {
 		w.wanted |= o.wants
 	}
 	w.watched = w.cfg.Strict || len(w.props) > 0 || w.wants(Deliver) || w.wants(BadgeSet) || w.roles.noted
+	w.examined = w.cfg.Strict || w.wants(Deliver)
 	w.careful = w.cfg.Strict || w.wants(Send) || len(w.edited) > 0 || len(w.cuts) > 0 || len(w.lying.now) > 0 || w.omitsSends()
 }
 
@@ -187,6 +195,7 @@ func (w *World) Now() Time { return w.now }
 func (w *World) loop(until Time, max uint64) (done uint64) {
 	w.enterLoop()
 	defer w.leaveLoop()
+	w.env.w = w
 	for w.starting < len(w.nodes) && done < max {
 		w.boot(NodeID(w.starting))
 		if done++; w.over {
@@ -221,16 +230,35 @@ func (w *World) loop(until Time, max uint64) (done uint64) {
 		if done++; w.handlers >= w.pause {
 			w.takeStock()
 		}
-		if s.kind <= slotWords {
-			w.arrive(k.slot(), s)
-		} else {
+		if s.kind > slotWords {
 			w.other(k.slot(), s)
+		} else if n := &w.nodes[s.to]; !w.plain(n) {
+			w.arrive(k.slot(), s)
+		} else { // what is left of arrive for most events, without a call
+			w.handlers++
+			w.count.Delivered++
+			w.records++
+			w.digest.add(uint64(w.now), s.delivery(), s.origin())
+			w.hole, w.env.id, w.env.barrier = k.slot(), s.to, 0
+			if s.kind == slotWords && n.words != nil {
+				n.words.ReceiveWords(&w.env, s.from, s.words)
+			} else {
+				n.proc.Receive(&w.env, s.from, s.message())
+			}
+			if w.watched {
+				w.after(&w.env)
+			}
 		}
 		if w.over {
 			return done
 		}
 	}
 	return done
+}
+
+// plain reports whether a message to a node needs nothing but to be handed over.
+func (w *World) plain(n *node) bool {
+	return n.status&^statusClock == statusUp && !w.examined && len(w.cuts) == 0 && w.queue.radix == nil
 }
 
 // arrive executes the delivery of the message in a slot.
@@ -245,16 +273,12 @@ func (w *World) arrive(i uint32, s *slot) {
 	w.handlers++
 	w.count.Delivered++
 	w.records++
-	w.digest.add(uint64(w.now), uint64(Deliver)<<56|uint64(s.copy)<<48|uint64(uint32(to)), uint64(uint32(from))<<32|uint64(s.k))
-	if w.watched {
+	w.digest.add(uint64(w.now), s.delivery(), s.origin())
+	if w.examined {
 		w.arrived(i, s)
 	}
 	value, words, boxed := s.value, s.words, s.kind == slotMessage
-	if w.queue.radix == nil {
-		w.hole = i
-	} else {
-		w.take(i)
-	}
+	w.take(i)
 	env := w.enter(to)
 	switch {
 	case boxed:

@@ -1,0 +1,48 @@
+package sim
+
+import (
+	"maps"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// A shelf agrees with a map, and a clone of it stays as it was.
+func TestShelfAgreesWithAMap(t *testing.T) {
+	r := NewRand(1)
+	for _, keys := range []int{3, 50, 3000} {
+		draw := func() string {
+			return []string{"", "log 0/", "a rather long name "}[r.IntN(3)] + strconv.Itoa(r.IntN(keys))
+		}
+		var s shelf
+		m := map[string]any{}
+		for range 10 {
+			clone, was := s.clone(), maps.Clone(m)
+			for i := range 1000 {
+				if key := draw(); r.Bool(0.3) {
+					s.put(key, nil)
+					delete(m, key)
+				} else {
+					s.put(key, i)
+					m[key] = i
+				}
+				key := draw()
+				got, ok := s.get(key)
+				require.True(t, got == m[key] && ok == (got != nil), key)
+			}
+			require.Equal(t, was, clone.contents())
+			require.Equal(t, m, s.contents())
+			s = s.clone()
+		}
+	}
+}
+
+func TestShelfForgetsRemovedKeys(t *testing.T) {
+	var s shelf
+	for i := range 10_000 {
+		s.put(strconv.Itoa(i), i)
+		s.put(strconv.Itoa(i-10), nil)
+	}
+	require.Less(t, cap(s.items), 100)
+}
