@@ -38,9 +38,8 @@ func (d PPB) clamp(most PPB) PPB { return max(-most, min(d, most)) }
 // advance returns how much a clock shows to have passed after t ns at a rate, floor((t*rate + carry) / 10^9), and the
 // remainder. With carry below 10^9, t below 2^63 and rate below 2*10^9 the result fits.
 func advance(t, rate, carry uint64) (shown, rest uint64) {
-	hi, lo := bits.Mul64(t, rate)
-	lo, c := bits.Add64(lo, carry, 0)
-	return bits.Div64(hi+c, lo, billion)
+	part := t%billion*rate + carry // of what is no whole second
+	return t/billion*rate + part/billion, part % billion
 }
 
 // reach is the inverse of advance: the least t after which the clock shows at least d to have passed. It is

@@ -42,14 +42,15 @@ func Var(d Dist) float64 {
 
 // Duration draws from d, a law in nanoseconds, and rounds to the nearest nanosecond within [0, the longest Duration].
 func Duration(d Dist, r *sim.Rand) time.Duration {
-	v := math.Round(d.Sample(r))
+	v := d.Sample(r)
 	switch {
 	case !(v > 0):
 		return 0
 	case v >= math.MaxInt64:
 		return math.MaxInt64
 	}
-	return time.Duration(v)
+	whole := time.Duration(v)
+	return whole + time.Duration(float64(2*(v-float64(whole)))) // as math.Round does: the fraction is exact
 }
 
 // The range of parameters. Within it no moment that exists, and no sample, overflows before the law itself does.

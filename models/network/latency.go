@@ -18,6 +18,9 @@ type Latency struct {
 
 // Route delays what Inner delivers.
 func (n Latency) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
+	if n.Inner == nil {
+		return append(dst, sim.Copy{Delay: dist.Duration(n.Law, r)})
+	}
 	first := len(dst)
 	dst = route(n.Inner, dst, p, r)
 	for i := first; i < len(dst); i++ {

@@ -64,7 +64,13 @@ func (w Workload) wait(n uint64, r *sim.Rand) time.Duration {
 }
 
 // KeyName returns the name of a key by its number.
-func KeyName(i int64) string { return "k" + strconv.FormatInt(i, 10) }
+func KeyName(i int64) string {
+	const first = "k0k1k2k3k4k5k6k7k8k9" // contended keys are few, and need no memory of their own
+	if 0 <= i && i < 10 {
+		return first[2*i : 2*i+2]
+	}
+	return "k" + strconv.FormatInt(i, 10)
+}
 
 // Validate reports everything that is wrong with the workload.
 func (w Workload) Validate() error {
