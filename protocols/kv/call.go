@@ -57,6 +57,16 @@ func (c *Client) freeLane() *lane {
 	return &c.lanes[len(c.lanes)-1]
 }
 
+// laneOf returns the lane that waits for the reply to a request, nil if none does.
+func (c *Client) laneOf(request uint64) *lane {
+	for i := range c.lanes {
+		if l := &c.lanes[i]; l.busy && l.call.request.ID == request {
+			return l
+		}
+	}
+	return nil
+}
+
 // begin puts an operation on its way, after the registration of a session if it needs one.
 func (c *Client) begin(env *sim.Env, l *lane, t task) {
 	l.busy, l.task = true, t
@@ -126,15 +136,14 @@ func (c *Client) choose(env *sim.Env, not sim.NodeID) sim.NodeID {
 
 // onReply handles a reply, unless it comes after its operation has ended.
 func (c *Client) onReply(env *sim.Env, from sim.NodeID, m Reply) {
-	i := slices.IndexFunc(c.lanes, func(l lane) bool { return l.busy && l.call.request.ID == m.ID })
-	if i < 0 {
+	l := c.laneOf(m.ID)
+	if l == nil {
 		c.Counts.Late++
 		if m.Status == OK {
 			c.Counts.TooLate++
 		}
 		return
 	}
-	l := &c.lanes[i]
 	switch m.Status {
 	case OK:
 		c.onOK(env, from, l, m)

@@ -7,7 +7,7 @@ type parts[T any] struct {
 }
 
 // partSize is how many elements each part has but the last.
-const partSize = 1024
+const partSize = 128
 
 // at returns the element at an index.
 func (p *parts[T]) at(i int) *T { return &p.all[i/partSize][i%partSize] }

@@ -27,10 +27,10 @@ type (
 // the other, and has the history of the last.
 type Recorder struct {
 	ops   parts[check.Operation]
-	fates parts[fate]  // by operation
-	index map[name]int // where an operation is in ops that its client waits for
-	nodes sim.NodeID   // how many there are
-	last  uint64       // the latest record
+	fates parts[fate] // by operation
+	open  waiting
+	nodes sim.NodeID // how many there are
+	last  uint64     // the latest record
 }
 
 // fate is what a history does not say of an operation.
@@ -49,14 +49,8 @@ type Wait struct {
 // Length returns for how long the client waited.
 func (w Wait) Length() time.Duration { return w.Until.Sub(w.From) }
 
-// name names an operation of a run.
-type name struct {
-	client sim.NodeID
-	id     uint64
-}
-
 // NewRecorder returns an observer for sim.Config.Observers.
-func NewRecorder() *Recorder { return &Recorder{index: map[name]int{}} }
+func NewRecorder() *Recorder { return &Recorder{} }
 
 // Wants says which events it needs: notes, and the start and the crash of every node.
 func (r *Recorder) Wants(k sim.Kind) bool { return k == sim.Note || k == sim.Init || k == sim.Crashed }
@@ -69,34 +63,23 @@ func (r *Recorder) Observe(e *sim.Event) {
 	r.last = e.ID
 	r.nodes = max(r.nodes, e.Node+1)
 	if e.Kind == sim.Crashed {
-		r.abandon(e.Node, e.Time)
+		r.open.takeAll(e.Node, func(i int) { r.fates.at(i).ended = e.Time })
 		return
 	}
 	switch v := e.Value.(type) {
 	case Invoked:
-		r.index[name{e.Node, v.ID}] = r.ops.length
+		r.open.add(name{e.Node, v.ID}, r.ops.length)
 		r.fates.add(fate{uint32(v.ID >> 32), v.Late, sim.Never})
 		r.ops.add(check.Operation{Client: int(e.Node), Op: v.Op, Invoke: e.Time, Return: sim.Never})
 	case Returned:
-		i, ok := r.index[name{e.Node, v.ID}]
+		i, ok := r.open.take(name{e.Node, v.ID})
 		if !ok {
 			return
 		}
-		delete(r.index, name{e.Node, v.ID})
 		r.fates.at(i).ended = e.Time
 		if v.Outcome != check.Unknown {
 			op := r.ops.at(i)
 			op.Outcome, op.Result, op.Return = v.Outcome, v.Result, e.Time
-		}
-	}
-}
-
-// abandon ends what a client waited for that went down.
-func (r *Recorder) abandon(client sim.NodeID, at sim.Time) {
-	for n, i := range r.index { //det:ok each entry by itself
-		if n.client == client {
-			r.fates.at(i).ended = at
-			delete(r.index, n)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"math/bits"
 	"slices"
 	"sort"
 
@@ -43,6 +44,14 @@ func (s *Store) session(number uint64) *session {
 
 // place is where the session of that number is, or would be.
 func (s *Store) place(number uint64) int {
+	if len(s.sessions) <= 8 { // counting has no branch to guess wrong
+		before := 0
+		for i := range s.sessions {
+			_, less := bits.Sub64(s.sessions[i].number, number, 0)
+			before += int(less)
+		}
+		return before
+	}
 	return sort.Search(len(s.sessions), func(i int) bool { return s.sessions[i].number >= number })
 }
 
@@ -55,10 +64,16 @@ func (s *Store) adopt(number uint64, client sim.NodeID) *session {
 
 // use takes down the last operation of a session.
 func (s *Store) use(k *session, serial uint64, result Result) {
-	s.sum -= k.print
 	k.serial, k.result, k.used = serial, result, s.now
-	k.print = hash(forSession).word(k.number).word(uint64(k.client)).word(k.request).word(serial).result(result).word(uint64(k.used)).end()
-	s.sum += k.print
+	if !s.lazy {
+		s.sum -= k.print
+		k.print = k.hash()
+		s.sum += k.print
+	}
+}
+
+func (k *session) hash() uint64 {
+	return hash(forSession).word(k.number).word(uint64(k.client)).word(k.request).word(k.serial).result(k.result).word(uint64(k.used)).end()
 }
 
 // expired reports whether a session is too long unused, by the time that commands carry and nothing else: so every

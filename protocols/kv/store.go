@@ -20,6 +20,7 @@ type Store struct {
 	now      sim.Local // the latest Command.Time
 	applied  uint64    // commands applied; the number of a session is that of its registration
 	sum      uint64    // of the prints of all cells and sessions
+	lazy     bool      // nobody has asked for the hash yet, and prints and sum mean nothing: see HashLazily
 	forgot   bool      // it lost its sessions, and takes one that it does not know for a new one
 }
 
@@ -43,7 +44,7 @@ func (s *Store) Apply(c Command) Reply {
 	case c.Register:
 		return Reply{ID: c.Request, Session: s.register(c.Client, c.Request)}
 	case c.Token == (Token{}):
-		return Reply{ID: c.Request, Result: s.do(c.Op)}
+		return Reply{ID: c.Request, Result: s.do(&c.Op)}
 	}
 	k := s.session(c.Token.Session)
 	if k == nil && s.forgot {
@@ -54,14 +55,18 @@ func (s *Store) Apply(c Command) Reply {
 	}
 	result := k.result
 	if c.Token.Serial > k.serial {
-		result = s.do(c.Op)
+		result = s.do(&c.Op)
 	}
 	s.use(k, c.Token.Serial, result)
 	return Reply{ID: c.Request, Result: result}
 }
 
 // do executes an operation on the map.
-func (s *Store) do(op Op) Result {
+func (s *Store) do(op *Op) Result {
+	if op.Kind == Put && s.lazy { // what was there does not matter
+		s.set(op.Key, cell{}, op.Value)
+		return Result{}
+	}
 	old, ok := s.data[op.Key]
 	switch op.Kind {
 	case Get:
@@ -85,7 +90,10 @@ func (s *Store) do(op Op) Result {
 }
 
 func (s *Store) set(key string, old cell, value string) {
-	c := cell{value, hash(forCell).text(key).text(value).end()}
+	c := cell{value: value}
+	if !s.lazy {
+		c.print = hash(forCell).text(key).text(value).end()
+	}
 	s.data[key] = c
 	s.sum += c.print - old.print
 }
@@ -97,9 +105,29 @@ func (s *Store) Get(key string) Result {
 }
 
 // Hash returns a hash of the whole state, sessions included: two stores that went through the same commands have the
-// same. It takes no time.
+// same. It takes no time, but once after HashLazily.
 func (s *Store) Hash() uint64 {
+	if s.lazy {
+		s.rehash()
+	}
 	return hash(forStore).word(s.sum).word(s.applied).word(uint64(s.now)).end()
+}
+
+// HashLazily spares the store the upkeep of its hash until Hash is next called. That call changes the store, so neither the
+// store nor a clone of it may be sent or persisted before.
+func (s *Store) HashLazily() { s.lazy = true }
+
+// rehash makes all prints anew, and has them kept from now on.
+func (s *Store) rehash() {
+	s.lazy, s.sum = false, 0
+	for key, c := range s.data { //det:ok a sum
+		s.set(key, cell{}, c.value)
+	}
+	for i := range s.sessions {
+		k := &s.sessions[i]
+		k.print = k.hash()
+		s.sum += k.print
+	}
 }
 
 // Clone returns an independent copy: a snapshot. A clone that nobody applies commands to is immutable, and may be

@@ -262,3 +262,24 @@ func BenchmarkClone(b *testing.B) {
 		})
 	}
 }
+
+// A store that hashes lazily has the hash of one that does not, whenever it is asked.
+func TestHashLazily(t *testing.T) {
+	r := sim.NewRand(1)
+	eager, lazy := kv.NewStore(30), kv.NewStore(30)
+	session := uint64(0)
+	for i := range uint64(2000) {
+		if r.Bool(0.1) {
+			lazy.HashLazily()
+		}
+		kind := []kv.Kind{kv.Get, kv.Put, kv.Append, kv.CompareAndSwap, kv.Delete}[r.IntN(5)]
+		c := kv.Command{Token: kv.Token{Session: session, Serial: i}, Register: r.Bool(0.1), Request: i, Time: sim.Local(i),
+			Op: kv.Op{Kind: kind, Key: strconv.Itoa(r.IntN(12)), Value: strconv.Itoa(r.IntN(2)), Expect: "0"}}
+		reply := eager.Apply(c)
+		session = max(session, reply.Session)
+		require.Equal(t, reply, lazy.Apply(c))
+		if r.Bool(0.1) {
+			require.Equal(t, eager.Hash(), lazy.Hash())
+		}
+	}
+}

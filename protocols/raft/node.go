@@ -1,8 +1,8 @@
 package raft
 
 import (
-	"fmt"
 	"slices"
+	"strconv"
 
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/kv"
@@ -99,8 +99,21 @@ func (p *Process) UnderWay(to *Process) int {
 
 // Badge shows the role and the term.
 func (p *Process) Badge() (role, text string) {
-	return p.role.String(), fmt.Sprintf("term %d", p.term)
+	if p.term < Term(len(termTexts)) {
+		return p.role.String(), termTexts[p.term]
+	}
+	return p.role.String(), termText(p.term)
 }
+
+// termTexts are the badges of the first terms. Where faults seek roles, Badge is called after every handler.
+var termTexts = func() (texts [256]string) {
+	for t := range texts {
+		texts[t] = termText(Term(t))
+	}
+	return texts
+}()
+
+func termText(t Term) string { return "term " + strconv.FormatUint(uint64(t), 10) }
 
 // Clone returns an independent copy.
 func (p *Process) Clone() sim.Process {

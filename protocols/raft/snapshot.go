@@ -74,6 +74,7 @@ func (p *Process) resume(base Configuration) {
 		}
 		p.store = store
 	}
+	p.store.HashLazily()
 	p.configureFrom(base)
 }
 

@@ -221,7 +221,11 @@ func (p *Process) keepPromises(env *sim.Env) {
 		env.Send(d.promises[n].to, d.promises[n].m)
 		n++
 	}
-	d.promises = slices.Delete(d.promises, 0, n)
+	if n == len(d.promises) {
+		d.promises = d.promises[:0]
+	} else if n > 0 {
+		d.promises = slices.Delete(d.promises, 0, n)
+	}
 }
 
 // check writes a checkpoint of the snapshot that was just made or installed. None may be in flight.
@@ -275,10 +279,13 @@ func latestCheckpoint(env *sim.Env) (latest checkpoint) {
 // replay takes the records of a generation from a slot on, as long as they follow each other. It returns the slot after.
 func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation *int) int {
 	d := &p.disk
-	for {
-		v, _ := env.Recall(recordKey(generation, slot))
-		r, ok := v.(record)
-		if !ok || r.Generation != generation || r.Number != d.number+1 || int(r.Incarnation) < *incarnation {
+	var ahead [readAhead]record
+	for n := 0; ; n++ {
+		if n%readAhead == 0 {
+			recallRecords(env, generation, slot, &ahead)
+		}
+		r := &ahead[n%readAhead]
+		if r.Generation != generation || r.Number != d.number+1 || int(r.Incarnation) < *incarnation {
 			return slot
 		}
 		d.number, *incarnation = r.Number, int(r.Incarnation)
@@ -288,5 +295,20 @@ func (p *Process) replay(env *sim.Env, generation uint64, slot int, incarnation 
 			p.log.append(r.Entries...)
 		}
 		slot++
+	}
+}
+
+// readAhead is how many records a recovery reads at once.
+const readAhead = 16
+
+// recallRecords reads the records from a slot on. One that is missing or torn is the zero record, whose number follows none.
+// Old records lie all over memory: in a loop that does nothing else, the waits for them overlap.
+func recallRecords(env *sim.Env, generation uint64, slot int, records *[readAhead]record) {
+	var values [readAhead]any
+	for i := range values {
+		values[i], _ = env.Recall(recordKey(generation, slot+i))
+	}
+	for i, v := range values {
+		records[i], _ = v.(record)
 	}
 }
