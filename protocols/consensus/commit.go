@@ -15,14 +15,14 @@ import (
 // where a crash cannot take it. With it goes all that is before it. These are the immediately committed entries of the
 // proof (Ongaro, appendix B.2).
 func leaderCompleteness(servers int) func(change) error {
-	j := &completeness{nodes: make([]Node, servers), led: make([]Term, servers), acked: make([]ack, servers)}
+	j := &completeness{nodes: make([]*server, servers), led: make([]Term, servers), acked: make([]ack, servers)}
 	return j.see
 }
 
 type completeness struct {
 	decided decided
-	nodes   []Node // nil: down
-	led     []Term // the term that a server led when last looked at; 0 for none
+	nodes   []*server // nil: down
+	led     []Term    // the term that a server led when last looked at; 0 for none
 	acked   []ack
 	counts  []Index
 }
@@ -40,33 +40,33 @@ func (j *completeness) see(c change) error {
 		return nil
 	}
 	before := j.decided.last()
-	j.decided.extend(c.node, c.node.Committed(), c.node.Term())
+	j.decided.extend(c.node, c.node.committed, c.node.term)
 	j.count(c.id)
 	if before < j.decided.last() {
 		for id, n := range j.nodes {
-			if n != nil && n.Leader() && j.led[id] == n.Term() {
+			if n != nil && n.leader && j.led[id] == n.term {
 				if err := j.complete(sim.NodeID(id), before+1); err != nil {
 					return err
 				}
 			}
 		}
 	}
-	if !c.node.Leader() {
+	if !c.node.leader {
 		j.led[c.id] = 0
 		return nil
 	}
-	if j.led[c.id] == c.node.Term() {
+	if j.led[c.id] == c.node.term {
 		return nil
 	}
-	j.led[c.id] = c.node.Term()
-	return j.complete(c.id, c.node.First())
+	j.led[c.id] = c.node.term
+	return j.complete(c.id, c.node.first)
 }
 
 // count notes what a server holds of its term's entries, and so what a quorum may now hold.
 func (j *completeness) count(id sim.NodeID) {
 	n := j.nodes[id]
-	a := ack{term: n.Term()}
-	if s := n.Stable(); s >= n.First() && n.Entry(s).Term == a.term {
+	a := ack{term: n.term}
+	if s := n.stable; s >= n.first && n.entry(s).Term == a.term {
 		a.upto = s
 	}
 	if a == j.acked[id] {
@@ -74,10 +74,10 @@ func (j *completeness) count(id sim.NodeID) {
 	}
 	j.acked[id] = a
 	for _, l := range j.nodes {
-		if l == nil || !l.Leader() || l.Term() != a.term {
+		if l == nil || !l.leader || l.term != a.term {
 			continue
 		}
-		conf := l.Configuration()
+		conf := l.conf
 		upto := j.majority(conf.Voters, a.term)
 		if len(conf.Outgoing) > 0 {
 			upto = min(upto, j.majority(conf.Outgoing, a.term))
@@ -86,36 +86,39 @@ func (j *completeness) count(id sim.NodeID) {
 	}
 }
 
-// majority returns up to where a majority of the voters have acknowledged the entries of a term; 0 for nowhere.
+// majority returns up to where a majority of the voters have acknowledged the entries of a term; 0 if no further than
+// is decided.
 func (j *completeness) majority(voters []sim.NodeID, t Term) Index {
 	j.counts = j.counts[:0]
 	for _, v := range voters {
-		upto := Index(0)
-		if int(v) < len(j.acked) && j.acked[v].term == t {
-			upto = j.acked[v].upto
+		if int(v) < len(j.acked) && j.acked[v].term == t && j.acked[v].upto > j.decided.last() {
+			j.counts = append(j.counts, j.acked[v].upto)
 		}
-		j.counts = append(j.counts, upto)
 	}
-	if len(j.counts) == 0 {
+	spare := len(j.counts) - (len(voters)/2 + 1)
+	if spare < 0 {
 		return 0
 	}
+	if spare == 0 { // nearly always: one more has made the majority
+		return slices.Min(j.counts)
+	}
 	slices.Sort(j.counts)
-	return j.counts[(len(j.counts)-1)/2]
+	return j.counts[spare]
 }
 
 // complete checks a leader's log, from a place on, against what is decided.
 func (j *completeness) complete(id sim.NodeID, from Index) error {
 	n := j.nodes[id]
-	for i := max(from, n.First()); i <= j.decided.last(); i++ {
+	for i := max(from, n.first); i <= j.decided.last(); i++ {
 		e := j.decided.at(i)
 		switch {
-		case e.by >= n.Term():
+		case e.by >= n.term:
 			continue
-		case i > n.Last():
-			return fmt.Errorf("%v leads term %d, but its log ends at %d, before %d, which was committed in term %d", id, n.Term(), n.Last(), i, e.by)
-		case e.Term != 0 && e.Entry != n.Entry(i):
+		case i > n.last:
+			return fmt.Errorf("%v leads term %d, but its log ends at %d, before %d, which was committed in term %d", id, n.term, n.last, i, e.by)
+		case e.Term != 0 && e.Entry != n.entry(i):
 			return fmt.Errorf("%v leads term %d, but at %d it has an entry of term %d, where one of term %d was committed in term %d",
-				id, n.Term(), i, n.Entry(i).Term, e.Term, e.by)
+				id, n.term, i, n.entry(i).Term, e.Term, e.by)
 		}
 	}
 	return nil
@@ -134,18 +137,17 @@ func stateMachineSafety(servers int) func(change) error {
 		if c.node == nil {
 			return nil
 		}
-		from, to := last[c.id]+1, c.node.Applied()
+		from, to := last[c.id]+1, c.node.applied
 		last[c.id] = to
-		if to > c.node.Committed() {
-			return fmt.Errorf("%v applied %d, but knows only up to %d to be committed", c.id, to, c.node.Committed())
+		if to > c.node.committed {
+			return fmt.Errorf("%v applied %d, but knows only up to %d to be committed", c.id, to, c.node.committed)
 		}
-		for i := max(from, c.node.First()); i <= min(to, applied.last()); i++ {
-			if applied.conflicts(c.node, i) {
-				return fmt.Errorf("%v applied at %d an entry of term %d, where another, of term %d, was applied before",
-					c.id, i, c.node.Entry(i).Term, applied.at(i).Term)
-			}
+		known := min(to, applied.last())
+		if i := applied.agrees(c.node, from, known) + 1; i <= known {
+			return fmt.Errorf("%v applied at %d an entry of term %d, where another, of term %d, was applied before",
+				c.id, i, c.node.entry(i).Term, applied.at(i).Term)
 		}
-		applied.extend(c.node, to, c.node.Term())
+		applied.extend(c.node, to, c.node.term)
 		return nil
 	}
 }
@@ -154,16 +156,16 @@ func stateMachineSafety(servers int) func(change) error {
 // are those of the leader of the highest term. What a server holds that is down is not known, and taken to be enough
 // until it is up again.
 func quorumsHold(servers int) func(change) error {
-	j := &prefix{nodes: make([]Node, servers), held: make([]Index, servers)}
+	j := &prefix{nodes: make([]*server, servers), held: make([]Index, servers), conf: &Configuration{}}
 	return j.see
 }
 
 type prefix struct {
 	decided decided
-	nodes   []Node // nil: down
+	nodes   []*server // nil: down
 	held    []Index
-	term    Term          // of the leader of the highest term; 0 before the first
-	conf    Configuration // by which it goes, or went
+	term    Term           // of the leader of the highest term; 0 before the first
+	conf    *Configuration // by which it goes, or went
 }
 
 func (j *prefix) see(c change) error {
@@ -171,14 +173,14 @@ func (j *prefix) see(c change) error {
 	if c.node == nil {
 		return nil
 	}
-	news := j.decided.extend(c.node, c.node.Committed(), c.node.Term())
-	if c.node.Leader() && c.node.Term() >= j.term {
-		j.term = c.node.Term()
-		if conf := c.node.Configuration(); !conf.equal(j.conf) {
-			j.conf, news = conf.clone(), true
+	news := j.decided.extend(c.node, c.node.committed, c.node.term)
+	if c.node.leader && c.node.term >= j.term {
+		j.term = c.node.term
+		if conf := c.node.conf; conf != j.conf {
+			j.conf, news = conf, news || !conf.equal(j.conf)
 		}
 	}
-	held := j.decided.held(c.node, j.held[c.id], c.node.Stable())
+	held := j.decided.held(c.node, j.held[c.id], c.node.stable)
 	news = news || c.started || held < j.held[c.id]
 	j.held[c.id] = held
 	if !news || j.term == 0 {
@@ -196,7 +198,7 @@ func (j *prefix) lacking(voters []sim.NodeID) bool {
 	for _, v := range voters {
 		if int(v) < len(j.nodes) && j.nodes[v] != nil {
 			// what was decided since the server was looked at it may have held already
-			j.held[v] = j.decided.held(j.nodes[v], j.held[v], j.nodes[v].Stable())
+			j.held[v] = j.decided.held(j.nodes[v], j.held[v], j.nodes[v].stable)
 			if j.held[v] < j.decided.last() {
 				lack++
 			}

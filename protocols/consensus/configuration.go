@@ -7,12 +7,12 @@ import (
 	"lightcone/sim"
 )
 
-func (c Configuration) equal(d Configuration) bool {
+func (c *Configuration) equal(d *Configuration) bool {
 	return slices.Equal(c.Voters, d.Voters) && slices.Equal(c.Outgoing, d.Outgoing) && slices.Equal(c.Learners, d.Learners)
 }
 
-func (c Configuration) clone() Configuration {
-	return Configuration{slices.Clone(c.Voters), slices.Clone(c.Outgoing), slices.Clone(c.Learners)}
+func (c *Configuration) clone() *Configuration {
+	return &Configuration{slices.Clone(c.Voters), slices.Clone(c.Outgoing), slices.Clone(c.Learners)}
 }
 
 // majorities are the sets of which a quorum has a majority each.
@@ -100,13 +100,14 @@ func configurationsIntersect(servers int) func(change) error {
 type configurations struct {
 	decided  decided
 	servers  []configured
-	known    []Configuration // all that were ever seen
-	verified map[[2]int]bool // whether two of known intersect
+	known    []*Configuration // all that were ever seen
+	verified map[[2]int]bool  // whether two of known intersect
 }
 
 type configured struct {
-	node  Node // nil: down
-	known int  // which configuration it goes by
+	node  *server        // nil: down
+	conf  *Configuration // by which it goes
+	known int            // which of the known ones that is
 	held  Index
 }
 
@@ -116,13 +117,15 @@ func (j *configurations) see(c change) error {
 	if c.node == nil {
 		return nil
 	}
-	s.known = j.number(s.known, c.node.Configuration())
+	if s.conf != c.node.conf {
+		s.conf, s.known = c.node.conf, j.number(c.node.conf)
+	}
 	if len(j.known) == 1 { // nothing to compare; before the first change, nothing need be remembered
 		return nil
 	}
 	for _, o := range j.servers {
 		if o.node != nil {
-			j.decided.extend(o.node, o.node.Committed(), o.node.Term())
+			j.decided.extend(o.node, o.node.committed, o.node.term)
 		}
 	}
 	if !j.inForce(s) {
@@ -131,21 +134,18 @@ func (j *configurations) see(c change) error {
 	for id := range j.servers {
 		if o := &j.servers[id]; o.node != nil && o.known != s.known && !j.intersect(s.known, o.known) && j.inForce(o) {
 			return fmt.Errorf("%v goes by %+v and %v by %+v, which have quorums without a server in common",
-				c.id, j.known[s.known], sim.NodeID(id), j.known[o.known])
+				c.id, *s.conf, sim.NodeID(id), *o.conf)
 		}
 	}
 	return nil
 }
 
-// number returns which of the known configurations c is, which is likely to be as it was.
-func (j *configurations) number(was int, c Configuration) int {
-	if was < len(j.known) && j.known[was].equal(c) {
-		return was
-	}
+// number returns which of the known configurations c is.
+func (j *configurations) number(c *Configuration) int {
 	i := slices.IndexFunc(j.known, c.equal)
 	if i < 0 {
 		i = len(j.known)
-		j.known = append(j.known, c.clone())
+		j.known = append(j.known, c)
 	}
 	return i
 }
@@ -154,7 +154,7 @@ func (j *configurations) intersect(a, b int) bool {
 	k := [2]int{min(a, b), max(a, b)}
 	ok, done := j.verified[k]
 	if !done {
-		ok = j.known[a].Intersects(j.known[b])
+		ok = j.known[a].Intersects(*j.known[b])
 		j.verified[k] = ok
 	}
 	return ok
@@ -162,6 +162,6 @@ func (j *configurations) intersect(a, b int) bool {
 
 // inForce reports whether a server has all that is committed in its log.
 func (j *configurations) inForce(s *configured) bool {
-	s.held = j.decided.held(s.node, s.held, s.node.Last())
+	s.held = j.decided.held(s.node, s.held, s.node.last)
 	return s.held == j.decided.last()
 }

@@ -327,6 +327,11 @@ func TestPlantedViolationsFall(t *testing.T) {
 			require.Equal(t, sim.Violation, r.Verdict)
 			require.ErrorContains(t, r.Err, `"`+tt.property+`"`)
 			require.ErrorContains(t, r.Err, tt.says)
+
+			alone := newCluster(t, 3, slices.DeleteFunc(consensus.Properties(3), func(p sim.Property) bool { return p.Name != tt.property })...)
+			alone.start()
+			tt.plant(alone)
+			require.EqualError(t, alone.w.Err(), r.Err.Error(), "a judge needs no other")
 		})
 	}
 }

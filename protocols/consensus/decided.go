@@ -1,5 +1,7 @@
 package consensus
 
+import "slices"
+
 // decided is the log as far as it is decided: the ghost variable of proofs. Forgetting nothing, it knows of a place what
 // any server ever claimed of it, or a quorum ever held.
 type decided struct {
@@ -15,18 +17,26 @@ type decision struct {
 
 func (d *decided) last() Index { return Index(len(d.entries)) }
 
-func (d *decided) at(i Index) decision { return d.entries[i-1] }
+func (d *decided) at(i Index) *decision { return &d.entries[i-1] }
 
 // extend takes all up to a place as decided, as it stands in the log of n, and reports whether that was news.
-func (d *decided) extend(n Node, to Index, by Term) bool {
-	to = min(to, n.Last())
+func (d *decided) extend(n *server, to Index, by Term) bool {
+	return int(to) > len(d.entries) && d.add(n, to, by)
+}
+
+// add is the part of extend that few calls need.
+func (d *decided) add(n *server, to Index, by Term) bool {
+	to = min(to, n.last)
 	if to <= d.last() {
 		return false
 	}
+	if int(to) > cap(d.entries) {
+		d.entries = slices.Grow(d.entries, int(to))
+	}
 	for i := d.last() + 1; i <= to; i++ {
 		e := decision{by: by}
-		if i >= n.First() {
-			e.Entry = n.Entry(i)
+		if i >= n.first {
+			e.Entry = n.entry(i)
 		}
 		d.entries = append(d.entries, e)
 	}
@@ -35,23 +45,28 @@ func (d *decided) extend(n Node, to Index, by Term) bool {
 
 // held returns up to where the log of n says what is decided, but no further than a place up to, with known a place up
 // to which it did when last looked at. Of what it has in a snapshot it holds everything.
-func (d *decided) held(n Node, known, to Index) Index {
+func (d *decided) held(n *server, known, to Index) Index {
 	to = min(to, d.last())
 	i := min(known, to)
-	for i >= n.First() && d.conflicts(n, i) {
+	for i >= n.first && !d.at(i).admits(n.entry(i)) {
 		i--
 	}
-	for i < to && !d.conflicts(n, i+1) {
-		i++
+	if i == to {
+		return i
 	}
-	return i
+	return d.agrees(n, i+1, to)
 }
 
-// conflicts reports whether n has another entry at a place than the decided one.
-func (d *decided) conflicts(n Node, i Index) bool {
-	if i < n.First() {
-		return false
+// agrees returns the place before the first, from one place to another, at which n has another entry than the decided
+// one; to if there is none.
+func (d *decided) agrees(n *server, from, to Index) Index {
+	for i := max(from, n.first); i <= to; i++ {
+		if !d.at(i).admits(n.entry(i)) {
+			return i - 1
+		}
 	}
-	e := d.at(i)
-	return e.Term != 0 && e.Entry != n.Entry(i)
+	return to
 }
+
+// admits reports whether an entry can be the decided one.
+func (d *decision) admits(e Entry) bool { return d.Entry == e || d.Term == 0 }

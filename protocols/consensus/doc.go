@@ -25,8 +25,9 @@
 // # How the claims are checked
 //
 // Each judge has a memory of its own (sim.Property.Fresh): who led which term, what was ever at a place of a log, what
-// was decided at each place. After a step it looks at the node that the step touched, and only if its Version changed;
-// then at what is new in its log. A judge that begins in the middle of a run, as after a fork, knows nothing of what is
+// was decided at each place. After a step the node that the step touched is read once for all judges, and only if its
+// Version changed; of its log, what is new. A judge is called if something changed that its claim is about.
+// A judge that begins in the middle of a run, as after a fork, knows nothing of what is
 // only in snapshots by then, and takes that as it comes.
 //
 // # Not modelled

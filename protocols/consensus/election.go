@@ -15,10 +15,10 @@ func electionSafety() func(change) error {
 	}
 	leaders := map[Term]leader{}
 	return func(c change) error {
-		if c.node == nil || !c.node.Leader() {
+		if c.node == nil || !c.node.leader {
 			return nil
 		}
-		t, l := c.node.Term(), leader{c.id, c.view.Incarnation(c.id)}
+		t, l := c.node.term, leader{c.id, c.view.Incarnation(c.id)}
 		switch first, ok := leaders[t]; {
 		case !ok:
 			leaders[t] = l
@@ -33,29 +33,17 @@ func electionSafety() func(change) error {
 
 // oneVote: each server votes for at most one candidate in a given term (Raft, section 5.2), whatever happens to it in
 // between.
-func oneVote(servers int) func(change) error {
+func oneVote() func(change) error {
 	type ballot struct {
 		id   sim.NodeID
 		term Term
 	}
-	type cast struct {
-		term Term
-		vote sim.NodeID
-	}
-	votes, last := map[ballot]sim.NodeID{}, make([]cast, servers)
+	votes := map[ballot]sim.NodeID{}
 	return func(c change) error {
-		if c.node == nil {
+		if c.node == nil || !c.node.voted {
 			return nil
 		}
-		vote, ok := c.node.Vote()
-		if !ok {
-			return nil
-		}
-		b := ballot{c.id, c.node.Term()}
-		if last[c.id] == (cast{b.term, vote}) {
-			return nil
-		}
-		last[c.id] = cast{b.term, vote}
+		b, vote := ballot{c.id, c.node.term}, c.node.vote
 		if first, ok := votes[b]; !ok {
 			votes[b] = vote
 		} else if first != vote {
@@ -66,20 +54,12 @@ func oneVote(servers int) func(change) error {
 }
 
 // noGoingBack: what a server knows only grows, until it crashes.
-func noGoingBack(servers int) func(change) error {
-	type knowledge struct {
-		term               Term
-		committed, applied Index
-	}
-	last := make([]knowledge, servers)
+func noGoingBack() func(change) error {
 	return func(c change) error {
 		if c.node == nil {
 			return nil
 		}
-		was, now := last[c.id], knowledge{c.node.Term(), c.node.Committed(), c.node.Applied()}
-		last[c.id] = now
-		switch {
-		case c.started:
+		switch was, now := c.node.was, c.node; {
 		case now.term < was.term:
 			return fmt.Errorf("%v went from term %d back to %d", c.id, was.term, now.term)
 		case now.committed < was.committed:

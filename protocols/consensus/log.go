@@ -28,6 +28,7 @@ func (m *mirror) update(n Node) (fresh, cut, end Index) {
 	}
 	cut = keep + 1
 	switch {
+	case first == m.first && cut == end: // nearly always
 	case first > keep+1 || first < m.first: // a snapshot took the place of the log
 		m.first, m.entries = first, m.entries[:0]
 		cut = min(cut, end)
@@ -48,18 +49,18 @@ func (m *mirror) update(n Node) (fresh, cut, end Index) {
 // leaderAppendOnly: a leader never overwrites or deletes entries in its log; it only appends new entries (Raft, figure
 // 3).
 func leaderAppendOnly(servers int) func(change) error {
-	logs := make([]mirror, servers)
 	led := make([]Term, servers) // the term that a server led when last looked at; 0 for none
 	return func(c change) error {
-		if c.node == nil || !c.node.Leader() {
+		if c.node == nil || !c.node.leader {
 			led[c.id] = 0
 			return nil
 		}
-		t := c.node.Term()
+		t := c.node.term
 		if led[c.id] != t {
-			led[c.id], logs[c.id] = t, mirror{}
+			led[c.id] = t
+			return nil
 		}
-		if _, cut, end := logs[c.id].update(c.node); cut < end {
+		if cut, end := c.node.cut, c.node.end; cut < end {
 			return fmt.Errorf("%v, which leads term %d, changed its log from %d on, which went up to %d", c.id, t, cut, end-1)
 		}
 		return nil
@@ -69,28 +70,25 @@ func leaderAppendOnly(servers int) func(change) error {
 // logMatching: if two logs contain an entry with the same index and term, then the logs are identical in all entries up
 // through the given index (Raft, figure 3). Identical by induction: the same index and term always mean the same entry,
 // and the same term before it. Logs that were lost meanwhile count.
-func logMatching(servers int) func(change) error {
-	logs := make([]mirror, servers)
-	var places []place
+func logMatching() func(change) error {
+	seen := places{more: map[Index][]occupant{}}
 	return func(c change) error {
-		if c.node == nil {
-			logs[c.id] = mirror{}
+		n := c.node
+		if n == nil || n.fresh > n.last {
 			return nil
 		}
-		fresh, _, _ := logs[c.id].update(c.node)
-		if last := c.node.Last(); int(last) >= len(places) {
-			places = append(places, make([]place, int(last)+1-len(places))...)
+		e := occupant{linked: n.fresh == 1}
+		if n.fresh > n.first {
+			e.before, e.linked = n.entry(n.fresh-1).Term, true
 		}
-		for i := fresh; i <= c.node.Last(); i++ {
-			e := occupant{Entry: c.node.Entry(i), linked: true}
-			if i > c.node.First() {
-				e.before = c.node.Entry(i - 1).Term
-			} else {
-				e.linked = i == 1
+		seen.reach(n.last)
+		for i := n.fresh; i <= n.last; i++ {
+			if e.Entry = n.entry(i); seen.first[i] != e {
+				if err := seen.take(i, e); err != nil {
+					return fmt.Errorf("the log of %v at %d, of term %d, %w", c.id, i, e.Term, err)
+				}
 			}
-			if err := places[i].take(e); err != nil {
-				return fmt.Errorf("the log of %v at %d, of term %d, %w", c.id, i, e.Term, err)
-			}
+			e.before, e.linked = e.Term, true
 		}
 		return nil
 	}
@@ -103,25 +101,34 @@ type occupant struct {
 	linked bool // before is known: it is not where a log begins after a snapshot
 }
 
-// place is all entries that were ever at an index. Most have one.
-type place struct {
-	first occupant
-	more  []occupant
+// places is all entries that were ever at each index. Most indexes have one.
+type places struct {
+	first []occupant
+	more  map[Index][]occupant
 }
 
-func (p *place) take(e occupant) error {
-	if p.first == (occupant{}) {
-		p.first = e
+// reach makes room up to an index.
+func (p *places) reach(last Index) {
+	if int(last) >= len(p.first) {
+		p.first = append(p.first, make([]occupant, last+1)...)
 	}
-	if p.first.Term == e.Term {
-		return p.first.match(e)
+}
+
+func (p *places) take(at Index, e occupant) error {
+	first := &p.first[at]
+	if *first == (occupant{}) {
+		*first = e
 	}
-	for i := range p.more {
-		if p.more[i].Term == e.Term {
-			return p.more[i].match(e)
+	if first.Term == e.Term {
+		return first.match(e)
+	}
+	more := p.more[at]
+	for i := range more {
+		if more[i].Term == e.Term {
+			return more[i].match(e)
 		}
 	}
-	p.more = append(p.more, e)
+	p.more[at] = append(more, e)
 	return nil
 }
 

@@ -14,15 +14,15 @@ func Properties(servers int) []sim.Property {
 		return func() func(change) error { return judge(servers) }
 	}
 	return []sim.Property{
-		claim("election safety", servers, electionSafety),
-		claim("one vote per term", servers, with(oneVote)),
-		claim("no going back", servers, with(noGoingBack)),
-		claim("leader append-only", servers, with(leaderAppendOnly)),
-		claim("log matching", servers, with(logMatching)),
-		claim("leader completeness", servers, with(leaderCompleteness)),
-		claim("state machine safety", servers, with(stateMachineSafety)),
-		claim("every quorum holds the committed prefix", servers, with(quorumsHold)),
-		claim("configurations intersect", servers, with(configurationsIntersect)),
+		claim("election safety", servers, itsOffice, electionSafety),
+		claim("one vote per term", servers, itsOffice, oneVote),
+		claim("no going back", servers, aRetreat, noGoingBack),
+		claim("leader append-only", servers, itsOffice|aCut, with(leaderAppendOnly)),
+		claim("log matching", servers, itsLog, logMatching),
+		claim("leader completeness", servers, anything, with(leaderCompleteness)),
+		claim("state machine safety", servers, itsCommits|itsLog, with(stateMachineSafety)),
+		claim("every quorum holds the committed prefix", servers, anything, with(quorumsHold)),
+		claim("configurations intersect", servers, aRegime, with(configurationsIntersect)),
 		wish("an entry is committed", sim.Sometimes, servers, func() func(change) bool {
 			return func(c change) bool { return commits(c.node) }
 		}),
@@ -34,7 +34,7 @@ func Coverage(servers int) []sim.Property {
 	return []sim.Property{
 		wish("a second leader commits", sim.Sometimes, servers, secondCommits),
 		wish("two lead at once", sim.Sometimes, servers, func() func(change) bool { return twoLead(servers) }),
-		wish("entries are overwritten", sim.Sometimes, servers, func() func(change) bool { return overwritten(servers) }),
+		wish("entries are overwritten", sim.Sometimes, servers, func() func(change) bool { return overwritten }),
 		wish("a snapshot is installed", sim.Sometimes, servers, func() func(change) bool { return installed(servers) }),
 	}
 }
@@ -43,7 +43,7 @@ func Coverage(servers int) []sim.Property {
 func Moments(servers int) []sim.Property {
 	return []sim.Property{
 		wish("a leader is elected", sim.Sometimes, servers, func() func(change) bool {
-			return func(c change) bool { return c.node != nil && c.node.Leader() }
+			return func(c change) bool { return c.node != nil && c.node.leader }
 		}),
 	}
 }
@@ -58,22 +58,22 @@ func Recovers(servers int, after sim.Time, within time.Duration) sim.Property {
 				return false
 			}
 			if c.view.Now() < after {
-				before = max(before, c.node.Committed())
+				before = max(before, c.node.committed)
 				return false
 			}
 			// who is the first to know that something new is committed has committed it
-			return c.view.Now() <= after.Add(within) && c.node.Leader() && c.node.Committed() > before
+			return c.view.Now() <= after.Add(within) && c.node.leader && c.node.committed > before
 		}
 	})
 }
 
 // commits reports whether a server leads and knows an entry of its own term to be committed.
-func commits(n Node) bool {
-	if n == nil || !n.Leader() {
+func commits(n *server) bool {
+	if n == nil || !n.leader {
 		return false
 	}
-	i := n.Committed()
-	return i >= n.First() && n.Entry(i).Term == n.Term()
+	i := n.committed
+	return i >= n.first && n.entry(i).Term == n.term
 }
 
 func secondCommits() func(change) bool {
@@ -83,16 +83,16 @@ func secondCommits() func(change) bool {
 			return false
 		}
 		if first == 0 {
-			first = c.node.Term()
+			first = c.node.term
 		}
-		return c.node.Term() != first
+		return c.node.term != first
 	}
 }
 
 func twoLead(servers int) func(change) bool {
 	leads := make([]bool, servers)
 	return func(c change) bool {
-		leads[c.id] = c.node != nil && c.node.Leader()
+		leads[c.id] = c.node != nil && c.node.leader
 		n := 0
 		for _, l := range leads {
 			if l {
@@ -103,17 +103,7 @@ func twoLead(servers int) func(change) bool {
 	}
 }
 
-func overwritten(servers int) func(change) bool {
-	logs := make([]mirror, servers)
-	return func(c change) bool {
-		if c.node == nil {
-			logs[c.id] = mirror{}
-			return false
-		}
-		_, cut, end := logs[c.id].update(c.node)
-		return cut < end
-	}
-}
+func overwritten(c change) bool { return c.node != nil && c.node.cut < c.node.end }
 
 func installed(servers int) func(change) bool {
 	last := make([]Index, servers)
@@ -124,8 +114,8 @@ func installed(servers int) func(change) bool {
 		if c.node == nil {
 			return false
 		}
-		jumped := !c.started && c.node.First() > last[c.id]+1
-		last[c.id] = c.node.Last()
+		jumped := !c.started && c.node.first > last[c.id]+1
+		last[c.id] = c.node.last
 		return jumped
 	}
 }

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -10,29 +11,32 @@ import (
 // change is what a judge is told: what became of one server.
 type change struct {
 	view    sim.View
+	node    *server // nil: it is down
 	id      sim.NodeID
-	node    Node // nil: it is down
 	started bool // seen for the first time in this incarnation
 }
 
-// claim makes an Always property of a judge that is told of every change, one at a time, and says what is wrong.
-func claim(name string, servers int, judge func() func(change) error) sim.Property {
+// claim makes an Always property of a judge that says what is wrong. The judge is told, one at a time, of every crash, every
+// start, and every change of the aspects that the claim is about.
+func claim(name string, servers int, about aspects, fresh func() func(change) error) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, OnChange: true, Fresh: func() func(sim.View) error {
-		return (&watch{see: judge(), servers: make([]watched, servers)}).check
+		return (&judge{servers: servers, about: about, see: fresh()}).check
 	}}
 }
 
 // wish makes a property of something that is to happen once. The judge says when it has.
-func wish(name string, mode sim.Mode, servers int, judge func() func(change) bool) sim.Property {
+func wish(name string, mode sim.Mode, servers int, fresh func() func(change) bool) sim.Property {
 	missing := errors.New("not seen")
 	return sim.Property{Name: name, Mode: mode, OnChange: true, Fresh: func() func(sim.View) error {
-		happened, met := false, judge()
-		w := &watch{servers: make([]watched, servers), see: func(c change) error {
-			happened = happened || met(c)
+		j, met := &judge{servers: servers, about: anything}, fresh()
+		j.see = func(c change) error {
+			if j.about != 0 && met(c) {
+				j.about = 0
+			}
 			return nil
-		}}
+		}
 		return func(v sim.View) error {
-			if err := w.check(v); err != nil || happened {
+			if err := j.check(v); err != nil || j.about == 0 {
 				return err
 			}
 			return missing
@@ -40,57 +44,140 @@ func wish(name string, mode sim.Mode, servers int, judge func() func(change) boo
 	}}
 }
 
-// watch finds out which servers changed. A step touches one node, so a step without a change costs a few nanoseconds.
-type watch struct {
-	see     func(change) error
-	servers []watched
-	primed  bool // has looked at all of them once
+// judge is one property under way in one world.
+type judge struct {
+	servers   int
+	about     aspects // none: its work is done
+	see       func(change) error
+	watch     *watch // nil before the first check
+	heard     uint64 // the last step whose changes it was told
+	objected  uint64 // the last step at which the watch heard an objection of it,
+	objection error  // and which
 }
 
-// watched is a server as it was when it was last looked at.
-type watched struct {
-	node        Node // nil: down
-	version     uint64
-	incarnation int
+// check is the Check of the property. The first that is called after a step has all judges of the watch told.
+func (j *judge) check(v sim.View) error {
+	if j.watch != nil && j.watch.clear == v.Round() {
+		return nil
+	}
+	return j.attend(v)
 }
 
-func (w *watch) check(v sim.View) error {
-	id := v.Touched()
-	if w.primed && id != sim.Nobody {
-		if int(id) >= len(w.servers) {
+func (j *judge) attend(v sim.View) error {
+	if j.watch == nil {
+		j.join(v)
+	}
+	w := j.watch
+	if w.step != v.Round() {
+		if w.look(v); w.tell() {
+			w.clear = w.step
 			return nil
 		}
-		return w.look(v, id)
 	}
-	w.primed = true
-	for id := range sim.NodeID(len(w.servers)) {
-		if err := w.look(v, id); err != nil {
+	switch {
+	case j.heard != w.step:
+		return cmp.Or(j.hear(w), w.err)
+	case j.objected == w.step:
+		return j.objection
+	}
+	return w.err
+}
+
+// watchOf names the watch that judges share: they are about as many servers, and began at the same step.
+type watchOf struct {
+	servers int
+	since   uint64
+}
+
+func (j *judge) join(v sim.View) {
+	j.watch = v.Shared(watchOf{j.servers, v.Round()}, func() any { return &watch{servers: make([]*server, j.servers)} }).(*watch)
+	j.watch.judges = append(j.watch.judges, j)
+}
+
+// hear tells the judge what changed in the last step.
+func (j *judge) hear(w *watch) error {
+	j.heard = w.step
+	for _, c := range w.changes {
+		if err := j.see(c); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (w *watch) look(v sim.View, id sim.NodeID) error {
-	s := &w.servers[id]
+// watch finds out, once a step for all its judges, which servers changed and in what.
+type watch struct {
+	servers []*server // nil: not seen yet
+	judges  []*judge
+	step    uint64   // after which it looked last, by View.Round; 0: never
+	clear   uint64   // the last step to which no judge objected
+	changes []change // of step
+	changed aspects  // by any of the changes
+	err     error    // a process is no Node
+
+	conf   *Configuration // the first that was seen
+	always aspects        // what is part of every change
+}
+
+// tell tells the changes to the judges whom they concern, until one objects, and reports whether all is well.
+func (w *watch) tell() bool {
+	for _, j := range w.judges {
+		if j.about&w.changed == 0 {
+			continue
+		}
+		if err := j.hear(w); err != nil {
+			j.objected, j.objection = w.step, err
+			return false
+		}
+	}
+	return w.err == nil
+}
+
+// look looks at the node that the step touched, or at all if the others are not known to be as they were.
+func (w *watch) look(v sim.View) {
+	primed := w.step != 0
+	w.step, w.changes, w.changed, w.err = v.Round(), w.changes[:0], 0, nil
+	if id := v.Touched(); primed && id != sim.Nobody {
+		if int(id) < len(w.servers) {
+			w.lookAt(v, id)
+		}
+		return
+	}
+	for id := sim.NodeID(0); int(id) < len(w.servers) && w.err == nil; id++ {
+		w.lookAt(v, id)
+	}
+}
+
+func (w *watch) lookAt(v sim.View, id sim.NodeID) {
+	s := w.servers[id]
 	switch up := v.Up(id); {
-	case !up && s.node == nil:
-		return nil
+	case !up && (s == nil || s.down):
 	case !up:
-		s.node = nil
-		return w.see(change{view: v, id: id})
-	case s.node == nil || v.Incarnation(id) != s.incarnation:
+		s.down = true
+		w.note(change{view: v, id: id}, anything)
+	case s == nil || v.Incarnation(id) != s.incarnation:
 		n, ok := v.Process(id).(Node)
 		if !ok {
-			return fmt.Errorf("%v runs a %T, want a consensus.Node", id, v.Process(id))
+			w.err = fmt.Errorf("%v runs a %T, want a consensus.Node", id, v.Process(id))
+			return
 		}
-		*s = watched{n, n.Version(), v.Incarnation(id)}
-		return w.see(change{v, id, n, true})
+		w.servers[id] = newServer(n, v.Incarnation(id), s)
+		w.note(change{v, w.servers[id], id, true}, anything)
+	default:
+		if version := s.node.Version(); version != s.version {
+			s.version = version
+			w.note(change{v, s, id, false}, s.read())
+		}
 	}
-	version := s.node.Version()
-	if version == s.version {
-		return nil
+}
+
+func (w *watch) note(c change, in aspects) {
+	w.changes = append(w.changes, c)
+	if in&aRegime != 0 && c.node != nil {
+		w.conf = cmp.Or(w.conf, c.node.conf)
+		if !w.conf.equal(c.node.conf) {
+			w.always = aRegime
+		}
 	}
-	s.version = version
-	return w.see(change{v, id, s.node, false})
+	w.changed |= in | w.always
 }
