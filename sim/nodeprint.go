@@ -26,8 +26,8 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 func (s Steering) Drew(id NodeID) bool { return s.w.nodes[id].rand.n != 0 }
 
 func (w *World) printDisk(f *printer, id NodeID, st *storage) {
-	if len(st.data) > 0 {
-		f.word(fingerprint(st.data))
+	if data := st.data.contents(); len(data) > 0 {
+		f.word(fingerprint(data))
 	}
 	if len(st.flight) == 0 {
 		return
