@@ -29,6 +29,8 @@ type Config struct {
 
 	SnapshotEvery int           // applied entries after which a server makes a snapshot; 0: never
 	SessionExpiry time.Duration // sessions end when they are not used for so long; 0: never
+
+	Bug Bug // a misuse of the library to plant; "": none
 }
 
 // ReadMode says how a leader serves a Get.
@@ -100,6 +102,9 @@ func (c Config) Validate() error {
 	}
 	if c.FollowerReads && c.Reads == ReadLog {
 		wrong("FollowerReads is on with Reads %q, want %q or %q", c.Reads, ReadIndex, ReadLease)
+	}
+	if c.Bug != "" && c.Bug != SendsBeforeStored {
+		wrong("Bug is %q, want none or %q", c.Bug, SendsBeforeStored)
 	}
 	return errors.Join(errs...)
 }

@@ -20,8 +20,8 @@ func TestEtcdRaftParams(t *testing.T) {
 	require.Contains(t, in.Promises, "linearizable")
 
 	_, err = e.Build(&etcdraft.Params{ElectionMin: 10 * time.Millisecond, Heartbeat: 20 * time.Millisecond, Tick: 30 * time.Millisecond,
-		Window: -1, Reads: "guess"}, 0)
-	for _, want := range []string{"has 0 nodes", "Servers is 0", "Heartbeat is 20ms, want at least a Tick", "ElectionMin is 10ms", "Window is -1", `Reads is "guess"`} {
+		Window: -1, Reads: "guess", Bug: "gnats"}, 0)
+	for _, want := range []string{"has 0 nodes", "Servers is 0", "Heartbeat is 20ms, want at least a Tick", "ElectionMin is 10ms", "Window is -1", `Reads is "guess"`, `Bug is "gnats"`} {
 		require.ErrorContains(t, err, want)
 	}
 }

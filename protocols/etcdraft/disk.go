@@ -91,7 +91,22 @@ func (p *Process) enqueue(env *sim.Env, m *pb.Message) {
 	if r.Snapshot != nil || len(r.Entries) > 0 || r.Hard.Term != was.Term || r.Hard.Vote != was.Vote {
 		w.record = &r
 	}
+	if p.cfg.Bug == SendsBeforeStored {
+		w.responses = p.sendToOthers(env, w.responses)
+	}
 	p.disk.queue = append(p.disk.queue, w)
+}
+
+// sendToOthers sends the responses that are for other servers, and returns the rest.
+func (p *Process) sendToOthers(env *sim.Env, responses []*pb.Message) (own []*pb.Message) {
+	for _, m := range responses {
+		if m.GetTo() == number(p.id) {
+			own = append(own, m)
+		} else {
+			p.send(env, m)
+		}
+	}
+	return own
 }
 
 // settle finishes the writes that wait for nothing, and reports whether there were any.

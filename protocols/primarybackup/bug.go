@@ -35,10 +35,21 @@ const (
 	PromiseNotPersisted Bug = "promise-not-persisted"
 	// ReignAfterRestart lets a primary that restarts go on in its view, in which it may have sent what it has lost.
 	ReignAfterRestart Bug = "reign-after-restart"
+
+	// LeasesForgotten lets a view service that restarts take it that no lease is out. The service grants a long lease,
+	// restarts, does not hear the primary, and puts a successor in force while the old primary still serves.
+	LeasesForgotten Bug = "leases-forgotten"
+	// LeaseFromReceipt counts a lease from when the grant arrives, not from when the ping left. The last grant before a
+	// partition is late, and the primary still serves when the view service has waited the lease out.
+	LeaseFromReceipt Bug = "lease-from-receipt"
+	// ProposedNotAwaited acknowledges by the old backups alone once others are proposed. The view with a new backup comes
+	// into force; the primary, not told yet, acknowledges a write that this backup lacks and fails; the backup is promoted.
+	ProposedNotAwaited Bug = "proposed-not-awaited"
 )
 
 // Bugs returns all of them.
 func Bugs() []Bug {
 	return []Bug{NaiveFailover, NoFencing, NoLeaseWait, NoDriftMargin, LeaseByTimer, UnleasedReads, StalePromotion, EarlyReply,
-		AckBeforeDurable, NoSessionsInTransfer, NoPreviousCheck, ViewNotPersisted, PromiseNotPersisted, ReignAfterRestart}
+		AckBeforeDurable, NoSessionsInTransfer, NoPreviousCheck, ViewNotPersisted, PromiseNotPersisted, ReignAfterRestart,
+		LeasesForgotten, LeaseFromReceipt, ProposedNotAwaited}
 }

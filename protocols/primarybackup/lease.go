@@ -21,6 +21,9 @@ func (p *Replica) extendLease(env *sim.Env, sent sim.Local) {
 	if p.cfg.Lease == 0 {
 		return
 	}
+	if p.cfg.Bug == LeaseFromReceipt {
+		sent = env.Now()
+	}
 	if end := sent + sim.Local(p.cfg.Lease); !p.granted || end > p.lease {
 		p.granted, p.lease = true, end
 	}

@@ -3,7 +3,7 @@ package primarybackup
 import "lightcone/protocols/declare"
 
 // bugs says for each bug of primary-backup what should catch it, and how to bring it out in the scenario
-// failover-hunt. The one that random runs do not reach has its story in primarybackup/testdata.
+// failover-hunt. PromiseNotPersisted, which random runs do not reach, has its story in primarybackup/testdata.
 func bugs() []declare.Bug {
 	const lost = "no acknowledged write is lost"
 	bug := func(b Bug, about, property string, set ...string) declare.Bug {
@@ -28,5 +28,13 @@ func bugs() []declare.Bug {
 		bug(ViewNotPersisted, "The view service forgets the view when it restarts (as in the first lab of MIT 6.824, 2012)", "views follow each other"),
 		{Name: string(PromiseNotPersisted), About: "A server forgets at a restart which views it has promised to refuse", Property: lost},
 		bug(ReignAfterRestart, "A primary that restarts goes on in its view, whose entries it may have lost", "a view has one primary, logs agree"),
+
+		// No scenario is tuned to these bugs, and no property was written for them.
+		{Name: string(LeasesForgotten), Property: "one primary at a time, linearizable",
+			About: "The view service does not wait for the leases that it granted before a restart (Gray and Cheriton, Leases, 1989, section 2)"},
+		{Name: string(LeaseFromReceipt), Property: "one primary at a time, linearizable",
+			About: "A primary counts its lease from the arrival of the grant (Gray and Cheriton, Leases, 1989, section 3.1)"},
+		{Name: string(ProposedNotAwaited), Property: lost + ", linearizable",
+			About: "A primary does not wait for a backup that it has proposed until it hears of the new view (Lin et al., PacificA, 2008, section 2.5)"},
 	}
 }

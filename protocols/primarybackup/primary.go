@@ -225,7 +225,7 @@ func (p *Replica) advance(env *sim.Env) {
 		}
 		return
 	}
-	if p.target != nil {
+	if p.target != nil && (!p.proposed || p.cfg.Bug != ProposedNotAwaited) {
 		q = min(q, p.acknowledged(p.target))
 		if q >= p.commit {
 			p.propose(env)

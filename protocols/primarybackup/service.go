@@ -47,7 +47,7 @@ func (s *Service) Init(env *sim.Env) {
 			s.writes, s.view, s.issued = r.Count, r.View, r.Issued
 		}
 	}
-	if env.Incarnation() > 0 {
+	if env.Incarnation() > 0 && s.cfg.Bug != LeasesForgotten {
 		s.grant(env)
 	}
 	s.silence = env.After(s.cfg.Timeout, dead{})

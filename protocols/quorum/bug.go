@@ -24,13 +24,23 @@ const (
 	CollectEarly    Bug = "collect-early"
 	SiblingsDropped Bug = "siblings-dropped"
 
+	// AnswerCountedTwice counts answers to a read instead of replicas. A replica has missed an acknowledged write, and its
+	// answer arrives twice before any other: the read is stale.
+	AnswerCountedTwice Bug = "answer-counted-twice"
+	// DotSentEarly sends a write before the count of its dot is durable. The coordinator crashes in between, and gives the
+	// next write of the key the same dot.
+	DotSentEarly Bug = "dot-sent-early"
+	// PageOverwritten writes a page over its only copy. A crash tears the write, and the replica restarts without what it
+	// had acknowledged before: versions go backwards.
+	PageOverwritten Bug = "page-overwritten"
+
 	NoWriteBack Bug = "no-write-back"
 	NoQuery     Bug = "no-query"
 )
 
 var (
 	dynamoBugs = []Bug{ReadQuorumShort, AckEarly, AckBeforeDurable, CallsReused, BlindStore, StampsForgotten, HintsForgotten, RepairBackwards,
-		NoTieBreak, CollectEarly, SiblingsDropped}
+		NoTieBreak, CollectEarly, SiblingsDropped, AnswerCountedTwice, DotSentEarly, PageOverwritten}
 	abdBugs = []Bug{ReadQuorumShort, AckEarly, AckBeforeDurable, StampsForgotten, CallsReused, BlindStore, NoWriteBack, NoQuery}
 )
 

@@ -60,7 +60,9 @@ func (p *Dynamo) stamp(env *sim.Env, c *call) (page int) {
 		v.Stamp = p.clock.next(wall, p.id)
 		p.issue.stamp, p.issue.dirty = v.Stamp, true
 	case Vector:
-		page = p.page(p.place(c.op.Key))
+		if p.cfg.Bug != DotSentEarly {
+			page = p.page(p.place(c.op.Key))
+		}
 		v.Context = p.seen[c.reader()]
 		v.Dot = p.nextDot(c.op.Key)
 		p.seen[c.reader()] = v.Context.With(v.Dot)
@@ -86,6 +88,9 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 		return
 	}
 	i := p.position(c.span, m.For)
+	if c.got.Has(i) && p.cfg.Bug == AnswerCountedTwice {
+		i = p.missing(c)
+	}
 	if c.got.Has(i) {
 		return
 	}

@@ -76,6 +76,9 @@ func (r *replica) flush(env *sim.Env) {
 	for _, i := range r.changed {
 		p := &r.pages[i]
 		p.sequence++
+		if r.bug == PageOverwritten {
+			p.sequence++ // the same name again
+		}
 		p.written, p.dirty, p.flying = p.entries, false, true
 		env.Persist(pageName(i, p.sequence), saved{p.sequence, p.entries})
 	}

@@ -35,5 +35,13 @@ func bugs() []declare.Bug {
 			"no read is stale, "+advances, "clients.workload.mix.delete=1"),
 		planted(SiblingsDropped, "A replica keeps only the newest of concurrent versions, and the others are lost without anybody having replaced them",
 			ackStored+", "+advances, "params.versions=vector"),
+
+		// No scenario is tuned to these bugs, and no property was written for them.
+		{Name: string(AnswerCountedTwice), Property: "no read is stale",
+			About: "A read counts answers instead of replicas, so that an answer that arrives twice completes its quorum (Dynamo, section 4.5)"},
+		{Name: string(DotSentEarly), Property: differ + ", " + advances + ", " + ackStored + ", no read is stale",
+			About: "A coordinator sends a write before its own counter in the version vector is durable (Dynamo, sections 4.4 and 4.5)"},
+		{Name: string(PageOverwritten), Property: advances + ", " + ackStored + ", no read is stale, " + differ,
+			About: "A page is written over its only copy, which a torn write destroys (Lampson and Sturgis, Crash recovery in a distributed data storage system, 1979)"},
 	}
 }

@@ -68,6 +68,30 @@ const (
 	// NeverLooksBack asks a follower that lacks the entry before for the same place again, against §3.5: progress, once a
 	// majority lags.
 	NeverLooksBack Bug = "never-looks-back"
+
+	// PreVoteCounted takes a late pre-vote for a vote, against §9.6. A server grants two others a pre-vote for one term,
+	// both stand, and one wins by that pre-vote and the other by the vote: election safety.
+	PreVoteCounted Bug = "pre-vote-counted"
+	// IndexLeasedEarly gives a follower a read index under the lease before an entry of the term is committed (TiKV, pull
+	// request 6340). A leader acknowledges a write and fails; a follower asks the successor, and neither knows yet that the
+	// write is committed: linearizability.
+	IndexLeasedEarly Bug = "index-leased-early"
+	// LeaseAfterTransfer relies on the lease again when a transfer is aborted, against §3.10 and §6.4.1. The TimeoutNow
+	// arrives after all; the target is elected and commits a write, while the old leader hears nothing and answers a Get:
+	// linearizability.
+	LeaseAfterTransfer Bug = "lease-after-transfer"
+	// ConfigurationKept stays in a configuration whose entry is cut from the log, against §4.1. A leader that is cut off
+	// begins a change, its successor overwrites the entry and makes another change, and the two count majorities that need
+	// not meet: configurations intersect, leader completeness.
+	ConfigurationKept Bug = "configuration-kept"
+	// JointCommitByNew commits in a joint configuration by the new voters alone, against §4.3. The leader and the new voters
+	// commit while most old voters are cut off, and the old voters elect a leader without the entries: leader completeness.
+	JointCommitByNew Bug = "joint-commit-by-new"
+	// StaleSuffixKept keeps the log after a snapshot without comparing terms, against figure 5.3, 6 and 7. A deposed leader
+	// with a long uncommitted tail is sent a snapshot that ends within the tail. Its log then ends in an old term, and it
+	// votes for a candidate that lacks committed entries: leader completeness.
+	// A configuration in the tail stays in force too: configurations intersect.
+	StaleSuffixKept Bug = "stale-suffix-kept"
 )
 
 // Bugs returns all bugs.
@@ -76,7 +100,8 @@ func Bugs() []Bug {
 		AppendWithoutCheck, TruncateAlways, CommitNotClamped, CommitOldTerm, AckBeforeDurable,
 		LocalReads, ReadBeforeCommit, ReadWithoutConfirmation, LeaseWithoutMargin,
 		ChangeBeforeCommit, ChangeWhileChanging, SessionsNotInSnapshot, OldSnapshotInstalled,
-		VoteKept, StandsOnce, NeverLooksBack}
+		VoteKept, StandsOnce, NeverLooksBack,
+		PreVoteCounted, IndexLeasedEarly, LeaseAfterTransfer, ConfigurationKept, JointCommitByNew, StaleSuffixKept}
 }
 
 func (b Bug) validate() error {

@@ -10,7 +10,11 @@ import (
 // advanceCommit commits what a quorum has, durably. Only an entry of the leader's own term commits by being counted;
 // with it all before it are committed (§3.6.2).
 func (p *Process) advanceCommit(env *sim.Env) {
-	n := Index(p.reached(func(id sim.NodeID) uint64 { return uint64(p.progress[id].match) }))
+	match := func(id sim.NodeID) uint64 { return uint64(p.progress[id].match) }
+	n := Index(p.reached(match))
+	if p.cfg.Bug == JointCommitByNew {
+		n = Index(p.reachedBy(p.members().voters, match))
+	}
 	if n <= p.commit {
 		return
 	}

@@ -67,7 +67,13 @@ func TestCasesFindBugs(t *testing.T) {
 
 // TestEveryBugIsFound reminds whoever adds a bug of adding it above.
 func TestEveryBugIsFound(t *testing.T) {
+	// No case is written for these bugs: they are left to hunts.
+	untuned := []raft.Bug{raft.PreVoteCounted, raft.IndexLeasedEarly, raft.LeaseAfterTransfer,
+		raft.ConfigurationKept, raft.JointCommitByNew, raft.StaleSuffixKept}
 	for _, bug := range raft.Bugs() {
+		if slices.Contains(untuned, bug) {
+			continue
+		}
 		by := ""
 		for _, b := range planted {
 			if b.bug == bug {

@@ -116,7 +116,7 @@ func (p *Process) onRequestVoteReply(env *sim.Env, from sim.NodeID, m RequestVot
 		p.follow(env, m.Term, sim.Nobody)
 		return
 	}
-	stands := p.role == Candidate && !m.Pre && (m.Term == p.term || p.cfg.Bug == StaleVotesCounted)
+	stands := p.role == Candidate && (!m.Pre || p.cfg.Bug == PreVoteCounted) && (m.Term == p.term || p.cfg.Bug == StaleVotesCounted)
 	asks := p.role == PreCandidate && m.Pre && m.Term == p.term+1
 	if m.Granted && (stands || asks) {
 		p.countVote(env, from)

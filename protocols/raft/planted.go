@@ -42,5 +42,19 @@ func bugs() []declare.Bug {
 		scripted(LeaseWithoutMargin, "A lease lasts a whole election timeout whatever the clocks (section 6.4.1)", "linearizable"),
 		scripted(ChangeBeforeCommit, "The membership changes before an entry of the leader's own term is committed (Ongaro, raft-dev, July 2015)", "configurations intersect, election safety, "+lost),
 		scripted(ChangeWhileChanging, "The membership changes while the last change is not yet committed (section 4.1)", "configurations intersect, election safety, "+lost),
+
+		// No scenario is tuned to these bugs, and no property was written for them.
+		{Name: string(PreVoteCounted), Property: twoVotes + ", " + lost,
+			About: "A pre-vote that comes after the election has begun counts as a vote (section 9.6)"},
+		{Name: string(IndexLeasedEarly), Property: "linearizable",
+			About: "A lease answers a follower's question for a read index before an entry of the term is committed (TiKV, pull request 6340)"},
+		{Name: string(LeaseAfterTransfer), Property: "linearizable",
+			About: "A leader that aborts a transfer relies on its lease again, though its TimeoutNow may still arrive (sections 3.10 and 6.4.1)"},
+		{Name: string(ConfigurationKept), Property: "configurations intersect, election safety, " + lost + ", progress",
+			About: "A configuration stays in force when its entry is cut from the log (section 4.1)"},
+		{Name: string(JointCommitByNew), Property: "configurations intersect, election safety, " + lost,
+			About: "In a joint configuration a majority of the new voters commits without one of the old (section 4.3)"},
+		{Name: string(StaleSuffixKept), Property: "log matching, state machine safety, configurations intersect, election safety, " + lost,
+			About: "The log after an installed snapshot stays though it has another term at the snapshot's index (figure 5.3)"},
 	}
 }

@@ -56,7 +56,8 @@ func (p *Process) onRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 
 // query answers a query at once if it may, and else with the next round of heartbeats.
 func (p *Process) query(env *sim.Env, q query) {
-	if p.readMode() == ReadLocal || p.leased(env) {
+	informed := p.committedInTerm() || q.follower && p.cfg.Bug == IndexLeasedEarly
+	if p.readMode() == ReadLocal || informed && p.leased(env) {
 		p.answer(env, q, p.commit)
 		return
 	}
@@ -126,7 +127,7 @@ func (p *Process) disownReads(env *sim.Env) {
 // hearing from the leader, on its own clock. At rates within 1 +- d that is at least ElectionMin/(1+d) of true time,
 // in which the leader's clock goes on by at least ElectionMin*(1-d)/(1+d).
 func (p *Process) leased(env *sim.Env) bool {
-	if p.cfg.Reads != ReadLease || p.handover.endsLease() || !p.committedInTerm() {
+	if p.cfg.Reads != ReadLease || p.handover.endsLease() {
 		return false
 	}
 	const never, zero = 0, 1 << 63 // clocks may show less than 0

@@ -220,7 +220,9 @@ func (p *Process) truncate(from Index) {
 	p.log.truncate(from)
 	p.logChanged(from)
 	p.disk.forget(from)
-	p.unconfigure(from)
+	if p.cfg.Bug != ConfigurationKept {
+		p.unconfigure(from)
+	}
 }
 
 // append adds entries at the end of the log.

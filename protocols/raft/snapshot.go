@@ -130,7 +130,7 @@ func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnap
 // install replaces the state by a snapshot. The log after it stays if it goes on from there.
 func (p *Process) install(env *sim.Env, s snapshot) {
 	p.incoming = incoming{}
-	if t, ok := p.log.term(s.Index); ok && t == s.Term && p.cfg.Bug != OldSnapshotInstalled {
+	if t, ok := p.log.term(s.Index); ok && (t == s.Term || p.cfg.Bug == StaleSuffixKept) && p.cfg.Bug != OldSnapshotInstalled {
 		p.log.compact(s.Index, s.Term)
 	} else {
 		p.log = log{offset: s.Index, offsetTerm: s.Term}

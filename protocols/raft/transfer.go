@@ -85,7 +85,7 @@ func (p *Process) onTransferTimeout(env *sim.Env, term Term) {
 		return
 	}
 	env.Send(p.handover.asker, TransferReply{ID: p.handover.id, Status: kv.Unavailable, Leader: sim.Nobody})
-	p.handover = handover{to: sim.Nobody, spent: p.handover.spent}
+	p.handover = handover{to: sim.Nobody, spent: p.handover.spent && p.cfg.Bug != LeaseAfterTransfer}
 }
 
 // onTimeoutNow stands for election at once, without Pre-Vote: the leader wants it.
