@@ -12,7 +12,8 @@ type Env struct {
 	w  *World
 	id NodeID
 
-	barrier Time // messages sent now wait for writes until then; 0 for none
+	barrier Time  // messages sent now wait for writes until then; 0 for none
+	now     Local // what Now has said in this handler; 0: nothing yet
 }
 
 // Timer names a pending timer. The zero Timer is none.
@@ -41,7 +42,12 @@ func (e *Env) Nodes() int { return len(e.world().nodes) }
 func (e *Env) Peers() []NodeID { return e.world().peersOf(e.id) }
 
 // Now returns what the node's monotonic clock shows. It never steps, and drifts as the hardware does. Timers run on it.
-func (e *Env) Now() Local { return e.world().local(e.id) }
+func (e *Env) Now() Local {
+	if w := e.world(); e.now == 0 {
+		e.now = w.local(e.id)
+	}
+	return e.now
+}
 
 // Wall returns what the node's wall clock shows: it may be wrong, and step backwards.
 func (e *Env) Wall() Local { return e.world().wall(e.id) }

@@ -58,6 +58,7 @@ func (w *World) Fork(observers ...Observer) (*World, error) {
 			p.Check = p.Fresh()
 		}
 	}
+	f.makeShortcuts()
 	f.packet = Packet{Seed: w.cfg.Seed}
 	f.watch()
 	f.nodes = slices.Clone(w.nodes)

@@ -9,6 +9,7 @@ type node struct {
 	spare       uint32 // 1 + slot of a cancelled timer that is still queued and can be used again; 0 for none
 	incarnation uint32
 	status      uint8
+	timer       uint16 // the slot of its latest timer, as a hint for foresee
 }
 
 const (

@@ -19,6 +19,8 @@ type Property struct {
 	// Ends says that the run ends, without having failed, at the step at which the claim first holds: Sometimes and
 	// Eventually only. An Eventually property that has not held by then is Unseen.
 	Ends bool
+
+	joint joint
 }
 
 // Mode says when a Property is fulfilled.

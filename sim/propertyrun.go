@@ -9,6 +9,9 @@ type propertyRun struct {
 	why   error // what Check said last, in words only when somebody asks; nil if it held
 	event uint64
 	at    Time
+
+	allHold func(View) bool // Jointly: speaks for the properties from this one
+	upTo    int             // to this; nil for all but the first of them
 }
 
 func newPropertyRun(p Property) propertyRun {
@@ -34,6 +37,10 @@ func (w *World) check(touched NodeID) {
 	for ; i < len(w.props); i++ {
 		p := &w.props[i]
 		if p.held || !changed && p.OnChange {
+			continue
+		}
+		if p.allHold != nil && p.allHold(View{w}) {
+			i = p.upTo
 			continue
 		}
 		if err := p.Check(View{w}); (err != nil || p.Mode != Always) && w.settle(p, err) {

@@ -64,13 +64,13 @@ func (s *shelf) find(key string, hash uint32) (at int, cell uint32) {
 	return -1, cell
 }
 
-// rebuild forgets the keys that were removed, and makes room for at least as many more as are left. A small shelf
-// grows faster.
+// rebuild forgets the keys that were removed, and makes room for at least as many more as are left. What looks like
+// a log skips some sizes.
 func (s *shelf) rebuild() {
 	left := slices.DeleteFunc(s.items, func(x item) bool { return x.value == nil })
 	room := 1 << bits.Len(uint(max(1, 2*len(left)-1)))
-	if 64 <= room && room <= 1024 {
-		room *= 2
+	if 256 <= room && room < 1024 {
+		room = 1024
 	}
 	*s = shelf{items: make([]item, 0, room), index: make([]uint32, 2*room)}
 	for _, x := range left {

@@ -165,6 +165,31 @@ func (w *World) touch(keys []key) {
 	w.sunk = x
 }
 
+// A tournament of largeTree leaves, with its slots and nodes, is more than a processor keeps close by.
+const (
+	largeTree = 1 << 13
+	foresight = 16 // events between two calls of foresee
+)
+
+// foresee is touch for a large tournament: most of the next events are winners of the matches near its top.
+func (w *World) foresee() {
+	t := &w.queue.tree
+	var to [2 * foresight]NodeID
+	var x uint64
+	for n, k := range t.nodes[len(to) : 2*len(to)] {
+		if i := k.slot(); int(i) < len(w.slots) {
+			to[n] = w.slots[i].to
+			x += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
+		}
+	}
+	for _, id := range to {
+		if uint(id) < uint(len(w.nodes)) {
+			x += w.slots[w.nodes[id].timer].link
+		}
+	}
+	w.sunk = x
+}
+
 // holdBack keeps an event for a paused node.
 func (w *World) holdBack(i uint32, id NodeID) {
 	w.detach(i)

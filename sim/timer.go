@@ -40,6 +40,7 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 		n.spare = 0
 	}
 	w.timers++
+	n.timer = uint16(i)
 	s := &w.slots[i]
 	s.kind, s.to, s.from, s.value = slotTimer, id, NodeID(n.incarnation), tag
 	s.k, s.copy = uint32(w.timers), uint8(w.timers>>32)

@@ -146,6 +146,7 @@ func New(cfg Config) (*World, error) {
 			w.versions = make([]version, cfg.Nodes)
 		}
 	}
+	w.makeShortcuts()
 	for _, o := range cfg.Observers {
 		w.observer = append(w.observer, newWatcher(o))
 	}
@@ -230,6 +231,9 @@ func (w *World) loop(until Time, max uint64) (done uint64) {
 		if done++; w.handlers >= w.pause {
 			w.takeStock()
 		}
+		if w.queue.tree.size >= largeTree && w.handlers%foresight == 0 {
+			w.foresee()
+		}
 		if s.kind > slotWords {
 			w.other(k.slot(), s)
 		} else if n := &w.nodes[s.to]; !w.plain(n) {
@@ -239,7 +243,7 @@ func (w *World) loop(until Time, max uint64) (done uint64) {
 			w.count.Delivered++
 			w.records++
 			w.digest.add(uint64(w.now), s.delivery(), s.origin())
-			w.hole, w.env.id, w.env.barrier = k.slot(), s.to, 0
+			w.hole, w.env.id, w.env.barrier, w.env.now = k.slot(), s.to, 0, 0
 			if s.kind == slotWords && n.words != nil {
 				n.words.ReceiveWords(&w.env, s.from, s.words)
 			} else {
@@ -373,7 +377,7 @@ func (w *World) enter(id NodeID) *Env {
 		env = &Env{}
 		w.current = env
 	}
-	env.w, env.id, env.barrier = w, id, 0
+	env.w, env.id, env.barrier, env.now = w, id, 0, 0
 	if w.nodes[id].status&statusArmed != 0 {
 		w.crashing, w.tried, w.left = true, false, w.cold[id].armed
 	}
