@@ -46,11 +46,12 @@ func Duration(d Dist, r *sim.Rand) time.Duration {
 	switch {
 	case !(v > 0):
 		return 0
+	case v < 1<<61:
+		return (time.Duration(v+v) + 1) >> 1 // rounds as math.Round does
 	case v >= math.MaxInt64:
 		return math.MaxInt64
 	}
-	whole := time.Duration(v)
-	return whole + time.Duration(float64(2*(v-float64(whole)))) // as math.Round does: the fraction is exact
+	return time.Duration(v)
 }
 
 // The range of parameters. Within it no moment that exists, and no sample, overflows before the law itself does.

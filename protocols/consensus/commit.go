@@ -198,7 +198,9 @@ func (j *prefix) lacking(voters []sim.NodeID) bool {
 	for _, v := range voters {
 		if int(v) < len(j.nodes) && j.nodes[v] != nil {
 			// what was decided since the server was looked at it may have held already
-			j.held[v] = j.decided.held(j.nodes[v], j.held[v], j.nodes[v].stable)
+			if to := min(j.nodes[v].stable, j.decided.last()); to != j.held[v] {
+				j.held[v] = j.decided.agrees(j.nodes[v], j.held[v]+1, to)
+			}
 			if j.held[v] < j.decided.last() {
 				lack++
 			}

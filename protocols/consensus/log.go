@@ -16,8 +16,7 @@ func (m *mirror) last() Index { return m.first + Index(len(m.entries)) - 1 }
 // update makes the copy good again. It returns the first place that is new, and the places of the old log, from cut to
 // end-1, that are no longer what they were; none if cut == end. It looks back from the end of the log only as far as
 // it differs: a change in the middle under an end that stays is not seen.
-func (m *mirror) update(n Node) (fresh, cut, end Index) {
-	first, last := n.First(), n.Last()
+func (m *mirror) update(n Node, first, last Index) (fresh, cut, end Index) {
 	if m.entries == nil {
 		m.first = first
 	}

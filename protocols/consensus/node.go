@@ -40,3 +40,33 @@ type Node interface {
 	Applied() Index               // its state machine has applied all up to here
 	Configuration() Configuration // the one that it goes by
 }
+
+// Status is what the methods of a Node say, but for Version and Entry.
+type Status struct {
+	Term                Term
+	Vote                sim.NodeID
+	Voted, Leader       bool
+	First, Last, Stable Index
+	Committed, Applied  Index
+	Configuration       *Configuration // to look at until the next handler
+}
+
+// Reporter is a Node that can say its Status in one call, which makes judging it faster.
+type Reporter interface {
+	// Report fills in the Status and returns its own receiver, a pointer. A Node that merely embeds a Reporter is thus told from one, and
+	// is asked by its methods, which may say something else.
+	Report(*Status) Node
+}
+
+// interview is a Reporter for any Node.
+type interview struct {
+	Node
+	conf Configuration
+}
+
+func (n *interview) Report(s *Status) Node {
+	n.conf = n.Configuration()
+	vote, voted := n.Vote()
+	*s = Status{n.Term(), vote, voted, n.Leader(), n.First(), n.Last(), n.Stable(), n.Committed(), n.Applied(), &n.conf}
+	return n
+}

@@ -104,7 +104,7 @@ func TestMirrorFollowsTheLog(t *testing.T) {
 			hash++
 			n.log = append(n.log, Entry{1, hash})
 		}
-		fresh, cut, end := m.update(n)
+		fresh, cut, end := m.update(n, n.First(), n.Last())
 		require.Equal(t, n.first, m.first)
 		require.True(t, slices.Equal(n.log, m.entries))
 		for i := n.first; i < fresh; i++ {

@@ -13,7 +13,7 @@ func Properties(servers int) []sim.Property {
 	with := func(judge func(int) func(change) error) func() func(change) error {
 		return func() func(change) error { return judge(servers) }
 	}
-	return []sim.Property{
+	return sim.Jointly(func() func(sim.View) bool { return (&panel{servers: servers}).agrees },
 		claim("election safety", servers, itsOffice, electionSafety),
 		claim("one vote per term", servers, itsOffice, oneVote),
 		claim("no going back", servers, aRetreat, noGoingBack),
@@ -26,7 +26,7 @@ func Properties(servers int) []sim.Property {
 		wish("an entry is committed", sim.Sometimes, servers, func() func(change) bool {
 			return func(c change) bool { return commits(c.node) }
 		}),
-	}
+	)
 }
 
 // Coverage returns what a swarm of runs with faults should have seen somewhere.

@@ -20,6 +20,8 @@ const (
 // server is one incarnation of a Node as the judges see it. The Node is read once for each of its versions.
 type server struct {
 	node        Node
+	reporter    Reporter
+	reported    Status
 	incarnation int
 	version     uint64
 	down        bool
@@ -50,6 +52,9 @@ type knowledge struct {
 // newServer reads a Node that has started. It takes over the memory of the incarnation before, if there was one.
 func newServer(n Node, incarnation int, before *server) *server {
 	s := &server{node: n, incarnation: incarnation, version: n.Version()}
+	if s.reporter, _ = n.(Reporter); s.reporter == nil || s.reporter.Report(&s.reported) != n {
+		s.reporter = &interview{Node: n}
+	}
 	if before != nil {
 		s.log = mirror{first: n.First(), entries: before.log.entries[:0]}
 		before.log = mirror{}
@@ -60,29 +65,29 @@ func newServer(n Node, incarnation int, before *server) *server {
 
 // read asks the Node for everything, and returns what has changed.
 func (s *server) read() aspects {
-	n, changed := s.node, itsVersion
+	n, changed := &s.reported, itsVersion
+	s.reporter.Report(n)
 	was := knowledge{s.term, s.committed, s.applied}
-	vote, voted := n.Vote()
-	if o := (office{n.Term(), vote, voted, n.Leader()}); o != s.office {
+	if o := (office{n.Term, n.Vote, n.Voted, n.Leader}); o != s.office {
 		s.office = o
 		changed |= itsOffice
 	}
-	if committed, applied := n.Committed(), n.Applied(); committed != s.committed || applied != s.applied {
+	if committed, applied := n.Committed, n.Applied; committed != s.committed || applied != s.applied {
 		s.committed, s.applied = committed, applied
 		changed |= itsCommits
 	}
 	if s.was = was; s.term < was.term || s.committed < was.committed || s.applied < was.applied {
 		changed |= aRetreat
 	}
-	if s.fresh, s.cut, s.end = s.log.update(n); s.cut < s.end {
+	if s.fresh, s.cut, s.end = s.log.update(s.node, n.First, n.Last); s.cut < s.end {
 		changed |= aCut
 	}
 	if first, last := s.log.first, s.log.last(); first != s.first || last != s.last || s.fresh <= last {
 		s.first, s.last = first, last
 		changed |= itsLog
 	}
-	s.stable = n.Stable()
-	if conf := n.Configuration(); s.conf == nil || !conf.equal(s.conf) {
+	s.stable = n.Stable
+	if conf := n.Configuration; s.conf == nil || !conf.equal(s.conf) {
 		s.conf = conf.clone()
 		changed |= aRegime
 	}

@@ -57,22 +57,13 @@ type judge struct {
 
 // check is the Check of the property. The first that is called after a step has all judges of the watch told.
 func (j *judge) check(v sim.View) error {
-	if j.watch != nil && j.watch.clear == v.Round() {
-		return nil
-	}
-	return j.attend(v)
-}
-
-func (j *judge) attend(v sim.View) error {
 	if j.watch == nil {
-		j.join(v)
+		j.watch = sharedWatch(v, j.servers)
+		j.watch.judges, j.watch.about = append(j.watch.judges, j), append(j.watch.about, j.about)
 	}
 	w := j.watch
-	if w.step != v.Round() {
-		if w.look(v); w.tell() {
-			w.clear = w.step
-			return nil
-		}
+	if w.attend(v) && j.heard != 0 {
+		return nil
 	}
 	switch {
 	case j.heard != w.step:
@@ -89,9 +80,23 @@ type watchOf struct {
 	since   uint64
 }
 
-func (j *judge) join(v sim.View) {
-	j.watch = v.Shared(watchOf{j.servers, v.Round()}, func() any { return &watch{servers: make([]*server, j.servers)} }).(*watch)
-	j.watch.judges = append(j.watch.judges, j)
+func sharedWatch(v sim.View, servers int) *watch {
+	return v.Shared(watchOf{servers, v.Round()}, func() any { return &watch{servers: make([]*server, servers)} }).(*watch)
+}
+
+// panel speaks for the judges that begin at the same step as it does.
+type panel struct {
+	servers int
+	watch   *watch
+}
+
+// agrees reports that no judge objects to a step. At the first it cannot, since the judges have yet to join the watch.
+func (p *panel) agrees(v sim.View) bool {
+	if p.watch == nil {
+		p.watch = sharedWatch(v, p.servers)
+		return false
+	}
+	return p.watch.attend(v)
 }
 
 // hear tells the judge what changed in the last step.
@@ -109,22 +114,34 @@ func (j *judge) hear(w *watch) error {
 type watch struct {
 	servers []*server // nil: not seen yet
 	judges  []*judge
-	step    uint64   // after which it looked last, by View.Round; 0: never
-	clear   uint64   // the last step to which no judge objected
-	changes []change // of step
-	changed aspects  // by any of the changes
-	err     error    // a process is no Node
+	about   []aspects // of each judge, side by side
+	step    uint64    // after which it looked last, by View.Round; 0: never
+	clear   bool      // no judge objected to step
+	changes []change  // of step
+	changed aspects   // by any of the changes
+	err     error     // a process is no Node
 
 	conf   *Configuration // the first that was seen
 	always aspects        // what is part of every change
 }
 
+// attend has the judges told of the last step, unless they have been, and reports whether all is well.
+func (w *watch) attend(v sim.View) bool {
+	if w.step != v.Round() {
+		w.look(v)
+		w.clear = w.tell()
+	}
+	return w.clear
+}
+
 // tell tells the changes to the judges whom they concern, until one objects, and reports whether all is well.
 func (w *watch) tell() bool {
-	for _, j := range w.judges {
-		if j.about&w.changed == 0 {
+	for i, about := range w.about {
+		if about&w.changed == 0 {
 			continue
 		}
+		j := w.judges[i]
+		w.about[i] = j.about
 		if err := j.hear(w); err != nil {
 			j.objected, j.objection = w.step, err
 			return false
@@ -175,7 +192,9 @@ func (w *watch) note(c change, in aspects) {
 	w.changes = append(w.changes, c)
 	if in&aRegime != 0 && c.node != nil {
 		w.conf = cmp.Or(w.conf, c.node.conf)
-		if !w.conf.equal(c.node.conf) {
+		if w.conf.equal(c.node.conf) {
+			c.node.conf = w.conf // one copy for all
+		} else {
 			w.always = aRegime
 		}
 	}

@@ -37,28 +37,41 @@ func NewStore(expiry time.Duration) *Store {
 }
 
 // Apply executes a command and returns the answer to it, whose ID is that of the request.
-func (s *Store) Apply(c Command) Reply {
+func (s *Store) Apply(c Command) (r Reply) {
+	s.ApplyTo(&r, &c)
+	return r
+}
+
+// ApplyTo is Apply without a copy of the command or the answer, for who applies whole logs. It keeps neither pointer.
+func (s *Store) ApplyTo(r *Reply, c *Command) {
 	s.applied++
 	s.now = max(s.now, c.Time)
+	*r = Reply{ID: c.Request}
 	switch {
 	case c.Register:
-		return Reply{ID: c.Request, Session: s.register(c.Client, c.Request)}
+		r.Session = s.register(c.Client, c.Request)
 	case c.Token == (Token{}):
-		return Reply{ID: c.Request, Result: s.do(&c.Op)}
+		r.Result = s.do(&c.Op)
+	default:
+		r.Result, r.Status = s.doOnce(c)
 	}
+}
+
+// doOnce executes an operation of a session, unless it has before.
+func (s *Store) doOnce(c *Command) (Result, Status) {
 	k := s.session(c.Token.Session)
 	if k == nil && s.forgot {
 		k = s.adopt(c.Token.Session, c.Client)
 	}
 	if k == nil || s.expired(k) || c.Token.Serial < k.serial {
-		return Reply{ID: c.Request, Status: Expired}
+		return Result{}, Expired
 	}
 	result := k.result
 	if c.Token.Serial > k.serial {
 		result = s.do(&c.Op)
 	}
 	s.use(k, c.Token.Serial, result)
-	return Reply{ID: c.Request, Result: result}
+	return result, OK
 }
 
 // do executes an operation on the map.

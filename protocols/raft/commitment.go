@@ -56,7 +56,8 @@ func (p *Process) applyCommitted(env *sim.Env) {
 		if !ok {
 			continue // a configuration is in force since it came; an empty entry does nothing
 		}
-		r := p.store.Apply(c)
+		var r kv.Reply
+		p.store.ApplyTo(&r, &c)
 		if p.role == Leader && e.Term == p.term { // it had the request
 			p.stats.committed(env.Now().Sub(c.Time))
 			env.Send(c.Client, r)

@@ -82,12 +82,10 @@ func (p *Process) reachedBy(voters set, value func(sim.NodeID) uint64) uint64 {
 	sorted := few[:0] // descending
 	for s := voters; s != 0; s = s.rest() {
 		v := value(s.first())
-		sorted = append(sorted, v)
-		i := len(sorted) - 1
-		for ; i > 0 && sorted[i-1] < v; i-- {
-			sorted[i] = sorted[i-1]
+		for i, x := range sorted { // an insertion without a branch
+			sorted[i], v = max(x, v), min(x, v)
 		}
-		sorted[i] = v
+		sorted = append(sorted, v)
 	}
 	return sorted[p.majority(len(sorted))-1]
 }

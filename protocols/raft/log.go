@@ -31,7 +31,7 @@ type log struct {
 }
 
 // segmentSize is how many entries each segment has but the last.
-const segmentSize = 256
+const segmentSize = 64
 
 // newLog returns a log with entries after a snapshot.
 func newLog(offset Index, term Term, entries []Entry) log {

@@ -56,6 +56,16 @@ func (p *Process) Configuration() consensus.Configuration {
 	return consensus.Configuration(p.members().config)
 }
 
+// Report says at once what the methods above do.
+func (p *Process) Report(s *consensus.Status) consensus.Node {
+	s.Term, s.Leader = p.Term(), p.Leader()
+	s.Vote, s.Voted = p.Vote()
+	s.First, s.Last, s.Stable = p.First(), p.Last(), p.Stable()
+	s.Committed, s.Applied = p.Committed(), p.Applied()
+	s.Configuration = (*consensus.Configuration)(&p.members().config)
+	return p
+}
+
 // hash is a hash of what an entry says.
 func hash(data any) uint64 {
 	switch d := data.(type) {
