@@ -207,7 +207,7 @@ func (w *World) Close() {
 
 // Result returns what the run came to so far. Eventually properties that have not held yet count as failed.
 func (w *World) Result() *Result {
-	r := &Result{Seed: w.cfg.Seed, Digest: w.Digest(), Events: w.handlers, Records: w.records, Now: w.now, Stats: w.stats()}
+	r := &Result{Seed: w.seed, Digest: w.Digest(), Events: w.handlers, Records: w.records, Now: w.now, Stats: w.stats()}
 	if w.cfg.Strict {
 		r.Content = w.content.sum()
 	}
@@ -237,7 +237,7 @@ func (w *World) liveness(ps []PropertyResult) error {
 }
 
 func (w *World) newError(v Verdict, what string, node NodeID) *Error {
-	return &Error{Verdict: v, Seed: w.cfg.Seed, Digest: w.Digest(), Event: w.records, Time: w.now, Node: node, What: what, Replay: w.cfg.Replay}
+	return &Error{Verdict: v, Seed: w.seed, Digest: w.Digest(), Event: w.records, Time: w.now, Node: node, What: what, Replay: w.cfg.Replay}
 }
 
 func (w *World) enterLoop() {

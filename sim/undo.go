@@ -48,6 +48,8 @@ func Subject(a Action) (NodeID, bool) {
 		return a.Node, true
 	case Backup:
 		return a.Node, true
+	case Ask:
+		return a.Node, true
 	case Rot:
 		return a.Node, true
 	case Condition:

@@ -10,7 +10,7 @@ func (v View) Now() Time {
 }
 
 // Seed returns the run's seed.
-func (v View) Seed() uint64 { return v.w.cfg.Seed }
+func (v View) Seed() uint64 { return v.w.seed }
 
 // Nodes returns the number of nodes.
 func (v View) Nodes() int { return len(v.w.nodes) }

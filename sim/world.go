@@ -75,6 +75,7 @@ type World struct {
 
 	conditions []condition // in force, in the order of their beginning
 	looks      int         // calls of View.Now: see Steering.Looks
+	seed       uint64      // names the run; cfg.Seed is the seed that draws, another one after a Reseed
 }
 
 // misuse is what engine code panics with when a process breaks the rules.
@@ -112,7 +113,7 @@ func New(cfg Config) (*World, error) {
 	if c, ok := w.disk.(DiskCloner); ok {
 		w.disk = c.CloneDisk()
 	}
-	w.packet.Seed = cfg.Seed
+	w.seed, w.packet.Seed = cfg.Seed, cfg.Seed
 	w.schedulePause()
 	w.queue.grow(16, 0)
 	w.netKey = NewRand(cfg.Seed, forNetwork).key

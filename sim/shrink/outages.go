@@ -13,15 +13,32 @@ func Outages(faults []sim.At) [][]int {
 		}
 		one := []int{i}
 		if undo := sim.Undo(e.Action); undo != nil {
+			midway, armed := e.Action.(sim.CrashDuring)
 			for j := i + 1; j < len(faults); j++ {
-				if !taken[j] && faults[j].Action.String() == undo.String() {
+				if taken[j] {
+					continue
+				}
+				// A crash that has found no handler to interrupt is made up for just before the recovery.
+				madeUp := armed && same(faults[j].Action, sim.Crash{Node: midway.Node}) &&
+					j+1 < len(faults) && faults[j+1].Time == faults[j].Time && same(faults[j+1].Action, undo)
+				if madeUp || same(faults[j].Action, undo) {
 					taken[j] = true
-					one = append(one, j)
-					break
+					if one = append(one, j); !madeUp {
+						break
+					}
 				}
 			}
 		}
 		all = append(all, one)
 	}
 	return all
+}
+
+// same reports whether two actions say the same.
+func same(a, b sim.Action) bool {
+	switch b.(type) {
+	case sim.Crash, sim.Recover, sim.Resume, sim.Heal:
+		return a == b
+	}
+	return a.String() == b.String()
 }

@@ -1,0 +1,111 @@
+package abstract
+
+import (
+	"reflect"
+	"time"
+
+	"lightcone/sim"
+)
+
+// mostCounters is how many counters of a process count: the first ones.
+const mostCounters = 6
+
+// fields is the default state of one run.
+type fields struct {
+	nodes []figures
+	begun bool
+}
+
+// figures are what is known of a node since its last step.
+type figures struct {
+	of       reflect.Type // of its process; nil while it is down
+	places   []int        // the fields that count
+	reach    uint64
+	kind     uint64 // its role and its truth values
+	counters [mostCounters]int64
+}
+
+func (f *fields) state(v sim.View) uint64 {
+	if id := v.Touched(); f.begun && id != sim.Nobody && v.Up(id) == (f.nodes[id].of != nil) {
+		f.nodes[id].read(v.Process(id))
+	} else {
+		f.readAll(v)
+	}
+	var most [mostCounters]int64
+	for i := range f.nodes {
+		for k, n := range f.nodes[i].counters {
+			most[k] = max(most[k], n)
+		}
+	}
+	var all Set
+	for i := range f.nodes {
+		x := &f.nodes[i]
+		kind := x.kind*prime + x.reach
+		for k, n := range x.counters {
+			kind = bit(kind, x.of != nil && n < most[k])
+		}
+		all.Add(kind)
+	}
+	return all.Sum()
+}
+
+// prime spreads what is hashed (that of FNV).
+const prime = 1099511628211
+
+func (f *fields) readAll(v sim.View) {
+	f.begun = true
+	majority := len(f.nodes)/2 + 1
+	for id := range sim.NodeID(len(f.nodes)) {
+		reached := v.Reached(id, len(f.nodes))
+		f.nodes[id].read(v.Process(id))
+		f.nodes[id].reach = Bits(v.Up(id), v.Paused(id), reached >= majority, reached == majority)
+	}
+}
+
+// read takes down a process; nil is none.
+func (x *figures) read(p sim.Process) {
+	if t := reflect.TypeOf(p); t != x.of {
+		*x = figures{of: t, places: places(t), reach: x.reach}
+	}
+	x.kind = 0
+	if b, ok := p.(sim.Badger); ok {
+		role, _ := b.Badge()
+		for i := range len(role) {
+			x.kind = x.kind*prime + uint64(role[i])
+		}
+	}
+	value, counters := reflect.Indirect(reflect.ValueOf(p)), x.counters[:0]
+	for _, i := range x.places {
+		switch field := value.Field(i); {
+		case field.Kind() == reflect.Bool:
+			x.kind = bit(x.kind, field.Bool())
+		case len(counters) == mostCounters:
+		case field.CanInt():
+			counters = append(counters, field.Int())
+		case field.CanUint():
+			counters = append(counters, int64(field.Uint()))
+		default:
+			counters = append(counters, int64(field.Len()))
+		}
+	}
+}
+
+// places returns the fields of a process that are truth values or counters, or have a length. Times and names count nothing.
+func places(t reflect.Type) (list []int) {
+	if t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t == nil || t.Kind() != reflect.Struct {
+		return nil
+	}
+	for i := range t.NumField() {
+		switch of := t.Field(i).Type; of {
+		case reflect.TypeFor[sim.Timer](), reflect.TypeFor[sim.Local](), reflect.TypeFor[sim.NodeID](), reflect.TypeFor[time.Duration]():
+		default:
+			if k := of.Kind(); k >= reflect.Bool && k <= reflect.Uint64 || k == reflect.Slice || k == reflect.Map {
+				list = append(list, i)
+			}
+		}
+	}
+	return list
+}

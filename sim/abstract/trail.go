@@ -1,0 +1,64 @@
+package abstract
+
+import "lightcone/sim"
+
+// TrailName is the name of the property by which a Trail sees the world.
+const TrailName = "states are taken down"
+
+// Visit is the first time that a run was in a state.
+type Visit struct {
+	State uint64
+	Time  sim.Time
+	Node  sim.NodeID // whose step led there; sim.Nobody for a fault
+}
+
+// Trail takes down the states of one run.
+type Trail struct {
+	Visits []Visit // in order of time
+
+	servers  int
+	state    func(sim.View) uint64
+	last     uint64
+	seen     map[uint64]bool
+	versions [mostNodes]uint64
+}
+
+// NewTrail returns a trail of the first nodes of a world, of which there are so many. A nil state is the default.
+func NewTrail(servers int, state func(sim.View) uint64) *Trail {
+	servers = min(servers, mostNodes)
+	if state == nil {
+		state = (&fields{nodes: make([]figures, servers)}).state
+	}
+	return &Trail{servers: servers, state: state, seen: map[uint64]bool{}}
+}
+
+// Property returns what shows the trail every step. It never falls.
+func (t *Trail) Property() sim.Property { return sim.Property{Name: TrailName, Check: t.look} }
+
+func (t *Trail) look(v sim.View) error {
+	if !t.changed(v) {
+		return nil
+	}
+	s := t.state(v)
+	if s != t.last && !t.seen[s] {
+		t.seen[s] = true
+		t.Visits = append(t.Visits, Visit{s, v.Now(), v.Touched()})
+	}
+	t.last = s
+	return nil
+}
+
+// changed reports whether the last step may have changed the state.
+func (t *Trail) changed(v sim.View) bool {
+	id := v.Touched()
+	if id == sim.Nobody || int(id) >= t.servers {
+		return id == sim.Nobody
+	}
+	p, ok := v.Process(id).(sim.Versioned)
+	if !ok {
+		return true
+	}
+	was := t.versions[id]
+	t.versions[id] = p.Version()
+	return was != t.versions[id]
+}
