@@ -60,7 +60,15 @@ func (a ByRole) String() string {
 func (a ByRole) SeeksRoles() bool { return true }
 
 // Apply does it to whoever has the roles now, or lets it wait.
-func (a ByRole) Apply(c *sim.Control) {
+func (a ByRole) Apply(c *sim.Control) { (&seeking{a, a.Roles()}).Apply(c) }
+
+// seeking is a ByRole whose text is read: one that waits looks again at every change of a role.
+type seeking struct {
+	ByRole
+	roles []string
+}
+
+func (a *seeking) Apply(c *sim.Control) {
 	if a.Until > 0 && c.Now() >= a.Until {
 		return
 	}
@@ -110,9 +118,9 @@ func (a ByRole) Roles() []string {
 }
 
 // holders returns a node for each role, false if there are too few.
-func (a ByRole) holders(v sim.View) ([]sim.NodeID, bool) {
+func (a *seeking) holders(v sim.View) ([]sim.NodeID, bool) {
 	var whom []sim.NodeID
-	for _, role := range a.Roles() {
+	for _, role := range a.roles {
 		free := slices.DeleteFunc(v.Holders(role), func(id sim.NodeID) bool { return !a.fits(v, id) || slices.Contains(whom, id) })
 		if len(free) == 0 {
 			return nil, false

@@ -105,6 +105,11 @@ var forms = [...]Form{
 		}},
 	{Name: "lie", kind: Lie, Takes: lasting("how"), needs: words("how"), text: "lie NODE by HOW CALLED",
 		does: func(d *deed) sim.Action { return sim.Lie{Name: d.name, Node: d.node, How: d.How} }},
+	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), needs: words("operation"), text: "ask NODE to OPERATION [with PEERS]",
+		does: func(d *deed) sim.Action { return sim.Ask{Node: d.node, Operation: d.Operation, With: d.Peers} },
+		drawn: func(s *Spec) Law {
+			return Asks{Name: s.Name, Nodes: s.Nodes, Every: s.up(), Operation: s.Operation, With: s.Peers}
+		}},
 }
 
 func cutOff(d *deed) sim.Action {

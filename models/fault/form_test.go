@@ -34,6 +34,8 @@ func specOf(f Form) Spec {
 			s.Factor = 2
 		case "ppm":
 			s.PPM = 100
+		case "operation":
+			s.Operation = "transfer"
 		case "how":
 			s.How = "silent"
 		case "by":

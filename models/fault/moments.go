@@ -64,6 +64,39 @@ func (l Rots) Outages(w Window) iter.Seq[Outage] {
 
 func (l Rots) label() string { return or(l.Name, "rot") }
 
+// Asks has an operator ask its nodes for an operation, now and then: for each node a renewal process with streams of its own.
+type Asks struct {
+	Name      string       // default: the operation
+	Nodes     []sim.NodeID // nil: all
+	Every     dist.Dist    // time from one request to the next, in ns
+	Operation string
+	With      []sim.NodeID // whom the operation is about; nil: one node, drawn each time
+}
+
+// Validate reports all that is wrong with the law.
+func (l Asks) Validate(nodes int) error {
+	p := problems{law: "Asks"}
+	p.name(l.Name)
+	p.nodes("Nodes", l.Nodes, nodes)
+	p.dist("Every", l.Every)
+	p.operation("Operation", l.Operation)
+	p.nodes("With", l.With, nodes)
+	return p.err()
+}
+
+// Outages yields each node's requests.
+func (l Asks) Outages(w Window) iter.Seq[Outage] {
+	return now(w, l.Nodes, l.Every, func(node sim.NodeID, r *sim.Rand) sim.Action {
+		a := sim.Ask{Node: node, Operation: l.Operation, With: l.With}
+		if a.With == nil {
+			a.With = []sim.NodeID{sim.NodeID(r.IntN(w.Nodes))}
+		}
+		return a
+	})
+}
+
+func (l Asks) label() string { return or(l.Name, l.Operation) }
+
 // now yields what strikes nodes once, at the times of a renewal process of each.
 func now(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {

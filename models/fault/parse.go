@@ -62,6 +62,7 @@ const (
 //	9s crash n1 restoring its backup
 //	9s disturb {n0} | {n1 n2} losing 0.3 delaying 50ms jitter 10ms as b1
 //	9s disturb all losing 0.3 as b2
+//	9s ask n0 to transfer with {n2}
 //
 //	9s crash leader for 10s
 //	9s cut c1 {leader n0} | {n1 n2} until 1m

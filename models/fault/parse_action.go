@@ -12,7 +12,7 @@ import (
 
 const wantSpan = "a duration, such as 10ms"
 
-const actions = "crash, recover, pause, resume, cut, heal, step, lie, omit, slow, drift, fill, lose, tear, rot, back or disturb"
+const actions = "crash, recover, pause, resume, cut, heal, step, lie, omit, slow, drift, fill, lose, tear, rot, back, disturb or ask"
 
 // action reads an action as the form of its kind has it. Of several forms that begin alike it is the one that fits or, if none
 // does, the one that fits for longest: it says what is wrong.
@@ -22,12 +22,11 @@ func (p *parser) action() sim.Action {
 	var act sim.Action
 	best := -1
 	for i := range forms {
-		words := strings.Fields(forms[i].text)
-		if len(words) == 0 || words[0] != verb {
+		if first, _, _ := strings.Cut(forms[i].text, " "); first == "" || first != verb {
 			continue
 		}
 		q, d := before, deed{}
-		q.follow(words, &d)
+		q.follow(words(forms[i].text), &d)
 		if fits := q.fits(); fits > best {
 			*p, best, act = q, fits, forms[i].does(&d)
 		}
@@ -80,23 +79,24 @@ func (p *parser) follow(words []string, d *deed) {
 
 // said are the words in capitals of the forms' texts, each with what reads it.
 var said = map[string]func(*parser, *deed){
-	"NODE":   func(p *parser, d *deed) { d.node = p.node() },
-	"PEERS":  func(p *parser, d *deed) { d.Peers = p.nodes() },
-	"NAME":   func(p *parser, d *deed) { d.name = p.word("a name, without special characters") },
-	"CUT":    func(p *parser, d *deed) { d.name = p.name() },
-	"HOW":    func(p *parser, d *deed) { d.How = p.word("a liar, such as twofaced") },
-	"P":      func(p *parser, d *deed) { d.P = p.share() },
-	"LOSS":   func(p *parser, d *deed) { d.Loss = p.share() },
-	"MAX":    func(p *parser, d *deed) { d.Max = p.count() },
-	"EFFECT": func(p *parser, d *deed) { d.effects = p.count() },
-	"FACTOR": func(p *parser, d *deed) { d.Factor = p.number() },
-	"PPM":    func(p *parser, d *deed) { d.PPM = p.ppm() },
-	"STEP":   func(p *parser, d *deed) { d.by = p.span("a duration, such as -300ms", math.MinInt64) },
-	"WORK":   func(p *parser, d *deed) { d.Work = p.span(wantSpan, 0) },
-	"DELAY":  func(p *parser, d *deed) { d.Delay = p.span(wantSpan, 0) },
-	"JITTER": func(p *parser, d *deed) { d.Jitter = p.span(wantSpan, 0) },
-	"SIDES":  (*parser).sides,
-	"LINKS":  (*parser).links,
+	"NODE":      func(p *parser, d *deed) { d.node = p.node() },
+	"PEERS":     func(p *parser, d *deed) { d.Peers = p.nodes() },
+	"NAME":      func(p *parser, d *deed) { d.name = p.word("a name, without special characters") },
+	"CUT":       func(p *parser, d *deed) { d.name = p.name() },
+	"HOW":       func(p *parser, d *deed) { d.How = p.word("a liar, such as twofaced") },
+	"OPERATION": func(p *parser, d *deed) { d.Operation = p.word("an operation, such as transfer") },
+	"P":         func(p *parser, d *deed) { d.P = p.share() },
+	"LOSS":      func(p *parser, d *deed) { d.Loss = p.share() },
+	"MAX":       func(p *parser, d *deed) { d.Max = p.count() },
+	"EFFECT":    func(p *parser, d *deed) { d.effects = p.count() },
+	"FACTOR":    func(p *parser, d *deed) { d.Factor = p.number() },
+	"PPM":       func(p *parser, d *deed) { d.PPM = p.ppm() },
+	"STEP":      func(p *parser, d *deed) { d.by = p.span("a duration, such as -300ms", math.MinInt64) },
+	"WORK":      func(p *parser, d *deed) { d.Work = p.span(wantSpan, 0) },
+	"DELAY":     func(p *parser, d *deed) { d.Delay = p.span(wantSpan, 0) },
+	"JITTER":    func(p *parser, d *deed) { d.Jitter = p.span(wantSpan, 0) },
+	"SIDES":     (*parser).sides,
+	"LINKS":     (*parser).links,
 	"CALLED": func(p *parser, d *deed) {
 		if !p.over() {
 			p.expect("as")

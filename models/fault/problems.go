@@ -80,6 +80,9 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 	case sim.Lie:
 		p.cutName(field, a.Name)
 		p.liar(field+".How", a.How)
+	case sim.Ask:
+		p.operation(field+".Operation", a.Operation)
+		p.nodes(field+".With", a.With, nodes)
 	case sim.StepClock:
 		if a.By <= 0 {
 			p.add("%s.By is %v, want more than 0: a monotonic clock does not step back", field, a.By)
@@ -116,6 +119,12 @@ func (p *problems) condition(field string, a sim.Condition, nodes int) {
 func (p *problems) liar(field, name string) {
 	if name == "" || !plainName(name) {
 		p.add("%s is %q, want a liar's name without spaces, braces and #", field, name)
+	}
+}
+
+func (p *problems) operation(field, name string) {
+	if name == "" || !plainName(name) {
+		p.add("%s is %q, want an operation's name without spaces, braces and #", field, name)
 	}
 }
 

@@ -32,6 +32,7 @@ type Spec struct {
 	Undetected    bool
 	Loss          float64 // of a disturbance: see Bursts
 	Delay, Jitter time.Duration
+	Operation     string // what a node is asked for, with Peers: see Asks
 }
 
 // up is the law of the time until it happens. With Every it is the period, which no law looks at then.

@@ -208,11 +208,12 @@ func (c *check) sides(a *Agenda, some bool) {
 
 // lacks says what a key would have been that must be there.
 var lacks = map[string]string{
-	"p":      "how likely it is for each message or write, such as 0.1",
-	"factor": "how many times slower, such as 10",
-	"ppm":    "how wrong the clock runs, in parts per million, such as -200",
-	"by":     "by how much the clock steps, such as -2s",
-	"how":    "what it says instead, such as corrupt",
+	"p":         "how likely it is for each message or write, such as 0.1",
+	"factor":    "how many times slower, such as 10",
+	"ppm":       "how wrong the clock runs, in parts per million, such as -200",
+	"by":        "by how much the clock steps, such as -2s",
+	"operation": "what the node is asked for, such as transfer",
+	"how":       "what it says instead, such as corrupt",
 }
 
 // degree reports a fault that does not say how bad it is.
