@@ -162,6 +162,10 @@ func (j *configurations) intersect(a, b int) bool {
 
 // inForce reports whether a server has all that is committed in its log.
 func (j *configurations) inForce(s *configured) bool {
+	// An entry that went into a snapshot unseen admits any other, also the leftovers of a deposed leader.
+	if last := j.decided.last(); last > s.node.committed && j.decided.at(last).Term == 0 {
+		return false
+	}
 	s.held = j.decided.held(s.node, s.held, s.node.last)
 	return s.held == j.decided.last()
 }

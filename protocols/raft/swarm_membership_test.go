@@ -106,3 +106,15 @@ func TestReconfiguredSwarmFindsTwoChangesAtATime(t *testing.T) {
 	}
 	t.Error("no violation in 60 seeds, want configurations that miss each other")
 }
+
+// With a snapshot after every entry the judges never see what is committed. At these seeds a stale server then has a log that is
+// long enough, and an old configuration.
+func TestAStaleServerIsNotInForce(t *testing.T) {
+	cfg := reconfigured(t, raft.Config{Servers: 5, SnapshotEvery: 1}, 0)
+	for _, cfg.Seed = range []uint64{35, 534, 579, 781} {
+		w, err := sim.New(cfg)
+		require.NoError(t, err)
+		r := w.Run()
+		require.NotEqual(t, sim.Violation, r.Verdict, r.Err)
+	}
+}
