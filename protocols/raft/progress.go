@@ -38,6 +38,7 @@ type progress struct {
 
 	snapshot snapshot // snapshotting: what it is being sent,
 	offset   int      // and from where on
+	repeated int      // chunks that were sent again at once
 }
 
 // probe starts anew to look for agreement.

@@ -143,6 +143,10 @@ func (p *Process) install(env *sim.Env, s snapshot) {
 	p.serveFollowerReads(env)
 }
 
+// mostRepeated bounds the chunks of one transfer that are sent again at once, for an answer without progress. With a chunk for each
+// answer every duplicate goes on to the end of the snapshot, and has duplicates of its own.
+const mostRepeated = 200
+
 // onInstallSnapshotReply sends the next chunk, or goes on with the log.
 func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m InstallSnapshotReply) {
 	if !p.answered(env, from, m.Term, m.Contact) {
@@ -152,8 +156,14 @@ func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m Instal
 	switch {
 	case m.Done:
 		p.onAccepted(env, pr, m.Index)
-	case pr.flow == snapshotting && m.Index == pr.snapshot.Index && m.Next <= len(pr.snapshot.Data):
+	case pr.flow != snapshotting || m.Index != pr.snapshot.Index || m.Next > len(pr.snapshot.Data):
+	case m.Next > pr.offset:
 		pr.offset, pr.waits = m.Next, false
+	case pr.repeated < mostRepeated:
+		pr.offset, pr.waits = m.Next, false
+		pr.repeated++
+	default:
+		pr.offset = m.Next // for the next heartbeat
 	}
 	if p.role != Leader {
 		return
