@@ -57,13 +57,14 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{
 		Quorums: "majority", Columns: 1, Writers: "multi", WriteBack: true, Resend: 100 * time.Millisecond, Timeout: time.Second,
 	}, build, declare.Protocol{
-		Name:    "abd",
-		About:   "Atomic registers over quorums, without consensus: Attiya, Bar-Noy and Dolev; several writers as by Lynch and Shvartsman",
-		Roles:   []string{"replica", "reader", "writer"},
-		Serves:  true,
-		Refuses: []string{"tokens", "append", "cas", "delete"},
-		Lies:    true,
-		Bugs:    bugs(),
+		Name:     "abd",
+		About:    "Atomic registers over quorums, without consensus: Attiya, Bar-Noy and Dolev; several writers as by Lynch and Shvartsman",
+		Features: []declare.Feature{declare.OneOf("params.writers", "multi", "single"), declare.OneOf("params.quorums", "majority", "read-one-write-all")},
+		Roles:    []string{"replica", "reader", "writer"},
+		Serves:   true,
+		Refuses:  []string{"tokens", "append", "cas", "delete"},
+		Lies:     true,
+		Bugs:     bugs(),
 	})
 }
 

@@ -23,6 +23,10 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Policy: string(FullJitter), Base: 5 * time.Millisecond, Cap: 2 * time.Second}, build, declare.Protocol{
 		Name:  "contention",
 		About: "Clients that all want to write one row, under optimistic concurrency control with back-off; node 0 is the row",
+		Features: []declare.Feature{
+			declare.OneOf("params.policy", "full-jitter", "none", "equal-jitter", "decorrelated"),
+			{Name: "an end", Cases: []declare.Case{{Set: []string{"duration=10m"}, Unless: []string{"duration"}}}}, // for a run in which a client never succeeds
+		},
 		Roles: []string{"row", "reads", "writes", "done"},
 		Bugs: []declare.Bug{
 			{Name: string(NoCheck), Property: "no update is lost", Scenario: "backoff-contention",

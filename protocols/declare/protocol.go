@@ -22,10 +22,15 @@ type Protocol struct {
 	// Lies says that its messages know what a liar would make of them (fault.Falsifiable), so that a scenario can have liars
 	// that do more than keep silent, repeat themselves and delay.
 	Lies bool
-	// Roles are those that its nodes show (sim.Badger), each of one word: a fault can name a node by them.
+	// Roles are those that its nodes show (sim.Badger), each of one word: a fault can name a node by them. A hunt aims at the
+	// first.
 	Roles []string
 	// Bugs are the faults of implementation that its parameters can plant.
 	Bugs []Bug
+	// Operations are what an operator can ask its nodes for (sim.Operable), each of one word: a scenario asks by the kind ask.
+	Operations []string
+	// Features are what a hunt may draw of it, beside what the scenario has.
+	Features []Feature
 }
 
 // Bug is a fault of implementation, planted on purpose by the parameter bug: NAME.
@@ -70,6 +75,10 @@ type Instance struct {
 	// Promises are the checks of package check that hold of what its clients see, by name: linearizable, ... None if it
 	// promises nothing, or serves nobody.
 	Promises []string
+
+	// State tells the states of a world apart as far as that matters to a hunt, which tries more near runs that reach new ones. It
+	// is asked after steps that changed a process. nil: the default of package abstract.
+	State func(sim.View) uint64
 }
 
 // Watcher is an observer that measures. Its measures come beside those of the Instance. meter.Meter puts them together.

@@ -16,6 +16,20 @@ type Counting[C any] struct {
 	Means bool
 }
 
+// Counter is the Counting of one number that processes of a type count:
+//
+//	declare.Counter("pings", "messages", func(p *Process) int { return p.Asked })
+func Counter[P sim.Process](name, unit string, of func(P) int) Counting[int] {
+	return Counting[int]{
+		Add: func(sum *int, l Life) {
+			if p, ok := l.Process.(P); ok {
+				*sum += of(p)
+			}
+		},
+		Measures: func(p *Period[int]) []Measure { return []Measure{p.Count(name, unit, func(n *int) int { return *n })} },
+	}
+}
+
 // Life is a process whose counts are read: in the midst of its life, or at its end.
 type Life struct {
 	sim.View

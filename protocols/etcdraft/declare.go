@@ -41,11 +41,12 @@ func (p Params) config(servers int) Config {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{ElectionMin: 150 * time.Millisecond, Heartbeat: 50 * time.Millisecond, Tick: 5 * time.Millisecond,
 		MaxMessage: 64 << 10, Window: 16, Reads: "log"}, build, declare.Protocol{
-		Name:   "etcdraft",
-		About:  "The Raft of etcd, go.etcd.io/raft, as it is, with a key-value store on top",
-		Roles:  []string{"leader", "follower", "candidate", "precandidate"},
-		Serves: true,
-		Bugs:   bugs(),
+		Name:     "etcdraft",
+		About:    "The Raft of etcd, go.etcd.io/raft, as it is, with a key-value store on top",
+		Features: features(),
+		Roles:    []string{"leader", "follower", "candidate", "precandidate"},
+		Serves:   true,
+		Bugs:     bugs(),
 	})
 }
 
@@ -59,6 +60,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
+		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, 2*p.ElectionMin),
 		Promises:   promises(),

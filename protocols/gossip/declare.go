@@ -35,10 +35,11 @@ func (p Params) Config() Config {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Mode: string(Push), Round: 100 * time.Millisecond, Fanout: 1, Timing: string(Aligned),
 		Stop: string(Never), K: 1, Sources: 1}, build, declare.Protocol{
-		Name:  "gossip",
-		About: "A rumour spreads by calls to nodes at random: push, pull, or both",
-		Roles: []string{"spreads", "knows"},
-		Bugs:  bugs(),
+		Name:     "gossip",
+		About:    "A rumour spreads by calls to nodes at random: push, pull, or both",
+		Features: []declare.Feature{declare.OneOf("params.mode", "push-pull", "push", "pull"), declare.OneOf("params.fanout", "1", "3")},
+		Roles:    []string{"spreads", "knows"},
+		Bugs:     bugs(),
 	})
 }
 

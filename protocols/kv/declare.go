@@ -18,11 +18,12 @@ type Params struct {
 // Protocol is what a scenario may say about "kv".
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Expiry: time.Hour, Snapshot: 100}, build, declare.Protocol{
-		Name:   "kv",
-		About:  "A key-value store on one server, with a durable log and sessions; other nodes refer to it",
-		Roles:  []string{"server", "referrer"},
-		Serves: true,
-		Lies:   true,
+		Name:     "kv",
+		About:    "A key-value store on one server, with a durable log and sessions; other nodes refer to it",
+		Features: []declare.Feature{declare.OneOf("params.snapshot", "0", "20", "3")},
+		Roles:    []string{"server", "referrer"},
+		Serves:   true,
+		Lies:     true,
 		Bugs: []declare.Bug{
 			{Name: string(VolatileSessions), Property: "linearizable", Scenario: "kv-hunt",
 				About: "the table of sessions is in memory only: a retry after a restart takes effect again (Birrell and Nelson 1984)"},

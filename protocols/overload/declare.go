@@ -40,8 +40,12 @@ func (p Params) validate() error {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Service: 10 * time.Millisecond, Law: string(Exponential), Workers: 1,
 		Discipline: string(FIFO), Good: 2 * time.Second}, build, declare.Protocol{
-		Name:   "overload",
-		About:  "A key-value server of finite capacity, with a queue; other nodes refer to it",
+		Name:  "overload",
+		About: "A key-value server of finite capacity, with a queue; other nodes refer to it",
+		Features: []declare.Feature{
+			declare.OneOf("params.queue", "0", "30", "2"), declare.OneOf("params.workers", "1", "3"),
+			declare.OneOf("params.discipline", "fifo", "lifo"), declare.OneOf("clients.propagate", "false", "true"),
+		},
 		Roles:  []string{"server", "referrer"},
 		Serves: true,
 		Lies:   true,

@@ -40,11 +40,12 @@ func (p Params) config(servers int) Config {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Replication: "sync", Acks: 1, Failover: "view-service", Fencing: true, DriftBound: 200, Reads: "replicated",
 		Ping: 50 * time.Millisecond, Timeout: 200 * time.Millisecond, SnapshotChunk: 16384, MaxBatch: 64}, build, declare.Protocol{
-		Name:   "primary-backup",
-		About:  "A key-value store with a primary, backups and a view service (Alsberg and Day, 1976; Budhiraja et al., 1993)",
-		Roles:  []string{"primary", "backup", "candidate", "unleased", "spare", "views"},
-		Serves: true,
-		Bugs:   bugs(),
+		Name:     "primary-backup",
+		About:    "A key-value store with a primary, backups and a view service (Alsberg and Day, 1976; Budhiraja et al., 1993)",
+		Features: features(),
+		Roles:    []string{"primary", "backup", "candidate", "unleased", "spare", "views"},
+		Serves:   true,
+		Bugs:     bugs(),
 	})
 }
 

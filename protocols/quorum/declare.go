@@ -46,13 +46,14 @@ func Protocol() declare.Protocol {
 		Replicas: 3, Read: 2, Write: 2, Versions: "wall", Resolution: time.Microsecond, Repair: true,
 		HintEvery: 500 * time.Millisecond, Timeout: time.Second,
 	}, build, declare.Protocol{
-		Name:    "quorum",
-		About:   "A key-value store in the manner of Dynamo: any R of N replicas to read, any W to write",
-		Roles:   []string{"replica", "coordinator"},
-		Serves:  true,
-		Refuses: []string{"tokens", "append", "cas"},
-		Lies:    true,
-		Bugs:    bugs(),
+		Name:     "quorum",
+		About:    "A key-value store in the manner of Dynamo: any R of N replicas to read, any W to write",
+		Features: features(),
+		Roles:    []string{"replica", "coordinator"},
+		Serves:   true,
+		Refuses:  []string{"tokens", "append", "cas"},
+		Lies:     true,
+		Bugs:     bugs(),
 	})
 }
 

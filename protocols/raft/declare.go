@@ -54,12 +54,14 @@ func (p Params) config(servers int) Config {
 // Protocol is what a scenario may say about "raft".
 func Protocol() declare.Protocol {
 	return declare.Of(defaults(), build, declare.Protocol{
-		Name:   "raft",
-		About:  "A replicated log by elected leaders, with a key-value store on top (Ongaro and Ousterhout, 2014)",
-		Roles:  []string{"leader", "follower", "candidate", "precandidate"},
-		Serves: true,
-		Lies:   true,
-		Bugs:   bugs(),
+		Name:       "raft",
+		About:      "A replicated log by elected leaders, with a key-value store on top (Ongaro and Ousterhout, 2014)",
+		Features:   features(),
+		Operations: []string{AddServer, RemoveServer, AddLearner, ReplaceServer, Transfer},
+		Roles:      []string{"leader", "follower", "candidate", "precandidate"},
+		Serves:     true,
+		Lies:       true,
+		Bugs:       bugs(),
 	})
 }
 
@@ -73,6 +75,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
+		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, p.ElectionMax),
 		Promises:   promises(p),

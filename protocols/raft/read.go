@@ -57,7 +57,7 @@ func (p *Process) onRead(env *sim.Env, from sim.NodeID, m kv.Request) {
 // query answers a query at once if it may, and else with the next round of heartbeats.
 func (p *Process) query(env *sim.Env, q query) {
 	informed := p.committedInTerm() || q.follower && p.cfg.Bug == IndexLeasedEarly
-	if p.readMode() == ReadLocal || informed && p.leased(env) {
+	if p.readMode() == ReadLocal || informed && p.leased(env.Now()) {
 		p.answer(env, q, p.commit)
 		return
 	}
@@ -122,16 +122,21 @@ func (p *Process) disownReads(env *sim.Env) {
 	p.reads = reads{}
 }
 
+// Reading reports whether it leads with queries under way, and whether with a lease when its clock shows a time.
+func (p *Process) Reading(now sim.Local) (asks, leased bool) {
+	return len(p.reads.asked) > 0, p.role == Leader && p.leased(now)
+}
+
 // leased reports whether the leader holds a lease: a majority has answered what it sent so recently that none of them
 // can have helped to elect another since (§6.4.1). With CheckQuorum a follower does not vote within ElectionMin of
 // hearing from the leader, on its own clock. At rates within 1 +- d that is at least ElectionMin/(1+d) of true time,
 // in which the leader's clock goes on by at least ElectionMin*(1-d)/(1+d).
-func (p *Process) leased(env *sim.Env) bool {
+func (p *Process) leased(at sim.Local) bool {
 	if p.cfg.Reads != ReadLease || p.handover.endsLease() {
 		return false
 	}
 	const never, zero = 0, 1 << 63 // clocks may show less than 0
-	now := uint64(env.Now()) + zero
+	now := uint64(at) + zero
 	start := p.reached(func(id sim.NodeID) uint64 {
 		pr := &p.progress[id]
 		switch {

@@ -26,12 +26,7 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	lends := declare.Counting[int]{ // over all lives of all processes: a crash takes with it what a process has counted
-		Add: func(sum *int, l declare.Life) { *sum += l.Process.(*Process).Lends },
-		Measures: func(p *declare.Period[int]) []declare.Measure {
-			return []declare.Measure{p.Count("times lent", "times", func(n *int) int { return *n })}
-		},
-	}
+	lends := declare.Counter("times lent", "times", func(p *Process) int { return p.Lends }) // over all lives of all processes
 	return lends.Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{{Name: "one holder", Check: oneHolder}, {Name: "somebody has the lock", Mode: sim.Sometimes, Check: aHolder}},

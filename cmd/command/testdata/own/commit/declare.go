@@ -17,12 +17,7 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	commits := declare.Counting[int]{
-		Add: func(sum *int, l declare.Life) { *sum += l.Process.(*Process).Commits },
-		Measures: func(p *declare.Period[int]) []declare.Measure {
-			return []declare.Measure{p.Count("commits", "commits", func(n *int) int { return *n })}
-		},
-	}
+	commits := declare.Counter("commits", "commits", func(p *Process) int { return p.Commits })
 	return commits.Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{{Name: "all or nothing", Check: agree}},

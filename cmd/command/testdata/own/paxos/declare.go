@@ -18,12 +18,7 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	ballots := declare.Counting[int]{
-		Add: func(sum *int, l declare.Life) { *sum += l.Process.(*Process).Ballots },
-		Measures: func(p *declare.Period[int]) []declare.Measure {
-			return []declare.Measure{p.Count("ballots", "ballots", func(n *int) int { return *n })}
-		},
-	}
+	ballots := declare.Counter("ballots", "ballots", func(p *Process) int { return p.Ballots })
 	return ballots.Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{{Name: "one value", Check: oneValue}, {Name: "a value is chosen", Mode: sim.Sometimes, Check: chosen}},

@@ -1,0 +1,20 @@
+package quorum
+
+import "lightcone/protocols/declare"
+
+// features are what a hunt may draw.
+func features() []declare.Feature {
+	sizes := func(n, r, w string) declare.Case {
+		return declare.With("params.replicas="+n, "params.read="+r, "params.write="+w)
+	}
+	return []declare.Feature{
+		{Name: "quorums", Cases: []declare.Case{{}, sizes("3", "1", "3"), sizes("3", "3", "1"), sizes("5", "3", "3")}},
+		declare.OneOf("params.versions", "wall", "hybrid", "vector"),
+		declare.OneOf("params.resolution", "1us", "100ms"),
+		declare.OneOf("params.repair", "true", "false"),
+		declare.OneOf("params.narrow", "false", "true"),
+		declare.OneOf("params.sync-every", "0s", "300ms"),
+		{Name: "hints", Cases: []declare.Case{{}, declare.With("params.hand-off=30ms"), declare.With("params.hand-off=30ms", "params.sloppy=true")}},
+		{Name: "deletes", Cases: []declare.Case{{}, {Set: []string{"clients.workload.mix={get: 2, put: 2, delete: 1}"}, Unless: []string{"params.grace"}}}},
+	}
+}
