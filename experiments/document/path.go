@@ -36,7 +36,7 @@ func SplitPath(src *Source, path string) ([]Step, *Problem) {
 	column := 1
 	path, adds := strings.CutSuffix(path, "+")
 	for _, part := range strings.Split(path, ".") {
-		if len(steps) == 1 && (steps[0].Name == "vary" || steps[0].Name == "full") { // whose keys are paths themselves
+		if len(steps) == 1 && (steps[0].Name == "vary" || steps[0].Name == "full" || steps[0].Name == "swarm") { // whose keys are paths themselves
 			if adds {
 				path += "+"
 			}

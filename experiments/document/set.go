@@ -17,28 +17,33 @@ import (
 //	faults[0]=null                   one less
 func Apply(root *Value, sets []string) (problems Problems) {
 	for _, s := range sets {
-		src := &Source{SetFile, []string{s}}
-		path, text, ok := strings.Cut(s, "=")
-		if !ok {
-			problems = append(problems, src.at(1, utf8.RuneCountInString(s)+1, "", "no =", "key=value, such as network.loss=0.1"))
+		o, wrong := ParseOverride(s)
+		if problems = append(problems, wrong...); o.Value == nil {
 			continue
 		}
-		steps, bad := SplitPath(src, path)
-		if bad != nil {
-			problems = append(problems, *bad)
-			continue
-		}
-		v, wrong := overriding(src, path, text)
-		problems = append(problems, wrong...)
-		if v == nil {
-			continue
-		}
-		v.removes = v.Shape == Null
-		if bad := Graft(root, steps, v); bad != nil {
+		if bad := Graft(root, o.Steps, o.Value); bad != nil {
 			problems = append(problems, *bad)
 		}
 	}
 	return problems
+}
+
+// ParseOverride reads one "key=value" of Apply. The override has no Value if none could be read.
+func ParseOverride(s string) (Override, Problems) {
+	src := &Source{SetFile, []string{s}}
+	path, text, ok := strings.Cut(s, "=")
+	if !ok {
+		return Override{}, Problems{src.at(1, utf8.RuneCountInString(s)+1, "", "no =", "key=value, such as network.loss=0.1")}
+	}
+	steps, bad := SplitPath(src, path)
+	if bad != nil {
+		return Override{}, Problems{*bad}
+	}
+	v, problems := overriding(src, path, text)
+	if v != nil {
+		v.removes = v.Shape == Null
+	}
+	return Override{path, steps, v}, problems
 }
 
 // overriding reads the value of an override; its positions are those in the whole "key=value".

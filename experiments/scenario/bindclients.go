@@ -8,7 +8,7 @@ import (
 )
 
 // withClients adds clients to what runs the protocol.
-func (s *Scenario) withClients(server func(sim.NodeID) sim.Process) (func(sim.NodeID) sim.Process, error) {
+func (s *Scenario) withClients(server func(sim.NodeID) sim.Process, edits *Edits) (func(sim.NodeID) sim.Process, error) {
 	if s.Clients == nil {
 		return server, nil
 	}
@@ -21,6 +21,9 @@ func (s *Scenario) withClients(server func(sim.NodeID) sim.Process) (func(sim.No
 		}
 		if err := configs[i].Validate(); err != nil {
 			return nil, err
+		}
+		if edits != nil && edits.Operations != nil {
+			configs[i].Workload = kv.Some{Of: configs[i].Workload, Numbers: edits.Operations[i]}
 		}
 	}
 	first := sim.NodeID(s.NodeCount())

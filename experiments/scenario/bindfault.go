@@ -21,17 +21,23 @@ func (s *Scenario) agenda() *fault.Agenda {
 	return a
 }
 
+// DrawFaults returns the faults of the run of a seed.
+func (s *Scenario) DrawFaults(seed uint64) (fault.Plan, error) { return s.agenda().Draw(seed) }
+
 // bindFaults draws all faults up front: those at stated times, and those of laws.
-func (p *Plan) bindFaults() error {
+func (p *Plan) bindFaults() (err error) {
 	agenda := p.Scenario.agenda()
-	plan, err := agenda.Draw(p.Seed)
-	if err != nil {
+	if p.edits != nil {
+		p.Faults = slices.Clone(p.edits.Faults)
+	} else if p.Faults, err = agenda.Draw(p.Seed); err != nil {
 		return err
 	}
-	p.Faults = plan
 	p.watchFaults(agenda)
+	if err := p.Faults.Validate(p.Scenario.Population()); err != nil {
+		return err
+	}
 	p.schedule()
-	return p.Faults.Validate(p.Scenario.Population())
+	return nil
 }
 
 // schedule hands the plan's faults to the engine.
@@ -39,6 +45,9 @@ func (p *Plan) schedule() {
 	p.Config.Faults, p.Config.Liars = nil, fault.Liars()
 	if plan := p.Faults.Within(p.Scenario.NodeCount(), p.Scenario.Budget.bound()); len(plan) > 0 {
 		p.Config.Faults = []sim.Fault{plan.Schedule()}
+	}
+	if p.edits != nil && len(p.edits.Branches) > 0 {
+		p.Config.Faults = append(p.Config.Faults, p.edits.Branches)
 	}
 }
 

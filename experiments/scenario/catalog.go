@@ -190,5 +190,11 @@ func paramsOf(e declare.Protocol, defs jsonschema.Definitions) *jsonschema.Schem
 // entry finds the scenario's protocol.
 func (s *Scenario) entry() (declare.Protocol, bool) { return s.catalog.protocol(s.Protocol) }
 
+// Declaration returns what the scenario's protocol says of itself.
+func (s *Scenario) Declaration() declare.Protocol {
+	p, _ := s.entry()
+	return p
+}
+
 // Catalog returns what the scenario was read by.
 func (s *Scenario) Catalog() *Catalog { return s.catalog }

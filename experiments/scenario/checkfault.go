@@ -34,6 +34,18 @@ func (c *checker) fault(f *Fault, path string) {
 	if entry, ok := c.entry(); ok && f.Kind == "lie" && (f.How == "corrupt" || f.How == "twofaced") && !entry.Lies {
 		c.bad(at("how"), "", "silent, replay or delay: the messages of "+entry.Name+" say nothing of what a falsehood would be")
 	}
+	if entry, ok := c.entry(); ok && f.Kind == "ask" && c.hasAt(at("operation")) && !slices.Contains(entry.Operations, f.Operation) {
+		want := "another kind: " + entry.Name + " has no operations"
+		if len(entry.Operations) > 0 {
+			want = document.OneOf(f.Operation, entry.Operations)
+		}
+		c.bad(at("operation"), "", want)
+	}
+	for i, peer := range f.Peers {
+		if f.Kind == "ask" && int(peer) >= c.nodes && int(peer) < c.Population() {
+			c.bad(document.Element(at("peers"), i), "a client", fmt.Sprintf("a server, from 0 to %d", c.nodes-1))
+		}
+	}
 	if traced {
 		c.trace(f, at("trace"))
 	}

@@ -28,12 +28,11 @@ func (o *Outcome) TraceFrom(at sim.Time) *trace.Trace {
 
 // recorded makes the run again, and returns its record from a time on; nil if it did not come out the same.
 func (p *Plan) recorded(from sim.Time, was *sim.Result) *trace.Trace {
-	again, err := p.Scenario.Plan(p.Seed)
-	if err != nil || again.Without(p.without...) != nil {
+	again, err := p.again()
+	if err != nil {
 		return nil
 	}
 	cfg := again.Config
-	cfg.Drop = p.Config.Drop
 	recorder := again.recorder(from)
 	cfg.Observers = append(slices.Clone(cfg.Observers), recorder)
 	w, err := sim.New(cfg)

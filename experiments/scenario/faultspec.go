@@ -33,7 +33,7 @@ type Fault struct {
 
 	P          document.Probability `yaml:"p" jsonschema_description:"omit-send, omit-receive: the probability that a message is omitted; lose-writes, tear-writes: that a write is"`
 	Max        int                  `yaml:"max" jsonschema:"minimum=1" jsonschema_description:"omit-send, omit-receive, lose-writes, tear-writes: how many at most; by default without bound"`
-	Peers      []document.NodeRef   `yaml:"peers" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"omit-send: messages to these only; omit-receive: messages from these only; by default all"`
+	Peers      []document.NodeRef   `yaml:"peers" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"omit-send: messages to these only; omit-receive: messages from these only; by default all; ask: whom the operation is about, by default whom the protocol chooses or, with up or every, one that the seed draws"`
 	Factor     float64              `yaml:"factor" jsonschema:"minimum=1,maximum=1000000000" jsonschema_description:"slow, disk-slow: how many times slower"`
 	Work       document.Duration    `yaml:"work" jsonschema_description:"slow: what a handler takes a node that is not slow; by default nothing, and only the disk is slow"`
 	PPM        int                  `yaml:"ppm" jsonschema:"minimum=-500000,maximum=500000" jsonschema_description:"drift: by how many parts per million the clock is too fast; negative is too slow"`
@@ -42,6 +42,7 @@ type Fault struct {
 	Loss       document.Probability `yaml:"loss" jsonschema_description:"disturb: the share of messages lost"`
 	Delay      document.Duration    `yaml:"delay" jsonschema_description:"disturb: how much longer every message takes"`
 	Jitter     document.Duration    `yaml:"jitter" jsonschema_description:"disturb: up to how much longer still, drawn for each message"`
+	Operation  string               `yaml:"operation" jsonschema:"maxLength=40" jsonschema_description:"ask: what an operator asks the node for, one of the protocol's operations, such as transfer or remove-server"`
 
 	intervals fault.Intervals // of the trace
 	roles     []string        // what its NodeRefs below 0 mean
@@ -56,7 +57,7 @@ func (f *Fault) spec() fault.Spec {
 		Kind: f.Kind, At: (*sim.Time)(f.At), For: (*time.Duration)(f.For), Nodes: f.targets(), Roles: f.roles, Effect: f.Effect,
 		Degree: fault.Degree{P: float64(f.P), Max: f.Max, Peers: ids(f.Peers), Factor: f.Factor, Work: time.Duration(f.Work), PPM: f.PPM, How: f.How},
 		Every:  (*time.Duration)(f.Every), Crews: f.Crews, Name: f.Name, From: ids(f.From), To: ids(f.To), OneWay: f.OneWay,
-		Key: f.Key, Undetected: f.Undetected, Loss: float64(f.Loss), Delay: time.Duration(f.Delay), Jitter: time.Duration(f.Jitter),
+		Operation: f.Operation, Key: f.Key, Undetected: f.Undetected, Loss: float64(f.Loss), Delay: time.Duration(f.Delay), Jitter: time.Duration(f.Jitter),
 	}
 	if f.Up != nil {
 		s.Up = f.Up.Dist

@@ -58,6 +58,14 @@ func (o *Outcome) failed(standing *meter.Progress) *trace.Focus {
 	return nil
 }
 
+// FellAt returns by when it showed that the run fails: the end, if nothing says better.
+func (o *Outcome) FellAt() sim.Time {
+	if f := o.failed(nil); f != nil {
+		return f.To
+	}
+	return o.Result.Now
+}
+
 // seen is where the operations are that show a violation. Where none does, because servers disagree, it is the end.
 func (o *Outcome) seen(w witness) *trace.Focus {
 	sentence := w.check + " falls"

@@ -20,7 +20,9 @@ const (
 )
 
 // Plan binds the scenario to a seed. The error says what the models refuse.
-func (s *Scenario) Plan(seed uint64) (*Plan, error) {
+func (s *Scenario) Plan(seed uint64) (*Plan, error) { return s.plan(seed, nil) }
+
+func (s *Scenario) plan(seed uint64, edits *Edits) (*Plan, error) {
 	entry, ok := s.entry()
 	if !ok {
 		return nil, errors.New("experiments: protocol is " + s.Protocol + ", want one of the catalog")
@@ -29,7 +31,7 @@ func (s *Scenario) Plan(seed uint64) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Scenario: s, Seed: seed, Instance: instance, Lanes: s.Lanes()}
+	p := &Plan{Scenario: s, Seed: seed, Instance: instance, Lanes: s.Lanes(), edits: edits}
 	p.Config = sim.Config{
 		Seed: seed, Nodes: s.Population(), Until: sim.Time(s.Duration), Disk: s.disk(),
 		Properties: s.selected(instance), Limits: s.limits(),
@@ -66,7 +68,7 @@ func (p *Plan) bindNetwork() error {
 
 func (p *Plan) bindClocks() error {
 	clock, errClock := p.Scenario.clock()
-	everybody, errClients := p.Scenario.withClients(p.Instance.New)
+	everybody, errClients := p.Scenario.withClients(p.Instance.New, p.edits)
 	process, errSync := p.Scenario.synchronised(everybody)
 	p.Config.Clock, p.Config.New = clock, process
 	return errors.Join(errClock, errClients, errSync)

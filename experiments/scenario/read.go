@@ -130,30 +130,50 @@ type spot struct {
 
 // At returns the scenario of a point. The error is what is wrong with it there.
 func (s *Scenario) At(p grid.Point) (*Scenario, error) {
-	root := s.document.Clone()
-	root.Keys = slices.DeleteFunc(root.Keys, func(k *document.Key) bool {
-		return slices.Contains(document.Sections(), k.Name) && k.Name != "name" && k.Name != "about"
-	})
-	problems := s.Vary.Clashes(root, p)
+	root := s.ofOneRun()
+	var all document.Overrides
 	for f, l := range p.Levels {
-		for _, o := range s.Vary[f].Levels[l].Overrides {
-			v := o.Value.Clone()
-			if v.Shape == document.Null {
-				v = v.Removal()
-			}
-			if bad := document.Graft(root, o.Steps, v); bad != nil {
-				problems = append(problems, o.Value.Problem(bad.Path, bad.Got, bad.Want))
-			}
-		}
+		all = append(all, s.Vary[f].Levels[l].Overrides...)
 	}
-	root.Prune()
-	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, p.Set), document: root, files: s.files.clone(), catalog: s.catalog}
-	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, p.Set)}
-	problems = append(problems, at.interpret(root)...)
+	problems := s.Vary.Clashes(root, p)
+	at, more := s.grafted(root, all, p.Set)
+	problems = append(problems, more...)
 	for i := range problems {
 		problems[i].Point = p.Label
 	}
 	return at, problems.Sorted()
+}
+
+// Overridden is With for overrides that are read already, and faster. sets are their texts.
+func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
+	with, problems := s.grafted(s.ofOneRun(), overrides, sets)
+	return with, problems.Sorted()
+}
+
+// ofOneRun returns a copy of the document without what is about many runs.
+func (s *Scenario) ofOneRun() *document.Value {
+	root := s.document.Clone()
+	root.Keys = slices.DeleteFunc(root.Keys, func(k *document.Key) bool {
+		return slices.Contains(document.Sections(), k.Name) && k.Name != "name" && k.Name != "about"
+	})
+	return root
+}
+
+// grafted returns the scenario that overrides make of a copy of the document.
+func (s *Scenario) grafted(root *document.Value, overrides document.Overrides, sets []string) (at *Scenario, problems document.Problems) {
+	for _, o := range overrides {
+		v := o.Value.Clone()
+		if v.Shape == document.Null {
+			v = v.Removal()
+		}
+		if bad := document.Graft(root, o.Steps, v); bad != nil {
+			problems = append(problems, o.Value.Problem(bad.Path, bad.Got, bad.Want))
+		}
+	}
+	root.Prune()
+	at = &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, sets), document: root, files: s.files.clone(), catalog: s.catalog}
+	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, sets)}
+	return at, append(problems, at.interpret(root)...)
 }
 
 // Names returns the values that a formula can use at a point: the scenario's by path, its factors' by name.

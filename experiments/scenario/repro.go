@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"errors"
 	"fmt"
 	"sync"
 
@@ -28,6 +29,7 @@ type Repro struct {
 	Seed     uint64       `yaml:"seed" json:"seed" jsonschema:"required,minimum=0" jsonschema_description:"the seed"`
 	Drop     []string     `yaml:"drop" json:"drop" jsonschema_description:"messages that the network loses besides, such as n0->n1#3"`
 	Without  []string     `yaml:"without" json:"without" jsonschema_description:"faults of the plan that do not happen, such as 1.5s crash n2"`
+	Edits    *SavedEdits  `yaml:"edits" json:"edits,omitempty" jsonschema_description:"what a hunt has changed of the run"`
 	Property string       `yaml:"property" json:"property" jsonschema_description:"the property that fell; empty if none did"`
 	Digest   string       `yaml:"digest" json:"digest" jsonschema:"required,pattern=^[0-9a-f]{16}$" jsonschema_description:"the run's digest"`
 	Records  uint64       `yaml:"records" json:"records" jsonschema:"required,minimum=0" jsonschema_description:"how many records the run has"`
@@ -44,7 +46,7 @@ func (o *Outcome) Repro() *Repro {
 		catalog: p.Scenario.catalog,
 		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: append([]string{}, p.Scenario.Set()...),
 		Seed: p.Seed, Drop: []string{}, Without: append([]string{}, p.without...), Digest: Hex(o.Result.Digest),
-		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(),
+		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(), Edits: p.edits.saved(),
 	}
 	if program := r.catalog.Program(); program != Lightcone {
 		r.Command = program
@@ -86,19 +88,17 @@ func (c *Catalog) ReadRepro(name string, data []byte) (*Repro, error) {
 
 // check reports what a schema cannot say.
 func (r *Repro) check(root *document.Value) (problems document.Problems) {
-	for i, text := range r.Drop {
-		if _, err := sim.ParseMessageName(text); err != nil {
-			v := root.Get("drop").Items[i]
-			problems = append(problems, v.Problem(document.Element("$.drop", i), v.String(), "a message, such as n0->n1#3"))
-		}
+	bad := func(path, want string) {
+		v := root.Follow(path)
+		problems = append(problems, v.Problem(path, v.String(), want))
 	}
+	messageNames("$.drop", r.Drop, bad)
+	r.Edits.read(bad)
 	if r.Every&(r.Every-1) != 0 {
-		v := root.Get("every")
-		problems = append(problems, v.Problem("$.every", v.String(), "a power of two"))
+		bad("$.every", "a power of two")
 	}
 	if steps, err := trace.ParseSteps(r.Trail); err != nil || len(steps) > trace.TrailSteps {
-		v := root.Get("trail")
-		problems = append(problems, v.Problem("$.trail", v.String(), fmt.Sprintf("base64 of at most %d steps of two bytes", trace.TrailSteps)))
+		bad("$.trail", fmt.Sprintf("base64 of at most %d steps of two bytes", trace.TrailSteps))
 	}
 	return problems
 }
@@ -119,7 +119,11 @@ func (r *Repro) Plan() (*Plan, error) {
 		return nil, err
 	}
 	s.Name = r.Scenario
-	p, err := s.Plan(r.Seed)
+	edits := r.Edits.read(func(path, want string) { err = errors.Join(err, fmt.Errorf("experiments: %s: want %s", path, want)) })
+	if err != nil {
+		return nil, err
+	}
+	p, err := s.planned(r.Seed, edits, r.Without)
 	if err != nil {
 		return nil, err
 	}
@@ -130,12 +134,12 @@ func (r *Repro) Plan() (*Plan, error) {
 		}
 		p.Config.Drop = append(p.Config.Drop, m)
 	}
-	return p, p.Without(r.Without...)
+	return p, nil
 }
 
-// Study returns the study whose scenario, as it is built in, the repro's run is of; nil if there is none.
+// Study returns the study whose scenario, as it is built in, the repro's run is of; nil if there is none, or if the run is edited.
 func (r *Repro) Study() Study {
-	if s, ok := r.catalog.Study(r.Scenario); ok && string(s.Scenario()) == r.Source {
+	if s, ok := r.catalog.Study(r.Scenario); ok && string(s.Scenario()) == r.Source && r.Edits == nil {
 		return s
 	}
 	return nil

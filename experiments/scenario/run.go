@@ -95,6 +95,11 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	}
 	r.standing = p.progress()
 	r.standing.Attach(cfg)
+	if p.befalls != nil { // after the judge of progress has the network, which it sounds out
+		n := p.spared()
+		n.Befalls = p.befalls
+		cfg.Network = n
+	}
 	r.served, err = p.serve(cfg, x.Quick)
 	return r, err
 }

@@ -49,6 +49,8 @@ type Scenario struct {
 	Expect   []grid.Expect      `yaml:"expect" jsonschema_description:"what a sweep is expected to measure, and is judged by"`
 	Full     document.Overrides `yaml:"full" jsonschema_description:"overrides for a sweep at full length (--full): {seeds: 10000, duration: 1h}"`
 
+	Swarm grid.Vary `yaml:"swarm" jsonschema_description:"what a hunt draws for each run, written like vary, the simplest level first; with it a hunt draws settings (as with --swarm), and these take the place of what it would draw for the same keys; a single run has none of it"`
+
 	source   string          // the file's text
 	set      []string        // the overrides, key=value
 	plain    spelling        // both, as files have them
@@ -247,12 +249,24 @@ type Plan struct {
 	Faults   fault.Plan       // what goes wrong and when, drawn up front
 	Full     bool             // a study runs as much as a paper wants, not as little as makes it seconds
 
-	hits      *fault.Hits        // whom those hit that name roles
-	endings   *fault.Endings     // whether what was to be ended was there
-	lost      *lostAsks          // what clients asked in the wrong place
-	without   []string           // lines of faults that were removed
-	certifier *network.Certifier // nil if there is no timing model to certify
-	window    *rare.Map          // the times of a run with windows to real ones; nil without
+	hits      *fault.Hits                   // whom those hit that name roles
+	endings   *fault.Endings                // whether what was to be ended was there
+	lost      *lostAsks                     // what clients asked in the wrong place
+	edits     *Edits                        // nil: as the seed draws it
+	befalls   func(*sim.Packet, []sim.Copy) // see WatchMishaps
+	without   []string                      // lines of faults that were removed
+	certifier *network.Certifier            // nil if there is no timing model to certify
+	window    *rare.Map                     // the times of a run with windows to real ones; nil without
+}
+
+// Edits are how a run differs from what its scenario and its seed make.
+type Edits struct {
+	Faults     fault.Plan        // in the place of those that the seed draws
+	Until      sim.Time          // when the run ends; 0: as the scenario says
+	Branches   sim.Schedule      // of sim.Reseed: from when on other seeds draw
+	Mishaps    []sim.MessageName // the only messages that the network may lose, damage, repeat or hold back; nil: all
+	Rough      sim.Time          // from when on it may do so to all again; 0: never
+	Operations [][]uint64        // for each client the only operations that it asks for (kv.Some); nil: all
 }
 
 // Outcome is what a run came to.

@@ -15,8 +15,8 @@ import (
 // settled makes the run once more, and reports whether its replicas had the time for all. Only a run whose replicas are to
 // be accused is worth that.
 func (p *Plan) settled() bool {
-	again, err := p.Scenario.Plan(p.Seed)
-	if err != nil || again.Without(p.without...) != nil {
+	again, err := p.again()
+	if err != nil {
 		return false
 	}
 	servers := p.Scenario.NodeCount()
