@@ -100,9 +100,9 @@
 //
 // # What is not modelled
 //
-// Computing takes no time: a node that is slow is one that sets timers. Within a node there is no concurrency.
-// Messages are values, not bytes; a network that wants sizes asks [SizeOf]. Disks do not fill, lose what was
-// durable, or reorder the writes of one node. A Byzantine node is one on which a Lie holds. Events are executed
+// Computing takes no time, except on a node that is [Slow]. Within a node there is no concurrency. Messages are
+// values, not bytes; a network that wants sizes asks [SizeOf]. Disks have no size: one is full while a [FullDisk]
+// holds. Disks do not reorder the writes of one node. Events are executed
 // one after the other, not in parallel by logical processes with lookahead (Chandy and Misra) or rollback
 // (Jefferson): a world is small, and there are many of them.
 //
