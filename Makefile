@@ -7,11 +7,11 @@ AXE         ?= bin/axe/node_modules/axe-core/axe.min.js
 RELEASED    := 8c0da1c
 APIDIFF     ?= golang.org/x/exp/cmd/apidiff@v0.0.0-20261113113407-e3970619a1a4
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
-PINNED      := ./sim/... ./models/... ./protocols/...
-SIMULATED   := ./sim ./sim/amount ./sim/check ./sim/measure ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
+PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
+SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/check ./sim/measure ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs alarms test check api studies tutorial race browser axe cluster portability notebooks fuzz bench figures clean
+.PHONY: help run hunt bugs swarm alarms test check api studies tutorial race browser axe cluster portability notebooks fuzz bench figures clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -24,6 +24,9 @@ hunt: ## a thousand seeds of raft-wan on all cores, until one fails
 
 bugs: ## every planted bug: how many seeds until it is caught, and by what
 	go run ./cmd/lightcone bugs
+
+swarm: ## every planted bug without hints, with its story in out/bugs, and RUNS (10000) runs of each protocol without one
+	go run ./cmd/lightcone bugs --swarm --runs $(RUNS) --out out/bugs
 
 alarms: ## RUNS (10000) random scenarios of every protocol, in which no check may fall
 	go test -count=1 -timeout 24h -v -run NoFalseAlarm ./experiments -experiments.random $(RUNS)

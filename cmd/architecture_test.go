@@ -54,6 +54,7 @@ var floors = [][]string{
 	{"formula", "result", "schematest"},
 	{"grid"},
 	{"scenario"},
+	{"swarm"},
 	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
 	{"comparison", "studies", "hunttest"},
 	{"study"},

@@ -1,25 +1,32 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
+	"path/filepath"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 )
 
 func (c *command) bugs() *cobra.Command {
-	h := hunt.BugHunt{Catalog: c.catalog}
+	h := hunt.BugHunt{Catalog: c.catalog, Clock: cpuTime}
 	var asJSON bool
+	var out string
 	cmd := &cobra.Command{
 		Use:   "bugs [PROTOCOL]",
 		Short: "planted bugs: how many seeds until each is caught, and by what",
 		Long: `Protocols carry bugs that a parameter plants (lightcone list bugs). Hunt each of them, seed after seed from 1, until something
 falls; and run the protocol without a bug under the same conditions, where nothing may. Bugs that name no scenario are hunted in
 that of this folder (scenario.yaml), if it is of their protocol.
+
+With --swarm no bug has settings of its own: the hunt draws them. What falls is shrunk, and the table says what that took. A story
+has a line for each fault and for each message that is lost, repeated or late.
 
 Exit codes: 0 if every bug was caught, and nothing else; 1 otherwise.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -28,28 +35,44 @@ Exit codes: 0 if every bug was caught, and nothing else; 1 otherwise.`,
 				return usage(cmd, fmt.Errorf("lightcone: bugs has %d arguments, want at most 1: a protocol", len(args)))
 			case h.Tries < 1:
 				return usage(cmd, fmt.Errorf("lightcone: --tries is %d, want at least 1", h.Tries))
+			case out != "" && !h.Swarm:
+				return usage(cmd, fmt.Errorf("lightcone: --out is given without --swarm, want both: only then are there stories"))
 			case h.Runs < 0:
 				return usage(cmd, fmt.Errorf("lightcone: --runs is %d, want 0 or more", h.Runs))
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if h.Swarm && !cmd.Flags().Changed("tries") {
+				h.Tries = swarmTries
+			}
 			if len(args) == 1 {
 				h.Protocol = args[0]
 			}
 			if declares(".") {
 				h.Scenario = scenario.Declared
 			}
-			return c.huntBugs(&h, asJSON)
+			return c.huntBugs(&h, out, asJSON)
 		},
 	}
-	cmd.Flags().IntVar(&h.Tries, "tries", 20, "how many seeds are tried for each bug")
+	cmd.Flags().IntVar(&h.Tries, "tries", 20, "how many seeds are tried for each bug; with --swarm "+strconv.Itoa(swarmTries))
+	cmd.Flags().BoolVar(&h.Swarm, "swarm", false, "without hints: draw the settings, and shrink what falls")
+	cmd.Flags().StringSliceVar(&h.Bugs, "bug", nil, "only these bugs, by their names")
+	cmd.Flags().StringVarP(&out, "out", "o", "", "with --swarm: a directory for the results of each bug, with its story and its repro")
 	cmd.Flags().IntVar(&h.Runs, "runs", 100, "how many seeds the protocol runs without a bug, in each scenario with each settings; 0: none")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print one JSON document")
 	return cmd
 }
 
-func (c *command) huntBugs(h *hunt.BugHunt, asJSON bool) error {
+// swarmTries is how many seeds a bug has without hints.
+const swarmTries = 20_000
+
+func (c *command) huntBugs(h *hunt.BugHunt, out string, asJSON bool) error {
+	if out != "" {
+		if err := result.CanSave(filepath.Join(out, "bug")); err != nil {
+			return err
+		}
+	}
 	if terminal(c.err) {
 		h.Told = func(f *hunt.BugFate) { fmt.Fprintf(c.err, "\r\x1b[K%s: %s", f.Protocol, f.Bug.Name) }
 		defer fmt.Fprint(c.err, "\r\x1b[K")
@@ -62,17 +85,27 @@ func (c *command) huntBugs(h *hunt.BugHunt, asJSON bool) error {
 		if !f.Scripted && f.Caught == (f.Bug.Name == "") {
 			c.code = exitFailed
 		}
+		if out != "" && f.Shrunk != nil {
+			if _, err := saveShrunk(filepath.Join(out, scenario.NameOf(f.Protocol+"-"+cmp.Or(f.Bug.Name, "none")+".")), f.Shrunk); err != nil {
+				return err
+			}
+		}
 	}
 	if asJSON {
 		_, err = c.out.Write(hunt.SummaryOfBugs(fates).JSON())
 		return err
 	}
-	c.fates(fates)
+	if !h.Swarm {
+		c.fates(fates, fate, "bug", "seeds", "fell first", "in")
+		return nil
+	}
+	c.fates(fates, unhinted, "bug", "seeds", "CPU s", "story", "runs to shrink", "CPU s", "fell first")
+	fmt.Fprintf(c.out, "\n%s\n", medians(fates))
 	return nil
 }
 
 // fates prints what became of the bugs, a table for each protocol.
-func (c *command) fates(fates []*hunt.BugFate) {
+func (c *command) fates(fates []*hunt.BugFate, row func(*hunt.BugFate, painter) []string, heads ...string) {
 	paint := painter(colours(c.out))
 	for i := 0; i < len(fates); {
 		if i > 0 {
@@ -80,10 +113,10 @@ func (c *command) fates(fates []*hunt.BugFate) {
 		}
 		fmt.Fprintln(c.out, fates[i].Protocol)
 		t := table{}
-		t.row("bug", "seeds", "fell first", "in")
+		t.row(heads...)
 		protocol := fates[i].Protocol
 		for ; i < len(fates) && fates[i].Protocol == protocol; i++ {
-			t.row(fate(fates[i], paint)...)
+			t.row(row(fates[i], paint)...)
 		}
 		t.print(c.out)
 	}
@@ -95,7 +128,9 @@ func fate(f *hunt.BugFate, paint painter) []string {
 	in := strings.TrimSpace(f.Bug.Scenario + " " + strings.Join(f.Bug.Set, " "))
 	switch {
 	case f.Scripted:
-		tried, fell, in = "", f.Bug.Property, "a scripted scenario, which random runs do not reach"
+		tried, fell, in = "", f.Bug.Property, "not hunted: it names no scenario (--swarm)"
+	case name == "" && f.Tried == 0:
+		name, fell = "(none)", "not run"
 	case name == "" && !f.Caught:
 		name, fell = "(none)", paint.paint(green, "nothing")
 	case name == "":

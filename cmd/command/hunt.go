@@ -2,7 +2,6 @@ package command
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,9 +11,9 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario"
 	"lightcone/sim"
 	"lightcone/sim/amount"
+	"lightcone/sim/spell"
 )
 
 // hunting is the flags of hunt.
@@ -25,6 +24,10 @@ type hunting struct {
 	budget    time.Duration
 	keepGoing bool
 	strict    bool
+	swarm     bool
+	blind     bool
+	shrink    int
+	why       bool
 	out       string
 	json      bool
 }
@@ -34,8 +37,12 @@ func (c *command) hunt() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hunt [SCENARIO]",
 		Short: "many seeds: look for one that fails, and shrink it",
-		Long: `Run a scenario over many seeds, on all cores, and stop at the first that fails. Of its faults those that it does not need
-are left out, and what remains is written to a directory: a repro to replay, the story and its picture.
+		Long: `Run a scenario over many seeds, on all cores, and stop at the first that fails. The faults, nodes, operations,
+lost messages and time that it does not need are left out, and what remains is written to a directory: a repro to replay, the story, its
+picture, the causal past of the failure, and the moment at which it became likely.
+
+With --swarm each seed draws its settings too, from what the scenario and the protocol say is possible, and half of the runs go on from
+states that few runs have reached. What --set sets is not drawn.
 
 Exit codes are those of the worst run: 0 if none failed.`,
 		Args: oneScenario,
@@ -43,7 +50,11 @@ Exit codes are those of the worst run: 0 if none failed.`,
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&h.set, "set", nil, "override a value of the scenario: --set network.loss=0.1 (repeatable)")
-	f.IntVar(&h.runs, "runs", 100, "how many seeds, from 1")
+	f.IntVar(&h.runs, "runs", 100, "how many seeds, from 1; with --swarm "+strconv.Itoa(swarmRuns))
+	f.BoolVar(&h.swarm, "swarm", false, "draw the settings of each run too, and learn from the runs (default if the scenario has a section swarm)")
+	f.BoolVar(&h.blind, "blind", false, "with --swarm: learn nothing, so that every seed stands for itself")
+	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "how many runs shrinking may take; a long run counts for several")
+	f.BoolVar(&h.why, "why", true, "find the causal past of a failure, and when it became likely")
 	f.StringVar(&h.seeds, "seeds", "", "which seeds instead, such as 1..1000")
 	f.DurationVar(&h.budget, "budget", 0, "as many seeds as can be started in this time, instead (the only thing that depends on the machine)")
 	f.BoolVar(&h.keepGoing, "keep-going", false, "run all seeds, whatever fails")
@@ -52,6 +63,9 @@ Exit codes are those of the worst run: 0 if none failed.`,
 	f.BoolVar(&h.json, "json", false, "print one JSON document")
 	return cmd
 }
+
+// swarmRuns is how many runs a hunt makes that draws its settings: most of them are short.
+const swarmRuns = 2000
 
 func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error {
 	first, last, err := f.window(cmd)
@@ -62,39 +76,53 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err != nil {
 		return err
 	}
+	given := cmd.Flags().Changed
+	if !given("swarm") {
+		f.swarm = s.Swarm != nil
+	}
+	switch {
+	case f.shrink < 0:
+		return usage(cmd, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink))
+	case f.blind && !f.swarm:
+		return usage(cmd, fmt.Errorf("lightcone: --blind is given without --swarm, want both"))
+	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
+		last = swarmRuns
+	}
 	if f.out != "" {
 		if err := result.CanSave(f.out); err != nil {
 			return err
 		}
 	}
-	h := &hunt.Hunt{Scenario: s, First: first, Last: last, KeepGoing: f.keepGoing, Strict: f.strict, Watch: overseeMany(cores(0))}
+	h := &hunt.Hunt{Scenario: s, First: first, Last: last, KeepGoing: f.keepGoing, Strict: f.strict, Swarm: f.swarm, Blind: f.blind, Watch: overseeMany(cores(0))}
 	if f.budget > 0 {
 		end := time.Now().Add(f.budget)
 		h.More = func() bool { return time.Now().Before(end) }
 	}
+	if !f.swarm && s.Population() <= smallWorld {
+		collect(garbageOfHunts)
+	}
 	done := c.progress(h)
 	found, err := h.Run()
+	collect(garbageOfMany)
 	done()
 	if err != nil {
 		return err
 	}
 	c.code = exitCode(found.Verdict())
-	var shrunk *hunt.Shrunk
-	var dir string
-	var files []result.File
+	var e explained
 	if len(found.Failures) > 0 {
-		if shrunk, dir, files, err = c.shrink(found, f); err != nil {
+		if e, err = c.explain(found, f); err != nil {
 			return err
 		}
 	}
 	if f.json {
-		_, err = c.out.Write(found.Summary(shrunk, paths(dir, files)).JSON())
+		summary := found.Summary(e.shrunk, paths(e.dir, e.files))
+		summary.Why = e.why
+		_, err = c.out.Write(summary.JSON())
 		return err
 	}
-	c.hunted(found)
-	if shrunk != nil {
-		fmt.Fprintf(c.out, "\n%s\nreplay: %s replay %s\n", shrunk.Story(), c.again, filepath.Join(dir, "repro.json"))
-		c.where(dir, files)
+	if c.hunted(found); e.shrunk != nil {
+		c.explained(e)
 	}
 	return nil
 }
@@ -140,28 +168,6 @@ func seedRange(text string) (first, last uint64, err error) {
 	return first, last, nil
 }
 
-// shrink makes the first failing run small, and saves it.
-func (c *command) shrink(found *hunt.Hunted, f hunting) (*hunt.Shrunk, string, []result.File, error) {
-	failure := found.Failures[0]
-	dir := f.out
-	if dir == "" {
-		dir = filepath.Join("out", found.Scenario.Name+"-"+strconv.FormatUint(failure.Seed, 10))
-	}
-	if err := result.CanSave(dir); err != nil {
-		return nil, "", nil, err
-	}
-	replay := c.again + " replay " + filepath.Join(dir, "repro.json")
-	shrunk, err := hunt.Shrink(found.Scenario, failure.Seed, failure.First.Name, scenario.Execution{Strict: f.strict, Record: true, Replay: replay, Watch: overseeMany(1)})
-	if err != nil {
-		return nil, "", nil, err
-	}
-	files, err := shrunk.ResultFiles()
-	if err != nil {
-		return nil, "", nil, err
-	}
-	return shrunk, dir, files, uninterrupted(func() error { return result.Save(dir, files) })
-}
-
 // progress shows how far a hunt is on standard error, if that is a terminal. The function that it returns clears it away.
 func (c *command) progress(h *hunt.Hunt) (done func()) {
 	if !terminal(c.err) {
@@ -204,8 +210,19 @@ func (c *command) hunted(d *hunt.Hunted) {
 		if more := len(d.Failures) - maxFailures; more > 0 {
 			fmt.Fprintf(c.out, "  and %d more\n", more)
 		}
+		if drawn := d.Drawn(d.Failures[0]); len(drawn) > 0 {
+			fmt.Fprintf(c.out, "\ndrawn for seed %d:\n%s", d.Failures[0].Seed, spell.Filled("  ", drawn))
+		}
 	}
 	fmt.Fprintf(c.out, "\nevents %d  virtual time %v\n", d.Events, time.Duration(d.VirtualTime))
+	if d.Novelty != nil {
+		fmt.Fprintln(c.out, d.Novelty)
+	}
+	if worth := d.Worth(); worth != "" && d.Novelty == nil {
+		fmt.Fprintln(c.out, worth+"; --swarm tries other settings too")
+	} else if worth != "" {
+		fmt.Fprintln(c.out, worth)
+	}
 	idle := d.Unjudged()
 	if never := slices.DeleteFunc(d.Unseen(), func(name string) bool { return slices.Contains(idle, name) }); len(never) > 0 {
 		fmt.Fprintf(c.out, "never came true: %s\n", strings.Join(never, ", "))

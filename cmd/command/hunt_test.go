@@ -37,7 +37,7 @@ func TestHunt(t *testing.T) {
 
 	code, out, errs = lightcone(t, "hunt", "fragile.yaml", "--seeds", "1..40")
 	require.Equal(t, exitFailed, code, errs)
-	require.Regexp(t, `\d+ of \d+ faults are enough \(\d+ runs\)\n(  .*\n)*liveness: all rounds are played`, out)
+	require.Regexp(t, `\d+ of \d+ faults are enough \(\d+ runs of at most 3000\)\n(  .*\n)*liveness: all rounds are played`, out)
 	replay := regexp.MustCompile(`\nreplay: lightcone (replay) (\S+)\n`).FindStringSubmatch(out)
 	require.NotNil(t, replay)
 	require.Contains(t, out, "\nfiles in out/fragile-")

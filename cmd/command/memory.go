@@ -12,11 +12,13 @@ import (
 // How often garbage is collected: when the heap has grown by so many percent. Most runs live on a few megabytes and make
 // much garbage; worlds of very many nodes are large themselves and make little.
 const (
-	garbageOfMany = 400 // percent: many small runs
-	garbageUsual  = 100 // records of many runs beside them, and long runs
-	garbageOfBig  = 25  // large worlds, one for each core
-	bigWorld      = 100_000
-	longHeap      = 64 << 20 // bytes that a run holds from which on it is a long one
+	garbageOfHunts = 1200 // many small runs, of which nothing is kept
+	garbageOfMany  = 400  // percent: many small runs
+	garbageUsual   = 100  // records of many runs beside them, and long runs
+	garbageOfBig   = 25   // large worlds, one for each core
+	smallWorld     = 100
+	bigWorld       = 100_000
+	longHeap       = 64 << 20 // bytes that a run holds from which on it is a long one
 )
 
 // collect sets how often garbage is collected, unless the user has.

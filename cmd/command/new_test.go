@@ -88,7 +88,7 @@ func TestNew(t *testing.T) {
 		}
 		ran++
 	}
-	require.Equal(t, 7, ran)
+	require.Equal(t, 8, ran)
 
 	code, _, errs := lightcone(t, "new", dir)
 	require.Equal(t, exitUsage, code)
@@ -164,6 +164,10 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 		require.Equal(t, exitUsage, code)
 		require.Contains(t, errs, `$.protocol: got "`+protocol+`", want one of`)
 		require.Contains(t, errs, "\nmine made it, with protocols that lightcone may lack: want mine replay\n")
+		unhinted := fails(t, dir, "./mine hunt "+scenario+" --swarm --set params.bug="+bug+" --out out/"+protocol)
+		require.Regexp(t, `(?s)\ndrawn for seed .* states; .* faults are enough.*\nlikely from .* past.txt past.svg likely.svg `, unhinted)
+		require.Contains(t, fails(t, dir, replay[1]), "the digest is the recorded one")
+		require.Contains(t, succeeds(t, dir, "./mine bugs --swarm --runs 300 "+protocol), "\n1 of 1 caught")
 		swept := succeeds(t, dir, "./mine sweep "+scenario+" --vary network.loss=0,0.1 --seeds 4 --out out/"+protocol+"-swept")
 		require.Regexp(t, `files in .*\.svg`, swept)
 		succeeds(t, dir, "./mine plot out/"+protocol+"-swept --x network.loss --y '"+measures[protocol]+"' --out "+protocol+".svg")

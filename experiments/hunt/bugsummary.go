@@ -26,6 +26,12 @@ type BugSummary struct {
 	Check    string   `json:"check"`
 	Verdict  string   `json:"verdict"`
 	Detail   string   `json:"detail"`
+
+	// Of a hunt without hints:
+	Shrunk    *ShrunkSummary `json:"shrunk,omitempty"`
+	Unjudged  int            `json:"unjudged,omitempty"` // runs
+	Finding   float64        `json:"finding,omitempty"`  // CPU seconds
+	Shrinking float64        `json:"shrinking,omitempty"`
 }
 
 // SummaryOfBugs returns the account of what became of bugs.
@@ -33,7 +39,8 @@ func SummaryOfBugs(fates []*BugFate) *BugsSummary {
 	s := &BugsSummary{Version: scenario.Version, Bugs: []BugSummary{}}
 	for _, f := range fates {
 		b := BugSummary{Protocol: f.Protocol, Bug: f.Bug.Name, About: f.Bug.About, Scenario: f.Bug.Scenario, Set: append([]string{}, f.Bug.Set...),
-			Expected: append([]string{}, f.Expected()...), Scripted: f.Scripted, Tried: f.Tried, Caught: f.Caught}
+			Expected: append([]string{}, f.Expected()...), Scripted: f.Scripted, Tried: f.Tried, Caught: f.Caught,
+			Shrunk: f.Shrunk.summary(), Unjudged: f.Unjudged, Finding: f.Finding.Seconds(), Shrinking: f.Shrinking.Seconds()}
 		if f.Caught {
 			b.Seed, b.Check, b.Verdict, b.Detail = &f.Seed, f.Fell.Name, f.Fell.Verdict.String(), f.Fell.Detail
 		}

@@ -1,14 +1,17 @@
 package hunt
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
-	"runtime"
+	"iter"
 	"slices"
-	"sync"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/swarm"
 	"lightcone/sim"
+	"lightcone/sim/abstract"
 )
 
 // Hunt runs a scenario over seeds, on all cores, and looks for those at which it fails. What it finds does not depend
@@ -23,33 +26,12 @@ type Hunt struct {
 	Workers     int            // how many runs at once; 0: as many as there are cores
 	More        func() bool    // asked before each run whether to go on, for a budget of time; nil: always
 	Progress    func(*Hunted)  // called after each run, in the order of seeds, with what there is so far; may be nil
-}
 
-// Hunted is what a hunt came to.
-type Hunted struct {
-	Scenario    *scenario.Scenario
-	First, Last uint64              // the seeds that were run
-	Runs        map[sim.Verdict]int // by the verdict of the run
-	Checks      []Tally             // in the order in which a run reports them
-	Failures    []Failure           // in the order of seeds
-	Events      uint64              // handlers and faults executed, in all runs
-	VirtualTime sim.Time            // in all runs
-	Quiet       int                 // runs without a fault: nothing of the plan happened, and no message was lost
-	Silent      int                 // runs in which clients asked and none had an answer
-
-	reserved result.Tallied
-}
-
-// Tally is how one check fared over the runs.
-type Tally struct {
-	Name string
-	Runs map[sim.Verdict]int
-}
-
-// Failure is a run that failed, by its first check that did.
-type Failure struct {
-	Seed  uint64
-	First result.Verdict
+	// Swarm draws the settings of each run (package swarm), and spends half of the runs near those that reached new states. A
+	// run that a checker leaves undecided, or that reaches a limit, is then counted, and is no failure.
+	Swarm bool
+	// Blind keeps all runs of a Swarm independent.
+	Blind bool
 }
 
 // Run makes the runs. An error means that a run could not be made.
@@ -57,67 +39,51 @@ func (h *Hunt) Run() (*Hunted, error) {
 	if h.Last < h.First {
 		return nil, fmt.Errorf("experiments: seeds are %d to %d, want a first one that is not after the last", h.First, h.Last)
 	}
-	seeds, runs, stop := make(chan uint64), make(chan ran), make(chan struct{})
-	go h.feed(seeds, stop)
-	go h.work(seeds, runs)
-	found, err := h.collect(runs, stop)
-	for range runs { // those under way when the hunt stopped
-	}
-	return found, err
-}
-
-// ran is what a hunt keeps of a run.
-type ran struct {
-	seed     uint64
-	verdicts []result.Verdict
-	events   uint64
-	now      sim.Time
-	quiet    bool
-	silent   bool
-	reserved []string // the kinds of its reservations
-	err      error
-}
-
-func (h *Hunt) feed(seeds chan<- uint64, stop <-chan struct{}) {
-	defer close(seeds)
-	for seed := h.First; h.More == nil || seed == h.First || h.More(); seed++ {
-		select {
-		case seeds <- seed:
-		case <-stop:
-			return
+	found := &Hunted{Scenario: h.Scenario, First: h.First, Last: h.First, Runs: map[sim.Verdict]int{}}
+	runs, from := inOrder(h.Workers, h.seeds(h.First, h.Last), h.asWritten), max(h.From, sim.Undecided)
+	if h.Swarm {
+		if !h.Scenario.Editable() {
+			return nil, errors.New("experiments: settings are drawn for a scenario with availability.window, want one in true time")
 		}
-		if seed == h.Last {
-			return
+		space, err := swarm.New(h.Scenario)
+		if err != nil {
+			return nil, err
+		}
+		found.Novelty, found.notes, found.drawn = &Novelty{}, space.Notes(), map[uint64][]string{}
+		runs, from = h.swarm(space, found.Novelty), max(h.From, sim.Liveness)
+	}
+	for r := range runs {
+		if r.err != nil {
+			return nil, fmt.Errorf("experiments: seed %d: %w", r.seed, r.err)
+		}
+		if found.add(r, from); h.Progress != nil {
+			h.Progress(found)
+		}
+		if len(found.Failures) > 0 && !h.KeepGoing {
+			break
 		}
 	}
+	return found, nil
 }
 
-func (h *Hunt) work(seeds <-chan uint64, runs chan<- ran) {
-	workers := h.Workers
-	if workers <= 0 {
-		workers = runtime.GOMAXPROCS(0)
+// seeds yields some of the seeds, as long as there is time.
+func (h *Hunt) seeds(first, last uint64) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		for seed := first; (h.More == nil || seed == h.First || h.More()) && yield(seed) && seed < last; seed++ {
+		}
 	}
-	var busy sync.WaitGroup
-	for range workers {
-		busy.Go(func() {
-			for seed := range seeds {
-				runs <- h.run(seed)
-			}
-		})
-	}
-	busy.Wait()
-	close(runs)
 }
 
-func (h *Hunt) run(seed uint64) ran {
+func (h *Hunt) asWritten(seed uint64) ran {
 	p, err := h.Scenario.Plan(seed)
 	if err != nil {
 		return ran{seed: seed, err: err}
 	}
-	o, err := p.Execute(scenario.Execution{Strict: h.Strict, Quick: true, Watch: h.Watch})
-	if err == nil {
-		err = o.Stopped()
-	}
+	return h.run(seed, p)
+}
+
+func (h *Hunt) run(seed uint64, p *scenario.Plan) ran {
+	o, err := execute(p, scenario.Execution{Strict: h.Strict, Watch: h.Watch})
 	if err != nil {
 		return ran{seed: seed, err: err}
 	}
@@ -126,116 +92,79 @@ func (h *Hunt) run(seed uint64) ran {
 	return ran{seed: seed, verdicts: o.Verdicts, events: o.Result.Events, now: o.Result.Now, quiet: quiet, silent: o.Silent(), reserved: o.ReservationKinds()}
 }
 
-// collect adds up the runs in the order of their seeds, and says when to stop.
-func (h *Hunt) collect(runs <-chan ran, stop chan<- struct{}) (*Hunted, error) {
-	found := &Hunted{Scenario: h.Scenario, First: h.First, Last: h.First, Runs: map[sim.Verdict]int{}}
-	early := map[uint64]ran{}
-	for next := h.First; ; next++ {
-		r, ok := early[next]
-		for !ok {
-			got, more := <-runs
-			if !more {
-				return found, nil
+// generation is how many runs are chosen at once, by what those before them have reached.
+const generation = 64
+
+// swarm yields runs with drawn settings. After the first generation those of odd seeds follow a lead.
+func (h *Hunt) swarm(space *swarm.Space, seen *Novelty) iter.Seq[ran] {
+	return func(yield func(ran) bool) {
+		g, r := &guide{reached: map[uint64]int{}}, sim.NewRand(h.First, sim.ForStudy, forLeads)
+		events := h.room(space)
+		for first, made := h.First, generation; made == generation && first >= h.First && first <= h.Last; first += generation {
+			var leads [generation]*lead
+			for i := range uint64(generation) {
+				if (first+i)%2 == 1 && !h.Blind {
+					leads[i] = g.follow(&r)
+				}
 			}
-			early[got.seed] = got
-			r, ok = early[next]
-		}
-		delete(early, next)
-		if r.err != nil {
-			close(stop)
-			return nil, fmt.Errorf("experiments: seed %d: %w", r.seed, r.err)
-		}
-		found.add(r, max(h.From, sim.Undecided))
-		if h.Progress != nil {
-			h.Progress(found)
-		}
-		if len(found.Failures) > 0 && !h.KeepGoing {
-			close(stop)
-			return found, nil
+			made = 0
+			seeds := h.seeds(first, first+min(generation-1, h.Last-first))
+			for x := range inOrder(h.Workers, seeds, func(seed uint64) ran { return h.drawn(space, seed, leads[seed-first], events) }) {
+				if made++; x.err == nil {
+					seen.add(int(x.seed-h.First), g.learn(*x.trial, x.visits, x.from, &r), x.from > 0)
+				}
+				if !yield(x) {
+					return
+				}
+			}
 		}
 	}
 }
 
-func (d *Hunted) add(r ran, from sim.Verdict) {
-	d.Last = r.seed
-	d.Events += r.events
-	d.VirtualTime += r.now
-	if r.quiet {
-		d.Quiet++
+// room returns how many events a run may take, by a run as the scenario is written. Where that run is itself in a storm, a stated
+// limit or a usual one stands in.
+func (h *Hunt) room(space *swarm.Space) uint64 {
+	const usual = 1_000_000
+	if stated := h.Scenario.Limits.Events; stated > 0 {
+		return uint64(stated)
 	}
-	if r.silent {
-		d.Silent++
-	}
-	d.reserved.Add(r.reserved)
-	worst := sim.Pass
-	first := result.Verdict{}
-	for _, v := range r.verdicts {
-		d.tally(v)
-		worst = max(worst, v.Verdict)
-		if v.Verdict >= from && first.Verdict < from {
-			first = v
+	if p, err := (trial{Settings: space.AsWritten(), seed: h.First}).plan(usual); err == nil {
+		if events := h.run(h.First, p).events; events < usual {
+			return room(events)
 		}
 	}
-	if worst == sim.Unseen {
-		worst = sim.Pass
-	}
-	d.Runs[worst]++
-	if worst >= from {
-		d.Failures = append(d.Failures, Failure{r.seed, first})
-	}
+	return usual
 }
 
-func (d *Hunted) tally(v result.Verdict) {
-	i := slices.IndexFunc(d.Checks, func(t Tally) bool { return t.Name == v.Name })
-	if i < 0 {
-		i = len(d.Checks)
-		d.Checks = append(d.Checks, Tally{v.Name, map[sim.Verdict]int{}})
+// drawn makes the run of a seed: with settings of its own, with settings like those of a lead, or on from the lead.
+func (h *Hunt) drawn(space *swarm.Space, seed uint64, l *lead, events uint64) ran {
+	var t trial
+	var from sim.Time
+	var err error
+	switch r := sim.NewRand(seed, sim.ForStudy, forLeads, 1); {
+	case l == nil:
+		t, err = drawn(space.Draw(seed), seed)
+	case r.Bool(0.5):
+		t, err = drawn(l.Near(&r), [...]uint64{seed, l.seed, l.seed}[r.IntN(3)]) // the lead's seed has its clocks, and most of its faults
+		from = 1
+	default:
+		t, err = l.near(l.visit, &r)
+		from = l.visit.Time + 1
 	}
-	d.Checks[i].Runs[v.Verdict]++
-}
-
-// Total returns the number of runs.
-func (d *Hunted) Total() int {
-	n := 0
-	for _, count := range d.Runs {
-		n += count
+	p, errPlan := t.plan(events)
+	if err := cmp.Or(err, errPlan); err != nil {
+		return ran{seed: seed, err: fmt.Errorf("with %q: %w", t.Set(), err)}
 	}
-	return n
-}
-
-// Notes says what a reader must know to take the verdicts for what they are worth. They are sentences without a full stop.
-func (d *Hunted) Notes() []string {
-	var notes []string
-	if len(d.Failures) == 0 && d.Quiet == d.Total() {
-		notes = append(notes, "no fault happened in any run, and no message was lost: nothing was hunted but the protocol at rest (faults, network.loss)")
+	trail := abstract.NewTrail(t.Scenario.NodeCount(), p.Instance.State)
+	p.Config.Properties = append(p.Config.Properties, trail.Property())
+	x := h.run(seed, p)
+	x.verdicts = slices.DeleteFunc(x.verdicts, func(v result.Verdict) bool {
+		return v.Name == abstract.TrailName || v.Name == scenario.CheckProgress && t.Strain() == swarm.Stalling
+	})
+	if x.events >= events {
+		t.edited, t.Until = true, max(x.now-1, 1) // what has fallen by then falls without the storm
 	}
-	return slices.Concat(notes, d.reserved.Notes(d.Total()), d.Scenario.Reservations())
-}
-
-// Verdict is the worst of the runs'. It is Undecided if no client had an answer in any of them.
-func (d *Hunted) Verdict() sim.Verdict {
-	worst := sim.Pass
-	if d.Silent > 0 && d.Silent == d.Total() {
-		worst = sim.Undecided
-	}
-	for v := range d.Runs {
-		worst = max(worst, v)
-	}
-	return worst
-}
-
-// Unseen returns the checks that came true in no run at all: what they look for, the hunt has not tested.
-func (d *Hunted) Unseen() []string {
-	var names []string
-	for _, t := range d.Checks {
-		if t.Runs[sim.Unseen] == d.Total() {
-			names = append(names, t.Name)
-		}
-	}
-	return names
-}
-
-// Unjudged returns those of Unseen that are no properties, but checks that had nothing to judge in any run.
-func (d *Hunted) Unjudged() []string {
-	return slices.DeleteFunc(d.Unseen(), func(name string) bool { return scenario.HadToJudge(name, sim.Unseen.String()) })
+	x.trial, x.visits, x.from = &t, trail.Visits, from
+	x.reserved = nil // they are advice on a scenario that nobody wrote
+	return x
 }

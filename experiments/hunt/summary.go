@@ -8,20 +8,24 @@ import (
 
 // Summary is the machine-readable account of a hunt: one JSON document with stable keys.
 type Summary struct {
-	Scenario    string           `json:"scenario"`
-	Version     string           `json:"version"`
-	Set         []string         `json:"set"`
-	First       uint64           `json:"first"` // the seeds that were run
-	Last        uint64           `json:"last"`
-	Runs        int              `json:"runs"`
-	Verdicts    map[string]int   `json:"verdicts"` // runs by verdict
-	Checks      []Check          `json:"checks"`
-	Failures    []FailureSummary `json:"failures"`
-	Events      uint64           `json:"events"`
-	VirtualTime float64          `json:"virtual_time"` // seconds
-	Shrunk      *ShrunkSummary   `json:"shrunk"`       // of the first failure; null if none
-	Files       []string         `json:"files"`
-	Notes       []string         `json:"notes,omitempty"` // what the verdicts are worth
+	Scenario    string              `json:"scenario"`
+	Version     string              `json:"version"`
+	Set         []string            `json:"set"`
+	First       uint64              `json:"first"` // the seeds that were run
+	Last        uint64              `json:"last"`
+	Runs        int                 `json:"runs"`
+	Verdicts    map[string]int      `json:"verdicts"` // runs by verdict
+	Checks      []Check             `json:"checks"`
+	Failures    []FailureSummary    `json:"failures"`
+	Events      uint64              `json:"events"`
+	VirtualTime float64             `json:"virtual_time"` // seconds
+	Shrunk      *ShrunkSummary      `json:"shrunk"`       // of the first failure; null if none
+	Files       []string            `json:"files"`
+	Notes       []string            `json:"notes,omitempty"`   // what the verdicts are worth
+	Worth       string              `json:"worth,omitempty"`   // of a hunt without a failure
+	Novelty     *Novelty            `json:"novelty,omitempty"` // if settings were drawn,
+	Drawn       map[uint64][]string `json:"drawn,omitempty"`   // and those of each failure, by its seed
+	Why         *Why                `json:"why,omitempty"`     // for the caller to fill in
 }
 
 // Check is how one check fared.
@@ -45,6 +49,18 @@ type ShrunkSummary struct {
 	Of     int      `json:"of"` // faults that the run had
 	Runs   int      `json:"runs"`
 	Faults []string `json:"faults"`
+	Most   int      `json:"most"` // runs that were allowed
+	Set    []string `json:"set"`  // settings that differ from the scenario's
+	Story  []string `json:"story"`
+	Before Size     `json:"before,omitzero"`
+	After  Size     `json:"after,omitzero"`
+}
+
+func (s *Shrunk) summary() *ShrunkSummary {
+	if s == nil {
+		return nil
+	}
+	return &ShrunkSummary{s.Check, scenario.Hex(s.Outcome.Result.Digest), s.Of, s.Runs, s.Faults(), s.Most, append([]string{}, s.Settings()...), s.Lines(), s.Before, s.After}
 }
 
 // Summary returns the account of the hunt; shrunk may be nil, files are the names of its files.
@@ -53,15 +69,13 @@ func (d *Hunted) Summary(shrunk *Shrunk, files []string) *Summary {
 		Scenario: d.Scenario.Name, Version: scenario.Version, Set: append([]string{}, d.Scenario.Set()...), First: d.First, Last: d.Last, Runs: d.Total(),
 		Verdicts: byName(d.Runs), Checks: []Check{}, Failures: []FailureSummary{}, Events: d.Events,
 		VirtualTime: float64(d.VirtualTime) / 1e9, Files: append([]string{}, files...), Notes: d.Notes(),
+		Worth: d.Worth(), Novelty: d.Novelty, Drawn: d.drawn, Shrunk: shrunk.summary(),
 	}
 	for _, t := range d.Checks {
 		s.Checks = append(s.Checks, Check{t.Name, byName(t.Runs)})
 	}
 	for _, f := range d.Failures {
 		s.Failures = append(s.Failures, FailureSummary{f.Seed, f.First.Name, f.First.Verdict.String(), f.First.Detail})
-	}
-	if shrunk != nil {
-		s.Shrunk = &ShrunkSummary{shrunk.Check, scenario.Hex(shrunk.Outcome.Result.Digest), shrunk.Of, shrunk.Runs, shrunk.Faults()}
 	}
 	return s
 }

@@ -3,6 +3,7 @@
 //	func TestLock(t *testing.T) {
 //		hunttest.Run(t, "scenario.yaml", lock.Protocol())  // seeds 1 to 20: nothing falls
 //		hunttest.Bugs(t, "scenario.yaml", lock.Protocol()) // but with each planted bug, what should fall
+//		hunttest.Swarm(t, "scenario.yaml", 500, lock.Protocol()) // nor in 500 runs with drawn settings
 //	}
 //
 // Seeds, flags, and what a failure prints and keeps are those of package simtest. The command has the same seeds: one that fails
@@ -18,6 +19,7 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
@@ -46,6 +48,7 @@ func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	}
 	simtest.Run(t, sim.Config{}, simtest.Options{
 		Parallel: true,
+		Actions:  []sim.Action{fault.ByRole{}},
 		Vary: func(seed uint64, cfg *sim.Config) {
 			if err := planned(seed, cfg); err != nil {
 				t.Errorf("seed %d: %v", seed, err)

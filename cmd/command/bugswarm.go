@@ -1,0 +1,57 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"lightcone/experiments/hunt"
+)
+
+// unhinted is a row of the table of a hunt without hints.
+func unhinted(f *hunt.BugFate, paint painter) []string {
+	row := fate(f, paint)
+	name, tried, fell := row[0], row[1], row[2]
+	if f.Scripted {
+		return []string{name, "", "", "", "", "", "no scenario of its protocol to hunt in"}
+	}
+	seconds := func(s float64) string {
+		if s == 0 {
+			return ""
+		}
+		return fmt.Sprintf("%.1f", s)
+	}
+	var story, runs string
+	if f.Shrunk != nil {
+		before, after := f.Shrunk.Lengths()
+		story, runs = fmt.Sprintf("%d > %d", before, after), strconv.Itoa(f.Shrunk.Runs)
+	}
+	if f.Unjudged > 0 && !f.Caught {
+		fell += fmt.Sprintf(" (%d runs undecided or at a limit)", f.Unjudged)
+	}
+	return []string{name, tried, seconds(f.Finding.Seconds()), story, runs, seconds(f.Shrinking.Seconds()), fell}
+}
+
+// medians sums up a hunt without hints.
+func medians(fates []*hunt.BugFate) string {
+	var seconds, lines []float64
+	planted := 0
+	for _, f := range fates {
+		if f.Bug.Name == "" {
+			continue
+		}
+		if planted++; f.Shrunk != nil {
+			_, after := f.Shrunk.Lengths()
+			seconds, lines = append(seconds, (f.Finding+f.Shrinking).Seconds()), append(lines, float64(after))
+		}
+	}
+	text := fmt.Sprintf("%d of %d caught", len(lines), planted)
+	if len(lines) == 0 {
+		return text
+	}
+	median := func(x []float64) float64 {
+		slices.Sort(x)
+		return (x[(len(x)-1)/2] + x[len(x)/2]) / 2
+	}
+	return fmt.Sprintf("%s; lines of the median story: %g; CPU seconds to find and shrink: median %.1f, most %.1f", text, median(lines), median(seconds), slices.Max(seconds))
+}

@@ -1,0 +1,17 @@
+//go:build unix
+
+package command
+
+import (
+	"syscall"
+	"time"
+)
+
+// cpuTime returns how long all cores have worked for the program.
+func cpuTime() time.Duration {
+	var u syscall.Rusage
+	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
+		return 0
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}

@@ -1,0 +1,59 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"strconv"
+
+	"lightcone/experiments/hunt"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+)
+
+// explained is the first failure of a hunt, small and saved.
+type explained struct {
+	shrunk *hunt.Shrunk
+	why    *hunt.Why // nil if nobody asked
+	replay string
+	dir    string
+	files  []result.File
+}
+
+func (c *command) explain(found *hunt.Hunted, f hunting) (e explained, err error) {
+	e.dir = cmp.Or(f.out, filepath.Join("out", found.Scenario.Name+"-"+strconv.FormatUint(found.Failures[0].Seed, 10)))
+	if err := result.CanSave(e.dir); err != nil {
+		return e, err
+	}
+	if terminal(c.err) {
+		fmt.Fprintf(c.err, "%s: seed %d fails, shrinking", found.Scenario.Name, found.Failures[0].Seed)
+		defer fmt.Fprint(c.err, "\r\x1b[K")
+	}
+	e.replay = c.again + " replay " + filepath.Join(e.dir, "repro.json")
+	h := hunt.Shrinker{Most: max(f.shrink, 1), Execution: scenario.Execution{Strict: f.strict, Record: true, Replay: e.replay, Watch: overseeMany(cores(0))}}
+	if e.shrunk, err = h.Shrink(found); err == nil && f.why {
+		e.why, err = h.Why(e.shrunk)
+	}
+	if err == nil {
+		e.files, err = saveShrunk(e.dir, e.shrunk)
+	}
+	return e, err
+}
+
+func saveShrunk(dir string, s *hunt.Shrunk) ([]result.File, error) {
+	files, err := s.ResultFiles()
+	if err != nil {
+		return nil, err
+	}
+	return files, uninterrupted(func() error { return result.Save(dir, files) })
+}
+
+// explained prints the story.
+func (c *command) explained(e explained) {
+	fmt.Fprintf(c.out, "\n%s", e.shrunk.Story())
+	if e.why != nil && e.why.Says != "" {
+		fmt.Fprintln(c.out, e.why.Says)
+	}
+	fmt.Fprintf(c.out, "\nreplay: %s\n", e.replay)
+	c.where(e.dir, e.files)
+}

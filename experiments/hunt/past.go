@@ -1,0 +1,74 @@
+package hunt
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+	"lightcone/sim/trace"
+)
+
+// culprit returns the event on a node's lane at which a recorded run is seen to fail; -1 if there is none.
+func culprit(o *scenario.Outcome) int {
+	if len(o.Picture.Marks) == 0 || len(o.Picture.Marks[0].Events) == 0 {
+		return -1
+	}
+	i, ok := o.Trace.Index(slices.Max(o.Picture.Marks[0].Events))
+	if !ok {
+		return -1
+	}
+	for i >= 0 && o.Trace.Events[i].Node == sim.Nobody {
+		i--
+	}
+	return i
+}
+
+// Bounds of what is shown of a causal past: its end.
+const (
+	mostCauses = 12
+	mostListed = 500
+	mostDrawn  = 60 // handlers and faults
+)
+
+// pastFiles returns the causal past of an event as a list, and as a picture.
+func pastFiles(o *scenario.Outcome, event int) ([]result.File, error) {
+	t, order := o.Trace, trace.NewOrder(o.Trace)
+	known := order.Past(event)
+	var past []int
+	all := 0
+	for i := range event + 1 {
+		e := &t.Events[i]
+		if e.Node == sim.Nobody || !e.Kind.Handler() && !e.Kind.Fault() && e.Kind != sim.Note && e.Kind != sim.BadgeSet && i != event {
+			continue
+		}
+		if all++; order.Index(i) < int(known[e.Node]) {
+			past = append(past, i)
+		}
+	}
+	var text strings.Builder
+	list := func(heading string, events []int, most int) {
+		fmt.Fprintf(&text, "\n%s\n", heading)
+		if more := len(events) - most; more > 0 {
+			fmt.Fprintf(&text, "  (%d earlier ones)\n", more)
+			events = events[more:]
+		}
+		for _, i := range events {
+			fmt.Fprintf(&text, "  %14v  %s\n", t.Events[i].Time, t.Sentence(i))
+		}
+	}
+	fmt.Fprintln(&text, o.Picture.Marks[0].Caption)
+	list("Each of these set off the next:", order.Causes(event), mostCauses)
+	list(fmt.Sprintf("The causal past, %d of the %d events until then:", len(past), all), past, mostListed)
+
+	last := &t.Events[event]
+	var svg bytes.Buffer
+	err := trace.Write(&svg, t, "svg", trace.Options{
+		Title: fmt.Sprintf("The causal past of the failure: what %v can know", last.Node), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
+		From: t.Events[past[max(0, len(past)-mostDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
+	})
+	return []result.File{{Name: "past.txt", Data: []byte(text.String())}, {Name: "past.svg", Data: svg.Bytes()}}, err
+}

@@ -1,0 +1,232 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/experiments/swarm"
+	"lightcone/models/fault"
+	"lightcone/sim"
+)
+
+// The ways in which a run is made smaller.
+
+// sooner ends the run when the failure has shown, or after half of its time.
+func (s *search) sooner() {
+	ending := func(end sim.Time) change {
+		t := s.best.trial
+		t.Until, t.Faults, t.Branches = end, before(t.Faults, end), before(t.Branches, end)
+		return change{trial: t}
+	}
+	for {
+		o := s.best.outcome
+		var changes []change
+		for _, end := range []sim.Time{o.FellAt() / 2, o.FellAt() + o.FellAt()/8, o.Result.Now * 3 / 4} {
+			if end > 0 && end < o.Result.Now {
+				changes = append(changes, ending(end))
+			}
+		}
+		if !s.tryEach(changes...) {
+			return
+		}
+	}
+}
+
+// skipping returns the best run without a stretch of its time, and without the outages within it.
+func (s *search) skipping(from, to sim.Time) change {
+	t := s.best.trial
+	at := func(u sim.Time) sim.Time { return u - min(max(u-from, 0), to-from) }
+	all := slices.DeleteFunc(outages(t.Faults), func(o fault.Plan) bool {
+		lasts := len(o) == 1 && sim.Undo(o[0].Action) != nil
+		return o[0].Time > from && o[len(o)-1].Time < to && !lasts
+	})
+	t.Faults, t.Branches, t.Until = retimed(fault.Merge(all...), at), retimed(t.Branches, at), at(cmp.Or(t.Until, s.best.outcome.Result.Now+1))
+	return change{t, from}
+}
+
+// shorter leaves out the beginning of the run, and much of the long waits between faults.
+func (s *search) shorter() {
+	const least = sim.Time(10 * time.Millisecond) // shorter waits are not worth a run
+	for end := s.best.outcome.Result.Now; end > least && !s.best.Rigid(); end = s.best.outcome.Result.Now {
+		changes := []change{s.skipping(0, end*7/8), s.skipping(0, end*3/4), s.skipping(0, end/2), s.skipping(end/8, end/2), s.skipping(end/2, end*3/4)}
+		from := sim.Time(0)
+		for _, e := range s.best.Faults {
+			if wait := e.Time - from; wait > max(end/4, least) {
+				changes = append(changes, s.skipping(from+wait/2, e.Time))
+			}
+			from = e.Time
+		}
+		if !s.tryEach(changes...) {
+			return
+		}
+	}
+}
+
+// fewerFaults leaves out faults with what undoes them.
+func (s *search) fewerFaults(parts int) {
+	thin(s, parts, func() []fault.Plan { return outages(s.best.Faults) }, func(all []fault.Plan, from, to int) change {
+		t := s.best.trial
+		t.Faults = fault.Merge(slices.Concat(all[:from], all[to:])...)
+		return change{t, all[from][0].Time}
+	})
+}
+
+// plainer has fewer nodes, and settings as the scenario has them.
+func (s *search) plainer() {
+	for i := range s.best.Choices() {
+		var changes []change
+		for _, simpler := range s.best.Simpler(i) {
+			changes = append(changes, s.best.with(simpler)...)
+		}
+		s.tryEach(changes...)
+	}
+}
+
+// with returns the run with other settings. With fewer nodes there are several: any of the nodes may be gone.
+func (t trial) with(other swarm.Settings) (changes []change) {
+	const most = 5
+	was, is := sim.NodeID(t.Scenario.NodeCount()), sim.NodeID(other.Scenario.NodeCount())
+	if t.Settings = other; is == was {
+		return []change{{trial: t}}
+	}
+	for turn := sim.NodeID(0); turn == 0 || turn < min(was, most) && t.Alike(); turn++ {
+		c := change{trial: t}
+		c.Faults = renumbered(t.Faults, other.Scenario.Population(), func(id sim.NodeID) sim.NodeID {
+			switch {
+			case id >= was:
+				return id - was + is
+			case (id+turn)%was >= is:
+				return sim.Nobody
+			}
+			return (id + turn) % was
+		})
+		changes = append(changes, c)
+	}
+	return changes
+}
+
+// calm spares all messages.
+func (s *search) calm() {
+	if t := s.best.trial; len(s.best.mishaps) > 0 {
+		t.Mishaps = []sim.MessageName{}
+		s.tryEach(change{trial: t})
+	}
+}
+
+// afresh looks among so many runs with the same settings, a calm network and at most so many other faults. A failure that hangs on the
+// luck of many messages is seldom the only one of its kind.
+func (s *search) afresh(runs, faults int) {
+	t := s.best.trial
+	if len(s.best.mishaps) <= shortStory || len(t.Faults) == 0 || t.Rigid() {
+		return
+	}
+	t.Mishaps, t.Until = []sim.MessageName{}, max(t.Until, min(2*t.Until, sim.Time(t.Scenario.Duration)))
+	s.try(runs, func(i int) change {
+		r := sim.NewRand(t.seed, sim.ForStudy, forLuck, uint64(i), 1)
+		other, _ := t.anew(0, r.Uint64()>>32) // faults that cannot be drawn are none
+		all := outages(other.Faults)
+		other.Faults = fault.Merge(all[:min(len(all), faults)]...)
+		return change{trial: other}
+	})
+}
+
+// fewerMishaps spares single messages.
+func (s *search) fewerMishaps(parts int) {
+	thin(s, parts, func() []mishap { return s.best.mishaps }, func(all []mishap, from, to int) change {
+		t := s.best.trial
+		t.Mishaps = []sim.MessageName{}
+		for _, m := range slices.Concat(all[:from], all[to:]) {
+			t.Mishaps = append(t.Mishaps, m.name)
+		}
+		return change{t, all[from].at}
+	})
+}
+
+// operation is one that a client has asked for.
+type operation struct {
+	client int
+	number uint64 // in its workload
+	at     sim.Time
+}
+
+// operations returns those of the best run, client by client.
+func (s *search) operations() (all []operation) {
+	b := &s.best
+	asked := make([]int, b.Scenario.Clients.Count)
+	for _, op := range b.outcome.History {
+		c := op.Client%b.Scenario.Population() - b.Scenario.NodeCount()
+		if b.Operations == nil {
+			all = append(all, operation{c, uint64(asked[c]), op.Invoke})
+		} else if asked[c] < len(b.Operations[c]) { // a client that was restarted has asked for some again
+			all = append(all, operation{c, b.Operations[c][asked[c]], op.Invoke})
+		}
+		asked[c]++
+	}
+	slices.SortStableFunc(all, func(a, b operation) int { return cmp.Compare(a.client, b.client) })
+	return all
+}
+
+// fewerOperations has clients ask for less.
+func (s *search) fewerOperations(parts int) {
+	if s.best.Scenario.Clients == nil {
+		return
+	}
+	thin(s, parts, s.operations, func(all []operation, from, to int) change {
+		t := s.best.trial
+		t.Operations = make([][]uint64, t.Scenario.Clients.Count)
+		for _, op := range slices.Concat(all[:from], all[to:]) {
+			t.Operations[op.client] = append(t.Operations[op.client], op.number)
+		}
+		return change{t, all[from].at}
+	})
+}
+
+// fewerClients leaves out the last clients, if they ask for nothing. The others keep their numbers, and so their draws.
+func (s *search) fewerClients() {
+	t := s.best.trial
+	n := len(t.Operations)
+	for n > 1 && len(t.Operations[n-1]) == 0 {
+		n--
+	}
+	if n == len(t.Operations) {
+		return
+	}
+	if fewer, err := t.With(fmt.Sprint("clients.count=", n)); err == nil {
+		t.Settings, t.Operations = fewer, t.Operations[:n]
+		s.tryEach(change{trial: t})
+	}
+}
+
+// named puts the nodes that were hit in the place of roles. A fault that has waited for a role came just after a handler.
+func (s *search) named() {
+	exact, after := s.best.trial, s.best.trial
+	exact.Faults = happened(s.best.outcome)
+	after.Faults = retimed(exact.Faults, func(u sim.Time) sim.Time { return u + 1 })
+	s.tryEach(change{trial: exact}, change{trial: after})
+}
+
+// tidy gives faults short names and round times.
+func (s *search) tidy() {
+	t, all := s.best.trial, outages(s.best.Faults)
+	for i := range all {
+		all[i] = renamed(all[i], t.Scenario.Population(), fmt.Sprint("f", i+1))
+	}
+	t.Faults = fault.Merge(all...)
+	s.tryEach(change{trial: t})
+	units := []sim.Time{1e7, 1e6, 1e5, 1e3}
+	for i := 0; i < len(s.best.Faults) && !t.Rigid(); i++ {
+		t, was := s.best.trial, s.best.Faults[i].Time
+		s.try(len(units), func(k int) change {
+			round, c := (was+units[k]-1)/units[k]*units[k], change{trial: t}
+			c.Faults = retimed(t.Faults, func(u sim.Time) sim.Time {
+				if u < was {
+					return u
+				}
+				return max(u, round+min(u-was, 1)) // what was later stays so
+			})
+			return c
+		})
+	}
+}

@@ -1,0 +1,85 @@
+package hunttest
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"lightcone/experiments/hunt"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
+
+// Swarm is `hunt --swarm --runs N`: it draws the settings of so many runs, and fails the test with the story of the first in which
+// something falls. The repro and the pictures are in a directory that outlives the test. Repros in testdata/repros of the same
+// scenario are run first, and must pass.
+func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
+	t.Helper()
+	if runs < 1 {
+		t.Fatalf("hunttest: runs are %d, want at least 1", runs)
+	}
+	s := open(t, file, protocols)
+	if !keptPass(t, s) {
+		return
+	}
+	found, err := (&hunt.Hunt{Scenario: s, First: 1, Last: uint64(runs), Swarm: true}).Run()
+	must(t, err)
+	if len(found.Failures) == 0 {
+		if found.Worth() == "" && scenario.Failed(found.Verdict()) {
+			t.Errorf("%s: %v, want runs that can be judged: %q", s.Name, found.Verdict(), found.Notes())
+		}
+		t.Logf("%v\n%s", found.Novelty, found.Worth())
+		return
+	}
+	h := hunt.Shrinker{Execution: scenario.Execution{Record: true}}
+	shrunk, err := h.Shrink(found)
+	must(t, err)
+	why, err := h.Why(shrunk)
+	must(t, err)
+	files, err := shrunk.ResultFiles()
+	must(t, err)
+	dir, err := os.MkdirTemp("", "lightcone-"+s.Name+"-")
+	must(t, err)
+	must(t, result.Save(dir, files))
+	t.Errorf("%s%s\npicture: %s\nkeep: copy %s into %s", shrunk.Story(), why.Says, filepath.Join(dir, "trace.html"), filepath.Join(dir, "repro.json"), kept)
+}
+
+// kept is where a package keeps repros.
+const kept = "testdata/repros"
+
+// keptPass runs the kept repros of a scenario. Their digests do not count: a mended protocol runs otherwise.
+func keptPass(t testing.TB, s *scenario.Scenario) bool {
+	t.Helper()
+	names, _ := filepath.Glob(filepath.Join(kept, "*.json")) // the pattern is sound
+	pass := true
+	for _, name := range names {
+		data, err := os.ReadFile(name)
+		must(t, err)
+		r, err := s.Catalog().ReadRepro(name, data)
+		if must(t, err); r.Scenario != s.Name {
+			continue
+		}
+		p, err := r.Plan()
+		if err != nil {
+			t.Fatalf("%s does not apply any more: %v", name, err)
+		}
+		o, err := p.Execute(scenario.Execution{Quick: true})
+		must(t, err)
+		for _, v := range o.Verdicts {
+			if v.Verdict >= sim.Violation || v.Name == r.Property && scenario.Failed(v.Verdict) {
+				t.Errorf("%s: %v: %s: %s", name, v.Verdict, v.Name, v.Detail)
+				pass = false
+			}
+		}
+	}
+	return pass
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

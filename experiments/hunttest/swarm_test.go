@@ -1,0 +1,42 @@
+package hunttest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/protocols/kv"
+)
+
+// listening is a test that takes down its errors.
+type listening struct {
+	testing.TB
+	errors string
+}
+
+func (l *listening) Errorf(format string, args ...any) { l.errors += fmt.Sprintf(format, args...) }
+
+func TestSwarmTellsAndKeeps(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("TMPDIR", t.TempDir())
+	swarm := func(bug string) string {
+		text := "{protocol: kv, nodes: 1, duration: 5s, network: {latency: 'uniform(1ms, 20ms)', duplicate: 0.1}, params: {bug: '" + bug + "'}," +
+			" clients: {count: 2, timeout: 50ms, tokens: true, workload: {think: 5ms, mix: {get: 1, append: 1}}}}"
+		require.NoError(t, os.WriteFile("store.yaml", []byte(text), 0o644))
+		l := &listening{TB: t}
+		Swarm(l, "store.yaml", 7, kv.Protocol())
+		return l.errors
+	}
+	require.Empty(t, swarm(""))
+	told := swarm("no-dedup")
+	says := regexp.MustCompile(`(?s)Request .* and again .*\npicture: (\S+)\nkeep: copy (\S+) into (\S+)`).FindStringSubmatch(told)
+	require.NotNil(t, says, told)
+	require.FileExists(t, says[1])
+	require.NoError(t, os.MkdirAll(says[3], 0o755))
+	require.NoError(t, os.Rename(says[2], filepath.Join(says[3], "twice.json")))
+	require.Contains(t, swarm("no-dedup"), "twice.json: violation")
+}

@@ -1,0 +1,143 @@
+package swarm
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+)
+
+// rhythms are by how much the times between faults, and the faults themselves, are shorter than the scenario has them.
+var rhythms = [...]struct{ up, down float64 }{{0.25, 1}, {0.25, 0.4}, {0.1, 0.2}, {0.1, 0.04}, {0.025, 0.04}, {0.025, 0.004}}
+
+// faults are which of the drawn faults come, how often, and whom they are aimed at.
+func (s written) faults() (all []choice) {
+	for i := range s.Faults {
+		all = append(all, s.rates(i), s.aimed(i))
+	}
+	all = append(all, s.lateLinks(), s.operations())
+	for i := range all {
+		all[i].planned = true
+	}
+	return all
+}
+
+// law returns a law of the i-th fault, scaled.
+func (s written) law(i int, key string, factor float64) string {
+	return scaled(s.Document().Get("faults").Items[i].Get(key).Raw, factor)
+}
+
+// rigid reports whether the i-th fault lasts for a stated time, on which a protocol may rest.
+func (s written) rigid(i int) bool {
+	f := &s.Faults[i]
+	return f.For != nil || f.Down != nil && (f.Down.Constant() || s.holds(fmt.Sprintf("faults[%d].down", i)))
+}
+
+// rates has the i-th fault left out, as written, or more often. A crash may come in the midst of a handler.
+func (s written) rates(i int) choice {
+	f, path := &s.Faults[i], fmt.Sprintf("faults[%d]", i)
+	if f.Up == nil && f.Every == nil {
+		return oneOf()
+	}
+	c := oneOf(absent(12, path+"=null"), mild(4))
+	if f.Up == nil {
+		return c
+	}
+	for _, r := range rhythms {
+		sets := []string{path + ".up=" + s.law(i, "up", r.up)}
+		if f.Down != nil && !s.rigid(i) {
+			sets = append(sets, path+".down="+s.law(i, "down", r.down))
+		}
+		c.options = append(c.options, harsh(2, sets...))
+		if f.Kind == "crash" && f.Effect == nil {
+			c.options = append(c.options, harsh(1, append(slices.Clip(sets), path+".effect=3")...))
+		}
+	}
+	return c
+}
+
+// aimed adds what the i-th fault may do to anybody, for whoever has the protocol's first role.
+func (s written) aimed(i int) choice {
+	f, roles := &s.Faults[i], s.Declaration().Roles
+	if len(roles) == 0 || f.Up == nil || f.Down == nil || namesNodes(*f) || s.rigid(i) || s.holds(fmt.Sprintf("faults[%d].up", i)) {
+		return oneOf()
+	}
+	var kinds []string
+	switch f.Kind {
+	case "crash", "pause", "isolate", "mute", "deafen":
+		kinds = []string{f.Kind}
+	case "partition":
+		if kinds = []string{"isolate"}; slices.Contains(f.Shapes, "one-way") {
+			kinds = append(kinds, "mute", "deafen")
+		}
+	}
+	c := oneOf()
+	for _, kind := range kinds {
+		for _, r := range rhythms[:5] {
+			c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: %s, node: %s, up: %q, down: %q}", kind, roles[0], s.law(i, "up", r.up), s.law(i, "down", r.down))))
+		}
+	}
+	c.options = append(c.options, absent(1+len(c.options)/2))
+	return c
+}
+
+// lateLinks holds back, for a while, all that one node hears from the other servers or says to them, where the network may hold back
+// any message for that long.
+func (s written) lateLinks() choice {
+	c, late := oneOf(), s.Network.Reorder
+	if late == nil || late.Share == 0 || !s.untimely() || s.Network.FIFO || s.NodeCount() < 2 {
+		return c
+	}
+	var long time.Duration
+	for i := range uint64(8) {
+		long = max(long, scenario.Drawn(&late.By, 0, i))
+	}
+	long = time.Duration(document.Rounded(float64(long), 2))
+	one, servers := "0", "0"
+	if roles := s.Declaration().Roles; len(roles) > 0 {
+		one = roles[0]
+	}
+	for id := 1; id < min(s.NodeCount(), 9); id++ {
+		servers += fmt.Sprint(", ", id)
+	}
+	for _, ends := range [][2]string{{servers, one}, {one, servers}} {
+		for _, delay := range []time.Duration{long / 4, long} {
+			c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: disturb, from: [%s], to: [%s], one-way: true, delay: %v, up: exponential(mean=%v), down: exponential(mean=%v)}",
+				ends[0], ends[1], delay, long, 2*long)))
+		}
+	}
+	c.options = append(c.options, absent(4))
+	return c
+}
+
+// operations has an operator ask for none of the protocol's operations, for one, for all but one, or for all.
+func (s written) operations() choice {
+	p := s.Declaration()
+	if len(p.Operations) == 0 || s.Duration == 0 {
+		return oneOf()
+	}
+	whom := ""
+	if len(p.Roles) > 0 {
+		whom = "node: " + p.Roles[0] + ", "
+	}
+	c := oneOf()
+	for _, times := range []time.Duration{30, 150} {
+		var all []string
+		for _, name := range p.Operations {
+			all = append(all, fmt.Sprintf("faults[]={kind: ask, %soperation: %s, up: exponential(mean=%v)}", whom, name, time.Duration(s.Duration)/times))
+		}
+		for i := range all {
+			c.options = append(c.options, harsh(1, all[i]), harsh(1, slices.Concat(all[:i], all[i+1:])...))
+		}
+		c.options = append(c.options, harsh(1, all...))
+	}
+	c.options = append(c.options, absent(len(c.options)))
+	return c
+}
+
+// namesNodes reports whether a fault is for some nodes and not for others.
+func namesNodes(f scenario.Fault) bool {
+	return f.Node != nil || f.Nodes != nil || f.From != nil || f.To != nil || f.Peers != nil || f.Trace != ""
+}

@@ -1,0 +1,111 @@
+package swarm
+
+import (
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+)
+
+// Set returns the settings as overrides, key=value.
+func (s Settings) Set() []string { return s.sets(true) }
+
+// BesidePlan returns those of Set that still matter when the faults and the end of a run are given.
+func (s Settings) BesidePlan() []string { return s.sets(false) }
+
+func (s Settings) sets(planned bool) []string {
+	sets := []string{}
+	for i, k := range s.picks {
+		if c := &s.space.choices[i]; k != asWritten && (planned || !c.planned) {
+			sets = append(sets, c.options[k].sets...)
+		}
+	}
+	sets = append(sets, s.more...)
+	// Of two for one key the later holds.
+	for i := len(sets) - 1; i >= 0; i-- {
+		key, _, _ := strings.Cut(sets[i], "=")
+		if !strings.HasSuffix(key, "[]") && slices.ContainsFunc(sets[i+1:], func(set string) bool { return strings.HasPrefix(set, key+"=") }) {
+			sets = slices.Delete(sets, i, i+1)
+		}
+	}
+	return sets
+}
+
+// With returns the settings with one more that is no choice. Those Near them, and Simpler ones, are without it.
+func (s Settings) With(set string) (Settings, error) {
+	with, err := s.Scenario.With(set)
+	s.Scenario, s.more = with, append(slices.Clip(s.more), set)
+	return s, err
+}
+
+// Strain returns the greatest strain of any of the settings.
+func (s Settings) Strain() (most Strain) {
+	for i, k := range s.picks {
+		if k != asWritten {
+			most = max(most, s.space.choices[i].options[k].strain)
+		}
+	}
+	return most
+}
+
+// Alike reports whether every fault that may befall one node may befall any other.
+func (s Settings) Alike() bool {
+	return s.Scenario.Domains == nil && !slices.ContainsFunc(s.space.scenario.Faults, namesNodes)
+}
+
+// Rigid reports whether the scenario states how long some fault lasts, or when it comes. Outages are then not to be made shorter, nor
+// moved.
+func (s Settings) Rigid() bool {
+	w := s.space.scenario
+	for i, f := range w.Faults {
+		if w.rigid(i) || f.At != nil || f.Trace != "" {
+			return true
+		}
+	}
+	return false
+}
+
+// Near returns the settings with about one in six of the choices drawn anew, and the length of the run.
+func (s Settings) Near(r *sim.Rand) Settings {
+	picks := slices.Clone(s.picks)
+	for i := range picks {
+		if r.IntN(6) == 0 || i == length {
+			picks[i] = s.space.choices[i].draw(r, Stalling, false)
+		}
+	}
+	if near, err := s.space.at(picks); err == nil {
+		return near
+	}
+	return s
+}
+
+// Choices returns how many things are drawn.
+func (s Settings) Choices() int { return len(s.picks) }
+
+// Simpler returns settings that differ in the i-th choice, the simplest first: with fewer nodes, as written, or at an earlier
+// level of what somebody has declared.
+func (s Settings) Simpler(i int) (all []Settings) {
+	c, now := &s.space.choices[i], s.picks[i]
+	if c.planned {
+		return nil
+	}
+	drawn := now != asWritten && len(c.options[now].sets) > 0
+	for k := asWritten; k < len(c.options); k++ {
+		plainer := drawn && (k == asWritten && c.source != stated || k > asWritten && k < now && c.source != derived)
+		if !plainer && (k == asWritten || !c.options[k].setsNodes()) {
+			continue
+		}
+		picks := slices.Clone(s.picks)
+		picks[i] = k
+		other, err := s.space.at(picks)
+		if err != nil || other.Strain() > max(s.Strain(), Harsh) {
+			continue
+		}
+		if less := s.Scenario.NodeCount() - other.Scenario.NodeCount(); less > 0 || less == 0 && plainer {
+			all = append(all, other)
+		}
+	}
+	return all
+}
+
+func (o *option) setsNodes() bool { return len(o.overrides) == 1 && o.overrides[0].Path == "nodes" }

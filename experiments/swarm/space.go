@@ -1,0 +1,173 @@
+package swarm
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+)
+
+// Space is all settings that are possible. Any number of goroutines may draw from it.
+type Space struct {
+	scenario written
+	choices  []choice
+	promises []string // of the protocol as the scenario is written
+	notes    []string
+}
+
+// Settings are one point of a Space.
+type Settings struct {
+	Scenario *scenario.Scenario // with them
+
+	space *Space
+	picks []int    // of each choice
+	more  []string // see With
+}
+
+// length is the place of the choice of how long a run is.
+const length = 1
+
+// New returns the space of a scenario. The error is what is wrong with the section swarm, or with the protocol's features.
+func New(s *scenario.Scenario) (*Space, error) {
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	if err != nil {
+		return nil, err
+	}
+	w := writtenOf(s)
+	x := &Space{scenario: w, promises: in.Promises}
+	x.choices = slices.Concat([]choice{w.nodes(), w.length(in.Progress)}, w.surroundings(), w.clients(), w.faults(), w.features(), w.section())
+	for _, c := range x.choices {
+		for i := range c.options {
+			if wrong := c.options[i].read(); len(wrong) > 0 && c.source == featured {
+				return nil, fmt.Errorf("swarm: a feature of %s:\n%w", s.Protocol, wrong.Sorted())
+			} else if len(wrong) > 0 {
+				c.options[i] = mild(1)
+			}
+		}
+	}
+	x.pin()
+	return x, x.sift()
+}
+
+// pin removes the options that set what an override sets, and those of others that set what the section swarm draws.
+func (x *Space) pin() {
+	for i := range x.choices {
+		c, pinned := &x.choices[i], x.scenario.held
+		if c.source == stated {
+			pinned = x.scenario.set
+		}
+		c.options = slices.DeleteFunc(c.options, func(o option) bool { return o.touches(pinned) })
+	}
+}
+
+// sift removes the options that the scenario refuses. Those of the section swarm are mistakes, and features get a note.
+func (x *Space) sift() error {
+	var errs []error
+	for i := range x.choices {
+		var kept []option
+		for k, o := range x.choices[i].options {
+			err := x.refuses(i, k)
+			problems, _ := errors.AsType[document.Problems](err)
+			switch source := x.choices[i].source; {
+			case err == nil:
+				kept = append(kept, o)
+			case source == stated:
+				errs = append(errs, err)
+			case source == featured && len(problems) > 0:
+				x.notes = append(x.notes, fmt.Sprintf("no run has %s: %s: got %s, want %s", o.sets[0], problems[0].Path, problems[0].Got, problems[0].Want))
+			}
+		}
+		x.choices[i].options = kept
+	}
+	return errors.Join(errs...)
+}
+
+// tries is how often settings are drawn until some fit together.
+const tries = 30
+
+// refuses says why the k-th option of the i-th choice is possible neither alone nor, if somebody has declared it, beside others.
+func (x *Space) refuses(i, k int) error {
+	picks := x.AsWritten().picks
+	picks[i] = k
+	_, err := x.at(picks)
+	for n := uint64(0); err != nil && x.choices[i].source != derived && n < tries; n++ {
+		picks = x.picks(0, n, Mild)
+		picks[i] = k
+		if _, beside := x.at(picks); beside == nil {
+			return nil
+		}
+	}
+	return err
+}
+
+// Notes says which features of the protocol no run has, and why.
+func (x *Space) Notes() []string { return x.notes }
+
+// AsWritten returns the scenario itself.
+func (x *Space) AsWritten() Settings {
+	return Settings{x.scenario.Scenario, x, slices.Repeat([]int{asWritten}, len(x.choices)), nil}
+}
+
+// forSettings is the purpose of the draws.
+const forSettings = 0x5a
+
+// strainOf returns how far the settings of a seed may go: of 32 seeds one is mild and two are harsh.
+func strainOf(seed uint64) Strain {
+	switch seed % 32 {
+	case 2:
+		return Mild
+	case 8, 24:
+		return Harsh
+	}
+	return Stalling
+}
+
+// Draw returns the settings of a seed.
+func (x *Space) Draw(seed uint64) Settings {
+	for n := range uint64(tries) {
+		if s, err := x.at(x.picks(seed, n, strainOf(seed))); err == nil {
+			return s
+		}
+	}
+	return x.AsWritten()
+}
+
+// picks draws an option of each choice, for the n-th time.
+func (x *Space) picks(seed, n uint64, most Strain) []int {
+	picks, all := make([]int, len(x.choices)), sim.NewRand(seed, sim.ForStudy, forSettings)
+	quiet := all.Bool(0.5)
+	for i := range picks {
+		r := sim.NewRand(seed, sim.ForStudy, forSettings, n, uint64(i))
+		picks[i] = x.choices[i].draw(&r, most, quiet)
+	}
+	return picks
+}
+
+// at returns the settings of some options. They are refused if the protocol then takes back a promise that the scenario has checked.
+func (x *Space) at(picks []int) (Settings, error) {
+	var overrides document.Overrides
+	var sets []string
+	if x.scenario.gap { // later overrides would count the list with its gap
+		sets = append(sets, "faults="+x.scenario.Document().Get("faults").Flow())
+	}
+	for i, k := range picks {
+		if k != asWritten {
+			o := &x.choices[i].options[k]
+			overrides, sets = append(overrides, o.overrides...), append(sets, o.sets...)
+		}
+	}
+	s, err := x.scenario.Overridden(overrides, sets)
+	if err != nil || s.Checks == nil {
+		return Settings{s, x, picks, nil}, err
+	}
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	for _, promise := range x.promises {
+		if err == nil && slices.Contains(s.Checks, promise) && !slices.Contains(in.Promises, promise) {
+			err = fmt.Errorf("swarm: with %q %s does not promise %s, want all that the scenario checks", sets, s.Protocol, promise)
+		}
+	}
+	return Settings{s, x, picks, nil}, err
+}

@@ -1,0 +1,77 @@
+package experiments
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/experiments/hunt"
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+)
+
+var repros = flag.String("experiments.repros", "testdata/repros/*.json", "the repros of planted bugs that are replayed")
+
+// Bugs that no scenario was made for fall to drawn settings, each with a story that replays.
+func TestBugsFallWithoutHints(t *testing.T) {
+	bugs := []string{"change-while-changing", "sends-before-stored", "page-overwritten", "proposed-not-awaited"}
+	fates, err := (&hunt.BugHunt{Catalog: Catalog(), Swarm: true, Bugs: bugs, Tries: 500, Runs: 4}).Run()
+	require.NoError(t, err)
+	require.Len(t, fates, 2*len(bugs))
+	for _, f := range fates {
+		require.Equal(t, f.Bug.Name != "", f.Caught, "%s %s", f.Protocol, f.Bug.Name)
+		require.True(t, f.AsExpected(), "%s: %v", f.Bug.Name, f.Fell)
+		if f.Caught {
+			replaysByItsBug(t, f.Bug.Name, f.Shrunk.Outcome.Repro().JSON())
+		}
+	}
+}
+
+// What hunts have found replays on every platform: among these are the bugs that take minutes to find.
+func TestDigestsOfRepros(t *testing.T) {
+	names, err := filepath.Glob(*repros)
+	require.NoError(t, err)
+	require.NotEmpty(t, names)
+	for _, name := range names {
+		t.Run(name, func(t *testing.T) {
+			data, err := os.ReadFile(name)
+			require.NoError(t, err)
+			replaysByItsBug(t, name, data)
+		})
+	}
+}
+
+// replaysByItsBug wants a repro to come to its digest and to fail, and the same run without the planted bug to pass.
+func replaysByItsBug(t *testing.T, name string, data []byte) {
+	t.Helper()
+	r, err := Catalog().ReadRepro(name, data)
+	require.NoError(t, err)
+	run := func() *scenario.Outcome {
+		p, err := r.Plan()
+		require.NoError(t, err)
+		o, err := p.Execute(scenario.Execution{Quick: true})
+		require.NoError(t, err)
+		return o
+	}
+	with := run()
+	require.Equal(t, r.Digest, scenario.Hex(with.Result.Digest), name)
+	require.GreaterOrEqual(t, with.Verdict(), sim.Liveness, name)
+	r.Set = slices.DeleteFunc(r.Set, func(set string) bool { return strings.HasPrefix(set, "params.bug=") })
+	without := run()
+	require.Less(t, without.Verdict(), sim.Liveness, "%s: %v", name, without.Verdicts)
+}
+
+// A snapshot of some hundred bytes in chunks of four takes some hundred messages, though three in ten arrive twice.
+func TestDuplicatesDoNotMultiply(t *testing.T) {
+	s, err := Catalog().Read("storm.yaml", []byte(`{protocol: raft, nodes: 3, duration: 3s, limits: {events: 50000}, params: {snapshot-every: 20, snapshot-chunk: 4}, network: {duplicate: 0.3},
+  clients: {count: 1, timeout: 50ms, tokens: true, workload: {think: 5ms, keys: {count: 50}}}, faults: [{kind: crash, node: follower, at: 0s, for: 2s}]}`))
+	require.NoError(t, err)
+	d, err := (&hunt.Hunt{Scenario: s, First: 1, Last: 3}).Run()
+	require.NoError(t, err)
+	require.Empty(t, d.Failures)
+}
