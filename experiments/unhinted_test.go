@@ -46,8 +46,8 @@ func TestDigestsOfRepros(t *testing.T) {
 	}
 }
 
-// replaysByItsBug wants a repro to come to its digest and to fail, and the same run without the planted bug to pass.
-func replaysByItsBug(t *testing.T, name string, data []byte) {
+// replaysByItsBug wants a repro to come to its digest and to fail, and the same run without the planted bug, and with what mends it, to pass.
+func replaysByItsBug(t *testing.T, name string, data []byte, mends ...string) {
 	t.Helper()
 	r, err := Catalog().ReadRepro(name, data)
 	require.NoError(t, err)
@@ -62,6 +62,7 @@ func replaysByItsBug(t *testing.T, name string, data []byte) {
 	require.Equal(t, r.Digest, scenario.Hex(with.Result.Digest), name)
 	require.GreaterOrEqual(t, with.Verdict(), sim.Liveness, name)
 	r.Set = slices.DeleteFunc(r.Set, func(set string) bool { return strings.HasPrefix(set, "params.bug=") })
+	r.Set = append(r.Set, mends...)
 	without := run()
 	require.Less(t, without.Verdict(), sim.Liveness, "%s: %v", name, without.Verdicts)
 }
@@ -74,4 +75,11 @@ func TestDuplicatesDoNotMultiply(t *testing.T) {
 	d, err := (&hunt.Hunt{Scenario: s, First: 1, Last: 3}).Run()
 	require.NoError(t, err)
 	require.Empty(t, d.Failures)
+}
+
+// The Raft of etcd can lead one term twice, because it asks for votes before its term is durable.
+func TestEtcdLeadsATermTwice(t *testing.T) {
+	data, err := os.ReadFile("../protocols/etcdraft/testdata/leads-twice.json")
+	require.NoError(t, err)
+	replaysByItsBug(t, "leads-twice.json", data, "params.durable-votes=true")
 }

@@ -31,6 +31,9 @@ type Config struct {
 	SessionExpiry time.Duration // sessions end when they are not used for so long; 0: never
 
 	Bug Bug // a misuse of the library to plant; "": none
+
+	// DurableVotes holds back a candidate's requests for votes until its term and its log are durable: see "What it found".
+	DurableVotes bool
 }
 
 // ReadMode says how a leader serves a Get.

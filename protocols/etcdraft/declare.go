@@ -22,6 +22,7 @@ type Params struct {
 	FollowerReads bool          `yaml:"follower-reads" jsonschema:"description=followers serve gets at a read index that they ask the leader for"`
 	SnapshotEvery int           `yaml:"snapshot-every" jsonschema:"minimum=0,description=applied entries between snapshots; 0 is none"`
 	SessionExpiry time.Duration `yaml:"session-expiry" jsonschema:"description=how long a session lasts that is not used; 0s is for ever"`
+	DurableVotes  bool          `yaml:"durable-votes" jsonschema:"description=a candidate asks for votes only when its term is durable; the library does not wait"`
 	Bug           string        `yaml:"bug" jsonschema:"description=a fault of implementation to plant; empty is none"`
 }
 
@@ -33,7 +34,7 @@ func (p Params) config(servers int) Config {
 	return Config{
 		Servers: servers, ElectionMin: p.ElectionMin, Heartbeat: p.Heartbeat, Tick: p.Tick, PreVote: p.PreVote, CheckQuorum: p.CheckQuorum,
 		MaxMessage: p.MaxMessage, Window: p.Window, Reads: reads, FollowerReads: p.FollowerReads,
-		SnapshotEvery: p.SnapshotEvery, SessionExpiry: p.SessionExpiry, Bug: Bug(p.Bug),
+		SnapshotEvery: p.SnapshotEvery, SessionExpiry: p.SessionExpiry, DurableVotes: p.DurableVotes, Bug: Bug(p.Bug),
 	}
 }
 

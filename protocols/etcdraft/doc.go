@@ -30,6 +30,10 @@
 // was given for a log that it has no more, and may lead without an entry that is committed. The driver does as doc.go of
 // raft says; TestAVoteForAFormerLife shows it. A transport whose connections end with the process hides it.
 //
+// No message need be late for another consequence. A candidate with a slow disk wins by the votes of the others alone, sends
+// entries, and loses its term in a crash; the same servers then elect it for the same term again. testdata/leads-twice.json is
+// such a run, for `lightcone replay`. With [Config.DurableVotes] the driver holds the requests back.
+//
 // # Assumptions
 //
 // Crash-recovery failures, messages that are lost, duplicated, late or overtaken. A write in flight at a crash is lost,

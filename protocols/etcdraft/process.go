@@ -154,7 +154,12 @@ func (p *Process) onReady(env *sim.Env, rd etcd.Ready) {
 	for _, s := range rd.ReadStates {
 		p.onReadState(s)
 	}
+	var held []*pb.Message
 	for _, m := range rd.Messages {
+		if p.cfg.DurableVotes && m.GetType() == pb.MsgVote {
+			held = append(held, m)
+			continue
+		}
 		switch m.GetTo() {
 		case etcd.LocalAppendThread:
 			p.enqueue(env, m)
@@ -163,6 +168,9 @@ func (p *Process) onReady(env *sim.Env, rd etcd.Ready) {
 		default:
 			p.send(env, m)
 		}
+	}
+	if held != nil {
+		p.disk.queue = append(p.disk.queue, write{responses: held})
 	}
 	p.serveReads(env)
 }
