@@ -47,7 +47,7 @@ func (h Shrinker) Shrink(d *Hunted) (*Shrunk, error) {
 		return nil, cmp.Or(s.err, fmt.Errorf("experiments: %q fell at seed %d, and not when the run was made again, want the same run twice (--strict and detvet look for the cause)", f.First.Name, f.Seed))
 	}
 	was := s.best.size()
-	s.events = room(s.best.outcome.Result.Events)
+	s.events = 2*s.best.outcome.Result.Events + room(0)
 	s.all(most)
 	p, err := s.best.plan(unbounded)
 	if err := cmp.Or(s.err, err); err != nil {
