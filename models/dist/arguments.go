@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"lightcone/sim/spell"
 )
 
 // argument is a number as written, and what it means.
@@ -39,7 +41,9 @@ func (p *parser) sign() (argument, error) {
 
 // in returns the value in a unit. Negative zero is 0.
 func (a argument) in(u Unit) (float64, error) {
-	wrong := func(want string) error { return &ParseError{a.offset, strconv.Quote(short(a.text)), want} }
+	wrong := func(want string) error {
+		return &ParseError{a.offset, strconv.Quote(spell.Clip(a.text, maxShown)), want}
+	}
 	s := suffix{factor: 1}
 	switch name := a.number.suffix; {
 	case name != "":
@@ -132,7 +136,7 @@ func (p *parser) value(param param, u Unit) (argument, error) {
 		return a, err
 	}
 	if param.kind == whole && (a.value != math.Floor(a.value) || math.Abs(a.value) > 1<<53) {
-		return a, &ParseError{a.offset, strconv.Quote(short(a.text)), "a whole number"}
+		return a, &ParseError{a.offset, strconv.Quote(spell.Clip(a.text, maxShown)), "a whole number"}
 	}
 	return a, nil
 }

@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"lightcone/sim/spell"
 )
 
 // token is one word of the text form.
@@ -30,21 +32,11 @@ func (t token) quoted() string {
 	if t.kind == endToken {
 		return "the end"
 	}
-	return strconv.Quote(short(t.text))
+	return strconv.Quote(spell.Clip(t.text, maxShown))
 }
 
-// short cuts a long piece of text for an error message.
-func short(s string) string {
-	const most = 60
-	if len(s) <= most {
-		return s
-	}
-	cut := most
-	for cut > 0 && !utf8.RuneStart(s[cut]) {
-		cut--
-	}
-	return s[:cut] + "..."
-}
+// maxShown is how many bytes of a wrong text an error shows.
+const maxShown = 60
 
 // scan returns the token at or after offset i, and where it ends.
 func scan(s string, i int) (t token, end int) {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"lightcone/sim/spell"
 )
 
 // ParseError is one thing wrong with the text of a law.
@@ -251,7 +253,7 @@ func (p *parser) report(err error, law token, arguments []argument) {
 	case errors.As(err, &one):
 		for _, a := range arguments {
 			if strings.EqualFold(a.name, one.field) {
-				p.problems = append(p.problems, &ParseError{a.offset, strconv.Quote(short(a.text)), one.want})
+				p.problems = append(p.problems, &ParseError{a.offset, strconv.Quote(spell.Clip(a.text, maxShown)), one.want})
 				return
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"lightcone/sim"
+	"lightcone/sim/spell"
 )
 
 // Quantiles is the law of which some quantiles were measured: those of a service or a link, as dashboards show them. Make one
@@ -265,7 +266,7 @@ func (p *parser) quantiles(name token, u Unit) (node, error) {
 			return node{}, err
 		}
 		if slices.ContainsFunc(given, func(b argument) bool { return a.name == b.name }) {
-			return node{}, &ParseError{a.offset, strconv.Quote(short(a.text)), a.name + " once"}
+			return node{}, &ParseError{a.offset, strconv.Quote(spell.Clip(a.text, maxShown)), a.name + " once"}
 		}
 		points, given = append(points, Percentile{at, a.value}), append(given, a)
 		if more, err = p.more(); err != nil {

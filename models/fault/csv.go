@@ -10,6 +10,7 @@ import (
 
 	"lightcone/models/sheet"
 	"lightcone/sim"
+	spelling "lightcone/sim/spell" // here a spell is a stretch of trouble
 )
 
 // TraceError says where a trace's text is wrong, and what would be right.
@@ -109,10 +110,7 @@ type traceReader struct {
 func (r *traceReader) bad(column int, got, want string) { r.badAt(r.line, column, got, want) }
 
 func (r *traceReader) badAt(line, column int, got, want string) {
-	if len(got) > maxShown {
-		got = strings.ToValidUTF8(got[:maxShown], "") + "..."
-	}
-	r.errs = append(r.errs, &TraceError{line, column, got, want})
+	r.errs = append(r.errs, &TraceError{line, column, spelling.Clip(got, maxShown), want})
 }
 
 // err joins what is wrong in order of lines.

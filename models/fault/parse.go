@@ -11,6 +11,7 @@ import (
 
 	"lightcone/sim"
 	"lightcone/sim/amount"
+	spelling "lightcone/sim/spell" // here a spell is a stretch of trouble
 )
 
 // SyntaxError says where a plan's text is wrong, and what would be right.
@@ -170,10 +171,7 @@ func (p *parser) next() string {
 // fail records that the word just peeked at is not what was wanted.
 func (p *parser) fail(want string) {
 	if p.err == nil {
-		got := p.peek()
-		if len(got) > maxShown {
-			got = strings.ToValidUTF8(got[:maxShown], "") + "..."
-		}
+		got := spelling.Clip(p.peek(), maxShown)
 		p.err = &SyntaxError{Line: p.line, Column: p.read + 1, Got: got, Want: want}
 	}
 }

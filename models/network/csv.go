@@ -8,6 +8,8 @@ import (
 	"math"
 	"strconv"
 	"time"
+
+	"lightcone/sim/spell"
 )
 
 // The bounds of a matrix file.
@@ -162,4 +164,4 @@ func (t *table) time(field int, s string) time.Duration {
 	return time.Duration(ns)
 }
 
-func quoted(s string) string { return strconv.Quote(clip(s)) }
+func quoted(s string) string { return strconv.Quote(spell.Clip(s, maxShown)) }

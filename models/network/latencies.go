@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lightcone/models/sheet"
+	"lightcone/sim/spell"
 )
 
 // withinRegion is the round trip between two nodes of one region where a table does not say it.
@@ -35,7 +36,7 @@ func ReadLatencies(text string, used ...string) (*Matrix, error) {
 	from.Also, to.Also = from.Also[:len(from.Also)-1], to.Also[:len(to.Also)-1] // places may be called a and b
 	if t, untimed := sheet.Read(text, from, to); untimed == nil {
 		head := t.Header.Cells[len(t.Header.Cells)-1]
-		return nil, fmt.Errorf("network: latencies: %w", head.Wrong(strconv.Quote(clip(head.Text)), "a column with the times of round trips: ms, rtt or latency"))
+		return nil, fmt.Errorf("network: latencies: %w", head.Wrong(strconv.Quote(spell.Clip(head.Text, maxShown)), "a column with the times of round trips: ms, rtt or latency"))
 	}
 	square, other := sheet.Read(text, sheet.Column{Name: "region", Also: []string{"", "from", "place", "ms", "rtt", "latency", "city", "site", "zone", "location",
 		"from/to", `from\to`, "from / to", `from \ to`, "to/from", `to\from`}})
@@ -99,7 +100,7 @@ func (l *latencies) time(t *sheet.Table, row sheet.Row, column int, within bool)
 		}
 	}
 	if !ok || d <= 0 || d > longestRTT {
-		l.bad(c.Wrong(strconv.Quote(clip(c.Text)), "milliseconds, above 0 and at most an hour"))
+		l.bad(c.Wrong(strconv.Quote(spell.Clip(c.Text, maxShown)), "milliseconds, above 0 and at most an hour"))
 		return 0
 	}
 	return d

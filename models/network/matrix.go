@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"lightcone/models/dist"
 	"lightcone/sim"
+	"lightcone/sim/spell"
 )
 
 // Matrix holds measured round-trip times between regions. It is immutable. Figures are measured, never computed from
@@ -87,7 +87,7 @@ func (m *Matrix) find(name string) (int, error) {
 	if near := dist.Nearest(name, m.regions); near != "" {
 		want += "; the nearest is " + strconv.Quote(near)
 	}
-	return 0, fmt.Errorf("network: region is %q, want %s", clip(name), want)
+	return 0, fmt.Errorf("network: region is %q, want %s", spell.Clip(name, maxShown), want)
 }
 
 // rows returns the rows of regions, which may repeat, and all errors.
@@ -115,7 +115,7 @@ func (m *Matrix) Select(regions ...string) (*Matrix, error) {
 	}
 	for i, name := range regions {
 		if slices.Index(regions, name) < i {
-			return nil, fmt.Errorf("network: Matrix.regions[%d] is %q, want a name of its own that does not begin with #", i, clip(name))
+			return nil, fmt.Errorf("network: Matrix.regions[%d] is %q, want a name of its own that does not begin with #", i, spell.Clip(name, maxShown))
 		}
 	}
 	few := &Matrix{regions: slices.Clone(regions)}
@@ -149,11 +149,5 @@ func (m *Matrix) Network(placement []string, j Jitter) (sim.Network, error) {
 	return n, nil
 }
 
-// clip keeps an error message readable.
-func clip(s string) string {
-	const most = 40
-	if len(s) <= most {
-		return s
-	}
-	return strings.ToValidUTF8(s[:most], "") + "..."
-}
+// maxShown is how many bytes of a wrong text an error shows.
+const maxShown = 40

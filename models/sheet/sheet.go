@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/sim/amount"
+	"lightcone/sim/spell"
 )
 
 // Column is a column that a table is to have.
@@ -219,8 +220,5 @@ func separators(rows []line) []rune {
 // quoted shows a piece of the text in an error.
 func quoted(s string) string {
 	const most = 60
-	if len(s) > most {
-		s = strings.ToValidUTF8(s[:most], "") + "..."
-	}
-	return fmt.Sprintf("%q", s)
+	return fmt.Sprintf("%q", spell.Clip(s, most))
 }

@@ -25,3 +25,11 @@ func Line(s string, n int) string {
 		return ' '
 	}, s), n, "...")
 }
+
+// Clip returns s if s has at most n bytes, else the whole characters among the first n bytes, followed by "...".
+func Clip(s string, n int) string {
+	if len(s) <= n {
+		return s
+	}
+	return strings.ToValidUTF8(s[:n], "") + "..."
+}

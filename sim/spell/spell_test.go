@@ -16,6 +16,12 @@ func TestShorten(t *testing.T) {
 	require.Equal(t, "a b c...", spell.Line("a\nb\tc d e f", 8))
 }
 
+func TestClipCutsLongText(t *testing.T) {
+	require.Equal(t, "größe", spell.Clip("größe", 7))
+	require.Equal(t, "grö...", spell.Clip("größe", 4), "bytes count, and the ellipsis comes on top")
+	require.Equal(t, "grö...", spell.Clip("größe", 5), "no character is cut in two")
+}
+
 func TestDistance(t *testing.T) {
 	for pair, want := range map[[2]string]int{
 		{"", ""}: 0, {"", "ab"}: 2, {"left", "left"}: 0, {"lfet", "left"}: 1, {"kitten", "sitting"}: 3, {"größe", "grösse"}: 2, {"ca", "abc"}: 3,
