@@ -2,7 +2,9 @@
 // their values, the faults that it draws become a budget, and what clients saw is judged after every answer.
 //
 //	w, err := explore.New(s, explore.SettingsOf(s))
-//	...
+//	if err != nil {
+//		return err
+//	}
 //	found, err := w.Explore(explore.Bounds{}, nil)
 //
 // README.md shows the command, and what is held fixed.

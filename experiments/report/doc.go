@@ -1,7 +1,7 @@
 // Package report writes a document of sections, tables and figures as one self-contained HTML page, and as Markdown.
 //
 //	d := report.Document{Title: "raft-wan", Lead: "What do clients see?", Sections: []report.Section{
-//		{Heading: "Measures", Table: &report.Grid{...}},
+//		{Heading: "Measures", Table: &report.Grid{Columns: columns, Rows: rows}},
 //		{Heading: "Figures", Figures: []report.Figure{{Name: "latency", Caption: "...", Alt: "...", SVG: svg}}},
 //	}}
 //	os.WriteFile("report.html", d.HTML(), 0o644)

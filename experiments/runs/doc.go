@@ -1,11 +1,11 @@
-// Package table holds what a sweep measured, and reads it: tidy files with a row for each run, statistics with intervals,
+// Package runs holds what a sweep measured, and reads it: tidy files with a row for each run, statistics with intervals,
 // differences of two designs on the same seeds, differences of two sweeps.
 //
-//	t, err := table.ReadCSV("runs.csv", file)
+//	t, err := runs.ReadCSV("runs.csv", file)
 //	m, err := t.Measure("latency, p99")
 //	c := t.Cell(0, m)                    // at the first point: n, missing, mean, median, quantiles, least, most
 //	d := t.Difference(m, 0, 1)           // the mean at the second point minus that at the first, on the same seeds
-//	all, err := table.Compare(old, t)    // every measure at every point of two sweeps
+//	all, err := runs.Compare(old, t)     // every measure at every point of two sweeps
 //
 // # Intervals
 //

@@ -1,7 +1,3 @@
-// Package scenariotest is what tests of scenarios have in common:
-//
-//	o := scenariotest.Executed(t, scenariotest.Planned(t, scenariotest.Served, "duration=5s"))
-//	require.Equal(t, sim.Pass, scenariotest.VerdictNamed(t, o, "linearizable").Verdict)
 package scenariotest
 
 import (

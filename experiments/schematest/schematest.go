@@ -1,4 +1,3 @@
-// Package schematest holds the schemas of this program, and what they say of documents, against an independent implementation.
 package schematest
 
 import (

@@ -1,0 +1,15 @@
+package formula_test
+
+import (
+	"fmt"
+
+	"lightcone/experiments/document"
+	_ "lightcone/experiments/formula"
+)
+
+// A program that imports package formula computes the formulas of documents.
+func Example() {
+	attempts := document.Formula{Text: "1/(1-loss)^2"}
+	fmt.Println(attempts.Evaluate(map[string]any{"loss": 0.5}))
+	// Output: 4 <nil>
+}
