@@ -74,9 +74,6 @@ func (d *Hunted) failing() (trial, error) {
 	return drawn(space.AsWritten(), d.Failures[0].Seed)
 }
 
-// shortStory is how many lines are not worth more luck.
-const shortStory = 2
-
 // all searches in two parts. A change early in a run changes all after it, so the large changes come first, and are tried with more
 // and more luck. Then single messages and operations go, by their numbers, which ties the run to its draws.
 func (s *search) all(most int) {

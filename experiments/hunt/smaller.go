@@ -13,6 +13,9 @@ import (
 
 // The ways in which a run is made smaller.
 
+// shortStory is how many lines are not worth more luck.
+const shortStory = 2
+
 // sooner ends the run when the failure has shown, or after half of its time.
 func (s *search) sooner() {
 	ending := func(end sim.Time) change {
