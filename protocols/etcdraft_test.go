@@ -24,5 +24,5 @@ func TestEtcdRaftIsToldAsRaftIs(t *testing.T) {
 			same++
 		}
 	}
-	require.Equal(t, etcd.NumField()-2, same, "all but tick and max-message")
+	require.Equal(t, etcd.NumField()-3, same, "all but tick, max-message and durable-votes")
 }

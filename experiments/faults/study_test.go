@@ -21,6 +21,8 @@ func TestGalleryShowsEveryFault(t *testing.T) {
 		switch form.Name {
 		case "resume", "heal": // what `for` does
 			continue
+		case "ask": // no failure, and only for protocols that have operations
+			continue
 		}
 		require.True(t, hasFault(s, form.Name), "no %s in the scenario", form.Name)
 	}

@@ -17,7 +17,11 @@ import (
 // planOf reads a scenario of three idle nodes with more in it, and plans seed 1.
 func planOf(t testing.TB, more string) *Plan {
 	t.Helper()
-	s, err := known.Read("kinds.yaml", []byte("protocol: idle\nnodes: 3\nduration: 1m\n"+more))
+	protocol := "idle"
+	if strings.Contains(more, "kind: ask") {
+		protocol = "raft" // which has operations
+	}
+	s, err := known.Read("kinds.yaml", []byte("protocol: "+protocol+"\nnodes: 3\nduration: 1m\n"+more))
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)
@@ -28,7 +32,7 @@ func planOf(t testing.TB, more string) *Plan {
 var degrees = map[string]string{
 	"omit-send": "p: 0.5, max: 3, peers: [0]", "omit-receive": "p: 0.5", "slow": "factor: 10, work: 2ms", "drift": "ppm: -200", "disk-slow": "factor: 3",
 	"lose-writes": "p: 1", "tear-writes": "p: 0.25, max: 1", "lie": "how: silent", "clock-step": "by: 1s", "wall-step": "by: -1s", "rot": "key: term, undetected: true",
-	"disturb": "loss: 0.5, delay: 1ms, from: [0], name: burst", "partition": "name: split",
+	"disturb": "loss: 0.5, delay: 1ms, from: [0], name: burst", "partition": "name: split", "ask": "operation: transfer, peers: [0]",
 }
 
 // What each kind of fault does at a stated time for two seconds.
@@ -54,6 +58,7 @@ var statedLines = map[string]string{
 	"tear-writes":  "1s tear writes of n1 with 0.25 at most 1 as tear-writes-1.n1\n3s heal tear-writes-1.n1\n",
 	"rot":          "1s rot n1 \"term\" undetected\n",
 	"disturb":      "1s disturb {n0} | all losing 0.5 delaying 1ms as burst\n3s heal burst\n",
+	"ask":          "1s ask n1 to transfer with {n0}\n",
 	"lie":          "1s lie n1 by silent as lie-1.n1\n3s heal lie-1.n1\n",
 }
 
