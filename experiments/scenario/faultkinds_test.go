@@ -125,7 +125,7 @@ func TestEveryKindByLawAndByTrace(t *testing.T) {
 			require.Equal(t, 59*sim.Time(time.Second), plan[2].Time)
 		}
 	}
-	require.Equal(t, 22, drawn)
+	require.Equal(t, 23, drawn)
 	require.Equal(t, 16, traced)
 }
 
