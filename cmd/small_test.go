@@ -16,8 +16,8 @@ import (
 var small = flag.Bool("small", false, "build and run the program that reads a scenario and runs it for a browser (needs Node)")
 
 // smaller are the flags with which a program for a browser is built: all but the engine, the protocols and the standard library is
-// run once, and is smaller when nothing of it is inlined.
-var smaller = []string{"-ldflags=-s -w", "-gcflags=lightcone/experiments/...=-l", "-gcflags=lightcone/models/...=-l", "-gcflags=github.com/...=-l"}
+// run once, and is smaller when nothing of it is inlined. Without paths its size is the same in any folder.
+var smaller = []string{"-trimpath", "-ldflags=-s -w", "-gcflags=lightcone/experiments/...=-l", "-gcflags=lightcone/models/...=-l", "-gcflags=github.com/...=-l"}
 
 // A program that reads a scenario and runs it is small enough for a page, and says there what it says here.
 func TestAProgramForAPageIsSmall(t *testing.T) {

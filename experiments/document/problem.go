@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"unicode"
 
@@ -75,9 +76,10 @@ func (ps Problems) Sorted() error {
 	if len(ps) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(ps, func(a, b Problem) int {
+	sort.SliceStable(ps, func(i, j int) bool {
+		a, b := &ps[i], &ps[j]
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column),
-			cmp.Compare(a.Path, b.Path), cmp.Compare(a.Got, b.Got))
+			cmp.Compare(a.Path, b.Path), cmp.Compare(a.Got, b.Got)) < 0
 	})
 	return slices.CompactFunc(ps, func(a, b Problem) bool { return a == b })
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"lightcone/experiments/document"
@@ -44,7 +45,7 @@ func (c *Clocks) stepsOf(id sim.NodeID) []clock.Step {
 			steps = append(steps, clock.Step{At: sim.Time(s.At), By: time.Duration(s.By)})
 		}
 	}
-	slices.SortStableFunc(steps, func(a, b clock.Step) int { return int(min(1, max(-1, a.At-b.At))) })
+	sort.SliceStable(steps, func(i, j int) bool { return steps[i].At < steps[j].At })
 	return steps
 }
 

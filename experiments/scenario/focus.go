@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"sort"
 
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -85,7 +86,7 @@ func (o *Outcome) seen(w witness) *trace.Focus {
 // to end, which shows the violation and carries its sentence.
 func (o *Outcome) operations(t *trace.Trace, ops check.History, sentence string) []trace.Mark {
 	ops = slices.Clone(ops)
-	slices.SortStableFunc(ops, func(a, b check.Operation) int { return cmp.Compare(lastKnown(&b), lastKnown(&a)) })
+	sort.SliceStable(ops, func(i, j int) bool { return lastKnown(&ops[i]) > lastKnown(&ops[j]) })
 	var marks []trace.Mark
 	for i := range ops[:min(len(ops), focusMarks)] {
 		caption := sentence

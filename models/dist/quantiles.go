@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
 	"strconv"
 
 	"lightcone/sim"
@@ -45,7 +46,7 @@ func NewQuantiles(points ...Percentile) (Quantiles, error) {
 			q.inner = append(q.inner, quantile{at.Percent, p, phiInverse(p), at.Value})
 		}
 	}
-	slices.SortStableFunc(q.inner, func(a, b quantile) int { return cmp.Compare(a.percent, b.percent) })
+	sort.SliceStable(q.inner, func(i, j int) bool { return cmp.Less(q.inner[i].percent, q.inner[j].percent) })
 	return q, q.Validate()
 }
 

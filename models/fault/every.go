@@ -1,10 +1,9 @@
 package fault
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
-	"slices"
+	"sort"
 	"time"
 
 	"lightcone/models/dist"
@@ -66,7 +65,7 @@ func (w Window) turns(l Law) map[uint64]time.Duration {
 		lots[e] = r.Uint64()
 		phases[e] = time.Duration(r.Uint64N(uint64(part - lasts)))
 	}
-	slices.SortStableFunc(entities, func(a, b uint64) int { return cmp.Compare(lots[a], lots[b]) })
+	sort.SliceStable(entities, func(i, j int) bool { return lots[entities[i]] < lots[entities[j]] })
 	for i, e := range entities {
 		phases[e] += time.Duration(i) * part
 	}

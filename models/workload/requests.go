@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -67,7 +68,7 @@ func ReadRequests(text string, zero sheet.Zero) ([]Request, error) {
 			requests = append(requests, r)
 		}
 	}
-	slices.SortStableFunc(requests, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
+	sort.SliceStable(requests, func(i, j int) bool { return requests[i].At < requests[j].At })
 	return requests, errors.Join(errs...)
 }
 
