@@ -1,0 +1,170 @@
+//go:build linux
+
+package simfs
+
+import (
+	"maps"
+	"slices"
+	"syscall"
+)
+
+// Linux checks for errors in a fixed order, which the methods in this file follow (fs/namei.c).
+
+// Mkdir is mkdirat(2).
+func (fs *FS) Mkdir(dir *File, path string, perm uint32) error {
+	s, err := fs.vacancy(dir, path, true)
+	if err != nil {
+		return err
+	}
+	return fs.create(s, syscall.S_IFDIR|perm&0o1777, "")
+}
+
+// Symlink is symlinkat(2).
+func (fs *FS) Symlink(target string, dir *File, path string) error {
+	if err := checkPath(target); err != nil {
+		return err
+	}
+	s, err := fs.vacancy(dir, path, false)
+	if err != nil {
+		return err
+	}
+	return fs.create(s, syscall.S_IFLNK|0o777, target)
+}
+
+// Link is linkat(2) without flags: it does not follow a symbolic link at oldPath.
+func (fs *FS) Link(oldDir *File, oldPath string, newDir *File, newPath string) error {
+	n, err := fs.find(oldDir, oldPath, false)
+	if err != nil {
+		return err
+	}
+	s, err := fs.vacancy(newDir, newPath, false)
+	switch {
+	case err != nil:
+		return err
+	case n.isDir():
+		return syscall.EPERM
+	case fs.full:
+		return syscall.ENOSPC
+	}
+	fs.do(op{kind: opLink, ino: n.ino, to: s})
+	return nil
+}
+
+// Unlink is unlinkat(2) without flags.
+func (fs *FS) Unlink(dir *File, path string) error {
+	p, err := fs.locate(dir, path)
+	if err != nil {
+		return err
+	}
+	n, err := fs.existing(p)
+	switch {
+	case err != nil:
+		return err
+	case n.isDir():
+		return syscall.EISDIR
+	case p.slash:
+		return syscall.ENOTDIR
+	}
+	fs.do(op{kind: opRemove, ino: n.ino, from: p.slot()})
+	fs.release(n)
+	return nil
+}
+
+// Rmdir is unlinkat(2) with AT_REMOVEDIR.
+func (fs *FS) Rmdir(dir *File, path string) error {
+	p, err := fs.locate(dir, path)
+	if err != nil {
+		return err
+	}
+	n, err := fs.existing(p)
+	switch {
+	case err != nil:
+		return err
+	case p.name == "":
+		return syscall.EBUSY
+	case p.name == ".":
+		return syscall.EINVAL
+	case !n.isDir():
+		return syscall.ENOTDIR
+	case p.name == ".." || len(n.entries) > 0:
+		return syscall.ENOTEMPTY
+	}
+	fs.do(op{kind: opRemove, ino: n.ino, from: p.slot()})
+	return nil
+}
+
+// Rename is renameat(2).
+func (fs *FS) Rename(oldDir *File, oldPath string, newDir *File, newPath string) error {
+	from, err := fs.locate(oldDir, oldPath)
+	if err != nil {
+		return err
+	}
+	to, err := fs.locate(newDir, newPath)
+	if err != nil {
+		return err
+	}
+	if from.special() || to.special() {
+		return syscall.EBUSY
+	}
+	n, err := fs.existing(from)
+	if err != nil {
+		return err
+	}
+	replaced, err := fs.lookup(to)
+	switch {
+	case err != nil:
+		return err
+	case !n.isDir() && (from.slash || to.slash):
+		return syscall.ENOTDIR
+	case fs.tree.contains(n, to.dir):
+		return syscall.EINVAL
+	case replaced == nil:
+	case fs.tree.contains(replaced, from.dir):
+		return syscall.ENOTEMPTY
+	case replaced == n:
+		return nil
+	case n.isDir() && !replaced.isDir():
+		return syscall.ENOTDIR
+	case !n.isDir() && replaced.isDir():
+		return syscall.EISDIR
+	case len(replaced.entries) > 0:
+		return syscall.ENOTEMPTY
+	}
+	fs.do(op{kind: opRename, ino: n.ino, from: from.slot(), to: to.slot()})
+	if replaced != nil {
+		fs.release(replaced)
+	}
+	return nil
+}
+
+// Entry is a directory entry.
+type Entry struct {
+	Name string
+	Ino  uint64
+	Type uint8 // syscall.DT_*
+}
+
+// ReadDir passes the directory's next entries to fits in name order, without "." and "..". It stops when fits returns
+// false, and does not consume that entry. Entries that were removed since the first call are skipped. New names appear
+// only after Seek(0, 0) rewinds the directory, as POSIX allows.
+func (f *File) ReadDir(fits func(Entry) bool) error {
+	switch {
+	case f.closed:
+		return syscall.EBADF
+	case !f.node.isDir():
+		return syscall.ENOTDIR
+	case f.node.links == 0:
+		return syscall.ENOENT
+	}
+	if f.pos == 0 || f.listing == nil {
+		f.listing = slices.Sorted(maps.Keys(f.node.entries))
+	}
+	for ; f.pos < int64(len(f.listing)); f.pos++ {
+		name := f.listing[f.pos]
+		n := f.fs.tree.occupant(slot{f.node.ino, name})
+		if n != nil && !fits(Entry{name, n.ino, uint8(n.mode >> 12)}) { // DT_* is S_IF* shifted
+			break
+		}
+	}
+	return nil
+}

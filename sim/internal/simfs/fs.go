@@ -1,0 +1,116 @@
+//go:build linux
+
+package simfs
+
+import (
+	"strings"
+	"syscall"
+)
+
+// FS is one incarnation of a node's file system.
+//
+// In the methods that take a path, dir is the directory that a relative path starts from, as in openat(2). It is ignored
+// for an absolute path, and may then be nil.
+type FS struct {
+	base    *tree  // the frozen state at the start; its address identifies this FS's images
+	origin  *Image // the image that this FS was recovered from, or nil
+	tree    *tree  // the current state: base with the whole journal applied
+	journal journal
+	usage   map[uint64]*usage // by inode number
+	now     int64
+	full    bool
+}
+
+// Info is the result of stat(2).
+type Info struct {
+	Ino     uint64
+	Mode    uint32 // with the S_IF* bits
+	Links   int
+	Size    int64
+	ModTime int64 // in Unix nanoseconds
+}
+
+// New returns a file system with the given directories and their parents, all durable.
+// It panics if a directory cannot be created.
+func New(dirs ...string) *FS {
+	fs := mount(newTree(), nil)
+	for _, dir := range dirs {
+		path := ""
+		for name := range strings.SplitSeq(dir, "/") {
+			path += "/" + name
+			if err := fs.Mkdir(nil, path, 0o755); err != nil && err != syscall.EEXIST {
+				panic("simfs: mkdir " + dir + ": " + err.Error())
+			}
+		}
+	}
+	return mount(fs.tree, nil)
+}
+
+// mount freezes base and returns a file system that starts from it.
+func mount(base *tree, origin *Image) *FS {
+	return &FS{base: base, origin: origin, tree: base.clone(), usage: map[uint64]*usage{}}
+}
+
+// SetTime sets the modification time that later changes record.
+func (fs *FS) SetTime(unixNano int64) { fs.now = unixNano }
+
+// SetFull sets whether the disk is full. While it is, creating an entry fails with ENOSPC, and so does growing a file
+// beyond the space that Allocate reserved. Overwriting, renaming and removing still work.
+func (fs *FS) SetFull(full bool) { fs.full = full }
+
+// do logs and applies a validated change at the current time.
+func (fs *FS) do(o op) {
+	if o.kind != opTouch {
+		o.time = fs.now
+	}
+	fs.journal.record(&o, fs.tree)
+	fs.tree.apply(&o)
+}
+
+// create makes a new inode in the empty slot s.
+func (fs *FS) create(s slot, mode uint32, target string) error {
+	if fs.full {
+		return syscall.ENOSPC
+	}
+	fs.do(op{kind: opCreate, ino: uint64(len(fs.tree.inodes)), mode: mode, to: s, data: []byte(target)})
+	return nil
+}
+
+// Stat is stat(2), or lstat(2) if follow is false.
+func (fs *FS) Stat(dir *File, path string, follow bool) (Info, error) {
+	n, err := fs.find(dir, path, follow)
+	if err != nil {
+		return Info{}, err
+	}
+	return n.info(), nil
+}
+
+// Readlink is readlinkat(2).
+func (fs *FS) Readlink(dir *File, path string) (string, error) {
+	n, err := fs.find(dir, path, false)
+	if err != nil {
+		return "", err
+	}
+	if !n.isSymlink() {
+		return "", syscall.EINVAL
+	}
+	return n.target, nil
+}
+
+// Chmod is fchmodat(2). Permissions are stored but not enforced.
+func (fs *FS) Chmod(dir *File, path string, perm uint32) error {
+	n, err := fs.find(dir, path, true)
+	if err == nil {
+		fs.do(op{kind: opChmod, ino: n.ino, mode: perm})
+	}
+	return err
+}
+
+// SetModTime sets a file's modification time, following symbolic links.
+func (fs *FS) SetModTime(dir *File, path string, unixNano int64) error {
+	n, err := fs.find(dir, path, true)
+	if err == nil {
+		fs.do(op{kind: opTouch, ino: n.ino, time: unixNano})
+	}
+	return err
+}
