@@ -2,6 +2,7 @@ package command
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,12 +33,32 @@ vary: {services.api.workers: [2, 4]}
 	}
 }
 
-func TestAFactorCannotBeVariedUnderBothOfItsNames(t *testing.T) {
-	inEmptyDir(t)
-	const source = "{protocol: overload, nodes: 1, clients: {count: 1, timeout: 1s}, duration: 1s, seeds: 1, vary: {params.law: [exponential, constant]}}"
-	require.NoError(t, os.WriteFile("both.yaml", []byte(source), 0o644))
-	code, _, errs := lightcone(t, "sweep", "both.yaml", "--vary", "params.distribution=constant")
+func TestAFactorIsKnownByBothOfItsNames(t *testing.T) {
+	const base = "protocol: overload\nnodes: 1\nclients: {count: 1, timeout: 1s, workload: {think: 100ms}}\nduration: 1s\nseeds: 2\n"
+	for _, names := range [][2]string{{"params.law", "params.distribution"}, {"params.distribution", "params.law"}} {
+		inEmptyDir(t)
+		source := strings.NewReplacer("OWN", names[0], "OTHER", names[1]).Replace(base +
+			"vary: {OWN: [exponential, constant]}\nbaseline: {OTHER: constant}\nplot: [{x: OTHER, y: availability}]\n" +
+			"expect: [{metric: availability, at-most: -1, where: {OTHER: exponential}}]\n")
+		require.NoError(t, os.WriteFile("a.yaml", []byte(source), 0o644))
+
+		code, out, errs := lightcone(t, "sweep", "a.yaml", "--out", "all")
+		require.Equal(t, exitFailed, code, "where selects the point whose expectation cannot hold\n%s%s", out, errs)
+		for _, x := range []string{names[1], strings.TrimPrefix(names[1], "params.")} {
+			code, _, errs = lightcone(t, "plot", "all", "--x", x, "--y", "availability")
+			require.Equal(t, exitPass, code, errs)
+		}
+
+		code, out, errs = lightcone(t, "sweep", "a.yaml", "--vary", names[1]+"=constant", "--out", "one")
+		require.Equal(t, exitPass, code, out+errs)
+		table, err := os.ReadFile("one/runs.csv")
+		require.NoError(t, err)
+		require.Contains(t, string(table), names[0], "the column keeps the file's spelling")
+		require.NotContains(t, string(table), "exponential")
+	}
+
+	require.NoError(t, os.WriteFile("both.yaml", []byte(base+"vary: {params.law: [constant], params.distribution: [constant]}"), 0o644))
+	code, _, errs := lightcone(t, "sweep", "both.yaml")
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "params.law")
-	require.Contains(t, errs, "params.distribution")
+	require.Contains(t, errs, "params.distribution, which params.law sets too")
 }

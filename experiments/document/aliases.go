@@ -36,12 +36,56 @@ func (v *Value) aliasesAt(path string) (list []keyAlias) {
 // spelledIn returns the name under which the mapping at a path in the scenario v holds a key, so that an override reaches the key
 // by either of its names.
 func (v *Value) spelledIn(mapping *Value, path, name string) string {
+	if mapping.Key(name) != nil {
+		return name
+	}
+	parent, key := path, name
+	if i := strings.LastIndexByte(name, '.'); path == "$.vary" && i >= 0 { // the name of a factor is itself a path
+		parent, key = "$."+name[:i], name[i+1:]
+	}
+	for _, a := range v.aliasesAt(parent) {
+		if other := strings.TrimSuffix(name, key) + a.other(key); a.other(key) != "" && mapping.Key(other) != nil {
+			return other
+		}
+	}
+	return name
+}
+
+// other returns the former name for the current one and the reverse, and "" for any other key.
+func (a keyAlias) other(key string) string {
+	switch key {
+	case a.name:
+		return a.former
+	case a.former:
+		return a.name
+	}
+	return ""
+}
+
+// FactorName returns the name under which the scenario v varies a key, given either name of the key.
+func (v *Value) FactorName(name string) string {
+	if vary := v.Get("vary"); vary != nil {
+		return v.spelledIn(vary, "$.vary", name)
+	}
+	return name
+}
+
+// OtherNames returns the other names that a renamed key can have. The key is a path, such as params.law, or its last
+// element. The protocol is not considered, so try the key itself first.
+func OtherNames(key string) (paths []string) {
+	i := strings.LastIndexByte(key, '.')
+	for _, a := range keyAliases {
+		if other := a.other(key[i+1:]); other != "" && (i < 0 || a.parent == "$."+key[:i]) {
+			paths = append(paths, key[:i+1]+other)
+		}
+	}
+	return paths
+}
+
+// currentName returns the current name of a key of the mapping at a path in the scenario v.
+func (v *Value) currentName(path, name string) string {
 	for _, a := range v.aliasesAt(path) {
-		switch {
-		case mapping.Key(name) != nil:
-		case name == a.name && mapping.Key(a.former) != nil:
-			return a.former
-		case name == a.former && mapping.Key(a.name) != nil:
+		if name == a.former {
 			return a.name
 		}
 	}

@@ -57,24 +57,15 @@ func pathOf(d *Decoder, k *Key, path string) []Step {
 	return steps
 }
 
-// Overlaps reports whether one path is a prefix of the other. A key and its former name are the same.
+// Overlaps reports whether one path is a prefix of the other. Pass both through Settled first, since a value can
+// have several paths.
 func Overlaps(a, b []Step) bool {
 	for i := range min(len(a), len(b)) {
-		if currentName(a, i) != currentName(b, i) || a[i].index != b[i].index || a[i].Item != b[i].Item || a[i].More != Nothing || b[i].More != Nothing {
+		if a[i].Name != b[i].Name || a[i].index != b[i].index || a[i].Item != b[i].Item || a[i].More != Nothing || b[i].More != Nothing {
 			return false
 		}
 	}
 	return true
-}
-
-// currentName returns the name of step i of a path, with a former name replaced by the current one.
-func currentName(path []Step, i int) string {
-	for _, a := range keyAliases {
-		if path[i].Name == a.former && i > 0 && strings.HasSuffix(a.parent, "."+path[i-1].Name) {
-			return a.name
-		}
-	}
-	return path[i].Name
 }
 
 // Clone returns a deep copy of a value, with the same positions.

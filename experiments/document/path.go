@@ -277,10 +277,20 @@ func (v *Value) descend(s Step) *Value {
 	return v.Items[s.index]
 }
 
-// Settled resolves the list steps of a path to indexes in a document, as far as the path exists. It also returns the
-// first problem with a step.
+// CurrentNames returns a copy of a path in the scenario root, in which renamed keys have their current names.
+func CurrentNames(root *Value, steps []Step) []Step {
+	all, path := slices.Clone(steps), "$"
+	for i, s := range all {
+		all[i].Name = root.currentName(path, s.Name)
+		path = all[i].extend(path)
+	}
+	return all
+}
+
+// Settled resolves the list steps of a path to indexes in a document, as far as the path exists, and gives renamed
+// keys their current names. It also returns the first problem with a step.
 func Settled(at *Value, steps []Step) ([]Step, *Problem) {
-	all := slices.Clone(steps)
+	all := CurrentNames(at, steps)
 	for i, s := range all {
 		if at == nil {
 			at = &Value{Shape: Sequence} // an override would create this list

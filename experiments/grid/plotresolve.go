@@ -28,7 +28,7 @@ type plotting struct {
 	expected []Expectation
 	points   map[string]int // the index of each point, by its levels
 
-	beside    [2]bool  // heat map: whether any cell shows an expected value, or a confidence interval
+	annotated [2]bool  // heat map: whether any cell shows an expected value, or a confidence interval
 	low, high int      // the smallest and largest number of runs behind a drawn value
 	methods   []string // the methods of the confidence intervals
 	left      []string // what was omitted, and why
@@ -93,6 +93,11 @@ func (r *plotting) matchFactors(say func(error)) {
 	used := map[int]string{}
 	find := func(role, name string) int {
 		i, err := r.t.Factor(name)
+		for _, other := range document.OtherNames(name) {
+			if k, missing := r.t.Factor(other); err != nil && missing == nil {
+				i, err = k, nil
+			}
+		}
 		if err != nil {
 			say(within(role, err))
 			return -1

@@ -95,9 +95,9 @@ func (r *plotting) heat(panel []int) []chart.Layer {
 			case wide:
 			case expected != nil:
 				text = append(text, "exp. "+document.ThreeDigits(expected.Expected*r.unit[1].by))
-				r.beside[0] = true
+				r.annotated[0] = true
 			case e.Known() && e.Low < e.High:
-				r.beside[1] = true
+				r.annotated[1] = true
 				text = append(text, document.ThreeDigits(e.Low)+" to "+document.ThreeDigits(e.High))
 			}
 			h.Cells = append(h.Cells, chart.Cell{X: column, Y: row, Value: e.Value, Text: text})

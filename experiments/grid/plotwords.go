@@ -139,7 +139,7 @@ func (r *plotting) intervals() string {
 // small explains the small print below the value in each cell of a heat map.
 func (r *plotting) small(method string) string {
 	intervals := fmt.Sprintf("%g %% confidence intervals%s", 100*runs.Confidence, method)
-	switch r.beside {
+	switch r.annotated {
 	case [2]bool{true, true}:
 		return "small print: expected values, otherwise " + intervals
 	case [2]bool{true, false}:

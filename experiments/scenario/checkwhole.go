@@ -41,6 +41,7 @@ func (c *checker) sweep() {
 	}
 	for i := range c.Plot {
 		c.Plot[i].Y = meter.AlsoCalled(c.Plot[i].Y)
+		c.Plot[i].X = c.document.FactorName(c.Plot[i].X)
 	}
 	c.held(c.Baseline, c.document.Get("baseline"), "$.baseline")
 	for i := range c.Expect {
@@ -58,9 +59,10 @@ func (c *checker) held(set grid.LevelSet, v *document.Value, path string) {
 	for _, f := range c.Vary {
 		names = append(names, f.Name)
 	}
-	for _, l := range set {
+	for n, l := range set {
 		k := v.Key(l.Factor)
-		i := slices.Index(names, l.Factor)
+		set[n].Factor = c.document.FactorName(l.Factor)
+		i := slices.Index(names, set[n].Factor)
 		if i < 0 {
 			c.problems = append(c.problems, k.Problem(document.Member(path, l.Factor), l.Factor+", which is not varied", document.OneOf(l.Factor, names)))
 			continue

@@ -93,8 +93,9 @@ func (o *option) read() (problems document.Problems) {
 }
 
 // touches reports whether the option sets one of the paths, or a parent or child of one.
-func (o *option) touches(paths [][]document.Step) bool {
+func (o *option) touches(root *document.Value, paths [][]document.Step) bool {
 	return slices.ContainsFunc(o.overrides, func(x document.Override) bool {
-		return slices.ContainsFunc(paths, func(p []document.Step) bool { return document.Overlaps(p, x.Steps) })
+		steps := document.CurrentNames(root, x.Steps)
+		return slices.ContainsFunc(paths, func(p []document.Step) bool { return document.Overlaps(p, steps) })
 	})
 }

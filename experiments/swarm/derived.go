@@ -46,7 +46,7 @@ func writtenOf(s *scenario.Scenario) written {
 // holds reports whether an override or the swarm section fixes a key.
 func (s written) holds(key string) bool {
 	o := mild(1, key+"=0")
-	return len(o.read()) == 0 && o.touches(s.held)
+	return len(o.read()) == 0 && o.touches(s.Document(), s.held)
 }
 
 // untimely reports whether the scenario lets a message be delayed indefinitely. If every message is delivered, the

@@ -60,7 +60,7 @@ func (x *Space) pin() {
 		if c.source == stated {
 			pinned = x.scenario.set
 		}
-		c.options = slices.DeleteFunc(c.options, func(o option) bool { return o.touches(pinned) })
+		c.options = slices.DeleteFunc(c.options, func(o option) bool { return o.touches(x.scenario.Document(), pinned) })
 	}
 }
 
