@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -62,6 +63,31 @@ func TestReplayAfterACrash(t *testing.T) {
 	at, who, _ := invoked(t, "faults=[{kind: crash, node: 2, at: 1s, for: 5s}]")
 	require.Equal(t, []sim.Time{1.5e9, 2.25e9, 8e9}, at)
 	require.Equal(t, []sim.NodeID{1, 1, 2}, who)
+}
+
+// The requests of node 1 are due at 1.5s and 2.25s, and those of node 2 at 2s, 8s and, after the end, 11s.
+func TestRequestsDueWhileDownAreReported(t *testing.T) {
+	for faults, want := range map[string]string{
+		"[]": "",
+		"[{kind: crash, node: 2, at: 3s, for: 1s}]":                                 "",
+		"[{kind: pause, node: 2, at: 1s}]":                                          "",
+		"[{kind: crash, node: 2, at: 1s, for: 5s}]":                                 "1 request",
+		"[{kind: crash, node: 2, at: 3s}]":                                          "1 request",
+		"[{kind: crash, nodes: [1, 2], at: 1s, for: 8s}]":                           "4 requests",
+		"[{kind: crash, node: 2, at: 1s, for: 2s}, {kind: crash, node: 2, at: 7s}]": "2 requests",
+	} {
+		s, err := known.Read("a.yaml", []byte(replayedRequests), "faults="+faults)
+		require.NoError(t, err)
+		p, err := s.Plan(1)
+		require.NoError(t, err)
+		got := ""
+		for _, note := range executed(t, p).Notes() {
+			if count, ok := strings.CutSuffix(note, " of clients.trace could not be sent: due while the client was down"); ok {
+				got = count
+			}
+		}
+		require.Equal(t, want, got, faults)
+	}
 }
 
 func TestRequestsThatCannotBe(t *testing.T) {

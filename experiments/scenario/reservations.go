@@ -5,9 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/models/fault"
+	"lightcone/models/workload"
+	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -17,6 +20,11 @@ func (o *Outcome) reservations() []caveat {
 	if r := o.unanswered(); r.text != "" {
 		list = append(list, r)
 	}
+	if o.unsent > 0 {
+		const why = "due while the client was down"
+		list = append(list, caveat{"requests of clients.trace were not sent: " + why,
+			document.Counting(o.unsent, "request") + " of clients.trace could not be sent: " + why})
+	}
 	if o.Plan.window == nil {
 		list = append(list, o.missed()...)
 		for _, text := range o.Plan.endings.Notes(o.Result.Now) {
@@ -24,6 +32,25 @@ func (o *Outcome) reservations() []caveat {
 		}
 	}
 	return list
+}
+
+// unsent returns the number of requests in clients.trace that were due while their client was down, given how many
+// operations were issued.
+func (p *Plan) unsent(end sim.View, issued int) int {
+	s, due := p.Scenario, 0
+	if s.Clients.requests == nil || p.edits != nil && p.edits.Operations != nil {
+		return 0
+	}
+	for i, requests := range s.Clients.requests {
+		id := sim.NodeID(s.NodeCount() + i)
+		if c, up := end.Process(id).(*kv.Client); up {
+			due += int(c.Position())
+		} else {
+			n, _ := workload.Replay{Requests: requests}.From(time.Duration(end.Local(id)))
+			due += int(n)
+		}
+	}
+	return max(0, due-issued)
 }
 
 // missed returns one caveat for each role that a fault waited for and no node took. Its kind omits the time, which may
@@ -82,7 +109,7 @@ func (s *Scenario) SetInVain() (notes []string) {
 		path, _, _ := strings.Cut(set, "=")
 		for _, f := range s.Vary {
 			switch text := document.Shorten(set, 80); {
-			case f.Name == path && !f.Cases:
+			case f.Name == s.document.FactorName(path) && !f.Cases:
 				notes = append(notes, fmt.Sprintf("the override %s has no effect, since %s is varied: use --vary %[1]s to run only this value", text, path))
 			case f.Sets(path):
 				notes = append(notes, fmt.Sprintf("the override %s has no effect, since every case of %s sets %s", text, f.Name, path))

@@ -122,6 +122,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	}
 	if r.clients != nil {
 		o.History = r.clients.History(o.Result.Now + 1)
+		o.unsent = p.unsent(end, len(o.History))
 	}
 	if !r.Quick {
 		if r.clients != nil {

@@ -349,6 +349,7 @@ type Outcome struct {
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample
 	waits           []kv.Wait // one per operation in History; nil for a Quick run
+	unsent          int       // requests of clients.trace that were due while their client was down
 }
 
 // counterexample is the counterexample of a failed check.

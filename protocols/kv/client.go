@@ -159,6 +159,10 @@ func (c *Client) Init(env *sim.Env) {
 	c.think(env)
 }
 
+// Position returns the number of the workload's operations that the client has issued, or has skipped because they were
+// due in a Timetable before it restarted.
+func (c *Client) Position() uint64 { return max(c.drawn, 1) - 1 }
+
 // Receive handles a server's reply.
 func (c *Client) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
