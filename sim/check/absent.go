@@ -70,7 +70,7 @@ func (r *Recording) withTombstones(h History, a absence) History {
 	}) {
 		return nil
 	}
-	marker := "(absent)"
+	marker := unusedValue(h, "(absent)")
 	if a.nilIsValue {
 		marker = "nil"
 	} else if slices.ContainsFunc(h, func(o Operation) bool { return o.Op.Kind == Append }) {
@@ -89,4 +89,12 @@ func (r *Recording) withTombstones(h History, a absence) History {
 		return h
 	}
 	return Initially(h, marker)
+}
+
+// unusedValue returns base, with as many primes added as it takes to differ from every value in the history.
+func unusedValue(h History, base string) string {
+	for slices.ContainsFunc(h, func(o Operation) bool { return o.Op.Value == base || o.Op.Expect == base || o.Result.Value == base }) {
+		base += "'"
+	}
+	return base
 }

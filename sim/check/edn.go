@@ -160,7 +160,7 @@ func ReadEDN(in io.Reader) (History, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.misfit("register"); err != nil {
+	if err := r.misfit("register", nil); err != nil {
 		return nil, err
 	}
 	for i := range r.calls {

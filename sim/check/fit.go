@@ -86,13 +86,23 @@ func (r *Recording) requireFields(bad *faults, events bool) {
 	}
 }
 
-// misfit returns an error for the first result that has the wrong shape for a guessed model. Such a result suggests
-// another data type, not a consistency violation.
-func (r *Recording) misfit(model string) error {
+// misfit returns an error for the first result that has the wrong shape for a model. Such a result suggests another
+// data type, not a consistency violation. The initial contents, if not nil, count as written.
+func (r *Recording) misfit(model string, initial *string) error {
 	if model != "register" && model != "map" && model != "queue" || r.Format == "csv" || r.appendsToLists() {
 		return nil
 	}
 	var scalars, collections bool // the kinds of values that were written
+	if initial != nil {
+		start, ok := listed(*initial)
+		if model != "queue" {
+			collections = ok || strings.HasPrefix(*initial, "{") || strings.HasPrefix(*initial, "#{")
+			scalars = !collections
+		} else {
+			collections = slices.ContainsFunc(start, ednValue.isCollection)
+			scalars = !ok || slices.ContainsFunc(start, func(v ednValue) bool { return !v.isCollection() })
+		}
+	}
 	for i := range r.calls {
 		c := &r.calls[i]
 		v := c.in
@@ -117,7 +127,7 @@ func (r *Recording) misfit(model string) error {
 		}
 		if problem != "" {
 			var bad faults
-			bad.add(max(c.line, c.end), fmt.Errorf("the values do not fit a %s: the %s %s; to check it as a %[1]s anyway, name the model (--model %[1]s)", model, c.does, problem))
+			bad.add(max(c.line, c.end), fmt.Errorf("the values do not fit a %s: the %s %s; want results of the same shape as the values written", model, c.does, problem))
 			return bad.join()
 		}
 	}

@@ -41,11 +41,11 @@ func (r *Recording) Guess() (model, by string, err error) {
 	case slices.Equal(used, []function{doRead, doDelete}) && r.lists():
 		return "set", by, nil
 	case fits[0].Name == "register" && r.keyed:
-		return "map", by, r.misfit("map")
+		return "map", by, r.misfit("map", nil)
 	case fits[0].Name == "set" && len(fits) > 1 && (r.sums() || !r.lists() && r.repeatsAdds()):
 		return "counter", by, nil
 	}
-	return fits[0].Name, by, r.misfit(fits[0].Name)
+	return fits[0].Name, by, r.misfit(fits[0].Name, nil)
 }
 
 // functions returns the distinct functions used in the recording.
@@ -122,6 +122,11 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 	for _, f := range r.functions() {
 		if !slices.Contains(models[at].does, f) {
 			return j, fmt.Errorf("check: a %s has no %s, want only %s", j.Model, f, functionList(models[at].does))
+		}
+	}
+	if q.Model != "" { // Guess has checked its own model
+		if err := r.misfit(q.Model, q.Initial); err != nil {
+			return j, err
 		}
 	}
 	if len(q.Checks) == 0 {

@@ -173,8 +173,38 @@ func TestMisfitsAreRefused(t *testing.T) {
 	} {
 		require.ErrorContains(t, refusal(text), want, text)
 	}
-	_, j := judge(t, write+events("read|nil|[1]"), check.Question{Model: "register"})
-	require.Equal(t, check.Violated, j.Reports[0].Verdict, "a model that is named is checked")
+}
+
+func TestANamedModelRefusesValuesThatDoNotFit(t *testing.T) {
+	for model, text := range map[string]string{
+		"register": events("write|1", "read|nil|[1]"),
+		"map":      events("write|[0 [1]]", "read|[0 nil]|[0 1]"),
+		"queue":    events("enqueue|1", "dequeue|nil|[1]"),
+		"counter":  events("add|1", "read|nil|[1]"),
+		"set":      events("add|1", "read|nil|1"),
+	} {
+		r, err := check.ReadRecording(strings.NewReader(text))
+		require.NoError(t, err)
+		_, err = r.Judge(check.Question{Model: model})
+		require.ErrorContains(t, err, "history line", model)
+	}
+	_, j := judge(t, events("read|nil|[1]", "write|1"), check.Question{Model: "register", Initial: new("[1]")})
+	require.Equal(t, check.Holds, j.Reports[0].Verdict, "the initial value counts as written")
+}
+
+// A delete that does not say what it found is checked as a write of a marker, which no value may equal.
+func TestNoValueIsTakenForAnAbsentKey(t *testing.T) {
+	for _, value := range []string{`"(absent)"`, `"(absent)'"`, `"other"`} {
+		require.Equal(t, check.Violated, verdictOf(t, events("delete|nil", "write|"+value, "read|nil")), value)
+		require.Equal(t, check.Violated, verdictOf(t, events("write|"+value, "delete|nil", "read|nil|"+value)), value)
+		require.Equal(t, check.Violated, verdictOf(t, events(`write|"(absent)"`, `write|"a"`, "delete|nil", "read|nil|"+value)), value)
+		require.Equal(t, check.Holds, verdictOf(t, events("delete|nil", "write|"+value, "read|nil|"+value, "delete|nil", "read|nil")), value)
+	}
+}
+
+func TestAnUnpairedCompletionNamesTheProcessField(t *testing.T) {
+	err := refusal(`{"process":0,"type":"invoke","f":"read"}` + "\n" + `{"process":1,"type":"ok","f":"read","value":1}`)
+	require.ErrorContains(t, err, "its process field is missing or differs")
 }
 
 // ReadEDN accepts what ReadRecording does, and orders operations in the same way.

@@ -52,7 +52,8 @@ func (r *Recording) pair(t *rowTable, s *survey) {
 		case !busy && outcome == Unknown: // an informational entry, not a completion
 			r.skip(e, others)
 		case !busy:
-			t.bad.add(e.line, fmt.Errorf("process %s completes an operation that it did not invoke", e.cells[colProcess].text()))
+			t.bad.add(e.line, fmt.Errorf("process %s completes an operation that it did not invoke: "+
+				"the invocation is probably missing, or its process field is missing or differs; want the same process in both", e.cells[colProcess].text()))
 		default:
 			delete(open, p)
 			c := &r.calls[n]
