@@ -27,14 +27,14 @@ func TestAProgramForAPageIsSmall(t *testing.T) {
 	require.NoError(t, sources())
 	dir := t.TempDir()
 	page, here := filepath.Join(dir, "small.wasm"), filepath.Join(dir, "small")
-	build := func(to string, env ...string) {
-		c := exec.Command("go", append(append([]string{"build", "-o", to}, smaller...), "./testdata/small")...)
+	build := func(to string, flags []string, env ...string) {
+		c := exec.Command("go", append(append([]string{"build", "-o", to}, flags...), "./testdata/small")...)
 		c.Env = append(os.Environ(), env...)
 		out, err := c.CombinedOutput()
 		require.NoError(t, err, "%s", out)
 	}
-	build(page, "GOOS=js", "GOARCH=wasm")
-	build(here)
+	build(page, smaller, "GOOS=js", "GOARCH=wasm")
+	build(here, nil)
 
 	data, err := os.ReadFile(page)
 	require.NoError(t, err)
@@ -45,7 +45,7 @@ func TestAProgramForAPageIsSmall(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, w.Close())
 	t.Logf("%.2f MB, %.2f MB compressed", float64(len(data))/1e6, float64(packed.Len())/1e6)
-	require.Less(t, len(data), 12_300_000)
+	require.Less(t, len(data), 12_000_000)
 	require.Less(t, packed.Len(), 3_000_000)
 
 	const scenario = "protocol: raft\nnodes: 5\nduration: 10s\nfaults: [{kind: crash, node: leader, at: 4s, for: 2s}]\n"

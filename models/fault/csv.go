@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -117,8 +118,9 @@ func (r *traceReader) badAt(line, column int, got, want string) {
 
 // err joins the errors in line order.
 func (r *traceReader) err() error {
-	slices.SortStableFunc(r.errs, func(a, b *TraceError) int {
-		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
+	sort.SliceStable(r.errs, func(i, j int) bool {
+		a, b := r.errs[i], r.errs[j]
+		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column)) < 0
 	})
 	var errs []error
 	for i, e := range r.errs {

@@ -1,10 +1,10 @@
 package kv
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -172,7 +172,7 @@ func (s *Store) Dump() []Pair {
 	for key, c := range s.data { //det:ok sorted below
 		pairs = append(pairs, Pair{key, c.value})
 	}
-	slices.SortStableFunc(pairs, func(a, b Pair) int { return cmp.Compare(a.Key, b.Key) })
+	sort.SliceStable(pairs, func(i, j int) bool { return pairs[i].Key < pairs[j].Key })
 	return pairs
 }
 

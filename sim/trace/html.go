@@ -2,7 +2,6 @@ package trace
 
 import (
 	"bufio"
-	"crypto/sha256"
 	"embed"
 	"encoding/base64"
 	"encoding/json"
@@ -10,6 +9,8 @@ import (
 	"html"
 	"io"
 	"strings"
+
+	"lightcone/sim/checksum"
 )
 
 // viewerFiles holds the viewer's HTML, CSS and JavaScript, which need no build step.
@@ -91,7 +92,7 @@ func fillPage(w io.Writer, page string, parts map[string]string) error {
 // contentPolicy returns a policy that allows exactly this style and script, and no requests or other code.
 func contentPolicy(style, script string) string {
 	hash := func(s string) string {
-		sum := sha256.Sum256([]byte(s))
+		sum := checksum.SHA256([]byte(s))
 		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 	}
 	return "default-src 'none'; style-src " + hash(style) + "; script-src " + hash(script) +

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"slices"
+	"sort"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -259,7 +259,7 @@ func (p *printer) mapping(v reflect.Value) {
 		entry.print(v.MapIndex(k))
 		entries = append(entries, string(entry.dst))
 	}
-	slices.SortFunc(entries, byNumber) //det:ok what is equal looks the same
+	sort.SliceStable(entries, func(i, j int) bool { return byNumber(entries[i], entries[j]) < 0 })
 	p.puts("{")
 	for i, e := range entries {
 		if i > 0 {
