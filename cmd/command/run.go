@@ -144,11 +144,14 @@ func (c *command) runScenario(arg string, ch choice, f runFlags) error {
 		return err
 	}
 	if f.shrink != 0 && o.Result.Events <= maxMinimizedEvents && minimizable(o) {
+		saved := len(o.Files) + len(o.Verdicts)
 		if r.minimized, err = c.minimize(o, out, ch.strict, f.shrink); err != nil {
 			r.minimized = explained{}
 			fmt.Fprintf(c.err, "note: the failure was not minimized: %v\n", err)
-		} else if files, err = saveResults(out, o); err != nil {
-			return err
+		} else if len(o.Files)+len(o.Verdicts) > saved {
+			if files, err = saveResults(out, o); err != nil {
+				return err
+			}
 		}
 	}
 	c.finish(o)

@@ -37,10 +37,8 @@ func minimizable(o *scenario.Outcome) bool {
 			return true
 		}
 	}
-	for _, k := range check.All() {
-		if k.Name == v.Name {
-			return true
-		}
+	if _, ok := check.Find(v.Name); ok {
+		return true
 	}
 	system, ok := o.Plan.Scenario.Params.(scenario.System)
 	return v.Name == scenario.CheckProgress || ok && slices.Contains(system.Checks(), v.Name)

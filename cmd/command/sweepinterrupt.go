@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/batch"
 	"lightcone/experiments/sweep"
+	"lightcone/sim/spell"
 )
 
 // Limits on the output of an interrupted sweep.
@@ -45,17 +46,13 @@ func printInterrupted(w io.Writer, s *sweep.Sweep, finished, running []batch.Job
 
 // sweptSeeds formats ascending seeds as ranges, such as "1..40, 42".
 func sweptSeeds(seeds []uint64) string {
+	var set spell.Ranges
+	for _, seed := range seeds {
+		set.Add(seed)
+	}
 	var parts []string
-	for len(seeds) > 0 && len(parts) < maxInterruptedRanges {
-		n := 1
-		for n < len(seeds) && seeds[n] == seeds[n-1]+1 {
-			n++
-		}
-		text := fmt.Sprint(seeds[0])
-		if n > 1 {
-			text += fmt.Sprintf("..%d", seeds[n-1])
-		}
-		parts, seeds = append(parts, text), seeds[n:]
+	for _, r := range set[:min(len(set), maxInterruptedRanges)] {
+		parts, seeds = append(parts, r.String()), seeds[r.Last-r.First+1:]
 	}
 	switch {
 	case parts == nil:

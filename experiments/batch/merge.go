@@ -6,8 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
+
+	"lightcone/sim/spell"
 )
 
 // Merge reads the shard files in dir. The error lists every problem: shards that are missing, unfinished or damaged,
@@ -144,18 +145,13 @@ func oneDivision(dir string, list []Shard) error {
 
 // ranges formats sorted numbers as ranges, such as "0-2, 5".
 func ranges(list []int) string {
+	var set spell.Ranges
+	for _, n := range list {
+		set.Add(uint64(n))
+	}
 	var parts []string
-	for i := 0; i < len(list); {
-		last := i
-		for last+1 < len(list) && list[last+1] == list[last]+1 {
-			last++
-		}
-		text := strconv.Itoa(list[i])
-		if last > i {
-			text += "-" + strconv.Itoa(list[last])
-		}
-		parts = append(parts, text)
-		i = last + 1
+	for _, r := range set {
+		parts = append(parts, r.Text("-"))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -58,12 +58,7 @@ func (SignedLaw) JSONSchema() *jsonschema.Schema {
 
 // Set parses a distribution of durations that may be negative.
 func (l *SignedLaw) Set(v *Value) *Complaint {
-	d, c := parseDistribution(v, dist.Durations, "a duration or a distribution of durations, such as -3ms or normal(mean=0ms, sd=5ms)")
-	if c == nil {
-		v.respell(Text, dist.Plain(v.Raw))
-		*l = SignedLaw{v.Raw, d}
-	}
-	return c
+	return (*Law)(l).set(v, dist.Durations, "a duration or a distribution of durations, such as -3ms or normal(mean=0ms, sd=5ms)")
 }
 
 // DriftLaw is a distribution of clock rate errors in ppm: 20ppm, uniform(-50ppm, 50ppm).
@@ -80,10 +75,15 @@ func (DriftLaw) JSONSchema() *jsonschema.Schema {
 
 // Set parses a distribution of clock rate errors.
 func (l *DriftLaw) Set(v *Value) *Complaint {
-	d, c := parseDistribution(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or uniform(-50ppm, 50ppm)")
+	return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or uniform(-50ppm, 50ppm)")
+}
+
+// set parses a distribution in the given unit, whatever its sign.
+func (l *Law) set(v *Value, unit dist.Unit, want string) *Complaint {
+	d, c := parseDistribution(v, unit, want)
 	if c == nil {
 		v.respell(Text, dist.Plain(v.Raw))
-		*l = DriftLaw{v.Raw, d}
+		*l = Law{v.Raw, d}
 	}
 	return c
 }

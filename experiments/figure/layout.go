@@ -37,8 +37,8 @@ type cell struct {
 	rotated      bool
 }
 
-// beside is implemented by layers whose series are drawn side by side within a category.
-type beside interface{ slotName() string }
+// slotted is implemented by layers whose series are drawn side by side within a category.
+type slotted interface{ slotName() string }
 
 // downward is implemented by layers that want the first category of the vertical axis at the top.
 type downward interface{ downward(p *Panel) bool }

@@ -37,7 +37,7 @@ func newPane(p *Panel, looks *look) *pane {
 		for _, k := range layer.keys(p) {
 			looks.add(k.series, k.form)
 		}
-		if s, ok := layer.(beside); ok && !slices.Contains(out.slots, s.slotName()) {
+		if s, ok := layer.(slotted); ok && !slices.Contains(out.slots, s.slotName()) {
 			out.slots = append(out.slots, s.slotName())
 		}
 		if d, ok := layer.(downward); ok && d.downward(p) {

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"lightcone/sim"
+	"lightcone/sim/spell"
 )
 
 // Status tracks the seeds of a hunt, so that another goroutine can report them if the hunt is interrupted, even while a run
@@ -14,17 +15,8 @@ import (
 type Status struct {
 	mu       sync.Mutex
 	running  []uint64
-	finished []seedRange // sorted, with gaps between them
+	finished spell.Ranges
 	failed   []uint64
-}
-
-type seedRange struct{ first, last uint64 }
-
-func (r seedRange) String() string {
-	if r.first == r.last {
-		return fmt.Sprint(r.first)
-	}
-	return fmt.Sprintf("%d..%d", r.first, r.last)
 }
 
 // track wraps the function that runs a seed. A run counts as failed if its verdict is at least as severe as the given
@@ -50,17 +42,7 @@ func (s *Status) finish(seed uint64, failed bool) {
 	if failed {
 		s.failed = append(s.failed, seed)
 	}
-	i := len(s.finished)
-	for i > 0 && s.finished[i-1].first > seed {
-		i--
-	}
-	s.finished = slices.Insert(s.finished, i, seedRange{seed, seed})
-	for _, k := range [...]int{i + 1, i} {
-		if k > 0 && k < len(s.finished) && s.finished[k-1].last+1 == s.finished[k].first {
-			s.finished[k-1].last = s.finished[k].last
-			s.finished = slices.Delete(s.finished, k, k+1)
-		}
-	}
+	s.finished.Add(seed)
 }
 
 // String lists the seeds that have finished, those among them that failed, and those that are running, on three lines.

@@ -31,14 +31,14 @@ const (
 
 // momentOf chooses the moment, and moves the outcome's trace window and diagram to it.
 func momentOf(o *scenario.Outcome, q *Question) (m Moment) {
-	cause, fell := sim.Never, failure(o)
+	cause, failed := sim.Never, failure(o)
 	switch {
 	case q.At != nil && !q.Acted:
-		m = Moment{min(*q.At, o.Result.Now), cmp.Or(fell, lately(o, *q.At))}
+		m = Moment{min(*q.At, o.Result.Now), cmp.Or(failed, lately(o, *q.At))}
 	case q.At != nil && o.Overall() == sim.Liveness: // at the end of the run it would be too late for a repair
-		m = Moment{min(*q.At, o.Result.Now), "If it stays so, " + fell}
-	case fell != "":
-		m = Moment{o.FellAt(), fell}
+		m = Moment{min(*q.At, o.Result.Now), "If it stays so, " + failed}
+	case failed != "":
+		m = Moment{o.FellAt(), failed}
 		if o.Picture.Marks != nil {
 			return m
 		}
@@ -53,12 +53,12 @@ func momentOf(o *scenario.Outcome, q *Question) (m Moment) {
 	default:
 		cause, m = highlight(o)
 	}
-	if fell == "" {
+	if failed == "" {
 		m.Says = cmp.Or(o.Account.Headline, m.Says)
 	}
 	record(o, m.At)
 	frame(o, min(cause, m.At), m.At)
-	if whole := o.Trace.Whole(); fell == "" && (q.At == nil || q.Acted) && len(whole) > few { // slightly later, so that the event is visible
+	if whole := o.Trace.Whole(); failed == "" && (q.At == nil || q.Acted) && len(whole) > few { // slightly later, so that the event is visible
 		m.At = max(m.At, whole[min(place(whole, m.At)+around/2, len(whole)-1)].Time)
 	}
 	return m
