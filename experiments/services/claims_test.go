@@ -35,11 +35,22 @@ func TestClaimsOnRandomGraphs(t *testing.T) {
 	} else if testing.Short() {
 		n = 1
 	}
-	checked := map[string]int{}
-	for i := *firstGraph; i < *firstGraph+n; i++ {
+	var numbers []int
+	for i := range n {
+		numbers = append(numbers, *firstGraph+i)
+	}
+	complete := n >= 25 && *firstGraph == 0
+	for _, i := range []int{26, 33} { // the first graphs with an event of degraded answers, and with a final backlog
+		if complete && i >= n {
+			numbers = append(numbers, i)
+		}
+	}
+	checked, patterns, ran := map[string]int{}, map[string]string{}, 0
+	for _, i := range numbers {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			c := claimsOf(t, loadedGraph(t, uint64(i)))
-			c.checked = checked
+			c.checked, c.patterns = checked, patterns
+			ran++
 			defer func() {
 				if t.Failed() {
 					t.Log(c.g.text(), "\n", c.text)
@@ -54,8 +65,25 @@ func TestClaimsOnRandomGraphs(t *testing.T) {
 		t.Logf("%4d %s", checked[claim], claim)
 	}
 	if n >= 25 {
-		require.Greater(t, checked["headroom"], n*8/10, "dropping a claim must be the exception")
+		require.Greater(t, checked["headroom"], len(numbers)*8/10, "dropping a claim must be the exception")
 	}
+	if complete && ran == len(numbers) {
+		rare := rareClaims(t)
+		for claim, pattern := range patterns {
+			if checked[claim] == 0 && !regexp.MustCompile(pattern).MatchString(rare) {
+				t.Errorf("the claim %q was never checked: no sentence matches %s", claim, pattern)
+			}
+		}
+	}
+}
+
+// rareClaims returns the sentences that few random graphs cause, with the services named as in those graphs.
+func rareClaims(t *testing.T) string {
+	_, stuck := fromFile(t, "breaker-stuck", scenario.Execution{})
+	_, hung := fromFile(t, "breaker-stuck", scenario.Execution{}, "services.web.calls[db].breaker=null")
+	_, flapping := fromFile(t, "health-flapping", scenario.Execution{}, "duration=120s")
+	all := strings.NewReplacer("web", "s0", "api", "s0", "db", "s1").Replace(stuck + " " + hung + " " + flapping)
+	return strings.Join(regexp.MustCompile(`[^.]*(?:half-open|flapping|at least \d+ from)[^.]*`).FindAllString(all, -1), "\n")
 }
 
 // loadedGraph draws a graph with a load from light to more than it can take, judged by its utilization at a low rate.
@@ -96,12 +124,13 @@ func simulate(t *testing.T, g *graph, seed uint64) *model.Record {
 // claims is what a run printed.
 type claims struct {
 	*testing.T
-	g       *graph
-	run     *model.Record
-	plan    *scenario.Plan
-	text    string
-	metrics map[string]float64 // those of the JSON summary that have a value
-	checked map[string]int
+	g        *graph
+	run      *model.Record
+	plan     *scenario.Plan
+	text     string
+	metrics  map[string]float64 // those of the JSON summary that have a value
+	checked  map[string]int
+	patterns map[string]string // of the claims that were looked for
 }
 
 func claimsOf(t *testing.T, g *graph) *claims {
@@ -116,13 +145,20 @@ func claimsOf(t *testing.T, g *graph) *claims {
 	return c
 }
 
-// find returns the groups of the first sentence that matches, and counts the claim; nil if there is none.
+// find returns the groups of the first sentence that matches; nil if there is none.
 func (c *claims) find(claim, pattern string) []string {
-	m := regexp.MustCompile(pattern).FindStringSubmatch(c.text)
-	if m != nil {
-		c.checked[claim]++
+	if all := c.findAll(claim, pattern, c.text); all != nil {
+		return all[0]
 	}
-	return m
+	return nil
+}
+
+// findAll returns the groups of every match in a text, and counts them.
+func (c *claims) findAll(claim, pattern, text string) [][]string {
+	all := regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1)
+	c.checked[claim] += len(all)
+	c.patterns[claim] = pattern
+	return all
 }
 
 func (c *claims) want(ok bool, format string, args ...any) {
@@ -175,7 +211,7 @@ func (c *claims) usersSaw() {
 	if m := c.find("degraded answers", `\(([\d.]+) % degraded`); m != nil {
 		c.printed(m[1], "degraded answers", 100)
 	}
-	for _, m := range regexp.MustCompile(`(s\d) dropped (\d+) message`).FindAllStringSubmatch(c.text, -1) {
+	for _, m := range c.findAll("dropped messages", `(s\d) dropped (\d+) message`, c.text) {
 		c.printed(m[2], m[1]+": messages dropped", 1)
 	}
 }
@@ -204,7 +240,7 @@ func (c *claims) faults() {
 	}
 	c.checked["number of faults"]++
 	c.want(c.metrics["faults"] == float64(want), "%v faults, want %d", c.metrics["faults"], want)
-	if m := regexp.MustCompile(`\((\d+) faults`).FindStringSubmatch(c.text); m != nil {
+	if m := c.find("several faults", `\((\d+) faults`); m != nil {
 		c.printed(m[1], "faults", 1)
 	}
 }
@@ -227,11 +263,10 @@ func (c *claims) worstMoment() {
 
 // events looks for each reported event on the timeline, in the moment before its time.
 func (c *claims) events() {
-	for _, step := range regexp.MustCompile(`by ([\d.]+) s ([^;\n]*)`).FindAllStringSubmatch(regexp.MustCompile(`Sequence of events.*`).FindString(c.text), -1) {
+	for _, step := range c.findAll("sequence of events", `by ([\d.]+) s ([^;\n]*)`, regexp.MustCompile(`Sequence of events.*`).FindString(c.text)) {
 		p := between(c.run, parse(step[1])-1.6, parse(step[1]))
 		seen := func(pattern string, holds func(s int) bool) {
-			for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(step[2], -1) {
-				c.checked["event"]++
+			for _, m := range c.findAll("event: "+pattern, pattern, step[2]) {
 				c.want(holds(serviceIn(m[1])), "by %s s the timeline does not show %q", step[1], m[0])
 			}
 		}
@@ -392,7 +427,7 @@ func removeBulkheads(calls any, to string) {
 // cause wants the service that is blamed most to be necessary for the failures, or sufficient. Where two services are at their
 // limit together neither is, and the one that is blamed has to refuse the requests itself, or have the longest queue.
 func (c *claims) cause() {
-	m := regexp.MustCompile(`originated at (s\d)`).FindStringSubmatch(c.text)
+	m := c.find("origin of the failures", `originated at (s\d)`)
 	if m == nil || c.metrics[m[1]+": failures caused"] < 50 {
 		return
 	}
