@@ -8,16 +8,17 @@ RELEASED    := 8c0da1c 665d89b
 APIDIFF     ?= golang.org/x/exp/cmd/apidiff@v0.0.0-20261113113407-e3970619a1a4
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 LONG        := LIGHTCONE_LONG=1
-WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm
+# The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
+WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS=-trimpath
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/dist ./models/clock ./models/network ./models/workload ./protocols/raft
-SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/check ./sim/explore ./sim/measure ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
+SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/check ./sim/checksum ./sim/explore ./sim/measure ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
                sed "s,$$(go list -m)/,./,g" | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs swarm alarms test long check lint api coverage claims study-commands studies tutorial race race-sample browser axe cluster portability portability-sample notebooks fuzz dist install-check bench figures clean
+.PHONY: help run hunt bugs swarm alarms test long large check lint api coverage claims study-commands studies tutorial race race-sample browser browser-sample axe cluster portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench figures clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -37,17 +38,24 @@ swarm: ## hunt every planted bug without hints, and check RUNS (10000) runs of e
 alarms: ## check that RUNS (10000) random scenarios of every protocol raise no false alarm
 	go test -count=1 -timeout 24h -v -run NoFalseAlarm ./experiments -experiments.random $(RUNS)
 
+# A test in cmd loads the compiled packages of experiments. Unless they are built first, it and go test both compile them.
+# make check runs vet.
 test: ## the quick tier of the tests (under two minutes on two cores)
-	go test ./...
+	go build ./experiments/...
+	go test -vet=off ./...
 
 long: ## the tests at full size, including those that make test skips
-	$(LONG) go test -timeout 30m ./...
+	$(LONG) go test -vet=off -timeout 60m ./...
+
+large: ## the two tests of which make long runs a sample: the classics, and scenarios with very many mistakes
+	go test -count=1 -timeout 60m -run '^TestExam$$' ./experiments/exam -seeds 1000
+	go test -count=1 -timeout 60m -run '^TestVeryWrong$$' ./experiments -experiments.mistakes 20000
 
 check: ## formatting, vet, staticcheck, and the determinism rules
 	@test -z "$$(gofmt -l .)" || { echo "not gofmt-ed:"; gofmt -l .; exit 1; }
 	go vet ./...
-	GOOS=js GOARCH=wasm go vet -tags norafts ./cmd/engines/... ./experiments/page
-	go run $(STATICCHECK) ./...
+	$(WASM) go vet -tags norafts ./cmd/engines/... ./experiments/page
+	GOGC=400 go run $(STATICCHECK) ./...
 	go build -o bin/detvet ./cmd/detvet
 	go vet -vettool=bin/detvet $(SIMULATED)
 
@@ -86,9 +94,9 @@ studies: ## check the committed tables and plots of every study (part of make lo
 	$(LONG) go test -count=1 -timeout 30m -run Figures ./experiments
 
 tutorial: ## follow the pages that build Go modules: the testing tutorial, lightcone new and the lab in Go (needs git)
-	go test -count=1 -timeout 30m -v -run 'TestingTutorial|WaysToInstall' ./cmd -modules
-	go test -count=1 -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
-	go test -count=1 ./notebooks/solutions/election -modules
+	go test -count=1 -vet=off -timeout 30m -v -run 'TestingTutorial|WaysToInstall' ./cmd -modules
+	go test -count=1 -vet=off -timeout 30m -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
+	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election -modules
 
 race: ## all concurrent code under the race detector (needs a C compiler)
 	@command -v gcc >/dev/null || command -v clang >/dev/null || { echo "make race: no C compiler: apt-get install gcc"; exit 1; }
@@ -96,11 +104,14 @@ race: ## all concurrent code under the race detector (needs a C compiler)
 	$(LONG) CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -run '^Test(Figures|BugsAreCaught|SweepKilled)$$' ./experiments ./cmd/command
 
 race-sample: ## the race detector on the packages that run seeds in parallel (needs a C compiler)
-	CGO_ENABLED=1 go test -vet=off -race -short ./sim/simtest ./experiments/batch ./experiments/hunt ./experiments/hunttest
+	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -tags nocatalog ./sim/simtest ./experiments/batch ./experiments/hunt ./experiments/hunttest
 
 browser: ## diagrams, reports and the web page in a real browser (needs Chromium)
 	@command -v chromium >/dev/null || { echo "make browser: no chromium: apt-get install chromium"; exit 1; }
-	LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -p 1 -timeout 30m -tags browser -run Browser ./sim/trace ./experiments/report ./experiments/site
+	LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -vet=off -p 1 $(SAMPLE) -timeout 30m -tags browser -run Browser ./sim/trace ./experiments/report ./experiments/site
+
+browser-sample: SAMPLE := -short
+browser-sample: browser ## like browser, with one scenario of each protocol and no speed measurement
 
 axe: ## install axe-core, so that make browser also checks accessibility (needs npm)
 	@command -v npm >/dev/null || { echo "make axe: no npm: apt-get install npm"; exit 1; }
@@ -110,7 +121,7 @@ cluster: ## run a sharded sweep with Slurm and with GNU parallel on this machine
 	@for c in slurmctld slurmd sbatch munged parallel; do \
 		command -v $$c >/dev/null || { echo "make cluster: no $$c: apt-get install slurmctld slurmd slurm-client munge parallel"; exit 1; }; \
 	done
-	$(LONG) go test -count=1 -tags slurm ./experiments/cluster
+	$(LONG) go test -count=1 -vet=off -tags slurm ./experiments/cluster
 
 # make long covers the default build, which on amd64 is v1 with all cores.
 portability: ## the same digests on every platform (needs qemu-user and Node)
@@ -125,30 +136,28 @@ portability: ## the same digests on every platform (needs qemu-user and Node)
 	$(LONG) GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -timeout 30m -run Digests ./experiments
 	$(WASM) go test -count=1 -vet=off -short $(PINNED)
 	$(LONG) $(WASM) go test -count=1 -vet=off -timeout 30m -run Digests ./experiments
-	go test -count=1 -v -run AProgramForAPage ./cmd -small
+	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
 
-portability-sample: ## the digests of the engine, the models and Raft on every platform (needs qemu-user and Node)
+# The compiler fuses multiplications on arm64 as it does on amd64 v3, so the sample leaves v3 out.
+portability-sample: ## the digests of the engine, the models and Raft without FMA, on arm64 and in wasm (needs qemu-user and Node)
 	GODEBUG=cpu.fma=off go test -count=1 -vet=off -short $(SAMPLED)
-	GOAMD64=v3 go test -count=1 -vet=off -short $(SAMPLED)
 	GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
 	$(WASM) go test -count=1 -vet=off -short $(SAMPLED)
-	go test -count=1 -v -run AProgramForAPage ./cmd -small
+	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
 
 notebooks: ## execute every notebook, unsolved and solved (needs Jupyter)
 	@/usr/bin/python3 -c "import ipykernel, matplotlib, nbconvert, pandas" 2>/dev/null && test -x /usr/bin/jupyter-nbconvert || { \
 		echo "make notebooks: no Jupyter with matplotlib and pandas: apt-get install -y --no-install-recommends jupyter-nbconvert python3-ipykernel python3-matplotlib python3-pandas"; exit 1; }
-	/usr/bin/python3 notebooks/test_notebooks.py
+	/usr/bin/python3 notebooks/test_notebooks.py $(SAMPLE)
 
-# Go before 1.27 may report the end of the fuzzing time as a failure (golang/go#75804), so that case is ignored.
+notebooks-sample: SAMPLE := --sample
+notebooks-sample: notebooks ## like notebooks, with one wrong answer to each exercise
+
 fuzz: ## each fuzz target for FUZZTIME (30s)
-	@mkdir -p bin; for f in $$(grep -rl --exclude-dir=bin --include='*_test.go' '^func Fuzz' .); do \
-		for t in $$(sed -nE 's/^func (Fuzz[A-Za-z0-9_]+)\(.*/\1/p' $$f); do \
-			echo "fuzz $$t in $$(dirname $$f) for $(FUZZTIME)"; \
-			if go test -vet=off -run '^$$' -fuzz "^$$t$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 10x $$(dirname $$f) > bin/fuzz.txt 2>&1; then tail -n 3 bin/fuzz.txt; \
-			elif grep -A 1 -e '^--- FAIL: ' bin/fuzz.txt | grep -qx '    context deadline exceeded'; then tail -n 6 bin/fuzz.txt; \
-			else cat bin/fuzz.txt; exit 1; fi; \
-		done; \
-	done
+	.ci/fuzz $(FUZZTIME) -fuzz .
+
+fuzz-sample: ## each fuzz target for 2s, without coverage guidance, which needs a build of its own
+	.ci/fuzz 2s
 
 dist: ## build release archives for Linux, macOS and Windows, with checksums, in bin/dist (needs git)
 	go run ./cmd/internal/dist -o bin/dist

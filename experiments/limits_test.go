@@ -1,6 +1,7 @@
 package experiments
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -81,10 +82,12 @@ func TestOpenUnknown(t *testing.T) {
 	require.ErrorContains(t, err, "is a directory, want a file")
 }
 
+var mistakes = flag.Int("experiments.mistakes", 5000, "the number of mistakes in each scenario of TestVeryWrong")
+
 // Nothing takes time that grows with the square of what is wrong.
 func TestVeryWrong(t *testing.T) {
 	var keys, nodes strings.Builder
-	for i := range long.Size(2000, 20_000) {
+	for i := range long.Size(2000, *mistakes) {
 		fmt.Fprintf(&keys, "k%d: 1, ", i)
 		fmt.Fprintf(&nodes, "%d,", i)
 	}

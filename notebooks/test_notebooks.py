@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Check the notebooks: as they are committed, executed untouched, executed with the solutions, and their exercises.
 
-    python3 notebooks/test_notebooks.py [LAB ...]
+    python3 notebooks/test_notebooks.py [--sample] [LAB ...]
 
 Of each lab: the file is clean; untouched it passes no exercise and with the solutions all; the solutions pass on seeds
 that are not public; every wrong answer fails by the property named beside it. Each execution takes less than two minutes,
-and each of its links to the page holds the run of the picture above it.
+and each of its links to the page holds the run of the picture above it. --sample tries only the first wrong answer to each exercise.
 """
 
 import base64
@@ -34,6 +34,7 @@ HIDDEN = range(1001, 1021)
 SECONDS, LINES, OUTPUT = 120, 25, 200_000  # of an execution; of a cell; bytes of an output
 COURSE = "https://course.example/page/"  # a copy of the page; nothing is fetched from there
 WRONG = 3  # at least so many wrong answers to each exercise
+SAMPLE = ["--sample"] if "--sample" in sys.argv else []
 
 
 def notebooks():
@@ -215,7 +216,7 @@ def mutants(number, _):
     for n in labs.exercises(module):
         if len(wrong.get(n, [])) < WRONG:
             yield f"exercise {n} has {len(wrong.get(n, []))} wrong answers, want at least {WRONG}"
-        for source, property, why in wrong.get(n, []):
+        for source, property, why in wrong.get(n, [])[:1 if SAMPLE else None]:
             report = labs.grade(module, n, grade.answer(source, n, module))
             if report.passed or property not in report.failed():
                 yield f"exercise {n}: wrong answer ({why}) must fail by {property!r}, fails by {report.failed()}: {source}"
@@ -249,7 +250,7 @@ def main(arguments):
 
     def run(job):
         began = time.monotonic()
-        done = subprocess.run([sys.executable, __file__, job[0].__name__, str(job[1])], capture_output=True, text=True)
+        done = subprocess.run([sys.executable, __file__, job[0].__name__, str(job[1]), *SAMPLE], capture_output=True, text=True)
         return job, done, time.monotonic() - began
 
     failed = 0
@@ -263,4 +264,4 @@ def main(arguments):
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main([a for a in sys.argv[1:] if a not in SAMPLE]))

@@ -21,6 +21,8 @@ import (
 
 var update = flag.Bool("update", false, "write the pictures and the page anew")
 
+var seeds = flag.Int("seeds", 300, "the number of seeds of each scenario in TestExam; lightcone classics runs 1000")
+
 const folders = "../../protocols/classics/"
 
 func each(t *testing.T, test func(*testing.T, *scenario.Catalog, classics.Classic)) {
@@ -34,7 +36,7 @@ func each(t *testing.T, test func(*testing.T, *scenario.Catalog, classics.Classi
 func TestExam(t *testing.T) {
 	long.Only(t, "thousands of runs")
 	each(t, func(t *testing.T, catalog *scenario.Catalog, c classics.Classic) {
-		r, err := Of(catalog, c, 1000)
+		r, err := Of(catalog, c, *seeds)
 		require.NoError(t, err)
 		t.Logf("%d unjudged; %v", r.Unjudged, r.Mistakes)
 		require.True(t, r.Passed(), "%+v", r)

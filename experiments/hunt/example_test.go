@@ -1,3 +1,7 @@
+// make race-sample leaves this file out: the catalog imports every study and the heavy libraries, which are slow to build.
+
+//go:build !nocatalog
+
 package hunt_test
 
 import (

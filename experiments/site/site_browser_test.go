@@ -83,6 +83,10 @@ func (s served) sizeAndSpeed(t *testing.T) {
 			}
 			return native / browser
 		}
+		if testing.Short() {
+			share(1)
+			continue
+		}
 		t.Logf("%s: %.2f of the native speed in the first second, %.2f in the next two", name, share(1000), share(2000))
 	}
 }
@@ -255,6 +259,9 @@ func (s served) everyProtocol(t *testing.T) {
 	for _, protocol := range catalog.Protocols() {
 		if sources[protocol.Name] == nil {
 			sources[protocol.Name] = []string{"{protocol: " + protocol.Name + ", nodes: 4, duration: 2s}"}
+		}
+		if testing.Short() {
+			sources[protocol.Name] = sources[protocol.Name][:1]
 		}
 		for _, source := range sources[protocol.Name] {
 			one, err := catalog.Read("listed.yaml", []byte(source))
