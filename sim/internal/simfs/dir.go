@@ -114,13 +114,13 @@ func (fs *FS) Rename(oldDir *File, oldPath string, newDir *File, newPath string)
 	switch {
 	case err != nil:
 		return err
-	case !n.isDir() && (from.slash || to.slash):
-		return syscall.ENOTDIR
 	case fs.tree.contains(n, to.dir):
 		return syscall.EINVAL
-	case replaced == nil:
-	case fs.tree.contains(replaced, from.dir):
+	case replaced != nil && fs.tree.contains(replaced, from.dir):
 		return syscall.ENOTEMPTY
+	case !n.isDir() && (from.slash || to.slash):
+		return syscall.ENOTDIR
+	case replaced == nil:
 	case replaced == n:
 		return nil
 	case n.isDir() && !replaced.isDir():
