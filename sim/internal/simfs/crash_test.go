@@ -136,6 +136,14 @@ func TestLogRotation(t *testing.T) {
 	expectOutcomes(t, outcomes(fs, write(fs, "/log", "2").Sync(), "/log.old", "/log"), "1|2")
 }
 
+func TestMoveByLinkAndUnlinkKeepsTheFile(t *testing.T) {
+	fs := New("/a", "/b")
+	write(fs, "/a/f", "x").Sync()
+	check(fs.Link(nil, "/a/f", nil, "/b/f"))
+	check(fs.Unlink(nil, "/a/f"))
+	expectOutcomes(t, outcomes(fs, open(fs, "/a").Sync(), "/a/f", "/b/f"), missing+"|x")
+}
+
 func TestSecondCrashKeepsWhatTheFirstLeft(t *testing.T) {
 	fs := New()
 	f := write(fs, "/f", "a")
