@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 	"lightcone/sim/rerun"
 )
 
@@ -25,7 +26,7 @@ type attempt struct {
 func (s *swarm) attempts(seeds []uint64) iter.Seq2[uint64, *attempt] {
 	return func(yield func(uint64, *attempt) bool) {
 		var ahead []chan *attempt // one per seed, if they run in parallel
-		if s.options.Parallel && !s.request.verbose {
+		if s.options.Parallel && !s.request.Verbose {
 			var next atomic.Int64
 			ahead = s.inParallel(seeds, &next)
 			defer next.Store(int64(len(seeds)))
@@ -68,7 +69,7 @@ func (s *swarm) plain(n int, seed uint64) *attempt {
 		log = rerun.NewLog()
 		cfg.Observers = append(slices.Clip(cfg.Observers), log)
 	}
-	if s.request.verbose {
+	if s.request.Verbose {
 		cfg.Observers = append(cfg.Observers[:len(cfg.Observers):len(cfg.Observers)], s.logger(seed))
 	}
 	a, err := s.attempt(cfg)
@@ -82,7 +83,7 @@ func (s *swarm) plain(n int, seed uint64) *attempt {
 // config returns the configuration for a seed.
 func (s *swarm) config(seed uint64) sim.Config {
 	cfg := s.cfg
-	cfg.Seed, cfg.Strict, cfg.Replay = seed, !s.options.Lenient, replayLine(s.t, seed)
+	cfg.Seed, cfg.Strict, cfg.Replay = seed, !s.options.Lenient, harness.ReplayLine(s.t, seed)
 	if s.options.Vary != nil {
 		s.options.Vary(seed, &cfg)
 	}

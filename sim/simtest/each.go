@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 )
 
 // Each calls f for each seed that [Run] would run: 1 to runs, unless a flag overrides that. It fails the test with the
@@ -12,26 +13,26 @@ import (
 // its configuration's observers, so that -sim.v logs every event.
 func Each(t testing.TB, runs int, f func(seed uint64, log []sim.Observer) error) {
 	t.Helper()
-	r, err := asked()
+	r, err := harness.ReadFlags()
 	if err != nil {
 		t.Fatal(err)
 	}
 	each(t, runs, r, f)
 }
 
-func each(t testing.TB, runs int, r request, f func(seed uint64, log []sim.Observer) error) {
+func each(t testing.TB, runs int, r harness.Request, f func(seed uint64, log []sim.Observer) error) {
 	t.Helper()
 	s := swarm{t: t, request: r}
-	seeds := r.seeds(Options{Runs: runs})
+	seeds := r.Seeds(runs)
 	for _, seed := range seeds {
 		var log []sim.Observer
-		if r.verbose {
+		if r.Verbose {
 			log = append(log, s.logger(seed))
 		}
 		if err := f(seed, log); err != nil {
 			s.failed = append(s.failed, seed)
 			if s.first == nil {
-				s.first = fmt.Errorf("%w\n    replay: %s", err, replayLine(t, seed))
+				s.first = fmt.Errorf("%w\n    replay: %s", err, harness.ReplayLine(t, seed))
 			}
 		}
 	}

@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 )
 
 func TestEachReportsTheFirstFailure(t *testing.T) {
 	var ran []uint64
 	got := failures("TestByHand", func(t testing.TB) {
-		each(t, 5, request{}, func(seed uint64, _ []sim.Observer) error {
+		each(t, 5, harness.Request{}, func(seed uint64, _ []sim.Observer) error {
 			ran = append(ran, seed)
 			if seed%2 == 0 {
 				return fmt.Errorf("seed %d is even", seed)
@@ -32,7 +33,7 @@ func TestEachReportsTheFirstFailure(t *testing.T) {
 
 func TestEachLogs(t *testing.T) {
 	f := &fakeT{name: "TestByHand"}
-	each(f, 1, request{verbose: true}, func(seed uint64, log []sim.Observer) error {
+	each(f, 1, harness.Request{Verbose: true}, func(seed uint64, log []sim.Observer) error {
 		cfg := diceConfig(-1)
 		cfg.Seed, cfg.Observers = seed, log
 		w, err := sim.New(cfg)

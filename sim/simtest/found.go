@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 	"lightcone/sim/rerun"
 	"lightcone/sim/shrink"
 )
@@ -123,34 +123,9 @@ func pick(faults sim.Schedule, some [][]int) sim.Schedule {
 
 // summary lists the minimized faults, one action per line.
 func (f *found) summary() string {
-	var b strings.Builder
-	switch {
-	case f.of == 0:
-		return ""
-	case f.left == 0:
-		return fmt.Sprintf("\n    Minimized: %s → 0 (the seed fails without them)", faultCount(f.of))
-	case f.left == f.of:
-		fmt.Fprintf(&b, "\n    Minimized: %s", faultCount(f.of))
-	default:
-		fmt.Fprintf(&b, "\n    Minimized: %s → %d", faultCount(f.of), f.left)
-	}
+	lines := make([]string, len(f.faults))
 	for i, e := range f.faults {
-		if i == maxListed {
-			fmt.Fprintf(&b, "\n        and %d more", len(f.faults)-i)
-			break
-		}
-		fmt.Fprintf(&b, "\n        %v %v", e.Time, e.Action)
+		lines[i] = fmt.Sprintf("%v %v", e.Time, e.Action)
 	}
-	return b.String()
+	return harness.Minimized(f.of, f.left, lines)
 }
-
-// faultCount formats a number of faults.
-func faultCount(n int) string {
-	if n == 1 {
-		return "1 fault"
-	}
-	return fmt.Sprintf("%d faults", n)
-}
-
-// maxListed is the maximum number of actions in a failure summary.
-const maxListed = 20

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 	"lightcone/sim/simtest/long"
 )
 
@@ -71,7 +72,7 @@ func stormy(starts int) sim.Config {
 func TestAFailureIsTheAnswer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("go.mod", nil, 0o644))
-	told := swarmFailures(stormy(1), Options{}, request{keep: true})
+	told := swarmFailures(stormy(1), Options{}, harness.Request{Keep: true})
 	require.Regexp(t, `Minimized: \d\d faults → 1\n +[\d.]+ms crash n2\n +[\d.]+ms recover n2\n +replay: go test -run '\^TestDice\$' \. -sim.seed=\d+\n`, told)
 	page := regexp.MustCompile(`picture: (.*)`).FindStringSubmatch(told)
 	require.NotNil(t, page, told)
@@ -90,33 +91,32 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 
 	calm := stormy(1) // the seeds would not fail any more, the kept faults do
 	calm.Faults = nil
-	require.Contains(t, swarmFailures(calm, Options{}, request{}), "kept case "+files[0]+": seed ")
-	require.Regexp(t, `recover n2\n +picture: `, swarmFailures(calm, Options{}, request{}))
-	require.Empty(t, swarmFailures(calm, Options{}, request{oneSeed: true, seed: 1}), "who asks for a seed has that one")
+	require.Contains(t, swarmFailures(calm, Options{}, harness.Request{}), "kept case "+files[0]+": seed ")
+	require.Regexp(t, `recover n2\n +picture: `, swarmFailures(calm, Options{}, harness.Request{}))
+	require.Empty(t, swarmFailures(calm, Options{}, harness.Request{OneSeed: true, Seed: 1}), "who asks for a seed has that one")
 	mended := calm
 	mended.Properties = stormy(2).Properties
-	require.Empty(t, swarmFailures(mended, Options{}, request{}))
+	require.Empty(t, swarmFailures(mended, Options{}, harness.Request{}))
 	fewer := calm
 	fewer.Nodes = 2
-	require.Regexp(t, `no longer applies: "crash n2" names n2, but there are 2 nodes`, swarmFailures(fewer, Options{}, request{}))
+	require.Regexp(t, `no longer applies: "crash n2" names n2, but there are 2 nodes`, swarmFailures(fewer, Options{}, harness.Request{}))
 
 	require.NoError(t, os.WriteFile(files[0], []byte(`{"format": "x"}`), 0o644))
-	require.Contains(t, swarmFailures(calm, Options{}, request{}), `format is "x", want "lightcone kept 1"`)
+	require.Contains(t, swarmFailures(calm, Options{}, harness.Request{}), `format is "x", want "lightcone kept 1"`)
 }
 
 // Every action of package sim that a plan can have is kept whole.
 func TestKeptActions(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var all sim.Schedule
-	for _, a := range actions {
+	for _, a := range harness.Actions {
 		all = append(all, sim.At{Time: 7, Action: a})
 	}
 	all = append(all, sim.At{Time: 8, Action: sim.Cut{Name: "c", From: []sim.NodeID{0, 1}, To: []sim.NodeID{4}, OneWay: true}},
 		sim.At{Time: 9, Action: sim.Slow{Name: "s", Node: 1, Factor: 1.1, Work: time.Second}})
-	s := swarm{t: &fakeT{name: "TestKept/a b"}}
-	name, err := s.keep(&found{last: &attempt{res: &sim.Result{}, cfg: sim.Config{Seed: 3}}, faults: all})
+	name, err := harness.Keep("TestKept/a b", "", 3, all)
 	require.NoError(t, err)
-	_, read, err := readKept(name)
+	_, read, err := harness.ReadKept(name)
 	require.NoError(t, err)
 	require.Equal(t, all, read)
 }
@@ -135,12 +135,12 @@ func TestKeptActionsOfOnesOwn(t *testing.T) {
 	t.Chdir(t.TempDir())
 	cfg, o := stormy(1), Options{Actions: []sim.Action{reboot{}}}
 	cfg.Faults = []sim.Fault{sim.Schedule{{Time: 7, Action: reboot{2}}}}
-	told := swarmFailures(cfg, Options{}, request{})
+	told := swarmFailures(cfg, Options{}, harness.Request{})
 	require.Contains(t, told, `kept: no: "reboot n2" is a simtest.reboot, want`)
 	require.NotContains(t, told, "-sim.keep")
-	require.Contains(t, swarmFailures(cfg, o, request{keep: true}), "kept: testdata")
+	require.Contains(t, swarmFailures(cfg, o, harness.Request{Keep: true}), "kept: testdata")
 	cfg.Faults = nil
-	require.Regexp(t, `(?s)^kept case .*7ns reboot n2`, swarmFailures(cfg, o, request{}))
+	require.Regexp(t, `(?s)^kept case .*7ns reboot n2`, swarmFailures(cfg, o, harness.Request{}))
 }
 
 // A failure that depends on what is outside the run is called that.
@@ -152,7 +152,7 @@ func TestAFlakyFailure(t *testing.T) {
 			return errors.New("once")
 		}
 		return nil
-	}}, request{})
+	}}, harness.Request{})
 	require.Contains(t, told, "seed 1: nondeterminism")
 	require.Contains(t, told, "one run:   fails: check\n    the other: passes")
 }
@@ -162,7 +162,7 @@ func TestEndless(t *testing.T) {
 	long.Only(t, "ten million events")
 	cfg := stormy(100)
 	cfg.Until, cfg.Faults = 0, nil
-	told := swarmFailures(cfg, Options{Lenient: true}, request{})
+	told := swarmFailures(cfg, Options{Lenient: true}, harness.Request{})
 	require.Contains(t, told, "10000000 events")
 	require.Contains(t, told, "this run has no end: set Config.Until")
 }
@@ -170,6 +170,6 @@ func TestEndless(t *testing.T) {
 // Side by side, runs come to the same.
 func TestParallel(t *testing.T) {
 	for _, cfg := range []sim.Config{stormy(1), stormy(100), diceConfig(-1, eyes(sim.Sometimes, "seven", func(n int) bool { return n == 7 }))} {
-		require.Equal(t, swarmFailures(cfg, Options{}, request{}), swarmFailures(cfg, Options{Parallel: true}, request{}))
+		require.Equal(t, swarmFailures(cfg, Options{}, harness.Request{}), swarmFailures(cfg, Options{Parallel: true}, harness.Request{}))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 	"lightcone/sim/rerun"
 )
 
@@ -36,23 +37,23 @@ type Options struct {
 // first differing event. Options.Vary and Config.New are therefore called more than once for some seeds.
 func Run(t testing.TB, cfg sim.Config, o Options) {
 	t.Helper()
-	r, err := asked()
+	r, err := harness.ReadFlags()
 	if err != nil {
 		t.Fatal(err)
 	}
 	runSwarm(t, cfg, o, r)
 }
 
-func runSwarm(t testing.TB, cfg sim.Config, o Options, r request) {
+func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 	t.Helper()
 	s := swarm{t: t, cfg: cfg, options: o, request: r}
-	if !r.oneSeed {
+	if !r.OneSeed {
 		if err := s.again(); err != nil {
 			t.Errorf("%v", err)
 			return
 		}
 	}
-	seeds := r.seeds(o)
+	seeds := r.Seeds(o.Runs)
 	tried := 0
 	for seed, a := range s.attempts(seeds) {
 		tried++
@@ -75,7 +76,7 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r request) {
 	switch {
 	case len(s.failed) > 0:
 		t.Errorf("%v%s", s.first, s.others(tried))
-	case !r.oneSeed:
+	case !r.OneSeed:
 		s.checkSeen(tried)
 	}
 }
@@ -85,7 +86,7 @@ type swarm struct {
 	t       testing.TB
 	cfg     sim.Config
 	options Options
-	request request
+	request harness.Request
 
 	failed []uint64
 	first  error
@@ -139,17 +140,17 @@ func endless(cfg sim.Config) bool { return cfg.Until == 0 && cfg.Limits.Events =
 
 // summary returns the failure summary: the minimized faults, the replay command, the diagram and the keep command.
 func (s *swarm) summary(seed uint64, a *attempt, f *found) string {
-	told := f.summary() + "\n    replay: " + replayLine(s.t, seed) + s.picture(f)
+	told := f.summary() + "\n    replay: " + harness.ReplayLine(s.t, seed) + s.picture(f)
 	if f.last.res.Digest != a.res.Digest {
 		told += fmt.Sprintf("\n        shows the minimized run, which fails at %v: %s", f.last.res.Now, f.last.headline())
 	}
-	if err := s.keepable(f.faults); err != nil {
+	if err := harness.Keepable(f.faults, s.options.Actions...); err != nil {
 		return told + fmt.Sprintf("\n    kept: no: %v", err)
 	}
-	if !s.request.keep {
-		return told + "\n    keep: " + replayLine(s.t, seed) + " -sim.keep"
+	if !s.request.Keep {
+		return told + "\n    keep: " + harness.ReplayLine(s.t, seed) + " -sim.keep"
 	}
-	name, err := s.keep(f)
+	name, err := harness.Keep(s.t.Name(), f.last.symptom(), seed, f.faults)
 	if err != nil {
 		return told + fmt.Sprintf("\n    kept: no: %v", err)
 	}
@@ -180,7 +181,7 @@ func (s *swarm) checkSeen(runs int) {
 	s.t.Helper()
 	for _, p := range s.seen {
 		if p.runs == 0 {
-			s.t.Errorf("sometimes property %q was not reached in any of %d runs, so the test does not cover it", p.name, runs)
+			s.t.Errorf("%v", harness.NotReached(p.name, runs))
 		}
 	}
 }
@@ -189,21 +190,7 @@ func (s *swarm) others(runs int) string {
 	if runs == 1 {
 		return ""
 	}
-	return fmt.Sprintf("\n    %d of %d seeds failed: %s", len(s.failed), runs, list(s.failed))
-}
-
-// list formats the first few numbers of ns.
-func list(ns []uint64) string {
-	const most = 12
-	parts := make([]string, 0, most+1)
-	for i, n := range ns {
-		if i == most {
-			parts = append(parts, "...")
-			break
-		}
-		parts = append(parts, fmt.Sprint(n))
-	}
-	return strings.Join(parts, " ")
+	return fmt.Sprintf("\n    %d of %d seeds failed: %s", len(s.failed), runs, harness.List(s.failed))
 }
 
 // report describes how a run failed.
@@ -212,7 +199,7 @@ func report(r *sim.Result) error {
 	fmt.Fprintf(&b, "seed %d: %v", r.Seed, r.Verdict)
 	for _, p := range r.Properties {
 		if p.Verdict == r.Verdict && r.Failed() {
-			fmt.Fprintf(&b, "\n    %s: %v", propertyFailure(p), p.Detail)
+			fmt.Fprintf(&b, "\n    %s: %v", harness.PropertyFailure(p), p.Detail)
 		}
 	}
 	if e, ok := r.Err.(*sim.Error); ok && r.Verdict != sim.Violation && r.Verdict != sim.Liveness {
@@ -226,17 +213,6 @@ func report(r *sim.Result) error {
 	}
 	fmt.Fprintf(&b, "\n    %s", where(r))
 	return errors.New(b.String())
-}
-
-// propertyFailure says which property failed, and how.
-func propertyFailure(p sim.PropertyResult) string {
-	switch p.Verdict {
-	case sim.Violation:
-		return fmt.Sprintf("invariant %q violated", p.Name)
-	case sim.Liveness:
-		return fmt.Sprintf("liveness property %q violated", p.Name)
-	}
-	return fmt.Sprintf("property %q %v", p.Name, p.Verdict)
 }
 
 // where describes the point at which a run ended.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/internal/harness"
 )
 
 // dice is a process that notes a number from 0 to 5 and panics on a wish.
@@ -56,7 +57,7 @@ func eyes(mode sim.Mode, name string, holds func(int) bool) sim.Property {
 	}}
 }
 
-func swarmFailures(cfg sim.Config, o Options, r request) string {
+func swarmFailures(cfg sim.Config, o Options, r harness.Request) string {
 	return failures("TestDice", func(t testing.TB) { runSwarm(t, cfg, o, r) })
 }
 
@@ -66,12 +67,12 @@ func TestRunTriesSeedsFromOne(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		o    Options
-		r    request
+		r    harness.Request
 		want []uint64
 	}{
-		{"options", Options{Runs: 3}, request{}, []uint64{1, 2, 3}},
-		{"the flag overrides", Options{Runs: 3}, request{runs: 2}, []uint64{1, 2}},
-		{"one seed", Options{Runs: 3}, request{oneSeed: true, seed: 0, runs: 2}, []uint64{0}},
+		{"options", Options{Runs: 3}, harness.Request{}, []uint64{1, 2, 3}},
+		{"the flag overrides", Options{Runs: 3}, harness.Request{Runs: 2}, []uint64{1, 2}},
+		{"one seed", Options{Runs: 3}, harness.Request{OneSeed: true, Seed: 0, Runs: 2}, []uint64{0}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			seeds = nil
@@ -85,7 +86,7 @@ func TestRunTriesSeedsFromOne(t *testing.T) {
 		})
 	}
 	seeds = nil
-	swarmFailures(diceConfig(-1), Options{Vary: count}, request{})
+	swarmFailures(diceConfig(-1), Options{Vary: count}, harness.Request{})
 	if seeds = slices.Compact(seeds); len(seeds) != DefaultRuns {
 		t.Errorf("ran %d seeds, want %d", len(seeds), DefaultRuns)
 	}
@@ -103,13 +104,13 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 	if len(bad) < 2 || len(bad) == runs {
 		t.Fatalf("%d of %d seeds throw high: this test wants some and not all", len(bad), runs)
 	}
-	got := swarmFailures(diceConfig(-1, eyes(sim.Always, "none high", func(n int) bool { return !high(n) })), Options{Runs: runs}, request{})
+	got := swarmFailures(diceConfig(-1, eyes(sim.Always, "none high", func(n int) bool { return !high(n) })), Options{Runs: runs}, harness.Request{})
 	for _, want := range []string{
 		fmt.Sprintf("seed %d: violation", bad[0]),
 		`invariant "none high" violated: it does not`,
 		"event 2, virtual time 0s, digest ",
 		fmt.Sprintf("replay: go test -run '^TestDice$' ./sim/simtest -sim.seed=%d", bad[0]),
-		fmt.Sprintf("%d of 20 seeds failed: %s", len(bad), list(bad)),
+		fmt.Sprintf("%d of 20 seeds failed: %s", len(bad), harness.List(bad)),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)
@@ -119,7 +120,7 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 
 func TestRunReportsPanicsAndChecks(t *testing.T) {
 	seed := uint64(1)
-	got := swarmFailures(diceConfig(throws(1)[0]), Options{}, request{oneSeed: true, seed: seed})
+	got := swarmFailures(diceConfig(throws(1)[0]), Options{}, harness.Request{OneSeed: true, Seed: seed})
 	for _, want := range []string{"seed 1: panic", "eyes on n0", "swarm_test.go", "replay: "} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)
@@ -130,7 +131,7 @@ func TestRunReportsPanicsAndChecks(t *testing.T) {
 			return errors.New("I do not like it")
 		}
 		return nil
-	}}, request{})
+	}}, harness.Request{})
 	for _, want := range []string{"seed 3: check: I do not like it", "event 2, virtual time 0s", "-sim.seed=3", "1 of 20 seeds failed"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)
@@ -141,21 +142,21 @@ func TestRunReportsPanicsAndChecks(t *testing.T) {
 func TestRunWantsSometimesPropertiesSeen(t *testing.T) {
 	never := eyes(sim.Sometimes, "seven", func(n int) bool { return n == 6 })
 	often := eyes(sim.Sometimes, "odd", func(n int) bool { return n%2 == 0 })
-	got := swarmFailures(diceConfig(-1, never, often), Options{}, request{})
+	got := swarmFailures(diceConfig(-1, never, often), Options{}, harness.Request{})
 	if want := `sometimes property "seven" was not reached in any of 20 runs`; !strings.Contains(got, want) {
 		t.Errorf("got %q, want it to contain %q", got, want)
 	}
 	if strings.Contains(got, "odd") {
 		t.Errorf("got %q, but an odd throw was seen", got)
 	}
-	if got := swarmFailures(diceConfig(-1, never), Options{}, request{oneSeed: true, seed: 4}); got != "" {
+	if got := swarmFailures(diceConfig(-1, never), Options{}, harness.Request{OneSeed: true, Seed: 4}); got != "" {
 		t.Errorf("a replay of one seed fails with %q, want it to pass: the swarm is not run", got)
 	}
 }
 
 func TestRunLogsEveryEvent(t *testing.T) {
 	f := &fakeT{name: "TestDice"}
-	runSwarm(f, diceConfig(-1), Options{}, request{oneSeed: true, seed: 9, verbose: true})
+	runSwarm(f, diceConfig(-1), Options{}, harness.Request{OneSeed: true, Seed: 9, Verbose: true})
 	got := strings.Join(f.logs, "\n")
 	for _, want := range []string{"seed 9", "n0 starts", "n0 notes: "} {
 		if !strings.Contains(got, want) {
@@ -167,7 +168,7 @@ func TestRunLogsEveryEvent(t *testing.T) {
 func TestRunIsStrictUnlessLenient(t *testing.T) {
 	strict := func(o Options) (on bool) {
 		o.Vary = func(_ uint64, cfg *sim.Config) { on = cfg.Strict }
-		swarmFailures(diceConfig(-1), o, request{})
+		swarmFailures(diceConfig(-1), o, harness.Request{})
 		return on
 	}
 	if !strict(Options{}) || strict(Options{Lenient: true}) {
@@ -176,7 +177,7 @@ func TestRunIsStrictUnlessLenient(t *testing.T) {
 }
 
 func TestRunReportsAnInvalidConfiguration(t *testing.T) {
-	if got := swarmFailures(sim.Config{Until: -1}, Options{}, request{}); !strings.Contains(got, "Nodes is 0") {
+	if got := swarmFailures(sim.Config{Until: -1}, Options{}, harness.Request{}); !strings.Contains(got, "Nodes is 0") {
 		t.Errorf("got %q, want the configuration's error", got)
 	}
 }
@@ -184,56 +185,8 @@ func TestRunReportsAnInvalidConfiguration(t *testing.T) {
 func TestLimitsAreFailures(t *testing.T) {
 	cfg := gossipRun(newGossip)
 	cfg.Limits.Events = 10
-	if got := swarmFailures(cfg, Options{Runs: 1}, request{}); !strings.Contains(got, "limit reached: 10 events") {
+	if got := swarmFailures(cfg, Options{Runs: 1}, harness.Request{}); !strings.Contains(got, "limit reached: 10 events") {
 		t.Errorf("got %q, want the limit", got)
-	}
-}
-
-func TestParseRequest(t *testing.T) {
-	r, err := parseRequest("0x10", "7", "true", "")
-	if err != nil || r != (request{seed: 16, oneSeed: true, runs: 7, verbose: true}) {
-		t.Errorf("got %+v, %v", r, err)
-	}
-	if r, err := parseRequest("", "", "", ""); err != nil || r != (request{}) {
-		t.Errorf("nothing said gives %+v, %v", r, err)
-	}
-	_, err = parseRequest("-1", "none", "perhaps", "maybe")
-	if err == nil || strings.Count(err.Error(), "\n") != 3 {
-		t.Errorf("got %v, want four errors", err)
-	}
-	for _, runs := range []string{"0", "-3"} {
-		if _, err := parseRequest("", runs, "", ""); err == nil {
-			t.Errorf("%s runs are accepted", runs)
-		}
-	}
-}
-
-// -sim.v=false is said, and wins over LIGHTCONE_V.
-func TestVerboseFlagTellsFalseFromNothing(t *testing.T) {
-	before := *verboseFlag
-	defer func() { *verboseFlag = before }()
-	t.Setenv("LIGHTCONE_V", "1")
-	for said, want := range map[string]bool{"": true, "false": false, "true": true} {
-		*verboseFlag = said
-		if r, err := asked(); err != nil || r.verbose != want {
-			t.Errorf("-sim.v %q with LIGHTCONE_V=1 gives %v, %v; want %v", said, r.verbose, err, want)
-		}
-	}
-}
-
-func TestReplayLineNamesTheTest(t *testing.T) {
-	for name, want := range map[string]string{
-		"TestX":          "^TestX$",
-		"TestX/a_b/c":    "^TestX$/^a_b$/^c$",
-		"TestX/5_(fast)": `^TestX$/^5_\(fast\)$`,
-		"TestX/it's":     "^TestX$/^it.s$",
-	} {
-		if got := runPattern(name); got != want {
-			t.Errorf("pattern of %s is %s, want %s", name, got, want)
-		}
-	}
-	if got := packagePath(); got != "./sim/simtest" {
-		t.Errorf("package is %q", got)
 	}
 }
 

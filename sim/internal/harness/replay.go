@@ -1,6 +1,7 @@
-package simtest
+package harness
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,14 +9,14 @@ import (
 	"testing"
 )
 
-// replayLine returns the command that reruns one seed of this test from the module root. The package must come before
+// ReplayLine returns the command that reruns one seed of this test from the module root. The package must come before
 // -sim.seed, because go test stops looking for packages at the first unknown flag.
-func replayLine(t testing.TB, seed uint64) string {
-	return fmt.Sprintf("go test -run '%s' %s -sim.seed=%d", runPattern(t.Name()), packagePath(), seed)
+func ReplayLine(t testing.TB, seed uint64) string {
+	return fmt.Sprintf("go test -run '%s' %s -sim.seed=%d", RunPattern(t.Name()), packagePath(), seed)
 }
 
-// runPattern returns the -run pattern that matches exactly the named test.
-func runPattern(name string) string {
+// RunPattern returns the -run pattern that matches exactly the named test.
+func RunPattern(name string) string {
 	parts := strings.Split(name, "/")
 	for i, p := range parts {
 		parts[i] = "^" + quotePattern(p) + "$"
@@ -58,4 +59,24 @@ func packagePath() string {
 			return "."
 		}
 	}
+}
+
+// OutputDir returns the directory for a failed test's files. It is the artifact directory with go test -artifacts, and
+// otherwise a temporary directory that the test's next failure reuses.
+func OutputDir(t testing.TB) string {
+	if f := flag.Lookup("test.artifacts"); f != nil && f.Value.String() == "true" {
+		return t.ArtifactDir()
+	}
+	return filepath.Join(os.TempDir(), "lightcone-tests", fileName(packagePath()), fileName(t.Name()))
+}
+
+// fileName turns any string into a safe file name.
+func fileName(s string) string {
+	return strings.Trim(strings.Map(func(r rune) rune {
+		switch {
+		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z', r >= '0' && r <= '9', r == '_', r == '-':
+			return r
+		}
+		return '-'
+	}, s), "-")
 }

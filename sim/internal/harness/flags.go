@@ -1,0 +1,101 @@
+// Package harness is plumbing for packages simtest and clustertest: it holds the flags, replay commands, kept cases and
+// report formats that they share.
+package harness
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"strconv"
+)
+
+// DefaultRuns is the default number of seeds that a test runs.
+const DefaultRuns = 20
+
+// The flags are strings so that an unset flag can be told from any value, including seed 0.
+var (
+	seedFlag    = flag.String("sim.seed", "", "run this seed only (LIGHTCONE_SEED)")
+	runsFlag    = flag.String("sim.runs", "", "run seeds 1 to N (LIGHTCONE_RUNS)")
+	verboseFlag = bare("sim.v", "log every event (LIGHTCONE_V)")
+	keepFlag    = bare("sim.keep", "save the first failure in testdata/kept as a regression test (LIGHTCONE_KEEP)")
+)
+
+// bare defines a flag whose value is optional.
+func bare(name, usage string) *string {
+	said := new(string)
+	flag.BoolFunc(name, usage, func(s string) error {
+		*said = s
+		return nil
+	})
+	return said
+}
+
+// Request holds the settings from the command line and the environment.
+type Request struct {
+	Seed    uint64
+	OneSeed bool
+	Runs    int // 0 if not set
+	Verbose bool
+	Keep    bool
+}
+
+// Seeds returns the seeds to run. runs is the number that the test asks for, or 0 for the default.
+func (r Request) Seeds(runs int) []uint64 {
+	if r.OneSeed {
+		return []uint64{r.Seed}
+	}
+	n := r.Runs
+	if n == 0 {
+		n = runs
+	}
+	if n == 0 {
+		n = DefaultRuns
+	}
+	s := make([]uint64, n)
+	for i := range s {
+		s[i] = uint64(i) + 1
+	}
+	return s
+}
+
+// ReadFlags reads the flags and the environment.
+func ReadFlags() (Request, error) {
+	return parseRequest(
+		cmp.Or(*seedFlag, os.Getenv("LIGHTCONE_SEED")),
+		cmp.Or(*runsFlag, os.Getenv("LIGHTCONE_RUNS")),
+		cmp.Or(*verboseFlag, os.Getenv("LIGHTCONE_V")),
+		cmp.Or(*keepFlag, os.Getenv("LIGHTCONE_KEEP")),
+	)
+}
+
+func parseRequest(seed, runs, verbose, keep string) (r Request, err error) {
+	var errs []error
+	if seed != "" {
+		r.OneSeed = true
+		r.Seed, err = strconv.ParseUint(seed, 0, 64)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("the seed (-sim.seed, LIGHTCONE_SEED) is %q, want an integer from 0 to 2^64-1", seed))
+		}
+	}
+	if runs != "" {
+		r.Runs, err = strconv.Atoi(runs)
+		if err != nil || r.Runs < 1 {
+			errs = append(errs, fmt.Errorf("the number of runs (-sim.runs, LIGHTCONE_RUNS) is %q, want an integer of at least 1", runs))
+		}
+	}
+	if verbose != "" {
+		r.Verbose, err = strconv.ParseBool(verbose)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("verbosity (-sim.v, LIGHTCONE_V) is %q, want true or false", verbose))
+		}
+	}
+	if keep != "" {
+		r.Keep, err = strconv.ParseBool(keep)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("-sim.keep or LIGHTCONE_KEEP is %q, want true or false", keep))
+		}
+	}
+	return r, errors.Join(errs...)
+}

@@ -1,0 +1,148 @@
+package harness
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+)
+
+// keptFormat identifies the file format of a kept case.
+const keptFormat = "lightcone kept 1"
+
+// Kept is a saved failure that is replayed before any seed. It stores the faults themselves, because the seed may
+// generate different faults later.
+type Kept struct {
+	Format  string      `json:"format"`
+	Test    string      `json:"test"`
+	Symptom string      `json:"symptom"`
+	Seed    uint64      `json:"seed"`
+	Faults  []keptFault `json:"faults"`
+}
+
+// keptFault is an action and its time.
+type keptFault struct {
+	At     sim.Time        `json:"at"`
+	Says   string          `json:"says"` // for human readers
+	Action string          `json:"action"`
+	Of     json.RawMessage `json:"of"`
+}
+
+// Actions lists the action types that every kept case may use.
+var Actions = []sim.Action{
+	sim.Crash{}, sim.CrashDuring{}, sim.Recover{}, sim.Pause{}, sim.Resume{}, sim.Cut{}, sim.Heal{}, sim.StepWall{}, sim.StepClock{}, sim.Lie{},
+	sim.OmitSends{}, sim.OmitReceives{}, sim.Slow{}, sim.Drift{}, sim.Disturb{}, sim.SlowDisk{}, sim.FullDisk{}, sim.LoseWrites{}, sim.TearWrites{},
+	sim.LoseDisk{}, sim.OldDisk{}, sim.Backup{}, sim.Rot{}, sim.Ask{}, sim.Reseed{},
+}
+
+// typeName returns the name of an action's type in a kept case, such as Crash or fault.ByRole.
+func typeName(a sim.Action) string { return strings.TrimPrefix(fmt.Sprintf("%T", a), "sim.") }
+
+// Keepable returns an error for the first fault that could not be read back from a file.
+func Keepable(faults sim.Schedule, more ...sim.Action) error {
+	known := slices.Concat(Actions, more)
+	for _, e := range faults {
+		if !slices.ContainsFunc(known, func(a sim.Action) bool { return reflect.TypeOf(a) == reflect.TypeOf(e.Action) }) {
+			return fmt.Errorf("%q is a %T, want an action from package sim or the test's Actions", e.Action, e.Action)
+		}
+	}
+	return nil
+}
+
+// Keep writes a keepable failure of a test to testdata/kept and returns the file name.
+func Keep(test, symptom string, seed uint64, faults sim.Schedule) (string, error) {
+	k := Kept{Format: keptFormat, Test: test, Symptom: symptom, Seed: seed, Faults: []keptFault{}}
+	for _, e := range faults {
+		of, err := json.Marshal(e.Action)
+		if err != nil {
+			return "", err
+		}
+		k.Faults = append(k.Faults, keptFault{e.Time, fmt.Sprintf("%v %v", e.Time, e.Action), typeName(e.Action), of})
+	}
+	body, err := json.MarshalIndent(k, "", "  ")
+	if err != nil {
+		return "", err
+	}
+	name := filepath.Join("testdata", "kept", fmt.Sprintf("%s-seed-%d.json", fileName(k.Test), k.Seed))
+	return name, errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, append(body, '\n'), 0o644))
+}
+
+// KeptFiles returns the files that may hold a test's kept cases. Kept.Test tells which of them do.
+func KeptFiles(test string) ([]string, error) {
+	return filepath.Glob(filepath.Join("testdata", "kept", fileName(test)+"-seed-*.json"))
+}
+
+// Applies returns an error if the faults of a kept case do not fit a world with the given number of nodes.
+func Applies(faults sim.Schedule, nodes int) error {
+	for _, e := range faults {
+		if id := highest(reflect.ValueOf(e.Action)); int(id) >= nodes {
+			return fmt.Errorf("no longer applies: %q names %v, but there are %d nodes; delete the file, or keep the failure again", e.Action.String(), id, nodes)
+		}
+	}
+	return nil
+}
+
+// ReadKeptHeader reads a kept case without decoding its actions.
+func ReadKeptHeader(name string) (k Kept, err error) {
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return k, err
+	}
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&k); err != nil {
+		return k, fmt.Errorf("invalid JSON: %w", err)
+	}
+	if k.Format != keptFormat {
+		return k, fmt.Errorf("format is %q, want %q", k.Format, keptFormat)
+	}
+	return k, nil
+}
+
+// ReadKept reads a kept case, whose actions may have the types of Actions and more.
+func ReadKept(name string, more ...sim.Action) (k Kept, faults sim.Schedule, err error) {
+	if k, err = ReadKeptHeader(name); err != nil {
+		return k, nil, err
+	}
+	known := slices.Concat(Actions, more)
+	for i, f := range k.Faults {
+		n := slices.IndexFunc(known, func(a sim.Action) bool { return typeName(a) == f.Action })
+		if n < 0 {
+			return k, nil, fmt.Errorf("faults[%d].action is %q, want an action from package sim or the test's Actions", i, f.Action)
+		}
+		act := reflect.New(reflect.TypeOf(known[n]))
+		if err := json.Unmarshal(f.Of, act.Interface()); err != nil {
+			return k, nil, fmt.Errorf("faults[%d].of: %w", i, err)
+		}
+		if f.At < 0 || i > 0 && f.At < k.Faults[i-1].At {
+			return k, nil, fmt.Errorf("faults[%d].at is %d, want no earlier than the previous fault", i, f.At)
+		}
+		faults = append(faults, sim.At{Time: f.At, Action: act.Elem().Interface().(sim.Action)})
+	}
+	return k, faults, nil
+}
+
+// highest returns the highest node ID in an action, or Nobody if it has none.
+func highest(v reflect.Value) sim.NodeID {
+	id := sim.Nobody
+	switch {
+	case v.Type() == reflect.TypeFor[sim.NodeID]():
+		return sim.NodeID(v.Int())
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			id = max(id, highest(v.Field(i)))
+		}
+	case v.Kind() == reflect.Slice:
+		for i := range v.Len() {
+			id = max(id, highest(v.Index(i)))
+		}
+	}
+	return id
+}
