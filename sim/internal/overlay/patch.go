@@ -1,0 +1,122 @@
+package overlay
+
+import "fmt"
+
+// This file and the folder std are the whole patch. docs/porting.md explains how to port it to a new Go release.
+
+// Versions lists the Go releases that the patch supports.
+var Versions = []string{"go1.26", "go1.27"}
+
+// added maps each new file of the standard library to its source in the folder std.
+var added = map[string]string{
+	"runtime/sim_sched.go":  "runtime_sched.go.txt",
+	"runtime/sim_switch.go": "runtime_switch.go.txt",
+	"runtime/sim_time.go":   "runtime_time.go.txt",
+	"runtime/sim_rand.go":   "runtime_rand.go.txt",
+	"internal/poll/sim.go":  "poll.go.txt",
+	"sync/sim.go":           "pool.go.txt",
+}
+
+const (
+	inNode     = "simNodeOf(getg()) != nil"
+	simSyscall = `if runtime.SimNode() != 0 { r1, r2 = runtime.SimTrap("syscall", trap, a1, a2, a3, %s); return r1, 0, Errno(r2) }`
+)
+
+// edits lists the changes to existing files. No edit moves a line, so stack traces match the installed source.
+var edits = []edit{
+	// The host schedules the goroutines of nodes.
+	field("runtime/runtime2.go", "g", "sim simG"),
+	field("runtime/synctest.go", "synctestBubble", "node *simNode"),
+	first("runtime/proc.go", "gopark", "if "+inNode+" && simBlocks(reason) { sim.unlockf, unlockf = unlockf, simPark }"),
+	first("runtime/proc.go", "ready", "if simReady(gp) { return }"),
+	replace("runtime/proc.go", "newproc", "false, waitReasonZero)", "$0; if simAdopt(newg) { return }"),
+	replace("runtime/proc.go", "goexit0", "gdestroy(gp)", "if simNodeOf(gp) != nil { sim.stopped = gp; simRunNext(sim.host) }; $0"),
+	first("runtime/proc.go", "Gosched", "if "+inNode+` { simStop("yield", nil); return }`),
+	first("runtime/proc.go", "LockOSThread", "if "+inNode+" { return }"),
+	first("runtime/proc.go", "internal_sync_runtime_canSpin", "if "+inNode+" { return false }"),
+	first("runtime/mgc.go", "GC", "if gp := getg(); simNodeOf(gp) != nil { b := gp.bubble; gp.bubble = nil; defer func() { gp.bubble = b }() }"),
+	replace("runtime/sema.go", "poll_runtime_Semacquire", "waitReasonSemacquire", "waitReasonSyncMutexLock"),
+
+	// Nodes may share channels, wait groups and condition variables, which synctest would forbid.
+	replace("runtime/chan.go", "makechan", "if b := getg().bubble; b != nil", "c.serial = simChannels.Add(1); $0 && b.node == nil"),
+	replace("runtime/synctest.go", "synctest_isInBubble", "getg().bubble != nil", "$0 && SimNode() == 0"),
+	replace("runtime/sema.go", "", "s.g.bubble != nil", "$0 && !s.g.sim.held"),
+	replace("runtime/time.go", "", "c.bubble", "simChanBubble(c)"),
+
+	// Channel, lock and atomic operations are switch points. The compiler would replace calls to the functions of
+	// sync/atomic with instructions, so they become variables. Locks are built on them.
+	first("runtime/chan.go", "chansend", "simSwitchPoint()"),
+	first("runtime/chan.go", "chanrecv", "simSwitchPoint()"),
+	first("runtime/chan.go", "closechan", "simSwitchPoint()"),
+	first("runtime/select.go", "selectgo", "simSwitchPoint()"),
+	rewrite("sync/atomic/doc.go sync/atomic/doc_64.go", `(?m)^func (\w+)(\((addr) [^,)]+(?:(, old)?(, \w+) [^,)]+)?\))(.*)`,
+		`func raw$1$2$6; var $1 = func$2$6 { simSwitchPoint(); return raw$1($3$4$5) }`),
+	rewrite("sync/atomic/doc.go sync/atomic/doc_64.go", `return (rawStore)`, `$1`),
+	declare("sync/atomic/doc.go", "//go:linkname simSwitchPoint runtime.simSwitchPoint\nfunc simSwitchPoint()"),
+	rewrite("sync/atomic/asm.s", `TEXT ·`, `${0}raw`),
+	rewrite("runtime/race_amd64.s runtime/race_arm64.s", `sync∕atomic·`, `${0}raw`),
+	rewrite("runtime/race.go runtime/atomic_pointer.go", `(?m)^//go:linkname \w+ sync/atomic\.`, `${0}raw`),
+	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimLocked(1); $0"),
+	replace("sync/mutex.go", "Mutex.TryLock", "return m.mu.TryLock()", "runtime.SimLocked(1); if m.mu.TryLock() { return true }; runtime.SimLocked(-1); return false"),
+	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimLocked(-1)"),
+	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimLocked(1)"),
+	first("sync/rwmutex.go", "RWMutex.RUnlock", "defer runtime.SimLocked(-1)"),
+
+	// Each node has its own clocks.
+	first("runtime/time.go", "time_runtimeNow", "if wall, mono, ok := simNow(); ok { return wall / 1e9, int32(wall % 1e9), mono }"),
+	replace("runtime/time.go", "time_runtimeIsBubbled", "getg().bubble != nil", "$0 || getg() == sim.host"),
+	replace("time/time.go", "", "startNano int64 = runtimeNano() - 1", "startNano int64"),
+	first("runtime/sema.go", "internal_sync_nanotime", "if "+inNode+" { return getg().bubble.now }"),
+	replace("runtime/time.go", "timers.cleanHead", "gp.preemptStop {", "gp.preemptStop && SimNode() == 0 {"),
+
+	// The seed decides every random choice, and addresses decide nothing.
+	first("runtime/rand.go", "rand", "if true { return simMapRand() }"),
+	replace("runtime/select.go", "selectgo", "cheaprandn(uint32(norder + 1))", "uint32(simDraw(simForRuntime) % uint64(norder+1))"),
+	replace("runtime/time.go", "timer.maybeAdd", "cheaprand()", "uint32(simDraw(simForRuntime))"),
+	rewrite("math/rand/rand.go math/rand/v2/rand.go os/tempfile.go net/dnsclient.go", `runtime_rand runtime.rand`, `runtime_rand runtime.simRand`),
+	rewrite("hash/maphash/maphash_runtime.go", `runtime_rand runtime.rand`, `runtime_rand runtime.simRand`).on("go1.26"),
+	rewrite("hash/maphash/maphash.go", `runtime_rand runtime.rand`, `runtime_rand runtime.simRand`).on("go1.27"),
+	first("runtime/vgetrandom_linux.go", "vgetrandom", "if true { return simRead(p), true }"),
+	first("runtime/alg.go", "alginit", "if true { hashkey = [...]uintptr{0x2d358dccaa6c78a5, 0x8bb84b93962eacc9, 0x4b33a62ed433d4a3, 0x4d5a2da51de1aa47}; return }").on("go1.26"),
+	first("internal/runtime/maps/runtime_alg.go", "AlgInit", "if true { hashkey = [...]uintptr{0x2d358dccaa6c78a5, 0x8bb84b93962eacc9, 0x4b33a62ed433d4a3, 0x4d5a2da51de1aa47}; return }").on("go1.27"),
+	replace("runtime/alg.go", "typehash", "if t.TFlag&abi.TFlagRegularMemory != 0", "if h, ok := simHashPointer(t, p, h); ok { return h }; $0 && !t.Pointers()"),
+	rewrite("internal/runtime/maps/map.go internal/runtime/maps/runtime.go internal/runtime/maps/table.go", `typ\.Hasher\(`, `simHash(typ, `),
+	rewrite("internal/runtime/maps/runtime_fast64.go", `typ\.Hasher\(`, `simHash(typ, `).on("go1.26"),
+	rewrite("internal/runtime/maps/runtime_fast64.go", `memHash64Fallback\(.*, m\.seed\)`, `simHash(typ, abi.NoEscape(unsafe.Pointer(&key)), m.seed)`).on("go1.27"),
+	declare("internal/runtime/maps/runtime.go", "//go:linkname simHash\nfunc simHash(typ *abi.MapType, key unsafe.Pointer, seed uintptr) uintptr"),
+	field("runtime/chan.go", "hchan", "serial uintptr"),
+	first("runtime/select.go", "hchan.sortkey", "if true { return c.serial }"),
+	field("sync/pool.go", "Pool", "sim *simPooled"),
+	first("sync/pool.go", "Pool.Put", "if runtime.SimNode() != 0 { p.simPut(x); return }"),
+	first("sync/pool.go", "Pool.Get", "if runtime.SimNode() != 0 { return p.simGet() }"),
+	first("runtime/debug.go", "GOMAXPROCS", "if "+inNode+" { return 4 }"),
+	first("runtime/debug.go", "NumCPU", "if "+inNode+" { return 4 }"),
+	first("os/exec.go", "Getpid", "if runtime.SimNode() != 0 { return 1000 + runtime.SimNode() }"),
+
+	// System calls and the network poller go to the simulated kernel.
+	first("syscall/syscall_linux.go", "Syscall", fmt.Sprintf(simSyscall, "0, 0, 0")),
+	first("syscall/syscall_linux.go", "Syscall6", fmt.Sprintf(simSyscall, "a4, a5, a6")),
+	first("syscall/syscall_linux.go", "RawSyscall6", fmt.Sprintf(simSyscall, "a4, a5, a6")),
+	first(poller, "pollDesc.init", `if runtime.SimNode() != 0 { ctx := simContext | uintptr(fd.Sysfd); if simPoll("poll open", ctx, 0, 0) != 0 { return syscall.EPERM }; pd.runtimeCtx = ctx; return nil }`),
+	first(poller, "pollDesc.close", "if pd.runtimeCtx >= simContext { pd.runtimeCtx = 0 }"),
+	first(poller, "pollDesc.evict", `if pd.runtimeCtx >= simContext { simPoll("poll evict", pd.runtimeCtx, 0, 0); return }`),
+	first(poller, "pollDesc.prepare", `if pd.runtimeCtx >= simContext { return convertErr(simPoll("poll reset", pd.runtimeCtx, mode, 0), isFile) }`),
+	first(poller, "pollDesc.wait", `if pd.runtimeCtx >= simContext { return convertErr(simPoll("poll wait", pd.runtimeCtx, mode, 0), isFile) }`),
+	replace(poller, "setDeadlineImpl", "runtime_pollSetDeadline(", `if fd.pd.runtimeCtx >= simContext { simPoll("poll deadline", fd.pd.runtimeCtx, mode, d); return nil }; $0`),
+
+	// Nodes that share an http.Transport, such as the default one, do not share its connections.
+	field("net/http/transport.go", "connectMethodKey", "node int"),
+	replace("net/http/transport.go", "connectMethod.key", "return connectMethodKey{", "$0 node: runtime.SimNode(),"),
+
+	// A node's panic or exit ends the node and not the test process. No signal ever arrives.
+	replace("runtime/panic.go", "gopanic", "preprintpanics(&p)", "$0; if "+inNode+` { simStop("panic", p.arg) }`),
+	first("runtime/runtime.go", "syscall_Exit", "if "+inNode+` { SimTrap("exit", 0, uintptr(code), 0, 0, 0, 0, 0) }`),
+	first("os/signal/signal.go", "Notify", "if runtime.SimNode() != 0 { return }"),
+
+	// These cannot be simulated.
+	first("runtime/cgocall.go", "cgocall", "if "+inNode+` { SimUnsupported("cgo") }`),
+	first("os/exec/exec.go", "Cmd.Start", `if runtime.SimNode() != 0 { runtime.SimUnsupported("os/exec") }`),
+	first("syscall/exec_unix.go", "forkExec", `if runtime.SimNode() != 0 { runtime.SimUnsupported("os/exec") }`),
+}
+
+const poller = "internal/poll/fd_poll_runtime.go"
