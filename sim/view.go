@@ -60,6 +60,9 @@ func (v View) Touched() NodeID { return v.w.touched }
 // Durable returns the value that is durably stored on the node under key.
 func (v View) Durable(id NodeID, key string) (value any, ok bool) { return v.w.durable(id, key) }
 
+// DiskFull reports whether a [FullDisk] is active on the node.
+func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].store.full }
+
 // Connected reports whether messages can travel from one node to another, in that direction, without crossing a cut.
 func (v View) Connected(from, to NodeID) bool { return !v.w.severed(from, to) }
 

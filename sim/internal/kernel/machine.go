@@ -1,0 +1,229 @@
+package kernel
+
+import (
+	"fmt"
+	"hash/crc32"
+	"net/netip"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/internal/simfs"
+)
+
+// Program is the code of one node.
+type Program struct {
+	Name string // the node's host name
+	Main func() // runs in the node's first goroutine, at startup and at every restart
+}
+
+// Config describes a [Machine].
+type Config struct {
+	World    sim.Config // without Nodes and New, which the machine sets
+	Programs []Program
+	Stall    time.Duration // the longest time for which a goroutine is descheduled at a switch point
+	Restart  time.Duration // if not 0, a node that exits restarts after this time; otherwise an exit is a failure
+	Log      func(node sim.NodeID, now sim.Time, text []byte)
+}
+
+// Failure is something that a program did that ends the run.
+type Failure struct {
+	Kind      FailureKind
+	Text      string
+	Node      sim.NodeID
+	Goroutine uint64 // the ID of the goroutine at fault, or 0
+}
+
+// FailureKind classifies a [Failure].
+type FailureKind string
+
+// The kinds of failure that the kernel detects.
+const (
+	Panic       FailureKind = "panic"
+	Exit        FailureKind = "exit"
+	Unsupported FailureKind = "unsupported"
+)
+
+// Machine is a world whose nodes run programs.
+type Machine struct {
+	World   *sim.World
+	Failure *Failure // the first failure, if any
+
+	// The time and the node of the current event, which any goroutine may read.
+	Now, Current atomic.Int64
+
+	cfg         Config
+	nodes       []*node
+	processes   []*process // every incarnation, by its number in the runtime
+	switchEvery int
+	lastFD      int
+	content     uint32   // a checksum of all scheduling decisions and all bytes sent
+	after       []func() // work that waits for the end of the current event
+}
+
+// node is the state of a node that outlasts its crashes.
+type node struct {
+	id      sim.NodeID
+	program Program
+	addr    netip.Addr
+	process *process // nil while the node is down
+
+	fs      *simfs.FS
+	durable *simfs.Image // the last sync that completed
+	loss    diskLoss     // what the last crash did to fs
+
+	refuses  bool // the node is down but its host is not, so packets are answered with resets
+	omitted  bool // the last packet was dropped by the node itself
+	nextPort uint16
+}
+
+// The purposes of the kernel's random streams.
+const (
+	forSwitching = sim.ForStudy + 0x6b65726e + iota
+	forRuntime
+	forScheduling
+	forSegments
+	forCrash
+	forDisk
+)
+
+// Address returns the IP address of a node: 10.0.0.1 for the first one, and so on.
+func Address(id sim.NodeID) netip.Addr {
+	n := id + 1
+	return netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)})
+}
+
+// New returns a machine whose nodes have not started. The caller must be the host (see Runtime.Start).
+func New(cfg Config) (*Machine, error) {
+	m := &Machine{cfg: cfg, lastFD: firstFD}
+	for i, p := range cfg.Programs {
+		m.nodes = append(m.nodes, &node{id: sim.NodeID(i), program: p, addr: Address(sim.NodeID(i))})
+	}
+	// Some bugs need a switch at one particular point and others need a long stretch without one, so seeds differ.
+	r := sim.NewRand(cfg.World.Seed, forSwitching)
+	m.switchEvery = []int{0, 100, 20, 4}[r.IntN(4)]
+
+	world := cfg.World
+	world.Nodes = len(m.nodes)
+	world.New = func(id sim.NodeID) sim.Process { return &process{m: m, node: m.nodes[id]} }
+	world.Observers = append(slices.Clip(world.Observers), observer{m})
+	var err error
+	m.World, err = sim.New(world)
+	return m, err
+}
+
+// Step executes the next event, and reports false if there is none or the run has failed.
+func (m *Machine) Step() bool {
+	if m.Failure != nil {
+		return false
+	}
+	next := int64(m.World.NextTime())
+	m.Now.Store(next)
+	Patched.SetTime(next)
+	if !m.World.Step() {
+		return false
+	}
+	for i := 0; i < len(m.after); i++ {
+		m.after[i]()
+	}
+	m.after = m.after[:0]
+	if Patched.Crossed() { // nodes share a channel or a lock
+		for _, n := range m.nodes {
+			if p := n.process; p != nil && Patched.Runnable(p.id) > 0 {
+				m.World.Inject(n.id, n.id, interrupt{text: "woken by another node"})
+			}
+		}
+	}
+	if id := Patched.Foreign(); id != 0 {
+		m.Fail(Failure{Unsupported, "communication with a goroutine or timer that was started outside the simulation, " +
+			"for example in an init function; start it in the node's main function", sim.Nobody, id})
+	}
+	return m.Failure == nil
+}
+
+// Fail ends the run, unless it has already failed.
+func (m *Machine) Fail(f Failure) {
+	if m.Failure == nil {
+		m.Failure = &f
+	}
+}
+
+// Digest returns a hash of the run: its events, its scheduling decisions and the bytes that its nodes sent.
+func (m *Machine) Digest() uint64 {
+	r := sim.NewRand(m.World.Digest(), uint64(m.content))
+	return r.Uint64()
+}
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// Synchronize lets the host read what the nodes have written, as far as the race detector is concerned.
+func (m *Machine) Synchronize() {
+	for _, p := range m.processes {
+		Patched.Synchronize(p.id)
+	}
+}
+
+// Owner returns the node whose goroutines are in a synctest bubble, as stack traces show it, and whether that
+// incarnation is still running.
+func (m *Machine) Owner(bubble int) (id sim.NodeID, alive bool) {
+	p := m.processes[bubble-1]
+	return p.node.id, p.alive()
+}
+
+// interrupt is a message from a node's hardware to its process.
+type interrupt struct {
+	text   string
+	handle func()
+}
+
+func (i interrupt) String() string { return i.text }
+
+// interrupt has p call handle in an event of its own, unless p crashes first.
+func (m *Machine) interrupt(p *process, text string, handle func()) {
+	m.after = append(m.after, func() {
+		if p.alive() {
+			m.World.Inject(p.node.id, p.node.id, interrupt{text, func() {
+				if p.alive() {
+					handle()
+				}
+			}})
+		}
+	})
+}
+
+// hosts returns the contents of /etc/hosts.
+func (m *Machine) hosts() string {
+	var b strings.Builder
+	b.WriteString("127.0.0.1 localhost\n")
+	for _, n := range m.nodes {
+		fmt.Fprintf(&b, "%v %s\n", n.addr, n.program.Name)
+	}
+	return b.String()
+}
+
+// observer tells the kernel about the events that happen outside its handlers.
+type observer struct{ m *Machine }
+
+func (observer) Wants(k sim.Kind) bool {
+	return k == sim.Crashed || k == sim.Drop || k == sim.Durable || k == sim.Custom
+}
+
+func (o observer) Observe(e *sim.Event) {
+	switch e.Kind {
+	case sim.Crashed:
+		o.m.nodes[e.Node].process.crashed()
+	case sim.Drop:
+		o.m.nodes[e.From].omitted = e.Cause == sim.Omission
+		if seg, ok := e.Value.(*segment); ok && e.Cause == sim.Dead && o.m.nodes[e.To].refuses && seg.kind != rst {
+			seg.from.resetBy(o.m.nodes[e.To])
+		}
+	case sim.Durable:
+		o.m.nodes[e.Node].synced(e.Value.(*simfs.Image))
+	case sim.Custom:
+		if e.Text == (sim.LoseDisk{Node: e.Node}).String() {
+			o.m.nodes[e.Node].loss = lostEverything
+		}
+	}
+}

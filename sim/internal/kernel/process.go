@@ -1,0 +1,246 @@
+package kernel
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/internal/simfs"
+)
+
+// process is one incarnation of a node.
+type process struct {
+	m    *Machine
+	node *node
+	id   int      // the node's number in the runtime
+	env  *sim.Env // valid during a handler
+
+	incarnation uint64
+	scheduling  sim.Rand
+	segments    sim.Rand
+	exited      bool
+	role, badge string
+
+	alarms alarms
+	timer  sim.Timer // the world's timer for the earliest alarm or Go timer
+	due    sim.Local // when that timer fires
+
+	fds   map[int]any // a *socket or a *simfs.File
+	ports map[port]*socket
+	cwd   *simfs.File
+	syncs []*pendingSync
+}
+
+func (p *process) alive() bool { return p.node.process == p }
+
+// rand returns the process's random stream for a purpose.
+func (p *process) rand(purpose uint64) sim.Rand {
+	return sim.NewRand(p.m.cfg.World.Seed, purpose, uint64(p.node.id), p.incarnation)
+}
+
+func (p *process) Init(env *sim.Env) {
+	p.incarnation = uint64(env.Incarnation())
+	p.scheduling, p.segments = p.rand(forScheduling), p.rand(forSegments)
+	p.fds, p.ports = map[int]any{}, map[port]*socket{}
+	p.node.process, p.node.refuses = p, false
+	p.mount(env)
+	seed := p.rand(forRuntime)
+	p.id = Patched.NewNode(seed.Uint64(), p.m.switchEvery, p.node.program.Main)
+	p.m.processes = append(p.m.processes, p)
+	p.enter(env)
+	p.run()
+}
+
+func (p *process) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
+	p.enter(env)
+	switch m := m.(type) {
+	case *segment:
+		p.receiveSegment(m)
+	case *datagram:
+		p.receiveDatagram(m)
+	case interrupt:
+		if m.handle != nil {
+			m.handle()
+		}
+	}
+	p.run()
+}
+
+func (p *process) Timeout(env *sim.Env, _ any) {
+	p.timer = 0
+	p.enter(env)
+	p.run()
+}
+
+// Badge returns the role that the program has reported.
+func (p *process) Badge() (role, text string) { return p.role, p.badge }
+
+func (p *process) enter(env *sim.Env) {
+	p.env = env
+	p.m.Current.Store(int64(p.node.id))
+	p.node.fs.SetTime(Patched.Enter(p.id, int64(env.Now()), int64(env.Wall())))
+	p.node.fs.SetFull(p.m.World.View().DiskFull(p.node.id))
+}
+
+// run fires the expired timers and runs goroutines until all of them are blocked.
+func (p *process) run() {
+	p.alarms.fire(p.env.Now())
+	next, ok := Patched.RunTimers(p.id)
+	for Patched.Runnable(p.id) > 0 && p.running() {
+		for n := Patched.Runnable(p.id); n > 0 && p.running(); n = Patched.Runnable(p.id) {
+			p.m.content = p.m.content*31 + uint32(n)
+			p.resume(Patched.Take(p.id, p.scheduling.IntN(n)))
+		}
+		next, ok = Patched.RunTimers(p.id)
+	}
+	if len(p.alarms) > 0 && (!ok || p.alarms[0].at < sim.Local(next)) {
+		next, ok = int64(p.alarms[0].at), true
+	}
+	p.wakeAt(sim.Local(next), ok)
+	p.issueSyncs()
+}
+
+func (p *process) running() bool { return p.m.Failure == nil && !p.exited }
+
+// wakeAt sets the world's timer, or cancels it if set is false.
+func (p *process) wakeAt(at sim.Local, set bool) {
+	switch d := at.Sub(p.env.Now()); {
+	case !set:
+		p.env.Cancel(p.timer)
+		p.timer = 0
+	case p.timer == 0:
+		p.timer = p.env.After(d, "Go")
+	case at != p.due:
+		p.env.Reset(p.timer, d)
+	}
+	p.due = at
+}
+
+// resume runs a goroutine and serves its traps, until it blocks or yields.
+func (p *process) resume(g uintptr) {
+	for trap := ""; p.running(); {
+		g, trap = Patched.Resume(g)
+		if !p.serve(g, trap) {
+			return
+		}
+	}
+}
+
+// serve handles a trap and reports whether the goroutine can continue at once.
+func (p *process) serve(g uintptr, trap string) bool {
+	switch trap {
+	case "":
+	case "yield":
+		p.yield(g)
+	case "syscall":
+		return p.syscall(g)
+	case "call":
+		Patched.Synchronize(p.id)
+		Patched.Answer(g, Patched.Value(g).(func(Caller) uintptr)(Caller{p, g}), 0)
+		return true
+	case "panic":
+		Patched.Synchronize(p.id)
+		p.fail(g, Panic, fmt.Sprint(Patched.Value(g)))
+	case "exit":
+		p.exit(g, fmt.Sprintf("exit status %d", int(Patched.Args(g)[1])))
+	case "unsupported":
+		p.fail(g, Unsupported, Patched.Value(g).(string)+" cannot be simulated; replace it with pure Go in this test")
+	default:
+		return p.poll(g, trap)
+	}
+	return false
+}
+
+// stallEvery is the mean number of yields per stall.
+const stallEvery = 16
+
+// yield requeues a goroutine, sometimes after a delay. A goroutine that holds a lock is never delayed, because the lock
+// may be one that all nodes share, and a crash would then block them all.
+func (p *process) yield(g uintptr) {
+	if _, locks := Patched.Describe(g); p.m.cfg.Stall > 0 && locks == 0 && p.scheduling.IntN(stallEvery) == 0 {
+		p.after(p.scheduling.Duration(1, p.m.cfg.Stall), func() { Patched.Ready(g) })
+		return
+	}
+	Patched.Ready(g)
+}
+
+func (p *process) fail(g uintptr, kind FailureKind, text string) {
+	id, _ := Patched.Describe(g)
+	p.m.Fail(Failure{kind, text, p.node.id, id})
+}
+
+// exit ends the process at its own request.
+func (p *process) exit(g uintptr, reason string) {
+	if p.m.cfg.Restart == 0 {
+		p.fail(g, Exit, reason)
+		return
+	}
+	p.exited = true
+	p.m.after = append(p.m.after, func() { p.m.World.Act(restart{p.node.id, p.m.cfg.Restart}) })
+}
+
+// restart is the action of a supervisor that restarts a process that has exited.
+type restart struct {
+	node  sim.NodeID
+	after time.Duration
+}
+
+func (a restart) Apply(c *sim.Control) {
+	c.Crash(a.node)
+	c.Later(c.Now().Add(a.after), sim.Recover{Node: a.node})
+}
+
+func (a restart) String() string { return "restart " + a.node.String() }
+
+// crashed ends the process. Its goroutines are never resumed again. After half of the crashes the host's network stack
+// survives and resets the connections; after the others, as after a power failure, peers hear nothing.
+func (p *process) crashed() {
+	Patched.Synchronize(p.id)
+	n, r := p.node, p.rand(forCrash)
+	n.process, n.refuses = nil, p.exited || r.Bool(0.5)
+	if !p.exited {
+		n.loss = max(n.loss, lostUnsynced)
+	}
+	for _, fd := range slices.Sorted(maps.Keys(p.fds)) {
+		switch f := p.fds[fd].(type) {
+		case *simfs.File:
+			f.Close()
+		case *socket:
+			for _, s := range append(f.backlog, f.stream) {
+				if s != nil && s.peer != nil && n.refuses {
+					s.peer.resetBy(n)
+				}
+			}
+		}
+	}
+}
+
+// Caller is a goroutine that has called [OnHost].
+type Caller struct {
+	p *process
+	g uintptr
+}
+
+// OnHost runs f on the host, in the calling node's current event, and returns its result. The caller must be a node's
+// goroutine, and must not read anything else that f writes.
+func OnHost(f func(Caller) uintptr) uintptr { return Patched.Call(f) }
+
+// Node returns the caller's node.
+func (c Caller) Node() sim.NodeID { return c.p.node.id }
+
+// Goroutine returns the caller's goroutine ID.
+func (c Caller) Goroutine() uint64 {
+	id, _ := Patched.Describe(c.g)
+	return id
+}
+
+// Note adds a note to the trace.
+func (c Caller) Note(text string) { c.p.env.Note(text) }
+
+// SetRole sets the status that the node reports as a sim.StatusReporter.
+func (c Caller) SetRole(role, text string) { c.p.role, c.p.badge = role, text }
+
+// Exit ends the caller's process, as os.Exit does.
+func (c Caller) Exit(reason string) { c.p.exit(c.g, reason) }

@@ -1,0 +1,93 @@
+package kernel
+
+import "unsafe"
+
+// Patched is the patched runtime, or nil if the program was built without it.
+var Patched Runtime
+
+// Runtime is the host's control over the patched Go runtime. A node is one incarnation, numbered from 1, and g is a
+// goroutine that the runtime holds for the host. Only the host may call these methods, except where noted.
+type Runtime interface {
+	// Start makes the caller the host, and seeds the random numbers of all goroutines outside the nodes.
+	Start(seed uint64)
+	// Stop makes the host an ordinary goroutine again.
+	Stop()
+	// SetTime sets the host's clock, in nanoseconds since the start of the run.
+	SetTime(now int64)
+
+	// NewNode creates a node whose first goroutine runs main. Its goroutines yield at one in switchEvery switch points
+	// on average, or very rarely if switchEvery is 0.
+	NewNode(seed uint64, switchEvery int, main func()) (node int)
+	// Enter makes a node the current one and sets its clocks. It returns the node's Unix time.
+	Enter(node int, mono, wall int64) (unixNano int64)
+	// RunTimers fires a node's expired timers, and returns the monotonic time of the next one.
+	RunTimers(node int) (next int64, ok bool)
+
+	// Runnable returns the number of goroutines in a node's queue, Take removes the i-th, and Ready adds one.
+	Runnable(node int) int
+	Take(node, i int) (g uintptr)
+	Ready(g uintptr)
+	// Resume runs a goroutine until it hands back control. The trap is empty if it blocked or exited.
+	Resume(g uintptr) (stopped uintptr, trap string)
+	// Crossed reports whether a goroutine of a node other than the current one has become ready since the last call.
+	Crossed() bool
+
+	// Args and Value return the arguments of a goroutine's trap, and Answer sets its result.
+	Args(g uintptr) [7]uintptr
+	Value(g uintptr) any
+	Answer(g, result, errno uintptr)
+	// Copy copies memory, unseen by the race detector.
+	Copy(to, from unsafe.Pointer, size uintptr)
+	// Describe returns a goroutine's ID and the number of locks that it holds.
+	Describe(g uintptr) (id uint64, locks int)
+	// Synchronize tells the race detector that everything a node has done happened before the host's next step.
+	Synchronize(node int)
+
+	// Foreign returns the ID of a goroutine that has communicated with one outside the simulation, or 0.
+	Foreign() uint64
+	// Running returns the ID of the goroutine that was resumed last. Any goroutine may call it.
+	Running() uint64
+	// Current returns the caller's node, or 0. Any goroutine may call it.
+	Current() int
+	// Call traps with a value and returns the host's answer. Only a node's goroutine may call it.
+	Call(value any) uintptr
+}
+
+// pointer converts an address in the memory of a held goroutine. The goroutine's trap keeps that memory alive and in
+// place.
+func pointer(addr uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Pointer(&addr)) }
+
+// load reads a value from a program's memory.
+func load[T any](addr uintptr) T {
+	v := new(T)
+	Patched.Copy(unsafe.Pointer(v), pointer(addr), unsafe.Sizeof(*v))
+	return *v
+}
+
+// store writes a value, which must not contain pointers, to a program's memory.
+func store[T any](addr uintptr, v T) {
+	Patched.Copy(pointer(addr), unsafe.Pointer(&v), unsafe.Sizeof(v))
+}
+
+// loadBytes reads n bytes from a program's memory.
+func loadBytes(addr, n uintptr) []byte {
+	b := make([]byte, n)
+	Patched.Copy(unsafe.Pointer(unsafe.SliceData(b)), pointer(addr), n)
+	return b
+}
+
+// storeBytes writes as much of b as fits in a program's buffer, and returns how much that was.
+func storeBytes(addr, size uintptr, b []byte) int {
+	n := min(int(size), len(b))
+	Patched.Copy(pointer(addr), unsafe.Pointer(unsafe.SliceData(b)), uintptr(n))
+	return n
+}
+
+// loadString reads a NUL-terminated string from a program's memory.
+func loadString(addr uintptr) string {
+	n := uintptr(0)
+	for addr != 0 && load[byte](addr+n) != 0 {
+		n++
+	}
+	return string(loadBytes(addr, n))
+}
