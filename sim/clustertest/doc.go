@@ -1,0 +1,2 @@
+// Package clustertest runs ordinary Go programs, unmodified, as the nodes of a simulated cluster.
+package clustertest

@@ -1,0 +1,131 @@
+package clustertest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/internal/harness"
+	"lightcone/sim/trace"
+)
+
+// logs holds what the nodes have written to standard output and standard error.
+type logs struct {
+	lines []logLine
+	size  int
+	fresh bool // there is new output, which may be that of t.Error
+}
+
+type logLine struct {
+	time sim.Time
+	node sim.NodeID
+	text []byte // ends with a newline once the line is complete
+}
+
+const (
+	maxLog   = 64 << 20 // bytes; beyond this, the older half is dropped
+	lastLogs = 10       // lines in a failure report
+)
+
+// log records a node's output.
+func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
+	l := &s.logs
+	l.fresh = true
+	for line := range bytes.Lines(text) {
+		if n := len(l.lines) - 1; n >= 0 && l.lines[n].node == node && !bytes.HasSuffix(l.lines[n].text, []byte("\n")) {
+			l.lines[n].text = append(l.lines[n].text, line...)
+		} else {
+			l.lines = append(l.lines, logLine{now, node, line})
+		}
+		if s.job.Verbose && bytes.HasSuffix(line, []byte("\n")) {
+			s.send(message{Event: s.formatLog(l.lines[len(l.lines)-1])})
+		}
+	}
+	if l.size += len(text); l.size > maxLog {
+		l.lines, l.size = slices.Clone(l.lines[len(l.lines)/2:]), l.size/2
+	}
+}
+
+func (s *simulation) formatLog(l logLine) string {
+	return fmt.Sprintf("%11.6fs %s | %s", time.Duration(l.time).Seconds(), s.names[l.node], bytes.TrimRight(l.text, "\n"))
+}
+
+// observers returns the observers that the job needs.
+func (s *simulation) observers() []sim.Observer {
+	var list []sim.Observer
+	if s.job.Files != "" {
+		s.recorder = &trace.Recorder{
+			Header: trace.Header{Seed: s.job.Seed, Nodes: len(s.names), Lanes: s.names, Level: trace.Messages},
+			Keep:   trace.Keep{Last: harness.DiagramEvents, Landmarks: harness.DiagramEvents},
+		}
+		list = append(list, s.recorder)
+	}
+	if s.job.Verbose {
+		list = append(list, sim.ObserverFunc(func(e *sim.Event) {
+			if e.Kind != sim.TimerSet && e.Kind != sim.TimerStopped {
+				var r trace.Recorder
+				r.Observe(e)
+				s.send(message{Event: fmt.Sprintf("%11.6fs %s", time.Duration(e.Time).Seconds(), s.named(r.Trace().Sentence(0)))})
+			}
+		}))
+	}
+	return list
+}
+
+// explain adds the stacks and the end of the log to the outcome of a failed run, and writes the run's files.
+func (s *simulation) explain(o *outcome) {
+	all := s.goroutines()
+	o.Stacks = s.stacksThatMatter(all)
+	for _, l := range s.logs.lines[max(len(s.logs.lines)-lastLogs, 0):] {
+		o.Log = append(o.Log, s.formatLog(l))
+	}
+	if s.job.Files == "" {
+		return
+	}
+	if err := s.writeFiles(all); err != nil {
+		o.Log = append(o.Log, fmt.Sprint("cannot write the files of this failure: ", err))
+	} else {
+		o.Written = true
+	}
+	err := harness.Keepable(s.applied, s.cluster.Actions...)
+	if err == nil && s.job.Keep {
+		o.Kept, err = harness.Keep(s.t.Name(), s.failure.Symptom, s.job.Seed, s.applied)
+	}
+	if err != nil {
+		o.Kept, o.NotKept = err.Error(), true
+	}
+}
+
+// writeFiles writes the diagram, the nodes' log, all stacks and, for a failed consistency check, its counterexample.
+func (s *simulation) writeFiles(all []goroutine) error {
+	name := s.job.Files
+	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+		return err
+	}
+	var log, stacks, witness bytes.Buffer
+	for _, l := range s.logs.lines {
+		fmt.Fprintln(&log, s.formatLog(l))
+	}
+	for _, g := range all {
+		fmt.Fprintf(&stacks, "goroutine %d on %s [%s]:%s\n\n", g.id, s.names[g.node], g.state, formatFrames(g.frames))
+	}
+	caption, _, _ := strings.Cut(s.failure.headline(), "\n")
+	s.recorder.Header.Title = fmt.Sprintf("%s, seed %d: %s", s.t.Name(), s.job.Seed, s.failure.Symptom)
+	t, options, w := s.recorder.Trace(), trace.Options{Mapping: trace.Compressed}, s.machine.World
+	trace.Until(w.Now(), len(s.names), caption).Show(t, &options)
+	errs := []error{
+		harness.WriteDiagram(name, t, options),
+		os.WriteFile(name+".log", log.Bytes(), 0o644),
+		os.WriteFile(name+"-stacks.txt", stacks.Bytes(), 0o644),
+	}
+	if s.witness != nil {
+		errs = append(errs, s.witness.WriteHTML(&witness), os.WriteFile(name+"-history.html", witness.Bytes(), 0o644))
+	}
+	return errors.Join(errs...)
+}

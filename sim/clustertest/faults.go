@@ -1,0 +1,104 @@
+package clustertest
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"lightcone/sim"
+)
+
+// tap wraps one of a run's faults. It numbers the fault's actions, leaves out those that the job excludes, and reports
+// the others as they are applied.
+type tap struct {
+	fault sim.Fault
+	s     *simulation
+	next  int // the number of the next action
+	step  int // the distance between the numbers of one fault's actions
+}
+
+func (s *simulation) tapFaults(faults []sim.Fault) []sim.Fault {
+	tapped := make([]sim.Fault, len(faults))
+	for i, f := range faults {
+		if c, ok := f.(sim.FaultCloner); ok {
+			f = c.CloneFault()
+		}
+		tapped[i] = &tap{f, s, i, len(faults)}
+	}
+	return tapped
+}
+
+func (t *tap) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Action, bool) {
+	at, action, ok := t.fault.Next(now, v, r)
+	number := t.next
+	t.next += t.step
+	return at, tapped{action, t.s, number}, ok
+}
+
+func (t *tap) SeeksRoles() bool {
+	f, ok := t.fault.(sim.RoleSeeker)
+	return ok && f.SeeksRoles()
+}
+
+// tapped is a numbered action.
+type tapped struct {
+	sim.Action
+	s      *simulation
+	number int
+}
+
+func (a tapped) Apply(c *sim.Control) {
+	s := a.s
+	switch action := a.Action.(type) {
+	case sim.Recover, sim.Resume, sim.Heal:
+		if !s.ends(action, c.View) {
+			return
+		}
+		a.number = -1
+	case sim.Lie, sim.TearWrites, sim.Ask:
+		s.unsupportedFault(action, "it applies only to handler-based protocols")
+	case sim.Rot:
+		if !action.Undetected || action.Key != "" {
+			s.unsupportedFault(action, "set Undetected and no Key to flip a bit in a random file")
+		}
+	}
+	if a.number >= 0 && s.job.Only != nil && !slices.Contains(s.job.Only, a.number) {
+		return
+	}
+	s.applied = append(s.applied, sim.At{Time: c.Now(), Action: a.Action})
+	s.send(message{Fault: &injected{a.number, s.named(fmt.Sprintf("%v %v", c.Now(), a.Action))}})
+	a.Action.Apply(c)
+}
+
+// ends reports whether a recovery, resumption or heal has a fault to end.
+func (s *simulation) ends(action sim.Action, v sim.View) bool {
+	switch a := action.(type) {
+	case sim.Recover:
+		return !v.Up(a.Node)
+	case sim.Resume:
+		return v.Paused(a.Node)
+	case sim.Heal:
+		return s.job.Only == nil || slices.ContainsFunc(s.applied, func(e sim.At) bool {
+			undo, healed := sim.Undo(e.Action).(sim.Heal)
+			return healed && (a.Name == "" || undo == a) || sim.Undo(e.Action) == nil
+		})
+	}
+	return true
+}
+
+func (s *simulation) unsupportedFault(action sim.Action, why string) {
+	s.fail(&failure{Verdict: unsupported, Symptom: fmt.Sprintf("the fault %q is not supported", s.named(action.String())), Detail: why, Fatal: true}, sim.Nobody)
+}
+
+var nodeID = regexp.MustCompile(`\bn\d+\b`)
+
+// named replaces the node IDs in a text, such as n2, with the names of the nodes.
+func (s *simulation) named(text string) string {
+	return nodeID.ReplaceAllStringFunc(text, func(id string) string {
+		if i, err := strconv.Atoi(id[1:]); err == nil && i < len(s.names) {
+			return s.names[i]
+		}
+		return id
+	})
+}

@@ -1,0 +1,155 @@
+package clustertest
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/internal/harness"
+	"lightcone/sim/internal/overlay"
+)
+
+// packageDir is the directory of the package under test, before any test changes the working directory.
+var packageDir, _ = os.Getwd()
+
+// workerBinary and debugBinary return the test binary, built against the patched runtime.
+var (
+	workerBinary = sync.OnceValues(func() (string, error) { return build(false) })
+	debugBinary  = sync.OnceValues(func() (string, error) { return build(true) })
+)
+
+func build(debug bool) (string, error) {
+	return overlay.Build(overlay.Options{Dir: packageDir, Debug: debug, Slow: func() {
+		fmt.Fprintln(os.Stderr, "clustertest: building this test with the simulated runtime; the first build takes a minute or two, and later ones are cached")
+	}})
+}
+
+// launcher starts the workers for one call to Run.
+type launcher struct {
+	binary string
+	name   string // of the test
+	call   int
+}
+
+// arguments returns a worker's flags: the test's own, and those that select the test.
+func (l launcher) arguments() []string {
+	args := []string{"-test.run=" + harness.RunPattern(l.name), "-test.v=true", "-test.timeout=0"}
+	flag.Visit(func(f *flag.Flag) {
+		if f.Name == "test.short" || !strings.HasPrefix(f.Name, "test.") && !strings.HasPrefix(f.Name, "sim.") && f.Name != "update" {
+			args = append(args, "-"+f.Name+"="+f.Value.String())
+		}
+	})
+	return args
+}
+
+// startEnvironment is the environment before any test changes it. A worker repeats those changes itself.
+var startEnvironment = os.Environ()
+
+// environment returns the variables that a worker needs in addition to the test's own.
+func (l launcher) environment(j job) []string {
+	j.Test, j.Call = l.name, l.call
+	encoded, _ := json.Marshal(j)
+	return []string{jobVariable + "=" + string(encoded), "TZ=UTC"}
+}
+
+// run executes a job in a new process, so that every run starts with fresh package variables and frees its memory.
+// Closing stop, which may be nil, kills the process.
+func (l launcher) run(j job, stop <-chan struct{}) *outcome {
+	// LIGHTCONE_EXEC names an emulator, like the -exec flag of go test.
+	argv := append(append(strings.Fields(os.Getenv("LIGHTCONE_EXEC")), l.binary), l.arguments()...)
+	cmd := exec.Command(argv[0], argv[1:]...)
+	// One goroutine runs at a time, so more processors would not help. The user's settings come later and win.
+	cmd.Env = slices.Concat([]string{"GOMAXPROCS=1", "GOGC=400"}, startEnvironment, l.environment(j),
+		[]string{"GORACE=atexit_sleep_ms=0 " + os.Getenv("GORACE")})
+	var output bytes.Buffer
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = packageDir, &output, &output, workerAttributes()
+	results, w, err := os.Pipe()
+	if err == nil {
+		defer results.Close()
+		cmd.ExtraFiles = []*os.File{w}
+		err = cmd.Start()
+		w.Close()
+	}
+	if err != nil {
+		return &outcome{Seed: j.Seed, Failure: &failure{Verdict: invalid, Symptom: "cannot start a worker process", Detail: err.Error(), Fatal: true}}
+	}
+	finished := make(chan struct{})
+	defer close(finished)
+	go func() {
+		select {
+		case <-stop:
+			cmd.Process.Kill()
+		case <-finished:
+		}
+	}()
+	o, complete := readOutcome(results)
+	o.Seed = j.Seed
+	// The test's cleanup functions now run in the worker. They may wait forever for a node.
+	defer time.AfterFunc(cleanupLimit, func() { cmd.Process.Kill() }).Stop()
+	err = cmd.Wait()
+	o.addOutput(output.String(), complete, err)
+	return o
+}
+
+const cleanupLimit = 5 * time.Second
+
+// readOutcome reads a worker's messages, and reports whether they included the outcome.
+func readOutcome(results *os.File) (o *outcome, complete bool) {
+	o = &outcome{}
+	for d := json.NewDecoder(bufio.NewReader(results)); ; {
+		var m message
+		switch {
+		case d.Decode(&m) != nil:
+			return o, false
+		case m.Outcome != nil:
+			m.Outcome.Faults, m.Outcome.Trace = o.Faults, o.Trace
+			return m.Outcome, true
+		case m.Fault != nil:
+			o.Faults = append(o.Faults, *m.Fault)
+		default:
+			o.Trace = append(o.Trace, m.Event)
+		}
+	}
+}
+
+var (
+	raceReport = regexp.MustCompile(`(?s)WARNING: DATA RACE\n(.*?)\n(\nGoroutine \d+ \(|==================)`)
+	fatalError = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
+	testOutput = regexp.MustCompile(`(?m)^ +\w+\.go:\d+: .*(\n {8}.*)*`)
+)
+
+// addOutput adds what a worker reported on its real standard output and error: a data race, a fatal error of the
+// runtime, or the messages of t.Error in a check.
+func (o *outcome) addOutput(output string, complete bool, exit error) {
+	switch race, fatal := raceReport.FindStringSubmatch(output), fatalError.FindStringIndex(output); {
+	case race != nil:
+		o.Failure, o.Stacks = &failure{Verdict: dataRace, Symptom: dataRace}, race[1]
+	case complete:
+		if o.symptom() == testFailed {
+			for _, text := range testOutput.FindAllString(output, lastLogs) {
+				o.Log = append(o.Log, strings.TrimSpace(text))
+			}
+		}
+	case fatal != nil:
+		o.Failure = &failure{Verdict: sim.Panicked.String(), Symptom: output[fatal[0]:fatal[1]]}
+		if all := parseStacks(output[fatal[1]:]); len(all) > 0 {
+			o.Stacks = "goroutine:" + formatFrames(all[0].brief(culpritFrames))
+		}
+	default:
+		o.Failure = &failure{Verdict: invalid, Symptom: "the worker process ended without a result", Fatal: true, Detail: fmt.Sprintf(
+			"%v; each worker runs the test from its start, and must reach the same call to Run\n%s",
+			cmp.Or(exit, errors.New("exit status 0")), output[max(len(output)-2000, 0):])}
+	}
+}

@@ -1,0 +1,152 @@
+package clustertest
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/internal/harness"
+	"lightcone/sim/internal/kernel"
+	"lightcone/sim/trace"
+)
+
+// current is the one simulation of a worker process.
+var current *simulation
+
+// simulation is one run of a cluster, in a worker process.
+type simulation struct {
+	t       testing.TB
+	job     job
+	send    func(message)
+	cluster Cluster
+	names   []string
+	machine *kernel.Machine
+
+	mains    []uint64 // by node: the goroutine of its main function, or 0 once that has returned
+	returned []bool   // by node: it is a client that has finished
+	waiting  int      // the number of clients that have not finished
+	history  check.History
+	applied  sim.Schedule
+	logs     logs
+	recorder *trace.Recorder
+	witness  *check.Witness
+	failure  *failure
+	checking atomic.Bool // the events are over, and the final checks are running
+}
+
+// prepare calls the test's setup function and builds the machine.
+func (s *simulation) prepare(setup func(*Cluster)) error {
+	var kept sim.Schedule
+	c := &s.cluster
+	c.Seed = s.job.Seed
+	setup(c)
+	if err := c.validate(); err != nil {
+		return err
+	}
+	if s.job.Kept != "" {
+		var err error
+		if _, kept, err = harness.ReadKept(s.job.Kept, c.Actions...); err != nil {
+			return err
+		}
+		if err := harness.Applies(kept, len(c.nodes)); err != nil {
+			return err
+		}
+		c.Faults = []sim.Fault{kept}
+	}
+	s.names, s.waiting = c.names(), c.clients()
+	s.mains, s.returned = make([]uint64, len(c.nodes)), make([]bool, len(c.nodes))
+	cfg := kernel.Config{Stall: c.Stall, Restart: c.Restart, Log: s.log, World: sim.Config{
+		Seed: c.Seed, Network: c.Network, Clock: c.Clock, Disk: c.Disk,
+		Faults: s.tapFaults(c.Faults), Properties: c.properties, Observers: s.observers(),
+	}}
+	if c.Network == nil {
+		cfg.World.Network = jitter{}
+	}
+	if c.Disk == nil {
+		cfg.World.Disk = defaultDisk
+	}
+	for _, n := range c.nodes {
+		cfg.Programs = append(cfg.Programs, kernel.Program{Name: n.name, Main: func() { runMain(n) }})
+	}
+	var err error
+	s.machine, err = kernel.New(cfg)
+	return err
+}
+
+// runMain is the first goroutine of a node.
+func runMain(n node) {
+	finished := onHost("", func(s *simulation, c kernel.Caller) uintptr {
+		if s.returned[c.Node()] {
+			return 1
+		}
+		s.mains[c.Node()] = c.Goroutine()
+		return 0
+	})
+	if finished == 1 {
+		return
+	}
+	err := n.main()
+	reason := fmt.Sprint(err)
+	onHost("", func(s *simulation, c kernel.Caller) uintptr {
+		s.mains[c.Node()] = 0
+		switch {
+		case err != nil && s.cluster.Restart > 0 && !n.client:
+			s.log(c.Node(), s.machine.World.Now(), []byte(reason+"\n"))
+			c.Exit(reason)
+		case err != nil:
+			s.fail(&failure{Verdict: sim.Violation.String(), Symptom: "main returned an error", Detail: reason}, c.Node())
+		case n.client:
+			s.returned[c.Node()] = true
+			s.waiting--
+		}
+		return 0
+	})
+}
+
+// fail ends the run, unless it has already failed.
+func (s *simulation) fail(f *failure, node sim.NodeID, goroutines ...uint64) {
+	if s.failure != nil {
+		return
+	}
+	s.failure, f.goroutines = f, goroutines
+	if node != sim.Nobody {
+		f.Node = s.names[node]
+	}
+	s.machine.Fail(kernel.Failure{})
+}
+
+// run executes the run and decides its verdict.
+func (s *simulation) run() {
+	w, end, clients := s.machine.World, s.cluster.end(), s.waiting > 0
+	for w.NextTime() <= end && (!clients || s.waiting > 0) && s.machine.Step() {
+		if s.logs.fresh {
+			s.logs.fresh = false
+			s.checkTest()
+		}
+	}
+	s.checking.Store(true)
+	s.machine.Synchronize()
+	// The checks are in order of precedence.
+	for _, check := range []func(){s.checkTest, s.checkPrograms, s.checkWorld, s.checkProgress, s.checkFinals, s.checkHistory} {
+		if s.failure == nil {
+			check()
+		}
+	}
+}
+
+// outcome describes the finished run.
+func (s *simulation) outcome() *outcome {
+	r := s.machine.World.Result()
+	o := &outcome{Seed: s.job.Seed, Digest: s.machine.Digest(), Events: r.Events, Now: r.Now, Failure: s.failure, Reached: map[string]bool{}}
+	for _, p := range r.Properties {
+		if p.Mode == sim.Sometimes {
+			o.Reached[p.Name] = p.Verdict == sim.Pass
+		}
+	}
+	if s.failure != nil && (s.job.Files != "" || s.job.Manual) {
+		s.explain(o)
+	}
+	return o
+}

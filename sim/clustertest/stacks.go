@@ -1,0 +1,161 @@
+package clustertest
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lightcone/sim"
+)
+
+// goroutine is one entry of a stack dump.
+type goroutine struct {
+	id     uint64
+	state  string
+	bubble int // the incarnation that it belongs to, or 0
+	node   sim.NodeID
+	frames []frame
+}
+
+type frame struct{ function, position string }
+
+var (
+	goroutineHeader = regexp.MustCompile(`^goroutine (\d+) .*?\[([^,\]]*).*?(?:synctest bubble (\d+).*)?\]:$`)
+	frameArguments  = regexp.MustCompile(`\([^()]*\)$| in goroutine \d+$`)
+)
+
+// parseStacks parses the output of runtime.Stack.
+func parseStacks(dump string) []goroutine {
+	var all []goroutine
+	for block := range strings.SplitSeq(dump, "\n\n") {
+		lines := strings.Split(block, "\n")
+		header := goroutineHeader.FindStringSubmatch(lines[0])
+		if header == nil {
+			continue
+		}
+		g := goroutine{state: strings.TrimSuffix(header[2], " (durable)")}
+		g.id, _ = strconv.ParseUint(header[1], 10, 64)
+		g.bubble, _ = strconv.Atoi(header[3])
+		for i := 2; i < len(lines); i++ {
+			if position, ok := strings.CutPrefix(lines[i], "\t"); ok {
+				position, _, _ = strings.Cut(position, " +0x")
+				g.frames = append(g.frames, frame{frameArguments.ReplaceAllString(lines[i-1], ""), position})
+			}
+		}
+		all = append(all, g)
+	}
+	return all
+}
+
+// allStacks returns every goroutine of the process.
+func allStacks() []goroutine {
+	for size := 1 << 20; ; size *= 4 {
+		buf := make([]byte, size)
+		if n := runtime.Stack(buf, true); n < size {
+			return parseStacks(string(buf[:n]))
+		}
+	}
+}
+
+// goroutines returns the goroutines of the nodes that are up.
+func (s *simulation) goroutines() []goroutine {
+	var live []goroutine
+	for _, g := range allStacks() {
+		if g.bubble > 0 {
+			var alive bool
+			if g.node, alive = s.machine.Owner(g.bubble); alive {
+				live = append(live, g)
+			}
+		}
+	}
+	return live
+}
+
+func (g goroutine) waitsForLock() bool { return strings.Contains(g.state, "Mutex.") }
+
+// The source directories of the standard library and of the simulator, whose frames explain little.
+var (
+	stdDir = strings.TrimSuffix(sourceOf(strings.Cut), "strings/strings.go")
+	ownDir = path.Dir(sourceOf(parseStacks))
+)
+
+func (f frame) inProgram() bool {
+	inSimulator := path.Dir(f.position) == ownDir && !strings.Contains(f.position, "_test.go:") || strings.HasPrefix(f.position, path.Dir(ownDir)+"/internal/")
+	return !strings.HasPrefix(f.position, stdDir) && !inSimulator
+}
+
+// brief returns the frames of the program itself, after the library call that it made, up to a limit.
+func (g goroutine) brief(limit int) []frame {
+	first := slices.IndexFunc(g.frames, frame.inProgram)
+	if first < 0 {
+		return g.frames[:min(len(g.frames), limit)]
+	}
+	var frames []frame
+	if first > 0 && strings.HasPrefix(g.frames[first-1].position, stdDir) {
+		frames = append(frames, g.frames[first-1])
+	}
+	for _, f := range g.frames[first:] {
+		if f.inProgram() && len(frames) < limit {
+			frames = append(frames, f)
+		}
+	}
+	return frames
+}
+
+func formatFrames(frames []frame) string {
+	var b strings.Builder
+	for _, f := range frames {
+		fmt.Fprintf(&b, "\n    %s\n        %s", f.function, f.position)
+	}
+	return b.String()
+}
+
+// The limits of the stacks in a failure report. The file of stacks has everything.
+const (
+	culpritFrames = 10
+	otherFrames   = 3
+	otherStacks   = 6
+)
+
+// stacksThatMatter formats the goroutines at fault. If they are blocked, it adds the goroutines that they may be waiting
+// for: those that wait for a lock anywhere, and then the others of the same node.
+func (s *simulation) stacksThatMatter(all []goroutine) string {
+	var parts []string
+	var others []goroutine
+	for _, g := range all {
+		switch {
+		case slices.Contains(s.failure.goroutines, g.id):
+			state := ""
+			if s.failure.blocked {
+				state = " [" + g.state + "]"
+			}
+			parts = append(parts, fmt.Sprintf("goroutine on %s%s:%s", s.names[g.node], state, formatFrames(g.brief(culpritFrames))))
+		case !s.failure.blocked || !slices.ContainsFunc(g.frames, frame.inProgram):
+		case g.waitsForLock():
+			others = slices.Insert(others, 0, g)
+		case s.names[g.node] == s.failure.Node || s.failure.Verdict == deadlock:
+			others = append(others, g)
+		}
+	}
+	shown := map[string]bool{}
+	for _, g := range others {
+		text := fmt.Sprintf("goroutine on %s [%s]:%s", s.names[g.node], g.state, formatFrames(g.brief(otherFrames)))
+		if !shown[text] && len(shown) < otherStacks {
+			shown[text] = true
+			parts = append(parts, text)
+		}
+	}
+	return strings.Join(parts, "\n")
+}
+
+// sourceOf returns the file that defines a function.
+func sourceOf(function any) string {
+	f := runtime.FuncForPC(reflect.ValueOf(function).Pointer())
+	file, _ := f.FileLine(f.Entry())
+	return file
+}

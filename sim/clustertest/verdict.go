@@ -1,0 +1,131 @@
+package clustertest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/internal/harness"
+	"lightcone/sim/internal/kernel"
+)
+
+const testFailed = "the test failed"
+
+// checkTest fails the run if a node or a check has called t.Error or t.Fatal.
+func (s *simulation) checkTest() {
+	if s.t.Failed() {
+		s.fail(&failure{Verdict: sim.Violation.String(), Symptom: testFailed, Detail: "see the log"}, sim.Nobody)
+	}
+}
+
+var numbers = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
+
+// checkPrograms reports what the kernel found.
+func (s *simulation) checkPrograms() {
+	k := s.machine.Failure
+	if k == nil {
+		return
+	}
+	f := &failure{Verdict: string(k.Kind), Symptom: k.Text, Fatal: k.Kind == kernel.Unsupported}
+	if k.Kind == kernel.Panic {
+		first, _, _ := strings.Cut(k.Text, "\n")
+		f.Symptom = "panic: " + numbers.ReplaceAllString(first, "N")
+		if f.Symptom != "panic: "+k.Text {
+			f.Detail = k.Text
+		}
+	}
+	s.fail(f, k.Node, k.Goroutine)
+}
+
+// checkWorld reports violated properties and the engine's own errors.
+func (s *simulation) checkWorld() {
+	r := s.machine.World.Result()
+	e, failed := errors.AsType[*sim.Error](r.Err)
+	if !failed {
+		return
+	}
+	f := &failure{Verdict: r.Verdict.String(), Symptom: e.What, Detail: e.Stack}
+	if i := slices.IndexFunc(r.Properties, func(p sim.PropertyResult) bool { return p.Verdict == r.Verdict }); i >= 0 {
+		f.Symptom, f.Detail = harness.PropertyFailure(r.Properties[i]), r.Properties[i].Detail
+	}
+	s.fail(f, sim.Nobody)
+}
+
+// checkProgress reports clients that have not finished, and nodes that never can.
+func (s *simulation) checkProgress() {
+	w := s.machine.World
+	idle := w.NextTime() == sim.Never
+	for i, n := range s.cluster.nodes {
+		if !n.client || s.returned[i] {
+			continue
+		}
+		id, f := sim.NodeID(i), &failure{Verdict: sim.Liveness.String(), Symptom: "a client did not return", blocked: true}
+		switch {
+		case !w.View().Up(id) || w.View().Paused(id):
+			f.Detail = "a fault stopped it for good"
+		case idle:
+			f = deadlocked()
+		default:
+			f.Detail = fmt.Sprintf("still running after %v (Cluster.Duration)", s.cluster.end())
+		}
+		s.fail(f, id, s.mains[i])
+	}
+	if s.failure == nil && idle {
+		s.checkDeadlock()
+	}
+}
+
+// checkDeadlock fails an idle world in which a goroutine waits for a lock, or a main function is blocked although its
+// node does not even listen.
+func (s *simulation) checkDeadlock() {
+	all := s.goroutines()
+	for _, g := range all {
+		listens := slices.ContainsFunc(all, func(o goroutine) bool { return o.node == g.node && o.state == "IO wait" })
+		blockedMain := g.id == s.mains[g.node] && !listens && g.state != "select (no cases)"
+		if !s.machine.World.View().Paused(g.node) && (g.waitsForLock() || blockedMain) {
+			s.fail(deadlocked(), g.node, g.id)
+		}
+	}
+}
+
+func deadlocked() *failure {
+	return &failure{Verdict: deadlock, Symptom: deadlock, Detail: "all goroutines are blocked, and no timer or message is pending", blocked: true}
+}
+
+func (s *simulation) checkFinals() {
+	for _, f := range s.cluster.finals {
+		if err := f.check(); err != nil {
+			s.fail(&failure{Verdict: sim.Violation.String(), Symptom: fmt.Sprintf("final check %q failed", f.name), Detail: err.Error()}, sim.Nobody)
+		}
+	}
+	s.checkTest()
+}
+
+func (s *simulation) checkHistory() {
+	if len(s.cluster.checks) > 0 && len(s.history) == 0 {
+		s.fail(&failure{Verdict: invalid, Symptom: "the history is empty", Detail: "record operations with clustertest.Invoke", Fatal: true}, sim.Nobody)
+	}
+	for _, run := range s.cluster.checks {
+		switch r := run(s.history, check.Options{}); {
+		case s.failure != nil:
+		case r.Verdict == check.Violated:
+			detail := r.Detail
+			if s.witness = r.Witness; r.Witness != nil {
+				r.Witness.Names = map[int]string{}
+				for i, name := range s.names {
+					r.Witness.Names[i] = name
+				}
+				detail += "\n" + strings.TrimRight(r.Witness.String(), "\n")
+			}
+			s.fail(&failure{Verdict: sim.Violation.String(), Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}, sim.Nobody)
+		case r.Verdict == check.Undecided:
+			s.fail(&failure{Verdict: sim.Undecided.String(), Symptom: fmt.Sprintf("consistency check %q is undecided", r.Name),
+				Detail: cmp.Or(r.Detail, "record fewer operations")}, sim.Nobody)
+		}
+	}
+}
