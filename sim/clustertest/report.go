@@ -58,7 +58,9 @@ func (s *suite) report(j job, first *outcome) error {
 		if again := s.run(j, nil); !first.same(again) {
 			return s.nondeterministic(j, first, again)
 		}
-		j, last = s.minimize(j, first)
+		if !*surveyFlag {
+			j, last = s.minimize(j, first)
+		}
 	}
 	j.Files, j.Keep = filepath.Join(harness.OutputDir(s.t), fmt.Sprintf("seed-%d", j.Seed)), s.request.Keep && j.Kept == ""
 	shown := s.run(j, nil)
@@ -120,7 +122,9 @@ func (o *outcome) describe(first *outcome) string {
 	for i, f := range o.Faults {
 		lines[i] = f.Line
 	}
-	if !o.Failure.Fatal {
+	if *surveyFlag {
+		text += indent(strings.Join(lines, "\n"), 2)
+	} else if !o.Failure.Fatal {
 		text += harness.Minimized(len(first.faults()), len(o.faults()), lines)
 	}
 	text += indent(o.Stacks, 1)

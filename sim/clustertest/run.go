@@ -23,6 +23,7 @@ import (
 
 var (
 	faultsFlag = flag.String("sim.faults", "", "with -sim.seed, inject only the faults with these numbers, or none (clustertest)")
+	surveyFlag = flag.Bool("sim.survey", false, "print each failing seed as soon as it is found, and do not minimize (clustertest)")
 	debugFlag  = flag.Bool("sim.debug", false, "with -sim.seed, print the command that replays the run under a debugger (clustertest)")
 )
 
@@ -148,6 +149,10 @@ func (s *suite) test(runs int) error {
 		}
 		if o.Failure.Fatal {
 			return s.report(s.job(o.Seed), o)
+		}
+		if *surveyFlag {
+			headline, _, _ := strings.Cut(o.Failure.headline(), "\n")
+			fmt.Printf("%s: seed %d failed: %s\n", s.name, o.Seed, headline)
 		}
 		failed = append(failed, o)
 	}
