@@ -49,8 +49,8 @@ func rewrite(t *testing.T, page, whole string, b block, text string) {
 }
 
 // TestDocumentedCommands runs the commands in the sh blocks of the README and the manual, in one fresh directory for each page.
-// If a text block follows a command, it must equal the output. Blocks of the language console hold commands that install
-// lightcone or keep running, which the Installation tests cover.
+// If a text block follows a command, it must equal the output. Blocks of the language console need a shell or keep running;
+// consoleBlocks names the test that runs each of them.
 func TestDocumentedCommands(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
 	bin := buildCommand(t)
@@ -69,12 +69,17 @@ func TestDocumentedCommands(t *testing.T) {
 
 var modules = flag.Bool("modules", false, "run the tests that build Go modules of their own")
 
-// TestTestingTutorial follows the tutorial that creates a module.
+// TestTestingTutorial follows the tutorial that creates a module, including the fix that it describes.
 func TestTestingTutorial(t *testing.T) {
 	if !*modules {
 		t.Skip("a longer check: -modules")
 	}
-	testCommands(t, buildCommand(t), testingTutorial)
+	module := testCommands(t, buildCommand(t), testingTutorial)
+	text, blocks := readme(t, testingTutorial)
+	fix := regexp.MustCompile("replace `(.+?)` with `(.+?)`").FindStringSubmatch(text)
+	require.NotNil(t, fix)
+	write(t, filepath.Join(module, "bank", "bank_test.go"), strings.Replace(find(t, blocks, "go", 0).text, fix[1], fix[2], 1))
+	run(t, module, "go", "test", "./bank")
 }
 
 // buildCommand builds lightcone, and returns the path of the program.
@@ -86,7 +91,8 @@ func buildCommand(t *testing.T) string {
 
 var exitComment = regexp.MustCompile(`  # exit code (\d)$`)
 
-func testCommands(t *testing.T, bin, page string) {
+// testCommands runs the sh blocks of a page, and returns the directory in which the last command ran.
+func testCommands(t *testing.T, bin, page string) string {
 	text, blocks := readme(t, page)
 	work := filepath.Join(t.TempDir(), "work")
 	require.NoError(t, os.Mkdir(work, 0o755))
@@ -107,6 +113,7 @@ func testCommands(t *testing.T, bin, page string) {
 			require.Equal(t, blocks[i+1].text, out, "the output of %q differs from the page: run make figures", blocks[i].text)
 		}
 	}
+	return work
 }
 
 // runLine runs one documented command in dir, and returns the directory for the next command and the output. A make target is only

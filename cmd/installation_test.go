@@ -19,10 +19,10 @@ import (
 
 var installation = flag.Bool("installation", false, "test the three ways to install; each compiles lightcone from scratch")
 
-// sh runs a shell command in dir with additional environment variables.
+// sh runs shell commands in dir with additional environment variables, and stops at the first that fails.
 func sh(t *testing.T, dir, line string, env ...string) string {
 	t.Helper()
-	c := exec.Command("sh", "-c", line)
+	c := exec.Command("sh", "-ec", line)
 	c.Dir, c.Env = dir, append(os.Environ(), env...)
 	out, err := c.CombinedOutput()
 	require.NoError(t, err, "%s\n%s", line, out)
@@ -46,9 +46,14 @@ func requireUsable(t *testing.T, program string, env ...string) {
 	require.Contains(t, sh(t, work, program+" run raft-wan --seed 7", env...), "pass")
 	sh(t, work, program+" page site", env...)
 	require.FileExists(t, filepath.Join(work, "site", "index.html"))
+	requireServes(t, work, program, []string{"serve"}, env...)
+}
 
-	serve := exec.CommandContext(t.Context(), program, "serve", "--port", "0")
-	serve.Dir, serve.Env, serve.Stderr = work, append(os.Environ(), env...), os.Stderr
+// requireServes starts a serve command on a free port, and fetches a simulator from it.
+func requireServes(t *testing.T, dir, program string, args []string, env ...string) {
+	t.Helper()
+	serve := exec.CommandContext(t.Context(), program, append(args, "--port", "0")...)
+	serve.Dir, serve.Env, serve.Stderr = dir, append(os.Environ(), env...), os.Stderr
 	out, err := serve.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, serve.Start())
@@ -67,29 +72,55 @@ func TestInstallationFromAnArchive(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
 	sh(t, source, "go run ./cmd/internal/dist -o "+home+" -targets "+runtime.GOOS+"/"+runtime.GOARCH)
 	require.NoError(t, os.RemoveAll(source))
-	sh(t, home, "sha256sum -c SHA256SUMS && tar -xzf lightcone-*.tar.gz && ln -s lightcone-*/lightcone linked")
+	unpack := strings.ReplaceAll(documented(t, install, 0), "linux-amd64", runtime.GOOS+"-"+runtime.GOARCH)
+	require.Contains(t, sh(t, home, unpack+"command -v lightcone"), home)
+	sh(t, home, "ln -s lightcone-*/lightcone linked")
 	program := filepath.Join(home, "linked")
 	requireUsable(t, program, "PATH=") // without Go
 	sh(t, home, program+" new mine && cd mine && go test ./...")
+	requirePageCommands(t, program, webPage)
+	requirePageCommands(t, program, teachingTutorial)
+}
+
+// requirePageCommands runs the serve and page commands in a page's console block.
+func requirePageCommands(t *testing.T, program, page string) {
+	work := t.TempDir()
+	_, blocks := readme(t, page)
+	for _, b := range blocks {
+		saveFile(t, work, b)
+	}
+	for line := range strings.Lines(documented(t, page, 0)) {
+		if args := words(line); args[1] == "serve" {
+			requireServes(t, work, program, args[1:])
+		} else {
+			runLine(t, work, program, line)
+		}
+	}
+	require.FileExists(t, filepath.Join(work, "site", "index.html"))
+}
+
+// downloadCache returns the go command's download cache as the URL of a module proxy.
+func downloadCache(t *testing.T) string {
+	return "file://" + filepath.ToSlash(filepath.Join(strings.TrimSpace(run(t, ".", "go", "env", "GOMODCACHE")), "cache", "download"))
 }
 
 func TestInstallationFromAGitURL(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
-	sh(t, source, "go install ./cmd/lightcone", "GOBIN="+home)
+	require.Equal(t, documented(t, install, 1), documented(t, "README.md", 0))
+	sh(t, source, documented(t, install, 1), "GOBIN="+home)
 	requireUsable(t, filepath.Join(home, "lightcone"))
 }
 
 func TestInstallationByVersion(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
 	published := module.Version{Path: "example.org/team/lightcone", Version: "v0.3.0"}
-	sh(t, source, "go run ./cmd/internal/rename "+published.Path)
+	sh(t, source, documented(t, install, 2))
 	serve(t, source, filepath.Join(home, "proxy"), published)
-	downloaded := filepath.Join(strings.TrimSpace(run(t, ".", "go", "env", "GOMODCACHE")), "cache", "download")
 	env := []string{
 		"GOBIN=" + home, "GOMODCACHE=" + filepath.Join(home, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
-		"GOPROXY=file://" + filepath.ToSlash(filepath.Join(home, "proxy")) + ",file://" + filepath.ToSlash(downloaded),
+		"GOPROXY=file://" + filepath.ToSlash(filepath.Join(home, "proxy")) + "," + downloadCache(t),
 	}
-	sh(t, home, "go install "+published.Path+"/cmd/lightcone@"+published.Version, env...)
+	sh(t, home, documented(t, install, 3), env...)
 	require.NoError(t, os.RemoveAll(source))
 	requireUsable(t, filepath.Join(home, "lightcone"), env...)
 	mod := sh(t, home, "./lightcone new mine >/dev/null && cd mine && go test ./lock >/dev/null && cat go.mod", env...)
