@@ -34,7 +34,7 @@ func testReference(t *testing.T, bin string) {
 		"The probability distributions for latencies, service times and times between faults, from `lightcone list distributions`.",
 		topicReference(t, ask("list", "distributions", "--json")))
 	page("metrics", "Metrics",
-		"The metrics of a run, from `lightcone list metrics`. Use the id or the full name wherever a metric is named. Result files use the full name.",
+		"The metrics of a run, from `lightcone list metrics`. Use the id or the name wherever a metric is named. JSON and CSV files keep the names of earlier versions; the last column shows those that differ, and they are accepted too.",
 		topicReference(t, ask("list", "metrics", "--json")))
 }
 
@@ -55,14 +55,17 @@ func commandReference(t *testing.T, ask func(...string) string) string {
 
 // topicReference turns the output of list TOPIC --json into one table for each group of entries.
 func topicReference(t *testing.T, listed string) string {
-	var entries []struct{ Name, About, Example, ID, Unit, Group string }
+	var entries []struct{ Name, Label, About, Example, ID, Unit, Group string }
 	require.NoError(t, json.Unmarshal([]byte(listed), &entries))
 	var b strings.Builder
 	for i, e := range entries {
 		require.NotEmpty(t, e.About, e.Name)
 		head, row := "| name | meaning | example |\n|---|---|---|", []string{"`" + e.Name + "`", cell(e.About), "`" + e.Example + "`"}
 		if e.ID != "" {
-			head, row = "| id | full name | unit | meaning |\n|---|---|---|---|", []string{"`" + e.ID + "`", cell(e.Name), e.Unit, cell(e.About)}
+			head, row = "| id | name | unit | meaning | in result files |\n|---|---|---|---|---|", []string{"`" + e.ID + "`", cell(e.Name), e.Unit, cell(e.About), ""}
+			if e.Label != "" {
+				row[1], row[4] = cell(e.Label), "`"+e.Name+"`"
+			}
 		}
 		if i == 0 || e.Group != entries[i-1].Group {
 			if e.Group != "" {

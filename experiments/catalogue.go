@@ -51,7 +51,7 @@ var listed = []struct {
 	{"raft-wan", "latency and errors for Raft clients in five regions during partitions and crashes", raftwan.New},
 	{"availability-raft", "availability of 3, 5 and 7 servers by formula, Markov chain, renewal simulation and running Raft, and why they differ", availabilityraft.New},
 	{"clocks-wan", "how often wall clocks misorder cause and effect across five regions, and which clocks never do", clockswan.New},
-	{"faults", "what every fault looks like in a picture", nil},
+	{"faults", "what every fault looks like in a space-time diagram", nil},
 	{"trace-replay", "replays a failure log and reproduces its availability to the nanosecond", tracereplay.New},
 	{"byzantine-thresholds", "how many traitors n generals tolerate: n > 3f with oral messages, any n with signatures; exhaustive for n = 3 and 4", byzantinethresholds.New},
 	{"failover", "the cost of each failover mode: time with two primaries, lost writes, and time without a primary", failover.New},

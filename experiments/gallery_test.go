@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/sim"
@@ -122,7 +123,7 @@ func foundByRun(o *scenario.Outcome, files []result.File) string {
 			continue
 		}
 		m = result.InPercent(m)
-		row := []string{m.Name, atLeast(m), m.Unit, withLevel(m), short(m.Expected), agreementWord(m)}
+		row := []string{runs.MetricLabel(m.Name), atLeast(m), m.Unit, withLevel(m), short(m.Expected), agreementWord(m)}
 		if math.IsNaN(m.Expected) {
 			rest = append(rest, row[:4])
 			continue
@@ -154,8 +155,8 @@ func withLevel(m result.Measure) string {
 // foundBySweep is what a sweep of a study found, for its page.
 func foundBySweep(w *sweep.Swept, files []result.File) string {
 	var b strings.Builder
-	runs, _ := w.Runs()
-	fmt.Fprintf(&b, "\nThe sweep: %d points, %d runs, seeds %s, digest `%s`.\n", len(w.Table.Points), runs, w.Sweep.Seeds(), w.Digest())
+	total, _ := w.Runs()
+	fmt.Fprintf(&b, "\nThe sweep: %d points, %d runs, seeds %s, digest `%s`.\n", len(w.Table.Points), total, w.Sweep.Seeds(), w.Digest())
 	if s := w.Summary(nil); s.Overview != nil {
 		writeGrid(&b, s.Overview[0], s.Overview[1:])
 		fmt.Fprintf(&b, "\n%s\n", strings.Join(s.Findings, "\n\n"))
@@ -165,7 +166,7 @@ func foundBySweep(w *sweep.Swept, files []result.File) string {
 		rows := [][]string{}
 		for _, e := range w.Expectations {
 			m := result.InPercent(result.Measure{Unit: w.UnitOf(e.Measure), Value: e.Value.Value, Low: e.Value.Low, High: e.Value.High, Expected: e.Expected})
-			rows = append(rows, []string{w.Sweep.Point(e.Point).Label, e.Measure, short(m.Value), m.Unit, between(m), e.Bound.String() + short(m.Expected), e.Finding().String()})
+			rows = append(rows, []string{w.Sweep.Point(e.Point).Label, runs.MetricLabel(e.Measure), short(m.Value), m.Unit, between(m), e.Bound.String() + short(m.Expected), e.Finding().String()})
 		}
 		writeGrid(&b, []string{"point", "metric", "value", "unit", "95 % confidence interval", "expected", ""}, rows)
 	}
@@ -192,7 +193,7 @@ func expectedInAll(w *sweep.Swept) (rows [][]string) {
 		}
 	}
 	for _, k := range kinds {
-		rows = append(rows, []string{k.measure, k.statistic, k.source, strconv.Itoa(all[k]), strconv.Itoa(good[k])})
+		rows = append(rows, []string{runs.MetricLabel(k.measure), k.statistic, k.source, strconv.Itoa(all[k]), strconv.Itoa(good[k])})
 	}
 	return rows
 }
@@ -203,14 +204,14 @@ func writeVerdicts(b *strings.Builder, verdicts []result.Verdict) {
 	rows := [][]string{}
 	for _, v := range verdicts {
 		if v.Verdict == sim.Pass && v.Detail == "" {
-			silent = append(silent, v.Name)
+			silent = append(silent, runs.CheckLabel(v.Name))
 			continue
 		}
-		rows = append(rows, []string{v.Name, v.Verdict.String(), v.Detail})
+		rows = append(rows, []string{runs.CheckLabel(v.Name), result.VerdictLabel(v.Verdict), v.Detail})
 	}
 	writeGrid(b, []string{"check", "", ""}, rows)
 	if len(silent) > 0 {
-		fmt.Fprintf(b, "\nThese checks also pass: %s.\n", strings.Join(silent, ", "))
+		fmt.Fprintf(b, "\nThese checks also pass: %s.\n", strings.Join(silent, "; "))
 	}
 }
 

@@ -58,7 +58,7 @@ func TestSweepSaysWhyRetriesNeverRecover(t *testing.T) {
 	s := summary()
 	require.Contains(t, s.Findings, "No recovery: policy=at once in 2 of 2 runs.")
 	require.Regexp(t, "^The cause, with policy=at once and seed 1: .*4 attempts", s.Findings[len(s.Findings)-1])
-	require.Equal(t, []string{"policy", "recovered (%)", "load amplification", "time to recover (s)", "operations that failed"}, s.Overview[0])
+	require.Equal(t, []string{"policy", "recovered (%)", "load amplification", "time to recover (s)", "failed operations"}, s.Overview[0])
 	require.Equal(t, []string{"no retry", "100", "1"}, s.Overview[1][:3])
 	require.Equal(t, "-", s.Overview[2][3])
 	require.NotContains(t, strings.Join(summary("faults[0].for=null").Findings, " "), "No recovery")

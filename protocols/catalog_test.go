@@ -46,7 +46,7 @@ func TestEntriesAreComplete(t *testing.T) {
 			for i := range p.Elem().NumField() {
 				f := p.Elem().Field(i)
 				require.NotEmpty(t, f.Tag.Get("yaml"), f.Name)
-				require.Contains(t, f.Tag.Get("jsonschema"), "description=", f.Name)
+				require.Regexp(t, `[",]description=[^"]| jsonschema_description:"[^"]`, string(f.Tag), f.Name)
 			}
 		})
 	}

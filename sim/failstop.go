@@ -40,7 +40,7 @@ func (w *World) announce(crashed NodeID) {
 	}
 }
 
-// shown returns a duration on a node's clock that lasts at least d in true time.
+// shown converts d from true time to a duration on the node's clock, so that waiting for the result takes at least d.
 func (w *World) shown(id NodeID, d time.Duration) time.Duration {
 	if w.nodes[id].status&statusClock == 0 {
 		return d

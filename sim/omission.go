@@ -64,7 +64,7 @@ func omission(p problems, node NodeID, peers []NodeID, chance float64, most, nod
 	return p.err()
 }
 
-// The kinds of decisions that conditions make. They are part of the keys of random streams.
+// These constants identify the kinds of random decisions that a condition makes. Each kind has its own random stream.
 const (
 	sending uint64 = iota
 	receiving

@@ -162,8 +162,8 @@ func (w *World) forget(i uint32, s *slot) {
 	}
 }
 
-// ripe reports whether the earliest event, which is not a message, should be executed. If it should not, the key
-// belonged to a timer that was canceled, reset or lost in a crash, and ripe has removed or moved that key.
+// ripe reports whether the earliest event, which is not a message, should be executed. It returns false for the stale key of
+// a timer that was canceled, reset or lost in a crash, and removes or moves that key.
 func (w *World) ripe(k key, s *slot) bool {
 	if s.kind > slotDead {
 		return true

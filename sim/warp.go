@@ -68,8 +68,9 @@ func (a StepClock) Apply(c *Control) {
 	c.Record(a.Node, a.String())
 }
 
-// warped is a clock whose rate or reading was changed by faults. It read shown when the underlying clock read base, and
-// has advanced since then at the underlying rate adjusted by ppm. It is valid only from that moment on.
+// warped is a clock whose rate or reading was changed by faults. At the last change, the underlying clock read base and this
+// clock read shown. Since then this clock has advanced at the underlying rate, adjusted by ppm. It is not valid for earlier
+// times.
 type warped struct {
 	Clock
 	base, shown Local

@@ -12,6 +12,7 @@ import (
 
 	"lightcone/experiments/availability"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/models/reliability"
 	"lightcone/sim/amount"
 	"lightcone/sim/spell"
@@ -206,7 +207,7 @@ func (c *command) reportEstimate(r *availability.Report) {
 	t := table{}
 	t.row("", "estimate", "confidence interval (4 standard errors)", "n")
 	for i, m := range measures {
-		name := m.Name + ", " + m.Unit
+		name := runs.MetricLabel(m.Name) + ", " + m.Unit
 		if i == 0 && r.Tree != nil {
 			name = "probability of " + r.Tree.Top
 		} else if i == 0 && r.Unrepaired {
@@ -392,7 +393,7 @@ func (c *command) reportSimulation(r *availability.Report) {
 	t := table{}
 	t.row("", "simulated", "4 standard errors", "exact", "n", "")
 	for _, m := range measures {
-		t.row(m.Name+", "+m.Unit, number(m.Value), interval(m), number(m.Expected), strconv.Itoa(m.N), paint.agreement(result.Agree(m)))
+		t.row(runs.MetricLabel(m.Name)+", "+m.Unit, number(m.Value), interval(m), number(m.Expected), strconv.Itoa(m.N), paint.agreement(result.Agree(m)))
 	}
 	t.print(c.out)
 }

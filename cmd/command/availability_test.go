@@ -75,7 +75,7 @@ func TestAvailabilityWithoutRepair(t *testing.T) {
 		require.Contains(t, out, fmt.Sprintf("\n  no system failure  %.3f %%  ", 100*(1-lost*lost)))
 		require.Contains(t, out, fmt.Sprintf("\n  first failure      after %.2f years  mean, starting with all components up\n", 37500./8760))
 		require.NotContains(t, out, "mean up time")
-		require.Regexp(t, `\n  first failure, h .* agrees\n`, out)
+		require.Regexp(t, `\n  time to first failure, h .* agrees\n`, out)
 	}
 	code, out, errs := lightcone(t, "availability", "series(db(mttf=500h, mttr=2h), drive(mttf=25000h))", "--mission", "1y", "--json")
 	require.Equal(t, exitPass, code, errs)
@@ -151,9 +151,9 @@ func TestAvailabilityJSON(t *testing.T) {
 
 func TestAvailabilitySimulatesRareOutagesAndPlainProbabilities(t *testing.T) {
 	for diagram, how := range map[string]string{
-		"majority(5 * node(mttf=1000h, mttr=1h))": "times up and down of the parts, failures hastened and weighted",
-		"parallel(2 * 0.9)":                       "states of the parts drawn at random",
-		"parallel(4 * 0.999)":                     "times up and down of the parts, failures hastened and weighted",
+		"majority(5 * node(mttf=1000h, mttr=1h))": "component failures and repairs, with importance sampling",
+		"parallel(2 * 0.9)":                       "component states sampled at random",
+		"parallel(4 * 0.999)":                     "component failures and repairs, with importance sampling",
 	} {
 		code, out, errs := lightcone(t, "availability", diagram, "--simulate")
 		require.Equal(t, exitPass, code, errs)
@@ -186,7 +186,7 @@ func TestAvailabilityOfWhatIsWrong(t *testing.T) {
 	}{
 		{"syntax", "diagram:1:11: got the end, want \",\" or \")\"\n    series(0.9\n              ^\n", []string{"series(0.9"}},
 		{"all at once, with a caret", "diagram:1:8: got \"1.2\", want a probability from 0 to 1\n    series(1.2, x)\n           ^\n" +
-			"diagram:1:13: got \"x\", want the name of a part", []string{"series(1.2, x)"}},
+			"diagram:1:13: got \"x\", want the name of a defined component", []string{"series(1.2, x)"}},
 		{"a file", "bad.rbd:1:12: got \"b\", want a diagram without cycles: b -> a -> b\n    a = series(b, 0.9)\n               ^\nbad.rbd:3:3: got \"1.5\"", []string{"bad.rbd"}},
 		{"k", "want 1 to 2, the number of blocks", []string{"kofn(3, 0.9, 0.9)"}},
 		{"MTTF", "want a mean time to failure of more than 0", []string{"db(mttf=0h, mttr=1h)"}},
@@ -197,8 +197,8 @@ func TestAvailabilityOfWhatIsWrong(t *testing.T) {
 		{"no argument", "availability has 0 arguments, want 1", nil},
 		{"mission", `--mission: time is "3", want more than 0`, []string{"0.9", "--mission", "3"}},
 		{"mission with a comma", `--mission: time is "1,5 h", want more than 0, in ms, s, min, h, d or y, such as 720h, with a decimal point: 1.5`, []string{"0.9", "--mission", "1,5 h"}},
-		{"not of attributes", `diagram:1:1: got not(u=...), want not(part(u=...)) for the opposite of a part, or "not"(u=...) for a part of this name`, []string{"not(u=0.1)"}},
-		{"mission of what has no times", `part "part1" has no mean times, want MTTF, and MTTR if it is repaired`, []string{"0.9", "--mission", "3h"}},
+		{"not of attributes", `diagram:1:1: got not(u=...), want not(part(u=...)) to negate a component, or "not"(u=...) for a component with this name`, []string{"not(u=0.1)"}},
+		{"mission of what has no times", `component "part1" has no mean times, want MTTF, and MTTR if it is repaired`, []string{"0.9", "--mission", "3h"}},
 		{"no mission for what is never repaired", "drive.1, drive.2: a component with mttf= but no mttr= is never repaired; add mttr=, or add a mission time such as --mission 1y", []string{"parallel(2 * drive(mttf=25000h))"}},
 		{"crews for what is never repaired", `--crews needs mean times to failure and repair for x`, []string{"x(mttf=9h)", "--mission", "1h", "--crews", "1"}},
 		{"target of what is never repaired", "--target needs the system's mean up time and mean down time", []string{"x(mttf=9h)", "--mission", "1h", "--target", "99%"}},

@@ -11,6 +11,7 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 )
@@ -128,14 +129,22 @@ func (c *command) fates(fates []*hunt.BugFate, row func(*hunt.BugFate, painter) 
 	}
 }
 
+// expectedChecks names the checks that should catch a bug.
+func expectedChecks(f *hunt.BugFate) string {
+	if label := runs.CheckLabel(f.Bug.Property); label != f.Bug.Property { // one name, which may contain a comma
+		return label
+	}
+	return strings.Join(runs.CheckLabels(f.Expected()), ", ")
+}
+
 // fate returns the table row of a bug. It names the expected check only if the bug was missed or was caught by a
 // different check.
 func fate(f *hunt.BugFate, paint painter) []string {
-	name, tried, failed := f.Bug.Name, strconv.Itoa(f.Tried), f.Fell.Name
+	name, tried, failed := f.Bug.Name, strconv.Itoa(f.Tried), runs.CheckLabel(f.Fell.Name)
 	in := strings.TrimSpace(f.Bug.Scenario + " " + strings.Join(f.Bug.Set, " "))
 	switch {
 	case f.Scripted:
-		tried, failed, in = "", f.Bug.Property, "not hunted: it names no scenario (--swarm)"
+		tried, failed, in = "", expectedChecks(f), "not hunted: it names no scenario (--swarm)"
 	case name == "" && f.Tried == 0:
 		name, failed = "(none)", "not run"
 	case name == "" && !f.Caught:
@@ -143,9 +152,9 @@ func fate(f *hunt.BugFate, paint painter) []string {
 	case name == "":
 		name, failed = "(none)", paint.paint(red, failed+" at seed "+strconv.FormatUint(f.Seed, 10))
 	case !f.Caught:
-		failed = paint.paint(red, "not caught") + ", want " + f.Bug.Property
+		failed = paint.paint(red, "not caught") + ", want " + expectedChecks(f)
 	case !f.AsExpected():
-		failed += ", want " + f.Bug.Property
+		failed += ", want " + expectedChecks(f)
 	}
 	return []string{name, tried, failed, in}
 }

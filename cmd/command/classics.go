@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/classics"
 	"lightcone/experiments/exam"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 )
 
 func (c *command) classics() *cobra.Command {
@@ -89,9 +90,9 @@ func (c *command) examined(results []*exam.Result) {
 		unequal := slices.DeleteFunc(slices.Clone(r.Counts), exam.Count.Equal)
 		head := []string{r.Protocol, strconv.Itoa(r.Runs), strconv.Itoa(len(r.Alarms)), fmt.Sprintf("%d of %d", len(r.Counts)-len(unequal), len(r.Counts))}
 		for _, m := range r.Mistakes {
-			failed := m.Fell
-			if failed != m.Want {
-				failed = paint.paint(red, cmp.Or(failed, "nothing")) + ", want " + m.Want
+			failed := runs.CheckLabel(m.Fell)
+			if m.Fell != m.Want {
+				failed = paint.paint(red, cmp.Or(failed, "nothing")) + ", want " + runs.CheckLabel(m.Want)
 			}
 			t.row(append(head, m.Name, strconv.Itoa(m.Seeds), failed)...)
 			head = make([]string, len(head))
@@ -114,7 +115,7 @@ func (c *command) counted(results []*exam.Result) {
 		t := table{}
 		t.row(r.Protocol, "metric", "formula", "computed", "counted")
 		for _, n := range r.Counts {
-			t.row(n.At, n.Measure, n.Formula, fmt.Sprintf("%.6g", n.Computed), fmt.Sprintf("%.6g", n.Counted))
+			t.row(n.At, runs.MetricLabel(n.Measure), n.Formula, fmt.Sprintf("%.6g", n.Computed), fmt.Sprintf("%.6g", n.Counted))
 		}
 		fmt.Fprintln(c.out)
 		t.print(c.out)

@@ -244,7 +244,7 @@ func (c *command) changes(paint painter, r *comparison.Compared) {
 		t.row(orDash(v.Point), fmt.Sprintf("seed %d", v.Seed), verdictText(v.Verdicts[0], v.Failed[0])+" -> "+verdictText(v.Verdicts[1], v.Failed[1]))
 	}
 	for _, x := range r.Checks {
-		t.row(x.Name, orDash(verdictText(x.First, ""))+" -> "+orDash(verdictText(x.Second, "")))
+		t.row(tables.CheckLabel(x.Name), orDash(verdictText(x.First, ""))+" -> "+orDash(verdictText(x.Second, "")))
 	}
 	if len(t.rows) == 0 {
 		return
@@ -263,7 +263,16 @@ func verdictText(verdict, failed string) string {
 	if failed == "" {
 		return verdict
 	}
-	return verdict + " (" + failed + ")"
+	return verdict + " (" + tables.CheckLabel(failed) + ")"
+}
+
+// metricLabels returns the labels of metrics, whose names may be followed by a unit in parentheses.
+func metricLabels(names []string) (labels []string) {
+	for _, header := range names {
+		name, _, _ := strings.Cut(header, " (")
+		labels = append(labels, tables.MetricLabel(name)+header[len(name):])
+	}
+	return labels
 }
 
 // rest prints the points, metrics and checks that only one of the two results has.
@@ -272,7 +281,7 @@ func (c *command) rest(r *comparison.Compared) {
 		for _, left := range []struct {
 			what  string
 			names []string
-		}{{"point", r.Table.PointsLeft[i]}, {"metric", r.Table.MeasuresLeft[i]}, {"applicable check", r.ChecksLeft[i]}} {
+		}{{"point", r.Table.PointsLeft[i]}, {"metric", metricLabels(r.Table.MeasuresLeft[i])}, {"applicable check", tables.CheckLabels(r.ChecksLeft[i])}} {
 			if n := len(left.names); n > 0 {
 				shown := strings.Join(left.names[:min(n, 6)], "; ")
 				if n > 6 {

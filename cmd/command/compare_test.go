@@ -90,7 +90,7 @@ func TestCompareSaysWhichRunsCameToAnotherVerdict(t *testing.T) {
 	code, out, errs := lightcone(t, "compare", "a", "b")
 	require.Equal(t, exitFailed, code, errs)
 	require.Contains(t, out, "\nchanged verdicts\n")
-	require.Regexp(t, `\n  network\.loss=0\.2  seed \d+  pass -> \S.*all rounds are played`, out)
+	require.Regexp(t, `\n  network\.loss=0\.2  seed \d+  pass -> \S.*all rounds complete`, out)
 }
 
 func TestCompareRuns(t *testing.T) {

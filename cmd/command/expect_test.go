@@ -18,6 +18,6 @@ expect:
 	for _, args := range [][]string{{"run", "own.yaml", "--out", "own"}, {"replay", "own/repro.json"}} {
 		code, out, errs := lightcone(t, args...)
 		require.Equal(t, exitPass, code, errs)
-		require.Regexp(t, `(?s)latency, mean +7 +ms +7\n.*db: working +5 +ms +5\n`, out)
+		require.Regexp(t, `(?s)latency, mean +7 +ms +7\n.*db: service time +5 +ms +5\n`, out)
 	}
 }

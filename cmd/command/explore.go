@@ -13,6 +13,7 @@ import (
 
 	"lightcone/experiments/explore"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	search "lightcone/sim/explore"
 )
@@ -174,11 +175,11 @@ func (c *command) explored(e *explore.Explored) {
 	fmt.Fprintf(c.out, "%s  %s  %s\n\n", e.World.Scenario.Name, paint.verdict(e.Verdict), howItEnded(e))
 	if e.Failure != nil {
 		c.printSteps(e.Run)
-		fmt.Fprintln(c.out, e.Failure)
+		fmt.Fprintf(c.out, "%s: %s\n", runs.CheckLabel(e.Failure.Name), e.Failure.Detail)
 	} else {
 		t := table{}
 		for _, claim := range e.Claims {
-			t.row(claim.Name, paint.verdict(claim.Verdict), claim.Detail)
+			t.row(runs.CheckLabel(claim.Name), paint.verdict(claim.Verdict), claim.Detail)
 		}
 		if len(e.Claims) == 0 {
 			t.row("there are no properties to check, except that no handler panics")

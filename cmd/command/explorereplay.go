@@ -5,6 +5,7 @@ import (
 
 	"lightcone/experiments/explore"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 )
 
@@ -31,7 +32,7 @@ func (c *command) replaySteps(name string, data []byte, asJSON, strict bool) err
 	for _, v := range append(verdicts, same) {
 		worst = max(worst, v.Verdict)
 		s.Verdicts = append(s.Verdicts, result.SummaryVerdict{Name: v.Name, Verdict: v.Verdict.String(), Detail: v.Detail})
-		t.row(v.Name, paint.verdict(v.Verdict), v.Detail)
+		t.row(runs.CheckLabel(v.Name), paint.verdict(v.Verdict), v.Detail)
 	}
 	c.code = exitCode(worst)
 	if asJSON {

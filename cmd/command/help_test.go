@@ -120,12 +120,36 @@ func TestRunIsBrief(t *testing.T) {
 	}
 }
 
+func TestReproIsNotAScenario(t *testing.T) {
+	inEmptyDir(t)
+	code, _, errs := lightcone(t, "run", "paxos", "--out", "r")
+	require.Equal(t, exitPass, code, errs)
+	code, _, errs = lightcone(t, "trace", "r/repro.json")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "r/repro.json is a repro, want a scenario; use the replay command")
+}
+
+func TestChecksAreShownByLabelAndSavedByName(t *testing.T) {
+	inEmptyDir(t)
+	const name, label = "all learn the value", "all nodes learn the value"
+	for _, ref := range []string{name, label} {
+		args := []string{"run", "paxos", "--set", "checks=[" + ref + "]", "--set", "until=" + ref}
+		code, out, errs := lightcone(t, args...)
+		require.Equal(t, exitPass, code, errs)
+		require.Contains(t, out, "1 check passed: "+label)
+		require.NotContains(t, out, name)
+		_, out, _ = lightcone(t, append(args, "--json")...)
+		require.Contains(t, out, `"name": "`+name+`"`)
+		require.Contains(t, out, `"name": "time until `+name+`"`)
+	}
+}
+
 func TestFailureReadsTopDown(t *testing.T) {
 	inEmptyDir(t)
 	for _, command := range []string{"run", "hunt"} {
 		code, out, errs := lightcone(t, command, "lease-lock-unfenced", "--out", command)
 		require.Equal(t, exitFailed, code, errs)
-		require.Regexp(t, `(?s)violation: .*\nMinimized: \d+ faults? → \d.*ritical event.*\nreplay: .*\nopen: `, out)
+		require.Regexp(t, `(?s)violation: .*\nMinimized: 1 fault \(none removed\), .*ritical event.*\nreplay: .*\nopen: `, out)
 		require.FileExists(t, regexp.MustCompile(`\nopen: (\S+)`).FindStringSubmatch(out)[1])
 		for _, replay := range regexp.MustCompile(`lightcone replay (\S+)`).FindAllStringSubmatch(out, -1) {
 			code, again, _ := lightcone(t, "replay", replay[1])

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/runs"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -17,11 +18,11 @@ const maxFailures = 10
 // hunted prints the result of a hunt: the verdicts, the first failure if it was minimized, the other failures, and the checks.
 func (c *command) hunted(d *hunt.Hunted, e explained, verbose bool) {
 	paint := painter(colors(c.out))
-	runs := d.Runs
-	if d.Verdict() == sim.Undecided && runs[sim.Undecided] == 0 { // no client got a response in any run
-		runs = map[sim.Verdict]int{sim.Undecided: d.Total()}
+	verdicts := d.Runs
+	if d.Verdict() == sim.Undecided && verdicts[sim.Undecided] == 0 { // no client got a response in any run
+		verdicts = map[sim.Verdict]int{sim.Undecided: d.Total()}
 	}
-	fmt.Fprintf(c.out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counted(paint, runs), reserved(d.Notes()))
+	fmt.Fprintf(c.out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counted(paint, verdicts), reserved(d.Notes()))
 	if e.shrunk != nil {
 		fmt.Fprintf(c.out, "\n%s", e.shrunk.Story())
 		c.criticalEvent(e)
@@ -43,10 +44,10 @@ func (c *command) hunted(d *hunt.Hunted, e explained, verbose bool) {
 	}
 	idle := d.Unjudged()
 	if never := slices.DeleteFunc(d.Unseen(), func(name string) bool { return slices.Contains(idle, name) }); len(never) > 0 {
-		fmt.Fprintf(c.out, "not reached in any run: %s\n", strings.Join(never, ", "))
+		fmt.Fprintf(c.out, "not reached in any run: %s\n", strings.Join(runs.CheckLabels(never), "; "))
 	}
 	if len(idle) > 0 {
-		fmt.Fprintf(c.out, "nothing to check in any run: %s\n", strings.Join(idle, ", "))
+		fmt.Fprintf(c.out, "nothing to check in any run: %s\n", strings.Join(runs.CheckLabels(idle), "; "))
 	}
 	if verbose && e.shrunk != nil {
 		c.where(e.dir, e.files)
@@ -62,7 +63,7 @@ func (c *command) failingSeeds(d *hunt.Hunted, paint painter) {
 		if f.First.Verdict == sim.Nondeterminism {
 			detail, _, _ = strings.Cut(detail, "\n") // the rest is printed once, below
 		}
-		t.row("seed "+strconv.FormatUint(f.Seed, 10), paint.verdict(f.First.Verdict), f.First.Name, detail)
+		t.row("seed "+strconv.FormatUint(f.Seed, 10), paint.verdict(f.First.Verdict), runs.CheckLabel(f.First.Name), detail)
 	}
 	t.print(c.out)
 	if more := len(d.Failures) - maxFailures; more > 0 {
@@ -82,9 +83,9 @@ func (c *command) tallies(d *hunt.Hunted, paint painter, verbose bool) {
 	var passed []string
 	for _, check := range d.Checks {
 		if !verbose && len(check.Runs) == 1 && check.Runs[sim.Pass] > 0 {
-			passed = append(passed, check.Name)
+			passed = append(passed, runs.CheckLabel(check.Name))
 		} else {
-			t.row(check.Name, counted(paint, check.Runs))
+			t.row(runs.CheckLabel(check.Name), counted(paint, check.Runs))
 		}
 	}
 	if len(d.Checks) > 0 {
@@ -97,10 +98,10 @@ func (c *command) tallies(d *hunt.Hunted, paint painter, verbose bool) {
 }
 
 // counted formats the number of runs with each verdict: 997 pass, 3 violation.
-func counted(paint painter, runs map[sim.Verdict]int) string {
+func counted(paint painter, verdicts map[sim.Verdict]int) string {
 	var parts []string
 	for v := sim.Pass; v <= sim.Nondeterminism; v++ {
-		if n := runs[v]; n > 0 {
+		if n := verdicts[v]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, paint.verdict(v)))
 		}
 	}

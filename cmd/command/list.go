@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -66,7 +67,7 @@ func (c *command) topics(all []topics.Topic) {
 		}
 		var rows table
 		for _, item := range t.Items {
-			rows.row(item.Name, item.About)
+			rows.row(cmp.Or(item.Label, item.Name), item.About)
 			if item.Example != "" {
 				rows.row("", "  "+item.Example)
 			}
@@ -77,12 +78,12 @@ func (c *command) topics(all []topics.Topic) {
 
 // metrics prints the documentation of metrics, group by group.
 func (c *command) metrics(items []topics.Item) {
-	fmt.Fprintln(c.out, "  Refer to a metric by its id or its name. Studies and your own protocols add metrics: run --verbose shows their ids.")
+	fmt.Fprintln(c.out, "  Refer to a metric by its id or by the name that is shown. Studies and your own protocols add metrics; run --verbose shows their ids.")
 	var rows table
 	for i, item := range items {
 		unit, _ := runs.Shown(item.Unit)
 		rows.row(item.ID, item.About)
-		rows.row("", fmt.Sprintf("  name: %q  unit: %s  example: %s", item.Name, unit, item.Example))
+		rows.row("", fmt.Sprintf("  Shown as %q (%s). Example: %s", cmp.Or(item.Label, item.Name), unit, item.Example))
 		if i+1 == len(items) || items[i+1].Group != item.Group {
 			fmt.Fprintf(c.out, "\n%s\n", item.Group)
 			rows.print(c.out)

@@ -48,7 +48,7 @@ func TestRun(t *testing.T) {
 	require.Empty(t, errs)
 	lines := strings.Split(out, "\n")
 	require.Equal(t, "small  seed 7  pass", lines[0])
-	require.Contains(t, out, "\n  pass  all rounds are played")
+	require.Contains(t, out, "\n  pass  all rounds complete")
 	require.Regexp(t, `\n  rounds +20 +rounds +rounds\n`, out)
 	require.Regexp(t, `\ndigest [0-9a-f]{16}  events \d+  virtual time 2s\n`, out)
 	require.Contains(t, out, "\nfiles in out/small-7: scenario.yaml repro.json faults.txt trace.jsonl trace.svg trace.html report.html report.md summary.json manifest.json\n")
@@ -145,7 +145,7 @@ func TestExitCodes(t *testing.T) {
 		{"pass", []string{"run", "small.yaml"}, exitPass, ""},
 		{"liveness", []string{"run", "small.yaml", "--set", "network.loss=1"}, exitFailed, ""},
 		{"limit", []string{"run", "small.yaml", "--set", "limits.events=5"}, exitUndecided, ""},
-		{"trace of a failed run", []string{"trace", "small.yaml", "--set", "network.loss=1"}, exitFailed, "lightcone: liveness: all rounds are played: n0 finished 0 of 20"},
+		{"trace of a failed run", []string{"trace", "small.yaml", "--set", "network.loss=1"}, exitFailed, "lightcone: liveness: all rounds complete: n0 finished 0 of 20"},
 		{"no arguments", nil, exitPass, ""},
 		{"help", []string{"help", "run"}, exitPass, ""},
 		{"version", []string{"--version"}, exitPass, ""},
@@ -233,7 +233,7 @@ func TestReplayOfAStudy(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 	code, replayed, errs := lightcone(t, "replay", "r/repro.json", "-v")
 	require.Equal(t, exitPass, code, errs)
-	line := regexp.MustCompile(`pass  inverted as expected .*`).FindString(ran)
+	line := regexp.MustCompile(`pass  misordered messages match the expected count .*`).FindString(ran)
 	require.NotEmpty(t, line)
 	require.Contains(t, replayed, line)
 }
@@ -279,9 +279,9 @@ func TestTrace(t *testing.T) {
 		code, out, errs := lightcone(t, "trace", "small.yaml", "--format", format, "--to", "200ms")
 		require.Equal(t, exitPass, code, errs)
 		require.NotEmpty(t, out, format)
-		code, none, errs := lightcone(t, "trace", "small.yaml", "--format", format, "--to", "200ms", "--out", "picture")
+		code, said, errs := lightcone(t, "trace", "small.yaml", "--format", format, "--to", "200ms", "--out", "picture")
 		require.Equal(t, exitPass, code, errs)
-		require.Empty(t, none)
+		require.Equal(t, "wrote the trace of small, seed 1, as "+format+" to picture\n", said)
 		data, err := os.ReadFile("picture")
 		require.NoError(t, err)
 		require.Equal(t, out, string(data), format)

@@ -120,8 +120,8 @@ func TestNewFromAClassic(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 	succeeds(t, dir, "go test ./... && go run . run picture.yaml && go run . sweep counts.yaml && go run . hunt --swarm")
 	edit(t, filepath.Join(dir, "ring/ring.go"), "case i > p.Number", "case i < p.Number")
-	require.Contains(t, fails(t, dir, "go test ./..."), "only the highest is elected")
-	require.Contains(t, fails(t, dir, "go run . hunt"), "violation: only the highest is elected")
+	require.Contains(t, fails(t, dir, "go test ./..."), "only the highest ID is elected")
+	require.Contains(t, fails(t, dir, "go run . hunt"), "violation: only the highest ID is elected")
 }
 
 func TestNewRefuses(t *testing.T) {

@@ -87,7 +87,7 @@ func (c *command) failure(r runReport, paint painter) {
 	for _, v := range r.Verdicts {
 		if scenario.Failed(v.Verdict) {
 			detail := strings.ReplaceAll(strings.TrimRight(v.Detail, "\n"), "\n", "\n    ")
-			fmt.Fprintf(c.out, "%s: %s: %s\n", paint.verdict(v.Verdict), v.Name, detail)
+			fmt.Fprintf(c.out, "%s: %s: %s\n", paint.verdict(v.Verdict), runs.CheckLabel(v.Name), detail)
 		}
 	}
 	open := filepath.Join(r.dir, "report.html")
@@ -128,9 +128,9 @@ func (c *command) checks(r runReport, paint painter) {
 	var t table
 	names := map[sim.Verdict][]string{}
 	for _, v := range r.ShownVerdicts() {
-		names[v.Verdict] = append(names[v.Verdict], v.Name)
+		names[v.Verdict] = append(names[v.Verdict], runs.CheckLabel(v.Name))
 		if r.verbose && !scenario.Failed(v.Verdict) {
-			t.row(paint.verdict(v.Verdict), v.Name, v.Detail)
+			t.row(paint.verdict(v.Verdict), runs.CheckLabel(v.Name), v.Detail)
 		}
 	}
 	if r.verbose && len(t.rows) > 0 {

@@ -280,7 +280,7 @@ func (c *command) sweptFailures(paint painter, out string, s *sweep.Summary) {
 	fmt.Fprintf(c.out, "\n%s of %d failed\n", many(s.Failed, "run"), s.Runs)
 	t := table{}
 	for _, f := range s.Failures[:min(len(s.Failures), maxFailures)] {
-		t.row("seed "+strconv.FormatUint(f.Seed, 10), f.Point, paint.paint(red, f.Check), f.Detail)
+		t.row("seed "+strconv.FormatUint(f.Seed, 10), f.Point, paint.paint(red, tables.CheckLabel(f.Check)), f.Detail)
 	}
 	t.print(c.out)
 	if more := s.Failed - min(len(s.Failures), maxFailures); more > 0 {

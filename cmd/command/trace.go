@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -76,7 +77,11 @@ func (c *command) traceScenario(arg string, ch choice, d drawing) error {
 	c.finish(o)
 	c.complain(o)
 	if d.out != "" {
-		return uninterrupted(func() error { return result.SaveFile(d.out, b.Bytes()) })
+		if err := uninterrupted(func() error { return result.SaveFile(d.out, b.Bytes()) }); err != nil {
+			return err
+		}
+		fmt.Fprintf(c.out, "wrote the trace of %s, seed %d, as %s to %s\n", p.Scenario.Name, p.Seed, d.format, d.out)
+		return nil
 	}
 	_, err = c.out.Write(b.Bytes())
 	return err
@@ -86,7 +91,7 @@ func (c *command) traceScenario(arg string, ch choice, d drawing) error {
 func (c *command) complain(o *scenario.Outcome) {
 	for _, v := range o.Verdicts {
 		if exitCode(v.Verdict) != exitPass {
-			fmt.Fprintf(c.err, "%s: %v: %s: %s\n", c.name, v.Verdict, v.Name, v.Detail)
+			fmt.Fprintf(c.err, "%s: %v: %s: %s\n", c.name, v.Verdict, runs.CheckLabel(v.Name), v.Detail)
 		}
 	}
 }
@@ -105,7 +110,7 @@ func (d *drawing) check(nodes int) error {
 		bad("--as is %d, want a node from 0 to %d, or %d for all events", d.as, nodes-1, everybody)
 	}
 	if d.from < 0 || d.to < 0 || d.to > 0 && d.to <= d.from {
-		bad("--from and --to are %v and %v, want a window of time", d.from, d.to)
+		bad("--from and --to are %v and %v, want 0 <= from < to", d.from, d.to)
 	}
 	if d.events < 0 {
 		bad("--events is %d, want 0 (the format's default) or more", d.events)

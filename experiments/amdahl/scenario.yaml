@@ -22,7 +22,7 @@ vary:
       1 ms a shard: {}
   services.shard.instances: [1, 2, 4, 8, 16, 32, 64]
 seeds: 2 # the runs involve no randomness
-metrics: [throughput, "latency, mean", "shard: utilisation"]
+metrics: [throughput, "latency, mean", "shard: utilization"]
 plot:
   - {name: speed, title: Queries per second by number of shards, x: services.shard.instances, y: throughput, by: merging}
 expect: # Amdahl's law; the query that is in progress at the end is not counted

@@ -46,7 +46,7 @@ func (q Query) Evaluate(name string, d *reliability.Diagram) (*Report, error) {
 	if q.Mission > 0 {
 		m, err := d.Mission(q.Mission)
 		if err != nil && slices.ContainsFunc(d.Parts(), func(p reliability.Part) bool { return p.MTTF == 0 }) {
-			return nil, fmt.Errorf("%w, for --mission: write each part as in db(mttf=1000h, mttr=1h), or leave out --mission", err)
+			return nil, fmt.Errorf("%w, for --mission: write each component as in db(mttf=1000h, mttr=1h), or leave out --mission", err)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%w, for --mission", err)

@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/figure"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/models/reliability"
 )
@@ -189,7 +190,7 @@ func (r *Report) againstFigure() ([]result.File, error) {
 	for i, m := range s.measures {
 		p := figure.Estimate{X: float64(i), Y: m.Value / m.Expected, Low: m.Low / m.Expected, High: m.High / m.Expected}
 		points = append(points, p)
-		f.X.Categories = append(f.X.Categories, m.Name)
+		f.X.Categories = append(f.X.Categories, runs.MetricLabel(m.Name))
 		for _, y := range []float64{p.Y, p.Low, p.High} {
 			if !math.IsNaN(y) {
 				spread = max(spread, math.Abs(y-1))

@@ -65,7 +65,7 @@ func tooUnlike(exact reliability.Result, outages int) error {
 // simulate simulates the diagram. It also simulates the time to the first failure if the exact value is known.
 func (r *Report) simulate(d *reliability.Diagram, exact reliability.Result, seed uint64) (*availabilitySimulation, error) {
 	if r.Unrepaired {
-		s := &availabilitySimulation{method: "first failures, from all parts up", unit: "systems"}
+		s := &availabilitySimulation{method: "time to first failure, starting with all components up", unit: "systems"}
 		if err := s.addLives(r, d, seed); err != nil {
 			return nil, err
 		}
@@ -132,7 +132,7 @@ func nextStep(n int) int { return max(n+1, n*5/4) }
 
 // drawStates repeatedly samples the states of all components.
 func drawStates(d *reliability.Diagram, exact reliability.Result, seed uint64) *availabilitySimulation {
-	s := &availabilitySimulation{method: "states of the parts drawn at random", unit: "states"}
+	s := &availabilitySimulation{method: "component states sampled at random", unit: "states"}
 	parts := d.Parts()
 	up := make([]bool, len(parts))
 	r := sim.NewRand(seed, sim.ForStudy)
@@ -162,7 +162,7 @@ func simulateRenewals(system renewal.System, exact reliability.Result, outages i
 	if err != nil {
 		return nil, fmt.Errorf("experiments: --simulate: %w", err)
 	}
-	s := &availabilitySimulation{method: "times up and down of the parts", unit: "outages"}
+	s := &availabilitySimulation{method: "component failures and repairs", unit: "outages"}
 	var tally reliability.CycleTally
 	look := 10
 	for i, since := 0, found.From; i < len(found.Outages); i++ {
@@ -187,7 +187,7 @@ func simulateForced(system renewal.System, exact reliability.Result, timed bool,
 	if err != nil {
 		return nil, fmt.Errorf("experiments: --simulate: %w", err)
 	}
-	s := &availabilitySimulation{method: "times up and down of the parts, failures hastened and weighted", unit: "cycles"}
+	s := &availabilitySimulation{method: "component failures and repairs, with importance sampling", unit: "cycles"}
 	found := &renewal.Rarely{}
 	look := 100
 	for c := range cycles {

@@ -17,7 +17,7 @@ vary:
   params.policy: [none, exponential, equal-jitter, full-jitter, decorrelated]
 seeds: 100
 full: {seeds: 1000}
-metrics: [completion time, calls, calls per client, calls in vain]
+metrics: [completion time, calls, calls per client, wasted calls]
 baseline: {params.policy: none}
 plot:
   - {name: time, title: Time until every client has written, x: clients, y: completion time, by: params.policy, kind: lines, log: xy}

@@ -25,10 +25,10 @@ vary:
   clients.surges[0].factor: [3, 4, 5, 6]
 seeds: 15
 full: {seeds: 200}
-metrics: ["inbox: deepest backlog", operations that failed, "inbox: message age, 99th percentile", "latency, 99th percentile"]
+metrics: ["inbox: peak backlog", failed operations, "inbox: message age, 99th percentile", "latency, 99th percentile"]
 plot:
-  - {name: backlog, title: Peak backlog after a five-second burst, x: "clients.surges[0].factor", y: "inbox: deepest backlog", by: services.inbox.messages.limit}
-  - {name: refused, title: Messages rejected by a full queue, x: "clients.surges[0].factor", y: operations that failed, by: services.inbox.messages.limit}
+  - {name: backlog, title: Peak backlog after a five-second burst, x: "clients.surges[0].factor", y: "inbox: peak backlog", by: services.inbox.messages.limit}
+  - {name: refused, title: Messages rejected by a full queue, x: "clients.surges[0].factor", y: failed operations, by: services.inbox.messages.limit}
 expect: # fluid model: for 5 s, arrivals beyond 100 per second are queued or rejected
-  - {metric: "inbox: deepest backlog", value: "min(limit, 5 * (factor * clients.workload.rate - 100))", within: 2%}
-  - {metric: operations that failed, value: "max(0, 5 * (factor * clients.workload.rate - 100) - limit)", within: 2%}
+  - {metric: "inbox: peak backlog", value: "min(limit, 5 * (factor * clients.workload.rate - 100))", within: 2%}
+  - {metric: failed operations, value: "max(0, 5 * (factor * clients.workload.rate - 100) - limit)", within: 2%}

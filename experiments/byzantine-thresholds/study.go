@@ -98,7 +98,7 @@ func verdicts(r *studies.Report, cells []cell) {
 	check("signatures: broken with a round less", "points, SM(0) with one liar", false, kind(true, false), broken)
 	check("as many behaviours as there are", "points run exhaustively", true, func(c *cell) bool { return c.all },
 		func(c *cell) bool { return float64(c.Cases) == behaviours(c.config(), c.liars) })
-	check("messages as by the formula", "points, whatever the liars say", false, func(c *cell) bool { return !c.signed }, func(c *cell) bool { return c.miscounted == 0 })
+	check("messages as by the formula", "points, for every traitor behavior", false, func(c *cell) bool { return !c.signed }, func(c *cell) bool { return c.miscounted == 0 })
 }
 
 func liarTable(r *studies.Report, cells []cell) {

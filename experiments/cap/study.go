@@ -301,7 +301,7 @@ func (d *division) verdicts(r *studies.Report, cp, ap *store) {
 	r.Check("consistent: linearizable", cp.report.Verdict == check.Holds, "%s", cp.report.Detail)
 	r.Check("available: both sides are served", left.share() >= 0.99 && right.share() >= 0.99, "%d of %d and %d of %d operations", left.ok, left.asked, right.ok, right.asked)
 	r.Check("available: not linearizable", ap.report.Verdict == check.Violated, "%s", ap.report.Detail)
-	r.Check("available: replicas agree after healing", ap.agreed.Verdict == sim.Pass, "%v after it", ap.agreed.Time.Sub(d.to))
+	r.Check("available: replicas agree after healing", ap.agreed.Verdict == sim.Pass, "%v after the partition healed", ap.agreed.Time.Sub(d.to))
 	r.Check("available: acknowledged writes are undone", true, "of %d keys that both sides wrote, %d visibly lost a write", ap.split, ap.rewound)
 	if ap.rewound == 0 {
 		r.Verdicts[len(r.Verdicts)-1].Verdict = sim.Unseen // the keys were overwritten before anyone read them

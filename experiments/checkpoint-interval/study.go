@@ -123,7 +123,7 @@ func (m model) report(r *studies.Report, points []interval) {
 	r.Check("the best interval is the exact optimum", studies.Agrees(best), "the minimum is at %.3g h, and certainly between %.3g and %.3g h; exact %.3f, Daly %.3f, Young %.3f h",
 		best.Value, best.Low, best.High, m.Optimum(), m.Daly(), m.Young())
 	r.Check("Young's rule costs next to nothing", m.Slowdown(m.Young()) < 1.001*m.Slowdown(m.Optimum()),
-		"%.5f times the least completion time", m.Slowdown(m.Young())/m.Slowdown(m.Optimum()))
+		"%.5f times the optimal completion time", m.Slowdown(m.Young())/m.Slowdown(m.Optimum()))
 	r.Figure("completion", m.completion(points))
 	r.Show(0, sim.Time(12*time.Hour))
 }

@@ -40,7 +40,7 @@ func (l *links) report(r *studies.Report, curve []invertedAt) {
 	judgeLinks(r, links)
 	r.Check("lamport never inverts", c.Lamport == 0, "%d of %d causal pairs inverted", c.Lamport, c.Causal)
 	r.Check("hybrid never inverts", c.Hybrid == 0, "%d of %d causal pairs inverted", c.Hybrid, c.Causal)
-	r.Check("vector is exact", c.Wrong == 0, "%d of %d stamps are not the causal past", c.Wrong, c.Events)
+	r.Check("vector is exact", c.Wrong == 0, "%d of %d timestamps differ from the causal past", c.Wrong, c.Events)
 	drawInverted(r, l, curve)
 	r.Picture = invertedPair(messages, r.Own.Trace)
 }
@@ -87,7 +87,7 @@ func judgeLinks(r *studies.Report, links []clocks.Inversions) {
 	}
 	far := "none is off by more than one message"
 	if s := &links[worst]; s.Deviation() > 0 {
-		far = fmt.Sprintf("farthest off is %s to %s: %d of %d, expected %.1f +- %.1f", scenario.LaneOf(r.Plan, worst/n),
+		far = fmt.Sprintf("the largest deviation is on %s to %s: %d of %d, expected %.1f +- %.1f", scenario.LaneOf(r.Plan, worst/n),
 			scenario.LaneOf(r.Plan, worst%n), s.Inverted, s.Messages, s.Mean, 4*math.Sqrt(s.Variance))
 	}
 	r.Check("links as expected", agreeing == used, "%d of %d links (links.csv); %s", agreeing, used, far)

@@ -153,7 +153,7 @@ func TestLinkTableSaysWhetherEachLinkAgrees(t *testing.T) {
 	rows, v = judged()
 	require.Equal(t, "false", rows[20][10])
 	require.Equal(t, sim.Violation, v.Verdict)
-	require.Contains(t, v.Detail, "19 of 20 links (links.csv); farthest off is n4 us-east-2 to n3 us-east-1: ")
+	require.Contains(t, v.Detail, "19 of 20 links (links.csv); the largest deviation is on n4 us-east-2 to n3 us-east-1: ")
 }
 
 func TestExpectedInvertedHasItsLimits(t *testing.T) {

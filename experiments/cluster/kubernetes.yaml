@@ -1,4 +1,4 @@
-# A planned sweep as a Kubernetes Indexed Job, and a Job that merges its parts.
+# A planned sweep as a Kubernetes Indexed Job, and a Job that merges its shards.
 #
 #   lightcone plan raft-elections --seeds 10000 --out sweep
 #   kubectl create configmap lightcone-plan --from-file=sweep/plan.json
@@ -6,7 +6,7 @@
 #   kubectl wait --for=condition=complete --timeout=-1s job/lightcone-parts
 #   kubectl apply -f kubernetes.yaml -l step=merge
 #
-# The results are in the results directory of the volume. To change the number of parts, change completions, parallelism
+# The results are in the results directory of the volume. To change the number of shards, change completions, parallelism
 # and PARTS together. Use your own image that contains the lightcone command. An evicted pod restarts and resumes where
 # it stopped.
 apiVersion: v1

@@ -1,6 +1,6 @@
 # A sweep as a GitHub Actions job matrix. Copy this file into .github/workflows in this repository.
 #
-# The artifact "results" holds the sweep's results. To change the number of parts, edit the list.
+# The artifact "results" holds the sweep's results. To change the number of shards, edit the list.
 name: sweep
 on:
   workflow_dispatch:

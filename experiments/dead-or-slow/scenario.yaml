@@ -30,7 +30,7 @@ vary:
       slow with breaker: {"services.shop.calls[reviews].timeout": 200ms, "services.shop.calls[reviews].breaker": {probes: 3}}
 seeds: 15
 full: {seeds: 200}
-metrics: [availability, degraded answers, "latency, 99th percentile", "shop: utilisation"]
+metrics: [availability, degraded responses, "latency, 99th percentile", "shop: utilization"]
 plot:
   - {name: availability, title: Pages that the shop serves, x: reviews, y: availability}
 expect: # Erlang's loss formula, with the mean time for which a page holds a worker

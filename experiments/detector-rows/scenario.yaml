@@ -54,11 +54,11 @@ vary:
         network: {latency: 1ms}
         duration: 20s
         faults: [{kind: crash, node: 0, at: 2500ms}]
-metrics: [mistake rate, mistake duration, query accuracy, detection time, first detection]
+metrics: [mistake rate, mistake duration, query accuracy, detection time, time to first detection]
 expect:
   - {metric: detection time, statistic: min, at-least: 0.21, where: {row: timeout 300ms}}
   - {metric: detection time, statistic: max, at-most: 0.31, where: {row: timeout 300ms}}
 plot:
   - {name: detection, title: Detection time with a 300 ms timeout, y: detection time, kind: histogram, where: {row: timeout 300ms}}
-  - {name: first, title: Periods until the first member detects the crash, y: first detection, kind: cdf, where: {row: "SWIM, 100 members"}}
+  - {name: first, title: Periods until the first member detects the crash, y: time to first detection, kind: cdf, where: {row: "SWIM, 100 members"}}
 full: {seeds: 2000}

@@ -68,7 +68,7 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 	case detector.Timeout, detector.Phi:
 		return constantForms(at, params), nil
 	}
-	return []grid.Expectation{{Measure: firstDetectionName, Expected: detector.FirstDetection(at.NodeCount()), Source: "1/(1-(1-1/m)^m) of m others"}}, nil
+	return []grid.Expectation{{Measure: firstDetectionName, Expected: detector.FirstDetection(at.NodeCount()), Source: "1/(1-(1-1/m)^m), for m other members"}}, nil
 }
 
 // freshnessForm returns the closed-form values for NFD-S.

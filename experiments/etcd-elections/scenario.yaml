@@ -7,7 +7,7 @@ params: {election-min: 300ms, election-max: 600ms, heartbeat: 100ms}
 nodes: 5
 duration: 10m
 until: a leader is elected
-checks: [election safety, one vote per term, record] # nothing else can happen before there is a leader
+checks: [election safety, one vote per term, trace integrity] # nothing else can happen before there is a leader
 network:
   latency: uniform(30ms, 40ms)
 
@@ -21,7 +21,7 @@ vary:
     cases:
       all up: {}
       one down: {faults: [{kind: crash, node: 4, at: 0s}]}
-metrics: [time until a leader is elected, undecided first rounds, won by the fastest clock]
+metrics: [time until a leader is elected, split votes in the first round, elections won by the fastest clock]
 baseline: {implementation: ours}
 plot:
   - {name: elections, title: How long an election takes, y: time until a leader is elected, kind: cdf, by: implementation}

@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/classics"
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/sim"
@@ -98,7 +99,7 @@ func (r *Result) note(found *hunt.Hunted, drawn bool) {
 	r.Runs += found.Total()
 	r.Unjudged += found.Runs[sim.Undecided] + found.Runs[sim.LimitReached]
 	for _, f := range found.Failures {
-		r.Alarms = append(r.Alarms, fmt.Sprintf("%s at seed %d with --swarm=%t", f.First.Name, f.Seed, drawn))
+		r.Alarms = append(r.Alarms, fmt.Sprintf("%s at seed %d with --swarm=%t", runs.CheckLabel(f.First.Name), f.Seed, drawn))
 	}
 	if drawn && found.Total() >= telling {
 		for _, name := range found.Unseen() {

@@ -14,6 +14,7 @@ import (
 	_ "lightcone/experiments/figure"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/hunttest"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
@@ -81,7 +82,7 @@ func TestPictures(t *testing.T) {
 			require.NoError(t, err)
 			first, _, _ := strings.Cut(s.Source(), "\n")
 			_, want, _ := strings.Cut(first, "# violates: ")
-			require.Equal(t, want, o.Repro().Property, "%s: %v", f.Name(), o.Verdicts)
+			require.Equal(t, want, runs.CheckLabel(o.Repro().Property), "%s: %v", f.Name(), o.Verdicts)
 			var svg bytes.Buffer
 			require.NoError(t, trace.Write(&svg, o.Trace, "svg", o.Picture))
 			committed(t, strings.TrimSuffix(f.Path, "yaml")+"svg", svg.Bytes())

@@ -40,7 +40,7 @@ func TestPage(t *testing.T) {
 		require.NoError(t, err)
 		require.True(t, (&Result{Counts: counts}).Passed(), "%s: %v", c.Name, counts)
 		unit, _ := catalog.Study(c.Name + "-counts")
-		head, lines := fmt.Sprintf("[%s](%s/%[2]s.go) | %s", c.Name, c.Folder, unit.About()), fmt.Sprint(sizes[len(sizes)-1])
+		head, lines := fmt.Sprintf("[%s](%s/%[2]s.go) | %s", c.Name, c.Folder, strings.TrimPrefix(unit.About(), "Message counts for ")), fmt.Sprint(sizes[len(sizes)-1])
 		for _, row := range costRows(counts) {
 			costs += fmt.Sprintf("| %s | %s | %s |\n", head, row, lines)
 			head, lines = "|", ""

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	search "lightcone/sim/explore"
 	"lightcone/sim/trace"
@@ -98,7 +99,7 @@ func (e *Explored) ResultFiles() ([]result.File, error) {
 	}
 	if r := e.Run; r != nil {
 		files = append(files, result.File{Name: "repro.json", Data: result.Indented(e.World.repro(r))},
-			result.File{Name: "story.txt", Data: fmt.Appendf(nil, "%s\n%v\n", strings.Join(r.Transcript(), "\n"), r.Failure)})
+			result.File{Name: "story.txt", Data: fmt.Appendf(nil, "%s\n%s: %s\n", strings.Join(r.Transcript(), "\n"), runs.CheckLabel(r.Failure.Name), r.Failure.Detail)})
 		for _, format := range []string{"jsonl", "svg", "html"} {
 			var b bytes.Buffer
 			if err := trace.Write(&b, r.Trace, format, r.Picture()); err != nil {

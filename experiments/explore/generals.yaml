@@ -1,5 +1,5 @@
 # generals.yaml
-about: Can one liar confuse the generals?
+about: Can one traitor confuse the generals?
 protocol: generals
 params: {m: 1, order: attack, start: 10ms, round: 30ms}
 nodes: 3

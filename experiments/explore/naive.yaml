@@ -1,5 +1,5 @@
 # naive.yaml
-about: Can a backup that promotes itself split the brain?
+about: Can a backup that promotes itself cause split brain?
 protocol: primary-backup
 params: {failover: naive, ping: 50ms, timeout: 120ms}
 nodes: 2

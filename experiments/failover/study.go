@@ -208,7 +208,7 @@ func report(_ *primarybackup.Params, r *studies.Report, all []failovers) {
 		r.Measure(quiet, f.takeover("takeover, "+f.name+", while clients write", f.busy))
 	}
 	r.Check("fenced and synchronous: nothing is lost", unsafe == 0, "%g acknowledged writes lost in %d failovers", unsafe, safe)
-	r.Check("leased: never two primaries", dual == 0, "%gs with two", dual)
+	r.Check("leased: never two primaries", dual == 0, "%gs with two primaries", dual)
 	r.Check("naive: a partition makes two primaries", split > 0, "%.2fs with two primaries, averaged over the replication modes", split/float64(len(replications)))
 	r.Check("takeovers after a crash are within their bounds", within == takeovers, "%d of %d, with synchronous replication", within, takeovers)
 	draw(r, all)

@@ -60,7 +60,7 @@ func TestGalleryShowsEveryFault(t *testing.T) {
 	}
 	for format, words := range map[string][]string{
 		"text": {"n1 crashes", "n1 recovers", "n2 pauses", "n2 resumes", "partition split begins", "partition split heals", "cannot reach",
-			"n0's wall clock steps by -40ms", "the network loses it", "a partition stops it", "the receiver is down", "damaged", "a queue is full", "duplicate",
+			"n0's wall clock steps by -40ms", "the network drops it", "a partition blocks it", "the receiver is down", "corrupted and discarded", "a queue is full", "duplicate",
 			"is durable", "the crash loses n0's write"},
 		"svg": {">crash<", ">recovers<", ">pause<", ">resumes<", ">partition split ", ">partition mute ", ">wall -40ms<",
 			">loss<", ">partition<", ">dead<", ">corrupt<", ">overflow<", ">duplicate<", ">write lost or torn<"},

@@ -8,7 +8,7 @@ params:
   round: 1s
 nodes: 100
 duration: 200s
-until: everybody knows
+until: all nodes are informed
 network: {latency: constant(100ms)}
 trace: {level: messages, events: 3000}
 
@@ -17,13 +17,13 @@ vary:
   nodes: [10, 30, 100, 300, 1000, 3000, 10000]
 seeds: 40
 full:
-  seeds: {precision: 1%, of: rounds until all know, at-least: 30, at-most: 2000}
+  seeds: {precision: 1%, of: rounds to reach all nodes, at-least: 30, at-most: 2000}
   vary.nodes: [10, 100, 1000, 10000, 100000, 1000000]
-metrics: [rounds until all know, rounds until half know, messages per node, rumour told per node]
+metrics: [rounds to reach all nodes, rounds to reach half of the nodes, messages per node, rumor messages per node]
 plot:
-  - {name: rounds, title: Rounds until every node knows the rumor, x: nodes, y: rounds until all know, by: params.mode, kind: lines, log: x}
+  - {name: rounds, title: Rounds until every node knows the rumor, x: nodes, y: rounds to reach all nodes, by: params.mode, kind: lines, log: x}
   - {name: messages, title: Messages until every node knows the rumor, x: nodes, y: messages per node, by: params.mode, kind: lines, log: x}
 
 expect:
-  - {metric: rounds until all know, value: 12.31, within: 0.5%, where: {params.mode: push, nodes: 100}}
-  - {metric: rounds until all know, value: 18.03, within: 0.5%, where: {params.mode: push, nodes: 1000}}
+  - {metric: rounds to reach all nodes, value: 12.31, within: 0.5%, where: {params.mode: push, nodes: 100}}
+  - {metric: rounds to reach all nodes, value: 18.03, within: 0.5%, where: {params.mode: push, nodes: 1000}}

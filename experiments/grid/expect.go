@@ -11,7 +11,7 @@ type Expect struct {
 	AtLeast   document.Formula `yaml:"at-least" jsonschema_description:"lower bound: a number or a formula"`
 	Within    *Percent         `yaml:"within" jsonschema_description:"tolerance relative to 'value', in addition to sampling error"`
 	Where     LevelSet         `yaml:"where" jsonschema_description:"the settings to which this expectation applies, such as {policy: none}; default: all"`
-	Because   string           `yaml:"because" jsonschema:"minLength=1,maxLength=500" jsonschema_description:"known reason why the metric differs from 'value'; a difference then counts as expected, and agreement does not"`
+	Because   string           `yaml:"because" jsonschema:"minLength=1,maxLength=500" jsonschema_description:"a known reason why the metric differs from 'value'; the sweep then expects a difference, and reports agreement as unexpected"`
 }
 
 // NamedFormula is a formula with its YAML key.

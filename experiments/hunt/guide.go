@@ -65,11 +65,12 @@ func (g *guide) learn(t trial, visits []abstract.Visit, from sim.Time, r *sim.Ra
 	return news
 }
 
-// worn measures how well explored a lead is: the runs that reached its state plus the runs that followed it.
+// worn measures how thoroughly a lead has been explored. It is the number of runs that reached the lead's state plus the
+// number that continued from the lead.
 func (g *guide) worn(l *lead) int { return g.reached[l.visit.State] + l.followed }
 
-// follow picks a lead at random, or returns nil if there are none. A state that more runs have reached also has more
-// leads, so the weight is the inverse square of worn.
+// follow picks a lead at random, or returns nil if there are none. Each lead is weighted by 1/worn², because a common state
+// also has more leads.
 func (g *guide) follow(r *sim.Rand) (pick *lead) {
 	var total uint64
 	for _, l := range g.leads {

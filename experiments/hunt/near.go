@@ -9,9 +9,9 @@ import (
 	"lightcone/sim/abstract"
 )
 
-// near returns a run that matches t up to the visit v, or nearly up to it, and then continues differently for a while.
-// The new run has one of these changes: new random choices, new faults, an extra fault at that moment, one fault fewer,
-// or a fault that ends sooner. New faults are of the kinds that the scenario samples.
+// near returns a variation of trial t that diverges at the visit v, or shortly before it, and then runs for a while longer.
+// The variation makes one change: new random choices, new faults, an extra fault at that moment, one fault fewer, or a fault
+// that ends sooner. New faults are of the kinds that the scenario samples.
 func (t trial) near(v abstract.Visit, r *sim.Rand) (trial, error) {
 	t.edited = true
 	if r.Bool(0.3) { // the deciding random choice may have come shortly before
@@ -25,7 +25,7 @@ func (t trial) near(v abstract.Visit, r *sim.Rand) (trial, error) {
 	if err != nil {
 		return t, err
 	}
-	// A fault that two seeds have in common is fixed by the scenario, and must stay.
+	// A fault that occurs with two different seeds is scheduled by the scenario, and must be kept.
 	stated := func(o fault.Plan, in fault.Plan) bool {
 		return slices.ContainsFunc(in, func(e sim.At) bool { return e.Time == o[0].Time })
 	}

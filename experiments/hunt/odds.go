@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/chart"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/models/reliability"
 	"lightcone/sim"
@@ -106,8 +107,8 @@ func (c *curve) step() int {
 	}
 }
 
-// likely returns the index of the first estimate from which point onward at least half of the reruns fail, or else the
-// last index.
+// likely returns the index of the earliest estimate such that at least half of the reruns fail there and at every later
+// estimate. If there is none, it returns the last index.
 func (c *curve) likely() int {
 	i := len(c.odds) - 1
 	for i > 0 && 2*c.odds[i-1].Failed >= branches {
@@ -124,7 +125,7 @@ func (c *curve) figure(step int) *chart.Figure {
 		line.Data = append(line.Data, chart.Estimate{X: o.Seconds, Y: e.Value, Low: e.Low, High: e.High})
 	}
 	f := &chart.Figure{
-		Title:   "Probability over time that " + c.Check + " fails",
+		Title:   fmt.Sprintf("Probability over time that %q fails", runs.CheckLabel(c.Check)),
 		Caption: fmt.Sprintf("%d reruns from each point, with new random faults, delays and timeouts from there on; 95 %% Clopper-Pearson confidence intervals", branches),
 		X:       chart.Axis{Label: "start of the rerun (s)"},
 		Y:       chart.Axis{Label: "share of reruns that fail", Max: 1},

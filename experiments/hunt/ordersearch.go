@@ -51,7 +51,7 @@ func (s *orderSearch) overtakings() (found []overtaking) {
 				continue
 			}
 		}
-		// The overtaker that matters is the last one that the late message must precede for the run to pass.
+		// Find the last overtaking message that must arrive after the late message for the run to pass.
 		others := m.overtakers[1:]
 		k := sort.Search(len(others), func(k int) bool { return s.fails(m.delivery, others[k], 0) })
 		found = append(found, overtaking{&t.Events[m.overtakers[k]], late})
@@ -87,7 +87,7 @@ func (s *orderSearch) suspects() []lateMessage {
 	return all[:min(len(all), mostSuspects)]
 }
 
-// raisesOdds reports whether clearly more branches fail after the overtaking than after a delivery in order.
+// raisesOdds reports whether reseeded runs fail significantly more often with the reordering than without it.
 func (s *orderSearch) raisesOdds(m lateMessage) bool {
 	rise := 0
 	for seed := uint64(1); seed <= orderBranches; seed++ {
@@ -98,8 +98,8 @@ func (s *orderSearch) raisesOdds(m lateMessage) bool {
 	return 4*rise >= orderBranches
 }
 
-// fails reruns the shrunk run and reports whether the same check fails. Unless the parameter before is -1, the late
-// message arrives just before the delivery that it identifies. Unless seed is 0, the run is reseeded just after the
+// fails reruns the minimized run and reports whether the same check fails. If before is not -1, the late message is
+// delivered just ahead of the delivery with that index. If seed is not 0, the run is reseeded just after the message's
 // original arrival.
 func (s *orderSearch) fails(late, before int, seed uint64) bool {
 	t := s.Outcome.Trace

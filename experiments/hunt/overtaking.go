@@ -9,8 +9,8 @@ import (
 	"lightcone/sim/trace"
 )
 
-// overtaking is a message that arrived before another one to the same node, although the other one was sent first: on the same
-// link, or in the causal past of this one.
+// overtaking is a reordering: a message reached a node ahead of a message that was sent earlier. The earlier message was
+// sent on the same link, or in the causal past of the later one.
 type overtaking struct {
 	early, late *trace.Event // the deliveries
 }

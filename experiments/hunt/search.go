@@ -39,7 +39,8 @@ type change struct {
 	from sim.Time
 }
 
-// try accepts the first of n changes with which the check still fails, and returns its index, or -1 if there is none.
+// try tests n candidate changes in order and accepts the first that still fails the check. It returns that candidate's
+// index, or -1 if there is none.
 func (s *search) try(n int, nth func(int) change) int {
 	start, i := s.runs, 0
 	work := func(k int) attempt { return s.attempt(nth(k/s.luck).lucky(k%s.luck, start+k)) }
@@ -85,8 +86,8 @@ func (s *search) take(a attempt) {
 	s.taken++
 }
 
-// lucky returns the trial for the k-th try of a change, with new random choices if k > 0. The order in which nodes
-// start is chosen before any branch, so for a change at time 0 it also permutes the targets of the faults.
+// lucky returns the trial for the k-th attempt at a change. If k > 0, the trial gets new random choices. Reseeding cannot
+// affect the order in which nodes start, so for a change at time 0, lucky also permutes the nodes that the faults hit.
 func (c change) lucky(k, run int) trial {
 	if k == 0 {
 		return c.trial

@@ -135,7 +135,7 @@ func TestWhyNamesTheMoment(t *testing.T) {
 	require.NoError(t, err)
 	why, err := h.Why(s)
 	require.NoError(t, err)
-	require.Regexp(t, "^Critical event at 50ms: n0's timer.*\n  Reruns from here fail 20 times in 20, .* likely from 50ms on$", why.Says)
+	require.Regexp(t, "^Critical event at 50ms: n0's timer.*\n  Reruns from here fail 20 times in 20, .*; from 50ms on, at least half do$", why.Says)
 	for _, o := range why.Odds {
 		if o.Seconds < 0.05 {
 			require.LessOrEqual(t, o.Failed, 2)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -175,7 +176,7 @@ func (s *Shrunk) Story() string {
 	fmt.Fprintf(&b, "%s, seed %d: ", p.Scenario.Name, seed)
 	for _, v := range s.Outcome.Verdicts {
 		if scenario.Failed(v.Verdict) {
-			fmt.Fprintf(&b, "%v: %s: %s\n", v.Verdict, v.Name, v.Detail)
+			fmt.Fprintf(&b, "%v: %s: %s\n", v.Verdict, runs.CheckLabel(v.Name), v.Detail)
 		}
 	}
 	return b.String() + s.Minimized()
@@ -193,7 +194,7 @@ func (s *Shrunk) Minimized() string {
 	if s.Before.Operations > 0 {
 		b.WriteString(", " + reduction(s.Before.Operations, s.After.Operations, "operation"))
 	}
-	fmt.Fprintf(&b, " (%s of at most %s runs)\n", thousands(s.Runs), thousands(s.Most))
+	fmt.Fprintf(&b, ", in %s of at most %s runs\n", thousands(s.Runs), thousands(s.Most))
 	if sets := s.Settings(); len(sets) > 0 {
 		b.WriteString(spell.Filled("  with ", sets))
 	}
@@ -206,10 +207,16 @@ func (s *Shrunk) Minimized() string {
 	return b.String()
 }
 
-// reduction formats a count before and after shrinking: 24 faults → 1.
+// reduction formats a count before and after shrinking: "24 faults → 1", "1 fault (none removed)" or "no faults".
 func reduction(before, after int, noun string) string {
 	if before != 1 {
 		noun += "s"
+	}
+	switch {
+	case before == 0 && after == 0:
+		return "no " + noun
+	case before == after:
+		return thousands(before) + " " + noun + " (none removed)"
 	}
 	return thousands(before) + " " + noun + " → " + thousands(after)
 }

@@ -13,11 +13,11 @@ import (
 
 // This file has the shrinking passes.
 
-// shortSummary is the number of summary lines at which further random retries are not worth the time.
+// shortSummary is the length, in lines, of a failure summary that is too short to be worth more random retries.
 const shortSummary = 2
 
-// sooner ends the run earlier: at half the time of the failure, shortly after the failure, or at three quarters of its
-// length.
+// sooner tries to end the run earlier: at half the time of the failure, shortly after the failure, or at three quarters of
+// the run's length.
 func (s *search) sooner() {
 	ending := func(end sim.Time) change {
 		t := s.best.trial
@@ -114,7 +114,7 @@ func (s *search) fewerFaults(parts int) {
 	})
 }
 
-// plainer tries fewer nodes, and settings closer to the scenario's own.
+// plainer tries to reduce the number of nodes and to restore the scenario's own settings.
 func (s *search) plainer() {
 	for i := range s.best.Choices() {
 		var changes []change

@@ -49,7 +49,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 		w.Says, step = fmt.Sprintf("No critical event: reruns from the start, with new random choices, fail %d times in %d", c.odds[0].Failed, branches), 0
 	case step > 0:
 		w.Event = c.event(step)
-		w.Says = fmt.Sprintf("Critical event at %v: %s\n  Reruns from here fail %d times in %d, up from %d (%d from the start); the failure is likely from %v on",
+		w.Says = fmt.Sprintf("Critical event at %v: %s\n  Reruns from here fail %d times in %d, up from %d just before. From the start, %d fail; from %v on, at least half do",
 			c.odds[step].time(), w.Event, c.odds[step].Failed, branches, c.odds[step-1].Failed, c.odds[0].Failed, c.odds[c.likely()].time())
 	}
 	files, err := result.FigureFiles(c.figure(step), "likely")

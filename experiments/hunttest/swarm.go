@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -77,7 +78,7 @@ func keptPass(t testing.TB, s *scenario.Scenario) bool {
 		must(t, err)
 		for _, v := range o.Verdicts {
 			if v.Verdict >= sim.Violation || v.Name == r.Property && scenario.Failed(v.Verdict) {
-				t.Errorf("%s: %v: %s: %s", name, v.Verdict, v.Name, v.Detail)
+				t.Errorf("%s: %v: %s: %s", name, v.Verdict, runs.CheckLabel(v.Name), v.Detail)
 				pass = false
 			}
 		}

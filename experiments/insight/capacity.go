@@ -92,7 +92,7 @@ func (c *Capacity) Finding(system *services.System) string {
 			sizes = append(sizes, some(n, "instance")+" of "+oneLine(system.Services[s].Name))
 		}
 	}
-	lead := [...]string{"The", "Without faults, the", "With the faults that last to the end, the"}[c.Faults]
+	lead := [...]string{"The", "Without faults, the", "With the faults that are still active at the end, the"}[c.Faults]
 	holds := when(c.Hold > 0, ", where a request holds a worker for "+lasting(c.Hold)+when(c.Waits, ", mostly waiting for calls or the network"))
 	return fmt.Sprintf("%s bottleneck is %s%s. Headroom is %s: the load peaks at %s operations/s, and above %s/s %s%s.%s",
 		lead, oneLine(system.Services[c.Service].Name), holds, number(c.Headroom()), number(c.Peak), number(c.Rate), c.Limit,

@@ -75,7 +75,7 @@ func (c *analysis) causes() []int {
 	return causes
 }
 
-// causeIn returns the service that caused the failures at s in the last of the given periods.
+// causeIn returns the service that is the root cause of service s's failures in the last of the given periods.
 func (c *analysis) causeIn(s int, sofar []period) int {
 	p := &sofar[len(sofar)-1]
 	if calls := along(p, c.in[s]); 2*calls.Ended[services.BreakerOpen] > p.Services[s].Blamed {

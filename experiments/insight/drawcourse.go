@@ -30,7 +30,7 @@ type series func(*period) float64
 
 func (c *analysis) drawCourse(caption string) report.Figure {
 	t := timeline{c, newCanvas(pageWidth, "Timeline of the run", caption), c.events()}
-	t.legend(key{workFill, "working"}, key{othersFill, "waiting for calls"}, key{waitFill, "queued"}, key{goodFill, "good responses"},
+	t.legend(key{workFill, "working"}, key{othersFill, "waiting for calls"}, key{waitFill, "queued"}, key{goodFill, "successes"},
 		key{pale, "wasted or degraded"}, key{errorFill, "errors"}, key{faultFill, "fault or surge"})
 	shown := t.shown()
 	for _, s := range shown {

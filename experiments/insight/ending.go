@@ -27,7 +27,7 @@ func (c *analysis) ending() string {
 	if c.overloadedBefore() {
 		return "The system was already overloaded before " + c.clock(c.faults[0].Time) + ", so it has no normal state to recover to."
 	}
-	end := when(c.faultLasts(), ", though a fault lasts to the end") + "."
+	end := when(c.faultLasts(), ", though a fault is still active at the end") + "."
 	switch after, recovered := c.recovery(); {
 	case !recovered:
 		return c.stuck()
@@ -93,7 +93,7 @@ func (c *analysis) retryStorm(s int, p *period) bool {
 
 func (c *analysis) stormAt(s int, p *period) string {
 	now, other := &p.Services[s], c.culprit(s, p)
-	return fmt.Sprintf("with %s attempts per call, %s receives %s requests/s and serves %s%s, so its queue grows and the retries go on",
+	return fmt.Sprintf("with %s attempts per call, %s receives %s requests/s and serves %s%s, so its queue grows and the retries continue",
 		fixed(c.amplified(p)[s], 1), c.name(s), number(rate(now.Arrived, p)), number(rate(now.Served, p)),
 		when(other != s, " (its workers wait for "+c.name(other)+")"))
 }

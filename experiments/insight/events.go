@@ -50,8 +50,8 @@ func (c *analysis) events() []event {
 	return list
 }
 
-// beforeBreaker keeps cause before effect: if call failures opened a breaker within the same time window, it moves them
-// back to the time when the breaker opened.
+// beforeBreaker keeps the timeline in causal order. If call failures and the breaker that they opened fall in the same time
+// window, it dates the failures back to when the breaker opened.
 func (c *analysis) beforeBreaker(failures []event) []event {
 	for i, e := range failures {
 		from := c.moments[over(c.moments, e.at)-1].From
@@ -64,8 +64,9 @@ func (c *analysis) beforeBreaker(failures []event) []event {
 	return failures
 }
 
-// first returns an event for the first time window, if any, that shows a symptom. To rule out noise, the symptom must
-// also show in that window combined with the next two or, in a run without faults, with all later windows.
+// first returns an event for the first time window that shows a symptom, if there is one. To rule out noise, the symptom
+// must still show when that window is combined with the next two. In a run without faults, the window is combined with all
+// later ones instead.
 func (c *analysis) first(service int, symptom func(p *period, moment int) string) []event {
 	if len(c.faults) == 0 && c.batches != nil {
 		return nil

@@ -56,7 +56,7 @@ func (r *run) seen() string {
 	if due == 0 {
 		return fmt.Sprintf("No operation ended in the %s that were measured, and %d were in flight at the end.", lasting(length(&r.total)), r.Waiting.N)
 	}
-	s := fmt.Sprintf("Users got a good response to %s of %s", percent(per(ended.Good(), due)), some(due, "operation"))
+	s := fmt.Sprintf("Users got a successful response to %s of %s", percent(per(ended.Good(), due)), some(due, "operation"))
 	if n := ended[services.Degraded]; n > 0 {
 		s += fmt.Sprintf(" (%s were degraded)", percent(per(n, due)))
 	}
@@ -73,12 +73,12 @@ func (r *run) seen() string {
 	}
 	s += "the median took " + r.took(0.5) + ", the " + tail + " " + r.took(p)
 	if good := &r.total.Users.Good; good.N > 0 && (r.skewed(0.5) || r.skewed(p)) {
-		s += "; counting only good responses, " + lasting(good.Quantile(0.5)) + " and " + lasting(good.Quantile(p))
+		s += "; counting only successful responses, " + lasting(good.Quantile(0.5)) + " and " + lasting(good.Quantile(p))
 	}
 	return s + "."
 }
 
-// skewed reports whether failures move a latency quantile by more than a tenth.
+// skewed reports whether including failed operations changes a latency quantile by more than 10%.
 func (r *run) skewed(p float64) bool {
 	all, _ := r.waits.quantile(p)
 	good := r.total.Users.Good.Quantile(p)
@@ -139,7 +139,7 @@ func (r *run) undelivered() string {
 			parts = append(parts, r.name(s)+" dropped "+some(c.Dropped, "message"))
 		}
 		if c.Repeated > 0 {
-			parts = append(parts, r.name(s)+" repeated "+some(c.Repeated, "effect"))
+			parts = append(parts, r.name(s)+" applied "+some(c.Repeated, "duplicate side effect"))
 		}
 		if c.Undone > 0 {
 			parts = append(parts, r.name(s)+" lost "+some(c.Undone, "step")+" in "+some(c.Restarts, "restart"))

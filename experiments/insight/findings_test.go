@@ -23,7 +23,7 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 	all["leaf"] = system(constant(50*ms), services.Service{Name: "root", Async: true, Calls: calls(services.Call{To: "leaf", Each: true})},
 		services.Service{Name: "leaf", Instances: 5, Time: constant(ms)}).slow(4, 20)
 	for name, c := range map[string]struct{ says, not string }{
-		"calm":      {`good response to 100 %`, `Sequence of events|hang|recover|failure`},
+		"calm":      {`successful response to 100 %`, `Sequence of events|hang|recover|failure`},
 		"slow":      {`originated at db; most surfaced at web.*db runs out.*app runs out of workers \(waiting for db\).*users see errors.*back to normal`, `hang`},
 		"dead":      {`\(crashed\) originated at db.*still active`, `calls to (app|web)|never recovers`},
 		"guarded":   {`db crashes.*calls to db fail.*opens its breaker.*degraded.*closes its breaker`, `see errors`},
@@ -52,6 +52,6 @@ func ExampleFindings() {
 		fmt.Println(sentence)
 	}
 	// Output:
-	// Users got a good response to 100 % of 3999 operations; the median took 4 ms, the 99th percentile 4 ms.
+	// Users got a successful response to 100 % of 3999 operations; the median took 4 ms, the 99th percentile 4 ms.
 	// The 5 slowest completed operations took up to 4 ms: 100 % working at db.
 }

@@ -43,7 +43,7 @@ func (r *run) hanging() string {
 	for _, h := range r.hungCalls() {
 		parts = append(parts, fmt.Sprintf("at least %d from %s to %s, %s", h.n, r.name(r.Edges[h.edge].From), r.name(r.Edges[h.edge].To), h.why))
 	}
-	return when(parts != nil, "Calls without a timeout hang at the end: "+listed(parts[:min(3, len(parts))])+".")
+	return when(parts != nil, "Calls without a timeout are still hanging at the end: "+listed(parts[:min(3, len(parts))])+".")
 }
 
 // stuckBreakers returns the edge of each breaker whose probe is hung.
@@ -63,7 +63,7 @@ func (r *run) stuckBreakers() (edges []int) {
 // flaps reports whether health checks have ejected some instance of a service more than once without a fault.
 func (r *run) flaps(s int) bool { return r.total.Services[s].Ejected > r.System.Services[s].Most() }
 
-// selfInflicted describes each breaker or health check that is itself causing harm, in one clause each.
+// selfInflicted returns one clause for each circuit breaker or health check that is making the outage worse.
 func (r *run) selfInflicted() (clauses []string) {
 	for _, e := range slices.Compact(slices.Sorted(slices.Values(r.stuckBreakers()))) {
 		clauses = append(clauses, fmt.Sprintf("the breaker from %s to %s stays half-open, because its probe has no timeout and got no response",

@@ -10,8 +10,8 @@ import (
 // Table returns one row per service, with its statistics after the warm-up.
 func Table(record *services.Record) *report.Grid {
 	r := read(record)
-	g := &report.Grid{Caption: "Per service: a request's mean time waiting for a worker, working, and in calls to other services"}
-	for _, name := range []string{"service", "served/s", "utilisation", "queue", "longest", "waiting", "working", "in calls", "p99", "errors", "mostly"} {
+	g := &report.Grid{Caption: "Per service: the mean time that a request spends queued, being worked on, and in calls to other services"}
+	for _, name := range []string{"service", "served/s", "utilization", "queue", "peak queue", "queued", "working", "in calls", "p99", "errors", "top error"} {
 		g.Columns = append(g.Columns, report.Column{Name: name, Numeric: name != "service" && name != "mostly"})
 	}
 	for s := range r.System.Services {

@@ -6,9 +6,9 @@ import (
 	"lightcone/protocols/services"
 )
 
-// worst divides the run into fifty parts and returns the part with the highest failure rate, counting a degraded
-// response as half a failure. Among parts within five percentage points of that rate, it picks the one with the most
-// requests in the system.
+// worst divides the run into fifty periods and returns the one with the highest failure rate, counting a degraded response
+// as half a failure. Periods within five percentage points of that rate are tied, and the tie goes to the period with the
+// most requests in the system.
 func (c *analysis) worst() *period {
 	parts := divide(c.moments[min(over(c.moments, c.total.From), len(c.moments)-1):], 50)
 	harm := func(i int) float64 {

@@ -36,15 +36,15 @@ vary:
   clients.workload.rate: [20/s, 40/s, 60/s, 80/s, 100/s]
 seeds: 15
 full: {seeds: 200}
-metrics: ["latency, mean", "db: utilisation"]
+metrics: ["latency, mean", "db: utilization"]
 plot:
   - {name: latency, title: Latency through a network of five queues, x: clients.workload.rate, y: "latency, mean"}
 expect: # 0.5 * 0.4 of the requests that leave front return to it, so a request visits it 1/(1 - 0.2) = 1.25 times
-  - {metric: "front: waiting", value: "1000 * mmc_wait(1.25 * rate, services.front.time, 1)"}
-  - {metric: "search: waiting", value: "1000 * mmc_wait(0.75 * rate, services.search.time, 2)"}
-  - {metric: "cart: waiting", value: "1000 * mmc_wait(0.5 * rate, services.cart.time, 1)"}
-  - {metric: "payment: waiting", value: "1000 * mmc_wait(0.25 * rate, services.payment.time, 3)"}
-  - {metric: "db: waiting", value: "1000 * mmc_wait(0.625 * rate, services.db.time, 1)"}
+  - {metric: "front: queueing time", value: "1000 * mmc_wait(1.25 * rate, services.front.time, 1)"}
+  - {metric: "search: queueing time", value: "1000 * mmc_wait(0.75 * rate, services.search.time, 2)"}
+  - {metric: "cart: queueing time", value: "1000 * mmc_wait(0.5 * rate, services.cart.time, 1)"}
+  - {metric: "payment: queueing time", value: "1000 * mmc_wait(0.25 * rate, services.payment.time, 3)"}
+  - {metric: "db: queueing time", value: "1000 * mmc_wait(0.625 * rate, services.db.time, 1)"}
   - metric: latency, mean
     value: >-
       1000 * (1.25 * mmc_stay(1.25 * rate, services.front.time, 1)

@@ -27,10 +27,10 @@ vary:
   services.master.calls[mapper].times: [5, 20, 50, 100]
 seeds: 15
 full: {seeds: 200}
-metrics: ["latency, mean", "mapper: work in vain"]
+metrics: ["latency, mean", "mapper: wasted work"]
 plot:
   - {name: completion, title: Job completion time by number of tasks, x: "services.master.calls[mapper].times", y: "latency, mean", by: copies}
 expect: # the last task ends after 10 s with no straggler, after 22 s if copies rescue the stragglers, and otherwise after 100 s
   - {metric: "latency, mean", where: {copies: none}, value: 1000 * (5 + 10 + 90 * (1 - 0.98^times))}
   - {metric: "latency, mean", where: {copies: speculative}, value: 1000 * (5 + 10 + 12 * (1 - 0.98^times) + 78 * (1 - (1 - 0.02^2)^times))}
-  - {metric: "mapper: work in vain", where: {copies: speculative}, value: 0.02/1.02}
+  - {metric: "mapper: wasted work", where: {copies: speculative}, value: 0.02/1.02}

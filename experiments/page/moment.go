@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -77,7 +78,7 @@ func failure(o *scenario.Outcome) string {
 	if v.Name == "" {
 		return ""
 	}
-	return fmt.Sprintf("“%s” does not pass (%v): %s.", v.Name, v.Verdict, document.Shorten(v.Detail, 300))
+	return fmt.Sprintf("The check “%s” failed (%v): %s.", runs.CheckLabel(v.Name), v.Verdict, document.Shorten(v.Detail, 300))
 }
 
 // lately describes the last faults and repairs up to the given time.

@@ -22,15 +22,15 @@ vary:
   clients.workload.rate: [20/s, 40/s, 60/s, 80/s]
 seeds: 15
 full: {seeds: 30, duration: 2000s}
-metrics: ["server: waiting", error rate, "server: latency, 99th percentile"]
+metrics: ["server: queueing time", error rate, "server: latency, 99th percentile"]
 plot:
-  - {name: waiting, title: Waiting time at a capacity of 100 requests per second, x: clients.workload.rate, y: "server: waiting", by: model}
+  - {name: waiting, title: Waiting time at a capacity of 100 requests per second, x: clients.workload.rate, y: "server: queueing time", by: model}
   - {name: tail, title: 99th percentile of the time in the system, x: clients.workload.rate, y: "server: latency, 99th percentile", by: model}
 expect:
-  - {metric: "server: waiting", where: {model: M/M/1}, value: "1000 * mmc_wait(rate, services.server.time, 1)"}
-  - {metric: "server: waiting", where: {model: M/M/4}, value: "1000 * mmc_wait(rate, services.server.time, 4)"}
-  - {metric: "server: waiting", where: {model: M/M/1/5}, value: "1000 * mmc_wait(rate, services.server.time, 1, 4)"}
-  - {metric: "server: waiting", where: {model: M/G/1}, value: "1000 * mg1_wait(rate, services.server.time)"}
+  - {metric: "server: queueing time", where: {model: M/M/1}, value: "1000 * mmc_wait(rate, services.server.time, 1)"}
+  - {metric: "server: queueing time", where: {model: M/M/4}, value: "1000 * mmc_wait(rate, services.server.time, 4)"}
+  - {metric: "server: queueing time", where: {model: M/M/1/5}, value: "1000 * mmc_wait(rate, services.server.time, 1, 4)"}
+  - {metric: "server: queueing time", where: {model: M/G/1}, value: "1000 * mg1_wait(rate, services.server.time)"}
   - {metric: error rate, where: {model: M/M/1/5}, value: "mmc_loss(rate, services.server.time, 1, 4)"}
   - {metric: "server: latency, 99th percentile", where: {model: M/M/1}, value: "1000 * mmc_quantile(0.99, rate, services.server.time, 1)"}
   - {metric: "server: latency, 99th percentile", where: {model: M/M/4}, value: "1000 * mmc_quantile(0.99, rate, services.server.time, 4)"}

@@ -129,7 +129,7 @@ func expectedOf(m consensus.FirstElection, point, runs int) []grid.Expectation {
 		}
 	}
 	expect := func(measure, statistic string, expected, err float64) grid.Expectation {
-		return grid.Expectation{Measure: measure, Statistic: statistic, Expected: expected, Error: err, Source: "a model of the first election, by itself"}
+		return grid.Expectation{Measure: measure, Statistic: statistic, Expected: expected, Error: err, Source: "an independent model of the first election"}
 	}
 	share := func(measure string, k int) grid.Expectation {
 		p := float64(k) / float64(runs)

@@ -51,7 +51,7 @@ vary:
       2s: {"faults[0].for": 2s, "faults[1].for": 2s, "faults[2].for": 2s, "faults[3].for": 2s, "faults[4].for": 2s}
       5s: {}
       8s: {"faults[0].for": 8s, "faults[1].for": 8s, "faults[2].for": 8s, "faults[3].for": 8s, "faults[4].for": 8s}
-metrics: [availability, "latency, median", "latency, 99th percentile", leaders elected, time without a leader, time with a deposed leader beside the new one, attempts per operation]
+metrics: [availability, "latency, median", "latency, 99th percentile", leaders elected, time without a leader, time with both an old and a new leader, attempts per operation]
 baseline: {cut: never}
 expect: # each of five partitions isolates a fifth of the clients, whose operations fail if their deadline passes before it heals
   - {metric: availability, at-most: 1-(5-3)/60, where: {cut: 5s}}

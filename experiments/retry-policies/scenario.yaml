@@ -29,9 +29,9 @@ vary:
       breaker: {"services.api.calls[db].breaker": {open: 1s}}
 seeds: 15
 full: {seeds: 200}
-metrics: [recovered, load amplification, time to recover, operations that failed]
+metrics: [recovered, load amplification, time to recover, failed operations]
 plot:
-  - {name: lost, title: Requests that fail because of five slow seconds, x: policy, y: operations that failed}
+  - {name: lost, title: Requests that fail because of five slow seconds, x: policy, y: failed operations}
   - {name: amplification, title: Attempts per call, x: policy, y: load amplification}
 expect:
   - metric: recovered # true if the database can serve the load that arrives while every attempt times out
@@ -43,9 +43,9 @@ expect:
   # Fluid model: the queue grows by 60 - 10 per second and shrinks by 100 - 60. Requests fail while it is above 50.
   - {metric: time to recover, where: {policy: no retry}, value: 5 * (60 - 10) / (100 - 60), within: 10%}
   - {metric: time to recover, where: {policy: budget}, value: (5 * (60 - 10) + 4) / (100 - 60), within: 10%}
-  - {metric: operations that failed, where: {policy: no retry}, value: 60 * (4.9 + (5 * (60 - 10) - 50) / (100 - 60))}
-  - {metric: operations that failed, where: {policy: budget}, value: 60 * (4.9 + (5 * (60 - 10) + 4 - 50) / (100 - 60))}
-  - {metric: operations that failed, where: {policy: at once}, value: 60 * (duration - 10.1 - 4 * 0.5)}
-  - {metric: operations that failed, where: {policy: back-off}, value: 60 * (duration - 10.1 - 4 * 0.5 - 1.4)}
-  - {metric: operations that failed, where: {policy: jitter}, value: 60 * (duration - 10.1 - 4 * 0.5 - 1.4/2)}
-  - {metric: operations that failed, where: {policy: breaker}, at-most: 60 * (5 + 1 + 0.5)}
+  - {metric: failed operations, where: {policy: no retry}, value: 60 * (4.9 + (5 * (60 - 10) - 50) / (100 - 60))}
+  - {metric: failed operations, where: {policy: budget}, value: 60 * (4.9 + (5 * (60 - 10) + 4 - 50) / (100 - 60))}
+  - {metric: failed operations, where: {policy: at once}, value: 60 * (duration - 10.1 - 4 * 0.5)}
+  - {metric: failed operations, where: {policy: back-off}, value: 60 * (duration - 10.1 - 4 * 0.5 - 1.4)}
+  - {metric: failed operations, where: {policy: jitter}, value: 60 * (duration - 10.1 - 4 * 0.5 - 1.4/2)}
+  - {metric: failed operations, where: {policy: breaker}, at-most: 60 * (5 + 1 + 0.5)}

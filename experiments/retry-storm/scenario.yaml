@@ -24,7 +24,7 @@ clients:
     mix: {get: 1}
 faults:
   - {kind: pause, node: 0, at: 20s, for: 8s}
-checks: [the queue keeps its bound, no worker idles while a request waits, every request is accounted for, a request waits]
+checks: [the queue stays within its limit, no worker idles while a request waits, every request is accounted for, a request waits]
 
 vary:
   outage:
@@ -43,12 +43,12 @@ vary:
       newest first: {params.discipline: lifo}
 seeds: 10
 full: {seeds: 1000}
-metrics: [recovered, time to recover, served after the outage, peak load, attempts per operation after the outage, work in vain]
+metrics: [recovered, time to recover, success rate after the outage, peak load, attempts per operation after the outage, wasted work]
 baseline: {policy: at once}
 plot:
   - {name: recovered, title: Runs that recover within 70 s, x: policy, y: recovered, by: outage, kind: bars, statistic: share}
   - {name: recovery, title: Recovery time after the outage, x: policy, y: time to recover, by: outage, kind: bars}
-  - {name: served, title: Goodput in the 70 s after the outage, x: policy, y: served after the outage, by: outage, kind: bars}
+  - {name: served, title: Goodput in the 70 s after the outage, x: policy, y: success rate after the outage, by: outage, kind: bars}
 
 expect:
   - {metric: recovered, value: 0, where: {outage: stall, policy: at once}}
@@ -61,10 +61,10 @@ expect:
   - {metric: recovered, value: 1, where: {outage: stall, policy: newest first}}
   - {metric: attempts per operation after the outage, value: 4, within: 1%, where: {outage: stall, policy: at once}}
   - {metric: attempts per operation after the outage, value: 1, where: {outage: stall, policy: no retry}}
-  - {metric: served after the outage, value: 0, where: {outage: stall, policy: at once}}
-  - {metric: served after the outage, at-least: 0.95, where: {outage: stall, policy: deadlines}}
-  - {metric: served after the outage, at-least: 0.95, where: {outage: stall, policy: short queue}}
-  - {metric: served after the outage, at-least: 0.95, where: {outage: stall, policy: newest first}}
+  - {metric: success rate after the outage, value: 0, where: {outage: stall, policy: at once}}
+  - {metric: success rate after the outage, at-least: 0.95, where: {outage: stall, policy: deadlines}}
+  - {metric: success rate after the outage, at-least: 0.95, where: {outage: stall, policy: short queue}}
+  - {metric: success rate after the outage, at-least: 0.95, where: {outage: stall, policy: newest first}}
   - {metric: recovered, value: 1, where: {outage: crash, policy: no retry}}
   - {metric: recovered, value: 1, where: {outage: crash, policy: budget}}
   - {metric: recovered, value: 1, where: {outage: crash, policy: deadlines}}

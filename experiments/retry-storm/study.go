@@ -52,7 +52,7 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 		return nil, nil
 	}
 	t := f.Recovery()
-	return []grid.Expectation{{Measure: "time to recover", Expected: t, Within: math.Ceil(50/t) / 100, Source: "a fluid, to half a second"}}, nil
+	return []grid.Expectation{{Measure: "time to recover", Expected: t, Within: math.Ceil(50/t) / 100, Source: "a fluid model, within half a second"}}, nil
 }
 
 // draw plots the load and goodput at each point, with one panel per level of the last factor and one figure per

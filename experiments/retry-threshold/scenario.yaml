@@ -22,7 +22,7 @@ clients:
     mix: {get: 1}
 faults:
   - {kind: pause, node: 0, at: 10s, for: 8s}
-checks: [the queue keeps its bound, no worker idles while a request waits, every request is accounted for, a request waits]
+checks: [the queue stays within its limit, no worker idles while a request waits, every request is accounted for, a request waits]
 
 vary:
   clients.retry.attempts: [1, 2, 3, 4]

@@ -74,7 +74,7 @@ func Compare(first, second *Table) (*Comparison, error) {
 	return c, nil
 }
 
-// difference compares by pairs if enough seeds are shared, and unpaired otherwise.
+// difference uses a paired comparison if the sweeps share enough seeds, and an unpaired one otherwise.
 func difference(a, b sample) Difference {
 	if n := len(common(a.seeds, b.seeds)); n >= 2 && 2*n >= min(len(a.seeds), len(b.seeds)) {
 		return paired(a, b)

@@ -254,7 +254,8 @@ func significance(e Estimate, degrees, constant float64) float64 {
 	return mathext.RegIncBeta(degrees/2, 0.5, degrees/(t*t+degrees))
 }
 
-// apart returns the probability that n values all lie above, or all below, m other values from the same distribution.
+// apart returns the probability that n values all lie above, or all below, m other values if both groups come from the same
+// distribution.
 func apart(n, m int) float64 {
 	all, _ := math.Lgamma(float64(n + m + 1))
 	first, _ := math.Lgamma(float64(n + 1))

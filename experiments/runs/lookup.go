@@ -56,7 +56,7 @@ func factorNames(fs []Factor) []names {
 func measureNames(ms []Measure) []names {
 	var list []names
 	for _, m := range ms {
-		list = append(list, names{m.Name, header(m.Name, m.Unit), MetricLabel(m.Name), MetricID(m.Name), longMetricID(m.Name)})
+		list = append(list, names{m.Name, header(m.Name, m.Unit), MetricLabel(m.Name), header(MetricLabel(m.Name), m.Unit), MetricID(m.Name), longMetricID(m.Name)})
 	}
 	return list
 }
@@ -79,7 +79,7 @@ func lookup(what, name string, columns []names) (int, error) {
 			return found[0], nil
 		}
 		if len(found) > 1 {
-			return 0, fmt.Errorf("%s is %q, want one of %s, which all are called so", what, name, list(columns, found))
+			return 0, fmt.Errorf("%s is %q, want one of %s, since they all have that name", what, name, list(columns, found))
 		}
 	}
 	return 0, fmt.Errorf("%s is %q, want %s", what, name, wanted(name, columns))
@@ -89,7 +89,7 @@ func wanted(name string, columns []names) string {
 	var full, every []string
 	var all []int
 	for i, c := range columns {
-		full, every, all = append(full, c[0]), append(every, c...), append(all, i)
+		full, every, all = append(full, MetricLabel(c[0])), append(every, c...), append(all, i)
 	}
 	switch len(full) {
 	case 0:
@@ -117,7 +117,7 @@ func list(columns []names, which []int) string {
 		if k > 0 {
 			b.WriteString("; ")
 		}
-		b.WriteString(columns[i][0])
+		b.WriteString(MetricLabel(columns[i][0]))
 	}
 	return b.String()
 }

@@ -23,7 +23,7 @@ func TestColumnsAreFoundByWhatPeopleCallThem(t *testing.T) {
 	require.Equal(t, 3, m)
 
 	_, err = table.Factor("retry")
-	require.ErrorContains(t, err, `factor is "retry", want one of params.retry; clients.retry, which all are called so`)
+	require.ErrorContains(t, err, `factor is "retry", want one of params.retry; clients.retry, since they all have that name`)
 	_, err = table.Factor("polcy")
 	require.ErrorContains(t, err, `factor is "polcy", want one of params.retry; policy; network.loss; clients.retry; lost; nearest is policy`)
 	_, err = table.Measure("pings per ruond")

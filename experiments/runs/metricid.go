@@ -8,19 +8,6 @@ import (
 	"unicode"
 )
 
-// metricLabels maps released metric names to the plainer labels that are printed. JSON and CSV keep the released names.
-var metricLabels = map[string]string{
-	"operations under way at the end":   "operations pending at the end",
-	"availability, of those that ended": "availability of completed operations",
-	"utilisation":                       "utilization",
-	"work in vain":                      "wasted work",
-	"calls in vain":                     "wasted calls",
-	"elections stood for":               "elections started",
-	"rumour told per node":              "rumor messages per node",
-	"of one mind":                       "lieutenants that agree",
-	"requests thrown away":              "requests expired",
-}
-
 // metricIDs lists the ids that the rule in MetricID does not produce, by released metric name.
 var metricIDs = map[string]string{
 	"operations that succeeded":                "operations_ok",
@@ -39,27 +26,17 @@ var metricIDs = map[string]string{
 	"hold time at the bottleneck":              "hold_time",
 	"writes acknowledged by a stale primary":   "stale_primary_writes",
 	"attempts per operation after the outage":  "attempts_after_outage",
+	"utilisation":                              "utilization",
+	"work in vain":                             "wasted_work",
+	"calls in vain":                            "wasted_calls",
+	"elections stood for":                      "elections_started",
+	"rumour told per node":                     "rumor_messages_per_node",
+	"of one mind":                              "lieutenants_agree",
+	"requests thrown away":                     "requests_expired",
 }
 
-// idWords maps the words of a metric's label to their form in its id. Words that map to "" are dropped.
+// idWords maps the words of a metric's name to their form in its id. Words that map to "" are dropped.
 var idWords = map[string]string{"a": "", "an": "", "the": "", "that": "", "is": "", "were": "", "median": "p50", "maximum": "max", "minimum": "min"}
-
-// splitService splits the name of a service's metric, "db: arrivals", into the service and the rest. Other names have no service.
-func splitService(name string) (service, metric string) {
-	if i := strings.LastIndex(name, ": "); i > 0 {
-		return name[:i], name[i+2:]
-	}
-	return "", name
-}
-
-// MetricLabel returns the label under which a metric is printed. For most metrics that is the name itself.
-func MetricLabel(name string) string {
-	_, metric := splitService(name)
-	if label, ok := metricLabels[metric]; ok {
-		return strings.TrimSuffix(name, metric) + label
-	}
-	return name
-}
 
 // MetricID returns a short form of a metric's name that is easy to type: its words in lower case, joined by underscores, without
 // articles and with percentiles abbreviated. For example, "latency, 99th percentile" is latency_p99. A service's metric starts with
@@ -70,7 +47,7 @@ func MetricID(name string) string {
 	service, metric := splitService(name)
 	id, ok := metricIDs[metric]
 	if !ok {
-		id = snakeCase(abbreviated(words(MetricLabel(metric))))
+		id = snakeCase(abbreviated(words(metric)))
 	}
 	if service != "" {
 		return snakeCase(words(service)) + "." + id

@@ -59,7 +59,7 @@ func NewCatalog(protocols []declare.Protocol, studies []Study) (*Catalog, error)
 
 var plural = map[string]string{"protocol": "protocols", "study": "studies"}
 
-// named matches the names that can be used on a command line.
+// named matches names that are safe to use on a command line.
 var named = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*$`)
 
 // from describes a catalog entry for an error about its name: its About text, and the package of its type if it has

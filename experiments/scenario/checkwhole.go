@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/runs"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim/check"
@@ -120,10 +121,12 @@ func (c *checker) selection() {
 	if c.system != nil {
 		names = append(c.system.Checks(), CheckTiming, CheckRecord)
 	}
-	for i, name := range c.Checks {
+	for i, ref := range c.Checks {
+		name := runs.CheckNamed(ref, names)
+		c.Checks[i] = name
 		switch {
 		case !slices.Contains(names, name):
-			c.bad(document.Element("$.checks", i), "", document.OneOf(name, names))
+			c.bad(document.Element("$.checks", i), "", document.OneOf(name, runs.CheckLabels(names)))
 		case c.Clients == nil && isHistoryCheck(name):
 			c.bad(document.Element("$.checks", i), name+" without clients", "clients whose history is checked")
 		}
@@ -133,7 +136,7 @@ func (c *checker) selection() {
 	}
 }
 
-// unknownBug reports a params.bug that the protocol does not declare, and whatever else Build has found wrong.
+// unknownBug reports a params.bug that the protocol does not declare, along with any other errors from Build.
 func (c *checker) unknownBug(entry declare.Protocol, bug string, err error) {
 	want := "no bug: " + entry.Name + " declares none (list them in declare.Protocol.Bugs)"
 	if len(entry.Bugs) > 0 {
@@ -180,7 +183,7 @@ func (c *checker) regionAt(i int) (*document.Value, string) {
 	return c.document.Follow(path), path
 }
 
-// withoutSystem reports the keys that only a scenario of services has.
+// withoutSystem reports an error for each key that is valid only in a scenario with services.
 func (c *checker) withoutSystem() {
 	if c.system != nil {
 		return

@@ -14,7 +14,7 @@ type Clients struct {
 	Deadline  document.Duration `yaml:"deadline" jsonschema_description:"how long a client waits for an operation over all attempts, after which its outcome is unknown; default: forever"`
 	Retry     *Retry            `yaml:"retry" jsonschema_description:"retry policy; default: no retries"`
 	Hedge     document.Duration `yaml:"hedge" jsonschema_description:"send the request to a second server if the first has not responded within this time (writes only with tokens); default: never"`
-	Near      bool              `yaml:"near" jsonschema_description:"use only the servers in the client's region, if it has any, and the leader that they name; default: all servers"`
+	Near      bool              `yaml:"near" jsonschema_description:"contact only the servers in the client's region, if it has any, and follow their redirects to the leader; default: all servers"`
 	Lanes     int               `yaml:"lanes" jsonschema:"minimum=1" jsonschema_description:"maximum number of operations in flight per client, each in its own session; further operations wait; default: no limit"`
 	Tokens    bool              `yaml:"tokens" jsonschema_description:"register a session and send an idempotency token with every operation, so that servers execute it once"`
 	Repeat    bool              `yaml:"repeat" jsonschema_description:"retry a write even without a token, so that it may take effect more than once; by default, a write whose first attempt may have taken effect ends as unknown"`
@@ -22,7 +22,7 @@ type Clients struct {
 	Sticky    bool              `yaml:"sticky" jsonschema_description:"keep using the server that responded last; default: a random server"`
 	Workload  Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
 	Trace     string            `yaml:"trace" jsonschema_description:"recorded requests, replayed at their times in an open loop: a CSV file next to the scenario, or inline CSV. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Each row is one request, so a load curve is rejected. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
-	Zero      *document.Moment  `yaml:"zero" jsonschema_description:"if the file in 'trace' has dates or Unix seconds: the time that corresponds to the start of the run, such as 2026-01-05 10:00:00"`
+	Zero      *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
 
 	To     string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
 	Surges []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`

@@ -9,7 +9,8 @@ import (
 // role returns the NodeRef that stands for a fault's i-th role.
 func role(i int) document.NodeRef { return -1 - document.NodeRef(i) }
 
-// cast checks that a fault's target at a path is an existing node or one of the protocol's roles, and numbers the role.
+// cast checks that the fault target at a path is an existing node or one of the protocol's roles. It assigns an index to a
+// role.
 func (c *checker) cast(f *Fault, n *document.NodeRef, path string) {
 	if *n >= 0 {
 		c.node(int(*n), path)

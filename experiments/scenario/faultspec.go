@@ -18,7 +18,7 @@ type Fault struct {
 	Nodes  []document.NodeRef  `yaml:"nodes" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"target nodes; a random fault defaults to all servers. For a partition: one side; the other side is the remaining servers and, if this side includes clients, the remaining clients"`
 	From   []document.NodeRef  `yaml:"from" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"partition: one side, if the two sides do not cover all nodes; disturb: the senders on the affected links (default: all)"`
 	To     []document.NodeRef  `yaml:"to" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"partition: the other side; disturb: the receivers on the affected links (default: all)"`
-	Shapes []string            `yaml:"shapes" jsonschema:"minItems=1,enum=halves,enum=split,enum=one,enum=one-way,enum=bridge" jsonschema_description:"random partition: ways to divide the nodes, each as likely as the number of times it is listed; default: halves"`
+	Shapes []string            `yaml:"shapes" jsonschema:"minItems=1,enum=halves,enum=split,enum=one,enum=one-way,enum=bridge" jsonschema_description:"random partition: ways to divide the nodes; list a shape several times to make it more likely; default: halves"`
 	OneWay bool                `yaml:"one-way" jsonschema_description:"partition, disturb: affect only messages from the first side to the second"`
 	Name   string              `yaml:"name" jsonschema:"pattern=^[a-z0-9-]+$,maxLength=40" jsonschema_description:"partition, disturb: a name for the fault; heal: the fault to end. A heal without a name ends all ongoing faults except crashes and pauses"`
 	By     *document.SignedLaw `yaml:"by" jsonschema_description:"wall-step, clock-step: size of the step, or its distribution; a negative wall-step goes backward"`
@@ -29,7 +29,7 @@ type Fault struct {
 	Down   *document.Law       `yaml:"down" jsonschema_description:"random fault: time to repair"`
 	Crews  int                 `yaml:"crews" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"random fault: number of nodes that can be under repair at once; others queue, and their repair time starts when a crew is free; default: one crew per node"`
 	Trace  string              `yaml:"trace" jsonschema_description:"recorded outages: a CSV file next to the scenario, or inline CSV, with the columns node, from and to, or node, down and up"`
-	Zero   *document.Moment    `yaml:"zero" jsonschema_description:"if the file in 'trace' has dates or Unix seconds: the time that corresponds to the start of the run, such as 2026-01-05 10:00:00"`
+	Zero   *document.Moment    `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
 
 	P          document.Probability `yaml:"p" jsonschema_description:"omit-send, omit-receive: probability that a message is omitted; lose-writes, tear-writes: probability that a write is affected"`
 	Max        int                  `yaml:"max" jsonschema:"minimum=1" jsonschema_description:"omit-send, omit-receive, lose-writes, tear-writes: maximum number of messages or writes affected; default: no limit"`
@@ -142,7 +142,7 @@ func (d *Domains) tree(nodes int) fault.Tree {
 
 // FaultBudget limits the number of simultaneous faults.
 type FaultBudget struct {
-	F      int                `yaml:"f" jsonschema:"required,minimum=1" jsonschema_description:"maximum number of faulty nodes at once, each counted once however many faults it has; a fault that would exceed this is skipped"`
+	F      int                `yaml:"f" jsonschema:"required,minimum=1" jsonschema_description:"maximum number of nodes that are faulty at the same time; a node with several faults counts once, and a fault that would exceed the limit is skipped"`
 	Of     string             `yaml:"of" jsonschema:"enum=any,enum=stopped" jsonschema_description:"which faults count; any: all of them (crashed, paused, on the smaller side of a partition, and so on); stopped: only crashes and pauses; default: any"`
 	Settle document.Duration  `yaml:"settle" jsonschema_description:"how long a node still counts as faulty after its fault ends; default: 0s"`
 	Healed *document.Duration `yaml:"healed" jsonschema_description:"time at which all faults end for good; default: faults continue to the end of the run"`

@@ -3,9 +3,11 @@ package scenario
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"sort"
 
+	"lightcone/experiments/runs"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -55,7 +57,7 @@ func (t *Tracing) shape(p *trace.Options) {
 func (o *Outcome) failed(progress *meter.Progress) *trace.Focus {
 	for _, r := range o.Result.Properties {
 		if r.Verdict == sim.Violation {
-			return trace.At(r.Time, r.Event, r.Name+" is violated: "+r.Detail)
+			return trace.At(r.Time, r.Event, fmt.Sprintf("%q is violated: %s", runs.CheckLabel(r.Name), r.Detail))
 		}
 	}
 	var e *sim.Error
@@ -84,7 +86,7 @@ func (o *Outcome) FellAt() sim.Time {
 // seen locates the operations of a counterexample. If it has none, as when replicas disagree, the location is the end
 // of the run.
 func (o *Outcome) seen(w counterexample) *trace.Focus {
-	sentence := w.check + " is violated"
+	sentence := runs.CheckLabel(w.check) + " is violated"
 	for _, v := range o.Verdicts {
 		if v.Name == w.check {
 			sentence += ": " + v.Detail

@@ -81,9 +81,9 @@ func widen(list []result.Measure, latencies measure.Dependence) {
 	}
 }
 
-// patience returns the clients' timeout for one attempt, or their deadline if that is shorter. An operation that is
-// pending for longer at the end of the run counts against availability, and so does the waiting time of a slower
-// response.
+// patience returns the clients' timeout for one attempt, or their deadline if that is shorter. An operation counts against
+// availability if it has been pending for longer than this when the run ends. Time spent waiting for a response that takes
+// longer counts as downtime.
 func (p *Plan) patience() time.Duration {
 	c := p.Scenario.Clients
 	if c.Deadline > 0 {

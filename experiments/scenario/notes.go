@@ -160,8 +160,8 @@ func (o *Outcome) from() string {
 	return fmt.Sprintf("availability is measured from %v on, since until then the nodes had never all been up at once (availability.warm-up)", o.Served.From)
 }
 
-// slowAnswers returns an explanation if the share of the time in which clients were served is much lower than the share
-// of operations that succeeded.
+// slowAnswers returns an explanatory note if the uptime seen by clients is much lower than the success rate of their
+// operations.
 func (o *Outcome) slowAnswers() string {
 	value := func(name string) float64 {
 		if i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return m.Name == name }); i >= 0 {
@@ -180,15 +180,15 @@ func (o *Outcome) slowAnswers() string {
 			slow++
 		}
 	}
-	why := "an operation without a response counts once, however long its client waited"
+	why := "an unanswered operation counts as one failure, however long its client waited"
 	if slow > 0 {
 		why = fmt.Sprintf("%s took longer than the clients' timeout of %v to succeed, and that waiting counts as not served", document.Counting(slow, "operation"), patience)
 	}
 	return fmt.Sprintf("%.1f %% of operations succeeded, but clients were served for %.1f %% of the time: %s", 100*available, 100*served, why)
 }
 
-// waiting returns a note on how operations that are pending at the end are counted. There is a note if they form a
-// backlog, or if they have waited longer than responses take but not long enough to count as unanswered.
+// waiting returns a note that explains how operations pending at the end are counted. It returns one only if they form a
+// backlog, or if they have waited unusually long but do not count as unanswered yet.
 func (o *Outcome) waiting() string {
 	if len(o.waits) == 0 {
 		return ""
@@ -210,6 +210,6 @@ func (o *Outcome) waiting() string {
 		document.Counting(n, "operation"), longest.Round(time.Millisecond), patience)
 }
 
-// caveat is a caveat on the verdicts of a run. kind identifies it across runs, and text may add numbers that differ
-// between them.
+// caveat is a warning that qualifies a run's verdicts. The field kind is the same across runs; text may add numbers specific
+// to one run.
 type caveat struct{ kind, text string }

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/models/network"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -161,17 +162,19 @@ func (c *checker) until(in declare.Instance) {
 	if !c.has("until") {
 		return
 	}
-	var names []string
+	var goals, invariants []string
 	for _, p := range slices.Concat(in.Properties, in.Moments) {
-		if p.Name == c.Until && p.Mode == sim.Always {
-			c.bad("$.until", "", "a property that becomes true at some point; this one is an invariant")
-			return
-		}
-		if p.Mode != sim.Always {
-			names = append(names, p.Name)
+		if p.Mode == sim.Always {
+			invariants = append(invariants, p.Name)
+		} else {
+			goals = append(goals, p.Name)
 		}
 	}
-	if !slices.Contains(names, c.Until) {
-		c.bad("$.until", "", document.OneOf(c.Until, names))
+	c.Until = runs.CheckNamed(c.Until, slices.Concat(goals, invariants))
+	switch {
+	case slices.Contains(invariants, c.Until):
+		c.bad("$.until", "", "a property that becomes true at some point; this one is an invariant")
+	case !slices.Contains(goals, c.Until):
+		c.bad("$.until", "", document.OneOf(c.Until, runs.CheckLabels(goals)))
 	}
 }

@@ -53,8 +53,8 @@ func (p *Plan) unsent(end sim.View, issued int) int {
 	return max(0, due-issued)
 }
 
-// missed returns one caveat for each role that a fault waited for and no node took. Its kind omits the time, which may
-// differ between seeds.
+// missed returns a caveat for each role that a fault targets but that no node ever took. The caveat's kind omits the
+// time, which may differ between seeds.
 func (o *Outcome) missed() (list []caveat) {
 	aimed := map[string]fault.Plan{}
 	for _, e := range o.Plan.Faults {

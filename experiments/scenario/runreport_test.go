@@ -35,12 +35,12 @@ func TestARunReportsWhatItCameTo(t *testing.T) {
 		texts[f.Name] = string(f.Data)
 	}
 	for _, want := range []string{
-		"<h1>reported, seed 7: pass</h1>", "Does &lt;this&gt; &amp; &#34;that&#34; get through?", "all rounds are played",
+		"<h1>reported, seed 7: pass</h1>", "Does &lt;this&gt; &amp; &#34;that&#34; get through?", "all rounds complete",
 		"pings per round", "pause n1", "With network.loss=0.1.", "loss: 0.2}", Hex(o.Result.Digest), "lightcone replay repro.json", "<svg ",
 	} {
 		require.Contains(t, texts["report.html"], want)
 	}
-	for _, want := range []string{"# reported, seed 7: pass", "| all rounds are played | ✓ pass |", "](trace.svg)", "digest | " + Hex(o.Result.Digest)} {
+	for _, want := range []string{"# reported, seed 7: pass", "| all rounds complete | ✓ pass |", "](trace.svg)", "digest | " + Hex(o.Result.Digest)} {
 		require.Contains(t, texts["report.md"], want)
 	}
 	require.Contains(t, texts["summary.json"], `"report.html"`)

@@ -41,7 +41,7 @@ type Scenario struct {
 	Domains      *Domains          `yaml:"domains" jsonschema_description:"failure domains, such as zones and racks, and how they fail; default: none"`
 	Budget       *FaultBudget      `yaml:"budget" jsonschema_description:"limit on simultaneous faults, and the time at which all faults end; default: no limit"`
 	Limits       Limits            `yaml:"limits" jsonschema_description:"limits that end the run with the verdict 'limit reached'"`
-	Checks       []string          `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); record (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises"`
+	Checks       []string          `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); trace integrity (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises"`
 	Availability *Availability     `yaml:"availability" jsonschema_description:"how to measure the availability of the service; default: not measured"`
 	Trace        Tracing           `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
 
@@ -111,7 +111,7 @@ type Account struct {
 
 // Network is the network model. Omitted fields have no effect.
 type Network struct {
-	Timing    *Timing               `yaml:"timing" jsonschema_description:"timing model that the network obeys, whatever the other keys say"`
+	Timing    *Timing               `yaml:"timing" jsonschema_description:"timing model that the network obeys; its guarantees override the other keys"`
 	Latency   *document.Law         `yaml:"latency" jsonschema_description:"one-way delay, sampled independently for each message (lightcone list distributions)"`
 	Matrix    string                `yaml:"matrix" jsonschema_description:"round-trip times between regions, half of which is the one-way delay: aws, a CSV file next to the scenario, or inline CSV, either with the columns from, to and ms or with a row and a column per region"`
 	Jitter    *document.Law         `yaml:"jitter" jsonschema_description:"delay added to the matrix's one-way delay, sampled independently for each message"`
@@ -254,9 +254,9 @@ type spelling struct {
 type Availability struct {
 	Works  string              `yaml:"works" jsonschema_description:"reliability block diagram over the nodes that defines when the service is up, such as kofn(2, n0, n1, n2); default: whenever the protocol can serve"`
 	Probes *document.Frequency `yaml:"probes" jsonschema_description:"mean rate of randomly timed probes that test whether the service is up; default: 10/s"`
-	WarmUp document.Duration   `yaml:"warm-up" jsonschema_description:"initial period to exclude, after which measuring starts once the service is up with all nodes; default: start when it is first up or has a fault"`
-	Window document.Duration   `yaml:"window" jsonschema_description:"simulate only this long after each fault and each repair, and assume that the state then lasts until the next; events and all files except outages.csv and the lanes plot use the simulated time"`
-	Budget *int                `yaml:"budget" jsonschema:"minimum=0" jsonschema_description:"number of nodes that may be faulty at once; downtime with more faulty nodes is excused"`
+	WarmUp document.Duration   `yaml:"warm-up" jsonschema_description:"initial period to exclude; after it, measurement starts as soon as the service and all nodes are up. By default, it starts when the service first comes up or has a fault"`
+	Window document.Duration   `yaml:"window" jsonschema_description:"simulate only this long after each fault and each repair, and assume that nothing changes until the next one. Traces and other files show this compressed time; only outages.csv and the lanes plot show real time"`
+	Budget *int                `yaml:"budget" jsonschema:"minimum=0" jsonschema_description:"number of nodes that may be faulty at once; downtime with more faulty nodes than this is reported separately"`
 }
 
 // Catalog holds the protocols and studies that scenarios can refer to. A Catalog reads scenarios, repros and plans, and

@@ -205,7 +205,7 @@ func (o *Outcome) report(t *measure.Track, x Execution) error {
 		quiet := m.Quiet(o.Served)
 		v := result.VerdictOf(checkQuiet, quiet.Err())
 		if v.Verdict == sim.Pass {
-			v.Detail = fmt.Sprintf("%d windows, in %d of which the service changed late", quiet.Windows, quiet.Disturbed)
+			v.Detail = fmt.Sprintf("%d simulated windows, of which %d ended before the service had settled", quiet.Windows, quiet.Disturbed)
 		}
 		o.Verdicts = append(o.Verdicts, v)
 		o.Served = m.Report(o.Served)

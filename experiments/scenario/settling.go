@@ -33,7 +33,7 @@ func (p *Plan) settled() bool {
 	return s.Settled()
 }
 
-// lately is the period before the end of a run in which a write need not have reached the replicas.
+// lately is the grace period at the end of a run: writes made during it need not have reached the replicas.
 const lately = time.Second
 
 // Advice for a check that is undecided because the replicas had no time to converge.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -41,6 +42,9 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 	}
 	if err != nil {
 		return nil, nil, err
+	}
+	if bytes.HasPrefix(bytes.TrimLeft(data, "{ \t\r\n"), []byte(`"format": "lightcone `)) {
+		return nil, nil, fmt.Errorf("experiments: %s is a repro, want a scenario; use the replay command to run a repro", arg)
 	}
 	s, err := c.ReadIn(os.DirFS(filepath.Dir(arg)), arg, data, sets...)
 	return s, nil, err

@@ -131,8 +131,8 @@ func (p *replayed) fill(a *model.Ask, n int) {
 	}
 }
 
-// some is the subset of a workload's operations that a shrunk run keeps. The delay before an omitted operation is added
-// to that of the next operation.
+// some is a workload reduced to the operations that a minimized run keeps. The delay before an omitted operation is added to
+// the delay before the next one.
 type some struct {
 	of      model.Workload
 	numbers []uint64 // in increasing order

@@ -16,7 +16,7 @@ type call struct {
 
 	Times int               `yaml:"times" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"number of parallel calls, each for a different key; by default 1"`
 	Each  bool              `yaml:"each" jsonschema_description:"call every instance in service in parallel (a fan-out to shards); a response that lacks a shard is degraded"`
-	Need  int               `yaml:"need" jsonschema:"minimum=1" jsonschema_description:"with 'times' or 'each': the number of responses needed; by default all. With 'each', that many make a full response, as in a quorum, unless the callee has 'store' or 'split'"`
+	Need  int               `yaml:"need" jsonschema:"minimum=1" jsonschema_description:"with 'times' or 'each': the number of responses needed; by default all. With 'each', they form a quorum and the response is not degraded, unless the callee is sharded ('store' or 'split')"`
 	Merge document.Duration `yaml:"merge" jsonschema_description:"the caller's processing time per call, after the calls have ended"`
 
 	Timeout   span            `yaml:"timeout" jsonschema_description:"timeout of one attempt; by default none"`
@@ -62,8 +62,8 @@ type step struct {
 }
 
 type several struct {
-	AtOnce []shortCall `yaml:"at-once" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"instead of a single call: calls made in parallel; the request continues when all have ended"`
-	OneOf  []shortCall `yaml:"one-of" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"instead of a single call: at most one of these calls, chosen by their probabilities, which must add up to 1 or less"`
+	AtOnce []shortCall `yaml:"at-once" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"calls to make in parallel, as one step; the request continues when all have finished"`
+	OneOf  []shortCall `yaml:"one-of" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"alternative calls, of which at most one is made; their probabilities must add up to 1 or less"`
 }
 
 // Fill reads any of the forms.

@@ -118,8 +118,8 @@ func (t *loadTest) step(rate float64) *reading {
 	}
 }
 
-// noteIfClear records a step's load as clearly sustained or clearly excessive, unless its losses are close to the
-// tolerated level.
+// noteIfClear records that a step's load was clearly sustainable or clearly too high. It records nothing if the step's
+// losses are close to the tolerance.
 func (t *loadTest) noteIfClear(g *reading) {
 	_, expired := g.expired()
 	most, least := expired/tolerated, expired/tolerated
@@ -240,7 +240,7 @@ func (t *loadTest) capacity(first *reading, steady bool) (c insight.Capacity) {
 	c.Limit, c.Service = above.limit(t.idle)
 	switch sharp := c.Service >= 0 && t.confirm(rate); {
 	case !sharp && c.Limit == insight.TimesOut && !slices.ContainsFunc(first.Edges, shedsWhenLate):
-		// Timeouts rise too gradually to be a limit, so look for the load at which something saturates.
+		// Timeouts increase too gradually to mark a capacity limit, so look for the load at which a resource saturates.
 		again := loadTest{run: t.run, longest: t.longest, shortest: t.shortest, spent: t.spent, idle: slices.Repeat([]float64{1}, len(t.idle))}
 		c = again.capacity(first, steady)
 		c.EarlyTimeouts, t.sustained = true, again.sustained

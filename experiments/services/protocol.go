@@ -20,7 +20,7 @@ func Protocol() declare.Protocol {
 		Serves: true,
 		Bugs: []declare.Bug{
 			bug(model.LostRequest, model.LittlesLaw, "shedding a request also loses the next one"),
-			bug(model.IdleWorker, model.WorkConserved, "a worker that sheds a request takes no other"),
+			bug(model.IdleWorker, model.WorkConserved, "a worker stays idle after it sheds a request"),
 			bug(model.AckBeforeDisk, model.NoMessageLost, "a queue responds before the message is durable"),
 			bug(model.VolatileTokens, model.OnceOnly, "idempotency tokens are lost in a crash"),
 		},

@@ -196,7 +196,7 @@ func (g *reading) wait(s int) float64 {
 	return g.total.Services[s].Queued / float64(max(g.total.Services[s].Arrived, 1))
 }
 
-// below returns the services whose responses a service waits for, directly or indirectly.
+// below returns a service's downstream dependencies: the services that it waits for, directly or indirectly.
 func (g *reading) below(s int) (list []int) {
 	for next := []int{s}; len(next) > 0; next = next[1:] {
 		for _, e := range g.Edges {
@@ -208,7 +208,7 @@ func (g *reading) below(s int) (list []int) {
 	return list
 }
 
-// most returns the service with the largest value among s and the services below it.
+// most returns the service with the largest value among s and its downstream dependencies.
 func (g *reading) most(s int, value func(int) float64) int {
 	best := s
 	for _, other := range g.below(s) {

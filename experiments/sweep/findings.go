@@ -51,7 +51,11 @@ type telling struct {
 func (w *Swept) finding(m int) string {
 	measure := w.Table.Measures[m]
 	t := &telling{w: w, measure: m, QuantityText: document.TextOf(measure), is: "is", falls: "falls", rises: "rises", pronoun: "it"}
-	if document.Plural(measure.Name) {
+	name, where := runs.MetricLabel(measure.Name), ""
+	if i := strings.LastIndex(name, ": "); i > 0 { // a service's metric
+		name, where = name[i+2:], " at "+name[:i]
+	}
+	if document.Plural(name) {
 		t.is, t.falls, t.rises, t.pronoun = "are", "fall", "rise", "they"
 	}
 	var points []int
@@ -60,7 +64,7 @@ func (w *Swept) finding(m int) string {
 			points = append(points, p)
 		}
 	}
-	name := document.Subject(runs.MetricLabel(measure.Name))
+	name = document.Subject(name) + where
 	switch main := t.main(); {
 	case len(points) == 0:
 		return ""
@@ -77,7 +81,8 @@ func (w *Swept) finding(m int) string {
 	}
 }
 
-// severally describes each combination of the other factors, or all together if their descriptions are equal.
+// severally describes each combination of the other factors separately. If all the descriptions are equal, it returns just
+// one.
 func (t *telling) severally(main int, series [][]int) string {
 	if len(series) == 1 && t.others(main, series[0][0]) == "" {
 		return " " + t.along(main, series[0])
@@ -94,7 +99,7 @@ func (t *telling) severally(main int, series [][]int) string {
 				names = append(names, factor.Name)
 			}
 		}
-		return " " + courses[0] + ", for every " + strings.Join(names, " and ")
+		return " " + courses[0] + ", regardless of " + strings.Join(names, " and ")
 	}
 	return ": " + strings.Join(parts, "; ")
 }
@@ -228,8 +233,11 @@ func (t *telling) number(factor, point int) float64 {
 }
 
 func (t *telling) level(factor, point int) string {
-	f := t.w.Table.Factors[factor]
-	return f.Name + "=" + f.Levels[t.w.Table.Points[point][factor]].Label
+	return t.w.Table.Factors[factor].Name + "=" + t.label(factor, point)
+}
+
+func (t *telling) label(factor, point int) string {
+	return t.w.Table.Factors[factor].Levels[t.w.Table.Points[point][factor]].Label
 }
 
 // baseline returns the scenario's baseline among the given points, or -1 if there is none.
@@ -252,8 +260,8 @@ func (t *telling) differs(from, to, tests int) (runs.Difference, bool) {
 	return d, !hidden(d) && (d.Significant() && d.P*float64(tests) < 1-runs.Confidence || t.inEvery(d, from, to))
 }
 
-// inEvery reports whether all pairs of runs differ by the same amount, and there are enough of them or the runs have no
-// randomness.
+// inEvery reports whether every pair of runs differs by the same amount. It also requires either enough pairs or runs
+// without randomness.
 func (t *telling) inEvery(d runs.Difference, from, to int) bool {
 	return d.Error == 0 && d.Value != 0 && (d.N >= runs.FewEqual || t.w.Table.Certain(from) && t.w.Table.Certain(to))
 }
@@ -265,10 +273,13 @@ func (t *telling) course(main int, points []int) string {
 	a, b := t.both(t.at(first), t.at(last), d)
 	text := ""
 	switch {
-	case real && d.Value < 0:
-		text = fmt.Sprintf("%s from %s to %s between %s and %s, by %s", t.falls, a, b, t.level(main, first), t.level(main, last), t.difference(d))
 	case real:
-		text = fmt.Sprintf("%s from %s to %s between %s and %s, by %s", t.rises, a, b, t.level(main, first), t.level(main, last), t.difference(d))
+		verb := t.rises
+		if d.Value < 0 {
+			verb = t.falls
+		}
+		text = fmt.Sprintf("%s from %s to %s as %s goes from %s to %s, a change of %s", verb, a, b, t.w.Table.Factors[main].Name,
+			t.label(main, first), t.label(main, last), t.difference(d))
 	case d.Known() && d.Value == 0 && d.Error == 0 && !hidden(d):
 		text = fmt.Sprintf("%s %s both at %s and at %s", t.is, a, t.level(main, first), t.level(main, last))
 	default:
@@ -291,7 +302,7 @@ func (t *telling) unproven(d runs.Difference) string {
 	return fmt.Sprintf("no significant difference (95 %% confidence interval %s to %s%s)", t.Write(d.Low, n, ok), t.Write(d.High, n, ok), t.Apart)
 }
 
-// turn describes a point between the ends at which the metric is significantly above or below both.
+// turn describes an interior point at which the metric is significantly higher, or lower, than at both ends of the range.
 func (t *telling) turn(main int, points []int) string {
 	first, last := points[0], points[len(points)-1]
 	if t.anyAbove(points) { // the true maximum may be elsewhere
@@ -308,7 +319,7 @@ func (t *telling) turn(main int, points []int) string {
 			x, one := t.differs(first, p, len(points))
 			y, other := t.differs(last, p, len(points))
 			if one && other && way.sign*x.Value > 0 && way.sign*y.Value > 0 {
-				return fmt.Sprintf("; in between the %s value is %s, at %s", way.word, t.value(t.at(p)), t.level(main, p))
+				return fmt.Sprintf("; in between, the %s value is %s, at %s", way.word, t.value(t.at(p)), t.level(main, p))
 			}
 		}
 	}

@@ -74,12 +74,12 @@ func TestFindings(t *testing.T) {
 	const interval = ` \(95 % confidence interval [\d.]+ to [\d.]+\)`
 	told(t, sampled(shareServed, 30, 0.01, nil, 0.9), `Availability is (89|90)\.\d %`+interval+`\.`)
 	told(t, sampled(shareServed, 30, 0.001, []runs.Factor{ofNumbers(loss, 0, 0.1, 0.2)}, 0.999, 0.98, 0.95),
-		`Availability falls from 99\.\d+ % to (94|95)\.\d+ % between network\.loss=0 and network\.loss=0\.2, by 4\.\d+ percentage points`+interval+`\.`)
+		`Availability falls from 99\.\d+ % to (94|95)\.\d+ % as network\.loss goes from 0 to 0\.2, a change of 4\.\d+ percentage points`+interval+`\.`)
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofNumbers("nodes", 9, 3)}, 20, 10),
-		`Latency \(median\) rises from (9|10)\.\d+ ms to (19|20)\.\d+ ms between nodes=3 and nodes=9, by (9|10)\.\d+ ms`+interval+`\.`)
+		`Latency \(median\) rises from (9|10)\.\d+ ms to (19|20)\.\d+ ms as nodes goes from 3 to 9, a change of (9|10)\.\d+ ms`+interval+`\.`)
 	told(t, sampled(won, 30, 0, []runs.Factor{ofNumbers("nodes", 3, 5)}, 1, 1), `Elections won are 1 both at nodes=3 and at nodes=5\.`)
 	told(t, sampled(won, 30, 0.1, []runs.Factor{ofNumbers("nodes", 3, 5, 7)}, 1, 5, 2),
-		`Elections won rise from .* by .*; in between the highest value is [45](\.\d+)?, at nodes=5\.`)
+		`Elections won rise from .* a change of .*; in between, the highest value is [45](\.\d+)?, at nodes=5\.`)
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofCases("policy", "none", "fixed")}, 20, 10),
 		`Latency \(median\) is (19|20)\.\d+ ms with policy=none, and (9|10)\.\d+ ms with policy=fixed: lower by (9|10)\.\d+ ms`+interval+`\.`)
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofCases("policy", "none", "fixed", "other")}, 20, 10, 15),
@@ -87,9 +87,9 @@ func TestFindings(t *testing.T) {
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofCases("policy", "none", "fixed"), ofNumbers("nodes", 3, 5)}, 20, 10, 10, 20),
 		`Latency \(median\): with policy=none it falls from .*; with policy=fixed it rises from .*\.`)
 	told(t, sampled(won, 5, 0, []runs.Factor{ofCases("policy", "none", "fixed"), ofNumbers("nodes", 3, 5)}, 1, 2, 1, 2),
-		`Elections won rise from 1 to 2 between nodes=3 and nodes=5, by 1 in each of the 5 runs, for every policy\.`)
+		`Elections won rise from 1 to 2 as nodes goes from 3 to 5, a change of 1 in each of the 5 runs, regardless of policy\.`)
 	told(t, sampled(won, 5, 0, []runs.Factor{ofCases("policy", "none"), ofNumbers("nodes", 3, 5)}, 1, 2),
-		`Elections won rise from 1 to 2 between nodes=3 and nodes=5, by 1 in each of the 5 runs\.`)
+		`Elections won rise from 1 to 2 as nodes goes from 3 to 5, a change of 1 in each of the 5 runs\.`)
 	told(t, sampled(latency, 1, 0.1, []runs.Factor{ofNumbers("nodes", 3, 5)}, 20, 10), `.* there are too few runs to tell a difference from chance\.`)
 }
 
@@ -110,7 +110,7 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 		told(t, w, `Latency \(median\) is `+said+` at all 6 points\.`)
 	}
 	numbers := ofNumbers(loss, 0, 0.1, 0.2)
-	told(t, bounded(numbers, []float64{10, 30, 20}, 2), `Latency \(median\) rises from (9|10)\S* ms to more than \S+ ms between network\.loss=0 and network\.loss=0\.2, by \S+ ms or more\.`)
+	told(t, bounded(numbers, []float64{10, 30, 20}, 2), `Latency \(median\) rises from (9|10)\S* ms to more than \S+ ms as network\.loss goes from 0 to 0\.2, a change of \S+ ms or more\.`)
 	told(t, bounded(numbers, []float64{10, 30, 20}, 0), `Latency \(median\) is more than (9|10)\S* ms at network\.loss=0 and \S+ ms at .*: the difference is unknown, since some operations got no response\.`)
 	told(t, bounded(numbers, []float64{20, 30, 20}, 0, 2), `Latency \(median\) is more than .* and more than .* the difference is unknown, since some operations got no response\.`)
 	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms and (29|30)\S* ms at 3 points; the highest is unknown, since some operations got no response\.`)

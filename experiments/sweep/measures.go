@@ -58,7 +58,7 @@ func (w *Swept) expectedGrids(m runs.Measure) (grids []*report.Grid) {
 			unit, scale := shown(m, first.Statistic)
 			g := w.expectedGrid(w.Expectations[from:to], scale)
 			g.Caption = "Expected and measured"
-			if name := statisticName(m.Name, first.Statistic); name != m.Name {
+			if name := statisticName(runs.MetricLabel(m.Name), first.Statistic); name != runs.MetricLabel(m.Name) {
 				g.Caption += ": " + name + unit
 			}
 			grids = append(grids, bounded(g, "summary.json"))

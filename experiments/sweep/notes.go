@@ -47,7 +47,7 @@ func unpooled(t *runs.Table) string {
 	for m, metric := range t.Measures {
 		for p := range t.Points {
 			if metric.IsPercentile() && !t.Pooled(p, m) && len(t.Values(p, m)) > 1 {
-				names = append(names, metric.Name)
+				names = append(names, runs.MetricLabel(metric.Name))
 				break
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/report"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 )
@@ -99,7 +100,7 @@ func (w *Swept) failureSection() report.Section {
 	_, failed := w.Runs()
 	g := &report.Grid{Columns: append(w.factorColumns(), report.Column{Name: "seed", Numeric: true}, report.Column{Name: "check"}, report.Column{Name: "detail"}, report.Column{Name: "replay with"})}
 	for _, f := range w.Failures {
-		g.Rows = append(g.Rows, append(w.factorCells(f.Point), report.Cell{Text: fmt.Sprint(f.Seed)}, report.Cell{Text: f.Check, Mark: report.Bad},
+		g.Rows = append(g.Rows, append(w.factorCells(f.Point), report.Cell{Text: fmt.Sprint(f.Seed)}, report.Cell{Text: runs.CheckLabel(f.Check), Mark: report.Bad},
 			report.Cell{Text: f.Detail}, report.Cell{Text: w.Sweep.Scenario.Catalog().Program() + " replay " + f.Repro}))
 	}
 	return report.Section{Heading: "Runs that failed", Table: g,

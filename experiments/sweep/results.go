@@ -169,13 +169,13 @@ func (w *Swept) bounded() []string {
 	var parts []string
 	for _, m := range w.Table.Measures {
 		if n := w.above[m.Name]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%q is a lower bound in %d", m.Name, n))
+			parts = append(parts, fmt.Sprintf("%q is a lower bound in %d", runs.MetricLabel(m.Name), n))
 		}
 	}
 	if len(parts) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("An operation without a response would have taken longer than its client waited, so some values are too low. Out of %s, %s.",
+	return []string{fmt.Sprintf("Some operations never finished, so some values are too low. Out of %s, %s.",
 		document.Counting(len(w.Table.Rows), "run"), strings.Join(parts, "; "))}
 }
 

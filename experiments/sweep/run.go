@@ -284,7 +284,9 @@ func (s *Sweep) missing(have []string) error {
 			}
 		}
 		if strings.Contains(name, " ") { // suggest names to a user who writes names
-			all = have
+			for i, metric := range have {
+				all[i] = runs.MetricLabel(metric)
+			}
 		}
 		switch {
 		case len(meant) == 0:

@@ -34,8 +34,8 @@ func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
 	return list
 }
 
-// ownLevel returns a factor's level in the document passed as own, or nil if it has none. That document matches a case
-// if applying the case to source gives the same value at every path that the factor sets.
+// ownLevel returns the level that a factor has in the document own, or nil if it has none. The document matches a case if it
+// has the same values as source does with that case applied, at every path that the factor sets.
 func ownLevel(f grid.Variable, own, source *document.Value) *document.Value {
 	if !f.Cases {
 		return own.Reach(f.Paths()[0].Steps)

@@ -213,7 +213,7 @@ func (c machinePark) report(r *studies.Report, all []machineDays) {
 			}
 		}
 	}
-	r.CheckAll("counts as in the closed forms", compared-len(off), compared, "measures%s", result.OffList(off))
+	r.CheckAll("counts as in the closed forms", compared-len(off), compared, "metrics%s", result.OffList(off))
 	chi, p := poissonFit(all[constant].days, c.perDay())
 	r.Check("at a constant rate days are Poisson's", p > .001, "chi-square %.3g, p = %.2g", chi, p)
 	r.Check("a new cluster is worse than an old one", young.Value > 2*c.perDay()*month, "%.0f failures in its first month, %.0f in a later one, with times to failure of shape %g",

@@ -30,7 +30,7 @@ vary:
   faults[0].factor: [2, 3, 4, 5, 8]
 seeds: 15
 full: {seeds: 200}
-metrics: [availability, "latency, mean", "db: utilisation", "app: utilisation"]
+metrics: [availability, "latency, mean", "db: utilization", "app: utilization"]
 plot:
   - {name: latency, title: User latency as the database slows down, x: "faults[0].factor", y: "latency, mean", by: services.db.queue}
   - {name: availability, title: Availability as the database slows down, x: "faults[0].factor", y: availability, by: services.db.queue}

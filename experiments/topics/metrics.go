@@ -13,7 +13,7 @@ func metricItems() (list []Item) {
 	for _, g := range metricGroups {
 		for _, m := range g.metrics {
 			list = append(list, Item{Name: m.name, About: m.about, Example: "metrics: [" + runs.MetricID(samples.Replace(m.name)) + "]",
-				ID: placeholders.Replace(runs.MetricID(m.name)), Unit: m.unit, Group: g.name})
+				ID: placeholders.Replace(runs.MetricID(m.name)), Unit: m.unit, Group: g.name}.labeled(runs.MetricLabel(m.name)))
 		}
 	}
 	return list
@@ -74,7 +74,7 @@ var metricGroups = []struct {
 		{"recovered", "of runs", "Whether the system recovered after the last fault or surge. The overload protocol also reports it."},
 		{"time to recover", "s", "Time from the end of the last fault or surge to recovery. The overload protocol also reports it."},
 		{"load amplification", "attempts per call", "Extra load caused by retries."},
-		{"worst moment", "s", "Start of the time window in which users were affected most."},
+		{"worst moment", "s", "Start of the time window with the most failed operations."},
 		{"capacity", "1/s", "Highest steady load that the system sustains in a load test."},
 		{"peak load", "1/s", "Highest offered load in the run. The protocol overload reports it as a multiple of the load before the outage."},
 		{"headroom", "times the peak load", "Capacity divided by peak load."},
@@ -228,7 +228,7 @@ var metricGroups = []struct {
 		{"messages", "messages", "Messages between nodes. Also reported by generals and gossip."},
 		{"message delays", "delays", "Longest chain of messages in which each was sent on receipt of the previous one."},
 		{"rounds", "rounds", "Rounds that paxos or ben-or needed, or that pingpong completed."},
-		{"another round", "of runs", "Whether paxos needed more than one round."},
+		{"another round", "of runs", "Whether Paxos needed more than one round."},
 		{"wait for the decision", "ms", "Longest time that a site waited for the commit decision."},
 		{"sites that commit", "sites", "Sites that committed the transaction."},
 		{"scripted operations refused: node down", "operations", "Scripted operations that were skipped because their node was down."},

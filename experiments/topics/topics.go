@@ -3,10 +3,12 @@ package topics
 import (
 	"strings"
 
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
+	"lightcone/sim"
 	"lightcone/sim/check"
 )
 
@@ -47,12 +49,19 @@ func Of(c *scenario.Catalog) []Topic {
 	for _, k := range check.All() {
 		checks = append(checks, item(k.Name, "client history: "+k.About))
 	}
+	checks = append(checks, claims...)
+	for i, k := range checks {
+		checks[i] = k.labeled(runs.CheckLabel(k.Name))
+	}
 	var all []Topic
-	for i, list := range [][]Item{names, models(c), studies, append(checks, claims...), bugs, classics, items(faultItems), items(distributionItems), metricItems()} {
+	for i, list := range [][]Item{names, models(c), studies, checks, bugs, classics, items(faultItems), items(distributionItems), metricItems()} {
 		all = append(all, Topic{Names()[i], list})
 	}
 	return all
 }
+
+// propertyKinds names each mode of a property.
+var propertyKinds = map[sim.Mode]string{sim.Always: "invariant", sim.Eventually: "liveness property", sim.Sometimes: "coverage property"}
 
 // claimsOf returns the properties of a protocol, with its default parameters.
 func claimsOf(e declare.Protocol) []Item {
@@ -66,11 +75,11 @@ func claimsOf(e declare.Protocol) []Item {
 	var items []Item
 	if system, ok := e.Params().(scenario.System); ok {
 		for _, name := range system.Checks() {
-			items = append(items, item(name, e.Name+", always"))
+			items = append(items, item(name, e.Name+": "+propertyKinds[sim.Always]))
 		}
 	}
 	for _, p := range instance.Properties {
-		items = append(items, item(p.Name, e.Name+", "+p.Mode.String()))
+		items = append(items, item(p.Name, e.Name+": "+propertyKinds[p.Mode]))
 	}
 	return items
 }

@@ -27,7 +27,7 @@ vary:
   services.training.job.every: [2, 5, 10, 20, 40]
 seeds: 15
 full: {seeds: 200}
-metrics: ["latency, mean", "training: restarts", "training: steps undone"]
+metrics: ["latency, mean", "training: restarts", "training: steps rolled back"]
 plot:
   - {name: completion, title: Job completion time by steps between checkpoints, x: services.training.job.every, y: "latency, mean", by: "faults[0].factor"}
 expect: # a step avoids preemption with probability exp(-10 s * factor / 600 s), and a checkpoint needs job.every such steps in a row

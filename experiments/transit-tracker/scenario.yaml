@@ -35,12 +35,12 @@ vary:
   services.notification.errors: [0.1, 0.2, 0.3, 0.4]
 seeds: 15
 full: {seeds: 200}
-metrics: [availability, "positions: message age", "positions: dead letters", "store: repeated effects"]
+metrics: [availability, "positions: message age", "positions: dead letters", "store: duplicate side effects"]
 plot:
-  - {name: repeats, title: Positions that are stored more than once, x: services.notification.errors, y: "store: repeated effects", by: services.store.effects}
+  - {name: repeats, title: Positions that are stored more than once, x: services.notification.errors, y: "store: duplicate side effects", by: services.store.effects}
   - {name: age, title: Time from a report to its notification, x: services.notification.errors, y: "positions: message age", where: {services.store.effects: once}}
 expect:
   - {metric: availability, value: 1}
   - {metric: "positions: dead letters", value: clients.workload.operations * errors^3}
   - {metric: "positions: message age", value: 10 + 5 + 20 + 2000 * (errors + 2 * errors^2) / (1 + errors + errors^2)}
-  - {metric: "store: repeated effects", value: "effects == 'once' ? 0 : clients.workload.operations * (errors + errors^2)"}
+  - {metric: "store: duplicate side effects", value: "effects == 'once' ? 0 : clients.workload.operations * (errors + errors^2)"}

@@ -29,7 +29,7 @@ vary:
       80s: {"faults[0].up": exponential(mean=80s)}
 seeds: 30
 full: {seeds: 200}
-metrics: ["tasks: messages dropped", "tasks: redeliveries", "tasks: message age", "tasks: deepest backlog"]
+metrics: ["tasks: messages dropped", "tasks: redeliveries", "tasks: message age", "tasks: peak backlog"]
 plot:
   - {name: lost, title: Tasks lost out of 500, x: lifetime, y: "tasks: messages dropped", by: delivery}
   - {name: age, title: Time until a task is done, x: lifetime, y: "tasks: message age", by: delivery}

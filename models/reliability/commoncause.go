@@ -151,9 +151,9 @@ func CommonCause(m int, p Part, letters ...float64) ([]*Diagram, error) {
 func checkCommonCause(m int, p Part, letters []float64) error {
 	var errs []error
 	if len(letters) == 0 || m < 2 || len(letters) >= m {
-		errs = append(errs, fmt.Errorf("reliability: CommonCause: %d letters for %d parts, want at least 2 parts and 1 letter, and fewer letters than parts", len(letters), m))
+		errs = append(errs, fmt.Errorf("reliability: CommonCause: %d Greek letters for %d components, want at least 2 components and 1 letter, and fewer letters than components", len(letters), m))
 	} else if m > maxGroup && !onlyBeta(letters) {
-		errs = append(errs, fmt.Errorf("reliability: CommonCause: %d parts, want at most %d, or beta alone", m, maxGroup))
+		errs = append(errs, fmt.Errorf("reliability: CommonCause: %d components, want at most %d, or beta alone", m, maxGroup))
 	}
 	for i, l := range letters {
 		if !(l >= 0 && l <= 1) {

@@ -73,7 +73,7 @@ func (c *decisions) timed(what string) error {
 	down, up := c.probabilities()
 	for i, b := range c.birnbaum(down, up) {
 		if p := c.parts[i]; b > 0 && p.MTTF == 0 && p.Q > 0 && p.Q < 1 {
-			return fmt.Errorf("reliability: %s: part %q has no mean times, want MTTF, and MTTR if it is repaired", what, p.Name)
+			return fmt.Errorf("reliability: %s: component %q has no mean times, want MTTF, and MTTR if it is repaired", what, p.Name)
 		}
 	}
 	return nil

@@ -150,7 +150,7 @@ func (c *decisions) families(goal int32) (*families, int32, error) {
 		of[i] = f.node(n.level, without, f.minus(with, without))
 	}
 	if f.full {
-		return nil, 0, fmt.Errorf("reliability: the minimal sets of %d parts take too large a decision diagram, or too many steps: at most %d nodes and %d steps", len(c.parts), mostFamilies, mostMinus)
+		return nil, 0, fmt.Errorf("reliability: the minimal sets of %d components exceed the decision diagram's limit of %d nodes and %d steps", len(c.parts), mostFamilies, mostMinus)
 	}
 	return f, of[c.root], nil
 }

@@ -237,8 +237,8 @@ func newDiagram(root *node) *Diagram {
 	return d
 }
 
-// lay appends n and its descendants to d.blocks, each once, and records their positions in index. It returns false if
-// that exceeds the limits.
+// lay appends n and its descendants to d.blocks without duplicates, and records their positions in index. It returns false
+// if the diagram exceeds the size limits.
 func (d *Diagram) lay(n *node, depth int, index map[*node]int, errs *[]error) bool {
 	if _, done := index[n]; done {
 		return true
@@ -272,7 +272,7 @@ func (d *Diagram) nameParts() (errs []error) {
 			continue
 		}
 		if seen[n.name] {
-			errs = append(errs, fmt.Errorf("reliability: two parts or blocks have the name %q, want one", n.name))
+			errs = append(errs, fmt.Errorf("reliability: two components or blocks are named %q, want unique names", n.name))
 		}
 		seen[n.name] = true
 	}
@@ -302,7 +302,7 @@ func (d *Diagram) Unused() []string { return append([]string(nil), d.unused...) 
 // Works reports whether the system works, given the state of each component in the order of Parts.
 func (d *Diagram) Works(up []bool) bool {
 	if len(up) != len(d.parts) {
-		panic(fmt.Sprintf("reliability: Works: %d parts, want %d", len(up), len(d.parts)))
+		panic(fmt.Sprintf("reliability: Works: got %d components, want %d", len(up), len(d.parts)))
 	}
 	var small [128]bool
 	works := small[:]

@@ -38,7 +38,7 @@ func TestFirstFailure(t *testing.T) {
 		require.True(t, got.Exact, text)
 	}
 	_, err := diagram("series(0.9, x(mttf=1h))").FirstFailure()
-	require.EqualError(t, err, `reliability: FirstFailure: part "part1" has no mean times, want MTTF, and MTTR if it is repaired`)
+	require.EqualError(t, err, `reliability: FirstFailure: component "part1" has no mean times, want MTTF, and MTTR if it is repaired`)
 }
 
 // TestFirstFailureOfManyParts compares what is too large for a chain with the closed form of k of n, and a mixture with

@@ -64,7 +64,7 @@ func TestMissionTooLargeForAChain(t *testing.T) {
 
 func TestMissionWantsMeanTimes(t *testing.T) {
 	_, err := diagram("series(0.9, x(mttf=1h, mttr=1h))").Mission(10)
-	require.EqualError(t, err, `reliability: Mission: part "part1" has no mean times, want MTTF, and MTTR if it is repaired`)
+	require.EqualError(t, err, `reliability: Mission: component "part1" has no mean times, want MTTF, and MTTR if it is repaired`)
 	_, err = diagram("x(mttf=1h, mttr=1h)").Mission(0)
 	require.EqualError(t, err, `reliability: Mission: hours is 0, want more than 0, and finite`)
 }

@@ -171,7 +171,7 @@ func TestConstructorsReportWhatIsWrong(t *testing.T) {
 		`reliability: Part "x": Q is 2, want a probability from 0 to 1`:                                                                              reliability.Unavailable("x", 2),
 		`reliability: Part "x": MTTF is 0, want hours, more than 0`:                                                                                  reliability.Repaired("x", 0, 1),
 		`reliability: Part "x": Q is 0.5, want 0.25, the value implied by MTTF and MTTR`:                                                             reliability.Leaf(reliability.Part{Name: "x", Q: 0.5, MTTF: 3, MTTR: 1}),
-		`reliability: two parts or blocks have the name "a", want one`:                                                                               reliability.Series(a, reliability.Available("a", 0.9)),
+		`reliability: two components or blocks are named "a", want unique names`:                                                                     reliability.Series(a, reliability.Available("a", 0.9)),
 		`reliability: Network: both ends are "s", want two`:                                                                                          reliability.Network("s", "s", reliability.Link{From: "s", To: "t", Up: a}),
 		`reliability: Network: no link has the end "t", want one`:                                                                                    reliability.Network("s", "t", reliability.Link{From: "s", To: "u", Up: a}),
 		`reliability: Hierarchy: levels [{3 2}] for 1 blocks, want 1 <= Need <= Of on each, and the product of all Of equal to the number of blocks`: reliability.Hierarchy([]reliability.Level{{Need: 3, Of: 2}}, a),
@@ -184,7 +184,7 @@ func TestConstructorsReportWhatIsWrong(t *testing.T) {
 		require.NotPanics(t, func() { _ = around.String() })
 	}
 	_, err := reliability.CommonCause(1, reliability.Part{Q: 2}, 3)
-	require.ErrorContains(t, err, "1 letters for 1 parts")
+	require.ErrorContains(t, err, "1 Greek letters for 1 components")
 	require.ErrorContains(t, err, "letter 1 is 3, want a fraction from 0 to 1")
 	require.ErrorContains(t, err, "Q is 2, want a probability from 0 to 1")
 }

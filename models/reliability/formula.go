@@ -107,8 +107,8 @@ func (m *maker) modular(root int32) *formula {
 	return f.regroup((*formula).closed)
 }
 
-// laid returns the gates under root. It flattens a block into its parent if both are of the same kind and the block is
-// used only once.
+// laid returns the gates under root as a flat formula. A block that is used only once is merged into its parent if both are
+// of the same kind.
 func (m *maker) laid(root int32) *formula {
 	uses := make([]int, len(m.gates))
 	reached := make([]bool, len(m.gates))

@@ -47,7 +47,8 @@ func (c *decisions) importance() []Importance {
 	return list
 }
 
-// without returns the unavailability with component i always up. It subtracts if that keeps most digits.
+// without returns the system's unavailability if component i never fails. It uses a subtraction unless that would lose too
+// much precision.
 func (c *decisions) without(i int, down []float64, birnbaum float64) float64 {
 	level := c.level[i]
 	if less := down[c.root] - float64(birnbaum*c.q[level]); less > down[c.root]/4 {
@@ -106,8 +107,8 @@ func (c *decisions) truncate(n int) {
 	c.rehash()
 }
 
-// ofPart returns the states from which repairing some components makes the component at level critical. to is scratch
-// space, with one entry per node up to the root.
+// ofPart returns the set of states in which the component at the given level is critical, or becomes critical once some
+// other components are repaired. The slice to is scratch space, with one entry per node up to the root.
 func (c closure) ofPart(level int32, to []int32) int32 {
 	for i := range to {
 		switch n := c.nodes[i]; {
@@ -122,8 +123,8 @@ func (c closure) ofPart(level int32, to []int32) int32 {
 	return to[len(to)-1]
 }
 
-// closure finds the states from which repairing some components leaves one function down and a function that it implies
-// up.
+// closure computes, for two functions of which the first implies the second, the states in which some set of repairs leaves
+// the first down and the second up.
 type closure struct {
 	*bdd
 	memo map[[2]int32]int32

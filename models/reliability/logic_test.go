@@ -115,6 +115,6 @@ func TestNotOfAttributes(t *testing.T) {
 		}
 		_, err := reliability.Parse(text)
 		require.Error(t, err, text)
-		require.Equal(t, []string{fmt.Sprintf(`line 1, column 1: got not(%s), want not(part(%[1]s)) for the opposite of a part, or "not"(%[1]s) for a part of this name`, given)}, messages(err), text)
+		require.Equal(t, []string{fmt.Sprintf(`line 1, column 1: got not(%s), want not(part(%[1]s)) to negate a component, or "not"(%[1]s) for a component with this name`, given)}, messages(err), text)
 	}
 }

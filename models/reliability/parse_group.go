@@ -65,10 +65,10 @@ func (r *resolver) addCauses(g *group) {
 		r.wrong(g.expr.at, "a common cause with one component", "at least 2")
 		return
 	case len(letters) == 0 || len(letters) >= m:
-		r.wrong(g.expr.at, fmt.Sprintf("%d Greek letters for %d parts", len(letters), m), fmt.Sprintf("1 to %d: beta=, gamma=, ...", m-1))
+		r.wrong(g.expr.at, fmt.Sprintf("%d Greek letters for %d components", len(letters), m), fmt.Sprintf("1 to %d: beta=, gamma=, ...", m-1))
 		return
 	case m > maxGroup && !onlyBeta(letters):
-		r.wrong(g.expr.at, fmt.Sprintf("%d parts", m), fmt.Sprintf("at most %d, or beta alone", maxGroup))
+		r.wrong(g.expr.at, fmt.Sprintf("%d components", m), fmt.Sprintf("at most %d, or beta alone", maxGroup))
 		return
 	}
 	r.groups++

@@ -28,7 +28,7 @@ func (p *parser) logic(name token) (op, bool) {
 	}
 	p.sawNot = true
 	inside := strings.Join(given, "=..., ") + "=..."
-	p.wrong(name, "not("+inside+")", "not(part("+inside+")) for the opposite of a part, or \"not\"("+inside+") for a part of this name")
+	p.wrong(name, "not("+inside+")", "not(part("+inside+")) to negate a component, or \"not\"("+inside+") for a component with this name")
 	return 0, false
 }
 

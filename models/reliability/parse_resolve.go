@@ -258,7 +258,7 @@ func (r *resolver) unknown(name string) string {
 	if _, elsewhere := r.names[name]; elsewhere {
 		return "a name that is defined here: this one is defined where copies are made, for each copy"
 	}
-	return "the name of a part or block that is defined, or a value for it as in " + short(name) + "=0.999"
+	return "the name of a defined component or block, or a value for it as in " + short(name) + "=0.999"
 }
 
 // find returns the blocks of a symbol.
@@ -351,7 +351,7 @@ func (r *resolver) copy(s *scope, e *expr) []*node {
 			return r.find(y, item.at)
 		}
 		if len(y.commons) > 0 {
-			r.wrong(item.at, item.at.quoted(), "a part without common causes: its copies would not share them; put the copies into the group")
+			r.wrong(item.at, item.at.quoted(), "a component without common causes, since its copies would not share them; make the copies inside the group")
 			return nil
 		}
 		s, item, domains = y.scope, y.expr, y.domains

@@ -29,7 +29,7 @@ func TestParseReportsEverythingThatIsWrong(t *testing.T) {
 			`line 1, column 8: got "1.2", want a probability from 0 to 1`, `line 1, column 13: got "-0.3", want a probability from 0 to 1`,
 			`line 1, column 19: got "101%", want a probability from 0 to 1`, `line 1, column 29: got "2", want a probability from 0 to 1`,
 		}},
-		{"unknown part", "series(0.9, database)", []string{`line 1, column 13: got "database", want the name of a part or block that is defined, or a value for it as in database=0.999`}},
+		{"unknown part", "series(0.9, database)", []string{`line 1, column 13: got "database", want the name of a defined component or block, or a value for it as in database=0.999`}},
 		{"cycle", "a = series(b, 0.9); b = series(a, 0.8)", []string{`line 1, column 12: got "b", want a diagram without cycles: b -> a -> b`}},
 		{"cycle of one", "a = series(a, 0.9)", []string{`line 1, column 12: got "a", want a diagram without cycles: a -> a`}},
 		{"cycle of copies", "a = series(2 * a, 0.9)", []string{`line 1, column 16: got "a", want a diagram without cycles: a -> a`}},
@@ -54,12 +54,12 @@ func TestParseReportsEverythingThatIsWrong(t *testing.T) {
 		{"hidden name", "series(parallel(2 * a=0.9), a)", []string{`line 1, column 29: got "a", want a name that is defined here: this one is defined where copies are made, for each copy`}},
 		{"one common cause", "common(beta=0.1, a=0.9); a", []string{`line 1, column 1: got a common cause with one component, want at least 2`}},
 		{"unequal parts", "parallel(common(beta=0.1, 0.9, 0.8))", []string{`line 1, column 32: got unavailability 0.2, want identical components: the first has 0.1`}},
-		{"too many letters", "parallel(common(beta=0.1, gamma=0.1, 0.9, 0.9))", []string{`line 1, column 10: got 2 Greek letters for 2 parts, want 1 to 1: beta=, gamma=, ...`}},
+		{"too many letters", "parallel(common(beta=0.1, gamma=0.1, 0.9, 0.9))", []string{`line 1, column 10: got 2 Greek letters for 2 components, want 1 to 1: beta=, gamma=, ...`}},
 		{"common block", "parallel(common(beta=0.1, 2 * series(0.9)))", []string{`line 1, column 27: got "2", want a component: only components have common causes`}},
 		{"too many blocks", "series(1000 * (series(1000 * 0.9)))", []string{`line 1, column 16: got a diagram of more blocks, want at most 16384`}},
 		{"several at once", "series(a=1.5, kofn(3, a, b))", []string{
 			`line 1, column 10: got "1.5", want a probability from 0 to 1`,
-			`line 1, column 26: got "b", want the name of a part or block that is defined, or a value for it as in b=0.999`,
+			`line 1, column 26: got "b", want the name of a defined component or block, or a value for it as in b=0.999`,
 		}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

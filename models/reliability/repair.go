@@ -54,7 +54,7 @@ func (r Repairable) must() {
 	}
 }
 
-// spare returns the number of components that may be down while the system works.
+// spare returns the maximum number of components that can be down while the system still works.
 func (r Repairable) spare() int { return r.Parts - r.Need }
 
 // failing returns the total failure rate with the given number of components down.

@@ -105,7 +105,7 @@ func TestSharedCrewsOfEqualPartsIsRepairable(t *testing.T) {
 	}
 	_, _, err := rel.SharedCrews([]rel.Part{{Name: "db", Q: .1}}, nil, -1)
 	require.EqualError(t, err, "reliability: SharedCrews: crews is -1, want at least 1, or 0 for one per component\n"+
-		`reliability: SharedCrews: part "db": MTTF is 0 and MTTR 0, want both, finite and more than 0`)
+		`reliability: SharedCrews: component "db": MTTF is 0 and MTTR 0, want both, finite and more than 0`)
 }
 
 // Repairs in stages of equal mean: the more of them, the less a repair varies. The availability of two machines does not

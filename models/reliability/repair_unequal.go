@@ -58,14 +58,14 @@ func inService(down string, crews int) string {
 func checkShared(parts []Part, crews int) error {
 	var errs []error
 	if len(parts) < 1 || len(parts) > 255 {
-		errs = append(errs, fmt.Errorf("reliability: SharedCrews: %d parts, want 1 to 255", len(parts)))
+		errs = append(errs, fmt.Errorf("reliability: SharedCrews: %d components, want 1 to 255", len(parts)))
 	}
 	if crews < 0 {
 		errs = append(errs, fmt.Errorf("reliability: SharedCrews: crews is %d, want at least 1, or 0 for one per component", crews))
 	}
 	for _, p := range parts {
 		if !isTime(p.MTTF) || !isTime(p.MTTR) {
-			errs = append(errs, fmt.Errorf("reliability: SharedCrews: part %q: MTTF is %v and MTTR %v, want both, finite and more than 0", p.Name, p.MTTF, p.MTTR))
+			errs = append(errs, fmt.Errorf("reliability: SharedCrews: component %q: MTTF is %v and MTTR %v, want both, finite and more than 0", p.Name, p.MTTF, p.MTTR))
 		}
 	}
 	return errors.Join(errs...)

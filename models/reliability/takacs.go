@@ -111,7 +111,7 @@ func (f *folded) next() float64 {
 	}
 	f.sum = more
 	f.n++
-	// A mass at i + n/2 steps stands for the step around it, and counts in full only if that whole step is within the
+	// A mass at i + n/2 steps represents the whole step centered on it. It counts in full only if that step lies within the
 	// limit.
 	f.within = 0
 	for i, p := range f.sum {

@@ -12,13 +12,13 @@ import (
 
 // Params are the parameters of "abd".
 type Params struct {
-	Quorums   string        `yaml:"quorums" jsonschema:"enum=majority,enum=weighted,enum=read-one-write-all,enum=grid,description=which sets of servers are quorums"`
-	Votes     []int         `yaml:"votes" jsonschema:"description=for weighted: each server's votes"`
-	Read      int           `yaml:"read" jsonschema:"description=for weighted: the votes that a read needs"`
-	Write     int           `yaml:"write" jsonschema:"description=for weighted: the votes that a write needs"`
-	Columns   int           `yaml:"columns" jsonschema:"description=for grid: the number of columns in the grid of servers"`
-	Writers   string        `yaml:"writers" jsonschema:"enum=multi,enum=single,description=whether any server may coordinate writes or only server 0; a single writer need not query the last timestamp"`
-	Home      bool          `yaml:"home" jsonschema:"description=whether one server coordinates all of a client's writes so that the client may retry them"`
+	Quorums   string        `yaml:"quorums" jsonschema:"enum=majority,enum=weighted,enum=read-one-write-all,enum=grid,description=the quorum system"`
+	Votes     []int         `yaml:"votes" jsonschema:"description=with weighted quorums: the number of votes that each server has"`
+	Read      int           `yaml:"read" jsonschema:"description=with weighted quorums: the number of votes that a read needs"`
+	Write     int           `yaml:"write" jsonschema:"description=with weighted quorums: the number of votes that a write needs"`
+	Columns   int           `yaml:"columns" jsonschema:"description=with grid quorums: the number of columns in the grid of servers"`
+	Writers   string        `yaml:"writers" jsonschema:"enum=multi,enum=single" jsonschema_description:"multi: any server may coordinate a write; single: only server 0 does, so it can skip the timestamp query"`
+	Home      bool          `yaml:"home" jsonschema_description:"route all of a client's writes through one server, so that the client can retry them safely"`
 	WriteBack bool          `yaml:"write-back" jsonschema:"description=whether a read writes its result back to a write quorum before it returns"`
 	Resend    time.Duration `yaml:"resend" jsonschema:"description=interval between resends to servers that have not responded; 0s means never"`
 	Timeout   time.Duration `yaml:"timeout" jsonschema:"description=how long a server waits for a quorum"`

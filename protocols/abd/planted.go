@@ -23,16 +23,16 @@ func bugs() []declare.Bug {
 	return []declare.Bug{
 		planted(quorum.NoWriteBack, "A read skips the write-back, so the next read can return an older value (the second phase of ABD's read)",
 			readStored+", "+linearizable),
-		planted(quorum.ReadQuorumShort, "Half of the servers count as a majority in the first phase", fresh+", "+linearizable),
-		planted(quorum.AckEarly, "Half of the servers count as a majority in the second phase", ackStored+", "+readStored),
+		planted(quorum.ReadQuorumShort, "Exactly half of the servers counts as a majority in the first phase", fresh+", "+linearizable),
+		planted(quorum.AckEarly, "Exactly half of the servers counts as a majority in the second phase", ackStored+", "+readStored),
 		planted(quorum.AckBeforeDurable, "A server acknowledges before its write is durable, so a crash loses an acknowledged write",
 			ackStored+", what a read returns is on a write quorum, "+advances),
 		planted(quorum.StampsForgotten, "A writer forgets its timestamps in a crash and reuses one for a different value",
 			differ+", "+ordered, "params.writers=single"),
 		{Name: string(quorum.CallsReused), Property: fresh + ", " + ackStored + ", " + readStored,
-			About: "Requests to servers are numbered from 1 again after a restart, so a late response counts for the wrong request"}, // random runs do not reach this bug, but a script in package quorum's testdata does
+			About: "Requests to servers are numbered from 1 again after a restart, so a late response is matched to the wrong request"}, // random runs do not reach this bug, but a script in package quorum's testdata does
 		planted(quorum.BlindStore, "A server stores the value that arrives last instead of the one with the later timestamp", advances),
-		planted(quorum.NoQuery, "With multiple writers, a writer skips the timestamp query as a single writer may, so its writes can be lost behind earlier ones",
+		planted(quorum.NoQuery, "With multiple writers, a writer skips the timestamp query, which only a single writer may do, so earlier writes can override its writes",
 			ordered+", "+linearizable),
 	}
 }

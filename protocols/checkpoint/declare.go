@@ -11,8 +11,8 @@ import (
 
 // Params are the parameters of "checkpoint".
 type Params struct {
-	Work    time.Duration `yaml:"work" jsonschema:"description=total work per job"`
-	Every   time.Duration `yaml:"every" jsonschema:"description=work between two checkpoints"`
+	Work    time.Duration `yaml:"work" jsonschema:"description=computing time that each job needs"`
+	Every   time.Duration `yaml:"every" jsonschema:"description=computing time between two checkpoints"`
 	Cost    time.Duration `yaml:"cost" jsonschema:"description=time to save a checkpoint; the job is paused meanwhile"`
 	Restart time.Duration `yaml:"restart" jsonschema:"description=time to resume work once a machine is up again after a crash"`
 }

@@ -12,21 +12,21 @@ import (
 // Params are the parameters of "detector".
 type Params struct {
 	Algorithm string        `yaml:"algorithm" jsonschema:"enum=timeout,enum=growing,enum=ping,enum=nfd-s,enum=nfd-e,enum=phi,enum=phi-exponential,enum=swim,description=the failure detection algorithm"`
-	Pairs     string        `yaml:"pairs" jsonschema:"enum=all,enum=ring,enum=star,description=who monitors whom: every node monitors all others; or each node monitors the next; or node 0 monitors all others"`
+	Pairs     string        `yaml:"pairs" jsonschema:"enum=all,enum=ring,enum=star,description=the monitoring topology. all: every node monitors all others; ring: each node monitors the next; star: node 0 monitors all others"`
 	Interval  time.Duration `yaml:"interval" jsonschema:"description=heartbeat interval (eta); for swim: the protocol period"`
-	Timeout   time.Duration `yaml:"timeout" jsonschema:"description=for timeout and growing: how long a node is trusted after a heartbeat (for growing: initially); for ping: how long to wait for a reply; for swim: how long to wait before asking helpers"`
-	Step      time.Duration `yaml:"step" jsonschema:"description=for growing: how much each false suspicion adds to the timeout"`
+	Timeout   time.Duration `yaml:"timeout" jsonschema_description:"time from the last heartbeat until a node is suspected (algorithm timeout; the initial value for growing), or time to wait for a reply before suspecting (ping) or asking helpers (swim)"`
+	Step      time.Duration `yaml:"step" jsonschema:"description=for the growing algorithm: how much each false suspicion adds to the timeout"`
 	Delta     time.Duration `yaml:"delta" jsonschema:"description=for nfd-s: time from the sending of a heartbeat to its freshness point"`
 	Alpha     time.Duration `yaml:"alpha" jsonschema:"description=for nfd-e: time from the expected arrival of a heartbeat to its freshness point"`
 	Threshold float64       `yaml:"threshold" jsonschema:"description=for phi and phi-exponential: the suspicion level at which a node is suspected"`
-	Window    int           `yaml:"window" jsonschema:"minimum=1,description=for nfd-e and phi and phi-exponential: number of recent heartbeats used for estimates"`
+	Window    int           `yaml:"window" jsonschema:"minimum=1" jsonschema_description:"for nfd-e, phi and phi-exponential: number of recent heartbeats used for estimates"`
 	MinSD     time.Duration `yaml:"min-sd" jsonschema:"description=for phi: lower bound on the estimated standard deviation"`
 	Helpers   int           `yaml:"helpers" jsonschema:"minimum=0,description=for swim: number of other nodes that probe a node that has not responded"`
 	InTurn    bool          `yaml:"in-turn" jsonschema:"description=for swim: probe nodes round-robin instead of at random"`
 
-	DelayBound time.Duration `yaml:"delay-bound" jsonschema:"description=for timeout and growing: the timing model's bound on delays. If it is set the run is checked for the accuracy and completeness that follow; 0s means no bound"`
-	DriftBound int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999,description=maximum drift of any clock from true time in parts per million"`
-	StableFrom time.Duration `yaml:"stable-from" jsonschema:"description=for growing: the time from which the delay bound holds; 0s means from the start"`
+	DelayBound time.Duration `yaml:"delay-bound" jsonschema_description:"for the timeout and growing algorithms: the assumed maximum message delay. If set, the run checks the accuracy and completeness that this bound guarantees; 0s means no bound"`
+	DriftBound int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999" jsonschema_description:"maximum drift of any clock from true time, in parts per million"`
+	StableFrom time.Duration `yaml:"stable-from" jsonschema_description:"for the growing algorithm: the stabilization time, after which the delay bound holds; 0s means from the start"`
 }
 
 func (p Params) config() Config {

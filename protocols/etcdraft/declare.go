@@ -13,9 +13,9 @@ import (
 type Params struct {
 	ElectionMin   time.Duration `yaml:"election-min" jsonschema:"description=shortest election timeout; the longest is twice that"`
 	Heartbeat     time.Duration `yaml:"heartbeat" jsonschema:"description=the leader's heartbeat interval"`
-	Tick          time.Duration `yaml:"tick" jsonschema:"description=the unit of time; timeouts are whole multiples of it"`
+	Tick          time.Duration `yaml:"tick" jsonschema:"description=length of a tick; timeouts are whole numbers of ticks"`
 	PreVote       bool          `yaml:"pre-vote" jsonschema:"description=check that an election could be won before starting it"`
-	CheckQuorum   bool          `yaml:"check-quorum" jsonschema:"description=a leader without a majority steps down and voters that hear from a leader reject candidates"`
+	CheckQuorum   bool          `yaml:"check-quorum" jsonschema_description:"make a leader step down when it loses its majority, and make voters reject candidates while they hear from a leader"`
 	MaxMessage    int           `yaml:"max-message" jsonschema:"minimum=1,description=maximum bytes of entries per message; a message can always hold one entry"`
 	Window        int           `yaml:"window" jsonschema:"minimum=1,description=maximum messages with entries in flight per follower"`
 	Reads         string        `yaml:"reads" jsonschema:"enum=log,enum=read-index,enum=lease,description=how a get is served"`

@@ -12,10 +12,10 @@ import (
 
 // Params are the parameters of "generals".
 type Params struct {
-	M          int           `yaml:"m" jsonschema:"minimum=0,description=the m of OM(m) and SM(m): the number of traitors tolerated; at most the number of generals minus two"`
+	M          int           `yaml:"m" jsonschema:"minimum=0" jsonschema_description:"number of traitors to tolerate, the parameter m of OM(m) and SM(m); at most the number of generals minus two"`
 	Signatures bool          `yaml:"signatures" jsonschema:"description=use signed messages (SM(m)) instead of oral messages (OM(m))"`
 	Order      string        `yaml:"order" jsonschema:"enum=retreat,enum=attack,description=the commander's order"`
-	Start      time.Duration `yaml:"start" jsonschema:"description=when the commander gives the order; a node that is Byzantine from time 0 is already so by then"`
+	Start      time.Duration `yaml:"start" jsonschema:"description=time at which the commander gives the order; Byzantine faults at time 0 take effect before it"`
 	Round      time.Duration `yaml:"round" jsonschema:"description=length of a round; must be longer than any message delay"`
 }
 

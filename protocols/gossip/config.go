@@ -70,7 +70,7 @@ const (
 	CallsItself Bug = "calls-itself"
 	// AskTaken mistakes a request for the rumor itself: a node that is asked believes that it has heard it.
 	AskTaken Bug = "ask-taken"
-	// TellsOnce stops after the first round, whatever the stop rule, so lost messages are never made up for.
+	// TellsOnce stops after the first round, regardless of the stop rule, so lost messages are never repaired.
 	TellsOnce Bug = "tells-once"
 	// SamePartner calls the same partners in every round.
 	SamePartner Bug = "same-partner"

@@ -12,13 +12,13 @@ import (
 
 // Params are the parameters of "gossip".
 type Params struct {
-	Mode    string        `yaml:"mode" jsonschema:"enum=push,enum=pull,enum=push-pull,description=how the rumor spreads in a call: the caller pushes it or pulls it or both"`
+	Mode    string        `yaml:"mode" jsonschema:"enum=push,enum=pull,enum=push-pull" jsonschema_description:"how the rumor spreads: the caller sends it (push), requests it (pull), or does both"`
 	Round   time.Duration `yaml:"round" jsonschema:"description=length of a round on each node's own clock"`
 	Fanout  int           `yaml:"fanout" jsonschema:"minimum=1,maximum=64,description=number of distinct nodes that a node calls per round"`
-	Timing  string        `yaml:"timing" jsonschema:"enum=aligned,enum=staggered,enum=poisson,description=when rounds start: when the node's clock shows a multiple of round; or at each node's own offset; or after exponentially distributed times"`
-	Stop    string        `yaml:"stop" jsonschema:"enum=never,enum=blind-counter,enum=blind-coin,enum=feedback-counter,enum=feedback-coin,description=when a node stops spreading the rumor: after k rounds; or after each round with probability 1/k; or after k consecutive rounds in which every node it told already knew; or with probability 1/k whenever a node already knew"`
-	K       int           `yaml:"k" jsonschema:"minimum=1,maximum=1000,description=the k of the stop rule"`
-	Sources int           `yaml:"sources" jsonschema:"minimum=1,description=number of nodes that know the rumor at the start (the first ones)"`
+	Timing  string        `yaml:"timing" jsonschema:"enum=aligned,enum=staggered,enum=poisson,description=when rounds start. aligned: at each multiple of the round length on the node's clock; staggered: at a different offset on each node; poisson: after exponentially distributed waits"`
+	Stop    string        `yaml:"stop" jsonschema:"enum=never,enum=blind-counter,enum=blind-coin,enum=feedback-counter,enum=feedback-coin,description=when a node stops spreading the rumor. blind-counter: after k rounds; blind-coin: with probability 1/k after each round; feedback-counter: after k consecutive rounds in which it told only informed nodes; feedback-coin: with probability 1/k each time that it tells an informed node"`
+	K       int           `yaml:"k" jsonschema:"minimum=1,maximum=1000,description=the parameter k of the stop rule"`
+	Sources int           `yaml:"sources" jsonschema:"minimum=1" jsonschema_description:"number of nodes that know the rumor at the start, counted from node 0"`
 	Durable bool          `yaml:"durable" jsonschema:"description=whether a node remembers the rumor across a crash"`
 	Bug     string        `yaml:"bug" jsonschema:"description=a bug to plant; empty for none"`
 }
@@ -112,8 +112,8 @@ func bugs() []declare.Bug {
 	}
 	return []declare.Bug{
 		bug(CallsItself, "Partners are picked from all nodes, including the caller", "messages go to others only"),
-		bug(AskTaken, "A node that is asked for the rumor believes that it has heard it", "nobody learns what was not told"),
-		bug(TellsOnce, "A node stops spreading after one round, whatever the stop rule, so lost messages are never made up for", "every node that is up hears", "params.mode=push", "faults=null"),
+		bug(AskTaken, "A node that receives a pull request behaves as if it had received the rumor", "nobody learns what was not told"),
+		bug(TellsOnce, "A node stops spreading after one round, regardless of the stop rule, so lost messages are never repaired", "every node that is up hears", "params.mode=push", "faults=null"),
 		bug(SamePartner, "A node calls the same partners in every round", "every node that is up hears", "params.mode=push", "faults=null"),
 		bug(ForgetsRepeated, "A node forgets the rumor when it hears it again", "who knows goes on knowing"),
 	}

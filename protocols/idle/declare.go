@@ -12,7 +12,7 @@ type Params struct{}
 
 // Protocol declares "idle" for use in scenarios.
 func Protocol() declare.Protocol {
-	return declare.Of(Params{}, build, declare.Protocol{Name: "idle", About: "Nodes that do nothing but go up and down"})
+	return declare.Of(Params{}, build, declare.Protocol{Name: "idle", About: "Nodes that only crash and recover, for availability studies"})
 }
 
 func build(_ Params, nodes int) (declare.Instance, error) {

@@ -10,7 +10,7 @@ import (
 
 // Params are the parameters of "kv".
 type Params struct {
-	Expiry   time.Duration `yaml:"expiry" jsonschema:"description=idle time after which a session expires on the server's clock; 0s means never"`
+	Expiry   time.Duration `yaml:"expiry" jsonschema_description:"idle time, on the server's clock, after which a session expires; 0s means never"`
 	Snapshot int           `yaml:"snapshot" jsonschema:"minimum=0,description=number of log records between snapshots; 0 means no snapshots"`
 	Bug      Bug           `yaml:"bug" jsonschema:"description=a bug to plant; empty for none"`
 }

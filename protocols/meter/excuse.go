@@ -52,8 +52,8 @@ func (s *stall) moment(k uint64) sim.Time {
 	return s.standing + (s.violatedAt-s.standing)*sim.Time(k)/samples
 }
 
-// late estimates the share of messages from nodes to the working servers that were lost during the stall or, if within
-// is not 0, took longer than within.
+// late estimates the share of messages from the given nodes to the working servers that were lost during the stall. If
+// within is not 0, messages that took longer than within count too.
 func (p *Progress) late(s *stall, nodes []sim.NodeID, within time.Duration) float64 {
 	net := p.cfg.Network
 	if c, ok := net.(sim.NetworkCloner); ok {

@@ -65,8 +65,8 @@ func (p *Progress) ask(v sim.View) (answered bool) {
 	return false
 }
 
-// lucky returns the share of a client's contact servers that are working. It returns 0 if the client cannot reach every
-// working server or has a fault of its own.
+// lucky returns the probability that a server which the client contacts is working. It returns 0 if the client cannot reach
+// every working server or has a fault of its own.
 func (p *Progress) lucky(v sim.View, client int) float64 {
 	id := sim.NodeID(p.servers + client)
 	c, ok := clientOf(v, id)

@@ -12,7 +12,7 @@ import (
 
 // Params are the parameters of "pingpong".
 type Params struct {
-	Rounds int           `yaml:"rounds" jsonschema:"minimum=1,description=how many rounds node 0 plays with node 1"`
+	Rounds int           `yaml:"rounds" jsonschema:"minimum=1,description=number of ping-pong exchanges to complete"`
 	Retry  time.Duration `yaml:"retry" jsonschema:"description=how long node 0 waits for a reply before it retries"`
 }
 

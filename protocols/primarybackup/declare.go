@@ -10,13 +10,13 @@ import (
 
 // Params are the parameters of "primary-backup".
 type Params struct {
-	Replication   string        `yaml:"replication" jsonschema:"enum=sync,enum=semi-sync,enum=async,description=which backups must have a write on disk before it is acknowledged: all in the view or some or none"`
+	Replication   string        `yaml:"replication" jsonschema:"enum=sync,enum=semi-sync,enum=async" jsonschema_description:"how many backups must have a write on disk before it is acknowledged: all in the view (sync), the number given by acks (semi-sync), or none (async)"`
 	Acks          int           `yaml:"acks" jsonschema:"minimum=1,description=for semi-sync: how many backups must have a write"`
 	Failover      string        `yaml:"failover" jsonschema:"enum=view-service,enum=naive,description=how the primary is replaced: view-service (node 0 decides) or naive (each backup decides after a timeout; unsafe)"`
 	Fencing       bool          `yaml:"fencing" jsonschema:"description=servers reject messages from old views; turning this off is unsafe"`
 	Lease         time.Duration `yaml:"lease" jsonschema:"description=how long a primary may serve after a reply from the view service; 0s means no leases"`
-	DriftBound    int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999,description=for leases: maximum drift of any clock from true time in parts per million"`
-	Reads         string        `yaml:"reads" jsonschema:"enum=replicated,enum=local,description=how a get is served: through the log or from the primary's store; local is unsafe without a lease"`
+	DriftBound    int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999" jsonschema_description:"for leases: maximum drift of any clock from true time, in parts per million"`
+	Reads         string        `yaml:"reads" jsonschema:"enum=replicated,enum=local" jsonschema_description:"how a get is served: through the log (replicated), or from the primary's store (local), which is unsafe without a lease"`
 	Ping          time.Duration `yaml:"ping" jsonschema:"description=interval at which servers ping the view service and primaries ping their backups"`
 	Timeout       time.Duration `yaml:"timeout" jsonschema:"description=how long a server may be silent before it is considered failed"`
 	SnapshotEvery int           `yaml:"snapshot-every" jsonschema:"minimum=0,description=applied entries between snapshots; 0 means no snapshots"`

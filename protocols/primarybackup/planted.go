@@ -15,10 +15,10 @@ func bugs() []declare.Bug {
 	slow := []string{"nodes=3", "disk.latency=uniform(10ms, 40ms)", "disk.kept=0.1", "faults[0].up=exponential(mean=600ms)", "faults[0].down=exponential(mean=100ms)"}
 	return []declare.Bug{
 		bug(NaiveFailover, "A backup that does not hear from the primary promotes itself", lost+", stores agree, linearizable"),
-		bug(NoFencing, "Servers take part in outdated views (Kleppmann, How to do distributed locking, 2016)", "logs agree, stores agree, "+lost+", linearizable"),
+		bug(NoFencing, "Servers accept messages from outdated views (Kleppmann, How to do distributed locking, 2016)", "logs agree, stores agree, "+lost+", linearizable"),
 		bug(NoLeaseWait, "A new primary does not wait for the old one's lease to expire", "one primary at a time, linearizable", lease...),
 		bug(NoDriftMargin, "The wait for a lease to expire ignores clock drift", "one primary at a time, linearizable", drift...),
-		bug(LeaseByTimer, "A timer ends the lease instead of a clock check, so requests queued during a pause are served first", "one primary at a time, linearizable", lease...),
+		bug(LeaseByTimer, "Lease expiry relies on a timer instead of a clock check, so requests that queued during a pause are served before the timer fires", "one primary at a time, linearizable", lease...),
 		bug(UnleasedReads, "Local reads are served after the lease has expired", "linearizable", roam...),
 		bug(StalePromotion, "The first server that responds is promoted, whether or not it was in the view", "views follow each other, "+lost),
 		bug(EarlyReply, "A write is acknowledged when only the primary has it", lost+", linearizable"),
@@ -35,6 +35,6 @@ func bugs() []declare.Bug {
 		{Name: string(LeaseFromReceipt), Property: "one primary at a time, linearizable",
 			About: "A primary counts its lease from the arrival of the grant (Gray and Cheriton, Leases, 1989, section 3.1)"},
 		{Name: string(ProposedNotAwaited), Property: lost + ", linearizable",
-			About: "A primary does not wait for a backup that it has proposed until it hears of the new view (Lin et al., PacificA, 2008, section 2.5)"},
+			About: "A primary that has proposed a new backup keeps acknowledging writes without it until it hears of the new view (Lin et al., PacificA, 2008, section 2.5)"},
 	}
 }

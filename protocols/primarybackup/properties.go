@@ -99,7 +99,7 @@ func (c Config) some(name string, holds func(*Replica) bool) sim.Property {
 				return nil
 			}
 		}
-		return errors.New("it did not happen")
+		return errors.New("it never happened")
 	}}
 }
 

@@ -11,7 +11,7 @@ import (
 // executed again. It remembers each client's latest requests and treats all older ones as started. It is immutable.
 type begun []begunOf
 
-// begunOf holds one client's started writes: those in Requests and all below Floor.
+// begunOf holds one client's started writes: the request numbers in Requests, and every number below Floor.
 type begunOf struct {
 	Client   sim.NodeID
 	Floor    uint64

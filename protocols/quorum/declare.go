@@ -13,11 +13,11 @@ type Params struct {
 	Replicas int   `yaml:"replicas" jsonschema:"minimum=1,description=N: how many servers store each key"`
 	Read     int   `yaml:"read" jsonschema:"minimum=1,description=R: how many replicas must respond to a read"`
 	Write    int   `yaml:"write" jsonschema:"minimum=1,description=W: how many replicas must have a write before it is acknowledged"`
-	Votes    []int `yaml:"votes" jsonschema:"description=votes of the replicas in preference-list order; read and write then count votes. By default each has one"`
+	Votes    []int `yaml:"votes" jsonschema_description:"number of votes of each replica, in preference-list order; read and write then count votes instead of replicas. By default each replica has one"`
 
-	Versions   string        `yaml:"versions" jsonschema:"enum=wall,enum=hybrid,enum=vector,description=conflict resolution: last write wins by wall clock or by hybrid clock; or version vectors with siblings"`
+	Versions   string        `yaml:"versions" jsonschema:"enum=wall,enum=hybrid,enum=vector" jsonschema_description:"how conflicts are resolved: last write wins by wall clock (wall) or by hybrid logical clock (hybrid), or version vectors that keep siblings (vector)"`
 	Resolution time.Duration `yaml:"resolution" jsonschema:"description=resolution of the wall clocks that timestamp writes"`
-	Narrow     bool          `yaml:"narrow" jsonschema:"description=contact only as many replicas as needed (chosen at random) instead of all"`
+	Narrow     bool          `yaml:"narrow" jsonschema:"description=send each request to a random quorum instead of to all replicas"`
 	Repair     bool          `yaml:"repair" jsonschema:"description=read repair: reads update the stale replicas that they find"`
 	Sloppy     bool          `yaml:"sloppy" jsonschema:"description=sloppy quorums: the next servers stand in for unresponsive replicas and count toward the quorum"`
 	HandOff    time.Duration `yaml:"hand-off" jsonschema:"description=how long a replica may be unresponsive before its write is stored as a hint; 0s means never"`

@@ -4,9 +4,9 @@ import (
 	"lightcone/sim"
 )
 
-// onHandOff stops waiting for the replicas that have not responded, and lets the next servers in the preference list
-// stand in for them. If no server is left, or stand-ins do not count toward the quorum, the coordinator stores the
-// write as a hint itself.
+// onHandOff stops waiting for the replicas that have not responded, and uses the next servers in the preference list as
+// substitutes. If no server is left, or substitutes do not count toward the quorum, the coordinator stores the write as a
+// hint itself.
 func (p *Dynamo) onHandOff(env *sim.Env, id uint64) {
 	c := p.calls.find(id)
 	if c == nil || c.answered && !c.writing {

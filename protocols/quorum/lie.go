@@ -6,8 +6,9 @@ import (
 	"lightcone/sim"
 )
 
-// How a Byzantine server falsifies messages. Neither store tolerates such a server. It sends values that were never
-// written and, in replies, stamps that beat all others. Messages without a method here are sent unchanged.
+// The methods in this file define how a Byzantine server falsifies messages. Neither store tolerates such a server. It sends
+// values that were never written, and its replies carry timestamps higher than any others. Other messages are sent
+// unchanged.
 
 // Falsify invents a newer version.
 func (m ReadReply) Falsify(sim.NodeID, *sim.Rand) sim.Message {

@@ -22,19 +22,19 @@ func bugs() []declare.Bug {
 		planted(AckBeforeDurable, "A replica acknowledges before its write is durable, so a crash loses an acknowledged write",
 			ackStored),
 		{Name: string(CallsReused), Property: ackStored,
-			About: "Requests to replicas are numbered from 1 again after a restart, so a late response counts for the wrong request"}, // random runs do not reach this bug, but a script in testdata does
+			About: "Requests to replicas are numbered from 1 again after a restart, so a late response is matched to the wrong request"}, // random runs do not reach this bug, but a script in testdata does
 		planted(BlindStore, "A replica stores the version that arrives last instead of the newest, so a delayed or duplicated message undoes a later write",
 			advances),
 		planted(StampsForgotten, "A coordinator loses its counter in a crash and gives two writes the same ID, so version vectors drop one",
 			differ, "params.versions=vector"),
-		planted(HintsForgotten, "A hint is kept only in memory, so a crash of the stand-in loses an acknowledged write (Dynamo, section 4.6)",
+		planted(HintsForgotten, "A hint is kept only in memory, so a crash of the substitute server loses an acknowledged write (Dynamo, section 4.6)",
 			ackStored, "params.sloppy=true", "params.hand-off=30ms"),
 		planted(RepairBackwards, "Read repair writes back the older of two versions, and replicas accept it", advances),
 		planted(NoTieBreak, "Nothing breaks the tie between two writes with the same timestamp, so replicas keep whichever came first and never converge",
 			"of two versions one wins, "+ackStored, "params.resolution=100ms"),
 		planted(CollectEarly, "Tombstones are collected immediately, so deleted values return through repair, hints or delayed messages (Cassandra's gc_grace_seconds of 0)",
 			"no read is stale, "+advances, "clients.workload.mix.delete=1"),
-		planted(SiblingsDropped, "A replica keeps only the newest of concurrent versions, so the others are lost although no write replaced them",
+		planted(SiblingsDropped, "A replica keeps only the newest of concurrent versions, so the others are lost without being overwritten",
 			ackStored+", "+advances, "params.versions=vector"),
 
 		// No scenario is tuned to these bugs, and no property was written for them.
@@ -43,6 +43,6 @@ func bugs() []declare.Bug {
 		{Name: string(DotSentEarly), Property: differ + ", " + advances + ", " + ackStored + ", no read is stale",
 			About: "A coordinator sends a write before its own counter in the version vector is durable (Dynamo, sections 4.4 and 4.5)"},
 		{Name: string(PageOverwritten), Property: advances + ", " + ackStored + ", no read is stale, " + differ,
-			About: "A page overwrites its only copy, which a torn write then destroys (Lampson and Sturgis, Crash recovery in a distributed data storage system, 1979)"},
+			About: "A page is overwritten in place, so a torn write destroys its only copy (Lampson and Sturgis, Crash recovery in a distributed data storage system, 1979)"},
 	}
 }

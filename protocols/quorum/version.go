@@ -106,9 +106,9 @@ type rule struct {
 	bug    Bug
 }
 
-// merge combines two replicas' versions of a key. With last write wins it returns the greatest; with version vectors,
-// all that no other replaces, sorted by dot. It is commutative, associative and idempotent, and returns have itself if
-// got adds nothing.
+// merge combines two replicas' versions of a key. With last write wins, it returns the version with the highest timestamp.
+// With version vectors, it returns every version that is not superseded, sorted by dot. It is commutative, associative and
+// idempotent, and returns the slice have itself if got adds nothing.
 func (r rule) merge(have, got []Version) []Version {
 	switch {
 	case len(got) == 0:
@@ -159,7 +159,7 @@ func replaced(v Version, by []Version) bool {
 	return slices.ContainsFunc(by, func(w Version) bool { return w.Context.Covers(v.Dot) })
 }
 
-// covers reports whether each of the versions in got is among have, or replaced by one of them.
+// covers reports whether every version in got is either in have or superseded by a version in have.
 func covers(have, got []Version) bool {
 	for _, v := range got {
 		if !slices.ContainsFunc(have, v.same) && !replaced(v, have) {

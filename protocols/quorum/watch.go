@@ -82,7 +82,7 @@ func always(name string, fresh func() *watch) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, Fresh: func() func(sim.View) error { return fresh().check }}
 }
 
-var errUnseen = errors.New("it did not happen")
+var errUnseen = errors.New("it never happened")
 
 // sometimes returns the property that an event of kind w occurs.
 func sometimes(name string, w what) sim.Property {

@@ -244,7 +244,7 @@ type Bug string
 // The bugs, each with the check that catches it.
 const (
 	LostRequest    Bug = "lost-request"    // LittlesLaw: shedding a request also loses the next one
-	IdleWorker     Bug = "idle-worker"     // WorkConserved: a worker that sheds a request takes no other
+	IdleWorker     Bug = "idle-worker"     // WorkConserved: a worker stays idle after it sheds a request
 	AckBeforeDisk  Bug = "ack-before-disk" // NoMessageLost: a queue responds before the message is durable
 	VolatileTokens Bug = "volatile-tokens" // OnceOnly: tokens are forgotten in a crash
 )

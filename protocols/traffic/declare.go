@@ -10,8 +10,8 @@ import (
 
 // ScenarioParams are the scenario parameters of random traffic, for any kind of clock.
 type ScenarioParams struct {
-	Interval   time.Duration `yaml:"interval" jsonschema:"description=mean time between the events that a node initiates"`
-	LocalShare float64       `yaml:"local-share" jsonschema:"minimum=0,maximum=1,description=probability that an event which a node initiates is local and sends no message"`
+	Interval   time.Duration `yaml:"interval" jsonschema_description:"mean time between a node's actions, each of which is a send or a local event"`
+	LocalShare float64       `yaml:"local-share" jsonschema:"minimum=0,maximum=1,description=probability that a node performs a local event instead of sending a message"`
 	Durable    bool          `yaml:"durable" jsonschema:"description=persist each event's timestamp before sending it so that it survives a crash"`
 }
 

@@ -51,7 +51,7 @@ func TestEffectsOnceOfReplicasThatAreBehind(t *testing.T) {
 	}
 
 	r := check.EffectsOnce(h, held("n1 is down", "3:c1c2c3"))
-	require.Contains(t, r.Detail, "1 acknowledged ones are on no replica that could be asked, which is allowed: n1 is down")
+	require.Contains(t, r.Detail, "1 acknowledged ones are on no reachable replica, which is allowed: n1 is down")
 
 	eventual := held("clients wrote", "0:c2", "0:c1") // without a log nobody need have c1 before c2
 	eventual.Places = nil

@@ -104,8 +104,9 @@ func (c *causality) lastWrite(past [][]int32, i, chain int32) int32 {
 // badRead is a stale read, together with the write in its causal past that overwrote the value read.
 type badRead struct{ read, write int32 }
 
-// replaced looks for a read whose value was overwritten in its causal past. The value is either the initial one or one
-// that the overwriting write depended on (patterns WriteCOInitRead and WriteCORead in Bouajjani et al. 2017, table 2).
+// replaced looks for a read that returned a value although a write in the read's causal past had overwritten that value. The
+// value is either the initial one, or was written in the causal past of the overwriting write (patterns WriteCOInitRead and
+// WriteCORead in Bouajjani et al. 2017, table 2).
 func (c *causality) replaced(past [][]int32, of func(int32) bool) (badRead, bool) {
 	for i := range c.dataflow.h {
 		from := c.reads[i]

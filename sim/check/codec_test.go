@@ -173,7 +173,7 @@ func TestReadersReportEverything(t *testing.T) {
 		fmt.Fprintln(&many, "nil")
 	}
 	_, err = check.ReadEDN(strings.NewReader(many.String()))
-	require.ErrorContains(t, err, "10 more lines are wrong")
+	require.ErrorContains(t, err, "10 more lines have errors")
 }
 
 // What a reader takes, it takes again once it is written; and whatever comes, it does not panic.

@@ -115,7 +115,7 @@ func writtenAll(list []ednValue) []string {
 // maxNesting is the maximum nesting depth of values.
 const maxNesting = 64
 
-var errNested = fmt.Errorf("values nested deeper than %d, want less", maxNesting)
+var errNested = fmt.Errorf("values nested deeper than %d, want less nesting", maxNesting)
 
 // ednParser reads a sequence of EDN values.
 type ednParser struct {
@@ -269,13 +269,13 @@ func (p *ednParser) mapping(depth int) (map[string]ednValue, error) {
 		return nil, err
 	}
 	if len(list)%2 != 0 {
-		return nil, fmt.Errorf("a map of %d values, want keys with values", len(list))
+		return nil, fmt.Errorf("a map with an odd number of elements (%d), want key-value pairs", len(list))
 	}
 	m := make(map[string]ednValue, len(list)/2)
 	for i := 0; i < len(list); i += 2 {
 		k := list[i].written()
 		if _, twice := m[k]; twice {
-			return nil, fmt.Errorf("a map with the key %s a second time", k)
+			return nil, fmt.Errorf("a map with the duplicate key %s", k)
 		}
 		m[k] = list[i+1]
 	}

@@ -40,13 +40,13 @@ func EffectsOnce(h History, o Options) Report {
 		unseen += a.unseen(p.keys[n], o)
 	}
 	if len(skipped) > 0 {
-		r.Detail = fmt.Sprintf("what was appended to key %s (%s) cannot be told apart", word(skipped[0]), count(len(skipped), "such key"))
+		r.Detail = fmt.Sprintf("the values appended to key %s (%s) cannot be told apart", word(skipped[0]), count(len(skipped), "such key"))
 		return r
 	}
 	r.Verdict = Holds
-	r.Detail = fmt.Sprintf("%s took effect at most once, and the acknowledged ones did", count(appends, "append"))
+	r.Detail = fmt.Sprintf("%s took effect at most once, and no acknowledged one was lost", count(appends, "append"))
 	if unseen > 0 {
-		r.Detail = fmt.Sprintf("%s took effect at most once, and none is known to be lost; %d acknowledged ones are on no replica that could be asked, which is allowed: %s",
+		r.Detail = fmt.Sprintf("%s took effect at most once, and none is known to be lost; %d acknowledged ones are on no reachable replica, which is allowed: %s",
 			count(appends, "append"), unseen, o.Unsettled)
 	}
 	return r
@@ -136,9 +136,9 @@ func (a *appended) look(key string, options Options) *violation {
 	return nil
 }
 
-// reach returns a cutoff time: a replica's final value must contain every append acknowledged before it. Normally the
-// cutoff is sim.Never, so all acknowledged appends are required. If the replica may lag, the cutoff is the invocation
-// of the latest append that the replica has; if in addition no log orders the writes, no append is required.
+// reach returns a cutoff time: a replica's final value must contain every append that was acknowledged before it. Normally
+// the cutoff is sim.Never, which requires all acknowledged appends. For a replica that may lag, the cutoff is the invocation
+// time of the latest append that it holds. If such a replica also has no log that orders its writes, no append is required.
 func (a *appended) reach(value string, o Options) sim.Time {
 	switch {
 	case o.Unsettled == "":

@@ -28,7 +28,7 @@ func ExampleLinearizable() {
 	report.Witness.WriteText(os.Stdout)
 	// Output:
 	// violated
-	// c4 read x = "a" at 50ms..60ms, but "b", which c3 had read by 40ms, had replaced it: c3 read it at 30ms..40ms, after the write of "a" by c1 had returned at 10ms
+	// c4 read x = "a" at 50ms..60ms, but c3 had already read "b" by 40ms. "b" is the newer value: c3 read it at 30ms..40ms, after c1 had finished writing "a" at 10ms
 	// c1 wrote x = "a", 0s..10ms
 	// c2 wrote x = "b", 20ms..100ms
 	// c3 read x: "b", 30ms..40ms
@@ -69,5 +69,5 @@ func ExampleLinearizableTo() {
 	}, check.Options{})
 	fmt.Println(report)
 	// Output:
-	// linearizable: violated: c1  at 40ns..50ns cannot have returned y after what came before
+	// linearizable: violated: c1  at 40ns..50ns cannot have returned y after the preceding operations
 }

@@ -149,7 +149,7 @@ func (f *faults) add(line int, err error) {
 
 func (f *faults) join() error {
 	if f.more > 0 {
-		f.errs = append(f.errs, fmt.Errorf("check: history: %d more lines are wrong", f.more))
+		f.errs = append(f.errs, fmt.Errorf("check: history: %d more lines have errors", f.more))
 	}
 	return errors.Join(f.errs...)
 }
@@ -162,7 +162,7 @@ func parseLine(text []byte) (Operation, error) {
 		return Operation{}, err
 	}
 	if d.More() {
-		return Operation{}, errors.New("there is more than one value, want one operation")
+		return Operation{}, errors.New("the line has more than one JSON value, want one operation per line")
 	}
 	return l.operation()
 }

@@ -37,7 +37,7 @@ func (r *Recording) Guess() (model, by string, err error) {
 	fits := slices.DeleteFunc(Models(), func(m Model) bool { return !m.takes(used) })
 	switch {
 	case len(fits) == 0:
-		return "", by, fmt.Errorf("check: no model has all of the operations %s, want those of one of %s", by, modelNames())
+		return "", by, fmt.Errorf("check: no model supports all of the operations %s, want the operations of a single model: %s", by, modelNames())
 	case slices.Equal(used, []function{doRead, doDelete}) && r.lists():
 		return "set", by, nil
 	case fits[0].Name == "register" && r.keyed:
@@ -217,7 +217,7 @@ func startOf(model string, initial *string) ([]string, error) {
 	case initial == nil:
 		return nil, nil
 	case model == "lock":
-		return nil, errors.New("check: a lock has an initial value, want none: it is free at the beginning")
+		return nil, errors.New("check: a lock has an initial value, want none: a lock starts out free")
 	case model == "counter":
 		if _, err := (ednValue{any: *initial}).number(); err != nil {
 			return nil, fmt.Errorf("check: the initial value of a counter is %q, want an integer", *initial)

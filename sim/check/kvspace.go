@@ -218,9 +218,9 @@ func (k *keySpace) describe(it *item, a act) {
 	}
 }
 
-// unnoticed reports whether a write with an unknown outcome affects no result. That is so if its value appears in no
-// result, and no result depends on the key's value without revealing it (as a failed compare-and-swap does). For a
-// delete, no result may show a missing key.
+// unnoticed reports whether a write with an unknown outcome cannot have affected any result. Two conditions must hold: no
+// result contains the written value, and no result depends on the key's value without revealing it, as a failed
+// compare-and-swap does. For a delete, no result may show that the key is missing.
 func (k *keySpace) unnoticed(o *Operation, seen map[string]sim.Time) bool {
 	if o.Op.Kind == Delete {
 		return !k.absence && !k.presence && !k.appends
@@ -316,5 +316,6 @@ func (k *keySpace) early(state int32) bool {
 	})
 }
 
-// trap implements space. If the value only changes by appends, an unseen value stays unseen.
+// trap implements space. If appends are the only writes, a value that no operation observed can never become one that an
+// operation did observe.
 func (k *keySpace) trap(state int32) bool { return state == unseen && !k.covers && !k.deletes }

@@ -92,7 +92,7 @@ func (l *list) decide() ([]int32, string) {
 	for n, p := range parts {
 		i := l.writers[p]
 		if _, twice := place[i]; twice {
-			return with(i, longest), fmt.Sprintf("%s read %q, in which what %s appended is twice", l.who(longest), value, l.who(i))
+			return with(i, longest), fmt.Sprintf("%s read %q, which contains the value appended by %s twice", l.who(longest), value, l.who(i))
 		}
 		place[i] = n + 1
 		length += len(p)
@@ -152,7 +152,7 @@ func (l *list) describeViolation(early, late, longest int32) ([]int32, string) {
 	case o.Op.Kind == Get:
 		return sorted([]int32{early, late}), fmt.Sprintf("%s read %s without %q, whose append by %s had returned", l.who(late), o.Result.read(), e.Op.Value, l.who(early))
 	}
-	return sorted([]int32{early, late, longest}), fmt.Sprintf("%s saw %q, but not %q before it, although the append of that by %s had returned when %s began", l.who(longest), o.Op.Value, e.Op.Value, l.who(early), l.who(late))
+	return sorted([]int32{early, late, longest}), fmt.Sprintf("%s saw %q, but not %q before it, although %s had finished appending it when %s began", l.who(longest), o.Op.Value, e.Op.Value, l.who(early), l.who(late))
 }
 
 // who formats an operation's client and interval.

@@ -53,9 +53,9 @@ func (c *recorded) fitsAppends(lists bool) error {
 	case c.table || c.outcome == Failed || c.does == doRead && c.outcome != OK || c.does == doSwap || c.does == doDelete:
 	case v.any == nil && c.does != doAppend:
 	case lists && c.does == doRead && !ordered:
-		return fmt.Errorf("the values do not fit a list that is appended to: the read returned %v, want a list such as [1 2]", v)
+		return fmt.Errorf("the values do not fit an append-only list: the read returned %v, want a list such as [1 2]", v)
 	case !lists && !v.isString():
-		return fmt.Errorf("the values do not fit a string that is appended to: the %s has %v; want only strings, or reads that return lists", c.does, v)
+		return fmt.Errorf("the values do not fit an append-only string: the %s has %v; want only strings, or reads that return lists", c.does, v)
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ func LinearizableTo[S, I, O any](m Machine[S, I, O], calls []Call[I, O], o Optio
 	case exhausted:
 		r.Verdict = Violated
 		last := shortestMachine(m, kept, o.budget())
-		r.Detail = fmt.Sprintf("%s %+v at %v..%v cannot have returned %+v after what came before", clientName(last.Client), last.In, last.Invoke, last.Return, last.Out)
+		r.Detail = fmt.Sprintf("%s %+v at %v..%v cannot have returned %+v after the preceding operations", clientName(last.Client), last.In, last.Invoke, last.Return, last.Out)
 	}
 	return r
 }
@@ -118,7 +118,7 @@ type machineSpace[S, I, O any] struct {
 	kinds  []int32 // the last unknown-outcome call in each class of equivalent calls
 }
 
-// twin returns the last equivalent call with an unknown outcome before c, or noOp if there is none.
+// twin returns the latest call before c that is equivalent to c and has an unknown outcome, or noOp if there is none.
 func (sp *machineSpace[S, I, O]) twin(c *Call[I, O]) int32 {
 	if sp.m.Same == nil {
 		return noOp

@@ -32,7 +32,7 @@ func (w *Witness) WriteHTML(out io.Writer) error {
 	}
 	var page bytes.Buffer
 	if err := porcupine.Visualize(model, info, &page); err != nil {
-		return fmt.Errorf("check: porcupine's picture: %w", err)
+		return fmt.Errorf("check: porcupine's visualization: %w", err)
 	}
 	_, err := out.Write(page.Bytes())
 	return err

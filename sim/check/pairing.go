@@ -311,7 +311,7 @@ func (c *recorded) times(table *timetable, e *row) error {
 	}
 	switch {
 	case c.invoke == untimed:
-		return errors.New("the invocation has no time, but others have, want one for each")
+		return errors.New("the invocation has no time, but others do; want a time on every invocation or on none")
 	case c.outcome != Unknown && c.ret != untimed && c.ret < c.invoke:
 		return fmt.Errorf("it returned at %v and was invoked at %v, want a return no earlier than the invocation", c.ret, c.invoke)
 	}

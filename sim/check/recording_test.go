@@ -34,7 +34,7 @@ func TestHistoriesThatPeopleBring(t *testing.T) {
 	}{
 		{"no-time", "register", nil, check.Holds, ""},
 		{"time-steps-back", "register", nil, check.Holds, ""},
-		{"one-after-the-other-at-one-time", "register", nil, check.Violated, "was there already"},
+		{"one-after-the-other-at-one-time", "register", nil, check.Violated, "had already written \"1\""},
 		{"starts-at-zero", "register", nil, check.Violated, "which nobody wrote"},
 		{"starts-at-zero", "register", &zero, check.Holds, ""},
 		{"nemesis-and-tags", "register", nil, check.Holds, ""},
@@ -158,7 +158,7 @@ func TestRecordingsThatAreRefused(t *testing.T) {
 	r, err := check.ReadRecording(strings.NewReader("client,op,value\n1,write,1\n1,enqueue,1\n"))
 	require.NoError(t, err)
 	_, err = r.Judge(check.Question{})
-	require.ErrorContains(t, err, "no model has all of the operations write, enqueue")
+	require.ErrorContains(t, err, "no model supports all of the operations write, enqueue")
 	_, err = r.Judge(check.Question{Model: "stack"})
 	require.ErrorContains(t, err, `the model is "stack", want one of register, map`)
 }

@@ -111,7 +111,7 @@ func (t *rowTable) table(text string, comma rune, head []heading, above int) {
 			}
 			if r.has[c] && (r.cells[c].any != nil || !filled || !c.holdsValues()) {
 				if filled && c.holdsValues() && r.cells[c].text() != text {
-					t.bad.add(r.line, fmt.Errorf("the columns %s and %s have %.40q and %.40q, want one column for that", named[c], head[i].name, r.cells[c].text(), text))
+					t.bad.add(r.line, fmt.Errorf("the columns %s and %s have %.40q and %.40q, want only one of these columns", named[c], head[i].name, r.cells[c].text(), text))
 				}
 				continue
 			}

@@ -62,7 +62,7 @@ func (t *rowTable) rowsOfEDN(text string) {
 // pairs adds a map given as alternating keys and values. If two keys name the same column, the more common name wins.
 func (t *rowTable) pairs(list []ednValue, line int) error {
 	if len(list)%2 != 0 {
-		return fmt.Errorf("a map of %d values, want keys with values", len(list))
+		return fmt.Errorf("a map with an odd number of elements (%d), want key-value pairs", len(list))
 	}
 	r := row{line: line}
 	var named [columns]heading

@@ -145,12 +145,12 @@ func (t *timetable) after(begin sim.Time, r *row) (sim.Time, error) {
 		return untimed, nil
 	}
 	if _, err := strconv.ParseInt(strings.TrimSpace(r.cells[colTime].text()), 10, 64); err == nil && t.bare {
-		return untimed, fmt.Errorf("it took %.40q from %.40q on, a number without a unit, want one in the name of the column: time (ms)", text, r.cells[colTime].text())
+		return untimed, fmt.Errorf("it took %.40q from %.40q on, a number without a unit, want a unit in the column's header: time (ms)", text, r.cells[colTime].text())
 	}
 	d, err := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
 	if _, number := strconv.ParseFloat(text, 64); number == nil {
 		if t.unit[colLasted] == 0 {
-			return untimed, fmt.Errorf("it took %.40q, a number without a unit, want one in the name of the column: latency (ms)", text)
+			return untimed, fmt.Errorf("it took %.40q, a number without a unit, want a unit in the column's header: latency (ms)", text)
 		}
 		var ns int64
 		ns, err = decimal(text, t.unit[colLasted])

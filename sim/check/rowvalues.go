@@ -63,7 +63,7 @@ func (c column) holdsValues() bool { return c == colValue || c == colInput || c 
 // idleNames are the names of columns that never hold arguments or results.
 var idleNames = []string{"id", "index", "line", "seq", "no", "duration", "latency", "elapsed", "node", "host", "server", "region", "comment", "note", "attempt", "retries"}
 
-// other returns the 1-based number of an unrecognized name, or 0 if it cannot hold values.
+// other returns the 1-based index of an unrecognized column name, or 0 if a column with that name cannot hold values.
 func (t *rowTable) other(name string) int16 {
 	name = strings.TrimPrefix(name, ":")
 	at := slices.Index(t.others, name)
@@ -193,7 +193,7 @@ func (s *survey) given(e *row, c *recorded) {
 		s.in.look(e, c.does, c.in.any != nil)
 		a, b := e.cells[colValue], e.cells[colInput]
 		if e.table && a.any != nil && b.any != nil && a.text() != b.text() {
-			s.rowTable.bad.add(e.line, fmt.Errorf("a %s has the value %.40q and the input %.40q, want one column for that", c.does, a.text(), b.text()))
+			s.rowTable.bad.add(e.line, fmt.Errorf("a %s has the value %.40q and the input %.40q, want only one of these columns", c.does, a.text(), b.text()))
 		}
 	}
 }
@@ -218,8 +218,7 @@ func (s *survey) judge() {
 	s.missing(&s.contains, s.has[colResult] || s.has[colFound], colResult, colFound)
 }
 
-// missing reports an error if no operation has a value, and either there is no column for it or an unrecognized column
-// may hold it.
+// missing reports an error if no operation has a value because the value column is absent or may have an unrecognized name.
 func (s *survey) missing(of *side, column bool, want ...column) {
 	t := s.rowTable
 	other := of.other > 0 && (len(t.names) > 0 || !column)

@@ -62,8 +62,8 @@ func TestValuesThatAreNotFound(t *testing.T) {
 		{"process,f,blob\n1,write,1\n2,read,1\n", `no write has a value, and the column "blob" is not known`},
 		{"process,f,value,seen\n1,write,1,\n2,read,,1\n", `line 3: no read has a result, and the column "seen" is not known`},
 		{"process,f,arg\n1,write,1\n2,read,\n", "line 3: no read has a result: the columns are process, f, arg,"},
-		{"process,f,value,data\n1,write,1,2\n2,read,1,1\n", `line 2: the columns value and data have "1" and "2", want one column`},
-		{"process,f,value,arg\n1,write,1,2\n2,read,1,1\n", `line 2: a write has the value "1" and the input "2", want one column`},
+		{"process,f,value,data\n1,write,1,2\n2,read,1,1\n", `line 2: the columns value and data have "1" and "2", want only one of these columns`},
+		{"process,f,value,arg\n1,write,1,2\n2,read,1,1\n", `line 2: a write has the value "1" and the input "2", want only one of these columns`},
 		{"process,f,value\n1,add,1\n2,contains,1\n", "line 3: no contains has a result"},
 		{`{"client":1,"op":"write","blob":1} {"client":1,"op":"read","blob":1}`, `no write has a value, and the column "blob" is not known: the columns are blob, client, op,`},
 	} {

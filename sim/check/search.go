@@ -127,7 +127,8 @@ func newSearch(sp space, items []item, start int32, budget int64) *search {
 	return s
 }
 
-// closed returns the anchor of the ring of items that must be taken, and open the anchor of the other ring.
+// closed returns the head of the circular list of items that must be linearized. The method open returns the head of the
+// list of optional items.
 func (s *search) closed() int32 { return int32(len(s.items)) }
 func (s *search) open() int32   { return int32(len(s.items)) + 1 }
 
@@ -246,7 +247,7 @@ func (s *search) undo(to int) {
 	}
 }
 
-// strands reports whether moving to state next would leave another item without the state it waits for.
+// strands reports whether moving to state next would make it impossible to reach a state that another item needs.
 func (s *search) strands(it *item, next int32) bool {
 	if next == s.state {
 		return false
@@ -318,7 +319,8 @@ func (s *search) attempt(i int32) bool {
 	return true
 }
 
-// vain reports whether the open item just taken was unnecessary, because the next item has the same effect without it.
+// vain reports whether the optional item that was just linearized is redundant, because the next item has the same effect
+// without it.
 func (s *search) vain(it *item, next int32) bool {
 	if s.owes == noOp {
 		return false

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// sightings returns, for each value whose write is known to have taken effect, the time by which it did.
+// sightings maps each value that is known to have been written to the latest time at which its write can have taken effect.
 func (k *keySpace) sightings() map[string]sim.Time {
 	e := eye{k: k, seen: make(map[string]sim.Time, len(k.observed))}
 	reads := slices.Clone(k.ops)
@@ -33,7 +33,7 @@ func (k *keySpace) sightings() map[string]sim.Time {
 	return e.seen
 }
 
-// eye tracks which written values appear in results, and when each first appeared.
+// eye records the first time at which each written value appears in a result.
 type eye struct {
 	k     *keySpace
 	seen  map[string]sim.Time

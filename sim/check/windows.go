@@ -129,8 +129,8 @@ func (w *windows) impossibleWithout(win window, leaveOut []int32) bool {
 	return true
 }
 
-// inside returns the operations that matter in a window, with those that cross its edges made unknown. It omits
-// operations that certainly took effect earlier, and read-only operations that cross an edge.
+// inside returns the operations that matter in a window. Operations that cross the window's edges get an unknown outcome, or
+// are omitted if they only read. Operations that certainly took effect earlier are omitted too.
 func (w *windows) inside(win window, leaveOut []int32) History {
 	var part History
 	for _, i := range w.ops {

@@ -73,10 +73,10 @@ func when(o *Operation) string {
 }
 
 // noOrder is the fallback description of a violation.
-const noOrder = "no order of these operations within their times explains what they returned"
+const noOrder = "no order of these operations that respects real time explains their results"
 
-// describeViolation says in one sentence why ops are not linearizable. untied holds the same operations with untied
-// times, and whole is the full history.
+// describeViolation explains briefly why ops are not linearizable. The history untied holds the same operations with the
+// times that untie assigned, and whole is the full history.
 func describeViolation(untied, ops, whole History) string {
 	all := make([]int32, len(ops))
 	for i := range all {
@@ -133,9 +133,9 @@ func describeConflict(ops History, a, b *cluster) string {
 		said = fmt.Sprintf("%s read %s = %s at %s", clientName(r.Client), word(r.Op.Key), r.Result.read(), when(r))
 	}
 	if a.write == noOp {
-		return said + fmt.Sprintf(", but %s was there already", ops.known(b, b.ender))
+		return said + fmt.Sprintf(", but %s", ops.known(b.ender))
 	}
-	return said + fmt.Sprintf(", but %s had %s", ops.known(b, b.ender), ops.older(a, b))
+	return said + fmt.Sprintf(", but %s. %s", ops.known(b.ender), ops.older(a, b))
 }
 
 // beginner returns the last invocation time in a cluster.
@@ -146,27 +146,27 @@ func (h History) beginner(c *cluster) sim.Time {
 	return h[c.beginner].Invoke
 }
 
-// known describes the evidence that a cluster's value was present.
-func (h History) known(c *cluster, by int32) string {
+// known describes a completed operation as evidence that its value was present.
+func (h History) known(by int32) string {
 	o := &h[by]
 	if o.Op.Kind == Get {
-		return fmt.Sprintf("%s, which %s had read by %v,", o.Result.read(), clientName(o.Client), o.Return)
+		return fmt.Sprintf("%s had already read %s by %v", clientName(o.Client), o.Result.read(), o.Return)
 	}
-	return fmt.Sprintf("%q, whose write by %s had returned at %v,", o.Op.Value, clientName(o.Client), o.Return)
+	return fmt.Sprintf("%s had already written %q by %v", clientName(o.Client), o.Op.Value, o.Return)
 }
 
 // older describes why the value of a precedes the value of b.
 func (h History) older(a, b *cluster) string {
 	last := &h[b.beginner]
-	what := fmt.Sprintf("its write by %s began at %v", clientName(last.Client), last.Invoke)
+	what := fmt.Sprintf("%q is the newer value: %s began to write it at %v", last.Op.Value, clientName(last.Client), last.Invoke)
 	if last.Op.Kind == Get {
-		what = fmt.Sprintf("%s read it at %s", clientName(last.Client), when(last))
+		what = fmt.Sprintf("%s is the newer value: %s read it at %s", last.Result.read(), clientName(last.Client), when(last))
 	}
 	switch {
 	case h[a.ender].Op.Kind == Get:
 		g := &h[a.ender]
-		return fmt.Sprintf("replaced it: %s, after %s had read %s by %v", what, clientName(g.Client), g.Result.read(), g.Return)
+		return fmt.Sprintf("%s, after %s had read %s by %v", what, clientName(g.Client), g.Result.read(), g.Return)
 	}
 	w := &h[a.ender]
-	return fmt.Sprintf("replaced it: %s, after the write of %q by %s had returned at %v", what, w.Op.Value, clientName(w.Client), w.Return)
+	return fmt.Sprintf("%s, after %s had finished writing %q at %v", what, clientName(w.Client), w.Op.Value, w.Return)
 }

@@ -56,7 +56,7 @@ func TestEachBudgetBreaksATimeout(t *testing.T) {
 		steps int
 		story string
 	}{
-		{explore.Budget{Losses: 1}, 1, "the network loses it"},
+		{explore.Budget{Losses: 1}, 1, "the network drops it"},
 		{explore.Budget{Late: 1}, 1, "and the message is late"},
 		{explore.Budget{Liars: 1}, 1, "n0 is a liar"},
 		{explore.Budget{Crashes: 1}, 3, "n1 crashes"},

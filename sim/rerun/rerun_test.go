@@ -53,7 +53,7 @@ func TestADifferenceBeyondTheLogIsLocated(t *testing.T) {
 	m, ok := errors.AsType[*rerun.Mismatch](check(t, func() time.Duration { runs++; return runs }))
 	require.True(t, ok)
 	require.Equal(t, &rerun.Mismatch{
-		Seed: 7, Event: 1 + 2*4000 + 1, One: "at 4µs, n0 sets a timer, due in 3ns", Other: "at 4µs, n0 sets a timer, due in 4ns",
+		Seed: 7, Event: 1 + 2*4000 + 1, One: "at 4µs, n0 sets a timer for 3ns", Other: "at 4µs, n0 sets a timer for 4ns",
 	}, m)
 }
 

@@ -29,7 +29,7 @@ type handled struct {
 	effects int
 }
 
-// sort returns a key that distinguishes kinds of handlers.
+// sort returns a key that classifies a handler invocation, so that each class is tested once.
 func (h handled) sort() string { return fmt.Sprint(h.node, h.what, h.effects) }
 
 // handlers returns one handler of each kind among those in the run that have effects. It skips the first Init of each

@@ -23,7 +23,7 @@
 //	        1.247327406s crash n1
 //	        1.310394261s recover n1
 //	    replay: go test -run '^TestLease$' ./lease -sim.seed=4
-//	    picture: /tmp/lightcone-tests/lease/TestLease/seed-4.html
+//	    diagram: /tmp/lightcone-tests/lease/TestLease/seed-4.html
 //	        shows the minimized run, which fails at 1.402207313s: n0 and n1 lead
 //	    keep: go test -run '^TestLease$' ./lease -sim.seed=4 -sim.keep
 //

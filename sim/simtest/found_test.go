@@ -74,7 +74,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	require.NoError(t, os.WriteFile("go.mod", nil, 0o644))
 	told := swarmFailures(stormy(1), Options{}, harness.Request{Keep: true})
 	require.Regexp(t, `Minimized: \d\d faults → 1\n +[\d.]+ms crash n2\n +[\d.]+ms recover n2\n +replay: go test -run '\^TestDice\$' \. -sim.seed=\d+\n`, told)
-	page := regexp.MustCompile(`picture: (.*)`).FindStringSubmatch(told)
+	page := regexp.MustCompile(`diagram: (.*)`).FindStringSubmatch(told)
 	require.NotNil(t, page, told)
 	html, err := os.ReadFile(page[1])
 	require.NoError(t, err)
@@ -92,7 +92,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	calm := stormy(1) // the seeds would not fail any more, the kept faults do
 	calm.Faults = nil
 	require.Contains(t, swarmFailures(calm, Options{}, harness.Request{}), "kept case "+files[0]+": seed ")
-	require.Regexp(t, `recover n2\n +picture: `, swarmFailures(calm, Options{}, harness.Request{}))
+	require.Regexp(t, `recover n2\n +diagram: `, swarmFailures(calm, Options{}, harness.Request{}))
 	require.Empty(t, swarmFailures(calm, Options{}, harness.Request{OneSeed: true, Seed: 1}), "who asks for a seed has that one")
 	mended := calm
 	mended.Properties = stormy(2).Properties

@@ -15,9 +15,9 @@ import (
 func (s *swarm) picture(f *found) string {
 	page, err := s.draw(f)
 	if err != nil {
-		return fmt.Sprintf("\n    picture: none: %v", err)
+		return fmt.Sprintf("\n    diagram: not written: %v", err)
 	}
-	return "\n    picture: " + page
+	return "\n    diagram: " + page
 }
 
 // draw repeats a failed run and writes its diagram and faults to a directory that outlives the test. It returns the

@@ -176,8 +176,7 @@ func (c *canvas) take(x, y, w, h float64) {
 	}
 }
 
-// fit writes s at the first of the places that is free and within the diagram's width, and reports whether it found
-// one.
+// fit writes s at the first candidate position that is unoccupied and inside the diagram, and reports whether it found one.
 func (c *canvas) fit(class, s string, size, width float64, places ...point) bool {
 	w := widthOf(s, size)
 	for _, p := range places {

@@ -50,16 +50,16 @@ func Example() {
 	// one hello, seed 1, 2 nodes
 	//
 	//  0s  n0 starts
-	//  0s  n0 sets a timer hello, due in 1ms
+	//  0s  n0 sets a timer "hello" for 1ms
 	//  0s  n1 starts
-	// 1ms  n0's timer hello fires, set 1ms earlier
+	// 1ms  n0's timer "hello" fires, set 1ms earlier
 	// 1ms  n0 sends hello to n1
 	// 6ms  n1 receives hello from n0, sent 5ms earlier
 	//
 	// Why the last event?
 	// - n0 starts
-	// - n0 sets a timer hello, due in 1ms
-	// - n0's timer hello fires, set 1ms earlier
+	// - n0 sets a timer "hello" for 1ms
+	// - n0's timer "hello" fires, set 1ms earlier
 	// - n0 sends hello to n1
 	// - n1 receives hello from n0, sent 5ms earlier
 }

@@ -15,13 +15,13 @@ func lasts(k sim.Kind) bool {
 	return k == sim.BadgeSet || k >= sim.Crashed && k <= sim.CutHealed
 }
 
-// standing holds the earlier events that are still in effect: crashes, pauses, roles and partitions.
+// standing holds the earlier events whose effects persist: crashes, pauses, role changes and partitions.
 type standing struct {
 	events []Event
 	most   int // the length at which obsolete events are next pruned
 }
 
-// leastStanding is the minimum length at which events are pruned.
+// leastStanding is the minimum number of stored events before obsolete ones are pruned.
 const leastStanding = 1024
 
 func (s *standing) add(e Event) {
@@ -119,7 +119,7 @@ func (a *aftermath) wants(e *sim.Event) bool {
 	return true
 }
 
-// bare strips the status text from an event in the aftermath, because the text goes out of date before the role does.
+// bare removes the status text from a landmark event. Later changes to that text are not recorded, so it would go stale.
 func bare(e Event) Event {
 	if e.Kind == sim.BadgeSet {
 		e.Text = ""

@@ -143,7 +143,8 @@ func (l *layout) chooseLanes() {
 // thins reports whether the window extends past the fully recorded span.
 func (l *layout) thins() bool { return l.sel.to > l.sel.extent.to }
 
-// thinFrom returns the position on a node's lane after which only faults and roles are recorded, or 1 if there is none.
+// thinFrom returns the position on a node's lane where full recording ends and only faults and role changes remain. It
+// returns 1 if the whole lane is fully recorded.
 func (l *layout) thinFrom(id sim.NodeID) float64 {
 	if !l.thins() {
 		return 1

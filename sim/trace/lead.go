@@ -24,8 +24,8 @@ func (r *Recorder) lead(e *sim.Event) {
 	r.rotate(r.copyOf(e))
 }
 
-// nears reports whether Keep.From is near: at the event rate so far, the number of events until then is at most a
-// quarter of Keep.Events.
+// nears reports whether recording will start soon: at the event rate so far, at most a quarter of Keep.Events events remain
+// until Keep.From.
 func (r *Recorder) nears(e *sim.Event) bool {
 	return float64(r.Keep.From-e.Time)*float64(e.ID) <= float64(e.Time)*float64(r.Keep.events()/4)
 }

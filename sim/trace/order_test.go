@@ -257,7 +257,7 @@ func TestWhy(t *testing.T) {
 	got := NewOrder(tr).Why(7)
 	want := []string{
 		"n0 starts",
-		"n0 sets a timer, due in 1ms",
+		"n0 sets a timer for 1ms",
 		"n0's timer fires, set 2ms earlier",
 		"n0 sends m5 to n1",
 		"n1 receives m5 from n0, sent 3ms earlier",

@@ -99,10 +99,10 @@ func TestTextHasRoomForLabels(t *testing.T) {
 func TestTextShowsEverything(t *testing.T) {
 	text := draw(t, everythingTrace(t), "text", Options{})
 	for _, want := range []string{
-		"○ starts", "● receives", "↴ timer fires", "▪ write durable", "notes: gave up", "stops its timer retry", "▓ crash", "△ recovers", "‖ pauses", "▷ resumes",
+		"○ starts", "● receives", "↴ timer fires", "▪ write durable", "notes: gave up", `cancels its timer "retry"`, "▓ crash", "△ recovers", "‖ pauses", "▷ resumes",
 		"± wall clock stepped", "◆ other fault", "─✕ lost", "╌▶▶ duplicate", "~ corrupted or Byzantine", "◷ late", "role", "↩ message to itself",
 		"partition east begins: {n0 n1} | {n3}", "partition east heals", "a storm", "n2 overheats", "tears n0's write of jobs",
-		"the network loses it", "a partition stops it", "the receiver is down", "thrown away", "an edit of the run",
+		"the network drops it", "a partition blocks it", "the receiver is down", "corrupted and discarded", "the repro or the scenario drops it",
 		string(signCut) + " ", string(laneDown), string(lanePaused),
 	} {
 		if !strings.Contains(text, want) {
@@ -372,7 +372,7 @@ func TestCollapse(t *testing.T) {
 		t.Errorf("messages that stand for so many more: %v, want 8 and 10", like)
 	}
 	text := draw(t, tr, "text", Options{Collapse: true})
-	if !strings.Contains(text, "(and 8 like it until 90ms)") || !strings.Contains(text, "(and 10 like it until 200ms)") {
+	if !strings.Contains(text, "(and 8 similar ones until 90ms)") || !strings.Contains(text, "(and 10 similar ones until 200ms)") {
 		t.Errorf("the counts are not in\n%s", text)
 	}
 }

@@ -274,8 +274,8 @@ func (d *reader) footerField(name string, events *uint64) (bad *mismatch) {
 	return bad
 }
 
-// sums checks the closing line against the events. It does nothing after an error, because invalid lines are not
-// counted as events.
+// sums checks the totals on the closing line against the events read. It does nothing after an error, because invalid lines
+// are not counted as events.
 func (d *reader) sums(events uint64) {
 	if len(d.errs) > 0 {
 		return

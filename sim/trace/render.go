@@ -160,8 +160,8 @@ func (p *printer) byMethod(v reflect.Value) bool {
 	return true
 }
 
-// known reports whether a type is printed like its String method even in an unexported field, where the method cannot
-// be called.
+// known reports whether the printer has built-in formatting for a type. Such a type prints correctly even in an unexported
+// field, where its String method cannot be called.
 func known(t reflect.Type) bool {
 	return t == durationType || t == timeType || t == localType || t == nodeType
 }
@@ -249,7 +249,8 @@ func (p *printer) list(v reflect.Value) {
 	p.puts("]")
 }
 
-// mapping prints a map with its entries sorted by text. Ties need no order, because they look the same.
+// mapping prints a map with its entries sorted by their text. The order of ties does not matter, because their text is
+// identical.
 func (p *printer) mapping(v reflect.Value) {
 	entries := make([]string, 0, v.Len())
 	for _, k := range v.MapKeys() {

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// look is how a role is drawn in every diagram of a trace.
+// look is the style in which a role is drawn. It is the same in every diagram of a trace.
 type look struct {
 	Role   string `json:"role"`
 	Letter string `json:"letter"` // unique to this role
@@ -23,8 +23,8 @@ const mostLooks = 36
 
 func leads(role string) bool { return role == "leader" || role == "primary" }
 
-// looksOf assigns each role its initial, starting with leader roles. If the initial is taken, it uses another letter of
-// the role, and then any letter. The client role gets no letter if another role starts with c.
+// looksOf assigns each role a letter, starting with the leader roles. It prefers the role's initial, then another letter of
+// its name, then any letter. The client role gets no letter if another role starts with c.
 func looksOf(t *Trace) looks {
 	all, shades := looks{}, 0
 	for i := range t.Events {

@@ -108,7 +108,7 @@ func (s *selection) window() {
 	}
 }
 
-// as hides everything that a node cannot know at its last event in the window.
+// as hides every event outside the causal past of the node's last event in the window.
 func (s *selection) as(id sim.NodeID) {
 	s.past = make([]int32, s.order.nodes)
 	lane := s.order.Lane(id)
@@ -215,8 +215,7 @@ func (s *selection) collapse() {
 	s.foldHandlers()
 }
 
-// plainEnds returns the delivery of each Send that was delivered exactly once with nothing notable about it, and -1 for
-// other events.
+// plainEnds maps each Send to its delivery if the message was delivered normally and exactly once. Other events map to -1.
 func (s *selection) plainEnds() []int {
 	ends := make([]int, len(s.shown))
 	for i := range ends {

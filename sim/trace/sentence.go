@@ -16,7 +16,7 @@ func (t *Trace) Sentence(i int) string {
 	switch e.Kind {
 	case sim.Init:
 		if i > 0 && t.Events[i-1].Kind == sim.Recovered && t.Events[i-1].Node == e.Node {
-			return fmt.Sprintf("%v starts again, with what it had written", e.Node)
+			return fmt.Sprintf("%v restarts from its durable state", e.Node)
 		}
 		return fmt.Sprintf("%v starts", e.Node)
 	case sim.Deliver:
@@ -28,9 +28,9 @@ func (t *Trace) Sentence(i int) string {
 	case sim.Drop:
 		return t.loss(i)
 	case sim.TimerSet:
-		return fmt.Sprintf("%v sets a timer%s, due in %v", e.Node, tagText(e.Value), e.At.Sub(e.Time))
+		return fmt.Sprintf("%v sets a timer%s for %v", e.Node, tagText(e.Value), e.At.Sub(e.Time))
 	case sim.TimerStopped:
-		return fmt.Sprintf("%v stops its timer%s", e.Node, tagText(e.Value))
+		return fmt.Sprintf("%v cancels its timer%s", e.Node, tagText(e.Value))
 	case sim.Persist:
 		if e.Value.Type == "" {
 			return fmt.Sprintf("%v removes %s from its disk", e.Node, e.Text)
@@ -102,13 +102,13 @@ func (t *Trace) altered(i int) (Value, bool) {
 
 // causeTexts describes each cause of loss.
 var causeTexts = [...]string{
-	sim.Loss:      "the network loses it",
-	sim.Partition: "a partition stops it",
+	sim.Loss:      "the network drops it",
+	sim.Partition: "a partition blocks it",
 	sim.Dead:      "the receiver is down",
-	sim.Corrupt:   "it is damaged, and thrown away",
+	sim.Corrupt:   "it is corrupted and discarded",
 	sim.Overflow:  "a queue is full",
-	sim.Omission:  "an omission",
-	sim.Edited:    "an edit of the run removes it",
+	sim.Omission:  "an omission fault drops it",
+	sim.Edited:    "the repro or the scenario drops it",
 }
 
 func causeText(c sim.Cause) string {
@@ -144,7 +144,7 @@ func (t *Trace) lostWrite(e *Event) string {
 func becomes(e *Event) string {
 	switch {
 	case e.Role == "" && e.Text == "":
-		return fmt.Sprintf("%v has no role any more", e.Node)
+		return fmt.Sprintf("%v no longer has a role", e.Node)
 	case e.Role == "":
 		return fmt.Sprintf("%v shows %s", e.Node, brief(e.Text))
 	case e.Text == "":
@@ -161,7 +161,7 @@ func (t *Trace) since(i int, what string) string {
 	}
 	d := t.Events[i].Time.Sub(t.Events[c].Time)
 	if d == 0 {
-		return what + " at once"
+		return " immediately"
 	}
 	return fmt.Sprintf("%s %v earlier", what, d)
 }
@@ -174,16 +174,12 @@ func messageText(e *Event) string {
 	return brief(e.Value.Text)
 }
 
-// tagText formats a timer's tag, in quotation marks if it has several words. It returns "" if there is no tag.
+// tagText formats a timer's tag in quotation marks. It returns "" if there is no tag.
 func tagText(v Value) string {
-	switch s := brief(v.Text); {
-	case s == "":
+	if v.Text == "" {
 		return ""
-	case strings.Contains(s, " "):
-		return " " + strconv.Quote(s)
-	default:
-		return " " + s
 	}
+	return " " + strconv.Quote(brief(v.Text))
 }
 
 const briefLength = 80

@@ -50,9 +50,9 @@ func stamp(t *Trace, i int, m Mapping) string {
 func (s *selection) aside(i int) string {
 	switch {
 	case s.like != nil && s.like[i] > 0:
-		return fmt.Sprintf(" (and %d like it until %v)", s.like[i], s.until[i])
+		return fmt.Sprintf(" (and %d similar ones until %v)", s.like[i], s.until[i])
 	case s.late[i]:
-		return ", too late: the timer set for it had fired"
+		return ", too late: its timeout had already expired"
 	}
 	return ""
 }

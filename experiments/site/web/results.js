@@ -30,8 +30,8 @@ export function showResults() {
 function differences() {
   const { runs, state } = session, [, key, other] = state.other.match(/^([^=]*)=?(.*)$/s), values = [valueOf(key), other === 'null' ? 'none' : other];
   runs.forEach((run, side) => { $('caption-' + side).textContent = `${key} = ${values[side]}: ${run.Verdict}`; });
-  const [a, b] = runs.map((run) => new Map(texts(run.Sections?.find((s) => s.Heading === 'Measures')?.Table).map((row) => [row[0], row])));
+  const [a, b] = runs.map((run) => new Map(texts(run.Sections?.find((s) => s.Heading === 'Metrics')?.Table).map((row) => [row[0], row])));
   const rows = [...new Map([...a, ...b])].map(([name, row]) => [name, a.get(name)?.[1] ?? '', b.get(name)?.[1] ?? '', row[2] ?? '']).filter((row) => row[1] !== row[2]);
   if (!rows.length) return element('p', {}, runs[0].Digest === runs[1].Digest ? 'The setting changes nothing in this run.' : 'The runs differ, but their metrics are the same.');
-  return table('Metrics that differ', [{ Name: 'measure' }, ...values.map((Name) => ({ Name, Numeric: true })), { Name: 'unit' }], rows);
+  return table('Metrics that differ', [{ Name: 'metric' }, ...values.map((Name) => ({ Name, Numeric: true })), { Name: 'unit' }], rows);
 }

@@ -3,4 +3,4 @@ nodes: 1
 params:
   round: 3
   retry: 100
-checks: [all rounds are playd]
+checks: [all rounds complet]

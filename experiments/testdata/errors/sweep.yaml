@@ -24,5 +24,5 @@ expect:
 - {measure: pings per round, value: 1, at-most: 3, because: 3}
 - {measure: pings per round, at-most: 3, within: 3%, because: x, where: {network.loss: 0.3}, statistic: meen}
 full: {seeds: 10000, "": 4}
-until: all rounds are playd
+until: all rounds complet
 warm-up: 2h

@@ -70,7 +70,7 @@ func TestThePage(t *testing.T) {
 	for line := range strings.Lines(group(t, "(?s)```text\n(.*?)```", page)) {
 		require.Contains(t, out, strings.TrimSpace(line))
 	}
-	require.FileExists(t, group(t, "picture: (.*)", out))
+	require.FileExists(t, group(t, "diagram: (.*)", out))
 	require.Contains(t, shell(t, dir, 1, group(t, "replay: (.*)", out)), w.property)
 }
 

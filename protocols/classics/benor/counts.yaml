@@ -1,4 +1,4 @@
-about: one round, which decides when inputs are equal, excluding the announcement
+about: Message counts for one deciding round with equal inputs, excluding the announcement
 protocol: ben-or
 params: {inputs: ones}
 nodes: 3

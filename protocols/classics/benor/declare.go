@@ -12,8 +12,8 @@ import (
 // Params are the parameters that a scenario can set.
 type Params struct {
 	Inputs    string `yaml:"inputs" jsonschema:"enum=split,enum=zeros,enum=ones,description=the initial values; split gives 0 to even-numbered nodes and 1 to the others"`
-	Coin      string `yaml:"coin" jsonschema:"enum=random,enum=one,enum=parity,description=a random coin or a deterministic rule: always 1 or the last bit of the round number"`
-	Adversary int    `yaml:"adversary" jsonschema:"minimum=0,description=number of rounds in which an adversary orders the messages"`
+	Coin      string `yaml:"coin" jsonschema:"enum=random,enum=one,enum=parity" jsonschema_description:"how a coin toss is decided: at random, always 1 (one), or by the parity of the round number"`
+	Adversary int    `yaml:"adversary" jsonschema:"minimum=0,description=number of rounds during which an adversary controls the message order"`
 	Bug       string `yaml:"bug" jsonschema:"enum=,enum=stops-silently,enum=majority-of-heard,enum=decides-on-one,enum=always-tosses,description=a bug to plant"`
 }
 
@@ -46,8 +46,8 @@ func Protocol() declare.Protocol {
 		Roles: []string{"holds", "tossed", "decided"},
 		Bugs: []declare.Bug{
 			{Name: "stops-silently", Property: termination, About: "a process that has decided just stops, and the others wait for its votes"},
-			{Name: "majority-of-heard", Property: agreement, Set: []string{"nodes=4"}, About: "a process proposes the majority of the votes that it heard, not of all processes"},
-			{Name: "decides-on-one", Property: agreement, About: "one proposal of a bit is enough to decide"},
+			{Name: "majority-of-heard", Property: agreement, Set: []string{"nodes=4"}, About: "a process proposes a value that has a majority of the votes received, instead of a majority of all processes"},
+			{Name: "decides-on-one", Property: agreement, About: "a process decides after a single proposal of a value"},
 			{Name: "always-tosses", Property: agreement, About: "a process that cannot decide tosses its coin even if it has heard a proposal"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.inputs", "split", "zeros", "ones")},

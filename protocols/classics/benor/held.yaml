@@ -1,4 +1,4 @@
-about: For how long can an adversary keep three processes undecided?
+about: How long can an adversary keep three processes from deciding?
 protocol: ben-or
 nodes: 3
 seeds: 40

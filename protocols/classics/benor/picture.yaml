@@ -1,4 +1,4 @@
-about: "Ben-Or: the live processes see no majority, propose ?, and toss coins; once the coins agree, they propose that bit and decide"
+about: "Ben-Or: the live processes see no majority, so they abstain and toss coins; once the coins agree, they propose that value and decide"
 protocol: ben-or
 faults: [{kind: crash, node: 2, at: 3ms}]
 nodes: 3

@@ -1,5 +1,5 @@
 # Every process tosses a coin in every round, and n coins agree with probability 2^(1-n). The next round then decides.
-about: In which round do real coins beat the adversary?
+about: How many rounds do random coins need to beat the adversary?
 protocol: ben-or
 params: {adversary: 1000000}
 nodes: 3

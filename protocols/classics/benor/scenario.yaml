@@ -1,4 +1,4 @@
-about: A minority crashes permanently, possibly in the middle of a broadcast, while messages are delayed and duplicated
+about: Hunt with a minority that crashes permanently, possibly in the middle of a broadcast, and delayed and duplicated messages
 protocol: ben-or
 nodes: 3
 duration: 10m

@@ -1,5 +1,5 @@
-# violates: all decide
-about: "With a coin that always shows 1, the adversary ends every round as it began: two hold 0, one holds 1"
+# violates: all processes decide
+about: "With a coin that always shows 1, the adversary prevents a decision: every round ends with two processes holding 0 and one holding 1"
 protocol: ben-or
 params: {coin: one, adversary: 100}
 nodes: 3

@@ -1,4 +1,4 @@
-about: an election in which every process is a candidate; it also takes two timeouts
+about: Message counts for an election in which every process is a candidate; it also takes two timeouts
 protocol: bully
 nodes: 3
 duration: 1s

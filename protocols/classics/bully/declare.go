@@ -25,8 +25,8 @@ const (
 func Protocol() declare.Protocol {
 	return declare.Of(Params{T: 25 * time.Millisecond}, build, declare.Protocol{
 		Name:  "bully",
-		About: "A node that hears from no higher node halts all lower nodes and becomes their coordinator",
-		Terms: declare.Terms{Source: "Garcia-Molina 1982", Guarantees: "one coordinator: the highest that is up", Timing: "synchronous", Failures: "crash-recovery of any number"},
+		About: "A node that gets no reply from any higher node halts all lower nodes and becomes their coordinator",
+		Terms: declare.Terms{Source: "Garcia-Molina 1982", Guarantees: "the highest live node is the only coordinator", Timing: "synchronous", Failures: "crash-recovery of any number of nodes"},
 		Roles: []string{"leader", "follower", "asking", "halting", "waiting"},
 		Bugs: []declare.Bug{
 			{Name: "no-halt", Property: agreement, About: "the winner becomes coordinator without halting the others first"},
@@ -50,7 +50,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 
 func agree(_ sim.View, p, q *Process) error {
 	if p.Normal() && q.Normal() && p.C != q.C {
-		return fmt.Errorf("their coordinators are %v and %v", p.C, q.C)
+		return fmt.Errorf("they follow different coordinators, %v and %v", p.C, q.C)
 	}
 	return nil
 }

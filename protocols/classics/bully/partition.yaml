@@ -1,5 +1,5 @@
 # violates: one coordinator
-about: "Bully in a partition: silence is mistaken for a crash, so each side elects a coordinator"
+about: "The bully algorithm in a partition: each side mistakes the other for crashed, and elects its own coordinator"
 protocol: bully
 nodes: 3
 duration: 300ms

@@ -1,4 +1,4 @@
-about: Crashes and restarts, possibly during an election, on a network with bounded delays
+about: Hunt with crashes and restarts, possibly during an election, on a network with bounded delays
 protocol: bully
 nodes: 5
 duration: 5s

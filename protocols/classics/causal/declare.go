@@ -8,7 +8,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load kit.Load `yaml:"load" jsonschema:"description=when processes broadcast"`
+	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes make, and their timing"`
 	Bug  string   `yaml:"bug" jsonschema:"enum=,enum=only-fifo,enum=one-ahead,enum=one-queue-retried,description=a bug to plant"`
 }
 
@@ -17,11 +17,11 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
 		Name:  "causal-broadcast",
 		About: "A message is held until everything that its sender had delivered is delivered",
-		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "FIFO, and no effect before its cause", Timing: "asynchronous", Failures: "crash-stop of any number"},
+		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "FIFO, and no effect before its cause", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
 		Roles: broadcast.Roles(),
 		Bugs: []declare.Bug{
 			{Name: "only-fifo", Property: broadcast.CausalOrder, About: "FIFO broadcast is assumed to keep a reply behind the message that it answers"},
-			{Name: "one-ahead", Property: broadcast.CausalOrder, About: "every entry of a vector may be one ahead, not only the sender's"},
+			{Name: "one-ahead", Property: broadcast.CausalOrder, About: "a message is delivered if any entries of its vector clock are one ahead, though only the sender's entry may be"},
 			{Name: "one-queue-retried", Property: broadcast.Agreement, About: "after a delivery, only the delayed messages of the same sender are rechecked"},
 		},
 	})

@@ -1,4 +1,4 @@
-about: "Causal broadcast: the answer b1 reaches n2 before the question a1, and is held back because of its vector clock"
+about: "Causal broadcast: the reply b1 reaches n2 before the question a1, and its vector clock makes n2 hold it back"
 protocol: causal-broadcast
 params:
   load:

@@ -1,5 +1,5 @@
 # violates: causal order
-about: "FIFO is not causal: n2 delivers the answer b1 before the question a1"
+about: "FIFO broadcast does not guarantee causal order: n2 delivers the reply b1 before the question a1"
 protocol: causal-broadcast
 params:
   bug: only-fifo

@@ -1,4 +1,4 @@
-about: an update from the head to the client, excluding acknowledgments; one node is the master
+about: Message counts for an update from the head to the client, excluding acknowledgments; one node is the master
 protocol: chain-replication
 nodes: 4
 duration: 1s

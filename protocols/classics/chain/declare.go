@@ -29,14 +29,14 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Beat: 50 * time.Millisecond}, build, declare.Protocol{
 		Name:   "chain-replication",
 		About:  "Updates pass down a chain of servers, and the tail responds to updates and queries",
-		Terms:  declare.Terms{Source: "van Renesse and Schneider 2004", Guarantees: "a linearizable store", Timing: "synchronous, to detect failures; FIFO links", Failures: "fail-stop of all servers but one; not the master"},
+		Terms:  declare.Terms{Source: "van Renesse and Schneider 2004", Guarantees: "a linearizable store", Timing: "synchronous, to detect failures; FIFO links", Failures: "fail-stop of all but one server; the master must stay up"},
 		Roles:  []string{"head", "inner", "tail", "master", "out"},
 		Serves: true,
 		Bugs: []declare.Bug{
 			{Name: "read-anywhere", Property: linearizable, About: "any server answers queries, even with data that the tail does not have yet"},
 			{Name: "head-replies", Property: linearizable, About: "the head answers an update as soon as it has applied it"},
-			{Name: "no-resend", Property: propagation, About: "updates lost with the old successor are not resent to the new one"},
-			{Name: "ack-on-receipt", Property: inprocess, About: "an inner server acknowledges what the tail does not have yet"},
+			{Name: "no-resend", Property: propagation, About: "updates that a failed successor lost are not resent to its replacement"},
+			{Name: "ack-on-receipt", Property: inprocess, About: "a middle server acknowledges updates before the tail has them"},
 		},
 	})
 }
@@ -85,7 +85,7 @@ func prefix(_ sim.View, i, j *Server) error {
 
 func kept(_ sim.View, i, j *Server) error {
 	if forgotten := len(i.Hist) - len(i.Sent); precedes(i, j) && forgotten > len(j.Hist) {
-		return fmt.Errorf("%v no longer keeps update %d, which %v lacks", i.ID, forgotten, j.ID)
+		return fmt.Errorf("%v has discarded update %d, which %v lacks", i.ID, forgotten, j.ID)
 	}
 	return nil
 }

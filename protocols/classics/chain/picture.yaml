@@ -1,4 +1,4 @@
-about: "Chain replication: an update goes from head to tail, the tail replies, and acknowledgments go back up"
+about: "Chain replication: an update travels from the head to the tail, the tail replies, and acknowledgments travel back to the head"
 protocol: chain-replication
 params: {beat: 1s}
 nodes: 4

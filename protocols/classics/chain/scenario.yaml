@@ -1,4 +1,4 @@
-about: Up to three of four servers fail, in any order, while clients retry
+about: Hunt with up to three of four servers failing, in any order, while clients retry
 protocol: chain-replication
 nodes: 5
 duration: 2s

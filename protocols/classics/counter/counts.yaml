@@ -1,4 +1,4 @@
-about: propagating one update; the writer does not wait
+about: Message counts for propagating one update, which the writer does not wait for
 protocol: crdt-counter
 params: {load: {script: [{node: 1}]}}
 nodes: 3

@@ -13,7 +13,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load  kit.Load      `yaml:"load" jsonschema:"description=when replicas make updates such as +3 or -1"`
+	Load  kit.Load      `yaml:"load" jsonschema_description:"the updates that replicas make, such as +3 or -1, and their timing"`
 	Every time.Duration `yaml:"every" jsonschema:"description=how often a replica resends its state"`
 	Bug   string        `yaml:"bug" jsonschema:"enum=,enum=one-entry,enum=one-vector,enum=merge-adds,description=a bug to plant"`
 }
@@ -27,7 +27,7 @@ func Protocol() declare.Protocol {
 		About: "Each replica counts its own increments and decrements, and a merge takes the maximum of each count",
 		Terms: crdt.Terms("Shapiro et al. 2011", "converges to the sum of all updates"),
 		Bugs: []declare.Bug{
-			{Name: "one-entry", Property: counts, About: "all replicas count in one entry, and the larger total wins"},
+			{Name: "one-entry", Property: counts, About: "all replicas share one counter entry, and a merge keeps the larger total"},
 			{Name: "one-vector", Property: counts, About: "a decrement lowers an entry, which the next merge raises again"},
 			{Name: "merge-adds", Property: counts, About: "a merge adds the entries, so updates that were merged before count again"},
 		},

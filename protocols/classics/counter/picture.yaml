@@ -1,4 +1,4 @@
-about: "A counter: both sides of a partition count in their own entries, and the merge loses nothing"
+about: "A CRDT counter: each side of a partition increments its own entries, and the merge loses no update"
 protocol: crdt-counter
 params:
   every: 80ms

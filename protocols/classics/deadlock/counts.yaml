@@ -1,4 +1,4 @@
-about: a cycle through all processes, each of which sends a probe
+about: Message counts for a cycle through all processes, each of which sends a probe
 protocol: deadlock-detection
 params: {whom: next, load: {each: 1, within: 0s}}
 nodes: 3

@@ -12,9 +12,9 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load     kit.Load      `yaml:"load" jsonschema:"description=when processes that are not blocked send requests"`
-	Whom     string        `yaml:"whom" jsonschema:"enum=random,enum=next,description=where requests go: to one or two other processes or to the next in a ring"`
-	Service  time.Duration `yaml:"service" jsonschema:"description=how long a process that is not blocked takes to reply"`
+	Load     kit.Load      `yaml:"load" jsonschema_description:"the requests that unblocked processes send, and their timing"`
+	Whom     string        `yaml:"whom" jsonschema:"enum=random,enum=next,description=random: each request goes to one or two other processes; next: it goes to the next process in a ring"`
+	Service  time.Duration `yaml:"service" jsonschema:"description=time that an unblocked process takes to reply"`
 	Patience time.Duration `yaml:"patience" jsonschema:"description=how long a process waits before it sends probes"`
 	Bug      string        `yaml:"bug" jsonschema:"enum=,enum=twice-is-a-cycle,enum=stale-edges,enum=first-edge-only,description=a bug to plant"`
 }
@@ -36,7 +36,7 @@ func Protocol() declare.Protocol {
 	defaults := Params{Load: kit.Load{Each: 6, Within: 600 * time.Millisecond}, Whom: "random", Service: 2 * time.Millisecond, Patience: 10 * time.Millisecond}
 	return declare.Of(defaults, build, declare.Protocol{
 		Name:  "deadlock-detection",
-		About: "A probe follows the wait-for edges, and returns to its initiator only around a cycle",
+		About: "A probe follows the wait-for edges, and returns to its initiator only if there is a cycle",
 		Terms: declare.Terms{Source: "Chandy and Misra 1982", Guarantees: "every deadlock is found, with no phantoms", Timing: "asynchronous; FIFO links", Failures: "none"},
 		Roles: []string{"waiting", "deadlocked", "active"},
 		Bugs: []declare.Bug{

@@ -1,4 +1,4 @@
-about: "Deadlock: each process waits for the next; n0's probe follows the wait-for edges and returns to n0"
+about: "Deadlock detection: each process waits for the next, so n0's probe follows the wait-for edges and returns to n0"
 protocol: deadlock-detection
 params: {whom: next, service: 1s, patience: 55ms, load: {script: [{node: 0, at: 5ms}, {node: 1, at: 40ms}, {node: 2, at: 42ms}]}}
 nodes: 3

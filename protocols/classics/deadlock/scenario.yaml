@@ -1,4 +1,4 @@
-about: Waits that start and end while probes are in flight, and processes that pause
+about: Hunt with waits that start and end while probes are in flight, and processes that pause
 protocol: deadlock-detection
 nodes: 6
 duration: 2s

@@ -8,7 +8,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load kit.Load `yaml:"load" jsonschema:"description=when processes broadcast"`
+	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes make, and their timing"`
 	Bug  string   `yaml:"bug" jsonschema:"enum=,enum=only-reliable,enum=gaps-skipped,enum=if-for-while,description=a bug to plant"`
 }
 
@@ -17,12 +17,12 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
 		Name:  "fifo-broadcast",
 		About: "A message is held until its sender's earlier messages are delivered",
-		Terms: declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "reliable, and in each sender's order", Timing: "asynchronous", Failures: "crash-stop of any number"},
+		Terms: declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "reliable, and in each sender's order", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
 		Roles: broadcast.Roles(),
 		Bugs: []declare.Bug{
 			{Name: "only-reliable", Property: broadcast.FIFOOrder, About: "reliable broadcast is assumed to preserve each sender's order"},
 			{Name: "gaps-skipped", Property: broadcast.FIFOOrder, About: "any sequence number above the last one is delivered"},
-			{Name: "if-for-while", Property: broadcast.Agreement, About: "a message that fills a gap is delivered, but those behind it stay in the bag"},
+			{Name: "if-for-while", Property: broadcast.Agreement, About: "a message that fills a gap is delivered, but the buffered messages after it are not"},
 		},
 	})
 }

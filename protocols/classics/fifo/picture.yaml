@@ -1,4 +1,4 @@
-about: "FIFO broadcast: a2 overtakes a1, and is held back until a1 is delivered"
+about: "FIFO broadcast: message a2 overtakes a1, and is held back until a1 is delivered"
 protocol: fifo-broadcast
 params:
   load:

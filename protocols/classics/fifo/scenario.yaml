@@ -1,4 +1,4 @@
-about: Delayed and duplicated messages, and processes that crash between two sends
+about: Hunt with delayed and duplicated messages, and processes that crash between two sends
 protocol: fifo-broadcast
 nodes: 4
 duration: 3s

@@ -1,5 +1,5 @@
 # violates: FIFO order
-about: "Reliable is not FIFO: a2 overtakes a1, and is delivered first"
+about: "Reliable broadcast does not guarantee FIFO order: message a2 overtakes a1, and is delivered first"
 protocol: fifo-broadcast
 params:
   bug: only-reliable

@@ -35,7 +35,7 @@ func Where[P any](v sim.View, is func(P) bool) (ids []sim.NodeID) {
 func AtMostOne[P any](name string, is func(P) bool) sim.Property {
 	return sim.Property{Name: name, Check: func(v sim.View) error {
 		if ids := Where(v, is); len(ids) > 1 {
-			return fmt.Errorf("true of %v at the same time", ids)
+			return fmt.Errorf("nodes %v are in that state at the same time", ids)
 		}
 		return nil
 	}}
@@ -77,7 +77,7 @@ func Lacks[P any](is func(P) bool) func(sim.View, sim.NodeID) bool {
 // nobody is the error that no node satisfies a condition. It is returned after most steps, so it does not allocate.
 type nobody struct{}
 
-func (nobody) Error() string { return "true of no node" }
+func (nobody) Error() string { return "no node got there" }
 
 // Next returns this node's successor in a ring of all nodes.
 func Next(env *sim.Env) sim.NodeID { return (env.ID() + 1) % sim.NodeID(env.Nodes()) }

@@ -21,7 +21,7 @@ type Load struct {
 type Cue struct {
 	Node int           `yaml:"node" jsonschema:"minimum=0,description=the node that acts"`
 	At   time.Duration `yaml:"at" jsonschema:"description=the time of the action"`
-	Do   string        `yaml:"do" jsonschema:"description=the action if the protocol offers a choice; random by default"`
+	Do   string        `yaml:"do" jsonschema:"description=the action to perform, if the protocol has several; random by default"`
 }
 
 // Act is the tag of the timer that tells a process to act. Its value is the Cue's Do.

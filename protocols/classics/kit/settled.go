@@ -16,7 +16,7 @@ func (s Settled[V]) Decide(place int, value V) error {
 	if first, ok := s[place]; !ok {
 		s[place] = value
 	} else if first != value {
-		return fmt.Errorf("has %v as decision %d, but that decision was %v before", value, place+1, first)
+		return fmt.Errorf("chose %v in slot %d, but %v was already chosen there", value, place+1, first)
 	}
 	return nil
 }

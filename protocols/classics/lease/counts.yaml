@@ -1,4 +1,4 @@
-about: acquiring and releasing a free lock; message delays until it is held
+about: Message counts for acquiring and releasing a free lock (delays are counted until it is held)
 protocol: lease-lock
 params: {rounds: 1}
 nodes: 3

@@ -14,7 +14,7 @@ import (
 type Params struct {
 	Term   time.Duration `yaml:"term" jsonschema:"description=duration of a lease"`
 	Work   time.Duration `yaml:"work" jsonschema:"description=time between a client's read and its write"`
-	Rounds int           `yaml:"rounds" jsonschema:"minimum=1,description=number of updates that a client makes per incarnation"`
+	Rounds int           `yaml:"rounds" jsonschema:"minimum=1,description=number of updates that a client makes after each start or restart"`
 	Bug    string        `yaml:"bug" jsonschema:"enum=,enum=no-fencing,enum=reads-unfenced,enum=term-from-arrival,enum=anybody-releases,enum=restart-frees,description=a bug to plant"`
 }
 
@@ -28,14 +28,14 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Term: 100 * time.Millisecond, Work: 20 * time.Millisecond, Rounds: 5}, build, declare.Protocol{
 		Name:  "lease-lock",
 		About: "A lock is granted for a limited term, and the storage rejects the fencing tokens of earlier holders",
-		Terms: declare.Terms{Source: "Gray and Cheriton 1989; Burrows 2006", Guarantees: "no former holder overwrites a later one", Timing: "asynchronous; leases need bounded drift", Failures: "crash-recovery, pauses, lost messages"},
+		Terms: declare.Terms{Source: "Gray and Cheriton 1989; Burrows 2006", Guarantees: "a former holder cannot overwrite a later holder's writes", Timing: "asynchronous; leases need bounded drift", Failures: "crash-recovery, pauses, lost messages"},
 		Roles: []string{"holder", "client", "lock", "storage"},
 		Bugs: []declare.Bug{
 			{Name: "no-fencing", Property: noLoss, About: "the storage assumes that any writer still holds the lock"},
 			{Name: "reads-unfenced", Property: noLoss, About: "only writes raise the fence, so the old holder can write after the new one has read"},
-			{Name: "term-from-arrival", Property: oneLease, About: "a client counts its term from when the grant arrives"},
+			{Name: "term-from-arrival", Property: oneLease, About: "a client counts its lease from when the grant arrives"},
 			{Name: "anybody-releases", Property: oneLease, About: "a release by a former holder frees the current holder's lock"},
-			{Name: "restart-frees", Property: oneLease, About: "after a crash the service grants the lock at once"},
+			{Name: "restart-frees", Property: oneLease, About: "after a restart, the service grants the lock without waiting for the old lease to expire"},
 		},
 	})
 }

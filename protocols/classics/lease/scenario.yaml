@@ -1,4 +1,4 @@
-about: Holders that pause past their leases, crashes of any node, clock drift and an unreliable network
+about: Hunt with holders that pause past their leases, crashes of any node, clock drift and an unreliable network
 protocol: lease-lock
 nodes: 5
 duration: 15s

@@ -1,5 +1,5 @@
 # violates: no update is lost
-about: "A lease without fencing: n2 and n3 both act as holders, and two increments make x=1"
+about: "A lease without fencing: n2 and n3 both act as the lock holder, so one of their two increments is lost"
 protocol: lease-lock
 params: {rounds: 1, bug: no-fencing}
 nodes: 4

@@ -1,4 +1,4 @@
-about: phase 1, then one command at a time until every node has learned them
+about: Message counts for phase 1 followed by one command at a time, until every node has learned all commands
 protocol: multi-paxos
 params: {alpha: 1, heartbeat: 1s}
 nodes: 3

@@ -14,8 +14,8 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Sources  int           `yaml:"sources" jsonschema:"minimum=1,description=number of nodes that submit commands (the first ones)"`
-	Commands int           `yaml:"commands" jsonschema:"minimum=1,maximum=100,description=commands per source"`
+	Sources  int           `yaml:"sources" jsonschema:"minimum=1" jsonschema_description:"number of nodes that submit commands, counted from node 0"`
+	Commands int           `yaml:"commands" jsonschema:"minimum=1,maximum=100,description=number of commands that each submitting node sends"`
 	Alpha    int           `yaml:"alpha" jsonschema:"minimum=1,maximum=1000,description=how many slots a leader may run ahead of the chosen prefix"`
 	Beat     time.Duration `yaml:"heartbeat" jsonschema:"description=heartbeat interval; a node tries to become leader after two to four intervals without a heartbeat"`
 	Bug      string        `yaml:"bug" jsonschema:"enum=,enum=own-ledger-only,enum=learns-own-vote,enum=gaps-stay,description=a bug to plant"`
@@ -36,12 +36,12 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Sources: 1, Commands: 3, Alpha: 3, Beat: 50 * time.Millisecond}, build, declare.Protocol{
 		Name:  "multi-paxos",
 		About: "A leader runs phase 1 once for all slots of a log, and then phase 2 for each command",
-		Terms: declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one log of commands", Timing: "asynchronous; decides when timely", Failures: "crash and recovery, loss, partitions; needs a majority"},
+		Terms: declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one log of commands", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
 		Roles: []string{"leader", "follower", "candidate"},
 		Bugs: []declare.Bug{
-			{Name: "own-ledger-only", Property: synod.Agreement, About: "a new leader continues from its own ledger only, as if it had been elected as in Raft"},
-			{Name: "learns-own-vote", Property: synod.Agreement, About: "on hearing that a slot is chosen, a node learns the value that it accepted there, from whatever ballot"},
-			{Name: "gaps-stay", Property: noGap, About: "a new leader proposes no no-ops"},
+			{Name: "own-ledger-only", Property: synod.Agreement, About: "a new leader uses only its own log and ignores the promises, which is safe only with Raft's election rule"},
+			{Name: "learns-own-vote", Property: synod.Agreement, About: "on hearing that a slot is chosen, a node learns the value that it accepted for that slot, even from a different ballot"},
+			{Name: "gaps-stay", Property: noGap, About: "a new leader does not fill gaps in the log with no-ops"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.alpha", "1", "3", "8")},
 	})

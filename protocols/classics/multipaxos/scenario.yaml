@@ -1,9 +1,9 @@
-about: Leader changes, message loss, duplication and partitions, followed by a period without faults
+about: Hunt with leader changes, message loss, duplication and partitions, followed by a period without faults
 protocol: multi-paxos
 params: {sources: 3, commands: 4, alpha: 8}
 nodes: 5
 duration: 5s
-until: all learn all commands
+until: all nodes learn all commands
 network: {latency: exponential(mean=10ms), loss: 0.05, duplicate: 0.05}
 disk: {latency: "uniform(100us, 4ms)", kept: 0.3}
 faults:

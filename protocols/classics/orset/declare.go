@@ -14,7 +14,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load  kit.Load      `yaml:"load" jsonschema:"description=when replicas make updates such as add x or remove x"`
+	Load  kit.Load      `yaml:"load" jsonschema_description:"the updates that replicas make, such as add x or remove x, and their timing"`
 	Every time.Duration `yaml:"every" jsonschema:"description=how often a replica resends its state"`
 	Bug   string        `yaml:"bug" jsonschema:"enum=,enum=no-tombstones,enum=no-tags,enum=add-if-absent,description=a bug to plant"`
 }

@@ -1,4 +1,4 @@
-about: "An observed-remove set: n0 removes the x that it has seen; the concurrent add of n1 has another tag, and stays"
+about: "An observed-remove set: n0 removes the x that it has seen, but n1's concurrent add has a different tag and survives"
 protocol: crdt-set
 params:
   every: 80ms

@@ -1,4 +1,4 @@
-about: Updates on both sides of partitions, crashes, and lost, duplicated and delayed messages
+about: Hunt with updates on both sides of partitions, crashes, and lost, duplicated and delayed messages
 protocol: crdt-set
 nodes: 4
 duration: 2s

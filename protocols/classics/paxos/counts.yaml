@@ -1,4 +1,4 @@
-about: one proposer's value, until every node has learned it
+about: Message counts for a single proposal, until every node has learned it
 protocol: paxos
 params: {proposers: 1}
 nodes: 3

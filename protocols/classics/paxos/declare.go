@@ -14,7 +14,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Proposers int           `yaml:"proposers" jsonschema:"minimum=1,description=number of proposers (the first nodes)"`
+	Proposers int           `yaml:"proposers" jsonschema:"minimum=1" jsonschema_description:"number of proposers, counted from node 0"`
 	Stagger   time.Duration `yaml:"stagger" jsonschema:"description=delay between the starts of successive proposers"`
 	Patience  time.Duration `yaml:"timeout" jsonschema:"description=time after which a ballot is abandoned"`
 	Backoff   time.Duration `yaml:"backoff" jsonschema:"description=maximum random delay before the next ballot"`
@@ -25,11 +25,11 @@ type Params struct {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Proposers: 2, Patience: 150 * time.Millisecond, Backoff: 100 * time.Millisecond}, build, declare.Protocol{
 		Name:  "paxos",
-		About: "A proposer learns from a majority what may have been chosen, and proposes nothing else",
-		Terms: declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one value is chosen", Timing: "asynchronous; decides when timely", Failures: "crash and recovery, loss, partitions; needs a majority"},
+		About: "Consensus on one value: a proposer asks a majority which value may already be chosen, and proposes that value if there is one",
+		Terms: declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one value is chosen", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
 		Roles: []string{"proposer", "acceptor", "learnt"},
 		Bugs: []declare.Bug{
-			{Name: "own-value", Property: synod.Agreement, About: "a proposer proposes its own value, whatever the promises report"},
+			{Name: "own-value", Property: synod.Agreement, About: "a proposer proposes its own value, ignoring the values reported in promises"},
 			{Name: "last-promise-wins", Property: synod.Agreement, About: "a proposer uses the promise that arrived last instead of the highest proposal"},
 			{Name: "promise-broken", Property: synod.Agreement, About: "an acceptor compares ballot numbers only in phase 1"},
 			{Name: "ledger-forgotten", Property: synod.Agreement, About: "an acceptor recovers without its promises and votes"},

@@ -1,5 +1,5 @@
-# violates: all learn the value
-about: "Dueling proposers that back off for less than a message delay: each prepare arrives before the other's accept, forever"
+# violates: all nodes learn the value
+about: "Dueling proposers: with a backoff shorter than a message delay, each prepare preempts the other's accept, forever"
 protocol: paxos
 params: {backoff: 8ms, stagger: 5ms}
 nodes: 3

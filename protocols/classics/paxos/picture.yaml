@@ -1,4 +1,4 @@
-about: "Paxos: A is chosen, and n0 crashes before anyone learns it; n1 wants B, sees A in a promise, and proposes A"
+about: "Paxos: A is chosen, but n0 crashes before anyone learns it; n1 wants to propose B, finds A in a promise, and proposes A instead"
 protocol: paxos
 params: {stagger: 45ms}
 nodes: 3

@@ -1,5 +1,5 @@
 # Each round is preempted with probability 10 ms/backoff (see backoff.yaml), so the number of rounds is geometric.
-about: How many rounds does a duel last?
+about: How many rounds do two dueling proposers need?
 protocol: paxos
 nodes: 3
 duration: 2s

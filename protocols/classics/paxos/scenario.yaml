@@ -1,4 +1,4 @@
-about: Three proposers under crashes, restarts, message loss, duplication and partitions, followed by a period without faults
+about: Hunt with three proposers under crashes, restarts, message loss, duplication and partitions, followed by a period without faults
 protocol: paxos
 params: {proposers: 3}
 nodes: 5

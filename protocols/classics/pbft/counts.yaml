@@ -1,4 +1,4 @@
-about: a request with its replies, between checkpoints
+about: Message counts for a request with its replies, between checkpoints
 protocol: pbft
 params: {replicas: 4}
 nodes: 5

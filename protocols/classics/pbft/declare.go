@@ -13,12 +13,12 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Replicas int           `yaml:"replicas" jsonschema:"minimum=2,maximum=64,description=number of replicas (the first nodes); the other nodes are clients"`
+	Replicas int           `yaml:"replicas" jsonschema:"minimum=2,maximum=64" jsonschema_description:"number of replicas, counted from node 0; the remaining nodes are clients"`
 	F        int           `yaml:"f" jsonschema:"minimum=0,description=number of faulty replicas tolerated; safety against that many Byzantine replicas needs 3f+1 replicas"`
 	Requests int           `yaml:"requests" jsonschema:"minimum=1,maximum=1000,description=requests per client"`
-	K        int           `yaml:"checkpoint" jsonschema:"minimum=1,maximum=1000,description=sequence numbers between checkpoints; the water marks are twice as far apart"`
-	Patience time.Duration `yaml:"timeout" jsonschema:"description=time until a client sends to all replicas and until a replica first suspects the primary"`
-	Censored int           `yaml:"censored" jsonschema:"minimum=0,description=the client (counted from 0) that a replica with the lie censor ignores"`
+	K        int           `yaml:"checkpoint" jsonschema:"minimum=1,maximum=1000" jsonschema_description:"checkpoint interval, in sequence numbers; the low and high water marks are two intervals apart"`
+	Patience time.Duration `yaml:"timeout" jsonschema_description:"time until a client resends its request to all replicas, and the initial view-change timeout of a replica"`
+	Censored int           `yaml:"censored" jsonschema:"minimum=0" jsonschema_description:"the client, counted from 0, whose requests a Byzantine replica ignores when its lie is censor"`
 	Bug      string        `yaml:"bug" jsonschema:"enum=,enum=first-reply,enum=digest-ignored,enum=prepared-forgotten,enum=proofs-unchecked,enum=new-view-unchecked,enum=no-commit-phase,description=a bug to plant"`
 }
 
@@ -43,13 +43,13 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Replicas: 4, F: 1, Requests: 1, K: 3, Patience: 80 * time.Millisecond}, build, declare.Protocol{
 		Name:    "pbft",
 		About:   "3f+1 replicas order requests in three phases despite f Byzantine replicas, and replace a faulty primary",
-		Terms:   declare.Terms{Source: "Castro and Liskov 1999", Guarantees: "one order of requests, correct results", Timing: "asynchronous; decides when timely", Failures: "f of 3f+1 Byzantine"},
+		Terms:   declare.Terms{Source: "Castro and Liskov 1999", Guarantees: "one order of requests, correct results", Timing: "asynchronous; liveness needs timely messages", Failures: "f of 3f+1 Byzantine"},
 		Roles:   []string{"primary", "backup", "view-change", "client", "served"},
 		Lies:    true,
 		Censors: true,
 		Bugs: []declare.Bug{
 			{Name: "first-reply", Property: truth, About: "a client trusts a single reply"},
-			{Name: "digest-ignored", Property: agreement, About: "votes are counted by view and sequence number, whichever request they are for"},
+			{Name: "digest-ignored", Property: agreement, About: "votes are counted by view and sequence number, ignoring which request they are for"},
 			{Name: "prepared-forgotten", Property: agreement, Set: []string{"checks=[" + agreement + "]"}, About: "a view change omits the prepared requests"},
 			{Name: "proofs-unchecked", Property: agreement, About: "the signatures in a view change are not counted"},
 			{Name: "new-view-unchecked", Property: agreement, About: "backups trust the new primary's summary of the view changes",

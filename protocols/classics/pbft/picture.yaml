@@ -1,4 +1,4 @@
-about: "PBFT: request, pre-prepare, prepare, commit, reply; n3 lies, and three of four are enough"
+about: "PBFT's normal case (request, pre-prepare, prepare, commit, reply): n3 is Byzantine, and the other three replicas still form a quorum"
 protocol: pbft
 nodes: 5
 network: {latency: 10ms}

@@ -1,4 +1,4 @@
-about: f replicas are Byzantine while messages are delayed and duplicated
+about: Hunt with f Byzantine replicas, and delayed and duplicated messages
 protocol: pbft
 params: {requests: 3}
 nodes: 6

@@ -1,5 +1,5 @@
-# violates: the honest execute the same
-about: "Three replicas are too few: the primary sends n2 the request and n1 a null request, and forms a quorum with each"
+# violates: honest replicas execute the same requests
+about: "Three replicas are too few: a Byzantine primary sends the request to n2 and a null request to n1, and forms a quorum with each"
 protocol: pbft
 params: {replicas: 3}
 nodes: 4

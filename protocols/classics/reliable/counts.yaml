@@ -1,4 +1,4 @@
-about: one broadcast, until the last relay has arrived
+about: Message counts for one broadcast, until the last relay has arrived
 protocol: reliable-broadcast
 params: {load: {script: [{node: 1}]}}
 nodes: 3

@@ -8,7 +8,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load kit.Load `yaml:"load" jsonschema:"description=when processes broadcast"`
+	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes make, and their timing"`
 	Bug  string   `yaml:"bug" jsonschema:"enum=,enum=best-effort,enum=high-water-mark,enum=own-not-remembered,description=a bug to plant"`
 }
 
@@ -16,8 +16,8 @@ type Params struct {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
 		Name:  "reliable-broadcast",
-		About: "Every process relays new messages, so a message reaches all or none even if its sender crashes",
-		Terms: declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "all correct processes deliver the same messages", Timing: "asynchronous", Failures: "crash-stop of any number"},
+		About: "Every process relays new messages, so a message reaches either all processes or none, even if its sender crashes",
+		Terms: declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "all correct processes deliver the same messages", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
 		Roles: broadcast.Roles(),
 		Bugs: []declare.Bug{
 			{Name: "best-effort", Property: broadcast.Agreement, About: "the sender sends to all, and no process relays"},

@@ -1,4 +1,4 @@
-about: "Reliable broadcast: n0 crashes after its first send; n1 relays, and so n2 delivers too"
+about: "Reliable broadcast: n0 crashes after its first send, but n1 relays the message, so n2 delivers it too"
 protocol: reliable-broadcast
 params:
   load:

@@ -1,5 +1,5 @@
 # violates: agreement
-about: "Best effort is not reliable: n0 crashes after its first send, and n2 never delivers what n1 has"
+about: "Best-effort broadcast is not reliable: n0 crashes after its first send, so n1 delivers the message and n2 never does"
 protocol: reliable-broadcast
 params:
   bug: best-effort

@@ -14,7 +14,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load  kit.Load      `yaml:"load" jsonschema:"description=when replicas make edits such as insert x 0 or delete 2"`
+	Load  kit.Load      `yaml:"load" jsonschema_description:"the edits that replicas make, such as insert x 0 or delete 2, and their timing"`
 	Every time.Duration `yaml:"every" jsonschema:"description=how often a replica resends its state"`
 	Bug   string        `yaml:"bug" jsonschema:"enum=,enum=no-tie-break,enum=own-counter,enum=tombstone-overwritten,description=a bug to plant"`
 }

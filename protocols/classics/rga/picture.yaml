@@ -1,4 +1,4 @@
-about: "A sequence: 'at' becomes 'cat' on one replica and 'art' on another; r goes after a, not at index 1, so both read 'cart'"
+about: "A sequence CRDT: one replica edits 'at' to 'cat' and another to 'art'; r is anchored to a, not to an index, so both converge to 'cart'"
 protocol: crdt-sequence
 params:
   every: 80ms

@@ -1,4 +1,4 @@
-about: one entry to the critical section
+about: Message counts for one entry into the critical section
 protocol: ricart-agrawala
 params: {load: {script: [{node: 0}]}}
 nodes: 3

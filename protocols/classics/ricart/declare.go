@@ -10,7 +10,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load kit.Load      `yaml:"load" jsonschema:"description=when processes request the critical section"`
+	Load kit.Load      `yaml:"load" jsonschema_description:"the requests for the critical section that processes make, and their timing"`
 	Hold time.Duration `yaml:"hold" jsonschema:"description=how long a process stays in the critical section"`
 	Bug  string        `yaml:"bug" jsonschema:"enum=,enum=ties-granted,enum=own-counter,enum=ties-deferred,description=a bug to plant"`
 }
@@ -24,7 +24,7 @@ const (
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: kit.Load{Each: 3, Within: 300 * time.Millisecond}, Hold: 20 * time.Millisecond}, build, declare.Protocol{
 		Name:  "ricart-agrawala",
-		About: "A process enters once all others have replied; a process with an earlier request defers its reply",
+		About: "A process enters the critical section once all others have replied; a process with an earlier request defers its reply",
 		Terms: declare.Terms{Source: "Ricart and Agrawala 1981", Guarantees: "mutual exclusion without starvation", Timing: "asynchronous", Failures: "none"},
 		Roles: []string{"inside", "waiting", "outside"},
 		Bugs: []declare.Bug{

@@ -1,4 +1,4 @@
-about: Reordered messages, and processes that pause
+about: Hunt with reordered messages, and processes that pause
 protocol: ricart-agrawala
 nodes: 5
 duration: 5s

@@ -1,4 +1,4 @@
-about: an election in which every process is a candidate, excluding the announcement
+about: Message counts for an election in which every process is a candidate, excluding the announcement
 protocol: ring-election
 nodes: 4
 seeds: 1

@@ -31,12 +31,12 @@ const onlyTheHighest = "only the highest is elected"
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Order: "random"}, build, declare.Protocol{
 		Name:  "ring-election",
-		About: "The highest number travels around the ring, and all others are dropped on the way",
+		About: "The highest ID travels around the ring and wins; all other IDs are dropped on the way",
 		Terms: declare.Terms{Source: "Chang and Roberts 1979", Guarantees: "one leader, known to all", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
 		Roles: []string{"candidate", "beaten", "leader", "follower"},
 		Bugs: []declare.Bug{
-			{Name: "nothing-extinguished", Property: onlyTheHighest, About: "lower numbers are forwarded too, and the first to come back wins"},
-			{Name: "seen-is-own", Property: onlyTheHighest, About: "a process that sees the highest number twice mistakes it for its own"},
+			{Name: "nothing-extinguished", Property: onlyTheHighest, About: "lower IDs are forwarded too, and the first ID to return wins"},
+			{Name: "seen-is-own", Property: onlyTheHighest, About: "a process that sees the highest ID twice mistakes it for its own"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.order", "rising", "falling", "random")},
 	})

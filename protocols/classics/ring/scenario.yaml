@@ -1,4 +1,4 @@
-about: Delayed and duplicated messages, and processes that pause
+about: Hunt with delayed and duplicated messages, and processes that pause
 protocol: ring-election
 nodes: 6
 duration: 10s

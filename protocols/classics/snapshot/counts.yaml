@@ -1,4 +1,4 @@
-about: the markers of a snapshot
+about: Message counts for the markers of a snapshot
 protocol: chandy-lamport
 nodes: 3
 seeds: 1

@@ -11,9 +11,9 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load       kit.Load      `yaml:"load" jsonschema:"description=when processes send money"`
+	Load       kit.Load      `yaml:"load" jsonschema_description:"the money transfers that processes make, and their timing"`
 	At         time.Duration `yaml:"at" jsonschema:"description=when the snapshot begins"`
-	Initiators int           `yaml:"initiators" jsonschema:"minimum=1,description=number of nodes that start the snapshot (the first ones)"`
+	Initiators int           `yaml:"initiators" jsonschema:"minimum=1" jsonschema_description:"number of nodes that start the snapshot, counted from node 0"`
 	Bug        string        `yaml:"bug" jsonschema:"enum=,enum=no-channels,enum=late-markers,enum=until-the-last-marker,description=a bug to plant"`
 }
 
@@ -26,13 +26,13 @@ const (
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: kit.Load{Each: 12, Within: 120 * time.Millisecond}, At: 50 * time.Millisecond, Initiators: 1}, build, declare.Protocol{
 		Name:  "chandy-lamport",
-		About: "Markers cut a running system, and messages that cross the cut are recorded as in flight",
+		About: "Marker messages take a consistent snapshot of a running system, including the messages in flight",
 		Terms: declare.Terms{Source: "Chandy and Lamport 1985", Guarantees: "a consistent global state, channels included", Timing: "asynchronous; FIFO links", Failures: "none"},
 		Roles: []string{"recording", "snapshot", "balance"},
 		Bugs: []declare.Bug{
 			{Name: "no-channels", Property: conserved, About: "only process states are recorded, not channels"},
 			{Name: "late-markers", Property: consistent, About: "markers are sent only after the state is saved, and the process keeps working meanwhile"},
-			{Name: "until-the-last-marker", Property: consistent, About: "every channel is recorded until all markers are in"},
+			{Name: "until-the-last-marker", Property: consistent, About: "every channel is recorded until the last marker arrives, instead of until its own marker"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.initiators", "1", "2", "3")},
 	})

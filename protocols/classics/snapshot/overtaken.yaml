@@ -1,5 +1,5 @@
 # violates: the cut is consistent
-about: "Chandy-Lamport without FIFO: money overtakes the marker, and is recorded at both ends"
+about: "Chandy-Lamport without FIFO channels: a transfer overtakes the marker, and the snapshot counts it at both ends"
 protocol: chandy-lamport
 params: {at: 10ms, load: {script: [{node: 0, at: 17ms}]}}
 nodes: 2

@@ -1,4 +1,4 @@
-about: Slow FIFO channels, and processes that pause
+about: Hunt with slow FIFO channels, and processes that pause
 protocol: chandy-lamport
 nodes: 4
 duration: 2s

@@ -46,7 +46,7 @@ func OneValue[P any](learnt func(P) []string) sim.Property {
 			ledger, _ := saved.(Ledger)
 			tally.Add(id, ledger, v.Nodes(), func(slot int, p Proposal) {
 				if wrong := settled.Decide(slot, p.V); wrong != nil {
-					err = fmt.Errorf("the majority of ballot %v %w", p.N, wrong)
+					err = fmt.Errorf("a majority in ballot %v %w", p.N, wrong)
 				}
 			})
 			p, up := v.Process(id).(P)
@@ -58,7 +58,7 @@ func OneValue[P any](learnt func(P) []string) sim.Property {
 					continue
 				}
 				if _, chosen := settled[slot]; !chosen {
-					return fmt.Errorf("%v has %s as decision %d, which no majority has accepted", id, value, slot+1)
+					return fmt.Errorf("%v learned %s in slot %d, but no majority has accepted that value", id, value, slot+1)
 				}
 				if err := settled.Decide(slot, value); err != nil {
 					return fmt.Errorf("%v %w", id, err)

@@ -1,4 +1,4 @@
-about: one probe
+about: Message counts for one probe
 protocol: termination-detection
 params: {jobs: 0}
 nodes: 3

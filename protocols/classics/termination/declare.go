@@ -12,7 +12,7 @@ import (
 // Params are the parameters that a scenario can set.
 type Params struct {
 	Jobs int           `yaml:"jobs" jsonschema:"minimum=0,description=total number of jobs in the computation"`
-	Job  time.Duration `yaml:"job" jsonschema:"description=maximum duration of a job; the minimum is half of that"`
+	Job  time.Duration `yaml:"job" jsonschema:"description=maximum duration of a job; each job takes at least half as long"`
 	Bug  string        `yaml:"bug" jsonschema:"enum=,enum=no-counts,enum=no-colours,enum=passed-while-active,description=a bug to plant"`
 }
 
@@ -26,8 +26,8 @@ func Protocol() declare.Protocol {
 		Terms: declare.Terms{Source: "Safra, in Dijkstra 1987", Guarantees: "termination is announced, and never early", Timing: "asynchronous", Failures: "none"},
 		Roles: []string{"active", "passive", "terminated"},
 		Bugs: []declare.Bug{
-			{Name: "no-counts", Property: truly, About: "a white token is enough, as if messages took no time"},
-			{Name: "no-colours", Property: truly, About: "a sum of 0 is enough, even though the counts were read at different times"},
+			{Name: "no-counts", Property: truly, About: "a white token is taken to prove termination, ignoring messages in flight"},
+			{Name: "no-colours", Property: truly, About: "a sum of 0 is taken to prove termination, even though the counts were read at different times"},
 			{Name: "passed-while-active", Property: truly, About: "a machine forwards the token while it is still active"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.job", "10ms", "1ms", "50ms")},

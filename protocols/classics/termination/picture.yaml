@@ -1,4 +1,4 @@
-about: "Termination detection: the token sums messages sent minus received; a receiver turns black; only a white 0 means termination"
+about: "Termination detection: a token sums the messages sent minus received, and receivers color it black; a white token with sum 0 proves termination"
 protocol: termination-detection
 params: {jobs: 2, job: 20ms}
 nodes: 3

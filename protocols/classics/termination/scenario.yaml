@@ -1,4 +1,4 @@
-about: Work messages that overtake the token or lag behind it, and machines that pause
+about: Hunt with work messages that overtake the token or lag behind it, and machines that pause
 protocol: termination-detection
 nodes: 4
 duration: 5s

@@ -1,4 +1,4 @@
-about: a commit
+about: Message counts for a commit
 protocol: three-phase-commit
 nodes: 3
 seeds: 1
@@ -6,4 +6,4 @@ vary: {nodes: [2, 4, 7, 16]}
 expect:
   - {metric: messages, value: 5*(nodes - 1)}
   - {metric: message delays, value: 5}
-  - {metric: sites that commit, value: nodes}
+  - {metric: committed sites, value: nodes}

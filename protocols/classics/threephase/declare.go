@@ -22,10 +22,10 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Patience: 25 * time.Millisecond}, build, declare.Protocol{
 		Name:  "three-phase-commit",
 		About: "No site commits while a running site is uncertain, so the survivors can decide without the crashed sites",
-		Terms: declare.Terms{Source: "Skeen 1981", Guarantees: "all commit or none; running sites do not block", Timing: "synchronous", Failures: "crash and recovery; no loss, no partition"},
+		Terms: declare.Terms{Source: "Skeen 1981", Guarantees: "all sites commit or none does; running sites do not block", Timing: "synchronous", Failures: "crash and recovery; no loss, no partition"},
 		Roles: []string{"uncertain", "working", "committed", "aborted", "precommitted"},
 		Bugs: []declare.Bug{
-			{Name: "recovers-alone", Property: commit.Agreement, About: "a site that finds no decision in its log aborts without asking"},
+			{Name: "recovers-alone", Property: commit.Agreement, About: "a site that finds no decision in its log aborts without asking the other sites"},
 			{Name: "timeout-decides", Property: commit.Agreement, About: "there is no termination protocol: on a timeout, precommitted sites commit and uncertain sites abort"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.against", "[]", "[1]")},

@@ -1,5 +1,5 @@
-# violates: all decide the same
-about: "Three-phase commit in a partition: each side assumes that the other crashed; precommitted sites commit, uncertain ones abort"
+# violates: all decisions agree
+about: "Three-phase commit in a partition: each side assumes that the other crashed, so precommitted sites commit while uncertain sites abort"
 protocol: three-phase-commit
 nodes: 3
 network: {latency: 10ms}

@@ -1,4 +1,4 @@
-about: Any sites crash, possibly in the middle of a broadcast, and recover; every message arrives in time
+about: Hunt with sites that crash, possibly in the middle of a broadcast, and recover; every message arrives in time
 protocol: three-phase-commit
 nodes: 4
 duration: 4s

@@ -1,4 +1,4 @@
-about: one lap, in which every station can enter once
+about: Message counts for one lap of the token, in which every station can enter once
 protocol: token-ring
 params: {laps: 1, hold: 0s}
 nodes: 3

@@ -13,7 +13,7 @@ import (
 type Params struct {
 	Laps     int           `yaml:"laps" jsonschema:"minimum=1,description=number of times that the token goes around the ring"`
 	Hold     time.Duration `yaml:"hold" jsonschema:"description=how long a station keeps the token"`
-	Patience time.Duration `yaml:"patience" jsonschema:"description=how long the monitor waits for a frame to come back"`
+	Patience time.Duration `yaml:"patience" jsonschema:"description=how long the monitor station waits for the token or a purge frame to return"`
 	Bug      string        `yaml:"bug" jsonschema:"enum=,enum=no-purge,enum=old-token-honoured,enum=purge-does-not-wait,description=a bug to plant"`
 }
 

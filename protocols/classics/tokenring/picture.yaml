@@ -1,4 +1,4 @@
-about: "Token ring: the token is lost; n0 notices, purges the ring, and only then creates a new token"
+about: "Token ring: the token is lost; n0 detects this and purges the ring before it creates a new token"
 protocol: token-ring
 params: {laps: 1, patience: 80ms}
 nodes: 3

@@ -1,4 +1,4 @@
-about: Lost, duplicated and delayed tokens, and stations that pause while holding one
+about: Hunt with lost, duplicated and delayed tokens, and stations that pause while holding one
 protocol: token-ring
 nodes: 4
 duration: 20s

@@ -1,4 +1,4 @@
-about: one broadcast and its order, until the last relay has arrived
+about: Message counts for one broadcast and its sequencing, until the last relay has arrived
 protocol: total-order-broadcast
 params: {load: {script: [{node: 1}]}}
 nodes: 3

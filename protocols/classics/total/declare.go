@@ -8,7 +8,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load kit.Load `yaml:"load" jsonschema:"description=when processes broadcast"`
+	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes make, and their timing"`
 	Bug  string   `yaml:"bug" jsonschema:"enum=,enum=only-causal,enum=own-at-once,description=a bug to plant"`
 }
 
@@ -17,7 +17,7 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
 		Name:  "total-order-broadcast",
 		About: "A message is held until a sequencer has assigned its position",
-		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "causal, and one order for all", Timing: "asynchronous", Failures: "crash-stop of any but the sequencer"},
+		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "causal, and one order for all", Timing: "asynchronous", Failures: "crash-stop of any node except the sequencer"},
 		Roles: broadcast.Roles(),
 		Bugs: []declare.Bug{
 			{Name: "only-causal", Property: broadcast.TotalOrder, About: "causal broadcast is assumed to order concurrent messages"},

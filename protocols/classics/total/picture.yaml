@@ -1,4 +1,4 @@
-about: "Total order: n1 gets its own b1 first, but holds it back until n0 has sequenced it after a1"
+about: "Total order broadcast: n1 receives its own message b1 first, but holds it back until the sequencer n0 has ordered it after a1"
 protocol: total-order-broadcast
 params:
   load:

@@ -1,5 +1,5 @@
 # violates: total order
-about: "Causal is not total: a1 and b1 are concurrent, and each sender delivers its own first"
+about: "Causal broadcast does not guarantee total order: a1 and b1 are concurrent, and each sender delivers its own message first"
 protocol: total-order-broadcast
 params:
   bug: only-causal

@@ -1,4 +1,4 @@
-about: a transaction that does not wait
+about: Message counts for a transaction without lock conflicts
 protocol: transactions
 nodes: 3
 seeds: 1

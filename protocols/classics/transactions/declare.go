@@ -16,7 +16,7 @@ import (
 type Params struct {
 	Each       int           `yaml:"each" jsonschema:"minimum=1,maximum=100,description=how many transactions each client commits"`
 	Operations int           `yaml:"operations" jsonschema:"minimum=1,maximum=100,description=number of random reads and writes per transaction"`
-	Programs   []string      `yaml:"programs" jsonschema:"description=transactions assigned to the clients in turn instead of random ones; rx wy reads x and writes y"`
+	Programs   []string      `yaml:"programs" jsonschema_description:"fixed transactions to assign to the clients round-robin, instead of random ones; for example, rx wy reads x and writes y"`
 	Stagger    time.Duration `yaml:"stagger" jsonschema:"description=delay between the starts of successive clients"`
 	Bug        string        `yaml:"bug" jsonschema:"enum=,enum=short-read-locks,enum=locks-what-it-writes,enum=local-detection,description=a bug to plant"`
 }
@@ -42,13 +42,13 @@ const (
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Each: 1, Operations: 3}, build, declare.Protocol{
 		Name:  "transactions",
-		About: "Transactions over two shards hold their locks to the end, and a detector breaks their deadlocks",
+		About: "Strict two-phase locking across two shards, with a deadlock detector",
 		Terms: declare.Terms{Source: "Eswaran, Gray, Lorie and Traiger 1976", Guarantees: "serializable; every deadlock is broken", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
 		Roles: []string{"running", "shard", "committed", "queue"},
 		Bugs: []declare.Bug{
 			{Name: "short-read-locks", Property: serializable, About: "a read releases its lock immediately (read committed), which allows lost updates"},
 			{Name: "locks-what-it-writes", Property: serializable, About: "only keys that will be written stay locked (select for update), which allows write skew"},
-			{Name: "local-detection", Property: allCommit, About: "each shard looks for cycles only among its own waits"},
+			{Name: "local-detection", Property: allCommit, About: "each shard looks for cycles only in its local wait-for graph"},
 		},
 		Features: []declare.Feature{declare.OneOf("params.operations", "2", "3", "4")},
 	})

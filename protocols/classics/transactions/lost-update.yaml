@@ -1,5 +1,5 @@
 # violates: serializable
-about: "Lost update: reads keep no locks; both add 1 to x, both commit, and x is 1"
+about: "Lost update: reads release their locks, so two transactions each add 1 to x and commit, but x ends up as 1"
 protocol: transactions
 params: {programs: [rx wx], stagger: 6ms, bug: short-read-locks}
 nodes: 4

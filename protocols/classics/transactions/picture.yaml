@@ -1,4 +1,4 @@
-about: "A deadlock across two shards: each transaction wants to write what the other has read; n0 finds the cycle, and the younger restarts"
+about: "A deadlock across two shards: each transaction wants to write what the other has read; n0 finds the cycle and restarts the younger one"
 protocol: transactions
 params: {programs: [rx wy, ry wx]}
 nodes: 4

@@ -1,4 +1,4 @@
-about: Four clients contend for three keys, with delayed and duplicated messages and nodes that pause
+about: Hunt with four clients that contend for three keys, under delayed and duplicated messages and pauses
 protocol: transactions
 params: {each: 3}
 nodes: 6

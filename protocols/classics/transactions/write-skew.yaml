@@ -1,5 +1,5 @@
 # violates: serializable
-about: "Write skew: y := x+1 and x := y+1 lock only what they write; both write 1, which no serial order allows"
+about: "Write skew: y := x+1 and x := y+1 lock only the keys that they write, so both write 1, which no serial order allows"
 protocol: transactions
 params: {programs: [rx wy, ry wx], bug: locks-what-it-writes}
 nodes: 4

@@ -1,4 +1,4 @@
-about: "Two-phase commit blocks: the coordinator crashes after all have voted yes, and no one can decide until it restarts"
+about: "Two-phase commit blocks: the coordinator crashes after every participant has voted yes, and none can decide until it restarts"
 protocol: two-phase-commit
 params: {timeout: 30ms}
 nodes: 3

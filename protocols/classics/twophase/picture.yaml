@@ -1,4 +1,4 @@
-about: "Two-phase commit: all vote yes and n0 commits; n2 misses the decision, finds its yes in its log, and asks"
+about: "Two-phase commit: all sites vote yes and n0 commits; n2 misses the decision, finds its yes vote in its log, and asks for the outcome"
 protocol: two-phase-commit
 nodes: 3
 network: {latency: 10ms}

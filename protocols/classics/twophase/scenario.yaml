@@ -1,4 +1,4 @@
-about: Crashes, restarts, message loss, duplication and partitions, followed by a period without faults
+about: Hunt with crashes, restarts, message loss, duplication and partitions, followed by a period without faults
 protocol: two-phase-commit
 nodes: 4
 duration: 3s

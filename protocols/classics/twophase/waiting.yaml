@@ -18,8 +18,8 @@ vary:
       200ms: {"faults[0].down": exponential(mean=200ms)}
       400ms: {"faults[0].down": exponential(mean=400ms)}
       600ms: {"faults[0].down": exponential(mean=600ms)}
-metrics: [wait for the decision]
-plot: [{name: waiting, title: A participant waits for as long as the coordinator is down, x: downtime, y: wait for the decision, by: votes, log: none}]
+metrics: [decision wait time]
+plot: [{name: waiting, title: A participant waits for as long as the coordinator is down, x: downtime, y: decision wait time, by: votes, log: none}]
 expect:
-  - {metric: wait for the decision, value: 20 + 50*(1 + exp(-0.005/downtime)/(exp(0.05/downtime) - 1)), where: {votes: all yes}}
-  - {metric: wait for the decision, value: 20 + 50, where: {votes: one no}}
+  - {metric: decision wait time, value: 20 + 50*(1 + exp(-0.005/downtime)/(exp(0.05/downtime) - 1)), where: {votes: all yes}}
+  - {metric: decision wait time, value: 20 + 50, where: {votes: one no}}

@@ -36,7 +36,7 @@ function lossReason(r, i) {
     case 'corrupt': return 'it was corrupted and discarded';
     case 'overflow': return 'a queue was full';
     case 'omission': return from + ' or ' + to + ' omitted it';
-    case 'edited': return 'an edit of the run removed it';
+    case 'edited': return 'the repro or the scenario dropped it';
   }
   return r.causes[r.cause[i]] || 'unknown cause';
 }
@@ -48,16 +48,16 @@ const nodeSet = (ids) => '{' + ids.slice(0, 8).map(nodeName).join(' ') + (ids.le
 function sentence(r, s, i) {
   const who = nodeName(r.node[i]), text = textOf(r, i), value = valueOr(r, i, '');
   switch (r.kind[i]) {
-    case INIT: return who + (s.before[i] !== NONE && r.kind[s.before[i]] === RECOVERED ? ' starts again' : ' starts');
+    case INIT: return who + (s.before[i] !== NONE && r.kind[s.before[i]] === RECOVERED ? ' restarts' : ' starts');
     case DELIVER: return deliverSentence(r, s, i);
-    case TIMEOUT: return `timer${tag(value)} of ${who} fires` + ago(r, i, ', set ');
+    case TIMEOUT: return `${who}'s timer${tag(value)} fires` + ago(r, i, ', set ');
     case SEND: return `${who} sends ${value || 'a message'} to ${nodeName(r.to[i])}`;
     case DROP: return `${r.copy[i] ? 'a duplicate of ' : ''}${value || 'a message'} from ${nodeName(r.from[i])} to ${nodeName(r.to[i])} is lost: ${lossReason(r, i)}`;
-    case TIMER_SET: return `${who} sets a timer${tag(value)}, due in ${duration(r.at[i] - r.time[i])}`;
-    case TIMER_STOPPED: return `${who} stops its timer${tag(value)}` + ago(r, i, ', set ');
+    case TIMER_SET: return `${who} sets a timer${tag(value)} for ${duration(r.at[i] - r.time[i])}`;
+    case TIMER_STOPPED: return `${who} cancels its timer${tag(value)}` + ago(r, i, ', set ');
     case PERSIST: return `${who} writes ${named(text, value)}`;
-    case DURABLE: return `what ${who} wrote to ${text || 'its disk'} is durable` + ago(r, i, ', written ');
-    case WRITE_LOST: return `the crash ${['loses', 'keeps', 'tears'][r.fate[i]] || 'loses'} what ${who} was writing to ${text || 'its disk'}`;
+    case DURABLE: return `${who}'s write${text ? ' of ' + text : ''} is durable` + ago(r, i, ', written ');
+    case WRITE_LOST: return `the crash ${['loses', 'keeps', 'tears'][r.fate[i]] || 'loses'} ${who}'s write${text ? ' of ' + text : ''}`;
     case NOTE: return `${who} notes: ${value || text}`;
     case BADGE: return `${who} ${roleOf(r, i) ? 'is now ' + roleOf(r, i) : 'changes'}${text ? ' (' + text + ')' : ''}`;
     case CRASHED: return who + ' crashes';
@@ -66,14 +66,14 @@ function sentence(r, s, i) {
     case RESUMED: return who + ' resumes';
     case CUT_MADE: return cutSentence(r, i);
     case CUT_HEALED: return text ? `partition ${text} heals` : 'all partitions heal';
-    case WALL_STEPPED: return `the wall clock of ${who} is stepped by ${signedDuration(r.step[i])}`;
+    case WALL_STEPPED: return `${who}'s wall clock steps by ${signedDuration(r.step[i])}`;
     case CUSTOM: return (r.node[i] === NOBODY ? '' : who + ': ') + (text || value || 'something happens');
   }
   return r.kinds[r.kind[i]] || 'something unknown happens';
 }
 
-// tag names a timer: in quotation marks if it is of several words.
-const tag = (value) => value && (value.includes(' ') ? ` "${value}"` : ' ' + value);
+// tag formats a timer's tag in quotation marks.
+const tag = (value) => value && ` "${value}"`;
 
 function deliverSentence(r, s, i) {
   const m = s.messageOf(i);
