@@ -80,6 +80,10 @@ func (s *simulation) ends(action sim.Action, v sim.View) bool {
 		return v.Paused(a.Node)
 	case sim.Heal:
 		return s.job.Only == nil || slices.ContainsFunc(s.applied, func(e sim.At) bool {
+			switch e.Action.(type) {
+			case sim.Recover, sim.Resume, sim.Heal, sim.StepWall, sim.StepClock:
+				return false // these leave nothing to heal
+			}
 			undo, healed := sim.Undo(e.Action).(sim.Heal)
 			return healed && (a.Name == "" || undo == a) || sim.Undo(e.Action) == nil
 		})
