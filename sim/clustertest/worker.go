@@ -30,7 +30,9 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 	os.Unsetenv("TMPDIR") // the nodes have their own /tmp
 	done := make(chan struct{})
 	if !j.Manual {
-		go s.watch(done)
+		// The first timer of a process initializes package time under a lock. That happens here, so that no node can
+		// find the watchdog holding the lock.
+		go s.watch(time.NewTicker(watchInterval), done)
 	}
 	defer func() { // also after t.Fatal in a check
 		close(done)
@@ -77,13 +79,12 @@ const (
 
 // watch ends the process if virtual time stops advancing while the run's events are executed. It measures CPU time, so a
 // busy machine does not trigger it.
-func (s *simulation) watch(done chan struct{}) {
+func (s *simulation) watch(tick *time.Ticker, done chan struct{}) {
 	limit := spinLimit
 	if raceEnabled {
 		limit = raceSpinLimit
 	}
 	limit = cmp.Or(s.cluster.SpinLimit, limit)
-	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()
 	now, since, ticks := int64(-1), cpuTime(), 0
 	for {
