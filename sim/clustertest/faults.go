@@ -95,11 +95,14 @@ func (s *simulation) unsupportedFault(action sim.Action, why string) {
 	s.fail(&failure{Verdict: unsupported, Symptom: fmt.Sprintf("the fault %q is not supported", s.named(action.String())), Detail: why, Fatal: true}, sim.Nobody)
 }
 
-var nodeID = regexp.MustCompile(`\bn\d+\b`)
+// The IDs of nodes, as the engine and the consistency checks write them.
+var nodeID, clientID = regexp.MustCompile(`\bn\d+\b`), regexp.MustCompile(`\bc\d+\b`)
 
 // named replaces the node IDs in a text, such as n2, with the names of the nodes.
-func (s *simulation) named(text string) string {
-	return nodeID.ReplaceAllStringFunc(text, func(id string) string {
+func (s *simulation) named(text string) string { return s.replaceIDs(nodeID, text) }
+
+func (s *simulation) replaceIDs(ids *regexp.Regexp, text string) string {
+	return ids.ReplaceAllStringFunc(text, func(id string) string {
 		if i, err := strconv.Atoi(id[1:]); err == nil && i < len(s.names) {
 			return s.names[i]
 		}

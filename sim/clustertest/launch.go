@@ -99,6 +99,7 @@ func (l launcher) run(j job, stop <-chan struct{}) *outcome {
 	// The test's cleanup functions now run in the worker. They may wait forever for a node.
 	defer time.AfterFunc(cleanupLimit, func() { cmd.Process.Kill() }).Stop()
 	err = cmd.Wait()
+	o.cpu = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
 	o.addOutput(output.String(), complete, err)
 	return o
 }

@@ -3,6 +3,7 @@ package clustertest
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"lightcone/sim"
 )
@@ -55,9 +56,10 @@ type outcome struct {
 	NotKept bool
 	Written bool // the files of job.Files exist
 
-	Faults []injected `json:"-"`
-	Trace  []string   `json:"-"` // with job.Verbose
-	rerun  *outcome   // a rerun that differed
+	Faults []injected    `json:"-"`
+	Trace  []string      `json:"-"` // with job.Verbose
+	rerun  *outcome      // a rerun that differed
+	cpu    time.Duration // used by the worker process
 }
 
 // failure says how a run failed.

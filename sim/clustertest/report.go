@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lightcone/sim"
 	"lightcone/sim/internal/harness"
@@ -17,6 +18,32 @@ import (
 // same reports whether two runs were identical. The race detector may miss a race that it has reported before.
 func (o *outcome) same(other *outcome) bool {
 	return o.Digest == other.Digest && (o.symptom() == other.symptom() || o.symptom() == dataRace || other.symptom() == dataRace)
+}
+
+// totals sums up the runs of a test.
+type totals struct {
+	runs    int
+	events  uint64
+	virtual time.Duration
+	cpu     time.Duration
+	digest  uint64 // of a single run, its own; of several, a hash of theirs in order
+}
+
+func (t *totals) add(o *outcome) {
+	t.runs++
+	t.events += o.Events
+	t.virtual += time.Duration(o.Now)
+	t.cpu += o.cpu
+	t.digest = t.digest*0x9e3779b97f4a7c15 + o.Digest
+}
+
+func (t totals) String() string {
+	seeds := fmt.Sprintf("%d seeds", t.runs)
+	if t.runs == 1 {
+		seeds = "1 seed"
+	}
+	return fmt.Sprintf("%s passed: %d events and %v of virtual time in %v of CPU time, digest %016x",
+		seeds, t.events, t.virtual.Round(time.Millisecond), t.cpu.Round(time.Millisecond), t.digest)
 }
 
 // simplest picks the failure to report: of those with the same symptom as the first, the one with the fewest faults.

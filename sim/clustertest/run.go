@@ -129,9 +129,9 @@ func (s *suite) test(runs int) error {
 		}
 	}
 	var failed []*outcome
-	tried, reached := 0, map[string]bool{}
+	var total totals
+	reached := map[string]bool{}
 	for o := range s.outcomes(s.request.Seeds(runs)) {
-		tried++
 		if len(o.Trace) > 0 {
 			s.t.Logf("seed %d:\n%s", o.Seed, strings.Join(o.Trace, "\n"))
 		}
@@ -141,10 +141,8 @@ func (s *suite) test(runs int) error {
 		for name, held := range o.Reached {
 			reached[name] = reached[name] || held
 		}
+		total.add(o)
 		if o.Failure == nil {
-			if s.request.OneSeed {
-				s.t.Logf("seed %d %s", o.Seed, o.ending())
-			}
 			continue
 		}
 		if o.Failure.Fatal {
@@ -158,12 +156,13 @@ func (s *suite) test(runs int) error {
 	}
 	if len(failed) > 0 {
 		o := simplest(failed)
-		return fmt.Errorf("%w%s", s.report(s.job(o.Seed), o), tally(failed, tried))
+		return fmt.Errorf("%w%s", s.report(s.job(o.Seed), o), tally(failed, total.runs))
 	}
+	s.t.Log(total)
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(reached)) {
 		if !reached[name] && !s.request.OneSeed {
-			errs = append(errs, harness.NotReached(name, tried))
+			errs = append(errs, harness.NotReached(name, total.runs))
 		}
 	}
 	return errors.Join(errs...)

@@ -116,12 +116,9 @@ func (s *simulation) checkHistory() {
 		case r.Verdict == check.Violated:
 			detail := r.Detail
 			if s.witness = r.Witness; r.Witness != nil {
-				r.Witness.Names = map[int]string{}
-				for i, name := range s.names {
-					r.Witness.Names[i] = name
-				}
-				detail += "\n" + strings.TrimRight(r.Witness.String(), "\n")
+				detail = r.Witness.String()
 			}
+			detail = s.replaceIDs(clientID, detail)
 			s.fail(&failure{Verdict: sim.Violation.String(), Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}, sim.Nobody)
 		case r.Verdict == check.Undecided:
 			s.fail(&failure{Verdict: sim.Undecided.String(), Symptom: fmt.Sprintf("consistency check %q is undecided", r.Name),

@@ -19,7 +19,7 @@ type diskLoss uint8
 const (
 	lostNothing diskLoss = iota
 	lostUnsynced
-	lostEverything
+	lostDisk // it was replaced by an empty one or by a backup
 )
 
 // pendingSync is a sync that is not durable yet.
@@ -33,18 +33,17 @@ type pendingSync struct {
 func (p *process) mount(env *sim.Env) {
 	n, r := p.node, p.rand(forDisk)
 	stored, found := env.Recall(diskKey)
-	if image, ok := stored.(*simfs.Image); ok { // otherwise the last sync was torn, and simfs decides what is left of it
-		if image != n.durable { // a fault lost a sync, corrupted the disk or restored a backup
-			n.loss = max(n.loss, lostUnsynced)
-		}
-		n.durable = image
+	image, ok := stored.(*simfs.Image)
+	if found && !ok { // the last sync was torn, and simfs decides what is left of it
+		image = n.durable
 	}
 	switch {
-	case n.fs == nil, n.loss == lostEverything, !found && n.durable != nil:
-		n.fs, n.durable = simfs.New(WorkingDir, "/etc", "/tmp"), nil
-	case n.loss == lostUnsynced:
-		n.fs = n.fs.Crash(n.durable, &r)
+	case n.fs == nil, n.loss == lostDisk:
+		n.fs = simfs.New(WorkingDir, "/etc", "/tmp").Crash(image, &r)
+	case n.loss == lostUnsynced, image != n.durable: // a fault may have lost a sync or corrupted the disk
+		n.fs = n.fs.Crash(image, &r)
 	}
+	n.durable = image
 	n.loss = lostNothing
 	n.fs.SetFull(false)
 	n.provide("/etc/hosts", p.m.hosts())

@@ -222,8 +222,8 @@ func (o observer) Observe(e *sim.Event) {
 	case sim.Durable:
 		o.m.nodes[e.Node].synced(e.Value.(*simfs.Image))
 	case sim.Custom:
-		if e.Text == (sim.LoseDisk{Node: e.Node}).String() {
-			o.m.nodes[e.Node].loss = lostEverything
+		if e.Text == (sim.LoseDisk{Node: e.Node}).String() || e.Text == (sim.OldDisk{Node: e.Node}).String() {
+			o.m.nodes[e.Node].loss = lostDisk
 		}
 	}
 }

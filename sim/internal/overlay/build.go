@@ -112,20 +112,25 @@ func compile(o Options, self *debug.BuildInfo, cache, work string) (string, erro
 	args := []string{"test", "-c", "-o", built, "-overlay", index, "-vet=off", "-trimpath=false", "-cover=false"}
 	env := append(os.Environ(), "GOROOT="+goroot, "GOTOOLCHAIN=local")
 	tags := Tag + ",netgo,osusergo"
+	ldflags := "-checklinkname=0" // without intrinsics, package sync links to internal/runtime/atomic
 	for _, s := range self.Settings {
 		switch {
 		case s.Key == "-tags":
 			tags += "," + s.Value
-		case s.Key == "-race", s.Key == "-gcflags", s.Key == "-ldflags":
-			args = append(args, s.Key+"="+s.Value)
+		case s.Key == "-ldflags":
+			ldflags += " " + s.Value
+		case s.Key == "-race":
+			args = append(args, "-race="+s.Value)
 		case strings.HasPrefix(s.Key, "GO"), s.Key == "CGO_ENABLED":
 			env = append(env, s.Key+"="+s.Value)
 		}
 	}
 	if o.Debug {
-		args = append(args, "-gcflags=all=-N -l")
+		args = append(args, compilerFlags("-N -l")...)
+	} else {
+		args = append(args, compilerFlags("")...)
 	}
-	cmd := exec.Command(filepath.Join(goroot, "bin", "go"), append(args, "-tags", tags, ".")...)
+	cmd := exec.Command(filepath.Join(goroot, "bin", "go"), append(args, "-tags", tags, "-ldflags", ldflags, ".")...)
 	cmd.Dir, cmd.Env = o.Dir, env
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("cannot build the test with the simulated runtime: %w\n%s", err, bytes.TrimSpace(out))

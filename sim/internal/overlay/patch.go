@@ -43,14 +43,14 @@ var edits = []edit{
 	replace("runtime/sema.go", "", "s.g.bubble != nil", "$0 && !s.g.sim.held"),
 	replace("runtime/time.go", "", "c.bubble", "simChanBubble(c)"),
 
-	// Channel, lock and atomic operations are switch points. The compiler would replace calls to the functions of
-	// sync/atomic with instructions, so they become variables. Locks are built on them.
+	// Channel, lock and atomic operations are switch points. Locks are built on package sync/atomic, whose functions
+	// become wrappers. compilerFlags keeps the compiler from replacing calls to them with instructions.
 	first("runtime/chan.go", "chansend", "simSwitchPoint()"),
 	first("runtime/chan.go", "chanrecv", "simSwitchPoint()"),
 	first("runtime/chan.go", "closechan", "simSwitchPoint()"),
 	first("runtime/select.go", "selectgo", "simSwitchPoint()"),
 	rewrite("sync/atomic/doc.go sync/atomic/doc_64.go", `(?m)^func (\w+)(\((addr) [^,)]+(?:(, old)?(, \w+) [^,)]+)?\))(.*)`,
-		`func raw$1$2$6; var $1 = func$2$6 { simSwitchPoint(); return raw$1($3$4$5) }`),
+		`func raw$1$2$6; func $1$2$6 { simSwitchPoint(); return raw$1($3$4$5) }`),
 	rewrite("sync/atomic/doc.go sync/atomic/doc_64.go", `return (rawStore)`, `$1`),
 	declare("sync/atomic/doc.go", "//go:linkname simSwitchPoint runtime.simSwitchPoint\nfunc simSwitchPoint()"),
 	rewrite("sync/atomic/asm.s", `TEXT ·`, `${0}raw`),
@@ -117,6 +117,13 @@ var edits = []edit{
 	first("runtime/cgocall.go", "cgocall", "if "+inNode+` { SimUnsupported("cgo") }`),
 	first("os/exec/exec.go", "Cmd.Start", `if runtime.SimNode() != 0 { runtime.SimUnsupported("os/exec") }`),
 	first("syscall/exec_unix.go", "forkExec", `if runtime.SimNode() != 0 { runtime.SimUnsupported("os/exec") }`),
+}
+
+// compilerFlags returns the go command's flags that turn off intrinsics wherever a switch point may be. Each package gets
+// the last flag that matches it, and also the given extra compiler flags.
+func compilerFlags(extra string) []string {
+	const off = " -d=ssa/intrinsics/off"
+	return []string{"-gcflags=all=" + extra + off, "-gcflags=std=" + extra, "-gcflags=sync/...=" + extra + off, "-gcflags=internal/sync=" + extra + off}
 }
 
 const poller = "internal/poll/fd_poll_runtime.go"

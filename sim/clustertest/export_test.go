@@ -1,0 +1,22 @@
+//go:build linux
+
+package clustertest
+
+import (
+	"slices"
+	"testing"
+
+	"lightcone/sim/internal/kernel"
+)
+
+// SetWorkerEnvironment adds a variable to the environment of the workers of one test.
+func SetWorkerEnvironment(t *testing.T, setting string) {
+	before := startEnvironment
+	t.Cleanup(func() { startEnvironment = before })
+	startEnvironment = append(slices.Clip(before), setting)
+}
+
+// InWorker reports whether this process is a worker.
+func InWorker() bool { return kernel.Patched != nil }
+
+const RaceEnabled = raceEnabled

@@ -1,0 +1,271 @@
+//go:build linux
+
+package clustertest_test
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/models/fault"
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/clustertest"
+	"lightcone/sim/clustertest/testdata/cgo"
+	"lightcone/sim/simtest/long"
+)
+
+func lockBoth(a, b *sync.Mutex) {
+	a.Lock()
+	time.Sleep(time.Second)
+	b.Lock()
+}
+
+func waitForever() { <-make(chan int) }
+
+var spins int
+
+func spin() {
+	for {
+		spins++
+	}
+}
+
+// outside is a service that an init function has started.
+var outside = func() chan int {
+	c := make(chan int)
+	go func() {
+		for range c {
+		}
+	}()
+	return c
+}()
+
+func TestFailures(t *testing.T) {
+	spinning := func(main func()) func(*cluster) {
+		return func(c *cluster) {
+			c.SpinLimit = 200 * time.Millisecond
+			c.Client("solo", does(main))
+		}
+	}
+	for name, test := range map[string]struct {
+		setup func(*cluster)
+		want  []string
+	}{
+		"panic in a goroutine": {alone(func() {
+			log.Print("last words")
+			go func() { panic(errors.New("boom")) }()
+			select {}
+		}), []string{"^seed 1: panic\n +panic: boom on solo", `goroutine on solo:\n.*TestFailures.*\n.*failure_test.go:\d+`, `0.000000s solo \| .* last words`}},
+		"nil pointer": {alone(func() { _ = *(*int)(nil) }), []string{"nil pointer dereference"}},
+		"fatal error": {alone(func() { new(sync.Mutex).Unlock() }), []string{"fatal error: sync: unlock of unlocked mutex", "failure_test.go"}},
+		"exit":        {alone(func() { log.Fatal("no config") }), []string{"exit status 1 on solo", "log.Fatal", "no config"}},
+		"lock order": {func(c *cluster) {
+			c.Node("server", does(func() {
+				var a, b sync.Mutex
+				go lockBoth(&a, &b)
+				go lockBoth(&b, &a)
+			}))
+		}, []string{"^seed 1: deadlock", `goroutine on server \[sync.Mutex.Lock\]:\n.*Lock\n.*\n.*lockBoth`}},
+		"blocked client": {alone(waitForever), []string{"^seed 1: deadlock", `\[chan receive\]:\n.*waitForever`}},
+		"blocked server": {func(c *cluster) { c.Node("server", does(waitForever)) }, []string{"^seed 1: deadlock", "waitForever"}},
+		"no reply": {func(c *cluster) {
+			c.Node("server", serving(func(conn net.Conn) { defer conn.Close(); waitForever() }))
+			c.Client("client", does(func() { must(net.Dial("tcp", "server:80")).Read(make([]byte, 1)) }))
+		}, []string{"^seed 1: liveness\n +a client did not return on client: still running after 10m0s", `\[IO wait\]:\n +net.\(\*conn\).Read`}},
+		"within": {alone(func() { clustertest.Within(time.Minute, "Shutdown", waitForever) }),
+			[]string{"Shutdown did not return on solo: still blocked after 1m0s", "waitForever"}},
+		"invariant": {func(c *cluster) {
+			var n atomic.Int32
+			c.Node("server", does(func() {
+				for range time.Tick(time.Second) {
+					n.Add(1)
+				}
+			}))
+			c.Always("small", func() error {
+				if n.Load() > 2 {
+					return fmt.Errorf("n is %d", n.Load())
+				}
+				return nil
+			})
+		}, []string{`invariant "small" violated: n is 3`, "virtual time 3s"}},
+		"final check": {func(c *cluster) {
+			c.Node("server", does(func() {}))
+			c.Finally("done", func() error { return errors.New("not done") })
+		}, []string{`final check "done" failed: not done`}},
+		"stale read": {func(c *cluster) {
+			c.CheckHistory(check.Linearizable)
+			c.Client("alice", does(func() {
+				clustertest.Invoke(check.Op{Kind: check.Put, Key: "k", Value: "1"}).OK(check.Result{})
+				time.Sleep(time.Second)
+				clustertest.Invoke(check.Op{Kind: check.Get, Key: "k"}).OK(check.Result{})
+			}))
+		}, []string{`consistency check "linearizable" violated`, "alice"}},
+		"empty history": {func(c *cluster) {
+			c.CheckHistory(check.Linearizable)
+			c.Client("solo", does(func() {}))
+		}, []string{"the history is empty"}},
+		"not reached": {func(c *cluster) {
+			sometimes(c, "never")
+			c.Client("solo", does(func() {}))
+		}, []string{`sometimes property "never" was not reached`}},
+		"invalid cluster": {func(c *cluster) {
+			c.Node("a b", nil)
+			c.Node("x", does(spin))
+			c.Node("X", does(spin))
+			c.Stall = -1
+		}, []string{`named "a b"`, "no main function", `two nodes are named "X"`, "Stall is -1ns"}},
+		"blocked check": {func(c *cluster) {
+			var mu sync.Mutex
+			c.Node("server", does(func() { lockBoth(&mu, new(sync.Mutex)) }))
+			c.Always("locks", does(mu.Lock))
+		}, []string{"a check is blocked"}},
+		"nondeterminism": {func(c *cluster) {
+			pid := os.Getpid() // outside the nodes, so the real one
+			c.Client("solo", does(func() { fmt.Fprint(must(net.Dial("udp", "solo:1")), pid) }))
+		}, []string{"^seed 1: nondeterminism", `one run: .* sends UDP \d+`}},
+
+		"spin loop": {spinning(spin), []string{"^seed 1: spin loop\n +virtual time cannot advance on solo", `clustertest_test.spin\n`}},
+		"polling the clock": {spinning(func() {
+			for start := time.Now(); time.Since(start) < time.Second; {
+				runtime.Gosched()
+			}
+		}), []string{"^seed 1: spin loop", "failure_test.go"}},
+		"exec": {alone(func() { exec.Command("true").Run() }), []string{"^seed 1: unsupported\n +os/exec cannot be simulated", "failure_test.go"}},
+		"mmap": {alone(func() { syscall.Mmap(int(must(os.Create("f")).Fd()), 0, 4096, syscall.PROT_READ, syscall.MAP_SHARED) }),
+			[]string{"mmap cannot be simulated", "syscall.Mmap"}},
+		"unix socket":         {alone(func() { net.Listen("unix", "socket") }), []string{"only TCP and UDP sockets are simulated"}},
+		"unknown system call": {alone(func() { syscall.Getpriority(0, 0) }), []string{`system call \d+ is not simulated`, "syscall.Getpriority"}},
+		"outside goroutine": {func(c *cluster) {
+			outside <- 0
+			runtime.Gosched()
+			c.Client("solo", does(func() { outside <- 1 }))
+		}, []string{"started outside the simulation"}},
+		"real file": {func(c *cluster) {
+			f := must(os.Open("doc.go"))
+			c.Client("solo", does(func() { f.Read(make([]byte, 1)) }))
+		}, []string{"opened by another node, before a crash or outside the simulation"}},
+		"byzantine fault": {func(c *cluster) {
+			c.Node("server", does(func() {}))
+			c.Faults = schedule(at(1, sim.TearWrites{P: 1}))
+		}, []string{`the fault "tear writes of server with 1" is not supported`}},
+	} {
+		t.Run(name, func(t *testing.T) { fails(t, 1, test.setup, test.want...) })
+	}
+}
+
+func TestCgoIsRefused(t *testing.T) {
+	if cgo.Call == nil {
+		t.Skip("cgo is disabled")
+	}
+	fails(t, 1, alone(cgo.Call), "cgo cannot be simulated")
+}
+
+func TestAssertionsFailTheRun(t *testing.T) {
+	t.Run("in a node", func(t *testing.T) {
+		fails(t, 1, alone(func() { t.Fatal("wrong answer") }), "the test failed", `solo \| +failure_test.go:\d+: wrong answer`)
+	})
+	t.Run("in a check", func(t *testing.T) {
+		fails(t, 1, func(c *cluster) {
+			c.Node("server", does(func() {}))
+			c.Finally("", does(func() { t.Fatal("wrong total") }))
+		}, "the test failed", "wrong total")
+	})
+}
+
+func TestDataRaces(t *testing.T) {
+	if !clustertest.RaceEnabled {
+		t.Skip("needs -race")
+	}
+	fails(t, 1, alone(func() {
+		go func() { spins++ }()
+		time.Sleep(time.Second) // the order is fixed, but nothing synchronizes the two writes
+		spins++
+	}), "^seed 1: data race", "failure_test.go")
+}
+
+// forgetful fails if its node has restarted.
+func forgetful(c *cluster) {
+	started := false
+	c.Node("db", func() error {
+		if started {
+			return errors.New("restarted")
+		}
+		started = true
+		return nil
+	})
+	c.Node("other", does(func() {}))
+	c.Faults = []sim.Fault{fault.Chaos(30*time.Second, nil)}
+}
+
+func setFlag(t *testing.T, name, value string) {
+	if clustertest.InWorker() {
+		return
+	}
+	require.NoError(t, flag.Set(name, value))
+	t.Cleanup(func() { flag.Set(name, "") })
+}
+
+// capture returns the first submatch of a pattern. In a worker, earlier calls to Run have reported nothing.
+func capture(t *testing.T, text, pattern string) string {
+	if clustertest.InWorker() {
+		return ""
+	}
+	require.Regexp(t, pattern, text)
+	return regexp.MustCompile(pattern).FindStringSubmatch(text)[1]
+}
+
+func TestMinimizeAndReplay(t *testing.T) {
+	long.Only(t, "builds the simulated runtime")
+	r := &recorder{TB: t}
+	clustertest.RunN(r, 10, forgetful)
+	report := r.errors
+	capture(t, report, `(Minimized: .*1.*)\n +\S+ crash db\n +\S+ recover db\n`)
+	digest := capture(t, report, `digest (\w+)`)
+	if name := capture(t, report, `diagram: (\S+)\.html`); name != "" {
+		require.Contains(t, string(must(os.ReadFile(name+".svg"))), "other")
+		require.FileExists(t, name+".log")
+	}
+
+	setFlag(t, "sim.seed", capture(t, report, `replay: go test -run '\^TestMinimizeAndReplay\$' ./sim/clustertest -sim.seed=(\d+)`))
+	if strings.Contains(report, "-sim.faults") {
+		setFlag(t, "sim.faults", capture(t, report, `-sim.faults=(\S+)`))
+	}
+	setFlag(t, "sim.v", "true")
+	r.errors = ""
+	clustertest.Run(r, forgetful)
+	require.Contains(t, r.errors, digest)
+	require.Contains(t, r.logs, "db crashes")
+}
+
+func TestKeptCase(t *testing.T) {
+	long.Only(t, "builds the simulated runtime")
+	r := &recorder{TB: t}
+	setFlag(t, "sim.keep", "true")
+	clustertest.RunN(r, 10, forgetful)
+	if file := capture(t, r.errors, `kept: (\S+)`); file != "" {
+		defer os.Remove(filepath.Dir(file))
+		defer os.Remove(file)
+	}
+	r.errors = ""
+	clustertest.RunN(r, 1, func(c *cluster) {
+		forgetful(c)
+		c.Faults = nil
+	})
+	require.Regexp(t, `^kept case testdata/kept/TestKeptCase-seed-\d+.json: seed \d+: violation\n.*restarted`, r.errors)
+}

@@ -1,0 +1,92 @@
+//go:build linux
+
+package clustertest_test
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/sim"
+	"lightcone/sim/clustertest"
+	"lightcone/sim/simtest/long"
+)
+
+type cluster = clustertest.Cluster
+
+// recorder captures what Run reports.
+type recorder struct {
+	testing.TB
+	errors, logs string
+}
+
+func (r *recorder) Error(args ...any)               { r.errors += fmt.Sprint(args...) }
+func (r *recorder) Log(args ...any)                 { r.logs += fmt.Sprint(args...) }
+func (r *recorder) Logf(format string, args ...any) { r.logs += fmt.Sprintf(format, args...) }
+
+// record runs a cluster with seeds 1 to n and returns what Run reported.
+func record(t *testing.T, n int, setup func(*cluster)) *recorder {
+	t.Helper()
+	long.Only(t, "builds the simulated runtime")
+	r := &recorder{TB: t}
+	clustertest.RunN(r, n, setup)
+	return r
+}
+
+// passes requires that seeds 1 to n pass.
+func passes(t *testing.T, n int, setup func(*cluster)) {
+	t.Helper()
+	if r := record(t, n, setup); r.errors != "" {
+		t.Error(r.errors)
+	}
+}
+
+// fails requires that one of the seeds 1 to n fails with a report that matches all patterns, and returns the report.
+func fails(t *testing.T, n int, setup func(*cluster), patterns ...string) string {
+	t.Helper()
+	report := record(t, n, setup).errors
+	require.NotEmpty(t, report, "no seed failed")
+	for _, p := range patterns {
+		require.Regexp(t, p, report)
+	}
+	return report
+}
+
+// alone returns the setup of a cluster with one client.
+func alone(main func()) func(*cluster) {
+	return func(c *cluster) { c.Client("solo", does(main)) }
+}
+
+func does(f func()) func() error {
+	return func() error {
+		f()
+		return nil
+	}
+}
+
+func at(d time.Duration, a sim.Action) sim.At { return sim.At{Time: sim.Time(d), Action: a} }
+
+func schedule(actions ...sim.At) []sim.Fault { return []sim.Fault{sim.Schedule(actions)} }
+
+// sometimes requires that a flag is set in at least one run.
+func sometimes(c *cluster, name string) *atomic.Bool {
+	seen := new(atomic.Bool)
+	c.Property(sim.Property{Name: name, Mode: sim.Sometimes, Check: func(sim.View) error {
+		if !seen.Load() {
+			return errors.New("not yet")
+		}
+		return nil
+	}})
+	return seen
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
