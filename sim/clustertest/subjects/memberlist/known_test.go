@@ -1,0 +1,36 @@
+package memberlist_test
+
+import (
+	"flag"
+	"log"
+	"runtime"
+	"strings"
+	"testing"
+
+	"lightcone/sim/clustertest/subjects/internal/history"
+)
+
+// TestOldVersions checks that TestCluster finds a bug that the library has fixed.
+func TestOldVersions(t *testing.T) {
+	history.Check(t, "TestCluster", []history.Bug{
+		{Name: "242", Module: "github.com/hashicorp/memberlist", Bad: "v0.2.4", Fixed: "v0.3.0", Symptom: "a dead peer is removed", Seeds: 200},
+	})
+}
+
+// The rest of this file handles the bugs of the newest version. README.md describes them.
+
+var knownBugs = flag.Bool("known-bugs", false, "fail on the known bugs of the newest memberlist instead of logging them")
+
+// toleratePanicAfterLeave is deferred around UpdateNode and LocalNode. Some time after Leave, a node deletes itself from
+// its own table, and both then dereference nil.
+func (m *member) toleratePanicAfterLeave() {
+	if *knownBugs || !m.left.Load() {
+		return
+	}
+	p := recover()
+	if err, ok := p.(runtime.Error); ok && strings.Contains(err.Error(), "nil pointer dereference") {
+		log.Println("known bug: panic after Leave:", err)
+	} else if p != nil {
+		panic(p)
+	}
+}
