@@ -16,7 +16,7 @@ type analysis struct {
 	calm     int           // number of windows that ended before the first fault; 0 without faults
 	usual    period        // the baseline: the sum of the windows before the first fault
 	piles    []float64     // by service: the highest mean queue length in any baseline window
-	slow     time.Duration // twice the baseline 99th percentile, or forever
+	slow     time.Duration // twice the baseline 99th percentile; more for a small baseline, and forever without one
 }
 
 // enough is the number of requests needed to evaluate a time window.
@@ -28,8 +28,12 @@ func (r *run) analysis() *analysis {
 		c.calm = over(c.moments, r.faults[0].Time)
 	}
 	c.usual = r.sum(c.moments[:c.calm])
-	if c.usual.Users.Latency.N >= enough {
-		c.slow = 2 * c.usual.Users.Latency.Quantile(0.99)
+	if usual := &c.usual.Users.Latency; usual.N > 0 {
+		// A small baseline says little about the tail, so the margin widens as the baseline shrinks.
+		c.slow = 2 * usual.Quantile(0.99)
+		if usual.N < enough {
+			c.slow = c.slow / time.Duration(usual.N) * enough
+		}
 	}
 	for s := range c.piles {
 		_, c.piles[s] = greatest(c.calm, func(i int) float64 { return pile(&c.moments[i], s) })

@@ -2,6 +2,7 @@ package insight
 
 import (
 	"cmp"
+	"slices"
 
 	"lightcone/protocols/services"
 	"lightcone/sim"
@@ -57,22 +58,52 @@ func (r *run) culprit(s int, p *period) int {
 
 // causes returns, by service, how many user failures originated at that service or on a call to it. A timeout or a
 // rejection is attributed to the service that delayed the request, which may be downstream of the one where the request
-// failed.
+// failed. If retries then overload a service in between, the failures still count against the one that set them off.
 func (c *analysis) causes() []int {
 	causes := make([]int, len(c.order))
 	if errorsOf(&c.total.Users.Ended) == 0 {
 		return causes
 	}
 	parts := divide(c.Periods[c.First:], 50)
+	previous := map[int]int{} // by service: the cause of its failures in the previous part
 	for i := range parts {
 		p := &parts[i]
 		for s := range p.Services {
-			if blamed := p.Services[s].Blamed; blamed > 0 {
-				causes[c.causeIn(s, parts[:i+1])] += blamed
+			if p.Services[s].Blamed == 0 {
+				delete(previous, s)
+				continue
 			}
+			cause := c.causeIn(s, parts[:i+1])
+			if trigger, ok := previous[s]; ok && c.calls(cause, trigger) && c.busyWithRetries(cause, p) {
+				cause = trigger
+			}
+			causes[cause] += p.Services[s].Blamed
+			previous[s] = cause
 		}
 	}
 	return causes
+}
+
+// busyWithRetries reports whether service s is busy during p only because of retries or hedges: it serves more requests
+// than there are first attempts.
+func (r *run) busyWithRetries(s int, p *period) bool {
+	now, times := &p.Services[s], r.amplified(p)[s]
+	return per(now.Busy, now.Capacity) >= 0.8 && times >= 1.1 && float64(now.Served) > float64(now.Arrived)/times
+}
+
+// calls reports whether one service calls another, directly or through others.
+func (r *run) calls(from, to int) bool {
+	seen := map[int]bool{}
+	var reaches func(int) bool
+	reaches = func(e int) bool {
+		s := r.Edges[e].To
+		if r.back[e] || seen[s] {
+			return false
+		}
+		seen[s] = true
+		return s == to || slices.ContainsFunc(r.out[s], reaches)
+	}
+	return slices.ContainsFunc(r.out[from], reaches)
 }
 
 // causeIn returns the service that is the root cause of service s's failures in the last of the given periods.

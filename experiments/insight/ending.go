@@ -35,6 +35,9 @@ func (c *analysis) ending() string {
 		return fmt.Sprintf("The system is back to normal by %s, %s after %s", c.clock(c.lastFault().Add(after)), lasting(after), oneLine(c.faults[len(c.faults)-1].Text)) + end
 	case c.calm == 0:
 		return ""
+	case c.usual.Users.Latency.N < enough:
+		return "From " + c.clock(c.lastFault()) + " on, errors and queues are near their earlier levels" + end +
+			" Too few operations ended before the first fault to compare p99 latency."
 	}
 	return "From " + c.clock(c.lastFault()) + " on, errors, p99 latency and queues are near their earlier levels" + end
 }

@@ -40,7 +40,9 @@ func TestClaimsOnRandomGraphs(t *testing.T) {
 		numbers = append(numbers, *firstGraph+i)
 	}
 	complete := n >= 25 && *firstGraph == 0
-	for _, i := range []int{26, 33} { // the first graphs with an event of degraded answers, and with a final backlog
+	// Rare cases: an event of degraded answers, a final backlog, retries that overload a service between the users and the
+	// cause, and a baseline of only a few operations.
+	for _, i := range []int{26, 33, 1011, 1044} {
 		if complete && i >= n {
 			numbers = append(numbers, i)
 		}
@@ -481,7 +483,7 @@ func (c *claims) headroom() {
 		peak, g.Workload["loop"] = c.metrics["peak load"], "open"
 		delete(g.Workload, "think")
 	}
-	if !strings.Contains(c.text, "With the faults that last") {
+	if !strings.Contains(c.text, "With the faults that are still active") {
 		g.Faults = nil
 	}
 	for _, f := range g.Faults {
