@@ -49,8 +49,12 @@ func cluster(bug kvhttp.Bug) func(*clustertest.Cluster) {
 					}
 					do(client, op) // errors are expected during faults
 				}
-				// The faults have healed, so the service must be available again.
-				return do(client, check.Op{Kind: check.Delete, Key: keys[0]})
+				// The faults have healed, so a write must succeed before the run ends. It may first have to wait for a
+				// sync that began on a slow disk.
+				for wait := time.Second; do(client, check.Op{Kind: check.Delete, Key: keys[0]}) != nil; wait *= 2 {
+					time.Sleep(wait)
+				}
+				return nil
 			})
 		}
 		steps := fault.WallSteps{Every: dist.Exponential{Mean: float64(faultsEnd)}, By: dist.Uniform{Lo: -2e9, Hi: 2e9}}
