@@ -1,0 +1,71 @@
+package raft
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"slices"
+	"strings"
+
+	"lightcone/sim/clustertest"
+)
+
+// knownBug is a bug in the newest version of the library. README.md describes each one.
+type knownBug struct {
+	name     string
+	symptoms []string
+	possible func(*run) bool // whether the run meets the bug's precondition; nil means always
+	benign   bool            // the other checks can go on
+}
+
+var knownBugs = []knownBug{
+	{name: "orphaned-future", symptoms: []string{callDuringShutdown}, benign: true},
+	{name: "term-race", symptoms: []string{termGrows}, possible: usesFastPath, benign: true},
+	{name: "heartbeat-race", symptoms: []string{oneLeader, logsMatch, machinesAgree, writesSurvive}, possible: usesFastPath},
+	{name: "stuck-transfer", symptoms: []string{newLeaderAccepts}},
+	{name: "snapshot-loop", symptoms: []string{snapshotsEnd}},
+	{name: "pipeline-deadlock", symptoms: []string{pipelineSends}},
+	{name: "self-removal", symptoms: []string{electsAfterRemoval}},
+}
+
+func usesFastPath(r *run) bool { return r.fastPath }
+
+var known = flag.String("known", "all", "the known bugs that do not fail the test: all, none, or names from README.md separated by commas")
+
+// checkKnownFlag rejects a name that is not in knownBugs.
+func checkKnownFlag() error {
+	names := []string{"all", "none"}
+	for _, bug := range knownBugs {
+		names = append(names, bug.name)
+	}
+	for name := range strings.SplitSeq(*known, ",") {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("-known has %q, want one of %s", name, strings.Join(names, ", "))
+		}
+	}
+	return nil
+}
+
+// excuse reports whether a symptom is that of a known bug, or follows one. Unless the bug is benign it ends the run
+// early, because later checks would only see the consequences.
+func (r *run) excuse(symptom, detail string) bool {
+	for _, bug := range knownBugs {
+		listed := *known == "all" || slices.Contains(strings.Split(*known, ","), bug.name)
+		if listed && slices.Contains(bug.symptoms, symptom) && (bug.possible == nil || bug.possible(r)) {
+			log.Printf("harness: known bug %s: %s: %s", bug.name, symptom, detail)
+			if !bug.benign {
+				r.excused.Store(true)
+				r.ended.Store(true)
+			}
+			return true
+		}
+	}
+	return r.excused.Load()
+}
+
+// fail reports a violated check.
+func (r *run) fail(check, format string, args ...any) {
+	if detail := fmt.Sprintf(format, args...); !r.excuse(check, detail) {
+		clustertest.Fail(check, "%s", detail)
+	}
+}

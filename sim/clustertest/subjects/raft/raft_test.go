@@ -1,0 +1,77 @@
+package raft
+
+import (
+	"log"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/clustertest"
+	"lightcone/sim/clustertest/subjects/internal/history"
+)
+
+// run is the state that all nodes of one run share. It survives their crashes.
+type run struct {
+	settings
+	servers    int
+	operations []func(*instance)
+	ledger     ledger
+
+	bootstrapped   [maxServers]atomic.Bool
+	configurations [maxServers]atomic.Pointer[raft.Configuration] // as each server last reported it
+	progress       [maxServers]atomic.Pointer[progress]
+	installs       [maxServers]atomic.Int32 // the snapshots sent to each server since the faults ended
+
+	values              atomic.Int64 // the last value written; each write has its own
+	resignations        atomic.Int32 // the requests to remove or demote the leader itself whose outcome is unknown
+	restoring, restored atomic.Bool
+	goal                atomic.Pointer[int] // the number of commands after the final write and reads
+	ended               atomic.Bool         // the servers are to shut down for good
+	excused             atomic.Bool         // a known bug has ended the run
+	finished            [maxServers]atomic.Bool
+}
+
+const maxServers = 5
+
+// TestRaft calls the library's API at random under faults, heals the faults, and waits for the cluster to recover.
+func TestRaft(t *testing.T) {
+	if err := checkKnownFlag(); err != nil {
+		t.Fatal(err)
+	}
+	clustertest.Run(t, func(c *clustertest.Cluster) {
+		r := &run{settings: randomSettings(), operations: randomOperations()}
+		r.servers = r.voters + r.nonvoters + r.spares
+		r.ledger = ledger{leaders: map[uint64]int{}, terms: map[int]uint64{}, entries: map[[2]uint64]payload{}}
+		for id := range r.servers {
+			c.Node(name(id), func() error { return r.serve(id) })
+		}
+		r.environment(c)
+		c.Client("test", func() error {
+			log.Printf("harness: %+v, stall %v", r.settings, c.Stall)
+			return r.awaitRecovery()
+		})
+		c.Duration = time.Hour
+		c.Property(sim.Property{Name: stepsDown, Check: r.stepDownCheck()})
+		c.CheckHistory(func(h check.History, o check.Options) check.Report {
+			if r.excused.Load() {
+				h = nil
+			}
+			return check.Linearizable(h, o)
+		})
+	})
+}
+
+// TestOldVersions checks that TestRaft finds bugs that the library has fixed.
+func TestOldVersions(t *testing.T) {
+	const module = "github.com/hashicorp/raft"
+	history.Check(t, "TestRaft", []history.Bug{
+		{Name: "308", Module: module, Bad: "v1.1.0", Fixed: "v1.1.1", Symptom: stepsDown, Seeds: 200},
+		{Name: "390", Module: module, Bad: "v1.1.2", Fixed: "v1.2.0", Symptom: "^Shutdown did not return", Seeds: 200},
+		{Name: "413", Module: module, Bad: "v1.1.2", Fixed: "v1.2.0", Symptom: "^LeadershipTransfer in state Candidate did not return", Seeds: 200},
+		{Name: "493", Module: module, Bad: "v1.3.6", Fixed: "v1.3.7", Symptom: transferEnds, Seeds: 200},
+	})
+}
