@@ -23,7 +23,7 @@ var knownBugs = []knownBug{
 	{name: "term-race", symptoms: []string{termGrows}, possible: usesFastPath, benign: true},
 	{name: "heartbeat-race", symptoms: []string{oneLeader, logsMatch, machinesAgree, writesSurvive}, possible: usesFastPath},
 	{name: "stuck-transfer", symptoms: []string{newLeaderAccepts}},
-	{name: "snapshot-loop", symptoms: []string{snapshotsEnd}},
+	{name: "rejected-log", symptoms: []string{followerAccepts}},
 	{name: "pipeline-deadlock", symptoms: []string{pipelineSends}},
 	{name: "self-removal", symptoms: []string{electsAfterRemoval}},
 }

@@ -20,7 +20,7 @@ const (
 	electsLeader       = "a healed cluster elects a leader"
 	electsAfterRemoval = "a healed cluster elects a leader after one tried to give up its vote"
 	pipelineSends      = "a pipelined send returns"
-	snapshotsEnd       = "a follower catches up after a snapshot"
+	followerAccepts    = "a follower eventually accepts the leader's log"
 	transferEnds       = "a failed leadership transfer ends"
 	newLeaderAccepts   = "a new leader has no transfer in progress"
 	acceptsWrites      = "a healed cluster accepts writes"
@@ -121,7 +121,10 @@ func (r *run) awaitRecovery() error {
 			break
 		}
 		if clustertest.Now() > deadline {
-			r.fail(r.refine(violated), "%s", detail)
+			if (violated == converges || violated == acceptsWrites) && r.rejecting.Load() {
+				violated = followerAccepts
+			}
+			r.fail(violated, "%s", detail)
 		}
 	}
 	r.ended.Store(true)
@@ -131,23 +134,6 @@ func (r *run) awaitRecovery() error {
 		}
 	}
 	return nil
-}
-
-// refine gives a lack of progress a more specific name if a follower keeps receiving snapshots.
-func (r *run) refine(violated string) string {
-	if (violated == converges || violated == acceptsWrites) && r.snapshotLoop() {
-		return snapshotsEnd
-	}
-	return violated
-}
-
-func (r *run) snapshotLoop() bool {
-	for id := range r.servers {
-		if r.installs[id].Load() > maxInstalls {
-			return true
-		}
-	}
-	return false
 }
 
 // unrecovered returns the first check of a healed cluster that does not hold yet, or "".

@@ -24,10 +24,10 @@ type run struct {
 	bootstrapped   [maxServers]atomic.Bool
 	configurations [maxServers]atomic.Pointer[raft.Configuration] // as each server last reported it
 	progress       [maxServers]atomic.Pointer[progress]
-	installs       [maxServers]atomic.Int32 // the snapshots sent to each server since the faults ended
 
 	values              atomic.Int64 // the last value written; each write has its own
 	resignations        atomic.Int32 // the requests to remove or demote the leader itself whose outcome is unknown
+	rejecting           atomic.Bool  // a follower still rejects its leader long after the faults
 	restoring, restored atomic.Bool
 	goal                atomic.Pointer[int] // the number of commands after the final write and reads
 	ended               atomic.Bool         // the servers are to shut down for good

@@ -96,7 +96,20 @@ func (s *settings) environment(c *clustertest.Cluster) {
 		})
 	}
 	faults.From, faults.Until = s.faultsStart(), s.faultsEnd()
-	c.Faults = []sim.Fault{faults}
+	c.Faults, c.Actions = []sim.Fault{faults}, []sim.Action{fault.ByRole{}}
+	if chance(0.5) {
+		c.Faults = append(c.Faults, s.leaderFaults())
+	}
+}
+
+// leaderFaults returns faults that hit whichever server is the leader, for about as long as an election takes.
+func (s *settings) leaderFaults() sim.Schedule {
+	var schedule sim.Schedule
+	text := pick("pause leader", "pause leader", "crash leader")
+	for at := s.faultsStart() + sim.Time(s.ticks(5)); at < s.faultsEnd(); at += sim.Time(s.ticks(5) + rand.N(s.ticks(5))) {
+		schedule = append(schedule, sim.At{Time: at, Action: fault.ByRole{Text: text, For: s.tick + rand.N(s.ticks(4)), Until: s.faultsEnd()}})
+	}
+	return schedule
 }
 
 // setField sets a field of the struct that p points to, unless this version of the library lacks the field.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )
 
@@ -31,14 +32,27 @@ func (t transport) SetHeartbeatHandler(handler func(raft.RPC)) {
 	}
 }
 
-// maxInstalls is how often a healed cluster may send a snapshot to one server, unless the server then catches up.
-const maxInstalls = 5
+func (t transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	err := t.NetworkTransport.AppendEntries(id, target, req, resp)
+	if err == nil && !resp.Success && resp.Term == req.Term {
+		t.rejected()
+	}
+	return err
+}
 
 func (t transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	if clustertest.Now() > t.node.faultsEnd() {
-		t.node.installs[number(id)].Add(1)
+	err := t.NetworkTransport.InstallSnapshot(id, target, req, resp, data)
+	if !resp.Success {
+		t.rejected()
 	}
-	return t.NetworkTransport.InstallSnapshot(id, target, req, resp, data)
+	return err
+}
+
+// rejected notes that a follower has refused the leader's entries or snapshot, if the faults ended long ago.
+func (t transport) rejected() {
+	if clustertest.Now() > t.node.faultsEnd()+sim.Time(t.node.recoveryLimit()/2) {
+		t.node.rejecting.Store(true)
+	}
 }
 
 func (t transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {

@@ -106,8 +106,8 @@ func (in *instance) call(name string, limit time.Duration, f func() error) error
 	} else if name != "Shutdown" {
 		name = callDuringShutdown
 	}
-	if strings.HasSuffix(name, "Leader") && n.snapshotLoop() {
-		n.fail(snapshotsEnd, "%s did not return", name)
+	if strings.HasSuffix(name, "Leader") && n.rejecting.Load() {
+		n.fail(followerAccepts, "%s did not return", name)
 	}
 	if n.excuse(name, "it did not return") {
 		return errBlocked
