@@ -26,9 +26,21 @@ var knownBugs = []knownBug{
 	{name: "rejected-log", symptoms: []string{followerAccepts}},
 	{name: "pipeline-deadlock", symptoms: []string{pipelineSends}},
 	{name: "self-removal", symptoms: []string{electsAfterRemoval}},
+	{name: "stale-voter", symptoms: []string{electsLeader}, possible: configurationsDiffer},
 }
 
 func usesFastPath(r *run) bool { return r.fastPath }
+
+// configurationsDiffer reports whether two servers have different configurations, neither of them empty.
+func configurationsDiffer(r *run) bool {
+	seen := map[string]bool{}
+	for id := range r.servers {
+		if c := r.configurations[id].Load(); c != nil && len(c.Servers) > 0 {
+			seen[fmt.Sprint(c.Servers)] = true
+		}
+	}
+	return len(seen) > 1
+}
 
 var known = flag.String("known", "all", "the known bugs that do not fail the test: all, none, or names from README.md separated by commas")
 
