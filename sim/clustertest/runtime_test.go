@@ -5,6 +5,7 @@ package clustertest_test
 import (
 	"context"
 	crand "crypto/rand"
+	"crypto/subtle"
 	"encoding/json"
 	"fmt"
 	"hash/maphash"
@@ -94,7 +95,7 @@ func everySource() {
 var digestOf = regexp.MustCompile(`digest (\w+)`)
 
 // TestDeterminism compares the digests of three seeds under different settings of the real runtime. make
-// portability-go also compares them across architectures, with the race detector and without optimizations.
+// subjects-portability compares them across architectures, with the race detector and without optimizations.
 func TestDeterminism(t *testing.T) {
 	digests := map[string]bool{}
 	for _, setting := range []string{"GOMAXPROCS=1", "GOMAXPROCS=4", "GOGC=5", "GOGC=off", "GODEBUG=asyncpreemptoff=1"} {
@@ -299,6 +300,7 @@ func TestCommonMainFunctionIdioms(t *testing.T) {
 			t.Error("a signal arrived")
 		case <-time.After(time.Minute):
 		}
+		require.Equal(t, 1, subtle.ConstantTimeByteEq(byte(os.Getpid()), byte(os.Getpid())), "an intrinsic that is inlined into the program")
 		require.Equal(t, "solo", must(os.Hostname()))
 		require.Equal(t, "/data", must(os.Getwd()))
 		r, w, err := os.Pipe()

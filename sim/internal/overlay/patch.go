@@ -56,6 +56,7 @@ var edits = []edit{
 	rewrite("sync/atomic/asm.s", `TEXT ·`, `${0}raw`),
 	rewrite("runtime/race_amd64.s runtime/race_arm64.s", `sync∕atomic·`, `${0}raw`),
 	rewrite("runtime/race.go runtime/atomic_pointer.go", `(?m)^//go:linkname \w+ sync/atomic\.`, `${0}raw`),
+	first("crypto/internal/constanttime/constant_time.go", "boolToUint8", "if b { return 1 } else if true { return 0 }"), // has no body without intrinsics
 	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimLocked(1); $0"),
 	replace("sync/mutex.go", "Mutex.TryLock", "return m.mu.TryLock()", "runtime.SimLocked(1); if m.mu.TryLock() { return true }; runtime.SimLocked(-1); return false"),
 	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimLocked(-1)"),
@@ -123,7 +124,12 @@ var edits = []edit{
 // the last flag that matches it, and also the given extra compiler flags.
 func compilerFlags(extra string) []string {
 	const off = " -d=ssa/intrinsics/off"
-	return []string{"-gcflags=all=" + extra + off, "-gcflags=std=" + extra, "-gcflags=sync/...=" + extra + off, "-gcflags=internal/sync=" + extra + off}
+	flags := []string{"-gcflags=all=" + extra + off}
+	// Go 1.27 does not match the dependencies of a test against std, so the packages that most need intrinsics are named.
+	for _, pattern := range []string{"std", "runtime", "internal/...", "math/...", "crypto/..."} {
+		flags = append(flags, "-gcflags="+pattern+"="+extra)
+	}
+	return append(flags, "-gcflags=sync/...="+extra+off, "-gcflags=internal/sync="+extra+off)
 }
 
 const poller = "internal/poll/fd_poll_runtime.go"
