@@ -1,0 +1,68 @@
+// Package portability checks that the subjects give the same digests wherever they run.
+package portability
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"testing"
+)
+
+var (
+	enabled = flag.Bool("portability", false, "compare digests across settings and platforms (needs qemu-user and a C compiler)")
+	seeds   = flag.String("seeds", "100", "the number of seeds to compare")
+	repeats = flag.String("repeats", "200", "how often to repeat seed 1")
+)
+
+var subjects = map[string]string{"../raft": "^TestRaft$", "../memberlist": "^TestCluster$", "../kvhttp": "^TestCluster$"}
+
+var digest = regexp.MustCompile(`passed: .* digest (\w+)`)
+
+// digests runs go test with extra environment variables and arguments, and returns the distinct digests that it logs.
+func digests(t *testing.T, env []string, args ...string) []string {
+	t.Helper()
+	cmd := exec.Command("go", append([]string{"test", "-v", "-vet=off", "-timeout=0"}, args...)...)
+	cmd.Env = append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %v\n%s", cmd, err, out)
+	}
+	var found []string
+	for _, m := range digest.FindAllSubmatch(out, -1) {
+		found = append(found, string(m[1]))
+	}
+	if len(found) == 0 {
+		t.Fatalf("%v logged no digest:\n%s", cmd, out)
+	}
+	t.Logf("%d digests, the first of which is %s", len(found), found[0])
+	return slices.Compact(found)
+}
+
+func TestSameDigests(t *testing.T) {
+	if !*enabled {
+		t.Skip("needs -portability")
+	}
+	for dir, test := range subjects {
+		t.Run(dir[len("../"):], func(t *testing.T) {
+			run := func(t *testing.T, env []string, flags ...string) []string {
+				return digests(t, env, append([]string{dir, "-run", test}, flags...)...)
+			}
+			one, all := run(t, nil, "-count=1", "-sim.seed=1"), run(t, nil, "-count=1", "-sim.runs="+*seeds)
+			for name, v := range map[string]struct{ want, env, flags []string }{
+				"repeated/1": {one, []string{"GOMAXPROCS=1"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
+				"repeated/4": {one, []string{"GOMAXPROCS=4"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
+				"seeds":      {all, []string{"GOMAXPROCS=4"}, []string{"-count=1", "-sim.runs=" + *seeds}},
+				"race":       {one, nil, []string{"-race", "-count=1", "-sim.seed=1"}},
+				"arm64":      {one, []string{"GOARCH=arm64", "LIGHTCONE_EXEC=qemu-aarch64"}, []string{"-exec=qemu-aarch64", "-count=1", "-sim.seed=1"}},
+			} {
+				t.Run(name, func(t *testing.T) {
+					if got := run(t, v.env, v.flags...); !slices.Equal(got, v.want) {
+						t.Errorf("digests are %v, want %v", got, v.want)
+					}
+				})
+			}
+		})
+	}
+}
