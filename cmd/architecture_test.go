@@ -96,14 +96,14 @@ func TestImportGraph(t *testing.T) {
 }
 
 // TestEngineIsStandardLibrary keeps sim, what engineers link into their tests, and what each protocol declares itself with free
-// of other modules; only sim/check has porcupine, for its picture.
+// of other modules; only sim/check has porcupine, for its diagram, and sim/clustertest imports sim/check.
 func TestEngineIsStandardLibrary(t *testing.T) {
 	for from, deps := range imports(t) {
 		if from != "lightcone/sim" && !strings.HasPrefix(from, "lightcone/sim/") && from != "lightcone/protocols/declare" {
 			continue
 		}
 		for _, to := range deps {
-			if from == "lightcone/sim/check" && to == "github.com/anishathalye/porcupine" {
+			if (from == "lightcone/sim/check" || from == "lightcone/sim/clustertest") && to == "github.com/anishathalye/porcupine" {
 				continue
 			}
 			if first, _, _ := strings.Cut(to, "/"); strings.Contains(first, ".") {

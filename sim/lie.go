@@ -170,7 +170,7 @@ func (w *World) deceive(i uint32, p *Packet) {
 	w.scatter(i, copies)
 }
 
-// retell passes each message in told through one more liar.
+// retell applies a further Byzantine adversary to the messages that the previous one produced.
 func (w *World) retell(told []Told, l Liar, p *Packet, r Rand) []Told {
 	var next []Told
 	for _, t := range told {
