@@ -31,11 +31,11 @@ type Cluster struct {
 	// Stall, if not zero, lets the scheduler occasionally delay a goroutine by up to this long at a lock, channel or
 	// atomic operation. Otherwise computation takes no time, so a message never arrives in the middle of it.
 	Stall time.Duration
-	// Restart, if not zero, restarts a node this long after its main function returns an error or calls os.Exit, as a
+	// Restart, if not zero, restarts a server this long after its main function returns an error or calls os.Exit, as a
 	// supervisor would. Otherwise both fail the test.
 	Restart time.Duration
-	// SpinLimit is the CPU time after which a node that has not blocked is reported as spinning. Zero means 3 seconds,
-	// or 20 with the race detector.
+	// SpinLimit is the CPU time that the nodes may use at one instant of virtual time before a spin loop is reported.
+	// Zero means 3 seconds, or 20 with the race detector.
 	SpinLimit time.Duration
 
 	// Actions lists one value of each action type outside package sim that a kept case may contain, such as

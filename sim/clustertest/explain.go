@@ -37,6 +37,9 @@ const (
 func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 	l := &s.logs
 	l.fresh = true
+	if _, after, found := bytes.Cut(text, []byte("http: panic serving ")); found { // net/http recovers and logs it
+		s.fail(&failure{Verdict: sim.Panicked.String(), Symptom: "an HTTP handler panicked", Detail: "while serving " + string(after)}, node)
+	}
 	for line := range bytes.Lines(text) {
 		if n := len(l.lines) - 1; n >= 0 && l.lines[n].node == node && !bytes.HasSuffix(l.lines[n].text, []byte("\n")) {
 			l.lines[n].text = append(l.lines[n].text, line...)

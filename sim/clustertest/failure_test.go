@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -75,6 +76,16 @@ func TestFailures(t *testing.T) {
 		"nil pointer": {alone(func() { _ = *(*int)(nil) }), []string{"nil pointer dereference"}},
 		"fatal error": {alone(func() { new(sync.Mutex).Unlock() }), []string{"fatal error: sync: unlock of unlocked mutex", "failure_test.go"}},
 		"exit":        {alone(func() { log.Fatal("no config") }), []string{"exit status 1 on solo", "log.Fatal", "no config"}},
+		"handler panic": {func(c *cluster) {
+			c.Node("server", func() error {
+				return http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("boom") }))
+			})
+			c.Client("client", does(func() { http.Get("http://server/") }))
+		}, []string{"an HTTP handler panicked on server: .*boom"}},
+		"client exit under Restart": {func(c *cluster) {
+			c.Restart = time.Second
+			c.Client("solo", does(func() { os.Exit(2) }))
+		}, []string{"exit status 2 on solo"}},
 		"lock order": {func(c *cluster) {
 			c.Node("server", does(func() {
 				var a, b sync.Mutex
@@ -180,6 +191,12 @@ func TestAssertionsFailTheRun(t *testing.T) {
 	t.Run("in a node", func(t *testing.T) {
 		fails(t, 1, alone(func() { t.Fatal("wrong answer") }), "the test failed", `solo \| +failure_test.go:\d+: wrong answer`)
 	})
+	t.Run("in a cleanup function", func(t *testing.T) {
+		fails(t, 1, func(c *cluster) {
+			c.Node("server", does(func() {}))
+			t.Cleanup(func() { t.Error("missing call") })
+		}, "the test failed", "missing call")
+	})
 	t.Run("in a check", func(t *testing.T) {
 		fails(t, 1, func(c *cluster) {
 			c.Node("server", does(func() {}))
@@ -251,6 +268,14 @@ func TestMinimizeAndReplay(t *testing.T) {
 	clustertest.Run(r, forgetful)
 	require.Contains(t, r.errors, digest)
 	require.Contains(t, r.logs, "db crashes")
+}
+
+func TestSurveyDoesNotMinimize(t *testing.T) {
+	if !clustertest.InWorker() {
+		require.NoError(t, flag.Set("sim.survey", "true"))
+		defer flag.Set("sim.survey", "false")
+	}
+	require.NotContains(t, fails(t, 10, forgetful, "crash db", `\d+ of 10 seeds failed`), "Minimized")
 }
 
 func TestKeptCase(t *testing.T) {

@@ -128,6 +128,7 @@ func readOutcome(results *os.File) (o *outcome, complete bool) {
 var (
 	raceReport = regexp.MustCompile(`(?s)WARNING: DATA RACE\n(.*?)\n(\nGoroutine \d+ \(|==================)`)
 	fatalError = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
+	failedTest = regexp.MustCompile(`(?m)^ *--- FAIL: `)
 	testOutput = regexp.MustCompile(`(?m)^ +\w+\.go:\d+: .*(\n {8}.*)*`)
 )
 
@@ -138,6 +139,9 @@ func (o *outcome) addOutput(output string, complete bool, exit error) {
 	case race != nil:
 		o.Failure, o.Stacks = &failure{Verdict: dataRace, Symptom: dataRace}, race[1]
 	case complete:
+		if o.Failure == nil && failedTest.MatchString(output) { // in a cleanup function, or through a parent test
+			o.Failure = &failure{Verdict: sim.Violation.String(), Symptom: testFailed, Detail: "see the log"}
+		}
 		if o.symptom() == testFailed {
 			for _, text := range testOutput.FindAllString(output, lastLogs) {
 				o.Log = append(o.Log, strings.TrimSpace(text))

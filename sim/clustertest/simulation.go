@@ -68,7 +68,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 		cfg.World.Disk = defaultDisk
 	}
 	for _, n := range c.nodes {
-		cfg.Programs = append(cfg.Programs, kernel.Program{Name: n.name, Main: func() { runMain(n) }})
+		cfg.Programs = append(cfg.Programs, kernel.Program{Name: n.name, Main: func() { runMain(n) }, Once: n.client})
 	}
 	var err error
 	s.machine, err = kernel.New(cfg)

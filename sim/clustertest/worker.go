@@ -100,14 +100,14 @@ func (s *simulation) watch(tick *time.Ticker, done chan struct{}) {
 		switch used := cpuTime() - since; {
 		case used > limit && !s.checking.Load():
 			s.abandon(kernel.Patched.Running(), &failure{Verdict: spinning, Symptom: "virtual time cannot advance",
-				Detail: fmt.Sprintf("a goroutine has run for %v of CPU time without blocking; make it wait or sleep, or raise Cluster.SpinLimit", limit)})
+				Detail: fmt.Sprintf("goroutines have run for %v of CPU time without all blocking; make the loop wait or sleep, or raise Cluster.SpinLimit", limit)})
 		case ticks%int(idleLimit/watchInterval) == 0 && ticks > 0:
 			s.checkHost()
 		}
 	}
 }
 
-var waitsForProgram = regexp.MustCompile(`^(chan |select|sync\.)`)
+var waitsForProgram = regexp.MustCompile(`^(chan |select|sleep|sync\.)`)
 
 // checkHost ends the process if the goroutine that drives the simulation is blocked in the test's own code.
 func (s *simulation) checkHost() {
@@ -115,7 +115,7 @@ func (s *simulation) checkHost() {
 		isHost := slices.ContainsFunc(g.frames, func(f frame) bool { return strings.HasSuffix(f.function, "clustertest.work") })
 		if isHost && waitsForProgram.MatchString(g.state) {
 			s.abandon(g.id, &failure{Verdict: invalid, Symptom: "a check is blocked",
-				Detail: "no goroutine of a node runs during a check, so the check must not wait for one, or for a lock that one holds"})
+				Detail: "no goroutine of a node runs during a check, and time stands still, so the check must not sleep, or wait for a node or a lock that one holds"})
 		}
 	}
 }

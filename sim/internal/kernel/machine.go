@@ -17,6 +17,7 @@ import (
 type Program struct {
 	Name string // the node's host name
 	Main func() // runs in the node's first goroutine, at startup and at every restart
+	Once bool   // an exit is a failure even if Config.Restart is set
 }
 
 // Config describes a [Machine].

@@ -111,7 +111,7 @@ func (p *process) wakeAt(at sim.Local, set bool) {
 		p.env.Cancel(p.timer)
 		p.timer = 0
 	case p.timer == 0:
-		p.timer = p.env.After(d, "Go")
+		p.timer = p.env.After(d, "timeout")
 	case at != p.due:
 		p.env.Reset(p.timer, d)
 	}
@@ -173,7 +173,7 @@ func (p *process) fail(g uintptr, kind FailureKind, text string) {
 
 // exit ends the process at its own request.
 func (p *process) exit(g uintptr, reason string) {
-	if p.m.cfg.Restart == 0 {
+	if p.m.cfg.Restart == 0 || p.node.program.Once {
 		p.fail(g, Exit, reason)
 		return
 	}
