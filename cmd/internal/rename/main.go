@@ -39,7 +39,7 @@ func rename(to string) error {
 		return fmt.Errorf("%w; run this in the root of the repository", err)
 	}
 	from := modfile.ModulePath(mod)
-	tracked, err := exec.Command("git", "ls-files", "-z", "*.go", "*.md", "Makefile").Output()
+	tracked, err := exec.Command("git", "ls-files", "-z", "*.go", "*.md", "*/go.mod", "Makefile").Output()
 	if err != nil {
 		return fmt.Errorf("git ls-files: %w; run this in a git checkout", err)
 	}
@@ -51,6 +51,9 @@ func rename(to string) error {
 			return err
 		}
 		text := rewrite(old, from, to)
+		if filepath.Base(name) == "go.mod" { // a nested module names this one in its own path, a require and a replace
+			text = regexp.MustCompile(`(?m)^(module |require |replace |\t)`+regexp.QuoteMeta(from)+`\b`).ReplaceAll(old, []byte("${1}"+to))
+		}
 		if bytes.Equal(text, old) {
 			continue
 		}
