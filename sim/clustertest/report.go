@@ -164,6 +164,9 @@ func (o *outcome) describe(first *outcome) string {
 // pointers returns the lines that name the replay command and the files of a failure.
 func (s *suite) pointers(j job, first, shown *outcome) string {
 	replay := harness.ReplayLine(s.t, j.Seed)
+	if raceEnabled {
+		replay = strings.Replace(replay, "go test", "go test -race", 1)
+	}
 	if j.Only != nil {
 		numbers := make([]string, len(j.Only))
 		for i, n := range j.Only {
