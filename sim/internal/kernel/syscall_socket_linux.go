@@ -40,7 +40,7 @@ type msghdr struct {
 	name                    uintptr
 	nameSize, _             uint32
 	list, count, _, control uintptr
-	flags, _                int32
+	_                       [2]int32
 }
 
 // onSocket serves a system call on a socket.
