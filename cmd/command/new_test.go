@@ -120,7 +120,7 @@ func TestNewFromAClassic(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 	succeeds(t, dir, "go test ./... && go run . run picture.yaml && go run . sweep counts.yaml && go run . hunt --swarm")
 	edit(t, filepath.Join(dir, "ring/ring.go"), "case i > p.Number", "case i < p.Number")
-	require.Contains(t, fails(t, dir, "go test ./..."), "only the highest ID is elected")
+	require.Contains(t, fails(t, dir, "go test ./..."), "only the highest is elected")
 	require.Contains(t, fails(t, dir, "go run . hunt"), "violation: only the highest ID is elected")
 }
 
@@ -154,7 +154,7 @@ func TestAFailingTestIsTheAnswer(t *testing.T) {
 	require.Contains(t, fails(t, dir, says("replay")), fell)
 	_, seed, _ := strings.Cut(says("replay"), "-sim.seed=")
 	require.Contains(t, fails(t, dir, "LIGHTCONE_SEED="+seed+" go test -run TestLock ./..."), "seed "+seed+": violation")
-	require.FileExists(t, says("picture"))
+	require.FileExists(t, says("diagram"))
 	keep := says("keep")
 	require.Contains(t, fails(t, dir, keep), "kept: testdata/kept/")
 
