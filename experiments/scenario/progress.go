@@ -6,7 +6,7 @@ import "lightcone/protocols/meter"
 // ProgressAbout describes it.
 const (
 	CheckProgress = "progress"
-	ProgressAbout = "the service resumes within a time limit once enough nodes are up and connected"
+	ProgressAbout = "the service works again once enough nodes have worked and reached each other for a stated time"
 )
 
 // progress returns the progress checker, or nil if the protocol promises no progress or the scenario does not enable

@@ -44,7 +44,7 @@ func Of(c *scenario.Catalog) []Topic {
 	checks := []Item{
 		item(scenario.CheckTiming, "the network obeyed its timing model"),
 		item(scenario.CheckRecord, scenario.RecordAbout),
-		item(scenario.CheckProgress, scenario.ProgressAbout),
+		item(scenario.CheckProgress, "the service resumes within a time limit once enough nodes are up and connected"),
 	}
 	for _, k := range check.All() {
 		checks = append(checks, item(k.Name, "client history: "+k.About))
