@@ -230,12 +230,16 @@ func forgetful(c *cluster) {
 	c.Faults = []sim.Fault{fault.Chaos(30*time.Second, nil)}
 }
 
+// setFlag changes a flag's value for one test. Unlike flag.Set, it does not mark the flag as given on the command line,
+// which would select the long tier for the tests that follow.
 func setFlag(t *testing.T, name, value string) {
 	if clustertest.InWorker() {
 		return
 	}
-	require.NoError(t, flag.Set(name, value))
-	t.Cleanup(func() { flag.Set(name, "") })
+	f := flag.Lookup(name).Value
+	before := f.String()
+	require.NoError(t, f.Set(value))
+	t.Cleanup(func() { f.Set(before) })
 }
 
 // capture returns the first submatch of a pattern. In a worker, earlier calls to Run have reported nothing.
@@ -271,10 +275,7 @@ func TestMinimizeAndReplay(t *testing.T) {
 }
 
 func TestSurveyDoesNotMinimize(t *testing.T) {
-	if !clustertest.InWorker() {
-		require.NoError(t, flag.Set("sim.survey", "true"))
-		defer flag.Set("sim.survey", "false")
-	}
+	setFlag(t, "sim.survey", "true")
 	require.NotContains(t, fails(t, 10, forgetful, "crash db", `\d+ of 10 seeds failed`), "Minimized")
 }
 
