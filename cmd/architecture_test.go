@@ -16,28 +16,28 @@ import (
 // modulePrefix is derived from an import path, so that it follows a change of the module path.
 var modulePrefix = strings.TrimSuffix("lightcone/sim", "sim")
 
-// forbidden says which edges the import graph must not have: no package under From may depend on one under To.
+// forbidden lists the edges that the import graph must not have: no package under From may depend on one under To.
 func forbidden(from, to string) bool {
 	in := func(p, dir string) bool { return p == modulePrefix+dir || strings.HasPrefix(p, modulePrefix+dir+"/") }
 	switch {
 	case from == to:
 		return false
 	case in(to, "sim/simtest/long"):
-		return true // for tests alone
+		return true // used only by tests
 	case from == "lightcone/sim":
 		return true
 	case in(from, "sim"):
 		return !in(to, "sim")
 	case in(from, "models/reliability"):
-		return true // pure mathematics: nothing of ours
+		return true // pure mathematics, with no imports from this module
 	case in(from, "models"):
 		return !in(to, "models") && !in(to, "sim")
 	case from == "lightcone/protocols":
 		return !in(to, "protocols") && !in(to, "sim")
 	case from == "lightcone/protocols/declare":
-		return !in(to, "sim") // what every protocol has is light
+		return !in(to, "sim") // packages that every protocol imports must stay small
 	case in(from, "protocols/classics") && in(to, "protocols/classics"):
-		return false // one may be made of another
+		return false // a protocol may be built from another
 	case in(from, "protocols"):
 		of := strings.TrimPrefix(to, "lightcone/protocols/")
 		return !in(to, "sim") && !slices.Contains(leaves, of) && !slices.Contains(parts[path.Base(from)], of)
@@ -48,14 +48,14 @@ func forbidden(from, to string) bool {
 	return false
 }
 
-// leaves are what all protocols may have of others.
+// leaves are the packages that any protocol may import.
 var leaves = []string{"declare", "kv", "traffic", "consensus"}
 
-// parts are the protocols that another one is made of.
+// parts are the protocols that another protocol is built from.
 var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", "vector"}, "mutex": {"lamport"}}
 
-// floors are those of experiments, the lowest first. Packages on one floor do not import each other, but for studies. A package
-// that is not named is a study.
+// floors lists the layers of experiments, lowest first. Packages in one layer do not import each other, except for
+// studies. A package that is not listed is a study.
 var floors = [][]string{
 	{"batch", "chart", "report", "runs"},
 	{"document", "figure", "table"},
@@ -82,7 +82,7 @@ func floorOf(pkg string) int {
 	return len(floors) - 2
 }
 
-// beside reports whether a package may import others on its floor: a study may build on another one.
+// beside reports whether a package may import others in its layer. A study may build on another study.
 func beside(pkg string) bool { return floorOf(pkg) == len(floors)-2 }
 
 func TestImportGraph(t *testing.T) {
@@ -95,8 +95,9 @@ func TestImportGraph(t *testing.T) {
 	}
 }
 
-// TestEngineIsStandardLibrary keeps sim, what engineers link into their tests, and what each protocol declares itself with free
-// of other modules; only sim/check has porcupine, for its diagram, and sim/clustertest imports sim/check.
+// TestEngineIsStandardLibrary checks that sim, the packages that users link into their tests, and the packages that
+// declare protocols depend on no other module. The exceptions are sim/check, which uses porcupine for its diagram, and
+// sim/clustertest, which imports sim/check.
 func TestEngineIsStandardLibrary(t *testing.T) {
 	for from, deps := range imports(t) {
 		if from != "lightcone/sim" && !strings.HasPrefix(from, "lightcone/sim/") && from != "lightcone/protocols/declare" {
@@ -113,8 +114,8 @@ func TestEngineIsStandardLibrary(t *testing.T) {
 	}
 }
 
-// heavy are packages that a program which reads a scenario and runs it does without, in a browser for one: plots, fonts, PDF and
-// images, Parquet, the language of formulas, templates, the web and numbers of any size.
+// heavy lists the packages that a program must not link just to read and run a scenario, for example in a browser:
+// plots, fonts, PDF and images, Parquet, the formula language, templates, networking and big numbers.
 var heavy = regexp.MustCompile(`gonum\.org/v1/plot|/x/image|go-fonts|go-latex|fpdf|freetype|sbinet/gg|svgo|parquet|arrow|expr-lang|santhosh-tekuri|^image/|^(text|html)/template$|^net/http$|^math/big$`)
 
 func TestReadingAndRunningIsLight(t *testing.T) {
@@ -165,7 +166,7 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 	require.False(t, forbidden("lightcone/experiments/detector-rows", "lightcone/experiments/detectors"))
 }
 
-// A program that reads scenarios of one protocol links no other: what its catalogue has, it names.
+// A program whose catalog names only one protocol links no other protocol.
 func TestACatalogOfOneLinksOne(t *testing.T) {
 	graph := imports(t)
 	linked := map[string]bool{}
@@ -187,7 +188,7 @@ var listing = sync.OnceValues(func() ([]byte, error) {
 	return exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, "lightcone/...").Output()
 })
 
-// imports returns, for each package of the module, all that it depends on.
+// imports returns the dependencies of each package in the module.
 func imports(t *testing.T) map[string][]string {
 	t.Helper()
 	require.NoError(t, sources())

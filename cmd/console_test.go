@@ -40,7 +40,7 @@ var consoleBlocks = map[string][]consoleUse{
 	},
 }
 
-// TestConsoleBlocksAreAccountedFor fails if a page has a console block that no test runs and no reason excuses.
+// TestConsoleBlocksAreAccountedFor fails if a page has a console block that no test runs, unless a reason is listed.
 func TestConsoleBlocksAreAccountedFor(t *testing.T) {
 	var tests strings.Builder
 	for _, name := range glob(t, "*_test.go") {
@@ -107,7 +107,7 @@ func TestGradingCommand(t *testing.T) {
 	if !*modules {
 		t.Skip("a longer check: -modules")
 	}
-	const python = "/usr/bin/python3" // the one that has Debian's packages, as in make notebooks
+	const python = "/usr/bin/python3" // this interpreter has Debian's packages; make notebooks uses it too
 	if exec.Command(python, "-c", "import matplotlib, pandas").Run() != nil {
 		t.Skip("needs python3 with matplotlib and pandas")
 	}

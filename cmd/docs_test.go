@@ -27,7 +27,7 @@ const (
 type block struct {
 	language   string
 	text       string
-	start, end int // of the text
+	start, end int // the position of the text
 }
 
 var fence = regexp.MustCompile("(?ms)^```([a-z]+)\n(.*?)^```$")
@@ -203,7 +203,7 @@ func requireFile(t *testing.T, name, text string) {
 	require.Equal(t, text, string(have), "%s is out of date: run make figures", name)
 }
 
-// TestREADMEProtocol keeps the protocol that its page shows the code of protocols/pingpong, and at most 40 lines.
+// TestREADMEProtocol checks that the protocol shown in the docs matches protocols/pingpong and has at most 40 lines.
 func TestREADMEProtocol(t *testing.T) {
 	code, err := os.ReadFile("../protocols/pingpong/pingpong.go")
 	require.NoError(t, err)
@@ -218,7 +218,8 @@ func TestREADMEProtocol(t *testing.T) {
 	require.Equal(t, string(code), first.text)
 }
 
-// TestREADMEModule runs the test that the page on protocols shows in a module of its own, which finds lightcone as the page says.
+// TestREADMEModule runs the test from the protocols page in a separate module, which imports lightcone as the page
+// describes.
 func TestREADMEModule(t *testing.T) {
 	long.Only(t, "builds two modules")
 	text, _ := readme(t, install)
@@ -253,7 +254,7 @@ func run(t *testing.T, dir, name string, args ...string) string {
 	return runWith(t, 0, dir, name, args...)
 }
 
-// runWith runs a command that ends with an exit code.
+// runWith runs a command that is expected to exit with the given code.
 func runWith(t *testing.T, code int, dir, name string, args ...string) string {
 	t.Helper()
 	require.NoError(t, sources())

@@ -12,14 +12,14 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// The limits of a package of experiments.
+// Size limits for the packages under experiments.
 const (
 	maxFiles = 40
 	maxLines = 6000
 )
 
-// TestFilesHaveFloors keeps the packages of experiments readable from one end to the other: none is large, and the files of one
-// refer to each other in one direction, so that whoever reads a file needs only those below it.
+// TestFilesHaveFloors keeps the packages under experiments readable. No package may be large, and references between a
+// package's files may not form a cycle, so each file can be understood from the files below it.
 func TestFilesHaveFloors(t *testing.T) {
 	require.NoError(t, sources())
 	loaded, err := packages.Load(&packages.Config{
@@ -44,7 +44,7 @@ func TestFilesHaveFloors(t *testing.T) {
 	}
 }
 
-// references returns the other files of the package that a file refers to, each with a name that it has from there.
+// references returns the other files in the package that a file refers to, each with a name that the file uses from it.
 func references(p *packages.Package, f *ast.File) map[string]string {
 	to, own := map[string]string{}, p.Fset.File(f.Pos())
 	ast.Inspect(f, func(n ast.Node) bool {
@@ -62,7 +62,8 @@ func references(p *packages.Package, f *ast.File) map[string]string {
 	return to
 }
 
-// circle returns files that refer to each other in a circle, each with the name that the next one has, nil if there are none.
+// circle returns a cycle of file references, or nil if there is none. Each file comes with the name that it uses from
+// the next file.
 func circle(below map[string]map[string]string) []string {
 	done := map[string]bool{}
 	var way []string

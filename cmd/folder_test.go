@@ -12,7 +12,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// withFiles builds the command with files that the tree does not have, or has otherwise, by their place in it.
+// withFiles builds the command with the given files added to or replaced in the source tree. The keys are paths in the
+// tree.
 func withFiles(t *testing.T, files map[string]string) (bin string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -32,7 +33,7 @@ func withFiles(t *testing.T, files map[string]string) (bin string) {
 	return bin
 }
 
-// A folder with a scenario is a study: the command lists and runs it, and no other file knows of it.
+// Adding a folder with a scenario creates a study. The command lists and runs it without changes to any other file.
 func TestAFolderIsAStudy(t *testing.T) {
 	long.Only(t, "builds the command")
 	const question = "How long does a round take at home?"
@@ -45,8 +46,8 @@ func TestAFolderIsAStudy(t *testing.T) {
 	require.Contains(t, run(t, dir, bin, "sweep", "my-study"), "6 runs")
 }
 
-// A protocol is a folder and a line in the catalogue, with its import: then the command lists it, runs it, and knows its
-// parameters. It is that of the page on protocols.
+// Adding a protocol takes a folder, an import and a line in the catalog. The command then lists the protocol, runs it
+// and knows its parameters. The test uses the example from the protocols page.
 func TestAFolderIsAProtocol(t *testing.T) {
 	long.Only(t, "builds the command")
 	_, blocks := readme(t, protocols)

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/mod/zip"
 )
 
-// The ways to use lightcone from another module that docs/install.md lists. They take the
-// dependencies that this test was built with, and ask nobody else.
+// This test covers each way to use lightcone from another module that docs/install.md lists. It uses the dependencies
+// that the test was built with, and downloads nothing.
 func TestREADMEWaysToInstall(t *testing.T) {
 	if !*modules {
 		t.Skip("a longer check: -modules")
@@ -51,7 +51,7 @@ func TestREADMEWaysToInstall(t *testing.T) {
 				c.Dir = dir
 				c.Env = append(os.Environ(), "GOFLAGS=-modcacherw", "GONOSUMDB=*", "GONOSUMCHECK=1", "GOSUMDB=off", "GOPROXY=file://"+filepath.ToSlash(proxy)+","+downloaded)
 				if name == "served" {
-					c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(home, "modules")) // what is served here is nobody else's
+					c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(home, "modules")) // keep the test's modules out of the shared cache
 				}
 				out, err := c.CombinedOutput()
 				require.NoError(t, err, "%s\n%s", line, out)
@@ -62,7 +62,7 @@ func TestREADMEWaysToInstall(t *testing.T) {
 	}
 }
 
-// serve writes a module as a proxy serves it.
+// serve writes a module in the layout of a module proxy.
 func serve(t *testing.T, source, proxy string, v module.Version) {
 	t.Helper()
 	dir := filepath.Join(proxy, v.Path, "@v")

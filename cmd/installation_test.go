@@ -57,7 +57,7 @@ func requireServes(t *testing.T, dir, program string, args []string, env ...stri
 	out, err := serve.StdoutPipe()
 	require.NoError(t, err)
 	require.NoError(t, serve.Start())
-	t.Cleanup(func() { _ = serve.Wait() }) // it is killed
+	t.Cleanup(func() { _ = serve.Wait() }) // the error only says that it was killed
 	line, err := bufio.NewReader(out).ReadString('\n')
 	require.NoError(t, err)
 	response, err := http.Get(regexp.MustCompile(`http://127\.0\.0\.1:\d+/`).FindString(line) + "raft.wasm.gz")

@@ -45,7 +45,7 @@ func TestLinks(t *testing.T) {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 		require.LessOrEqual(t, len(generated.ReplaceAll(text, nil)), maxPage, "%s is too long: split it", path)
-		prose := fence.ReplaceAllString(string(text), "") // code has brackets of its own
+		prose := fence.ReplaceAllString(string(text), "") // brackets in code are not links
 		for _, m := range link.FindAllStringSubmatch(prose, -1) {
 			if strings.Contains(m[1], "://") {
 				continue
@@ -64,7 +64,7 @@ func TestLinks(t *testing.T) {
 	require.Greater(t, pages, 5)
 }
 
-// resolved is a file, or the page of a folder.
+// resolved returns a file's path or, for a folder, the path of its first entry.
 func resolved(t *testing.T, name string) string {
 	t.Helper()
 	if info, err := os.Stat(name); err == nil && info.IsDir() {

@@ -15,7 +15,7 @@ import (
 // generatedMark starts the part of a page that make figures writes.
 const generatedMark = "<!-- from here on: written by make figures -->"
 
-// testReference keeps the reference pages equal to what the command says about itself.
+// testReference checks that the reference pages match the command's own help and listings.
 func testReference(t *testing.T, bin string) {
 	ask := func(args ...string) string { return run(t, t.TempDir(), bin, args...) }
 	page := func(name, title, intro, body string) {

@@ -15,11 +15,13 @@ import (
 
 var small = flag.Bool("small", false, "build and run the program that reads a scenario and runs it for a browser (needs Node)")
 
-// smaller are the flags with which a program for a browser is built: all but the engine, the protocols and the standard library is
-// run once, and is smaller when nothing of it is inlined. Without paths its size is the same in any folder.
+// smaller holds the build flags for browser programs. Code outside the engine, the protocols and the standard library
+// runs only once, so it is compiled without inlining to save space. Paths are trimmed so that the size does not depend
+// on the directory.
 var smaller = []string{"-trimpath", "-ldflags=-s -w", "-gcflags=lightcone/experiments/...=-l", "-gcflags=lightcone/models/...=-l", "-gcflags=github.com/...=-l"}
 
-// A program that reads a scenario and runs it is small enough for a page, and says there what it says here.
+// A program that reads and runs a scenario is small enough for a web page, and prints the same output as WebAssembly
+// and natively.
 func TestAProgramForAPageIsSmall(t *testing.T) {
 	if !*small {
 		t.Skip("a longer check: -small")

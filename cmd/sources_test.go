@@ -8,8 +8,9 @@ import (
 	"sync"
 )
 
-// sources looks at every file that a build of the module may read. The cache of tests knows what a test has looked at, and not what
-// the programs read that it starts: without this, it answers for them though the sources have changed.
+// sources accesses every file that a build of the module may read. Go's test cache tracks the files that a test
+// accesses, but not those that its subprocesses read. Without this call, cached results would outlive changes to the
+// sources.
 var sources = sync.OnceValue(func() error {
 	return filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil {

@@ -27,7 +27,7 @@ var (
 	randomBugs     = flag.Int("experiments.random.bugs", 0, "how many random scenarios are tried for each planted bug; by default a few for those of some protocols")
 )
 
-// tried is a random scenario that was run.
+// tried is a random scenario and the result of running it.
 type tried struct {
 	protocol string
 	seed     uint64
@@ -35,8 +35,8 @@ type tried struct {
 	verdicts []result.Verdict
 }
 
-// tryRandom runs the random scenario of a seed, on the ground of its protocol, with all checks that must hold there. The error
-// is that the models refuse the scenario.
+// tryRandom runs the random scenario for a seed, within its protocol's assumptions and with every check that must hold
+// under them. It returns an error if the models reject the scenario.
 func tryRandom(e declare.Protocol, seed uint64, sets ...string) (*tried, error) {
 	s := anything(e, seed)
 	s.onItsGround(e)
@@ -65,8 +65,8 @@ func tryRandom(e declare.Protocol, seed uint64, sets ...string) (*tried, error) 
 	return r, nil
 }
 
-// alarm is the first check that fell, if one did. That something has not come true yet is none, as the run ends at any time,
-// but for the verdict on progress, which knows by when it must.
+// alarm returns the first failed check, if any. Unmet liveness properties do not count, because the run can end at any
+// time. The progress check does count, since it has a deadline.
 func (r *tried) alarm() (result.Verdict, bool) {
 	i := slices.IndexFunc(r.verdicts, func(v result.Verdict) bool {
 		return v.Verdict > sim.Liveness || v.Verdict == sim.LimitReached || v.Verdict == sim.Liveness && v.Name == scenario.CheckProgress
@@ -77,7 +77,7 @@ func (r *tried) alarm() (result.Verdict, bool) {
 	return r.verdicts[i], true
 }
 
-// save writes the scenario to a file, and returns the line that runs it again.
+// save writes the scenario to a file, and returns the command that reruns it.
 func (r *tried) save(t *testing.T) string {
 	dir := filepath.Join(os.TempDir(), "lightcone-random")
 	require.NoError(t, os.MkdirAll(dir, 0o755))
@@ -86,7 +86,7 @@ func (r *tried) save(t *testing.T) string {
 	return fmt.Sprintf("lightcone run %s --seed %d", file, r.seed)
 }
 
-// tryEach tries n seeds on all cores, and calls done for one after the other, until it returns false.
+// tryEach tries n seeds on all cores, and calls done for each in turn until it returns false.
 func tryEach(e declare.Protocol, first uint64, n int, sets []string, done func(*tried, error) bool) {
 	var mu sync.Mutex
 	var busy sync.WaitGroup
@@ -108,7 +108,7 @@ func tryEach(e declare.Protocol, first uint64, n int, sets []string, done func(*
 	busy.Wait()
 }
 
-// No check falls in a correct protocol, whatever happens on its ground and whenever the run ends.
+// A correct protocol fails no check as long as its assumptions hold, whatever the faults and whenever the run ends.
 func TestNoFalseAlarm(t *testing.T) {
 	seeds := long.Size(2, *randomSeeds)
 	for _, e := range protocols.Catalog() {
@@ -139,7 +139,7 @@ func TestNoFalseAlarm(t *testing.T) {
 	}
 }
 
-// The same scenarios find most planted bugs, which no scenario was made for.
+// The same scenarios find most planted bugs, although none of them was designed for a bug.
 func TestRandomScenariosFindBugs(t *testing.T) {
 	long.Only(t, "up to sixty scenarios a bug")
 	tries, only := *randomBugs, *randomProtocol

@@ -13,8 +13,8 @@ import (
 	"lightcone/protocols/declare"
 )
 
-// anything draws a scenario of a protocol: parameters, nodes, network, clocks, disks, clients, and faults at any time, in
-// a run that ends in the midst of it. Whoever wants less removes it from the draft.
+// anything generates a random scenario for a protocol: parameters, nodes, network, clocks, disks, clients, and faults
+// at any time. The run may end while faults are active. Callers remove the parts of the draft that they do not want.
 func anything(e declare.Protocol, seed uint64) *draft {
 	d := drawsOf(e.Name, seed)
 	s := &draft{protocol: e.Name, duration: d.span(200*time.Millisecond, 15*time.Second)}
@@ -46,7 +46,7 @@ func anything(e declare.Protocol, seed uint64) *draft {
 			d.law(time.Millisecond, 2*time.Second), d.one("crash", "pause", "isolate", "mute", "deafen")))
 		s.domains.set("spread", "[3]")
 	}
-	if s.nodes == 1 { // which can be cut off from nobody
+	if s.nodes == 1 { // a single node cannot be partitioned
 		s.without("isolate", "mute", "deafen", "partition")
 	} else if len(s.faults) > 0 && d.chance(0.2) {
 		s.budget.set("f", max(1, (s.nodes-1)/2))
@@ -57,7 +57,7 @@ func anything(e declare.Protocol, seed uint64) *draft {
 	return s
 }
 
-// asksWhatIsServed takes from clients what all servers refuse.
+// asksWhatIsServed removes the client operations that every server rejects.
 func (s *draft) asksWhatIsServed(e declare.Protocol) {
 	if slices.Contains(e.Refuses, "tokens") {
 		s.clients.drop("tokens")
@@ -67,7 +67,7 @@ func (s *draft) asksWhatIsServed(e declare.Protocol) {
 	}
 }
 
-// accepted draws nodes and parameters until the protocol accepts them. Some of the time all parameters are the defaults.
+// accepted samples nodes and parameters until the protocol accepts them. Sometimes all parameters keep their defaults.
 func (d draws) accepted(e declare.Protocol) (nodes int, params section) {
 	plain := d.chance(0.3)
 	for range 100 {
@@ -82,8 +82,8 @@ func (d draws) accepted(e declare.Protocol) (nodes int, params section) {
 	return nodes, params
 }
 
-// params varies some of the parameters about their defaults, whatever they are called: a protocol that is new in the
-// catalogue needs nothing here.
+// params varies some parameters around their defaults. It does not depend on their names, so a new protocol needs no
+// change here.
 func (d draws) params(defaults any) (p section) {
 	v, share := reflect.ValueOf(defaults).Elem(), d.Float64()
 	for i := range v.NumField() {
@@ -170,7 +170,7 @@ func (d draws) clocks() (c section) {
 	return c
 }
 
-// clients are of every kind that a user may have.
+// clients generates clients of any kind that a user can configure.
 func (d draws) clients() (c, w section) {
 	timeout := d.span(20*time.Millisecond, time.Second)
 	c.set("count", d.from(1, 6))
@@ -208,12 +208,12 @@ func (d draws) clients() (c, w section) {
 	return c, w
 }
 
-// faultKinds are all that can befall a scenario, but for what needs another before it (recover, resume). What is hardest to
-// stand is there more than once.
+// faultKinds lists all fault kinds except those that must follow another fault (recover, resume). The most demanding
+// kinds appear more than once.
 var faultKinds = []string{"crash", "crash", "crash", "crash", "stop", "pause", "pause", "isolate", "mute", "deafen", "partition", "partition",
 	"partition", "heal", "backup", "omit-send", "omit-receive", "slow", "drift", "clock-step", "wall-step", "disk-slow", "disk-full", "disk-lost", "disk-old", "lose-writes", "tear-writes", "rot", "disturb", "lie"}
 
-// fault is one at a stated time, or one that comes again and again.
+// fault generates a fault that either has a fixed time or recurs.
 func (d draws) fault(s *draft) (f section) {
 	kind := faultKinds[d.IntN(len(faultKinds))]
 	f.set("kind", kind)
@@ -233,7 +233,7 @@ func (d draws) fault(s *draft) (f section) {
 		f.set("shapes", "[halves, split, one, one-way, bridge]")
 	case kind == "disturb" || kind == "heal":
 	case once || kind != "partition" && d.chance(0.3):
-		f.set("node", d.IntN(s.nodes)*d.IntN(2)) // half of them strike node 0, on whom more depends in some protocols
+		f.set("node", d.IntN(s.nodes)*d.IntN(2)) // half of the faults hit node 0, which has a special role in some protocols
 		if clients, _ := strconv.Atoi(s.clients.get("count")); clients > 0 && d.chance(0.1) {
 			f.set("node", s.nodes+d.IntN(clients))
 		}
@@ -244,7 +244,7 @@ func (d draws) fault(s *draft) (f section) {
 	return f
 }
 
-// degree is how bad a fault of a kind is.
+// degree sets the severity of a fault.
 func (d draws) degree(kind string, once bool) [][2]string {
 	switch kind {
 	case "crash":

@@ -8,10 +8,10 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// BenchmarkHunt runs Rafts of five servers with ten clients under crashes, loss and partitions, all invariants and
-// linearizability on, as a hunt does, and reports virtual seconds per second on one core. raft-wan is a load as an engineer
-// would give it; raft-hunt is as dense as it can be, with clients that hardly pause, storms of crashes and a partition half
-// of the time; "compacting" is raft-hunt with snapshots.
+// BenchmarkHunt runs five-server Raft clusters with ten clients under crashes, loss and partitions. Like a hunt, it
+// checks all invariants and linearizability. It reports virtual seconds per second on one core. raft-wan is a realistic
+// load. raft-hunt is as dense as possible, with clients that hardly pause, bursts of crashes and a partition half of
+// the time. "compacting" is raft-hunt with snapshots.
 func BenchmarkHunt(b *testing.B) {
 	for _, c := range []struct {
 		name, study string

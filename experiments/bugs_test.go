@@ -17,7 +17,7 @@ import (
 
 var allBugs = flag.Bool("all-bugs", false, "hunt every planted bug of every protocol, not only those of kv")
 
-// Every planted bug is caught, by a check that should catch it, and without one nothing falls.
+// Every planted bug is caught by one of its expected checks, and no check fails without the bug.
 func TestBugsAreCaught(t *testing.T) {
 	long.Only(t, "hunts twice what the tests of the command hunt")
 	h := &hunt.BugHunt{Catalog: Catalog(), Protocol: "kv", Tries: 20, Runs: 5}
@@ -49,7 +49,7 @@ func TestBugsAreCaught(t *testing.T) {
 	require.Len(t, doc.Bugs, len(fates))
 }
 
-// A bug that is not caught says so.
+// A missed bug is reported as missed.
 func TestBugThatIsNotCaught(t *testing.T) {
 	h := &hunt.BugHunt{Catalog: Catalog(), Tries: 2}
 	f := &hunt.BugFate{Protocol: "kv", Bug: declare.Bug{Name: "no-dedup", Property: "linearizable", Scenario: "kv-hunt", Set: []string{"clients.count=1"}}}
@@ -64,7 +64,7 @@ func TestBugThatIsNotCaught(t *testing.T) {
 	require.ErrorContains(t, h.Hunt(f, 1, nil), `bug "no-dedup" of kv: experiments: scenario is "kv-hun", want`)
 }
 
-// Every bug's settings fit its scenario, and what should catch it is a check of that scenario.
+// Every bug's settings are valid for its scenario, and that scenario runs the checks that should catch the bug.
 func TestBugsAreWellDescribed(t *testing.T) {
 	for _, e := range protocols.Catalog() {
 		for _, b := range e.Bugs {

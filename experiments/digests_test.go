@@ -16,8 +16,8 @@ import (
 
 const digestsFile = "testdata/digests.txt"
 
-// TestDigests compares the digests of the built-in scenarios with those of testdata/digests.txt. The file is the same
-// on every platform: this is the test that is run on all of them.
+// TestDigests compares the digests of the built-in scenarios with those of testdata/digests.txt. It runs on every
+// platform against the same file.
 func TestDigests(t *testing.T) {
 	long.Only(t, "every study, with up to twenty seeds")
 	var b bytes.Buffer
@@ -38,7 +38,7 @@ func TestDigests(t *testing.T) {
 	require.Equal(t, string(want), b.String())
 }
 
-// Every study has a digest, and the first study of each protocol comes to that of seed 1.
+// Every study has a digest, and the first study of each protocol reproduces its digest for seed 1.
 func TestOneDigestOfEachProtocol(t *testing.T) {
 	data, err := os.ReadFile(digestsFile)
 	require.NoError(t, err)
@@ -55,7 +55,7 @@ func TestOneDigestOfEachProtocol(t *testing.T) {
 	}
 }
 
-// seedsOf is how many seeds of a study are pinned: fewer of those whose runs are long.
+// seedsOf returns the number of pinned seeds for a study. Studies with long runs have fewer.
 func seedsOf(s scenario.Study) uint64 {
 	if slices.Contains(systems, s.Name()) {
 		return 1

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// draws makes the choices of a random scenario.
+// draws makes the random choices for a scenario.
 type draws struct{ *rand.Rand }
 
 func drawsOf(purpose string, seed uint64) draws {
@@ -25,14 +25,14 @@ func (d draws) one(of ...string) string { return of[d.IntN(len(of))] }
 
 func (d draws) from(least, most int) int { return least + d.IntN(most-least+1) }
 
-// span is a duration, each order of magnitude as likely, of two digits.
+// span returns a random duration with two significant digits. Each order of magnitude is equally likely.
 func (d draws) span(least, most time.Duration) time.Duration {
 	x := float64(least) * math.Pow(float64(most)/float64(least), d.Float64())
 	digit := math.Pow(10, math.Floor(math.Log10(x))-1)
 	return time.Duration(math.Round(x/digit) * digit)
 }
 
-// law is a law of durations about a span.
+// law returns a random distribution of durations around a span.
 func (d draws) law(least, most time.Duration) string {
 	a, b := d.span(least, most), d.span(least, most)
 	switch d.IntN(6) {
@@ -46,10 +46,10 @@ func (d draws) law(least, most time.Duration) string {
 	return fmt.Sprintf(`"uniform(%v, %v)"`, min(a, b), max(a, b)+time.Microsecond)
 }
 
-// share is a probability up to most, of two digits.
+// share returns a random two-digit probability no greater than most.
 func (d draws) share(most float64) string { return fmt.Sprintf("%.2g", 0.001+d.Float64()*most) }
 
-// section is a mapping of a scenario: keys with what stands after them.
+// section is a YAML mapping in a scenario.
 type section struct{ keys, values []string }
 
 func (p *section) set(key string, value any) {
@@ -83,7 +83,7 @@ func (p *section) String() string {
 	return "{" + strings.Join(pairs, ", ") + "}"
 }
 
-// draft is a scenario in the making.
+// draft is a scenario under construction.
 type draft struct {
 	protocol string
 	nodes    int
@@ -101,12 +101,12 @@ type draft struct {
 	checks   []string // nil: the scenario's default
 }
 
-// without removes faults of some kinds.
+// without removes the faults of the given kinds.
 func (s *draft) without(kinds ...string) {
 	s.faults = slices.DeleteFunc(s.faults, func(f section) bool { return slices.Contains(kinds, f.get("kind")) })
 }
 
-// lastFault is the latest stated time of a fault.
+// lastFault returns the latest fixed time of any fault.
 func (s *draft) lastFault() (last time.Duration) {
 	for _, f := range s.faults {
 		if at, err := time.ParseDuration(f.get("at")); err == nil {
@@ -116,7 +116,7 @@ func (s *draft) lastFault() (last time.Duration) {
 	return last
 }
 
-// String is the scenario as a file that a user could have written.
+// String formats the scenario as a file that a user could have written.
 func (s *draft) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "protocol: %s\nnodes: %d\nduration: %v\n", s.protocol, s.nodes, s.duration)

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// A study is opened by its name, with something set otherwise, and run once.
+// This example opens a study by name, overrides a setting, and runs it once.
 func Example() {
 	s, study, err := experiments.Catalog().Open("pingpong-loss", "network.loss=0", "params.rounds=3")
 	if err != nil {

@@ -19,15 +19,15 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// The long tier draws every study. The quick tier draws a sweep and two runs. With -short, for the race detector, the long tier
-// draws some more, which make their worlds side by side.
+// The long tier draws every study. The quick tier draws a sweep and two runs. With -short, for the race detector, the
+// long tier draws those plus a few studies that run simulations concurrently.
 var (
 	quickStudies = []string{"pingpong-loss", "faults", "trace-replay"}
 	shortStudies = []string{"cap", "clocks-wan", "detector-rows", "etcd-elections", "raft-cost", "raft-elections", "raft-wan", "series-parallel", "thousand-machines"}
 )
 
-// TestFigures compares the committed figures of each study, those of seed 1, with what the code draws, and what its page
-// says that it found with what it finds: byte for byte.
+// TestFigures regenerates each study's figures with seed 1, and the findings on its page, and compares them byte for
+// byte with the committed ones.
 func TestFigures(t *testing.T) {
 	for _, study := range Catalog().Studies() {
 		if hunted(study) {
@@ -67,8 +67,8 @@ func TestFigures(t *testing.T) {
 	}
 }
 
-// abridge leaves of a run of services what a page has room for: the measures that the scenario names, the graph and, if something
-// happens to the system, its course.
+// abridge cuts the results of a services run down to fit a page. It keeps the metrics that the scenario names, the
+// graph and, if anything happens to the system, the timeline.
 func abridge(o *scenario.Outcome, files []result.File) []result.File {
 	eventful := o.Has(insight.RecoveredName)
 	o.Measures = slices.DeleteFunc(o.Measures, func(m result.Measure) bool {
@@ -77,12 +77,12 @@ func abridge(o *scenario.Outcome, files []result.File) []result.File {
 	return slices.DeleteFunc(files, func(f result.File) bool { return f.Name != "system.svg" && (f.Name != "course.svg" || !eventful) })
 }
 
-// pixelSums has the hashes of a study's PNG pictures, as sha256sum writes them. The pictures themselves are large, and show
-// what the SVG ones do.
+// pixelSums holds the hashes of a study's PNG figures, in sha256sum format. The PNG files themselves are large, and
+// show the same as the SVG files.
 const pixelSums = "png.sha256"
 
-// keepCommitted compares figures and tables with those that are committed, or writes them, and returns them. Of a sweep
-// only the summary is committed, not the row of every run.
+// keepCommitted compares figures and tables with the committed ones, or updates those, and returns the files. For a
+// sweep, only the summary is committed, not the per-run rows.
 func keepCommitted(t *testing.T, name string, files []result.File) (shown []result.File) {
 	t.Helper()
 	for _, f := range files {
@@ -94,7 +94,7 @@ func keepCommitted(t *testing.T, name string, files []result.File) (shown []resu
 	return shown
 }
 
-// keepPixels compares the hashes of PNG pictures with those that are committed.
+// keepPixels compares the hashes of PNG figures with the committed hashes.
 func keepPixels(t *testing.T, name string, files []result.File) {
 	t.Helper()
 	slices.SortFunc(files, func(a, b result.File) int { return strings.Compare(a.Name, b.Name) })
@@ -109,7 +109,7 @@ func keepPixels(t *testing.T, name string, files []result.File) {
 	}
 }
 
-// requireCommitted compares a committed file with what the code makes now, or writes it.
+// requireCommitted compares a committed file with the current output, or updates the file.
 func requireCommitted(t *testing.T, file, data string) {
 	t.Helper()
 	if *update {
@@ -120,7 +120,7 @@ func requireCommitted(t *testing.T, file, data string) {
 	require.True(t, string(want) == data, "%s is not what the code draws: run make figures and look at the difference", file)
 }
 
-// sweepAsDeclared runs a study's sweep as it is declared, of which nothing may fail and all must be as expected.
+// sweepAsDeclared runs a study's declared sweep, and requires that no run fails and that every expectation holds.
 func sweepAsDeclared(t *testing.T, name string) *sweep.Swept {
 	t.Helper()
 	s, err := sweep.New(Catalog(), name, sweep.Options{})

@@ -22,7 +22,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// rows is a table as a person has it before it is saved: a header, then cells.
+// rows is a table before it is saved in any format: a header row, then the data rows.
 type rows [][]string
 
 func (r rows) text(comma string) string {
@@ -33,7 +33,7 @@ func (r rows) text(comma string) string {
 	return b.String()
 }
 
-// each returns the table with every cell of its body, or of its header, changed.
+// each returns the table with a change applied to every cell of its body or of its header.
 func (r rows) each(header bool, change func(cell string) string) rows {
 	var all rows
 	for i, cells := range r {
@@ -78,7 +78,7 @@ func (r rows) wider() rows {
 	return all
 }
 
-// forms are the ways in which people save one table.
+// forms lists the formats in which people save a table.
 func (r rows) forms() map[string]string {
 	quote := func(cell string) string { return `"` + cell + `"` }
 	comma := func(s string) string { return strings.Replace(s, ".", ",", 1) }
@@ -94,7 +94,7 @@ func (r rows) forms() map[string]string {
 	}
 }
 
-// scientific adds an exponent to what is no whole number: those may be names.
+// scientific adds an exponent to a number. It skips integers, which may be names.
 func scientific(s string) string {
 	if strings.Contains(s, ".") {
 		return s + "e0"
@@ -102,7 +102,7 @@ func scientific(s string) string {
 	return s
 }
 
-// saved are the ways in which programs write one text.
+// saved lists the ways in which programs encode a text file.
 func saved(text string) map[string][]byte {
 	wide := func(order binary.AppendByteOrder, s string) (b []byte) {
 		for _, u := range utf16.Encode([]rune(s)) {
@@ -117,19 +117,19 @@ func saved(text string) map[string][]byte {
 	}
 }
 
-// withFile reads a scenario with a file beside it.
+// withFile reads a scenario that has a data file next to it.
 func withFile(t *testing.T, text string, data []byte) (*scenario.Scenario, error) {
 	t.Helper()
 	return Catalog().ReadIn(fstest.MapFS{"x.csv": {Data: data}}, "a.yaml", []byte(text))
 }
 
-// sample is an input, and what is understood of it.
+// sample is an input and its expected interpretation.
 type sample struct {
 	table  rows
-	text   string // of one that is no table
+	text   string // the input, if it is not a table
 	read   func(t *testing.T, data []byte) (any, error)
-	except []string // forms that the reader's own tests have
-	cause  string   // what an error names that may take the place of the result
+	except []string // formats that the reader's own tests cover
+	cause  string   // an error that mentions this is acceptable in place of the result
 }
 
 func sampleInputs() map[string]sample {
@@ -185,7 +185,7 @@ func sampleInputs() map[string]sample {
 	}
 }
 
-// TestForms: whatever the form in which an input was saved, it says the same.
+// TestForms checks that an input means the same in every format.
 func TestForms(t *testing.T) {
 	list := sampleInputs()
 	for _, name := range slices.Sorted(maps.Keys(list)) {
@@ -216,7 +216,8 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// TestFormsOfTimes: dates, Unix seconds and milliseconds say the same as seconds, where the beginning is known.
+// TestFormsOfTimes checks that dates, Unix seconds and milliseconds mean the same as plain seconds if the start time is
+// known.
 func TestFormsOfTimes(t *testing.T) {
 	zero := time.Date(2026, 1, 5, 10, 0, 0, 0, time.UTC)
 	at := func(write func(time.Time) string) rows {

@@ -12,8 +12,8 @@ import (
 	"lightcone/experiments/sweep"
 )
 
-// FuzzScenario: whatever the bytes, Read returns a scenario that can be planned, or swept, and that the schema accepts, or
-// problems that have a place, and never panics.
+// FuzzScenario checks that Read never panics. It must return either problems with positions, or a scenario that matches
+// the schema and can be planned or swept.
 func FuzzScenario(f *testing.F) {
 	for _, file := range faulty(f) {
 		data, err := os.ReadFile(file)
@@ -36,7 +36,7 @@ func FuzzScenario(f *testing.F) {
 			if ps := Catalog().ScenarioSchema().Check(s.Document()); len(ps) > 0 {
 				t.Fatalf("read, but the schema says: %v", ps)
 			}
-			if s.Population() > 20 { // a million outages of a hundred nodes are a gigabyte
+			if s.Population() > 20 { // a million outages on a hundred nodes take a gigabyte
 				return
 			}
 			_, _ = s.Plan(1)
@@ -60,7 +60,7 @@ func FuzzScenario(f *testing.F) {
 	})
 }
 
-// fuzzSweep: a scenario that is read is a sweep with points that are read, or problems.
+// fuzzSweep checks that a parsed scenario yields either a sweep with valid points or a list of problems.
 func fuzzSweep(t *testing.T, s *scenario.Scenario) {
 	w, err := sweep.Of(s, nil)
 	if err != nil {
@@ -76,7 +76,8 @@ func fuzzSweep(t *testing.T, s *scenario.Scenario) {
 	}
 }
 
-// FuzzRepro: whatever the bytes, ReadRepro returns a repro or problems, and its plan is a plan or an error.
+// FuzzRepro checks that ReadRepro returns a repro or problems for any input, and that planning the repro returns a plan
+// or an error.
 func FuzzRepro(f *testing.F) {
 	f.Add([]byte(`{"format": "lightcone repro 1", "version": "0.1.0", "scenario": "a", "source": "protocol: pingpong\nnodes: 2\n", "set": ["params.rounds=2"],
 		"seed": 7, "drop": ["n0->n1#1"], "without": [], "property": "", "digest": "0123456789abcdef", "records": 3, "every": 1, "trail": "AAECAwQF"}`))

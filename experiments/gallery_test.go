@@ -20,8 +20,9 @@ import (
 	"lightcone/sim"
 )
 
-// A study has a page, README.md in its directory: what people wrote, and between two marks what the study found, which
-// TestFigures keeps true. The gallery, README.md beside these directories, lists all of them in the same way.
+// Each study has a README.md in its directory. The page has prose and, between two markers, generated findings that
+// TestFigures keeps current. The gallery is the README.md next to those directories, and lists all studies between the
+// same markers.
 const (
 	generatedFrom = "<!-- from here on: written by make figures -->"
 	generatedTo   = "<!-- up to here -->"
@@ -31,13 +32,13 @@ const (
 // pageHeadings are the headings of a page, in this order.
 var pageHeadings = []string{"Question", "Model", "Expectation", "Result", "Not modeled", "Run it"}
 
-// hunted reports whether a study is a ground to hunt on, which has no figures and shares the gallery's page with its like.
+// hunted reports whether a study is a hunt scenario. Such studies have no figures, and share the gallery's page.
 func hunted(s scenario.Study) bool {
 	bare := strings.HasSuffix(s.Name(), "-hunt")
 	return bare
 }
 
-// requireGenerated compares the part of a page between its marks with what it is to be, or writes it.
+// requireGenerated compares the text between a page's markers with the expected text, or updates the page.
 func requireGenerated(t *testing.T, page, text string) {
 	t.Helper()
 	data, err := os.ReadFile(page)
@@ -112,7 +113,7 @@ func checkPage(t *testing.T, name string) (first string) {
 	return first
 }
 
-// foundByRun is what a run of a study found, for its page.
+// foundByRun formats the findings of a study's run for its page.
 func foundByRun(o *scenario.Outcome, files []result.File) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nSeed %d, digest `%s`.\n", o.Plan.Seed, scenario.Hex(o.Result.Digest))
@@ -136,7 +137,7 @@ func foundByRun(o *scenario.Outcome, files []result.File) string {
 	return b.String()
 }
 
-// atLeast is the value of a measure, marked if it is a lower bound.
+// atLeast formats the value of a metric, and marks it if it is a lower bound.
 func atLeast(m result.Measure) string {
 	if m.Above {
 		return "> " + short(m.Value)
@@ -144,7 +145,7 @@ func atLeast(m result.Measure) string {
 	return short(m.Value)
 }
 
-// withLevel is the interval of a measure, which says so if it is not at 95 %.
+// withLevel formats the confidence interval of a metric, with its level if that is not 95 %.
 func withLevel(m result.Measure) string {
 	if text := between(m); text != "" && m.Level == 0 {
 		return text + " (4 standard errors)"
@@ -152,7 +153,7 @@ func withLevel(m result.Measure) string {
 	return between(m)
 }
 
-// foundBySweep is what a sweep of a study found, for its page.
+// foundBySweep formats the findings of a study's sweep for its page.
 func foundBySweep(w *sweep.Swept, files []result.File) string {
 	var b strings.Builder
 	total, _ := w.Runs()
@@ -175,10 +176,10 @@ func foundBySweep(w *sweep.Swept, files []result.File) string {
 	return b.String()
 }
 
-// mostExpectations is how many expectations a page lists one by one.
+// mostExpectations is the maximum number of expectations that a page lists individually.
 const mostExpectations = 70
 
-// expectedInAll counts, for each measure and what is expected of it, at how many points it is as expected.
+// expectedInAll counts the points at which each expectation of each metric holds.
 func expectedInAll(w *sweep.Swept) (rows [][]string) {
 	type kind struct{ measure, statistic, source string }
 	var kinds []kind
@@ -198,7 +199,7 @@ func expectedInAll(w *sweep.Swept) (rows [][]string) {
 	return rows
 }
 
-// writeVerdicts lists the checks: those that have nothing to say in one line.
+// writeVerdicts lists the checks. Checks without details share one line.
 func writeVerdicts(b *strings.Builder, verdicts []result.Verdict) {
 	var silent []string
 	rows := [][]string{}
@@ -233,7 +234,7 @@ func writeFiles(b *strings.Builder, files []result.File) {
 
 var svgTitle = regexp.MustCompile(`(?s)<(?:title|text)[^>]*>([^<]+)<`)
 
-// titleOf is the title of an SVG file or, if it has none, the first text in it.
+// titleOf returns the title of an SVG file or, if it has none, its first text.
 func titleOf(f result.File) string {
 	if m := svgTitle.FindSubmatch(f.Data); m != nil {
 		return strings.Join(strings.Fields(string(m[1])), " ")
@@ -255,13 +256,13 @@ func writeGrid(b *strings.Builder, head []string, rows [][]string) {
 	}
 }
 
-// cell is text as it may stand in a cell of a table: its first line, without what would end the cell.
+// cell returns the first line of a text, made safe for a table cell.
 func cell(text string) string {
 	first, _, _ := strings.Cut(text, "\n")
 	return strings.NewReplacer("|", `\|`, "<", "&lt;", "*", `\*`).Replace(first)
 }
 
-// short is a number to five significant digits; empty for NaN.
+// short formats a number with five significant digits. It returns "" for NaN.
 func short(f float64) string {
 	switch {
 	case math.IsNaN(f):

@@ -10,12 +10,12 @@ import (
 	"lightcone/protocols/detector"
 )
 
-// onItsGround takes out of a draft what voids the promises of its protocol, as its package documents, and nothing else.
+// onItsGround removes from a draft exactly the settings that violate its protocol's documented assumptions.
 func (s *draft) onItsGround(e declare.Protocol) {
-	if e.Name != "generals" { // who alone stand liars
+	if e.Name != "generals" { // the only protocol that tolerates lies
 		s.without("lie")
 	}
-	// A disk that forgets what it said was durable, or hands out what was never written, takes back any promise.
+	// No guarantee survives a disk that loses durable writes or returns data that was never written.
 	s.without("disk-lost", "disk-old", "lose-writes", "tear-writes", "rot")
 	if e.Serves && s.clients.get("tokens") == "" {
 		s.network.drop("duplicate") // a request that arrives twice and has no token is executed twice
@@ -25,9 +25,9 @@ func (s *draft) onItsGround(e declare.Protocol) {
 	}
 }
 
-// grounds are what single protocols do not claim to stand.
+// grounds removes, for each protocol, the faults that it does not claim to tolerate.
 var grounds = map[string]func(*draft){
-	// Nobody fails, and every message arrives once: a client that hears twice writes twice.
+	// No node fails, and every message arrives exactly once. A client that gets a duplicate response would write twice.
 	"contention": func(s *draft) {
 		s.network.drop("duplicate")
 		s.domains = section{}
@@ -45,18 +45,19 @@ var grounds = map[string]func(*draft){
 			leaseGround(s)
 		}
 	},
-	// Links are FIFO, no message is lost or comes twice, and nobody fails.
+	// Links are FIFO, no message is lost or duplicated, and no node fails.
 	"lamport-mutex": func(s *draft) {
 		s.network.drop("loss", "bursts", "duplicate", "corrupt", "timing")
 		s.network.set("fifo", true)
 		s.domains = section{}
 		s.without("crash", "stop", "isolate", "mute", "deafen", "partition", "omit-send", "omit-receive", "disturb")
 	},
-	// Tombstones may be thrown away when all that is older has arrived or is gone, and nothing sees to that.
+	// Discarding a tombstone is safe only after all older messages have arrived or been lost, and nothing enforces
+	// that.
 	"quorum": func(s *draft) { s.params.drop("grace") },
 }
 
-// param is a duration among the parameters.
+// param returns the value of a duration parameter.
 func (s *draft) param(name string, usual time.Duration) time.Duration {
 	if d, err := time.ParseDuration(s.params.get(name)); err == nil {
 		return d
@@ -64,18 +65,18 @@ func (s *draft) param(name string, usual time.Duration) time.Duration {
 	return usual
 }
 
-// fastest is more than any clock of a draft drifts, in ppm.
+// fastest exceeds the drift of every clock in a draft, in ppm.
 const fastest = 10_100
 
-// leaseGround is that of a lease, which rests on a bound on the drift of clocks: that they keep to it.
+// leaseGround enforces the assumption behind leases: clock drift stays within a bound.
 func leaseGround(s *draft) {
 	s.params.set("drift-bound", fastest)
 	s.clocks.drop("walk")
 	s.without("drift", "clock-step")
 }
 
-// detectorGround is that of a claim of accuracy, which is made with a bound on delays: that the network keeps to it, clocks
-// too, and all nodes that are up work. Without the bound nothing is claimed that could be voided.
+// detectorGround enforces the assumptions behind a claim of accuracy: the network and the clocks respect the delay
+// bound, and every node that is up keeps running. A detector without a bound claims nothing.
 func detectorGround(s *draft) {
 	bound := s.params.get("delay-bound")
 	if bound == "" {
@@ -85,7 +86,7 @@ func detectorGround(s *draft) {
 	s.network.set("timing", "{model: synchronous, delta: "+bound+"}")
 	s.domains = section{}
 	s.params.set("drift-bound", fastest)
-	if s.params.get("algorithm") != string(detector.Growing) { // which finds out
+	if s.params.get("algorithm") != string(detector.Growing) { // a growing timeout adapts to the delay by itself
 		delta, _ := time.ParseDuration(bound)
 		s.params.set("timeout", detector.LeastTimeout(s.param("interval", 100*time.Millisecond), delta, fastest*1000))
 	}
@@ -93,8 +94,8 @@ func detectorGround(s *draft) {
 	s.without("pause", "isolate", "mute", "deafen", "partition", "omit-send", "omit-receive", "slow", "drift", "clock-step", "disturb")
 }
 
-// generalsGround is the paper's: every message arrives within its round, all begin at once, and no more than m of them lie
-// or crash, of more than 3m unless they sign.
+// generalsGround enforces the paper's assumptions. Every message arrives within its round, and all generals start
+// together. At most m of them lie or crash, and there are more than 3m unless they sign their messages.
 func generalsGround(s *draft) {
 	s.network, s.clocks, s.regions, s.domains = section{}, section{}, nil, section{}
 	s.network.set("latency", `"uniform(0ms, `+(s.param("round", 100*time.Millisecond)*9/10).String()+`)"`)
@@ -118,11 +119,11 @@ func generalsGround(s *draft) {
 	})
 }
 
-// networkFaults are those that are the network's: with one of them it keeps to no timing model.
+// networkFaults lists the faults that affect the network. Any one of them breaks every timing model.
 var networkFaults = []string{"isolate", "mute", "deafen", "partition", "disturb"}
 
-// judged names all checks that must hold of a run of the protocol: its properties, all that it promises to clients and,
-// where clients see one copy, that no append is lost and that the replicas agree.
+// judged names the checks that every run of the protocol must pass: its properties and its guarantees to clients. If
+// clients see a single copy, it adds that no append is lost and that the replicas agree.
 func (s *draft) judged(in declare.Instance) {
 	s.checks = []string{scenario.CheckRecord, scenario.CheckProgress}
 	unkept := slices.ContainsFunc(s.faults, func(f section) bool { return slices.Contains(networkFaults, f.get("kind")) })

@@ -17,7 +17,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// input runs a scenario of testdata/inputs: what people bring, of which each was once refused or answered wrongly.
+// input runs a scenario from testdata/inputs. These are realistic inputs that were once rejected or gave wrong results.
 func input(t *testing.T, name string, seed uint64, sets ...string) *scenario.Outcome {
 	t.Helper()
 	s, _, err := Catalog().Open("testdata/inputs/"+name+".yaml", sets...)
@@ -27,7 +27,7 @@ func input(t *testing.T, name string, seed uint64, sets ...string) *scenario.Out
 	return scenariotest.Executed(t, p)
 }
 
-// percent is a measure in percent.
+// percent returns a metric as a percentage.
 func percent(t *testing.T, o *scenario.Outcome, name string) float64 {
 	return 100 * scenariotest.MeasureNamed(t, o, name).Value
 }
@@ -45,7 +45,8 @@ func TestInputsOfADeadServer(t *testing.T) {
 	require.Equal(t, []float64{1200, 200}, []float64{scenariotest.MeasureNamed(t, o, meter.AskedName).Value, scenariotest.MeasureNamed(t, o, meter.OKName).Value})
 }
 
-// Client n1 is cut off: its 147 puts end as unknown, but for one asked 50 ms before the end, and its gets go on for ever.
+// Client n1 is cut off. Its 147 puts end as unknown, except for one invoked 50 ms before the end, and its gets never
+// finish.
 func TestInputsOfAWarmUp(t *testing.T) {
 	o := input(t, "warm-up-availability", 1)
 	require.InDelta(t, 100.0*300/447, percent(t, o, meter.EndedName), 1e-9)
@@ -53,7 +54,8 @@ func TestInputsOfAWarmUp(t *testing.T) {
 	require.InDelta(t, 50, percent(t, o, meter.AvailabilityName), 1e-9, "with the gets that are waited for")
 }
 
-// A leader that dies takes no counts along. An entry costs two messages for each follower: 8, and 6 while one server is down.
+// A leader's counts survive its crash. An entry costs two messages per follower: 8 in total, or 6 while one server is
+// down.
 func TestInputsOfACrashedLeader(t *testing.T) {
 	crashed, calm := input(t, "crash-of-the-leader", 1), input(t, "crash-of-the-leader", 1, "faults=[]")
 	require.InDelta(t, 8, scenariotest.MeasureNamed(t, calm, "messages per entry").Value, 0.1)
@@ -62,7 +64,7 @@ func TestInputsOfACrashedLeader(t *testing.T) {
 	require.Equal(t, []float64{2, 2}, []float64{scenariotest.MeasureNamed(t, crashed, "terms").Value, scenariotest.MeasureNamed(t, crashed, "elections won").Value})
 }
 
-// Nothing is lost at a follower that is one message behind; while clients write, convergence cannot be told.
+// A follower that is one message behind has lost nothing. Convergence cannot be decided while clients are writing.
 func TestInputsOfALateFollower(t *testing.T) {
 	require.Equal(t, sim.Pass, scenariotest.VerdictNamed(t, input(t, "lost-at-a-follower", 2), "effects-once").Verdict)
 	require.Equal(t, sim.Undecided, scenariotest.VerdictNamed(t, input(t, "lost-at-a-follower", 2, "checks=[convergence]"), "convergence").Verdict)
@@ -77,8 +79,8 @@ func TestInputsThatAreNotJustAPass(t *testing.T) {
 	require.ErrorContains(t, err, `heal-misspelt.yaml:7:24: $.faults[1].name: got "lfet", want the name of a partition or disturbance: left`)
 }
 
-// The printed interval of a median holds the true one as often as it promises: in 54 to 60 of 60 runs, at 95 %, but once in
-// a hundred times.
+// The 95 % confidence interval of a median has the stated coverage. With probability 0.99, it contains the true median
+// in 54 to 60 of 60 runs.
 func TestInputsOfAMedian(t *testing.T) {
 	long.Only(t, "sixty runs")
 	held := 0
@@ -92,7 +94,7 @@ func TestInputsOfAMedian(t *testing.T) {
 	require.GreaterOrEqual(t, held, 53)
 }
 
-// Failure logs in the forms in which people save them say the same: one outage from 20 s to 30.25 s.
+// A failure log means the same in every format: one outage from 20 s to 30.25 s.
 func TestInputsOfFailureLogs(t *testing.T) {
 	for name, sets := range map[string][]string{"log-semicolon": nil, "log-blank-rows": nil, "log-title-row": nil, "log-dates": {`faults[0].zero="2026-01-05 10:00:00"`}} {
 		o := input(t, name, 1, sets...)
@@ -116,7 +118,7 @@ func TestInputsOfOwnRegions(t *testing.T) {
 	require.Equal(t, 227*time.Millisecond, there)
 }
 
-// Names of cases stay text in a table, and a figure that cannot show them says so.
+// Case names remain text in a table, and a figure that cannot show them says so.
 func TestInputsOfNames(t *testing.T) {
 	files := func(name string) (map[string]string, *sweep.Swept) {
 		w, err := sweep.New(Catalog(), "testdata/inputs/"+name+".yaml", sweep.Options{})
@@ -140,7 +142,8 @@ func TestInputsOfNames(t *testing.T) {
 	require.Equal(t, []string{"The PNG plots have no font for 遅い, بطيء; the SVG plots show them."}, r.Summary(nil).Notes)
 }
 
-// Garbage collections by a constant strike all nodes at once, which a note says; every staggers them, and the service goes on.
+// Garbage collection pauses at a constant interval hit all nodes at once, and a note says so. The key "every" staggers
+// them, so the service stays up.
 func TestInputsOfGarbageCollection(t *testing.T) {
 	long.Only(t, "four long runs")
 	o := input(t, "gc-pauses", 1)
@@ -153,7 +156,7 @@ func TestInputsOfGarbageCollection(t *testing.T) {
 	}
 }
 
-// swept makes the runs of a sweep.
+// swept executes the runs of a sweep.
 func swept(t testing.TB, s *sweep.Sweep) *sweep.Swept {
 	t.Helper()
 	records, err := batch.Run(context.Background(), t.TempDir(), s.Task(), batch.Options{})

@@ -19,7 +19,7 @@ clients: {count: 2, timeout: 200ms, workload: {think: 5ms, keys: {count: 1}, mix
 checks: [linearizable]
 `
 
-// Registers that stand a crash do not stand a liar, by the scenario's own check.
+// Registers that tolerate a crash fail the scenario's own check when a node lies.
 func TestALiarInAScenario(t *testing.T) {
 	verdict := func(faults string) sim.Verdict {
 		s, err := Catalog().Read("lies.yaml", []byte(threeRegisters+"faults: [{"+faults+"}]\n"))

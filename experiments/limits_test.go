@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// TestHostile feeds what must be refused without a stack or the memory running out.
+// TestHostile checks that hostile inputs are rejected without exhausting the stack or memory.
 func TestHostile(t *testing.T) {
 	const mega = document.MaxSize / 4
 	bomb := "a: &a [x, x, x, x, x, x, x, x, x, x]\n"
@@ -61,7 +61,7 @@ func stairs(depth int) string {
 	return b.String()
 }
 
-// A file too large is refused by its size: this one has 100 MB and takes none on disk.
+// An oversized file is rejected without being read. This one is a sparse file of 100 MB.
 func TestLargeFileIsNotRead(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "large.yaml")
 	require.NoError(t, os.WriteFile(name, nil, 0o644))
@@ -84,7 +84,7 @@ func TestOpenUnknown(t *testing.T) {
 
 var mistakes = flag.Int("experiments.mistakes", 5000, "the number of mistakes in each scenario of TestVeryWrong")
 
-// Nothing takes time that grows with the square of what is wrong.
+// Parsing time is not quadratic in the number of errors.
 func TestVeryWrong(t *testing.T) {
 	var keys, nodes strings.Builder
 	for i := range long.Size(2000, *mistakes) {
@@ -105,7 +105,7 @@ func TestVeryWrong(t *testing.T) {
 	}
 }
 
-// A long list of faults is read in full, and only the first problems of very many are printed.
+// A long list of faults is read in full. If there are very many problems, only the first few are printed.
 func TestLongScenario(t *testing.T) {
 	n := long.Size(500, 5000)
 	text := "protocol: clocks\nnodes: 3\nduration: 1h\nfaults:\n" + strings.Repeat("- {kind: crash, node: 1, at: 1s, for: 1s}\n", n)

@@ -22,7 +22,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// runProtocol runs seed 1 of a scenario: a file of testdata/protocols, or a text.
+// runProtocol runs seed 1 of a scenario, given as a file in testdata/protocols or as text.
 func runProtocol(t *testing.T, c *scenario.Catalog, text string, sets ...string) *scenario.Outcome {
 	t.Helper()
 	if strings.HasSuffix(text, ".yaml") {

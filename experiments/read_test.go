@@ -16,7 +16,8 @@ import (
 
 var update = flag.Bool("update", false, "write the expected files of testdata anew")
 
-// TestErrorsGolden pins the whole text of errors: place, path, got, want, source line and caret. Read the difference.
+// TestErrorsGolden pins the full text of errors: position, path, got, want, source line and caret. Review the diff
+// after updating it.
 func TestErrorsGolden(t *testing.T) {
 	for _, file := range faulty(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
@@ -35,7 +36,7 @@ func TestErrorsGolden(t *testing.T) {
 	}
 }
 
-// faulty returns the scenarios of testdata that are wrong.
+// faulty returns the invalid scenarios in testdata.
 func faulty(t testing.TB) []string {
 	inYAML, err1 := filepath.Glob("testdata/errors/*.yaml")
 	inJSON, err2 := filepath.Glob("testdata/errors/*.json")
@@ -46,15 +47,15 @@ func faulty(t testing.TB) []string {
 	return files
 }
 
-// A byte order mark is no part of the text.
+// A byte order mark is not part of the text.
 func TestByteOrderMark(t *testing.T) {
 	s, err := Catalog().Read("a.yaml", []byte("\ufeffprotocol: pingpong\nnodes: 2\n"))
 	require.NoError(t, err)
 	require.Equal(t, "pingpong", s.Protocol)
 }
 
-// TestErrorPlaces has one mistake a case, and finds by itself where the caret must stand: at the first (or, with at
-// set, that) occurrence of the faulty text.
+// TestErrorPlaces has one mistake per case. The caret must point at the first occurrence of the faulty text or, if at
+// is set, at that text.
 func TestErrorPlaces(t *testing.T) {
 	const head = "protocol: pingpong\n"
 	for _, c := range []struct {
@@ -137,7 +138,7 @@ func TestErrorPlaces(t *testing.T) {
 	}
 }
 
-// TestPointErrorsGolden pins what is said of points that cannot be run, and of what is expected there.
+// TestPointErrorsGolden pins the errors for invalid sweep points and their expectations.
 func TestPointErrorsGolden(t *testing.T) {
 	files, err := filepath.Glob("testdata/sweeps/*.yaml")
 	require.NoError(t, err)
@@ -155,7 +156,7 @@ func TestPointErrorsGolden(t *testing.T) {
 	}
 }
 
-// The committed copy of the schema is the one that the structs give: what editors complete from is what is checked.
+// The committed schema matches the one generated from the structs, so editors complete exactly what the parser accepts.
 func TestSchemaIsCurrent(t *testing.T) {
 	const file = "scenario.schema.json"
 	if *update {

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// A program written against version 0.1.0 builds, and does what it did.
+// A program written against version 0.1.0 still builds and behaves the same.
 func TestReleasedNames(t *testing.T) {
 	text := []byte("protocol: pingpong\nnodes: 2\nparams: {rounds: 3, retry: 100ms}\nnetwork: {latency: 20ms}\n")
 	var s *experiments.Scenario
@@ -50,7 +50,7 @@ func TestReleasedNames(t *testing.T) {
 	require.Equal(t, experiments.Hex(o.Result.Digest), repeated.Summary(nil).Digest)
 
 	own := &experiments.Repro{Format: again.Format, Version: again.Version, Scenario: "hello", Source: string(text), Seed: 7, Digest: again.Digest}
-	p, err = own.Plan() // filled by hand, not read
+	p, err = own.Plan() // built in code, not parsed
 	require.NoError(t, err)
 	require.Equal(t, uint64(7), p.Seed)
 

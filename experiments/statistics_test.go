@@ -46,7 +46,8 @@ func statisticsSweep(t *testing.T, name string, o sweep.Options) func(metric str
 	}
 }
 
-// queueTruth has the mean and the p99, in milliseconds, of the exponential time in an M/M/1 system that serves 100 requests a second.
+// queueTruth holds the mean and the p99, in milliseconds, of the exponentially distributed response time of an M/M/1
+// queue that serves 100 requests per second.
 func queueTruth(rate int) map[string]float64 {
 	mean := 1000 / float64(100-rate)
 	return map[string]float64{meter.MeanName: mean, meter.TailName: mean * math.Log(100)}
@@ -101,7 +102,7 @@ func TestAShortRunOfABusyQueueHasNoInterval(t *testing.T) {
 	}
 }
 
-// With a constant service time the order of the queue changes who is answered, but not how many.
+// With a constant service time, the queue order changes which requests get a response, but not how many.
 func TestAvailabilityDoesNotDependOnQueueOrder(t *testing.T) {
 	for _, c := range []struct {
 		name, order string
@@ -141,8 +142,9 @@ func TestANoteExplainsTheTimeServed(t *testing.T) {
 	require.NotContains(t, notes("network.loss=0"), "clients were served for")
 }
 
-// In 100 trials at each load, at least 93 % of the printed intervals of the mean and of the p99 contain the closed form, within a run
-// and over a sweep; where hardly any are printed, one may miss. The longest runs and all sweeps print them.
+// In 100 trials at each load, at least 93 % of the printed intervals of the mean and of the p99 contain the closed
+// form, both within a run and over a sweep. If very few intervals are printed, one may miss. The longest runs and all
+// sweeps must print intervals.
 func TestIntervalsCoverAtEveryLoad(t *testing.T) {
 	if !*fullCoverage {
 		t.Skip("simulates 120 million requests; run with -coverage")

@@ -9,7 +9,7 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// A study says what of a changed scenario it cannot do with, before anything is run.
+// A study rejects unsupported changes to its scenario before running anything.
 func TestStudiesRefuse(t *testing.T) {
 	for _, c := range []struct {
 		study string
@@ -35,7 +35,7 @@ func TestStudiesRefuse(t *testing.T) {
 	}
 }
 
-// requireRefusal requires that a study does not run with these settings, and says why.
+// requireRefusal requires that a study rejects these settings and gives the reason.
 func requireRefusal(t *testing.T, why, name string, sets ...string) {
 	t.Helper()
 	s, study, err := Catalog().Open(name, sets...)
@@ -46,7 +46,7 @@ func requireRefusal(t *testing.T, why, name string, sets ...string) {
 	require.ErrorContains(t, err, why, "%s %v", name, sets)
 }
 
-// The Raft of etcd stands the same trials, and is judged by the same checks.
+// etcd's Raft passes the same trials and checks as the built-in Raft.
 func TestEtcdStandsTheSame(t *testing.T) {
 	ours, _, err := Catalog().Open("raft-hunt")
 	require.NoError(t, err)
@@ -64,7 +64,7 @@ func TestEtcdStandsTheSame(t *testing.T) {
 	require.Equal(t, checks[0], checks[1])
 }
 
-// openStudy reads a study's scenario, with the files that it reads.
+// openStudy reads a study's scenario and the files that it refers to.
 func openStudy(s scenario.Study) (*scenario.Scenario, error) {
 	opened, _, err := Catalog().Open(s.Name())
 	return opened, err
@@ -87,7 +87,7 @@ func TestDetectorsStudyRefuses(t *testing.T) {
 	require.ErrorContains(t, err, `protocol is "pingpong", want detector`)
 }
 
-// The studies of failing machines say what of a changed scenario their closed forms do not know.
+// The machine failure studies reject settings that their closed forms do not cover.
 func TestMachineStudiesRefuse(t *testing.T) {
 	for _, c := range []struct {
 		study string
@@ -105,7 +105,7 @@ func TestMachineStudiesRefuse(t *testing.T) {
 	}
 }
 
-// A study of an overload is about that protocol.
+// The overload study rejects any other protocol.
 func TestRetryStormRefuses(t *testing.T) {
 	requireRefusal(t, `protocol is "kv", want overload`, "retry-storm", "protocol=kv", "params=null", "checks=null", "vary=null", "expect=null", "plot=null", "baseline=null", "measure=null")
 	requireRefusal(t, `protocol is "pingpong", want contention`, "backoff-contention", "protocol=pingpong", "params=null", "vary=null", "plot=null", "baseline=null", "measure=null")

@@ -19,7 +19,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// unexpected runs a study's sweep with settings, and returns the measures that are not as expected.
+// unexpected runs a study's sweep with the given settings, and returns the metrics that differ from their expected
+// values.
 func unexpected(t *testing.T, name string, o sweep.Options) (measures []string) {
 	t.Helper()
 	s, err := sweep.New(Catalog(), name, o)
@@ -34,7 +35,7 @@ func unexpected(t *testing.T, name string, o sweep.Options) (measures []string) 
 	return measures
 }
 
-// What a study expects is no echo of its runs: where its closed form does not hold, it says so.
+// A study's expectations are independent of its runs, so they fail where the closed form does not hold.
 func TestSweptStudiesCanFail(t *testing.T) {
 	for _, c := range []struct {
 		name, study string
@@ -56,7 +57,7 @@ func TestSweptStudiesCanFail(t *testing.T) {
 	}
 }
 
-// Its 288 expectations are true: with few seeds as with many none differs.
+// All 288 expectations are true, so none may differ, whether there are few seeds or many.
 func TestTrueSweepPassesWithAnyNumberOfSeeds(t *testing.T) {
 	long.Only(t, "a whole study, twice")
 	for _, seeds := range []string{"5", "40"} {
@@ -71,7 +72,7 @@ func TestTrueSweepPassesWithAnyNumberOfSeeds(t *testing.T) {
 	}
 }
 
-// In full a study makes ten times as many worlds, and its measures and its caption say so.
+// At full size a study runs ten times as many simulations, and its metrics and caption reflect that.
 func TestFullIsTenTimesAsMuch(t *testing.T) {
 	s, study, err := Catalog().Open("thousand-machines", "nodes=40")
 	require.NoError(t, err)
@@ -84,7 +85,7 @@ func TestFullIsTenTimesAsMuch(t *testing.T) {
 		require.NoError(t, err)
 		m := scenariotest.MeasureNamed(t, o, "failures a day, constant rate")
 		width[full] = m.High - m.Low
-		days := 3 * 12 * 365 // of three worlds
+		days := 3 * 12 * 365 // in three simulations
 		if full {
 			days *= 10
 		}
@@ -95,10 +96,10 @@ func TestFullIsTenTimesAsMuch(t *testing.T) {
 		require.GreaterOrEqual(t, figure, 0)
 		require.Contains(t, string(files[figure].Data), strconv.Itoa(days)+" days per model, after 3 years")
 	}
-	require.InDelta(t, math.Sqrt(10), width[false]/width[true], .2) // the interval narrows as the root
+	require.InDelta(t, math.Sqrt(10), width[false]/width[true], .2) // the interval shrinks with the square root of the sample size
 }
 
-// Every role that a protocol shows on its own ground is one that the catalogue names.
+// The catalog names every role that a protocol takes in its own scenario.
 func TestRolesAreDeclared(t *testing.T) {
 	long.Only(t, "runs every study")
 	shown := map[string][]string{}

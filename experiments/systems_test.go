@@ -48,7 +48,7 @@ func TestOneRunExpectsWhatItsPointDoes(t *testing.T) {
 	require.True(t, math.IsNaN(waiting("clients.workload.rate=120/s")), "there is no steady state")
 }
 
-// The case without retries removes a key, which it has to do when it is picked by its name too.
+// The case without retries removes a key. It must also do so when it is selected by name.
 func TestSweepSaysWhyRetriesNeverRecover(t *testing.T) {
 	summary := func(sets ...string) *sweep.Summary {
 		s, err := sweep.New(Catalog(), "retry-policies", sweep.Options{Set: sets, Seeds: "2", Vary: []string{"policy=no retry,at once"}})

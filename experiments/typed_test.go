@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/sweep"
 )
 
-// spellings are scenarios as people type them, each beside the clean one.
+// spellings pairs scenarios as people type them with their canonical forms.
 var spellings = map[string]string{
 	"protocol: raft\nnodes: 010\nduration: 10min\n":                                                    "protocol: raft\nnodes: 10\nduration: 10m\n",
 	"protocol: raft\nnodes: \"3\"\nduration: 1.5 hours # long\n":                                       "protocol: raft\nnodes: 3\nduration: 1.5h # long\n",
@@ -23,7 +23,8 @@ var spellings = map[string]string{
 	"protocol: raft\nnodes: 3\nduration: 9s\nseeds: 1_0 .. 2e1\n":                                      "protocol: raft\nnodes: 3\nduration: 9s\nseeds: 10..20\n",
 }
 
-// What people type is the same run as the clean text, is written out clean, and is what editors accept.
+// A loosely typed scenario gives the same run as its canonical form, is saved in that form, and matches the editor
+// schema.
 func TestTyped(t *testing.T) {
 	for typed, clean := range spellings {
 		a, err := Catalog().Read("a.yaml", []byte(typed))
@@ -43,7 +44,7 @@ func TestTyped(t *testing.T) {
 	}
 }
 
-// editorsAccept checks a scenario against the schema that editors have.
+// editorsAccept checks a scenario against the schema that editors use.
 func editorsAccept(t *testing.T, text string) {
 	t.Helper()
 	var doc any
@@ -55,7 +56,7 @@ func editorsAccept(t *testing.T, text string) {
 	require.NoError(t, c.MustCompile("mem:///s.json").Validate(root.Plain()), text)
 }
 
-// What was read before is the same text still, and so are the keys of its sweeps.
+// Spellings that released versions accepted keep their text, so their sweep keys do not change.
 func TestReleasedSpellingsStay(t *testing.T) {
 	for _, text := range []string{
 		"protocol: kv\nnodes: 1_0\nduration: +09s\nnetwork: {bandwidth: 010Mbit/s, queue: 064kB, latency: 1e3us, loss: 5e-2}\nseeds: 01..010\n",
@@ -67,7 +68,7 @@ func TestReleasedSpellingsStay(t *testing.T) {
 	}
 }
 
-// Overrides are typed too; levels keep the names that they were given, and stand where their values are.
+// Overrides accept loose spellings too. Levels keep the names that they were given, and are positioned by value.
 func TestTypedOverrides(t *testing.T) {
 	const text = "protocol: raft\nnodes: 3\nduration: 9s\n"
 	s, err := Catalog().Read("a.yaml", []byte(text), "nodes=010", "nodes=010", "duration=2 min", "network.loss=5%", `faults=[{kind: crash, node: "1", at: 10 sec}]`)
@@ -93,7 +94,7 @@ func TestTypedOverrides(t *testing.T) {
 	require.Equal(t, []any{document.Probability(0.1), document.Duration(60e9), 7}, []any{*at.Network.Loss, at.Duration, at.NodeCount()})
 }
 
-// What can be read in two ways is refused, and the message says how to write it.
+// An ambiguous value is rejected, and the message says how to write it.
 func TestTypedInTwoWays(t *testing.T) {
 	for set, want := range map[string]string{
 		"duration=1,5s":        `got "1,5s", want a duration, with a decimal point: 1.5`,
@@ -113,7 +114,7 @@ func TestTypedInTwoWays(t *testing.T) {
 	}
 }
 
-// A file that an earlier version saved means what it meant: 010 was eight.
+// A file saved by an earlier version keeps its meaning: 010 was eight.
 func TestSavedOctals(t *testing.T) {
 	const text = "protocol: raft\nnodes: 010\nduration: 9s\n"
 	s, err := Catalog().ReadSaved("a", text, nil, []string{"params.window=011"})
@@ -123,7 +124,7 @@ func TestSavedOctals(t *testing.T) {
 	require.Equal(t, []string{"params.window=011"}, s.Set())
 }
 
-// Every file of a study is written as it is: no key of a sweep has changed.
+// Every study file is already in canonical form, so no sweep key has changed.
 func TestStudiesAreClean(t *testing.T) {
 	for _, study := range Catalog().Studies() {
 		s, _, err := Catalog().Open(study.Name())

@@ -18,7 +18,7 @@ import (
 
 var repros = flag.String("experiments.repros", "testdata/repros/*.json", "the repros of planted bugs that are replayed")
 
-// Bugs that no scenario was made for fall to drawn settings, each with a story that replays.
+// Random settings find bugs that no scenario was designed for, each with a failure summary and a repro that replays.
 func TestBugsFallWithoutHints(t *testing.T) {
 	long.Only(t, "hunts and shrinks four bugs")
 	bugs := []string{"change-while-changing", "sends-before-stored", "page-overwritten", "proposed-not-awaited"}
@@ -69,7 +69,7 @@ func TestAllSeedsAlike(t *testing.T) {
 	require.Contains(t, d.Notes()[0], "all 300 seeds give the same run")
 }
 
-// What hunts have found replays on every platform: among these are the bugs that take minutes to find.
+// Repros from past hunts replay on every platform. They include the bugs that take minutes to find.
 func TestDigestsOfRepros(t *testing.T) {
 	names, err := filepath.Glob(*repros)
 	require.NoError(t, err)
@@ -83,7 +83,8 @@ func TestDigestsOfRepros(t *testing.T) {
 	}
 }
 
-// replaysByItsBug wants a repro to come to its digest and to fail, and the same run without the planted bug, and with what mends it, to pass.
+// replaysByItsBug requires that a repro reproduces its digest and fails. The same run must pass without the planted bug
+// and with the fix applied.
 func replaysByItsBug(t *testing.T, name string, data []byte, mends ...string) {
 	t.Helper()
 	r, err := Catalog().ReadRepro(name, data)
@@ -104,7 +105,8 @@ func replaysByItsBug(t *testing.T, name string, data []byte, mends ...string) {
 	require.Less(t, without.Verdict(), sim.Liveness, "%s: %v", name, without.Verdicts)
 }
 
-// A snapshot of some hundred bytes in chunks of four takes some hundred messages, though three in ten arrive twice.
+// A snapshot of a few hundred bytes in four-byte chunks takes a few hundred messages, even though three in ten are
+// duplicated.
 func TestDuplicatesDoNotMultiply(t *testing.T) {
 	s, err := Catalog().Read("storm.yaml", []byte(`{protocol: raft, nodes: 3, duration: 3s, limits: {events: 50000}, params: {snapshot-every: 20, snapshot-chunk: 4}, network: {duplicate: 0.3},
   clients: {count: 1, timeout: 50ms, tokens: true, workload: {think: 5ms, keys: {count: 50}}}, faults: [{kind: crash, node: follower, at: 0s, for: 2s}]}`))
@@ -114,7 +116,7 @@ func TestDuplicatesDoNotMultiply(t *testing.T) {
 	require.Empty(t, d.Failures)
 }
 
-// The Raft of etcd can lead one term twice, because it asks for votes before its term is durable.
+// An etcd Raft node can lead the same term twice, because it requests votes before its term is durable.
 func TestEtcdLeadsATermTwice(t *testing.T) {
 	data, err := os.ReadFile("../protocols/etcdraft/testdata/leads-twice.json")
 	require.NoError(t, err)

@@ -15,7 +15,7 @@ import (
 	"lightcone/experiments/availability"
 )
 
-// The course's examples, as it prints them.
+// The examples from the course give the results printed there.
 func TestAvailabilityOfTheCourse(t *testing.T) {
 	for diagram, want := range map[string]string{
 		"series(0.99, 0.99, 0.99, 0.99)":   "96.06 %",
@@ -65,8 +65,8 @@ func TestAvailabilityOfAFile(t *testing.T) {
 	}
 }
 
-// Two drives that nobody replaces: one of them lasts a year with the probability exp(-8760/25000), and both together
-// 25000 (1 + 1/2) hours on average.
+// Two drives are never replaced. Each survives a year with probability exp(-8760/25000), and the pair lasts 25000 (1 +
+// 1/2) hours on average.
 func TestAvailabilityWithoutRepair(t *testing.T) {
 	for _, mission := range []string{"1y", "365d", "8760h"} {
 		code, out, errs := lightcone(t, "availability", "parallel(2 * drive(mttf=25000h))", "--mission", mission, "--simulate")
@@ -124,7 +124,7 @@ func TestAvailabilityJSON(t *testing.T) {
 	db, web := 2./502, (5./105)*(5./105)
 	u := db + web - db*web
 	require.InEpsilon(t, u, r.Unavailability, 1e-12)
-	frequency := (1-web)/502 + (1-db)*2*(5./105)/105 // each part's own, where it is critical
+	frequency := (1-web)/502 + (1-db)*2*(5./105)/105 // each component's failure rate while it is critical
 	require.InEpsilon(t, frequency, *r.Frequency, 1e-12)
 	require.InEpsilon(t, u/frequency, *r.MDT, 1e-12)
 	require.Equal(t, []string{"db"}, r.SinglePoints)

@@ -12,7 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// pumps is a fault tree: two pumps fail, or what both need. The top event has the probability .01 + .99 * .1^2.
+// pumps is a fault tree whose top event occurs if both pumps fail or their shared dependency does. Its probability is
+// .01 + .99 * .1^2.
 const pumps = `<?xml version="1.0" encoding="UTF-8"?>
 <opsa-mef>
   <define-fault-tree name="cooling">
@@ -46,7 +47,7 @@ func wide(text string) string {
 	return string(b)
 }
 
-// A fault tree is known by its content, in any encoding that editors write.
+// A fault tree is recognized by its content, in any encoding that editors use.
 func TestAvailabilityOfAFaultTree(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
@@ -58,7 +59,7 @@ func TestAvailabilityOfAFaultTree(t *testing.T) {
 		require.Contains(t, out, ": 3 basic events and 2 gates below no water\n\n  no water      0.0199   probability that it occurs\n")
 		require.Contains(t, out, "\n2 minimal cut sets (1 of size 1, 1 of size 2)\n")
 		require.Regexp(t, `\n  unavailability, of the time .* agrees\n`, out)
-		code, again, errs := lightcone(t, "availability", "res-"+name+"/diagram.rbd") // the same as a diagram
+		code, again, errs := lightcone(t, "availability", "res-"+name+"/diagram.rbd") // the same system as a block diagram
 		require.Equal(t, exitPass, code, errs)
 		require.Regexp(t, `\n  unavailability +0\.0199 `, again)
 	}

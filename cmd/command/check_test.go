@@ -36,7 +36,8 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// Of several files the worst counts, a violation above one that cannot be read, and that above one that is undecided.
+// With several files, the worst result sets the exit code. A violation outranks an unreadable file, which outranks an
+// undecided check.
 func TestCheckSeveral(t *testing.T) {
 	dir := t.TempDir()
 	broken, vain := filepath.Join(dir, "broken.edn"), filepath.Join(dir, "vain.csv")
@@ -98,7 +99,7 @@ func TestCheckRefuses(t *testing.T) {
 	}
 }
 
-// What is said of a history is a sentence, and has the names of the clients.
+// The report on a history is a full sentence that uses the clients' names.
 func TestCheckSpeaksPlainly(t *testing.T) {
 	for _, c := range []struct{ text, model, says string }{
 		{"client,op,value\nalice,write,1\nbob,read,2\n", "register", "    c1 bob  get register: \"2\"  |"},

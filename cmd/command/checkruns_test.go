@@ -37,7 +37,7 @@ func outcome(t *testing.T, name string, seed uint64, set ...string) *scenario.Ou
 	return o
 }
 
-// said is what a run said of itself.
+// said holds the results that a run reported.
 func said(t *testing.T, o *scenario.Outcome) sim.Verdict {
 	t.Helper()
 	for _, v := range o.Verdicts {
@@ -49,8 +49,8 @@ func said(t *testing.T, o *scenario.Outcome) sim.Verdict {
 	return 0
 }
 
-// requireAlike requires that the command says of what clients saw, in every form in which it writes it down, what the run
-// said.
+// requireAlike checks that the command reaches the run's own verdicts on the client history, in every format that it
+// can write.
 func requireAlike(t *testing.T, o *scenario.Outcome) {
 	t.Helper()
 	var b bytes.Buffer
@@ -63,7 +63,7 @@ func requireAlike(t *testing.T, o *scenario.Outcome) {
 	}
 }
 
-// For every protocol that serves clients, as it is and with each of its bugs that clients can see.
+// This test covers every protocol that serves clients, both unmodified and with each bug that clients can observe.
 func TestHistoriesOfRunsAreJudgedAlike(t *testing.T) {
 	inEmptyDir(t)
 	violated := 0
@@ -93,7 +93,7 @@ func TestHistoriesOfRunsAreJudgedAlike(t *testing.T) {
 	}
 }
 
-// seen is the first of a few runs in which clients see a bug, else the last.
+// seen returns the first of a few runs in which clients observe a bug, or else the last run.
 func seen(t *testing.T, b declare.Bug) (o *scenario.Outcome) {
 	for seed := range uint64(6) {
 		o = outcome(t, b.Scenario, seed+1, append([]string{"params.bug=" + b.Name}, b.Set...)...)
@@ -104,7 +104,7 @@ func seen(t *testing.T, b declare.Bug) (o *scenario.Outcome) {
 	return o
 }
 
-// The history that a run writes down is the one that was judged.
+// A run saves the same history that it checked.
 func TestHistoryOfARun(t *testing.T) {
 	inEmptyDir(t)
 	served(t, "kv", 1)

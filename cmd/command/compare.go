@@ -208,7 +208,7 @@ func span(low, high float64) string {
 	return signed(low) + " .. " + signed(high)
 }
 
-// finding says whether a difference is significant, and how many runs have no value.
+// finding describes whether a difference is significant, and how many runs have no value.
 func (p painter) finding(d *tables.Compared) string {
 	text := p.significance(d)
 	if d.Missing > 0 {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Where nothing was answered, how long it took is known from below alone.
+// If no request got a response, only a lower bound on the latency is known.
 func TestCompareMarksLowerBounds(t *testing.T) {
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("dead.yaml", []byte(`protocol: kv

@@ -13,7 +13,7 @@ import (
 	"lightcone/experiments/sweep"
 )
 
-// sweptIn makes a sweep of small.yaml in a directory.
+// sweptIn runs a sweep of small.yaml and saves it in a directory.
 func sweptIn(t *testing.T, dir string, args ...string) {
 	t.Helper()
 	code, _, errs := lightcone(t, append([]string{"sweep", "small.yaml", "--vary", "network.loss=0,0.2", "--seeds", "12", "--out", dir}, args...)...)
@@ -43,7 +43,7 @@ func TestCompareSweeps(t *testing.T) {
 	require.NotContains(t, short, "pings per round")
 }
 
-// TestCompareIsOfTheMeansInBothSummaries takes the means from the summaries of the sweeps themselves.
+// TestCompareIsOfTheMeansInBothSummaries checks compare against the means in the two sweeps' summaries.
 func TestCompareIsOfTheMeansInBothSummaries(t *testing.T) {
 	inEmptyDir(t)
 	sweptIn(t, "a")

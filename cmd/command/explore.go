@@ -201,7 +201,7 @@ func (c *command) explored(e *explore.Explored) {
 	}
 }
 
-// howItEnded says whether an exploration was exhaustive, or what ended it.
+// howItEnded describes how an exploration ended: whether it was exhaustive, or what stopped it.
 func howItEnded(e *explore.Explored) string {
 	switch {
 	case e.Run != nil:

@@ -24,7 +24,7 @@ const (
 	exploreNaive    = "explore ../../experiments/explore/naive.yaml --one primary "
 )
 
-// None of these protocols has a Clone, or a line for explore.
+// None of these protocols has a Clone method or any other code for explore.
 func TestExploreProtocolsOfOnesOwn(t *testing.T) {
 	catalog, err := experiments.With(lock.Protocol(), commit.Protocol(), paxos.Protocol(), store.Protocol())
 	require.NoError(t, err)

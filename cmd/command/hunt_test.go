@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/hunt"
 )
 
-// fragile fails at some seeds.
+// fragile fails for some seeds.
 const fragile = `name: fragile
 protocol: pingpong
 nodes: 2
@@ -73,7 +73,7 @@ func TestHunt(t *testing.T) {
 	require.Contains(t, out, "small  seeds 3..3  1 limit reached\n")
 }
 
-// A hunt in which no client had an answer judged nothing, and says so where it counts its runs.
+// A hunt in which no client got a response has checked nothing, and its run count says so.
 func TestHuntWithoutAnswers(t *testing.T) {
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("deaf.yaml", []byte("protocol: kv\nnodes: 1\nduration: 1s\nclients: {count: 1, timeout: 50ms}\nfaults: [{kind: partition, from: [0], to: [1], at: 0s}]\n"), 0o644))

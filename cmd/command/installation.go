@@ -31,8 +31,8 @@ func unpacked(dir, marker string) string {
 	return dir
 }
 
-// sourceOf returns the directory with lightcone's source: the one that the user names, the one in the release archive, or the one
-// that this program was built from. If the source is in the module cache, version says which module it is.
+// sourceOf returns the directory with lightcone's source: the one that the user names, the one in the release archive,
+// or the one that this program was built from. If the source is in the module cache, version identifies the module.
 func sourceOf(from string) (dir string, version debug.Module) {
 	if from != "" {
 		whole, err := filepath.Abs(from)

@@ -78,7 +78,7 @@ func TestRunIsReproducible(t *testing.T) {
 	}
 }
 
-// The document's keys and their order are what other programs rely on.
+// Other programs rely on the document's keys and their order.
 func TestRunJSON(t *testing.T) {
 	inEmptyDir(t)
 	code, out, _ := lightcone(t, "run", "clocks-wan", "--json")
@@ -114,7 +114,7 @@ func TestRunJSON(t *testing.T) {
 	require.Len(t, s.Digest, 16)
 	found := false
 	for _, m := range s.Measures {
-		if m.Name == "causal pairs that Lamport clocks invert" { // none: the clock condition (Lamport 1978)
+		if m.Name == "causal pairs that Lamport clocks invert" { // zero, by the clock condition (Lamport 1978)
 			found = true
 			require.Zero(t, *m.Expected)
 			require.True(t, *m.Agrees)
@@ -215,7 +215,7 @@ func TestReplay(t *testing.T) {
 	digest := ran[strings.Index(ran, "digest "):][:len("digest ")+16]
 	require.Contains(t, out, digest)
 
-	// A failing run says how to replay it, and is replayed as failing.
+	// A failing run prints how to replay it, and the replay fails too.
 	code, out, _ = lightcone(t, "run", "small.yaml", "--out", "f", "--set", "network.loss=1", "--set", "trace.events=20", "--verbose")
 	require.Equal(t, exitFailed, code)
 	require.Contains(t, out, "\nreplay: lightcone replay f/repro.json\n")
@@ -225,7 +225,7 @@ func TestReplay(t *testing.T) {
 	require.Contains(t, out, "the digest matches the recorded one")
 }
 
-// The replay of a study's run comes to the study's verdicts too.
+// Replaying a study's run also reproduces the study's verdicts.
 func TestReplayOfAStudy(t *testing.T) {
 	long.Only(t, "a whole study, twice")
 	inEmptyDir(t)
@@ -238,7 +238,7 @@ func TestReplayOfAStudy(t *testing.T) {
 	require.Contains(t, replayed, line)
 }
 
-// While results are saved, an interrupt leaves nothing half-written: it comes to nothing.
+// An interrupt is ignored while results are being saved, so no file is left half written.
 func TestSavingIsNotInterrupted(t *testing.T) {
 	self, err := os.FindProcess(os.Getpid())
 	require.NoError(t, err)
@@ -251,15 +251,15 @@ func TestSavingIsNotInterrupted(t *testing.T) {
 	require.True(t, saved)
 }
 
-// A replay that comes out differently says at which event, and what happened there.
+// A replay that diverges reports the first differing event and what happened there.
 func TestReplayThatDiffers(t *testing.T) {
 	inEmptyDir(t)
 	code, _, errs := lightcone(t, "run", "small.yaml", "--out", "r")
 	require.Equal(t, exitPass, code, errs)
 	data, err := os.ReadFile("r/repro.json")
 	require.NoError(t, err)
-	// As if the pause of the recorded run came at another time in this version: the first event that differs is that
-	// pause.
+	// Simulate a version that pauses the node at a different time than the recorded run did. The pause is then the
+	// first differing event.
 	changed := bytes.Replace(data, []byte("at: 100ms"), []byte("at: 110ms"), 1)
 	require.NotEqual(t, data, changed)
 	require.NoError(t, os.WriteFile("r/repro.json", changed, 0o644))
@@ -305,8 +305,8 @@ func TestListAndSchema(t *testing.T) {
 	require.True(t, json.Valid([]byte(out)))
 }
 
-// Colour needs a terminal, and NO_COLOR forbids it. The null device stands in for a terminal: both are character
-// devices.
+// Color requires a terminal, and NO_COLOR disables it. The null device stands in for a terminal, since both are
+// character devices.
 func TestColours(t *testing.T) {
 	t.Setenv("TERM", "xterm")
 	t.Setenv("NO_COLOR", "")
@@ -325,7 +325,7 @@ func TestColours(t *testing.T) {
 	require.Equal(t, "pass", painter(false).verdict(0))
 }
 
-// People read shares in percent; the document has them as they are.
+// Shares are printed as percentages, but remain fractions in the JSON document.
 func TestSharesAreInPercent(t *testing.T) {
 	m := result.InPercent(result.Measure{Unit: "of messages", Value: 0.0503208, Low: 0.0450565, High: 0.0555852, Expected: math.NaN()})
 	require.Equal(t, "% of messages", m.Unit)

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/modfile"
 
-	_ "lightcone/experiments/hunttest" // which the modules use
+	_ "lightcone/experiments/hunttest" // the generated modules import it
 )
 
 var modules = flag.Bool("modules", false, "build modules with protocols of their own, and use all that they have")
@@ -25,7 +25,7 @@ func longer(t *testing.T) {
 	}
 }
 
-// shell runs a line in a directory, as somebody types it, and says whether it succeeded.
+// shell runs a command line in a directory, as a user would type it, and reports whether it succeeded.
 func shell(t *testing.T, dir, line string) (out string, ok bool) {
 	t.Helper()
 	c := exec.Command("sh", "-c", line)
@@ -51,7 +51,7 @@ func fails(t *testing.T, dir, line string) string {
 	return out
 }
 
-// edit replaces a text that stands once in a file.
+// edit replaces a string that occurs exactly once in a file.
 func edit(t *testing.T, file, old, new string) {
 	t.Helper()
 	data, err := os.ReadFile(file)
@@ -60,13 +60,13 @@ func edit(t *testing.T, file, old, new string) {
 	require.NoError(t, os.WriteFile(file, []byte(strings.Replace(string(data), old, new, 1)), 0o644))
 }
 
-// newModule writes a module as users do.
+// newModule creates a module the way a user would.
 func newModule(t *testing.T) (dir string) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "mine")
 	code, _, errs := lightcone(t, "new", dir)
 	require.Equal(t, exitPass, code, errs)
-	checked, err := filepath.Glob("../detvet/*.go") // the cache of tests is to know that this one depends on it
+	checked, err := filepath.Glob("../detvet/*.go") // tell the test cache that this test depends on these files
 	require.NoError(t, err)
 	for _, file := range checked {
 		_, err := os.Stat(file)
@@ -75,7 +75,7 @@ func newModule(t *testing.T) (dir string) {
 	return dir
 }
 
-// What new writes passes, and every line of its README does what it says.
+// The generated module passes its tests, and every command in its README works as described.
 func TestNew(t *testing.T) {
 	longer(t)
 	dir := newModule(t)
@@ -135,7 +135,8 @@ func TestNewRefuses(t *testing.T) {
 	require.NoDirExists(t, dir+"2")
 }
 
-// What a failing test prints does what it says, line by line; and a kept failure outlives changes until the bug is mended.
+// Every instruction that a failing test prints works. A saved failure keeps failing across code changes until the bug
+// is fixed.
 func TestAFailingTestIsTheAnswer(t *testing.T) {
 	longer(t)
 	dir := newModule(t)
@@ -174,7 +175,7 @@ func TestAFailingTestIsTheAnswer(t *testing.T) {
 	require.Contains(t, fails(t, dir, "go test -run TestLock ./lock"), "no longer applies: ")
 }
 
-// Protocols in a module of their own have all that the built-in ones have.
+// Protocols in a separate module get all the features of the built-in ones.
 func TestProtocolsOfOnesOwn(t *testing.T) {
 	longer(t)
 	dir := newModule(t)
@@ -198,7 +199,7 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 		}
 		code, _, errs := lightcone(t, "replay", filepath.Join(dir, "out", protocol, "repro.json"))
 		require.Equal(t, exitUsage, code)
-		if protocol == "paxos" { // lightcone has another of that name
+		if protocol == "paxos" { // lightcone has its own protocol with this name
 			require.Contains(t, errs, `$.params.bug: got "`+bug+`", want one of`)
 		} else {
 			require.Contains(t, errs, `$.protocol: got "`+protocol+`", want one of`)
@@ -217,7 +218,7 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 	}
 }
 
-// A declaration is Protocol and build. The struct of the parameters and the functions that check properties come on top.
+// The declaration consists of Protocol and build. The parameter struct and the property checks are not counted.
 func TestDeclarationsAreShort(t *testing.T) {
 	for _, dir := range []string{"_new/lock", "testdata/own/commit", "testdata/own/paxos", "testdata/own/store"} {
 		code, err := os.ReadFile(filepath.Join(dir, "declare.go"))
@@ -228,7 +229,7 @@ func TestDeclarationsAreShort(t *testing.T) {
 	}
 }
 
-// The documented line fails on a breach, and where the module lacks the tool.
+// The documented command fails on a violation, and also if the module lacks the tool.
 func TestNewDetvetCannotPassByAccident(t *testing.T) {
 	longer(t)
 	dir := newModule(t)

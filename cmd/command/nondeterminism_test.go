@@ -21,7 +21,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// careless does one thing when node 0 starts. Node 1 remembers the first message.
+// careless performs one action when node 0 starts. Node 1 remembers the first message.
 type careless struct {
 	start func(*sim.Env)
 	first sim.Message
@@ -41,7 +41,8 @@ func (p *careless) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 
 func (p *careless) Timeout(*sim.Env, any) {}
 
-// nondeterminisms makes one planted kind of nondeterminism each. Every one has a single chance per run to show itself.
+// nondeterminisms holds one constructor for each planted kind of nondeterminism. Each kind has a single chance per run
+// to show up.
 var nondeterminisms = map[string]func() func(*sim.Env){
 	"map order": func() func(*sim.Env) {
 		return func(env *sim.Env) {
@@ -96,7 +97,7 @@ func carelessProtocol(start func(*sim.Env)) declare.Protocol {
 	return declare.Of(struct{}{}, func(struct{}, int) (declare.Instance, error) { return carelessInstance(start), nil }, declare.Protocol{Name: "careless"})
 }
 
-// errorLog is a test that collects its errors and does not fail.
+// errorLog is a fake test that records errors instead of failing.
 type errorLog struct {
 	testing.TB
 	text string

@@ -103,7 +103,7 @@ func (c *command) pageFiles(p paging) ([]result.File, error) {
 	if built, ok := debug.ReadBuildInfo(); ok && built.Path != "command-line-arguments" {
 		s.Program = built.Path
 	}
-	if s.Source, _ = sourceOf(p.from); !filepath.IsAbs(s.Source) { // built with -trimpath: the module here may have it
+	if s.Source, _ = sourceOf(p.from); !filepath.IsAbs(s.Source) { // built with -trimpath: try the module in the current directory
 		s.Source = "."
 	}
 	if p.from == "" {

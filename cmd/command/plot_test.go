@@ -37,7 +37,7 @@ func TestPlot(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// Mistakes are named with what is nearest, and write nothing.
+// An invalid name is reported with the closest valid one, and nothing is written.
 func TestPlotMistakes(t *testing.T) {
 	inEmptyDir(t)
 	sweptIn(t, "a", "--vary", "params.retry=50ms,400ms")

@@ -31,15 +31,15 @@ func planOf(t *testing.T, yaml string) *scenario.Plan {
 	return p
 }
 
-// overseerOf watches a run on a terminal whose clock and memory the test has.
+// overseerOf returns a run monitor on a fake terminal. The test controls its clock and memory readings.
 func overseerOf(out *bytes.Buffer, free, held *uint64, now *time.Time) *runMonitor {
 	return &runMonitor{memory: &memory{free: *free, runs: 1, live: func() uint64 { return *held }}, err: out, shows: true,
 		clock: func() time.Time { return *now }, began: *now}
 }
 
-// Only a run of more than a second shows how far it is, and what it showed is gone at the end.
+// Progress is shown only for a run that takes more than a second, and is erased at the end.
 func TestProgressOfARun(t *testing.T) {
-	t.Setenv("GOGC", "100") // the test's process keeps its settings
+	t.Setenv("GOGC", "100") // keep the test process's GC settings
 	p := planOf(t, longRaft)
 	var out bytes.Buffer
 	free, held, now := uint64(0), uint64(0), time.Unix(0, 0)
@@ -57,7 +57,8 @@ func TestProgressOfARun(t *testing.T) {
 	require.Equal(t, "quiet  10s  0.0M events", howFar("quiet", sim.Time(10*time.Second), 0, 10, time.Second))
 }
 
-// A run that will not fit is foretold, with what would, and ends in order when there is no room.
+// A run that will not fit in memory gets a warning with settings that would fit, and stops cleanly when memory runs
+// out.
 func TestMemoryOfARun(t *testing.T) {
 	t.Setenv("GOGC", "100")
 	p := planOf(t, longRaft)
@@ -78,7 +79,7 @@ func TestMemoryOfARun(t *testing.T) {
 		"to fit, use --set duration=18m0s, or fewer client requests (clients.count, clients.workload)\n", out.String())
 }
 
-// A run that fits is told nothing, nor is one whose memory nobody knows.
+// There is no warning if the run fits, or if the free memory is unknown.
 func TestMemoryThatSuffices(t *testing.T) {
 	t.Setenv("GOGC", "100")
 	p := planOf(t, longRaft)
@@ -94,7 +95,7 @@ func TestMemoryThatSuffices(t *testing.T) {
 	}
 }
 
-// Runs at once share the memory, and a sweep says how many fit.
+// Concurrent runs share the memory, and a sweep reports how many fit.
 func TestMemoryOfRunsAtOnce(t *testing.T) {
 	t.Setenv("GOGC", "100")
 	held := uint64(300e6)
@@ -109,7 +110,7 @@ func TestMemoryOfRunsAtOnce(t *testing.T) {
 }
 
 func TestFreeMemory(t *testing.T) {
-	if free := freeMemory(); free > 0 { // that the program bounds itself leaves as much
+	if free := freeMemory(); free > 0 { // the program's own memory limit must not change the result
 		newMemory(1)
 		require.InEpsilon(t, free, newMemory(1).free, 0.5)
 	}

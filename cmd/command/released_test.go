@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// Every file that a released version wrote opens in this one. testdata/released has some of each version.
+// This version opens every file that a released version wrote. testdata/released has samples from each version.
 func TestReleasedFilesOpen(t *testing.T) {
 	versions, err := filepath.Glob("testdata/released/*")
 	require.NoError(t, err)
@@ -70,7 +70,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 	require.Contains(t, out, "the digest matches the recorded one")
 }
 
-// Sweeps of 0.2.0 have no histograms. Wherever their percentiles are shown, they are called means of the runs' own.
+// Sweeps from 0.2.0 have no histograms, so their percentiles are always labeled as means of per-run percentiles.
 func TestReleasedPercentilesAreNotCalledPooled(t *testing.T) {
 	inRelease(t, "0.2.0")
 	const p99 = "latency, 99th percentile"

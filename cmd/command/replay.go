@@ -16,7 +16,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// checkReplay names the check that a replay has the recorded digest.
+// checkReplay is the name of the check that compares a replay's digest with the recorded one.
 const checkReplay = "replay"
 
 func (c *command) replay() *cobra.Command {

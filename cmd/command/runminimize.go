@@ -26,7 +26,8 @@ const (
 	maxMinimizedEvents = 100_000
 )
 
-// minimizable reports whether a run failed a check that a hunt also performs. A study's own checks are not among those.
+// minimizable reports whether a run failed a check that a hunt also performs. Hunts do not perform a study's own
+// checks.
 func minimizable(o *scenario.Outcome) bool {
 	v := scenario.FirstFailed(o.Verdicts, sim.Liveness)
 	if v.Verdict != sim.Liveness && v.Verdict != sim.Violation {

@@ -46,7 +46,7 @@ func inSweptDir(t *testing.T) {
 	require.NoError(t, os.WriteFile("swept.yaml", []byte(text), 0o644))
 }
 
-// contents is the files of a directory, by name.
+// contents returns the files in a directory, by name.
 func contents(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -71,7 +71,7 @@ func TestSweep(t *testing.T) {
 	require.Contains(t, out, "\n120 runs: 120 pass\ndigest ")
 	require.Contains(t, out, "\nfiles in out/swept: study.yaml runs.csv summary.csv ")
 
-	// The means are those of the rows in runs.csv.
+	// The means match the rows in runs.csv.
 	f, err := os.Open("out/swept/runs.csv")
 	require.NoError(t, err)
 	defer f.Close()
@@ -92,13 +92,13 @@ func TestSweep(t *testing.T) {
 	}
 	require.Regexp(t, `\n  0\.2 +60ms +20 +`+strings.ReplaceAll(number(math.Round(sum/20*1e9)/1e9), ".", `\.`)+" ", out)
 
-	// The same again is not run, but printed.
+	// Repeating the sweep prints the saved results without running it.
 	code, again, errs := lightcone(t, "sweep", "swept.yaml")
 	require.Equal(t, exitPass, code, errs)
 	head, rest, _ := strings.Cut(out, "\n")
 	require.Equal(t, head+"\nout/swept already has these results, so nothing was run (--fresh runs it again)\n"+rest, again)
 
-	// Another one does not take its place, unless it is told to.
+	// A different sweep replaces the results only on request.
 	before := contents(t, "out/swept")
 	code, out, errs = lightcone(t, "sweep", "swept.yaml", "--seeds", "3")
 	require.Equal(t, exitUsage, code)
@@ -111,7 +111,7 @@ func TestSweep(t *testing.T) {
 	require.Contains(t, out, "\n18 runs: 18 pass\n")
 }
 
-// The document is the summary on disk, but for the directory of the files.
+// The document equals the summary on disk, except for the output directory.
 func TestSweepJSON(t *testing.T) {
 	inSweptDir(t)
 	code, out, errs := lightcone(t, "sweep", "swept.yaml", "--json", "--out", "r")
@@ -129,7 +129,7 @@ func TestSweepJSON(t *testing.T) {
 	require.Contains(t, errs, "r already has these results, so nothing was run")
 }
 
-// The bytes of a sweep do not depend on the number of cores, nor on how many parts it is made in.
+// A sweep's output is byte-identical for any number of cores or shards.
 func TestSweepInParts(t *testing.T) {
 	inSweptDir(t)
 	args := []string{"swept.yaml", "--vary", "network.latency=uniform(1ms, 9ms),normal(9ms, 1ms)", "--seeds", "11..17"}
@@ -177,7 +177,7 @@ func TestSweepInParts(t *testing.T) {
 	require.Contains(t, errs, "parts7 lacks parts 3 of 7")
 }
 
-// Where the number of seeds depends on what comes of them, parts are points, and the bytes the same.
+// If the number of seeds depends on the results, each shard gets whole points, and the output is still identical.
 func TestSweepInPartsBySequence(t *testing.T) {
 	inSweptDir(t)
 	set := []string{"swept.yaml", "--set", "seeds={precision: 4%, of: pings per round, at-least: 10, at-most: 200}"}
@@ -195,7 +195,7 @@ func TestSweepInPartsBySequence(t *testing.T) {
 	require.Equal(t, contents(t, "one"), contents(t, "merged"))
 }
 
-// Runs that fail are counted and kept, and the sweep goes on.
+// Failed runs are counted and saved, and the sweep continues.
 func TestSweepOfFailingRuns(t *testing.T) {
 	inSweptDir(t)
 	code, out, errs := lightcone(t, "sweep", "swept.yaml", "--vary", "network.loss=0,1", "--seeds", "5", "--set", "duration=5s")
@@ -216,7 +216,7 @@ func TestSweepOfFailingRuns(t *testing.T) {
 	require.Equal(t, exitFailed, code, "what is there already has failed as well")
 }
 
-// What is expected stands beside what was measured, and decides the exit code.
+// Expected values are printed next to the measured ones, and determine the exit code.
 func TestSweepWithExpectations(t *testing.T) {
 	inSweptDir(t)
 	const formula = `expect=[{measure: pings per round, value: "1/(1-loss)^2"`
@@ -298,7 +298,7 @@ func TestSweepRefuses(t *testing.T) {
 	require.NoDirExists(t, "out")
 }
 
-// An interrupted sweep of another declaration stays as it is.
+// An interrupted sweep with a different declaration is left untouched.
 func TestSweepBesideAnother(t *testing.T) {
 	inSweptDir(t)
 	s, err := sweep.New(experiments.Catalog(), "swept.yaml", sweep.Options{})
@@ -315,7 +315,7 @@ func TestSweepBesideAnother(t *testing.T) {
 	require.Contains(t, errs, "lightcone: out/swept.partial is an interrupted sweep: finish it, start over with --fresh, or choose another --out\n")
 	require.Equal(t, before, contents(t, "out/swept.partial"))
 
-	// A program that gives a seed another run is found out.
+	// The sweep detects a program that produces a different run for the same seed.
 	require.NoError(t, batch.Remove("out/swept.partial"))
 	run := task.Run
 	task.Run = func(j batch.Job) ([]byte, error) {
@@ -331,8 +331,8 @@ func TestSweepBesideAnother(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 }
 
-// A sweep that was begun anew over results, and interrupted, goes on by the same command without --fresh; no other removes
-// what it has.
+// If a sweep is restarted over existing results and then interrupted, the same command without --fresh resumes it. No
+// other command removes its finished runs.
 func TestSweepBegunAnew(t *testing.T) {
 	inSweptDir(t)
 	code, _, errs := lightcone(t, "sweep", "swept.yaml")
@@ -370,7 +370,7 @@ func TestSweepBegunAnew(t *testing.T) {
 	}
 }
 
-// The exit code is that of the worst that came about.
+// The worst outcome determines the exit code.
 func TestSweepCode(t *testing.T) {
 	yes, no := true, false
 	agrees, differs, unknown := sweep.SummaryExpectation{Agrees: &yes}, sweep.SummaryExpectation{Agrees: &no}, sweep.SummaryExpectation{}
@@ -418,7 +418,7 @@ func TestExtentAndCost(t *testing.T) {
 	require.Equal(t, 1500*time.Millisecond, saturated(1.5))
 }
 
-// The estimate is of runs all over the grid, without what is read once at each point.
+// The estimate samples runs across the grid, and excludes the one-time cost of parsing each point.
 func TestEstimate(t *testing.T) {
 	var made []batch.Job
 	task := batch.Task{Points: 20, Run: func(j batch.Job) ([]byte, error) {

@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/sweep"
 )
 
-// The seeds are printed while the runs in flight are still running: one of them may never end.
+// The seeds are printed without waiting for the runs in flight, since one of them may never end.
 func TestInterruptedSweepNamesItsSeeds(t *testing.T) {
 	s, err := sweep.New(experiments.Catalog(), "testdata/released/0.2.0/half.yaml", sweep.Options{Seeds: "11..30"})
 	require.NoError(t, err)

@@ -14,12 +14,12 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// killed is a sweep of enough runs to be killed in.
+// killed is a sweep with enough runs that it can be killed midway.
 var killed = []string{"sweep", "swept.yaml", "--seeds", "800", "--out", "r"}
 
 const journal = "r.partial/journal"
 
-// grown waits until the journal has grown by so many bytes, or the process has ended.
+// grown waits until the journal has grown by the given number of bytes, or the process has ended.
 func grown(t *testing.T, by int64, ended <-chan error) (err error, over bool) {
 	t.Helper()
 	size := func() int64 {
@@ -54,7 +54,7 @@ func begin(t *testing.T, by int64, s syscall.Signal) (over bool, code int, stder
 	return over, cmd.ProcessState.ExitCode(), errs.String()
 }
 
-// A sweep that is killed ten times, whenever it may be, comes to the bytes of one that is not.
+// A sweep that is killed ten times, at arbitrary moments, produces the same bytes as an uninterrupted one.
 func TestSweepKilled(t *testing.T) {
 	long.Only(t, "4,800 runs, twice")
 	inSweptDir(t)
@@ -66,7 +66,7 @@ func TestSweepKilled(t *testing.T) {
 		require.False(t, over, errs)
 		require.NoDirExists(t, "r")
 	}
-	// Then it is interrupted: what is in flight is finished, and it says how to go on.
+	// Now interrupt it. The runs in flight finish, and the command prints how to resume.
 	over, code, errs := begin(t, 1, syscall.SIGINT)
 	require.False(t, over)
 	require.Equal(t, exitUndecided, code, errs)

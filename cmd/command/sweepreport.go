@@ -336,8 +336,8 @@ func virtual(seconds float64) time.Duration {
 	return briefTime(sim.Time(d))
 }
 
-// sweepCode returns the exit code of a sweep. It is that of the worst run or expectation, and at least exitUndecided if
-// no client got a response in any run.
+// sweepCode returns the exit code of a sweep. The worst run or expectation determines it. It is at least exitUndecided
+// if no client got a response in any run.
 func sweepCode(s *sweep.Summary) int {
 	codes := map[int]bool{exitUndecided: s.Silent > 0 && s.Silent == s.Runs}
 	for _, n := range s.Verdicts {

@@ -18,8 +18,8 @@ const (
 	mostTime = time.Hour
 )
 
-// To estimate a sweep's time and disk space, one run at each of timedPoints points is timed timedOften times, for at
-// most timedFor in total. If the sweep has few runs or long ones, only its first run is timed.
+// To estimate a sweep's time and disk space, one run from each of timedPoints points is repeated timedOften times,
+// within a total budget of timedFor. If the sweep has few runs or long ones, only its first run is timed.
 const (
 	timedPoints = 8
 	timedOften  = 3
@@ -78,8 +78,7 @@ func estimate(t batch.Task, e sweep.Extent) (cost, error) {
 	return scaled(spent, size, made, e), nil
 }
 
-// timed executes a run repeatedly (the parameter often is the limit), and returns its shortest time and the size of its
-// record.
+// timed repeats a run at most often times, and returns its shortest duration and the size of its record.
 func timed(t batch.Task, j batch.Job, often int) (shortest time.Duration, size int, err error) {
 	shortest = math.MaxInt64
 	for range often {
@@ -96,7 +95,8 @@ func timed(t batch.Task, j batch.Job, often int) (shortest time.Duration, size i
 	return shortest, size, nil
 }
 
-// scaled extrapolates the cost of a sweep from the total time and record size of the timed runs; made is their number.
+// scaled extrapolates the cost of a sweep from the total time and record size of the timed runs. made is the number of
+// timed runs.
 func scaled(spent time.Duration, size, made int, e sweep.Extent) cost {
 	runs := float64(e.Most) / float64(made)
 	const perLine = 24

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Flags take numbers and durations as people write them: a seed of 010 is ten.
+// Flags accept numbers and durations as people write them. For example, a seed of 010 is ten.
 func TestTypedFlags(t *testing.T) {
 	inEmptyDir(t)
 	for typed, clean := range map[string][2]string{"--seed": {"010", "10"}, "--set": {"params.rounds=1e1", "params.rounds=10"}} {

@@ -13,11 +13,12 @@ type api struct {
 	names names
 	// needed holds the uses that a later version must also support.
 	needed map[string]string
-	// offered holds the uses that follow from those, or that are not guaranteed.
+	// offered holds the uses that follow from the needed ones, or that are not guaranteed.
 	offered map[string]string
 }
 
-// changes returns, sorted by name, the uses that was needs and that are missing or different in is.
+// changes returns the uses that the old API (was) needs and that are missing or different in the new API (is), sorted
+// by name.
 func changes(was, is *api) []string {
 	var list []string
 	for _, use := range slices.Sorted(maps.Keys(was.needed)) {

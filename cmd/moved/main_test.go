@@ -58,7 +58,8 @@ func Sum[T Number](l List[T]) T                       { return 0 }
 func Draw(c chan<- Colour, to [2]interface{ Name() string }) struct{ X, Y int } { panic(0) }
 `
 
-// aliases and rooms are the same package, all of which has moved, some under other names, and has more than it had.
+// aliases and rooms are a later version of the package, in which every declaration has moved, some were renamed, and
+// some were added.
 const aliases = `package experiments
 
 import "lightcone/experiments/rooms"
@@ -157,7 +158,7 @@ func TestWhatMovedIsTheSame(t *testing.T) {
 func TestEachPlantedChangeIsFound(t *testing.T) {
 	now := aliases + "// in rooms:\n" + rooms
 	var want []string
-	for _, p := range []struct{ from, to, found string }{ // what an Outcome has of the Plan that it embeds changes too
+	for _, p := range []struct{ from, to, found string }{ // the fields that Outcome gets from its embedded Plan change too
 		{"func (p Plan) Size() int { return 0 }", "", "Plan.Size: was func() int, now gone\nOutcome.Size: was func() int, now gone"},
 		{"(p Plan) Execute", "(p *Plan) Execute", "Plan.Execute: was func(int) (*Outcome, error), now gone"},
 		{"Without(...string)", "Without([]string)", "(*Plan).Without: was func(...string), now func([]string)\nOutcome.Without: was func(...string), now func([]string)"},
@@ -185,7 +186,7 @@ func TestEachPlantedChangeIsFound(t *testing.T) {
 	require.Equal(t, 1, code)
 }
 
-// A type that has moved from one package is the same in what another package has of it; another type is not.
+// A moved type is still the same type when another package's API refers to it. A different type is a change.
 func TestWhatOnePackageHasOfAnother(t *testing.T) {
 	const fate = "package experiments\n\nimport %q\n\ntype Fate struct{ Bug %s }\n"
 	old := tree(t, map[string]string{

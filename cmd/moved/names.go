@@ -14,8 +14,8 @@ type names struct {
 	released map[*types.TypeName]string
 }
 
-// correspondence maps the types that the packages is now export to their names in the packages was, wherever they are
-// now declared. Merging two types into one, or splitting one into two, counts as a change.
+// correspondence maps each type that the new packages (is) export to its name in the old packages (was), wherever the
+// type is now declared. Merging two types into one, or splitting one into two, counts as a change.
 func correspondence(was, is []*types.Package) map[*types.TypeName]string {
 	found, taken := map[*types.TypeName]string{}, map[string]bool{}
 	for i, home := range was {

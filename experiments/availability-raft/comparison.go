@@ -122,7 +122,7 @@ type GapTerm struct {
 type Forced struct {
 	Cycles  int     `json:"cycles"`
 	Mean    float64 `json:"mean"`                  // expected to be 1
-	ESS     float64 `json:"effective_sample_size"` // of the cycles with downtime
+	ESS     float64 `json:"effective_sample_size"` // effective sample size of the cycles with downtime
 	Largest float64 `json:"largest_share"`         // the largest share of one cycle in the total downtime
 }
 
@@ -140,9 +140,9 @@ type Comparison struct {
 	Floor     float64   `json:"failover_floor"` // failover time / MTTF: no number of nodes gives a lower unavailability
 	Events    uint64    `json:"events"`         // in the protocol's runs
 	Simulated float64   `json:"hours"`          // the time that the cycles would take without forced failures
-	Weights   Forced    `json:"weights"`        // of the protocol's cycles
+	Weights   Forced    `json:"weights"`        // the weights of the protocol's cycles
 
-	lengths []time.Duration // of the failovers
+	lengths []time.Duration // the duration of each failover
 }
 
 // Way returns the result of the named method. Its values are NaN if there is no such method.

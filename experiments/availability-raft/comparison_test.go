@@ -15,7 +15,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// replicated is the system of the study, to be compared with little effort.
+// replicated returns the study's system, sized for a quick comparison.
 func replicated(t testing.TB, nodes int, sets ...string) Replicated {
 	t.Helper()
 	s, err := scenariotest.Protocols.Read("availability-raft.yaml", scenariotest.Text(), sets...)
@@ -56,8 +56,8 @@ func TestCompareAvailability(t *testing.T) {
 	}
 }
 
-// The majority formula of three nodes that fail once in 24 h and are back after 60 s, and that with a failover of 2 s:
-// values F9n and F9 of the project's data.
+// Three nodes each fail once in 24 h and recover after 60 s. The majority formula gives the reference value F9n, and F9
+// with a failover of 2 s.
 func TestTheFormulasOfTheStudy(t *testing.T) {
 	d := replicated(t, 3)
 	exact, err := majorityFormula(d)
@@ -73,7 +73,7 @@ func TestTheFormulasOfTheStudy(t *testing.T) {
 	require.GreaterOrEqual(t, w.High, 2.463926672695275e-5)
 }
 
-// With elections that take no time the formula would be right: the comparison can tell.
+// If elections took no time, the formula would be right, and the comparison detects that.
 func TestWithoutFailoversTheFormulaAgrees(t *testing.T) {
 	if long.Brief() {
 		t.Skip("thousands of failures")
@@ -86,7 +86,7 @@ func TestWithoutFailoversTheFormulaAgrees(t *testing.T) {
 	require.Equal(t, "the formula agrees", c.Verdict)
 }
 
-// Shocks are what neither the formula nor the chain knows of: most of the difference is correlation.
+// Neither the formula nor the chain models shocks, so correlation explains most of the difference.
 func TestShocksMakeTheDifference(t *testing.T) {
 	d := replicated(t, 3)
 	d.ShockEvery, d.Hit = 240*time.Hour, 0.7
@@ -95,7 +95,8 @@ func TestShocksMakeTheDifference(t *testing.T) {
 	require.False(t, c.Agrees(wayFormula, wayRenewals))
 	require.False(t, c.Agrees(wayChain, wayProtocol))
 	require.Contains(t, c.Verdict, "the formula leaves out correlation")
-	// a shock fells two with 3*.49*.3 and three with .343; two are back in 1/2 min on average, to one of three it takes 1/3 + 1/2
+	// a shock crashes two nodes (3*.49*.3) or three (.343); a majority is back after 1/2 min or 1/3 + 1/2 min on
+	// average
 	exact := (3*0.49*0.3*0.5 + 0.343*(1.0/3+0.5)) / 60 / 240
 	for _, g := range c.Gap {
 		if g.Term == "correlation" {

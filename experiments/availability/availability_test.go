@@ -33,7 +33,7 @@ func TestAvailabilityFiles(t *testing.T) {
 	q.Simulate = true
 	diagrams := []string{
 		"series(db(mttf=500h, mttr=2h), parallel(2 * web(mttf=100h, mttr=5h)))",
-		"series(20 * a_part_with_a_long_name(u=1e-9))", // more parts than a figure shows, and outages that are forced
+		"series(20 * a_part_with_a_long_name(u=1e-9))", // too many components for a figure, and outages that need importance sampling
 		"parallel(0.9, series(0.5, 1))",
 	}
 	for _, text := range long.Size(diagrams[:1], diagrams) {
@@ -56,7 +56,8 @@ func TestAvailabilityFiles(t *testing.T) {
 	}
 }
 
-// Without a simulation there are no figures of it, and where nothing fails there is no end of nines to draw.
+// Without a simulation there are no simulation figures. If nothing can fail, the nines are infinite and are not
+// plotted.
 func TestAvailabilityFilesWithoutSimulation(t *testing.T) {
 	for text, ladder := range map[string]string{"0": "nines.svg nines.png ", "1": "", "series(0.9, 0.8)": "nines.svg nines.png "} {
 		r, source := availabilityOf(t, text, plainQuery)
@@ -66,7 +67,7 @@ func TestAvailabilityFilesWithoutSimulation(t *testing.T) {
 	}
 }
 
-// A simulation that goes wrong is seen to: here the exact value is not that of the diagram.
+// A wrong simulation is detected. Here the exact value belongs to a different diagram.
 func TestAvailabilityVerdictDiffers(t *testing.T) {
 	d, err := reliability.Parse("parallel(2 * x(mttf=100h, mttr=10h))")
 	require.NoError(t, err)
@@ -82,7 +83,7 @@ func TestAvailabilityVerdictDiffers(t *testing.T) {
 	require.Equal(t, "pass", r.Verdicts[1].Verdict)
 }
 
-// An hour has no place beside 1e-12 hours: what cannot be simulated is refused, and not said to differ.
+// 1e-12 hours is lost in rounding next to one hour. Such a system is rejected, not reported as differing.
 func TestSimulationOfUnlikeTimes(t *testing.T) {
 	for _, text := range []string{"x(mttf=1e-5h, mttr=1e9h)", "x(mttf=1000h, mttr=1e-9h)"} {
 		d, err := reliability.Parse(text)
@@ -107,7 +108,7 @@ func TestAvailabilityTarget(t *testing.T) {
 	require.Equal(t, &Target{0.01, 720, 1, 0}, never)
 	rarely, err := target("x(mttf=100000h, mttr=1h)", 720)
 	require.NoError(t, err)
-	lambda := 712.8 / 100000 // of failures in the hours up; one of them that takes longer than 7.2 hours, or two or three
+	lambda := 712.8 / 100000 // the expected number of failures; the target is missed if their outages total more than 7.2 hours
 	want := 0.
 	for n, power := 1, lambda; n <= 8; n, power = n+1, power*lambda/float64(n+1) {
 		longer, term := 0., math.Exp(-7.2)

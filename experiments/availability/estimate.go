@@ -9,8 +9,8 @@ import (
 	"lightcone/models/renewal"
 )
 
-// estimate answers a query by simulation alone, for a system whose decision diagram is too large. moment is the diagram
-// at the end of the mission, or d itself if all components are repaired.
+// estimate answers a query by simulation alone, for a system whose decision diagram is too large. The parameter moment
+// is the diagram at the end of the mission, or d itself if all components are repaired.
 func (q Query) estimate(name string, d, moment *reliability.Diagram, tooLarge error) (*Report, error) {
 	unrepaired := moment != d
 	switch {

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/availability"
 )
 
-// Two servers of which one must be up, behind a switch.
+// This example has two servers behind a switch. One of the servers must be up.
 func Example() {
 	d, err := availability.DiagramText{Text: "series(switch=0.999, parallel(a=0.95, b=0.95))"}.Parse()
 	if err != nil {

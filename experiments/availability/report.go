@@ -20,7 +20,7 @@ import (
 type Query struct {
 	Cuts     int     // how many cut sets to list
 	Mission  float64 // the mission time in hours; 0 for none
-	Target   float64 // the unavailability to stay below over the mission, or else a month; NaN for none
+	Target   float64 // the maximum unavailability over the mission, or over a month if there is none; NaN for no target
 	Crews    int     // the number of shared repair crews; 0 gives each component its own
 	Simulate bool
 	Seed     uint64
@@ -35,14 +35,14 @@ type Report struct {
 	Version        string                  `json:"version"`
 	Name           string                  `json:"name"`
 	Seed           uint64                  `json:"seed"`
-	Digest         string                  `json:"digest"` // of the diagram: 16 hexadecimal digits
+	Digest         string                  `json:"digest"` // the diagram's digest, as 16 hexadecimal digits
 	Diagram        string                  `json:"diagram"`
 	Unused         []string                `json:"unused"`
 	Availability   float64                 `json:"availability"`
 	Unavailability float64                 `json:"unavailability"`
 	Nines          *float64                `json:"nines"`
-	DowntimeYear   float64                 `json:"downtime_hours_per_year"`  // of 365 days
-	DowntimeMonth  float64                 `json:"downtime_hours_per_month"` // of 30 days
+	DowntimeYear   float64                 `json:"downtime_hours_per_year"`  // per year of 365 days
+	DowntimeMonth  float64                 `json:"downtime_hours_per_month"` // per month of 30 days
 	Frequency      *float64                `json:"failures_per_hour"`
 	FailuresYear   *float64                `json:"failures_per_year"`
 	MUT            *float64                `json:"mut_hours"`
@@ -205,7 +205,7 @@ func (r *Report) addParts(d, moment *reliability.Diagram, list []reliability.Imp
 		r.Parts = append(r.Parts, part)
 	}
 	slices.SortStableFunc(r.Parts, func(a, b Part) int {
-		if a.FussellVesely == nil || b.FussellVesely == nil { // then it is unknown for all components
+		if a.FussellVesely == nil || b.FussellVesely == nil { // in that case it is unknown for all components
 			a.FussellVesely, b.FussellVesely = a.Criticality, b.Criticality
 		}
 		return cmp.Or(cmp.Compare(nineDigits(orZero(b.FussellVesely)), nineDigits(orZero(a.FussellVesely))), cmp.Compare(nineDigits(b.Birnbaum), nineDigits(a.Birnbaum)))

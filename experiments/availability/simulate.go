@@ -16,8 +16,8 @@ const (
 	simulatedOutages = 10_000
 	simulatedStates  = 1_000_000
 	simulatedLives   = 10_000 // simulated times to the first failure
-	mostTransitions  = 6e6    // limits plain renewals; outages that are too rare for this are forced
-	mostLooks        = 5e8    // limits the lookups of component states, but never to fewer than fewestOutages
+	mostTransitions  = 6e6    // limits plain simulation; rarer outages need importance sampling
+	mostLooks        = 5e8    // limits lookups of component states, but always allows fewestOutages outages
 	forcedCycles     = 50_000
 	fewestOutages    = 500
 )

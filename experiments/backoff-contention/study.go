@@ -74,7 +74,7 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 	return []grid.Expectation{ended, calls}, nil
 }
 
-// moments are the sums of a sample.
+// moments holds the running sums of a sample.
 type moments struct{ n, sum, squares float64 }
 
 func (s *moments) add(x float64) { s.n, s.sum, s.squares = s.n+1, s.sum+x, s.squares+x*x }
@@ -126,7 +126,7 @@ func draw(r *sweep.Swept) ([]sweep.Figure, error) {
 const (
 	callsUntil  = 5 * time.Second
 	callsEach   = 50 * time.Millisecond
-	callRuns    = 10 // of each point, at most
+	callRuns    = 10 // the maximum per point
 	callPanels  = 6
 	callClients = 100
 )

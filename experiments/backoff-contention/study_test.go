@@ -19,7 +19,7 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// The study claims the model only where nothing else happens.
+// The study applies the model only to scenarios that it fully covers.
 func TestContentionIsNotVacuous(t *testing.T) {
 	expected := func(sets ...string) []grid.Expectation {
 		s, err := sweep.New(catalog, "backoff-contention", sweep.Options{Set: sets})
@@ -47,7 +47,7 @@ func TestContentionIsNotVacuous(t *testing.T) {
 	require.NotEqual(t, known[1].Source, other[1].Source, "what is known is known of the blog's settings")
 }
 
-// The figure of calls has means of the runs that there are, for the most clients if none has a hundred.
+// The plot of calls averages the available runs. If no point has a hundred clients, it shows the point with the most.
 func TestCallsOfFewRuns(t *testing.T) {
 	s, err := sweep.New(catalog, "backoff-contention", sweep.Options{Seeds: "2", Set: []string{"vary={params.policy: [none, full-jitter], nodes: [3, 6]}", "plot=null", "baseline=null"}})
 	require.NoError(t, err)
@@ -70,7 +70,7 @@ func TestCallsOfFewRuns(t *testing.T) {
 	}
 }
 
-// swept makes the runs of a sweep.
+// swept executes the runs of a sweep.
 func swept(t testing.TB, s *sweep.Sweep) *sweep.Swept {
 	t.Helper()
 	records, err := batch.Run(context.Background(), t.TempDir(), s.Task(), batch.Options{})

@@ -17,14 +17,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// record is what a run of the tests comes to: a number that its name alone determines, and some text.
+// record returns the result of a test run: a number that depends only on the run's name, and some text.
 func record(j Job) string {
 	h := fnv.New32a()
 	fmt.Fprintf(h, "%d/%d", j.Point, j.Replication)
 	return fmt.Sprintf("%d a run, and \"what\" it measured: %d", h.Sum32()%10, h.Sum32())
 }
 
-// fixed is a task of 5 points with 9 replications, the fourth with none.
+// fixed is a task with 5 points of 9 replications each, except that the fourth point has none.
 func fixed() Task {
 	return Task{
 		Key: "fixed", About: []string{"scenario: toy", "seeds: 1..9"}, Points: 5,
@@ -38,7 +38,8 @@ func fixed() Task {
 	}
 }
 
-// sequential is a task whose points need runs, three more at a time, until their first digits add up to 40.
+// sequential is a task whose points request three more runs at a time, until the first digits of their records add up
+// to 40.
 func sequential() Task {
 	t := fixed()
 	t.Key, t.Sequential = "sequential", true
@@ -55,7 +56,7 @@ func sequential() Task {
 	return t
 }
 
-// obvious makes the runs of a task one after the other.
+// obvious executes the runs of a task sequentially.
 func obvious(t Task) Records {
 	all := make(Records, t.Points)
 	for p := range all {
@@ -96,14 +97,14 @@ func total(r Records) (n int) {
 	return n
 }
 
-// small returns a task with its first two points alone, and at most four replications.
+// small returns a task with only its first two points, and at most four replications.
 func small(t Task) Task {
 	need := t.Need
 	t.Points, t.Need = 2, func(p int, records [][]byte) int { return min(need(p, records), 4) }
 	return t
 }
 
-// workDir is a directory of the test's own, in memory if there is such a file system: the tests bring files to the disk
+// workDir returns a temporary directory, on an in-memory file system if there is one, because the tests sync files
 // thousands of times.
 func workDir(t *testing.T) string {
 	t.Helper()
@@ -150,7 +151,7 @@ func TestAnyNumberOfParts(t *testing.T) {
 			require.Equal(t, lines(obvious(task)), lines(got))
 			require.EqualValues(t, total(got), runs.Load(), "no run is made twice")
 
-			// A part that is there is left as it is, and nothing else is there.
+			// A finished shard is left untouched, and no other files appear.
 			before := snapshot(t, dir)
 			require.Len(t, before, n)
 			require.NoError(t, RunShard(t.Context(), dir, counted, Shard{0, n}, Options{}))
@@ -160,7 +161,7 @@ func TestAnyNumberOfParts(t *testing.T) {
 	})
 }
 
-// snapshot is the files of a directory, by name.
+// snapshot returns the files in a directory, by name.
 func snapshot(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -174,7 +175,8 @@ func snapshot(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-// A batch that is interrupted after every few runs makes each run once, but for one that it makes again at each start.
+// A batch that is interrupted every few runs executes each run once, apart from the one run that it repeats at each
+// restart.
 func TestInterrupted(t *testing.T) {
 	eachTask(t, func(t *testing.T, task Task) {
 		dir, made, starts := workDir(t), atomic.Int64{}, 0
@@ -203,7 +205,7 @@ func TestInterrupted(t *testing.T) {
 	})
 }
 
-// A batch that is complete when it is cancelled is complete.
+// Canceling a batch after its last run still counts as completion.
 func TestCancelledAtTheEnd(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	got, err := Run(ctx, workDir(t), fixed(), Options{Progress: func(p Progress) {
@@ -216,7 +218,7 @@ func TestCancelledAtTheEnd(t *testing.T) {
 	require.Equal(t, lines(obvious(fixed())), lines(got))
 }
 
-// Runs in flight when the context is cancelled are brought to their end and kept.
+// Runs in flight when the context is canceled finish and are saved.
 func TestCancelKeepsWhatIsInFlight(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	dir, task := workDir(t), fixed()
@@ -234,7 +236,7 @@ func TestCancelKeepsWhatIsInFlight(t *testing.T) {
 	require.Len(t, kept.entries, 2)
 }
 
-// Where the end of the journal is torn off, whatever the place, the runs are the same in the end.
+// The final results are the same wherever the journal is truncated.
 func TestTornJournal(t *testing.T) {
 	eachTask(t, func(t *testing.T, task Task) {
 		task = small(task)
@@ -263,7 +265,7 @@ func TestTornJournal(t *testing.T) {
 	})
 }
 
-// A damaged byte of the journal costs at most the runs whose lines it is in, and nothing that is wrong is believed.
+// A corrupt byte in the journal loses at most the runs on the affected lines, and no corrupt record is accepted.
 func TestDamagedJournal(t *testing.T) {
 	task, dir := small(fixed()), workDir(t)
 	want, err := Run(t.Context(), dir, task, Options{})
@@ -314,7 +316,7 @@ func TestDamageInTheMiddleIsCounted(t *testing.T) {
 	require.Equal(t, &Progress{Done: 35, Known: 36, Resumed: 35, Unreadable: 1}, first)
 }
 
-// A directory of another key is left as it is; the error says what differs, line by line.
+// A directory with a different key is left untouched, and the error lists the lines that differ.
 func TestOtherKey(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	_, err := Run(t.Context(), dir, task, Options{})
@@ -337,7 +339,7 @@ func TestDifferences(t *testing.T) {
 		name          string
 		there, wanted []string
 		want          []Difference
-		text          [2]string // how the first is written
+		text          [2]string // how the first difference is printed
 	}{
 		{"none", []string{"a"}, []string{"a"}, nil, [2]string{}},
 		{"a line", []string{"a", "b", "c"}, []string{"a", "B", "c"}, []Difference{{"b", "B"}}, [2]string{"b", "B"}},
@@ -357,7 +359,7 @@ func TestDifferences(t *testing.T) {
 	}
 }
 
-// A program whose runs come out differently under the same key is found out by one run, before anything is added.
+// If the program gives different results under the same key, one repeated run detects it before anything is appended.
 func TestOtherProgram(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -378,7 +380,7 @@ func TestOtherProgram(t *testing.T) {
 	require.Equal(t, before, snapshot(t, dir))
 }
 
-// A run that is in the journal twice, and came out differently, was made by two programs.
+// Two different records for one run in the journal must come from two different programs.
 func TestRunTwiceInTheJournal(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	_, err := Run(t.Context(), dir, task, Options{})
@@ -396,7 +398,7 @@ func TestRunTwiceInTheJournal(t *testing.T) {
 	require.ErrorContains(t, err, "replication 2 of point 1 came out differently than in "+name)
 }
 
-// A program that asks for fewer runs under the same key is another one too.
+// Requesting fewer runs under the same key also means that the program has changed.
 func TestFewerRunsWanted(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	_, err := Run(t.Context(), dir, task, Options{})
@@ -407,7 +409,7 @@ func TestFewerRunsWanted(t *testing.T) {
 	require.ErrorContains(t, err, "found replication 3 of point 0, but that point needs only 3 replications")
 }
 
-// A run that cannot be made ends the batch. Of several the first by name is told, and the others that were made are kept.
+// A run that returns an error ends the batch. If several do, the first by name is reported. Finished runs are kept.
 func TestRunThatCannotBeMade(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	task.Run = func(j Job) ([]byte, error) {
@@ -447,7 +449,7 @@ batch: Task.Need or Task.Run is nil, want both`)
 	}
 }
 
-// One process at a time: the second is told who the first is.
+// Only one process can hold a directory. The second gets an error that names the first.
 func TestLock(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	inside := make(chan struct{})
@@ -477,7 +479,7 @@ func TestLock(t *testing.T) {
 	require.NoError(t, Remove(dir))
 }
 
-// Of processes that take a directory and remove it, no two have it at once.
+// While processes lock and remove a directory concurrently, no two hold it at once.
 func TestLockAndRemove(t *testing.T) {
 	dir := filepath.Join(workDir(t), "work")
 	var holders, taken atomic.Int64
@@ -487,7 +489,7 @@ func TestLockAndRemove(t *testing.T) {
 			for range 2000 {
 				h, err := hold(dir)
 				if err != nil {
-					continue // another has it, or has just removed it
+					continue // another process holds it, or has just removed it
 				}
 				taken.Add(1)
 				if n := holders.Add(1); n != 1 {
@@ -504,7 +506,7 @@ func TestLockAndRemove(t *testing.T) {
 	require.Greater(t, taken.Load(), int64(8))
 }
 
-// What could not be brought to the disk is told at the end, though the system takes what comes after it.
+// A failed sync is reported at the end, even if later syncs succeed.
 func TestNotBroughtToTheDisk(t *testing.T) {
 	j, _, err := openJournal(t.TempDir(), fixed(), Shard{0, 1})
 	require.NoError(t, err)
@@ -513,7 +515,7 @@ func TestNotBroughtToTheDisk(t *testing.T) {
 	require.ErrorContains(t, j.close(), "journal cannot be brought to the disk: "+syscall.EIO.Error())
 }
 
-// A directory with anything else in it is not written to, and not removed.
+// A directory that contains other files is neither written to nor removed.
 func TestSomebodyElsesDirectory(t *testing.T) {
 	dir := workDir(t)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "notes.txt"), nil, 0o644))
@@ -525,7 +527,7 @@ func TestSomebodyElsesDirectory(t *testing.T) {
 	require.ErrorContains(t, err, "notes.txt cannot be made")
 }
 
-// Failed runs are counted, those of an earlier process too.
+// The count of failed runs includes those from an earlier process.
 func TestProgress(t *testing.T) {
 	dir, task := workDir(t), fixed()
 	failed := func(r []byte) bool { return r[0] == '3' }
@@ -553,7 +555,7 @@ func TestProgress(t *testing.T) {
 	require.Equal(t, []Progress{{Done: 36, Known: 36, Resumed: 36, Failed: want}}, seen)
 }
 
-// First replications come first, so that a point at which nothing can be run shows at once.
+// The first replication of every point runs first, so an invalid point is detected immediately.
 func TestOrderOfRuns(t *testing.T) {
 	var order []Job
 	task := fixed()

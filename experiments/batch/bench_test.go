@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// million is a task whose runs cost nothing: what is left is what a batch adds to each.
+// million is a task whose runs cost nothing, so a benchmark measures only the batch's overhead per run.
 func million(runs int) Task {
 	record := []byte(`{"verdict":"pass","digest":"0123456789abcdef","values":[1.25,3,17.5]}`)
 	return Task{Key: "million", Points: 10, Need: func(int, [][]byte) int { return (runs + 9) / 10 }, Run: func(Job) ([]byte, error) { return record, nil }}
@@ -31,7 +31,7 @@ func BenchmarkResume(b *testing.B) {
 	require.NoError(b, err)
 }
 
-// FuzzReadRuns reads anything as a journal: what is read can be written and read again.
+// FuzzReadRuns parses arbitrary bytes as a journal. The parsed runs must survive a round trip.
 func FuzzReadRuns(f *testing.F) {
 	header := string(appendHeader(nil, fixed().header(Shard{0, 1})))
 	f.Add(header + string(appendRun(nil, entry{Job{1, 2}, []byte("x y")})) + string(appendEnd(nil, 1)))

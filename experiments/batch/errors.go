@@ -50,8 +50,8 @@ func Differences(there, wanted []string) (list []Difference) {
 	return list
 }
 
-// shownBefore is how many runes of a long line are shown before the first difference, and the constant shown is the
-// total number of runes that are displayed.
+// shownBefore is the number of runes of a long line that are displayed before the first difference. shown is the total
+// number displayed.
 const shownBefore, shown = 40, 120
 
 // short returns the parts of both lines around their first difference.

@@ -8,7 +8,7 @@ import (
 	"lightcone/experiments/batch"
 )
 
-// Records come by point and replication, whichever run ends first.
+// Records are ordered by point and replication, whichever run ends first.
 func Example() {
 	dir, err := os.MkdirTemp("", "batch")
 	if err != nil {

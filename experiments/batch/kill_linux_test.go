@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestMain makes the test binary a program that works off a batch, when a test starts it as that.
+// TestMain lets tests start the test binary as a subprocess that executes a batch.
 func TestMain(m *testing.M) {
 	switch os.Getenv("BATCH_CHILD") {
 	case "work":
@@ -40,7 +40,7 @@ func start(t *testing.T, as, dir string, env ...string) *exec.Cmd {
 	return cmd
 }
 
-// large is a task whose runs take a while, and whose records are of many lengths.
+// large is a task with slow runs and records of varying length.
 func large() Task {
 	t := fixed()
 	t.Key = "large"
@@ -55,8 +55,8 @@ func large() Task {
 	return t
 }
 
-// child works off the large task, and says after each run how many are over; at the end it writes the records. With
-// BATCH_LIMIT, files may not grow beyond so many bytes.
+// child executes the large task, prints the number of finished runs after each one, and writes the records at the end.
+// BATCH_LIMIT, if set, is the maximum file size in bytes.
 func child(dir string) {
 	if limit, err := strconv.ParseUint(os.Getenv("BATCH_LIMIT"), 10, 64); err == nil {
 		signal.Ignore(syscall.SIGXFSZ)
@@ -76,7 +76,7 @@ func fatal(err error) {
 	os.Exit(1)
 }
 
-// A process that is killed ten times loses the runs in flight alone, and what comes of the batch is the same.
+// A process that is killed ten times loses only the runs in flight, and the batch's result is the same.
 func TestKilled(t *testing.T) {
 	dir, moment := workDir(t), rand.New(rand.NewPCG(1, 2))
 	had := 0
@@ -107,8 +107,7 @@ func TestKilled(t *testing.T) {
 	require.Equal(t, lines(obvious(large())), lines(got))
 }
 
-// When no file may grow further, the error says so, what is there can be read, and the same batch goes on when there is
-// room.
+// At the file size limit, the error says so and the journal stays readable. The batch resumes once there is room.
 func TestNoRoom(t *testing.T) {
 	dir := workDir(t)
 	for limit := 100; limit <= 60_000; limit += 6_000 {
@@ -129,10 +128,10 @@ func TestNoRoom(t *testing.T) {
 	require.Equal(t, lines(obvious(large())), lines(got))
 }
 
-// The same with a disk that is full.
+// TestFullDisk is like TestNoRoom, but with a full disk.
 func TestFullDisk(t *testing.T) {
 	cmd := start(t, "full disk", t.TempDir())
-	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS} // its mounts are its own, and go with it
+	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS} // the child gets private mounts, which disappear when it exits
 	said, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil || strings.Contains(string(said), "mount: "+syscall.EPERM.Error()) {
 		t.Skipf("no file system can be mounted: %v", errors.Join(err, errors.New(string(said))))
@@ -144,7 +143,7 @@ func TestFullDisk(t *testing.T) {
 	require.Equal(t, lines(obvious(large())), records)
 }
 
-// fullDisk works off the large task on a small disk until it is full, and then on a larger one.
+// fullDisk executes the large task on a small disk until the disk is full, and then on a larger one.
 func fullDisk(dir string) {
 	mount := func(flags uintptr, size string) {
 		if err := syscall.Mount("none", dir, "tmpfs", flags, "size="+size); err != nil {

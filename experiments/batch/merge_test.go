@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// parted is a directory with all parts of a task.
+// parted returns a directory with all shards of a task.
 func parted(t *testing.T, task Task, n int) string {
 	t.Helper()
 	dir := workDir(t)
@@ -20,7 +20,7 @@ func parted(t *testing.T, task Task, n int) string {
 	return dir
 }
 
-// rename moves a part, as somebody who copies files by hand may do.
+// rename renames a shard file, as might happen when files are copied by hand.
 func rename(t *testing.T, from, to string) {
 	t.Helper()
 	require.NoError(t, os.Rename(from, to))
@@ -34,7 +34,7 @@ func replace(t *testing.T, name, old, new string) {
 	require.NoError(t, os.WriteFile(name, []byte(strings.Replace(string(data), old, new, 1)), 0o644))
 }
 
-// forge writes a part with other runs than its own, checksums and all.
+// forge writes a shard file with the wrong runs but valid checksums.
 func forge(t *testing.T, name string, task Task, s Shard, jobs ...Job) {
 	t.Helper()
 	var list []entry
@@ -44,13 +44,13 @@ func forge(t *testing.T, name string, task Task, s Shard, jobs ...Job) {
 	require.NoError(t, writeRuns(name, name+".new", task.header(s), list, true))
 }
 
-// A set of parts that is not whole, or not one set, is refused, and all that is wrong with it is told.
+// Merge rejects an incomplete or inconsistent set of shards, and reports every problem.
 func TestMergeRefuses(t *testing.T) {
 	other := fixed()
 	other.Key, other.About = "other", []string{"scenario: toy", "seeds: 1..10"}
 	for _, c := range []struct {
 		name string
-		harm func(t *testing.T, dir string) // done to three parts of fixed
+		harm func(t *testing.T, dir string) // applied to three shards of the fixed task
 		says []string                       // with DIR for the directory
 	}{
 		{"no parts", func(t *testing.T, dir string) {
@@ -140,7 +140,7 @@ func names(t *testing.T, dir string) (list []string) {
 	return list
 }
 
-// No byte of a part can be damaged without Merge seeing it.
+// Merge detects corruption of any byte in a shard file.
 func TestMergeSeesEveryDamage(t *testing.T) {
 	dir := parted(t, small(fixed()), 2)
 	name := filepath.Join(dir, "part-1-of-2")
@@ -158,7 +158,7 @@ func TestMergeSeesEveryDamage(t *testing.T) {
 	}
 }
 
-// A part's journal is not that of another part, though the directory is renamed.
+// One shard cannot use another shard's journal, even if the directory is renamed.
 func TestJournalOfAnotherPart(t *testing.T) {
 	dir := workDir(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -168,7 +168,7 @@ func TestJournalOfAnotherPart(t *testing.T) {
 	require.ErrorContains(t, RunShard(t.Context(), dir, fixed(), Shard{1, 2}, Options{}), "there:  part 0 of 2\n  wanted: part 1 of 2")
 }
 
-// Runs are dealt out evenly, whether there are many points or many replications.
+// Runs are distributed evenly, whether there are many points or many replications.
 func TestPartsAreEven(t *testing.T) {
 	for _, c := range []struct {
 		points, replications int

@@ -46,7 +46,7 @@ func (c *cell) guaranteed() bool {
 // breakable reports whether some run violated a condition.
 func (c *cell) breakable() bool { return c.Broken > 0 || c.worst }
 
-// try runs the liars among generals that use OM(m) or SM(m).
+// try tests OM(m) or SM(m) with the cell's numbers of generals and liars.
 func (c *cell) try(p *scenario.Plan, _ any) error {
 	if c.vacuous() {
 		return nil

@@ -17,7 +17,7 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// The study's expectations are no echo of the runs: points that are not what they say they are fail them.
+// The study's expectations are independent of the runs, so mislabeled points fail them.
 func TestThresholdStudyCanFail(t *testing.T) {
 	tried := func(n, liars, m int, signed bool) cell {
 		c := cell{n: n, liars: liars, m: m, signed: signed}

@@ -131,7 +131,7 @@ func (s seen) share() float64 { return result.Ratio(s.ok, s.asked) }
 type store struct {
 	name    string
 	seen    [2][3]seen   // by side and phase
-	report  check.Report // of linearizability
+	report  check.Report // the linearizability report
 	rewound int          // keys that both sides wrote, and on which one write was lost
 	split   int          // keys to which both sides wrote
 	history check.History

@@ -16,7 +16,7 @@ import (
 
 var study = New(studies.Declare("cap", "", scenariotest.Text()))
 
-// Whatever the seed, each store gives what it must.
+// Each store keeps its guarantees for every seed.
 func TestCapOverSeeds(t *testing.T) {
 	long.Only(t, "the whole study, three times")
 	s, err := scenariotest.Protocols.Read("cap", study.Scenario())
@@ -37,7 +37,7 @@ func TestCapOverSeeds(t *testing.T) {
 	require.Positive(t, undone)
 }
 
-// A leader that answers reads from its own state after it was cut off is found out.
+// The study catches a leader that serves reads from its own state after it was cut off.
 func TestCapFindsAnInconsistentStore(t *testing.T) {
 	s, err := scenariotest.Protocols.Read("cap", study.Scenario())
 	require.NoError(t, err)

@@ -15,7 +15,7 @@ type Line struct {
 // Curve draws expected values as a dashed line, in the color of the series with the same Name. On a categorical axis it
 // draws a black stroke for each value.
 type Curve struct {
-	Name string // of the series that it belongs to; may be empty
+	Name string // the name of its series; may be empty
 	Form string // its label in the legend, such as "closed form"
 	Data []XY   // sorted by X
 	Bold bool

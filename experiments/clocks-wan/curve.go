@@ -18,7 +18,7 @@ import (
 // invertedAt holds the measured and expected fraction of messages that wall clocks invert, for independent, normal
 // clock errors.
 type invertedAt struct {
-	sd       time.Duration     // of the error of each clock
+	sd       time.Duration     // the standard deviation of each clock's error
 	share    reliability.Tally // by run
 	expected float64
 	messages int

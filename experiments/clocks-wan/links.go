@@ -18,7 +18,7 @@ type links struct {
 	base   []time.Duration // by sender and receiver
 	jitter dist.Dist       // nil: none
 	spread []float64       // its quantiles, ns
-	watch  *clocks.Watch   // of the scenario's own run
+	watch  *clocks.Watch   // observes the scenario's own run
 }
 
 // linksOf returns the links of a scenario. It refuses settings that the closed form does not cover. The closed form

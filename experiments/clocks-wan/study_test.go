@@ -24,7 +24,7 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// watched runs clocks-wan with overrides and returns what its watch saw.
+// watched runs clocks-wan with overrides and returns the observations of its watch.
 func watched(t *testing.T, seed uint64, sets ...string) (*scenario.Plan, clocks.Inversions, []*clocks.Message) {
 	t.Helper()
 	s, _, err := catalog.Open("clocks-wan", sets...)
@@ -52,7 +52,7 @@ func TestInvertedAsExpectedOverManySeeds(t *testing.T) {
 	}
 }
 
-// A network that is faster than the matrix says inverts more than expected: the agreement must see it.
+// A network that is faster than the latency matrix inverts more messages than expected, and the check must detect that.
 func TestAgreementSeesAWrongNetwork(t *testing.T) {
 	long.Only(t, "the whole study")
 	s, study, err := catalog.Open("clocks-wan")
@@ -72,7 +72,7 @@ func TestAgreementSeesAWrongNetwork(t *testing.T) {
 	require.Equal(t, sim.Pass, verdicts["lamport never inverts"])
 }
 
-// What the closed form does not cover is refused, and named.
+// Settings that the closed form does not cover are rejected by name.
 func TestClocksWANSaysWhatItCannotExpect(t *testing.T) {
 	for set, want := range map[string]string{
 		"protocol=lamport":                          `protocol is "lamport", want clocks`,
@@ -97,7 +97,7 @@ func TestClocksWANSaysWhatItCannotExpect(t *testing.T) {
 	}
 }
 
-// What it covers keeps its expected value: lost messages, partitions, stepped clocks, several nodes in a region.
+// The expected value still holds under lost messages, partitions, clock steps and several nodes per region.
 func TestClocksWANExpectsUnderFaults(t *testing.T) {
 	for _, set := range []string{
 		"network.loss=0.3", "network.corrupt={share: 0.2}", "nodes=8",
@@ -109,7 +109,7 @@ func TestClocksWANExpectsUnderFaults(t *testing.T) {
 	}
 }
 
-// A trace that ends early has a picture of what it holds.
+// The diagram of a truncated trace marks a message that the trace contains.
 func TestInvertedPairIsOneOfTheTrace(t *testing.T) {
 	long.Only(t, "the whole study twice")
 	for _, events := range []string{"1", "20000"} {
@@ -160,6 +160,7 @@ func TestExpectedInvertedHasItsLimits(t *testing.T) {
 	l := links{nodes: 2, base: []time.Duration{0, 10 * time.Millisecond, 10 * time.Millisecond, 0}, spread: []float64{0}}
 	require.InDelta(t, 0, l.inverted(time.Millisecond), 1e-9)
 	require.InDelta(t, 0.5, l.inverted(time.Hour), 1e-4)
-	// P(N(0, 2 sd^2) > 10 ms) for sd = 10 ms / sqrt 2 is P(N(0,1) > 1) = 0.158655 (any table of the normal law).
+	// P(N(0, 2 sd^2) > 10 ms) for sd = 10 ms / sqrt 2 is P(N(0,1) > 1) = 0.158655 (any table of the normal
+	// distribution).
 	require.InDelta(t, 0.158655, l.inverted(7071068*time.Nanosecond), 1e-6)
 }

@@ -33,7 +33,7 @@ vary:
   network.loss: [0, 0.1, 0.2]
 `
 
-// bin is the directory in which the command is, built once for all tests.
+// bin is the directory that holds the command, which is built once for all tests.
 var bin string
 
 func TestMain(m *testing.M) {
@@ -67,8 +67,8 @@ func shell(t *testing.T, dir, name string, args ...string) string {
 	return string(out)
 }
 
-// sources looks at all that the command may be built of. The cache of tests knows what a test has looked at, and not what a
-// compiler reads: without this, it answers for another command.
+// sources accesses every source file of the command. Go's test cache tracks the files that a test accesses, but not
+// those that the compiler reads. Without this call, cached results would outlive changes to the command.
 var sources = sync.OnceFunc(func() {
 	for _, tree := range []string{"cmd", "experiments", "models", "protocols", "sim"} {
 		if err := filepath.WalkDir(filepath.Join("..", "..", tree), func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
@@ -88,7 +88,7 @@ func program(dir, name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// swept is a directory with the scenario, the results of its sweep in one process (whole) and a plan (plan).
+// swept returns a directory with the scenario, the results of its sweep in one process (whole), and a plan (plan).
 func swept(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -133,7 +133,7 @@ func TestParallel(t *testing.T) {
 	same(t, filepath.Join(dir, "whole"), filepath.Join(dir, "results"))
 }
 
-// Scripts that are called wrongly say so, and start nothing.
+// Scripts with invalid arguments print an error and start nothing.
 func TestScriptsRefuse(t *testing.T) {
 	long.Only(t, "builds the command")
 	dir := t.TempDir()
@@ -153,7 +153,7 @@ func TestScriptsRefuse(t *testing.T) {
 	}
 }
 
-// job is what the test reads of a Kubernetes Job.
+// job holds the fields of a Kubernetes Job that the test reads.
 type job struct {
 	Kind string
 	Spec struct {
@@ -183,7 +183,7 @@ func TestKubernetesNamesTheCurrentVersion(t *testing.T) {
 	require.Equal(t, 2, strings.Count(string(data), "image:"))
 }
 
-// The commands of the Jobs, with the index that Kubernetes would give each pod, make the sweep.
+// Running the Jobs' commands, with the index that Kubernetes would give each pod, completes the sweep.
 func TestKubernetes(t *testing.T) {
 	long.Only(t, "builds the command")
 	dir := swept(t)

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// workflow is what the test reads of matrix.yaml.
+// workflow holds the fields of matrix.yaml that the test reads.
 type workflow struct {
 	Jobs map[string]struct {
 		Needs    string
@@ -25,13 +25,13 @@ type workflow struct {
 	}
 }
 
-// runner plays the machines that run a workflow: each job in a directory of its own, with artifacts between them.
+// runner simulates the machines that run a workflow. Each job has its own directory, and jobs exchange artifacts.
 type runner struct {
 	t         *testing.T
 	dir       string
 	flow      workflow
-	artifacts map[string]string // their directories
-	values    map[string]string // of expressions
+	artifacts map[string]string // the directory of each artifact
+	values    map[string]string // the value of each expression
 }
 
 func (r *runner) expand(text string) string {
@@ -78,7 +78,8 @@ func (r *runner) run(dir, line string) {
 	shell(r.t, dir, "bash", "-ec", "SWEEP='swept.yaml'\n"+line)
 }
 
-// upload keeps files as the action does: a single one by its name, several or a directory as they lie below.
+// upload stores files as the upload action does: a single file by its name, and several files or a directory by their
+// relative paths.
 func (r *runner) upload(dir string, with map[string]string) {
 	r.t.Helper()
 	to := r.t.TempDir()
@@ -98,7 +99,7 @@ func (r *runner) upload(dir string, with map[string]string) {
 			p = filepath.Base(p)
 		}
 		require.NoError(r.t, os.MkdirAll(filepath.Dir(filepath.Join(to, p)), 0o755))
-		require.NoError(r.t, os.WriteFile(filepath.Join(to, p), data, 0o644)) // modes are lost
+		require.NoError(r.t, os.WriteFile(filepath.Join(to, p), data, 0o644)) // file modes are not preserved
 	}
 }
 
@@ -116,7 +117,7 @@ func (r *runner) download(dir string, with map[string]string) {
 	require.True(r.t, found)
 }
 
-// The jobs of the matrix make the sweep.
+// Running the jobs of the matrix completes the sweep.
 func TestMatrix(t *testing.T) {
 	long.Only(t, "builds the command")
 	data, err := os.ReadFile("matrix.yaml")

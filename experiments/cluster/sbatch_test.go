@@ -12,7 +12,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// sbatch --parsable answers with an id or, where there are several clusters, with id;cluster: the merge waits for that job, there.
+// sbatch --parsable prints a job ID, or id;cluster if there are several clusters. The merge must wait for that job on
+// that cluster.
 func TestSlurmAnswers(t *testing.T) {
 	long.Only(t, "builds the command")
 	bash, err := exec.LookPath("bash")

@@ -19,7 +19,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// port is a free port of this machine.
+// port returns a free local port.
 func port(t *testing.T) int {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -28,7 +28,7 @@ func port(t *testing.T) int {
 	return l.Addr().(*net.TCPAddr).Port
 }
 
-// daemon starts a program in the foreground, and ends it with the test.
+// daemon starts a program in the foreground, and stops it when the test ends.
 func daemon(t *testing.T, env []string, name string, args ...string) {
 	t.Helper()
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
@@ -46,7 +46,7 @@ func daemon(t *testing.T, env []string, name string, args ...string) {
 	})
 }
 
-// slurm starts a Slurm of one node on this machine, and returns the environment in which its commands find it.
+// slurm starts a local single-node Slurm cluster, and returns the environment that Slurm commands need to reach it.
 func slurm(t *testing.T) []string {
 	t.Helper()
 	dir := t.TempDir()
@@ -92,8 +92,8 @@ PartitionName=all Nodes=%[1]s Default=YES State=UP
 	return env
 }
 
-// A Slurm array of four parts, and the merge that depends on it, come to the bytes of one process. Sent again, the array
-// leaves the parts as they are.
+// A Slurm array of four shards and its dependent merge produce the same bytes as a single process. Resubmitting the
+// array leaves the shards untouched.
 func TestSlurm(t *testing.T) {
 	long.Only(t, "builds the command")
 	dir := swept(t)

@@ -79,7 +79,7 @@ func TestCompareRunsByTheObservationsWithin(t *testing.T) {
 	require.ErrorContains(t, err, "nearest is terms")
 }
 
-// A check that was judged in one run only is no difference between them, unless it failed there.
+// A check that applied to only one of the runs is not a difference, unless it failed.
 func TestChecksThatOneRunDidNotJudge(t *testing.T) {
 	run := func(progress, effects, sometimes string) *result.Summary {
 		s := &result.Summary{}

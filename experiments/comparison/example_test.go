@@ -45,7 +45,7 @@ func Example() {
 	// all rounds are played: pass, then liveness
 }
 
-// made runs a scenario with overrides, and reads back what it wrote.
+// made runs a scenario with overrides, and reads back its results.
 func made(dir string, sets ...string) (*comparison.Results, error) {
 	s, err := experiments.Catalog().Read("rounds.yaml", []byte("protocol: pingpong\nnodes: 2\nnetwork: {latency: 20ms}\n"), sets...)
 	if err != nil {

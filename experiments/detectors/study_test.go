@@ -30,7 +30,8 @@ func detectorBenchOf(t *testing.T, sets ...string) (*Bench, *scenario.Plan) {
 	return b, p
 }
 
-// The study's expectation is no echo of the run: with half a percent more loss in it than in the run it disagrees.
+// The study's expectation is independent of the run. It disagrees if it assumes half a percent more loss than the run
+// has.
 func TestDetectorsStudyCanFail(t *testing.T) {
 	b, p := detectorBenchOf(t)
 	pt := b.points(p)[3]
@@ -50,7 +51,7 @@ func TestPerHour(t *testing.T) {
 	require.True(t, math.IsNaN(perHour(result.Measure{Value: 10, Low: -5, High: 25}).High), "nobody knows how often at most")
 }
 
-// The claims of the timing models are judged: another timeout, and they fall.
+// The claims of the timing models are really checked: they fail with a different timeout.
 func TestTimingModelsCanFail(t *testing.T) {
 	rows, err := timingModels(1)
 	require.NoError(t, err)
@@ -71,7 +72,7 @@ func TestTimingModelsCanFail(t *testing.T) {
 	require.Equal(t, sim.Violation, verdicts()[2].Verdict, "a detector that learned")
 }
 
-// Every point of a sweep is a configuration that is valid, whatever the scenario's interval.
+// Every point of a sweep is a valid configuration, whatever the scenario's interval.
 func TestDetectorSweepsAreValid(t *testing.T) {
 	for _, interval := range []string{"10ms", "1s", "1m"} {
 		b, p := detectorBenchOf(t, "params.interval="+interval)

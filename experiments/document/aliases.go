@@ -33,8 +33,8 @@ func (v *Value) aliasesAt(path string) (list []keyAlias) {
 	return list
 }
 
-// spelledIn returns the name under which the mapping at a path in the scenario v holds a key, so that an override reaches the key
-// by either of its names.
+// spelledIn returns the name that a key actually has in the mapping at a path in the scenario v, so that an override
+// can use either of the key's names.
 func (v *Value) spelledIn(mapping *Value, path, name string) string {
 	if mapping.Key(name) != nil {
 		return name
@@ -51,7 +51,7 @@ func (v *Value) spelledIn(mapping *Value, path, name string) string {
 	return name
 }
 
-// other returns the former name for the current one and the reverse, and "" for any other key.
+// other maps the current name to the former one and vice versa. It returns "" for any other key.
 func (a keyAlias) other(key string) string {
 	switch key {
 	case a.name:
@@ -82,7 +82,7 @@ func OtherNames(key string) (paths []string) {
 	return paths
 }
 
-// currentName returns the current name of a key of the mapping at a path in the scenario v.
+// currentName returns the current name of a key in the mapping at the given path in the scenario v.
 func (v *Value) currentName(path, name string) string {
 	for _, a := range v.aliasesAt(path) {
 		if name == a.former {

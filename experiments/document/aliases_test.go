@@ -8,7 +8,7 @@ import (
 	"lightcone/experiments/document"
 )
 
-// Only the protocol overload has renamed params.law. For any other protocol the two names are two parameters.
+// Only the overload protocol has renamed params.law. In any other protocol, the two names are separate parameters.
 func TestAnAliasBelongsToItsProtocol(t *testing.T) {
 	for protocol, same := range map[string]bool{"overload": true, "mine": false} {
 		root, problems := document.Parse("a.yaml", []byte("{protocol: "+protocol+", vary: {params.law: [a]}}"))

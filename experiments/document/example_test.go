@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/document"
 )
 
-// A document is read into a struct. Everything that is wrong with it is told at once, with its place.
+// This example reads a document into a struct. All problems are reported at once, each with its position.
 func Example() {
 	root, problems := document.Parse("store.yaml", []byte("timeout: 2 min\nretry: often\nloss: 150%\n"))
 	var store struct {

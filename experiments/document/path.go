@@ -115,8 +115,8 @@ func itemOf(inside string) (Step, bool) {
 	return Step{}, false
 }
 
-// Graft stores v at the path that the steps describe, starting from the root value, at. A renamed key can be reached by
-// either name.
+// Graft stores v at the path that the steps describe, starting from the root value passed as at. A renamed key can be
+// reached by either name.
 func Graft(at *Value, steps []Step, v *Value) *Problem {
 	if last := len(steps) - 1; steps[last].More == allOf && v.Shape == Sequence {
 		for _, item := range v.Items {

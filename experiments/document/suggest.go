@@ -36,7 +36,7 @@ var synonyms = [][]string{
 	{"down", "mttr", "repair"},
 }
 
-// maxSuggestions bounds the unknown keys of a document for which replacements are tried.
+// maxSuggestions is the maximum number of unknown keys per document for which replacements are tried.
 const maxSuggestions = 10
 
 // SuggestKeys rewrites the advice for unknown keys in problems, so that it suggests only replacements that work. It
@@ -98,7 +98,7 @@ type unknownKey struct {
 // renaming is the result of giving an unknown key another name.
 type renaming struct {
 	refused bool   // the key is not allowed here, whatever its value
-	wants   string // what is wrong with its value, if anything
+	wants   string // the problem with its value, if any
 	breaks  bool   // another key of the mapping now has a problem
 }
 
@@ -120,7 +120,7 @@ func (u *unknownKey) rename(name string) (r renaming) {
 	return r
 }
 
-// ofKind returns the keys that the kind of the mapping accepts.
+// ofKind returns the keys that are valid for the mapping's kind.
 func (u *unknownKey) ofKind(keys []string) []string {
 	if u.parent.Key("kind") == nil {
 		return keys
@@ -144,7 +144,7 @@ func (u *unknownKey) suggestion(keys []string) string {
 	}
 	for _, name := range free {
 		if slices.ContainsFunc(u.problems, func(p Problem) bool { return p.Path == Member(u.parentPath, name) && p.Got == "nothing" }) {
-			if slices.Contains(likely, name) { // the best guess: it also supplies what is missing
+			if slices.Contains(likely, name) { // the best guess, since it also supplies a missing key
 				likely = slices.Insert(likely, 0, name)
 			}
 			others = append(others, name)

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A set of nodes is the same in any order, and no other's.
+// A node set does not depend on the order of its nodes, and different sets have different encodings.
 func TestNodeSets(t *testing.T) {
 	require.Equal(t, setOf(5, 900, 31), setOf(31, 5, 900))
 	seen, n := map[nodeSet]bool{}, 0

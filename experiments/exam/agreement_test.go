@@ -50,7 +50,7 @@ func TestADuelLastsUntilProposersBackOff(t *testing.T) {
 	require.Empty(t, firstFall(t, "paxos-duel", 20, "duration=10s", "params.backoff=100ms"))
 }
 
-// A round takes 20 ms at least, so the adversary's 100 last beyond 2 s.
+// A round takes at least 20 ms, so the adversary's 100 rounds last more than 2 s.
 func TestTheAdversaryHoldsEveryRule(t *testing.T) {
 	const jitter = "network.latency=uniform(10ms, 15ms)"
 	for _, coin := range []string{"params.coin=one", "params.coin=parity"} {
@@ -79,7 +79,7 @@ func TestPBFTReplacesAPrimaryThatCensors(t *testing.T) {
 			}
 		}
 	}
-	runUntil(2 * patience) // one timeout of the client, and one of the backups
+	runUntil(2 * patience) // one client timeout plus one backup timeout
 	require.Zero(t, results(a))
 	require.Greater(t, results(b), 10)
 	runUntil(3 * patience)

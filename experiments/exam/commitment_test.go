@@ -19,7 +19,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// firstFall hunts so many seeds of a scenario as it is written, and returns the check that falls first, with its detail.
+// firstFall hunts an unmodified scenario with the given number of seeds, and returns the first failed check with its
+// detail.
 func firstFall(t *testing.T, name string, seeds int, set ...string) string {
 	t.Helper()
 	catalog, err := classics.Catalog(nil, nil)
@@ -36,14 +37,14 @@ func firstFall(t *testing.T, name string, seeds int, set ...string) string {
 	return found.Failures[0].First.Name + ": " + found.Failures[0].First.Detail
 }
 
-// timely has every message take 1 to 10 ms.
+// timely makes every message take 1 to 10 ms.
 func timely(b explore.Budget) explore.Options {
 	return explore.Options{Budget: b, Delay: func(_, _ sim.NodeID) explore.Window {
 		return explore.Window{Min: time.Millisecond, Max: 10 * time.Millisecond}
 	}}
 }
 
-// safety leaves out what a site that stays down cannot bring about.
+// safety omits the properties that cannot hold if a site stays down.
 func safety(p declare.Protocol) declare.Protocol {
 	build := p.Build
 	p.Build = func(params any, nodes int) (declare.Instance, error) {

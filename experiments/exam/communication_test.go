@@ -25,7 +25,7 @@ func TestBroadcastsInEveryOrder(t *testing.T) {
 	inEveryOrder(t, total.Protocol(), 2, o, "only-causal", func(bug string) any { return &total.Params{Load: inTurn(0, 1, 1), Bug: bug} })
 }
 
-// Shapiro et al. prove convergence of states that form a semilattice.
+// Shapiro et al. prove that states converge if they form a semilattice.
 func TestMergeIsAJoin(t *testing.T) {
 	for _, c := range []struct {
 		zero crdt.Payload

@@ -23,7 +23,7 @@ type Result struct {
 	Family   string    `json:"family"`
 	Protocol string    `json:"protocol"`
 	Runs     int       `json:"runs"`     // runs without a planted bug, with the scenario's settings and with random ones
-	Unjudged int       `json:"unjudged"` // those runs that were undecided or reached a limit
+	Unjudged int       `json:"unjudged"` // the runs among them that were undecided or reached a limit
 	Alarms   []string  `json:"alarms"`   // the properties that those runs violated, and expected situations that never occurred
 	Mistakes []Mistake `json:"mistakes"`
 	Counts   []Count   `json:"counts"`
@@ -92,7 +92,7 @@ func Of(catalog *scenario.Catalog, c classics.Classic, seeds int) (*Result, erro
 	return r, err
 }
 
-// telling is the number of runs from which it counts as an alarm if an expected situation never occurs.
+// telling is the minimum number of runs at which an expected situation that never occurs counts as an alarm.
 const telling = 100
 
 func (r *Result) note(found *hunt.Hunted, drawn bool) {

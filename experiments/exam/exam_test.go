@@ -67,7 +67,7 @@ func TestStrictly(t *testing.T) {
 	})
 }
 
-// A scenario that is to fail says so in its first line: "# falls: agreement".
+// A scenario that is expected to fail says so in its first line: "# falls: agreement".
 func TestPictures(t *testing.T) {
 	each(t, func(t *testing.T, catalog *scenario.Catalog, c classics.Classic) {
 		for _, f := range c.Files() {

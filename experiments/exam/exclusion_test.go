@@ -13,7 +13,8 @@ import (
 	"lightcone/sim/explore"
 )
 
-// inEveryOrder visits all runs of a small world: they pass, and with a mistake planted one breaks the property named for it.
+// inEveryOrder explores all runs of a small world. They must pass, and with a planted bug, some run must violate the
+// bug's expected property.
 func inEveryOrder(t *testing.T, p declare.Protocol, nodes int, o explore.Options, mistake string, params func(bug string) any) {
 	t.Helper()
 	search := func(bug string) *explore.Result {
@@ -36,7 +37,7 @@ func inEveryOrder(t *testing.T, p declare.Protocol, nodes int, o explore.Options
 	}
 }
 
-// inTurn has some nodes act, one after the other.
+// inTurn makes the given nodes act one after another.
 func inTurn(nodes ...int) (l kit.Load) {
 	for i, id := range nodes {
 		l.Script = append(l.Script, kit.Cue{Node: id, At: time.Duration(i+1) * time.Millisecond})

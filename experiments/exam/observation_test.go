@@ -28,7 +28,8 @@ func TestObserversInEveryOrder(t *testing.T) {
 	})
 }
 
-// The events of the engine alone say where the cut is, at each node's first marker, and so what the snapshot must hold.
+// The test derives the cut from the engine's events alone, at each node's first marker. The cut determines what the
+// snapshot must hold.
 func TestTheSnapshotIsWhatCrossesTheCut(t *testing.T) {
 	const nodes = 4
 	matches := func(seed uint64, bug string) bool {

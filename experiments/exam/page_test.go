@@ -18,7 +18,7 @@ import (
 	"lightcone/protocols/classics/kit"
 )
 
-// The page compares the classics by what they declare, and by what is counted now.
+// The page compares the classics by their declarations and by freshly measured counts.
 func TestPage(t *testing.T) {
 	catalog, err := classics.Catalog(nil, nil)
 	require.NoError(t, err)
@@ -68,7 +68,7 @@ func pictures(t *testing.T, c classics.Classic) string {
 	return strings.Join(links, ", ")
 }
 
-// costRows has a row for each formula of messages: for seven nodes, or else at its last point.
+// costRows returns a row for each message count formula, evaluated for seven nodes or else at its last point.
 func costRows(counts []Count) (rows []string) {
 	var chosen []Count
 	for _, n := range counts {

@@ -9,7 +9,7 @@ import (
 	"lightcone/protocols/generals"
 )
 
-// One liar is too many for three generals.
+// Three generals cannot tolerate one liar.
 func Example() {
 	catalog, err := scenario.NewCatalog([]declare.Protocol{generals.Protocol()}, nil)
 	if err != nil {

@@ -32,7 +32,8 @@ func explored(t *testing.T, s *scenario.Scenario, b explore.Budget, one ...strin
 	return e
 }
 
-// Lamport, Shostak and Pease (1982): one liar is too many for three generals, unless they sign. The page has the four.
+// Lamport, Shostak and Pease (1982): three generals cannot tolerate one liar unless they sign their messages. The docs
+// page covers four generals.
 func TestGenerals(t *testing.T) {
 	liar := explore.Budget{Liars: 1}
 	three := explored(t, open(t, "generals.yaml"), liar)
@@ -41,7 +42,8 @@ func TestGenerals(t *testing.T) {
 	require.NoError(t, explored(t, open(t, "generals.yaml", "params.signatures=true"), liar).Err())
 }
 
-// A slow general's relay comes too late for a fast one if 40ms/(1-rho) + 14ms >= 70ms/(1+rho): from rho = 0.1483 on.
+// A slow general's relay reaches a fast general too late if 40ms/(1-rho) + 14ms >= 70ms/(1+rho), that is, for rho >=
+// 0.1483.
 func TestRoundsNeedClocks(t *testing.T) {
 	require.NoError(t, explored(t, open(t, "generals.yaml", "clocks.drift=uniform(-148000ppm, 148000ppm)"), explore.Budget{}).Err())
 	require.Equal(t, sim.Violation, explored(t, open(t, "generals.yaml", "clocks.drift=uniform(-149000ppm, 149000ppm)"), explore.Budget{}).Verdict)

@@ -248,7 +248,7 @@ func (f *failovers) takeover(name string, times []float64) result.Measure {
 // draw plots the time with two primaries and the lost writes for each failover mode.
 func draw(r *studies.Report, all []failovers) {
 	x := figure.Axis{Categories: studies.Each(variants(), func(_ int, v variant) string { return v.name })}
-	// bars returns one bar per failover mode: f applied to the failovers that of selects.
+	// bars returns one bar per failover mode. The function of selects the failovers, and f computes the bar from them.
 	bars := func(name string, of func(failovers) bool, f func(of []failovers) float64) figure.Layer {
 		return figure.Bars{Name: name, Data: studies.Each(variants(), func(i int, v variant) figure.Estimate {
 			y := f(slices.DeleteFunc(slices.Clone(all), func(f failovers) bool { return f.name != v.name || !of(f) }))

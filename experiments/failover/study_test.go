@@ -19,7 +19,7 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// A kind of failover has ten times as many in full, and the table says how many.
+// At full size, each kind of failover gets ten times as many runs, and the table shows the count.
 func TestFullFailovers(t *testing.T) {
 	long.Only(t, "88 failovers")
 	s, _, err := catalog.Open("failover")
@@ -35,7 +35,7 @@ func TestFullFailovers(t *testing.T) {
 		require.NoError(t, err)
 		f := slices.DeleteFunc(kinds(params, p), func(f failovers) bool { return f.name != "naive" || f.replication != "async" || f.failure != crash })[0]
 		require.NoError(t, f.try(p, params))
-		require.Len(t, f.takeovers, c.runs) // one a crash
+		require.Len(t, f.takeovers, c.runs) // one per crash
 		r := &studies.Report{Plan: p}
 		table(r, []failovers{f})
 		rows, err := csv.NewReader(bytes.NewReader(r.Files[0].Data)).ReadAll()

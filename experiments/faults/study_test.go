@@ -13,15 +13,15 @@ import (
 	"lightcone/sim/trace"
 )
 
-// The gallery has each fault that a scenario can ask for, and its pictures say so in words.
+// The gallery includes every fault that a scenario can inject, and its diagrams label each one.
 func TestGalleryShowsEveryFault(t *testing.T) {
 	s, _, err := scenariotest.Protocols.Open("scenario.yaml")
 	require.NoError(t, err)
 	for _, form := range fault.Forms() {
 		switch form.Name {
-		case "resume", "heal": // what `for` does
+		case "resume", "heal": // implied by `for`
 			continue
-		case "ask": // no failure, and only for protocols that have operations
+		case "ask": // not a failure, and only for protocols with operations
 			continue
 		}
 		require.True(t, hasFault(s, form.Name), "no %s in the scenario", form.Name)

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// fine is a figure without faults.
+// fine returns a valid figure.
 func fine(layers ...Layer) *Figure {
 	return &Figure{Title: "t", X: Axis{Label: "x"}, Y: Axis{Label: "y"}, Layers: layers}
 }
@@ -24,7 +24,7 @@ func named(layers ...Layer) *Figure {
 	return f
 }
 
-// What cannot be drawn as it is meant is said, and nothing is left out in silence.
+// Data that cannot be drawn correctly causes an error. Nothing is dropped silently.
 func TestRefused(t *testing.T) {
 	nan, inf := math.NaN(), math.Inf(1)
 	one := []Estimate{{X: 1, Y: 1, Low: nan, High: nan}}
@@ -86,7 +86,7 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// All that is wrong is said at once, though not a thousand values one by one.
+// All errors are reported at once, but a thousand bad values are not listed individually.
 func TestRefusedAtOnce(t *testing.T) {
 	bad := make([]Estimate, 1000)
 	for i := range bad {
@@ -111,7 +111,7 @@ func TestMoreSeriesThanCanBeToldApart(t *testing.T) {
 	require.ErrorContains(t, err, "it has 9 series, want at most 8")
 }
 
-// Intervals may reach to infinity, or below a logarithmic axis: they are drawn to the edge.
+// An interval that extends to infinity, or below a logarithmic axis, is drawn to the edge.
 func TestOpenIntervals(t *testing.T) {
 	_, err := fine(Points{Name: "p", Data: []Estimate{{X: 1, Y: 1, Low: math.Inf(-1), High: math.Inf(1)}, {X: 2, Y: 3, Low: 2, High: 4}}}).SVG()
 	require.NoError(t, err)

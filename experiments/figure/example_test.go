@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/figure"
 )
 
-// Measured points with their intervals are drawn as SVG.
+// This example draws measured points and their confidence intervals as SVG.
 func Example() {
 	measured := []figure.Estimate{{X: 0, Y: 1, Low: 1, High: 1}, {X: 0.5, Y: 4.1, Low: 3.9, High: 4.3}}
 	f := &figure.Figure{

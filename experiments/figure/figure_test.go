@@ -14,7 +14,7 @@ var (
 	seen   = flag.String("figure.png", "", "write the gallery as PNG to this directory, to be looked at")
 )
 
-// TestGallery compares a figure of every kind with its golden SVG, byte for byte, drawn twice.
+// TestGallery draws each kind of figure twice, and compares it byte for byte with its golden SVG.
 func TestGallery(t *testing.T) {
 	for _, g := range gallery() {
 		t.Run(g.name, func(t *testing.T) {
@@ -39,7 +39,7 @@ func TestGallery(t *testing.T) {
 	}
 }
 
-// A layer may be pointed to: what is drawn is the same.
+// A pointer to a layer draws the same as the layer itself.
 func TestLayersMayBePointers(t *testing.T) {
 	data := []Estimate{{X: 1, Y: 1, Low: 1, High: 1}, {X: 2, Y: 3, Low: 3, High: 3}}
 	want, err := fine(Points{Name: "a", Data: data}).SVG()

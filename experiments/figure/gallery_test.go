@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 )
 
-// sample is n draws of a law, the same every time.
+// sample returns n samples from a distribution, always the same ones.
 func sample(seed uint64, n int, draw func(*rand.Rand) float64) []float64 {
 	r := rand.New(rand.NewPCG(seed, 1))
 	list := make([]float64, n)
@@ -26,7 +26,7 @@ func normal(mean, sd float64) func(*rand.Rand) float64 {
 
 func around(x, y, half float64) Estimate { return Estimate{X: x, Y: y, Low: y - half, High: y + half} }
 
-// gallery is a figure of every kind.
+// gallery returns one figure of each kind.
 func gallery() []struct {
 	name   string
 	figure *Figure

@@ -50,7 +50,7 @@ func fillHatched(c *draw.Canvas, r vg.Rectangle, ink color.RGBA, h hatch) {
 	c.Stroke(r.Path())
 }
 
-// hatching returns the strokes that fill r, spaced every apart.
+// hatching returns the strokes that fill r. The parameter every is their spacing.
 func hatching(r vg.Rectangle, h hatch, every vg.Length) vg.Path {
 	var p vg.Path
 	if h == rising || h == crossed {

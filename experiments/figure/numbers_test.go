@@ -72,7 +72,7 @@ func TestScales(t *testing.T) {
 	require.False(t, math.IsInf(float64(log.at(math.Inf(1))), 0))
 }
 
-// Wrapped text keeps its words, and numbers their units.
+// Wrapping keeps words whole, and keeps numbers with their units.
 func TestWrap(t *testing.T) {
 	s := typeface(smallSize)
 	require.Equal(t, []string{"one two", "three"}, wrap(s, "one two three", s.Width("one two thr")))
@@ -94,7 +94,7 @@ func TestDistributions(t *testing.T) {
 	require.InDelta(t, 1.358/math.Sqrt(1000), halfBand(1000), 2e-5)
 }
 
-// The band holds the whole distribution in 95 of 100 samples at least.
+// The band contains the whole distribution function in at least 95 of 100 samples.
 func TestBandHolds(t *testing.T) {
 	missed := 0
 	const samples, n = 1000, 50
@@ -125,7 +125,7 @@ func TestHistogramShares(t *testing.T) {
 	require.InDelta(t, 1, sum, 1e-12)
 }
 
-// Quartiles and the density agree with gonum's, and the density is one.
+// The quartiles and the density agree with gonum's, and the density integrates to one.
 func TestSummaries(t *testing.T) {
 	values := sample(3, 300, normal(10, 2))
 	v := sorted(values)
@@ -159,7 +159,8 @@ func TestAlt(t *testing.T) {
 	require.Contains(t, groupedBars().Alt(), "full jitter: 20 330, 50 1320, 100 2970")
 }
 
-// A range that is none but for the arithmetic is one number: it has an axis around it, and ticks that end.
+// A range whose width is only rounding error counts as a single number. It gets an axis around that number, with
+// finitely many ticks.
 func TestRangesOfOneNumber(t *testing.T) {
 	for _, log := range []bool{false, true} {
 		s := newScale(Axis{Log: log}, span{14.7, math.Nextafter(14.7, 15), true}, 0)

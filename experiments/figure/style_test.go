@@ -16,8 +16,8 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// Any two series differ in glyph, in dashes, in the dashes of their closed forms and in hatching: each alone tells them
-// apart without colour.
+// Any two series differ in glyph, dashes, closed-form dashes and hatching. Each of these alone distinguishes them
+// without color.
 func TestSeriesAreToldApartWithoutColour(t *testing.T) {
 	for i := range mostSeries {
 		a := seriesStyle(i)
@@ -32,8 +32,8 @@ func TestSeriesAreToldApartWithoutColour(t *testing.T) {
 	}
 }
 
-// simulated is a colour as it is seen without the cones for long, middle or short wavelengths (Viénot, Brettel and Mollon
-// 1999 for the first two), or in grey, in linear RGB.
+// simulated returns, in linear RGB, how a color looks in gray or without the cones for long, medium or short
+// wavelengths (Viénot, Brettel and Mollon 1999 for long and medium).
 func simulated(c color.RGBA, how string) [3]float64 {
 	lin := [3]float64{luminance(color.RGBA{R: c.R}) / 0.2126, luminance(color.RGBA{G: c.G}) / 0.7152, luminance(color.RGBA{B: c.B}) / 0.0722}
 	switch how {
@@ -47,7 +47,7 @@ func simulated(c color.RGBA, how string) [3]float64 {
 	return lin
 }
 
-// lab are the coordinates of a linear RGB colour in CIELAB, of illuminant D65.
+// lab converts a linear RGB color to CIELAB, with illuminant D65.
 func lab(c [3]float64) [3]float64 {
 	f := func(v float64) float64 {
 		if v > 216./24389 {
@@ -61,8 +61,8 @@ func lab(c [3]float64) [3]float64 {
 	return [3]float64{116*y - 16, 500 * (x - y), 200 * (y - z)}
 }
 
-// Any two colours of series differ for those who see red or green otherwise, by several times the 2.3 of CIELAB that are
-// just seen (Mahy, Van Eycken and Oosterlinck 1994).
+// For people with red-green color blindness, any two series colors differ by several times the just-noticeable
+// difference of 2.3 in CIELAB (Mahy, Van Eycken and Oosterlinck 1994).
 func TestColoursAreToldApartWithoutRedOrGreen(t *testing.T) {
 	for _, how := range []string{"", "protan", "deutan"} {
 		for i := range mostSeries - 1 {
@@ -78,7 +78,7 @@ func TestColoursAreToldApartWithoutRedOrGreen(t *testing.T) {
 	}
 }
 
-// Text has a contrast of 4.5 to 1 at least, lines of 2 to 1.
+// Text has a contrast ratio of at least 4.5 to 1, and lines at least 2 to 1.
 func TestContrast(t *testing.T) {
 	white := color.RGBA{0xff, 0xff, 0xff, 0xff}
 	require.InDelta(t, 21, contrast(color.RGBA{A: 0xff}, white), 1e-9)
@@ -95,7 +95,7 @@ func TestContrast(t *testing.T) {
 
 var typeSize = regexp.MustCompile(`font-size:([0-9.]+)px`)
 
-// Reduced to a column of 8.5 cm, no type is smaller than 6 pt, but in fields of a heat map that are too narrow.
+// When a figure is scaled to an 8.5 cm column, no text is smaller than 6 pt, except in narrow heat map cells.
 func TestTypeIsLegibleInAColumn(t *testing.T) {
 	require.GreaterOrEqual(t, float64(smallSize*(8.5*vg.Centimeter)/width), 6.)
 	for _, g := range gallery() {
@@ -111,7 +111,7 @@ func TestTypeIsLegibleInAColumn(t *testing.T) {
 	}
 }
 
-// Everything is within the figure: no text begins or ends outside.
+// No text begins or ends outside the figure.
 func TestNothingIsCutOff(t *testing.T) {
 	for _, g := range gallery() {
 		l, err := lay(g.figure)
@@ -125,14 +125,14 @@ func TestNothingIsCutOff(t *testing.T) {
 			require.GreaterOrEqual(t, c.left, margin-0.001, g.name)
 			require.LessOrEqual(t, c.left+c.labels+c.wide, width, g.name)
 			require.LessOrEqual(t, c.top+c.head+c.data+c.foot, l.height-margin+0.001, g.name)
-			// The legend ends above the first panel: it never stands on data.
+			// The legend ends above the first panel, so it never covers data.
 			legend := margin + vg.Length(len(l.title))*leading(bold(titleSize)) + 2 + l.legend.height()
 			require.GreaterOrEqual(t, c.top, legend, "%s %d", g.name, i)
 		}
 	}
 }
 
-// An SVG is well-formed, and says what it shows.
+// An SVG is well formed, and includes a description of what it shows.
 func TestSVGIsWellFormed(t *testing.T) {
 	f := attempts()
 	f.Title, f.Caption = `less < more & "quoted"`, "a caption <b>"
@@ -154,7 +154,7 @@ func TestSVGIsWellFormed(t *testing.T) {
 	require.True(t, strings.Contains(string(svg), `role="img"`))
 }
 
-// A PNG is 14 cm wide at 144 dots an inch, and has the same bytes twice.
+// A PNG is 14 cm wide at 144 dpi, and rendering it twice gives the same bytes.
 func TestPNG(t *testing.T) {
 	for _, name := range []string{"points", "timeline"} {
 		for _, g := range gallery() {
@@ -173,7 +173,7 @@ func TestPNG(t *testing.T) {
 	}
 }
 
-// Every text of an SVG says how long it is, so that it fits in any typeface.
+// Every text in an SVG specifies its length, so that it fits in any font.
 func TestTextsFit(t *testing.T) {
 	svg, err := manyLines().SVG()
 	require.NoError(t, err)

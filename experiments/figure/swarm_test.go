@@ -12,7 +12,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// value is a number that figures are seldom tried with.
+// value returns an unusual number that figures are rarely tested with.
 func value(r *rand.Rand) float64 {
 	odd := []float64{0, 1, -1, math.NaN(), math.Inf(1), 1e-300, 1e300, 5e-324, math.MaxFloat64, 0.5}
 	if r.IntN(8) == 0 {
@@ -28,7 +28,7 @@ func values(r *rand.Rand) (list []float64) {
 	return list
 }
 
-// layer is any layer with any data.
+// layer returns a random layer with random data.
 func layer(r *rand.Rand) Layer {
 	var estimates []Estimate
 	var points []XY
@@ -62,10 +62,10 @@ func axis(r *rand.Rand) Axis {
 	return a
 }
 
-// texts are texts, in which NaN may stand.
+// texts matches the text elements of an SVG, which may legitimately contain NaN.
 var texts = regexp.MustCompile(`(?s)<(desc|text|title)[^>]*>.*?</(desc|text|title)>`)
 
-// Whatever it is given, a figure is drawn or says what is wrong, the same each time.
+// For any input, a figure either renders or returns an error, and the result is the same each time.
 func TestAnyFigure(t *testing.T) {
 	long.Only(t, "3,000 figures")
 	drawn := 0

@@ -7,7 +7,7 @@ import (
 	_ "lightcone/experiments/formula"
 )
 
-// A program that imports package formula computes the formulas of documents.
+// A program that imports package formula can evaluate the formulas in documents.
 func Example() {
 	attempts := document.Formula{Text: "1/(1-loss)^2"}
 	fmt.Println(attempts.Evaluate(map[string]any{"loss": 0.5}))

@@ -16,7 +16,7 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// The study is expected to take the chain's rounds, as long as it is the chain's model.
+// The study expects the number of rounds that the Markov chain predicts, as long as the chain models the scenario.
 func TestGossipRoundsExpects(t *testing.T) {
 	expect := func(sets ...string) []grid.Expectation {
 		s, err := sweep.New(catalog, "gossip-rounds", sweep.Options{Set: sets})

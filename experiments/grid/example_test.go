@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/grid"
 )
 
-// What is varied makes a grid: the product of the factors, the first the slowest.
+// The grid is the product of the factors, and the first factor varies slowest.
 func Example() {
 	root, problems := document.Parse("vary.yaml", []byte("network.loss: [0, 0.1]\nnodes: {from: 3, to: 7, step: 2}\n"))
 	var vary grid.Vary

@@ -12,15 +12,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/chart"
-	_ "lightcone/experiments/figure" // draws
+	_ "lightcone/experiments/figure" // enables drawing
 	"lightcone/experiments/runs"
 	"lightcone/experiments/schematest"
 )
 
 var plotsTo = flag.String("experiments.plots", "", "write the plots of the tests as PNG to this directory, to be looked at")
 
-// plotted is a sweep of three factors and two measures over 40 seeds. The latency is 0.01 s times the loss' level plus 1,
-// twice that under the second policy, with noise of a tenth; answered is 0 for one seed in four.
+// plotted returns a sweep of three factors and two metrics over 40 seeds. The latency is 0.01 s times (the loss level +
+// 1), doubled under the second policy, with 10 % noise. The metric answered is 0 for one seed in four.
 func plotted() *runs.Table {
 	level := func(label string, v float64) runs.Level { return runs.Level{Label: label, Value: v} }
 	t := &runs.Table{
@@ -51,7 +51,7 @@ func plotted() *runs.Table {
 	return t
 }
 
-// drawPlot draws a declaration, and its files where they are wanted.
+// drawPlot draws a plot from its declaration, and writes its files if requested.
 func drawPlot(t *testing.T, p PlotSpec, tab *runs.Table, expected ...Expectation) *chart.Figure {
 	f, err := p.Figure(tab, expected)
 	require.NoError(t, err)
@@ -81,7 +81,7 @@ func TestPlot(t *testing.T) {
 		for i, e := range line.Data {
 			require.InDelta(t, []float64{0.1, 0.2, 0.3}[i], e.X, 1e-12)
 			require.InDelta(t, 20*float64(i+1), e.Y, 4*2*float64(i+1)/math.Sqrt(40))
-			require.InDelta(t, 2.023*2*float64(i+1)/math.Sqrt(40), (e.High-e.Low)/2, 0.4*float64(i+1)) // Student's t of 39
+			require.InDelta(t, 2.023*2*float64(i+1)/math.Sqrt(40), (e.High-e.Low)/2, 0.4*float64(i+1)) // Student's t with 39 degrees of freedom
 		}
 	})
 	t.Run("expected", func(t *testing.T) {
@@ -113,7 +113,7 @@ func TestPlot(t *testing.T) {
 		require.Equal(t, "share of runs with answered", f.Y.Label)
 		bars := f.Layers[0].(chart.Bars)
 		require.Equal(t, 0.75, bars.Data[0].Y)
-		require.InDelta(t, 0.588, bars.Data[0].Low, 0.001) // Clopper and Pearson's of 30 of 40
+		require.InDelta(t, 0.588, bars.Data[0].Low, 0.001) // the Clopper-Pearson interval for 30 out of 40
 		require.InDelta(t, 0.873, bars.Data[0].High, 0.001)
 	})
 	t.Run("heat", func(t *testing.T) {
@@ -147,7 +147,7 @@ func TestPlot(t *testing.T) {
 		some := plotted()
 		for i := range some.Rows {
 			if some.Rows[i].Point < 6 {
-				some.Rows[i].Values[1] = 0 // nobody is answered at the lowest loss
+				some.Rows[i].Values[1] = 0 // no responses at the lowest loss rate
 			}
 		}
 		f := drawPlot(t, PlotSpec{X: "loss", Y: "answered", Kind: "points", Log: "y", Where: LevelSet{{"policy", "none"}, {"retry", "1s"}}}, some)
@@ -156,7 +156,7 @@ func TestPlot(t *testing.T) {
 	})
 }
 
-// What a declaration gets wrong is said, before the runs too.
+// Errors in a plot declaration are reported, even before the runs.
 func TestPlotRefuses(t *testing.T) {
 	tab := plotted()
 	for name, c := range map[string]struct {
@@ -209,7 +209,7 @@ func TestGeometric(t *testing.T) {
 	require.False(t, geometric(levels(100, 10, 1)))
 }
 
-// What seeds and levels are checked with are schemas.
+// The schemas for seeds and levels are valid JSON Schemas.
 func TestSchemas(t *testing.T) {
 	require.NoError(t, schematest.Prove(seedsSchema(), rangeSchema(), casesSchema()))
 }

@@ -20,7 +20,7 @@ import (
 type BugHunt struct {
 	Catalog  *scenario.Catalog // the protocols, and the studies in which to hunt
 	Protocol string            // the protocol to hunt in; "" means all
-	Scenario string            // the scenario for its protocol's bugs that name none; if "", those bugs are not hunted
+	Scenario string            // the scenario for bugs of its protocol that do not name their own; if "", such bugs are not hunted
 	Tries    int               // the number of seeds to try for each bug
 	Runs     int               // the number of seeds to run without a bug, for each set of settings
 	Workers  int               // the number of concurrent runs; 0 means one per core

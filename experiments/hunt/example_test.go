@@ -12,7 +12,8 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// A scenario is run seed after seed until it fails; then the faults are deleted that the failure does not need.
+// This example runs a scenario with one seed after another until it fails, and then removes the faults that the failure
+// does not need.
 func Example() {
 	s, err := experiments.Catalog().Read("rounds.yaml", []byte(`
 protocol: pingpong

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/shrink"
 )
 
-// cutOff plays rounds that a crash or a partition at the wrong time keeps from being over in time.
+// cutOff is a scenario whose rounds miss their deadline if a crash or a partition comes at the wrong time.
 const cutOff = `protocol: pingpong
 nodes: 2
 duration: 1s
@@ -25,7 +25,7 @@ faults:
 - {kind: partition, up: exponential(mean=2s), down: exponential(mean=500ms)}
 `
 
-// A hunt counts what the runs come to one by one, whatever the number of workers.
+// A hunt's counts match those of running the seeds one by one, for any number of workers.
 func TestHuntCountsRuns(t *testing.T) {
 	s := scenariotest.ScenarioOf(t, cutOff)
 	var want []uint64 // seeds that fail
@@ -88,7 +88,7 @@ func TestHuntReportsAndStops(t *testing.T) {
 	require.Equal(t, sim.Pass, deaf.Verdict())
 }
 
-// What is left of a failing run fails by the same check, and none of its faults can be spared.
+// A minimized run fails the same check, and needs every one of its remaining faults.
 func TestShrink(t *testing.T) {
 	s := scenariotest.ScenarioOf(t, cutOff)
 	found, err := (&Hunt{Scenario: s, First: 1, Last: 40, KeepGoing: true}).Run()
@@ -127,7 +127,7 @@ func TestShrink(t *testing.T) {
 	}
 }
 
-// There is nothing to shrink in a run that passes, nor of a check that there is not.
+// Shrink rejects a passing run and an unknown check.
 func TestShrinkWantsAFailure(t *testing.T) {
 	s, err := scenariotest.Protocols.Read("a.yaml", []byte(cutOff))
 	require.NoError(t, err)
@@ -150,7 +150,7 @@ func TestOutages(t *testing.T) {
 	require.Equal(t, [][]int{{0, 4}, {1, 3}, {2, 6}, {5}}, shrink.Outages(p.Faults))
 }
 
-// A run and a hunt say when nothing was put to the test.
+// A run and a hunt add a note if they tested nothing.
 func TestNotes(t *testing.T) {
 	const text = "protocol: kv\nnodes: 1\nduration: 9s\nclients: {count: 1, timeout: 300ms, workload: {loop: open, rate: 10/s}}\n"
 	o := scenariotest.Executed(t, scenariotest.Planned(t, text, "faults=[{kind: crash, node: 0, at: 0s}]"))
@@ -178,7 +178,7 @@ func TestNotes(t *testing.T) {
 	}
 }
 
-// Hunts and sweeps make the reservations that a run makes, and say how often.
+// Hunts and sweeps report the same caveats as a single run, with their frequency.
 func TestReservationsOfManyRuns(t *testing.T) {
 	const text = `protocol: kv
 nodes: 2
@@ -197,7 +197,7 @@ faults:
 	require.Contains(t, want[1], "pause at the same instant")
 }
 
-// A property that ends the run is not asked of runs that are given no time for it.
+// The until property is not required of runs that are too short for it.
 func TestUntilIsNoAlarmInRoughRuns(t *testing.T) {
 	const game = "{protocol: pingpong, nodes: 2, duration: 1s, params: {rounds: 30}, network: {latency: 10ms}, until: all rounds are played}"
 	found, err := (&Hunt{Scenario: scenariotest.ScenarioOf(t, game), First: 1, Last: 40, Swarm: true}).Run()

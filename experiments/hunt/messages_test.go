@@ -14,7 +14,7 @@ import (
 	"lightcone/sim"
 )
 
-// custom returns a scenario of a protocol whose processes are made by start, and whose invariant is that none of them is broken.
+// custom returns a scenario whose processes are created by start. Its invariant is that no process is broken.
 func custom(t *testing.T, start func() sim.Process, rest string) *scenario.Scenario {
 	t.Helper()
 	build := func(_ struct{}, nodes int) (declare.Instance, error) {
@@ -49,8 +49,8 @@ type (
 	Chatter   struct{}
 )
 
-// viewer is node 0, which sends a message every millisecond, and node 1, which breaks if its view goes backwards. Messages 9
-// and 12 start views, and the order of the others does not matter.
+// viewer is a two-node process. Node 0 sends a message every millisecond, and node 1 breaks if its view goes backward.
+// Messages 9 and 12 start views, and the order of the others does not matter.
 type viewer struct {
 	sent, view int
 	broken     bool

@@ -21,7 +21,7 @@ const branches = 20
 // mostBranched is the maximum number of events in a run that is branched, since branching takes several hundred reruns.
 const mostBranched = 100_000
 
-// Odds is the estimated probability of the failure as seen from one moment of the run.
+// Odds is the estimated probability of the failure, given the run up to a certain moment.
 type Odds struct {
 	Seconds  float64 `json:"seconds"`
 	Failed   int     `json:"failed"`   // reruns in which the same check failed within the same duration

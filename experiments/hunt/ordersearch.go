@@ -11,9 +11,9 @@ import (
 
 // Limits on the search for the overtakings that a failure depends on.
 const (
-	mostOvertakings = 3  // in a summary
+	mostOvertakings = 3  // the maximum number in a summary
 	mostSuspects    = 30 // late messages that are tested, from the failure backwards
-	mostBranchings  = 8  // of these, how many are also tested in branches
+	mostBranchings  = 8  // the suspects that are also tested in branched runs
 	orderBranches   = 8  // runs on each side of such a test
 	lookBack        = 64 // deliveries to a node that a message is compared with
 )

@@ -14,8 +14,8 @@ import (
 // CheckDeterminism is the name of the check that fails when two runs of one seed differ. Its verdict is sim.Nondeterminism.
 const CheckDeterminism = "determinism"
 
-// repeat compares reruns of a plan with its outcome. It returns a *rerun.Mismatch if one differs. If check is not empty, it
-// compares the verdict of that check only.
+// repeat compares reruns of a plan with its outcome. It returns a *rerun.Mismatch if a rerun differs. If check is not
+// empty, it compares only that check's verdict.
 func repeat(o *scenario.Outcome, check string, x scenario.Execution, log *rerun.Log, times int) error {
 	return rerun.Check(runOf(o, check), log, times, func(observer sim.Observer) (rerun.Run, error) {
 		p, err := o.Plan.Again()
@@ -33,7 +33,7 @@ func repeat(o *scenario.Outcome, check string, x scenario.Execution, log *rerun.
 	})
 }
 
-// runOf returns what reruns must reproduce.
+// runOf returns the results that reruns must reproduce.
 func runOf(o *scenario.Outcome, check string) rerun.Run {
 	verdicts := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return check != "" && v.Name != check })
 	r := rerun.Run{Result: o.Result}

@@ -19,7 +19,7 @@ type search struct {
 	spent   int // the same runs, weighted by cost
 	most    int
 	events  uint64 // the event limit for one run
-	luck    int    // tries per change: first as it is, then with new random choices from where it begins
+	luck    int    // attempts per change: the first keeps the random choices, and the rest reseed from the change on
 	taken   int    // changes accepted
 	err     error
 }

@@ -48,7 +48,7 @@ func (h Shrinker) Shrink(d *Hunted) (*Shrunk, error) {
 	return shrunk, nameMessages(shrunk, h.Execution)
 }
 
-// confirm repeats a failing run often enough to rely on it.
+// confirm repeats a failing run enough times to establish that it is repeatable.
 func (h Shrinker) confirm(o *scenario.Outcome, check string) error {
 	return repeat(o, check, h.Execution, nil, rerun.Confirm(o.Result.Events))
 }

@@ -18,11 +18,11 @@ import (
 	"lightcone/sim/check"
 )
 
-// toy is a process whose failures are known without running it. Node 0 acts every 10 ms, in one of these games:
+// toy is a process whose failures are known in advance. Node 0 acts every 10 ms, in one of these games:
 //
-//   - ladder: it climbs a rung with probability 1/6, or stays where it is for good; the eighth rung is the failure;
-//   - fuse: at 50 ms it is doomed with probability 1/100, which shows at 100 ms;
-//   - pair: it sends node 1 a number; the failure is that node 1 has been restarted, and hears one number twice.
+//   - ladder: it climbs a rung with probability 1/6, or else stops for good; reaching the eighth rung is the failure;
+//   - fuse: at 50 ms it becomes doomed with probability 1/100, and the failure shows at 100 ms;
+//   - pair: it sends node 1 a number; the failure is that node 1 has restarted and receives the same number twice.
 type toy struct {
 	game           string
 	ticks, rung    int
@@ -90,7 +90,7 @@ func hunted(t *testing.T, h Hunt) *Hunted {
 	return d
 }
 
-// One run in 6^8, 1.7 million, climbs the ladder by chance.
+// Only one run in 6^8, or 1.7 million, climbs the ladder by chance.
 func TestLearningFindsWhatChanceDoesNot(t *testing.T) {
 	s := toyScenario(t, "ladder", "nodes: 1\nduration: 2s")
 	learnt := hunted(t, Hunt{Scenario: s, Last: 3000, Swarm: true})

@@ -55,7 +55,7 @@ type Size struct {
 // Lines returns the length of the failure summary: one line for each fault and each message fault.
 func (s Size) Lines() int { return s.Faults + s.Mishaps }
 
-// messageFault is what the network did to one message.
+// messageFault is a fault that the network applied to one message.
 type messageFault struct {
 	name   sim.MessageName
 	at     sim.Time
@@ -123,7 +123,7 @@ func (s *Shrunk) Settings() []string {
 	return s.rest.settings
 }
 
-// Lines returns what goes wrong in the run, in order of time: a line for each fault with its repair, for each message fault, and
+// Lines returns the faults of the run in time order: a line for each fault with its repair, for each message fault, and
 // for each reordering of messages that the failure depends on. If there are many message faults, it lists only the last
 // few in the causal past.
 func (s *Shrunk) Lines() []string {

@@ -74,7 +74,7 @@ func (s *search) earlier() {
 	if s.best.Pinned() {
 		return
 	}
-	for i := 0; i < len(s.best.Faults) && (i == 0 || !s.best.Rigid()); i++ { // moving the first moves all, and keeps their distances
+	for i := 0; i < len(s.best.Faults) && (i == 0 || !s.best.Rigid()); i++ { // moving the first entry moves them all, and keeps the gaps between them
 		for i < len(s.best.Faults) && s.tryEach(s.advancing(i)...) {
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"lightcone/protocols/kv"
 )
 
-// listening is a test that takes down its errors.
+// listening is a fake test that records its errors.
 type listening struct {
 	testing.TB
 	errors string

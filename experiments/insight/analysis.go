@@ -62,8 +62,8 @@ func (r *run) inMoments() (moments []period) {
 	return append(moments, r.sum(r.Periods[first:]))
 }
 
-// exceeds reports whether k out of n exceeds the baseline share, usual, by five percentage points plus three standard
-// deviations.
+// exceeds reports whether the share k/n exceeds the baseline share (usual) by five percentage points plus three
+// standard deviations.
 func exceeds(k, n int, usual float64) bool {
 	mean := float64(usual * float64(n))
 	return float64(k) > mean+float64(n)/20+float64(3*math.Sqrt(mean*max(0, 1-usual)))

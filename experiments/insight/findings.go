@@ -160,7 +160,7 @@ func (r *run) slowest() string {
 	}
 	for _, p := range r.Slowest {
 		for _, l := range p.Legs {
-			if !struck[l.Service] { // with no fault at the service, it is chance which instance was slowest
+			if !struck[l.Service] { // without a fault at the service, the slowest instance is arbitrary
 				names[l.Service] = r.name(l.Service)
 			}
 			where := spent(l.Doing, names[l.Service])

@@ -45,7 +45,7 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 	}
 }
 
-// A request every 10 ms, for a server that takes 4 ms.
+// A request arrives every 10 ms at a server that takes 4 ms.
 func ExampleFindings() {
 	tr := system(constant(10*ms), services.Service{Name: "db", Time: constant(4 * ms)})
 	for _, sentence := range insight.Findings(tr.run()) {

@@ -21,7 +21,7 @@ var (
 	seeds     = flag.Uint64("seeds", 100, "by how many seeds intervals are judged")
 )
 
-// One request comes each millisecond. A run without an interval counts as one whose interval misses.
+// One request arrives per millisecond. A run without a confidence interval counts as a miss.
 func TestIntervalsCoverTheClosedForms(t *testing.T) {
 	if long.Brief() {
 		t.Skip("four million requests")
@@ -35,7 +35,7 @@ func TestIntervalsCoverTheClosedForms(t *testing.T) {
 	}{
 		"MM1": {services.Service{Time: exponential(6 * ms / 10)}, map[string]float64{wait: one.Wait(), tail: one.Quantile(0.99)}},
 		"MMc": {services.Service{Time: exponential(28 * ms / 10), Workers: 4}, map[string]float64{wait: four.Wait(), tail: four.Quantile(0.99)}},
-		"MM1K": {services.Service{Time: exponential(9 * ms / 10), Queue: services.Queue{Limit: new(5)}}, // refusals take no time
+		"MM1K": {services.Service{Time: exponential(9 * ms / 10), Queue: services.Queue{Limit: new(5)}}, // rejections take no time
 			map[string]float64{wait: bounded.Wait(), loss: bounded.Loss(), tail: bounded.Quantile(1 - 0.01/(1-bounded.Loss()))}},
 		"MG1": {services.Service{Time: dist.Erlang{Mean: 0.6e6, Stages: 3}}, map[string]float64{wait: general.Wait(), tail: general.Quantile(0.99)}},
 	} {
@@ -71,7 +71,7 @@ func TestOnlyAStationaryRunHasIntervals(t *testing.T) {
 	}
 }
 
-// Near saturation, ten thousand requests hold too few independent observations, which every metric of the queue says.
+// Near saturation, ten thousand requests contain too few independent observations, and every queue metric reports that.
 func TestAShortRunNearSaturationHasNoIntervals(t *testing.T) {
 	tr := system(exponential(ms), services.Service{Name: "q", Time: exponential(9 * ms / 10)})
 	tr.until, tr.quick = 10*second, true

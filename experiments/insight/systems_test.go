@@ -17,7 +17,7 @@ import (
 
 const ms, second = time.Millisecond, time.Second
 
-// open is users who ask at gaps of a law, whatever becomes of their operations.
+// open returns open-loop users, whose gaps between requests follow a distribution regardless of the responses.
 type open struct{ gaps services.Law }
 
 func (o open) Next(_ uint64, r *sim.Rand) (services.Ask, bool) {
@@ -42,7 +42,7 @@ func system(gaps services.Law, list ...services.Service) trial {
 	return trial{System: services.System{Services: list, Users: services.Users{Asks: []services.Workload{open{gaps}}}}, until: 40 * second, seed: 1}
 }
 
-// with has a fault from 10 s on, which ends at 15 s if there is a second action.
+// with adds a fault that starts at 10 s and, if a second action is given, ends at 15 s.
 func (tr trial) with(actions ...sim.Action) trial {
 	tr.faults = nil
 	for i, a := range actions {
@@ -86,7 +86,7 @@ func named(t *testing.T, list []result.Measure, name string) result.Measure {
 	return list[i]
 }
 
-// tiers has a database, node 2, that is half used.
+// tiers is a system whose database, node 2, is 50 % utilized.
 func tiers() trial {
 	tr := system(exponential(10*ms),
 		services.Service{Name: "web", Workers: 32, Time: exponential(2 * ms), Calls: calls(to("app"))},
@@ -96,7 +96,7 @@ func tiers() trial {
 	return tr
 }
 
-// storm has 100 operations a second, of up to three attempts, for a server that can do 200.
+// storm sends 100 operations per second, with up to three attempts each, to a server that can handle 200.
 func storm() trial {
 	tr := system(constant(10*ms), services.Service{Name: "db", Time: constant(5 * ms)})
 	tr.Users.Call = services.Call{Timeout: 200 * ms, Retry: kv.Fixed{Wait: 50 * ms, Attempts: 3}}
@@ -115,7 +115,7 @@ func guarded() trial {
 	return tr
 }
 
-// burst has 300 messages a second for 5 s, and else 100, for a worker that can do 200.
+// burst sends 300 messages per second for 5 s, and 100 otherwise, to a worker that can handle 200.
 func burst() trial {
 	tr := system(constant(10*ms), services.Service{Name: "inbox", Messages: &services.Messages{}, Calls: calls(to("worker"))},
 		services.Service{Name: "worker", Time: constant(5 * ms)})
@@ -134,7 +134,7 @@ func circles() trial {
 	return tr
 }
 
-// twenty is a tree, in which each calls so many, and of which every other leaf calls the last.
+// twenty is a tree of services with the given fan-out, in which every other leaf calls the last service.
 func twenty(fan int) trial {
 	tr := system(exponential(50 * ms))
 	for i := range 20 {

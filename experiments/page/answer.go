@@ -30,7 +30,7 @@ func (e Engine) Answer(question []byte) []byte {
 		if problems, ok := errors.AsType[document.Problems](err); ok && strings.HasSuffix(problems[0].File, ".yaml") {
 			r.Line = problems[0].Line
 		}
-		text, _ = json.Marshal(r) // a string and a number cannot fail
+		text, _ = json.Marshal(r) // marshaling a string and a number cannot fail
 	}
 	return text
 }

@@ -83,7 +83,7 @@ func (e Engine) openRepro(f File) (*Opened, error) {
 	for _, m := range r.Drop {
 		r.Set = append(r.Set, fmt.Sprintf("network.drop[]=%q", m))
 	}
-	if len(r.Set) > 0 { // written into the text, they survive later edits
+	if len(r.Set) > 0 { // overrides survive later edits if they are written into the text
 		r.Source, err = document.Rewritten(r.Scenario+".yaml", r.Source, r.Set)
 	}
 	return &Opened{Question{Name: r.Scenario, Source: r.Source, Files: r.Files, Seed: r.Seed}, r.Version, r.Digest}, err

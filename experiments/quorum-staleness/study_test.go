@@ -19,12 +19,13 @@ func TestServedShare(t *testing.T) {
 	require.InDelta(t, 0.9, servedShare(3, 1, 0.9), 1e-15, "the asked server is up")
 	require.InDelta(t, 0.9*0.99, servedShare(3, 2, 0.9), 1e-15, "and one of two others")
 	require.InDelta(t, 0.729, servedShare(3, 3, 0.9), 1e-15)
-	// Over all servers, asked or not, it is less than that a quorum is up, by the asked one's being down.
+	// The contacted server may itself be down, so the share served is less than the probability that a quorum is up.
 	read, _ := quorum.Availability(quorum.Threshold{N: 3, R: 2, W: 2}, 0.9)
 	require.Greater(t, read, servedShare(3, 2, 0.9))
 }
 
-// The study's expectation is no echo of the run: a store that reads one replica less than it says disagrees with it.
+// The study's expectation is independent of the run. A store that reads one replica fewer than it claims disagrees with
+// it.
 func TestStalenessStudyCanFail(t *testing.T) {
 	s, err := scenariotest.Protocols.Read("quorum-staleness", study.Scenario())
 	require.NoError(t, err)

@@ -18,8 +18,8 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// A leader that counts too few commits sooner than the closed form has it; the bug is planted behind the study's back,
-// which refuses it.
+// A leader whose quorum is too small commits sooner than the closed form predicts. The bug is planted without the
+// study's knowledge, because the study would reject it.
 func TestRaftCostNoticesAQuorumTooSmall(t *testing.T) {
 	for bug, want := range map[string]result.Agreement{"": result.Agrees, "quorum-off-by-one": result.Differs} {
 		s, _, err := catalog.Open("raft-cost", "clients.workload.operations=150", "params.bug="+document.Quoted(bug))

@@ -20,8 +20,7 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// firstElection runs a world until there is a leader, by stepping through it and looking: when that is, in milliseconds,
-// and in which term.
+// firstElection steps through a simulation until there is a leader, and returns the time in milliseconds and the term.
 func firstElection(s *scenario.Scenario, seed uint64) (at float64, term consensus.Term, err error) {
 	p, err := s.Plan(seed)
 	if err != nil {
@@ -45,7 +44,7 @@ func firstElection(s *scenario.Scenario, seed uint64) (at float64, term consensu
 	return 0, 0, fmt.Errorf("there is no leader at %v with seed %d, want a longer duration", w.Now(), seed)
 }
 
-// What a sweep measures of an election is what one finds by stepping through it.
+// A sweep measures the same election as stepping through the simulation does.
 func TestElectionsAsSteppedThrough(t *testing.T) {
 	s, study, err := catalog.Open("raft-elections", "params.election-max=360ms")
 	require.NoError(t, err)
@@ -66,14 +65,14 @@ func TestElectionsAsSteppedThrough(t *testing.T) {
 	require.Less(t, split, 20)
 }
 
-// The expectation of a point is no echo of the runs: with other clocks or delays in the model it is another.
+// A point's expectation is independent of the runs. It changes if the model gets different clocks or delays.
 func TestElectionModelCanFail(t *testing.T) {
 	m := consensus.FirstElection{Servers: 5, Up: 5, Min: 300, Max: 360, Fast: 30, Slow: 40}
 	drifting, late := m, m
 	drifting.Drift, late.Slow = 0.1, 50
 	as := func(m consensus.FirstElection) []grid.Expectation { return expectedOf(m, 0, 20_000) }
 	for _, other := range [][]grid.Expectation{as(drifting), as(late)} {
-		for i, e := range as(m)[:3] { // the fastest of clocks that are all the same wins as often
+		for i, e := range as(m)[:3] { // skip the fastest clock's share of wins, which is the same if all clocks are equal
 			require.Greater(t, math.Abs(e.Expected-other[i].Expected), 4*math.Hypot(e.Error, other[i].Error), e.Measure+" "+e.Statistic)
 		}
 	}
@@ -81,7 +80,7 @@ func TestElectionModelCanFail(t *testing.T) {
 
 const electing = "nodes: 5\nduration: 1m\nnetwork: {latency: \"uniform(30ms, 40ms)\"}\nuntil: a leader is elected\n"
 
-// A run ends when there is a leader, at the time at which one finds it by stepping through the world and looking.
+// A run ends when a leader is elected, at the same time that stepping through the simulation finds.
 func TestUntilALeaderIsElected(t *testing.T) {
 	for _, protocol := range []string{"raft", "etcdraft"} {
 		s, err := catalog.Read("a.yaml", []byte("protocol: "+protocol+"\n"+electing))

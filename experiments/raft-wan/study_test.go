@@ -10,8 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// The bound of raft-wan by hand: one server alone answers its neighbour within one round trip; with three a majority is
-// the nearest of the others away.
+// The lower bound for raft-wan, worked by hand. A single server responds to a nearby client in one round trip. With
+// three servers, reaching a majority adds a round trip to the nearest other server.
 func TestFastestAnswers(t *testing.T) {
 	s := scenariotest.ScenarioOf(t, `protocol: raft
 regions: [us-east-1, us-east-2, eu-west-1]

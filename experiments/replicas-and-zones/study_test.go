@@ -10,8 +10,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// The counts over zones are the published values for a zone down for 1e-3 and a node for 1e-2 of the time, E4 of the
-// vectors of models/reliability.
+// The enumeration matches the published values for a zone unavailability of 1e-3 and a node unavailability of 1e-2
+// (test vector E4 in models/reliability).
 func TestPlacedExactly(t *testing.T) {
 	for _, c := range []struct {
 		zones []int
@@ -21,7 +21,7 @@ func TestPlacedExactly(t *testing.T) {
 	}
 }
 
-// Without zones that fail, spreading is worth nothing.
+// If zones never fail, spreading the replicas gains nothing.
 func TestPlacementMattersForTheZones(t *testing.T) {
 	for _, zones := range placements {
 		n := 0
@@ -32,7 +32,7 @@ func TestPlacementMattersForTheZones(t *testing.T) {
 	}
 }
 
-// A diagram that says something else than the world does is found out: nodes in a zone that does not fail.
+// A diagram that disagrees with the simulation is detected. Here the nodes are in a zone that never fails.
 func TestWaysCanDiffer(t *testing.T) {
 	w := studies.DiagramWays{Name: "3", Text: placementText([]int{3}), Nodes: nodesIn([]int{1, 1, 1})}
 	require.NoError(t, w.Evaluate(1, 2000))

@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/report"
 )
 
-// A document is written as Markdown; the method HTML writes the same as a page.
+// This example writes a document as Markdown. The method HTML writes the same content as a web page.
 func Example() {
 	d := report.Document{Title: "Failover", Lead: "What do clients see?", Sections: []report.Section{
 		{Heading: "Answer", Text: []string{"A pause, and no lost write."}},

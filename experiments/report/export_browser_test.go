@@ -2,7 +2,7 @@
 
 package report
 
-// Documents of the tests.
+// Test documents, exported for the browser tests.
 var (
 	PlainDocument   = document
 	HostileDocument = hostileDocument

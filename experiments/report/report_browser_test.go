@@ -27,7 +27,7 @@ type tab struct {
 	url string
 }
 
-// openPage opens a page. When the test ends, it must have asked for nothing but itself and complained of nothing.
+// openPage opens a page. By the end of the test, the page must have loaded no other resource and logged no error.
 func openPage(t *testing.T, browser context.Context, page []byte) *tab {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "report.html")
@@ -50,7 +50,7 @@ func ask[T any](p *tab, expression string, options ...chromedp.EvaluateOption) T
 	return v
 }
 
-// media has the page think that its reader has set something.
+// media emulates a user's media preference.
 func (p *tab) media(name, value string) {
 	_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: name, Value: value}}})
 	require.NoError(p.t, err)
@@ -71,7 +71,7 @@ func TestBrowser(t *testing.T) {
 	}
 }
 
-// figuresShown wants each picture to have a box, and marks of its own inside it.
+// figuresShown checks that each figure has a bounding box with its own marks inside.
 func figuresShown(t *testing.T, browser context.Context) {
 	p := openPage(t, browser, report.PlainDocument().HTML())
 	boxes := ask[[][3]float64](p, `[...document.querySelectorAll('figure svg')].map(s => {
@@ -85,8 +85,8 @@ func figuresShown(t *testing.T, browser context.Context) {
 	}
 }
 
-// phone wants the page to be no wider than a small phone, all words to be of a size that can be read, and what is wider
-// than the page to scroll by itself.
+// phone checks that the page fits a small phone, that all text is large enough to read, and that wider content scrolls
+// on its own.
 func phone(t *testing.T, browser context.Context) {
 	p := openPage(t, browser, report.PlainDocument().HTML())
 	p.do(chromedp.EmulateViewport(360, 740))
@@ -97,7 +97,7 @@ func phone(t *testing.T, browser context.Context) {
 		"the table, the wide picture and the code")
 }
 
-// dark wants light words on a dark page, and pictures on the white for which they are drawn.
+// dark checks that the page has light text on a dark background, and that figures keep their white background.
 func dark(t *testing.T, browser context.Context) {
 	p := openPage(t, browser, report.PlainDocument().HTML())
 	p.media("prefers-color-scheme", "dark")
@@ -107,7 +107,7 @@ func dark(t *testing.T, browser context.Context) {
 	require.Equal(t, "rgb(34, 34, 34)", ask[string](p, `getComputedStyle(document.querySelector('.plate text')).fill`))
 }
 
-// forcedColours wants words in the reader's colours, and pictures as they are.
+// forcedColours checks that text uses the reader's colors, and that figures are unchanged.
 func forcedColours(t *testing.T, browser context.Context) {
 	p := openPage(t, browser, report.PlainDocument().HTML())
 	p.media("forced-colors", "active")
@@ -115,7 +115,7 @@ func forcedColours(t *testing.T, browser context.Context) {
 	require.Equal(t, ask[string](p, `getComputedStyle(document.querySelector('main')).color`), ask[string](p, `getComputedStyle(document.querySelector('.bad')).color`))
 }
 
-// keyboard goes through the page by the tab key: the skip link first, which leads to the report, then what scrolls.
+// keyboard tabs through the page. The skip link comes first and leads to the report, followed by the scrolling regions.
 func keyboard(t *testing.T, browser context.Context) {
 	p := openPage(t, browser, report.PlainDocument().HTML())
 	var stops []string
@@ -137,7 +137,7 @@ func hostileStays(t *testing.T, browser context.Context) {
 	require.Equal(t, []string{}, ask[[]string](p, `[...document.querySelectorAll('figure svg *')].filter(e => e.namespaceURI !== 'http://www.w3.org/2000/svg').map(e => e.tagName)`))
 }
 
-// stylesApart has two pictures with rules for one class: each keeps its own.
+// stylesApart checks that two figures with style rules for the same class each keep their own rules.
 func stylesApart(t *testing.T, browser context.Context) {
 	picture := func(colour string) report.Figure {
 		return report.Figure{Name: colour, SVG: []byte(`<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><style>.a{fill:` + colour + `} svg .b, p{fill:blue;color:` + colour + `}</style><rect class="a" width="9" height="9"/></svg>`)}
@@ -148,8 +148,8 @@ func stylesApart(t *testing.T, browser context.Context) {
 	require.Equal(t, "rgb(27, 31, 36)", ask[string](p, `getComputedStyle(document.querySelector('p')).color`))
 }
 
-// TestBrowserAxe has axe-core look for barriers: WCAG 2.2, levels A and AA, and its best practices. LIGHTCONE_AXE names
-// its axe.min.js (npm install axe-core).
+// TestBrowserAxe runs axe-core's accessibility checks for WCAG 2.2, levels A and AA, and its best practices.
+// LIGHTCONE_AXE is the path of axe.min.js (npm install axe-core).
 func TestBrowserAxe(t *testing.T) {
 	file := os.Getenv("LIGHTCONE_AXE")
 	if file == "" {
@@ -171,7 +171,8 @@ func TestBrowserAxe(t *testing.T) {
 				ask[any](p, string(axe)+";0")
 				require.Regexp(t, `^[1-9]\d* passed\n$`, ask[string](p, look, chromedp.EvalAwaitPromise))
 
-				// What it must find: a picture without words, and words as light as their ground.
+				// Plant two problems that axe must find: an image without alternative text, and text as light as its
+				// background.
 				ask[bool](p, `(document.querySelector('svg').removeAttribute('aria-labelledby'), document.querySelector('svg title').remove(), document.querySelector('.lead').style.color = 'var(--line)', true)`)
 				found := ask[string](p, look, chromedp.EvalAwaitPromise)
 				require.Contains(t, found, "svg-img-alt")

@@ -59,7 +59,7 @@ type node struct {
 	text       strings.Builder
 }
 
-// elements returns the elements of a page, by tag. The page is XML but for tags that have no end.
+// elements returns the elements of a page, by tag. The page is valid XML except for void elements.
 func elements(t require.TestingT, page []byte) map[string][]*node {
 	d := xml.NewDecoder(bytes.NewReader(page))
 	d.Strict, d.AutoClose = false, []string{"meta", "link", "img"}
@@ -122,8 +122,8 @@ func TestPicturesAreDescribed(t *testing.T) {
 	require.Equal(t, "latency (ms)", content(elements(t, bare.HTML())["desc"][0]), "without words of its own, those written in it")
 }
 
-// TestIdentifiersAreOfTheirOwn inlines one picture three times: every id is there once, and every reference stays in its
-// own picture.
+// TestIdentifiersAreOfTheirOwn inlines one figure three times. Every id must be unique, and every reference must stay
+// within its own figure.
 func TestIdentifiersAreOfTheirOwn(t *testing.T) {
 	page := document().HTML()
 	seen := map[string]bool{}
@@ -142,7 +142,7 @@ func TestIdentifiersAreOfTheirOwn(t *testing.T) {
 	require.Contains(t, string(page), ".far{fill:#d07}", "a colour is no id")
 }
 
-// hostileDocument has hostile text wherever there is text.
+// hostileDocument returns a document with hostile text in every text field.
 func hostileDocument() *Document {
 	return &Document{Title: hostile, Lead: hostile, Sections: []Section{{
 		Heading: hostile, Text: []string{hostile}, Code: hostile + "\n````\n```",
@@ -238,7 +238,7 @@ func TestNumber(t *testing.T) {
 	require.Empty(t, Range(math.NaN(), 1))
 }
 
-// TestContrast computes WCAG's contrast of every colour of words on every ground that it may stand on.
+// TestContrast computes the WCAG contrast of every text color against every background on which it can appear.
 func TestContrast(t *testing.T) {
 	themes := regexp.MustCompile(`:root\{([^}]*)\}`).FindAllStringSubmatch(style, -1)
 	require.Len(t, themes, 3, "light, dark, print")
@@ -257,7 +257,7 @@ func TestContrast(t *testing.T) {
 	}
 }
 
-// luminance is the relative luminance of a colour (WCAG 2.2).
+// luminance returns the relative luminance of a color (WCAG 2.2).
 func luminance(hex string) float64 {
 	digits := hex[1:]
 	if len(digits) == 3 {

@@ -13,7 +13,8 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// TestBrowserRaftWAN opens the report of a real run: a Raft in five regions, with its figure and its space-time diagram.
+// TestBrowserRaftWAN opens the report of a real run: a Raft cluster in five regions, with its figure and its space-time
+// diagram.
 func TestBrowserRaftWAN(t *testing.T) {
 	s, study, err := experiments.Catalog().Open("raft-wan")
 	require.NoError(t, err)

@@ -29,8 +29,8 @@ func set(words string) map[string]bool {
 // picture is an SVG that has been prepared for inlining next to others.
 type picture struct {
 	inner         string  // the content of the root element, without its title and description
-	class         string  // of the root element
-	viewBox       string  // of the root element
+	class         string  // the class attribute of the root element
+	viewBox       string  // the viewBox attribute of the root element
 	width, height float64 // natural size, in pixels
 	desc          string  // its description, or else the text that it contains
 }

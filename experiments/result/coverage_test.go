@@ -18,7 +18,7 @@ import (
 
 var coverageTrials = flag.Int("trials", 0, "check the coverage of confidence intervals with so many trials, at every load and length")
 
-// coverage counts the intervals that are given, and those that contain the true value.
+// coverage counts the reported confidence intervals, and how many of them contain the true value.
 type coverage struct {
 	given, covered int
 	width          float64
@@ -37,18 +37,18 @@ func (c coverage) String() string {
 	return fmt.Sprintf("%d of %d cover, %.0f %% wide", c.covered, c.given, 100*c.width/float64(max(1, c.given)))
 }
 
-// check wants 93 % of the given intervals to cover, within one standard error of the count. Where hardly any are given, 2 trials in
-// 100 may miss.
+// check requires 93 % of the reported intervals to contain the true value, within one standard error of the count. If
+// very few are reported, 2 trials in 100 may miss.
 func (c coverage) check(t *testing.T, trials int, what string) {
 	misses := 0.07 * float64(c.given)
 	assert.LessOrEqual(t, float64(c.given-c.covered), max(misses+math.Sqrt(0.93*misses), 0.02*float64(trials)), "%s: %v", what, c)
 }
 
-// memory is about how many successive customers of an M/M/1 queue tell as much as one independent customer.
+// memory returns roughly how many successive customers of an M/M/1 queue are worth one independent observation.
 func memory(load float64) float64 { return math.Pow((1+load)/(1-load), 2) }
 
-// The time in an M/M/1 system is exponential. Intervals within a run cover its mean and percentiles, or are not given; long runs
-// have them, and short runs do not.
+// The response time of an M/M/1 queue is exponential. A confidence interval from a single run either covers the mean or
+// percentile, or is omitted. Long runs have intervals, and short runs do not.
 func TestIntervalsWithinARunCover(t *testing.T) {
 	trials, loads, lengths := long.Size(100, 400), []float64{0.6}, []float64{3, 50, 600}
 	if *coverageTrials > 0 {
@@ -83,7 +83,8 @@ func TestIntervalsWithinARunCover(t *testing.T) {
 	}
 }
 
-// Over a sweep, the intervals of the mean and of pooled percentiles cover even if each run is far too short to have its own.
+// Over a sweep, the confidence intervals of the mean and of pooled percentiles have the stated coverage, even if each
+// run is far too short for its own interval.
 func TestIntervalsOverASweepCover(t *testing.T) {
 	trials, loads, lengths, seeds := long.Size(100, 400), []float64{0.6}, []float64{4}, []int{100}
 	if *coverageTrials > 0 {
@@ -122,7 +123,7 @@ func TestIntervalsOverASweepCover(t *testing.T) {
 	}
 }
 
-// sweptQueue is the table of k runs of n customers each, with their mean, median and p99.
+// sweptQueue returns a table of k runs with n customers each, and their mean, median and p99.
 func sweptQueue(r *rand.Rand, k, n int, load float64) *runs.Table {
 	t := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: meter.MeanName, Unit: "ms"}, {Name: meter.MedianName}, {Name: meter.TailName}}}
 	for seed := range uint64(k) {

@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/result"
 )
 
-// What was measured is compared with what a formula says.
+// This example compares a measured value with a formula's prediction.
 func Example() {
 	m := result.SampleMean("attempts", "", []float64{1, 1, 2, 1, 1, 3, 1, 1, 1, 2})
 	m.Expected = 1 / (1 - 0.3)

@@ -30,7 +30,7 @@ func (t *Tallied) Add(kinds []string) {
 // maxReserved is the maximum number of caveats that Notes lists.
 const maxReserved = 8
 
-// Notes says for each caveat how many of all runs it applies to, the most frequent first.
+// Notes returns each caveat with the number of runs that it applies to, the most frequent first.
 func (t *Tallied) Notes(all int) (notes []string) {
 	kinds := slices.Clone(t.kinds)
 	slices.SortStableFunc(kinds, func(a, b string) int { return cmp.Compare(t.runs[b], t.runs[a]) })

@@ -12,8 +12,9 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// queueWaits are the times in the system of successive customers of one server with exponential service of mean 1 ms at a
-// load, by Lindley's recursion, from the steady state on: they are exponential with mean 1/(1-load) ms.
+// queueWaits returns the response times of successive customers at a single server, starting in the steady state, by
+// Lindley's recursion. Service times are exponential with mean 1 ms, so response times are exponential with mean
+// 1/(1-load) ms.
 func queueWaits(r *rand.Rand, n int, load float64) []time.Duration {
 	wait := 0.0
 	if r.Float64() < load {
@@ -28,8 +29,8 @@ func queueWaits(r *rand.Rand, n int, load float64) []time.Duration {
 	return list
 }
 
-// What is compared with an expected value is 4 standard errors, whatever the interval that is shown: of a thousand true
-// measures hardly one differs.
+// Agreement with an expected value always uses 4 standard errors, whichever interval is shown. Hardly one correct
+// metric in a thousand differs.
 func TestAgreementWithinARun(t *testing.T) {
 	differ, wrong := 0, 0
 	for seed := range uint64(1000) {
@@ -52,7 +53,8 @@ func TestAgreementWithinARun(t *testing.T) {
 	require.Greater(t, wrong, 990)
 }
 
-// A protocol whose observations are independent gives 4 standard errors; 95 % are shown.
+// A protocol with independent observations reports 4 standard errors, which is rescaled to a 95 % confidence interval
+// for display.
 func TestIndependentObservations(t *testing.T) {
 	m := PlainMeasure("x", "ms", 10, 100)
 	m.Low, m.High = 6, 14 // the standard error is 1
@@ -64,8 +66,8 @@ func TestIndependentObservations(t *testing.T) {
 	require.InDelta(t, 14, high, 1e-9)
 }
 
-// Requests of one outage share their fate. The interval of their availability within one run holds the truth in 93 to 97 of
-// 100 runs all the same.
+// Requests in the same outage are correlated. Even so, a single run's confidence interval for request availability
+// contains the true value in 93 to 97 of 100 runs.
 func TestRequestIntervalHoldsTheTruth(t *testing.T) {
 	long.Only(t, "a thousand runs")
 	const runs, up, down, total = 1000, 20.0, 2.0, 900.0 // seconds

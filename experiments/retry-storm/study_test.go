@@ -17,8 +17,9 @@ var (
 	catalog = scenariotest.Catalog(study)
 )
 
-// The fluid of a scenario, by hand: of ten tokens four failures leave 9, 8, 7 and 6, each more than half and followed by a
-// retry, and the fifth leaves 5; of nine, 8, 7, 6 and 5 are more than 4.5; of one there is nothing to take.
+// The fluid model of a scenario, worked by hand. With ten tokens, four failures leave 9, 8, 7 and 6. Each is more than
+// half and allows a retry, and the fifth failure leaves 5. With nine tokens, 8, 7, 6 and 5 are more than 4.5. A single
+// token allows no retry.
 func TestFluidOfAScenario(t *testing.T) {
 	for tokens, retries := range map[string]float64{"10": 4, "9": 4, "3": 1, "1": 0} {
 		s, _, err := catalog.Open("retry-storm", "clients.retry.budget={tokens: "+tokens+", ratio: 0.1}")
@@ -31,7 +32,8 @@ func TestFluidOfAScenario(t *testing.T) {
 	}
 }
 
-// An overload that does not end has no time in which it does: 70 operations a second of 100, asked for four times, and once.
+// An overload that never ends has no expected recovery time. The load is 70 operations per second against a capacity of
+// 100, with four attempts and with one.
 func TestRetryStormExpects(t *testing.T) {
 	expect := func(policy string) []grid.Expectation {
 		s, err := sweep.New(catalog, "retry-storm", sweep.Options{Vary: []string{"policy=" + policy}})
@@ -47,7 +49,7 @@ func TestRetryStormExpects(t *testing.T) {
 	require.InDelta(t, (70*8+70./30-50)/30+170./900+0.45, once[0].Expected, 1e-9)
 }
 
-// The fluid is claimed for an outage of the kind that it is about, and nothing else.
+// The fluid model is applied only to the kind of outage that it covers.
 func TestFluidIsNotVacuous(t *testing.T) {
 	of := func(sets ...string) bool {
 		s, _, err := catalog.Open("../retry-threshold/scenario.yaml", sets...)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// large is a sweep of 20,000 runs: 20 points, 10 measures.
+// large returns a sweep of 20,000 runs, with 20 points and 10 metrics.
 func large() *Table {
 	r := rand.New(rand.NewPCG(1, 1))
 	t := &Table{Factors: []Factor{{Name: "network.loss", Numeric: true}}}

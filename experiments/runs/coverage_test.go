@@ -12,15 +12,15 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// law is what runs draw from, with the truth about it.
+// law is a distribution of run values, with its true statistics.
 type law struct {
 	name                string
 	draw                func(*rand.Rand) float64
-	mean, median, ninth float64 // the last is the 9th decile
+	mean, median, ninth float64 // ninth is the 90th percentile
 }
 
 func laws() []law {
-	z9 := 1.2815515655446004 // of the normal law, from tables
+	z9 := 1.2815515655446004 // the 90th percentile of the standard normal distribution, from tables
 	return []law{
 		{"normal", (*rand.Rand).NormFloat64, 0, 0, z9},
 		{"exponential", (*rand.Rand).ExpFloat64, 1, math.Ln2, math.Log(10)},
@@ -36,8 +36,8 @@ func poisson(r *rand.Rand, mean float64) (k float64) {
 	return k
 }
 
-// coverage wants intervals that hold the truth in 93 to 97 of 100 trials, give or take 3 standard errors of the share, or at
-// least that often if their method says that it is conservative. Trials that have no interval, which are to be few, do not count.
+// coverage requires intervals to contain the true value in 93 to 97 of 100 trials, give or take 3 standard errors. A
+// method that is labeled conservative may cover more often. Trials without an interval do not count, and must be few.
 func coverage(t *testing.T, truth float64, trial func(*rand.Rand) Estimate) {
 	t.Helper()
 	trials := long.Size(200, 1000)
@@ -78,7 +78,7 @@ func TestEveryIntervalOverSeedsCovers(t *testing.T) {
 				coverage(t, l.mean, func(r *rand.Rand) Estimate { return Mean.Of(draws(r, n, l.draw), Confidence) })
 				coverage(t, l.median, func(r *rand.Rand) Estimate { return Median.Of(draws(r, n, l.draw), Confidence) })
 				coverage(t, l.ninth, func(r *rand.Rand) Estimate { return Quantile(0.9).Of(draws(r, n, l.draw), Confidence) })
-				// Two designs share half of what befalls them; one takes twice as long.
+				// Two designs share half of their randomness, and one takes twice as long.
 				coverage(t, l.mean, func(r *rand.Rand) Estimate {
 					x, y := draws(r, n, l.draw), draws(r, n, l.draw)
 					for i := range x {
@@ -111,7 +111,7 @@ func TestEveryIntervalOverSeedsCovers(t *testing.T) {
 	}
 }
 
-// ratioLaw is what a run adds to a ratio.
+// ratioLaw generates one run's contribution to a ratio.
 type ratioLaw struct {
 	name, unit string
 	draw       func(r *rand.Rand, slower float64) (part, whole float64)
@@ -146,7 +146,7 @@ func ratioLaws() []ratioLaw {
 	}
 }
 
-// ratioTable is two designs, on the same seeds or on others.
+// ratioTable returns a table of two designs, with either the same seeds or different ones.
 func ratioTable(r *rand.Rand, l ratioLaw, n int, slower float64, apart uint64) *Table {
 	t := &Table{Points: [][]int{{0}, {1}}, Factors: []Factor{{Name: "f", Levels: []Level{{Label: "a"}, {Label: "b"}}}}, Measures: []Measure{{l.name, l.unit}}}
 	for point, slower := range []float64{1, slower} {
@@ -179,7 +179,8 @@ func TestRatiosOfSumsCover(t *testing.T) {
 	}
 }
 
-// Run by run, the mean time to failure of runs half as long as it is 0.8 of what it is: runs without a failure are left out.
+// If runs last half the mean time to failure, averaging per-run estimates gives 0.8 of the true value, because runs
+// without a failure are left out.
 func TestRunsWithoutAnEventCountForTheirTime(t *testing.T) {
 	l := ratioLaw{"time to failure", "s", func(r *rand.Rand, _ float64) (float64, float64) { return 0.5, poisson(r, 0.5) }, nil}
 	table := ratioTable(rand.New(rand.NewPCG(1, 1)), l, 5000, 1, 0)

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// example is a small sweep: a numeric factor in seconds, named cases, a plain number.
+// example returns a small sweep with three factors: a duration in seconds, named cases and a plain number.
 func example() *Table {
 	nan := math.NaN()
 	t := &Table{
@@ -59,7 +59,7 @@ func TestCSVNamesItsColumns(t *testing.T) {
 	require.Len(t, lines, 1+24+1)
 }
 
-// same compares tables in which NaN equals NaN, and 0 differs from -0.
+// same compares two tables, treating NaN as equal to NaN, and 0 as different from -0.
 func same(t require.TestingT, want, got *Table) {
 	require.Equal(t, fmt.Sprintf("%#v", want), fmt.Sprintf("%#v", got))
 }
@@ -82,7 +82,7 @@ func TestCSVOfAnythingComesBackAsItWent(t *testing.T) {
 	}
 }
 
-// drawTable draws a table of awkward names and numbers. Labels that are no numbers have a letter.
+// drawTable generates a random table with awkward names and numbers. Non-numeric labels contain a letter.
 func drawTable(r *rand.Rand) *Table {
 	table := &Table{Points: [][]int{{}}}
 	for i := range r.IntN(4) {
@@ -144,7 +144,7 @@ func drawText(r *rand.Rand) string {
 	return strings.Join(append(text, "z"), "")
 }
 
-// drawFinite draws any finite number, by its bits.
+// drawFinite generates a finite number from random bits.
 func drawFinite(r *rand.Rand) float64 {
 	for {
 		if x := math.Float64frombits(r.Uint64()); !math.IsNaN(x) && !math.IsInf(x, 0) {
@@ -252,7 +252,7 @@ func FuzzReadCSV(f *testing.F) {
 	})
 }
 
-// Names that a spreadsheet would take for formulas are text in a file, and come back unchanged; numbers stay numbers.
+// Names that a spreadsheet would treat as formulas are written as text, and survive a round trip. Numbers stay numbers.
 func TestNamesStayText(t *testing.T) {
 	names := []string{"=1+1", "+jitter", "-budget", "@home", "'=quoted", "''-twice", "'tis", "-"}
 	tab := &Table{Factors: []Factor{{Name: "case"}, {Name: "step", Numeric: true, Levels: []Level{{"-5", -5}}}}, Measures: []Measure{{"-x", "of y"}}}

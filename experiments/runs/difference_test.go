@@ -18,7 +18,7 @@ var (
 	drug2 = []float64{1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4}
 )
 
-// TestStudentsSleep has the numbers that R's documentation of t.test prints for them.
+// TestStudentsSleep checks the results against those that R's documentation of t.test prints for this data.
 func TestStudentsSleep(t *testing.T) {
 	d := paired(seeded(drug1), seeded(drug2))
 	require.InDelta(t, 1.58, d.Value, 1e-12)
@@ -77,7 +77,7 @@ func TestDifferencesThatCannotBeTold(t *testing.T) {
 	}
 }
 
-// Two coins that came up heads and two that came up tails are no certain difference; twenty are.
+// Two heads against two tails is not a significant difference, but twenty against twenty is.
 func TestFewRunsThatAreAllTheSame(t *testing.T) {
 	for _, c := range []struct {
 		n              int
@@ -108,8 +108,9 @@ func TestBaselineFindsPartners(t *testing.T) {
 	require.Equal(t, []int{-1, -1, -1, -1, 2, 3}, table.Baseline([]int{-1, 0, -1}), "the partners of two are not there")
 }
 
-// TestHolmKeepsItsPromise compares pairs of sweeps that do not differ: at most one in twenty may have any difference that
-// holds, though each pair has twelve measures and most have one that leaves out 0 by itself.
+// TestHolmKeepsItsPromise compares pairs of sweeps with no true difference. At most one pair in twenty may have a
+// significant difference after correction, although each pair has twelve metrics and most have an interval that
+// excludes 0.
 func TestHolmKeepsItsPromise(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 8))
 	rounds := long.Size(200.0, 1000)
@@ -132,7 +133,7 @@ func TestHolmKeepsItsPromise(t *testing.T) {
 	require.InDelta(t, 1-math.Pow(0.95, 12), float64(alone)/rounds, 4*math.Sqrt(0.46*0.54/rounds))
 }
 
-// noise is a sweep of one point with twelve independent measures, the first of which is larger by a shift.
+// noise returns a one-point sweep with twelve independent metrics, the first of which is shifted by the given amount.
 func noise(r *rand.Rand, shift float64) *Table {
 	t := &Table{Points: [][]int{{}}}
 	for i := range 12 {
@@ -146,7 +147,8 @@ func noise(r *rand.Rand, shift float64) *Table {
 	return t
 }
 
-// Holm's procedure, worked by hand: the k-th of three is held against 0.05/3, 0.05/2, 0.05; the first that fails ends it.
+// Holm's procedure, worked by hand. The three sorted p-values are compared with 0.05/3, 0.05/2 and 0.05, stopping at
+// the first that is too large.
 func TestHolm(t *testing.T) {
 	for _, c := range []struct {
 		p     []float64
@@ -186,12 +188,12 @@ func TestCompareMatchesPointsAndMeasures(t *testing.T) {
 	require.Zero(t, expected, "what is the same in every run is not off by chance")
 	require.Equal(t, 24, c.SameSeeds)
 
-	second.Factors[0], second.Factors[2] = second.Factors[2], second.Factors[0] // another order of factors
+	second.Factors[0], second.Factors[2] = second.Factors[2], second.Factors[0] // the factors in a different order
 	for _, p := range second.Points {
 		p[0], p[2] = p[2], p[0]
 	}
-	second.Factors[2].Levels[1] = Level{"0.15s", 0.15} // another way to say it
-	second.Factors[0].Levels[1] = Level{"0.2", 0.2}    // another level
+	second.Factors[2].Levels[1] = Level{"0.15s", 0.15} // a different spelling of the same level
+	second.Factors[0].Levels[1] = Level{"0.2", 0.2}    // a different level
 	second.Measures[0].Unit = "pings"
 	second.Rows[0].Verdict, second.Rows[0].Failed = "violation", "agreement"
 	second.Rows[1].Verdict = "undecided"
@@ -226,7 +228,7 @@ func TestOtherSeedsAreComparedByWelch(t *testing.T) {
 	r := rand.New(rand.NewPCG(11, 12))
 	first, second := noise(r, 0), noise(r, 0)
 	for i := range second.Rows {
-		second.Rows[i].Seed += 9 // one in common
+		second.Rows[i].Seed += 9 // one seed in common
 	}
 	c, err := Compare(first, second)
 	require.NoError(t, err)
@@ -235,7 +237,7 @@ func TestOtherSeedsAreComparedByWelch(t *testing.T) {
 	require.Equal(t, 1, c.SameSeeds)
 	require.Equal(t, 18, c.Alone)
 	for i := range second.Rows {
-		second.Rows[i].Seed -= 4 // five in common
+		second.Rows[i].Seed -= 4 // five seeds in common
 	}
 	c, err = Compare(first, second)
 	require.NoError(t, err)

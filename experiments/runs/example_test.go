@@ -6,7 +6,7 @@ import (
 	"lightcone/experiments/runs"
 )
 
-// Two designs are compared on the same seeds.
+// This example compares two designs on the same seeds.
 func Example() {
 	t := &runs.Table{
 		Factors:  []runs.Factor{{Name: "design", Levels: []runs.Level{{Label: "old"}, {Label: "new"}}}},

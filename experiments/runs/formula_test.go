@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Whatever a level is called, a file says what it is: neither a formula nor no value, and read back it is the same.
+// Any level name survives a round trip through a file, and cannot be mistaken for a formula or a missing value.
 func TestTextStaysText(t *testing.T) {
 	marked := []string{"=1+1", "-budget", "@x", "+", "NA", "null", "nan", "None", "#N/A", "'NA", "''=1"}
 	for _, s := range marked {

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Two runs are no reason to agree with what lies far beyond their interval; twenty are not refuted by what chance does to one of
-// many expectations.
+// Two runs do not uphold a value far outside their interval. Twenty runs do not refute one of many expectations just
+// because it falls outside by chance.
 func TestFewRunsDoNotAgreeWithEverything(t *testing.T) {
 	few := rowsOf("of operations", 0.949, 0.951)
 	for _, expected := range []Range{exactly(0.2), {Low: 0.9999, High: math.Inf(1)}} {
@@ -22,7 +22,7 @@ func TestFewRunsDoNotAgreeWithEverything(t *testing.T) {
 	require.Equal(t, Upheld, many.Judge(0, 0, Mean, exactly(e.High+0.1*(e.High-e.Low)), 0.001/288))
 }
 
-// rowsOf is a point with runs of these values.
+// rowsOf returns a point whose runs have the given values.
 func rowsOf(unit string, values ...float64) *Table {
 	t := &Table{Points: [][]int{{}}, Measures: []Measure{{"x", unit}}}
 	for i, x := range values {
@@ -46,7 +46,7 @@ func TestMeansOfWhatIsNeverNegativeStayAboveZero(t *testing.T) {
 	require.Less(t, rowsOf("ms", -1, 25, 24, 2200).Estimate(0, 0, Mean, Confidence).Low, 0.0)
 }
 
-// One of three runs has nearly all time down: on the scale of the odds the interval would begin at 1e-20.
+// One of three runs has nearly all of the downtime. On the log-odds scale, the interval would begin at 1e-20.
 func TestRunsThatDifferByTooMuchHaveNoInterval(t *testing.T) {
 	table := rowsOf("of the time", 1, 1, 1)
 	for i, down := range []float64{1e-8, 1e-7, 10} {
@@ -65,7 +65,7 @@ func TestStatisticsOfLowerBoundsAreLowerBounds(t *testing.T) {
 	require.True(t, table.Cell(0, 0).P99.Above)
 }
 
-// Nine of ten runs are never down: all ten together have three nines.
+// Nine of ten runs have no downtime. Pooled, the ten runs have three nines.
 func TestNinesAreThoseOfAllRunsTogether(t *testing.T) {
 	table := rowsOf("nines", 2, math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN())
 	for i := range table.Rows {

@@ -97,8 +97,8 @@ func longMetricID(name string) string {
 	return fmt.Sprintf("%s_%06x", MetricID(name), h.Sum32()>>8)
 }
 
-// MetricIDs returns a unique id for each of the metric names of one run or sweep, by name. It is the MetricID, with a suffix
-// where several names share that.
+// MetricIDs returns a unique id for each of the metric names of one run or sweep, by name. The id is the MetricID, with
+// a suffix if several names have the same one.
 func MetricIDs(names []string) map[string]string {
 	ids, users := map[string]string{}, map[string]int{}
 	for _, name := range names {
@@ -120,7 +120,7 @@ func RefersTo(ref, name string) bool {
 	if ref == name || ref == MetricLabel(name) {
 		return true
 	}
-	if ref == "" || strings.Contains(ref, " ") { // not an id; a sweep asks this for every metric of every run
+	if ref == "" || strings.Contains(ref, " ") { // not an id; return early, since a sweep calls this for every metric of every run
 		return false
 	}
 	suffix, ok := strings.CutPrefix(ref, MetricID(name))

@@ -20,7 +20,7 @@ const (
 
 var percentileName = regexp.MustCompile(`, (median|p[0-9.]+|[0-9.]+(st|nd|rd|th) percentile)$`)
 
-// IsPercentile reports whether the name of a metric says that it is a percentile: "latency, p95".
+// IsPercentile reports whether a metric's name marks it as a percentile, as in "latency, p95".
 func (m Measure) IsPercentile() bool { return percentileName.MatchString(m.Name) }
 
 // Pooled reports whether a metric is a percentile whose samples are known for every run of a point that has a value. Its estimate
@@ -41,8 +41,8 @@ type pool struct {
 	p           float64
 	value       float64
 	least, most float64   // the range of the runs' own percentiles, which contains the pooled one
-	censored    int       // samples that are lower bounds, in runs where some of these lie below value
-	residuals   []float64 // what each run contributes to the error of the share of samples beyond value
+	censored    int       // samples that are only lower bounds, from runs in which such a bound is below value
+	residuals   []float64 // each run's contribution to the error in the share of samples beyond value
 }
 
 // poolOf pools the runs of a point. If seeds is not nil, it uses only the runs with those seeds, which must be
@@ -116,7 +116,8 @@ func (o *pool) woodruff(level float64) Estimate {
 // fewRuns widens an interval for the long backlogs that few runs tend to miss. It is calibrated on the M/M/1 queue.
 func fewRuns(n int) float64 { return 1 + 2/math.Sqrt(float64(n)) }
 
-// fewClusters widens an interval further when a handful of runs supply the whole tail, which makes its relative error large.
+// fewClusters widens an interval further when a handful of runs supply the whole tail, because the relative error is
+// then large.
 func (o *pool) fewClusters() float64 { return 1 + 2*max(0, o.shareError()/(1-o.p)-0.3) }
 
 // studentOverNormal returns the length of Student's 95% interval for n runs, relative to the normal interval.
@@ -124,10 +125,10 @@ func studentOverNormal(n int) float64 {
 	return reliability.ByBatches(0, 1, n, Confidence).High / usual
 }
 
-// estimate is woodruff, with what the histogram cannot resolve added to the interval, and without an interval for a lower bound.
+// estimate is like woodruff, but widens the interval by the histogram's resolution. A lower bound gets no interval.
 func (o *pool) estimate(level float64) Estimate {
 	e := o.woodruff(level)
-	const coarse, material = 0.25, 0.05 // of the tail
+	const coarse, material = 0.25, 0.05 // as shares of the tail
 	if lo, hi, n := o.Bucket(time.Duration(math.Round(o.value * 1e6))); e.Error > 0 && float64(n) > coarse*o.tail() {
 		e.Low, e.High = min(e.Low, float64(lo)/1e6), max(e.High, float64(hi)/1e6)
 	}
@@ -137,8 +138,8 @@ func (o *pool) estimate(level float64) Estimate {
 	return e
 }
 
-// linearized returns one number for each run, whose mean is the percentile and whose standard error is that of the percentile. It
-// is nil if that error is not known.
+// linearized returns one number per run. Their mean is the percentile, and their standard error is the percentile's. It
+// returns nil if that error is unknown.
 func (o *pool) linearized() []float64 {
 	e := o.woodruff(Confidence)
 	if !e.Known() {

@@ -14,8 +14,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// tailTable has a point for each function, with the p99 of n durations that it draws in each run. It also returns all durations of
-// the first point, sorted, in milliseconds.
+// tailTable returns a table with one point per function. Each run has the p99 of n durations sampled from that
+// function. It also returns all durations of the first point, sorted, in milliseconds.
 func tailTable(trial uint64, runs, n int, points ...func(r *rand.Rand, run int) float64) (t *Table, first []float64) {
 	t = &Table{Measures: []Measure{{"latency, p99", "ms"}}}
 	for point, draw := range points {
@@ -40,7 +40,7 @@ func exponential(mean float64) func(*rand.Rand, int) float64 {
 	return func(r *rand.Rand, _ int) float64 { return mean * r.ExpFloat64() }
 }
 
-// One run in ten is slow. The pooled p99 lies within the slow runs, far above the mean of the runs' own.
+// One run in ten is slow. The pooled p99 lies within the slow runs, far above the mean of the per-run p99s.
 func TestPooledPercentileIsThatOfAllSamples(t *testing.T) {
 	table, all := tailTable(1, 40, 500, func(r *rand.Rand, run int) float64 {
 		if run%10 == 0 {
@@ -59,7 +59,7 @@ func TestPooledPercentileIsThatOfAllSamples(t *testing.T) {
 	require.True(t, strings.HasPrefix(e.Method, UnpooledMethod), e.Method)
 }
 
-// A distribution far narrower than a bucket: the interval still contains its percentile.
+// The interval contains the percentile even if the distribution is far narrower than a histogram bucket.
 func TestPooledPercentileOfANarrowDistribution(t *testing.T) {
 	for trial := range uint64(20) {
 		table, _ := tailTable(trial, 20, 500, func(r *rand.Rand, _ int) float64 { return 101 + 0.01*r.ExpFloat64() })
@@ -81,7 +81,8 @@ func TestPooledPercentileAmongCensoredSamplesIsALowerBound(t *testing.T) {
 	require.True(t, e.Above && !e.Known(), "%+v", e)
 }
 
-// The interval of a difference of pooled percentiles covers, on the same seeds and on others, and shows a real difference.
+// The interval for a difference of pooled percentiles has the stated coverage, with or without common seeds, and
+// detects a real difference.
 func TestDifferenceOfPooledPercentiles(t *testing.T) {
 	const trials = 100
 	truth := 0.5 * math.Log(100)

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// trueLaws are laws of runs whose mean is known, some of which have a value other than 0 in few runs or in none.
+// trueLaws lists distributions with known means. Some are nonzero in only a few runs, or in none.
 func trueLaws() []law {
 	list := laws()[:3]
 	for _, mean := range []float64{0.02, 0.3, 3} {
@@ -33,7 +33,7 @@ func trueLaws() []law {
 	}})
 }
 
-// runs is a point with so many runs of a law.
+// runs returns a point with the given number of runs sampled from a distribution.
 func runs(r *rand.Rand, n int, unit string, draw func(*rand.Rand) float64) *Table {
 	t := &Table{Points: [][]int{{}}, Measures: []Measure{{"x", unit}}}
 	for seed := range uint64(n) {
@@ -44,8 +44,8 @@ func runs(r *rand.Rand, n int, unit string, draw func(*rand.Rand) float64) *Tabl
 
 func exactly(x float64) Range { return Range{Low: x, High: x} }
 
-// A sweep of eight true expectations has one that is refuted in one of a thousand, however few runs there are and whatever their
-// law: of 12,000 such sweeps 12 may, give or take 4 standard errors.
+// Only one sweep in a thousand refutes any of eight true expectations, for any number of runs and any distribution. Out
+// of 12,000 such sweeps, 12 may do so, give or take 4 standard errors.
 func TestTrueExpectationsAreSeldomRefuted(t *testing.T) {
 	t.Parallel()
 	const each, chance = 8, 0.001
@@ -71,7 +71,8 @@ func TestTrueExpectationsAreSeldomRefuted(t *testing.T) {
 	require.LessOrEqual(t, float64(wrong), float64(all)*chance+4*math.Sqrt(float64(all)*chance))
 }
 
-// By four standard errors of few skewed runs, one sweep in ten or so fails: the bound that was there is caught.
+// A bound of four standard errors fails about one true sweep in ten if runs are few and skewed. This shows that the
+// test catches the former bound.
 func TestTheFormerBoundFailsTrueSweeps(t *testing.T) {
 	r := rand.New(rand.NewPCG(23, 24))
 	wrong := 0
@@ -116,7 +117,7 @@ func TestFalseExpectationsAreRefuted(t *testing.T) {
 	}
 }
 
-// What is expected may itself be sampled: its error counts.
+// If the expected value is itself sampled, its standard error is taken into account.
 func TestErrorsOfWhatIsExpectedCount(t *testing.T) {
 	r := rand.New(rand.NewPCG(27, 28))
 	t40 := runs(r, 40, "", (*rand.Rand).NormFloat64)

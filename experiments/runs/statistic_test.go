@@ -72,8 +72,8 @@ func TestStatisticsAreReadAsTheyAreWritten(t *testing.T) {
 	}
 }
 
-// covered draws samples and counts how often the interval covers the truth: it must as often as it says, give or take 4
-// standard errors, or at least so often if the method is conservative.
+// covered generates samples and counts how often the interval contains the true value. That must match the confidence
+// level, give or take 4 standard errors. A conservative method may cover more often.
 func covered(t *testing.T, conservative bool, truth float64, sample func(*rand.Rand) Estimate) {
 	t.Helper()
 	const rounds = 4000
@@ -137,7 +137,8 @@ func TestIntervalsCoverAsOftenAsTheySay(t *testing.T) {
 	})
 }
 
-// twins are two samples on the same seeds, which share most of what they vary by; the second is larger by a difference.
+// twins returns two samples with the same seeds that share most of their variance. The second is larger by the given
+// difference.
 func twins(r *rand.Rand, n int, by float64) (a, b sample) {
 	x, y := make([]float64, n), make([]float64, n)
 	for i := range x {
@@ -147,7 +148,7 @@ func twins(r *rand.Rand, n int, by float64) (a, b sample) {
 	return seeded(x), seeded(y)
 }
 
-// seeded is a sample with seeds from 1.
+// seeded returns a sample whose seeds start at 1.
 func seeded(values []float64) sample {
 	s := sample{values: values}
 	for i := range values {
@@ -181,7 +182,8 @@ func TestAgreementIsJudgedByFourErrors(t *testing.T) {
 	require.True(t, !agrees && known)
 }
 
-// TestFewRunsDoNotDisagreeByChance has three runs each: by 4 plain standard errors, 6 % would differ from the truth.
+// TestFewRunsDoNotDisagreeByChance uses samples of three runs. With a plain bound of 4 standard errors, 6 % of them
+// would differ from the true value.
 func TestFewRunsDoNotDisagreeByChance(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	wrong := 0

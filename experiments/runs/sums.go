@@ -80,8 +80,8 @@ func (s sums) total() (part, whole float64) {
 	return part, whole
 }
 
-// pooled is the ratio of the sums over the runs of a point. The interval of a mean latency is longer upward, since the rare
-// long backlogs that the runs have missed would all have raised it.
+// pooled returns the ratio of the sums over the runs of a point. For a mean latency, the interval extends further
+// upward, because any rare long backlog that the runs missed would have raised the mean.
 func (t *Table) pooled(point, measure int, level float64) Estimate {
 	e := t.sums(point, measure).estimate(level)
 	if t.Measures[measure].Unit == "ms" && 0 < e.Value && e.Value < e.High {

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// mixed is a sweep of a ratio between two measures that are none.
+// mixed returns a sweep with one ratio metric between two plain metrics.
 func mixed() *Table {
 	t := ratioTable(rand.New(rand.NewPCG(3, 1)), ratioLaws()[0], 6, 2, 0)
 	t.Measures = []Measure{{"terms", ""}, t.Measures[0], {"latency", "ms"}}
@@ -44,7 +44,7 @@ func TestSumsComeBackFromAFile(t *testing.T) {
 	require.Equal(t, name+" (whole)", columns[len(columns)-1].Name)
 }
 
-// A file of a release without sums has means run by run, and is compared run by run.
+// A file from a release without sums is averaged and compared by its per-run values.
 func TestFilesWithoutSums(t *testing.T) {
 	table := mixed()
 	old := *table
@@ -65,7 +65,7 @@ func TestFilesWithoutSums(t *testing.T) {
 	}
 }
 
-// What is called a part and has no whole is a measure like any other.
+// A column that is marked as a part but has no matching whole is an ordinary metric.
 func TestAMeasureMayBeCalledPart(t *testing.T) {
 	table := &Table{Points: [][]int{{}}, Measures: []Measure{{"x", ""}, {"x", "part"}},
 		Rows: []Row{{Seed: 1, Verdict: "pass", Digest: "0000000000000000", Values: []float64{1, 2}}}}

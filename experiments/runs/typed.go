@@ -23,7 +23,7 @@ func (t *Table) TypedColumns() []TypedColumn {
 			list = append(list, TypedColumn{Number: func(r *Row) float64 { return f.Levels[t.Points[r.Point][i]].Value }})
 		}
 	}
-	list = append(list, // as in fixed
+	list = append(list, // in the same order as fixed
 		TypedColumn{Count: func(r *Row) uint64 { return r.Seed }},
 		TypedColumn{Text: func(r *Row) string { return r.Verdict }, Few: true},
 		TypedColumn{Text: func(r *Row) string { return r.Failed }, Few: true, Gaps: true},

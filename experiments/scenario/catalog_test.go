@@ -10,7 +10,7 @@ import (
 	"lightcone/protocols/raft"
 )
 
-// known has all protocols.
+// known is a catalog with all protocols.
 var known = func() *Catalog {
 	c, err := NewCatalog(protocols.Catalog(), nil)
 	if err != nil {
@@ -19,7 +19,7 @@ var known = func() *Catalog {
 	return c
 }()
 
-// question is a study of which only the name matters.
+// question is a stub study that has only a name.
 type question struct {
 	Study
 	name, about string
@@ -28,7 +28,7 @@ type question struct {
 func (q question) Name() string  { return q.name }
 func (q question) About() string { return q.about }
 
-// All that is wrong with a catalogue is told, and who has a name that is taken.
+// Every problem with a catalog is reported, including which entry already has a duplicate name.
 func TestCatalogRefuses(t *testing.T) {
 	mine := declare.Protocol{Name: "raft", About: "My own", Params: func() any { return &struct{ N int }{} }, Build: raft.Protocol().Build}
 	bare, value, nameless := mine, mine, mine
@@ -47,7 +47,7 @@ func TestCatalogRefuses(t *testing.T) {
 	}
 }
 
-// What is read knows the protocols of its catalogue, and no others; so does what is made of it.
+// A parsed scenario, and anything derived from it, knows exactly the protocols of its catalog.
 func TestWhatIsReadKnowsItsCatalog(t *testing.T) {
 	one, err := NewCatalog([]declare.Protocol{raft.Protocol()}, nil)
 	require.NoError(t, err)

@@ -26,7 +26,7 @@ func (c *checker) domains() {
 		}
 	}
 	switch {
-	case c.system != nil: // its zones are the places
+	case c.system != nil: // the system's zones determine the placement
 	case ways != 1:
 		c.bad(path, fmt.Sprintf("%d of places, spread and groups", ways), "exactly one of them, to place the nodes")
 	case d.Spread != nil:

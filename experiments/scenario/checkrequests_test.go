@@ -27,7 +27,7 @@ clients:
     11,bob,get,color,
 `
 
-// invoked returns when each client asked for what.
+// invoked returns each client's requests with their times.
 func invoked(t *testing.T, sets ...string) (at []sim.Time, who []sim.NodeID, what []kv.Op) {
 	t.Helper()
 	s, err := known.Read("a.yaml", []byte(replayedRequests), sets...)
@@ -48,7 +48,7 @@ type observing func(*sim.Event)
 
 func (f observing) Observe(e *sim.Event) { f(e) }
 
-// Requests are asked for at their times, each client's by itself; what is written begins with what was recorded.
+// Each client issues its own requests at their recorded times. Written values start with the recorded ones.
 func TestReplayedRequests(t *testing.T) {
 	at, who, what := invoked(t)
 	require.Equal(t, []sim.Time{1.5e9, 2e9, 2.25e9, 8e9}, at, "the run ends before the last")
@@ -58,7 +58,8 @@ func TestReplayedRequests(t *testing.T) {
 	require.Equal(t, []kv.Op{{Kind: kv.Get, Key: "color"}, {Kind: kv.Get, Key: "color"}, {Kind: kv.Delete, Key: "color"}}, what[1:])
 }
 
-// A client that was down goes on with what is due then: the others asked while it was away, and it did not.
+// After a restart, a client continues with the requests that are due next. It skips those that were due while it was
+// down, and the other clients are unaffected.
 func TestReplayAfterACrash(t *testing.T) {
 	at, who, _ := invoked(t, "faults=[{kind: crash, node: 2, at: 1s, for: 5s}]")
 	require.Equal(t, []sim.Time{1.5e9, 2.25e9, 8e9}, at)

@@ -16,7 +16,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// served is a store on one of three nodes, and four clients.
+// served is a scenario with a store on one of three nodes, and four clients.
 const served = `protocol: kv
 nodes: 3
 duration: 2s
@@ -24,7 +24,7 @@ network: {latency: "uniform(1ms, 4ms)"}
 clients: {count: 4, timeout: 50ms, workload: {think: 20ms}}
 `
 
-// Clients are nodes after the servers, and are asked for by nobody else.
+// Clients are nodes numbered after the servers, and only they issue operations.
 func TestClientsAreNodes(t *testing.T) {
 	p := planned(t, served)
 	require.Equal(t, 3, p.Scenario.NodeCount())
@@ -45,7 +45,8 @@ func TestClientsAreNodes(t *testing.T) {
 	require.Equal(t, []sim.NodeID{0, 2}, s.contacts(2))
 }
 
-// Faults without nodes are the servers'; those that name clients are drawn beside them, and change none of theirs.
+// Faults that name no nodes apply to the servers. Faults on clients are sampled separately, and do not change the
+// servers' faults.
 func TestFaultsAndClients(t *testing.T) {
 	servers := func(p *Plan) (lines []string) {
 		for _, e := range p.Faults {
@@ -81,7 +82,7 @@ func TestFaultsAndClients(t *testing.T) {
 `, p.Faults.String())
 }
 
-// What is written in a scenario is what the client is made of.
+// A client's configuration matches the scenario.
 func TestClientConfig(t *testing.T) {
 	s := scenarioOf(t, served, `clients={count: 1, timeout: 50ms, deadline: 1s, hedge: 10ms, tokens: true, sticky: true, repeat: true, lanes: 3,
 		retry: {policy: equal-jitter, base: 5ms, cap: 2s, attempts: 7, budget: {tokens: 10, ratio: 0.1}}}`)
@@ -103,7 +104,7 @@ func TestClientConfig(t *testing.T) {
 	require.False(t, scenarioOf(t, served, "network.duplicate=0.1").client(0).NoDuplicates)
 }
 
-// The mix and the law of keys are those of the scenario, within 4 standard errors.
+// The operation mix and the key distribution match the scenario, within 4 standard errors.
 func TestWorkloadIsAsked(t *testing.T) {
 	o := executed(t, planned(t, served, "duration=30s",
 		"clients.workload={loop: open, rate: 50/s, keys: {law: hot, count: 5, hot: 2, share: 0.8}, mix: {get: 3, put: 1}, operations: 1000}"))
@@ -143,8 +144,8 @@ func TestClientMeasures(t *testing.T) {
 	require.InDelta(t, float64(o.Result.Stats.Sent)/float64(len(o.History)), measureNamed(t, o, meter.MessagesName).Value, 1e-12)
 }
 
-// A read that found nothing of a write that had returned is stale; what was asked for before the warm-up was over is left
-// out, but for what it wrote.
+// A read is stale if it misses a write that had already returned. Operations invoked during the warm-up are not
+// counted, but their writes still matter.
 func TestStaleReads(t *testing.T) {
 	op := func(kind check.Kind, value string, invoke, end sim.Time) check.Operation {
 		o := check.Operation{Op: check.Op{Kind: kind, Key: "k"}, Invoke: invoke, Return: end, Outcome: check.OK}
@@ -162,4 +163,5 @@ func TestStaleReads(t *testing.T) {
 	require.True(t, math.IsNaN(meter.StaleReads(h, 100).Value))
 }
 
-// The interval of a quantile is between order statistics: of 1..n ms the ranks themselves.
+// A quantile's confidence interval lies between two order statistics. For the values 1..n ms, those are the ranks
+// themselves.

@@ -24,7 +24,8 @@ faults:
   - {kind: partition, nodes: [2], at: 8s, for: 2s}
 `
 
-// A late window is as full as one at the beginning of the run: the leader dies in the fourth minute, and another leads.
+// A late trace window is as complete as one at the start of the run. The leader crashes in the fourth minute, and
+// another takes over.
 func TestLateWindow(t *testing.T) {
 	long.Only(t, "records three minutes of Raft")
 	s, _, err := known.Open("../testdata/inputs/late-fault.yaml")
@@ -45,8 +46,8 @@ func TestLateWindow(t *testing.T) {
 	require.Regexp(t, `3m0\.26\d+s  n1 is leader \(term 2\)`, text)
 }
 
-// Where a check falls long after the record has ended, the part is recorded in which it did, and the operation that shows
-// it is pointed out on its client's lane.
+// If a check fails long after the trace has ended, the part around the failure is recorded, and the offending operation
+// is marked on its client's lane.
 func TestPictureOfALateFailure(t *testing.T) {
 	o := executed(t, planned(t, staleLate))
 	require.Equal(t, sim.Violation, o.Verdict())

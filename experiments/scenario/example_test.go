@@ -9,7 +9,7 @@ import (
 	"lightcone/protocols/raft"
 )
 
-// A scenario is read by a catalogue of what it can name, bound to a seed, and run.
+// This example reads a scenario through a catalog, binds it to a seed, and runs it.
 func Example() {
 	catalog, err := scenario.NewCatalog([]declare.Protocol{raft.Protocol()}, nil)
 	if err != nil {
@@ -45,7 +45,7 @@ faults:
 	// pass
 }
 
-// Everything that is wrong is reported, with its place.
+// Every problem is reported with its position.
 func ExampleCatalog_Read() {
 	_, err := experiments.Catalog().Read("hello.yaml", []byte(`protocol: pingpong
 nodes: 2

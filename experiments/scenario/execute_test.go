@@ -46,7 +46,7 @@ func TestVerdictsOfBadRuns(t *testing.T) {
 	require.Regexp(t, `^3 events, at 200ms, event \d+$`, verdictNamed(t, o, "run").Detail)
 }
 
-// The trail of two runs that differ in one message parts where their traces do.
+// If two runs differ in one message, their digest trails diverge at the same point as their traces.
 func TestTrailFindsTheFirstDifference(t *testing.T) {
 	a := executed(t, planned(t, rough))
 	for _, k := range []uint64{1, 5, 20} {

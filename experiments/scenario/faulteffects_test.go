@@ -42,14 +42,14 @@ func TestFaultsThatDoNothing(t *testing.T) {
 	}
 }
 
-// Clients that ask anybody ask a follower most of the time, or a server that is down. Those that are sticky do not.
+// Clients that pick servers at random mostly reach a follower or a server that is down. Sticky clients do not.
 func TestClientsThatAskInTheWrongPlace(t *testing.T) {
 	const dead = "protocol: raft\nnodes: 3\nduration: 20s\nnetwork: {latency: 5ms}\nfaults: [{kind: crash, node: follower, at: 1s}]\n"
 	o := executed(t, planned(t, dead+"clients: {count: 3, timeout: 500ms, retry: {policy: fixed, base: 50ms}}\n"))
 	require.Len(t, o.Notes(), 2)
 	require.Contains(t, o.Notes()[0], "clients were served for")
 	require.Contains(t, o.Notes()[1], "clients.sticky")
-	asked, wrong := 0, 0 // of what clients chose themselves
+	asked, wrong := 0, 0 // counts only requests whose server the client chose itself
 	leader := sim.Nobody
 	for i := range o.Trace.Events {
 		e := &o.Trace.Events[i]

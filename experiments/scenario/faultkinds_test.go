@@ -14,12 +14,12 @@ import (
 	"lightcone/sim"
 )
 
-// planOf reads a scenario of three idle nodes with more in it, and plans seed 1.
+// planOf reads a scenario of three idle nodes plus the given text, and plans seed 1.
 func planOf(t testing.TB, more string) *Plan {
 	t.Helper()
 	protocol := "idle"
 	if strings.Contains(more, "kind: ask") {
-		protocol = "raft" // which has operations
+		protocol = "raft" // Raft has operations
 	}
 	s, err := known.Read("kinds.yaml", []byte("protocol: "+protocol+"\nnodes: 3\nduration: 1m\n"+more))
 	require.NoError(t, err)
@@ -28,14 +28,14 @@ func planOf(t testing.TB, more string) *Plan {
 	return p
 }
 
-// degrees are the keys that the kinds of faults need.
+// degrees holds the extra keys that each kind of fault requires.
 var degrees = map[string]string{
 	"omit-send": "p: 0.5, max: 3, peers: [0]", "omit-receive": "p: 0.5", "slow": "factor: 10, work: 2ms", "drift": "ppm: -200", "disk-slow": "factor: 3",
 	"lose-writes": "p: 1", "tear-writes": "p: 0.25, max: 1", "lie": "how: silent", "clock-step": "by: 1s", "wall-step": "by: -1s", "rot": "key: term, undetected: true",
 	"disturb": "loss: 0.5, delay: 1ms, from: [0], name: burst", "partition": "name: split", "ask": "operation: transfer, peers: [0]",
 }
 
-// What each kind of fault does at a stated time for two seconds.
+// statedLines holds the expected plan for each kind of fault when it is scheduled at a fixed time for two seconds.
 var statedLines = map[string]string{
 	"crash": "1s crash n1\n3s recover n1\n", "recover": "1s recover n1\n", "stop": "1s crash n1\n", "pause": "1s pause n1\n3s resume n1\n", "resume": "1s resume n1\n",
 	"isolate":      "1s cut isolate-1.n1 {n1} | {n0 n2}\n3s heal isolate-1.n1\n",
@@ -76,11 +76,11 @@ func TestEveryKindAtAStatedTime(t *testing.T) {
 	}
 }
 
-// Whatever a law or a trace draws is what the same fault at a stated time would be, but for its name.
+// A fault that comes from a distribution or a trace is the same as one scheduled at a fixed time, except for its name.
 func TestEveryKindByLawAndByTrace(t *testing.T) {
 	verb := func(s string) string {
 		words := strings.Fields(s)
-		if words[1] == "cut" { // what follows is its name
+		if words[1] == "cut" { // the rest of the line is its name
 			return "cut"
 		}
 		return words[1] + " " + words[2]
@@ -103,7 +103,7 @@ func TestEveryKindByLawAndByTrace(t *testing.T) {
 			}
 			require.Equal(t, verb(statedLines[form.Name]), verb(fault.Line(plan[0])), form.Name)
 			require.Equal(t, sim.Time(time.Second), plan[0].Time)
-			switch { // 1s up and 2s down for a minute, whose end undoes nothing
+			switch { // 1s up and 2s down for a minute; nothing is repaired at the end
 			case form.Name == "stop":
 				require.Len(t, plan, 1)
 			case form.Name == "disk-old":
@@ -129,7 +129,7 @@ func TestEveryKindByLawAndByTrace(t *testing.T) {
 	require.Equal(t, 16, traced)
 }
 
-// comma continues a mapping.
+// comma prefixes keys with a comma, to continue a flow mapping.
 func comma(keys string) string {
 	if keys == "" {
 		return ""
@@ -137,7 +137,7 @@ func comma(keys string) string {
 	return ", " + keys
 }
 
-// inLines writes keys of a mapping in lines.
+// inLines writes the keys of a mapping on separate lines.
 func inLines(keys string) string {
 	if keys == "" {
 		return ""
@@ -184,7 +184,7 @@ faults:
 	for _, v := range p.Faults.Troubles(3, end, fault.AnyTrouble) {
 		require.LessOrEqual(t, v.To, 40*sim.Time(time.Second), "all is well from then on")
 	}
-	for i := range p.Faults { // an edited plan keeps within it, too
+	for i := range p.Faults { // an edited plan also stays within the budget
 		p := planOf(t, faults+"budget: {f: 1, healed: 40s}\n")
 		require.NoError(t, p.Without(fault.Line(p.Faults[i])))
 		require.Empty(t, fault.Excused(fault.Plan(p.Config.Faults[0].(sim.Schedule)), 3, 1, end))
@@ -221,7 +221,7 @@ func TestTracesAreReadBesideTheScenario(t *testing.T) {
 	require.ErrorContains(t, err, "want the name of a CSV file next to the scenario")
 }
 
-// The schema names every kind that there is, and no other. A crash midway is one with an effect.
+// The schema lists exactly the existing fault kinds. A crash in the middle of a handler is a crash with an effect key.
 func TestEveryKindIsInTheSchema(t *testing.T) {
 	kind, _ := known.Describe().Definitions["Fault"].Properties.Get("kind")
 	require.Len(t, kind.Enum, len(fault.Forms()))
@@ -231,7 +231,7 @@ func TestEveryKindIsInTheSchema(t *testing.T) {
 	require.Equal(t, "1s crash n0 after effect 2\n3s recover n0\n", planOf(t, "faults: [{kind: crash, node: 0, at: 1s, for: 2s, effect: 2}]\n").Faults.String())
 }
 
-// Whatever goes wrong, the time between can be left out, and each run of a repro is the same.
+// For every kind of fault, the time between faults can be skipped, and a repro gives the same run each time.
 func TestEveryKindWithAWindow(t *testing.T) {
 	var faults strings.Builder
 	for i, form := range fault.Forms() {

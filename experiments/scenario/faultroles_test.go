@@ -15,7 +15,7 @@ import (
 
 const elected = "protocol: raft\nnodes: 5\nduration: 5s\nclients: {count: 3, timeout: 500ms, sticky: true, retry: {policy: exponential, base: 50ms}}\nnetwork: {latency: 5ms}\n"
 
-// leads observes who leads, by badges.
+// leads tracks the leader by observing badges.
 type leads struct{ since []measure.Reign }
 
 func (l *leads) Wants(k sim.Kind) bool { return k == sim.BadgeSet }
@@ -25,7 +25,7 @@ func (l *leads) Observe(e *sim.Event) {
 	}
 }
 
-// at returns who took the lead last before a time.
+// at returns the node that last became leader before the given time.
 func (l *leads) at(t sim.Time) sim.NodeID {
 	who := sim.Nobody
 	for _, r := range l.since {
@@ -36,8 +36,8 @@ func (l *leads) at(t sim.Time) sim.NodeID {
 	return who
 }
 
-// The leader is whoever leads when the fault happens, for every kind of fault and on every seed, and what is undone is undone
-// there.
+// For every fault kind and seed, a fault on the leader hits the node that leads at that moment, and its repair applies
+// to the same node.
 func TestFaultsOfTheLeader(t *testing.T) {
 	for _, form := range fault.Forms() {
 		if !slices.Contains(form.Takes, "node") || slices.Contains([]string{"recover", "resume"}, form.Name) {
@@ -67,7 +67,7 @@ func TestFaultsOfTheLeader(t *testing.T) {
 	}
 }
 
-// A crash of the leader by its role is the run in which its number is written, to the last message.
+// Crashing the leader by role gives the same run, down to the last message, as crashing that node by number.
 func TestTheLeaderByNumber(t *testing.T) {
 	run := func(who string, x Execution) *Outcome {
 		o, err := planned(t, elected+"faults: [{kind: pause, node: "+who+", at: 2s, for: 1s}]\n").Execute(x)
@@ -81,7 +81,7 @@ func TestTheLeaderByNumber(t *testing.T) {
 	require.Equal(t, byRole.Result.Digest, run("leader", Execution{Strict: true}).Result.Digest)
 }
 
-// The plan keeps the role, in repros and when a run is shrunk; files of results name the node.
+// The plan keeps the role in repros and during shrinking. Result files name the node.
 func TestRolesInFiles(t *testing.T) {
 	o := executed(t, planned(t, elected+"availability: {}\nfaults:\n- {kind: crash, node: leader, at: 2s, for: 1s}\n- {kind: pause, node: 4, at: 4s}\n"))
 	require.Equal(t, "2s crash leader for 1s\n4s pause n4\n", o.Plan.Faults.String())

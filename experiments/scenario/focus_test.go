@@ -11,8 +11,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// The picture of a run that failed shows where it did: the moment at which a property fell, or the operations that show
-// that clients saw what they should not.
+// The diagram of a failed run shows the failure: the moment at which a property was violated, or the operations that
+// expose a client-visible anomaly.
 func TestPictureOfAFailure(t *testing.T) {
 	broken := func(name string, sets ...string) *Outcome {
 		s, _, err := known.Open("../"+name+"/scenario.yaml", sets...)

@@ -58,7 +58,7 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 		}
 	}
 	own := m.meter.Measures()
-	if len(p.Faults) == 0 { // else the latencies are correlated by outages, which says little about other metrics
+	if len(p.Faults) == 0 { // with faults, outages dominate the autocorrelation, which then says little about other metrics
 		widen(own, latencies)
 	}
 	list = append(list, own...)

@@ -15,14 +15,15 @@ import (
 	"lightcone/protocols"
 )
 
-// What is special about a protocol is said by its declaration: this package names none but kv, which clients speak.
+// Protocol-specific behavior belongs in the protocol's declaration. This package refers to no protocol except kv, which
+// clients use.
 func TestNoProtocolIsNamed(t *testing.T) {
 	var names []string
 	for _, p := range protocols.Catalog() {
 		names = append(names, p.Name)
 	}
 	require.Contains(t, names, "raft")
-	shared := []string{"kv", "clocks"} // clocks is a part of a scenario too
+	shared := []string{"kv", "clocks"} // clocks is also a section of a scenario
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(shared, name) })
 	sources, err := filepath.Glob("*.go")
 	require.NoError(t, err)

@@ -57,7 +57,7 @@ func TestSetIntoListsErrors(t *testing.T) {
 	require.ErrorContains(t, err, `got "[pause]", which matches 2 items`)
 }
 
-// What is varied may be in a list, by whatever form of path, in braces without quotes too.
+// A factor can refer to a list item by any form of path, even unquoted in a flow mapping.
 func TestVaryReachesIntoLists(t *testing.T) {
 	for vary, want := range map[string][]string{
 		"{faults[0].at: [4s, 5s]}":                                              {"4s", "5s"},
@@ -100,7 +100,7 @@ func TestVaryIntoListsErrors(t *testing.T) {
 	require.ErrorContains(t, err, "faults[crash].at, which faults[0].at sets too")
 }
 
-// Brackets in braces that are no paths stay what they are.
+// Brackets in a flow mapping are left alone if they are not part of a path.
 func TestBracketsInBraces(t *testing.T) {
 	s, err := known.Read("a.yaml", []byte("protocol: raft\nnodes: 3\nabout: 'x, faults[0].at: y'\nfaults: [{kind: crash, nodes: [0, 1], at: 1s}]\nvary: {faults[0].at: [1s, 2s]}\n"))
 	require.NoError(t, err)

@@ -65,7 +65,7 @@ func TestStatedFaults(t *testing.T) {
 	require.Equal(t, p.Faults, again)
 }
 
-// What the seed draws lies within the run, alternates, and loses one entry at a time when it is edited.
+// Sampled faults lie within the run and alternate with their repairs. An edit removes one entry at a time.
 func TestDrawnFaults(t *testing.T) {
 	p := planned(t, chatter+`faults:
 - {kind: crash, nodes: [1, 2], up: exponential(mean=200ms), down: 50ms}
@@ -78,8 +78,8 @@ func TestDrawnFaults(t *testing.T) {
 		require.Less(t, e.Time, sim.Time(2*time.Second))
 		counts[strings.Fields(e.Action.String())[0]]++
 	}
-	// Constant laws say exactly how often: a cut every 400 ms from 300 ms on, a step every 400 ms, a pause at 700 and
-	// 1410 ms.
+	// Constant distributions give exact counts: a cut every 400 ms from 300 ms on, a clock step every 400 ms, and
+	// pauses at 700 and 1410 ms.
 	require.Equal(t, 5, counts["cut"])
 	require.Equal(t, 4, counts["heal"], "that of 2 s is after the end")
 	require.Equal(t, 4, counts["step"])
@@ -97,7 +97,7 @@ func TestRegionsAndMatrix(t *testing.T) {
 	p := planned(t, "protocol: pingpong\nnodes: 3\nregions: [eu-west-1, us-east-1]\nparams: {rounds: 1, retry: 1s}\nnetwork: {matrix: aws}\n")
 	require.Equal(t, []string{"eu-west-1", "us-east-1", "eu-west-1"}, p.Lanes)
 	o := executed(t, p)
-	// A round is one round trip, and then nothing is left to happen: the cancelled retry does not keep the run going.
+	// A round takes one round trip, and then the run is over. The canceled retry does not keep it going.
 	rtt, err := network.AWS().RTT("eu-west-1", "us-east-1")
 	require.NoError(t, err)
 	var last sim.Time
@@ -109,8 +109,7 @@ func TestRegionsAndMatrix(t *testing.T) {
 	require.Equal(t, sim.Time(2*(rtt/2)), last)
 }
 
-// Each layer of the network leaves its mark: the share of its kind is within 4 standard errors of what the scenario
-// says.
+// Each network layer affects the share of messages that the scenario specifies, within 4 standard errors.
 func TestNetworkLayers(t *testing.T) {
 	const share = 0.3
 	for _, c := range []struct {
@@ -150,7 +149,7 @@ func sqrt(x float64) float64 {
 	return y
 }
 
-// overtakings counts messages that arrive before an earlier one of their link.
+// overtakings counts the messages that arrive ahead of an earlier message on the same link.
 func overtakings(o *Outcome) (n int) {
 	latest := map[[2]sim.NodeID]uint64{}
 	for _, e := range o.Trace.Events {
@@ -166,7 +165,8 @@ func overtakings(o *Outcome) (n int) {
 	return n
 }
 
-// The timing models hold their bounds whatever lies below, and are certified; a run that broke its model would be told.
+// The timing models keep their bounds whatever the inner layers do, and are certified. A run that broke its model would
+// be reported.
 func TestTimingModels(t *testing.T) {
 	slow := "latency: 'uniform(0ms, 300ms)', loss: 0.2"
 	for _, c := range []struct{ timing, verdict string }{
@@ -245,7 +245,7 @@ func TestDisk(t *testing.T) {
 	require.InDelta(t, 1000, fates[sim.WriteGone], 4*sqrt(4000*.25*.75))
 }
 
-// measureNamed returns a measure of a run.
+// measureNamed returns the run's metric with the given name.
 func measureNamed(t testing.TB, o *Outcome, name string) result.Measure {
 	t.Helper()
 	for _, m := range o.Measures {

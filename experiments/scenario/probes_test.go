@@ -10,8 +10,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Probes that are counted at once follow the same law as those that are followed one by one: as many as the rate says, and of
-// them the share of the time, within four standard errors.
+// Probes that are counted in bulk have the same distribution as individually simulated ones. Their number matches the
+// rate, and their success share matches the uptime, within four standard errors.
 func TestManyProbes(t *testing.T) {
 	const hour = 3600 * sim.Time(1e9)
 	r := &measure.Report{Span: measure.Span{To: 1000 * hour}, Outages: []measure.Outage{{Span: measure.Span{From: 10 * hour, To: 110 * hour}}}}

@@ -11,8 +11,9 @@ import (
 	"lightcone/sim"
 )
 
-// From 5 s on only n4 reaches a majority. With Pre-Vote alone it goes on hearing the old leader, which can commit nothing, and
-// never stands (Ongaro's section 6.2 adds what is called here check-quorum for that).
+// From 5 s on, only n4 can reach a majority. With Pre-Vote alone, it keeps hearing from the old leader, which can
+// commit nothing, and so it never starts an election. Section 6.2 of Ongaro's dissertation fixes this with what is
+// called check-quorum here.
 const bridged = `protocol: raft
 params: {pre-vote: true}
 nodes: 5
@@ -39,7 +40,7 @@ func TestAServiceThatStandsStillFalls(t *testing.T) {
 	require.Equal(t, sim.Pass, verdictNamed(t, o, CheckProgress).Verdict)
 }
 
-// Nothing is promised while too few servers work, or where messages take longer than election timeouts.
+// Progress is not required while too few servers work, or if messages take longer than the election timeout.
 func TestNoProgressIsOwed(t *testing.T) {
 	o := executed(t, planned(t, bridged, "faults=[{kind: crash, nodes: [0, 1, 2], at: 5s}]"))
 	for _, v := range o.Verdicts {
@@ -53,7 +54,7 @@ func TestNoProgressIsOwed(t *testing.T) {
 	require.Equal(t, sim.Unseen, verdictNamed(t, o, CheckProgress).Verdict, "asked for, and too short to tell")
 }
 
-// A server that is up and answers nobody stands still, whatever it says of itself.
+// A server that is up but responds to no client makes no progress, whatever state it reports.
 func TestClientsInVainAreNoProgress(t *testing.T) {
 	const text = `protocol: kv
 nodes: 1
@@ -67,14 +68,15 @@ clients: {count: 2, timeout: 100ms, workload: {loop: open, rate: 10/s, mix: {get
 	require.Equal(t, sim.Unseen, verdictNamed(t, o, CheckProgress).Verdict)
 }
 
-// A heal ends something that is there.
+// A heal must refer to an existing fault.
 func TestHealsOfWhatIsThere(t *testing.T) {
 	_, err := known.Read("a.yaml", []byte(bridged), "faults[2].name=bridge", `faults[3]={kind: heal, name: brigde, at: 9s}`, `faults[4]={kind: heal, name: a, at: 1s}`)
 	require.ErrorContains(t, err, `$.faults[3].name: got "brigde", want the name of a partition or disturbance: one of a, b, bridge; nearest is bridge`)
 	require.ErrorContains(t, err, `$.faults[4].at: got "1s", want at least 5s, when a begins`)
 }
 
-// Clients that wait for long ask too seldom for many attempts to fail. The leader hears nobody from 5 s on, and goes on leading.
+// Clients with long timeouts make too few attempts for many to fail. From 5 s on, the leader receives no messages but
+// stays leader.
 const patient = `protocol: raft
 nodes: 5
 network: {latency: 2ms}
@@ -95,7 +97,7 @@ func TestPatientClientsInVainAreNoProgress(t *testing.T) {
 		"some messages are lost, and nobody asks again")
 }
 
-// Clients that no server could answer are no evidence against the service.
+// Clients that no server can reach are not evidence that the service has stalled.
 func TestClientsThatCannotBeServed(t *testing.T) {
 	const text = "protocol: raft\nnodes: 5\nduration: 40s\nclients: {count: 1, timeout: 300ms, workload: {loop: open, rate: 10/s}}\n"
 	for _, sets := range [][]string{
@@ -107,7 +109,7 @@ func TestClientsThatCannotBeServed(t *testing.T) {
 	}
 }
 
-// A disk is part of what the timeouts of a protocol are made for.
+// A protocol's timeouts assume a certain disk speed, so progress is not required on slow disks.
 func TestNothingIsPromisedOnSlowDisks(t *testing.T) {
 	const text = "protocol: raft\nnodes: 3\nduration: 40s\ndisk: {latency: 150ms}\nclients: {count: 2, timeout: 1s, workload: {loop: open, rate: 10/s}}\n"
 	v := verdictNamed(t, executed(t, planned(t, text)), CheckProgress)
@@ -118,7 +120,7 @@ func TestNothingIsPromisedOnSlowDisks(t *testing.T) {
 	require.Equal(t, sim.Unseen, v.Verdict, "four messages take longer than a server waits for them: %s", v.Detail)
 }
 
-// Clients to which a protocol answers nothing are a mistake of the scenario.
+// It is a scenario error if the protocol rejects every request that the clients make.
 func TestClientsAskWhatIsServed(t *testing.T) {
 	const text = "protocol: abd\nnodes: 3\nduration: 2s\nclients: {count: 2, timeout: 1s, workload: {loop: open, rate: 10/s}}\n"
 	for _, protocol := range []string{"abd", "quorum"} {
@@ -130,7 +132,7 @@ func TestClientsAskWhatIsServed(t *testing.T) {
 	}
 }
 
-// What Entry.Refuses says is what the servers do, of every protocol that serves clients.
+// For every protocol that serves clients, Entry.Refuses matches what the servers actually reject.
 func TestRefusals(t *testing.T) {
 	for _, e := range protocols.Catalog() {
 		for _, kind := range []string{"get", "put", "append", "cas", "delete", "tokens"} {
@@ -155,7 +157,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// A check that had nothing to judge has not passed.
+// A check that had nothing to check does not count as passed.
 func TestChecksWithNothingToJudge(t *testing.T) {
 	const text = "protocol: kv\nnodes: 1\nduration: 2s\nclients: {count: 2, timeout: 300ms, workload: {loop: open, rate: 20/s}}\nchecks: [effects-once, convergence, linearizable]\n"
 	for mix, want := range map[string][3]sim.Verdict{
@@ -166,7 +168,7 @@ func TestChecksWithNothingToJudge(t *testing.T) {
 		o := executed(t, planned(t, text, "clients.workload.mix="+mix))
 		for i, name := range []string{"effects-once", "convergence", "linearizable"} {
 			v := verdictNamed(t, o, name)
-			if v.Verdict == sim.Undecided { // clients still write
+			if v.Verdict == sim.Undecided { // clients are still writing
 				continue
 			}
 			require.Equal(t, want[i], v.Verdict, "%s %s: %s", mix, name, v.Detail)
@@ -176,7 +178,7 @@ func TestChecksWithNothingToJudge(t *testing.T) {
 	}
 }
 
-// Clients that ask for what the protocol refuses wait in vain, and the run says why.
+// Clients never get a response to operations that the protocol rejects, and a note explains why.
 func TestNotesOfRefusedOperations(t *testing.T) {
 	const text = "protocol: quorum\nnodes: 3\nduration: 5s\nclients: {count: 2, timeout: 300ms, retry: {policy: fixed, base: 50ms}, workload: {think: 10ms, mix: {append: 1, get: 9}}}\n"
 	o := executed(t, planned(t, text))
@@ -184,7 +186,8 @@ func TestNotesOfRefusedOperations(t *testing.T) {
 	require.Empty(t, executed(t, planned(t, text, "clients.workload.mix={put: 1, delete: 1}")).Notes())
 }
 
-// An outage that lasts at the end is in no mean time to repair, which is told where it is the longest.
+// An outage that is ongoing at the end is excluded from the mean time to repair. A note says so if it is the longest
+// outage.
 func TestNotesOfAnOutageThatLasts(t *testing.T) {
 	const text = "protocol: idle\nnodes: 1\nduration: 100s\navailability: {works: n0}\nfaults: [{kind: crash, node: 0, at: 10s, for: 2s}, {kind: crash, node: 0, at: 40s, for: %s}]\n"
 	require.Contains(t, executed(t, planned(t, fmt.Sprintf(text, "90s"))).Notes()[0], "the longest outage, 1m0s so far, is still going on at the end of the run")

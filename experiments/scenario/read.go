@@ -66,7 +66,7 @@ func (s *Scenario) interpret(root *document.Value) document.Problems {
 	return document.SuggestKeys(root, document.Merge(s.fill(root)), func(edited *document.Value) document.Problems {
 		trial := &Scenario{Name: s.Name, source: s.source, set: s.set, document: edited, files: s.files.clone(), catalog: s.catalog}
 		ofValues, ofWhole := trial.fill(edited)
-		return append(ofValues, ofWhole...) // unmerged: a wrong value must not hide that its key is refused
+		return append(ofValues, ofWhole...) // not merged, so that a wrong value does not hide that its key is invalid
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 	"lightcone/sim"
 )
 
-// A repro with edits repeats the run to the digest.
+// A repro with edits reproduces the run's digest.
 func TestReproRoundTrip(t *testing.T) {
 	p := planned(t, rough, "duration=1s")
 	p.Config.Drop = []sim.MessageName{{From: 1, To: 0, K: 2}}
@@ -31,7 +31,7 @@ func TestReproRoundTrip(t *testing.T) {
 	require.Nil(t, r.Compare(replayed))
 	require.Equal(t, file, replayed.Repro().JSON())
 
-	r.Drop = nil // without the edit it is another run
+	r.Drop = nil // without the edit, the run differs
 	again, err = r.Plan()
 	require.NoError(t, err)
 	d := r.Compare(executed(t, again))
@@ -40,7 +40,7 @@ func TestReproRoundTrip(t *testing.T) {
 	require.Equal(t, d.First, d.Last)
 }
 
-// A digest that somebody changed is not blamed on an event.
+// If only the digest was altered, no event is blamed for the mismatch.
 func TestReproWithAnotherDigest(t *testing.T) {
 	o := executed(t, planned(t, chatter, "duration=100ms"))
 	r := o.Repro()
@@ -74,7 +74,7 @@ func TestReproErrors(t *testing.T) {
 	require.ErrorContains(t, err, fmt.Sprintf("want at most %d", MaxReproSize))
 }
 
-// What a repro says of the scenario is as wrong as if the scenario's file said it.
+// An invalid scenario is rejected in a repro just as it is in a scenario file.
 func TestReproOfABadScenario(t *testing.T) {
 	r := executed(t, planned(t, chatter, "duration=100ms")).Repro()
 	r.Source = "protocol: pingpong\nnodes: 0\n"
@@ -85,7 +85,7 @@ func TestReproOfABadScenario(t *testing.T) {
 	require.ErrorContains(t, err, `without is "1s crash n1"`)
 }
 
-// What scenarios and repros are checked with are schemas.
+// The schemas for scenarios and repros are valid JSON Schemas.
 func TestSchemas(t *testing.T) {
 	require.NoError(t, schematest.Prove(known.ScenarioSchema(), reproSchema()))
 	require.Error(t, schematest.Prove(document.Compile(&jsonschema.Schema{Type: "nothing"})))

@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/result"
 )
 
-// entries lists a directory, hidden files too.
+// entries lists a directory, including hidden files.
 func entries(t testing.TB, dir string) (names []string) {
 	t.Helper()
 	list, err := os.ReadDir(dir)

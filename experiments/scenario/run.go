@@ -102,7 +102,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	}
 	r.progress = p.progress()
 	r.progress.Attach(cfg)
-	if p.onMessageFault != nil { // after the progress checker has taken the unwrapped network, which it probes
+	if p.onMessageFault != nil { // must come after the progress checker, which probes the unwrapped network
 		n := p.spared()
 		n.Befalls = p.onMessageFault
 		cfg.Network = n

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/schematest"
 )
 
-// What the schema allows is what it allows in the words of another implementation, whatever stands in the place of each value.
+// An independent validator agrees with ours on the schema, whichever value is substituted at each position.
 func TestSchemaMeansWhatItSays(t *testing.T) {
 	const text = `protocol: raft
 nodes: 5

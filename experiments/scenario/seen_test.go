@@ -8,8 +8,8 @@ import (
 	"lightcone/protocols/meter"
 )
 
-// A client that is paused asks late; how long its operations take counts from when they were due, and the operations that
-// were due in the meantime are asked for too.
+// A paused client sends its requests late. Their latency counts from when they were due, and the client also sends the
+// requests that became due during the pause.
 func TestLatencyRunsFromWhenAnOperationWasDue(t *testing.T) {
 	const text = `protocol: kv
 nodes: 1
@@ -25,7 +25,7 @@ clients: {count: 1, timeout: 5s, workload: {loop: open, arrivals: constant, rate
 	require.InDelta(t, 10+0.3*1500, measureNamed(t, held, meter.MeanName).Value, 50, "three in ten wait, for 1.5 s on average")
 }
 
-// However patient clients are, a server that died does not serve them.
+// A dead server counts as unavailable, however long the clients' timeouts are.
 func TestPatientClientsOfADeadServer(t *testing.T) {
 	const text = `protocol: kv
 nodes: 1

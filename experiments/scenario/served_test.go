@@ -16,7 +16,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// runServed runs a scenario and returns what it came to.
+// runServed runs a scenario and returns its outcome.
 func runServed(t testing.TB, seed uint64, yaml string, sets ...string) *Outcome {
 	t.Helper()
 	s, err := known.Read("served.yaml", []byte(yaml), sets...)
@@ -65,7 +65,7 @@ faults:
   - {kind: crash, node: 2, at: 99s}
 `
 
-// Where everything is stated, everything measured is exact.
+// If all faults are scheduled, every measured value is exact.
 func TestAvailabilityOfStatedFaults(t *testing.T) {
 	o := runServed(t, 1, statedFaults)
 	require.InDelta(t, 1-8.0/100, measured(t, o, result.ByTimeName).Value, 1e-12)
@@ -94,7 +94,7 @@ func TestAvailabilityOfStatedFaults(t *testing.T) {
 	require.Equal(t, "from_s,to_s,length_s,begun_before,open,blame,after,terms,excused_s\n", fileOf(t, o, "outages.csv"))
 }
 
-// Simulated against exact: a diagram over nodes that crash by laws has a closed form.
+// A diagram over nodes with random crashes has a closed form, which the simulation must match.
 func TestAvailabilityOfDrawnFaults(t *testing.T) {
 	const yaml = `
 protocol: idle
@@ -116,8 +116,8 @@ faults:
 	}
 }
 
-// Who asks at random sees the availability by time: requests that come as a Poisson process, each asked once of one
-// server. Given the run they are independent, but for those under way when it crashes, of which there are few.
+// Poisson arrivals see the time-based availability. Each request is sent once to a single server. Given the run, the
+// requests are independent, except for the few that are in flight during a crash.
 func TestRequestsSeeTheAvailabilityByTime(t *testing.T) {
 	o := runServed(t, 1, `
 protocol: kv
@@ -139,7 +139,7 @@ checks: []
 	require.Equal(t, "from_s,to_s,ok,failed,unknown,by_requests,by_time", rows[0])
 }
 
-// The terms of an outage make up its length.
+// The terms of an outage add up to its length.
 func TestDowntimeByTerm(t *testing.T) {
 	o := runServed(t, 3, raftUnderFaults)
 	sum := 0.0
@@ -150,7 +150,7 @@ func TestDowntimeByTerm(t *testing.T) {
 	require.Positive(t, measured(t, o, "downtime by failover").Value)
 }
 
-// A measured run is the run that it would be without.
+// Measuring availability does not change the run.
 func TestMeasuringChangesNothing(t *testing.T) {
 	with, without := runServed(t, 3, raftUnderFaults), runServed(t, 3, raftUnderFaults, "availability=null")
 	require.Equal(t, without.Result.Digest, with.Result.Digest)
@@ -158,7 +158,7 @@ func TestMeasuringChangesNothing(t *testing.T) {
 	require.NotEmpty(t, with.Served.Outages)
 }
 
-// For nodes that do nothing, windows change nothing of what is measured.
+// For idle nodes, windows do not change any measured value.
 func TestWindowsOfIdleNodes(t *testing.T) {
 	const yaml = `
 protocol: idle
@@ -175,7 +175,7 @@ faults: [{kind: crash, up: "exponential(mean=1h)", down: "weibull(scale=10m, sha
 	require.NotEmpty(t, full.Served.Outages)
 }
 
-// A fault that is taken out of a plan is out of what is measured, with windows and without.
+// A fault that is removed from a plan no longer affects the measurements, with or without windows.
 func TestMeasuringWithoutAFault(t *testing.T) {
 	for _, c := range []struct{ set, line string }{{"availability.window=3s", "6s crash n1"}, {"availability.warm-up=0s", "20s crash n1"}} {
 		s, err := known.Read("a.yaml", []byte(statedFaults), c.set)
@@ -232,8 +232,8 @@ clients: {count: 4, timeout: 250ms, deadline: 2s, repeat: true, retry: {policy: 
 checks: []
 `
 
-// What serving means of each protocol is what its clients see: an operation that begins and ends in an outage is not
-// answered, and one that begins when the service has been up for a while and stays so is.
+// Each protocol's definition of serving matches what its clients see. An operation that begins and ends within an
+// outage gets no response. An operation succeeds if the service has been up for a while and stays up.
 func TestServingIsWhatClientsSee(t *testing.T) {
 	for _, c := range []struct {
 		protocol string

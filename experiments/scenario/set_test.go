@@ -54,7 +54,7 @@ func TestSetErrors(t *testing.T) {
 	}
 }
 
-// A scenario that was never wrong stays as it is when an override is.
+// An invalid override leaves a valid scenario unchanged.
 func TestSetReportsAll(t *testing.T) {
 	_, err := known.Read("a.yaml", []byte("protocol: pingpong\nnodes: 0\n"), "network.loss=2", "duration=1")
 	var ps document.Problems

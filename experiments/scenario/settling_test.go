@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// appending is a healthy Raft to which clients append until the run ends.
+// appending is a healthy Raft cluster whose clients append until the run ends.
 const appending = `
 protocol: raft
 nodes: 3
@@ -39,7 +39,8 @@ func judgedAppending(t *testing.T, seed uint64, change func(*Plan), sets ...stri
 	return verdicts
 }
 
-// A run ends while a follower has yet to hear of the last append. That is neither a loss nor, for now, anything else.
+// The run ends before a follower has received the last append. That is not a lost write, and convergence cannot be
+// decided yet.
 func TestAFollowerThatIsBehindHasLostNothing(t *testing.T) {
 	behind := 0
 	for seed := range uint64(20) {
@@ -60,7 +61,7 @@ func TestAFollowerThatIsBehindHasLostNothing(t *testing.T) {
 	require.Contains(t, v["convergence"].Detail, "n0 and n2 are cut off from each other")
 }
 
-// deaf is a server that hears all and applies nothing.
+// deaf is a server that receives every message but applies nothing.
 type deaf struct{ store *kv.Store }
 
 func (*deaf) Init(*sim.Env)                             {}
@@ -68,7 +69,7 @@ func (*deaf) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (*deaf) Timeout(*sim.Env, any)                     {}
 func (d *deaf) Store() *kv.Store                        { return d.store }
 
-// A replica that had the time to catch up and did not is found, but not before it had it.
+// A replica that fails to catch up is reported, but only after it has had enough time.
 func TestAReplicaThatNeverCatchesUpIsFound(t *testing.T) {
 	plant := func(p *Plan) {
 		servers := p.Config.New
@@ -90,7 +91,8 @@ func TestAReplicaThatNeverCatchesUpIsFound(t *testing.T) {
 	require.Equal(t, sim.Pass, v["effects-once"].Verdict, "%v", v)
 }
 
-// A replica that applied the same and has another state is found at any moment, and so is an append that took effect twice.
+// Replicas that applied the same operations but have different states are detected at any moment. So is an append that
+// took effect twice.
 func TestReplicasThatDivergeAreFoundAtOnce(t *testing.T) {
 	fell := map[string]int{}
 	for seed := range uint64(40) {

@@ -9,8 +9,8 @@ import (
 	"lightcone/experiments/result"
 )
 
-// One in a hundred requests finds the part down, and asking again within the minute does not change that much: by
-// formula, and as measured.
+// One request in a hundred finds the component down. Retrying within the minute hardly helps, both by the formula and
+// as measured.
 func TestAskedAgain(t *testing.T) {
 	m, err := asked(3, outages)
 	require.NoError(t, err)

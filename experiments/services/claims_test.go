@@ -27,7 +27,8 @@ var (
 	firstGraph = flag.Int("first-graph", 0, "the number of the first of them")
 )
 
-// TestClaimsOnRandomGraphs checks the sentences on a run against its JSON summary, its timeline, and experiments with other seeds.
+// TestClaimsOnRandomGraphs checks a run's findings against its JSON summary, its timeline, and experiments with other
+// seeds.
 func TestClaimsOnRandomGraphs(t *testing.T) {
 	n := long.Size(3, 25)
 	if *graphs > 0 {
@@ -40,8 +41,8 @@ func TestClaimsOnRandomGraphs(t *testing.T) {
 		numbers = append(numbers, *firstGraph+i)
 	}
 	complete := n >= 25 && *firstGraph == 0
-	// Rare cases: an event of degraded answers, a final backlog, retries that overload a service between the users and the
-	// cause, and a baseline of only a few operations.
+	// Rare cases: a period of degraded responses, a final backlog, retries that overload a service between the users
+	// and the cause, and a baseline of only a few operations.
 	for _, i := range []int{26, 33, 1011, 1044} {
 		if complete && i >= n {
 			numbers = append(numbers, i)
@@ -79,7 +80,7 @@ func TestClaimsOnRandomGraphs(t *testing.T) {
 	}
 }
 
-// rareClaims returns the sentences that few random graphs cause, with the services named as in those graphs.
+// rareClaims returns the findings that few random graphs produce, with the service names used in those graphs.
 func rareClaims(t *testing.T) string {
 	_, stuck := fromFile(t, "breaker-stuck", scenario.Execution{})
 	_, hung := fromFile(t, "breaker-stuck", scenario.Execution{}, "services.web.calls[db].breaker=null")
@@ -88,7 +89,8 @@ func rareClaims(t *testing.T) string {
 	return strings.Join(regexp.MustCompile(`[^.]*(?:half-open|flapping|at least \d+ from)[^.]*`).FindAllString(all, -1), "\n")
 }
 
-// loadedGraph draws a graph with a load from light to more than it can take, judged by its utilization at a low rate.
+// loadedGraph generates a random graph whose load ranges from light to overloaded, estimated from its utilization at a
+// low rate.
 func loadedGraph(t *testing.T, number uint64) *graph {
 	d := dice{rand.New(rand.NewPCG(number, 24))}
 	g := randomGraph(d)
@@ -123,16 +125,16 @@ func simulate(t *testing.T, g *graph, seed uint64) *model.Record {
 	return services.RecordOf(execute(t, g, seed, scenario.Execution{Quick: true}))
 }
 
-// claims is what a run printed.
+// claims holds the findings that a run printed.
 type claims struct {
 	*testing.T
 	g        *graph
 	run      *model.Record
 	plan     *scenario.Plan
 	text     string
-	metrics  map[string]float64 // those of the JSON summary that have a value
+	metrics  map[string]float64 // the metrics in the JSON summary that have a value
 	checked  map[string]int
-	patterns map[string]string // of the claims that were looked for
+	patterns map[string]string // the pattern of each claim that was searched for
 }
 
 func claimsOf(t *testing.T, g *graph) *claims {
@@ -147,7 +149,7 @@ func claimsOf(t *testing.T, g *graph) *claims {
 	return c
 }
 
-// find returns the groups of the first sentence that matches; nil if there is none.
+// find returns the submatches of the first matching sentence, or nil if there is none.
 func (c *claims) find(claim, pattern string) []string {
 	if all := c.findAll(claim, pattern, c.text); all != nil {
 		return all[0]
@@ -155,7 +157,7 @@ func (c *claims) find(claim, pattern string) []string {
 	return nil
 }
 
-// findAll returns the groups of every match in a text, and counts them.
+// findAll returns the submatches of every match in a text, and counts the matches.
 func (c *claims) findAll(claim, pattern, text string) [][]string {
 	all := regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1)
 	c.checked[claim] += len(all)
@@ -170,7 +172,7 @@ func (c *claims) want(ok bool, format string, args ...any) {
 	}
 }
 
-// printed checks that a number in a sentence is a metric, up to rounding. A duration is compared in seconds.
+// printed checks that a number in a sentence equals a metric, up to rounding. Durations are compared in seconds.
 func (c *claims) printed(text, metric string, scale float64) {
 	c.Helper()
 	value, known := c.metrics[metric]
@@ -192,7 +194,7 @@ const duration = `([\d.]+ (?:µs|ms|s))`
 
 func serviceIn(name string) int { return int(parse(name[1:])) }
 
-// between sums the periods of a run from one second to another.
+// between sums the periods of a run between two times, given in seconds.
 func between(r *model.Record, from, to float64) model.Period {
 	return model.Sum(slices.DeleteFunc(slices.Clone(r.Periods), func(p model.Period) bool {
 		return float64(p.To) <= from*1e9+1e3 || float64(p.From) >= to*1e9-1e3
@@ -218,7 +220,8 @@ func (c *claims) usersSaw() {
 	}
 }
 
-// faults counts those of the plan. An instance beyond the minimum of its scaling group counts only if the group had grown.
+// faults counts the faults in the plan. An instance beyond the minimum of its scaling group counts only if the group
+// had grown.
 func (c *claims) faults() {
 	if len(c.g.Faults) == 0 {
 		return
@@ -247,14 +250,14 @@ func (c *claims) faults() {
 	}
 }
 
-// worstMoment wants no stretch of four seconds in which users fared clearly worse.
+// worstMoment checks that there is no four-second span in which users got clearly worse service.
 func (c *claims) worstMoment() {
 	harm := func(from, to float64) float64 {
 		p := between(c.run, from, to)
 		return share(failures(&p)+float64(p.Users.Ended[model.Degraded])/2, p.Users.Ended.All())
 	}
 	at, stated := c.metrics["worst moment"], 0.0
-	for length := 0.4; length < 1.7; length += 0.2 { // a fiftieth of the run, in whole moments
+	for length := 0.4; length < 1.7; length += 0.2 { // a fiftieth of the run, in whole time windows
 		stated = max(stated, harm(at, at+length))
 	}
 	for from := 0.0; from < c.g.Seconds; from += 4 {
@@ -263,7 +266,7 @@ func (c *claims) worstMoment() {
 	c.checked["worst moment"]++
 }
 
-// events looks for each reported event on the timeline, in the moment before its time.
+// events looks for each reported event on the timeline, in the time window just before it.
 func (c *claims) events() {
 	for _, step := range c.findAll("sequence of events", `by ([\d.]+) s ([^;\n]*)`, regexp.MustCompile(`Sequence of events.*`).FindString(c.text)) {
 		p := between(c.run, parse(step[1])-1.6, parse(step[1]))
@@ -297,8 +300,8 @@ func (c *claims) events() {
 	}
 }
 
-// worse returns by how much a stretch of the run is worse than in its twin, which has the same seed and no fault: in the share of
-// operations without a full and timely answer, and as a multiple of the longest backlog.
+// worse measures how much worse a span of the run is than in its twin, which has the same seed and no fault. It returns
+// the difference in the share of operations without a full and timely response, and the ratio of the longest backlogs.
 func (c *claims) worse(twin *model.Record, slow time.Duration, from, to float64) (answers, backlog float64) {
 	whole, now, same := model.Sum(twin.Periods), between(c.run, from, to), between(twin, from, to)
 	bad := func(p *model.Period) float64 {
@@ -313,7 +316,8 @@ func (c *claims) worse(twin *model.Record, slow time.Duration, from, to float64)
 	return bad(&now) - bad(&same), backlog
 }
 
-// recovery compares the timeline with that of a twin without the fault: they differ until the stated time, and not after it.
+// recovery compares the timeline with that of a twin run without the fault. They must differ until the stated time, and
+// not after it.
 func (c *claims) recovery() {
 	recovered, known := c.metrics["recovered"]
 	c.want(known && recovered == 0 == strings.Contains(c.text, "; not recovered") || !known, "the headline disagrees with the metric recovered")
@@ -328,7 +332,8 @@ func (c *claims) recovery() {
 			last = float64(m.Time) / 1e9
 		}
 	}
-	// The 99th percentile of the twin and that before the fault differ by chance, and either may pass for the usual one.
+	// The twin's 99th percentile and the one from before the fault differ by chance, and either is acceptable as the
+	// baseline.
 	usual := []time.Duration{new(model.Sum(twin.Periods)).Users.Latency.Quantile(0.99), new(between(c.run, 0, 10)).Users.Latency.Quantile(0.99)}
 	differs := func(from, to float64) bool {
 		for at := from; at < to-0.1; at += 0.2 {
@@ -359,7 +364,7 @@ func (c *claims) recovery() {
 	}
 }
 
-// lastingHarm runs three times as long to see that what is said to stay does.
+// lastingHarm runs three times as long to check that harm reported as lasting does last.
 func (c *claims) lastingHarm() {
 	longer := c.g.clone()
 	longer.Seconds *= 3
@@ -394,7 +399,7 @@ func (c *claims) lastingHarm() {
 	}
 }
 
-// repaired returns a graph in which some services have no faults or errors and ample workers.
+// repaired returns a graph in which the given services have ample workers, and no faults or errors.
 func (g *graph) repaired(which func(s int) bool, faults bool) *graph {
 	g = g.clone()
 	for i, s := range g.Services {
@@ -426,8 +431,8 @@ func removeBulkheads(calls any, to string) {
 	}
 }
 
-// cause wants the service that is blamed most to be necessary for the failures, or sufficient. Where two services are at their
-// limit together neither is, and the one that is blamed has to refuse the requests itself, or have the longest queue.
+// cause checks that the most blamed service is necessary or sufficient for the failures. If two services are at their
+// limit together, neither is. The blamed service must then reject the requests itself or have the longest queue.
 func (c *claims) cause() {
 	m := c.find("origin of the failures", `originated at (s\d)`)
 	if m == nil || c.metrics[m[1]+": failures caused"] < 50 {
@@ -502,10 +507,12 @@ func (c *claims) headroom() {
 		"%s is not the bottleneck: more workers elsewhere help, and more workers there do not", m[1])
 }
 
-// overload says how a graph fails to sustain a rate, or "": on some edge the calls in flight keep growing, or more than 1 % are
-// shed, time out or meet an open breaker, beyond five times those that time out without load.
+// overload describes how a graph fails to sustain a rate, or returns "" if it does not fail. It fails if the calls in
+// flight on some edge keep growing. It also fails if more than 1 % of them are shed, time out or hit an open breaker,
+// after allowing for five times the timeout rate without load.
 //
-// A short run decides unless it is close. Timeouts come in rare bursts, so with wary it takes a long run to call a rate sustained.
+// A short run decides unless the result is close. Timeouts come in rare bursts, so if wary is set, only a long run can
+// show that a rate is sustained.
 func (c *claims) overload(g *graph, rate float64, wary bool) string {
 	how, unclear := c.overloadIn(g, rate, 8000)
 	if unclear || wary && how == "" {
@@ -514,7 +521,7 @@ func (c *claims) overload(g *graph, rate float64, wary bool) string {
 	return how
 }
 
-// overloadIn is overload for a number of operations. It also reports whether they were too few to tell.
+// overloadIn is like overload with a given number of operations. It also reports whether there were too few to tell.
 func (c *claims) overloadIn(g *graph, rate, operations float64) (how string, unclear bool) {
 	shortest := 8.0
 	if text := g.text(); strings.Contains(text, "visibility") || strings.Contains(text, "health") {

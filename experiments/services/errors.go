@@ -20,7 +20,7 @@ type composer struct {
 // add reports a problem, unless one was already reported at the same path, below that path, or for the same value. In
 // that case the earlier problem is the cause.
 func (c *composer) add(v *document.Value, path, got, want string) {
-	const searched = 1000 // far more than are printed
+	const searched = 1000 // far more problems than are printed
 	p := v.Problem(path, cmp.Or(got, v.String()), want)
 	if !slices.ContainsFunc(c.problems[:min(len(c.problems), searched)], func(q document.Problem) bool {
 		return inside(q.Path, path) || inside(path, q.Path) && q.Line == p.Line && q.Column == p.Column

@@ -12,7 +12,7 @@ import (
 	"lightcone/sim"
 )
 
-// mistaken are files with a ^ before each mistake, and words that the error has.
+// mistaken lists invalid files, with a ^ before each mistake, and words that the error must contain.
 var mistaken = map[string][]string{
 	"all at once": {`services:
   web:
@@ -107,7 +107,7 @@ func TestEveryMistakeHasItsCaret(t *testing.T) {
 	}
 }
 
-// A file is refused with the places of its mistakes, or it runs without a panic.
+// A file is either rejected with the positions of its mistakes, or runs without a panic.
 func FuzzSection(f *testing.F) {
 	for _, c := range mistaken {
 		f.Add(strings.ReplaceAll(c[0], "^", ""))
@@ -123,7 +123,7 @@ func FuzzSection(f *testing.F) {
 		if s.Population() > 200 || s.Duration > 100e9 {
 			return
 		}
-		if p, err := s.Plan(1); err == nil { // else there are too many faults
+		if p, err := s.Plan(1); err == nil { // planning fails if there are too many faults
 			p.Config.Limits.Events = 5000
 			o, err := p.Execute(scenario.Execution{})
 			require.NoError(t, err)

@@ -19,7 +19,7 @@ const zoned = `services:
   db: {instances: 2, zones: [a, b c], store: true, effects: once}
 disk: {latency: 1ms}` + asked
 
-// crashes returns who crashes at the same time, each group once.
+// crashes returns the distinct groups of nodes that crash at the same time.
 func crashes(t *testing.T, more string) (groups []string) {
 	p, err := read(t, zoned+more).Plan(1)
 	require.NoError(t, err)
@@ -57,7 +57,7 @@ func TestWhomFaultsBefall(t *testing.T) {
 func TestEveryKindOfFaultTakesNames(t *testing.T) {
 	degrees := map[string]string{"for": "1s", "p": "0.5", "factor": "10", "ppm": "1000", "by": "1s", "how": "replay", "loss": "0.5"}
 	for _, form := range fault.Forms() {
-		if form.Name == "heal" || form.Name == "ask" { // of no node, and services have no operations
+		if form.Name == "heal" || form.Name == "ask" { // heal targets no node, and services have no operations
 			continue
 		}
 		for _, whom := range []string{"service: inbox", "service: db, instance: 1", "zone: a"} {

@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// object is a mapping of a scenario.
+// object is a YAML mapping in a scenario.
 type object = map[string]any
 
 // graph is a random system of services, named s0, s1, ... Calls go to higher numbers.
@@ -17,8 +17,8 @@ type graph struct {
 	Clients  object
 	Workload object
 	Faults   []object
-	Rate     float64 // of an open loop, without a surge
-	Surge    float64 // its factor; 0 for none
+	Rate     float64 // the open-loop rate, without a surge
+	Surge    float64 // the surge factor; 0 for none
 	Seconds  float64
 }
 
@@ -64,14 +64,14 @@ func number(v any) float64 {
 	return f
 }
 
-// dice draws the parts of a graph.
+// dice makes the random choices for a graph.
 type dice struct{ *rand.Rand }
 
 func (d dice) chance(p float64) bool { return d.Float64() < p }
 
 func pick[T any](d dice, from ...T) T { return from[d.IntN(len(from))] }
 
-// randomGraph draws up to seven services and their clients. The load is left to the caller.
+// randomGraph generates up to seven services and their clients. The load is left to the caller.
 func randomGraph(d dice) *graph {
 	g := &graph{Seconds: 40, Services: make([]object, 1+d.IntN(7))}
 	callees := make([][]int, len(g.Services))

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// fromFile runs a scenario of testdata/claims, and returns its findings too.
+// fromFile runs a scenario from testdata/claims, and also returns its findings.
 func fromFile(t *testing.T, name string, how scenario.Execution, sets ...string) (*scenario.Outcome, string) {
 	t.Helper()
 	s, _, err := catalog.Open("testdata/claims/"+name+".yaml", sets...)

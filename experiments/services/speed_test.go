@@ -17,8 +17,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// BenchmarkBesideSimPy runs two systems by the command and by SimPy, in turns. All CPU time of the command counts, and of SimPy that
-// of the simulation, on a twentieth of the requests. PYTHON names an interpreter that has SimPy.
+// BenchmarkBesideSimPy runs two systems alternately with the command and with SimPy. It counts all of the command's CPU
+// time, but only the simulation time for SimPy, which gets a twentieth of the requests. PYTHON names an interpreter
+// that has SimPy.
 func BenchmarkBesideSimPy(b *testing.B) {
 	python, command := cmp.Or(os.Getenv("PYTHON"), "python3"), filepath.Join(b.TempDir(), "lightcone")
 	if exec.Command(python, "-c", "import simpy").Run() != nil {
@@ -51,7 +52,7 @@ func BenchmarkBesideSimPy(b *testing.B) {
 	}
 }
 
-// swept returns the mean latency of one run, its CPU seconds, and the most memory that it had.
+// swept returns the mean latency of one run, its CPU seconds, and its peak memory use.
 func swept(b *testing.B, command, system string, requests int) (latency, seconds, mb float64) {
 	dir := filepath.Join(b.TempDir(), "out")
 	cmd := exec.Command(command, "sweep", "testdata/speed/"+system+".yaml", "--seeds", "1", "--out", dir,

@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// together runs some services for 4 s, with 20 operations a second.
+// together runs the given services for 4 s at 20 operations per second.
 func together(t *testing.T, list string, sets ...string) *scenario.Outcome {
 	t.Helper()
 	return run(t, read(t, "services: {"+list+"}"+asked, sets...), scenario.Execution{})

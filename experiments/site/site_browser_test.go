@@ -42,7 +42,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("what goes wrong", s.wrong)
 }
 
-// Times are logged, and not judged.
+// Timings are logged but not checked.
 func (s served) sizeAndSpeed(t *testing.T) {
 	p := s.open(t, welcome)
 	t.Logf("ready after %.0f ms, of which the first run took %.0f", ask[float64](p, `performance.getEntriesByName('ready')[0].startTime`), ask[float64](p, `session.runs[0].took`))
@@ -71,7 +71,7 @@ func (s served) sizeAndSpeed(t *testing.T) {
 		words := strings.Fields(name)
 		study, _ := experiments.Catalog().Study(words[0])
 		seed := uint64(0)
-		share := func(milliseconds float64) float64 { // of the native speed, in runs for so long
+		share := func(milliseconds float64) float64 { // the fraction of native speed, for runs of the given duration
 			var native, browser float64
 			for ; browser < milliseconds; seed++ {
 				question, _ := json.Marshal(page.Question{Verb: "try", Source: string(study.Scenario()), Set: words[1:], Seed: seed})
@@ -170,7 +170,7 @@ func (s served) phone(t *testing.T) {
 }
 
 func (s served) hurry(t *testing.T) {
-	p := s.open(t, "#name=two-phase-commit&at=24000000") // it has no duration, and n1 would ask for ever
+	p := s.open(t, "#name=two-phase-commit&at=24000000") // the scenario has no duration, and n1 would retry forever
 	before := p.value("source")
 	ask[bool](p, `['node-1', 'cut', 'move', 'move'].forEach((id) => $(id).click()), true`)
 	p.idle()

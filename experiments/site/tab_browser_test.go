@@ -26,7 +26,7 @@ import (
 	"lightcone/sim/trace/browsertest"
 )
 
-// served is the page of a module of one's own, in a plain folder below a web server that knows nothing of it.
+// served is the page of a user's module, served as static files from a subfolder of an ordinary web server.
 type served struct {
 	browser  context.Context
 	dir, url string
@@ -73,7 +73,7 @@ func (p tab) do(actions ...chromedp.Action[chromedp.Void]) {
 	require.NoError(p, chromedp.Do(p.ctx, actions...))
 }
 
-// ask returns the value of an expression, which may await, and has $ and session.
+// ask returns the value of an expression, which may use await, $ and session.
 func ask[T any](p tab, format string, args ...any) T {
 	p.Helper()
 	expression := `(async () => { const { $ } = await import('./dom.js'), { session } = await import('./session.js'); return ` + fmt.Sprintf(format, args...) + `; })()`
@@ -82,7 +82,7 @@ func ask[T any](p tab, format string, args ...any) T {
 	return v
 }
 
-// await waits, frame by frame and for two minutes at the most, until an expression is true.
+// await checks an expression on every frame until it is true, for at most two minutes.
 func (p tab) await(expression string) {
 	p.Helper()
 	require.True(p, ask[bool](p, `await new Promise((done) => { setTimeout(done, 120000, false); (function look() { if (%s) done(true); else requestAnimationFrame(look); })(); })`, expression), expression)
@@ -99,7 +99,7 @@ func (p tab) click(selector string) {
 	p.idle()
 }
 
-// keys goes to an element by the Tab key, forwards or back, and types there.
+// keys tabs forward or backward to an element, and types into it.
 func (p tab) keys(selector, keys string) {
 	p.Helper()
 	for range 200 {
@@ -131,7 +131,7 @@ func (p tab) crowned() []string {
 	return ask[[]string](p, `[...$('nodes').children].filter((n) => n.textContent.includes('♛')).map((n) => '#' + n.id)`)
 }
 
-// sameAsTheCommand wants the command to run the text on the page to the page's digest.
+// sameAsTheCommand checks that the command gets the page's digest when it runs the scenario shown on the page.
 func (p tab) sameAsTheCommand() {
 	p.Helper()
 	file := filepath.Join(p.TempDir(), "shown.yaml")
@@ -139,7 +139,7 @@ func (p tab) sameAsTheCommand() {
 	require.Equal(p, digestOfTheCommand(p.T, file, p.value("seed")), p.digest())
 }
 
-// noBarriers asks axe-core about the page and its picture, if LIGHTCONE_AXE says where that is.
+// noBarriers runs axe-core's accessibility checks on the page and its diagram, if LIGHTCONE_AXE is set.
 func (p tab) noBarriers() {
 	p.Helper()
 	if os.Getenv("LIGHTCONE_AXE") == "" {

@@ -12,7 +12,7 @@ import (
 	"lightcone/sim"
 )
 
-// A study that is YAML alone is found by its name in a catalogue that has it.
+// A YAML-only study can be opened by name from a catalog that includes it.
 func Example() {
 	text := []byte("about: How long does an answer take?\nprotocol: pingpong\nnodes: 2\n")
 	catalog, err := scenario.NewCatalog(protocols.Catalog(), []scenario.Study{studies.Declare("answers", studies.About(text), text)})
@@ -30,7 +30,7 @@ func Example() {
 	// answers: How long does an answer take? 4 nodes
 }
 
-// lossy is a point: a share of messages that are lost, and how often an answer is asked for then.
+// lossy is one point of the study: a loss rate, and the number of attempts that a response takes at that rate.
 type lossy struct {
 	loss     float64
 	attempts result.Measure
@@ -58,7 +58,7 @@ func (pt *lossy) try(p *scenario.Plan, rounds int) error {
 	return nil
 }
 
-// How often must one ask over a link that loses messages?
+// How many attempts does a request take over a lossy link?
 func ExampleTrials() {
 	study := studies.Trials[int, lossy]{
 		Declared: studies.Declare("attempts", "attempts until an answer, beside 1/(1-p)^2", []byte("protocol: pingpong\nnodes: 2\nparams: {retry: 100ms}\nnetwork: {latency: 20ms}\n")),

@@ -20,7 +20,7 @@ func Crashes(s *scenario.Scenario) (mttf float64, ok bool) {
 	return up.Mean / float64(time.Hour), ok
 }
 
-// ConstantOf returns the value of a constant distribution, or otherwise if l is nil.
+// ConstantOf returns the value of a constant distribution. If l is nil, it returns the parameter otherwise.
 func ConstantOf(l *document.Law, otherwise time.Duration) time.Duration {
 	if l == nil {
 		return otherwise

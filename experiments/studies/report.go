@@ -51,8 +51,8 @@ func (r *Report) CheckAll(name string, good, all int, format string, args ...any
 // Show selects the time range of the scenario's own run that is drawn.
 func (r *Report) Show(from, to sim.Time) { r.Picture = trace.Options{From: max(0, from), To: to} }
 
-// ShowOutage selects the time around the run's first outage or, if there was none, the start of the run up to
-// otherwise.
+// ShowOutage selects the time around the run's first outage or, if there was none, the start of the run up to the time
+// passed as otherwise.
 func (r *Report) ShowOutage(run *measure.Report, around, otherwise time.Duration) {
 	if run == nil || len(run.Outages) == 0 {
 		r.Show(0, min(sim.Time(otherwise), r.Plan.Config.Until))

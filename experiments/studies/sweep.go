@@ -56,8 +56,8 @@ func (s Sweep) Figures(r *sweep.Swept) ([]sweep.Figure, error) {
 	return s.Draw(r)
 }
 
-// Again reruns a point with up to most of its seeds, and returns the number of runs. For each run it calls watch to get
-// an observer and a function to call when the run ends.
+// Again reruns a point with its seeds, limited by the parameter most, and returns the number of runs. For each run it
+// calls watch to get an observer and a function to call when the run ends.
 func Again(r *sweep.Swept, point, most int, watch func() (o sim.Observer, ended func(at sim.Time))) (runs int, err error) {
 	at, err := r.Sweep.At(r.Sweep.Point(point))
 	if err != nil {

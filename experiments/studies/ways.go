@@ -169,7 +169,7 @@ func (r *Report) Diagrams(table string, all []DiagramWays) {
 }
 
 // NinesFigure plots the availability of the diagrams in nines, with exact values as strokes and simulated values with
-// error bars. The axis runs from least to most nines and also shows the downtime per year.
+// error bars. The parameters least and most set the range of the axis, which also shows the downtime per year.
 func NinesFigure(title, caption string, x figure.Axis, least, most int, all []DiagramWays) *figure.Figure {
 	x.Categories = Each(all, func(_ int, w DiagramWays) string { return w.Name })
 	simulated := func(of func(DiagramWays) reliability.Estimate) []figure.Estimate {

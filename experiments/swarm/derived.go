@@ -14,7 +14,7 @@ import (
 // written is the original scenario, from which choices are derived.
 type written struct {
 	*scenario.Scenario
-	set, held [][]document.Step // the paths that overrides set; and those plus the paths that the swarm section samples
+	set, held [][]document.Step // set has the paths that overrides set; held adds the paths that the swarm section samples
 	gap       bool              // an override has removed a fault
 }
 

@@ -30,7 +30,7 @@ func spaceOf(t *testing.T, text string, sets ...string) (*Space, error) {
 	return New(s)
 }
 
-// values returns what stands at a path in 150 draws; "" for nothing.
+// values returns the values at a path in 150 samples, with "" for a missing value.
 func values(t *testing.T, path, text string, sets ...string) []string {
 	t.Helper()
 	x, err := spaceOf(t, text, sets...)
@@ -56,7 +56,8 @@ func TestWhatIsDrawn(t *testing.T) {
 	require.Equal(t, []string{"", "read-index"}, values(t, "params.reads", crashing+"- {kind: clock-step, node: 0, at: 1s, by: 1s}"))
 }
 
-// What a repro keeps of a draw is the same scenario; and it has no kind of fault that nobody has named.
+// The overrides that a repro stores reproduce the sampled scenario, which has only the fault types that the original
+// lists.
 func TestSettingsAreOverrides(t *testing.T) {
 	x, err := spaceOf(t, strings.Replace(crashing, "faults:", "faults:\n- {kind: pause, up: 1s, down: 1s}", 1), "faults[0]=null")
 	require.NoError(t, err)

@@ -10,7 +10,7 @@ import (
 	"lightcone/experiments/sweep"
 )
 
-// A declaration is run at every point of its grid, and judged by what it expects.
+// This example runs a sweep at every point of its grid, and checks its expectations.
 func Example() {
 	s, err := experiments.Catalog().Read("attempts.yaml", []byte(`
 about: How many attempts does an answer take?

@@ -22,7 +22,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// findings are how the expectations of a sweep come out, in the order of the report.
+// findings returns the findings for a sweep's expectations, in report order.
 func findings(w *Swept) (list []grid.Finding) {
 	for _, e := range w.Expectations {
 		list = append(list, e.Finding())
@@ -30,7 +30,7 @@ func findings(w *Swept) (list []grid.Finding) {
 	return list
 }
 
-// A right formula agrees, a wrong one does not; and what is declared to differ has to.
+// A correct formula agrees and a wrong one does not. An expectation that is declared to differ must differ.
 func TestExpectations(t *testing.T) {
 	o := Options{Vary: []string{"network.loss=0.1,0.3", "policy=many"}}
 	records, err := batch.Run(context.Background(), t.TempDir(), sweepOf(t, lossy, o).Task(), batch.Options{})
@@ -55,7 +55,7 @@ func TestExpectations(t *testing.T) {
 		{"only there", "value: 1/(1-loss), where: {network.loss: 0.3}", []grid.Finding{grid.Contrary}},
 		{"the least", "value: 1, statistic: min", []grid.Finding{grid.Contrary, grid.Contrary}},
 		{"the most, bounded", "at-most: 3, statistic: max", []grid.Finding{grid.Agreed, grid.Agreed}},
-		{"a quantile beyond the runs", "value: 1.5, statistic: p99", []grid.Finding{grid.Undecidable, grid.Contrary}}, // of 20
+		{"a quantile beyond the runs", "value: 1.5, statistic: p99", []grid.Finding{grid.Undecidable, grid.Contrary}}, // with 20 runs
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w, err := sweepOf(t, lossy+"expect: [{measure: pings per round, "+c.expect+"}]\n", o).Results(records)
@@ -65,7 +65,7 @@ func TestExpectations(t *testing.T) {
 	}
 }
 
-// Two runs in which nothing was lost are no proof that nothing ever is.
+// Two runs without a loss do not prove that losses never happen.
 func TestFewEqualRuns(t *testing.T) {
 	judged := func(n int, e grid.Expectation) result.Agreement { return judgedAlone(make([]float64, n), e) }
 	require.Equal(t, result.Unknown, judged(2, grid.Expectation{Expected: 0.1}))
@@ -78,7 +78,7 @@ func TestFewEqualRuns(t *testing.T) {
 	require.Equal(t, result.Agrees, judged(2, grid.Expectation{}))
 }
 
-// judgedAlone judges an expectation of values as the only one of a sweep.
+// judgedAlone tests an expectation against the given values, as the only expectation of a sweep.
 func judgedAlone(xs []float64, e grid.Expectation) result.Agreement {
 	t := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "x"}}}
 	for i, x := range xs {
@@ -88,7 +88,7 @@ func judgedAlone(xs []float64, e grid.Expectation) result.Agreement {
 	return grid.AgreementOf(t, 0, runs.Mean, e, grid.FalseAlarm)
 }
 
-// One digest for all runs: nothing was left to chance, and two runs say as much as a thousand.
+// If all runs have the same digest, nothing was random, and two runs are as good as a thousand.
 func TestRunsWithoutChance(t *testing.T) {
 	const certain = "protocol: pingpong\nnodes: 2\nnetwork: {latency: 5ms}\nseeds: 2\n"
 	for expect, want := range map[string]grid.Finding{"value: 1": grid.Agreed, "value: 1.01": grid.Contrary, "at-least: 1.01": grid.Contrary} {
@@ -98,8 +98,8 @@ func TestRunsWithoutChance(t *testing.T) {
 	}
 }
 
-// What is infinite agrees with nothing and differs from nothing: it is refused where it is written, and of a study it cannot be
-// told.
+// An infinite expected value neither agrees nor differs. It is rejected in a scenario, and is undecidable if it comes
+// from a study.
 func TestNothingIsExpectedToBeInfinite(t *testing.T) {
 	for _, expect := range []string{"value: 1/0", "value: inf", "at-most: 1/(loss-loss)", "at-least: -inf", "value: exp(1000)"} {
 		path := t.TempDir() + "/a.yaml"
@@ -119,7 +119,7 @@ func TestFormulas(t *testing.T) {
 	names := s.Names()
 	names["loss"] = 0.25
 	for text, want := range map[string]float64{
-		"1/(1-loss)^2": 16. / 9, "params.retry": 0.25, "params.rounds + 0.5": 10.5, // the default
+		"1/(1-loss)^2": 16. / 9, "params.retry": 0.25, "params.rounds + 0.5": 10.5, // rounds has its default value
 		"network.latency": 0.005, "network.bandwidth / 1e6": 10, "clocks.drift": 50, "nodes": 2, "log(exp(3))": 3, "binomial(5, 2)": 10,
 		"harmonic(4)": 25. / 12, "factorial(5)": 120, "sum(1..nodes, 1/#)": 1.5, "max(1, 2.5)": 2.5, "sqrt(2)^2": 2, "nodes > 1 ? 7 : 8": 7,
 		"pow(2, 0.5)": math.Sqrt2, "3": 3, "-1.5": -1.5, "network.loss == 0.25": 1, "gamma(5)": 24, "protocol == 'pingpong' ? 1 : 0": 1, "7 / 2": 3.5,
@@ -149,7 +149,7 @@ func formula(t *testing.T, text string) document.Formula {
 	return f
 }
 
-// recordsOf makes records of runs that have those values of a measure, none where it is NaN.
+// recordsOf returns run records with the given values of a metric. NaN means that the run has no value.
 func recordsOf(xs []float64) (records [][]byte) {
 	for i, x := range xs {
 		text := fmt.Sprint(x)
@@ -161,7 +161,7 @@ func recordsOf(xs []float64) (records [][]byte) {
 	return records
 }
 
-// stopped returns the values after which a sweep stops that draws them.
+// stopped returns the values that a sequential sweep samples before it stops.
 func stopped(s *Sweep, draw func() float64) (xs []float64, looks []int) {
 	for n := s.need(0, nil); n > len(xs); n = s.need(0, recordsOf(xs)) {
 		looks = append(looks, n)
@@ -176,7 +176,7 @@ func stopping(t testing.TB, seeds string) *Sweep {
 	return sweepOf(t, "protocol: pingpong\nnodes: 2\nseeds: {"+seeds+", of: x}\n", Options{})
 }
 
-// The rule looks when there are half as many runs again, and depends on nothing else.
+// The stopping rule is checked whenever the number of runs has grown by half, and depends on nothing else.
 func TestSequentialLooks(t *testing.T) {
 	s := stopping(t, "precision: 1%, at-least: 20, at-most: 200")
 	require.Equal(t, Extent{1, 20, 200}, s.Extent())
@@ -192,8 +192,8 @@ func TestSequentialLooks(t *testing.T) {
 	require.Equal(t, []int{30}, looks, "precise at the first look: 1.96/sqrt(30) = 36 %")
 }
 
-// Runs without the measure are seeds, and nothing of its mean: of 30 runs 15 have 9 or 11, whose mean is known to 2.14/sqrt(15),
-// or 6 %.
+// Runs without the metric count as seeds, but not toward its mean. Of 30 runs, 15 have the value 9 or 11, so the mean's
+// precision is 2.14/sqrt(15), or 6 %.
 func TestSequentialStopWithRunsThatAreMissing(t *testing.T) {
 	i := 0
 	xs, looks := stopped(stopping(t, "precision: 7%"), func() float64 {
@@ -206,8 +206,9 @@ func TestSequentialStopWithRunsThatAreMissing(t *testing.T) {
 	require.Equal(t, []int{30, 45, 60}, looks, "nothing is known")
 }
 
-// What is known to 20 % by the rule, after 120 runs on average, is covered by its 95 % interval nearly as often as it should
-// be: 0.94 in 3000 sweeps of either law, as at 10 %. With a look after every run from the second on it is 0.90 and 0.93.
+// At a precision of 20 %, the rule stops after 120 runs on average, and the 95 % confidence interval has nearly its
+// stated coverage: 0.94 in 3000 sweeps of either distribution, the same as at 10 %. Checking after every run from the
+// second on gives 0.90 and 0.93.
 func TestSequentialCoverage(t *testing.T) {
 	long.Only(t, "600 sweeps")
 	for _, c := range []struct {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	_ "lightcone/experiments/formula" // computes what is expected
+	_ "lightcone/experiments/formula" // evaluates the formulas of expectations
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
 )

@@ -16,7 +16,8 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// sampled is a sweep of one measure: at each point, values with a mean and a deviation, on common seeds.
+// sampled returns a sweep of one metric with common seeds. The values at each point have a given mean and standard
+// deviation.
 func sampled(m runs.Measure, seeds int, deviation float64, factors []runs.Factor, means ...float64) *Swept {
 	t := &runs.Table{Factors: factors, Measures: []runs.Measure{m}}
 	var grid func(levels []int)
@@ -69,7 +70,7 @@ func told(t *testing.T, w *Swept, pattern string) {
 	require.Regexp(t, "^"+pattern+"$", list[0])
 }
 
-// What is said of a measure follows its intervals, however many points there are and whatever varies.
+// The findings on a metric follow from its confidence intervals, for any number of points and any factors.
 func TestFindings(t *testing.T) {
 	const interval = ` \(95 % confidence interval [\d.]+ to [\d.]+\)`
 	told(t, sampled(shareServed, 30, 0.01, nil, 0.9), `Availability is (89|90)\.\d %`+interval+`\.`)
@@ -93,7 +94,7 @@ func TestFindings(t *testing.T) {
 	told(t, sampled(latency, 1, 0.1, []runs.Factor{ofNumbers("nodes", 3, 5)}, 20, 10), `.* there are too few runs to tell a difference from chance\.`)
 }
 
-// A value that is a lower bound is told as one, and a difference only where it is known which is the greater.
+// A lower bound is reported as such. A difference is reported only if it is known which value is greater.
 func TestFindingsOfLowerBounds(t *testing.T) {
 	bounded := func(factor runs.Factor, means []float64, points ...int) *Swept {
 		w := sampled(latency, 30, 0.1, []runs.Factor{factor}, means...)
@@ -116,21 +117,21 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms and (29|30)\S* ms at 3 points; the highest is unknown, since some operations got no response\.`)
 }
 
-// All measures that a scenario names are told of.
+// Every metric that a scenario names gets a finding.
 func TestFindingsOfWhatIsMeasured(t *testing.T) {
 	const text = "protocol: kv\nnodes: 1\nduration: 2s\nclients: {count: 1, timeout: 100ms}\nseeds: 2\n"
 	require.Len(t, swept(t, text+"measure: [error rate, availability, commands, attempts per operation]\n", Options{}).findings(), 4)
 	require.Len(t, swept(t, text, Options{}).findings(), unasked)
 }
 
-// The baseline is what others are told against.
+// Findings compare the other levels with the baseline.
 func TestFindingsToldAgainstTheBaseline(t *testing.T) {
 	w := sampled(latency, 30, 0.1, []runs.Factor{ofCases("policy", "fixed", "none", "other")}, 10, 20, 20)
 	w.Sweep.Scenario.Baseline = grid.LevelSet{{Factor: "policy", Level: "none"}}
 	told(t, w, `Latency \(median\) is (19|20)\S* ms with policy=none; .* with policy=fixed: lower by .*; .* with policy=other: no significant difference \(95 % confidence interval -?.*\)\.`)
 }
 
-// Where there is no difference, one is told of no more often than 95 % intervals are wrong.
+// If there is no true difference, a difference is reported no more often than a 95 % confidence interval misses.
 func TestFindingsOfNothing(t *testing.T) {
 	wrong, change := 0, regexp.MustCompile("falls|rises|lowest|highest")
 	const trials = 300
@@ -144,11 +145,11 @@ func TestFindingsOfNothing(t *testing.T) {
 			wrong++
 		}
 	}
-	require.Less(t, wrong, trials*11/100) // the ends 5 %, a turn less than as much again
+	require.Less(t, wrong, trials*11/100) // 5 % for the two ends, plus less than 5 % for a peak or dip
 	require.Positive(t, wrong, "a test that never errs sees nothing")
 }
 
-// What is expected or drawn comes first, then what clients see, then the protocol's counts.
+// Metrics with expectations or plots come first, then the client metrics, then the protocol's counts.
 func TestOrderOfMeasures(t *testing.T) {
 	w := swept(t, `protocol: raft
 nodes: 3
@@ -182,7 +183,7 @@ func indexOf(list []string, name string) int {
 	return -1
 }
 
-// Numbers are no more precise than they are known, and a difference that is known shows in them.
+// Numbers have no more digits than their precision justifies, but enough to show a significant difference.
 func TestKnownDigits(t *testing.T) {
 	q := document.TextOf(shareServed)
 	of := func(value, half float64) runs.Estimate {

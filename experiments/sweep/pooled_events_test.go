@@ -12,7 +12,7 @@ import (
 	"lightcone/protocols/detector"
 )
 
-// meanOfSweep is the pooled mean of a measure at the only point.
+// meanOfSweep returns the pooled mean of a metric at the sweep's only point.
 func meanOfSweep(t *testing.T, w *Swept, name string) runs.Estimate {
 	t.Helper()
 	m, err := w.Table.Measure(name)
@@ -20,7 +20,7 @@ func meanOfSweep(t *testing.T, w *Swept, name string) runs.Estimate {
 	return w.Table.Cell(0, m).Mean
 }
 
-// Runs of 100 s see three or four mistakes, and so two or three whole cycles, of which the long ones are missing.
+// Runs of 100 s see three or four mistakes, and so only two or three complete cycles. Long cycles tend to be missed.
 func TestMistakesOfShortRuns(t *testing.T) {
 	w := swept(t, `protocol: detector
 params: {algorithm: nfd-s, pairs: star, interval: 1s, delta: 1500ms}
@@ -39,7 +39,8 @@ measure: [mistake recurrence, mistake duration, good period]
 	}
 }
 
-// Repairs of a sixth of the run, equal or exponential, and the nines of runs most of which see no failure.
+// This test covers constant and exponential repairs that take a sixth of the run, and the nines of a sweep in which
+// most runs see no failure.
 func TestRepairsAndNinesOfShortRuns(t *testing.T) {
 	for _, c := range []struct {
 		up, down     string
@@ -66,7 +67,7 @@ measure: [mean time to repair, nines, availability by time]
 	}
 }
 
-// Where nothing was answered, how long it took is not known to be at most anything.
+// If no request got a response, the latency is a lower bound and cannot satisfy an "at most" expectation.
 func TestExpectationsOfLowerBounds(t *testing.T) {
 	w := swept(t, `protocol: kv
 nodes: 1

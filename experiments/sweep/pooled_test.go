@@ -9,8 +9,8 @@ import (
 	"lightcone/experiments/grid"
 )
 
-// Runs of 100 s see a mistake or two of a failure detector, or none; its accuracy is .98612 however long a run is (Chen, Toueg
-// and Aguilera 2002, theorem 5).
+// Runs of 100 s see at most a couple of mistakes by the failure detector. Its accuracy is .98612 for any run length
+// (Chen, Toueg and Aguilera 2002, theorem 5).
 func TestAccuracyOfShortRuns(t *testing.T) {
 	w := swept(t, `protocol: detector
 params: {algorithm: nfd-s, pairs: star, interval: 1s, delta: 1500ms}
@@ -25,7 +25,8 @@ measure: [query accuracy]
 	require.Less(t, e.High-e.Low, 0.002)
 }
 
-// A node fails once an hour on average, and runs last an hour: of those that see a failure the mean time to it is 2,800 s.
+// A node fails once an hour on average, and each run lasts an hour. Averaging only the runs with a failure gives a mean
+// time to failure of 2,800 s.
 func TestTimeToFailureOfShortRuns(t *testing.T) {
 	w := swept(t, `protocol: idle
 nodes: 1
@@ -44,7 +45,7 @@ expect:
 	require.True(t, e.Low < 3600 && 3600 < e.High, "%+v", e)
 }
 
-// A sweep until a ratio is precise stops by the ratio of sums, of which runs without an event are part.
+// The stopping rule for a ratio uses the ratio of sums, which includes the runs without an event.
 func TestSequentialStopOfARatio(t *testing.T) {
 	s := stopping(t, "precision: 30%, at-least: 10")
 	var records [][]byte

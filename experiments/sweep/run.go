@@ -268,7 +268,8 @@ func (s *Sweep) checkMeasures(o *scenario.Outcome) error {
 	return s.missing(have)
 }
 
-// missing reports each reference to a metric that matches either none or several of the names in the list have.
+// missing reports each reference to a metric that matches either none or several of the available names, which are
+// passed as have.
 func (s *Sweep) missing(have []string) error {
 	var problems document.Problems
 	ids := runs.MetricIDs(have)
@@ -283,7 +284,7 @@ func (s *Sweep) missing(have []string) error {
 				meant = append(meant, ids[metric])
 			}
 		}
-		if strings.Contains(name, " ") { // suggest names to a user who writes names
+		if strings.Contains(name, " ") { // if the user wrote a name and not an id, suggest names
 			for i, metric := range have {
 				all[i] = runs.MetricLabel(metric)
 			}

@@ -23,8 +23,8 @@ import (
 	"lightcone/sim"
 )
 
-// lossy is a sweep whose answer is known: a round takes 1/(1-p)^2 pings on average. Further factors can be written
-// behind it.
+// lossy is a sweep whose answer is known: a round takes 1/(1-p)^2 pings on average. Further factors can be appended to
+// its text.
 const lossy = scenariotest.Lossy
 
 // declarationFile writes a declaration to a file, for New.
@@ -57,7 +57,7 @@ func worked(t testing.TB, s *Sweep, workers int) *Swept {
 	return w
 }
 
-// The grid is the product in the order of the declaration, the first factor the slowest.
+// The grid is the product of the factors in declaration order, and the first factor varies slowest.
 func TestGridOrder(t *testing.T) {
 	s := sweepOf(t, lossy+"  params.retry: [50ms, 100ms]\n", Options{})
 	require.Equal(t, Extent{12, 240, 240}, s.Extent())
@@ -82,7 +82,7 @@ func TestGridOrder(t *testing.T) {
 	require.Equal(t, 0.05, s.Factors[2].Levels[0].Value)
 }
 
-// A level that is set by its text is what it is in the declaration, whatever its form.
+// A level of any form gives the same scenario whether it is declared or set as a text override.
 func TestPointsAreOverrides(t *testing.T) {
 	s := sweepOf(t, lossy+`  faults: [null, [{kind: crash, node: 1, at: 2s}], [{kind: pause, node: 0, at: 1s, for: 100ms}]]
   network.latency: ["uniform(1ms, 2ms)", 5ms, "12ms"]
@@ -128,7 +128,7 @@ func TestRanges(t *testing.T) {
 	}
 }
 
-// A grid is not made before it is known to be small enough.
+// A grid's size is checked before the grid is built.
 func TestLargeGrids(t *testing.T) {
 	_, err := New(catalog, declarationFile(t, lossy), Options{Vary: []string{"network.loss={from: 0, to: 0.9, count: 1000}",
 		"params.rounds={from: 1, to: 1000, count: 1000}", "policy=few", "duration={from: 1s, to: 1000s, count: 1000}"}})
@@ -146,7 +146,7 @@ func TestLargeGrids(t *testing.T) {
 		"what no level shows by itself")
 }
 
-// Common random numbers: another level, or another factor's, changes nothing of the rows that were there.
+// With common random numbers, adding a level to any factor leaves the existing rows unchanged.
 func TestCommonRandomNumbers(t *testing.T) {
 	rows := func(w *Swept) map[string]string {
 		m := map[string]string{}
@@ -164,7 +164,7 @@ func TestCommonRandomNumbers(t *testing.T) {
 	}
 }
 
-// The same bytes, whatever the number of cores; and nothing but those of another sweep may lie where they go.
+// The files are byte-identical for any number of cores. Their directory may hold nothing but an earlier sweep's files.
 func TestSweepFiles(t *testing.T) {
 	yaml := lossy + "baseline: {policy: few}\nexpect: [{measure: pings per round, value: 1/(1-loss)^2}]\nplot: [{x: network.loss, y: pings per round, by: policy}]\n"
 	var first []result.File
@@ -187,7 +187,7 @@ func TestSweepFiles(t *testing.T) {
 	require.ErrorContains(t, result.CanSave(dir), "notes.txt")
 }
 
-// What is declared is read back from its own results.
+// The scenario saved with the results declares the same sweep.
 func TestStudyFileRepeats(t *testing.T) {
 	s := sweepOf(t, lossy, Options{Vary: []string{"policy=many"}, Seeds: "3", Set: []string{"params.retry=70ms"}})
 	require.Equal(t, "lightcone sweep study.yaml --set params.retry=70ms --set "+
@@ -197,7 +197,7 @@ func TestStudyFileRepeats(t *testing.T) {
 	require.Equal(t, s.Extent(), again.Extent())
 }
 
-// A measure that no run has is reported after one run, before the sweep goes on.
+// A metric that no run has is reported after the first run, before the sweep continues.
 func TestMissingMeasure(t *testing.T) {
 	s := sweepOf(t, lossy, Options{Measure: []string{"pings per ruond"}})
 	task := s.Task()
@@ -209,7 +209,7 @@ func TestMissingMeasure(t *testing.T) {
 	require.LessOrEqual(t, runs.Load(), int64(2), "one for each worker, and all but one of them wait")
 }
 
-// A run that fails is counted, and kept as a file that repeats it; what it measured counts.
+// A failed run is counted and saved as a repro. Its metrics still count.
 func TestFailingRuns(t *testing.T) {
 	w := swept(t, `protocol: raft
 nodes: 3
@@ -301,7 +301,7 @@ func TestSweepOptions(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// What a sweep keeps of a run is what running it alone measures.
+// A sweep records the same metrics for a run as running it alone does.
 func TestLeanRuns(t *testing.T) {
 	for _, yaml := range []string{lossy, transient, "protocol: raft\n" + scenariotest.Electing, scenariotest.Served + "availability: {probes: 20/s}\nfaults: [{kind: crash, node: 0, at: 1s, for: 300ms}]\n"} {
 		s, err := scenariotest.Protocols.Read("a.yaml", []byte(yaml))
@@ -322,7 +322,8 @@ func TestLeanRuns(t *testing.T) {
 	}
 }
 
-// BenchmarkSweptRun is a run as a sweep makes it, beside one with verdicts alone, and one with its trail.
+// BenchmarkSweptRun compares a run in a sweep with a run that computes only verdicts, and with one that records its
+// digest trail.
 func BenchmarkSweptRun(b *testing.B) {
 	for _, c := range []struct{ name, yaml string }{
 		{"pingpong, 400 rounds", lossy},
@@ -350,7 +351,7 @@ func BenchmarkSweptRun(b *testing.B) {
 	}
 }
 
-// What a sweep varies cannot be set beside it.
+// An override has no effect on a key that the sweep varies.
 func TestOverridesInVain(t *testing.T) {
 	const text = `protocol: kv
 nodes: 1
@@ -373,7 +374,7 @@ vary:
 	require.Contains(t, vain[1], "clients.timeout=70ms has no effect, since every case of case sets clients.timeout")
 }
 
-// Of those that ended is a share of every run of a sweep, also of runs in which nobody waits at the end.
+// Every run of a sweep has the metric for completed operations, including runs with no pending operation at the end.
 func TestOfThoseThatEndedInASweep(t *testing.T) {
 	const text = `protocol: kv
 nodes: 1

@@ -23,7 +23,7 @@ var catalog = func() *scenario.Catalog {
 	return scenariotest.Catalog(study{text})
 }()
 
-// study is pingpong-loss, which package studies cannot declare here: it stands above this one.
+// study is pingpong-loss. This test cannot declare it with package studies, which is in a higher layer.
 type study struct{ text []byte }
 
 func (study) Name() string                                       { return "pingpong-loss" }
@@ -31,7 +31,7 @@ func (study) About() string                                      { return "" }
 func (s study) Scenario() []byte                                 { return s.text }
 func (study) Analyse(*scenario.Plan) (*scenario.Analysis, error) { return &scenario.Analysis{}, nil }
 
-// A plan is the sweep again, with its options and the files it reads, wherever it is read.
+// A plan reproduces the sweep, with its options and data files, wherever it is read.
 func TestSweepPlan(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {
@@ -69,7 +69,8 @@ func TestSweepPlan(t *testing.T) {
 	}
 }
 
-// A file that a scenario reads is of what is run: with another text in it the sweep is another one, and it says so.
+// A scenario's data files are part of the sweep's identity. Changing one gives a different sweep, and the error says
+// so.
 func TestSweepOfAnotherFile(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {
@@ -126,7 +127,7 @@ func TestSweepPlanRefuses(t *testing.T) {
 	require.ErrorContains(t, err, "plan.json:1")
 }
 
-// FuzzSweepPlan: whatever the bytes, a plan is read as a sweep that is planned so, or refused.
+// FuzzSweepPlan checks that any input is either rejected, or parsed into a sweep that produces the same plan.
 func FuzzSweepPlan(f *testing.F) {
 	s, err := New(catalog, "pingpong-loss", Options{Seeds: "3", Vary: []string{"nodes=2,3"}})
 	if err != nil {
@@ -147,5 +148,5 @@ func FuzzSweepPlan(f *testing.F) {
 	})
 }
 
-// What plans are checked with is a schema.
+// The schema for plans is a valid JSON Schema.
 func TestSchema(t *testing.T) { require.NoError(t, schematest.Prove(planSchema())) }

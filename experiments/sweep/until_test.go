@@ -12,7 +12,7 @@ import (
 	"lightcone/sim"
 )
 
-// A run in which it does not come true has no time until it: it is missing, not 0.
+// If the until property never holds, the "time until" metric is missing, not 0.
 func TestUntilWhatDoesNotComeTrue(t *testing.T) {
 	w := swept(t, "protocol: raft\n"+scenariotest.Electing+"seeds: 40\nmeasure: [time until a leader is elected]\n", Options{Set: []string{"duration=260ms"}})
 	c := w.Table.Cell(0, 0)
@@ -28,7 +28,7 @@ func TestUntilWhatDoesNotComeTrue(t *testing.T) {
 	}
 }
 
-// What ends a run early does not count against what would have come true later.
+// Ending a run early does not fail the properties that would have held later.
 func TestUntilEndsWithoutBlame(t *testing.T) {
 	s, err := scenariotest.Protocols.Read("a.yaml", []byte("protocol: lamport-mutex\nnodes: 7\nuntil: two wait at once\n"))
 	require.NoError(t, err)
@@ -41,8 +41,8 @@ func TestUntilEndsWithoutBlame(t *testing.T) {
 	require.False(t, scenario.Failed(o.Verdict()))
 }
 
-// A server that is slow at first, and clients that wait for it: after the warm-up an operation takes exactly two messages
-// of 5 ms and one attempt.
+// The server is slow at first, and the clients wait for it. After the warm-up, an operation takes exactly one attempt
+// and two messages of 5 ms.
 const transient = `protocol: kv
 nodes: 1
 duration: 20s

@@ -34,8 +34,8 @@ func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
 	return list
 }
 
-// ownLevel returns the level that a factor has in the document own, or nil if it has none. The document matches a case if it
-// has the same values as source does with that case applied, at every path that the factor sets.
+// ownLevel returns a factor's level in the document passed as own, or nil if it has none. That document matches a case
+// if, at every path that the factor sets, it has the same value as source with the case applied.
 func ownLevel(f grid.Variable, own, source *document.Value) *document.Value {
 	if !f.Cases {
 		return own.Reach(f.Paths()[0].Steps)

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/table"
 )
 
-// A table is written as Parquet, whose files begin with PAR1.
+// This example writes a table as Parquet. Parquet files begin with PAR1.
 func Example() {
 	t := &table.Table{
 		Points:   [][]int{{}},

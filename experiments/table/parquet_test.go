@@ -11,7 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// example is a sweep of a factor in seconds, of named cases and of a plain number, with values that are missing and a ratio.
+// example returns a sweep with three factors: a duration in seconds, named cases and a plain number. It has missing
+// values and a ratio metric.
 func example(seeds int) *Table {
 	nan := math.NaN()
 	t := &Table{

@@ -8,7 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// Mean and mean square of what a failure or batch takes down, and with them the share that comes in batches, counted.
+// This test checks the mean and mean square of the number of machines per failure event against a direct calculation,
+// along with the share of failures that come in batches.
 func TestBatchMoments(t *testing.T) {
 	mean, square := batches(.2, 3) // sizes 2 and 3
 	often := (mean - 1) / 1.5
@@ -16,12 +17,12 @@ func TestBatchMoments(t *testing.T) {
 	require.InEpsilon(t, often*6.5+1-often, square, 1e-12)
 }
 
-// Poisson's counts fit Poisson's law, and others do not.
+// Poisson counts pass the goodness-of-fit test, and other counts fail it.
 func TestPoissonFit(t *testing.T) {
 	r := sim.NewRand(1, sim.ForStudy)
 	even, odd := make([]float64, 4000), make([]float64, 4000)
 	for i := range even {
-		for range 3000 { // binomial, which is as good as Poisson
+		for range 3000 { // binomial counts, which are close enough to Poisson
 			if r.Bool(.001) {
 				even[i]++
 			}

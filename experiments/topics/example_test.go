@@ -9,7 +9,7 @@ import (
 	"lightcone/protocols/pingpong"
 )
 
-// The first topic lists a catalogue's protocols.
+// The first topic lists a catalog's protocols.
 func Example() {
 	catalog, err := scenario.NewCatalog([]declare.Protocol{pingpong.Protocol()}, nil)
 	if err != nil {

@@ -35,7 +35,7 @@ func replay(t *testing.T, seed uint64, sets ...string) (first, again *scenario.O
 	return first, again
 }
 
-// Three of five nodes are needed. By hand, from the trace: three are down for 1 ns from 6s, from 22.25s to 23.75s, from
+// Three of five nodes are needed. According to the trace, three are down for 1 ns from 6s, from 22.25s to 23.75s, from
 // 30s to 30.5s, and from 59.25s to the end.
 func TestATraceReplayedTwiceIsOneRun(t *testing.T) {
 	down := time.Nanosecond + 1500*time.Millisecond + 500*time.Millisecond + 750*time.Millisecond
@@ -51,7 +51,7 @@ func TestATraceReplayedTwiceIsOneRun(t *testing.T) {
 	}
 }
 
-// A trace of any kind that stops a node, and any diagram.
+// The study supports any diagram, and a trace of any fault kind that stops a node.
 func TestOtherDiagramsOfTheTrace(t *testing.T) {
 	for _, works := range []string{"n0", "n3", "parallel(n0, n1)", "series(n0, n1, n2, n3, n4)", "kofn(2, n1, n2, n4)"} {
 		for _, kind := range []string{"crash", "pause"} {

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// TestStatsAreTheEngines compares what the trace shows with what the engine counted.
+// TestStatsAreTheEngines compares the trace's message counts with the engine's.
 func TestStatsAreTheEngines(t *testing.T) {
 	r := &Recorder{Header: Header{Nodes: 4}}
 	w, err := sim.New(everything(r))
@@ -43,7 +43,7 @@ func TestCheckAcceptsRuns(t *testing.T) {
 	}
 }
 
-// TestCheckFindsBrokenLaws plants one fault in a good trace at a time.
+// TestCheckFindsBrokenLaws plants one error at a time in a valid trace.
 func TestCheckFindsBrokenLaws(t *testing.T) {
 	good := func() *Trace {
 		return tell(`

@@ -55,7 +55,7 @@ func TestRoundTripOfOddTexts(t *testing.T) {
 	}
 }
 
-// TestWriterStreams compares the file that is written while the run happens with that of the trace in memory.
+// TestWriterStreams compares the file streamed during a run with the file written from the in-memory trace.
 func TestWriterStreams(t *testing.T) {
 	var file bytes.Buffer
 	h := everythingHeader
@@ -115,7 +115,7 @@ func TestWriterReportsErrors(t *testing.T) {
 	}
 }
 
-// TestReadErrors reads files with one thing wrong each.
+// TestReadErrors reads files that each have one error.
 func TestReadErrors(t *testing.T) {
 	const head = `{"lightcone":1,"seed":1,"nodes":2,"level":"full"}` + "\n"
 	const send = `{"id":1,"t":5,"kind":"send","node":0,"from":0,"to":1,"k":1}` + "\n"
@@ -187,7 +187,7 @@ func TestReadReportsAllErrors(t *testing.T) {
 	}
 }
 
-// endless is a file whose second line has no end.
+// endless is a file whose second line never ends.
 type endless struct{ read int }
 
 func (e *endless) Read(b []byte) (int, error) {
@@ -216,8 +216,8 @@ func TestReadLimits(t *testing.T) {
 	}
 }
 
-// FuzzRead checks that no file makes the reader, or what draws what it read, panic, and that what is read is written
-// the same again and again.
+// FuzzRead checks that no input makes the reader or the renderers panic, and that a parsed trace is stable across
+// repeated round trips.
 func FuzzRead(f *testing.F) {
 	f.Add(encode(f, randomTrace(3, 3, 25)))
 	f.Add([]byte(`{"lightcone":1,"seed":1,"nodes":2,"level":"faults"}` + "\n" + `{"id":7,"t":6,"kind":"drop","from":0,"to":1,"k":2,"link":4,"cause":"loss","at":9}` + "\n" + `{"end":9,"events":1}` + "\n"))

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// greeter says hello once to the other node, which says nothing.
+// greeter sends one greeting to the other node, which does not reply.
 type greeter struct{}
 
 func (greeter) Init(env *sim.Env) {
@@ -22,7 +22,7 @@ func (greeter) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 
 func (greeter) Timeout(env *sim.Env, tag any) { env.Send(1, tag) }
 
-// A run is recorded by an observer, and drawn.
+// This example records a run with an observer, and draws it.
 func Example() {
 	rec := &trace.Recorder{Header: trace.Header{Title: "one hello", Seed: 1, Nodes: 2, Lanes: []string{"Ann", "Bob"}}}
 	world, err := sim.New(sim.Config{

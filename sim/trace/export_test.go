@@ -16,8 +16,8 @@ import (
 // shivizEntry is an event as ShiViz reads it.
 type shivizEntry struct{ event, host, clock string }
 
-// readShiViz reads a file as ShiViz does that is opened in it: the first line is the expression that parses the log, the
-// second one that parts runs, if there are several, and the rest is the log.
+// readShiViz parses a file the way ShiViz does. The first line is the expression that parses the log, the second is the
+// delimiter between runs, if there are several, and the rest is the log.
 func readShiViz(t *testing.T, file string) []shivizEntry {
 	t.Helper()
 	lines := strings.SplitN(file, "\n", 3)
@@ -46,8 +46,9 @@ func readShiViz(t *testing.T, file string) []shivizEntry {
 	return entries
 }
 
-// TestShiVizLog checks what ShiViz asks of clocks: a host's own entry counts its events from 1, entries never fall, and no
-// clock knows of an event that is not in the log. The clocks have to order the events as happened-before does.
+// TestShiVizLog checks ShiViz's requirements for vector clocks: a host's own entry counts its events from 1, entries
+// never decrease, and no clock refers to an event that is not in the log. The clocks must also order the events as
+// happened-before does.
 func TestShiVizLog(t *testing.T) {
 	alike := randomTrace(3, 5, 200)
 	alike.Header.Lanes = []string{"a b", "a b", "network", "", "{x} \"y\""}
@@ -110,7 +111,7 @@ type perfettoEvent struct {
 	Args map[string]any
 }
 
-// ns returns a number of microseconds with three decimals in nanoseconds.
+// ns converts microseconds with three decimals to nanoseconds.
 func ns(t *testing.T, n json.Number) int64 {
 	t.Helper()
 	var us, rest int64
@@ -197,9 +198,9 @@ func TestPerfettoTrace(t *testing.T) {
 	}
 }
 
-// tied replays a trace as Perfetto's importer does: in order of time, of equal times the slices first, the longer the
-// earlier. A slice is on its thread's stack until another begins at its end or later, and a flow is tied to the slice
-// on top. It returns the records of the slices that each flow leaves and enters.
+// tied replays a trace as Perfetto's importer does. Events are sorted by time, and ties put slices first, longest
+// first. A slice stays on its thread's stack until another begins at or after its end, and a flow attaches to the top
+// slice. tied returns the records of the slices that each flow leaves and enters.
 func tied(t *testing.T, file []perfettoEvent) map[int][2]string {
 	t.Helper()
 	order := slices.Clone(file)
@@ -238,7 +239,8 @@ func tied(t *testing.T, file []perfettoEvent) map[int][2]string {
 	return flows
 }
 
-// TestPerfettoTiesFlows checks which slices a viewer ties messages to, also where handlers of one node run at one time.
+// TestPerfettoTiesFlows checks which slices a viewer attaches messages to, even if several handlers on one node run at
+// the same instant.
 func TestPerfettoTiesFlows(t *testing.T) {
 	crowd := record(t, sim.Config{Nodes: 4, Until: milli(20), New: func(sim.NodeID) sim.Process { return echo{} }}, Keep{}, Header{})
 	for _, tr := range []*Trace{everythingTrace(t), crowd} {
@@ -268,7 +270,7 @@ func TestPerfettoTiesFlows(t *testing.T) {
 	}
 }
 
-// echo notes and answers everything that it hears, so that many handlers of a node run at one time.
+// echo notes and replies to every message, so that many handlers on a node run at the same instant.
 type echo struct{}
 
 func (echo) Init(env *sim.Env) { env.Broadcast("hello") }

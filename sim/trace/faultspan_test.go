@@ -20,7 +20,7 @@ func impaired() *story {
 	begin(20*ms, 1, "lie n1 by corrupt")
 	begin(30*ms, 0, "drift clock of n0 by 200ppm as b")
 	begin(40*ms, sim.Nobody, "disturb all losing 0.2 as c")
-	begin(50*ms, 1, "heal a") // ends nothing: that ails another node
+	begin(50*ms, 1, "heal a") // ends nothing, since that fault is on another node
 	begin(60*ms, 0, "heal a")
 	begin(70*ms, 1, "heal ")
 	begin(80*ms, 2, "step clock of n2 by 1s")
@@ -28,7 +28,8 @@ func impaired() *story {
 	return s
 }
 
-// What lasts is drawn as long as it lasts, a lie unlike the rest; what strikes once is a sign.
+// A lasting fault is drawn for its whole duration, with a distinct style for lies. An instant fault is drawn as a
+// symbol.
 func TestAilments(t *testing.T) {
 	s := impaired()
 	require.Equal(t, []faultSpan{{0, 5}, {1, 6}, {2, -1}, {3, -1}}, s.t.faultSpans())
@@ -59,7 +60,7 @@ func TestAilments(t *testing.T) {
 	}
 }
 
-// A fault lasts because of its Impairment, whatever its text says, also after the trace was written and read again.
+// A fault's Impairment, not its text, determines whether it lasts, even after a round trip through a file.
 func TestImpairmentsDoNotDependOnWording(t *testing.T) {
 	s := newStory("Reworded", "", "")
 	s.add(10*ms, Event{Kind: sim.Custom, Node: 0, Text: "n0 takes ten times as long", Impairment: &sim.Impairment{Type: sim.Slowed, Name: "a"}})

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestBrowserAxe has axe-core look for barriers: WCAG 2.2, levels A and AA. LIGHTCONE_AXE names its axe.min.js (npm
-// install axe-core).
+// TestBrowserAxe runs axe-core's accessibility checks for WCAG 2.2, levels A and AA. LIGHTCONE_AXE is the path of
+// axe.min.js (npm install axe-core).
 func TestBrowserAxe(t *testing.T) {
 	file := os.Getenv("LIGHTCONE_AXE")
 	if file == "" {
@@ -31,7 +31,7 @@ func TestBrowserAxe(t *testing.T) {
 	require.NoError(t, err)
 	require.Regexp(t, `^[1-9]\d* passed\n$`, report)
 
-	// What it must find: a button without a name.
+	// Plant a problem that axe must find: a button without a name.
 	p.tell(`document.body.append(document.createElement("button"))`)
 	report, err = chromedp.Run(p.ctx, chromedp.Evaluate[string](look, chromedp.EvalAwaitPromise))
 	require.NoError(t, err)

@@ -29,8 +29,8 @@ type tab struct {
 	url string
 }
 
-// openPage writes the trace as a page and opens it. When the test ends, the page must have asked for nothing but itself
-// and have had nothing to complain of.
+// openPage writes the trace as a page and opens it. By the end of the test, the page must have loaded no other resource
+// and logged no error.
 func openPage(t *testing.T, browser context.Context, run *Trace, o Options, fragment string) *tab {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "page.html")
@@ -53,7 +53,7 @@ func ask[T any](p *tab, expression string) T {
 	return v
 }
 
-// tell evaluates an expression for what it does.
+// tell evaluates an expression for its side effects.
 func (p *tab) tell(expression string) {
 	p.t.Helper()
 	ask[bool](p, "("+expression+", true)")
@@ -66,7 +66,7 @@ func (p *tab) await(expression string) {
 	require.NoError(p.t, err, expression)
 }
 
-// choose picks an option of a list, as a user does.
+// choose selects an option from a list, as a user would.
 func (p *tab) choose(id, value string) {
 	p.t.Helper()
 	p.tell(fmt.Sprintf(`document.getElementById(%q).value = %q, document.getElementById(%q).dispatchEvent(new Event('change'))`, id, value, id))
@@ -142,22 +142,22 @@ func TestBrowser(t *testing.T) {
 	}
 }
 
-// clickLightsCone clicks every event in turn. What lights up must be its past by definition: by the page's own account,
-// in the rows of the table, and by the colour of the deliveries on the canvas.
+// clickLightsCone clicks every event in turn, and checks that exactly its causal past is highlighted: in the page's own
+// state, in the table rows, and in the color of the deliveries on the canvas.
 func clickLightsCone(t *testing.T, browser context.Context) {
 	t.Run("by hand", func(t *testing.T) { clickAll(t, browser, everyFault(), 1) })
 	t.Run("from the engine", func(t *testing.T) { clickAll(t, browser, everythingTrace(t), 5) })
 }
 
-// clickAll clicks every so many-th event.
+// clickAll clicks events at the given stride.
 func clickAll(t *testing.T, browser context.Context, run *Trace, stride int) {
 	before := precedes(run)
 	p := openPage(t, browser, run, Options{Mapping: Rank}, "")
-	p.do(chromedp.EmulateViewport(600+20*int64(len(run.Events)), 900)) // so wide that no event hides another
+	p.do(chromedp.EmulateViewport(600+20*int64(len(run.Events)), 900)) // wide enough that no event hides another
 	p.await("document.getElementById('stage').width === Math.round(document.getElementById('stage').clientWidth * devicePixelRatio)")
 	for i := 0; i < len(run.Events); i += stride {
 		p.do(chromedp.KeyEvent(kb.Escape))
-		for again := 0; again < 4 && p.selected() != i; again++ { // on one spot, each click takes the next
+		for again := 0; again < 4 && p.selected() != i; again++ { // repeated clicks on one spot cycle through its events
 			p.click(i)
 		}
 		require.Equal(t, i, p.selected(), "clicked event %d: %s", i, run.Sentence(i))
@@ -174,7 +174,7 @@ const (
 	rowsShown  = `[...document.querySelectorAll('[data-event]')].map((row) => Number(row.dataset.event))`
 	rowsOfPast = `[...document.querySelectorAll('[data-event][data-class="past"]')].map((row) => Number(row.dataset.event))`
 
-	// bluePixels lists those of some events at whose place the canvas has the colour of the past.
+	// bluePixels returns the given events that the canvas shows in the color of the causal past.
 	bluePixels = `(() => {
 		lightcone.redraw();
 		const stage = document.getElementById('stage'), box = stage.getBoundingClientRect(), scale = stage.width / box.width;
@@ -208,7 +208,7 @@ func deliveries(run *Trace, places []int) []int {
 	return list
 }
 
-// inRange returns those of some events that are also in another list.
+// inRange returns the given events that are also in another list.
 func inRange(events, shown []int) []int {
 	there := map[int]bool{}
 	for _, i := range shown {
@@ -263,7 +263,7 @@ func nodeView(t *testing.T, browser context.Context) {
 	}
 }
 
-// find returns the place of the n-th event, from 0, of a kind on a node.
+// find returns the index of the n-th event of a kind on a node, counting from 0.
 func find(run *Trace, node sim.NodeID, k sim.Kind, n int) int {
 	for i := range run.Events {
 		if run.Events[i].Kind == k && run.Events[i].Node == node {
@@ -276,7 +276,7 @@ func find(run *Trace, node sim.NodeID, k sim.Kind, n int) int {
 	panic("no such event")
 }
 
-// keyboard goes through the verbs without a pointer.
+// keyboard performs each action with the keyboard alone.
 func keyboard(t *testing.T, browser context.Context) {
 	run := everyFault()
 	p := openPage(t, browser, run, Options{}, "")
@@ -349,14 +349,14 @@ func keyboard(t *testing.T, browser context.Context) {
 	require.False(t, ask[bool](p, "document.getElementById('help').open"))
 }
 
-// settled returns the window when it has stopped moving.
+// settled returns the time window once it has stopped moving.
 func settled(p *tab) [2]float64 {
 	p.t.Helper()
 	p.await("!lightcone.moving()")
 	return ask[[2]float64](p, "lightcone.window()")
 }
 
-// pointer hovers, turns the wheel, drags, and clicks where nothing is.
+// pointer hovers, scrolls, drags, and clicks on empty space.
 func pointer(t *testing.T, browser context.Context) {
 	run := everyFault()
 	p := openPage(t, browser, run, Options{}, "")
@@ -459,7 +459,7 @@ func everyMapping(t *testing.T, browser context.Context) {
 	}
 }
 
-// partsOfRuns opens records that lack something, and goes through all of their events.
+// partsOfRuns opens incomplete traces, and steps through all of their events.
 func partsOfRuns(t *testing.T, browser context.Context) {
 	for name, run := range map[string]*Trace{
 		"nothing":        {Header: Header{Nodes: 1}},
@@ -519,7 +519,7 @@ func accessible(t *testing.T, browser context.Context) {
 	}
 }
 
-// contrast lists the colours of text whose contrast with a background they stand on is below 4.5 (WCAG 2.2, 1.4.3).
+// contrast lists the text colors whose contrast with any of their backgrounds is below 4.5 (WCAG 2.2, 1.4.3).
 const contrast = `(() => {
 	const probe = document.getElementById('probe');
 	const luminance = (name) => {
@@ -535,8 +535,8 @@ const contrast = `(() => {
 	return faint;
 })()`
 
-// gossip is a run of many messages: each node that hears one passes two on. Some are lost, and every so often a node
-// crashes.
+// gossip is a run with many messages. Each node forwards two messages for each that it receives. Some are lost, and
+// nodes occasionally crash.
 func gossip(nodes, events int) *Trace {
 	s := newStory("Many messages", make([]string, nodes)...)
 	r := sim.NewRand(1)
@@ -564,7 +564,7 @@ func gossip(nodes, events int) *Trace {
 	return s.t
 }
 
-// frameTime is how long each of twenty frames takes until it is on the screen.
+// frameTime measures how long each of twenty frames takes to reach the screen.
 const frameTime = `new Promise((done) => {
 	let left = 20;
 	const start = performance.now();

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// story writes a trace by hand, for pictures.
+// story builds a trace event by event, for diagram tests.
 type story struct {
 	t *Trace
 }
@@ -61,7 +61,7 @@ func (s *story) send(at time.Duration, from, to sim.NodeID, text string) uint64 
 	return s.add(at, Event{Kind: sim.Send, Node: from, From: from, To: to, K: k, Value: words(text)})
 }
 
-// end appends a Deliver or a Drop of a message that was sent.
+// end appends the Deliver or Drop event for a sent message.
 func (s *story) end(at time.Duration, send uint64, e Event) uint64 {
 	from := s.t.Events[send-1]
 	e.From, e.To, e.K, e.Link = from.From, from.To, from.K, send
@@ -87,7 +87,7 @@ func (s *story) fires(at time.Duration, set uint64) uint64 {
 
 const ms = time.Millisecond
 
-// everyFault is a run in which everything happens that a picture shows.
+// everyFault is a run with every kind of event that a diagram can show.
 func everyFault() *Trace {
 	s := newStory("Everything that can go wrong", "Frankfurt", "Ireland", "Virginia", "Tokyo", "Sydney")
 	for j := range sim.NodeID(5) {
@@ -154,7 +154,7 @@ func writePage(t *testing.T, run *Trace, o Options) string {
 
 var dataElement = regexp.MustCompile(`(?s)<script type="application/json" id="data">(.*?)</script>`)
 
-// readPage returns the data in a page, as a browser finds it: up to the first end of the element.
+// readPage extracts the data from a page as a browser would, stopping at the element's first end tag.
 func readPage(t *testing.T, page string) *pageData {
 	t.Helper()
 	m := dataElement.FindStringSubmatch(page)
@@ -214,7 +214,7 @@ func TestHTMLHoldsEveryKindOfEvent(t *testing.T) {
 	require.Equal(t, []int{int(sim.WriteTorn)}, d.Fate)
 }
 
-// TestHTMLDataIsTheTrace undoes the packing and compares.
+// TestHTMLDataIsTheTrace unpacks the page's data and compares it with the trace.
 func TestHTMLDataIsTheTrace(t *testing.T) {
 	run := everyFault()
 	d := readPage(t, writePage(t, run, Options{}))

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// observeAll shows the events of a trace to an observer, as a world would.
+// observeAll feeds the events of a trace to an observer, as a world would.
 func observeAll(o sim.Observer, t *Trace) {
 	for _, e := range t.Events {
 		o.Observe(&sim.Event{ID: e.ID, Time: e.Time, Kind: e.Kind, Node: e.Node, Local: e.Local, Wall: e.Wall, From: e.From, To: e.To, K: e.K,
@@ -27,7 +27,8 @@ func recorded(t *Trace, k Keep) *Trace {
 	return r.Trace()
 }
 
-// statesAt says what is so at a time, by following all events: who is down or paused, who has which role, what is cut.
+// statesAt replays all events to compute the state at a given time: which nodes are down or paused, their roles, and
+// the active partitions.
 func statesAt(t *Trace, at sim.Time) string {
 	type state struct {
 		down, paused bool
@@ -59,8 +60,8 @@ func statesAt(t *Trace, at sim.Time) string {
 	return fmt.Sprint(nodes, cuts)
 }
 
-// What is recorded beyond a limit, or since a late beginning, says at every moment the same of the states of nodes as the
-// whole run does; and between, nothing is missing.
+// A trace that hit a limit or started late shows the same node states as the complete trace at every moment. Within the
+// fully recorded span, no event is missing.
 func TestStatesAreKnownBeyondTheRecord(t *testing.T) {
 	beyond, later := 0, 0
 	seeds := long.Size(15, 60)
@@ -99,7 +100,7 @@ func TestStatesAreKnownBeyondTheRecord(t *testing.T) {
 	require.Greater(t, later, seeds/3)
 }
 
-// A window that is recorded late is drawn as it is from a record of the whole run.
+// A window that is recorded late is drawn the same as it would be from a complete trace.
 func TestLateWindowsAreDrawnAsEarlyOnes(t *testing.T) {
 	for seed := range uint64(30) {
 		run := randomTrace(seed, 4, 3000)
@@ -147,7 +148,7 @@ func TestWriterKeepsLandmarks(t *testing.T) {
 	require.ErrorContains(t, err, "Keep.From is 5ns, want 0")
 }
 
-// A record that has no landmarks, as those of the released version, is drawn as far as it goes.
+// A trace without landmarks, like those from the released version, is drawn only as far as it goes.
 func TestLanesEndWhereTheRecordDoes(t *testing.T) {
 	tr := tell("n0 init\nn1 init\nn0 badge\nn0 send n1\nn1 deliver n0")
 	tr.Events[2].Role = "leader"
@@ -163,7 +164,7 @@ func TestLanesEndWhereTheRecordDoes(t *testing.T) {
 	require.Equal(t, after.sel.from, after.sel.to)
 }
 
-// An axis ends at the last event, or shortly after, and not with a run that goes on without any.
+// The axis ends at or shortly after the last event, even if the run continues without events.
 func TestAxisEndsAtTheLastEvent(t *testing.T) {
 	tr := tell("n0 init\nn1 init\nn0 send n1\nn1 deliver n0\nn0 note")
 	tr.Header.End = milli(3_600_000)
@@ -174,8 +175,8 @@ func TestAxisEndsAtTheLastEvent(t *testing.T) {
 	require.True(t, s.shown[2], "the last one is on the picture")
 }
 
-// What becomes of a message after the window is not on the picture, nor how long one was on its way that was sent before
-// the record began.
+// The diagram does not show what happens to a message after the window, or the transit time of a message sent before
+// recording began.
 func TestMessagesBeyondTheWindow(t *testing.T) {
 	tr := tell("n0 init\nn1 init\nn0 send n1\nn0 note\nn0 note\nn0 note")
 	lost := tr.Events[2]
@@ -198,7 +199,8 @@ func TestMessagesBeyondTheWindow(t *testing.T) {
 	require.InDelta(t, 26, to.x-from.x, 1e-9)
 }
 
-// The text of a late window, drawn by hand: who leads and who is down is known before anything happens in it.
+// This test compares the text diagram of a late window with one drawn by hand. The leader and the crashed nodes are
+// known before the window's first event.
 func TestTextOfALateWindow(t *testing.T) {
 	tr := tell("n0 init\nn1 init\nn0 badge\nn1 crash\nn0 note\nn0 note\nn0 crash\nn1 recover\nn1 note")
 	tr.Header.Nodes, tr.Header.Title, tr.Events[2].Role = 2, "by hand", "leader"

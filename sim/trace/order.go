@@ -22,7 +22,7 @@ type Order struct {
 	// With up to eagerLanes lanes, vector clocks are precomputed, with one row for each delivery from another lane.
 	// With more lanes, they are computed on demand.
 	row  []int32 // each event's current row, or -1 before its lane has one
-	rows []int32 // rows of nodes entries each: the number of known events on each lane
+	rows []int32 // one row per vector clock, with the number of known events on each lane
 }
 
 const eagerLanes = 64
@@ -195,7 +195,8 @@ func (o *Order) Future(i int) []int32 {
 	return first
 }
 
-// firstKnowing returns the index of the first event on lane whose past includes event number at on lane from.
+// firstKnowing returns the index of the first event on the given lane whose past includes another event, identified by
+// its lane (from) and its index there (at).
 func (o *Order) firstKnowing(lane, from sim.NodeID, at int32) int {
 	n, _ := slices.BinarySearchFunc(o.lane[lane], at, func(e, at int32) int {
 		if o.known(int(e), from) > at {

@@ -44,7 +44,8 @@ func closure(t *Trace) [][]bool {
 	return before
 }
 
-// TestOrderAgainstClosure compares vector clocks, and above eagerLanes lanes the search, with the definition.
+// TestOrderAgainstClosure checks the order against its definition. It covers both vector clocks and the search that is
+// used above eagerLanes lanes.
 func TestOrderAgainstClosure(t *testing.T) {
 	for _, nodes := range []int{1, 2, 5, eagerLanes, eagerLanes + 1} {
 		for seed := range uint64(3) {
@@ -85,8 +86,8 @@ func checkCones(t *testing.T, o *Order, before [][]bool, i int) {
 	}
 }
 
-// TestChain checks that chains are ways in happened-before with as few messages as any, which relaxing over all edges
-// finds too.
+// TestChain checks that each chain is a happened-before path with the fewest messages, as computed by relaxing all
+// edges.
 func TestChain(t *testing.T) {
 	tr := randomTrace(4, 5, 300)
 	o, before := NewOrder(tr), closure(tr)
@@ -118,7 +119,7 @@ func TestChain(t *testing.T) {
 	}
 }
 
-// messagesFrom returns for each event the least number of messages between lanes on a way from a.
+// messagesFrom returns, for each event, the minimum number of messages between lanes on a path from a.
 func messagesFrom(o *Order, a int) []int {
 	const far = 1 << 30
 	least := make([]int, len(o.index))
@@ -137,8 +138,8 @@ func messagesFrom(o *Order, a int) []int {
 	return least
 }
 
-// tell is a small language for traces: each line an event, "n0 send n1" and so on; messages between two nodes arrive in
-// order.
+// tell builds a trace from a small language with one event per line, such as "n0 send n1". Messages between two nodes
+// arrive in order.
 func tell(lines string) *Trace {
 	tr := &Trace{Header: Header{Nodes: 3}}
 	k := map[string]uint64{}
@@ -178,7 +179,8 @@ func tell(lines string) *Trace {
 	return tr
 }
 
-// TestInformedPassesCrashesOnlyByWrites: n0 tells n1 twice; n1 writes what it heard first, crashes, and tells n2.
+// In TestInformedPassesCrashesOnlyByWrites, n0 sends n1 two messages. n1 persists the first, crashes, and then sends to
+// n2.
 func TestInformedPassesCrashesOnlyByWrites(t *testing.T) {
 	tr := tell(`
 		n0 init
@@ -209,7 +211,8 @@ func TestInformedPassesCrashesOnlyByWrites(t *testing.T) {
 	}
 }
 
-// TestInformedIsInPast checks on random traces that the cone is part of the past, and all of it where nothing crashes.
+// TestInformedIsInPast checks on random traces that the information cone is a subset of the causal past, and equals it
+// if no node crashes.
 func TestInformedIsInPast(t *testing.T) {
 	for seed := range uint64(5) {
 		tr := randomTrace(seed, 4, 200)
@@ -250,7 +253,7 @@ func TestWhy(t *testing.T) {
 		case 2:
 			tr.Events[i].Time = 0 // set by Init
 		case 5, 7:
-			sender := map[uint64]int{5: 2, 7: 5}[tr.Events[i].ID] // the handler before
+			sender := map[uint64]int{5: 2, 7: 5}[tr.Events[i].ID] // the preceding handler
 			tr.Events[i].Time = tr.Events[sender].Time
 		}
 	}
@@ -269,8 +272,8 @@ func TestWhy(t *testing.T) {
 	}
 }
 
-// TestLate: n0 sets a timer with its message; the message arrives after it fired, and so does the answer. A second one
-// is in time.
+// In TestLate, n0 sets a timer when it sends a message. The message and its reply both arrive after the timer fires. A
+// second message is on time.
 func TestLate(t *testing.T) {
 	c := everything()
 	tr := record(t, c, Keep{}, Header{})
@@ -282,8 +285,8 @@ func TestLate(t *testing.T) {
 			got = append(got, tr.Events[i].Name().String()+" "+tr.Events[i].Value.Text)
 		}
 	}
-	// n3's second job takes 35 ms and its retry timer 26 ms by a clock that runs 6 % fast: the job is late and its
-	// answer too. All other jobs that arrive are answered within 22 ms, or when their timer has been stopped.
+	// n3's second job takes 35 ms, and its retry timer is 26 ms on a clock that runs 6 % fast, so both the job and its
+	// reply are late. All other delivered jobs get a reply within 22 ms, or after their timer was stopped.
 	want := []string{"n3->n0#2 job 2", "n0->n3#2 done{N:2}"}
 	if !slices.Equal(got, want) {
 		t.Errorf("late: %v, want %v", got, want)

@@ -24,8 +24,8 @@ func draw(t testing.TB, tr *Trace, format string, o Options) string {
 	return b.String()
 }
 
-// TestTextDiagram compares a diagram with one drawn by hand: n0's ping is answered, then n1 goes down and a ping dies at
-// it.
+// TestTextDiagram compares a diagram with one drawn by hand: n0's ping gets a reply, then n1 crashes and the next ping
+// is lost there.
 func TestTextDiagram(t *testing.T) {
 	tr := tell(`
 		n0 init
@@ -80,7 +80,8 @@ seed 0, 2 nodes, time axis: event order, evenly spaced; labels are true time
 	}
 }
 
-// TestTextHasRoomForLabels: few lanes are as wide as what messages say; many are narrow.
+// TestTextHasRoomForLabels checks that lanes are wide enough for message labels if there are few lanes, and narrow if
+// there are many.
 func TestTextHasRoomForLabels(t *testing.T) {
 	lines := "n0 send n1\nn1 deliver n0"
 	tr := tell(lines)
@@ -95,7 +96,7 @@ func TestTextHasRoomForLabels(t *testing.T) {
 	}
 }
 
-// TestTextShowsEverything looks for every sign in the text of a run in which everything happens.
+// TestTextShowsEverything looks for every symbol in the text diagram of a run with every kind of event.
 func TestTextShowsEverything(t *testing.T) {
 	text := draw(t, everythingTrace(t), "text", Options{})
 	for _, want := range []string{
@@ -111,7 +112,7 @@ func TestTextShowsEverything(t *testing.T) {
 	}
 }
 
-// element is a part of an SVG picture.
+// element is an element of an SVG diagram.
 type element struct {
 	name, class, text string
 	attr              map[string]string
@@ -122,7 +123,7 @@ func (e element) number(name string) float64 {
 	return f
 }
 
-// parseSVG reads a picture with an XML parser.
+// parseSVG parses a diagram as XML.
 func parseSVG(t *testing.T, svg string) []element {
 	t.Helper()
 	var all []element
@@ -165,7 +166,7 @@ func countOf(all []element, is func(element) bool) int {
 	return n
 }
 
-// TestSVGShowsEverything counts what is drawn against what happened.
+// TestSVGShowsEverything compares the number of drawn elements with the number of events.
 func TestSVGShowsEverything(t *testing.T) {
 	tr := everythingTrace(t)
 	kinds := map[sim.Kind]int{}
@@ -254,7 +255,7 @@ func TestSVGIsAccessible(t *testing.T) {
 	}
 }
 
-// TestMarks points out a duplicate.
+// TestMarks highlights a duplicate.
 func TestMarks(t *testing.T) {
 	tr := everythingTrace(t)
 	i := slices.IndexFunc(tr.Events, func(e Event) bool { return e.Kind == sim.Deliver && e.Copy == 1 })
@@ -281,8 +282,8 @@ func TestMarks(t *testing.T) {
 	}
 }
 
-// TestAxisKeepsOrder checks that in each mapping but by wall clocks, which step, the events of a lane stand in their
-// order, inside the picture, and with Rank a step apart.
+// TestAxisKeepsOrder checks that the events on a lane are drawn in order and inside the diagram, and one step apart
+// with Rank. It skips the wall clock mapping, because wall clocks can jump.
 func TestAxisKeepsOrder(t *testing.T) {
 	traces := []*Trace{everythingTrace(t), randomTrace(1, 5, 300), tell("n0 init"), {Header: Header{Nodes: 1, End: sim.Never - 1}}}
 	for _, tr := range traces {
@@ -314,7 +315,7 @@ func TestAxisKeepsOrder(t *testing.T) {
 	}
 }
 
-// TestAsNode checks that the view of a node is the past of its last event in the window, by the definition.
+// TestAsNode checks a node's view against the definition: the causal past of its last event in the window.
 func TestAsNode(t *testing.T) {
 	tr := randomTrace(2, 4, 300)
 	before := closure(tr)
@@ -355,7 +356,7 @@ func TestLimitIsSaid(t *testing.T) {
 	}
 }
 
-// TestCollapse: heartbeats fold into the first of them, but not over a fault.
+// TestCollapse checks that heartbeats collapse into the first one, but not across a fault.
 func TestCollapse(t *testing.T) {
 	c := sim.Config{Nodes: 2, New: func(id sim.NodeID) sim.Process { return heart{} }, Until: milli(205),
 		Faults: []sim.Fault{sim.Schedule{{Time: milli(95), Action: sim.StepWall{Node: 1, By: 5}}}}}
@@ -367,7 +368,7 @@ func TestCollapse(t *testing.T) {
 			like = append(like, s.like[i])
 		}
 	}
-	// 20 heartbeats, at 10 ms, 20 ms, ..., 200 ms; the step of the clock falls between the ninth and the tenth.
+	// There are 20 heartbeats, at 10 ms, 20 ms, ..., 200 ms. The clock step falls between the ninth and the tenth.
 	if !slices.Equal(like, []int{8, 10}) {
 		t.Errorf("messages that stand for so many more: %v, want 8 and 10", like)
 	}
@@ -400,8 +401,8 @@ func TestPicturesAreDeterministic(t *testing.T) {
 	}
 }
 
-// TestWindowCutsMessages: a message sent 4 ms before the window and received 4 ms after its beginning enters it half
-// way.
+// TestWindowCutsMessages checks that a message sent 4 ms before the window starts, and received 4 ms after, enters the
+// window halfway along its path.
 func TestWindowCutsMessages(t *testing.T) {
 	tr := tell("n0 send n1\nn0 note\nn0 note\nn0 note\nn0 note\nn0 note\nn0 note\nn0 note\nn1 deliver n0")
 	l := newLayout(tr, Options{From: milli(4)}, 100)

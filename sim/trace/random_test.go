@@ -6,7 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// randomTrace is a well-formed trace of n events drawn by a seed: all kinds of events, in an order that a run can have.
+// randomTrace generates a well-formed trace of n events from a seed. It has all kinds of events, in an order that a
+// real run could produce.
 func randomTrace(seed uint64, nodes, n int) *Trace {
 	g := &generator{r: sim.NewRand(seed), t: &Trace{Header: Header{Scenario: "random", Seed: seed, Nodes: nodes}}, state: make([]status, nodes), k: make([]uint64, nodes*nodes)}
 	for len(g.t.Events) < n {
@@ -22,9 +23,9 @@ type generator struct {
 	now   sim.Time
 	state []status
 	k     []uint64
-	sends []int // with no fate yet
-	timer []int // set and not over
-	write []int // issued and not over
+	sends []int // sends that are not yet delivered or lost
+	timer []int // pending timers
+	write []int // pending writes
 	cuts  []string
 }
 
@@ -114,7 +115,7 @@ func (g *generator) step() {
 		g.add(Event{Kind: sim.WallStepped, Node: id, Step: sim.Local(g.r.IntN(100)) - 50})
 		if next > 0 {
 			g.add(Event{Kind: sim.BadgeSet, Node: id, Role: "leader", Text: "term " + strconv.Itoa(int(next))})
-			g.t.Events[next+1].ID = next + 1 // that of the record before it
+			g.t.Events[next+1].ID = next + 1 // the ID of the preceding record
 			g.add(Event{Kind: sim.Note, Node: id, Value: g.value("note")})
 		}
 	case 16:

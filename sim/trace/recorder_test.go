@@ -75,7 +75,7 @@ func TestRecorderCountsNodes(t *testing.T) {
 	}
 }
 
-// TestRecorderFromTheMiddle attaches a recorder to a run under way.
+// TestRecorderFromTheMiddle attaches a recorder to a run in progress.
 func TestRecorderFromTheMiddle(t *testing.T) {
 	w, err := sim.New(everything())
 	if err != nil {
@@ -145,7 +145,7 @@ func TestText(t *testing.T) {
 	}
 }
 
-// TestTextIsBounded prints values that have no end.
+// TestTextIsBounded prints infinitely large values.
 func TestTextIsBounded(t *testing.T) {
 	ring := &pair{A: 1}
 	ring.Next = ring
@@ -162,7 +162,8 @@ func TestTextIsBounded(t *testing.T) {
 	}
 }
 
-// JSON that is kept can be read again: it is no deeper than what is read, however many brackets its strings have.
+// Stored JSON can always be read back. Its nesting never exceeds the reader's limit, however many brackets its strings
+// contain.
 func TestJSONThatIsKeptIsNotTooDeep(t *testing.T) {
 	nested := func(depth int) any {
 		var v any = `"[[{\\`

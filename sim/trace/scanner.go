@@ -96,7 +96,7 @@ func (s *scanner) object(field func(key []byte, column int) *mismatch) *mismatch
 }
 
 // named reads an object whose keys must be in names and must not repeat. It calls field for each key and returns which
-// keys were present. Errors refer to the object as what.
+// keys were present. The parameter what names the object in errors.
 func (s *scanner) named(what string, names []string, field func(name string) *mismatch) (seen []bool, bad *mismatch) {
 	seen = make([]bool, len(names))
 	bad = s.object(func(key []byte, column int) *mismatch {

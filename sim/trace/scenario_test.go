@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// job is what clients ask of the worker in the test's scenario.
+// job is a client's request to the worker in the test scenario.
 type job struct {
 	N    int
 	Body string
@@ -16,12 +16,12 @@ type job struct {
 
 func (j job) String() string { return fmt.Sprintf("job %d", j.N) }
 
-// done is the answer to a job. It has no String method.
+// done is the response to a job. It has no String method.
 type done struct {
 	N int
 }
 
-// worker is node 0: it writes each job before it answers. Client nodes send it jobs, with a timer for each.
+// worker runs on node 0, and persists each job before it responds. Client nodes send it jobs, with a timer for each.
 type worker struct{ jobs int }
 
 func (p *worker) Init(env *sim.Env) {
@@ -79,7 +79,7 @@ func (p *client) Timeout(env *sim.Env, tag any) {
 	env.After(40*time.Millisecond, "next")
 }
 
-// fates is a network in which the k-th message of each link has a fate of its own.
+// fates is a network that assigns a fixed fate to the k-th message on each link.
 type fates struct{}
 
 func (fates) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
@@ -99,7 +99,7 @@ func (fates) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: delay})
 }
 
-// driftClock runs fast by a number of parts per million and starts off by some time.
+// driftClock runs fast by a given number of parts per million, and starts with an offset.
 type driftClock struct {
 	ppm    int64
 	offset sim.Local
@@ -120,7 +120,7 @@ func (c driftClock) When(l sim.Local) sim.Time {
 	return t
 }
 
-// say is an action that the engine does not know.
+// say is a custom action that the engine does not know.
 type say struct {
 	node sim.NodeID
 	text string
@@ -131,8 +131,7 @@ func (a say) String() string       { return a.text }
 
 func milli(n int64) sim.Time { return sim.Time(n) * sim.Time(time.Millisecond) }
 
-// everything is a run in which every kind of event occurs, and every fate of a message that the engine and this network
-// can bring about.
+// everything is a run with every kind of event, and every message fate that the engine and this network can produce.
 func everything(observers ...sim.Observer) sim.Config {
 	return sim.Config{
 		Seed:  7,
@@ -190,7 +189,7 @@ var everythingHeader = Header{Scenario: "everything", Title: "Three clients, a w
 
 func everythingTrace(t testing.TB) *Trace { return record(t, everything(), Keep{}, everythingHeader) }
 
-// TestEverythingOccurs keeps the scenario honest: tests of pictures rest on it.
+// TestEverythingOccurs checks that the scenario really has every kind of event, because the diagram tests rely on it.
 func TestEverythingOccurs(t *testing.T) {
 	tr := everythingTrace(t)
 	if err := tr.Check(); err != nil {

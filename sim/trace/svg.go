@@ -100,8 +100,8 @@ type picture struct {
 	height      float64
 	foot        []footLine
 	roles       looks
-	causes      []func() // draw the causes of lost messages, before other labels
-	lettering   []func() // draw the labels, after all lines
+	causes      []func() // functions that draw the causes of lost messages, before other labels
+	lettering   []func() // functions that draw the labels, after all lines
 }
 
 // measure computes the diagram's dimensions.

@@ -17,7 +17,7 @@ type legendItem struct {
 type footLine struct {
 	items []legendItem
 	words string
-	mark  int // the mark that the text is the caption of, or unmarked or continued
+	mark  int // the mark that this text captions; otherwise the constant unmarked or continued
 }
 
 const footStep = 20

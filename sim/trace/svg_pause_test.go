@@ -19,7 +19,7 @@ func (boss) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (boss) Timeout(*sim.Env, any)                     {}
 func (boss) Badge() (role, text string)                { return "leader", "" }
 
-// The thick lane of a role must not hide that the node is paused: it is drawn before and after.
+// A role's thick lane must not hide a pause, so it is drawn only before and after the pause.
 func TestSVGPausesShowThroughRoles(t *testing.T) {
 	ms := sim.Time(time.Millisecond)
 	picture := func(faults ...sim.At) string {

@@ -16,7 +16,7 @@ var modules = flag.Bool("modules", false, "hand in answers in copies of the lab'
 
 const lab = "../../election"
 
-// wrong are answers that differ from the solution in one place, each with the test and the property by which it falls.
+// wrong lists answers that differ from the solution in one place, each with the test and the property that catch it.
 var wrong = []struct{ name, right, wrong, test, property string }{
 	{"timeouts are all alike", "env.Rand().Duration(patience, 2*patience)", "patience", "TestCalm", "one leader in the end"},
 	{"one heartbeat", "p.alarm(env, beat)", "env.Cancel(p.timer)", "TestCalm", "the leader stays"},
@@ -52,7 +52,8 @@ func TestWrongAnswers(t *testing.T) {
 	}
 }
 
-// The skeleton passes nothing, the solution every line of the page, and the failure on the page is a real one.
+// The skeleton fails every test, the solution passes every command on the page, and the failure shown on the page is
+// real.
 func TestThePage(t *testing.T) {
 	dir, page, solution := copyLab(t), read(t, lab, "README.md"), read(t, ".", "election.go")
 	require.Equal(t, 3, strings.Count(shell(t, dir, 1, "go test"), "20 of 20 seeds failed"))
@@ -88,7 +89,7 @@ func copyLab(t *testing.T) (dir string) {
 	return dir
 }
 
-// shell runs a line that ends with an exit code.
+// shell runs a command line that is expected to exit with the given code.
 func shell(t *testing.T, dir string, code int, line string) string {
 	t.Helper()
 	c := exec.Command("sh", "-c", line)
@@ -98,7 +99,7 @@ func shell(t *testing.T, dir string, code int, line string) string {
 	return string(out)
 }
 
-// group returns what the group of a pattern matches.
+// group returns the text that a pattern's capture group matches.
 func group(t *testing.T, pattern, text string) string {
 	t.Helper()
 	require.Regexp(t, pattern, text)
