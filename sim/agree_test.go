@@ -12,8 +12,8 @@ import (
 
 const trials = 150
 
-// trial is one random run: programs on a few nodes, a random plan of faults, and a driver that runs it in pieces and
-// interferes between them.
+// trial is one random run. It has programs on a few nodes, a random fault plan, and a driver that executes the run in
+// pieces and intervenes between them.
 type trial struct {
 	nodes  int
 	seed   uint64
@@ -21,7 +21,7 @@ type trial struct {
 	pieces []piece
 }
 
-// piece of a run: up to a time, then a message injected and perhaps an action.
+// piece is one segment of a run: the driver runs until a given time, injects a message, and may apply an action.
 type piece struct {
 	until    sim.Time
 	from, to sim.NodeID
@@ -51,7 +51,7 @@ func (t trial) config(o sim.Observer) sim.Config {
 	}
 }
 
-// trialClock gives every third node a clock of its own.
+// trialClock gives every third node a fast clock.
 func trialClock(id sim.NodeID) sim.Clock {
 	if id%3 == 1 {
 		return fast{}
@@ -59,7 +59,7 @@ func trialClock(id sim.NodeID) sim.Clock {
 	return sim.PerfectClock{}
 }
 
-// expected is what the reference makes of the trial.
+// expected runs the trial on the reference engine.
 func (t trial) expected() *reference {
 	r := newReference(t.nodes, trialClock, func(id sim.NodeID) hosted { return newProgram(t.seed, t.nodes, id) })
 	r.fate, r.disk = fates(t.seed).of, slowDisk{}
@@ -75,7 +75,7 @@ func (t trial) expected() *reference {
 	return r
 }
 
-// drive runs the pieces of the trial; before each, change may put another world in the place of the one it is given.
+// drive runs the pieces of the trial. Before each piece it calls change, which may replace the world.
 func (t trial) drive(tb testing.TB, w *sim.World, change func(i int, w *sim.World) *sim.World) *sim.World {
 	for i, p := range t.pieces {
 		w = change(i, w)
@@ -93,8 +93,8 @@ func (t trial) drive(tb testing.TB, w *sim.World, change func(i int, w *sim.Worl
 
 func unchanged(_ int, w *sim.World) *sim.World { return w }
 
-// TestReference holds the engine, in every mode, against the obvious one: the same events with the same fields in the
-// same order.
+// TestReference compares the engine, in every mode, with the naive reference engine. Both must produce the same events
+// with the same fields in the same order.
 func TestReference(t *testing.T) {
 	modes := []struct {
 		name   string
@@ -129,8 +129,8 @@ func TestReference(t *testing.T) {
 	}
 }
 
-// Shuffled, there is no reference, but the order is the seed's alone: not that of the queue, nor of what it is lazy
-// about.
+// Shuffled runs have no reference to compare with. Their order must still depend only on the seed, not on the queue
+// implementation or its lazy updates.
 func TestShuffleIsTheSameInEveryMode(t *testing.T) {
 	trace := func(t *testing.T, seed uint64, strict bool, change func(testing.TB, sim.Observer) func(int, *sim.World) *sim.World) []string {
 		trial := newTrial(seed)
@@ -148,7 +148,7 @@ func TestShuffleIsTheSameInEveryMode(t *testing.T) {
 	}
 }
 
-// changeover makes the world use the radix heap from a piece of the trial on.
+// changeover switches the world to the radix heap at the given piece of the trial.
 func changeover(piece int) func(testing.TB, sim.Observer) func(int, *sim.World) *sim.World {
 	return func(testing.TB, sim.Observer) func(int, *sim.World) *sim.World {
 		return func(i int, w *sim.World) *sim.World {
@@ -160,8 +160,8 @@ func changeover(piece int) func(testing.TB, sim.Observer) func(int, *sim.World) 
 	}
 }
 
-// forks goes on with a fork of the world at each piece, while the original runs away; from a piece on with the radix
-// heap.
+// forks continues with a fork of the world at each piece, while a second fork runs ahead. It switches to the radix heap
+// at the given piece.
 func forks(radix int) func(testing.TB, sim.Observer) func(int, *sim.World) *sim.World {
 	return func(tb testing.TB, o sim.Observer) func(int, *sim.World) *sim.World {
 		return func(i int, w *sim.World) *sim.World {
@@ -176,7 +176,7 @@ func forks(radix int) func(testing.TB, sim.Observer) func(int, *sim.World) *sim.
 	}
 }
 
-// mute returns a fork of w that nobody observes.
+// mute returns a fork of w without observers.
 func mute(w *sim.World) *sim.World {
 	f, err := w.Fork()
 	if err != nil {
@@ -196,7 +196,7 @@ func requireSame(tb testing.TB, seed int, want, got []string) {
 	}
 }
 
-// TestReferenceMeetsEverything guards the trials themselves: each kind of event and each cause occurs in them.
+// TestReferenceMeetsEverything checks the coverage of the trials: every kind of event and every cause of loss occurs.
 func TestReferenceMeetsEverything(t *testing.T) {
 	kinds, causes, fates := map[sim.Kind]int{}, map[sim.Cause]int{}, map[sim.WriteFate]int{}
 	var unsent uint64

@@ -14,25 +14,25 @@ import (
 	"lightcone/sim"
 )
 
-// The three workloads. W1 hold: N timers pending; each that fires arms one at now + Exp. W2 PHOLD: N nodes, each
-// first sends one message to a random other node with latency Exp; each receipt updates the node, draws a random peer
-// and a latency, and sends three words. W3 timer reset: W2, and a timeout U[10,20) mean latencies for each node that
-// every receipt re-arms.
+// There are three workloads. W1 (hold) keeps N timers pending; each timer that fires arms another at now + Exp. In W2
+// (PHOLD), each of N nodes starts by sending one message to a random peer with latency Exp. On each receipt, a node
+// updates its state, samples a peer and a latency, and sends three words. W3 (timer reset) is W2 plus a per-node
+// timeout of U[10,20) mean latencies, which every receipt re-arms.
 //
-// Each benchmark runs a lean loop of the same workload in the same run and reports the ratio: ours over lean. The
-// lean loop has no nodes' up or down, no partition, no digest, no keyed draws, no records: a tournament tree, an
-// array and a switch. Keyed is the same loop with keyed draws: a draw then depends on who makes it, so that it can no
-// longer be computed ahead of the queue. It is what a simulation whose runs are stable under edits costs at the
-// least.
+// Each benchmark also runs the same workload in a lean loop and reports the ratio of the engine's time to the lean
+// loop's. The lean loop is just a tournament tree, an array and a switch: it has no crashes, partitions, digest, keyed
+// draws or records. The keyed loop is the lean loop with keyed draws. A draw then depends on the node that makes it, so
+// it can no longer be computed ahead of the queue. The keyed loop is thus the minimum cost of a simulation whose runs
+// are stable under edits.
 
-const mean = 1_000_000 // ns, the mean latency
+const mean = 1_000_000 // the mean latency in ns
 
-// exponential draws Exp(mean), by ziggurat, for both sides.
+// exponential samples Exp(mean) with the ziggurat method. Both the engine and the lean loops use it.
 func exponential(r *sim.Rand) time.Duration { return time.Duration(law.Sample(r)) }
 
 var law = dist.Exponential{Mean: mean}
 
-// expNetwork delivers after Exp, drops nothing, and checks for loss as a real one does.
+// expNetwork delivers after an exponential delay. It drops nothing, but checks for loss as a realistic model would.
 type expNetwork struct{ loss float64 }
 
 func (n *expNetwork) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -104,7 +104,7 @@ func (p *hold) Init(env *sim.Env) {
 func (p *hold) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (p *hold) Timeout(env *sim.Env, _ any)               { env.After(exponential(env.Rand()), nil) }
 
-// lean is the reference: the same workloads on a bare tournament tree.
+// lean is the baseline: it runs the same workloads on a bare tournament tree.
 type lean struct {
 	keys  []leanKey
 	size  int
@@ -114,7 +114,7 @@ type lean struct {
 	slots []leanSlot
 	nodes []leanNode
 	keyed bool
-	links []uint32 // keyed, few nodes: messages sent
+	links []uint32 // keyed, with few nodes: messages sent per link
 }
 
 type leanKey struct{ time, rank uint64 }
@@ -128,8 +128,8 @@ type leanNode struct {
 	sum  uint64
 	due  uint64
 	rank uint64
-	n    uint32 // keyed: draws
-	sent uint32 // keyed, many nodes: messages sent
+	n    uint32 // keyed: the number of draws
+	sent uint32 // keyed, with many nodes: messages sent
 }
 
 func newLean(slots, nodes int, keyed bool) *lean {
@@ -220,14 +220,14 @@ func (l *lean) timeout(node uint32) uint64 {
 	return 10*mean + hi
 }
 
-// stream returns what a node draws from next.
+// stream returns the random stream for a node's next draw.
 func (l *lean) stream(node uint32) sim.Rand {
 	n := &l.nodes[node]
 	n.n++
 	return sim.StreamAt(uint64(node)*0xbb67ae8584caa73b + uint64(n.n)*0x9e3779b97f4a7c15)
 }
 
-// link returns what the fate of a message is drawn from.
+// link returns the random stream for the next message on a link.
 func (l *lean) link(from, to uint32) sim.Rand {
 	k := &l.nodes[from].sent
 	if l.links != nil {
@@ -237,7 +237,7 @@ func (l *lean) link(from, to uint32) sim.Rand {
 	return sim.StreamAt(uint64(from)*0x6a09e667f3bcc909 + uint64(to)*0xbb67ae8584caa73b + uint64(*k)*0x3c6ef372fe94f82b)
 }
 
-// startPhold begins W2 or W3: a timer's slot is that of its node, after those of the messages.
+// startPhold starts W2 or W3. The timer slots, one per node, follow the message slots.
 func (l *lean) startPhold(wait bool) {
 	n := uint32(len(l.nodes))
 	for i := range n {
@@ -254,7 +254,7 @@ func (l *lean) phold(events int, wait bool) {
 	for events > 0 {
 		k := l.keys[1]
 		s := uint32(k.rank & 0xffffff)
-		if s >= n { // a timer: fires, or moves to where it was put off to
+		if s >= n { // a timer either fires or moves to its postponed deadline
 			d := &l.nodes[s-n]
 			if d.due == k.time && d.rank == k.rank {
 				l.now = k.time
@@ -294,8 +294,8 @@ func mustNew(tb testing.TB, cfg sim.Config) *sim.World {
 	return w
 }
 
-// race times ours and the two lean loops in alternating slices of the same run and reports ns per event of each, and
-// ours over theirs.
+// race times the engine and the two lean loops in alternating slices of one run. It reports ns per event and the ratio
+// of the engine's time to each loop's.
 func race(b *testing.B, w *sim.World, lean, keyed func(events int)) {
 	defer w.Close()
 	const slice = 200_000
@@ -326,7 +326,7 @@ func race(b *testing.B, w *sim.World, lean, keyed func(events int)) {
 	b.ReportMetric(float64(spent[0])/float64(spent[2]), "x-keyed")
 }
 
-// heap is the memory in use, garbage collected.
+// heap returns the memory in use after a garbage collection.
 func heap() int64 {
 	runtime.GC()
 	var m runtime.MemStats
@@ -351,7 +351,7 @@ func BenchmarkW1(b *testing.B) {
 			w := mustNew(b, sim.Config{Seed: 1, Nodes: 1, New: func(sim.NodeID) sim.Process { return &hold{n} }})
 			l := newLean(n, 1, false)
 			l.startHold()
-			race(b, w, l.hold, l.hold) // one node: its stream is the only one
+			race(b, w, l.hold, l.hold) // with one node, there is only one stream
 		})
 	}
 }
@@ -378,7 +378,7 @@ func benchmarkPhold(b *testing.B, wait, box bool) {
 	}
 }
 
-// W2 and W3 send unboxed Words, W2Boxed and W3Boxed a struct in a Message, whose allocation is the sender's.
+// W2 and W3 send unboxed Words. W2Boxed and W3Boxed send a struct as a Message, which costs the sender an allocation.
 func BenchmarkW2(b *testing.B)      { benchmarkPhold(b, false, false) }
 func BenchmarkW2Boxed(b *testing.B) { benchmarkPhold(b, false, true) }
 func BenchmarkW3(b *testing.B)      { benchmarkPhold(b, true, false) }

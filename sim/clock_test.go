@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// stepping is a clock with state, whose wall time is an hour ahead: it counts how often it was asked.
+// stepping is a stateful clock whose wall time is an hour ahead. It counts the calls to Wall.
 type stepping struct {
 	sim.PerfectClock
 	asked int
@@ -28,7 +28,7 @@ func TestWallClocksStepAndMonotonicOnesDoNot(t *testing.T) {
 		clock   sim.Clock
 		now     sim.Local // after 10 units
 		wall    sim.Local
-		timeout sim.Time // of 4 units set then
+		timeout sim.Time // when a 4-unit timer set at that time fires
 	}{
 		"none":          {nil, 10 * sim.Local(unit), 10 * sim.Local(unit), at(14)},
 		"perfect":       {sim.PerfectClock{}, 10 * sim.Local(unit), 10 * sim.Local(unit), at(14)},
@@ -98,7 +98,7 @@ func TestTimeSaturates(t *testing.T) {
 		require.ErrorContains(t, err, "want a name such as n0->n1#3", bad)
 	}
 
-	// What is due beyond all time is never delivered, and stays on its way.
+	// A message that is due after the end of time is never delivered and stays in flight.
 	w := newWorld(t, sim.Config{Nodes: 2, New: cast(), Network: sim.ConstantDelay(math.MaxInt64)})
 	require.NoError(t, w.RunUntil(at(1)))
 	require.NoError(t, w.Inject(0, 1, "m"))
@@ -108,7 +108,7 @@ func TestTimeSaturates(t *testing.T) {
 	require.Equal(t, uint64(1), r.Stats.InFlight)
 }
 
-// coarse shows whole units only.
+// coarse is a clock with a resolution of one unit.
 type coarse struct{}
 
 func (coarse) Read(t sim.Time) sim.Local { return sim.Local(t) / sim.Local(unit) * sim.Local(unit) }
@@ -116,8 +116,8 @@ func (coarse) When(l sim.Local) sim.Time {
 	return (sim.Time(l) + sim.Time(unit) - 1) / sim.Time(unit) * sim.Time(unit)
 }
 
-// On a clock that stands still for a while, a timer of no time is due at once, not when the clock first showed its
-// time; and one beyond the end of the clock is due at the end of time.
+// On a clock that advances in steps, a zero-length timer is due immediately, not at the start of the current step. A
+// timer beyond the clock's range is due at the end of time.
 func TestTimersOnACoarseClock(t *testing.T) {
 	var rec recording
 	p := acts{receive: func(env *sim.Env, _ sim.NodeID, _ sim.Message) {

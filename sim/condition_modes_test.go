@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// randomTrouble draws an action among those that last, or harm a disk or a clock.
+// randomTrouble returns a random action that has a lasting effect or that affects a disk or a clock.
 func randomTrouble(r *sim.Rand, nodes int) sim.Action {
 	id := sim.NodeID(r.IntN(nodes))
 	name := []string{"a", "b", "c"}[r.IntN(3)]
@@ -45,7 +45,7 @@ func randomTrouble(r *sim.Rand, nodes int) sim.Action {
 	}
 }
 
-// troubled is a trial whose plan and driver also take to what randomTrouble draws.
+// troubled returns a trial whose plan and driver also apply actions from randomTrouble.
 func troubled(seed uint64) trial {
 	r := sim.NewRand(seed, sim.ForStudy, 1)
 	t := newTrial(seed)
@@ -62,7 +62,8 @@ func troubled(seed uint64) trial {
 	return t
 }
 
-// What conditions do is the same in every mode: in both queues, in forks, in strict mode, with ties in order or shuffled.
+// Conditions behave the same in every mode: with either queue, in forks, in strict mode, and with ordered or shuffled
+// ties.
 func TestConditionsAreTheSameInEveryMode(t *testing.T) {
 	seeds := uint64(80)
 	if long.Brief() {

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// pulse sends a message to every peer each unit, and notes what it receives and when, by its own clock.
+// pulse sends a message to every peer once per unit of its own clock, and notes each message that it receives.
 type pulse struct{ sent int }
 
 func (p *pulse) Init(env *sim.Env) { env.After(unit, nil) }
@@ -78,7 +78,7 @@ func TestOmissionsAreCountedAndAimed(t *testing.T) {
 	}
 }
 
-// server notes when it handles what.
+// server notes each message when it handles it.
 var server = acts{receive: func(env *sim.Env, _ sim.NodeID, m sim.Message) { env.Note(m) }}
 
 func TestASlowNodeServesInOrderAndQueues(t *testing.T) {
@@ -181,7 +181,7 @@ func TestAStepOfTheClockFiresWhatIsDue(t *testing.T) {
 	require.Equal(t, []sim.Time{at(1), at(3) - sim.Time(unit)/2}, times(rec.of(sim.Note)), "17 + 3 at twice the rate")
 }
 
-// writer persists what it is sent and acknowledges it after that.
+// writer persists each message that it receives and then acknowledges it.
 type writer struct{}
 
 func (writer) Init(env *sim.Env) {
@@ -282,7 +282,7 @@ func TestNothingLeavesBeforeThereIsRoom(t *testing.T) {
 	}
 }
 
-// What a lost write hides is the write before it, even if that is torn.
+// After a lost write, a crash exposes the previous write, even if that write is torn.
 func TestALostWriteDoesNotMendATornOne(t *testing.T) {
 	w, rec := writing(t, nil)
 	write(t, w, "old")
@@ -389,7 +389,7 @@ func TestConditionsThatCannotBe(t *testing.T) {
 	}
 }
 
-// Any mix of conditions leaves runs repeatable, forks alike, and every message accounted for; in either queue.
+// With any mix of conditions and either queue, runs are repeatable, forks match, and every message is accounted for.
 func TestConditionsCompose(t *testing.T) {
 	all := []sim.Action{
 		sim.OmitSends{Name: "1", Node: 0, P: .2}, sim.OmitReceives{Name: "2", Node: 1, P: .2, Max: 40}, sim.Slow{Name: "3", Node: 2, Factor: 5, Work: unit / 7},

@@ -46,7 +46,7 @@ func TestCrashLosesVolatileStateAndRecoverStartsAnew(t *testing.T) {
 	require.Equal(t, uint64(1), w.View().Stats().Crashes)
 }
 
-// busy has five effects in one handler, and a timer that is none.
+// busy has five effects in one handler. It also sets a timer, which does not count as an effect.
 var busy = acts{receive: func(env *sim.Env, _ sim.NodeID, m sim.Message) {
 	if m != "go" {
 		return
@@ -86,7 +86,7 @@ func TestCrashAfterTheKthEffect(t *testing.T) {
 	}
 }
 
-// lane0 leaves out what node 1 receives.
+// lane0 filters out the deliveries to node 1.
 func lane0(events []sim.Event) []sim.Event {
 	var list []sim.Event
 	for _, e := range events {

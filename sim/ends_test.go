@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// endsAt is a claim that ends the run at the tick of that number, or after.
+// endsAt returns a property that ends the run once the given tick is reached.
 func endsAt(mode sim.Mode, tick int) sim.Property {
 	p := ticks(mode, func(n int) bool { return n >= tick })
 	p.Name, p.Ends = "ends", true
@@ -18,7 +18,8 @@ func endsAt(mode sim.Mode, tick int) sim.Property {
 
 func tickers(sim.NodeID) sim.Process { return &ticker{} }
 
-// A claim that Ends a run does so at the step at which it first holds: no step and no time comes after it.
+// A property with Ends stops the run at the step at which it first holds. No further step runs, and time does not
+// advance.
 func TestAPropertyEndsTheRun(t *testing.T) {
 	for _, mode := range []sim.Mode{sim.Sometimes, sim.Eventually} {
 		w := newWorld(t, sim.Config{Nodes: 1, New: tickers, Until: at(10), Properties: []sim.Property{endsAt(mode, 4)}})
@@ -35,7 +36,7 @@ func TestAPropertyEndsTheRun(t *testing.T) {
 	}
 }
 
-// Nor does anything come after it in a world that is run bit by bit.
+// A world that is run incrementally also stays stopped once a property has ended it.
 func TestAnEndedWorldIsOver(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 1, New: tickers, Until: at(10), Properties: []sim.Property{endsAt(sim.Sometimes, 4)}})
 	require.NoError(t, w.RunUntil(at(9)))
@@ -52,7 +53,7 @@ func TestAnEndedWorldIsOver(t *testing.T) {
 	require.Equal(t, digest, w.Run().Digest)
 }
 
-// It ends the start too, and what is stepped through.
+// A property can also end the run during startup, and when the world is driven by Steps.
 func TestAPropertyEndsTheStart(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 3, New: tickers, Until: at(10), Properties: []sim.Property{endsAt(sim.Sometimes, 0)}})
 	require.Equal(t, uint64(1), w.Steps(100))
@@ -60,8 +61,8 @@ func TestAPropertyEndsTheStart(t *testing.T) {
 	require.Zero(t, w.Run().Now)
 }
 
-// A run that was ended early is not blamed for what had not come true by then; one that went on to its end is. And what
-// falls at the very step at which another claim ends the run has fallen.
+// A liveness property that has not held yet fails only if the run reaches its normal end, not if it is ended early. An
+// invariant that is violated at the same step at which another property ends the run still counts as violated.
 func TestAnEndedRunIsNotBlamed(t *testing.T) {
 	never := ticks(sim.Eventually, func(int) bool { return false })
 	verdicts := func(p ...sim.Property) string {
@@ -74,7 +75,7 @@ func TestAnEndedRunIsNotBlamed(t *testing.T) {
 	require.Equal(t, fmt.Sprint(sim.Violation, " ", sim.Pass, " ", sim.Violation), verdicts(endsAt(sim.Sometimes, 4), falls))
 }
 
-// A fork from before the end comes to the same end by itself.
+// A fork taken before the end reaches the same end independently.
 func TestForksEndApart(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 1, New: tickers, Until: at(10), Properties: []sim.Property{endsAt(sim.Sometimes, 4)}})
 	require.NoError(t, w.RunUntil(at(2)))
@@ -90,13 +91,13 @@ func TestOnlyWhatMayComeTrueEndsARun(t *testing.T) {
 	require.EqualError(t, err, `sim: Config.Properties[0] ("ends") sets Ends with mode Always, want Sometimes or Eventually`)
 }
 
-// badger shows the same badge all the time.
+// badger always shows the same badge.
 type badger struct{ acts }
 
 func (badger) Badge() (role, text string) { return "here", "" }
 func (b badger) Clone() sim.Process       { return b }
 
-// badges counts the badges that an observer is shown.
+// badges returns an observer that counts BadgeSet events.
 func badges(n *int) sim.Observer {
 	return sim.ObserverFunc(func(e *sim.Event) {
 		if e.Kind == sim.BadgeSet {
@@ -105,7 +106,8 @@ func badges(n *int) sim.Observer {
 	})
 }
 
-// A crash takes the badge away, so that the node shows it anew when it recovers, as it was. A fork knows what is shown.
+// A crash clears the badge, so the node reports it again after recovery even if it is unchanged. A fork inherits the
+// current badges.
 func TestBadgesAfterACrashAndAFork(t *testing.T) {
 	shown, again := 0, 0
 	plan := sim.Schedule{{Time: at(2), Action: sim.Crash{}}, {Time: at(3), Action: sim.Recover{}}}
@@ -122,7 +124,7 @@ func TestBadgesAfterACrashAndAFork(t *testing.T) {
 	require.Equal(t, 2, shown)
 }
 
-// What a fork shows is not shown by the world that it comes from.
+// A badge change in a fork does not affect the original world.
 func TestForksShowBadgesApart(t *testing.T) {
 	shown, again := 0, 0
 	w := newWorld(t, sim.Config{Nodes: 1, New: tickers, Until: at(9), Observers: []sim.Observer{badges(&shown)}})

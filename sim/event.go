@@ -12,7 +12,7 @@ type Event struct {
 
 	From, To NodeID // Send, Deliver, Drop: the sender and receiver; otherwise Nobody
 	K        uint64 // Send, Deliver, Drop: the message's number on its link
-	Copy     uint8  // Deliver, Drop: 0 for the message itself, 1, 2, ... for its duplicates
+	Copy     uint8  // Deliver, Drop: 0 for the original message; 1, 2, ... for its duplicates
 	Cause    Cause  // Drop: why the copy was lost
 	At       Time   // Drop: when the copy was lost (after Time if in transit); TimerSet: when the timer is due; otherwise Time
 

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// greeter says hello, or answers it.
+// greeter sends a greeting or replies to one.
 type greeter struct{}
 
 func (greeter) Init(env *sim.Env) {
@@ -27,14 +27,14 @@ func (greeter) Timeout(*sim.Env, any) {}
 
 func greeters(sim.NodeID) sim.Process { return greeter{} }
 
-// printNotes prints what processes say.
+// printNotes prints the notes that processes log.
 var printNotes = sim.ObserverFunc(func(e *sim.Event) {
 	if e.Kind == sim.Note {
 		fmt.Printf("%v: %v\n", e.Node, e.Value)
 	}
 })
 
-// Two nodes and the default network, which takes a millisecond for every message.
+// This example runs two nodes on the default network, which delivers every message after one millisecond.
 func ExampleNew() {
 	w, err := sim.New(sim.Config{Seed: 1, Nodes: 2, New: greeters, Observers: []sim.Observer{printNotes}})
 	if err != nil {
@@ -49,7 +49,7 @@ func ExampleNew() {
 	// pass after 2ms
 }
 
-// A Config is checked whole, and all that is wrong with it is reported.
+// New validates the whole Config and reports every problem at once.
 func ExampleNew_errors() {
 	_, err := sim.New(sim.Config{Until: -1})
 	fmt.Println(err)
@@ -59,7 +59,7 @@ func ExampleNew_errors() {
 	// sim: Config.Until is -1ns, want 0 (run until no events are left) or later
 }
 
-// An observer sees every event: here what becomes of a message that an edit of the run removes.
+// An observer sees every event. Here it shows what happens to a message that Config.Drop removes.
 func ExampleObserverFunc() {
 	w, _ := sim.New(sim.Config{
 		Nodes: 2, New: greeters,
@@ -81,7 +81,7 @@ func ExampleObserverFunc() {
 	// 1ms drop n1->n0#1 edited
 }
 
-// counter counts to a number, one a second, and remembers how far it is.
+// counter increments a number once a second and persists it.
 type counter struct{ n int }
 
 func (c *counter) Init(env *sim.Env) {
@@ -104,7 +104,7 @@ func (c *counter) Clone() sim.Process { d := *c; return &d }
 
 func counters(sim.NodeID) sim.Process { return &counter{} }
 
-// A crash loses the process, not what it has persisted.
+// A crash discards the process but not its persisted state.
 func ExampleSchedule() {
 	w, _ := sim.New(sim.Config{
 		Nodes: 1, New: counters, Until: sim.Time(10 * time.Second), Observers: []sim.Observer{printNotes},
@@ -122,7 +122,7 @@ func ExampleSchedule() {
 	// in the end 8
 }
 
-// A property is checked after every step; the first at which an Always property does not hold ends the run.
+// Properties are checked after every step. The first violation of an Always property ends the run.
 func ExampleProperty() {
 	w, _ := sim.New(sim.Config{
 		Seed: 7, Nodes: 1, New: counters, Replay: "go test -run Counter -sim.seed 7",
@@ -147,7 +147,7 @@ func ExampleProperty() {
 	// go test -run Counter -sim.seed 7
 }
 
-// What if? A fork is the same world, and goes its own way from here on.
+// A fork answers a what-if question: it starts as a copy of the world and then runs independently.
 func ExampleWorld_Fork() {
 	w, _ := sim.New(sim.Config{Nodes: 1, New: counters})
 	w.RunUntil(sim.Time(2500 * time.Millisecond))
@@ -167,7 +167,8 @@ func ExampleWorld_Fork() {
 	// 2
 }
 
-// A client in straight-line code beside processes in handlers. The second answer takes longer than the client waits.
+// A client written as straight-line code can run alongside processes written as handlers. Here the second request times
+// out before its response arrives.
 func ExampleScript() {
 	client := func(s *sim.Line) {
 		for _, patience := range []time.Duration{5 * time.Millisecond, time.Millisecond} {
@@ -193,7 +194,7 @@ func ExampleScript() {
 	// n0: no answer
 }
 
-// A world can be driven by hand: messages injected, faults applied, one event at a time.
+// You can drive a world manually by injecting messages and applying faults, one event at a time.
 func ExampleWorld_Act() {
 	w, _ := sim.New(sim.Config{Nodes: 2, New: greeters, Observers: []sim.Observer{printNotes}})
 	defer w.Close()
@@ -210,7 +211,7 @@ func ExampleWorld_Act() {
 	// 1 lost in the partition, 1 delivered
 }
 
-// Draws are named, not taken in turns: each stream stands on its own.
+// Each stream is identified by its key, so draws from one stream never affect another.
 func ExampleNewRand() {
 	const forArrivals = 1
 	a := sim.NewRand(42, sim.ForStudy, forArrivals)

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// UseRadix changes the world over to the radix heap now, however few events are pending.
+// UseRadix switches the world to the radix heap, regardless of how many events are pending.
 func UseRadix(w *World) {
 	if w.queue.radix != nil {
 		return
@@ -17,10 +17,10 @@ func UseRadix(w *World) {
 	w.queue.radix.touch = w.touch
 }
 
-// InRadix reports whether the world has changed over.
+// InRadix reports whether the world uses the radix heap.
 func InRadix(w *World) bool { return w.queue.radix != nil }
 
-// PendingSlots returns how many slots the world has made: the most events that were ever pending at once.
+// PendingSlots returns the number of slots that the world has allocated, which is the peak number of pending events.
 func PendingSlots(w *World) int { return len(w.slots) }
 
 // MessageRand returns the stream that decides the fate of a message.
@@ -28,11 +28,10 @@ func MessageRand(w *World, m MessageName) Rand {
 	return Rand{key: w.netKey + uint64(m.From)*fromStep + uint64(m.To)*toStep + m.K*kStep}
 }
 
-// StreamAt is the stream with that key.
+// StreamAt returns the stream with the given key.
 func StreamAt(key uint64) Rand { return Rand{key: key} }
 
-// Audit reports a slot that is leaked or used twice: each is either free or has its place, in the queue or among what
-// waits at a node.
+// Audit reports a slot that is leaked or used twice. Each slot must be free, in the queue, or in a node's backlog.
 func Audit(w *World) error {
 	if w.hole != noSlot {
 		w.fillHole()

@@ -13,7 +13,7 @@ import (
 
 var errPlanted = errors.New("planted")
 
-// A panic in a handler ends the run as its error, with all that it takes to see it again.
+// A panic in a handler ends the run with an error that has everything needed to reproduce it.
 func TestAPanicIsTheRunsError(t *testing.T) {
 	boom := func(*sim.Env, any) { panic(errPlanted) }
 	tests := []struct {
@@ -54,7 +54,7 @@ func TestAPanicIsTheRunsError(t *testing.T) {
 	}
 }
 
-// What fails outside a handler is laid at nobody's door, or at that of the node that it is about.
+// An error raised outside a handler names the node that it concerns, or Nobody if there is none.
 func TestErrorsNameTheNodeThatTheyAreAbout(t *testing.T) {
 	badAction := sim.Schedule{{Time: at(3), Action: sim.Crash{Node: 9}}}
 	tests := []struct {
@@ -115,7 +115,7 @@ func TestErrorsNameTheNodeThatTheyAreAbout(t *testing.T) {
 	}
 }
 
-// say is an action of a model outside the engine.
+// say is a custom action, as a model outside the engine would define one.
 type say struct {
 	node sim.NodeID
 	text string
@@ -193,7 +193,7 @@ func TestLimitsAreReportedAsSuch(t *testing.T) {
 	}
 }
 
-// A limit that is just not reached is no error.
+// A run that uses exactly as much as its limits allow does not fail.
 func TestLimitsAreInclusive(t *testing.T) {
 	p := acts{init: func(env *sim.Env) {
 		for range 10 {
@@ -205,7 +205,7 @@ func TestLimitsAreInclusive(t *testing.T) {
 	require.Equal(t, uint64(11), r.Events)
 }
 
-// A world is not driven from inside one of its own handlers.
+// A handler cannot drive the world that it runs in.
 func TestReEntrancyIsRefused(t *testing.T) {
 	var w *sim.World
 	calls := map[string]func(){

@@ -9,11 +9,12 @@ import (
 	"lightcone/sim"
 )
 
-// forkable is a world with all that a fork must copy: processes, timers, messages and writes on the way, a paused
-// node, a cut, an armed crash, faults under way, clocks, properties.
+// forkable returns a trial with every kind of state that a fork must copy: processes, timers, messages and writes in
+// flight, a paused node, a cut, an armed crash, pending faults, clocks and properties.
 func forkable(seed uint64) trial { return newTrial(seed) }
 
-// Equal continuation is part of TestReference; this is that nothing done to one touches the other.
+// TestReference checks that a fork continues like its original. This test checks that changing one world does not
+// affect the other.
 func TestForksAreIndependent(t *testing.T) {
 	for seed := range uint64(25) {
 		trial := forkable(seed)
@@ -44,7 +45,7 @@ func TestForksAreIndependent(t *testing.T) {
 	}
 }
 
-// What a paused node holds back at the fork is each one's own, and so is what comes to it.
+// Each fork has its own copy of a paused node's backlog, and later messages are added only to that copy.
 func TestForksHoldBackApart(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return &ticker{} }, Network: sim.ConstantDelay(0), Until: at(1)})
 	require.NoError(t, w.RunUntil(0))
@@ -88,7 +89,7 @@ func TestForksCutApart(t *testing.T) {
 	require.Equal(t, []bool{false, true, false}, []bool{w.View().Connected(0, 1), w.View().Connected(0, 4), w.View().Connected(0, 5)})
 }
 
-// In a world of many nodes, where messages are numbered in a map.
+// Forks number messages independently in a large world too, where the counters are kept in a map.
 func TestForksNumberMessagesApart(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 1025, New: func(sim.NodeID) sim.Process { return &ticker{} }})
 	f, err := w.Fork()
@@ -175,7 +176,7 @@ func TestForkCarriesPropertiesAndLeavesObservers(t *testing.T) {
 	require.Equal(t, got.Records, rec.events[len(rec.events)-1].ID)
 }
 
-// ticker has a timer a unit.
+// ticker fires a timer once per unit.
 type ticker struct{ ticks int }
 
 func (p *ticker) Init(env *sim.Env)                               { env.After(unit, nil) }
@@ -184,7 +185,7 @@ func (p *ticker) Timeout(env *sim.Env, _ any)                     { p.ticks++; e
 func (p *ticker) Clone() sim.Process                              { c := *p; return &c }
 func (p *ticker) Badge() (string, string)                         { return "ticker", fmt.Sprint(p.ticks / 2) }
 
-// counting is a network and a clock with state of their own.
+// counting is a stateful network that counts the messages that it routes.
 type counting struct{ n *int }
 
 func (c counting) Route(dst []sim.Copy, _ *sim.Packet, _ *sim.Rand) []sim.Copy {

@@ -9,16 +9,16 @@ import (
 	"lightcone/sim"
 )
 
-// FuzzWorld turns bytes into a random program of actions on a small world in strict mode: run a while, inject, crash,
-// recover, pause, cut, fork, change queues. Whatever it does, the engine does not panic, loses track of no message,
-// does not go back in time, and a fork goes on as its original does.
+// FuzzWorld turns bytes into a sequence of operations on a small world in strict mode: run for a while, inject, crash,
+// recover, pause, cut, fork and switch queues. For any sequence, the engine must not panic, lose track of a message or
+// go back in time, and a fork must continue like its original.
 func FuzzWorld(f *testing.F) {
 	f.Add([]byte{})
 	f.Add([]byte{3, 0, 40, 1, 1, 7, 30, 6, 1, 2, 3, 0, 60, 5, 8, 0, 99})
 	f.Add([]byte{4, 7, 0, 5, 1, 0, 0, 20, 1, 2, 0, 90, 3, 4, 0, 70, 8, 0, 80})
 	f.Add([]byte{2, 0, 30, 6, 0, 5, 0, 10, 8, 2, 0, 9, 3, 0, 5, 7, 0, 200})
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if len(data) > 100 { // a longer program is as good as two
+		if len(data) > 100 { // a longer program tests no more than two short ones
 			data = data[:100]
 		}
 		next := func() byte {
@@ -54,7 +54,7 @@ func FuzzWorld(f *testing.F) {
 	})
 }
 
-// fuzzStep does what the next bytes say and returns the world to go on with.
+// fuzzStep performs the operation that the next bytes encode, and returns the world to continue with.
 func fuzzStep(t *testing.T, w *sim.World, o sim.Observer, next func() byte) *sim.World {
 	n := w.View().Nodes()
 	node := func() sim.NodeID { return sim.NodeID(int(next()) % n) }

@@ -14,8 +14,8 @@ import (
 
 var update = flag.Bool("update", false, "write testdata/golden.txt anew")
 
-// TestGolden pins what a seed means. If it fails, the runs of all seeds have changed: every recorded failure, figure
-// and replay with them. Say so in the changelog, and update.
+// TestGolden pins the run that a seed produces. If it fails, every seed now produces a different run, which changes
+// every recorded failure, figure and replay. Note that in the changelog and rerun the test with -update.
 func TestGolden(t *testing.T) {
 	var b strings.Builder
 	say := func(name string, cfg sim.Config) {

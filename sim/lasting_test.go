@@ -8,10 +8,11 @@ import (
 	"lightcone/sim"
 )
 
-// silent is a liar that says nothing.
+// silent is a Liar that drops every message.
 var silent = teller(func(*sim.Packet, *sim.Rand) []sim.Told { return nil })
 
-// The events of each condition, and of a lie, carry an Impairment. It agrees with what their text said in older traces.
+// The events of each condition and of a lie carry an Impairment, which matches the one parsed from the text of older
+// traces.
 func TestWhatLastsAndHeals(t *testing.T) {
 	for _, name := range []string{"", "x"} {
 		for _, a := range []sim.Action{

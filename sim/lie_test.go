@@ -9,14 +9,14 @@ import (
 	"lightcone/sim"
 )
 
-// teller is a function as a Liar.
+// teller adapts a function to the Liar interface.
 type teller func(p *sim.Packet, r *sim.Rand) []sim.Told
 
 func (f teller) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return append(dst, f(p, r)...)
 }
 
-// babbler sends everybody a number, and Words, every 10 ms.
+// babbler broadcasts a number, and also sends Words, every 10 ms.
 type babbler struct{ n int }
 
 func (p *babbler) Init(env *sim.Env) { env.After(10*time.Millisecond, nil) }
@@ -43,7 +43,7 @@ func (wobbly) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, c)
 }
 
-// arrival is a message that came, or did not.
+// arrival records a message that was delivered or dropped.
 type arrival struct {
 	name  sim.MessageName
 	at    sim.Time
@@ -69,7 +69,7 @@ var lie = sim.At{Action: sim.Lie{Name: "x", Node: 1, How: "l"}}
 
 func truth(p *sim.Packet, _ *sim.Rand) []sim.Told { return []sim.Told{{Message: p.Message}} }
 
-// A liar that tells the truth changes nothing but that it is known for a liar.
+// A Liar that passes messages through unchanged has no effect, except that View.Lied reports its node.
 func TestAnHonestLiar(t *testing.T) {
 	plain, r, _ := chat(t, teller(truth))
 	require.NoError(t, r.Err)
@@ -80,7 +80,7 @@ func TestAnHonestLiar(t *testing.T) {
 	require.False(t, w.View().Lied(0))
 }
 
-// What one node says instead leaves all that others say as it was, and what it says to itself.
+// A lie changes neither the messages of other nodes nor the messages that the lying node sends to itself.
 func TestALieIsTheLiarsAlone(t *testing.T) {
 	plain, _, _ := chat(t, teller(truth))
 	other, r, _ := chat(t, teller(func(p *sim.Packet, r *sim.Rand) []sim.Told { return []sim.Told{{Message: "no"}} }), lie)
@@ -138,12 +138,12 @@ func TestSilenceDelayAndRepetition(t *testing.T) {
 	require.Zero(t, r.Stats.InFlight)
 }
 
-// nowhere is a network that loses all without a word.
+// nowhere is a network that silently loses every message.
 type nowhere struct{}
 
 func (nowhere) Route(dst []sim.Copy, _ *sim.Packet, _ *sim.Rand) []sim.Copy { return dst }
 
-// What a liar says and the network loses is lost, not omitted.
+// If the network loses a liar's message, the cause is Loss, not Omission.
 func TestTheNetworkLosesLiesToo(t *testing.T) {
 	w := newWorld(t, sim.Config{Nodes: 2, Network: nowhere{}, New: func(sim.NodeID) sim.Process { return &babbler{} }, Liars: map[string]sim.Liar{"l": teller(truth)}})
 	require.NoError(t, w.Act(sim.Lie{Node: 1, How: "l"}))
@@ -152,7 +152,7 @@ func TestTheNetworkLosesLiesToo(t *testing.T) {
 	require.Zero(t, w.View().Stats().Dropped[sim.Omission])
 }
 
-// Of two lies on a node the later one rewrites what the first one says; each ends by its name.
+// With two lies on one node, the later lie rewrites the output of the earlier one. Each lie is healed by name.
 func TestLiesAddUp(t *testing.T) {
 	double := teller(func(p *sim.Packet, _ *sim.Rand) []sim.Told {
 		if n, ok := p.Message.(int); ok {
@@ -166,7 +166,7 @@ func TestLiesAddUp(t *testing.T) {
 	require.NoError(t, r.Err)
 	factors := map[int]int{}
 	for _, a := range came {
-		if n, ok := a.value.(int); ok && a.cause == sim.Delivered && a.name.From == 1 && a.name.To == 0 { // to n0 it sends nothing else
+		if n, ok := a.value.(int); ok && a.cause == sim.Delivered && a.name.From == 1 && a.name.To == 0 { // n1 sends nothing else to n0
 			k := int(a.name.K)
 			factor := []int{2, 4, 2, 1, 1}[min((k-1)/10, 4)]
 			require.Equal(t, factor*k, n)

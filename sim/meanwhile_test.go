@@ -22,7 +22,7 @@ func beating(f func(sim.Time, uint64) error, until sim.Time) sim.Config {
 	return sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return &metronome{} }, Until: until, Meanwhile: f}
 }
 
-// Whoever looks on hears of a run's progress and changes nothing of it, unless by ending it.
+// Config.Meanwhile is told of the run's progress and cannot affect the run, except by ending it.
 func TestMeanwhile(t *testing.T) {
 	const until = sim.Time(300 * time.Second) // 300,000 events
 	run := func(f func(sim.Time, uint64) error) *sim.Result {
@@ -49,7 +49,7 @@ func TestMeanwhile(t *testing.T) {
 	require.Equal(t, seen[0], r.Events)
 }
 
-// A limit of events holds to the event, whoever looks on; and a fork is nobody's to look at.
+// The event limit is exact even if Meanwhile is set, and a fork does not inherit Meanwhile.
 func TestMeanwhileAndLimits(t *testing.T) {
 	looks := 0
 	cfg := beating(func(sim.Time, uint64) error { looks++; return nil }, 0)

@@ -68,8 +68,8 @@ func (w *World) leaves(i uint32, s *slot) bool {
 }
 
 // A message's random stream starts at an offset that is linear in the message's name; Uint64 then mixes it. The steps
-// are odd and patternless, so that streams overlap no more often than by chance. They come from the digits of the
-// square roots of 2, 3 and 7. The root of 5 is skipped because it is tied to the golden ratio, which is the step
+// are odd numbers with no pattern, so that streams overlap no more often than by chance. They come from the digits of
+// the square roots of 2, 3 and 7. The root of 5 is skipped because it is tied to the golden ratio, which is the step
 // between draws.
 const (
 	fromStep = 0x6a09e667f3bcc909

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// lossy is a network with everything that is random: loss, duplicates, and latencies of 0 to max units, plus noise so
+// lossy is a network with random loss, duplication and latency. Latencies are 0 to max units, plus optional noise so
 // that they differ in every bit.
 type lossy struct {
 	max       int
@@ -36,7 +36,8 @@ func (n lossy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return dst
 }
 
-// chatter sends to random peers among the first five nodes, on timers: what it sends depends on nothing that arrives.
+// chatter sends to random peers among the first five nodes. It is driven by timers, so its messages do not depend on
+// the messages that it receives.
 type chatter struct{ rounds int }
 
 func (p *chatter) Init(env *sim.Env)                         { env.After(unit, nil) }
@@ -51,7 +52,7 @@ func (p *chatter) Timeout(env *sim.Env, _ any) {
 	env.After(env.Rand().Duration(0, 3*unit), nil)
 }
 
-// fateTable is what became of each message: when it was sent, and when each copy arrived or why it was lost.
+// fateTable returns the history of each message: when it was sent, and when each copy arrived or why it was lost.
 func fateTable(t *testing.T, cfg sim.Config) map[sim.MessageName]string {
 	t.Helper()
 	var rec recording
@@ -64,7 +65,7 @@ func fateTable(t *testing.T, cfg sim.Config) map[sim.MessageName]string {
 	return fates
 }
 
-// five chatters, and idle nodes after them.
+// five creates chatters for the first five nodes and idle processes for the rest.
 func five(id sim.NodeID) sim.Process {
 	if id < 5 {
 		return &chatter{rounds: 200}
@@ -104,7 +105,7 @@ func TestDroppingAMessageChangesNoOtherFate(t *testing.T) {
 		cfg := sim.Config{Seed: seed, Nodes: 6, New: chatty, Network: rough}
 		want := fateTable(t, cfg)
 		dropped := sim.MessageName{From: 2, To: 5, K: 1}
-		another := sim.MessageName{From: 1, To: 3, K: 7} // and one to a node that is not idle, but does not care
+		another := sim.MessageName{From: 1, To: 3, K: 7} // the receiver is not idle, but ignores messages
 		cfg.Drop = []sim.MessageName{dropped, another}
 		got := fateTable(t, cfg)
 		require.Contains(t, got[dropped], "drop.0 edited")
@@ -118,7 +119,8 @@ func TestDroppingAMessageChangesNoOtherFate(t *testing.T) {
 	}
 }
 
-// Above 1,024 nodes the numbers of messages are kept in a map instead of an array: the same numbers, the same fates.
+// Above 1,024 nodes, message counters are kept in a map instead of an array. Message numbers and outcomes stay the
+// same.
 func TestSparseNumberingEqualsDense(t *testing.T) {
 	cfg := sim.Config{Seed: 5, Nodes: 1024, New: five, Network: rough}
 	dense := fateTable(t, cfg)
@@ -187,7 +189,7 @@ func TestShuffleOrdersTiesByTheSeed(t *testing.T) {
 	}
 	require.Equal(t, "mn0 ", order(1, false)[:4], "a message to oneself takes no time")
 	require.Greater(t, len(orders), seeds*9/10, "of 11! orders")
-	// Node 0 has one event in the tie, the others two each: of 11.
+	// Of the 11 tied events, node 0 has one and every other node has two.
 	for id, c := range first {
 		want := seeds * 2 / 11.
 		if id == 0 {
@@ -259,7 +261,7 @@ func dropped(c sim.Cause, n uint64) (d [sim.Edited + 1]uint64) {
 	return d
 }
 
-// routed is a function as a Network.
+// routed adapts a function to the Network interface.
 type routed func(p *sim.Packet) []sim.Copy
 
 func (f routed) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
@@ -286,7 +288,7 @@ type sized int
 
 func (s sized) Size() int { return int(s) }
 
-// reader receives Words as such.
+// reader receives Words unboxed.
 type reader struct {
 	acts
 	got *[]string
@@ -336,7 +338,7 @@ func TestBroadcastGoesRoundTheRing(t *testing.T) {
 	}
 }
 
-// Two timers of one node that fall due together are a tie like any other.
+// Shuffle also reorders two timers of the same node that are due at the same time.
 func TestShuffleOrdersANodesOwnTimersToo(t *testing.T) {
 	orders := map[string]int{}
 	for seed := range uint64(64) {

@@ -9,7 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// slowing is a network, a disk and a clock whose every use makes the next slower: shared, it would tell.
+// slowing is a network and a disk that gets slower with every use, so sharing it between worlds would change their
+// runs.
 type slowing struct{ used time.Duration }
 
 func (c *slowing) next() time.Duration {
@@ -27,7 +28,7 @@ func (c *slowing) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate { retur
 func (c *slowing) CloneNetwork() sim.Network                             { d := *c; return &d }
 func (c *slowing) CloneDisk() sim.Disk                                   { d := *c; return &d }
 
-// persister persists and sends every 10 ms.
+// persister persists a value and sends messages every 10 ms.
 type persister struct{ n int }
 
 func (w *persister) Init(env *sim.Env)                         { w.Timeout(env, nil) }
@@ -41,7 +42,7 @@ func (w *persister) Timeout(env *sim.Env, _ any) {
 	env.After(10*time.Millisecond, nil)
 }
 
-// One Config makes any number of worlds, and a world any number of forks: none sees what another did to a model.
+// Worlds created from one Config, and forks of one world, do not share the state of their models.
 func TestModelsWithStateAreCloned(t *testing.T) {
 	cfg := sim.Config{
 		Nodes: 2, Until: sim.Time(200 * time.Millisecond),

@@ -37,7 +37,7 @@ type cold struct {
 	waiting   []uint32 // slots of events held back while paused
 	armed     int      // statusArmed: the number of effects before the crash
 	server    server
-	slowness  float64 // the factor of Slow; 0 means 1
+	slowness  float64 // the slowdown factor from Slow; 0 means 1
 	failed    Time    // when the node last crashed, if Config.FailStop is set
 }
 

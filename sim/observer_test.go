@@ -10,7 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// A run is the same with and without observers, strict or not: the digest, the counts, and in strict mode the contents.
+// Observers and strict mode do not change a run's digest or counts. In strict mode, observers do not change the content
+// hash either.
 func TestObserversChangeNothing(t *testing.T) {
 	notes := acts{init: func(env *sim.Env) { env.Notef("formatted %d", 1) }}
 	worlds := map[string]func() sim.Config{"notes": func() sim.Config { return sim.Config{Nodes: 2, New: each(notes)} }}
@@ -48,7 +49,7 @@ func TestObserversChangeNothing(t *testing.T) {
 	}
 }
 
-// Observers see every record, numbered without a gap, in an order in which time does not decrease.
+// Observers see every record, numbered consecutively and in time order.
 func TestObserversSeeEverything(t *testing.T) {
 	for seed := range uint64(20) {
 		trial := newTrial(seed)
@@ -76,7 +77,7 @@ func TestObserversSeeEverything(t *testing.T) {
 	}
 }
 
-// Links lead from each effect's consequence back to it.
+// An event's Link points to the effect that caused it.
 func TestLinksLeadBack(t *testing.T) {
 	want := map[sim.Kind]sim.Kind{
 		sim.Deliver: sim.Send, sim.Drop: sim.Send, sim.Timeout: sim.TimerSet, sim.TimerStopped: sim.TimerSet, sim.Durable: sim.Persist, sim.WriteLost: sim.Persist,
@@ -108,7 +109,7 @@ func TestLinksLeadBack(t *testing.T) {
 	}
 }
 
-// Conservation: every copy that was sent or made is delivered, lost, or on its way, at every moment.
+// Messages are conserved: at any time, every copy that was sent or duplicated is delivered, lost or in flight.
 func TestNoMessageIsLostTrackOf(t *testing.T) {
 	for seed := range uint64(30) {
 		trial := newTrial(seed)
@@ -129,7 +130,7 @@ func TestNoMessageIsLostTrackOf(t *testing.T) {
 		}))
 		w = newWorld(t, cfg)
 		require.NoError(t, w.RunUntil(at(150)))
-		for id := range trial.nodes { // let go of what is held back
+		for id := range trial.nodes { // release the backlogs of paused nodes
 			require.NoError(t, w.Act(sim.Resume{Node: sim.NodeID(id)}))
 		}
 		require.NoError(t, w.RunUntil(at(300)))
@@ -172,7 +173,7 @@ func TestAnObserverAddedLateSeesTheRest(t *testing.T) {
 		require.NoError(t, w.RunUntil(at(150)))
 		requireSame(t, int(seed), all.lines()[seen:], rest.lines())
 
-		// And so does the first one.
+		// The same holds if the late observer is the world's first.
 		cfg.Observers = nil
 		var late recording
 		w = newWorld(t, cfg)
@@ -219,7 +220,7 @@ func TestNamesOfKindsAndCausesParse(t *testing.T) {
 	require.False(t, ok)
 }
 
-// picky wants some kinds of events.
+// picky is an observer that wants only some kinds of events.
 type picky struct {
 	recording
 	kinds []sim.Kind
@@ -227,7 +228,8 @@ type picky struct {
 
 func (p *picky) Wants(k sim.Kind) bool { return slices.Contains(p.kinds, k) }
 
-// A Chooser sees the events of its kinds, numbered as for others, and no others; beside others or alone.
+// A Chooser sees exactly the kinds of events that it wants, with the usual record numbers, whether or not there are
+// other observers.
 func TestChoosersSeeTheirKinds(t *testing.T) {
 	kinds := []sim.Kind{sim.Note, sim.Crashed, sim.Drop, sim.BadgeSet, sim.Timeout}
 	for seed := range uint64(10) {

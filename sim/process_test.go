@@ -11,13 +11,13 @@ import (
 	"lightcone/sim"
 )
 
-// unit is the grain of time in tests: small, so that events meet.
+// unit is the time step in tests. Times are small multiples of it, so that events often coincide.
 const unit = time.Millisecond
 
 // at returns the time n units after the start.
 func at(n int) sim.Time { return sim.Time(n) * sim.Time(unit) }
 
-// acts is a process made of functions; nil ones do nothing.
+// acts is a process whose handlers are functions. A nil function does nothing.
 type acts struct {
 	init    func(*sim.Env)
 	receive func(*sim.Env, sim.NodeID, sim.Message)
@@ -42,7 +42,7 @@ func (a acts) Timeout(env *sim.Env, tag any) {
 	}
 }
 
-// cast makes the factory of a world whose node i runs roles[i], and idle nodes after those.
+// cast returns a factory in which node i runs roles[i] and the remaining nodes are idle.
 func cast(roles ...sim.Process) func(sim.NodeID) sim.Process {
 	return func(id sim.NodeID) sim.Process {
 		if int(id) < len(roles) {
@@ -52,7 +52,7 @@ func cast(roles ...sim.Process) func(sim.NodeID) sim.Process {
 	}
 }
 
-// each makes the factory of a world whose nodes all run p.
+// each returns a factory in which every node runs p.
 func each(p sim.Process) func(sim.NodeID) sim.Process {
 	return func(sim.NodeID) sim.Process { return p }
 }
@@ -75,7 +75,7 @@ type recording struct{ events []sim.Event }
 
 func (r *recording) Observe(e *sim.Event) { r.events = append(r.events, *e) }
 
-// of returns the events of some kinds.
+// of returns the events of the given kinds.
 func (r *recording) of(kinds ...sim.Kind) []sim.Event {
 	var list []sim.Event
 	for _, e := range r.events {
@@ -88,7 +88,7 @@ func (r *recording) of(kinds ...sim.Kind) []sim.Event {
 	return list
 }
 
-// lines says what happened, an event a line: all that an Event holds.
+// lines formats the recording with one event per line, including all of its fields.
 func (r *recording) lines() []string {
 	var lines []string
 	for i := range r.events {
@@ -102,7 +102,7 @@ func line(e *sim.Event) string {
 		e.ID, e.Time, e.Kind, e.Node, e.Local, e.Wall, e.From, e.To, e.K, e.Copy, e.Cause, e.At, e.Link, e.Value, e.Text, e.Step, e.Fate)
 }
 
-// story is a short form of some events: kind, node and value, in order.
+// story summarizes events by listing the kind, node and value of each.
 func story(events []sim.Event) string {
 	var parts []string
 	for _, e := range events {
@@ -111,13 +111,13 @@ func story(events []sim.Event) string {
 	return strings.Join(parts, "; ")
 }
 
-// fast runs at twice the speed of time.
+// fast is a clock that runs twice as fast as true time.
 type fast struct{}
 
 func (fast) Read(t sim.Time) sim.Local { return sim.Local(2 * t) }
 func (fast) When(l sim.Local) sim.Time { return sim.Time((l + 1) / 2) }
 
-// wrapped is a process round another.
+// wrapped is a process that wraps another.
 type wrapped struct{ sim.Process }
 
 func (w wrapped) Inner() sim.Process { return w.Process }

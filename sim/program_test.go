@@ -6,13 +6,13 @@ import (
 	"lightcone/sim"
 )
 
-// program is a process that does something random, but the same for the same seed, at each of its handlers: on the
-// real engine and on the reference alike.
+// program is a process whose handlers take random actions. For a given seed, it takes the same actions on the real
+// engine and on the reference.
 type program struct {
 	rand   sim.Rand
 	nodes  int
 	budget int         // actions left
-	timers []sim.Timer // all that it ever set: stale ones too
+	timers []sim.Timer // every timer that it has set, including stale ones
 	sent   int
 }
 
@@ -49,10 +49,10 @@ func (p *program) timeout(h host, tag any) {
 	p.act(h, p.rand.IntN(3))
 }
 
-// some returns a duration of few units, so that events meet, with none of them likely.
+// some returns a random duration of a few whole units, often zero, so that events coincide.
 func (p *program) some(n int) time.Duration { return unit * time.Duration(p.rand.IntN(n)) }
 
-// act does n random things.
+// act takes n random actions.
 func (p *program) act(h host, n int) {
 	for range n {
 		if p.budget--; p.budget < 0 {
@@ -87,14 +87,15 @@ func (p *program) actOnce(h host) {
 }
 
 func (p *program) anyTimer() sim.Timer {
-	n := min(len(p.timers), 6) // mostly recent ones: the older are stale
+	n := min(len(p.timers), 6) // prefer recent timers, since older ones are stale
 	if p.rand.IntN(4) == 0 {
 		n = len(p.timers)
 	}
 	return p.timers[len(p.timers)-1-p.rand.IntN(n)]
 }
 
-// fates is a network whose fate of a message is a function of its name: the same for the engine and the reference.
+// fates is a network in which a message's outcome depends only on its name, so the engine and the reference see the
+// same outcomes.
 type fates uint64
 
 func (f fates) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
@@ -117,7 +118,8 @@ func (f fates) of(from, to sim.NodeID, k uint64) []sim.Copy {
 	return []sim.Copy{{Delay: some()}}
 }
 
-// slowDisk takes 0 to 4 units for a write, and its crashes lose, keep and tear: all by the value.
+// slowDisk takes 0 to 4 units per write, and a crash loses, keeps or tears a write. Both choices depend only on the
+// value.
 type slowDisk struct{}
 
 func (slowDisk) Latency(_ sim.Time, _ sim.NodeID, _ string, value any, _ *sim.Rand) time.Duration {
@@ -128,7 +130,7 @@ func (slowDisk) Fate(_ sim.NodeID, _ string, value any, _ *sim.Rand) sim.WriteFa
 	return sim.WriteFate(value.(int) % 3)
 }
 
-// randomAction draws an intervention.
+// randomAction returns a random fault or repair.
 func randomAction(r *sim.Rand, nodes int) sim.Action {
 	id := sim.NodeID(r.IntN(nodes))
 	switch r.IntN(11) {
@@ -151,7 +153,7 @@ func randomAction(r *sim.Rand, nodes int) sim.Action {
 	return sim.StepWall{Node: id, By: unit * time.Duration(r.IntN(5)-2)}
 }
 
-// randomPlan draws a schedule of actions over some 100 units.
+// randomPlan returns a random schedule of actions that spans about 100 units.
 func randomPlan(r *sim.Rand, nodes int) sim.Schedule {
 	var plan sim.Schedule
 	for t := r.IntN(8); t < 100; t += r.IntN(8) {

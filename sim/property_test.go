@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// ticks is a property that looks at the ticks of a ticker.
+// ticks returns a property about a ticker's tick count.
 func ticks(mode sim.Mode, holds func(n int) bool) sim.Property {
 	return sim.Property{Name: "ticks", Mode: mode, Check: func(v sim.View) error {
 		p, ok := v.Process(0).(*ticker)
@@ -27,7 +27,7 @@ func TestProperties(t *testing.T) {
 	tests := []struct {
 		name    string
 		p       sim.Property
-		verdict sim.Verdict // of the run
+		verdict sim.Verdict // the run's verdict
 		result  sim.PropertyResult
 		now     sim.Time
 	}{
@@ -63,7 +63,8 @@ func TestProperties(t *testing.T) {
 	}
 }
 
-// The first property to fall ends the run there and then: no node starts after it, no other property takes its place.
+// The first violation ends the run immediately. No further node starts, and no other violation replaces it in the
+// error.
 func TestTheFirstViolationIsTheRuns(t *testing.T) {
 	started := 0
 	p := acts{init: func(*sim.Env) { started++ }}
@@ -80,7 +81,7 @@ func TestTheFirstViolationIsTheRuns(t *testing.T) {
 	require.ErrorContains(t, r.Err, `invariant "first" violated: planted`)
 	require.ErrorIs(t, r.Err, errPlanted)
 
-	// A recovery by a fault checks twice: after Init, and after the fault.
+	// When a fault restarts a node, properties are checked twice: after Init and after the fault.
 	started = 0
 	plan := sim.Schedule{{Time: 1, Action: sim.Crash{}}, {Time: 2, Action: sim.Recover{}}}
 	r = run(t, sim.Config{Nodes: 1, New: each(p), Faults: []sim.Fault{plan}, Properties: []sim.Property{fall("b", 3), fall("first", 2), fall("c", 2)}})
@@ -99,7 +100,7 @@ func TestPropertiesAreCheckedAfterFaultsToo(t *testing.T) {
 	require.Equal(t, at(3), r.Now)
 }
 
-// A claim that remembers starts afresh in every world, and in every fork.
+// A stateful property starts with fresh state in every world and in every fork.
 func TestFreshChecks(t *testing.T) {
 	grows := func() func(sim.View) error {
 		last := -1
@@ -127,7 +128,8 @@ func TestFreshChecks(t *testing.T) {
 	require.ErrorContains(t, err, "has both Check and Fresh")
 }
 
-// A Check that looks only at Touched sees every change: what the other nodes are is what they were at the step before.
+// A Check that inspects only the Touched node sees every change, because the other nodes are unchanged since the
+// previous step.
 func TestTouchedNamesTheOnlyNodeThatChanged(t *testing.T) {
 	type state struct {
 		up    bool
@@ -171,8 +173,8 @@ func (c *evenTicks) Timeout(env *sim.Env, _ any)               { c.ticks++; c.In
 func (c *evenTicks) Version() uint64                           { return uint64(c.ticks / 2) }
 func (c *evenTicks) Clone() sim.Process                        { k := *c; return &k }
 
-// A claim that is checked OnChange sees every change of a version, every start and crash, and nothing else. A fork's sees
-// the present state first.
+// An OnChange property is checked at every version change, start and crash, and at no other step. In a fork, its first
+// check sees the current state.
 func TestOnChange(t *testing.T) {
 	var seen []int
 	look := func(v sim.View) error {
@@ -203,8 +205,8 @@ func TestOnChange(t *testing.T) {
 	require.Equal(t, []int{6}, seen[:1])
 }
 
-// A claim that Ends the run ends it where it first holds, without blame for what would have come later; claims that fall at
-// the same step still count.
+// A property with Ends stops the run when it first holds. Properties that would have held later do not fail, but
+// violations at the same step still count.
 func TestEnds(t *testing.T) {
 	third, never := ticks(sim.Sometimes, func(n int) bool { return n == 3 }), ticks(sim.Eventually, func(n int) bool { return n == 11 })
 	third.Name, third.Ends, never.Name = "third", true, "eleventh"

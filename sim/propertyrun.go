@@ -10,7 +10,7 @@ type propertyRun struct {
 	event uint64
 	at    Time
 
-	allHold func(View) bool // Jointly: the shortcut for the properties from this one through upTo; nil except in the first of them
+	allHold func(View) bool // Jointly: a shortcut that checks the properties from this one through upTo; set only on the first of the group
 	upTo    int             // the index of the last property that allHold covers
 }
 

@@ -5,7 +5,7 @@ import "math/bits"
 // key orders pending events by time and then by rank. A rank is unique because its low bits are the event's slot.
 type key struct {
 	time uint64 // a Time, never negative
-	rank uint64 // sequence number (or, shuffled, a hash) << slotBits | slot
+	rank uint64 // sequence number (a hash if shuffling) << slotBits | slot
 }
 
 const (

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// sortedList is the obvious queue.
+// sortedList is a naive priority queue that serves as the reference.
 type sortedList []key
 
 func order(a, b key) int {
@@ -36,7 +36,7 @@ func (l *sortedList) remove(k key) {
 	}
 }
 
-// pop removes the least key, as the world does.
+// pop removes the smallest key, as the world does.
 func (q *queue) pop() {
 	if q.radix != nil {
 		q.radix.pop()
@@ -45,19 +45,20 @@ func (q *queue) pop() {
 	q.tree.remove(q.tree.nodes[1].slot())
 }
 
-// TestQueueAgainstSortedList runs 10^5 random operations on the queue and on a sorted list: pushes at all distances,
-// pops, moves (where the queue can), looking ahead and then going back, clones, and the changeover in the middle.
+// TestQueueAgainstSortedList runs 10^5 random operations on both the queue and a sorted list. The operations are pushes
+// near and far in time, pops, moves (if the queue supports them), lookahead followed by a rewind, clones, and a switch
+// to the radix heap partway through.
 func TestQueueAgainstSortedList(t *testing.T) {
 	for _, tt := range []struct {
 		name       string
-		changeover int // after so many operations
+		changeover int // the operation at which to switch to the radix heap
 	}{{"tournament", 1e9}, {"radix heap", 0}, {"changeover", 30_000}} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := NewRand(1, ForStudy)
 			var q queue
 			var want sortedList
 			var now, seq uint64
-			var free []uint32 // slots
+			var free []uint32 // free slots
 			for i := range uint32(600) {
 				free = append(free, i)
 			}
@@ -84,7 +85,7 @@ func TestQueueAgainstSortedList(t *testing.T) {
 					want = want[1:]
 					now = k.time
 					free = append(free, k.slot())
-				case op < 96 && q.radix != nil: // look ahead, then an event nearer than all others
+				case op < 96 && q.radix != nil: // look ahead, then rewind so that an earlier event can be pushed
 					if q.min() != want.min() {
 						t.Fatalf("operation %d: min is %v, want %v", i, q.min(), want.min())
 					}
@@ -101,7 +102,7 @@ func TestQueueAgainstSortedList(t *testing.T) {
 					want.push(k)
 				case op >= 98:
 					c := q.clone()
-					q.push(key{now, 0}) // into the original only, which is then forgotten
+					q.push(key{now, 0}) // affects only the original, which is then discarded
 					q = c
 				}
 				if i%3 == 0 {

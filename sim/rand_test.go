@@ -14,8 +14,8 @@ import (
 
 var _ rand.Source = (*sim.Rand)(nil)
 
-// requireUniform tests counts against equal expectation by chi-square. With n cells its mean is n-1 and its variance
-// 2(n-1); the bound is six standard deviations, which chance passes far less than once in a million.
+// requireUniform applies a chi-square test of uniformity to counts. With n cells, the statistic has mean n-1 and
+// variance 2(n-1). The bound is six standard deviations, which is exceeded by chance far less than once in a million.
 func requireUniform(t *testing.T, counts []int) {
 	t.Helper()
 	total := 0
@@ -51,7 +51,7 @@ func TestUniformity(t *testing.T) {
 	t.Run("Duration, both ends", cells(11, func(r *sim.Rand) int { return int(r.Duration(-5, 5)) + 5 }))
 	t.Run("Perm", cells(24, func(r *sim.Rand) int {
 		p := r.Perm(4)
-		code := 0 // the permutation's number in the factorial system
+		code := 0 // the permutation's index in the factorial number system
 		for i := range p {
 			smaller := 0
 			for _, x := range p[i+1:] {
@@ -65,8 +65,8 @@ func TestUniformity(t *testing.T) {
 	}))
 }
 
-// A modulus or a plain multiplication would prefer some values for this n: of every three values of n = 3*2^62, one
-// would come twice as often. The thirds tell.
+// For n = 3*2^62, a modulus or a plain multiplication would be biased: one value in three would occur twice as often as
+// the others. Counting draws by third of the range and by residue mod 3 detects this.
 func TestUint64NIsUnbiased(t *testing.T) {
 	const third = 1 << 62
 	r := sim.NewRand(3)
@@ -75,7 +75,7 @@ func TestUint64NIsUnbiased(t *testing.T) {
 	for range 100_000 {
 		x := r.Uint64N(3 * third)
 		counts[x/third]++
-		even[x%3&1]++ // x%3 is 0 or 2 for even: two thirds
+		even[x%3&1]++ // even[0] counts residues 0 and 2, which are two thirds of the draws
 	}
 	requireUniform(t, counts)
 	require.InDelta(t, 2./3, float64(even[0])/100_000, 6*math.Sqrt(2./9/100_000))
@@ -105,8 +105,9 @@ func TestDrawsRefuseWhatIsEmpty(t *testing.T) {
 	require.Equal(t, time.Duration(4), r.Duration(4, 4))
 }
 
-// TestRandIsSplitMix64 holds the hash against the first numbers of SplitMix64 seeded with 0, as published with its
-// reference implementation (Vigna, splitmix64.c): a stream's draws are that generator's, started at the stream's key.
+// TestRandIsSplitMix64 checks the hash against the first outputs of SplitMix64 with seed 0, as published with its
+// reference implementation (Vigna, splitmix64.c). A stream produces the outputs of that generator, seeded with the
+// stream's key.
 func TestRandIsSplitMix64(t *testing.T) {
 	splitmix := func(state uint64) func() uint64 {
 		return func() uint64 {
@@ -138,7 +139,7 @@ func TestCopyingAStreamForksIt(t *testing.T) {
 	require.NotEqual(t, a.Uint64(), b.Uint64())
 }
 
-// correlation of two samples of uniform numbers.
+// correlation returns the Pearson correlation of two samples.
 func correlation(x, y []float64) float64 {
 	var sx, sy, sxx, syy, sxy float64
 	for i := range x {
@@ -149,8 +150,8 @@ func correlation(x, y []float64) float64 {
 	return (n*sxy - sx*sy) / math.Sqrt((n*sxx-sx*sx)*(n*syy-sy*sy))
 }
 
-// Streams of neighbouring names are independent: the draws of messages that differ by one in from, to or k, at any
-// small lag, do not correlate, and pairs of them fill the square evenly.
+// Streams with adjacent names are independent. For messages that differ by one in from, to or k, the draws are
+// uncorrelated at small lags, and pairs of draws are uniform on the unit square.
 func TestNeighbouringStreamsAreIndependent(t *testing.T) {
 	w := newWorld(t, sim.Config{Seed: 11, Nodes: 2, New: each(acts{})})
 	draws := func(m sim.MessageName, n int) []float64 {

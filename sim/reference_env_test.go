@@ -6,14 +6,14 @@ import (
 	"lightcone/sim"
 )
 
-// refEnv is the reference's Env.
+// refEnv is the reference engine's Env.
 type refEnv struct {
 	r        *reference
 	n        *refNode
 	crashing bool
 	left     int
 	tried    bool
-	waits    bool // messages wait for writes, until barrier
+	waits    bool // messages must wait for writes until barrier
 	barrier  sim.Time
 }
 
@@ -22,7 +22,7 @@ func (e *refEnv) Now() sim.Local   { return e.n.clock.Read(e.r.now) }
 func (e *refEnv) Wall() sim.Local  { return e.Now() + e.n.step }
 func (e *refEnv) Incarnation() int { return e.n.incarnation }
 
-// effect reports whether an effect still happens.
+// effect counts an effect and reports whether it happens, which it does not once the crash point is reached.
 func (e *refEnv) effect() bool {
 	e.tried = true
 	if e.crashing {
@@ -87,7 +87,7 @@ func (r *reference) fire(n *refNode, t *refTimer) {
 	version := t.version
 	h := refHeld{lose: func() {}, handle: func() {
 		if !t.pending || t.version != version || n.incarnation != t.incarnation {
-			return // after a resumption, before its turn: cancelled, re-armed or lost in a crash
+			return // the timer was canceled, re-armed or lost in a crash between the resume and its turn
 		}
 		t.pending = false
 		r.stats.Timeouts++

@@ -6,8 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// reference is the obvious engine, to hold the real one against: a list of closures, of which the least by (time,
-// order of causation) runs next. It does without slots, heaps, lazy timers and all else that makes the real one fast.
+// reference is a naive engine to compare the real one with. It keeps a list of closures and runs them by time, then in
+// scheduling order. It has no slots, heaps, lazy timers or other optimizations.
 type reference struct {
 	now     sim.Time
 	caused  int
@@ -40,7 +40,7 @@ type refNode struct {
 	incarnation int
 	up, paused  bool
 	held        []refHeld
-	armed       bool // a CrashDuring waits
+	armed       bool // a CrashDuring is armed
 	after       int
 	data        map[string]any
 	flight      []*refWrite
@@ -48,7 +48,7 @@ type refNode struct {
 	last        sim.Time
 }
 
-// refHeld is what waits while a node is paused: handle goes on with it, lose is what a crash makes of it.
+// refHeld is an event that is held back at a paused node. handle executes it, and lose discards it in a crash.
 type refHeld struct{ handle, lose func() }
 
 type refTimer struct {
@@ -56,7 +56,7 @@ type refTimer struct {
 	incarnation int
 	tag         any
 	link        uint64
-	version     int // of its arming
+	version     int // incremented each time the timer is armed
 	pending     bool
 }
 
@@ -66,7 +66,7 @@ type refWrite struct {
 	link  uint64
 }
 
-// host is what a program acts through: a *sim.Env, or the reference's.
+// host is the interface through which a program acts: a *sim.Env or a *refEnv.
 type host interface {
 	ID() sim.NodeID
 	Now() sim.Local
@@ -83,7 +83,7 @@ type host interface {
 	Note(v any)
 }
 
-// hosted is a process of the reference.
+// hosted is a process that runs on the reference engine.
 type hosted interface {
 	init(host)
 	receive(host, sim.NodeID, sim.Message)
@@ -121,7 +121,7 @@ func (r *reference) record(e sim.Event) uint64 {
 	return r.records
 }
 
-// start plans the first action.
+// start schedules the plan's first action.
 func (r *reference) start(plan sim.Schedule) {
 	r.plan = plan
 	r.planNext()
@@ -171,7 +171,7 @@ func (r *reference) boot(n *refNode) {
 	r.handle(n, func(h host) { n.proc.init(h) })
 }
 
-// handle runs a handler, and the crash planned in it.
+// handle runs a handler and applies any crash that is armed for it.
 func (r *reference) handle(n *refNode, f func(host)) {
 	e := &refEnv{r: r, n: n, crashing: n.armed, left: n.after}
 	f(e)
@@ -233,7 +233,7 @@ func (r *reference) resume(n *refNode) {
 	}
 }
 
-// atNode lets something that has reached a node be handled at once, after what is already due.
+// atNode schedules a held-back event for the current time, after the events that are already due.
 func (r *reference) atNode(n *refNode, h refHeld) {
 	r.at(r.now, func() {
 		switch {

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// dicer notes a random number each second, and what it is asked for.
+// dicer notes a random number every second, and notes each request that it receives.
 type dicer struct{}
 
 func (dicer) Init(env *sim.Env)                                 { env.After(time.Second, nil) }

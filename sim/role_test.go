@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// heir shows the role king from the time on that its number says: node 0 after 1 ms, node 1 after 2 ms, and so on.
+// heir takes the role "king" after a delay that depends on its ID: node 0 after 1 ms, node 1 after 2 ms, and so on.
 type heir struct{ role string }
 
 func (h *heir) Init(env *sim.Env) {
@@ -21,7 +21,7 @@ func (h *heir) Timeout(*sim.Env, any)                     { h.role = "king" }
 func (h *heir) Badge() (role, text string)                { return h.role, "" }
 func (h *heir) Clone() sim.Process                        { c := *h; return &c }
 
-// toKing is an action on the king who took the crown last.
+// toKing is an action that crashes the node that most recently became king.
 type toKing struct{}
 
 func (toKing) SeeksRoles() bool { return true }
@@ -63,7 +63,8 @@ func kingdomAt(t *testing.T, at sim.Time) sim.View {
 	return w.View()
 }
 
-// An action that waits is applied as soon as somebody has the role, in a fork too, and costs the run nothing else.
+// An action that awaits a role is applied as soon as a node takes the role, also in a fork. It does not delay other
+// actions.
 func TestAwait(t *testing.T) {
 	w := kingdom(t, sim.Schedule{{Time: 0, Action: toKing{}}, {Time: 500_000, Action: sim.Pause{Node: 2}}})
 	w.RunUntil(600_000)

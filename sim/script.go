@@ -19,8 +19,8 @@ import (
 //	})
 func Script(body func(*Line)) Process { return &script{body: body} }
 
-// Line is the interface of a [Script] body to the world. It embeds the Env of the current handler and adds blocking
-// calls. Unlike an Env, a Line is valid for the whole body.
+// Line is how the body of a [Script] interacts with the world. It embeds the Env of the current handler and adds
+// blocking calls. Unlike an Env, a Line is valid for the whole body.
 type Line struct {
 	*Env
 	s *script

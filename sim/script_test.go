@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// echo answers a number after as many units, and nothing else.
+// echo sends a number n back after n units, and ignores other messages.
 var echo = acts{
 	receive: func(env *sim.Env, from sim.NodeID, m sim.Message) {
 		if n, ok := m.(int); ok {
@@ -22,7 +22,7 @@ var echo = acts{
 	},
 }
 
-// scripted runs a script on node 0 beside an echo on node 1, in both loose and strict mode, and returns its notes.
+// scripted runs a script on node 0 and an echo on node 1, with and without strict mode, and returns the script's notes.
 func scripted(t *testing.T, plan sim.Schedule, body func(*sim.Line)) string {
 	t.Helper()
 	var notes [2]string
@@ -48,7 +48,7 @@ func TestScriptWaits(t *testing.T) {
 	require.Equal(t, "0s begin; 3ms got 3 from n1; 5ms slept; 5ms got 4 from n1; 9ms nothing came; 12ms got 12 from n1; 12ms end; ", scripted(t, nil, func(l *sim.Line) {
 		l.Note("begin")
 		l.Send(1, 3)
-		l.Send(1, 4) // answered while it sleeps: kept
+		l.Send(1, 4) // the reply arrives during the sleep and is queued
 		from, m := l.Receive()
 		l.Notef("got %v from %v", m, from)
 		l.Sleep(2 * unit)
@@ -56,7 +56,7 @@ func TestScriptWaits(t *testing.T) {
 		if from, m, ok := l.ReceiveWithin(9 * unit); ok {
 			l.Notef("got %v from %v", m, from)
 		}
-		l.Send(1, 7) // too late for the first wait, in time for the second
+		l.Send(1, 7) // the reply misses the first wait but arrives during the second
 		if _, _, ok := l.ReceiveWithin(4 * unit); !ok {
 			l.Note("nothing came")
 		}
@@ -64,11 +64,11 @@ func TestScriptWaits(t *testing.T) {
 			l.Notef("got %v from %v", m.(int)+5, from)
 		}
 		l.Note("end")
-		l.Send(1, 1) // whose answer nobody awaits
+		l.Send(1, 1) // the script ends without waiting for the reply
 	}))
 }
 
-// Timers that the body sets itself do not end its waiting.
+// Timers that the body sets with After do not interrupt its blocking calls.
 func TestScriptsOwnTimersAreApart(t *testing.T) {
 	require.Equal(t, "5ms slept; 9ms nothing came; ", scripted(t, nil, func(l *sim.Line) {
 		l.After(2*unit, "its own")
@@ -81,7 +81,8 @@ func TestScriptsOwnTimersAreApart(t *testing.T) {
 	}))
 }
 
-// A crash unwinds the body, whose deferred functions run but have no effects; a recovery starts it anew.
+// A crash unwinds the body, whose deferred functions run but have no effects. A restart runs the body from the
+// beginning.
 func TestScriptCrashesAndStartsAnew(t *testing.T) {
 	plan := sim.Schedule{{Time: at(5), Action: sim.Crash{}}, {Time: at(7), Action: sim.Recover{}}, {Time: at(9), Action: sim.CrashDuring{After: 1}}, {Time: at(11), Action: sim.Recover{}}}
 	unwound := 0
@@ -98,7 +99,7 @@ func TestScriptCrashesAndStartsAnew(t *testing.T) {
 		l.Sleep(3 * unit)
 		if l.Incarnation() == 2 {
 			l.Note("awake")
-			l.Receive() // to the end of the run
+			l.Receive() // blocks until the run ends
 		}
 	})
 	require.Equal(t, "0s start 0; 3ms slept; 3ms well; 7ms start 1; 10ms slept; 11ms start 2; 14ms slept; 14ms well; 17ms awake; ", notes)
@@ -124,7 +125,7 @@ func TestPanicsInCleanupAreNotSwallowed(t *testing.T) {
 	require.ErrorIs(t, r.Err, errPlanted)
 }
 
-// Close lets go of scripts that still wait, whatever became of the run.
+// Close unwinds the scripts that are still waiting, even if the run has failed.
 func TestCloseUnwindsScripts(t *testing.T) {
 	unwound := 0
 	w := newWorld(t, sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process {

@@ -35,7 +35,7 @@ func TestSharedBelongsToOneWorld(t *testing.T) {
 	require.Equal(t, 1, w.View().Shared("a", fresh))
 }
 
-// A shortcut spares the checks that it was made for, and no others.
+// A fast path skips only the checks that it was created for.
 func TestJointly(t *testing.T) {
 	asked, hold, made := "", true, 0
 	claim := func(name string) sim.Property {

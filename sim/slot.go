@@ -91,7 +91,7 @@ func (w *World) alloc() uint32 {
 		panic(limitHit{text: fmt.Sprintf("%d events pending", w.cfg.Limits.Pending)})
 	}
 	if n == cap(w.slots) {
-		w.slots = slices.Grow(w.slots, max(n, 16)) // double the capacity: with append's 25% growth, most allocation would be for copies
+		w.slots = slices.Grow(w.slots, max(n, 16)) // double the capacity; append grows by only 25%, which would waste most allocations on copying
 	}
 	w.slots = append(w.slots, slot{})
 	if w.cfg.Strict {

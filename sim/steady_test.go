@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// steady is a process that does, for ever, what the engine does without allocation: words, timers that are reset,
-// cancelled and set, notes of constants, random draws, peers.
+// steady is a process that endlessly repeats the operations that must not allocate: sending Words; setting, resetting
+// and canceling timers; noting constants; drawing random numbers; and calling Peers.
 type steady struct {
 	timeout, other sim.Timer
 }

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// testDisk has the same latency for all writes, and one fate.
+// testDisk gives every write the same latency and the same fate.
 type testDisk struct {
 	latency time.Duration
 	fate    sim.WriteFate
@@ -57,8 +57,8 @@ func TestPersistIsRecalledAtOnceAndDurableLater(t *testing.T) {
 func TestWhatACrashMakesOfWritesInFlight(t *testing.T) {
 	for _, tt := range []struct {
 		fate sim.WriteFate
-		old  any // durable before
-		new  any // in flight
+		old  any // the value that is already durable
+		new  any // the value in flight
 		want func(v any, ok bool) bool
 	}{
 		{sim.WriteGone, "old", "new", func(v any, ok bool) bool { return v == "old" && ok }},
@@ -160,8 +160,8 @@ func TestMessagesWaitingForAWriteDieWithTheirSender(t *testing.T) {
 	}
 }
 
-// A write of no latency behind another that completes at this very time is not durable yet: the message after it
-// waits too.
+// A zero-latency write is not durable yet if it is queued behind a write that completes at the same instant, so the
+// message that follows it must wait too.
 func TestMessagesWaitForAWriteThatQueues(t *testing.T) {
 	var rec recording
 	disk := latencies(func(key string, _ any) time.Duration {
@@ -172,7 +172,7 @@ func TestMessagesWaitForAWriteThatQueues(t *testing.T) {
 	})
 	p := acts{
 		init: func(env *sim.Env) {
-			env.After(3*unit, nil) // caused before the write completes, at the same time
+			env.After(3*unit, nil) // due when the write completes, but scheduled earlier
 			env.Persist("slow", 1)
 		},
 		timeout: func(env *sim.Env, _ any) {
@@ -184,8 +184,8 @@ func TestMessagesWaitForAWriteThatQueues(t *testing.T) {
 	require.Equal(t, "persist n0 1; persist n0 2; durable n0 1; durable n0 2; send n0 promise", story(rec.of(sim.Persist, sim.Durable, sim.Send)))
 }
 
-// Writes that a crash has settled are in nobody's way: later ones neither queue behind them nor complete in their
-// stead.
+// Writes that a crash has resolved do not affect later writes, which neither queue behind them nor complete at their
+// times.
 func TestWritesAfterACrashAreApartFromThoseBefore(t *testing.T) {
 	p := acts{init: func(env *sim.Env) { env.Persist("k", env.Incarnation()) }}
 	plan := sim.Schedule{{Time: at(1), Action: sim.Crash{}}, {Time: at(2), Action: sim.Recover{}}}
@@ -199,7 +199,7 @@ func TestWritesAfterACrashAreApartFromThoseBefore(t *testing.T) {
 	}
 }
 
-// latencies is a Disk by a function, whose crashes lose all.
+// latencies adapts a latency function to the Disk interface. A crash loses every write in flight.
 type latencies func(key string, value any) time.Duration
 
 func (f latencies) Latency(_ sim.Time, _ sim.NodeID, key string, value any, _ *sim.Rand) time.Duration {
@@ -207,7 +207,7 @@ func (f latencies) Latency(_ sim.Time, _ sim.NodeID, key string, value any, _ *s
 }
 func (latencies) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate { return sim.WriteGone }
 
-// The fate of a write is drawn apart from its latency: slow writes are not torn more often than fast ones.
+// A write's fate is sampled independently of its latency, so slow writes are not torn more often than fast ones.
 func TestAWritesFateIsDrawnApartFromItsLatency(t *testing.T) {
 	d := &drawing{}
 	p := acts{init: func(env *sim.Env) {
@@ -222,7 +222,7 @@ func TestAWritesFateIsDrawnApartFromItsLatency(t *testing.T) {
 	require.Len(t, unique(d.drawn), 4+2)
 }
 
-// drawing is a Disk that keeps what it draws.
+// drawing is a Disk that records its random draws.
 type drawing struct{ drawn []uint64 }
 
 func (d *drawing) Latency(_ sim.Time, _ sim.NodeID, _ string, _ any, r *sim.Rand) time.Duration {
@@ -253,8 +253,8 @@ func TestLatentDisk(t *testing.T) {
 		fates[d.Fate(0, "", nil, &r)]++
 	}
 	requireUniform(t, latencies)
-	// Torn is drawn first, then kept of the rest: 1/4, 3/4*1/2, 3/8. The deviation of a share is at most .5/sqrt(n) =
-	// .0035.
+	// Torn is sampled first and Kept applies to the rest, so the probabilities are 1/4, 3/4*1/2 and 3/8. The standard
+	// deviation of each fraction is at most .5/sqrt(n) = .0035.
 	require.InDelta(t, .25, fates[sim.WriteTorn]/n, .018)
 	require.InDelta(t, .375, fates[sim.WriteKept]/n, .018)
 	require.InDelta(t, .375, fates[sim.WriteGone]/n, .018)

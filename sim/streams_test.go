@@ -5,11 +5,11 @@ import (
 	"testing"
 )
 
-// TestMessageStreamsKeepApart checks the steps by which message streams are laid along the generator's sequence. Draw
-// i of message (from, to, k) is the hash of base + from*fromStep + to*toStep + k*kStep + i*golden; two draws of
-// nearby names whose inputs are nearly equal would rest on the hash alone. Of the some 3 million combinations of
-// coefficients up to 20, the least should be near 2^64/2^22 = 2^42 by chance; anything below 2^32 is a relation
-// between the steps.
+// TestMessageStreamsKeepApart checks the steps that space message streams along the generator's sequence. Draw i of
+// message (from, to, k) is the hash of base + from*fromStep + to*toStep + k*kStep + i*golden. If two draws of nearby
+// names had nearly equal inputs, their independence would depend on the hash alone. There are about 3 million
+// combinations of coefficients up to 20, so by chance the smallest sum should be near 2^64/2^22 = 2^42. A sum below
+// 2^32 indicates a linear relation between the steps.
 func TestMessageStreamsKeepApart(t *testing.T) {
 	const reach = 20
 	for a := -reach; a <= reach; a++ {

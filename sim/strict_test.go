@@ -9,7 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// Strict mode names the bug of a process: what it did, on which node, when, and how to see it again.
+// When a process breaks a rule, strict mode reports what it did, on which node, at what time, and how to replay the
+// run.
 func TestStrictModeCatches(t *testing.T) {
 	tests := []struct {
 		name  string

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A shelf agrees with a map, and a clone of it stays as it was.
+// A table behaves like a map, and a clone is not affected by later changes to the original.
 func TestShelfAgreesWithAMap(t *testing.T) {
 	r := NewRand(1)
 	for _, keys := range []int{3, 50, 3000} {

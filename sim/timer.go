@@ -209,7 +209,7 @@ func (w *World) unqueue(i uint32, by key) {
 // timer back.
 func (w *World) prompt(i uint32, s *slot, n *node) bool {
 	if n.status&statusPaused != 0 {
-		s.kind = slotDead // while it waits it counts as one of its own keys, and its other keys are ignored
+		s.kind = slotDead // a held-back timer counts as one of its own keys, and its queued keys are ignored
 		w.holdBack(i, s.to)
 		return false
 	}

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// inBothQueues runs a test on a world with the tournament and on one with the radix heap.
+// inBothQueues runs a test twice: on a world with the tournament tree and on a world with the radix heap.
 func inBothQueues(t *testing.T, cfg sim.Config, test func(t *testing.T, w *sim.World)) {
 	t.Helper()
 	t.Run("tournament", func(t *testing.T) { test(t, newWorld(t, cfg)) })
@@ -28,7 +28,7 @@ func TestTimersFireInOrder(t *testing.T) {
 		init: func(env *sim.Env) {
 			env.After(3*unit, "c")
 			env.After(unit, "a")
-			env.After(3*unit, "d") // a tie: in the order of arming
+			env.After(3*unit, "d") // tied timers fire in the order in which they were armed
 			env.After(2*unit, "b")
 			env.After(-unit, "at once")
 			env.After(math.MaxInt64, "in 292 years")
@@ -70,7 +70,7 @@ func TestStaleTimersAreNoTimers(t *testing.T) {
 			fired = env.After(unit, "fires")
 			cancelled = env.After(2*unit, "cancelled")
 			checks = append(checks, env.Cancel(cancelled))
-			for range 3 { // whose slots are used again
+			for range 3 { // these timers reuse the freed slots
 				env.After(10*unit, "later")
 			}
 			env.After(5*unit, "check")
@@ -113,7 +113,7 @@ func TestACrashEndsTimersAndTheirNames(t *testing.T) {
 	})
 }
 
-// rearming is a process with a timeout that each message puts off: by Reset, or by Cancel and After.
+// rearming is a process with a timeout that each message postpones, either with Reset or with Cancel and After.
 type rearming struct {
 	reset bool
 	timer sim.Timer
@@ -136,7 +136,7 @@ func (p *rearming) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 func (p *rearming) Timeout(env *sim.Env, tag any) { env.Note(env.Now()) }
 
-// A timer put off by Reset acts as one cancelled and set anew: the same timeouts at the same times in the same order.
+// Reset is equivalent to Cancel followed by After: the same timeouts fire at the same times in the same order.
 func TestResetEqualsCancelAndAfter(t *testing.T) {
 	trace := func(t *testing.T, reset, radix bool) []string {
 		var rec recording
@@ -148,7 +148,7 @@ func TestResetEqualsCancelAndAfter(t *testing.T) {
 		w.Run()
 		var lines []string
 		for _, e := range rec.of(sim.Timeout, sim.Deliver, sim.Note) {
-			e.ID, e.Link = 0, 0 // Cancel is a record of its own
+			e.ID, e.Link = 0, 0 // Cancel adds a record, which shifts the IDs
 			lines = append(lines, line(&e))
 		}
 		return lines
@@ -162,8 +162,8 @@ func TestResetEqualsCancelAndAfter(t *testing.T) {
 	}
 }
 
-// A cancelled timer's place is used again, with whatever of it is still queued: here its earlier key is gone when it
-// is, and only a later one is left.
+// A canceled timer's slot is reused along with any of its keys that are still queued. Here the earlier key has been
+// popped by the time the slot is reused, and only the later key remains.
 func TestTimerInTheTracksOfACancelledOne(t *testing.T) {
 	var fired []sim.Local
 	p := acts{
@@ -189,8 +189,8 @@ func TestTimerInTheTracksOfACancelledOne(t *testing.T) {
 	})
 }
 
-// A timer that fell due on a paused node and is lost in a crash leaves nothing behind in the queue that another event
-// could be taken for.
+// If a timer expires on a paused node and is then lost in a crash, it leaves no key in the queue that could be mistaken
+// for another event's.
 func TestHeldTimerLostInACrashLeavesNothing(t *testing.T) {
 	var rec recording
 	p := acts{
@@ -203,7 +203,7 @@ func TestHeldTimerLostInACrashLeavesNothing(t *testing.T) {
 		},
 		timeout: func(env *sim.Env, tag any) {
 			for i := range 5 {
-				env.Send(2, i) // one of them takes the place of the timer
+				env.Send(2, i) // one of these messages reuses the timer's slot
 			}
 		},
 	}
@@ -235,8 +235,8 @@ func TestTimerReArmedEverEarlierIsALimitNotABug(t *testing.T) {
 	require.ErrorContains(t, w.Err(), "was reset to an earlier time")
 }
 
-// The queue changes over from the tournament to the radix heap in the middle of a handler, with more timers than the
-// former takes.
+// The queue switches from the tournament tree to the radix heap in the middle of a handler that sets more timers than
+// the tree can hold.
 func TestChangeoverInsideAHandler(t *testing.T) {
 	const n = 70_000
 	var fired []int
@@ -248,7 +248,7 @@ func TestChangeoverInsideAHandler(t *testing.T) {
 				return
 			}
 			for i := range n {
-				env.After(time.Duration((i*7919)%n), i) // 7919 is prime to n: each delay once
+				env.After(time.Duration((i*7919)%n), i) // 7919 is coprime to n, so each delay occurs once
 			}
 		},
 	}

@@ -68,9 +68,9 @@ func (a StepClock) Apply(c *Control) {
 	c.Record(a.Node, a.String())
 }
 
-// warped is a clock whose rate or reading was changed by faults. At the last change, the underlying clock read base and this
-// clock read shown. Since then this clock has advanced at the underlying rate, adjusted by ppm. It is not valid for earlier
-// times.
+// warped is a clock whose rate or reading was changed by faults. The fields base and shown are the readings of the
+// underlying clock and of this clock at the last change. Since then, this clock has advanced at the underlying rate,
+// adjusted by ppm. It is not valid for earlier times.
 type warped struct {
 	Clock
 	base, shown Local
@@ -109,7 +109,8 @@ func (c *warped) CloneClock() Clock {
 	return &d
 }
 
-// warpedWallClock is a warped clock with a separate wall time, which faults shift by as much as the monotonic time.
+// warpedWallClock is a warped clock with a separate wall time. Faults shift the wall time and the monotonic time by the
+// same amount.
 type warpedWallClock struct{ *warped }
 
 func (c warpedWallClock) Wall(t Time) Local {

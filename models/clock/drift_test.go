@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// clocks are what the properties of this file are checked on.
+// clocks returns the clocks that the tests in this file check.
 func clocks() map[string]sim.Clock {
 	m := map[string]sim.Clock{"perfect": Perfect{}}
 	for _, offset := range []time.Duration{0, time.Second, -time.Hour, math.MaxInt64 - 5, math.MinInt64} {
@@ -23,7 +23,7 @@ func clocks() map[string]sim.Clock {
 	return m
 }
 
-// times are edge cases and some drawn over all magnitudes.
+// times returns edge cases plus random times of all magnitudes.
 func times(r *sim.Rand, n int) []sim.Time {
 	ts := []sim.Time{0, 1, 2, 999_999_999, 1_000_000_000, 1_000_000_001, sim.Never - 1, sim.Never}
 	for range n {
@@ -32,8 +32,8 @@ func times(r *sim.Rand, n int) []sim.Time {
 	return ts
 }
 
-// checkInverse checks what sim.Clock promises at one time: Read does not decrease, When(l) is the first time with Read
-// >= l, and Never if there is none.
+// checkInverse checks the sim.Clock contract at one time: Read does not decrease, and When(l) is the first time with
+// Read >= l, or Never if there is none.
 func checkInverse(t *testing.T, c sim.Clock, at sim.Time) {
 	t.Helper()
 	l := c.Read(at)
@@ -49,12 +49,12 @@ func checkInverse(t *testing.T, c sim.Clock, at sim.Time) {
 	}
 }
 
-// checkFirst checks that When(l) is the first time at which the clock shows l.
+// checkFirst checks that When(l) is the first time at which the clock reads at least l.
 func checkFirst(t *testing.T, c sim.Clock, l sim.Local) {
 	t.Helper()
 	w := c.When(l)
 	if w == sim.Never && c.Read(w) < l {
-		return // the clock never shows it
+		return // the clock never reaches l
 	}
 	require.GreaterOrEqual(t, c.Read(w), l, "Read(When(%d))", l)
 	if w > 0 {
@@ -91,7 +91,8 @@ func TestClocksStopAtTheEndOfTheirRange(t *testing.T) {
 	}
 }
 
-// The slowest clock shows 1 ns a second: it would show 20 s after 634 years, beyond the range of true time.
+// The slowest clock advances 1 ns per second. It would read 20 s after 634 years, which is beyond the range of true
+// time.
 func TestTheSlowestClock(t *testing.T) {
 	slowest := Drift{By: -MaxDrift}
 	require.Equal(t, sim.Time(9*time.Second), slowest.When(9))
@@ -99,7 +100,7 @@ func TestTheSlowestClock(t *testing.T) {
 	require.Equal(t, sim.Local(9_223_372_036), slowest.Read(sim.Never))
 }
 
-// A drift is exact: it agrees with arithmetic of unlimited precision.
+// Drift is exact: it agrees with arbitrary-precision arithmetic.
 func TestDriftIsExact(t *testing.T) {
 	r := sim.NewRand(2)
 	for _, d := range []PPB{1, -1, 12_345, -12_345, MaxDrift, -MaxDrift} {
@@ -121,7 +122,7 @@ func TestOnePPMIsAMicrosecondASecond(t *testing.T) {
 	require.Equal(t, sim.Local(86_400*time.Microsecond), Drift{By: PPM}.Read(sim.Time(24*time.Hour))-sim.Local(24*time.Hour))
 }
 
-// Env.After(d) of a fast clock fires early, of a slow one late: after d/(1+drift) of true time, rounded up.
+// Env.After(d) fires early on a fast clock and late on a slow one, after d/(1+drift) of true time, rounded up.
 func TestTimersRunOnTheDriftingClock(t *testing.T) {
 	require.Equal(t, sim.Time(800*time.Millisecond), Drift{By: 250_000 * PPM}.When(sim.Local(time.Second)))
 	require.Equal(t, sim.Time(1250*time.Millisecond), Drift{By: -200_000 * PPM}.When(sim.Local(time.Second)))

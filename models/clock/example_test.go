@@ -19,9 +19,9 @@ func ExampleDrift() {
 	// 1.000020001s
 }
 
-// The best that a reading of the clock over an asymmetric network can do: queries take 30 ms, replies 10 ms.
+// Over an asymmetric network, a clock reading cannot be exact. Here queries take 30 ms and replies take 10 ms.
 func ExampleSample() {
-	// The client's clock shows 100 ms when the query leaves; the server's is 7 ms ahead of it.
+	// The client's clock reads 100 ms when the query leaves, and the server's clock is 7 ms ahead.
 	s := clock.Sample{
 		T1: sim.Local(100 * time.Millisecond),
 		T2: sim.Local(137 * time.Millisecond),

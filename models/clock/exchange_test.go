@@ -13,15 +13,15 @@ import (
 
 const ms = time.Millisecond
 
-// exchange is the sample that a client takes whose clock is behind the server's by offset, when query and reply take
-// there and back and the server takes some time in between. Neither clock drifts.
+// exchange returns the sample taken by a client whose clock is offset behind the server's. The query takes there, the
+// server's processing takes inside, and the reply takes back. Neither clock drifts.
 func exchange(at sim.Local, offset, there, inside, back time.Duration) Sample {
 	t2 := at + sim.Local(offset+there)
 	t3 := t2 + sim.Local(inside)
 	return Sample{T1: at, T2: t2, T3: t3, T4: t3 + sim.Local(back-offset)}
 }
 
-// An NTP exchange is wrong by exactly half the asymmetry, whatever the offset.
+// The error of an NTP exchange is exactly half the asymmetry, whatever the offset.
 func TestNTPIsWrongByHalfTheAsymmetry(t *testing.T) {
 	r := sim.NewRand(1)
 	for range 1000 {
@@ -42,8 +42,7 @@ func TestOffsetDoesNotOverflow(t *testing.T) {
 	}
 }
 
-// The bound of Cristian's algorithm is kept by every pair of delays, and reached when all the uncertainty is on one
-// way.
+// Cristian's bound holds for every pair of delays, and is reached when all the extra delay is in one direction.
 func TestCristianBound(t *testing.T) {
 	const least = 5 * ms
 	r := sim.NewRand(3)
@@ -62,7 +61,8 @@ func TestSkewBound(t *testing.T) {
 	require.Equal(t, time.Duration(math.MaxInt64), SkewBound(1, MaxDrift, math.MaxInt64))
 }
 
-// Two clocks at rates 1 +- rho, brought within eps of each other every period, reach the bound and never pass it.
+// Two clocks with rates 1 +- rho that are brought within eps of each other every period reach the bound but never
+// exceed it.
 func TestSkewBoundIsReached(t *testing.T) {
 	const rho, period, eps = 200 * PPM, 10 * time.Second, 3 * ms
 	fast, slow := Drift{By: rho}, Drift{By: -rho}
@@ -93,13 +93,13 @@ func TestFilterBelievesTheLeastDelay(t *testing.T) {
 		ok        bool
 	}{
 		{at: 1, delay: 20 * ms, want: 1, ok: true},
-		{at: 2, delay: 30 * ms},                    // worse than what is believed
+		{at: 2, delay: 30 * ms},                    // worse than the accepted sample
 		{at: 3, delay: 10 * ms, want: 3, ok: true}, // better
-		{at: 4, delay: 10 * ms, want: 4, ok: true}, // as good, and newer
+		{at: 4, delay: 10 * ms, want: 4, ok: true}, // equally good, and newer
 		{at: 5, delay: 13 * ms},
 		{at: 6, delay: 12 * ms}, {at: 7, delay: 14 * ms}, {at: 8, delay: 15 * ms}, {at: 9, delay: 16 * ms},
 		{at: 10, delay: 17 * ms}, {at: 11, delay: 18 * ms},
-		{at: 12, delay: 19 * ms, want: 6, ok: true}, // that of 4 has left the eight: the best of the rest
+		{at: 12, delay: 19 * ms, want: 6, ok: true}, // sample 4 has left the register, so the best remaining one is picked
 	}
 	for _, c := range believed {
 		got, ok := add(c.at, c.delay)

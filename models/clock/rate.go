@@ -34,8 +34,8 @@ func (d PPB) rate() uint64 { return uint64(billion + d) }
 // clamp limits d to +-most.
 func (d PPB) clamp(most PPB) PPB { return max(-most, min(d, most)) }
 
-// advance returns how far a clock advances in t ns at a rate, floor((t*rate + carry) / 10^9), and the remainder. The
-// result does not overflow if carry < 10^9, t < 2^63 and rate < 2*10^9.
+// advance returns how far a clock with the given rate advances in t ns, floor((t*rate + carry) / 10^9), and the
+// remainder. The result does not overflow if carry < 10^9, t < 2^63 and rate < 2*10^9.
 func advance(t, rate, carry uint64) (shown, rest uint64) {
 	part := t%billion*rate + carry // the fraction of a second
 	return t/billion*rate + part/billion, part % billion

@@ -25,7 +25,7 @@ func TestSpecDrawsTheClockThatItDescribes(t *testing.T) {
 		"drift":  {Spec{Drift: dist.Constant{Value: 10}}, 1_000_010_000},
 		"both":   {Spec{Offset: dist.Constant{Value: 5}, Drift: dist.Constant{Value: 10}}, 1_000_010_005},
 		"walk": {Spec{Drift: dist.Constant{Value: 10}, Walk: &Walk{Every: time.Millisecond * 500, Step: dist.Constant{Value: 2}, Max: PPM * 11}},
-			500_005_000 + 500_005_500}, // 10 ppm, then 11, the most
+			500_005_000 + 500_005_500}, // 10 ppm, then the maximum of 11
 		"huge": {Spec{Offset: dist.Constant{Value: 1e99}}, 1<<62 + 1_000_000_000},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -39,7 +39,8 @@ func TestSpecDrawsTheClockThatItDescribes(t *testing.T) {
 	}
 }
 
-// Two nodes draw different clocks of one law, and the same ones again; the law of the offset does not touch the drift.
+// Two nodes get different clocks from one Spec, and each gets the same clock every time. Changing the offset
+// distribution does not affect the drift.
 func TestSpecStreams(t *testing.T) {
 	spec := Spec{Offset: dist.Uniform{Hi: 1e9}, Drift: dist.Normal{SD: 50}}
 	draw := func(s Spec, id uint64) Drift {

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// route is a network whose delays a test chooses, copy by copy.
+// route is a network in which the test chooses the delay of each copy.
 type route func(p *sim.Packet, r *sim.Rand) []time.Duration
 
 func (f route) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -24,7 +24,7 @@ func (f route) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	return dst
 }
 
-// ways is a network that takes there to the server, n0, and back from it.
+// ways returns a network in which messages to the server, n0, take there and messages from it take back.
 func ways(there, back time.Duration) route {
 	return func(p *sim.Packet, _ *sim.Rand) []time.Duration {
 		if p.To == 0 {
@@ -39,7 +39,7 @@ func uniform(lo, hi time.Duration) route {
 	return func(_ *sim.Packet, r *sim.Rand) []time.Duration { return []time.Duration{r.Duration(lo, hi)} }
 }
 
-// idle is a process that does nothing but tick, so that properties are looked at often.
+// idle is a process that only ticks, so that properties are checked often.
 type idle struct{ every time.Duration }
 
 func (p *idle) Init(env *sim.Env) {
@@ -55,7 +55,7 @@ func synced(s Sync, tick time.Duration) func(sim.NodeID) sim.Process {
 	return func(sim.NodeID) sim.Process { return s.Process(&idle{tick}) }
 }
 
-// clockOf gives each node a clock, the server n0 a perfect one.
+// clockOf gives the server, n0, a perfect clock and the other nodes the given clocks.
 func clockOf(clocks ...sim.Clock) func(sim.NodeID, *sim.Rand) sim.Clock {
 	return func(id sim.NodeID, _ *sim.Rand) sim.Clock {
 		if id == 0 {
@@ -65,7 +65,7 @@ func clockOf(clocks ...sim.Clock) func(sim.NodeID, *sim.Rand) sim.Clock {
 	}
 }
 
-// readings collects what the clients note, and how wrong their wall clocks are after each.
+// readings collects the clients' corrections, and the error of the wall clock after each one.
 type readings struct {
 	notes  []Correction
 	errors []time.Duration // wall time - true time after each step
@@ -99,8 +99,8 @@ func run(t *testing.T, cfg sim.Config) (*sim.Result, *readings) {
 	return r, x
 }
 
-// With one-way delays U(5,15) ms the error of Cristian's algorithm has mean 0 and standard deviation sqrt(2*10^2/12)/2
-// = 2.0412 ms, and is never above half the round trip less the least delay.
+// With one-way delays of U(5,15) ms, the error of Cristian's algorithm has mean 0 and standard deviation
+// sqrt(2*10^2/12)/2 = 2.0412 ms. It never exceeds half the round trip minus the minimum delay.
 func TestCristianErrorFollowsItsLaw(t *testing.T) {
 	const n = 10_000
 	_, x := run(t, sim.Config{
@@ -118,12 +118,13 @@ func TestCristianErrorFollowsItsLaw(t *testing.T) {
 	sd := math.Sqrt(100.0/12*2) / 2 / 1000
 	require.InDelta(t, 2.0412e-3, sd, 5e-8)
 	require.InDelta(t, 0, sum/n, 4*sd/math.Sqrt(n))
-	// The error is triangular, of kurtosis 2.4: the sample's sd has a standard error of sd * sqrt((2.4-1)/(4n)).
+	// The error has a triangular distribution with kurtosis 2.4, so the sample standard deviation has a standard error
+	// of sd * sqrt((2.4-1)/(4n)).
 	require.InDelta(t, sd, math.Sqrt(squares/n), 4*sd*math.Sqrt(1.4/(4*n)))
 	require.Greater(t, worst, 0.0045, "the bound of 5 ms is approached")
 }
 
-// When all the uncertainty is on one way, Cristian's algorithm is as wrong as its bound allows.
+// When all the extra delay is in one direction, the error of Cristian's algorithm reaches its bound.
 func TestCristianReachesItsBound(t *testing.T) {
 	for _, c := range []struct{ there, back time.Duration }{{15 * ms, 5 * ms}, {5 * ms, 15 * ms}} {
 		_, x := run(t, sim.Config{
@@ -146,9 +147,10 @@ func TestNTPOverAnAsymmetricNetwork(t *testing.T) {
 	}
 }
 
-// With one-way delays U(a, a+w) the error of one exchange has mean square w^2/24. Given that it took 2a + s, with s <=
-// w, it is uniform on +-s/2, of mean square s^2/12; and s^2/2w^2 of the quickest of eight is the least of eight uniform
-// numbers, of mean 1/9 (but for s > w: one in 256). Hence 2w^2/9/12 for the filter.
+// With one-way delays of U(a, a+w), the error of one exchange has mean square w^2/24. Given a round trip of 2a + s with
+// s <= w, the error is uniform on +-s/2, with mean square s^2/12. For the fastest of eight exchanges, s^2/2w^2 is the
+// minimum of eight uniform numbers, which has mean 1/9 (ignoring s > w, which happens once in 256). The filter's mean
+// square error is therefore 2w^2/9/12.
 func TestFilterBeatsSingleReadings(t *testing.T) {
 	const n, w = 20_000, 0.045
 	meanSquare := func(m Method) float64 {
@@ -165,13 +167,14 @@ func TestFilterBeatsSingleReadings(t *testing.T) {
 		})
 		return sum / n
 	}
-	// Four standard errors: of independent readings with E[x^4] = 12/5 E[x^2]^2, and of some n/16 readings with 3.24
-	// E[x^2]^2.
+	// Both tolerances are four standard errors. Cristian's readings are independent, with E[x^4] = 12/5 E[x^2]^2. The
+	// filter has about n/16 independent readings, with E[x^4] = 3.24 E[x^2]^2.
 	require.InEpsilon(t, w*w/24, meanSquare(Cristian), 4*math.Sqrt(1.4/n))
 	require.InEpsilon(t, w*w*2/9/12, meanSquare(NTP), 4*math.Sqrt(2.24*16/n))
 }
 
-// When somebody else steps the clock, the filter still holds samples of the time before; after eight polls it has none.
+// After an external step of the clock, the filter still holds samples from before the step. They are gone after eight
+// polls.
 func TestFilterGetsOverASteppedClock(t *testing.T) {
 	step := sim.Schedule{{Time: sim.Time(100500 * ms), Action: sim.StepWall{Node: 1, By: -time.Hour}}}
 	polls := 0
@@ -188,8 +191,8 @@ func TestFilterGetsOverASteppedClock(t *testing.T) {
 	require.Equal(t, 91, polls)
 }
 
-// Skew between two clocks at rates 1 +- rho, resynchronised every P of their own time over a network that is as
-// asymmetric for one as for the other: eps + 2 rho P, reached up to effects of second order in rho.
+// Two clocks with rates 1 +- rho resynchronize every P of their own time, over links with equally large asymmetry.
+// Their skew reaches eps + 2 rho P, up to second-order effects in rho.
 func TestSkewBoundOverTheNetwork(t *testing.T) {
 	const rho, every, tick = 100 * PPM, 10 * time.Second, ms
 	var worst time.Duration
@@ -210,15 +213,16 @@ func TestSkewBoundOverTheNetwork(t *testing.T) {
 		}}},
 	})
 	require.NotEmpty(t, x.errors)
-	// One is 5 ms ahead, the other 5 ms behind; each measures 10 ms with its own clock.
+	// One clock is 5 ms ahead and the other 5 ms behind, and each measures the 10 ms with its own clock.
 	const eps = 10*ms + 2*time.Microsecond
 	period := Drift{By: -rho}.When(sim.Local(every)).Sub(0)
 	require.LessOrEqual(t, worst, SkewBound(eps, rho, period))
-	// What is lost: the clocks resynchronise at slightly different times, and are looked at every tick only.
+	// The observed skew falls slightly short, because the clocks resynchronize at slightly different times and are
+	// sampled only once per tick.
 	require.GreaterOrEqual(t, worst, SkewBound(eps, rho, every-tick-2*ms)-5*time.Microsecond)
 }
 
-// Each poll takes as many tries as allowed, and no more; what arrives in time is believed.
+// Each poll retries up to the limit and no further, and any reply that arrives in time is accepted.
 func TestLostExchangesAreTriedAgain(t *testing.T) {
 	const polls = 2000
 	lossy := route(func(_ *sim.Packet, r *sim.Rand) []time.Duration {
@@ -231,10 +235,11 @@ func TestLostExchangesAreTriedAgain(t *testing.T) {
 		Seed: 4, Nodes: 2, New: synced(Sync{Every: time.Second, Tries: 3}, 0), Network: lossy,
 		Until: sim.Time(polls*time.Second) - 1,
 	})
-	// An exchange succeeds with probability 1/4; a poll with 1 - (3/4)^3, after 1 + 3/4 + 9/16 tries on average.
+	// An exchange succeeds with probability 1/4. A poll succeeds with probability 1 - (3/4)^3, and takes 1 + 3/4 + 9/16
+	// tries on average.
 	success, tries := 1-27.0/64, 1+3.0/4+9.0/16
 	require.InDelta(t, success, float64(len(x.notes))/polls, 4*math.Sqrt(success*(1-success)/polls))
-	require.InDelta(t, tries, float64(x.sent[1])/polls, 4/math.Sqrt(polls)) // a poll's tries have a variance below 1
+	require.InDelta(t, tries, float64(x.sent[1])/polls, 4/math.Sqrt(polls)) // the number of tries per poll has a variance below 1
 }
 
 func TestLateRepliesAreIgnored(t *testing.T) {
@@ -246,7 +251,7 @@ func TestLateRepliesAreIgnored(t *testing.T) {
 	require.Equal(t, 20, x.sent[1])
 }
 
-// The last try of a poll is given up when the next poll is due, and is not taken for a try of that.
+// The last try of a poll is abandoned when the next poll is due, and does not count as one of that poll's tries.
 func TestTriesThatFillThePeriod(t *testing.T) {
 	_, x := run(t, sim.Config{
 		Nodes: 2, New: synced(Sync{Every: 300 * ms, Timeout: 100 * ms, Tries: 3}, 0), Until: sim.Time(3*time.Second) - 1,
@@ -270,7 +275,7 @@ func TestDuplicatesAreIgnored(t *testing.T) {
 	}
 }
 
-// Cristian's probabilistic reading: only readings with a small enough bound are believed.
+// Cristian's probabilistic algorithm accepts only readings whose error bound is small enough.
 func TestMaxErrorRejectsSlowExchanges(t *testing.T) {
 	_, x := run(t, sim.Config{
 		Seed: 5, Nodes: 2, New: synced(Sync{Every: time.Second, Least: 5 * ms, MaxError: 2 * ms}, 0),
@@ -283,7 +288,7 @@ func TestMaxErrorRejectsSlowExchanges(t *testing.T) {
 	}
 }
 
-// A slew takes steps of Slew * SlewEvery, and ends exactly where a step would have ended.
+// A slew moves the clock in steps of Slew * SlewEvery, and ends exactly where a single step would have.
 func TestSlewIsGradualAndComplete(t *testing.T) {
 	_, x := run(t, sim.Config{
 		Nodes: 2, New: synced(Sync{Every: 60 * time.Second, Slew: 500 * PPM, SlewEvery: 100 * ms}, 0), Network: ways(ms, ms),
@@ -296,7 +301,7 @@ func TestSlewIsGradualAndComplete(t *testing.T) {
 	}
 }
 
-// However often it is told how far it has to go, a slew is no faster than it may be.
+// A slew never exceeds its rate, however often a new correction arrives.
 func TestSlewKeepsItsRate(t *testing.T) {
 	_, x := run(t, sim.Config{
 		Nodes: 2, New: synced(Sync{Every: 100 * ms, Slew: 500 * PPM, SlewEvery: 10 * ms}, 0), Network: ways(ms, ms),
@@ -306,7 +311,7 @@ func TestSlewKeepsItsRate(t *testing.T) {
 	require.Equal(t, -95*ms, x.errors[999])
 }
 
-// A step replaces what an earlier slew had left.
+// A step replaces the remainder of an earlier slew.
 func TestAStepEndsASlew(t *testing.T) {
 	_, x := run(t, sim.Config{
 		Nodes: 2, New: synced(Sync{Every: 10 * time.Second, Slew: 500 * PPM}, 0), Network: ways(ms, ms),
@@ -326,7 +331,7 @@ func TestLargeOffsetsAreSteppedInSpiteOfSlew(t *testing.T) {
 	require.Equal(t, []time.Duration{0}, x.errors)
 }
 
-// A restarted client takes no reply to a query of its earlier life.
+// A restarted client ignores replies to queries from its previous incarnation.
 func TestRestartForgetsOldExchanges(t *testing.T) {
 	first := true
 	_, x := run(t, sim.Config{
@@ -334,7 +339,7 @@ func TestRestartForgetsOldExchanges(t *testing.T) {
 		Network: route(func(p *sim.Packet, _ *sim.Rand) []time.Duration {
 			if p.To == 0 && first {
 				first = false
-				return []time.Duration{2 * time.Second} // answered during the second life
+				return []time.Duration{2 * time.Second} // the reply arrives after the restart
 			}
 			return []time.Duration{600 * ms}
 		}),

@@ -17,9 +17,9 @@ type Synced struct {
 	opt   Sync
 
 	seq    uint64    // the number of the last exchange
-	open   bool      // its reply is still outstanding
-	sent   sim.Local // when it started, on the monotonic clock
-	late   sim.Timer // its timeout
+	open   bool      // the last exchange is still awaiting its reply
+	sent   sim.Local // when the last exchange started, on the monotonic clock
+	late   sim.Timer // the timeout of the last exchange
 	tries  int       // exchanges in this poll
 	filter filter    // for NTP
 

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// echo sends itself to the next node, boxed or not, and counts what it gets.
+// echo sends boxed and unboxed messages to the next node, and counts the events that it receives.
 type echo struct {
 	boxed, words, timers int
 	took                 []sim.Local
@@ -37,7 +37,7 @@ func (p *echo) Clone() sim.Process { c := *p; return &c }
 
 func (p *wordEcho) ReceiveWords(_ *sim.Env, _ sim.NodeID, w sim.Words) { p.words += int(w.A) }
 
-// All that is not the synchronisation's goes to the process inside.
+// Every message and timer that does not belong to clock synchronization reaches the inner process.
 func TestTheInnerProcessSeesWhatIsItsOwn(t *testing.T) {
 	plain, unboxed := &echo{}, &wordEcho{}
 	w, err := sim.New(sim.Config{
@@ -89,7 +89,7 @@ func TestSameSeedSameDigest(t *testing.T) {
 	require.NotEqual(t, first.Digest, other.Digest)
 }
 
-// A fork in mid-run, and what it was forked from, go on alike: clones share no state.
+// A fork taken in mid-run continues exactly like its original, so clones share no state.
 func TestForkGoesOnAlike(t *testing.T) {
 	w, err := sim.New(jittery(1))
 	require.NoError(t, err)

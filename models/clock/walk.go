@@ -157,7 +157,7 @@ func (w *RandomWalk) before(d uint64) piece {
 	return p
 }
 
-// mark adds checkpoints until the last one satisfies enough, or the walk ends.
+// mark adds checkpoints until enough returns true for the last checkpoint, or the walk ends.
 func (w *RandomWalk) mark(enough func(last piece) bool) {
 	for {
 		p := w.marks[len(w.marks)-1]

@@ -19,14 +19,13 @@ func walk(t testing.TB, offset time.Duration, drift PPB, law Walk, seed uint64) 
 	return w
 }
 
-// gentle wanders by about 1 ppm a second; wild hits its bounds all the time.
+// The drift of gentle changes by about 1 ppm per second. The drift of wild constantly hits its bounds.
 var (
 	gentle = Walk{Every: time.Second, Step: dist.Normal{SD: 1}, Max: 100 * PPM}
 	wild   = Walk{Every: 7 * time.Microsecond, Step: dist.Normal{SD: 400_000}, Max: MaxDrift}
 )
 
-// obvious is the walk's reading by its definition: the sum of what each piece adds, in arithmetic of unlimited
-// precision.
+// obvious computes a walk's reading from its definition, by summing the pieces in arbitrary-precision arithmetic.
 func obvious(offset time.Duration, drift PPB, law Walk, seed uint64, at sim.Time) sim.Local {
 	r := sim.NewRand(seed)
 	sum := new(big.Int)
@@ -72,7 +71,7 @@ func TestRandomWalkReadAndWhenAreInverse(t *testing.T) {
 	}
 }
 
-// The walk ends after maxPieces steps and its last drift stays: times far away cost no more.
+// The walk ends after maxPieces steps and keeps its last drift, so reading distant times costs nothing extra.
 func TestRandomWalkEnds(t *testing.T) {
 	w := walk(t, 0, 0, wild, 5)
 	end := sim.Time(maxPieces * wild.Every)
@@ -105,8 +104,8 @@ func TestRandomWalkStaysInBounds(t *testing.T) {
 	require.NotZero(t, inside)
 }
 
-// A clock whose drift stays within Max is never wrong by more than its offset and Max times the time, and one that
-// always steps the same way is.
+// A clock whose drift stays within Max has an error of at most its offset plus Max times the elapsed time. A clock
+// whose drift always steps in the same direction reaches that bound.
 func TestRandomWalkReachesItsErrorBound(t *testing.T) {
 	const offset, most = 3 * time.Second, 25 * PPM
 	wrong := func(step dist.Dist, drift PPB, at sim.Time) time.Duration {
@@ -123,7 +122,7 @@ func TestRandomWalkReachesItsErrorBound(t *testing.T) {
 	}
 }
 
-// Far from its bounds the drift after n steps has mean 0 and n times the variance of a step.
+// Far from its bounds, the drift after n steps has mean 0 and n times the variance of one step.
 func TestRandomWalkSpreads(t *testing.T) {
 	const steps, walks, sd = 50, 2000, 2.0
 	law := Walk{Every: time.Second, Step: dist.Normal{SD: sd}, Max: MaxDrift}
@@ -135,10 +134,10 @@ func TestRandomWalkSpreads(t *testing.T) {
 	}
 	variance := steps * sd * sd
 	require.InDelta(t, 0, sum/walks, 4*math.Sqrt(variance/walks))
-	require.InDelta(t, variance, squares/walks, 4*variance*math.Sqrt(2.0/walks)) // of a normal's sample variance
+	require.InDelta(t, variance, squares/walks, 4*variance*math.Sqrt(2.0/walks)) // the standard error of the sample variance for a normal distribution
 }
 
-// A reading depends on nothing that was read before: forwards, backwards or by a clone.
+// A reading does not depend on earlier reads, whether they went forward or backward in time or were made on a clone.
 func TestRandomWalkIsAFunctionOfItsStream(t *testing.T) {
 	r := sim.NewRand(7)
 	ats := make([]sim.Time, 300)

@@ -6,7 +6,7 @@ import (
 	"lightcone/sim"
 )
 
-// BenchmarkSample draws from every law of the tests. No sampler allocates.
+// BenchmarkSample samples every distribution in the tests. No sampler allocates.
 func BenchmarkSample(b *testing.B) {
 	for _, c := range lawCases() {
 		b.Run(c.name, func(b *testing.B) {

@@ -2,8 +2,8 @@ package dist
 
 import "fmt"
 
-// composite returns the parser for a distribution that has its own syntax, or nil if there is none with that name. The
-// parser starts after the opening parenthesis.
+// composite returns the parser for the named distribution if it has its own syntax, and nil otherwise. The parser
+// starts after the opening parenthesis.
 func (p *parser) composite(name string) func(name token, u Unit) (node, error) {
 	switch name {
 	case "empirical":

@@ -16,7 +16,7 @@ type Dist interface {
 	// Sample returns a random value that depends only on r. The number of draws that it takes from r varies by
 	// distribution.
 	Sample(r *sim.Rand) float64
-	// Moments returns the mean and the variance, or +Inf for one that diverges.
+	// Moments returns the mean and the variance. A moment that diverges is +Inf.
 	Moments() (mean, variance float64)
 	// CDF returns the probability of a value of at most x, or NaN if x is NaN.
 	CDF(x float64) float64

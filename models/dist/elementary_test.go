@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// TestElementaryAgainstArbitraryPrecision holds every elementary function to the error that its comment states.
+// TestElementaryAgainstArbitraryPrecision checks every elementary function against its documented error bound.
 func TestElementaryAgainstArbitraryPrecision(t *testing.T) {
 	const prec = 240
 	one := bigFloat(prec, 1)
@@ -81,7 +81,7 @@ func TestPowAgainstArbitraryPrecision(t *testing.T) {
 }
 
 func TestErfAgainstArbitraryPrecision(t *testing.T) {
-	const prec = 2400 // x^2 = 676 cancels 975 bits, and as many are left below
+	const prec = 2400 // x^2 = 676 loses 975 bits to cancellation, and the result is that many bits smaller again
 	one := bigFloat(prec, 1)
 	for _, x := range []float64{1e-10, 0.01, 0.3, 0.6, 0.7499, 0.75, 0.9, 1, 1.3, 2, 2.5, 3, 4, 5, 8, 12.5, 20, 26} {
 		erf := bigErf(bigFloat(prec, x))

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// A round trip: 20 ms of flight and some queueing.
+// This example models a round trip as 20 ms of propagation plus some queueing.
 func Example() {
 	delay, err := dist.Parse("gamma(mean=4ms, shape=2) + 20ms", dist.Durations)
 	if err != nil {
@@ -31,7 +31,7 @@ func Example() {
 	// measured: 24ms
 }
 
-// An error knows its place in the text.
+// A ParseError gives the position of the problem in the text.
 func ExampleParse_error() {
 	const text = "gamma(mean=-4ms, shpe=2)"
 	_, err := dist.Parse(text, dist.Durations)

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// follows reports a sample that does not follow a distribution function, by the test of Kolmogorov and Smirnov for
-// continuous laws and of Pearson (chi-square) for laws of counts, at the given significance.
+// follows returns an error if a sample does not follow a CDF at the configured significance level. It uses the
+// Kolmogorov-Smirnov test for continuous distributions and Pearson's chi-square test for discrete ones.
 func follows(x []float64, cdf func(float64) float64, counts bool) error {
 	slices.Sort(x)
 	if counts {
@@ -37,7 +37,7 @@ func kolmogorovSmirnov(sorted []float64, cdf func(float64) float64) error {
 	return nil
 }
 
-// chiSquare bins whole values so that 50 or more are expected in each.
+// chiSquare groups integer values into bins with an expected count of at least 50.
 func chiSquare(sorted []float64, cdf func(float64) float64) error {
 	n := float64(len(sorted))
 	statistic, bins, begin, from := 0.0, 0, 0, 0.0
@@ -66,7 +66,7 @@ func chiSquare(sorted []float64, cdf func(float64) float64) error {
 		}
 	}
 	if bins == 1 {
-		return nil // the law is constant, and so were the values
+		return nil // the distribution is constant, and so were the samples
 	}
 	critical := distuv.ChiSquared{K: float64(bins - 1)}.Quantile(1 - significance)
 	if !(statistic <= critical) {
@@ -86,7 +86,7 @@ func momentsOf(x []float64) (mean, variance float64) {
 	return mean, variance / float64(len(x))
 }
 
-// meanAgrees reports a sample mean further than 4 standard errors from the given one.
+// meanAgrees returns an error if the sample mean is more than 4 standard errors from the given mean.
 func meanAgrees(x []float64, mean, variance float64) error {
 	got, _ := momentsOf(x)
 	if allowed := 4*math.Sqrt(variance/float64(len(x))) + 1e-12*math.Abs(mean); !(math.Abs(got-mean) <= allowed) {
@@ -95,7 +95,8 @@ func meanAgrees(x []float64, mean, variance float64) error {
 	return nil
 }
 
-// TestFitRejectsWrongLaws plants laws that are off by little, and a sampler that is: the checks above must see them.
+// TestFitRejectsWrongLaws plants slightly wrong distributions and a slightly wrong sampler, which the checks above must
+// detect.
 func TestFitRejectsWrongLaws(t *testing.T) {
 	exponential := distuv.Exponential{Rate: 1}.CDF
 	poisson := poissonCase("", 12)
@@ -125,7 +126,7 @@ func TestFitRejectsWrongLaws(t *testing.T) {
 	}
 }
 
-// holed is a law whose sampler is wrong once in 10 draws.
+// holed is a distribution whose sampler returns a wrong value once in 10 draws.
 type holed struct{ Dist }
 
 func (h holed) Sample(r *sim.Rand) float64 {

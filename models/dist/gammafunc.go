@@ -4,7 +4,8 @@ import "math"
 
 const halfLog2Pi = 0.918938533204672741780329736406 // log(2 pi)/2
 
-// binetCoef are B(2k) / (2k (2k-1)), k = 1..8, of Stirling's series (Abramowitz and Stegun 6.1.40).
+// binetCoef holds the coefficients of Stirling's series, B(2k) / (2k (2k-1)) for k = 1..8 (Abramowitz and Stegun
+// 6.1.40).
 var binetCoef = [8]float64{
 	1.0 / 12, -1.0 / 360, 1.0 / 1260, -1.0 / 1680, 1.0 / 1188, -691.0 / 360360, 1.0 / 156, -3617.0 / 122400,
 }

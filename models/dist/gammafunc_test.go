@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// TestLgamma compares with the standard library, itself within a few units in the last place.
+// TestLgamma compares Lgamma with the standard library's, which is accurate to a few units in the last place.
 func TestLgamma(t *testing.T) {
 	r := sim.NewRand(1)
 	for range 20000 {
@@ -22,7 +22,8 @@ func TestLgamma(t *testing.T) {
 	}
 }
 
-// TestIncompleteGammaOfWholeShape sums Poisson's probabilities: Q(n, x) = e^-x (1 + x + ... + x^(n-1)/(n-1)!).
+// TestIncompleteGammaOfWholeShape checks integer shapes against a sum of Poisson probabilities: Q(n, x) = e^-x (1 + x +
+// ... + x^(n-1)/(n-1)!).
 func TestIncompleteGammaOfWholeShape(t *testing.T) {
 	for _, n := range []int{1, 2, 5, 20, 100} {
 		for _, ratio := range []float64{0.1, 0.5, 0.9, 1, 1.1, 2, 5} {
@@ -39,7 +40,7 @@ func TestIncompleteGammaOfWholeShape(t *testing.T) {
 	}
 }
 
-// TestIncompleteGammaAgainstGonum covers broken shapes, both tails and large arguments.
+// TestIncompleteGammaAgainstGonum covers fractional shapes, both tails and large arguments.
 func TestIncompleteGammaAgainstGonum(t *testing.T) {
 	r := sim.NewRand(2)
 	for range 5000 {
@@ -62,7 +63,7 @@ func TestGammaInverse(t *testing.T) {
 		for _, p := range []float64{1e-12, 1e-6, 0.01, 0.3, 0.5, 0.50001, 0.9, 0.999, 1 - 1e-9, 1 - 1e-14} {
 			y := gammaInverse(a, p)
 			P, Q := gammaPQ(a, y)
-			if y < 1e-290 { // below the smallest number whose P is p
+			if y < 1e-290 { // the true inverse is too small to represent
 				continue
 			}
 			if math.Abs(P-p) > 1e-11*p || math.Abs(Q-(1-p)) > 1e-11*(1-p)+1e-15 {
@@ -86,7 +87,8 @@ func TestNormalQuantile(t *testing.T) {
 	}
 }
 
-// TestMonotone walks up every function in small steps: none may fall by more than its stated error.
+// TestMonotone evaluates every function in small increasing steps. No function may decrease by more than its documented
+// error.
 func TestMonotone(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -134,8 +136,8 @@ func TestLogNormalOf(t *testing.T) {
 	}
 }
 
-// TestIncompleteGammaInArbitraryPrecision holds GammaP and GammaQ to their stated error: for a whole a, Q(a, x) is the
-// sum of Poisson's first a probabilities.
+// TestIncompleteGammaInArbitraryPrecision checks GammaP and GammaQ against their documented error bound. For an integer
+// a, Q(a, x) is the sum of the first a Poisson probabilities.
 func TestIncompleteGammaInArbitraryPrecision(t *testing.T) {
 	const prec = 400
 	for _, c := range []struct{ a, x float64 }{

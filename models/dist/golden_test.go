@@ -18,9 +18,9 @@ var golden string
 
 var update = flag.Bool("update", false, "rewrite testdata/golden.txt with the bits of this platform")
 
-// TestSameBitsEverywhere compares the bit patterns of 250,000 values of every function and every sampler with those
-// that were once computed on one platform. They say nothing about being right (other tests do), only about being the
-// same: run this test on another platform.
+// TestSameBitsEverywhere compares the bit patterns of 250,000 values from every function and sampler with golden values
+// recorded on one platform. It checks reproducibility, not correctness, which other tests cover. Run it on other
+// platforms.
 func TestSameBitsEverywhere(t *testing.T) {
 	var lines strings.Builder
 	for _, c := range goldenCases() {
@@ -63,7 +63,7 @@ func goldenCases() []goldenCase {
 	between := func(lo, hi float64, f func(float64) float64) func(r *sim.Rand) float64 {
 		return func(r *sim.Rand) float64 { return f(lo + float64((hi-lo)*r.Float64())) }
 	}
-	positive := func(r *sim.Rand) float64 { return math.Float64frombits(r.Uint64N(0x7ff << 52)) } // any finite one
+	positive := func(r *sim.Rand) float64 { return math.Float64frombits(r.Uint64N(0x7ff << 52)) } // any finite positive float
 	cases := []goldenCase{
 		{"Exp", between(-750, 715, Exp)},
 		{"Exp/small", between(-1, 1, Exp)},

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// lawCase is a law with what is known of it from elsewhere: a closed form, or gonum's distribution.
+// lawCase is a distribution with independent reference values, from a closed form or from gonum.
 type lawCase struct {
 	name           string
 	law            Dist
@@ -18,7 +18,8 @@ type lawCase struct {
 	counts         bool
 }
 
-// The tolerances of the tests below, as probabilities to fail by chance at a random seed. Seeds are fixed.
+// These constants set the tolerance of the tests below, as the probability of failing by chance with a random seed. The
+// actual seeds are fixed.
 const (
 	significance = 1e-4
 	samples      = 100_000
@@ -48,7 +49,7 @@ func newQuantiles(points ...Percentile) Quantiles {
 	return q
 }
 
-// sumCDF returns the distribution function of counts with the given weights from first on, by plain addition.
+// sumCDF returns the CDF of a discrete distribution with the given weights, starting at first, by direct summation.
 func sumCDF(first float64, weight func(k float64) float64, last float64) func(float64) float64 {
 	total := 0.0
 	var upTo []float64
@@ -68,7 +69,7 @@ func sumCDF(first float64, weight func(k float64) float64, last float64) func(fl
 	}
 }
 
-// sumMoments returns mean and variance of counts with the given weights.
+// sumMoments returns the mean and variance of a discrete distribution with the given weights.
 func sumMoments(first float64, weight func(k float64) float64, last float64) (mean, variance float64) {
 	var m0, m1, m2 float64
 	for k := first; k <= last; k++ {
@@ -96,7 +97,8 @@ func gammaCase(name string, law Dist, mean, shape float64) lawCase {
 	return lawCase{name, law, distuv.Gamma{Alpha: shape, Beta: shape / mean}.CDF, mean, mean * mean / shape, false}
 }
 
-// quantilesCase has ends: uniform from 1 to 3, the logarithm uniform from 3 to 12, each half of the time.
+// quantilesCase returns a case with a minimum and a maximum. Half of its samples are uniform from 1 to 3, and half are
+// log-uniform from 3 to 12.
 func quantilesCase() lawCase {
 	cdf := func(x float64) float64 {
 		switch {
@@ -115,8 +117,8 @@ func quantilesCase() lawCase {
 func lawCases() []lawCase {
 	normal := distuv.Normal{Mu: 5, Sigma: 2}
 	inside := normal.CDF(8) - normal.CDF(4)
-	// The moments of a truncated normal law (Johnson, Kotz and Balakrishnan, Continuous Univariate Distributions 1,
-	// 13.10).
+	// These are the moments of a truncated normal distribution (Johnson, Kotz and Balakrishnan, Continuous Univariate
+	// Distributions 1, 13.10).
 	a, b := -0.5, 1.5
 	d := func(z float64) float64 { return math.Exp(-z*z/2) / math.Sqrt(2*math.Pi) }
 	ratio := (d(a) - d(b)) / inside
@@ -139,7 +141,7 @@ func lawCases() []lawCase {
 			"truncated/often", Truncated{Normal{5, 2}, 4, 8}, func(x float64) float64 { return (normal.CDF(x) - normal.CDF(4)) / inside },
 			5 + 2*ratio, 4 * (1 + (a*d(a)-b*d(b))/inside - ratio*ratio), false,
 		},
-		{ // an exponential beyond 8 means starts anew there; its upper end is 30 means away
+		{ // an exponential truncated below at 8 means is a shifted exponential; its upper bound is 30 means away
 			"truncated/seldom", Truncated{Exponential{1}, 8, 38}, func(x float64) float64 { return -math.Expm1(8 - x) }, 9, 1, false,
 		},
 		{
@@ -148,7 +150,7 @@ func lawCases() []lawCase {
 			0.75*1 + 0.25*6.25, 0.75*2 + 0.25*(25*5.0/3) - 2.3125*2.3125, false,
 		},
 		{"constant", Constant{7}, func(x float64) float64 { return step(x, 7, 1) }, 7, 0, true},
-		{ // quantiles of a log-normal law are that law
+		{ // log-normal percentiles give a log-normal distribution
 			"quantiles/log-normal", newQuantiles(Percentile{50, 10}, Percentile{90, distuv.LogNormal{Mu: math.Log(10), Sigma: 0.5}.Quantile(0.9)}, Percentile{99, distuv.LogNormal{Mu: math.Log(10), Sigma: 0.5}.Quantile(0.99)}),
 			distuv.LogNormal{Mu: math.Log(10), Sigma: 0.5}.CDF, 10 * math.Exp(0.125), 100 * math.Exp(0.25) * (math.Exp(0.25) - 1), false,
 		},
@@ -185,8 +187,8 @@ func draw(d Dist, seed uint64) []float64 {
 	return x
 }
 
-// TestSamplesFollowTheLaw compares 10^5 samples of each law with an independent distribution function, and their mean
-// with the known one.
+// TestSamplesFollowTheLaw compares 10^5 samples of each distribution with an independent CDF, and compares their mean
+// with the known mean.
 func TestSamplesFollowTheLaw(t *testing.T) {
 	for i, c := range lawCases() {
 		t.Run(c.name, func(t *testing.T) {
@@ -217,8 +219,8 @@ func TestSampledVariance(t *testing.T) {
 	}
 }
 
-// TestTailsHaveTheirShare counts what the ziggurats draw beyond their layers, some 26 and 45 of 10^5 samples: too few
-// to show above.
+// TestTailsHaveTheirShare counts the ziggurat samples that fall in the tails. They are only about 26 and 45 of every
+// 10^5 samples, too few for the tests above to check.
 func TestTailsHaveTheirShare(t *testing.T) {
 	const n = 2_000_000
 	for _, c := range []struct {
@@ -244,7 +246,7 @@ func TestTailsHaveTheirShare(t *testing.T) {
 	}
 }
 
-// TestNormalTail draws nothing but the tail: how far beyond its start, given that it is beyond.
+// TestNormalTail samples only the tail, and checks the distribution of the excess over the tail's start.
 func TestNormalTail(t *testing.T) {
 	r := sim.NewRand(8)
 	x := make([]float64, samples)
@@ -257,7 +259,7 @@ func TestNormalTail(t *testing.T) {
 	}
 }
 
-// TestMoments compares the moments that the laws state with the known ones.
+// TestMoments compares the result of Moments with the known moments.
 func TestMoments(t *testing.T) {
 	for _, c := range lawCases() {
 		mean, variance := c.law.Moments()
@@ -270,7 +272,8 @@ func TestMoments(t *testing.T) {
 	}
 }
 
-// TestSteepZipf has ranks whose variance drowns in the rounding of the mean: it is 0 then, never negative.
+// TestSteepZipf uses exponents at which the variance is smaller than the rounding error of the mean. The variance may
+// then be 0, but never negative.
 func TestSteepZipf(t *testing.T) {
 	for s := 1.0; s <= 100; s += 0.25 {
 		if mean, variance := newZipf(1000, s).Moments(); !(mean >= 1 && variance >= 0) {
@@ -325,7 +328,7 @@ func TestCDF(t *testing.T) {
 	}
 }
 
-// TestQuantileInvertsCDF holds the quantile to its definition: it is the least x with CDF(x) >= p.
+// TestQuantileInvertsCDF checks Quantile against its definition: the smallest x with CDF(x) >= p.
 func TestQuantileInvertsCDF(t *testing.T) {
 	for _, c := range lawCases() {
 		r := sim.NewRand(3)
@@ -338,7 +341,7 @@ func TestQuantileInvertsCDF(t *testing.T) {
 				p = 1 - math.Pow(p, 8)*0.1
 			}
 			if p == 0 || p == 1 {
-				continue // the ends have a test of their own
+				continue // TestQuantileEnds covers these
 			}
 			x := c.law.Quantile(p)
 			if c.counts {
@@ -392,10 +395,11 @@ func TestQuantileEnds(t *testing.T) {
 	}
 }
 
-// TestTruncatedTails has ranges far wider than the law, and a tail that falls as a power: closed forms by integration.
+// TestTruncatedTails uses ranges far wider than the distribution, and a power-law tail. The expected values are
+// closed-form integrals.
 func TestTruncatedTails(t *testing.T) {
-	upTo2 := math.Exp(-2) / math.Sqrt(2*math.Pi) / (0.5 * math.Erfc(-math.Sqrt2)) // the density at 2 over the mass below
-	// moment is E[X^k] of a Pareto law of least value 1, cut off at hi.
+	upTo2 := math.Exp(-2) / math.Sqrt(2*math.Pi) / (0.5 * math.Erfc(-math.Sqrt2)) // the density at 2 divided by the mass below 2
+	// moment returns E[X^k] for a Pareto distribution with minimum 1, truncated at hi.
 	moment := func(k, alpha, hi float64) float64 {
 		return alpha / (alpha - k) * (1 - math.Pow(hi, k-alpha)) / (1 - math.Pow(hi, -alpha))
 	}
@@ -417,7 +421,7 @@ func TestTruncatedTails(t *testing.T) {
 	}
 }
 
-// TestTruncatedCounts compares the quadrature with plain sums, where it is coarse.
+// TestTruncatedCounts compares the quadrature with direct sums for discrete distributions, where it is least accurate.
 func TestTruncatedCounts(t *testing.T) {
 	for _, c := range []struct{ mean, lo, hi float64 }{{12, 8, 20}, {2, 0, 3}, {400, 390, 1000}} {
 		weight := func(k float64) float64 {

@@ -4,7 +4,7 @@ import "math"
 
 const sqrt2 = 0x1.6a09e667f3bcdp+0
 
-// atanhCoef are 2/3, 2/5, ..., 2/27.
+// atanhCoef holds the series coefficients 2/3, 2/5, ..., 2/27.
 var atanhCoef = func() (c [13]float64) {
 	for i := range c {
 		c[i] = 2 / float64(2*i+3)
@@ -96,7 +96,7 @@ func logSum(x float64) (hi, lo float64) {
 	s := f / d
 	sLo := (math.FMA(-s, d, f) - float64(s*(m-(d-1)))) / d
 
-	// u = R(s^2)/2 = z/3 + (z^2/5 + z^3/7 + ...), its first term in two parts.
+	// u = R(s^2)/2 = z/3 + (z^2/5 + z^3/7 + ...). The first term is split in two for extra precision.
 	const third, thirdLo = 0x1.5555555555555p-2, 0x1.5555555555555p-56
 	z := float64(s * s)
 	zLo := math.FMA(s, s, -z) + float64(2*float64(s*sLo))

@@ -5,7 +5,8 @@ import (
 	"math/big"
 )
 
-// The oracle: elementary functions in arbitrary precision, by the plainest series that work.
+// The functions in this file are the test oracle. They compute elementary functions in arbitrary precision, using the
+// simplest series that work.
 
 func bigFloat(prec uint, x float64) *big.Float { return new(big.Float).SetPrec(prec).SetFloat64(x) }
 
@@ -30,8 +31,8 @@ func bigExp(x *big.Float) *big.Float {
 	return new(big.Float).SetPrec(x.Prec()).Set(total)
 }
 
-// bigLog returns log(x) by Newton's method y += x e^-y - 1 from the standard library's logarithm, of which only
-// a few digits are needed.
+// bigLog returns log(x) by Newton's method, y += x e^-y - 1. It starts from the standard library's logarithm, which
+// needs to be accurate to only a few digits.
 func bigLog(x *big.Float) *big.Float {
 	prec := x.Prec()
 	m := new(big.Float)
@@ -49,7 +50,7 @@ func bigLog(x *big.Float) *big.Float {
 
 // bigPi returns pi by Machin's formula 16 atan(1/5) - 4 atan(1/239).
 func bigPi(prec uint) *big.Float {
-	atan := func(n float64) *big.Float { // of 1/n
+	atan := func(n float64) *big.Float { // returns atan(1/n)
 		total, power := bigFloat(prec, 0), bigFloat(prec, 1/n)
 		power.Quo(bigFloat(prec, 1), bigFloat(prec, n))
 		for k := 0; power.MantExp(nil) > -int(prec)-10; k++ {
@@ -68,7 +69,7 @@ func bigPi(prec uint) *big.Float {
 	return a.Sub(a, b)
 }
 
-// bigErf returns erf(x) = 2/sqrt(pi) sum (-1)^n x^(2n+1) / (n! (2n+1)), with bits enough to survive the cancellation.
+// bigErf returns erf(x) = 2/sqrt(pi) sum (-1)^n x^(2n+1) / (n! (2n+1)), with enough bits to survive the cancellation.
 func bigErf(x *big.Float) *big.Float {
 	prec := x.Prec()
 	x2 := new(big.Float).Mul(x, x)

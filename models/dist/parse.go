@@ -170,7 +170,7 @@ func (p *parser) term(u Unit) (node, error) {
 	return node{}, p.unexpected("a distribution such as exponential(mean=...), or " + u.want())
 }
 
-// literal reads a value, or a factor and what it multiplies.
+// literal reads a constant, or a factor and the term that it multiplies.
 func (p *parser) literal(u Unit) (node, error) {
 	first := p.tok
 	a, err := p.sign()

@@ -93,7 +93,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// checkRoundTrip prints a law and reads it back.
+// checkRoundTrip formats a distribution and parses it back.
 func checkRoundTrip(t *testing.T, d Dist, u Unit) {
 	t.Helper()
 	text := Format(d, u)
@@ -141,7 +141,8 @@ func TestFormat(t *testing.T) {
 	}
 }
 
-// TestParseErrors gives, for each text, the errors as "offset|got|want": want is a part of the whole.
+// TestParseErrors lists the expected errors for each text as "offset|got|want", where want is a substring of the actual
+// Want.
 func TestParseErrors(t *testing.T) {
 	for _, c := range []struct {
 		text string
@@ -224,7 +225,7 @@ func TestParseErrors(t *testing.T) {
 
 func atof(digits string) float64 { return suffix{factor: 1}.value(digits) }
 
-// parseErrors takes an error of Parse apart.
+// parseErrors splits an error from Parse into its ParseErrors.
 func parseErrors(err error) []*ParseError {
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {
 		var all []*ParseError
@@ -238,7 +239,8 @@ func parseErrors(err error) []*ParseError {
 	return []*ParseError{one}
 }
 
-// FuzzParse: nothing panics, and what parses is valid, can be drawn from, prints, and reads back as the same law.
+// FuzzParse checks that Parse never panics, and that any distribution that it accepts is valid, can be sampled, and
+// round-trips through text.
 func FuzzParse(f *testing.F) {
 	for _, s := range []string{
 		"10ms", "exponential(mean=10ms)", "normal(0, sd=2ms)", "gamma(mean=10ms, shape=2) + 3ms", "1us * zipf(100, 1.1)",
@@ -337,7 +339,7 @@ func TestDuration(t *testing.T) {
 	}
 }
 
-// TestPlain has the same law in both spellings, and leaves alone what Format could have written.
+// TestPlain checks that Plain does not change a text's meaning, and leaves canonical text unchanged.
 func TestPlain(t *testing.T) {
 	for text, want := range map[string]string{
 		"10ms": "10ms", " 1.5e3us + exponential( 1μs )": " 1.5e3us + exponential( 1μs )", "1.5 Hours": "1.5h", "7d": "168h", "1_000 ms": "1000ms",

@@ -6,7 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// Poisson is the distribution of the number of events of a Poisson process in a period with Mean expected events.
+// Poisson is the distribution of the number of events that a Poisson process produces in a period. Mean is the expected
+// number.
 type Poisson struct {
 	Mean float64 // 1e-100 to 1e9
 }
@@ -19,7 +20,7 @@ func (p Poisson) Sample(r *sim.Rand) float64 {
 	return p.reject(r)
 }
 
-// search inverts the distribution function from 0 upwards.
+// search samples by inversion, with a sequential search upward from 0.
 func (p Poisson) search(r *sim.Rand) float64 {
 	u, k, q := r.Float64(), 0.0, Exp(-p.Mean)
 	for ; u >= q && k < 1000; k++ {

@@ -126,7 +126,7 @@ func (q Quantiles) Quantile(p float64) float64 {
 // CDF returns the probability of a value of at most x.
 func (q Quantiles) CDF(x float64) float64 {
 	n := len(q.inner)
-	i, _ := slices.BinarySearchFunc(q.inner, x, func(at quantile, x float64) int { // the first above x
+	i, _ := slices.BinarySearchFunc(q.inner, x, func(at quantile, x float64) int { // find the first quantile above x
 		if at.x <= x {
 			return -1
 		}

@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// TestQuantilesAreGivenBack: what was measured is what the law has, to the bit, whatever it is; in between it never falls, and
-// its mean is that of the quantile function, summed up by the midpoint rule.
+// TestQuantilesAreGivenBack checks that the distribution reproduces any measured percentiles exactly and never
+// decreases between them. Its mean must match the integral of the quantile function by the midpoint rule.
 func TestQuantilesAreGivenBack(t *testing.T) {
 	for _, points := range [][]Percentile{
 		{{50, 2e6}, {99, 20e6}, {100, 150e6}},
@@ -37,7 +37,8 @@ func TestQuantilesAreGivenBack(t *testing.T) {
 	}
 }
 
-// TestSteepQuantiles has neighbours so far apart that the moments of the log-normal law through them are infinite.
+// TestSteepQuantiles uses adjacent percentiles so far apart that the log-normal distribution through them has infinite
+// moments.
 func TestSteepQuantiles(t *testing.T) {
 	q := newQuantiles(Percentile{0, 1}, Percentile{50, 1}, Percentile{51, 1e90}, Percentile{100, 1e90})
 	mean, variance := q.Moments()

@@ -10,9 +10,9 @@ import (
 	"testing"
 )
 
-// TestProductsAreRounded reads the source of this package: a product of floats may only stand in float64(...), in
-// another product, in a quotient or in a comparison. Anywhere else (a sum, an assignment, an argument or a result, all
-// of which may end up in a sum) a compiler could fuse it.
+// TestProductsAreRounded inspects this package's source. A product of floats may appear only inside float64(...),
+// another product, a quotient or a comparison. Anywhere else, the compiler could fuse it with an addition, because an
+// assignment, an argument or a result may also end up in a sum.
 func TestProductsAreRounded(t *testing.T) {
 	files, err := os.ReadDir(".")
 	if err != nil {
@@ -79,8 +79,8 @@ type product struct {
 	rounded bool
 }
 
-// products finds the products of which not both factors are whole or known to the compiler. Imported packages are not
-// looked into: what comes from them counts as a float.
+// products finds the products that have a factor that is neither an integer nor a constant. It does not inspect
+// imported packages, and treats their values as floats.
 func products(fset *token.FileSet, files []*ast.File) (found []product) {
 	info := types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
 	config := types.Config{Importer: blind{}, Error: func(error) {}}
@@ -131,7 +131,7 @@ func isRounded(parents []ast.Node) bool {
 	return false
 }
 
-// blind imports every package as an empty one.
+// blind is an importer that treats every package as empty.
 type blind struct{}
 
 func (blind) Import(path string) (*types.Package, error) {

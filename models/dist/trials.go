@@ -6,7 +6,7 @@ import (
 	"lightcone/sim"
 )
 
-// Bernoulli is 1 with probability P, else 0.
+// Bernoulli is 1 with probability P, and 0 otherwise.
 type Bernoulli struct{ P float64 }
 
 // Sample returns 0 or 1.

@@ -36,7 +36,7 @@ var suffixes = [...][]suffix{
 	PPM:       {{"ppm", 0, 1}, {"ppb", -3, 1}},
 }
 
-// formatted is how many of a unit's suffixes Format chooses from.
+// formatted gives, for each unit, the number of suffixes that Format chooses from.
 var formatted = [...]int{Numbers: 0, Durations: 4, PPM: 1}
 
 func (u Unit) String() string {
@@ -91,13 +91,13 @@ func (s suffix) value(digits string) float64 {
 	mantissa, exponent, _ := strings.Cut(strings.ToLower(digits), "e")
 	e, _ := strconv.Atoi(exponent)
 	if e > 10000 || e < -10000 || len(exponent) > 6 {
-		return math.Inf(1) // out of every range
+		return math.Inf(1) // out of range for every parameter
 	}
 	x, _ := strconv.ParseFloat(mantissa+"e"+strconv.Itoa(e+s.power), 64)
 	return float64(x * s.factor)
 }
 
-// appendValue appends x, a value of unit u, with the largest suffix that leaves at least 1.
+// appendValue appends x, a value in unit u, using the largest suffix that keeps the number at least 1.
 func appendValue(b []byte, x float64, u Unit) []byte {
 	n := formatted[u]
 	if n == 0 {
@@ -120,7 +120,7 @@ func pow10(n int) float64 {
 	return p
 }
 
-// appendShifted appends the shortest decimal of x divided by 10^power, exactly.
+// appendShifted appends the shortest decimal form of x, divided exactly by 10^power.
 func appendShifted(b []byte, x float64, power int) []byte {
 	text := strconv.FormatFloat(x, 'e', -1, 64)
 	mantissa, exponent, found := strings.Cut(text, "e")

@@ -6,18 +6,19 @@ import (
 	"lightcone/sim"
 )
 
-// The ziggurat (Marsaglia and Tsang, The Ziggurat Method for Generating Random Variables, J. Stat. Software 5(8), 2000)
-// covers a decreasing density f by 256 layers of equal area v: layer i is the rectangle [0, x[i]] x [f(x[i]),
-// f(x[i+1])] with x[1] = r > x[2] > ... > x[256] = 0, and layer 0 is the rectangle [0, r] x [0, f(r)] with the tail
-// beyond r, as wide as if it were a rectangle. One draw of 64 bits picks layer (8 bits), sign (1 bit) and position (53
-// bits).
+// ziggurat holds the tables of the ziggurat method (Marsaglia and Tsang, The Ziggurat Method for Generating Random
+// Variables, J. Stat. Software 5(8), 2000), which covers a decreasing density f with 256 layers of equal area v. Layer
+// i is the rectangle [0, x[i]] x [f(x[i]), f(x[i+1])], where x[1] = r > x[2] > ... > x[256] = 0. Layer 0 is the
+// rectangle [0, r] x [0, f(r)] plus the tail beyond r, and is given the width of a rectangle with the same area. One
+// 64-bit draw picks the layer (8 bits), the sign (1 bit) and the position (53 bits).
 type ziggurat struct {
 	width  [256]float64 // x[i] / 2^53
 	inside [256]uint64  // positions below this certainly lie under f: 2^53 x[i+1]/x[i]
 	height [257]float64 // f(x[i])
 }
 
-// The starts of the tails, from the paper. A test checks that 256 layers then close at f(0) = 1.
+// These constants, taken from the paper, are the points at which the tails start. A test checks that the 256 layers
+// then end at f(0) = 1.
 const (
 	normalTail      = 3.6541528853610088
 	exponentialTail = 7.69711747013104972
@@ -32,7 +33,7 @@ var (
 		func(y float64) float64 { return -Log(y) })
 )
 
-// layers builds the tables for the density f with inverse g, f(0) = 1, and the area of the tail beyond r.
+// layers builds the tables for a density f with f(0) = 1 and inverse g. tail is the area beyond r.
 func layers(r, tail float64, f, g func(float64) float64) *ziggurat {
 	const positions = 1 << 53
 	z := new(ziggurat)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestZigguratCloses rebuilds the layers from the bottom up: with the published start of the tail the 256th reaches the
-// top of the density, to the accuracy of that number.
+// TestZigguratCloses rebuilds the layers from the bottom up. Given the published start of the tail, the 256th layer
+// must reach the top of the density, to within the accuracy of that constant.
 func TestZigguratCloses(t *testing.T) {
 	for _, c := range []struct {
 		name    string

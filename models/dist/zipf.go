@@ -13,7 +13,7 @@ type Zipf struct {
 	n, s         float64
 	total        float64 // 1^-s + ... + n^-s
 	first, last  float64 // integral(3/2) - 1 and integral(n + 1/2)
-	sureDistance float64 // a rank this close above its position is accepted at once
+	sureDistance float64 // a rank at most this far above its position is accepted immediately
 }
 
 const maxRanks = 1e12
@@ -57,7 +57,7 @@ func (z Zipf) position(y float64) float64 {
 	return Exp(float64(y * log1pOver(t)))
 }
 
-// expm1Over returns (e^x - 1)/x, 1 at 0.
+// expm1Over returns (e^x - 1)/x, or 1 if x is 0.
 func expm1Over(x float64) float64 {
 	if x == 0 {
 		return 1
@@ -65,7 +65,7 @@ func expm1Over(x float64) float64 {
 	return Expm1(x) / x
 }
 
-// log1pOver returns log(1+x)/x, 1 at 0.
+// log1pOver returns log(1+x)/x, or 1 if x is 0.
 func log1pOver(x float64) float64 {
 	if x == 0 {
 		return 1
@@ -88,7 +88,7 @@ func (z Zipf) harmonic(n, s float64) float64 {
 	b := Pow(n, -s)
 	total += float64(float64(direct*a) * float64(l*expm1Over(float64((1-s)*l))))
 	total += float64((b - a) * 0.5)
-	// The odd derivatives of t^-s with the coefficients B(2j)/(2j)!.
+	// The correction terms are the odd derivatives of t^-s, with the coefficients B(2j)/(2j)!.
 	da, db := -float64(s*a)/direct, -float64(s*b)/n
 	coef := [4]float64{1.0 / 12, -1.0 / 720, 1.0 / 30240, -1.0 / 1209600}
 	for j, c := range coef {

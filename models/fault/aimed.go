@@ -67,11 +67,11 @@ func (a AimedCrash) arm(c *sim.Control, deadline sim.Time) {
 	c.Arm(t)
 }
 
-// end returns when a node that was hit at the given time restarts.
+// end returns the restart time of a node that was crashed at the given time.
 func (a AimedCrash) end(hit sim.Time) sim.Time { return hit.Add(a.For) }
 
-// asRole returns a ByRole action that counts against a Budget as a does: one unknown node is down from now until the
-// latest possible restart.
+// asRole returns a ByRole action with the same cost against a Budget as this crash: one unknown node is down from now
+// until the latest possible restart.
 func (a AimedCrash) asRole() ByRole {
 	r := ByRole{Text: "crash any"}
 	if a.Within > 0 {

@@ -8,8 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// Budget limits how many nodes are faulty at once. It is the f of a protocol that tolerates f failures. A node counts
-// once, however many faults it has.
+// Budget limits how many nodes are faulty at once. It corresponds to f in a protocol that tolerates f failures. A node
+// with several faults counts only once.
 type Budget struct {
 	F      int           // the maximum number of faulty nodes at once; 0 means no limit
 	Of     Trouble       // which faults count; the default is AnyTrouble

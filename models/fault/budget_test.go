@@ -12,7 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// sick says who is in trouble after the entries of a plan, by going through all of them anew: slow and plain.
+// sick returns the nodes that are faulty after a plan's entries. It is a slow, simple reference that replays every
+// entry.
 func sick(plan Plan, nodes int) map[sim.NodeID]bool {
 	state := make([]status, nodes)
 	armed := map[sim.NodeID]bool{}
@@ -50,7 +51,7 @@ func sick(plan Plan, nodes int) map[sim.NodeID]bool {
 	return ill
 }
 
-// worst is the most that are in trouble at once.
+// worst returns the largest number of nodes that are faulty at once.
 func worst(plan Plan, nodes int) int {
 	most := 0
 	for i := range plan {
@@ -69,7 +70,7 @@ func mixed(f int, settle time.Duration) Model {
 	}
 }
 
-// Over many seeds no plan exceeds the budget, nearly all of them use it up, and all is well at the stated time.
+// Over many seeds, no plan exceeds the budget, nearly all reach it, and every fault is healed by the stated time.
 func TestAPlanKeepsWithinItsBudget(t *testing.T) {
 	const nodes = 7
 	seeds := size(3000)
@@ -99,7 +100,8 @@ func TestAPlanKeepsWithinItsBudget(t *testing.T) {
 	require.Greater(t, free, 3, "without a budget there would be more")
 }
 
-// Whatever lines are deleted, Within keeps the plan within the budget, and it changes nothing that was drawn so.
+// Within brings a plan back under its budget after any lines are deleted, and does not change a plan that was generated
+// with that budget.
 func TestAnEditedPlanKeepsWithinItsBudget(t *testing.T) {
 	const nodes, f = 7, 2
 	exceeded := 0
@@ -119,7 +121,7 @@ func TestAnEditedPlanKeepsWithinItsBudget(t *testing.T) {
 	require.Positive(t, exceeded, "a recovery that is deleted leaves a node down")
 }
 
-// Deleting a beginning, or a beginning with its end, needs no repair.
+// Deleting the start of an outage, with or without its end, keeps a plan within its budget.
 func TestDeletingOutagesKeepsWithinTheBudget(t *testing.T) {
 	const nodes, f = 7, 2
 	for seed := range uint64(size(500)) {
@@ -130,7 +132,7 @@ func TestDeletingOutagesKeepsWithinTheBudget(t *testing.T) {
 	}
 }
 
-// A node that settles counts after its trouble.
+// A node still counts against the budget for Budget.Settle after its fault ends.
 func TestSettling(t *testing.T) {
 	laws := []Law{
 		Once{At: sec, For: time.Second, Action: sim.Crash{Node: 0}},
@@ -154,7 +156,8 @@ func TestSettling(t *testing.T) {
 	}
 }
 
-// A cut of more nodes than the budget has room for does not take place; one of the same nodes as are in trouble does.
+// A cut is skipped if it would isolate more nodes than the budget allows, but not if it isolates nodes that are already
+// faulty.
 func TestCutsInTheBudget(t *testing.T) {
 	cut := func(name string, from ...sim.NodeID) sim.Action {
 		return sim.Cut{Name: name, From: from, To: allBut(5, from...)}
@@ -180,7 +183,7 @@ func TestCutsInTheBudget(t *testing.T) {
 `, plan.String())
 }
 
-// A swarm leaves kinds out, each of them in about half of the plans, and never all.
+// Swarm omits each kind from about half of the plans, but never omits all kinds.
 func TestSwarm(t *testing.T) {
 	var in tally
 	for seed := range uint64(size(2000)) {
@@ -199,7 +202,7 @@ func TestSwarm(t *testing.T) {
 
 func isCrash(a sim.Action) bool { _, ok := a.(sim.Crash); return ok }
 
-// Kinds are drawn by weight, nodes alike, and cuts of each size as often.
+// Mix samples kinds by weight, and samples nodes and cut sizes uniformly.
 func TestMixDrawsByWeight(t *testing.T) {
 	l := Mix{Kinds: []Share{{Kind: Pause, Weight: 3}, {Kind: Isolate}}, Up: dist.Constant{Value: 1e6}, Down: dist.Constant{Value: 1}, Group: 2}
 	var cuts, pairs, first tally

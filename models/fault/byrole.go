@@ -18,7 +18,7 @@ import (
 type ByRole struct {
 	Text  string        // an action in ParsePlan syntax, with roles in place of nodes: "crash leader"
 	For   time.Duration // how long the fault lasts once it hits; 0 means forever
-	Until sim.Time      // when the fault ends at the latest, and after which it no longer starts; 0 means no deadline
+	Until sim.Time      // the deadline: the fault ends by then and cannot start afterward; 0 means none
 }
 
 // RoleNode returns a placeholder NodeID for the i-th role in a list. See [Named] and [Cast].
@@ -144,8 +144,8 @@ func (a ByRole) fits(v sim.View, id sim.NodeID) bool {
 	return v.Up(id)
 }
 
-// on returns the action with nodes substituted for the roles. A node that would be on both sides of a cut stays on the
-// side that names its role or, if neither does, on the first side.
+// on returns the action with nodes substituted for the roles. If a node would end up on both sides of a cut, it stays
+// on the side that names its role, or on the first side if neither does.
 func (a ByRole) on(whom []sim.NodeID) sim.Action {
 	p := parser{rest: a.Text, line: 1, cast: whom}
 	act := p.action()

@@ -45,7 +45,7 @@ func TestByRoleErrors(t *testing.T) {
 	require.ErrorContains(t, Plan{{Action: ByRole{Text: "cut c {leader} | {n7}"}}}.Validate(3), "n7, want n0 to")
 }
 
-// noble shows the role duke; node 2 is king from 5 s on, and node 1 from 15 s on beside it.
+// noble reports the role "duke". Node 2 becomes king at 5 s, and node 1 also becomes king at 15 s.
 type noble struct{ role string }
 
 func (p *noble) Init(env *sim.Env) {
@@ -58,7 +58,7 @@ func (p *noble) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (p *noble) Timeout(*sim.Env, any)                     { p.role = "king" }
 func (p *noble) Badge() (role, text string)                { return p.role, "" }
 
-// came returns the plan as it came about.
+// came runs a plan and returns it as it actually happened.
 func came(t *testing.T, plan Plan) string {
 	t.Helper()
 	hits := &Hits{}
@@ -71,7 +71,7 @@ func came(t *testing.T, plan Plan) string {
 func TestByRoleHits(t *testing.T) {
 	for text, want := range map[string]string{
 		"10s crash king for 3s":                    "10s crash n2\n13s recover n2\n",
-		"20s crash king for 3s":                    "20s crash n1\n23s recover n1\n", // who took it last
+		"20s crash king for 3s":                    "20s crash n1\n23s recover n1\n", // the most recent holder of the role
 		"1s crash king for 3s\n2s pause n0":        "2s pause n0\n5s crash n2\n8s recover n2\n",
 		"1s crash king for 3s until 4s":            "",
 		"1s crash king for 3s until 6s":            "5s crash n2\n6s recover n2\n",
@@ -91,7 +91,8 @@ func TestByRoleHits(t *testing.T) {
 	}
 }
 
-// A bound on who is in trouble holds whoever has the role: it counts as one more, and does not wait into another's time.
+// The budget holds whichever node has the role. A role-targeted fault counts as one more faulty node, and cannot wait
+// into a period reserved for another fault.
 func TestByRoleWithinABudget(t *testing.T) {
 	plan, err := ParsePlan("1s crash king for 5s\n2s crash n0\n6s crash n1\n7s recover n1\n7s pause king for 1s\n")
 	require.NoError(t, err)
@@ -116,7 +117,8 @@ func TestCast(t *testing.T) {
 	require.ErrorContains(t, Cast{Roles: []string{"King"}}.Validate(3), `Cast.Roles[0] is "King", want a role`)
 }
 
-// Every node has its turn once a period, at the same moment of each, and no two are down at once while there is room for all.
+// Each node fails once per period, always at the same offset. If the period has room for all outages, no two nodes are
+// down at once.
 func TestEvery(t *testing.T) {
 	const period, lasts = 60 * time.Second, 2 * time.Second
 	for seed := range uint64(200) {
@@ -148,7 +150,8 @@ func TestEvery(t *testing.T) {
 	}
 }
 
-// Where a period has no room for all, turns overlap by chance; an outage that lasts into the next takes its place.
+// If the period has no room for all outages, they overlap at random. An outage that lasts into the node's next turn
+// replaces that turn.
 func TestEveryWithoutRoom(t *testing.T) {
 	law := Every{Period: time.Second, Law: Renewal{Up: dist.Constant{Value: 1}, Down: dist.Constant{Value: 1.5e9}}}
 	plan, err := Model{Laws: []Law{law}, Until: 10e9}.Draw(1, 3)

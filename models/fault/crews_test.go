@@ -10,8 +10,9 @@ import (
 	"lightcone/sim"
 )
 
-// birthDeath is the chain of n nodes and r crews, of which k must be up: failed nodes are its states, failures come at
-// (n - i) lambda and repairs at min(i, r) mu. It returns the unavailability and the frequency of system failures.
+// birthDeath solves the Markov chain for n nodes and r crews, where k nodes must be up. In state i, i nodes have
+// failed, the failure rate is (n - i) lambda and the repair rate is min(i, r) mu. It returns the unavailability and the
+// frequency of system failures.
 func birthDeath(n, k, r int, lambda, mu float64) (unavailability, frequency float64) {
 	p := make([]float64, n+1)
 	p[0] = 1
@@ -26,7 +27,7 @@ func birthDeath(n, k, r int, lambda, mu float64) (unavailability, frequency floa
 	return unavailability, p[n-k] / sum * float64(k) * lambda
 }
 
-// The chain gives the values of the data file, C1 and C2.
+// The chain reproduces cases C1 and C2 of the data file.
 func TestTheChainIsThatOfTheData(t *testing.T) {
 	for name, c := range map[string]struct {
 		n, k, r int
@@ -49,7 +50,8 @@ func TestTheChainIsThatOfTheData(t *testing.T) {
 	}
 }
 
-// Nodes that queue for crews are those of the chain: unavailability, frequency, mean times up and down of the system.
+// Nodes that queue for crews match the Markov chain in the system's unavailability, failure frequency, and mean up and
+// down times.
 func TestCrewsBesideTheChain(t *testing.T) {
 	const nodes, need, horizon = 5, 3, 4000
 	for _, crews := range []int{1, 2, 5} {
@@ -69,7 +71,7 @@ func TestCrewsBesideTheChain(t *testing.T) {
 
 func abs(x float64) float64 { return max(x, -x) }
 
-// With a crew for each node nobody waits: the plan is that without a queue.
+// With one crew per node, no node waits, so the plan is the same as without crews.
 func TestACrewEachIsNoQueue(t *testing.T) {
 	l := Renewal{Kind: Midway, Effects: 3, Up: seconds(5), Down: seconds(5)}
 	crewed := l
@@ -107,7 +109,8 @@ func TestCrewsServeInOrder(t *testing.T) {
 `, draw(t, Model{Laws: []Law{l}, Until: 3500 * sec / 1000}, 1, 3).String())
 }
 
-// Another node makes the others wait, but changes neither their times to failure nor how long their repairs take.
+// An extra node makes the others wait longer for a crew, but does not change their times to failure or their repair
+// times.
 func TestAnotherNodeInTheQueueChangesNoOthersLaws(t *testing.T) {
 	ups := func(nodes int) [][]float64 {
 		p := draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: seconds(4), Crews: 1}}, Until: 1000 * sec}, 3, nodes)

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// degreeOf is a degree with all that the kind takes, on three nodes.
+// degreeOf returns a Degree that sets every field that the kind accepts, for a world of three nodes.
 func degreeOf(k Kind) Degree {
 	switch k {
 	case OmitSend, OmitReceive:
@@ -91,7 +91,7 @@ func TestDegreesAreValidated(t *testing.T) {
 	}
 }
 
-// Each law passes the degree on to what it draws, and what it draws is valid, prints and parses back.
+// Each generator passes its Degree on to the faults that it generates, which are valid and round-trip through text.
 func TestEveryLawDoesEveryKind(t *testing.T) {
 	for _, k := range Kinds() {
 		if k == Stop {
@@ -122,7 +122,7 @@ func TestEveryLawDoesEveryKind(t *testing.T) {
 	}
 }
 
-// What ails a node of any kind, or of several at once, counts once.
+// A node counts once against the budget, whatever the kinds and number of its faults.
 func TestEveryKindIsWithinTheBudget(t *testing.T) {
 	var laws []Law
 	for _, k := range Kinds() {
@@ -194,7 +194,7 @@ func TestActionsOfPlansAreValidated(t *testing.T) {
 	require.EqualError(t, Once{Action: sim.FullDisk{}}.Validate(3), `fault: Once.Action is "fill disk of n0", without a name, want a name to heal it by`)
 }
 
-// A disk is lost, or becomes old, even of a node that is down already.
+// A node's disk can be lost or replaced by a backup even while the node is already down.
 func TestADownNodeLosesItsDisk(t *testing.T) {
 	plan := draw(t, Model{Laws: []Law{
 		Once{At: sec, For: 4 * time.Second, Action: sim.Crash{Node: 1}},

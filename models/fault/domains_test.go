@@ -10,10 +10,11 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// share is a law that holds for a share q of the time, for a mean of some seconds.
+// share returns up and down distributions for a fault that is active for a fraction q of the time and lasts mean
+// seconds on average.
 func share(q, mean float64) (up, down dist.Dist) { return seconds(mean * (1 - q) / q), seconds(mean) }
 
-// zoned is nodes that fail for a share of the time, in zones that do.
+// zoned returns generators under which zones and individual nodes are each down for the given fraction of the time.
 func zoned(places []string, zone, node float64) []Law {
 	t := Tree{Levels: []Level{{Name: "zone"}}, Places: places}
 	t.Levels[0].Up, t.Levels[0].Down = share(zone, 1)
@@ -21,7 +22,7 @@ func zoned(places []string, zone, node float64) []Law {
 	return []Law{t, Renewal{Up: up, Down: down}}
 }
 
-// exactZones is the unavailability of a majority of nodes in zones.
+// exactZones returns the exact unavailability of a majority quorum whose nodes are placed in zones.
 func exactZones(places []string, zone, node float64) float64 {
 	n := len(places)
 	var q []float64
@@ -41,15 +42,15 @@ func exactZones(places []string, zone, node float64) float64 {
 
 var placements = map[string][]string{"3": Groups(3), "2-1": Groups(2, 1), "5": Groups(5), "3-2": Groups(3, 2), "1-1-1-1-1": Groups(1, 1, 1, 1, 1)}
 
-// The enumeration gives the values of the data file, E4.
+// The enumeration reproduces case E4 of the data file.
 func TestExactZonesAreThoseOfTheData(t *testing.T) {
 	for name, want := range map[string]float64{"3": 0.001297702, "2-1": 0.001317284398, "5": 0.0010098407494, "3-2": 0.0010395022076506, "1-1-1-1-1": 1.305587742333859e-5} {
 		require.InEpsilon(t, want, exactZones(placements[name], 1e-3, 1e-2), 1e-12, name)
 	}
 }
 
-// Majorities of nodes in zones, simulated beside exact. Three and two in two zones are no better than five in one; one in
-// each of five is far better.
+// The simulated unavailability of a majority in zones matches the exact value. A 3-2 split over two zones is no better
+// than five nodes in one zone, whereas one node in each of five zones is far better.
 func TestZonesBesideExact(t *testing.T) {
 	measured := map[string]*systemRun{}
 	for name, places := range placements {
@@ -62,7 +63,7 @@ func TestZonesBesideExact(t *testing.T) {
 	require.Less(t, 2*u("1-1-1-1-1"), u("3-2"))
 }
 
-// At the data's own figures: zones fail for 0.001 of the time, nodes for 0.01.
+// This test uses the parameters of the data file: zones are down for 0.001 of the time, and nodes for 0.01.
 func TestZonesOfTheData(t *testing.T) {
 	if long.Brief() {
 		t.Skip("needs a large sample")
@@ -74,8 +75,8 @@ func TestZonesOfTheData(t *testing.T) {
 	}
 }
 
-// Where a level's domains are cut off instead of down, their nodes are in trouble all the same, as long as they are the
-// smaller side.
+// If a level's domains are partitioned instead of crashed, their nodes still count as faulty, provided that they are on
+// the smaller side.
 func TestDomainsCutOff(t *testing.T) {
 	tree := Tree{Places: Groups(1, 2, 4), Levels: []Level{{Up: dist.Constant{Value: 1e9}, Down: dist.Constant{Value: 1e9}, Kind: Isolate}}}
 	require.Equal(t, `1s cut domains.0.1 {n0} | {n1 n2 n3 n4 n5 n6}
@@ -89,8 +90,8 @@ func TestDomainsCutOff(t *testing.T) {
 	require.Empty(t, draw(t, Model{Laws: []Law{tree}, Until: 3 * sec}, 1, 7), "nobody is left to be cut off from")
 }
 
-// A node is well for the product over its levels, and two nodes are well together for the product over all their domains:
-// those that they share count once.
+// A node's availability is the product over its domains. The joint availability of two nodes is the product over the
+// domains of both, counting shared domains once.
 func TestLevelsMultiply(t *testing.T) {
 	tree := Tree{Places: []string{"eu/a/1", "eu/a/2", "eu/b/1", "us/a/1"}, Levels: make([]Level, 3)}
 	q := []float64{.05, .1, .2}
@@ -122,7 +123,7 @@ func TestLevelsMultiply(t *testing.T) {
 	}
 }
 
-// A partial shock hits each node with its probability, each on its own.
+// A partial shock hits each node independently with the given probability.
 func TestPartialShocks(t *testing.T) {
 	tree := Tree{Places: Groups(4), Levels: []Level{{Up: dist.Constant{Value: 1e9}, Down: dist.Constant{Value: 1e9}, Hit: .3}}}
 	var hits, both tally
@@ -151,7 +152,8 @@ func indicator(b bool) float64 {
 	return 0
 }
 
-// Without shocks the nodes are as independent as they are alone; another domain changes no other's shocks.
+// A level that never fails does not change the nodes' own faults, and adding a domain does not change the shocks of the
+// others.
 func TestDomainsAreIndependent(t *testing.T) {
 	up, down := share(.1, 1)
 	own := Renewal{Up: up, Down: down}

@@ -17,7 +17,7 @@ var refusable = Form{shows: sim.Send, noEffect: "the node was down, or its proce
 
 type ending struct {
 	at   sim.Time
-	node sim.NodeID // Nobody: any
+	node sim.NodeID // Nobody means any node
 	of   *Form
 	line string
 	did  bool

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// A model with nothing random in it prints the plan that one expects.
+// A model without randomness generates a predictable plan.
 func ExampleModel_Draw() {
 	model := fault.Model{
 		Laws: []fault.Law{
@@ -32,7 +32,7 @@ func ExampleModel_Draw() {
 	// 5s recover n2
 }
 
-// A plan is edited as text.
+// A plan can be written and edited as text.
 func ExampleParsePlan() {
 	plan, err := fault.ParsePlan(`
 		1.5s crash n2     # in the middle of the election

@@ -19,7 +19,7 @@ type Form struct {
 	drawn    func(*Spec) Law             // for noKind: builds the generator for a recurring fault
 	text     string                      // the plan syntax, for parser.follow; "" if another form has the same actions
 	word     string                      // the plural verb phrase for notes; "" for the generic "are hit by"
-	shows    sim.Kind                    // for a form that only ends another fault: the event that shows it had an effect
+	shows    sim.Kind                    // for a form that only ends another fault: the kind of event that confirms its effect
 	noEffect string                      // the explanation if that event is missing
 }
 

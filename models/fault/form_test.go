@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// specOf is a fault of a form, at 1 s for 1 s, with all that it must say.
+// specOf returns a Spec of the given form that starts at 1 s, lasts 1 s and has all required keys.
 func specOf(f Form) Spec {
 	s := Spec{Kind: f.Name, At: new(sim.Time(time.Second))}
 	for _, key := range f.Takes {
@@ -45,7 +45,8 @@ func specOf(f Form) Spec {
 	return s
 }
 
-// Every kind of fault becomes a plan that is read back, lasts as long as it is to, and is in the picture of a run.
+// Every kind of fault produces a plan that round-trips through text, lasts as long as specified, and shows up in the
+// run's diagram.
 func TestEveryFormFromASpecToThePicture(t *testing.T) {
 	calm := pictureOf(t, nil)
 	for _, f := range append(Forms(), *Midway.form()) {

@@ -23,7 +23,8 @@ func isDeferred(a sim.Action) bool {
 	return ok
 }
 
-// PicksTargets reports whether some fault of the plan picks its target during the run, so that only [Hits] can tell what happened.
+// PicksTargets reports whether any fault in the plan picks its target during the run. If so, use [Hits] to find out
+// which nodes were hit.
 func (plan Plan) PicksTargets() bool {
 	return slices.ContainsFunc(plan, func(e sim.At) bool { return isDeferred(e.Action) })
 }

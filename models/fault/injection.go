@@ -16,7 +16,7 @@ func (x injection) on(w Window, node sim.NodeID, k int) sim.Action {
 
 // together returns the faults for several nodes that are hit by a common cause: one cut around all of them, or the same
 // fault on each. There is no cut if the other side would be empty. tag distinguishes this cause from the generator's
-// others.
+// other causes.
 func (x injection) together(w Window, nodes []sim.NodeID, tag string) []sim.Action {
 	if len(nodes) == 0 {
 		return nil

@@ -90,8 +90,8 @@ func (v Intervals) Down(node sim.NodeID, until sim.Time) time.Duration {
 	return v.Of(node).Clip(0, until).Total()
 }
 
-// Outages returns the periods before until during which a system is down, given that works reports whether the system
-// works with a given set of nodes up. The argument of works has one entry per node, and must not be retained.
+// Outages returns the periods before until during which a system is down. The function works reports whether the system
+// is operational with a given set of nodes up. Its argument has one entry per node and must not be retained.
 func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool) Spans {
 	up := make([]bool, nodes)
 	for i := range up {

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// twoOfThree is up with a majority of three.
+// twoOfThree reports whether a majority of three nodes is up.
 func twoOfThree(up []bool) bool { return count(up) >= 2 }
 
 func count(up []bool) int {
@@ -35,7 +35,7 @@ func TestOutagesOfASystem(t *testing.T) {
 	require.Equal(t, time.Second, v.Down(2, 9*sec))
 }
 
-// Whether the system is down is what its predicate says at each moment.
+// At every instant, Outages agrees with the system's predicate.
 func TestOutagesMomentByMoment(t *testing.T) {
 	const nodes, until = 3, 100
 	for seed := range uint64(200) {
@@ -94,14 +94,14 @@ func TestIntervalsOfAPlan(t *testing.T) {
 	require.Equal(t, Intervals{{0, sec, 4 * sec}, {1, sec, 7 * sec}, {2, 8 * sec, sim.Never}}, plan.Troubles(3, 9*sec, Stopped))
 }
 
-// A pause that begins while a crash waits for a handler goes on if none came.
+// If a node is paused while a Midway crash is waiting for a handler, and no handler runs, the pause stays in effect.
 func TestTroublesOfAPauseBeforeACrashMidway(t *testing.T) {
 	plan, err := ParsePlan("1s crash n0 after effect 1\n2s pause n0\n3s recover n0\n4s resume n0\n5s resume n0\n6s recover n9\n7s pause n9\n8s crash n9")
 	require.NoError(t, err)
 	require.Equal(t, Intervals{{0, sec, 4 * sec}}, plan.Troubles(1, 9*sec, Stopped))
 }
 
-// A heal ends all that has its name, and one without a name all.
+// A heal ends every fault with its name, and a heal without a name ends all faults.
 func TestTroublesHealByName(t *testing.T) {
 	plan, err := ParsePlan(`1s cut a {n0} | {n1 n2}
 1s cut a {n1} -/> {n0 n2}
@@ -114,7 +114,7 @@ func TestTroublesHealByName(t *testing.T) {
 	require.Equal(t, Intervals{{0, sec, 3 * sec}, {1, sec, 6 * sec}, {0, 5 * sec, 6 * sec}}, plan.Troubles(3, 9*sec, AnyTrouble))
 }
 
-// What a plan does, as intervals, makes the same plan again.
+// Replaying a plan's intervals reproduces the plan.
 func TestAPlansIntervalsReplayIt(t *testing.T) {
 	m := Model{Laws: []Law{Renewal{Up: seconds(10), Down: seconds(3)}, Renewal{Kind: Stop, Nodes: []sim.NodeID{2}, Up: seconds(30)}}, Until: 100 * sec}
 	for seed := range uint64(20) {
@@ -125,7 +125,7 @@ func TestAPlansIntervalsReplayIt(t *testing.T) {
 	}
 }
 
-// The time down of a plan is the same counted by intervals as entry by entry.
+// A plan's downtime is the same whether it is computed from intervals or entry by entry.
 func TestPlanDownIsTheTotalOfIntervals(t *testing.T) {
 	plan := draw(t, Model{Laws: []Law{Renewal{Up: dist.Uniform{Lo: 0, Hi: 5e9}, Down: seconds(2)}}, Until: 50 * sec}, 3, 2)
 	for node := range sim.NodeID(2) {

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// seconds is an exponential law with its mean in seconds.
+// seconds returns an exponential distribution whose mean is given in seconds.
 func seconds(mean float64) dist.Dist { return dist.Exponential{Mean: mean * 1e9} }
 
 func draw(t testing.TB, m Model, seed uint64, nodes int) Plan {
@@ -24,8 +24,8 @@ func draw(t testing.TB, m Model, seed uint64, nodes int) Plan {
 	return p
 }
 
-// spellsOf returns the lengths, in ns, of the times up and down of a node that alternates between crash and recover
-// until a time.
+// spellsOf returns a node's up and down times, in ns, before until. The node must alternate between crashes and
+// recoveries.
 func spellsOf(p Plan, node sim.NodeID, until sim.Time) (ups, downs []float64) {
 	last := sim.Time(0)
 	for _, e := range p {
@@ -44,8 +44,8 @@ func spellsOf(p Plan, node sim.NodeID, until sim.Time) (ups, downs []float64) {
 	return ups, downs
 }
 
-// distance is the Kolmogorov-Smirnov statistic of a sample, scaled by the square root of its size. Its limit law
-// exceeds 1.95 with probability 0.001 (Kolmogorov 1933).
+// distance returns the Kolmogorov-Smirnov statistic of a sample, scaled by the square root of the sample size.
+// Asymptotically, it exceeds 1.95 with probability 0.001 (Kolmogorov 1933).
 func distance(sample []float64, law dist.Dist) float64 {
 	s := slices.Sorted(slices.Values(sample))
 	n, d := float64(len(s)), 0.0
@@ -69,8 +69,8 @@ func TestTimesToFailureAndRepairFollowTheirLaws(t *testing.T) {
 	}
 }
 
-// In the long run a node is up for MTTF / (MTTF + MTTR). The time down until T has variance T (D^2 Var(U) + U^2 Var(D))
-// / (U + D)^3 in the limit (Cox, Renewal Theory, 1962).
+// In the long run, a node is up for a fraction MTTF / (MTTF + MTTR) of the time. Its downtime until T has asymptotic
+// variance T (D^2 Var(U) + U^2 Var(D)) / (U + D)^3 (Cox, Renewal Theory, 1962).
 func TestAvailabilityOfARenewal(t *testing.T) {
 	const until = 200_000 * sec
 	for name, l := range map[string]Renewal{
@@ -88,7 +88,7 @@ func TestAvailabilityOfARenewal(t *testing.T) {
 	}
 }
 
-// only returns the entries about one node.
+// only returns the entries that target the given node.
 func only(p Plan, node sim.NodeID) Plan {
 	return slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool {
 		id, ok := sim.Subject(e.Action)
@@ -144,14 +144,14 @@ func TestTheSeedDecides(t *testing.T) {
 	require.NotEqual(t, draw(t, m, 1, 3), draw(t, m, 2, 3))
 }
 
-// A long time up tells nothing about the repair after it: the correlation is within four standard errors of 0.
+// An up time is independent of the repair time that follows it: their correlation is within four standard errors of 0.
 func TestUpAndDownAreIndependent(t *testing.T) {
 	ups, downs := spellsOf(draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: seconds(10)}}, Until: 100_000 * sec}, 1, 1), 0, 100_000*sec)
 	ups = ups[:len(downs)]
 	require.InDelta(t, 0, stat.Correlation(ups, downs, nil), 4/math.Sqrt(float64(len(ups))))
 }
 
-// Changing the law of repair leaves the times to failure as they were.
+// Changing the repair distribution does not change the times to failure.
 func TestUpAndDownHaveTheirOwnStreams(t *testing.T) {
 	ups := func(down dist.Dist) []float64 {
 		u, _ := spellsOf(draw(t, Model{Laws: []Law{Renewal{Up: seconds(10), Down: down}}, Until: 1000 * sec}, 1, 1), 0, 1000*sec)
@@ -233,7 +233,7 @@ func TestOnce(t *testing.T) {
 		draw(t, Model{Laws: laws, Until: 5 * sec}, 1, 2).String())
 }
 
-// partitionsOf returns the cuts of a law, and checks what all shapes have in common.
+// partitionsOf returns the cuts generated for a shape, and checks the properties that all shapes share.
 func partitionsOf(t *testing.T, shape Shape, nodes int) []sim.Cut {
 	t.Helper()
 	var cuts []sim.Cut
@@ -277,8 +277,8 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-// Every node is as likely to be the lonely one: a chi-square of 4 degrees of freedom exceeds 18.47 with probability
-// 0.001.
+// Every node is equally likely to be isolated. A chi-square statistic with 4 degrees of freedom exceeds 18.47 with
+// probability 0.001.
 func TestPartitionsAreFair(t *testing.T) {
 	var seen [5]float64
 	cuts := partitionsOf(t, One, 5)

@@ -7,9 +7,9 @@ import (
 	"lightcone/sim"
 )
 
-// lay turns outages into a plan in time order. If several outages keep a node down or paused, it stays so until the
-// last one ends. At equal times, ends come before starts, and otherwise outages keep the order in which they were
-// generated. An outage that would exceed the budget is skipped.
+// lay turns outages into a plan in time order. If several outages keep a node down or paused, the node stays that way
+// until the last of them ends. At equal times, ends come before starts, and otherwise outages keep the order in which
+// they were generated. An outage that would exceed the budget is skipped.
 func lay(drawn []Outage, nodes int, budget Budget) Plan {
 	s := sweep{holds: make([]hold, nodes), refused: make([]bool, len(drawn)), census: newCensus(nodes, budget)}
 	for _, e := range edges(drawn) {
@@ -155,7 +155,8 @@ func stops(a sim.Action) (sim.NodeID, bool) {
 	return sim.Nobody, false
 }
 
-// losesDisk reports whether an action replaces a node's disk, which it does even if the node is already down.
+// losesDisk reports whether an action replaces a node's disk. Such an action takes effect even if the node is already
+// down.
 func losesDisk(a sim.Action) bool {
 	switch a.(type) {
 	case sim.LoseDisk, sim.OldDisk:

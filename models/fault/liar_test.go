@@ -12,13 +12,13 @@ import (
 	"lightcone/sim"
 )
 
-// claim is what gossips say: true ones are even.
+// claim is the message that a gossip sends. True claims are even.
 type claim int
 
 func (c claim) Falsify(to sim.NodeID, _ *sim.Rand) sim.Message { return c + 1 + 1000*claim(to) }
 
-// gossip says something new to everybody every 10 ms. What it says next depends on how often it was lied to, so that
-// forks with other lies part ways.
+// gossip broadcasts a new claim every 10 ms. The claim depends on how often the node has been lied to, so forks with
+// different lies diverge.
 type gossip struct{ said, deceived int }
 
 func (p *gossip) Init(env *sim.Env) { env.After(10*time.Millisecond, nil) }
@@ -36,14 +36,14 @@ func (p *gossip) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 }
 func (p *gossip) Clone() sim.Process { c := *p; return &c }
 
-// hearing is one message: as it was sent and as it was received.
+// hearing records one message as it was sent and as it was received.
 type hearing struct {
 	name       sim.MessageName
-	sent, came sim.Message // came is nil if it did not
+	sent, came sim.Message // came is nil if the message did not arrive
 	late       time.Duration
 }
 
-// overhear runs four gossips for a while, n2 being a liar for a part of it, and returns all messages in order of sending.
+// overhear runs four gossips, with n2 lying during the given period, and returns all messages in send order.
 func overhear(t *testing.T, l sim.Liar, from, to sim.Time) []hearing {
 	t.Helper()
 	var all []hearing
@@ -70,7 +70,7 @@ func gossips(l sim.Liar, from, to sim.Time, o ...sim.Observer) sim.Config {
 		Faults: []sim.Fault{sim.Schedule{{Time: from, Action: sim.Lie{Name: "x", Node: 2, How: "l"}}, {Time: to, Action: sim.Heal{Name: "x"}}}}}
 }
 
-// byLiar keeps what n2 sent.
+// byLiar returns the messages that n2 sent.
 func byLiar(all []hearing) []hearing {
 	return slices.DeleteFunc(slices.Clone(all), func(h hearing) bool { return h.name.From != 2 })
 }
@@ -134,7 +134,7 @@ func TestReplaying(t *testing.T) {
 		}
 		before[h.name.To] = append(said, h.sent)
 	}
-	n := float64(len(all)) // nothing is said twice, but for what is repeated; the first has nothing to repeat
+	n := float64(len(all)) // only replays repeat a message, and the first message has nothing to replay
 	require.InDelta(t, 0.4, float64(repeated)/n, 4*math.Sqrt(0.4*0.6/n)+3/n)
 }
 
@@ -166,7 +166,7 @@ func TestLies(t *testing.T) {
 	}
 }
 
-// A liar lies while the lie is in force, not before and not after, and nobody else does at all.
+// A node lies only while its lie is active, and other nodes never lie.
 func TestALieEnds(t *testing.T) {
 	const from, to = sim.Time(time.Second), sim.Time(2 * time.Second)
 	lied := 0
@@ -212,7 +212,7 @@ func TestAnyOf(t *testing.T) {
 	require.InDelta(t, 0.5, float64(false_)/n, 4*math.Sqrt(0.25/n))
 }
 
-// A liar that remembers is cloned with what it remembers: a fork goes on as the original does.
+// A stateful liar is cloned with its state, so a fork continues like the original.
 func TestLiarsFork(t *testing.T) {
 	for name, l := range Liars() {
 		t.Run(name, func(t *testing.T) {
@@ -230,7 +230,7 @@ func TestLiarsFork(t *testing.T) {
 	}
 }
 
-// What a message does not say of itself is falsified bit by bit, or not at all.
+// A message that does not define its own falsified form either has one bit flipped or is left unchanged.
 func TestFalsify(t *testing.T) {
 	r := sim.NewRand(1, sim.ForStudy)
 	for range 100 {

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// Lies are drawn, laid, printed, read and bounded as other faults are.
+// Lies are generated, planned, printed, parsed and limited by a budget like any other fault.
 func TestLying(t *testing.T) {
 	law := Lying{How: "corrupt", Up: dist.Exponential{Mean: 5e9}, Down: dist.Uniform{Lo: 1e9, Hi: 3e9}}
 	m := Model{Laws: []Law{law}, Until: sim.Time(100 * time.Second)}
@@ -51,7 +51,7 @@ func TestLying(t *testing.T) {
 	both, err := m.Draw(1, 5)
 	require.NoError(t, err)
 	down := map[sim.NodeID]bool{}
-	for _, e := range both { // never a liar and another that is down
+	for _, e := range both { // one node never lies while another is down
 		switch a := e.Action.(type) {
 		case sim.Crash:
 			down[a.Node] = true

@@ -104,7 +104,7 @@ func (m Model) checkOutage(o Outage, nodes int) error {
 	return p.err()
 }
 
-// nth returns how many of the generators up to and including i have the same label as generator i.
+// nth counts the generators, up to and including generator i, that share its label.
 func (m Model) nth(i int) int {
 	n := 0
 	for _, l := range m.Laws[:i+1] {

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// status is what a plan has made of one node, by the engine's rules.
+// status is the state in which a plan leaves one node, under the engine's rules.
 type status struct{ down, paused bool }
 
 func apply(nodes []status, a sim.Action) {
@@ -33,7 +33,7 @@ func apply(nodes []status, a sim.Action) {
 	}
 }
 
-// littered is a law of many short and overlapping outages of three nodes.
+// littered is a generator of many short, overlapping outages on three nodes.
 type littered struct{ n int }
 
 func (l littered) Validate(int) error { return nil }
@@ -54,7 +54,7 @@ func (l littered) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// A node is down exactly while some crash holds it, and otherwise paused exactly while some pause does.
+// A node is down exactly while some crash is active, and otherwise paused exactly while some pause is active.
 func TestOverlappingOutagesAddUp(t *testing.T) {
 	const nodes, until = 3, 200
 	for seed := range uint64(50) {
@@ -92,7 +92,7 @@ func TestOverlappingOutagesAddUp(t *testing.T) {
 	}
 }
 
-// At most F nodes are down or paused at once, the bound is reached, and it changes nothing that it need not.
+// At most F nodes are down or paused at once. The limit is reached, and outages within it are unchanged.
 func TestBudgetOfStoppedNodes(t *testing.T) {
 	const nodes = 6
 	most := func(maxDown int) (int, Plan) {
@@ -124,7 +124,7 @@ func TestBudgetOfStoppedNodes(t *testing.T) {
 	require.Equal(t, all, loose)
 }
 
-// An outage that begins when another ends is not one too many, in whatever order they are listed.
+// An outage that starts just as another ends does not exceed the budget, whichever of the two is listed first.
 func TestOutagesInTurnAreOneAtATime(t *testing.T) {
 	laws := []Law{Once{At: 2 * sec, For: time.Second, Action: sim.Crash{Node: 1}}, Once{At: sec, For: time.Second, Action: sim.Crash{Node: 0}}}
 	require.Equal(t, "1s crash n0\n2s recover n0\n2s crash n1\n3s recover n1\n",
@@ -189,7 +189,8 @@ func TestModelValidateReportsAllProblems(t *testing.T) {
 	require.EqualError(t, err, "fault: Model is for 0 nodes, want at least 1")
 }
 
-// A law in the wrong unit is an error, not an endless run: here a mean of 10 ns that was meant to be 10 s.
+// A distribution in the wrong unit causes an error instead of an endless run. Here a mean of 10 ns was meant to be 10
+// s.
 func TestTooManyOutagesAreAnError(t *testing.T) {
 	if long.Brief() {
 		t.Skip("draws a million outages")
@@ -198,7 +199,7 @@ func TestTooManyOutagesAreAnError(t *testing.T) {
 	require.EqualError(t, err, "fault: Model.Laws generate more than 1048576 outages before 1h0m0s, want fewer; the limit was reached in Laws[0] (crash)")
 }
 
-// rogue is a law that yields what it must not.
+// rogue is a generator that yields an invalid outage.
 type rogue Outage
 
 func (rogue) Validate(int) error { return nil }
@@ -219,7 +220,8 @@ func TestOutagesOfForeignLawsAreChecked(t *testing.T) {
 	}
 }
 
-// The faults of a run are the plan that Draw makes for its seed, so that they can be had, and edited. A second model has others.
+// A run's faults are the plan that Draw generates for its seed, so users can retrieve and edit them. A second model in
+// the same run generates different faults.
 func TestARunHasThePlanThatDrawMakes(t *testing.T) {
 	m := Model{Laws: []Law{Renewal{Up: dist.Exponential{Mean: 1e9}, Down: dist.Exponential{Mean: 1e8}}}, Until: sim.Time(20 * time.Second)}
 	for seed := range uint64(5) {

@@ -119,7 +119,7 @@ func pauses(a sim.Action) bool {
 	return ok
 }
 
-// without returns the plan without the actions for which some returns true.
+// without returns a copy of the plan that omits the actions that satisfy the predicate.
 func (p Plan) without(some func(sim.Action) bool) Plan {
 	return slices.DeleteFunc(slices.Clone(p), func(e sim.At) bool { return some(e.Action) })
 }

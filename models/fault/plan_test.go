@@ -14,7 +14,7 @@ import (
 
 const sec = sim.Time(time.Second)
 
-// everyAction is a plan with every kind of action, and its text.
+// everyAction returns a plan with every kind of action, and its text.
 func everyAction() (Plan, string) {
 	return Plan{
 			{Time: 0, Action: sim.Cut{From: []sim.NodeID{0}, To: []sim.NodeID{1}}},
@@ -116,7 +116,7 @@ func TestParsePlanIgnoresCommentsAndSpace(t *testing.T) {
 	require.Empty(t, empty)
 }
 
-// What people type says the same as what String writes.
+// Informal spellings parse to the same plan as the canonical text that String writes.
 func TestParsePlanAsTyped(t *testing.T) {
 	for typed, want := range map[string]string{
 		"10min crash n1": "10m0s crash n1", "60 s crash n1": "1m0s crash n1", "1.5 hours crash n1": "1h30m0s crash n1", "2 days 3h recover n0": "51h0m0s recover n0",
@@ -248,7 +248,7 @@ func TestPlanDown(t *testing.T) {
 	require.Zero(t, plan.Down(2, sim.Never))
 }
 
-// What parses prints to what parses to the same.
+// Any plan that parses round-trips through String and ParsePlan.
 func FuzzParsePlan(f *testing.F) {
 	_, text := everyAction()
 	for line := range strings.Lines(text) {

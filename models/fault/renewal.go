@@ -87,7 +87,7 @@ func (l Renewal) action(w Window, node sim.NodeID, k int, what *sim.Rand) sim.Ac
 	return l.Kind.action(node, w.Nodes, w.cutName(node, k), what.IntN(l.Effects+1), l.Degree)
 }
 
-// backUp yields a backup of the node's disk if the kind is DiskOld. It returns false if yield did.
+// backUp yields a backup of the node's disk if the kind is DiskOld. It returns false if yield returned false.
 func (l Renewal) backUp(w Window, node sim.NodeID, at sim.Time, yield func(Outage) bool) bool {
 	if l.Kind != DiskOld || at >= w.Until {
 		return true

@@ -13,7 +13,7 @@ import (
 
 var samples = flag.Int("fault.samples", 1, "sample sizes of the tests beside exact values, as a multiple")
 
-// size is how many samples a test takes.
+// size returns the number of samples that a test should take.
 func size(n int) int {
 	if long.Brief() {
 		n /= 10
@@ -30,8 +30,8 @@ func (s *tally) se() float64 {
 	return math.Sqrt((s.squares/s.n - s.mean()*s.mean()) / (s.n - 1))
 }
 
-// near requires that a mean is within four standard errors of what it should be, and that these are small enough for
-// the test to mean something: at most a share of the value.
+// near requires that the mean is within four standard errors of want. So that the test is meaningful, it also requires
+// that the standard error is less than the given share of want.
 func (s *tally) near(t *testing.T, want, share float64, what string) {
 	t.Helper()
 	t.Logf("%s: %.6g +- %.2g, want %.6g (%.1f standard errors)", what, s.mean(), s.se(), want, (s.mean()-want)/s.se())
@@ -41,9 +41,10 @@ func (s *tally) near(t *testing.T, want, share float64, what string) {
 	}
 }
 
-// repeat draws plans of a model, one a seed, and returns what a system of the nodes did in them, in seconds.
+// systemRun holds the statistics that repeat collects for a system of nodes, from one plan per seed. Times are in
+// seconds.
 type systemRun struct {
-	unavailability, outages, up, down tally // share of time; number a run; mean time up and down of a run's cycles
+	unavailability, outages, up, down tally // fraction of time down; outages per run; mean up and down times of a run's cycles
 }
 
 func repeat(t *testing.T, m Model, nodes, runs int, works func(up []bool) bool) *systemRun {
@@ -61,11 +62,11 @@ func repeat(t *testing.T, m Model, nodes, runs int, works func(up []bool) bool) 
 	return s
 }
 
-// atLeast works while so many nodes are up.
+// atLeast returns a predicate that holds while at least k nodes are up.
 func atLeast(k int) func([]bool) bool { return func(up []bool) bool { return count(up) >= k } }
 
-// exactly evaluates a system by all 2^n states of n independent causes: causes[i] is the probability that cause i holds,
-// down says which nodes it takes down.
+// exactly evaluates a system by enumerating all 2^n states of n independent causes. causes[i] is the probability that
+// cause i is active, and down[i] lists the nodes that it takes down.
 func exactly(causes []float64, down [][]int, nodes int, works func(up []bool) bool) float64 {
 	sum := 0.0
 	for state := range 1 << len(causes) {

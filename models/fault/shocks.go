@@ -97,7 +97,7 @@ type group struct {
 	injection injection
 }
 
-// outages yields the group's outages. It returns false if yield did.
+// outages yields the group's outages. It returns false if yield returned false.
 func (g group) outages(w Window, yield func(Outage) bool) bool {
 	for s := range w.periods(g.up, g.down, g.key) {
 		for _, act := range g.injection.together(w, g.hitNodes(w, s.k), tagOf(g.tag, s.k)) {

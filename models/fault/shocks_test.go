@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// common is three nodes that fail alone for a share of the time, and together for another.
+// common returns shocks for three nodes that fail individually for one fraction of the time and together for another.
 func common(alone, together float64) Shocks {
 	var s Shocks
 	for id := range sim.NodeID(3) {
@@ -24,13 +24,13 @@ func common(alone, together float64) Shocks {
 	return s
 }
 
-// exactCommon is the probability that all three are down.
+// exactCommon returns the probability that all three nodes are down.
 func exactCommon(alone, together float64) float64 {
 	return exactly([]float64{alone, alone, alone, together}, [][]int{{0}, {1}, {2}, {0, 1, 2}}, 3, atLeast(1))
 }
 
-// Three in parallel that are down for .05 of the time, of which a tenth is common: E1 and, with none common, E1c of the
-// data.
+// Three nodes in parallel are each down for .05 of the time, a tenth of it from a common cause. This is case E1 of the
+// data file, and E1c is the same without the common cause.
 func TestCommonCauseBesideExact(t *testing.T) {
 	require.InEpsilon(t, 0.005090669375, exactCommon(.045, .005), 1e-12)
 	require.InEpsilon(t, 0.000125, exactCommon(.05, 0), 1e-12)
@@ -40,7 +40,8 @@ func TestCommonCauseBesideExact(t *testing.T) {
 	repeat(t, m, 3, size(40), atLeast(1)).unavailability.near(t, exactCommon(.2, 0), .05, "independent")
 }
 
-// The beta-factor model divides rates: the causes are down for d / (u / share + d).
+// The beta-factor model splits the failure rate, so each cause is active for a fraction d / (u / share + d) of the
+// time.
 func TestBetaFactorBesideExact(t *testing.T) {
 	up, down, ids := seconds(4), seconds(1), []sim.NodeID{0, 1, 2}
 	for _, beta := range []float64{0, .1, .5, 1} {
@@ -53,7 +54,8 @@ func TestBetaFactorBesideExact(t *testing.T) {
 	require.Len(t, BetaFactor(ids, 1, up, down).Groups, 1)
 }
 
-// The mean time until both of two are down, with rates for each and for both: E6 of the data.
+// This test checks the mean time until two nodes are both down, given individual and joint failure rates (case E6 of
+// the data file).
 func TestMarshallOlkin(t *testing.T) {
 	const l1, l2, l12 = 1. / 1000, 1. / 800, 1. / 20000
 	want := 1/(l1+l12) + 1/(l2+l12) - 1/(l1+l2+l12)
@@ -74,7 +76,7 @@ func TestMarshallOlkin(t *testing.T) {
 	together.near(t, l12/(l1+l2+l12), .2, "share that fails at once")
 }
 
-// A share of the failures of nodes comes in batches, and a node fails as often as the arrivals say.
+// The given share of node failures occurs in batches, and each node's failure rate follows from the arrival rate.
 func TestBatchesBesideTheirShare(t *testing.T) {
 	const nodes, runs = 10, 400
 	l := Batches{Share: .2, Size: 5, Every: dist.Constant{Value: 1e9}, Down: dist.Constant{Value: 1e8}}
@@ -95,14 +97,14 @@ func TestBatchesBesideTheirShare(t *testing.T) {
 				size.add(n)
 			}
 		}
-		inBatch.add(batch - .2*all) // of a ratio: the mean of it is 0 at the right share
+		inBatch.add(batch - .2*all) // this difference has mean 0 if the ratio is the right share
 	}
 	require.InDelta(t, 0, inBatch.mean(), 4*inBatch.se())
 	require.Less(t, inBatch.se(), .2, "of 22 failures a time")
 	size.near(t, 3.5, .05, "size of a batch")
 }
 
-// Batched failures are correlated; with no share in batches there are none.
+// If Share is 0, no two nodes fail together.
 func TestNoShareIsNoBatch(t *testing.T) {
 	l := Batches{Size: 3, Every: seconds(1), Down: seconds(1)}
 	seen := map[sim.Time]bool{}

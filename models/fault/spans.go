@@ -35,10 +35,10 @@ func (s Spans) append(next Span) Spans {
 	return append(s, next)
 }
 
-// Union returns the time that is in s or t.
+// Union returns the union of s and t.
 func (s Spans) Union(t Spans) Spans { return SpansOf(slices.Concat(s, t)...) }
 
-// Intersect returns the time that is in both s and t.
+// Intersect returns the intersection of s and t.
 func (s Spans) Intersect(t Spans) Spans {
 	var both Spans
 	for len(s) > 0 && len(t) > 0 {
@@ -54,7 +54,7 @@ func (s Spans) Intersect(t Spans) Spans {
 	return both
 }
 
-// Complement returns the time before until that is not in s.
+// Complement returns the periods before until that s does not cover.
 func (s Spans) Complement(until sim.Time) Spans {
 	var gaps Spans
 	at := sim.Time(0)
@@ -73,7 +73,7 @@ func (s Spans) Complement(until sim.Time) Spans {
 	return gaps
 }
 
-// Minus returns the time that is in s and not in t.
+// Minus returns the parts of s that t does not cover.
 func (s Spans) Minus(t Spans) Spans { return s.Intersect(t.Complement(sim.Never)) }
 
 // Clip returns the part of s between from and until.

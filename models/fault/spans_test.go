@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// someSpans draws spans within 60 ns, which may overlap.
+// someSpans returns the union of random, possibly overlapping spans within 60 ns.
 func someSpans(r *sim.Rand) Spans {
 	var list []Span
 	for range r.IntN(6) {
@@ -19,7 +19,7 @@ func someSpans(r *sim.Rand) Spans {
 	return SpansOf(list...)
 }
 
-// The operations are those of sets of nanoseconds, and their results are in order.
+// The operations on Spans match those on sets of nanoseconds, and their results are sorted.
 func TestSpansAreSets(t *testing.T) {
 	const until = 60
 	for seed := range uint64(100) {
@@ -55,7 +55,7 @@ func TestSpansAreSets(t *testing.T) {
 	}
 }
 
-// Contains is right beside a plain search.
+// Contains gives the same results as a linear search.
 func TestSpansContain(t *testing.T) {
 	s := Spans{{1, 3}, {3, 4}, {6, sim.Never}}
 	for at, want := range map[sim.Time]bool{0: false, 1: true, 2: true, 3: true, 4: false, 5: false, 6: true, sim.Never - 1: true} {

@@ -31,9 +31,9 @@ func (c *check) bad(key, got, want string) {
 	c.wrongs = append(c.wrongs, Wrong{Key: key, Got: got, Want: want})
 }
 
-// Check returns every problem with a [Spec]. says reports whether a key was written, which distinguishes "loss: 0" from
-// no loss key. If says is nil, nonzero fields count as written. If the kind is unknown, that is the only problem
-// returned.
+// Check returns every problem with a [Spec]. The function says reports whether a key was written, which distinguishes
+// "loss: 0" from no loss key. If says is nil, nonzero fields count as written. If the kind is unknown, that is the only
+// problem returned.
 func (a *Agenda) Check(s *Spec, says func(key string) bool) []Wrong {
 	c := check{Spec: s, form: formOf(s.Kind), nodes: a.Nodes, says: says}
 	if says == nil {
@@ -138,7 +138,8 @@ func (c *check) when() {
 	}
 }
 
-// beside reports an error for each of the given keys that is present. what names the setting that they conflict with.
+// beside reports an error for each of the given keys that is present. The argument what names the setting that they
+// conflict with.
 func (c *check) beside(what, want string, keys ...string) {
 	for _, key := range keys {
 		if c.says(key) {

@@ -65,7 +65,7 @@ func TestParseIntervalsSaysWhatIsWrong(t *testing.T) {
 	require.EqualError(t, err, `fault: trace line 2, column 1: got "x", want a node, such as n0`)
 }
 
-// A node that is written down twice for one outage is down once; one outage right after another is another.
+// Overlapping rows for one node are merged into one outage. Back-to-back outages stay separate.
 func TestOverlappingIntervalsAreOne(t *testing.T) {
 	v, err := ParseIntervals("node,down,up\nn0,6h,18h\nn0,2h,14h\nn1,80h,81h\nn1,81h,82h\nn0,20h,\nn0,21h,22h\n", 2)
 	require.NoError(t, err)
@@ -74,7 +74,7 @@ func TestOverlappingIntervalsAreOne(t *testing.T) {
 	require.NoError(t, v.Validate(2))
 }
 
-// Where it is known which moment is 0, dates and Unix seconds are read, and what was over by then is left out.
+// If the run's start date is known, times may be dates or Unix seconds, and outages that ended earlier are ignored.
 func TestParseLogWithDates(t *testing.T) {
 	zero := sheet.Zero{At: time.Date(2026, 1, 5, 10, 0, 0, 0, time.UTC), Known: true}
 	for _, text := range []string{
@@ -122,7 +122,7 @@ const lanlHead = `# Synthetic: a year of 22 nodes drawn from laws like those tha
 
 var updateTrace = flag.Bool("fault.update", false, "write the synthetic trace anew")
 
-// lanlLike is a year of 22 nodes.
+// lanlLike returns a trace of 22 nodes over one year.
 func lanlLike(t testing.TB) Intervals {
 	t.Helper()
 	text, err := os.ReadFile(lanlFile)
@@ -132,7 +132,7 @@ func lanlLike(t testing.TB) Intervals {
 	return v
 }
 
-// The synthetic trace is what its head says.
+// The synthetic trace matches the description in its header.
 func TestTheTraceIsDrawn(t *testing.T) {
 	const hour = 3600e9
 	up := dist.Weibull{Scale: 600 * hour / 1.5045754882515, Shape: 0.6} // Gamma(1 + 1/0.6) = 1.50457...
@@ -149,7 +149,7 @@ func TestTheTraceIsDrawn(t *testing.T) {
 	require.True(t, text == string(have), "%s is not what is drawn: write it with -fault.update", lanlFile)
 }
 
-// A trace replayed twice is one digest, and each node is down for just as long as in the trace, to the nanosecond.
+// Replaying a trace twice gives the same digest, and each node's downtime matches the trace to the nanosecond.
 func TestATraceReplayedIsTheTrace(t *testing.T) {
 	const nodes, until = 22, 365 * 24 * 3600 * sec
 	v := lanlLike(t)
@@ -177,7 +177,7 @@ func TestATraceReplayedIsTheTrace(t *testing.T) {
 	}
 }
 
-// What parses prints to what parses to the same, and is valid.
+// Any trace that parses is valid and round-trips through its CSV form.
 func FuzzParseIntervals(f *testing.F) {
 	f.Add("node,from,to\nn1,1s,2s\nn0,1h,5430.25\nn1,1h30m,\n", 2)
 	f.Add("node,down,up\n0,0,.5#x\n1,1.0000000001,1e3", 0)

@@ -12,7 +12,7 @@ type census struct {
 	budget Budget
 	faults []int
 	until  []sim.Time   // when each healthy node stops counting against the budget; see Budget.Settle
-	turned []sim.NodeID // the nodes that became faulty or healthy since this was cleared
+	turned []sim.NodeID // the nodes that became faulty or healthy since the list was last cleared
 	unsure []sim.Time   // for each role-targeted fault, whose node is unknown: when it stops counting
 }
 
@@ -43,8 +43,8 @@ func (c *census) count(now sim.Time) int {
 }
 
 // admitRole reports whether the budget allows a role-targeted fault, whichever nodes it hits, and counts it if so. With
-// a limited budget, the returned action gets a deadline, so that it cannot wait into a period reserved for other
-// faults.
+// a limited budget, the returned action gets a deadline, so that waiting for the role cannot push it into a period
+// reserved for other faults.
 func (c *census) admitRole(a ByRole, now sim.Time) (ByRole, bool) {
 	further := 0
 	if c.budget.F > 0 {

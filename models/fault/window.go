@@ -113,8 +113,8 @@ func signed(d dist.Dist, r *sim.Rand) time.Duration {
 // labeled is a generator from this package. Other generators have the label "law".
 type labeled interface{ label() string }
 
-// windowFor returns the window for the nth generator with its label in a model. The window's key depends on the label,
-// not on the model's other generators.
+// windowFor returns the window for l, which is the nth generator with that label in its model. The window's key depends
+// on the label, not on the model's other generators.
 func windowFor(l Law, nth int, seed uint64, w Window) Window {
 	w.Label = labelOf(l)
 	if nth > 1 {

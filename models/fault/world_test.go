@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// busy sends to everybody every 100 ms, with an effect before and after, and counts what it did.
+// busy broadcasts every 100 ms, with one effect before and one after, and counts its broadcasts.
 type busy struct{ Sent int }
 
 func (p *busy) Init(env *sim.Env) { env.After(100*time.Millisecond, "go") }
@@ -25,7 +25,7 @@ func (p *busy) Timeout(env *sim.Env, _ any) {
 func (p *busy) Receive(env *sim.Env, from sim.NodeID, _ sim.Message) { env.Note(from) }
 func (p *busy) Clone() sim.Process                                   { c := *p; return &c }
 
-// watcher checks what must hold of every run, and measures how long nodes were down.
+// watcher checks the invariants of every run, and measures each node's downtime.
 type watcher struct {
 	t       *testing.T
 	down    map[sim.NodeID]bool
@@ -34,7 +34,7 @@ type watcher struct {
 	resumed map[sim.NodeID]sim.Time
 	total   map[sim.NodeID]time.Duration
 	cuts    map[string]sim.Cut
-	effects int // since the handler began
+	effects int // effects since the handler began
 }
 
 func watch(t *testing.T) *watcher {
@@ -54,7 +54,7 @@ func (w *watcher) Observe(e *sim.Event) {
 	case sim.Deliver:
 		for name, c := range w.cuts {
 			if at, ok := w.resumed[e.Node]; ok && at == e.Time {
-				break // it may have arrived long ago, and have waited
+				break // the message may have arrived earlier and waited during the pause
 			}
 			require.False(w.t, severs(c, e.From, e.To), "%v was delivered in spite of the cut %s", e.Name(), name)
 		}
@@ -95,7 +95,7 @@ func run(t *testing.T, cfg sim.Config) *sim.Result {
 	return r
 }
 
-// everything has all the laws of the package.
+// everything has every generator in the package.
 var everything = []Law{
 	Renewal{Up: seconds(8), Down: seconds(1)},
 	Renewal{Kind: Pause, Up: seconds(8), Down: seconds(.5)},
@@ -107,8 +107,8 @@ var everything = []Law{
 	Once{At: 30 * sec, For: 10 * time.Second, Action: sim.Crash{Node: 2}},
 }
 
-// Down time in a run is what the plan says: with up time it is the horizon. Crashed and paused nodes execute nothing,
-// and nothing crosses a cut.
+// Downtime in a run matches the plan, and downtime plus uptime equals the run's length. Crashed and paused nodes
+// execute nothing, and no message crosses a cut.
 func TestPlansInAWorld(t *testing.T) {
 	const until = 60 * sec
 	plan := draw(t, Model{Laws: everything, Until: until - sec}, 7, 4)
@@ -124,7 +124,7 @@ func TestPlansInAWorld(t *testing.T) {
 	require.Empty(t, x.cuts, "cuts at the end")
 }
 
-// A plan read back from its text makes the same run.
+// A plan that is parsed from its own text produces the same run.
 func TestAPlansTextReplaysTheRun(t *testing.T) {
 	plan := draw(t, Model{Laws: everything, Until: 20 * sec}, 8, 4)
 	again, err := ParsePlan(plan.String())
@@ -132,7 +132,7 @@ func TestAPlansTextReplaysTheRun(t *testing.T) {
 	require.Equal(t, run(t, world(plan.Schedule(), 25*sec)).Digest, run(t, world(again.Schedule(), 25*sec)).Digest)
 }
 
-// A crash midway happens after just so many effects, whatever the handler.
+// A Midway crash happens after exactly the planned number of effects, in any handler.
 func TestMidwayInAWorld(t *testing.T) {
 	plan := draw(t, Model{Laws: []Law{Renewal{Kind: Midway, Up: seconds(2), Down: seconds(1), Effects: 4}}, Until: 59 * sec}, 9, 4)
 	x := watch(t)
@@ -160,7 +160,7 @@ func TestMidwayInAWorld(t *testing.T) {
 	require.NotContains(t, seen, 5)
 }
 
-// A Model in a Config draws its own plan, from the run's seed.
+// A Model in a Config generates its own plan from the run's seed.
 func TestAModelIsAFault(t *testing.T) {
 	m := Model{Laws: everything, Until: 20 * sec}
 	first, again := run(t, world(m, 25*sec, watch(t))), run(t, world(m, 25*sec, watch(t)))

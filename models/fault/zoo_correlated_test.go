@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// prober is n0, which asks two replicas twice a second, and notes when neither has answered.
+// prober is a protocol in which n0 queries two replicas twice a second, and logs a note if neither has responded.
 type prober struct {
 	Replicas [2]sim.NodeID
 	heard    bool
@@ -44,8 +44,8 @@ func (p *prober) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 func neverDark(s *story) bool { return s.count("dark", 0, sim.Never) == 0 }
 
-// Correlated: a shock takes all of a zone down at once. Two replicas in one zone are no better than one; in two zones, of
-// which one fails at a time, they are.
+// Correlated: a shock takes down a whole zone at once. Two replicas in one zone are no better than a single replica,
+// but replicas in two zones are, if only one zone fails at a time.
 func TestCorrelated(t *testing.T) {
 	const until = 300_000 // ms
 	model := fault.Model{Until: ms(until), Budget: fault.Budget{F: 2}, Laws: []fault.Law{fault.Tree{

@@ -9,17 +9,18 @@ import (
 	"lightcone/sim"
 )
 
-// caution is what a voter does lest it vote twice.
+// caution is a voter's strategy for not voting twice.
 type caution int
 
 const (
 	forgetful caution = iota // keeps its vote in memory
-	durable                  // writes it down
-	newcomer                 // does not vote, either, if it finds nothing of its own on its disk when it restarts
-	abstainer                // does not vote in a term that it did not see begin: not after any restart
+	durable                  // persists its vote
+	newcomer                 // also refuses to vote if it restarts with an empty disk
+	abstainer                // votes only in a term that it saw begin, so never after a restart
 )
 
-// voter is n2, which has one vote in the term, of two candidates, n0 and later n1, who are elected by Votes of three.
+// voter is an election in which n2 has one vote per term. The candidates are n0 and later n1, and each needs Votes of
+// the three votes to win.
 type voter struct {
 	Caution caution
 	Votes   int
@@ -75,13 +76,13 @@ type recalled struct{ Member, Voted bool }
 
 func oneLeader(s *story) bool { return s.count("elected", 0, sim.Never) == 1 }
 
-// restarts is a trial in which n2 restarts between the two candidacies.
+// restarts returns a trial in which n2 restarts between the two candidacies.
 func restarts(faults ...sim.At) trial {
 	return trial{nodes: 3, until: 2000, faults: append(sim.Schedule(faults), when(600, sim.Recover{Node: 2})), claim: oneLeader}
 }
 
-// Fail-restart: what was in memory is gone, what was durable is there. A vote in memory is given twice. A lost disk is empty,
-// an old one is a state of before: on these a vote that was written down is given twice too.
+// Fail-restart: volatile state is lost and durable state survives, so a vote kept only in memory is cast twice. A lost
+// disk is empty and an old disk has stale state, so with those even a persisted vote is cast twice.
 func TestFailRestart(t *testing.T) {
 	found := func(s *story) any { return s.notes[len(s.notes)-1].What }
 	crash := restarts(when(500, sim.Crash{Node: 2}))
@@ -101,7 +102,8 @@ func TestFailRestart(t *testing.T) {
 	require.Equal(t, recalled{true, false}, found(s))
 }
 
-// Partitions, of every kind, let both sides act. Who acts without a majority has two leaders.
+// In every kind of partition, both sides keep running. A protocol that acts without a majority ends up with two
+// leaders.
 func TestPartitions(t *testing.T) {
 	for name, cuts := range map[string][]sim.Cut{
 		"halves": {{Name: "x", From: []sim.NodeID{0}, To: []sim.NodeID{1, 2}}},

@@ -10,13 +10,13 @@ import (
 	"lightcone/sim"
 )
 
-// ledger is a client, n0, that writes 1, 2, 3, ... to the servers n1 to nServers, one every 100 ms, and asks for the
-// last one at the end.
+// ledger is a protocol in which the client n0 writes 1, 2, 3, ... to the servers n1 to nServers, one number every 100
+// ms, and finally reads back the last number.
 type ledger struct {
 	Servers  int
 	AckFirst bool // a server acknowledges before it writes
-	Slots    bool // it writes to two keys in turn
-	Check    bool // it stores three times the number: one bit flipped is not a multiple of 3
+	Slots    bool // a server alternates between two keys
+	Check    bool // a server stores three times the number, since a flipped bit then leaves a value that is not a multiple of 3
 
 	next int
 	acks map[int]int
@@ -30,14 +30,14 @@ type (
 	read struct{}
 	last struct {
 		N    int
-		Well bool // the server has something to say
+		Well bool // the server has a valid value
 	}
 	acked  struct{ N int }
 	result struct{ N int }
 )
 
 const (
-	puts   = 25 // the last at 2.5 s
+	puts   = 25 // the last put is at 2.5 s
 	readAt = 3 * time.Second
 )
 
@@ -121,20 +121,22 @@ func reads(s *story) (acknowledged, got int) {
 	return acknowledged, got
 }
 
-// keeps claims that what was acknowledged is read.
+// keeps reports whether the last acknowledged write was read back.
 func keeps(s *story) bool {
 	acknowledged, got := reads(s)
 	return got >= acknowledged && acknowledged > 0
 }
 
-// restart has n1 crash and recover between the last write and the read, after other failures.
+// restart returns a trial that injects the given faults, and then crashes and restarts n1 between the last write and
+// the read.
 func restart(claim func(*story) bool, faults ...sim.At) trial {
 	return trial{nodes: 3, until: 4000, disk: sim.LatentDisk{Min: time.Millisecond, Max: 2 * time.Millisecond}, claim: claim,
 		faults: append(sim.Schedule(faults), when(2600, sim.Crash{Node: 1}), when(2610, sim.Heal{}), when(2700, sim.Recover{Node: 1}))}
 }
 
-// A disk that is slow, or full, keeps all that it says it has, later or only when there is room. Who acknowledges before it
-// does loses what was acknowledged; who does not acknowledges nothing while the disk is full, and goes on afterwards.
+// A slow or full disk delays writes but never loses one that it has reported durable. A server that acknowledges before
+// its write is durable loses acknowledged data. A server that waits acknowledges nothing while the disk is full, and
+// continues afterward.
 func TestSlowAndFullDisk(t *testing.T) {
 	hasty := &ledger{Servers: 1, AckFirst: true}
 	restart(keeps).survives(t, hasty)
@@ -163,7 +165,8 @@ func TestSlowAndFullDisk(t *testing.T) {
 	require.Equal(t, []int{puts, puts}, []int{acknowledged, got}, "nothing is lost")
 }
 
-// A lost write was said to be durable and is not, as a crash shows. One server loses what it acknowledged, two do not.
+// A lost write is reported durable but is missing after a crash. A single server then loses acknowledged data, but two
+// servers do not.
 func TestLostWrites(t *testing.T) {
 	x := restart(keeps, when(2050, sim.LoseWrites{Name: "x", Node: 1, P: 1}))
 	x.breaks(t, &ledger{Servers: 1})
@@ -171,7 +174,7 @@ func TestLostWrites(t *testing.T) {
 	require.Equal(t, []any{result{20}, result{25}}, results(s), "n1 has what there was before")
 }
 
-// results is what the servers said at the end, the lowest first.
+// results returns the servers' final responses in ascending order.
 func results(s *story) []any {
 	var list []any
 	for _, x := range s.notes {
@@ -183,7 +186,8 @@ func results(s *story) []any {
 	return list
 }
 
-// A torn write is neither the old value nor the new one. With a single key all is lost; two in turn have the old or the new.
+// A torn write leaves neither the old value nor the new one. With a single key, everything is lost. Alternating between
+// two keys preserves the old or the new value.
 func TestTornWrites(t *testing.T) {
 	oldOrNew := func(s *story) bool {
 		acknowledged, got := reads(s)
@@ -195,8 +199,8 @@ func TestTornWrites(t *testing.T) {
 	require.Equal(t, []any{result{24}}, results(s))
 }
 
-// Rot damages what is stored. Where it is detected one server has nothing to say, and another has. Where it is not, a server
-// says what nobody wrote, unless it checks what it reads.
+// Rot corrupts stored data. If the corruption is detected, the affected server has no value, but a second server does.
+// If it is undetected, the server returns a value that was never written, unless it validates what it reads.
 func TestRot(t *testing.T) {
 	detected := restart(keeps, when(2550, sim.Rot{Node: 1, Key: "slot 0"}))
 	detected.breaks(t, &ledger{Servers: 1})

@@ -9,14 +9,14 @@ import (
 	"lightcone/sim"
 )
 
-// note is what a process noted, and when.
+// note is a note that a process logged, with its time and node.
 type note struct {
 	At   sim.Time
 	Node sim.NodeID
 	What any
 }
 
-// story is all that was noted in a run, and what else happened.
+// story records the notes and all other events of a run.
 type story struct {
 	notes  []note
 	events []sim.Event
@@ -29,7 +29,7 @@ func (s *story) Observe(e *sim.Event) {
 	s.events = append(s.events, *e)
 }
 
-// count is how often that was noted, in [from, to).
+// count returns how often the given value was noted in [from, to).
 func (s *story) count(what any, from, to sim.Time) int {
 	n := 0
 	for _, x := range s.notes {
@@ -55,7 +55,7 @@ func ms(n int) sim.Time { return sim.Time(n) * sim.Time(time.Millisecond) }
 
 func when(n int, a sim.Action) sim.At { return sim.At{Time: ms(n), Action: a} }
 
-// trial is a failure, and a claim that a protocol may keep in spite of it.
+// trial is a failure scenario and a property that a protocol may or may not keep under it.
 type trial struct {
 	nodes    int
 	until    int // ms
@@ -63,7 +63,7 @@ type trial struct {
 	disk     sim.Disk
 	failStop *sim.FailStop
 	claim    func(s *story) bool
-	onlyThen bool // the claim is about the failure: without it there is nothing to claim
+	onlyThen bool // the property is about the failure, so it is not checked in runs without it
 }
 
 func (x trial) run(t *testing.T, seed uint64, faults sim.Schedule, p sim.Process) *story {
@@ -79,10 +79,10 @@ func (x trial) run(t *testing.T, seed uint64, faults sim.Schedule, p sim.Process
 	return s
 }
 
-// seeds of the trials: both protocols meet the same failures under each.
+// seeds lists the seeds of the trials. With each seed, both protocols face the same failures.
 var seeds = []uint64{1, 2, 3}
 
-// breaks requires that the protocol keeps the claim when all is well, and not when the failure strikes.
+// breaks requires that the protocol keeps the property without the failure and violates it with the failure.
 func (x trial) breaks(t *testing.T, p sim.Process) {
 	t.Helper()
 	for _, seed := range seeds {
@@ -93,7 +93,7 @@ func (x trial) breaks(t *testing.T, p sim.Process) {
 	}
 }
 
-// survives requires that the protocol keeps the claim when the failure strikes. It returns one such run.
+// survives requires that the protocol keeps the property despite the failure. It returns one of the runs.
 func (x trial) survives(t *testing.T, p sim.Process) *story {
 	t.Helper()
 	var s *story
@@ -104,7 +104,7 @@ func (x trial) survives(t *testing.T, p sim.Process) *story {
 	return s
 }
 
-// asker is n0 that asks all others and is done when enough have answered.
+// asker is a protocol in which n0 queries all other nodes and finishes once enough have responded.
 type asker struct {
 	Need  int
 	Retry bool
@@ -142,7 +142,7 @@ func (p *asker) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 func done(s *story) bool { return s.count("done", 0, sim.Never) > 0 }
 
-// Fail-silent: from its crash on a node does nothing. Who waits for all waits for ever.
+// Fail-silent: a node does nothing after it crashes. A protocol that waits for all nodes waits forever.
 func TestFailSilent(t *testing.T) {
 	x := trial{nodes: 3, until: 2000, faults: sim.Schedule{when(250, sim.Crash{Node: 2})}, claim: done}
 	x.breaks(t, &asker{Need: 2, Retry: true})
@@ -152,7 +152,8 @@ func TestFailSilent(t *testing.T) {
 	}
 }
 
-// Omission: some messages are not sent, not received, or lost, and all others are well. Who says a thing once is not heard.
+// Omission: some messages are not sent, not received or lost, and all others arrive. A protocol that does not retry
+// fails.
 func TestOmissionAndLoss(t *testing.T) {
 	for name, c := range map[string]struct {
 		cause sim.Cause

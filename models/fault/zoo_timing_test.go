@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// standby is a primary, n0, and its backup, n1, which takes over when it has heard nothing for a while or, Sure, when the
-// primary is known to have crashed.
+// standby is a protocol with a primary, n0, and a backup, n1. The backup takes over after a period of silence or, if
+// Sure is set, once the primary is known to have crashed.
 type standby struct {
 	Patience time.Duration
 	Sure     bool
@@ -42,7 +42,7 @@ func (p *standby) Timeout(env *sim.Env, _ any) {
 }
 func (p *standby) Receive(env *sim.Env, _ sim.NodeID, _ sim.Message) { p.heard = env.Now() }
 
-// onePrimary: n0 does not serve once n1 does.
+// onePrimary reports whether n0 never serves after n1 has started to.
 func onePrimary(s *story) bool {
 	taken := false
 	for _, x := range s.notes {
@@ -54,18 +54,19 @@ func onePrimary(s *story) bool {
 	return true
 }
 
-// takesOver: n1 serves after the crash of n0.
+// takesOver reports whether n1 serves after n0 has crashed.
 func takesOver(s *story) bool { return onePrimary(s) && s.notes[len(s.notes)-1].Node == 1 }
 
 const impatient = 500 * time.Millisecond
 
-// Timing: a node, its clock's timers or its messages are late, and nothing is lost. Who takes late for dead has two
-// primaries. Fail-stop: a detector that is never wrong, of a node that is slow, paused or cut off, and that knows of a crash.
+// Timing: a node, its timers or its messages are late, but nothing is lost. A protocol that treats a late node as dead
+// ends up with two primaries. Fail-stop: the detector reports a crash, but never suspects a node that is slow, paused
+// or partitioned.
 func TestTimingAndFailStop(t *testing.T) {
 	slow := sim.Slow{Name: "x", Node: 0, Factor: 10, Work: tick}
 	for name, c := range map[string]struct {
 		begin, end sim.Action
-		patience   time.Duration // that allows for it; 0: none does
+		patience   time.Duration // a timeout long enough to tolerate the fault; 0 if there is none
 	}{
 		"slow":        {slow, sim.Heal{Name: "x"}, 3 * time.Second},
 		"pause":       {sim.Pause{Node: 0}, sim.Resume{Node: 0}, 3 * time.Second},
@@ -89,12 +90,12 @@ func TestTimingAndFailStop(t *testing.T) {
 	require.LessOrEqual(t, s.some(sim.Note, 1)[0].Time, ms(1200))
 }
 
-// lease is a server, n1, that grants a lease to one client at a time, n0 and later n2, with a number that grows, and takes
-// their writes.
+// lease is a protocol in which the server n1 grants a lease to one client at a time, first n0 and then n2, and accepts
+// their writes. Each grant has a higher fencing token.
 type lease struct {
-	Fence  bool          // the server refuses a write with an older number than one it has seen
-	Wall   bool          // it goes by the wall clock
-	Margin time.Duration // by how much sooner the client lets go of it
+	Fence  bool          // the server rejects a write whose token is older than one that it has seen
+	Wall   bool          // the lease is timed by the wall clock
+	Margin time.Duration // how much earlier the client releases the lease
 
 	token, seen int
 	until       sim.Local
@@ -148,7 +149,7 @@ func (p *lease) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case grant:
 		p.token = m.Token
 		env.Note("acquire")
-		env.After(500*time.Millisecond, "write") // it has made sure that it holds the lease, and works
+		env.After(500*time.Millisecond, "write") // the client has checked that it holds the lease, and starts working
 	case save:
 		if !p.Fence || m.Token >= p.seen {
 			p.seen = m.Token
@@ -157,7 +158,8 @@ func (p *lease) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	}
 }
 
-// A pause keeps a node's state, and runs nothing. Who made sure before it, and writes after it, overwrites another's.
+// A paused node keeps its state but runs nothing. A client that checks its lease before a pause and writes after it
+// overwrites another client's data.
 func TestPause(t *testing.T) {
 	x := trial{nodes: 3, until: 4000, faults: sim.Schedule{when(300, sim.Pause{Node: 0}), when(3000, sim.Resume{Node: 0})},
 		claim: func(s *story) bool {
@@ -172,7 +174,7 @@ func TestPause(t *testing.T) {
 	}
 }
 
-// oneHolder: n0 has let go of the lease before n2 gets it.
+// oneHolder reports whether n0 releases the lease before n2 acquires it.
 func oneHolder(s *story) bool {
 	held := true
 	for _, x := range s.notes {
@@ -184,7 +186,8 @@ func oneHolder(s *story) bool {
 	return false
 }
 
-// A clock that drifts beyond the margin of a lease, or is stepped where it goes by the wall clock, makes two holders.
+// Two clients hold the lease at once if a clock drifts by more than the lease's margin, or if the lease uses a wall
+// clock that is stepped.
 func TestDriftAndStep(t *testing.T) {
 	drift := func(ppm int) trial {
 		return trial{nodes: 3, until: 3000, faults: sim.Schedule{when(50, sim.Drift{Name: "x", Node: 0, PPM: -ppm})}, claim: oneHolder}

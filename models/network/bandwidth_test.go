@@ -13,12 +13,12 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// sized is a message of so many bytes.
+// sized is a message whose value is its size in bytes.
 type sized int
 
 func (s sized) Size() int { return int(s) }
 
-// 125 bytes are 1,000 bits: a millisecond at a megabit per second.
+// A packet of 125 bytes is 1,000 bits, which takes a millisecond at one megabit per second.
 const megabit, packet = 1_000_000, sized(125)
 
 func TestBandwidthIsSerialisationPlusQueue(t *testing.T) {
@@ -58,14 +58,14 @@ func TestUplinkIsSharedByTheSendersLinks(t *testing.T) {
 	}
 }
 
-// queue is the obvious bounded queue of a link that sends a byte a microsecond: it sends one byte after the other.
+// queue is a naive model of a bounded link queue that sends one byte per microsecond.
 type queue struct {
 	room int
 	held int // bytes not yet sent
 	now  int // microseconds
 }
 
-// offer returns when a message leaves, in microseconds, and whether there was room for it.
+// offer returns when a message finishes sending, in microseconds, and whether there was room for it.
 func (q *queue) offer(now, size int) (leaves int, ok bool) {
 	for ; q.now < now; q.now++ {
 		q.held = max(0, q.held-1)
@@ -98,9 +98,9 @@ func TestBufferDropsTheTail(t *testing.T) {
 	between(t, 100, 10_000, dropped)
 }
 
-// Pollaczek and Khinchine: with Poisson arrivals and constant service the mean wait is rho / (2 (1 - rho)) services,
-// 2.0 at a load of 0.8 (Kleinrock 1975, section 5.6). The standard error is that of 100 batches, long against the
-// queue's memory.
+// By the Pollaczek-Khinchine formula, the mean wait with Poisson arrivals and constant service is rho / (2 (1 - rho))
+// service times, or 2.0 at a load of 0.8 (Kleinrock 1975, section 5.6). The standard error comes from 100 batches, each
+// much longer than the queue's correlation time.
 func TestQueueWaitsAsMD1(t *testing.T) {
 	long.Only(t, "600,000 messages")
 	const rho, batches, size = 0.8, 100, 6_000
@@ -109,7 +109,7 @@ func TestQueueWaitsAsMD1(t *testing.T) {
 	arrivals := sim.NewRand(1)
 	means := make([]float64, batches)
 	now := sim.Time(0)
-	for b := -1; b < batches; b++ { // the first batch fills the queue
+	for b := -1; b < batches; b++ { // the first batch is a warm-up
 		sum := 0.0
 		for range size {
 			now = now.Add(dist.Duration(dist.Exponential{Mean: float64(ms) / rho}, &arrivals))

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// layers are networks of one layer each, and the whole stack.
+// layers returns a network for each single layer, and one for the whole stack.
 func layers() []struct {
 	name string
 	net  sim.Network
@@ -35,7 +35,7 @@ func layers() []struct {
 	}
 }
 
-// sender returns a function that routes the next of the messages between eight nodes.
+// sender returns a function that routes one message per call, cycling through the links among eight nodes.
 func sender(net sim.Network) func() {
 	var k uint64
 	var copies []sim.Copy

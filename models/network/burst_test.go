@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// losses sends n messages at a fixed gap and says which were lost.
+// losses sends n messages at fixed intervals and reports which were lost.
 func losses(t *testing.T, net sim.Network, n int, gap time.Duration) []bool {
 	l := over(net)
 	lost := make([]bool, n)
@@ -45,19 +45,19 @@ func bursts(lost []bool) []int {
 	return lengths
 }
 
-// chainError is the standard error of the share of time that a stationary two-state chain spends in a state of
-// probability p, when its correlation from one step to the next is rho: the independent one's, times
-// sqrt((1+rho)/(1-rho)).
+// chainError returns the standard error of the fraction of time that a stationary two-state chain spends in a state
+// with probability p. With lag-1 autocorrelation rho, it is sqrt((1+rho)/(1-rho)) times the error for independent
+// samples.
 func chainError(p, rho float64, n int) float64 {
 	return shareError(p, n) * math.Sqrt((1+rho)/(1-rho))
 }
 
-// requireGeometric wants run lengths to follow the geometric law of the given mean: by their mean, and by chi-square at
-// 1 in 10,000.
+// requireGeometric requires that run lengths follow the geometric distribution with the given mean. It checks their
+// mean, and applies a chi-square test at significance 1 in 10,000.
 func requireGeometric(t *testing.T, mean float64, lengths []int) {
 	t.Helper()
 	n, sum := len(lengths), 0
-	const last = 12 // lengths from here on are one class
+	const last = 12 // this length and all greater ones share one bin
 	var observed [last]float64
 	for _, l := range lengths {
 		sum += l
@@ -84,8 +84,8 @@ func TestBurstsByPacket(t *testing.T) {
 	requireGeometric(t, burst, bursts(lost))
 }
 
-// Sampled every gap, a continuous chain with rates a and b out of its states is a discrete one of correlation
-// exp(-(a+b) gap).
+// A continuous-time chain with exit rates a and b, sampled at intervals of gap, is a discrete chain with
+// autocorrelation exp(-(a+b) gap).
 func TestBurstsInTime(t *testing.T) {
 	const loss, burst, gap, n = 0.1, 20 * ms, 5 * ms, 400_000
 	lost := losses(t, &network.GilbertElliott{Loss: loss, BurstTime: burst}, n, gap)
@@ -96,16 +96,16 @@ func TestBurstsInTime(t *testing.T) {
 	requireGeometric(t, 1/((1-loss)*(1-rho)), bursts(lost))
 }
 
-// Both motions at once have the same stationary law as each alone.
+// A chain that advances both by packet and by time has the same stationary distribution as with either alone.
 func TestBurstsByPacketAndInTime(t *testing.T) {
 	const loss, burst, gap, n = 0.1, 4.0, 5 * ms, 200_000
 	lost := losses(t, &network.GilbertElliott{Loss: loss, Burst: burst, BurstTime: 20 * ms}, n, gap)
-	rho := 1 - 1/burst - loss/(1-loss)/burst // time only shortens the memory
+	rho := 1 - 1/burst - loss/(1-loss)/burst // an upper bound, since advancing by time only reduces the correlation
 	requireMean(t, loss, share(lost), chainError(loss, rho, n))
 }
 
-// In Elliott's channel both states lose, and the mean spell of the bad one shows in the correlation of losses:
-// Cov(lost now, lost next) = var of the state's loss * rho.
+// In Elliott's channel, both states lose messages. The mean length of a bad period shows in the correlation of losses:
+// Cov(lost now, lost next) = Var(the state's loss probability) * rho.
 func TestElliott(t *testing.T) {
 	const loss, good, bad, burst, n = 0.05, 0.01, 0.6, 5.0, 400_000
 	lost := losses(t, &network.GilbertElliott{Loss: loss, LossGood: good, LossBad: bad, Burst: burst}, n, 0)
@@ -130,7 +130,7 @@ func TestBurstTimelineIgnoresTraffic(t *testing.T) {
 	}
 }
 
-// A link that is idle for ages is as stationary as ever, and answers at once.
+// After a very long idle period, a link is still in its stationary distribution, and routing is still fast.
 func TestBurstsAfterAges(t *testing.T) {
 	const loss, n = 0.2, 4_000
 	lost := 0
@@ -144,7 +144,7 @@ func TestBurstsAfterAges(t *testing.T) {
 	requireMean(t, loss, float64(lost)/n, shareError(loss, n))
 }
 
-// Spells may last longer than any run: then the link's first state is its only one.
+// If periods last longer than any run, a link stays in its initial state.
 func TestEndlessBursts(t *testing.T) {
 	const loss, n = 0.2, 4_000
 	bad := 0

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// certify runs a world of chatters and returns the certificate.
+// certify runs a world of chatters and returns the certifier and its verdict.
 func certify(t *testing.T, claim network.Claim, cfg sim.Config) (*network.Certifier, error) {
 	t.Helper()
 	c := network.NewCertifier(claim)
@@ -41,8 +41,8 @@ func TestFIFOIsCertified(t *testing.T) {
 	}
 }
 
-// Each case is a network that breaks the claim made for it, and the first message to break it. Everybody sends to
-// everybody else every 5 ms, so that message #k leaves at (k-1) * 5 ms.
+// Each case has a network that violates its claim, and the first message that does so. Every node sends to every other
+// node every 5 ms, so message #k leaves at (k-1) * 5 ms.
 func TestViolationsAreCaught(t *testing.T) {
 	const delta, gst = 10 * ms, 100 * ms
 	synchronous := network.Claim{Delta: delta}
@@ -96,7 +96,7 @@ func TestViolationsAreCaught(t *testing.T) {
 				Arrived: sim.Never, Cause: sim.Loss}},
 		{"FIFO: overtaken", network.Claim{FIFO: true},
 			network.Phases{{Network: sim.ConstantDelay(8 * ms)}, {From: at(5 * ms), Network: sim.ConstantDelay(ms)}}, nil,
-			// Four Inits with three sends and a timer each are records 1 to 20, and n0's first Timeout 21.
+			// Records 1 to 20 are the four Inits, each with three sends and a timer. Record 21 is n0's first Timeout.
 			network.Breach{Message: first, Due: sim.Never, Arrived: at(8 * ms), Overtaker: 22}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -115,7 +115,7 @@ func TestViolationsAreCaught(t *testing.T) {
 	}
 }
 
-// everySecond delivers every second message late, the others at once.
+// everySecond delays every second message and delivers the others immediately.
 type everySecond struct {
 	late time.Duration
 	n    int
@@ -136,7 +136,7 @@ func TestBreachSaysWhatWasGotAndWanted(t *testing.T) {
 	message(t, "network: n0->n1#1, sent at 0s, was lost (loss), want it delivered eventually: the run was not asynchronous", err)
 }
 
-// What a process does wrong is not the network's fault.
+// Process failures are not blamed on the network.
 func TestFailuresOfProcessesAreExcused(t *testing.T) {
 	claim := network.Claim{Delta: 10 * ms}
 	for _, c := range []struct {
@@ -145,7 +145,7 @@ func TestFailuresOfProcessesAreExcused(t *testing.T) {
 		excused int
 		open    int
 	}{
-		// What is sent every 5 ms and takes 1 ms reaches node 1 at 1, 6, 11, ... 496 ms.
+		// Messages are sent every 5 ms and take 1 ms, so they reach node 1 at 1, 6, 11, ... 496 ms.
 		{"crash", sim.Schedule{{Time: at(48 * ms), Action: sim.Crash{Node: 1}}, {Time: at(98 * ms), Action: sim.Recover{Node: 1}}}, 3 * 10, 0},
 		{"pause", sim.Schedule{{Time: at(48 * ms), Action: sim.Pause{Node: 1}}, {Time: at(98 * ms), Action: sim.Resume{Node: 1}}}, 0, 0},
 		{"pause twice", sim.Schedule{
@@ -169,7 +169,7 @@ func TestFailuresOfProcessesAreExcused(t *testing.T) {
 	}
 }
 
-// A pause excuses what falls due in it, not what was late before.
+// A pause excuses messages that become due during it, but not messages that were already late.
 func TestPausesExcuseNothingElse(t *testing.T) {
 	cfg := chat(sim.ConstantDelay(20*ms), 1)
 	cfg.Faults = []sim.Fault{sim.Schedule{{Time: at(13 * ms), Action: sim.Pause{Node: 1}}, {Time: at(15 * ms), Action: sim.Resume{Node: 1}}}}
@@ -177,7 +177,7 @@ func TestPausesExcuseNothingElse(t *testing.T) {
 	message(t, "network: n0->n1#1, sent at 0s, arrived at 20ms, want by 12ms: the run was not synchronous (Delta 12ms)", err)
 }
 
-// Nor is a node still paused that has crashed and come back.
+// A node that has crashed and restarted is no longer paused.
 func TestACrashEndsAPause(t *testing.T) {
 	cfg := chat(sim.ConstantDelay(time.Hour), 1)
 	cfg.Faults = []sim.Fault{sim.Schedule{
@@ -186,7 +186,7 @@ func TestACrashEndsAPause(t *testing.T) {
 	message(t, "network: n0->n1#1, sent at 0s, did not arrive, want it by 10ms: the run was not synchronous (Delta 10ms)", err)
 }
 
-// What falls due after the end is not judged.
+// Messages that are due after the end of the run are not checked.
 func TestTheEndIsTheEnd(t *testing.T) {
 	cfg := chat(sim.ConstantDelay(time.Hour), 1)
 	cfg.Until = at(10 * ms)
@@ -197,7 +197,7 @@ func TestTheEndIsTheEnd(t *testing.T) {
 	holds(t, err != nil, "overdue")
 }
 
-// A partition before GST is what EarlyLoss is for.
+// EarlyLoss allows a partition before GST.
 func TestPartitionBeforeGST(t *testing.T) {
 	model := network.PartiallySynchronous{Inner: network.LAN(), Delta: 10 * ms, GST: at(250 * ms), EarlyLoss: true}
 	cfg := chat(model, 1)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// equal wants got to be want.
+// equal fails the test unless got equals want.
 func equal(t testing.TB, want, got any, about ...any) {
 	t.Helper()
 	if !reflect.DeepEqual(want, got) {
@@ -15,7 +15,7 @@ func equal(t testing.TB, want, got any, about ...any) {
 	}
 }
 
-// holds wants a condition.
+// holds fails the test unless the condition is true.
 func holds(t testing.TB, condition bool, about ...any) {
 	t.Helper()
 	if !condition {
@@ -23,7 +23,7 @@ func holds(t testing.TB, condition bool, about ...any) {
 	}
 }
 
-// between wants lo <= got <= hi.
+// between fails the test unless lo <= got <= hi.
 func between[T cmp.Ordered](t testing.TB, lo, hi, got T, about ...any) {
 	t.Helper()
 	if !(lo <= got && got <= hi) {
@@ -31,7 +31,7 @@ func between[T cmp.Ordered](t testing.TB, lo, hi, got T, about ...any) {
 	}
 }
 
-// requireMean wants a sample mean within 4 standard errors.
+// requireMean fails the test unless a sample mean is within 4 standard errors of want.
 func requireMean(t testing.TB, want, got, standardError float64) {
 	t.Helper()
 	if !(math.Abs(want-got) <= 4*standardError) {
@@ -39,7 +39,7 @@ func requireMean(t testing.TB, want, got, standardError float64) {
 	}
 }
 
-// message wants an error of exactly that text.
+// message fails the test unless err has exactly the given text.
 func message(t testing.TB, want string, err error) {
 	t.Helper()
 	if err == nil || err.Error() != want {

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// number is a message whose damage goes unnoticed if it is odd.
+// number is a message whose corruption goes undetected if it is odd.
 type number int
 
 func (n number) Corrupt(*sim.Rand) sim.Message {

@@ -8,7 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// Three replicas in three measured regions, with bursts of loss on the way: which timing model does the run obey?
+// This example places three replicas in three AWS regions, adds bursts of loss, and checks which timing model the run
+// obeys.
 func Example() {
 	regions := []string{"eu-central-1", "eu-west-1", "us-east-1"}
 	wide, err := network.AWS().Network(regions, network.Jitter{Factor: network.Spread(0.9, 2)})

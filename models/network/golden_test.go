@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// What a seed means: the fates of 2,000 messages on each of six links, under every model in turn. A change here changes
-// every trace, and belongs into the change log under Seeds.
+// TestGoldenFates pins the outcomes of 2,000 messages on each of six links, under each model in turn. A change here
+// changes every trace, and must be listed under Seeds in the changelog.
 func TestGoldenFates(t *testing.T) {
 	const golden uint64 = 15269079729518333081
 	h := fnv.New64a()

@@ -9,7 +9,7 @@ import (
 	"lightcone/models/network"
 )
 
-// One table, as pairs and as a square, in the ways in which people save it.
+// The same table is read as a list of pairs and as a square, in each of the formats in which users save it.
 func TestReadLatencies(t *testing.T) {
 	for name, text := range map[string]string{
 		"pairs":        "from,to,ms\nparis,tokyo,223\ntokyo,paris,231\nparis,austin,104.5\ntokyo,austin,128\n",
@@ -34,7 +34,7 @@ func TestReadLatencies(t *testing.T) {
 	}
 }
 
-// Of places that nobody uses no time is asked for.
+// Unused places need no round-trip times.
 func TestReadLatenciesOfTheUsed(t *testing.T) {
 	const text = "from,to,ms\na,b,10\na,a,0\nx,y,9\nx,a,5\n"
 	_, err := network.ReadLatencies(text)
@@ -48,7 +48,7 @@ func TestReadLatenciesOfTheUsed(t *testing.T) {
 	require.ErrorContains(t, err, "no time between")
 }
 
-// Places that are used count in any case, so that no time is lost, and columns that are no places are passed over.
+// Used places match in any letter case, so that no time is missed. Columns that are not places are ignored.
 func TestReadLatenciesOfNamesInAnyCase(t *testing.T) {
 	for _, text := range []string{"from,to,ms\nPARIS,Tokyo,223\ntokyo,paris,231\n", "REGION,PARIS,Tokyo,checked by\nparis,,223,Ann\ntokyo,231,,Bob\n"} {
 		m, err := network.ReadLatencies(text, "Paris", "tokyo")
@@ -59,7 +59,7 @@ func TestReadLatenciesOfNamesInAnyCase(t *testing.T) {
 	}
 }
 
-// order puts names that came by the second column first in the order of the others.
+// order normalizes the order of the names for tables that list the destination column first.
 func order(names []string) []string {
 	if len(names) == 3 && names[0] == "tokyo" {
 		names[0], names[1] = names[1], names[0]
@@ -83,7 +83,7 @@ func TestReadLatenciesSaysWhatIsWrong(t *testing.T) {
 	}
 }
 
-// Whatever a table of latencies holds, it is a matrix of times above 0, or refused.
+// Any input is either rejected or gives a matrix of positive times.
 func FuzzReadLatencies(f *testing.F) {
 	f.Add("from,to,ms\na,b,1.5\n")
 	f.Add("region;a;b\na;;3\nb;3;\n")

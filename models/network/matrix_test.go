@@ -30,8 +30,8 @@ func TestAWSHasTheMeasuredFigures(t *testing.T) {
 	}
 }
 
-// In the unrounded measurements 72 of the 171 pairs have a detour that is shorter than the direct way. Rounding to 0.1
-// ms makes a tie of some, so that 72 lies between the numbers with and without ties.
+// In the unrounded measurements, 72 of the 171 pairs have a detour that is shorter than the direct path. Rounding to
+// 0.1 ms turns some of these into ties, so 72 lies between the counts with and without ties.
 func TestTriangleInequalityFails(t *testing.T) {
 	m := network.AWS()
 	regions := m.Regions()

@@ -42,7 +42,7 @@ func clone(n sim.Network) sim.Network {
 // later returns d + by, capped at a century.
 func later(d, by time.Duration) time.Duration { return min(min(d, century)+min(by, century), century) }
 
-// lost marks c as lost halfway.
+// lost marks c as lost halfway through its transit.
 func lost(c *sim.Copy) { c.Cause, c.Delay = sim.Loss, c.Delay/2 }
 
 // problems collects the validation errors of one model.

@@ -12,7 +12,7 @@ import (
 
 const ms = time.Millisecond
 
-// at is the time of a moment of the run.
+// at returns the time d after the start of the run.
 func at(d time.Duration) sim.Time { return sim.Time(d) }
 
 // travel is one link under test, without a world.
@@ -25,7 +25,7 @@ type travel struct {
 	copies   []sim.Copy
 }
 
-// send routes the link's next message at the given time. The result is good until the next call.
+// send routes the link's next message at the given time. The result is valid until the next call.
 func (l *travel) send(now sim.Time) []sim.Copy {
 	l.k++
 	r := sim.NewRand(l.seed, uint64(l.from), uint64(l.to), l.k)
@@ -34,7 +34,7 @@ func (l *travel) send(now sim.Time) []sim.Copy {
 	return l.copies
 }
 
-// one routes the link's next message, of which there must be one copy.
+// one routes the link's next message and requires exactly one copy.
 func (l *travel) one(t testing.TB, now sim.Time) sim.Copy {
 	t.Helper()
 	c := l.send(now)
@@ -44,10 +44,10 @@ func (l *travel) one(t testing.TB, now sim.Time) sim.Copy {
 
 func over(n sim.Network) *travel { return &travel{net: n, seed: 1, to: 1, message: "m"} }
 
-// shareError is the standard error of a share p among n independent trials.
+// shareError returns the standard error of a proportion p in n independent trials.
 func shareError(p float64, n int) float64 { return math.Sqrt(p * (1 - p) / float64(n)) }
 
-// stack is one of everything, timing models apart.
+// stack returns a network with every layer except the timing models.
 func stack() sim.Network {
 	law := dist.Exponential{Mean: float64(5 * ms)}
 	var n sim.Network = network.Latency{Law: law}
@@ -62,7 +62,7 @@ func stack() sim.Network {
 	return &network.FIFO{Inner: n}
 }
 
-// models is a stack under each timing model.
+// models returns the stack wrapped in each timing model.
 func models() map[string]network.TimingModel {
 	return map[string]network.TimingModel{
 		"synchronous":                    network.Synchronous{Inner: stack(), Delta: 20 * ms},
@@ -90,10 +90,10 @@ func TestLossesAreIndependentAndAsFrequentAsStated(t *testing.T) {
 		before = now
 	}
 	requireMean(t, p, float64(lost)/n, shareError(p, n))
-	requireMean(t, p*p, float64(pairs)/n, shareError(p*p, n)) // neighbours are correlated by less than that
+	requireMean(t, p*p, float64(pairs)/n, shareError(p*p, n)) // the correlation between adjacent pairs is negligible here
 }
 
-// With a higher P, everything is lost that was lost before: the draws are the same.
+// A higher P loses every message that a lower P loses, because the draws are the same.
 func TestMoreLossLosesTheSameAndMore(t *testing.T) {
 	less, more := over(network.Loss{P: 0.1}), over(network.Loss{P: 0.2})
 	extra := 0
@@ -123,7 +123,7 @@ func TestDuplicatesHaveTheirOwnDelay(t *testing.T) {
 		}
 	}
 	requireMean(t, p, float64(doubled)/n, shareError(p, n))
-	requireMean(t, 0.5, float64(secondFirst)/float64(doubled), shareError(0.5, doubled)) // two draws of one law
+	requireMean(t, 0.5, float64(secondFirst)/float64(doubled), shareError(0.5, doubled)) // both delays come from the same distribution
 }
 
 func TestDuplicatesLag(t *testing.T) {
@@ -211,7 +211,7 @@ func TestLatencyMatrixLooksUpPlaces(t *testing.T) {
 	}
 }
 
-// The laws of jitter have known means: base * mean(Factor) + mean(Extra).
+// The mean delay with jitter is base * mean(Factor) + mean(Extra).
 func TestJitterKeepsItsMeans(t *testing.T) {
 	const n, base = 100_000, 40 * ms
 	j := network.Jitter{Factor: network.Spread(0.9, 2), Extra: dist.Exponential{Mean: float64(3 * ms)}}
@@ -222,7 +222,7 @@ func TestJitterKeepsItsMeans(t *testing.T) {
 		holds(t, d >= base*9/10-1, "below the floor")
 		sum += float64(d)
 	}
-	// A gamma law of mean m and shape k has variance m*m/k.
+	// A gamma distribution with mean m and shape k has variance m*m/k.
 	variance := math.Pow(float64(base)*0.1, 2)/2 + math.Pow(float64(3*ms), 2)
 	requireMean(t, float64(base+3*ms), sum/n, math.Sqrt(variance/n))
 }
@@ -233,8 +233,7 @@ func TestPresetsHalveTheRoundTrip(t *testing.T) {
 	equal(t, 331*time.Microsecond, over(network.WithinEC2()).one(t, 0).Delay)
 }
 
-// The means of LAN and WAN are those of their source, half a round trip each way, and no message is quicker than their
-// floor.
+// The mean one-way delays of LAN and WAN are half the published round trips, and no message is faster than the floor.
 func TestLANAndWANHaveTheStatedMeans(t *testing.T) {
 	const n = 50_000
 	for _, c := range []struct {
@@ -248,7 +247,7 @@ func TestLANAndWANHaveTheStatedMeans(t *testing.T) {
 			holds(t, d >= c.base-1, c.name, "is quicker than its floor:", d)
 			sum += float64(d)
 		}
-		// Above the floor the delay follows a gamma law of shape 2, whose variance is half its mean squared.
+		// Above the floor, the delay has a gamma distribution with shape 2, whose variance is half its squared mean.
 		requireMean(t, float64(c.mean), sum/n, float64(c.mean-c.base)/math.Sqrt(2*n))
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // Partitions are data: a sim.Cut says which nodes are separated, and a sim.Schedule says when. The world applies them
-// regardless of the network model. Every cut here has a name, so that a sim.Heal can end it alone.
+// regardless of the network model. Every cut here has a name, so that a sim.Heal can end it individually.
 
 // Nodes returns the nodes 0 to n-1.
 func Nodes(n int) []sim.NodeID {

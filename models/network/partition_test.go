@@ -9,10 +9,11 @@ import (
 	"lightcone/sim"
 )
 
-// prober keeps the view of a world, to ask who can reach whom.
+// prober keeps a world's view, so that the test can query connectivity.
 type prober struct{ view sim.View }
 
-// reach says who can send to whom once the cuts are made: a row for each sender, "x" for those it reaches.
+// reach returns the connectivity after the cuts are made, with one row per sender and an "x" for each node that it
+// reaches.
 func reach(t *testing.T, nodes int, cuts ...sim.Cut) string {
 	var p prober
 	cfg := sim.Config{

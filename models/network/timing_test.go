@@ -10,12 +10,12 @@ import (
 	"lightcone/sim"
 )
 
-// wild proposes what no bound can hold, and loses.
+// wild returns a lossy network with unbounded delays.
 func wild() sim.Network {
 	return network.Loss{P: 0.2, Inner: network.Latency{Law: dist.Pareto{Min: float64(ms), Alpha: 1}}}
 }
 
-// nothing returns no copy at all.
+// nothing is a network that returns no copies.
 type nothing struct{}
 
 func (nothing) Route(dst []sim.Copy, _ *sim.Packet, _ *sim.Rand) []sim.Copy { return dst }
@@ -32,7 +32,7 @@ func TestSynchronousBoundsEveryDelay(t *testing.T) {
 		}
 	}
 	equal(t, 10*ms, longest)
-	// Lost, or later than ten times Pareto's minimum: 0.2 + 0.8/10.
+	// A message hits the bound if it is lost or takes over ten times the Pareto minimum: 0.2 + 0.8/10.
 	requireMean(t, 0.28, float64(bounded)/float64(n), shareError(0.28, n))
 	equal(t, []sim.Copy{{Delay: ms}}, over(network.Synchronous{Inner: nothing{}, Delta: ms}).send(0))
 }
@@ -64,7 +64,7 @@ func TestPartialSynchronyHoldsFromGSTOn(t *testing.T) {
 	}
 }
 
-// Each model goes by its textbook name, in both forms of partial synchrony.
+// Each model's claim prints its textbook name, including both forms of partial synchrony.
 func TestClaimsGoByTheirNames(t *testing.T) {
 	for want, model := range map[string]network.TimingModel{
 		"synchronous (Delta 10ms)":                           network.Synchronous{Delta: 10 * ms},
@@ -91,7 +91,7 @@ func TestDrawnBoundsAreTheSeeds(t *testing.T) {
 	requireMean(t, float64(lo+hi)/2, sum/n, uniform/math.Sqrt(n))
 }
 
-// However large the bound, some message exceeds it, as often as Pareto's law has it: (Min/x)^Alpha.
+// Some messages exceed any bound x, with the Pareto tail probability (Min/x)^Alpha.
 func TestAsynchronousHasNoBound(t *testing.T) {
 	const n = 200_000
 	l := over(&network.Asynchronous{Held: 1})
@@ -120,8 +120,8 @@ func TestAsynchronousLosesNothing(t *testing.T) {
 	}
 }
 
-// A starved link lets nothing through, then everything at once. What it holds waits for the rest of an exponential
-// spell, on average as long as a whole one.
+// A starved link delivers nothing for a while, and then everything at once. A held message waits for the rest of an
+// exponential period, which on average is as long as a whole one.
 func TestStarvation(t *testing.T) {
 	const starved, mean, n = 0.2, 50 * ms, 400_000
 	l := over(&network.Asynchronous{Starved: starved, Starvation: mean})
@@ -142,8 +142,8 @@ func TestStarvation(t *testing.T) {
 	rho := math.Exp(-float64(ms) / float64(mean) / (1 - starved))
 	requireMean(t, starved, float64(held)/n, chainError(starved, rho, n))
 	onOff := starved * n * float64(ms) / float64(mean)
-	// The mean over messages is half the spells' mean square over their mean, 1 + CV of both sums: a relative error of
-	// sqrt(5/spells).
+	// The mean over messages is half the periods' mean square divided by their mean. Combining the variation of both
+	// sums gives a relative error of sqrt(5/periods).
 	requireMean(t, 1, sum/float64(held)/float64(mean), math.Sqrt(5/onOff))
 }
 

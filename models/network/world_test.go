@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// chatter sends its round's number to all other talkers, at the start and every gap thereafter.
+// chatter sends its round number to all other talkers, at the start and then at intervals of gap.
 type chatter struct {
 	talkers sim.NodeID
 	rounds  int
@@ -33,7 +33,7 @@ func (c *chatter) Timeout(env *sim.Env, _ any) {
 	env.After(c.gap, nil)
 }
 
-// chat is a world of chatters.
+// chat returns the configuration for a world of chatters.
 func chat(net sim.Network, seed uint64) sim.Config {
 	return sim.Config{
 		Seed: seed, Nodes: 4, Network: net, Until: at(3 * time.Second),
@@ -41,7 +41,7 @@ func chat(net sim.Network, seed uint64) sim.Config {
 	}
 }
 
-// run runs a world, which must not fail, to its end.
+// run runs a world to its end and requires that it does not fail.
 func run(t testing.TB, cfg sim.Config) *sim.Result {
 	t.Helper()
 	w, err := sim.New(cfg)
@@ -51,7 +51,7 @@ func run(t testing.TB, cfg sim.Config) *sim.Result {
 	return res
 }
 
-// fate is what became of one copy, and when.
+// fate records the outcome for one copy, and its time.
 type fate struct {
 	name  sim.MessageName
 	copy  uint8
@@ -59,7 +59,7 @@ type fate struct {
 	at    sim.Time
 }
 
-// fates observes what becomes of all copies, in order.
+// fates is an observer that records the outcomes of all copies, in order.
 type fates []fate
 
 func (f *fates) Observe(e *sim.Event) {
@@ -111,8 +111,8 @@ func TestForksGoOnAlike(t *testing.T) {
 	}
 }
 
-// play routes one message after the other, numbered and timed from first on, over the links given, and returns all
-// copies.
+// play routes a sequence of messages over the given links and returns all copies. Message numbers and times start at
+// first.
 func play(net sim.Network, first int, links ...[2]sim.NodeID) []sim.Copy {
 	var all []sim.Copy
 	for i := range 200 {
@@ -123,7 +123,8 @@ func play(net sim.Network, first int, links ...[2]sim.NodeID) []sim.Copy {
 	return all
 }
 
-// A clone goes on as the original would have, on links that either has used or not, whatever the other does.
+// A clone continues as the original would have, on both used and unused links, regardless of what the original does
+// next.
 func TestClonesShareNothing(t *testing.T) {
 	a, b, c := [2]sim.NodeID{0, 1}, [2]sim.NodeID{1, 2}, [2]sim.NodeID{2, 0}
 	for name, fresh := range models() {
@@ -160,7 +161,7 @@ func TestAMessageLessChangesNothingOnOtherLinks(t *testing.T) {
 	}
 }
 
-// Without queues and order to keep, it changes nothing but itself.
+// In a network without queues or ordering, dropping a message affects no other message.
 func TestAMessageLessChangesNothingButItself(t *testing.T) {
 	net := network.Duplicate{P: 0.1, Inner: network.Loss{P: 0.1, Inner: network.WAN()}}
 	full := chat(net, 1)

@@ -30,7 +30,7 @@ func TTLHits(shares []float64, rate, ttl float64) (ratio float64) {
 }
 
 // LRUHits returns the hit ratio of an LRU cache that holds size keys. It uses the approximation of Che, Tung and Wang
-// (IEEE JSAC 20(7), 2002): a key stays cached for the number of reads that, on average, request size distinct keys.
+// (IEEE JSAC 20(7), 2002): a key stays cached for as many reads as it takes, on average, to request size distinct keys.
 func LRUHits(shares []float64, size int) float64 {
 	switch {
 	case size <= 0:

@@ -6,7 +6,7 @@ import (
 	"lightcone/models/queueing"
 )
 
-// A server that takes 10 ms is asked 80 times a second.
+// A server with a mean service time of 10 ms gets 80 requests per second.
 func Example() {
 	q := queueing.MMC{Rate: 80, Time: 0.010}
 	fmt.Printf("wait %.3f s, 99 %% within %.3f s\n", q.Wait(), q.Quantile(0.99))

@@ -33,7 +33,8 @@ func TestErlangsRecursion(t *testing.T) {
 	require.InEpsilon(t, math.Ln2, q.Quantile(0.5), 1e-6)
 }
 
-// The two ways to a quantile share nothing. At a rate of 3 wait and service have the same law.
+// The quantiles of finite and infinite queues are computed by independent methods. At rate 3, the wait and the service
+// time have the same distribution.
 func TestMuchRoomIsNoBound(t *testing.T) {
 	for _, rate := range []float64{1, 3, 3.5} {
 		all, much := MMC{rate, 1, 4, 0}, MMC{rate, 1, 4, 400}
@@ -42,7 +43,8 @@ func TestMuchRoomIsNoBound(t *testing.T) {
 	}
 }
 
-// served follows requests through a queue one by one (Kiefer and Wolfowitz), and returns their mean wait, loss and 90th percentile.
+// served simulates a queue request by request (Kiefer and Wolfowitz), and returns the mean wait, the loss rate and the
+// 90th percentile.
 func served(rate float64, law dist.Dist, servers, capacity int) (wait, loss, p90 float64) {
 	const n = 200_000
 	r := sim.NewRand(1, sim.ForStudy)
@@ -77,7 +79,7 @@ func TestGeneralLawThatIsExponential(t *testing.T) {
 	}
 }
 
-// Erlang's law of the wait in M/D/1 (1909).
+// This test uses Erlang's waiting time distribution for the M/D/1 queue (1909).
 func TestConstantTimes(t *testing.T) {
 	const rho = 0.7
 	q := MG1{rho, dist.Constant{Value: 1}}
@@ -100,7 +102,7 @@ func TestOverloadAndNonsense(t *testing.T) {
 	}
 }
 
-// The mean field's differential equations come to rest at the fixed point.
+// The mean-field differential equations converge to the fixed point.
 func TestChoicesBesideTheirEquations(t *testing.T) {
 	for d := 1.0; d <= 3; d++ {
 		s := [30]float64{1}

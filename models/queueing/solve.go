@@ -2,7 +2,8 @@ package queueing
 
 import "math"
 
-// least finds the smallest positive x that satisfies enough, by bisection from a guess. enough must be monotonic.
+// least finds the smallest positive x for which enough returns true, by bisection from a guess. The predicate must be
+// monotonic.
 func least(guess float64, enough func(x float64) bool) float64 {
 	low, high := 0.0, guess
 	for finite(high) && !enough(high) {

@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/measure"
 )
 
-// randomCrashes draws crashes and recoveries of n nodes, some at the same instant, with long and short gaps.
+// randomCrashes generates crashes and recoveries of n nodes, with long gaps, short gaps and some simultaneous entries.
 func randomCrashes(r *sim.Rand, n int, until sim.Time) fault.Plan {
 	var plan fault.Plan
 	for t := sim.Time(r.IntN(5)) * sec; t < until+10*sec; {
@@ -32,8 +32,8 @@ func randomCrashes(r *sim.Rand, n int, until sim.Time) fault.Plan {
 	return plan
 }
 
-// For a service that is as its nodes are, without memory, what a compressed run measures is exactly what the whole one
-// does, whatever the plan.
+// For a memoryless service that depends only on which nodes are up, a compressed run measures exactly the same as the
+// full run, for any plan.
 func TestCompressedRunsMeasureTheSame(t *testing.T) {
 	for seed := range uint64(60) {
 		r := sim.NewRand(seed, sim.ForStudy)
@@ -61,7 +61,7 @@ func measured(t *testing.T, plan fault.Plan, until sim.Time) *measure.Report {
 	return track.Report(until)
 }
 
-// down is for how long fewer than two of three nodes are up under a plan of crashes and recoveries.
+// down returns how long fewer than two of three nodes are up under a plan of crashes and recoveries.
 func down(plan fault.Plan, until sim.Time) (sum time.Duration) {
 	var dead []sim.NodeID
 	at := sim.Time(0)

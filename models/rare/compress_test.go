@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// A gap of a day is cut to four seconds, one of a second stays.
+// A gap of one day is shortened to four seconds, and a gap of one second is unchanged.
 func ExampleCompress() {
 	plan, err := fault.ParsePlan("24h crash n0\n24h1s crash n1\n25h recover n0")
 	if err != nil {
@@ -44,7 +44,7 @@ func majority(v sim.View) bool {
 	return 2*n > v.Nodes()
 }
 
-// Where the service follows from who is up alone, windows change nothing at all, however long or short.
+// If the service depends only on which nodes are up, compression changes nothing, whatever the window length.
 func TestWindowsAreExactForIdleNodes(t *testing.T) {
 	for seed := range uint64(20) {
 		until := 100_000 * sec

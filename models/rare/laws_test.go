@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// nodes is a system of like nodes that needs a majority; times are in hours.
+// nodes returns a system of identical nodes that needs a majority. Times are in hours.
 func nodes(n int, up, down dist.Dist) renewal.System {
 	s := renewal.System{Works: func(up []bool) bool {
 		count := 0
@@ -40,8 +40,9 @@ func sampled(t testing.TB, s renewal.System, cycles int) *rare.Sampled {
 	return got
 }
 
-// Cycles by laws say what those of the Markov chain say; the shape of the law of repair does not matter to the quorum,
-// with a crew for each: three nodes that are down 1 of 1001 of the time each, 3 p^2 - 2 p^3.
+// Cycles from Laws agree with those from the Markov chain. With one crew per node, the shape of the repair distribution
+// does not affect the quorum term: for three nodes that are each down a fraction p = 1/1001 of the time, it is 3 p^2 -
+// 2 p^3.
 func TestCyclesByLaws(t *testing.T) {
 	if long.Brief() {
 		t.Skip("thousands of elections")
@@ -57,14 +58,14 @@ func TestCyclesByLaws(t *testing.T) {
 	}
 }
 
-// A shock that takes two of three nodes at once is accounted to correlation.
+// Downtime from a shock that takes down two of three nodes at once is attributed to correlation.
 func TestShocksAreCorrelation(t *testing.T) {
 	s := nodes(3, dist.Exponential{Mean: 1000}, dist.Exponential{Mean: 1})
 	s.Shocks = []renewal.Shock{{Name: "rack", Every: dist.Exponential{Mean: 10_000}, Parts: []int{0, 1}, Hit: 1}}
 	got := sampled(t, s, 2000)
 	shocked, err := got.Term(measure.Correlation, 0.95)
 	require.NoError(t, err)
-	// once in 10,000 h, until the first of two exponential repairs of 1 h ends
+	// A shock happens once in 10,000 h, and lasts until the first of two exponential repairs with mean 1 h ends.
 	require.InDelta(t, 0.5/10_000, shocked.Value, 4*(shocked.High-shocked.Low)/(2*1.96))
 	quorum, _ := got.Term(measure.Quorum, 0.95)
 	require.Less(t, quorum.Value, 0.3*shocked.Value)

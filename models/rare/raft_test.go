@@ -19,7 +19,7 @@ import (
 
 const sec = sim.Time(time.Second)
 
-// cluster is a Raft of n servers on a network with 1 ms delays.
+// cluster returns a run of a Raft cluster with n servers, on a network with 1 ms delays.
 func cluster(t testing.TB, n int, seed uint64) rare.Run {
 	t.Helper()
 	servers, err := raft.Factory(raft.Config{Servers: n, Heartbeat: 75 * time.Millisecond})
@@ -31,7 +31,7 @@ func cluster(t testing.TB, n int, seed uint64) rare.Run {
 	}
 }
 
-// crashes draws crashes and repairs of n nodes, exponential, with means in seconds.
+// crashes generates crashes and repairs of n nodes from exponential distributions whose means are given in seconds.
 func crashes(t testing.TB, n int, seed uint64, mttf, mttr float64, until sim.Time) fault.Plan {
 	t.Helper()
 	plan, err := fault.Model{Until: until, Laws: []fault.Law{fault.Renewal{Up: dist.Exponential{Mean: mttf * 1e9}, Down: dist.Exponential{Mean: mttr * 1e9}}}}.Draw(seed, n)
@@ -39,8 +39,8 @@ func crashes(t testing.TB, n int, seed uint64, mttf, mttr float64, until sim.Tim
 	return plan
 }
 
-// On one schedule a run with windows and one in full come to the same downtime, but for the luck of elections, and the
-// windows take less than a hundredth of the events.
+// On the same schedule, a compressed run and a full run have the same downtime, apart from random variation in
+// elections. The compressed run takes less than 1% of the events.
 func TestWindowsAgreeWithFullSimulation(t *testing.T) {
 	until := 36_000 * sec
 	if long.Brief() {
@@ -62,7 +62,7 @@ func TestWindowsAgreeWithFullSimulation(t *testing.T) {
 	require.Greater(t, full.Events, 100*short.Events)
 }
 
-// Windows that end before an election does are refused, and so are those whose double tells another story.
+// Windows are rejected if they end before an election does, or if doubling them changes the result.
 func TestShortWindowsAreRefused(t *testing.T) {
 	until := 86_400 * sec
 	r := cluster(t, 3, 1)
@@ -82,7 +82,8 @@ func TestShortWindowsAreRefused(t *testing.T) {
 	require.ErrorContains(t, err, "not settled within the window of 50ms")
 }
 
-// The same seed gives the same run and the same estimate, and another seed another; strict mode changes nothing.
+// The same seed gives the same run and the same estimate, and a different seed gives different ones. Strict mode has no
+// effect on them.
 func TestTheSeedDecides(t *testing.T) {
 	m := rare.Markov{Nodes: 3, Need: 2, MTTF: 1000 * time.Hour, MTTR: time.Hour, Force: 0.5}
 	sample := func(seed uint64, strict bool) *rare.Sampled {
@@ -107,10 +108,10 @@ func TestTheSeedDecides(t *testing.T) {
 	require.Equal(t, a, b)
 }
 
-// starter is a process that is ready nine seconds after it restarted, by timers of a second.
+// starter is a process that becomes ready nine seconds after a restart, counting with one-second timers.
 type starter struct {
 	seconds int
-	late    bool // it goes on counting
+	late    bool // keep counting after nine seconds
 }
 
 func (s *starter) Init(env *sim.Env) {
@@ -126,7 +127,7 @@ func (s *starter) Timeout(env *sim.Env, _ any) {
 	}
 }
 
-// What happens only after the window is found by windows twice as long.
+// Doubling the window reveals behavior that only starts after the window has ended.
 func TestDoublingFindsWhatComesLate(t *testing.T) {
 	ready := func(v sim.View) bool {
 		p, ok := v.Process(0).(*starter)
@@ -180,10 +181,11 @@ func TestLongTimersAreRefused(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// Five nines of the protocol, to 10 %, from some thousand failures. For MTTF 1000 h, MTTR 1 h and an election of 0.5 s the
-// chain of leader-based replication says 3.131318829835884e-6 (value F8 of the project's data), of which lambda * 0.5 s are
-// failovers. Here an election takes, after a crash at a random moment between two heartbeats, E[min of two timeouts]
-// - E[age of the last heartbeat] + the two delays of a vote = 200 - 36.5 + 2 ms on average.
+// A few thousand failures suffice to estimate the protocol's five nines to within 10%. For an MTTF of 1000 h, an MTTR
+// of 1 h and a 0.5 s election, the Markov chain for leader-based replication gives 3.131318829835884e-6 (value F8 in
+// the project's data), of which failovers contribute lambda * 0.5 s. Here the crash comes at a random time between two
+// heartbeats, so on average an election takes E[min of two timeouts] - E[age of the last heartbeat] + the two message
+// delays of a vote = 200 - 36.5 + 2 ms.
 func TestForcedCyclesGiveFiveNines(t *testing.T) {
 	const n = 1500
 	m := rare.Markov{Nodes: 3, Need: 2, MTTF: 1000 * time.Hour, MTTR: time.Hour, Force: 0.5}
@@ -203,7 +205,7 @@ func TestForcedCyclesGiveFiveNines(t *testing.T) {
 	require.Less(t, s.Events, uint64(1000*n), "the 57 years that the cycles stand for have 1e11 events")
 }
 
-// Forced cycles agree with plain ones, within four standard errors, where plain ones can be had.
+// Where unbiased simulation is feasible, biased cycles agree with it within four standard errors.
 func TestForcedAgreesWithPlain(t *testing.T) {
 	if long.Brief() {
 		t.Skip("thousands of elections")
@@ -221,12 +223,12 @@ func TestForcedAgreesWithPlain(t *testing.T) {
 	a, seA := estimate(0, 2000)
 	b, seB := estimate(0.5, 500)
 	require.InDelta(t, a, b, 4*math.Hypot(seA, seB))
-	// three nodes, each down 1 of 21: 3 p^2 - 2 p^3
+	// Three nodes are each down a fraction p = 1/21 of the time, which gives 3 p^2 - 2 p^3.
 	p := 1.0 / 21
 	require.InDelta(t, 3*p*p-2*p*p*p, b, 4*seB)
 }
 
-// Forced too hard, nothing that counts is seen any more: no interval is given.
+// If the bias is too strong, the cycles that matter are no longer sampled, and no confidence interval is returned.
 func TestOverForcingIsRefused(t *testing.T) {
 	if long.Brief() {
 		t.Skip("thousands of elections")
@@ -245,7 +247,7 @@ func TestMarkovRefuses(t *testing.T) {
 	require.EqualError(t, err, "rare: Markov.Need is 4, want 1 to Nodes, which is 3\nrare: Markov.MTTF and MTTR are -1ns and 0s, want more than 0\nrare: Markov.Force is 1, want 0 to less than 1")
 }
 
-// The weights average 1, and an unforced cycle is as long as the formula has it.
+// The weights average 1, and the mean length of an unbiased cycle matches the formula.
 func TestMarkovWeights(t *testing.T) {
 	m := rare.Markov{Nodes: 5, Need: 3, MTTF: 10 * time.Hour, MTTR: time.Hour, Force: 0.5}
 	cycles, err := m.Cycles(3)
@@ -275,6 +277,6 @@ func TestMarkovWeights(t *testing.T) {
 		}
 	}
 	mean = sum / float64(n)
-	// all are up for 2 h on average, the minimum of five exponential times of 10 h
+	// All nodes are up for 2 h on average, the minimum of five exponential times with mean 10 h.
 	require.InDelta(t, plain.MeanLength()-2, mean, 4*math.Sqrt((squares/float64(n)-mean*mean)/float64(n)))
 }

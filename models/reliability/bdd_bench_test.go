@@ -10,8 +10,9 @@ import (
 	"lightcone/models/reliability"
 )
 
-// stores is a service of 100 parts and more in three zones: racks of hosts with their disks hold five shards of three
-// replicas over racks of different zones; zones share two networks, racks share power, all share names and keys.
+// stores describes a service of over 100 components in three zones of five racks each. It has ten shards, each with
+// three replicas in different zones. Replicas share their rack's host and power supply and their zone's pair of
+// switches, and the whole service depends on DNS and a key service.
 func stores() string {
 	var b strings.Builder
 	b.WriteString("dns = parallel(2 * server(mttf=4000h, mttr=2h)); keys = majority(3 * box(mttf=2000h, mttr=4h))\n")
@@ -33,8 +34,8 @@ func stores() string {
 	return b.String()
 }
 
-// tree is a fault tree of 25 basic events, most of them under several gates: pumps and valves in three trains, with
-// power, cooling and signals between them.
+// tree is a fault tree of 25 basic events, most of which appear under several gates. It has three trains of pumps and
+// valves that share power, cooling and signals.
 const tree = `
 pump1(u=3e-3); pump2(u=3e-3); pump3(u=3e-3); valve1(u=1e-3); valve2(u=1e-3); valve3(u=1e-3); check1(u=1e-4); check2(u=1e-4); check3(u=1e-4)
 diesel1(u=2e-2); diesel2(u=2e-2); grid1(u=1e-3); bus1(u=1e-5); bus2(u=1e-5); dc1(u=1e-5); dc2(u=1e-5)
@@ -47,12 +48,12 @@ train2 = series(pump2, valve2, check2, power2, parallel(water1, water2), signal)
 train3 = series(pump3, valve3, check3, parallel(power1, power2), water2, parallel(signal, operator))
 series(tank, kofn(2, train1, train2, train3))`
 
-// mesh is a network of 5 by 5 vertices, which no series and parallel blocks make up.
+// mesh describes a 5-by-5 grid network, which cannot be decomposed into series and parallel blocks.
 func mesh() string {
 	return reliability.GridNetwork(5, 5, reliability.Part{Name: "l", MTTF: 1000, MTTR: 4}).String()
 }
 
-// placedShards is what defeats any order of the parts most: 34 groups of three of 100 nodes in no order.
+// placedShards describes a worst case for variable ordering: 34 groups of three, scattered over 100 nodes.
 func placedShards() string {
 	var b strings.Builder
 	for i := range 100 {

@@ -11,9 +11,9 @@ type Result struct {
 	MUT, MDT       float64 // mean up and down time in hours; infinite if the system never fails or never recovers
 }
 
-// Evaluate computes the diagram's steady-state measures, exactly except for rounding. All terms are positive, so even a
-// tiny unavailability is accurate to a few ulps per level of the decision diagram. It returns an error if the diagram
-// is invalid (see Validate) or too large.
+// Evaluate computes the diagram's steady-state metrics, which are exact except for rounding. All terms are positive, so
+// even a tiny unavailability is accurate to a few ulps per level of the decision diagram. It returns an error if the
+// diagram is invalid (see Validate) or too large.
 func (d *Diagram) Evaluate() (Result, error) {
 	c, err := d.compile(maxNodes)
 	if err != nil {
@@ -63,8 +63,8 @@ func (c *decisions) probabilities() (down, up []float64) {
 	return down, up
 }
 
-// birnbaum returns, for each component, the probability that the system is up if the component is up and down if it is
-// down.
+// birnbaum returns, for each component, the probability that it is critical: the system is up if the component is up,
+// and down if the component is down.
 func (c *decisions) birnbaum(down, up []float64) []float64 {
 	if !c.monotone {
 		falls, _ := c.turns(down, up)
@@ -86,7 +86,7 @@ func (c *decisions) birnbaum(down, up []float64) []float64 {
 	return b
 }
 
-// gap computes the probability that a function is down while a function that it implies is up.
+// gap computes the probability that one function is down while a second function, which the first implies, is up.
 type gap struct {
 	*bdd
 	p, q     []float64

@@ -12,7 +12,7 @@ const (
 	ordersAgain = 2       // number of orders retried with a larger limit
 )
 
-// grow builds the decision diagram of a formula from those of its modules.
+// grow builds the decision diagram of a formula from the decision diagrams of its modules.
 func (d *Diagram) grow(f *formula, limit int) (*decisions, error) {
 	grown := make([]*module, len(f.gates))
 	for i, g := range f.gates {

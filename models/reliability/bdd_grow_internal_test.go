@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// randomFormula is a diagram of gates over some parts and over gates before them, which they share; those within reach of
-// each other.
+// randomFormula returns a random diagram of gates whose inputs are components and earlier gates, which may be shared. A
+// gate uses only gates at most reach positions before it.
 func randomFormula(r *rand.Rand, parts, gates, reach int, kinds ...string) *Diagram {
 	var b strings.Builder
 	for i := range parts {
@@ -46,7 +46,7 @@ func randomFormula(r *rand.Rand, parts, gates, reach int, kinds ...string) *Diag
 	return d
 }
 
-// TestModulesInAnyOrder builds diagrams module by module, moves the variables about, and compares with all states.
+// TestModulesInAnyOrder builds diagrams module by module, reorders the variables, and checks the result in every state.
 func TestModulesInAnyOrder(t *testing.T) {
 	modules, tooLarge := 0, 0
 	for seed := range uint64(150) {
@@ -60,7 +60,7 @@ func TestModulesInAnyOrder(t *testing.T) {
 			}
 			order := orders[int(seed)%len(orders)]
 			m := f.newModule(int32(i), order)
-			if m.build(4+int(seed)%30, mostWork, seed%2 == 0) < len(m.gates) { // too large for that, and said so
+			if m.build(4+int(seed)%30, mostWork, seed%2 == 0) < len(m.gates) { // the module exceeded the limit, and build reported that
 				m = f.newModule(int32(i), order)
 				require.Equal(t, len(m.gates), m.build(1<<16, mostWork, false))
 				tooLarge++
@@ -80,8 +80,8 @@ func TestModulesInAnyOrder(t *testing.T) {
 	require.Greater(t, tooLarge, 20)
 }
 
-// plant is a fault tree as engineers draw them, from seeds: safety systems of three trains each need supports such as power
-// and cooling, which need others below them, so that most events stand below many gates.
+// plant returns a random but realistic fault tree. Safety systems of three trains each depend on supports such as power
+// and cooling, which depend on further supports, so most events appear under many gates.
 func plant(r *rand.Rand, supports, systems int) *Diagram {
 	var b strings.Builder
 	parts := 0
@@ -114,8 +114,8 @@ func plant(r *rand.Rand, supports, systems int) *Diagram {
 	return d
 }
 
-// TestLargeFormula compares a system whose decision diagram is large in every order as it stands with states drawn at
-// random.
+// TestLargeFormula uses a system whose decision diagram is large under every static order, and checks the result
+// against randomly sampled states.
 func TestLargeFormula(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 4))
 	d := plant(r, 20, 8)
@@ -142,7 +142,7 @@ func TestLargeFormula(t *testing.T) {
 	require.ErrorContains(t, err, "has more than 100 nodes, which is too many")
 }
 
-// requireInEveryState requires that a decision diagram works in the states in which the system does.
+// requireInEveryState requires that a decision diagram agrees with the system in every state.
 func requireInEveryState(t *testing.T, d *Diagram, c *decisions, seed uint64) {
 	t.Helper()
 	up := make([]bool, len(d.parts))

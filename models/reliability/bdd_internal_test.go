@@ -8,7 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestTooLarge checks that a system whose decision diagram explodes is refused, with its size.
+// TestTooLarge checks that a system whose decision diagram grows too large is rejected with an error that gives the
+// size.
 func TestTooLarge(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("vote(1000000")
@@ -22,8 +23,8 @@ func TestTooLarge(t *testing.T) {
 	require.EqualError(t, err, "reliability: the decision diagram of 60 components has more than 4096 nodes, which is too many: split the system, or simulate it")
 }
 
-// TestOrderOfParts checks that the orders are tried: the natural one of this diagram has 2^16 nodes, a good one 2 for
-// each pair.
+// TestOrderOfParts checks that several variable orders are tried. For this diagram, the natural order needs 2^16 nodes,
+// and a good order needs 2 per pair.
 func TestOrderOfParts(t *testing.T) {
 	var text, pairs []string
 	for i := range 16 {

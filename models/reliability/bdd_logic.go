@@ -11,8 +11,8 @@ func (d *Diagram) logic() bool {
 	return slices.ContainsFunc(d.blocks, func(n *node) bool { return n.op == opNot || n.op == opXor })
 }
 
-// wantMonotone returns an error if the diagram is not monotone. what names the analysis that requires a monotone
-// diagram.
+// wantMonotone returns an error if the diagram is not monotone. The argument what names the analysis that requires a
+// monotone diagram.
 func (c *decisions) wantMonotone(what string) error {
 	if c.monotone {
 		return nil
@@ -75,7 +75,7 @@ func (c *decisions) timeless() bool {
 	return false
 }
 
-// critical returns, for each component, the probability that changing its state changes the system's in either
+// critical returns, for each component, the probability that changing its state changes the system's state in either
 // direction.
 func (c *decisions) critical(down, up []float64) []float64 {
 	falls, rises := c.turns(down, up)

@@ -12,8 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestSharedSupports evaluates systems of four trains each, of which three have to work. The j-th trains of all systems share
-// a bus, those of some systems a pump for cooling. Given which of these work the systems are independent.
+// TestSharedSupports evaluates systems that each need three of four trains. The j-th trains of all systems share a bus,
+// and the j-th trains of some systems share a cooling pump. Given the state of these supports, the systems are
+// independent.
 func TestSharedSupports(t *testing.T) {
 	const q = .001
 	for _, tt := range []struct{ systems, pumps int }{{4, 2}, {16, 8}, {40, 5}, {100, 10}} {
@@ -37,11 +38,11 @@ func TestSharedSupports(t *testing.T) {
 		r, err := d.Evaluate()
 		require.NoError(t, err, "%d systems", tt.systems)
 
-		chance := func(down uint, q float64) float64 { // that of four just these are down
+		chance := func(down uint, q float64) float64 { // the probability that exactly these of the four are down
 			k := bits.OnesCount(down)
 			return math.Pow(q, float64(k)) * math.Pow(1-q, float64(4-k))
 		}
-		works := func(down uint) float64 { // the chance of one system, given the trains without support
+		works := func(down uint) float64 { // the probability that one system works, given the trains that lack support
 			sum := 0.
 			for own := range uint(16) {
 				if bits.OnesCount(own|down) <= 1 {
@@ -67,7 +68,8 @@ func TestSharedSupports(t *testing.T) {
 	}
 }
 
-// TestMostSharedFirst has all parts once, and the diagram in this order works when the system does.
+// TestMostSharedFirst checks that the order lists each component once, and that the decision diagram built in this
+// order agrees with the system.
 func TestMostSharedFirst(t *testing.T) {
 	for seed := range uint64(100) {
 		d := randomFormula(rand.New(rand.NewPCG(seed, 5)), 9, 10, 5, "series", "parallel", "kofn", "not", "xor")

@@ -208,7 +208,8 @@ func (s *sifter) release(t *subtable, id int32) {
 	s.live--
 }
 
-// sift moves each variable to the level that minimizes the diagram, starting with those that have the most nodes.
+// sift moves each variable to the level that minimizes the diagram, starting with the variables that have the most
+// nodes.
 func (s *sifter) sift(roots []int32) {
 	s.sweep(roots)
 	s.refs = make([]int32, len(s.nodes))
@@ -313,7 +314,7 @@ func (s *sifter) swap(l int) {
 	s.level[x], s.level[y] = int32(l+1), int32(l)
 }
 
-// split returns a node's cofactors for variable v down and up.
+// split returns a node's two cofactors: with variable v down, and with v up.
 func (s *sifter) split(id, v int32) [2]int32 {
 	if n := &s.nodes[id]; n.of == v {
 		return [2]int32{n.down, n.up}

@@ -34,7 +34,7 @@ func TestCoverageOfBootstraps(t *testing.T) {
 	})
 }
 
-// Cycles are observations too: resampled in pairs they give the interval that Ratio gives.
+// Resampling cycles as (up, down) pairs gives the same confidence interval as Ratio.
 func TestBootstrapOfCycles(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 5))
 	up, down := exponentials(r, 400, 99), exponentials(r, 400, 1)
@@ -65,7 +65,7 @@ func TestBootstrapWithoutVariation(t *testing.T) {
 	require.True(t, math.IsNaN(reliability.BCa(nil, mean, 99, level, r).Low))
 }
 
-// The same seed gives the same interval, another seed another.
+// The same seed gives the same confidence interval, and a different seed gives a different one.
 func TestBootstrapIsSeeded(t *testing.T) {
 	xs := exponentials(rand.New(rand.NewPCG(1, 1)), 20, 1)
 	of := func(seed uint64) reliability.Estimate {

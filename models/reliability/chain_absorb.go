@@ -4,7 +4,7 @@ import "fmt"
 
 // Absorption describes how a chain first enters a set of states.
 type Absorption struct {
-	Mean        float64   // mean time until it enters, in hours
+	Mean        float64   // mean time until the chain enters the set, in hours
 	Probability []float64 // probability of entering at each state; 0 for states outside the set
 }
 
@@ -94,7 +94,7 @@ func (c *Chain) stopped(target []bool) *Chain {
 	return w
 }
 
-// only returns a copy of the chain with transitions out of the kept states only.
+// only returns a copy of the chain in which only the kept states have outgoing transitions.
 func (c *Chain) only(kept []bool) *Chain {
 	w := &Chain{names: c.names, out: make([][]rate, len(c.out))}
 	for s, k := range kept {

@@ -81,7 +81,8 @@ func (e *elimination) take(s int) {
 	}
 }
 
-// through merges the rates b, scaled by share, into the rates a of state from. It drops self-loops.
+// through merges the rates b, scaled by share, into a, the outgoing rates of the state numbered from. It drops
+// self-loops.
 func (e *elimination) through(from int, a, b []rate, share float64) []rate {
 	merged := make([]rate, 0, len(a)+len(b))
 	for len(a) > 0 || len(b) > 0 {

@@ -31,7 +31,7 @@ func poisson(mean float64, least int) (first int, weights []float64) {
 	return first, weights
 }
 
-// tails returns, for each weight, the sum of all later ones.
+// tails returns, for each weight, the sum of all later weights.
 func tails(weights []float64) []float64 {
 	t, sum := make([]float64, len(weights)), 0.
 	for i := len(weights) - 1; i >= 0; i-- {

@@ -78,7 +78,7 @@ func (c *Chain) Frequency(p []float64, in func(state int) bool) float64 {
 	return sum
 }
 
-// Evaluate returns the steady-state measures of a system that is up in the states for which works is true.
+// Evaluate returns the steady-state metrics of a system that is up in the states for which works is true.
 func (c *Chain) Evaluate(works func(state int) bool) (Result, error) {
 	p, err := c.Steady()
 	if err != nil {

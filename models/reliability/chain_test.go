@@ -14,12 +14,12 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// Two machines and one repairer: both up, one up, none.
+// Two machines share one repair crew. The states are both up, one up and none up.
 func ExampleChain() {
 	c := rel.NewChain(3)
-	c.Rate(0, 1, 2./1000) // either fails
+	c.Rate(0, 1, 2./1000) // either machine fails
 	c.Rate(1, 2, 1./1000)
-	c.Rate(1, 0, 1./10) // one repairer
+	c.Rate(1, 0, 1./10) // one repair crew
 	c.Rate(2, 1, 1./10)
 	r, err := c.Evaluate(func(state int) bool { return state < 2 })
 	if err != nil {
@@ -31,7 +31,8 @@ func ExampleChain() {
 	// unavailability 0.000196, fails every 51010 h for 10.0 h
 }
 
-// randomChain has n states, of which each reaches the next, and rates that differ by up to 10^12.
+// randomChain returns a chain of n states in which each state leads to the next. Its rates differ by up to a factor of
+// 10^12.
 func randomChain(r *rand.Rand, n int) (*rel.Chain, [][]float64) {
 	c, q := rel.NewChain(n), make([][]float64, n)
 	for i := range q {
@@ -81,7 +82,7 @@ func rationalSolve(a [][]*big.Rat, b []*big.Rat) []*big.Rat {
 
 func rat(x float64) *big.Rat { return new(big.Rat).SetFloat64(x) }
 
-// generator is the transpose of Q, in rationals; absorbing targets have no rates.
+// generator returns the transpose of Q in rational numbers. Absorbing target states have no outgoing rates.
 func generator(q [][]float64) [][]*big.Rat {
 	n := len(q)
 	a := make([][]*big.Rat, n)
@@ -100,7 +101,7 @@ func generator(q [][]float64) [][]*big.Rat {
 	return a
 }
 
-// requireClose wants relative agreement, whatever the size.
+// requireClose requires agreement within a relative tolerance, at any magnitude.
 func requireClose(t *testing.T, want *big.Rat, got, relative float64, about string) {
 	t.Helper()
 	diff := new(big.Rat).Sub(rat(got), want)
@@ -236,7 +237,7 @@ func TestLargeTimesKeepTheirDigits(t *testing.T) {
 	}
 }
 
-// product is the chain of n equal parts, each a bit of the state.
+// product returns the chain of n identical components, with one state bit per component.
 func product(n int, fail, repair float64) *rel.Chain {
 	c := rel.NewChain(1 << n)
 	for s := range 1 << n {
@@ -272,7 +273,7 @@ func TestLumpedEqualsUnlumped(t *testing.T) {
 		require.InEpsilon(t, before[k], after[k], 1e-12)
 	}
 
-	// From nothing but "all up" and "some down" the counts are found again.
+	// Starting from just the classes "all up" and "some down", Coarsest recovers the partition by number of failures.
 	start := make([]int, c.States())
 	for s := 1; s < len(start); s++ {
 		start[s] = 1
@@ -351,7 +352,7 @@ func TestChainTooLargeToEliminate(t *testing.T) {
 	require.ErrorContains(t, err, "1500 states are too many: eliminating them adds more than 1048576 rates")
 }
 
-// A state that the chain leaves for good has no probability in the long run.
+// A transient state has probability 0 in the long run.
 func TestTransientStates(t *testing.T) {
 	c := rel.NewChain(3)
 	c.Rate(0, 1, 1)

@@ -5,7 +5,7 @@ import (
 	"math"
 )
 
-// maxWork is the maximum number of multiplications in one transient solution. That many take about ten seconds.
+// maxWork limits the multiplications in one transient solution. Reaching the limit takes about ten seconds.
 const maxWork = 4e9
 
 // Transient returns the distribution at time t, given the distribution start. It uses uniformization (Jensen 1953), so
@@ -53,8 +53,8 @@ func (c *Chain) Passage(start []float64, into func(state int) bool, t float64) (
 	return sum, err
 }
 
-// uniformise calls add for k = 0, 1, ... with the distribution after k jumps, the probability of exactly k jumps by
-// time t, and the expected time between jump k and the next, up to t.
+// uniformise calls add for k = 0, 1, ... with three values: the distribution after k jumps, the probability of exactly
+// k jumps by time t, and the expected time before t that is spent between jump k and the next.
 func (c *Chain) uniformise(start []float64, t float64, add func(v []float64, weight, time float64)) error {
 	if err := c.checkStart(start); err != nil {
 		return err
@@ -91,7 +91,7 @@ func (c *Chain) uniformise(start []float64, t float64, add func(v []float64, wei
 	return nil
 }
 
-// jump sets next to v after one jump.
+// jump advances the distribution v by one jump and stores the result in next.
 func (c *Chain) jump(next, v, exits []float64, fastest float64) {
 	for s, x := range v {
 		next[s] = float64(x * ((fastest - exits[s]) / fastest))

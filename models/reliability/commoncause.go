@@ -29,7 +29,7 @@ func greekShares(m int, letters []float64) []float64 {
 	shares := make([]float64, m)
 	product := 1.
 	for k := 1; k <= m; k++ {
-		next := 0. // of the causes that hit at least k components, the fraction that hit more
+		next := 0. // among the causes that hit at least k components, the fraction that hit more than k
 		if k < m {
 			next = 1
 			if k-1 < len(letters) {
@@ -73,8 +73,8 @@ type cause struct {
 	members []int
 }
 
-// commonCauses splits the failures of m components like p into causes. It splits the failure rate if that is known,
-// keeping p's repair time, and otherwise the probability.
+// commonCauses splits the failures of m copies of component p into causes. It splits the failure rate if that is known,
+// keeping p's repair time, and otherwise splits the probability.
 func commonCauses(p Part, m int, letters []float64) causes {
 	split := func(share float64) Part {
 		if p.MTTF > 0 && share > 0 {
@@ -117,9 +117,9 @@ func subsets(m, k int, visit func([]int)) {
 	pick(0, nil)
 }
 
-// CommonCause returns diagrams for m components like p with common causes, given by letters as in [MultipleGreek]. Each
-// diagram is the component's independent failure in series with the events that hit it. An event is named after p and
-// the numbers of the components that it hits.
+// CommonCause returns diagrams for m copies of component p with common causes, given by letters as in [MultipleGreek].
+// Each diagram is the component's independent failure in series with the events that hit it. An event is named after p
+// and the numbers of the components that it hits.
 func CommonCause(m int, p Part, letters ...float64) ([]*Diagram, error) {
 	if err := checkCommonCause(m, p, letters); err != nil {
 		return nil, err

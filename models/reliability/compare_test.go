@@ -9,7 +9,7 @@ import (
 	"lightcone/models/reliability"
 )
 
-// designs draws what two designs suffer under the same n faults: the second a tenth less.
+// designs samples the downtime of two designs under the same n faults. The second has a tenth less.
 func designs(r *rand.Rand, n int) (a, b []float64) {
 	for _, x := range exponentials(r, n, 10) {
 		a = append(a, x+r.NormFloat64()/10+1)
@@ -34,7 +34,7 @@ func TestCoverageOfComparisons(t *testing.T) {
 	})
 }
 
-// Common random numbers find a tenth where independent runs find nothing.
+// Common random numbers detect a 10% difference that independent runs miss.
 func TestCommonRandomNumbers(t *testing.T) {
 	a, b := designs(rand.New(rand.NewPCG(1, 1)), 200)
 	_, other := designs(rand.New(rand.NewPCG(2, 2)), 200)

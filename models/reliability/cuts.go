@@ -106,8 +106,8 @@ func (d *Diagram) SinglePoints() []int {
 }
 
 // families is a zero-suppressed decision diagram (Minato 1993) of families of component sets. Node 0 is the empty
-// family, and node 1 contains only the empty set. Any other node contains the sets of without, and the sets of with
-// extended by the component at its level.
+// family, and node 1 contains only the empty set. Any other node contains the sets of its "without" child, plus the
+// sets of its "with" child, each extended by the component at the node's level.
 type families struct {
 	nodes  []choice
 	unique []int32 // open-addressing hash table of nodes; 0 marks a free slot

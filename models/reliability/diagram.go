@@ -132,7 +132,7 @@ func Repaired(name string, mttf, mttr float64) *Diagram {
 	return d
 }
 
-// Copies returns n independent components like p, named after p with the suffixes .1, .2 and so on.
+// Copies returns n independent copies of component p, named after p with the suffixes .1, .2 and so on.
 func Copies(n int, p Part) []*Diagram {
 	list := make([]*Diagram, max(n, 0))
 	for i := range list {
@@ -326,7 +326,7 @@ func (d *Diagram) Works(up []bool) bool {
 	return works[len(d.blocks)-1]
 }
 
-// anyIs reports whether some child is in the state up.
+// anyIs reports whether some child is in the given state.
 func anyIs(up bool, works []bool, kids []int) bool {
 	for _, k := range kids {
 		if works[k] == up {

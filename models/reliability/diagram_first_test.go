@@ -16,8 +16,8 @@ func first(t *testing.T, text string) reliability.FirstFailure {
 	return f
 }
 
-// TestFirstFailure compares with closed forms: of one part, of k of n parts with repair (a birth-death chain), of parts
-// that are never repaired.
+// TestFirstFailure compares the results with the closed forms for one component, for k of n repairable components (a
+// birth-death chain), and for components that are never repaired.
 func TestFirstFailure(t *testing.T) {
 	const lambda, mu = 1. / 1000, 1. / 10
 	for text, want := range map[string]float64{
@@ -41,8 +41,8 @@ func TestFirstFailure(t *testing.T) {
 	require.EqualError(t, err, `reliability: FirstFailure: component "part1" has no mean times, want MTTF, and MTTR if it is repaired`)
 }
 
-// TestFirstFailureOfManyParts compares what is too large for a chain with the closed form of k of n, and a mixture with
-// the chain of the few parts that matter in it.
+// TestFirstFailureOfManyParts covers systems that are too large for a Markov chain. It compares a k-of-n system with
+// its closed form, and a mixed system with the chain of its few significant components.
 func TestFirstFailureOfManyParts(t *testing.T) {
 	large := first(t, "kofn(10, 12 * x(mttf=1000h, mttr=1h))")
 	require.False(t, large.Exact)
@@ -55,7 +55,7 @@ func TestFirstFailureOfManyParts(t *testing.T) {
 	require.InEpsilon(t, few.Hours, many.Hours, 1e-3)
 }
 
-// TestMissionWithoutRepair is that of drives which nobody replaces, alone and beside what is repaired.
+// TestMissionWithoutRepair covers drives that are never replaced, both alone and combined with repairable components.
 func TestMissionWithoutRepair(t *testing.T) {
 	down := -math.Expm1(-8760. / 25000)
 	m := mission(t, "parallel(2 * drive(mttf=25000h))", 8760)
@@ -73,7 +73,7 @@ func TestMissionWithoutRepair(t *testing.T) {
 	require.InEpsilon(t, 1-up*(1-down*down), mixed.Unavailability, 1e-9)
 }
 
-// TestInTheLongRun checks that what is never repaired is down in the end.
+// TestInTheLongRun checks that a component that is never repaired is down in the long run.
 func TestInTheLongRun(t *testing.T) {
 	r, err := diagram("parallel(x(mttf=25000h), y(mttf=99h, mttr=1h))").Evaluate()
 	require.NoError(t, err)

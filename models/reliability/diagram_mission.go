@@ -160,8 +160,8 @@ func (d *Diagram) chainFailed(hours float64) (float64, bool) {
 	return p, err == nil
 }
 
-// untilFailed returns the Markov chain of a small system that starts with all components up, and a test for its failed
-// states. ok is false if there are more than chainParts components or one has no mean times.
+// untilFailed returns the Markov chain of a small system that starts with all components up, and a predicate for its
+// failed states. ok is false if there are more than chainParts components or if any component has no mean times.
 func (d *Diagram) untilFailed() (chain *Chain, failed func(state int) bool, ok bool) {
 	var timed []int
 	for i, p := range d.parts {

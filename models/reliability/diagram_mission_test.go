@@ -16,7 +16,8 @@ func mission(t *testing.T, text string, hours float64) reliability.Mission {
 	return m
 }
 
-// TestMissionOfOnePart compares with the closed forms of an alternating renewal process with exponential times.
+// TestMissionOfOnePart compares the results with the closed forms for an alternating renewal process with exponential
+// times.
 func TestMissionOfOnePart(t *testing.T) {
 	const lambda, mu, hours = 1. / 1000, 1. / 4, 720.
 	m := mission(t, "x(mttf=1000h, mttr=4h)", hours)
@@ -32,14 +33,15 @@ func TestMissionOfOnePart(t *testing.T) {
 	require.LessOrEqual(t, m.Failed, m.FailedHigh)
 }
 
-// TestMissionOfWhatIsMostlyDown needs all digits of a small probability of being up: the part fails at once, and then as
-// often as it is repaired.
+// TestMissionOfWhatIsMostlyDown needs full precision for a tiny probability of being up. The component fails almost
+// immediately, and again after each repair.
 func TestMissionOfWhatIsMostlyDown(t *testing.T) {
 	m := mission(t, "x(mttf=1e-9h, mttr=1e9h)", 1000)
 	require.InEpsilon(t, 1+1000/1e9, m.Failures, 1e-8)
 }
 
-// TestMissionOfTwoInParallel solves the three states of the chain by hand: F(t) of two parts alike in parallel.
+// TestMissionOfTwoInParallel checks F(t) for two identical components in parallel against the closed-form solution of
+// the three-state chain.
 func TestMissionOfTwoInParallel(t *testing.T) {
 	const lambda, mu, hours = 1. / 100, 1. / 2, 300.
 	m := mission(t, "parallel(2 * x(mttf=100h, mttr=2h))", hours)
@@ -53,7 +55,8 @@ func TestMissionOfTwoInParallel(t *testing.T) {
 	require.LessOrEqual(t, m.Failed, m.FailedHigh)
 }
 
-// TestMissionTooLargeForAChain compares Vesely's approximation with the chain of one part less.
+// TestMissionTooLargeForAChain compares Vesely's approximation with the exact chain of a smaller, nearly equivalent
+// system.
 func TestMissionTooLargeForAChain(t *testing.T) {
 	small := mission(t, "parallel(2 * x(mttf=1000h, mttr=1h))", 720)
 	large := mission(t, "series(parallel(2 * x(mttf=1000h, mttr=1h)), 9 * y(mttf=1e12h, mttr=1h))", 720)
@@ -69,7 +72,7 @@ func TestMissionWantsMeanTimes(t *testing.T) {
 	require.EqualError(t, err, `reliability: Mission: hours is 0, want more than 0, and finite`)
 }
 
-// TestLifetime compares with the closed forms of k of n: sums of 1/i.
+// TestLifetime compares the results with the closed forms for k-of-n systems, which are sums of 1/i.
 func TestLifetime(t *testing.T) {
 	for text, want := range map[string]float64{
 		"x(mttf=1000h, mttr=1h)":                              1000,

@@ -14,14 +14,15 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// randomDiagram is a random tree of blocks over n shared parts, as text. All parts have mean times.
+// randomDiagram returns the text of a random tree of blocks over n shared components. Every component has an MTTF and
+// an MTTR.
 func randomDiagram(r *rand.Rand, n int) string {
 	var b strings.Builder
 	for i := range n {
 		fmt.Fprintf(&b, "p%d(mttf=%.3gh, mttr=%.3gh); ", i, 0.5+10*r.Float64(), 0.5+5*r.Float64())
 	}
 	next := 0
-	part := func() string { // every part once, then any again
+	part := func() string { // use every component once, then repeat them at random
 		i := r.IntN(n)
 		if next < n {
 			i = next
@@ -63,12 +64,12 @@ func randomDiagram(r *rand.Rand, n int) string {
 
 var diagrams = flag.Int("reliability.diagrams", 200, "random diagrams to compare with all states of their parts")
 
-// enumerated is what a diagram comes to by going through all states of its parts.
+// enumerated holds a diagram's results, computed by enumerating all states of its components.
 type enumerated struct {
 	down, up  float64
 	frequency float64
 	birnbaum  []float64
-	works     []bool // of each state, part i up if bit i is set
+	works     []bool // by state; component i is up if bit i is set
 }
 
 func enumerate(d *reliability.Diagram) enumerated {
@@ -96,7 +97,7 @@ func enumerate(d *reliability.Diagram) enumerated {
 	}
 	for s := range e.works {
 		for i, p := range parts {
-			if t := s &^ (1 << i); t != s && e.works[s] && !e.works[t] { // part i fails: the chain goes from s to t
+			if t := s &^ (1 << i); t != s && e.works[s] && !e.works[t] { // component i fails, so the chain moves from s to t
 				e.frequency += weight[s] / p.MTTF
 				e.birnbaum[i] += weight[s] + weight[t]
 			}
@@ -105,8 +106,8 @@ func enumerate(d *reliability.Diagram) enumerated {
 	return e
 }
 
-// TestDecisionDiagramEqualsEnumeration compares all that is computed of random diagrams of 12 shared parts with all 2^12
-// states; the frequency is that of the Markov chain over these states.
+// TestDecisionDiagramEqualsEnumeration checks every result for random diagrams of 12 shared components against an
+// enumeration of all 2^12 states. The expected frequency comes from the Markov chain over these states.
 func TestDecisionDiagramEqualsEnumeration(t *testing.T) {
 	seeds, parts := *diagrams, 12
 	if long.Brief() {
@@ -146,7 +147,8 @@ func TestDecisionDiagramEqualsEnumeration(t *testing.T) {
 	require.Len(t, structures, 2, "both mostly up and mostly down systems were drawn")
 }
 
-// minimalSets are the minimal sets of parts that bring the system to a state, as sets of bits, by trying all.
+// minimalSets returns, as bit sets, the minimal sets of components that bring the system down or keep it up. It uses
+// brute force.
 func minimalSets(e enumerated, down bool) map[int]bool {
 	all := len(e.works) - 1
 	brings := func(s int) bool {
@@ -237,7 +239,7 @@ func fussellVeselyEqualsEnumeration(t *testing.T, d *reliability.Diagram, e enum
 	cuts := minimalSets(e, true)
 	for i, got := range list {
 		want := 0.
-		for s := range e.works { // down is the set of parts that are down
+		for s := range e.works { // down is the set of failed components
 			down := len(e.works) - 1 - s
 			weight, hit := 1., false
 			for j, p := range parts {
@@ -317,7 +319,7 @@ func TestKofNIsSeriesAndParallel(t *testing.T) {
 	}
 }
 
-// TestTinyUnavailabilities checks what subtraction from 1 would lose, against products taken by hand.
+// TestTinyUnavailabilities checks values that subtraction from 1 would lose, against explicit products.
 func TestTinyUnavailabilities(t *testing.T) {
 	for text, want := range map[string]float64{
 		"0.99999999999": 1e-11,
@@ -330,12 +332,12 @@ func TestTinyUnavailabilities(t *testing.T) {
 		require.InEpsilon(t, want, q(diagram(text)), 1e-14, text)
 	}
 	require.InEpsilon(t, 3e-18-2e-27, q(diagram("kofn(2, 3 * part(u=1e-9))")), 1e-14)
-	// A part that hardly matters: its Birnbaum importance is the difference of two almost equal numbers.
+	// For a component that hardly matters, the Birnbaum importance is the difference of two almost equal numbers.
 	d := diagram("series(x(u=1e-3), y(u=1e-3), parallel(a(u=1e-9), b(u=1e-9)))")
 	list, err := d.Importance()
 	require.NoError(t, err)
 	require.InEpsilon(t, 0.999*0.999*1e-9, list[2].Birnbaum, 1e-13)
-	// A part that is almost all there is to it: what is left without it is small beside the difference.
+	// For a dominant component, the unavailability that remains without it is tiny compared with the total.
 	d = diagram("series(x(u=1e-3), y(u=1e-17))")
 	list, err = d.Importance()
 	require.NoError(t, err)
@@ -356,7 +358,8 @@ func TestCommonCauseOfNothingIsIndependence(t *testing.T) {
 	}
 }
 
-// TestGreekLettersAddUp checks that all events which hit a part have its probability together, to first order.
+// TestGreekLettersAddUp checks that the probabilities of all events that hit a component add up to its total, to first
+// order.
 func TestGreekLettersAddUp(t *testing.T) {
 	for _, letters := range [][]float64{{0.1}, {0.2, 0.5}, {0.3, 0.2, 0.9}, {0, 0.5}, {1, 1, 1}} {
 		const m = 5

@@ -43,7 +43,7 @@ func ExampleParse_error() {
 }
 
 func ExampleSeries() {
-	dns := reliability.Available("dns", 0.99) // one name service for both
+	dns := reliability.Available("dns", 0.99) // both share one name service
 	web := func(name string) *reliability.Diagram {
 		return reliability.Series(dns, reliability.Available(name, 0.95))
 	}
@@ -52,7 +52,7 @@ func ExampleSeries() {
 	// Output: 0.987525
 }
 
-// TestTextsThatMeanTheSame compares unavailabilities of what is written shortly and at length.
+// TestTextsThatMeanTheSame checks that short and long spellings of a diagram have the same unavailability.
 func TestTextsThatMeanTheSame(t *testing.T) {
 	for _, tt := range []struct{ short, long string }{
 		{"99%", "0.99"}, {"x(u=1e-2)", "0.99"}, {"x(q=1%)", "0.99"}, {"x(a=99%)", "0.99"}, {"(0.99)", "0.99"}, {".99", "0.99"}, {"9.9e-1", "0.99"},
@@ -108,7 +108,7 @@ func TestNamesOfParts(t *testing.T) {
 	require.Equal(t, []string{"b"}, diagram("a = 0.9; b = 0.8; series(a, 0.5)").Unused())
 }
 
-// TestCommonCauseByRates checks that the shares are of the failure rate where that is known.
+// TestCommonCauseByRates checks that beta splits the failure rate, if the rate is known.
 func TestCommonCauseByRates(t *testing.T) {
 	parts := diagram("parallel(common(beta=0.1, 2 * x(mttf=1000h, mttr=10h)))").Parts()
 	require.InEpsilon(t, 1000/0.9, parts[0].MTTF, 1e-15)
@@ -117,7 +117,7 @@ func TestCommonCauseByRates(t *testing.T) {
 	require.Equal(t, "common1", parts[1].Name)
 }
 
-// TestKofNEqualsBirthAndDeath compares k of n with the birth-death chain of the same parts.
+// TestKofNEqualsBirthAndDeath compares a k-of-n diagram with the birth-death chain of the same components.
 func TestKofNEqualsBirthAndDeath(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		for k := 1; k <= n; k++ {
@@ -133,7 +133,8 @@ func TestKofNEqualsBirthAndDeath(t *testing.T) {
 	}
 }
 
-// TestPlacement shows what the placement of five replicas over zones is worth: 3-2 over two is no better than one.
+// TestPlacement compares placements of five replicas in zones. A 3-2 split over two zones is no better than a single
+// zone.
 func TestPlacement(t *testing.T) {
 	one, two, five := placed(5), placed(3, 2), placed(1, 1, 1, 1, 1)
 	require.Greater(t, two, one)
@@ -157,7 +158,7 @@ func TestHierarchyIsNestedQuorums(t *testing.T) {
 	require.Len(t, paths.Orders, 5)
 }
 
-// TestConstructorsReportWhatIsWrong checks that a wrong block makes the diagram around it wrong.
+// TestConstructorsReportWhatIsWrong checks that an invalid block makes the enclosing diagram invalid.
 func TestConstructorsReportWhatIsWrong(t *testing.T) {
 	a := reliability.Available("a", 0.9)
 	for want, d := range map[string]*reliability.Diagram{
@@ -189,7 +190,8 @@ func TestConstructorsReportWhatIsWrong(t *testing.T) {
 	require.ErrorContains(t, err, "Q is 2, want a probability from 0 to 1")
 }
 
-// TestStringOfDiagramsMadeInGo checks that what the text form has no word for is written in those that it has.
+// TestStringOfDiagramsMadeInGo checks that String uses equivalent syntax for constructs that the text form cannot
+// express directly.
 func TestStringOfDiagramsMadeInGo(t *testing.T) {
 	x := reliability.Unavailable("", 0.1)
 	both := reliability.Parallel(x, reliability.Unavailable("", 1e-20))
@@ -209,7 +211,7 @@ func TestStringOfDiagramsMadeInGo(t *testing.T) {
 	}
 }
 
-// TestLargeTreesAreEasy evaluates thousands of parts that stand at one place each.
+// TestLargeTreesAreEasy evaluates a diagram with thousands of components, each of which appears once.
 func TestLargeTreesAreEasy(t *testing.T) {
 	d := diagram("series(100 * parallel(5 * series(2 * 0.9, kofn(2, 3 * 0.95))))")
 	require.Len(t, d.Parts(), 2500)

@@ -15,7 +15,7 @@ import (
 
 var fits = flag.Int("reliability.fits", 6, "samples of each law to fit")
 
-// draw makes a sample of n times of a law, watched until end.
+// draw samples n lifetimes from a distribution, censoring those that last beyond end.
 func draw(r *rand.Rand, l rel.Law, n int, end float64) rel.Sample {
 	var s rel.Sample
 	for range n {
@@ -68,7 +68,7 @@ func TestFitsRecoverTheTruth(t *testing.T) {
 	}
 }
 
-// The standard error of an exponential mean is mean/sqrt(failures), whatever was censored.
+// The standard error of an exponential mean is mean/sqrt(failures), regardless of censoring.
 func TestFitExponential(t *testing.T) {
 	f := sure(rel.FitExponential(rel.Sample{Failed: []float64{10, 20, 30, 40}, Censored: []float64{50, 50}}))
 	require.Equal(t, 50., f.Parameters[0].Value)
@@ -82,7 +82,7 @@ func TestFitLogNormalClosedForm(t *testing.T) {
 	require.InEpsilon(t, math.Sqrt(2./3), f.Parameters[1].Value, 1e-13)
 }
 
-// Nothing near the fit is more likely.
+// No nearby parameters have a higher likelihood than the fitted ones.
 func TestFitIsTheMostLikely(t *testing.T) {
 	s := draw(rand.New(rand.NewPCG(8, 8)), rel.Weibull{Shape: .7, Scale: 100}, 200, 150)
 	for _, fit := range []func(rel.Sample) (rel.Fit, error){rel.FitWeibull, rel.FitLogNormal, rel.FitGamma} {
@@ -126,8 +126,8 @@ func TestFitErrors(t *testing.T) {
 	require.EqualError(t, err, "reliability: Sample.Failed has one value, 3, 2 times, want at least 2 different ones")
 }
 
-// Kaplan and Meier's own way of counting, on a sample small enough to do by hand: of 6, one fails at 1, one is lost at 2,
-// two fail at 3, one is lost at 3, and one fails at 5.
+// This sample is small enough to check the Kaplan-Meier estimate by hand. Of 6 units, one fails at 1, one is censored
+// at 2, two fail at 3, one is censored at 3, and one fails at 5.
 func TestKaplanMeierByHand(t *testing.T) {
 	c := sure(rel.KaplanMeier(rel.Sample{Failed: []float64{3, 1, 3, 5}, Censored: []float64{2, 3}}))
 	require.Equal(t, []float64{1, 3, 5}, c.Times)

@@ -148,7 +148,7 @@ func (m *maker) laid(root int32) *formula {
 	return f.pruned()
 }
 
-// pruned drops the gates that the last one does not need, and finds the modules.
+// pruned drops the gates that the last gate does not depend on, and finds the modules.
 func (f *formula) pruned() *formula {
 	n := len(f.gates)
 	reached := make([]bool, n)

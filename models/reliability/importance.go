@@ -6,9 +6,9 @@ import "math"
 // if that is 0.
 type Importance struct {
 	Part int // index into Diagram.Parts
-	// Birnbaum is the probability that the system works if the component does and fails if it does not. It is the
-	// derivative of the system's unavailability with respect to the component's. In a non-monotone diagram, Birnbaum
-	// and Criticality are negative if the component's failure helps more than it hurts.
+	// Birnbaum is the probability that the component is critical: the system works if the component works, and fails if
+	// the component fails. It is the derivative of the system's unavailability with respect to the component's. In a
+	// non-monotone diagram, Birnbaum and Criticality are negative if the component's failure helps more than it hurts.
 	Birnbaum float64
 	// Criticality is the probability, given that the system is down, that the component is down and repairing it would
 	// bring the system up (Lambert 1975).
@@ -123,8 +123,8 @@ func (c closure) ofPart(level int32, to []int32) int32 {
 	return to[len(to)-1]
 }
 
-// closure computes, for two functions of which the first implies the second, the states in which some set of repairs leaves
-// the first down and the second up.
+// closure takes two functions, the first of which implies the second. It computes the states in which some set of
+// repairs leaves the first function down and the second up.
 type closure struct {
 	*bdd
 	memo map[[2]int32]int32

@@ -8,7 +8,7 @@ import (
 // Cycles is a system's sequence of up and down periods: up for Up[0], then down for Down[0], and so on. Any consistent
 // unit of time works.
 type Cycles struct {
-	Up   []float64 // as long as Down, or one longer if the system is up at the end
+	Up   []float64 // has the same length as Down, or one more if the system is up at the end
 	Down []float64
 	Open bool // the last outage has not ended, and its Down is its length so far
 }
@@ -54,7 +54,7 @@ func (c Cycles) Tally() *CycleTally {
 	return &t
 }
 
-// Unavailability returns the fraction of time down. It and the following methods are shorthand for those of
+// Unavailability returns the fraction of time down. This method and the following ones are shorthand for the methods of
 // [CycleTally].
 func (c Cycles) Unavailability(level float64) Estimate { return c.Tally().Unavailability(level) }
 

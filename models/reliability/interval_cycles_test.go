@@ -11,7 +11,7 @@ import (
 	"lightcone/models/reliability"
 )
 
-// Four outages: 396 hours up, 4 down.
+// The record has four outages, with 396 hours up and 4 hours down.
 func ExampleCycles() {
 	c := reliability.Cycles{Up: []float64{90, 110, 120, 76}, Down: []float64{.5, 1.5, .8, 1.2}}
 	u := c.Unavailability(.95)
@@ -61,7 +61,7 @@ func TestCoverageOfCycles(t *testing.T) {
 	})
 }
 
-// horizon lets a system alternate until time ends, in the middle of whatever is going on.
+// horizon simulates a system that alternates between up and down, and cuts off the period in progress at end.
 func horizon(r *rand.Rand, end, up, down float64) (c reliability.Cycles) {
 	for now := 0.0; ; {
 		x, y := up*r.ExpFloat64(), down*r.ExpFloat64()
@@ -78,9 +78,10 @@ func horizon(r *rand.Rand, end, up, down float64) (c reliability.Cycles) {
 	}
 }
 
-// A record that ends at a given time ends within a cycle, more likely a long one. With the rest counted, the interval
-// covers; dropped, the unavailability of short records comes out too low by a fifth. From up at time 0, the time down
-// until T is U T - U (1 - e^(-(a+b)T)) / (a+b) on average, for rates a and b of failure and repair.
+// A record that ends at a fixed time ends inside a cycle, and more likely inside a long one. If the partial cycle is
+// counted, the confidence interval covers. If it is dropped, the unavailability of short records is too low by a fifth.
+// For a system that is up at time 0, with failure rate a and repair rate b, the mean downtime until T is U T - U (1 -
+// e^(-(a+b)T)) / (a+b).
 func TestTheLastCycleCounts(t *testing.T) {
 	const up, down, end = 9, 1, 300
 	a, b := 1./up, 1./down
@@ -113,7 +114,7 @@ func TestTheLastCycleCounts(t *testing.T) {
 	require.Less(t, truth, .1)
 }
 
-// Merged tallies are that of all cycles.
+// Merging tallies gives the tally of all their cycles.
 func TestMergeCycles(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	up, down := exponentials(r, 100, 9), exponentials(r, 100, 1)
@@ -136,7 +137,7 @@ func TestMergeCycles(t *testing.T) {
 	}
 }
 
-// ar1 is a series with mean 0 in which each number keeps phi of the one before.
+// ar1 returns an AR(1) series with mean 0 and coefficient phi.
 func ar1(r *rand.Rand, n int, phi float64) []float64 {
 	xs := make([]float64, n)
 	x := r.NormFloat64() / math.Sqrt(1-phi*phi)
@@ -160,8 +161,8 @@ func TestCoverageOfBatchMeans(t *testing.T) {
 	require.Greater(t, reliability.Lag1(reliability.BatchesOf(xs, 5000)), 8/math.Sqrt(5000), "batches of four are not independent, and it shows")
 }
 
-// Requests at a service fail together: for the same record of outages, the binomial interval on its requests pretends to
-// know far more than the interval on its cycles does.
+// Request failures are correlated. For the same record of outages, the binomial confidence interval over requests is
+// therefore far narrower than the interval over cycles, and overstates the precision.
 func TestBinomialIntervalOnRequestsUndercovers(t *testing.T) {
 	const up, down, cycles, perHour = 99, 1, 50, 10
 	requests := func(c reliability.Cycles, r *rand.Rand) (failed, all int) {

@@ -10,7 +10,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// A skewed sample has a longer interval on the side of its tail, a symmetric one has Student's.
+// For a skewed sample, the confidence interval is longer on the side of the tail. For a symmetric sample, it equals
+// Student's interval.
 func TestSkewedMean(t *testing.T) {
 	symmetric := []float64{1, 2, 3, 4, 5, 6, 7}
 	require.Equal(t, reliability.Student(symmetric, 0.95), reliability.SkewedMean(symmetric, 0.95))
@@ -27,7 +28,8 @@ func TestSkewedMean(t *testing.T) {
 	require.Equal(t, "Student, for values near a normal law", reliability.SkewedMean(tailed[:4:4], 0.95).Method)
 }
 
-// The jackknife of a ratio with one whole is that of a mean: its pseudo-values are the runs.
+// If every denominator is 1, the jackknife of a ratio reduces to the jackknife of a mean, whose pseudo-values are the
+// observations.
 func TestPseudoValuesOfAMean(t *testing.T) {
 	s := reliability.Sums{Part: []float64{3, 1, 4, 1, 5}, Whole: []float64{1, 1, 1, 1, 1}}
 	require.InDeltaSlice(t, s.Part, s.Pseudo(), 1e-12)
@@ -53,7 +55,8 @@ func TestRatiosWithoutAnInterval(t *testing.T) {
 	require.Equal(t, []float64{0.1, 0.1, 0.1}, []float64{same.Value, same.Low, same.High})
 }
 
-// One design is down twice as long as the other under the same faults: the interval of their ratio holds 2.
+// One design is down twice as long as the other under the same faults, so the confidence interval of their ratio should
+// cover 2.
 func TestRatioOfSumsCovers(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 9))
 	hits := 0

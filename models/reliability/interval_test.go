@@ -17,15 +17,15 @@ var replications = flag.Int("reliability.replications", 2000, "how often each in
 
 const level = .95
 
-// covering is an interval of which it is tested how often it covers the truth.
+// covering is a test case for how often a confidence interval covers the true value.
 type covering struct {
 	name      string
 	truth     float64
-	low, high float64 // of the coverage; 0, 0 is .935 to .965
+	low, high float64 // bounds on the coverage; 0, 0 means .935 to .965
 	make      func(r *rand.Rand) reliability.Estimate
 }
 
-// coverageOf makes the interval over and over.
+// coverageOf builds the confidence interval n times and returns the fraction that cover the true value.
 func coverageOf(c covering, n int) float64 {
 	covered := 0
 	for i := range n {
@@ -115,8 +115,8 @@ func TestCoverageOfIntervals(t *testing.T) {
 	})
 }
 
-// The intervals for counts cover with a probability that can be summed up exactly: Clopper and Pearson's and the Poisson
-// interval never less than the level, Wilson's the level on average over p.
+// The coverage of confidence intervals for counts can be computed exactly. The Clopper-Pearson and Poisson intervals
+// never fall below the nominal level, and Wilson's interval attains it on average over p.
 func TestExactCoverage(t *testing.T) {
 	const n = 40
 	wilson := 0.0
@@ -156,8 +156,8 @@ func TestExactCoverage(t *testing.T) {
 	}
 }
 
-// Published values: Newcombe, Statistics in Medicine 17, 1998, table I, methods 3 and 5; Garwood's 95 % limits for no
-// event and for 10 are in every table of the Poisson law.
+// The expected values come from Newcombe, Statistics in Medicine 17, 1998, table I, methods 3 and 5. Garwood's 95%
+// limits for 0 and 10 events are in any table of the Poisson distribution.
 func TestPublishedIntervals(t *testing.T) {
 	for _, c := range []struct {
 		got       reliability.Estimate
@@ -178,12 +178,14 @@ func TestPublishedIntervals(t *testing.T) {
 	require.InDelta(t, 3.689, reliability.Rate(0, 1, level).High, 5e-4)
 	require.InDelta(t, 4.795, reliability.Rate(10, 1, level).Low, 5e-4)
 	require.InDelta(t, 18.390, reliability.Rate(10, 1, level).High, 5e-4)
-	// Student's quantiles: Fisher, Yates, Statistical Tables; the expansion for many degrees meets the exact one for few.
+	// Student's quantiles come from Fisher and Yates, Statistical Tables. The expansion for many degrees of freedom
+	// agrees with the exact value for few.
 	five := reliability.Student([]float64{1, 2, 3, 4, 5}, level) // t(4) = 2.7764, standard error sqrt(2.5/5)
 	require.InDelta(t, 3-2.776445*math.Sqrt(.5), five.Low, 1e-5)
 }
 
-// The ends for the median of 100 numbers are those of rank 40 and 61 (David, Nagaraja: 40th and 61st, .9648).
+// The confidence limits for the median of 100 numbers are the values at ranks 40 and 61, with coverage .9648 (David and
+// Nagaraja).
 func TestOrderStatisticsRanks(t *testing.T) {
 	xs := make([]float64, 100)
 	for i := range xs {

@@ -94,7 +94,8 @@ func (f First) Moments() (mean, variance float64) {
 	return mean, second - float64(mean*mean)
 }
 
-// quantile inverts the CDF of a composite distribution by bisection, between 0 and the largest p-quantile in of.
+// quantile inverts the CDF of a composite distribution by bisection, between 0 and the largest p-quantile of its
+// component distributions.
 func quantile(l Law, p float64, of []Law) float64 {
 	hi := 0.
 	for _, m := range of {

@@ -21,7 +21,8 @@ var laws = []rel.Law{
 	rel.Gonum(distuv.Weibull{K: 2, Lambda: 3}), dist.Weibull{Shape: 1.5, Scale: 2},
 }
 
-// What was burnt in lasts longer: with a falling hazard a node of a month has more life before it than a new one.
+// Burn-in pays off: with a decreasing hazard rate, a node that has run for weeks has a longer residual life than a new
+// one.
 func ExampleResidualLife() {
 	node := rel.Weibull{Shape: .7, Scale: 1000}
 	fmt.Printf("new %.0f h, after 500 h another %.0f h\n", rel.Mean(node), rel.ResidualLife(node, 500))
@@ -41,10 +42,10 @@ func TestLaws(t *testing.T) {
 				h := 1e-5 * x
 				require.InEpsilon(t, (l.CDF(x+h)-l.CDF(x-h))/(2*h)/rel.Survival(l, x), rel.Hazard(l, x), 1e-4)
 			}
-			// By quantiles: the mean of a law is the integral of its quantile function, and its residual life that from
-			// an age on.
+			// The mean of a distribution is the integral of its quantile function, and the residual life follows from
+			// the same integral, starting at the given age.
 			integral := func(f func(x float64) float64) float64 {
-				return quad.Fixed(func(u float64) float64 { // p = u^2 (3 - 2u) takes the ends gently
+				return quad.Fixed(func(u float64) float64 { // the substitution p = u^2 (3 - 2u) smooths the ends
 					return f(l.Quantile(u*u*(3-2*u))) * 6 * u * (1 - u)
 				}, 0, 1, 400, quad.Legendre{}, 0)
 			}
@@ -58,7 +59,7 @@ func TestLaws(t *testing.T) {
 	}
 }
 
-// The laws of models/dist are laws here, and the same ones.
+// The distributions of models/dist implement Law and agree with their counterparts in this package.
 func TestLawsOfDist(t *testing.T) {
 	for _, pair := range [][2]rel.Law{
 		{dist.Exponential{Mean: 3}, rel.Exponential{MTTF: 3}},
@@ -87,7 +88,7 @@ func TestCompetingRisks(t *testing.T) {
 	require.InEpsilon(t, 1, rel.Hazard(f, .7), 1e-7)
 }
 
-// A mixture of exponential laws whose rates follow a gamma law is Lomax's.
+// A mixture of exponential distributions with gamma-distributed rates is a Lomax distribution.
 func TestLomaxIsAMixture(t *testing.T) {
 	l, rates := rel.Lomax{Scale: 2, Shape: 3}, rel.Gamma{Shape: 3, Scale: .5}
 	mixed := quad.Fixed(func(rate float64) float64 { return rates.Prob(rate) * math.Exp(-rate*1.5) }, 0, 40, 500, quad.Legendre{}, 0)
@@ -131,7 +132,8 @@ func TestAlternating(t *testing.T) {
 	require.Error(t, rel.Alternating{MTTF: 1}.Validate())
 }
 
-// The probability that a month meets its target, by counting failures one by one and by inverting numerically.
+// This test computes the probability that a month meets its downtime target in two ways: by summing over the number of
+// failures, and by numerical inversion.
 func TestDowntimeWithin(t *testing.T) {
 	a := rel.Alternating{MTTF: 720, MTTR: .5}
 	require.InEpsilon(t, 1-a.DowntimeWithin(.72, 720), a.DowntimeBeyond(.72, 720), 1e-12)
@@ -146,7 +148,7 @@ func TestDowntimeWithin(t *testing.T) {
 	require.InDelta(t, b.DowntimeWithin(8, 100), fine, 2e-4)
 	require.Greater(t, math.Abs(coarse-b.DowntimeWithin(8, 100)), 2.5*math.Abs(fine-b.DowntimeWithin(8, 100)))
 
-	// Repairs of one length: at most so many failures.
+	// With a fixed repair time, the target limits the number of failures.
 	always := sure(rel.DowntimeWithin(up, rel.Fixed{Value: .5}, 1.2, 720, 400))
 	lambda := (720 - 1.2) / 720
 	require.InDelta(t, math.Exp(-lambda)*(1+lambda+lambda*lambda/2), always, 1e-4)
@@ -155,7 +157,8 @@ func TestDowntimeWithin(t *testing.T) {
 		"reliability: DowntimeWithin: steps is 0, want 2 to 8192")
 }
 
-// At a constant rate the days of old machines are Poisson's; of a law with more spread they vary more.
+// With a constant failure rate, the daily failure counts of old machines are Poisson. With a wider lifetime
+// distribution, they are overdispersed.
 func TestDispersion(t *testing.T) {
 	require.InDelta(t, 1, rel.Dispersion(rel.Exponential{MTTF: 50}, 1, 50), 1e-5)
 	require.Greater(t, rel.Dispersion(rel.Weibull{Shape: .6, Scale: 50 / math.Gamma(1+1/.6)}, 1, 50), 1.05)

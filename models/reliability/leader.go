@@ -53,7 +53,7 @@ func (l Leader) Chain() (*Chain, error) {
 		led.Name(j, fmt.Sprintf("%d down", j))
 	}
 	for j := range l.Nodes {
-		if j >= spare { // the majority is lost, or already was
+		if j >= spare { // the majority is lost now or was lost earlier
 			led.Rate(j, j+1, r.failing(j))
 		} else {
 			led.Rate(j, j+1, float64(l.Nodes-j-1)/l.MTTF)
@@ -123,7 +123,7 @@ func (l Leader) FailoverTerm() float64 {
 	return failover
 }
 
-// Evaluate returns the system's steady-state measures.
+// Evaluate returns the system's steady-state metrics.
 func (l Leader) Evaluate() (Result, error) {
 	c, err := l.Chain()
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// TestNotAndXor goes through all states of systems that a failure can bring up: their unavailability, how often they fail,
-// and what each part adds.
+// TestNotAndXor enumerates all states of systems that a failure can bring back up. It checks their unavailability,
+// their failure frequency and each component's contribution.
 func TestNotAndXor(t *testing.T) {
 	const parts = "a(mttf=10h, mttr=1h); b(mttf=20h, mttr=3h); c(mttf=5h, mttr=2h); d(mttf=7h, mttr=7h); "
 	for _, text := range []string{"xor(a, b)", "xor(a, b, c, d)", "parallel(series(a, not(b)), series(c, d))", "kofn(2, xor(a, c), not(series(b, a)), d)", "not(kofn(2, a, b, c))"} {
@@ -73,14 +73,15 @@ func TestNotAndXor(t *testing.T) {
 	}
 }
 
-// TestNotThatDoesNotMatter has cut sets: what two negations make is monotone.
+// TestNotThatDoesNotMatter checks that a double negation is monotone, so that the diagram has cut sets.
 func TestNotThatDoesNotMatter(t *testing.T) {
 	cuts, err := diagram("not(parallel(not(x=0.5), not(series(y=0.5, z=0.5))))").CutSets(10)
 	require.NoError(t, err)
 	require.Equal(t, []float64{0, 3}, cuts.Orders)
 }
 
-// TestNotOfAttributes tells the opposite of a part from a part called not, as there was one before there was the block.
+// TestNotOfAttributes distinguishes a negated component from a component named "not", which was valid before the not
+// block existed.
 func TestNotOfAttributes(t *testing.T) {
 	for _, tt := range []struct {
 		text        string

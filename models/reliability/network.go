@@ -24,7 +24,8 @@ func Separated(from, to string, links ...Link) *Diagram {
 	return composeGraph(opSeparated, "Separated", from, to, links)
 }
 
-// GridNetwork returns a network that connects opposite corners of a rows by cols grid of vertices, with links like p.
+// GridNetwork returns a network that connects opposite corners of a rows-by-cols grid of vertices. Each link is a copy
+// of component p.
 func GridNetwork(rows, cols int, p Part) *Diagram {
 	at := func(r, c int) string { return fmt.Sprintf("r%dc%d", r+1, c+1) }
 	var links []Link

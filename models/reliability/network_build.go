@@ -61,9 +61,9 @@ type conductor struct {
 	up   int32
 }
 
-// frontier processes a graph one link at a time. Its state records only which terminals, and which vertices that still have
-// unprocessed links, are connected so far (Sekine and Imai 1995). The work therefore grows with the graph's width, not its
-// size.
+// frontier processes a graph one link at a time. Its state records connectivity only among the terminals and the
+// vertices that still have unprocessed links (Sekine and Imai 1995). The work therefore grows with the graph's width,
+// not its size.
 type frontier struct {
 	*bdd
 	graph  *graph

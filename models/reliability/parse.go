@@ -93,7 +93,7 @@ const (
 type expr struct {
 	kind  exprKind
 	at    token // its first token, after the name
-	name  token // the name it is defined as, if any
+	name  token // the name that the expression defines, if any
 	part  Part  // exprPart
 	op    op    // exprBlock
 	kids  []*expr
@@ -117,7 +117,7 @@ type parser struct {
 	broken bool // there was a syntax error
 
 	sawNot        bool // saw a not(...) that could be a component
-	partCalledNot bool // treat it as one, because its name is used elsewhere
+	partCalledNot bool // treat not(...) as a component, because that name is used elsewhere
 	problems      []*ParseError
 }
 
@@ -498,7 +498,8 @@ func (a *attributes) set(name string, t token, negative bool, wrong func(want st
 	}
 }
 
-// part returns the component that the attributes describe, or the got and want of an error.
+// part returns the component that the attributes describe. If they are invalid, it returns the got and want texts for
+// the error.
 func (a *attributes) part() (p Part, got, want string) {
 	switch {
 	case a.wrong:

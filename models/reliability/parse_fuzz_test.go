@@ -9,8 +9,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// FuzzParse checks that what parses prints as something that parses to the same, and that neither that nor evaluating a
-// small diagram fails or takes long, whatever the text.
+// FuzzParse checks that any diagram that parses round-trips through text. For any input, neither parsing nor evaluating
+// a small diagram may panic or take long.
 func FuzzParse(f *testing.F) {
 	for _, text := range []string{
 		"series(parallel(0.95, 0.95), kofn(2, 0.99, 0.99, 0.99), db=0.999)", "db = 0.999; web = parallel(a=.9, b=90%)\nseries(web, db) # two",
@@ -41,7 +41,7 @@ func FuzzParse(f *testing.F) {
 		}
 		r, err := d.Evaluate()
 		if err != nil {
-			return // a network that is too large
+			return // the network is too large
 		}
 		for _, p := range []float64{r.Availability, r.Unavailability} {
 			require.True(t, p >= 0 && p <= 1+1e-12, "%v of %s", p, printed)

@@ -13,8 +13,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// TestGrammar keeps the parser to the grammar that users read: it takes every sentence of it, and each production is
-// used.
+// TestGrammar checks the parser against the documented grammar. The parser must accept every generated sentence, and
+// the sentences must use every production.
 func TestGrammar(t *testing.T) {
 	f, err := os.Open("testdata/diagram.ebnf")
 	require.NoError(t, err)
@@ -35,7 +35,7 @@ func TestGrammar(t *testing.T) {
 	}
 }
 
-// speaker makes sentences of a grammar at random.
+// speaker generates random sentences from a grammar.
 type speaker struct {
 	grammar ebnf.Grammar
 	rand    *rand.Rand
@@ -44,7 +44,7 @@ type speaker struct {
 	used    map[string]bool
 }
 
-// deepest is how deep productions are nested before the first, and shortest, alternative is taken.
+// deepest is the nesting depth beyond which the speaker always takes the first alternative, which is the shortest.
 const deepest = 30
 
 func (s *speaker) say(e ebnf.Expression, depth int) {

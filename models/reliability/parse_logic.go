@@ -24,7 +24,7 @@ func (p *parser) logic(name token) (op, bool) {
 		return 0, false // the xor of one component is that component
 	case len(given) == 1 && given[0] == "a":
 		p.sawNot = true
-		return op, true // negating a and negating a component with this availability are the same
+		return op, true // negating an item named a is the same as negating a component with availability a
 	}
 	p.sawNot = true
 	inside := strings.Join(given, "=..., ") + "=..."

@@ -190,7 +190,7 @@ func (r *resolver) join(s *scope, g *group, e *expr) {
 	}
 }
 
-// system evaluates the statement that is the system.
+// system evaluates the statement that describes the whole system.
 func (r *resolver) system(top *scope, statements []*expr) ([]*node, token) {
 	var system *expr
 	for _, e := range statements {
@@ -307,7 +307,7 @@ func (r *resolver) rawOf(y *symbol) []*node {
 	return y.raw
 }
 
-// nameNodes names a symbol's blocks after it.
+// nameNodes gives a symbol's name to its blocks.
 func (r *resolver) nameNodes(y *symbol) {
 	if y.name == "" || y.expr.kind == exprName || y.expr.kind == exprGroup {
 		return

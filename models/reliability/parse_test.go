@@ -70,7 +70,7 @@ func TestParseReportsEverythingThatIsWrong(t *testing.T) {
 	}
 }
 
-// TestAmountsAsTyped reads times and shares as people type them, wherever they stand.
+// TestAmountsAsTyped checks that informal spellings of times and fractions are accepted everywhere.
 func TestAmountsAsTyped(t *testing.T) {
 	for text, want := range map[string]float64{
 		"30 d": 720, "30days": 720, "1h30m": 1.5, "1h 30 min": 1.5, "1_000h": 1000, "8760 hours": 8760, "2 weeks": 336, "10\u00a0min": 1. / 6, "1y": 8760, "1e3h": 1000, "1000000 y": 8.76e9, "10µs": 1. / 3.6e8, "010 h": 10,
@@ -110,7 +110,7 @@ func TestAmountsAsTyped(t *testing.T) {
 	require.Len(t, d.Parts(), 12)
 }
 
-// messages returns each error without the name of the package.
+// messages returns the text of each error without the package prefix.
 func messages(err error) []string {
 	var joined interface{ Unwrap() []error }
 	var list []string

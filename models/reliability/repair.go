@@ -137,7 +137,7 @@ func (r Repairable) MDT() float64 {
 // FirstFailure returns the mean time to the first system failure, starting with all components up.
 func (r Repairable) FirstFailure() float64 {
 	r.must()
-	sum, step := 0., 0. // step is the mean time from j components down until j + 1 are first down
+	sum, step := 0., 0. // step is the mean time to go from j failed components to j + 1 for the first time
 	for j := 0; j <= r.spare(); j++ {
 		back := 0.
 		if j > 0 {
@@ -159,7 +159,7 @@ func (r Repairable) FirstFailureWithoutRepair() float64 {
 	return sum
 }
 
-// Evaluate returns the system's steady-state measures.
+// Evaluate returns the system's steady-state metrics.
 func (r Repairable) Evaluate() (Result, error) {
 	if err := r.Validate(); err != nil {
 		return Result{}, err

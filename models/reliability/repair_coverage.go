@@ -62,7 +62,7 @@ func (s Covered) Chain() (*Chain, error) {
 // Works reports whether the system works in a state of Chain.
 func (s Covered) Works(state int) bool { return state <= s.Repairable.spare() }
 
-// Evaluate returns the system's steady-state measures.
+// Evaluate returns the system's steady-state metrics.
 func (s Covered) Evaluate() (Result, error) {
 	c, err := s.Chain()
 	if err != nil {
@@ -79,7 +79,7 @@ func (s Covered) FirstFailure() (float64, error) { return firstFailure(s.Chain, 
 // is switched manually.
 type Standby struct {
 	Spares  int
-	MTTF    float64 // of the active component
+	MTTF    float64 // mean time to failure of the active component
 	Dormant float64 // a spare's failure rate as a fraction of the active one's; 0 for cold standby
 	Missed  float64 // probability that a switchover fails
 	Manual  float64 // mean time to switch manually, in hours; needed only if Missed is not 0
@@ -173,7 +173,7 @@ func (s Standby) Works(state int) bool { return state <= s.Spares }
 // FirstFailure returns the mean time to the first system failure, starting with all components up.
 func (s Standby) FirstFailure() (float64, error) { return firstFailure(s.Chain, s.Works) }
 
-// Evaluate returns the system's steady-state measures, which assume repair.
+// Evaluate returns the system's steady-state metrics, which assume repair.
 func (s Standby) Evaluate() (Result, error) {
 	c, err := s.Chain()
 	if err != nil {

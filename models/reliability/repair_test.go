@@ -10,7 +10,7 @@ import (
 	rel "lightcone/models/reliability"
 )
 
-// Five replicas under one leader: the formula that counts majorities forgets the elections.
+// For five replicas with one leader, the majority formula ignores the downtime from elections.
 func ExampleLeader() {
 	l := rel.Leader{Nodes: 5, MTTF: 1000, MTTR: 1, Failover: .5 / 3600}
 	fmt.Printf("majority formula %.3g, chain %.3g: quorum %.3g, failover %.3g\n",
@@ -39,7 +39,8 @@ func TestRepairableIsItsChain(t *testing.T) {
 	}
 }
 
-// With a crew for each part, parts are independent: k of n by the binomial law, and by the diagram.
+// With one crew per component, components are independent, so the k-of-n result matches both the binomial distribution
+// and the block diagram.
 func TestCrewsForAllIsIndependence(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		for need := 1; need <= n; need++ {
@@ -65,7 +66,7 @@ func choose(n, k int) int {
 	return c
 }
 
-// A bridge of unequal parts: the frequency by the diagram is that of the chain.
+// For a bridge of unequal components, the block diagram and the Markov chain give the same failure frequency.
 func TestDiagramEqualsChain(t *testing.T) {
 	d := sure(rel.Parse("a = part(mttf=1000h, mttr=10h); b = part(mttf=500h, mttr=2h); c = part(mttf=3000h, mttr=30h);" +
 		"e = part(mttf=200h, mttr=1h); series(parallel(a, b), kofn(2, a, c, e))"))
@@ -108,11 +109,11 @@ func TestSharedCrewsOfEqualPartsIsRepairable(t *testing.T) {
 		`reliability: SharedCrews: component "db": MTTF is 0 and MTTR 0, want both, finite and more than 0`)
 }
 
-// Repairs in stages of equal mean: the more of them, the less a repair varies. The availability of two machines does not
-// depend on that if each has a crew, and does if they share one.
+// Repairs consist of stages with equal means, so more stages make the repair time less variable. The availability of
+// two machines is independent of the number of stages if each has its own crew, but not if they share one.
 func TestShapeOfTheRepairLaw(t *testing.T) {
 	const lambda, mean = 1. / 50, 10.
-	type state struct{ a, b, first int } // stages left of each repair, 0: up; whose turn it is
+	type state struct{ a, b, first int } // the remaining stages of each repair (0 means up), and the machine that is first in the queue
 	for _, crews := range []int{1, 2} {
 		share := map[int]float64{}
 		for _, stages := range []int{1, 2, 5} {
@@ -151,7 +152,8 @@ func TestShapeOfTheRepairLaw(t *testing.T) {
 	}
 }
 
-// turn is who is first in the line after another failure: whoever waits already.
+// turn returns the machine that is first in the repair queue after self fails: the other machine, if it is already
+// waiting.
 func turn(others, other, self int) int {
 	if others > 0 {
 		return other
@@ -159,7 +161,7 @@ func turn(others, other, self int) int {
 	return self
 }
 
-// after is who is first once self has left stages of its repair.
+// after returns the machine that is first in the repair queue when self has left stages of its repair remaining.
 func after(left, self, others, other int) int {
 	if left > 0 || others == 0 {
 		if left > 0 {
@@ -185,7 +187,8 @@ func TestLeaderTerms(t *testing.T) {
 	}
 }
 
-// The composite of validation.md, in seconds, and the chain, which is below it by the failovers that are cut short.
+// This test checks the composite formula of validation.md, with times in seconds. The chain's result is lower, because
+// some failovers are cut short.
 func TestComposite(t *testing.T) {
 	l := rel.Leader{Nodes: 3, MTTF: 1000, MTTR: 100, Failover: 5}
 	p, q := 10./11, 1./11
@@ -217,7 +220,8 @@ func TestCoverage(t *testing.T) {
 	require.InEpsilon(t, 5*.001*.01*.1, r.Unavailability-s.Repairable.Unavailability(), .1)
 }
 
-// A restart of the system neither delays nor hastens what its parts do: how many are down follows the law it has without.
+// A system restart does not change the timing of the components, so the number of failed components has the same
+// distribution as without restarts.
 func TestCoverageLeavesThePartsAlone(t *testing.T) {
 	s := rel.Covered{Repairable: parts(4, 2, 1), Uncovered: .3, Restart: 200}
 	p := sure(sure(s.Chain()).Steady())
@@ -238,7 +242,7 @@ func TestStandby(t *testing.T) {
 	require.InEpsilon(t, parts(4, 1, 0).Unavailability(), sure(hot.Evaluate()).Unavailability, 1e-13)
 	hot.Dormant = 0
 	require.Greater(t, sure(hot.FirstFailure()), 5*parts(4, 1, 0).FirstFailure())
-	// One cold spare and a repairer, by hand: T = 1/l + (1/l + m/(l+m) T) with probability 1 of switching.
+	// With one cold spare, one repair crew and switching that always succeeds, T = 1/l + (1/l + m/(l+m) T).
 	lambda, mu := .001, .1
 	require.InEpsilon(t, (2*lambda+mu)/(lambda*lambda), sure(rel.Standby{Spares: 1, MTTF: 1000, MTTR: 10}.FirstFailure()), 1e-13)
 	missing := rel.Standby{Spares: 1, MTTF: 1000, MTTR: 10, Missed: 1, Manual: 2}
@@ -250,7 +254,7 @@ func TestStandby(t *testing.T) {
 		"reliability: Standby.Manual is 0, want a finite number of hours, more than 0")
 }
 
-// The textbook formula is that of one rebuild at a time; with all rebuilt at once data last m! times longer.
+// The textbook formula assumes one rebuild at a time. With parallel rebuilds, data lasts m! times longer.
 func TestMTTDL(t *testing.T) {
 	s := rel.ReedSolomon(6, 3, 1e6, 24)
 	require.InEpsilon(t, 6*s.ApproximateMTTDL(), s.MTTDL(), 1e-3)
@@ -277,7 +281,7 @@ func TestRepairableErrors(t *testing.T) {
 	require.Panics(t, func() { rel.Repairable{}.MUT() })
 }
 
-// A thousand parts: nothing overflows.
+// Thousands of components cause no overflow.
 func TestManyParts(t *testing.T) {
 	r := rel.Repairable{Parts: 2000, Need: 1000, MTTF: 1, MTTR: 1}
 	require.InDelta(t, .491, r.Unavailability(), .001)

@@ -13,8 +13,8 @@ func RetryIndependent(u float64, tries int) float64 { return pow(u, float64(trie
 // outlasts the window. The number of retries within the outage makes no difference.
 func RetryInOutage(u, window, mttr float64) float64 { return float64(u * exp(-window/mttr)) }
 
-// Attempts returns the mean number of attempts per request, if each attempt fails with probability p and most is the
-// maximum number of attempts.
+// Attempts returns the mean number of attempts per request, if each attempt fails with probability p and the argument
+// most limits the number of attempts.
 func Attempts(p float64, most int) float64 {
 	sum, all := 0., 1.
 	for range most {

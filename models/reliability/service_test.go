@@ -11,7 +11,7 @@ import (
 	rel "lightcone/models/reliability"
 )
 
-// Retrying works against bad luck, and not against an outage.
+// Retries help against independent failures, but not against an outage.
 func ExampleRetryInOutage() {
 	fmt.Printf("three independent tries %.0e, three tries within 5 s of outages of 10 s %.1e\n",
 		rel.RetryIndependent(1e-3, 3), rel.RetryInOutage(1e-3, 5, 10))
@@ -51,7 +51,7 @@ func TestScalability(t *testing.T) {
 	require.Greater(t, s.Throughput(s.Peak()), s.Throughput(s.Peak()-1))
 }
 
-// Random placement against copysets on a cluster small enough to simulate.
+// This test compares random placement with copysets on a cluster small enough to simulate.
 func TestPlacementAgainstSimulation(t *testing.T) {
 	r := rand.New(rand.NewPCG(11, 11))
 	const nodes, failed, chunks, runs = 60, 9, 40, 4000
@@ -99,7 +99,8 @@ func TestCheckpoint(t *testing.T) {
 	require.Error(t, rel.Checkpoint{Cost: -1, MTTF: 1, Restart: -1}.Validate())
 }
 
-// The completion time, by drawing failures: work, save, and from a failure begin again.
+// This test checks the completion time by simulation: the job works, saves a checkpoint, and restarts from it after a
+// failure.
 func TestCompletionAgainstSimulation(t *testing.T) {
 	r, c := rand.New(rand.NewPCG(12, 12)), rel.Checkpoint{Cost: .2, Restart: .3, MTTF: 4}
 	const work, interval, runs = 20., 1.25, 4000

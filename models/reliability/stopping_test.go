@@ -9,7 +9,7 @@ import (
 	"lightcone/models/reliability"
 )
 
-// sequential adds cycles until the rule says stop, which is asked from a number of cycles on.
+// sequential adds cycles until the stopping rule is met. It checks the rule only once there are at least from cycles.
 func sequential(r *rand.Rand, stop reliability.RelativeStop, from, every int) reliability.Estimate {
 	var t reliability.CycleTally
 	for {
@@ -25,7 +25,7 @@ func sequential(r *rand.Rand, stop reliability.RelativeStop, from, every int) re
 	}
 }
 
-// The guard earns its place: without it the rule stops at the first few cycles that look alike.
+// The guard is necessary: without it, the rule stops as soon as the first few cycles happen to be similar.
 func TestCoverageOfStopping(t *testing.T) {
 	testCoverage(t, []covering{
 		{name: "width .2", truth: .01, make: func(r *rand.Rand) reliability.Estimate {
@@ -40,7 +40,8 @@ func TestCoverageOfStopping(t *testing.T) {
 	})
 }
 
-// With 1.96/.1 and exponential times, 2 * 19.6^2 = 769 cycles; the rule stops near there.
+// A relative width of .1 with exponential times needs 2 * (1.96/.1)^2 = 769 cycles, and the rule stops near that
+// number.
 func TestCyclesNeeded(t *testing.T) {
 	require.Equal(t, 769, reliability.CyclesNeeded(.1, level, 1, 1))
 	require.Equal(t, 385, reliability.CyclesNeeded(.1, level, 1, 0))

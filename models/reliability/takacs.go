@@ -79,8 +79,8 @@ func DowntimeWithin(up, down Law, x, t float64, steps int) (float64, error) {
 	return 0, fmt.Errorf("reliability: DowntimeWithin: %v hours up hold more than %d failures, want fewer", t-x, most)
 }
 
-// folded is the n-fold convolution of a distribution, up to a limit. One time is discretized as masses at the midpoints
-// of the steps, so a sum of n times has its masses at i + n/2 steps.
+// folded is the n-fold convolution of a distribution, up to a limit. The distribution is discretized into point masses
+// at the midpoints of the steps, so a sum of n samples has its masses at i + n/2 steps.
 type folded struct {
 	one, sum []float64
 	n        int
@@ -98,7 +98,7 @@ func newFolded(l Law, limit float64, steps int) *folded {
 	return f
 }
 
-// next adds one more time to the sum, and returns the probability that the sum is still at most the limit.
+// next adds one more sample to the sum, and returns the probability that the sum is still at most the limit.
 func (f *folded) next() float64 {
 	more := make([]float64, len(f.sum))
 	for i, p := range f.sum {

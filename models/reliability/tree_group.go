@@ -150,7 +150,7 @@ func (r *treeReader) shares(g *causeGroup) []float64 {
 		shares := make([]float64, n)
 		shares[0], shares[n-1] = 1-factors[0], factors[0]
 		return shares
-	case model == "MGL": // no cause fails more members than the last level
+	case model == "MGL": // no cause fails more members than the last level specifies
 		return greekShares(n, append(factors, 0))[:len(factors)+1]
 	case model == "alpha-factor" && sum > 0: // non-staggered testing
 		for k := range factors {
@@ -172,7 +172,7 @@ func (r *treeReader) factors(g *causeGroup, first int) []float64 {
 	for _, e := range list {
 		level++
 		if text, given := e.attribute["level"]; given {
-			if level, _ = strconv.Atoi(text); level == 2 && first == n { // some tools give beta the level that it has in MGL
+			if level, _ = strconv.Atoi(text); level == 2 && first == n { // some tools give beta level 2, as in MGL
 				level = n
 			}
 		}

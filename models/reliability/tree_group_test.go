@@ -10,7 +10,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// ccfGroup writes a group of the members name1 to nameN, each of which fails with probability 0.1.
+// ccfGroup returns the XML for a common-cause group with members name1 to nameN, each of which fails with probability
+// 0.1.
 func ccfGroup(name, model string, n int, factors ...string) string {
 	text := fmt.Sprintf(`<define-CCF-group name=%q model=%q><members>`, name, model)
 	for i := range n {
@@ -42,7 +43,8 @@ func mef(name, content string) reliability.TreeFile {
 	return reliability.TreeFile{Name: name, Text: "<opsa-mef>" + content + "</opsa-mef>"}
 }
 
-// Three trains, each with a pump and a valve. The expected values are those of SCRAM (tests/bench_core_tests.cc, b85b7894).
+// The system has three trains, each with a pump and a valve. The expected values come from SCRAM
+// (tests/bench_core_tests.cc, b85b7894).
 func TestCommonCauseGroupsAgreeWithSCRAM(t *testing.T) {
 	gate := `<define-gate name="top"><and>`
 	for i := 1; i <= 3; i++ {

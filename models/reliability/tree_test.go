@@ -17,7 +17,7 @@ func parseTree(text string, o reliability.TreeOptions) (*reliability.FaultTree, 
 	return reliability.ParseTree([]reliability.TreeFile{{Name: "tree.xml", Text: text}}, o)
 }
 
-// grown is a fault tree made at random: its text, and whether each gate happens, by the definition of its kind.
+// grown is a random fault tree: its text, and a reference function for each gate that follows the gate's definition.
 type grown struct {
 	*rand.Rand
 	events int
@@ -25,7 +25,7 @@ type grown struct {
 	gates  []func(happens []bool) bool
 }
 
-// kinds are the formulas with how many of their kids, which happen, make them happen.
+// kinds maps each formula type to a function that evaluates it from the number of its inputs that occur.
 var kinds = map[string]func(count, of, low, high int, first bool) bool{
 	"and":         func(count, of, _, _ int, _ bool) bool { return count == of },
 	"or":          func(count, _, _, _ int, _ bool) bool { return count > 0 },
@@ -39,7 +39,7 @@ var kinds = map[string]func(count, of, low, high int, first bool) bool{
 	"cardinality": func(count, _, low, high int, _ bool) bool { return low <= count && count <= high },
 }
 
-// formula writes a formula of some kinds, and returns when it happens.
+// formula writes a random formula of the given kinds, and returns a function that evaluates it.
 func (g *grown) formula(of []string, depth int) func([]bool) bool {
 	switch r := g.IntN(10); {
 	case depth > 0 && r == 0:
@@ -81,7 +81,7 @@ func (g *grown) formula(of []string, depth int) func([]bool) bool {
 	}
 }
 
-// grow makes a fault tree of some gates and events.
+// grow returns a random fault tree with the given numbers of events and gates.
 func grow(r *rand.Rand, events, gates int, of []string) *grown {
 	g := &grown{Rand: r, events: events}
 	g.text.WriteString("<opsa-mef><define-fault-tree name=\"t\">\n")
@@ -100,7 +100,7 @@ func grow(r *rand.Rand, events, gates int, of []string) *grown {
 
 func probabilityOf(event int) float64 { return float64(event%7+1) / 16 }
 
-// TestTreesByEnumeration adds up the probability of the top event over all that can happen.
+// TestTreesByEnumeration computes the top event's probability by summing over all combinations of events.
 func TestTreesByEnumeration(t *testing.T) {
 	all := []string{"and", "or", "nand", "nor", "xor", "not", "iff", "imply", "atleast", "cardinality"}
 	for seed := range long.Size[uint64](40, 300) {
@@ -134,14 +134,14 @@ func TestTreesByEnumeration(t *testing.T) {
 	}
 }
 
-// TestTreeExpressions compares with the formulas, worked out here.
+// TestTreeExpressions compares each expression with its formula, evaluated in the test.
 func TestTreeExpressions(t *testing.T) {
 	for text, want := range map[string]float64{
 		`<exponential><float value="1e-4"/><system-mission-time/></exponential>`:                                                            1 - math.Exp(-.1),
 		`<exponential><parameter name="rate"/><mul><int value="2"/><float value="50"/></mul></exponential>`:                                 1 - math.Exp(-.3),
 		`<GLM><float value="0.1"/><float value="0.001"/><float value="0.1"/><float value="10"/></GLM>`:                                      .001/.101 - (.001/.101-.1)*math.Exp(-1.01),
 		`<Weibull><float value="100"/><float value="2"/><float value="10"/><float value="60"/></Weibull>`:                                   1 - math.Exp(-.25),
-		`<periodic-test><float value="1e-3"/><float value="300"/><float value="50"/><system-mission-time/></periodic-test>`:                 1 - math.Exp(-.05), // tests at 50, 350, 650, 950
+		`<periodic-test><float value="1e-3"/><float value="300"/><float value="50"/><system-mission-time/></periodic-test>`:                 1 - math.Exp(-.05), // the component is tested at 50, 350, 650 and 950
 		`<lognormal-deviate><float value="0.02"/><float value="3"/><float value="0.95"/></lognormal-deviate>`:                               .02,
 		`<div><sub><float value="1"/><float value="0.25"/><float value="0.25"/></sub><max><float value="2"/><float value="1"/></max></div>`: .25,
 	} {
@@ -156,7 +156,8 @@ func TestTreeExpressions(t *testing.T) {
 	}
 }
 
-// TestTreeNames has two components with a pump each, one name for all, a house event, and two files.
+// TestTreeNames covers two components that each have a private pump, a name shared by all, a house event, and two
+// files.
 func TestTreeNames(t *testing.T) {
 	pump := func(name, q string) string {
 		return `<define-component name="` + name + `" role="private"><define-gate name="fails"><or><event name="pump"/><basic-event name="power"/></or></define-gate>
@@ -226,8 +227,8 @@ func TestTreeReportsEverythingThatIsWrong(t *testing.T) {
 	require.ErrorContains(t, err, "nested at most 1024 deep")
 }
 
-// FuzzParseTree checks that no text of a fault tree makes the reader fail, or take long, and that what it takes can be
-// evaluated and read again as a diagram.
+// FuzzParseTree checks that no input makes the reader panic or take long, and that any accepted tree can be evaluated
+// and parsed again as a diagram.
 func FuzzParseTree(f *testing.F) {
 	for seed := range uint64(5) {
 		f.Add(grow(rand.New(rand.NewPCG(seed, 2)), 4, 3, []string{"and", "or", "xor", "not", "atleast"}).text.String())

@@ -6,7 +6,7 @@ import (
 	rel "lightcone/models/reliability"
 )
 
-// chainVectors computes what follows from chains, repair, laws and services.
+// chainVectors computes the vectors for Markov chains, repair, lifetime distributions and services.
 var chainVectors = map[string]func() vector{
 	"B1":    func() vector { return down(one.Unavailability()) },
 	"B3_t5": func() vector { return down(one.Interval(5)) },

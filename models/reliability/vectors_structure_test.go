@@ -4,7 +4,7 @@ import (
 	"lightcone/models/reliability"
 )
 
-// structureVectors computes what follows from the structure of a system: block diagrams, common causes, domains, quorums.
+// structureVectors computes the vectors for system structure: block diagrams, common causes, domains and quorums.
 var structureVectors = map[string]func() vector{
 	"A1":  func() vector { return downOf("series(4 * 0.99)") },
 	"A2":  func() vector { return downOf("series(5 * 0.99)") },
@@ -79,7 +79,7 @@ var structureVectors = map[string]func() vector{
 	},
 }
 
-// unequalBridge is the bridge of the vectors D3 to D6: c is the link in the middle.
+// unequalBridge is the bridge network of vectors D3 to D6. Link c is the one in the middle.
 const unequalBridge = "network(s, t, s-x: a=0.95, x-t: b=0.9, x-y: c=0.8, s-y: d=0.99, y-t: e=0.85)"
 
 func must(err error) {
@@ -94,7 +94,7 @@ func diagram(text string) *reliability.Diagram {
 	return d
 }
 
-// q is the unavailability of a diagram.
+// q returns the unavailability of a diagram.
 func q(d *reliability.Diagram) float64 {
 	r, err := d.Evaluate()
 	must(err)
@@ -103,7 +103,7 @@ func q(d *reliability.Diagram) float64 {
 
 func downOf(text string) vector { return down(q(diagram(text))) }
 
-// downtimes are the seconds of a year and of a month.
+// downtimes returns the downtime per year and per month, in seconds.
 func downtimes(availability string) vector {
 	u := q(diagram(availability))
 	return is(reliability.Downtime(u, reliability.Year)*3600, reliability.Downtime(u, reliability.Month)*3600)

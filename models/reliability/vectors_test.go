@@ -11,19 +11,19 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// vector is one value of testdata/vectors.json, computed.
+// vector is the computed result for one entry of testdata/vectors.json.
 type vector struct {
 	got []float64
-	// down says that the file gives an availability and got is the unavailability, which is compared with 1 minus the
-	// file's value: that of an availability near 1 would hide all errors.
+	// down is set if the file gives an availability and got is the unavailability. It is then compared with 1 minus the
+	// file's value, because comparing availabilities near 1 would hide every error.
 	down bool
 }
 
 func is(got ...float64) vector   { return vector{got: got} }
 func down(got ...float64) vector { return vector{got: got, down: true} }
 
-// TestVectors compares every value of the file with what the package computes: to 1e-12 relative, or to half a unit of
-// the last digit that the file gives.
+// TestVectors compares every value in the file with the package's result. The tolerance is a relative error of 1e-12,
+// or half a unit in the file's last digit.
 func TestVectors(t *testing.T) {
 	text, err := os.ReadFile("testdata/vectors.json")
 	require.NoError(t, err)
@@ -69,7 +69,7 @@ func compare(t *testing.T, desc string, got float64, want string, down bool) {
 	}
 }
 
-// lastDigit returns one unit of the last digit of a decimal number.
+// lastDigit returns the value of one unit in the last digit of a decimal number.
 func lastDigit(t *testing.T, s string) *big.Float {
 	t.Helper()
 	mantissa, exponent, scientific := strings.Cut(s, "e")

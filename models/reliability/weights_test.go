@@ -11,7 +11,8 @@ import (
 	"lightcone/models/reliability"
 )
 
-// tail estimates P(X > 20) = 2.06e-9 of an exponential X of mean 1, drawn with another mean, by the ratio of densities.
+// tail estimates P(X > 20) = 2.06e-9 for an exponential X with mean 1. It samples with a different mean and weights by
+// the likelihood ratio.
 func tail(r *rand.Rand, n int, mean float64) *reliability.Weighted {
 	var w reliability.Weighted
 	for range n {
@@ -28,7 +29,7 @@ func tail(r *rand.Rand, n int, mean float64) *reliability.Weighted {
 func TestCoverageOfImportanceSampling(t *testing.T) {
 	truth := math.Exp(-20)
 	interval := func(r *rand.Rand) reliability.Estimate {
-		e, _ := tail(r, 2000, 20).Estimate(level) // a refusal covers nothing
+		e, _ := tail(r, 2000, 20).Estimate(level) // a rejected estimate counts as not covering
 		return e
 	}
 	testCoverage(t, []covering{
@@ -44,7 +45,8 @@ func TestCoverageOfImportanceSampling(t *testing.T) {
 	})
 }
 
-// Forced much too hard, the estimate is refused, and unforced too: of a hundred runs none gives a wrong interval.
+// The estimate is rejected if the forcing is far too strong or too weak, so none of a hundred runs gives a wrong
+// confidence interval.
 func TestForcedTooHardIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		mean       float64
@@ -64,7 +66,7 @@ func TestForcedTooHardIsRefused(t *testing.T) {
 	}
 }
 
-// What is not seen cannot be diagnosed by the weights alone if all is well with them; one observation that decides can.
+// Even if all weights look healthy, the diagnostics detect a single observation that dominates the estimate.
 func TestOneWeightDecides(t *testing.T) {
 	var w reliability.Weighted
 	for range 1000 {
@@ -97,10 +99,10 @@ func TestWeights(t *testing.T) {
 	require.InDelta(t, 5./8, w.Largest(), 1e-12)
 	mean, se := w.Mean()
 	require.InDelta(t, 2, mean, 1e-12)
-	require.InDelta(t, math.Sqrt(14./3/4), se, 1e-12) // off the mean: 1, 0, 2, 3; squares 14
+	require.InDelta(t, math.Sqrt(14./3/4), se, 1e-12) // the deviations from the mean are 1, 0, 2 and 3, whose squares sum to 14
 }
 
-// Weights far beyond what a float64 holds have an effective sample size like any others.
+// The effective sample size is correct even for weights far outside the range of a float64.
 func TestExtremeWeights(t *testing.T) {
 	for _, shift := range []float64{-5000, 0, 5000} {
 		var up, down, a, b reliability.Weights

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// BenchmarkRun reports the time of one transition of a majority of n parts.
+// BenchmarkRun reports the time per transition for a system that needs a majority of n components.
 func BenchmarkRun(b *testing.B) {
 	for _, n := range []int{1, 3, 5, 20, 100} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
@@ -24,7 +24,7 @@ func BenchmarkRun(b *testing.B) {
 	}
 }
 
-// BenchmarkReference is the leanest loop for a majority of three: two draws and a scan, and nothing else.
+// BenchmarkReference is a minimal baseline loop for a majority of three, with just two draws and a scan.
 func BenchmarkReference(b *testing.B) {
 	up, down := exponential(9), exponential(1)
 	transitions := 0
@@ -69,7 +69,7 @@ func BenchmarkReference(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(transitions), "ns/transition")
 }
 
-// BenchmarkRare reports the time of one forced cycle, with the cycle beside it that is not.
+// BenchmarkRare reports the time per forced cycle, including the unforced cycle that accompanies it.
 func BenchmarkRare(b *testing.B) {
 	for name, up := range map[string]dist.Dist{"exponential": exponential(9999), "weibull": dist.Weibull{Scale: 9999, Shape: .7}, "gamma": dist.Gamma{Mean: 9999, Shape: 2}} {
 		b.Run(name, func(b *testing.B) {

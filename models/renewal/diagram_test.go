@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// random is a diagram of the given parts, each used once.
+// random returns a random diagram that uses each of the given components.
 func random(r *sim.Rand, parts []*reliability.Diagram) *reliability.Diagram {
 	if len(parts) == 1 {
 		return parts[0]
@@ -28,8 +28,8 @@ func random(r *sim.Rand, parts []*reliability.Diagram) *reliability.Diagram {
 	return reliability.Parallel(blocks...)
 }
 
-// What a diagram says exactly, its simulation says within the interval: unavailability, frequency, mean times up and
-// down, for any structure, with shared parts.
+// For any structure, including shared components, the simulation's confidence intervals cover the diagram's exact
+// unavailability, failure frequency, and mean up and down times.
 func TestRandomDiagrams(t *testing.T) {
 	r := sim.NewRand(11, sim.ForStudy)
 	seen := 0
@@ -42,7 +42,7 @@ func TestRandomDiagrams(t *testing.T) {
 		exact, err := d.Evaluate()
 		require.NoError(t, err)
 		if exact.Frequency < 1e-3 {
-			continue // a long wait: TestForcedDiagram is for such
+			continue // too rare to wait for; TestForcedDiagram covers such systems
 		}
 		seen++
 		s, err := renewal.Of(d)
@@ -62,7 +62,7 @@ func TestRandomDiagrams(t *testing.T) {
 	require.Greater(t, seen, 15)
 }
 
-// With too few crews the chain says what the simulation finds, also for the time to the first failure.
+// With too few crews, the simulation agrees with the Markov chain, including on the time to the first failure.
 func TestAgainstRepairable(t *testing.T) {
 	chain := reliability.Repairable{Parts: 5, Need: 3, MTTF: 20, MTTR: 2, Crews: 2}
 	s := replicas(5, 3, exponential(20), exponential(2))
@@ -81,7 +81,7 @@ func TestAgainstRepairable(t *testing.T) {
 		}
 	}
 	require.InDelta(t, chain.FirstFailure(), life.Mean(), 4*life.StandardError())
-	// Rare, and forced.
+	// Repeat the comparison with rare failures and forcing.
 	rareChain := reliability.Repairable{Parts: 5, Need: 3, MTTF: 2000, MTTR: 1, Crews: 2}
 	s = replicas(5, 3, exponential(2000), exponential(1))
 	s.Crews = 2
@@ -90,7 +90,7 @@ func TestAgainstRepairable(t *testing.T) {
 	covers(t, rareChain.Frequency(), forced.Frequency)
 }
 
-// Good parts, by their text, exactly and forced.
+// For a parsed diagram of highly reliable components, the forced estimate covers the exact value.
 func TestForcedDiagram(t *testing.T) {
 	d, err := reliability.Parse("series(parallel(3 * part(mttf=1000h, mttr=2h)), kofn(2, 3 * 0.99995), db=0.99999999)")
 	require.NoError(t, err)

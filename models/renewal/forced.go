@@ -285,7 +285,7 @@ func (r *forcedRun) accelerate() {
 			repaired = min(repaired, r.sources[i].at)
 		}
 	}
-	share, over := 0.0, 0.0 // the extra failures expected per source, and over what period
+	share, over := 0.0, 0.0 // the expected extra failures per source, and the period over which they are expected
 	switch {
 	case !r.works:
 	case r.down == 0:
@@ -306,8 +306,8 @@ func (r *forcedRun) accelerate() {
 	}
 }
 
-// factor returns the hazard multiplier for x such that the expected number of extra failures, in a period of length
-// over, equals share.
+// factor returns the hazard multiplier for x. The argument share is the desired expected number of extra failures, and
+// over is the length of the period in which they should occur.
 func (r *forcedRun) factor(x *source, share, over float64) float64 {
 	if r.Multiply > 0 && r.down > 0 {
 		return r.Multiply

@@ -15,7 +15,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// Four parts, each down for 1e-3 of the time, of which one must be up: down for 1e-12.
+// A system that needs one of four components, each down for 1e-3 of the time, is down for 1e-12 of the time.
 func ExampleSystem_Rare() {
 	s := renewal.System{Works: func(up []bool) bool { return up[0] || up[1] || up[2] || up[3] }}
 	for range 4 {
@@ -37,7 +37,7 @@ func rare(t testing.TB, s renewal.System, r renewal.Rare) *renewal.Rarely {
 	return got
 }
 
-// covers demands that a forced estimate's interval of level .9999 has the truth.
+// covers requires that a forced estimate's 99.99% confidence interval contains the true value.
 func covers(t *testing.T, truth float64, of func(level float64) (reliability.Estimate, error)) {
 	t.Helper()
 	e, err := of(.9999)
@@ -46,7 +46,7 @@ func covers(t *testing.T, truth float64, of func(level float64) (reliability.Est
 	require.Less(t, e.RelativeHalfWidth(), .6, e)
 }
 
-// Forced cycles give what waiting gives, where waiting is possible, and what the formulas give where it is not.
+// Forced cycles agree with direct simulation where that is feasible, and with the formulas where it is not.
 func TestForcingAgainstBruteForce(t *testing.T) {
 	s := replicas(2, 1, exponential(99), exponential(1)) // 1e-4
 	brute := run(t, s, renewal.Run{Seed: 1, Outages: cycles() / 10}).Unavailability(.95)
@@ -79,8 +79,8 @@ func TestForcingOfRareOutages(t *testing.T) {
 	}
 }
 
-// The laws need not be exponential: with a crew for each part, only the means decide. The parts have ages when a cycle
-// starts, and repairs a long tail.
+// The distributions need not be exponential: with one crew per component, only their means matter. Components have
+// already aged when a cycle starts, and repair times have a long tail.
 func TestForcingOfAnyLaws(t *testing.T) {
 	if long.Brief() {
 		t.Skip("a second")
@@ -99,7 +99,7 @@ func TestForcingOfAnyLaws(t *testing.T) {
 	}
 }
 
-// Very unequal parts: what seldom fails, but brings all down alone, is seen as well.
+// With very unequal components, forcing still samples a component that rarely fails but is a single point of failure.
 func TestForcingOfUnequalParts(t *testing.T) {
 	s := replicas(3, 0, exponential(99), exponential(1))
 	s.Parts[2].Up = exponential(1e9)
@@ -110,7 +110,7 @@ func TestForcingOfUnequalParts(t *testing.T) {
 	covers(t, single, rare(t, s, renewal.Rare{Seed: 1, Cycles: 20_000}).Unavailability)
 }
 
-// Shocks are hastened like failures.
+// Forcing accelerates shocks as it does failures.
 func TestForcingOfShocks(t *testing.T) {
 	const own, common, repair = 1e-5, 1e-8, 1.
 	s := replicas(2, 1, exponential(1/own), exponential(1/repair))
@@ -120,7 +120,7 @@ func TestForcingOfShocks(t *testing.T) {
 	covers(t, p2/(1+p1+p2), rare(t, s, renewal.Rare{Seed: 1, Cycles: 20_000}).Unavailability)
 }
 
-// The expectation of the weight is 1, and that of what is weighted does not depend on how hard is forced.
+// The expected weight is 1, and the weighted mean does not depend on the strength of the forcing.
 func TestWeightsAverageOne(t *testing.T) {
 	for _, f := range []renewal.Forcing{{}, {Failures: .1}, {Failures: 3}, {First: .7}, {Multiply: 20}} {
 		got := rare(t, replicas(3, 1, exponential(99), exponential(1)), renewal.Rare{Forcing: f, Seed: 9, Cycles: 20_000})
@@ -129,7 +129,7 @@ func TestWeightsAverageOne(t *testing.T) {
 	}
 }
 
-// Forced far too hard, the estimate is refused, every time.
+// If the forcing is far too strong, the estimate is always rejected.
 func TestOverForcingIsRefused(t *testing.T) {
 	s := replicas(2, 1, exponential(9999), exponential(1))
 	for _, f := range []renewal.Forcing{{Failures: 30}, {Multiply: 1e6}, {First: 50}} {
@@ -145,7 +145,8 @@ func TestOverForcingIsRefused(t *testing.T) {
 	require.ErrorContains(t, got.Down.Err(), "mean weight is")
 }
 
-// A cycle goes from all up to all up, in order, and its time down is that of its transitions.
+// A cycle starts and ends with all components up, its transitions are in order, and its downtime matches those
+// transitions.
 func TestCycles(t *testing.T) {
 	s := replicas(3, 2, exponential(99), exponential(1))
 	s.Crews = 2
@@ -179,7 +180,7 @@ func TestCycles(t *testing.T) {
 	require.Equal(t, 1000, n)
 }
 
-// One seed, one sequence; the forced cycles do not depend on how long one looks.
+// A seed determines the sequence of forced cycles, regardless of how many are consumed.
 func TestForcedIsSeeded(t *testing.T) {
 	s := replicas(3, 1, dist.Weibull{Scale: 99, Shape: .7}, exponential(1))
 	sum := func(seed uint64) float64 {
@@ -193,7 +194,8 @@ func TestForcedIsSeeded(t *testing.T) {
 
 var replications = flag.Int("renewal.replications", 100, "how often the interval of forced cycles is made")
 
-// The interval of forced cycles covers: of 2,000, .945 and, with memory, .933.
+// The confidence interval from forced cycles has nearly its nominal coverage. Over 2,000 replications, the coverage is
+// .945, or .933 with aging components.
 func TestCoverageOfForcing(t *testing.T) {
 	if long.Brief() {
 		t.Skip("a second")

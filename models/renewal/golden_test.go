@@ -12,7 +12,8 @@ import (
 	"lightcone/models/renewal"
 )
 
-// goldenSystem has something of everything: laws with and without memory and with steps, too few crews, a shock.
+// goldenSystem returns a system with every feature: memoryless, aging and discontinuous distributions, too few crews,
+// and a shock.
 func goldenSystem() renewal.System {
 	s := replicas(5, 3, exponential(99), dist.LogNormalOf(1, 1.4))
 	s.Parts[1].Up = dist.Weibull{Scale: 80, Shape: .7}
@@ -24,7 +25,7 @@ func goldenSystem() renewal.System {
 	return s
 }
 
-// TestGolden pins what a seed means, to the bit, on every platform.
+// TestGolden pins the results for a seed, bit for bit, on every platform.
 func TestGolden(t *testing.T) {
 	h := fnv.New64a()
 	bits := func(xs ...float64) {

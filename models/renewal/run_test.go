@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// replicas are n parts alike, of which so many must be up.
+// replicas returns a system of n identical components that needs the given number of them up.
 func replicas(n, need int, up, down dist.Dist) renewal.System {
 	s := renewal.System{Works: func(up []bool) bool {
 		k := 0
@@ -39,7 +39,7 @@ func run(t testing.TB, s renewal.System, r renewal.Run) *renewal.Result {
 	return got
 }
 
-// Two servers of 90 % each, of which one is enough: down for 1 % of the time.
+// A system that needs one of two servers, each 90% available, is down for 1% of the time.
 func ExampleSystem_Run() {
 	s := renewal.System{
 		Parts: []renewal.Part{
@@ -57,7 +57,8 @@ func ExampleSystem_Run() {
 	// U = 0.010, MDT = 0.5, the first outage is the fault of [0 1]
 }
 
-// wide demands that a number lies in the interval of level .9999: four standard errors.
+// wide requires that the true value lies in the 99.99% confidence interval, which spans four standard errors on each
+// side.
 func wide(t *testing.T, truth float64, of func(level float64) reliability.Estimate) {
 	t.Helper()
 	e := of(.9999)
@@ -72,7 +73,7 @@ func cycles() int {
 	return 100_000
 }
 
-// The availability of a part is MTTF/(MTTF+MTTR), whatever the laws.
+// A component's availability is MTTF/(MTTF+MTTR), whatever the distributions.
 func TestAvailabilityOfOnePart(t *testing.T) {
 	for _, c := range []struct{ up, down dist.Dist }{
 		{exponential(99), exponential(1)},
@@ -90,8 +91,8 @@ func TestAvailabilityOfOnePart(t *testing.T) {
 	}
 }
 
-// Two of three: U = 3q^2 - 2q^3, and the frequency is 6 p^2 q lambda. With a crew for each part the law of repair does
-// not matter for U.
+// For two of three, U = 3q^2 - 2q^3 and the failure frequency is 6 p^2 q lambda. With one crew per component, U does
+// not depend on the repair distribution.
 func TestTwoOfThree(t *testing.T) {
 	const q = .05
 	u, f := 3*q*q-2*q*q*q, 6*(1-q)*(1-q)*q/19
@@ -104,9 +105,10 @@ func TestTwoOfThree(t *testing.T) {
 	wide(t, u, got.Unavailability)
 }
 
-// birthDeath returns the probability that fewer than need of n are up, and how often that begins, with so many crews.
+// birthDeath returns the probability that fewer than need of n components are up, and the frequency of such outages,
+// with the given number of crews.
 func birthDeath(n, need, crews int, mttf, mttr float64) (u, f float64) {
-	weight := make([]float64, n+1) // by how many are down
+	weight := make([]float64, n+1) // indexed by the number of failed components
 	weight[0] = 1
 	sum := 1.0
 	for k := 1; k <= n; k++ {
@@ -119,7 +121,7 @@ func birthDeath(n, need, crews int, mttf, mttr float64) (u, f float64) {
 	return u, weight[n-need] / sum * float64(need) / mttf
 }
 
-// With fewer crews than parts the chain of birth and death says how long repairs wait.
+// With fewer crews than components, repairs queue as the birth-death chain predicts.
 func TestCrews(t *testing.T) {
 	for crews := 1; crews <= 3; crews++ {
 		u, f := birthDeath(4, 3, crews, 20, 2)
@@ -132,7 +134,8 @@ func TestCrews(t *testing.T) {
 	one, _ := birthDeath(4, 3, 1, 20, 2)
 	four, _ := birthDeath(4, 3, 4, 20, 2)
 	require.Greater(t, one, 1.2*four, "crews matter")
-	// With one crew the law of repair matters, to a queue: lognormal of the same mean is not exponential.
+	// With one crew, repairs queue, so their distribution matters: a log-normal gives a different result than an
+	// exponential with the same mean.
 	s := replicas(4, 3, exponential(20), dist.LogNormalOf(2, 6))
 	s.Crews = 1
 	got := run(t, s, renewal.Run{Seed: 3, Outages: cycles()})
@@ -141,15 +144,16 @@ func TestCrews(t *testing.T) {
 	wide(t, four, run(t, s, renewal.Run{Seed: 3, Outages: cycles()}).Unavailability)
 }
 
-// Shocks that hit both of two parts make both down more often than each for itself: Marshall and Olkin's law. With a
-// rate s of shocks, and own failures l, each part fails at l+s; a pair is down together in equilibrium as the chain of
-// three states says.
+// Shocks that hit both of two components make joint outages more frequent than independent failures would (the
+// Marshall-Olkin model). With shock rate s and individual failure rate l, each component fails at rate l+s. The
+// three-state chain gives the steady-state probability that both are down.
 func TestShocks(t *testing.T) {
 	const own, common, repair = 1. / 50, 1. / 200, 1.
 	s := replicas(2, 1, exponential(1/own), exponential(1/repair))
 	s.Shocks = []renewal.Shock{{Every: exponential(1 / common), Parts: []int{0, 1}, Hit: 1}}
-	// States by how many are down: 0 -> 1 at 2 own, 0 -> 2 at common, 1 -> 2 at own + common, 1 -> 0 and 2 -> 1 at repair.
-	// Cuts: p2 2r = p0 common + p1 (own+common), and p1 r = p0 (2 own + common) out of and into 0.
+	// The state is the number of failed components. The rates are 2 own for 0 -> 1, common for 0 -> 2, own + common for
+	// 1 -> 2, and repair per component for 1 -> 0 and 2 -> 1. The balance equations are p2 2r = p0 common + p1
+	// (own+common) for state 2, and p1 r = p0 (2 own + common) for state 0.
 	p1 := (2*own + common) / repair
 	p2 := (common + p1*(own+common)) / (2 * repair)
 	u := p2 / (1 + p1 + p2)
@@ -157,14 +161,14 @@ func TestShocks(t *testing.T) {
 	got := run(t, s, renewal.Run{Seed: 4, Outages: cycles() / 4})
 	wide(t, u, got.Unavailability)
 	wide(t, f, got.Frequency)
-	// A shock that hits with probability h is, for one part, a failure at rate h s.
+	// For a single component, a shock that hits with probability h is a failure at rate h s.
 	s.Shocks[0].Hit = .4
 	s.Works = func(up []bool) bool { return up[0] }
 	wide(t, (own+.4*common)/(own+.4*common+repair), run(t, s, renewal.Run{Seed: 4, Outages: cycles() / 4}).Unavailability)
 }
 
-// The time to the first failure is longer than the mean time up, which starts with parts down: of two in parallel
-// (3 l + m) / (2 l^2).
+// The time to the first failure is longer than the mean up time, because an up period starts with some components down.
+// For two components in parallel, it is (3 l + m) / (2 l^2).
 func TestLives(t *testing.T) {
 	const l, m = 1. / 10, 1.
 	lives, err := replicas(2, 1, exponential(1/l), exponential(1/m)).Lives(5)
@@ -186,7 +190,7 @@ func TestLives(t *testing.T) {
 	require.ErrorIs(t, err, renewal.ErrNoOutages)
 }
 
-// Another part changes no other part's draws: neither does another shock, or that repairs wait.
+// A component's random draws are not affected by adding another component or a shock, or by repairs having to wait.
 func TestPartsAreIndependent(t *testing.T) {
 	watch := func(s renewal.System) []renewal.Outage {
 		s.Works = func(up []bool) bool { return up[0] }
@@ -205,7 +209,7 @@ func TestPartsAreIndependent(t *testing.T) {
 	require.NotEmpty(t, small)
 }
 
-// The measured time is all of it, and an open outage counts.
+// Uptime and downtime add up to the horizon, including an outage that is still open at the end.
 func TestHorizon(t *testing.T) {
 	open := 0
 	for seed := range uint64(200) {
@@ -227,7 +231,8 @@ func TestHorizon(t *testing.T) {
 	require.InDelta(t, 80, open, 4*math.Sqrt(200*.4*.6), "U = .4 of the runs end within an outage")
 }
 
-// From all new a system is better than it stays; after a warm-up it is not. Down at t with probability U (1 - e^-(l+m)t).
+// A system that starts with all components new is more available than in the steady state, and a warm-up removes this
+// bias. It is down at time t with probability U (1 - e^-(l+m)t).
 func TestWarmup(t *testing.T) {
 	s := replicas(1, 1, exponential(30), exponential(10))
 	var fresh, warm reliability.Tally
@@ -244,7 +249,7 @@ func TestWarmup(t *testing.T) {
 	require.Equal(t, 10, long.N())
 }
 
-// Sequential: stopped at a relative half-width of a tenth, the interval covers.
+// The confidence interval keeps its coverage when runs stop sequentially at a target relative half-width.
 func TestCoverageOfRuns(t *testing.T) {
 	s := replicas(2, 1, exponential(9), exponential(1))
 	n := cycles() / 200

@@ -147,8 +147,8 @@ func (t *Table) add(r Row, places []int) {
 	t.Rows = append(t.Rows, row)
 }
 
-// fits reports false for a row with fewer fields than the header, or with extra nonempty ones. Extra fields often come
-// from a decimal comma that was taken for a separator.
+// fits reports whether a row matches the header: it has no missing fields and no extra nonempty ones. Extra fields
+// often come from a decimal comma that was taken for a separator.
 func fits(r Row, named int) bool {
 	filled := len(r.Cells)
 	for filled > 0 && r.Cells[filled-1].Text == "" {

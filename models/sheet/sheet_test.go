@@ -16,7 +16,7 @@ import (
 
 var columns = []sheet.Column{{Name: "node"}, {Name: "from", Also: []string{"down"}}, {Name: "to", Also: []string{"up"}, Optional: true}}
 
-// read returns what the rows say: the node and two times.
+// read parses a table and returns each row's node and two times as text.
 func read(text string, zero sheet.Zero) (string, error) {
 	t, err := sheet.Read(text, columns...)
 	if err != nil {
@@ -41,7 +41,7 @@ func read(text string, zero sheet.Zero) (string, error) {
 	return b.String(), nil
 }
 
-// One table in the forms in which people save it.
+// The same table is read from each of the formats in which users save it.
 func TestForms(t *testing.T) {
 	const want = "n0 10.5s 40s\nn1 20s 30.25s\n"
 	zero := sheet.Zero{At: time.Date(2026, 1, 5, 10, 0, 0, 0, time.UTC), Known: true}
@@ -83,7 +83,8 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// Of several names for a column the first counts, wherever it stands: a log with a date and a time of day is not one of midnights.
+// If several columns match, the column's first accepted name wins, regardless of position. Otherwise, a log with
+// separate date and time columns would be read as a series of midnights.
 func TestTheFirstNameCounts(t *testing.T) {
 	for _, text := range []string{"date,time\n2026-01-05,10\n", "time,date\n10,2026-01-05\n"} {
 		s, err := sheet.Read(text, sheet.Column{Name: "time", Also: []string{"date"}})
@@ -92,7 +93,7 @@ func TestTheFirstNameCounts(t *testing.T) {
 	}
 }
 
-// What can be read in two ways, or not at all, is refused with its place and its cause.
+// Ambiguous or unreadable input is rejected with its position and the reason.
 func TestProblems(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                      `line 1, column 1: got the end, want a header with the columns node, from or down`,
@@ -148,7 +149,7 @@ func TestParseDuration(t *testing.T) {
 	}
 }
 
-// However a file of a megabyte is filled, reading it takes a bounded number of bytes for each of its own.
+// Whatever a one-megabyte file contains, reading it allocates a bounded number of bytes per input byte.
 func TestMemory(t *testing.T) {
 	for _, unit := range []string{",", "a\n", "n1,10.5,20.25\n", "\"", "\"a\",", " ", "# ", "1,", "\r", "1,,\n", " \"", "\"\"\n", ";", "a,b,c,d,e\n"} {
 		text := "node,from,to\n" + strings.Repeat(unit, long.Size(1<<17, 1<<20)/len(unit))
@@ -160,7 +161,7 @@ func TestMemory(t *testing.T) {
 	}
 }
 
-// Whatever is read, nothing panics, and a table of plain cells reads as it was written.
+// No input causes a panic, and a table of plain cells is read back unchanged.
 func FuzzRead(f *testing.F) {
 	f.Add("node,from,to\nn0,1,2\n")
 	f.Add("sep=;\nnode;\"from\";x\nn0;1,5;\n\"")

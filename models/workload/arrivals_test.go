@@ -21,8 +21,8 @@ func gaps(a workload.Arrivals, n int) []float64 {
 	return x
 }
 
-// kolmogorov fails the test if the sample is not of the law: the distance has probability 0.001 (Kolmogorov's limit,
-// 1.95/sqrt(n)) if it is.
+// kolmogorov fails the test if the sample does not follow the CDF. It uses the Kolmogorov-Smirnov test at significance
+// 0.001, whose asymptotic limit is 1.95/sqrt(n).
 func kolmogorov(t *testing.T, sample []float64, cdf func(float64) float64) {
 	t.Helper()
 	slices.Sort(sample)
@@ -38,10 +38,10 @@ func TestPoissonGapsAreExponential(t *testing.T) {
 	kolmogorov(t, gaps(workload.Poisson(50), 20_000), func(x float64) float64 { return -math.Expm1(-50 * x) })
 }
 
-// hyperexponential returns the law of the gaps of an interrupted Poisson process: exponential with rate r1 with
-// probability p, else with rate r2 (Kuczura, 1973).
+// hyperexponential returns the interarrival distribution of an interrupted Poisson process: exponential with rate r1
+// with probability p, and otherwise with rate r2 (Kuczura, 1973).
 func hyperexponential(b workload.Bursts) (p, r1, r2 float64) {
-	rate, off, on := b.Peak, 1/b.On.Seconds(), 1/b.Off.Seconds() // of arrivals, of going off, of going on
+	rate, off, on := b.Peak, 1/b.On.Seconds(), 1/b.Off.Seconds() // the rates of arrivals, of switching off and of switching on
 	root := math.Sqrt((rate+on+off)*(rate+on+off) - 4*rate*on)
 	r1, r2 = (rate+on+off+root)/2, (rate+on+off-root)/2
 	return (rate - r2) / (r1 - r2), r1, r2
@@ -64,7 +64,7 @@ func TestConstantGaps(t *testing.T) {
 	kolmogorov(t, first, func(x float64) float64 { return x / 0.004 })
 }
 
-// counts returns the mean and the variance of the number of arrivals before a time, over many processes.
+// counts returns the mean and variance of the number of arrivals before a given time, over many runs.
 func counts(a workload.Arrivals, before time.Duration, runs int) (mean, variance float64) {
 	r := sim.NewRand(2, sim.ForStudy)
 	sum, squares := 0.0, 0.0
@@ -79,7 +79,7 @@ func counts(a workload.Arrivals, before time.Duration, runs int) (mean, variance
 	return mean, squares/float64(runs) - mean*mean
 }
 
-// A process that has been going on for ever has rate x time arrivals in any time on average, from its start on.
+// Arrival processes are stationary: from time 0 on, any period has rate x length arrivals on average.
 func TestArrivalsAreStationary(t *testing.T) {
 	for name, a := range map[string]workload.Arrivals{
 		"poisson":  workload.Poisson(30),
@@ -97,9 +97,9 @@ func TestArrivalsAreStationary(t *testing.T) {
 	}
 }
 
-// How much the counts of a Markov-modulated Poisson process vary: with the rate being Peak for a share p of the time and
-// its autocovariance Peak^2 p(1-p) e^(-a t), a = 1/On + 1/Off, the variance of the count in t is
-// Peak p t + 2 Peak^2 p(1-p)/a (t - (1-e^(-a t))/a) (Fischer and Meier-Hellstern, 1993).
+// This test checks the variance of the counts of a Markov-modulated Poisson process. The rate is Peak for a fraction p
+// of the time, and its autocovariance is Peak^2 p(1-p) e^(-a t), where a = 1/On + 1/Off. The count in time t then has
+// variance Peak p t + 2 Peak^2 p(1-p)/a (t - (1-e^(-a t))/a) (Fischer and Meier-Hellstern, 1993).
 func TestBurstsVaryAsTheyShould(t *testing.T) {
 	b := workload.Bursts{Peak: 120, On: 50 * time.Millisecond, Off: 150 * time.Millisecond}
 	const time_, runs = 1.0, 20_000

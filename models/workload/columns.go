@@ -12,7 +12,7 @@ import (
 
 const wantRequestRows = "one row for each request: a load curve cannot be replayed, so write it as clients.workload.rate with clients.surges"
 
-// rateWords are heading words which suggest that a row represents many requests.
+// rateWords lists the words in a heading that suggest that a row represents many requests.
 var rateWords = []string{"rps", "qps", "tps", "rpm", "qpm", "iops", "rate", "count", "requests", "reqs", "queries", "ops", "operations",
 	"calls", "hits", "arrivals", "load", "throughput", "traffic", "volume", "weight", "per", "users", "clients", "concurrency"}
 
@@ -46,7 +46,7 @@ func namesRate(heading string) bool {
 		slices.ContainsFunc(words, func(w string) bool { return slices.Contains(rateWords, w) })
 }
 
-// misspelled returns the column name of which a heading is a likely misspelling, or "".
+// misspelled returns the column name that a heading probably misspells, or "" if there is none.
 func misspelled(heading string) string {
 	for _, name := range []string{"operation", "key", "value", "client"} {
 		if heading != name && spell.Distance(heading, name) <= 1+len(name)/9 {

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// Ten operations a second, nine of ten of them reads, on a few popular keys.
+// This workload has ten operations per second, 90% of them reads, mostly on a few popular keys.
 func Example() {
 	keys, err := workload.NewZipf(1000, 0.99)
 	if err != nil {

@@ -16,20 +16,20 @@ import (
 
 var queueCustomers = flag.Int("workload.customers", 200_000, "how many customers the queues of TestQueues serve")
 
-// queue is a station: so many servers, one line, first come, first served. Its customers arrive as a workload says,
-// which it plays itself; unit is the mean service time.
+// queue is a station with several servers and one FIFO queue. It generates its own customers from a workload. The
+// constant unit is the mean service time.
 type queue struct {
 	work    workload.Workload
 	service dist.Dist
 	servers int
-	clients int // of a closed loop; 0: an open one
+	clients int // the number of clients in a closed loop; 0 means an open loop
 
 	drawn, arrived uint64
-	line           []sim.Local // the arrivals of those who wait
+	line           []sim.Local // the arrival times of the waiting customers
 	busy           int
-	waited         []time.Duration // in the line
+	waited         []time.Duration // time spent in the queue
 	stayed         []time.Duration
-	left           sim.Local // of the last customer
+	left           sim.Local // when the last customer left
 }
 
 type (
@@ -78,7 +78,7 @@ func (q *queue) Timeout(env *sim.Env, tag any) {
 // present counts the customers at a station, and integrates that over time.
 type present struct {
 	n    float64
-	area float64 // in units x customers
+	area float64 // in time units x customers
 	last sim.Time
 }
 
@@ -104,8 +104,8 @@ func serve(t *testing.T, q *queue) (*queue, *present) {
 	return q, p
 }
 
-// mean returns the mean of durations in seconds, and its standard error by the method of batch means, which minds that
-// customers that follow each other wait alike.
+// mean returns the mean of durations in seconds, and its standard error. It uses batch means, because consecutive
+// customers have correlated waits.
 func mean(x []time.Duration) (m, standardError float64) {
 	const batches = 50
 	size := len(x) / batches
@@ -126,7 +126,7 @@ const unit = float64(time.Second) // the mean service time
 
 var exponential, fixed = dist.Exponential{Mean: unit}, dist.Constant{Value: unit}
 
-// erlangC is the probability of having to wait in M/M/c under offered load a.
+// erlangC returns the probability of having to wait in an M/M/c queue with offered load a.
 func erlangC(c int, a float64) float64 {
 	term, sum := 1.0, 0.0 // a^k/k!
 	for k := range c {
@@ -137,10 +137,10 @@ func erlangC(c int, a float64) float64 {
 	return last / (sum + last)
 }
 
-// The open queues, by their formulas (Kleinrock, Queueing Systems I, 1975, sections 3.2, 3.5 and 5.5), and Little's law.
+// Open queues match their formulas (Kleinrock, Queueing Systems I, 1975, sections 3.2, 3.5 and 5.5) and Little's law.
 func TestQueues(t *testing.T) {
 	for name, c := range map[string]struct {
-		rate    float64 // of arrivals; service takes 1
+		rate    float64 // the arrival rate; the mean service time is 1
 		servers int
 		service dist.Dist
 		wait    float64 // E[Wq]
@@ -167,8 +167,9 @@ func TestQueues(t *testing.T) {
 	}
 }
 
-// little checks that the mean number present is the rate of arrivals times the mean stay: exact, from an empty station
-// to an empty station. Both sides are measured, one by the clock of the world, one customer by customer.
+// little checks Little's law: the mean number of customers present equals the arrival rate times the mean time in the
+// system. This is exact for a station that starts and ends empty. One side is measured with the world's clock, and the
+// other customer by customer.
 func little(t *testing.T, q *queue, p *present) {
 	t.Helper()
 	stays := 0.0
@@ -179,8 +180,8 @@ func little(t *testing.T, q *queue, p *present) {
 	require.InEpsilon(t, stays, p.area, 1e-9)
 }
 
-// The stay in M/M/1 is exponential with mean 1/(1-rho), so that one of a hundred stays longer than ln(100)/(1-rho) =
-// 23.026 (Kleinrock, section 5.7).
+// The time in an M/M/1 system is exponential with mean 1/(1-rho), so one customer in a hundred stays longer than
+// ln(100)/(1-rho) = 23.026 (Kleinrock, section 5.7).
 func TestTailOfAQueue(t *testing.T) {
 	n := *queueCustomers
 	if long.Brief() {
@@ -190,7 +191,7 @@ func TestTailOfAQueue(t *testing.T) {
 	q, _ := serve(t, &queue{work: work, service: exponential, servers: 1})
 	limit := math.Log(100) / (1 - 0.8)
 	require.InDelta(t, 23.026, limit, 0.001)
-	longer := make([]time.Duration, len(q.stayed)) // 1 s if it is
+	longer := make([]time.Duration, len(q.stayed)) // 1 s for each customer that stayed longer than the limit
 	for i, d := range q.stayed {
 		if d.Seconds() > limit {
 			longer[i] = time.Second
@@ -202,8 +203,9 @@ func TestTailOfAQueue(t *testing.T) {
 	require.Less(t, se, 0.005)
 }
 
-// A closed loop of n clients that think exponential times z on average (the machine repair model, Kleinrock, section
-// 3.8) has throughput 1 - p0, p0 = 1/sum of n!/(n-k)! z^-k; and by the response time law clients stay n/X - z.
+// A closed loop of n clients with exponential think times of mean z is the machine repair model (Kleinrock, section
+// 3.8). Its throughput is X = 1 - p0, where p0 = 1/sum of n!/(n-k)! z^-k. By the response time law, the mean time in
+// the system is n/X - z.
 func TestClosedLoop(t *testing.T) {
 	const clients, think = 10, 12.0
 	n := *queueCustomers
@@ -224,8 +226,9 @@ func TestClosedLoop(t *testing.T) {
 	little(t, q, p)
 }
 
-// Bursts of the same rate wait longer. An interrupted Poisson process is a renewal process, so its queue is GI/M/1:
-// E[Wq] = sigma/(1-sigma), where sigma = A(1-sigma) and A is the Laplace transform of a gap (Kleinrock, section 6.4).
+// Bursty arrivals wait longer than Poisson arrivals at the same rate. An interrupted Poisson process is a renewal
+// process, so its queue is GI/M/1: E[Wq] = sigma/(1-sigma), where sigma = A(1-sigma) and A is the Laplace transform of
+// the interarrival time (Kleinrock, section 6.4).
 func TestBurstsMakeQueues(t *testing.T) {
 	bursts := workload.Bursts{Peak: 1.6, On: 5 * time.Second, Off: 5 * time.Second}
 	require.Equal(t, 0.8, bursts.Rate())

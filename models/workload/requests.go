@@ -16,9 +16,9 @@ import (
 // Request is one request in a recorded trace.
 type Request struct {
 	At         time.Duration // since the start of the run
-	Client     string        // empty if the trace does not say
+	Client     string        // empty if not recorded
 	Kind       Kind
-	Key, Value string // empty if the trace does not say
+	Key, Value string // empty if not recorded
 	drawn      bool   // the trace does not give the Kind, so it is sampled
 }
 

@@ -11,7 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// A trace in the words of a web server, out of order, asks for what it says at its times; what it does not say is drawn.
+// An unsorted trace with a web server's column names is replayed at its recorded times. Missing fields are sampled at
+// random.
 func TestReplay(t *testing.T) {
 	list, err := workload.ReadRequests("Time (ms),User,Method,URL\n40,bob,POST,/a\n10,ann,GET,/a\n25,ann,,\n", sheet.Zero{})
 	require.NoError(t, err)
@@ -49,7 +50,7 @@ line 5, column 1: got "-1", want a time since the start, such as 1.5s, or 90.5 i
 	require.ErrorContains(t, err, "want a header with the columns time or timestamp")
 }
 
-// Whatever a trace holds, it is read into requests that can be replayed, in order, or refused.
+// Any input is either rejected or parsed into a sorted list of requests that can be replayed.
 func FuzzReadRequests(f *testing.F) {
 	f.Add("time,op,key\n1.5,get,a\n1,put,b\n", false)
 	f.Add("\"ts\";method\n2026-01-05 10:00:01;POST\n", true)

@@ -21,7 +21,7 @@ type Workload struct {
 
 // Ask is one request to send.
 type Ask struct {
-	Wait  time.Duration // the time since the last request if Open, and otherwise since the last response
+	Wait  time.Duration // the time since the last request if Open is set, and otherwise since the last response
 	Open  bool
 	Kind  Kind
 	Key   string // k0, k1, ..., or the recorded key

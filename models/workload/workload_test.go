@@ -14,7 +14,8 @@ import (
 	"lightcone/sim"
 )
 
-// pearson fails the test if counts do not have these shares: the statistic has probability 0.001 if they have.
+// pearson applies a chi-square test at significance 0.001, and fails the test if the counts do not match the given
+// shares.
 func pearson(t *testing.T, counts []int, share func(i int) float64) {
 	t.Helper()
 	n, x, free := 0, 0.0, -1.0
@@ -69,7 +70,7 @@ func TestKeysHaveTheirShares(t *testing.T) {
 	}
 }
 
-// The shares of Zipf's law by its definition.
+// The Zipf shares match their definition.
 func TestZipfShares(t *testing.T) {
 	z := zipf(t, 3, 1)
 	for i, want := range []float64{6.0 / 11, 3.0 / 11, 2.0 / 11} {
@@ -112,7 +113,7 @@ func asks(w workload.Workload, seed uint64, n uint64) []workload.Ask {
 	return all
 }
 
-// Another law of keys, or another mix, leaves everything else as it was.
+// Changing the key distribution or the mix leaves all other random choices unchanged.
 func TestLawsDoNotDisturbEachOther(t *testing.T) {
 	a := workload.Workload{Arrivals: workload.Bursts{Peak: 100, On: time.Second, Off: time.Second}, Keys: workload.Uniform{N: 10}, Mix: workload.Mix{Get: 1, Put: 1}}
 	b := a
@@ -150,7 +151,7 @@ func TestKindsAreThoseOfClients(t *testing.T) {
 	require.Equal(t, "kind(9)", workload.Kind(9).String())
 }
 
-// What a seed asks for, to the bit, on every platform.
+// TestGolden pins the requests that a seed generates, bit for bit, on every platform.
 func TestGolden(t *testing.T) {
 	h := fnv.New64a()
 	mix := workload.Mix{Get: 0.5, Put: 0.3, Append: 0.1, CompareAndSwap: 0.05, Delete: 0.05}

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim/abstract"
 )
 
-// counter counts at 1 s, 3 s, ... on node 0, and at 2 s, 4 s, ... on node 1.
+// counter increments at 1 s, 3 s, ... on node 0, and at 2 s, 4 s, ... on node 1.
 type counter struct {
 	n     int
 	timer sim.Timer
@@ -23,7 +23,8 @@ func (c *counter) Timeout(env *sim.Env, _ any) {
 	c.timer = env.After(2*time.Second, nil)
 }
 
-// However far two counters get, they are level or one is behind; a cut makes both states anew.
+// However high two counters get, there are only two abstract states: they are equal, or one is behind. A cut adds a new
+// variant of each.
 func TestDefaultStates(t *testing.T) {
 	trail := abstract.NewTrail(2, nil)
 	w, err := sim.New(sim.Config{Nodes: 2, Until: 100e9, New: func(sim.NodeID) sim.Process { return &counter{} },

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// mostCounters is the maximum number of a process's counters that are used, in field order.
+// mostCounters limits how many of a process's counter fields are used. They are taken in declaration order.
 const mostCounters = 6
 
 // fields computes the default abstract state for one run.

@@ -74,7 +74,8 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
-// Whatever Go reads is read as Go does, and what is plain is read back as the same.
+// Duration agrees with time.ParseDuration on every input that the latter accepts, and the output of PlainDuration
+// parses to the same value.
 func FuzzDuration(f *testing.F) {
 	for _, s := range []string{"1h30m", "-1.5 hours", "7d", "1e3 ms", "1,5s"} {
 		f.Add(s)

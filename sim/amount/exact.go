@@ -40,7 +40,7 @@ func decimalOf(plain string) (x decimal, exponent int, ok bool) {
 // times returns x times factor, truncated toward 0. It also reports whether the result is exact and whether it fits in
 // an int64.
 func (x decimal) times(factor uint64) (n int64, whole, fits bool) {
-	const room = 20 // for the digits of the factor
+	const room = 20 // extra digits for the product
 	digits := []byte(strings.Repeat("0", room+max(-x.power, 0)) + x.digits + strings.Repeat("0", max(x.power, 0)))
 	var carry, digit uint64
 	for i := len(digits) - 1; i >= 0; i-- {

@@ -91,7 +91,7 @@ func (r *Recording) withTombstones(h History, a absence) History {
 	return Initially(h, marker)
 }
 
-// unusedValue returns base, with as many primes added as it takes to differ from every value in the history.
+// unusedValue appends apostrophes to base until it differs from every value in the history.
 func unusedValue(h History, base string) string {
 	for slices.ContainsFunc(h, func(o Operation) bool { return o.Op.Value == base || o.Op.Expect == base || o.Result.Value == base }) {
 		base += "'"

@@ -58,7 +58,8 @@ func (a *age) basis() string {
 	return "by causality"
 }
 
-// front holds the newest versions of a key that a session has read or written. None is known to be older than another.
+// front holds the newest versions of a key that a session has read or written. No version in it is known to be older
+// than another.
 type front []observation
 
 // observation is a write and the operation through which the session saw it.

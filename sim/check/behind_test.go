@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// held are replicas that hold these values of x, each at a place of the log.
+// held returns options for replicas that hold the given values of x. Each argument has the form "log index:value".
 func held(unsettled string, values ...string) check.Options {
 	o := check.Options{Unsettled: unsettled}
 	for i, v := range values {
@@ -28,8 +28,8 @@ func held(unsettled string, values ...string) check.Options {
 	return o
 }
 
-// A replica that is behind lacks what came last. It has lost what it lacks before something later, and so has one that
-// had the time for all.
+// A lagging replica may lack the latest appends. An append counts as lost if the replica has a later one, or if the
+// replica had time to catch up.
 func TestEffectsOnceOfReplicasThatAreBehind(t *testing.T) {
 	h := timed(t, "1 a x c1 0 10", "2 a x c2 20 30", "1 a x c3 25 40", "2 a x c4 50 60")
 	for _, c := range []struct {
@@ -39,11 +39,11 @@ func TestEffectsOnceOfReplicasThatAreBehind(t *testing.T) {
 	}{
 		{"clients wrote", []string{"4:c1c2c3c4", "3:c1c2c3"}, "+"},
 		{"clients wrote", []string{"4:c1c3c2c4", "0:"}, "+"},
-		{"clients wrote", []string{"1:c1", "0:"}, "+"},         // who has more may be down
-		{"clients wrote", []string{"2:c1c3", "2:c1c3"}, "+"},   // c2 was under way with c3
-		{"clients wrote", []string{"4:c1c2c3c4", "1:c2"}, "-"}, // c1 had returned before
+		{"clients wrote", []string{"1:c1", "0:"}, "+"},         // a replica with more appends may be down
+		{"clients wrote", []string{"2:c1c3", "2:c1c3"}, "+"},   // c2 was concurrent with c3
+		{"clients wrote", []string{"4:c1c2c3c4", "1:c2"}, "-"}, // c1 returned before c2 was invoked
 		{"clients wrote", []string{"3:c1c3c4", "3:c1c3c4"}, "-"},
-		{"clients wrote", []string{"4:c1c2c3c4", "5:c1c2c1"}, "-"}, // twice is twice at any time
+		{"clients wrote", []string{"4:c1c2c3c4", "5:c1c2c1"}, "-"}, // a duplicate is a violation even on a lagging replica
 		{"", []string{"4:c1c2c3c4", "3:c1c2c3"}, "-"},
 		{"", []string{"4:c1c2c3c4", "4:c1c2c3c4"}, "+"},
 	} {
@@ -53,12 +53,13 @@ func TestEffectsOnceOfReplicasThatAreBehind(t *testing.T) {
 	r := check.EffectsOnce(h, held("n1 is down", "3:c1c2c3"))
 	require.Contains(t, r.Detail, "1 acknowledged ones are on no reachable replica, which is allowed: n1 is down")
 
-	eventual := held("clients wrote", "0:c2", "0:c1") // without a log nobody need have c1 before c2
+	eventual := held("clients wrote", "0:c2", "0:c1") // without a log, a replica may have c2 but not c1
 	eventual.Places = nil
 	verdicts(t, h, eventual, "effects-once+")
 }
 
-// Replicas that have applied as much of the log must be equal at any time, others once they had the time for it.
+// Replicas at the same log position must always be equal. Other replicas must be equal once they have had time to
+// synchronize.
 func TestConvergenceOfReplicasThatAreBehind(t *testing.T) {
 	for _, c := range []struct {
 		unsettled string
@@ -68,7 +69,7 @@ func TestConvergenceOfReplicasThatAreBehind(t *testing.T) {
 		{"clients wrote", []string{"2:ab", "1:a"}, "?"},
 		{"clients wrote", []string{"2:ab", "1:a", "2:ab"}, "?"},
 		{"clients wrote", []string{"2:ab", "1:a", "2:ac"}, "-"},
-		{"clients wrote", []string{"2:ab", "1:ab"}, "+"}, // what came last changed nothing
+		{"clients wrote", []string{"2:ab", "1:ab"}, "+"}, // the last entry changed nothing
 		{"", []string{"2:ab", "1:a"}, "-"},
 	} {
 		verdicts(t, nil, held(c.unsettled, c.held...), "convergence"+c.want)
@@ -76,12 +77,12 @@ func TestConvergenceOfReplicasThatAreBehind(t *testing.T) {
 	r := check.Convergence(nil, held("clients wrote", "2:ab", "1:a"))
 	require.Equal(t, "replicas differ in 1 key, which is allowed: n1 has applied 1 command and n0 2, and clients wrote", r.Detail)
 
-	replaced := held("clients wrote", "2:ab", "2:ac") // by leaders that took each other's place
+	replaced := held("clients wrote", "2:ab", "2:ac") // the entries came from successive leaders
 	replaced.Places[1].Term = 1
 	verdicts(t, nil, replaced, "convergence?")
 }
 
-// A detail tells where long values part and what is missing, the witness has them whole.
+// A report's Detail shows only where long values diverge and what is missing. The counterexample has the full values.
 func TestDetailsAreShort(t *testing.T) {
 	var lines []string
 	value := ""

@@ -12,13 +12,13 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// tiny is a history of a few operations as the definitions of Bouajjani et al. 2017, section 3, see it.
+// tiny is a small history, represented as in the definitions of Bouajjani et al. 2017, section 3.
 type tiny struct {
 	h      check.History
 	causes [][]bool // the causal order
 }
 
-// randomTiny makes processes write, and read what somebody wrote.
+// randomTiny returns a history in which processes write values and read values that some process wrote.
 func randomTiny(r *rand.Rand) tiny {
 	var h check.History
 	n, clients, keys := 4+r.IntN(4), 2+r.IntN(2), 1+r.IntN(2)
@@ -53,8 +53,8 @@ func randomTiny(r *rand.Rand) tiny {
 	return t
 }
 
-// order reports whether some of the operations have an order that keeps causality and in which those that answer return
-// the last value written before them.
+// order reports whether the operations selected by some have an order that respects causality, and in which each
+// operation selected by answer returns the last value written before it.
 func (t *tiny) order(some, answer func(int) bool) bool {
 	var try func(done uint, state map[string]string) bool
 	try = func(done uint, state map[string]string) bool {
@@ -86,8 +86,9 @@ func (t *tiny) order(some, answer func(int) bool) bool {
 	return try(0, map[string]string{})
 }
 
-// consistent is CC, and causal memory if all answers of a session must be right at once: each operation, or each session
-// as far as it goes, has an order of its past that explains it (definitions 3.2 and 3.4 there).
+// consistent checks CC: each operation's causal past has an order that explains its result. If memory is set, it checks
+// causal memory, in which that order must also explain all earlier results of the session (definitions 3.2 and 3.4 in
+// the paper).
 func (t *tiny) consistent(memory bool) bool {
 	for e := range t.h {
 		if t.causes[e][e] {
@@ -104,8 +105,8 @@ func (t *tiny) consistent(memory bool) bool {
 	return true
 }
 
-// convergent is CCv: one order of all operations that keeps causality, such that each read returns the last write in it
-// among those in its past (definition 3.3 there).
+// convergent checks CCv: all operations have a single order that respects causality, and in which each read returns the
+// last write in its causal past (definition 3.3 in the paper).
 func (t *tiny) convergent() bool {
 	var order []int
 	var try func(done uint) bool
@@ -141,14 +142,14 @@ func (t *tiny) convergent() bool {
 	return try(0)
 }
 
-// The bad patterns say what the definitions say.
+// The checks based on bad patterns agree with the definitions.
 func TestBadPatternsAreTheDefinitions(t *testing.T) {
 	n := 4000
 	if long.Brief() {
 		n = 400
 	}
 	violated := map[string]int{}
-	differ := 0 // between the three
+	differ := 0 // histories on which the three models differ
 	for seed := range n {
 		x := randomTiny(rand.New(rand.NewPCG(uint64(seed), 7)))
 		for name, want := range map[string]bool{"causal": x.consistent(false), "causal-memory": x.consistent(true), "causal-convergence": x.convergent()} {

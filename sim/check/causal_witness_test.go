@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// What a witness shows is wrong with the whole: it has the writes of all that it reads.
+// A causal counterexample includes the write of every value that it reads, so its violation also applies to the whole
+// history.
 func TestCausalWitnessesReadWhatIsThere(t *testing.T) {
 	violated := 0
 	for n := range trials(t, 1000) {

@@ -13,7 +13,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// anything is a random history with all kinds of operations and outcomes, of clients that ask for one thing at a time.
+// anything returns a random history with all kinds of operations and outcomes, in which each client has one request in
+// flight at a time.
 func anything(seed uint64, unknowns bool) check.History {
 	r := rand.New(rand.NewPCG(seed, 2))
 	words := []string{"", "a", "b c", "q\"\\", "line\nend", "ü,;", "17", ":k"}
@@ -78,7 +79,8 @@ func TestEDNRoundTrip(t *testing.T) {
 	}
 }
 
-// A client that asks at the moment of its answer stays one process, and asks after it; others that ask then did before it.
+// A client that sends a request at the instant of its previous response keeps its process number, and the request is
+// written after the response. Other clients' requests at that instant are written before it.
 func TestEDNOfAClientThatAsksAtOnce(t *testing.T) {
 	h := timed(t, "1 w x a 0 10", "2 w x b 10 20", "1 r x a 10 20", "1 r x b 20 30")
 	var b bytes.Buffer
@@ -88,7 +90,8 @@ func TestEDNOfAClientThatAsksAtOnce(t *testing.T) {
 	require.Equal(t, h, got)
 }
 
-// An operation of unknown outcome ends its process, as in Jepsen: what the client does next is another's.
+// As in Jepsen, an operation with an unknown outcome ends its process, and the client's next operation gets a new
+// process.
 func TestEDNRoundTripWithUnknowns(t *testing.T) {
 	for seed := range uint64(50) {
 		h := anything(seed, true)
@@ -106,7 +109,8 @@ func TestEDNRoundTripWithUnknowns(t *testing.T) {
 	}
 }
 
-// A history in the form that Jepsen's register tests write, with what its tools add: indices, nemesis, tags, comments.
+// This history is in the format of Jepsen's register tests, including the indices, nemesis entries, tags and comments
+// that its tools add.
 func TestReadJepsen(t *testing.T) {
 	const text = `; a register
 {:process 0, :type :invoke, :f :write, :value 3, :time 10, :index 0}
@@ -176,7 +180,7 @@ func TestReadersReportEverything(t *testing.T) {
 	require.ErrorContains(t, err, "10 more lines have errors")
 }
 
-// What a reader takes, it takes again once it is written; and whatever comes, it does not panic.
+// fuzzHistory checks that a reader never panics, and that any history that it accepts can be written and read again.
 func fuzzHistory(f *testing.F, read func(string) (check.History, error), write func(*bytes.Buffer, check.History) error) {
 	for seed := range uint64(5) {
 		var b bytes.Buffer

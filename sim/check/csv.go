@@ -9,7 +9,7 @@ import (
 )
 
 // WriteCSV writes a history as a table with one row per operation, in a form that [ReadRecording] reads. Times are in
-// ns, and an operation without a reply has an empty return. A key or value is prefixed with an apostrophe if a
+// ns, and an operation without a reply has an empty return column. A key or value is prefixed with an apostrophe if a
 // spreadsheet would treat it as a formula or pandas would treat it as missing.
 func WriteCSV(out io.Writer, h History) error {
 	w := csv.NewWriter(out)

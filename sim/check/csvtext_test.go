@@ -12,7 +12,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// No cell of a written table is a formula to a spreadsheet, or missing to pandas, and each is read back as it was.
+// WriteCSV writes no cell that a spreadsheet treats as a formula or that pandas treats as missing, and every cell
+// round-trips.
 func TestCellsStayText(t *testing.T) {
 	values := []string{"=1+1", "'=1+1", "''@x", "-budget", "+a", "@home", "NA", "'NA", "null", "NaN", "#N/A", "'quoted'", "-5", "5", "don't"}
 	var h check.History
@@ -38,7 +39,7 @@ func TestCellsStayText(t *testing.T) {
 	require.Equal(t, h, back)
 }
 
-// A history of ours may have empty lines, as editors leave them.
+// A JSONL history may contain blank lines, which editors tend to add.
 func TestEmptyLinesInJSONL(t *testing.T) {
 	h := anything(1, true)
 	var b bytes.Buffer
@@ -48,7 +49,7 @@ func TestEmptyLinesInJSONL(t *testing.T) {
 	require.Equal(t, h, back)
 }
 
-// A history without keys is one of a register in every form.
+// In every format, a history without keys is read as a single register.
 func TestOneRegisterInEveryForm(t *testing.T) {
 	h := timed(t, "1 w x a 0 10", "2 r x a 20 30")
 	for i := range h {

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A history that is linearizable has no effect twice and loses none, whatever else was done to the key. One that is not
-// may or may not have.
+// A linearizable history has no duplicated or lost appends, whatever other operations the key had. A non-linearizable
+// history may have either verdict.
 func TestLinearizableEffectsAreOnce(t *testing.T) {
 	violated := 0
 	for n := range trials(t, 2000) {

@@ -75,8 +75,9 @@ func checkWholeSet(objectOps []objectOp, o Options) Report {
 	return searchObject(elements(), objectOps, reads(objectOps), o)
 }
 
-// elementsOf groups the operations by element. Reads of the whole set become contains operations. Only the first read
-// that has an element and the last that lacks it are kept, since no others matter unless elements are removed.
+// elementsOf groups the operations by element. Reads of the whole set become contains operations. For each element, it
+// keeps only the first read that includes the element and the last read that lacks it, since other reads matter only if
+// elements are removed.
 func elementsOf(objectOps []objectOp) map[string][]objectOp {
 	of := map[string][]objectOp{}
 	var wholes []*objectOp
@@ -172,9 +173,9 @@ func grows(objectOps []objectOp) bool {
 	return true
 }
 
-// noticed resolves adds whose outcome is unknown. It drops an add if no read observes its element, and otherwise treats
-// the add as returning with the first read that does. This applies only to elements that are added once, in a set with
-// no removals.
+// noticed resolves adds whose outcome is unknown. If no read observes the added element, the add is dropped. Otherwise
+// the add is treated as returning together with the first read that observes it. This applies only to elements that are
+// added once, in a set with no removals.
 func noticed(objectOps []objectOp) []objectOp {
 	added, seen := map[string]int{}, map[string]sim.Time{}
 	for i := range objectOps {

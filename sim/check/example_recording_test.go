@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// Operations on a queue, in the order in which they came to hand.
+// This example checks operations on a queue, which may be listed in any order.
 func ExampleRecord() {
 	at := func(from, to sim.Time) (sim.Time, sim.Time) { return from * ms, to * ms }
 	entry := func(client int, function string, value, result any, from, to sim.Time) check.Entry {
@@ -41,7 +41,7 @@ func ExampleRecord() {
 	// c2  dequeue: b                          |-----|  50ms to 60ms
 }
 
-// A register of Jepsen that held 0 when the test began.
+// This example reads a Jepsen history of a register whose initial value was 0.
 func ExampleReadRecording() {
 	recording, err := check.ReadRecording(strings.NewReader(`
 {:process 0, :type :invoke, :f :read, :value nil}

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// A reader sees the value that a write is about to set, and the next one the value before.
+// One reader sees the value of a write that is still in flight, and a later reader sees the previous value.
 func ExampleLinearizable() {
 	op := func(client int, kind check.Kind, value string, from, to sim.Time) check.Operation {
 		o := check.Operation{Client: client, Op: check.Op{Kind: kind, Key: "x", Value: value}, Outcome: check.OK, Invoke: from * ms, Return: to * ms}
@@ -40,10 +40,10 @@ func ExampleLinearizable() {
 	// c4  get x: "a"                                 |-----|  50ms to 60ms
 }
 
-// queueOp is what is asked of a first-in-first-out queue: to add a value, or to remove one if it is "".
+// queueOp is an operation on a FIFO queue: it enqueues its value, or dequeues if the value is "".
 type queueOp string
 
-// queue is the specification of a queue: what it holds is a plain list, which Step copies.
+// queue returns the specification of a queue. Its state is a slice, which Step copies before changing it.
 func queue() check.Machine[[]string, queueOp, string] {
 	return check.Machine[[]string, queueOp, string]{
 		Init: func() []string { return nil },
@@ -60,7 +60,7 @@ func queue() check.Machine[[]string, queueOp, string] {
 	}
 }
 
-// A queue whose first element is removed second (Herlihy & Wing 1990, figure 1b).
+// The queue returns its second element before its first (Herlihy & Wing 1990, figure 1b).
 func ExampleLinearizableTo() {
 	report := check.LinearizableTo(queue(), []check.Call[queueOp, string]{
 		{Client: 1, In: "x", Outcome: check.OK, Invoke: 0, Return: 10},

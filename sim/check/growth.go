@@ -6,7 +6,7 @@ import (
 )
 
 // growth checks a grow-only counter. The general search would waste time ordering the many adds that got no response.
-// Of the subsets of those adds that have the right sum, growth tries only one, preferring the largest adds. Its result
+// When several subsets of those adds have the right sum, growth tries only one, preferring the largest adds. Its result
 // is therefore conclusive only if it finds a linearization.
 type growth struct {
 	objectOps []objectOp

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// grown is a history of a counter to which is added only.
+// grown returns a random history of a grow-only counter.
 func grown(r *rand.Rand, ops int, unknown float64, spoil float64) []objectOp {
 	sum := int64(0)
 	objectOps := randomDeeds(r, ops, unknown, spoil, func(int) objectOp {
@@ -27,7 +27,7 @@ func grown(r *rand.Rand, ops int, unknown float64, spoil float64) []objectOp {
 	return objectOps
 }
 
-// What is found has a linearization, by every order; and most that have one are found.
+// Brute force confirms every history that growth accepts, and growth accepts most linearizable histories.
 func TestGrowthIsSure(t *testing.T) {
 	found, missed := 0, 0
 	for n := range trials(t, 4000) {
@@ -48,7 +48,7 @@ func TestGrowthIsSure(t *testing.T) {
 	require.Less(t, missed, found/50)
 }
 
-// A minute of a counter that loses every twentieth answer is decided.
+// The check decides a minute-long counter history in which one response in twenty is lost.
 func TestLongCounter(t *testing.T) {
 	objectOps := grown(rand.New(rand.NewPCG(3, 4)), 6000, 0.05, 0)
 	require.Equal(t, Holds, checkObject("counter", slices.Clone(objectOps), nil, Options{}).Verdict)

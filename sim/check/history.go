@@ -76,7 +76,7 @@ type Operation struct {
 	Return  sim.Time // when the client learned the outcome; sim.Never if Unknown
 }
 
-// History is the operations of a run, ordered by invocation time and then by ID.
+// History lists the operations of a run, ordered by invocation time and then by ID.
 type History []Operation
 
 // LastWrite returns the time of the last invocation or response of a write, or -1 if there are no writes.

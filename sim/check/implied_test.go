@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// weaker says what each check implies.
+// weaker lists the checks that each check implies.
 var weaker = map[string][]string{
 	"linearizable":       {"sequential", "quorum-rule"},
 	"sequential":         {"causal-convergence", "causal-memory"},
@@ -17,7 +17,7 @@ var weaker = map[string][]string{
 	"causal-memory ":     {"monotonic-writes", "writes-follow-reads"},
 }
 
-// What holds implies what is weaker: the checks, which share little, do not contradict each other.
+// If a check holds, so do the weaker checks. The checks share little code, so this tests them against each other.
 func TestStrongerImpliesWeaker(t *testing.T) {
 	held, fell := map[string]int{}, map[string]int{}
 	for n := range trials(t, 1500) {

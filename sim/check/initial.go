@@ -67,8 +67,8 @@ func hintAtInitial(h History, r Report, run func(History, Options) Report, o Opt
 	return r, "", false
 }
 
-// early returns candidate initial values: first the values that were read before any write of them was invoked, then
-// the values read before any write to the key returned.
+// early returns candidate initial values. The best candidates come first: values that were read before any operation
+// that writes them was invoked. They are followed by values that were read before any write to the key returned.
 func early(h History) []string {
 	type place struct{ key, value string }
 	began, settled := map[place]bool{}, map[string]bool{}

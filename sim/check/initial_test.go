@@ -8,7 +8,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// What was there at the beginning is older than all that clients wrote, for every check.
+// Every check treats the initial value as older than any value that a client wrote.
 func TestInitially(t *testing.T) {
 	fresh := timed(t, "1 r x 0 0 10", "1 w x 5 20 30", "2 r x 5 40 50")
 	old := timed(t, "1 w x 5 20 30", "1 r x 0 40 50")
@@ -21,7 +21,7 @@ func TestInitially(t *testing.T) {
 	require.Equal(t, check.Violated, check.Linearizable(fresh, check.Options{}).Verdict)
 }
 
-// Nil is a value like others where it is written or expected.
+// Nil is an ordinary value in a history that writes or expects it.
 func TestNilThatIsWritten(t *testing.T) {
 	const text = `{:process 0 :type :invoke :f :cas :value [nil 1]} {:process 0 :type :ok :f :cas :value [nil 1]}
 {:process 0 :type :invoke :f :write :value nil} {:process 0 :type :ok :f :write :value nil}
@@ -45,7 +45,7 @@ func TestInitialOfObjects(t *testing.T) {
 	}
 }
 
-// A value that was there at the beginning is no excuse for something else, which is what is told then.
+// If an initial value explains one violation but another remains, the report describes the remaining one.
 func TestWhatIsWrongWhateverWasThere(t *testing.T) {
 	_, j := judge(t, "client,op,value,result\n1,read,,0\n1,write,1,\n1,write,2,\n2,read,,1\n", check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
@@ -54,7 +54,8 @@ func TestWhatIsWrongWhateverWasThere(t *testing.T) {
 	require.Len(t, j.Reports[0].Witness.Ops, 3)
 }
 
-// What a queue, a set or a counter held at the beginning is found out, and only if all holds with it.
+// The initial contents of a queue, set or counter are inferred, but are suggested only if they make the whole history
+// pass.
 func TestHintAtInitialOfObjects(t *testing.T) {
 	for _, c := range []struct{ model, text, initial string }{
 		{"queue", "client,op,value\n1,dequeue,7\n", "7"},

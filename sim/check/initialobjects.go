@@ -54,8 +54,8 @@ func offsets(objectOps []objectOp) (least, most int64) {
 	return least, most
 }
 
-// unexplained returns the elements that were observed before any insertion of them was invoked, sorted by the given
-// time.
+// unexplained returns the elements that were observed before any operation that inserts them was invoked, sorted by the
+// given time.
 func unexplained(objectOps []objectOp, by func(*objectOp) sim.Time) []string {
 	began := map[string][]sim.Time{}
 	var finds []*objectOp

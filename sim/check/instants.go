@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// instants are the sorted invocation and response times of a few operations. Spacing them evenly keeps a diagram
-// readable however long the run was.
+// instants holds the sorted invocation and response times of a few operations. A diagram spaces them evenly, so that it
+// stays readable no matter how long the run was.
 type instants []sim.Time
 
 func moments(h History) instants {

@@ -124,7 +124,7 @@ func (r *Recording) Judge(q Question) (Judgement, error) {
 			return j, fmt.Errorf("check: a %s has no %s, want only %s", j.Model, f, functionList(models[at].does))
 		}
 	}
-	if q.Model != "" { // Guess has checked its own model
+	if q.Model != "" { // a guessed model was already validated by Guess
 		if err := r.misfit(q.Model, q.Initial); err != nil {
 			return j, err
 		}

@@ -28,7 +28,7 @@ type act struct {
 type keySpace struct {
 	h    History
 	ops  []int32
-	acts []act   // by item
+	acts []act   // indexed by item
 	from []int32 // the operation of each item
 
 	number   map[string]int32 // state numbers, except for missing and unseen
@@ -316,6 +316,5 @@ func (k *keySpace) early(state int32) bool {
 	})
 }
 
-// trap implements space. If appends are the only writes, a value that no operation observed can never become one that an
-// operation did observe.
+// trap implements space. If appends are the only writes, an unobserved value can never grow into an observed one.
 func (k *keySpace) trap(state int32) bool { return state == unseen && !k.covers && !k.deletes }

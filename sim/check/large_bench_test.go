@@ -13,7 +13,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// largeQueue is a history of a queue of so many operations by clients that ask all the time, with 1 % without a reply.
+// largeQueue returns a history of n queue operations from clients that send requests continuously. About 1% of the
+// enqueues get no reply.
 func largeQueue(n int) []objectOp {
 	r := rand.New(rand.NewPCG(7, 7))
 	objectOps := randomQueue(r, n, 0, 0)
@@ -25,10 +26,10 @@ func largeQueue(n int) []objectOp {
 	return soundQueue(objectOps)
 }
 
-// soundQueue gives each dequeue what a queue gives.
+// soundQueue sets each dequeue's result to the value that a correct queue would return.
 func soundQueue(objectOps []objectOp) []objectOp {
 	var q []string
-	for i := range objectOps { // in the order of their effects
+	for i := range objectOps { // in the order in which they take effect
 		switch d := &objectOps[i]; {
 		case d.does == doEnqueue:
 			q = append(q, d.value)
@@ -41,7 +42,7 @@ func soundQueue(objectOps []objectOp) []objectOp {
 	return objectOps
 }
 
-// A hundred thousand operations on a queue take no more steps than that.
+// Checking 100,000 operations on a queue takes at most 100,000 steps.
 func TestLargeQueues(t *testing.T) {
 	objectOps := largeQueue(long.Size(10_000, 100_000))
 	whole := checkObject("queue", slices.Clone(objectOps), nil, Options{})
@@ -61,11 +62,11 @@ func TestLargeQueues(t *testing.T) {
 	require.LessOrEqual(t, len(r.Witness.Ops), 4)
 }
 
-// patience bounds porcupine, which may take for ever.
+// patience is the time limit for porcupine, which might otherwise never finish.
 const patience = 20 * time.Second
 
-// A million operations on a register and a hundred thousand on a queue, here and by porcupine. decided is 1 if it was within
-// its time.
+// BenchmarkBesidePorcupine compares this package with porcupine on a million register operations and 100,000 queue
+// operations. The metric "decided" is 1 if porcupine finished in time.
 func BenchmarkBesidePorcupine(b *testing.B) {
 	h := busy(1_000_000, 10, 1)
 	objectOps := largeQueue(100_000)

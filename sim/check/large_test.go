@@ -16,19 +16,19 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// busy is a history of clients that ask all the time, of registers with values written once.
+// busy returns a register history with unique values, from clients that send requests continuously.
 func busy(ops, clients, keys int) History {
 	return shape{ops: ops, clients: clients, keys: keys, kinds: mixes[0], unknown: 100, tick: 1000}.random(rand.New(rand.NewPCG(1, 2)))
 }
 
-// A million operations on a register take no more steps than that.
+// Checking a million operations on a register takes at most a million steps.
 func TestStepsOfALargeRegister(t *testing.T) {
 	n := 1_000_000
 	if long.Brief() {
 		n /= 10
 	}
 	h, value := make(History, n), ""
-	for i := range h { // each takes effect at 10 i, and is under way with some 6 others
+	for i := range h { // operation i takes effect at time 10i and overlaps about 6 others
 		o := Operation{ID: i, Client: i % 10, Op: Op{Kind: Get, Key: "x"}, Outcome: OK, Result: Result{Value: value, Found: i > 0}, Invoke: sim.Time(10*i - 31), Return: sim.Time(10*i + 31)}
 		if i%3 == 0 {
 			value = strconv.Itoa(i)
@@ -55,7 +55,7 @@ func TestManyClients(t *testing.T) {
 	require.LessOrEqual(t, len(r.Witness.Ops), 6, "of each of two clusters the write, who ended first and who began last")
 }
 
-// spoilRead makes a read near the end return what a much earlier one did, and returns its place.
+// spoilRead gives a read near the end the result of a much earlier read, and returns its index.
 func spoilRead(h History) int {
 	read := func(i int) bool { return h[i].Op.Kind == Get && h[i].Outcome == OK && h[i].Result.Found }
 	late := len(h) * 9 / 10
@@ -70,8 +70,8 @@ func spoilRead(h History) int {
 	}
 }
 
-// What the zones need not be asked for: 10 clients, 20,000 operations of all kinds on 5 keys, with some that nobody
-// heard of.
+// These histories go beyond what zones can decide: 10 clients and 20,000 operations of all kinds on 5 keys, some with
+// unknown outcomes.
 func TestLongMixedHistories(t *testing.T) {
 	n := 20_000
 	if long.Brief() {
@@ -92,7 +92,7 @@ func TestLongMixedHistories(t *testing.T) {
 	}
 }
 
-// A verdict costs what it costs, on every machine; beyond the budget there is none.
+// A check takes the same number of steps on every machine, and is undecided if that exceeds the budget.
 func TestBudget(t *testing.T) {
 	h := shape{ops: 300, clients: 8, keys: 1, kinds: mixes[1], unknown: 20}.random(rand.New(rand.NewPCG(5, 6)))
 	whole := Linearizable(h, Options{})
@@ -104,8 +104,8 @@ func TestBudget(t *testing.T) {
 	require.Contains(t, few.Detail, "undecided within 10 steps")
 }
 
-// A reader sees two values change places more often than they were written, which causality has no word for as they were
-// written more than once: this has to be searched.
+// A reader sees two values alternate more often than they were written. The causal checks do not apply to repeated
+// values, so only a search can find this violation.
 func TestSequentialBudget(t *testing.T) {
 	var h History
 	for i := range 14 {

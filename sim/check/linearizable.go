@@ -69,7 +69,7 @@ func (j *judge) holds(h History) bool {
 	return true
 }
 
-// some names one of the affected keys and says how many are affected.
+// some formats the name of one affected key and the number of affected keys.
 func some(keys []string, one, meant int) string {
 	if len(keys) == 1 {
 		return "key " + word(keys[0])
@@ -157,7 +157,7 @@ type evidence struct {
 	by    sim.Time // the violation needs no response later than this
 	since sim.Time // the violation holds for any state at this time; beginning if the state is known from the start
 	vain  int      // number of omitted unknown-outcome operations, which cannot explain the results either
-	list  *list    // the whole key, if it is a list: ops alone do not show what else was appended
+	list  *list    // the key's full history, if it is a list, since ops does not show the other appends
 }
 
 // few is the largest number of operations on a key that evidence shrinks directly. With more, it first looks for a time

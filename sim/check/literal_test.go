@@ -42,7 +42,8 @@ func historyFile(t *testing.T, name string) string {
 	return string(data)
 }
 
-// requireEverywhere requires a verdict of a history, of ReadEDN's result, and of each conversion that is not refused.
+// requireEverywhere requires the same verdict for a history, for the result of ReadEDN, and for each conversion that
+// succeeds.
 func requireEverywhere(t *testing.T, want check.Verdict, text string) {
 	t.Helper()
 	r, j := judge(t, text, check.Question{})
@@ -207,7 +208,7 @@ func TestAnUnpairedCompletionNamesTheProcessField(t *testing.T) {
 	require.ErrorContains(t, err, "its process field is missing or differs")
 }
 
-// ReadEDN accepts what ReadRecording does, and orders operations in the same way.
+// ReadEDN accepts the same input as ReadRecording, and orders operations in the same way.
 func TestReadEDNAgreesWithReadRecording(t *testing.T) {
 	for _, name := range []string{"no-time", "time-steps-back", "one-after-the-other-at-one-time", "starts-at-zero", "nemesis-and-tags"} {
 		text := historyFile(t, name)

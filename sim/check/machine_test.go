@@ -17,7 +17,7 @@ func remove(client int, v string, from, to sim.Time) check.Call[queueOp, string]
 	return check.Call[queueOp, string]{Client: client, Out: v, Outcome: check.OK, Invoke: from, Return: to}
 }
 
-// Herlihy & Wing 1990, figure 1: histories of a queue that are acceptable and that are not.
+// These are the acceptable and unacceptable queue histories in figure 1 of Herlihy & Wing 1990.
 func TestQueuesOfTheFigure(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -35,7 +35,7 @@ func TestQueuesOfTheFigure(t *testing.T) {
 	}
 }
 
-// A call without an answer may have happened or not, and a failed one has not.
+// A call without a response may or may not have taken effect. A failed call has not.
 func TestOpenCalls(t *testing.T) {
 	lost := add(1, "x", 0, sim.Never)
 	lost.Outcome = check.Unknown
@@ -46,16 +46,16 @@ func TestOpenCalls(t *testing.T) {
 	require.Equal(t, check.Violated, check.LinearizableTo(queue(), calls, check.Options{}).Verdict)
 }
 
-// A call that returned before it was invoked is no call.
+// A call that returned before it was invoked makes the history invalid.
 func TestMalformedCalls(t *testing.T) {
 	r := check.LinearizableTo(queue(), []check.Call[queueOp, string]{add(1, "x", 0, 10), remove(2, "x", 30, 20)}, check.Options{})
 	require.Equal(t, check.Undecided, r.Verdict)
 	require.Contains(t, r.Detail, "call 1 returned at 20ns")
 }
 
-// A lock that two hold at once. With a hash, states are found faster, and the verdict is the same.
+// Two clients hold a lock at once. Providing Hash speeds up the search without changing the verdict.
 func TestLocks(t *testing.T) {
-	type call = check.Call[bool, bool] // acquire or release; whether it was granted
+	type call = check.Call[bool, bool] // the input is acquire or release; the output is whether it was granted
 	lock := check.Machine[bool, bool, bool]{
 		Init: func() bool { return false },
 		Step: func(held, acquire bool, granted *bool) (bool, bool) {

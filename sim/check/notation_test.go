@@ -9,9 +9,9 @@ import (
 	"lightcone/sim/check"
 )
 
-// program is a history in the notation of the papers: for each process what it did, one after the other, "w x 1" a write
-// and "r x 1" a read, "r x -" of the initial value, "cas x 1 2" a swap. The k-th operations of all processes are
-// concurrent.
+// program builds a history from the notation used in the papers, which lists each process's operations in order. "w x
+// 1" is a write, "r x 1" a read, "r x -" a read of the initial value, and "cas x 1 2" a swap. The k-th operations of
+// all processes are concurrent.
 func program(t *testing.T, processes ...string) check.History {
 	t.Helper()
 	var h check.History
@@ -33,7 +33,8 @@ func program(t *testing.T, processes ...string) check.History {
 	}
 }
 
-// timed is a history in which each operation says who and when: "1 w x a 0 10"; without an end nobody replied.
+// timed builds a history from lines that give each operation's client and times, such as "1 w x a 0 10". An operation
+// without an end time got no reply.
 func timed(t *testing.T, lines ...string) check.History {
 	t.Helper()
 	var h check.History

@@ -46,7 +46,7 @@ func (r *Recording) objectOps(model string) (map[string][]objectOp, error) {
 		key := c.object()
 		list, err := c.objectOps(i, model, enqueued[key])
 		if c.does == doDrain && c.outcome == Unknown {
-			enqueued[key] = 0 // this drain covers anything that a later one may have taken
+			enqueued[key] = 0 // this drain already accounts for any element that a later drain may have taken
 		}
 		for n := range list {
 			list[n].invoke, list[n].ret = times[i].Invoke, times[i].Return

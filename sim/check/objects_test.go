@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// randomDeeds executes operations of an object at random moments within their times, and then spoils some results. step
-// makes an operation and executes it.
+// randomDeeds executes operations on an object at random instants within their intervals, and then corrupts some
+// results. step creates one operation and executes it.
 func randomDeeds(r *rand.Rand, n int, unknown, spoil float64, step func(i int) objectOp, change func(*objectOp)) []objectOp {
 	var all []objectOp
 	for i := range n {
@@ -31,7 +31,7 @@ func randomDeeds(r *rand.Rand, n int, unknown, spoil float64, step func(i int) o
 	return all
 }
 
-// randomQueue is a history of a queue to which each value is added once.
+// randomQueue returns a history of a queue in which each value is enqueued once.
 func randomQueue(r *rand.Rand, n int, unknown, empties float64) []objectOp {
 	var q []string
 	next := 0
@@ -54,7 +54,7 @@ func randomQueue(r *rand.Rand, n int, unknown, empties float64) []objectOp {
 	})
 }
 
-// The decision by patterns is that of a search by the definition.
+// The pattern-based queue check agrees with a search based on the definition.
 func TestQueuesAgainstTheSearch(t *testing.T) {
 	got := map[Verdict]int{}
 	unsure := 0
@@ -94,7 +94,7 @@ func labels(objectOps []objectOp) []string {
 	return all
 }
 
-// requireShown requires that the operations of a witness have no linearization by themselves.
+// requireShown requires that the operations of a counterexample are not linearizable by themselves.
 func requireShown[S any](t *testing.T, r Report, objectOps []objectOp, m Machine[S, objectOp, objectOp]) {
 	t.Helper()
 	require.NotNil(t, r.Witness)
@@ -109,7 +109,7 @@ func requireShown[S any](t *testing.T, r Report, objectOps []objectOp, m Machine
 	require.Equal(t, Violated, LinearizableTo(m, calls(some), Options{}).Verdict, "%v\nof %v", r.Witness, labels(objectOps))
 }
 
-// A lock, a set and a counter are judged as by a search through every order.
+// The verdicts for locks, sets and counters match those of a brute-force search.
 func TestObjectsAgainstEveryOrder(t *testing.T) {
 	got := map[string]map[Verdict]int{"lock": {}, "set": {}, "counter": {}, "queue": {}}
 	for n := range trials(t, 4000) {
@@ -129,7 +129,7 @@ func TestObjectsAgainstEveryOrder(t *testing.T) {
 	}
 }
 
-// twice makes values of a queue that are equal.
+// twice maps a queue's values to 0 and 1, so that they repeat.
 func twice(objectOps []objectOp) []objectOp {
 	for i := range objectOps {
 		if n, err := strconv.Atoi(objectOps[i].value); err == nil {
@@ -208,8 +208,8 @@ func randomCounter(r *rand.Rand) []objectOp {
 	})
 }
 
-// someOrder tries every order of operations that their times allow, on the plainest object there can be: the list of what
-// was done.
+// someOrder tries every order of the operations that real time allows. It models the object naively, as the list of
+// operations applied so far.
 func someOrder(model string, objectOps []objectOp, done []bool, order []objectOp) bool {
 	if !explains(model, order) {
 		return false
@@ -239,7 +239,7 @@ func someOrder(model string, objectOps []objectOp, done []bool, order []objectOp
 	return false
 }
 
-// explains reports whether the last of some operations can have returned what it did after the others.
+// explains reports whether the last operation's result is possible after the preceding operations.
 func explains(model string, order []objectOp) bool {
 	held := map[string]int{}
 	var line []string

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// agreement counts what two deciders agreed on.
+// agreement counts the verdicts on which two checkers agreed.
 type agreement struct{ yes, no int }
 
 func (a *agreement) count(holds bool) {
@@ -22,7 +22,7 @@ func (a *agreement) count(holds bool) {
 	}
 }
 
-// enough fails a test whose histories were all alike.
+// enough fails the test if nearly all histories had the same verdict.
 func (a agreement) enough(t *testing.T) {
 	t.Helper()
 	t.Logf("agreed on %d histories that are linearizable and %d that are not", a.yes, a.no)
@@ -50,7 +50,7 @@ func (b *textBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Registers by zones, by our search, and by porcupine.
+// The zone algorithm, our search and porcupine agree on register histories.
 func TestZonesAgreeWithPorcupine(t *testing.T) {
 	var a agreement
 	seen := map[string]int32{}
@@ -72,7 +72,7 @@ func TestZonesAgreeWithPorcupine(t *testing.T) {
 	a.enough(t)
 }
 
-// requireOrder checks that what a search found is an order within the operations' times in which each returns what it did.
+// requireOrder checks that the order that a search found respects real time and explains every result.
 func requireOrder(t *testing.T, h History, s *search) {
 	t.Helper()
 	k := s.space.(*keySpace)
@@ -102,7 +102,7 @@ func requireOrder(t *testing.T, h History, s *search) {
 	require.Zero(t, returned, show(h))
 }
 
-// All kinds of operations by our search and by porcupine, values written once and more than once, one key and two.
+// Our search and porcupine agree on all kinds of operations, with unique or repeated values, on one or two keys.
 func TestSearchAgreesWithPorcupine(t *testing.T) {
 	var a agreement
 	for n := range trials(t, 5000) {
@@ -121,8 +121,8 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 	a.enough(t)
 }
 
-// requireWitness checks that a witness is a part of the history, violates by itself, and would not if anything were left
-// out that may be.
+// requireWitness checks that a counterexample is a subset of the history, is a violation by itself, and has no
+// removable operation left.
 func requireWitness(t *testing.T, h History, w *Witness) {
 	t.Helper()
 	require.NotNil(t, w)
@@ -147,7 +147,7 @@ func requireWitness(t *testing.T, h History, w *Witness) {
 	}
 }
 
-// requireListWitness checks a witness that leaves out what need not be said: the appends that its reads saw.
+// requireListWitness checks a list counterexample, which omits the appends that its reads saw.
 func requireListWitness(t *testing.T, h History, w *Witness) {
 	t.Helper()
 	part := slices.DeleteFunc(slices.Clone(h), func(o Operation) bool {
@@ -156,7 +156,7 @@ func requireListWitness(t *testing.T, h History, w *Witness) {
 	require.False(t, byPorcupine(part), show(w.Ops))
 }
 
-// Of tiny histories every order is tried: the third opinion, which shares no idea with the others.
+// For tiny histories, trying every order gives a third opinion that is independent of both other algorithms.
 func TestAllAgreeWithEveryOrder(t *testing.T) {
 	var a agreement
 	for n := range trials(t, 3000) {
@@ -175,7 +175,7 @@ func TestAllAgreeWithEveryOrder(t *testing.T) {
 	a.enough(t)
 }
 
-// A window accuses no history that has a linearization, whatever it cuts through.
+// No window reports a violation in a linearizable history, whichever operations cross its edges.
 func TestWindowsAccuseOnlyTheGuilty(t *testing.T) {
 	innocent, guilty := 0, 0
 	for n := range trials(t, 4000) {
@@ -203,8 +203,8 @@ func TestWindowsAccuseOnlyTheGuilty(t *testing.T) {
 	require.Positive(t, guilty)
 }
 
-// anyOrder reports whether some of the operations, all that returned among them, have an order that keeps before and
-// explains all results: by trying all of them.
+// anyOrder reports, by brute force, whether the operations have an order that respects before and explains all results.
+// The order must include every operation that returned, and may omit the others.
 func anyOrder(h History, before func(a, b *Operation) bool) bool {
 	var try func(done uint, state map[string]register) bool
 	try = func(done uint, state map[string]register) bool {

@@ -15,8 +15,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// Recordings that others published, with the verdicts that they published: the logs of Jepsen's tests of etcd and a store
-// with appends, which porcupine keeps beside its source.
+// Published histories get their published verdicts. They are the logs of Jepsen's etcd tests and of a store with
+// appends, both distributed with porcupine's source.
 func TestPublishedRecordings(t *testing.T) {
 	pc := reflect.ValueOf(porcupine.CheckOperations).Pointer()
 	file, _ := runtime.FuncForPC(pc).FileLine(pc)
@@ -41,7 +41,7 @@ func TestPublishedRecordings(t *testing.T) {
 	require.Greater(t, judged, 100)
 }
 
-// What people record of other tools, each with a change that makes it wrong.
+// Each case is a history in the format of another tool, with an edit that turns it into a violation.
 func TestHistoriesOfOtherOrigins(t *testing.T) {
 	for _, c := range []struct{ name, model, text, from, to string }{
 		{"log by spaces and tabs", "register", "6 \t:invoke :write \t38 \t:hint 0\n6 \t:ok :write \t38 \t:hint 2\n3   :invoke :read   nil\n3   :ok     :read   38\n", "  38", "  39"},

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// drawnOp is an operation as porcupine's page has it, in its own units of time.
+// drawnOp is an operation on porcupine's page, in the page's own time units.
 type drawnOp struct {
 	ClientId                        int
 	Start, End                      int
@@ -21,7 +21,7 @@ type drawnOp struct {
 	Description, Details, Metadata  string
 }
 
-// drawn returns what a page draws.
+// drawn returns the operations and annotations on a counterexample's page.
 func drawn(t *testing.T, w *Witness) (ops, notes []drawnOp) {
 	t.Helper()
 	var page bytes.Buffer
@@ -39,7 +39,8 @@ func drawn(t *testing.T, w *Witness) (ops, notes []drawnOp) {
 	return ops, doc.Annotations
 }
 
-// requireApart requires that operations in one row neither overlap nor touch: the page would draw one upon the other.
+// requireApart requires that operations in the same row neither overlap nor touch, since the page would draw them on
+// top of each other.
 func requireApart(t *testing.T, ops []drawnOp) {
 	t.Helper()
 	for i, a := range ops {
@@ -51,8 +52,8 @@ func requireApart(t *testing.T, ops []drawnOp) {
 	}
 }
 
-// A client that asks at the moment of its answer stays in its row; what it does after an operation that nobody answered
-// is in another.
+// A request sent at the instant of the same client's response stays in that client's row. Operations that follow an
+// unanswered one go in a new row.
 func TestRowsOfPorcupinesPage(t *testing.T) {
 	put := func(id, client int, value string, from, to sim.Time) Operation {
 		o := Operation{ID: id, Client: client, Op: Op{Kind: Put, Key: "x", Value: value}, Outcome: OK, Invoke: from, Return: to}
@@ -80,7 +81,7 @@ func TestNoRowOfPorcupinesPageOverlaps(t *testing.T) {
 	}
 }
 
-// Of a queue the page shows what was done, and judges nothing.
+// For a queue, the page shows the operations without checking them.
 func TestPorcupinesPageOfAQueue(t *testing.T) {
 	r, err := ReadRecording(strings.NewReader("client,op,value,result,start,end\n1,enqueue,a,,1,2\n1,enqueue,b,,2,3\n2,dequeue,,b,4,5\n"))
 	require.NoError(t, err)

@@ -23,7 +23,7 @@ func (s *search) known() bool {
 		s.key = binary.LittleEndian.AppendUint32(s.key, uint32(p))
 	}
 	n, ok := s.seen[string(s.key)]
-	if s.owes != noOp { // such a position is only partly searched, so do not record it
+	if s.owes != noOp { // this position is only partly searched, so do not record it
 		return ok && (s.words == 0 || within(s.opens[n], s.set))
 	}
 	if !ok {
@@ -43,7 +43,7 @@ func (s *search) known() bool {
 	return false
 }
 
-// within reports whether one of the sets is a subset of set.
+// within reports whether any of the concatenated bit sets in sets is a subset of set.
 func within(sets, set []uint64) bool {
 	for ; len(sets) > 0; sets = sets[len(set):] {
 		subset := true

@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// never is the dequeue time of an element that was never dequeued. It is later than open.
+// never is the dequeue time of an element that was never dequeued. It is later than the constant open.
 const never = sim.Never
 
 // open is the response time assigned to a dequeue that got no response.
@@ -118,7 +118,7 @@ func (q *queueCase) sorted(by func(*element) sim.Time) []int32 {
 }
 
 // guessLost assigns the elements not known to be dequeued to the unanswered dequeues. The elements that must leave
-// first go to the dequeues invoked first. If any assignment works, this one does.
+// first go to the dequeues invoked first. This greedy assignment succeeds whenever any assignment does.
 func (q *queueCase) guessLost() {
 	if len(q.lost) == 0 {
 		return
@@ -156,7 +156,7 @@ func (q *queueCase) guessLost() {
 
 // disorder looks for an element that was enqueued before another and dequeued after it.
 func (q *queueCase) disorder() *Report {
-	ends, last := q.byEnd(), int32(noOp) // of the elements enqueued so far, the one dequeued last
+	ends, last := q.byEnd(), int32(noOp) // the last-dequeued element among those enqueued so far
 	for _, b := range q.byStart() {
 		e := &q.elements[b]
 		for len(ends) > 0 && q.elements[ends[0]].to < e.in {
@@ -173,7 +173,7 @@ func (q *queueCase) disorder() *Report {
 	return nil
 }
 
-// overtaken reports that a was enqueued before b and dequeued after it.
+// overtaken returns the report for an element a that was enqueued before b but dequeued after it.
 func (q *queueCase) overtaken(a, b *element) Report {
 	first, second, out := q.objectOps[a.enq], q.objectOps[b.enq], q.objectOps[b.deq]
 	says := fmt.Sprintf("%s dequeued %s at %s, but %s was before it in the queue, ", clientName(out.client), word(out.value), out.when(), word(first.value))
@@ -226,7 +226,7 @@ func (q *queueCase) notEmpty() *Report {
 	return nil
 }
 
-// full reports a dequeue that found nothing, with the elements that were present.
+// full returns the report for a dequeue that found nothing, listing the elements that were present.
 func (q *queueCase) full(d *objectOp, span []int32) Report {
 	ops := []objectOp{*d}
 	var there []string

@@ -15,7 +15,7 @@ import (
 
 var runsFlag = flag.String("sim.runs", "", "random histories in thousands; 100 are what the zone check is held to")
 
-// trials is how many random histories a test tries.
+// trials returns the number of random histories that a test should try.
 func trials(t *testing.T, usual int) int {
 	if *runsFlag != "" {
 		n, err := strconv.Atoi(*runsFlag)
@@ -30,15 +30,15 @@ func trials(t *testing.T, usual int) int {
 	return usual
 }
 
-// shape says what random histories are like.
+// shape holds the parameters for generating random histories.
 type shape struct {
 	ops, clients, keys int
 	kinds              []Kind
-	unknown            int // one operation in so many has no reply, and half of those take effect
+	unknown            int // one in this many operations has no reply, and half of those take effect
 	repeated           bool
 	mutations          int
-	atOnce             bool     // clients do not wait for one answer before they ask again
-	tick               sim.Time // how far apart times are, about; 0: 1 ns, so that much happens at one moment
+	atOnce             bool     // clients send requests without waiting for earlier responses
+	tick               sim.Time // the approximate spacing of times; 0 means 1 ns, so that many events coincide
 }
 
 // moved is an operation with the time at which it takes effect.
@@ -47,8 +47,9 @@ type moved struct {
 	at sim.Time
 }
 
-// random simulates an atomic store: each operation takes effect at a random moment while it is under way, one of unknown
-// outcome perhaps later or never, a failed one never. Then it is spoilt.
+// random generates a history from an atomic store and then corrupts it. Each operation takes effect at a random instant
+// while it is in flight. An operation with an unknown outcome may take effect later or never, and a failed one never
+// does.
 func (s shape) random(r *rand.Rand) History {
 	free := make([]sim.Time, s.clients)
 	var h History
@@ -105,7 +106,7 @@ func (s shape) random(r *rand.Rand) History {
 	return h
 }
 
-// execute does an operation on a store.
+// execute applies an operation to a store.
 func (o *Operation) execute(state map[string]register) {
 	was := state[o.Op.Key]
 	var res Result
@@ -130,7 +131,7 @@ func (o *Operation) execute(state map[string]register) {
 	}
 }
 
-// spoil exchanges two results, shortens an operation, or tells a lie.
+// spoil swaps two results, shortens an operation or falsifies a result.
 func (h History) spoil(r *rand.Rand) {
 	a, b := &h[r.IntN(len(h))], &h[r.IntN(len(h))]
 	switch r.IntN(3) {
@@ -155,7 +156,7 @@ func (h History) spoil(r *rand.Rand) {
 	}
 }
 
-// mixes are operations that go well together.
+// mixes lists combinations of operation kinds that are worth testing together.
 var mixes = [][]Kind{
 	{Get, Put},
 	{Get, Put, CompareAndSwap},

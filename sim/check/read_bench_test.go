@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// How fast the recordings of a hundred thousand operations are read, in each form.
+// BenchmarkReadRecording measures reading 100,000 operations in each format.
 func BenchmarkReadRecording(b *testing.B) {
 	h := busy(100_000, 10, 1)
 	var edn, jsonl, table bytes.Buffer

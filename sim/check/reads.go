@@ -92,7 +92,7 @@ func (o *Operation) swapFailed() bool {
 	return o.Op.Kind == CompareAndSwap && o.Outcome == OK && !o.Result.Swapped
 }
 
-// withWriters adds the writes that ops read from, transitively.
+// withWriters extends ops with the writes that they read from, transitively.
 func (d *dataflow) withWriters(ops []int32) []int32 {
 	for n := 0; n < len(ops); n++ {
 		if from := d.reads[ops[n]]; from >= 0 && !slices.Contains(ops, from) {

@@ -205,7 +205,7 @@ func (t *rowTable) all() iter.Seq[*row] {
 	}
 }
 
-// any reports whether is returns true for some entry.
+// any reports whether some entry satisfies the predicate.
 func (t *rowTable) any(is func(*row) bool) bool {
 	for r := range t.all() {
 		if is(r) {

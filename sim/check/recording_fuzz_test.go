@@ -13,13 +13,13 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// How much memory a reader may ask for, in all: so much for each byte of a file, and what any file takes.
+// A reader's total allocation is limited to an amount per input byte plus a fixed overhead.
 const (
 	memoryPerByte = 400
 	memoryAtLeast = 1 << 20
 )
 
-// readWithin reads a recording, and requires that it takes no more memory than its size allows.
+// readWithin reads a recording and requires that memory use stays within the limit for its size.
 func readWithin(t *testing.T, text string) (*check.Recording, error) {
 	t.Helper()
 	var before, after runtime.MemStats
@@ -30,7 +30,7 @@ func readWithin(t *testing.T, text string) (*check.Recording, error) {
 	return r, err
 }
 
-// Whatever comes, a recording is read or refused, and what is read is judged; neither panics, nor goes on for ever.
+// fuzzRecording checks that any input is either rejected, or read and checked, without a panic or a hang.
 func fuzzRecording(f *testing.F, seeds ...string) {
 	for _, text := range seeds {
 		f.Add(text)
@@ -47,7 +47,7 @@ func fuzzRecording(f *testing.F, seeds ...string) {
 	})
 }
 
-// written is a history in a form.
+// written returns a sample history in the given writer's format.
 func written(f *testing.F, write func(io.Writer, check.History) error) string {
 	var b bytes.Buffer
 	require.NoError(f, write(&b, anything(1, true)))
@@ -76,7 +76,7 @@ func FuzzRecordingLog(f *testing.F) {
 	fuzzRecording(f, stale["log"], "3   :invoke :read   nil\n3   :ok     :read   38\n")
 }
 
-// Files that are made to be hard: each is read or refused at once, and what is nested deeply is refused.
+// Pathological files are read or rejected quickly, and deeply nested ones are rejected.
 func TestHardRecordings(t *testing.T) {
 	n := long.Size(20_000, 200_000)
 	maps := "{:process 0 :type :invoke :f :write :value "

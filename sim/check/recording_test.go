@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// judge reads a text and judges it by the model that fits.
+// judge parses a history and checks it against the matching model.
 func judge(t *testing.T, text string, q check.Question) (*check.Recording, check.Judgement) {
 	t.Helper()
 	r, err := check.ReadRecording(strings.NewReader(text))
@@ -57,7 +57,7 @@ func TestHistoriesThatPeopleBring(t *testing.T) {
 	}
 }
 
-// Each verdict is the same of the history itself and of what each writer makes of it.
+// A history gets the same verdict after a round trip through each file format.
 func TestFormsAreJudgedAlike(t *testing.T) {
 	verdicts := map[check.Verdict]int{}
 	for seed := range uint64(300) {
@@ -86,7 +86,7 @@ func TestFormsAreJudgedAlike(t *testing.T) {
 	require.Greater(t, verdicts[check.Violated], 20)
 }
 
-// One history as people write it down: a read that misses a write.
+// stale holds the same history, a read that misses a write, in each format that users might write.
 var stale = map[string]string{
 	"edn": `{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}
 {:process 1 :type :invoke :f :read :value nil} {:process 1 :type :ok :f :read :value nil}`,
@@ -137,7 +137,7 @@ func utf16le(s string) string {
 	return string(b)
 }
 
-// What cannot be read is named with its line, what was got and what is wanted.
+// A parse error gives the line, the text found and the text expected.
 func TestRecordingsThatAreRefused(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"", "line 1: the input is empty, want a history"},
@@ -163,7 +163,7 @@ func TestRecordingsThatAreRefused(t *testing.T) {
 	require.ErrorContains(t, err, `the model is "stack", want one of register, map`)
 }
 
-// All syntax of EDN, where it stands beside what matters.
+// The parser accepts all EDN syntax, including in fields that it ignores.
 func TestSyntaxOfEDN(t *testing.T) {
 	_, j := judge(t, `#_ignored [#_#inst "2026-01-05" #_{:a 1}] [
 ; a comment
@@ -190,7 +190,8 @@ func TestModelsByKey(t *testing.T) {
 	require.Contains(t, j.Reports[0].Detail, "key 2: ")
 }
 
-// A client that asks at the very moment of its answer asks after it, whatever it uses: times are often whole ms.
+// For every model, a request sent at the instant of the same client's response comes after that response. Such ties are
+// common, because times are often whole milliseconds.
 func TestAClientAsksOneAfterTheOther(t *testing.T) {
 	for model, text := range map[string]string{
 		"register": "client,op,value,result,start,end\n1,write,a,,1,2\n1,write,b,,2,3\n2,read,,a,4,5\n",
@@ -203,7 +204,7 @@ func TestAClientAsksOneAfterTheOther(t *testing.T) {
 	}
 }
 
-// A check that had nothing to judge says so, as it does of a run.
+// A check that has nothing to examine says so, as it does for a simulated run.
 func TestNothingToJudge(t *testing.T) {
 	for _, c := range []struct{ text, check, says string }{
 		{"client,op,value\n1,write,1\n1,read,1\n", "effects-once", "nothing to check: the history has no appends"},

@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// reduction shrinks a non-linearizable history while it stays non-linearizable. Each step would keep a linearizable
-// history linearizable, so the result proves that the original is a violation. The steps are:
+// reduction shrinks a non-linearizable history while keeping it non-linearizable. No step can turn a linearizable
+// history into a non-linearizable one, so the result proves that the original is a violation. The steps are:
 //
 //   - drop operations invoked after some time, and treat those that return after it as unanswered (linearizability is
 //     prefix-closed);
@@ -116,7 +116,7 @@ func (r *reduction) violated(ops []int32) bool {
 	return v == Violated
 }
 
-// without returns ops without the removable operations in ops[from:to].
+// without returns a copy of ops that omits the removable operations in ops[from:to].
 func (r *reduction) without(ops []int32, from, to int) []int32 {
 	rest := slices.Concat(ops[:from], ops[to:])
 	var writes []int32
@@ -140,14 +140,14 @@ func (o *Operation) harmless() bool {
 	return o.Op.Kind == Get || o.swapFailed() || o.Op.Kind == Delete && o.Outcome == OK && !o.Result.Found
 }
 
-// observed summarizes the evidence about writes in the results of a set of operations.
+// observed summarizes what the results of a set of operations reveal about writes.
 type observed struct {
 	values            []string // results and expectations
 	by                []int32
 	presence, absence bool // as in keySpace
 }
 
-// observe collects the evidence about writes in ops.
+// observe collects what the results of ops reveal about writes.
 func (r *reduction) observe(ops []int32) observed {
 	var s observed
 	for _, i := range ops {

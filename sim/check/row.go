@@ -90,7 +90,7 @@ func newHeading(text string) heading {
 		if at := slices.Index(names, name); at >= 0 {
 			h.column, h.rank, h.known = column(c), at, true
 			h.truth = slices.Contains(truths, name)
-			if strings.HasPrefix(name, "time") { // next to a start column, this is the logging time
+			if strings.HasPrefix(name, "time") { // if there is also a start column, this column holds the logging time
 				h.rank += len(names)
 			}
 			h.either = slices.Index(eitherNames[:], name) + 1

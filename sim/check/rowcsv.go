@@ -51,7 +51,7 @@ func (t *rowTable) header(text string, comma rune) (head []heading, from, lines 
 				has[head[i].column] = true
 			}
 		}
-		if !has[colFunction] && has[colType] && (has[colOutcome] || has[colEnd]) { // here type means the kind of operation
+		if !has[colFunction] && has[colType] && (has[colOutcome] || has[colEnd]) { // in this layout, the type column holds the kind of operation
 			for i := range head {
 				if head[i].column == colType {
 					head[i].column = colFunction

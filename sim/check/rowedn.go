@@ -116,7 +116,7 @@ func (t *rowTable) unfold(r *row) {
 	}
 }
 
-// spread copies a map's fields into the row, redirecting the columns listed in as.
+// spread copies a map's fields into the row. The map as redirects fields from one column to another.
 func (t *rowTable) spread(r *row, m map[string]ednValue, as map[column]column) {
 	names := make([]string, 0, len(m))
 	for name := range m { //det:ok sorted below

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// How an operation ended is said in many words: a write that may have failed explains a read of what was there before and of
-// what it wrote, one that succeeded the latter only, one that failed the former only.
+// Many words for outcomes are recognized. After a write with an unknown outcome, a read may return the old or the new
+// value. After a successful write it must return the new value, and after a failed write the old one.
 func TestWordsForOutcomes(t *testing.T) {
 	for said, want := range map[string][2]check.Verdict{
 		"ok": {check.Violated, check.Holds}, "200": {check.Violated, check.Holds}, "Committed": {check.Violated, check.Holds},
@@ -29,7 +29,7 @@ func TestWordsForOutcomes(t *testing.T) {
 	}
 }
 
-// A write of which an error is told, or no success, may have taken effect or not.
+// A write that reports an error, or success as false, may or may not have taken effect.
 func TestErrorsWithoutOutcomes(t *testing.T) {
 	for _, text := range []string{
 		"client,op,value,error\n1,write,5,\n1,write,7,#connection refused\n1,read,5,None\n",
@@ -47,8 +47,8 @@ func TestErrorsWithoutOutcomes(t *testing.T) {
 	}
 }
 
-// An operation may say how long it took in place of when it returned. The read misses a write that had returned, and does not
-// with a write that took 1.5 s longer.
+// An operation may give its duration instead of its return time. The read misses a write that had already returned,
+// which is a violation unless the write takes 1.5 s longer.
 func TestHowLongOperationsTook(t *testing.T) {
 	for _, text := range []string{
 		"client,op,value,start (s),latency (ms)\n1,write,5,1,2\n1,write,6,2,#\n2,read,5,3,1\n",
@@ -76,7 +76,7 @@ func TestHowLongOperationsTook(t *testing.T) {
 	require.Equal(t, 2, r.Answered)
 }
 
-// The unit in the name of one column of times is that of the other.
+// A unit in the name of one time column also applies to the other.
 func TestOneUnitForBothTimes(t *testing.T) {
 	for _, names := range []string{"start (ms),end", "start,end_ms", "start_ms,end_ms"} {
 		r, _ := judge(t, "client,op,value,"+names+"\n1,write,5,1.5,2.5\n", check.Question{})
@@ -86,7 +86,7 @@ func TestOneUnitForBothTimes(t *testing.T) {
 	}
 }
 
-// Exponents are read, unless a spreadsheet has rounded digits away with them.
+// Times may have exponents, unless a spreadsheet has rounded away some of their digits.
 func TestExponentsInTimes(t *testing.T) {
 	r, _ := judge(t, "client,op,value,start_s,end_s\n1,write,5,1.5E+00,1.25E+01\n", check.Question{})
 	h, err := r.History()
@@ -96,7 +96,8 @@ func TestExponentsInTimes(t *testing.T) {
 	require.ErrorContains(t, err, "a spreadsheet has rounded")
 }
 
-// Where operations have one time only, those of a client are one after the other, and those of two are concurrent.
+// If each operation has only one timestamp, one client's operations are sequential and different clients' operations
+// are concurrent.
 func TestOneTimeForEachOperation(t *testing.T) {
 	r, j := judge(t, "time,client,op,value\n1,a,write,5\n2,a,write,6\n3,b,read,6\n4,b,read,5\n", check.Question{})
 	require.Equal(t, check.Violated, j.Reports[0].Verdict)
@@ -108,7 +109,8 @@ func TestOneTimeForEachOperation(t *testing.T) {
 	require.False(t, r.Endless)
 }
 
-// Numbers are the same with zeros behind the point, also where pandas has made floats of one column of a table. Texts are not.
+// Trailing decimal zeros do not change a number, even if pandas has converted one column of a table to floats. Strings
+// are compared exactly.
 func TestWholeNumbersWithAPoint(t *testing.T) {
 	for text, want := range map[string]check.Verdict{
 		"client,op,value,result\n1,write,5,\n2,read,,5.0\n":                                                              check.Holds,
@@ -124,7 +126,7 @@ func TestWholeNumbersWithAPoint(t *testing.T) {
 	}
 }
 
-// When an operation began counts more than when it was written down, wherever that stands.
+// A start time takes precedence over a logging timestamp, whatever the order of the columns.
 func TestBeginningsBesideTimes(t *testing.T) {
 	for _, text := range []string{
 		"timestamp,client,op,value,start,end\n2,1,write,5,1,2\n4,1,write,6,2.5,4\n3,2,read,5,2.6,3\n",

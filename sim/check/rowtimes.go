@@ -21,7 +21,7 @@ const latest = 1 << 62
 type timetable struct {
 	unit [columns]int64 // unit from each column's name; the default is ns, or seconds if some times are fractional
 	zero sim.Time
-	// lasting means that operations have durations instead of return times. bare means that their start times have no
+	// lasting is set if operations have durations instead of return times, and bare is set if their start times have no
 	// unit.
 	lasting, bare bool
 }

@@ -38,8 +38,8 @@ func settle(head []heading) {
 	}
 }
 
-// single keeps only the most common name among columns with the same meaning. Value columns are all kept, since they
-// may complement each other.
+// single resolves duplicates: if several columns have the same meaning, it keeps the one with the most common name.
+// Value columns are all kept, since they may complement each other.
 func single(head []heading) {
 	var best [columns]*heading
 	for i := range head {
@@ -252,7 +252,7 @@ func (t *rowTable) columnNames() []string {
 	return names[:min(len(names), maxProblems)]
 }
 
-// nothings are the ways that tables write a missing value.
+// nothings lists the spellings of a missing value in tables.
 var nothings = []string{"nil", "null", "none", "<nil>"}
 
 // clearNilResults treats a result such as "null" in a table as missing, unless some operation wrote that string.

@@ -9,8 +9,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// What a read returned is under whatever name people have for it. Each text has # where a read returned what was written
-// before, and is violated with another value there.
+// A read's result is found under any common column name. In each text, # marks the result of a read. The history passes
+// if that is the value written earlier, and fails with another value.
 func TestWhereResultsStand(t *testing.T) {
 	for _, text := range []string{
 		"process,f,value,start,end,type\n1,write,1,10,20,ok\n2,read,#,21,22,ok\n",
@@ -42,7 +42,7 @@ func TestWhereResultsStand(t *testing.T) {
 	}
 }
 
-// A table says null for nothing, unless that is what was written.
+// In a table, null means a missing value, unless an operation wrote that string.
 func TestNothingInATable(t *testing.T) {
 	for _, nothing := range []string{"", "nil", "NULL", "None", "<nil>"} {
 		_, j := judge(t, "client,op,value\n1,read,"+nothing+"\n1,write,1\n", check.Question{})
@@ -54,7 +54,7 @@ func TestNothingInATable(t *testing.T) {
 	require.Equal(t, check.Holds, j.Reports[0].Verdict, "%v", j.Reports[0])
 }
 
-// A recording whose values stand where nobody looks is not judged without them.
+// A recording whose values are in unrecognized columns is rejected instead of being checked without them.
 func TestValuesThatAreNotFound(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"process,f,start,end\n1,write,10,20\n2,read,21,22\n", "line 2: no write has a value: the columns are process, f, start, end, want one of value"},
@@ -76,7 +76,7 @@ func TestValuesThatAreNotFound(t *testing.T) {
 	require.Equal(t, []string{"account"}, r.Unread)
 }
 
-// Keys have several names, and so has whether there was one.
+// The key column and the found column each have several accepted names.
 func TestNamesOfKeys(t *testing.T) {
 	for _, text := range []string{
 		"client,op,variable,value,exists\n1,put,x,1,\n1,put,y,2,\n1,get,x,1,true\n1,get,z,,false\n",
@@ -88,7 +88,7 @@ func TestNamesOfKeys(t *testing.T) {
 	}
 }
 
-// Lists in the cells of a table are read as EDN, JSON and Python write them.
+// A table cell may hold a list in EDN, JSON or Python syntax.
 func TestListsInATable(t *testing.T) {
 	for _, list := range []string{`[a b "it's"]`, `["a","b","it's"]`, `['a', 'b', "it's"]`, `('a', 'b', 'it\'s')`, `{'b', 'a', "it's"}`, `#{a b "it's"}`} {
 		for element, want := range map[string]check.Verdict{"b": check.Holds, "c": check.Violated} {

@@ -17,7 +17,7 @@ type item struct {
 	covers    bool     // its resulting state does not depend on the previous state
 	twin      int32    // if open: an earlier item with the same effect, which is taken first; or noOp
 	wants     int32    // the only state in which it is legal; noOp if there are several
-	waits     bool     // the state it wants cannot recur; set by newSearch
+	waits     bool     // the state that it wants cannot recur; set by newSearch
 }
 
 // space is the state machine that a search explores. States are numbered, and equal states have equal numbers.
@@ -26,7 +26,7 @@ type space interface {
 	step(state, op int32) (next int32, ok bool)
 	// once reports whether the state can never recur after it is left.
 	once(state int32) bool
-	// trap reports whether no state wanted by an operation is reachable from this state.
+	// trap reports whether the state is a dead end, from which no state that an operation wants is reachable.
 	trap(state int32) bool
 }
 
@@ -69,7 +69,7 @@ type search struct {
 	log   []int32 // undo log: i if item i was taken, ^i if it was invoked
 	stack []choice
 	seen  map[string]int32 // visited positions, each with an index into opens
-	opens [][]uint64       // concatenated sets of the open items taken at each position
+	opens [][]uint64       // for each position, the concatenated bit sets of open items that were taken
 	bit   []int32          // each open item's bit in set
 	words int
 	set   []uint64 // the open items taken
@@ -296,7 +296,7 @@ func (s *search) choose() bool {
 	}
 }
 
-// attempt takes an item if it is legal and strands no other item.
+// attempt takes an item if it is legal and leaves reachable the states that other items need.
 func (s *search) attempt(i int32) bool {
 	it := &s.items[i]
 	if it.open && it.twin != noOp && !s.taken[it.twin] || it.wants != noOp && it.wants != s.state {

@@ -172,7 +172,7 @@ func (s *interleaving) branch() finding {
 
 func (s *interleaving) ready(t int32) bool { return !s.done[t] && s.waits[t] == 0 }
 
-// take applies a task if it is legal and leaves no other task without the state it waits for.
+// take applies a task if it is legal and does not leave a state that another task still needs.
 func (s *interleaving) take(t int32) bool {
 	k := &s.tasks[t]
 	state := s.states[k.space]

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// The session guarantees by their definitions, pair by pair, on small histories of which the store's order of versions is
-// known: the order of a random permutation.
+// This test compares the session checks with their definitions, applied pair by pair to small histories. The store's
+// version order is a known random permutation.
 func TestSessionGuaranteesByDefinition(t *testing.T) {
 	n := 3000
 	if long.Brief() {
@@ -48,7 +48,8 @@ func TestSessionGuaranteesByDefinition(t *testing.T) {
 	t.Logf("violated of %d: %v", n, violated)
 }
 
-// version is the place of what an operation read or wrote among the versions; -1 of nothing, -2 if it is not known.
+// version returns the index in versions of the value that an operation read or wrote. It returns -1 for a missing key
+// and -2 for an unlisted value.
 func version(o *check.Operation, versions []string) int {
 	v := o.Op.Value
 	if o.Op.Kind == check.Get {
@@ -63,7 +64,7 @@ func version(o *check.Operation, versions []string) int {
 	return -2
 }
 
-// olderRead reports whether a read returned an older version than its session had before, read or written.
+// olderRead reports whether a read returned a version older than one that its session had already read or written.
 func olderRead(h check.History, versions []string, had check.Kind) bool {
 	for i := range h {
 		for j := range i {
@@ -80,10 +81,10 @@ func olderRead(h check.History, versions []string, had check.Kind) bool {
 	return false
 }
 
-// someOrder reports whether there is an order of all writes that keeps that of the versions of each key, and in which
-// what a session writes is after what it had before, read or written: by trying all of them.
+// someOrder reports, by brute force, whether the writes have a total order that respects each key's version order and
+// that puts each session's writes after the versions that it read or wrote earlier.
 func someOrder(h check.History, versions []string, had check.Kind) bool {
-	after := func(a, b int) bool { // the write b must be after the write a
+	after := func(a, b int) bool { // write b must come after write a
 		if h[a].Op.Key == h[b].Op.Key {
 			if p, q := version(&h[a], versions), version(&h[b], versions); p >= 0 && p < q {
 				return true

@@ -26,7 +26,7 @@ type Staleness struct {
 	Ages       []ReadAge // the measured reads, in history order
 	Skipped    int       // number of unmeasured reads: the key has appends, deletes or a repeated value, or the value was never written
 	Stale      int       // number of reads with Versions > 0
-	Inversions [][2]int  // indices of two reads, of which the later returned an older version
+	Inversions [][2]int  // pairs of read indices; the later read of each pair returned an older version
 }
 
 // Share returns the fraction of measured reads that were stale, or 0 if there are none.

@@ -19,7 +19,7 @@ func putOf(client int, value string, from, to sim.Time) check.Operation {
 	return check.Operation{Client: client, Op: check.Op{Kind: check.Put, Key: "x", Value: value}, Outcome: check.OK, Invoke: from * ms, Return: to * ms}
 }
 
-// getOf is a read; of no value at all if value is "".
+// getOf returns a read. If value is "", the read finds the key missing.
 func getOf(client int, value string, from, to sim.Time) check.Operation {
 	return check.Operation{Client: client, Op: check.Op{Kind: check.Get, Key: "x"}, Outcome: check.OK,
 		Result: check.Result{Value: value, Found: value != ""}, Invoke: from * ms, Return: to * ms}
@@ -37,7 +37,7 @@ func TestStaleReads(t *testing.T) {
 	h := numbered(
 		putOf(0, "a", 0, 10), putOf(0, "b", 20, 30), putOf(0, "c", 40, 50), // one writer
 		getOf(1, "c", 60, 70), // fresh
-		getOf(1, "b", 80, 90), // one behind, since 50
+		getOf(1, "b", 80, 90), // one version behind, since time 50
 		getOf(1, "", 100, 110),
 		getOf(2, "a", 25, 26), // while b is being written
 	)
@@ -50,8 +50,8 @@ func TestStaleReads(t *testing.T) {
 	require.Equal(t, [][2]int{{4, 5}, {4, 6}}, s.Inversions)
 }
 
-// No read is stale by the quorum rule, and yet the later of two reads returned the older version, while both overlapped
-// the write: the new/old inversion of Attiya, Bar-Noy and Dolev 1995, section 1.
+// No read is stale under the quorum rule, yet of two reads that overlap the write, the later one returns the older
+// version. This is the new/old inversion of Attiya, Bar-Noy and Dolev 1995, section 1.
 func TestInversionWithoutAStaleRead(t *testing.T) {
 	h := numbered(putOf(0, "a", 0, 10), putOf(0, "b", 20, 100), getOf(1, "b", 30, 40), getOf(2, "a", 50, 60))
 	s := check.MeasureStaleness(h, nil)
@@ -59,7 +59,7 @@ func TestInversionWithoutAStaleRead(t *testing.T) {
 	require.Equal(t, [][2]int{{2, 3}}, s.Inversions)
 }
 
-// A list of versions says more than time does: of two concurrent writes it knows the older.
+// A version list gives more information than real time, because it also orders concurrent writes.
 func TestVersionsListed(t *testing.T) {
 	h := numbered(putOf(0, "a", 0, 10), putOf(1, "b", 0, 10), getOf(2, "a", 20, 30))
 	require.Zero(t, check.MeasureStaleness(h, nil).Stale)
@@ -69,7 +69,8 @@ func TestVersionsListed(t *testing.T) {
 	require.Zero(t, check.MeasureStaleness(h, listed("b", "a")).Stale)
 }
 
-// What an unknown write wrote is a version from when it was read; it makes no other stale, since nobody was told of it.
+// The value of a write with an unknown outcome counts as a version once it is read. It makes no other version stale,
+// because it was never acknowledged.
 func TestUnknownWrites(t *testing.T) {
 	lost := putOf(1, "b", 20, 0)
 	lost.Outcome, lost.Return = check.Unknown, sim.Never
@@ -86,7 +87,7 @@ func TestWhatCannotBeJudgedIsSkipped(t *testing.T) {
 	require.Equal(t, 1, check.MeasureStaleness(numbered(putOf(0, "a", 0, 10), getOf(1, "z", 40, 50)), nil).Skipped)
 }
 
-// The counts of the sweep are those of the definition, pair by pair.
+// MeasureStaleness gives the same counts as applying the definition to every pair of operations.
 func TestStalenessByItsDefinition(t *testing.T) {
 	stale, inverted := 0, 0
 	for seed := range uint64(400) {
@@ -103,7 +104,7 @@ func TestStalenessByItsDefinition(t *testing.T) {
 			h = append(h, o)
 		}
 		h = numbered(h...)
-		for i := range h { // reads return something that was invoked before they returned
+		for i := range h { // each read returns a value whose write was invoked before the read returned
 			if h[i].Op.Kind == check.Get {
 				if w := h[r.IntN(i+1)]; w.Op.Kind == check.Put {
 					h[i].Result = check.Result{Value: w.Op.Value, Found: true}
@@ -120,7 +121,7 @@ func TestStalenessByItsDefinition(t *testing.T) {
 	require.Positive(t, inverted)
 }
 
-// tookEffect is when the version that a read returned had certainly taken effect.
+// tookEffect returns the time by which the version that a read returned had certainly taken effect.
 func tookEffect(h check.History, read *check.Operation) sim.Time {
 	at := sim.Never
 	if !read.Result.Found {

@@ -73,8 +73,8 @@ func TestRegisters(t *testing.T) {
 	}
 }
 
-// Attiya & Welch, "Sequential consistency versus linearizability", 1994, section 1; the last is the litmus test of store
-// buffers, which Lamport 1979 begins with.
+// These histories are from Attiya & Welch, "Sequential consistency versus linearizability", 1994, section 1, and
+// include the store buffer litmus test with which Lamport 1979 opens.
 func TestSequentialButNotLinearizable(t *testing.T) {
 	verdicts(t, timed(t, "1 w x 1 0 10", "2 r x - 20 30", "2 r x 1 40 50"), check.Options{}, "linearizable- sequential+")
 	verdicts(t, program(t, "w x 1; r y -", "w y 1; r x -"), check.Options{}, "linearizable- sequential- "+allCausal+allSessions)
@@ -100,7 +100,7 @@ func TestFigureOfBadPatterns(t *testing.T) {
 	}
 }
 
-// Ahamad et al. 1995: readers may see concurrent writes in different orders, and writes that cause each other may not.
+// Readers may see concurrent writes in different orders, but not causally related writes (Ahamad et al. 1995).
 func TestCausalMemory(t *testing.T) {
 	verdicts(t, program(t, "w x 1; w x 3", "r x 1; w x 2", "r x 1; r x 3; r x 2", "r x 1; r x 2; r x 3"), check.Options{}, "causal+ causal-memory+ causal-convergence- sequential-")
 	verdicts(t, program(t, "w x 1", "r x 1; w x 2", "r x 2; r x 1", "r x 1; r x 2"), check.Options{}, "causal- causal-memory- causal-convergence- monotonic-reads-")
@@ -109,7 +109,7 @@ func TestCausalMemory(t *testing.T) {
 	verdicts(t, program(t, "w x 1; cas x 1 2", "r x 2; r x 1"), check.Options{}, "causal- monotonic-reads-")
 }
 
-// Terry et al. 1994, section 3: one guarantee fails, those beside it do not.
+// Each history violates one session guarantee and satisfies the others (Terry et al. 1994, section 3).
 func TestSessionGuarantees(t *testing.T) {
 	listed := func(order ...string) check.Options {
 		return check.Options{Versions: func(string) []string { return order }}
@@ -157,7 +157,7 @@ func TestEffectsOnce(t *testing.T) {
 	verdicts(t, timed(t, "1 a x c1 0 10", "2 r x - 20 30"), check.Options{}, "effects-once-")
 	verdicts(t, timed(t, "1 a x c1 0 10", "2 w x c2 20 30", "2 r x c2 40 50"), check.Options{}, "effects-once+")
 	verdicts(t, timed(t, "1 a x c1 0 10", "2 a x c1 20 30"), check.Options{}, "effects-once?")
-	// what was lost is lost, also if the same was read before, and whatever comes after
+	// A lost append is reported even if an earlier read returned the same value, and regardless of later operations.
 	verdicts(t, timed(t, "1 a x c1 0 10", "2 r x - 20 30", "1 a x c2 40 50"), check.Options{}, "effects-once-")
 	verdicts(t, timed(t, "1 a x c1 0 10", "2 r x c1 20 30", "1 a x c2 40 50", "2 r x c1 60 70", "1 a x c3 80 90"), check.Options{}, "effects-once-")
 }
@@ -173,13 +173,13 @@ func TestConvergence(t *testing.T) {
 	verdicts(t, nil, o, "convergence-")
 }
 
-// The key that is named is that of the witness: of several, the one that was violated first.
+// If several keys have violations, the report names the key of the counterexample, which is the one violated first.
 func TestTheKeyThatFellFirst(t *testing.T) {
 	r := check.Linearizable(timed(t, "1 w x a 0 10", "1 w y a 20 30", "2 r y - 40 50", "2 r x - 60 70", "2 r z - 80 90"), check.Options{})
 	require.Contains(t, r.Detail, "key y (2 of 3): c2 read y")
 }
 
-// The heading of a picture is as wide as the picture, with letters of nine pixels, which are wide ones.
+// A diagram's heading fits its width, even with wide, nine-pixel characters.
 func TestHeadingsFit(t *testing.T) {
 	for _, h := range []check.History{
 		timed(t, "1 w x a 0 10", "2 r x - 20 30"),
@@ -202,7 +202,7 @@ func TestHeadingsFit(t *testing.T) {
 	}
 }
 
-// A history that no clock can have made is not judged.
+// A history with impossible times is reported as invalid instead of being checked.
 func TestMalformedHistories(t *testing.T) {
 	h := check.History{
 		{Invoke: 10, Return: 5, Outcome: check.OK}, {Invoke: 3, Outcome: check.Unknown}, {Op: check.Op{Kind: 9}, Outcome: 7},

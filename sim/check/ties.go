@@ -11,8 +11,8 @@ import (
 // Otherwise the two operations would touch and count as concurrent. All other orderings are kept, and h itself is
 // returned if there are no such ties.
 //
-// Times cannot express this for two clients at the same instant without also ordering those clients. In that case only
-// the first client is untied, and exact is false.
+// If two clients have ties at the same instant, times cannot order each client's operations without also ordering the
+// two clients. In that case only the first client's tie is resolved, and exact is false.
 func untie(h History) (untied History, exact bool) {
 	touching, exact := h.touching(), true
 	for t, who := range touching { //det:ok each by itself
@@ -22,8 +22,8 @@ func untie(h History) (untied History, exact bool) {
 	return h.apart(touching), exact
 }
 
-// untieAll unties all clients, which also imposes an arbitrary order on clients at the same instant. If the result is
-// linearizable, so is h.
+// untieAll resolves the ties of all clients, which also imposes an arbitrary order on clients at the same instant. If
+// the result is linearizable, so is h.
 func untieAll(h History) History { return h.apart(h.touching()) }
 
 // apart returns h with new times that order the operations of the given clients at each instant.
@@ -87,8 +87,8 @@ func (h History) touching() map[sim.Time][]int {
 	return touching
 }
 
-// spread assigns times starting at now to the endpoints of one instant, and returns the next free time. The order is:
-// invocations, then the endpoints of the touching clients one by one, then the other responses.
+// spread assigns times starting at now to the endpoints of one instant, and returns the next free time. Other clients'
+// invocations come first, then the endpoints of the clients in touching, one by one, and then the remaining responses.
 func (h History) spread(ends []endpoint, touching []int, now sim.Time) sim.Time {
 	var own []endpoint
 	touches := make(map[int]bool, len(touching))
@@ -122,8 +122,8 @@ func (h History) spread(ends []endpoint, touching []int, now sim.Time) sim.Time 
 	return after + 1
 }
 
-// compareOwn orders the touching clients' endpoints at one instant. Operations already in flight get their responses
-// first.
+// compareOwn orders the endpoints of the clients that have a tie at one instant. Operations already in flight get their
+// responses first.
 func compareOwn(own []endpoint) func(a, b endpoint) int {
 	began := map[int32]bool{} // invoked at this instant
 	for _, e := range own {

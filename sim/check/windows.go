@@ -15,7 +15,7 @@ type windows struct {
 	ops   []int32
 	whole *keySpace
 	seen  map[string]sim.Time // time by which each value was certainly written, in the whole history
-	spent int64               // steps used; no more windows are tried beyond the budget
+	spent int64               // steps used; the search stops trying windows once the budget is spent
 }
 
 // window is a time interval.
@@ -49,7 +49,8 @@ func (w *windows) find() (window, bool) {
 	return window{}, false
 }
 
-// at returns a window that covers the invocations of size operations from first on, plus some time for them to return.
+// at returns a window that covers the invocations of size operations, starting at index first, plus some time for them
+// to return.
 func (w *windows) at(first, size int) window {
 	last := min(first+size+size/2, len(w.ops)) - 1
 	win := window{w.h[w.ops[first]].Invoke, w.h[w.ops[last]].Invoke}
@@ -157,7 +158,7 @@ func (w *windows) past(o *Operation, t sim.Time) bool {
 	return ok && o.Op.Kind.Writes() && o.Op.Kind != Delete && seen < t
 }
 
-// space returns the state machine for a window's operations, using what the whole history says about their values.
+// space returns the state machine for a window's operations, using facts about their values from the whole history.
 func (w *windows) space(win window, part History) (*keySpace, []item) {
 	all := make([]int32, len(part))
 	for i := range all {

@@ -51,7 +51,7 @@ func within(lo, hi time.Duration) func(_, _ sim.NodeID) explore.Window {
 	return func(_, _ sim.NodeID) explore.Window { return explore.Window{Min: lo, Max: hi} }
 }
 
-// greeter greets everybody, and knows who has greeted it.
+// greeter greets every node and records which nodes have greeted it.
 type greeter struct {
 	quiet
 	heard uint
@@ -64,7 +64,7 @@ type forkable struct{ greeter }
 
 func (p forkable) Clone() sim.Process { return &p }
 
-// Of six greetings k are lost, and each other one has arrived or not.
+// If k of the six greetings are lost, each of the others is either delivered or still in flight.
 func TestStatesOfGreetings(t *testing.T) {
 	want := 0
 	for k, choose := range []int{1, 6, 15} {
@@ -77,7 +77,7 @@ func TestStatesOfGreetings(t *testing.T) {
 	require.False(t, search(t, world(3, greeter{}), explore.Options{}).Forked)
 }
 
-// speller sends letters from node 1 to node 0, which writes them down.
+// speller sends letters from node 1 to node 0, which records them in order.
 type speller struct {
 	quiet
 	send, got string
@@ -96,7 +96,7 @@ func TestStatesOfArrangements(t *testing.T) {
 	require.Equal(t, 1+5, states(t, cfg, explore.Options{FIFO: true}))
 }
 
-// asker asks two others, at most twice, and lists their answers and its timeouts.
+// asker queries two other nodes, at most twice, and records their responses and its timeouts.
 type asker struct {
 	patience time.Duration
 	asked    int
@@ -124,11 +124,11 @@ func (p *asker) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	}
 }
 
-// askerStates counts the states of askers without the engine and without zones, tick by tick. Where all bounds are whole and
-// included, whole times reach the states that any times reach.
+// askerStates counts the states of an asker world tick by tick, without the engine or zones. If all bounds are
+// inclusive integers, integer times reach the same states as arbitrary times.
 func askerStates(lo, hi, patience int) int {
 	type untimed struct {
-		leg      [4]int // of each question: 0 not asked, 1 on its way, 2 answered, 3 listed
+		leg      [4]int // the state of each request: 0 not sent, 1 in flight, 2 answered, 3 recorded
 		timeouts int
 		list     string
 	}
@@ -182,7 +182,7 @@ func TestStatesInTime(t *testing.T) {
 	}
 }
 
-// beater sends heartbeats for ever, and watches for them with a timer that it sets anew.
+// beater sends heartbeats forever, and watches for them with a timer that it re-arms.
 type beater struct {
 	watch sim.Timer
 	beats map[bool]bool
@@ -211,7 +211,8 @@ func (p beater) Clone() sim.Process {
 	return &p
 }
 
-// Neither the number of a timer nor the time is part of the state, and setting a timer or making a note reads no clock.
+// Timer numbers and the current time are not part of the state. Setting a timer or logging a note does not count as
+// reading a clock.
 func TestAnEndlessWorldHasFewStates(t *testing.T) {
 	r := search(t, world(2, beater{}), explore.Options{Delay: within(1, 3), Noted: func(any) bool { return false },
 		Judges: []explore.Judge{{Name: "none", Check: func([]sim.Event) error { return nil }}}})

@@ -36,7 +36,7 @@ const (
 	Rejoin  Deed = "rejoin"
 )
 
-// byChoice is the name under which the driver acts as a liar.
+// byChoice is the name under which the driver is registered as a liar.
 const byChoice = "choice"
 
 // driver executes steps in one world at a time. It acts as that world's network, disk and liar, and follows the step's
@@ -211,7 +211,7 @@ func (d *driver) clock(id sim.NodeID, _ *sim.Rand) sim.Clock {
 	return &c
 }
 
-// Wants asks for notes if there are any judges.
+// Wants requests notes if there are any judges.
 func (d *driver) Wants(k sim.Kind) bool { return k == sim.Note && len(d.Judges) > 0 }
 
 // Observe records a note.

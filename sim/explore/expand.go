@@ -7,7 +7,7 @@ import (
 	"lightcone/sim"
 )
 
-// visit is a state as reached by one particular run.
+// visit is one arrival at a state, along a particular path.
 type visit struct {
 	parent *visit // nil before the start
 	step   Step
@@ -25,8 +25,8 @@ func (v *visit) path() (steps []Step) {
 	return steps
 }
 
-// kept estimates the memory, in bytes, that a visit to the state uses for the whole search. open estimates the
-// additional memory that the visit uses until it is expanded.
+// kept estimates the memory, in bytes, that a visit to the state holds until the search ends. open estimates the
+// additional memory that the visit holds until it is expanded.
 func (s *state) kept() int64 { return int64(300 + 9*len(s.zone.bound)) }
 func (s *state) open() int64 {
 	return int64(250 + 24*len(s.nodes) + 88*len(s.events) + 176*len(s.notes))
@@ -43,7 +43,7 @@ type expansion struct {
 	err error
 }
 
-// traits are facts about a world that the search has noticed.
+// traits are flags for behaviors that the search has observed in a world.
 type traits uint8
 
 const (

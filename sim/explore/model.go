@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// model is a world and the things that may happen in it. It is immutable during a search.
+// model is a world together with the faults and delays that it allows. It is immutable during a search.
 type model struct {
 	Options
 	cfg    sim.Config

@@ -10,8 +10,8 @@ import (
 // move is a possible next step, at its earliest time and without its choices.
 type move struct {
 	Step
-	zone zone // the times at which it can be next
-	time int  // the index of its own time in the zone
+	zone zone // the timings under which this move can be next
+	time int  // the index of the move's time in the zone
 }
 
 // moves returns every possible next step from s, which must be the state of the driver's world. cut reports that

@@ -16,7 +16,7 @@ import (
 
 const ms = time.Millisecond
 
-// never is the claim that the process of a node is never so.
+// never returns an invariant that a node's process never satisfies the predicate.
 func never[P sim.Process](id sim.NodeID, so func(P) bool) sim.Property {
 	return sim.Property{Name: "never", Check: func(v sim.View) error {
 		if p, up := v.Process(id).(P); up && so(p) {
@@ -26,7 +26,7 @@ func never[P sim.Process](id sim.NodeID, so func(P) bool) sim.Property {
 	}}
 }
 
-// An answer misses its timeout only if the question was slow too.
+// The response misses its timeout only if the request was slow too.
 func ExampleSearch() {
 	cfg := sim.Config{Nodes: 2, New: func(id sim.NodeID) sim.Process {
 		return sim.Script(func(s *sim.Line) {
@@ -85,7 +85,7 @@ func TestWhatArrives(t *testing.T) {
 	require.True(t, spells("ab", explore.Budget{}, sim.At{Action: sim.Pause{}}, sim.At{Time: 5, Action: cut}, sim.At{Time: 6, Action: sim.Resume{}}))
 }
 
-// sleeper has timers, and lists which have fired.
+// sleeper sets timers and records which ones have fired.
 type sleeper struct {
 	quiet
 	lengths [2][]time.Duration
@@ -104,7 +104,8 @@ func (p *sleeper) Timeout(env *sim.Env, tag any) {
 	}
 }
 
-// 101ms are over before 99ms if 101/(1+rho) <= 99/(1-rho): from one percent on, and never on one clock.
+// A 101 ms timer can fire before a 99 ms timer if 101/(1+rho) <= 99/(1-rho). That takes a drift of at least one
+// percent, and never happens on a single clock.
 func TestTimersKeepToTheirClocks(t *testing.T) {
 	inOrder := sim.Property{Name: "in order", Check: func(v sim.View) error {
 		if p, up := v.Process(1).(*sleeper); up && len(p.fired) > len(v.Process(0).(*sleeper).fired) {
@@ -134,7 +135,7 @@ func TestWhoReadsAClockSeesBothEnds(t *testing.T) {
 	}
 }
 
-// writer writes twice and says so, too early if it is hasty.
+// writer persists two values and announces them. If hasty is set, it announces them too early.
 type writer struct {
 	quiet
 	hasty, told bool
@@ -174,7 +175,7 @@ func TestWrites(t *testing.T) {
 	}
 }
 
-// Two runs meet in a state, and the property falls later in only one of them.
+// Two runs converge on the same state, and only one of them later violates the property.
 func TestAPropertyWithMemorySeesAllRuns(t *testing.T) {
 	for _, bad := range []string{"0 2 6 14", "0 4 6 14", "none"} {
 		cfg := world(4, listener{}, sim.Property{Name: "way", Fresh: func() func(sim.View) error {
@@ -197,7 +198,7 @@ func TestAPropertyWithMemorySeesAllRuns(t *testing.T) {
 	}
 }
 
-// listener is a greeter who greets only node 0.
+// listener is a greeter that greets only node 0.
 type listener struct{ greeter }
 
 func (p *listener) Init(env *sim.Env) {

@@ -25,7 +25,7 @@ type state struct {
 // node is the state of a node, as hashes.
 type node struct {
 	print   uint64
-	handled uint64 // a hash of all its steps
+	handled uint64 // a hash of all steps that the node has taken
 	whole   bool   // print captures the whole state
 }
 
@@ -37,8 +37,8 @@ type event struct {
 	to, from sim.NodeID
 	link     uint64
 
-	content uint64 // a hash of its contents
-	label   uint64 // a hash of its contents and its position among other events
+	content uint64 // a hash of the event's contents
+	label   uint64 // a hash of the contents and of the event's position among the others
 	since   int    // the step from which its window is measured
 	window  Window
 	waits   int // the step at which it was held back at a paused node, or 0

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// shortRun is the number of steps up to which a run's summary lists every step.
+// shortRun is the length, in steps, of the longest run whose summary lists every step.
 const shortRun = 5
 
 // Story summarizes the run in a few lines, with step numbers and times. It lists faults, lies, notes, role changes and

@@ -6,8 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// zone is a set of assignments of times to events, stored as a difference-bound matrix: entry (i, j) is the least upper
-// bound on time i minus time j. A zone is immutable once a function has returned it.
+// zone is a set of possible event timings, stored as a difference-bound matrix: entry (i, j) is the least upper bound
+// on time i minus time j. A zone is immutable once a function has returned it.
 type zone struct {
 	n     int
 	bound []int64

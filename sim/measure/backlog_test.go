@@ -10,7 +10,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// queueFlow is the flow through a single server with mean service time 1, with arrivals at a rate that may change over the run.
+// queueFlow simulates a single server with mean service time 1 and returns its flow. The arrival rate may change during
+// the run.
 func queueFlow(r *rand.Rand, length float64, random bool, rate func(share float64) float64) []Flow {
 	const steps = 200
 	draw := func() float64 {
@@ -32,7 +33,7 @@ func queueFlow(r *rand.Rand, length float64, random bool, rate func(share float6
 	return flow
 }
 
-// A queue has a backlog when more arrives than it can serve, and hardly ever otherwise.
+// Backlogged reports a backlog when requests arrive faster than the queue can serve them, and rarely otherwise.
 func TestBacklogged(t *testing.T) {
 	steady := func(load float64) func(float64) float64 { return func(float64) float64 { return load } }
 	surge := func(from, to float64) func(float64) float64 {
@@ -48,7 +49,7 @@ func TestBacklogged(t *testing.T) {
 		length      float64
 		random      bool
 		rate        func(float64) float64
-		least, most float64 // share of the runs
+		least, most float64 // bounds on the fraction of runs with a backlog
 	}{
 		"load 0.6":                  {6000, true, steady(0.6), 0, 0},
 		"load 0.9":                  {6000, true, steady(0.9), 0, 0.01},
@@ -75,7 +76,7 @@ func TestBacklogged(t *testing.T) {
 	}
 }
 
-// Many operations in flight are no backlog if they all take the same time.
+// A large number of operations in flight is not a backlog if they all take the same time.
 func TestManyInFlightAreNoBacklog(t *testing.T) {
 	flow := make([]Flow, 121)
 	for i := range flow {

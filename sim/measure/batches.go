@@ -2,10 +2,11 @@ package measure
 
 import "math"
 
-// Batches is the number of batch means that [BatchError] uses. The t interval has one degree of freedom fewer.
+// Batches is the number of batch means that [BatchError] uses. The t confidence interval has Batches-1 degrees of
+// freedom.
 const Batches = 16
 
-// Slices is the number of consecutive slices of a run for which [BatchError] and [Autocorrelation] work best.
+// Slices is the recommended number of consecutive slices to divide a run into for [BatchError] and [Autocorrelation].
 const Slices = 4 * Batches
 
 // BatchError returns the standard error of a mean by the method of batch means (Law, Simulation Modeling and Analysis,

@@ -67,7 +67,8 @@ func (h *Histogram) buckets() iter.Seq[bucket] {
 	}
 }
 
-// Quantile returns the smallest duration that a fraction p of the durations do not exceed, or 0 for an empty histogram.
+// Quantile returns the smallest duration d such that a fraction p of the durations are at most d. It returns 0 for an
+// empty histogram.
 func (h *Histogram) Quantile(p float64) time.Duration {
 	rank := min(max(int(math.Ceil(float64(p*float64(h.N)))), 1), h.N)
 	for b := range h.buckets() {
@@ -99,8 +100,8 @@ func (b bucket) within(d time.Duration) float64 {
 	return 0
 }
 
-// Bucket returns the range and count of the durations among which d is interpolated. If d is counted exactly or lies in
-// no bucket, the range is just d.
+// Bucket returns the range and count of the bucket in which d is interpolated. If d is counted exactly or lies in no
+// bucket, the range is just d.
 func (h *Histogram) Bucket(d time.Duration) (lo, hi time.Duration, n int) {
 	for b := range h.buckets() {
 		if b.lo <= d && d < b.hi {

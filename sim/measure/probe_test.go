@@ -11,8 +11,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Poisson arrivals see time averages: the share of probes that are refused is the share of time down, within four
-// standard errors of a binomial share; and there are as many as the rate says, within four of a Poisson count.
+// Poisson arrivals see time averages. The fraction of refused probes must match the fraction of downtime, within four
+// binomial standard errors. The number of probes must match the rate, within four Poisson standard errors.
 func TestProbesAgreeWithTime(t *testing.T) {
 	var plan []sim.At
 	for i := range 200 { // an outage of 0.1 to 1.9 s every 10 s: 10 % of the time
@@ -30,7 +30,7 @@ func TestProbesAgreeWithTime(t *testing.T) {
 		require.Equal(t, p, r.Probe(seed, 10))
 	}
 	require.NotEqual(t, r.Probe(1, 10), r.Probe(2, 10))
-	// probes at a fixed interval that is the outages' own see something else: the test can tell
+	// As a control, probes at a fixed interval equal to the outages' period get a very different result.
 	refused := 0
 	for i := range 200 {
 		for _, o := range r.Outages {
@@ -44,7 +44,7 @@ func TestProbesAgreeWithTime(t *testing.T) {
 	require.True(t, math.IsNaN(measure.Probes{}.Availability()))
 }
 
-// What clients saw is counted by when they asked.
+// Requests are counted by the time at which they were issued.
 func TestRequests(t *testing.T) {
 	h := []measure.Request{{At: 0, End: measure.Answered}, {At: 1 * sec, End: measure.Failed}, {At: 2 * sec}, {At: 3 * sec, End: measure.Answered}}
 	all := measure.CountRequests(h, measure.Span{To: 4 * sec})

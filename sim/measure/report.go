@@ -20,7 +20,7 @@ func (s Span) clip(t Span) Span {
 	return s
 }
 
-// Part is a part of an outage and the cause that it is attributed to.
+// Part is a segment of an outage, with its attributed cause.
 type Part struct {
 	Span
 	Term Term

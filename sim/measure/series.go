@@ -69,7 +69,7 @@ func (s *Series) Mean() float64 {
 // Dependence estimates how far the observations are from being independent.
 func (s *Series) Dependence() Dependence {
 	if s.n < Batches {
-		return Dependence{N: s.n, Effective: float64(s.n), Independent: true} // too few to tell, and too few for Error
+		return Dependence{N: s.n, Effective: float64(s.n), Independent: true} // too few observations to tell, or for Error to use
 	}
 	n, shift := float64(s.n), s.Mean()-s.first
 	variance := s.squares/n - float64(shift*shift)
@@ -94,9 +94,9 @@ func (s *Series) residuals() []float64 {
 	return list
 }
 
-// Error returns the standard error of the mean and the number of batches used. The t interval has one degree of freedom
-// fewer than that number. For autocorrelated observations, the error includes the factor from Dependence.Widening.
-// Error returns 0, 0 if the series is too short for its autocorrelation, or too short for batches of two observations.
+// Error returns the standard error of the mean and the number of batches used. The t confidence interval has batches-1
+// degrees of freedom. For autocorrelated observations, the error includes the factor from Dependence.Widening. Error
+// returns 0, 0 if the series is too short for its autocorrelation, or too short for batches of two observations.
 func (s *Series) Error() (se float64, batches int) {
 	if d := s.Dependence(); !d.Independent {
 		factor, ok := d.Widening(NeededForMean)

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Of an autoregressive series of 1 + r/(1-r) effective length, whose variance is known, the standard error is the true one:
-// sqrt((1+r)/(1-r)/n) for unit variance, in the long run. One that takes neighbours as independent is sqrt(1/n).
+// For an autoregressive series with coefficient r and unit variance, the true standard error is sqrt((1+r)/(1-r)/n) in
+// the long run, and Series must estimate that. Treating observations as independent would give sqrt(1/n).
 func TestSeriesKnowsThatNeighboursAreAlike(t *testing.T) {
 	const n, r, runs = 20_000, 0.9, 400
 	squares, errors := 0.0, 0.0
@@ -20,7 +20,7 @@ func TestSeriesKnowsThatNeighboursAreAlike(t *testing.T) {
 		var s measure.Series
 		x := 0.0
 		for range n {
-			noise := -6.0 // the sum of twelve uniform numbers less 6 has variance 1
+			noise := -6.0 // the sum of twelve uniform numbers minus 6 has variance 1
 			for range 12 {
 				noise += draw.Float64()
 			}
@@ -50,7 +50,7 @@ func TestSeriesOfFew(t *testing.T) {
 	require.InDelta(t, 0.5495, s.Mean(), 1e-12)
 }
 
-// A series that only rises has no standard error, however long it is.
+// A steadily increasing series has no standard error, however long it is.
 func TestSeriesWithATrend(t *testing.T) {
 	var s measure.Series
 	for i := range 10_000 {

@@ -11,13 +11,13 @@ import (
 	"lightcone/sim/measure"
 )
 
-// Two servers are steady when for two seconds both have worked and reached each other, with nothing wrong at either.
+// Two servers are steady once both have been up, connected and free of faults for two seconds.
 func TestSteady(t *testing.T) {
 	plan := sim.Schedule{
 		at(5, sim.Crash{Node: 0}), at(8, sim.Recover{Node: 0}),
 		at(12, apart), at(13, sim.Heal{Name: "apart"}),
 		at(17, sim.Slow{Node: 2, Factor: 3, Name: "s"}), at(20, sim.Heal{Name: "s"}),
-		at(24, sim.Crash{Node: 3}), // none of the servers
+		at(24, sim.Crash{Node: 3}), // not a server
 		at(26, sim.Disturb{Name: "d", Loss: .5}), at(28, sim.Heal{Name: "d"}),
 	}
 	for now, want := range map[float64]string{
@@ -39,7 +39,8 @@ func TestSteady(t *testing.T) {
 	}
 }
 
-// It is quiet when nothing has begun or ended for a while, whatever lasts; what befalls a client is its own affair.
+// Quiet holds once no fault has started or ended for a while, even if some are still active. Faults on clients are
+// ignored.
 func TestQuiet(t *testing.T) {
 	plan := sim.Schedule{at(5, sim.Slow{Node: 2, Factor: 3, Name: "s"}), at(12, sim.Slow{Node: 3, Factor: 3, Name: "c"})}
 	s := measure.NewSteady(3)

@@ -13,7 +13,7 @@ type Term uint8
 const (
 	Unaccounted Term = iota // Track.Majority is not set
 	Quorum                  // fewer than a majority are up
-	Correlation             // like Quorum, but there would be a majority if only one of the servers that failed simultaneously had failed
+	Correlation             // like Quorum, but caused by simultaneous failures: had only one of those servers failed, a majority would remain
 	Partition               // a majority is up but no server reaches a majority in both directions; includes the recovery afterward
 	Failover                // a majority is up and connected, but must still detect a failure and elect a leader
 	CatchUp                 // like Failover, but after a repair: the quorum has returned, or a restarted server has disrupted it

@@ -58,7 +58,7 @@ type mark struct {
 	up    bool
 	term  Term
 	blame []Fault // set on the first mark of an outage
-	after string  // likewise
+	after string  // also set only on the first mark of an outage
 }
 
 // version is the version of a server's process when it was last checked.

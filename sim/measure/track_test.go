@@ -15,7 +15,7 @@ import (
 
 const sec = sim.Time(time.Second)
 
-// twoOfThree serves while two of three nodes work and reach each other.
+// twoOfThree reports whether two of three nodes are working and connected.
 func twoOfThree(v sim.View) bool {
 	for id := range sim.NodeID(3) {
 		if v.Works(id) && v.Reached(id, 3) >= 2 {
@@ -25,7 +25,7 @@ func twoOfThree(v sim.View) bool {
 	return false
 }
 
-// run returns the report of three idle nodes under a schedule.
+// run runs three idle nodes under a fault schedule and returns the report.
 func run(t testing.TB, track *measure.Track, until sim.Time, plan ...sim.At) *measure.Report {
 	t.Helper()
 	cfg := sim.Config{Nodes: 3, New: idle.New, Until: until, Strict: true}
@@ -48,7 +48,7 @@ var (
 	apart  = sim.Cut{Name: "apart", From: []sim.NodeID{1}, To: []sim.NodeID{2}, OneWay: true}
 )
 
-// Two nodes of three are down for two seconds, and one of them for longer.
+// Two of three nodes are down for two seconds, and one of them stays down longer.
 func Example() {
 	track := &measure.Track{Serving: twoOfThree, Majority: 2}
 	cfg := sim.Config{Nodes: 3, New: idle.New, Until: 10 * sec, Faults: []sim.Fault{sim.Schedule{
@@ -82,7 +82,7 @@ func spans(r *measure.Report) (list []measure.Span) {
 func TestOutagesAreExact(t *testing.T) {
 	r := run(t, measure.Serving(twoOfThree), 20*sec,
 		at(1, sim.Crash{Node: 0}), at(2, sim.Pause{Node: 1}), at(2.000000001, sim.Resume{Node: 1}), // for a nanosecond
-		at(5, sim.Crash{Node: 1}), at(5, sim.Recover{Node: 0}), // never at once: no time passes
+		at(5, sim.Crash{Node: 1}), at(5, sim.Recover{Node: 0}), // the crash and the recovery coincide, so the outage has no length
 		at(7, sim.Recover{Node: 1}), at(9, halves), at(10, apart), at(12, sim.Heal{Name: "halves"}), at(13, sim.Crash{Node: 0}))
 	require.Equal(t, []measure.Span{{2 * sec, 2*sec + 1}, {10 * sec, 12 * sec}, {13 * sec, 20 * sec}}, spans(r))
 	require.Equal(t, "[crash n0 pause n1]", fmt.Sprint(r.Outages[0].Blame))
@@ -125,7 +125,7 @@ func TestConditionsAreBlamed(t *testing.T) {
 	require.Equal(t, measure.Quorum, r.Outages[2].Parts[0].Term, "two nodes did not go down at one instant: one is slow")
 }
 
-// What befalls other nodes than the service's is not its business.
+// Faults on nodes outside the service are ignored.
 func TestOthersAreNotLookedAt(t *testing.T) {
 	first := func(v sim.View) bool { return v.Works(0) }
 	r := run(t, &measure.Track{Serving: first, Servers: 2, Settled: true}, 10*sec, at(0, sim.Crash{Node: 2}), at(1, sim.Pause{Node: 1}), at(2, sim.Crash{Node: 0}), at(3, sim.Recover{Node: 2}),
@@ -160,15 +160,15 @@ func TestWarmUpIsLeftOut(t *testing.T) {
 }
 
 func TestTerms(t *testing.T) {
-	// a service that takes its time to catch up is played by one that needs two nodes to have restarted equally often
+	// To imitate a service that is slow to catch up, require two nodes to have restarted equally often.
 	slow := func(v sim.View) bool { return twoOfThree(v) && v.Incarnation(0) == v.Incarnation(1) }
 	r := run(t, &measure.Track{Serving: slow, Majority: 2}, 30*sec,
-		at(1, sim.Crash{Node: 0}), at(2, sim.Crash{Node: 1}), // quorum from 2
-		at(4, sim.Recover{Node: 0}), // two are up, and do not serve: catch-up from 4
-		at(5, sim.Recover{Node: 1}), // serves from 5
-		at(6, halves), at(7, apart), // partition from 7
-		at(9, sim.Heal{}),                                      // serves from 9
-		at(10, sim.Crash{Node: 0}), at(10, sim.Crash{Node: 1}), // correlation from 10
+		at(1, sim.Crash{Node: 0}), at(2, sim.Crash{Node: 1}), // a quorum outage starts at 2
+		at(4, sim.Recover{Node: 0}), // two nodes are up but not serving: catch-up starts at 4
+		at(5, sim.Recover{Node: 1}), // service resumes at 5
+		at(6, halves), at(7, apart), // a partition outage starts at 7
+		at(9, sim.Heal{}),                                      // service resumes at 9
+		at(10, sim.Crash{Node: 0}), at(10, sim.Crash{Node: 1}), // a correlated outage starts at 10
 		at(12, sim.Recover{Node: 0}), at(14, sim.Recover{Node: 1}))
 	require.Equal(t, map[measure.Term]time.Duration{measure.Quorum: 2e9, measure.CatchUp: 3e9, measure.Partition: 2e9, measure.Correlation: 2e9, measure.Failover: 0},
 		terms(r))
@@ -186,7 +186,7 @@ func terms(r *measure.Report) map[measure.Term]time.Duration {
 	return m
 }
 
-// A majority that is up and does not serve has to fail over after a fault, and to catch up after a repair.
+// If a majority is up but not serving, the downtime counts as failover after a fault and as catch-up after a repair.
 func TestFailoverAndDisturbance(t *testing.T) {
 	leader := func(v sim.View) bool { return v.Works(0) && twoOfThree(v) }
 	r := run(t, &measure.Track{Serving: leader, Majority: 2}, 10*sec, at(1, sim.Crash{Node: 0}), at(3, sim.Recover{Node: 0}))
@@ -199,7 +199,7 @@ func TestFailoverAndDisturbance(t *testing.T) {
 	require.Equal(t, "recover n2", r.Outages[0].After)
 }
 
-// A track follows the world that is made of its configuration, and not the forks of it.
+// A track follows the world created from its configuration, but not forks of that world.
 func TestForksAreNotFollowed(t *testing.T) {
 	track := measure.Serving(twoOfThree)
 	cfg := sim.Config{Nodes: 3, New: idle.New, Until: 10 * sec}

@@ -146,7 +146,7 @@ func (m *Mismatch) locate(first Run, again Func) error {
 type Mismatch struct {
 	Seed       uint64
 	Event      uint64 // the ID of the first event that differs; 0 if reruns did not reveal it
-	One, Other string // that event in each run, or else how each run ended
+	One, Other string // a description of that event in each run or, if Event is 0, of how each run ended
 }
 
 // Error describes the difference and its likely causes in several lines.

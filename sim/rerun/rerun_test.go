@@ -47,7 +47,7 @@ func TestEqualRunsPass(t *testing.T) {
 	require.NoError(t, check(t, func() time.Duration { return 5 }))
 }
 
-// The start is one event, and each tick is two: the timer is set, and it fires.
+// Startup is one event, and each tick is two: setting the timer and firing it.
 func TestADifferenceBeyondTheLogIsLocated(t *testing.T) {
 	var runs time.Duration
 	m, ok := errors.AsType[*rerun.Mismatch](check(t, func() time.Duration { runs++; return runs }))

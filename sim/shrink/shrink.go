@@ -15,7 +15,7 @@ func Fewest[T any](items []T, fails func([]T) bool) []T {
 	for parts := 2; len(items) > 1; {
 		less, ok := smaller(items, parts, fails)
 		switch {
-		case ok && len(less)*2 <= len(items): // one part alone
+		case ok && len(less)*2 <= len(items): // a single part fails by itself
 			items, parts = less, 2
 		case ok:
 			items, parts = less, max(parts-1, 2)

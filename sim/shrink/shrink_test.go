@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/shrink"
 )
 
-// The search finds sets that fail together whatever they are: every one of them is needed.
+// If a failure needs every item in some set, Fewest returns exactly that set, wherever its items are.
 func TestFewest(t *testing.T) {
 	items := make([]int, 23)
 	for i := range items {

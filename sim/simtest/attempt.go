@@ -18,8 +18,8 @@ type attempt struct {
 	cfg   sim.Config
 	res   *sim.Result
 	check error // the result of Options.Check
-	wrong error // the configuration was invalid, so nothing ran
-	rerun error // how a rerun differed
+	wrong error // set if the configuration was invalid and nothing ran
+	rerun error // set if a rerun differed
 }
 
 // attempts runs the seeds and yields their outcomes in seed order.

@@ -7,8 +7,8 @@ import (
 )
 
 // clones forks a run at several points. Each clone must equal its original, behave the same and not affect the
-// original. If some processes are not a sim.Cloner, the world cannot be forked, and the remaining clones are only
-// compared with their originals.
+// original. If some processes do not implement sim.Cloner, the world cannot be forked, and the clones of the other
+// processes are only compared with their originals.
 func (c *contract) clones() string {
 	cloners := 0
 	for id := range sim.NodeID(c.cfg.Nodes) {

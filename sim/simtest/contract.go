@@ -31,8 +31,8 @@ func TestProcess(t testing.TB, cfg sim.Config) {
 		t.Fatal(err)
 	}
 	c := &contract{cfg: cfg}
-	// Each rule assumes the earlier ones. For example, the clone of a process that iterates over a map would not behave
-	// the same.
+	// Each rule assumes that the earlier rules hold. For example, if a process iterated over a map, its clone would not
+	// behave the same.
 	determinism := firstBroken(c.factory, c.values, c.strict, c.repeats, c.clones)
 	for _, broken := range []string{determinism, c.crashes(), c.unknown()} {
 		if broken != "" {
@@ -144,8 +144,8 @@ func (c *contract) repeats() string {
 	return ""
 }
 
-// likelyCause guesses why two runs diverge at event i. A handler that has the same effects, or the same contents, in a
-// different order has probably iterated over a map.
+// likelyCause guesses why two runs diverge at event i. A handler that produces the same effects, or the same contents,
+// in a different order has probably iterated over a map.
 func likelyCause(a, b []keptEvent, i int) string {
 	x, y := effectsAround(a, i), effectsAround(b, i)
 	if sorted(x) == sorted(y) {

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// gossip is a process that keeps every rule. The broken ones below are variations of it: each node tells its peers the
-// list of what it has heard, again and again.
+// gossip is a process that follows every rule: each node repeatedly sends its peers the list of nodes that it has heard
+// of. The broken processes below are variations of it.
 type gossip struct {
 	heard []sim.NodeID
 	count map[sim.NodeID]int
@@ -57,9 +57,9 @@ func (g *gossip) copy() *gossip {
 	return c
 }
 
-// The planted bugs.
+// The following processes have planted bugs.
 
-// mapOrder sends in the order of a map.
+// mapOrder sends messages in map iteration order.
 type mapOrder struct{ gossip }
 
 func (p *mapOrder) Timeout(env *sim.Env, _ any) {
@@ -71,7 +71,7 @@ func (p *mapOrder) Timeout(env *sim.Env, _ any) {
 }
 func (p *mapOrder) Clone() sim.Process { return &mapOrder{*p.copy()} }
 
-// mapContents sends the keys of a map in its order.
+// mapContents sends a list of map keys in iteration order.
 type mapContents struct{ gossip }
 
 func (p *mapContents) Timeout(env *sim.Env, _ any) {
@@ -96,7 +96,7 @@ func (p *envInField) Init(env *sim.Env) {
 }
 func (p *envInField) Clone() sim.Process { return &envInField{*p.copy(), p.env} }
 
-// envInClosure keeps its Env where nobody sees it, and uses it.
+// envInClosure hides its Env in a closure and uses it later.
 type envInClosure struct {
 	gossip
 	say func(string)
@@ -112,7 +112,7 @@ func (p *envInClosure) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 }
 func (p *envInClosure) Clone() sim.Process { return &envInClosure{*p.copy(), p.say} }
 
-// changesSent sends its own slice and goes on writing to it.
+// changesSent sends its own slice and then modifies it.
 type changesSent struct{ gossip }
 
 func (p *changesSent) Timeout(env *sim.Env, _ any) {
@@ -122,7 +122,7 @@ func (p *changesSent) Timeout(env *sim.Env, _ any) {
 }
 func (p *changesSent) Clone() sim.Process { return &changesSent{*p.copy()} }
 
-// changesReceived writes to what it received.
+// changesReceived modifies a message that it received.
 type changesReceived struct{ gossip }
 
 func (p *changesReceived) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
@@ -133,7 +133,7 @@ func (p *changesReceived) Receive(env *sim.Env, from sim.NodeID, m sim.Message) 
 }
 func (p *changesReceived) Clone() sim.Process { return &changesReceived{*p.copy()} }
 
-// changesPersisted writes to what it persisted.
+// changesPersisted modifies a value that it persisted.
 type changesPersisted struct{ gossip }
 
 func (p *changesPersisted) Timeout(env *sim.Env, _ any) {
@@ -143,7 +143,7 @@ func (p *changesPersisted) Timeout(env *sim.Env, _ any) {
 }
 func (p *changesPersisted) Clone() sim.Process { return &changesPersisted{*p.copy()} }
 
-// sharesMap has a Clone that copies the pointer to the map.
+// sharesMap has a Clone that shares its map with the original.
 type sharesMap struct{ gossip }
 
 func (p *sharesMap) Clone() sim.Process {
@@ -157,7 +157,7 @@ func (p *forgetsField) Clone() sim.Process {
 	return &forgetsField{gossip{nil, p.copy().count}}
 }
 
-// panicsOnRecovery cannot start twice.
+// panicsOnRecovery panics when it restarts.
 type panicsOnRecovery struct{ gossip }
 
 func (p *panicsOnRecovery) Init(env *sim.Env) {
@@ -168,7 +168,7 @@ func (p *panicsOnRecovery) Init(env *sim.Env) {
 }
 func (p *panicsOnRecovery) Clone() sim.Process { return &panicsOnRecovery{*p.copy()} }
 
-// tolerant takes what it does not know.
+// tolerant silently ignores messages of unknown types.
 type tolerant struct{ gossip }
 
 func (p *tolerant) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
@@ -178,10 +178,10 @@ func (p *tolerant) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 }
 func (p *tolerant) Clone() sim.Process { return &tolerant{*p.copy()} }
 
-// withoutClone is a process without its Clone.
+// withoutClone wraps a process and hides its Clone method.
 type withoutClone struct{ sim.Process }
 
-// global counts outside of itself.
+// global keeps a counter in a package variable.
 type global struct{ gossip }
 
 var globalCount int
@@ -201,7 +201,7 @@ type numbered struct {
 
 func (p *numbered) Clone() sim.Process { return &numbered{*p.copy(), p.number} }
 
-// countingFactory gives each process that it makes the next number.
+// countingFactory numbers the processes that it creates consecutively.
 func countingFactory() func(sim.NodeID) sim.Process {
 	made := 0
 	return func(sim.NodeID) sim.Process {
@@ -210,7 +210,7 @@ func countingFactory() func(sim.NodeID) sim.Process {
 	}
 }
 
-// sharingFactory gives all processes one map.
+// sharingFactory makes all processes share one map.
 func sharingFactory() func(sim.NodeID) sim.Process {
 	count := map[sim.NodeID]int{}
 	return func(sim.NodeID) sim.Process { return &gossip{count: count} }

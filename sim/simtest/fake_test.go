@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// fakeT is a testing.TB that keeps what it is told, to test what tests say when they fail.
+// fakeT is a testing.TB that records its output, so that failure messages can be tested.
 type fakeT struct {
-	testing.TB // nil: what is not overridden here is not to be called
+	testing.TB // nil; only the overridden methods may be called
 	name       string
 	errors     []string
 	logs       []string
@@ -27,10 +27,10 @@ func (f *fakeT) Fatal(args ...any) {
 	panic(fatal{})
 }
 
-// fatal ends what runs under a fakeT.
+// fatal is the panic value that aborts a test running under a fakeT.
 type fatal struct{}
 
-// failures runs test under a fakeT and returns what it failed with.
+// failures runs test under a fakeT and returns its failure messages.
 func failures(name string, test func(testing.TB)) string {
 	f := &fakeT{name: name}
 	func() {

@@ -16,7 +16,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// TestMain has tests that fail on purpose write their pictures where nobody has to delete them.
+// TestMain redirects the diagrams of deliberately failing tests to a temporary directory, and removes it afterward.
 func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "simtest")
 	if err != nil {
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// amnesiac counts its starts on disk; its count is wrong if it forgets to.
+// amnesiac counts its starts on disk. The count is wrong if a write is lost.
 type amnesiac struct{ starts int }
 
 func (p *amnesiac) Init(env *sim.Env) {
@@ -42,7 +42,7 @@ func (p *amnesiac) Init(env *sim.Env) {
 func (p *amnesiac) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (p *amnesiac) Timeout(env *sim.Env, _ any)               { env.After(10*time.Millisecond, nil) }
 
-// weather draws thirty faults by the seed: pauses and crashes of three nodes.
+// weather generates thirty random faults from the seed: pauses and crashes of three nodes.
 type weather struct{ n int }
 
 func (f *weather) CloneFault() sim.Fault { c := *f; return &c }
@@ -53,7 +53,8 @@ func (f *weather) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Act
 	return now.Add(r.Duration(time.Millisecond, 30*time.Millisecond)), acts[r.IntN(len(acts))], f.n <= 30
 }
 
-// stormy is a run that fails when node 2 starts a second time, and whatever else happens.
+// stormy returns a configuration that fails if node 2 starts more than the given number of times, regardless of other
+// faults.
 func stormy(starts int) sim.Config {
 	return sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process { return &amnesiac{} }, Until: sim.Time(time.Second), Faults: []sim.Fault{&weather{}},
 		Properties: []sim.Property{{Name: "n2 starts seldom", Check: func(v sim.View) error {
@@ -67,8 +68,8 @@ func stormy(starts int) sim.Config {
 		}}}}
 }
 
-// A failure tells the few faults that are enough, has a picture and can be kept: then it is run again before all seeds, as long
-// as it applies.
+// A failure shows the minimized faults, has a diagram and can be saved. A saved case is replayed before any seed for as
+// long as it fits the configuration.
 func TestAFailureIsTheAnswer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("go.mod", nil, 0o644))
@@ -89,7 +90,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	require.Len(t, files, 1)
 	require.Contains(t, told, "kept: "+files[0])
 
-	calm := stormy(1) // the seeds would not fail any more, the kept faults do
+	calm := stormy(1) // the seeds no longer fail, but the saved faults still do
 	calm.Faults = nil
 	require.Contains(t, swarmFailures(calm, Options{}, harness.Request{}), "kept case "+files[0]+": seed ")
 	require.Regexp(t, `recover n2\n +diagram: `, swarmFailures(calm, Options{}, harness.Request{}))
@@ -105,7 +106,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	require.Contains(t, swarmFailures(calm, Options{}, harness.Request{}), `format is "x", want "lightcone kept 1"`)
 }
 
-// Every action of package sim that a plan can have is kept whole.
+// Every action in package sim that can appear in a plan is saved without loss.
 func TestKeptActions(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var all sim.Schedule
@@ -121,7 +122,7 @@ func TestKeptActions(t *testing.T) {
 	require.Equal(t, all, read)
 }
 
-// reboot is an action that package sim does not have.
+// reboot is an action defined outside package sim.
 type reboot struct{ Node sim.NodeID }
 
 func (a reboot) String() string { return "reboot " + a.Node.String() }
@@ -130,7 +131,7 @@ func (a reboot) Apply(c *sim.Control) {
 	c.Later(c.Now()+1, sim.Recover{Node: a.Node})
 }
 
-// No line offers to keep what cannot be kept.
+// The keep command is not offered if the faults cannot be saved.
 func TestKeptActionsOfOnesOwn(t *testing.T) {
 	t.Chdir(t.TempDir())
 	cfg, o := stormy(1), Options{Actions: []sim.Action{reboot{}}}
@@ -143,7 +144,7 @@ func TestKeptActionsOfOnesOwn(t *testing.T) {
 	require.Regexp(t, `(?s)^kept case .*7ns reboot n2`, swarmFailures(cfg, o, harness.Request{}))
 }
 
-// A failure that depends on what is outside the run is called that.
+// A failure that depends on state outside the run is reported as nondeterminism.
 func TestAFlakyFailure(t *testing.T) {
 	runs := 0
 	cfg := diceConfig(-1)
@@ -157,7 +158,7 @@ func TestAFlakyFailure(t *testing.T) {
 	require.Contains(t, told, "one run:   fails: check\n    the other: passes")
 }
 
-// A run that nothing ends is bounded, and says what to set.
+// A run with no end is cut off, and the error says which setting to add.
 func TestEndless(t *testing.T) {
 	long.Only(t, "ten million events")
 	cfg := stormy(100)
@@ -167,7 +168,7 @@ func TestEndless(t *testing.T) {
 	require.Contains(t, told, "this run has no end: set Config.Until")
 }
 
-// Side by side, runs come to the same.
+// Running seeds in parallel gives the same outcome.
 func TestParallel(t *testing.T) {
 	for _, cfg := range []sim.Config{stormy(1), stormy(100), diceConfig(-1, eyes(sim.Sometimes, "seven", func(n int) bool { return n == 7 }))} {
 		require.Equal(t, swarmFailures(cfg, Options{}, harness.Request{}), swarmFailures(cfg, Options{Parallel: true}, harness.Request{}))

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim/shrink"
 )
 
-// again runs the test's kept cases and returns their failures.
+// again replays the test's saved regression cases (see -sim.keep) and returns their failures.
 func (s *swarm) again() error {
 	names, err := harness.KeptFiles(s.t.Name())
 	errs := []error{err}
@@ -22,7 +22,7 @@ func (s *swarm) again() error {
 	return errors.Join(errs...)
 }
 
-// replay runs one kept case. A case that no longer fits the test's configuration is also an error, because it tests
+// replay runs one saved case. A case that no longer fits the test's configuration is also an error, because it tests
 // nothing.
 func (s *swarm) replay(name string) error {
 	k, faults, err := harness.ReadKept(name, s.options.Actions...)

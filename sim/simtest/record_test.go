@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// everything does one of each effect on Init.
+// everything produces every kind of effect in Init.
 type everything struct{ timer sim.Timer }
 
 func (p *everything) Init(env *sim.Env) {
@@ -60,7 +60,7 @@ func TestRecordFailsTheTestOnAPanic(t *testing.T) {
 	got := failures("TestX", func(t testing.TB) {
 		r := Record(t, &everything{}, 0, 3)
 		r.Init()
-		r.Sleep(2 * time.Second) // the timer falls due, and calls nobody
+		r.Sleep(2 * time.Second) // the timer expires without calling the process
 		r.Timeout(nil)
 	})
 	if !strings.Contains(got, "panic: the timer is over") {

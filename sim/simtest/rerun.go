@@ -13,7 +13,7 @@ func (s *swarm) verify(n int, a *attempt, log *rerun.Log) error {
 	config := func() sim.Config { return s.config(a.cfg.Seed) }
 	switch {
 	case a.res.Verdict == sim.LimitReached && endless(a.cfg):
-		return nil // too slow to repeat, and the failure is a missing limit
+		return nil // too slow to repeat, and it failed only because the run has no end
 	case a.symptom() != "":
 		return s.repeat(a, log, 1, config)
 	}
@@ -36,7 +36,8 @@ func (s *swarm) confirm(a *attempt, config func() sim.Config) error {
 	return s.repeat(a, nil, rerun.Confirm(a.res.Events), config)
 }
 
-// repeat compares reruns with a. It calls Options.Check again only if that is what failed.
+// repeat reruns the attempt a and compares the results. It calls Options.Check again only if that check caused the
+// failure.
 func (s *swarm) repeat(a *attempt, log *rerun.Log, times int, config func() sim.Config) error {
 	runner := swarm{}
 	if a.check != nil {

@@ -12,7 +12,7 @@ import (
 	"lightcone/sim"
 )
 
-// gossipSetup reads "nodes N [until=D]".
+// gossipSetup parses "nodes N [until=D]".
 func gossipSetup(_ int, args []string) (sim.Config, error) {
 	cfg := gossipRun(newGossip)
 	cfg.Until, cfg.Limits.Events = 0, 200
@@ -103,7 +103,7 @@ func TestScriptsThatAreNoScripts(t *testing.T) {
 	}
 }
 
-// What the commands say when they are wrong.
+// Invalid commands print helpful errors.
 func TestScriptErrors(t *testing.T) {
 	for command, want := range map[string]string{
 		"step":                                  "step must come after nodes",

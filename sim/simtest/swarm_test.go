@@ -12,10 +12,10 @@ import (
 	"lightcone/sim/internal/harness"
 )
 
-// dice is a process that notes a number from 0 to 5 and panics on a wish.
+// dice is a process that notes a random number from 0 to 5, and can be set to panic on one of them.
 type dice struct {
 	eyes   int
-	panics int // on this number; -1 for none
+	panics int // the number on which to panic; -1 for none
 }
 
 func (d *dice) Init(env *sim.Env) {
@@ -28,7 +28,7 @@ func (d *dice) Init(env *sim.Env) {
 func (d *dice) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (d *dice) Timeout(*sim.Env, any)                     {}
 
-// throws says what each seed of 1 to n throws.
+// throws returns the number thrown with each seed from 1 to n.
 func throws(n int) (eyes []int) {
 	for seed := range uint64(n) {
 		cfg := diceConfig(-1)
@@ -47,7 +47,7 @@ func diceConfig(panics int, ps ...sim.Property) sim.Config {
 	return sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return &dice{panics: panics} }, Properties: ps}
 }
 
-// eyes is a property that holds of a throw.
+// eyes returns a property about the number thrown.
 func eyes(mode sim.Mode, name string, holds func(int) bool) sim.Property {
 	return sim.Property{Name: name, Mode: mode, Check: func(v sim.View) error {
 		if d, ok := v.Process(0).(*dice); ok && holds(d.eyes) {
@@ -213,7 +213,7 @@ func (l *late) Init(env *sim.Env)                         { env.After(l.after, n
 func (l *late) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (l *late) Timeout(*sim.Env, any)                     {}
 
-// Values that print alike are compared too.
+// Determinism also detects values that differ but print the same.
 func TestDeterminismSeesInsideValues(t *testing.T) {
 	n := 0
 	cfg := diceConfig(-1)

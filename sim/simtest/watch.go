@@ -74,8 +74,8 @@ func (g *guard) changed() string {
 	return fmt.Sprintf("%s, in the handler of event %d at %v (%s)", text, g.handler.ID, g.handler.Time, g.text)
 }
 
-// blame describes how the last handler modified the value of s. The distance is lower the more closely the node is
-// related to the value.
+// blame describes how the last handler modified the value of s. A lower distance means that the handler's node is more
+// closely related to the value.
 func (g *guard) blame(s *sim.Event) (text string, distance int) {
 	node := g.handler.Node
 	switch {

@@ -5,10 +5,10 @@ import (
 	"strconv"
 )
 
-// Range is the integers from First to Last.
+// Range is an inclusive range of integers.
 type Range struct{ First, Last uint64 }
 
-// Text returns the range's ends with sep between them, or its only number.
+// Text returns First and Last joined by sep, or a single number if they are equal.
 func (r Range) Text(sep string) string {
 	text := strconv.FormatUint(r.First, 10)
 	if r.Last > r.First {
@@ -17,10 +17,10 @@ func (r Range) Text(sep string) string {
 	return text
 }
 
-// String returns the range as seeds are written: "1..40", or "42".
+// String formats the range in the syntax used for seeds: "1..40" or "42".
 func (r Range) String() string { return r.Text("..") }
 
-// Ranges is a set of integers, as ascending ranges with gaps between them.
+// Ranges is a set of integers, stored as ascending, nonadjacent ranges.
 type Ranges []Range
 
 // Add adds a number that is not in the set yet. It is fastest if the numbers come in roughly ascending order.

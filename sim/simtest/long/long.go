@@ -35,7 +35,7 @@ func On() bool {
 	return on
 }
 
-// Only skips a test in the quick tier, giving the reason why.
+// Only skips a test in the quick tier, with the given reason.
 func Only(t testing.TB, why string) {
 	t.Helper()
 	if !On() {
