@@ -31,6 +31,8 @@ var edits = []edit{
 	first("runtime/proc.go", "ready", "if simReady(gp) { return }"),
 	replace("runtime/proc.go", "newproc", "false, waitReasonZero)", "$0; if simAdopt(newg) { return }"),
 	replace("runtime/proc.go", "goexit0", "gdestroy(gp)", "if simNodeOf(gp) != nil { sim.stopped = gp; simRunNext(sim.host) }; $0"),
+	first("runtime/proc.go", "schedule", "simSchedule()"),
+	rewrite("runtime/synctest.go", `(?m)^func \(bubble \*synctestBubble\) (changegstatus|incActive|decActive)\(.*`, `$0 if bubble.node != nil { return };`),
 	first("runtime/proc.go", "Gosched", "if "+inNode+` { simStop("yield", nil); return }`),
 	first("runtime/proc.go", "LockOSThread", "if "+inNode+" { return }"),
 	first("runtime/proc.go", "internal_sync_runtime_canSpin", "if "+inNode+" { return false }"),

@@ -14,6 +14,7 @@ var (
 	enabled = flag.Bool("portability", false, "compare digests across settings and platforms (needs qemu-user and a C compiler)")
 	seeds   = flag.String("seeds", "100", "the number of seeds to compare")
 	repeats = flag.String("repeats", "200", "how often to repeat seed 1")
+	slow    = flag.String("slow-seeds", "10", "the number of seeds to compare under the race detector and on arm64")
 )
 
 var subjects = map[string]string{"../raft": "^TestRaft$", "../memberlist": "^TestCluster$", "../kvhttp": "^TestCluster$"}
@@ -50,12 +51,13 @@ func TestSameDigests(t *testing.T) {
 				return digests(t, env, append([]string{dir, "-run", test}, flags...)...)
 			}
 			one, all := run(t, nil, "-count=1", "-sim.seed=1"), run(t, nil, "-count=1", "-sim.runs="+*seeds)
+			few := run(t, nil, "-count=1", "-sim.runs="+*slow)
 			for name, v := range map[string]struct{ want, env, flags []string }{
 				"repeated/1": {one, []string{"GOMAXPROCS=1"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
 				"repeated/4": {one, []string{"GOMAXPROCS=4"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
 				"seeds":      {all, []string{"GOMAXPROCS=4"}, []string{"-count=1", "-sim.runs=" + *seeds}},
-				"race":       {one, nil, []string{"-race", "-count=1", "-sim.seed=1"}},
-				"arm64":      {one, []string{"GOARCH=arm64", "LIGHTCONE_EXEC=qemu-aarch64"}, []string{"-exec=qemu-aarch64", "-count=1", "-sim.seed=1"}},
+				"race":       {few, nil, []string{"-race", "-count=1", "-sim.runs=" + *slow}},
+				"arm64":      {few, []string{"GOARCH=arm64", "LIGHTCONE_EXEC=qemu-aarch64"}, []string{"-exec=qemu-aarch64", "-count=1", "-sim.runs=" + *slow}},
 			} {
 				t.Run(name, func(t *testing.T) {
 					if got := run(t, v.env, v.flags...); !slices.Equal(got, v.want) {

@@ -5,8 +5,10 @@ package speed
 
 import (
 	"flag"
+	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -21,6 +23,7 @@ import (
 var enabled = flag.Bool("speed", false, "compare the speed of clustertest with that of synctest")
 
 const (
+	rounds   = 7
 	runs     = 20
 	duration = time.Minute
 )
@@ -94,13 +97,9 @@ func rate(who int, f func()) float64 {
 	return runs * duration.Seconds() / (cpu() - before)
 }
 
-// TestSpeed needs GOMAXPROCS=1, at which synctest is fastest. The CPU time of clustertest includes starting its worker
-// processes and its reruns.
-func TestSpeed(t *testing.T) {
-	if !*enabled {
-		t.Skip("needs -speed")
-	}
-	setup := func(c *clustertest.Cluster) {
+// cluster runs the three servers under clustertest, over TCP.
+func cluster(t *testing.T) func(*clustertest.Cluster) {
+	return func(c *clustertest.Cluster) {
 		var commits atomic.Int32
 		for i, name := range []string{"a", "b", "c"} {
 			c.Client(name, func() error {
@@ -112,25 +111,48 @@ func TestSpeed(t *testing.T) {
 			})
 		}
 	}
-	clustertest.RunN(t, 1, setup) // builds the workers
-	simulated := rate(syscall.RUSAGE_CHILDREN, func() { clustertest.RunN(t, runs, setup) })
-	plain := rate(syscall.RUSAGE_SELF, func() {
-		for range runs {
-			synctest.Test(t, func(t *testing.T) {
-				var commits atomic.Int32
-				queues := map[raft.ServerAddress]chan net.Conn{}
-				for _, a := range addresses {
-					queues[a] = make(chan net.Conn, 1000)
+}
+
+// bubble runs the three servers under synctest, over pipes.
+func bubble(t *testing.T) {
+	var commits atomic.Int32
+	queues := map[raft.ServerAddress]chan net.Conn{}
+	for _, a := range addresses {
+		queues[a] = make(chan net.Conn, 1000)
+	}
+	for _, a := range addresses {
+		go serve(t, raft.NewNetworkTransport(pipes{a, queues, make(chan struct{})}, 3, time.Second, io.Discard), &commits)
+	}
+	time.Sleep(4 * duration) // until the last connection has timed out
+}
+
+// TestSpeed needs GOMAXPROCS=1, at which synctest is fastest. The CPU time of clustertest includes starting its worker
+// processes and its reruns. The two take turns, so that changes in the machine's speed affect both.
+func TestSpeed(t *testing.T) {
+	if !*enabled {
+		t.Skip("needs -speed")
+	}
+	t.Run("build", func(t *testing.T) { clustertest.RunN(t, 1, cluster(t)) })
+	var ratios []float64
+	for i := range rounds {
+		t.Run(fmt.Sprint("round ", i+1), func(t *testing.T) {
+			simulated := rate(syscall.RUSAGE_CHILDREN, func() { clustertest.RunN(t, runs, cluster(t)) })
+			plain := rate(syscall.RUSAGE_SELF, func() {
+				for range runs {
+					synctest.Test(t, bubble)
 				}
-				for _, a := range addresses {
-					go serve(t, raft.NewNetworkTransport(pipes{a, queues, make(chan struct{})}, 3, time.Second, io.Discard), &commits)
-				}
-				time.Sleep(4 * duration) // until the last connection has timed out
 			})
-		}
-	})
-	t.Logf("virtual seconds per CPU second: clustertest %.0f, synctest %.0f, ratio %.2f", simulated, plain, simulated/plain)
-	if simulated < plain/2 {
+			t.Logf("virtual seconds per CPU second: clustertest %.0f, synctest %.0f, ratio %.2f", simulated, plain, simulated/plain)
+			ratios = append(ratios, simulated/plain)
+		})
+	}
+	if len(ratios) < rounds { // in a worker process, or with -run
+		return
+	}
+	slices.Sort(ratios)
+	median := ratios[rounds/2]
+	t.Logf("median ratio %.2f", median)
+	if median < 0.5 {
 		t.Error("clustertest is less than half as fast as synctest")
 	}
 }
