@@ -1,6 +1,10 @@
 package declare
 
-import "lightcone/sim"
+import (
+	"slices"
+
+	"lightcone/sim"
+)
 
 // Protocol declares a protocol and its parameters, so that scenarios can use it by name.
 type Protocol struct {
@@ -28,6 +32,9 @@ type Protocol struct {
 	// Roles lists the roles that the nodes report (sim.StatusReporter), each a single word. A fault can select a node by role.
 	// A hunt targets the first role.
 	Roles []string
+	// Leader is the role that leads the other nodes, which diagrams emphasize and the web page marks with a crown. It must
+	// be one of Roles. The default is "leader" or "primary", if Roles has it.
+	Leader string
 	// Bugs lists the bugs that the parameter bug can plant. Any other name is rejected.
 	Bugs []Bug
 	// Operations lists the operator commands that the nodes accept (sim.Operable), each a single word. A scenario
@@ -37,6 +44,16 @@ type Protocol struct {
 	Features []Feature
 	// Terms summarizes the protocol for the table that compares protocols.
 	Terms Terms
+}
+
+// LeadingRole returns Leader or its default, or "" if no role leads.
+func (p Protocol) LeadingRole() string {
+	for _, role := range []string{p.Leader, "leader", "primary"} {
+		if slices.Contains(p.Roles, role) {
+			return role
+		}
+	}
+	return ""
 }
 
 // Censor names the Byzantine behavior (lie) in which a server ignores one client's requests and is otherwise honest.

@@ -87,3 +87,16 @@ func outcome(r Result) string {
 	}
 	return ""
 }
+
+// Brief returns the command in a few characters, for a [sim.LogEntry]: "x=1" for a put, "get x" or "session".
+func (c Command) Brief() string {
+	switch {
+	case c.Register:
+		return "session"
+	case c.Op.Kind == Put:
+		return c.Op.Key + "=" + c.Op.Value
+	case c.Op.Kind == Append:
+		return c.Op.Key + "+=" + c.Op.Value
+	}
+	return c.Op.Kind.String() + " " + c.Op.Key
+}

@@ -119,6 +119,25 @@ func (p *Process) Badge() (role, text string) {
 	return p.role.String(), termText(p.term)
 }
 
+// Inspect shows the vote and the log.
+func (p *Process) Inspect() sim.State {
+	s := sim.State{Log: &sim.Log{First: uint64(p.First()), Last: uint64(p.Last()), Commit: uint64(p.commit), Entry: func(i uint64) sim.LogEntry {
+		e := p.log.at(Index(i))
+		shown := sim.LogEntry{Term: uint64(e.Term), Text: "no-op"}
+		switch d := e.Data.(type) {
+		case kv.Command:
+			shown.Text = d.Brief()
+		case Configuration:
+			shown.Text = "members"
+		}
+		return shown
+	}}}
+	if p.vote != sim.Nobody {
+		s.Fields = append(s.Fields, sim.Field{Name: "voted for", Value: p.vote})
+	}
+	return s
+}
+
 // termTexts caches the badge texts of the first terms. When faults select nodes by role, Badge is called after every
 // handler.
 var termTexts = func() (texts [256]string) {
