@@ -40,7 +40,7 @@ func TestEntriesAreComplete(t *testing.T) {
 
 			p := reflect.TypeOf(e.Params())
 			require.Equal(t, reflect.Pointer, p.Kind())
-			if p.Elem().NumField() > 0 { // else there is nothing to share
+			if p.Elem().NumField() > 0 { // an empty struct has nothing to share
 				require.NotSame(t, e.Params(), e.Params())
 			}
 			for i := range p.Elem().NumField() {
@@ -52,7 +52,7 @@ func TestEntriesAreComplete(t *testing.T) {
 	}
 }
 
-// Every protocol, with its defaults, on five nodes, passes its own properties.
+// Every protocol passes its own properties on five nodes with its default parameters.
 func TestDefaultsRun(t *testing.T) {
 	for _, e := range protocols.Catalog() {
 		t.Run(e.Name, func(t *testing.T) {
@@ -68,7 +68,7 @@ func TestDefaultsRun(t *testing.T) {
 					require.NotEmpty(t, m.Name)
 					require.NotEmpty(t, m.Unit)
 					require.Positive(t, m.N, m.Name)
-					if !e.Serves { // else it may count what only faults bring about
+					if !e.Serves { // a service may count events that only faults cause
 						require.Positive(t, m.Value, m.Name)
 					}
 				}

@@ -14,7 +14,8 @@ import (
 	"lightcone/sim"
 )
 
-// metered returns a world of a protocol with its defaults, with clients if it serves, that is measured from its beginning.
+// metered returns a world that runs a protocol with its defaults and is measured from the start. It has clients if the
+// protocol serves them.
 func metered(t *testing.T, e declare.Protocol) (*sim.World, *meter.Meter) {
 	t.Helper()
 	in, err := e.Build(e.Params(), 5)
@@ -29,10 +30,10 @@ func metered(t *testing.T, e declare.Protocol) (*sim.World, *meter.Meter) {
 	return w, meter.New(in, w)
 }
 
-// standing are measures of how things stand, not of what happened: a crash changes them at once.
+// standing lists the metrics that describe the current state rather than past events. A crash changes them immediately.
 var standing = map[string]bool{"entries that differ": true, "crashes not detected": true}
 
-// told returns what measures say but for the standing, by name.
+// told returns the value of each metric by name, except for those in standing.
 func told(m *meter.Meter) map[string]declare.Measure {
 	list := map[string]declare.Measure{}
 	for _, x := range m.Measures() {
@@ -43,8 +44,8 @@ func told(m *meter.Meter) map[string]declare.Measure {
 	return list
 }
 
-// requireSame wants all measures of a list in another as they are, but for the rounding of sums. Counts may have grown if a
-// node has just started and done something.
+// requireSame requires that every metric in one list has the same value in another, up to rounding. Counts may have
+// grown if a node has just started and done something.
 func requireSame(t *testing.T, want, got map[string]declare.Measure, when string, id sim.NodeID) {
 	t.Helper()
 	for name, m := range want {
@@ -60,8 +61,8 @@ func requireSame(t *testing.T, want, got map[string]declare.Measure, when string
 	}
 }
 
-// Nothing that was counted is lost with a process, whichever it is: at the instant of a crash, and at that of the recovery,
-// the measures of every protocol are what they were.
+// No counts are lost with a process. For every protocol and node, the metrics are unchanged at the instant of a crash
+// and at the instant of recovery.
 func TestMeasuresSurviveACrash(t *testing.T) {
 	for _, e := range protocols.Catalog() {
 		t.Run(e.Name, func(t *testing.T) {
@@ -71,7 +72,7 @@ func TestMeasuresSurviveACrash(t *testing.T) {
 				want, clients := told(m), m.Clients()
 				declaretest.Act(t, w, sim.Crash{Node: id})
 				requireSame(t, want, told(m), "a crash", id)
-				clients.Unknown += m.Clients().Unknown - clients.Unknown // what a client had under way
+				clients.Unknown += m.Clients().Unknown - clients.Unknown // the client's operations in flight
 				require.Equal(t, clients, m.Clients())
 				declaretest.Act(t, w, sim.Recover{Node: id})
 				requireSame(t, want, told(m), "a recovery", id)
@@ -80,7 +81,7 @@ func TestMeasuresSurviveACrash(t *testing.T) {
 	}
 }
 
-// With a crash late in the run, or one for good, what is counted only grows, and comes close to that of the same run without.
+// After a late or permanent crash, the counts only grow, and end close to those of the same run without the crash.
 func TestMeasuresGoOnAfterACrash(t *testing.T) {
 	for _, e := range protocols.Catalog() {
 		t.Run(e.Name, func(t *testing.T) {
@@ -103,7 +104,7 @@ func TestMeasuresGoOnAfterACrash(t *testing.T) {
 					for name, want := range whole {
 						if want.Whole == 0 && want.Value >= before[name].Value {
 							require.GreaterOrEqual(t, got[name].Value, before[name].Value, "%q after a crash of %v", name, id)
-						} else if want.Value > 0 && !(e.Name == "lamport-mutex" && math.IsNaN(got[name].Value)) { // an entry is under way
+						} else if want.Value > 0 && !(e.Name == "lamport-mutex" && math.IsNaN(got[name].Value)) { // an entry is in progress
 							require.InEpsilon(t, want.Value, got[name].Value, 0.15, "%q after a crash of %v", name, id)
 						}
 					}

@@ -10,7 +10,7 @@ import (
 	"lightcone/protocols/raft"
 )
 
-// What the two Rafts can both be told has the same name, so that one scenario does for both.
+// Parameters that both Raft implementations support have the same name, so one scenario works for both.
 func TestEtcdRaftIsToldAsRaftIs(t *testing.T) {
 	ours := map[string]reflect.Type{}
 	raft := reflect.TypeFor[raft.Params]()

@@ -8,7 +8,8 @@ import (
 	"lightcone/protocols/vector"
 )
 
-// The converse of the Clock Condition fails: L(a) < L(b), and yet a did not happen before b. The vector clock knows.
+// The converse of the Clock Condition fails: L(a) < L(b), and yet a did not happen before b. The vector clock detects
+// that.
 func Example_converse() {
 	var li, lj lamport.Clock
 	vi, vj := vector.NewClock(0, 2), vector.NewClock(1, 2)

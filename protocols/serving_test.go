@@ -9,7 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// A majority is enough and less is not, whether it is down, paused or cut off; and what was lost comes back.
+// A majority can serve and a minority cannot, whether the other nodes are down, paused or cut off. Service resumes once
+// the majority is back.
 func TestServingWantsAMajority(t *testing.T) {
 	for _, name := range []string{"raft", "etcdraft", "abd"} {
 		for what, c := range map[string]struct{ begin, end func(sim.NodeID) sim.Action }{

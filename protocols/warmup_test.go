@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// After a warm-up every measure is one of what came after it, or says that it covers the whole run: where nothing happens
-// any more, nothing is counted.
+// After a warm-up, every metric either covers only the time since or is marked as covering the whole run. If nothing
+// more happens, nothing is counted.
 func TestAWarmUpCutsEverything(t *testing.T) {
 	for _, e := range protocols.Catalog() {
 		t.Run(e.Name, func(t *testing.T) {

@@ -32,7 +32,7 @@ func TestBuildReportsEverything(t *testing.T) {
 	}
 }
 
-// What is promised depends on the write-back.
+// The guarantees depend on the write-back.
 func TestPromises(t *testing.T) {
 	for _, writeBack := range []bool{true, false} {
 		in := declaretest.Build(t, abd.Protocol(), 5, func(p *abd.Params) { p.WriteBack = writeBack })
@@ -53,7 +53,7 @@ func TestBugsCanBePlanted(t *testing.T) {
 	}
 }
 
-// Which servers the registers need is said by their quorums.
+// The quorums determine which servers the registers need.
 func TestServingByQuorums(t *testing.T) {
 	in := declaretest.Build(t, abd.Protocol(), 4, func(p *abd.Params) { p.Quorums, p.Columns = "grid", 2 })
 	w := declaretest.Settled(t, in, 4)

@@ -16,7 +16,7 @@ const hour = sim.Time(time.Hour)
 
 var job = checkpoint.Config{Work: 5 * time.Hour, Every: 2 * time.Hour, Cost: 6 * time.Minute, Restart: 30 * time.Minute}
 
-// config is one job, with a crash at each of the given times and a minute down.
+// config returns a run of one job, with a crash at each of the given times and one minute of downtime.
 func config(crashes ...sim.Time) sim.Config {
 	var s sim.Schedule
 	for _, t := range crashes {
@@ -25,7 +25,7 @@ func config(crashes ...sim.Time) sim.Config {
 	return sim.Config{Nodes: 1, New: checkpoint.New(job), Properties: checkpoint.Properties(1), Until: 30 * hour, Faults: []sim.Fault{s}}
 }
 
-// finished runs until the job is done and returns when that was, 0 for never.
+// finished runs the job and returns its completion time, or 0 if it never completes.
 func finished(cfg sim.Config) sim.Time {
 	var at sim.Time
 	cfg.Observers = append(cfg.Observers, sim.ObserverFunc(func(e *sim.Event) {
@@ -43,7 +43,7 @@ func finished(cfg sim.Config) sim.Time {
 	return at
 }
 
-// Five hours of work in pieces of two cost three checkpoints. A crash loses what was done since the last.
+// Five hours of work in two-hour pieces take three checkpoints. A crash loses the work since the last checkpoint.
 func Example() {
 	fmt.Println("no crash:", finished(config()))
 	fmt.Println("a crash after 3h:", finished(config(3*hour)))
@@ -56,7 +56,8 @@ func TestContract(t *testing.T)      { simtest.TestProcess(t, config(3*hour, 4*h
 func TestDeterministic(t *testing.T) { simtest.Determinism(t, config(3*hour, 4*hour)) }
 func TestRun(t *testing.T)           { simtest.Run(t, config(3*hour), simtest.Options{Runs: 2}) }
 
-// When the job ends, by hand: crashes at work, while it saves, while it restarts, and when it is done.
+// Completion times, worked by hand, for crashes during work, during a save, during a restart, and after the job is
+// done.
 func TestCompletion(t *testing.T) {
 	const minute = hour / 60
 	for _, c := range []struct {
@@ -74,7 +75,7 @@ func TestCompletion(t *testing.T) {
 	}
 }
 
-// A save that a crash tears is none.
+// A save that is torn by a crash does not count.
 func TestATornSaveIsNone(t *testing.T) {
 	cfg := config(2*hour + hour/2)
 	cfg.Disk = sim.LatentDisk{Min: time.Hour, Max: time.Hour, Torn: 1}
@@ -86,7 +87,7 @@ func TestErrors(t *testing.T) {
 	require.EqualError(t, err, "checkpoint: Config.Work is 0s, want more than 0\ncheckpoint: Config.Cost is -1ns, want at least 0")
 }
 
-// One that does not read what it saved begins anew: the property tells.
+// A process that ignores its checkpoint starts over, and the property catches that.
 func TestPropertyTells(t *testing.T) {
 	cfg := config(3 * hour)
 	cfg.New = func(sim.NodeID) sim.Process { return &forgetful{checkpoint.Process{Config: job}} }

@@ -21,7 +21,7 @@ type skewed struct {
 
 func (s skewed) Wall(t sim.Time) sim.Local { return sim.Local(t.Add(s.by)) }
 
-// jitter delivers everything after 1 to 30 ms.
+// jitter delivers every message after 1 to 30 ms.
 type jitter struct{}
 
 func (jitter) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -43,7 +43,7 @@ func clocksConfig() sim.Config {
 	}
 }
 
-// Traces call stamps as they did when the stamps were a type of package protocols.
+// Traces keep the type name that stamps had when they were declared in package protocols.
 func TestTracesOfOldAreNamedAlike(t *testing.T) {
 	require.Equal(t, "protocols.Stamp", clocks.Stamp{}.TraceType())
 	require.Equal(t, "traffic.Message[lightcone/protocols.Stamp]", traffic.Message[clocks.Stamp]{}.TraceType())

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// regress runs traffic on nodes that crash and recover, with a slow disk, and counts the events after a crash whose
-// stamps, by any of the logical clocks, do not come after what the node had told others before.
+// regress runs traffic on nodes that have a slow disk, crash and recover. It counts the events after a crash whose
+// stamp, by any logical clock, is not later than a stamp that the node sent before the crash.
 func regress(t *testing.T, seed uint64, durable bool) (regressed, crashes, lost int) {
 	t.Helper()
 	params := traffic.Params{Interval: 10 * time.Millisecond, LocalShare: 0.3, Durable: durable}
@@ -24,7 +24,7 @@ func regress(t *testing.T, seed uint64, durable bool) (regressed, crashes, lost 
 			sim.At{Time: at + sim.Time(25*time.Millisecond), Action: sim.Recover{Node: id}})
 	}
 	told := map[sim.NodeID]clocks.Stamp{} // the last stamp that a node sent
-	after := map[sim.NodeID]bool{}        // it has crashed since
+	after := map[sim.NodeID]bool{}        // the node has crashed since then
 	w, err := sim.New(sim.Config{
 		Seed: seed, Nodes: 3, Strict: true, Until: sim.Time(time.Second), Faults: []sim.Fault{faults},
 		New:        func(id sim.NodeID) sim.Process { return clocks.New(id, 3, params) },
@@ -53,8 +53,8 @@ func regress(t *testing.T, seed uint64, durable bool) (regressed, crashes, lost 
 	return regressed, crashes, lost
 }
 
-// What is durable before it is told is not forgotten: neither crashes in the middle of a handler nor torn writes make
-// a clock go back behind what others know of it.
+// A stamp is durable before it is sent, so neither a crash in the middle of a handler nor a torn write can move a clock
+// behind a value that other nodes have seen.
 func TestDurableClocksSurviveCrashes(t *testing.T) {
 	var volatileRegressed int
 	for seed := range uint64(20) {

@@ -57,8 +57,8 @@ type Message struct {
 	stamps [2]Stamp // stamps of the send and the receipt
 	past   []int32  // causal past of the send
 
-	// These fields accumulate Chance. known is the probability of being inverted with a delay below upTo. With a longer
-	// delay, the message is inverted if the delay is below lead.
+	// These fields accumulate Chance. The field known is the probability of being inverted with a delay below upTo.
+	// With a longer delay, the message is inverted if the delay is below lead.
 	known      float64
 	upTo, lead time.Duration
 }

@@ -12,13 +12,13 @@ import (
 	"lightcone/sim"
 )
 
-// closure is an independent account of the stamped events: each with the set of all events before it, as bits.
+// closure independently records the stamped events, each with a bit set of all the events that happened before it.
 type closure struct {
 	events []closed
 	last   map[sim.NodeID]*big.Int
 	sends  map[uint64]*big.Int
-	from   map[sim.NodeID]*big.Int // the past that a message just brought
-	open   map[sim.NodeID]uint64   // a send that the node's next event is
+	from   map[sim.NodeID]*big.Int // the causal past of the message that just arrived
+	open   map[sim.NodeID]uint64   // the send that will be the node's next event
 }
 
 type closed struct {
@@ -52,12 +52,12 @@ func (c *closure) Observe(e *sim.Event) {
 	}
 }
 
-// Judged by who could know of what, over all pairs of events of a run, the vector clock is exact; the Lamport and hybrid clocks
-// follow happened-before, the wall clock inverts some of it, and the converse fails for Lamport: it orders concurrent events. A
-// Watch counts them without looking at each pair.
+// This test compares the clocks with true causality over all pairs of events in a run. The vector clock is exact. The
+// Lamport and hybrid clocks respect happened-before, and the wall clock inverts some pairs. The converse fails for the
+// Lamport clock, which orders concurrent events. A Watch gets the same counts without examining each pair.
 func TestWhatEachClockTells(t *testing.T) {
 	c := &closure{last: map[sim.NodeID]*big.Int{}, sends: map[uint64]*big.Int{}, from: map[sim.NodeID]*big.Int{}, open: map[sim.NodeID]uint64{}}
-	watch := clocks.NewWatch(4, func(_, _ sim.NodeID, d time.Duration) float64 { // of jitter
+	watch := clocks.NewWatch(4, func(_, _ sim.NodeID, d time.Duration) float64 { // the delay distribution of jitter
 		return min(1, max(0, float64(d-time.Millisecond)/float64(29*time.Millisecond)))
 	})
 	cfg := clocksConfig()

@@ -15,7 +15,7 @@ import (
 	"lightcone/sim"
 )
 
-// writer is a client that puts one value after the other.
+// writer is a client that puts one value after another.
 type writer struct {
 	servers int
 	asked   uint64
@@ -48,7 +48,7 @@ func (c *writer) Timeout(env *sim.Env, tag any) {
 	}
 }
 
-// steady is five servers and eight writers for ten seconds.
+// steady is a ten-second run with five servers and eight writers.
 func steady(b *testing.B, im implementation, ps ...sim.Property) sim.Config {
 	const servers = 5
 	make := im.make(b, timing{servers: servers, min: 150 * ms, beat: 50 * ms, tick: 50 * ms})
@@ -89,21 +89,22 @@ func benchmarkDelivered(b *testing.B, im implementation, ps ...sim.Property) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// busy is the processor time of this process, which does not depend on what else the machine does.
+// busy returns the CPU time of this process, which does not depend on other load on the machine.
 func busy(b *testing.B) time.Duration {
 	var u syscall.Rusage
 	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// The cost of one message between servers, all told: sending, delivery, the handler, its share of timers and of clients.
+// BenchmarkDelivered measures the total cost of one message between servers: sending, delivery, the handler, and its
+// share of timers and clients.
 func BenchmarkDelivered(b *testing.B) {
 	for _, im := range implementations {
 		b.Run(im.name, func(b *testing.B) { benchmarkDelivered(b, im) })
 	}
 }
 
-// The same with all claims checked.
+// BenchmarkJudged is like BenchmarkDelivered with all properties checked.
 func BenchmarkJudged(b *testing.B) {
 	for _, im := range implementations {
 		b.Run(im.name, func(b *testing.B) { benchmarkDelivered(b, im, consensus.Properties(5)...) })

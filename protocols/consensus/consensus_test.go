@@ -16,17 +16,17 @@ type (
 	index = consensus.Index
 )
 
-// server is a Node that is whatever a test says. What it is survives a crash.
+// server is a fake Node whose state the test sets. Its state survives a crash.
 type server struct {
 	version            uint64
 	term               consensus.Term
 	leader             bool
 	vote               sim.NodeID // sim.Nobody: none
 	first, stable      index
-	log                []entry // from first
+	log                []entry // starts at index first
 	committed, applied index
 	conf               consensus.Configuration
-	restart            func(*server) // what a crash does to it; nil: nothing
+	restart            func(*server) // applies the effect of a crash; nil for none
 }
 
 func (s *server) Init(env *sim.Env) {
@@ -94,7 +94,7 @@ func ids(n int) []sim.NodeID {
 	return s
 }
 
-// do changes servers, one after the other.
+// do changes the given servers one after another.
 func (c *cluster) do(change func(*server), ids ...sim.NodeID) {
 	for _, id := range ids {
 		if c.w.Err() == nil {
@@ -107,7 +107,7 @@ func (c *cluster) do(change func(*server), ids ...sim.NodeID) {
 func (c *cluster) crash(id sim.NodeID)   { _ = c.w.Act(sim.Crash{Node: id}) }
 func (c *cluster) recover(id sim.NodeID) { _ = c.w.Act(sim.Recover{Node: id}) }
 
-// elect makes a leader by the votes of others.
+// elect makes a server the leader with the votes of the others.
 func (c *cluster) elect(term consensus.Term, leader sim.NodeID, voters ...sim.NodeID) {
 	c.do(votes(term, leader), append([]sim.NodeID{leader}, voters...)...)
 	c.do(leads, leader)
@@ -119,7 +119,7 @@ func votes(term consensus.Term, for_ sim.NodeID) func(*server) {
 
 func leads(s *server) { s.leader = true }
 
-// inTerm makes a server follow in a term.
+// inTerm makes a server a follower in a term.
 func inTerm(term consensus.Term) func(*server) {
 	return func(s *server) {
 		if s.term != term {
@@ -129,7 +129,7 @@ func inTerm(term consensus.Term) func(*server) {
 	}
 }
 
-// writes puts entries at a place and those after it, cuts what was there, and has them on disk.
+// writes replaces the log from an index on with the given entries, and makes them durable.
 func writes(at index, es ...entry) func(*server) {
 	return func(s *server) {
 		s.log = append(s.log[:at-s.first:at-s.first], es...)
@@ -146,7 +146,7 @@ func compacts(first index) func(*server) {
 
 func of(term consensus.Term, hash uint64) entry { return entry{term, hash} }
 
-// start is a reign without incident: n0 leads term 1, and two entries are committed and applied.
+// start sets up an uneventful first term: n0 is the leader, and two entries are committed and applied.
 func (c *cluster) start() {
 	all := ids(c.n)
 	c.elect(1, 0, all[1:]...)
@@ -155,8 +155,8 @@ func (c *cluster) start() {
 	c.do(applies(2), all...)
 }
 
-// What Raft does is sound: a leader that fails with entries that nobody has, one that succeeds it, an entry of the old
-// term that is overwritten, a compacted log, a snapshot, a change of configuration.
+// sound plays a valid Raft history: a leader fails with unreplicated entries, a successor overwrites an entry from the
+// old term, a log is compacted, a snapshot is installed, and the configuration changes.
 func sound(c *cluster) {
 	c.start()
 	c.do(writes(3, of(1, 12)), 0)
@@ -193,8 +193,8 @@ func TestSoundHistoryPasses(t *testing.T) {
 	}
 }
 
-// A leader that commits, applies and discards an entry in one step leaves nothing of it to see but in which term that
-// was. It accuses nobody who still leads an earlier one.
+// If a leader commits, applies and discards an entry in one step, only the term in which that happened is observable. A
+// server that still leads an earlier term must not be blamed.
 func TestCommittedAndDiscardedAtOnce(t *testing.T) {
 	c := newCluster(t, 3, consensus.Properties(3)...)
 	c.start()
@@ -206,7 +206,7 @@ func TestCommittedAndDiscardedAtOnce(t *testing.T) {
 	require.ErrorContains(t, c.w.Err(), `"leader completeness" violated: n0 leads term 3, but its log ends at index 2 and lacks index 3, which was committed in term 2`)
 }
 
-// Each violation, planted, falls as what it is.
+// Each planted violation fails the matching property.
 func TestPlantedViolationsFall(t *testing.T) {
 	tests := []struct {
 		name, property, says string
@@ -265,7 +265,7 @@ func TestPlantedViolationsFall(t *testing.T) {
 			c.crash(0)
 			c.elect(2, 1, 2)
 			c.do(writes(3, of(2, 20), of(2, 21)), 1)
-			c.do(func(s *server) { s.log, s.first = s.log[3:], 4 }, 1) // n1 had 3 before it compacted
+			c.do(func(s *server) { s.log, s.first = s.log[3:], 4 }, 1) // n1 had entry 3 before it compacted its log
 			c.do(writes(4, of(2, 21)), 2)
 		}},
 		{"a leader without what is committed", "leader completeness", "n1 leads term 2, but its log ends at index 1 and lacks index 2, which was committed in term 1", func(c *cluster) {
@@ -336,7 +336,8 @@ func TestPlantedViolationsFall(t *testing.T) {
 	}
 }
 
-// Judges that begin in the middle, as those of a fork do, take what is only in snapshots as it comes, and judge the rest.
+// Checkers that start in the middle of a run, as after a fork, accept entries that exist only in snapshots, and check
+// the rest.
 func TestJudgesOfAFork(t *testing.T) {
 	c := newCluster(t, 3, consensus.Properties(3)...)
 	sound(c)
@@ -360,17 +361,17 @@ func TestJudgesOfAFork(t *testing.T) {
 	require.ErrorContains(t, f.w.Err(), "changed its log entries from index 7 to")
 
 	f = fork()
-	f.elect(3, 0, 1) // n0 has nothing of what n1 and n2 committed after its snapshot
+	f.elect(3, 0, 1) // n0 lacks everything that n1 and n2 committed after its snapshot
 	require.ErrorContains(t, f.w.Err(), `"leader completeness" violated: n0 leads term 3, but its log ends at index 5`)
 	require.NoError(t, c.w.Err())
 }
 
-// Recovers holds of a new commit by a leader in the window, and of nothing else.
+// Recovers holds only if a leader commits a new entry within the window.
 func TestRecovers(t *testing.T) {
 	second := func(n int) sim.Time { return sim.Time(n) * sim.Time(time.Second) }
 	tests := []struct {
 		name string
-		at   sim.Time // of a commit
+		at   sim.Time // the time of a commit
 		who  sim.NodeID
 		want sim.Verdict
 	}{
@@ -385,7 +386,7 @@ func TestRecovers(t *testing.T) {
 			c.start()
 			require.NoError(t, c.w.RunUntil(tt.at))
 			c.do(writes(3, of(1, 12)), 0, 1)
-			c.do(func(s *server) { // and makes a snapshot at once
+			c.do(func(s *server) { // and takes a snapshot immediately
 				commits(3)(s)
 				compacts(4)(s)
 			}, tt.who)
@@ -397,7 +398,7 @@ func TestRecovers(t *testing.T) {
 	}
 }
 
-// quiet is a server that does nothing at each message: all that a step costs is the claims.
+// quiet is a server that ignores every message, so a step costs only the property checks.
 type quiet struct{ server }
 
 func (q *quiet) Receive(env *sim.Env, from sim.NodeID, _ sim.Message) {
@@ -416,7 +417,7 @@ func benchmarkQuiet(b *testing.B, ps []sim.Property) {
 	w.Steps(uint64(b.N))
 }
 
-// The price of the claims where nothing changed is the difference.
+// The difference between the two cases is the cost of the properties when nothing has changed.
 func BenchmarkUnchanged(b *testing.B) {
 	b.Run("without", func(b *testing.B) { benchmarkQuiet(b, nil) })
 	b.Run("with", func(b *testing.B) { benchmarkQuiet(b, consensus.Properties(5)) })

@@ -8,8 +8,8 @@ type decided struct {
 	entries []decision // for indexes 1, 2, ...
 }
 
-// decision is a decided entry; by is the latest term in which it can have been decided. The zero Entry stands for an
-// entry that was already in a snapshot when it was first observed.
+// decision is a decided entry. Its field by is the latest term in which it can have been decided. The zero Entry stands
+// for an entry that was already in a snapshot when it was first observed.
 type decision struct {
 	Entry
 	by Term

@@ -21,16 +21,17 @@ var full = flag.Bool("consensus.full", false, "validate with the sample sizes at
 
 const ms = time.Millisecond
 
-// timing is how the servers of a test are set up. The longest timeout is twice the shortest, as it always is in etcd's.
+// timing holds the timing parameters of a test's servers. The longest timeout is twice the shortest, as it always is in
+// etcd's Raft.
 type timing struct {
 	servers int
 	min     time.Duration
-	tick    time.Duration // etcd's; 0: the default
+	tick    time.Duration // for etcd's Raft; 0 means the default
 	beat    time.Duration // 0: the default
 	preVote bool
 }
 
-// implementation is one of the two that are judged alike.
+// implementation is one of the two Raft implementations, which get the same tests.
 type implementation struct {
 	name string
 	make func(testing.TB, timing) func(sim.NodeID) sim.Process
@@ -49,7 +50,7 @@ var implementations = []implementation{
 	}},
 }
 
-// won is the first election of a run: when, and in which term, a candidate had a majority.
+// won describes the first election of a run: the time and the term in which a candidate got a majority.
 type won struct {
 	at   sim.Time
 	term consensus.Term
@@ -69,7 +70,7 @@ func (w *won) Observe(e *sim.Event) {
 	}
 }
 
-// elect runs a cluster, some of whose servers are down for ever, to its first election, or to a time.
+// elect runs a cluster, in which some servers are permanently down, until its first election or a time limit.
 func elect(t testing.TB, cfg sim.Config, down int, until sim.Time) won {
 	var first won
 	cfg.Observers = []sim.Observer{&first}
@@ -112,12 +113,12 @@ func wan(t testing.TB, im implementation, down, n int) []float64 {
 	return times
 }
 
-// overWAN is the same case without servers or a simulator.
+// overWAN is the same case in the standalone model, without servers or a simulator.
 func overWAN(up int) consensus.FirstElection {
 	return consensus.FirstElection{Servers: 5, Up: up, Min: 300, Max: 600, Fast: 30, Slow: 40}
 }
 
-// summary is what a sample says of its law.
+// summary holds the statistics of a sample.
 type summary struct {
 	n             int
 	mean, se      float64
@@ -141,7 +142,7 @@ func summarize(xs []float64) summary {
 
 func (s summary) quantile(q float64) float64 { return s.sorted[int(q*float64(s.n))] }
 
-// band is where the quantile of the law is, by order statistics, with 4 standard errors either way.
+// band returns the interval for a quantile from order statistics, with 4 standard errors on each side.
 func (s summary) band(q float64) (lo, hi float64) {
 	e := 4 * math.Sqrt(float64(s.n)*q*(1-q))
 	at := func(k float64) float64 { return s.sorted[int(min(max(k, 0), float64(s.n-1)))] }
@@ -152,10 +153,10 @@ func (s summary) String() string {
 	return fmt.Sprintf("n %d, mean %.1f +- %.2f, p10 %.1f, p50 %.1f, p90 %.1f", s.n, s.mean, s.se, s.p10, s.p50, s.p90)
 }
 
-// The election times over a WAN are those of the dissertation's simulator: 430.0 and 468.6 ms in its figure; 428.9 and
-// 467.4 with quantiles by an independent Monte Carlo of 50,000 elections; and those of the model here. Ours and etcd's
-// agree. With -consensus.full means and medians are within 1 %, the 90th percentiles within 2 %, ours and etcd's means
-// within 1 % of each other; else all within 4 standard errors.
+// Election times over a WAN match three references: the dissertation's figure (430.0 and 468.6 ms), an independent
+// Monte Carlo simulation of 50,000 elections (428.9 and 467.4, with quantiles), and this package's model. Our Raft and
+// etcd's also agree. With -consensus.full, means and medians must be within 1 %, 90th percentiles within 2 %, and the
+// two implementations' means within 1 % of each other. Otherwise all must be within 4 standard errors.
 func TestElectionTimeOverAWAN(t *testing.T) {
 	cited := []struct {
 		down           int
@@ -219,7 +220,7 @@ func splits(t testing.TB, im implementation, n, s int, l float64, runs int) int 
 	return split
 }
 
-// Votes are split as often as the formula says (validated values in parentheses of the names).
+// Split votes are as frequent as the formula predicts. The case names give the validated values in parentheses.
 func TestSplitVotes(t *testing.T) {
 	tests := []struct {
 		n, s int
@@ -250,7 +251,7 @@ func TestSplitVotes(t *testing.T) {
 	}
 }
 
-// So they are in the model, in which nothing but the delays is fixed.
+// The formula also holds for the standalone model, in which only the delays are fixed.
 func TestSplitVotesOfTheModel(t *testing.T) {
 	const runs = 40_000
 	for _, l := range []float64{.1, .2} {
@@ -268,8 +269,9 @@ func TestSplitVotesOfTheModel(t *testing.T) {
 	require.Equal(t, 1.0, consensus.SplitVote(5, 5, 1))
 }
 
-// The design rule: a range of timeouts of ten times the one-way latency keeps split votes below 40 % up to nine servers,
-// whatever number of them is down; but where five are left of eight or nine, the bare majority, it is 40.95 %.
+// The design rule says that a timeout range of ten times the one-way latency keeps split votes below 40 % for up to
+// nine servers, however many are down. The exception is a bare majority of five out of eight or nine, where the rate is
+// 40.95 %.
 func TestDesignRule(t *testing.T) {
 	worst := 0.0
 	for n := 1; n <= 9; n++ {
@@ -283,8 +285,8 @@ func TestDesignRule(t *testing.T) {
 	require.InDelta(t, 1-math.Pow(.9, 5), worst, 1e-9, "five of nine: nobody else may stand within the latency")
 }
 
-// PreVote adds one round trip to an election (Ongaro, section 9.6): exactly, where latency is constant and the same server
-// stands at the same time.
+// PreVote adds one round trip to an election (Ongaro, section 9.6). That is exact if latency is constant and the same
+// server becomes a candidate at the same time.
 func TestPreVoteAddsARoundTrip(t *testing.T) {
 	const latency = 10 * ms
 	for _, im := range implementations {

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// shortLogs is a LAN on which no entry reaches the servers from n3 on, so that they hear the leader but can never be
-// elected. The answer to a request for a vote takes longer by the voter's write.
+// shortLogs is a LAN that drops all entries sent to n3 and higher, so those servers hear the leader but can never be
+// elected. The response to a vote request is delayed by the voter's disk write.
 type shortLogs struct{ latency, spread, write time.Duration }
 
 func (s shortLogs) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -29,14 +29,14 @@ func (s shortLogs) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy 
 	return append(dst, sim.Copy{Delay: delay})
 }
 
-// replace returns how long five servers on a LAN are without a leader when theirs crashes, two of the four survivors
-// having logs that are too short.
+// replace returns how long five servers on a LAN have no leader after their leader crashes. Two of the four survivors
+// have logs that are too short.
 func replace(t *testing.T, seed uint64, shortest, longest time.Duration, lan shortLogs) time.Duration {
 	servers, err := raft.Factory(raft.Config{Servers: 5, ElectionMin: shortest, ElectionMax: longest, Heartbeat: shortest / 2})
 	require.NoError(t, err)
 	r := sim.NewRand(seed, 16)
 	crash := sim.Time(2*time.Second) + sim.Time(r.Float64()*float64(shortest/2))
-	// n1 and n2 start a little later, lest timeouts without a range split votes for ever, and n3 and n4 when there is a leader
+	// n1 and n2 start slightly later, or equal timeouts would split votes forever; n3 and n4 start after the election
 	start := [5]sim.Time{0, sim.Time(100 * ms), sim.Time(110 * ms), sim.Time(1500 * ms), sim.Time(1500 * ms)}
 	var faults sim.Schedule
 	for id := sim.NodeID(1); id < 5; id++ {
@@ -68,11 +68,12 @@ func replace(t *testing.T, seed uint64, shortest, longest time.Duration, lan sho
 	return next.at.Sub(crash)
 }
 
-// The medians are those of the Raft paper's figure 16, a measurement of which the network is not published. Two things are
-// calibrated: on 150-155 ms, how the broadcast time of about 15 ms is shared by latency (2.5 ms) and the write of a vote (10
-// ms); on 150-151 ms, to which the other curves are blind, the spread of the latency (1.3 ms either way; without any, the
-// median is 3.4 s). Then 150-300 and 150-150 ms are as published. A candidate's own write must be thought beside its
-// requests, not before them as package raft has it: else no range of 5 ms could elect.
+// The medians match figure 16 of the Raft paper, which was measured on an unpublished network. Two parameters are
+// calibrated. The 150-155 ms curve sets how the broadcast time of about 15 ms divides into latency (2.5 ms) and writing
+// a vote (10 ms). The 150-151 ms curve sets the spread of the latency, which does not affect the other curves (±1.3 ms;
+// with no spread, the median is 3.4 s). The 150-300 and 150-150 ms curves then match the published ones. A candidate's
+// own write must be modeled as concurrent with its requests, not before them as in package raft; otherwise a range of 5
+// ms could never elect a leader.
 func TestElectionTimeOnALAN(t *testing.T) {
 	lan := shortLogs{2500 * time.Microsecond, 1300 * time.Microsecond, 10 * ms}
 	tests := []struct {

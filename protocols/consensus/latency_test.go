@@ -9,7 +9,7 @@ import (
 	"lightcone/protocols/consensus"
 )
 
-// Four hops, and of the round trips that of the second nearest of four others.
+// An operation takes four hops. The replication round trip is to the second nearest of the four other servers.
 func TestLatencies(t *testing.T) {
 	require.InDelta(t, 20, consensus.MeanLatency(5, func() float64 { return 5 }), 1e-9)
 	trip := func(a, b int) time.Duration { return time.Duration(10*a+b) * time.Millisecond }

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// deaf is a client in whose name the test asks, and that does not listen.
+// deaf is a client that ignores all messages. The test sends requests in its name.
 type deaf struct{}
 
 func (deaf) Init(*sim.Env)                             {}
@@ -32,7 +32,7 @@ func (s *sent) Observe(e *sim.Event) {
 	}
 }
 
-// leaderOf returns who leads.
+// leaderOf returns the current leader.
 func leaderOf(v sim.View, servers int) sim.NodeID {
 	for id := range sim.NodeID(servers) {
 		if n := v.Process(id).(consensus.Node); n.Leader() {
@@ -42,9 +42,9 @@ func leaderOf(v sim.View, servers int) sim.NodeID {
 	return sim.Nobody
 }
 
-// A steady entry costs 2(n-1) messages: the leader's to each follower, and the answers. etcd's tells the followers of each
-// commit at once, in messages that are answered too, where no entry comes soon that would (raft.go: bcastAppend after
-// maybeCommit): twice as many.
+// In the steady state, an entry costs 2(n-1) messages: one from the leader to each follower, and the replies. etcd's
+// Raft takes twice as many unless another entry follows soon, because it announces each commit immediately and gets
+// replies to that too (raft.go: bcastAppend after maybeCommit).
 func TestMessagesOfASteadyEntry(t *testing.T) {
 	for _, im := range implementations {
 		for _, n := range []int{3, 5, 7} {
@@ -66,7 +66,7 @@ func TestMessagesOfASteadyEntry(t *testing.T) {
 				require.NoError(t, w.RunUntil(w.Now().Add(time.Second)))
 				leader = leaderOf(w.View(), n)
 			}
-			require.NoError(t, w.RunUntil(w.Now().Add(time.Second))) // its first entry is everywhere
+			require.NoError(t, w.RunUntil(w.Now().Add(time.Second))) // the leader's first entry has reached every server
 			messages := &sent{servers: sim.NodeID(n)}
 			w.Observe(messages)
 			const entries = 20

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// A configuration's quorums, by trying all sets of servers.
+// quorum reports whether a set of servers is a quorum of the configuration. The tests try every set.
 func quorum(c Configuration, set uint) bool {
 	for _, m := range c.majorities() {
 		n := 0
@@ -33,7 +33,7 @@ func randomSet(r *rand.Rand, atLeast int) []sim.NodeID {
 	return ids
 }
 
-// Intersects agrees with trying all divisions of the servers in two.
+// Intersects agrees with enumerating all ways to split the servers in two.
 func TestIntersectsAgreesWithEnumeration(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 0))
 	count := map[bool]int{}
@@ -52,7 +52,8 @@ func TestIntersectsAgreesWithEnumeration(t *testing.T) {
 	require.Greater(t, count[false], 100)
 }
 
-// Changes by one server intersect (Ongaro, figure 4.3); by two they need not (figure 4.2).
+// Configurations that differ by one server intersect (Ongaro, figure 4.3). Those that differ by two need not (figure
+// 4.2).
 func TestIntersects(t *testing.T) {
 	voters := func(ids ...sim.NodeID) Configuration { return Configuration{Voters: ids} }
 	require.True(t, voters(0, 1, 2).Intersects(voters(0, 1, 2, 3)))
@@ -65,7 +66,7 @@ func TestIntersects(t *testing.T) {
 	require.False(t, voters(0, 1, 2).Intersects(voters(2, 3, 4)))
 }
 
-// logged is a Node with a log, and nothing else.
+// logged is a Node that has only a log.
 type logged struct {
 	Node
 	first Index
@@ -82,7 +83,7 @@ func (n *logged) at(i Index) (Entry, bool) {
 	return n.Entry(i), true
 }
 
-// A mirror is the log, whatever became of it, and says truly what it lost.
+// A mirror matches the log after any change, and correctly reports which entries it lost.
 func TestMirrorFollowsTheLog(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 0))
 	var m mirror

@@ -17,7 +17,7 @@ type change struct {
 }
 
 // invariant turns a checker into an Always property. The checker is called once for every crash, every start, and every
-// change in the aspects given by about.
+// change in the aspects that the parameter about selects.
 func invariant(name string, servers int, about aspects, fresh func() func(change) error) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, OnChange: true, Fresh: func() func(sim.View) error {
 		return (&checker{servers: servers, about: about, see: fresh()}).check

@@ -20,7 +20,7 @@ var runsFlag = flag.Int("contention.runs", 0, "how many runs TestBrooker makes o
 
 const ms = time.Millisecond
 
-// blog has the back-off of the blog.
+// blog has the backoff settings from Brooker's blog post.
 func blog(p contention.Policy) contention.Config {
 	return contention.Config{Policy: p, Base: 5 * ms, Cap: 2 * time.Second}
 }
@@ -29,7 +29,7 @@ func config(clients int, c contention.Config, n sim.Network) sim.Config {
 	return sim.Config{Nodes: clients + 1, New: contention.New(c), Network: n, Properties: contention.Properties()}
 }
 
-// hop is the blog's network: a message takes |N(10, 2)| ms.
+// hop is the network from the blog post: a message takes |N(10, 2)| ms.
 type hop struct{}
 
 var hopDelay = dist.Normal{Mean: 10e6, SD: 2e6}
@@ -38,7 +38,7 @@ func (hop) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: time.Duration(math.Abs(hopDelay.Sample(r)))})
 }
 
-// run returns what a run came to.
+// run returns the results of a run.
 func run(t *testing.T, cfg sim.Config) contention.Total {
 	t.Helper()
 	w, err := sim.New(cfg)
@@ -67,9 +67,9 @@ func Example() {
 	// 6 calls until 150ms
 }
 
-// The means of the blog's model, from an independent run of it: time until the last client has written, and calls of
-// write. They are themselves means of 1000 runs; ours agree within 1 % (calls) and 2 % (time) at 1000 runs, and within
-// four standard errors more with fewer.
+// The reference values come from an independent implementation of the blog's model: the time until the last client has
+// written, and the number of write calls. Each is a mean of 1000 runs. With 1000 runs, ours agree within 1 % for calls
+// and 2 % for time. With fewer runs, four standard errors are allowed in addition.
 func TestBrooker(t *testing.T) {
 	for _, c := range contention.Brooker() {
 		t.Run(fmt.Sprintf("%d clients, %s", c.Clients, c.Policy), func(t *testing.T) {
@@ -100,7 +100,7 @@ func TestBrooker(t *testing.T) {
 	}
 }
 
-// The race alone has these means too; and where hops take the same time and waits too, it is exact: one client of those left
+// The standalone Race model has the same means. With constant hops and waits it is exact: one of the remaining clients
 // writes in each round.
 func TestRace(t *testing.T) {
 	for _, want := range contention.Brooker()[:5] {
@@ -121,7 +121,7 @@ func TestRace(t *testing.T) {
 	require.InDelta(t, 7*40+6*5.0, ended, 1e-9)
 }
 
-// sample is a set of numbers with its mean and the standard error of that.
+// sample is a set of numbers with its mean and standard error.
 type sample struct{ n, sum, squares float64 }
 
 func (s *sample) add(x float64) { s.n, s.sum, s.squares = s.n+1, s.sum+x, s.squares+x*x }
@@ -131,9 +131,9 @@ func (s *sample) error() float64 {
 	return math.Sqrt((s.squares/s.n - m*m) / (s.n - 1))
 }
 
-// Where every hop takes the same time, clients without jitter stay in step for ever: of those that are left one writes in
-// each round, which takes four hops and the wait. That is n(n+1)/2 calls whatever the wait; and the last client has waited
-// after each of its n-1 refusals.
+// If every hop takes the same time, clients without jitter stay in lockstep forever. One of the remaining clients
+// writes in each round, which takes four hops plus the wait. That makes n(n+1)/2 calls for any wait, and the last
+// client waits after each of its n-1 rejections.
 func TestInStep(t *testing.T) {
 	const hop = 10 * ms
 	waits := func(p contention.Policy, refusals int) (sum time.Duration) {
@@ -165,7 +165,7 @@ func TestProperties(t *testing.T) {
 	}
 }
 
-// Every planted bug is caught, by the property that is about it.
+// Every planted bug is caught by its expected property.
 func TestBugsAreCaught(t *testing.T) {
 	for _, c := range []struct {
 		bug  contention.Bug
@@ -201,8 +201,8 @@ func (twice) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: r.Duration(8*ms, 12*ms)}, sim.Copy{Delay: r.Duration(8*ms, 40*ms)})
 }
 
-// The package says that it needs a network that makes no copies: with them a client that was accepted is told so and then
-// otherwise, and writes again.
+// The package assumes that messages are not duplicated. With duplicates, a client's write is first accepted and then
+// rejected, so the client writes again.
 func TestCopiesAreNotSurvived(t *testing.T) {
 	fell := 0
 	for seed := range uint64(20) {
@@ -233,7 +233,7 @@ func TestContract(t *testing.T) {
 	simtest.TestProcess(t, config(12, blog(contention.Decorrelated), hop{}))
 }
 
-// What seed 1 means.
+// TestDigest pins the digest of seed 1.
 func TestDigest(t *testing.T) {
 	cfg := config(20, blog(contention.FullJitter), hop{})
 	cfg.Seed = 1

@@ -12,8 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// Three clients in step, over hops of 10 ms, make 3 + 2 + 1 calls, half of them in vain, and are done after three times
-// four hops. Before that it is not known how long it takes.
+// Three clients in lockstep, with 10 ms hops, make 3 + 2 + 1 calls, half of them wasted, and finish after three rounds
+// of four hops. Until then, the completion time is unknown.
 func TestMeasuresOfContention(t *testing.T) {
 	in := declaretest.Build(t, contention.Protocol(), 4, func(p *contention.Params) { p.Policy = "none" })
 	w, err := sim.New(sim.Config{Nodes: 4, New: in.New, Network: sim.ConstantDelay(10 * time.Millisecond)})

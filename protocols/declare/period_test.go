@@ -13,12 +13,12 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// queue serves customers who come at random, at half load: an M/M/1 queue by Lindley's recursion, a hundred customers at a
-// time. The unit is the mean service time.
+// queue is an M/M/1 queue at half load, computed by Lindley's recursion a hundred customers at a time. The unit of time
+// is the mean service time.
 type queue struct {
 	customers       int
-	waited, squares float64 // in all
-	wait            float64 // of the latest
+	waited, squares float64 // totals over all customers
+	wait            float64 // the latest customer's wait
 }
 
 func (q *queue) Init(env *sim.Env) { env.After(time.Millisecond, nil) }
@@ -37,7 +37,7 @@ func (q *queue) Timeout(env *sim.Env, _ any) {
 	env.After(time.Millisecond, nil)
 }
 
-// waits is how a protocol of one's own has its mean measured.
+// waits shows how a user's protocol gets a mean measured.
 func waits() declare.Instance {
 	return declare.Counting[queue]{
 		Means: true,
@@ -55,9 +55,9 @@ func waits() declare.Instance {
 	}.Of(declare.Instance{New: func(sim.NodeID) sim.Process { return &queue{} }})
 }
 
-// Waits of successive customers depend on each other. Student's interval of the mean wait within a run, which is one service
-// time in truth, holds it in 93 to 97 of 100 runs, also if the server crashes in between; one that takes the waits as
-// independent does not.
+// The waits of successive customers are correlated. The true mean wait is one service time, and a single run's Student
+// interval contains it in 93 to 97 of 100 runs, even if the server crashes midway. An interval that assumes independent
+// waits does not.
 func TestMeansWithinARunKnowTheirError(t *testing.T) {
 	long.Only(t, "a thousand runs")
 	const runs, student = 1000, 2.131 // 15 degrees of freedom, 95 %

@@ -10,7 +10,7 @@ import (
 	"lightcone/protocols/detector"
 )
 
-// every is a configuration of every algorithm.
+// every returns one configuration for each algorithm.
 func every() []detector.Config {
 	all := make([]detector.Config, 0, 7)
 	for _, a := range detector.Algorithms() {
@@ -43,8 +43,8 @@ func TestValidate(t *testing.T) {
 	require.EqualError(t, (&detector.Adversary{}).Validate(), detector.Config{}.Validate().Error())
 }
 
-// The examples of the paper (sections 4 and 5, and 6.2): detection within 30 s, a mistake a month, of a minute at most,
-// with a loss of 1 % and delays of mean 20 ms.
+// These are the paper's examples (sections 4, 5 and 6.2): detection within 30 s, and at most one mistake per month,
+// lasting at most a minute. The link has 1 % loss and a mean delay of 20 ms.
 func TestRequirementsOfThePaper(t *testing.T) {
 	r := detector.Requirements{Detection: 30 * time.Second, Recurrence: 30 * 24 * time.Hour, Mistake: time.Minute}
 	l := link{0.01, exponential(20 * ms)}
@@ -64,8 +64,9 @@ func TestRequirementsOfThePaper(t *testing.T) {
 	require.InDelta(t, 20.29, alpha.Seconds(), 0.01)
 }
 
-// What is asked for is what comes out, by the closed form, over links of several laws. Where they are known an interval
-// that is longer by 1 % does not do, unless what limits it are the mistakes' durations, which the procedure bounds.
+// According to the closed form, the computed parameters meet the requirements for several delay distributions. If the
+// distribution is known, a 1 % longer interval does not meet them, unless the limiting factor is the mistake duration,
+// which the procedure only bounds.
 func TestRequirementsAreMet(t *testing.T) {
 	asked := detector.Requirements{Detection: 2 * time.Second, Recurrence: 10 * time.Minute, Mistake: time.Second}
 	for _, l := range laws() {

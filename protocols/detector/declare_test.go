@@ -23,7 +23,7 @@ func TestDetectorReportsEverything(t *testing.T) {
 	}
 }
 
-// SWIM has a process and parameters of its own: of 10 nodes everybody suspects a crashed one after some periods.
+// SWIM has its own process and parameters. With 10 nodes, every node suspects a crashed one after a few periods.
 func TestDetectorIsSwimToo(t *testing.T) {
 	e := detector.Protocol()
 	p := e.Params().(*detector.Params)
@@ -46,15 +46,15 @@ func TestDetectorIsSwimToo(t *testing.T) {
 	require.Positive(t, in.Measures(w.View())[1].Value)
 }
 
-// late delays eight messages of a link by nothing, the next eight by 200 ms, and so on.
+// late delivers eight messages on a link immediately, delays the next eight by 200 ms, and so on.
 type late struct{}
 
 func (late) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: time.Duration(p.K/8%2) * 200 * time.Millisecond})
 }
 
-// With the bound that the network keeps the claims hold, with a timeout below it they fall, and a growing one is right in
-// the end.
+// The claims hold if the network keeps its bound, and fail with a timeout below that bound. A growing timeout is
+// eventually accurate.
 func TestDetectorClaims(t *testing.T) {
 	for _, c := range []struct {
 		algorithm string

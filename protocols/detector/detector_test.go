@@ -16,7 +16,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// untidy loses, duplicates and reorders.
+// untidy is a network that loses, duplicates and reorders messages.
 func untidy() sim.Network {
 	return network.Duplicate{P: 0.1, Inner: network.Loss{P: 0.2, Inner: network.Latency{Law: exponential(60 * ms)}}}
 }
@@ -47,7 +47,7 @@ func TestDeterminism(t *testing.T) {
 	}
 }
 
-// What a seed means, on every platform: the digest of a run of all algorithms, one after the other.
+// TestGoldenDigest pins the digest of one seed on every platform, over a run of each algorithm in turn.
 func TestGoldenDigest(t *testing.T) {
 	var all []string
 	for _, c := range every() {
@@ -67,8 +67,8 @@ phi cf0ce4ae85b3a730
 phi-exponential 58d51b07595ff427`, strings.Join(all, "\n"))
 }
 
-// Crashes, pauses, cuts and stepped clocks on an untidy network: the outputs follow the deadlines, and in the end
-// whoever is down is suspected and nobody is for ever who is not.
+// Under crashes, pauses, partitions, clock steps and an unreliable network, suspicions follow the deadlines. In the end
+// every crashed node is suspected, and no live node is suspected forever.
 func TestSwarm(t *testing.T) {
 	for _, c := range every() {
 		t.Run(string(c.Algorithm), func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestHandlers(t *testing.T) {
 	require.False(t, p.Suspects(1))
 }
 
-// A question is answered at once, with its number; the one who asks goes by when it asked.
+// A query is answered immediately, with its sequence number. The querying node measures from when it sent the query.
 func TestPingHandlers(t *testing.T) {
 	p := detector.New(detector.Config{Algorithm: detector.Ping, Interval: 100 * ms, Timeout: 50 * ms})
 	r := simtest.Record(t, p, 0, 2)
@@ -134,7 +134,7 @@ func TestPingHandlers(t *testing.T) {
 	require.Equal(t, sim.Local(150*ms), p.Monitor(1).Deadline(), "50 ms after the next question")
 }
 
-// An answer to a question of a former life, which has a high number, is not taken for one to a question of this life.
+// An answer to a high-numbered query from an earlier incarnation is not mistaken for an answer to a current query.
 func TestAnswersToAFormerLife(t *testing.T) {
 	c := detector.Config{Algorithm: detector.Ping, Interval: 100 * ms, Timeout: 150 * ms, Pairs: detector.Star}
 	w, err := sim.New(sim.Config{
@@ -150,7 +150,7 @@ func TestAnswersToAFormerLife(t *testing.T) {
 	require.True(t, w.View().Process(0).(*detector.Process).Suspects(1))
 }
 
-// Who monitors whom, and that nobody is told who does not ask to be.
+// This test checks which nodes monitor which, and that heartbeats go only to the monitoring nodes.
 func TestPairs(t *testing.T) {
 	for pairs, want := range map[detector.Pairs]string{
 		"": "0-1 0-2 0-3 1-0 1-2 1-3 2-0 2-1 2-3 3-0 3-1 3-2", detector.Ring: "0-1 1-2 2-3 3-0", detector.Star: "0-1 0-2 0-3",
@@ -173,7 +173,7 @@ func TestPairs(t *testing.T) {
 	}
 }
 
-// After a pause the sender says once that it lives, and goes on in its old rhythm.
+// After a pause, the sender sends a single heartbeat and then resumes its original schedule.
 func TestHeartbeatsAfterAPause(t *testing.T) {
 	c := detector.Config{Interval: 100 * ms, Timeout: 250 * ms, Pairs: detector.Star}
 	var sent []string
@@ -195,7 +195,7 @@ func TestHeartbeatsAfterAPause(t *testing.T) {
 	}, sent)
 }
 
-// A run by hand, with losses: two mistakes, of which one is corrected, and a crash.
+// A scripted run with message losses has two mistakes, one of which is corrected, and a crash.
 func TestWatch(t *testing.T) {
 	c := detector.Config{Interval: 100 * ms, Timeout: 150 * ms}
 	r := observe(t, c, sim.Config{
@@ -207,18 +207,20 @@ func TestWatch(t *testing.T) {
 			{Time: sim.Time(2500 * ms), Action: sim.Crash{Node: 1}},
 		}},
 	})
-	// Heartbeats arrive at 10, 110, 310, 410, 710 ms and so on: suspected from 260 to 310 and from 560 to 710 ms.
+	// Heartbeats arrive at 10, 110, 310, 410, 710 ms and so on, so the node is suspected from 260 to 310 ms and from
+	// 560 to 710 ms.
 	require.Equal(t, 2, r.Mistakes)
 	require.Equal(t, []detector.Cycle{{Mistake: 50*ms - 1, Good: 250*ms + 1}}, r.Cycles)
-	// The last heartbeats before the crashes arrive at 1010 and 2410 ms: the last crash comes before that of its instant.
+	// The last heartbeats before the crashes arrive at 1010 and 2410 ms. The last crash precedes the heartbeat that is
+	// due at the same instant.
 	require.Equal(t, []time.Duration{130*ms + 1, 60*ms + 1}, r.Detections)
 	require.Equal(t, 1, r.Undetected, "50 ms are too short")
 	require.InDelta(t, 0.095, r.Detection().Value, 2e-9)
 	require.InDelta(t, 0.035, r.Detection().SE, 1e-12)
 }
 
-// A crash ends the cycle that it falls into, of the node that is monitored and of the one that monitors; and who was not
-// there all the time has not detected it.
+// A crash of either the monitored or the monitoring node ends the current cycle. A node that was not up throughout does
+// not count as having detected the crash.
 func TestWatchCountsWhatItSawWhole(t *testing.T) {
 	c := detector.Config{Interval: 100 * ms, Timeout: 150 * ms}
 	crash := func(node sim.NodeID, from, to time.Duration) sim.Schedule {
@@ -243,7 +245,7 @@ func TestWatchCountsWhatItSawWhole(t *testing.T) {
 	require.Zero(t, late.Undetected)
 }
 
-// The measures, on cycles made up: mistakes of 1 and 3 s in 10 s each.
+// This test computes the metrics for synthetic cycles of 10 s each, with mistakes of 1 s and 3 s.
 func TestReportMeans(t *testing.T) {
 	r := detector.Report{Cycles: []detector.Cycle{{Mistake: time.Second, Good: 9 * time.Second}, {Mistake: 3 * time.Second, Good: 7 * time.Second}}}
 	require.Equal(t, detector.Mean{N: 2, Value: 10}, r.Recurrence())
@@ -254,7 +256,8 @@ func TestReportMeans(t *testing.T) {
 	require.Zero(t, detector.Report{}.Accuracy().N)
 }
 
-// Synchronised clocks make NFD-S work, here by NTP over the same network: drifting clocks alone do not.
+// NFD-S works if the clocks are synchronized, here by NTP over the same network. It does not work with unsynchronized,
+// drifting clocks.
 func TestNFDSOnSynchronisedClocks(t *testing.T) {
 	c := detector.Config{Algorithm: detector.NFDS, Interval: 500 * ms, Delta: 100 * ms, Pairs: detector.Star}
 	run := func(sync bool) int {
@@ -278,7 +281,7 @@ func TestNFDSOnSynchronisedClocks(t *testing.T) {
 	require.Greater(t, run(false), 1000)
 }
 
-// A fork goes on as the original does, and the two do not disturb each other: the adversary has a state.
+// The adversary has state. A fork must continue as the original does, and the two must not affect each other.
 func TestForkedAdversary(t *testing.T) {
 	for _, c := range every() {
 		c.Pairs = detector.Star

@@ -44,7 +44,7 @@ func Example() {
 	// 1 mistake, crash detected in 60.000001ms
 }
 
-// Requirements become parameters: detection within half a minute, a mistake a month at most.
+// This example derives parameters from requirements: detection within half a minute, and at most one mistake per month.
 func ExampleRequirements() {
 	r := detector.Requirements{Detection: 30 * time.Second, Recurrence: 30 * 24 * time.Hour, Mistake: time.Minute}
 	eta, delta, err := r.NFDSOfMoments(0.01, 0.02, 0.02)

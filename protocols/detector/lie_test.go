@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// liar suspects whoever it hears from.
+// liar suspects every node that it hears from.
 type liar struct{ *Process }
 
 func (l liar) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
@@ -21,7 +21,7 @@ func (l liar) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 func (l liar) Inner() sim.Process { return l.Process }
 
-// The property falls when a node suspects another without a reason.
+// The property is violated if a node suspects another without cause.
 func TestSuspicionWithoutAReasonIsSeen(t *testing.T) {
 	c := Config{Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond}
 	w, err := sim.New(sim.Config{

@@ -13,7 +13,7 @@ import (
 
 func at(d time.Duration) sim.Local { return sim.Local(d) }
 
-// beat is heartbeat i of a node's first life.
+// beat returns heartbeat i of a node's first incarnation.
 func beat(i int64) detector.Heartbeat { return detector.Heartbeat{Seq: i} }
 
 func TestPlainMonitor(t *testing.T) {
@@ -32,7 +32,8 @@ func TestPlainMonitor(t *testing.T) {
 	require.Equal(t, at(1750*ms), m.Deadline(), "and what was sent in the former is over")
 }
 
-// Only a mistake makes the timeout grow: not a heartbeat at the deadline, and not the first one of a new life.
+// Only a mistake increases the timeout. A heartbeat exactly at the deadline does not, nor does the first heartbeat of a
+// new incarnation.
 func TestGrowingMonitor(t *testing.T) {
 	m := detector.NewTimeout(0, 100*ms, 20*ms)
 	m.Heartbeat(beat(0), at(100*ms))
@@ -43,7 +44,8 @@ func TestGrowingMonitor(t *testing.T) {
 	require.Equal(t, at(1120*ms), m.Deadline())
 }
 
-// Figure 6 of Chen, Toueg and Aguilera: from tau_i to tau_(i+1) the node is trusted if a heartbeat i or later has come.
+// Figure 6 of Chen, Toueg and Aguilera: from tau_i to tau_(i+1) the node is trusted if heartbeat i or a later one has
+// arrived.
 func TestFreshnessMonitor(t *testing.T) {
 	eta, delta := 100*ms, 250*ms
 	m := detector.NewFreshness(0, at(30*ms), eta, delta)
@@ -66,21 +68,21 @@ func TestFreshnessMonitor(t *testing.T) {
 	require.Equal(t, at(-190*ms), before.Deadline(), "clocks may show less than zero")
 }
 
-// Section 6.3: EA is the mean of the last arrivals, each moved to the heartbeat in question.
+// Section 6.3: EA is the mean of the last arrival times, each shifted to the heartbeat being predicted.
 func TestExpectedMonitor(t *testing.T) {
 	m := detector.NewExpected(at(time.Hour), 100*ms, 30*ms, 3)
 	require.Equal(t, at(time.Hour+130*ms), m.Deadline())
 	m.Heartbeat(beat(0), at(time.Hour+6*ms))
 	require.Equal(t, at(time.Hour+136*ms), m.Deadline())
-	m.Heartbeat(beat(1), at(time.Hour+112*ms)) // late by 6 and 12: 9
+	m.Heartbeat(beat(1), at(time.Hour+112*ms)) // late by 6 and 12: mean 9
 	require.Equal(t, at(time.Hour+239*ms), m.Deadline())
-	m.Heartbeat(beat(3), at(time.Hour+300*ms)) // and 0: 6
+	m.Heartbeat(beat(3), at(time.Hour+300*ms)) // late by 6, 12 and 0: mean 6
 	require.Equal(t, at(time.Hour+436*ms), m.Deadline())
-	m.Heartbeat(beat(2), at(time.Hour+308*ms)) // 12, 0, 108: 40, of which the next heartbeat hears
+	m.Heartbeat(beat(2), at(time.Hour+308*ms)) // 12, 0 and 108: mean 40, which takes effect at the next heartbeat
 	require.Equal(t, at(time.Hour+436*ms), m.Deadline())
 	require.Equal(t, at(time.Hour+440*ms), m.Arrival(4))
 	c := m.Clone()
-	m.Heartbeat(beat(4), at(time.Hour+403*ms)) // 0, 108, 3: 37
+	m.Heartbeat(beat(4), at(time.Hour+403*ms)) // 0, 108 and 3: mean 37
 	require.Equal(t, at(time.Hour+567*ms), m.Deadline())
 	require.Equal(t, at(time.Hour+436*ms), c.Deadline())
 	m.Heartbeat(detector.Heartbeat{Incarnation: 2}, at(2*time.Hour))
@@ -89,7 +91,7 @@ func TestExpectedMonitor(t *testing.T) {
 	require.Equal(t, at(2*time.Hour+100*ms), m.Arrival(1))
 }
 
-// Intervals of 90 and 110 ms in turn: mean 100, standard deviation 10.
+// Intervals alternate between 90 and 110 ms, so the mean is 100 and the standard deviation is 10.
 func TestAccrualMonitors(t *testing.T) {
 	feed := func(m detector.Accrual) sim.Local {
 		now := sim.Local(0)
@@ -116,7 +118,7 @@ func TestAccrualMonitors(t *testing.T) {
 	require.InDelta(t, 100+2*12.8155, float64(wide.Deadline()-last)/1e6, 0.001, "the least standard deviation")
 }
 
-// Before any interval is known the window has two made up ones; an outage of the node is no interval.
+// The window starts with two synthetic intervals. A node's downtime does not count as an interval.
 func TestAccrualWindow(t *testing.T) {
 	m := detector.NewNormal(0, 100*ms, 4, 1, 0)
 	require.InDelta(t, 100+25*1.28155, float64(m.Deadline())/1e6, 0.001, "75 and 125 ms")

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// The level beside the complementary error function of models/dist, which is another method altogether.
+// This test compares the level with the complementary error function in models/dist, which uses an unrelated method.
 func TestNormalLevel(t *testing.T) {
 	for i := -800; i <= 3600; i++ {
 		z := float64(i) / 100
@@ -20,11 +20,12 @@ func TestNormalLevel(t *testing.T) {
 	}
 	require.InDelta(t, math.Log10(2), detector.NormalLevel(0), 1e-15)
 	require.Zero(t, detector.NormalLevel(-50))
-	// Far out, where no tail is a float64 any more, its asymptote, z^2/2 + log(z sqrt(2 pi)) + 1/z^2 - 5/(2 z^4) nepers.
+	// Far out, where the tail underflows a float64, compare with its asymptote: z^2/2 + log(z sqrt(2 pi)) + 1/z^2 -
+	// 5/(2 z^4) nepers.
 	require.InEpsilon(t, (5000+math.Log(100*math.Sqrt(2*math.Pi))+1e-4-2.5e-8)/math.Ln10, detector.NormalLevel(100), 1e-12)
 }
 
-// Phi of 1, 3, 5 and 8 with a mean interval of 100 and a standard deviation of 10.
+// This test covers phi = 1, 3, 5 and 8, with a mean interval of 100 and a standard deviation of 10.
 func TestNormalScore(t *testing.T) {
 	for level, elapsed := range map[float64]float64{1: 112.82, 3: 130.90, 5: 142.65, 8: 156.12} {
 		require.InDelta(t, elapsed, 100+10*detector.NormalScore(level), 0.005)
@@ -38,7 +39,7 @@ func TestNormalScore(t *testing.T) {
 	}
 }
 
-// The bits are the same on every platform: this is their hash.
+// The results are bit-identical on every platform. The test pins their hash.
 func TestNormalBits(t *testing.T) {
 	var bits []uint64
 	for i := range 4000 {

@@ -22,7 +22,7 @@ const sampled = 1500
 
 var mistakes = flag.Int("detector.mistakes", sampled, "how many mistakes each comparison of a detector with its closed form takes")
 
-// sample is how many mistakes a test takes.
+// sample is the number of mistakes that a test collects.
 func sample() int {
 	if long.Brief() {
 		return *mistakes / 10
@@ -32,7 +32,7 @@ func sample() int {
 
 const ms = time.Millisecond
 
-// link is a link as the simulator knows it, and as the closed forms do.
+// link describes a link for both the simulator and the closed forms.
 type link struct {
 	loss  float64
 	delay dist.Dist // ns
@@ -48,7 +48,7 @@ func (l link) law() detector.Link {
 
 func exponential(mean time.Duration) dist.Dist { return dist.Exponential{Mean: float64(mean)} }
 
-// laws are links of several kinds.
+// laws lists links with different delay distributions.
 func laws() []link {
 	return []link{
 		{0.01, exponential(20 * ms)}, {0.2, exponential(20 * ms)}, {0.05, dist.Gamma{Mean: 1e8, Shape: 2}},
@@ -56,7 +56,7 @@ func laws() []link {
 	}
 }
 
-// observe runs a detector between two nodes, of which node 0 monitors node 1, and reports on its quality.
+// observe runs a detector in which node 0 monitors node 1, and returns a report on its quality.
 func observe(t *testing.T, c detector.Config, cfg sim.Config) detector.Report {
 	t.Helper()
 	require.NoError(t, c.Validate())
@@ -70,7 +70,7 @@ func observe(t *testing.T, c detector.Config, cfg sim.Config) detector.Report {
 	return w.Report()
 }
 
-// agrees compares what was measured with a closed form, by 4 standard errors.
+// agrees checks that a measured value is within 4 standard errors of a closed form.
 func agrees(t *testing.T, name string, want float64, got detector.Mean) {
 	t.Helper()
 	if math.Abs(got.Value-want) > 4*got.SE+1e-9 || math.IsNaN(got.Value) {
@@ -78,8 +78,8 @@ func agrees(t *testing.T, name string, want float64, got detector.Mean) {
 	}
 }
 
-// NFD-S as Chen, Toueg and Aguilera's theorem 5 has it, for several parameters, losses and laws of delay. The first two
-// cases have their values from elsewhere too.
+// NFD-S matches theorem 5 of Chen, Toueg and Aguilera for several parameters, loss rates and delay distributions. The
+// first two cases also have independent reference values.
 func TestNFDSHasTheQualityOfItsClosedForm(t *testing.T) {
 	gamma := dist.Gamma{Mean: 3e8, Shape: 2}
 	for i, c := range []struct {
@@ -114,7 +114,7 @@ func TestNFDSHasTheQualityOfItsClosedForm(t *testing.T) {
 			near := 4 / math.Sqrt(float64(r.Mistakes))
 			require.InEpsilon(t, want.Recurrence, r.Recurrence().Value, near)
 			require.InEpsilon(t, want.Accuracy, r.Accuracy().Value, near)
-			if *mistakes == sampled { // mistakes vary more than their distances: this holds of one sample in two, and of this one
+			if *mistakes == sampled { // mistake durations vary more than the gaps; this holds for one sample in two, including this one
 				require.InEpsilon(t, want.Mistake, r.Mistake().Value, near)
 				require.InEpsilon(t, 1-want.Accuracy, 1-r.Accuracy().Value, near)
 			}
@@ -125,7 +125,7 @@ func TestNFDSHasTheQualityOfItsClosedForm(t *testing.T) {
 	}
 }
 
-// The comparison is no echo: half a percent more loss than the closed form reckons with shows.
+// The comparison is sensitive: it detects half a percent more loss than the closed form assumes.
 func TestTheComparisonCanFail(t *testing.T) {
 	l := link{0.015, exponential(20 * ms)}
 	r := observe(t, detector.Config{Algorithm: detector.NFDS, Interval: time.Second, Delta: time.Second}, sim.Config{
@@ -135,8 +135,9 @@ func TestTheComparisonCanFail(t *testing.T) {
 	require.Greater(t, math.Abs(r.Recurrence().Value-want.Recurrence), 4*r.Recurrence().SE)
 }
 
-// NFD-E knows the clock of the sender from arrivals alone: an hour's offset is nothing to it. With many of them it is as
-// good as NFD-S with delta = E(D) + alpha (section 6.2); with few it errs more often, for its estimate does.
+// NFD-E infers the sender's clock from arrival times alone, so an offset of an hour has no effect. With many arrivals
+// it is as good as NFD-S with delta = E(D) + alpha (section 6.2). With few, its estimate is noisy and it makes more
+// mistakes.
 func TestNFDEIsAsGoodAsNFDSWithoutItsClocks(t *testing.T) {
 	for _, alpha := range []time.Duration{30 * ms, 980 * ms} {
 		l := link{0.01, exponential(20 * ms)}
@@ -157,8 +158,8 @@ func TestNFDEIsAsGoodAsNFDSWithoutItsClocks(t *testing.T) {
 	}
 }
 
-// What a monitor of NFD-E sees is enough to configure it: its window estimates loss and variance, and the parameters that
-// they give are near those of the true ones.
+// An NFD-E monitor sees enough to configure itself. Its window estimates the loss rate and the variance, and the
+// resulting parameters are close to those from the true values.
 func TestNFDEEstimatesWhatItIsConfiguredBy(t *testing.T) {
 	l := link{0.1, exponential(20 * ms)}
 	c := detector.Config{Algorithm: detector.NFDE, Interval: 100 * ms, Alpha: 100 * ms, Window: 10_000, Pairs: detector.Star}
@@ -184,12 +185,13 @@ func TestNFDEEstimatesWhatItIsConfiguredBy(t *testing.T) {
 	require.True(t, math.IsNaN(none))
 }
 
-// With drifting clocks the freshness points of NFD-S wander off the heartbeats: once the sender's clock is more than
-// delta behind, it suspects for good, and when it is ahead, detection takes as much longer. NFD-E follows the sender.
+// With drifting clocks, the freshness points of NFD-S drift away from the heartbeats. Once the sender's clock is more
+// than delta behind, the sender is suspected permanently. If its clock is ahead, detection takes that much longer.
+// NFD-E tracks the sender's clock.
 func TestDriftIsWhatNFDSCannotStand(t *testing.T) {
 	const skew = 100 * clock.PPM
 	l := link{0.01, exponential(20 * ms)}
-	horizon := sim.Time(20_000 * time.Second) // in which the clocks come 2 s apart
+	horizon := sim.Time(20_000 * time.Second) // long enough for the clocks to drift 2 s apart
 	drifting := func(sender, monitor clock.PPB) func(sim.NodeID, *sim.Rand) sim.Clock {
 		return func(id sim.NodeID, _ *sim.Rand) sim.Clock {
 			if id == 0 {
@@ -223,7 +225,8 @@ func TestDriftIsWhatNFDSCannotStand(t *testing.T) {
 	require.Less(t, wrong(nfde, drifting(skew, -skew)), 0.02)
 }
 
-// A timeout over a link of constant delay errs when losses come in a row: with 2.5 intervals, two of them.
+// Over a link with constant delay, a timeout makes a mistake after consecutive losses. For a timeout of 2.5 intervals,
+// that takes two losses.
 func TestTimeoutOverLossHasTheQualityOfItsClosedForm(t *testing.T) {
 	for _, c := range []struct {
 		timeout time.Duration
@@ -239,7 +242,7 @@ func TestTimeoutOverLossHasTheQualityOfItsClosedForm(t *testing.T) {
 	}
 }
 
-// crashes takes node 1 down for 4 s at a random phase of its heartbeats, again and again.
+// crashes repeatedly takes node 1 down for 4 s, at a random phase of its heartbeats.
 func crashes(n int, eta time.Duration) sim.Schedule {
 	r := sim.NewRand(1, sim.ForStudy)
 	var s sim.Schedule
@@ -276,7 +279,7 @@ func TestDetectionTimeOfAPlainTimeout(t *testing.T) {
 	require.Equal(t, sim.Violation, fallen.Verdict)
 }
 
-// The time in which crashes are detected when heartbeats are lost: sooner, for some have begun to be suspected before.
+// With message loss, crashes are detected sooner, because some nodes are already suspected when they crash.
 func TestDetectionTimeOverLoss(t *testing.T) {
 	eta := 100 * ms
 	for _, c := range []struct {
@@ -296,7 +299,7 @@ func TestDetectionTimeOverLoss(t *testing.T) {
 	}
 }
 
-// The bound of NFD-S does not depend on the network: not even when heartbeats arrive long after the crash.
+// The detection bound of NFD-S does not depend on the network, even if heartbeats arrive long after the crash.
 func TestNFDSDetectsInTimeWhateverTheDelays(t *testing.T) {
 	c := detector.Config{Algorithm: detector.NFDS, Interval: 100 * ms, Delta: 50 * ms}
 	slow := network.Loss{P: 0.3, Inner: network.Latency{Law: dist.Pareto{Min: 1e6, Alpha: 0.5}}}

@@ -20,8 +20,8 @@ func swim(c detector.SwimConfig, nodes int) sim.Config {
 	}
 }
 
-// firstDetection is how many whole periods after a crash of node 0 it takes until somebody suspects it, and how many until
-// everybody does.
+// firstDetection returns the number of whole periods after a crash of node 0 until the first node suspects it, and
+// until all do.
 func firstDetection(t *testing.T, c detector.SwimConfig, nodes int, seed uint64) (first, last int) {
 	t.Helper()
 	cfg := swim(c, nodes)
@@ -46,7 +46,7 @@ func firstDetection(t *testing.T, c detector.SwimConfig, nodes int, seed uint64)
 	return first, last
 }
 
-// The first detection takes 1/(1-(1-1/n)^n) periods for n others: 1.5301 of 10 members, 1.5773 of 100.
+// The first detection takes 1/(1-(1-1/n)^n) periods for n others: 1.5301 with 10 members, and 1.5773 with 100.
 func TestSwimFirstDetection(t *testing.T) {
 	require.InDelta(t, 1.5301, detector.FirstDetection(10), 5e-5)
 	require.InDelta(t, 1.5773, detector.FirstDetection(100), 2e-4)
@@ -65,7 +65,7 @@ func TestSwimFirstDetection(t *testing.T) {
 	}
 }
 
-// In turn, everybody has asked the crashed node after two passes less one, at the latest.
+// With round-robin probing, every node has probed the crashed node within two passes minus one period.
 func TestSwimRoundRobinIsBounded(t *testing.T) {
 	c := detector.SwimConfig{Period: time.Second, Timeout: 100 * ms, RoundRobin: true}
 	const nodes = 8
@@ -78,7 +78,7 @@ func TestSwimRoundRobinIsBounded(t *testing.T) {
 	require.Greater(t, slowest, nodes-1, "and not always after one")
 }
 
-// A live node does not answer with the probability of the closed form; helpers make it rarer.
+// A live node fails to answer with the probability that the closed form gives. Helpers make that rarer.
 func TestSwimFalseAlarms(t *testing.T) {
 	for _, helpers := range []int{0, 1, 3} {
 		for _, loss := range []float64{0.05, 0.3} {
@@ -123,7 +123,7 @@ func TestSwimProcess(t *testing.T) {
 		"detector: SwimConfig.Timeout is 0s, want more than 0s and less than Period, which is 0s\ndetector: SwimConfig.Helpers is -1, want 0 or more")
 }
 
-// The direct way is cut, and a helper finds the node alive.
+// The direct link is cut, and a helper finds the node alive.
 func TestSwimHelper(t *testing.T) {
 	p := detector.NewSwim(detector.SwimConfig{Period: time.Second, Timeout: 100 * ms, Helpers: 5})
 	r := simtest.Record(t, p, 0, 3)

@@ -19,10 +19,10 @@ import (
 
 const (
 	eta   = 100 * ms
-	delta = 30 * ms // the bound on the delay of the timing models
+	delta = 30 * ms // the delay bound of the timing models
 )
 
-// first delays the first n messages of each link by nothing, and all later ones by a constant.
+// first delivers the first n messages on each link immediately, and delays all later ones by a constant.
 type first struct {
 	n    uint64
 	then time.Duration
@@ -35,14 +35,14 @@ func (f first) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: f.then})
 }
 
-// alternating delays one message by nothing and the next by a constant.
+// alternating delivers one message immediately and delays the next by a constant.
 type alternating time.Duration
 
 func (a alternating) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: time.Duration(p.K%2) * time.Duration(a)})
 }
 
-// verdict runs a detector on two nodes and says how it fared.
+// verdict runs a detector on two nodes and returns the result.
 func verdict(t *testing.T, c detector.Config, cfg sim.Config) *sim.Result {
 	t.Helper()
 	require.NoError(t, c.Validate())
@@ -53,8 +53,8 @@ func verdict(t *testing.T, c detector.Config, cfg sim.Config) *sim.Result {
 	return w.Run()
 }
 
-// Synchronous model, clocks that do not drift: the least parameters with which each algorithm is never wrong. The first
-// run of each pair is as bad as the model allows, and passes; with a nanosecond less it does not.
+// This test checks the smallest parameters with which each algorithm is never wrong, in the synchronous model without
+// clock drift. The first run of each pair is the model's worst case, and passes. With one nanosecond less, it fails.
 func TestSynchronousLeastParameters(t *testing.T) {
 	sync := func(n sim.Network) sim.Network { return network.Synchronous{Inner: n, Delta: delta} }
 	for _, c := range []struct {
@@ -89,8 +89,8 @@ func TestSynchronousLeastParameters(t *testing.T) {
 	}
 }
 
-// And no run of the model is worse: random delays, all clocks as they like within the drift, and crashes, which are
-// detected in time.
+// No other run in the model is worse. This test uses random delays, arbitrary clocks within the drift bound, and
+// crashes, which must be detected in time.
 func TestSynchronousIsNeverWrong(t *testing.T) {
 	const drift = 200 * clock.PPM
 	timeout := detector.LeastTimeout(eta, delta, int64(drift))
@@ -143,9 +143,9 @@ func crashSeen() sim.Property {
 	}}
 }
 
-// With drift the bound is exact too: a slow sender, a fast monitor, a fast heartbeat and a slow one after it. With a
-// nanosecond less than the bound the same run is wrong. The interval is one at which both roundings of the bound cost
-// most of a nanosecond, so that they are met with in a few heartbeats.
+// The bound is also tight with drift. The worst case has a slow sender, a fast monitor, and a fast heartbeat followed
+// by a slow one. With one nanosecond less than the bound, the same run makes a mistake. The interval is chosen so that
+// both roundings in the bound cost almost a nanosecond, which makes the worst case occur within a few heartbeats.
 func TestLeastTimeoutUnderDriftIsTheLeast(t *testing.T) {
 	const drift, interval = 200 * clock.PPM, eta + 3500
 	timeout := detector.LeastTimeout(interval, delta, int64(drift))
@@ -166,7 +166,8 @@ func TestLeastTimeoutUnderDriftIsTheLeast(t *testing.T) {
 	}
 }
 
-// The bound on detection is reached: a crash at the moment of a heartbeat that takes delta, seen by a slow clock.
+// The detection bound is tight. The node crashes just as it sends a heartbeat that takes delta, and the monitor's clock
+// is slow.
 func TestDetectionBoundIsReached(t *testing.T) {
 	const drift = 200 * clock.PPM
 	timeout := detector.LeastTimeout(eta, delta, int64(drift))
@@ -186,7 +187,8 @@ func TestDetectionBoundIsReached(t *testing.T) {
 	require.LessOrEqual(t, r.Detections[0], bound)
 }
 
-// partial is partial synchrony: chaos and losses before GST, and after it delays of at most delta.
+// partial is a partially synchronous network: arbitrary delays and losses before GST, and delays of at most delta after
+// it.
 func partial(gst sim.Time) sim.Network {
 	return network.PartiallySynchronous{
 		Before: network.Loss{P: 0.4, Inner: network.Latency{Law: dist.Pareto{Min: 1e6, Alpha: 0.7}}},
@@ -195,8 +197,8 @@ func partial(gst sim.Time) sim.Network {
 	}
 }
 
-// Partially synchronous model: the growing timeout makes only so many mistakes after GST, and from some time on none;
-// crashes after GST are detected. The timeout begins far too small.
+// In the partially synchronous model, the growing timeout makes a bounded number of mistakes after GST, and eventually
+// none. Crashes after GST are detected. The initial timeout is far too small.
 func TestPartiallySynchronousIsEventuallyRight(t *testing.T) {
 	gst := sim.Time(20 * time.Second)
 	c := detector.Config{Algorithm: detector.Growing, Interval: eta, Timeout: 10 * ms, Step: 5 * ms}
@@ -220,7 +222,7 @@ func TestPartiallySynchronousIsEventuallyRight(t *testing.T) {
 	}})
 }
 
-// mistakeMade holds once a live node is suspected before a time, and after it.
+// mistakeMade holds once a live node has been suspected both before and after the given time.
 func mistakeMade(before sim.Time) sim.Property {
 	return sim.Property{Name: "a live node is suspected before GST", Mode: sim.Sometimes, Check: func(v sim.View) error {
 		if p, ok := v.Process(0).(*detector.Process); ok && v.Now() < before && p.Suspects(1) {
@@ -230,8 +232,8 @@ func mistakeMade(before sim.Time) sim.Property {
 	}}
 }
 
-// The bound on mistakes after GST is reached when nothing was learned before, and it is what growing gains: a constant
-// timeout errs at every other heartbeat, for ever.
+// The bound on mistakes after GST is reached if the timeout has not grown before GST. In contrast, a constant timeout
+// makes a mistake at every other heartbeat, forever.
 func TestPartiallySynchronousMistakes(t *testing.T) {
 	mistakes := func(c detector.Config, until sim.Time) int {
 		c.Interval, c.Timeout = eta, 100*ms
@@ -253,8 +255,8 @@ func TestPartiallySynchronousMistakes(t *testing.T) {
 	}
 }
 
-// Asynchronous model: whatever the algorithm, the adversary has a schedule under which a mistake follows every trust, and
-// their number grows without bound, though every message arrives. Timeouts that grow only make them rarer.
+// In the asynchronous model, the adversary defeats every algorithm. Each time a node is trusted, a mistake follows, so
+// mistakes never stop although every message arrives. Growing timeouts only make them rarer.
 func TestAsynchronousDefeatsEverybody(t *testing.T) {
 	for _, c := range []detector.Config{
 		{Algorithm: detector.Timeout, Timeout: time.Second},
@@ -284,7 +286,7 @@ func TestAsynchronousDefeatsEverybody(t *testing.T) {
 	}
 }
 
-// pairwise is a configuration as observe has it.
+// pairwise returns a configuration like the one that observe uses.
 func pairwise(c detector.Config) detector.Config {
 	c.Pairs = detector.Star
 	return c

@@ -24,7 +24,7 @@ import (
 
 const ms = time.Millisecond
 
-// untidy loses and duplicates 5 % of the messages each, and delivers 5 % of the copies late.
+// untidy loses 5 % of the messages, duplicates 5 %, and delivers 5 % of the copies late.
 type untidy struct{}
 
 func (untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -45,7 +45,7 @@ func (untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return dst
 }
 
-// trouble crashes and partitions servers until a time.
+// trouble crashes and partitions servers until the given time.
 func trouble(servers int, until time.Duration) sim.Fault {
 	var all []sim.NodeID
 	for id := range sim.NodeID(servers) {
@@ -61,7 +61,7 @@ func trouble(servers int, until time.Duration) sim.Fault {
 	}
 }
 
-// cluster is servers, and clients that ask them.
+// cluster returns a run with servers and their clients.
 func cluster(t testing.TB, cfg etcdraft.Config, clients int) sim.Config {
 	t.Helper()
 	require.NoError(t, cfg.Validate())
@@ -81,7 +81,7 @@ func cluster(t testing.TB, cfg etcdraft.Config, clients int) sim.Config {
 	}
 }
 
-// hostile is a run with everything that can go wrong until two thirds of it are over, and must then recover.
+// hostile is a run with every kind of fault during its first two thirds, after which the cluster must recover.
 func hostile(t testing.TB, cfg etcdraft.Config, until time.Duration) sim.Config {
 	c := cluster(t, cfg, 3)
 	c.Network, c.Until = untidy{}, sim.Time(until)
@@ -107,7 +107,7 @@ func TestSurvivesEverything(t *testing.T) {
 			if long.Brief() {
 				c.Properties = consensus.Properties(cfg.Servers)
 			}
-			if cfg.CheckQuorum { // a leader that is cut off steps down before another is elected, or nearly
+			if cfg.CheckQuorum { // an isolated leader steps down before another is elected, or very soon after
 				c.Properties = slices.DeleteFunc(c.Properties, func(p sim.Property) bool { return p.Name == "two lead at once" })
 			}
 			seen := kv.NewRecorder()
@@ -122,11 +122,11 @@ func TestSurvivesEverything(t *testing.T) {
 	}
 }
 
-// simtest.TestProcess walks all that a process holds, and does not come back from the protobuf library's tables of types.
-// So the rules of a process are tested here: strict mode, in every swarm, sees to messages, writes and Envs; these are
-// the others.
+// simtest.TestProcess walks everything that a process references, and never finishes on the protobuf library's type
+// tables. The rules for processes are therefore tested here. Strict mode covers messages, writes and Envs in every
+// swarm, and these tests cover the rest.
 
-// A crash after any effect of any handler is survived.
+// The cluster survives a crash after any effect of any handler.
 func TestCrashesAnywhere(t *testing.T) {
 	c := cluster(t, etcdraft.Config{Servers: 3, SnapshotEvery: 5}, 1)
 	c.Until, c.Strict = sim.Time(5*time.Second), true
@@ -169,7 +169,7 @@ func digest(t testing.TB, c sim.Config) uint64 {
 	return r.Digest
 }
 
-// What a seed means.
+// TestGoldenDigest pins the digest of a seed.
 func TestGoldenDigest(t *testing.T) {
 	c := cluster(t, etcdraft.Config{Servers: 5, PreVote: true}, 0)
 	c.Seed, c.Properties, c.Network, c.Until = 42, nil, untidy{}, sim.Time(20*time.Second)
@@ -178,8 +178,8 @@ func TestGoldenDigest(t *testing.T) {
 	require.Equal(t, "05ccffcbf59c20a5", fmt.Sprintf("%016x", digest(t, c)))
 }
 
-// raft's timeouts come from the seed also when worlds run side by side, and when somebody else in the program draws
-// random numbers; and they do not come from elsewhere.
+// raft's timeouts depend only on the seed, even if worlds run in parallel or other code in the program reads random
+// numbers.
 func TestWorldsInParallelAreTheSame(t *testing.T) {
 	seeds := 6
 	if long.Brief() {
@@ -226,7 +226,7 @@ func TestWorldsInParallelAreTheSame(t *testing.T) {
 	}
 }
 
-// What others read from crypto/rand is what they always read.
+// Other readers of crypto/rand still get the original random source.
 func TestOthersKeepTheirRandomness(t *testing.T) {
 	a, b := make([]byte, 16), make([]byte, 16)
 	_, err := rand.Read(a)

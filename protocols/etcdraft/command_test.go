@@ -25,14 +25,14 @@ func FuzzCommandsSurviveTheLog(f *testing.F) {
 	})
 }
 
-// raft draws from what is lent, and from nothing else.
+// raft reads random numbers only from the lent stream.
 func TestRaftDrawsOnlyWhatIsLent(t *testing.T) {
 	start := func() { _, _ = etcd.NewRawNode(New(0, Config{Servers: 3}).cfg.raft(0, New(0, Config{Servers: 3}).log)) }
 	r := sim.NewRand(1)
 	draws.lend(&r)
 	start()
 	drawn := r
-	_, err := rand.Int(rand.Reader, big.NewInt(1000)) // not raft's
+	_, err := rand.Int(rand.Reader, big.NewInt(1000)) // the caller is not raft
 	draws.back()
 	require.NoError(t, err)
 	require.Equal(t, drawn, r, "others draw from the system")

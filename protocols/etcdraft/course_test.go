@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// TestCourse is the tests that courses know by name, as raft passes them.
+// TestCourse runs the tests familiar from university Raft labs, as package raft does.
 func TestCourse(t *testing.T) {
 	long.Only(t, "every case, with three seeds")
 	system := consensustest.System{Name: "etcdraft", EagerCommit: true, New: func(s consensustest.Setting) (func(sim.NodeID) sim.Process, error) {

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// Three servers of etcd's Raft elect a leader, it crashes, the others elect another.
+// Three etcd Raft servers elect a leader. It crashes, and the others elect a new one.
 func Example() {
 	cfg := etcdraft.Config{Servers: 3}
 	world, err := sim.New(sim.Config{

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// late delivers votes after a long time, and the rest after a short one.
+// late delivers votes after a long delay, and all other messages after a short one.
 type late struct{ by *time.Duration }
 
 func (l late) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
@@ -26,13 +26,14 @@ func (l late) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: ms})
 }
 
-// slow is a clock that runs at a fraction of the rate of true time, so that servers time out in the order of the test.
+// slow is a clock that runs at a fraction of the rate of true time, so that servers time out in the order that the test
+// needs.
 type slow int
 
 func (s slow) Read(t sim.Time) sim.Local { return sim.Local(t) / sim.Local(s) }
 func (s slow) When(l sim.Local) sim.Time { return sim.Time(l) * sim.Time(s) }
 
-// stuck is a disk of n2 that may take for ever.
+// stuck is a disk whose writes on n2 may never finish.
 type stuck struct{ takes *time.Duration }
 
 func (s stuck) Latency(_ sim.Time, id sim.NodeID, _ string, _ any, _ *sim.Rand) time.Duration {
@@ -44,11 +45,11 @@ func (s stuck) Latency(_ sim.Time, id sim.NodeID, _ string, _ any, _ *sim.Rand) 
 
 func (stuck) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate { return sim.WriteGone }
 
-// With AsyncStorageWrites raft asks for votes at once, before its term, its own vote, and the end of its log, of which
-// the request speaks, are durable; only the answers of others wait for their disks (raft.go, send). A candidate that loses
-// them in a crash stands again in the same term, and may count a vote that it was given in its former life, for a log
-// that it has no more: then it leads without an entry that is committed. It takes a vote that outlives the candidate it is
-// for; a transport whose connections end with a process delivers none.
+// With AsyncStorageWrites, raft requests votes immediately, before its term, its own vote and the end of its log are
+// durable. Only the voters' responses wait for the disk (raft.go, send). A candidate that loses this state in a crash
+// campaigns again in the same term. It may then count a vote that was granted to its earlier incarnation, for a log
+// that it no longer has, and become leader without a committed entry. This requires a vote that outlives its candidate,
+// which cannot happen if the transport's connections end with the process.
 func TestAVoteForAFormerLife(t *testing.T) {
 	var lateBy, takes time.Duration
 	cfg := etcdraft.Config{Servers: 3}
@@ -82,7 +83,7 @@ func TestAVoteForAFormerLife(t *testing.T) {
 	wait("the entry is committed", func() bool { return node(0).Committed() == 2 && node(2).Last() == 2 && node(2).Stable() == 1 })
 	require.NoError(t, w.Act(sim.Crash{Node: 0}))
 
-	lateBy = 610 * ms // when n2 has stood again
+	lateBy = 610 * ms // after n2 has campaigned again
 	wait("n1 votes for n2", func() bool { v, ok := node(1).Vote(); return ok && v == 2 && node(1).Term() == 2 })
 	require.NoError(t, w.Act(sim.Crash{Node: 2}))
 	takes = 0
@@ -94,7 +95,7 @@ func TestAVoteForAFormerLife(t *testing.T) {
 	require.ErrorContains(t, err, `invariant "leader completeness" violated: n2 leads term 2`)
 }
 
-// deaf is a client in whose name the test asks.
+// deaf is a client that ignores all messages. The test sends requests in its name.
 type deaf struct{}
 
 func (deaf) Init(*sim.Env)                             {}

@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// Messages of a read index hold no commands, and are printed all the same: which read, of whom.
+// Read index messages hold no commands. They are printed with the read and the node that they belong to.
 func TestReadsArePrinted(t *testing.T) {
 	cfg := etcdraft.Config{Servers: 3, Reads: etcdraft.ReadIndex, FollowerReads: true}
 	c := cluster(t, cfg, 3)
@@ -22,7 +22,7 @@ func TestReadsArePrinted(t *testing.T) {
 		if id < 3 {
 			return etcdraft.New(id, cfg)
 		}
-		return kv.NewClient(kv.ClientConfig{Servers: 3, Timeout: 200 * ms, Workload: kv.Plain{Keys: 3, Think: 40 * ms, Gets: 1}}) // asks anybody
+		return kv.NewClient(kv.ClientConfig{Servers: 3, Timeout: 200 * ms, Workload: kv.Plain{Keys: 3, Think: 40 * ms, Gets: 1}}) // contacts any server
 	}
 	c.Seed, c.Network, c.Until = 1, sim.ConstantDelay(ms), sim.Time(2*time.Second)
 	rec := &trace.Recorder{Header: trace.Header{Title: "reads", Seed: c.Seed, Nodes: c.Nodes}}
@@ -40,7 +40,7 @@ func TestReadsArePrinted(t *testing.T) {
 	}
 }
 
-// What is no command is printed as bytes.
+// An entry that is not a command is printed as bytes.
 func TestEntriesArePrinted(t *testing.T) {
 	for data, want := range map[string]string{"": "2/7 empty", "\x01": "2/7 01", "\x00\x00\x00\x00\x00\x00\x00\xff\x01x": "2/7 00000000000000ff0178"} {
 		require.Equal(t, want, etcdraft.Entry{Term: 2, Index: 7, Data: []byte(data)}.String())

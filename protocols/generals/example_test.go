@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// Every behaviour of one liar, among three generals and among four.
+// This example tries every behavior of one traitor, among three generals and among four.
 func Example() {
 	for _, n := range []int{3, 4} {
 		c := generals.Config{Generals: n, M: 1, Round: 50 * time.Millisecond}
@@ -35,7 +35,7 @@ func Example() {
 	// 4 generals: 0 of 108 behaviours break IC1 or IC2
 }
 
-// A lieutenant among four that says whatever it likes.
+// One of four generals is a lieutenant that sends arbitrary orders.
 func ExampleConfig_Properties() {
 	c := generals.Config{Generals: 4, M: 1, Order: generals.Attack, Start: time.Millisecond, Round: 50 * time.Millisecond}
 	w, err := sim.New(sim.Config{
@@ -60,7 +60,7 @@ func ExampleConfig_Properties() {
 	// n3 attack
 }
 
-// contrary says the contrary of everything.
+// contrary always says the opposite.
 type contrary struct{}
 
 func (contrary) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {

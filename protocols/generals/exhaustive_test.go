@@ -15,7 +15,7 @@ import (
 
 var orders = []generals.Order{generals.Retreat, generals.Attack}
 
-// exhaust runs every behaviour of the given number of liars, whoever they are, under the given orders.
+// exhaust runs every behavior of every set of traitors of the given size, under the given orders.
 func exhaust(t *testing.T, g generals.Config, liars int, orders ...generals.Order) (sum generals.Tally) {
 	t.Helper()
 	for b := range g.Every(liars, orders...) {
@@ -39,10 +39,10 @@ func pow(x, n int) int {
 	return p
 }
 
-// Every behaviour of one liar, or two, each in a world of its own, is as many as can be counted beforehand: 3 words in
-// place of each message.
+// This test runs every behavior of one or two traitors, each in its own world. The number of behaviors matches the
+// formula, with 3 possible replacements for each message.
 func TestOralExhaustively(t *testing.T) {
-	// A lying commander has n-1 messages, a lying lieutenant OralMessagesOf.
+	// A lying commander has n-1 messages. OralMessagesOf gives the number for a lying lieutenant.
 	one := func(n, m int) int {
 		return 2 * (pow(3, n-1) + (n-1)*pow(3, generals.OralMessagesOf(n, m, false)))
 	}
@@ -52,10 +52,10 @@ func TestOralExhaustively(t *testing.T) {
 	}{
 		{3, 1, 1, 2 * (9 + 2*3), false},
 		{4, 1, 1, 2 * (27 + 3*9), true},
-		{4, 2, 1, 2 * (27 + 3*81), false}, // OM(2) wants seven generals, also for one liar
+		{4, 2, 1, 2 * (27 + 3*81), false}, // OM(2) needs seven generals, even for one traitor
 		{5, 1, 1, 2 * (81 + 4*27), true},
 		{4, 1, 2, 2 * (3*pow(3, 3+2) + 3*pow(3, 2+2)), false},
-		{4, 0, 1, 2 * (27 + 3), false}, // without a second round a commander can divide any number
+		{4, 0, 1, 2 * (27 + 3), false}, // without a second round, a commander can split any number of lieutenants
 		{5, 0, 1, 2 * (81 + 4), false},
 	} {
 		t.Run(fmt.Sprintf("n=%d m=%d liars=%d", c.n, c.m, c.liars), func(t *testing.T) {
@@ -74,11 +74,11 @@ func TestOralExhaustively(t *testing.T) {
 	}
 }
 
-// Of 30 behaviours of one liar among three generals, those that break a condition can be counted by hand. The lieutenant
-// that is loyal has two words to go by: the order and what the other lieutenant says of it; it attacks if both are
-// attack. A lying commander (9 behaviours, under either order) divides them in no case, since both have the same two
-// words: IC1 holds. A lying lieutenant (2 of them, 3 behaviours) makes the other retreat by saying retreat or nothing,
-// which breaks IC2 if the order is to attack: 2*2 of them. Under the order to retreat nothing it says brings an attack.
+// One traitor among three generals has 30 behaviors, and those that violate a condition can be counted by hand. A loyal
+// lieutenant has two inputs, the order and the other lieutenant's report of it, and attacks if both say attack. A lying
+// commander (9 behaviors under either order) never splits the lieutenants, since both have the same two inputs, so IC1
+// holds. A lying lieutenant (2 choices, 3 behaviors each) makes the other retreat by saying retreat or nothing. That
+// violates IC2 if the order is attack, in 2*2 cases. If the order is retreat, no lie can cause an attack.
 func TestThreeGenerals(t *testing.T) {
 	got := exhaust(t, generals.Config{Generals: 3, M: 1}, 1, orders...)
 	require.Equal(t, generals.Tally{Cases: 30, Broken: 4, IC1: 0, IC2: 4}, got)
@@ -86,8 +86,8 @@ func TestThreeGenerals(t *testing.T) {
 
 var sampled = flag.Int("generals.sampled", 60, "how many behaviours are drawn of seven generals with two liars")
 
-// The generals come to what the paper's recursion comes to, whatever the liars say; and where theorem 1 applies, that is
-// never broken.
+// Whatever the traitors say, the generals reach the same result as the paper's recursion. No condition is violated
+// where theorem 1 applies.
 func TestOralIsThePapersRecursion(t *testing.T) {
 	compare := func(t *testing.T, g generals.Config, b *generals.Behaviour, who []sim.NodeID) {
 		values := recursion(g, b, who)
@@ -126,8 +126,8 @@ func TestOralIsThePapersRecursion(t *testing.T) {
 	}
 }
 
-// recursion is what obvious comes to if liars behave so. The K-th message from one lieutenant to another belongs to the
-// K-th path in order of length, then of the numbers on it.
+// recursion returns the result of obvious for the given behavior of the traitors. The K-th message from one lieutenant
+// to another belongs to the K-th path, ordered by length and then by node numbers.
 func recursion(g generals.Config, b *generals.Behaviour, who []sim.NodeID) map[sim.NodeID]generals.Order {
 	says := map[sim.MessageName]generals.Words{}
 	for i, name := range g.LiesOf(who...) {
@@ -152,7 +152,8 @@ func recursion(g generals.Config, b *generals.Behaviour, who []sim.NodeID) map[s
 	})
 }
 
-// place counts the paths that end with the same general as the given one, are not by way of a node, and come no later.
+// place counts the paths that end with the same general as the given path, avoid a given node, and do not sort after
+// it.
 func place(g generals.Config, path []sim.NodeID, to sim.NodeID) uint64 {
 	var all [][]sim.NodeID
 	var grow func(p []sim.NodeID)
@@ -177,9 +178,9 @@ func place(g generals.Config, path []sim.NodeID, to sim.NodeID) uint64 {
 	return uint64(1 + slices.IndexFunc(all, func(p []sim.NodeID) bool { return slices.Equal(p, path) }))
 }
 
-// With signatures three generals stand one liar, whatever it does; SM(1) does not stand two, and SM(2) does. (The order
-// of a commander that lies says nothing, and the algorithm treats both alike but for the choice between them: with two
-// liars, attack is enough.)
+// With signatures, three generals tolerate any behavior of one traitor. SM(1) does not tolerate two traitors, and SM(2)
+// does. With two traitors, testing the order to attack is enough: a lying commander's order is irrelevant, and the
+// algorithm treats both orders alike except when choosing between them.
 func TestSignedExhaustively(t *testing.T) {
 	for _, c := range []struct {
 		n, m, liars, cases int

@@ -17,7 +17,7 @@ const (
 	round = 25 * ms
 )
 
-// config returns a world of generals. m of them can lie, if that is possible at all.
+// config returns a world of generals in which m may lie, if that is possible at all.
 func config(n, m int, signed bool, order generals.Order) (generals.Config, sim.Config) {
 	g := generals.Config{Generals: n, M: m, Signed: signed, Order: order, Start: ms, Round: round}
 	return g, sim.Config{Nodes: n, New: generals.New(g), Network: sim.ConstantDelay(delay), Properties: g.Properties()}
@@ -31,7 +31,8 @@ func run(t testing.TB, cfg sim.Config) (sim.View, *sim.Result) {
 	return w.View(), r
 }
 
-// The counts are those of the paper: OM(1) with four generals is 3 orders and 2 messages from each of 3 lieutenants.
+// The message counts match the paper. OM(1) with four generals takes 3 orders, plus 2 messages from each of 3
+// lieutenants.
 func TestMessages(t *testing.T) {
 	for _, c := range []struct{ n, m, oral, signed int }{
 		{3, 0, 2, 2}, {3, 1, 2 + 2, 4}, {4, 1, 9, 9}, {4, 2, 3 + 6 + 6, 9}, {5, 1, 16, 16}, {7, 1, 36, 36}, {7, 2, 6 + 30 + 120, 36},
@@ -89,7 +90,7 @@ func TestHandlers(t *testing.T) {
 	for _, m := range []generals.Oral{
 		say(generals.Retreat, 0, 1),    // n1 was told otherwise
 		say(generals.Attack, 0, 1),     // too late
-		say(generals.Retreat, 0, 3, 1), // a path too long
+		say(generals.Retreat, 0, 3, 1), // the path is too long
 		say(generals.Retreat, 1, 1), say(generals.Retreat, 0, 2), say(generals.Retreat, 0, 9), say(generals.Retreat, 0), say(generals.Retreat),
 	} {
 		require.Empty(t, r.Receive(1, m))
@@ -122,7 +123,7 @@ func TestSignatures(t *testing.T) {
 	require.Empty(t, r.Receive(1, generals.KeyOf(1).Sign(attack)))
 	require.Equal(t, []any{generals.Obedience{Order: generals.Retreat}}, r.Timeout(nil).Notes, "SM(0) has no time for a second signature")
 
-	// A liar that commands signs what it likes; others can only forge.
+	// A lying commander can sign any order. Other traitors can only forge.
 	require.Equal(t, generals.KeyOf(0).Order(generals.Retreat), attack.Falsify(1, nil))
 	require.Equal(t, generals.KeyOf(1).Sign(attack).Forge(generals.Retreat), generals.KeyOf(1).Sign(attack).Falsify(2, nil))
 	require.Equal(t, attack, attack.Forge(generals.Attack))

@@ -15,7 +15,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// withLiars lets nodes lie from before the order is given.
+// withLiars makes nodes lie, starting before the order is given.
 func withLiars(cfg sim.Config, how string, liars ...sim.NodeID) sim.Config {
 	cfg.Liars = fault.Liars()
 	var s sim.Schedule
@@ -26,7 +26,8 @@ func withLiars(cfg sim.Config, how string, liars ...sim.NodeID) sim.Config {
 	return cfg
 }
 
-// Whatever the usual liars do, as many generals as theory asks for agree; and IC1 and IC2 hold as properties.
+// With as many generals as the theory requires, the standard lies cannot prevent agreement, and the properties IC1 and
+// IC2 hold.
 func TestLiars(t *testing.T) {
 	for how := range fault.Liars() {
 		for _, c := range []struct {
@@ -46,7 +47,7 @@ func TestLiars(t *testing.T) {
 	}
 }
 
-// The properties see what the liars do where there are too few generals: the defining pair of the paper.
+// The properties catch the traitors if there are too few generals. This is the paper's defining pair of runs.
 func TestTwoOfThreeGeneralsDisagree(t *testing.T) {
 	_, cfg := config(3, 1, false, generals.Attack)
 	_, r := run(t, withLiars(cfg, "corrupt", 2))
@@ -60,17 +61,17 @@ func TestTwoOfThreeGeneralsDisagree(t *testing.T) {
 	require.ErrorContains(t, r.Err, "n1 obeys retreat, n2 obeys attack")
 }
 
-// No rule whatsoever by which the two lieutenants decide, each by the order that it got and by what the other says of it,
-// makes three generals stand one liar: each of the 2^18 pairs of rules is broken by one of the 30 behaviours.
+// No decision rule lets three generals tolerate one traitor. Each lieutenant decides from the order that it received
+// and the other's report of it. Each of the 2^18 pairs of such rules fails under one of the 30 behaviors.
 func TestNoRuleHelpsThreeGenerals(t *testing.T) {
-	type rule [3][3]bool // attack? by the order and by the other's word: retreat, attack, nothing
+	type rule [3][3]bool // whether to attack, indexed by the order and the other's report: retreat, attack, nothing
 	rules := make([]rule, 1<<9)
 	for i := range rules {
 		for bit := range 9 {
 			rules[i][bit/3][bit%3] = i>>bit&1 == 1
 		}
 	}
-	passes := func(heard int) int { return heard % 2 } // what a loyal lieutenant says it heard: of nothing, retreat
+	passes := func(heard int) int { return heard % 2 } // a loyal lieutenant's report; silence is reported as retreat
 	stands := func(a, b *rule) bool {
 		for x := range 3 { // a lying commander
 			for y := range 3 {
@@ -95,7 +96,7 @@ func TestNoRuleHelpsThreeGenerals(t *testing.T) {
 	}
 }
 
-// A crash in the middle of the orders is a lie, and counted as one.
+// A crash midway through sending the orders counts as a lie.
 func TestACrashIsALie(t *testing.T) {
 	for _, after := range []int{0, 1, 2} {
 		_, cfg := config(4, 1, false, generals.Attack)
@@ -110,14 +111,14 @@ func TestACrashIsALie(t *testing.T) {
 	require.ErrorContains(t, r.Err, "n1 obeys retreat", "silence is a lie")
 }
 
-// Drifting clocks do no harm while a round is longer than messages take and clocks part.
+// Clock drift is harmless as long as a round is longer than the message delay plus the clock skew.
 func TestDriftingClocks(t *testing.T) {
 	_, cfg := config(7, 2, false, generals.Attack)
 	cfg.Clock = func(id sim.NodeID, _ *sim.Rand) sim.Clock { return rate(id%3) * 20_000 }
 	simtest.Run(t, withLiars(cfg, "random", 0, 5), simtest.Options{Runs: 5})
 }
 
-// rate is a clock that is fast by so many millionths.
+// rate is a clock that runs fast by the given parts per million.
 type rate int64
 
 func (d rate) Read(t sim.Time) sim.Local { return sim.Local(int64(t) + int64(t)/1_000_000*int64(d)) }
@@ -146,8 +147,8 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// A script's generals: m=1 order=attack signed liars=0,2 says=retreat,attack (in place of each of their messages) or
-// by=NAME (a liar of package fault).
+// setup creates the generals for a script. The arguments are m=1 order=attack signed liars=0,2, and either
+// says=retreat,attack (a replacement for each message) or by=NAME (a liar from package fault).
 func setup(nodes int, args []string) (sim.Config, error) {
 	g := generals.Config{Generals: nodes, M: 1, Start: ms, Round: round, Order: generals.Attack}
 	var liars []sim.NodeID

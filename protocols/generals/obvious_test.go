@@ -7,11 +7,11 @@ import (
 	"lightcone/sim"
 )
 
-// told is what one general tells another about what it heard by a path, which ends with the teller.
+// told is one general's report to another of the order that it received along a path. The path ends with the sender.
 type told func(path []sim.NodeID, to sim.NodeID, truth generals.Order) (o generals.Order, silent bool)
 
-// obvious is OM(m) as the paper writes it, by recursion over the lieutenants, without messages, rounds or clocks: what
-// each lieutenant uses for the value of the last general of the path. A general that is silent has said retreat.
+// obvious is OM(m) as the paper writes it: a recursion over the lieutenants, without messages, rounds or clocks. It
+// returns the value that each lieutenant uses for the last general on the path. Silence counts as retreat.
 func obvious(m int, path []sim.NodeID, order generals.Order, lieutenants []sim.NodeID, tell told) map[sim.NodeID]generals.Order {
 	received := map[sim.NodeID]generals.Order{} // step (1)
 	for _, i := range lieutenants {

@@ -9,15 +9,15 @@ import (
 	"lightcone/protocols/gossip"
 )
 
-// chainRounds is the mean number of aligned rounds until all of n nodes know, of which one does at first, with one
-// partner a round: the hitting time of the Markov chain of the number of nodes that know. With k of n knowing, pull
-// informs each of the others with probability k/(n-1), push the different ones that k balls in n-1 boxes hit. The
-// distribution is worked out ball by ball, in n^3 steps.
+// chainRounds returns the mean number of aligned rounds until all n nodes know the rumor, with one source and one
+// partner per round. This is the hitting time of the Markov chain on the number of informed nodes. With k of n
+// informed, pull informs each of the others with probability k/(n-1), and push informs the distinct boxes that k balls
+// hit out of n-1. The distribution is computed ball by ball, in n^3 steps.
 func chainRounds(mode gossip.Mode, n int) float64 {
 	others := float64(n - 1)
 	rounds := make([]float64, n+1)
 	for k := n - 1; k >= 1; k-- {
-		p := make([]float64, n-k+1) // of how many hear in this round
+		p := make([]float64, n-k+1) // the distribution of the number that hear in this round
 		p[0] = 1
 		if mode != gossip.Push {
 			for range n - k {
@@ -49,19 +49,19 @@ func chainRounds(mode gossip.Mode, n int) float64 {
 	return rounds[1]
 }
 
-// The published figures for push are those of this chain, but for what they owe to having been sampled: partners are
-// drawn among the others. Drawn among all nodes it would be 12.41 and 18.05.
+// The published figures for push match this chain up to sampling error, if partners are chosen among the other nodes.
+// Choosing among all nodes would give 12.41 and 18.05.
 func TestChain(t *testing.T) {
 	require.InEpsilon(t, 12.31, chainRounds(gossip.Push, 100), 0.001)
 	require.InEpsilon(t, 18.03, chainRounds(gossip.Push, 1000), 0.001)
 
-	// Three nodes. Push: the first call hits; then both miss the third with probability 1/4. Pull: in the first round
-	// nobody, one or both of two find out, each with 1/2.
+	// Three nodes. With push, the first call always hits, and then both informed nodes miss the third with probability
+	// 1/4. With pull, each of the two others learns the rumor in the first round with probability 1/2.
 	require.InDelta(t, 1+4./3, chainRounds(gossip.Push, 3), 1e-12)
 	require.InDelta(t, (1+1./2*1)/(1-1./4), chainRounds(gossip.Pull, 3), 1e-12)
 }
 
-// Rounds is the same chain, also where it does not work out all of it.
+// Rounds matches the same chain, even where it approximates.
 func TestRoundsAreThoseOfTheChain(t *testing.T) {
 	for _, m := range []gossip.Mode{gossip.Push, gossip.Pull, gossip.PushPull} {
 		require.InDelta(t, chainRounds(m, gossip.ChainExact), gossip.Rounds(m, gossip.ChainExact), 1e-9, m)
@@ -69,10 +69,11 @@ func TestRoundsAreThoseOfTheChain(t *testing.T) {
 	}
 }
 
-// Push takes more than floor(log2 n) + ln n - 1.116 rounds and fewer than ceil(log2 n) + ln n + 2.765 (Doerr and Kuennemann,
-// Tight Analysis of Randomized Rumor Spreading in Complete Graphs, ANALCO 2014), also where the chain is not worked out
-// state by state. And ten times as many nodes cost log2 10 + ln 10 more: of many, the constant varies by 0.0002 (Daknama,
-// Panagiotou, Reisser, Asymptotics for Push on the Complete Graph, Stochastic Processes and their Applications 137, 2021).
+// Push takes more than floor(log2 n) + ln n - 1.116 rounds and fewer than ceil(log2 n) + ln n + 2.765 (Doerr and
+// Kuennemann, Tight Analysis of Randomized Rumor Spreading in Complete Graphs, ANALCO 2014), even where Rounds
+// approximates the chain. Ten times as many nodes take log2 10 + ln 10 more rounds; for large n, the constant term
+// varies by only 0.0002 (Daknama, Panagiotou, Reisser, Asymptotics for Push on the Complete Graph, Stochastic Processes
+// and their Applications 137, 2021).
 func TestRoundsOfMany(t *testing.T) {
 	rounds := map[int]float64{}
 	for _, n := range []int{1000, 10_000, 100_000} {

@@ -12,7 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// One of two nodes tells the other in the first round, and is told in turn in the second; then both have lost interest.
+// One of two nodes tells the other in the first round, and is told back in the second. Both then stop spreading the
+// rumor.
 func TestMeasuresOfGossip(t *testing.T) {
 	in := declaretest.Build(t, gossip.Protocol(), 2, func(g *gossip.Params) {
 		g.Stop, g.Round = "blind-counter", time.Second

@@ -43,7 +43,7 @@ func config(c gossip.Config, nodes int) sim.Config {
 
 var modes = []gossip.Mode{gossip.Push, gossip.Pull, gossip.PushPull}
 
-// every is a configuration of each kind that nothing hinders to spread the rumour.
+// every returns one configuration of each kind in which nothing stops the rumor from spreading.
 func every() map[string]gossip.Config {
 	all := map[string]gossip.Config{}
 	for _, m := range modes {
@@ -74,7 +74,7 @@ func TestDeterminism(t *testing.T) {
 	simtest.Determinism(t, cfg)
 }
 
-// What seed 1 means.
+// TestGoldenDigest pins the digest of seed 1.
 func TestGoldenDigest(t *testing.T) {
 	for when, digest := range map[gossip.Timing]string{gossip.Aligned: "6acd63a79873ba33", gossip.Staggered: "76bf02acc955d6a3", gossip.Poisson: "7d231d1b9ce9e5a1"} {
 		cfg := config(gossip.Config{Mode: gossip.PushPull, Timing: when, Round: round, Stop: gossip.FeedbackCoin, K: 2, Fanout: 2}, 50)
@@ -101,7 +101,7 @@ func crashes(seed uint64, cfg *sim.Config) {
 	cfg.Faults = []sim.Fault{s}
 }
 
-// repeated holds once a node knows that had known before a crash.
+// repeated holds once a node relearns the rumor after a crash.
 var repeated = sim.Property{Name: "a node hears again after a crash", Mode: sim.Sometimes, Check: func(v sim.View) error {
 	for id := sim.NodeID(2); int(id) < v.Nodes(); id++ {
 		if p, ok := v.Process(id).(*gossip.Process); ok && v.Incarnation(id) > 0 && p.Knows() {
@@ -111,7 +111,7 @@ var repeated = sim.Property{Name: "a node hears again after a crash", Mode: sim.
 	return errors.New("nobody did")
 }}
 
-// Loss, duplicates and crashes: all hear that are up.
+// Despite loss, duplicates and crashes, every node that is up hears the rumor.
 func TestSwarm(t *testing.T) {
 	for name, c := range every() {
 		t.Run(name, func(t *testing.T) {
@@ -123,7 +123,7 @@ func TestSwarm(t *testing.T) {
 	}
 }
 
-// Planted bugs are caught, within a few seeds, by what should catch them.
+// Each planted bug is caught by its expected property within a few seeds.
 func TestBugs(t *testing.T) {
 	c := gossip.Config{Mode: gossip.PushPull, Round: round}
 	push := gossip.Config{Mode: gossip.Push, Round: round}
@@ -206,7 +206,7 @@ func TestValidate(t *testing.T) {
 	require.ErrorContains(t, err, "Stop is feedback-coin with pull")
 }
 
-// A million of them fit in little memory, and their messages in none.
+// A million processes fit in little memory, and their messages need no allocations.
 func TestSmall(t *testing.T) {
 	require.Equal(t, uintptr(32), reflect.TypeFor[gossip.Process]().Size())
 	var m sim.Message
@@ -214,7 +214,7 @@ func TestSmall(t *testing.T) {
 	_ = m
 }
 
-// mean is a sample's, with its standard error.
+// sample accumulates a mean and its standard error.
 type sample struct{ n, sum, squares float64 }
 
 func (s *sample) add(x float64) { s.n, s.sum, s.squares = s.n+1, s.sum+x, s.squares+x*x }
@@ -224,14 +224,15 @@ func (s *sample) se() float64 {
 	return math.Sqrt((s.squares/s.n - m*m) / (s.n - 1))
 }
 
-// requireMean judges a sample by its own standard error, which is to be small enough for the judgement to mean something.
+// requireMean tests a sample's mean using its standard error, which must be small enough for the test to be meaningful.
 func (s *sample) requireMean(t *testing.T, want float64) {
 	t.Helper()
 	require.Less(t, s.se(), 0.005*want, "too few runs")
 	require.InDelta(t, want, s.mean(), max(4*s.se(), 0.005*want))
 }
 
-// run runs one seed until all know, and returns when the last heard, in whole rounds or exactly.
+// run runs one seed until all nodes know the rumor, and returns when the last one heard it, either in whole rounds or
+// exactly.
 func run(t *testing.T, c gossip.Config, nodes int, seed uint64) (rounds int, time float64) {
 	cfg := config(c, nodes)
 	cfg.Seed, cfg.Properties = seed, nil
@@ -277,7 +278,7 @@ func TestAlignedRoundsAreThoseOfTheChain(t *testing.T) {
 	}
 }
 
-// By Poisson clocks, with messages that take no time, the time until all know is a sum of exponential times.
+// With Poisson clocks and instant messages, the time until all nodes know is a sum of exponential times.
 func TestPoissonRoundsHaveTheirClosedForm(t *testing.T) {
 	long.Only(t, "9,000 worlds")
 	const n, runs = 50, 3000
@@ -300,7 +301,7 @@ func TestPoissonRoundsHaveTheirClosedForm(t *testing.T) {
 	}
 }
 
-// epidemic is what became of rumours that a stop rule ended: shares and means over runs of 1,000 nodes.
+// epidemic holds the results of rumors that a stop rule ended, as shares and means over runs of 1,000 nodes.
 type epidemic struct{ residue, traffic, last, excess sample }
 
 const nodes = 1000
@@ -330,8 +331,9 @@ func spread(t *testing.T, c gossip.Config, runs int) *epidemic {
 	return e
 }
 
-// Demers et al. 1987, tables 1 and 2: simulations of push on 1,000 sites. Residue, messages a site, and rounds until the
-// last site hears, to the two digits given there and within 5 %: how many runs they rest on is not said.
+// Tables 1 and 2 of Demers et al. 1987 simulate push on 1,000 sites. This test compares the residue, the messages per
+// site, and the rounds until the last site hears. It allows for their two-digit rounding plus 5 %, since the paper does
+// not say how many runs it used.
 func TestDemers(t *testing.T) {
 	cases := []struct {
 		stop                   gossip.Stop
@@ -355,8 +357,8 @@ func TestDemers(t *testing.T) {
 	}
 }
 
-// A node escapes m n calls to others at random with probability exp(-m), whatever made them stop (section 1.4). The
-// share is a mean over runs, in each of which m is another, so that it is compared with the mean of exp(-m).
+// A node misses all of m n random calls with probability exp(-m), whatever the stop rule (section 1.4). The measured
+// share is a mean over runs, and m differs between runs, so it is compared with the mean of exp(-m).
 func TestResidue(t *testing.T) {
 	long.Only(t, "240 large worlds")
 	for _, stop := range []gossip.Stop{gossip.FeedbackCoin, gossip.FeedbackCounter, gossip.BlindCoin, gossip.BlindCounter} {
@@ -368,7 +370,7 @@ func TestResidue(t *testing.T) {
 	}
 }
 
-// With a coin that is tossed whenever somebody knew already, s = exp(-(k+1)(1-s)), for rounds that are not aligned.
+// With a coin toss whenever the receiver already knew the rumor, s = exp(-(k+1)(1-s)) for unaligned rounds.
 func TestResidueOfFeedbackCoin(t *testing.T) {
 	long.Only(t, "160 large worlds")
 	for k := 1; k <= 2; k++ {

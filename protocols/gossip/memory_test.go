@@ -15,8 +15,8 @@ import (
 
 var million = flag.Bool("gossip.million", false, "measure the memory of a million nodes, not of fifty thousand")
 
-// A run takes little memory for each node, judged by its properties to the end: live when it is over, and allocated in all,
-// which no collector's timing changes.
+// A run takes little memory per node, even with its properties checked to the end. The test measures the live heap at
+// the end and the total allocation, neither of which depends on the timing of garbage collection.
 func TestMemory(t *testing.T) {
 	long.Only(t, "fifty thousand nodes")
 	nodes := 50_000

@@ -13,8 +13,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// The survey says when half of an odd number of nodes know, that is the greater half, and when all do: by sorting when
-// each of them heard.
+// The survey reports when half of the nodes know the rumor, rounding up for an odd count, and when all do. The test
+// checks it by sorting the times at which they heard.
 func TestSurvey(t *testing.T) {
 	for name, c := range map[string]gossip.Config{
 		"aligned": {Mode: gossip.PushPull, Round: round},
@@ -49,7 +49,7 @@ func TestSurvey(t *testing.T) {
 	}
 }
 
-// Of a run in which a node has crashed it is not known when it heard first, and how often it told.
+// If a node has crashed, it is unknown when the node first heard the rumor and how often it sent it.
 func TestSurveyAfterACrash(t *testing.T) {
 	cfg := config(gossip.Config{Mode: gossip.Push, Round: round, Durable: true}, 5)
 	w, err := sim.New(cfg)
@@ -68,7 +68,7 @@ func TestSurveyAfterACrash(t *testing.T) {
 	require.True(t, math.IsNaN(up.Told()))
 }
 
-// In a round a node calls as many different others as the fanout says.
+// In each round, a node calls as many distinct other nodes as the fanout specifies.
 func TestFanout(t *testing.T) {
 	p := gossip.New(gossip.Config{Mode: gossip.Push, Round: round, Fanout: 3})(0).(*gossip.Process)
 	r := simtest.Record(t, p, 0, 4)
@@ -87,7 +87,7 @@ func TestFanout(t *testing.T) {
 	}
 }
 
-// A round is in vain if all whom the node told in it knew already, not if some did.
+// A round counts as wasted only if every node that was told already knew.
 func TestARoundInVain(t *testing.T) {
 	p := gossip.New(gossip.Config{Mode: gossip.Push, Round: round, Fanout: 2, Stop: gossip.FeedbackCounter})(0).(*gossip.Process)
 	r := simtest.Record(t, p, 0, 4)
@@ -106,7 +106,8 @@ func TestARoundInVain(t *testing.T) {
 	require.False(t, p.Interested())
 }
 
-// Staggered rounds begin anywhere in the first: uniformly, so that their mean is half of it and sd sqrt(1/12).
+// Staggered rounds start uniformly within the first round, so the offset has mean 1/2 and standard deviation
+// sqrt(1/12).
 func TestStaggeredRoundsBeginAnywhere(t *testing.T) {
 	nodes := long.Size(500, 2000)
 	c := gossip.Config{Mode: gossip.Pull, Timing: gossip.Staggered, Round: round}

@@ -12,7 +12,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// The four branches of figure 5's receive event, and both of its send or local event.
+// This test covers the four branches of figure 5's receive event, and both branches of its send or local event.
 func TestFigure5(t *testing.T) {
 	at := func(l sim.Local, c uint64) hlc.Timestamp { return hlc.Timestamp{L: l, C: c} }
 	started := func() *hlc.Clock { // l.j = 10, c.j = 2
@@ -59,7 +59,7 @@ type apart struct {
 
 func (a apart) Wall(t sim.Time) sim.Local { return sim.Local(t.Add(a.by)) }
 
-// config has wall clocks at most eps apart: one is right, one slow by eps, one slow by eps/3.
+// config has wall clocks that are at most eps apart: one is correct, one is behind by eps, and one by eps/3.
 func config(network sim.Network) sim.Config {
 	params := traffic.Params{Interval: 10 * time.Millisecond, LocalShare: 0.3}
 	return sim.Config{
@@ -88,8 +88,8 @@ func leads(t *testing.T, cfg sim.Config) (leads []time.Duration) {
 	return leads
 }
 
-// 0 <= l - pt <= eps, and a message from the fastest clock to the slowest that takes no time reaches the bound. With a
-// delay d it is eps - d.
+// 0 <= l - pt <= eps always holds. An instant message from the fastest clock to the slowest reaches the bound. With a
+// delay of d, the lead is eps - d.
 func TestLeadIsWithinTheClockErrorAndReachesIt(t *testing.T) {
 	for _, delay := range []time.Duration{0, 10 * time.Millisecond, eps} {
 		t.Run(delay.String(), func(t *testing.T) {
@@ -103,7 +103,7 @@ func TestLeadIsWithinTheClockErrorAndReachesIt(t *testing.T) {
 	}
 }
 
-// Steps of a wall clock, back and forth, take neither the order nor the property that l is a wall reading.
+// Forward and backward steps of a wall clock break neither the order nor the property that l is a wall clock reading.
 func TestStampsFollowHappenedBeforeDespiteSteps(t *testing.T) {
 	cfg := config(sim.ConstantDelay(5 * time.Millisecond))
 	at := func(d time.Duration, node sim.NodeID, by time.Duration) sim.At {
@@ -128,7 +128,7 @@ func TestStampsFollowHappenedBeforeDespiteSteps(t *testing.T) {
 	require.Positive(t, back, "no event saw its wall clock step back")
 }
 
-// c counts the events of one l: between two ticks of every wall clock there can be many, and then c grows.
+// c counts the events with the same l, so it grows if many events happen between two ticks of the wall clocks.
 func TestCounterGrowsWhileClocksStandStill(t *testing.T) {
 	var j hlc.Clock
 	for range 1000 {
@@ -152,7 +152,7 @@ func (i invented) Send(env *sim.Env) hlc.Timestamp                     { return 
 func (i invented) Receive(env *sim.Env, _ hlc.Timestamp) hlc.Timestamp { return i.Local(env) }
 func (i invented) Clone() traffic.Clock[hlc.Timestamp]                 { return i }
 
-// A message with an invented l is believed by its receiver, and the property catches it there.
+// A receiver trusts a message with an invented l, and the property catches the error at that receiver.
 func TestReadingsOfNoClockAreCaught(t *testing.T) {
 	cfg := config(sim.ConstantDelay(0))
 	usual := cfg.New

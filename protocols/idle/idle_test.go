@@ -14,7 +14,7 @@ import (
 
 const sec = sim.Time(time.Second)
 
-// config is three nodes of which one is down for a while.
+// config has three nodes, one of which is down for a while.
 func config() sim.Config {
 	return sim.Config{
 		Nodes: 3, New: idle.New, Properties: idle.Properties(3), Until: 10 * sec,
@@ -22,7 +22,7 @@ func config() sim.Config {
 	}
 }
 
-// Nothing happens but what is done to the nodes.
+// Nothing happens apart from the faults.
 func Example() {
 	w, err := sim.New(config())
 	if err != nil {
@@ -37,7 +37,7 @@ func TestContract(t *testing.T)      { simtest.TestProcess(t, config()) }
 func TestDeterministic(t *testing.T) { simtest.Determinism(t, config()) }
 func TestRun(t *testing.T)           { simtest.Run(t, config(), simtest.Options{Runs: 2}) }
 
-// The property tells a node that is down.
+// The property detects a node that is down.
 func TestOneIsDown(t *testing.T) {
 	w, err := sim.New(config())
 	require.NoError(t, err)

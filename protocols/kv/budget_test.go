@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// What operations give back adds up exactly: after n of them there are n times the ratio more tokens, whatever the ratio.
+// Refills add up exactly. For any ratio, n successful operations add n times the ratio in tokens.
 func TestBudgetAddsUp(t *testing.T) {
 	for _, c := range []struct {
 		text  string
@@ -26,7 +26,7 @@ func TestBudgetAddsUp(t *testing.T) {
 			require.Zero(t, want.Cmp(big.NewRat(tokens, whole)), "%s: %d after %d operations, want %s", c.text, tokens, n, want)
 		}
 	}
-	b := Budget{Max: 3, Ratio: 0.1} // half of it is 1.5: five operations after two failures there is no more than that
+	b := Budget{Max: 3, Ratio: 0.1} // half is 1.5, which is exactly the level after two failures and five successes
 	tokens := b.Failure(b.Failure(b.Full()))
 	for range 5 {
 		require.False(t, b.Allows(tokens))

@@ -121,7 +121,7 @@ func (c *Client) send(env *sim.Env, l *lane, to sim.NodeID) {
 	}
 }
 
-// choose picks a server to contact. It avoids the server given as not, which has just failed.
+// choose picks a server to contact. The parameter not is a server to avoid because it has just failed.
 func (c *Client) choose(env *sim.Env, not sim.NodeID) sim.NodeID {
 	if c.cfg.Sticky && c.preferred != sim.Nobody && c.preferred != not {
 		return c.preferred

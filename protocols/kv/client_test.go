@@ -15,7 +15,7 @@ import (
 
 const ms = time.Millisecond
 
-// list is a workload that is a list.
+// list is a workload with a fixed list of operations.
 type list []kv.Ask
 
 func (l list) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) {
@@ -31,12 +31,12 @@ var (
 	casK = kv.Ask{Kind: kv.CompareAndSwap, Key: "k"}
 )
 
-// plainClient asks one server, node 0, as node 3.
+// plainClient configures a client on node 3 with a single server, node 0.
 func plainClient(asks ...kv.Ask) kv.ClientConfig {
 	return kv.ClientConfig{Servers: 1, Workload: list(asks), Timeout: 50 * ms, Retry: kv.Fixed{Wait: 10 * ms}}
 }
 
-// hand drives a client by hand: what it sends, arms and notes is looked at step by step.
+// hand drives a client step by step, so that a test can inspect its messages, timers and notes.
 type hand struct {
 	*testing.T
 	r      *simtest.Recorder
@@ -53,7 +53,7 @@ func start(t *testing.T, cfg kv.ClientConfig) *hand {
 	return h
 }
 
-// fire lets the latest timer run out.
+// fire fires the most recent timer.
 func (h *hand) fire() {
 	h.Helper()
 	timer := h.did.Timers[len(h.did.Timers)-1]
@@ -101,7 +101,7 @@ func TestAnOperation(t *testing.T) {
 	require.Equal(t, 1, h.client.Counts.Late)
 }
 
-// A list of contacts with nobody in it is none.
+// An empty list of contacts is the same as no list.
 func TestNoContacts(t *testing.T) {
 	cfg := plainClient(putK)
 	cfg.Contacts = []sim.NodeID{}
@@ -111,7 +111,7 @@ func TestNoContacts(t *testing.T) {
 	require.Equal(t, sim.NodeID(0), to)
 }
 
-// A compare-and-swap expects what the client saw of the key last.
+// A compare-and-swap expects the last value that the client saw for the key.
 func TestExpectation(t *testing.T) {
 	h := start(t, plainClient(casK, getK, casK, casK, casK, kv.Ask{Kind: kv.Delete, Key: "k"}, casK))
 	expect := func(want string) {
@@ -135,14 +135,15 @@ func TestExpectation(t *testing.T) {
 	expect("")
 }
 
-// What a client says of an operation to which each attempt got one of these answers; "" is none.
+// This test checks the outcome that a client reports for each sequence of responses to its attempts. "" means no
+// response.
 func TestOutcomesAreHonest(t *testing.T) {
 	refused, down := kv.Reply{ID: 1, Status: kv.NotLeader, Leader: sim.Nobody}, kv.Reply{ID: 1, Status: kv.Unavailable}
 	perhaps, expired := kv.Reply{ID: 1, Status: kv.Uncertain}, kv.Reply{ID: 1, Status: kv.Expired}
 	silence := kv.Reply{}
 	for name, c := range map[string]struct {
 		replies    []kv.Reply
-		duplicates bool // the network may make them
+		duplicates bool // the network may duplicate messages
 		want       check.Outcome
 	}{
 		"refused":                           {[]kv.Reply{refused, down}, false, check.Failed},
@@ -176,7 +177,7 @@ func TestOutcomesAreHonest(t *testing.T) {
 	}
 }
 
-// Without tokens a write that may have been executed is not asked for again; a read is, and anything that was refused.
+// Without tokens, a write that may have been executed is not retried. Reads and rejected requests are.
 func TestWhatIsAskedAgain(t *testing.T) {
 	refused := kv.Reply{ID: 1, Status: kv.NotLeader, Leader: sim.Nobody}
 	for name, c := range map[string]struct {
@@ -212,7 +213,7 @@ func TestWhatIsAskedAgain(t *testing.T) {
 	}
 }
 
-// A referral is followed at once, to a bound: two servers that each take the other for the leader do not keep a client
+// A redirect is followed immediately, up to a limit, so two servers that redirect to each other cannot keep a client
 // busy.
 func TestReferrals(t *testing.T) {
 	cfg := plainClient(putK, putK)
@@ -252,7 +253,7 @@ func TestSessionsOfAClient(t *testing.T) {
 	h.fire()
 	_, q := h.sent()
 	require.Equal(t, kv.Request{ID: 2, Register: true}, q)
-	h.fire() // no answer: it is asked again, after the wait
+	h.fire() // no response, so the client retries after the backoff
 	h.fire()
 	_, again := h.sent()
 	require.Equal(t, q, again)
@@ -274,7 +275,7 @@ func TestSessionsOfAClient(t *testing.T) {
 	require.Equal(t, 2, h.client.Counts.Registrations)
 }
 
-// Without a session an operation is never asked for, and has failed.
+// If the client gets no session, it never sends the operation, which counts as failed.
 func TestNoSession(t *testing.T) {
 	cfg := plainClient(putK)
 	cfg.Tokens, cfg.Retry = true, nil
@@ -322,7 +323,8 @@ func TestDeadline(t *testing.T) {
 	require.Equal(t, 2, h.client.Counts.Attempts)
 }
 
-// gRPC's proposal A6: at half of its tokens and below a client does not retry, and each success gives back a share.
+// As in gRPC's proposal A6, a client does not retry with half of its tokens or fewer, and each success returns a
+// fraction of a token.
 func TestBudget(t *testing.T) {
 	cfg := plainClient(getK, getK, getK, getK)
 	cfg.Budget = kv.Budget{Max: 4, Ratio: 0.5}
@@ -343,7 +345,7 @@ func TestBudget(t *testing.T) {
 	require.Equal(t, check.Unknown, h.returned().Outcome)
 }
 
-// An open loop does not wait for answers. Each operation under way has a lane, with a session of its own.
+// An open loop does not wait for responses. Each operation in flight has its own lane and session.
 func TestOpenLoop(t *testing.T) {
 	ask := kv.Ask{Kind: kv.Append, Key: "k", Open: true, Wait: 10 * ms}
 	cfg := plainClient(ask, ask, ask, ask)
@@ -359,7 +361,7 @@ func TestOpenLoop(t *testing.T) {
 	h.fire()
 	require.Equal(t, []time.Duration{10 * ms, 50 * ms}, timers(), "the next operation, and the reply to this one")
 	h.reply(0, kv.Reply{ID: 2, Session: 1})
-	arrive := start(t, plainClient(putK)).did.Timers[0] // the tag of any next operation
+	arrive := start(t, plainClient(putK)).did.Timers[0] // the timer tag for the next operation
 	arrive.After = 10 * ms
 	h.did.Timers = []simtest.Armed{arrive}
 	h.fire()
@@ -403,8 +405,8 @@ func TestClientReportsEverything(t *testing.T) {
 	require.ErrorContains(t, err, "kv: Plain's weight of put is -2, want 0 or more")
 }
 
-// A client that propagates its deadline says with each attempt how long it still waits for the answer: its timeout, or
-// what is left of the operation's time; with a hedge, what is left of the attempt's.
+// A client that propagates its deadline sends, with each attempt, how much longer it will wait. That is its timeout or
+// the time left for the operation. For a hedge, it is the time left for the attempt.
 func TestPropagatedDeadlines(t *testing.T) {
 	cfg := plainClient(getK)
 	cfg.Deadline, cfg.Propagate = 80*ms, true
@@ -418,7 +420,7 @@ func TestPropagatedDeadlines(t *testing.T) {
 	}
 	require.Equal(t, []time.Duration{50 * ms}, within())
 	h.fire() // the attempt is over
-	h.fire() // and the wait
+	h.fire() // and so is the backoff
 	require.Equal(t, []time.Duration{20 * ms}, within())
 	require.Equal(t, "#1 get k, within 20ms", h.did.Sends[0].Message.(kv.Request).String())
 

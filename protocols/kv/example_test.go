@@ -8,8 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// A server and a client that asks for two operations. The reply to the second is lost; the client asks again with the
-// same token.
+// A client sends two operations to a server. The reply to the second is lost, so the client retries with the same
+// token.
 func Example() {
 	history := kv.NewRecorder()
 	w, err := sim.New(sim.Config{

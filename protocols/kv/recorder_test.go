@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// observe plays events to a recorder.
+// observe feeds events to a recorder.
 func observe(r *kv.Recorder, events ...sim.Event) {
 	for i := range events {
 		events[i].ID = uint64(i + 1)
@@ -32,12 +32,12 @@ func TestHistoryOfNotes(t *testing.T) {
 		note(10, 2, kv.Invoked{ID: 1, Op: put}),
 		note(10, 3, kv.Invoked{ID: 1, Op: get}),
 		note(20, 3, kv.Returned{ID: 1, Outcome: check.OK, Result: kv.Result{Value: "c2.1", Found: true}}),
-		note(25, 3, kv.Returned{ID: 1, Outcome: check.OK}), // nothing is under way with this number
+		note(25, 3, kv.Returned{ID: 1, Outcome: check.OK}), // no pending operation has this ID
 		note(30, 2, kv.Returned{ID: 1, Outcome: check.Unknown}),
 		note(40, 2, "something else"),
 		note(50, 2, kv.Invoked{ID: 2, Op: get}),
 		note(60, 2, kv.Returned{ID: 2, Outcome: check.Failed}),
-		note(70, 3, kv.Invoked{ID: 1<<32 + 1, Op: get}), // after a restart of node 3 of four
+		note(70, 3, kv.Invoked{ID: 1<<32 + 1, Op: get}), // node 3 of four has restarted
 	}
 	observe(r, events...)
 	want := check.History{
@@ -57,7 +57,7 @@ func TestHistoryOfNotes(t *testing.T) {
 	require.Len(t, r.History(sim.Never), 2, "another run begins with its first record")
 }
 
-// A client that crashes leaves its operation open. In its next life it does not repeat the numbers and values of before.
+// A client that crashes leaves its operation open. After a restart, it reuses neither IDs nor values.
 func TestRestartedClient(t *testing.T) {
 	rec := kv.NewRecorder()
 	w, err := sim.New(sim.Config{Nodes: 2, Observers: []sim.Observer{rec}, Strict: true, Network: sim.ConstantDelay(10 * ms), New: func(id sim.NodeID) sim.Process {

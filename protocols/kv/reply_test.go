@@ -45,7 +45,7 @@ func (n tail) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: 5 * ms})
 }
 
-// trials is how often something random is tried: the intervals that are asked for widen with fewer.
+// trials returns the number of random trials. With fewer trials, the tolerances are wider.
 func trials(n int) int {
 	if long.Brief() {
 		return n / 8
@@ -53,7 +53,7 @@ func trials(n int) int {
 	return n
 }
 
-// ask runs one client against servers that answer at once, and returns it.
+// ask runs one client against servers that respond immediately, and returns the client.
 func ask(t *testing.T, network sim.Network, cfg kv.ClientConfig) *kv.Client {
 	t.Helper()
 	require.NoError(t, cfg.Validate())
@@ -68,8 +68,8 @@ func ask(t *testing.T, network sim.Network, cfg kv.ClientConfig) *kv.Client {
 	return w.View().Process(sim.NodeID(cfg.Servers)).(*kv.Client)
 }
 
-// A reply comes if neither request nor reply is lost, q = (1-p)^2; the number of attempts until then is geometric: mean
-// 1/q, variance (1-q)/q^2.
+// An attempt succeeds if neither the request nor the reply is lost, with probability q = (1-p)^2. The number of
+// attempts is geometric, with mean 1/q and variance (1-q)/q^2.
 func TestAttemptsUntilAReply(t *testing.T) {
 	for _, p := range []float64{0, 0.05, 0.2, 0.5} {
 		t.Run(fmt.Sprint(p), func(t *testing.T) {
@@ -82,8 +82,8 @@ func TestAttemptsUntilAReply(t *testing.T) {
 	}
 }
 
-// A hedged read is slow only if both servers are: p^2 instead of p, for p more requests (Dean and Barroso, The Tail at
-// Scale, CACM 56(2), 2013).
+// A hedged read is slow only if both servers are. That has probability p^2 instead of p, and costs a fraction p of
+// extra requests (Dean and Barroso, The Tail at Scale, CACM 56(2), 2013).
 func TestHedgesCutTheTail(t *testing.T) {
 	const p = 0.05
 	n := trials(50_000)
@@ -107,7 +107,7 @@ func TestHedgesCutTheTail(t *testing.T) {
 	within(p, float64(c.Counts.Hedges)/float64(n))
 }
 
-// fan is a process that asks all others the same, again and again, and waits for all of them.
+// fan is a process that repeatedly sends the same request to all other nodes, and waits for all responses.
 type fan struct {
 	ops, done, slow int
 	asked           sim.Local
@@ -134,8 +134,8 @@ func (f *fan) Receive(env *sim.Env, _ sim.NodeID, _ sim.Message) {
 	f.ask(env)
 }
 
-// Who waits for a hundred servers, each of which is slow once in a hundred times, waits 1 - 0.99^100 = 63.4 % of the times
-// (ibid.).
+// If each of a hundred servers is slow once in a hundred times, a request to all of them is slow 1 - 0.99^100 = 63.4 %
+// of the time (Dean and Barroso).
 func TestFanOut(t *testing.T) {
 	const servers = 100
 	n := trials(4000)
@@ -154,7 +154,7 @@ func TestFanOut(t *testing.T) {
 	require.InDelta(t, want, float64(f.slow)/float64(n), 4*math.Sqrt(want*(1-want)/float64(n)))
 }
 
-// One operation of a client from the question to the answer: three handlers.
+// BenchmarkOperation measures one client operation from request to response, which takes three handlers.
 func BenchmarkOperation(b *testing.B) {
 	w, err := sim.New(sim.Config{Seed: 1, Nodes: 2, Network: sim.ConstantDelay(ms), New: func(id sim.NodeID) sim.Process {
 		if id == 0 {
@@ -165,6 +165,6 @@ func BenchmarkOperation(b *testing.B) {
 	require.NoError(b, err)
 	b.ReportAllocs()
 	for b.Loop() {
-		w.Steps(3) // the operation is due, the server has it, the client has the answer
+		w.Steps(3) // the operation is due, the server gets the request, the client gets the response
 	}
 }

@@ -34,8 +34,9 @@ func TestExponentialWaits(t *testing.T) {
 	require.Equal(t, []time.Duration{7 * ms, 7 * ms}, waits(kv.Fixed{Wait: 7 * ms}, 2, &r))
 }
 
-// The mean waits by the blog's formulas, with v = min(cap, base*2^n): v/2 for full jitter, 3v/4 for equal jitter. The
-// decorrelated wait before attempt 2 is uniform between base and 3 base; the next between base and three times that.
+// The mean waits follow the blog's formulas, with v = min(cap, base*2^n): v/2 for full jitter and 3v/4 for equal
+// jitter. The decorrelated wait before attempt 2 is uniform between base and 3 base, and the next is between base and
+// three times the previous wait.
 func TestJitteredWaits(t *testing.T) {
 	const base, limit, n = 5 * ms, 2 * time.Second, 20_000
 	uniform := func(lo, hi float64) (mean, variance float64) { return (lo + hi) / 2, (hi - lo) * (hi - lo) / 12 }

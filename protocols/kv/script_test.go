@@ -12,7 +12,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// slow delivers all messages after 5 ms, but the named ones after 80 ms.
+// slow delivers the named messages after 80 ms, and all others after 5 ms.
 type slow []string
 
 func (s slow) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {

@@ -36,7 +36,8 @@ func (n rough) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, way())
 }
 
-// restarts crashes node 0 again and again, half of the times in the middle of a handler, for the first three seconds.
+// restarts repeatedly crashes node 0 during the first three seconds. Half of the crashes happen in the middle of a
+// handler.
 type restarts struct{}
 
 func (restarts) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Action, bool) {
@@ -44,7 +45,7 @@ func (restarts) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Actio
 	switch {
 	case now >= end:
 		return 0, nil, false
-	case now >= calm: // a crash that was planned has come by then: clients keep the server busy
+	case now >= calm: // any planned crash has happened by then, since clients keep the server busy
 		return end, sim.Recover{Node: 0}, true
 	case !v.Up(0):
 		return now.Add(r.Duration(ms, 100*ms)), sim.Recover{Node: 0}, true
@@ -54,14 +55,14 @@ func (restarts) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Actio
 	return now.Add(r.Duration(10*ms, 400*ms)), sim.Crash{Node: 0}, true
 }
 
-// troubled are clients that append to and read two keys.
+// troubled configures clients that append to and read two keys.
 var troubled = kv.ClientConfig{
 	Servers: 2, Timeout: 40 * ms, Deadline: 300 * ms, Retry: kv.FullJitter{Base: 5 * ms, Cap: 200 * ms}, Hedge: 25 * ms, Tokens: true, Sticky: true, Lanes: 2,
 	Workload: kv.Plain{Ops: 80, Keys: 2, Think: 60 * ms, Open: true, Gets: 1, Appends: 1},
 }
 
-// trouble is a world of a server that is restarted, another that refers to it, and four clients, on a rough network and
-// disks that take their time.
+// trouble returns a world with a server that keeps restarting, a second node that redirects to it, and four clients.
+// The network is unreliable and the disks are slow.
 func trouble(server kv.ServerConfig, client kv.ClientConfig) sim.Config {
 	network := rough{0.1}
 	if client.NoDuplicates {
@@ -82,18 +83,18 @@ func trouble(server kv.ServerConfig, client kv.ClientConfig) sim.Config {
 	}
 }
 
-// atomic judges a history of appends and reads of one key against the final value: each append that was acknowledged is
-// there once, each that failed is not, each unknown one at most once; each read saw a beginning of the value; and what
-// returned before something else was asked for comes before it. With unique values that is linearizability.
+// atomic checks a history of appends and reads on one key against the final value. An acknowledged append must appear
+// once, a failed one never, and an unknown one at most once. Each read must see a prefix of the value. An operation
+// that returned before another was invoked must come first. With unique values, this is linearizability.
 func atomic(h check.History, final string) error {
-	place := map[string]int{} // of an append, from 1
+	place := map[string]int{} // the position of each append, from 1
 	for i, v := range strings.Split(final, "c")[1:] {
 		if _, twice := place["c"+v]; twice {
 			return fmt.Errorf("c%s took effect twice", v)
 		}
 		place["c"+v] = i + 1
 	}
-	after := make([]int, len(h)) // how many appends an operation comes after, itself included; -1 for none that is known
+	after := make([]int, len(h)) // the number of appends up to and including each operation; -1 if unknown
 	for i, o := range h {
 		after[i] = -1
 		n, there := place[o.Op.Value]
@@ -120,7 +121,7 @@ func atomic(h check.History, final string) error {
 	return nil
 }
 
-// judge judges a whole run.
+// judge checks a whole run.
 func judge(v sim.View, h check.History) error {
 	server, ok := v.Process(0).(*kv.Server)
 	if !ok {
@@ -135,7 +136,7 @@ func judge(v sim.View, h check.History) error {
 	return nil
 }
 
-// runs is how many seeds a swarm of this package has.
+// runs is the number of seeds in this package's swarm tests.
 func runs() int {
 	if long.Brief() {
 		return 4
@@ -143,8 +144,8 @@ func runs() int {
 	return simtest.DefaultRuns
 }
 
-// What a client asked for takes effect once, and what was acknowledged is not lost: whatever is lost, repeated and late,
-// and wherever the server crashes.
+// Each operation takes effect once and no acknowledged write is lost, despite lost, duplicated and late messages, and
+// wherever the server crashes.
 func TestOnceDespiteEverything(t *testing.T) {
 	closed, certain := troubled, troubled
 	closed.Workload = kv.Plain{Ops: 80, Keys: 2, Think: 60 * ms, Gets: 1, Appends: 1}
@@ -152,7 +153,7 @@ func TestOnceDespiteEverything(t *testing.T) {
 	for name, c := range map[string]struct {
 		server kv.ServerConfig
 		client kv.ClientConfig
-		seen   func(kv.Counts) bool // what the case is about
+		seen   func(kv.Counts) bool // reports whether the situation under test occurred
 	}{
 		"log":             {kv.ServerConfig{}, troubled, func(c kv.Counts) bool { return c.Unknown > 0 && c.Late > 0 }},
 		"snapshots":       {kv.ServerConfig{Snapshot: 5}, troubled, func(c kv.Counts) bool { return c.Redirects > 0 && c.Hedges > 0 }},
@@ -180,7 +181,7 @@ func TestOnceDespiteEverything(t *testing.T) {
 	}
 }
 
-// mixed are clients that do everything to many keys.
+// mixed configures clients that use every kind of operation on many keys.
 func mixed() kv.ClientConfig {
 	c := troubled
 	c.Deadline = time.Second
@@ -202,7 +203,7 @@ func TestHistoriesAreLinearizable(t *testing.T) {
 	})
 }
 
-// caught returns the first seed at which a planted bug shows, and how.
+// caught returns the first seed that exposes a planted bug, and the resulting failure.
 func caught(t *testing.T, cfg sim.Config, judge func(sim.View, check.History) error) (uint64, error) {
 	t.Helper()
 	for seed := uint64(1); seed <= 20; seed++ {
@@ -218,7 +219,7 @@ func caught(t *testing.T, cfg sim.Config, judge func(sim.View, check.History) er
 	return 0, nil
 }
 
-// Each planted bug shows in what is there in the end, and in the history alone.
+// Each planted bug is visible both in the final state and in the history alone.
 func TestPlantedBugsAreCaught(t *testing.T) {
 	for bug, want := range map[kv.Bug]string{
 		kv.VolatileSessions:   "took effect twice",
@@ -251,7 +252,7 @@ func TestServerDeterminism(t *testing.T) {
 	simtest.Determinism(t, trouble(kv.ServerConfig{Snapshot: 5}, troubled))
 }
 
-// What a seed means.
+// TestGolden pins the digest of a seed.
 func TestGolden(t *testing.T) {
 	cfg := trouble(kv.ServerConfig{Snapshot: 5}, troubled)
 	cfg.Seed = 1

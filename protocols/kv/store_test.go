@@ -41,7 +41,7 @@ func TestOperations(t *testing.T) {
 	require.Equal(t, `a="4" after 11 commands, 0 sessions`, s.String())
 }
 
-// in returns a command in a session: it appends its serial to the key of the session.
+// in returns a command in a session. The command appends its serial number to the session's key.
 func in(session, serial uint64, at time.Duration) kv.Command {
 	return kv.Command{
 		Token: kv.Token{Session: session, Serial: serial}, Time: sim.Local(at), Request: 100 + serial,
@@ -83,7 +83,7 @@ func TestSessions(t *testing.T) {
 	require.False(t, ok)
 }
 
-// Sessions expire by the time that commands carry, and by nothing else.
+// Only the timestamps in commands expire sessions.
 func TestSessionsExpire(t *testing.T) {
 	s := kv.NewStore(time.Second)
 	s.Apply(open(5, 1, 0))
@@ -102,7 +102,7 @@ func TestSessionsExpire(t *testing.T) {
 	require.Equal(t, kv.Expired, s.Apply(in(1, 3, 4*time.Second)).Status)
 }
 
-// once is the obvious way to execute each operation of a session once: it remembers all of them.
+// once is a reference implementation that executes each operation of a session once, by remembering all of them.
 type once struct {
 	data string
 	done map[kv.Token]bool
@@ -120,7 +120,7 @@ func (o *once) apply(c kv.Command) kv.Status {
 	return kv.OK
 }
 
-// Requests come late, repeatedly and in any order: the store does what the obvious one does, and so do its copies.
+// The store and its copies match the reference implementation when requests arrive late, repeatedly and in any order.
 func TestOnceWhateverTheOrder(t *testing.T) {
 	for seed := range uint64(50) {
 		r := sim.NewRand(seed, sim.ForStudy)
@@ -147,7 +147,7 @@ func TestOnceWhateverTheOrder(t *testing.T) {
 	}
 }
 
-// A store that lost its sessions executes again what it executed before, and then knows it.
+// A store that has lost its sessions executes an operation a second time, and deduplicates it after that.
 func TestLostSessions(t *testing.T) {
 	s := kv.NewStore(0)
 	s.Apply(open(5, 1, 0))
@@ -163,7 +163,7 @@ func TestLostSessions(t *testing.T) {
 	require.Equal(t, kv.Expired, lost.Clone().Apply(in(1, 0, 0)).Status)
 }
 
-// The hash is kept up along the way, and is that of the state all the same: Decode adds it up anew.
+// The incrementally maintained hash equals the hash that Decode computes from scratch.
 func TestHashIsOfTheState(t *testing.T) {
 	r := sim.NewRand(1, sim.ForStudy)
 	s := kv.NewStore(time.Second)
@@ -201,7 +201,7 @@ func TestClonesAreIndependent(t *testing.T) {
 	require.Greater(t, c.Size(), size)
 }
 
-// Commands that differ in anything have different hashes.
+// Commands that differ in any field have different hashes.
 func TestCommandHash(t *testing.T) {
 	base := kv.Command{Token: kv.Token{Session: 1, Serial: 2}, Op: kv.Op{Kind: kv.Put, Key: "a", Value: "b", Expect: "c"}, Time: 3, Client: 4, Request: 5}
 	seen := map[uint64]int{base.Hash(): -1}
@@ -263,7 +263,7 @@ func BenchmarkClone(b *testing.B) {
 	}
 }
 
-// A store that hashes lazily has the hash of one that does not, whenever it is asked.
+// Lazy hashing gives the same hash as eager hashing, whenever Hash is called.
 func TestHashLazily(t *testing.T) {
 	r := sim.NewRand(1)
 	eager, lazy := kv.NewStore(30), kv.NewStore(30)

@@ -15,7 +15,7 @@ type waiting struct {
 	others map[name]int
 }
 
-// awaited is a slot for a pending operation and its index in the history. The field named is marks the slot as used.
+// awaited is a slot for a pending operation and its index in the history. The field "is" marks the slot as used.
 type awaited struct {
 	name
 	place int

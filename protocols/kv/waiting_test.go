@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// waiting agrees with a map, also for clients that share a place in it.
+// waiting behaves like a map, even for clients that share a slot.
 func TestWaitingAgreesWithAMap(t *testing.T) {
 	r := sim.NewRand(1)
 	var w waiting

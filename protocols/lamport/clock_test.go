@@ -25,7 +25,7 @@ func TestImplementationRules(t *testing.T) {
 	require.Greater(t, j.Receive(tm), now, "IR2 b: at least the present value, and IR1")
 }
 
-// Stamps are ordered by time, and those of one time by process: every two of them are ordered.
+// Stamps are ordered by time and then by process, which is a total order.
 func TestStampsOrderTotally(t *testing.T) {
 	stamps := []lamport.Stamp{{Time: 1, Node: 0}, {Time: 1, Node: 1}, {Time: 2, Node: 0}, {Time: 3, Node: 0}}
 	for i, a := range stamps {
@@ -52,7 +52,7 @@ func TestTrafficContract(t *testing.T) { simtest.TestProcess(t, trafficConfig())
 
 func TestDeterminism(t *testing.T) { simtest.Determinism(t, trafficConfig()) }
 
-// jitter delivers everything after a uniform time: links are not FIFO.
+// jitter delivers every message after a uniformly random delay, so links are not FIFO.
 type jitter struct{ min, max time.Duration }
 
 func (j jitter) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {

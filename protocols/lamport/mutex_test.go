@@ -28,7 +28,7 @@ func TestMutexKeepsThePapersConditions(t *testing.T) {
 	simtest.Run(t, mutexConfig(5, busy, sim.ConstantDelay(5*time.Millisecond)), simtest.Options{})
 }
 
-// N-1 requests, N-1 acknowledgements and N-1 releases an entry, contended or not.
+// Each entry takes N-1 requests, N-1 acknowledgments and N-1 releases, with or without contention.
 func TestMutexMessageCount(t *testing.T) {
 	for nodes := 1; nodes <= 8; nodes++ {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
@@ -44,7 +44,7 @@ func TestMutexMessageCount(t *testing.T) {
 	}
 }
 
-// An entry that nobody contends for takes one round trip: request and acknowledgement.
+// An uncontended entry takes one round trip: a request and its acknowledgment.
 func TestMutexUncontendedEntryTakesARoundTrip(t *testing.T) {
 	const delay = 5 * time.Millisecond
 	only := func(id sim.NodeID) sim.Process {
@@ -70,8 +70,8 @@ func TestMutexUncontendedEntryTakesARoundTrip(t *testing.T) {
 	require.Equal(t, 2*delay, entered.Sub(asked))
 }
 
-// Where messages of one link overtake each other, an acknowledgement arrives before the request that was sent before
-// it, and two processes hold the resource at once: the algorithm needs FIFO links.
+// The algorithm needs FIFO links. Otherwise an acknowledgment can overtake an earlier request, and two processes hold
+// the resource at once.
 func TestMutexNeedsFIFO(t *testing.T) {
 	fell := 0
 	for seed := uint64(1); seed <= 20; seed++ {
@@ -86,7 +86,7 @@ func TestMutexNeedsFIFO(t *testing.T) {
 	require.Positive(t, fell, "no seed of 20 broke mutual exclusion without FIFO")
 }
 
-// One process that is down stops all others, for ever.
+// A single crashed process blocks all others forever.
 func TestMutexOneCrashStopsEverybody(t *testing.T) {
 	cfg := mutexConfig(3, busy, sim.ConstantDelay(time.Millisecond))
 	cfg.Faults = []sim.Fault{sim.Schedule{{Time: 0, Action: sim.Crash{Node: 1}}}}
@@ -101,7 +101,7 @@ func TestMutexOneCrashStopsEverybody(t *testing.T) {
 	}
 }
 
-// Rule 5 wants something later from everybody, not only from those who asked.
+// Rule 5 requires a later message from every process, not only from those with a request.
 func TestMutexHandlers(t *testing.T) {
 	p := lamport.NewMutex(busy)
 	r := simtest.Record(t, p, 0, 3)
@@ -109,7 +109,7 @@ func TestMutexHandlers(t *testing.T) {
 	asked := r.Timeout(nil)
 	require.Equal(t, []simtest.Sent{{To: 1, Message: lamport.Request{Time: 1}}, {To: 2, Message: lamport.Request{Time: 1}}}, asked.Sends)
 
-	// Process 1 asked at the same logical time; process 0 comes first by its name, and answers.
+	// Process 1 made its request at the same logical time. Process 0 wins the tie by its ID, and acknowledges.
 	did := r.Receive(1, lamport.Request{Time: 1})
 	require.Equal(t, []simtest.Sent{{To: 1, Message: lamport.Acknowledge{Time: 3}}}, did.Sends)
 	require.Equal(t, lamport.Waiting, p.State, "1@n1 is later than 1@n0, but process 2 has said nothing yet")

@@ -19,7 +19,8 @@ func (silent) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 
 func (silent) Timeout(*sim.Env, any) {}
 
-// What a protocol of one's own reads off its processes at the end still counts, and says what it covers.
+// Metrics that a user's protocol reads from its processes at the end still count, and are marked with the period that
+// they cover.
 func TestAMeterOfMeasuresAlone(t *testing.T) {
 	in := declare.Instance{
 		New: func(sim.NodeID) sim.Process { return silent{} },

@@ -221,7 +221,7 @@ func (p *Progress) account(end sim.Time, h check.History) string {
 		how, briefly(since), until, p.in.Progress.Settles, briefly(p.violatedAt), strings.Join(up, " "))
 }
 
-// lastAnswer returns the time of the last response to any client up to before, or 0 if there was none.
+// lastAnswer returns the time of the last response to any client up to the given time, or 0 if there was none.
 func (p *Progress) lastAnswer(h check.History, before sim.Time) (last sim.Time) {
 	if h == nil {
 		return p.answer

@@ -12,8 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// bridged is a Raft of which from 5 s on only n4 reaches a majority: with Pre-Vote alone it goes on hearing the old leader, which can
-// commit nothing, and never stands for election.
+// bridged is a Raft cluster in which only n4 can reach a majority from 5 s on. With Pre-Vote alone, n4 keeps hearing
+// from the old leader, which can commit nothing, and never starts an election.
 func bridged(t *testing.T, checkQuorum bool, clients int) (sim.Config, *meter.Progress) {
 	p := raft.Protocol()
 	params := p.Params().(*raft.Params)
@@ -36,7 +36,8 @@ func bridged(t *testing.T, checkQuorum bool, clients int) (sim.Config, *meter.Pr
 	return cfg, meter.NewProgress(in, 5)
 }
 
-// A service that stands still though it has to work ends the run, in each world of a configuration.
+// If the service stalls when it is required to work, the run ends. That holds for every world created from the
+// configuration.
 func TestAServiceThatStandsStillIsAViolation(t *testing.T) {
 	for _, clients := range []int{0, 1} {
 		cfg, progress := bridged(t, false, clients)
@@ -57,7 +58,7 @@ func TestAServiceThatStandsStillIsAViolation(t *testing.T) {
 	}
 }
 
-// One that lets the run go on says when the service worked again. A fork is not judged, and does not disturb.
+// With GoesOn, the check reports when the service recovered. A fork is not checked, and does not affect the result.
 func TestAStandstillThatEnds(t *testing.T) {
 	cfg, progress := bridged(t, false, 1)
 	cfg.Faults = append(cfg.Faults, sim.Schedule{{Time: sim.Time(25 * time.Second), Action: sim.Heal{}}})
@@ -76,7 +77,8 @@ func TestAStandstillThatEnds(t *testing.T) {
 	require.Regexp(t, `from about 5(\.\d)?s to 25(\.\d)?s, although`, why)
 }
 
-// Nothing is promised where all messages take longer than election timeouts, nor of a protocol that promises none.
+// Progress is not required if all messages take longer than the election timeout, or if the protocol makes no such
+// guarantee.
 func TestNothingIsPromised(t *testing.T) {
 	cfg, progress := bridged(t, false, 0)
 	cfg.Network, cfg.Faults = sim.ConstantDelay(400*time.Millisecond), nil

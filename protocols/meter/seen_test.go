@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// waited is an operation of a client that it waited for from one second to another.
+// waited returns a client operation with a wait between two times, given in seconds.
 type waited struct {
 	client      int
 	from, until float64
@@ -19,7 +19,7 @@ type waited struct {
 	underWay    bool
 }
 
-// seenOf is what clients with a patience of one second saw from a time on.
+// seenOf returns what clients with a one-second timeout saw from the given time on.
 func seenOf(from float64, ops ...waited) *Seen {
 	s := unjudged(from, ops...)
 	s.count()
@@ -48,7 +48,8 @@ func valuesOf(s *Seen) map[string]float64 {
 	return values
 }
 
-// Every operation is in one row. One that is still waited for counts against the service once its client's patience is over.
+// Every operation is counted in exactly one row. A pending operation counts against the service once it outlasts the
+// client's timeout.
 func TestEveryOperationCounts(t *testing.T) {
 	v := valuesOf(seenOf(0,
 		waited{client: 1, from: 0, until: 0.1, outcome: check.OK},
@@ -62,7 +63,7 @@ func TestEveryOperationCounts(t *testing.T) {
 	require.InDeltaSlice(t, []float64{6000, (100 + 100 + 500 + 6000) / 4.0}, []float64{v[MaximumName], v[MeanName]}, 1e-9)
 }
 
-// An operation that its client asks for but once is of unknown outcome when it has waited for longer than answers take.
+// An operation that will not be retried gets an unknown outcome once it has waited longer than responses take.
 func TestTheLastAttemptIsOver(t *testing.T) {
 	for _, last := range []bool{false, true} {
 		s := unjudged(0, waited{client: 1, from: 0, until: 0.1, outcome: check.OK},
@@ -75,7 +76,7 @@ func TestTheLastAttemptIsOver(t *testing.T) {
 	}
 }
 
-// A client is not served from when it asked in vain until it has an answer, to this or a later operation.
+// A client counts as unserved from an unanswered request until the response to that operation or a later one.
 func TestTimeInWhichClientsWereServed(t *testing.T) {
 	for name, c := range map[string]struct {
 		want float64

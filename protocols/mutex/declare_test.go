@@ -29,7 +29,7 @@ func measure(t *testing.T, e declare.Protocol, params any, cfg sim.Config, name 
 	return declare.Measure{}
 }
 
-// The message count of the mutex is exact, and known.
+// The mutex's message count is exact and has an expected value.
 func TestMutexMeasure(t *testing.T) {
 	e := mutex.Protocol()
 	m := measure(t, e, e.Params(), sim.Config{Seed: 1, Nodes: 7}, "messages per entry")

@@ -22,8 +22,8 @@ func (silent) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 
 func (silent) Timeout(*sim.Env, any) {}
 
-// Of four requests that come at once two are served for 10 ms each by two workers, one waits for that long and is served
-// too, and one is refused.
+// Four requests arrive at once. Two workers serve two of them for 10 ms each, one waits for 10 ms and is then served,
+// and one is rejected.
 func TestMeasuresOfOverload(t *testing.T) {
 	in := declaretest.Build(t, overload.Protocol(), 1, func(o *overload.Params) {
 		o.Law, o.Workers, o.Queue = "constant", 2, 1
@@ -46,7 +46,7 @@ func TestMeasuresOfOverload(t *testing.T) {
 	}, declaretest.ValuesAt(t, w, in, 100*time.Millisecond))
 }
 
-// burst asks for so many gets at once, when it starts, and then for one every 20 ms.
+// burst sends a given number of gets at once when it starts, and then one every 20 ms.
 type burst int
 
 func (b burst) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) {
@@ -57,8 +57,8 @@ func (b burst) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) {
 	return a, true
 }
 
-// A server that is overrun at first and then half busy: with the warm-up left out, its measures are those of the quiet time.
-// From 500 ms to 1500 ms 50 requests come, each is served for 10 ms, and none waits.
+// The server is overloaded at first and then 50 % utilized. With the warm-up excluded, its metrics describe only the
+// quiet period. From 500 ms to 1500 ms, 50 requests arrive, each is served for 10 ms, and none waits.
 func TestAWarmUpCutsQueueStatistics(t *testing.T) {
 	in := declaretest.Build(t, overload.Protocol(), 1, func(p *overload.Params) { p.Law = "constant" })
 	w, err := sim.New(sim.Config{Nodes: 2, Network: sim.ConstantDelay(0), New: func(id sim.NodeID) sim.Process {

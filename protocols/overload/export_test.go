@@ -7,7 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// DistanceToExponential is the largest distance between the distribution of so many draws and the law.
+// DistanceToExponential returns the largest distance between the empirical distribution of a sample and the exponential
+// distribution.
 func DistanceToExponential(n int) float64 {
 	r := sim.NewRand(1, sim.ForStudy)
 	x := make([]float64, n)
@@ -23,5 +24,5 @@ func DistanceToExponential(n int) float64 {
 	return far
 }
 
-// FirstWorker is the tag of the timer by which the first worker's service ends.
+// FirstWorker is the tag of the timer that ends the first worker's service.
 const FirstWorker = service(0)

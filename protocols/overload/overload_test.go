@@ -16,8 +16,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// storm is a server asked for 70 % of what it can serve, which stalls for 8 s from second 10 on, and clients that ask again
-// at once, up to four times.
+// storm is a server at 70 % load that stalls for 8 s, starting at 10 s. Its clients retry immediately, up to four
+// times.
 func storm(seed uint64, set func(*overload.Config, *kv.ClientConfig)) (sim.Config, *overload.Watch) {
 	server := overload.Config{Service: 10 * ms, Law: overload.Exponential, Workers: 1}
 	client := kv.ClientConfig{Workload: poisson(1.4), Timeout: 500 * ms, Deadline: 2 * time.Second, Retry: kv.Fixed{Attempts: 4}}
@@ -43,7 +43,7 @@ func report(t testing.TB, seed uint64, set func(*overload.Config, *kv.ClientConf
 	return watch.Report(w.Now())
 }
 
-// An outage of 8 s, and what is served after it.
+// This example shows how much is served after an outage of 8 s.
 func Example() {
 	run := func(set func(*overload.Config, *kv.ClientConfig)) {
 		cfg, watch := storm(1, set)
@@ -64,7 +64,8 @@ func Example() {
 	// recovered true, 1.1 attempts for each operation after the outage
 }
 
-// Waiting before asking again does not end the overload, with jitter or without; fewer retries, and useful work, do.
+// Backing off does not end the overload, with or without jitter. Retrying less does, and so does serving only useful
+// work.
 func TestWhatEndsAnOverload(t *testing.T) {
 	backoff := func(r kv.Retrier) func(*overload.Config, *kv.ClientConfig) {
 		return func(_ *overload.Config, c *kv.ClientConfig) { c.Retry = r }
@@ -98,9 +99,10 @@ func TestWhatEndsAnOverload(t *testing.T) {
 	}
 }
 
-// How long the queue of an outage takes, as a fluid: a requests come in a second and c are served. After D seconds a*D wait,
-// and if nothing is asked for again the last to wait for longer than the timeout T comes (a*D - c*T)/(c - a) seconds after the
-// outage. Chance makes the queue end, for good, a little later.
+// This test compares the time to drain an outage's queue with a fluid model, in which a requests arrive per second and
+// c are served. After D seconds, a*D requests are waiting. Without retries, the last request to wait longer than the
+// timeout T arrives (a*D - c*T)/(c - a) seconds after the outage. Random variation makes the queue clear for good
+// slightly later.
 func TestDrain(t *testing.T) {
 	const a, c, d, timeout = 50.0, 100.0, 8.0, 0.5
 	const runs = 20
@@ -115,9 +117,10 @@ func TestDrain(t *testing.T) {
 	require.InDelta(t, (a*d-c*timeout)/(c-a), sum/runs, 1, "to whole seconds")
 }
 
-// The fluid by hand: 40 operations a second of 100, eight seconds, asked for once: 0.67 and 320 wait, 50 may, and the rest
-// drains by 60 a second; (40+100)/60^2 for the last crossing, 0.45 of a second more. Asked for twice, 0.67 and 40*2*(8-0.25),
-// less 100, at 20 a second; (160+100)/20^2.
+// The fluid model, worked by hand for 40 operations per second, a capacity of 100 and an outage of eight seconds. With
+// one attempt, 0.67 + 320 requests wait, 50 are tolerable, and the rest drain at 60 per second. The last crossing adds
+// (40+100)/60^2, and rounding to whole seconds adds 0.45 s. With two attempts, 0.67 + 40*2*(8-0.25) wait, 100 are
+// tolerable, the rest drain at 20 per second, and the last crossing adds (160+100)/20^2.
 func TestFluid(t *testing.T) {
 	f := overload.Fluid{Asked: 40, Served: 100, Attempts: 1, Timeout: 0.5, Outage: 8}
 	require.InDelta(t, (2.0/3+320-50)/60+140.0/3600+0.45, f.Recovery(), 1e-9)
@@ -128,7 +131,7 @@ func TestFluid(t *testing.T) {
 	require.InDelta(t, (2.0/3+60+320-50)/60+140.0/3600+0.45, f.Recovery(), 1e-9)
 }
 
-// With one retry, all of what is asked for twice is more than what can be served if more than half of that is asked for.
+// One retry doubles the load, so the overload persists if the original load exceeds half of the capacity.
 func TestThreshold(t *testing.T) {
 	for _, load := range []float64{30, 40, 60, 70} {
 		r := report(t, 1, func(_ *overload.Config, c *kv.ClientConfig) {
@@ -146,7 +149,7 @@ func TestProperties(t *testing.T) {
 	simtest.Run(t, cfg, simtest.Options{Runs: 2})
 }
 
-// Every planted bug is caught, by the property that is about it.
+// Every planted bug is caught by its expected property.
 func TestBugsAreCaught(t *testing.T) {
 	for _, c := range []struct {
 		bug  overload.Bug
@@ -166,7 +169,7 @@ func TestBugsAreCaught(t *testing.T) {
 	}
 }
 
-// The server step by step: two workers, a queue of one, and a request that nobody waits for any more.
+// This test steps through a server with two workers, a queue of one, and a request that its client has abandoned.
 func TestHandlers(t *testing.T) {
 	c := overload.Config{Service: 10 * ms, Law: overload.Constant, Workers: 2, Queue: 2}
 	s := overload.New(c, kv.ServerConfig{})
@@ -194,7 +197,8 @@ func TestHandlers(t *testing.T) {
 	require.Equal(t, 1, s.Serving())
 }
 
-// A request is thrown away if it has waited longer than its client or the server has patience, not if just as long.
+// A request is dropped if it has waited longer than its client's deadline or the server's patience, but not if it has
+// waited exactly that long.
 func TestPatience(t *testing.T) {
 	for _, c := range []struct {
 		within, patience time.Duration
@@ -244,7 +248,7 @@ func TestContract(t *testing.T) {
 	simtest.TestProcess(t, cfg)
 }
 
-// What seed 1 means.
+// TestDigest pins the digest of seed 1.
 func TestDigest(t *testing.T) {
 	cfg, _ := storm(1, nil)
 	cfg.Until = sim.Time(20 * time.Second)
@@ -255,8 +259,9 @@ func TestDigest(t *testing.T) {
 	require.Equal(t, "36fdda0c7305ac87", fmt.Sprintf("%016x", w.Run().Digest))
 }
 
-// The watch, fed by hand: ten seconds of which the third and fourth are the outage; in the fifth half is served, in the sixth
-// and later all. The last second does not count, as what it asks for may still be answered.
+// This test feeds the watch ten seconds of events. The outage covers the third and fourth seconds. Half of the
+// operations are served in the fifth, and all from the sixth on. The last second does not count, since its operations
+// may still be answered.
 func TestWatch(t *testing.T) {
 	w := overload.NewWatch(time.Second)
 	see := func(at time.Duration, kind sim.Kind, v any) {
@@ -302,8 +307,8 @@ func TestWatch(t *testing.T) {
 	require.Equal(t, 3, w.Seconds[5].Answered, "one of them asked for in the second before")
 }
 
-// The peak is of the time since the outage began, and the load before it that of the second half: what a cold start asks
-// for again counts for neither.
+// The peak is measured from the start of the outage, and the baseline load over the second half of the time before it.
+// Retries during a cold start count toward neither.
 func TestPeakIsSinceTheOutage(t *testing.T) {
 	w := overload.NewWatch(time.Second)
 	attempt := func(second, times int) {
@@ -324,7 +329,7 @@ func TestPeakIsSinceTheOutage(t *testing.T) {
 	require.Equal(t, 1+4/2.0, r.Peak)
 }
 
-// An outage that lasts is not over at its last fault: nothing comes after it.
+// An outage that is still in progress does not end at its last fault, so there is no period after it.
 func TestOutagesThatLast(t *testing.T) {
 	const end = sim.Time(9 * time.Second)
 	w := overload.NewWatch(time.Second)
@@ -335,7 +340,7 @@ func TestOutagesThatLast(t *testing.T) {
 		w.Observe(&sim.Event{Kind: sim.Note, Time: sim.Time(s) * sim.Time(time.Second), Node: 1, Value: kv.Invoked{ID: uint64(s)}})
 	}
 	at(2, sim.Paused)
-	at(3, sim.Crashed) // the node that is paused
+	at(3, sim.Crashed) // crash the paused node
 	r := w.Report(end)
 	require.Equal(t, end, r.To)
 	require.Zero(t, r.Served[1])

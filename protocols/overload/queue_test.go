@@ -28,12 +28,12 @@ func (g gets) Next(n uint64, r *sim.Rand) (kv.Ask, bool) {
 	return kv.Ask{Wait: a.Wait, Open: a.Open, Kind: kv.Get, Key: "k"}, ok
 }
 
-// poisson asks so often in a second.
+// poisson returns Poisson arrivals at the given rate per second.
 func poisson(rate float64) gets {
 	return gets{workload.Workload{Arrivals: workload.Poisson(rate), Keys: workload.Uniform{N: 1}, Mix: workload.Mix{Get: 1}}}
 }
 
-// config is a server on node 0, and clients.
+// config returns a run with a server on node 0, and its clients.
 func config(c overload.Config, clients int, client kv.ClientConfig, delay time.Duration) sim.Config {
 	client.Servers = 1
 	return sim.Config{
@@ -49,7 +49,7 @@ func config(c overload.Config, clients int, client kv.ClientConfig, delay time.D
 	}
 }
 
-// batches are means of one quantity over equal stretches of a run.
+// batches holds the means of one quantity over equal spans of a run.
 type batches []float64
 
 func (b batches) mean() float64 {
@@ -69,14 +69,15 @@ func (b batches) error() float64 {
 	return math.Sqrt(squares / (n - 1) / n)
 }
 
-// The means of queues that are known in closed form, in units of the service time (Kleinrock 1975): M/M/c by Erlang's C, M/D/1
-// by Pollaczek and Khinchine. Each is met within four standard errors, by batch means; and Little's law, that the number of
-// those who wait is the rate at which they come times how long they wait, within what waits from one batch to the next.
+// This test checks queues whose means have closed forms, in units of the service time (Kleinrock 1975): M/M/c by Erlang
+// C, and M/D/1 by Pollaczek-Khinchine. Each must match within four standard errors from batch means. Little's law must
+// also hold: the queue length is the arrival rate times the waiting time, up to the requests that wait across batch
+// boundaries.
 func TestQueues(t *testing.T) {
 	for _, c := range []struct {
 		law     overload.Law
 		workers int
-		rate    float64 // in a service time
+		rate    float64 // arrivals per service time
 		wait    float64
 	}{
 		{overload.Exponential, 1, 0.8, 4},
@@ -100,7 +101,7 @@ func TestQueues(t *testing.T) {
 			for i := range 51 {
 				require.NoError(t, w.RunUntil(sim.Time(i+1)*sim.Time(stretch)))
 				n := server()
-				if i > 0 { // the first begins with an empty queue
+				if i > 0 { // the first batch starts with an empty queue
 					wait = append(wait, float64(n.Waited-last.Waited)/float64(service)/float64(n.Began-last.Began))
 					length = append(length, float64(n.Area-last.Area)/float64(stretch))
 					utilisation = append(utilisation, float64(n.Worked-last.Worked)/float64(stretch)/float64(c.workers))
@@ -126,7 +127,7 @@ func TestQueues(t *testing.T) {
 	}
 }
 
-// Service times of the exponential law: the distance to it (Kolmogorov's) is one that has probability 0.001 if they are.
+// Service times pass a Kolmogorov test for the exponential distribution at significance level 0.001.
 func TestServiceTimes(t *testing.T) {
 	require.Less(t, overload.DistanceToExponential(20_000), 1.95/math.Sqrt(20_000))
 }

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// loses half of all messages.
+// half is a network that loses half of all messages.
 type half struct{}
 
 func (half) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -40,8 +40,8 @@ func measure(t *testing.T, e declare.Protocol, params any, cfg sim.Config, name 
 	return declare.Measure{}
 }
 
-// The interval of the mean number of pings covers 1/(1-p)^2 = 4, and its width is that of the law: 8 sqrt(12/n) with
-// variance 12.
+// The confidence interval for the mean number of pings covers 1/(1-p)^2 = 4. Its width is 8 sqrt(12/n), since the
+// distribution has variance 12.
 func TestPingPongMeasure(t *testing.T) {
 	const rounds = 10_000
 	m := measure(t, pingpong.Protocol(), &pingpong.Params{Rounds: rounds, Retry: 5 * time.Millisecond},

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// Two rounds, each message under way for 10 ms; the answer to the first Ping is lost.
+// This example plays two rounds. Each message takes 10 ms, and the reply to the first Ping is lost.
 func Example() {
 	w, err := sim.New(sim.Config{
 		Seed:    1,

@@ -26,7 +26,7 @@ func (p lossy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: 10 * time.Millisecond})
 }
 
-// untidy delivers everything twice, after 1 to 60 ms each.
+// untidy delivers every message twice, each copy after 1 to 60 ms.
 type untidy struct{}
 
 func (untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -45,7 +45,7 @@ func config(rounds int, network sim.Network) sim.Config {
 	}
 }
 
-// repeated holds once some Ping has been sent twice: what these tests are about.
+// repeated holds once some Ping has been sent twice, which is the situation under test.
 var repeated = sim.Property{Name: "a ping is repeated", Mode: sim.Sometimes, Check: func(v sim.View) error {
 	if p, ok := v.Process(0).(*pingpong.Process); ok && p.Asked > p.Round+1 {
 		return nil
@@ -73,8 +73,8 @@ func TestNothingGetsThroughIsALivenessFailure(t *testing.T) {
 	require.Equal(t, sim.Liveness, w.Run().Verdict)
 }
 
-// A round takes as many Pings as a geometric variable with success probability q = (1-p)^2 takes trials: mean 1/q,
-// variance (1-q)/q^2.
+// The number of Pings per round is geometric with success probability q = (1-p)^2, so its mean is 1/q and its variance
+// is (1-q)/q^2.
 func TestPingsPerRound(t *testing.T) {
 	for _, p := range []float64{0, 0.05, 0.2, 0.5} {
 		t.Run(fmt.Sprint(p), func(t *testing.T) {

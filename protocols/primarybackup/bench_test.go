@@ -8,8 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// A view service, a primary, two backups and four clients for ten seconds, with all claims checked; without faults, and
-// with those of the swarm.
+// BenchmarkTenSeconds runs a view service, a primary, two backups and four clients for ten seconds, with all properties
+// checked. It runs both without faults and with the swarm's faults.
 func BenchmarkTenSeconds(b *testing.B) {
 	for name, vary := range map[string]func(uint64, *sim.Config){"calm": func(uint64, *sim.Config) {}, "hostile": hostile(4)} {
 		b.Run(name, func(b *testing.B) {

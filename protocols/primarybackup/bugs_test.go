@@ -15,10 +15,10 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// weather makes the faults of a seed, for a number of servers.
+// weather generates the faults for a seed and a number of servers.
 type weather func(servers int) func(seed uint64, cfg *sim.Config)
 
-// verdict runs one seed, and returns what fell, a property or the check of what clients saw; "" if nothing did.
+// verdict runs one seed, and returns the property or history check that failed, or "" if none did.
 func verdict(t testing.TB, c pb.Config, l load, w weather, seed uint64) (fell, detail string) {
 	t.Helper()
 	cfg := world(c, l)
@@ -42,20 +42,20 @@ func verdict(t testing.TB, c pb.Config, l load, w weather, seed uint64) (fell, d
 	return "", ""
 }
 
-// longLease leases them for longer, so that the drift of the clocks shows.
+// longLease uses longer leases, so that clock drift has a visible effect.
 func longLease(c pb.Config) pb.Config {
 	c = leased(c)
 	c.Lease = 700 * time.Millisecond
 	return c
 }
 
-// small has few servers: one that fails takes more with it.
+// small has few servers, so each failure has more impact.
 func small(c pb.Config) pb.Config {
 	c.Servers = 3
 	return c
 }
 
-// hunt says in which runs a fault of implementation is found, within how many seeds, and what falls.
+// hunt describes the runs that expose a planted bug, the number of seeds that it takes, and the check that fails.
 type hunt struct {
 	bug    pb.Bug
 	cfg    pb.Config
@@ -98,7 +98,7 @@ func TestBugsAreCaught(t *testing.T) {
 	}
 }
 
-// Without the bug the same runs are sound.
+// The same runs pass without the bug.
 func TestTheSameWithoutTheBug(t *testing.T) {
 	for _, h := range hunts {
 		t.Run(string(h.bug), func(t *testing.T) {
@@ -110,7 +110,7 @@ func TestTheSameWithoutTheBug(t *testing.T) {
 	}
 }
 
-// Every bug is in the table, has a story in testdata, or is left to hunts that are not tuned to it.
+// Every bug is in the table, has a script in testdata, or is left to hunts that are not tuned to it.
 func TestEveryBugIsShown(t *testing.T) {
 	told := []pb.Bug{pb.PromiseNotPersisted}
 	untuned := []pb.Bug{pb.LeasesForgotten, pb.LeaseFromReceipt, pb.ProposedNotAwaited}

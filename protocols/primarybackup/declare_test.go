@@ -14,7 +14,7 @@ import (
 	"lightcone/sim"
 )
 
-// Every bug is in the catalog, once, and what should catch it is a claim or a promise of its settings.
+// Every bug appears once in the catalog, and its expected check is a property or guarantee under its settings.
 func TestPrimaryBackupBugs(t *testing.T) {
 	e := primarybackup.Protocol()
 	var listed []primarybackup.Bug
@@ -36,7 +36,7 @@ func TestPrimaryBackupBugs(t *testing.T) {
 	require.ElementsMatch(t, primarybackup.Bugs(), listed)
 }
 
-// Clients are promised one copy, or nothing.
+// Clients are guaranteed either single-copy behavior or nothing.
 func TestPrimaryBackupPromises(t *testing.T) {
 	e := primarybackup.Protocol()
 	promised := func(change func(*primarybackup.Params)) bool {
@@ -55,7 +55,7 @@ func TestPrimaryBackupPromises(t *testing.T) {
 	require.False(t, promised(func(p *primarybackup.Params) { p.Fencing = false }))
 }
 
-// A crash of the primary shows in the measures as a takeover of the length that its steps add up to.
+// A crash of the primary appears in the metrics as a takeover whose length is the sum of its steps.
 func TestPrimaryBackupMeasures(t *testing.T) {
 	e := primarybackup.Protocol()
 	in, err := e.Build(e.Params(), 3)
@@ -91,7 +91,8 @@ func TestPrimaryBackupMeasures(t *testing.T) {
 	require.Equal(t, 1.0, measured["promotions"].Value)
 }
 
-// A synchronous primary waits for its backups until the view leaves them out; without the view service nobody takes over.
+// A synchronous primary waits for its backups until the view drops them. Without the view service, no server takes
+// over.
 func TestServingOfAPrimary(t *testing.T) {
 	in := declaretest.Build[primarybackup.Params](t, primarybackup.Protocol(), 4, nil)
 	w := declaretest.Settled(t, in, 4)

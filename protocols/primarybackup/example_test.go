@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// A view service (n0), a primary (n1) and a backup (n2). A client writes; the primary crashes after 100 ms, and the
-// backup goes on with all that was acknowledged.
+// This example has a view service (n0), a primary (n1) and a backup (n2). A client writes, and the primary crashes
+// after 100 ms. The backup takes over with every acknowledged write.
 func Example() {
 	cfg := primarybackup.Config{Servers: 3}
 	client := kv.ClientConfig{

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// A clock may read below zero for a while. Nobody holds a lease then that was not granted: the first primary is cut off
-// from the start, and what it serves is nothing. And a view service that has granted none waits for none.
+// A clock may be negative for a while, which must not look like a valid lease. The first primary is cut off from the
+// start, so it must serve nothing. A view service that has granted no lease does not wait for one.
 func TestNoLeaseBeforeTheFirst(t *testing.T) {
 	c := leased(base())
 	cfg := world(c, usual)

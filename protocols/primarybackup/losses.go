@@ -78,7 +78,7 @@ func (l *losses) acknowledged(e *sim.Event, at Position, latest bool) (first, fi
 	return !again, !stale && !latest
 }
 
-// succeeded switches to the log of a later primary. ended returns when a node last stopped serving.
+// succeeded switches to the log of a later primary. The function ended returns when a node last stopped serving.
 func (l *losses) succeeded(log []Span, ended func(sim.NodeID) sim.Time) {
 	for i := range l.acks {
 		if a := &l.acks[i]; !contains(log, a.at) && contains(l.log, a.at) {

@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// answered sees on the wire which appends are answered with OK.
+// answered watches the network for appends that get an OK response.
 type answered struct {
 	asked map[[2]uint64]kv.Op
 	ops   []kv.Op
@@ -37,7 +37,7 @@ func (a *answered) Observe(e *sim.Event) {
 	}
 }
 
-// Clients append values that differ, so the store of the last primary shows which are lost.
+// Clients append unique values, so the last primary's store shows which writes were lost.
 func TestLostWritesAreThoseThatTheStoreLacks(t *testing.T) {
 	const from, to = sim.Time(500 * time.Millisecond), sim.Time(1200 * time.Millisecond)
 	for _, tt := range []struct {

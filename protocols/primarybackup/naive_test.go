@@ -14,8 +14,9 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// A naive takeover can leave backups with a snapshot of more than their new primary has. They take its log instead, and do
-// not ask for what nobody has until a network that makes copies is full of questions.
+// After a naive takeover, a backup's snapshot can extend beyond the new primary's log. The backup must adopt the
+// primary's log. Otherwise it would keep requesting entries that no server has, and duplicated requests would flood the
+// network.
 func TestBackupsThatAreAheadOfTheirPrimaryFollowIt(t *testing.T) {
 	c := pb.Config{Servers: 5, Failover: pb.Naive, Replication: pb.Async, Ping: 20 * time.Millisecond, Timeout: 60 * time.Millisecond, Compact: 1}
 	behind := 0

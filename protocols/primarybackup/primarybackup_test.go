@@ -37,7 +37,8 @@ func TestDeterminism(t *testing.T) {
 	simtest.Determinism(t, cfg)
 }
 
-// What seed 5 means. It changes when the protocol, its messages or its draws do, and then says so in CHANGELOG.md.
+// TestGolden pins the digest of seed 5. It changes when the protocol, its messages or its random choices do. Record any
+// such change in CHANGELOG.md.
 func TestGolden(t *testing.T) {
 	cfg := world(leased(base()), usual)
 	cfg.Seed = 5
@@ -67,8 +68,8 @@ func TestConfigReportsEverything(t *testing.T) {
 	require.NoError(t, pb.Config{Servers: 1, Failover: pb.Naive}.Validate())
 }
 
-// A steady write costs 2 messages for each backup, and 2 for the client: as many as any protocol of this kind
-// (Budhiraja et al., section 8.4.1, plus the acknowledgements that make it blocking).
+// In the steady state, a write costs 2 messages per backup and 2 for the client, like any protocol of this kind
+// (Budhiraja et al., section 8.4.1, plus the acknowledgments that make it blocking).
 func TestMessagesOfAWrite(t *testing.T) {
 	for servers := 2; servers <= 6; servers++ {
 		sent := map[int]int{}
@@ -91,7 +92,7 @@ func TestMessagesOfAWrite(t *testing.T) {
 	}
 }
 
-// onlyFrom has the client ask one server only.
+// onlyFrom makes the client contact only one server.
 func onlyFrom(server sim.NodeID, inner func(sim.NodeID) sim.Process, servers, ops int) func(sim.NodeID) sim.Process {
 	return func(id sim.NodeID) sim.Process {
 		if int(id) < servers {
@@ -107,7 +108,7 @@ func put(id uint64, value string) kv.Request {
 	return kv.Request{ID: id, Op: kv.Op{Kind: kv.Put, Key: "x", Value: value}}
 }
 
-// A backup confirms what it has written, not what it has got; and it refuses a view that is over.
+// A backup confirms only the entries that it has written to disk, and rejects an outdated view.
 func TestBackup(t *testing.T) {
 	p := pb.New(pb.Config{Servers: 3}, 2)
 	r := simtest.Record(t, p, 2, 4)
@@ -136,7 +137,7 @@ func keys(did simtest.Effects) []string {
 	return k
 }
 
-// The primary sends to its backups while it writes, and answers when both have it.
+// The primary replicates an entry while it writes it locally, and responds when both copies are durable.
 func TestPrimary(t *testing.T) {
 	p := pb.New(pb.Config{Servers: 3}, 1)
 	r := simtest.Record(t, p, 1, 4)
@@ -157,7 +158,7 @@ func TestPrimary(t *testing.T) {
 	require.Equal(t, pb.Backup, p.(*pb.Replica).Role())
 }
 
-// The view service writes a view before it is in force, and answers with the old one until then.
+// The view service persists a view before it takes effect, and responds with the old view until then.
 func TestViewServiceWritesFirst(t *testing.T) {
 	s := pb.New(pb.Config{Servers: 3}, 0).(*pb.Service)
 	r := simtest.Record(t, s, 0, 3)
@@ -173,8 +174,8 @@ func TestViewServiceWritesFirst(t *testing.T) {
 	require.Equal(t, []simtest.Sent{{To: 1, Message: pb.Pong{View: s.View()}}}, r.Receive(1, pb.Propose{Number: 1}).Sends, "that view is over")
 }
 
-// A promise that is asked for again is written again: the first may not be on the disk yet, and a crash would take it back
-// after it was given.
+// A repeated promise is written again. The first write may not be durable yet, and a crash could otherwise undo a
+// promise that was already given.
 func TestAPromiseGivenAgainIsDurable(t *testing.T) {
 	r := simtest.Record(t, pb.New(pb.Config{Servers: 3}, 2), 2, 3)
 	r.Init()
@@ -184,8 +185,9 @@ func TestAPromiseGivenAgainIsDurable(t *testing.T) {
 	require.Equal(t, []string{"promise 2"}, keys(again))
 }
 
-// A new primary answers from its store when that has what was acknowledged before. It may lack that although the view is in
-// force: here a second copy of what a backup said long ago makes it doubt what the backup has.
+// A new primary serves reads only once its store has every previously acknowledged write. The store may lag even though
+// the view is in effect. Here, a late duplicate of a backup's message makes the primary doubt which entries the backup
+// has.
 func TestNoReadBeforeTheStoreCaughtUp(t *testing.T) {
 	r := simtest.Record(t, pb.New(pb.Config{Servers: 4, Reads: pb.Local, Lease: time.Second}, 2), 2, 5)
 	r.Init()

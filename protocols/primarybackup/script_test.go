@@ -14,29 +14,29 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// steady asks for the same again and again, whether or not it was answered.
+// steady repeats the same request, whether or not it got a response.
 type steady struct {
 	kind  kv.Kind
 	every time.Duration
-	times int // 0: for ever
+	times int // 0 means forever
 }
 
 func (s steady) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) {
 	return kv.Ask{Wait: s.every, Open: true, Kind: s.kind, Key: "x"}, s.times == 0 || n < uint64(s.times)
 }
 
-// story is what the line "nodes N ARG..." of a script says. The last nodes are clients, one for each put and get.
+// story holds the settings from a script's line "nodes N ARG...". The last nodes are clients, one for each put and get.
 type story struct {
 	cfg     pb.Config
 	clients []kv.ClientConfig
 	drift   map[sim.NodeID]clock.PPB
 	disk    sim.Disk
-	free    bool // of claims
+	free    bool // no properties are checked
 }
 
-// read reads KEY=VALUE: a field of the configuration, "unjudged" for no claims, disk=DURATION, drift=NODE:PPM, or a client
-// as in put=NODE:EVERY, which asks one server, unless that refers it to another, or get=NODE:EVERY. Both may end in
-// :TIMES.
+// read parses one argument: KEY=VALUE for a configuration field, "unjudged" to check no properties, disk=DURATION,
+// drift=NODE:PPM, or a client. A client is put=NODE:EVERY or get=NODE:EVERY, optionally followed by :TIMES. It contacts
+// that one server unless it is redirected.
 func (s *story) read(arg string) error {
 	key, value, _ := strings.Cut(arg, "=")
 	number, err := strconv.Atoi(value)

@@ -15,23 +15,23 @@ import (
 
 const ms = float64(time.Millisecond)
 
-// base is what the swarms run: everything quick, so that ten seconds hold many failovers.
+// base is the configuration for the swarms. Its timeouts are short, so that ten seconds include many failovers.
 func base() pb.Config {
 	return pb.Config{Servers: 4, Ping: 20 * time.Millisecond, Timeout: 100 * time.Millisecond, Compact: 40, Chunk: 256, Drift: 50_000}
 }
 
-// leased reads from the primary's store, under a lease.
+// leased serves reads from the primary's store, under a lease.
 func leased(c pb.Config) pb.Config {
 	c.Lease, c.Reads = 150*time.Millisecond, pb.Local
 	return c
 }
 
-// load is clients with sessions, which go on until they have an answer.
+// load describes clients with sessions, which retry until they get a response.
 type load struct {
 	clients int
 	work    kv.Plain
 	tokens  bool
-	roaming bool // they ask any server each time
+	roaming bool // each request goes to a random server
 }
 
 func (l load) client(servers int) kv.ClientConfig {
@@ -44,7 +44,7 @@ func (l load) client(servers int) kv.ClientConfig {
 
 var usual = load{clients: 4, tokens: true, work: kv.Plain{Keys: 3, Think: 10 * time.Millisecond, Gets: 4, Puts: 4, Appends: 1, Swaps: 1, Deletes: 1}}
 
-// roaming is the usual load from clients who may ask a primary that was replaced.
+// roaming is the usual load, from clients that may contact a replaced primary.
 func roaming() load {
 	l := usual
 	l.roaming = true
@@ -102,8 +102,8 @@ func hostile(servers int) func(seed uint64, cfg *sim.Config) {
 	}
 }
 
-// longCuts keeps one server apart for longer than a lease, while clients still reach it, and lets clocks drift as much
-// as they may.
+// longCuts isolates one server for longer than a lease while clients can still reach it, and lets clocks drift up to
+// their bound.
 func longCuts(servers int) func(seed uint64, cfg *sim.Config) {
 	return func(seed uint64, cfg *sim.Config) {
 		cfg.Faults = []sim.Fault{plan(fault.Model{Until: sim.Time(9 * time.Second), Laws: []fault.Law{
@@ -113,7 +113,7 @@ func longCuts(servers int) func(seed uint64, cfg *sim.Config) {
 	}
 }
 
-// crashes strikes often, and writes are slow.
+// crashes has frequent crashes and slow disk writes.
 func crashes(servers int) func(seed uint64, cfg *sim.Config) {
 	return func(seed uint64, cfg *sim.Config) {
 		cfg.Faults = []sim.Fault{plan(fault.Model{Until: sim.Time(9 * time.Second), Laws: []fault.Law{

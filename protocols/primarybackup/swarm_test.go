@@ -18,7 +18,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// runs is how many seeds a swarm tries.
+// runs is the number of seeds that a swarm tries.
 func runs() int {
 	if long.Brief() {
 		return 3
@@ -32,8 +32,9 @@ func sound() map[string]pb.Config {
 	return map[string]pb.Config{"sync": base(), "sync, leases": leased(base()), "semi-sync": semi, "semi-sync, leases": leased(semi)}
 }
 
-// Whatever crashes, pauses, is cut off, lost, late or doubled, and however clocks drift within their bound: what must
-// hold holds, and clients see one copy. When the trouble is over and the clients are done, all servers have the same.
+// The properties hold and clients see a single copy despite crashes, pauses, partitions, lost, late and duplicated
+// messages, and clock drift within the bound. Once the faults end and the clients finish, all servers have the same
+// state.
 func TestSoundModesSurviveEverything(t *testing.T) {
 	for name, c := range sound() {
 		t.Run(name, func(t *testing.T) {
@@ -55,8 +56,8 @@ func TestSoundModesSurviveEverything(t *testing.T) {
 	}
 }
 
-// What servers refuse has no effect: clients whose network makes no copies take an operation that was refused each time
-// for one that failed, and what they saw is still one copy.
+// Rejected requests have no effect. On a network without duplicates, clients treat an operation as failed if every
+// attempt was rejected, and their history is still linearizable.
 func TestWhatIsRefusedHasNoEffect(t *testing.T) {
 	failed := 0
 	for _, name := range []string{"sync", "semi-sync, leases"} {
@@ -89,7 +90,7 @@ func TestWhatIsRefusedHasNoEffect(t *testing.T) {
 	require.Positive(t, failed)
 }
 
-// copyless is hostile but for the copies of messages.
+// copyless is like hostile, but without duplicated messages.
 func copyless(servers int) func(seed uint64, cfg *sim.Config) {
 	return func(seed uint64, cfg *sim.Config) {
 		hostile(servers)(seed, cfg)
@@ -116,7 +117,7 @@ func recovered(v sim.View, servers int) error {
 	return nil
 }
 
-// measured runs seeds in the given weather, and returns their reports.
+// measured runs seeds with the given faults, and returns their reports.
 func measured(t *testing.T, c pb.Config, w weather, checker func(pb.Report)) {
 	t.Helper()
 	watch := pb.NewWatch()
@@ -128,8 +129,8 @@ func measured(t *testing.T, c pb.Config, w weather, checker func(pb.Report)) {
 	}})
 }
 
-// The variants of the laboratory on two primaries: what each costs in the same weather. With fences a stale primary
-// acknowledges only what its successor has; with leases there is none at all.
+// This test measures the cost of each variant from the lab on two primaries, under the same faults. With fencing, a
+// stale primary acknowledges only writes that its successor has. With leases, there is no stale primary at all.
 func TestWhatTheVariantsCost(t *testing.T) {
 	if long.Brief() {
 		t.Skip("many runs")
@@ -178,8 +179,8 @@ func TestWhatTheVariantsCost(t *testing.T) {
 	require.Less(t, leasedLate.Reach, late.Reach)
 }
 
-// driven cuts the first primary off from the other servers, with its clock as slow and the view service's as fast as
-// drift says, and returns what a watch saw and what the check of the clients' reads says.
+// driven cuts the first primary off from the other servers. Its clock runs slow by drift, and the view service's runs
+// fast by as much. driven returns the watch's report and the result of checking the clients' reads.
 func driven(t *testing.T, c pb.Config, drift clock.PPB, delay time.Duration) (pb.Report, check.Verdict) {
 	t.Helper()
 	watch, rec := pb.NewWatch(), kv.NewRecorder()
@@ -201,9 +202,10 @@ func driven(t *testing.T, c pb.Config, drift clock.PPB, delay time.Duration) (pb
 	return watch.Report(r.Now), check.Linearizable(rec.History(r.Now), check.Options{}).Verdict
 }
 
-// Up to the stated bound no two primaries serve. Just beyond it they do for as long as the difference of two intervals of true
-// time: the lease on a clock that is slow by rho, from the ping; and the wait on one that is fast by rho, from one delay
-// later, with four more until the new primary has its lease. Then a client reads what was overwritten.
+// Up to the stated drift bound, two primaries never serve at once. Just beyond it, they overlap for the difference
+// between two spans of true time. The first is the lease, measured from the ping on a clock that is slow by rho. The
+// second is the wait, which starts one delay later on a clock that is fast by rho, plus four delays until the new
+// primary has its lease. During the overlap, a client reads an overwritten value.
 func TestLeasesHoldUpToTheDriftBound(t *testing.T) {
 	const delay = 100 * time.Microsecond
 	c := leased(base())

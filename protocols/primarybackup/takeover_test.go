@@ -12,7 +12,7 @@ import (
 	"lightcone/sim"
 )
 
-// slowDisk takes just as long for every write.
+// slowDisk takes the same time for every write.
 type slowDisk time.Duration
 
 func (d slowDisk) Latency(sim.Time, sim.NodeID, string, any, *sim.Rand) time.Duration {
@@ -20,7 +20,7 @@ func (d slowDisk) Latency(sim.Time, sim.NodeID, string, any, *sim.Rand) time.Dur
 }
 func (slowDisk) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate { return sim.WriteGone }
 
-// takeover crashes the first primary a while after its tenth ping, and returns how long nobody serves.
+// takeover crashes the first primary a given time after its tenth ping, and returns how long no primary serves.
 func takeover(t *testing.T, c pb.Config, l load, delay, write, age time.Duration) time.Duration {
 	t.Helper()
 	watch := pb.NewWatch()
@@ -46,8 +46,8 @@ func takeover(t *testing.T, c pb.Config, l load, delay, write, age time.Duration
 	return report.Takeovers[0]
 }
 
-// With pings every 100 ms, a timeout of 300 ms and a delay of 10 ms a crash is detected 260 ms later on average, at
-// least 210 and at most 310: the plain timeout. Naive failover is nothing else.
+// Naive failover is just a plain timeout. With pings every 100 ms, a timeout of 300 ms and a delay of 10 ms, a crash is
+// detected after 210 to 310 ms, or 260 ms on average.
 func TestNaiveTakeoverIsThePlainTimeout(t *testing.T) {
 	c := pb.Config{Servers: 2, Failover: pb.Naive, Ping: 100 * time.Millisecond, Timeout: 300 * time.Millisecond}
 	const delay = 10 * time.Millisecond
@@ -59,7 +59,7 @@ func TestNaiveTakeoverIsThePlainTimeout(t *testing.T) {
 	require.Equal(t, mean+7*time.Millisecond, takeover(t, c, load{}, delay, 7*time.Millisecond, c.Ping/2), "and its own view is written")
 }
 
-// The time of a takeover is a sum of delays and writes: of the timeout, or of the lease if that lasts longer.
+// The takeover time is a sum of message delays, disk writes, and the timeout or the lease, whichever lasts longer.
 func TestTakeoverIsASumOfItsSteps(t *testing.T) {
 	const delay, write = 3 * time.Millisecond, 7 * time.Millisecond
 	one := load{clients: 1, work: kv.Plain{Ops: 1, Keys: 1, Puts: 1}}
@@ -78,13 +78,14 @@ func TestTakeoverIsASumOfItsSteps(t *testing.T) {
 	}
 }
 
-// A grant covers the lease for the slowest primary and the fastest view service, and is no longer than it must be.
+// A grant covers the lease for the slowest primary and the fastest view service, and is no longer than necessary.
 func TestGrantCoversTheDrift(t *testing.T) {
 	for _, lease := range []time.Duration{1, 999, time.Millisecond, 150 * time.Millisecond, time.Hour} {
 		for _, drift := range []pb.PPM{0, 1, 200, 50_000, 333_333} {
 			grant := pb.Config{Lease: lease, Drift: drift}.Grant()
 			slow, fast := int64(1_000_000-drift), int64(1_000_000+drift)
-			// true time of the lease at most lease*1e6/slow, of the wait at least grant*1e6/fast: compare across
+			// In true time, the lease lasts at most lease*1e6/slow and the wait at least grant*1e6/fast. Cross-multiply
+			// to compare them.
 			require.GreaterOrEqual(t, float64(grant)/float64(fast), float64(lease)/float64(slow))
 			require.Less(t, float64(grant-1)/float64(fast), float64(lease)/float64(slow))
 		}

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// tell has a watch observe notes and faults of nodes 1 and 2, one every ten milliseconds.
+// tell feeds a watch notes and faults for nodes 1 and 2, one every ten milliseconds.
 func tell(w *pb.Watch, what ...any) {
 	for i, v := range what {
 		e := &sim.Event{ID: uint64(i + 1), Time: sim.Time(i) * sim.Time(10*time.Millisecond), Kind: sim.Note}
@@ -74,7 +74,7 @@ func TestWatchCrash(t *testing.T) {
 	}, w.Report(sim.Time(time.Second)))
 }
 
-// A paused primary accepts nothing, and is one of two when it goes on.
+// A paused primary accepts nothing. When it resumes, there are two primaries.
 func TestWatchPause(t *testing.T) {
 	w := pb.NewWatch()
 	tell(w, serves(1, 1), sim.Pause{Node: 1}, serves(2, 2), sim.Resume{Node: 1}) // 30 ms

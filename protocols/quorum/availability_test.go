@@ -13,14 +13,14 @@ import (
 	"lightcone/sim"
 )
 
-// flapping crashes and recovers a server for ever: exponential times with these means, so that it is up with probability
-// up/(up+down) at any moment. It begins in that law.
+// flapping crashes and recovers a server forever, after exponential times with the given means. It starts in the steady
+// state, so the server is up with probability up/(up+down) at any moment.
 type flapping struct {
 	id       sim.NodeID
 	up, down time.Duration
 }
 
-// flaps is a flapping under way.
+// flaps is the state of a running flapping.
 type flaps struct {
 	flapping
 	started, isDown bool
@@ -48,7 +48,7 @@ func (f *flaps) Next(now sim.Time, _ sim.View, r *sim.Rand) (sim.Time, sim.Actio
 	return now.Add(time.Duration(-math.Log(1-r.Float64()) * float64(mean))), action, true
 }
 
-// surveyor asks for reads and writes in turn, far enough apart that the servers have forgotten who was up.
+// surveyor alternates reads and writes, spaced far enough apart that they see independent server states.
 type surveyor struct {
 	server    sim.NodeID
 	key       string
@@ -72,8 +72,8 @@ func (s *surveyor) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 	}
 }
 
-// The share of reads and writes that are served is the probability that the replicas that are up contain a quorum. The
-// coordinator is a server that is no replica and is never down.
+// The share of reads and writes that succeed is the probability that the running replicas include a quorum. The
+// coordinator is not a replica and is never down.
 func TestAvailabilityIsThatOfTheQuorums(t *testing.T) {
 	n := samples(t) / 2
 	for _, q := range []quorum.System{

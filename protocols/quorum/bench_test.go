@@ -10,7 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// What an event costs, all claims checked, under crashes, partitions and losses: five servers and ten clients.
+// BenchmarkQuorum measures the cost of an event with five servers and ten clients, under crashes, partitions and loss,
+// with all properties checked.
 func BenchmarkQuorum(b *testing.B) {
 	for _, c := range []struct {
 		name string

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// Every planted bug falls to the property that is there for it, within a few seeds; the same worlds without it pass.
+// Every planted bug violates its expected property within a few seeds. The same runs pass without the bug.
 func TestPlantedBugsAreCaught(t *testing.T) {
 	type planted struct {
 		bug    quorum.Bug
@@ -76,7 +76,7 @@ func TestPlantedBugsOfABDAreCaught(t *testing.T) {
 			caught(t, b.within, b.falls, func(seed uint64) error {
 				c := registers["majority"]
 				c.Bug = b.bug
-				c.SingleWriter = b.bug == quorum.StampsForgotten // several writers ask before they write, and are told
+				c.SingleWriter = b.bug == quorum.StampsForgotten // multiple writers would learn the timestamp from their query
 				return run(t, seed, registerWorld(c), c.Servers)
 			})
 		})
@@ -91,7 +91,8 @@ func run(t *testing.T, seed uint64, cfg sim.Config, servers int) error {
 	return w.Run().Err
 }
 
-// caught requires that one of the first seeds fails, and that the first to fail does so by one of these properties.
+// caught requires that one of the first few seeds fails, and that the first failure violates one of the given
+// properties.
 func caught(t *testing.T, within int, falls []string, hunt func(seed uint64) error) {
 	t.Helper()
 	for seed := 1; seed <= within; seed++ {

@@ -30,7 +30,7 @@ type call struct {
 
 // answer is one server's versions of a key.
 type answer struct {
-	from, of sim.NodeID // of differs from from if from is a stand-in
+	from, of sim.NodeID // of is the replica; it differs from the sender (from) if the sender is a stand-in
 	versions []Version
 }
 

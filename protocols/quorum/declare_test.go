@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// loses half of all messages.
+// half is a network that loses half of all messages.
 type half struct{}
 
 func (half) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -52,7 +52,7 @@ func TestQuorumBugsCanBePlanted(t *testing.T) {
 	}
 }
 
-// A lossy network gives read repair something to do, and the measures count it.
+// A lossy network triggers read repair, and the metrics count it.
 func TestQuorumMeasures(t *testing.T) {
 	e := quorum.Protocol()
 	in, err := e.Build(e.Params(), 5)
@@ -70,7 +70,7 @@ func TestQuorumMeasures(t *testing.T) {
 	require.Zero(t, values["hints kept"])
 }
 
-// Which servers a store needs is said by its quorums.
+// The quorums determine which servers a store needs.
 func TestServingByQuorums(t *testing.T) {
 	in := declaretest.Build[quorum.Params](t, quorum.Protocol(), 5, nil) // three replicas of each key
 	require.Empty(t, in.Promises)

@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// Three replicas, of which one is enough to read and one to write. The write of client n3 is acknowledged when n0 itself
-// has it; a client that reads at n2 at that moment gets nothing, and a little later the value.
+// This example has three replicas, with R = W = 1. Client n3's write is acknowledged as soon as n0 has it. A client
+// that reads from n2 at that moment finds nothing, but finds the value a little later.
 func Example() {
 	c := quorum.Config{Servers: 3, Quorums: quorum.Threshold{N: 3, R: 1, W: 1}}
 	w, err := sim.New(sim.Config{

@@ -80,7 +80,7 @@ func TestDynamoReplicaKeepsTheNewest(t *testing.T) {
 	require.Empty(t, r.Receive(2, quorum.Read{Call: 9, Key: "x", For: 0}), "nor is a read answered before")
 }
 
-// What a server says when it gives up.
+// This test checks a server's response when it gives up.
 func TestDynamoGivesUp(t *testing.T) {
 	for _, c := range []struct {
 		op   kv.Kind
@@ -124,7 +124,8 @@ func timestamp(value string, count uint64, writer sim.NodeID) []quorum.Version {
 	return []quorum.Version{{Value: value, Stamp: quorum.Stamp{Count: count, Writer: writer}}}
 }
 
-// Two phases: ask for the timestamps, then store under a later one (Lynch and Shvartsman, section 3).
+// A write has two phases: it queries the timestamps, then stores the value with a later one (Lynch and Shvartsman,
+// section 3).
 func TestABDWrite(t *testing.T) {
 	p := quorum.NewABD(quorum.ABDConfig{Servers: 3})
 	r := simtest.Record(t, p, 1, 10)
@@ -159,7 +160,7 @@ func TestABDRead(t *testing.T) {
 	}
 }
 
-// A single writer knows the last timestamp: its writes have one phase. Others refer clients to it.
+// A single writer knows the last timestamp, so its writes have one phase. Other servers redirect clients to it.
 func TestABDSingleWriter(t *testing.T) {
 	c := quorum.ABDConfig{Servers: 3, SingleWriter: true}
 	r := simtest.Record(t, quorum.NewABD(c), 0, 10)
@@ -178,8 +179,8 @@ func TestABDHome(t *testing.T) {
 	require.Len(t, to(r.Receive(client, get(2, "x")), 1), 1, "any server reads")
 }
 
-// An operation costs a message to every other server and one back for each phase: a write and a read with the write-back 4(n-1), a
-// single writer's write and a read without it 2(n-1).
+// Each phase costs one message to every other server and one reply. A write, or a read with write-back, takes 4(n-1)
+// messages. A single writer's write, or a read without write-back, takes 2(n-1).
 func TestABDMessageCounts(t *testing.T) {
 	for _, c := range []struct {
 		config    quorum.ABDConfig

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// On a slow disk a write is handed off before its stamp is durable, if nobody takes care: after a crash another write has
-// the same stamp, and servers that heard of the first take one for the other.
+// On a slow disk, a write must not be handed off before its stamp is durable. Otherwise another write could get the
+// same stamp after a crash, and servers that saw the first write would confuse the two.
 func TestNobodyHearsOfAStampThatCanBeForgotten(t *testing.T) {
 	for _, name := range []string{"vectors", "sloppy vectors", "hybrid clock"} {
 		newServer, properties := dynamo(stores[name])

@@ -13,10 +13,10 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// The registers of ABD stand any minority of crashed servers, but not one that lies: a read takes the latest value that
-// any single server of its quorum claims to have. Here n4 makes one up, and coordinators that are honest return it, to
-// clients that never spoke to the liar. (A quorum system in which the honest are in the majority of every intersection
-// stands it: Malkhi and Reiter, Byzantine quorum systems, Distributed Computing 11, 1998.)
+// ABD registers tolerate any minority of crashed servers, but not a single liar, because a read takes the latest value
+// that any server in its quorum claims to have. Here n4 invents a value, and honest coordinators return it to clients
+// that never contacted n4. A quorum system tolerates liars if honest servers form a majority of every intersection
+// (Malkhi and Reiter, Byzantine quorum systems, Distributed Computing 11, 1998).
 func TestALiarsValueIsRead(t *testing.T) {
 	makesUp := fault.Lies(func(p *sim.Packet, r *sim.Rand) []sim.Message {
 		if m, ok := p.Message.(quorum.ReadReply); ok {
@@ -26,7 +26,7 @@ func TestALiarsValueIsRead(t *testing.T) {
 	})
 	invented := func(what sim.At) (reads, broken int) {
 		cfg := registerWorld(registers["majority"])
-		cfg.Properties = nil // what they say of stamps falls too
+		cfg.Properties = nil // the properties on stamps would fail too
 		rec := kv.NewRecorder()
 		cfg.Observers = []sim.Observer{rec}
 		cfg.Liars = map[string]sim.Liar{"makes up": makesUp}

@@ -15,7 +15,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// judge says whether a history has stale reads, and whether it is linearizable.
+// judge reports whether a history has stale reads, and whether it is linearizable.
 func judge(h check.History) (stale int, linear error) {
 	s := check.MeasureStaleness(h, nil)
 	switch r := check.Linearizable(h, check.Options{}); r.Verdict {
@@ -28,7 +28,7 @@ func judge(h check.History) (stale int, linear error) {
 	return s.Stale, linear
 }
 
-// The registers of ABD with the write-back are linearizable, whatever goes wrong and whatever the quorums.
+// ABD registers with write-back are linearizable under any faults and any quorum system.
 func TestABDIsLinearizable(t *testing.T) {
 	for name, c := range registers {
 		t.Run(name, func(t *testing.T) {
@@ -53,7 +53,7 @@ func TestABDIsLinearizable(t *testing.T) {
 	}
 }
 
-// What else is promised holds too: to clients of a single writer also without the write-back.
+// The other guarantees hold too. With a single writer, they hold even without write-back.
 func TestABDKeepsItsPromises(t *testing.T) {
 	regular := registers["single writer"]
 	regular.WriteBack = false
@@ -81,7 +81,7 @@ func TestABDKeepsItsPromises(t *testing.T) {
 	}
 }
 
-// quiet is a store that nothing befalls but delays.
+// quiet is a store with message delays but no faults.
 func quiet(newServer func() sim.Process, claims []sim.Property) (sim.Config, *kv.Recorder) {
 	cfg := world(3, 4, newServer, claims, kv.ClientConfig{Workload: kv.Plain{Ops: 40, Keys: 1, Think: 5 * ms, Gets: 3, Puts: 1}})
 	rec := kv.NewRecorder()
@@ -90,8 +90,8 @@ func quiet(newServer func() sim.Process, claims []sim.Property) (sim.Config, *kv
 	return cfg, rec
 }
 
-// sweep runs seeds, all of which must keep the store's claims and have no stale read, and returns those whose history is
-// not linearizable.
+// sweep runs seeds and returns those whose history is not linearizable. Every run must satisfy the store's properties
+// and have no stale read.
 func sweep(t *testing.T, seeds uint64, newServer func() sim.Process, claims []sim.Property) (broken []uint64) {
 	t.Helper()
 	for seed := uint64(1); seed <= seeds; seed++ {
@@ -113,9 +113,9 @@ func sweep(t *testing.T, seeds uint64, newServer func() sim.Process, claims []si
 	return broken
 }
 
-// With R + W > N, clocks that are right, and nothing worse than delays, no read is stale: none returns a version older than
-// one whose write had returned. Yet what clients see is not linearizable: of two reads during a write, the earlier finds it
-// and the later does not. So it is with ABD's registers without the write-back; with it, never.
+// With R + W > N, perfect clocks and only message delays, no read is stale: none returns a version older than a
+// completed write. The history is still not linearizable, because of two reads during a write, the first can see the
+// write and the second miss it. The same happens with ABD registers without write-back, but never with it.
 func TestNoStaleReadIsNotLinearizable(t *testing.T) {
 	store, storeClaims := dynamo(quorum.Config{Servers: 3, Quorums: quorum.Threshold{N: 3, R: 2, W: 2}})
 	regular, regularClaims := abd(quorum.ABDConfig{Servers: 3})
@@ -138,8 +138,8 @@ func TestNoStaleReadIsNotLinearizable(t *testing.T) {
 	}
 }
 
-// The story of testdata/new_old_inversion.txt as a history: no stale read, and no order that explains it. With the write-back,
-// as in testdata/write_back.txt, there is one.
+// This test checks the history of testdata/new_old_inversion.txt, which has no stale read but no linearization either.
+// With write-back, as in testdata/write_back.txt, there is a linearization.
 func TestNewOldInversion(t *testing.T) {
 	for _, writeBack := range []bool{false, true} {
 		t.Run(fmt.Sprint(writeBack), func(t *testing.T) {
@@ -177,9 +177,9 @@ func (o once) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) { return kv.Ask(o), n =
 // farOff gives each node a clock that is off by up to half a second.
 func farOff(_ sim.NodeID, r *sim.Rand) sim.Clock { return offset(r.Duration(0, 500*ms)) }
 
-// A write by a server whose clock is behind is lost at once, even to the client that wrote it: by true time reads are stale
-// that are not by the quorum rule. This is why Dynamo promises no session guarantee. A hybrid clock does not help a server
-// that has not heard of the clock that is ahead.
+// A write through a server whose clock is behind is lost immediately, even to the client that wrote it. Later reads are
+// stale in true time, although not by the quorum rule. This is why Dynamo promises no session guarantee. A hybrid clock
+// does not help a server that has not heard from the clock that is ahead.
 func TestClockSkewLosesWrites(t *testing.T) {
 	for _, versions := range []quorum.Versions{quorum.Wall, quorum.Hybrid} {
 		t.Run(string(versions), func(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"lightcone/sim"
 )
 
-// history makes the versions that a few writers make of a key, each having read some of those before.
+// history generates the versions that a few writers create for a key, each after reading some of the earlier versions.
 func history(r *sim.Rand) []Version {
 	var versions []Version
 	counts := map[sim.NodeID]uint64{}
@@ -30,7 +30,7 @@ func history(r *sim.Rand) []Version {
 	return versions
 }
 
-// some merges a random part of the versions, in a random order.
+// some merges a random subset of the versions, in a random order.
 func some(rule rule, versions []Version, r *sim.Rand) []Version {
 	var m []Version
 	for _, i := range r.Perm(len(versions)) {
@@ -41,7 +41,7 @@ func some(rule rule, versions []Version, r *sim.Rand) []Version {
 	return m
 }
 
-// Replicas converge whatever the order and the repetitions in which they hear of versions.
+// Replicas converge regardless of the order in which versions arrive, and of duplicates.
 func TestMergeIsASemilattice(t *testing.T) {
 	for name, rule := range map[string]rule{"last write wins": {}, "version vectors": {vector: true}} {
 		t.Run(name, func(t *testing.T) {
@@ -64,7 +64,7 @@ func TestMergeIsASemilattice(t *testing.T) {
 	}
 }
 
-// Version vectors keep the writes that no other write had seen, and nothing else.
+// Version vectors keep exactly the writes that no other write has seen.
 func TestSiblingsAreTheMaximalWrites(t *testing.T) {
 	r := sim.NewRand(2, sim.ForStudy, 1)
 	for range 1000 {
@@ -101,8 +101,8 @@ func TestContext(t *testing.T) {
 	require.Equal(t, "{n0<=1 n1<=1 n0:3}", c.String(), "the old one is as it was")
 }
 
-// Two writes by one server, neither having seen the other, replace nothing: a server's count alone would say that the
-// second has seen the first.
+// Two writes through one server are siblings if neither saw the other. A per-server counter alone would imply that the
+// second saw the first.
 func TestWritesByOneServerCanBeSiblings(t *testing.T) {
 	first := Version{Value: "a", Dot: Dot{0, 1}}
 	second := Version{Value: "b", Dot: Dot{0, 2}}
@@ -121,7 +121,8 @@ func TestTies(t *testing.T) {
 	require.NotEqual(t, planted.merge(at("a", false), at("b", false)), planted.merge(at("b", false), at("a", false)))
 }
 
-// A hybrid clock is never behind what it has seen or given, and not ahead of them and the wall clock.
+// A hybrid clock is never behind a stamp that it has seen or issued, and never ahead of both those stamps and the wall
+// clock.
 func TestHybridClock(t *testing.T) {
 	r := sim.NewRand(3, sim.ForStudy, 1)
 	var h hybrid
@@ -180,7 +181,7 @@ func TestPlacement(t *testing.T) {
 	}
 }
 
-// The root says whether anything differs, however the entries came to be.
+// The root hash shows whether any entries differ, regardless of how they were produced.
 func TestMerkleTree(t *testing.T) {
 	filled := func(order []int) *replica {
 		r := newReplica(ring{servers: 2, replicas: 2, ranges: 2, leaves: 4}, rule{}, true)

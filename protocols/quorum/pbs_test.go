@@ -18,7 +18,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// trials is how many writes, each followed by a read, the comparisons with WARS make: more make them sharper.
+// trials is the number of write-read pairs in the comparisons with WARS. More trials make the comparisons more precise.
 var trials = flag.Int("quorum.trials", 3_000, "writes and reads in the comparisons with WARS")
 
 func samples(t *testing.T) int {
@@ -28,11 +28,11 @@ func samples(t *testing.T) int {
 	return *trials
 }
 
-// wars are the laws of the four messages of Bailis et al. (PVLDB 5(8), 2012, section 5.1), in nanoseconds: the write, its
-// acknowledgement, the read, its response.
+// wars holds the delay distributions of the four messages in Bailis et al. (PVLDB 5(8), 2012, section 5.1), in
+// nanoseconds: the write, its acknowledgment, the read and its response.
 type wars struct{ w, a, r, s dist.Dist }
 
-// part of a law: a Pareto body and an exponential tail (table 3), in milliseconds.
+// fitted is a distribution with a Pareto body and an exponential tail (table 3), in milliseconds.
 type fitted struct{ weight, min, alpha, rate float64 }
 
 var (
@@ -47,7 +47,7 @@ func (f fitted) law() dist.Dist {
 	}}
 }
 
-// sample draws from the same law by inversion, with other random numbers and other functions.
+// sample samples the same distribution by inversion, with independent random numbers and code.
 func (f fitted) sample(r *rand.Rand) float64 {
 	if r.Float64() < f.weight {
 		return f.min * math.Pow(1-r.Float64(), -1/f.alpha)
@@ -55,7 +55,7 @@ func (f fitted) sample(r *rand.Rand) float64 {
 	return -math.Log(1-r.Float64()) / f.rate
 }
 
-// Route delays the messages between servers by their laws; client and coordinator are one.
+// Route delays messages between servers according to their distributions. The client is colocated with the coordinator.
 func (n wars) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	var law dist.Dist
 	switch p.Message.(type) {
@@ -73,11 +73,11 @@ func (n wars) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	return append(dst, sim.Copy{Delay: dist.Duration(law, r)})
 }
 
-// prober writes, and when that is acknowledged and a time has passed, reads: again and again. Reads come after every
-// so many writes.
+// prober repeatedly writes, waits for the acknowledgment plus a delay, and then reads. It can make several writes per
+// read.
 type prober struct {
-	waits  []time.Duration // between a write and its read, in turn
-	each   int             // writes for one read
+	waits  []time.Duration // the delays between a write and its read, used in turn
+	each   int             // writes per read
 	n      int             // reads to make
 	server sim.NodeID
 	key    string
@@ -130,7 +130,7 @@ func (p *prober) Timeout(env *sim.Env, _ any) {
 	env.Send(p.server, kv.Request{ID: 1<<32 + uint64(p.reads), Op: kv.Op{Kind: kv.Get, Key: p.key}})
 }
 
-// probe runs a prober against a store of four servers, at the one that is no replica of the key.
+// probe runs a prober against a four-server store, through the server that is not a replica of the key.
 func probe(t *testing.T, seed uint64, c quorum.Config, n sim.Network, p *prober) *prober {
 	t.Helper()
 	c.Servers, c.Timeout = 4, 10*time.Minute
@@ -151,7 +151,7 @@ func probe(t *testing.T, seed uint64, c quorum.Config, n sim.Network, p *prober)
 	return p
 }
 
-// simulated is WARS itself, without protocol or simulator: section 5.1 in a dozen lines.
+// simulated implements the WARS model of section 5.1 directly, without the protocol or the simulator.
 func simulated(n, r, w int, write, rest fitted, waits []time.Duration, trials int) (fresh []float64, reads, writes []float64) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	fresh = make([]float64, len(waits))
@@ -196,8 +196,8 @@ func share(lags []int, within int) float64 {
 	return float64(n) / float64(len(lags))
 }
 
-// requireQuantile requires that a quantile of a law lies between the order statistics of a sample that hold it with
-// probability 0.999 (normal approximation of the binomial).
+// requireQuantile requires that a distribution's quantile lies in the sample's 99.9 % confidence interval from order
+// statistics (normal approximation of the binomial).
 func requireQuantile(t *testing.T, want, q float64, sample []time.Duration, name string) {
 	t.Helper()
 	slices.Sort(sample)
@@ -210,13 +210,14 @@ func requireQuantile(t *testing.T, want, q float64, sample []time.Duration, name
 	require.GreaterOrEqual(t, ms(sample[hi]), want, name)
 }
 
-// How probable it is that a read finds the last write, and how long both take, for the laws fitted to LinkedIn's disks
-// (Bailis et al., sections 5.2 and 5.6). The protocol's numbers come from the protocol, over a network with their laws.
+// This test checks the probability that a read finds the last write, and the latency of both, for the distributions
+// fitted to LinkedIn's disks (Bailis et al., sections 5.2 and 5.6). The measured values come from running the protocol
+// over a network with those distributions.
 func TestStalenessIsThatOfWARS(t *testing.T) {
 	for _, c := range []struct {
 		name            string
 		write           fitted
-		consistent      float64 // at once after the acknowledgement, R = W = 1
+		consistent      float64 // the share of fresh reads right after the acknowledgment, for R = W = 1
 		read99, write99 float64 // the 99.9th percentiles, ms
 	}{
 		{"LNKD-SSD", ssd, 0.9737, 0.65, 0.66},
@@ -237,7 +238,7 @@ func TestStalenessIsThatOfWARS(t *testing.T) {
 			se := math.Sqrt(c.consistent * (1 - c.consistent) / float64(n))
 			require.InDelta(t, c.consistent, share(p.lags[0], 1), max(0.003, 4*se), "at once")
 			if long.Brief() {
-				return // a thousandth of them is nothing
+				return // too few samples for a 99.9th percentile
 			}
 			read99, write99 := reads[int(0.999*float64(len(reads)))], writes[int(0.999*float64(len(writes)))]
 			requireQuantile(t, read99, 0.999, p.read, "reads")
@@ -248,7 +249,7 @@ func TestStalenessIsThatOfWARS(t *testing.T) {
 	}
 }
 
-// Where read and write quorums meet, no read is stale: not one.
+// If read and write quorums intersect, not a single read is stale.
 func TestMeetingQuorumsAreNeverStale(t *testing.T) {
 	for _, c := range []quorum.Config{
 		{Quorums: quorum.Threshold{N: 3, R: 2, W: 2}},
@@ -265,10 +266,10 @@ func TestMeetingQuorumsAreNeverStale(t *testing.T) {
 	}
 }
 
-// How many versions a read is behind, if each quorum is a random set that does not grow: P(within k) = 1 - q^k, where q is
-// the probability that a read quorum misses a write quorum (section 3.1). The protocol keeps to that model with Narrow and
-// without repair; by default all replicas get a write in the end, and reads are fresher. A read after every third write
-// makes the readings for k up to 3 independent.
+// This test checks how many versions a read lags if each quorum is a random, non-expanding set: P(within k) = 1 - q^k,
+// where q is the probability that a read quorum misses a write quorum (section 3.1). The protocol matches that model
+// with Narrow and without read repair. By default, all replicas eventually get a write, so reads are fresher. Reading
+// after every third write makes the observations independent for k up to 3.
 func TestVersionsBehind(t *testing.T) {
 	for _, c := range []quorum.Threshold{{N: 3, R: 1, W: 1}, {N: 3, R: 1, W: 2}, {N: 3, R: 2, W: 1}} {
 		t.Run(c.String(), func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// asker is a client that asks for what it was told to, when it was told to.
+// asker is a client that sends scripted requests at scripted times.
 type asker struct{ asks []ask }
 
 type ask struct {
@@ -37,8 +37,9 @@ func (a *asker) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 
 func (a *asker) Clone() sim.Process { c := *a; return &c }
 
-// The line "nodes N PROTOCOL key=value ... TIME:nCLIENT>nSERVER:OP:KEY[=VALUE] ..." makes a world whose last nodes are
-// clients that ask as it says. Messages take 10 ms, clients excepted, who live beside their servers.
+// scripted builds a world from the line "nodes N PROTOCOL key=value ... TIME:nCLIENT>nSERVER:OP:KEY[=VALUE] ...". The
+// last nodes are clients, which send the listed requests. Messages take 10 ms, except that clients are colocated with
+// their servers.
 func scripted(nodes int, args []string) (sim.Config, error) {
 	asks := map[sim.NodeID][]ask{}
 	settings := map[string]string{}
@@ -67,7 +68,7 @@ func scripted(nodes int, args []string) (sim.Config, error) {
 	}, err
 }
 
-// near brings messages between servers in 10 ms, and those between clients and servers at once.
+// near delivers messages between servers in 10 ms, and those between clients and servers immediately.
 type near struct{ servers sim.NodeID }
 
 func (n near) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
@@ -98,7 +99,7 @@ func parseAsk(s string) (client sim.NodeID, a ask, err error) {
 	return client, a, nil
 }
 
-// settle makes the servers of a script.
+// settle creates the servers for a script.
 func settle(protocol string, servers int, settings map[string]string) (func() sim.Process, []sim.Property, error) {
 	number := func(key string, otherwise int) int {
 		if n, err := strconv.Atoi(settings[key]); err == nil {

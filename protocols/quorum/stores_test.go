@@ -46,8 +46,8 @@ var stores = map[string]quorum.Config{
 
 var shopping = kv.Plain{Ops: 40, Keys: 6, Think: 30 * ms, Gets: 5, Puts: 5, Deletes: 1}
 
-// Whatever the mechanisms, through crashes, partitions, losses, duplicates, late messages, and clocks that are wrong: the claims
-// of Properties hold, and when the faults are over the replicas converge.
+// For any combination of mechanisms, Properties holds despite crashes, partitions, wrong clocks, and lost, duplicated
+// and late messages. The replicas converge once the faults end.
 func TestDynamoInTrouble(t *testing.T) {
 	for name, c := range stores {
 		t.Run(name, func(t *testing.T) {
@@ -81,11 +81,11 @@ var registers = map[string]quorum.ABDConfig{
 	"no resending":  {Servers: 5, WriteBack: true, Timeout: 200 * ms},
 }
 
-// The worlds that the tests of ABD run.
+// registerWorld returns the world that the ABD tests run.
 func registerWorld(c quorum.ABDConfig) sim.Config {
 	newServer, claims := abd(c)
 	client := kv.ClientConfig{Timeout: 300 * ms, Workload: kv.Plain{Ops: 60, Keys: 1, Think: 15 * ms, Gets: 1, Puts: 1}}
-	if c.Home { // makes it sound
+	if c.Home { // Home makes retrying puts safe
 		client.Repeat, client.Retry, client.Timeout = true, kv.Fixed{Wait: 20 * ms, Attempts: 4}, 120*ms
 	}
 	cfg := world(c.Servers, 4, newServer, claims, client)
@@ -97,7 +97,7 @@ func vary(seed uint64, cfg *sim.Config, servers int) {
 	cfg.Faults = []sim.Fault{trouble(seed, servers, cfg.Nodes, calm)}
 }
 
-// A tombstone that is older than all else can go.
+// A tombstone can be collected once it is older than everything else.
 func TestTombstonesAreCollected(t *testing.T) {
 	c := with(everything, func(c *quorum.Config) { c.Grace = 2 * time.Second })
 	newServer, claims := dynamo(c)
@@ -112,8 +112,8 @@ func TestTombstonesAreCollected(t *testing.T) {
 	require.Positive(t, collected)
 }
 
-// Anti-entropy sends what differs, and little else: with one key in 400 missing at one replica, the roots, the two
-// children of the differing node at each of the 6 levels below, and the entries of one leaf of 64.
+// Anti-entropy sends little besides the differences. If one replica lacks one key in 400, it sends the roots, the two
+// children of the differing node at each of the 6 levels below, and the entries of one leaf out of 64.
 func TestAntiEntropySendsWhatDiffers(t *testing.T) {
 	const keys = 400
 	c := quorum.Config{Servers: 2, Quorums: quorum.Threshold{N: 2, R: 1, W: 1}, SyncEvery: 10 * time.Second, Leaves: 64}
@@ -168,7 +168,7 @@ func TestABDContract(t *testing.T) {
 	simtest.Determinism(t, cfg)
 }
 
-// What a seed means. A change of these numbers goes into the changelog.
+// TestGolden pins the digests of a seed. Record any change to them in the changelog.
 func TestGolden(t *testing.T) {
 	newServer, claims := dynamo(stores["sloppy vectors"])
 	store := world(5, 3, newServer, claims, kv.ClientConfig{Workload: shopping})

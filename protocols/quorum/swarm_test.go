@@ -34,7 +34,8 @@ func (n mesh) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 
 var rough = mesh{loss: 0.05, twice: 0.05, late: 0.05}
 
-// trouble draws crashes, also in the middle of handlers, and partitions of the servers, until a time; then all is well.
+// trouble generates crashes, some in the middle of handlers, and partitions between servers, until the given time.
+// After that there are no faults.
 func trouble(seed uint64, servers, nodes int, until time.Duration) sim.Schedule {
 	r := sim.NewRand(seed, sim.ForStudy, 77)
 	var s sim.Schedule
@@ -83,7 +84,7 @@ type offset time.Duration
 func (o offset) Read(t sim.Time) sim.Local { return sim.Local(t) + sim.Local(o) }
 func (o offset) When(l sim.Local) sim.Time { return sim.Time(l) - sim.Time(o) }
 
-// world is a store with clients in trouble.
+// world returns a store with clients and faults.
 func world(servers, clients int, newServer func() sim.Process, properties []sim.Property, c kv.ClientConfig) sim.Config {
 	c.Servers = servers
 	if c.Timeout == 0 {

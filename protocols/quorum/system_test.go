@@ -21,7 +21,7 @@ func set(places ...int) quorum.Set {
 
 func TestQuorums(t *testing.T) {
 	gifford := quorum.Weighted{Votes: []int{2, 1, 1}, R: 2, W: 3}
-	grid := quorum.Grid{Rows: 2, Columns: 3} // 0 1 2 over 3 4 5
+	grid := quorum.Grid{Rows: 2, Columns: 3} // the rows are 0 1 2 and 3 4 5
 	for _, c := range []struct {
 		system      quorum.System
 		set         quorum.Set
@@ -48,7 +48,7 @@ func TestQuorums(t *testing.T) {
 	}
 }
 
-// Intersects against the definition: it looks at all pairs of sets.
+// This test compares Intersects with the definition, by examining all pairs of sets.
 func TestIntersectsAgreesWithTheDefinition(t *testing.T) {
 	for _, q := range []quorum.System{
 		quorum.Majority(1), quorum.Majority(4), quorum.Majority(5), quorum.ReadOneWriteAll(4), quorum.Threshold{N: 5, R: 2, W: 3},
@@ -85,8 +85,8 @@ func TestWhichQuorumsMeet(t *testing.T) {
 	require.True(t, rw && ww, "the grid is a quorum system")
 }
 
-// A threshold is reached with the probability of a binomial tail; a grid has a live replica in every column, and then not
-// the case that no column is whole, with probability (1-q^m)^n - (1-q^m-p^m)^n (Cheung et al., section 4).
+// A threshold quorum is available with the probability of a binomial tail. A grid has a live replica in every column,
+// and at least one whole column, with probability (1-q^m)^n - (1-q^m-p^m)^n (Cheung et al., section 4).
 func TestAvailability(t *testing.T) {
 	for _, p := range []float64{0, 0.5, 0.9, 0.99, 1} {
 		read, write := quorum.Availability(quorum.Threshold{N: 5, R: 2, W: 4}, p)

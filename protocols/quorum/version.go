@@ -106,9 +106,9 @@ type rule struct {
 	bug    Bug
 }
 
-// merge combines two replicas' versions of a key. With last write wins, it returns the version with the highest timestamp.
-// With version vectors, it returns every version that is not superseded, sorted by dot. It is commutative, associative and
-// idempotent, and returns the slice have itself if got adds nothing.
+// merge combines two replicas' versions of a key. With last write wins, it returns the version with the highest
+// timestamp. With version vectors, it returns every version that is not superseded, sorted by dot. It is commutative,
+// associative and idempotent, and returns its argument have unchanged if the argument got adds nothing.
 func (r rule) merge(have, got []Version) []Version {
 	switch {
 	case len(got) == 0:

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// With messages of equal delay nothing is stale but what overlaps; a read of the asked replica alone takes the two hops
-// between client and server, a larger quorum one round trip more; and so do writes.
+// With equal message delays, only overlapping operations can be stale. A read or write at just the contacted replica
+// takes two hops between client and server. A larger quorum adds one round trip.
 func TestWARSWithEqualDelays(t *testing.T) {
 	r := sim.NewRand(1, sim.ForStudy)
 	for quorums, round := range map[[2]int]float64{{1, 1}: 0, {2, 2}: 1, {3, 3}: 1} {
@@ -24,11 +24,11 @@ func TestWARSWithEqualDelays(t *testing.T) {
 	}
 }
 
-// With exponential delays of mean 1, N = 2, R = W = 1 and no pause, the share can be worked out. A write is acknowledged
-// by the server that was asked, at once; the other has it after an Exp(1). The client hears of it after an Exp(1), and
-// its read reaches a server after another: with probability 1/2 the other server, and is stale if the write is later
-// there: P(E1 > E2 + E3) = 1/4. Asked again meanwhile nothing changes that; here every read follows a write directly or
-// after other reads, which only give it time, so that 1/8 is an upper bound, reached by reads that follow a write.
+// With exponential delays of mean 1, N = 2, R = W = 1 and no think time, the share of stale reads can be calculated.
+// The contacted server acknowledges a write immediately, and the other server gets it after E1. The acknowledgment
+// reaches the client after E2, and the next read reaches a server after E3. With probability 1/2 that is the other
+// server, and the read is stale if the write arrives there later: P(E1 > E2 + E3) = 1/4. Reads in between only give the
+// write more time, so 1/8 is an upper bound, which is reached by reads that directly follow a write.
 func TestWARSAgainstACalculation(t *testing.T) {
 	r := sim.NewRand(1, sim.ForStudy)
 	const ops = 400_000

@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// BenchmarkFaultySeconds is what a hunt does: five servers and ten clients under crashes, loss and partitions, all claims
-// checked. One iteration is a run of 30 virtual seconds.
+// BenchmarkFaultySeconds does the work of a hunt: five servers and ten clients under crashes, loss and partitions, with
+// all properties checked. One iteration is a run of 30 virtual seconds.
 func BenchmarkFaultySeconds(b *testing.B) {
 	const virtual = 30 * time.Second
 	seed, events := uint64(0), uint64(0)
@@ -36,13 +36,13 @@ func BenchmarkFaultySeconds(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(events), "ns/event")
 }
 
-// BenchmarkSteady is a leader with four followers and one client that asks again as soon as it has its answer: for each
-// operation 8 messages between servers, 5 writes, a request and its reply. One iteration is one handler.
+// BenchmarkSteady runs a leader, four followers and one client with no think time. Each operation takes 8 messages
+// between servers, 5 writes, a request and its reply. One iteration is one handler.
 func BenchmarkSteady(b *testing.B) {
 	perDelivery(b, cluster{Config: raft.Config{Servers: 5, SnapshotEvery: 1000, SnapshotKeep: 100}, clients: 1, workload: kv.Plain{Keys: 10, Puts: 1}})
 }
 
-// BenchmarkHeartbeats is the same without a client.
+// BenchmarkHeartbeats is like BenchmarkSteady without a client.
 func BenchmarkHeartbeats(b *testing.B) { perDelivery(b, cluster{Config: raft.Config{Servers: 5}}) }
 
 func perDelivery(b *testing.B, c cluster) {
@@ -54,7 +54,7 @@ func perDelivery(b *testing.B, c cluster) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(w.View().Stats().Delivered-start), "ns/delivery")
 }
 
-// quiet is a cluster that has a leader, without faults and without claims.
+// quiet returns a cluster that has a leader, with no faults and no properties.
 func quiet(b *testing.B, c cluster) *sim.World {
 	cfg := c.config(b)
 	cfg.Seed, cfg.Disk, cfg.Properties = 1, nil, nil

@@ -16,8 +16,8 @@ import (
 
 const ms = time.Millisecond
 
-// untidy is the network of the hunts: it loses and duplicates 5 % of the messages each, and delivers 5 % of the copies
-// late by 20 to 420 ms, others after 1 to 3 ms. It is kind to clients among themselves, who say nothing.
+// untidy is the network for the hunts. It loses 5 % of the messages and duplicates 5 %. It delays 5 % of the copies by
+// 20 to 420 ms, and the others by 1 to 3 ms. Clients send nothing to each other.
 type untidy struct{ loss, dup, late float64 }
 
 func (u untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -40,7 +40,7 @@ func (u untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
 
 var hostile = untidy{.05, .05, .05}
 
-// trouble crashes and restarts servers, one at a time, and partitions them, until two thirds of the run are over.
+// trouble crashes and restarts servers one at a time, and partitions them, during the first two thirds of the run.
 func trouble(servers int, until time.Duration) sim.Fault {
 	var all []sim.NodeID
 	for id := range sim.NodeID(servers) {
@@ -56,7 +56,7 @@ func trouble(servers int, until time.Duration) sim.Fault {
 	}
 }
 
-// pauses stops servers for a while, as a virtual machine that is moved: their clocks go on.
+// pauses pauses servers for a while, as a virtual machine migration does. Their clocks keep running.
 func pauses(servers int, until time.Duration) sim.Fault {
 	var all []sim.NodeID
 	for id := range sim.NodeID(servers) {
@@ -68,7 +68,7 @@ func pauses(servers int, until time.Duration) sim.Fault {
 	}
 }
 
-// cluster is servers with clients.
+// cluster describes servers and their clients.
 type cluster struct {
 	raft.Config
 	clients  int
@@ -86,7 +86,7 @@ func (c cluster) client() kv.ClientConfig {
 		Retry: kv.FullJitter{Base: 5 * ms, Cap: 500 * ms}, Tokens: !c.plain, Sticky: true}
 }
 
-// config is a run of the cluster, in which the claims of package consensus are checked.
+// config returns a run of the cluster that checks the properties of package consensus.
 func (c cluster) config(t testing.TB) sim.Config {
 	t.Helper()
 	servers, err := raft.Factory(c.Config)
@@ -122,7 +122,7 @@ func (c cluster) world(t testing.TB, seed uint64, change func(*sim.Config)) *sim
 	return w
 }
 
-// leaderOf returns who leads the highest term, sim.Nobody if none does.
+// leaderOf returns the leader with the highest term, or sim.Nobody if there is none.
 func leaderOf(v sim.View, servers int) sim.NodeID {
 	leader, term := sim.Nobody, raft.Term(0)
 	for id := range sim.NodeID(servers) {

@@ -11,7 +11,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// planted are the bugs of raft, and the cases that must find them: else those cases cannot fail.
+// planted lists Raft's bugs with the cases that must find them, which shows that those cases can fail.
 var planted = []struct {
 	bug  raft.Bug
 	by   string
@@ -55,7 +55,7 @@ var (
 
 const staleRead = "which was written before the read began"
 
-// TestCasesFindBugs plants one bug after the other.
+// TestCasesFindBugs plants each bug in turn.
 func TestCasesFindBugs(t *testing.T) {
 	long.Only(t, "up to twenty seeds of each bug")
 	for _, b := range planted {
@@ -67,12 +67,12 @@ func TestCasesFindBugs(t *testing.T) {
 	}
 }
 
-// TestEveryBugIsFound reminds whoever adds a bug of adding it above.
+// TestEveryBugIsFound fails if a new bug is missing from the list above.
 func TestEveryBugIsFound(t *testing.T) {
 	// No case is written for these bugs: they are left to hunts.
 	untuned := []raft.Bug{raft.PreVoteCounted, raft.IndexLeasedEarly, raft.LeaseAfterTransfer,
 		raft.ConfigurationKept, raft.JointCommitByNew}
-	directed := []raft.Bug{raft.StaleSuffixKept} // by TestStaleSuffixKept
+	directed := []raft.Bug{raft.StaleSuffixKept} // covered by TestStaleSuffixKept
 	for _, w := range crashWindows {
 		directed = append(directed, w.bug)
 	}
@@ -90,7 +90,7 @@ func TestEveryBugIsFound(t *testing.T) {
 	}
 }
 
-// finds requires that a case finds a bug that is planted in a system, in one of its first seeds, and says so.
+// finds requires that a case finds a planted bug within its first few seeds, and reports it.
 func finds(t *testing.T, k consensustest.Case, s consensustest.System, says string) {
 	t.Helper()
 	const seeds = 20
@@ -104,7 +104,7 @@ func finds(t *testing.T, k consensustest.Case, s consensustest.System, says stri
 	t.Errorf("%q found nothing in %d seeds, want %q", k.Name, seeds, says)
 }
 
-// caseOf returns the case of a name.
+// caseOf returns the case with the given name.
 func caseOf(t *testing.T, name string) consensustest.Case {
 	t.Helper()
 	all := slices.Concat(consensustest.Course(), directed(), reads())

@@ -10,7 +10,8 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// changing is a case in which clients work while servers crash, are cut off, are added and removed, and hand over.
+// changing is a case in which clients keep working while servers crash, are cut off, are added and removed, and
+// transfer leadership.
 func changing(unreliable bool) consensustest.Case {
 	return consensustest.Case{
 		Name: "everything changes", Section: "chapters 3 to 6", Servers: 5, Clients: 3, SnapshotEvery: 20, Clock: anyClock,
@@ -19,7 +20,7 @@ func changing(unreliable bool) consensustest.Case {
 	}
 }
 
-// anyClock is up to a tenth fast or slow.
+// anyClock returns a clock that is up to 10 % fast or slow.
 func anyClock(_ sim.NodeID, r *sim.Rand) sim.Clock {
 	return clock.Drift{By: clock.PPB(1000 * (r.IntN(2*drift+1) - drift))}
 }
@@ -88,7 +89,7 @@ func everythingChanges(c *consensustest.Cluster, unreliable bool) {
 	c.Agree("last", c.Servers())
 }
 
-// tell sends a message to every server that takes itself for a leader.
+// tell sends a message to every server that believes it is the leader.
 func tell(c *consensustest.Cluster, m sim.Message) {
 	for _, id := range c.All() {
 		if c.Up(id) && c.Server(id).Leader() {
@@ -97,7 +98,7 @@ func tell(c *consensustest.Cluster, m sim.Message) {
 	}
 }
 
-// someOf returns two or more voters, and learners among the others.
+// someOf picks two or more voters, and some learners from the remaining servers.
 func someOf(c *consensustest.Cluster) (voters, learners []sim.NodeID) {
 	n := 2 + c.Rand().IntN(c.Servers()-1)
 	for i, id := range c.Rand().Perm(c.Servers()) {

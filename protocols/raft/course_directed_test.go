@@ -9,9 +9,10 @@ import (
 	"lightcone/sim"
 )
 
-// Cases that no chance would find soon: who stands for election, and when, is up to the case.
+// The cases in this file control which server campaigns and when, to reach schedules that random runs would rarely
+// find.
 
-// directed are cases that reach into raft.
+// directed holds the cases that use Raft's internals.
 func directed() []consensustest.Case {
 	return []consensustest.Case{
 		{
@@ -33,7 +34,8 @@ func directed() []consensustest.Case {
 	}
 }
 
-// bare is raft with nothing that masks the problem of figure 8: no entry at the start of a term, one entry a message.
+// bare is Raft without the features that mask the problem of figure 8: it has no entry at the start of a term, and
+// sends one entry per message.
 var bare = raft.Config{NoEntryAtTermStart: true, MaxBatch: 1}
 
 func TestDirected(t *testing.T) {
@@ -42,8 +44,8 @@ func TestDirected(t *testing.T) {
 	}
 }
 
-// elect makes a server the leader of a new term. It must be able to win. A candidate that has lost starts again, so as not
-// to wait for its timeout.
+// elect makes a server the leader of a new term. The server must be able to win. If it loses, it campaigns again
+// without waiting for its timeout.
 func elect(c *consensustest.Cluster, id sim.NodeID) {
 	won := c.Until(consensustest.ElectionMax, func() bool {
 		if c.View().Process(id).(*raft.Process).Role() == raft.Candidate {
@@ -56,14 +58,15 @@ func elect(c *consensustest.Cluster, id sim.NodeID) {
 	c.Require(won, "%v was not elected, want it to win", id)
 }
 
-// stand has a server stand for election now.
+// stand makes a server start an election now.
 func stand(c *consensustest.Cluster, id sim.NodeID) {
 	c.Tell(id, raft.TimeoutNow{Term: c.Server(id).Term()})
 }
 
-// figure8 is the schedule of the figure, for S1 to S5 being n0 to n4: (a) S1 has replicated entry 2 to S2 only; (b) S5 is
-// elected without it and takes entry 3; (c) S1 is elected again and replicates entry 2 to S3, a majority. (d) Now S1
-// crashes and S5 overwrites it; or (e) S1 has first replicated an entry of its own term, and S5 cannot win.
+// figure8 plays the schedule of figure 8, with S1 to S5 as n0 to n4. (a) S1 has replicated entry 2 to S2 only. (b) S5
+// is elected without it and accepts entry 3. (c) S1 is elected again and replicates entry 2 to S3, which makes a
+// majority. (d) S1 crashes and S5 overwrites the entry. Alternatively, (e) S1 first replicates an entry from its own
+// term, and S5 cannot win.
 func figure8(c *consensustest.Cluster, ownEntry bool) {
 	elect(c, 0)
 	c.Agree("1", 5)
@@ -116,8 +119,8 @@ func figure8(c *consensustest.Cluster, ownEntry bool) {
 	}
 }
 
-// voteOutlastsCrash has n0 and n1 stand for the same term, one after the other, with n2's vote to decide, which restarts
-// in between.
+// voteOutlastsCrash makes n0 and then n1 campaign in the same term. n2 has the deciding vote, and restarts between the
+// two campaigns.
 func voteOutlastsCrash(c *consensustest.Cluster) {
 	elect(c, 0)
 	c.Agree("1", 3)
@@ -138,8 +141,8 @@ func voteOutlastsCrash(c *consensustest.Cluster) {
 	c.Agree("2", 3)
 }
 
-// votesOfLastTerm has the voters of n0 answer so late that it stands for the next term already, which they do not hear of:
-// they elect n1 in it.
+// votesOfLastTerm delays the votes for n0 until it is already campaigning in the next term. The voters do not hear of
+// that campaign, and elect n1 in that term.
 func votesOfLastTerm(c *consensustest.Cluster) {
 	elect(c, 4)
 	c.Agree("1", 5)

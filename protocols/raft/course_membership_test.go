@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// configured is a case with the configuration of raft that it is about.
+// configured is a case together with the Raft configuration that it tests.
 type configured struct {
 	consensustest.Case
 	cfg raft.Config
@@ -73,7 +73,7 @@ func TestMembership(t *testing.T) {
 	}
 }
 
-// askForChange asks a server for a change, and returns the answer, if it comes in time.
+// askForChange requests a membership change from a server, and returns the reply if one arrives in time.
 func askForChange(c *consensustest.Cluster, id sim.NodeID, m raft.ChangeRequest, within time.Duration) (raft.ChangeReply, bool) {
 	m.ID = uint64(len(c.Answers())) + 1
 	c.Tell(id, m)
@@ -90,19 +90,19 @@ func askForChange(c *consensustest.Cluster, id sim.NodeID, m raft.ChangeRequest,
 	return reply, came
 }
 
-// changeTo makes voters and learners the members, by whoever leads.
+// changeTo changes the membership to the given voters and learners, through the current leader.
 func changeTo(c *consensustest.Cluster, m raft.ChangeRequest) {
 	for i := range 20 {
 		if r, ok := askForChange(c, c.Leader(), m, 20*consensustest.ElectionMax); ok && r.Status == kv.OK {
 			return
 		}
 		c.Run(consensustest.Heartbeat)
-		c.Agree(fmt.Sprint("try ", i), 1) // a leader changes nothing before it has committed something
+		c.Agree(fmt.Sprint("try ", i), 1) // a leader cannot change the membership before it has committed an entry
 	}
 	c.Require(false, "the members are not %v after 20 tries", m.Voters)
 }
 
-// process returns a server as raft's.
+// process returns a server's Raft process.
 func process(c *consensustest.Cluster, id sim.NodeID) *raft.Process {
 	return c.Server(id).(*raft.Process)
 }
@@ -134,7 +134,8 @@ func jointConsensus(c *consensustest.Cluster) {
 	c.Require(c.Holders("old") == 3, "the new servers lack what the old ones executed")
 }
 
-// enterJoint has n0 begin to replace n1 and n2 by n3, n4 and n5, and returns when its log has the joint configuration.
+// enterJoint makes n0 start replacing n1 and n2 with n3, n4 and n5, and returns once its log has the joint
+// configuration.
 func enterJoint(c *consensustest.Cluster) {
 	elect(c, 0)
 	c.Agree("old", 3)
@@ -145,12 +146,12 @@ func enterJoint(c *consensustest.Cluster) {
 
 func bothMajorities(c *consensustest.Cluster) {
 	enterJoint(c)
-	c.Disconnect(1, 2) // n0, n3, n4, n5 have a majority of the new ones only
+	c.Disconnect(1, 2) // n0, n3, n4 and n5 are a majority of only the new voters
 	c.Start(0, "new only")
 	c.Run(2 * consensustest.ElectionMax)
 	c.Require(c.Holders("new only") == 0, "the new servers decided without the old ones")
 	c.Disconnect(3, 4, 5)
-	c.Connect(1, 2) // n0, n1, n2 have a majority of the old ones only
+	c.Connect(1, 2) // n0, n1 and n2 are a majority of only the old voters
 	for _, id := range nodes(0, 1, 2) {
 		c.Start(id, "old only")
 	}
@@ -159,7 +160,7 @@ func bothMajorities(c *consensustest.Cluster) {
 		c.Require(c.Holders("old only") == 0, "the old servers decided without the new ones")
 	}
 	c.Connect(c.All()...)
-	c.Agree("both", 3) // n1 may have been elected by n2, and have undone the change
+	c.Agree("both", 3) // n2 may have elected n1, which then undid the change
 }
 
 func changeOutlastsLeader(c *consensustest.Cluster) {
@@ -174,8 +175,8 @@ func changeOutlastsLeader(c *consensustest.Cluster) {
 	c.Agree("last", 3)
 }
 
-// leavingIsNeeded has a leader of two remove itself, and restart before the other has heard of it. Its log is longer, so
-// that the other needs its vote and does not get it.
+// leavingIsNeeded makes the leader of two servers remove itself, and restart before the other server hears of the
+// change. The other server needs the old leader's vote, but does not get it because its own log is shorter.
 func leavingIsNeeded(c *consensustest.Cluster) {
 	elect(c, 1)
 	c.Agree("1", 2)
@@ -192,9 +193,9 @@ func leavingIsNeeded(c *consensustest.Cluster) {
 	c.Agree("3", 1)
 }
 
-// bugOf2015 is the schedule of the mail, for S1 to S5 being n0 to n4, of which n4 is not a member at first: S1 adds S5,
-// which nobody but those two hears of; S2 is elected and removes S1; S1 is elected again. Adding and removing have
-// majorities that do not meet, if S2 may begin before it has committed something of its own.
+// bugOf2015 plays the schedule from Ongaro's mailing list post, with S1 to S5 as n0 to n4. S5 is not a member at first.
+// S1 adds S5, and no other server hears of it. S2 is elected and removes S1. S1 is elected again. The majorities of the
+// two changes do not intersect if S2 may start its change before committing an entry of its own term.
 func bugOf2015(c *consensustest.Cluster) {
 	elect(c, 0)
 	c.Agree("1", 4)
@@ -219,8 +220,8 @@ func bugOf2015(c *consensustest.Cluster) {
 	c.Agree("2", 5)
 }
 
-// oneChangeAtATime has n0 add n3 and then n4 without those that it cannot reach, n1 and n2, who are a majority of the old
-// members as n0, n3 and n4 would be of the new ones.
+// oneChangeAtATime makes n0 add n3 and then n4 while it cannot reach n1 and n2. Those two are a majority of the old
+// members, and n0, n3 and n4 would be a majority of the new ones.
 func oneChangeAtATime(c *consensustest.Cluster) {
 	elect(c, 0)
 	c.Agree("1", 3)

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	roundTrip = 8 * time.Millisecond // more than a message each way and a write take
+	roundTrip = 8 * time.Millisecond // longer than a round trip plus a disk write
 	drift     = 100_000              // ppm: clocks are up to a tenth fast or slow
 )
 
-// reads are the cases about reads that do not go through the log, for all ways to serve them that are safe.
+// reads holds the cases about reads that bypass the log, for every safe read mode.
 func reads() []consensustest.Case {
 	return []consensustest.Case{
 		{
@@ -43,7 +43,7 @@ func reads() []consensustest.Case {
 	}
 }
 
-// driftingClock makes the clock of n0 slow and those of the others fast, as much as drift allows.
+// driftingClock makes n0's clock slow and the other clocks fast, by the full drift bound.
 func driftingClock(id sim.NodeID, _ *sim.Rand) sim.Clock {
 	if id == 0 {
 		return clock.Drift{By: -1000 * drift}
@@ -51,7 +51,7 @@ func driftingClock(id sim.NodeID, _ *sim.Rand) sim.Clock {
 	return clock.Drift{By: 1000 * drift}
 }
 
-// readModes are the ways to serve a read that are safe.
+// readModes lists the safe read modes.
 var readModes = map[string]raft.Config{
 	"log":        {},
 	"read index": {Reads: raft.ReadIndex},
@@ -66,7 +66,7 @@ func TestReads(t *testing.T) {
 			cfg.NoEntryAtTermStart = true
 			for _, k := range reads() {
 				if mode == "lease" && k.Name == "an old heartbeat confirms no read" {
-					continue // n1 is told to stand, as by a leader that has dropped its lease
+					continue // the case tells n1 to campaign, which only a leader that gave up its lease may do
 				}
 				t.Run(k.Name, func(t *testing.T) { k.Test(t, system(cfg)) })
 			}
@@ -74,7 +74,7 @@ func TestReads(t *testing.T) {
 	}
 }
 
-// TestReadsAreServed shows that the cases above do not hold because nothing is ever answered.
+// TestReadsAreServed shows that the cases above do not pass merely because no read is ever served.
 func TestReadsAreServed(t *testing.T) {
 	for _, mode := range []string{"log", "read index", "lease", "follower"} {
 		k := consensustest.Case{Name: mode, Section: "§6.4", Servers: 3, Run: func(c *consensustest.Cluster) {
@@ -97,7 +97,7 @@ func TestReadsAreServed(t *testing.T) {
 	}
 }
 
-// notStale reads a key, and requires that there is no answer, or the one value that is not overwritten.
+// notStale reads a key, and requires either no response or the latest value.
 func notStale(c *consensustest.Cluster, id sim.NodeID, latest consensustest.Command, within time.Duration) {
 	r, ok := c.Read(id, "x", within)
 	c.Require(!ok || r.Status != kv.OK || r.Result.Value == latest.Value(), "%v reads x = %s, want %s, "+staleRead, id, r.Result.Value, latest.Value())
@@ -132,8 +132,8 @@ func readAtNewLeader(c *consensustest.Cluster) {
 	c.Agree("x", 3)
 }
 
-// readAfterOldHeartbeat has a follower's answer to a heartbeat on its way to the leader for so long that meanwhile another
-// is elected and commits something. It must not count for a read that began later.
+// readAfterOldHeartbeat delays a follower's heartbeat reply until another leader has been elected and has committed an
+// entry. The reply must not confirm a read that began later.
 func readAfterOldHeartbeat(c *consensustest.Cluster) {
 	elect(c, 0)
 	c.Agree("x", 3)
@@ -149,14 +149,14 @@ func readAfterOldHeartbeat(c *consensustest.Cluster) {
 	c.Agree("x", 3)
 }
 
-// commit has a command executed by the leader, and returns at that moment.
+// commit submits a command, and returns as soon as the leader has executed it.
 func commit(c *consensustest.Cluster, leader sim.NodeID, command string) consensustest.Command {
 	cmd, ok := c.Start(leader, command)
 	c.Require(ok && c.Until(2*roundTrip, func() bool { return c.Done(cmd) }), "%v does not commit, want it to lead a majority", leader)
 	return cmd
 }
 
-// readInLease cuts the leader off and asks it again and again, from when another one has committed something.
+// readInLease cuts off the leader, and repeatedly reads from it once another leader has committed an entry.
 func readInLease(c *consensustest.Cluster) {
 	for i := range 8 {
 		elect(c, 0)
@@ -182,7 +182,7 @@ func readAfterTransfer(c *consensustest.Cluster) {
 	elect(c, 0)
 	c.Agree("x", 3)
 	c.Tell(0, raft.TransferRequest{To: 1})
-	c.Disconnect(0) // what it has sent is on its way, and lost: so n1 stands by itself, as if it had been told
+	c.Disconnect(0) // n0's TimeoutNow is lost in flight, so the test sends n1 one instead
 	c.Tell(1, raft.TimeoutNow{Term: c.Server(1).Term()})
 	latest := c.Agree("x", 2)
 	notStale(c, 0, latest, roundTrip)
@@ -190,7 +190,7 @@ func readAfterTransfer(c *consensustest.Cluster) {
 	c.Agree("x", 3)
 }
 
-// TestLocalReadsAreStale shows what the mode without any check is worth.
+// TestLocalReadsAreStale shows that the read mode without any check returns stale values.
 func TestLocalReadsAreStale(t *testing.T) {
 	finds(t, caseOf(t, "a leader that was cut off reads nothing stale"), system(raft.Config{Reads: raft.ReadLocal}), staleRead)
 }

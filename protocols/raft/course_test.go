@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// system is raft as consensustest wants it.
+// system adapts Raft to consensustest.System.
 func system(cfg raft.Config) consensustest.System {
 	return consensustest.System{Name: "raft", New: func(s consensustest.Setting) (func(sim.NodeID) sim.Process, error) {
 		cfg := cfg
@@ -19,8 +19,8 @@ func system(cfg raft.Config) consensustest.System {
 	}}
 }
 
-// TestCourse is the tests that courses know by name, for raft as it comes, with all that keeps leaders in office, and with
-// nothing that is not in figure 3.1.
+// TestCourse runs the tests familiar from university Raft labs in three configurations: the default, one with every
+// feature that stabilizes leaders, and one with only the rules of figure 3.1.
 func TestCourse(t *testing.T) {
 	for _, c := range []struct {
 		name string

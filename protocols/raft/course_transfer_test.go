@@ -41,7 +41,7 @@ func TestTransfer(t *testing.T) {
 	}
 }
 
-// reply returns the only answer that has come, within an election timeout and some.
+// reply returns the only response, waiting for slightly more than an election timeout.
 func reply(c *consensustest.Cluster) raft.TransferReply {
 	came := c.Until(2*consensustest.ElectionMax, func() bool { return len(c.Answers()) > 0 })
 	c.Require(came && len(c.Answers()) == 1, "%d answers, want one", len(c.Answers()))

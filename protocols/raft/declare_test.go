@@ -15,7 +15,7 @@ import (
 	"lightcone/sim"
 )
 
-// raftServes runs five servers of raft and a client that puts, without faults, for ten seconds.
+// raftServes runs five Raft servers and a client that puts values, for ten seconds without faults.
 func raftServes(t *testing.T, change func(*raft.Params)) map[string]declare.Measure {
 	t.Helper()
 	const servers = 5
@@ -45,7 +45,7 @@ func raftServes(t *testing.T, change func(*raft.Params)) map[string]declare.Meas
 	return ms
 }
 
-// An entry costs 2(n-1) messages, and is committed after one round trip: with messages of 1 ms and writes of no time.
+// An entry costs 2(n-1) messages and commits after one round trip. Messages take 1 ms and writes are instant.
 func TestRaftMeasures(t *testing.T) {
 	ms := raftServes(t, func(p *raft.Params) { p.MaxBatch = 1 })
 	require.Equal(t, 8.0, ms["messages per entry"].Expected)
@@ -60,8 +60,8 @@ func TestRaftMeasures(t *testing.T) {
 	require.True(t, math.IsNaN(ms["messages per entry"].Expected), "entries may share messages")
 }
 
-// A meter that begins while entries are under way leaves out their answers too, and the closed form stays exact. It may look
-// at a server at any of its notes, also before there is a client.
+// A meter that starts while entries are in flight also excludes their replies, so the closed form stays exact. The
+// meter may inspect a server at any of its notes, even before a client exists.
 func TestRaftMeasuresAfterAWarmUp(t *testing.T) {
 	in := declaretest.Build(t, raft.Protocol(), 5, func(p *raft.Params) { p.MaxBatch = 1 })
 	client := kv.ClientConfig{Servers: 5, Timeout: time.Second, Sticky: true, Retry: kv.Fixed{Wait: time.Millisecond},
@@ -96,8 +96,8 @@ func TestRaftMeasuresAfterAWarmUp(t *testing.T) {
 	require.Equal(t, 1.0, declaretest.ByName(m.Measures())["elections won"].Value)
 }
 
-// The messages of entries are those that an observer of the network counts, also when the leader crashes: 2(n-1) an entry
-// before, and two fewer while one of the others is down.
+// The count of replication messages matches that of a network observer, even if the leader crashes. An entry takes
+// 2(n-1) messages before the crash, and two fewer while one server is down.
 func TestRaftMessagesByTheNetwork(t *testing.T) {
 	in := declaretest.Build(t, raft.Protocol(), 5, func(*raft.Params) {})
 	client := kv.ClientConfig{Servers: 5, Timeout: 500 * time.Millisecond, Retry: kv.Fixed{Wait: 50 * time.Millisecond},
@@ -113,7 +113,7 @@ func TestRaftMessagesByTheNetwork(t *testing.T) {
 		},
 		Observers: []sim.Observer{sim.ObserverFunc(func(e *sim.Event) {
 			m, ok := e.Value.(raft.AppendEntries)
-			if ok && len(m.Entries) > 0 && (e.Kind == sim.Send || e.Kind == sim.Deliver) { // a delivery is answered
+			if ok && len(m.Entries) > 0 && (e.Kind == sim.Send || e.Kind == sim.Deliver) { // each delivery gets a reply
 				seen++
 			}
 		})},
@@ -153,9 +153,9 @@ func TestRaftNamesItsBugs(t *testing.T) {
 	require.ElementsMatch(t, raft.Bugs(), names)
 }
 
-// A leader that nobody hears, or that hears nobody, serves nobody, until another takes its place.
+// A leader that cannot send or cannot receive serves no one until another leader replaces it.
 func TestALeaderNeedsBothWays(t *testing.T) {
-	for _, mute := range []bool{true, false} { // or deaf
+	for _, mute := range []bool{true, false} { // false makes the leader deaf instead
 		in := declaretest.Build[raft.Params](t, raft.Protocol(), 3, nil)
 		w := declaretest.Settled(t, in, 3)
 		var leader sim.NodeID

@@ -10,7 +10,7 @@ import (
 	"lightcone/sim/check"
 )
 
-// Three servers elect a leader. A client asks one of them to put x, is told who leads, and asks there.
+// Three servers elect a leader. A client sends a put of x to one of them, and is redirected to the leader.
 func Example() {
 	servers, err := raft.Factory(raft.Config{Servers: 3})
 	if err != nil {

@@ -12,11 +12,11 @@ import (
 	"lightcone/sim"
 )
 
-// Raft stands crashes and losses of all kinds, but no server that lies: it believes what each of a majority says, and two
-// majorities need only have the liar in common.
+// Raft tolerates crashes and message loss, but not a lying server. It trusts every member of a majority, and two
+// majorities may have only the liar in common.
 
-// fallen runs a cluster of three with a liar, or with a server that is down instead, over seeds, and returns in how many
-// runs a claim of package consensus falls: the one of that name, any of them for "".
+// fallen runs a three-server cluster over many seeds, with either a liar or a crashed server. It returns the number of
+// runs that violate the named property of package consensus, or any property if the name is "".
 func fallen(t *testing.T, claim string, what sim.At, l sim.Liar) (runs int) {
 	t.Helper()
 	c := cluster{Config: raft.Config{Servers: 3, ElectionMin: 150 * ms, ElectionMax: 180 * ms, Heartbeat: 50 * ms}, clients: 2}
@@ -38,7 +38,7 @@ func fallen(t *testing.T, claim string, what sim.At, l sim.Liar) (runs int) {
 	return runs
 }
 
-// A server that votes for everybody who asks makes two leaders of one term.
+// A server that votes for every candidate causes two leaders in one term.
 func TestALiarVotesTwice(t *testing.T) {
 	votes := fault.Lies(func(p *sim.Packet, _ *sim.Rand) []sim.Message {
 		if m, ok := p.Message.(raft.RequestVoteReply); ok {
@@ -51,7 +51,8 @@ func TestALiarVotesTwice(t *testing.T) {
 	require.Zero(t, fallen(t, "", sim.At{Action: sim.Crash{Node: 2}}, fault.Honest{}), "what it stands instead")
 }
 
-// A leader that tells one follower other values has them committed: two servers apply different commands at one place.
+// A leader that sends different values to one follower gets them committed, so two servers apply different commands at
+// the same index.
 func TestALeaderWithTwoFaces(t *testing.T) {
 	lie := sim.At{Action: sim.Lie{Name: "l", Node: 0, How: "liar"}}
 	require.NotZero(t, fallen(t, "state machine safety", lie, fault.TwoFaced{To: []sim.NodeID{1}}))

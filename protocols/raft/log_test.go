@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A log in segments is the same as one in a slice, whatever is done to it, and what was once handed out never changes.
+// A segmented log behaves like a plain slice under any operations, and slices that it has returned never change.
 func TestLogAgainstSlice(t *testing.T) {
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 1))
@@ -40,7 +40,7 @@ func TestLogAgainstSlice(t *testing.T) {
 				} else {
 					old := l
 					l = l.clone()
-					old.append(Entry{Term: 1 << 40}) // whoever goes on with the other changes nothing here
+					old.append(Entry{Term: 1 << 40}) // appending to the other log must not affect this one
 				}
 			}
 			require.Equal(t, offset+Index(len(want)), l.last())

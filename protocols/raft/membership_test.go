@@ -11,14 +11,14 @@ import (
 	"lightcone/sim"
 )
 
-// change asks a server for a configuration.
+// change requests a new configuration from a server.
 func (s *stage) change(id sim.NodeID, voters ...sim.NodeID) {
 	s.say(sim.NodeID(s.servers), id, raft.ChangeRequest{ID: 1, Voters: voters})
 }
 
-// The bug of the single-server changes as first published (Ongaro, raft-dev, 10 July 2015). S1 to S5 are n0 to n4; the
-// cluster is S1 to S4. S1 adds S5 and S2 removes S1, each in a term in which it has committed nothing: their majorities
-// need not meet.
+// This is the bug in single-server changes as first published (Ongaro, raft-dev, 10 July 2015). S1 to S5 are n0 to n4,
+// and the cluster starts as S1 to S4. S1 adds S5 and S2 removes S1, each in a term in which it has committed nothing,
+// so their majorities need not intersect.
 func TestChangeBeforeCommit(t *testing.T) {
 	cfg := raft.Config{Servers: 5, Voters: []sim.NodeID{0, 1, 2, 3}, NoEntryAtTermStart: true}
 	falls := []string{"configurations intersect", "leader completeness", "election safety"}
@@ -33,19 +33,19 @@ func TestChangeBeforeCommit(t *testing.T) {
 		s.run(6 * hop)
 		require.Len(s.t, s.server(4).Configuration().Voters, 5)
 
-		s.elect(1, 2, 3) // S2 leads by S2, S3 and S4, and removes S1: the entry is on S2 and S3
+		s.elect(1, 2, 3) // S2 is elected by S2, S3 and S4, and removes S1: the entry is on S2 and S3
 		s.together(1, 2)
 		s.change(1, 1, 2, 3)
 		s.run(6 * hop)
 
-		s.elect(0, 3, 4) // S1 leads by S1, S4 and S5
+		s.elect(0, 3, 4) // S1 is elected by S1, S4 and S5
 		s.put(0, "2")
 		s.run(2 * time.Second)
 	})
 }
 
-// Two changes at a time: n0 goes from five servers to three in steps that others do not hear of, and decides with n1
-// what n2, n3 and n4, a majority of the five, know nothing of (§4.1).
+// With two changes at a time, n0 shrinks the cluster from five servers to three without the others hearing of it. It
+// then commits with n1 alone, unknown to n2, n3 and n4, which are a majority of the five (§4.1).
 func TestChangeWhileChanging(t *testing.T) {
 	falls := []string{"configurations intersect", "leader completeness", "election safety"}
 	schedule(t, raft.Config{Servers: 5}, raft.ChangeWhileChanging, falls, func(s *stage) {
@@ -63,7 +63,7 @@ func TestChangeWhileChanging(t *testing.T) {
 	})
 }
 
-// reply returns the last answer to a change or a transfer.
+// reply returns the last response to a change or a transfer.
 func (s *stage) reply() (status kv.Status, ok bool) {
 	for _, m := range s.replies.others {
 		switch m := m.(type) {
@@ -76,8 +76,7 @@ func (s *stage) reply() (status kv.Status, ok bool) {
 	return status, ok
 }
 
-// A server that is new catches up before it has a vote, so that adding it leaves no gap in which nothing can be committed
-// (§4.2.1).
+// A new server catches up before it gets a vote, so adding it never blocks commits (§4.2.1).
 func TestNewServerCatchesUpFirst(t *testing.T) {
 	s := play(t, raft.Config{Servers: 4, Voters: []sim.NodeID{0, 1, 2}, MaxBatch: 4})
 	s.elect(0, 1)
@@ -114,8 +113,8 @@ func TestNewServerThatIsDeadIsNotAdded(t *testing.T) {
 	require.Len(t, s.server(0).Configuration().Voters, 3)
 }
 
-// A leader that removes itself leads, without counting itself, until the change is committed, and then steps down
-// (§4.2.2).
+// A leader that removes itself keeps leading, without counting itself, until the change is committed. It then steps
+// down (§4.2.2).
 func TestLeaderRemovesItself(t *testing.T) {
 	s := play(t, raft.Config{Servers: 3})
 	s.elect(0, 1, 2)
@@ -145,7 +144,7 @@ func TestJointNeedsBothMajorities(t *testing.T) {
 		s.elect(0, 1, 2)
 		s.together()
 		s.run(2 * time.Second)
-		s.change(0, 3, 4, 5) // the new servers catch up: one AppendEntries does not fit, the next does
+		s.change(0, 3, 4, 5) // the new servers catch up: the first AppendEntries is rejected, the next accepted
 		s.run(4 * hop)
 		require.NotEmpty(t, s.server(0).Configuration().Outgoing)
 		s.together(reached...)
@@ -162,7 +161,8 @@ func TestJointNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// A configuration that is in the log but not committed is in force, and no longer when the entry is overwritten (§4.1).
+// A configuration takes effect as soon as it is in the log, even if uncommitted, and is undone if its entry is
+// overwritten (§4.1).
 func TestOverwrittenConfigurationIsUndone(t *testing.T) {
 	s := play(t, raft.Config{Servers: 3})
 	s.elect(0, 1, 2)
@@ -201,8 +201,8 @@ func TestLearner(t *testing.T) {
 	require.Empty(t, s.fell())
 }
 
-// A server that was removed does not know, hears from nobody, and stands for election for ever. With CheckQuorum those
-// who hear from the leader pay no attention (§4.2.3); without, it deposes one leader after the other.
+// A removed server does not know that it was removed. It hears from no leader and campaigns forever. With CheckQuorum,
+// servers that hear from the leader ignore it (§4.2.3). Without CheckQuorum, it deposes one leader after another.
 func TestRemovedServerDisrupts(t *testing.T) {
 	for _, check := range []bool{false, true} {
 		cfg := raft.Config{Servers: 4, CheckQuorum: check, ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms}

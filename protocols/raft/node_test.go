@@ -9,12 +9,12 @@ import (
 	"lightcone/sim"
 )
 
-// pretender is a server that always says that it leads.
+// pretender is a server that always claims to be the leader.
 type pretender struct{ *Process }
 
 func (pretender) Leader() bool { return true }
 
-// A process that embeds a server is judged by its own methods, not by the Report that comes with the server.
+// A process that embeds a server is checked through its own methods, not through the embedded server's Report.
 func TestEmbeddedServerIsJudgedByWhatItShows(t *testing.T) {
 	servers, err := Factory(Config{Servers: 3})
 	require.NoError(t, err)

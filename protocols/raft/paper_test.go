@@ -14,9 +14,10 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// Tests of single handlers, in the order of the dissertation. Server 0 of three is the one that is looked at.
+// The tests in this file cover single handlers, in the order of the dissertation. They inspect server 0 in a cluster of
+// three.
 
-// solo is server 0, started, with a log of entries of these terms in the term of the last.
+// solo starts server 0 with log entries of the given terms. Its current term is that of the last entry.
 type solo struct {
 	*simtest.Recorder
 	t *testing.T
@@ -44,7 +45,7 @@ func entries(terms ...raft.Term) (es []raft.Entry) {
 	return es
 }
 
-// terms is the log.
+// terms returns the term of each log entry.
 func (s *solo) terms() (ts []raft.Term) {
 	for i := s.p.First(); i <= s.p.Last(); i++ {
 		ts = append(ts, s.p.Entry(i).Term)
@@ -52,7 +53,7 @@ func (s *solo) terms() (ts []raft.Term) {
 	return ts
 }
 
-// settle gives it a message, and tells it that what it then writes is durable.
+// settle delivers a message to the server, and then completes its disk writes.
 func (s *solo) settle(from sim.NodeID, m sim.Message) simtest.Effects {
 	did := s.Receive(from, m)
 	for _, m := range did.Sends {
@@ -64,18 +65,18 @@ func (s *solo) settle(from sim.NodeID, m sim.Message) simtest.Effects {
 	return did
 }
 
-// stand has it stand for election, and its vote written. Its requests for votes are what it sends.
+// stand makes the server start an election, and completes the write of its vote. It returns the vote requests.
 func (s *solo) stand() []simtest.Sent {
 	return s.settle(1, raft.TimeoutNow{Term: s.p.Term()}).Sends
 }
 
-// lead makes it the leader of the next term.
+// lead makes the server the leader of the next term.
 func (s *solo) lead() simtest.Effects {
 	s.stand()
 	return s.settle(1, raft.RequestVoteReply{Term: s.p.Term(), Granted: true})
 }
 
-// messages are those to other servers and to clients.
+// messages returns the messages sent to other servers and to clients.
 func messages(e simtest.Effects) (ms []sim.Message) {
 	for _, m := range e.Sends {
 		if m.To != 0 {
@@ -85,8 +86,8 @@ func messages(e simtest.Effects) (ms []sim.Message) {
 	return ms
 }
 
-// §3.3: if one server's current term is smaller than the other's, it updates it; a candidate or leader that finds its
-// term out of date reverts to follower.
+// §3.3: a server with a smaller term than its peer's updates its term. A candidate or leader that finds its term out of
+// date reverts to follower.
 func TestLaterTermMakesAFollower(t *testing.T) {
 	news := []raft.Message{raft.RequestVote{Term: 9}, raft.RequestVoteReply{Term: 9}, raft.AppendEntries{Term: 9},
 		raft.AppendEntriesReply{Term: 9}, raft.InstallSnapshotReply{Term: 9}}
@@ -107,7 +108,7 @@ func TestLaterTermMakesAFollower(t *testing.T) {
 	}
 }
 
-// §3.3: if a server receives a request with a stale term number, it rejects it. The answer says why, and confirms nothing.
+// §3.3: a server rejects a request with a stale term number. The reply gives the reason, and confirms nothing.
 func TestStaleRequestsAreRejected(t *testing.T) {
 	s := start(t, raft.Config{}, 1, 5)
 	old := raft.Contact{Round: 9, Sent: 1}
@@ -123,7 +124,7 @@ func TestStaleRequestsAreRejected(t *testing.T) {
 	}
 }
 
-// §3.4: servers start as followers, with a timeout drawn from the interval, another at each reset.
+// §3.4: servers start as followers. The election timeout is sampled from its range at each reset.
 func TestElectionTimeoutsAreDrawn(t *testing.T) {
 	drawn := map[time.Duration]bool{}
 	s := start(t, raft.Config{ElectionMin: 100 * ms, ElectionMax: 200 * ms})
@@ -138,7 +139,7 @@ func TestElectionTimeoutsAreDrawn(t *testing.T) {
 	require.Greater(t, len(drawn), 45)
 }
 
-// §3.4: to begin an election, a follower increments its term, votes for itself, and asks all others.
+// §3.4: to begin an election, a follower increments its term, votes for itself, and requests votes from all others.
 func TestCandidateAsksEverybody(t *testing.T) {
 	s := start(t, raft.Config{}, 1, 2)
 	did := s.Timeout(lastTag(s.Receive(1, raft.AppendEntries{Term: 2})))
@@ -167,7 +168,7 @@ func TestOneVoteATerm(t *testing.T) {
 	require.Equal(t, []sim.Message{raft.RequestVoteReply{Term: 2, Granted: true}}, messages(s.settle(2, raft.RequestVote{Term: 2})))
 }
 
-// §3.4: a candidate that hears from a leader of its term recognises it.
+// §3.4: a candidate that hears from a leader of its term recognizes that leader.
 func TestCandidateYieldsToTheLeader(t *testing.T) {
 	s := start(t, raft.Config{})
 	s.stand()
@@ -176,7 +177,7 @@ func TestCandidateYieldsToTheLeader(t *testing.T) {
 	require.Equal(t, sim.NodeID(2), s.p.KnownLeader())
 }
 
-// §3.4: the winner sends to all others at once.
+// §3.4: the winner immediately sends a message to all other servers.
 func TestWinnerSaysSo(t *testing.T) {
 	s := start(t, raft.Config{}, 1)
 	did := s.lead()
@@ -185,8 +186,8 @@ func TestWinnerSaysSo(t *testing.T) {
 	require.Equal(t, []any{raft.Elected{Term: 2}}, did.Notes)
 }
 
-// §3.5: an AppendEntries fits if the log has an entry at PrevIndex with PrevTerm. Otherwise the follower says where the
-// leader may look.
+// §3.5: a follower accepts an AppendEntries if its log has an entry at PrevIndex with PrevTerm. Otherwise it tells the
+// leader where the logs may agree.
 func TestConsistencyCheck(t *testing.T) {
 	tests := []struct {
 		index raft.Index
@@ -209,7 +210,7 @@ func TestConsistencyCheck(t *testing.T) {
 	}
 }
 
-// Figure 3.1, AppendEntries, 3 and 4: a conflict cuts the log, what is there already stays.
+// Figure 3.1, AppendEntries, steps 3 and 4: a conflict truncates the log, and matching entries are kept.
 func TestEntriesTakeTheirPlaces(t *testing.T) {
 	tests := []struct {
 		after raft.Index
@@ -234,7 +235,7 @@ func TestEntriesTakeTheirPlaces(t *testing.T) {
 	}
 }
 
-// Figure 3.1, AppendEntries, 5: the commit index is at most that of the last new entry.
+// Figure 3.1, AppendEntries, step 5: the commit index is at most the index of the last new entry.
 func TestCommitIndexIsClamped(t *testing.T) {
 	for commit, want := range map[raft.Index]raft.Index{0: 0, 1: 1, 2: 2, 3: 2, 9: 2} {
 		s := start(t, raft.Config{}, 1, 1, 1)
@@ -244,13 +245,13 @@ func TestCommitIndexIsClamped(t *testing.T) {
 	}
 }
 
-// §3.5: the leader looks for agreement where the follower says, a term in one step.
+// §3.5: the leader follows the follower's hint to find where the logs agree, skipping a whole term per step.
 func TestLeaderLooksFurtherBack(t *testing.T) {
 	log := []raft.Term{1, 1, 1, 4, 4, 5}
 	tests := []struct {
 		name     string
 		conflict raft.AppendEntriesReply
-		next     raft.Index // of the entry that is sent next
+		next     raft.Index // the index of the next entry sent
 	}{
 		{"the follower's log is short", raft.AppendEntriesReply{Index: 6, ConflictIndex: 3}, 3},
 		{"it has a term that the leader lacks", raft.AppendEntriesReply{Index: 6, ConflictTerm: 3, ConflictIndex: 4}, 4},
@@ -286,7 +287,7 @@ func TestElectionRestriction(t *testing.T) {
 	}
 }
 
-// §3.6.2: only entries of the leader's own term are committed by counting; those before are with them.
+// §3.6.2: only entries of the leader's own term are committed by counting replicas. Earlier entries commit with them.
 func TestOnlyTheOwnTermCommitsByCounting(t *testing.T) {
 	for acknowledged, want := range map[raft.Index]raft.Index{1: 0, 2: 0, 3: 3} {
 		s := start(t, raft.Config{}, 1, 2)
@@ -296,7 +297,7 @@ func TestOnlyTheOwnTermCommitsByCounting(t *testing.T) {
 	}
 }
 
-// §10.2.1: the leader sends an entry before it has written it, and counts itself only when it has.
+// §10.2.1: the leader sends an entry before writing it, and counts itself only once the write is durable.
 func TestLeaderWritesInParallel(t *testing.T) {
 	s := start(t, raft.Config{NoEntryAtTermStart: true})
 	s.lead()
@@ -312,7 +313,7 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	require.Equal(t, raft.Index(1), s.p.Committed())
 }
 
-// §3.8: a follower's answer waits for its disk, also an answer about what an earlier handler is still writing.
+// §3.8: a follower's reply waits for its disk, even if the write was started by an earlier handler.
 func TestAnswersWaitForTheDisk(t *testing.T) {
 	const disk = 7 * ms
 	s := play(t, raft.Config{Servers: 3}, func(c *sim.Config) { c.Disk = sim.LatentDisk{Min: disk} })
@@ -326,12 +327,12 @@ func TestAnswersWaitForTheDisk(t *testing.T) {
 	s.say(1, 0, m)
 	came := s.w.Now()
 	s.run(3 * ms)
-	require.NoError(t, s.w.Inject(0, 0, m)) // the same again, at once
+	require.NoError(t, s.w.Inject(0, 0, m)) // an immediate duplicate
 	s.run(20 * ms)
 	require.Equal(t, []sim.Time{came.Add(disk), came.Add(disk)}, at)
 }
 
-// §6.2: a server that does not lead says who does.
+// §6.2: a server that is not the leader redirects clients to the leader.
 func TestClientsAreRedirected(t *testing.T) {
 	s := start(t, raft.Config{})
 	ask := kv.Request{ID: 7, Op: kv.Op{Kind: check.Get, Key: "x"}}
@@ -340,7 +341,7 @@ func TestClientsAreRedirected(t *testing.T) {
 	require.Equal(t, []sim.Message{kv.Reply{ID: 7, Status: kv.NotLeader, Leader: 2}}, messages(s.settle(3, ask)))
 }
 
-// §9.6: a Pre-Vote changes no term and no vote, and is granted only by those who do not hear from a leader.
+// §9.6: a Pre-Vote changes neither term nor vote, and is granted only by servers that do not hear from a leader.
 func TestPreVoteChangesNothing(t *testing.T) {
 	s := start(t, raft.Config{PreVote: true, ElectionMin: time.Second}, 1)
 	ask := raft.RequestVote{Term: 2, LastIndex: 1, LastTerm: 1, Pre: true}
@@ -352,7 +353,7 @@ func TestPreVoteChangesNothing(t *testing.T) {
 	require.Equal(t, raft.Term(1), s.p.Term())
 }
 
-// §9.6: with Pre-Vote an election takes one round trip more.
+// §9.6: Pre-Vote adds one round trip to an election.
 func TestPreVoteCostsARoundTrip(t *testing.T) {
 	took := func(preVote bool) time.Duration {
 		var stood, won sim.Time
@@ -374,7 +375,7 @@ func TestPreVoteCostsARoundTrip(t *testing.T) {
 	require.Equal(t, 4*hop, took(true))
 }
 
-// A steady entry costs 2(n-1) messages, whatever the number of servers.
+// In the steady state, an entry costs 2(n-1) messages for any number of servers.
 func TestSteadyEntryCosts(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// answersStale plays a story that ends with a Get, and tells whether it was answered with something that was overwritten before
-// it was asked.
+// answersStale plays a schedule that ends with a Get, and reports whether the Get returned a value that had been
+// overwritten before it was sent.
 func answersStale(t *testing.T, cfg raft.Config, fresh string, story func(*stage) uint64) bool {
 	t.Helper()
 	s := play(t, cfg)
@@ -22,7 +22,7 @@ func answersStale(t *testing.T, cfg raft.Config, fresh string, story func(*stage
 	return ok && r.Status == kv.OK && r.Result.Value != fresh
 }
 
-// A new leader knows the log, but not what of it is committed, before an entry of its own term is (§6.4, step 1).
+// A new leader does not know which of its entries are committed until an entry of its own term commits (§6.4, step 1).
 func TestReadIndexWantsAnEntryOfTheTerm(t *testing.T) {
 	story := func(s *stage) uint64 {
 		s.elect(0, 1)
@@ -39,8 +39,8 @@ func TestReadIndexWantsAnEntryOfTheTerm(t *testing.T) {
 	require.True(t, answersStale(t, cfg, "1", story))
 }
 
-// A heartbeat that was sent before the Get came confirms nothing (§6.4, step 3): when its answer arrives, late, another
-// leads.
+// A heartbeat sent before the Get arrived confirms nothing (§6.4, step 3). By the time its late reply arrives, there is
+// another leader.
 func TestReadIndexWantsALaterHeartbeat(t *testing.T) {
 	story := func(s *stage) uint64 {
 		s.elect(0, 1)
@@ -73,8 +73,9 @@ func TestReadIndexWantsALaterHeartbeat(t *testing.T) {
 	require.True(t, answersStale(t, cfg, "2", story))
 }
 
-// A heartbeat of an earlier term confirms nothing (§6.4, step 3). The server that sent it has restarted since, and counts
-// its rounds anew; when it leads again, the heartbeat arrives, and is refused by a server that is in the new term too.
+// A heartbeat from an earlier term confirms nothing (§6.4, step 3). Its sender has since restarted and counts its
+// rounds from the beginning. When the sender is leader again, the old heartbeat arrives and is rejected by a server
+// that is also in the new term.
 func TestReadIndexWantsAHeartbeatOfTheTerm(t *testing.T) {
 	story := func(s *stage) uint64 {
 		s.elect(0, 1)
@@ -104,10 +105,10 @@ func TestReadIndexWantsAHeartbeatOfTheTerm(t *testing.T) {
 	require.False(t, answersStale(t, raft.Config{Servers: 3, Reads: raft.ReadIndex}, "2", story))
 }
 
-// leaseRace is the worst that clocks can do to a lease: the leader's is slow and the others' fast, by so many parts per
-// million, and the leader is cut off as soon as it has renewed its lease. Another is elected as soon as can be, and
-// acknowledges a Put. The result says whether a Get that the old leader was asked for after that was answered with the
-// old value. Latency and the spread of timeouts are next to nothing: what remains is the clocks.
+// leaseRace plays the worst case for a lease. The leader's clock is slow and the others are fast, by the given parts
+// per million, and the leader is cut off right after renewing its lease. Another leader is elected as early as possible
+// and acknowledges a Put. leaseRace reports whether a later Get at the old leader returns the old value. Latency and
+// the spread of timeouts are negligible, so only the clocks matter.
 func leaseRace(t *testing.T, cfg raft.Config, drift clock.PPB) bool {
 	t.Helper()
 	const tick = 10 * time.Microsecond
@@ -152,7 +153,7 @@ func leaseRace(t *testing.T, cfg raft.Config, drift clock.PPB) bool {
 	return ok && r.Status == kv.OK && r.Result.Value == "1"
 }
 
-// At the stated bound of the drift, a lease is safe; a little beyond it is not, nor is one without a margin (§6.4.1).
+// A lease is safe at the stated drift bound. It is unsafe slightly beyond the bound, or without a margin (§6.4.1).
 func TestLeaseHoldsUpToItsBound(t *testing.T) {
 	const bound = 100 // ppm
 	for _, drift := range []clock.PPB{0, 50, 99, 100} {

@@ -10,10 +10,10 @@ import (
 	"lightcone/protocols/raft"
 )
 
-// The schedules that random runs do not reach, each with the bug that it is about: the claim falls with it, and nothing
-// does without.
+// This file has schedules that random runs do not reach, each aimed at one bug. A property is violated with the bug,
+// and none is without it.
 
-// schedule plays the same for a bug and for none.
+// schedule plays the same steps with and without a bug.
 func schedule(t *testing.T, cfg raft.Config, bug raft.Bug, falls []string, story func(*stage)) {
 	t.Helper()
 	t.Run("sound", func(t *testing.T) {
@@ -29,13 +29,13 @@ func schedule(t *testing.T, cfg raft.Config, bug raft.Bug, falls []string, story
 	})
 }
 
-// Figure 3.7 of the dissertation, figure 8 of the paper: an entry of an earlier term that is on a majority can still be
-// overwritten, so that it must not be committed by counting (§3.6.2). S1 to S5 are n0 to n4.
+// Figure 3.7 of the dissertation, figure 8 of the paper: an entry from an earlier term can be overwritten even if it is
+// on a majority, so it must not be committed by counting replicas (§3.6.2). S1 to S5 are n0 to n4.
 func TestFigure8(t *testing.T) {
 	cfg := raft.Config{Servers: 5, NoEntryAtTermStart: true}
 	schedule(t, cfg, raft.CommitOldTerm, []string{"leader completeness"}, func(s *stage) {
 		s.elect(0, 1, 2)
-		s.put(0, "1") // an entry that all know, so that logs differ from index 2 on
+		s.put(0, "1") // all servers get this entry, so the logs differ from index 2 on
 		s.together()
 		s.run(2 * time.Second)
 
@@ -43,7 +43,7 @@ func TestFigure8(t *testing.T) {
 		s.put(0, "2")
 		s.run(hop)
 
-		s.crash(0) // (b) S1 crashes; S5 leads by the votes of S3, S4 and itself, and accepts another entry at index 2
+		s.crash(0) // (b) S1 crashes; S5 is elected by S3, S4 and itself, and accepts another entry at index 2
 		s.elect(4, 2, 3)
 		s.put(4, "3")
 
@@ -53,7 +53,7 @@ func TestFigure8(t *testing.T) {
 		s.run(4 * hop)
 		require.Equal(s.t, raft.Index(2), s.server(2).Last(), "S3 has the entry at index 2")
 
-		s.crash(0) // (d) S1 crashes; S5 leads by the votes of S2, S3 and S4, and overwrites the entry
+		s.crash(0) // (d) S1 crashes; S5 is elected by S2, S3 and S4, and overwrites the entry
 		s.recover(4)
 		s.elect(4, 1, 2, 3)
 		s.put(4, "5")
@@ -94,7 +94,8 @@ func TestFigure8WithAnEntryOfTheTerm(t *testing.T) {
 	require.Empty(t, s.fell())
 }
 
-// A server votes, crashes, and is asked again in the same term (§3.8). It must know both whom it voted for and when.
+// A server votes, crashes, and gets another vote request in the same term (§3.8). It must remember both its vote and
+// the term.
 func TestVoteAcrossRestart(t *testing.T) {
 	story := func(s *stage) {
 		s.elect(0, 1)
@@ -109,7 +110,7 @@ func TestVoteAcrossRestart(t *testing.T) {
 	schedule(t, raft.Config{Servers: 3}, raft.TermNotPersisted, append(falls, "no going back"), story)
 }
 
-// A vote of term 1 arrives late, in term 2, in which the voter votes for another (§3.4).
+// A vote from term 1 arrives during term 2, in which the voter votes for a different candidate (§3.4).
 func TestLateVote(t *testing.T) {
 	schedule(t, raft.Config{Servers: 3}, raft.StaleVotesCounted, []string{"election safety"}, func(s *stage) {
 		s.together(0, 1)
@@ -117,7 +118,7 @@ func TestLateVote(t *testing.T) {
 		s.run(hop) // n1 has voted for n0 in term 1; its answer is lost
 		s.together(0)
 		s.run(hop)
-		s.stand(0) // and n0 stands again, in term 2
+		s.stand(0) // and n0 campaigns again, in term 2
 		s.elect(2, 1)
 		require.Equal(s.t, s.server(0).Term(), s.server(2).Term())
 		require.Equal(s.t, raft.Candidate, s.server(0).Role())
@@ -126,8 +127,8 @@ func TestLateVote(t *testing.T) {
 	})
 }
 
-// A follower with entries that the leader never had hears of a commit index that is beyond where the logs agree (figure
-// 3.1, AppendEntries, 5).
+// A follower has entries that the leader never had, and receives a commit index beyond the point where the logs agree
+// (figure 3.1, AppendEntries, step 5).
 func TestCommitBeyondTheLastNewEntry(t *testing.T) {
 	cfg := raft.Config{Servers: 3, MaxBatch: 1, NoEntryAtTermStart: true}
 	schedule(t, cfg, raft.CommitNotClamped, []string{"state machine safety", "leader completeness", "every quorum holds the committed prefix"}, func(s *stage) {

@@ -14,7 +14,7 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// tester is a node beside the servers that sends them what a script wants, when it wants.
+// tester is an extra node that sends scripted messages to the servers at scripted times.
 type tester struct{ plan []planned }
 
 type planned struct {

@@ -13,8 +13,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// A client's Append is executed, a snapshot is made, all servers restart from it, and the client, which never had its
-// answer, asks again. The table of sessions in the snapshot is what knows (§6.3).
+// A client's Append is executed, a snapshot is taken, and all servers restart from it. The client never got its
+// response, so it retries. Only the session table in the snapshot can detect the duplicate (§6.3).
 func TestSessionsSurviveInTheSnapshot(t *testing.T) {
 	executed := func(bug raft.Bug) string {
 		s := play(t, raft.Config{Servers: 3, SnapshotEvery: 3, Bug: bug})
@@ -38,8 +38,8 @@ func TestSessionsSurviveInTheSnapshot(t *testing.T) {
 	require.Equal(t, "aa", executed(raft.SessionsNotInSnapshot))
 }
 
-// A snapshot that was under way when it was sent again arrives once more, when the follower has acknowledged entries
-// after it (figure 5.3, 6).
+// A snapshot is resent while the first copy is in flight. The late copy arrives after the follower has acknowledged
+// later entries (figure 5.3, step 6).
 func TestLateSnapshotUndoesNothing(t *testing.T) {
 	falls := []string{"no going back", "leader completeness", "every quorum holds the committed prefix"}
 	schedule(t, raft.Config{Servers: 3, SnapshotEvery: 3}, raft.OldSnapshotInstalled, falls, func(s *stage) {
@@ -65,8 +65,8 @@ func TestLateSnapshotUndoesNothing(t *testing.T) {
 	})
 }
 
-// A snapshot goes in chunks, each acknowledged; one that is lost is sent again with the next heartbeat, and a follower
-// that crashes in between begins anew (§5.1, figure 5.3).
+// A snapshot is sent in chunks, each of which is acknowledged. A lost chunk is resent with the next heartbeat, and a
+// follower that crashes midway starts over (§5.1, figure 5.3).
 func TestSnapshotInChunks(t *testing.T) {
 	s := play(t, raft.Config{Servers: 3, SnapshotEvery: 3, SnapshotChunk: 100})
 	chunks := 0
@@ -77,13 +77,13 @@ func TestSnapshotInChunks(t *testing.T) {
 		}
 	}))
 	s.elect(0, 1)
-	s.ask(0, kv.Op{Kind: check.Put, Key: "long", Value: strings.Repeat("long ", 100)}) // 500 bytes: six chunks with what is around it
+	s.ask(0, kv.Op{Kind: check.Put, Key: "long", Value: strings.Repeat("long ", 100)}) // 500 bytes: six chunks, including overhead
 	s.put(0, "1")
 	s.put(0, "2")
 	s.together()
 	s.run(1060 * ms)
 	require.Positive(t, chunks)
-	s.together(0, 1) // one is lost
+	s.together(0, 1) // one chunk is lost
 	s.run(50 * ms)
 	s.together()
 	s.run(1030 * ms)
@@ -96,8 +96,8 @@ func TestSnapshotInChunks(t *testing.T) {
 	require.Greater(t, chunks, 6)
 }
 
-// A follower that is to get a snapshot turns out to have more of the log than it seemed, by a late answer, so that the log
-// goes on from there. The leader goes by that: the snapshot may be lost, and nothing would ask for it again.
+// A late reply shows that a follower that was due a snapshot has enough of the log to continue from there. The leader
+// must then resume log replication, because the snapshot may be lost and nothing would request it again.
 func TestLateAnswerSparesTheSnapshot(t *testing.T) {
 	s := start(t, raft.Config{SnapshotEvery: 4, SnapshotKeep: 2})
 	s.lead()
@@ -118,7 +118,7 @@ func TestLateAnswerSparesTheSnapshot(t *testing.T) {
 	require.True(t, ok && m.PrevIndex == 3 && len(m.Entries) == 1, "n2 is sent %v, want entry 4", did[0])
 }
 
-// The configuration is part of the snapshot (§5.1): a server that joins from one knows who its peers are.
+// The configuration is part of the snapshot (§5.1), so a server that joins from a snapshot knows its peers.
 func TestSnapshotHasTheConfiguration(t *testing.T) {
 	s := play(t, raft.Config{Servers: 4, Voters: []sim.NodeID{0, 1, 2}, SnapshotEvery: 2})
 	s.elect(0, 1, 2)
@@ -140,8 +140,8 @@ func TestSnapshotHasTheConfiguration(t *testing.T) {
 	require.Empty(t, s.fell())
 }
 
-// A follower with entries of its own where the leader has a snapshot takes the snapshot (figure 5.3, 6): an entry at its
-// index is not enough, it must be of its term.
+// A follower whose entries conflict with the leader's snapshot installs the snapshot (figure 5.3, step 6). Having an
+// entry at the snapshot's index is not enough; the term must match too.
 func TestSnapshotReplacesOtherEntries(t *testing.T) {
 	s := play(t, raft.Config{Servers: 3, SnapshotEvery: 3})
 	s.elect(2, 1)

@@ -13,18 +13,18 @@ import (
 	"lightcone/sim/check"
 )
 
-// stage plays a schedule: who can talk to whom, who stands for election, who crashes. Nothing happens by chance: timeouts
-// are so long that the schedule alone decides. The last node is the audience, which asks as a client would.
+// stage plays a schedule that controls connectivity, elections and crashes. Timeouts are so long that nothing happens
+// by chance. The last node is the audience, which sends requests as a client would.
 type stage struct {
 	t       *testing.T
 	w       *sim.World
 	servers int
-	hop     time.Duration // a message takes so long
+	hop     time.Duration // the message delay
 	asked   uint64
 	replies *audience
 }
 
-// audience collects what servers answer. It talks to them whatever is cut.
+// audience collects the servers' responses. Partitions do not affect it.
 type audience struct {
 	got    []kv.Reply
 	others []sim.Message
@@ -42,7 +42,7 @@ func (a *audience) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 
 const hop = 10 * ms
 
-// play sets the stage.
+// play creates a stage.
 func play(t *testing.T, cfg raft.Config, change ...func(*sim.Config)) *stage {
 	t.Helper()
 	if cfg.ElectionMin == 0 {
@@ -71,10 +71,10 @@ func play(t *testing.T, cfg raft.Config, change ...func(*sim.Config)) *stage {
 	return s
 }
 
-// run lets time pass. A schedule goes on after a violation no further.
+// run advances time. A schedule stops at the first violation.
 func (s *stage) run(d time.Duration) { _ = s.w.RunUntil(s.w.Now().Add(d)) }
 
-// fell returns which claim fell, "" if none did.
+// fell returns the violated property, or "" if there is none.
 func (s *stage) fell() string {
 	for _, p := range s.w.Result().Properties {
 		if p.Verdict == sim.Violation {
@@ -106,7 +106,7 @@ func (s *stage) recover(ids ...sim.NodeID) {
 	}
 }
 
-// together lets these servers talk to each other, and the others to nobody; none: all talk to all.
+// together connects the given servers to each other and isolates the rest. With no arguments, it connects all servers.
 func (s *stage) together(ids ...sim.NodeID) {
 	s.act(sim.Heal{})
 	if len(ids) == 0 {
@@ -127,7 +127,7 @@ func (s *stage) together(ids ...sim.NodeID) {
 
 func (s *stage) server(id sim.NodeID) *raft.Process { return server(s.w.View(), id) }
 
-// say sends a message in the name of a node. It arrives, if no cut is in its way.
+// say sends a message on behalf of a node. The message arrives unless a partition blocks it.
 func (s *stage) say(from, to sim.NodeID, m sim.Message) {
 	if s.w.Err() != nil {
 		return
@@ -138,7 +138,7 @@ func (s *stage) say(from, to sim.NodeID, m sim.Message) {
 	}
 }
 
-// stand has a server stand for election.
+// stand makes a server start an election.
 func (s *stage) stand(id sim.NodeID) {
 	if s.w.Err() == nil {
 		s.say(id, id, raft.TimeoutNow{Term: s.server(id).Term()})
@@ -146,10 +146,11 @@ func (s *stage) stand(id sim.NodeID) {
 	}
 }
 
-// elect makes a server the leader by these votes and its own; nobody else hears of it.
+// elect makes a server the leader with its own vote and those of the given servers. No other server hears of the
+// election.
 func (s *stage) elect(id sim.NodeID, voters ...sim.NodeID) {
 	s.together(append(voters, id)...)
-	for range 3 { // in the first it may learn that there have been later terms
+	for range 3 { // the first attempt may only reveal that there are later terms
 		if s.w.Err() == nil && !s.server(id).Leader() {
 			s.stand(id)
 			s.run(2 * hop)
@@ -160,7 +161,7 @@ func (s *stage) elect(id sim.NodeID, voters ...sim.NodeID) {
 	}
 }
 
-// ask asks a server for an operation, and returns the number by which the answer is known.
+// ask sends an operation to a server, and returns the request's ID.
 func (s *stage) ask(id sim.NodeID, op kv.Op) uint64 {
 	s.asked++
 	s.say(sim.NodeID(s.servers), id, kv.Request{ID: s.asked, Op: op})
@@ -173,7 +174,7 @@ func (s *stage) put(id sim.NodeID, value string) uint64 {
 
 func (s *stage) get(id sim.NodeID) uint64 { return s.ask(id, kv.Op{Kind: check.Get, Key: "x"}) }
 
-// answer returns what was answered to a question; ok is false if nothing was.
+// answer returns the response to a request. ok is false if there was none.
 func (s *stage) answer(id uint64) (r kv.Reply, ok bool) {
 	i := slices.IndexFunc(s.replies.got, func(r kv.Reply) bool { return r.ID == id })
 	if i < 0 {

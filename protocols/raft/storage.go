@@ -245,7 +245,7 @@ func (p *Process) keepPromises(env *sim.Env) {
 }
 
 // check writes a checkpoint for the snapshot that was just taken or installed. No other checkpoint may be in flight.
-// Planted bugs that split the write in two pass partial, which returns the first of the two writes.
+// Planted bugs that split the write in two pass the function partial, which returns the first of the two writes.
 func (p *Process) check(env *sim.Env, s snapshot, partial func(checkpoint) checkpoint) {
 	d := &p.disk
 	if d.changed {

@@ -11,8 +11,8 @@ import (
 	"lightcone/sim"
 )
 
-// One server, of which nothing is left at a crash but its disk: it crashes all the time, with several writes in flight of
-// which each is lost, kept or torn, checkpoints too. What it has acknowledged must be there ever after (§3.8).
+// A single server crashes constantly and keeps only its disk. Each crash has several writes in flight, including
+// checkpoints, and each write is lost, kept or torn. Every acknowledged write must survive (§3.8).
 func TestOneServerAndItsDisk(t *testing.T) {
 	for _, every := range []int{0, 2, 5} {
 		c := cluster{Config: raft.Config{Servers: 1, SnapshotEvery: every, ElectionMin: 20 * ms}, clients: 4,
@@ -28,7 +28,7 @@ func TestOneServerAndItsDisk(t *testing.T) {
 	}
 }
 
-// The same in the middle of a handler: after any number of its effects.
+// This test is like the previous one, but crashes in the middle of a handler, after any number of its effects.
 func TestThreeServersThatCrashMidway(t *testing.T) {
 	cfg := hunted(t, raft.Config{Servers: 3, SnapshotEvery: 4}, 4*time.Second)
 	cfg.Faults = append(cfg.Faults, fault.Model{

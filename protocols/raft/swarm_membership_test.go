@@ -14,8 +14,8 @@ import (
 	"lightcone/sim"
 )
 
-// frequentCrashes asks all servers for another membership or another leader, again and again, until a time. It does not care for
-// the answers.
+// frequentCrashes repeatedly asks all servers for a membership change or a leadership transfer, until a given time. It
+// ignores the responses.
 type frequentCrashes struct {
 	servers int
 	until   time.Duration
@@ -37,7 +37,7 @@ func (a frequentCrashes) Timeout(env *sim.Env, _ any) {
 	}
 }
 
-// change draws one voter or more, and learners among the others.
+// change picks one or more voters at random, and some learners from the remaining servers.
 func (a frequentCrashes) change(r *sim.Rand) raft.ChangeRequest {
 	m := raft.ChangeRequest{Joint: r.Bool(.3)}
 	voters := 1 + r.IntN(a.servers)
@@ -52,8 +52,8 @@ func (a frequentCrashes) change(r *sim.Rand) raft.ChangeRequest {
 	return m
 }
 
-// Members, leaders and snapshots change all the time, under all that the other swarms have too: torn writes, crashes in
-// the middle of a handler, pauses, clocks at their bound.
+// Members, leaders and snapshots change constantly, under all the faults of the other swarms: torn writes, crashes in
+// the middle of a handler, pauses, and clocks at their drift bound.
 func TestSwarmThatIsReconfigured(t *testing.T) {
 	const bound = 200_000 // ppm
 	for i, s := range []raft.Config{
@@ -91,7 +91,7 @@ func reconfigured(t *testing.T, s raft.Config, bound int) sim.Config {
 	return cfg
 }
 
-// Nothing in it is directed, and yet it goes where two changes at a time do harm (§4.1).
+// Even without a scripted schedule, the swarm finds runs in which two concurrent changes do harm (§4.1).
 func TestReconfiguredSwarmFindsTwoChangesAtATime(t *testing.T) {
 	cfg := reconfigured(t, raft.Config{Servers: 5, Bug: raft.ChangeWhileChanging}, 0)
 	for cfg.Seed = 1; cfg.Seed <= 60; cfg.Seed++ {
@@ -107,8 +107,8 @@ func TestReconfiguredSwarmFindsTwoChangesAtATime(t *testing.T) {
 	t.Error("no violation in 60 seeds, want configurations that miss each other")
 }
 
-// With a snapshot after every entry the judges never see what is committed. At these seeds a stale server then has a log that is
-// long enough, and an old configuration.
+// With a snapshot after every entry, the checkers never see the committed entries. With these seeds, a stale server
+// then has a long enough log and an old configuration.
 func TestAStaleServerIsNotInForce(t *testing.T) {
 	cfg := reconfigured(t, raft.Config{Servers: 5, SnapshotEvery: 1}, 0)
 	for _, cfg.Seed = range []uint64{35, 534, 579, 781} {

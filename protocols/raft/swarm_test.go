@@ -18,7 +18,7 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
-// settings are the ways to run a cluster that the swarm goes through.
+// settings lists the cluster configurations that the swarm tries.
 var settings = []raft.Config{
 	{Servers: 5},
 	{Servers: 5, PreVote: true, CheckQuorum: true, Reads: raft.ReadIndex, SnapshotEvery: 30, SnapshotKeep: 5},
@@ -29,7 +29,8 @@ var settings = []raft.Config{
 	{Servers: 5, PreVote: true, CheckQuorum: true, Reads: raft.ReadLease, FollowerReads: true, Window: 2},
 }
 
-// hunted is a run under everything that may go wrong for two thirds of it; then a leader must emerge and commit.
+// hunted returns a run with every kind of fault during its first two thirds. After that, a leader must emerge and
+// commit.
 func hunted(t testing.TB, s raft.Config, lasts time.Duration) sim.Config {
 	healed := lasts * 2 / 3
 	cfg := cluster{Config: s, clients: 3}.config(t)
@@ -40,7 +41,7 @@ func hunted(t testing.TB, s raft.Config, lasts time.Duration) sim.Config {
 	return cfg
 }
 
-// judged runs the swarm, and judges what clients saw too.
+// judged runs the swarm, and also checks the client history.
 func judged(t *testing.T, cfg sim.Config, runs int) {
 	t.Helper()
 	if long.Brief() {
@@ -62,7 +63,7 @@ func TestSwarm(t *testing.T) {
 	}
 }
 
-// coverage is one of the claims of consensus.Coverage.
+// coverage returns one of the properties from consensus.Coverage.
 func coverage(t *testing.T, servers int, name string) sim.Property {
 	t.Helper()
 	for _, p := range consensus.Coverage(servers) {
@@ -74,7 +75,7 @@ func coverage(t *testing.T, servers int, name string) sim.Property {
 	return sim.Property{}
 }
 
-// drifting lets clocks run as fast or as slow as the bound allows, each at one of the two extremes.
+// drifting makes each clock run at one of the two extremes of the drift bound.
 func drifting(bound int) func(sim.NodeID, *sim.Rand) sim.Clock {
 	return func(_ sim.NodeID, r *sim.Rand) sim.Clock {
 		by := clock.PPB(bound) * clock.PPM
@@ -85,8 +86,8 @@ func drifting(bound int) func(sim.NodeID, *sim.Rand) sim.Clock {
 	}
 }
 
-// At the stated bound of the drift no lease ever shows a stale value, whatever happens: crashes, partitions, pauses. Here
-// the bound is coarse, so that it matters. The claim of a thousand seeds is -sim.runs=1000.
+// At the stated drift bound, a lease never returns a stale value, despite crashes, partitions and pauses. The bound is
+// large here so that drift matters. Use -sim.runs=1000 to check a thousand seeds.
 func TestLeaseSwarm(t *testing.T) {
 	const bound = 200_000 // ppm
 	for _, followers := range []bool{false, true} {
@@ -100,7 +101,7 @@ func TestLeaseSwarm(t *testing.T) {
 	}
 }
 
-// The swarm goes where it is dangerous.
+// The swarm reaches the risky situations.
 func TestSwarmCovers(t *testing.T) {
 	if long.Brief() {
 		t.Skip("the swarm takes a second")
@@ -120,7 +121,7 @@ func TestContract(t *testing.T) {
 
 func TestDeterminism(t *testing.T) { simtest.Determinism(t, hunted(t, settings[1], 3*time.Second)) }
 
-// The digest pins what a seed means: it changes only with the trace, and then the changelog says so.
+// TestGolden pins the digest of a seed. It changes only if the trace does. Record any such change in the changelog.
 func TestGolden(t *testing.T) {
 	cfg := hunted(t, settings[1], 6*time.Second)
 	cfg.Seed = 7

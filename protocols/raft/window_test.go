@@ -47,7 +47,7 @@ func (s *windowStage) crashAfter(d time.Duration, id sim.NodeID) {
 	s.crash(id)
 }
 
-// campaign lets a server stand for election once, with a single voter in reach.
+// campaign makes a server start one election, with only one voter reachable.
 func (s *windowStage) campaign(id, voter sim.NodeID) {
 	s.together(id, voter)
 	s.stand(id)

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// One operation on constant times: what it takes is a sum that can be made by hand.
+// With constant times, one operation's latency is a sum that can be computed by hand.
 func TestWhatACallTakes(t *testing.T) {
 	a, b := sv.Call{To: "a"}, sv.Call{To: "b"}
 	thrice := kv.Fixed{Wait: 2 * milli, Attempts: 3}
@@ -51,7 +51,7 @@ func TestWhatACallTakes(t *testing.T) {
 	}
 }
 
-// pair is a service with many workers, which is node 0, in front of another.
+// pair is a system in which a service with many workers (node 0) calls another service.
 func pair(asks sv.Workload, c sv.Call, db sv.Service) *rig {
 	c.To, db.Name = "db", "db"
 	return rigOf(asks, sv.Service{Name: "web", Workers: 1000, Calls: inOrder(c)}, db)

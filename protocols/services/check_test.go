@@ -12,7 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// The obvious way to tell an endless circle: follow the expected number of requests from generation to generation.
+// This test detects endless cycles the simple way, by following the expected number of requests from generation to
+// generation.
 func TestCirclesAreThoseThatGrow(t *testing.T) {
 	const n = 5
 	r, seen := sim.NewRand(1), map[bool]int{}
@@ -43,7 +44,7 @@ func TestCirclesAreThoseThatGrow(t *testing.T) {
 	require.Greater(t, min(seen[true], seen[false]), 50)
 }
 
-// What a file can say wrongly is tested with the file, in experiments/services.
+// Mistakes that a scenario file can make are tested in experiments/services.
 func TestMistakesThatOnlyGoCanMake(t *testing.T) {
 	s := services.System{Bug: "none", Refusal: -1, Users: services.Users{Asks: []services.Workload{nil}}, Services: []services.Service{
 		{Name: "a", Workers: -1, Errors: math.NaN(), Calls: []services.Step{{}, {Calls: []services.Call{{To: "b", Retry: kv.Fixed{Wait: -1}}}}}},

@@ -16,7 +16,8 @@ const milli = time.Millisecond
 func fixed(ms float64) sv.Law  { return dist.Constant{Value: float64(ms * 1e6)} }
 func spread(ms float64) sv.Law { return dist.Exponential{Mean: float64(ms * 1e6)} }
 
-// stream asks n times in an open loop, 0 for ever: for one of some keys, and with a probability to write.
+// stream issues n operations in an open loop, or forever if n is 0. Each uses a random key, and is a write with a given
+// probability.
 type stream struct {
 	gap    sv.Law
 	n      uint64
@@ -28,7 +29,7 @@ func (s stream) Next(n uint64, r *sim.Rand) (sv.Ask, bool) {
 	return sv.Ask{Wait: time.Duration(s.gap.Sample(r)), Open: true, Key: uint32(r.IntN(max(s.keys, 1))), Write: r.Bool(s.writes)}, s.n == 0 || n < s.n
 }
 
-// script asks for just these.
+// script issues exactly the listed operations.
 type script []sv.Ask
 
 func (s script) Next(n uint64, _ *sim.Rand) (sv.Ask, bool) {
@@ -76,7 +77,7 @@ func (g *rig) world(t testing.TB) (*sv.Model, *sim.World) {
 	return m, w
 }
 
-// ran is a record, and all its periods as one.
+// ran holds a record and the sum of all its periods.
 type ran struct {
 	sv.Period
 	record *sv.Record
@@ -84,7 +85,7 @@ type ran struct {
 	fallen []string
 }
 
-// run wants all checks to hold, unless a bug is planted.
+// run requires all checks to pass, unless a bug is planted.
 func (g *rig) run(t testing.TB) ran {
 	m, w := g.world(t)
 	b := m.Books(w, g.cfg.Until)

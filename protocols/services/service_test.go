@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// Lindley's recursion is the same queue without a simulator.
+// Lindley's recursion computes the same queue without a simulator.
 func TestWaitsAreThoseOfLindley(t *testing.T) {
 	var asks script
 	var wait, sum time.Duration

@@ -19,7 +19,7 @@ var roughRuns = flag.Uint64("services.runs", 20, "how many systems are drawn") /
 
 func anyOf[T any](r *sim.Rand, of ...T) T { return of[r.IntN(len(of))] }
 
-// rough draws a system with every part, under faults that end after 2 s.
+// rough generates a random system with every feature, under faults that end after 2 s.
 func rough(seed uint64) *rig {
 	r := new(sim.NewRand(seed))
 	call := func(to string) sv.Call {
@@ -156,7 +156,7 @@ func BenchmarkMM1(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed())/float64(b.N)/1000, "ns/request")
 }
 
-// The database is asked for 50 requests a second, and can do 100.
+// The database gets 50 requests per second, and can serve 100.
 func Example() {
 	m, err := sv.New(sv.System{
 		Services: []sv.Service{

@@ -40,7 +40,7 @@ func TestOrderedStampsPass(t *testing.T) {
 	simtest.Run(t, config(func(a, b int) bool { return a <= b }, usual), simtest.Options{})
 }
 
-// Hops do not advance between two events of a process, and the property says so.
+// A hop count does not advance between two events of a process, and the property catches that.
 func TestStampsOutOfOrderAreCaught(t *testing.T) {
 	w, err := sim.New(config(func(a, b int) bool { return a < b }, usual))
 	require.NoError(t, err)
@@ -57,7 +57,7 @@ func (u *unmoved) Local(*sim.Env) int            { u.n++; return u.n }
 func (u *unmoved) Send(*sim.Env) int             { u.n++; return u.n }
 func (u *unmoved) Clone() traffic.Clock[int]     { c := *u; return &c }
 
-// A clock that keeps IR1 and not IR2 is caught at a message.
+// A clock that follows IR1 but not IR2 is caught when it receives a message.
 func TestReceiptsOutOfOrderAreCaught(t *testing.T) {
 	cfg := config(func(a, b int) bool { return a < b }, usual)
 	cfg.New = func(sim.NodeID) sim.Process {
@@ -72,8 +72,9 @@ func TestReceiptsOutOfOrderAreCaught(t *testing.T) {
 
 func TestContract(t *testing.T) { simtest.TestProcess(t, config(nil, usual)) }
 
-// Each process starts one event per Interval on average, with gaps within half of it; its share of local ones is
-// LocalShare; and messages go to all peers alike. The bounds are 4 standard errors of the binomial or uniform law.
+// Each process starts one event per Interval on average, and each gap is within half an Interval of that. The share of
+// local events is LocalShare, and messages are spread evenly over the peers. The tolerances are 4 standard errors of
+// the binomial or uniform distribution.
 func TestRates(t *testing.T) {
 	cfg := config(nil, usual)
 	cfg.Seed, cfg.Until = 1, sim.Time(100*time.Second)
@@ -96,7 +97,7 @@ func TestRates(t *testing.T) {
 	w, err := sim.New(cfg)
 	require.NoError(t, err)
 	require.NoError(t, w.Run().Err)
-	// gaps of mean m and standard deviation m/sqrt(12): their number in T is T/m, give or take sqrt(T/m/12).
+	// Gaps have mean m and standard deviation m/sqrt(12), so their number in time T is T/m, give or take sqrt(T/m/12).
 	require.InDelta(t, 5000, gaps, 4*20.4)
 	require.InDelta(t, gaps*0.75, sends, 4*30.6) // sqrt(5000 * .75 * .25)
 	require.InDelta(t, sends/3, toNext, 4*28.9)  // sqrt(3750 * 1/3 * 2/3)

@@ -12,15 +12,15 @@ import (
 	"lightcone/sim/simtest"
 )
 
-// history is an Observer that knows happened-before from the events alone: a stamped event comes after the one before
-// it on its node and, if it is a receipt, after the sending that its Link names.
+// history is an Observer that derives happened-before from the events alone. A stamped event follows the previous event
+// on its node. A receipt also follows the send that its Link names.
 type history struct {
 	stamps []vector.Vector
-	direct [][]int // the events directly before each
+	direct [][]int // the direct predecessors of each event
 	last   map[sim.NodeID]int
-	sends  map[uint64]int        // by the record of the Send
-	cause  map[sim.NodeID]uint64 // of the handler under way: the Send that it received
-	sent   map[sim.NodeID]uint64 // of the handler under way: the Send that it made
+	sends  map[uint64]int        // keyed by the ID of the Send record
+	cause  map[sim.NodeID]uint64 // the Send that the current handler received
+	sent   map[sim.NodeID]uint64 // the Send that the current handler made
 }
 
 func newHistory() *history {
@@ -55,8 +55,8 @@ func (h *history) stamped(node sim.NodeID, v vector.Vector) {
 	h.stamps, h.direct, h.last[node] = append(h.stamps, v), append(h.direct, direct), i
 }
 
-// closure returns before[j][i]: event i happened before event j. Events are listed in an order that extends
-// happened-before, so one pass does.
+// closure returns a matrix in which before[j][i] means that event i happened before event j. Events are listed in an
+// order that extends happened-before, so one pass is enough.
 func (h *history) closure() [][]bool {
 	before := make([][]bool, len(h.stamps))
 	for j := range before {
@@ -84,7 +84,7 @@ func config() sim.Config {
 	}
 }
 
-// untidy loses a tenth, doubles a tenth, and reorders the rest.
+// untidy loses a tenth of the messages, duplicates a tenth, and reorders the rest.
 type untidy struct{}
 
 func (untidy) Route(dst []sim.Copy, _ *sim.Packet, r *sim.Rand) []sim.Copy {
@@ -132,7 +132,7 @@ func TestProperties(t *testing.T)  { simtest.Run(t, config(), simtest.Options{})
 func TestContract(t *testing.T)    { simtest.TestProcess(t, config()) }
 func TestDeterminism(t *testing.T) { simtest.Determinism(t, config()) }
 
-// omniscient is a clock that claims to know an event of everybody that has not happened.
+// omniscient is a clock that claims to know of a future event on every node.
 type omniscient struct{ id sim.NodeID }
 
 func (o omniscient) Local(*sim.Env) vector.Vector                      { return vector.Vector{7, 7} }

@@ -35,8 +35,8 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-// Merge gives the least upper bound: over all small vectors, it is not below either, and every common upper bound is
-// not below it.
+// Merge gives the least upper bound. For all small vectors, the result is at least as large as both arguments, and no
+// larger than any other common upper bound.
 func TestMergeIsTheLeastUpperBound(t *testing.T) {
 	var all []vector.Vector
 	for a := range uint64(3) {

@@ -31,7 +31,7 @@ type Update struct {
 	Node sim.NodeID
 	Past []int // number of updates from each node that were known at that point
 
-	incarnations []int // by node: the incarnation that made its latest known update; for Node, the current one
+	incarnations []int // by node: the incarnation that made its latest known update; for Node itself, the current incarnation
 }
 
 // Saw reports whether another update happened before this one.

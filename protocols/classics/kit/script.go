@@ -36,7 +36,7 @@ type scriptWatch struct {
 	declare.Watcher
 	script  []Cue
 	fired   map[sim.NodeID]int // lines that reached the process
-	refused int                // of those, the lines that the process refused
+	refused int                // how many of those lines the process refused
 }
 
 func (w *scriptWatch) Observe(e *sim.Event) {

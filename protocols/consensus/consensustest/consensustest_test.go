@@ -11,7 +11,7 @@ import (
 	"lightcone/sim"
 )
 
-// TestCourseIsComplete has the names of the labs' tests.
+// TestCourseIsComplete checks the cases against the names of the labs' tests.
 func TestCourseIsComplete(t *testing.T) {
 	var names []string
 	for _, k := range consensustest.Course() {
@@ -64,7 +64,8 @@ func TestMissingFeaturesSkip(t *testing.T) {
 	require.True(t, skipped)
 }
 
-// TestTesterIsNotAffected cuts and slows everything between servers, and still gets an answer at once.
+// TestTesterIsNotAffected cuts and slows all links between servers, and checks that the tester still gets an immediate
+// response.
 func TestTesterIsNotAffected(t *testing.T) {
 	k := consensustest.Case{Name: "tester", Servers: 3, Run: func(c *consensustest.Cluster) {
 		c.Agree("1", 3)

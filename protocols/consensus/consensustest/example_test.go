@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// system is raft, as this package wants it.
+// system adapts package raft to this package's System.
 func system(cfg raft.Config) consensustest.System {
 	return consensustest.System{Name: "raft", New: func(s consensustest.Setting) (func(sim.NodeID) sim.Process, error) {
 		cfg := cfg
@@ -17,7 +17,8 @@ func system(cfg raft.Config) consensustest.System {
 	}}
 }
 
-// A case cuts the leader off and shows that what it alone has is lost; raft with a bug does not pass it.
+// This case cuts off the leader and shows that its unreplicated entries are lost. Raft with a planted bug fails the
+// case.
 func Example() {
 	rejoin := consensustest.Case{
 		Name: "rejoin", Section: "§3.5", Servers: 3,
@@ -28,9 +29,9 @@ func Example() {
 			c.Disconnect(old)
 			c.Start(old, "102") // neither can commit
 			c.Start(old, "103")
-			c.Agree("104", 2) // the others go on
+			c.Agree("104", 2) // the others make progress
 			c.Connect(old)
-			c.Agree("105", 3) // and the old leader's log is mended
+			c.Agree("105", 3) // and the old leader's log is repaired
 			c.Require(c.Holders("102") == 0, "102 was executed by %d servers, want it overwritten", c.Holders("102"))
 		},
 	}

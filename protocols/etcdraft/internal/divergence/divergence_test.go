@@ -49,8 +49,8 @@ func appliedAtIndex3(t *testing.T, c *rawCluster) [3]string {
 	_ = n1.Propose([]byte("A")) // dropped if node 1 has not won
 	c.settle()
 
-	// Node 1 crashes with no message in flight, restarts in term 1, wins term 2 again, and proposes "B".
-	// With PreVote, node 2's rejection must not be the first response, or it tells node 1 of term 2.
+	// Node 1 crashes with no message in flight, restarts in term 1, wins term 2 again, and proposes "B". With PreVote,
+	// node 2's rejection must not be the first response, or node 1 would learn about term 2 from it.
 	n1.stalled = false
 	c.drop = func(m *pb.Message) bool { return m.GetFrom() == 2 && m.GetType() == pb.MsgPreVoteResp }
 	c.start(n1)
@@ -65,7 +65,7 @@ func appliedAtIndex3(t *testing.T, c *rawCluster) [3]string {
 type rawNode struct {
 	*raft.RawNode
 	id      uint64
-	storage *raft.MemoryStorage // what is durable
+	storage *raft.MemoryStorage // the durable state
 	stalled bool                // no write completes
 	applied map[uint64]string
 }
