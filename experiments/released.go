@@ -18,7 +18,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// Deprecated: each is the type of another package that it stands for.
+// Deprecated: These aliases exist for compatibility. Use the types that they refer to.
 type (
 	Agreement           = result.Agreement
 	Analysis            = scenario.Analysis
@@ -157,7 +157,7 @@ type (
 	Workload            = scenario.Workload
 )
 
-// Deprecated: each is the constant of another package that it stands for.
+// Deprecated: These constants exist for compatibility. Use the constants that they refer to.
 const (
 	Agreed               = grid.Agreed
 	Agrees               = result.Agrees
@@ -185,111 +185,111 @@ const (
 	Version              = scenario.Version
 )
 
-// Deprecated: it is result.Agree.
+// Deprecated: Use result.Agree instead.
 func Agree(m result.Measure) result.Agreement { return result.Agree(m) }
 
-// Deprecated: it is result.Bounded.
+// Deprecated: Use result.Bounded instead.
 func Bounded(measures []result.Measure) string { return result.Bounded(measures) }
 
-// Deprecated: it is result.CanSave.
+// Deprecated: Use result.CanSave instead.
 func CanSave(dir string) error { return result.CanSave(dir) }
 
-// Deprecated: it is availabilityraft.CompareAvailability.
+// Deprecated: Use availabilityraft.CompareAvailability instead.
 func CompareAvailability(d availabilityraft.Replicated, seed uint64) (*availabilityraft.Comparison, error) {
 	return availabilityraft.CompareAvailability(d, seed)
 }
 
-// Deprecated: it is comparison.Compare.
+// Deprecated: Use comparison.Compare instead.
 func CompareResults(first *comparison.Results, second *comparison.Results, measures []string) (*comparison.Compared, error) {
 	return comparison.Compare(first, second, measures)
 }
 
-// Deprecated: it is grid.DefaultPlots.
+// Deprecated: Use grid.DefaultPlots instead.
 func DefaultPlots(t *table.Table) []grid.PlotSpec { return grid.DefaultPlots(t) }
 
-// Deprecated: it is document.Functions.
+// Deprecated: Use document.Functions instead.
 func Functions() []string { return document.Functions() }
 
-// Deprecated: it is scenario.Hex.
+// Deprecated: Use scenario.Hex instead.
 func Hex(digest uint64) string { return scenario.Hex(digest) }
 
-// Deprecated: it is result.InPercent.
+// Deprecated: Use result.InPercent instead.
 func InPercent(m result.Measure) result.Measure { return result.InPercent(m) }
 
-// Deprecated: it is availability.Lasting.
+// Deprecated: Use availability.Lasting instead.
 func Lasting(hours float64) string { return availability.Lasting(hours) }
 
-// Deprecated: it is sweep.New.
+// Deprecated: Use sweep.New instead.
 func NewSweep(arg string, o sweep.Options) (*sweep.Sweep, error) { return sweep.New(Catalog(), arg, o) }
 
-// Deprecated: it is Catalog().Open.
+// Deprecated: Use Catalog().Open instead.
 func Open(arg string, sets ...string) (*scenario.Scenario, scenario.Study, error) {
 	return Catalog().Open(arg, sets...)
 }
 
-// Deprecated: it is availability.OpenDiagram.
+// Deprecated: Use availability.OpenDiagram instead.
 func OpenDiagram(arg string, stdin io.Reader) (availability.DiagramText, error) {
 	return availability.OpenDiagram(arg, stdin)
 }
 
-// Deprecated: it is availability.OpenTree.
+// Deprecated: Use availability.OpenTree instead.
 func OpenTree(args []string, stdin io.Reader) (*availability.TreeText, io.Reader, error) {
 	return availability.OpenTree(args, stdin)
 }
 
-// Deprecated: it is Catalog().Read.
+// Deprecated: Use Catalog().Read instead.
 func Read(name string, data []byte, sets ...string) (*scenario.Scenario, error) {
 	return Catalog().Read(name, data, sets...)
 }
 
-// Deprecated: it is document.ReadFile.
+// Deprecated: Use document.ReadFile instead.
 func ReadFile(name string, most int64) ([]byte, error) { return document.ReadFile(name, most) }
 
-// Deprecated: it is Catalog().ReadIn.
+// Deprecated: Use Catalog().ReadIn instead.
 func ReadIn(dir fs.FS, name string, data []byte, sets ...string) (*scenario.Scenario, error) {
 	return Catalog().ReadIn(dir, name, data, sets...)
 }
 
-// Deprecated: it is Catalog().ReadRepro.
+// Deprecated: Use Catalog().ReadRepro instead.
 func ReadRepro(name string, data []byte) (*scenario.Repro, error) {
 	return Catalog().ReadRepro(name, data)
 }
 
-// Deprecated: it is comparison.ReadResults.
+// Deprecated: Use comparison.ReadResults instead.
 func ReadResults(dir string) (*comparison.Results, error) { return comparison.ReadResults(dir) }
 
-// Deprecated: it is sweep.ReadPlan.
+// Deprecated: Use sweep.ReadPlan instead.
 func ReadSweepPlan(name string, data []byte) (*sweep.Sweep, error) {
 	return sweep.ReadPlan(Catalog(), name, data)
 }
 
-// Deprecated: it is sweep.Remeasured.
+// Deprecated: Use sweep.Remeasured instead.
 func Remeasured(a string, b string) bool { return sweep.Remeasured(a, b) }
 
-// Deprecated: it is result.Save.
+// Deprecated: Use result.Save instead.
 func Save(dir string, files []result.File) (err error) { return result.Save(dir, files) }
 
-// Deprecated: it is result.SaveFile.
+// Deprecated: Use result.SaveFile instead.
 func SaveFile(name string, data []byte) error { return result.SaveFile(name, data) }
 
-// Deprecated: it is Catalog().Schema.
+// Deprecated: Use Catalog().Schema instead.
 func Schema() []byte { return Catalog().Schema() }
 
-// Deprecated: it is hunt.Shrink.
+// Deprecated: Use hunt.Shrink instead.
 func Shrink(s *scenario.Scenario, seed uint64, check string, x scenario.Execution) (*hunt.Shrunk, error) {
 	return hunt.Shrink(s, seed, check, x)
 }
 
-// Deprecated: it is Catalog().Studies.
+// Deprecated: Use Catalog().Studies instead.
 func Studies() []scenario.Study { return Catalog().Studies() }
 
-// Deprecated: it is hunt.SummaryOfBugs.
+// Deprecated: Use hunt.SummaryOfBugs instead.
 func SummaryOfBugs(fates []*hunt.BugFate) *hunt.BugsSummary { return hunt.SummaryOfBugs(fates) }
 
-// Deprecated: it is topics.Of.
+// Deprecated: Use topics.Of instead.
 func Topics() []topics.Topic { return topics.Of(Catalog()) }
 
-// Deprecated: it is hunt.BugHunt, whose Catalog says what is hunted. This one hunts in all that there is.
+// Deprecated: Use hunt.BugHunt, whose Catalog selects what to hunt. This type always uses the built-in catalog.
 type BugHunt struct {
 	Protocol string
 	Tries    int
@@ -302,10 +302,10 @@ func (h *BugHunt) known() *hunt.BugHunt {
 	return &hunt.BugHunt{Catalog: Catalog(), Protocol: h.Protocol, Tries: h.Tries, Runs: h.Runs, Workers: h.Workers, Told: h.Told}
 }
 
-// Run is that of hunt.BugHunt.
+// Run calls hunt.BugHunt.Run.
 func (h *BugHunt) Run() ([]*hunt.BugFate, error) { return h.known().Run() }
 
-// Hunt is that of hunt.BugHunt.
+// Hunt calls hunt.BugHunt.Hunt.
 func (h *BugHunt) Hunt(f *hunt.BugFate, seeds int, sets []string) error {
 	return h.known().Hunt(f, seeds, sets)
 }

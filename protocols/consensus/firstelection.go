@@ -135,7 +135,7 @@ func SplitVote(n, s int, l float64) (p float64) {
 	return p
 }
 
-func power(x float64, k int) float64 { return math.Pow(x, float64(k)) } //det:ok shown, never drawn from
+func power(x float64, k int) float64 { return math.Pow(x, float64(k)) } //det:ok only reported, never used in a run
 
 // Names of the first-election metrics.
 const (

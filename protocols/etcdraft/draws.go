@@ -1,12 +1,12 @@
 package etcdraft
 
 import (
-	"crypto/rand" //det:ok raft draws its election timeouts from crypto/rand.Reader, which is put in the world's hands here
+	"crypto/rand" //det:ok raft samples its election timeouts from crypto/rand.Reader, which this file replaces
 	"io"
-	"runtime" //det:ok to tell raft's draws from those of others in the program
+	"runtime" //det:ok to tell raft's reads from those of other callers
 	"strings"
 	"sync"        //det:ok worlds run in parallel, and share crypto/rand.Reader
-	"sync/atomic" //det:ok others in the program read from it at any time
+	"sync/atomic" //det:ok other code may read from the source at any time
 
 	"lightcone/sim"
 )
@@ -25,7 +25,7 @@ type source struct {
 
 func install() *source {
 	s := &source{system: rand.Reader}
-	rand.Reader = s //det:ok once, before main: worlds only ever see the stream of their own nodes
+	rand.Reader = s //det:ok set once, before main; each world sees only its own nodes' streams
 	return s
 }
 

@@ -163,9 +163,9 @@ func binomialLaw(n int, q float64, f func(r int, p float64)) {
 		f(map[bool]int{true: 0, false: n}[q <= 0], 1)
 		return
 	}
-	lg := func(x int) float64 { y, _ := math.Lgamma(float64(x + 1)); return y } //det:ok shown, never drawn from
+	lg := func(x int) float64 { y, _ := math.Lgamma(float64(x + 1)); return y } //det:ok only reported, never used in a run
 	mode := min(int(float64(n+1)*q), n)
-	at := math.Exp(lg(n) - lg(mode) - lg(n-mode) + float64(float64(mode)*math.Log(q)) + float64(float64(n-mode)*math.Log1p(-q))) //det:ok shown, never drawn from
+	at := math.Exp(lg(n) - lg(mode) - lg(n-mode) + float64(float64(mode)*math.Log(q)) + float64(float64(n-mode)*math.Log1p(-q))) //det:ok only reported, never used in a run
 	ratio := q / (1 - q)
 	for r, p := mode, at; r <= n && p > negligible; r++ {
 		f(r, p)
@@ -219,12 +219,12 @@ func (c *chain) middle(u int) float64 {
 	a := func(i float64) float64 {
 		logs := 0.0
 		if c.pulls() {
-			logs += float64(i * math.Log1p(-k/c.others)) //det:ok shown, never drawn from
+			logs += float64(i * math.Log1p(-k/c.others)) //det:ok only reported, never used in a run
 		}
 		if c.pushes() {
-			logs += float64(k * math.Log1p(-i/c.others)) //det:ok shown, never drawn from
+			logs += float64(k * math.Log1p(-i/c.others)) //det:ok only reported, never used in a run
 		}
-		return math.Exp(logs) //det:ok shown, never drawn from
+		return math.Exp(logs) //det:ok only reported, never used in a run
 	}
 	mean := float64(float64(u) * a(1))
 	if c.pulls() && mean < fewLeft {

@@ -24,8 +24,8 @@ func (s slow) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
 
 // The scripts have one server, n0, and one client, n1, which appends to one key every 100 ms. Their arguments are
 //
-//	appends=N       how often
-//	retry           it asks again 10 ms after a timeout, with a token; else once, without
+//	appends=N       the number of appends
+//	retry           retry 10 ms after a timeout, with a token; the default is one attempt without a token
 //	late=n0->n1#4   this message takes 80 ms
 //	bug=NAME        the server has this bug
 func TestScripts(t *testing.T) {

@@ -134,7 +134,7 @@ func (s *Store) HashLazily() { s.lazy = true }
 // rehash recomputes all hashes and resumes maintaining them.
 func (s *Store) rehash() {
 	s.lazy, s.sum = false, 0
-	for key, c := range s.data { //det:ok a sum
+	for key, c := range s.data { //det:ok a sum does not depend on the order
 		s.set(key, cell{}, c.value)
 	}
 	for i := range s.sessions {
@@ -185,7 +185,7 @@ func (s *Store) Sessions() int { return len(s.sessions) }
 // Size is the size of the state on the wire, in bytes.
 func (s *Store) Size() int {
 	size := 32
-	for key, c := range s.data { //det:ok a sum
+	for key, c := range s.data { //det:ok a sum does not depend on the order
 		size += 16 + len(key) + len(c.value)
 	}
 	for i := range s.sessions {

@@ -55,7 +55,7 @@ func (w *waiting) takeAll(client sim.NodeID, tell func(place int)) {
 		a.is = false
 		tell(a.place)
 	}
-	for n, place := range w.others { //det:ok each entry by itself
+	for n, place := range w.others { //det:ok the entries are independent
 		if n.client == client {
 			delete(w.others, n)
 			tell(place)

@@ -37,10 +37,10 @@ func (p *tester) Clone() sim.Process                        { c := *p; return &c
 //
 //	voters=0,1,2  min=150ms  max=300ms  heartbeat=50ms  pre-vote  check-quorum  no-entry  reads=lease  drift=100
 //	batch=1  window=1  snapshot=5  keep=2  chunk=64  delay=10ms  disk=5ms  bug=NAME
-//	put=400ms:0:x=1  get=400ms:0:x      what the tester asks of server 0
-//	change=400ms:0:0,1,2  joint=...     the change to voters 0, 1 and 2, asked of server 0
-//	transfer=400ms:0:1                  the leadership from 0 to 1
-//	campaign=10ms:0:1                   TimeoutNow{1} to server 0
+//	put=400ms:0:x=1  get=400ms:0:x      the tester's requests to server 0
+//	change=400ms:0:0,1,2  joint=...     ask server 0 to change the voters to 0, 1 and 2
+//	transfer=400ms:0:1                  transfer leadership from 0 to 1
+//	campaign=10ms:0:1                   send TimeoutNow{1} to server 0
 func setup(nodes int, args []string) (sim.Config, error) {
 	cfg := raft.Config{Servers: nodes - 1, ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 50 * ms}
 	var t tester

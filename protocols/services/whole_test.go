@@ -15,7 +15,7 @@ import (
 	"lightcone/sim"
 )
 
-var roughRuns = flag.Uint64("services.runs", 20, "how many systems are drawn") //det:ok how many, not which
+var roughRuns = flag.Uint64("services.runs", 20, "how many systems are drawn") //det:ok sets only the number of runs
 
 func anyOf[T any](r *sim.Rand, of ...T) T { return of[r.IntN(len(of))] }
 

@@ -42,7 +42,7 @@ func newAxis(s *selection, m Mapping) *axis {
 // its own moment, at the time of the loss.
 func (a *axis) findMoments() {
 	leads := a.leaders()
-	//det:ok a total order: an event leads once
+	//det:ok no ties: each event leads at most one moment
 	slices.SortFunc(leads, func(x, y leader) int { return cmp.Or(cmp.Compare(x.time, y.time), cmp.Compare(x.event, y.event)) })
 	a.moments = make([]place, len(leads))
 	a.moment = make([]int, len(a.sel.shown))

@@ -2,7 +2,7 @@ package trace
 
 import (
 	"slices"
-	"unsafe" //det:ok for sizes only, which bound what is kept
+	"unsafe" //det:ok only for Sizeof, to limit the recording's memory
 
 	"lightcone/sim"
 )

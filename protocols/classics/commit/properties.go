@@ -108,7 +108,7 @@ func (w *waiting) Observe(e *sim.Event) {
 
 func (w *waiting) Measures(end sim.View) []declare.Measure {
 	longest := w.longest
-	for _, since := range w.since { //det:ok a maximum
+	for _, since := range w.since { //det:ok a maximum does not depend on the order
 		longest = max(longest, end.Now()-since)
 	}
 	wait := declare.Plain("wait for the decision", "ms", float64(longest)/1e6, 1)
