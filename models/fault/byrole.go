@@ -1,8 +1,8 @@
 package fault
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -60,8 +60,25 @@ func (a ByRole) String() string {
 // SeeksRoles returns true, so that the world tracks roles.
 func (a ByRole) SeeksRoles() bool { return true }
 
-// Apply applies the action to the current holders of the roles, or waits for them.
-func (a ByRole) Apply(c *sim.Control) { (&seeking{a, a.Roles()}).Apply(c) }
+// Apply applies the action to the current holders of the roles, or waits for them. If the text is invalid, it ends the
+// run with an error that says so.
+func (a ByRole) Apply(c *sim.Control) {
+	roles, ok := a.parse()
+	if !ok {
+		panic(fmt.Errorf("fault: ByRole."+badText, a.Text)) // the world turns this into the run's error
+	}
+	(&seeking{a, roles}).Apply(c)
+}
+
+// badText is the format of the error for an invalid ByRole.Text.
+const badText = `Text is %q, want an action in ParsePlan syntax with a role, such as "crash leader"`
+
+// parse returns the roles that the text names, and reports whether the text is one action with at least one role.
+func (a ByRole) parse() (roles []string, ok bool) {
+	p := parser{rest: a.Text, line: 1}
+	p.action()
+	return p.roles, p.err == nil && p.peek() == "" && len(p.roles) > 0
+}
 
 // seeking is a parsed ByRole. While it waits, it is retried at every role change.
 type seeking struct {
@@ -113,9 +130,8 @@ func (a ByRole) verb() string {
 
 // Roles returns the roles in the order in which the text names them.
 func (a ByRole) Roles() []string {
-	p := parser{rest: a.Text, line: 1}
-	p.action()
-	return p.roles
+	roles, _ := a.parse()
+	return roles
 }
 
 // holders returns a distinct node for each role, or false if there are too few.
@@ -195,10 +211,8 @@ func (a ByRole) affected(of Trouble) int {
 
 // byRole validates a ByRole.
 func (p *problems) byRole(field string, a ByRole, nodes int) {
-	q := parser{rest: a.Text, line: 1}
-	q.action()
-	if q.err != nil || q.peek() != "" || len(q.roles) == 0 {
-		p.add("%s.Text is %s, want an action in ParsePlan syntax with a role, such as \"crash leader\"", field, strconv.Quote(a.Text))
+	if _, ok := a.parse(); !ok {
+		p.add("%s."+badText, field, a.Text)
 		return
 	}
 	if a.For < 0 || a.Until < 0 {

@@ -68,6 +68,18 @@ func came(t *testing.T, plan Plan) string {
 	return hits.Plan(plan).String()
 }
 
+// A Schedule is not validated, so its actions may have any text.
+func TestByRoleWithInvalidText(t *testing.T) {
+	for _, text := range []string{"", "explode leader", "crash n0", "crash leader now"} {
+		w, err := sim.New(sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process { return &noble{} }, Until: 60e9,
+			Faults: []sim.Fault{sim.Schedule{{Time: 1, Action: ByRole{Text: text}}}}})
+		require.NoError(t, err)
+		for w.Step() {
+		}
+		require.ErrorContains(t, w.Err(), `ByRole.Text is "`+text+`", want an action`)
+	}
+}
+
 func TestByRoleHits(t *testing.T) {
 	for text, want := range map[string]string{
 		"10s crash king for 3s":                    "10s crash n2\n13s recover n2\n",
