@@ -22,15 +22,22 @@ const (
 // Crash takes exactly one draw from r, and does not change fs.
 func (fs *FS) Crash(durable *Image, r *sim.Rand) *FS {
 	seed := r.Uint64()
-	var t *tree
+	var kept []*op
 	switch {
 	case durable == nil || durable == fs.origin:
-		t = replay(fs.base, survivors(fs.journal.ops, nil, seed))
+		kept = survivors(fs.journal.ops, nil, seed)
 	case durable.base == fs.base:
-		t = replay(fs.base, survivors(fs.journal.ops, durable.synced, seed))
+		kept = survivors(fs.journal.ops, durable.synced, seed)
 	default:
-		t = durable.tree()
+		return fs.successor(durable.tree(), durable)
 	}
+	next := fs.successor(replay(fs.base, kept), durable)
+	next.Lost = losses(fs.journal.ops, kept, fs.tree, next.base)
+	return next
+}
+
+// successor returns a file system that starts from t and has the settings of fs.
+func (fs *FS) successor(t *tree, durable *Image) *FS {
 	next := mount(t, durable)
 	next.now, next.full = fs.now, fs.full
 	return next

@@ -12,6 +12,8 @@ import (
 // In the methods that take a path, dir is the directory that a relative path starts from, as in openat(2). It is ignored
 // for an absolute path, and may then be nil.
 type FS struct {
+	Lost []Loss // what the crash that this FS was recovered from lost
+
 	base    *tree  // the frozen state at the start; its address identifies this FS's images
 	origin  *Image // the image that this FS was recovered from, or nil
 	tree    *tree  // the current state: base with the whole journal applied
