@@ -55,26 +55,38 @@ func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 	}
 }
 
+// logAt adds a line about an earlier time to the log, ahead of the other nodes' reactions at that time.
+func (s *simulation) logAt(at sim.Time, node sim.NodeID, text string) {
+	l, line := &s.logs, logLine{at, node, []byte(text + "\n")}
+	i := len(l.lines)
+	for i > 0 && (l.lines[i-1].time > at || l.lines[i-1].time == at && l.lines[i-1].node != node) {
+		i--
+	}
+	l.lines, l.size = slices.Insert(l.lines, i, line), l.size+len(line.text)
+	if s.job.Verbose {
+		s.send(message{Event: s.formatLog(line)})
+	}
+}
+
 func (s *simulation) formatLog(l logLine) string {
 	return fmt.Sprintf("%11.6fs %s | %s", time.Duration(l.time).Seconds(), s.names[l.node], bytes.TrimRight(l.text, "\n"))
 }
 
 // observers returns the observers that the job needs.
 func (s *simulation) observers() []sim.Observer {
-	var list []sim.Observer
+	s.watcher = &faultWatcher{s: s, crashes: map[sim.NodeID]crash{}}
+	list := []sim.Observer{s.watcher}
 	if s.job.Files != "" {
-		s.recorder = &trace.Recorder{
-			Header: trace.Header{Seed: s.job.Seed, Nodes: len(s.names), Lanes: s.names, Level: trace.Messages},
-			Keep:   trace.Keep{Last: harness.DiagramEvents, Landmarks: harness.DiagramEvents},
-		}
-		list = append(list, s.recorder)
+		s.recording = newRecording(s)
+		list = append(list, s.recording)
 	}
 	if s.job.Verbose {
 		list = append(list, sim.ObserverFunc(func(e *sim.Event) {
-			if e.Kind != sim.TimerSet && e.Kind != sim.TimerStopped {
+			if e = presented(e); e != nil {
 				var r trace.Recorder
 				r.Observe(e)
-				s.send(message{Event: fmt.Sprintf("%11.6fs %s", time.Duration(e.Time).Seconds(), s.named(r.Trace().Sentence(0)))})
+				sentence := strings.Replace(r.Trace().Sentence(0), e.Node.String()+" notes:", e.Node.String()+":", 1)
+				s.send(message{Event: fmt.Sprintf("%11.6fs %s", time.Duration(e.Time).Seconds(), s.named(sentence))})
 			}
 		}))
 	}
@@ -105,7 +117,7 @@ func (s *simulation) explain(o *outcome) {
 	}
 }
 
-// writeFiles writes the diagram, the nodes' log, all stacks and, for a failed consistency check, its counterexample.
+// writeFiles writes the diagrams, the nodes' log, all stacks and, for a failed consistency check, its counterexample.
 func (s *simulation) writeFiles(all []goroutine) error {
 	name := s.job.Files
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
@@ -118,12 +130,8 @@ func (s *simulation) writeFiles(all []goroutine) error {
 	for _, g := range all {
 		fmt.Fprintf(&stacks, "goroutine %d on %s [%s]:%s\n\n", g.id, s.names[g.node], g.state, formatFrames(g.frames))
 	}
-	caption, _, _ := strings.Cut(s.failure.headline(), "\n")
-	s.recorder.Header.Title = fmt.Sprintf("%s, seed %d: %s", s.t.Name(), s.job.Seed, s.failure.Symptom)
-	t, options, w := s.recorder.Trace(), trace.Options{Mapping: trace.Compressed}, s.machine.World
-	trace.Until(w.Now(), len(s.names), caption).Show(t, &options)
 	errs := []error{
-		harness.WriteDiagram(name, t, options),
+		s.writeDiagrams(name),
 		os.WriteFile(name+".log", log.Bytes(), 0o644),
 		os.WriteFile(name+"-stacks.txt", stacks.Bytes(), 0o644),
 	}

@@ -68,7 +68,11 @@ func (a tapped) Apply(c *sim.Control) {
 	}
 	s.applied = append(s.applied, sim.At{Time: c.Now(), Action: a.Action})
 	s.send(message{Fault: &injected{a.number, s.named(fmt.Sprintf("%v %v", c.Now(), a.Action))}})
+	if a.number >= 0 {
+		s.applying = s.named(a.Action.String())
+	}
 	a.Action.Apply(c)
+	s.applying = ""
 }
 
 // ends reports whether a recovery, resumption or heal has a fault to end.

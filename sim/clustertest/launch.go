@@ -64,9 +64,9 @@ func (l launcher) environment(j job) []string {
 	return []string{jobVariable + "=" + string(encoded), "TZ=UTC"}
 }
 
-// run executes a job in a new process, so that every run starts with fresh package variables and frees its memory.
+// launch executes a job in a new process, so that every run starts with fresh package variables and frees its memory.
 // Closing stop, which may be nil, kills the process.
-func (l launcher) run(j job, stop <-chan struct{}) *outcome {
+func (l launcher) launch(j job, stop <-chan struct{}) *outcome {
 	// LIGHTCONE_EXEC names an emulator, like the -exec flag of go test.
 	argv := append(append(strings.Fields(os.Getenv("LIGHTCONE_EXEC")), l.binary), l.arguments()...)
 	cmd := exec.Command(argv[0], argv[1:]...)
@@ -119,6 +119,8 @@ func readOutcome(results *os.File) (o *outcome, complete bool) {
 			return m.Outcome, true
 		case m.Fault != nil:
 			o.Faults = append(o.Faults, *m.Fault)
+		case m.Addition != nil:
+			o.Faults[m.Addition.Index].Line += m.Addition.Text
 		default:
 			o.Trace = append(o.Trace, m.Event)
 		}

@@ -30,15 +30,22 @@ type job struct {
 
 // message is one line from a worker. Faults and events are sent as they happen, so that they survive a fatal error.
 type message struct {
-	Fault   *injected `json:",omitzero"`
-	Event   string    `json:",omitzero"`
-	Outcome *outcome  `json:",omitzero"`
+	Fault    *injected `json:",omitzero"`
+	Addition *addition `json:",omitzero"`
+	Event    string    `json:",omitzero"`
+	Outcome  *outcome  `json:",omitzero"`
 }
 
 // injected is an action that a worker applied.
 type injected struct {
 	Number int // identifies the fault for job.Only; -1 for an action that ends a fault
 	Line   string
+}
+
+// addition is text to append to the line of an action that was sent earlier.
+type addition struct {
+	Index int // counts the actions sent, from 0
+	Text  string
 }
 
 // outcome is the result of a run.

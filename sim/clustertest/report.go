@@ -81,13 +81,12 @@ func (s *suite) report(j job, first *outcome) error {
 		return errors.New(strings.TrimSpace("clustertest: " + first.Failure.headline() + indent(first.Stacks, 1)))
 	}
 	last := first
-	if !first.Failure.Fatal && j.Kept == "" {
+	// The run that writes the files also confirms the failure, so an earlier rerun is needed only before minimizing.
+	if !first.Failure.Fatal && j.Kept == "" && !s.survey && len(first.faults()) > 0 {
 		if again := s.run(j, nil); !first.same(again) {
 			return s.nondeterministic(j, first, again)
 		}
-		if !*surveyFlag {
-			j, last = s.minimize(j, first)
-		}
+		j, last = s.minimize(j, first)
 	}
 	j.Files, j.Keep = filepath.Join(harness.OutputDir(s.t), fmt.Sprintf("seed-%d", j.Seed)), s.request.Keep && j.Kept == ""
 	shown := s.run(j, nil)
@@ -97,7 +96,7 @@ func (s *suite) report(j job, first *outcome) error {
 	if shown.Failure == nil { // a data race that the detector missed this time
 		shown = last
 	}
-	return errors.New(shown.describe(first) + s.pointers(j, first, shown))
+	return errors.New(shown.describe(first, s.survey) + s.pointers(j, first, shown))
 }
 
 // maxTries limits the runs that minimizing a failure may take.
@@ -105,14 +104,15 @@ const maxTries = 300
 
 // minimize returns the job with the fewest faults that it finds to fail in the same way, and its outcome.
 func (s *suite) minimize(j job, first *outcome) (job, *outcome) {
-	best, last, tries := j, first, 0
+	best, last, tried := j, first, map[string]bool{}
 	fails := func(some []int) bool {
-		if tries++; tries > maxTries {
-			return false
+		key := fmt.Sprint(some)
+		if failed, known := tried[key]; known || len(tried) >= maxTries {
+			return failed
 		}
 		j.Only = append([]int{}, some...)
 		o := s.run(j, nil)
-		if o.symptom() != first.symptom() {
+		if tried[key] = o.symptom() == first.symptom(); !tried[key] {
 			return false
 		}
 		if len(o.faults()) < len(last.faults()) {
@@ -122,9 +122,7 @@ func (s *suite) minimize(j job, first *outcome) (job, *outcome) {
 		return true
 	}
 	all := first.faults()
-	if len(all) > 0 {
-		shrink.Fewest(all, fails)
-	}
+	shrink.Fewest(all, fails)
 	// Removing a fault changes the timing of everything after it, so a few faults may fail although no set in between
 	// does. Try each fault alone, and then pairs, the latest first.
 	for i := len(all) - 1; i >= 0 && len(last.faults()) > 1; i-- {
@@ -139,17 +137,17 @@ func (s *suite) minimize(j job, first *outcome) (job, *outcome) {
 }
 
 // describe reports a failed run: what failed, its faults, the stacks that matter and the end of the log. first is the
-// run before it was minimized.
-func (o *outcome) describe(first *outcome) string {
+// run before it was minimized, which a survey does not do.
+func (o *outcome) describe(first *outcome, survey bool) string {
 	text := fmt.Sprintf("seed %d: %s", o.Seed, o.Failure.Verdict) + indent(o.Failure.headline(), 1)
 	if o.Events > 0 {
 		text += indent(o.where(), 1)
 	}
-	lines := make([]string, len(o.Faults))
-	for i, f := range o.Faults {
-		lines[i] = f.Line
+	var lines []string
+	for _, f := range o.Faults {
+		lines = append(lines, strings.Split(f.Line, "\n")...)
 	}
-	if *surveyFlag {
+	if survey {
 		text += indent(strings.Join(lines, "\n"), 2)
 	} else if !o.Failure.Fatal {
 		text += harness.Minimized(len(first.faults()), len(o.faults()), lines)
@@ -181,7 +179,7 @@ func (s *suite) pointers(j job, first, shown *outcome) string {
 	if !shown.Written {
 		return text
 	}
-	text += fmt.Sprintf("\n    diagram: %s.html\n    log and stacks: %[1]s.log, %s-stacks.txt", j.Files, filepath.Base(j.Files))
+	text += fmt.Sprintf("\n    diagram: %s.html, or %s-full.html with every message\n    log and stacks: %[1]s.log, %[2]s-stacks.txt", j.Files, filepath.Base(j.Files))
 	switch {
 	case first.Failure.Fatal || j.Kept != "":
 	case shown.NotKept:

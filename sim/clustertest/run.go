@@ -61,7 +61,9 @@ type suite struct {
 	launcher
 	t       testing.TB
 	request harness.Request
-	only    []int // from -sim.faults
+	only    []int                                      // from -sim.faults
+	survey  bool                                       // from -sim.survey
+	run     func(j job, stop <-chan struct{}) *outcome // launcher.launch, except in tests of the suite itself
 }
 
 // calls counts each test's calls to Run.
@@ -83,7 +85,7 @@ func newSuite(t testing.TB, setup func(*Cluster)) (*suite, error) {
 		}
 		return nil, nil
 	}
-	s := &suite{t: t, launcher: launcher{name: t.Name(), call: call}}
+	s := &suite{t: t, survey: *surveyFlag, launcher: launcher{name: t.Name(), call: call}}
 	var flagErr, faultsErr, err error
 	s.request, flagErr = harness.ReadFlags()
 	s.only, faultsErr = parseFaults(*faultsFlag)
@@ -98,6 +100,7 @@ func newSuite(t testing.TB, setup func(*Cluster)) (*suite, error) {
 	} else {
 		s.binary, err = workerBinary()
 	}
+	s.run = s.launch
 	return s, err
 }
 
@@ -148,7 +151,7 @@ func (s *suite) test(runs int) error {
 		if o.Failure.Fatal {
 			return s.report(s.job(o.Seed), o)
 		}
-		if *surveyFlag {
+		if s.survey {
 			headline, _, _ := strings.Cut(o.Failure.headline(), "\n")
 			fmt.Printf("%s: seed %d failed: %s\n", s.name, o.Seed, headline)
 		}

@@ -24,16 +24,20 @@ type simulation struct {
 	names   []string
 	machine *kernel.Machine
 
-	mains    []uint64 // by node: the goroutine of its main function, or 0 once that has returned
-	returned []bool   // by node: it is a client that has finished
-	waiting  int      // the number of clients that have not finished
-	history  check.History
-	applied  sim.Schedule
-	logs     logs
-	recorder *trace.Recorder
-	witness  *check.Witness
-	failure  *failure
-	checking atomic.Bool // the events are over, and the final checks are running
+	mains     []uint64 // by node: the goroutine of its main function, or 0 once that has returned
+	returned  []bool   // by node: it is a client that has finished
+	waiting   int      // the number of clients that have not finished
+	history   check.History
+	applied   sim.Schedule
+	logs      logs
+	applying  string // the fault that is being injected, until its first event
+	watcher   *faultWatcher
+	marks     []trace.Mark // the captions of the faults
+	recording *recording
+	witness   *check.Witness
+	failure   *failure
+	prepared  atomic.Bool // setup has returned, and the machine exists
+	checking  atomic.Bool // the events are over, and the final checks are running
 }
 
 // prepare calls the test's setup function and builds the machine.
@@ -121,11 +125,13 @@ func (s *simulation) fail(f *failure, node sim.NodeID, goroutines ...uint64) {
 func (s *simulation) run() {
 	w, end, clients := s.machine.World, s.cluster.end(), s.waiting > 0
 	for w.NextTime() <= end && (!clients || s.waiting > 0) && s.machine.Step() {
+		s.watcher.reportLosses()
 		if s.logs.fresh {
 			s.logs.fresh = false
 			s.checkTest()
 		}
 	}
+	s.watcher.reportLosses() // the last step may have restarted a node that failed at once
 	s.checking.Store(true)
 	s.machine.Synchronize()
 	// The checks are in order of precedence.

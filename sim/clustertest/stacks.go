@@ -122,11 +122,56 @@ const (
 	otherStacks   = 6
 )
 
-// stacksThatMatter formats the goroutines at fault. If they are blocked, it adds the goroutines that they may be waiting
-// for: those that wait for a lock anywhere, and then the others of the same node.
+// calls reports whether the name of a function on the goroutine's stack ends with one of the suffixes.
+func (g goroutine) calls(suffixes ...string) bool {
+	return slices.ContainsFunc(g.frames, func(f frame) bool {
+		return slices.ContainsFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(f.function, suffix) })
+	})
+}
+
+func (g goroutine) handlesRequest() bool { return g.calls("net/http.serverHandler.ServeHTTP") }
+
+// idle reports whether a goroutine only waits for new work, such as a connection, a datagram or an HTTP request.
+func (g goroutine) idle() bool {
+	switch {
+	case g.waitsForLock() || g.handlesRequest():
+		return false
+	case g.state == "IO wait" && g.calls("net.(*netFD).accept", "net.(*UDPConn).readFrom", "net/http.(*conn).serve"):
+		return true
+	}
+	return g.state == "select (no cases)" || g.calls("net/http.(*persistConn).readLoop", "net/http.(*connReader).backgroundRead") ||
+		!slices.ContainsFunc(g.frames, frame.inProgram)
+}
+
+// How likely it is that a blocked call waits for a goroutine, starting with the most likely.
+const (
+	rankLock     = iota // it waits for a lock
+	rankStuck           // it is in the middle of something: an HTTP request, or a send on a channel
+	rankNeighbor        // it is on the same node
+	rankReading         // it is on the same node, and waits for the network or a timer
+	rankUnrelated
+)
+
+func (s *simulation) rank(g goroutine) int {
+	switch {
+	case g.waitsForLock():
+		return rankLock
+	case g.handlesRequest() || strings.HasPrefix(g.state, "chan send"):
+		return rankStuck
+	case s.names[g.node] != s.failure.Node && s.failure.Verdict != deadlock:
+		return rankUnrelated
+	case g.state == "IO wait" || g.state == "sleep":
+		return rankReading
+	}
+	return rankNeighbor
+}
+
+// stacksThatMatter formats the goroutines at fault. If they are blocked, it adds the goroutines that they are most
+// likely to be waiting for, and counts the rest.
 func (s *simulation) stacksThatMatter(all []goroutine) string {
 	var parts []string
 	var others []goroutine
+	idle := 0
 	for _, g := range all {
 		switch {
 		case slices.Contains(s.failure.goroutines, g.id):
@@ -135,22 +180,47 @@ func (s *simulation) stacksThatMatter(all []goroutine) string {
 				state = " [" + g.state + "]"
 			}
 			parts = append(parts, fmt.Sprintf("goroutine on %s%s:%s", s.names[g.node], state, formatFrames(g.brief(culpritFrames))))
-		case !s.failure.blocked || !slices.ContainsFunc(g.frames, frame.inProgram):
-		case g.waitsForLock():
-			others = slices.Insert(others, 0, g)
-		case s.names[g.node] == s.failure.Node || s.failure.Verdict == deadlock:
+		case !s.failure.blocked:
+		case g.idle():
+			idle++
+		default:
 			others = append(others, g)
 		}
 	}
-	shown := map[string]bool{}
+	slices.SortStableFunc(others, func(a, b goroutine) int { return s.rank(a) - s.rank(b) })
+	var shown []string
+	counts, hidden := map[string]int{}, 0
 	for _, g := range others {
-		text := fmt.Sprintf("goroutine on %s [%s]:%s", s.names[g.node], g.state, formatFrames(g.brief(otherFrames)))
-		if !shown[text] && len(shown) < otherStacks {
-			shown[text] = true
-			parts = append(parts, text)
+		switch text := fmt.Sprintf(" on %s [%s]:%s", s.names[g.node], g.state, formatFrames(g.brief(otherFrames))); {
+		case counts[text] > 0:
+			counts[text]++
+		case len(shown) < otherStacks && s.rank(g) != rankUnrelated:
+			shown, counts[text] = append(shown, text), 1
+		default:
+			hidden++
 		}
 	}
+	for _, text := range shown {
+		parts = append(parts, strings.TrimPrefix(goroutineCount(counts[text], ""), "1 ")+text)
+	}
+	var rest []string
+	if idle > 0 {
+		rest = append(rest, goroutineCount(idle, "idle ")+" (such as accept loops and open connections)")
+	}
+	if hidden > 0 {
+		rest = append(rest, goroutineCount(hidden, "other "))
+	}
+	if len(rest) > 0 {
+		parts = append(parts, "not shown: "+strings.Join(rest, " and "))
+	}
 	return strings.Join(parts, "\n")
+}
+
+func goroutineCount(n int, adjective string) string {
+	if n == 1 {
+		return "1 " + adjective + "goroutine"
+	}
+	return fmt.Sprintf("%d %sgoroutines", n, adjective)
 }
 
 // sourceOf returns the file that defines a function.

@@ -39,6 +39,11 @@ func (s *simulation) checkPrograms() {
 			f.Detail = k.Text
 		}
 	}
+	if k.Kind == kernel.Unsupported && slices.ContainsFunc(allStacks(), func(g goroutine) bool {
+		return g.id == k.Goroutine && g.calls("net/http.(*Transport).CloseIdleConnections")
+	}) {
+		f.Symptom, f.Detail = "CloseIdleConnections was called on an http.Transport that nodes share", "give the node its own, such as &http.Client{Transport: &http.Transport{}}"
+	}
 	s.fail(f, k.Node, k.Goroutine)
 }
 

@@ -9,8 +9,8 @@ import (
 	"regexp"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,20 +22,22 @@ import (
 func work(t testing.TB, j job, setup func(*Cluster)) {
 	s := &simulation{t: t, job: j, send: sender(j)}
 	current = s
+	var done atomic.Bool
+	if !j.Manual {
+		// The first timer of a process initializes package time under a lock. That happens here, so that no node can
+		// find the watchdog holding the lock.
+		go s.watch(time.NewTicker(watchInterval), &done)
+	}
 	kernel.Patched.Start(j.Seed)
+	defer done.Store(true)
 	if err := s.prepare(setup); err != nil {
 		s.send(message{Outcome: &outcome{Seed: j.Seed, Failure: &failure{Verdict: invalid, Symptom: err.Error(), Fatal: true}}})
 		t.SkipNow()
 	}
+	s.prepared.Store(true)
 	os.Unsetenv("TMPDIR") // the nodes have their own /tmp
-	done := make(chan struct{})
-	if !j.Manual {
-		// The first timer of a process initializes package time under a lock. That happens here, so that no node can
-		// find the watchdog holding the lock.
-		go s.watch(time.NewTicker(watchInterval), done)
-	}
-	defer func() { // also after t.Fatal in a check
-		close(done)
+	defer func() {        // also after t.Fatal in a check
+		done.Store(true)
 		if s.failure == nil {
 			s.checkTest()
 		}
@@ -62,7 +64,7 @@ func sender(j job) func(message) {
 		case m.Event != "":
 			fmt.Println(m.Event)
 		case m.Outcome != nil && m.Outcome.Failure != nil:
-			fmt.Println(m.Outcome.describe(m.Outcome))
+			fmt.Println(m.Outcome.describe(m.Outcome, false))
 		case m.Outcome != nil:
 			fmt.Println(m.Outcome.ending())
 		}
@@ -73,25 +75,33 @@ func sender(j job) func(message) {
 const (
 	spinLimit     = 3 * time.Second
 	raceSpinLimit = 20 * time.Second
-	idleLimit     = 2 * time.Second // how often a stalled run is examined for a blocked check
+	idleTicks     = 20 // how often a stalled run is examined for a blocked setup function or check
 	watchInterval = 100 * time.Millisecond
 )
 
-// watch ends the process if virtual time stops advancing while the run's events are executed. It measures CPU time, so a
-// busy machine does not trigger it.
-func (s *simulation) watch(tick *time.Ticker, done chan struct{}) {
+// watch ends the process if the setup function blocks, or if virtual time stops advancing while the run's events are
+// executed. It measures CPU time, so a busy machine does not trigger it. It has no select statement, which would take
+// random numbers from the setup function.
+func (s *simulation) watch(tick *time.Ticker, done *atomic.Bool) {
+	defer tick.Stop()
+	for ticks := 1; !s.prepared.Load() && !done.Load(); ticks++ {
+		if ticks%idleTicks == 0 {
+			s.checkSetup()
+		}
+		<-tick.C
+	}
+	if done.Load() {
+		return
+	}
 	limit := spinLimit
 	if raceEnabled {
 		limit = raceSpinLimit
 	}
 	limit = cmp.Or(s.cluster.SpinLimit, limit)
-	defer tick.Stop()
 	now, since, ticks := int64(-1), cpuTime(), 0
-	for {
-		select {
-		case <-done:
+	for range tick.C {
+		if done.Load() {
 			return
-		case <-tick.C:
 		}
 		ticks++
 		if t := s.machine.Now.Load(); t != now {
@@ -101,7 +111,7 @@ func (s *simulation) watch(tick *time.Ticker, done chan struct{}) {
 		case used > limit && !s.checking.Load():
 			s.abandon(kernel.Patched.Running(), &failure{Verdict: spinning, Symptom: "virtual time cannot advance",
 				Detail: fmt.Sprintf("goroutines have run for %v of CPU time without all blocking; make the loop wait or sleep, or raise Cluster.SpinLimit", limit)})
-		case ticks%int(idleLimit/watchInterval) == 0 && ticks > 0:
+		case ticks%idleTicks == 0 && ticks > 0:
 			s.checkHost()
 		}
 	}
@@ -109,14 +119,33 @@ func (s *simulation) watch(tick *time.Ticker, done chan struct{}) {
 
 var waitsForProgram = regexp.MustCompile(`^(chan |select|sleep|sync\.)`)
 
-// checkHost ends the process if the goroutine that drives the simulation is blocked in the test's own code.
-func (s *simulation) checkHost() {
-	for _, g := range allStacks() {
-		isHost := slices.ContainsFunc(g.frames, func(f frame) bool { return strings.HasSuffix(f.function, "clustertest.work") })
-		if isHost && waitsForProgram.MatchString(g.state) {
-			s.abandon(g.id, &failure{Verdict: invalid, Symptom: "a check is blocked",
-				Detail: "no goroutine of a node runs during a check, and time stands still, so the check must not sleep, or wait for a node or a lock that one holds"})
+// blockedHost returns the goroutine that drives the simulation if it is blocked in the test's own code, or 0.
+func blockedHost(all []goroutine) uint64 {
+	for _, g := range all {
+		if g.calls("clustertest.work") && waitsForProgram.MatchString(g.state) {
+			return g.id
 		}
+	}
+	return 0
+}
+
+// checkSetup ends the process if the setup function is blocked, unless it may be waiting for a goroutine that is busy.
+func (s *simulation) checkSetup() {
+	all := allStacks()
+	busy := slices.ContainsFunc(all, func(g goroutine) bool {
+		return g.state == "runnable" || g.state == "syscall" && !g.calls("signal_recv")
+	})
+	if id := blockedHost(all); id != 0 && !busy && !s.prepared.Load() {
+		s.abandon(id, &failure{Verdict: invalid, Symptom: "the setup function is blocked",
+			Detail: "nodes start and virtual time advances only after it returns; sleep or wait in a client's main function instead"})
+	}
+}
+
+// checkHost ends the process if a check is blocked.
+func (s *simulation) checkHost() {
+	if id := blockedHost(allStacks()); id != 0 {
+		s.abandon(id, &failure{Verdict: invalid, Symptom: "a check is blocked",
+			Detail: "nodes do not run and virtual time does not advance during a check, so it must not sleep, or wait for a node or a lock that one holds"})
 	}
 }
 
@@ -124,7 +153,10 @@ func (s *simulation) checkHost() {
 // none of its state.
 func (s *simulation) abandon(id uint64, f *failure) {
 	f.Fatal = true
-	o := &outcome{Seed: s.job.Seed, Now: sim.Time(s.machine.Now.Load()), Failure: f}
+	o := &outcome{Seed: s.job.Seed, Failure: f}
+	if s.prepared.Load() {
+		o.Now = sim.Time(s.machine.Now.Load())
+	}
 	for _, g := range allStacks() {
 		if g.id == id {
 			o.Stacks = "goroutine:" + formatFrames(g.brief(culpritFrames))

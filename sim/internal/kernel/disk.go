@@ -13,6 +13,9 @@ const WorkingDir = "/data"
 // diskKey is the key under which the world stores a node's file system, as a *simfs.Image.
 const diskKey = "disk"
 
+// The files that the system supplies at every start.
+const hostsFile, nsswitchFile = "/etc/hosts", "/etc/nsswitch.conf"
+
 // diskLoss is the damage to a file system that the next restart will find.
 type diskLoss uint8
 
@@ -42,13 +45,27 @@ func (p *process) mount(env *sim.Env) {
 		n.fs = simfs.New(WorkingDir, "/etc", "/tmp").Crash(image, &r)
 	case n.loss == lostUnsynced, image != n.durable: // a fault may have lost a sync or corrupted the disk
 		n.fs = n.fs.Crash(image, &r)
+	default:
+		n.fs.Lost = nil // the process exited, and the file system stayed up
 	}
 	n.durable = image
 	n.loss = lostNothing
 	n.fs.SetFull(false)
-	n.provide("/etc/hosts", p.m.hosts())
-	n.provide("/etc/nsswitch.conf", "hosts: files\n")
+	n.provide(hostsFile, p.m.hosts())
+	n.provide(nsswitchFile, "hosts: files\n")
 	p.cwd, _ = n.fs.Open(nil, WorkingDir, syscall.O_RDONLY, 0)
+}
+
+// Lost describes what a node found missing from its files when it last started, such as "lost 48 unsynced bytes of
+// /data/wal".
+func (m *Machine) Lost(id sim.NodeID) []string {
+	var texts []string
+	for _, l := range m.nodes[id].fs.Lost {
+		if l.Path != hostsFile && l.Path != nsswitchFile {
+			texts = append(texts, l.Text)
+		}
+	}
+	return texts
 }
 
 // provide writes a file that the system supplies.

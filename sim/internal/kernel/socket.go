@@ -150,6 +150,16 @@ func (p *process) send(to *node, m sim.Message, payload []byte) {
 	p.env.Send(to.id, m)
 }
 
+// Interrupt reports whether a message is one that the kernel sends from a node to itself, rather than a packet. The
+// text says what happened, such as "connection reset by db", and is empty if the message only wakes the node.
+func Interrupt(m sim.Message) (text string, ok bool) {
+	i, ok := m.(interrupt)
+	if i.handle == nil {
+		return "", ok
+	}
+	return i.text, true
+}
+
 // preview describes a payload for diagrams: by its first line if that is text, and otherwise by its size.
 func preview(payload []byte) string {
 	n := 0

@@ -4,6 +4,8 @@ import (
 	"net/netip"
 	"syscall"
 	"time"
+
+	"lightcone/sim"
 )
 
 // The timing and sizes of TCP. The times are Linux's defaults.
@@ -44,6 +46,12 @@ func (s *segment) String() string {
 		return preview(s.data)
 	}
 	return [...]string{syn: "SYN", synAck: "SYN-ACK", fin: "FIN", rst: "RST", windowUpdate: "window update"}[s.kind]
+}
+
+// BareAck reports whether a message is a TCP segment that only acknowledges something.
+func BareAck(m sim.Message) bool {
+	s, ok := m.(*segment)
+	return ok && (s.kind == synAck || s.kind == windowUpdate)
 }
 
 // Size includes the IP and TCP headers.
@@ -248,7 +256,11 @@ func (s *stream) abort(err error) {
 // resetBy resets the connection on behalf of a node whose process has crashed.
 func (s *stream) resetBy(n *node) {
 	if s.err == nil && s.hears(n) {
-		s.owner.m.interrupt(s.owner, "RST from "+n.program.Name, func() { s.abort(syscall.ECONNRESET) })
+		text := "connection reset by "
+		if s.connecting {
+			text = "connection refused by "
+		}
+		s.owner.m.interrupt(s.owner, text+n.program.Name, func() { s.abort(syscall.ECONNRESET) })
 	}
 }
 
