@@ -72,7 +72,9 @@ func (a tapped) Apply(c *sim.Control) {
 		s.applying = s.named(a.Action.String())
 	}
 	a.Action.Apply(c)
-	s.applying = ""
+	if s.applying != "" {
+		s.watcher.waiting, s.applying = append(s.watcher.waiting, s.applying), ""
+	}
 }
 
 // ends reports whether a recovery, resumption or heal has a fault to end.

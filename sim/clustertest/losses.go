@@ -21,6 +21,7 @@ type faultWatcher struct {
 	s         *simulation
 	crashes   map[sim.NodeID]crash
 	restarted []sim.NodeID // in the current step
+	waiting   []string     // faults that have had no event yet, such as one that waits for a role
 }
 
 func (*faultWatcher) Wants(k sim.Kind) bool { return k >= sim.Crashed }
@@ -39,6 +40,12 @@ func (w *faultWatcher) Observe(e *sim.Event) {
 		last := len(s.applied) - 1
 		own := last >= 0 && s.applied[last].Time == e.Time && s.applied[last].Action == sim.Action(sim.Crash{Node: e.Node})
 		w.crashes[e.Node] = crash{e.Time, e.ID, last, own}
+	case sim.Custom:
+		text := s.named(e.Text)
+		if i := slices.IndexFunc(w.waiting, func(fault string) bool { return strings.HasPrefix(text, fault+": ") }); i >= 0 {
+			s.mark(e.ID, w.waiting[i])
+			w.waiting = slices.Delete(w.waiting, i, i+1)
+		}
 	case sim.Recovered:
 		w.restarted = append(w.restarted, e.Node)
 	}

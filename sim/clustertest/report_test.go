@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )
@@ -104,6 +105,19 @@ func TestDiagramShowsFaultAndFailure(t *testing.T) {
 	require.NotContains(t, file(t, r.errors, "-full.html"), "messages omitted")
 	require.Contains(t, r.logs, "1.000000s alice: connection reset by queue\n")
 	require.NotRegexp(t, "alice sends .* to alice", r.logs)
+}
+
+func TestDiagramMarksAFaultThatWaitsForARole(t *testing.T) {
+	report := fails(t, 1, func(c *cluster) {
+		c.Client("solo", does(func() {
+			time.Sleep(2 * time.Second)
+			clustertest.SetRole("leader", "")
+			time.Sleep(time.Second)
+		}))
+		c.Node("other", does(func() { time.Sleep(5 * time.Second); clustertest.Note("alone") }))
+		c.Faults = schedule(at(time.Second, fault.ByRole{Text: "pause leader"}))
+	}, "a fault stopped it for good")
+	require.Contains(t, file(t, report, ".html"), `"caption":"pause leader"`)
 }
 
 func TestIdleGoroutinesAreCounted(t *testing.T) {
