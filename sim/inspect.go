@@ -40,3 +40,13 @@ type LogEntry struct {
 	Term uint64
 	Text string // the command in a few characters, such as "x=1" or "no-op"
 }
+
+// InspectOnly, as the first field of a struct, marks what a process remembers only to explain itself in Inspect:
+//
+//	type history struct {
+//		_        sim.InspectOnly
+//		reporter sim.NodeID
+//	}
+//
+// The model checker ignores such a struct when it compares states, so it adds none. Handlers must never act on its contents.
+type InspectOnly struct{}

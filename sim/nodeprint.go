@@ -62,6 +62,8 @@ func (p *nodePrint) special(f *printer, v reflect.Value, depth int) bool {
 			p.timer(f, Timer(v.Uint()))
 			return true
 		}
+	case reflect.Struct:
+		return v.NumField() > 0 && v.Field(0).Type() == reflect.TypeFor[InspectOnly]()
 	case reflect.Pointer:
 		return v.Type() == reflect.TypeFor[*Env]()
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer:

@@ -103,6 +103,7 @@ func (p *Replica) unknown(env *sim.Env, m Append) []Entry {
 			continue
 		}
 		if at.Index <= p.log.last() {
+			p.history.discarded += int(p.log.last() - at.Index + 1)
 			p.truncate(env, at.Index)
 		}
 		return m.Entries[k:]
@@ -139,6 +140,7 @@ func (p *Replica) stepDown(env *sim.Env) {
 		return
 	}
 	if p.role == Primary {
+		p.history.led = p.view.Number
 		p.stopServing(env)
 		for i := max(p.commit, p.took) + 1; i <= p.log.last(); i++ {
 			p.uncertain(env, p.log.entry(i).Command)

@@ -20,6 +20,7 @@ type peer struct {
 
 // prepare makes this replica the candidate of a view, with its current log.
 func (p *Replica) prepare(env *sim.Env, v View) {
+	p.history = history{began: v.Number, replaced: p.view.Primary}
 	p.role, p.view, p.took = Candidate, v, p.log.last()
 	p.source.node = sim.Nobody
 	p.target, p.proposed, p.granted, p.lease = nil, false, false, 0

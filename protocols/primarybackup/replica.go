@@ -73,6 +73,8 @@ type Replica struct {
 	over     sim.Timer    // fires when the lease expires
 	serving  bool         // the last note recorded was Serving
 	counts   Counts
+
+	history history
 }
 
 // source is the primary or candidate whose log a backup follows, and in which view.

@@ -22,6 +22,8 @@ type Service struct {
 	until   sim.Local // when those leases expire
 	silence sim.Timer // fires when the primary counts as failed
 	changes int       // views installed in this incarnation
+
+	replacing replacing
 }
 
 // register is the view service's durable state.
@@ -53,7 +55,7 @@ func (s *Service) Init(env *sim.Env) {
 	}
 	s.silence = env.After(s.cfg.Timeout, dead{})
 	if s.issued > s.view.Number {
-		s.replace(env)
+		s.replaceBecause(env, "a view change was pending when the view service restarted")
 	}
 }
 
@@ -82,7 +84,7 @@ func (s *Service) Timeout(env *sim.Env, tag any) {
 	switch tag := tag.(type) {
 	case dead:
 		if !s.changing() {
-			s.replace(env)
+			s.replaceBecause(env, "its pings stopped arriving")
 		}
 	case again:
 		s.onAgain(env, tag.n)
@@ -106,9 +108,9 @@ func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
 		case m.Incarnation < s.view.Incarnation: // an old message
 		case m.Incarnation > s.view.Incarnation:
 			s.granted = false // the restart ended its lease
-			s.replace(env)
+			s.replaceBecause(env, "it restarted")
 		case !m.Leads && m.Promised >= s.view.Number:
-			s.replace(env)
+			s.replaceBecause(env, "it stepped down")
 		default:
 			s.alive(env)
 			leased = s.cfg.Lease > 0

@@ -25,6 +25,7 @@ type replica struct {
 
 	journal
 	Counts
+	history history
 }
 
 // page is the unit in which the store is written. Its entries are immutable and sorted by key; a change creates a new

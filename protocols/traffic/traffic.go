@@ -71,6 +71,7 @@ type Process[S any] struct {
 
 	recalled Counts // durable counts from earlier incarnations
 	broken   error  // the first pair that was out of order
+	receipt  receipt[S]
 }
 
 // Counts holds the number of events of each kind.
@@ -99,6 +100,7 @@ func (p *Process[S]) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case Message[S]:
 		s := p.Clock.Receive(env, m.Stamp)
 		p.Receives++
+		p.receipt = receipt[S]{event: p.Events(), from: from, sent: m.Stamp, before: p.Last}
 		p.keep(env, s)
 		if !p.ordered(m.Stamp, s) {
 			p.broken = fmt.Errorf("a message from %v was sent at %v and received at %v", from, m.Stamp, s)

@@ -52,15 +52,21 @@ func (s *Site) Log(env *sim.Env, state State) {
 
 // Recover reads the state from the log. A site that crashed before it voted yes aborts.
 func (s *Site) Recover(env *sim.Env) {
-	s.State = Working
-	for _, state := range []State{Uncertain, Committed, Aborted} {
-		if _, ok := env.Recall(string(state)); ok {
-			s.State = state
-		}
-	}
+	s.State = logState(env)
 	if s.State == Working && env.Incarnation() > 0 {
 		s.Log(env, Aborted)
 	}
+}
+
+// logState returns the latest state that has a record in the log.
+func logState(env *sim.Env) State {
+	last := Working
+	for _, state := range []State{Uncertain, Committed, Aborted} {
+		if _, ok := env.Recall(string(state)); ok {
+			last = state
+		}
+	}
+	return last
 }
 
 // Vote answers a VoteReq, once.

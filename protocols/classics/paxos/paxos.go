@@ -13,10 +13,11 @@ import (
 type Process struct {
 	Params
 	synod.Ledger
-	Learnt string
-	ballot              // zero while no ballot is in progress
-	seen   synod.Ballot // the highest ballot seen
-	timer  sim.Timer
+	Learnt  string
+	ballot               // zero while no ballot is in progress
+	seen    synod.Ballot // the highest ballot seen
+	timer   sim.Timer
+	history history
 }
 
 type ballot struct {
@@ -44,9 +45,11 @@ func (p *Process) Timeout(env *sim.Env, tag any) {
 	switch tag {
 	case "propose":
 		p.ballot = ballot{n: p.seen.Next(env.ID())}
+		p.history.reported = synod.Proposal{}
 		p.set(env, p.Patience, "give up")
 		kit.TellAll(env, p, Prepare{p.n})
 	case "give up":
+		p.history.end(p.ballot, synod.Ballot{})
 		p.backOff(env)
 	case "ask":
 		p.set(env, p.Patience, tag)
@@ -74,12 +77,14 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		if m.N == p.n {
 			p.accepts = p.accepts.With(from)
 			if p.accepts.Len() > env.Nodes()/2 {
+				p.history.won = true
 				kit.TellAll(env, p, Chosen(p.v))
 			}
 		}
 	case Refused:
 		p.see(env, m.N)
 	case Chosen:
+		p.history.end(p.ballot, synod.Ballot{})
 		p.Learnt, p.ballot = string(m), ballot{}
 		env.Cancel(p.timer)
 	case Query:
@@ -110,6 +115,7 @@ func (p *Process) onPromise(env *sim.Env, from sim.NodeID, m Promise) {
 	if p.highest.N.Less(m.Last.N) && p.Bug != "own-value" || p.Bug == "last-promise-wins" {
 		p.highest = m.Last
 	}
+	p.history.promised(from, m.Last)
 	p.promises = p.promises.With(from)
 	if p.promises.Len() > env.Nodes()/2 {
 		p.v = cmp.Or(p.highest.V, synod.Letter(env.ID()))
@@ -122,6 +128,7 @@ func (p *Process) see(env *sim.Env, n synod.Ballot) {
 		p.seen = n
 	}
 	if p.n.Round > 0 && p.n.Less(n) {
+		p.history.end(p.ballot, n)
 		p.backOff(env)
 	}
 }

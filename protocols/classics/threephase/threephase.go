@@ -22,10 +22,12 @@ type Process struct {
 	answered  kit.Voters
 	recovered kit.Voters // sites known to have recovered undecided
 	timer     sim.Timer
+	history   commit.History
 }
 
 // Init starts the turns, or resumes from the log.
 func (p *Process) Init(env *sim.Env) {
+	p.history.Start(env)
 	switch p.Recover(env); {
 	case p.State == commit.Working:
 		p.Timeout(env, "tick")
@@ -39,6 +41,7 @@ func (p *Process) Init(env *sim.Env) {
 
 // Receive implements the three phases and the termination protocol.
 func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	defer p.history.Record(&p.Site, p.State, from, m)
 	switch m {
 	case commit.VoteReq:
 		p.Vote(env, p.Against)
@@ -56,6 +59,7 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case commit.No, commit.Abort:
 		p.decide(env, commit.Abort)
 	case StateReq:
+		p.history.Follow(from)
 		if !p.Help(env, from) && env.Incarnation() == 0 {
 			env.Send(from, p.State)
 		}
@@ -76,6 +80,7 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 // Timeout ends a phase, or begins the site's turn.
 func (p *Process) Timeout(env *sim.Env, tag any) {
+	defer p.history.Record(&p.Site, p.State, sim.Nobody, nil)
 	if p.State.Decided() {
 		return
 	}
@@ -92,6 +97,7 @@ func (p *Process) Timeout(env *sim.Env, tag any) {
 	case p.ticks == 3 && p.Bug == "timeout-decides":
 		p.conclude(env)
 	case p.ticks == turn:
+		p.history.Follow(env.ID())
 		p.ask(env, StateReq)
 	case p.asked == StateReq, p.ticks == turn+2:
 		p.conclude(env) // sites that have not replied have crashed

@@ -10,12 +10,14 @@ import (
 type Process struct {
 	Params
 	commit.Site
-	yes   kit.Voters
-	timer sim.Timer
+	yes     kit.Voters
+	timer   sim.Timer
+	history commit.History
 }
 
 // Init starts the transaction, or resumes from the log.
 func (p *Process) Init(env *sim.Env) {
+	p.history.Start(env)
 	switch p.Recover(env); {
 	case p.State == commit.Uncertain:
 		p.ask(env)
@@ -29,6 +31,7 @@ func (p *Process) Init(env *sim.Env) {
 
 // Receive implements both phases and answers uncertain sites.
 func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	defer p.history.Record(&p.Site, p.State, from, m)
 	switch m {
 	case commit.VoteReq:
 		p.Vote(env, p.Against)
@@ -54,6 +57,7 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 // Timeout aborts, unless the site has voted yes and so can no longer abort on its own.
 func (p *Process) Timeout(env *sim.Env, tag any) {
+	defer p.history.Record(&p.Site, p.State, sim.Nobody, nil)
 	switch coordinator := env.ID() == commit.Coordinator; {
 	case tag == "begin":
 		env.Broadcast(commit.VoteReq)

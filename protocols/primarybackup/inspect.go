@@ -1,0 +1,121 @@
+package primarybackup
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+	"lightcone/sim/brief"
+)
+
+// history is what a replica remembers for Inspect since it last became a candidate.
+type history struct {
+	_         sim.InspectOnly
+	began     Number     // the view for which it became a candidate
+	replaced  sim.NodeID // the primary that it knew before
+	led       Number     // the view in which it stepped down as primary, or 0
+	discarded int        // log entries that conflicted with a primary's
+}
+
+// Inspect shows the replica's log, its view and its first keys.
+func (p *Replica) Inspect() sim.State {
+	fields := brief.Fields("primary", p.view.Primary)
+	if p.role != Backup {
+		fields = brief.Fields("backups", brief.List(p.view.Backups))
+	}
+	if p.store != nil {
+		fields = append(fields, p.store.Fields(3)...)
+	}
+	entry := func(i uint64) sim.LogEntry {
+		e := p.log.entry(i)
+		return sim.LogEntry{Term: uint64(e.View), Text: e.Command.Brief()}
+	}
+	log := &sim.Log{First: p.log.base.Index + 1, Last: p.log.last(), Commit: min(p.commit, p.log.last()), Entry: entry, TermName: "view"}
+	return sim.State{Fields: fields, Log: log, Summary: p.summary()}
+}
+
+func (p *Replica) summary() string {
+	switch {
+	case p.role == Backup:
+		return p.backupSummary()
+	case p.role == Candidate:
+		return ""
+	case !p.serving && p.granted:
+		return fmt.Sprintf("cannot serve as primary of view %d, because its lease expired", p.view.Number)
+	case !p.serving:
+		return fmt.Sprintf("cannot serve as primary of view %d until it gets a lease", p.view.Number)
+	}
+	h, alone := &p.history, len(p.view.Backups) == 0
+	silent := slices.DeleteFunc(slices.Clone(p.view.Backups), func(id sim.NodeID) bool { return p.target == nil || slices.Contains(p.target, id) })
+	var took string
+	switch {
+	case len(silent) > 0:
+		return fmt.Sprintf("still acts as primary of view %d, although it no longer hears from %s", p.view.Number, brief.Names(silent))
+	case h.began <= 1 && alone && p.cfg.Servers-p.cfg.first() > 1:
+		return fmt.Sprintf("still serves as primary of view %d, and acknowledges writes alone because it stopped hearing from its backups", p.view.Number)
+	case h.began <= 1:
+		return ""
+	case p.cfg.Failover != Naive:
+		took = fmt.Sprintf("became primary in view %d, appointed by the view service", h.began)
+	case h.replaced == p.id:
+		took = fmt.Sprintf("made itself primary of view %d because it heard from no other primary", h.began)
+	default:
+		took = fmt.Sprintf("made itself primary of view %d because %v's heartbeats stopped arriving", h.began, h.replaced)
+	}
+	if alone {
+		took += ", and acknowledges writes alone"
+	}
+	return took
+}
+
+func (p *Replica) backupSummary() string {
+	var did []string
+	if h := &p.history; h.led != 0 && p.view.Primary != p.id {
+		did = append(did, fmt.Sprintf("stepped down as primary of view %d to follow %v", h.led, p.view.Primary))
+	} else if h.led != 0 {
+		did = append(did, fmt.Sprintf("stepped down as primary of view %d", h.led))
+	}
+	if n := p.history.discarded; n > 0 {
+		did = append(did, fmt.Sprintf("discarded %s that conflicted with a primary's log", brief.Count(n, "command")))
+	}
+	return strings.Join(did, ", and ")
+}
+
+// replacing is what the view service remembers for Inspect about the last replacement of a primary.
+type replacing struct {
+	_       sim.InspectOnly
+	primary sim.NodeID
+	because string // empty if there was none
+}
+
+// replaceBecause is replace with a reason for Inspect.
+func (s *Service) replaceBecause(env *sim.Env, because string) {
+	s.replacing = replacing{primary: s.view.Primary, because: because}
+	s.replace(env)
+}
+
+// Inspect shows the progress of a view change, and its reason.
+func (s *Service) Inspect() sim.State {
+	c, r := &s.change, &s.replacing
+	state := sim.State{Fields: brief.Fields("next view", brief.OrNone(max(c.number, s.next.Number)))}
+	if c.number != 0 {
+		var sealed []sim.NodeID
+		for _, a := range c.answers {
+			sealed = append(sealed, a.from)
+		}
+		state.Fields = append(state.Fields, brief.Fields("sealed", brief.List(sealed))...)
+	}
+	switch {
+	case r.because == "":
+	case c.ready && s.next.Number == 0:
+		state.Summary = fmt.Sprintf("cannot make %v primary until any lease that %v holds has expired", c.view.Primary, r.primary)
+	case c.number != 0:
+		state.Summary = fmt.Sprintf("began to replace the primary %v because %s", r.primary, r.because)
+	case s.view.Primary == r.primary:
+		state.Summary = fmt.Sprintf("reappointed %v as primary after %s", r.primary, r.because)
+	default:
+		state.Summary = fmt.Sprintf("replaced the primary %v because %s, and appointed %v", r.primary, r.because, s.view.Primary)
+	}
+	return state
+}

@@ -1,0 +1,162 @@
+package quorum
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+)
+
+// history is what a coordinator remembers for Inspect.
+type history struct {
+	_       sim.InspectOnly
+	any     bool // a request has been answered
+	last    outcome
+	written outcome // the last acknowledged write
+}
+
+// outcome is a request at the time of its response.
+type outcome struct {
+	op       kv.Op
+	ok       bool
+	storing  bool // got is about the write phase
+	standIns bool // other servers may have responded in place of replicas
+	got      Set  // the positions of the replicas that had responded
+	span     int
+	versions []Version
+}
+
+func (h *history) add(o *outcome) {
+	h.any, h.last = true, *o
+	if o.ok && o.op.Kind.Writes() {
+		h.written = *o
+	}
+}
+
+// Inspect shows the first keys with their versions, and the replicas from which the server last answered a client.
+func (p *Dynamo) Inspect() sim.State { return p.inspect(p.cfg.Quorums) }
+
+// Inspect shows the first keys with their timestamps, and the replicas from which the server last answered a client.
+func (p *ABD) Inspect() sim.State { return p.inspect(p.cfg.Quorums) }
+
+func (r *replica) inspect(q System) sim.State {
+	const most = 3
+	var first []Entry
+	more := false
+	for _, p := range r.pages[:r.ranges*r.leaves] {
+		for _, e := range p.entries {
+			if len(e.Versions) == 0 {
+				continue
+			}
+			i, _ := slices.BinarySearchFunc(first, e, func(a, b Entry) int { return cmp.Compare(a.Key, b.Key) })
+			if first = slices.Insert(first, i, e); len(first) > most {
+				first, more = first[:most], true
+			}
+			if i == most { // the page is sorted
+				break
+			}
+		}
+	}
+	s := sim.State{Summary: r.summary(q)}
+	for _, e := range first {
+		var versions []string
+		for _, v := range e.Versions {
+			versions = append(versions, v.brief())
+		}
+		s.Fields = append(s.Fields, sim.Field{Name: brief.Text(e.Key), Value: brief.List(versions)})
+	}
+	switch {
+	case more:
+		s.Fields = append(s.Fields, brief.Fields("more keys", "…")...)
+	case first == nil:
+		s.Fields = brief.Fields("keys", brief.None)
+	}
+	return s
+}
+
+// brief returns the value, followed by its dot or its timestamp.
+func (v Version) brief() string {
+	value := brief.Text(v.Value)
+	if v.Deleted {
+		value = "deleted"
+	}
+	switch s := v.Stamp; {
+	case v.Dot != Dot{}:
+		return fmt.Sprintf("%s @%v", value, v.Dot)
+	case s.Time == 0:
+		return fmt.Sprintf("%s @%v", value, s)
+	case s.Count == 0:
+		return fmt.Sprintf("%s @%v", value, brief.Time(s.Time))
+	default:
+		return fmt.Sprintf("%s @%v+%d", value, brief.Time(s.Time), s.Count)
+	}
+}
+
+// summary explains the last response to a client.
+func (r *replica) summary(q System) string {
+	if !r.history.any {
+		return ""
+	}
+	o, written := &r.history.last, &r.history.written
+	from := r.responders(o, q)
+	switch {
+	case !o.ok:
+		return fmt.Sprintf("gave up on %s after hearing from %s", o.request(), from)
+	case o.op.Kind.Writes():
+		return fmt.Sprintf("acknowledged %s after hearing from %s", o.request(), from)
+	}
+	value := "no value"
+	if v, ok := newest(o.versions); ok && !v.Deleted {
+		value = brief.Text(v.Value)
+	}
+	how := "hearing from"
+	if o.storing {
+		how = "writing it back to"
+	}
+	text := fmt.Sprintf("answered %s with %s after %s %s", o.request(), value, how, from)
+	switch {
+	case written.op.Key == o.op.Key && !r.atLeast(o.versions, written.versions):
+		text += fmt.Sprintf(", and missed %s that it had acknowledged", written.request())
+	case len(o.versions) > 1:
+		text += fmt.Sprintf(", and found %d concurrent versions", len(o.versions))
+	}
+	return text
+}
+
+// responders names the replicas that had responded, and compares their number with the quorum.
+func (r *replica) responders(o *outcome, q System) string {
+	var ids []sim.NodeID
+	for i := range q.Size() {
+		if o.got.Has(i) {
+			ids = append(ids, r.server(o.span, i))
+		}
+	}
+	slices.Sort(ids)
+	names := brief.Names(ids)
+	if o.standIns && ids != nil {
+		names += ", directly or through stand-ins"
+	} else if len(ids) == 1 && q.Size() > 1 {
+		names += " alone"
+	}
+	quorum := ""
+	if t, ok := q.(Threshold); ok && o.storing {
+		quorum = fmt.Sprintf(", W=%d", t.W)
+	} else if ok {
+		quorum = fmt.Sprintf(", R=%d", t.R)
+	}
+	return fmt.Sprintf("%s (%d of %s%s)", names, len(ids), brief.Count(q.Size(), "replica"), quorum)
+}
+
+func (o *outcome) request() string {
+	switch key := brief.Text(o.op.Key); o.op.Kind {
+	case kv.Get:
+		return "a read of " + key
+	case kv.Delete:
+		return "the deletion of " + key
+	default:
+		return "the write " + key + "=" + brief.Text(o.op.Value)
+	}
+}
