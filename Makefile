@@ -119,7 +119,7 @@ browser: ## diagrams, reports and the web page in a real browser (needs Chromium
 	LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -vet=off -p 1 $(SAMPLE) -timeout 30m -tags browser -run Browser ./sim/trace ./experiments/report ./experiments/site
 
 browser-sample: SAMPLE := -short
-browser-sample: browser ## like browser, with one scenario of each protocol and no speed measurement
+browser-sample: browser ## like browser, with one scenario of each protocol
 
 axe: ## install axe-core, so that make browser also checks accessibility (needs npm)
 	@command -v npm >/dev/null || { echo "make axe: no npm: apt-get install npm"; exit 1; }

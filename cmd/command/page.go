@@ -120,9 +120,22 @@ func (c *command) pageFiles(p paging) ([]result.File, error) {
 	if errs != nil {
 		return nil, errs
 	}
+	s.Progress = c.showCompiling
 	if terminal(c.err) && s.Compiles() {
-		fmt.Fprint(c.err, "compiling the simulator for the browser, which takes a minute or two the first time")
 		defer fmt.Fprint(c.err, "\r\x1b[K")
 	}
 	return s.Files()
+}
+
+// showCompiling reports how many simulators are compiled. A terminal gets one line that is rewritten.
+func (c *command) showCompiling(done, all int) {
+	format := "%s\n"
+	if terminal(c.err) {
+		format = "\r\x1b[K%s"
+	}
+	line := fmt.Sprintf("compiling the simulators: %d of %d done", done, all)
+	if done == 0 {
+		line += " (the first may take a minute)"
+	}
+	fmt.Fprintf(c.err, format, line)
 }

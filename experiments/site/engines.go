@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"lightcone/experiments/result"
 )
@@ -23,7 +22,7 @@ var builtInEngines = []string{"raft", "protocols", "services", "classics", "etcd
 
 // engines compiles the built-in engines, and an engine for program if it is not empty. The engines are compressed here
 // and decompressed by the page, so that they are small whichever web server sends them.
-func engines(source, program string) ([]result.File, error) {
+func engines(source, program string, progress func(done, all int)) ([]result.File, error) {
 	temp, err := os.MkdirTemp("", "lightcone-")
 	if err != nil {
 		return nil, err
@@ -45,20 +44,26 @@ func engines(source, program string) ([]result.File, error) {
 		return nil, err
 	}
 	files, errs := make([]result.File, len(builds)), make([]error, len(builds))
-	var rest sync.WaitGroup
-	for i, b := range builds {
-		rest.Go(func() {
-			files[i].Name = b[0] + ".wasm.gz"
-			files[i].Data, errs[i] = compile(dir, filepath.Join(temp, b[0]), b[1:])
-		})
-		if i == 0 { // the first build compiles the shared packages
-			rest.Wait()
-			if errs[0] != nil {
-				return nil, errs[0]
-			}
-		}
+	finished := make(chan struct{})
+	build := func(i int) {
+		files[i].Name = builds[i][0] + ".wasm.gz"
+		files[i].Data, errs[i] = compile(dir, filepath.Join(temp, builds[i][0]), builds[i][1:])
 	}
-	rest.Wait()
+	progress(0, len(builds))
+	if build(0); errs[0] != nil { // the first build compiles the shared packages
+		return nil, errs[0]
+	}
+	progress(1, len(builds))
+	for i := 1; i < len(builds); i++ {
+		go func() {
+			build(i)
+			finished <- struct{}{}
+		}()
+	}
+	for done := 2; done <= len(builds); done++ {
+		<-finished
+		progress(done, len(builds))
+	}
 	glue, err := os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js"))
 	return append(files, result.File{Name: "wasm_exec.js", Data: glue}), errors.Join(append(errs, err)...)
 }
@@ -82,7 +87,7 @@ func compile(dir, out string, args []string) ([]byte, error) {
 	}
 	var small bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&small, 7) // the level is valid; the best level takes four times as long and saves 1%
-	_, err = w.Write(flattened(shortCut(code)))
+	_, err = w.Write(code)
 	err = errors.Join(err, w.Close())
 	return small.Bytes(), err
 }

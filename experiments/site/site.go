@@ -33,6 +33,9 @@ type Site struct {
 
 	Own     []declare.Protocol // the protocols in Catalog that are not part of lightcone
 	Program string             // the import path of the main package that passes Own to command.Main; it must be in the current module
+
+	// Progress is called before Files compiles the simulators, and again as each one is finished. It may be nil.
+	Progress func(done, all int)
 }
 
 // contents is what the page needs to know before it loads an engine.
@@ -74,13 +77,17 @@ func (s *Site) Files() ([]result.File, error) {
 func (s *Site) Compiles() bool { return s.Compiled == "" || len(s.Own) > 0 }
 
 func (s *Site) engines() ([]result.File, error) {
+	progress := s.Progress
+	if progress == nil {
+		progress = func(int, int) {}
+	}
 	switch {
 	case !s.Compiles():
 		return precompiled(s.Compiled)
 	case len(s.Own) > 0:
-		return engines(s.Source, s.Program)
+		return engines(s.Source, s.Program, progress)
 	}
-	return engines(s.Source, "")
+	return engines(s.Source, "", progress)
 }
 
 // precompiled reads the simulators of an existing page.

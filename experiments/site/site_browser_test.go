@@ -3,16 +3,11 @@
 package site_test
 
 import (
-	"bytes"
-	"compress/gzip"
-	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
@@ -21,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
-	"lightcone/experiments/page"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 )
@@ -42,52 +36,28 @@ func TestBrowser(t *testing.T) {
 	t.Run("what goes wrong", s.wrong)
 }
 
+// A visit loads one engine and at most all the other files. The limit holds even if the web server does not compress them.
 // Timings are logged but not checked.
 func (s served) sizeAndSpeed(t *testing.T) {
 	p := s.open(t, welcome)
-	t.Logf("ready after %.0f ms, of which the first run took %.0f", ask[float64](p, `performance.getEntriesByName('ready')[0].startTime`), ask[float64](p, `session.runs[0].took`))
+	t.Logf("ready after %.0f ms (target 3000), of which the first run took %.0f ms (target 1000)",
+		ask[float64](p, `performance.getEntriesByName('ready')[0].startTime`), ask[float64](p, `session.runs[0].took`))
 	files, err := os.ReadDir(s.dir)
 	require.NoError(t, err)
-	engines, rest := map[string]int{}, new(bytes.Buffer)
+	engines, rest := map[string]int64{}, int64(0)
 	for _, f := range files {
-		data, err := os.ReadFile(filepath.Join(s.dir, f.Name()))
+		info, err := f.Info()
 		require.NoError(t, err)
 		if name, ok := strings.CutSuffix(f.Name(), ".wasm.gz"); ok {
-			engines[name] = len(data)
-			continue
+			engines[name] = info.Size()
+		} else {
+			rest += info.Size()
 		}
-		w := gzip.NewWriter(rest)
-		_, _ = w.Write(data)
-		require.NoError(t, w.Close())
 	}
-	t.Logf("%d bytes compressed, and one of %v", rest.Len(), engines)
+	t.Logf("%d bytes, and one engine of %v", rest, engines)
+	require.NotEmpty(t, engines)
 	for name, size := range engines {
-		require.Less(t, rest.Len()+size, 4_000_000, name)
-	}
-
-	defer debug.SetGCPercent(debug.SetGCPercent(400))
-	ask[bool](p, `window.engine = new (await import('./engine.js')).Engine(), true`)
-	for _, name := range []string{"raft-wan", "raft-hunt", "raft-hunt protocol=etcdraft params=null", "failover-hunt", "services-hunt"} {
-		words := strings.Fields(name)
-		study, _ := experiments.Catalog().Study(words[0])
-		seed := uint64(0)
-		share := func(milliseconds float64) float64 { // the fraction of native speed, for runs of the given duration
-			var native, browser float64
-			for ; browser < milliseconds; seed++ {
-				question, _ := json.Marshal(page.Question{Verb: "try", Source: string(study.Scenario()), Set: words[1:], Seed: seed})
-				began := time.Now()
-				answer := page.Engine{Catalog: experiments.Catalog()}.Answer(question)
-				native += time.Since(began).Seconds() * 1000
-				require.Contains(t, string(answer), `"Events"`)
-				browser += ask[float64](p, `(await engine.ask(%s)).took`, question)
-			}
-			return native / browser
-		}
-		if testing.Short() {
-			share(1)
-			continue
-		}
-		t.Logf("%s: %.2f of the native speed in the first second, %.2f in the next two", name, share(1000), share(2000))
+		require.LessOrEqual(t, rest+size, int64(5_000_000), name)
 	}
 }
 

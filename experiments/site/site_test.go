@@ -24,26 +24,6 @@ func TestOnlyTheLoopbackIsAnswered(t *testing.T) {
 	}
 }
 
-func TestFlattened(t *testing.T) {
-	const head, after = "\x00asm\x01\x00\x00\x00", "\x00\x01\x00"
-	two := head + "\x0b\x0d\x02" + "\x00\x41\x03\x0b\x01b" + "\x00\x41\x01\x0b\x01a" + after
-	require.Equal(t, head+"\x0b\x0a\x01"+"\x00\x41\x00\x0b\x04\x00a\x00b"+after, string(flattened([]byte(two))))
-}
-
-func TestOnlyJumpsForwardBecomeDirect(t *testing.T) {
-	const (
-		head    = "\x00" + "\x03\x40\x02\x40\x02\x40" + "\x20\x00\x0e\x01\x00\x01" + "\x0b" // a loop of two blocks, their table, and part 0
-		forward = "\x41\x01\x21\x00\x0c\x01"
-		back    = "\x0b" + "\x41\x00\x21\x00\x0c\x00" + "\x0b\x0b"
-	)
-	const atStart = "\x20\x00\x41\x00\x46\x0d\x00"
-	require.Equal(t, atStart+"\x20\x00\x41\xc0\x00\x46\x0d\x07", string(comparisons([]int{64: 7}, []int{64, 0, 64})), "64 needs a byte for its sign")
-	require.Equal(t, head[:7]+atStart+head[7:]+"\x0c\x00"+back, string(direct([]byte(head+forward+back))))
-	for _, odd := range []string{"\x20\x00\x1a", "\xfd\x00"} {
-		require.Equal(t, head+forward+odd+back, string(direct([]byte(head+forward+odd+back))))
-	}
-}
-
 func TestWhatThePageAsksOfItsFirstScenario(t *testing.T) {
 	catalog, err := scenario.NewCatalog([]declare.Protocol{raft.Protocol()}, nil)
 	require.NoError(t, err)
