@@ -135,6 +135,7 @@ cluster: ## run a sharded sweep with Slurm and with GNU parallel on this machine
 portability: ## the same digests on every platform (needs qemu-user and Node)
 	@command -v qemu-aarch64 >/dev/null || { echo "make portability: no qemu-aarch64: apt-get install qemu-user"; exit 1; }
 	@command -v node >/dev/null || { echo "make portability: no node: apt-get install nodejs"; exit 1; }
+	GOOS=darwin go build ./... && GOOS=windows go build ./...
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off $(PINNED)
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off -run Digests ./experiments

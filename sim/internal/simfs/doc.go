@@ -1,7 +1,7 @@
 // Package simfs is the in-memory file system of one simulated node, with Linux semantics and a crash model.
 //
 // The methods of FS and File correspond to system calls, and fail with the syscall.Errno that Linux returns. The package
-// is deterministic and not safe for concurrent use. It is empty on systems other than Linux.
+// is deterministic and not safe for concurrent use. It compiles everywhere, but is used only on Linux.
 //
 // # Durability
 //

@@ -1,5 +1,3 @@
-//go:build linux
-
 package simfs
 
 import "syscall"
@@ -33,7 +31,7 @@ type usage struct {
 // and O_DSYNC. It refuses O_TMPFILE with EOPNOTSUPP, and ignores other flags.
 func (fs *FS) Open(dir *File, path string, flags int, perm uint32) (*File, error) {
 	has := func(flag int) bool { return flags&flag != 0 }
-	if has(syscall.O_CREAT) && has(syscall.O_DIRECTORY) {
+	if has(syscall.O_CREAT) && has(oDirectory) {
 		return nil, syscall.EINVAL
 	}
 	p, err := fs.locate(dir, path)
@@ -44,18 +42,18 @@ func (fs *FS) Open(dir *File, path string, flags int, perm uint32) (*File, error
 	if has(syscall.O_CREAT) {
 		n, err = fs.resolveOrCreate(&p, flags, perm)
 	} else {
-		n, err = fs.resolve(&p, !has(syscall.O_NOFOLLOW))
+		n, err = fs.resolve(&p, !has(oNoFollow))
 	}
 	switch {
 	case err != nil:
 		return nil, err
-	case has(syscall.O_DIRECTORY) && !n.isDir():
+	case has(oDirectory) && !n.isDir():
 		return nil, syscall.ENOTDIR
 	case has(oTmpfile):
 		return nil, syscall.EOPNOTSUPP
 	case n.isSymlink():
 		return nil, syscall.ELOOP
-	case n.isDir() && has(syscall.O_ACCMODE|syscall.O_CREAT|syscall.O_TRUNC):
+	case n.isDir() && has(oAccessMode|syscall.O_CREAT|syscall.O_TRUNC):
 		return nil, syscall.EISDIR
 	}
 	if fs.usage[n.ino] == nil {
@@ -84,7 +82,7 @@ func (fs *FS) resolveOrCreate(p *place, flags int, perm uint32) (*inode, error) 
 			return fs.tree.occupant(p.slot()), err
 		case flags&syscall.O_EXCL != 0:
 			return nil, syscall.EEXIST
-		case !n.isSymlink() || flags&syscall.O_NOFOLLOW != 0:
+		case !n.isSymlink() || flags&oNoFollow != 0:
 			return n, nil
 		}
 		if err := fs.follow(p, n); err != nil {
@@ -115,23 +113,23 @@ func (fs *FS) release(n *inode) {
 // Lock is flock(2), but never blocks: it fails with EWOULDBLOCK, with or without LOCK_NB.
 // As on Linux, a failed conversion loses the lock that the file held.
 func (f *File) Lock(how int) error {
-	how &^= syscall.LOCK_NB
+	how &^= lockNonblocking
 	switch {
-	case how != syscall.LOCK_SH && how != syscall.LOCK_EX && how != syscall.LOCK_UN:
+	case how != lockShared && how != lockExclusive && how != lockRelease:
 		return syscall.EINVAL
-	case f.closed || how != syscall.LOCK_UN && !f.readable() && !f.writable():
+	case f.closed || how != lockRelease && !f.readable() && !f.writable():
 		return syscall.EBADF
 	}
 	f.unlock()
-	if how == syscall.LOCK_UN {
+	if how == lockRelease {
 		return nil
 	}
-	if f.usage.locks > 0 && (f.usage.exclusive || how == syscall.LOCK_EX) {
+	if f.usage.locks > 0 && (f.usage.exclusive || how == lockExclusive) {
 		return syscall.EWOULDBLOCK
 	}
 	f.lock = how
 	f.usage.locks++
-	f.usage.exclusive = how == syscall.LOCK_EX
+	f.usage.exclusive = how == lockExclusive
 	return nil
 }
 
@@ -146,12 +144,12 @@ func (f *File) readable() bool { return f.allows(syscall.O_RDONLY) }
 func (f *File) writable() bool { return f.allows(syscall.O_WRONLY) }
 
 func (f *File) allows(access int) bool {
-	mode := f.flags & syscall.O_ACCMODE
+	mode := f.flags & oAccessMode
 	return !f.closed && (mode == access || mode == syscall.O_RDWR)
 }
 
 // Synchronous reports whether the file was opened with O_SYNC or O_DSYNC. If so, the caller syncs after each write.
-func (f *File) Synchronous() bool { return f.flags&(syscall.O_SYNC|syscall.O_DSYNC) != 0 }
+func (f *File) Synchronous() bool { return f.flags&(syscall.O_SYNC|oDataSync) != 0 }
 
 // Path returns the file's current absolute path. If the name that was opened is gone, Path returns the name that the
 // file was given most recently, which may be gone too.
