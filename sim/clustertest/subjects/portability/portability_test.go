@@ -19,6 +19,9 @@ var (
 
 var subjects = map[string]string{"../raft": "^TestRaft$", "../memberlist": "^TestCluster$", "../kvhttp": "^TestCluster$"}
 
+// emulated is the environment for arm64. Without G_SLICE, a process that qemu-user 7 forks can deadlock in GLib's allocator.
+var emulated = []string{"GOARCH=arm64", "LIGHTCONE_EXEC=qemu-aarch64", "G_SLICE=always-malloc"}
+
 var digest = regexp.MustCompile(`passed: .* digest (\w+)`)
 
 // digests runs go test with extra environment variables and arguments, and returns the distinct digests that it logs.
@@ -57,7 +60,7 @@ func TestSameDigests(t *testing.T) {
 				"repeated/4": {one, []string{"GOMAXPROCS=4"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
 				"seeds":      {all, []string{"GOMAXPROCS=4"}, []string{"-count=1", "-sim.runs=" + *seeds}},
 				"race":       {few, nil, []string{"-race", "-count=1", "-sim.runs=" + *slow}},
-				"arm64":      {few, []string{"GOARCH=arm64", "LIGHTCONE_EXEC=qemu-aarch64"}, []string{"-exec=qemu-aarch64", "-count=1", "-sim.runs=" + *slow}},
+				"arm64":      {few, emulated, []string{"-exec=qemu-aarch64", "-count=1", "-sim.runs=" + *slow}},
 			} {
 				t.Run(name, func(t *testing.T) {
 					if got := run(t, v.env, v.flags...); !slices.Equal(got, v.want) {
