@@ -27,6 +27,7 @@ func (s *Scenario) withClients(server func(sim.NodeID) sim.Process, edits *Edits
 			configs[i].Workload = kv.Some{Of: configs[i].Workload, Numbers: edits.Operations[i]}
 		}
 	}
+	configs[0].Script = s.Clients.script()
 	first := sim.NodeID(s.NodeCount())
 	return func(id sim.NodeID) sim.Process {
 		if id < first {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"time"
 
 	"lightcone/experiments/document"
@@ -8,6 +9,22 @@ import (
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
+
+// noLoop is the value of Workload.Loop for clients that generate no operations.
+const noLoop = "none"
+
+// script returns the single requests as the first client issues them.
+func (c *Clients) script() []kv.Scripted {
+	var list []kv.Scripted
+	for _, r := range c.Script {
+		op := kv.Op{Kind: kv.Get, Key: cmp.Or(r.Key, workload.KeyName(0)), Value: r.Value}
+		if r.Operation == "put" {
+			op.Kind = kv.Put
+		}
+		list = append(list, kv.Scripted{At: time.Duration(r.At), To: sim.NodeID(r.To), Op: op})
+	}
+	return list
+}
 
 // asks adapts a generated workload to kv.Workload.
 type asks struct{ workload.Workload }
@@ -28,6 +45,9 @@ func inKV(a workload.Ask, ok bool) (kv.Ask, bool) {
 
 // asks returns the workload of one client, or an error if it is invalid.
 func (c *Clients) asks(client int) (kv.Workload, error) {
+	if c.Workload.Loop == noLoop {
+		return kv.Some{}, nil
+	}
 	if c.requests == nil {
 		return c.Workload.asks()
 	}

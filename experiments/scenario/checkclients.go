@@ -42,6 +42,7 @@ func (c *checker) clients() {
 		}
 		c.workload()
 	}
+	c.script()
 	c.unserved()
 }
 
@@ -151,6 +152,10 @@ func (r *Retry) Check(v *document.Value, path string) (problems document.Problem
 
 func (c *checker) workload() {
 	w := &c.Clients.Workload
+	if w.Loop == noLoop {
+		c.idle()
+		return
+	}
 	open := w.Loop == "open"
 	loop := "a closed loop"
 	if open {

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/models/workload"
+	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -45,6 +46,43 @@ func (c *checker) requests() {
 		return
 	}
 	c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
+}
+
+// script checks clients.requests.
+func (c *checker) script() {
+	const path = "$.clients.requests"
+	if c.system != nil && c.has("clients", "requests") {
+		c.bad(path, "single requests to services", "this key only with a key-value protocol; for services, use clients.trace")
+		return
+	}
+	written := map[kv.Op]bool{}
+	for i, r := range c.Clients.script() {
+		at := document.Element(path, i)
+		if n := c.NodeCount(); n > 0 && int(r.To) >= n {
+			c.bad(at+".to", "", fmt.Sprintf("a server from 0 to %d", n-1))
+		}
+		switch {
+		case r.Op.Value == "":
+		case r.Op.Kind == kv.Get:
+			c.bad(at+".value", "a value for a get", "this key only with put")
+		case written[r.Op]:
+			c.bad(at+".value", "", "a value that no other request writes to this key, so that a read shows which write it saw")
+		}
+		written[r.Op] = true
+	}
+}
+
+// idle checks the workload of clients that generate no operations.
+func (c *checker) idle() {
+	if c.system != nil {
+		c.bad("$.clients.workload.loop", "", "closed or open, since services need a load")
+		return
+	}
+	for _, k := range c.document.Follow("$.clients.workload").Keys {
+		if k.Name != "loop" {
+			c.bad("$.clients.workload."+k.Name, k.Name+" with loop: none", "this key only in a closed or an open loop")
+		}
+	}
 }
 
 // dealt divides requests among clients. Requests with the same client name go to the same client, and unnamed ones go

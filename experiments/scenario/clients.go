@@ -23,11 +23,21 @@ type Clients struct {
 	Workload  Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
 	Trace     string            `yaml:"trace" jsonschema_description:"recorded requests, replayed at their times in an open loop: a CSV file next to the scenario, or inline CSV. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Each row is one request, so a load curve is rejected. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
 	Zero      *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
+	Script    []Request         `yaml:"requests" jsonschema:"maxItems=1000" jsonschema_description:"single requests that the first client sends at given times to given servers, in addition to its workload"`
 
 	To     string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
 	Surges []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`
 
 	requests [][]workload.Request // the recorded requests, by client
+}
+
+// Request is a single request at a given time.
+type Request struct {
+	At        document.Duration `yaml:"at" jsonschema:"required" jsonschema_description:"when the request is sent, on the client's clock"`
+	To        int               `yaml:"to" jsonschema:"required,minimum=0" jsonschema_description:"the server for the first attempt; redirects and retries work as usual"`
+	Operation string            `yaml:"operation" jsonschema:"required,enum=get,enum=put" jsonschema_description:"get: read the key; put: write it"`
+	Key       string            `yaml:"key" jsonschema:"maxLength=100" jsonschema_description:"the key; default: k0, the first key of a workload"`
+	Value     string            `yaml:"value" jsonschema:"maxLength=100" jsonschema_description:"put: the value to write, which no other request may write to the same key; default: a generated value"`
 }
 
 // Surge is a period of higher or lower load.
@@ -58,7 +68,7 @@ type Budget struct {
 
 // Workload describes what each client requests, and when.
 type Workload struct {
-	Loop       string              `yaml:"loop" jsonschema:"enum=closed,enum=open" jsonschema_description:"closed: send a request, wait for the response, then think; open: send requests without waiting for responses; default: closed"`
+	Loop       string              `yaml:"loop" jsonschema:"enum=closed,enum=open,enum=none" jsonschema_description:"closed: send a request, wait for the response, then think; open: send requests without waiting for responses; none: send only what clients.requests lists; default: closed"`
 	Think      *document.Law       `yaml:"think" jsonschema_description:"closed loop: time from the end of one operation to the start of the next; default: 0s"`
 	Arrivals   string              `yaml:"arrivals" jsonschema:"enum=poisson,enum=constant,enum=bursts" jsonschema_description:"open loop: the arrival process; poisson: independent arrivals; constant: evenly spaced; bursts: on and off periods; default: poisson"`
 	Rate       *document.Frequency `yaml:"rate" jsonschema_description:"open loop: operations per second for each client; with bursts, the rate during a burst"`

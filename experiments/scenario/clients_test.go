@@ -165,3 +165,32 @@ func TestStaleReads(t *testing.T) {
 
 // A quantile's confidence interval lies between two order statistics. For the values 1..n ms, those are the ranks
 // themselves.
+
+// A single request goes to its server at its time, and leaves the run before it unchanged.
+func TestSingleRequests(t *testing.T) {
+	const at = sim.Time(time.Second)
+	plain := executed(t, planned(t, served))
+	o := executed(t, planned(t, served, "clients.requests=[{at: 1s, to: 0, operation: put, key: x, value: A}, {at: 1500ms, to: 2, operation: get, key: x}]"))
+	require.Equal(t, sim.Pass, o.Verdict())
+	earlier := slices.IndexFunc(plain.History, func(op check.Operation) bool { return op.Return >= at })
+	require.Equal(t, plain.History[:earlier], o.History[:earlier])
+	single := slices.DeleteFunc(slices.Clone(o.History), func(op check.Operation) bool { return op.Op.Key != "x" })
+	require.Len(t, single, 2)
+	require.Equal(t, []sim.Time{at, at * 3 / 2}, []sim.Time{single[0].Invoke, single[1].Invoke})
+	require.Equal(t, "A", single[1].Result.Value)
+
+	// Only n0 has the store, and with a constant latency the redirect from another node takes a second round trip.
+	o = executed(t, planned(t, served, "network.latency=1ms", "clients.workload={loop: none}",
+		"clients.requests=[{at: 10ms, to: 0, operation: get}, {at: 20ms, to: 1, operation: get}, {at: 3s, to: 0, operation: get}]"))
+	require.Len(t, o.History, 2)
+	require.Equal(t, []sim.Time{12e6, 24e6}, []sim.Time{o.History[0].Return, o.History[1].Return})
+	require.Contains(t, o.Reservations(), "1 request of clients.requests could not be sent: the client was down, or the run had ended")
+}
+
+func TestInvalidSingleRequests(t *testing.T) {
+	_, err := planned(t, served).Scenario.With("clients.workload={loop: none, think: 1s}", `clients.requests=[{at: 1s, to: 3, operation: get, value: A},
+		{at: 1s, to: 0, operation: put, value: B}, {at: 2s, to: 0, operation: put, value: B}]`)
+	for _, want := range []string{"think with loop: none", "a server from 0 to 2", "a value for a get", "no other request writes"} {
+		require.ErrorContains(t, err, want)
+	}
+}

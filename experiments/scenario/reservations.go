@@ -25,6 +25,11 @@ func (o *Outcome) reservations() []caveat {
 		list = append(list, caveat{"requests of clients.trace were not sent: " + why,
 			document.Counting(o.unsent, "request") + " of clients.trace could not be sent: " + why})
 	}
+	if o.unscripted > 0 {
+		const why = "the client was down, or the run had ended"
+		list = append(list, caveat{"requests of clients.requests were not sent: " + why,
+			document.Counting(o.unscripted, "request") + " of clients.requests could not be sent: " + why})
+	}
 	if o.Plan.window == nil {
 		list = append(list, o.missed()...)
 		for _, text := range o.Plan.endings.Notes(o.Result.Now) {
@@ -32,6 +37,17 @@ func (o *Outcome) reservations() []caveat {
 		}
 	}
 	return list
+}
+
+// scriptCounter counts the requests of clients.requests that were sent.
+type scriptCounter int
+
+func (*scriptCounter) Wants(k sim.Kind) bool { return k == sim.Timeout }
+
+func (n *scriptCounter) Observe(e *sim.Event) {
+	if _, ok := e.Value.(kv.ScriptTimer); ok {
+		*n++
+	}
 }
 
 // unsent returns the number of requests in clients.trace that were due while their client was down, given how many

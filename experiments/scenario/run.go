@@ -66,6 +66,7 @@ type running struct {
 	analysis  *Analysis
 	recorder  *trace.Recorder
 	clients   *kv.Recorder
+	scripted  scriptCounter
 	trail     *trace.TrailObserver
 	measuring *measuring
 	progress  *meter.Progress
@@ -93,6 +94,9 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	if p.Scenario.keepsHistory() {
 		r.clients = kv.NewRecorder()
 		cfg.Observers = append(cfg.Observers, r.clients)
+		if len(p.Scenario.Clients.Script) > 0 {
+			cfg.Observers = append(cfg.Observers, &r.scripted)
+		}
 	}
 	if !x.Quick {
 		r.measuring.attach(p, cfg)
@@ -122,7 +126,8 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	}
 	if r.clients != nil {
 		o.History = r.clients.History(o.Result.Now + 1)
-		o.unsent = p.unsent(end, len(o.History))
+		o.unsent = p.unsent(end, len(o.History)-int(r.scripted))
+		o.unscripted = len(p.Scenario.Clients.Script) - int(r.scripted)
 	}
 	if !r.Quick {
 		if r.clients != nil {

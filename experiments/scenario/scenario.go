@@ -349,6 +349,7 @@ type Outcome struct {
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample
 	waits           []kv.Wait // one per operation in History; nil for a Quick run
+	unscripted      int       // requests of clients.requests that were never sent
 	unsent          int       // requests of clients.trace that were due while their client was down
 }
 

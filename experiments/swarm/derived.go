@@ -120,7 +120,7 @@ func (s written) environment() (all []choice) {
 
 // clients returns the choices for the client load.
 func (s written) clients() []choice {
-	if s.Clients == nil || s.Clients.Trace != "" {
+	if s.Clients == nil || s.Clients.Trace != "" || s.Clients.Workload.Loop == "none" {
 		return nil
 	}
 	return []choice{

@@ -79,7 +79,7 @@ func (c *Client) begin(env *sim.Env, l *lane, t task) {
 	} else {
 		c.address(l)
 	}
-	c.send(env, l, c.choose(env, sim.Nobody))
+	c.send(env, l, c.firstServer(env, l))
 }
 
 // address sets the lane's call to the request for its operation.
@@ -185,7 +185,7 @@ func (c *Client) onOK(env *sim.Env, from sim.NodeID, l *lane, m Reply) {
 		l.session, l.serial = m.Session, 0
 		c.address(l)
 	}
-	c.send(env, l, c.choose(env, sim.Nobody))
+	c.send(env, l, c.firstServer(env, l))
 }
 
 // onRefusal follows a redirect to the leader, or backs off before the next attempt. It ignores replies from any server

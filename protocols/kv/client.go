@@ -52,6 +52,8 @@ type ClientConfig struct {
 	Sticky   bool          // keep using the server that responded last, instead of picking one at random each time
 	Lanes    int           // maximum operations in flight, each in its own session; others queue. 0 means no limit
 
+	// Script lists operations to issue at fixed times and to given servers, in addition to the workload.
+	Script []Scripted
 	// Propagate enables deadline propagation: each attempt tells the server how long the client will wait
 	// (Request.Within), so the server can skip requests that the client has abandoned.
 	Propagate bool
@@ -74,6 +76,11 @@ func (c ClientConfig) Validate() error {
 	for i, id := range c.Contacts {
 		if id < 0 || int(id) >= c.Servers {
 			bad("Contacts[%d] is %v, want one of the %d servers", i, id, c.Servers)
+		}
+	}
+	for i, s := range c.Script {
+		if s.To < 0 || int(s.To) >= c.Servers {
+			bad("Script[%d].To is %v, want one of the %d servers", i, s.To, c.Servers)
 		}
 	}
 	if c.Workload == nil {
@@ -132,6 +139,9 @@ type task struct {
 	id    uint64
 	op    Op
 	asked sim.Local
+
+	directed bool       // the operation is scripted
+	to       sim.NodeID // if so, the server for its first attempt
 }
 
 // NewClient returns a client. The configuration must pass Validate.
@@ -157,6 +167,7 @@ func (c *Client) Init(env *sim.Env) {
 	c.seen = map[string]string{}
 	c.draw()
 	c.think(env)
+	c.scheduleScript(env)
 }
 
 // Position returns the number of the workload's operations that the client has issued, or has skipped because they were
@@ -176,7 +187,11 @@ func (c *Client) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 
 // Timeout handles a timer.
 func (c *Client) Timeout(env *sim.Env, tag any) {
-	a := tag.(alarm)
+	a, ok := tag.(alarm)
+	if !ok {
+		c.issueScripted(env, c.cfg.Script[tag.(ScriptTimer)])
+		return
+	}
 	switch a.reason() {
 	case arrival:
 		c.arrive(env)
@@ -235,7 +250,7 @@ func (c *Client) inFlight() int {
 	return c.Counts.Asked - c.Counts.OK - c.Counts.Failed - c.Counts.Unknown
 }
 
-// arrive issues the next operation, or queues it if no lane is free.
+// arrive issues the workload's next operation.
 func (c *Client) arrive(env *sim.Env) {
 	c.thinking = false
 	t := task{id: c.number(), asked: env.Now()}
@@ -248,6 +263,11 @@ func (c *Client) arrive(env *sim.Env) {
 	env.Note(note)
 	c.draw()
 	c.think(env)
+	c.start(env, t)
+}
+
+// start begins an operation, or queues it if no lane is free.
+func (c *Client) start(env *sim.Env, t task) {
 	if l := c.freeLane(); l != nil {
 		c.begin(env, l, t)
 	} else {
