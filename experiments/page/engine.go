@@ -17,16 +17,17 @@ type Engine struct {
 
 // Question is a request from the page.
 type Question struct {
-	Verb   string // open, read, run, try or shrink
-	Name   string
-	Source string
-	Files  []scenario.Attachment
-	Set    []string  // overrides, which are written into the source
-	Only   sim.Time  // if not 0, the scenario is truncated at this time
-	Seed   uint64    `json:",string"`
-	At     *sim.Time // run: the time to show; if nil, the engine picks an interesting one
-	Acted  bool      // run: the user injected a fault at At and wants to see its effect
-	Chosen []File    // open: the chosen files
+	Verb    string // open, read, run, try or shrink
+	Name    string
+	Source  string
+	Files   []scenario.Attachment
+	Set     []string  // overrides, which are written into the source
+	Only    sim.Time  // if not 0, the scenario is truncated at this time
+	Seed    uint64    `json:",string"`
+	At      *sim.Time // run: the time to show; if nil, the engine picks an interesting one
+	Acted   bool      // run: the user injected a fault at At and wants to see its effect
+	Request bool      // run, with Acted: the user sent a request instead
+	Chosen  []File    // open: the chosen files
 }
 
 // File is a file that the user chose, with its bytes as saved.
@@ -71,7 +72,7 @@ func shortening(s *scenario.Scenario, end sim.Time) []string {
 			sets = append(sets, path+"=null")
 		}
 	}
-	for _, path := range []string{"warm-up", "availability.warm-up", "budget.healed", "faults", "clients.surges"} {
+	for _, path := range []string{"warm-up", "availability.warm-up", "budget.healed", "faults", "clients.surges", "clients.requests"} {
 		if v := s.Document().Given(path); v != nil {
 			drop(path, v)
 			for i, item := range v.Items {

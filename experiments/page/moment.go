@@ -5,13 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
-	"time"
 
-	"lightcone/experiments/document"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -26,12 +23,55 @@ type Moment struct {
 // extended if necessary to include the cause.
 const (
 	few    = 600
-	around = 70
-	utmost = 400
+	around = 150
+	utmost = 3000
+	margin = 60 // between an event and the moment at which the page shows it
 )
 
-// momentOf chooses the moment, and moves the outcome's trace window and diagram to it.
-func momentOf(o *scenario.Outcome, q *Question) (m Moment) {
+// momentOf chooses the moment, moves the outcome's trace window and diagram to it, and returns the scene of that window. The
+// scene is nil for a system of services.
+func momentOf(o *scenario.Outcome, q *Question, stale map[int]int) (m Moment, s *Scene, err error) {
+	cause, m, framed := firstChoice(o, q)
+	if !framed {
+		record(o, m.At)
+	}
+	if o.Account.Headline == "" {
+		if s, err = sceneOf(o, stale); err != nil {
+			return m, nil, err
+		}
+	}
+	if framed {
+		return m, s, nil
+	}
+	if failure(o) == "" && (q.At == nil || q.Acted) {
+		m.At = shown(o, s, q, cause, m.At)
+	}
+	frame(o, min(cause, m.At), m.At)
+	return m, s, nil
+}
+
+// shown improves on a moment with the help of the narration, and moves it slightly later so that its event is visible.
+func shown(o *scenario.Outcome, s *Scene, q *Question, cause, at sim.Time) sim.Time {
+	whole := o.Trace.Whole()
+	if s == nil || len(whole) == 0 {
+		return at
+	}
+	if q.Acted {
+		if next, ok := s.following(cause, q.Request); ok {
+			at = next
+		}
+	} else if from, to, i := s.highlight(); i >= conflict || i > routine && len(whole) <= few {
+		at = from
+		if len(whole) <= few {
+			return from + (to-from)/2
+		}
+	}
+	return max(at, min(whole[min(place(whole, at)+margin, len(whole)-1)].Time, s.until(at)))
+}
+
+// firstChoice picks a moment from the trace alone, and returns the time of its cause too. framed reports that the outcome's
+// diagram already shows a failure.
+func firstChoice(o *scenario.Outcome, q *Question) (cause sim.Time, m Moment, framed bool) {
 	cause, failed := sim.Never, failure(o)
 	switch {
 	case q.At != nil && !q.Acted:
@@ -40,9 +80,7 @@ func momentOf(o *scenario.Outcome, q *Question) (m Moment) {
 		m = Moment{min(*q.At, o.Result.Now), "If it stays so, " + failed}
 	case failed != "":
 		m = Moment{o.FellAt(), failed}
-		if o.Picture.Marks != nil {
-			return m
-		}
+		framed = o.Picture.Marks != nil
 	case q.At != nil:
 		cause = min(*q.At, o.Result.Now)
 		record(o, cause)
@@ -57,12 +95,7 @@ func momentOf(o *scenario.Outcome, q *Question) (m Moment) {
 	if failed == "" {
 		m.Says = cmp.Or(o.Account.Headline, m.Says)
 	}
-	record(o, m.At)
-	frame(o, min(cause, m.At), m.At)
-	if whole := o.Trace.Whole(); failed == "" && (q.At == nil || q.Acted) && len(whole) > few { // slightly later, so that the event is visible
-		m.At = max(m.At, whole[min(place(whole, m.At)+around/2, len(whole)-1)].Time)
-	}
-	return m
+	return cause, m, framed
 }
 
 // midway returns the time of the run's middle record, if that is before the end.
@@ -71,14 +104,6 @@ func midway(o *scenario.Outcome) sim.Time {
 		return events[len(events)/2].Time
 	}
 	return o.Result.Now / 2
-}
-
-func failure(o *scenario.Outcome) string {
-	v := scenario.FirstFailed(o.Verdicts, max(o.Overall(), sim.Undecided))
-	if v.Name == "" {
-		return ""
-	}
-	return fmt.Sprintf("The check “%s” failed (%v): %s.", runs.CheckLabel(v.Name), v.Verdict, document.Shorten(v.Detail, 300))
 }
 
 // lately describes the last faults and repairs up to the given time.
@@ -99,7 +124,7 @@ func lately(o *scenario.Outcome, at sim.Time) string {
 type change struct {
 	*trace.Event
 	before string
-	weight int // 2 if the node gains the protocol's first role, 1 if it loses that role
+	weight int // 2 if the node gains the protocol's main role, 1 if it loses that role
 }
 
 func (c change) String() string {
@@ -111,7 +136,7 @@ func (c change) String() string {
 
 // keyChange returns the most important role change between from and the next fault. Ties go to the earliest.
 func keyChange(o *scenario.Outcome, from sim.Time) (best change, ok bool) {
-	roles, first := make([]string, o.Trace.Header.Nodes), append(slices.Clip(o.Plan.Scenario.Declaration().Roles), "leader")[0]
+	roles, first := make([]string, o.Trace.Header.Nodes), mainRole(o.Plan.Scenario.Declaration())
 	for i := range o.Trace.Events {
 		e := &o.Trace.Events[i]
 		if e.Time > from+1 && startsFault(e) {
@@ -127,6 +152,11 @@ func keyChange(o *scenario.Outcome, from sim.Time) (best change, ok bool) {
 		}
 	}
 	return best, ok
+}
+
+// mainRole returns the protocol's leading role or, if it has none, its first role.
+func mainRole(p declare.Protocol) string {
+	return cmp.Or(p.LeadingRole(), append(slices.Clip(p.Roles), "leader")[0])
 }
 
 // startsFault reports whether an event starts a fault.
@@ -149,7 +179,7 @@ func consequence(o *scenario.Outcome, act sim.Time) Moment {
 // faultsWeighed is the number of faults after which highlight looks for a role change.
 const faultsWeighed = 30
 
-// highlight picks the first fault after which a node gains the protocol's first role. Failing that, it picks the first
+// highlight picks the first fault after which a node gains the protocol's main role. Failing that, it picks the first
 // fault, and then the first such role change.
 func highlight(o *scenario.Outcome) (cause sim.Time, m Moment) {
 	faults := 0
@@ -192,32 +222,10 @@ func frame(o *scenario.Outcome, cause, at sim.Time) {
 	p.From, p.To = whole[first].Time, whole[min(max(i+around, first+2*around), len(whole)-1)].Time+1
 }
 
-// roughly formats a time with four digits, in the unit that the diagram uses.
-func roughly(t sim.Time) string {
-	switch d := time.Duration(t); {
-	case d >= 48*time.Hour:
-		return digits(d.Hours()/24) + "d"
-	case d >= 2*time.Hour:
-		return digits(d.Hours()) + "h"
-	case d >= time.Second:
-		return digits(d.Seconds()) + "s"
-	case d >= time.Millisecond:
-		return digits(float64(d)/1e6) + "ms"
-	default:
-		return d.String()
-	}
-}
-
-func digits(x float64) string {
-	x, _ = strconv.ParseFloat(fmt.Sprintf("%.4g", x), 64)
-	return strconv.FormatFloat(x, 'f', -1, 64)
-}
-
 // describeFault describes a fault or a repair. A custom fault is quoted, without the label that is used to heal it.
 func describeFault(t *trace.Trace, i int) string {
 	if e := &t.Events[i]; e.Kind == sim.Custom {
-		text, _, _ := strings.Cut(e.Text, " as ")
-		return "comes “" + document.Shorten(text, 100) + "”"
+		return "the fault " + quotedFault(e.Text) + " is injected"
 	}
 	return t.Sentence(i)
 }

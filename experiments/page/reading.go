@@ -15,6 +15,9 @@ import (
 type Reading struct {
 	Source, About, Protocol string
 	Healed                  time.Duration `json:",omitzero"` // the time from which the budget allows no faults
+	Servers                 int           // the number of nodes that are not clients
+	Serves                  bool          // the nodes respond to reads and writes
+	Written                 []string      // the values in clients.requests
 	Bugs                    []declare.Bug
 	Services                []string          // the paths of the services
 	Faults                  []string          // as written in the source
@@ -24,6 +27,12 @@ type Reading struct {
 func readingOf(s *scenario.Scenario, source string) *Reading {
 	r := &Reading{Source: source, About: s.About, Protocol: s.Protocol, Bugs: s.Declaration().Bugs,
 		Values: map[string]string{}, Defaults: map[string]string{}}
+	r.Servers, r.Serves = s.NodeCount(), s.Declaration().Serves
+	if s.Clients != nil {
+		for _, q := range s.Clients.Script {
+			r.Written = append(r.Written, q.Value)
+		}
+	}
 	if b := s.Budget; b != nil && b.Healed != nil {
 		r.Healed = time.Duration(*b.Healed)
 	}

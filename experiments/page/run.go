@@ -15,7 +15,10 @@ type Run struct {
 	Verdict  string
 	Digest   string
 	Events   uint64
+	Headline string   // what the clients experienced, and whether the checks pass
+	Findings []string // for a system of services: why
 	Moment   Moment
+	Scene    *Scene // nil for a system of services
 	Skips    []Skip
 	Sections []report.Section
 	stage    []byte
@@ -54,7 +57,11 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		return nil, err
 	}
 	r := &Run{Reading: readingOf(s, q.Source), Verdict: o.Overall().String(), Digest: scenario.Hex(o.Result.Digest), Events: o.Result.Events}
-	r.Moment, r.Skips = momentOf(o, q), skipsOf(p)
+	stale := staleReads(o.History)
+	r.Headline, r.Findings, r.Skips = headline(o, stale), o.Account.Findings, skipsOf(p)
+	if r.Moment, r.Scene, err = momentOf(o, q, stale); err != nil {
+		return nil, err
+	}
 	r.Sections = slices.DeleteFunc(o.Report(nil).Sections, func(s report.Section) bool { return s.Code != "" })
 	r.stage, err = trace.StageData(o.Trace, o.Picture)
 	return r, err

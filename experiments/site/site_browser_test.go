@@ -27,6 +27,8 @@ func TestBrowser(t *testing.T) {
 	t.Run("size and speed", s.sizeAndSpeed)
 	t.Run("a crash by click, and its link", s.crash)
 	t.Run("the keyboard alone", s.keyboard)
+	t.Run("an uncommitted entry is overwritten", s.overwritten)
+	t.Run("services open on the system", s.system)
 	t.Run("on a phone in the dark", s.phone)
 	t.Run("in a hurry", s.hurry)
 	t.Run("files", s.files)

@@ -3,8 +3,9 @@
 import { $, element, span } from './dom.js';
 import { player } from './player.js';
 import { change, session, undo } from './session.js';
+import { nodesNow, showState } from './state.js';
 
-const CHOOSE = 'Select a node first, in the row above or on its lane.';
+const CHOOSE = 'Select a node first, in the row of nodes or on its lane.';
 
 let chosen = [], nodes = [];
 
@@ -22,9 +23,22 @@ function bounded(how) {
   return { ...how, Set: [...how.Set, 'duration=' + most], says: `${how.says} The run now lasts at most ${most}.` };
 }
 
-// fault happens at the next whole microsecond: all that has been seen stays as it was.
+// An action happens at the next whole microsecond, so that everything up to the cursor stays the same.
+const actionTime = () => Math.min((Math.floor(session.now / 1000) + 1) * 1000, player.stages[0].r.head.end);
+
+// request sends a read or a write to the selected server. A scenario without clients gets one that sends nothing else.
+function request(operation) {
+  const { Servers, Values, Written } = session.runs[0].Reading, At = actionTime(), key = $('key').value.trim() || 'x';
+  if (chosen.length !== 1 || chosen[0] >= Servers) return 'Select one server first, in the row of nodes or on its lane.';
+  let value;
+  for (let i = 0; operation === 'put' && (!value || Written?.includes(value)); i++) value = String.fromCharCode(65 + i % 26) + (Math.floor(i / 26) || '');
+  const fields = `at: ${written(At)}, to: ${chosen[0]}, operation: ${operation}, key: ${JSON.stringify(key)}${value ? `, value: "${value}"` : ''}`;
+  const client = Values.clients ? [] : ['clients={count: 1, timeout: 1s, workload: {loop: none}}'];
+  return { At, Request: true, says: `At ${player.stages[0].clock(At)} you send a ${value ? 'write' : 'read'} to n${chosen[0]}.`, Set: [...client, `clients.requests[]={${fields}}`] };
+}
+
 function fault(says, kind, keys = {}) {
-  const At = Math.min((Math.floor(session.now / 1000) + 1) * 1000, player.stages[0].r.head.end);
+  const At = actionTime();
   const { Healed } = session.runs[0].Reading;
   if (At >= Healed) return `This scenario allows no faults after ${player.stages[0].clock(Healed)}. Go back in time, or change budget.healed in its YAML.`;
   const fields = Object.entries({ kind, ...keys, at: written(At) }).map((pair) => pair.join(': '));
@@ -35,10 +49,13 @@ const toChosen = (verb, kind, keys) => chosen.length ? fault(`you ${verb} ${name
 
 // Each returns what it would do, or a sentence on why it cannot.
 const ACTS = {
+  write: () => request('put'),
+  read: () => request('get'),
   crash: () => all('down') ? toChosen('restart', 'recover') : toChosen('crash', 'crash'),
   pause: () => all('paused') ? toChosen('thaw', 'resume') : toChosen('freeze', 'pause'),
   cut() {
-    const rest = [...nodes.keys()].filter((j) => !chosen.includes(j));
+    const { Servers } = session.runs[0].Reading, serversOnly = Servers > 1 && chosen.every((j) => j < Servers); // clients can reach both sides
+    const rest = [...nodes.keys()].filter((j) => !chosen.includes(j) && (!serversOnly || j < Servers));
     return !chosen.length ? CHOOSE : !rest.length ? 'Leave at least one node on the other side of the partition.' : fault(`you cut off ${names(chosen)}`, 'partition', { from: list(chosen), to: list(rest) });
   },
   link: () => chosen.length !== 2 ? 'Select the two ends of the link first.'
@@ -76,7 +93,7 @@ export function forgetChoice(how) { if (how.At === undefined) chosen = []; }
 
 export function showNodes(pointed) {
   const [stage] = player.stages, row = $('nodes');
-  nodes = stage.nodes();
+  nodes = nodesNow();
   chosen = (pointed === undefined ? chosen : [pointed]).filter((j) => j < nodes.length);
   if (row.children.length !== nodes.length) row.replaceChildren(...nodes.map((_, j) => chip(j)));
   nodes.forEach((n, j) => fill(row.children[j], n, chosen.includes(j)));
@@ -84,23 +101,28 @@ export function showNodes(pointed) {
   $('crash').textContent = all('down') ? 'Restart' : 'Crash';
   $('pause').textContent = all('paused') ? 'Thaw' : 'Freeze';
   $('event').textContent = stage.words() && `${stage.words()}. Its possible causes have a solid border, and its possible effects a dashed one.`;
+  $('requesting').hidden = !session.runs[0].Reading.Serves || !session.runs[0].Scene;
+  showState(nodes, chosen, toggle);
   stage.chosen = chosen;
   stage.ask();
 }
 
+function toggle(j) {
+  chosen = chosen.includes(j) ? chosen.filter((k) => k !== j) : [...chosen, j].sort((a, b) => a - b);
+  showNodes();
+}
+
 function chip(j) {
-  const onclick = () => {
-    chosen = chosen.includes(j) ? chosen.filter((k) => k !== j) : [...chosen, j].sort((a, b) => a - b);
-    showNodes();
-  };
-  return element('button', { id: 'node-' + j, onclick }, element('span', { 'aria-hidden': true }), element('b', {}), ' ', element('small', {}));
+  return element('button', { id: 'node-' + j, onclick: () => toggle(j) }, element('span', { 'aria-hidden': true }), element('b', {}), ' ', element('small', {}));
 }
 
 function fill(chip, n, isChosen) {
-  const state = n.down ? ['down'] : [n.role, n.text, n.paused && 'frozen', n.ails];
-  const texts = [n.leads ? '♛ ' : '', n.name, [...state, n.side && 'side ' + n.side].filter(Boolean).join('\n') || 'up'];
+  const state = n.down ? ['down'] : [[n.role, n.text].filter(Boolean).join(', '), n.paused && 'frozen', n.ails];
+  const timers = n.timers.slice(0, 1).map((t) => `${t.Name || 'timer'} in ${player.stages[0].clock(Number(Math.max(t.Due - session.now, 0).toPrecision(2)))}`);
+  const lines = [...state, ...n.fields.map((f) => f.join(': ')), ...timers];
+  const texts = [n.leads ? '♛ ' : '', n.name, lines.filter(Boolean).join('\n') || 'up'];
   texts.forEach((text, i) => { if (chip.children[i].textContent !== text) chip.children[i].textContent = text; });
+  chip.style.borderLeftColor = n.down ? '' : n.color ?? '';
   chip.ariaPressed = isChosen;
-  chip.dataset.side = n.side;
   chip.classList.toggle('down', Boolean(n.down));
 }

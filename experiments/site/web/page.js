@@ -9,6 +9,7 @@ import { player, showRuns } from './player.js';
 import { showResults } from './results.js';
 import { change, session, settled } from './session.js';
 import { showSettings } from './settings.js';
+import { showSystem } from './system.js';
 
 const MOST = 4 << 20; // bytes of the files that are opened
 
@@ -21,7 +22,9 @@ async function showScenario(how) {
   $('scenario').value = listed < 0 ? '' : listed;
   $('seed').value = state.Seed;
   $('about').textContent = run.Reading.About || state.Name;
-  $('sentence').textContent = [how.says, run.Moment.Says].filter(Boolean).join(' ');
+  $('headline').textContent = run.Headline;
+  $('headline').className = run.Verdict === 'pass' ? '' : 'bad';
+  $('sentence').textContent = [how.says, how.Acted && !how.Request && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
   $('source').value = state.Source;
   $('command').textContent = `${contents.Program} run ${fileName()} --seed ${state.Seed}`;
   session.draft = null;
@@ -115,7 +118,7 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(forgetChoice, showRuns, showScenario);
+session.shown.push(forgetChoice, showSystem, showRuns, showScenario);
 player.moved.push(showNodes);
 addEventListener('hashchange', openLink);
 await openLink();

@@ -34,6 +34,7 @@ export async function showRuns(how) {
   const windows = await Promise.all(runs.map((_, side) => frame(side)));
   if ($('second').hidden === two) showMore(false);
   $('second').hidden = $('caption-0').hidden = !two;
+  document.body.classList.toggle('two', two);
   $('stages').style.setProperty('--lanes', runs[0].Stage.head.nodes);
   following = true;
   runs.forEach((run, side) => { if (stages[side]) stages[side].load(run.Stage); else stages[side] = windows[side].makeStage(run.Stage, host); });
@@ -78,6 +79,7 @@ async function record() {
 function play(on) {
   cancelAnimationFrame(playing);
   playing = 0;
+  $('narration').ariaLive = on ? 'off' : 'polite';
   $('play').textContent = on ? 'Pause' : 'Play';
   if (!on) return;
   if (session.now >= end()) seek(0);

@@ -23,7 +23,6 @@ export function showResults() {
   Object.assign($('verdict'), { textContent: run.Verdict, className: run.Verdict === 'pass' ? '' : 'bad' });
   $('facts').textContent = `${run.Events} events, digest ${run.Digest}`;
   $('results').replaceChildren(...(run.Sections ?? []).map(section));
-  if (run.Reading.Services) $('results-box').open = true;
   $('differences').replaceChildren(...session.runs.length > 1 ? [differences()] : []);
 }
 

@@ -42,7 +42,7 @@ async function make({ changes, how }) {
   try {
     if (engines[1].pending) engines[1].stop();
     const ask = (side, more) => engines[side].ask({ Verb: 'run', ...state, ...more }, watcher(state, how));
-    const runs = [await ask(0, { Set: how.Set, Only: how.Only, At: how.At, Acted: how.Acted })];
+    const runs = [await ask(0, { Set: how.Set, Only: how.Only, At: how.At, Acted: how.Acted, Request: how.Request })];
     state.Source = runs[0].Reading.Source;
     if (state.other === session.state?.other && how.back === undefined && how.origin === undefined) state.other = followed(state.other, runs[0].Reading);
     if (state.other) runs.push(await ask(1, { Set: [state.other], At: how.stays ? how.At : runs[0].Moment.At }));
@@ -89,7 +89,7 @@ function watcher(state, how) {
 
 function complain(e, state, how) {
   const stays = session.state ? ' The last run is still shown.' : '', line = how.Set?.length ? 0 : e.line;
-  if (!session.state) $('sentence').textContent = 'There is no run yet. Fix the scenario, or choose another.';
+  if (!session.state) $('headline').textContent = 'There is no run yet. Fix the scenario, or choose another.';
   if (!(e instanceof Refusal)) {
     return notify(`The simulator has stopped: ${e.message}. A very large run needs the command.${stays}`, { 'Try again': () => change(state, how), 'Edit the scenario': () => edit(state, 0) });
   }

@@ -1,0 +1,134 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// headline says what the clients experienced in a run, and whether its checks pass.
+func headline(o *scenario.Outcome, stale map[int]int) string {
+	saw := cmp.Or(o.Account.Headline, experience(o, len(stale)))
+	if saw == "" && o.Plan.Scenario.Declaration().Serves {
+		saw = "No client sends a request."
+	}
+	return strings.TrimSpace(saw + " " + cmp.Or(failure(o), passed(o, saw == "")))
+}
+
+func failure(o *scenario.Outcome) string {
+	v := scenario.FirstFailed(o.Verdicts, max(o.Overall(), sim.Undecided))
+	if v.Name == "" {
+		return ""
+	}
+	return fmt.Sprintf("The check “%s” failed (%v): %s.", runs.CheckLabel(v.Name), v.Verdict, document.Shorten(v.Detail, 300))
+}
+
+// passed says that no check failed and, if named is set, gives the first check as an example.
+func passed(o *scenario.Outcome, named bool) string {
+	for _, v := range o.ShownVerdicts() {
+		switch {
+		case v.Verdict != sim.Pass || v.Name == scenario.CheckRecord:
+		case named:
+			return fmt.Sprintf("No check fails, including “%s”.", runs.CheckLabel(v.Name))
+		default:
+			return "No check fails."
+		}
+	}
+	return ""
+}
+
+// experience summarizes the client history, or returns "" if it is empty.
+func experience(o *scenario.Outcome, stale int) string {
+	if len(o.History) == 0 {
+		return ""
+	}
+	var succeeded []sim.Time
+	failed, unanswered := 0, 0
+	for i := range o.History {
+		switch op := &o.History[i]; {
+		case op.Outcome == check.OK:
+			succeeded = append(succeeded, op.Return)
+		case op.Outcome == check.Failed:
+			failed++
+		case op.Invoke < o.Result.Now-sim.Time(o.Plan.Scenario.Clients.Timeout): // later ones are merely pending
+			unanswered++
+		}
+	}
+	parts := []string{fmt.Sprintf("%d of %s succeeded", len(succeeded), document.Counting(len(succeeded)+failed+unanswered, "client operation"))}
+	for _, p := range []struct {
+		n    int
+		text string
+	}{{failed, "%d failed"}, {unanswered, "%d got no response"}, {stale, "%d returned stale data"}} {
+		if p.n > 0 {
+			parts = append(parts, fmt.Sprintf(p.text, p.n))
+		}
+	}
+	return strings.Join(parts, "; ") + "." + outage(succeeded)
+}
+
+// A gap between successful operations counts as an outage if it is this many times the mean gap.
+const outageGaps = 20
+
+// outage describes the longest gap between successful operations, if it stands out.
+func outage(times []sim.Time) string {
+	if len(times) <= outageGaps {
+		return ""
+	}
+	slices.Sort(times)
+	var from, length sim.Time
+	for i := 1; i < len(times); i++ {
+		if gap := times[i] - times[i-1]; gap > length {
+			from, length = times[i-1], gap
+		}
+	}
+	if length/outageGaps <= (times[len(times)-1]-times[0])/sim.Time(len(times)) {
+		return ""
+	}
+	return fmt.Sprintf(" None succeeded for %s, starting at %s.", roughly(length), roughly(from))
+}
+
+// staleReads finds the reads that missed a write: the write finished before the read began, and began after the write that
+// the read saw had finished. It maps the index of each such read to the index of the write. Only keys that are changed by
+// nothing but puts are examined.
+func staleReads(h check.History) map[int]int {
+	type written struct{ key, value string }
+	writers, other := map[written]int{}, map[string]bool{}
+	var finished []int // the successful puts
+	for i := range h {
+		switch op := &h[i]; op.Op.Kind {
+		case check.Get:
+		case check.Put:
+			writers[written{op.Op.Key, op.Op.Value}] = i
+			if op.Outcome == check.OK {
+				finished = append(finished, i)
+			}
+		default:
+			other[op.Op.Key] = true
+		}
+	}
+	sort.SliceStable(finished, func(i, j int) bool { return h[finished[i]].Return < h[finished[j]].Return })
+	stale, newest := map[int]int{}, map[string]int{} // newest: by key, the finished put that began last
+	for i := range h {                               // a history is in order of invocation
+		read := &h[i]
+		for ; len(finished) > 0 && h[finished[0]].Return < read.Invoke; finished = finished[1:] {
+			key := h[finished[0]].Op.Key
+			newest[key] = max(newest[key], finished[0])
+		}
+		missed, ok := newest[read.Op.Key]
+		if !ok || read.Op.Kind != check.Get || read.Outcome != check.OK || other[read.Op.Key] {
+			continue
+		}
+		if seen, ok := writers[written{read.Op.Key, read.Result.Value}]; ok && h[seen].Return < h[missed].Invoke || !read.Result.Found {
+			stale[i] = missed
+		}
+	}
+	return stale
+}

@@ -1,0 +1,292 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// interest ranks sentences by how much they tell a reader.
+type interest int
+
+const (
+	routine    interest = iota // a fault, or a request being sent
+	progress                   // a node's own summary, or a leader stepping down
+	outcome                    // a new leader, or the end of a request
+	conflict                   // two leaders at once
+	surprising                 // a stale read, or a discarded log entry
+)
+
+// sentence is something that the narrator has to say, and since when.
+type sentence struct {
+	at       sim.Time
+	text     string
+	interest interest
+}
+
+// line is the narration from a time on.
+type line struct {
+	At       sim.Time
+	Text     string
+	interest interest
+}
+
+// request follows one request of clients.requests.
+type request struct {
+	Name    string
+	To      sim.NodeID
+	At, End sim.Time // End is the end of the run if the request is pending then
+	Result  string   // "" if it is pending at the end
+	OK      bool
+}
+
+// pending is an operation that the narrator follows.
+type pending struct {
+	index   int // in the history
+	request int // in narrator.requests, or -1
+}
+
+// operationID identifies an operation in the notes of clients.
+type operationID struct {
+	client sim.NodeID
+	id     uint64
+}
+
+// fewOperations is the number of operations up to which each one is narrated.
+const fewOperations = 12
+
+// narrator explains a run as it happens, from what every protocol reports: roles, summaries, logs and client operations.
+type narrator struct {
+	servers, majority int // majority is 0 if the protocol needs none
+	leads             string
+	history           check.History
+	stale             map[int]int // see staleReads
+	script            []scenario.Request
+
+	lines    []line
+	events   []sentence // all that happened, except for summaries
+	requests []request
+
+	roles, badges []string   // by server
+	summaries     []sentence // by node
+	operations    map[operationID]pending
+	invoked       int
+	scripted      int  // 1 + the index of the scripted request that is being issued, or 0
+	changed       bool // since the last line
+}
+
+// happened records an event. The format gives a clause in the past tense.
+func (n *narrator) happened(at sim.Time, i interest, format string, args ...any) {
+	n.changed = true
+	if k := len(n.events) - 1; k >= 0 && n.events[k].at == at {
+		if n.events[k].interest >= i {
+			return
+		}
+		n.events = n.events[:k]
+	}
+	n.events = append(n.events, sentence{at, "At " + roughly(at) + ", " + fmt.Sprintf(format, args...) + ".", i})
+}
+
+func (n *narrator) observe(e *sim.Event) {
+	if clause := faultClause(e); clause != "" {
+		n.happened(e.Time, routine, "%s", clause)
+	}
+	switch v := e.Value.(type) {
+	case kv.ScriptTimer:
+		if e.Kind == sim.Timeout {
+			n.scripted = int(v) + 1
+		}
+	case kv.Invoked:
+		n.began(e, v)
+	case kv.Returned:
+		n.ended(e, v)
+	}
+	switch {
+	case e.Kind == sim.Crashed:
+		n.summaries[e.Node] = sentence{}
+		if int(e.Node) < n.servers {
+			n.roles[e.Node] = ""
+		}
+	case e.Kind == sim.BadgeSet && int(e.Node) < n.servers:
+		n.reported(e)
+	}
+}
+
+// reported follows a change of a server's role or status text.
+func (n *narrator) reported(e *sim.Event) {
+	before := n.roles[e.Node]
+	n.roles[e.Node], n.badges[e.Node] = e.Role, e.Text
+	switch {
+	case n.leads == "" || before == e.Role:
+	case e.Role == n.leads:
+		n.happened(e.Time, outcome, "%v became %s", e.Node, n.status(e.Node))
+	case before == n.leads && e.Role != "":
+		n.happened(e.Time, progress, "%v stepped down to %s", e.Node, n.status(e.Node))
+	}
+}
+
+// status returns a server's role and status text: "leader (term 2)".
+func (n *narrator) status(id sim.NodeID) string {
+	if n.badges[id] == "" {
+		return n.roles[id]
+	}
+	return n.roles[id] + " (" + document.Shorten(n.badges[id], shownRunes) + ")"
+}
+
+func (n *narrator) began(e *sim.Event, note kv.Invoked) {
+	p := pending{n.invoked, -1}
+	n.invoked++
+	if n.scripted > 0 {
+		r := request{Name: operationName(note.Op), To: sim.NodeID(n.script[n.scripted-1].To), At: e.Time}
+		p.request, n.scripted = len(n.requests), 0
+		n.requests = append(n.requests, r)
+		n.happened(e.Time, routine, "the client sent the %s to %v", r.Name, r.To)
+	}
+	if _, stale := n.stale[p.index]; p.index < len(n.history) && (stale || p.request >= 0 || len(n.history) <= fewOperations) {
+		n.operations[operationID{e.Node, note.ID}] = p
+	}
+}
+
+func (n *narrator) ended(e *sim.Event, note kv.Returned) {
+	p, ok := n.operations[operationID{e.Node, note.ID}]
+	if !ok {
+		return
+	}
+	op := &n.history[p.index]
+	result, why, i := "succeeded after "+roughly(e.Time-op.Invoke), "", outcome
+	switch missed, stale := n.stale[p.index]; {
+	case note.Outcome == check.Unknown:
+		result, why = "timed out", ", so the client cannot tell whether it took effect"
+		if op.Op.Kind == check.Get {
+			why = ""
+		}
+	case note.Outcome == check.Failed:
+		result = "was rejected"
+	case stale:
+		result, i = "returned "+readValue(note.Result)+", which is stale", surprising
+		why = fmt.Sprintf(": the %s had already succeeded at %s", operationName(n.history[missed].Op), roughly(n.history[missed].Return))
+	case op.Op.Kind == check.Get:
+		result = "returned " + readValue(note.Result)
+	}
+	n.happened(e.Time, i, "the %s %s%s", operationName(op.Op), result, why)
+	if p.request >= 0 {
+		r := &n.requests[p.request]
+		r.End, r.Result, r.OK = e.Time, result, note.Outcome == check.OK && i != surprising
+	}
+}
+
+// inspected follows what a node reports of itself.
+func (n *narrator) inspected(at sim.Time, id sim.NodeID, summary string, replaced []replacement, cells []sim.LogEntry) {
+	if summary != n.summaries[id].text {
+		n.summaries[id], n.changed = sentence{at, summary, progress}, true
+	}
+	if len(replaced) == 0 {
+		return
+	}
+	r, state := replaced[0], "uncommitted"
+	if r.committed {
+		state = "committed"
+	}
+	what := fmt.Sprintf("entry %d (%s)", r.Index, cells[r.Cell].Text)
+	if len(replaced) > 1 {
+		what = fmt.Sprintf("entries %d (%s) to %d", r.Index, cells[r.Cell].Text, replaced[len(replaced)-1].Index)
+	}
+	n.happened(at, surprising, "%v overwrote its %s %s to match another node's log", id, state, what)
+}
+
+// tell adds a line for the present if there is anything new to say: the condition of the cluster if that is remarkable, and
+// the latest events and summaries, two sentences in all.
+func (n *narrator) tell(v sim.View) {
+	if !n.changed {
+		return
+	}
+	n.changed = false
+	said := n.grouped()
+	if k := len(n.events); k > 0 {
+		said = append(said, n.events[k-1])
+	}
+	slices.SortStableFunc(said, func(a, b sentence) int { return cmp.Compare(a.at, b.at) })
+	if c := n.condition(v); c.text != "" {
+		said = append(said, c)
+	}
+	var l line
+	for _, s := range said[max(len(said)-2, 0):] {
+		l = line{v.Now(), strings.TrimSpace(l.Text + " " + s.text), max(l.interest, s.interest)}
+	}
+	if k := len(n.lines) - 1; k >= 0 && n.lines[k].At == v.Now() {
+		n.lines = n.lines[:k]
+	}
+	if k := len(n.lines) - 1; k < 0 || n.lines[k].Text != l.Text {
+		l.At = v.Now()
+		n.lines = append(n.lines, l)
+	}
+}
+
+// grouped returns a sentence for each of the two most recent summaries, which names all nodes that share it.
+func (n *narrator) grouped() (said []sentence) {
+	for other := ""; len(said) < 2; {
+		var latest sentence
+		for _, s := range n.summaries {
+			if s.text != "" && s.text != other && s.at >= latest.at {
+				latest = s
+			}
+		}
+		if latest.text == "" {
+			break
+		}
+		var nodes []sim.NodeID
+		for id, s := range n.summaries {
+			if s.text == latest.text {
+				nodes = append(nodes, sim.NodeID(id))
+			}
+		}
+		other = latest.text
+		latest.text = declare.NodeList(nodes) + " " + document.Shorten(latest.text, 300) + "."
+		said = append(said, latest)
+	}
+	return said
+}
+
+// condition describes the cluster if it has a leader that cannot lead, several leaders, or no majority.
+func (n *narrator) condition(v sim.View) sentence {
+	var leaders, isolated []sim.NodeID
+	able := n.majority == 0
+	for id := range sim.NodeID(n.servers) {
+		leads := n.leads != "" && n.roles[id] == n.leads
+		if leads {
+			leaders = append(leaders, id)
+		}
+		if n.majority == 0 || able && !leads {
+			continue
+		}
+		reaches := v.Works(id) && v.Reached(id, n.servers) >= n.majority
+		able = able || reaches
+		if leads && !reaches && v.Works(id) {
+			isolated = append(isolated, id)
+		}
+	}
+	switch {
+	case len(isolated) > 0:
+		id, i := isolated[0], progress
+		if len(leaders) > 1 {
+			i = conflict
+		}
+		return sentence{text: fmt.Sprintf("%v still believes it is %s, but it reaches only %d of %d servers and cannot commit without a majority.",
+			id, n.status(id), v.Reached(id, n.servers), n.servers), interest: i}
+	case len(leaders) > 1 && n.majority > 0:
+		return sentence{text: fmt.Sprintf("%s each believe they are %s, until the older one hears of the newer one.", declare.NodeList(leaders), n.leads), interest: progress}
+	case len(leaders) > 1:
+		return sentence{text: fmt.Sprintf("%s each believe they are %s: this is split brain.", declare.NodeList(leaders), n.leads), interest: conflict}
+	case !able:
+		return sentence{text: fmt.Sprintf("No %d of the %d servers can reach each other, so there is no majority and nothing new can be decided.", n.majority, n.servers), interest: progress}
+	}
+	return sentence{}
+}

@@ -1,0 +1,166 @@
+package page
+
+import (
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/document"
+	"lightcone/sim"
+)
+
+// Limits on what the state view records.
+const (
+	shownFields  = 8
+	shownEntries = 24 // at the end of each log
+	shownRunes   = 60 // of a value or a log entry
+	mostTimers   = 30_000
+)
+
+// snapshot is a node's state from a time on.
+type snapshot struct {
+	At     sim.Time
+	Fields [][2]string `json:",omitempty"` // names and values
+	Log    *logTail    `json:",omitempty"`
+}
+
+// logTail is the end of a node's log.
+type logTail struct {
+	First, Commit uint64
+	Cells         []int // the entries from First on, as indexes into states.Cells
+}
+
+// replacement is a log entry that a node discarded.
+type replacement struct {
+	At        sim.Time
+	Node      sim.NodeID
+	Index     uint64
+	Cell      int
+	committed bool
+}
+
+// timer is a timer that a node set.
+type timer struct {
+	Node     sim.NodeID
+	Name     string
+	Set, Due sim.Time
+	End      sim.Time // when it fired, was canceled or was lost in a crash
+}
+
+// states is the history of the nodes' states, for the page's state view.
+type states struct {
+	Nodes    [][]snapshot   // by node, in order of time
+	Cells    []sim.LogEntry // the distinct log entries
+	TermName string
+	Replaced []replacement
+	Timers   []timer
+
+	cells        map[sim.LogEntry]int
+	incarnations []int          // by node: the incarnation of its last snapshot
+	running      map[uint64]int // the running timers, by the ID of the event that set them
+}
+
+func newStates(nodes int) *states {
+	return &states{Nodes: make([][]snapshot, nodes), incarnations: make([]int, nodes), cells: map[sim.LogEntry]int{}, running: map[uint64]int{}}
+}
+
+// inspect records a node's state if it has changed. It returns the node's summary and the log entries that it has just
+// discarded.
+func (s *states) inspect(v sim.View, id sim.NodeID) (summary string, replaced []replacement) {
+	p, ok := v.Process(id).(sim.Inspector)
+	if !ok || !v.Up(id) {
+		return "", nil
+	}
+	state := p.Inspect()
+	now, before := snapshot{At: v.Now(), Log: s.tail(state.Log)}, snapshot{}
+	for _, f := range state.Fields[:min(len(state.Fields), shownFields)] {
+		now.Fields = append(now.Fields, [2]string{document.Shorten(f.Name, shownRunes), document.Shorten(fmt.Sprint(f.Value), shownRunes)})
+	}
+	if n := len(s.Nodes[id]); n > 0 {
+		before = s.Nodes[id][n-1]
+	}
+	if !slices.Equal(now.Fields, before.Fields) || !now.Log.equal(before.Log) {
+		s.Nodes[id] = append(s.Nodes[id], now)
+		if s.incarnations[id] == v.Incarnation(id) {
+			replaced = s.discarded(v.Now(), id, before.Log, now.Log)
+			s.Replaced = append(s.Replaced, replaced...)
+		}
+	}
+	s.incarnations[id] = v.Incarnation(id)
+	return state.Summary, replaced
+}
+
+func (s *states) tail(log *sim.Log) *logTail {
+	if log == nil {
+		return nil
+	}
+	s.TermName = log.TermName
+	t := &logTail{First: max(log.First, max(log.Last+1, shownEntries)-shownEntries), Commit: log.Commit, Cells: []int{}}
+	for i := t.First; i <= log.Last && log.Entry != nil && len(t.Cells) < shownEntries; i++ {
+		e := log.Entry(i)
+		cell, ok := s.cells[e]
+		if !ok {
+			cell, s.cells[e] = len(s.Cells), len(s.Cells)
+			s.Cells = append(s.Cells, sim.LogEntry{Term: e.Term, Text: document.Shorten(e.Text, shownRunes)})
+		}
+		t.Cells = append(t.Cells, cell)
+	}
+	return t
+}
+
+func (t *logTail) equal(u *logTail) bool {
+	if t == nil || u == nil {
+		return t == u
+	}
+	return t.First == u.First && t.Commit == u.Commit && slices.Equal(t.Cells, u.Cells)
+}
+
+// discarded returns the entries of a log that have been removed or now hold another command. Compaction does not count.
+func (s *states) discarded(at sim.Time, id sim.NodeID, before, now *logTail) (list []replacement) {
+	if before == nil || now == nil {
+		return nil
+	}
+	for k, cell := range before.Cells {
+		index, text := before.First+uint64(k), s.Cells[cell].Text
+		if text == "" || index < now.First {
+			continue
+		}
+		if i := index - now.First; i >= uint64(len(now.Cells)) || s.Cells[now.Cells[i]].Text != text {
+			list = append(list, replacement{at, id, index, cell, index <= before.Commit})
+		}
+	}
+	return list
+}
+
+// followTimer tracks the timers of the nodes. Timers that end before the time from are forgotten.
+func (s *states) followTimer(e *sim.Event, from sim.Time) {
+	switch e.Kind {
+	case sim.TimerSet:
+		if e.At >= from && len(s.Timers) < mostTimers {
+			s.running[e.ID] = len(s.Timers)
+			s.Timers = append(s.Timers, timer{e.Node, timerName(e.Value), e.Time, e.At, e.At})
+		}
+	case sim.Timeout, sim.TimerStopped:
+		if i, ok := s.running[e.Link]; ok {
+			s.Timers[i].End = e.Time
+			delete(s.running, e.Link)
+		}
+	case sim.Crashed:
+		for id, i := range s.running {
+			if s.Timers[i].Node == e.Node {
+				s.Timers[i].End = e.Time
+				delete(s.running, id)
+			}
+		}
+	}
+}
+
+// timerName returns the name in a timer's tag, or "" if the tag is not meant for people.
+func timerName(tag any) string {
+	switch tag := tag.(type) {
+	case string:
+		return document.Shorten(tag, shownRunes)
+	case fmt.Stringer:
+		return document.Shorten(tag.String(), shownRunes)
+	}
+	return ""
+}

@@ -1,0 +1,61 @@
+//go:build browser
+
+package site_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+	"github.com/stretchr/testify/require"
+)
+
+// logOf returns the cells of a node's row in the log table, each as its class and its text.
+func (p tab) logOf(node string) []string {
+	return ask[[]string](p, `[...$('log').tBodies[0].rows[%s].querySelectorAll('td')].slice(0, -1).map((c) =>
+		[c.className, ...[...c.querySelectorAll('del')].map((d) => 'was ' + d.textContent), c.querySelector('span')?.textContent].join(' ').trim())`,
+		strings.TrimPrefix(node, "#node-"))
+}
+
+// overwritten uses only the keyboard.
+func (s served) overwritten(t *testing.T) {
+	p := s.open(t, welcome)
+	old := p.crowned()[0]
+	act := func(button string) {
+		t.Helper()
+		p.keys(old, " ")
+		p.keys(button, kb.Enter)
+	}
+	act("#write")
+	require.Contains(t, p.text("requests"), "succeeded")
+	require.Equal(t, []string{"committed no-op", "committed x=A"}, p.logOf(old))
+	act("#cut")
+	require.Len(t, p.crowned(), 2)
+	require.Contains(t, p.text("narration"), "cannot commit without a majority")
+	act("#write")
+	require.Contains(t, p.text("requests"), "timed out")
+	require.Equal(t, []string{"committed no-op", "committed x=A", "uncommitted x=B"}, p.logOf(old))
+	p.noBarriers()
+	p.keys("#heal", kb.Enter)
+	healed := []string{"committed no-op", "committed x=A", "committed was x=B no-op"}
+	require.Equal(t, healed, p.logOf(old))
+	require.Contains(t, p.text("narration"), "overwrote its uncommitted entry 3")
+	p.noBarriers()
+	p.sameAsTheCommand()
+
+	p.keys("#share", kb.Enter)
+	p.await(`$('notice').querySelector('input')`)
+	other := s.open(t, strings.TrimPrefix(ask[string](p, `$('notice').querySelector('input').value`), s.url))
+	require.Equal(t, p.digest(), other.digest())
+	require.Equal(t, healed, other.logOf(old))
+}
+
+func (s served) system(t *testing.T) {
+	p := s.open(t, "#name=dead-or-slow")
+	visible := func(id string) bool { return ask[bool](p, `$(%q).checkVisibility()`, id) }
+	require.Equal(t, []bool{true, false}, []bool{visible("system"), visible("stages")})
+	require.Equal(t, 2, ask[int](p, `$('system').querySelectorAll('img').length`))
+	p.noBarriers()
+	p.keys("#view-diagram", kb.Enter)
+	require.Equal(t, []bool{false, true}, []bool{visible("system"), visible("stages")})
+}

@@ -1,0 +1,86 @@
+// The ring: the servers on a circle, with their links, their next timer and the messages in flight. All clients share one place.
+
+import { $ } from './dom.js';
+
+const WIDTH = 400, HEIGHT = 210, RADIUS = 17;
+const MOST_SERVERS = 12, MOST_LINKED = 7, MOST_MESSAGES = 60, MOST_LABELS = 4;
+
+function shape(tag, attributes, ...children) {
+  const e = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  for (const [name, value] of Object.entries(attributes)) e.setAttribute(name, value);
+  e.append(...children);
+  return e;
+}
+
+const between = (a, b, share) => ({ x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share });
+const line = (a, b, attributes) => shape('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, ...attributes });
+const text = (p, words, attributes = {}) => shape('text', { x: p.x, y: p.y, ...attributes }, words);
+
+// places returns the position of each node.
+function places(nodes, servers) {
+  const clients = nodes.length > servers, middle = { x: WIDTH / 2 + (clients ? 34 : 0), y: HEIGHT / 2 + 4 };
+  return nodes.map((_, j) => {
+    if (j >= servers) return { x: 30, y: middle.y };
+    const angle = 2 * Math.PI * j / servers - (servers === 2 ? Math.PI : Math.PI / 2), share = servers === 1 ? 0 : 1;
+    return { x: middle.x + 98 * share * Math.cos(angle), y: middle.y + 74 * share * Math.sin(angle), side: Math.cos(angle) < -0.1 ? -1 : 1 };
+  });
+}
+
+function links(at, servers, cuts, colors) {
+  const blocks = (a, b) => cuts.some((c) => c.from.includes(a) && c.to.includes(b) || !c.oneWay && c.from.includes(b) && c.to.includes(a));
+  const drawn = [];
+  for (let a = 0; a < Math.min(at.length, servers + 1); a++) {
+    for (let b = 0; b < Math.min(a, servers); b++) {
+      const there = blocks(a, b), back = blocks(b, a);
+      if (there || back) {
+        drawn.push(line(at[a], at[b], { stroke: colors.cut, 'stroke-width': 2, 'stroke-dasharray': '5 4' }),
+          text(between(at[a], at[b], 0.5), there && back ? 'cut' : `n${there ? a : b}↛n${there ? b : a}`, { class: 'halo' }));
+      } else if (servers <= MOST_LINKED && a < servers) drawn.unshift(line(at[a], at[b], { class: 'link' }));
+    }
+  }
+  return drawn;
+}
+
+// timerArc draws the share of a timer that is still to run, around its node.
+function timerArc(p, timer, now) {
+  const r = RADIUS + 4, left = Math.min(Math.max((timer.Due - now) / (timer.Due - timer.Set), 0), 1);
+  return shape('circle', { class: 'timer', cx: p.x, cy: p.y, r, pathLength: 1, 'stroke-dasharray': `${left} 1`, transform: `rotate(-90 ${p.x} ${p.y})` });
+}
+
+function server(n, j, p, { chosen, choose, now }, colors) {
+  const anchor = p.side < 0 ? 'end' : 'start', x = p.x + p.side * (RADIUS + 8);
+  const g = shape('g', { class: 'server' + (chosen.includes(j) ? ' chosen' : '') },
+    shape('circle', { class: 'body', cx: p.x, cy: p.y, r: RADIUS - 2, stroke: n.down ? colors.crash : n.color || 'currentColor', 'stroke-dasharray': n.down || n.paused ? '3 3' : 'none' }),
+    text(p, 'n' + j, { class: 'name' }),
+    text({ x, y: p.y }, n.down ? 'down' : n.paused ? 'paused' : `${n.leads ? '♛ ' : ''}${n.role}`.slice(0, 14), { class: 'halo ' + anchor }),
+    ...n.timers.slice(0, 1).map((timer) => timerArc(p, timer, now)));
+  g.onclick = () => choose(j);
+  return g;
+}
+
+function messages(at, flying, colors) {
+  const drawn = [], labeled = [];
+  for (const m of flying.slice(0, MOST_MESSAGES)) {
+    const p = between(at[m.from], at[m.to], 0.14 + 0.72 * m.share), color = m.lost ? colors.lost : colors.message;
+    const turn = Math.atan2(at[m.to].y - at[m.from].y, at[m.to].x - at[m.from].x) * 180 / Math.PI;
+    drawn.push(shape('path', { d: 'M6 0L-5 4.5L-5 -4.5Z', fill: color, transform: `translate(${p.x} ${p.y}) rotate(${turn})` }));
+    if (labeled.length < MOST_LABELS && labeled.every((q) => q.label !== m.label && Math.abs(q.y - p.y) > 14)) {
+      labeled.push({ y: p.y, label: m.label });
+      drawn.push(text({ x: p.x, y: p.y - 12 }, m.label, { class: 'halo' }));
+    }
+  }
+  return drawn;
+}
+
+export function showRing(view) {
+  const { nodes, servers, stage } = view;
+  $('ring-box').hidden = servers > MOST_SERVERS;
+  if (servers > MOST_SERVERS) return;
+  const at = places(nodes, servers), colors = stage.palette(), cuts = stage.cuts(), flying = stage.inFlight().filter((m) => m.from !== m.to);
+  const clients = nodes.length - servers, p = at[servers];
+  $('ring').setAttribute('viewBox', `0 0 ${WIDTH} ${HEIGHT}`);
+  $('ring').setAttribute('aria-label', `${servers} servers; messages in flight: ${flying.length}; partitions: ${cuts.length}`);
+  $('ring').replaceChildren(...links(at, servers, cuts, colors), ...nodes.slice(0, servers).map((n, j) => server(n, j, at[j], view, colors)),
+    ...clients ? [shape('rect', { class: 'clients', x: p.x - 27, y: p.y - 13, width: 54, height: 26, rx: 5 }), text(p, clients > 1 ? 'clients' : 'client')] : [],
+    ...messages(at, flying, colors));
+}
