@@ -31,6 +31,9 @@ func NewCatalog(protocols []declare.Protocol, studies []Study) (*Catalog, error)
 		first[kind+" "+name] = who
 	}
 	for i, p := range protocols {
+		if p.Leader != "" && !slices.Contains(p.Roles, p.Leader) {
+			errs = append(errs, fmt.Errorf("scenario: Leader of protocols[%d] (%q) is %q, which is not in its Roles %q; add it to Roles, or name one of them", i, p.Name, p.Leader, p.Roles))
+		}
 		if p.Params == nil || p.Build == nil {
 			errs = append(errs, fmt.Errorf("scenario: protocols[%d] (%q) lacks Params or Build, want both", i, p.Name))
 			continue

@@ -35,10 +35,12 @@ func TestCatalogRefuses(t *testing.T) {
 	bare.Build, bare.Name = nil, "bare"
 	value.Params, value.Name = func() any { return raft.Params{} }, "value"
 	nameless.Name = "My Raft"
+	mine.Roles, mine.Leader = []string{"head", "tail"}, "chief"
 	_, err := NewCatalog([]declare.Protocol{raft.Protocol(), mine, bare, value, nameless}, []Study{question{name: "raft", about: "Who leads?"}, question{name: "raft", about: "Who follows?"}})
 	for _, want := range []string{
 		`two protocols are called "raft", want a different name for each: "A leader-based replicated log with a key-value store on top (Ongaro and Ousterhout, 2014)" of lightcone/protocols/raft; "My own"`,
 		`protocols[2] ("bare") lacks Params or Build, want both`,
+		`Leader of protocols[1] ("raft") is "chief", which is not in its Roles ["head" "tail"]; add it to Roles, or name one of them`,
 		`Params of protocols[3] ("value") returns a raft.Params, want a pointer to a struct`,
 		`a protocol is called "My Raft" ("My own"), want a name such as my-protocol`,
 		`two studies are called "raft", want a different name for each: "Who leads?" of lightcone/experiments/scenario; "Who follows?" of lightcone/experiments/scenario`,

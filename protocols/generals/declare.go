@@ -32,10 +32,11 @@ func (p Params) config(nodes int) (Config, error) {
 // Protocol declares "generals" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{M: 1, Order: Attack.String(), Start: time.Millisecond, Round: 100 * time.Millisecond}, build, declare.Protocol{
-		Name:  "generals",
-		About: "Byzantine generals: OM(m) with oral messages, SM(m) with signed messages; n0 is the commander",
-		Roles: []string{"commander", "lieutenant"},
-		Lies:  true,
+		Name:   "generals",
+		About:  "Byzantine generals: OM(m) with oral messages, SM(m) with signed messages; n0 is the commander",
+		Roles:  []string{"commander", "lieutenant"},
+		Leader: "commander",
+		Lies:   true,
 	})
 }
 

@@ -50,7 +50,7 @@ func (p *Replica) summary() string {
 	silent := slices.DeleteFunc(slices.Clone(p.view.Backups), func(id sim.NodeID) bool { return p.target == nil || slices.Contains(p.target, id) })
 	var took string
 	switch {
-	case len(silent) > 0:
+	case h.began <= 1 && len(silent) > 0:
 		return fmt.Sprintf("still acts as primary of view %d, although it no longer hears from %s", p.view.Number, brief.Names(silent))
 	case h.began <= 1 && alone && p.cfg.Servers-p.cfg.first() > 1:
 		return fmt.Sprintf("still serves as primary of view %d, and acknowledges writes alone because it stopped hearing from its backups", p.view.Number)
@@ -65,6 +65,8 @@ func (p *Replica) summary() string {
 	}
 	if alone {
 		took += ", and acknowledges writes alone"
+	} else if len(silent) > 0 {
+		took += ", and no longer hears from " + brief.Names(silent)
 	}
 	return took
 }

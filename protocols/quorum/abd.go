@@ -259,7 +259,7 @@ func (p *ABD) onExpire(env *sim.Env, id uint64) {
 }
 
 func (p *ABD) end(env *sim.Env, o *operation, reply kv.Reply) {
-	p.history.add(&outcome{op: o.op, ok: reply.Status == kv.OK, storing: o.storing, got: o.got, versions: o.best})
+	p.history.add(&outcome{call: o.id, latest: p.calls.last, op: o.op, ok: reply.Status == kv.OK, storing: o.storing, got: o.got, versions: o.best})
 	env.Cancel(o.timer)
 	env.Cancel(o.again)
 	p.calls.remove(o)

@@ -188,7 +188,10 @@ func (p *Dynamo) onExpire(env *sim.Env, id uint64) {
 
 // answer replies to the client.
 func (p *Dynamo) answer(env *sim.Env, c *call, s kv.Status) {
-	p.history.add(&outcome{op: c.op, ok: s == kv.OK, storing: c.writing, got: c.got, span: c.span, standIns: c.next > p.cfg.Quorums.Size(), versions: c.versions})
+	p.history.add(&outcome{
+		call: c.id, latest: p.calls.last, op: c.op, ok: s == kv.OK, storing: c.writing,
+		got: c.got, span: c.span, standIns: c.next > p.cfg.Quorums.Size(), versions: c.versions,
+	})
 	c.answered = true
 	r := kv.Reply{ID: c.request, Status: s}
 	if s == kv.OK {

@@ -20,13 +20,14 @@ type history struct {
 
 // outcome is a request at the time of its response.
 type outcome struct {
-	op       kv.Op
-	ok       bool
-	storing  bool // got is about the write phase
-	standIns bool // other servers may have responded in place of replicas
-	got      Set  // the positions of the replicas that had responded
-	span     int
-	versions []Version
+	call, latest uint64 // the numbers of this call and of the coordinator's latest one
+	op           kv.Op
+	ok           bool
+	storing      bool // got is about the write phase
+	standIns     bool // other servers may have responded in place of replicas
+	got          Set  // the positions of the replicas that had responded
+	span         int
+	versions     []Version
 }
 
 func (h *history) add(o *outcome) {
@@ -118,7 +119,7 @@ func (r *replica) summary(q System) string {
 	}
 	text := fmt.Sprintf("answered %s with %s after %s %s", o.request(), value, how, from)
 	switch {
-	case written.op.Key == o.op.Key && !r.atLeast(o.versions, written.versions):
+	case written.op.Key == o.op.Key && written.latest < o.call && !r.atLeast(o.versions, written.versions):
 		text += fmt.Sprintf(", and missed %s that it had acknowledged", written.request())
 	case len(o.versions) > 1:
 		text += fmt.Sprintf(", and found %d concurrent versions", len(o.versions))

@@ -31,7 +31,9 @@ func (p *Process[S]) Inspect() sim.State {
 	} else if r := &p.receipt; r.event == p.Events() {
 		now, was := s.Fields[0], ""
 		if r.event > 1 {
-			was = fmt.Sprint(" from ", p.describe(r.before)[0].Value)
+			if before := fmt.Sprint(p.describe(r.before)[0].Value); before != fmt.Sprint(now.Value) { // rounding can make them equal
+				was = " from " + before
+			}
 		}
 		s.Summary = fmt.Sprintf("received a message with %s %v from %v, and so moved%s to %v", now.Name, p.describe(r.sent)[0].Value, r.from, was, now.Value)
 	}

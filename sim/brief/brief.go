@@ -100,3 +100,11 @@ func Count(n int, noun string) string {
 	}
 	return fmt.Sprint(n, " ", noun)
 }
+
+// Vector returns the first eight components of a vector that has one for each node: "[1 0 2]".
+func Vector[T any](v []T) string {
+	if len(v) > 2*most {
+		return strings.TrimSuffix(fmt.Sprint(v[:2*most]), "]") + " …]"
+	}
+	return fmt.Sprint(v)
+}

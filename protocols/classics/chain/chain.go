@@ -29,8 +29,9 @@ type Server struct {
 	Hist  []uint64 // the hash of the store after each update
 	Sent  []Update // forwarded updates that are not known to have reached the tail
 
-	master sim.NodeID
-	store  *kv.Store
+	master  sim.NodeID
+	store   *kv.Store
+	history history
 }
 
 // Init starts the heartbeats, in the first incarnation only.
@@ -83,6 +84,7 @@ func (s *Server) onRequest(env *sim.Env, client sim.NodeID, r kv.Request) {
 func (s *Server) apply(env *sim.Env, u Update) {
 	reply, successor := s.store.Apply(u.Command), s.neighbour(+1)
 	s.Hist = append(s.Hist, s.store.Hash())
+	s.history.add(u.Command)
 	if successor == sim.Nobody || s.Bug == "head-replies" && s.ID == s.Chain[0] {
 		env.Send(u.Command.Client, reply)
 	}
@@ -108,6 +110,7 @@ func (s *Server) acknowledge(env *sim.Env, a Ack) {
 // clients retry.
 func (s *Server) onChain(env *sim.Env, c Chain) {
 	former := s.neighbour(+1)
+	s.history.repaired(s.Chain, c, s.ID)
 	s.Chain = c
 	switch successor := s.neighbour(+1); {
 	case successor == former:
@@ -131,6 +134,7 @@ func (s *Server) neighbour(step int) sim.NodeID {
 func (s *Server) Clone() sim.Process {
 	c := *s
 	c.Hist, c.Sent, c.store = slices.Clone(s.Hist), slices.Clone(s.Sent), s.store.Clone()
+	c.history.commands = slices.Clone(s.history.commands)
 	return &c
 }
 

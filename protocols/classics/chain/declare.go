@@ -31,6 +31,7 @@ func Protocol() declare.Protocol {
 		About:  "Updates pass down a chain of servers, and the tail responds to updates and queries",
 		Terms:  declare.Terms{Source: "van Renesse and Schneider 2004", Guarantees: "a linearizable store", Timing: "synchronous, to detect failures; FIFO links", Failures: "fail-stop of all but one server; the master must stay up"},
 		Roles:  []string{"head", "inner", "tail", "master", "out"},
+		Leader: "head",
 		Serves: true,
 		Bugs: []declare.Bug{
 			{Name: "read-anywhere", Property: linearizable, About: "any server answers queries, even with data that the tail does not have yet"},

@@ -15,8 +15,9 @@ const (
 // Service grants the lock.
 type Service struct {
 	Params
-	Token  int // the last token granted; durable
-	Leased bool
+	Token   int // the last token granted; durable
+	Leased  bool
+	history grants
 }
 
 // Init waits out a lease that may have been granted before a crash.
@@ -43,6 +44,7 @@ func (s *Service) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case Acquire:
 		if !s.Leased {
 			s.Token++
+			s.history = grants{token: s.Token, to: from}
 			env.Persist("token", s.Token)
 			env.Send(from, Grant{m, s.Token})
 			s.lease(env)
@@ -50,6 +52,7 @@ func (s *Service) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case Release:
 		if m.Token == s.Token || s.Bug == "anybody-releases" {
 			s.Leased = false
+			s.history.released = true
 		}
 	default:
 		panic(kit.Unknown(m))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/brief"
 )
 
 // A node sends a Request for the lock, and node 0 responds with a Grant if the lock is free.
@@ -47,6 +48,15 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 			p.Until = after(env.Now(), p.Lease)
 		}
 	}
+}
+
+// Inspect is optional. It gives the web page the fields to show on this node's card.
+func (p *Process) Inspect() sim.State {
+	fields := brief.Fields("lease", "none")
+	if p.Holds || p.Grants > 0 {
+		fields = brief.Fields("lease ends", brief.Time(p.Until))
+	}
+	return sim.State{Fields: fields}
 }
 
 func after(t sim.Local, d time.Duration) sim.Local { return t + sim.Local(d) }
