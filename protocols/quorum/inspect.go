@@ -10,8 +10,8 @@ import (
 	"lightcone/sim/brief"
 )
 
-// history is what a coordinator remembers for Inspect.
-type history struct {
+// responses is what a coordinator remembers for Inspect.
+type responses struct {
 	_       sim.InspectOnly
 	any     bool // a request has been answered
 	last    outcome
@@ -30,7 +30,7 @@ type outcome struct {
 	versions     []Version
 }
 
-func (h *history) add(o *outcome) {
+func (h *responses) add(o *outcome) {
 	h.any, h.last = true, *o
 	if o.ok && o.op.Kind.Writes() {
 		h.written = *o

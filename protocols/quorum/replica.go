@@ -25,7 +25,7 @@ type replica struct {
 
 	journal
 	Counts
-	history history
+	history responses
 }
 
 // page is the unit in which the store is written. Its entries are immutable and sorted by key; a change creates a new
