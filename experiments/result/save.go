@@ -1,6 +1,7 @@
 package result
 
 import (
+	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -9,8 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"lightcone/sim/checksum"
 )
 
 // ManifestName is the file that marks a directory as lightcone's results, which Save may replace.
@@ -41,7 +40,7 @@ type ManifestFile struct {
 // Listing returns the manifest entries for files.
 func Listing(files []File) (list []ManifestFile) {
 	for _, f := range files {
-		sum := checksum.SHA256(f.Data)
+		sum := sha256.Sum256(f.Data)
 		list = append(list, ManifestFile{Name: f.Name, Bytes: len(f.Data), SHA256: hex.EncodeToString(sum[:])})
 	}
 	return list

@@ -1,11 +1,11 @@
 package check
 
 import (
+	"crypto/sha256"
 	"encoding/binary"
 	"slices"
 
 	"lightcone/sim"
-	"lightcone/sim/checksum"
 )
 
 // elements returns the sequential specification of a set. Its state is a sorted list of elements.
@@ -145,7 +145,7 @@ type fingerprint [2]uint64
 func printOf(all ...string) fingerprint {
 	var f fingerprint
 	for _, v := range all {
-		h := checksum.SHA256([]byte(v))
+		h := sha256.Sum256([]byte(v))
 		f[0] ^= binary.LittleEndian.Uint64(h[:])
 		f[1] ^= binary.LittleEndian.Uint64(h[8:])
 	}

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"bufio"
+	"crypto/sha256"
 	"embed"
 	"encoding/base64"
 	"encoding/json"
@@ -9,8 +10,6 @@ import (
 	"html"
 	"io"
 	"strings"
-
-	"lightcone/sim/checksum"
 )
 
 // viewerFiles holds the viewer's HTML, CSS and JavaScript, which need no build step.
@@ -92,7 +91,7 @@ func fillPage(w io.Writer, page string, parts map[string]string) error {
 // contentPolicy returns a policy that allows exactly this style and script, and no requests or other code.
 func contentPolicy(style, script string) string {
 	hash := func(s string) string {
-		sum := checksum.SHA256([]byte(s))
+		sum := sha256.Sum256([]byte(s))
 		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 	}
 	return "default-src 'none'; style-src " + hash(style) + "; script-src " + hash(script) +
