@@ -12,7 +12,6 @@ import (
 	"lightcone/protocols"
 	"lightcone/protocols/classics"
 	"lightcone/protocols/declare"
-	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -50,7 +49,7 @@ var catalog = sync.OnceValue(func() *scenario.Catalog {
 // inspect reads all that a node shows, and returns its summary.
 func inspect(t *testing.T, v sim.View, id sim.NodeID) string {
 	p := v.Process(id)
-	if _, client := p.(*kv.Client); p == nil || client {
+	if p == nil {
 		return ""
 	}
 	s := p.(sim.Inspector).Inspect()

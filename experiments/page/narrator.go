@@ -211,7 +211,7 @@ func (n *narrator) tell(v sim.View) {
 	n.changed = false
 	said := n.grouped()
 	if k := len(n.events); k > 0 {
-		said = append(said, n.events[k-1])
+		said = slices.Insert(said, 0, n.events[k-1])
 	}
 	slices.SortStableFunc(said, func(a, b sentence) int { return cmp.Compare(a.at, b.at) })
 	if c := n.condition(v); c.text != "" {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
+	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -55,12 +56,14 @@ type states struct {
 	Timers   []timer
 
 	cells        map[sim.LogEntry]int
-	incarnations []int          // by node: the incarnation of its last snapshot
-	running      map[uint64]int // the running timers, by the ID of the event that set them
+	incarnations []int            // by node: the incarnation of its last snapshot
+	timers       map[uint64]int   // indexes into Timers, by the ID of the event that set the timer
+	newest       []map[string]int // indexes into Timers, by node and name
 }
 
 func newStates(nodes int) *states {
-	return &states{Nodes: make([][]snapshot, nodes), incarnations: make([]int, nodes), cells: map[sim.LogEntry]int{}, running: map[uint64]int{}}
+	return &states{Nodes: make([][]snapshot, nodes), incarnations: make([]int, nodes), cells: map[sim.LogEntry]int{},
+		timers: map[uint64]int{}, newest: make([]map[string]int, nodes)}
 }
 
 // inspect records a node's state if it has changed. It returns the node's summary and the log entries that it has just
@@ -131,25 +134,30 @@ func (s *states) discarded(at sim.Time, id sim.NodeID, before, now *logTail) (li
 	return list
 }
 
-// followTimer tracks the timers of the nodes. Timers that end before the time from are forgotten.
+// followTimer tracks the timers of the nodes, except those that are due before the time from. Resetting a timer looks like
+// setting a new one, so a timer ends when its node sets another of the same name, unless it later fires or is canceled.
 func (s *states) followTimer(e *sim.Event, from sim.Time) {
 	switch e.Kind {
 	case sim.TimerSet:
-		if e.At >= from && len(s.Timers) < mostTimers {
-			s.running[e.ID] = len(s.Timers)
-			s.Timers = append(s.Timers, timer{e.Node, timerName(e.Value), e.Time, e.At, e.At})
+		if _, scripted := e.Value.(kv.ScriptTimer); scripted || e.At < from || len(s.Timers) == mostTimers {
+			return
 		}
+		t := timer{e.Node, timerName(e.Value), e.Time, e.At, e.At}
+		if i, ok := s.newest[t.Node][t.Name]; ok {
+			s.Timers[i].End = min(s.Timers[i].End, e.Time)
+		}
+		if s.newest[t.Node] == nil {
+			s.newest[t.Node] = map[string]int{}
+		}
+		s.timers[e.ID], s.newest[t.Node][t.Name] = len(s.Timers), len(s.Timers)
+		s.Timers = append(s.Timers, t)
 	case sim.Timeout, sim.TimerStopped:
-		if i, ok := s.running[e.Link]; ok {
+		if i, ok := s.timers[e.Link]; ok {
 			s.Timers[i].End = e.Time
-			delete(s.running, e.Link)
 		}
 	case sim.Crashed:
-		for id, i := range s.running {
-			if s.Timers[i].Node == e.Node {
-				s.Timers[i].End = e.Time
-				delete(s.running, id)
-			}
+		for _, i := range s.newest[e.Node] {
+			s.Timers[i].End = min(s.Timers[i].End, e.Time)
 		}
 	}
 }

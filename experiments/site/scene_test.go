@@ -99,9 +99,14 @@ func TestNarrationWithoutAMajority(t *testing.T) {
 	require.Contains(t, show(t, page.Question{Source: source, At: new(sim.Time(1e9))}).narration(), "no majority")
 	r := show(t, page.Question{Source: source, At: new(sim.Time(2.9e9))})
 	require.NotContains(t, r.narration(), "no majority")
+	running := 0
 	for _, timer := range r.Scene.States.Timers {
+		if timer.Set <= r.Moment.At && r.Moment.At < timer.End {
+			running++
+		}
 		require.False(t, timer.Node < 2 && timer.Set < 1e9 && timer.End > 1e6, "a crash ends a node's timers")
 	}
+	require.Equal(t, 3, running, "two election timers, however often they were reset, and the leader's heartbeat timer")
 }
 
 // With R + W <= N, a read can miss the replica that took the write. With R + W > N it cannot.

@@ -78,6 +78,11 @@ func (c *Client) Clone() sim.Process {
 	return &d
 }
 
+// Inspect shows how many of the client's operations have succeeded.
+func (c *Client) Inspect() sim.State {
+	return sim.State{Fields: []sim.Field{{Name: "succeeded", Value: fmt.Sprintf("%d of %d", c.Counts.OK, c.Counts.Asked)}}}
+}
+
 // Badge shows the number of operations in flight or, if there is only one, its state.
 func (c *Client) Badge() (role, text string) {
 	n := c.inFlight()

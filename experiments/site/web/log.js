@@ -19,9 +19,10 @@ function cell(log, index, states, old) {
   const entry = states.Cells[log.Cells[index - log.First]], term = states.TermName || 'term';
   const was = old ? [element('del', { title: 'overwritten' }, states.Cells[old.Cell].Text)] : [];
   if (!entry?.Text) return element('td', {}, ...was, index < log.First ? '…' : '');
+  const terms = states.TermName || states.Cells.some((c) => c.Term);
   const state = index <= log.Commit ? 'committed' : 'uncommitted';
-  return element('td', { class: state, title: `${entry.Text}, ${term} ${entry.Term}, ${state}` },
-    ...was, element('span', {}, entry.Text), element('small', {}, `${term} ${entry.Term}`), element('span', { class: 'unseen' }, ', ' + state));
+  return element('td', { class: state, title: `${entry.Text}, ${state}` },
+    ...was, element('span', {}, entry.Text), element('small', {}, terms ? `${term} ${entry.Term}` : ''), element('span', { class: 'unseen' }, ', ' + state));
 }
 
 export function showLog(nodes, states, now) {

@@ -2,8 +2,8 @@
 
 import { $ } from './dom.js';
 
-const WIDTH = 400, HEIGHT = 210, RADIUS = 17;
-const MOST_SERVERS = 12, MOST_LINKED = 7, MOST_MESSAGES = 60, MOST_LABELS = 4;
+const WIDTH = 400, HEIGHT = 186, RADIUS = 17;
+const MOST_SERVERS = 12, MOST_LINKED = 7, MOST_MESSAGES = 60, MOST_KINDS = 3;
 
 function shape(tag, attributes, ...children) {
   const e = document.createElementNS('http://www.w3.org/2000/svg', tag);
@@ -18,11 +18,11 @@ const text = (p, words, attributes = {}) => shape('text', { x: p.x, y: p.y, ...a
 
 // places returns the position of each node.
 function places(nodes, servers) {
-  const clients = nodes.length > servers, middle = { x: WIDTH / 2 + (clients ? 34 : 0), y: HEIGHT / 2 + 4 };
+  const clients = nodes.length > servers, middle = { x: WIDTH / 2 + (clients ? 34 : 0), y: HEIGHT / 2 + (servers % 2 ? 4 : 0) };
   return nodes.map((_, j) => {
     if (j >= servers) return { x: 30, y: middle.y };
     const angle = 2 * Math.PI * j / servers - (servers === 2 ? Math.PI : Math.PI / 2), share = servers === 1 ? 0 : 1;
-    return { x: middle.x + 98 * share * Math.cos(angle), y: middle.y + 74 * share * Math.sin(angle), side: Math.cos(angle) < -0.1 ? -1 : 1 };
+    return { x: middle.x + 98 * share * Math.cos(angle), y: middle.y + 70 * share * Math.sin(angle), side: Math.cos(angle) < -0.1 ? -1 : 1 };
   });
 }
 
@@ -58,29 +58,35 @@ function server(n, j, p, { chosen, choose, now }, colors) {
   return g;
 }
 
-function messages(at, flying, colors) {
-  const drawn = [], labeled = [];
-  for (const m of flying.slice(0, MOST_MESSAGES)) {
-    const p = between(at[m.from], at[m.to], 0.14 + 0.72 * m.share), color = m.lost ? colors.lost : colors.message;
-    const turn = Math.atan2(at[m.to].y - at[m.from].y, at[m.to].x - at[m.from].x) * 180 / Math.PI;
-    drawn.push(shape('path', { d: 'M6 0L-5 4.5L-5 -4.5Z', fill: color, transform: `translate(${p.x} ${p.y}) rotate(${turn})` }));
-    if (labeled.length < MOST_LABELS && labeled.every((q) => q.label !== m.label && Math.abs(q.y - p.y) > 14)) {
-      labeled.push({ y: p.y, label: m.label });
-      drawn.push(text({ x: p.x, y: p.y - 12 }, m.label, { class: 'halo' }));
-    }
+function message(m, at, colors) {
+  const [a, b] = [at[m.from], at[m.to]], margin = Math.min((RADIUS + 10) / Math.hypot(b.x - a.x, b.y - a.y), 0.5);
+  const p = between(a, b, margin + (1 - 2 * margin) * m.share), turn = Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI;
+  return shape('path', { d: 'M6 0L-5 4.5L-5 -4.5Z', fill: m.lost ? colors.lost : colors.message, transform: `translate(${p.x} ${p.y}) rotate(${turn})` });
+}
+
+// inWords lists the most frequent kinds of messages in flight.
+function inWords(flying) {
+  const kinds = new Map();
+  for (const m of flying) {
+    const kind = m.label + (m.lost ? ' (will be lost)' : '');
+    kinds.set(kind, [...kinds.get(kind) ?? [], m]);
   }
-  return drawn;
+  const words = [...kinds].sort((a, b) => b[1].length - a[1].length).slice(0, MOST_KINDS)
+    .map(([kind, list]) => list.length > 1 ? `${list.length} × ${kind}` : `${kind} n${list[0].from}→n${list[0].to}`);
+  return words.join(', ') + (kinds.size > MOST_KINDS ? ', …' : '') || 'nothing';
 }
 
 export function showRing(view) {
   const { nodes, servers, stage } = view;
   $('ring-box').hidden = servers > MOST_SERVERS;
   if (servers > MOST_SERVERS) return;
-  const at = places(nodes, servers), colors = stage.palette(), cuts = stage.cuts(), flying = stage.inFlight().filter((m) => m.from !== m.to);
+  const at = places(nodes, servers), colors = stage.palette(), cuts = stage.cuts(), flying = stage.inFlight().filter((m) => at[m.from].x !== at[m.to].x || at[m.from].y !== at[m.to].y);
   const clients = nodes.length - servers, p = at[servers];
   $('ring').setAttribute('viewBox', `0 0 ${WIDTH} ${HEIGHT}`);
   $('ring').setAttribute('aria-label', `${servers} servers; messages in flight: ${flying.length}; partitions: ${cuts.length}`);
   $('ring').replaceChildren(...links(at, servers, cuts, colors), ...nodes.slice(0, servers).map((n, j) => server(n, j, at[j], view, colors)),
     ...clients ? [shape('rect', { class: 'clients', x: p.x - 27, y: p.y - 13, width: 54, height: 26, rx: 5 }), text(p, clients > 1 ? 'clients' : 'client')] : [],
-    ...messages(at, flying, colors));
+    ...flying.slice(0, MOST_MESSAGES).map((m) => message(m, at, colors)));
+  $('flying').textContent = '▸ In flight: ' + inWords(flying);
+  $('arcs').hidden = !nodes.some((n) => n.timers.length);
 }

@@ -31,7 +31,7 @@ export function nodesNow() {
   });
   for (const timer of states?.Timers ?? []) {
     if (timer.Set > now) break;
-    if (timer.End > now && !timer.Name.startsWith('request ')) nodes[timer.Node].timers.push(timer);
+    if (timer.End > now) nodes[timer.Node].timers.push(timer);
   }
   for (const n of nodes) n.timers.sort((a, b) => a.Due - b.Due);
   return nodes;
@@ -41,7 +41,7 @@ function setText(id, text) { if ($(id).textContent !== text) $(id).textContent =
 
 function narration(scene) {
   const { Scene, Findings } = session.runs[0];
-  if (!Scene) return (Findings ?? []).slice(0, 2).join(' ');
+  if (!Scene) return (Findings ?? []).slice(1, 3).join(' '); // the headline summarizes the first
   return !scene ? '' : latest(scene.Lines, session.now)?.Text || 'No fault has happened yet. Press Play, or select a node and act on it.';
 }
 
