@@ -32,6 +32,7 @@ func (w *World) Explore(b Bounds, more func(visits, depth int) bool) (*Explored,
 	if r.Run != nil {
 		h := &r.Run.Trace.Header
 		h.Scenario, h.Title, h.Lanes = w.Scenario.Name, w.Scenario.About, w.Scenario.Lanes()
+		h.Leader = w.Scenario.Declaration().LeadingRole()
 	}
 	return &Explored{r, w}, nil
 }

@@ -22,8 +22,9 @@ func (p *Plan) recorder(from sim.Time) *trace.Recorder {
 		keep = defaultTraceEvents
 	}
 	return &trace.Recorder{
-		Header: trace.Header{Scenario: s.Name, Title: s.About, Seed: p.Seed, Nodes: p.Config.Nodes, Lanes: p.Lanes, Level: level},
-		Keep:   trace.Keep{Events: keep, From: from, Landmarks: traceLandmarks},
+		Header: trace.Header{Scenario: s.Name, Title: s.About, Seed: p.Seed, Nodes: p.Config.Nodes, Lanes: p.Lanes, Level: level,
+			Leader: s.Declaration().LeadingRole()},
+		Keep: trace.Keep{Events: keep, From: from, Landmarks: traceLandmarks},
 	}
 }
 

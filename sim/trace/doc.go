@@ -36,6 +36,8 @@
 //	...
 //	{"end":20000000,"digest":"00c1b6ca22bd359a","events":7}
 //
+// The header has the key "leader" only if the leading role is neither "leader" nor "primary".
+//
 // An event of the kind "custom" has a "phase": "instant", or "start" or "end" together with the "fault" type and the
 // "name" of a [sim.Impairment]. In traces from version 0.2.0 and earlier, the reader derives these from the text.
 //

@@ -190,6 +190,9 @@ func appendHeader(dst []byte, h *Header) []byte {
 		dst = append(dst, ']')
 	}
 	dst = appendString(appendKey(dst, "level"), h.Level.String())
+	if h.Leader != "" && !leadsByDefault(h.Leader) { // older readers reject the key, so it is written only where it matters
+		dst = appendString(appendKey(dst, "leader"), h.Leader)
+	}
 	return append(dst, '}', '\n')
 }
 

@@ -192,7 +192,7 @@ func (d *reader) record() *mismatch {
 	return d.event()
 }
 
-var headerNames = []string{"lightcone", "scenario", "title", "seed", "nodes", "lanes", "level"}
+var headerNames = []string{"lightcone", "scenario", "title", "seed", "nodes", "lanes", "level", "leader"}
 
 // header reads the first line.
 func (d *reader) header() *mismatch {
@@ -233,6 +233,8 @@ func (d *reader) headerField(name string) (bad *mismatch) {
 			h.Lanes = append(h.Lanes, name)
 			return bad
 		})
+	case "leader":
+		h.Leader, bad = d.text()
 	case "level":
 		h.Level, bad = oneOf(s, ParseLevel, "full, messages or faults")
 	}

@@ -24,6 +24,7 @@ type Header struct {
 	Nodes    int      // the number of nodes; each is a lane in a diagram
 	Lanes    []string // a label for each node, such as its region; nil, or one per node
 	Level    Level    // which kinds of events were recorded
+	Leader   string   // the role that leads, which diagrams emphasize; "" means "leader" and "primary"
 
 	// The following fields are known only when the run is over. A file has them on its last line.
 

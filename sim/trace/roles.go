@@ -21,7 +21,13 @@ type looks []look
 // mostLooks is the number of roles that get their own letter. Further roles are all "?".
 const mostLooks = 36
 
-func leads(role string) bool { return role == "leader" || role == "primary" }
+// leadsByDefault reports whether a role leads in a trace that declares no leading role.
+func leadsByDefault(role string) bool { return role == "leader" || role == "primary" }
+
+// leads reports whether a role is the leading one.
+func (h *Header) leads(role string) bool {
+	return role == h.Leader || h.Leader == "" && leadsByDefault(role)
+}
 
 // looksOf assigns each role a letter, starting with the leader roles. It prefers the role's initial, then another letter of
 // its name, then any letter. The client role gets no letter if another role starts with c.
@@ -30,7 +36,7 @@ func looksOf(t *Trace) looks {
 	for i := range t.Events {
 		switch e := &t.Events[i]; {
 		case e.Kind != sim.BadgeSet || e.Role == "" || all.of(e.Role).Role != "":
-		case leads(e.Role):
+		case t.Header.leads(e.Role):
 			all = slices.Insert(all, 0, look{Role: e.Role, Leads: true})
 		case len(all) < mostLooks:
 			all, shades = append(all, look{Role: e.Role, Shade: shades}), shades+1

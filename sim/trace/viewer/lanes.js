@@ -75,9 +75,11 @@ function paintRole(v, role) {
   v.labels.add(letter ? x + 16 : x, y + 15, role.text, { align: 'left', priority: 0.5, colour: t.muted, within: b - a - 24, or: [[letter ? x + 16 : x, y - 14]] });
 }
 
+const roleColor = (t, look) => look.leads ? t.leads : t.roles[look.shade % t.roles.length];
+
 // roleLane is wide for who leads. The colours of the others come again, broken.
 function roleLane(c, t, look, a, b, y) {
-  c.strokeStyle = look.leads ? t.leads : t.roles[look.shade % t.roles.length];
+  c.strokeStyle = roleColor(t, look);
   c.lineWidth = look.leads ? 15 : 7;
   c.setLineDash(Math.floor(look.shade / t.roles.length) % 2 ? [7, 3] : []);
   c.beginPath(); c.moveTo(a, y); c.lineTo(b, y); c.stroke();

@@ -65,13 +65,43 @@ class Stage extends Viewer {
   // nodes says how each node is at present.
   nodes() {
     const { r, scene } = this, last = lastAtOrBefore(r.time, this.now), holds = (x) => x.start <= last && (x.end === NONE || x.end > last);
-    const list = Array.from({ length: r.nodes }, (_, j) => ({ name: laneName(r, j), role: '', text: '', side: '' }));
+    const list = Array.from({ length: r.nodes }, (_, j) => ({ name: laneName(r, j), role: '', text: '', side: '', color: '' }));
     for (const x of scene.roles.filter(holds)) Object.assign(list[x.node], { role: x.role, text: x.text, leads: r.looks.get(x.role)?.leads });
+    for (const node of list) if (r.looks.has(node.role)) node.color = roleColor(this.theme, r.looks.get(node.role));
     for (const x of scene.gaps.filter(holds)) list[x.node].down = true;
     for (const x of scene.pauses.filter(holds)) list[x.node].paused = true;
     for (const x of r.ails.filter(holds)) if (r.node[x.start] !== NOBODY) list[r.node[x.start]].ails = textOf(r, x.start).split(' ')[0];
     for (const x of scene.cuts.filter(holds)) for (const j of [...x.from, ...x.to]) list[j].side += x.from.includes(j) ? 'A' : 'B';
     return list;
+  }
+
+  // inFlight returns the messages in flight at present. share is the fraction of the way traveled, and lost says that the message will
+  // not arrive. A message that is lost at once, or whose end is not recorded, travels for as long as a typical message does.
+  inFlight() {
+    const { r, scene, now } = this, list = [];
+    scene.transit ??= typicalTransit(r, scene);
+    for (const m of scene.messages) {
+      if (m.send === NONE) continue;
+      const sent = r.time[m.send];
+      if (sent > now) break;
+      const reach = m.lost ? DIES_AT[r.causes[r.cause[m.end]]] ?? 0.55 : 1;
+      const takes = m.end !== NONE && (!m.lost || r.at[m.end] > sent) ? r.at[m.end] - sent : scene.transit * reach;
+      if (now >= sent + takes) continue;
+      list.push({ from: r.from[m.send], to: r.to[m.send], label: messageWords(r, m), share: reach * (now - sent) / takes, lost: m.lost, routine: false });
+    }
+    return list;
+  }
+
+  // cuts returns the partitions that are active at present.
+  cuts() {
+    const last = lastAtOrBefore(this.r.time, this.now);
+    return this.scene.cuts.filter((x) => x.start <= last && (x.end === NONE || x.end > last)).map(({ from, to, oneWay }) => ({ from, to, oneWay }));
+  }
+
+  // palette returns the CSS colors of the current theme.
+  palette() {
+    const { message, lost, cut, crash, leads } = this.theme;
+    return { message, lost, cut, crash, leads };
   }
 
   // message is the chosen one, if the network can lose it. first says that no other left on its link in the same nanosecond or the one before.
@@ -87,4 +117,10 @@ class Stage extends Viewer {
   words() { return this.sel === NONE ? '' : sentence(this.r, this.scene, this.sel); }
 
   clock(ns) { return duration(ns).replace(/\s/, ''); }
+}
+
+// typicalTransit returns the median transit time of the first delivered messages.
+function typicalTransit(r, scene) {
+  const times = scene.messages.slice(0, 1000).filter((m) => m.send !== NONE && m.end !== NONE && !m.lost).map((m) => r.time[m.end] - r.time[m.send]);
+  return times.sort((a, b) => a - b)[times.length >> 1] || 1e6;
 }
