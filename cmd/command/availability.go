@@ -88,8 +88,8 @@ A system whose decision diagram needs more than a million nodes cannot be solved
 	}
 	f := cmd.Flags()
 	f.StringVar(&mission, "mission", "", "also analyze a mission of this length that starts with all components up: 720h, 30d")
-	f.StringVar(&target, "target", "", "print the probability that a month, or the mission, reaches this availability: 99.9%")
-	f.BoolVar(&q.Simulate, "simulate", false, "also simulate the system and compare; estimates a system that is too large to solve")
+	f.StringVar(&target, "target", "", "print the probability of meeting this availability over a month, or over the mission: 99.9%")
+	f.BoolVar(&q.Simulate, "simulate", false, "also simulate the system and compare the results; gives an estimate if the system is too large to solve")
 	f.Uint64Var(&q.Seed, "seed", 1, "seed of the simulation")
 	f.IntVar(&q.Crews, "crews", 0, "number of repair crews that all components share, solved as a Markov chain (default: one per component)")
 	f.IntVar(&q.Cuts, "cuts", 10, "number of minimal cut sets to list")

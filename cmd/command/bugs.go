@@ -24,12 +24,12 @@ func (c *command) bugs() *cobra.Command {
 		Use:   "bugs [PROTOCOL]",
 		Short: "Hunt for the bugs that are planted in the protocols",
 		Long: `Enable each planted bug (lightcone list bugs) and try seeds from 1 until a check fails. Then run the protocol without a bug
-under the same conditions, where no check may fail. A bug that names no scenario is hunted in ./scenario.yaml, if that file
-uses the bug's protocol.
+under the same conditions, where no check may fail. If a bug does not specify a scenario, ./scenario.yaml is used, provided
+that it runs the bug's protocol.
 
 With --swarm, the hunt ignores the settings that each bug suggests and samples settings at random. It minimizes each failure,
-and the table shows the seeds, runs and CPU time needed
-to find and minimize it. The size of a failure counts its faults and its lost, duplicated or late messages.
+and the table shows the seeds, runs and CPU time needed to find and minimize it. The size of a failure is the number of its
+faults plus the number of lost, duplicated or late messages.
 
 Exit codes: 0 if every bug was caught and nothing else failed; 3 if two runs of one seed differ; 1 otherwise.`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -59,7 +59,7 @@ Exit codes: 0 if every bug was caught and nothing else failed; 3 if two runs of 
 		},
 	}
 	cmd.Flags().IntVar(&h.Tries, "tries", 20, "number of seeds to try for each bug; with --swarm the default is "+strconv.Itoa(swarmTries))
-	cmd.Flags().BoolVar(&h.Swarm, "swarm", false, "sample settings at random instead of using each bug's own, and minimize the failures")
+	cmd.Flags().BoolVar(&h.Swarm, "swarm", false, "sample settings at random instead of using those that each bug suggests, and minimize the failures")
 	cmd.Flags().StringSliceVar(&h.Bugs, "bug", nil, "hunt only the bugs with these names")
 	cmd.Flags().StringVarP(&out, "out", "o", "", "with --swarm: directory for the failure summary and repro of each bug")
 	cmd.Flags().IntVar(&h.Runs, "runs", 100, "number of seeds to run without a bug, for each scenario and its settings; 0 skips this")

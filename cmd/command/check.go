@@ -27,7 +27,7 @@ func (c *command) check() *cobra.Command {
 	var q checkFlags
 	cmd := &cobra.Command{
 		Use:   "check HISTORY...",
-		Short: "Check recorded client histories for linearizability and other models",
+		Short: "Check recorded client histories for linearizability or another consistency model",
 		Long: `Check histories of client operations: each request, its response, and their times. A file can be the history.jsonl of a run;
 the EDN, JSON or log of a Jepsen test; porcupine operations as JSON; or a table with named columns (client, operation, key,
 value, result, invoke, return, outcome). - is standard input. If times are missing, equal or decreasing, the order of the

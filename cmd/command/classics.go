@@ -22,8 +22,8 @@ func (c *command) classics() *cobra.Command {
 		Short: "Test the classic protocols against their faults, bugs and published costs",
 		Long: `Test the named classic protocols (lightcone list classics), or all of them. There are three tests:
 
-  1. Run the protocol under the faults that it tolerates, with --runs seeds as its scenario is written and as many again with
-     randomly sampled settings. No check may fail.
+  1. Run the protocol under the faults that it tolerates, first with its scenario as written and then with randomly sampled
+     settings, each time with --runs seeds. No check may fail.
   2. Plant each of its bugs and find it with a swarm hunt.
   3. Count its messages and message delays at several sizes, and compare the counts with the published formulas. The counts
      are printed for protocols that you name.

@@ -28,8 +28,8 @@ func (c *command) compare() *cobra.Command {
 		Long: `Compare two result directories, both from sweeps or both from runs. Print the settings that differ, the difference in each
 metric at each point that both have, and the runs whose verdict changed.
 
-Sweeps are compared in pairs of runs with the same point and seed, which cancels the noise that both share. If fewer than
-half of the runs have a partner, the confidence interval is Welch's. Two single runs are compared using the samples within each.
+To compare sweeps, runs with the same point and seed are paired, which cancels the noise that they share. If fewer than
+half of the runs have a partner, Welch's confidence interval is used. Two single runs are compared using the samples within each.
 
 Among many comparisons, some show a difference by chance: one in twenty 95 % confidence intervals excludes 0 when nothing
 differs. A difference is marked "differs" only if it is significant after Holm's correction, and "perhaps" otherwise.

@@ -37,8 +37,8 @@ type budgetFlag struct {
 
 func budgetFlags(b *explore.Budget) []budgetFlag {
 	return []budgetFlag{
-		{"crashes", "crashes, each of any duration", &b.Crashes},
-		{"pauses", "pauses, each of any duration", &b.Pauses},
+		{"crashes", "crashes (of any duration)", &b.Crashes},
+		{"pauses", "pauses (of any duration)", &b.Pauses},
 		{"partitions", "partitions that cut one server off from the others", &b.Partitions},
 		{"losses", "lost messages", &b.Losses},
 		{"duplicates", "duplicated messages", &b.Duplicates},
@@ -66,7 +66,7 @@ Exit codes: 0 the search was exhaustive and nothing failed; 1 a check failed; 3 
 	f.SortFlags = false
 	f.StringArrayVar(&x.set, "set", nil, "override a scenario value: --set nodes=3 (repeatable)")
 	for _, b := range budgetFlags(&x.Budget) {
-		f.IntVar(b.count, b.name, 0, "maximum number per run of "+b.about)
+		f.IntVar(b.count, b.name, 0, "maximum number of "+b.about+" in a run")
 	}
 	f.StringArrayVar(&x.One, "one", nil, "also check that no two nodes have this role at once: --one primary (repeatable)")
 	f.Uint64Var(&x.Seed, "seed", 1, "seed for the choices that are not explored, such as the random numbers of processes")

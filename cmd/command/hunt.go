@@ -62,7 +62,7 @@ The exit code is that of the worst run, and 0 if none failed.`,
 	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs to spend on minimizing; a long run counts as several")
 	f.BoolVar(&h.why, "why", true, "find the causal past of a failure and its critical event")
 	f.StringVar(&h.seeds, "seeds", "", "range of seeds to run instead of --runs, such as 1..1000")
-	f.DurationVar(&h.budget, "budget", 0, "start new seeds for this much real time instead of --runs (the only setting that depends on the machine)")
+	f.DurationVar(&h.budget, "budget", 0, "keep starting new seeds for this much real time, instead of using --runs (the only setting that depends on the machine)")
 	f.BoolVar(&h.keepGoing, "keep-going", false, "run all seeds, even after a failure")
 	f.BoolVar(&h.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
 	f.StringVarP(&h.out, "out", "o", "", "directory for a failing run (default out/SCENARIO-SEED)")

@@ -50,7 +50,7 @@ func (c *command) list() *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON: an array of entries, or without a topic an object with one array per topic")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON: an array of entries or, if no topic is given, an object with one array per topic")
 	return cmd
 }
 

@@ -15,7 +15,7 @@ func (c *command) merge() *cobra.Command {
 		Use:   "merge DIR",
 		Short: "Merge the shards of a sweep",
 		Long: `Read the shards that lightcone run DIR --shard produced for a planned sweep, and write the results to a directory. The files
-are byte for byte those that lightcone sweep would have written.
+are byte-for-byte identical to those that lightcone sweep would have written.
 
 The error lists every shard that is missing, is damaged, or belongs to a different sweep or shard count.`,
 		Args: exactly(1, "1: a directory written by lightcone plan"),

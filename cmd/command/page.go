@@ -26,7 +26,7 @@ type paging struct {
 }
 
 func (p *paging) flags(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&p.scenarios, "scenario", nil, "add a scenario to the page, which opens with the first one (default: the scenario.yaml in the current directory, if any)")
+	cmd.Flags().StringArrayVar(&p.scenarios, "scenario", nil, "add a scenario to the page; the first one is shown when the page opens (default: the scenario.yaml in the current directory, if any)")
 	cmd.Flags().StringVar(&p.from, "lightcone", "", "the directory with lightcone's source (default: the source of this program)")
 }
 
@@ -35,7 +35,7 @@ func (c *command) page() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "page DIR",
 		Short: "Write the interactive web page as static files",
-		Long: `Write a web page that runs scenarios in the browser, with all protocols of this program. Any web server can serve it, and
+		Long: `Write a web page that runs scenarios in the browser, with all of this program's protocols. Any web server can serve it, and
 no data leaves the browser. A release archive includes the compiled simulator. Otherwise this command compiles it, which
 needs Go and takes a minute or two the first time.`,
 		Args: exactly(1, "1: a directory for the files"),

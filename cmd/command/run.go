@@ -102,7 +102,7 @@ With --shard, run one shard of a sweep that was planned in DIR. See lightcone he
 	ch.flags(cmd)
 	part.flags(cmd)
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-SEED)")
-	cmd.Flags().BoolVar(&f.full, "full", false, "for a study that makes its own runs, make ten times as many")
+	cmd.Flags().BoolVar(&f.full, "full", false, "run ten times as many trials, in a study that runs its own trials")
 	cmd.Flags().IntVar(&f.shrink, "shrink", runShrinkRuns, "maximum number of runs to spend on minimizing a failure; 0 turns minimizing off")
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print every check, every metric with its id, and all files")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")

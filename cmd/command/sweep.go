@@ -29,9 +29,9 @@ func (g *gridFlags) flags(cmd *cobra.Command) {
 	f.StringVar(&g.options.Seeds, "seeds", "", "seeds for every point: a count starting at 1, or a range such as 1..1000 (default: the scenario's)")
 	f.StringArrayVar(&g.options.Vary, "vary", nil, "vary a scenario value: --vary network.loss=0,0.1,0.2 (repeatable: all combinations are run)")
 	f.StringArrayVar(&g.options.Set, "set", nil, "override a scenario value: --set nodes=5 (repeatable)")
-	f.StringArrayVar(&g.options.Measure, "metric", nil, "metric to keep, by id or name, in addition to plotted and expected ones (repeatable; default: the scenario's, or all)")
+	f.StringArrayVar(&g.options.Measure, "metric", nil, "metric to keep, by id or name, besides those in plot and expect (repeatable; default: the scenario's, or all)")
 	f.BoolVar(&g.options.Full, "full", false, "apply the overrides in the scenario's full section")
-	f.BoolVar(&g.yes, "yes", false, "run the sweep however large or slow it is")
+	f.BoolVar(&g.yes, "yes", false, "run the sweep no matter how large or slow it is")
 }
 
 // open returns the sweep that a scenario and the flags define.
@@ -65,9 +65,9 @@ directory. SCENARIO is a file or a built-in name (lightcone list studies). The s
 metrics to keep, what to plot and which values to expect. The output is the same, byte for byte, for any number of cores.
 
 The first interrupt waits for the runs in flight, and a second one stops at once. Finished runs are kept next to the output
-directory, also if the process is killed or the disk fills up. Run the same command again to resume.
+directory, even if the process is killed or the disk fills up. Run the same command again to resume.
 
-Failed runs are counted, and the first ones at each point are saved as repros. The exit code is 1 if a run failed or a metric
+Failed runs are counted, and the first failures at each point are saved as repros. The exit code is 1 if a run failed or a metric
 differs from its expected value.
 
 In runs.csv and summary.csv, a level such as NA or =x is prefixed with an apostrophe, so that pandas does not read it as a

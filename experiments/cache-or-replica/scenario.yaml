@@ -1,5 +1,5 @@
 name: cache-or-replica
-about: A cache and a replica both take reads off a database. How many reads, and how many of them are stale?
+about: A cache and a replica both take reads off a database. How much load does each remove, and how many reads are stale?
 services:
   app:
     async: true

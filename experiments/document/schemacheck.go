@@ -94,7 +94,7 @@ func (c *schemaCheck) mapping(s *jsonschema.Schema, v *Value, path string) {
 		if v.Key(name) == nil {
 			want := "the key " + name
 			if p := property(s, name); p != nil && p.Description != "" {
-				want = name + ": " + p.Description
+				want += ": " + p.Description
 			}
 			c.bad(v, Member(path, name), "nothing", want)
 		}

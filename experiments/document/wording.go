@@ -55,9 +55,12 @@ func (q QuantityText) Value(e runs.Estimate) string {
 	return q.With(q.Write(e.Value, n, ok), q.unit)
 }
 
-// With appends a unit to a number: 1 message, 2 messages.
+// With appends a unit to a number: 1 message, 2 messages, 1 attempt per call.
 func (q QuantityText) With(number, unit string) string {
 	if number == "1" && len(unit) > len(" ms") {
+		if noun, per, ok := strings.Cut(unit, "s per "); ok && len(noun) >= len(" ms") {
+			return number + noun + " per " + per
+		}
 		unit = strings.TrimSuffix(unit, "s")
 	}
 	return number + unit

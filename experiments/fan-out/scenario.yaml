@@ -1,5 +1,5 @@
 name: fan-out
-about: How long does a search across 100 leaves take when one is slow, and does it help to wait for only most of them?
+about: How long does a search across 100 leaves take when one is slow, and does it help not to wait for the last responses?
 services:
   root:
     calls:

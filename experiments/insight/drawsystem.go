@@ -46,7 +46,7 @@ func (c *analysis) drawSystem(caption string) report.Figure {
 	}
 	d.y += 10
 	d.legend(key{workFill, "working"}, key{othersFill, "waiting for calls"}, key{pale, "idle workers"})
-	d.paragraph(margin, faint, "Arrows show attempts per second and attempts per call, and are dashed if 5 % fail. A heavy frame marks a problem, and is dashed if another service causes it.")
+	d.paragraph(margin, faint, "Arrows show attempts per second and attempts per call, and are dashed if at least 5 % of attempts fail. A heavy frame marks a problem, and is dashed if another service causes the problem.")
 	return d.figure("system", d.title+". "+strings.Join(alt, " "))
 }
 

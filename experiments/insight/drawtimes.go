@@ -73,7 +73,7 @@ func (r *run) drawSlowest(caption string) report.Figure {
 	}
 	c.y += 12
 	c.axis(plotLeft, plotWidth, most)
-	c.paragraph(margin, faint, "Time since the operation was issued. Held back: a backoff, a restart, or a wait for a free instance or for another request's cache fetch.")
+	c.paragraph(margin, faint, "Time since the operation was issued. \"Held back\" means a backoff, a restart, or a wait for a free instance or for another request's cache fetch.")
 	return c.figure("slowest", r.slowest())
 }
 

@@ -25,7 +25,7 @@ func (c *analysis) ending() string {
 		return ""
 	}
 	if c.overloadedBefore() {
-		return "The system was already overloaded before " + c.clock(c.faults[0].Time) + ", so it has no normal state to recover to."
+		return "The system was already overloaded before " + c.clock(c.faults[0].Time) + ", so it has no normal state to return to."
 	}
 	end := when(c.faultLasts(), ", though a fault is still active at the end") + "."
 	switch after, recovered := c.recovery(); {
@@ -64,7 +64,7 @@ func (c *analysis) stuck() string {
 			other := c.culprit(s, p)
 			return lead + "all workers of " + c.name(s) + " are held" + when(other != s, " waiting for "+c.name(other)) + ", and it serves nothing."
 		case c.piled(last, s):
-			return lead + fmt.Sprintf("%s requests still wait at %s.", fixed(pile(last, s), 0), c.name(s))
+			return lead + fmt.Sprintf("%s requests are still waiting at %s.", fixed(pile(last, s), 0), c.name(s))
 		}
 	}
 	return lead + lasting(left) + " after the last fault, " + c.state(p) + "."
@@ -75,7 +75,7 @@ func (c *analysis) state(p *period) string {
 	last := &c.moments[len(c.moments)-1]
 	for _, s := range c.order {
 		if c.behind(last, s) && c.degradationIn(p, 0) == healthy {
-			return fixed(pile(last, s), 0) + " requests still wait at " + c.name(s)
+			return fixed(pile(last, s), 0) + " requests are still waiting at " + c.name(s)
 		}
 	}
 	state := fmt.Sprintf("users send %s requests/s and get %s full responses/s", number(rate(p.Users.Asked, p)), number(rate(p.Users.Ended[services.OK], p)))

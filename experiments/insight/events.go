@@ -168,6 +168,6 @@ func (c *analysis) sequence() string {
 			steps, together = append(steps, c.timeOf(e)+" "+listed(together)), nil
 		}
 	}
-	count := when(c.Faults > 1, fmt.Sprintf(" (%d faults; the first event of each kind)", c.Faults))
+	count := when(c.Faults > 1, fmt.Sprintf(" (%d faults; only the first event of each kind is listed)", c.Faults))
 	return when(len(events) > 1 || len(events) == 1 && !events[0].marked, "Sequence of events"+count+": "+strings.Join(steps, "; ")+".")
 }

@@ -54,7 +54,7 @@ func Headline(record *services.Record) string {
 func (r *run) seen() string {
 	ended, due := &r.total.Users.Ended, r.due(&r.total)
 	if due == 0 {
-		return fmt.Sprintf("No operation ended in the %s that were measured, and %d were in flight at the end.", lasting(length(&r.total)), r.Waiting.N)
+		return fmt.Sprintf("No operation ended in the %s of measurement, and %d were in flight at the end.", lasting(length(&r.total)), r.Waiting.N)
 	}
 	s := fmt.Sprintf("Users got a successful response to %s of %s", percent(per(ended.Good(), due)), some(due, "operation"))
 	if n := ended[services.Degraded]; n > 0 {
@@ -73,7 +73,7 @@ func (r *run) seen() string {
 	}
 	s += "the median took " + r.took(0.5) + ", the " + tail + " " + r.took(p)
 	if good := &r.total.Users.Good; good.N > 0 && (r.skewed(0.5) || r.skewed(p)) {
-		s += "; counting only successful responses, " + lasting(good.Quantile(0.5)) + " and " + lasting(good.Quantile(p))
+		s += "; for successful responses alone, those times are " + lasting(good.Quantile(0.5)) + " and " + lasting(good.Quantile(p))
 	}
 	return s + "."
 }

@@ -33,7 +33,7 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 		"overload":  {`db runs out of workers`, `hang`},
 		"long work": {`No operation ended`, `hang`},
 		"pool":      {`originated at app`, `hang`},
-		"cut short": {`3\d\d requests still wait at inbox`, `never|another`},
+		"cut short": {`3\d\d requests are still waiting at inbox`, `never|another`},
 		"refusing":  {`app runs out of workers \(waiting for db\).*calls to app fail \(queue full\)`, `calls to web`},
 		"leaf":      {`working at leaf/3`, `runs out`},
 	} {

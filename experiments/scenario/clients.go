@@ -18,10 +18,10 @@ type Clients struct {
 	Lanes     int               `yaml:"lanes" jsonschema:"minimum=1" jsonschema_description:"maximum number of operations in flight per client, each in its own session; further operations wait; default: no limit"`
 	Tokens    bool              `yaml:"tokens" jsonschema_description:"register a session and send an idempotency token with every operation, so that servers execute it once"`
 	Repeat    bool              `yaml:"repeat" jsonschema_description:"retry a write even without a token, so that it may take effect more than once; by default, a write whose first attempt may have taken effect ends as unknown"`
-	Propagate bool              `yaml:"propagate" jsonschema_description:"send the deadline with every attempt, so that a server can drop queued requests that nobody waits for"`
+	Propagate bool              `yaml:"propagate" jsonschema_description:"send the deadline with every attempt, so that a server can drop queued requests that the client has given up on"`
 	Sticky    bool              `yaml:"sticky" jsonschema_description:"keep using the server that responded last; default: a random server"`
 	Workload  Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
-	Trace     string            `yaml:"trace" jsonschema_description:"recorded requests, replayed at their times in an open loop: a CSV file next to the scenario, or inline CSV. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Each row is one request, so a load curve is rejected. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
+	Trace     string            `yaml:"trace" jsonschema_description:"recorded requests, replayed at their times in an open loop: a CSV file next to the scenario, or inline CSV. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Each row must be one request; a table of request rates is rejected. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
 	Zero      *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
 	Script    []Request         `yaml:"requests" jsonschema:"maxItems=1000" jsonschema_description:"single requests that the first client sends at given times to given servers, in addition to its workload"`
 
@@ -52,7 +52,7 @@ func (c *Clients) Requests() [][]workload.Request { return c.requests }
 
 // Retry is a client's retry policy.
 type Retry struct {
-	Policy   string            `yaml:"policy" jsonschema:"required,enum=none,enum=fixed,enum=exponential,enum=full-jitter,enum=equal-jitter,enum=decorrelated" jsonschema_description:"none: no retries; fixed: wait base; exponential: wait twice base, doubling with each further attempt; full-jitter: uniform from 0 to the exponential wait; equal-jitter: half of the exponential wait plus a uniform half; decorrelated: uniform from base to three times the last wait"`
+	Policy   string            `yaml:"policy" jsonschema:"required,enum=none,enum=fixed,enum=exponential,enum=full-jitter,enum=equal-jitter,enum=decorrelated" jsonschema_description:"none: no retries; fixed: wait for 'base'; exponential: wait twice 'base', and double the wait after each further attempt; full-jitter: a random wait between 0 and the exponential wait; equal-jitter: a random wait between half and all of the exponential wait; decorrelated: a random wait between 'base' and three times the last wait. Random waits are uniform"`
 	Base     document.Duration `yaml:"base" jsonschema_description:"base delay of the backoff"`
 	Cap      document.Duration `yaml:"cap" jsonschema_description:"maximum delay; default: no limit"`
 	Attempts int               `yaml:"attempts" jsonschema:"minimum=1" jsonschema_description:"maximum number of attempts, including the first; default: no limit"`
@@ -86,7 +86,7 @@ type OnOff struct {
 
 // Keys describes how clients choose keys.
 type Keys struct {
-	Law      string                `yaml:"distribution" jsonschema:"enum=uniform,enum=zipf,enum=hot" jsonschema_description:"uniform: all keys equally often; zipf: the k-th key in proportion to 1/k^exponent; hot: the first few keys get a fixed share; default: uniform"`
+	Law      string                `yaml:"distribution" jsonschema:"enum=uniform,enum=zipf,enum=hot" jsonschema_description:"uniform: all keys equally often; zipf: the k-th key in proportion to 1/k^exponent; hot: the first few keys get a fixed share of the operations; default: uniform"`
 	Count    int                   `yaml:"count" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of keys; default: 10"`
 	Exponent *float64              `yaml:"exponent" jsonschema:"minimum=0,maximum=100" jsonschema_description:"zipf: the exponent; default: 1"`
 	Hot      int                   `yaml:"hot" jsonschema:"minimum=1" jsonschema_description:"hot: the number of hot keys; default: 1"`

@@ -25,7 +25,7 @@ type Fault struct {
 	How    string              `yaml:"how" jsonschema:"enum=silent,enum=twofaced,enum=corrupt,enum=replay,enum=delay,enum=random,enum=censor" jsonschema_description:"lie: the Byzantine behavior. silent: send nothing; twofaced: lie to odd-numbered nodes; corrupt: lie to all; replay: send earlier messages; delay: send late; random: any of these for each message; censor (pbft): ignore one client and otherwise behave"`
 	Effect *int                `yaml:"effect" jsonschema:"minimum=0" jsonschema_description:"crash: crash inside the node's next handler, after this many of its effects (such as sends and writes); for a random fault, after at most this many"`
 	Every  *document.Duration  `yaml:"every" jsonschema_description:"periodic fault: hit each node once per period, at a random offset for each node; 'for' or 'down' gives the duration"`
-	Up     *document.Law       `yaml:"up" jsonschema_description:"random fault: time to failure, from the start and from each repair; for wall-step, clock-step and rot, the time between faults"`
+	Up     *document.Law       `yaml:"up" jsonschema_description:"random fault: time to failure, measured from the start of the run and from each repair; for wall-step, clock-step and rot, the time between faults"`
 	Down   *document.Law       `yaml:"down" jsonschema_description:"random fault: time to repair"`
 	Crews  int                 `yaml:"crews" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"random fault: number of nodes that can be under repair at once; others queue, and their repair time starts when a crew is free; default: one crew per node"`
 	Trace  string              `yaml:"trace" jsonschema_description:"recorded outages: a CSV file next to the scenario, or inline CSV, with the columns node, from and to, or node, down and up"`
@@ -45,8 +45,8 @@ type Fault struct {
 	Operation  string               `yaml:"operation" jsonschema:"maxLength=40" jsonschema_description:"ask: the operator's request, one of the protocol's operations, such as transfer or remove-server"`
 
 	Service  string `yaml:"service" jsonschema_description:"with services: target the instances of this service; a random fault hits each independently"`
-	Instance *int   `yaml:"instance" jsonschema:"minimum=0" jsonschema_description:"with service: target only this instance, numbered from 0"`
-	Zone     string `yaml:"zone" jsonschema_description:"with services: target all instances in this zone together; with service, only that service's"`
+	Instance *int   `yaml:"instance" jsonschema:"minimum=0" jsonschema_description:"if 'service' is set: target only this instance, numbered from 0"`
+	Zone     string `yaml:"zone" jsonschema_description:"with services: target all instances in this zone together; if 'service' is set, only the instances of that service"`
 
 	intervals fault.Intervals // read from Trace
 	roles     []string        // the roles that negative NodeRefs stand for
@@ -111,7 +111,7 @@ type Domains struct {
 // DomainLevel describes how the domains of one level fail.
 type DomainLevel struct {
 	Name string                `yaml:"name" jsonschema:"required,pattern=^[a-z0-9-]+$,maxLength=40" jsonschema_description:"name of the level, such as zone"`
-	Up   *document.Law         `yaml:"up" jsonschema_description:"time to failure of a domain, from the start and from each repair; default: it never fails"`
+	Up   *document.Law         `yaml:"up" jsonschema_description:"time to failure of a domain, measured from the start of the run and from each repair; default: it never fails"`
 	Down *document.Law         `yaml:"down" jsonschema_description:"time to repair"`
 	Kind string                `yaml:"kind" jsonschema:"enum=crash,enum=pause,enum=isolate,enum=mute,enum=deafen,enum=disk-lost" jsonschema_description:"fault that hits the nodes of a failed domain; isolate, mute and deafen cut them off as a group; default: crash"`
 	Hit  *document.Probability `yaml:"hit" jsonschema_description:"probability that a domain's failure hits each of its nodes, independently; default: 1"`

@@ -34,8 +34,8 @@ type Repro struct {
 	Property string       `yaml:"property" json:"property" jsonschema_description:"the check that failed; empty if none did"`
 	Digest   string       `yaml:"digest" json:"digest" jsonschema:"required,pattern=^[0-9a-f]{16}$" jsonschema_description:"the run's digest"`
 	Records  uint64       `yaml:"records" json:"records" jsonschema:"required,minimum=0" jsonschema_description:"number of trace records in the run"`
-	Every    uint64       `yaml:"every" json:"every" jsonschema:"required,minimum=1" jsonschema_description:"number of records between two steps of the trail; a power of two"`
-	Trail    string       `yaml:"trail" json:"trail" jsonschema:"required" jsonschema_description:"16 bits of the digest at each step, in base64, used to find where a replay diverges"`
+	Every    uint64       `yaml:"every" json:"every" jsonschema:"required,minimum=1" jsonschema_description:"number of trace records between two digest samples in 'trail'; a power of two"`
+	Trail    string       `yaml:"trail" json:"trail" jsonschema:"required" jsonschema_description:"16-bit samples of the digest, in base64, used to find where a replay diverges"`
 
 	catalog *Catalog // the catalog that read the repro
 }

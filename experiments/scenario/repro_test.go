@@ -55,7 +55,7 @@ func TestReproErrors(t *testing.T) {
 	for _, c := range []struct{ name, old, new, want string }{
 		{"digest", `"digest": "`, `"digest": "x`, "repro.json:13:13: $.digest: got \"x"},
 		{"unknown key", `"seed"`, `"sed"`, "$.sed: got the unknown key sed, want one of command, digest, drop"},
-		{"missing key", `"seed"`, `"sed"`, "$.seed: got nothing, want seed: the seed"},
+		{"missing key", `"seed"`, `"sed"`, "$.seed: got nothing, want the key seed: the seed"},
 		{"seed", `"seed": 1`, `"seed": -1`, "$.seed: got -1, want"},
 		{"message", `"drop": []`, `"drop": ["n0-n1"]`, "$.drop[0]: got \"n0-n1\", want a message, such as n0->n1#3"},
 		{"zeroth message", `"drop": []`, `"drop": ["n0->n1#0"]`, "$.drop[0]"},

@@ -33,7 +33,7 @@ type Scenario struct {
 	Clients      *Clients          `yaml:"clients" jsonschema_description:"clients that send requests to the nodes, if the protocol serves clients"`
 	Duration     document.Duration `yaml:"duration" jsonschema_description:"virtual time to simulate; default: until no events remain"`
 	Until        string            `yaml:"until" jsonschema:"minLength=1,maxLength=100" jsonschema_description:"end the run when this coverage or liveness property first holds, such as 'a leader is elected' (lightcone list checks); the time is reported as the metric 'time until PROPERTY'"`
-	WarmUp       document.Duration `yaml:"warm-up" jsonschema_description:"initial period that metrics exclude; a metric that includes it anyway is marked"`
+	WarmUp       document.Duration `yaml:"warm-up" jsonschema_description:"initial period to exclude from the metrics; any metric that still includes it is marked"`
 	Network      Network           `yaml:"network" jsonschema_description:"network model; default: every message arrives after 1ms"`
 	Clocks       Clocks            `yaml:"clocks" jsonschema_description:"clock model; default: every clock shows true time"`
 	Disk         Disk              `yaml:"disk" jsonschema_description:"durable storage model; default: writes are durable at once"`
@@ -45,15 +45,15 @@ type Scenario struct {
 	Availability *Availability     `yaml:"availability" jsonschema_description:"how to measure the availability of the service; default: not measured"`
 	Trace        Tracing           `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
 
-	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this"`
-	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds with which a sweep runs every point of the grid; default: 1 to 30"`
+	Vary     grid.Vary          `yaml:"vary" jsonschema_description:"settings that a sweep varies (its factors). Each key maps to a list of values; use 'cases' to change several keys together. The sweep runs every combination, and the first factor varies slowest. A single run ignores this section"`
+	Seeds    *grid.Seeds        `yaml:"seeds" jsonschema_description:"seeds that a sweep runs at every point of the grid; default: 1 to 30"`
 	Measure  []string           `yaml:"metrics" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"metrics that a sweep keeps, by id or name (lightcone list metrics); default: all"`
-	Baseline grid.LevelSet      `yaml:"baseline" jsonschema_description:"the baseline setting that a sweep compares the others with, paired by seed, such as {policy: none}"`
+	Baseline grid.LevelSet      `yaml:"baseline" jsonschema_description:"the setting with which a sweep compares the others, such as {policy: none}; runs are paired by seed"`
 	Plot     []grid.PlotSpec    `yaml:"plot" jsonschema_description:"plots that a sweep draws"`
 	Expect   []grid.Expect      `yaml:"expect" jsonschema_description:"expected values of metrics, which a sweep checks"`
 	Full     document.Overrides `yaml:"full" jsonschema_description:"overrides that --full applies to a sweep: {seeds: 10000, duration: 1h}"`
 
-	Swarm grid.Vary `yaml:"swarm" jsonschema_description:"settings that a hunt samples for each run, in the syntax of 'vary', with the simplest value first. This turns on --swarm, and replaces the default ranges for the same keys. A single run ignores this"`
+	Swarm grid.Vary `yaml:"swarm" jsonschema_description:"settings that a hunt samples for each run, in the syntax of 'vary', with the simplest value first. This turns on --swarm, and replaces the default ranges for the same keys. A single run ignores this section"`
 
 	source   string          // the file's text
 	set      []string        // the overrides, key=value
@@ -113,10 +113,10 @@ type Account struct {
 type Network struct {
 	Timing    *Timing               `yaml:"timing" jsonschema_description:"timing model that the network obeys; its guarantees override the other keys"`
 	Latency   *document.Law         `yaml:"latency" jsonschema_description:"one-way delay, sampled independently for each message (lightcone list distributions)"`
-	Matrix    string                `yaml:"matrix" jsonschema_description:"round-trip times between regions, half of which is the one-way delay: aws, a CSV file next to the scenario, or inline CSV, either with the columns from, to and ms or with a row and a column per region"`
+	Matrix    string                `yaml:"matrix" jsonschema_description:"round-trip times between regions: aws, a CSV file next to the scenario, or inline CSV. The table has either the columns from, to and ms, or a row and a column per region. The one-way delay is half the round-trip time"`
 	Jitter    *document.Law         `yaml:"jitter" jsonschema_description:"delay added to the matrix's one-way delay, sampled independently for each message"`
 	Loss      *document.Probability `yaml:"loss" jsonschema_description:"probability that a message is lost, independently of others"`
-	Drop      *[]string             `yaml:"drop" jsonschema_description:"individual messages to drop: n0->n1#3 is the third that node 0 sends to node 1"`
+	Drop      *[]string             `yaml:"drop" jsonschema_description:"individual messages to drop: n0->n1#3 is the third message that node 0 sends to node 1"`
 	Bursts    *Bursts               `yaml:"bursts" jsonschema_description:"burst loss on each link (the Gilbert-Elliott model)"`
 	Duplicate *document.Probability `yaml:"duplicate" jsonschema_description:"probability that a message arrives twice"`
 	Reorder   *Reorder              `yaml:"reorder" jsonschema_description:"delay some messages, so that later ones overtake them"`
@@ -141,7 +141,7 @@ type Timing struct {
 	GST       *document.Law        `yaml:"gst" jsonschema_description:"partially-synchronous: the global stabilization time, after which delta holds, or its distribution; default: delta always holds, but the nodes do not know it"`
 	EarlyLoss bool                 `yaml:"early-loss" jsonschema_description:"partially-synchronous: messages lost before 'gst' stay lost"`
 	Held      document.Probability `yaml:"held" jsonschema_description:"asynchronous: share of messages that get a long delay, with a mean of 300ms and infinite variance"`
-	Starved   *Spells              `yaml:"starved" jsonschema_description:"asynchronous: periods in which a link delivers nothing, and then everything at once"`
+	Starved   *Spells              `yaml:"starved" jsonschema_description:"asynchronous: periods in which a link holds all messages, and then delivers them at once"`
 	Reversed  *Spells              `yaml:"reversed" jsonschema_description:"asynchronous: periods in which a link delivers in reverse order"`
 }
 

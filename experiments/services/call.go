@@ -12,7 +12,7 @@ type call struct {
 	Probability *document.Probability `yaml:"probability" jsonschema_description:"the probability that the call is made; by default 1"`
 	On          model.Access          `yaml:"on" jsonschema:"enum=reads,enum=writes" jsonschema_description:"make the call only for reads or only for writes; in clients.workload.mix, get is a read and everything else is a write; by default both"`
 	Wait        *bool                 `yaml:"wait" jsonschema_description:"if false, the request continues without waiting for the response; by default true"`
-	Urgent      bool                  `yaml:"urgent" jsonschema_description:"the call and all its downstream calls go ahead of other requests in queues"`
+	Urgent      bool                  `yaml:"urgent" jsonschema_description:"the call and all its downstream calls take priority over other requests in queues"`
 
 	Times int               `yaml:"times" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"number of parallel calls, each for a different key; by default 1"`
 	Each  bool              `yaml:"each" jsonschema_description:"call every instance in service in parallel (a fan-out to shards); a response that lacks a shard is degraded"`

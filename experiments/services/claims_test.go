@@ -375,7 +375,7 @@ func (c *claims) lastingHarm() {
 		late := between(simulate(c.T, longer, 1), longer.Seconds-5, longer.Seconds)
 		c.want(late.Services[serviceIn(m[2])].Queued/5e9 > c.metrics[m[2]+": final backlog"], "the queue of %s shrinks later", m[2])
 	}
-	if m := c.find("final backlog", `(\d+) requests still wait at (s\d)`); m != nil {
+	if m := c.find("final backlog", `(\d+) requests are still waiting at (s\d)`); m != nil {
 		c.printed(m[1], m[2]+": final backlog", 1)
 	}
 	if m := c.find("hung calls", `at least (\d+) from (\w+) to (s\d)`); m != nil {

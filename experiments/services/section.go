@@ -18,7 +18,7 @@ const key = "services"
 
 // section holds the protocol's parameters and, once decoded, the system of one scenario.
 type section struct {
-	Refusal span      `yaml:"refusal" jsonschema_description:"time until a caller learns that an instance has crashed; by default twice the mean of network.latency, or 1ms if that is 0s or there is a matrix"`
+	Refusal span      `yaml:"refusal" jsonschema_description:"time until a caller learns that an instance has crashed; by default twice the mean of network.latency, or 1ms if that is 0s or network.matrix is set"`
 	Bug     model.Bug `yaml:"bug" jsonschema:"enum=lost-request,enum=idle-worker,enum=ack-before-disk,enum=volatile-tokens" jsonschema_description:"a bug to plant in the simulated services, for a check to catch"`
 
 	keys     []*document.Key // the services' YAML keys, with their positions in the file
@@ -47,7 +47,7 @@ func (*section) Describe(root *jsonschema.Schema) {
 	node.Description += "; with services, also a service (db), an instance (db/1), a zone, or clients"
 	root.Properties.Set(key, &jsonschema.Schema{
 		Type: "object", AdditionalProperties: &jsonschema.Schema{Ref: one.Ref},
-		Description: "instead of 'protocol' and 'nodes': services that call each other, by name. Clients call the first service. A request waits for a worker, is processed, makes its calls, and gets a response",
+		Description: "named services that call each other; use this instead of 'protocol' and 'nodes'. Clients call the first service. A request waits for a worker, is processed, makes its calls, and gets a response",
 		Examples:    []any{map[string]any{"api": map[string]any{"workers": 8, "time": "5ms", "calls": []any{"db"}}, "db": map[string]any{"time": "exponential(mean=4ms)"}}},
 	})
 	_ = root.Properties.MoveAfter(key, "nodes") // both keys exist
@@ -71,7 +71,7 @@ func insteadOfProtocol(root *jsonschema.Schema) {
 	for _, name := range clients.Required {
 		p := clients.Properties.Value(name)
 		required.Set(name, &jsonschema.Schema{Description: p.Description})
-		p.Description += "; with services, by default " + map[string]string{"count": "one", "timeout": "none"}[name]
+		p.Description += "; with services, the default is " + map[string]string{"count": "one client", "timeout": "no timeout"}[name]
 	}
 	without.Set("clients", &jsonschema.Schema{Required: clients.Required, Properties: required})
 	clients.Required = nil

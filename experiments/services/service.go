@@ -20,14 +20,14 @@ type service struct {
 	Zones     []string             `yaml:"zones" jsonschema:"minItems=1" jsonschema_description:"zones assigned to the instances in rotation; used for faults by zone, as the regions of network.matrix, and as the places of domains (eu/a for two levels)"`
 	Queue     shortQueue           `yaml:"queue" jsonschema_description:"each instance's request queue; a number sets its limit; by default unbounded and first in, first out"`
 
-	Balancer model.Balancer    `yaml:"balancer" jsonschema:"enum=round-robin,enum=random,enum=least-loaded,enum=two-choices,enum=hash,enum=free" jsonschema_description:"how each caller chooses an instance. round-robin: in turn; random: at random; least-loaded: the least loaded of all; two-choices: the less loaded of two random instances; hash: consistent hashing of the key; free: calls wait at the caller for a free worker until their deadline (the timeout starts when they are sent). The default is hash for a store and with effects: once, otherwise free for message deliveries, otherwise round-robin"`
+	Balancer model.Balancer    `yaml:"balancer" jsonschema:"enum=round-robin,enum=random,enum=least-loaded,enum=two-choices,enum=hash,enum=free" jsonschema_description:"how each caller chooses an instance. round-robin: in turn; random: at random; least-loaded: the least loaded of all; two-choices: the less loaded of two random instances; hash: consistent hashing of the key; free: calls wait at the caller for a free worker until their deadline (the timeout starts when they are sent). The default is hash for a store or a service with effects: once. Otherwise it is free for message deliveries, and round-robin for all other calls"`
 	Reports  document.Duration `yaml:"reports" jsonschema_description:"for the least-loaded and two-choices balancers: interval between load reports to callers; by default each caller counts its own calls in flight"`
 	Health   *health           `yaml:"health" jsonschema_description:"health checks that take instances out of service and put them back; {} uses the defaults; by default callers keep calling an instance that is down"`
 	Scale    *scale            `yaml:"scale" jsonschema_description:"autoscaling: adds and removes instances to keep a metric at its target"`
 	Effects  model.Effects     `yaml:"effects" jsonschema:"enum=counted,enum=once" jsonschema_description:"how duplicate writes and messages are handled. counted: they take effect again and are counted; once: a durable idempotency token prevents duplicates, which the run checks; by default duplicates are not tracked"`
 
-	Cache    *cache    `yaml:"cache" jsonschema_description:"makes the service a cache, which serves reads of the keys that it holds and makes its calls for misses and writes (clients.workload.keys and mix determine the requests)"`
-	Messages *messages `yaml:"messages" jsonschema_description:"makes the service a message queue, which responds once the request is on disk and then delivers it to each of its calls"`
+	Cache    *cache    `yaml:"cache" jsonschema_description:"makes the service a cache, which serves reads of the keys that it holds, and passes misses and writes to the services in 'calls' (clients.workload.keys and mix determine the requests)"`
+	Messages *messages `yaml:"messages" jsonschema_description:"makes the service a message queue, which responds once the request is on disk and then delivers it to each service listed in 'calls'"`
 	Job      *job      `yaml:"job" jsonschema_description:"makes each request a job, which repeats the calls step by step and rolls back to its last checkpoint when a call fails"`
 	Store    bool      `yaml:"store" jsonschema_description:"makes the service a store, which versions each key so that stale reads can be detected; its instances are shards"`
 	Replica  *replica  `yaml:"replica" jsonschema_description:"makes the service a replica, which serves reads from copies of a store's writes"`
@@ -59,8 +59,8 @@ func (q *shortQueue) Fill(d *document.Decoder, v *document.Value, path string) {
 
 type health struct {
 	Every   span `yaml:"every" jsonschema_description:"time between checks; a check fails if it is unanswered when the next one starts; by default 1s"`
-	Out     int  `yaml:"out" jsonschema:"minimum=1" jsonschema_description:"consecutive failed checks that take an instance out of service; if all instances are out, all are called; by default 3"`
-	In      int  `yaml:"in" jsonschema:"minimum=1" jsonschema_description:"consecutive passed checks that put an instance back; by default 2"`
+	Out     int  `yaml:"out" jsonschema:"minimum=1" jsonschema_description:"consecutive failed checks that take an instance out of service; if all instances are out of service, callers use all of them; by default 3"`
+	In      int  `yaml:"in" jsonschema:"minimum=1" jsonschema_description:"consecutive passed checks that put an instance back in service; by default 2"`
 	Waiting span `yaml:"waiting" jsonschema_description:"also fail the check if a request has waited longer than this; by default a slow instance passes"`
 }
 
@@ -89,7 +89,7 @@ type messages struct {
 }
 
 type job struct {
-	Steps      int        `yaml:"steps" jsonschema:"required,minimum=1" jsonschema_description:"number of times that the calls are repeated"`
+	Steps      int        `yaml:"steps" jsonschema:"required,minimum=1" jsonschema_description:"number of steps in the job; each step makes the service's calls once"`
 	Every      int        `yaml:"every" jsonschema:"minimum=0" jsonschema_description:"steps between checkpoints; by default there are none, and a failure restarts the job from the beginning"`
 	Checkpoint *shortCall `yaml:"checkpoint" jsonschema_description:"the call that writes a checkpoint; by default checkpoints take no time"`
 	Restart    span       `yaml:"restart" jsonschema_description:"delay from a failure until the job resumes; by default 1s"`

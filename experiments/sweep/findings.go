@@ -55,8 +55,13 @@ func (w *Swept) finding(m int) string {
 	if i := strings.LastIndex(name, ": "); i > 0 { // a service's metric
 		name, where = name[i+2:], " at "+name[:i]
 	}
-	if document.Plural(name) {
-		t.is, t.falls, t.rises, t.pronoun = "are", "fall", "rise", "they"
+	if measure.Unit == "of runs" { // names such as "recovered" cannot be the subject of a sentence
+		name, where = `the metric "`+runs.MetricLabel(measure.Name)+`"`, ""
+	} else {
+		if document.Plural(name) {
+			t.is, t.falls, t.rises, t.pronoun = "are", "fall", "rise", "they"
+		}
+		name = document.Subject(name)
 	}
 	var points []int
 	for p := range w.Table.Points {
@@ -64,7 +69,7 @@ func (w *Swept) finding(m int) string {
 			points = append(points, p)
 		}
 	}
-	name = document.Subject(name) + where
+	name += where
 	switch main := t.main(); {
 	case len(points) == 0:
 		return ""
@@ -281,7 +286,7 @@ func (t *telling) course(main int, points []int) string {
 		text = fmt.Sprintf("%s from %s to %s as %s goes from %s to %s, a change of %s", verb, a, b, t.w.Table.Factors[main].Name,
 			t.label(main, first), t.label(main, last), t.difference(d))
 	case d.Known() && d.Value == 0 && d.Error == 0 && !hidden(d):
-		text = fmt.Sprintf("%s %s both at %s and at %s", t.is, a, t.level(main, first), t.level(main, last))
+		text = fmt.Sprintf("%s %s at both %s and %s", t.is, a, t.level(main, first), t.level(main, last))
 	default:
 		text = fmt.Sprintf("%s %s at %s and %s at %s: %s", t.is, a, t.level(main, first), b, t.level(main, last), t.unproven(d))
 	}
@@ -296,7 +301,7 @@ func (t *telling) unproven(d runs.Difference) string {
 	case d.Known() && d.Value == 0 && d.Error == 0:
 		return "there is no difference"
 	case !d.Known() || d.Error == 0:
-		return "there are too few runs to tell a difference from chance"
+		return "there are too few runs to rule out chance"
 	}
 	n, ok := t.Places(d.Estimate)
 	return fmt.Sprintf("no significant difference (95 %% confidence interval %s to %s%s)", t.Write(d.Low, n, ok), t.Write(d.High, n, ok), t.Apart)
@@ -350,9 +355,9 @@ func (t *telling) extremes(main int, points []int) string {
 		}
 		return fmt.Sprintf("%s %s at all %d points", t.is, a, len(points))
 	case t.anyAbove(points):
-		return fmt.Sprintf("%s between %s and %s at %d points; the highest is unknown, since some operations got no response", t.is, a, b, len(points))
+		return fmt.Sprintf("%s between %s and %s across %d points; the highest value is unknown, since some operations got no response", t.is, a, b, len(points))
 	case !real:
-		return fmt.Sprintf("%s between %s and %s at %d points; there are too few runs to tell the difference from chance", t.is, a, b, len(points))
+		return fmt.Sprintf("%s between %s and %s across %d points; there are too few runs to rule out chance", t.is, a, b, len(points))
 	}
 	return fmt.Sprintf("%s lowest (%s) with %s, and highest (%s) with %s", t.is, a, where(low), b, where(high))
 }

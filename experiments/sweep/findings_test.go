@@ -78,7 +78,11 @@ func TestFindings(t *testing.T) {
 		`Availability falls from 99\.\d+ % to (94|95)\.\d+ % as network\.loss goes from 0 to 0\.2, a change of 4\.\d+ percentage points`+interval+`\.`)
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofNumbers("nodes", 9, 3)}, 20, 10),
 		`Latency \(median\) rises from (9|10)\.\d+ ms to (19|20)\.\d+ ms as nodes goes from 3 to 9, a change of (9|10)\.\d+ ms`+interval+`\.`)
-	told(t, sampled(won, 30, 0, []runs.Factor{ofNumbers("nodes", 3, 5)}, 1, 1), `Elections won are 1 both at nodes=3 and at nodes=5\.`)
+	told(t, sampled(won, 30, 0, []runs.Factor{ofNumbers("nodes", 3, 5)}, 1, 1), `Elections won are 1 at both nodes=3 and nodes=5\.`)
+	told(t, sampled(runs.Measure{Name: "recovered", Unit: "of runs"}, 1, 0, []runs.Factor{ofCases("policy", "a", "b", "c")}, 0, 1, 1),
+		`The metric "recovered" is between 0 % and 100 % across 3 points; there are too few runs to rule out chance\.`)
+	told(t, sampled(runs.Measure{Name: "load amplification", Unit: "attempts per call"}, 1, 0, []runs.Factor{ofCases("policy", "a", "b", "c")}, 1, 2, 4),
+		`Load amplification is between 1 attempt per call and 4 attempts per call across 3 points; .*`)
 	told(t, sampled(won, 30, 0.1, []runs.Factor{ofNumbers("nodes", 3, 5, 7)}, 1, 5, 2),
 		`Elections won rise from .* a change of .*; in between, the highest value is [45](\.\d+)?, at nodes=5\.`)
 	told(t, sampled(latency, 30, 0.1, []runs.Factor{ofCases("policy", "none", "fixed")}, 20, 10),
@@ -91,7 +95,7 @@ func TestFindings(t *testing.T) {
 		`Elections won rise from 1 to 2 as nodes goes from 3 to 5, a change of 1 in each of the 5 runs, regardless of policy\.`)
 	told(t, sampled(won, 5, 0, []runs.Factor{ofCases("policy", "none"), ofNumbers("nodes", 3, 5)}, 1, 2),
 		`Elections won rise from 1 to 2 as nodes goes from 3 to 5, a change of 1 in each of the 5 runs\.`)
-	told(t, sampled(latency, 1, 0.1, []runs.Factor{ofNumbers("nodes", 3, 5)}, 20, 10), `.* there are too few runs to tell a difference from chance\.`)
+	told(t, sampled(latency, 1, 0.1, []runs.Factor{ofNumbers("nodes", 3, 5)}, 20, 10), `.* there are too few runs to rule out chance\.`)
 }
 
 // A lower bound is reported as such. A difference is reported only if it is known which value is greater.
@@ -114,7 +118,7 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 	told(t, bounded(numbers, []float64{10, 30, 20}, 2), `Latency \(median\) rises from (9|10)\S* ms to more than \S+ ms as network\.loss goes from 0 to 0\.2, a change of \S+ ms or more\.`)
 	told(t, bounded(numbers, []float64{10, 30, 20}, 0), `Latency \(median\) is more than (9|10)\S* ms at network\.loss=0 and \S+ ms at .*: the difference is unknown, since some operations got no response\.`)
 	told(t, bounded(numbers, []float64{20, 30, 20}, 0, 2), `Latency \(median\) is more than .* and more than .* the difference is unknown, since some operations got no response\.`)
-	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms and (29|30)\S* ms at 3 points; the highest is unknown, since some operations got no response\.`)
+	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms and (29|30)\S* ms across 3 points; the highest value is unknown, since some operations got no response\.`)
 }
 
 // Every metric that a scenario names gets a finding.

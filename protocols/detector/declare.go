@@ -14,7 +14,7 @@ type Params struct {
 	Algorithm string        `yaml:"algorithm" jsonschema:"enum=timeout,enum=growing,enum=ping,enum=nfd-s,enum=nfd-e,enum=phi,enum=phi-exponential,enum=swim,description=the failure detection algorithm"`
 	Pairs     string        `yaml:"pairs" jsonschema:"enum=all,enum=ring,enum=star,description=the monitoring topology. all: every node monitors all others; ring: each node monitors the next; star: node 0 monitors all others"`
 	Interval  time.Duration `yaml:"interval" jsonschema:"description=heartbeat interval (eta); for swim: the protocol period"`
-	Timeout   time.Duration `yaml:"timeout" jsonschema_description:"time from the last heartbeat until a node is suspected (algorithm timeout; the initial value for growing), or time to wait for a reply before suspecting (ping) or asking helpers (swim)"`
+	Timeout   time.Duration `yaml:"timeout" jsonschema_description:"for the timeout algorithm: time from the last heartbeat until a node is suspected; for growing: the initial value of that time; for ping: time to wait for a reply before suspecting a node; for swim: time to wait before asking helpers"`
 	Step      time.Duration `yaml:"step" jsonschema:"description=for the growing algorithm: how much each false suspicion adds to the timeout"`
 	Delta     time.Duration `yaml:"delta" jsonschema:"description=for nfd-s: time from the sending of a heartbeat to its freshness point"`
 	Alpha     time.Duration `yaml:"alpha" jsonschema:"description=for nfd-e: time from the expected arrival of a heartbeat to its freshness point"`

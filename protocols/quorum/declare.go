@@ -19,7 +19,7 @@ type Params struct {
 	Resolution time.Duration `yaml:"resolution" jsonschema:"description=resolution of the wall clocks that timestamp writes"`
 	Narrow     bool          `yaml:"narrow" jsonschema:"description=send each request to a random quorum instead of to all replicas"`
 	Repair     bool          `yaml:"repair" jsonschema:"description=read repair: reads update the stale replicas that they find"`
-	Sloppy     bool          `yaml:"sloppy" jsonschema:"description=sloppy quorums: the next servers stand in for unresponsive replicas and count toward the quorum"`
+	Sloppy     bool          `yaml:"sloppy" jsonschema:"description=sloppy quorums: the next servers on the ring stand in for unresponsive replicas and count toward the quorum"`
 	HandOff    time.Duration `yaml:"hand-off" jsonschema:"description=how long a replica may be unresponsive before its write is stored as a hint; 0s means never"`
 	HintEvery  time.Duration `yaml:"hint-every" jsonschema:"description=how often hints are offered to their replicas"`
 	SyncEvery  time.Duration `yaml:"sync-every" jsonschema:"description=how often a server compares its Merkle trees with another server's; 0s means never"`

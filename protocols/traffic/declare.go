@@ -12,7 +12,7 @@ import (
 type ScenarioParams struct {
 	Interval   time.Duration `yaml:"interval" jsonschema_description:"mean time between a node's actions, each of which is a send or a local event"`
 	LocalShare float64       `yaml:"local-share" jsonschema:"minimum=0,maximum=1,description=probability that a node performs a local event instead of sending a message"`
-	Durable    bool          `yaml:"durable" jsonschema:"description=persist each event's timestamp before sending it so that it survives a crash"`
+	Durable    bool          `yaml:"durable" jsonschema:"description=persist each event's timestamp before sending it, so that the timestamp survives a crash"`
 }
 
 // Protocol declares a scenario protocol for traffic stamped with values of type S. newProcess creates the processes,

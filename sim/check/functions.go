@@ -77,8 +77,8 @@ func Models() []Model {
 	return []Model{
 		{"register", "a single value with read, write and compare-and-swap", values},
 		{"map", "a register for each key", values},
-		{"queue", "first in, first out; a dequeue without a value found it empty", []function{doEnqueue, doDequeue, doDrain}},
-		{"lock", "held by one client at a time, which releases it", []function{doAcquire, doRelease}},
+		{"queue", "first in, first out; a dequeue that returns no value means that the queue was empty", []function{doEnqueue, doDequeue, doDrain}},
+		{"lock", "held by one client at a time, and released by its holder", []function{doAcquire, doRelease}},
 		{"set", "elements with add, remove, contains and read-all", []function{doAdd, doDelete, doContains, doRead}},
 		{"counter", "an integer with add and read", []function{doAdd, doIncrement, doDecrement, doRead}},
 	}

@@ -8,7 +8,7 @@ import (
 
 // Params are the parameters that a scenario can set.
 type Params struct {
-	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes make, and their timing"`
+	Load kit.Load `yaml:"load" jsonschema_description:"the broadcasts that processes send, and their timing"`
 	Bug  string   `yaml:"bug" jsonschema:"enum=,enum=only-fifo,enum=one-ahead,enum=one-queue-retried,description=a bug to plant"`
 }
 

@@ -18,7 +18,7 @@ type Params struct {
 	Requests int           `yaml:"requests" jsonschema:"minimum=1,maximum=1000,description=requests per client"`
 	K        int           `yaml:"checkpoint" jsonschema:"minimum=1,maximum=1000" jsonschema_description:"checkpoint interval, in sequence numbers; the low and high water marks are two intervals apart"`
 	Patience time.Duration `yaml:"timeout" jsonschema_description:"time until a client resends its request to all replicas, and the initial view-change timeout of a replica"`
-	Censored int           `yaml:"censored" jsonschema:"minimum=0" jsonschema_description:"the client, counted from 0, whose requests a Byzantine replica ignores when its lie is censor"`
+	Censored int           `yaml:"censored" jsonschema:"minimum=0" jsonschema_description:"the client, counted from 0, whose requests a Byzantine replica ignores under a lie fault with how: censor"`
 	Bug      string        `yaml:"bug" jsonschema:"enum=,enum=first-reply,enum=digest-ignored,enum=prepared-forgotten,enum=proofs-unchecked,enum=new-view-unchecked,enum=no-commit-phase,description=a bug to plant"`
 }
 
