@@ -21,6 +21,7 @@ type search struct {
 	events  uint64 // the event limit for one run
 	luck    int    // attempts per change: the first keeps the random choices, and the rest reseed from the change on
 	taken   int    // changes accepted
+	report  func() // called after each run and each accepted change; may be nil
 	err     error
 }
 
@@ -48,6 +49,9 @@ func (s *search) try(n int, nth func(int) change) int {
 	for found = range inOrder(s.workers, upTo(min(n*s.luck, s.most-s.spent)), work) {
 		s.runs++
 		s.spent += cost(found.events)
+		if s.report != nil {
+			s.report()
+		}
 		if found.outcome != nil || found.err != nil || s.spent >= s.most {
 			break
 		}
@@ -84,6 +88,9 @@ func (s *search) take(a attempt) {
 	}
 	s.best = a
 	s.taken++
+	if s.report != nil {
+		s.report()
+	}
 }
 
 // lucky returns the trial for the k-th attempt at a change. If k > 0, the trial gets new random choices. Reseeding cannot

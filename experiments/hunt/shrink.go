@@ -16,33 +16,47 @@ const maxShrinkRuns = 1000
 // and its repair, such as a crash and its recovery, are removed together. The minimized run is then executed with x. It
 // is an error if the check does not fail in the original run.
 func Shrink(s *scenario.Scenario, seed uint64, check string, x scenario.Execution) (*Shrunk, error) {
-	return fewestFaults(s, seed, check, x, maxShrinkRuns)
+	return fewestFaults(s, seed, check, x, maxShrinkRuns, nil)
 }
 
-// fewestFaults is like Shrink with the run budget given by the parameter most.
-func fewestFaults(s *scenario.Scenario, seed uint64, check string, x scenario.Execution, most int) (*Shrunk, error) {
+// fewestFaults is like Shrink with the run budget given by the parameter most. progress may be nil.
+func fewestFaults(s *scenario.Scenario, seed uint64, check string, x scenario.Execution, most int, progress ShrinkProgress) (*Shrunk, error) {
 	whole, err := s.Plan(seed)
 	if err != nil {
 		return nil, err
 	}
 	all := shrink.Outages(whole.Faults)
 	h := &shrinking{scenario: s, seed: seed, check: check, strict: x.Strict, watch: x.Watch, most: most}
-	if !h.fails(all) && h.err == nil {
+	result := func(kept [][]int, x scenario.Execution) (*Shrunk, error) {
+		p, err := h.plan(kept)
+		if err != nil {
+			return nil, err
+		}
+		o, err := p.Execute(x)
+		if err != nil {
+			return nil, err
+		}
+		return &Shrunk{Outcome: o, Check: check, Of: len(all), Left: len(kept), Runs: h.runs, Most: most}, nil
+	}
+	fails := func(kept [][]int) bool {
+		failed := h.fails(kept)
+		if progress != nil {
+			var best *Shrunk
+			if failed {
+				best, _ = result(kept, scenario.Execution{Strict: x.Strict}) // the final result reports any error
+			}
+			progress.Shrinking(h.runs, best)
+		}
+		return failed
+	}
+	if !fails(all) && h.err == nil {
 		return nil, fmt.Errorf("experiments: check is %q, want the first check that fails with seed %d", check, seed)
 	}
-	left := shrink.Fewest(all, h.fails)
+	left := shrink.Fewest(all, fails)
 	if h.err != nil {
 		return nil, h.err
 	}
-	p, err := h.plan(left)
-	if err != nil {
-		return nil, err
-	}
-	o, err := p.Execute(x)
-	if err != nil {
-		return nil, err
-	}
-	return &Shrunk{Outcome: o, Check: check, Of: len(all), Left: len(left), Runs: h.runs, Most: most}, nil
+	return result(left, x)
 }
 
 // shrinking holds the state of Shrink.

@@ -23,6 +23,7 @@ type Shrinker struct {
 	Execution scenario.Execution // for the minimized run; Strict and Watch apply to all runs
 	Most      int                // the run budget, in which a long run counts as up to 20; 0 means ShrinkRuns
 	Workers   int                // the number of concurrent runs; 0 means one per core
+	Progress  ShrinkProgress     // may be nil
 }
 
 // Shrink shrinks the first failure of a hunt. It repeats the failing run before shrinking, and the shrunk run
@@ -84,7 +85,7 @@ func (h Shrinker) shrink(d *Hunted) (*Shrunk, error) {
 		return nil, err
 	}
 	if whole := f.First.Verdict >= sim.Violation || f.First.Name == scenario.CheckProgress; !t.edited && !(whole && t.Scenario.Editable()) {
-		shrunk, err := fewestFaults(t.Scenario, t.seed, f.First.Name, h.Execution, most)
+		shrunk, err := fewestFaults(t.Scenario, t.seed, f.First.Name, h.Execution, most, h.Progress)
 		if err == nil {
 			shrunk.rest = &rest{seed: f.Seed, settings: t.Set()}
 		}
@@ -96,22 +97,44 @@ func (h Shrinker) shrink(d *Hunted) (*Shrunk, error) {
 		return nil, cmp.Or(s.err, vanished(f))
 	}
 	was := s.best.size()
+	result := func(x scenario.Execution) (*Shrunk, error) { return s.shrunk(x, f, was, most) }
+	if h.Progress != nil {
+		reported := 0
+		s.report = func() {
+			var best *Shrunk
+			if reported != s.taken {
+				reported = s.taken
+				best, _ = result(scenario.Execution{Strict: h.Execution.Strict}) // the final result reports any error
+			}
+			h.Progress.Shrinking(s.runs, best)
+		}
+		s.report()
+	}
 	s.events = 2*s.best.outcome.Result.Events + room(0)
 	s.all(most)
-	p, err := s.best.plan(unbounded)
-	if err := cmp.Or(s.err, err); err != nil {
-		return nil, err
+	if s.err != nil {
+		return nil, s.err
 	}
-	o, err := p.Execute(h.Execution)
+	shrunk, err := result(h.Execution)
+	if err == nil && shrunk.Outcome.Result.Digest != s.best.outcome.Result.Digest && shrunk.Outcome.Stopped() == nil {
+		return nil, cmp.Or(h.confirm(s.best.outcome, f.First.Name), vanished(f))
+	}
+	return shrunk, err
+}
+
+// shrunk executes the best run so far with x. The original failure f had the size was.
+func (s *search) shrunk(x scenario.Execution, f Failure, was Size, most int) (*Shrunk, error) {
+	p, err := s.best.plan(unbounded)
 	if err != nil {
 		return nil, err
 	}
-	if o.Result.Digest != s.best.outcome.Result.Digest && o.Stopped() == nil {
-		return nil, cmp.Or(h.confirm(s.best.outcome, f.First.Name), vanished(f))
+	o, err := p.Execute(x)
+	if err != nil {
+		return nil, err
 	}
 	is := s.best.size()
 	return &Shrunk{Outcome: o, Check: f.First.Name, Of: was.Faults, Left: is.Faults, Runs: s.runs, Most: most, Before: was, After: is,
-		rest: &rest{seed: f.Seed, settings: s.best.BesidePlan(), trial: &s.best.trial, verdict: f.First, messageFaults: s.best.messageFaults}}, nil
+		rest: &rest{seed: f.Seed, settings: s.best.BesidePlan(), trial: new(s.best.trial), verdict: f.First, messageFaults: s.best.messageFaults}}, nil
 }
 
 // failing returns the trial of the first failure.

@@ -29,6 +29,13 @@ type Shrunk struct {
 	rest *rest // nil for a result of the function Shrink
 }
 
+// ShrinkProgress follows the work of a Shrinker. It does not affect the result.
+type ShrinkProgress interface {
+	// Shrinking is called after each run, with the number of runs so far. If the search has just found a smaller failing run,
+	// best is that run, executed without a trace; otherwise best is nil. Calls are never concurrent.
+	Shrinking(runs int, best *Shrunk)
+}
+
 // rest holds the parts of a minimized run other than its faults.
 type rest struct {
 	seed          uint64 // the seed under which the hunt reported the run

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -117,11 +116,7 @@ func (r *Repro) Plan() (*Plan, error) {
 		return nil, err
 	}
 	s.Name = r.Scenario
-	edits := r.Edits.read(func(path, want string) { err = errors.Join(err, fmt.Errorf("experiments: %s: want %s", path, want)) })
-	if err != nil {
-		return nil, err
-	}
-	p, err := s.planned(r.Seed, edits, r.Without)
+	p, err := s.PlanSaved(r.Seed, r.Edits, r.Without)
 	if err != nil {
 		return nil, err
 	}

@@ -21,6 +21,17 @@ type SavedEdits struct {
 	Operations [][]uint64 `yaml:"operations" json:"operations,omitzero" jsonschema_description:"for each client, the only operations that it starts, numbered from 0"`
 }
 
+// PlanSaved returns the plan for a seed with the changes that a repro stores: its edits, which may be nil, and the faults that
+// it skips.
+func (s *Scenario) PlanSaved(seed uint64, saved *SavedEdits, without []string) (*Plan, error) {
+	var err error
+	edits := saved.read(func(path, want string) { err = errors.Join(err, fmt.Errorf("experiments: %s: want %s", path, want)) })
+	if err != nil {
+		return nil, err
+	}
+	return s.planned(seed, edits, without)
+}
+
 // mostSkipped is the highest operation number that a repro may have, since all earlier operations must be sampled to
 // reach it.
 const mostSkipped = 10_000_000
