@@ -64,7 +64,8 @@ var floors = [][]string{
 	{"scenario"},
 	{"classics", "swarm", "services"},
 	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
-	{"comparison", "exam", "page", "site", "studies", "hunttest"},
+	{"comparison", "exam", "page", "studies", "hunttest"},
+	{"site"},
 	{"study"},
 	{"the catalogue"},
 }

@@ -22,11 +22,13 @@ import (
 // paging holds the flags of page and serve.
 type paging struct {
 	scenarios []string
+	tours     []string
 	from      string
 }
 
 func (p *paging) flags(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&p.scenarios, "scenario", nil, "add a scenario to the page; the first one is shown when the page opens (default: the scenario.yaml in the current directory, if any)")
+	cmd.Flags().StringArrayVar(&p.tours, "tour", nil, "add a guided tour to the start page (docs/tours.md has the format)")
 	cmd.Flags().StringVar(&p.from, "lightcone", "", "the directory with lightcone's source (default: the source of this program)")
 }
 
@@ -66,8 +68,8 @@ func (c *command) serve() *cobra.Command {
 		Short: "Serve the interactive web page on this machine",
 		Long:  "Serve the web page on the loopback interface until interrupted. With DIR, serve the files that lightcone page wrote there.",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 || len(args) == 1 && len(p.scenarios) > 0 {
-				return usage(cmd, errors.New("lightcone: serve takes either one directory written by lightcone page, or --scenario"))
+			if len(args) > 1 || len(args) == 1 && len(p.scenarios)+len(p.tours) > 0 {
+				return usage(cmd, errors.New("lightcone: serve takes either one directory written by lightcone page, or --scenario and --tour"))
 			}
 			l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 			if err != nil {
@@ -117,7 +119,8 @@ func (c *command) pageFiles(p paging) ([]result.File, error) {
 		one, _, err := c.catalog.Open(name)
 		s.Scenarios, errs = append(s.Scenarios, one), errors.Join(errs, err)
 	}
-	if errs != nil {
+	tours, err := site.ReadTours(c.catalog, p.tours...)
+	if s.Tours, errs = tours, errors.Join(errs, err); errs != nil {
 		return nil, errs
 	}
 	s.Progress = c.showCompiling

@@ -15,7 +15,8 @@ type Refusal struct {
 	Line  int // the line of the first error in the source; 0 if the error is elsewhere
 }
 
-// Answer takes a Question in JSON and returns an Opened, a Reading, a Run, a Trial, a Story or a Refusal in JSON.
+// Answer takes a Question in JSON and returns an Opened, a Reading, a Run, a Divergence, a BugOffer, a Trial, a Story or a
+// Refusal in JSON.
 func (e Engine) Answer(question []byte) []byte {
 	answer, err := e.answer(question)
 	var text []byte
@@ -52,10 +53,16 @@ func (e Engine) answer(question []byte) (any, error) {
 		return readingOf(s, q.Source), nil
 	case "run":
 		return e.run(s, &q)
+	case "diverge":
+		return e.diverge(s, &q)
+	case "bugs":
+		return e.offer(s, &q), nil
+	case "draw":
+		return e.draw(s, &q)
 	case "try":
 		return e.try(s, q.Seed)
 	case "shrink":
 		return e.shrink(s, q.Seed)
 	}
-	return nil, fmt.Errorf("page: verb is %q, want open, read, run, try or shrink", q.Verb)
+	return nil, fmt.Errorf("page: verb is %q, want open, read, run, diverge, bugs, try, shrink or draw", q.Verb)
 }

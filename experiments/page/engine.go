@@ -1,7 +1,10 @@
 package page
 
 import (
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"testing/fstest"
 
 	"lightcone/experiments/document"
@@ -11,13 +14,26 @@ import (
 
 // Engine answers the page's requests.
 type Engine struct {
-	Catalog *scenario.Catalog
-	Watch   scenario.Watch // may be nil
+	Catalog   *scenario.Catalog
+	Watch     scenario.Watch // may be nil
+	Shrinking ShrinkWatch    // may be nil
+}
+
+// ShrinkWatch receives the progress of a shrink request.
+type ShrinkWatch interface {
+	// Shrinking is called after each run. best is the failure summary of a smaller run that was just found, or nil.
+	Shrinking(runs int, best *Story)
+}
+
+// Story is a shrunk failing run: its summary, its diagram and its repro. While shrinking goes on, it has no diagram.
+type Story struct {
+	Text, Picture, Repro string
+	Size                 string // such as "3 faults, 12 operations"
 }
 
 // Question is a request from the page.
 type Question struct {
-	Verb    string // open, read, run, try or shrink
+	Verb    string // open, read, run, diverge, bugs, try, shrink or draw
 	Name    string
 	Source  string
 	Files   []scenario.Attachment
@@ -28,6 +44,27 @@ type Question struct {
 	Acted   bool      // run: the user injected a fault at At and wants to see its effect
 	Request bool      // run, with Acted: the user sent a request instead
 	Chosen  []File    // open: the chosen files
+
+	Changes *Changes          // run, diverge and draw: what a hunt changed in the run; may be nil
+	Other   string            // diverge: the override of the second run
+	Hunts   map[string]string // bugs: the sources of the scenarios in which the protocol's bugs are hunted, by name
+}
+
+// Changes holds the parts of a minimized repro that a scenario cannot express.
+type Changes struct {
+	Edits   *scenario.SavedEdits `json:",omitempty"`
+	Without []string             `json:",omitempty"`
+}
+
+// plan returns the run of a scenario with the request's seed and changes.
+func (q *Question) plan(s *scenario.Scenario) (*scenario.Plan, error) {
+	if q.Changes == nil {
+		return s.Plan(q.Seed)
+	}
+	if q.Changes.Edits != nil && slices.ContainsFunc(q.Set, func(set string) bool { return strings.HasPrefix(set, "faults") }) {
+		return nil, errors.New("page: a hunt has fixed the faults of this minimized run, so they cannot be changed; go on without the hunt's changes")
+	}
+	return s.PlanSaved(q.Seed, q.Changes.Edits, q.Changes.Without)
 }
 
 // File is a file that the user chose, with its bytes as saved.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
@@ -15,9 +16,6 @@ type Trial struct {
 	Fails, Undecided bool
 	Events           uint64
 }
-
-// Story is a shrunk failing run: its summary, its diagram and its repro.
-type Story struct{ Text, Picture, Repro string }
 
 // shrinkRuns is the maximum number of runs that the page spends on shrinking.
 const shrinkRuns = 1000
@@ -43,12 +41,59 @@ func (e Engine) shrink(s *scenario.Scenario, seed uint64) (*Story, error) {
 	if len(found.Failures) == 0 {
 		return nil, fmt.Errorf("page: seed %d passes, want one that fails", seed)
 	}
-	small, err := hunt.Shrinker{Most: shrinkRuns, Workers: 1, Execution: scenario.Execution{Record: true}}.Shrink(found)
+	shrinker := hunt.Shrinker{Most: shrinkRuns, Workers: 1, Execution: scenario.Execution{Record: true}}
+	if e.Shrinking != nil {
+		shrinker.Progress = storyteller{e.Shrinking}
+	}
+	small, err := shrinker.Shrink(found)
 	if err != nil {
 		return nil, err
 	}
-	small.Outcome.Picture.Width = 1200
-	var picture strings.Builder
-	err = trace.Write(&picture, small.Outcome.Trace, "svg", small.Outcome.Picture)
-	return &Story{small.Story(), picture.String(), string(small.Outcome.Repro().JSON())}, err
+	story := storyOf(small)
+	story.Picture, err = diagramOf(small.Outcome)
+	return story, err
+}
+
+// storyteller passes the progress of a hunt.Shrinker to a ShrinkWatch.
+type storyteller struct{ watch ShrinkWatch }
+
+func (t storyteller) Shrinking(runs int, best *hunt.Shrunk) {
+	var story *Story
+	if best != nil {
+		story = storyOf(best)
+	}
+	t.watch.Shrinking(runs, story)
+}
+
+// storyOf returns a story without a diagram.
+func storyOf(s *hunt.Shrunk) *Story {
+	size := document.Counting(s.Left, "fault")
+	if s.Before.Mishaps > 0 {
+		size += ", " + document.Counting(s.After.Mishaps, "message fault")
+	}
+	if s.Before.Operations > 0 {
+		size += ", " + document.Counting(s.After.Operations, "operation")
+	}
+	return &Story{Text: s.Story(), Repro: string(s.Outcome.Repro().JSON()), Size: size}
+}
+
+// draw returns a story that has only the diagram of a run.
+func (e Engine) draw(s *scenario.Scenario, q *Question) (*Story, error) {
+	p, err := q.plan(s)
+	if err != nil {
+		return nil, err
+	}
+	o, err := p.Execute(scenario.Execution{Record: true})
+	if err != nil {
+		return nil, err
+	}
+	picture, err := diagramOf(o)
+	return &Story{Picture: picture}, err
+}
+
+func diagramOf(o *scenario.Outcome) (string, error) {
+	o.Picture.Width = 1200
+	var svg strings.Builder
+	err := trace.Write(&svg, o.Trace, "svg", o.Picture)
+	return svg.String(), err
 }

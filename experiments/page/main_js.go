@@ -18,7 +18,7 @@ func Main(protocols ...declare.Protocol) {
 	if err != nil {
 		panic(err)
 	}
-	e := Engine{catalog, progressReporter{}}
+	e := Engine{Catalog: catalog, Watch: progressReporter{}, Shrinking: progressReporter{}}
 	js.Global().Set("answer", js.FuncOf(func(_ js.Value, args []js.Value) any { return string(e.Answer([]byte(args[0].String()))) }))
 	select {}
 }
@@ -31,4 +31,12 @@ type progressReporter struct{}
 func (progressReporter) Look(p *scenario.Plan, now sim.Time, _ uint64) error {
 	js.Global().Call("progress", float64(now), float64(p.Config.Until))
 	return nil
+}
+
+func (progressReporter) Shrinking(runs int, best *Story) {
+	progress := map[string]any{"runs": runs}
+	if best != nil {
+		progress["best"] = map[string]any{"Text": best.Text, "Repro": best.Repro, "Size": best.Size}
+	}
+	js.Global().Call("postMessage", progress)
 }

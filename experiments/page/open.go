@@ -2,7 +2,6 @@ package page
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -30,7 +29,7 @@ var downloaded = regexp.MustCompile(`^# .* --seed (\d+)\s*\n`)
 func (e Engine) open(q *Question) (*Opened, error) {
 	var main File
 	var errs []error
-	o := &Opened{Question: Question{Name: q.Name, Source: q.Source, Seed: q.Seed}}
+	o := &Opened{Question: Question{Name: q.Name, Source: q.Source, Seed: q.Seed, Changes: q.Changes}}
 	for _, f := range q.Chosen {
 		switch text, err := sheet.Decode(f.Data); {
 		case err != nil:
@@ -51,7 +50,7 @@ func (e Engine) open(q *Question) (*Opened, error) {
 	case bytes.Contains(main.Data, []byte(`"lightcone repro `)):
 		return e.openRepro(main)
 	default:
-		o.Name, o.Source, o.Seed = scenario.NameOf(main.Name), string(main.Data), 1
+		o.Name, o.Source, o.Seed, o.Changes = scenario.NameOf(main.Name), string(main.Data), 1, nil
 		if m := downloaded.FindStringSubmatch(o.Source); m != nil {
 			if seed, err := strconv.ParseUint(m[1], 10, 64); err == nil {
 				o.Seed = seed
@@ -76,9 +75,9 @@ func (e Engine) openRepro(f File) (*Opened, error) {
 	if err != nil {
 		return nil, err
 	}
+	var changes *Changes
 	if r.Edits != nil || len(r.Without) > 0 {
-		return nil, fmt.Errorf("%s: this repro has edits from a hunt, which the page cannot run; use %s replay",
-			f.Name, cmp.Or(r.Command, scenario.Lightcone))
+		changes = &Changes{r.Edits, r.Without}
 	}
 	for _, m := range r.Drop {
 		r.Set = append(r.Set, fmt.Sprintf("network.drop[]=%q", m))
@@ -86,5 +85,5 @@ func (e Engine) openRepro(f File) (*Opened, error) {
 	if len(r.Set) > 0 { // overrides survive later edits if they are written into the text
 		r.Source, err = document.Rewritten(r.Scenario+".yaml", r.Source, r.Set)
 	}
-	return &Opened{Question{Name: r.Scenario, Source: r.Source, Files: r.Files, Seed: r.Seed}, r.Version, r.Digest}, err
+	return &Opened{Question{Name: r.Scenario, Source: r.Source, Files: r.Files, Seed: r.Seed, Changes: changes}, r.Version, r.Digest}, err
 }

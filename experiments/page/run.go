@@ -20,6 +20,7 @@ type Run struct {
 	Moment   Moment
 	Scene    *Scene // nil for a system of services
 	Skips    []Skip
+	Repro    string `json:",omitempty"` // set if the run has a hunt's changes, so that the scenario alone does not give it
 	Sections []report.Section
 	stage    []byte
 }
@@ -48,7 +49,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	if !slices.Contains(s.Checks, scenario.CheckRecord) { // that check needs the whole trace
 		s.Trace.Events = stretch
 	}
-	p, err := s.Plan(q.Seed)
+	p, err := q.plan(s)
 	if err != nil {
 		return nil, err
 	}
@@ -61,6 +62,9 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	r.Headline, r.Findings, r.Skips = headline(o, stale), o.Account.Findings, skipsOf(p)
 	if r.Moment, r.Scene, err = momentOf(o, q, stale); err != nil {
 		return nil, err
+	}
+	if q.Changes != nil {
+		r.Repro = string(o.Repro().JSON())
 	}
 	r.Sections = slices.DeleteFunc(o.Report(nil).Sections, func(s report.Section) bool { return s.Code != "" })
 	r.stage, err = trace.StageData(o.Trace, o.Picture)

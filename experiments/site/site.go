@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/classics"
+	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
@@ -21,13 +22,11 @@ import (
 //go:embed web
 var web embed.FS
 
-//go:embed welcome.yaml
-var welcome []byte
-
 // Site describes the contents of a web page.
 type Site struct {
 	Catalog   *scenario.Catalog
 	Scenarios []*scenario.Scenario // in addition to the catalog's; the page opens with the first
+	Tours     []*Tour              // listed on the start page before the built-in tours; a tour replaces a built-in one of the same name
 	Source    string               // the directory of lightcone's module
 	Compiled  string               // a directory with a page of this version, whose simulators are reused; "" if there is none
 
@@ -43,11 +42,14 @@ type contents struct {
 	Version, Program string
 	Engines          map[string]string // keyed by protocol
 	Scenarios        []entry
+	Tours            []*Tour
+	OpensScenario    bool // without a fragment, the page shows the first scenario instead of the start page
 }
 
 type entry struct {
 	Group, Name, Source string
 	Files               []scenario.Attachment
+	About               string
 }
 
 // Files builds all the files of the page, including a manifest.
@@ -125,9 +127,9 @@ func (s *Site) contents() (*contents, error) {
 		c.Engines[p.Name] = "own"
 	}
 	for _, own := range s.Scenarios {
-		c.Scenarios = append(c.Scenarios, entry{"Start here", own.Name, own.Source(), own.Files()})
+		c.Scenarios = append(c.Scenarios, entry{"Start here", own.Name, own.Source(), own.Files(), own.About})
 	}
-	c.Scenarios = append(c.Scenarios, entry{"Start here", "five-servers", string(welcome), nil})
+	c.Scenarios = append(c.Scenarios, entry{"Start here", welcomeName, string(welcome), nil, document.About(welcome)})
 	groups := map[string]string{"protocols": "Protocols", "raft": "Raft", "etcd": "Raft", "services": "Systems of services", "classics": "Classics", "own": "Start here"}
 	for _, study := range slices.Concat(s.Catalog.Studies(), s.Catalog.Unlisted()) {
 		one, _, err := s.Catalog.Open(study.Name())
@@ -135,8 +137,9 @@ func (s *Site) contents() (*contents, error) {
 			return nil, err
 		}
 		if engine := c.Engines[one.Protocol]; engine != "classics" || len(one.Vary) == 0 {
-			c.Scenarios = append(c.Scenarios, entry{groups[engine], study.Name(), one.Source(), one.Files()})
+			c.Scenarios = append(c.Scenarios, entry{groups[engine], study.Name(), one.Source(), one.Files(), one.About})
 		}
 	}
+	c.Tours, c.OpensScenario = withBuiltInTours(s.Catalog, s.Tours), len(s.Scenarios) > 0
 	return c, nil
 }

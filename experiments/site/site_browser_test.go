@@ -34,6 +34,9 @@ func TestBrowser(t *testing.T) {
 	t.Run("files", s.files)
 	t.Run("without one fault", s.withoutAFault)
 	t.Run("a hunt", s.hunt)
+	t.Run("a stopped hunt, and its repro", s.minimized)
+	t.Run("a tour", s.tour)
+	t.Run("where two runs diverge", s.divergence)
 	t.Run("every protocol", s.everyProtocol)
 	t.Run("what goes wrong", s.wrong)
 }
@@ -180,7 +183,7 @@ func (s served) files(t *testing.T) {
 	p.choose("repro.json", strings.Replace(string(repro), `"drop": []`, `"drop": ["n0->n1#1", "n1->n0#1", "n0->n2#1", "n0->n3#1", "n0->n4#1"]`, 1))
 	require.Contains(t, p.text("notice"), "those of the file, but they run differently")
 	p.choose("repro.json", strings.Replace(string(repro), `"without": []`, `"without": ["1s crash n0"]`, 1))
-	require.Contains(t, p.text("notice"), "lightcone replay")
+	require.Contains(t, p.text("notice"), "those of the file, but they run differently")
 }
 
 func (s served) withoutAFault(t *testing.T) {
@@ -206,6 +209,7 @@ func (s served) hunt(t *testing.T) {
 	p.keys("#hunt-go", kb.Enter)
 	require.Equal(t, "Stopped.", p.text("hunt-says"))
 
+	p.await(`$('bug').length > 1`)
 	for p.value("bug") != "local-reads" {
 		p.keys("#bug", kb.ArrowDown)
 	}

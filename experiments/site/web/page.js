@@ -1,6 +1,7 @@
 // The page: the choice of a scenario, its text, links, and the start.
 
 import { forgetChoice, showNodes } from './acts.js';
+import { showDivergence } from './divergence.js';
 import { $, download, element, notify, option, verbatim } from './dom.js';
 import { Engine, contents } from './engine.js';
 import { showBugs } from './hunt.js';
@@ -9,24 +10,29 @@ import { player, showRuns } from './player.js';
 import { showResults } from './results.js';
 import { change, session, settled } from './session.js';
 import { showSettings } from './settings.js';
+import { leaveStartPage, onStartPage, showStartPage, wantsStartPage } from './start.js';
 import { showSystem } from './system.js';
+import { enterTour, leaveTour, showTourChange, tourQuestion, withTour } from './tour.js';
 
 const MOST = 4 << 20; // bytes of the files that are opened
+
+let opened; // the fragment that the page has opened or written
 
 const fileName = () => (session.state.Name.replace(/[^\w.-]/g, '-').replace(/^[.-]+/, '') || 'scenario') + '.yaml';
 
 async function showScenario(how) {
-  if (how.stays) return;
+  if (how.stays || onStartPage()) return;
   const { state, runs: [run] } = session, listed = contents.Scenarios.findIndex((s) => s.Name === state.Name);
   document.title = `${state.Name}, seed ${state.Seed} · lightcone`;
-  $('scenario').value = listed < 0 ? '' : listed;
+  $('scenario').value = tourQuestion() ? '-' : listed < 0 ? '' : listed;
   $('seed').value = state.Seed;
-  $('about').textContent = run.Reading.About || state.Name;
+  $('about').textContent = tourQuestion() || run.Reading.About || state.Name;
   $('headline').textContent = run.Headline;
   $('headline').className = run.Verdict === 'pass' ? '' : 'bad';
   $('sentence').textContent = [how.says, how.Acted && !how.Request && run.Scene && run.Moment.Says].filter(Boolean).join(' ');
   $('source').value = state.Source;
-  $('command').textContent = `${contents.Program} run ${fileName()} --seed ${state.Seed}`;
+  $('command').textContent = contents.Program + (run.Repro ? ' replay repro.json' : ` run ${fileName()} --seed ${state.Seed}`);
+  if (run.Repro) $('sentence').append(' This run has a hunt’s changes, which its YAML does not show.');
   session.draft = null;
   showResults();
   showBugs();
@@ -34,15 +40,23 @@ async function showScenario(how) {
   document.body.dataset.digest = run.Digest;
 }
 
-async function writeLink() { history.replaceState(null, '', await fragmentOf(session.state, session.runs[0].Digest, session.now)); }
+async function writeLink() {
+  const before = location.hash, link = await fragmentOf(session.state, session.runs[0].Digest, session.now);
+  if (location.hash === before && opened === before) history.replaceState(null, '', withTour(link)); // unless the reader has moved on
+  if (opened === before) opened = location.hash;
+}
 
-function choose({ Name, Source, Files }) { return change({ Name, Source, Files, Seed: '1', other: null }); }
+function choose({ Name, Source, Files }) { return change({ Name, Source, Files, Seed: '1', other: null, Changes: null }); }
 
 async function openLink() {
-  const link = await readFragment(location.hash).catch(() => null);
+  const fragment = opened = location.hash;
+  if (wantsStartPage(fragment)) return showStartPage();
+  leaveStartPage();
+  let link;
+  try { link = enterTour(fragment) ?? await readFragment(fragment); } catch { link = null; }
   if (!link) {
     await choose(contents.Scenarios[0]);
-    return notify('This link is cut short, or names a scenario that this page does not have. Ask for the link again, or paste the scenario below. The default scenario is shown instead.');
+    return notify('This link is cut short, or names a scenario or a tour that this page does not have. Ask for the link again, or paste the scenario below. The default scenario is shown instead.');
   }
   await reopen('link', link);
 }
@@ -50,19 +64,23 @@ async function openLink() {
 // reopen shows the run of a link or a file, and says so if another was made from it before.
 async function reopen(what, link) {
   const origin = link.version && link.version !== contents.Version ? `This ${what} is from lightcone ${link.version}, and this page is ${contents.Version}. ` : '';
-  if (!await change(link.state, { Set: link.Set, At: link.At, origin })) return;
+  if (!await change(link.state, { Set: link.Set, At: link.At, times: link.times, origin })) return;
   if (link.digest && link.digest !== session.runs[0].Digest) {
     notify(`${origin}The scenario and seed are those of the ${what}, but they run differently here. To see the original run, give the YAML to the program that made the ${what}.`,
       { 'Download the YAML': $('download').onclick, 'Look for a seed that fails'() { $('hunt-box').open = true; $('hunt-go').focus(); } });
   } else if (origin) notify(origin + (link.digest ? 'The run is the same.' : 'The run may differ.'));
 }
 
-$('scenario').append(element('option', { value: '' }, 'Your own (paste)'), ...[...new Set(contents.Scenarios.map((s) => s.Group))].map((label) =>
+$('scenario').append(element('option', { value: '-', hidden: '', disabled: '' }, 'Open a scenario'), element('option', { value: '' }, 'Your own (paste)'), ...[...new Set(contents.Scenarios.map((s) => s.Group))].map((label) =>
   element('optgroup', { label }, ...contents.Scenarios.flatMap((s, i) => s.Group === label ? option(i, s.Name) : []))));
 
 $('scenario').onchange = ({ target }) => {
+  const first = onStartPage() && !session.state;
+  leaveStartPage();
+  leaveTour();
+  if (first && !target.value) $('headline').textContent = 'Paste a scenario below, and press Run.';
   if (target.value) return choose(contents.Scenarios[target.value]);
-  session.draft = { Name: 'mine', Files: [], Seed: '1', other: null };
+  session.draft = { Name: 'mine', Files: [], Seed: '1', other: null, Changes: null };
   $('source-box').open = true;
   $('source').focus();
   $('source').select();
@@ -70,7 +88,7 @@ $('scenario').onchange = ({ target }) => {
 
 $('seed').onchange = ({ target }) => {
   const Seed = target.value.trim();
-  if (isSeed(Seed)) change({ Seed }); else notify(`The seed is “${Seed}”, want a whole number such as 7.`);
+  if (isSeed(Seed)) change({ Seed, Changes: null }); else notify(`The seed is “${Seed}”, want a whole number such as 7.`);
 };
 
 $('share').onclick = async () => {
@@ -84,7 +102,10 @@ $('share').onclick = async () => {
   if (!copied) field.select();
 };
 
-const typed = () => ({ Name: 'mine', Seed: '1', ...session.state, ...session.draft, Source: $('source').value });
+function typed() {
+  const state = { Name: 'mine', Seed: '1', ...session.state, ...session.draft }, Source = $('source').value;
+  return { ...state, Source, Changes: Source === state.Source?.replaceAll('\r\n', '\n') && state.Changes || null };
+}
 
 $('run').onclick = async () => {
   await change(typed());
@@ -94,6 +115,7 @@ $('run').onclick = async () => {
 $('download').onclick = async () => {
   await settled();
   if (!session.state) return;
+  if (session.runs[0].Repro) return download('repro.json', session.runs[0].Repro);
   const line = /^# .* --seed \d+\r?\n/;
   download(fileName(), `# ${$('command').textContent}\n${session.state.Source.replace(line, '')}`);
   for (const f of session.state.Files ?? []) if (f.name.endsWith('.csv')) download(f.name, f.text);
@@ -107,8 +129,9 @@ $('open').onchange = async ({ target }) => {
   const reader = new Engine();
   try {
     const Chosen = await Promise.all(chosen.map(async (f) => ({ Name: f.name, Data: base64(await f.arrayBuffer()) })));
-    const { Name, Source, Files, Seed, Version, Digest } = await reader.ask({ ...typed(), Verb: 'open', Chosen });
-    const state = { Name, Source, Files, Seed, other: null };
+    const { Name, Source, Files, Seed, Changes, Version, Digest } = await reader.ask({ ...typed(), Verb: 'open', Chosen });
+    const state = { Name, Source, Files, Seed, Changes, other: null };
+    leaveTour();
     [session.draft, $('source').value] = [state, Source]; // if a table is missing, it can be opened next
     await reopen('file', { state, version: Version, digest: Digest });
   } catch (e) {
@@ -118,7 +141,7 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(forgetChoice, showSystem, showRuns, showScenario);
+session.shown.push(forgetChoice, showSystem, showRuns, showDivergence, showTourChange, showScenario);
 player.moved.push(showNodes);
 addEventListener('hashchange', openLink);
 await openLink();

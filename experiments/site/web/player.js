@@ -30,7 +30,7 @@ const frame = (side) => frames[side] ??= new Promise((resolve) => {
 });
 
 export async function showRuns(how) {
-  const { runs } = session, times = how.stays && stages[0].times(), two = runs.length > 1;
+  const { runs } = session, times = how.stays ? stages[0].times() : how.times, two = runs.length > 1;
   const windows = await Promise.all(runs.map((_, side) => frame(side)));
   if ($('second').hidden === two) showMore(false);
   $('second').hidden = $('caption-0').hidden = !two;

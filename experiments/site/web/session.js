@@ -6,8 +6,9 @@ import { Engine, Refusal, Stopped } from './engine.js';
 const PATIENCE = 4000; // milliseconds, after which a run says how long it will take
 
 export const session = {
-  state: null, // Name, Source, Files, Seed, and other: the setting of the run beside it
+  state: null, // Name, Source, Files, Seed, Changes (a hunt's, or null), and other: the setting of the run beside it
   runs: [],
+  divergence: null, // where two runs first differ
   past: [], // what Undo goes back to
   now: 0,
   shown: [], // who is told of new runs, in this order
@@ -29,7 +30,7 @@ function joined(changes, how) {
 
 // change makes the run of another state, with overrides (how.Set), and reports whether it is shown. how.At and how.Acted choose the
 // moment, how.says comes before its sentence, how.back is the step of the past that Undo returns to, how.stays keeps window and
-// sentence and is no such step.
+// sentence and is no such step. how.diverge shows two runs where they first differ, and how.times sets the diagram's window.
 export function change(changes, how = {}) {
   coming = joined(changes, how);
   return latest = make(coming);
@@ -42,15 +43,20 @@ async function make({ changes, how }) {
   try {
     if (engines[1].pending) engines[1].stop();
     const ask = (side, more) => engines[side].ask({ Verb: 'run', ...state, ...more }, watcher(state, how));
-    const runs = [await ask(0, { Set: how.Set, Only: how.Only, At: how.At, Acted: how.Acted, Request: how.Request })];
+    const diverge = (more) => ask(1, { Verb: 'diverge', Other: state.other, ...more }).catch((e) => { if (!(e instanceof Refusal)) throw e; });
+    if (engines[0].pending) engines[0].stop();
+    let divergence = how.stays ? session.divergence : state.other && (how.diverge || how.At === undefined) && await diverge({ Set: how.Set, Only: how.Only });
+    const At = divergence?.Found && !how.stays ? divergence.At : how.At;
+    const runs = [await ask(0, { Set: how.Set, Only: how.Only, At, Acted: how.Acted, Request: how.Request })];
     state.Source = runs[0].Reading.Source;
     if (state.other === session.state?.other && how.back === undefined && how.origin === undefined) state.other = followed(state.other, runs[0].Reading);
     if (state.other) runs.push(await ask(1, { Set: [state.other], At: how.stays ? how.At : runs[0].Moment.At }));
+    divergence = state.other && (divergence || await diverge());
     clearTimeout(timer);
     coming = null;
     if (how.back !== undefined) session.past.splice(how.back);
     else if (session.state && !how.stays) session.past.push({ state: session.state, At: Math.round(session.now) });
-    Object.assign(session, { state, runs });
+    Object.assign(session, { state, runs, divergence });
     quiet();
     for (const show of session.shown) await show(how);
     return true;
@@ -95,6 +101,7 @@ function complain(e, state, how) {
   }
   const ways = { [line ? `Go to line ${line}` : 'Edit the scenario']: () => edit(state, line) };
   if (e.message.includes('$.faults[')) ways['Without the faults'] = () => change(state, { Set: [...how.Set ?? [], 'faults=null'] });
+  if (state.Changes) ways['Without the hunt’s changes'] = () => change({ ...state, Changes: null }, how);
   if (state.other) ways['Without the comparison'] = () => change({ ...state, other: null }, how);
   notify(`${how.origin ?? ''}This scenario cannot be run.${stays}`, ways, verbatim(e.message));
 }

@@ -61,7 +61,7 @@ $('compare-key').onchange = ({ target }) => {
 $('compare').onsubmit = async (e) => {
   e.preventDefault();
   const other = `${$('compare-key').value}=${$('compare-value').value.trim() || 'null'}`;
-  if (await change({ other }, { At: session.now, says: 'These two runs have the same seed and differ in one setting. Your actions apply to both.' })) scrollTo(0, 0);
+  if (await change({ other }, { At: session.now, diverge: true, says: 'These two runs have the same seed and differ in one setting. Your actions apply to both.' })) scrollTo(0, 0);
 };
 
 $('compare-end').onclick = () => change({ other: null }, { At: session.now });

@@ -1,0 +1,114 @@
+package site
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/experiments/page"
+	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
+
+// answerOf returns an engine's answer to a request that must succeed.
+func answerOf[T any](t *testing.T, e page.Engine, q page.Question) (answer T) {
+	t.Helper()
+	question, _ := json.Marshal(q)
+	text := e.Answer(question)
+	require.NotContains(t, string(text[:min(len(text), 10)]), "Error", string(text))
+	require.NoError(t, json.Unmarshal(text, &answer))
+	return answer
+}
+
+func sourceOf(t *testing.T, name string) string {
+	study, ok := builtIn().Study(name)
+	require.True(t, ok, name)
+	return string(study.Scenario())
+}
+
+func TestDivergence(t *testing.T) {
+	const commit = "protocol: two-phase-commit\nparams: {timeout: 50ms}\nnodes: 3\nnetwork: {latency: 10ms}\n"
+	for other, c := range map[string]struct {
+		source string
+		at     sim.Time // 0: the runs look the same
+		says   string
+	}{
+		"params.timeout=90ms":                      {commit, 0, "the same messages"}, // only the length of timers that never fire
+		"params.against=[2]":                       {commit, 10e6, "In the first run, n2 becomes uncertain; in the second, n2 becomes aborted."},
+		"network.latency=4ms":                      {commit, 4e6, "in the first, that happens 6ms later."},
+		"faults[]={kind: crash, node: 1, at: 50s}": {string(welcome), 50e9, "In the second run, n1 crashes;"}, // beyond the short search
+	} {
+		q := page.Question{Verb: "diverge", Source: c.source, Seed: 1, Set: []string{"duration=60s"}, Other: other}
+		d := answerOf[page.Divergence](t, page.Engine{Catalog: builtIn()}, q)
+		require.Equal(t, []any{c.at > 0, c.at}, []any{d.Found, d.At}, d.Says)
+		require.Contains(t, d.Says, c.says)
+	}
+}
+
+func TestOfferedBugs(t *testing.T) {
+	hunt := sourceOf(t, "raft-hunt")
+	offer := func(source string, sets ...string) (page.BugOffer, map[string]declare.Bug) {
+		q := page.Question{Verb: "bugs", Source: source, Set: sets, Hunts: map[string]string{"raft-hunt": hunt}}
+		o, byName := answerOf[page.BugOffer](t, page.Engine{Catalog: builtIn()}, q), map[string]declare.Bug{}
+		for _, b := range o.Bugs {
+			byName[b.Name] = b
+		}
+		return o, byName
+	}
+	o, bugs := offer(hunt)
+	require.Empty(t, o.Says)
+	require.Equal(t, []string{"params.max-batch=1"}, bugs["commit-not-clamped"].Set)
+	require.NotContains(t, bugs, "commit-old-term", "only a scripted test triggers it")
+
+	_, bugs = offer(hunt, "checks=[linearizable]")
+	require.Contains(t, bugs, "local-reads")
+	require.NotContains(t, bugs, "commit-not-clamped")
+
+	o, bugs = offer(string(welcome))
+	require.Empty(t, bugs)
+	require.Contains(t, o.Says, "a client workload")
+	require.Equal(t, "raft-hunt", o.Elsewhere)
+}
+
+// shrinkLog records the progress of shrinking.
+type shrinkLog struct {
+	runs    int
+	stories []*page.Story
+}
+
+func (l *shrinkLog) Shrinking(runs int, best *page.Story) {
+	if l.runs = runs; best != nil {
+		l.stories = append(l.stories, best)
+	}
+}
+
+// A safety failure gives repros with edits. For a liveness failure only faults are removed.
+func TestEveryReproOfAHuntOpens(t *testing.T) {
+	for bug, changed := range map[string]string{"uncertain-aborts": `"edits"`, "asks-once": `"without": [` + "\n"} {
+		log := &shrinkLog{}
+		e := page.Engine{Catalog: builtIn(), Shrinking: log}
+		q := page.Question{Verb: "try", Name: "hunt", Source: sourceOf(t, "two-phase-commit-hunt"), Set: []string{"params.bug=" + bug}}
+		for q.Seed = 1; !answerOf[page.Trial](t, e, q).Fails; q.Seed++ {
+			require.Less(t, q.Seed, uint64(1000))
+		}
+		q.Verb = "shrink"
+		final := answerOf[page.Story](t, e, q)
+		require.Contains(t, final.Repro, changed)
+		require.Greater(t, len(log.stories), 1)
+		require.Positive(t, log.runs)
+		require.Equal(t, final.Size, log.stories[len(log.stories)-1].Size)
+		require.Equal(t, final, answerOf[page.Story](t, page.Engine{Catalog: builtIn()}, q), "watching changes nothing")
+
+		for _, story := range append(log.stories, &final) {
+			var repro scenario.Repro
+			require.NoError(t, json.Unmarshal([]byte(story.Repro), &repro))
+			opened := answerOf[page.Opened](t, e, page.Question{Verb: "open", Chosen: []page.File{{Name: "repro.json", Data: []byte(story.Repro)}}})
+			opened.Verb = "run"
+			run := answerOf[page.Run](t, e, opened.Question)
+			require.Equal(t, repro.Digest, run.Digest)
+			require.NotEqual(t, "pass", run.Verdict)
+		}
+	}
+}

@@ -1,0 +1,16 @@
+question: Why is a slow dependency worse than a dead one?
+topic: Overload
+scenario: dead-or-slow
+steps:
+  - set: [duration=30s, warm-up=null, vary=null, seeds=null, full=null, metrics=null, plot=null, expect=null, "faults=[{kind: crash, service: reviews, at: 5s}]"]
+    caption: A shop with 10 workers calls a reviews service for 30 % of its pages. At 5 s, reviews crashes. The calls fail at once, so the shop serves those pages without reviews, and no operation fails.
+    try: Find the degraded responses in the timeline.
+    expect: [100 % of, degraded]
+  - set: ["faults=[{kind: slow, service: reviews, factor: 50, at: 5s}]"]
+    caption: Now reviews stays up, but becomes 50 times slower. Each call holds one of the shop's workers for about a second, so all 10 are soon waiting. The shop rejects most requests, even those that need no reviews.
+    try: Under Settings and faults, give the shop 50 workers.
+    expect: [40 % of, "most surfaced at shop, which was waiting for its calls"]
+  - set: ["services.shop.calls[reviews].limit=4"]
+    caption: A bulkhead lets at most 4 workers wait for reviews. Further calls fail at once, as if reviews were dead, and the other 6 workers keep the shop open.
+    try: "In the YAML below, replace limit: 4 with timeout: 200ms. Which works better?"
+    expect: ["99.9", degraded]

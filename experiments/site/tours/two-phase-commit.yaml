@@ -1,0 +1,29 @@
+question: Why does two-phase commit block when the coordinator crashes?
+topic: Transactions
+scenario:
+  protocol: two-phase-commit
+  params: {timeout: 30ms}
+  nodes: 3
+  duration: 200ms
+  network: {latency: 10ms}
+  trace: {level: messages}
+steps:
+  - at: 15ms
+    caption: Three sites must all commit a transaction, or all abort it. In phase one the coordinator, n0, asks for votes. A participant that votes yes gives up its right to abort on its own.
+    try: Click n2's vote in the diagram and press Lose message. What does the coordinator decide?
+    expect: [n1 and n2 voted yes and must wait]
+  - at: 30ms
+    caption: Every vote is yes. In phase two the coordinator logs its decision to commit, and tells the participants.
+    try: Under Settings and faults, set against to [2]. One no is enough to abort.
+    expect: [n0 decided to commit because every participant voted yes, n1 and n2 committed]
+  - at: 80ms
+    from: 0s
+    set: ["faults[]={kind: crash, node: 0, at: 15ms, for: 80ms}"]
+    caption: This time the coordinator crashes after the participants have voted. They ask each other, but neither knows whether n0 decided to commit or to abort. Either guess could be wrong, so they are blocked.
+    try: Select n0 and press Restart.
+    expect: [n0 crashed, cannot commit or abort alone]
+  - at: 120ms
+    from: 0s
+    caption: The coordinator restarts, finds no decision in its log, and aborts. The participants learn this when they next ask. All sites agree, but the transaction was blocked for as long as one machine was down.
+    try: Under Settings and faults, remove the crash. Then crash n0 yourself at 25 ms, after it has sent its decision.
+    expect: [n1 and n2 aborted on the decision of the coordinator]

@@ -1,0 +1,110 @@
+//go:build browser
+
+package site_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+	"github.com/stretchr/testify/require"
+)
+
+// follow presses Enter on a link or a button, and waits until the page shows the step that a fragment names.
+func (p tab) follow(selector, fragment string) {
+	p.Helper()
+	p.keys(selector, kb.Enter)
+	p.await(`location.hash === '` + fragment + `' && $('tour-place').textContent.startsWith('Step ` + fragment[len(fragment)-1:] + `') && $('tour-changed').hidden`)
+	p.idle()
+}
+
+func (p tab) link() string {
+	p.click("#share")
+	p.await(`$('notice').querySelector('input')`)
+	return ask[string](p, `location.hash`)
+}
+
+func (s served) tour(t *testing.T) {
+	p := s.open(t, "#start")
+	p.do(chromedp.EmulateViewport(390, 844))
+	require.False(t, ask[bool](p, `performance.getEntriesByType('resource').some((r) => r.name.includes('.wasm'))`), "the start page loads no engine")
+	require.GreaterOrEqual(t, ask[int](p, `$('topics').querySelectorAll('a').length`), 10)
+	require.Greater(t, ask[int](p, `$('all-scenarios').querySelectorAll('a').length`), 100)
+	p.noBarriers()
+
+	p.follow(`a[href*="raft-replication"]`, "#tour=raft-replication&step=1")
+	for _, step := range []string{"2", "3", "4"} {
+		p.follow("#tour-next", "#tour=raft-replication&step="+step)
+	}
+	require.Contains(t, p.text("narration"), "n0 overwrote its uncommitted entry 3 (x=B)")
+	require.Equal(t, 390, ask[int](p, `document.documentElement.scrollWidth`))
+	p.sameAsTheCommand()
+	p.noBarriers()
+
+	step := p.digest()
+	p.keys("#node-1", " ")
+	p.keys("#crash", kb.Enter)
+	require.False(t, ask[bool](p, `$('tour-changed').hidden`))
+	other := s.open(t, p.link())
+	require.Equal(t, []string{p.digest(), "Step 4 of 5"}, []string{other.digest(), other.text("tour-place")})
+	other.follow("#tour-reset", "#tour=raft-replication&step=4")
+	require.Equal(t, step, other.digest())
+	other.follow("#tour-next", "#tour=raft-replication&step=5")
+	other.keys("#tour-next", kb.Enter)
+	other.await(`!$('start').hidden`)
+	ask[bool](other, `history.back(), true`)
+	other.await(`$('start').hidden && $('tour-place').textContent === 'Step 5 of 5'`)
+
+	require.Contains(t, s.open(t, "#tour=none").text("notice"), "or a tour that this page does not have")
+}
+
+func (s served) divergence(t *testing.T) {
+	p := s.open(t, welcome+"&compare=faults[0]=null&set=faults=[{kind: crash, node: 1, at: 7s}]")
+	require.Contains(t, p.text("divergence-says"), "In the first run, n1 crashes")
+	require.Equal(t, 7e9, ask[float64](p, `session.now`))
+	p.keys("#time", kb.Home)
+	p.click("#divergence-go")
+	require.Equal(t, 7e9, ask[float64](p, `session.now`))
+
+	p.keys("#compare-box summary", kb.Enter)
+	ask[bool](p, `$('compare-key').value = 'params.heartbeat', $('compare-value').value = '50ms', true`)
+	p.click("#compare-go")
+	require.Contains(t, p.text("divergence-says"), "50ms later")
+	require.Less(t, ask[float64](p, `session.now`), 1e9)
+	p.click("#compare-end")
+	require.True(t, ask[bool](p, `$('divergence').hidden`))
+}
+
+func (s served) minimized(t *testing.T) {
+	p := s.open(t, welcome)
+	p.keys("#hunt-box summary", kb.Enter)
+	p.await(`$('bugs-left').querySelector('a')`)
+	require.Equal(t, 1, ask[int](p, `$('bug').length`), "no bug shows without clients and faults")
+	p.keys("#bugs-left a", kb.Enter)
+	p.await(`$('bug').length > 1`)
+	ask[bool](p, `$('bug').value = 'commit-not-clamped', $('bug').onchange(), true`)
+	require.Contains(t, p.text("bug-about"), "also sets params.max-batch=1")
+
+	ask[bool](p, `$('bug').value = 'local-reads', $('hunt-go').click(), true`)
+	p.await(`$('hunt-progress').textContent.includes('Smallest failure so far') && ($('hunt-go').click(), true)`)
+	p.await(`$('story').querySelector('img')?.naturalWidth`)
+	require.Contains(t, p.text("hunt-says"), "before you stopped")
+	p.click("#show-minimized")
+	require.Equal(t, "violation", p.text("verdict"))
+	t.Chdir(t.TempDir())
+	repro := ask[string](p, `session.runs[0].Repro`)
+	require.Contains(t, repro, `"edits"`)
+	require.NoError(t, os.WriteFile("repro.json", []byte(repro), 0o644))
+	require.Contains(t, lightcone(t, "replay", "repro.json"), p.digest())
+
+	want, other := p.digest(), s.open(t, p.link())
+	require.Equal(t, []string{want, ""}, []string{other.digest(), other.text("notice")})
+	ask[bool](other, `$('time').value = 0, $('time').oninput({ target: $('time') }), $('node-0').click(), $('crash').click(), true`)
+	other.idle()
+	require.Contains(t, other.text("notice"), "a hunt has fixed the faults")
+	other.keys("#seed", "77"+kb.Enter)
+	require.NotContains(t, ask[string](other, `location.hash`), "changes=")
+	other.choose("repro.json", repro)
+	require.Equal(t, []string{want, ""}, []string{other.digest(), other.text("notice")})
+}

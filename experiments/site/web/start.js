@@ -1,0 +1,48 @@
+// The start page: questions by topic, and the list of all scenarios. It needs no engine.
+
+import { $, element, quiet } from './dom.js';
+import { contents } from './engine.js';
+
+const grouped = (items, keyOf) => [...new Set(items.map(keyOf))].map((key) => [key, items.filter((item) => keyOf(item) === key)]);
+
+function question({ Name, Question, Steps }) {
+  const href = '#' + new URLSearchParams({ tour: Name, step: 1 });
+  return element('li', {}, element('a', { href }, Question, ' ', element('small', {}, Steps.length > 1 ? `${Steps.length} steps` : '1 step')));
+}
+
+function scenario({ Name, About }) {
+  return element('li', {}, element('a', { href: '#' + new URLSearchParams({ name: Name }) }, Name), About ? ': ' + About : '');
+}
+
+const sections = (groups, item) => groups.map(([title, items]) => element('section', {}, element('h2', {}, title), element('ul', {}, ...items.map(item))));
+
+export const onStartPage = () => !$('start').hidden;
+
+// wantsStartPage reports whether a link's fragment leads to the start page.
+export const wantsStartPage = (fragment) => fragment === '#start' || (fragment === '' && !contents.OpensScenario);
+
+export function showStartPage() {
+  const returning = performance.getEntriesByName('ready').length > 0;
+  quiet();
+  document.title = 'lightcone';
+  $('start').hidden = false;
+  $('run-page').hidden = true;
+  $('scenario').value = '-';
+  document.body.classList.add('start');
+  if (returning) $('start-title').focus();
+}
+
+// leaveStartPage shows the run's page. If the address still leads to the start page, the Back button will return there.
+export function leaveStartPage() {
+  if (!onStartPage()) return;
+  if (wantsStartPage(location.hash)) history.pushState(null, '', location.href);
+  const hadFocus = $('start').contains(document.activeElement);
+  $('start').hidden = true;
+  $('run-page').hidden = false;
+  document.body.classList.remove('start');
+  scrollTo(0, 0);
+  if (hadFocus) $('about').focus();
+}
+
+$('topics').append(...sections(grouped(contents.Tours ?? [], (t) => t.Topic), question));
+$('all-scenarios').append(element('summary', {}, `All ${contents.Scenarios.length} scenarios`), ...sections(grouped(contents.Scenarios, (s) => s.Group), scenario));

@@ -1,0 +1,71 @@
+// Guided tours: the caption of the current step, the buttons that change the step, and a tour's part of a link.
+
+import { $ } from './dom.js';
+import { contents } from './engine.js';
+import { session } from './session.js';
+
+let current = null; // the tour and the index of its step
+
+const fragment = (tour, index) => '#' + new URLSearchParams({ tour: tour.Name, step: index + 1 });
+
+const stateOf = ({ tour, index }) => ({ Name: tour.Name, Source: tour.Steps[index].Source, Files: tour.Files, Seed: tour.Seed, other: null, Changes: null });
+
+// unchanged reports whether the page still shows the run of the current step.
+function unchanged() {
+  const step = stateOf(current);
+  return ['Source', 'Seed', 'other', 'Changes'].every((key) => (session.state?.[key] ?? null) === step[key]);
+}
+
+// enterTour shows the step that a link names, or no tour if it names none. If the link has no scenario of its own, enterTour returns
+// the step's run, in the form of readFragment. It throws if such a link names a tour that the page does not have.
+export function enterTour(link) {
+  const fields = new URLSearchParams(link.slice(1)), name = fields.get('tour'), tour = contents.Tours?.find((t) => t.Name === name);
+  current = tour ? { tour, index: Math.min(Math.max(parseInt(fields.get('step'), 10) || 1, 1), tour.Steps.length) - 1 } : null;
+  showStep();
+  if (name === null || fields.has('yaml') || fields.has('digest')) return null;
+  if (!tour) throw new Error('unknown tour');
+  const step = tour.Steps[current.index], At = /^\d{1,18}$/.test(fields.get('at')) ? Number(fields.get('at')) : step.At;
+  const times = step.From < At ? [step.From, At + (At - step.From) / 6] : undefined;
+  return { state: stateOf(current), Set: fields.getAll('set'), At, times };
+}
+
+export const leaveTour = () => enterTour('');
+
+export const tourQuestion = () => current?.tour.Question;
+
+// withTour adds the current step to the link of a run. A step that the reader has not changed needs no scenario in its link.
+export function withTour(link) {
+  if (!current) return link;
+  const { tour, index } = current, step = fragment(tour, index), opensAt = tour.Steps[index].At ?? session.runs[0].Moment.At;
+  if (!unchanged()) return `${step}&${link.slice(1)}`;
+  return session.now === opensAt ? step : `${step}&at=${session.now}`;
+}
+
+function showStep() {
+  $('tour').hidden = !current;
+  document.body.classList.toggle('touring', Boolean(current));
+  if (!current) return;
+  const { tour, index } = current, step = tour.Steps[index];
+  $('about').textContent = tour.Question;
+  $('tour-place').textContent = `Step ${index + 1} of ${tour.Steps.length}`;
+  $('tour-caption').textContent = step.Caption;
+  $('tour-try').textContent = step.Try;
+  $('tour-try').parentElement.hidden = !step.Try;
+  $('tour-changed').hidden = true;
+  $('tour-back').ariaDisabled = index === 0;
+  $('tour-next').textContent = index + 1 < tour.Steps.length ? 'Next' : 'More questions';
+}
+
+// showTourChange says when the caption no longer describes the run.
+export function showTourChange() { $('tour-changed').hidden = !current || unchanged(); }
+
+function go(by) {
+  const { tour } = current, index = current.index + by;
+  if (index < 0) return;
+  const target = index < tour.Steps.length ? fragment(tour, index) : '#start';
+  if (location.hash === target) dispatchEvent(new HashChangeEvent('hashchange')); else location.hash = target;
+}
+
+$('tour-back').onclick = () => go(-1);
+$('tour-next').onclick = () => go(1);
+$('tour-reset').onclick = () => { $('tour-next').focus(); go(0); };
