@@ -1,6 +1,7 @@
 package experiments
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"math"
@@ -17,6 +18,8 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
 	"lightcone/sim/simtest/long"
+	"lightcone/sim/trace"
+	"lightcone/sim/trace/svgtest"
 )
 
 // The long tier draws every study. The quick tier draws a sweep and two runs. With -short, for the race detector, the
@@ -48,6 +51,7 @@ func TestFigures(t *testing.T) {
 			o, err := p.Execute(scenario.Execution{Study: study, Record: true})
 			require.NoError(t, err)
 			require.False(t, scenario.Failed(o.Verdict()), "%v", o.Verdicts)
+			requireCalm(t, o)
 			files, err := o.ResultFiles()
 			require.NoError(t, err)
 			if slices.Contains(systems, study.Name()) {
@@ -65,6 +69,33 @@ func TestFigures(t *testing.T) {
 			requireGenerated(t, filepath.Join(study.Name(), pageName), text)
 		})
 	}
+}
+
+// TestFiguresOfHunts checks the diagrams of the scenarios that have no committed figures.
+func TestFiguresOfHunts(t *testing.T) {
+	long.Only(t, "a run of every scenario for hunts")
+	for _, study := range Catalog().Studies() {
+		if !hunted(study) {
+			continue
+		}
+		t.Run(study.Name(), func(t *testing.T) {
+			s, err := openStudy(study)
+			require.NoError(t, err)
+			p, err := s.Plan(1)
+			require.NoError(t, err)
+			o, err := p.Execute(scenario.Execution{Study: study, Record: true})
+			require.NoError(t, err)
+			requireCalm(t, o)
+		})
+	}
+}
+
+// requireCalm checks the labels of the diagram that lightcone trace draws by default.
+func requireCalm(t *testing.T, o *scenario.Outcome) {
+	t.Helper()
+	var svg bytes.Buffer
+	require.NoError(t, trace.Write(&svg, o.Trace, "svg", o.Picture))
+	require.NoError(t, svgtest.Calm(svg.Bytes()))
 }
 
 // abridge cuts the results of a services run down to fit a page. It keeps the metrics that the scenario names, the
@@ -86,6 +117,9 @@ const pixelSums = "png.sha256"
 func keepCommitted(t *testing.T, name string, files []result.File) (shown []result.File) {
 	t.Helper()
 	for _, f := range files {
+		if bytes.Contains(f.Data, []byte(">Space-time diagram of ")) && filepath.Ext(f.Name) == ".svg" {
+			require.NoError(t, svgtest.Calm(f.Data), f.Name)
+		}
 		if ext := filepath.Ext(f.Name); ext == ".svg" || ext == ".csv" && f.Name != "runs.csv" {
 			requireCommitted(t, filepath.Join(name, f.Name), string(f.Data))
 			shown = append(shown, f)

@@ -26,6 +26,8 @@ type drawing struct {
 	from, to time.Duration
 	events   int
 	collapse bool
+	all      bool
+	clients  bool
 }
 
 // everybody is the value of --as that shows all events.
@@ -50,6 +52,8 @@ func (c *command) trace() *cobra.Command {
 	cmd.Flags().DurationVar(&d.to, "to", 0, "draw up to this time (default: the end)")
 	cmd.Flags().IntVar(&d.events, "events", 0, "draw at most this many events (default: depends on the format)")
 	cmd.Flags().BoolVar(&d.collapse, "collapse", false, "collapse a sequence of similar messages into the first one and a count")
+	cmd.Flags().BoolVar(&d.all, "all", false, "in svg and html, draw every message, timer and write instead of folding routine ones into bands")
+	cmd.Flags().BoolVar(&d.clients, "client-lanes", false, "in svg and html, give each client its own lane")
 	return cmd
 }
 
@@ -133,5 +137,6 @@ func (d *drawing) options(o trace.Options) trace.Options {
 		o.MaxEvents = d.events
 	}
 	o.Collapse = o.Collapse || d.collapse
+	o.Full, o.ClientLanes = o.Full || d.all, o.ClientLanes || d.clients
 	return o
 }

@@ -18,6 +18,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
+	"lightcone/sim/trace/svgtest"
 )
 
 var update = flag.Bool("update", false, "write the pictures and the page anew")
@@ -73,18 +74,20 @@ func TestPictures(t *testing.T) {
 		for _, f := range c.Files() {
 			s, _, err := catalog.Open(f.Name())
 			require.NoError(t, err)
-			if len(s.Vary) > 0 || f.Name() == c.Name+"-hunt" {
-				continue
-			}
+			teaches := len(s.Vary) == 0 && f.Name() != c.Name+"-hunt"
 			p, err := s.Plan(1)
 			require.NoError(t, err)
-			o, err := p.Execute(scenario.Execution{Record: true, Strict: true})
+			o, err := p.Execute(scenario.Execution{Record: true, Strict: teaches})
 			require.NoError(t, err)
+			var svg bytes.Buffer
+			require.NoError(t, trace.Write(&svg, o.Trace, "svg", o.Picture))
+			require.NoError(t, svgtest.Calm(svg.Bytes()), f.Name())
+			if !teaches {
+				continue
+			}
 			first, _, _ := strings.Cut(s.Source(), "\n")
 			_, want, _ := strings.Cut(first, "# violates: ")
 			require.Equal(t, want, runs.CheckLabel(o.Repro().Property), "%s: %v", f.Name(), o.Verdicts)
-			var svg bytes.Buffer
-			require.NoError(t, trace.Write(&svg, o.Trace, "svg", o.Picture))
 			committed(t, strings.TrimSuffix(f.Path, "yaml")+"svg", svg.Bytes())
 		}
 	})

@@ -40,15 +40,16 @@ func (p point) along(d point, s, t float64) point {
 type canvas struct {
 	out   *bufio.Writer
 	taken map[cell]struct{}
+	inked map[cell]struct{} // crossed by an arrow
 }
 
 // cell is a grid square that at most one label may occupy.
 type cell struct{ x, y int }
 
-const cellSize = 4
+const cellSize = 2
 
 func newCanvas(w io.Writer) *canvas {
-	return &canvas{out: bufio.NewWriter(w), taken: map[cell]struct{}{}}
+	return &canvas{out: bufio.NewWriter(w), taken: map[cell]struct{}{}, inked: map[cell]struct{}{}}
 }
 
 // px formats a length to a tenth of a pixel.
@@ -176,33 +177,24 @@ func (c *canvas) take(x, y, w, h float64) {
 	}
 }
 
-// fit writes s at the first candidate position that is unoccupied and inside the diagram, and reports whether it found one.
-func (c *canvas) fit(class, s string, size, width float64, places ...point) bool {
-	w := widthOf(s, size)
-	for _, p := range places {
-		if p.x >= 0 && p.x+w <= width && c.free(p.x, p.y-size, w, size+1) {
-			c.take(p.x, p.y-size, w, size+1)
-			c.text(class, p, s)
-			return true
-		}
+// trace records that an arrow runs from a to b.
+func (c *canvas) trace(a, b point) {
+	d, length := a.direction(b)
+	for s := 0.0; s < length; s += cellSize {
+		q := a.along(d, s, 0)
+		c.inked[cell{int(q.x) / cellSize, int(q.y) / cellSize}] = struct{}{}
 	}
-	return false
 }
 
-// fitAlong is like fit for a text in direction d, centered on p.
-func (c *canvas) fitAlong(class, s string, size float64, p, d point) bool {
-	w := widthOf(s, size)
-	var boxes []point
-	for at := -w/2 + 2; at <= w/2-1; at += 4 {
-		q := p.along(d, at, -size/2+1)
-		if !c.free(q.x-2, q.y-size/2+1, 4, size-2) {
-			return false
+// ink returns the number of cells in a box that arrows cross.
+func (c *canvas) ink(x, y, w, h float64) int {
+	n := 0
+	for cx := int(x) / cellSize; cx <= int(x+w)/cellSize; cx++ {
+		for cy := int(y) / cellSize; cy <= int(y+h)/cellSize; cy++ {
+			if _, ok := c.inked[cell{cx, cy}]; ok {
+				n++
+			}
 		}
-		boxes = append(boxes, q)
 	}
-	for _, q := range boxes {
-		c.take(q.x-2, q.y-size/2+1, 4, size-2)
-	}
-	c.textAlong(class, p, d, s)
-	return true
+	return n
 }

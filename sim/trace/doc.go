@@ -23,6 +23,7 @@
 //     finds the first difference between two runs.
 //   - [Write] renders a space-time diagram as text, SVG or an interactive page. It also writes a readable event log,
 //     and logs for ShiViz and Perfetto. Diagrams include lost messages, which end in a cross where they were lost.
+//     SVG and HTML diagrams fold routine messages, such as heartbeats, into bands with a count (see [Options].Full).
 //
 // # File format
 //

@@ -42,6 +42,18 @@ type pageData struct {
 	Fate  []int       `json:"fate"`  // WriteLost
 	Late  []int       `json:"late"`  // indexes of the late deliveries
 	Ails  []pageFault `json:"ails"`  // lasting faults on nodes or the network
+
+	Weight []int      `json:"weight"` // see routine
+	Band   [][2]int32 `json:"band"`   // Send: hub, period
+	Names  [][2]int   `json:"names"`  // for each of Values: its short name and its kind, as indexes into Strings
+	Limits pageLimits `json:"limits"`
+}
+
+// pageLimits holds the thresholds that the viewer shares with SVG diagrams.
+type pageLimits struct {
+	Busy   int `json:"busy"`
+	Band   int `json:"band"`
+	Labels int `json:"labels"`
 }
 
 type pageHead struct {
@@ -52,6 +64,7 @@ type pageHead struct {
 	Level      string   `json:"level"`
 	Nodes      int      `json:"nodes"`
 	Lanes      []string `json:"lanes"`
+	Clients    []bool   `json:"clients"`
 	End        sim.Time `json:"end"`
 	LeftBefore uint64   `json:"leftBefore"`
 	LeftAfter  uint64   `json:"leftAfter"`
@@ -69,6 +82,9 @@ type pageShow struct {
 	To      sim.Time   `json:"to"`
 	Legend  bool       `json:"legend"`
 	Marks   []pageMark `json:"marks"`
+
+	Full        bool `json:"full"`
+	ClientLanes bool `json:"clientLanes"`
 }
 
 type pageMark struct {
@@ -98,7 +114,8 @@ type interner struct {
 
 func newPageData(t *Trace, o Options) *pageData {
 	limit := cmp.Or(o.MaxEvents, maxPageEvents)
-	late := NewOrder(t).lateDeliveries()
+	order := NewOrder(t)
+	late, routine := order.lateDeliveries(), findRoutine(order, o.Marks)
 	if len(t.Events) > limit {
 		t = t.firstEvents(limit)
 	}
@@ -106,7 +123,12 @@ func newPageData(t *Trace, o Options) *pageData {
 	d := newColumns(len(events))
 	d.Head, d.Show = newPageHead(t, o), newPageShow(t, o, len(events))
 	d.Kinds, d.Causes, d.Looks = kindNames(), causeNames(), looksOf(t)
+	d.Limits = pageLimits{routine.busy, minBand, maxLabels}
 	for i := range events {
+		d.Weight = append(d.Weight, int(routine.weight[i]))
+		if events[i].Kind == sim.Send {
+			d.Band = append(d.Band, [2]int32{routine.hub[i], routine.period[i]})
+		}
 		if late[i] {
 			d.Late = append(d.Late, i)
 		}
@@ -131,6 +153,7 @@ func newColumns(n int) *pageData {
 		ID: make([]int64, 0, n), Kind: make([]int, 0, n), Node: make([]int32, 0, n), Time: make([]sim.Time, 0, n), Local: make([]int64, 0, n),
 		Wall: make([]int64, 0, n), Link: make([]int, 0, n), Value: make([]int, 0, n), Text: make([]int, 0, n), Ends: [][2]int32{}, K: []uint64{},
 		Copy: []int{}, Cause: []int{}, At: []int64{}, Role: []int{}, Cut: []pageCut{}, Step: []sim.Local{}, Fate: []int{}, Late: []int{}, Ails: []pageFault{},
+		Weight: make([]int, 0, n), Band: [][2]int32{},
 	}
 }
 
@@ -160,13 +183,14 @@ func newPageHead(t *Trace, o Options) pageHead {
 	h, x := &t.Header, t.extent()
 	return pageHead{
 		Title: titleOf(t, o), Scenario: h.Scenario, Seed: strconv.FormatUint(h.Seed, 10), Digest: h.Digest, Level: h.Level.String(),
-		Nodes: h.Nodes, Lanes: h.Lanes, End: h.End, LeftBefore: h.LeftBefore, LeftAfter: h.LeftAfter,
+		Nodes: h.Nodes, Lanes: h.Lanes, Clients: h.clients(), End: h.End, LeftBefore: h.LeftBefore, LeftAfter: h.LeftAfter,
 		First: x.first, From: x.from, To: x.to, Until: x.until,
 	}
 }
 
 func newPageShow(t *Trace, o Options, events int) pageShow {
-	s := pageShow{Mapping: o.Mapping.String(), As: -1, From: o.From, To: o.To, Legend: !o.NoLegend, Marks: []pageMark{}}
+	s := pageShow{Mapping: o.Mapping.String(), As: -1, From: o.From, To: o.To, Legend: !o.NoLegend, Marks: []pageMark{},
+		Full: o.Full, ClientLanes: o.ClientLanes || o.Full}
 	if o.View == AsNode {
 		s.As = int(o.As)
 	}
@@ -255,6 +279,7 @@ func (in *interner) value(v Value) int {
 		n = len(in.data.Values)
 		in.values[v] = n
 		in.data.Values = append(in.data.Values, [3]int{in.text(v.Type), in.text(v.Text), in.text(v.JSON)})
+		in.data.Names = append(in.data.Names, [2]int{in.text(shortName(v)), in.text(kindOf(v))})
 	}
 	return n
 }

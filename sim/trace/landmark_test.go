@@ -120,7 +120,7 @@ func TestLateWindowsAreDrawnAsEarlyOnes(t *testing.T) {
 
 func spansOf(l *layout) (list []string) {
 	for _, s := range l.spans {
-		list = append(list, fmt.Sprintf("%d %.6f %.6f %d %s %s", s.row, s.x0, s.x1, s.state, s.letter, s.label))
+		list = append(list, fmt.Sprintf("%d %.6f %.6f %d %s %s", s.row, s.x0, s.x1, s.state, l.sel.trace.Sentence(s.from), s.label))
 	}
 	slices.Sort(list)
 	return list

@@ -1,27 +1,33 @@
 package trace
 
 import (
+	"slices"
+	"strings"
+
 	"lightcone/sim"
 )
 
 // layout is a space-time diagram before rendering. Both the text and the SVG writer draw from it. Positions on the time
 // axis run from 0 to 1, and lanes are numbered from 0 at the top.
 type layout struct {
-	sel   *selection
-	axis  *axis
-	o     Options
-	title string
-	looks looks
+	sel     *selection
+	axis    *axis
+	o       Options
+	title   string
+	looks   looks
+	calm    bool   // routine events are folded
+	sharing []bool // for each node: it is a client on a shared lane
 
 	lanes []sim.NodeID
 	row   []int // each node's lane, or -1 if it is not drawn
 
-	arrows []arrow
-	hooks  []hook
-	spans  []span
-	glyphs []glyph
-	bands  []band
-	notes  []string // notes about what the diagram omits
+	arrows  []arrow
+	hooks   []hook
+	spans   []span
+	glyphs  []glyph
+	bands   []band
+	bundles []bundle
+	notes   []string // notes about what the diagram omits
 }
 
 // arrow is a copy of a message.
@@ -54,7 +60,6 @@ type span struct {
 	row    int
 	x0, x1 float64
 	state  spanState
-	letter string // the role's letter; "" if the role has not changed
 	label  string
 	disk   bool // for a crash: some state was durable and survives
 	from   int  // the event that started it, or -1 if that was before the window
@@ -86,7 +91,7 @@ type glyph struct {
 type band struct {
 	x0, x1 []float64 // per lane
 	label  string
-	side   []string // per lane: "A" for Cut.From, "B" for Cut.To, "" for other nodes
+	apart  []bool // per lane: it is on the smaller side
 	event  int
 }
 
@@ -94,11 +99,17 @@ type band struct {
 const maxLanes = 48
 
 // newLayout lays out a trace. It draws at most o.MaxEvents events, or limit if that is 0.
-func newLayout(t *Trace, o Options, limit int) *layout {
-	l := &layout{sel: choose(t, o, limit), o: o, looks: looksOf(t)}
-	l.axis = newAxis(l.sel, o.Mapping)
-	l.title = titleOf(t, o)
+func newLayout(t *Trace, o Options, limit int) *layout { return layOut(t, o, limit, false) }
+
+// layOut is like newLayout. A calm layout folds routine events and, unless o.ClientLanes is set, has one lane for all
+// clients.
+func layOut(t *Trace, o Options, limit int, calm bool) *layout {
+	l := &layout{sel: chooseWith(t, o, limit, calm), o: o, looks: looksOf(t), calm: calm, title: titleOf(t, o)}
 	l.chooseLanes()
+	if calm {
+		l.foldRoutine()
+	}
+	l.placeBundles()
 	l.addMessages()
 	l.addTimers()
 	l.addGlyphs()
@@ -107,7 +118,7 @@ func newLayout(t *Trace, o Options, limit int) *layout {
 		l.addFaultSpans()
 		l.addBands()
 	}
-	l.notes = l.sel.remarks(o, len(l.lanes))
+	l.notes = l.sel.remarks(o, len(slices.DeleteFunc(slices.Clone(l.row), func(row int) bool { return row < 0 })))
 	return l
 }
 
@@ -131,13 +142,34 @@ func (l *layout) chooseLanes() {
 		}
 	}
 	l.row = make([]int, n)
+	l.sharing = l.sel.trace.Header.clients()
+	first := slices.Index(l.sharing, true)
+	if !l.calm || l.o.ClientLanes || !slices.Contains(l.sharing[first+1:], true) {
+		clear(l.sharing)
+	}
 	for id := range n {
 		l.row[id] = -1
-		if (n <= maxLanes || busy[id]) && len(l.lanes) < maxLanes {
+		if l.sharing[id] && id > first {
+			l.row[id] = l.row[first]
+		} else if (n <= maxLanes || busy[id] || l.sharing[id]) && len(l.lanes) < maxLanes {
 			l.row[id] = len(l.lanes)
 			l.lanes = append(l.lanes, sim.NodeID(id))
 		}
 	}
+}
+
+// laneName returns the name of a node's lane, such as "n2 eu-west-1" or "8 clients".
+func (l *layout) laneName(id sim.NodeID) string {
+	h := &l.sel.trace.Header
+	if !l.sharing[id] {
+		return h.Lane(id)
+	}
+	var n uint64
+	for _, shares := range l.sharing {
+		n += one(shares)
+	}
+	word, _, _ := strings.Cut(h.Lanes[id], " ")
+	return count(n, word)
 }
 
 // thins reports whether the window extends past the fully recorded span.
@@ -310,6 +342,9 @@ func (l *layout) glyphLabel(e *Event) string {
 	case sim.WallStepped:
 		return "wall " + signed(e.Step)
 	case sim.Crashed:
+		if l.sharing[e.Node] {
+			return e.Node.String() + " crashes"
+		}
 		return "crash"
 	case sim.Recovered:
 		return "recovers"

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// Options configures how a trace is drawn. The zero value draws the whole run in true time, as an outside observer sees
+// Options configures how a trace is drawn. The zero value draws the run in true time, as an outside observer sees
 // it.
 type Options struct {
 	Title string // the heading; "" means the trace's title
@@ -20,6 +20,12 @@ type Options struct {
 	From, To  sim.Time // the window of true time to draw; a To of 0 means the end of the run
 	MaxEvents int      // the maximum number of events to draw, with a note on the rest; 0 means the format's default
 	Collapse  bool     // draw a series of similar messages as one message with a count
+
+	// By default, SVG and HTML diagrams show what changes state. They fold routine messages, such as heartbeats, into
+	// bands with a count, omit routine timers, writes and notes, and have at most 40 labels.
+
+	Full        bool // draw every event, and every label that fits; in SVG, Collapse implies it
+	ClientLanes bool // give each client its own lane, as Full does; by default, clients share one
 
 	Marks []Mark // events to highlight
 

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"lightcone/sim"
+	"lightcone/sim/trace/svgtest"
 )
 
 func draw(t testing.TB, tr *Trace, format string, o Options) string {
@@ -181,14 +182,14 @@ func TestSVGShowsEverything(t *testing.T) {
 		}
 	}
 	for m := TrueTime; m <= WallClock; m++ {
-		all := parseSVG(t, draw(t, tr, "svg", Options{Mapping: m, NoLegend: true}))
+		all := parseSVG(t, draw(t, tr, "svg", Options{Mapping: m, NoLegend: true, Full: true}))
 		counts := []struct {
 			what      string
 			got, want int
 		}{
 			{"lost arrows", countOf(all, func(e element) bool { return e.class == "lost" }), kinds[sim.Drop]},
-			{"causes of loss", countOf(all, func(e element) bool { return strings.HasPrefix(e.class, "losttext") }), kinds[sim.Drop]},
-			{"strokes of crosses", countOf(all, func(e element) bool { return e.class == "cross" }), 2*kinds[sim.Drop] + kinds[sim.WriteLost]},
+			{"causes of loss", countOf(all, func(e element) bool { return e.class == "label losttext" }), kinds[sim.Drop]},
+			{"strokes of crosses", countOf(all, func(e element) bool { return e.class == "cross" }), 2 * kinds[sim.Drop]},
 			{"duplicates", countOf(all, func(e element) bool { return e.class == "dup" }), duplicates},
 			{"altered", countOf(all, func(e element) bool { return e.class == "alt" }), 2 * altered},
 			{"clocks", countOf(all, func(e element) bool { return e.class == "clock" }), 2},
@@ -196,7 +197,7 @@ func TestSVGShowsEverything(t *testing.T) {
 			{"recoveries", countOf(all, func(e element) bool { return e.class == "rise" }), kinds[sim.Recovered]},
 			{"pauses", countOf(all, func(e element) bool { return e.class == "dots" }), kinds[sim.Paused]},
 			{"partitions", countOf(all, func(e element) bool { return e.class == "band" }), kinds[sim.CutMade]},
-			{"sides", countOf(all, func(e element) bool { return e.class == "chip" }), 3},
+			{"lanes cut off", countOf(all, func(e element) bool { return e.class == "apart" }), 1},
 			{"wall steps", countOf(all, func(e element) bool { return e.class == "stair" }), kinds[sim.WallStepped]},
 			{"others", countOf(all, func(e element) bool { return e.class == "custom" }), kinds[sim.Custom]},
 			{"timers", countOf(all, func(e element) bool { return e.class == "hookhead" }), kinds[sim.Timeout]},
@@ -210,28 +211,13 @@ func TestSVGShowsEverything(t *testing.T) {
 	}
 }
 
-// TestSVGLabelsDoNotOverlap compares all horizontal labels in pairs.
 func TestSVGLabelsDoNotOverlap(t *testing.T) {
 	for m := TrueTime; m <= WallClock; m++ {
-		for _, width := range []int{0, 500} {
-			all := parseSVG(t, draw(t, everythingTrace(t), "svg", Options{Mapping: m, Width: width}))
-			var labels []element
-			for _, e := range all {
-				if e.name == "text" && strings.Contains(e.class, "halo") && e.attr["transform"] == "" {
-					labels = append(labels, e)
-				}
-			}
-			if len(labels) < 10 {
-				t.Fatalf("mapping %v, width %d: only %d labels", m, width, len(labels))
-			}
-			for i, a := range labels {
-				for _, b := range labels[:i] {
-					apart := a.number("x")+widthOf(a.text, 10) <= b.number("x") || b.number("x")+widthOf(b.text, 10) <= a.number("x") ||
-						math.Abs(a.number("y")-b.number("y")) >= 10
-					if !apart {
-						t.Errorf("mapping %v, width %d: %q overlaps %q", m, width, a.text, b.text)
-					}
-				}
+		for _, o := range []Options{{}, {Width: 390}, {Full: true}, {Full: true, Width: 500}} {
+			o.Mapping = m
+			labels, err := svgtest.Check([]byte(draw(t, everythingTrace(t), "svg", o)))
+			if err != nil || len(labels) < 10 || !o.Full && len(labels) > svgtest.MaxLabels {
+				t.Errorf("%+v: %d labels, %v", o, len(labels), err)
 			}
 		}
 	}

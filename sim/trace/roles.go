@@ -11,9 +11,9 @@ import (
 // look is the style in which a role is drawn. It is the same in every diagram of a trace.
 type look struct {
 	Role   string `json:"role"`
-	Letter string `json:"letter"` // unique to this role
-	Leads  bool   `json:"leads"`  // a leader role, drawn wider and in a reserved color
-	Shade  int    `json:"shade"`  // for other roles: 0, 1, ... in order of appearance
+	Letter string `json:"-"`     // unique to this role; only text diagrams use it
+	Leads  bool   `json:"leads"` // a leader role, drawn wider and in a reserved color
+	Shade  int    `json:"shade"` // for other roles: 0, 1, ... in order of appearance
 }
 
 type looks []look

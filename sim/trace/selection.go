@@ -9,10 +9,11 @@ import (
 
 // selection is the part of a trace that is drawn.
 type selection struct {
-	trace  *Trace
-	order  *Order
-	late   []bool
-	extent extent
+	trace   *Trace
+	order   *Order
+	late    []bool
+	routine *routine // nil unless routine events are folded
+	extent  extent
 
 	shown    []bool        // whether each event is drawn
 	from, to sim.Time      // the window of true time
@@ -27,7 +28,10 @@ type selection struct {
 }
 
 // choose selects the events that o asks for: at most o.MaxEvents, or limit if that is 0.
-func choose(t *Trace, o Options, limit int) *selection {
+func choose(t *Trace, o Options, limit int) *selection { return chooseWith(t, o, limit, false) }
+
+// chooseWith is like choose. If routine events are to be folded, repeated ones count less toward the default limit.
+func chooseWith(t *Trace, o Options, limit int, fold bool) *selection {
 	s := &selection{trace: t, order: NewOrder(t), extent: t.extent(), shown: make([]bool, len(t.Events)), marked: map[int][]int{}}
 	s.late = s.order.lateDeliveries()
 	s.bound(o)
@@ -42,7 +46,10 @@ func choose(t *Trace, o Options, limit int) *selection {
 	if o.Collapse {
 		s.collapse()
 	}
-	s.limit(limit)
+	if fold {
+		s.routine = findRoutine(s.order, o.Marks)
+	}
+	s.limit(limit, fold && o.MaxEvents == 0)
 	return s
 }
 
@@ -130,14 +137,17 @@ func (s *selection) as(id sim.NodeID) {
 	}
 }
 
-// limit hides the events after the first n, and ends the window there.
-func (s *selection) limit(n int) {
-	last, next := s.from, s.to
+// limit hides the events after the first n, and ends the window there. With discount, ten repeated events count as one.
+func (s *selection) limit(n int, discount bool) {
+	last, next, tenths := s.from, s.to, 0
 	for i := range s.shown {
 		switch {
 		case !s.shown[i]:
-		case s.count < n:
+		case tenths/10 < n:
 			s.count++
+			if tenths += 10; discount && s.routine.weight[i] == repeated {
+				tenths -= 9
+			}
 			last = max(last, s.trace.Events[i].Time)
 		default:
 			s.shown[i] = false

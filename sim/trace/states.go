@@ -15,7 +15,7 @@ func (l *layout) addStates() {
 		if e.Time > l.sel.to {
 			break
 		}
-		if e.Node == sim.Nobody || l.row[e.Node] < 0 || !l.visible(i) {
+		if e.Node == sim.Nobody || l.row[e.Node] < 0 || l.sharing[e.Node] || !l.visible(i) {
 			continue
 		}
 		l.follow(&states[l.row[e.Node]], i)
@@ -34,7 +34,6 @@ func (l *layout) visible(i int) bool {
 // nodeState holds the events that started a lane's current states, or -1 for none.
 type nodeState struct {
 	down, paused, role int
-	before             string // the role just before the current one, if there was no gap
 	durable            bool
 	disk               bool
 	known              bool // the trace has an earlier event on this node
@@ -57,14 +56,12 @@ func (l *layout) follow(s *nodeState, i int) {
 		s.disk = s.disk || e.Fate != sim.WriteGone
 	case sim.BadgeSet:
 		l.endRole(s, row, x)
-		if e.Role != "" {
+		if e.Role != "" && !(l.calm && e.Role == "client") {
 			s.role = i
-		} else {
-			s.before = ""
 		}
 	case sim.Crashed:
 		l.endSpans(s, row, x)
-		s.down, s.disk, s.before = i, s.durable, ""
+		s.down, s.disk = i, s.durable
 	case sim.Paused:
 		s.paused = i
 	case sim.Recovered, sim.Resumed:
@@ -101,16 +98,8 @@ func (l *layout) endRole(s *nodeState, row int, x float64) {
 	if s.role < 0 {
 		return
 	}
-	e := l.event(s.role)
-	r := span{row: row, x0: l.place(s.role), x1: x, state: spanRole, letter: l.looks.of(e.Role).Letter, label: brief(e.Role), from: s.role}
-	if e.Text != "" {
-		r.label += ", " + brief(e.Text)
-	}
-	if s.before == e.Role && e.Time >= l.sel.from {
-		r.letter, r.label = "", brief(e.Text)
-	}
-	l.addSpan(r)
-	s.role, s.before = -1, e.Role
+	l.addSpan(span{row: row, x0: l.place(s.role), x1: x, state: spanRole, from: s.role})
+	s.role = -1
 }
 
 func (l *layout) endPause(s *nodeState, row int, x float64) {
@@ -193,7 +182,7 @@ func (l *layout) addBands() {
 // window.
 func (l *layout) addBand(made, healed int) {
 	e := l.event(made)
-	b := band{label: partition(e.Text), event: made, side: make([]string, len(l.lanes))}
+	b := band{label: partition(e.Text), event: made, apart: make([]bool, len(l.lanes))}
 	b.label += " " + sides(e.Cut)
 	for _, id := range l.lanes {
 		x0, x1 := 0.0, 1.0
@@ -205,10 +194,14 @@ func (l *layout) addBand(made, healed int) {
 		}
 		b.x0, b.x1 = append(b.x0, x0), append(b.x1, max(x0, x1))
 	}
-	for n, set := range [2][]sim.NodeID{e.Cut.From, e.Cut.To} {
+	few, rest := e.Cut.From, e.Cut.To
+	if len(rest) < len(few) {
+		few, rest = rest, few
+	}
+	for n, set := range [2][]sim.NodeID{few, rest} {
 		for _, id := range set {
 			if row := l.row[id]; row >= 0 {
-				b.side[row] = [...]string{"A", "B"}[n]
+				b.apart[row] = n == 0
 			}
 		}
 	}

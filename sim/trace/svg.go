@@ -11,41 +11,55 @@ import (
 )
 
 const (
-	svgLimit = 2000 // events drawn by default
-	minWidth = 320
-	maxWidth = 20000
+	svgLimit  = 2000 // events drawn by default
+	maxLabels = 40   // in view, unless the diagram is full
+	minWidth  = 320
+	maxWidth  = 20000
 )
 
-// svgStyle uses the colorblind-safe palette of Okabe and Ito (2008). No two symbols differ only in color.
+// svgStyle names colors as the viewer's style sheet does. No two symbols differ only in color.
 const svgStyle = `
-text{font-family:system-ui,-apple-system,"Segoe UI",Helvetica,Arial,sans-serif;font-size:11px;fill:#222}
-.title{font-size:16px;font-weight:600}.sub{fill:#555}.name{font-size:12px;font-weight:600}.small{font-size:10px}.axis{fill:#555;font-size:10px}
-.mid{text-anchor:middle}.end{text-anchor:end}.halo{paint-order:stroke;stroke:#fff;stroke-width:3px;stroke-linejoin:round}
+text{font-family:system-ui,-apple-system,"Segoe UI",Helvetica,Arial,sans-serif;font-size:11px;fill:var(--ink)}
+.title{font-size:16px;font-weight:600}.sub{fill:var(--muted)}.name{font-size:12px;font-weight:600}.axis{fill:var(--muted);font-size:10px}
+.mid{text-anchor:middle}.end{text-anchor:end}.label{paint-order:stroke;stroke:var(--bg);stroke-width:3px;stroke-linejoin:round}
 path,line{fill:none}
-.grid{stroke:#e4e4e4;stroke-width:1}.lane{stroke:#777;stroke-width:1.3}.dots{stroke:#777;stroke-width:2;stroke-dasharray:1.5 4;stroke-linecap:round}
-.down{fill:url(#lightcone-hatch);stroke:#a33f00;stroke-width:.8;stroke-dasharray:3 2}
-.band{fill:#e69f00;fill-opacity:.15;stroke:#9a6a00;stroke-width:1;stroke-dasharray:5 3}.chip{fill:#fff;stroke:#9a6a00}.chiptext{font-size:9px;font-weight:600;fill:#6b4a00;text-anchor:middle}
-.msg{stroke:#0072b2;stroke-width:1.4}.head{fill:#0072b2}
-.lost{stroke:#d55e00;stroke-width:1.4}.cross{stroke:#d55e00;stroke-width:2.2;stroke-linecap:round}.losttext{fill:#a33f00;font-size:10px}
-.dup{stroke:#0072b2;stroke-width:1.4;stroke-dasharray:5 3}.alt{stroke:#9c3d77;stroke-width:1.5}.althead{fill:#9c3d77}
-.paper{fill:#fff}.dash{stroke-dasharray:5 3}
-.open{stroke:#666;stroke-width:1.3;stroke-dasharray:2 3}
-.clock{fill:#fff;stroke:#000;stroke-width:1.2}.hand{stroke:#000;stroke-width:1.2;stroke-linecap:round}
-.hook{stroke:#009e73;stroke-width:1.1}.far{stroke:#009e73;stroke-width:1.1;stroke-dasharray:1 5}.hookhead{fill:#009e73}.timertext{fill:#00694d;font-size:10px}
-.start{fill:#fff;stroke:#222;stroke-width:1.4}.recv{fill:#222}.fire{fill:#009e73}.sent{fill:#0072b2}
-.note{fill:#9c3d77}.notetext{fill:#7d2f5f;font-size:10px}.write{fill:#fff;stroke:#222;stroke-width:1.1}.disk{fill:#fff;stroke:#222;stroke-width:1.1}.platter{fill:#222}
-.burst{stroke:#a33f00;stroke-width:2.6;stroke-linecap:round}.faulttext{fill:#a33f00;font-size:10px;font-weight:600}.rise{fill:#009e73;stroke:#00694d}
-.bar{stroke:#222;stroke-width:2.4}.stair{stroke:#222;stroke-width:1.8}.custom{fill:#e69f00;stroke:#222}
-.role0{stroke:#0072b2;stroke-width:5}.role1{stroke:#e69f00;stroke-width:5}.role2{stroke:#009e73;stroke-width:5}.role3{stroke:#cc79a7;stroke-width:5}.role4{stroke:#56b4e9;stroke-width:5}
-.leads{stroke:#5b3f9e;stroke-width:9}.letter{fill:#fff;stroke:#222;stroke-width:1.2}.lettertext{font-size:10px;font-weight:700;text-anchor:middle}
-.glow{stroke:#f0e442;stroke-width:9;stroke-linecap:round}.ring{fill:#f0e442;fill-opacity:.55;stroke:#222;stroke-width:1.2}.badge{fill:#222}.badgetext{font-size:9px;font-weight:700;fill:#fff;text-anchor:middle}
+.grid{stroke:var(--grid);stroke-width:1}.lane{stroke:var(--lane);stroke-width:1.3}.dots{stroke:var(--ink);stroke-width:2;stroke-dasharray:1.5 4;stroke-linecap:round}
+.down{fill:url(#lightcone-hatch);stroke:var(--crash);stroke-width:.8}.hatch{fill:var(--crash);fill-opacity:.5}
+.band{fill:var(--cut);fill-opacity:.1;stroke:var(--cut-line);stroke-width:1;stroke-dasharray:5 3}.apart{fill:var(--cut);fill-opacity:.24}.cuttext{fill:var(--cut-line)}
+.msg{stroke:var(--message);stroke-width:1.1}.head{fill:var(--message)}
+.routine{fill:var(--routine);stroke:var(--lane);rx:4px}.onroutine{stroke:var(--routine)}.lossy{fill:var(--lost-band);stroke:var(--lost);rx:4px}.onlossy{stroke:var(--lost-band)}
+.lost{stroke:var(--lost);stroke-width:1.2}.cross{stroke:var(--lost);stroke-width:2.2;stroke-linecap:round}.losttext{fill:var(--lost)}
+.dup{stroke:var(--message);stroke-width:1.1;stroke-dasharray:5 3}.alt{stroke:var(--altered);stroke-width:1.5}.althead{fill:var(--altered)}
+.paper{fill:var(--bg)}.dash{stroke-dasharray:5 3}
+.open{stroke:var(--message);stroke-width:1.1;stroke-dasharray:2 3}
+.clock{fill:var(--bg);stroke:var(--ink);stroke-width:1.2}.hand{stroke:var(--ink);stroke-width:1.2;stroke-linecap:round}
+.hook{stroke:var(--muted);stroke-width:1}.far{stroke:var(--muted);stroke-width:1;stroke-dasharray:1 5}.hookhead{fill:var(--muted)}.timertext{fill:var(--muted)}
+.start,.write,.disk,.note{fill:var(--bg);stroke:var(--ink);stroke-width:1.2}.recv,.fire,.sent,.rise{fill:var(--ink)}.notetext{font-style:italic}
+.burst{stroke:var(--crash);stroke-width:2.6;stroke-linecap:round}.faulttext{fill:var(--crash)}
+.bar{stroke:var(--ink);stroke-width:2.4}.stair{stroke:var(--ink);stroke-width:1.8}.custom{fill:var(--crash)}
+.role0{stroke:var(--role-1);stroke-width:6}.role1{stroke:var(--role-2);stroke-width:6}.role2{stroke:var(--role-3);stroke-width:6}.role3{stroke:var(--role-4);stroke-width:6}
+.leads{stroke:var(--leads);stroke-width:10}.leadtext{fill:var(--leads)}
+.glow{stroke:var(--mark);stroke-width:9;stroke-linecap:round}.ring{fill:var(--mark);fill-opacity:.55;stroke:var(--ink);stroke-width:1.2}.badge{fill:var(--ink)}.badgetext{font-size:9px;font-weight:700;fill:var(--bg);text-anchor:middle}
 `
 
 // thinStyle is added when a diagram extends past the fully recorded span.
-const thinStyle = `.wash{fill:#000;fill-opacity:.06}.thin{stroke:#777;stroke-width:1.3;stroke-dasharray:7 5}`
+const thinStyle = `.wash{fill:var(--ink);fill-opacity:.06}.thin{stroke:var(--lane);stroke-width:1.3;stroke-dasharray:7 5}`
 
 // impairedStyle is added when a diagram shows lasting faults.
-const impairedStyle = `.ails{stroke:#a33f00;stroke-width:1.4}.lies{stroke:#9c3d77;stroke-width:1.4}`
+const impairedStyle = `.ails{stroke:var(--crash);stroke-width:1.4}.lies{stroke:var(--altered);stroke-width:1.4}`
+
+// colored replaces each var(--name) in a style with the first value that the viewer's style sheet gives it.
+func colored(style string) string {
+	sheet, _ := viewerFile("viewer.css") // embedded
+	parts := strings.Split(style, "var(")
+	for i, part := range parts[1:] {
+		name, rest, _ := strings.Cut(part, ")")
+		_, value, _ := strings.Cut(sheet, name+": ")
+		value, _, _ = strings.Cut(value, ";")
+		parts[i+1] = value + rest
+	}
+	return strings.Join(parts, "")
+}
 
 // scoped restricts style rules to lightcone's diagrams, so that they can be embedded in any page.
 func scoped(style string) string {
@@ -68,14 +82,16 @@ func scoped(style string) string {
 
 // writeSVG writes a space-time diagram as SVG, with lanes from top to bottom and time from left to right.
 func writeSVG(w io.Writer, t *Trace, o Options) error {
-	p := &picture{layout: newLayout(t, o, svgLimit), canvas: newCanvas(w)}
+	p := &picture{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(w), named: map[string][]point{}}
 	p.measure()
 	p.begin()
+	p.take(0, 0, p.width, 30+mul(20, float64(len(p.heading))))
+	p.take(0, p.axisY(), p.width, 8)
 	p.drawGrid()
 	p.drawBands()
 	p.drawLanes()
+	p.drawBundles()
 	p.drawMarks()
-	p.lettering = append(p.lettering, func() { p.labelGlyphs(sim.Note, "notetext halo") })
 	p.drawArrows()
 	p.drawHooks()
 	p.drawGlyphs()
@@ -100,15 +116,16 @@ type picture struct {
 	height      float64
 	foot        []footLine
 	roles       looks
-	causes      []func() // functions that draw the causes of lost messages, before other labels
-	lettering   []func() // functions that draw the labels, after all lines
+	lettering   []pending
+	written     int                // the number of labels
+	named       map[string][]point // where each message type and cause of loss is labeled
 }
 
 // measure computes the diagram's dimensions.
 func (p *picture) measure() {
 	longest := 0
 	for _, id := range p.lanes {
-		longest = max(longest, utf8.RuneCountInString(p.sel.trace.Header.Lane(id)))
+		longest = max(longest, utf8.RuneCountInString(p.laneName(id)))
 	}
 	p.left = min(max(30+mul(7.4, float64(longest)), 60), 240)
 	p.right = 28
@@ -118,6 +135,9 @@ func (p *picture) measure() {
 	}
 	p.width = p.left + p.span + p.right
 	p.gap = p.laneGap()
+	if len(p.bundles) > 0 {
+		p.gap = max(p.gap, 46)
+	}
 	p.heading = wrap(p.title, p.width-32, 17)
 	p.top = 74 + mul(20, float64(len(p.heading)-1)) + mul(15, float64(min(len(p.bands), 3))) + min(p.gap/3, 14)
 	p.collectRoles()
@@ -131,6 +151,9 @@ func (p *picture) naturalSpan() float64 {
 	switch p.o.Mapping {
 	case Rank, Compressed:
 		return min(max(mul(30, n), 640), 12000)
+	}
+	if p.calm {
+		return min(max(mul(18, n), 900), 1240) // fits a screen
 	}
 	return min(max(mul(18, n), 720), 2400)
 }
@@ -171,12 +194,12 @@ func (p *picture) collectRoles() {
 	}
 }
 
-// class returns the CSS class for a role's lane. After five colors, the colors repeat with dashes.
+// class returns the CSS class for a role's lane. After four colors, the colors repeat with dashes.
 func (l look) class() string {
 	if l.Leads {
 		return "leads"
 	}
-	return fmt.Sprint("role", l.Shade%5, [...]string{"", " dash"}[l.Shade/5%2])
+	return fmt.Sprint("role", l.Shade%4, [...]string{"", " dash"}[l.Shade/4%2])
 }
 
 func (p *picture) begin() {
@@ -191,9 +214,9 @@ func (p *picture) begin() {
 	if slices.ContainsFunc(p.spans, func(s span) bool { return s.state.impaired() }) {
 		style += scoped(impairedStyle)
 	}
-	p.put("<style>\n", style, "</style>\n")
+	p.put("<style>\n", colored(style), "</style>\n")
 	p.put(`<defs><pattern id="lightcone-hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">`,
-		`<rect width="6" height="6" fill="#fff"/><rect width="2" height="6" fill="#d55e00" fill-opacity=".55"/></pattern></defs>`, "\n")
+		`<rect width="6" height="6" class="paper"/><rect width="2" height="6" class="hatch"/></pattern></defs>`, "\n")
 	p.rect("paper", point{0, 0}, p.width, p.height)
 	y := 28.0
 	for _, line := range p.heading {
@@ -225,8 +248,11 @@ func (p *picture) describe() string {
 		crashes += one(p.event(p.glyphs[i].event).Kind == sim.Crashed)
 	}
 	s := fmt.Sprintf("Space-time diagram of %s from %v to %v, %s: %s, of which %d lost, %d late and %s; %d crashed; %s.",
-		count(uint64(len(p.lanes)), "node"), p.sel.from, p.sel.to, p.axis.name(), count(uint64(len(p.arrows)), "message"), lost, late,
+		count(uint64(p.sel.trace.Header.Nodes), "node"), p.sel.from, p.sel.to, p.axis.name(), count(uint64(len(p.arrows)), "message"), lost, late,
 		count(duplicates, "duplicate"), crashes, count(uint64(len(p.bands)), "partition"))
+	for i := range p.bundles {
+		s += " From " + p.laneName(p.lanes[p.bundles[i].row]) + ", in a band: " + p.bundles[i].labels()[0] + "."
+	}
 	for _, n := range p.notes {
 		s += " " + n
 	}

@@ -3,11 +3,12 @@ package trace
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"lightcone/sim/spell"
 )
 
-// drawBands draws each partition with its duration and sides.
+// drawBands draws each partition with its duration, darker on the lanes of the smaller side.
 func (p *picture) drawBands() {
 	for n := range p.bands {
 		b := &p.bands[n]
@@ -28,32 +29,27 @@ func (p *picture) drawBands() {
 		slices.Reverse(back)
 		p.polygon("band", append(edge, back...)...)
 		p.close()
-		for row, side := range b.side {
-			if side != "" {
-				c := point{p.x(b.x0[row]) + 8, p.laneY(row) - 10}
-				p.lettering = append(p.lettering, func() {
-					p.take(c.x-6, c.y-6, 12, 12)
-					p.rect("chip", point{c.x - 6, c.y - 6}, 12, 12)
-					p.text("chiptext", point{c.x, c.y + 3.2}, side)
-				})
+		for row, apart := range b.apart {
+			if apart {
+				p.rect("apart", point{p.x(b.x0[row]), p.laneY(row) - overhang}, p.x(b.x1[row])-p.x(b.x0[row]), 2*overhang)
 			}
 		}
-		p.labelBand(n, b)
+		p.labelBand(b)
 	}
 }
 
-func (p *picture) labelBand(n int, b *band) {
+func (p *picture) labelBand(b *band) {
 	if len(p.lanes) == 0 {
 		return
 	}
-	x, y := p.x(b.x0[0]), p.top-p.gap/3-4
-	label := spell.Shorten(b.label, 64, ellipsis)
-	p.lettering = append(p.lettering, func() {
-		var places []point
-		for _, dy := range [...]float64{0, 14, 28} {
-			places = append(places, point{x + 2, y - dy}, point{max(p.width-8-widthOf(label, 10), 0), y - dy})
+	x, y := p.x(b.x0[0]), p.top-p.gap/3-5
+	p.later(forFault, p.x(b.x1[0])-x, func() {
+		for _, label := range [...]string{b.label, "partition " + sides(p.event(b.event).Cut), "partition"} {
+			left := min(x+2, p.width-8-textWidth(label))
+			if p.fit("label cuttext", label, point{left, y}, point{left, y - 14}, point{left, y - 28}) {
+				return
+			}
 		}
-		p.fit("small halo", label, 10, p.width, places...)
 	})
 }
 
@@ -62,7 +58,8 @@ func (p *picture) drawLanes() {
 	for row, id := range p.lanes {
 		y := p.laneY(row)
 		p.take(0, y-4, p.width, 8)
-		p.text("name end", point{p.left - 12, y + 4}, spell.Shorten(p.sel.trace.Header.Lane(id), 30, ellipsis))
+		p.take(0, y-8, p.left-10, 16)
+		p.text("name end", point{p.left - 12, y + 4}, spell.Shorten(p.laneName(id), 30, ellipsis))
 		at := 0.0
 		for _, s := range p.gaps(row) {
 			p.drawLane(row, at, s.x0)
@@ -73,6 +70,7 @@ func (p *picture) drawLanes() {
 	for i := range p.spans {
 		p.drawSpan(&p.spans[i])
 	}
+	p.labelRoles()
 }
 
 // drawLane draws the lane of a running node, dashed where messages are not recorded.
@@ -116,15 +114,18 @@ func (p *picture) drawSpan(s *span) {
 		p.open("pause", p.sel.trace.Sentence(s.from))
 		p.path("dots", from, to)
 		p.close()
+		p.later(forFault, 0, func() {
+			p.fit("label faulttext", "paused", point{from.x + 6, from.y - 10}, point{from.x + 6, from.y + 19})
+		})
 	case spanRole:
-		p.drawRole(s, from, to)
+		p.drawRole(s, to)
 	case spanImpaired, spanLying:
 		p.open("fault", p.sel.trace.Sentence(s.from))
 		p.saw(s.state, from, to)
 		p.close()
-		p.lettering = append(p.lettering, func() {
+		p.later(forFault, 0, func() {
 			if s.label != "" {
-				p.fit("faulttext halo", spell.Shorten(s.label, 28, ellipsis), 10, p.width, point{from.x + 3, from.y + 22}, point{from.x + 3, from.y - 14}, point{from.x + 3, from.y + 34}, point{from.x + 3, from.y - 25}, point{from.x + 40, from.y + 22})
+				p.fit("label faulttext", spell.Shorten(s.label, 28, ellipsis), point{from.x + 3, from.y + 22}, point{from.x + 3, from.y - 14}, point{from.x + 3, from.y + 34}, point{from.x + 3, from.y - 25}, point{from.x + 40, from.y + 22})
 			}
 		})
 	}
@@ -136,15 +137,15 @@ func (p *picture) saw(state spanState, from, to point) {
 	if state == spanLying {
 		class, teeth = "lies", [...]string{"v-4h4", "v4h4"}
 	}
-	p.put(`<path class="`, class, `" d="M`, px(from.x), " ", px(from.y+10))
+	p.put(`<path class="`, class, `" d="M`, px(from.x), " ", px(from.y+8))
 	for i := range max(int((to.x-from.x)/4), 1) {
 		p.put(teeth[i%2])
 	}
 	p.put("\"/>\n")
 }
 
-// drawRole draws a thick lane with the role's letter and, if there is room, its label.
-func (p *picture) drawRole(s *span, from, to point) {
+// drawRole draws a thick lane in the role's color.
+func (p *picture) drawRole(s *span, to point) {
 	p.open("role", p.sel.trace.Sentence(s.from))
 	class := p.looks.of(p.event(s.from).Role).class()
 	at := s.x0
@@ -161,38 +162,60 @@ func (p *picture) drawRole(s *span, from, to point) {
 		p.path(class, p.at(s.row, at), to)
 	}
 	p.close()
-	p.lettering = append(p.lettering, func() { p.labelRole(s, from, to) })
 }
 
-// labelRole writes a role's letter and label at the first place with room for both, or else only the letter. The label
-// of a lane's last role may go before its letter.
-func (p *picture) labelRole(s *span, from, to point) {
-	w, room := widthOf(s.label, 10), to.x-from.x-10
-	c, words := point{from.x + 9, from.y + 14}, false
-	if !p.free(c.x-6, c.y-4, 12, 10) {
-		c.y = from.y - 14
+// labelRoles labels each run of spans in which a lane keeps one role.
+func (p *picture) labelRoles() {
+	runs := make([][]*span, len(p.lanes))
+	for i := range p.spans {
+		s := &p.spans[i]
+		if s.state != spanRole {
+			continue
+		}
+		if run := runs[s.row]; len(run) > 0 && (p.event(run[0].from).Role != p.event(s.from).Role || run[len(run)-1].x1 < s.x0) {
+			p.labelRun(run)
+			runs[s.row] = nil
+		}
+		runs[s.row] = append(runs[s.row], s)
 	}
-	for shift := 0.0; !words && shift <= 60 && w+shift < room; shift += 12 {
-		for _, dy := range [...]float64{15, -15} {
-			if at := (point{from.x + 9 + shift, from.y + dy}); !words && p.free(at.x-5, at.y-4, w+14, 8) {
-				c, words = at, true
-			}
+	for _, run := range runs {
+		if len(run) > 0 {
+			p.labelRun(run)
 		}
 	}
-	if words && s.label != "" {
-		p.take(c.x+10, c.y-6, w, 11)
-		p.text("small halo", point{c.x + 10, c.y + 4}, s.label)
-	} else if s.x1 == 1 && s.label != "" {
-		p.fit("small halo", s.label, 10, p.width, point{c.x - 12 - w, from.y + 21}, point{c.x - 12 - w, from.y - 12})
-	}
-	p.letter(c, s.letter)
 }
 
-func (p *picture) letter(c point, letter string) {
-	if letter != "" {
-		p.take(c.x-7, c.y-7, 14, 14)
-		p.circle("letter", c, 7)
-		p.text("lettertext", point{c.x, c.y + 3.6}, letter)
+// labelRun writes a role above its lane, with its status text: "leader, term 2". If the text changes too often to be
+// read, it writes only the role.
+func (p *picture) labelRun(run []*span) {
+	role, y := brief(p.event(run[0].from).Role), p.laneY(run[0].row)
+	class, priority := "label", forRole
+	if p.looks.of(p.event(run[0].from).Role).Leads {
+		class, priority = "label leadtext", forLeader
+	}
+	write := func(text string, x0, x1 float64) bool {
+		room := x1 - x0 - textWidth(text)
+		places := []point{{min(x0+5, p.width-2-textWidth(text)), y - 10}}
+		for shift := 20.0; shift < min(room, 200); shift += 15 {
+			places = append(places, point{x0 + shift, y - 10})
+		}
+		return p.fit(class, text, places...) || p.fit(class, text, point{places[0].x, y + 19}, point{places[0].x, y - 24})
+	}
+	named := false
+	for _, s := range run {
+		x0, x1, status := p.x(s.x0), p.x(s.x1), brief(p.event(s.from).Text)
+		text := strings.TrimSuffix(role+", "+status, ", ")
+		switch {
+		case textWidth(text)+5 <= x1-x0 && !named, s.x1 == 1 && len(run) == 1:
+			named = true
+			p.later(priority, x1-x0, func() { _ = write(text, x0, x1) || write(role, x0, x1) })
+		case status != "" && (textWidth(status) <= x1-x0 || s.x1 == 1):
+			p.later(forStatus, x1-x0, func() { _ = textWidth(text)+5 <= x1-x0 && write(text, x0, x1) || write(status, x0, x1) })
+		}
+	}
+	x0, x1 := p.x(run[0].x0), p.x(run[len(run)-1].x1)
+	if !named && (priority == forLeader || textWidth(role) <= x1-x0+10 || run[len(run)-1].x1 == 1) {
+		p.later(priority, x1-x0, func() { write(role, x0, x1) })
 	}
 }
 

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"slices"
 	"strconv"
 
 	"lightcone/sim"
@@ -34,7 +35,7 @@ func (p *picture) footLines() []footLine {
 	if !p.o.NoLegend {
 		line, x := footLine{mark: -1}, 16.0
 		for _, item := range p.legend() {
-			w := 54 + widthOf(item.says, 11)
+			w := 48 + textWidth(item.says)
 			if x+w > p.width-8 && len(line.items) > 0 {
 				lines = append(lines, line)
 				line, x = footLine{mark: -1}, 16
@@ -90,7 +91,7 @@ func (p *picture) drawFoot() {
 		for _, item := range line.items {
 			item.draw(p, point{x, y - 4})
 			p.text("caption", point{x + 34, y}, item.says)
-			x += 54 + widthOf(item.says, 11)
+			x += 48 + textWidth(item.says)
 		}
 		y += footStep
 	}
@@ -145,6 +146,11 @@ func (p *picture) legendArrows(add addItem, right func(point) point) {
 		return func(p *picture, at point) { p.delivered(&a, at, right(at)) }
 	}
 	add(plain, "message", sample(arrow{}))
+	for i, says := range [...]string{"routine messages from the lane above", "routine messages, mostly lost"} {
+		add(slices.ContainsFunc(p.bundles, func(b bundle) bool { return b.lossy() == (i == 1) }), says, func(p *picture, at point) {
+			p.rect([...]string{"routine", "lossy"}[i], point{at.x, at.y - 7}, 28, 14)
+		})
+	}
 	add(lost, "lost message, with the cause", func(p *picture, at point) {
 		end := point{at.x + 20, at.y}
 		p.path("lost", at, end)
@@ -156,7 +162,6 @@ func (p *picture) legendArrows(add addItem, right func(point) point) {
 	add(altered, "corrupted or Byzantine", sample(arrow{altered: true}))
 	add(open, "still in flight", func(p *picture, at point) {
 		p.path("open", at, point{at.x + 20, at.y})
-		p.text("small", point{at.x + 22, at.y + 4}, "?")
 	})
 }
 
@@ -182,13 +187,12 @@ func (p *picture) legendStates(add addItem, right func(point) point) {
 	add(pausing, "paused", func(p *picture, at point) { p.path("dots", at, right(at)) })
 	add(impaired, "slow, lossy or otherwise impaired", func(p *picture, at point) { p.saw(spanImpaired, point{at.x, at.y - 7}, right(point{at.x, at.y - 7})) })
 	add(lying, "lies", func(p *picture, at point) { p.saw(spanLying, point{at.x, at.y - 7}, right(point{at.x, at.y - 7})) })
-	add(len(p.bands) > 0, "partition, sides A and B", func(p *picture, at point) {
+	add(len(p.bands) > 0, "partition, darker on the smaller side", func(p *picture, at point) {
 		p.polygon("band", point{at.x, at.y - 7}, point{at.x + 28, at.y - 7}, point{at.x + 28, at.y + 7}, point{at.x, at.y + 7})
 	})
 	for _, role := range p.roles {
 		add(true, brief(role.Role), func(p *picture, at point) {
 			p.path(role.class(), at, right(at))
-			p.letter(point{at.x + 14, at.y}, role.Letter)
 		})
 	}
 }

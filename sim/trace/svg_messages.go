@@ -2,9 +2,9 @@ package trace
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
-	"lightcone/sim"
 	"lightcone/sim/spell"
 )
 
@@ -23,19 +23,21 @@ func (p *picture) drawMarks() {
 		}
 		at := p.at(g.row, g.x)
 		p.circle("ring", at, 9)
-		p.badge(point{at.x + 10, at.y - 13}, g.mark)
+		p.badge(point{at.x + 10, at.y - 14}, g.mark)
 	}
 }
 
-// badge writes the number of a mark.
+// badge writes the number of a mark near c.
 func (p *picture) badge(c point, mark int) {
-	if !p.free(c.x-5, c.y-5, 10, 10) {
-		c.y += 26
-	}
-	p.take(c.x-7, c.y-7, 14, 14)
-	p.lettering = append(p.lettering, func() {
-		p.circle("badge", c, 7)
-		p.text("badgetext", point{c.x, c.y + 3.2}, strconv.Itoa(mark+1))
+	p.later(forMark, 0, func() {
+		for _, d := range [...]point{{0, 0}, {0, 28}, {-20, 0}, {-20, 28}, {16, 0}, {0, -16}} {
+			if at := (point{c.x + d.x, c.y + d.y}); p.free(at.x-6, at.y-6, 12, 12) && p.spend() {
+				p.take(at.x-7, at.y-7, 14, 14)
+				p.circle("badge", at, 7)
+				p.text("badgetext", point{at.x, at.y + 3.2}, strconv.Itoa(mark+1))
+				return
+			}
+		}
 	})
 }
 
@@ -70,10 +72,10 @@ func (p *picture) drawArrows() {
 		a := &p.arrows[i]
 		p.open("message", p.tooltip(a))
 		from, to := p.ends(a)
+		p.trace(from, to)
 		switch {
 		case a.end < 0:
 			p.path("open", from, to)
-			p.lettering = append(p.lettering, func() { p.fit("small halo", "?", 10, p.width, point{to.x + 2, to.y + 4}) })
 		case a.from == a.to:
 			p.loop(a, from, to)
 		case a.lost:
@@ -159,17 +161,22 @@ func (p *picture) lostArrow(a *arrow, from, to point) {
 	p.path("cross", point{to.x - 4, to.y + 4}, point{to.x + 4, to.y - 4})
 	p.take(to.x-4, to.y-4, 8, 8)
 	tag := p.event(a.end).Cause.String()
-	p.causes = append(p.causes, func() {
-		w := widthOf(tag, 10)
+	p.later(forLoss, 0, func() {
+		if p.calm && p.near(tag, to, 200) {
+			return
+		}
+		w := textWidth(tag)
 		var places []point
-		for _, dy := range [...]float64{4, 16, -8, 28, -20} {
-			for _, x := range [...]float64{to.x + 7, to.x - w - 7, to.x - w/2} {
+		for _, dy := range [...]float64{4, 18, -10, 30, -22} {
+			for _, x := range [...]float64{to.x + 8, to.x - w - 8, to.x - w/2} {
 				if dy != 4 || x != to.x-w/2 {
 					places = append(places, point{x, to.y + dy})
 				}
 			}
 		}
-		p.fit("losttext halo", tag, 10, p.width, places...)
+		if p.fit("label losttext", tag, places...) {
+			p.named[tag] = append(p.named[tag], to)
+		}
 	})
 }
 
@@ -184,46 +191,71 @@ func (p *picture) loop(a *arrow, from, to point) {
 	p.head("head", point{to.x + 2, to.y - 3}, point{-0.5, 0.866})
 }
 
-// labelArrow writes a message's text along its arrow, or next to a steep arrow, if there is room.
-func (p *picture) labelArrow(a *arrow, from, to point) {
-	text := spell.Shorten(a.label, 26, ellipsis)
-	if a.like > 0 {
-		text = fmt.Sprintf("×%d %s", a.like+1, text)
-	}
-	if a.from == a.to {
-		return
-	}
-	p.lettering = append(p.lettering, func() {
-		d, length := from.direction(to)
-		if d.x < 0 {
-			d = point{-d.x, -d.y}
-		}
-		class := "small halo"
-		if d.x > 0.55 {
-			p.labelAlong(class, text, from, to, d, length)
-			return
-		}
-		var places []point
-		for _, f := range [...]float64{0.5, 0.36, 0.64, 0.24, 0.76} {
-			q := from.toward(to, f)
-			places = append(places, point{q.x + 5, q.y + 3}, point{q.x - widthOf(text, 10) - 5, q.y + 3})
-		}
-		p.fit(class, text, 10, p.width, places...)
+// Limits on the whole text of a message as its label.
+const (
+	smallDiagram = 60 // arrows
+	longestLabel = 24 // characters
+)
+
+// near reports whether a text has been written within the given distance of a point.
+func (p *picture) near(text string, at point, distance float64) bool {
+	return slices.ContainsFunc(p.named[text], func(q point) bool {
+		_, d := at.direction(q)
+		return d < distance
 	})
 }
 
-func (p *picture) labelAlong(class, text string, from, to, d point, length float64) {
-	if widthOf(text, 10) > length-14 {
-		text = spell.Shorten(text, int((length-14)/5.6), ellipsis)
-		if len(text) < 4 {
-			return
+// labelArrow writes a message's type on its arrow. A small or full diagram has the whole text where that fits. Each type
+// is labeled once before any is labeled again.
+func (p *picture) labelArrow(a *arrow, from, to point) {
+	if a.from == a.to {
+		return
+	}
+	name, mid := shortName(p.event(max(a.send, a.end)).Value), from.toward(to, 0.5)
+	texts, apart := []string{name}, 140.0
+	whole := !p.calm || len(p.arrows) <= smallDiagram && len(p.bundles) == 0 && len(a.label) <= longestLabel
+	if whole {
+		texts, apart = []string{spell.Shorten(a.label, 2*longestLabel, ellipsis), name}, 20
+	}
+	for i := range texts {
+		if a.like > 0 {
+			texts[i] = fmt.Sprintf("×%d %s", a.like+1, texts[i])
 		}
 	}
-	for _, f := range [...]float64{0.5, 0.38, 0.62, 0.28, 0.72} {
-		if p.fitAlong(class, text, 10, from.toward(to, f).along(d, 0, -4), d) {
-			return
-		}
+	done := false
+	attempt := func(priority int, key string, apart float64) {
+		p.later(priority, 0, func() {
+			if !done && !p.near(key, mid, apart) && slices.ContainsFunc(texts, func(s string) bool { return p.labelAt(s, from, to) }) {
+				done, p.named[name] = true, append(p.named[name], mid)
+				p.named[a.label] = append(p.named[a.label], mid)
+			}
+		})
 	}
+	if a.mark >= 0 {
+		attempt(forLoss, name, 0)
+	}
+	attempt(forFirstMessage, name, maxWidth)
+	if whole {
+		attempt(forNote, a.label, 200) // a broadcast is labeled once before its other copies are
+	}
+	attempt(forMessage, name, apart)
+}
+
+// labelAt writes a text along an arrow, or next to a steep or short one, and reports whether there was room.
+func (p *picture) labelAt(text string, from, to point) bool {
+	d, length := from.direction(to)
+	if d.x < 0 {
+		d = point{-d.x, -d.y}
+	}
+	var places []point
+	for _, f := range [...]float64{0.5, 0.36, 0.64, 0.24, 0.76} {
+		q := from.toward(to, f)
+		if d.x > 0.55 && textWidth(text) <= length-14 && p.fitAlong("label", text, q.along(d, 0, -4), d) {
+			return true
+		}
+		places = append(places, point{q.x + 6, q.y + 3}, point{q.x - textWidth(text) - 6, q.y + 3})
+	}
+	return p.fit("label", text, places...)
 }
 
 // drawHooks draws each timer as a line that leaves the lane where the timer was set. It returns to the lane with an
@@ -245,10 +277,10 @@ func (p *picture) drawHooks() {
 		}
 		p.close()
 		if h.fired && h.label != "" {
-			text := spell.Shorten(h.label, 16, ellipsis)
-			w := widthOf(text, 10)
-			p.lettering = append(p.lettering, func() {
-				p.fit("timertext halo", text, 10, p.width, point{to.x - w - 4, to.y - rise - 2}, point{to.x + 4, to.y - rise + 2})
+			text := spell.Shorten(h.label, 24, ellipsis)
+			w := textWidth(text)
+			p.later(forDetail, 0, func() {
+				p.fit("label timertext", text, point{to.x - w - 4, to.y - rise - 2}, point{to.x + 4, to.y - rise + 2})
 			})
 		}
 	}
@@ -265,28 +297,4 @@ func (p *picture) hookLine(from, to point, rise float64) {
 	p.put(`<path class="hook" d="M`, px(from.x), " ", px(from.y-2), "V", px(top+3), "q0 -3 3 -3H", px(from.x+near), "\"/>\n")
 	p.path("far", point{from.x + near, top}, point{to.x - near, top})
 	p.put(`<path class="hook" d="M`, px(to.x-near), " ", px(top), "H", px(to.x-3), "q3 0 3 3V", px(to.y-5), "\"/>\n")
-}
-
-// drawLabels writes the labels, rarest kinds first, because there may not be room for all of them.
-func (p *picture) drawLabels() {
-	for _, write := range p.causes {
-		write()
-	}
-	for i := range p.glyphs {
-		if k := p.event(p.glyphs[i].event).Kind; k.Fault() {
-			p.labelGlyph(&p.glyphs[i], "faulttext halo")
-		}
-	}
-	for _, write := range p.lettering {
-		write()
-	}
-	p.labelGlyphs(sim.Persist, "small halo")
-}
-
-func (p *picture) labelGlyphs(k sim.Kind, class string) {
-	for i := range p.glyphs {
-		if p.event(p.glyphs[i].event).Kind == k {
-			p.labelGlyph(&p.glyphs[i], class)
-		}
-	}
 }

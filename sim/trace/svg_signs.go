@@ -18,6 +18,16 @@ func (p *picture) drawGlyphs() {
 		p.open("event", p.sel.trace.logLine(g.event))
 		p.sign(e.Kind, at)
 		p.close()
+		switch {
+		case e.Kind.Fault():
+			p.labelGlyph(g, forFault, "label faulttext")
+		case e.Kind == sim.Note && g.mark >= 0:
+			p.labelGlyph(g, forFault, "label notetext")
+		case e.Kind == sim.Note:
+			p.labelGlyph(g, forNote, "label notetext")
+		case e.Kind == sim.Persist:
+			p.labelGlyph(g, forDetail, "label timertext")
+		}
 	}
 }
 
@@ -40,7 +50,7 @@ func (p *picture) sign(k sim.Kind, at point) {
 		p.disk(at)
 	case sim.WriteLost:
 		p.disk(point{at.x + 7, at.y + 13})
-		p.path("cross", point{at.x + 2, at.y + 18}, point{at.x + 12, at.y + 8})
+		p.path("burst", point{at.x + 2, at.y + 18}, point{at.x + 12, at.y + 8})
 	case sim.Crashed:
 		p.path("burst", point{at.x - 5, at.y - 5}, point{at.x + 5, at.y + 5})
 		p.path("burst", point{at.x - 5, at.y + 5}, point{at.x + 5, at.y - 5})
@@ -59,13 +69,16 @@ func (p *picture) sign(k sim.Kind, at point) {
 }
 
 // labelGlyph writes an event's label below or above its symbol, if there is room.
-func (p *picture) labelGlyph(g *glyph, class string) {
-	if g.label == "" {
+func (p *picture) labelGlyph(g *glyph, priority int, class string) {
+	if g.label == "" || p.calm && p.event(g.event).Kind == sim.Recovered {
 		return
 	}
 	at := p.at(g.row, g.x)
 	text := spell.Shorten(g.label, 44, ellipsis)
-	w := widthOf(text, 10)
-	p.fit(class, text, 10, p.width, point{at.x + 3, at.y + 19}, point{at.x - w, at.y + 19}, point{at.x + 3, at.y - 14}, point{at.x - w, at.y - 14},
-		point{at.x + 3, at.y + 31}, point{at.x + 3, at.y - 25})
+	w := textWidth(text)
+	p.later(priority, 0, func() {
+		_ = priority == forFault && p.fit(class, text, point{at.x + 7, at.y - 12}) ||
+			p.fit(class, text, point{at.x + 3, at.y + 20}, point{at.x - w, at.y + 20}, point{at.x + 3, at.y - 10}, point{at.x - w, at.y - 10}) ||
+			p.fit(class, text, point{at.x + 3, at.y - 24}, point{at.x - w, at.y - 24}, point{at.x + 3, at.y + 36}, point{at.x - w, at.y + 36})
+	})
 }

@@ -6,6 +6,7 @@ const HELP = [
   ['c', 'immediate cause'], ['e', 'immediate effect'], ['n', 'next fault, loss or role change'], ['p', 'previous fault, loss or role change'],
   ['g', 'go to an event or a time'], ['/', 'search'], ['u', 'back to the previous selection'], ['Esc', 'clear the selection'],
   ['+', 'zoom in'], ['-', 'zoom out'], ['Shift →', 'pan right'], ['Shift ←', 'pan left'], ['Shift ↓', 'lanes below'], ['Shift ↑', 'lanes above'],
+  ['b', 'expand or collapse bands'], ['a', 'show every event'], ['l', 'expand or collapse the clients’ lane'],
   ['0', 'show the whole run'], ['?', 'this help'],
 ];
 
@@ -63,12 +64,14 @@ function wheel(v, e, x) {
 const stacked = () => window !== parent || matchMedia('(max-width: 60rem)').matches;
 
 function hoverAt(v, x, y) {
-  const i = eventAt(v, x, y);
+  const band = bandAt(v, x, y), name = onClientName(v, x, y), i = band || name ? NONE : eventAt(v, x, y);
   setHover(v, i);
-  v.dom.stage.style.cursor = i === NONE ? 'grab' : 'pointer';
-  if (i === NONE) return hideTip(v);
+  v.dom.stage.style.cursor = i === NONE && !band && !name ? 'grab' : 'pointer';
+  if (i === NONE && !band && !name) return hideTip(v);
   const { tip } = v.dom;
-  tip.replaceChildren(element('strong', {}, moment(v.r.time[i])), document.createTextNode(' ' + sentence(v.r, v.scene, i)));
+  if (name) tip.textContent = `Click or press l to ${v.clientLanes ? 'put the clients on one lane' : 'give each client its own lane'}.`;
+  else if (band) tip.textContent = bandSentence(v, band);
+  else tip.replaceChildren(element('strong', {}, moment(v.r.time[i])), document.createTextNode(' ' + sentence(v.r, v.scene, i)));
   tip.hidden = false;
   const room = v.w - tip.offsetWidth - 8, below = y + 20 + tip.offsetHeight < v.h;
   tip.style.left = Math.max(4, Math.min(x + 14, room)) + 'px';
@@ -102,6 +105,7 @@ const keys = {
   ArrowUp: (v) => v.follow(1), ArrowDown: (v) => v.follow(-1),
   c: (v) => v.toCause(), e: (v) => v.toEffect(),
   n: (v) => v.stepNotable(1), p: (v) => v.stepNotable(-1),
+  b: (v) => v.toggleBands(), a: (v) => v.setFull(!v.full), l: (v) => v.toggleClients(),
   u: (v) => v.back(), g: (v) => openGo(v), '/': (v) => v.dom.search.focus(), '?': (v) => v.dom.help.showModal(),
   '+': (v) => v.zoomBy(1 / 1.6), '=': (v) => v.zoomBy(1 / 1.6), '-': (v) => v.zoomBy(1.6), '0': (v) => v.fit(),
   ShiftArrowRight: (v) => v.pan(0.25), ShiftArrowLeft: (v) => v.pan(-0.25),
@@ -131,6 +135,7 @@ function wireToolbar(v) {
   dom.mapping.addEventListener('change', () => v.setMapping(dom.mapping.value));
   dom.as.addEventListener('change', () => v.setAs(Number(dom.as.value)));
   dom.information.addEventListener('change', () => v.setInformation(dom.information.checked));
+  dom.full.addEventListener('change', () => v.setFull(dom.full.checked));
   let later = 0;
   dom.search.addEventListener('input', () => { clearTimeout(later); later = setTimeout(() => v.setQuery(dom.search.value), 120); });
   dom.search.addEventListener('keydown', (e) => {

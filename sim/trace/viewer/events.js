@@ -6,14 +6,13 @@ const inStrip = (r, i) => r.node[i] === NOBODY && r.kind[i] !== DROP;
 // paintStrip draws over the lanes what happens to the whole system.
 function paintStrip(v) {
   const { r, c, theme: t } = v;
-  v.labels = newLabels(v);
   c.save();
   c.beginPath();
   c.rect(v.gutter - 8, 0, v.w - v.gutter + 8, STRIP);
   c.clip();
-  for (const { from, to, words } of v.cutLabels) {
+  for (const { from, to, words, shorter } of v.cutLabels) {
     const middle = (from + to) / 2, or = [[from, 12, 'left'], [to, 12, 'right'], [middle, 26], [from, 26, 'left'], [to, 26, 'right']];
-    v.labels.add(middle, 12, words, { priority: 9, clamp: true, or });
+    v.labels.add(middle, 12, words, { priority: 9.5, clamp: true, or, strip: true, shorter, weight: 600, colour: t.cutLine });
   }
   eachVisible(v.visible, (i) => {
     if (!v.shown[i] || !inStrip(r, i)) return;
@@ -27,7 +26,6 @@ function paintStrip(v) {
     if (i === v.sel) ring(c, [x, y], 9, t.focus, 3);
   });
   c.globalAlpha = 1;
-  drawLabels(v, 0);
   c.restore();
 }
 
@@ -44,7 +42,7 @@ function paintEvents(v) {
   const draw = (i) => {
     const kind = r.kind[i], [x, y] = eventPoint(v, i);
     if (x < v.gutter - 20 || x > v.w + 20 || y < -20 || y > v.h - AXIS + 20) return;
-    if (kind === BADGE && (!v.scene.notable[i] || (!many && hidesHandler(v, i)))) return; // the lane has its letter
+    if (kind === BADGE && (v.fold || !v.scene.notable[i] || (!many && hidesHandler(v, i)))) return; // the lane shows the role
     c.globalAlpha = eventAlpha(v, i);
     c.strokeStyle = c.fillStyle = glyphColour(v, i);
     c.lineWidth = isFault(kind) ? 2 : 1.5;
@@ -81,8 +79,9 @@ function hidesHandler(v, i) {
 function glyphColour(v, i) {
   const t = v.theme, kind = v.r.kind[i];
   if (v.cls && v.cls[i] !== CONCURRENT && v.cls[i] !== SELF) return classColour(v, v.cls[i]);
-  if (kind === DROP || kind === WRITE_LOST) return t.lost;
-  if (kind === CRASHED) return t.lost;
+  if (kind === DROP) return t.lost;
+  if (kind === WRITE_LOST) return t.crash;
+  if (kind === CRASHED) return t.crash;
   return kind === TIMER_SET || kind === TIMER_STOPPED ? t.muted : t.ink;
 }
 
@@ -92,9 +91,7 @@ function paintMarks(v) {
   for (const mark of v.r.show.marks) {
     const points = mark.events.filter((i) => v.shown[i]).map((i) => eventPoint(v, i));
     if (!points.length) continue;
-    c.strokeStyle = t.mark;
-    c.lineWidth = 2.5;
-    for (const [x, y] of points) { disc(c, x, y, 10); c.stroke(); }
+    for (const p of points) { ring(c, p, 9, t.mark, 5); ring(c, p, 12, t.ink, 1); }
     c.setLineDash([3, 3]);
     c.lineWidth = 1.5;
     c.beginPath();
@@ -104,7 +101,7 @@ function paintMarks(v) {
     const middle = points.reduce((sum, p) => sum + p[0], 0) / points.length;
     const top = Math.min(...points.map((p) => p[1])), bottom = Math.max(...points.map((p) => p[1]));
     const places = [bottom + 30, top - 30, (top + bottom) / 2, bottom + 54].map((y) => [middle, y]);
-    v.labels.add(...places[0], mark.caption, { priority: 10, weight: 600, box: t.mark, clamp: true, must: true, or: places.slice(1) });
+    v.labels.add(...places[0], mark.caption, { priority: 10, weight: 600, box: t.mark, clamp: true, or: [...places.slice(1), ...[-54, 78, -78].map((dy) => [middle, top + dy]), [middle, 26]] });
   }
 }
 

@@ -16,31 +16,38 @@ function newLabels(v) {
   };
 }
 
-// drawLabels writes them, but for those above top.
+// drawLabels writes them, up to the limit on labels, but for those above top. A label that does not fit tries its shorter forms.
 function drawLabels(v, top) {
-  const c = v.c, t = v.theme, { list, taken } = v.labels;
+  const c = v.c, t = v.theme, { list, taken } = v.labels, { written } = v;
   const order = list.map((l, k) => ({ l, k })).sort((a, b) => b.l.priority - a.l.priority || a.k - b.k);
   c.textBaseline = 'middle';
   c.lineJoin = 'round';
-  const written = [];
   for (const { l } of order) {
+    if (!v.full && written.length >= v.r.limits.labels) return;
     const [x, y] = l.places[0];
     if (l.apart && written.some((o) => o.text === l.text && Math.hypot(o.x - x, o.y - y) < l.apart)) continue;
     c.font = `${l.weight || 400} 12px ${t.font}`;
-    let width = c.measureText(l.text).width;
-    while (l.clamp && width > v.w - v.gutter - 24 && l.text.length > 8) width = c.measureText(l.text = l.text.slice(0, l.text.length * 0.9 - 1) + '…').width;
-    if (l.within !== undefined && width > l.within) continue;
-    const boxes = l.places.map((place) => labelBox(v, l, place, width)).filter((b) => b[1] >= top - 4 && (l.must || (b[0] >= v.gutter - 12 && b[2] <= v.w)));
-    const box = boxes.find((b) => !taken.some((o) => b[0] < o[2] && b[2] > o[0] && b[1] < o[3] && b[3] > o[1])) || (l.must && boxes[0]);
-    if (!box) continue;
-    taken.push(box);
-    written.push({ text: l.text, x, y });
-    drawLabel(c, t, l, box);
+    const forms = [l.text, ...(l.shorter || [])];
+    for (const [n, form] of forms.entries()) {
+      let text = form, width = c.measureText(text).width;
+      const room = v.w - v.gutter - 24;
+      while (l.clamp && n === forms.length - 1 && width > room && text.length > 8) width = c.measureText(text = text.slice(0, text.length * 0.9 - 1) + '…').width;
+      if (width > (l.within ?? Infinity) || (l.clamp && width > room)) continue;
+      const inside = (b) => b[1] >= (l.strip ? 0 : top - 4) && b[3] <= v.h - AXIS + 3 && b[0] >= v.gutter - 11 && b[2] <= v.w;
+      const boxes = l.places.map((place) => labelBox(v, l, place, width)).filter(inside);
+      const clear = (b, obstacles) => !obstacles.some((o) => (!o.owner || o.owner !== l.owner) && b[0] < o[2] && b[2] > o[0] && b[1] < o[3] && b[3] > o[1]);
+      const box = boxes.find((b) => clear(b, taken)) || ((l.must || l.box || l.owner) && boxes.find((b) => clear(b, written.map((o) => o.box))));
+      if (!box) continue;
+      taken.push(box);
+      written.push({ text, x, y, box });
+      drawLabel(c, t, { ...l, text }, box);
+      break;
+    }
   }
 }
 
 function labelBox(v, l, [x, y, align = l.align], width) {
-  const pad = l.box ? 8 : 3, half = l.box ? 12 : 8;
+  const pad = l.box ? 8 : 3, half = l.box ? 12 : 7;
   let left = align === 'left' ? x : align === 'right' ? x - width : x - width / 2;
   const centred = align !== 'left' && align !== 'right';
   if (l.clamp || (centred && x > v.gutter && x < v.w)) left = Math.max(v.gutter + pad, Math.min(left, v.w - width - pad - 4));
@@ -60,7 +67,7 @@ function drawLabel(c, t, l, box) {
     c.lineWidth = 1.5;
     c.stroke();
   } else {
-    c.strokeStyle = t.bg;
+    c.strokeStyle = l.halo || t.bg;
     c.lineWidth = 4;
     c.strokeText(l.text, left, y);
   }
@@ -76,20 +83,24 @@ function labelMessage(v, m, s) {
   const chosen = v.sel !== NONE && (m.end === v.sel || m.send === v.sel);
   if (m.lost && v.shown[m.end]) {
     v.labels.add(s.x1 + 10, s.y1, v.r.causes[v.r.cause[m.end]], 
-      { align: 'left', weight: 600, priority: 7, alpha, apart: 170, or: [[s.x1, s.y1 - 17, 'left'], [s.x1 - 10, s.y1, 'right'], [s.x1, s.y1 + 17, 'left'], [s.x1 + 10, s.y1 - 24, 'left']] });
+      { align: 'left', weight: 600, colour: v.theme.lost, priority: 4.5, alpha, apart: 170, or: [[s.x1, s.y1 - 17, 'left'], [s.x1 - 10, s.y1, 'right'], [s.x1, s.y1 + 17, 'left'], [s.x1 + 10, s.y1 - 24, 'left']] });
   }
-  if (faded || Math.hypot(s.x1 - s.x0, s.y1 - s.y0) < 44) return;
+  if (faded || Math.hypot(s.x1 - s.x0, s.y1 - s.y0) < 30) return;
   const along = (share) => [s.x0 + (s.x1 - s.x0) * share, s.y0 + (s.y1 - s.y0) * share];
-  v.labels.add(...along(0.42), messageWords(v.r, m),
-    { priority: chosen ? 8 : 1, alpha, apart: 120, or: [along(0.6), along(0.28)] });
+  const name = messageWords(v.r, m), text = valueText(v.r, m.end !== NONE ? m.end : m.send);
+  const whole = text && text.length <= (chosen || v.full ? 44 : 24) && (chosen || v.full || (v.visibleMessages.count <= 40 && !v.fold.bands.length && v.w > 700));
+  const places = [0.5, 0.35, 0.65, 0.2, 0.8].map(along).flatMap(([x, y]) => [[x + 7, y, 'left'], [x - 7, y, 'right']]);
+  v.labels.add(...places[0].slice(0, 2), whole ? text : name,
+    { align: 'left', shorter: whole ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
 }
 
 // labelEvent writes beside its glyph what an event says that its shape does not.
 function labelEvent(v, i, x, y) {
   const { r } = v, kind = r.kind[i], alpha = eventAlpha(v, i) < 0.5 ? 0.35 : 1;
-  if (kind === NOTE) v.labels.add(x + 9, y, valueText(r, i) || textOf(r, i), { align: 'left', priority: 3, alpha, or: [[x - 9, y, 'right']] });
+  if (kind === CRASHED) v.labels.add(x + 4, y - 19, shared(v, r.node[i]) ? nodeName(r.node[i]) + ' crashes' : 'crash', { align: 'left', weight: 600, colour: v.theme.crash, priority: 9.2, alpha, must: true, or: [[x - 4, y - 19, 'right']] });
+  if (kind === NOTE) v.labels.add(x + 9, y, valueText(r, i) || textOf(r, i), { align: 'left', priority: v.scene.notable[i] ? 9 : 3.5, alpha, or: [[x - 9, y, 'right']] });
   if (kind === WALL_STEPPED) v.labels.add(x + 11, y, signedDuration(r.step[i]), { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 11, y, 'right'], [x, y - 16, 'center']] });
   if (kind === WRITE_LOST) v.labels.add(x + 10, y, ['lost', 'kept', 'torn'][r.fate[i]] || '', { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 10, y, 'right'], [x, y + 16, 'center']] });
-  if (kind === CUSTOM && !textOf(r, i).startsWith('heal ')) v.labels.add(x + 10, y, textOf(r, i).split(' as ')[0], { align: 'left', priority: 6, alpha, or: [[x - 10, y, 'right']] });
+  if (kind === CUSTOM && !textOf(r, i).startsWith('heal ')) v.labels.add(x + 10, y, textOf(r, i).split(' as ')[0], { align: 'left', priority: 9.2, colour: v.theme.crash, strip: r.node[i] === NOBODY, alpha, or: [[x - 10, y, 'right']] });
   if (kind === PERSIST) v.labels.add(x + 8, y, textOf(r, i), { align: 'left', priority: 2, alpha, colour: v.theme.muted });
 }

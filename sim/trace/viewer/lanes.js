@@ -34,7 +34,7 @@ function paintLanes(v) {
     if (x < laneEnd(v)) c.fillRect(x, 0, laneEnd(v) - x, v.h - AXIS);
     c.globalAlpha = 1;
   }
-  for (let j = 0; j < v.r.nodes; j++) {
+  for (const [j] of v.lanes) {
     const y = Math.round(laneY(v, j)) + 0.5;
     if (y < STRIP - v.gap || y > v.h) continue;
     c.strokeStyle = t.lane;
@@ -45,9 +45,9 @@ function paintLanes(v) {
     c.beginPath(); c.moveTo(thin, y); c.lineTo(laneEnd(v), y); c.stroke();
     c.setLineDash([]);
   }
-  for (const role of v.scene.roles) paintRole(v, role);
-  for (const pause of v.scene.pauses) if (v.as === NONE || v.shown[pause.start]) paintPause(v, pause);
-  for (const gap of v.scene.gaps) if (v.as === NONE || v.shown[gap.start]) paintGap(v, gap);
+  paintRoles(v);
+  for (const pause of v.scene.pauses) if ((v.as === NONE || v.shown[pause.start]) && !shared(v, pause.node)) paintPause(v, pause);
+  for (const gap of v.scene.gaps) if ((v.as === NONE || v.shown[gap.start]) && !shared(v, gap.node)) paintGap(v, gap);
   for (const ail of v.r.ails) if (v.as === NONE || v.shown[ail.start]) paintAilment(v, ail);
 }
 
@@ -61,18 +61,36 @@ function spanEnds(v, span) {
   return [Math.max(a, v.r.head.leftBefore ? laneStart(v) : v.gutter - 30), Math.min(b, v.w + 30), laneY(v, span.node)];
 }
 
-// paintRole draws the stretch of a role as a thick lane with its letter and text.
-function paintRole(v, role) {
-  const c = v.c, t = v.theme, [a, b, y] = spanEnds(v, role);
-  if (b < v.gutter || a > v.w || !v.shown[role.start]) return;
-  const look = v.r.looks.get(role.role) ?? { letter: role.role && '?', shade: 0 }, { letter } = look, x = Math.max(a, v.gutter - 8) + 6;
-  c.globalAlpha = v.cls ? 0.45 : 0.75;
-  if (role.role) roleLane(c, t, look, a, b, y);
-  c.globalAlpha = 1;
-  if (letter && (role.first || a < v.gutter)) {
-    v.labels.add(x, y + 15, letter, { align: 'left', weight: 700, priority: look.leads ? 9 : 8, must: look.leads, or: [[x + 1, y - 14], [x + 1, y + 28]] });
+// paintRoles draws each role as a thick lane, and writes it above in words. If the status text changes too often to be read, it writes
+// only the role.
+function paintRoles(v) {
+  const c = v.c, t = v.theme, runs = [], open = new Map();
+  for (const role of v.scene.roles) {
+    if (role.first) open.set(role.node, runs[runs.push([]) - 1]);
+    const [a, b] = spanEnds(v, role), client = !v.full && role.role === 'client';
+    if (b >= v.gutter && a <= v.w && v.shown[role.start] && !client && !shared(v, role.node)) open.get(role.node).push(role);
   }
-  v.labels.add(letter ? x + 16 : x, y + 15, role.text, { align: 'left', priority: 0.5, colour: t.muted, within: b - a - 24, or: [[letter ? x + 16 : x, y - 14]] });
+  for (const run of runs.filter((spans) => spans.length)) {
+    const { role } = run[0], look = v.r.looks.get(role) ?? { shade: 0 }, [start, , y] = spanEnds(v, run[0]), end = spanEnds(v, run.at(-1))[1];
+    c.globalAlpha = v.cls ? 0.45 : 0.9;
+    if (role) roleLane(c, t, look, start, end, y);
+    c.globalAlpha = 1;
+    const write = (text, a, b, rank, more) => {
+      const from = Math.max(a, v.gutter - 8), to = Math.min(b, v.w), or = [[from + 22, y - 15], [(from + to) / 2, y - 15, 'center'], [to - 6, y - 15, 'right']];
+      v.labels.add(from + 6, y - 15, text, { align: 'left', weight: look.leads ? 700 : 400, colour: look.leads ? t.leads : t.ink, must: rank > 7,
+        priority: rank + (to - from) / v.w / 2, or, ...more });
+    };
+    let named = !role;
+    for (const span of run) {
+      const [a, b] = spanEnds(v, span), text = [role, span.text].filter(Boolean).join(', '), room = Math.min(b, v.w) - Math.max(a, v.gutter);
+      if (room < 20) continue;
+      if (c.measureText(text).width + 12 > room) { write(span.text, a, b, 1, { within: room - 8, weight: 400 }); continue; }
+      write(text, a, b, named ? 4.2 : look.leads ? 9 : 8);
+      named = true;
+    }
+    const lasts = run.at(-1).end === NONE, text = run.length === 1 && run[0].text && look.leads ? `${role}, ${run[0].text}` : role;
+    if (!named) write(text, start, end, look.leads ? 9 : 7.5, { shorter: [role], within: look.leads || lasts ? Infinity : end - start + 16 });
+  }
 }
 
 const roleColor = (t, look) => look.leads ? t.leads : t.roles[look.shade % t.roles.length];
@@ -80,7 +98,7 @@ const roleColor = (t, look) => look.leads ? t.leads : t.roles[look.shade % t.rol
 // roleLane is wide for who leads. The colours of the others come again, broken.
 function roleLane(c, t, look, a, b, y) {
   c.strokeStyle = roleColor(t, look);
-  c.lineWidth = look.leads ? 15 : 7;
+  c.lineWidth = look.leads ? 11 : 6;
   c.setLineDash(Math.floor(look.shade / t.roles.length) % 2 ? [7, 3] : []);
   c.beginPath(); c.moveTo(a, y); c.lineTo(b, y); c.stroke();
   c.setLineDash([]);
@@ -98,7 +116,7 @@ function paintPause(v, pause) {
   c.beginPath(); c.moveTo(a + 9, y); c.lineTo(b - 9, y); c.stroke();
   c.setLineDash([]);
   c.lineCap = 'butt';
-  if (b - a > 70) v.labels.add((Math.max(a, v.gutter) + Math.min(b, v.w)) / 2, y - 12, 'paused', { colour: t.muted, priority: 5 });
+  if (b - a > 70) v.labels.add((Math.max(a, v.gutter) + Math.min(b, v.w)) / 2, y - 12, 'paused', { colour: t.crash, priority: 9.1 });
 }
 
 // paintAilment draws teeth below a lane as long as something ails its node, above all lanes if that is the network.
@@ -107,8 +125,8 @@ function paintAilment(v, ail) {
   if (b < v.gutter || a > v.w) return;
   const from = Math.max(a, v.gutter - 8);
   v.c.lineWidth = 1.5;
-  v.c.strokeStyle = ail.lies ? v.theme.altered : v.theme.lost;
-  teeth(v.c, from, node === NOBODY ? STRIP - 3 : y + 11, b, ail.lies);
+  v.c.strokeStyle = ail.lies ? v.theme.altered : v.theme.crash;
+  teeth(v.c, from, node === NOBODY ? STRIP - 3 : y + 8, b, ail.lies);
 }
 
 // paintGap draws the time that a node is down: volatile state is gone; a disk says that something durable was left.
@@ -129,6 +147,7 @@ function paintGap(v, gap) {
   c.stroke();
   c.restore();
   c.strokeStyle = t.crash;
+  c.lineWidth = 1;
   c.strokeRect(a, y - half, b - a, 2 * half);
   const middle = (Math.max(a, v.gutter) + Math.min(b, v.w)) / 2;
   if (gap.durable && b - a > 34) {
@@ -147,7 +166,7 @@ function paintTimers(v) {
   const c = v.c, t = v.theme;
   c.lineWidth = 1.1;
   for (const timer of v.scene.timers) {
-    if (!v.shown[timer.set]) continue;
+    if (!v.shown[timer.set] || !(isDrawn(v, timer.set) || (timer.end !== NONE && timer.end === v.sel))) continue;
     const x0 = xOf(v, v.scale.u[timer.set]), y = laneY(v, v.r.node[timer.set]);
     const ended = timer.end !== NONE && v.shown[timer.end];
     const x1 = ended ? xOf(v, v.scale.u[timer.end]) : x0 + 14;
@@ -184,19 +203,20 @@ function hook(c, x0, x1, y, ended, fired) {
   c.fill();
 }
 
-// paintCuts draws each partition as a labelled band over its time, with a letter for the side of each lane.
+// paintCuts draws each partition as a labelled band over its time, darker on the lanes of the smaller side.
 function paintCuts(v) {
   const c = v.c, t = v.theme;
   v.cutLabels = [];
   if (v.as !== NONE) return; // no node sees a partition
   for (const cut of v.scene.cuts) {
-    const lanes = [...cut.from.map((j) => [j, 'A']), ...cut.to.map((j) => [j, 'B'])];
+    const [few, rest] = cut.to.length < cut.from.length ? [cut.to, cut.from] : [cut.from, cut.to];
+    const lanes = [...new Map([...few.map((j) => [v.laneOf[j], [j, 2]]), ...rest.map((j) => [v.laneOf[j], [j, 0.6]])]).values()];
     const ends = lanes.map(([j]) => cutEnds(v, cut, j));
     const x0 = Math.min(...ends.map((e) => e[0]), cutEnds(v, cut, NOBODY)[0]), x1 = Math.max(...ends.map((e) => e[1]), cutEnds(v, cut, NOBODY)[1]);
     if (x1 < v.gutter || x0 > v.w) continue;
-    lanes.forEach(([j, side], k) => {
+    lanes.forEach(([j, shade], k) => {
       const y = laneY(v, j), [a, b] = ends[k];
-      c.globalAlpha = t.bandAlpha;
+      c.globalAlpha = t.bandAlpha * shade;
       c.fillStyle = t.cut;
       c.fillRect(a, y - v.gap / 2, b - a, v.gap);
       c.globalAlpha = 1;
@@ -205,11 +225,11 @@ function paintCuts(v) {
       c.setLineDash([5, 4]);
       c.beginPath(); c.moveTo(a, y - v.gap / 2); c.lineTo(a, y + v.gap / 2); c.moveTo(b, y - v.gap / 2); c.lineTo(b, y + v.gap / 2); c.stroke();
       c.setLineDash([]);
-      if (b - a > 22) v.labels.add(Math.max(a, v.gutter) + 10, y + v.gap / 2 - 11, side, { weight: 600, colour: t.muted, priority: 2 });
     });
     const arrow = cut.oneWay ? '↛' : '|';
-    const words = `partition ${cut.name ? cut.name + ': ' : ''}A ${nodeSet(cut.from)} ${arrow} B ${nodeSet(cut.to)}`;
-    v.cutLabels.push({ from: Math.max(x0, v.gutter), to: Math.min(x1, v.w), words });
+    const words = `partition: ${nodeSet(cut.from)} ${arrow} ${nodeSet(cut.to)}`;
+    const shorter = cut.oneWay || few.length > 3 ? ['partition'] : [few.map(nodeName).join(', ') + ' cut off', 'partition'];
+    v.cutLabels.push({ from: Math.max(x0, v.gutter), to: Math.min(x1, v.w), words, shorter });
   }
 }
 

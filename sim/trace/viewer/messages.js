@@ -66,7 +66,7 @@ function paintMessage(v, m, s, look) {
   const one = m.end !== NONE ? m.end : m.send;
   let alpha = v.cls ? (cls === CONCURRENT ? 0.16 : 1) : 0.78;
   if (!matched(v, m)) alpha *= 0.22;
-  const plain = m.lost ? t.lost : m.altered ? t.altered : t.ink;
+  const plain = m.lost ? t.lost : m.altered ? t.altered : t.message;
   const colour = v.cls ? (cls === CONCURRENT ? plain : classColour(v, cls)) : plain;
   const dash = !s.whole ? [2, 3] : m.copy ? [7, 4] : [];
   const strong = v.cls && cls !== CONCURRENT && v.visibleMessages.count <= ALL_HEADS;

@@ -10,7 +10,14 @@ function paint(v) {
   c.font = '12px ' + v.theme.font;
   v.visible = visibleBlocks(v.eventBlocks, v);
   v.visibleMessages = visibleBlocks(v.messageBlocks, v);
+  foldEvents(v);
+  if (v.fold) {
+    const { messages } = v.scene;
+    v.visible = unfolded(v.visible, (i) => isDrawn(v, i) && (v.r.kind[i] !== BADGE || v.scene.notable[i]));
+    v.visibleMessages = unfolded(v.visibleMessages, (k) => isDrawn(v, messages[k].end === NONE ? messages[k].send : messages[k].end));
+  }
   v.labels = newLabels(v);
+  v.written = [];
   paintAxis(v);
   c.save();
   c.beginPath();
@@ -20,6 +27,7 @@ function paint(v) {
   paintCuts(v);
   paintCone(v);
   paintLanes(v);
+  paintBands(v);
   if (crowded(v)) paintDensity(v);
   else {
     if (v.visible.count <= ALL_LABELS * 2) paintTimers(v);
@@ -28,9 +36,15 @@ function paint(v) {
   paintEvents(v);
   paintMarks(v);
   paintFocus(v);
-  drawLabels(v, top);
   c.restore();
   paintStrip(v);
+  v.paintCursor();
+  c.save();
+  c.beginPath();
+  c.rect(v.gutter - 8, 0, v.w - v.gutter + 8, v.h - AXIS);
+  c.clip();
+  drawLabels(v, top);
+  c.restore();
   paintGutter(v);
 }
 
@@ -73,12 +87,13 @@ function paintGutter(v) {
   c.fillRect(0, 0, v.gutter - 8, v.h);
   c.textAlign = 'left';
   c.textBaseline = 'middle';
-  for (let j = 0; j < v.r.nodes; j++) {
-    const y = laneY(v, j), name = v.r.head.lanes && v.r.head.lanes[j];
+  for (const nodes of v.lanes) {
+    const [j] = nodes, y = laneY(v, j), many = nodes.length > 1, folds = !many && j === v.r.head.clients.indexOf(true) && manyClients(v.r);
+    const name = many ? v.r.head.lanes[j].split(' ')[0] + 's' : v.r.head.lanes && v.r.head.lanes[j];
     if (y < STRIP - 6 || y > v.h - AXIS - 10) continue;
     c.fillStyle = v.as === j ? t.past : t.ink;
     c.font = '600 14px ' + t.font;
-    c.fillText(nodeName(j), 14, name ? y - 8 : y);
+    c.fillText(many ? `${nodes.length} ▸` : nodeName(j) + (folds ? ' ▾' : ''), 14, name ? y - 8 : y);
     if (!name) continue;
     c.fillStyle = t.muted;
     c.font = '12px ' + t.font;
@@ -92,7 +107,7 @@ function paintGutter(v) {
 
 // paintScroll shows which of the lanes are in view, where not all are.
 function paintScroll(v) {
-  const c = v.c, room = v.h - STRIP - AXIS, all = v.gap * v.r.nodes;
+  const c = v.c, room = v.h - STRIP - AXIS, all = v.gap * v.lanes.length;
   c.globalAlpha = 0.5;
   c.fillStyle = v.theme.muted;
   c.beginPath();

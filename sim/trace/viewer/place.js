@@ -9,17 +9,36 @@ const ALL_LABELS = 2000, ALL_HEADS = 1200, ALL_ARROWS = 20000;
 // How far along its way a lost message's cross stands, by cause.
 const DIES_AT = { dead: 0.9, partition: 0.62, loss: 0.55, corrupt: 0.8, overflow: 0.3, omission: 0.2, edited: 0.2 };
 
+// assignLanes gives each node a lane (v.laneOf) and lists the nodes of each lane (v.lanes). Clients share one, unless they are expanded.
+function assignLanes(v) {
+  const { clients } = v.r.head, first = clients.indexOf(true);
+  v.laneOf = [];
+  v.lanes = [];
+  for (let j = 0; j < v.r.nodes; j++) {
+    v.laneOf[j] = clients[j] && j > first && !v.clientLanes ? v.laneOf[first] : v.lanes.push([]) - 1;
+    v.lanes[v.laneOf[j]].push(j);
+  }
+  v.folds = [];
+}
+
+const shared = (v, j) => v.lanes[v.laneOf[j]]?.length > 1;
+const nodesAt = (v, y) => v.lanes[Math.floor((y + v.top - v.laneStart) / v.gap)] ?? [];
+const manyClients = (r) => r.head.clients.indexOf(true) !== r.head.clients.lastIndexOf(true);
+
+// onClientName reports whether a point is on the name of a client lane that can be expanded or collapsed.
+const onClientName = (v, x, y) => x < v.gutter - 12 && v.r.head.clients[nodesAt(v, y)[0]] && manyClients(v.r);
+
 // laneGeometry spreads the lanes over the stage; more than fit scroll.
 function laneGeometry(v) {
   const room = v.h - STRIP - AXIS;
-  v.gap = Math.min(190, Math.max(36, room / Math.max(v.r.nodes, 1)));
-  const height = v.gap * v.r.nodes;
+  v.gap = Math.min(190, Math.max(42, room / Math.max(v.lanes.length, 1)));
+  const height = v.gap * v.lanes.length;
   v.maxTop = Math.max(0, height - room);
   v.top = Math.min(Math.max(0, v.top), v.maxTop);
   v.laneStart = STRIP + Math.max(0, (room - height) / 2);
 }
 
-const laneY = (v, j) => v.laneStart + v.gap * (j + 0.5) - v.top;
+const laneY = (v, j) => v.laneStart + v.gap * (v.laneOf[j] + 0.5) - v.top;
 const xOf = (v, u) => v.gutter + (u - v.u0) * (v.w - v.gutter - RIGHT) / (v.u1 - v.u0);
 const uAt = (v, x) => v.u0 + (x - v.gutter) * (v.u1 - v.u0) / (v.w - v.gutter - RIGHT);
 
@@ -63,6 +82,18 @@ function segment(v, m) {
 const stub = (x0, y0, y1) => ({ x0, y0, x1: x0 + 26, y1: y0 + (y1 - y0) * 0.3, whole: false });
 
 const crowded = (v) => v.visibleMessages.count > ALL_ARROWS || v.visible.count > 2 * ALL_ARROWS;
+
+// unfolded narrows a list of ranges to the entries that are not folded away.
+function unfolded(visible, drawn) {
+  const out = { ranges: [], count: 0 };
+  eachVisible(visible, (i) => {
+    if (!drawn(i)) return;
+    const last = out.ranges.at(-1);
+    if (last?.[1] === i) last[1]++; else out.ranges.push([i, i + 1]);
+    out.count++;
+  });
+  return out;
+}
 
 // blocks returns the least and greatest place in each block of entries.
 function blocks(n, least, greatest) {

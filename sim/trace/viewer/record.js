@@ -45,6 +45,7 @@ function readRecord(data) {
     if (kind === WALL_STEPPED) r.step[i] = next(data.step);
     if (kind === WRITE_LOST) r.fate[i] = next(data.fate);
   }
+  readRoutine(r, data);
   return r;
 }
 

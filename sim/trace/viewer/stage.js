@@ -44,22 +44,26 @@ class Stage extends Viewer {
   }
 
   click(x, y) {
-    super.click(x, y);
-    const lane = Math.floor((y + this.top - this.laneStart) / this.gap), [from, to] = this.times(), grain = Math.max(1, niceStep((to - from) / 500));
+    if (super.click(x, y)) return;
+    const nodes = nodesAt(this, y), [from, to] = this.times(), grain = Math.max(1, niceStep((to - from) / 500));
     const time = this.sel !== NONE || x < this.gutter ? this.now : Math.round(tickTime(this, uAt(this, x)) / grain) * grain;
-    this.host.pointed(this, time, lane >= 0 && lane < this.r.nodes ? lane : undefined);
+    this.host.pointed(this, time, nodes.length > 1 && nodes.includes(this.r.node[this.sel]) ? this.r.node[this.sel] : nodes[0]);
   }
 
-  draw() {
-    super.draw();
+  paintCursor() {
     const { c, theme: t } = this, x = Math.max(xOf(this, this.presentPlace()), this.gutter - 8), h = this.h - AXIS;
-    c.globalAlpha = this.sel === NONE ? 0.55 : 0;
+    c.globalAlpha = this.sel === NONE ? 0.3 : 0;
     c.fillStyle = t.bg;
     c.fillRect(x, 0, Math.max(this.w - x, 0), h);
     c.globalAlpha = 1;
     c.fillStyle = t.focus;
     c.fillRect(x - 1, 0, 2, h);
-    for (const j of this.chosen) c.fillRect(0, laneY(this, j) - 14, 4, 28);
+  }
+
+  draw() {
+    super.draw();
+    this.c.fillStyle = this.theme.focus;
+    for (const j of this.chosen) this.c.fillRect(0, laneY(this, j) - 14, 4, 28);
   }
 
   // nodes says how each node is at present.
@@ -81,13 +85,13 @@ class Stage extends Viewer {
     const { r, scene, now } = this, list = [];
     scene.transit ??= typicalTransit(r, scene);
     for (const m of scene.messages) {
-      if (m.send === NONE) continue;
+      if (m.send === NONE || r.from[m.send] === r.to[m.send]) continue;
       const sent = r.time[m.send];
       if (sent > now) break;
       const reach = m.lost ? DIES_AT[r.causes[r.cause[m.end]]] ?? 0.55 : 1;
       const takes = m.end !== NONE && (!m.lost || r.at[m.end] > sent) ? r.at[m.end] - sent : scene.transit * reach;
       if (now >= sent + takes) continue;
-      list.push({ from: r.from[m.send], to: r.to[m.send], label: messageWords(r, m), share: reach * (now - sent) / takes, lost: m.lost, routine: false });
+      list.push({ from: r.from[m.send], to: r.to[m.send], label: messageWords(r, m), share: reach * (now - sent) / takes, lost: m.lost, routine: r.weight[m.send] === REPEATED });
     }
     return list;
   }

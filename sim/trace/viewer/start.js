@@ -12,6 +12,5 @@ function begin(viewer) {
 if (carried) begin(new Viewer(carried));
 else {
   document.body.classList.add('framed', 'plain');
-  document.getElementById('legend-box').open = false;
   window.makeStage = (data, host) => begin(new Stage(data, host));
 }

@@ -15,7 +15,7 @@ function readTheme() {
 // gutterWidth is how wide the names of the lanes are, within reason.
 function gutterWidth(v) {
   v.c.font = '12px ' + v.theme.font;
-  let widest = v.w < 500 ? 6 : 34;
+  let widest = v.w < 500 && !v.r.head.clients.includes(true) ? 6 : 34;
   const names = v.r.head.lanes || [];
   for (const name of names.slice(0, 500)) widest = Math.max(widest, v.c.measureText(name).width);
   return Math.min(widest, v.w * (v.w < 500 ? 0.12 : 0.22)) + 40;

@@ -1,7 +1,7 @@
 // The viewer: its state, and what changes it.
 
 const IDS = ['stage', 'minimap', 'legend', 'details', 'grid', 'rows', 'count', 'live', 'tip', 'mapping', 'as', 'information', 'search',
-  'help', 'facts', 'notice'];
+  'help', 'facts', 'notice', 'full'];
 
 class Viewer {
   constructor(data) {
@@ -25,6 +25,11 @@ class Viewer {
     this.coneSpans = [];
     this.trail = []; // what was chosen before
     this.shown = new Uint8Array(this.r.n).fill(1);
+    this.opened = new Set(); // the keys of the expanded bands
+    this.fold = null;
+    this.full = this.dom.full.checked = this.r.show.full;
+    this.clientLanes = this.r.show.clientLanes;
+    assignLanes(this);
   }
 
   start() {
@@ -42,6 +47,7 @@ class Viewer {
     this.dom.notice.textContent = omissions(this.r);
     this.dom.notice.hidden = !this.dom.notice.textContent;
     fillToolbar(this);
+    this.legendKey = '';
     this.w = 0; // the names of the lanes may need another width
     this.resize();
     this.applyScale(this.r.show.mapping);
@@ -51,7 +57,6 @@ class Viewer {
     const marked = this.r.show.marks[0]?.events.at(-1);
     if (marked !== undefined) this.revealLane(marked);
     this.readHash();
-    buildLegend(this);
     paintDetails(this);
     this.draw();
   }
@@ -59,7 +64,7 @@ class Viewer {
   // watch follows the window, the colour scheme and the address.
   watch() {
     new ResizeObserver(() => { if (this.resize()) this.draw(); }).observe(this.dom.stage);
-    const retheme = () => { this.theme = readTheme(); buildLegend(this); this.ask(); };
+    const retheme = () => { this.theme = readTheme(); this.legendKey = ''; this.ask(); };
     for (const query of ['(prefers-color-scheme: dark)', '(forced-colors: active)']) matchMedia(query).addEventListener('change', retheme);
     addEventListener('hashchange', () => { if (location.hash !== this.hash) this.readHash(); });
     new ResizeObserver(() => paintRows(this)).observe(this.dom.grid);
@@ -91,6 +96,7 @@ class Viewer {
     laneGeometry(this);
     paint(this);
     paintMinimap(this);
+    buildLegend(this);
     const took = performance.now() - start;
     this.frames.count++;
     this.frames.total += took;
@@ -161,11 +167,47 @@ class Viewer {
     this.changed(scrollTable);
   }
 
-  // click chooses what is at a point of the stage.
+  // click chooses what is at a point of the stage. It returns true if it expanded or collapsed something instead.
   click(x, y) {
-    const i = clickAt(this, x, y);
-    if (i === NONE) this.clear(); else this.select(i);
+    const band = bandAt(this, x, y), name = onClientName(this, x, y);
+    if (name) this.toggleClients();
+    else if (band) this.toggleBands([band]);
+    else {
+      const i = clickAt(this, x, y);
+      if (i === NONE) this.clear(); else this.select(i);
+    }
+    return Boolean(name || band);
   }
+
+  // toggleBands expands bands, or collapses them if one is expanded. The default is the selected message's band, or else all in view.
+  toggleBands(bands) {
+    const own = this.sel === NONE ? undefined : bandOf(this, this.sel), { u } = this.scale;
+    bands ??= own ? [own] : (this.fold?.bands ?? []).filter((b) => u[b.last] >= this.u0 && u[b.first] <= this.u1);
+    const close = bands.some((b) => isOpen(this, b));
+    if (close && bands.includes(own)) this.clear();
+    for (const b of bands) this.opened[close ? 'delete' : 'add'](b.key);
+    this.say(bands.length ? `${close ? 'Collapsed' : 'Expanded'}: ${bands.slice(0, 5).map((b) => bandWords(b)[0]).join('; ')}.` : 'No band in view.');
+    this.ask();
+  }
+
+  toggleClients() {
+    if (!manyClients(this.r)) return this.say('This run has fewer than two clients.');
+    this.clientLanes = !this.clientLanes;
+    this.opened.clear();
+    assignLanes(this);
+    this.say(this.clientLanes ? 'Each client has its own lane.' : 'The clients share one lane.');
+    this.ask();
+  }
+
+  setFull(on) {
+    this.full = this.dom.full.checked = on;
+    this.say(on ? 'Showing every event.' : 'Routine messages are folded into bands.');
+    this.writeHash();
+    this.ask();
+  }
+
+  // paintCursor draws between the events and their labels. Only the stage has a cursor.
+  paintCursor() {}
 
   // horizon is up to when a node has learnt what it knows.
   horizon() { return this.r.show.to || Infinity; }
@@ -295,6 +337,7 @@ class Viewer {
   setAs(j) {
     this.as = j >= 0 && j < this.r.nodes ? j : NONE;
     this.shown = this.as === NONE ? new Uint8Array(this.r.n).fill(1) : knownTo(this.r, this.scene, this.as, this.horizon());
+    this.folds = [];
     this.dom.as.value = String(this.as);
     document.body.dataset.as = String(this.as);
     if (this.sel !== NONE && !this.shown[this.sel]) this.sel = NONE;
@@ -326,6 +369,7 @@ class Viewer {
     if (this.scale.mapping !== 'true') p.set('time', this.scale.mapping);
     if (this.as !== NONE) p.set('as', String(this.as));
     if (this.information) p.set('information', '1');
+    if (this.full !== this.r.show.full) p.set('all', String(Number(this.full)));
     if (this.query) p.set('q', this.query);
     p.set('from', String(Math.round(this.u0 * 1000) / 1000));
     p.set('to', String(Math.round(this.u1 * 1000) / 1000));
@@ -340,6 +384,7 @@ class Viewer {
     if (p.get('time')) { this.applyScale(p.get('time')); this.fit(true); }
     if (p.get('as')) this.setAs(Number(p.get('as')));
     if (p.get('information')) this.setInformation(true);
+    if (p.get('all')) this.setFull(p.get('all') === '1');
     if (p.get('q')) { this.dom.search.value = p.get('q'); this.setQuery(p.get('q')); }
     const at = Number(p.get('at') ?? NaN);
     if (Number.isInteger(at)) this.select(at);
@@ -369,6 +414,13 @@ function publish(v, started) {
     future: () => places(FUTURE),
     shown: () => [...v.shown.keys()].filter((i) => v.shown[i]),
     point: (i) => { const b = v.dom.stage.getBoundingClientRect(), [x, y] = eventPoint(v, i); return [b.left + x, b.top + y]; },
+    labels: () => v.written.map(({ text, box }) => ({ text, box })),
+    bands: () => (v.fold?.bands ?? []).map((band) => {
+      const b = v.dom.stage.getBoundingClientRect(), { left, right, top } = bandBox(v, band);
+      return { text: bandWords(band)[0], x: b.left + (left + right) / 2, y: b.top + top + BAND_HEIGHT / 2 };
+    }),
+    arrows: () => v.visibleMessages.count,
+    lanes: () => v.lanes.length,
     fit: () => v.fit(true),
     window: () => [v.u0, v.u1],
     hash: () => v.hash,

@@ -105,9 +105,7 @@ function announcement(r, s, i) {
   return `${moment(r.time[i])}: ${out}`;
 }
 
-// messageWords is the short text on an arrow.
+// messageWords is the short text on an arrow: the type of the message.
 function messageWords(r, m) {
-  const i = m.end !== NONE ? m.end : m.send;
-  const text = valueText(r, i) || valueType(r, i);
-  return text.length > 28 ? text.slice(0, 27) + '…' : text;
+  return r.strings[r.names[r.value[m.end !== NONE ? m.end : m.send]][0]];
 }
