@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -133,6 +134,8 @@ func TestBrowser(t *testing.T) {
 		{"hostile text stays text", hostileText},
 		{"every mapping draws", everyMapping},
 		{"the legend has what occurs", legend},
+		{"bands and the clients' lane expand", bands},
+		{"labels do not overlap", labels},
 		{"a part of a run", partsOfRuns},
 		{"targets, names and contrast", accessible},
 		{"a hundred thousand events", manyEvents},
@@ -152,7 +155,7 @@ func clickLightsCone(t *testing.T, browser context.Context) {
 // clickAll clicks events at the given stride.
 func clickAll(t *testing.T, browser context.Context, run *Trace, stride int) {
 	before := precedes(run)
-	p := openPage(t, browser, run, Options{Mapping: Rank}, "")
+	p := openPage(t, browser, run, Options{Mapping: Rank, Full: true}, "")
 	p.do(chromedp.EmulateViewport(600+20*int64(len(run.Events)), 900)) // wide enough that no event hides another
 	p.await("document.getElementById('stage').width === Math.round(document.getElementById('stage').clientWidth * devicePixelRatio)")
 	for i := 0; i < len(run.Events); i += stride {
@@ -484,17 +487,16 @@ func partsOfRuns(t *testing.T, browser context.Context) {
 func legend(t *testing.T, browser context.Context) {
 	const entries = `[...document.querySelectorAll('#legend li')].map((li) => li.textContent)`
 	all := []string{
-		"message received", "lost message, with the cause", "still in flight", "duplicate", "corrupted or Byzantine", "late: arrived after its timeout",
-		"handles a message", "sends", "starts", "timer, fires", "timer, stopped", "timer that has not fired", "write issued, write durable",
-		"write lost or torn", "notes", "W: worker", "role changes", "crash: volatile state is lost", "crash, durable state survives", "recovers",
-		"paused", "partition: side A, side B", "partition begins, heals", "wall clock is stepped", "other fault",
+		"message", "lost", "worker", "partition", "down", "disk survives", "recovers", "paused", "in flight", "duplicate", "corrupted or Byzantine",
+		"arrived after its timeout", "receives", "sends", "starts", "timer fires", "timer stopped", "timer pending", "disk write",
+		"write lost or torn", "note", "role changes", "partition begins, heals", "wall clock is stepped", "other fault",
 		"past of the selected event", "future of the selected event",
 	}
-	require.Equal(t, all, ask[[]string](openPage(t, browser, everythingTrace(t), Options{}, ""), entries))
+	require.Equal(t, all, ask[[]string](openPage(t, browser, everythingTrace(t), Options{Full: true}, ""), entries))
 
 	s := newStory("One message", "", "")
 	s.deliver(2*ms, s.send(ms, 0, 1, "hello"))
-	require.Equal(t, []string{"message received", "handles a message", "sends", "past of the selected event", "future of the selected event"},
+	require.Equal(t, []string{"message", "receives", "sends", "past of the selected event", "future of the selected event"},
 		ask[[]string](openPage(t, browser, s.t, Options{}, ""), entries))
 }
 
@@ -605,4 +607,61 @@ func manyEvents(t *testing.T, browser context.Context) {
 	}
 	require.Equal(t, want, got)
 	require.Less(t, ask[int](p, "document.querySelectorAll('[data-event]').length"), 100, "rows out of sight are not there")
+}
+
+// bands expands and collapses bands and the clients' lane, by pointer and by keyboard.
+func bands(t *testing.T, browser context.Context) {
+	run := heartbeats(t, 2)
+	p := openPage(t, browser, run, Options{}, "")
+	count := func(what string) int { return ask[int](p, "lightcone.redraw(), lightcone."+what+"()") }
+	type band struct {
+		Text string
+		X, Y float64
+	}
+	list := ask[[]band](p, "lightcone.bands()")
+	svg := draw(t, run, "svg", Options{})
+	require.Len(t, list, strings.Count(svg, `<g class="messages">`))
+	for _, b := range list {
+		require.Contains(t, svg, "<title>"+b.Text+".", "the viewer and the SVG writer make the same bands")
+	}
+	calm, lost := count("arrows"), list[slices.IndexFunc(list, func(b band) bool { return b.Text == "20 × beat, all lost" })]
+	p.do(chromedp.MouseClickXY(lost.X, lost.Y))
+	require.Equal(t, calm+20, count("arrows"))
+	p.do(chromedp.MouseClickXY(lost.X, lost.Y))
+	require.Equal(t, calm, count("arrows"))
+	p.tell(fmt.Sprintf("lightcone.selectAt(%d)", find(run, sim.Nobody, sim.Drop, 5)))
+	require.Equal(t, calm+20, count("arrows"), "selecting a folded event expands its band")
+	p.do(chromedp.KeyEvent("b"))
+	require.Equal(t, calm, count("arrows"))
+	p.do(chromedp.KeyEvent("a"))
+	require.Equal(t, len(newLayout(run, Options{}, len(run.Events)).arrows), count("arrows"))
+
+	require.Equal(t, 3, count("lanes"))
+	p.do(chromedp.KeyEvent("l"))
+	require.Equal(t, 4, count("lanes"))
+	y := ask[[2]float64](p, fmt.Sprintf("lightcone.point(%d)", find(run, 2, sim.Init, 0)))[1]
+	p.do(chromedp.MouseClickXY(20, y))
+	require.Equal(t, 3, count("lanes"))
+}
+
+// labels compares the boxes of all labels in pairs, on a wide and a narrow screen.
+func labels(t *testing.T, browser context.Context) {
+	for _, run := range []*Trace{everythingTrace(t), everyFault(), heartbeats(t, 3), randomTrace(1, 5, 600)} {
+		p := openPage(t, browser, run, Options{}, "")
+		for _, width := range []int64{1400, 390} {
+			p.do(chromedp.EmulateViewport(width, 900))
+			p.await("document.getElementById('stage').width === Math.round(document.getElementById('stage').clientWidth * devicePixelRatio)")
+			list := ask[[]struct {
+				Text string
+				Box  [4]float64
+			}](p, "lightcone.redraw(), lightcone.labels()")
+			require.NotEmpty(t, list)
+			require.LessOrEqual(t, len(list), 40)
+			for i, a := range list {
+				for _, b := range list[:i] {
+					require.False(t, a.Box[0] < b.Box[2] && b.Box[0] < a.Box[2] && a.Box[1] < b.Box[3] && b.Box[1] < a.Box[3], "%q overlaps %q", a.Text, b.Text)
+				}
+			}
+		}
+	}
 }

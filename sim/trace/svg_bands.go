@@ -152,7 +152,11 @@ func (b *bundle) labels() []string {
 	} else if b.unheard > 1 {
 		lost += ", " + strconv.Itoa(b.unheard) + " replies lost"
 	}
-	return []string{strings.Join(kinds, ", ") + more + lost, all + " messages" + lost, all + " sent" + lost}
+	least := all + " ×"
+	if b.lost > 0 {
+		least = strconv.Itoa(b.lost) + " lost"
+	}
+	return []string{strings.Join(kinds, ", ") + more + lost, all + " messages" + lost, all + " sent" + lost, least}
 }
 
 // drawBundles draws each bundle as a strip below its lane.

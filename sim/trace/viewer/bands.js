@@ -78,7 +78,8 @@ function bandWords(band) {
   const kinds = [...band.kinds].sort((a, b) => b[1] - a[1]).map(([kind, n]) => `${n} × ${kind}`);
   const replies = band.lostReplies === 1 ? 'reply' : 'replies';
   const lost = (band.lost ? `, ${band.lost === band.sent ? 'all' : band.lost} lost` : '') + (band.lostReplies ? `, ${band.lostReplies} ${replies} lost` : '');
-  return [kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ' and more' : '') + lost, `${band.sent} messages${lost}`, `${band.sent} sent${lost}`];
+  return [kinds.slice(0, 3).join(', ') + (kinds.length > 3 ? ' and more' : '') + lost, `${band.sent} messages${lost}`, `${band.sent} sent${lost}`,
+    band.lost ? `${band.lost} lost` : `${band.sent} ×`];
 }
 
 function bandSentence(v, band) {
@@ -106,7 +107,7 @@ function paintBands(v) {
       shorter, within: to - from + 4, or: [[from + 6, y, 'left'], [to - 6, y, 'right']], priority: (lossy ? 7.6 : 7.2) + (to - from) / v.w / 4,
       colour: lossy ? t.lost : t.ink, halo: isOpen(v, band) ? t.bg : c.fillStyle, weight: lossy ? 600 : 400, owner: band,
     });
-    v.labels.taken.push(Object.assign([left, top + 2, right, top + BAND_HEIGHT - 2], { owner: band, soft: true }));
+    v.labels.taken.push(Object.assign([left, top + 2, right, top + BAND_HEIGHT - 2], { owner: band }));
   }
 }
 

@@ -37,6 +37,7 @@ function paintLanes(v) {
   for (const [j] of v.lanes) {
     const y = Math.round(laneY(v, j)) + 0.5;
     if (y < STRIP - v.gap || y > v.h) continue;
+    v.labels.taken.push([0, y - 3, v.w, y + 3]);
     c.strokeStyle = t.lane;
     c.lineWidth = 1.5;
     const thin = Math.max(laneStart(v), Math.min(laneEnd(v), thinFrom(v, j)));
