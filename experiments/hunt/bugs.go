@@ -26,8 +26,8 @@ type BugHunt struct {
 	Workers  int               // the number of concurrent runs; 0 means one per core
 	Told     func(*BugFate)    // called with each result as soon as it is known; may be nil
 
-	// Swarm ignores each bug's own settings. It hunts for all bugs of a protocol in one scenario with randomly sampled
-	// settings, and minimizes the failures.
+	// Swarm ignores the settings declared with each bug. Instead, it hunts for all bugs of a protocol in one scenario
+	// with randomly sampled settings, and minimizes the failures.
 	Swarm bool
 	Bugs  []string             // the bugs to hunt for; empty means all
 	Clock func() time.Duration // times a Swarm, for example by CPU time; may be nil
@@ -132,7 +132,8 @@ func (h *BugHunt) hunted() ([]declare.Protocol, error) {
 	return hunted, nil
 }
 
-// unhinted returns a protocol's bugs without their settings, all assigned to the first scenario that any of them names.
+// unhinted returns copies of a protocol's bugs without the settings that are known to trigger them. All copies use the
+// first scenario that any of the bugs names.
 func unhinted(e declare.Protocol) []declare.Bug {
 	bugs, ground := slices.Clone(e.Bugs), ""
 	for _, b := range bugs {

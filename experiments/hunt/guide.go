@@ -9,8 +9,8 @@ import (
 	"lightcone/sim/abstract"
 )
 
-// guide steers a swarm hunt. It counts the abstract states that runs have reached, and remembers how to reach the
-// rarest.
+// guide provides coverage feedback for a search with randomized settings. It counts how many runs have reached each
+// abstract state, and remembers the runs that reached the rarest ones.
 type guide struct {
 	reached map[uint64]int // the number of runs that reached each state
 	leads   []*lead
@@ -23,14 +23,15 @@ type lead struct {
 	followed int
 }
 
-// Limits on a guide's memory. Beyond mostStates, an unknown state counts as new every time.
+// These limits bound the memory used for coverage feedback. Once mostStates states are stored, any other state counts
+// as new each time it is reached.
 const (
 	mostLeads  = 512
 	mostStates = 1 << 22
 )
 
-// learn records the states that a run visited from the given time on, and returns how many are new. The rarest becomes
-// a lead.
+// learn records the abstract states that a run visited at or after the time from, and returns how many had never been
+// seen. It saves the rarest as a starting point for later runs.
 func (g *guide) learn(t trial, visits []abstract.Visit, from sim.Time, r *sim.Rand) (news int) {
 	var pick abstract.Visit
 	fewest, ties := math.MaxInt, 0
@@ -65,12 +66,12 @@ func (g *guide) learn(t trial, visits []abstract.Visit, from sim.Time, r *sim.Ra
 	return news
 }
 
-// worn measures how thoroughly a lead has been explored. It is the number of runs that reached the lead's state plus the
-// number that continued from the lead.
+// worn measures how thoroughly the saved starting point l has been explored. It is the number of runs that reached l's
+// state plus the number that continued from l.
 func (g *guide) worn(l *lead) int { return g.reached[l.visit.State] + l.followed }
 
-// follow picks a lead at random, or returns nil if there are none. Each lead is weighted by 1/worn², because a common state
-// also has more leads.
+// follow randomly picks a saved run to continue from, or returns nil if there are none. The weight is 1/worn², which
+// strongly favors little-explored states, because a common state is also saved more often.
 func (g *guide) follow(r *sim.Rand) (pick *lead) {
 	var total uint64
 	for _, l := range g.leads {

@@ -95,10 +95,11 @@ func (h *Hunt) asWritten(seed uint64) ran {
 	return h.run(seed, p, func(result.Verdict) bool { return false })
 }
 
-// run executes a plan, and repeats it if it fails or is in the sample. It drops the verdicts that ignore selects.
+// run executes a plan. If the run fails, or is one of those sampled for the determinism check, run repeats it and
+// compares the results. Verdicts for which ignore returns true are dropped.
 func (h *Hunt) run(seed uint64, p *scenario.Plan, ignore func(result.Verdict) bool) ran {
 	var log *rerun.Log
-	if seed == h.First { // state that outlives a run may make only the very first run differ
+	if seed == h.First { // state leaked between runs may make only the very first run differ
 		log = rerun.NewLog()
 		p.Config.Observers = append(p.Config.Observers, log)
 	}
@@ -125,10 +126,11 @@ func (h *Hunt) run(seed uint64, p *scenario.Plan, ignore func(result.Verdict) bo
 	return r
 }
 
-// generation is the number of runs that are planned together, from the states that earlier generations reached.
+// generation is the number of runs in each batch of a coverage-guided search. Each batch is planned from the states
+// that earlier batches reached.
 const generation = 64
 
-// swarm yields runs with sampled settings. After the first generation, runs with odd seeds are variations of a lead, an
+// swarm yields runs with randomly sampled settings. After the first batch, each odd seed instead runs a variation of an
 // earlier run that reached a rare state.
 func (h *Hunt) swarm(space *swarm.Space, seen *Novelty) iter.Seq[ran] {
 	return func(yield func(ran) bool) {
@@ -157,8 +159,8 @@ func (h *Hunt) swarm(space *swarm.Space, seen *Novelty) iter.Seq[ran] {
 	}
 }
 
-// room returns the event limit for each run. That is the scenario's own limit if it has one. Otherwise it is derived
-// from a run of the unmodified scenario, or is a default if that run is itself a message storm.
+// room returns the event limit for each run: the scenario's own limit, if it has one. Otherwise the limit is derived
+// from a trial run of the unmodified scenario, or is a default if that run has too many events.
 func (h *Hunt) room(space *swarm.Space) uint64 {
 	const usual = 1_000_000
 	if stated := h.Scenario.Limits.Events; stated > 0 {
@@ -172,8 +174,8 @@ func (h *Hunt) room(space *swarm.Space) uint64 {
 	return usual
 }
 
-// drawn executes the swarm run for a seed. It uses fresh settings, or settings close to a lead's, or continues from the
-// lead's state.
+// drawn executes one run with randomized settings. If l, an earlier run that reached a rare state, is nil, the settings
+// are sampled afresh. Otherwise the run either uses settings close to l's or continues from l's state.
 func (h *Hunt) drawn(space *swarm.Space, seed uint64, l *lead, events uint64) ran {
 	var t trial
 	var from sim.Time
@@ -182,7 +184,7 @@ func (h *Hunt) drawn(space *swarm.Space, seed uint64, l *lead, events uint64) ra
 	case l == nil:
 		t, err = aimed(space.Draw(seed), seed)
 	case r.Bool(0.5):
-		t, err = aimed(l.Near(&r), [...]uint64{seed, l.seed, l.seed}[r.IntN(3)]) // the lead's seed keeps its clocks and most of its faults
+		t, err = aimed(l.Near(&r), [...]uint64{seed, l.seed, l.seed}[r.IntN(3)]) // reusing l's seed keeps its clocks and most of its faults
 		from = 1
 	default:
 		t, err = l.near(l.visit, &r)
@@ -198,7 +200,7 @@ func (h *Hunt) drawn(space *swarm.Space, seed uint64, l *lead, events uint64) ra
 		return v.Name == abstract.TrailName || v.Name == scenario.CheckProgress && t.Strain() == swarm.Stalling
 	})
 	if x.events >= events {
-		t.edited, t.Until = true, max(x.now-1, 1) // stop before the limit: an earlier failure reproduces without the message storm
+		t.edited, t.Until = true, max(x.now-1, 1) // stop before the event limit, so that an earlier failure reproduces without hitting it
 	}
 	x.trial, x.visits, x.from = &t, trail.Visits, from
 	x.reserved = nil // the notes would be advice on a scenario that the user did not write

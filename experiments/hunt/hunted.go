@@ -31,7 +31,7 @@ type Hunted struct {
 	notes    []string
 	digests  map[uint64]bool
 	clean    int                 // distinct, independently sampled runs that passed
-	mild     int                 // the clean runs whose settings were swarm.Mild
+	mild     int                 // those passing runs that stayed within the swarm.Mild level of stress
 	limited  string              // describes the first swarm run that reached a limit
 	first    *trial              // the first failing run, if settings were sampled
 	drawn    map[uint64][]string // the sampled settings of each failure, by seed
@@ -117,7 +117,7 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 	}
 }
 
-// disqualify replaces the first failure with v, the verdict that the run is not repeatable.
+// disqualify replaces the verdict of the first failing run with v, which says that the run is not repeatable.
 func (d *Hunted) disqualify(v result.Verdict) {
 	d.Runs[d.firstVerdict]--
 	if d.Runs[d.firstVerdict] == 0 {
@@ -200,7 +200,8 @@ func (d *Hunted) Unseen() []string {
 	return names
 }
 
-// Unjudged returns the subset of Unseen that are history checks with nothing to check, as opposed to properties.
+// Unjudged returns the history checks that had nothing to check in any run. They are the subset of Unseen that are not
+// properties.
 func (d *Hunted) Unjudged() []string {
 	return slices.DeleteFunc(d.Unseen(), func(name string) bool { return scenario.HadToJudge(name, sim.Unseen.String()) })
 }

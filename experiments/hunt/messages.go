@@ -7,7 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// nameMessages finds the messages that the summary of a recorded run should name.
+// nameMessages picks the message faults and reorderings to list in the failure summary of a minimized run. It does
+// nothing if the run has no trace.
 func nameMessages(s *Shrunk, x scenario.Execution) error {
 	if s.Outcome.Trace == nil || len(s.Outcome.Trace.Events) == 0 {
 		return nil
@@ -22,7 +23,7 @@ func nameMessages(s *Shrunk, x scenario.Execution) error {
 	return search.err
 }
 
-// lastSent returns the last n of the given message faults whose messages were sent in the causal past.
+// lastSent returns the last n of the given message faults that affect a message sent in the failure's causal past.
 func (p *causalPast) lastSent(messageFaults []messageFault, n int) []messageFault {
 	sent := map[sim.MessageName]bool{}
 	for i := range p.last + 1 {

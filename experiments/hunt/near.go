@@ -9,9 +9,9 @@ import (
 	"lightcone/sim/abstract"
 )
 
-// near returns a variation of trial t that diverges at the visit v, or shortly before it, and then runs for a while longer.
-// The variation makes one change: new random choices, new faults, an extra fault at that moment, one fault fewer, or a fault
-// that ends sooner. New faults are of the kinds that the scenario samples.
+// near returns a variation of the run t that diverges when t reached the state v, or shortly before, and then runs for
+// a while longer. The variation makes one change: new random choices, new faults, an extra fault at that moment, one
+// fault fewer, or a fault that ends sooner. New faults are of the kinds that the scenario samples.
 func (t trial) near(v abstract.Visit, r *sim.Rand) (trial, error) {
 	t.edited = true
 	if r.Bool(0.3) { // the deciding random choice may have come shortly before
@@ -55,8 +55,9 @@ func (t trial) near(v abstract.Visit, r *sim.Rand) (trial, error) {
 	return t.branched(at, seed), nil
 }
 
-// inject picks one of the given outages and moves it to the time of a visit, or a little later. It prefers outages of the node
-// that made the visit. It returns nil if there are none, or if the outage would outlast budget.healed.
+// inject picks one of the given outages and moves it to v.Time, when a rare state was reached, or a little later. It
+// prefers outages of v.Node. It returns nil if there are no outages, or if the moved one would last past the time by
+// which all faults must be healed.
 func (t trial) inject(from []fault.Plan, v abstract.Visit, r *sim.Rand) fault.Plan {
 	if own := slices.DeleteFunc(slices.Clone(from), func(o fault.Plan) bool { return !targets(o, v.Node) }); len(own) > 0 && r.Bool(0.6) {
 		from = own

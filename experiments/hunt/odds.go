@@ -15,10 +15,11 @@ import (
 	"lightcone/sim/trace"
 )
 
-// branches is the number of reruns from each moment.
+// branches is the number of reseeded reruns used to estimate the probability of failure from each point in a run.
 const branches = 20
 
-// mostBranched is the maximum number of events in a run that is branched, since branching takes several hundred reruns.
+// mostBranched is the largest run, in events, for which the probability of failure is estimated over time. The estimate
+// takes several hundred reruns.
 const mostBranched = 100_000
 
 // Odds is the estimated probability of the failure, given the run up to a certain moment.
@@ -32,7 +33,8 @@ type Odds struct {
 
 func (o Odds) time() sim.Time { return briefly(sim.Time(o.Seconds * 1e9)) }
 
-// curve estimates the Odds over the course of a minimized run.
+// curve estimates how the probability of failure changes over the course of a minimized run, by rerunning it with new
+// seeds from different points.
 type curve struct {
 	*Shrunk
 	x       scenario.Execution
@@ -53,7 +55,8 @@ func moments(t *trace.Trace) []int {
 	return all
 }
 
-// at estimates the odds just after the m-th moment, unless they are known already.
+// at estimates the probability of failure for reruns that are reseeded just after c.moments[m], unless that estimate
+// already exists.
 func (c *curve) at(m int) {
 	place, done := slices.BinarySearchFunc(c.odds, m, func(o Odds, m int) int { return cmp.Compare(o.moment, m) })
 	if done {
@@ -82,8 +85,9 @@ func (c *curve) at(m int) {
 	c.odds = slices.Insert(c.odds, place, odds)
 }
 
-// step samples moments evenly over the run, then bisects the interval in which the odds rise most until it holds one
-// event. It returns the index of the odds after that event, or 0 if the odds never rise.
+// step finds the event at which the probability of failure rises most. It estimates the probability at evenly spaced
+// points, then bisects the steepest interval. It returns the index in c.odds of the estimate after that event, or 0 if
+// the probability never rises.
 func (c *curve) step() int {
 	const evenly, patience = 6, 30
 	for k := range evenly + 1 {
@@ -117,7 +121,7 @@ func (c *curve) likely() int {
 	return i
 }
 
-// figure plots the odds, and labels the critical event.
+// figure plots the probability of failure over time, and labels the event at which it rises most.
 func (c *curve) figure(step int) *chart.Figure {
 	line := chart.Line{Name: "reruns that fail"}
 	for _, o := range c.odds {
@@ -137,7 +141,8 @@ func (c *curve) figure(step int) *chart.Figure {
 	return f
 }
 
-// event describes the moment of the i-th estimate: the faults at that instant or, if there are none, its first event.
+// event describes what happened at the time of c.odds[i]: the faults at that instant or, if there are none, its first
+// event.
 func (c *curve) event(i int) string {
 	t, first := c.Outcome.Trace, c.moments[c.odds[i].moment]
 	var faults []string

@@ -9,22 +9,22 @@ import (
 	"lightcone/sim"
 )
 
-// Limits on the search for the overtakings that a failure depends on.
+// These constants limit the search for the message reorderings that a failure depends on.
 const (
-	mostOvertakings = 3  // the maximum number in a summary
+	mostOvertakings = 3  // reorderings listed in a failure summary
 	mostSuspects    = 30 // late messages that are tested, from the failure backwards
-	mostBranchings  = 8  // the suspects that are also tested in branched runs
-	orderBranches   = 8  // runs on each side of such a test
+	mostBranchings  = 8  // late messages that are also tested in reseeded reruns
+	orderBranches   = 8  // reseeded reruns with and without the reordering
 	lookBack        = 64 // deliveries to a node that a message is compared with
 )
 
-// lateMessage is a delivery with the deliveries that overtook it, in order.
+// lateMessage is a message delivery, with the deliveries of later-sent messages that arrived before it.
 type lateMessage struct {
 	delivery   int
 	overtakers []int
 }
 
-// orderSearch finds the overtakings that a shrunk failure depends on.
+// orderSearch finds the message reorderings that a minimized failure depends on.
 type orderSearch struct {
 	*Shrunk
 	x    scenario.Execution
@@ -32,9 +32,10 @@ type orderSearch struct {
 	err  error
 }
 
-// overtakings returns the few overtakings that the failure depends on. It tests each suspect by delivering the late message just
-// before its overtakers. Any such change may hide a failure by luck, since it shifts all later events. A suspect therefore also has
-// to make the failure more likely in runs that are reseeded after it, unless shrinking has already shown that its delay is needed.
+// overtakings returns the few message reorderings that the failure depends on. It tests each candidate by rerunning
+// with the late message delivered in order. Any such change may hide a failure by luck, since it shifts all later
+// events. The reordering must therefore also make the failure more likely in reseeded reruns, unless shrinking has
+// already shown that the message's delay is needed.
 func (s *orderSearch) overtakings() (found []overtaking) {
 	t, branchings := s.Outcome.Trace, 0
 	for _, m := range s.suspects() {

@@ -46,8 +46,8 @@ func retimed[P ~[]sim.At](p P, at func(sim.Time) sim.Time) P {
 	return p
 }
 
-// reworded returns an outage with the text of each action rewritten by the function say. It returns nil if the result
-// is invalid for the given number of nodes.
+// reworded returns a copy of an outage (a fault and its repair) in which the function say has rewritten the text of
+// each action. It returns nil if the result is invalid for the given number of nodes.
 func reworded(o fault.Plan, nodes int, say func(string) string) fault.Plan {
 	o = slices.Clone(o)
 	for i := range o {
@@ -63,7 +63,8 @@ func reworded(o fault.Plan, nodes int, say func(string) string) fault.Plan {
 	return o
 }
 
-// renamed returns an outage under a new name, if it is of a kind that is healed by name.
+// renamed gives a new name to a fault that is healed by name, such as a partition, and to its heal. Other faults are
+// returned unchanged.
 func renamed(o fault.Plan, nodes int, name string) fault.Plan {
 	heal, ok := sim.Undo(o[0].Action).(sim.Heal)
 	if !ok || heal.Name == "" {

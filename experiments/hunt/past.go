@@ -56,8 +56,8 @@ const (
 	mostDrawn  = 60 // handlers and faults
 )
 
-// pastFiles renders the causal past of a failure as a list and as a space-time diagram. The failure must have a
-// culprit.
+// pastFiles renders the causal past of a failure as a list and as a space-time diagram. The failure must be tied to an
+// event on some node, so culprit(o) must not be -1.
 func pastFiles(o *scenario.Outcome) ([]result.File, error) {
 	causes := pastOfFailure(o)
 	t, order, event := o.Trace, causes.order, causes.last

@@ -19,13 +19,13 @@ type search struct {
 	spent   int // the same runs, weighted by cost
 	most    int
 	events  uint64 // the event limit for one run
-	luck    int    // attempts per change: the first keeps the random choices, and the rest reseed from the change on
+	luck    int    // reruns per candidate: the first keeps the original random choices, and the rest are reseeded
 	taken   int    // changes accepted
 	report  func() // called after each run and each accepted change; may be nil
 	err     error
 }
 
-// attempt is a trial together with its result.
+// attempt is a candidate run in the shrinking search, together with its result.
 type attempt struct {
 	trial
 	outcome       *scenario.Outcome // nil if the check did not fail
@@ -34,7 +34,8 @@ type attempt struct {
 	err           error
 }
 
-// change is a candidate that is smaller than the best run so far, with the time from which it differs.
+// change is a candidate run that is smaller than the smallest failing run so far. The two first differ at the time
+// from.
 type change struct {
 	trial
 	from sim.Time
@@ -76,8 +77,8 @@ func (s *search) tryEach(changes ...change) bool {
 	return s.try(len(changes), func(i int) change { return changes[i] }) >= 0
 }
 
-// take records a as the best run so far. It drops the faults and branches after the failure, and ends the run 25% later,
-// so that a changed run has time to fail.
+// take records a as the smallest failing run so far. It drops the faults and reseeds that come after the failure. It
+// also cuts the run off 25% past the time of the failure, which leaves later candidates time to fail.
 func (s *search) take(a attempt) {
 	if o := a.outcome; o.Result.Err != nil { // the failure ended the run
 		end := o.Result.Now + 1
@@ -93,7 +94,7 @@ func (s *search) take(a attempt) {
 	}
 }
 
-// lucky returns the trial for the k-th attempt at a change. If k > 0, the trial gets new random choices. Reseeding cannot
+// lucky returns the run for the k-th attempt to make a candidate fail. If k > 0, the run is reseeded. Reseeding cannot
 // affect the order in which nodes start, so for a change at time 0, lucky also permutes the nodes that the faults hit.
 func (c change) lucky(k, run int) trial {
 	if k == 0 {
@@ -112,7 +113,7 @@ func (c change) lucky(k, run int) trial {
 	return c.branched(c.from, r.Uint64()>>32)
 }
 
-// attempt executes a trial. A trial that the scenario rejects counts as not failing.
+// attempt executes a candidate run. A candidate that is invalid for the scenario counts as not failing.
 func (s *search) attempt(t trial) attempt {
 	a := attempt{trial: t}
 	p, err := t.plan(s.events)
@@ -142,9 +143,9 @@ func (a *attempt) size() Size {
 	}
 }
 
-// thin removes as much as it can from a list that belongs to the best run. It tries to remove the whole list, then
-// halves, then quarters, and stops at the given number of parts. Later parts are tried first, since removing them
-// leaves the start of the run unchanged.
+// thin removes as many items as it can from a list, such as the run's faults, while the run still fails. Like delta
+// debugging, it tries to remove the whole list, then halves, then quarters, down to the given number of parts. Later
+// parts are tried first, since removing them leaves the start of the run unchanged.
 func thin[T any](s *search, parts int, list func() []T, without func(items []T, from, to int) change) {
 	items := list()
 	for size := len(items); size > 0 && len(items) <= size*parts; size = min(size/2, len(items)) {

@@ -19,7 +19,7 @@ func Shrink(s *scenario.Scenario, seed uint64, check string, x scenario.Executio
 	return fewestFaults(s, seed, check, x, maxShrinkRuns, nil)
 }
 
-// fewestFaults is like Shrink with the run budget given by the parameter most. progress may be nil.
+// fewestFaults is like Shrink, but the argument most sets the budget of runs. progress may be nil.
 func fewestFaults(s *scenario.Scenario, seed uint64, check string, x scenario.Execution, most int, progress ShrinkProgress) (*Shrunk, error) {
 	whole, err := s.Plan(seed)
 	if err != nil {

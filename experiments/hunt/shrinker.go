@@ -137,7 +137,7 @@ func (s *search) shrunk(x scenario.Execution, f Failure, was Size, most int) (*S
 		rest: &rest{seed: f.Seed, settings: s.best.BesidePlan(), trial: new(s.best.trial), verdict: f.First, messageFaults: s.best.messageFaults}}, nil
 }
 
-// failing returns the trial of the first failure.
+// failing returns the settings, faults and seed of the hunt's first failing run.
 func (d *Hunted) failing() (trial, error) {
 	if d.first != nil {
 		return *d.first, nil
@@ -149,9 +149,10 @@ func (d *Hunted) failing() (trial, error) {
 	return drawn(space.AsWritten(), d.Failures[0].Seed)
 }
 
-// all runs the whole search, in two phases. An early change to a run alters everything after it, so the first phase
-// makes the large changes, and retries each with more and more random choices. The second phase removes single messages
-// and operations by number, which ties the run to its random choices.
+// all minimizes the run in two phases, within a budget of most runs. The first phase makes large changes. Each one
+// perturbs the rest of the run, so it is retried with an increasing number of seeds. The second phase removes
+// individual message faults and operations. It comes last because they are identified by sequence number, which
+// reseeding would invalidate.
 func (s *search) all(most int) {
 	s.most = most * 6 / 10
 	faults := s.best.size().Faults

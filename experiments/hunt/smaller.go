@@ -13,7 +13,8 @@ import (
 
 // This file has the shrinking passes.
 
-// shortSummary is the length, in lines, of a failure summary that is too short to be worth more random retries.
+// shortSummary is the length, in lines, at which a failure summary is short enough that shrinking stops retrying with
+// more seeds.
 const shortSummary = 2
 
 // sooner tries to end the run earlier: at half the time of the failure, shortly after the failure, or at three quarters of
@@ -38,7 +39,8 @@ func (s *search) sooner() {
 	}
 }
 
-// skipping returns the best run with a span of time cut out, along with the outages inside that span.
+// skipping returns the smallest failing run so far with the time span [from, to) cut out, along with the outages inside
+// that span.
 func (s *search) skipping(from, to sim.Time) change {
 	t := s.best.trial
 	at := func(u sim.Time) sim.Time { return u - min(max(u-from, 0), to-from) }
@@ -51,7 +53,7 @@ func (s *search) skipping(from, to sim.Time) change {
 	return change{t, from}
 }
 
-// shorter removes the start of the run, and much of each long wait between faults.
+// shorter tries to shorten the run by cutting out its start, and much of each long gap between faults.
 func (s *search) shorter() {
 	const least = sim.Time(10 * time.Millisecond) // shorter waits are not worth a run
 	for end := s.best.outcome.Result.Now; end > least && !s.best.Rigid(); end = s.best.outcome.Result.Now {
@@ -69,7 +71,7 @@ func (s *search) shorter() {
 	}
 }
 
-// earlier moves each fault and each repair as early as it can go, to within a sixteenth of its time.
+// earlier moves each fault and repair as early as possible while the run still fails, to a precision of about 1/16.
 func (s *search) earlier() {
 	if s.best.Pinned() {
 		return
@@ -125,8 +127,8 @@ func (s *search) plainer() {
 	}
 }
 
-// with returns candidates that use other settings. If those have fewer nodes, there are several candidates, which
-// remove different nodes.
+// with returns candidates that run t with other settings. If the new settings have fewer nodes, it returns several
+// candidates, each dropping different nodes.
 func (t trial) with(other swarm.Settings) (changes []change) {
 	const most = 5
 	was, is := sim.NodeID(t.Scenario.NodeCount()), sim.NodeID(other.Scenario.NodeCount())
@@ -150,7 +152,7 @@ func (t trial) with(other swarm.Settings) (changes []change) {
 	return changes
 }
 
-// calm removes all message faults.
+// calm tries to remove all message faults from the failing run at once.
 func (s *search) calm() {
 	if t := s.best.trial; len(s.best.messageFaults) > 0 {
 		t.Mishaps = []sim.MessageName{}
@@ -194,7 +196,7 @@ type operation struct {
 	at     sim.Time
 }
 
-// operations returns the operations of the best run, ordered by client.
+// operations returns the client operations of the smallest failing run so far, ordered by client.
 func (s *search) operations() (all []operation) {
 	b := &s.best
 	if b.Scenario.System() != nil {
@@ -214,8 +216,9 @@ func (s *search) operations() (all []operation) {
 	return all
 }
 
-// unrecorded estimates the operations of a run that keeps no history. It assumes that each client started up to twice
-// its share, at an even pace. Operations that never happened are the first to be removed.
+// unrecorded estimates the client operations of a run that keeps no history. It assumes that each client started up to
+// twice the average number, at an even pace. Overestimating is harmless, since shrinking first removes the operations
+// that never happened.
 func (s *search) unrecorded() (all []operation) {
 	const most = 100_000
 	b := &s.best

@@ -19,8 +19,8 @@ type Status struct {
 	failed   []uint64
 }
 
-// track wraps the function that runs a seed. A run counts as failed if its verdict is at least as severe as the given
-// one.
+// track wraps run so that s records when each seed starts and finishes. A seed counts as failed if its verdict is at
+// least as severe as from.
 func (s *Status) track(from sim.Verdict, run func(uint64) ran) func(uint64) ran {
 	if s == nil {
 		return run

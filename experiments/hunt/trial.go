@@ -12,7 +12,8 @@ import (
 	"lightcone/sim"
 )
 
-// trial describes a run completely, as data. Trials share their slices, which must not be modified.
+// trial fully specifies one run: its settings, its seed and any edits to its faults or operations. Trials share their
+// slices, which must not be modified.
 type trial struct {
 	swarm.Settings
 	scenario.Edits
@@ -20,13 +21,14 @@ type trial struct {
 	edited bool // if false, the seed determines the run and Edits only describes it
 }
 
-// drawn returns the trial for a seed with the given settings.
+// drawn returns the run specified by the given settings and seed, with its faults sampled from that seed.
 func drawn(s swarm.Settings, seed uint64) (trial, error) {
 	faults, err := s.Scenario.DrawFaults(seed)
 	return trial{s, scenario.Edits{Faults: faults, Until: sim.Time(s.Scenario.Duration)}, seed, s.Strain() > swarm.Mild}, err
 }
 
-// aimed is like drawn, and adds any crashes that the seed aims at short windows of vulnerability.
+// aimed is like drawn, but may add crashes that wait for a vulnerable moment, such as an unsynced write (see
+// fault.AimedCrash).
 func aimed(s swarm.Settings, seed uint64) (trial, error) {
 	t, err := drawn(s, seed)
 	t.Faults = fault.Merge(t.Faults, s.AimedCrashes(seed))
@@ -49,8 +51,8 @@ func (t trial) plan(events uint64) (p *scenario.Plan, err error) {
 // unbounded is the event limit that leaves the scenario's own limit in force.
 const unbounded = math.MaxUint64
 
-// room returns the event limit for a variant of a run; usual is the number of events in the original run. A variant
-// with far more events is a message storm, and would take as long as thousands of runs.
+// room returns the event limit for a variant of a run; usual is the number of events in the original run. Without a
+// limit, a variant that floods the network with messages could take as long as thousands of runs.
 func room(usual uint64) uint64 { return 30*usual + 200_000 }
 
 // branched returns the trial with its random choices reseeded from a time on. The faults do not change.
@@ -59,7 +61,8 @@ func (t trial) branched(at sim.Time, seed uint64) trial {
 	return t
 }
 
-// anew is like branched, but also samples new faults from that time on. Outages in progress end as they would have.
+// anew returns t reseeded from the time at, with newly sampled faults from then on. Outages in progress end as they
+// would have.
 func (t trial) anew(at sim.Time, seed uint64) (trial, error) {
 	other, err := t.Scenario.DrawFaults(seed)
 	all, later := outages(t.Faults), outages(other)
@@ -73,12 +76,12 @@ func (t trial) anew(at sim.Time, seed uint64) (trial, error) {
 	return t.branched(at, seed), err
 }
 
-// adopted renames an outage from another run so that its name is unique in this one.
+// adopted renames a fault copied from another run, so that its name does not clash with a fault in t.
 func (t trial) adopted(o fault.Plan, number uint64) fault.Plan {
 	return renamed(o, t.Scenario.Population(), "f"+strconv.FormatUint(number%1e9, 36))
 }
 
-// execute runs a plan only for its verdicts.
+// execute runs a plan and computes only its verdicts, skipping metrics.
 func execute(p *scenario.Plan, x scenario.Execution) (*scenario.Outcome, error) {
 	o, err := p.Execute(scenario.Execution{Strict: x.Strict, Quick: true, Watch: x.Watch})
 	if err != nil {
@@ -87,7 +90,7 @@ func execute(p *scenario.Plan, x scenario.Execution) (*scenario.Outcome, error) 
 	return o, o.Stopped()
 }
 
-// failsAs reports whether a run has the same verdict for a check as another run had.
+// failsAs reports whether the check named in as has the same verdict in o.
 func failsAs(o *scenario.Outcome, as result.Verdict) bool {
 	return slices.ContainsFunc(o.Verdicts, func(v result.Verdict) bool { return v.Name == as.Name && v.Verdict == as.Verdict })
 }

@@ -7,8 +7,8 @@ import (
 	"lightcone/protocols/services"
 )
 
-// analysis is a run as a time series, with the baseline from before its first fault. The series consists of short time
-// windows, which this package calls moments.
+// analysis divides a run into short time windows, called moments, and compares them with a baseline taken before the
+// first fault.
 type analysis struct {
 	*run
 	moments  []period      // the whole run, in time windows with enough requests to evaluate
@@ -16,7 +16,7 @@ type analysis struct {
 	calm     int           // number of windows that ended before the first fault; 0 without faults
 	usual    period        // the baseline: the sum of the windows before the first fault
 	piles    []float64     // by service: the highest mean queue length in any baseline window
-	slow     time.Duration // twice the baseline 99th percentile; more for a small baseline, and forever without one
+	slow     time.Duration // latency that counts as slow: twice the baseline p99; more with few samples; forever with none
 }
 
 // enough is the number of requests needed to evaluate a time window.

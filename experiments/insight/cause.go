@@ -11,8 +11,8 @@ import (
 // saturated is the utilization at which a service has no worker to spare.
 const saturated = 0.97
 
-// awaited returns, by edge, the mean number of calls in flight during an interval, sampled at the ends of its periods.
-// Calls that no request waits for are excluded.
+// awaited returns the mean number of calls in flight on each edge of the call graph during an interval. It samples the
+// number at the end of each recording period, and excludes calls that no request waits for.
 func (r *run) awaited(during *period) []float64 {
 	span := [2]sim.Time{during.From, during.To}
 	if known := r.open[span]; known != nil {
@@ -56,9 +56,10 @@ func (r *run) culprit(s int, p *period) int {
 	return s
 }
 
-// causes returns, by service, how many user failures originated at that service or on a call to it. A timeout or a
+// causes returns, for each service, the number of failed user requests of which it was the root cause. A timeout or a
 // rejection is attributed to the service that delayed the request, which may be downstream of the one where the request
-// failed. If retries then overload a service in between, the failures still count against the one that set them off.
+// failed. If retries then overload an intermediate service, its failures still count against the service that caused
+// the retries.
 func (c *analysis) causes() []int {
 	causes := make([]int, len(c.order))
 	if errorsOf(&c.total.Users.Ended) == 0 {

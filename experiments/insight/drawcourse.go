@@ -53,7 +53,7 @@ func (c *analysis) drawCourse(caption string) report.Figure {
 	return t.figure("course", strings.TrimSpace("Workers, queues and responses over "+lasting(c.end())+". "+c.seen()+" "+c.sequence()+" "+c.ending()))
 }
 
-// signs maps each kind of mark to its symbol and meaning.
+// signs maps each kind of timeline marker to its legend entry.
 var signs = [...]string{services.FaultBegins: "▼ fault begins", services.FaultEnds: "▽ fault ends", services.BreakerOpens: "■ breaker opens",
 	services.BreakerCloses: "□ breaker closes", services.TakenOut: "● taken out", services.PutBack: "○ put back", services.Scaled: "◆ scaled"}
 
@@ -133,7 +133,8 @@ func (t timeline) answers(of func(*period) (came, lesser int, ended *services.Ta
 	t.curve(layer(3), most, ink)
 }
 
-// heading writes a service's name, its marks and the numbers of its events.
+// heading draws the title of a service's panel: its name, its markers, and the numbers that refer to the report's list
+// of events.
 func (t timeline) heading(s int) {
 	t.y += 36
 	t.titled(t.name(s), func() { t.text(margin, t.y-2, bold, fit(t.name(s), plotLeft-margin-30)) })

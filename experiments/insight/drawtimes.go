@@ -77,8 +77,8 @@ func (r *run) drawSlowest(caption string) report.Figure {
 	return c.figure("slowest", r.slowest())
 }
 
-// drawLegs draws one service's row. A leg gets only the pixels that begin within it, so the file stays small however
-// long the path is.
+// drawLegs draws the segments of a critical path that were spent in service s. A segment is drawn only if a pixel
+// starts inside it, so the file stays small however long the path is.
 func (r *run) drawLegs(c *canvas, p services.Path, s int, most float64) {
 	c.y += 17
 	c.line(plotLeft, c.y-4, plotLeft+plotWidth, c.y-4, "#eee")

@@ -18,7 +18,7 @@ type event struct {
 	marked  bool // the time is exact
 }
 
-// mostEvents is the maximum length of the sequence.
+// mostEvents is the maximum number of entries in the report's sequence of events.
 const mostEvents = 12
 
 // events returns the first faults and the first occurrence of each symptom. Within a time window, callees come before

@@ -41,7 +41,7 @@ func (p *Plan) bindFaults() (err error) {
 	return nil
 }
 
-// schedule hands the plan's faults to the engine.
+// schedule puts the plan's faults, and the Byzantine behaviors that they can name, into p.Config.
 func (p *Plan) schedule() {
 	p.Config.Faults, p.Config.Liars = nil, fault.Liars()
 	p.Config.Liars[declare.Censor] = fault.Honest{} // the process does the censoring

@@ -10,7 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// Random streams for the choices that a plan makes outside the engine.
+// These keys name the random streams for values that are sampled before a run starts: the delay bound and the global
+// stabilization time.
 const (
 	drawDelta uint64 = 1 + iota
 	drawGST

@@ -13,7 +13,7 @@ import (
 // noLoop is the value of Workload.Loop for clients that generate no operations.
 const noLoop = "none"
 
-// script returns the single requests as the first client issues them.
+// script converts the individually scheduled requests in c.Script to the form in which the first client sends them.
 func (c *Clients) script() []kv.Scripted {
 	var list []kv.Scripted
 	for _, r := range c.Script {
@@ -38,7 +38,7 @@ type requestTrace struct{ workload.Replay }
 // Next implements kv.Workload.
 func (p requestTrace) Next(n uint64, r *sim.Rand) (kv.Ask, bool) { return inKV(p.Replay.Next(n, r)) }
 
-// inKV converts a request to package kv, whose operation kinds have the same numbers.
+// inKV converts a generated request to a kv.Ask. The two packages number their operation kinds identically.
 func inKV(a workload.Ask, ok bool) (kv.Ask, bool) {
 	return kv.Ask{Wait: a.Wait, Open: a.Open, Kind: kv.Kind(a.Kind), Key: a.Key, Mark: a.Value}, ok
 }

@@ -93,7 +93,7 @@ func (c *Catalog) or() *Catalog {
 	return c
 }
 
-// Lightcone is the name of the program that has exactly the built-in protocols.
+// Lightcone is the name of the standard command, which has only the built-in protocols.
 const Lightcone = "lightcone"
 
 // For returns a copy of the catalog for a program with another name. Printed commands then use that name.
@@ -243,7 +243,8 @@ func (s *Scenario) Declaration() declare.Protocol {
 // Catalog returns the catalog that read the scenario.
 func (s *Scenario) Catalog() *Catalog { return s.catalog }
 
-// described returns the name of the System protocol whose section the document has, or "" if there is none.
+// described returns the name of the protocol that the document selects by having a top-level section of that name, such
+// as "services". It returns "" if there is none.
 func (c *Catalog) described(root *document.Value) string {
 	for _, k := range root.Keys {
 		if p, ok := c.protocol(k.Name); ok {

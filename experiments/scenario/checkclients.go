@@ -92,7 +92,7 @@ func (s *Scenario) refused() (notes []string) {
 	return notes
 }
 
-// serving returns the protocols that serve clients.
+// serving returns the names of the protocols that accept client requests.
 func (c *checker) serving() []string {
 	var names []string
 	for _, e := range c.catalog.Protocols() {

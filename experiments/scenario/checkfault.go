@@ -66,7 +66,7 @@ func (c *checker) endless() {
 	}
 }
 
-// heals checks that each named heal comes after a partition or disturbance with that name.
+// heals checks that each heal that gives a name comes after the start of a partition or disturbance with that name.
 func (c *checker) heals() {
 	if c.files.saved {
 		return
@@ -79,7 +79,7 @@ func (c *checker) heals() {
 		}
 		first, ok := began[f.Name]
 		switch {
-		case !ok && len(names) == 0: // the heal does nothing, and the run has a note on that
+		case !ok && len(names) == 0: // the heal does nothing, and the run reports that in a note
 		case !ok:
 			c.bad(document.Member(path, "name"), "", "the name of a partition or disturbance: "+document.OneOf(f.Name, names))
 		case first > sim.Time(*f.At):

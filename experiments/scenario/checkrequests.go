@@ -48,7 +48,7 @@ func (c *checker) requests() {
 	c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
 }
 
-// script checks clients.requests.
+// script validates the individually scheduled requests in the scenario's clients.requests list.
 func (c *checker) script() {
 	const path = "$.clients.requests"
 	if c.system != nil && c.has("clients", "requests") {

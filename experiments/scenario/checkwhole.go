@@ -14,7 +14,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// items checks that every list item named by a factor exists. It skips the check if a factor appends items.
+// items checks that every list item that the sweep varies, such as faults[2], exists. It skips the check if the sweep
+// also appends items.
 func (c *checker) items() {
 	var problems document.Problems
 	for _, f := range c.Vary {
@@ -31,7 +32,8 @@ func (c *checker) items() {
 	c.problems = append(c.problems, problems...)
 }
 
-// sweep checks the references between the sweep sections, and normalizes alternative spellings of metric names.
+// sweep checks the references between the sections that define a sweep, and normalizes alternative spellings of metric
+// names.
 func (c *checker) sweep() {
 	c.items()
 	for i := range c.Measure {
@@ -53,8 +55,8 @@ func (c *checker) sweep() {
 	}
 }
 
-// held checks that a where or baseline mapping names existing factors and levels. A level that an override has removed
-// is not an error; it just matches no point.
+// held checks that a "where" or "baseline" mapping names only parameters (factors) and values (levels) that the sweep
+// varies. A level that an override has removed is not an error; it just matches no point.
 func (c *checker) held(set grid.LevelSet, v *document.Value, path string) {
 	var names []string
 	for _, f := range c.Vary {
@@ -103,7 +105,7 @@ func (c *checker) selection() {
 	instance, err := entry.Build(c.Params, c.nodes)
 	if bug := entry.UnknownBug(c.Params); bug != "" {
 		c.unknownBug(entry, bug, err)
-		if err != nil && c.system == nil { // a system knows its checks without an instance
+		if err != nil && c.system == nil { // a system of services can list its checks without being built
 			return
 		}
 	} else if err != nil {

@@ -10,8 +10,8 @@ import (
 	"lightcone/sim"
 )
 
-// Edited returns the plan for a seed with edits applied. Liveness properties are not checked, since the edits may leave
-// no time for them. The error lists the edits that the scenario does not support.
+// Edited returns the plan for a seed with edits applied. Liveness properties are not checked, since the edited run may
+// be too short to satisfy them. The error lists the edits that the scenario does not support.
 func (s *Scenario) Edited(seed uint64, e Edits) (*Plan, error) {
 	var errs []error
 	if !s.Editable() {
@@ -48,8 +48,8 @@ func (s *Scenario) Edited(seed uint64, e Edits) (*Plan, error) {
 	return p, nil
 }
 
-// Editable reports whether Edited supports the scenario. It does not support the compressed time of
-// availability.window.
+// Editable reports whether Edited supports the scenario. It does not support scenarios that set availability.window to
+// skip the idle time between faults.
 func (s *Scenario) Editable() bool { return s.Availability == nil || s.Availability.Window == 0 }
 
 // Forgetful reports whether the network treats each message independently of all others, so that single message faults
@@ -58,7 +58,8 @@ func (n *Network) Forgetful() bool {
 	return n.Timing == nil && !n.FIFO && n.Bursts == nil && n.Bandwidth == nil
 }
 
-// spared returns the plan's network paired with a copy that has no message faults.
+// spared returns the plan's network as a network.Spared, which pairs it with a fault-free copy so that message faults
+// can be switched off one at a time.
 func (p *Plan) spared() network.Spared {
 	if n, ok := p.Config.Network.(network.Spared); ok {
 		return n

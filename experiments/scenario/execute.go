@@ -31,8 +31,8 @@ func (p *Plan) recorder(from sim.Time) *trace.Recorder {
 const (
 	// defaultTraceEvents is the number of events that are recorded unless the scenario sets trace.events.
 	defaultTraceEvents = 100_000
-	// traceLandmarks is the number of faults and role changes that are recorded in addition, regardless of
-	// trace.events. They take about 20 MB.
+	// traceLandmarks is how many faults and role changes a trace keeps beyond the trace.events limit. They take about
+	// 20 MB.
 	traceLandmarks = 100_000
 )
 
@@ -165,7 +165,7 @@ func (o *Outcome) Has(name string) bool {
 	return slices.ContainsFunc(o.Measures, func(m result.Measure) bool { return m.Name == name })
 }
 
-// attend connects a Watch, which may be nil, to the simulations of a configuration.
+// attend arranges for w, if it is not nil, to be called periodically during any run that uses cfg.
 func (p *Plan) attend(cfg *sim.Config, w Watch) {
 	if w != nil {
 		cfg.Meanwhile = func(now sim.Time, events uint64) error { return w.Look(p, now, events) }

@@ -9,7 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// watchFaults adds observers for the effects of faults that the plan alone does not determine.
+// watchFaults adds observers that record what is known only at run time, such as which node held a targeted role and
+// whether each repair had any effect.
 func (p *Plan) watchFaults(agenda *fault.Agenda) {
 	p.hits, p.endings, p.lost = &fault.Hits{}, agenda.Endings(), &misdirected{servers: p.Scenario.NodeCount()}
 	if p.Faults.PicksTargets() {

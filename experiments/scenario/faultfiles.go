@@ -21,7 +21,7 @@ const MaxFiles = 32 << 20
 // Attached is implemented by a study whose scenario reads data files. Files returns those files.
 type Attached interface{ Files() fs.FS }
 
-// attached returns the attachments of a saved run, which are exactly the given files.
+// attached wraps the data files stored with a saved run. No other files can be read through the result.
 func attached(list []Attachment) *attachments {
 	return &attachments{texts: slices.Clone(list), saved: true}
 }

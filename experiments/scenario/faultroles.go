@@ -9,8 +9,8 @@ import (
 // role returns the NodeRef that stands for a fault's i-th role.
 func role(i int) document.NodeRef { return -1 - document.NodeRef(i) }
 
-// cast checks that the fault target at a path is an existing node or one of the protocol's roles. It assigns an index to a
-// role.
+// cast validates the fault target at path, which must be an existing node or one of the protocol's roles, such as
+// leader. For a role, it sets *n to refer to the role's entry in f.roles.
 func (c *checker) cast(f *Fault, n *document.NodeRef, path string) {
 	if *n >= 0 {
 		c.node(int(*n), path)
@@ -36,7 +36,7 @@ func wantRole(name, protocol string, roles []string) string {
 	return "the number of a node, from 0, or a role of " + protocol + ": " + document.OneOf(name, roles)
 }
 
-// casts checks all targets of a fault.
+// casts checks that every target of a fault is an existing node or one of the protocol's roles.
 func (c *checker) casts(f *Fault, path string) {
 	f.roles = nil
 	if f.Node != nil {

@@ -83,8 +83,8 @@ func (o *Outcome) FellAt() sim.Time {
 	return o.Result.Now
 }
 
-// seen locates the operations of a counterexample. If it has none, as when replicas disagree, the location is the end
-// of the run.
+// seen returns the part of the space-time diagram that shows a counterexample's operations. If there are none, as when
+// replicas disagree, it returns the end of the run.
 func (o *Outcome) seen(w counterexample) *trace.Focus {
 	sentence := runs.CheckLabel(w.check) + " is violated"
 	for _, v := range o.Verdicts {
@@ -99,8 +99,8 @@ func (o *Outcome) seen(w counterexample) *trace.Focus {
 	return trace.During(from, to, func(t *trace.Trace) []trace.Mark { return o.operations(t, w.Ops, sentence) })
 }
 
-// operations marks the requests and responses of operations on the clients' lanes. The first mark is the operation that
-// ended last, which exposes the violation and carries the caption.
+// operations returns marks that highlight each operation's request and response in the space-time diagram. The first
+// mark is for the operation that ended last, which exposes the violation and carries the caption.
 func (o *Outcome) operations(t *trace.Trace, ops check.History, sentence string) []trace.Mark {
 	ops = slices.Clone(ops)
 	sort.SliceStable(ops, func(i, j int) bool { return lastKnown(&ops[i]) > lastKnown(&ops[j]) })

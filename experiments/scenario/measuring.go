@@ -58,7 +58,7 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 		}
 	}
 	own := m.meter.Measures()
-	if len(p.Faults) == 0 { // with faults, outages dominate the autocorrelation, which then says little about other metrics
+	if len(p.Faults) == 0 { // with faults, latency autocorrelation mostly reflects outages and does not carry over to other metrics
 		widen(own, latencies)
 	}
 	list = append(list, own...)
@@ -68,8 +68,8 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 	return list
 }
 
-// widen increases the standard errors of a protocol's own batch means to account for the autocorrelation of the
-// latencies, since both describe the same queues.
+// widen inflates the batch-means standard errors of a protocol's metrics by the autocorrelation seen in client
+// latencies. The correction carries over because both depend on the same queues.
 func widen(list []result.Measure, latencies measure.Dependence) {
 	factor, ok := latencies.Widening(measure.NeededForMean)
 	for i := range list {

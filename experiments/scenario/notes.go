@@ -152,7 +152,7 @@ func (o *Outcome) since() string {
 	return document.Counting(n, "operation") + " from the warm-up had no response by the end of the run; the metrics count only operations started after the warm-up"
 }
 
-// from returns a note if the measurement of availability started later than the scenario asked for.
+// from returns a note if availability was measured from a later time than the scenario specified.
 func (o *Outcome) from() string {
 	if o.Served == nil || o.Plan.Scenario.Availability.WarmUp == 0 || o.Served.From <= sim.Time(max(o.Plan.Scenario.Availability.WarmUp, o.Plan.Scenario.WarmUp)) {
 		return ""
@@ -210,6 +210,6 @@ func (o *Outcome) waiting() string {
 		document.Counting(n, "operation"), longest.Round(time.Millisecond), patience)
 }
 
-// caveat is a warning that qualifies a run's verdicts. The field kind is the same across runs; text may add numbers specific
-// to one run.
+// caveat is a warning that qualifies a run's verdicts. kind is its generic wording, used to count it across runs; text
+// may add numbers specific to one run.
 type caveat struct{ kind, text string }

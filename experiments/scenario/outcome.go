@@ -42,8 +42,8 @@ func (o *Outcome) ResultFiles() ([]result.File, error) {
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(o.manifest(files))}), result.Unique(files)
 }
 
-// picture returns the options for drawing the trace in a format. A System has its own plots, so its SVG diagram shows
-// only the first few requests.
+// picture returns the options for drawing the space-time diagram in the given file format. A system of services has its
+// own plots, so its SVG diagram shows only the first few requests.
 func (o *Outcome) picture(format string) trace.Options {
 	p := o.Picture
 	if format == "svg" && o.Plan.open != nil && p.MaxEvents == 0 && p.To == 0 {
@@ -133,8 +133,8 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	return d
 }
 
-// InAll returns the verdict of the run as part of a sweep. If the run stopped early because the property named by the
-// until key held, properties that it did not reach do not count.
+// InAll returns the verdict that a sweep records for the run. If the run stopped early because the scenario's "until"
+// property became true, other properties that it did not reach are ignored.
 func (o *Outcome) InAll() sim.Verdict {
 	v := o.Verdict()
 	for _, p := range o.Result.Properties {

@@ -14,7 +14,7 @@ import (
 	"lightcone/sim"
 )
 
-// The event limits of a scenario that sets none, with and without a duration.
+// These are the default limits on the number of events in a run, for scenarios with and without a duration.
 const (
 	DefaultEvents        = 100_000_000
 	DefaultEventsForever = 10_000_000
@@ -49,7 +49,7 @@ func (s *Scenario) plan(seed uint64, edits *Edits) (*Plan, error) {
 	return p, errors.Join(p.bindNetwork(), p.bindClocks(), p.bindFaults(), p.bindWindow())
 }
 
-// fullTimes is the factor by which --full multiplies a study's own runs.
+// fullTimes is the factor by which --full multiplies the number of runs that a study's analysis performs.
 const fullTimes = 10
 
 // Times returns the number of runs or cycles for a study whose default is n, taking Full into account.
@@ -139,11 +139,11 @@ func (s *Scenario) selected(in declare.Instance) []sim.Property {
 	return wanted
 }
 
-// timeUntilName returns the name of the metric for the time at which the property named by the until key held.
+// timeUntilName returns the name of the metric that records when the given property first held and ended the run.
 func timeUntilName(property string) string { return "time until " + property }
 
-// timeUntil returns the time at which the until property held, as a metric. The value is NaN if it never held, and the
-// result is nil if the scenario has no until key.
+// timeUntil returns a metric for the time at which the scenario's "until" property, which ends the run, first held. The
+// value is NaN if it never held. The result is nil if the scenario has no "until" key.
 func (s *Scenario) timeUntil(r *sim.Result) []result.Measure {
 	if s.Until == "" {
 		return nil

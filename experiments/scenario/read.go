@@ -60,8 +60,8 @@ func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 	return s.catalog.read(s.files.clone(), s.Name+".yaml", []byte(s.source), sets)
 }
 
-// interpret fills s from a document and validates it. It suggests a replacement for an unknown key only after trying
-// it.
+// interpret fills s from a document and validates it. Before suggesting a replacement for an unknown key, it tries the
+// replacement to see whether it would be accepted.
 func (s *Scenario) interpret(root *document.Value) document.Problems {
 	return document.SuggestKeys(root, document.Merge(s.fill(root)), func(edited *document.Value) document.Problems {
 		trial := &Scenario{Name: s.Name, source: s.source, set: s.set, document: edited, files: s.files.clone(), catalog: s.catalog}
@@ -165,7 +165,8 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 	return at, problems.Sorted()
 }
 
-// Overridden is a faster form of With for overrides that are already parsed. sets holds their texts.
+// Overridden is like With, but faster, for overrides that are already parsed. sets holds the same overrides as
+// key=value text.
 func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
 	with, problems := s.grafted(s.ofOneRun(), overrides, sets)
 	return with, problems.Sorted()
@@ -197,7 +198,7 @@ func (s *Scenario) grafted(root *document.Value, overrides document.Overrides, s
 	return at, append(problems, at.interpret(root)...)
 }
 
-// Names returns the scenario's values as formulas see them, nested by key.
+// Names returns the variables that formulas can use: the scenario's settings, as nested maps.
 func (s *Scenario) Names() map[string]any {
 	all := map[string]any{"nodes": s.NodeCount()}
 	if s.document != nil {
@@ -216,7 +217,8 @@ func (s *Scenario) Names() map[string]any {
 	return all
 }
 
-// check returns the problems with how the parts fit together. The parameter given holds the problems found so far.
+// check validates the constraints between different sections of the scenario. given holds the problems already found in
+// individual values.
 func (s *Scenario) check(given document.Problems) document.Problems {
 	c := &checker{Scenario: s, nodes: s.NodeCount(), given: given}
 	c.population()

@@ -11,7 +11,8 @@ import (
 	"lightcone/sim/trace"
 )
 
-// MaxReproSize is the maximum size of a repro in bytes. A repro holds a scenario, its data files and a digest trail.
+// MaxReproSize is the maximum size of a repro file in bytes. The file holds a scenario, its data files and periodic
+// samples of the run's digest.
 const MaxReproSize = 2*document.MaxSize + 2*MaxFiles
 
 // ReproFormat is the value of a repro's format field.
@@ -100,7 +101,7 @@ func (r *Repro) check(root *document.Value) (problems document.Problems) {
 	return problems
 }
 
-// trail returns the recorded digest trail.
+// trail returns the samples of the digest that were taken during the recorded run, which show where a replay diverges.
 func (r *Repro) trail() trace.Trail {
 	steps, _ := trace.ParseSteps(r.Trail) // validated by check
 	return trace.Trail{Every: r.Every, Records: r.Records, Steps: steps}
@@ -156,6 +157,6 @@ func (r *Repro) Compare(o *Outcome) *result.Divergence {
 // the same seed.
 const Version = "0.3.0"
 
-// Keyed is the version that goes into the keys of sweeps: the oldest one whose plans and interrupted sweeps this
-// version can resume.
+// Keyed is the version string that is hashed into a sweep's identifying key. It is the oldest version whose sweep plans
+// and interrupted sweeps this version can resume.
 const Keyed = "0.1.0"

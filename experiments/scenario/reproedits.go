@@ -32,8 +32,8 @@ func (s *Scenario) PlanSaved(seed uint64, saved *SavedEdits, without []string) (
 	return s.planned(seed, edits, without)
 }
 
-// mostSkipped is the highest operation number that a repro may have, since all earlier operations must be sampled to
-// reach it.
+// mostSkipped is the highest client operation number that a repro may refer to. It is limited because replaying an
+// operation requires generating all earlier ones.
 const mostSkipped = 10_000_000
 
 // saved converts edits to their stored form. Nil stays nil.

@@ -69,8 +69,8 @@ func (p *Plan) unsent(end sim.View, issued int) int {
 	return max(0, due-issued)
 }
 
-// missed returns a caveat for each role that a fault targets but that no node ever took. The caveat's kind omits the
-// time, which may differ between seeds.
+// missed returns a caveat for each role that a fault targets but that no node ever took. The fault's time is left out
+// of the caveat's kind, so that runs with different seeds are counted together.
 func (o *Outcome) missed() (list []caveat) {
 	aimed := map[string]fault.Plan{}
 	for _, e := range o.Plan.Faults {
@@ -109,7 +109,8 @@ func (s *Scenario) askedTooLate() []string {
 	return fault.LeftOut("clients.trace", rows, sim.Time(s.Duration))
 }
 
-// ReservationKinds returns the distinct kinds of the run's own caveats, by which a sweep or hunt counts them.
+// ReservationKinds returns the run's caveats without their run-specific details, so that a sweep or hunt can count how
+// many runs had each one.
 func (o *Outcome) ReservationKinds() (kinds []string) {
 	for _, r := range o.reservations() {
 		if !slices.Contains(kinds, r.kind) {
@@ -119,7 +120,8 @@ func (o *Outcome) ReservationKinds() (kinds []string) {
 	return kinds
 }
 
-// SetInVain returns a note for each override that has no effect because a factor sets the same key at every level.
+// SetInVain returns a note for each --set override that has no effect because the sweep sets the same key at every
+// point.
 func (s *Scenario) SetInVain() (notes []string) {
 	for _, set := range s.set {
 		path, _, _ := strings.Cut(set, "=")

@@ -34,8 +34,8 @@ func (p *Plan) Execute(x Execution) (*Outcome, error) {
 	return r.conclude(w.View(), res)
 }
 
-// Judged is for callers that run the world themselves. It returns the world's configuration, and a function that
-// applies the checks of a Quick Execution to the finished run and returns the first failure, or nil.
+// Judged is for callers that run the simulation themselves. It returns the sim.Config, and a function that checks the
+// finished run and returns the first failure, or nil. The checks are those of an Execution with Quick set.
 func (p *Plan) Judged() (sim.Config, func(sim.View, *sim.Result) error, error) {
 	if p.open != nil {
 		return sim.Config{}, nil, fmt.Errorf("experiments: a scenario of %s cannot be run by the caller, want Execute, which collects its statistics", p.Scenario.Protocol)
@@ -106,7 +106,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	}
 	r.progress = p.progress()
 	r.progress.Attach(cfg)
-	if p.onMessageFault != nil { // must come after the progress checker, which probes the unwrapped network
+	if p.onMessageFault != nil { // must follow the progress checker's setup, which needs the unwrapped network
 		n := p.spared()
 		n.Befalls = p.onMessageFault
 		cfg.Network = n

@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/runs"
 )
 
-// Listed returns the metrics that get their own row in reports. It omits those that the Account's table covers, unless
+// Listed returns the metrics that get their own row in reports. It omits those already in the per-service table, unless
 // they have an expected value.
 func (o *Outcome) Listed() []result.Measure {
 	return slices.DeleteFunc(slices.Clone(o.Measures), func(m result.Measure) bool { return o.Account.Tabled[m.Name] && math.IsNaN(m.Expected) })

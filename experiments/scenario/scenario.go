@@ -83,8 +83,8 @@ type System interface {
 	Lanes() []string
 	// Checks returns the names of the system's checks.
 	Checks() []string
-	// Bind sets up a plan's processes. It returns a function that starts collecting a world's statistics, to be called
-	// before the world runs. edits may be nil.
+	// Bind adds the system's processes to a plan. The returned function starts collecting a world's statistics, and
+	// must be called before the world runs. edits may be nil.
 	Bind(p *Plan, edits *Edits) (open func(*sim.World, Execution) Books, err error)
 }
 
@@ -96,7 +96,7 @@ type Books interface {
 	Close(o *Outcome) error
 }
 
-// Account holds the results of a run of a System other than verdicts and metrics.
+// Account holds the extra results of simulating a system of services, beyond verdicts and metrics.
 type Account struct {
 	Asked, Answered int             // client operations in the whole run, and how many of them succeeded
 	Findings        []string        // explanations of the results, one sentence each
@@ -309,7 +309,7 @@ type Plan struct {
 	Faults   fault.Plan       // the faults, sampled in advance
 	Full     bool             // a study makes enough runs for publication instead of finishing in seconds
 
-	hits           *fault.Hits                   // the nodes that faults on roles hit
+	hits           *fault.Hits                   // records which nodes were hit by faults that target a role
 	endings        *fault.Endings                // whether each repair found a fault to end
 	lost           *misdirected                  // requests sent to the wrong server
 	edits          *Edits                        // nil for an unedited run
@@ -327,7 +327,7 @@ type Edits struct {
 	Until      sim.Time          // the end of the run; 0 means the scenario's duration
 	Branches   sim.Schedule      // sim.Reseed actions, after which other seeds are used
 	Mishaps    []sim.MessageName // the only messages that the network may lose, corrupt, duplicate or delay; nil means all
-	Rough      sim.Time          // the time from which Mishaps no longer applies; 0 means never
+	Rough      sim.Time          // when the Mishaps restriction ends and any message may be faulty again; 0 means never
 	Operations [][]uint64        // for each client, the only operations that it starts (see kv.Some); nil means all
 }
 

@@ -21,7 +21,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-// checkQuiet names the check that the service's state had settled before each stretch of time that a window skips.
+// checkQuiet names a check for runs that skip the idle time between faults (availability.window): the service must have
+// settled before each skipped stretch.
 const checkQuiet = "the time left out is quiet"
 
 // defaultProbes is the default number of probes per second.
@@ -29,8 +30,8 @@ const defaultProbes = 10
 
 var nodeName = regexp.MustCompile(`\bn(0|[1-9][0-9]*)\b`)
 
-// text returns the diagram with a component defined for each node that it names. value gives the component's
-// parameters.
+// text returns the source of the reliability block diagram in a.Works, extended with a component definition for each
+// node that it names. value returns a node's parameters, such as a=0.99.
 func (a *Availability) text(nodes int, value func(node int) string) (diagram string, named map[string]bool) {
 	var text strings.Builder
 	text.WriteString(a.Works)
@@ -44,8 +45,8 @@ func (a *Availability) text(nodes int, value func(node int) string) (diagram str
 	return text.String(), named
 }
 
-// Diagram parses the diagram for the given number of nodes. value returns the parameters of a node's component, such as
-// a=0.99.
+// Diagram parses the reliability block diagram in a.Works for the given number of nodes. value returns the parameters
+// of a node's component, such as a=0.99.
 func (a *Availability) Diagram(nodes int, value func(node int) string) (*reliability.Diagram, error) {
 	text, named := a.text(nodes, value)
 	d, err := reliability.Parse(text)
@@ -60,7 +61,7 @@ func (a *Availability) Diagram(nodes int, value func(node int) string) (*reliabi
 	return d, nil
 }
 
-// AlwaysUp is a value function for Diagram, for a diagram whose probabilities do not matter.
+// AlwaysUp gives every node an availability of 1. Pass it to Diagram when only the diagram's structure matters.
 func AlwaysUp(int) string { return "a=1" }
 
 // availability checks the availability section.
@@ -165,7 +166,8 @@ func (p *Plan) serving() (func(sim.View) bool, error) {
 	return diagramServes(d), nil
 }
 
-// diagramServes turns a diagram over nodes into a predicate on the world. A node works if it is up and not paused.
+// diagramServes returns a predicate that reports whether the service is up according to a reliability block diagram. A
+// node counts as working if it is up and not paused.
 func diagramServes(d *reliability.Diagram) func(sim.View) bool {
 	var ids []sim.NodeID
 	for _, part := range d.Parts() {
@@ -205,8 +207,8 @@ func (p *Plan) track() (*measure.Track, error) {
 	return t, nil
 }
 
-// exact returns the long-run availability of the diagram. It returns NaN unless the only faults are random crashes,
-// with at most one crash process per node.
+// exact returns the theoretical long-run availability given by the scenario's reliability block diagram. It returns NaN
+// unless the only faults are random crashes, with at most one crash process per node.
 func (p *Plan) exact() float64 {
 	s := p.Scenario
 	if s.Availability.Works == "" || s.Domains != nil || s.Budget != nil {

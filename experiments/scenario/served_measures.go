@@ -30,7 +30,7 @@ func (p *Plan) servedMeasures(r *measure.Report, asked []measure.Request) []resu
 	u.Value = r.Unavailability()
 	if len(down) > 0 {
 		u, mttf = cycles.Unavailability(result.WithinLevel), cycles.MUT(result.WithinLevel)
-		if r.Outages[0].Begun { // an outage at the very start belongs to no cycle
+		if r.Outages[0].Begun { // an outage at the very start is not part of a full up-down cycle
 			u.Value, u.Low, u.High = r.Unavailability(), math.NaN(), math.NaN()
 		}
 	}
@@ -86,8 +86,8 @@ func (p *Plan) probed(r *measure.Report) result.Measure {
 	return m
 }
 
-// Up to followedProbes probes are simulated one by one. More are counted in bulk, since a year has 315 million. Beyond
-// mostProbes, the probe rate is lowered, since more probes would add no information.
+// Up to followedProbes availability probes are simulated individually. Larger numbers, such as the 315 million in a
+// year, are sampled in bulk. Above mostProbes, the probe rate is lowered, since more probes would add no information.
 const (
 	followedProbes = 1e6
 	mostProbes     = 1e9
@@ -166,14 +166,14 @@ func (p *Plan) outagesTable(r *measure.Report) []byte {
 	return b.Bytes()
 }
 
-// repairs sets the fields Part and Whole of the mean time to repair: the numerator and denominator that a sweep sums
-// over its runs.
+// repairs sets m.Part and m.Whole, the numerator and denominator that a sweep sums over its runs to estimate the mean
+// time to repair.
 //
-// For random faults, the sums cover the outages that began in the first three quarters of the run: their total
-// downtime, including ongoing outages, and the number that ended. The pooled estimate then converges for exponential
-// repair times of any length, and for constant ones of up to a quarter of the run. Counting only completed repairs
-// would miss the long ones, and dividing the whole run's downtime by its repairs would overestimate constant ones.
-// Scheduled faults are the same in every run, so all completed repairs count.
+// With random faults, only outages that began in the first three quarters of the run count. Part is their total
+// downtime, including ongoing outages, and Whole is the number that ended. The pooled estimate then converges for
+// exponential repair times of any length, and for constant ones of up to a quarter of the run. Counting only completed
+// repairs would miss the long ones, and dividing the whole run's downtime by its repairs would overestimate constant
+// ones. Scheduled faults are the same in every run, so all completed repairs count.
 func (p *Plan) repairs(m result.Measure, r *measure.Report) result.Measure {
 	drawn := slices.ContainsFunc(p.Scenario.Faults, func(f Fault) bool { return f.Up != nil || f.Every != nil })
 	settled := r.From.Add(time.Duration(result.SettledShare * float64(r.Length())))

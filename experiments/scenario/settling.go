@@ -12,8 +12,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// settled repeats the run, and reports whether the replicas had enough time to converge. It costs a whole run, so it is
-// called only when a replica check is about to fail.
+// settled repeats the run, and reports whether the replicas had enough time to converge. Because that is expensive, it
+// is called only when a check of the replicas' final states is about to fail.
 func (p *Plan) settled() bool {
 	again, err := p.Again()
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"lightcone/experiments/scenario"
 )
 
-// points validates every point. A problem that occurs at several points is reported once, for the first.
+// points validates the scenario at every point of the sweep's grid. A problem that occurs at several points is reported
+// only for the first.
 func (s *Sweep) points() document.Problems {
 	found := make([]document.Problems, s.Scenario.Vary.Size())
 	var next atomic.Int64
@@ -33,7 +34,7 @@ func (s *Sweep) points() document.Problems {
 	return g.all()
 }
 
-// levels validates each level separately, with the other factors at their first level.
+// levels validates each value of each varied parameter separately, holding the other parameters at their first value.
 func (s *Sweep) levels() document.Problems {
 	g := gathering{index: map[document.Problem]int{}}
 	step := 1
@@ -92,7 +93,7 @@ func (s *Sweep) names(at *scenario.Scenario, p grid.Point) map[string]any {
 	return names
 }
 
-// gathering merges the problems of several points.
+// gathering collects validation errors from the points of a sweep and merges duplicates.
 type gathering struct {
 	index    map[document.Problem]int // each problem's index in problems, keyed without its point
 	problems document.Problems

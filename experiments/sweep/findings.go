@@ -11,7 +11,7 @@ import (
 	"lightcone/experiments/runs"
 )
 
-// Limits on the findings that are written as sentences. The tables have everything.
+// These constants limit how much a report's prose summary says. Its tables are not limited in this way.
 const (
 	mostFindings = 6 // metrics
 	mostSeries   = 4 // combinations of the other factors
@@ -40,7 +40,7 @@ func (w *Swept) findings() []string {
 	return append(list, w.unrecovered()...)
 }
 
-// telling builds the sentence about one metric.
+// telling builds the sentence in a sweep's report that describes how one metric varies.
 type telling struct {
 	w       *Swept
 	measure int
@@ -86,8 +86,8 @@ func (w *Swept) finding(m int) string {
 	}
 }
 
-// severally describes each combination of the other factors separately. If all the descriptions are equal, it returns just
-// one.
+// severally describes how the metric depends on the main parameter, once for each combination of the other parameters.
+// If all the descriptions are equal, it returns just one.
 func (t *telling) severally(main int, series [][]int) string {
 	if len(series) == 1 && t.others(main, series[0][0]) == "" {
 		return " " + t.along(main, series[0])
@@ -162,13 +162,13 @@ func (t *telling) allAbove(points []int) bool {
 	return !slices.ContainsFunc(points, func(p int) bool { return !t.at(p).Above })
 }
 
-// hidden reports whether lower bounds make it impossible to say which of two values is greater.
+// hidden reports whether it is unknown which of two estimates is greater, because one or both are only lower bounds.
 func hidden(d runs.Difference) bool {
 	return d.First.Above && (d.Second.Above || d.Value >= 0) || d.Second.Above && d.Value <= 0
 }
 
-// main returns the factor that the sentence follows: the x axis of the metric's plot, or else the first numeric factor,
-// or else the first factor.
+// main returns the varied parameter against which to describe the metric: the x axis of the metric's plot, or else the
+// first numeric parameter, or else the first parameter.
 func (t *telling) main() int {
 	factors := t.w.Table.Factors
 	for _, p := range t.w.Sweep.Scenario.Plot {
@@ -179,7 +179,7 @@ func (t *telling) main() int {
 	return max(0, slices.IndexFunc(factors, func(f runs.Factor) bool { return f.Numeric && len(f.Levels) > 1 }))
 }
 
-// series groups the points that differ only in the main factor.
+// series groups the given points so that those in a group differ only in the parameter main.
 func (t *telling) series(main int, points []int) (list [][]int) {
 	same := func(a, b int) bool {
 		for f, l := range t.w.Table.Points[a] {
@@ -199,7 +199,7 @@ func (t *telling) series(main int, points []int) (list [][]int) {
 	return list
 }
 
-// others lists the levels of the factors other than main.
+// others formats a point's values of the varied parameters other than main, as in "a=1 and b=2".
 func (t *telling) others(main, point int) string {
 	var list []string
 	for f, l := range t.w.Table.Points[point] {
@@ -210,7 +210,7 @@ func (t *telling) others(main, point int) string {
 	return strings.Join(list, " and ")
 }
 
-// along describes how the metric changes over the levels of a factor.
+// along describes how the metric changes with the parameter main, over the given points.
 func (t *telling) along(main int, points []int) string {
 	f := t.w.Table.Factors[main]
 	if len(points) == 1 {
@@ -265,13 +265,14 @@ func (t *telling) differs(from, to, tests int) (runs.Difference, bool) {
 	return d, !hidden(d) && (d.Significant() && d.P*float64(tests) < 1-runs.Confidence || t.inEvery(d, from, to))
 }
 
-// inEvery reports whether every pair of runs differs by the same amount. It also requires either enough pairs or runs
-// without randomness.
+// inEvery reports whether the difference between two points is the same nonzero amount for every seed. To rule out
+// chance, there must be enough seeds, or the runs must not depend on the seed.
 func (t *telling) inEvery(d runs.Difference, from, to int) bool {
 	return d.Error == 0 && d.Value != 0 && (d.N >= runs.FewEqual || t.w.Table.Certain(from) && t.w.Table.Certain(to))
 }
 
-// course describes the metric from the lowest to the highest level of a numeric factor, and any peak or dip in between.
+// course describes how the metric changes from the lowest to the highest value of a numeric parameter, and any peak or
+// dip in between.
 func (t *telling) course(main int, points []int) string {
 	first, last := points[0], points[len(points)-1]
 	d, real := t.differs(first, last, 1)
@@ -336,8 +337,8 @@ func (t *telling) utmost(points []int, sign float64) int {
 	return slices.MaxFunc(points, func(a, b int) int { return cmp.Compare(sign*t.at(a).Value, sign*t.at(b).Value) })
 }
 
-// extremes describes the lowest and highest of many values. It names their levels of main or, if main is -1, of all
-// factors.
+// extremes describes the metric's lowest and highest values among many points. It identifies each by its value of the
+// parameter main or, if main is -1, of all varied parameters.
 func (t *telling) extremes(main int, points []int) string {
 	low, high := t.utmost(points, -1), t.utmost(points, 1)
 	d, real := t.differs(low, high, len(points)*(len(points)-1)/2)
@@ -362,7 +363,7 @@ func (t *telling) extremes(main int, points []int) string {
 	return fmt.Sprintf("%s lowest (%s) with %s, and highest (%s) with %s", t.is, a, where(low), b, where(high))
 }
 
-// against describes how each level differs from a base level.
+// against describes how the metric at each of the points differs from its value at the baseline point, base.
 func (t *telling) against(main, base int, points []int) string {
 	parts := []string{fmt.Sprintf("%s %s with %s", t.is, t.value(t.at(base)), t.level(main, base))}
 	for _, p := range points {

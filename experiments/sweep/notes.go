@@ -41,7 +41,8 @@ func (w *Swept) at(point int) string {
 	return ""
 }
 
-// unpooled returns a note on the percentiles that are only means of each run's own percentile, or "" if there are none.
+// unpooled returns a note that lists the percentiles computed by averaging per-run percentiles instead of pooling the
+// samples. It returns "" if there are none.
 func unpooled(t *runs.Table) string {
 	var names []string
 	for m, metric := range t.Measures {
@@ -59,7 +60,7 @@ func unpooled(t *runs.Table) string {
 		". The runs have no histograms, which versions before 0.3.0 did not keep; run the sweep again to pool them."
 }
 
-// olderRuns returns the notes on runs that an earlier version made.
+// olderRuns returns warnings about runs in the sweep that were executed by an earlier version of lightcone.
 func (w *Swept) olderRuns() (notes []string) {
 	if w.older > 0 && w.older < len(w.Table.Rows) {
 		notes = append(notes, fmt.Sprintf("An earlier version made %d of %s, and may have measured differently: delete its shards and run them again.",

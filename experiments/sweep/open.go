@@ -50,7 +50,8 @@ func Of(s *scenario.Scenario, study scenario.Study) (*Sweep, error) {
 	return w, nil
 }
 
-// tabular returns an error, before anything is run, for names that a results table cannot hold.
+// tabular checks, before anything is run, that the names of the varied parameters and their values can be stored in a
+// results table.
 func (s *Sweep) tabular() error {
 	t := runs.Table{Factors: s.Factors, Points: [][]int{s.Point(0).Levels}, Rows: []runs.Row{{Seed: 1, Verdict: "pass", Digest: scenario.Hex(0)}}}
 	return t.Check()

@@ -95,7 +95,7 @@ func splitLevels(text string) (levels []string) {
 	return append(levels, text[from:])
 }
 
-// someCases returns a factor with only the named cases, as YAML.
+// someCases returns the YAML for the sweep variable f, restricted to the named cases.
 func someCases(f grid.Variable, names []*document.Value) (string, error) {
 	var known, cases []string
 	for _, s := range f.Levels {
@@ -115,7 +115,8 @@ func someCases(f grid.Variable, names []*document.Value) (string, error) {
 	return "{cases: {" + strings.Join(cases, ", ") + "}}", nil
 }
 
-// named attributes problems in generated overrides to the command-line option that produced them.
+// named rewrites errors about generated overrides so that they cite the command-line option, such as --seeds, that the
+// user typed.
 func (o Options) named(err error) error {
 	var ps document.Problems
 	if !errors.As(err, &ps) {

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// Remeasured reports whether two records of one run were written by versions that measure differently.
+// Remeasured reports whether two stored results of the same run come from lightcone versions that define or name their
+// metrics differently.
 func Remeasured(a, b string) bool {
 	var x, y record
 	if json.Unmarshal([]byte(a), &x) != nil || json.Unmarshal([]byte(b), &y) != nil {

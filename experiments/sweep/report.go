@@ -51,7 +51,8 @@ func (w *Swept) result() []string {
 	return texts
 }
 
-// verdict returns a sentence that counts the expectations by finding.
+// verdict returns a sentence that says how many expected values agree with the measurements, how many differ, and so
+// on.
 func (w *Swept) verdict() string {
 	count := map[grid.Finding]int{}
 	for _, e := range w.Expectations {
@@ -66,7 +67,7 @@ func (w *Swept) verdict() string {
 	return fmt.Sprintf("Of %s, %s.", document.Counting(len(w.Expectations), "expectation"), strings.Join(parts, ", "))
 }
 
-// findingsOf returns a finding in the grammatical number for n expectations.
+// findingsOf returns the text of f with its verb in the singular or plural ("agrees" or "agree") to match n.
 func findingsOf(f grid.Finding, n int) string {
 	if n == 1 {
 		return f.String()

@@ -99,9 +99,9 @@ func (w *Swept) row(point int, rec record, columns map[string]int) {
 	t.Rows = append(t.Rows, row)
 }
 
-// copyEnded copies the overall availability into the metric for completed operations (meter.EndedName) in runs with no
-// overdue operations, where the two are equal. Otherwise that metric would be averaged only over the runs that have
-// overdue operations.
+// copyEnded fills in the availability of completed operations (meter.EndedName) for runs that ended with no overdue
+// operations. In those runs it equals overall availability. Without this step, the metric would be averaged only over
+// the runs that have overdue operations.
 func (w *Swept) copyEnded() {
 	from := slices.IndexFunc(w.Table.Measures, func(m runs.Measure) bool { return m.Name == meter.AvailabilityName })
 	to := slices.IndexFunc(w.Table.Measures, func(m runs.Measure) bool { return m.Name == meter.EndedName })
@@ -189,10 +189,11 @@ func (w *Swept) reservations() []string {
 	return notes
 }
 
-// mostAsked is the number of points that are examined for caveats on the scenario.
+// mostAsked is the maximum number of grid points that are examined for warnings about the scenario.
 const mostAsked = 64
 
-// ofEveryPoint returns the scenario's caveats that apply at all of the first mostAsked points.
+// ofEveryPoint returns the warnings about the scenario that apply at every point of the grid. It examines only the
+// first mostAsked points.
 func (w *Swept) ofEveryPoint() []string {
 	var common []string
 	for point := range min(len(w.Table.Points), mostAsked) {

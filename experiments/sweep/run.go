@@ -197,14 +197,15 @@ func recorded(m result.Measure) recordValue {
 	return v
 }
 
-// recordTrail is a coarse trace.Trail.
+// recordTrail holds a few samples of a run's digest, taken at regular intervals. It is the stored, coarser form of a
+// trace.Trail.
 type recordTrail struct {
 	Records uint64 `json:"records"`
 	Every   uint64 `json:"every"`
 	Steps   string `json:"steps"`
 }
 
-// recordSteps is the maximum number of steps in a record's trail.
+// recordSteps is the maximum number of digest samples stored for one run.
 const recordSteps = 256
 
 func parseRecord(text []byte) (r record, err error) {
@@ -352,7 +353,7 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	return json.Marshal(r)
 }
 
-// trail repeats a run to record its digest trail.
+// trail repeats a run to sample its digest at regular intervals, so that a replay can tell where it diverges.
 func (s *Sweep) trail(point int, seed uint64) (*recordTrail, error) {
 	o, err := s.outcome(point, seed, false)
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// earlyPart sets the early phase, whose latency is compared with the rest, to the first 1/16 of the measured time.
+// earlyPart defines the early phase of a run as the first 1/16 of the measured time. Its latency is compared with the
+// rest to detect too short a warm-up.
 const earlyPart = 16
 
 // startup sums a run's latencies in the early phase after the warm-up (index 0) and in the rest of the run (index 1).
@@ -18,7 +19,8 @@ type startup struct {
 	N   [2]float64 `json:"n"`
 }
 
-// startupOf returns the startup of a run, or nil if it has faults or surges and therefore no steady state.
+// startupOf sums a run's latencies separately for the early phase and for the rest. It returns nil if the run has
+// faults or load surges, and therefore no steady state.
 func startupOf(o *scenario.Outcome) *startup {
 	if len(o.Plan.Faults) > 0 {
 		return nil

@@ -65,8 +65,8 @@ type SummaryDifference struct {
 	Difference runs.SummaryEstimate `json:"difference"`
 	Paired     bool                 `json:"paired"`
 	P          *float64             `json:"p"`
-	Gain       *float64             `json:"gain"` // the factor by which more runs would be needed without common seeds
-	Left       int                  `json:"left"` // runs that have a value but no partner
+	Gain       *float64             `json:"gain"` // how many times more runs the same precision would take with independent seeds
+	Left       int                  `json:"left"` // runs whose seed has no value at the other point
 }
 
 // SummaryFailure is a run that failed.

@@ -7,7 +7,7 @@ import (
 	"lightcone/experiments/document"
 )
 
-// mostStuck is the maximum number of points without recovery that are listed.
+// mostStuck is the maximum number of grid points that the report lists as not recovering from their faults.
 const mostStuck = 6
 
 // unrecovered lists the points at which runs do not recover, and explains the first such run.

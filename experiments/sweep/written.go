@@ -34,8 +34,9 @@ func AsWritten(s *scenario.Scenario) (list []grid.Expectation) {
 	return list
 }
 
-// ownLevel returns a factor's level in the document passed as own, or nil if it has none. That document matches a case
-// if, at every path that the factor sets, it has the same value as source with the case applied.
+// ownLevel returns the value that the varied parameter f has in the unswept scenario own, or nil if it has none. If f
+// has named cases, the result is the case that, applied to source, gives the same values as own at every path that f
+// sets.
 func ownLevel(f grid.Variable, own, source *document.Value) *document.Value {
 	if !f.Cases {
 		return own.Reach(f.Paths()[0].Steps)

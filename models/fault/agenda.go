@@ -89,7 +89,7 @@ func (a *Agenda) healed() sim.Time {
 	return a.Healed
 }
 
-// stated returns the plan entries for a.Faults[i], which must have a fixed time.
+// stated returns the plan entries that start and end a.Faults[i]. The fault must have a fixed start time (At).
 func (a *Agenda) stated(i int) Plan {
 	s := &a.Faults[i]
 	var plan Plan
@@ -121,7 +121,8 @@ func (a *Agenda) stated(i int) Plan {
 	return plan
 }
 
-// actions returns the actions of fault i: one per node, or a single one for a fault that is not per node.
+// actions returns the actions that start a.Faults[i]: one per target node, or a single action for a network fault such
+// as a partition.
 func (a *Agenda) actions(i int) []sim.Action {
 	d := arguments{Spec: a.sided(a.Faults[i])}
 	f := d.form()
@@ -180,8 +181,8 @@ func (a *Agenda) Begun() (names []string, first map[string]sim.Time) {
 	return names, first
 }
 
-// sided fills in both sides of a two-sided fault that lists only one. The other side is the remaining Nodes, plus the
-// remaining clients if the first side includes a client. Clients that are on neither side can reach both.
+// sided fills in From and To for a partition that lists only one side, in Nodes. The other side is the remaining nodes,
+// plus the remaining clients if the first side includes a client. Clients that are on neither side can reach both.
 func (a *Agenda) sided(s Spec) Spec {
 	if s.From != nil || s.Nodes == nil || !s.form().takes("to") {
 		return s
@@ -194,7 +195,8 @@ func (a *Agenda) sided(s Spec) Spec {
 	return s
 }
 
-// law returns the generator for a recurring fault. If the fault has no name of its own, name keys its random streams.
+// law returns the fault generator for a recurring fault. If the fault's kind does not accept a name, the generator is
+// called name, which determines its random streams.
 func (a *Agenda) law(s Spec, name string) (l Law) {
 	f := s.form()
 	if !f.takes("name") {

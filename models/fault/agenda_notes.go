@@ -116,8 +116,8 @@ func inShort(d time.Duration) string {
 	return amount.Short(d)
 }
 
-// cutShort warns about fixed-time faults that end early because fault i ends on the same node. One recovery ends all
-// overlapping crashes.
+// cutShort warns about scheduled faults that end early because a.Faults[i] ends first on the same node. For example,
+// one recovery ends all overlapping crashes of a node.
 func (a *Agenda) cutShort(i int) []string {
 	var notes []string
 	s := &a.Faults[i]
@@ -139,7 +139,7 @@ func (a *Agenda) cutShort(i int) []string {
 	return notes
 }
 
-// endsWith reports whether a single recover or resume ends faults of both forms.
+// endsWith reports whether the same action ends both kinds of fault, as one recover ends any kind of crash.
 func (f *Form) endsWith(g *Form) bool {
 	a, b := f.does(&arguments{}), g.does(&arguments{})
 	_, stops1 := stops(a)

@@ -70,8 +70,8 @@ func (a AimedCrash) arm(c *sim.Control, deadline sim.Time) {
 // end returns the restart time of a node that was crashed at the given time.
 func (a AimedCrash) end(hit sim.Time) sim.Time { return hit.Add(a.For) }
 
-// asRole returns a ByRole action with the same cost against a Budget as this crash: one unknown node is down from now
-// until the latest possible restart.
+// asRole returns a stand-in for this crash when checking a Budget: a ByRole action that takes one unknown node down
+// from now until the latest possible restart.
 func (a AimedCrash) asRole() ByRole {
 	r := ByRole{Text: "crash any"}
 	if a.Within > 0 {
@@ -80,7 +80,7 @@ func (a AimedCrash) asRole() ByRole {
 	return r
 }
 
-// aiming is the trigger of an AimedCrash.
+// aiming is the sim.Trigger that watches a run's events for an AimedCrash and fires when a node should crash.
 type aiming struct {
 	AimedCrash
 	deadline sim.Time
@@ -120,12 +120,12 @@ func (t *aiming) Fire(v sim.View, e *sim.Event) sim.Action {
 	return aimedHit{t, t.target}
 }
 
-// selects reports whether a window with the given hash is in the class.
+// selects reports whether a crash window's hash falls in the bucket (Class of Classes) that this crash targets.
 func (t *aiming) selects(hash uint64) bool {
 	return t.Classes == 0 || hash%uint64(t.Classes) == uint64(t.Class)
 }
 
-// aimedHit crashes the node that entered a window.
+// aimedHit is the action that carries out an AimedCrash: it crashes the chosen node and schedules its restart.
 type aimedHit struct {
 	*aiming
 	node sim.NodeID

@@ -63,7 +63,8 @@ func (l Batches) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-// often returns the probability p that a failure is a batch. With a mean batch size of m, Share = m p / (m p + 1 - p).
+// often returns the probability p that a failure event hits several nodes at once. It solves Share = m p / (m p + 1 -
+// p), where m is the mean batch size.
 func (l Batches) often() float64 {
 	mean := (2 + float64(l.Size)) / 2
 	return l.Share / (l.Share + float64(mean*(1-l.Share)))

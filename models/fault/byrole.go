@@ -80,7 +80,7 @@ func (a ByRole) parse() (roles []string, ok bool) {
 	return p.roles, p.err == nil && p.peek() == "" && len(p.roles) > 0
 }
 
-// seeking is a parsed ByRole. While it waits, it is retried at every role change.
+// seeking is a ByRole action with its role names parsed. If no node has a role yet, it is retried at every role change.
 type seeking struct {
 	ByRole
 	roles []string
@@ -105,10 +105,10 @@ func (a *seeking) Apply(c *sim.Control) {
 	}
 }
 
-// hits separates the planned action from the actual one in an event's text.
+// hits is the separator in the event text that records a fault's actual target, as in "crash leader: crash n2".
 const hits = ": "
 
-// end returns when the fault ends if it hits at the given time.
+// end returns when the fault ends, given the time at which it was injected.
 func (a ByRole) end(hit sim.Time) sim.Time {
 	end := sim.Never
 	if a.For > 0 {
@@ -174,7 +174,7 @@ func (a ByRole) on(whom []sim.NodeID) sim.Action {
 	return act
 }
 
-// second returns the nodes whose roles appear on the second side of a cut.
+// second returns the nodes in whom that the action's text places, by role, on the To side of a partition.
 func (a ByRole) second(whom []sim.NodeID) []sim.NodeID {
 	p := parser{rest: a.Text, line: 1}
 	for i := range whom {
@@ -240,7 +240,8 @@ func (p *parser) role() sim.NodeID {
 	return 0
 }
 
-// byRole parses the optional for and until clauses of the role-targeted action with the given text.
+// byRole parses the optional "for" and "until" clauses after an action that names a role, such as "crash leader". text
+// is that action.
 func (p *parser) byRole(text string) sim.Action {
 	a := ByRole{Text: strings.Join(strings.Fields(text), " ")}
 	if strings.Contains(text, `"`) {

@@ -61,7 +61,8 @@ func watchNode(v sim.View, id sim.NodeID) (n watchedNode) {
 	return n
 }
 
-// enters processes the node's next event, and reports whether the event begins a window whose hash satisfies selects.
+// enters processes the node's next event. It reports whether the event opens a crash window of kind w that selects
+// accepts. selects receives a hash of the message type, storage key or roles involved.
 func (n *watchedNode) enters(w CrashWindow, v sim.View, e *sim.Event, selects func(hash uint64) bool) bool {
 	if e.Kind == sim.Persist {
 		n.key = e.Text
@@ -100,7 +101,7 @@ func typeName(v any) string {
 	return reflect.TypeOf(v).String()
 }
 
-// keyStem drops the index from a storage key, so that "log/7" and "log/8" are in one class.
+// keyStem drops the index from a storage key, so that "log/7" and "log/8" hash alike.
 func keyStem(key string) string {
 	if i := strings.IndexAny(key, "0123456789"); i >= 0 {
 		return key[:i]

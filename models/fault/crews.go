@@ -8,8 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// crewed yields, in time order, the outages of nodes that queue for repair crews. Each node samples the same times to
-// failure and to repair as it would with a dedicated crew.
+// crewed yields outages in time order for the case in which failed nodes must wait for one of l.Crews repair crews.
+// Each node samples the same times to failure and to repair as it would without waiting.
 func (l Renewal) crewed(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
 		shop := newRepairQueue(l, w)

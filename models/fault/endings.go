@@ -11,8 +11,8 @@ import (
 // nothing to end, or an operator request that did not reach its process. Use a new one for each run.
 type Endings struct{ stated []ending }
 
-// refusable is a stand-in Form for an Ask, which a node may refuse. An accepted request appears as a message from the
-// node to itself.
+// refusable is the Form used to check whether an operator request (sim.Ask) took effect, since a node may refuse one.
+// An accepted request appears as a message from the node to itself.
 var refusable = Form{shows: sim.Send, noEffect: "the node was down, or its process refused the request"}
 
 type ending struct {
@@ -29,7 +29,7 @@ func (a *Agenda) Endings() *Endings {
 	for i := range a.Faults {
 		s := &a.Faults[i]
 		f := s.form()
-		if f.Name == "ask" && len(s.Roles) == 0 { // a request to a role waits for the role
+		if f.Name == "ask" && len(s.Roles) == 0 { // a request addressed to a role waits until some node has the role
 			f = &refusable
 		}
 		if f.noEffect == "" || s.At == nil || a.Until > 0 && *s.At >= a.Until {

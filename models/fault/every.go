@@ -74,7 +74,8 @@ func (w Window) turns(l Law) map[uint64]time.Duration {
 	return phases
 }
 
-// turnsOf returns the entities that a generator fails independently, and the mean length of an outage.
+// turnsOf returns the IDs of the nodes that need their own offset within the period, and the mean length of an outage.
+// A network-wide generator has the single ID everybody.
 func (w Window) turnsOf(l Law) (entities []uint64, lasts time.Duration) {
 	var nodes []sim.NodeID
 	switch l := l.(type) {
@@ -101,7 +102,8 @@ func (w Window) turnsOf(l Law) (entities []uint64, lasts time.Duration) {
 	return entities, lasts
 }
 
-// next returns an entity's first turn, or its next turn after an outage.
+// next returns when a periodic fault next hits the entity (a node or the whole network): the first time after the last
+// outage that falls on the entity's offset within the period.
 func (w Window) next(entity uint64, last outagePeriod) sim.Time {
 	first := w.From.Add(w.phases.of[entity])
 	if last.k == 1 || last.to < first {
@@ -110,5 +112,5 @@ func (w Window) next(entity uint64, last outagePeriod) sim.Time {
 	return first.Add((last.to.Sub(first)/w.period + 1) * w.period)
 }
 
-// turns holds each entity's offset within the period.
+// turns maps each node, or the whole network, to the offset within the period at which its periodic fault starts.
 type turns struct{ of map[uint64]time.Duration }

@@ -15,15 +15,15 @@ type Form struct {
 
 	needs    []string                    // the required keys, which set the severity
 	kind     Kind                        // the node fault that generators inject, or noKind
-	does     func(*arguments) sim.Action // builds the action; Undo ends it, if it can be ended
+	does     func(*arguments) sim.Action // builds the action that starts the fault
 	drawn    func(*Spec) Law             // for noKind: builds the generator for a recurring fault
-	text     string                      // the plan syntax, for parser.follow; "" if another form has the same actions
-	word     string                      // the plural verb phrase for notes; "" for the generic "are hit by"
-	shows    sim.Kind                    // for a form that only ends another fault: the kind of event that confirms its effect
+	text     string                      // the syntax in a plan, such as "crash NODE"; "" if another form's syntax covers it
+	word     string                      // the verb for warnings, such as "are muted"; "" means "are hit by"
+	shows    sim.Kind                    // for recover, resume and heal: the kind of event that shows that it took effect
 	noEffect string                      // the explanation if that event is missing
 }
 
-// noKind marks a form that is not a node fault.
+// noKind is the Kind of a Form that is not a lasting fault of one node, such as a partition or a clock step.
 const noKind Kind = 255
 
 // arguments holds the arguments of one fault in a plan.
@@ -35,7 +35,7 @@ type arguments struct {
 	by      time.Duration
 }
 
-// forms lists all forms in display order. The forms that have a Kind are in Kind order.
+// forms defines every kind of fault, in display order. Entries that have a Kind follow the order of the Kind constants.
 var forms = [...]Form{
 	{Name: "crash", kind: Crash, Takes: lasting("effect"), word: "crash", text: "crash NODE",
 		does: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
@@ -127,7 +127,8 @@ func partitions(s *Spec) Law {
 
 func words(list string) []string { return strings.Fields(list) }
 
-// lasting returns the keys of a node fault that has a duration, including the fault's own keys.
+// lasting returns the scenario keys accepted by a node fault that has a duration: the common keys, plus the
+// space-separated keys in own.
 func lasting(own string) []string {
 	return words("at for node nodes " + own + " every up down crews trace zero")
 }

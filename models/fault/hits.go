@@ -14,7 +14,7 @@ type Hits struct{ hits []hit }
 
 // deferred is an action that picks its target during the run.
 type deferred interface {
-	// end returns when the fault is undone if it hits at the given time.
+	// end returns when the fault ends, given the time at which it was injected.
 	end(hit sim.Time) sim.Time
 }
 
@@ -39,7 +39,7 @@ type hit struct {
 // Wants reports whether the observer needs events of kind k.
 func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
 
-// Observe records a hit.
+// Observe records which node a fault hit, if e reports that.
 func (h *Hits) Observe(e *sim.Event) {
 	entry, done, ok := strings.Cut(e.Text, hits)
 	if !ok || e.Node == sim.Nobody {

@@ -5,7 +5,7 @@ import "lightcone/sim"
 // injection is the fault that a generator injects on nodes.
 type injection struct {
 	kind    Kind
-	effects int // for Midway, the number of effects before the crash
+	effects int // for Midway: how many of a handler's effects, such as sends, precede the crash
 	degree  Degree
 }
 
@@ -53,7 +53,7 @@ func allBut(nodes int, some ...sim.NodeID) []sim.NodeID {
 	return rest
 }
 
-// kind checks that a kind is a fault that ends, and that the degree is valid for it.
+// kind checks that k is a kind of fault from which a node can recover, and that the severity d is valid for it.
 func (p *problems) kind(k Kind, d Degree, nodes int) {
 	p.degree(k, d, nodes)
 	switch {

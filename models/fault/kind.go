@@ -75,7 +75,8 @@ func (k Kind) On(node sim.NodeID, nodes int, name string, d Degree) sim.Action {
 	return k.action(node, nodes, name, 0, d)
 }
 
-// action is like On, but also takes the number of effects before a Midway crash.
+// action is like On, but also takes the number of handler effects, such as sends, that precede a Midway (mid-handler)
+// crash.
 func (k Kind) action(node sim.NodeID, nodes int, name string, effects int, d Degree) sim.Action {
 	f := k.form()
 	if f == nil {
@@ -84,7 +85,7 @@ func (k Kind) action(node sim.NodeID, nodes int, name string, effects int, d Deg
 	return f.on(&arguments{Spec: Spec{Degree: d}, node: node, name: name, effects: effects}, nodes)
 }
 
-// on returns the form's action for one node, in a world with the given number of nodes.
+// on returns the action that injects this kind of fault on d.node, in a world with the given number of nodes.
 func (f *Form) on(d *arguments, nodes int) sim.Action {
 	if f.kind.cuts() {
 		d.From, d.To = []sim.NodeID{d.node}, allBut(nodes, d.node)

@@ -73,14 +73,14 @@ func edges(drawn []Outage) []edge {
 	return list
 }
 
-// hold counts the outages that keep one node from working.
+// hold counts the overlapping crashes and pauses that are active on one node.
 type hold struct {
 	crash int  // active crashes, including Midway ones
 	pause int  // active pauses
-	sure  bool // the node is certainly down; with only a Midway crash, it may not have crashed yet
+	sure  bool // the node is certainly down; false if only a mid-handler crash, which may not have fired, is active
 }
 
-// sweep builds a plan from edges in time order.
+// sweep builds a plan by processing the starts and ends of outages in time order.
 type sweep struct {
 	plan    Plan
 	holds   []hold
@@ -132,8 +132,8 @@ func (s *sweep) end(o Outage) {
 	}
 }
 
-// recover restarts a node, and pauses it again if a pause is still active. A Midway crash that has found no handler to
-// interrupt happens now, so that it does not outlast its outage.
+// recover restarts a node, and pauses it again if a pause is still active. If a mid-handler crash may not have fired
+// yet, recover first crashes the node outright, so that the crash cannot fire after its outage has ended.
 func (s *sweep) recover(t sim.Time, node sim.NodeID) {
 	h := &s.holds[node]
 	if !h.sure {

@@ -31,8 +31,8 @@ type corruptible interface {
 // original.
 type Falsehood func(p *sim.Packet, r *sim.Rand) sim.Message
 
-// falsify is the default Falsehood. It uses the message's Falsifiable or network.Corruptible method, flips one bit of
-// sim.Words, and leaves other messages unchanged.
+// falsify is the default way to falsify a message. It calls the message's Falsify or Corrupt method if it has one,
+// flips one bit of a sim.Words message, and leaves other messages unchanged.
 func falsify(p *sim.Packet, r *sim.Rand) sim.Message {
 	switch m := p.Message.(type) {
 	case Falsifiable:

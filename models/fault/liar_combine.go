@@ -44,7 +44,7 @@ func (a AnyOf) Tell(dst []sim.Told, p *sim.Packet, r *sim.Rand) []sim.Told {
 	return a[chosen].Tell(dst, p, r)
 }
 
-// listener is a liar that needs to see messages even when another liar is picked.
+// listener is a liar that must see every message, even when [AnyOf] picks another liar, for example to replay it later.
 type listener interface{ hear(p *sim.Packet) }
 
 // CloneLiar clones the liars.

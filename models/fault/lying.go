@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// Lying makes nodes Byzantine from time to time. Each node follows an independent alternating renewal process, and lies
-// during its down periods. A lying node counts against a [Budget].
+// Lying makes nodes Byzantine from time to time. Each node independently alternates between honest periods (Up) and
+// lying periods (Down). A lying node counts against a [Budget].
 type Lying struct {
 	Name  string       // default: lie
 	Nodes []sim.NodeID // nil means all nodes

@@ -93,7 +93,7 @@ func (l Mix) whom(w Window, kind Kind, r *sim.Rand) []sim.NodeID {
 	return chosen(w.targets(l.Nodes), n, r)
 }
 
-// shares returns the kinds that this plan uses.
+// shares returns the weighted fault kinds to pick from: all of l.Kinds, or a random subset if l.Swarm is set.
 func (l Mix) shares(w Window) []Share {
 	if !l.Swarm {
 		return l.Kinds
@@ -109,7 +109,7 @@ func (l Mix) shares(w Window) []Share {
 	return in
 }
 
-// pick samples a share by weight.
+// pick returns one of the fault kinds at random, with probability proportional to its weight.
 func pick(shares []Share, r *sim.Rand) Share {
 	sum := 0.0
 	for _, s := range shares {

@@ -14,8 +14,8 @@ const wantSpan = "a duration, such as 10ms"
 
 const actions = "crash, recover, pause, resume, cut, heal, step, lie, omit, slow, drift, fill, lose, tear, rot, back, disturb or ask"
 
-// action parses an action with the syntax of its form. If several forms start with the same verb, it picks the one that
-// matches. If none matches, the error comes from the longest partial match.
+// action parses an action by trying each syntax in forms that starts with its verb. If none matches, it reports the
+// error from the longest partial match.
 func (p *parser) action() sim.Action {
 	verb, before := p.peek(), *p
 	before.roles = slices.Clip(p.roles)
@@ -37,7 +37,8 @@ func (p *parser) action() sim.Action {
 	return act
 }
 
-// fits scores how well the form that was just parsed matches.
+// fits scores the parse that p has just attempted, so that action can pick the best syntax. A complete match scores
+// highest, followed by the attempt that read the most input.
 func (p *parser) fits() int {
 	const all, byte, wrong, plain = 1 << 40, 4, 2, 1
 	fits := 0
@@ -48,19 +49,20 @@ func (p *parser) fits() int {
 		fits = all
 	}
 	if len(p.roles) == 0 {
-		fits += plain // a word that could be a role may be a keyword of another form
+		fits += plain // a word parsed as a role name may really be a keyword in another syntax
 	}
 	return fits + byte*p.read
 }
 
-// over reports whether an action can end here: at the end of the line, or before the for or until clause of a
-// role-targeted action.
+// over reports whether an action can end here: at the end of the line or, if the action names a role, before a "for" or
+// "until" clause.
 func (p *parser) over() bool {
 	next := p.peek()
 	return next == "" || len(p.roles) > 0 && (next == "for" || next == "until")
 }
 
-// follow parses input against a form's syntax. Uppercase words are placeholders, and bracketed clauses are optional.
+// follow parses the input against a syntax such as "slow disk of NODE by FACTOR [as NAME]" and stores the values in d.
+// Uppercase words are placeholders, and bracketed clauses are optional.
 func (p *parser) follow(words []string, d *arguments) {
 	for i := 0; i < len(words) && p.err == nil; i++ {
 		if clause, ok := strings.CutPrefix(words[i], "["); ok && p.peek() != clause {
@@ -78,7 +80,7 @@ func (p *parser) follow(words []string, d *arguments) {
 	}
 }
 
-// said maps each placeholder in the forms' syntax to its parser.
+// said maps each syntax placeholder, such as NODE, to the function that parses its value.
 var said = map[string]func(*parser, *arguments){
 	"NODE":      func(p *parser, d *arguments) { d.node = p.node() },
 	"PEERS":     func(p *parser, d *arguments) { d.Peers = p.nodes() },
@@ -176,7 +178,7 @@ func (p *parser) quoted() string {
 	return s
 }
 
-// ppm reads a rate error.
+// ppm reads a clock drift rate, such as -200ppm.
 func (p *parser) ppm() int {
 	digits, unit, _ := amount.Split(p.peek())
 	n, err := amount.Whole(digits)

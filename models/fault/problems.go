@@ -107,7 +107,8 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 	}
 }
 
-// condition validates a condition with package sim, and checks that its name is printable.
+// condition calls the Validate method of a lasting fault (sim.Condition), and checks that its name can be written in a
+// plan.
 func (p *problems) condition(field string, a sim.Condition, nodes int) {
 	p.cutName(field, a.Label())
 	if err := a.Validate(nodes); err != nil {

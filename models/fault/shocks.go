@@ -124,7 +124,7 @@ func (g group) hitNodes(w Window, k int) []sim.NodeID {
 	return hit
 }
 
-// tagOf names the k-th occurrence of a cause.
+// tagOf returns a label for the k-th failure from a common cause, such as "g0.3".
 func tagOf(cause string, k int) string {
 	if cause == "" {
 		return strconv.Itoa(k)

@@ -53,7 +53,7 @@ func (s *Spec) down() dist.Dist {
 	return s.Down
 }
 
-// form returns the form of the spec's kind. A crash with an effect is Midway.
+// form returns the definition of the spec's kind of fault. A crash with Effect set is a Midway (mid-handler) crash.
 func (s *Spec) form() *Form {
 	if s.Kind == Crash.String() && s.Effect != nil {
 		return Midway.form()

@@ -94,7 +94,7 @@ var fields = func() map[string][]int {
 	return all
 }()
 
-// keys reports keys that belong to other kinds but not to this one.
+// keys reports an error for each key that this kind of fault does not accept but another kind does.
 func (c *check) keys() {
 	seen := map[string]bool{}
 	for i := range forms {
@@ -110,7 +110,8 @@ func (c *check) keys() {
 // again reports whether the fault recurs.
 func (c *check) again() bool { return c.says("up") || c.says("every") }
 
-// when checks that a fault has exactly one of a time, a distribution, a period and a trace.
+// when checks that the fault's timing is given in exactly one way: a fixed time (at), a distribution (up), a period
+// (every) or a trace.
 func (c *check) when() {
 	drawn, repaired := c.form.takes("up"), c.form.takes("down")
 	at, up, down := c.says("at"), c.says("up"), c.says("down")

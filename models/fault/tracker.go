@@ -13,7 +13,7 @@ type census struct {
 	faults []int
 	until  []sim.Time   // when each healthy node stops counting against the budget; see Budget.Settle
 	turned []sim.NodeID // the nodes that became faulty or healthy since the list was last cleared
-	unsure []sim.Time   // for each role-targeted fault, whose node is unknown: when it stops counting
+	unsure []sim.Time   // expiry times of the faults that target a role, whose node is not known in advance
 }
 
 func newCensus(nodes int, b Budget) census {
@@ -147,7 +147,7 @@ func (p *tracker) apply(e sim.At) {
 	}
 }
 
-// set turns a condition on or off for a node.
+// set sets a node's entry in condition, which is p.down or p.paused, and updates the node's fault count.
 func (p *tracker) set(condition []bool, node sim.NodeID, on bool, now sim.Time) {
 	if !p.knows(node) || condition[node] == on {
 		return
@@ -160,7 +160,8 @@ func (p *tracker) set(condition []bool, node sim.NodeID, on bool, now sim.Time) 
 	}
 }
 
-// crash marks a node as down. That ends a pause, unless the crash is waiting for a handler.
+// crash marks a node as down. A crash also ends any pause, except for a mid-handler crash, which may not have fired
+// yet.
 func (p *tracker) crash(node sim.NodeID, e sim.At) {
 	p.set(p.down, node, true, e.Time)
 	if _, later := e.Action.(sim.CrashDuring); !later && p.knows(node) {

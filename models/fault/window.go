@@ -19,8 +19,8 @@ type Window struct {
 
 	key    uint64
 	period time.Duration // the period of an Every, or 0
-	phases *turns        // each entity's offset in the period; a pointer, so that Window stays comparable
-	asOne  bool          // all entities share the same streams
+	phases *turns        // each node's offset within the period; a pointer, so that Window stays comparable
+	asOne  bool          // all nodes share the same random streams, and so fail together
 }
 
 // Rand returns the generator's random stream with the given key, such as an entity, a purpose and a counter.
@@ -41,7 +41,8 @@ func (l together) Outages(w Window) iter.Seq[Outage] {
 
 func (l together) label() string { return labelOf(l.Law) }
 
-// cutName names a generator's k-th cut on a node, or on no particular node for Nobody.
+// cutName returns a unique name for a generator's k-th fault on a node, so that it can be healed by name. For a
+// network-wide fault, node is sim.Nobody.
 func (w Window) cutName(node sim.NodeID, k int) string {
 	if node == sim.Nobody {
 		return fmt.Sprintf("%s.%d", w.Label, k)
@@ -57,15 +58,15 @@ func (w Window) targets(listed []sim.NodeID) []sim.NodeID {
 	return allBut(w.Nodes)
 }
 
-// outagePeriod is the k-th faulty period of an entity, counting from 1.
+// outagePeriod is the k-th period, counting from 1, in which a node, a group of nodes or the network is faulty.
 type outagePeriod struct {
 	k        int
 	from, to sim.Time
 }
 
-// periods yields one entity's alternating renewal process from the start of the window. Times to failure and to repair
-// use separate streams, so changing one distribution does not affect the other's samples. If down is nil, repairs are
-// instantaneous.
+// periods yields the outages of one entity (a node, a group of nodes or the network), alternating samples of the time
+// to failure (up) and the time to repair (down). The two use separate random streams, so changing one distribution does
+// not affect the other's samples. If down is nil, repairs are instantaneous.
 func (w Window) periods(up, down dist.Dist, entity uint64) iter.Seq[outagePeriod] {
 	return func(yield func(outagePeriod) bool) {
 		ups, downs := w.Rand(entity, forUp), w.Rand(entity, forDown)
@@ -96,7 +97,7 @@ const (
 	forSwarm
 )
 
-// everybody is the entity key for streams that belong to no node.
+// everybody takes the place of a node ID in the key of a random stream that is not tied to any one node.
 const everybody = 1 << 32
 
 // atLeast1 rounds a duration up to 1 ns, so that time always advances.
@@ -110,11 +111,11 @@ func signed(d dist.Dist, r *sim.Rand) time.Duration {
 	return time.Duration(max(-maxStep, min(math.Round(d.Sample(r)), maxStep)))
 }
 
-// labeled is a generator from this package. Other generators have the label "law".
+// labeled is implemented by this package's fault generators to report their names. Any other generator is named "law".
 type labeled interface{ label() string }
 
-// windowFor returns the window for l, which is the nth generator with that label in its model. The window's key depends
-// on the label, not on the model's other generators.
+// windowFor returns w with its label and random seed set for the generator l, which is the nth one with that name in
+// its model. The seed depends only on the run's seed and the label, not on the model's other generators.
 func windowFor(l Law, nth int, seed uint64, w Window) Window {
 	w.Label = labelOf(l)
 	if nth > 1 {

@@ -4,7 +4,7 @@ import "slices"
 
 // absence describes how a recorded history represents a key that has no value.
 type absence struct {
-	nilIsValue    bool    // nil is written or expected, so a read of nil finds a value
+	nilIsValue    bool    // some operation writes or expects nil, so nil does not mean "missing"
 	emptyIsAbsent bool    // a read of "" means the key was missing
 	initial       *string // the initial value of every key, if the recording implies one
 }
@@ -61,9 +61,9 @@ func (r *Recording) selfContained() (History, error) {
 	return h, nil
 }
 
-// withTombstones returns a history in which a delete writes a marker, and so succeeds whether or not the key existed.
-// It returns nil unless the deletes need this, either because they do not report what they found or because nil is a
-// value.
+// withTombstones returns h with each delete rewritten as a write of a tombstone value, which succeeds whether or not
+// the key existed. This is needed only if deletes do not report whether the key existed, or if nil is an ordinary
+// value. Otherwise withTombstones returns nil.
 func (r *Recording) withTombstones(h History, a absence) History {
 	if !slices.ContainsFunc(r.calls, func(c recorded) bool {
 		return c.does == doDelete && (a.nilIsValue || c.outcome == OK && !c.saysFound())

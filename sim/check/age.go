@@ -2,7 +2,8 @@ package check
 
 import "slices"
 
-// age decides which of two writes to a key is the older version, using whatever Options provides.
+// age compares two writes to a key to decide which is the older version. It uses the store's version order if Options
+// has one, and otherwise causal order and, optionally, real time.
 type age struct {
 	*causality
 	ranks    map[keyValue]int // 1-based rank in Options.Versions, by key and value
@@ -31,7 +32,8 @@ func newAge(c *causality, o Options) *age {
 // rank returns the position of write w in the store's version order, or 0 if it is not listed.
 func (a *age) rank(w int32) int { return a.ranks[keyValue{a.key[w], a.dataflow.h[w].Op.Value}] }
 
-// older reports whether write v (or fromStart) is certainly an older version than write w of the same key.
+// older reports whether write v is certainly an older version than write w of the same key. v may be fromStart, which
+// stands for the key's initial value.
 func (a *age) older(v, w int32) bool {
 	if v == w || w < 0 {
 		return false

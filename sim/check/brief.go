@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// Report.Detail abbreviates a value longer than longValue bytes to its first and last tip bytes. A Witness keeps values
-// in full.
+// In Report.Detail, a value longer than longValue bytes is abbreviated to tip bytes from each end. A Witness keeps
+// values in full.
 const (
 	longValue = 72
 	tip       = 24

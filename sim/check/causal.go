@@ -6,7 +6,7 @@ import (
 )
 
 // causality is the causal order: the transitive closure of session order and reads-from (Ahamad et al. 1995). It is
-// represented by vector clocks over the sessions' chains.
+// represented by vector clocks with one entry per chain, a sequence of one client's non-overlapping operations.
 type causality struct {
 	*dataflow
 	*sessions
@@ -17,7 +17,7 @@ type causality struct {
 	writes map[keyChain][]int32 // the writes to a key on a chain, in order
 }
 
-// keyChain identifies a key on a chain.
+// keyChain pairs a key with a chain (a sequence of one client's non-overlapping operations), for use as a map key.
 type keyChain struct{ key, chain int32 }
 
 // cells is the maximum total number of entries in all vector clocks. It bounds memory use.
@@ -76,13 +76,13 @@ func (c *causality) clocks(g *graph, order []int32) [][]int32 {
 	return past
 }
 
-// precedes reports whether a is in the past of b.
+// precedes reports whether operation a causally precedes operation b, according to the vector clocks in past.
 func (c *causality) precedes(past [][]int32, a, b int32) bool {
 	return a != b && past[b][c.chain[a]] > c.place[a]
 }
 
-// lastWrite returns the last write to i's key on the chain that is in the past of i, excluding i itself, or noOp if
-// there is none.
+// lastWrite returns the last write to operation i's key that causally precedes i, among the operations in one chain (a
+// client's sequential operations). It returns noOp if there is none.
 func (c *causality) lastWrite(past [][]int32, i, chain int32) int32 {
 	ws := c.writes[keyChain{c.key[i], chain}]
 	limit := past[i][chain]
@@ -188,9 +188,8 @@ func (c *causality) findViolation(more func(*causality) *violation) *violation {
 	return v
 }
 
-// violationOf returns the violation in a subset of a history, if any. The subset's causal order is contained in the
-// full one, so its violations also apply to the full history. The exception is a read whose write is outside the
-// subset; in that case violationOf returns nil.
+// violationOf checks a subset of a history for a causal consistency violation, which is then also a violation in the
+// full history. It returns nil if there is none, or if the subset contains a read without the write that it read from.
 func violationOf(part History, more func(*causality) *violation) *violation {
 	c, ok := newCausality(newDataflow(part))
 	if !ok || c.thin() != noOp {
@@ -307,9 +306,9 @@ func (c *causality) forgets() *violation {
 	return nil
 }
 
-// forgetsIn runs the check of forgets for one client. If the client knew of write A when it read write B of the same
-// key, A must precede B. forgetsIn adds such edges until it reaches a fixed point (the client's happened-before
-// relation, Bouajjani et al. 2017, definition 8).
+// forgetsIn checks whether one order of the writes explains all of a client's reads. If the client knew of write A when
+// it read write B of the same key, A must precede B. forgetsIn adds such edges until it reaches a fixed point (the
+// client's happened-before relation, Bouajjani et al. 2017, definition 8).
 func (c *causality) forgetsIn(client int32) *violation {
 	g := newGraph(len(c.dataflow.h))
 	for i, edges := range c.graph.out {

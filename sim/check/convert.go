@@ -49,8 +49,8 @@ func (r *Recording) writeLiterals(out io.Writer) error {
 	return writeEDN(out, h, ednWriter{literal: func(s string) string { return s }, saysFound: func(o *Operation) bool { return r.Format == "jsonl" || r.calls[o.ID].saysFound() }})
 }
 
-// keepsApart reports whether the conversion kept keys and values distinct: when read back, file must have at least as
-// many distinct key-value pairs as h.
+// keepsApart reports whether converting h to file avoided merging distinct keys or values. It parses file and checks
+// that it has at least as many distinct key-value pairs as h.
 func keepsApart(file []byte, h History) bool {
 	r, err := ReadRecording(bytes.NewReader(file))
 	if err != nil {

@@ -44,7 +44,7 @@ func (v ednValue) String() string {
 	return fmt.Sprint(v.any)
 }
 
-// text formats the value without its type, for use as a name, a time or a table cell. A string is unquoted, and 5.0
+// text formats the value as plain text, for use as a name, a time or a table cell. A string loses its quotes, and 5.0
 // becomes 5.
 func (v ednValue) text() string {
 	switch x := v.any.(type) {

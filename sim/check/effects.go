@@ -175,7 +175,8 @@ func (a *appended) unseen(key string, o Options) int {
 	return n
 }
 
-// readInputs holds the inputs that determine whether a read is valid. The zero value describes a valid read.
+// readInputs holds everything that determines whether a read of an appended key is valid, so that consecutive identical
+// reads are checked only once. The zero value describes a valid read.
 type readInputs struct {
 	value         string
 	due, covering int

@@ -75,9 +75,9 @@ func checkWholeSet(objectOps []objectOp, o Options) Report {
 	return searchObject(elements(), objectOps, reads(objectOps), o)
 }
 
-// elementsOf groups the operations by element. Reads of the whole set become contains operations. For each element, it
-// keeps only the first read that includes the element and the last read that lacks it, since other reads matter only if
-// elements are removed.
+// elementsOf groups a set's operations by element. A read of the whole set is converted to a membership test (contains)
+// for an element. Only the first read that includes the element and the last read that lacks it are converted, since
+// the others matter only if elements are removed.
 func elementsOf(objectOps []objectOp) map[string][]objectOp {
 	of := map[string][]objectOp{}
 	var wholes []*objectOp
@@ -152,8 +152,8 @@ func printOf(all ...string) fingerprint {
 	return f
 }
 
-// grows reports whether a set only grows, by distinct elements, and is only read as a whole. If so, it stores
-// fingerprints in the operations.
+// grows reports whether the history has only adds of distinct elements and reads of the whole set. If so, it stores in
+// each operation a hash of the elements that it added or read.
 func grows(objectOps []objectOp) bool {
 	added := map[string]bool{}
 	for i := range objectOps {

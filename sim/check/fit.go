@@ -86,8 +86,9 @@ func (r *Recording) requireFields(bad *faults, events bool) {
 	}
 }
 
-// misfit returns an error for the first result that has the wrong shape for a model. Such a result suggests another
-// data type, not a consistency violation. The initial contents, if not nil, count as written.
+// misfit returns an error for the first result whose type does not fit the model, such as a list read from a register
+// that holds only numbers. Such a result suggests that the wrong model was chosen, not a consistency violation. The
+// initial contents, if not nil, count as a written value.
 func (r *Recording) misfit(model string, initial *string) error {
 	if model != "register" && model != "map" && model != "queue" || r.Format == "csv" || r.appendsToLists() {
 		return nil

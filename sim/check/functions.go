@@ -25,7 +25,7 @@ const (
 	doDecrement
 )
 
-// functionWords lists the accepted names of each function, Jepsen's first.
+// functionWords lists the names accepted for each operation type, starting with the name that Jepsen uses.
 var functionWords = [...][]string{
 	doRead:      {"read", "get", "r"},
 	doWrite:     {"write", "put", "set", "w", "store", "update"},
@@ -43,7 +43,7 @@ var functionWords = [...][]string{
 	doDecrement: {"decrement", "dec", "decr"},
 }
 
-// functions maps names to functions.
+// functions maps each accepted operation name, such as "get" or "put", to its operation type.
 var functions = func() map[string]function {
 	m := map[string]function{}
 	for f, names := range functionWords {
@@ -92,7 +92,7 @@ func modelNames() string {
 	return strings.Join(names, ", ")
 }
 
-// takes reports whether the model supports all of the given functions.
+// takes reports whether the model supports all of the given operation types.
 func (m *Model) takes(used []function) bool {
 	return !slices.ContainsFunc(used, func(f function) bool { return !slices.Contains(m.does, f) })
 }

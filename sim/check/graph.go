@@ -2,12 +2,12 @@ package check
 
 import "slices"
 
-// graph is a precedence graph.
+// graph is a directed graph in which an edge from a to b means that a must be ordered before b.
 type graph struct {
 	out [][]edge
 }
 
-// An edge is a directed dependency. Its by field holds the operations, other than the endpoints, that imply it.
+// An edge is an ordering constraint. The by field holds up to two other operations that are evidence for it.
 type edge struct {
 	to int32
 	by [2]int32
@@ -52,7 +52,7 @@ func (g *graph) sort() (order []int32, all bool) {
 	return order, len(order) == len(g.out)
 }
 
-// cycle returns a short cycle through one of the nodes that sort omits, or nil if there is none.
+// cycle returns a short cycle in the graph, or nil if the graph is acyclic.
 func (g *graph) cycle() (from []int32, edges []edge) {
 	order, all := g.sort()
 	if all {

@@ -19,13 +19,13 @@ type growth struct {
 	begun   []int32 // number of unanswered adds invoked so far, per amount
 }
 
-// place is a search state.
+// place is a state in the search for a linearization of a grow-only counter.
 type place struct {
 	left  string // one byte per pending operation: nonzero if it is not yet linearized
 	extra int64  // total contributed by unanswered adds
 }
 
-// counted is a search state with the unanswered adds that it uses.
+// counted is a search state, plus a count of the unanswered adds that are assumed to have taken effect in it.
 type counted struct {
 	place
 	used []int32 // unanswered adds used, per amount; immutable
@@ -134,13 +134,13 @@ func (g *growth) after(all []counted, c *counted) []counted {
 	return all
 }
 
-// without returns c with the p-th pending operation linearized.
+// without returns a copy of c in which the p-th pending operation is marked as linearized.
 func (c *counted) without(p int) counted {
 	return counted{place{c.left[:p] + "\x00" + c.left[p+1:], c.extra}, c.used}
 }
 
-// pay picks unused unanswered adds that sum to amount, considering only g.sizes[size:]. It records them in used and
-// reports whether it succeeded.
+// pay solves a subset-sum problem: it picks adds that got no response, are not yet used and sum to amount. It considers
+// only the amounts in g.sizes[size:], records its picks in used, and reports whether it succeeded.
 func (g *growth) pay(amount int64, size int, used []int32, tries *int) bool {
 	if amount == 0 {
 		return true

@@ -31,7 +31,7 @@ func Initially(h History, value string) History {
 	return append(all, h...)
 }
 
-// asked returns the number of operations by real clients.
+// asked returns the number of operations in h, not counting the synthetic writes of initial values.
 func (h History) asked() int {
 	n := 0
 	for n < len(h) && h[n].Client == Beginning {
@@ -43,9 +43,9 @@ func (h History) asked() int {
 // most is the maximum number of candidate initial values to try.
 const most = 5
 
-// hintAtInitial looks for an initial value that would explain a counterexample. If the history passes the check with
-// that value, hintAtInitial returns the value. If it finds another violation that does not depend on the initial value,
-// it returns the report for that violation, which is more useful.
+// hintAtInitial checks whether the violation in r disappears if keys are assumed to start with some value. If the
+// history passes with such a value, hintAtInitial returns the value. If it instead finds another violation that does
+// not depend on the initial value, it returns the report for that violation, which is more useful.
 func hintAtInitial(h History, r Report, run func(History, Options) Report, o Options) (better Report, value string, holds bool) {
 	for _, v := range early(h) {
 		if r.Witness != nil && run(Initially(r.Witness.Ops, v), o).Verdict == Violated {

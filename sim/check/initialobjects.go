@@ -93,7 +93,8 @@ func unexplained(objectOps []objectOp, by func(*objectOp) sim.Time) []string {
 // mostElements is the maximum number of initial elements to suggest to the user.
 const mostElements = 100
 
-// elementsText formats elements for startOf. It returns "" if there are too many.
+// elementsText formats the initial elements of a queue or set in the syntax of Question.Initial. It returns "" if there
+// are too many.
 func elementsText(all []string) string {
 	if len(all) > mostElements {
 		return ""

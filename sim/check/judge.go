@@ -48,7 +48,7 @@ func (r *Recording) Guess() (model, by string, err error) {
 	return fits[0].Name, by, r.misfit(fits[0].Name, nil)
 }
 
-// functions returns the distinct functions used in the recording.
+// functions returns the distinct operation types, such as read and write, that occur in the recording.
 func (r *Recording) functions() []function {
 	var used [len(functionWords)]bool
 	for i := range r.calls {

@@ -7,15 +7,15 @@ import (
 	"lightcone/sim"
 )
 
-// Every key has two special states. The state missing means that the key has no value. The state unseen stands for all
-// values that no operation returned or expected, which are therefore interchangeable.
+// The search represents each value of a key as a numbered state, and two states are special. missing means that the key
+// has no value. unseen stands for any value that no operation returned or expected; such values are interchangeable.
 const (
 	missing int32 = iota
 	unseen
 	firstValue
 )
 
-// act is an operation on a key, with its values converted to states.
+// act is an operation on a key, with its values replaced by the state numbers that the linearizability search uses.
 type act struct {
 	kind   Kind
 	fails  bool  // a compare-and-swap that did not swap, or a delete that found nothing
@@ -24,12 +24,13 @@ type act struct {
 	value  int32 // Put, CompareAndSwap: the new state; Append: the new state if the key was missing
 }
 
-// keySpace is the state machine of one key, plus facts about its whole history.
+// keySpace is the state machine of one key for the linearizability search. It also holds facts about the key's history
+// that the search uses for pruning.
 type keySpace struct {
 	h    History
 	ops  []int32
 	acts []act   // indexed by item
-	from []int32 // the operation of each item
+	from []int32 // each search item's index in the history
 
 	number   map[string]int32 // state numbers, except for missing and unseen
 	text     []string
@@ -37,7 +38,7 @@ type keySpace struct {
 	appends  bool     // some operation appends
 	deletes  bool     // some operation deletes
 	covers   bool     // some operation overwrites the value regardless of the old one
-	presence bool     // some result depends on the value without revealing it
+	presence bool     // some result depends on the value without returning it, as a failed CAS does
 	absence  bool     // some result shows that the key was missing
 	writers  map[string]int32
 	written  map[string]int // number of operations that write each value
@@ -48,10 +49,10 @@ type keySpace struct {
 	since sim.Time // operations invoked earlier may have taken effect before the search starts; beginning for a whole history
 }
 
-// joint is a state and an append applied to it.
+// joint is the key for caching the result of appending: the state before the append, and the append operation.
 type joint struct{ state, op int32 }
 
-// newKeySpace analyzes a key's history and returns the items to search.
+// newKeySpace analyzes one key's operations and returns the key's state machine and the operations to linearize.
 func newKeySpace(h History, ops []int32) (*keySpace, []item) {
 	k := newEmptySpace(h, len(ops))
 	k.read(ops)
@@ -59,7 +60,7 @@ func newKeySpace(h History, ops []int32) (*keySpace, []item) {
 	return k, k.items(k.sightings())
 }
 
-// newEmptySpace preallocates for ops operations, assuming that about half are writes.
+// newEmptySpace returns an empty keySpace with capacity for ops operations, assuming that about half are writes.
 func newEmptySpace(h History, ops int) *keySpace {
 	return &keySpace{h: h, since: beginning, number: make(map[string]int32, ops/3), text: []string{"", ""},
 		writers: make(map[string]int32, ops/2), written: make(map[string]int, ops/2), joined: map[joint]int32{}}
@@ -111,7 +112,8 @@ func (k *keySpace) look(i int32, o *Operation) {
 	k.written[o.Op.Value]++
 }
 
-// decode determines whether values identify their writes.
+// decode sets k.unique, which says whether a value that was read can be traced to the writes that produced it. With
+// appends, the written values must be distinct and their concatenations must split unambiguously.
 func (k *keySpace) decode() {
 	k.unique = true
 	if !k.appends {
@@ -140,7 +142,8 @@ func (k *keySpace) accounted() bool {
 	})
 }
 
-// items builds the search items. It omits operations with an unknown outcome that cannot have affected any result.
+// items converts the key's operations to the form that the linearizability search uses. It omits operations with an
+// unknown outcome that cannot have affected any result.
 func (k *keySpace) items(seen map[string]sim.Time) []item {
 	items := make([]item, 0, len(k.ops))
 	k.acts, k.from = slices.Grow(k.acts, len(k.ops)), slices.Grow(k.from, len(k.ops))
@@ -175,7 +178,7 @@ func (k *keySpace) items(seen map[string]sim.Time) []item {
 	return items
 }
 
-// act converts an operation's values to states.
+// act returns o with its values replaced by state numbers.
 func (k *keySpace) act(o *Operation) act {
 	a := act{kind: o.Op.Kind}
 	switch a.kind {
@@ -251,7 +254,7 @@ func (k *keySpace) stateOf(s string) int32 {
 	return n
 }
 
-// step implements space.
+// step applies operation op to a state. It returns the next state, and whether the operation's result is legal there.
 func (k *keySpace) step(state, op int32) (int32, bool) {
 	switch a := &k.acts[op]; a.kind {
 	case Get:
@@ -290,7 +293,8 @@ func (k *keySpace) join(state, op int32, a *act) int32 {
 	return n
 }
 
-// once implements space. A value that identifies its write cannot recur, because each operation takes effect once.
+// once reports whether the key can never return to a state after leaving it. That holds for a value that only one
+// operation writes, because each operation takes effect at most once.
 func (k *keySpace) once(state int32) bool {
 	switch {
 	case state == missing:
@@ -316,5 +320,6 @@ func (k *keySpace) early(state int32) bool {
 	})
 }
 
-// trap implements space. If appends are the only writes, an unobserved value can never grow into an observed one.
+// trap reports whether a state is a dead end. If appends are the only writes, a value that is not a prefix of any
+// observed value can never grow into one.
 func (k *keySpace) trap(state int32) bool { return state == unseen && !k.covers && !k.deletes }

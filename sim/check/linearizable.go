@@ -69,7 +69,7 @@ func (j *judge) holds(h History) bool {
 	return true
 }
 
-// some formats the name of one affected key and the number of affected keys.
+// some names keys[one] for a message and says how many keys were affected, as in "key x (2 of 5)".
 func some(keys []string, one, meant int) string {
 	if len(keys) == 1 {
 		return "key " + word(keys[0])
@@ -94,13 +94,13 @@ func verb(n int, one, others string) string {
 
 func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", "; ") }
 
-// judge checks one key at a time.
+// judge checks linearizability one key at a time, and counts the search steps that it uses.
 type judge struct {
 	h      History
 	budget int64
 	steps  int64
 	seen   map[string]int32
-	wide   bool // fall back to time windows if the search runs out of budget
+	wide   bool // if the search runs out of budget, look for a violation in short time windows
 }
 
 // decide checks the operations on one key.
@@ -160,8 +160,8 @@ type evidence struct {
 	list  *list    // the key's full history, if it is a list, since ops does not show the other appends
 }
 
-// few is the largest number of operations on a key that evidence shrinks directly. With more, it first looks for a time
-// window that contains the violation.
+// few is the largest number of operations on a key that are shrunk directly to a counterexample. A longer history is
+// first narrowed to a time window that contains the violation.
 const few = 200
 
 // evidence reduces the operations on a key to a few that show the violation.
@@ -204,7 +204,8 @@ func (j *judge) latest(ops []int32) sim.Time {
 	return t
 }
 
-// witness builds a counterexample from e, with the times in h. j.h has the same operations with adjusted times.
+// witness builds a counterexample from e. It takes the times from h, the original history, because the times in j.h
+// were adjusted to break ties.
 func (j *judge) witness(e evidence, h History) *Witness {
 	w := &Witness{Ops: h.pick(e.ops)}
 	says := describeViolation(j.h.pick(e.ops), w.Ops, h)

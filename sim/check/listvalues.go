@@ -60,8 +60,8 @@ func (c *recorded) fitsAppends(lists bool) error {
 	return nil
 }
 
-// spelt converts a list operation to a string operation. The string has a space after each element, so appending to the
-// list is the same as appending to the string. An empty list becomes a missing value.
+// spelt rewrites an operation on a list as the equivalent operation on a string, in which each element is followed by a
+// space. Appending to the list then becomes string concatenation. An empty list becomes a missing value.
 func (c *recorded) spelt() *recorded {
 	s := *c
 	s.in, s.out, s.expect, s.literal = c.spellList(c.in), c.spellList(c.out), c.spellList(c.expect), false

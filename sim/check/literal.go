@@ -29,7 +29,8 @@ func (c *recorded) spell(v ednValue) string {
 	return v.plain()
 }
 
-// elements returns the elements of a collection. Only in a table can a string stand for a collection.
+// elements returns the elements of v and reports whether v is a collection. A string such as "[1 2]" is parsed as a
+// collection only if it comes from a CSV table.
 func (c *recorded) elements(v ednValue) ([]ednValue, bool) {
 	if _, text := v.any.(string); text && !c.table {
 		return nil, false
@@ -57,7 +58,8 @@ func (c *recorded) eachPart(v ednValue, visit func(ednValue)) {
 	}
 }
 
-// ambiguous reports whether a string has the same plain text as a value of another type.
+// ambiguous reports whether the history has a string and a non-string that look the same without quotes, such as "9"
+// and 9.
 func (r *Recording) ambiguous(each func(*recorded, func(ednValue))) bool {
 	anyOf := func(is func(ednValue) bool) (found bool) {
 		visit := func(v ednValue) { found = found || is(v) }

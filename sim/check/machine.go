@@ -108,7 +108,7 @@ func searchMachine[S, I, O any](m Machine[S, I, O], calls []Call[I, O], until si
 	return s.run(), s.steps
 }
 
-// machineSpace numbers the states of a specification.
+// machineSpace adapts a Machine to the linearizability search by assigning a number to each distinct state.
 type machineSpace[S, I, O any] struct {
 	m      Machine[S, I, O]
 	calls  []*Call[I, O]

@@ -72,8 +72,8 @@ func (c *recorded) object() string {
 	return c.key.plain()
 }
 
-// times returns each operation's interval, adjusted so that a request sent at the instant of the same client's response
-// comes after it.
+// times returns each operation's invocation and return times. If a client sent a request at the same instant as it
+// received a response, the times are adjusted so that the request comes later.
 func (r *Recording) times() History {
 	h := make(History, len(r.calls))
 	for i := range h {
@@ -154,7 +154,7 @@ func (c *recorded) drained(d objectOp, enqueued int) ([]objectOp, error) {
 	return append(all, d), nil
 }
 
-// sum converts an operation on a counter.
+// sum fills in d.n for an operation on a counter: the amount that it added, or the value that it read.
 func (c *recorded) sum(d objectOp) ([]objectOp, error) {
 	from := c.in
 	switch {

@@ -24,7 +24,7 @@ func checkObject(model string, objectOps []objectOp, start []string, o Options) 
 	return checkCounter(objectOps, o)
 }
 
-// started prepends sequential operations that insert the initial contents.
+// started returns objectOps preceded by synthetic operations that insert the initial contents, start, one at a time.
 func started(model string, objectOps []objectOp, start []string) []objectOp {
 	if len(objectOps) == 0 {
 		return objectOps
@@ -147,7 +147,8 @@ func byValue(objectOps []objectOp) []int32 {
 	return group
 }
 
-// alone returns a grouping in which no operation can be removed.
+// alone returns n group numbers for shrinking a counterexample, all set to noOp, which marks an operation as not
+// removable.
 func alone(n int) []int32 { return slices.Repeat([]int32{noOp}, n) }
 
 // searchObject looks for a linearization, and shrinks the history to a counterexample if there is none. group assigns a

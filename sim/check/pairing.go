@@ -119,7 +119,7 @@ func (c *recorded) complete(e *row, outcome Outcome, at sim.Time, s *survey) {
 	}
 }
 
-// answer records the parts of a response other than the value.
+// answer copies a response's found, swapped and error fields into c.
 func (c *recorded) answer(e *row) {
 	for _, col := range [...]column{colFound, colSwapped} {
 		if v := e.cells[col]; v.any != nil {
@@ -179,7 +179,7 @@ func (r *Recording) untuple(bad *faults) {
 	}
 }
 
-// whole builds operations from rows that each hold a whole operation.
+// whole reads the operations of a history in which each row holds both an invocation and its completion.
 func (r *Recording) whole(t *rowTable, s *survey) {
 	table, who := newTimetable(t), newClients(t)
 	timed := t.any(func(e *row) bool { return e.cells[colTime].any != nil || e.cells[colEnd].any != nil })

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// alone reports whether the returning item is the only one that can change the state.
+// alone reports whether the operation whose response is being processed is the only pending one that can change the
+// state.
 func (s *search) alone() bool {
 	for p := s.next[s.closed()]; p != s.closed(); p = s.next[p] {
 		if !s.items[p].pure && p != s.events[s.at].item {
@@ -15,7 +16,8 @@ func (s *search) alone() bool {
 	return s.next[s.open()] == s.open()
 }
 
-// known reports whether an earlier search position subsumes the current one. If not, it records the current position.
+// known reports whether the search has already explored an equivalent or more general configuration (event, state and
+// pending operations). If not, it records the current one.
 func (s *search) known() bool {
 	s.key = binary.LittleEndian.AppendUint32(s.key[:0], uint32(s.at))
 	s.key = binary.LittleEndian.AppendUint32(s.key, uint32(s.state))
@@ -23,7 +25,7 @@ func (s *search) known() bool {
 		s.key = binary.LittleEndian.AppendUint32(s.key, uint32(p))
 	}
 	n, ok := s.seen[string(s.key)]
-	if s.owes != noOp { // this position is only partly searched, so do not record it
+	if s.owes != noOp { // this configuration is only partly searched, so do not record it
 		return ok && (s.words == 0 || within(s.opens[n], s.set))
 	}
 	if !ok {

@@ -7,7 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// never is the dequeue time of an element that was never dequeued. It is later than the constant open.
+// never is the dequeue time of an element that was never dequeued. It is later than open, the response time of a
+// dequeue that got no response.
 const never = sim.Never
 
 // open is the response time assigned to a dequeue that got no response.

@@ -2,7 +2,7 @@ package check
 
 import "slices"
 
-// These values stand in for the index of a write in the reads-from relation.
+// These sentinels replace the index of a write when a read returned a value that no write in the history produced.
 const (
 	fromStart   int32 = -2 // the initial value
 	fromNowhere int32 = -3 // a value that was never written

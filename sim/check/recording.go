@@ -155,7 +155,8 @@ type rowTable struct {
 	bad      faults
 }
 
-// packed is the stored form of a row.
+// packed is the compact form in which a rowTable stores a row: bit sets of its columns, and an index into the shared
+// cells.
 type packed struct {
 	line      int32
 	table     bool
@@ -215,7 +216,7 @@ func (t *rowTable) any(is func(*row) bool) bool {
 	return false
 }
 
-// heading returns the heading for a name, with caching.
+// heading parses a column name and caches the result.
 func (t *rowTable) heading(name string) heading {
 	h, ok := t.headings[name]
 	if !ok {

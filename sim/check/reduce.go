@@ -144,7 +144,7 @@ func (o *Operation) harmless() bool {
 type observed struct {
 	values            []string // results and expectations
 	by                []int32
-	presence, absence bool // as in keySpace
+	presence, absence bool // some result depends on the value without returning it; some result shows a missing key
 }
 
 // observe collects what the results of ops reveal about writes.

@@ -15,7 +15,7 @@ type row struct {
 	has   [columns]bool
 }
 
-// column is the meaning of a cell.
+// column identifies a field of a history entry, such as its process, key or value.
 type column uint8
 
 const (
@@ -111,7 +111,7 @@ func newHeading(text string) heading {
 	return h
 }
 
-// cell normalizes a cell in this column.
+// cell converts 1 and 0 to "true" and "false" if the column holds booleans, and returns any other value unchanged.
 func (h heading) cell(v ednValue) ednValue {
 	if h.truth && v.any != nil {
 		switch strings.TrimSpace(v.text()) {
@@ -124,7 +124,8 @@ func (h heading) cell(v ednValue) ednValue {
 	return v
 }
 
-// before reports whether h takes precedence over another heading for the same column.
+// before reports whether h should be used instead of other when two column names mean the same field. The more common
+// name wins.
 func (h heading) before(other heading) bool {
 	return cmp.Or(cmp.Compare(h.rank, other.rank), cmp.Compare(h.name, other.name)) < 0
 }

@@ -59,7 +59,8 @@ func (t *rowTable) rowsOfEDN(text string) {
 	}
 }
 
-// pairs adds a map given as alternating keys and values. If two keys name the same column, the more common name wins.
+// pairs adds a row from an EDN map, given as alternating keys and values. If two keys mean the same field, the more
+// common name wins.
 func (t *rowTable) pairs(list []ednValue, line int) error {
 	if len(list)%2 != 0 {
 		return fmt.Errorf("a map with an odd number of elements (%d), want key-value pairs", len(list))
@@ -116,7 +117,8 @@ func (t *rowTable) unfold(r *row) {
 	}
 }
 
-// spread copies a map's fields into the row. The map as redirects fields from one column to another.
+// spread copies the fields of m into the row. If as has an entry for a field's column, the field goes to that column
+// instead.
 func (t *rowTable) spread(r *row, m map[string]ednValue, as map[column]column) {
 	names := make([]string, 0, len(m))
 	for name := range m { //det:ok sorted below

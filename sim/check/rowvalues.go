@@ -9,8 +9,8 @@ import (
 // eitherNames are column names that can mean either the return time or the result.
 var eitherNames = [...]string{"return", "response"}
 
-// settled returns the heading for one of the ambiguous eitherNames. The name denotes the result if there is already an
-// end-time column or no start-time column, and otherwise the return time.
+// settled decides what a column named "return" or "response" holds. It holds the result if there is already an end-time
+// column or no start-time column, and otherwise the return time.
 func settled(name string, has *[columns]bool) heading {
 	h := heading{name: name, column: colEnd, known: true}
 	if has[colEnd] || !has[colTime] {
@@ -19,7 +19,7 @@ func settled(name string, has *[columns]bool) heading {
 	return h
 }
 
-// settle resolves the ambiguous column names of a table.
+// settle decides whether a table's "return" and "response" columns hold results or return times.
 func settle(head []heading) {
 	var has [columns]bool
 	for _, h := range head {
@@ -63,7 +63,8 @@ func (c column) holdsValues() bool { return c == colValue || c == colInput || c 
 // idleNames are the names of columns that never hold arguments or results.
 var idleNames = []string{"id", "index", "line", "seq", "no", "duration", "latency", "elapsed", "node", "host", "server", "region", "comment", "note", "attempt", "retries"}
 
-// other returns the 1-based index of an unrecognized column name, or 0 if a column with that name cannot hold values.
+// other records an unrecognized column name in t.others and returns its 1-based index. It returns 0 for a name, such as
+// "host", that cannot hold an operation's argument or result.
 func (t *rowTable) other(name string) int16 {
 	name = strings.TrimPrefix(name, ":")
 	at := slices.Index(t.others, name)
@@ -131,7 +132,8 @@ type survey struct {
 	contains side
 }
 
-// side summarizes the arguments or the results of the operations.
+// side tracks whether a history's operations have arguments, or whether they have results, so that a missing or
+// misnamed column can be reported.
 type side struct {
 	some  bool     // some operation has a value
 	none  function // an operation without a value
@@ -139,7 +141,7 @@ type side struct {
 	other int16    // a filled, unrecognized column on that line
 }
 
-// look records whether an operation has a value.
+// look records whether the operation in row e has a value, and remembers an example of one that does not.
 func (s *side) look(e *row, f function, has bool) {
 	s.some = s.some || has
 	if !has && (s.line == 0 || s.other == 0 && e.other > 0) {
@@ -147,7 +149,8 @@ func (s *side) look(e *row, f function, has bool) {
 	}
 }
 
-// resultsAreOutcomes reports whether a table's result column holds words such as ok and timeout, even for writes.
+// resultsAreOutcomes reports whether a table's result column really holds outcomes, such as "ok" and "timeout", instead
+// of returned values.
 func (t *rowTable) resultsAreOutcomes() bool {
 	writes := false
 	return len(t.names) > 0 && !t.any(func(r *row) bool {

@@ -7,15 +7,16 @@ import (
 	"lightcone/sim"
 )
 
-// item is an operation in the search. To take an item is to linearize it.
+// item is an operation as the linearizability search sees it. The search "takes" an item when it appends it to the
+// linearization.
 type item struct {
 	call, ret sim.Time // ret is sim.Never if the operation need not have taken effect
-	op        int32    // its number in the space
+	op        int32    // the operation's number, for space.step
 	open      bool     // it has no response, so it may or may not have taken effect
 	pure      bool     // it never changes the state, so it is taken as soon as it is legal
 	blind     bool     // it is always legal and its effect is never observed, so it can go just before any overwrite
 	covers    bool     // its resulting state does not depend on the previous state
-	twin      int32    // if open: an earlier item with the same effect, which is taken first; or noOp
+	twin      int32    // if open: an earlier item with the same effect, to be linearized first; or noOp
 	wants     int32    // the only state in which it is legal; noOp if there are several
 	waits     bool     // the state that it wants cannot recur; set by newSearch
 }
@@ -26,7 +27,7 @@ type space interface {
 	step(state, op int32) (next int32, ok bool)
 	// once reports whether the state can never recur after it is left.
 	once(state int32) bool
-	// trap reports whether the state is a dead end, from which no state that an operation wants is reachable.
+	// trap reports whether the state is a dead end: no state that any operation requires is reachable from it.
 	trap(state int32) bool
 }
 
@@ -44,10 +45,10 @@ const (
 // search. A position is an event in the history, a state, and the set of pending operations, which are invoked but not
 // taken. It also prunes as follows:
 //
-//   - a pure operation is taken as soon as it is legal;
+//   - a read-only (pure) operation is taken as soon as it is legal;
 //   - a state that cannot recur is not left until all operations that need it are taken;
-//   - a blind write is taken for free just before a write that covers it;
-//   - an open operation is taken only if it makes the next operation legal or changes its effect;
+//   - a write that is never observed (blind) is taken without branching, just before a write that overwrites it;
+//   - an operation with no response (open) is taken only if it makes the next operation legal or changes its effect;
 //   - if two positions differ only in the open operations taken, only the one that took fewer is searched.
 type search struct {
 	space  space
@@ -56,23 +57,23 @@ type search struct {
 	budget int64
 	steps  int64
 
-	commute bool // updates commute, so open items are taken only just before a pure item
+	commute bool // updates commute, so an unanswered one is linearized only just before a read
 
 	at    int   // the next event
 	state int32 // the state after the taken items
 	taken []bool
-	next  []int32 // pending items in invocation order, as two rings anchored at closed and open
+	next  []int32 // two circular lists of pending items, required and optional, in invocation order
 	prev  []int32
-	owes  int32   // the state before the last open item, if the next item must depend on that item; otherwise noOp
+	owes  int32   // the state before the last unanswered item, if the next item must depend on that item; otherwise noOp
 	total int32   // number of untaken items that wait for a state
 	left  []int32 // number of untaken items that wait for each state; may be shorter than the number of states
 	log   []int32 // undo log: i if item i was taken, ^i if it was invoked
 	stack []choice
 	seen  map[string]int32 // visited positions, each with an index into opens
-	opens [][]uint64       // for each position, the concatenated bit sets of open items that were taken
-	bit   []int32          // each open item's bit in set
+	opens [][]uint64       // for each visited position, bit sets of the unanswered items that were linearized
+	bit   []int32          // each unanswered item's bit in set
 	words int
-	set   []uint64 // the open items taken
+	set   []uint64 // bit set of the unanswered items linearized so far
 	key   []byte
 }
 
@@ -83,14 +84,14 @@ type event struct {
 	response bool
 }
 
-// choice is a branch point at which a pending item must be taken.
+// choice is a backtracking point, at which the search must pick a pending operation to linearize next.
 type choice struct {
 	at    int
 	state int32
 	log   int
-	needs int32 // the returning item
+	needs int32 // the item whose response forces the choice
 	owes  int32
-	last  int32 // the item tried last, or a ring's anchor; noOp at first
+	last  int32 // the item tried last, or a list head; noOp at first
 }
 
 func newSearch(sp space, items []item, start int32, budget int64) *search {
@@ -160,7 +161,7 @@ func (s *search) run() finding {
 	return found
 }
 
-// order returns the items in the order taken, which is a linearization if the search found one.
+// order returns the operations linearized so far, in order. After a successful search, this is a full linearization.
 func (s *search) order() []int32 {
 	var order []int32
 	for _, l := range s.log {
@@ -171,7 +172,7 @@ func (s *search) order() []int32 {
 	return order
 }
 
-// forward advances to the next response of an untaken operation, and reports whether there is one.
+// forward advances to the next response of an operation that is not yet linearized, and reports whether there is one.
 func (s *search) forward() bool {
 	for ; s.at < len(s.events); s.at++ {
 		switch e := &s.events[s.at]; {
@@ -184,7 +185,8 @@ func (s *search) forward() bool {
 	return false
 }
 
-// invoke makes an item pending, or takes it at once if it is pure and legal.
+// invoke adds operation i to the pending list, and linearizes it at once if it is read-only and legal in the current
+// state.
 func (s *search) invoke(i int32) {
 	n := s.closed()
 	if s.items[i].open {
@@ -197,7 +199,7 @@ func (s *search) invoke(i int32) {
 	s.tryPure(i)
 }
 
-// tryPure takes a pure item if it is legal, and reports whether it did.
+// tryPure linearizes operation i if it is read-only and legal in the current state, and reports whether it did.
 func (s *search) tryPure(i int32) bool {
 	it := &s.items[i]
 	if !it.pure || it.wants != noOp && it.wants != s.state {
@@ -211,7 +213,7 @@ func (s *search) tryPure(i int32) bool {
 	return ok
 }
 
-// take marks an item as taken and removes it from its ring.
+// take marks operation i as linearized and removes it from the pending list.
 func (s *search) take(i int32) {
 	s.taken[i] = true
 	s.next[s.prev[i]], s.prev[s.next[i]] = s.next[i], s.prev[i]
@@ -268,7 +270,8 @@ func (s *search) strands(it *item, next int32) bool {
 	return s.left[s.state] > own
 }
 
-// choose takes the next possible item at the innermost choice. If there is none, it pops the choice and returns false.
+// choose linearizes the next untried operation at the most recent backtracking point. If none is left, it pops that
+// point and returns false.
 func (s *search) choose() bool {
 	if len(s.stack) == 0 || s.steps > s.budget {
 		return false
@@ -296,7 +299,7 @@ func (s *search) choose() bool {
 	}
 }
 
-// attempt takes an item if it is legal and leaves reachable the states that other items need.
+// attempt linearizes operation i if it is legal and does not make unreachable a state that another operation needs.
 func (s *search) attempt(i int32) bool {
 	it := &s.items[i]
 	if it.open && it.twin != noOp && !s.taken[it.twin] || it.wants != noOp && it.wants != s.state {
@@ -319,8 +322,8 @@ func (s *search) attempt(i int32) bool {
 	return true
 }
 
-// vain reports whether the optional item that was just linearized is redundant, because the next item has the same effect
-// without it.
+// vain reports whether the unanswered operation that was just linearized is redundant: the next operation, it, would
+// reach the state next without it.
 func (s *search) vain(it *item, next int32) bool {
 	if s.owes == noOp {
 		return false
@@ -332,7 +335,8 @@ func (s *search) vain(it *item, next int32) bool {
 	return ok && without == next
 }
 
-// takePure takes all legal pure items, and reports whether there were any.
+// takePure linearizes every pending read-only operation that is legal in the current state, and reports whether there
+// were any.
 func (s *search) takePure() bool {
 	some := false
 	for p := s.next[s.closed()]; p != s.closed(); {
@@ -343,7 +347,7 @@ func (s *search) takePure() bool {
 	return some
 }
 
-// hide takes all pending blind items other than the given one.
+// hide linearizes every pending write whose effect is never observed, except the given one.
 func (s *search) hide(but int32) {
 	for p := s.next[s.closed()]; p != s.closed(); {
 		after := s.next[p]

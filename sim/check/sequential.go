@@ -78,7 +78,7 @@ type interleaving struct {
 	key    []byte
 }
 
-// task is a search item on one key.
+// task is one operation in the search for a sequentially consistent order, with the index of its key's state machine.
 type task struct {
 	item
 	space int32
@@ -123,7 +123,7 @@ func interleave(h History, budget int64) (finding, int64) {
 	return s.search(), s.steps
 }
 
-// search continues from the current position. It takes pure tasks as soon as they are legal.
+// search tries to extend the current order to all operations. It adds read-only operations as soon as they are legal.
 func (s *interleaving) search() finding {
 	var taken []int32
 	for again := true; again; {
@@ -143,7 +143,7 @@ func (s *interleaving) search() finding {
 	return f
 }
 
-// branch tries each task that changes the state.
+// branch tries each state-changing operation as the next one in the order.
 func (s *interleaving) branch() finding {
 	switch {
 	case s.undone == 0:
@@ -172,7 +172,8 @@ func (s *interleaving) branch() finding {
 
 func (s *interleaving) ready(t int32) bool { return !s.done[t] && s.waits[t] == 0 }
 
-// take applies a task if it is legal and does not leave a state that another task still needs.
+// take appends operation t to the order if it is legal and does not overwrite a value that another operation still
+// needs.
 func (s *interleaving) take(t int32) bool {
 	k := &s.tasks[t]
 	state := s.states[k.space]
@@ -218,7 +219,8 @@ func (s *interleaving) untake(t, state int32) {
 	}
 }
 
-// known reports whether the position was visited before, and records it.
+// known reports whether the search has already reached the same states with the same operations done. If not, it
+// records them.
 func (s *interleaving) known() bool {
 	s.key = s.key[:0]
 	for _, state := range s.states {

@@ -43,7 +43,8 @@ func newSessions(h History, in []bool) *sessions {
 	return s
 }
 
-// append adds an operation to its client's first free chain.
+// append adds operation i to the first of its client's chains (sequences of non-overlapping operations) whose last
+// operation has returned. It starts a new chain if there is none.
 func (s *sessions) append(client, i int32) {
 	at := slices.IndexFunc(s.clients[client], func(c int32) bool {
 		ops := s.chains[c]
@@ -59,8 +60,9 @@ func (s *sessions) append(client, i int32) {
 	s.chains[c] = append(s.chains[c], i)
 }
 
-// before appends to dst the latest predecessor of operation i on each of its client's chains. The first operation of a
-// chain also follows the initial writes.
+// before appends to dst the immediate predecessors of operation i in session order: the last earlier operation in each
+// of its client's chains (sequences of non-overlapping operations). The first operation of a chain also follows the
+// initial writes.
 func (s *sessions) before(i int32, dst []int32) []int32 {
 	for _, c := range s.clients[s.client[i]] {
 		ops := s.chains[c]

@@ -42,7 +42,7 @@ type eye struct {
 	news  bool
 }
 
-// see records the written values in a result or expectation, as far as they can be identified.
+// see records that the written values that make up s, a value read or expected, were visible by time t.
 func (e *eye) see(s string, t sim.Time) {
 	e.parts = e.parts[:0]
 	switch {
@@ -58,8 +58,8 @@ func (e *eye) see(s string, t sim.Time) {
 	}
 }
 
-// takeApart splits a result into written values. Results arrive in time order, so it skips a prefix that was already
-// split.
+// takeApart splits the value s into the appended values that it consists of. If s extends the previous value, only the
+// new suffix is split.
 func (e *eye) takeApart(s string) {
 	if rest, ok := strings.CutPrefix(s, e.last); ok && e.last != "" {
 		e.parts, ok = e.k.code.split(rest, e.parts[:0])
@@ -75,8 +75,8 @@ func (e *eye) takeApart(s string) {
 	}
 }
 
-// unknownSwaps reports whether there is a swap with an unknown outcome. Seeing its value implies that its expected
-// value was present, so one sighting can lead to another.
+// unknownSwaps reports whether any compare-and-swap has an unknown outcome. Observing its new value proves that its
+// expected value was written too, so the caller must iterate to a fixed point.
 func (k *keySpace) unknownSwaps() bool {
 	return slices.ContainsFunc(k.ops, func(i int32) bool {
 		return k.h[i].Op.Kind == CompareAndSwap && k.h[i].Outcome == Unknown

@@ -88,7 +88,7 @@ type version struct {
 	begins, settled sim.Time
 }
 
-// keyAges measures the reads of one key.
+// keyAges measures how stale the reads of one key are.
 type keyAges struct {
 	h       History
 	ops     []int32
@@ -178,7 +178,7 @@ func (k *keyAges) position() {
 	}
 }
 
-// begins returns the start of a write's version.
+// begins returns when a write was invoked or, if the store's version order is given, its position in that order.
 func (k *keyAges) begins(write int32) sim.Time { return k.version[named(k.h[write].Op.Value)].begins }
 
 // ages counts, for each read, the newer versions acknowledged before its invocation.

@@ -40,7 +40,8 @@ func checkCounter(objectOps []objectOp, o Options) Report {
 
 func changesNothing(d objectOp) bool { return d.does == doRead || d.does == doContains }
 
-// reads returns a grouping for searchObject in which each read-only operation can be removed on its own.
+// reads returns group numbers for shrinking a counterexample, such that each read-only operation can be removed on its
+// own and no other operation can be removed.
 func reads(objectOps []objectOp) []int32 {
 	group := alone(len(objectOps))
 	for i := range objectOps {

@@ -22,11 +22,13 @@ func untie(h History) (untied History, exact bool) {
 	return h.apart(touching), exact
 }
 
-// untieAll resolves the ties of all clients, which also imposes an arbitrary order on clients at the same instant. If
-// the result is linearizable, so is h.
+// untieAll adjusts times so that every request sent at the instant of its client's previous response comes after that
+// response. This also imposes an arbitrary order on different clients at that instant, so if the result is
+// linearizable, so is h.
 func untieAll(h History) History { return h.apart(h.touching()) }
 
-// apart returns h with new times that order the operations of the given clients at each instant.
+// apart returns a copy of h with simultaneous events moved to distinct times. touching lists, for each instant, the
+// clients whose events must be separated.
 func (h History) apart(touching map[sim.Time][]int) History {
 	if len(touching) == 0 {
 		return h
@@ -87,8 +89,9 @@ func (h History) touching() map[sim.Time][]int {
 	return touching
 }
 
-// spread assigns times starting at now to the endpoints of one instant, and returns the next free time. Other clients'
-// invocations come first, then the endpoints of the clients in touching, one by one, and then the remaining responses.
+// spread assigns new times, starting at now, to invocations and responses that happened at the same instant, and
+// returns the next free time. The events of the clients in touching each get their own time. Other clients' invocations
+// come before them, and other clients' responses after.
 func (h History) spread(ends []endpoint, touching []int, now sim.Time) sim.Time {
 	var own []endpoint
 	touches := make(map[int]bool, len(touching))
@@ -122,8 +125,8 @@ func (h History) spread(ends []endpoint, touching []int, now sim.Time) sim.Time 
 	return after + 1
 }
 
-// compareOwn orders the endpoints of the clients that have a tie at one instant. Operations already in flight get their
-// responses first.
+// compareOwn returns a comparison function for simultaneous invocations and responses. Responses to operations that
+// were invoked at an earlier instant sort first.
 func compareOwn(own []endpoint) func(a, b endpoint) int {
 	began := map[int32]bool{} // invoked at this instant
 	for _, e := range own {

@@ -15,7 +15,8 @@ type code struct {
 	lengths []int            // distinct value lengths, for a prefix-free code
 }
 
-// newCode returns the code for a set of distinct values, and reports whether they can be split uniquely.
+// newCode returns a splitter for concatenations of the given distinct values, and reports whether every concatenation
+// splits unambiguously.
 func newCode(values map[string]int32, sorted []string) (*code, bool) {
 	c := &code{values: values, first: -1, last: -1}
 	if len(sorted) == 0 || sorted[0] == "" {

@@ -152,7 +152,7 @@ func (w *windows) inside(win window, leaveOut []int32) History {
 	return part
 }
 
-// past reports whether the value of a write was observed before t.
+// past reports whether o is a write whose value was observed before t, which proves that it took effect by then.
 func (w *windows) past(o *Operation, t sim.Time) bool {
 	seen, ok := w.seen[o.Op.Value]
 	return ok && o.Op.Kind.Writes() && o.Op.Kind != Delete && seen < t

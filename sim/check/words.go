@@ -75,8 +75,8 @@ func when(o *Operation) string {
 // noOrder is the fallback description of a violation.
 const noOrder = "no order of these operations that respects real time explains their results"
 
-// describeViolation explains briefly why ops are not linearizable. The history untied holds the same operations with the
-// times that untie assigned, and whole is the full history.
+// describeViolation explains briefly why ops are not linearizable. untied holds the same operations with their times
+// adjusted to break ties, and whole is the full history.
 func describeViolation(untied, ops, whole History) string {
 	all := make([]int32, len(ops))
 	for i := range all {
@@ -121,8 +121,8 @@ func describeUnwritten(r *Operation, whole History) string {
 	return said + "which nobody wrote"
 }
 
-// describeConflict describes two values, each of which must precede the other. It presents the initial value, or else
-// the one read last, as the stale one.
+// describeConflict describes two written values, each of which must be linearized before the other. It presents the
+// initial value, or else the one read last, as the stale one.
 func describeConflict(ops History, a, b *cluster) string {
 	if b.write == noOp || a.write != noOp && ops.beginner(b) > ops.beginner(a) {
 		a, b = b, a
@@ -138,7 +138,7 @@ func describeConflict(ops History, a, b *cluster) string {
 	return said + fmt.Sprintf(", but %s. %s", ops.known(b.ender), ops.older(a, b))
 }
 
-// beginner returns the last invocation time in a cluster.
+// beginner returns the latest invocation time among the operations in c, a write and the reads of its value.
 func (h History) beginner(c *cluster) sim.Time {
 	if c.beginner == noOp {
 		return beginning
@@ -146,7 +146,7 @@ func (h History) beginner(c *cluster) sim.Time {
 	return h[c.beginner].Invoke
 }
 
-// known describes a completed operation as evidence that its value was present.
+// known returns a phrase that cites a completed operation as evidence, such as `c1 had already written "a" by 5ms`.
 func (h History) known(by int32) string {
 	o := &h[by]
 	if o.Op.Kind == Get {
@@ -155,7 +155,7 @@ func (h History) known(by int32) string {
 	return fmt.Sprintf("%s had already written %q by %v", clientName(o.Client), o.Op.Value, o.Return)
 }
 
-// older describes why the value of a precedes the value of b.
+// older returns a phrase that explains why the value written in a is older than the value written in b.
 func (h History) older(a, b *cluster) string {
 	last := &h[b.beginner]
 	what := fmt.Sprintf("%q is the newer value: %s began to write it at %v", last.Op.Value, clientName(last.Client), last.Invoke)

@@ -39,7 +39,8 @@ func (c *cluster) add(i int32, invoke, ret sim.Time) {
 	}
 }
 
-// clusters are the clusters of one key. The first belongs to the initial value.
+// clusters groups one key's operations by value: each cluster is a write and the reads that returned its value. The
+// first cluster is for the initial value.
 type clusters struct {
 	all []cluster
 	of  map[string]int32
@@ -49,8 +50,8 @@ func newCluster(write int32) cluster {
 	return cluster{ends: sim.Never, begins: beginning, ender: noOp, beginner: noOp, write: write, written: beginning}
 }
 
-// isRegister reports whether the key has only reads and writes of distinct values, so that zones can decide it. If so,
-// seen maps each value to the 1-based number of its write.
+// isRegister reports whether the key has only reads and writes, with no value written twice, so that it can be checked
+// without a search. If so, seen maps each value to the 1-based number of its write.
 func isRegister(h History, ops []int32, seen map[string]int32) bool {
 	clear(seen)
 	for _, i := range ops {
@@ -112,7 +113,8 @@ func zones(h History, ops []int32, seen map[string]int32) (conflict, bool) {
 	return c.order()
 }
 
-// build makes the clusters of a key.
+// build groups a key's operations into clusters, each a write and the reads of its value. It returns a conflict and
+// false if a read has no write that could precede it.
 func (c *clusters) build(h History, ops []int32) (conflict, bool) {
 	c.all = append(make([]cluster, 0, len(c.of)+1), newCluster(noOp))
 	c.all[0].add(noOp, beginning, beginning)
@@ -145,8 +147,10 @@ func (c *clusters) build(h History, ops []int32) (conflict, bool) {
 	return conflict{}, true
 }
 
-// order checks that the clusters can be ordered: no two forward zones overlap, and no backward zone lies inside a
-// forward zone (Gibbons & Korach 1997, theorem 3.2). Zones that only touch do not count.
+// order checks that the clusters (each a write and its reads) can be totally ordered. A cluster's zone is the interval
+// between its earliest response and its latest invocation, and is forward if the response comes first. No two forward
+// zones may overlap, and no backward zone may lie inside a forward zone (Gibbons & Korach 1997, theorem 3.2). Zones
+// that only touch do not count.
 func (c *clusters) order() (conflict, bool) {
 	var forward []int32
 	for n := range c.all {

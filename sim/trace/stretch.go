@@ -9,9 +9,10 @@ import (
 	"lightcone/sim"
 )
 
-// A file describes its fully recorded span inside its "limit" string, so that older readers, which know nothing of
-// landmarks, can still read the whole file. The events before the span are in that string too, one per line: "events;
-// whole to 100511; landmarks to 3600000000000; before:\n{...}".
+// A trace file may record one span of a run in full and keep only landmarks (node starts, faults and role changes)
+// outside it. So that older readers can still parse the file, the header's "limit" string holds the extra data. These
+// prefixes mark the ID of the span's last event, the time at which the landmarks end, and the events before the span,
+// one per line: "events; whole to 100511; landmarks to 3600000000000; before:\n{...}".
 const (
 	wholeTo     = "whole to "
 	landmarksTo = "landmarks to "

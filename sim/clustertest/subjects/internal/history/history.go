@@ -56,7 +56,7 @@ func Check(t *testing.T, test string, bugs []Bug) {
 	}
 }
 
-// result is the outcome of a search in one version.
+// result is the outcome of searching seeds for a bug in one version of the library.
 type result struct {
 	seed    int    // the first seed with the symptom
 	failure string // that seed's failure, or "" if there is none
