@@ -20,7 +20,7 @@ var keyAliases = []keyAlias{
 	{"$.params", "distribution", "law", "overload"},
 }
 
-// aliasesAt returns the aliases of the mapping at a path in the scenario v.
+// aliasesAt returns the renamed keys that may appear in the mapping at the given path in the scenario v.
 func (v *Value) aliasesAt(path string) (list []keyAlias) {
 	if list, _, isItem := strings.Cut(path, "["); isItem && strings.HasSuffix(path, "]") && strings.Count(path, "[") == 1 {
 		path = list + "[]"
@@ -33,14 +33,14 @@ func (v *Value) aliasesAt(path string) (list []keyAlias) {
 	return list
 }
 
-// spelledIn returns the name that a key actually has in the mapping at a path in the scenario v, so that an override
-// can use either of the key's names.
+// spelledIn returns the name, current or former, under which a key appears in mapping, so that an override can use
+// either. path is the mapping's location in the scenario v.
 func (v *Value) spelledIn(mapping *Value, path, name string) string {
 	if mapping.Key(name) != nil {
 		return name
 	}
 	parent, key := path, name
-	if i := strings.LastIndexByte(name, '.'); path == "$.vary" && i >= 0 { // the name of a factor is itself a path
+	if i := strings.LastIndexByte(name, '.'); path == "$.vary" && i >= 0 { // a key in the vary section is itself a path
 		parent, key = "$."+name[:i], name[i+1:]
 	}
 	for _, a := range v.aliasesAt(parent) {
@@ -62,7 +62,8 @@ func (a keyAlias) other(key string) string {
 	return ""
 }
 
-// FactorName returns the name under which the scenario v varies a key, given either name of the key.
+// FactorName returns the name that the scenario v uses for a key in its vary section. For a renamed key, name may be
+// the current or the former name.
 func (v *Value) FactorName(name string) string {
 	if vary := v.Get("vary"); vary != nil {
 		return v.spelledIn(vary, "$.vary", name)

@@ -15,8 +15,8 @@ type Decoder struct {
 	own      []string // paths of composites
 }
 
-// composite is implemented by types that have several forms. A schema cannot give good errors for those, so they report
-// all their problems themselves.
+// composite is implemented by types that can be written in several ways, such as a number or a mapping. A schema cannot
+// give good errors for such types, so they validate themselves.
 type composite interface {
 	Fill(d *Decoder, v *Value, path string)
 }
@@ -64,7 +64,7 @@ func (d *Decoder) Bad(v *Value, path, got, want string) {
 	d.Problems = append(d.Problems, v.Problem(path, got, want))
 }
 
-// Foreign returns the problems that are not inside a composite.
+// Foreign filters ps, dropping problems inside values that validate themselves with a Fill method.
 func (d *Decoder) Foreign(ps Problems) Problems {
 	return slices.DeleteFunc(ps, func(p Problem) bool {
 		return slices.ContainsFunc(d.own, func(path string) bool {

@@ -19,7 +19,7 @@ type Law struct {
 
 const wantDistribution = "a duration or a distribution of durations, such as 25ms or exponential(mean=10ms)"
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (Law) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Description: "a distribution of durations: 25ms, exponential(mean=10ms), uniform(5ms, 15ms), or from measured quantiles: quantiles(p50=2ms, p99=20ms, max=150ms)",
 		Examples: []any{"25ms", "exponential(mean=10ms)", "uniform(5ms, 15ms)", "quantiles(p50=2ms, p99=20ms, max=150ms)"}}
@@ -50,7 +50,7 @@ type SignedLaw struct {
 	Dist dist.Dist // in ns
 }
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (SignedLaw) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Description: "a distribution of durations that may be negative: normal(mean=0ms, sd=5ms)",
 		Examples: []any{"normal(mean=0ms, sd=5ms)", "uniform(-10ms, 10ms)"}}
@@ -67,7 +67,7 @@ type DriftLaw struct {
 	Dist dist.Dist // in ppm
 }
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (DriftLaw) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Description: "a distribution of clock rate errors in ppm: 20ppm, uniform(-50ppm, 50ppm)",
 		Examples: []any{"20ppm", "uniform(-50ppm, 50ppm)"}}
@@ -78,7 +78,7 @@ func (l *DriftLaw) Set(v *Value) *Complaint {
 	return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or uniform(-50ppm, 50ppm)")
 }
 
-// set parses a distribution in the given unit, whatever its sign.
+// set parses a distribution in the given unit. It allows negative values.
 func (l *Law) set(v *Value, unit dist.Unit, want string) *Complaint {
 	d, c := parseDistribution(v, unit, want)
 	if c == nil {

@@ -32,7 +32,7 @@ type Formula struct {
 // WantFormula describes a Formula in error messages.
 const WantFormula = "a number or a formula over the factors, such as 1/(1-loss)^2"
 
-// JSONSchema describes both forms.
+// JSONSchema returns a schema that accepts a number or a formula string.
 func (Formula) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{OneOf: []*jsonschema.Schema{{Type: "number"}, {Type: "string"}}, Description: WantFormula, Examples: []any{"1/(1-loss)^2", 0.5}}
 }
@@ -211,7 +211,8 @@ func reachable(names map[string]any, path []string) error {
 
 func isBuiltin(name string) bool { return functions()[name] != nil }
 
-// Formulaic converts a value to the form that formulas see.
+// Formulaic converts v to a Go value for use as a formula variable. A quantity with a unit, such as 150ms, becomes a
+// number in its base unit.
 func (v *Value) Formulaic() any {
 	switch v.Shape {
 	case Boolean:
@@ -245,7 +246,7 @@ func plainNumber(f float64) any {
 	return f
 }
 
-// ParamsFormulaic converts a protocol's parameters, including defaults, to the form that formulas see.
+// ParamsFormulaic converts a protocol's parameters, including defaults, to a map of formula variables.
 func ParamsFormulaic(params any) map[string]any {
 	m := map[string]any{}
 	v := reflect.Indirect(reflect.ValueOf(params))
@@ -289,14 +290,14 @@ func Identifier(name string) string {
 	return id
 }
 
-// ShortName returns the last word of a factor's name as a formula variable.
+// ShortName returns the formula variable for the last element of a varied key's path, such as loss for network.loss.
 func ShortName(factor string) string {
 	last := factor[strings.LastIndexByte(factor, '.')+1:]
 	last, _, _ = strings.Cut(last, "[")
 	return Identifier(last)
 }
 
-// LevelValue converts a level to the form that formulas see.
+// LevelValue converts one value of a varied parameter to a number, bool or string for use in formulas.
 func LevelValue(label string, value float64) any {
 	switch {
 	case !math.IsNaN(value):

@@ -141,7 +141,7 @@ func Quoted(s string) string {
 	return string(b)
 }
 
-// Label returns the label of a level that has this value: its text as written, on one line.
+// Label returns a short, one-line form of v as it was written, for labeling one value of a varied parameter.
 func (v *Value) Label() string {
 	if v.Shape == Sequence || v.Shape == Mapping || v.Shape == Null || strings.TrimSpace(v.Raw) != v.Raw || v.Raw == "" {
 		return Shorten(v.Flow(), 60)

@@ -19,7 +19,7 @@ type Step struct {
 	src    *Source
 }
 
-// more says what a step appends to a list.
+// more says whether a path step appends to a list, and if so whether it appends one item or several.
 type more uint8
 
 // Nothing means that a step appends nothing, and selects an existing value.
@@ -183,7 +183,7 @@ func (s Step) extend(path string) string {
 	return Member(path, s.Name)
 }
 
-// settle resolves a step into a list to a non-negative index.
+// settle resolves a path step that selects an item of the list v, such as [-1] or [name], to a non-negative index.
 func (v *Value) settle(s Step, path string) (Step, *Problem) {
 	if s.Name != "" {
 		return s, nil
@@ -287,8 +287,9 @@ func CurrentNames(root *Value, steps []Step) []Step {
 	return all
 }
 
-// Settled resolves the list steps of a path to indexes in a document, as far as the path exists, and gives renamed
-// keys their current names. It also returns the first problem with a step.
+// Settled normalizes a path so that it can be compared with others. It resolves list selectors such as [-1] to indexes,
+// as far as the path exists in the document, and gives renamed keys their current names. It also returns the first
+// problem with a step.
 func Settled(at *Value, steps []Step) ([]Step, *Problem) {
 	all := CurrentNames(at, steps)
 	for i, s := range all {

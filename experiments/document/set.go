@@ -81,8 +81,8 @@ func (v *Value) move(src *Source, by int) {
 	}
 }
 
-// Prune removes the keys and items that an override set to null. A null inside a case of the vary section stays, since
-// it removes its key at that case's points.
+// Prune removes the keys and items that an override set to null. It keeps a null inside a named case of the vary
+// section, since that null removes its key later, when the sweep applies the case.
 func (v *Value) Prune() { v.prune(nil) }
 
 func (v *Value) prune(path []string) {

@@ -45,7 +45,7 @@ const (
 	spansPattern  = `(` + FigurePattern + ` *([NnUuMmµμ]?[Ss]|[MmHhDdWwYy]|[Hh][Rr]|[A-Za-z]{3,12}) *)+$`
 )
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (Duration) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: `^ *\+?(0$|` + spansPattern + `)`, Description: "a duration with its unit: 150ms, 10min, 1.5 hours, 7d",
 		Examples: []any{"150ms", "10min", "1m30s", "7d"}}
@@ -87,7 +87,7 @@ func parseDuration(v *Value) (time.Duration, *Complaint) {
 // SignedDuration is a Duration that may be negative, such as a clock step.
 type SignedDuration time.Duration
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (SignedDuration) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: `^ *[+-]?(0$|` + spansPattern + `)`, Description: "a duration with its unit, negative for backward: -2s",
 		Examples: []any{"500ms", "-2s"}}
@@ -103,7 +103,7 @@ func (d *SignedDuration) Set(v *Value) *Complaint {
 // Probability is a number in [0, 1].
 type Probability float64
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of a probability.
 func (Probability) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "number", Minimum: "0", Maximum: "1", Description: "a probability in [0, 1], or in percent: 0.05 or 5%"}
 }
@@ -143,7 +143,7 @@ type Rate float64
 
 const wantRate = "a rate with a unit (bit/s, kbit/s, Mbit/s, Gbit/s, B/s, kB/s, MB/s or GB/s), such as 10Mbit/s"
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (Rate) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *([kKMG]?(bit|b)(/s|ps)|[kKMG]?B/s) *$`, Description: "a bandwidth with its unit: 10Mbit/s",
 		Examples: []any{"10Mbit/s", "1GB/s"}}
@@ -191,7 +191,7 @@ type Frequency float64
 
 const wantFrequency = "a rate per second, such as 20/s"
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (Frequency) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` */ *(s|sec|second) *$`, Description: "a rate per second: 20/s", Examples: []any{"20/s", "0.5/s"}}
 }
@@ -220,7 +220,7 @@ type Size int64
 
 const wantSize = "a size with a unit (B, kB, MB or GB), such as 64kB"
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (Size) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *[kKMG]?B *$`, Description: "a size with its unit: 64kB", Examples: []any{"64kB", "1MB"}}
 }
@@ -250,7 +250,7 @@ type Drift float64
 
 const wantDrift = "a rate error in ppm, such as 50ppm"
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns the schema of the type's text form.
 func (Drift) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *ppm *$`, Description: "a rate error in ppm: 50ppm", Examples: []any{"50ppm"}}
 }
@@ -277,7 +277,7 @@ func (d *Drift) Set(v *Value) *Complaint {
 // meaningful only within that fault.
 type NodeRef int
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns a schema that accepts a node number or a role name.
 func (NodeRef) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "integer", Minimum: "0"}, {Type: "string", Pattern: "^[a-z][a-z-]+$"}},
 		Description: "a node number, from 0; a fault may instead name one of the protocol's roles, such as leader, which means the node that has the role when the fault starts", Examples: []any{0, "leader"}}
@@ -309,7 +309,7 @@ type Moment time.Time
 
 const wantMoment = "a date and time, such as 2026-01-05 10:00:00, or Unix seconds"
 
-// JSONSchema describes what Set reads.
+// JSONSchema returns a schema that accepts a date string or a number.
 func (Moment) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "string"}, {Type: "number"}}, Description: "a date and time: 2026-01-05 10:00:00", Examples: []any{"2026-01-05 10:00:00"}}
 }
@@ -339,7 +339,8 @@ func (m *Moment) Zero() sheet.Zero {
 	return sheet.Zero{At: time.Time(*m), Known: true}
 }
 
-// someRole is the NodeRef of a role until validation has resolved which one.
+// someRole is a placeholder NodeRef for a role name, such as leader. Validation later replaces it with a reference to
+// the specific role.
 const someRole NodeRef = -1
 
 // ID returns the node's ID or, for a role, its placeholder in package fault.

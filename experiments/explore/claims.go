@@ -21,7 +21,7 @@ func alone(role string) sim.Property {
 	}}
 }
 
-// ofClients reports whether a note belongs to the client history.
+// ofClients reports whether a trace annotation records a client's invocation or response.
 func ofClients(note any) bool {
 	switch note.(type) {
 	case kv.Invoked, kv.Returned:
@@ -30,7 +30,8 @@ func ofClients(note any) bool {
 	return false
 }
 
-// judge adapts a history check to run on the history so far. Operations are ordered by step, even within one instant.
+// judge adapts a consistency check so that the model checker can run it on the history so far. Events at the same
+// instant are ordered by the step in which they occurred.
 func judge(c check.Check, o check.Options, nodes int) search.Judge {
 	return search.Judge{Name: c.Name, Check: func(notes []sim.Event) error {
 		ranked := slices.Clone(notes)

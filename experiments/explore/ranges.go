@@ -55,7 +55,8 @@ func delays(s *scenario.Scenario) ([][]search.Window, error) {
 	return all, nil
 }
 
-// promised returns a range of delays with the upper bound that a timing model sets.
+// promised returns the range of message delays w with its upper bound replaced by the one that the timing model
+// guarantees.
 func promised(w search.Window, t *scenario.Timing) search.Window {
 	switch {
 	case t == nil:

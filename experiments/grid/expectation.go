@@ -74,7 +74,8 @@ func (e Expectation) Finding() Finding {
 // expectation is tested at this level divided by their number (the Bonferroni correction).
 const FalseAlarm = 0.001
 
-// declaredChance is the probability of confirming a declared difference that does not exist.
+// declaredChance is the significance level for a metric that the scenario says should differ from its formula: the
+// probability of confirming such a difference when there is none.
 const declaredChance = 0.01
 
 // AgreementOf tests an expectation against the runs in t. e.Value must hold the measured statistic. The parameter

@@ -53,7 +53,7 @@ func (f Variable) factor() runs.Factor {
 	return t
 }
 
-// named parses the name of a case as a number if possible, and as text otherwise.
+// named parses the label of one of a sweep variable's named cases: as a number if possible, and as text otherwise.
 func named(label string) *document.Value {
 	if v, problems := document.Parse(document.SetFile, []byte(label)); len(problems) == 0 && v != nil && v.Shape == document.Number {
 		return v

@@ -78,7 +78,7 @@ func (r *plotting) layers(panel []int) (layers []chart.Layer) {
 	return append(layers, once(curves)...)
 }
 
-// once replaces identical curves by a single curve that belongs to no series.
+// once merges the expected-value curves of several series into one unnamed curve if they are all identical.
 func once(curves []chart.Layer) []chart.Layer {
 	if len(curves) < 2 {
 		return curves

@@ -110,7 +110,7 @@ func (r *plotting) series(name string, data []chart.Estimate) chart.Layer {
 	return chart.Line{Name: name, Data: data}
 }
 
-// position returns the x coordinate of a level.
+// position returns the x coordinate for the given value index (level) of the parameter on the x axis.
 func (r *plotting) position(level int) float64 {
 	if r.categories() {
 		return float64(level)
@@ -118,7 +118,8 @@ func (r *plotting) position(level int) float64 {
 	return r.t.Factors[r.x].Levels[level].Value * r.unit[0].by
 }
 
-// at returns the grid point for a setting and a level of x.
+// at returns the sweep point at which the x-axis parameter has the given level and the other parameters have the levels
+// in setting.
 func (r *plotting) at(setting []int, level int) (point int, ok bool) {
 	levels := slices.Clone(setting)
 	if r.x >= 0 {
@@ -128,7 +129,7 @@ func (r *plotting) at(setting []int, level int) (point int, ok bool) {
 	return point, ok
 }
 
-// order lists the levels of x from left to right.
+// order returns the indexes of the x-axis parameter's values, from left to right.
 func (r *plotting) order() []int {
 	list := make([]int, len(r.t.Factors[r.x].Levels))
 	for i := range list {
@@ -142,7 +143,7 @@ func (r *plotting) order() []int {
 	return list
 }
 
-// estimates returns the statistic at each level of x.
+// estimates returns the data of one series: the plotted statistic at each value of the x-axis parameter.
 func (r *plotting) estimates(setting []int) (data []chart.Estimate) {
 	for _, level := range r.order() {
 		point, ok := r.at(setting, level)

@@ -254,7 +254,8 @@ func geometric(levels []runs.Level) bool {
 	return least > 1 && most <= even*least && levels[len(levels)-1].Value >= much*levels[0].Value
 }
 
-// matchPanels creates a panel for each combination of the factors that the spec does not name.
+// matchPanels creates a panel for each combination of values of the varied parameters that the plot spec does not
+// mention.
 func (r *plotting) matchPanels(say func(error)) {
 	n := 1
 	var names []string
@@ -269,8 +270,8 @@ func (r *plotting) matchPanels(say func(error)) {
 	r.panels = r.settings(r.facets, r.fixed)
 }
 
-// settings returns all combinations of the levels of some factors, combined with the fixed levels. The first factor
-// varies slowest.
+// settings returns every combination of values (levels) of the given parameters (factors). The other parameters keep
+// their levels from fixed. The first factor varies slowest.
 func (r *plotting) settings(factors, fixed []int) [][]int {
 	all := [][]int{slices.Clone(fixed)}
 	for _, f := range factors {

@@ -25,7 +25,7 @@ type PlotSpec struct {
 // NameList is a list of names, written as one string or a list of strings.
 type NameList []string
 
-// JSONSchema describes both forms.
+// JSONSchema returns a schema that accepts a string or a list of strings.
 func (NameList) JSONSchema() *jsonschema.Schema {
 	text := &jsonschema.Schema{Type: "string"}
 	return &jsonschema.Schema{OneOf: []*jsonschema.Schema{text, {Type: "array", Items: text}}}

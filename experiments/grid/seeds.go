@@ -46,7 +46,7 @@ type seedsForm struct {
 
 var seedsSchema = sync.OnceValue(func() *document.Schema { return document.Compile(document.Reflector().Reflect(&seedsForm{})) })
 
-// JSONSchema describes all forms.
+// JSONSchema returns a schema that accepts a count, a range such as 1..100, or a mapping.
 func (Seeds) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
 		{Type: "integer", Minimum: "1", Maximum: "100000000", Description: "number of seeds, starting at 1"},

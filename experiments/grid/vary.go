@@ -37,7 +37,7 @@ type Setting struct {
 // maxLevels is the maximum number of levels of one factor.
 const maxLevels = 10_000
 
-// rangeForm is a factor whose levels are a range.
+// rangeForm is the YAML form of a varied parameter whose values are given as a range.
 type rangeForm struct {
 	From  any    `yaml:"from" jsonschema:"required" jsonschema_description:"the first level, with its unit"`
 	To    any    `yaml:"to" jsonschema:"required" jsonschema_description:"the last level, with its unit"`
@@ -47,7 +47,7 @@ type rangeForm struct {
 	Whole bool   `yaml:"whole" jsonschema_description:"round the levels to whole numbers and drop duplicates"`
 }
 
-// casesForm is a factor whose levels are cases.
+// casesForm is the YAML form of a sweep variable whose values are named cases, each a set of overrides.
 type casesForm struct {
 	Cases any `yaml:"cases" jsonschema:"required" jsonschema_description:"a mapping from each case's name to its overrides: {none: {params.jitter: none}, full: {params.jitter: full}}"`
 }
@@ -57,7 +57,7 @@ var (
 	casesSchema = sync.OnceValue(func() *document.Schema { return document.Compile(document.Reflector().Reflect(&casesForm{})) })
 )
 
-// JSONSchema describes the three forms of a factor.
+// JSONSchema returns a schema in which each varied parameter is a list, a range or a set of named cases.
 func (Vary) JSONSchema() *jsonschema.Schema {
 	overrides := document.Overrides{}.JSONSchema()
 	cases := inline(&casesForm{})
@@ -117,14 +117,14 @@ func (f *Variable) Fill(d *document.Decoder, v *document.Value, path string) {
 	}
 }
 
-// list makes a level of each value.
+// list adds each item to the values (levels) that f takes in the sweep.
 func (f *Variable) list(d *document.Decoder, items []*document.Value) {
 	for _, item := range items {
 		f.Levels = append(f.Levels, Setting{Label: item.Label(), value: item, at: item})
 	}
 }
 
-// settle turns the levels into overrides, and rejects duplicate levels.
+// settle converts each of f's values to the scenario override that applies it, and rejects duplicate values.
 func (f *Variable) settle(d *document.Decoder, path string) {
 	seen := map[string]bool{}
 	for i := range f.Levels {

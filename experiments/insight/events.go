@@ -89,8 +89,8 @@ func (c *analysis) first(service int, symptom func(p *period, moment int) string
 	return nil
 }
 
-// marked returns the first mark of each kind at each service, five at most. It skips scaling before the first fault,
-// which is routine.
+// marked returns up to five events from the run's recorded marks, such as a fault beginning or a breaker opening: the
+// first of each kind at each service. It skips autoscaling before the first fault, which is routine.
 func (r *run) marked() (list []event) {
 	told := map[[2]int]bool{}
 	for i, m := range r.Marks {

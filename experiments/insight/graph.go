@@ -55,7 +55,7 @@ func (g *graph) search(r *services.Record) (finished []int) {
 	return finished
 }
 
-// along sums the calls, attempts and outcomes of the given edges.
+// along sums the calls, attempts and outcomes during p over the given edges of the call graph.
 func along(p *period, edges []int) (sum services.EdgeCounts) {
 	for _, e := range edges {
 		c := &p.Edges[e]

@@ -46,7 +46,8 @@ func (r *run) hanging() string {
 	return when(parts != nil, "Calls without a timeout are still hanging at the end: "+listed(parts[:min(3, len(parts))])+".")
 }
 
-// stuckBreakers returns the edge of each breaker whose probe is hung.
+// stuckBreakers returns the call graph edges whose circuit breaker is stuck half-open because its probe request is
+// hung.
 func (r *run) stuckBreakers() (edges []int) {
 	if len(r.Probes) == 0 {
 		return nil

@@ -29,8 +29,8 @@ func (r *run) ratio(name, unit string, n int, of sums) result.Measure {
 	if m.TooShort {
 		return m
 	}
-	// If users do not wait for a queue, such as a message queue, its effect shows only in this metric's own
-	// autocorrelation and not in their latency.
+	// Users do not wait for some queues, such as a message queue. The autocorrelation from such a queue shows only in
+	// this metric, and not in the users' latency.
 	own /= measure.MaxAutocorrelation
 	m.Error, m.Batches = float64(se*max(factor, 1+float64(2*own*own*own))), measure.Batches
 	return result.WithinRun(m)

@@ -17,7 +17,7 @@ func (r *run) meanLatency() result.Measure {
 	return r.ratio(meter.MeanName, "ms", r.waits.N, latencySums)
 }
 
-// latency returns the p-quantile of the users' waits, which is the maximum for p = 1.
+// latency returns a metric for the p-quantile of the latency that users saw. p = 1 gives the maximum.
 func (r *run) latency(name string, p float64) result.Measure {
 	w := r.waits
 	m := declare.Percentile(name, p, w.samples())

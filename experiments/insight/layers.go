@@ -130,8 +130,9 @@ func (l *layers) place(row []*box, neighbors func(*box) []*box) {
 	}
 }
 
-// port returns where an arrow meets one side of a box. Arrows lie side by side in the order of the boxes that they lead
-// to. twin is set for the second arrow between the same two boxes.
+// port returns the x coordinate at which the arrow between b and other attaches to b. side lists the boxes connected to
+// that edge of b; their arrows are spaced in left-to-right order. twin is set for the second arrow between the same two
+// boxes.
 func (b *box) port(side []*box, other *box, twin bool) int {
 	before, same := 0, 0
 	for _, n := range side {

@@ -42,7 +42,8 @@ func (r *run) measures(faults bool) []result.Measure {
 	return list
 }
 
-// ofTrouble returns the metrics that the findings use to attribute problems to service s.
+// ofTrouble returns the metrics that show how much service s is to blame, such as the number of failures that it
+// caused.
 func (c *analysis) ofTrouble(s int, causes []int, hung []hungCalls) []result.Measure {
 	calls := 0
 	for _, h := range hung {
@@ -61,7 +62,8 @@ func (c *analysis) ofTrouble(s int, causes []int, hung []hungCalls) []result.Mea
 	return list
 }
 
-// ofEnding returns the metrics that the findings use to explain why a system has not recovered.
+// ofEnding returns service s's metrics for the end of the run, such as its arrival and service rates. They explain why
+// a system has not recovered.
 func (c *analysis) ofEnding(s int) []result.Measure {
 	p := c.finalWindow()
 	return []result.Measure{

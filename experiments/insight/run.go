@@ -16,7 +16,7 @@ const (
 	mostMarks = 1000        // maximum number of marks of one kind in a record
 )
 
-// run is a record together with the sums that every analysis needs.
+// run wraps the record of a simulated system of services with its call graph and the totals that every analysis needs.
 type run struct {
 	*services.Record
 	graph

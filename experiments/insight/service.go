@@ -9,7 +9,7 @@ import (
 	"lightcone/protocols/services"
 )
 
-// gauge measures one service of a run.
+// gauge computes the metrics of one service in a run.
 type gauge struct {
 	*run
 	service int

@@ -21,7 +21,7 @@ type sheet struct {
 
 func newSheet(name, columns string) *sheet { return &sheet{name, [][]string{strings.Fields(columns)}} }
 
-// add appends a row. A tally takes a cell for each outcome.
+// add appends a row. A services.Tally expands to one cell per request outcome.
 func (s *sheet) add(cells ...any) {
 	var row []string
 	for _, cell := range cells {
@@ -43,7 +43,7 @@ func (s *sheet) add(cells ...any) {
 	s.rows = append(s.rows, row)
 }
 
-// outcomeColumns returns the column names for a tally.
+// outcomeColumns returns a CSV column name for each request outcome, each preceded by a space.
 func outcomeColumns() (columns string) {
 	for o := range len(services.Tally{}) {
 		columns += " " + strings.NewReplacer(" ", "_", "-", "_").Replace(services.Outcome(o).String())

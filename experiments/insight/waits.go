@@ -95,7 +95,7 @@ func queuedAtEnd(r *services.Record, within time.Duration) (n int) {
 	return n
 }
 
-// samples returns the waits in the form that a sweep pools.
+// samples returns the users' latencies as a histogram that a sweep can merge across runs.
 func (w *waits) samples() *measure.Samples {
 	return &measure.Samples{Histogram: w.Histogram, Censored: w.unanswered, Least: w.least}
 }

@@ -47,7 +47,8 @@ func ExcusedTime(r *measure.Report, excused fault.Spans) (sum time.Duration) {
 // PieceOf returns the length of the time bucket that one row of requests.csv covers.
 func PieceOf(s measure.Span) time.Duration { return s.Length()/RequestPieces + 1 }
 
-// Requested returns the availability by requests, counting the requests that started within the measured span.
+// Requested returns the availability as a share of successful requests. It counts the requests that started within the
+// measured span.
 func Requested(r *measure.Report, asked []measure.Request) Measure {
 	span := r.Span
 	all := measure.CountRequests(asked, span)

@@ -21,8 +21,8 @@ func meanAndDeviation(xs []float64) (mean, sd float64) {
 	return mean, math.Sqrt((squares - rest*rest/n) / (n - 1))
 }
 
-// MeanBeside returns the mean of times as a metric whose expected value is the mean of a model's samples. Its
-// confidence interval is 4 standard errors of the difference on each side.
+// MeanBeside returns the mean of times as a metric. Its expected value is the mean of model, a sample from the
+// theoretical model. Its confidence interval extends 4 standard errors of the difference on each side.
 func MeanBeside(times, model []float64) Measure {
 	m := PlainMeasure("", "ms", 0, len(times))
 	var sd, modelSD float64

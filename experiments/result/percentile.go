@@ -11,7 +11,7 @@ import (
 
 // Effective sample sizes that the confidence interval of a percentile needs within one run.
 const (
-	neededForMedian = 40 // for the series that says whether each observation is above the median
+	neededForMedian = 40 // for the indicator series "this observation is above the median"
 	neededInTail    = 2  // independent observations beyond the percentile
 	minTailSamples  = 10 // observations beyond the percentile, dependent or not
 )

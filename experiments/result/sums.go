@@ -13,8 +13,8 @@ func ShareOfTime(name, unit string, part, whole time.Duration, n int) Measure {
 	return m
 }
 
-// PerEvent sets the sums of a metric that is a time per event: the total time, and the number of events. A run without
-// an event then still contributes its time when runs are pooled.
+// PerEvent sets the numerator and denominator with which a time-per-event metric is pooled over runs: the total time
+// and the number of events. A run without an event then still contributes its time.
 func PerEvent(m Measure, times []float64, events int) Measure {
 	for _, t := range times {
 		m.Part += t
@@ -29,10 +29,12 @@ func WithSums(m Measure, part, whole float64) Measure {
 	return m
 }
 
-// SettledShare is the initial share of a run whose outages count toward the pooled mean time to repair.
+// SettledShare is the fraction of a run, from its start, in which an outage must begin to count toward the pooled mean
+// time to repair.
 const SettledShare = 0.75
 
-// LateWeight is the weight of later outages. It is so small that they matter only if there are no others.
+// LateWeight is the weight, in the mean time to repair, of outages that begin after the first SettledShare of a run. It
+// is so small that they matter only if there are no others.
 const LateWeight = 1e-9
 
 // Ended returns how many of the given number of outages have ended. The parameter open is true if the last one is still

@@ -19,7 +19,8 @@ func (f *Factor) valueHeader() string {
 	return header(f.Name, f.Unit)
 }
 
-// valued reports which factors have a value column in addition to their label column.
+// valued reports, for each varied parameter, whether files need a numeric column for it in addition to its label
+// column, as they do for labels such as 150ms.
 func (t *Table) valued() []bool {
 	list := make([]bool, len(t.Factors))
 	for i := range t.Factors {
@@ -49,7 +50,7 @@ func (t *Table) headers() []string {
 	return hs
 }
 
-// The columns between the factors and the metrics.
+// fixed lists the columns that every results file has, between the varied parameters and the metrics.
 var fixed = []string{"seed", "verdict", "failed", "digest", "events", "virtual_time_s"}
 
 // plainNumbers reports whether a numeric factor's labels are just its values. If they are not, files have separate

@@ -216,7 +216,8 @@ func Independent(first, second Estimate) Difference {
 	return d
 }
 
-// gain computes Difference.Gain.
+// gain returns the variance of an unpaired difference of x and y divided by the variance of their paired differences,
+// off. It is the factor by which common seeds reduce the number of runs needed.
 func gain(x, y, off []float64) float64 {
 	apart := deviation(x)*deviation(x) + deviation(y)*deviation(y)
 	together := deviation(off) * deviation(off)
@@ -273,7 +274,8 @@ func (d *Difference) Significant() bool {
 	return d.Known() && (d.Low > 0 || d.High < 0) && !(d.Error == 0 && d.P > 1-Confidence)
 }
 
-// pairedRatios compares two ratios by seed, using each run's contribution to them.
+// pairedRatios compares a ratio metric between two samples, pairing the runs by seed. The interval comes from each
+// run's contribution to the ratio.
 func pairedRatios(a, b sample) Difference {
 	seeds := common(a.seeds, b.seeds)
 	first, second := a.ratio.among(seeds), b.ratio.among(seeds)
@@ -282,7 +284,7 @@ func pairedRatios(a, b sample) Difference {
 		x, y = nil, nil
 	}
 	d := paired(sample{seeds: seeds[:len(x)], values: x}, sample{seeds: seeds[:len(y)], values: y})
-	if d.Error > 0 { // the contributions look more skewed than the ratio is
+	if d.Error > 0 { // the per-run contributions overstate the ratio's skew
 		student := reliability.Paired(y, x, Confidence)
 		d.Low, d.High, d.Method = student.Low, student.High, "paired by seed, Student"
 	}
@@ -303,8 +305,8 @@ func unpairedRatios(a, b sample) Difference {
 	return d
 }
 
-// settle sets the point estimates for a difference of two ratios. The per-run contributions that give the interval are
-// slightly biased.
+// settle replaces d's point estimates with the exact ratios of sums, and shifts the interval to match. The per-run
+// contributions from which the interval was computed are slightly biased.
 func (d *Difference) settle(first, second reliability.Sums, n int) {
 	off := second.Value() - first.Value() - d.Value
 	if math.IsNaN(d.Value) {
@@ -320,8 +322,8 @@ func (d *Difference) settle(first, second reliability.Sums, n int) {
 	}
 }
 
-// vague reports whether a ratio is based on so few events, about 40, that the interval of a difference is conservative,
-// with coverage of up to 99%.
+// vague reports whether a ratio is based on so few events (about 40 or fewer) that the confidence interval of a
+// difference is conservative, with coverage of up to 99%.
 func (e Estimate) vague() bool { return e.Error > 0.15*math.Abs(e.Value) }
 
 // common returns the seeds that are in both ascending lists.

@@ -94,7 +94,8 @@ const (
 	minPooledTail = 5 // samples beyond the percentile
 )
 
-// woodruff returns the percentile with its confidence interval, taking censored samples at their lower bounds.
+// woodruff returns the percentile with Woodruff's confidence interval. A censored sample, whose true value is unknown,
+// counts as its lower bound.
 func (o *pool) woodruff(level float64) Estimate {
 	n := len(o.residuals)
 	e := Estimate{Value: o.value, Low: math.NaN(), High: math.NaN(), Level: level, Error: math.NaN(), N: n}
@@ -113,11 +114,12 @@ func (o *pool) woodruff(level float64) Estimate {
 	return e
 }
 
-// fewRuns widens an interval for the long backlogs that few runs tend to miss. It is calibrated on the M/M/1 queue.
+// fewRuns returns the factor by which to widen a confidence interval from n runs, since a few runs tend to miss rare
+// long backlogs. It is calibrated on the M/M/1 queue.
 func fewRuns(n int) float64 { return 1 + 2/math.Sqrt(float64(n)) }
 
-// fewClusters widens an interval further when a handful of runs supply the whole tail, because the relative error is
-// then large.
+// fewClusters returns an extra factor by which to widen the confidence interval when most samples beyond the percentile
+// come from a handful of runs.
 func (o *pool) fewClusters() float64 { return 1 + 2*max(0, o.shareError()/(1-o.p)-0.3) }
 
 // studentOverNormal returns the length of Student's 95% interval for n runs, relative to the normal interval.

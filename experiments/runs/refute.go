@@ -71,10 +71,12 @@ func (t *Table) Judge(point, measure int, s Statistic, expected Range, chance fl
 	return Untold
 }
 
-// mostReach is the maximum width of an informative refutation bound, relative to the 95% confidence interval.
+// mostReach is how many times wider than the 95% confidence interval a test's acceptance region may be. A wider test
+// has too little power to uphold an expected value.
 const mostReach = 5
 
-// reach returns the width of the refutation bound for a mean of n runs, relative to the 95% confidence interval.
+// reach returns how many times wider than the 95% confidence interval the acceptance region is, when a mean of n runs
+// is tested at the significance level chance.
 func reach(n int, chance float64) float64 {
 	if n < 2 {
 		return math.Inf(1)
@@ -149,9 +151,9 @@ func whole(xs []float64) bool {
 	return all(xs, func(x float64) bool { return x == math.Trunc(x) && math.Abs(x) < 1<<50 })
 }
 
-// judgeEqual tests runs that all have the same value. If they also have the same digest, they involve no randomness and
-// the value is exact. Otherwise unobserved runs might differ: a count by one event, according to the Poisson
-// distribution, and any other value by lying on the other side of the true value.
+// judgeEqual tests an expected range when all runs gave the same value. If they also have the same digest, they involve
+// no randomness and the value is exact. Otherwise it allows for further runs that would differ. For a count, it assumes
+// rare Poisson events. For any other metric, it allows that all runs fell on one side of the true value by chance.
 func (t *Table) judgeEqual(point int, xs []float64, expected Range, chance float64) Judgement {
 	v, n := xs[0], float64(len(xs))
 	switch {
@@ -178,9 +180,9 @@ func (t *Table) judgeEqual(point int, xs []float64, expected Range, chance float
 	return Untold
 }
 
-// judgeUnbroken tests a proportion that is 0 in every run or 1 in every run, given the total number of observations. It
-// upholds an exception rate so low that it could be missed even if exceptions were independent, and refutes a rate so
-// high that it would be seen even if exceptions took whole runs.
+// judgeUnbroken tests the expected range r for a proportion that was exactly 0, or exactly 1, in every run. It upholds
+// r if r implies so few exceptions that all observations could miss them, even if they were independent. It refutes r
+// if r implies so many that some run would show them, even if they were concentrated in whole runs.
 func (r Range) judgeUnbroken(share, runs, observations, chance float64) Judgement {
 	within := func(chance, n float64) Judgement {
 		unseen := math.Hypot(1-math.Pow(chance, 1/n), 4*r.Error)

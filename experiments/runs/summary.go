@@ -95,8 +95,8 @@ func (t *Table) estimate(point, measure int, s Statistic, level float64) Estimat
 	return e
 }
 
-// Suited returns the statistic to use for testing s. The mean of a proportion that is 0 or 1 in every run of a point
-// becomes the proportion of runs in which it is 1, unless the metric is a ratio.
+// Suited returns the statistic to use when testing s against an expected value. For the mean of a proportion that is 0
+// or 1 in every run, that is the fraction of runs in which it is 1. Otherwise, and for ratio metrics, it is s itself.
 func (t *Table) Suited(point, measure int, s Statistic) Statistic {
 	if s == Mean && !t.Ratio(point, measure) && t.Measures[measure].share() && all(t.Values(point, measure), zeroOrOne) {
 		return Nonzero

@@ -67,9 +67,8 @@ type drawn struct {
 	writes        float64 // share of writes
 }
 
-// Next takes exactly one number from r, whatever the distributions, so arrival times do not depend on the key
-// distribution. That number seeds a stream that is temporarily stored in r, because a separate Rand would be allocated
-// on the heap.
+// Next samples the n-th operation. It consumes exactly one number from r, so that arrival times do not depend on the
+// key distribution. That number seeds a substream, which temporarily replaces *r to avoid allocating a separate Rand.
 func (d *drawn) Next(n uint64, r *sim.Rand) (a model.Ask, ok bool) {
 	w := &d.distributions
 	if w.Ops > 0 && n >= w.Ops {

@@ -39,7 +39,7 @@ type breaker struct {
 // shortCall is a call, or just the name of the service to call.
 type shortCall call
 
-// Fill reads either form.
+// Fill decodes a call, written as a service name or as a mapping.
 func (c *shortCall) Fill(d *document.Decoder, v *document.Value, path string) {
 	switch v.Shape {
 	case document.Text:
@@ -55,7 +55,7 @@ func (c *shortCall) Fill(d *document.Decoder, v *document.Value, path string) {
 	}
 }
 
-// step is an item of calls: one call, or several.
+// step is one item in a service's calls list: a single call, or a group under at-once or one-of.
 type step struct {
 	shortCall `yaml:",inline"`
 	several   `yaml:",inline"`
@@ -66,7 +66,7 @@ type several struct {
 	OneOf  []shortCall `yaml:"one-of" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"alternative calls, of which at most one is made; their probabilities must add up to 1 or less"`
 }
 
-// Fill reads any of the forms.
+// Fill decodes a single call, or a group of calls under at-once or one-of.
 func (s *step) Fill(d *document.Decoder, v *document.Value, path string) {
 	form := "at-once"
 	if v.Get(form) == nil {
@@ -84,7 +84,7 @@ func (s *step) Fill(d *document.Decoder, v *document.Value, path string) {
 	}
 }
 
-// span is a duration above 0s, since the model treats 0 as the default.
+// span is a duration that must be positive, because the model would take 0 to mean the default.
 type span document.Duration
 
 // JSONSchemaAlias makes the schema describe a span as a duration.

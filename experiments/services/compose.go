@@ -71,7 +71,7 @@ func (c *composer) layOut() {
 	c.users = min(c.s.Population()-c.s.Nodes, model.MaxNodes)
 }
 
-// regions puts the nodes into the regions of the matrix, if there is one.
+// regions assigns each node to a region of the network's latency matrix, if the scenario has one.
 func (c *composer) regions() {
 	if c.s.Network.Matrix == "" {
 		return
@@ -122,6 +122,6 @@ func (c *composer) domains() {
 	}
 }
 
-// placeSigns converts an escaped zone to a place. A place must be a single word in a fault plan, while a zone can be
-// any text.
+// placeSigns finishes converting a URL-escaped zone name to a failure domain path. The path must be a single word in a
+// fault plan, while a zone name can be any text.
 var placeSigns = strings.NewReplacer("%2F", "/", "~", "%7E")

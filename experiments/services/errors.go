@@ -10,7 +10,7 @@ import (
 	model "lightcone/protocols/services"
 )
 
-// composer integrates a section into its scenario and collects errors.
+// composer fills in the parts of a scenario that follow from its services section, and collects errors.
 type composer struct {
 	*section
 	s        *scenario.Scenario
@@ -34,10 +34,10 @@ func inside(path, outer string) bool {
 	return ok && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// bad reports a problem outside the section.
+// bad reports a problem with the value at path, which is outside the services section.
 func (c *composer) bad(path, got, want string) { c.add(c.s.Document().Follow(path), path, got, want) }
 
-// refuse reports a problem if the scenario sets the given key, which is outside the section.
+// refuse reports a problem if the scenario sets the key at path, which cannot be used together with services.
 func (c *composer) refuse(path, want string) {
 	if c.s.Document().Given(path) != nil {
 		c.bad("$."+path, path+" together with services", want)

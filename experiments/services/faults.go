@@ -14,7 +14,7 @@ import (
 
 type nodes = []document.NodeRef
 
-// fault resolves the names in a fault to nodes.
+// fault replaces the service, instance and zone names in a fault with node numbers.
 func (c *composer) fault(f *scenario.Fault, path string) {
 	v := c.s.Document().Follow(path)
 	c.forgive(v, path)
@@ -87,7 +87,7 @@ func (c *composer) aim(f *scenario.Fault, form fault.Form, path string) {
 	}
 }
 
-// alone reports keys that conflict with key.
+// alone reports an error for each of the keys in others that is set at path, since they cannot be combined with key.
 func (c *composer) alone(path, key string, others ...string) {
 	for _, other := range others {
 		if c.s.Document().Follow(path).Get(other) != nil {

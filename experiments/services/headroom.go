@@ -103,7 +103,7 @@ func ends(action, fault sim.Action) bool {
 	return false
 }
 
-// bench runs the system of a scenario at steady loads, on its network and disks.
+// bench runs a scenario's services at steady request rates for a load test, using the scenario's network and disks.
 type bench struct {
 	plan   *scenario.Plan
 	system model.System

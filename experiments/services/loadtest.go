@@ -33,16 +33,16 @@ type loadTest struct {
 	operations float64       // minimum operations per step
 	spent      uint64        // events used so far
 	idle       []float64     // by edge: timeout rate without load, or 1 to ignore timeouts; nil until timeouts are seen
-	cautious   bool          // retries have caused a collapse, so steps are longer
+	cautious   bool          // retries have caused congestion collapse, so steps are longer
 	luck       float64       // the share by which the last step's arrivals exceeded their mean; all steps use the same seed
 	sustained  *reading      // the last step that did not saturate the system
 
 	clearBelow, clearAbove float64 // the highest clearly sustained load and the lowest clearly excessive load; 0 for none
 }
 
-// search returns the capacity and the reading of the lowest load that saturated the system. The reading is nil if there
-// is no reliable result. first is the reading of the original run, and steady indicates that this reading is as
-// reliable as a step's.
+// search looks for the highest sustainable request rate. It returns that rate and the measurements at the lowest load
+// that saturated the system, which are nil if there is no reliable result. first holds the measurements of the original
+// run, and steady says that they are as reliable as those of a load test step.
 func (t *loadTest) search(first *reading, steady bool) (rate float64, above *reading) {
 	_, demand := first.busiest()
 	if demand == 0 || first.total.Users.Asked == 0 {
@@ -154,7 +154,7 @@ func (t *loadTest) spend(rate float64, length time.Duration) *reading {
 	return g
 }
 
-// size lengthens future steps to match the system's time scales, as seen in a reading.
+// size lengthens future load test steps to match the system's time scales, as measured in g.
 func (t *loadTest) size(g *reading) {
 	if s, _ := g.busiest(); t.operations == 0 {
 		// Rare calls need many operations to show their losses, unless each operation is a large job.
@@ -180,7 +180,7 @@ func (t *loadTest) size(g *reading) {
 	}
 }
 
-// shortfall returns the factor by which a step must be lengthened before its load can be evaluated.
+// shortfall returns how many times longer the load test step measured in g must run before its result can be trusted.
 func (t *loadTest) shortfall(g *reading) float64 {
 	if g.warming() && g.total.To.Sub(0) < t.longest {
 		return min(4, max(1.5, float64(t.longest)/float64(g.total.To)))

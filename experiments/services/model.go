@@ -8,7 +8,7 @@ import (
 	model "lightcone/protocols/services"
 )
 
-// model converts a service from its YAML form to the model's.
+// model converts a service from its YAML form to a model.Service.
 
 func (s *service) model(name string) model.Service {
 	q := s.Queue
@@ -77,7 +77,7 @@ func (c *shortCall) model() model.Call {
 	return m
 }
 
-// usersOf returns the users without their workloads.
+// usersOf converts a scenario's clients section to a model.Users, leaving the workloads unset.
 func usersOf(c *scenario.Clients) (u model.Users) {
 	if c == nil {
 		return u

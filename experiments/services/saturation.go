@@ -12,11 +12,12 @@ import (
 const (
 	// fullyUsed is the demand, as a share of a service's workers, at which the service cannot keep up.
 	fullyUsed = 0.985
-	// tolerated is the share of an edge's calls that may be shed or time out because of load.
+	// tolerated is the share of calls from one service to another that may be shed or time out before the system counts
+	// as saturated.
 	tolerated = 0.01
 )
 
-// reading holds the load on each service during the measured part of a run.
+// reading holds the measured load on each service in one run, excluding the warm-up.
 type reading struct {
 	*model.Record
 	total model.Period
@@ -83,7 +84,8 @@ func (g *reading) useOf(s int, faulty bool) use {
 	return measure(all, c.Capacity, float64(all.Started)/max(1, float64(used)/25))
 }
 
-// unsent returns the growth in the number of an edge's calls that are waiting for their first attempt.
+// unsent returns the net increase, over the period that c covers, in the number of calls still waiting at the caller
+// for their first attempt.
 func unsent(c *model.EdgeCounts) int {
 	return c.Calls - (c.Attempts - c.Retries - c.Hedges) - c.Ended[model.BreakerOpen] - c.Ended[model.Bulkhead]
 }
@@ -248,7 +250,8 @@ func (g *reading) behind(s int) int {
 	}
 }
 
-// describe sets the bottleneck's Hold and Waits in c from a reading taken near the limit.
+// describe fills in c.Hold and c.Waits, which say how long a request holds a worker at the bottleneck and why. g must
+// have been measured near the capacity limit.
 func (g *reading) describe(c *insight.Capacity) {
 	counts, reserved := &g.total.Services[c.Service], 0.0
 	for _, l := range g.Loads[c.Service] {

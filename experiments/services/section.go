@@ -13,10 +13,10 @@ import (
 	model "lightcone/protocols/services"
 )
 
-// key is the section's key and the name of the protocol.
+// key is the scenario key of the services section, and also the name of its protocol.
 const key = "services"
 
-// section holds the protocol's parameters and, once decoded, the system of one scenario.
+// section is a scenario's decoded services section. It also serves as the parameter struct of the services protocol.
 type section struct {
 	Refusal span      `yaml:"refusal" jsonschema_description:"time until a caller learns that an instance has crashed; by default twice the mean of network.latency, or 1ms if that is 0s or network.matrix is set"`
 	Bug     model.Bug `yaml:"bug" jsonschema:"enum=lost-request,enum=idle-worker,enum=ack-before-disk,enum=volatile-tokens" jsonschema_description:"a bug to plant in the simulated services, for a check to catch"`
@@ -62,7 +62,8 @@ func definition(t reflect.Type) string {
 	return "services-" + strings.ToLower(strings.TrimPrefix(t.Name(), "short"))
 }
 
-// insteadOfProtocol makes protocol, clients.count and clients.timeout required only in scenarios without the section.
+// insteadOfProtocol changes the schema so that protocol, clients.count and clients.timeout are required only in
+// scenarios without a services section.
 func insteadOfProtocol(root *jsonschema.Schema) {
 	with, without := jsonschema.NewProperties(), jsonschema.NewProperties()
 	with.Set("params", &jsonschema.Schema{Ref: "#/$defs/params-of-" + key})

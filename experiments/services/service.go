@@ -5,7 +5,7 @@ import (
 	model "lightcone/protocols/services"
 )
 
-// service is an entry of the section.
+// service is one entry in a scenario's services section.
 type service struct {
 	Instances int                  `yaml:"instances" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"number of instances, each with its own workers and queue; with 'scale', the initial number; by default 1"`
 	Workers   int                  `yaml:"workers" jsonschema:"minimum=1" jsonschema_description:"number of requests that an instance serves concurrently; a worker stays busy while its request waits for calls, unless async is set; by default 1"`
@@ -43,7 +43,7 @@ type queue struct {
 // shortQueue is a queue, or just its limit.
 type shortQueue queue
 
-// Fill reads either form.
+// Fill decodes a queue, written as a mapping or as just its limit.
 func (q *shortQueue) Fill(d *document.Decoder, v *document.Value, path string) {
 	switch v.Numeric(true); v.Shape {
 	case document.Mapping:

@@ -12,11 +12,11 @@ import (
 // forAim identifies the random stream of AimedCrashes.
 const forAim = 0x5b
 
-// AimedCrashes returns crashes, each followed by a quick restart, that wait for the short windows in which a crash is most
-// likely to expose a bug (see [fault.AimedCrash]). A hunt adds them to the faults that the seed samples.
+// AimedCrashes returns crashes, each followed by a quick restart, that wait for the short windows in which a crash is
+// most likely to expose a bug (see [fault.AimedCrash]). A hunt adds them to the faults sampled from the seed.
 //
-// About two in five seeds have some. There are none if the scenario does not crash and restart nodes at random, if it fixes
-// how long a node stays down, or if the settings leave time for progress to be checked.
+// About two in five seeds get such crashes. There are none if the scenario does not crash and restart nodes at random,
+// if it fixes how long a node stays down, or if the settings are mild enough for progress to be checked.
 func (s Settings) AimedCrashes(seed uint64) fault.Plan {
 	r := sim.NewRand(seed, sim.ForStudy, forAim)
 	nodes, end := s.crashable(), time.Duration(s.Scenario.Duration)
@@ -30,7 +30,8 @@ func (s Settings) AimedCrashes(seed uint64) fault.Plan {
 	if end <= 0 {
 		return nil
 	}
-	// As with other faults, a run concentrates on one kind of window. Half of the runs also use only one class of windows.
+	// As with other faults, each run concentrates on one kind of crash window. Half of the runs narrow that to one hash
+	// bucket of those windows.
 	windows := fault.CrashWindows()
 	aim := fault.AimedCrash{Nodes: nodes, Window: windows[r.IntN(len(windows))], Classes: 2 << r.IntN(4)}
 	aim.Class = r.IntN(aim.Classes)
@@ -46,7 +47,7 @@ func (s Settings) AimedCrashes(seed uint64) fault.Plan {
 		}
 		aim.For = max(end/50>>r.IntN(12), 1)
 		at := r.Duration(0, end*9/10)
-		if budget != nil { // a budget counts the node from the start of the wait
+		if budget != nil { // the node counts against the fault budget while the crash waits, so limit the wait
 			aim.Within = max(end/20>>r.IntN(4), 1)
 		}
 		plan = append(plan, sim.At{Time: sim.Time(at), Action: aim})

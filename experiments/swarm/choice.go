@@ -7,14 +7,14 @@ import (
 	"lightcone/sim"
 )
 
-// choice is one dimension of the space. Each run picks one of its options.
+// choice is one randomized aspect of a run, such as the cluster size. Each run picks one of its options.
 type choice struct {
 	source  source
 	options []option
 	planned bool // the options affect only the sampled faults and the length of the run
 }
 
-// source says where a choice comes from.
+// source says where a randomized setting is defined.
 type source uint8
 
 const (
@@ -41,7 +41,7 @@ type Strain uint8
 const (
 	Mild     Strain = iota // everything is checked
 	Harsh                  // the run is shorter or has more faults, so liveness properties need not hold
-	Stalling               // the service may also be too slow to pass the progress check
+	Stalling               // so harsh that the service may also fail the progress check
 )
 
 func mild(weight int, sets ...string) option { return option{sets: sets, weight: weight} }
@@ -58,11 +58,11 @@ func absent(weight int, sets ...string) option {
 
 func oneOf(options ...option) choice { return choice{options: options} }
 
-// asWritten is the pick that selects none of a choice's options.
+// asWritten is the option index that means "keep the scenario's own setting".
 const asWritten = -1
 
-// draw picks an option by weight, among those with at most the given strain. If quiet is set, it favors options that
-// turn faults off.
+// draw picks one of c's options at random by weight, skipping those that are harsher than most. If quiet is set, it
+// favors options that turn faults off.
 func (c *choice) draw(r *sim.Rand, most Strain, quiet bool) int {
 	pick, total := asWritten, 0
 	for i, o := range c.options {

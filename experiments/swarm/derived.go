@@ -11,7 +11,7 @@ import (
 	"lightcone/protocols/declare"
 )
 
-// written is the original scenario, from which choices are derived.
+// written is the scenario as the user wrote it, from which the randomized variations are derived.
 type written struct {
 	*scenario.Scenario
 	set, held [][]document.Step // set has the paths that overrides set; held adds the paths that the swarm section samples
@@ -58,8 +58,9 @@ func (s written) untimely() bool {
 // fewestNodes is the smallest cluster in which a majority survives one failure.
 const fewestNodes = 3
 
-// nodes returns the choice of cluster size. It only shrinks the cluster, since a quorum size in the parameters would be
-// too small for a larger one. The size is fixed if the scenario has a fault budget, failure domains or Byzantine nodes.
+// nodes returns the cluster sizes to sample from. None is larger than the scenario's, since a quorum size in the
+// parameters would be too small for a larger cluster. The size is fixed if the scenario has a fault budget, failure
+// domains or Byzantine nodes.
 func (s written) nodes() choice {
 	c := oneOf()
 	if s.Budget == nil && s.Domains == nil && !s.hasFault("lie") {
@@ -71,8 +72,8 @@ func (s written) nodes() choice {
 	return c
 }
 
-// length returns the choice of run length. Most runs are short. Some end with a fault-free period that is long enough
-// to detect a service that makes no progress.
+// length returns the run lengths to sample from. Most runs are short. Some end with a fault-free period that is long
+// enough to detect a service that makes no progress.
 func (s written) length(progress *declare.Progress) choice {
 	d := time.Duration(s.Duration)
 	c := choice{planned: true, options: []option{{weight: 1, long: true}}}
@@ -89,7 +90,7 @@ func (s written) length(progress *declare.Progress) choice {
 	return c
 }
 
-// environment returns the choices for the network, the clocks and the disks.
+// environment returns the random variations of the network, clock and disk settings.
 func (s written) environment() (all []choice) {
 	messageFault := func(key, share string, p document.Probability, most float64) {
 		if p > 0 {
@@ -118,7 +119,7 @@ func (s written) environment() (all []choice) {
 	return all
 }
 
-// clients returns the choices for the client load.
+// clients returns the random variations of the client workload.
 func (s written) clients() []choice {
 	if s.Clients == nil || s.Clients.Trace != "" || s.Clients.Workload.Loop == "none" {
 		return nil
@@ -130,9 +131,9 @@ func (s written) clients() []choice {
 	}
 }
 
-// clientBehavior returns the choice of client behavior. With long timeouts, all clients end up waiting for the one server that
-// cannot respond, and none observes the others. Some options therefore use random servers, a high request rate and a
-// short timeout, and one also turns off retries.
+// clientBehavior returns the random variations of client behavior. With long timeouts, all clients end up waiting for
+// the one server that cannot respond, and none observes the others. Some options therefore use random servers, a high
+// request rate and a short timeout, and one also turns off retries.
 func (s written) clientBehavior() choice {
 	times := func(factor float64, keys ...string) (sets []string) {
 		for _, key := range keys {
@@ -152,7 +153,7 @@ func (s written) clientBehavior() choice {
 	return c
 }
 
-// mixes returns the choice that makes one kind of operation five times as frequent.
+// mixes returns variations of the operation mix, each of which makes one kind of operation five times as frequent.
 func (s written) mixes() choice {
 	c := oneOf(mild(2))
 	if mix := s.Document().Given("clients.workload.mix"); mix != nil && len(mix.Keys) > 1 {
@@ -165,8 +166,8 @@ func (s written) mixes() choice {
 	return c
 }
 
-// paces returns the choice that scales a duration, or a distribution of durations, by one of the factors or leaves it
-// unchanged.
+// paces returns variations of the duration, or distribution of durations, at the scenario key: unchanged, or scaled by
+// one of the factors.
 func (s written) paces(key string, factors ...float64) choice {
 	c := oneOf(mild(len(factors)))
 	if v := s.Document().Given(key); v != nil {
@@ -194,8 +195,8 @@ func (s written) hasFault(kind string) bool {
 	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.Kind == kind })
 }
 
-// features returns a choice for each of the protocol's features, without the cases whose guarantees do not hold in this
-// scenario.
+// features returns the options to sample for each optional feature that the protocol declares. It omits options that
+// are declared unsafe with this scenario's faults or settings.
 func (s written) features() (all []choice) {
 	for _, f := range s.Declaration().Features {
 		c := choice{source: featured}
@@ -213,7 +214,7 @@ func (s written) features() (all []choice) {
 	return all
 }
 
-// section returns the choices of the swarm section.
+// section returns the variations that the user listed in the scenario's swarm section.
 func (s written) section() (all []choice) {
 	for _, v := range s.Swarm {
 		c := choice{source: stated}

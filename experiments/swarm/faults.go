@@ -12,7 +12,7 @@ import (
 // faultScales lists the factors by which to scale the time between faults (up) and their duration (down).
 var faultScales = [...]struct{ up, down float64 }{{0.25, 1}, {0.25, 0.4}, {0.1, 0.2}, {0.1, 0.04}, {0.025, 0.04}, {0.025, 0.004}}
 
-// faults returns the choices of which random faults happen, how often, and to which nodes.
+// faults returns the variations that decide which random faults happen, how often, and to which nodes.
 func (s written) faults() (all []choice) {
 	for i := range s.Faults {
 		all = append(all, s.rates(i), s.aimed(i))
@@ -35,8 +35,8 @@ func (s written) rigid(i int) bool {
 	return f.For != nil || f.Down != nil && (f.Down.Constant() || s.holds(fmt.Sprintf("faults[%d].down", i)))
 }
 
-// rates returns the choice that turns the i-th fault off, leaves it unchanged, or makes it more frequent. A crash may
-// also move into the middle of a handler.
+// rates returns the variations of the i-th fault: turned off, unchanged, or more frequent. A crash may also move into
+// the middle of a handler.
 func (s written) rates(i int) choice {
 	f, path := &s.Faults[i], fmt.Sprintf("faults[%d]", i)
 	if f.Up == nil && f.Every == nil {
@@ -59,7 +59,8 @@ func (s written) rates(i int) choice {
 	return c
 }
 
-// aimed returns the choice that adds a copy of the i-th fault aimed at the protocol's first role, such as the leader.
+// aimed returns variations that add a copy of the i-th fault, targeted at the protocol's first role, such as the
+// leader.
 func (s written) aimed(i int) choice {
 	f, roles := &s.Faults[i], s.Declaration().Roles
 	if len(roles) == 0 || f.Up == nil || f.Down == nil || namesNodes(*f) || s.rigid(i) || s.holds(fmt.Sprintf("faults[%d].up", i)) {
@@ -85,8 +86,8 @@ func (s written) aimed(i int) choice {
 	return c
 }
 
-// lateLinks returns the choice that temporarily delays all messages between one node and the other servers, in one
-// direction. It applies only if the network may already delay any message that long.
+// lateLinks returns variations that temporarily delay all messages between one node and the other servers, in one
+// direction. They apply only if the network may already delay any message that long.
 func (s written) lateLinks() choice {
 	c, late := oneOf(), s.Network.Reorder
 	if late == nil || late.Share == 0 || !s.untimely() || s.Network.FIFO || s.NodeCount() < 2 {
@@ -114,7 +115,8 @@ func (s written) lateLinks() choice {
 	return c
 }
 
-// operations returns the choice of operator requests: none of the protocol's operations, one, all but one, or all.
+// operations returns variations that decide which of the protocol's operator requests, such as a leadership transfer,
+// are issued: none, one, all but one, or all.
 func (s written) operations() choice {
 	p := s.Declaration()
 	if len(p.Operations) == 0 || s.Duration == 0 {

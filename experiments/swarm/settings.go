@@ -11,7 +11,8 @@ import (
 // Set returns the settings as overrides, key=value.
 func (s Settings) Set() []string { return s.sets(true) }
 
-// BesidePlan returns the subset of Set that still matters once a run's faults and end time are fixed.
+// BesidePlan is like Set, but omits the overrides that affect only the sampled faults or the run's length. Those do not
+// matter once a run's faults and end time are fixed.
 func (s Settings) BesidePlan() []string { return s.sets(false) }
 
 func (s Settings) sets(planned bool) []string {
@@ -32,14 +33,15 @@ func (s Settings) sets(planned bool) []string {
 	return sets
 }
 
-// With returns the settings plus one override that is not part of the space. Near and Simpler drop that override.
+// With returns s with one more key=value override. The override is not one of the sampled options, so Near and Simpler
+// do not preserve it.
 func (s Settings) With(set string) (Settings, error) {
 	with, err := s.Scenario.With(set)
 	s.Scenario, s.more = with, append(slices.Clip(s.more), set)
 	return s, err
 }
 
-// Strain returns the highest strain among the settings.
+// Strain returns how harsh the settings are: the highest level among the selected options.
 func (s Settings) Strain() (most Strain) {
 	for i, k := range s.picks {
 		if k != asWritten {
@@ -85,11 +87,11 @@ func (s Settings) Near(r *sim.Rand) Settings {
 	return s
 }
 
-// Choices returns the number of choices in the space.
+// Choices returns the number of independently sampled settings.
 func (s Settings) Choices() int { return len(s.picks) }
 
-// Simpler returns settings that differ only in the i-th choice, the simplest first. Simpler means fewer nodes, the
-// scenario's own value, or an earlier level of a declared feature or swarm factor.
+// Simpler returns variants of s in which only the i-th sampled setting is simpler, with the simplest first. Simpler
+// means fewer nodes, the scenario's own value, or a value listed earlier in a protocol feature or in the swarm section.
 func (s Settings) Simpler(i int) (all []Settings) {
 	c, now := &s.space.choices[i], s.picks[i]
 	if c.planned {

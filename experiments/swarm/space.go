@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// Space is the set of possible settings. It is safe for concurrent use.
+// Space is the set of scenario variations that a swarm hunt samples from. It is safe for concurrent use.
 type Space struct {
 	scenario written
 	choices  []choice
@@ -18,7 +18,7 @@ type Space struct {
 	notes    []string
 }
 
-// Settings is one point of a Space.
+// Settings is one variation of a scenario, sampled from a Space.
 type Settings struct {
 	Scenario *scenario.Scenario // the scenario with the settings applied
 
@@ -27,7 +27,7 @@ type Settings struct {
 	more  []string // see With
 }
 
-// length is the index of the choice of run length.
+// length is the index of the run length in Space.choices.
 const length = 1
 
 // New returns the space of a scenario. The error reports problems in the swarm section or in the protocol's features.
@@ -52,8 +52,8 @@ func New(s *scenario.Scenario) (*Space, error) {
 	return x, x.sift()
 }
 
-// pin removes options that conflict with an override, and options from other sources that conflict with the swarm
-// section.
+// pin removes the options that would change a key fixed by a --set override. It also removes built-in and protocol
+// options that would change a key listed in the swarm section.
 func (x *Space) pin() {
 	for i := range x.choices {
 		c, pinned := &x.choices[i], x.scenario.held
@@ -117,7 +117,7 @@ func (x *Space) AsWritten() Settings {
 // forSettings identifies the random stream for settings.
 const forSettings = 0x5a
 
-// strainOf returns the highest strain allowed for a seed. Out of every 32 seeds, one is Mild and two are Harsh.
+// strainOf returns how harsh a seed's settings may be. Out of every 32 seeds, one is limited to Mild and two to Harsh.
 func strainOf(seed uint64) Strain {
 	switch seed % 32 {
 	case 2:
@@ -149,8 +149,8 @@ func (x *Space) picks(seed, n uint64, most Strain) []int {
 	return picks
 }
 
-// at returns the settings for the given picks. It rejects them if the protocol then drops a guarantee that the scenario
-// checks.
+// at builds the settings that result from applying option picks[i] of each choice i. It returns an error if the
+// protocol would then no longer promise a guarantee that the scenario checks.
 func (x *Space) at(picks []int) (Settings, error) {
 	var overrides document.Overrides
 	var sets []string
