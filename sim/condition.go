@@ -17,7 +17,7 @@ type Condition interface {
 	subject() NodeID          // the affected node, or Nobody for the network
 }
 
-// condition is an active Condition.
+// condition is the run-time state of a lasting fault (a Condition) that has not been healed yet.
 type condition struct {
 	is   Condition
 	key  uint64  // identifies its random streams

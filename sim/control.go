@@ -90,7 +90,8 @@ func (c *Control) Resume(id NodeID) {
 	w.handleWaiting(id)
 }
 
-// handleWaiting schedules a node's backlog to be handled immediately, in order.
+// handleWaiting schedules the messages and timers that piled up at a node, for example during a pause, to be handled
+// immediately and in order.
 func (w *World) handleWaiting(id NodeID) {
 	x := w.cold[id]
 	for _, i := range x.waiting {

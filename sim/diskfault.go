@@ -250,7 +250,7 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 	return false
 }
 
-// tears reports whether a condition tears a write that is in flight during a crash.
+// tears reports whether an active TearWrites fault tears the write x, which is in flight when its node crashes.
 func (w *World) tears(id NodeID, x *write) bool {
 	for i := range w.conditions {
 		c := &w.conditions[i]
@@ -294,7 +294,8 @@ func (s *storage) dropCached(key string) {
 	s.cached = slices.DeleteFunc(slices.Clone(s.cached), func(x write) bool { return x.key == key })
 }
 
-// whenThereIsRoom is the release time of messages that wait for a write to a full disk.
+// whenThereIsRoom is a sentinel send time for messages that wait for a write to a full disk. They leave only when the
+// disk has space again.
 const whenThereIsRoom = Never
 
 // stalled is a write (identified by number) or a message (identified by slot) that is blocked by a full disk.

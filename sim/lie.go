@@ -129,10 +129,11 @@ func (w *World) liesNow(id NodeID) bool {
 	return slices.ContainsFunc(w.lying.now, func(a Lie) bool { return a.Node == id })
 }
 
-// forLie is the key that separates the liars' random streams from other streams.
+// forLie is the key that separates the random streams of Byzantine nodes from all other streams.
 const forLie = 100
 
-// deceive passes the message in slot i through the sender's liars and sends the result.
+// deceive lets each Byzantine adversary (Liar) that is active on the sender rewrite the message in slot i, and sends
+// the result.
 func (w *World) deceive(i uint32, p *Packet) {
 	if p.Words != nil {
 		p.Message, p.Words = *p.Words, nil

@@ -5,7 +5,7 @@ import "fmt"
 // pauseEvery is the number of events between calls to Config.Meanwhile, about 50 ms of real time.
 const pauseEvery = 1 << 16
 
-// schedulePause sets the event count at which the loop next calls checkLimits.
+// schedulePause sets the event count at which the event loop next stops to call checkLimits.
 func (w *World) schedulePause() {
 	w.pause = w.cfg.Limits.Events
 	if w.cfg.Meanwhile != nil {

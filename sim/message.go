@@ -43,7 +43,8 @@ func (w *World) launch(i uint32, from, to NodeID) {
 	w.scatter(i, copies)
 }
 
-// leaves is the slow path of launch, which few runs need. It returns false if the message is dropped.
+// leaves is the slow path of sending the message in slot i, which few runs need. It handles observers, strict mode and
+// faults at the sender, and returns false if the message must not be routed as usual.
 func (w *World) leaves(i uint32, s *slot) bool {
 	if w.wants(Send) {
 		w.tell(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
@@ -67,10 +68,10 @@ func (w *World) leaves(i uint32, s *slot) bool {
 	return false
 }
 
-// A message's random stream starts at an offset that is linear in the message's name; Uint64 then mixes it. The steps
-// are odd numbers with no pattern, so that streams overlap no more often than by chance. They come from the digits of
-// the square roots of 2, 3 and 7. The root of 5 is skipped because it is tied to the golden ratio, which is the step
-// between draws.
+// A message's random stream starts at an offset that is a linear combination of its sender, receiver and sequence
+// number, with these multipliers; Uint64 then mixes it. They are odd numbers with no pattern, so that streams overlap
+// no more often than by chance. They come from the digits of the square roots of 2, 3 and 7. The root of 5 is skipped
+// because it is tied to the golden ratio, which is the step between draws.
 const (
 	fromStep = 0x6a09e667f3bcc909
 	toStep   = 0xbb67ae8584caa73b
@@ -136,7 +137,7 @@ func (w *World) schedule(i uint32, s *slot, d time.Duration) {
 	}
 }
 
-// number returns the K of the next message from one node to another.
+// number returns the sequence number (MessageName.K) of the next message from one node to another.
 func (w *World) number(from, to NodeID) uint32 {
 	switch {
 	case w.links != nil:
@@ -153,7 +154,7 @@ func (w *World) number(from, to NodeID) uint32 {
 	return n.sent
 }
 
-// drop records the loss of the copy in s.
+// drop records that the message, or duplicate of a message, in s was lost.
 func (w *World) drop(s *slot, c Cause, at Time) {
 	w.count.Dropped[c]++
 	w.records++
@@ -163,7 +164,7 @@ func (w *World) drop(s *slot, c Cause, at Time) {
 	}
 }
 
-// dropArriving records that the copy in slot i was lost on arrival.
+// dropArriving records that the message in slot i was lost on arrival.
 func (w *World) dropArriving(i uint32, c Cause) {
 	m := w.slots[i]
 	w.take(i)

@@ -10,7 +10,7 @@ type node struct {
 	incarnation uint32
 	status      uint8
 	wrapped     bool   // proc is a Wrapper
-	timer       uint16 // the slot of the latest timer, as a hint for foresee
+	timer       uint16 // the slot of the latest timer, as a hint for prefetching
 }
 
 // inspect caches which interfaces a new process implements. A type assertion at every event is slow, especially in
@@ -24,7 +24,7 @@ const (
 	statusUp uint8 = 1 << iota
 	statusPaused
 	statusArmed    // a CrashDuring is armed
-	statusClock    // the node has its own clock, in cold
+	statusClock    // the node has its own clock, stored in World.cold
 	statusImpaired // a condition affects arriving messages or expiring timers
 )
 

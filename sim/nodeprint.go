@@ -46,14 +46,16 @@ func (w *World) printDisk(f *printer, id NodeID, st *storage) {
 	}
 }
 
-// nodePrint identifies the node whose process a printer is hashing.
+// nodePrint is the extra context needed to fingerprint a node's state: the node, and whether any part of its state
+// could not be hashed.
 type nodePrint struct {
 	w      *World
 	id     NodeID
 	opaque bool
 }
 
-// special hashes the values that must not be hashed by content, and reports whether v is such a value.
+// special hashes values that need special treatment in a node's fingerprint, such as Timer handles, and reports whether
+// v is such a value.
 func (p *nodePrint) special(f *printer, v reflect.Value, depth int) bool {
 	p.opaque = p.opaque || depth > maxPrintDepth
 	switch v.Kind() {

@@ -108,7 +108,8 @@ func (w *World) omitted(side uint64, s *slot) bool {
 	return false
 }
 
-// caseOf returns the random stream with which a condition decides about one copy of a message.
+// caseOf returns the random stream that decides whether a fault, identified by key, affects the message in s. Each
+// duplicate of a message gets its own stream.
 func (w *World) caseOf(s *slot, key, side uint64) Rand {
 	return NewRand(w.cfg.Seed, forCondition, key, side, uint64(s.from), uint64(s.to), uint64(s.k)<<8|uint64(s.copy))
 }

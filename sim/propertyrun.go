@@ -10,7 +10,7 @@ type propertyRun struct {
 	event uint64
 	at    Time
 
-	allHold func(View) bool // Jointly: a shortcut that checks the properties from this one through upTo; set only on the first of the group
+	allHold func(View) bool // see Jointly: one fast check of properties from this one through upTo; set only on the first
 	upTo    int             // the index of the last property that allHold covers
 }
 
@@ -69,7 +69,8 @@ func (w *World) settle(p *propertyRun, err error) (violated bool) {
 	return false
 }
 
-// version is a process's version and its incarnation, counted from 1. The zero version means no process.
+// version identifies the state of a Versioned process: its version number and its incarnation, counted from 1. The zero
+// version means no process.
 type version struct {
 	of          Versioned // nil if the process is not Versioned
 	number      uint64

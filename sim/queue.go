@@ -2,7 +2,8 @@ package sim
 
 import "math/bits"
 
-// key orders pending events by time and then by rank. A rank is unique because its low bits are the event's slot.
+// key is a pending event's priority in the queue: its time, then a tie-breaking rank. Ranks are unique because their
+// low bits hold the index of the event's slot.
 type key struct {
 	time uint64 // a Time, never negative
 	rank uint64 // sequence number (a hash if shuffling) << slotBits | slot
@@ -109,8 +110,8 @@ func (t *tournament) clone() tournament {
 	return tournament{nodes: append([]key(nil), t.nodes...), size: t.size}
 }
 
-// set gives slot s the key k and replays its matches. It compares only times until it finds a tie, which keeps the
-// dependency between successive matches to two instructions.
+// set stores the key k in leaf s and recomputes the minimums on the path to the root. It compares only times until it
+// finds a tie, which keeps the dependency between successive levels to two instructions.
 func (t *tournament) set(s uint32, k key) {
 	nodes := t.nodes
 	i := uint(t.size + s)
@@ -128,7 +129,8 @@ func (t *tournament) set(s uint32, k key) {
 	nodes[1] = k
 }
 
-// replay replays the matches above node i, whose key is k, comparing both times and ranks.
+// replay recomputes the minimums on the path from tree node i, whose key is k, to the root. It compares both times and
+// ranks.
 func replay(nodes []key, i uint, k key) {
 	for i > 1 {
 		o := nodes[i^1]
@@ -213,7 +215,8 @@ func (h *radixHeap) min() key {
 	return h.now[h.head]
 }
 
-// oddIsNext reports whether the smallest key of bucket 0 is in odd. Bucket 0 must not be empty.
+// oddIsNext reports whether the next key to pop is in h.odd, the heap of keys that arrived out of order, and not in the
+// FIFO queue h.now. At least one of the two must be nonempty.
 func (h *radixHeap) oddIsNext() bool {
 	return len(h.odd) > 0 && (h.head == len(h.now) || h.odd[0].rank < h.now[h.head].rank)
 }
@@ -262,9 +265,9 @@ func oldestFirst(c *chunk) *chunk {
 	return before
 }
 
-// back moves the heap's time back to t. It is needed when min has looked ahead but nothing later than t was executed.
-// Keys in the buckets that the old time shares with t stay in place. All other keys first differ from t in the same bit
-// as the old time does.
+// back lowers the radix heap's base time to t. It is needed when min has peeked at a later event that was not executed.
+// Only keys in the buckets below the highest bit in which t differs from the old base time have to move, and they all
+// move to that bit's bucket.
 func (h *radixHeap) back(t uint64) {
 	if t >= h.last {
 		return
@@ -301,7 +304,7 @@ func (h *radixHeap) pushNow(k key) {
 	}
 }
 
-// ahead is the number of keys of bucket 0 that are prefetched at once.
+// ahead is the number of simultaneous events whose data is prefetched at once.
 const ahead = 32
 
 // pop removes the key that min returned.

@@ -14,7 +14,8 @@ func (w *World) note(id NodeID, v any) {
 	}
 }
 
-// mark numbers a record, adds it to the digest and passes it to observers. It is not used for message events.
+// mark records the event e: it assigns the next event ID, updates the digest and notifies observers. It is not used for
+// message events.
 func (w *World) mark(e Event) {
 	w.tally(e.Kind, e.Node, uint64(e.Step)^e.Link)
 	if w.wants(e.Kind) {
@@ -22,14 +23,15 @@ func (w *World) mark(e Event) {
 	}
 }
 
-// tally numbers a record and adds it to the digest. Callers on hot paths use it so that they build an Event only if it
-// is wanted.
+// tally assigns the next event ID and updates the digest, without notifying observers. Hot paths use it so that they
+// build an Event only if an observer wants it.
 func (w *World) tally(k Kind, id NodeID, detail uint64) {
 	w.records++
 	w.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
 }
 
-// tell fills in a record's common fields and passes it to the observers. The same Event is reused for every call.
+// tell fills in an event's common fields, such as its ID and time, and passes it to the observers. The same Event is
+// reused for every call.
 func (w *World) tell(record Event) {
 	w.told = record
 	e := &w.told
@@ -63,7 +65,7 @@ func (s kinds) has(k Kind) bool { return s>>k&1 != 0 }
 // wants reports whether any observer wants events of this kind.
 func (w *World) wants(k Kind) bool { return w.wanted.has(k) }
 
-// watcher is an Observer with the kinds that it wants.
+// watcher is an Observer with the event kinds that it subscribes to.
 type watcher struct {
 	Observer
 	wants kinds
@@ -71,7 +73,8 @@ type watcher struct {
 
 func newWatcher(o Observer) watcher { return watcher{o, kindsOf(o)} }
 
-// kindsOf returns the kinds that a Chooser wants, and all kinds for anything else.
+// kindsOf returns the event kinds that x subscribes to: those that it selects if it implements Chooser, and otherwise
+// all kinds.
 func kindsOf(x any) (wanted kinds) {
 	c, chooses := x.(Chooser)
 	for k := Init; k <= Custom; k++ {

@@ -25,7 +25,7 @@ type held struct {
 	taken uint64
 }
 
-// SeeksRoles reports whether any action in the schedule seeks roles.
+// SeeksRoles reports whether any action in the schedule targets a node by its role, such as leader.
 func (s *scheduleRun) SeeksRoles() bool {
 	return slices.ContainsFunc(s.list, func(e At) bool { return seeksRoles(e.Action) })
 }

@@ -39,7 +39,7 @@ func Jointly(fresh func() func(View) bool, properties ...Property) []Property {
 	return joined
 }
 
-// joint is the state that Jointly adds to a property.
+// joint links a property to the combined fast check of its group (see Jointly).
 type joint struct {
 	shortcut *func() func(View) bool
 	code     uintptr // the address of the Fresh function that the shortcut covers
@@ -53,7 +53,8 @@ func (p *Property) shortcut() *func() func(View) bool {
 	return p.joint.shortcut
 }
 
-// makeShortcuts creates a fast path for each run of adjacent joint properties, and stores it in the first of them.
+// makeShortcuts creates the combined fast check for each sequence of adjacent properties that were grouped by Jointly,
+// and stores it in the first of them.
 func (w *World) makeShortcuts() {
 	for i := 0; i < len(w.props); i++ {
 		first := &w.props[i]

@@ -13,7 +13,7 @@ type slot struct {
 	to    NodeID
 	from  NodeID // for a timer, the incarnation that set it
 	k     uint32
-	keys  uint16 // for a timer, the number of its keys in the queue
+	keys  uint16 // for a timer, the number of queue entries that refer to it
 	kind  slotKind
 	copy  uint8
 }
@@ -24,7 +24,7 @@ const (
 	slotMessage slotKind = iota
 	slotWords
 	slotTimer
-	slotDead    // a timer that was canceled or has fired, with keys still queued
+	slotDead    // a timer that was canceled or has fired, but still has queue entries
 	slotFault   // k is the fault's index
 	slotDurable // a write completes
 	slotSend    // a message that waited for a write leaves; k is the sender's incarnation
@@ -61,7 +61,8 @@ func (s *slot) delivery() uint64 {
 }
 func (s *slot) origin() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k) }
 
-// rank returns the next rank in scheduling order, for slot i.
+// rank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they were
+// scheduled.
 func (w *World) rank(i uint32) uint64 {
 	w.seq++
 	if w.seq > seqMask {
@@ -70,7 +71,8 @@ func (w *World) rank(i uint32) uint64 {
 	return w.seq<<slotBits | uint64(i)
 }
 
-// tie returns a random rank for slot i, to shuffle simultaneous events. Random ranks are above all sequential ranks.
+// tie returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. It sorts after every
+// tie-breaker that rank returns.
 func (w *World) tie(a, b uint64, i uint32) uint64 {
 	r := NewRand(w.cfg.Seed, forTie, a, b)
 	return (1<<63|r.Uint64())&^slotMask | uint64(i)
@@ -136,7 +138,8 @@ func (w *World) take(i uint32) {
 	w.hole = i
 }
 
-// fillHole completes the removal of an event whose handler pushed nothing.
+// fillHole removes the event that just ran from the queue and frees its slot. Removal is deferred until now in case the
+// handler schedules a new event, which reuses the slot.
 func (w *World) fillHole() {
 	w.queue.tree.remove(w.hole)
 	w.release(w.hole)
@@ -171,8 +174,8 @@ const (
 	foresight = 16 // events between two calls of foresee
 )
 
-// foresee prefetches for a large tournament tree, in which most of the next events are winners of matches near the
-// root.
+// foresee prefetches the data of upcoming events when the event queue is a large tournament tree. Most of those events
+// are in the tree nodes near the root.
 func (w *World) foresee() {
 	t := &w.queue.tree
 	var to [2 * foresight]NodeID

@@ -90,13 +90,13 @@ type server struct {
 	ready uint64        // the TimerSet record of the timer whose work is done and that may now fire
 }
 
-// job is a queued message or timer. A job has no key in the event queue.
+// job is a message or timer that is waiting at a slow node. It is not in the global event queue while it waits.
 type job struct {
 	slot uint32
 	link uint64 // for a timer, its TimerSet record; 0 for a message
 }
 
-// onHold is the value of words.C for a timer that is queued at a slow node.
+// onHold is a sentinel in a timer's slot (words.C) that marks the timer as waiting at a slow node.
 const onHold = ^uint64(0)
 
 // load sets how long a node's handlers take from now on.
@@ -109,7 +109,8 @@ func (w *World) load(id NodeID, work time.Duration) {
 	}
 }
 
-// queueUp adds a job to a slow node's queue. The job's key must already be out of the event queue.
+// queueUp adds a message or timer to a slow node's queue. It must already have been removed from the global event
+// queue.
 func (w *World) queueUp(id NodeID, j job) {
 	v := &w.cold[id].server
 	v.queue = append(v.queue, j)
@@ -141,8 +142,8 @@ func (w *World) expect(id NodeID) {
 	w.queue.push(key{uint64(v.due), w.rank(i)})
 }
 
-// worked completes a job, so that its handler may run. The next job starts only after that handler, which may cancel a
-// queued timer.
+// worked is called when a slow node's processing delay for a message or timer ends, so that its handler may run. The
+// next job starts only after that handler, which may cancel a queued timer.
 func (w *World) worked(id NodeID, turn uint64) {
 	v := &w.cold[id].server
 	switch {
@@ -181,7 +182,7 @@ func (w *World) void(j job) bool {
 // delayTimer queues an expired timer at its slow node.
 func (w *World) delayTimer(i uint32, s *slot) {
 	w.detach(i)
-	s.words.B, s.words.C = 0, onHold // the job counts as one of the timer's keys; clearing B keeps a duplicate key from being taken for the final one
+	s.words.B, s.words.C = 0, onHold // the job counts as a queue entry of the timer; clearing B makes any other entry stale
 	w.queueUp(s.to, job{i, s.link})
 }
 

@@ -85,7 +85,7 @@ func (w *World) closeHole() {
 	}
 }
 
-// queued yields the keys in the queue, in slot order.
+// queued yields the queue entries of all pending events, in slot order.
 func (w *World) queued(yield func(key) bool) {
 	w.closeHole()
 	for _, k := range w.queue.tree.leaves() {
@@ -95,8 +95,8 @@ func (w *World) queued(yield func(key) bool) {
 	}
 }
 
-// pendingAt returns the event for a key. It returns false if the event is obsolete or is not a delivery, timer or
-// write.
+// pendingAt describes the event that the queue entry k refers to. It returns false if the event is obsolete or is not a
+// delivery, timer or write.
 func (w *World) pendingAt(k key) (Pending, bool) {
 	s := &w.slots[k.slot()]
 	switch s.kind {
@@ -119,7 +119,8 @@ func (w *World) lives(id NodeID, incarnation uint32) bool {
 	return w.nodes[id].status&statusUp != 0 && w.nodes[id].incarnation == incarnation
 }
 
-// diskQueue returns the keys of a node's writes in flight and of the messages that wait for them, in issue order.
+// diskQueue returns the queue entries of a node's writes in flight and of the messages that wait for them, in issue
+// order.
 func (w *World) diskQueue(id NodeID) (keys []key) {
 	for k := range w.queued {
 		switch s := &w.slots[k.slot()]; s.kind {

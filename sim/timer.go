@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// A pending timer's slot holds its due time in words.A, its rank in words.B, and the time of its key in the queue in
-// words.C. The two times differ after the timer is postponed: the key stays in place and is moved only when it reaches
-// the front of the queue. Reset, and Cancel followed by After, therefore cost only a few stores, and the trace is the
-// same as if the key had moved at once.
+// A pending timer's slot holds its due time in words.A, its tie-breaker in words.B, and the time of its entry in the
+// event queue in words.C. The two times differ after the timer is postponed: the entry stays in place and is moved only
+// when it reaches the front of the queue. Reset, and Cancel followed by After, therefore cost only a few stores, and
+// the trace is the same as if the entry had moved at once.
 const genBits = 40 // the bits of a Timer, above the slot, that hold the timer's number
 
 func (s *slot) generation() uint64 { return uint64(s.copy)<<32 | uint64(s.k) }
@@ -59,7 +59,8 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 	return Timer((w.timers&(1<<genBits-1))<<slotBits | uint64(i))
 }
 
-// aim gives a timer a new due time.
+// aim stores a new due time and tie-breaker in a timer's slot, and returns the tie-breaker. It does not update the
+// event queue.
 func (w *World) aim(i uint32, s *slot, due Time) (rank uint64) {
 	rank = w.rank(i)
 	if w.cfg.Shuffle {
@@ -69,7 +70,7 @@ func (w *World) aim(i uint32, s *slot, due Time) (rank uint64) {
 	return rank
 }
 
-// arm gives a timer a new due time, and records it.
+// arm sets a timer's due time, as aim does, and also records a TimerSet event.
 func (w *World) arm(i uint32, s *slot, due Time) (rank uint64) {
 	rank = w.aim(i, s, due)
 	w.records++
@@ -115,8 +116,8 @@ func (w *World) plainTimers(id NodeID) bool {
 	return w.nodes[id].status&statusClock == 0 && !w.cfg.Shuffle && !w.wants(TimerSet)
 }
 
-// advance ensures that a timer whose final key is k fires on time. It queues k if the timer's queued key is later, or
-// if the timer has no key because it is waiting at a slow node.
+// advance makes sure that a timer that was just rescheduled to k fires on time. It pushes k if the timer's existing
+// queue entry is later, or if the timer has no entry because it is waiting at a slow node.
 func (w *World) advance(s *slot, k key) {
 	if k.time >= s.words.C {
 		return
@@ -124,7 +125,7 @@ func (w *World) advance(s *slot, k key) {
 	if s.keys == math.MaxUint16 {
 		panic(limitHit{text: fmt.Sprintf("a timer on %v was reset to an earlier time %d times", s.to, s.keys)})
 	}
-	w.queue.push(k) // a tournament tree moves the key; a radix heap gains a second one
+	w.queue.push(k) // a tournament tree moves the existing entry; a radix heap gains a second one
 	if w.queue.radix != nil && s.words.C != onHold {
 		s.keys++
 	}
@@ -153,7 +154,8 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 	return true
 }
 
-// forget releases a held-back timer that no longer exists.
+// forget drops one reference to the slot of a timer that was held at a paused node and will never fire. It frees the
+// slot if no queue entries are left.
 func (w *World) forget(i uint32, s *slot) {
 	s.value = nil
 	s.keys--
@@ -162,8 +164,8 @@ func (w *World) forget(i uint32, s *slot) {
 	}
 }
 
-// ripe reports whether the earliest event, which is not a message, should be executed. It returns false for the stale key of
-// a timer that was canceled, reset or lost in a crash, and removes or moves that key.
+// ripe reports whether the earliest event, which is not a message, should be executed. It returns false for the stale
+// queue entry of a timer that was canceled, reset or lost in a crash, and removes or moves that entry.
 func (w *World) ripe(k key, s *slot) bool {
 	if s.kind > slotDead {
 		return true
@@ -193,7 +195,8 @@ func (w *World) ripe(k key, s *slot) bool {
 	return false
 }
 
-// unqueue replaces the smallest key, which belongs to slot i, with the key by. If by is never, it only removes the key.
+// unqueue replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is never, it only
+// removes the entry.
 func (w *World) unqueue(i uint32, by key) {
 	if w.queue.radix == nil {
 		w.queue.tree.set(i, by)
@@ -209,7 +212,7 @@ func (w *World) unqueue(i uint32, by key) {
 // timer back.
 func (w *World) prompt(i uint32, s *slot, n *node) bool {
 	if n.status&statusPaused != 0 {
-		s.kind = slotDead // a held-back timer counts as one of its own keys, and its queued keys are ignored
+		s.kind = slotDead // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
 		w.holdBack(i, s.to)
 		return false
 	}

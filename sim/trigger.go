@@ -39,8 +39,8 @@ func (v View) Unsynced(id NodeID) int {
 	return 0
 }
 
-// refreshBadges rereads every node's badge, since badges are tracked only while an observer or trigger wants them. A
-// trigger must see the same badge changes whether or not an observer also wants them.
+// refreshBadges rereads every node's role and status text, which are tracked only while an observer or trigger wants
+// them. This way a trigger sees the same status changes whether or not an observer is also tracking them.
 func (w *World) refreshBadges() {
 	w.badges = make([]badge, len(w.nodes))
 	for id := range w.nodes {

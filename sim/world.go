@@ -55,7 +55,7 @@ type World struct {
 	content  digest // in strict mode, the hash of message contents
 	count    Stats
 
-	sunk     uint64 // keeps touch from being optimized away
+	sunk     uint64 // sink that keeps prefetching loads from being optimized away
 	starting int    // nodes whose first Init has run
 	watched  bool   // work is needed after each handler: see after
 	examined bool   // deliveries must be inspected: see arrived
@@ -330,7 +330,7 @@ func (w *World) admit(i uint32, s *slot, n *node) bool {
 	return true
 }
 
-// arrived is the part of a delivery that only strict mode and observers need.
+// arrived does the extra work for a message delivery that is needed only in strict mode or with observers.
 func (w *World) arrived(i uint32, m *slot) {
 	v := m.message()
 	if w.cfg.Strict {

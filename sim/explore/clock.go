@@ -40,9 +40,9 @@ func (c *clock) Read(t sim.Time) sim.Local {
 
 func (c *clock) Wall(t sim.Time) sim.Local { return c.Read(t) - c.local + c.wall }
 
-// When returns the time at which a timer fires. The engine calls it when a timer is set, after a clock reading that no
-// process sees. It rounds the timer's duration up regardless of when the timer is set, because the search does not know
-// that instant yet.
+// When returns the true time at which a timer due at the local time l fires. The engine calls it just after reading the
+// clock; no process sees those reads, so they are not counted. The timer's duration is always rounded up, because the
+// search does not yet know the exact instant at which the timer is set.
 func (c *clock) When(l sim.Local) sim.Time {
 	length, rate := min(l-c.Read(c.last), far), uint64(million+c.ppm)
 	*c.reads -= 2

@@ -36,11 +36,11 @@ const (
 	Rejoin  Deed = "rejoin"
 )
 
-// byChoice is the name under which the driver is registered as a liar.
+// byChoice is the name in sim.Config.Liars of the Byzantine behavior whose every decision is made by the search.
 const byChoice = "choice"
 
-// driver executes steps in one world at a time. It acts as that world's network, disk and liar, and follows the step's
-// choices.
+// driver runs one simulated world at a time for the model checker. It acts as that world's network, disk and Byzantine
+// adversary, so that the search decides every nondeterministic choice.
 type driver struct {
 	*model
 	world     *sim.World
@@ -76,7 +76,8 @@ func (e *effects) choose(ways int) int {
 	return c
 }
 
-// spend chooses whether to use one unit of the remaining budget.
+// spend is a choice point for injecting a fault. If *left, the remaining budget, is not 0, it chooses whether to inject
+// one, and decrements *left if so.
 func (e *effects) spend(left *int) bool {
 	if *left == 0 || e.choose(2) == 0 {
 		return false
@@ -182,7 +183,8 @@ func (d *driver) config() sim.Config {
 	return cfg
 }
 
-// watched wraps the check of property i so that it records its effects.
+// watched wraps the check function of property i so that each call also records what the search needs to know, such as
+// whether the property held.
 func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 	check, counts, always := p.Check, decisive(p), p.Mode == sim.Always
 	if p.Fresh != nil {
@@ -211,7 +213,7 @@ func (d *driver) clock(id sim.NodeID, _ *sim.Rand) sim.Clock {
 	return &c
 }
 
-// Wants requests notes if there are any judges.
+// Wants subscribes to Note events if there are any history checks (Judges).
 func (d *driver) Wants(k sim.Kind) bool { return k == sim.Note && len(d.Judges) > 0 }
 
 // Observe records a note.
@@ -251,7 +253,8 @@ func (d *driver) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate {
 	return fate
 }
 
-// Tell chooses whether a liar omits the original message, and whether it adds the falsified one.
+// Tell makes a Byzantine node's two choices for a message: whether to send the original, and whether to send a
+// falsified version.
 func (d *driver) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
 	if d.choose(2) == 0 {
 		dst = append(dst, sim.Told{Message: p.Message})

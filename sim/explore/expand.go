@@ -43,7 +43,7 @@ type expansion struct {
 	err error
 }
 
-// traits are flags for behaviors that the search has observed in a world.
+// traits are flags for what the search has seen the simulated system do, such as read a clock or draw a random number.
 type traits uint8
 
 const (
@@ -83,7 +83,8 @@ func (m *model) expand(v *visit) (x expansion) {
 	return x
 }
 
-// try makes a move with every combination of choices, and reports whether its exact time matters.
+// try executes the step mv once for each combination of its nondeterministic choices, and reports whether its exact
+// time matters.
 func (x *expansion) try(d *driver, from *state, mv move, back func() error) (timed bool) {
 	for x.err == nil && x.bytes <= maxExpansion {
 		x.err = back()
@@ -104,7 +105,7 @@ func (x *expansion) try(d *driver, from *state, mv move, back func() error) (tim
 	return timed
 }
 
-// recognize checks that the nodes in the driver's world match a state.
+// recognize checks that replaying a path has reproduced the state s, by comparing the nodes' fingerprints.
 func (d *driver) recognize(s *state, t *traits) error {
 	if s.depth < 0 {
 		return nil

@@ -7,11 +7,12 @@ import (
 	"lightcone/sim"
 )
 
-// move is a possible next step, at its earliest time and without its choices.
+// move is a candidate next step, at its earliest possible time. Its nondeterministic choices, such as message loss, are
+// not yet made.
 type move struct {
 	Step
 	zone zone // the timings under which this move can be next
-	time int  // the index of the move's time in the zone
+	time int  // the index in zone of the time at which the move happens
 }
 
 // moves returns every possible next step from s, which must be the state of the driver's world. cut reports that
@@ -143,7 +144,8 @@ func (d *driver) firstWith(v sim.Verdict) *Failure {
 	return nil
 }
 
-// judge runs the judges if there are new notes, and checks the liveness properties if the world is quiescent.
+// judge runs the history checks (Judges) if the step added notes, and checks the liveness properties if the world is
+// quiescent.
 func (d *driver) judge(o *outcome) {
 	s := o.state
 	for i := 0; i < len(d.Judges) && len(d.notes) > 0; i++ {

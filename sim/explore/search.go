@@ -122,8 +122,8 @@ func (s *search) retire(v *visit) {
 	v.state = nil
 }
 
-// covers reports whether visit v subsumes another visit to the same state with zone z and budget left: everything
-// reachable from the other visit is also reachable from v.
+// covers reports whether v subsumes another path to the same state, which has the timing constraints z and the
+// remaining fault budget left. If so, everything reachable from the other path is also reachable from v.
 func (s *search) covers(v *visit, z zone, left Budget) bool {
 	first := present
 	if s.dated {
@@ -136,7 +136,8 @@ func (s *search) covered(st *state) bool {
 	return slices.ContainsFunc(s.seen[s.key(st)], func(v *visit) bool { return s.covers(v, st.zone, st.left) })
 }
 
-// enqueue adds a visit. A shallower visit that it covers is still expanded, because a shortest run may pass through it.
+// enqueue adds v to the search queue. A shallower visit that v subsumes is still expanded, because a shortest run may
+// pass through it.
 func (s *search) enqueue(v *visit) {
 	key := s.key(v.state)
 	others := slices.DeleteFunc(s.seen[key], func(o *visit) bool {

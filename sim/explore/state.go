@@ -72,7 +72,7 @@ func (s *state) visible() uint64 {
 	return h
 }
 
-// key returns a hash of a state, excluding its zone and budget.
+// key returns a hash of a state, excluding its timing constraints and its remaining fault budget.
 func (m *model) key(s *state) uint64 {
 	h := hash(s.visible(), s.past, uint64(s.held&(m.eventually|m.ending)))
 	for i := range s.events {
@@ -212,8 +212,8 @@ func (d *driver) window(p sim.Pending, older []event) Window {
 	return w
 }
 
-// arrange labels events, which must be in scheduling order, and sorts them by label, so that equal states have equal
-// lists.
+// arrange gives each pending event a hash (its label) and sorts the events by it, so that equal states have equal
+// lists. The events must be in scheduling order.
 func (m *model) arrange(events []event) {
 	for i := range events {
 		e := &events[i]

@@ -42,8 +42,8 @@ func (z zone) span(i int) (first, last sim.Time) {
 	return sim.Time(-z.row(origin)[i]), sim.Time(z.row(i)[origin])
 }
 
-// next returns the part of the zone in which no pending event precedes time i, or false if that part is empty. If i is
-// present, time may advance to any moment before the next event.
+// next returns the subset of the timings in z in which no pending event precedes time i, or false if there are none. If
+// i is present, time may advance to any moment before the next event.
 func (z zone) next(i int) (zone, bool) {
 	for j := firstEvent; j < z.n; j++ {
 		if z.row(j)[i] < 0 {
@@ -64,7 +64,8 @@ func (z zone) next(i int) (zone, bool) {
 	return z, true
 }
 
-// spread tightens all bounds using the bounds of time i.
+// spread restores the matrix to canonical form after the bounds of time i have changed, by tightening every bound along
+// paths through i.
 func (z zone) spread(i int) {
 	own := z.row(i)
 	for j := range z.n {
