@@ -21,7 +21,7 @@ type filter struct {
 	any  bool      // whether any sample has been accepted
 }
 
-// measure is a sample in the ring. Its offset is kept relative to the client's current clock.
+// measure is one sample in the clock filter's ring buffer. Its offset is kept relative to the client's current clock.
 type measure struct {
 	offset, delay time.Duration
 	at            sim.Local // on the monotonic clock

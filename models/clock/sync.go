@@ -96,7 +96,8 @@ func (s Sync) Validate(nodes int) error {
 	return s.withDefaults().fits()
 }
 
-// fits checks that all tries fit between two polls, and that each slew step moves the clock.
+// fits checks that all retries of a time request fit between two polls, and that each slew step is large enough to move
+// the clock.
 func (s Sync) fits() error {
 	var errs []error
 	if s.Timeout == 0 || s.Timeout > s.Every/time.Duration(s.Tries) {

@@ -127,7 +127,8 @@ func (w *RandomWalk) next(p piece) piece {
 	return p
 }
 
-// piece returns the k-th piece. It starts from the last piece read if that is close, and otherwise from a checkpoint.
+// piece returns the k-th period of constant drift. It walks forward from the period last read if that is close, and
+// otherwise from a checkpoint.
 func (w *RandomWalk) piece(k uint64) piece {
 	p := w.at
 	if k < p.k || k-p.k > stride {
@@ -140,7 +141,8 @@ func (w *RandomWalk) piece(k uint64) piece {
 	return p
 }
 
-// before returns the last piece that starts before the clock has advanced by d, which must be positive.
+// before returns the last period of constant drift that starts before the clock has advanced by d, which must be
+// positive.
 func (w *RandomWalk) before(d uint64) piece {
 	p := w.at
 	if p.shown >= d || d-p.shown > stride*uint64(w.law.Every) {

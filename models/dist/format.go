@@ -55,8 +55,8 @@ func separate(b []byte, i int) []byte {
 	return append(b, ", "...)
 }
 
-// appendSimple writes a simple distribution. If u has units, a distribution of counts is written as a multiple of the
-// base unit.
+// appendSimple appends the text of a distribution with the given name and parameters. A distribution of counts has no
+// unit of its own, so if u has units it is written as a multiple of the base unit, as in "1ns * poisson(...)".
 func appendSimple(b []byte, name string, values []float64, u Unit) []byte {
 	f, _ := formOf(name)
 	if f.counts && u != Numbers {
@@ -85,7 +85,8 @@ func appendShift(b []byte, by float64, u Unit) []byte {
 	return appendValue(append(b, " + "...), by, u)
 }
 
-// appendScaled attaches the unit to the factor for a distribution of counts, and to the distribution otherwise.
+// appendScaled appends the text of s as "factor * distribution". The unit goes on the factor if the distribution is one
+// of counts, and on the distribution otherwise.
 func appendScaled(b []byte, s Scaled, u Unit) []byte {
 	if isCount(s.Of) {
 		b = append(appendValue(b, s.By, u), " * "...)

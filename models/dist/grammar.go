@@ -15,7 +15,8 @@ type param struct {
 	kind kind
 }
 
-// form is a simple distribution: a name and its parameters, given by position or by name.
+// form defines the syntax of a basic distribution, such as exponential(mean=10ms): its name and its parameters, which
+// can be given by position or by name.
 type form struct {
 	name   string
 	params []param
@@ -95,7 +96,7 @@ func parameters(d Dist) (name string, values []float64, ok bool) {
 	return "", nil, false
 }
 
-// isCount reports whether d is a simple distribution of counts.
+// isCount reports whether d is a basic distribution of counts, such as Bernoulli or Poisson.
 func isCount(d Dist) bool {
 	name, _, ok := parameters(d)
 	if !ok {

@@ -100,7 +100,7 @@ func (p *parser) expect(mark string) error {
 	return nil
 }
 
-// count enforces the limit on the number of items.
+// count counts one more parsed distribution or number, and returns an error if there are more than maxItems.
 func (p *parser) count() error {
 	p.items++
 	if p.items > maxItems {
@@ -109,7 +109,8 @@ func (p *parser) count() error {
 	return nil
 }
 
-// over returns the node for a distribution that wraps others, and enforces the depth limit.
+// over returns the syntax tree node for a distribution that wraps others, such as a mixture. It returns an error if the
+// nesting is too deep.
 func (p *parser) over(first token, law Dist, depth int) (node, error) {
 	depth++
 	if depth > maxDepth {

@@ -75,8 +75,8 @@ func (p Percentile) name() string {
 	return "p" + strconv.FormatFloat(p.Percent, 'f', -1, 64)
 }
 
-// slope returns the standard deviation of the logarithm between inner quantiles i and i+1. Out of range, it uses the
-// nearest pair.
+// slope returns the sigma of the log-normal curve that interpolates between the given percentiles i and i+1, not
+// counting min and max. If i is out of range, it uses the nearest pair.
 func (q Quantiles) slope(i int) float64 {
 	i = min(max(i, 0), len(q.inner)-2)
 	a, b := q.inner[i], q.inner[i+1]
@@ -215,8 +215,7 @@ func scaledPhi(t float64) float64 {
 	return float64(0.5 * float64(Exp(float64(y*y))*Erfc(y)))
 }
 
-// steepest is the largest standard deviation of the logarithm for which a tail is extrapolated. LogNormal has the same
-// limit.
+// steepest is the largest log-normal sigma with which a tail is extrapolated. LogNormal has the same limit.
 const steepest = 10
 
 // Validate checks that there are enough percentiles and that their values do not decrease.

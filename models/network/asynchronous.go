@@ -57,7 +57,8 @@ func (n *Asynchronous) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.C
 	return dst
 }
 
-// wait returns how long starvation and reversal delay the message.
+// wait returns the extra delay that the adversary adds to a message, by starving its link or by reversing the order of
+// messages.
 func (n *Asynchronous) wait(p *sim.Packet, r *sim.Rand) time.Duration {
 	law := onOffParams{n.Starved, n.Starvation}
 	a, first := n.links.at(p.From, p.To)
@@ -73,7 +74,8 @@ func (n *Asynchronous) wait(p *sim.Packet, r *sim.Rand) time.Duration {
 	return later(wait, n.reversal(a, p.Now))
 }
 
-// reversal returns the delay that reflects the send time about the end of its window.
+// reversal returns the delay that makes the messages sent in one time window arrive in reverse order. It mirrors the
+// send time about the end of the window.
 func (n *Asynchronous) reversal(a *adversary, now sim.Time) time.Duration {
 	if n.Window <= 0 {
 		return 0

@@ -25,7 +25,7 @@ type Bandwidth struct {
 
 const nanobits = 8 * 1_000_000_000 // nanoseconds to send a byte at one bit per second
 
-// everyone stands for all receivers of an uplink.
+// everyone replaces the receiver's ID when all of a sender's messages share one uplink queue.
 const everyone = sim.Nobody
 
 // Route queues p and passes it to Inner.

@@ -24,7 +24,7 @@ func (b *Breach) Error() string {
 	return fmt.Sprintf("network: %v, sent at %v, %s: the run was not %v", b.Message, b.Sent, b.fate(), b.Claim)
 }
 
-// arrived records the arrival time of an overdue message that was already reported as the breach.
+// arrived records the arrival time of m if m is the overdue message that b reports.
 func (b *Breach) arrived(m *certified, now sim.Time) {
 	if b.record == m.record && b.Arrived == sim.Never {
 		b.Arrived = now

@@ -51,7 +51,7 @@ type pause struct {
 	slow  bool     // the node has been slow (sim.Slow)
 }
 
-// waits reports whether messages may wait at the node.
+// waits reports whether the node is paused or slow, so that messages may wait at it.
 func (p *pause) waits() bool { return p.now || p.slow }
 
 // NewCertifier returns a certifier for one run.
@@ -164,7 +164,7 @@ func (c *Certifier) verdict() error {
 	return c.breach
 }
 
-// breaks records a breach if it is the first.
+// breaks records that m violated the timing model, unless an earlier violation was already recorded.
 func (c *Certifier) breaks(m *certified, arrived sim.Time, overtaker uint64) {
 	if c.breach != nil {
 		return

@@ -62,7 +62,8 @@ func (l *latencies) bad(p *sheet.Problem) {
 	}
 }
 
-// name returns the name of a place. Used places match in any letter case.
+// name returns the region name in a cell. If it differs only in letter case from a region that is in use, name returns
+// that region's spelling.
 func (l *latencies) name(c sheet.Cell) string {
 	if !slices.Contains(l.used, c.Text) {
 		if i := slices.IndexFunc(l.used, func(u string) bool { return strings.EqualFold(u, c.Text) }); i >= 0 {
@@ -141,7 +142,7 @@ func (l *latencies) matrix(used []string) (*Matrix, error) {
 	return m, nil
 }
 
-// leave removes one of two places if it is unused, and reports whether it did.
+// leave drops region a or b from the matrix if it is not in used, and reports whether it did.
 func (l *latencies) leave(a, b string, used []string) bool {
 	for _, place := range []string{a, b} {
 		if len(used) > 0 && !slices.Contains(used, place) {
@@ -165,7 +166,8 @@ func pairsMatrix(t *sheet.Table, used []string) (*Matrix, error) {
 	return l.matrix(used)
 }
 
-// squareMatrix reads a table with a row and a column for each place. Empty cells are filled in from the others.
+// squareMatrix reads a latency table with a row and a column for each region. Empty cells are filled in from the
+// others.
 func squareMatrix(text string, t *sheet.Table, used []string) (*Matrix, error) {
 	var columns []sheet.Column
 	header := slices.DeleteFunc(slices.Clone(t.Header.Cells[1:]), func(c sheet.Cell) bool { return c.Text == "" })
@@ -195,7 +197,8 @@ func squareMatrix(text string, t *sheet.Table, used []string) (*Matrix, error) {
 	return l.matrix(used)
 }
 
-// columns returns the place of each column in a square table, or "" for a column that matches no row and no used place.
+// columns returns the region of each column in a square latency table, or "" for a column that matches neither a row
+// nor a region in use.
 func (l *latencies) columns(header []sheet.Cell, t *sheet.Table) []string {
 	names, known := make([]string, len(header)), map[string]bool{}
 	for _, r := range t.Rows {

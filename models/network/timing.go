@@ -49,8 +49,8 @@ func (c Claim) String() string {
 	return s
 }
 
-// keep enforces a bounded claim on the copies of one message. A late copy arrives at the deadline instead, and so does
-// a lost one unless loss is allowed. A real network would achieve this by retransmission.
+// keep enforces the delay bound of c on the copies of one message. A late copy arrives at the deadline instead, and so
+// does a lost one unless loss is allowed. A real network would achieve this by retransmission.
 func (c Claim) keep(copies []sim.Copy, now sim.Time) {
 	limit := c.Due(now).Sub(now)
 	mayLose := c.EarlyLoss && now < c.GST

@@ -72,8 +72,8 @@ func (q MG1) quantileOnGrid(p, h float64, samples int) (t float64, ok bool) {
 	return 0, false
 }
 
-// unfinished returns the mean of 1 - B over a cell, split between the cell's two ends. The samples are pairs of Gauss
-// points.
+// unfinished integrates the service time's survival function over one grid cell of width h, by Gauss quadrature. It
+// returns the mean, split into weights for the cell's near and far ends.
 func (q MG1) unfinished(cell int, h float64, samples int) (near, far float64) {
 	for i := range samples {
 		at := (float64(i-i%2+1) + float64(i%2*2-1)/math.Sqrt(3)) / float64(samples)

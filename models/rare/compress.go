@@ -20,8 +20,8 @@ type Map struct {
 	window sim.Time
 }
 
-// knot pairs the compressed time of a fault transition with its real time. Each transition starts a window. Both times
-// advance together until the next knot, and any removed time lies just before that knot.
+// knot is a breakpoint in the mapping from compressed (simulated) time to real time. There is one at each fault or
+// repair. Both times advance together until the next knot, and any skipped time lies just before that knot.
 type knot struct{ at, real sim.Time }
 
 // Compress shortens every gap between a plan's transitions to at most the window, including the time before the first
@@ -72,7 +72,7 @@ func (m *Map) Real(t sim.Time) sim.Time {
 	return k.real + (t - k.at)
 }
 
-// before returns the index of the last knot at or before a compressed time.
+// before returns the index of the last fault or repair (knot) at or before the compressed time t.
 func (m *Map) before(t sim.Time) int {
 	return sort.Search(len(m.knots), func(i int) bool { return m.knots[i].at > t }) - 1
 }
@@ -88,7 +88,7 @@ func (m *Map) Windows() int {
 	return n
 }
 
-// cut reports whether time was removed after knot i.
+// cut reports whether any idle time was skipped between the i-th fault or repair (knot) and the next.
 func (m *Map) cut(i int) bool {
 	to := knot{m.end, m.until}
 	if i+1 < len(m.knots) {
@@ -97,7 +97,7 @@ func (m *Map) cut(i int) bool {
 	return to.real-m.knots[i].real > to.at-m.knots[i].at
 }
 
-// windowEnd returns the compressed time at which the window that starts at knot i ends.
+// windowEnd returns the compressed time at which the simulated stretch after the i-th fault or repair (knot) ends.
 func (m *Map) windowEnd(i int) sim.Time {
 	if i+1 < len(m.knots) {
 		return m.knots[i+1].at

@@ -112,7 +112,7 @@ func (r Run) CheckSample(cycles iter.Seq[Cycle], n int) (*Sampled, error) {
 	return a, a.Quiet.Err()
 }
 
-// sampleWorld runs cycles in sequence in one world.
+// sampleWorld simulates the given failure-and-repair cycles one after another in a single world.
 func (r Run) sampleWorld(cycles []Cycle, s *Sampled) error {
 	var starts []sim.Time
 	r.Plan = nil

@@ -20,8 +20,9 @@ type Quiet struct {
 	window    time.Duration
 }
 
-// maxDisturbed is the largest acceptable fraction of windows in whose second half the service goes up or down. A change
-// that occurs that late in only one window in a thousand would rarely have occurred in the removed time.
+// maxDisturbed is the largest acceptable fraction of the simulated windows after a fault or repair in which the service
+// is still going up or down in the second half. If only one window in a thousand has such a late change, the skipped
+// time would rarely have had one.
 const maxDisturbed = 1e-3
 
 // Err explains why the removed time cannot be assumed to be quiet, or returns nil if it can.

@@ -66,8 +66,8 @@ func (d *Diagram) decide(limit int) (*decisions, error) {
 	}
 }
 
-// build builds the decision diagram for one variable order. lateFirst combines blocks bottom up, which helps if many of
-// them start with the same components.
+// build builds the binary decision diagram for one variable order. If lateFirst is set, sibling blocks are combined
+// starting with those that reach the deepest levels, which helps if many of them start with the same components.
 func (d *Diagram) build(order []int, limit int, lateFirst bool) *decisions {
 	c := d.levels(order, limit)
 	works := make([]int32, len(d.blocks))
@@ -145,7 +145,7 @@ func (c *decisions) compact() {
 	c.truncate(int(kept))
 }
 
-// block returns the function of a block, given the functions of its children.
+// block returns the BDD node for "block n is up", given the BDD nodes for its children.
 func (c *decisions) block(n *node, kids []int32) int32 {
 	switch n.op {
 	case opSeries:
@@ -173,8 +173,8 @@ func (c *decisions) block(n *node, kids []int32) int32 {
 	}
 }
 
-// deepestFirst sorts functions by their top level, deepest first, so that the result only grows at the top as they are
-// combined.
+// deepestFirst sorts BDD nodes by the level of their top variable, deepest first, so that combining them in that order
+// only adds nodes at the top of the result.
 func (b *bdd) deepestFirst(functions []int32) []int32 {
 	list := slices.Clone(functions)
 	slices.SortStableFunc(list, func(f, g int32) int { return int(b.nodes[g].level) - int(b.nodes[f].level) })
@@ -197,7 +197,7 @@ func (b *bdd) any(functions []int32) int32 {
 	return result
 }
 
-// odd returns the function "an odd number of functions are up".
+// odd returns the BDD for "an odd number of the inputs are up".
 func (b *bdd) odd(functions []int32) int32 {
 	result := isDown
 	for _, f := range b.deepestFirst(functions) {
@@ -206,7 +206,7 @@ func (b *bdd) odd(functions []int32) int32 {
 	return result
 }
 
-// atLeast returns the function "at least k functions are up".
+// atLeast returns the BDD for "at least k of the inputs are up".
 func (b *bdd) atLeast(k int, functions []int32) int32 {
 	row := make([]int32, k+1) // row[j]: at least j of the functions so far are up
 	row[0] = isUp
@@ -218,7 +218,7 @@ func (b *bdd) atLeast(k int, functions []int32) int32 {
 	return row[k]
 }
 
-// vote returns the function "the weights of the up functions sum to at least need".
+// vote returns the BDD for "the weights of the inputs that are up sum to at least need".
 func (b *bdd) vote(need int, weights []int, functions []int32) int32 {
 	type state struct{ i, need int }
 	after := make([]int, len(weights)+1) // the sum of the weights from i on
@@ -247,7 +247,7 @@ func (b *bdd) vote(need int, weights []int, functions []int32) int32 {
 	return from(0, need)
 }
 
-// grid returns the function "every row has an up function, and some row is entirely up".
+// grid returns the BDD for a grid quorum: every row has an input that is up, and some row is entirely up.
 func (b *bdd) grid(rows int, functions []int32) int32 {
 	var some, full []int32
 	for row := range slices.Chunk(functions, len(functions)/rows) {

@@ -50,7 +50,7 @@ func times(up, down, frequency float64) (mut, mdt float64) {
 	return math.NaN(), math.NaN()
 }
 
-// probabilities returns the probability that each node's function is down, and that it is up.
+// probabilities returns, for each BDD node, the probabilities that it evaluates to down and to up.
 func (c *decisions) probabilities() (down, up []float64) {
 	down, up = make([]float64, len(c.nodes)), make([]float64, len(c.nodes))
 	down[isDown], up[isUp] = 1, 1
@@ -86,7 +86,7 @@ func (c *decisions) birnbaum(down, up []float64) []float64 {
 	return b
 }
 
-// gap computes the probability that one function is down while a second function, which the first implies, is up.
+// gap computes the probability that one BDD evaluates to down while a second, which the first implies, evaluates to up.
 type gap struct {
 	*bdd
 	p, q     []float64

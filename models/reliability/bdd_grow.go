@@ -12,7 +12,8 @@ const (
 	ordersAgain = 2       // number of orders retried with a larger limit
 )
 
-// grow builds the decision diagram of a formula from the decision diagrams of its modules.
+// grow builds the binary decision diagram of a formula by building one for each module (a subformula that shares no
+// components with the rest) and combining them.
 func (d *Diagram) grow(f *formula, limit int) (*decisions, error) {
 	grown := make([]*module, len(f.gates))
 	for i, g := range f.gates {
@@ -27,7 +28,8 @@ func (d *Diagram) grow(f *formula, limit int) (*decisions, error) {
 	return d.joined(f, grown, limit)
 }
 
-// module is the decision diagram of one module. Its variables are components and nested modules.
+// module is the binary decision diagram of a subformula that shares no components with the rest. Its variables are
+// components and nested modules.
 type module struct {
 	*sifter
 	f     *formula
@@ -44,8 +46,9 @@ type module struct {
 	void    bool    // the limit was exceeded, so later results are invalid
 }
 
-// grow builds a module. It tries several orders with a small limit, then the most successful ones with a large limit,
-// and finally dynamic reordering. It returns nil if all attempts fail.
+// grow builds the decision diagram of the independent subformula at root. It tries several variable orders with a small
+// node limit, then the most successful ones with a large limit, and finally dynamic reordering. It returns nil if all
+// attempts fail.
 func (f *formula) grow(root int32, limit int) *module {
 	type try struct {
 		order func(a, b int32) int
@@ -160,7 +163,7 @@ func (m *module) tidy() {
 	m.next = max(m.next, 2*m.live)
 }
 
-// roots returns the functions that are still needed.
+// roots returns the BDD nodes that are still needed, as roots for garbage collection.
 func (m *module) roots() []int32 {
 	list := slices.Clone(m.held)
 	for _, i := range m.gates {
@@ -171,7 +174,7 @@ func (m *module) roots() []int32 {
 	return list
 }
 
-// gate returns the function of a gate. The result is invalid if the diagram became full.
+// gate returns the BDD node for a gate's output. The result is invalid if the diagram ran out of room.
 func (m *module) gate(g gate) int32 {
 	kids := make([]int32, len(g.kids))
 	for i, k := range g.kids {

@@ -103,7 +103,7 @@ func (d *Diagram) mostSharedFirst() []int {
 	return s.list
 }
 
-// sharing tracks which blocks share which components.
+// sharing holds the state of mostSharedFirst, which orders variables by how many blocks share each component.
 type sharing struct {
 	d      *Diagram
 	list   []int  // the components ordered so far, as block indices
@@ -115,7 +115,7 @@ type sharing struct {
 	left   int   // steps left
 }
 
-// order places the components under the given blocks.
+// order appends the components under the given blocks to the variable order.
 func (s *sharing) order(blocks []int) {
 	for len(blocks) > 0 && s.left >= 0 {
 		if b := blocks[0]; len(blocks) == 1 {
@@ -147,8 +147,8 @@ func (s *sharing) place(part int) {
 	}
 }
 
-// groups splits the blocks with unplaced components into connected groups, and returns the most widely shared
-// components.
+// groups splits the blocks into groups that are connected by shared components, ignoring components that are already in
+// the variable order. It also returns the most widely shared components.
 func (s *sharing) groups(blocks []int) (groups [][]int, shared []int) {
 	leader := make([]int, len(blocks))
 	find := func(i int) int {
@@ -200,7 +200,8 @@ func (s *sharing) groups(blocks []int) (groups [][]int, shared []int) {
 	return groups, shared
 }
 
-// below appends the unplaced components under block b, each once per visit.
+// below appends to parts the components under block b that are not in the variable order yet, skipping those already
+// seen in this traversal.
 func (s *sharing) below(b int, parts []int) []int {
 	s.left--
 	if s.left < 0 || s.seen[b] == s.visit {

@@ -68,7 +68,8 @@ func (e *elimination) entries(start []float64, target []bool) []float64 {
 	return p
 }
 
-// targets returns the set as a slice, or an error if the chain might never reach it.
+// targets returns, for each state, whether it is in the target set that into selects. It returns an error if the chain
+// might never reach that set from start.
 func (c *Chain) targets(start []float64, into func(state int) bool) ([]bool, error) {
 	target := make([]bool, len(c.out))
 	for s := range target {

@@ -81,8 +81,8 @@ func (e *elimination) take(s int) {
 	}
 }
 
-// through merges the rates b, scaled by share, into a, the outgoing rates of the state numbered from. It drops
-// self-loops.
+// through reroutes transitions around an eliminated state. It adds that state's outgoing rates b, scaled by share, to
+// the outgoing rates a of its predecessor from, and drops self-loops.
 func (e *elimination) through(from int, a, b []rate, share float64) []rate {
 	merged := make([]rate, 0, len(a)+len(b))
 	for len(a) > 0 || len(b) > 0 {

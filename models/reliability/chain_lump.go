@@ -81,7 +81,8 @@ func (c *Chain) Coarsest(class []int) ([]int, error) {
 	}
 }
 
-// kindOf is a group of states with the same rates into the other classes, and the new class that they form.
+// kindOf is used in partition refinement: it pairs a set of total rates into the other classes with the new class for
+// the states that have those rates.
 type kindOf struct {
 	sums  []rate
 	class int

@@ -23,8 +23,8 @@ func MultipleGreek(q float64, m int, letters ...float64) []float64 {
 	return shares
 }
 
-// greekShares returns, for k = 1..m, the fraction of a component's failures due to one specific event that hits k
-// components.
+// greekShares applies the multiple Greek letter model to a group of m components. For k = 1..m, it returns the fraction
+// of a component's failures that are due to one specific event that hits k components.
 func greekShares(m int, letters []float64) []float64 {
 	shares := make([]float64, m)
 	product := 1.
@@ -51,7 +51,8 @@ func choose(n, k int) float64 {
 	return math.Round(c)
 }
 
-// onlyBeta reports whether every common cause hits all components.
+// onlyBeta reports whether the multiple Greek letter parameters reduce to the beta-factor model, in which every common
+// cause hits all components.
 func onlyBeta(letters []float64) bool {
 	for _, l := range letters[1:] {
 		if l != 1 {

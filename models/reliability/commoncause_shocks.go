@@ -58,7 +58,8 @@ func (c *decisions) up() float64 {
 	return up[c.root]
 }
 
-// timed returns an error if a relevant component has no mean times and is neither always up nor always down.
+// timed returns an error if the system depends on a component that has no MTTF or MTTR, unless that component is always
+// up or always down.
 func (c *decisions) timed(what string) error {
 	if err := c.wantMonotone(what); err != nil {
 		return err
@@ -79,7 +80,7 @@ func (c *decisions) timed(what string) error {
 	return nil
 }
 
-// survival returns, by level, the probabilities of being up and down at time t without repair.
+// survival returns each component's probabilities of being up and down at time t without repair, indexed by BDD level.
 func (c *decisions) survival(t float64) (p, q []float64) {
 	p, q = make([]float64, len(c.part)), make([]float64, len(c.part))
 	for level, part := range c.part {

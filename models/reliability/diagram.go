@@ -19,7 +19,7 @@ type Part struct {
 // Unrepaired reports whether the component stays down once it fails.
 func (p Part) Unrepaired() bool { return math.IsInf(p.MTTR, 1) }
 
-// settled returns p with Q computed from its mean times, if it has them.
+// settled returns p with its unavailability Q computed from its MTTF and MTTR, if it has them.
 func (p Part) settled() Part {
 	switch {
 	case p.MTTF > 0 && p.Unrepaired():

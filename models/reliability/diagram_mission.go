@@ -26,7 +26,8 @@ type Mission struct {
 	Failures              float64 // expected number of system failures
 }
 
-// chainParts is the largest number of components for which the chain of 2^n states is built.
+// chainParts is the largest number of components n for which a system is solved exactly as a Markov chain of 2^n
+// states.
 const chainParts = 8
 
 // Mission analyzes the system over a mission of the given length in hours. It returns an error if the system depends on
@@ -63,7 +64,7 @@ func (c *decisions) repairs() bool {
 	return slices.ContainsFunc(c.parts, func(p Part) bool { return p.MTTF > 0 && !p.Unrepaired() })
 }
 
-// point returns, by level, the probabilities of being up and down at time t, with repair.
+// point returns each component's probabilities of being up and down at time t with repair, indexed by BDD level.
 func (c *decisions) point(t float64) (p, q []float64) {
 	p, q = make([]float64, len(c.part)), make([]float64, len(c.part))
 	for level, part := range c.part {
