@@ -43,8 +43,8 @@ func (w *World) launch(i uint32, from, to NodeID) {
 	w.scatter(i, copies)
 }
 
-// leaves is the slow path of sending the message in slot i, which few runs need. It handles observers, strict mode and
-// faults at the sender, and returns false if the message must not be routed as usual.
+// leaves is the slow path of sending the message in slot i, which few runs need. It handles observers and strict mode,
+// and returns false if Config.Drop, a partition or an omission fault drops the message.
 func (w *World) leaves(i uint32, s *slot) bool {
 	if w.wants(Send) {
 		w.tell(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})

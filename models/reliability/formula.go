@@ -99,8 +99,9 @@ func distinct(list []int32) []int32 {
 	return kept
 }
 
-// modular lays out the gates under root with as many modules as possible. Within a series or parallel block, children
-// connected by shared components get their own block, and so do the children that are already modules.
+// modular returns the gates under root as a formula with as many modules (independent subformulas) as possible. Within
+// a series or parallel block, children connected by shared components get their own block, and so do the children that
+// are already modules.
 func (m *maker) modular(root int32) *formula {
 	f := m.laid(root)
 	f = f.regroup((*formula).components)
@@ -241,7 +242,8 @@ func (f *formula) regroup(group func(f *formula, kids []int32) [][]int32) *formu
 	return r
 }
 
-// closed returns one group with the children that are modules, and one group for each other child.
+// closed puts all children that are modules (independent subformulas) in one group, and each other child in a group of
+// its own.
 func (f *formula) closed(kids []int32) [][]int32 {
 	var modules []int32
 	groups := [][]int32{nil}

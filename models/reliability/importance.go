@@ -94,7 +94,7 @@ func (c *decisions) fussellVesely(list []Importance, system float64) {
 	c.truncate(nodes)
 }
 
-// mostClosures limits the total steps for Fussell-Vesely importance.
+// mostClosures limits the total number of steps spent computing Fussell-Vesely importance.
 const mostClosures = 1 << 22
 
 // truncate discards all but the first n nodes.
@@ -123,8 +123,8 @@ func (c closure) ofPart(level int32, to []int32) int32 {
 	return to[len(to)-1]
 }
 
-// closure takes two functions, the first of which implies the second. It computes the states in which some set of
-// repairs leaves the first function down and the second up.
+// closure operates on two BDDs, the first of which implies the second. It computes the component states from which some
+// set of repairs leaves the first down and the second up.
 type closure struct {
 	*bdd
 	memo map[[2]int32]int32

@@ -201,7 +201,8 @@ func (t *CycleTally) mean(total float64, count int, relative, level float64) Est
 
 func (t *CycleTally) enough(total float64) bool { return t.n >= 2 && total > 0 }
 
-// half returns the half-width on the log scale.
+// half returns the half-width of a confidence interval on the log scale, given the cycles' sum of squared relative
+// deviations.
 func (t *CycleTally) half(relative, level float64) float64 {
 	n := float64(t.n)
 	return float64(studentQuantile(level, t.n-1) * math.Sqrt(max(0, relative)/(n-1)/n))

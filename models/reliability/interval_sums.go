@@ -105,7 +105,7 @@ func (s Sums) Estimate(level float64) Estimate {
 	return e
 }
 
-// unavailability returns the sums as a fraction of time down instead of nines.
+// unavailability returns the same sums, interpreted as a fraction of time down instead of as a number of nines.
 func (s Sums) unavailability() Sums { return Sums{Part: s.Part, Whole: s.Whole, Share: true} }
 
 // seen converts an unavailability to nines. The result is NaN if no downtime was observed.

@@ -129,7 +129,7 @@ func (g *graph) add(from, to string, oneWay bool) {
 	g.at[b] = append(g.at[b], i)
 }
 
-// strange returns the name of a terminal without links, or "" if there is none.
+// strange returns the name of the source or target vertex if it has no links, and "" otherwise.
 func (g *graph) strange() string {
 	for _, v := range []int{g.from, g.to} {
 		if len(g.at[v]) == 0 {

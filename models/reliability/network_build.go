@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// connects returns the function "a path of working links connects the terminals of g".
+// connects returns the BDD for "a path of working links connects the source and target of g".
 func (b *bdd) connects(g *graph, links []int32) int32 {
 	works := make([]int32, len(g.vertices))
 	for v := range works {
@@ -55,7 +55,7 @@ func (b *bdd) reach(g *graph, links, works []int32) int32 {
 	return reached[g.to]
 }
 
-// conductor is a link with the function "the link and both its ends work".
+// conductor is a network link, with the BDD for "the link and both its ends work".
 type conductor struct {
 	a, b int
 	up   int32
@@ -94,8 +94,8 @@ func (f *frontier) lay() {
 	}
 }
 
-// from returns the function "the terminals are connected", given a partition of the vertices that are active before
-// link i. Vertices with the same number in together are already connected.
+// from returns the BDD for "the source and target are connected", considering the links from i on. together describes
+// the effect of the earlier links: vertices with the same number in it are already connected.
 func (f *frontier) from(i int, together []int16) int32 {
 	switch {
 	case together[0] == together[1]:

@@ -5,7 +5,8 @@ import (
 	"strconv"
 )
 
-// evalGroup returns the items of a group. The group has already been applied to its members.
+// evalGroup returns the blocks listed in a common(...) or in(...) expression. The common cause or failure domain has
+// already been applied to them.
 func (r *resolver) evalGroup(s *scope, e *expr) []*node {
 	var list []*node
 	for _, k := range e.kids {

@@ -49,7 +49,7 @@ const (
 	found
 )
 
-// group is one use of common or in, in its scope.
+// group is one common(...) or in(...) expression, which gives its members a common cause or a shared failure domain.
 type group struct {
 	expr    *expr
 	scope   *scope
@@ -139,7 +139,7 @@ func (s *scope) look(name string) *symbol {
 	return nil
 }
 
-// place registers the members of the groups in e.
+// place registers the members of each common(...) and in(...) group in e.
 func (r *resolver) place(s *scope, e *expr) {
 	e.walk(func(e *expr) {
 		if e.kind != exprGroup {
@@ -293,7 +293,7 @@ func (r *resolver) find(y *symbol, at token) []*node {
 	return y.value
 }
 
-// rawOf returns the blocks of a symbol before groups are applied.
+// rawOf returns the blocks that a name stands for, before common causes and failure domains are applied.
 func (r *resolver) rawOf(y *symbol) []*node {
 	if y.evaluated {
 		return y.raw

@@ -48,7 +48,8 @@ func SharedCrews(parts []Part, works func(up []bool) bool, crews int) (*Chain, f
 	return c, func(state int) bool { return up[state] }, nil
 }
 
-// inService sorts the components under repair, since only the order of the waiting ones matters.
+// inService returns the canonical form of a repair queue, which has one byte per failed component. It sorts the
+// components that a crew is working on, since only the order of the waiting ones matters.
 func inService(down string, crews int) string {
 	b := []byte(down)
 	slices.Sort(b[:min(crews, len(b))])

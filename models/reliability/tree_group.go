@@ -11,8 +11,9 @@ import (
 // maxGroupEvents bounds the events that one common-cause group expands to.
 const maxGroupEvents = 1 << 12
 
-// causeGroup is a define-CCF-group. Each member stands for the disjunction of the independent events that include it: one
-// event for every subset of members that can fail together.
+// causeGroup is a common-cause failure group (the Open-PSA element define-CCF-group). Each member fails if any
+// independent event that includes it occurs. There is one such event for every subset of members that can fail
+// together.
 type causeGroup struct {
 	*definition
 	members []*definition

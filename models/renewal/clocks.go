@@ -39,7 +39,7 @@ func (c *clocks) set(i int, at float64) {
 // next returns the clock that fires first.
 func (c *clocks) next() int { return int(c.winner[1]) }
 
-// back moves all clocks back by the given amount.
+// back subtracts the given amount from every stored time.
 func (c *clocks) back(by float64) {
 	for i := range c.at {
 		c.at[i] -= by

@@ -118,11 +118,13 @@ func (e *engine) cycle() (length float64, ok bool) {
 	return 0, false
 }
 
-// forcedRun runs biased cycles in sequence.
+// forcedRun simulates failure-and-repair cycles with importance sampling, which makes failures more likely and weights
+// the results to compensate.
 //
-// The clock of a working component, or of a shock, fires when its cumulative hazard reaches an exponential threshold.
-// While accelerated by c, it accumulates hazard c times as fast. The weight gains a factor of e^((c-1) H) for a period
-// with true cumulative hazard H, and 1/c when the clock fires. Clocks with discrete distributions are not accelerated.
+// Each working component, and each shock, has a clock that fires when its cumulative hazard reaches an exponential
+// threshold. While accelerated by c, it accumulates hazard c times as fast. The weight gains a factor of e^((c-1) H)
+// for a period with true cumulative hazard H, and 1/c when the clock fires. Clocks with discrete distributions are not
+// accelerated.
 type forcedRun struct {
 	System
 	Forcing
@@ -167,7 +169,7 @@ func newForcedRun(s System, f Forcing) *forcedRun {
 	return r
 }
 
-// law returns the distribution of a component's or shock's clock, or nil.
+// law returns the distribution of the time to the next failure of component or shock i, or nil if it has none.
 func (r *forcedRun) law(i int) dist.Dist {
 	if i < len(r.Parts) {
 		return r.Parts[i].Up
@@ -205,7 +207,7 @@ func (r *forcedRun) cycle(plain *engine, seed, n uint64) bool {
 	return true
 }
 
-// renew starts the clock of a source that was new at time born.
+// renew schedules the next failure of component or shock i, whose age is counted from the time born.
 func (r *forcedRun) renew(i int, born float64) {
 	x := &r.sources[i]
 	x.born, x.at, x.factor = born, math.Inf(1), 1
@@ -255,7 +257,8 @@ func (r *forcedRun) step() bool {
 	return true
 }
 
-// use advances all clocks to the given time, and updates the weight for the hazard that they accumulate.
+// use advances to the given time, and updates the importance sampling weight for the hazard that the components and
+// shocks accumulate meanwhile.
 func (r *forcedRun) use(until float64) {
 	for i := range r.sources {
 		x := &r.sources[i]
@@ -270,12 +273,12 @@ func (r *forcedRun) use(until float64) {
 	}
 }
 
-// running reports whether a source's clock is accumulating hazard.
+// running reports whether component or shock i is currently accumulating hazard. A component that is down is not.
 func (r *forcedRun) running(i int) bool {
 	return r.sources[i].of != nil && (i >= len(r.Parts) || r.up[i])
 }
 
-// accelerate recomputes the acceleration and firing time of every clock.
+// accelerate recomputes the hazard multiplier and the next failure time of every component and shock.
 func (r *forcedRun) accelerate() {
 	running, repaired := 0, math.Inf(1)
 	for i := range r.sources {

@@ -134,7 +134,8 @@ func (c Cell) unanchored(what string, at time.Time) *Problem {
 // clocked is the earliest Unix time expected in a log, around the year 2000.
 const clocked = 30 * 365 * 24 * time.Hour
 
-// since converts Unix nanoseconds to run time if zero is known, and otherwise returns d unchanged.
+// since converts d from Unix nanoseconds to the time since the start of the run. If that start, zero, is unknown, it
+// returns d unchanged.
 func since(d time.Duration, zero Zero) time.Duration {
 	if !zero.Known {
 		return d

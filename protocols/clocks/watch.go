@@ -93,7 +93,7 @@ func (w *Watch) Observe(e *sim.Event) {
 	}
 }
 
-// leaves records a message. Its send is the next event that the node notes.
+// leaves records a message that is being sent. The send counts as the sender's next event in the causal history.
 func (w *Watch) leaves(e *sim.Event, s Stamp) {
 	past := slices.Clone(w.past[e.From])
 	past[e.From]++
@@ -112,8 +112,9 @@ func (w *Watch) happened(e *sim.Event, s Stamp) {
 	w.least, w.most = min(w.least, w.ahead[e.Node]), max(w.most, w.ahead[e.Node])
 }
 
-// stepped updates the inversion probability of messages that may be in flight to a node whose wall clock has just
-// jumped. Delays that would end after the jump are compared with the new clock offset.
+// stepped is called when a node's wall clock jumps. For each message that may be in flight to that node, it updates the
+// probability that the message appears, by wall clocks, to arrive before it was sent. Delays that would end after the
+// jump are compared with the new clock offset.
 func (w *Watch) stepped(e *sim.Event) {
 	for _, m := range slices.Backward(w.sent) {
 		elapsed := e.Time.Sub(m.Sent)

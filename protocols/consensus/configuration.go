@@ -34,7 +34,8 @@ func (c Configuration) Intersects(d Configuration) bool {
 	return !divide(classes(sets), need, len(left))
 }
 
-// class is a group of servers that belong to the same sets.
+// class is a group of servers that belong to exactly the same voter sets, and so are interchangeable when counting
+// quorums.
 type class struct {
 	in []bool
 	n  int
@@ -64,8 +65,8 @@ func classes(sets [][]sim.NodeID) []class {
 	return cs
 }
 
-// divide reports whether the servers can be split into two sides so that each side has a majority of each of its sets.
-// The sets before index left belong to the left side.
+// divide reports whether two disjoint quorums exist. It tries to split the servers into two sides so that each side has
+// a majority of each of its voter sets. The sets before index left belong to the left side.
 func divide(cs []class, need []int, left int) bool {
 	if len(cs) == 0 {
 		return slices.Max(need) <= 0

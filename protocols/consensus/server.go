@@ -2,7 +2,7 @@ package consensus
 
 import "lightcone/sim"
 
-// aspects is a set of kinds of change in a server's state.
+// aspects is a bit set that says which parts of a server's state have changed.
 type aspects uint8
 
 const (
@@ -99,8 +99,8 @@ func (s *server) read() aspects {
 	return changed
 }
 
-// entry returns the entry at an index between first and last. The mirror is used only for the end of the log, which was
-// read in this version, since it could have missed a change further back.
+// entry returns the log entry at index i, which must be between first and last. It uses the cached copy of the log only
+// for the most recently read tail, since the copy could have missed a change further back.
 func (s *server) entry(i Index) Entry {
 	if at := i - s.log.first; i+1 >= s.fresh && at < Index(len(s.log.entries)) {
 		return s.log.entries[at]

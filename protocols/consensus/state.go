@@ -50,7 +50,8 @@ func State(v sim.View, servers int) uint64 {
 	return state
 }
 
-// deposed returns the state for a leader whose term is over.
+// deposed returns the abstract state, used for coverage, of a server that still acts as leader although its term is
+// over.
 func deposed(n, best Node, now sim.Local) uint64 {
 	var asks, leased bool
 	if r, ok := n.(Reader); ok {

@@ -16,8 +16,8 @@ type change struct {
 	started bool // seen for the first time in this incarnation
 }
 
-// invariant turns a checker into an Always property. The checker is called once for every crash, every start, and every
-// change in the aspects that the parameter about selects.
+// invariant returns an Always property whose check function, created by fresh, is told about one server at a time. It
+// is called for every crash, every start, and every change in the parts of a server's state that about selects.
 func invariant(name string, servers int, about aspects, fresh func() func(change) error) sim.Property {
 	return sim.Property{Name: name, Mode: sim.Always, OnChange: true, Fresh: func() func(sim.View) error {
 		return (&checker{servers: servers, about: about, see: fresh()}).check
@@ -55,8 +55,8 @@ type checker struct {
 	violation  error  // that violation
 }
 
-// check is the property's Check function. The first call after a step delivers the changes to all checkers of the
-// watch.
+// check is the property's Check function. The first call after a step passes the servers' changes to every checker that
+// shares j.watch.
 func (j *checker) check(v sim.View) error {
 	if j.watch == nil {
 		j.watch = sharedWatch(v, j.servers)
@@ -75,8 +75,8 @@ func (j *checker) check(v sim.View) error {
 	return w.err
 }
 
-// watchOf is the key of a watch. Checkers share a watch if they cover the same number of servers and started at the
-// same step.
+// watchOf is the key under which checkers find their shared change detector (a watch). They share one if they cover the
+// same number of servers and started at the same step.
 type watchOf struct {
 	servers int
 	since   uint64
@@ -86,14 +86,14 @@ func sharedWatch(v sim.View, servers int) *watch {
 	return v.Shared(watchOf{servers, v.Round()}, func() any { return &watch{servers: make([]*server, servers)} }).(*watch)
 }
 
-// panel reports one combined result for all checkers that started at the same step as the panel.
+// panel is the combined fast check (see sim.Jointly) for all invariant checkers that started at the same step.
 type panel struct {
 	servers int
 	watch   *watch
 }
 
 // agrees reports whether no checker found a violation in this step. It returns false on the first step, when the
-// checkers have not yet joined the watch.
+// checkers have not registered yet.
 func (p *panel) agrees(v sim.View) bool {
 	if p.watch == nil {
 		p.watch = sharedWatch(v, p.servers)

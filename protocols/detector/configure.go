@@ -63,8 +63,9 @@ func (r Requirements) NFDU(loss, variance float64) (eta, alpha time.Duration, er
 	return r.bounded(loss, float64(variance*1e18), float64(r.Detection))
 }
 
-// bounded is the procedure for delays bounded by the one-sided Chebyshev inequality: a delay exceeds its mean by x with
-// probability at most V/(V+x^2). room is the detection time minus the mean delay.
+// bounded computes the heartbeat interval and shift when only the mean and variance V of the delay are known. It uses
+// the one-sided Chebyshev inequality: a delay exceeds its mean by x with probability at most V/(V+x^2). room is the
+// detection time minus the mean delay.
 func (r Requirements) bounded(loss, variance, room float64) (eta, shift time.Duration, err error) {
 	squared := float64(room * room)
 	gamma := float64((1-loss)*squared) / (variance + squared)
@@ -80,9 +81,9 @@ func (r Requirements) bounded(loss, variance, room float64) (eta, shift time.Dur
 	return r.solve(min(float64(gamma*float64(r.Mistake)), room), room, apart)
 }
 
-// solve returns the longest interval, up to longest, that keeps mistakes far enough apart, and the remainder of the
-// detection time. Since apart is not monotonic, solve searches downward in steps of a thousandth and then bisects the
-// last step.
+// solve returns the longest heartbeat interval eta, up to longest, that keeps false suspicions far enough apart, and
+// the rest of the detection time as shift. Since apart is not monotonic, solve searches downward in steps of a
+// thousandth and then bisects the last step.
 func (r Requirements) solve(longest, room float64, apart func(eta float64) float64) (eta, shift time.Duration, err error) {
 	if err := r.Validate(); err != nil {
 		return 0, 0, err

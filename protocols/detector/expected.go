@@ -24,7 +24,8 @@ type Expected struct {
 	deadline   sim.Local
 }
 
-// arrival is a heartbeat's sequence number and the amount by which A - s*eta exceeds the base.
+// arrival records a heartbeat's sequence number s and its lateness: its arrival time minus s heartbeat intervals,
+// relative to a fixed base.
 type arrival struct {
 	seq  int64
 	late sim.Local

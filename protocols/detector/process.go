@@ -218,7 +218,7 @@ func (p *Process) Badge() (role, text string) {
 	return badge(p.Suspected())
 }
 
-// badge returns the badge of a process that suspects the given nodes.
+// badge returns the role and status text that diagrams show for a process that suspects the given nodes.
 func badge(suspected []sim.NodeID) (role, text string) {
 	if len(suspected) == 0 {
 		return "trusting", "all"

@@ -98,7 +98,8 @@ func (t *Trust) turn(by, of sim.NodeID, now sim.Time, suspected bool) {
 	}
 }
 
-// count adds the time since an opinion was last counted.
+// count adds the time since o was last updated to its total of correct trust or of false suspicion, if both of its
+// nodes are up.
 func (t *Trust) count(o *opinion, now sim.Time) {
 	if now <= o.at || !t.up[o.by] || !t.up[o.of] {
 		return

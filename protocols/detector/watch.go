@@ -101,7 +101,7 @@ func (w *Watch) Begin(now sim.Time) {
 	}
 }
 
-// onCrash ends the cycles that involve the node.
+// onCrash stops timing the false suspicions that involve the crashed node, either as monitor or as target.
 func (w *Watch) onCrash(id sim.NodeID, now sim.Time) {
 	for i := range w.pairs {
 		if h := &w.pairs[i]; h.by == id || h.of == id {

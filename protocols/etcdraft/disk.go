@@ -9,8 +9,8 @@ import (
 	"lightcone/sim"
 )
 
-// record is one write to the log on disk. Records are numbered, and Life distinguishes a record from a leftover of an
-// earlier incarnation.
+// record is one write to the log on disk. Records are numbered. Life is the writer's incarnation, which distinguishes a
+// record from one left over from before a crash.
 type record struct {
 	Life     int
 	Hard     hard

@@ -29,7 +29,8 @@ func install() *source {
 	return s
 }
 
-// lend lets raft read from a node's stream until back is called. Other worlds wait until then.
+// lend makes r the source of raft's random numbers until back is called. Simulations on other goroutines block in lend
+// until then.
 func (s *source) lend(r *sim.Rand) {
 	s.running.Lock()
 	s.stream.Store(r)

@@ -94,7 +94,8 @@ func (e Entry) String() string {
 	return fmt.Sprintf("%d/%d %v %s", e.Term, e.Index, c.Op.Kind, c.Op.Key)
 }
 
-// plain converts a raft message to a Message. A snapshot's store does not pass through raft.
+// plain converts a message of the raft library to a Message. For a snapshot, the data comes from latest, because the
+// key-value store is not passed through the library.
 func plain(m *pb.Message, latest *Snapshot) Message {
 	p := Message{
 		Type: m.GetType(), Term: m.GetTerm(), LogTerm: m.GetLogTerm(), Index: m.GetIndex(), Commit: m.GetCommit(),

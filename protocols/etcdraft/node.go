@@ -23,7 +23,7 @@ type shown struct {
 	version                     uint64
 }
 
-// show updates shown, and its version if anything changed.
+// show refreshes the state that the invariant checks see, and increments its version if anything changed.
 func (p *Process) show() {
 	now := shown{
 		term: p.term, vote: p.vote, commit: p.commit, applied: p.applied, durable: p.disk.hard, state: p.state.RaftState,

@@ -196,7 +196,8 @@ func (b *Behaviour) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told 
 	return dst
 }
 
-// say puts an order into a message, forging it if the traitors lack a key.
+// say returns m with its order replaced by o. A signed message is marked as forged if that would need the signature of
+// a loyal general.
 func (b *Behaviour) say(m sim.Message, o Order) sim.Message {
 	switch m := m.(type) {
 	case Oral:

@@ -69,9 +69,10 @@ func (c *chain) set(u int, p []float64) {
 	c.mean[u] = sum / (1 - stay)
 }
 
-// fewMissed returns the distributions for u = 0 to most. The effect of k balls on the number of boxes not yet hit is
-// the kth power of a matrix that takes r to r-1 with probability r/(n-1). The first power is computed by squaring, and
-// the rest ball by ball.
+// fewMissed returns, for u = 0 to most uninformed nodes, the distribution of the number still uninformed after one
+// round. Each push is modeled as a ball thrown into one of n-1 boxes. The effect of k balls on the number r of boxes
+// not yet hit is the kth power of a matrix that takes r to r-1 with probability r/(n-1). The first power is computed by
+// squaring, and the rest ball by ball.
 func (c *chain) fewMissed(most int) [][]float64 {
 	rows := make([][]float64, most+1)
 	power := c.power(most, c.n-most)
@@ -88,7 +89,8 @@ func (c *chain) fewMissed(most int) [][]float64 {
 	return rows
 }
 
-// power returns the rows of the matrix of k balls, for r = 0 to most.
+// power returns the transition matrix for the number of uninformed nodes after k pushes, with rows for 0 to most such
+// nodes.
 func (c *chain) power(most, k int) [][]float64 {
 	result, square := identity(most), identity(most)
 	if !c.pushes() {
@@ -132,7 +134,8 @@ func product(a, b [][]float64) [][]float64 {
 	return m
 }
 
-// oneBall throws one more ball. p[r] is the probability that r boxes have not been hit yet.
+// oneBall updates p for one more push to a random node. p[r] is the probability that r uninformed nodes have not been
+// reached yet.
 func (c *chain) oneBall(p []float64) []float64 {
 	if !c.pushes() {
 		return p
@@ -146,7 +149,8 @@ func (c *chain) oneBall(p []float64) []float64 {
 	return p
 }
 
-// thin keeps each counted item with probability q.
+// thin applies binomial thinning: given the distribution p of a count, it returns the distribution after each item is
+// kept with probability q.
 func thin(p []float64, q float64) []float64 {
 	out := make([]float64, len(p))
 	for n, x := range p {
@@ -178,8 +182,8 @@ func binomialLaw(n int, q float64, f func(r int, p float64)) {
 	}
 }
 
-// fewKnow returns the distribution for u uninformed nodes when few are informed. It applies the pulls, then the pushes
-// ball by ball.
+// fewKnow returns the distribution of the number of nodes left uninformed after a round that starts with u uninformed
+// and few informed. It applies the pulls, then the pushes one at a time.
 func (c *chain) fewKnow(u int) []float64 {
 	k := c.n - u
 	heard := []float64{1} // distribution of the number that hear
@@ -246,7 +250,8 @@ var (
 	hermiteWeights = [5]float64{0.011257411327720689, 0.2220759220056126, 0.5333333333333333, 0.2220759220056126, 0.011257411327720689}
 )
 
-// between interpolates the mean at a fractional state r, with the cubic through four states below u.
+// between interpolates the mean number of remaining rounds at a fractional number r of uninformed nodes. It uses the
+// cubic through four already computed values below u.
 func (c *chain) between(r float64, u int) float64 {
 	first := min(max(int(r)-1, 0), u-4)
 	sum := 0.0

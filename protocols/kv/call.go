@@ -8,8 +8,8 @@ import (
 	"lightcone/sim/check"
 )
 
-// lane carries one operation at a time, in its own session. This keeps tokens simple when a client has many operations
-// in flight.
+// lane is a client's slot for one operation in flight, with its own session. A client with concurrent operations has
+// several lanes, so that each session has only one outstanding request to deduplicate.
 type lane struct {
 	number  int
 	session uint64 // 0 if not yet registered or expired
@@ -20,7 +20,7 @@ type lane struct {
 	call call
 }
 
-// call is a request and all its attempts. The request is either a lane's operation or the session registration that
+// call is a request and all its attempts. The request is either a client operation or the session registration that
 // precedes it.
 type call struct {
 	second bool // a repeated registration, because the first one returned a session number already in use
@@ -46,7 +46,8 @@ func (l *lane) stop(env *sim.Env) {
 	l.call.timer, l.call.hedge = 0, 0
 }
 
-// freeLane returns an idle lane, adding one if needed. It returns nil if all lanes are busy and the limit is reached.
+// freeLane returns an idle slot (lane) for a new operation, adding one if needed. It returns nil if the client is at
+// its concurrency limit.
 func (c *Client) freeLane() *lane {
 	for i := range c.lanes {
 		if !c.lanes[i].busy {
@@ -60,7 +61,7 @@ func (c *Client) freeLane() *lane {
 	return &c.lanes[len(c.lanes)-1]
 }
 
-// laneOf returns the lane that is waiting for the reply to a request, or nil.
+// laneOf returns the slot of the in-flight operation with the given request ID, or nil.
 func (c *Client) laneOf(request uint64) *lane {
 	for i := range c.lanes {
 		if l := &c.lanes[i]; l.busy && l.call.request.ID == request {
@@ -82,7 +83,7 @@ func (c *Client) begin(env *sim.Env, l *lane, t task) {
 	c.send(env, l, c.firstServer(env, l))
 }
 
-// address sets the lane's call to the request for its operation.
+// address builds the request for l's operation, including its deduplication token, and resets the attempt count.
 func (c *Client) address(l *lane) {
 	q := Request{ID: l.task.id, Op: l.task.op}
 	if c.cfg.Tokens {

@@ -202,7 +202,8 @@ func (c *Client) Timeout(env *sim.Env, tag any) {
 	}
 }
 
-// alarm is a timer tag that encodes a reason and a lane. A small integer can be boxed without allocating.
+// alarm is a timer tag that encodes the timer's purpose and the in-flight operation (lane) that it belongs to. A small
+// integer can be boxed without allocating.
 type alarm uint32
 
 const (
@@ -266,7 +267,7 @@ func (c *Client) arrive(env *sim.Env) {
 	c.start(env, t)
 }
 
-// start begins an operation, or queues it if no lane is free.
+// start begins an operation, or queues it if the client is at its concurrency limit.
 func (c *Client) start(env *sim.Env, t task) {
 	if l := c.freeLane(); l != nil {
 		c.begin(env, l, t)

@@ -74,7 +74,7 @@ func counting() declare.Counting[int] {
 	}
 }
 
-// firstSteady returns the Progress of a service that needs only node 0.
+// firstSteady returns the liveness condition of a service that can make progress whenever node 0 is healthy.
 func firstSteady() *declare.Progress {
 	return &declare.Progress{Settles: declare.Leaderless, Enough: func(_ sim.View, steady func(a, b sim.NodeID) bool) bool { return steady(0, 0) }}
 }

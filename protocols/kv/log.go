@@ -91,7 +91,7 @@ func (s *Server) recover(env *sim.Env) {
 	s.enter(&life, s.life)
 }
 
-// enter advances the replay to incarnation next.
+// enter is called when log replay reaches a record written by incarnation next, and updates *life to match.
 func (s *Server) enter(life *int, next int) {
 	if s.cfg.Bug == VolatileSessions && *life != next {
 		s.store = s.store.CloneWithoutSessions()

@@ -41,7 +41,7 @@ func (c *Client) issueScripted(env *sim.Env, s Scripted) {
 	c.start(env, t)
 }
 
-// firstServer returns the server for the first attempt of the lane's operation.
+// firstServer returns the server to try first for l's operation: the one that the script names, if any.
 func (c *Client) firstServer(env *sim.Env, l *lane) sim.NodeID {
 	if l.task.directed {
 		return l.task.to

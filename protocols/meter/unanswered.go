@@ -26,7 +26,7 @@ type asking struct {
 
 type clientCounts struct{ attempts, answers int }
 
-// excuse discards the attempts made while no response was required.
+// excuse resets the count of unanswered attempts, because the service was not required to respond before now.
 func (a *asking) excuse(now sim.Time) { a.owed, a.unansweredAttempts, a.rounds = now, 0, 0 }
 
 // ask counts the attempts since the last poll by clients that could be served, and reports whether any client got a

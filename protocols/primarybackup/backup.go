@@ -19,7 +19,8 @@ func (p *Replica) accepts(env *sim.Env, from sim.NodeID, v View) bool {
 	return true
 }
 
-// follow makes this replica a backup or a spare in a view, which must not precede its promise.
+// follow makes this replica a backup or a spare in view v. The view must not be older than the latest one that the
+// replica has promised to honor.
 func (p *Replica) follow(env *sim.Env, v View) {
 	p.stepDown(env)
 	p.view = v

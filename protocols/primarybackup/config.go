@@ -144,7 +144,8 @@ func oneOf[T ~string](bad func(string, ...any), field string, got T, want ...T) 
 	bad("%s is %q, want one of %q", field, got, want)
 }
 
-// first returns the first node that stores data.
+// first returns the lowest node ID that stores data: 0 with naive failover, and otherwise 1, since node 0 is the view
+// service.
 func (c Config) first() int {
 	if c.Failover == Naive {
 		return 0

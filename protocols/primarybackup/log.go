@@ -81,7 +81,7 @@ func (l *log) truncate(i uint64) {
 	l.spans = cut(l.spans, i-1)
 }
 
-// cut returns a copy of the spans up to last.
+// cut returns a copy of spans, a log's index ranges by view, truncated after the index last.
 func cut(spans []Span, last uint64) []Span {
 	var c []Span
 	for _, s := range spans {

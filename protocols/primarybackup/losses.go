@@ -88,7 +88,8 @@ func (l *losses) succeeded(log []Span, ended func(sim.NodeID) sim.Time) {
 	l.log = append(l.log[:0], log...)
 }
 
-// count returns the values for Report.Lost and Report.Reach.
+// count returns the number of acknowledged writes that were lost, and how far back in time the losses reach
+// (Report.Lost and Report.Reach).
 func (l *losses) count() (lost int, reach time.Duration) {
 	kept, index := map[write]bool{}, uint64(1)
 	for _, s := range l.log {
@@ -109,7 +110,7 @@ func (l *losses) count() (lost int, reach time.Duration) {
 	return lost, reach
 }
 
-// contains reports whether a log with this history has the entry at a position.
+// contains reports whether a log, given as its index ranges by view, has the entry at a position.
 func contains(log []Span, at Position) bool {
 	for _, s := range log {
 		if at.Index <= s.Last {

@@ -18,7 +18,7 @@ type peer struct {
 	snapshotTransfer snapshotTransfer // the snapshot transfer in progress
 }
 
-// prepare makes this replica the candidate of a view, with its current log.
+// prepare makes this replica the primary-elect (Candidate) of view v, starting from its current log.
 func (p *Replica) prepare(env *sim.Env, v View) {
 	p.history = history{began: v.Number, replaced: p.view.Primary}
 	p.role, p.view, p.took = Candidate, v, p.log.last()

@@ -131,7 +131,7 @@ func (p *Replica) Timeout(env *sim.Env, tag any) {
 	}
 }
 
-// onTick sends a ping and, on a primary or candidate, tends to the peers.
+// onTick sends a ping. A primary or candidate also sends heartbeats and resends entries to the other servers.
 func (p *Replica) onTick(env *sim.Env) {
 	env.After(p.cfg.Ping, tick{})
 	p.ping(env)

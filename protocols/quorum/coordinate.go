@@ -157,7 +157,7 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	}
 }
 
-// missing returns the first position that has not responded to a call.
+// missing returns the preference list position of the first replica that has not responded to c.
 func (p *Dynamo) missing(c *call) int {
 	for i := range p.cfg.Quorums.Size() {
 		if !c.got.Has(i) {

@@ -8,7 +8,7 @@ import (
 	"lightcone/sim"
 )
 
-// parcel is a message that waits until a page is durable.
+// parcel is an outgoing message that is held until a page of the store is durable.
 type parcel struct {
 	page int
 	to   sim.NodeID
@@ -118,7 +118,8 @@ func (r *replica) onFlushed(env *sim.Env, m flushed) {
 	})
 }
 
-// sequenced is a page or an issue as stored on disk.
+// sequenced is a value stored on disk with a sequence number: a page of the store, or the coordinator's record of the
+// writes that it started.
 type sequenced interface{ sequence() uint64 }
 
 // recall returns the later of a page's two states on disk, ignoring a torn one.

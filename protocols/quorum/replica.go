@@ -58,7 +58,7 @@ func (p *page) index(key string) (int, bool) {
 	return slices.BinarySearchFunc(p.entries, key, func(e Entry, k string) int { return cmp.Compare(e.Key, k) })
 }
 
-// issuePage is the page number that stands for the issue record.
+// issuePage is the pseudo page number of the coordinator's durable record of the writes that it started.
 const issuePage = -1
 
 func newReplica(ring ring, rule rule, synced bool) replica {
@@ -128,7 +128,8 @@ func (r *replica) set(page int, key string, versions []Version) {
 	r.record(event{what: pageChanged, page: page})
 }
 
-// nextDot returns the dot for a new write of a key.
+// nextDot returns the dot (this server's ID and its next write counter) that identifies a new write of a key in version
+// vectors.
 func (r *replica) nextDot(key string) Dot {
 	n := r.page(r.place(key))
 	p := &r.pages[n]

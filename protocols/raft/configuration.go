@@ -32,7 +32,7 @@ func list(ids []sim.NodeID) string {
 	return fmt.Sprintf("{%s}", strings.Join(parts, " "))
 }
 
-// members is a configuration as sets, for counting.
+// members is a cluster configuration as bit sets of servers, for counting quorums.
 type members struct {
 	index                      Index // index of the configuration's entry; 0 for the initial configuration
 	config                     Configuration

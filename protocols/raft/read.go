@@ -83,7 +83,7 @@ func (p *Process) pursueReads(env *sim.Env) {
 	p.confirmReads(env)
 }
 
-// confirmed is the latest round that a majority has answered.
+// confirmed returns the latest heartbeat round that a majority has acknowledged.
 func (p *Process) confirmed() uint64 {
 	return p.reached(func(id sim.NodeID) uint64 { return p.progress[id].round })
 }

@@ -43,7 +43,7 @@ func (p *Process) replicateToAll(env *sim.Env) {
 	}
 }
 
-// contactItself counts the leader as having answered the latest round.
+// contactItself counts the leader itself as having acknowledged the latest heartbeat round.
 func (p *Process) contactItself(env *sim.Env) {
 	p.progress[p.id].contact(Contact{p.round, env.Now()})
 }

@@ -78,8 +78,9 @@ type promise struct {
 	m     sim.Message
 }
 
-// slotKeys caches the keys of the first slots of both banks. The keys are substrings of one string, which keeps
-// initialization cheap for programs that do not use them.
+// slotKeys caches the storage keys of the first log records. There are two sets of keys (banks), used by alternate
+// checkpoint generations. The keys are substrings of one string, which keeps initialization cheap for programs that do
+// not use them.
 var slotKeys = func() (keys [2][4096]string) {
 	var b []byte
 	var ends [2][4096]int
@@ -100,7 +101,8 @@ var slotKeys = func() (keys [2][4096]string) {
 
 func slotKey(bank, slot int) string { return "log " + strconv.Itoa(bank) + "/" + strconv.Itoa(slot) }
 
-// recordKey returns the storage key of a slot in a generation's bank.
+// recordKey returns the storage key of the log record in the given slot. Checkpoint generations alternate between two
+// sets of keys.
 func recordKey(generation uint64, slot int) string {
 	bank := int(generation % 2)
 	if slot < len(slotKeys[bank]) {

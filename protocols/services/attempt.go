@@ -109,7 +109,8 @@ func (p *instance) onDown(id sim.NodeID) {
 	}
 }
 
-// settle ends an attempt. For an overdue attempt, conclude has already been called, but the response is still used.
+// settle ends an attempt with the result r. If the attempt has already timed out, its failure was already reported, but
+// the late response is still used.
 func (p *instance) settle(a *attempt, r result) {
 	s := &a.is
 	o := &p.pools[s.edge.pool]

@@ -58,7 +58,8 @@ func (d *recorder) balance() {
 	}
 }
 
-// left records that n messages of a parcel have left the queue. A negative n adds messages, whose wait starts now.
+// left records that n of the messages enqueued by one request, identified by receipt, have left the queue. A negative n
+// adds messages, whose wait starts now.
 func (d *recorder) left(receipt uint64, n int) {
 	p, known := d.parcels[receipt]
 	if !known {

@@ -28,7 +28,8 @@ type callState struct {
 	stamps callStamps
 }
 
-// link is an instance's state for one of its edges.
+// link is an instance's state for one of its outgoing edges in the call graph, such as its circuit breaker and retry
+// budget.
 type link struct {
 	inFlight int
 	budget   int64

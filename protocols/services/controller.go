@@ -49,7 +49,7 @@ func (s *service) size(stored any) int {
 	return s.Instances
 }
 
-// every returns the interval between the rounds of a survey, or 0 if the survey is not used.
+// every returns how often the controller polls its instances for s (health, load or demand), or 0 if it never does.
 func (w *controller) every(s survey) time.Duration {
 	switch {
 	case s == ofHealth && w.Health != nil:
@@ -141,7 +141,8 @@ func (w *controller) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	}
 }
 
-// conclude ends a round unless it is already over. It is called when all have responded or the next round starts.
+// conclude acts on the results of a polling round, unless that was already done. It is called when all instances have
+// responded or the next round starts.
 func (w *controller) conclude(env *sim.Env, s survey) {
 	r := w.rounds[s]
 	w.rounds[s] = (round{})

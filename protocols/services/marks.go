@@ -10,7 +10,7 @@ import (
 	"lightcone/sim"
 )
 
-// mostMarks is how many marks of each kind are kept.
+// mostMarks is the maximum number of timeline events of each kind, such as breaker openings, that a record keeps.
 const mostMarks = 1000
 
 func (b *Books) mark(kind MarkKind, service int, text string) {

@@ -14,7 +14,7 @@ type box struct {
 	receipt uint64 // the last receipt issued; later incarnations issue higher ones
 }
 
-// letter is a stored message for one of the queue's calls.
+// letter is a message stored in a message queue, awaiting delivery to one consumer.
 type letter struct {
 	errand
 	letterRef
@@ -40,7 +40,7 @@ func (b *box) len() int {
 	return b.places - len(b.spare)
 }
 
-// openBox delivers the messages found on disk, oldest first.
+// openBox loads a message queue's stored messages from disk at startup and delivers them, oldest first.
 func (p *instance) openBox() {
 	p.box = &box{receipt: uint64(p.env.Incarnation()) << 40}
 	var found []letter

@@ -6,8 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// visit is the timeline of a task. Visits and trips form a tree for each operation, which is released when the
-// operation ends.
+// visit is the timeline of one request at one instance, like a span in a distributed trace. Visits and the call
+// attempts between them (trips) form a tree for each user operation, which is released when the operation ends.
 type visit struct {
 	place    Place
 	stages   []stage
@@ -31,7 +31,7 @@ type trip struct {
 	before      *trip  // the previous trip of the same call
 }
 
-// slowest is the number of operations whose paths are kept.
+// slowest is the number of slowest operations whose critical paths are kept.
 const slowest = 5
 
 func (d *recorder) newVisit(first phase) *visit {
@@ -40,7 +40,7 @@ func (d *recorder) newVisit(first phase) *visit {
 
 func (v *visit) present() *stage { return &v.stages[len(v.stages)-1] }
 
-// visited adds a task to the tree if an operation is waiting for it.
+// visited adds a request to the trace tree of the user operation that is waiting for it, if there is one.
 func (d *recorder) visited(t *task) {
 	if t.is.caller == sim.Nobody || d.stats.recorders[t.is.caller].process == nil {
 		return
@@ -74,7 +74,7 @@ func (d *recorder) decided(c *callState) {
 	}
 }
 
-// rank keeps the path of an operation that has just ended, if it is among the slowest.
+// rank keeps the critical path of an operation that has just ended, if the operation is among the slowest.
 func (b *Books) rank(c *callState, how Outcome) {
 	list := b.record.Slowest
 	i := len(list)
@@ -89,7 +89,8 @@ func (b *Books) rank(c *callState, how Outcome) {
 	b.record.Slowest = slices.Insert(list[:min(len(list), slowest-1)], i, p)
 }
 
-// extend extends the path to until, if that is after its end.
+// extend lengthens the critical path to the time until, if that is after its end, and attributes the added time to the
+// given place and activity.
 func (p *Path) extend(until sim.Time, at Place, doing Doing) {
 	if until <= p.To {
 		return
@@ -102,7 +103,7 @@ func (p *Path) extend(until sim.Time, at Place, doing Doing) {
 	p.To = until
 }
 
-// call extends the path along a call, given its last trip, up to until.
+// call extends the critical path through a call, up to the time until. last is the call's final attempt.
 func (p *Path) call(caller Place, last *trip, until sim.Time) {
 	if last != nil {
 		p.call(caller, last.before, min(last.from, until))
@@ -119,7 +120,7 @@ func (p *Path) call(caller Place, last *trip, until sim.Time) {
 	p.extend(until, caller, Pausing)
 }
 
-// visit extends the path along a visit, up to until.
+// visit extends the critical path through a request's time at one instance, up to the time until.
 func (p *Path) visit(v *visit, until sim.Time) {
 	for i, s := range v.stages {
 		end := until
@@ -137,7 +138,7 @@ func (p *Path) visit(v *visit, until sim.Time) {
 	}
 }
 
-// longest returns the trip that ends last, or nil if there is none.
+// longest returns the call attempt in this stage that ends last, or nil if there is none.
 func (s *stage) longest() (last *trip) {
 	for _, t := range s.trips {
 		if last == nil || t.until > last.until {

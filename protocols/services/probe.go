@@ -40,7 +40,8 @@ type roster struct {
 	Loads   []int32      // by instance; nil without reports
 }
 
-// rosterWanted is sent by an instance that lost its roster in a crash.
+// rosterWanted is sent by an instance that lost its list of in-service callees in a crash, to ask the controller for it
+// again.
 type rosterWanted struct{}
 
 func (rosterWanted) String() string { return "who is in service?" }

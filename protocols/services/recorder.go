@@ -6,8 +6,8 @@ import (
 	"lightcone/sim"
 )
 
-// recorder records the activity of one node in the Books, across restarts. Except for close, the methods that a process
-// calls do nothing on a nil receiver.
+// recorder collects the statistics of one node, across restarts. Except for close, the methods that a process calls do
+// nothing on a nil receiver.
 type recorder struct {
 	stats   *Books
 	id      sim.NodeID

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// fanState tracks the calls of one Times or Each fan-out until enough have succeeded or too many have failed.
+// fanState tracks the parallel calls of one fan-out (Call.Times or Call.Each) until enough have succeeded or too many
+// have failed.
 type fanState struct {
 	need, spare int
 	degraded    bool // a response was degraded, or the result will lack a shard
@@ -58,7 +59,7 @@ func (p *instance) issue(t *task, s *step) {
 	t.is.phase = calling
 }
 
-// fanOut makes the calls of a Times or Each fan-out and returns their number.
+// fanOut makes the parallel calls of a fan-out (Call.Times or Call.Each) and returns their number.
 func (p *instance) fanOut(e *edge, what errand, owner *task) int {
 	members, n := p.pools[e.pool].Members, e.Times
 	if e.Each {
@@ -119,7 +120,8 @@ func (p *instance) gather(c *callState, r result) {
 	}
 }
 
-// misses reports whether a call's response is needed. A fan-out may have enough responses without it.
+// misses reports whether the failure of call c matters to its caller. It does not if c is part of a fan-out that can
+// still get enough responses without it.
 func (p *instance) misses(c *callState) bool {
 	f := p.fans.find(c.fan)
 	return c.fan.serial == 0 || f != nil && f.is.spare == 0

@@ -5,7 +5,8 @@ import "strconv"
 // The low versionBits bits of a version count the writes to its key. The bits above hold the store's index plus one.
 const versionBits = 48
 
-// secondHand marks a version that was not read directly from its store. Only such a version can be stale.
+// secondHand is a flag bit on a value's version number. It marks a value that was not read directly from its store, and
+// so may be stale.
 const secondHand = 1 << 63
 
 func copied(version uint64) uint64 {
