@@ -8,7 +8,7 @@ type grid struct {
 	shard Shard
 	// points has all points of the task. Points of other shards need no runs.
 	points []point
-	// turns lists the points that have runs to start, in the order in which they take turns.
+	// turns is a round-robin queue of the points that still have runs to start.
 	turns []int
 	known int // runs that are known to be needed
 	done  int // the known runs that have finished
@@ -114,7 +114,7 @@ func (g *grid) next() (Job, bool) {
 	return Job{}, false
 }
 
-// took records that the run from next has started, and gives the turn to the next point.
+// took records that the run returned by next has started, and moves its point to the back of the round-robin queue.
 func (g *grid) took(j Job) {
 	g.points[j.Point].next++
 	g.turns = append(g.turns[1:], j.Point)

@@ -119,7 +119,8 @@ func (m *merging) join() *grid {
 
 func (m *merging) part(i int) string { return filepath.Join(m.dir, Shard{i, m.count}.file()) }
 
-// oneDivision returns an error if there are no shards, or if the shards have different counts and therefore overlap.
+// oneDivision returns an error unless there is at least one shard and all shards come from splitting the sweep into the
+// same number of parts. Shards from different splits would overlap.
 func oneDivision(dir string, list []Shard) error {
 	by := map[int][]int{}
 	var counts []int

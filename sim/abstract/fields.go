@@ -10,13 +10,13 @@ import (
 // mostCounters limits how many of a process's counter fields are used. They are taken in declaration order.
 const mostCounters = 6
 
-// fields computes the default abstract state for one run.
+// fields computes a run's default abstract state, used for coverage, by reflecting on the fields of its processes.
 type fields struct {
 	nodes []figures
 	begun bool
 }
 
-// figures caches a node's features as of its last step.
+// figures caches the values that were extracted from a node's process after its last step.
 type figures struct {
 	of       reflect.Type // the type of its process; nil while it is down
 	places   []int        // the indexes of the relevant fields

@@ -64,7 +64,8 @@ func (r *recording) Observe(e *sim.Event) {
 	}
 }
 
-// setsState reports whether events of a kind decide how a lane is drawn: starts, roles and faults.
+// setsState reports whether events of kind k change how a node's line is drawn in a diagram: starts, role changes and
+// faults.
 func setsState(k sim.Kind) bool { return k == sim.Init || k == sim.BadgeSet || k >= sim.Crashed }
 
 // trace returns the last events of the run, preceded by all earlier faults.
@@ -171,8 +172,9 @@ func excerpt(t *trace.Trace, marks []trace.Mark, failed int) *trace.Trace {
 	return short
 }
 
-// nearest selects the marked events and up to excerptItems messages and notes around them, and returns the index of
-// the last event selected. It takes turns between the marks, and looks only backward from the failure.
+// nearest selects the events for a short diagram: the highlighted ones (marks), and up to excerptItems messages and
+// notes around them. It expands around each mark in turn, and only backward from the failure. It also returns the index
+// of the last event selected.
 func nearest(t *trace.Trace, marks []trace.Mark, failed int) (keep []bool, last int) {
 	type cursor struct{ at, step int }
 	cursors := []cursor{{failed, -1}}

@@ -77,7 +77,7 @@ func (a tapped) Apply(c *sim.Control) {
 	}
 }
 
-// ends reports whether a recovery, resumption or heal has a fault to end.
+// ends reports whether a recover, resume or heal action would end a fault that is currently active.
 func (s *simulation) ends(action sim.Action, v sim.View) bool {
 	switch a := action.(type) {
 	case sim.Recover:

@@ -42,7 +42,7 @@ type injected struct {
 	Line   string
 }
 
-// addition is text to append to the line of an action that was sent earlier.
+// addition is text that a worker appends to its description of a fault that it reported earlier.
 type addition struct {
 	Index int // counts the actions sent, from 0
 	Text  string

@@ -136,8 +136,8 @@ func (s *suite) minimize(j job, first *outcome) (job, *outcome) {
 	return best, last
 }
 
-// describe reports a failed run: what failed, its faults, the stacks that matter and the end of the log. first is the
-// run before it was minimized, which a survey does not do.
+// describe reports a failed run: what failed, its faults, the relevant stacks and the end of the log. first is the same
+// run before minimization. If survey is set, the run was not minimized.
 func (o *outcome) describe(first *outcome, survey bool) string {
 	text := fmt.Sprintf("seed %d: %s", o.Seed, o.Failure.Verdict) + indent(o.Failure.headline(), 1)
 	if o.Events > 0 {

@@ -56,7 +56,7 @@ func RunN(t testing.TB, n int, setup func(*Cluster)) {
 	}
 }
 
-// suite is the runs of one call to Run, as the test process sees them.
+// suite manages the runs for one call to Run. It lives in the test process, not in the workers.
 type suite struct {
 	launcher
 	t       testing.TB
@@ -120,7 +120,7 @@ func parseFaults(text string) ([]int, error) {
 	return numbers, nil
 }
 
-// test runs the kept cases and the seeds, and returns the report of what failed.
+// test runs the saved regression cases and then the seeds, and returns a report of what failed.
 func (s *suite) test(runs int) error {
 	s.t.Helper()
 	if *debugFlag {
@@ -216,10 +216,10 @@ func (s *suite) sampled(n int, seed uint64, stop <-chan struct{}) *outcome {
 	return o
 }
 
-// processCost is roughly what starting a worker costs, in events of the handler engine.
+// processCost is roughly the cost of starting a worker process, measured in events of an ordinary sim run.
 const processCost = 1000
 
-// replayKept runs the test's kept cases and returns their failures.
+// replayKept runs the test's saved regression cases and returns their failures.
 func (s *suite) replayKept() error {
 	files, err := harness.KeptFiles(s.name)
 	errs := []error{err}

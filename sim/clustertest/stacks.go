@@ -89,7 +89,8 @@ func (f frame) inProgram() bool {
 	return !strings.HasPrefix(f.position, stdDir) && !inSimulator
 }
 
-// brief returns the frames of the program itself, after the library call that it made, up to a limit.
+// brief returns up to limit stack frames: the standard library function that the program called, then the program's
+// own frames.
 func (g goroutine) brief(limit int) []frame {
 	first := slices.IndexFunc(g.frames, frame.inProgram)
 	if first < 0 {

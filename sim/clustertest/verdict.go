@@ -25,7 +25,7 @@ func (s *simulation) checkTest() {
 
 var numbers = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
 
-// checkPrograms reports what the kernel found.
+// checkPrograms fails the run if the simulated kernel has reported a failure in one of the nodes' programs.
 func (s *simulation) checkPrograms() {
 	k := s.machine.Failure
 	if k == nil {
@@ -61,7 +61,7 @@ func (s *simulation) checkWorld() {
 	s.fail(f, sim.Nobody)
 }
 
-// checkProgress reports clients that have not finished, and nodes that never can.
+// checkProgress reports clients that have not finished, and nodes that are blocked forever.
 func (s *simulation) checkProgress() {
 	w := s.machine.World
 	idle := w.NextTime() == sim.Never
@@ -85,8 +85,8 @@ func (s *simulation) checkProgress() {
 	}
 }
 
-// checkDeadlock fails an idle world in which a goroutine waits for a lock, or a main function is blocked although its
-// node does not even listen.
+// checkDeadlock is called when no events are pending. It fails the run if a goroutine is waiting for a lock, or if a
+// node's main function is blocked and the node is not listening for connections.
 func (s *simulation) checkDeadlock() {
 	all := s.goroutines()
 	for _, g := range all {

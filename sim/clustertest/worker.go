@@ -141,7 +141,7 @@ func (s *simulation) checkSetup() {
 	}
 }
 
-// checkHost ends the process if a check is blocked.
+// checkHost ends the process if the test's own check code has blocked the goroutine that drives the simulation.
 func (s *simulation) checkHost() {
 	if id := blockedHost(allStacks()); id != 0 {
 		s.abandon(id, &failure{Verdict: invalid, Symptom: "a check is blocked",

@@ -81,7 +81,7 @@ func (s *Series) Dependence() Dependence {
 	return d
 }
 
-// residuals returns each complete part's contribution to the error of the mean.
+// residuals returns each completed batch's contribution to the error of the mean.
 func (s *Series) residuals() []float64 {
 	sum := 0.0
 	for _, part := range s.parts[:s.full] {

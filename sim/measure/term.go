@@ -32,7 +32,7 @@ func (t Term) String() string {
 // Terms returns all causes that downtime can be attributed to.
 func Terms() []Term { return []Term{Quorum, Failover, CatchUp, Partition, Correlation} }
 
-// term returns the cause of the current downtime, given the first n marks.
+// term classifies the cause of the current downtime, given the first n recorded changes in the service's state.
 func (t *Track) term(v sim.View, n int) Term {
 	up := 0
 	for id := range sim.NodeID(t.Servers) {

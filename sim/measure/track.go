@@ -52,7 +52,7 @@ func (t *Track) Property() sim.Property {
 	}}
 }
 
-// mark is the state of the service from one time until the next mark.
+// mark records a change in the service's state. The state holds until the next mark.
 type mark struct {
 	at    sim.Time
 	up    bool
@@ -120,7 +120,7 @@ func (t *Track) prime(v sim.View) {
 	}
 }
 
-// changed reports whether a step may have changed the predicate's result.
+// changed reports whether the last step may have changed whether the service is up.
 func (t *Track) changed(v sim.View) bool {
 	id := v.Touched()
 	if id == sim.Nobody {

@@ -51,7 +51,8 @@ func Sample(n, events uint64) int {
 // the failure.
 func Confirm(events uint64) int { return within(confirmBudget, events, 1, 20) }
 
-// within returns how many runs fit in a budget, but no fewer than least and no more than most.
+// within returns how many runs with the given number of events fit in a budget of events, clamped to between least and
+// most.
 func within(budget, events uint64, least, most int) int {
 	return max(least, int(min(budget/(events+setupCost), uint64(most))))
 }

@@ -61,7 +61,8 @@ func (s *swarm) inParallel(seeds []uint64, next *atomic.Int64) []chan *attempt {
 	return done
 }
 
-// plain runs the test's n-th seed, and repeats the run if it fails or is sampled for the determinism check.
+// plain runs the test's n-th seed. It repeats the run if the run fails or is one of those sampled for the determinism
+// check.
 func (s *swarm) plain(n int, seed uint64) *attempt {
 	cfg := s.config(seed)
 	var log *rerun.Log

@@ -57,7 +57,8 @@ const (
 	forkPoints     = 12
 )
 
-// contract tests one configuration. Each rule method describes a violation, or returns "" if there is none.
+// contract checks that the processes of one configuration follow the simulator's rules. Each method checks one rule,
+// and returns a description of the violation or "".
 type contract struct{ cfg sim.Config }
 
 // world creates a world from the configuration.

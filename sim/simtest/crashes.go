@@ -7,8 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// crashes crashes and restarts a node after each effect of each kind of handler. The process must not panic, then or
-// later.
+// crashes tests crash recovery: for each kind of handler, it crashes the node after each of the handler's effects in
+// turn, and restarts it. The process must not panic, then or later.
 func (c *contract) crashes() string {
 	for _, h := range c.handlers() {
 		for after := range h.effects + 1 {

@@ -93,7 +93,7 @@ type swarm struct {
 	seen   []sometimes
 }
 
-// sometimes is the coverage of a Sometimes property in the swarm.
+// sometimes counts the runs of a test in which a Sometimes property held.
 type sometimes struct {
 	name string
 	runs int // the number of runs in which it held
@@ -135,10 +135,11 @@ const mostEvents = 10_000_000
 
 var errEndless = errors.New("\n    this run has no end: set Config.Until, or set Config.Limits.Events if the run does end by itself")
 
-// endless reports whether mostEvents is a run's only limit.
+// endless reports whether cfg has no end time and no event limit other than the default, mostEvents.
 func endless(cfg sim.Config) bool { return cfg.Until == 0 && cfg.Limits.Events == mostEvents }
 
-// summary returns the failure summary: the minimized faults, the replay command, the diagram and the keep command.
+// summary returns the failure summary: the minimized faults, the replay command, the path of the diagram, and the
+// command that saves the run as a regression case.
 func (s *swarm) summary(seed uint64, a *attempt, f *found) string {
 	told := f.summary() + "\n    replay: " + harness.ReplayLine(s.t, seed) + s.picture(f)
 	if f.last.res.Digest != a.res.Digest {
