@@ -77,7 +77,7 @@ func (p *picture) labelGlyph(g *glyph, priority int, class string) {
 	text := spell.Shorten(g.label, 44, ellipsis)
 	w := textWidth(text)
 	p.later(priority, 0, func() {
-		_ = g.row < 0 && p.fit(class, text, point{at.x + 9, at.y + 2}) ||
+		_ = g.row < 0 && p.fit(class, text, point{at.x + 9, at.y + 4}) ||
 			priority == forFault && p.fit(class, text, point{at.x + 7, at.y - 12}) ||
 			p.fit(class, text, point{at.x + 3, at.y + 20}, point{at.x - w, at.y + 20}, point{at.x + 3, at.y - 10}, point{at.x - w, at.y - 10}) ||
 			p.fit(class, text, point{at.x + 3, at.y - 24}, point{at.x - w, at.y - 24}, point{at.x + 3, at.y + 36}, point{at.x - w, at.y + 36})

@@ -1,6 +1,7 @@
 // Bands: routine messages, folded into one strip for each lane and period. routine.go decides which events are routine.
 /* global NONE, SEND, NOTE, PERSIST, DROP, DELIVER, AXIS, xOf, laneY, eachVisible */
-/* exported REPEATED, readRoutine, foldEvents, isDrawn, bandOf, paintBands, bandAt, bandBox, isOpen, bandWords, bandSentence */
+// The other scripts of the viewer share this scope, and call these functions.
+/* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(readRoutine|foldEvents|isDrawn|bandSentence|paintBands|bandAt)$" }] */
 
 const NEWS = 0, STEADY = 1, REPEATED = 2;
 const BAND_TOP = 8, BAND_HEIGHT = 16; // pixels below the lane
