@@ -23,6 +23,9 @@ type Mix struct {
 	// Swarm omits each kind from about half of the plans, but never omits all kinds. This finds bugs that one kind of
 	// fault would mask (Groce et al., Swarm Testing, ISSTA 2012).
 	Swarm bool
+
+	// slowOnce skips a slow-disk fault on a disk that is already slow, since the factors would multiply.
+	slowOnce bool
 }
 
 // Share is a kind of fault and its relative weight in a [Mix].
@@ -68,14 +71,21 @@ const maxWeight = 1e9
 // Outages yields the faults in order.
 func (l Mix) Outages(w Window) iter.Seq[Outage] {
 	return func(yield func(Outage) bool) {
-		shares := l.shares(w)
+		shares, slowUntil := l.shares(w), map[sim.NodeID]sim.Time{}
 		for s := range w.periods(l.Up, nil, everybody) {
 			r := w.Rand(everybody, forWhat, uint64(s.k))
 			lasts := w.Rand(everybody, forDown, uint64(s.k))
 			to := min(s.from.Add(atLeast1(dist.Duration(l.Down, &lasts))), sim.Never-1)
 			share := pick(shares, &r)
 			x := injection{share.Kind, r.IntN(share.Effects + 1), share.Degree}
-			for _, act := range x.together(w, l.whom(w, share.Kind, &r), tagOf("", s.k)) {
+			targets := l.whom(w, share.Kind, &r)
+			if l.slowOnce && share.Kind == DiskSlow {
+				if s.from < slowUntil[targets[0]] {
+					continue
+				}
+				slowUntil[targets[0]] = to
+			}
+			for _, act := range x.together(w, targets, tagOf("", s.k)) {
 				if !yield(Outage{From: s.from, To: to, Action: act}) {
 					return
 				}
