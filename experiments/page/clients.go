@@ -20,6 +20,9 @@ func headline(o *scenario.Outcome, stale map[int]int) string {
 	if saw == "" && o.Plan.Scenario.Declaration().Serves {
 		saw = "No client sends a request."
 	}
+	if len(stale) > 0 && o.Overall() == sim.Pass {
+		return saw + " No check of this scenario forbids stale reads."
+	}
 	return strings.TrimSpace(saw + " " + cmp.Or(failure(o), passed(o, saw == "")))
 }
 

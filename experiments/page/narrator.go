@@ -73,6 +73,7 @@ type narrator struct {
 
 	lines    []line
 	events   []sentence // all that happened, except for summaries
+	fault    sentence   // the latest fault or repair, which is told if there is room
 	requests []request
 
 	roles, badges []string   // by server
@@ -98,6 +99,7 @@ func (n *narrator) happened(at sim.Time, i interest, format string, args ...any)
 func (n *narrator) observe(e *sim.Event) {
 	if clause := faultClause(e); clause != "" {
 		n.happened(e.Time, routine, "%s", clause)
+		n.fault = n.events[len(n.events)-1]
 	}
 	switch v := e.Value.(type) {
 	case kv.ScriptTimer:
@@ -213,6 +215,9 @@ func (n *narrator) tell(v sim.View) {
 	if k := len(n.events); k > 0 {
 		said = slices.Insert(said, 0, n.events[k-1])
 	}
+	if len(said) == 1 && said[0].at > n.fault.at && n.fault.text != "" {
+		said = append(said, n.fault)
+	}
 	slices.SortStableFunc(said, func(a, b sentence) int { return cmp.Compare(a.at, b.at) })
 	if c := n.condition(v); c.text != "" {
 		said = append(said, c)
@@ -279,8 +284,11 @@ func (n *narrator) condition(v sim.View) sentence {
 		if len(leaders) > 1 {
 			i = conflict
 		}
-		return sentence{text: fmt.Sprintf("%v still believes it is %s, but it reaches only %d of %d servers and cannot commit without a majority.",
-			id, n.status(id), v.Reached(id, n.servers), n.servers), interest: i}
+		reach := "it is cut off from the other servers"
+		if others := v.Reached(id, n.servers) - 1; others > 0 {
+			reach = fmt.Sprintf("it reaches only %d of the other %d servers", others, n.servers-1)
+		}
+		return sentence{text: fmt.Sprintf("%v still believes it is %s, but %s and cannot commit without a majority.", id, n.status(id), reach), interest: i}
 	case len(leaders) > 1 && n.majority > 0:
 		return sentence{text: fmt.Sprintf("%s each believe they are %s, until the older one hears of the newer one.", declare.NodeList(leaders), n.leads), interest: progress}
 	case len(leaders) > 1:

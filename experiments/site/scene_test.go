@@ -81,7 +81,7 @@ func TestNarrationOfAnOverwrittenEntry(t *testing.T) {
 	r = r.then(t, "clients.requests[]={at: NOW, to: %s, operation: put, key: x, value: A}", others[0])
 	require.Contains(t, r.narration(), "the write x=A succeeded", "a follower redirects")
 	r = r.then(t, "faults[]={kind: partition, from: [%d], to: [%s], at: NOW}", old, strings.Join(others, ", "))
-	require.Regexp(t, fmt.Sprintf(`became leader .*n%d still believes it is leader .* only 1 of 5 servers`, old), r.narration())
+	require.Regexp(t, fmt.Sprintf(`became leader .*n%d still believes it is leader .* cut off from the other servers`, old), r.narration())
 	r = r.then(t, "clients.requests[]={at: NOW, to: %d, operation: put, key: x, value: B}", old)
 	require.Contains(t, r.narration(), "the write x=B timed out")
 	require.Empty(t, r.Scene.States.Replaced)

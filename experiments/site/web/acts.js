@@ -122,7 +122,7 @@ function fill(chip, n, isChosen) {
   const lines = [...state, ...n.fields.map((f) => f.join(': ')), ...timers];
   const texts = [n.leads ? '♛ ' : '', n.name, lines.filter(Boolean).join('\n') || 'up'];
   texts.forEach((text, i) => { if (chip.children[i].textContent !== text) chip.children[i].textContent = text; });
-  chip.style.borderLeftColor = n.down ? '' : n.color ?? '';
+  chip.style.borderLeftColor = n.down || n.role === 'client' ? '' : n.color ?? '';
   chip.ariaPressed = isChosen;
   chip.classList.toggle('down', Boolean(n.down));
 }

@@ -35,7 +35,7 @@ export async function showRuns(how) {
   if ($('second').hidden === two) showMore(false);
   $('second').hidden = $('caption-0').hidden = !two;
   document.body.classList.toggle('two', two);
-  $('stages').style.setProperty('--lanes', runs[0].Stage.head.nodes);
+  $('stages').style.setProperty('--lanes', Math.min(runs[0].Stage.head.nodes, runs[0].Reading.Servers + 1)); // clients share a lane
   following = true;
   runs.forEach((run, side) => { if (stages[side]) stages[side].load(run.Stage); else stages[side] = windows[side].makeStage(run.Stage, host); });
   following = false;

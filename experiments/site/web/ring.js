@@ -22,16 +22,17 @@ function places(nodes, servers) {
   return nodes.map((_, j) => {
     if (j >= servers) return { x: 30, y: middle.y };
     const angle = 2 * Math.PI * j / servers - (servers === 2 ? Math.PI : Math.PI / 2), share = servers === 1 ? 0 : 1;
-    return { x: middle.x + 98 * share * Math.cos(angle), y: middle.y + 70 * share * Math.sin(angle), side: Math.cos(angle) < -0.1 ? -1 : 1 };
+    const across = Math.cos(angle), side = Math.abs(across) > 0.9 && servers < 9 ? 0 : across < -0.1 ? -1 : 1; // 0 puts the role above the node
+    return { x: middle.x + 104 * share * across, y: middle.y + 70 * share * Math.sin(angle), side };
   });
 }
 
 function links(at, servers, cuts, colors) {
   const blocks = (a, b) => cuts.some((c) => c.from.includes(a) && c.to.includes(b) || !c.oneWay && c.from.includes(b) && c.to.includes(a));
-  const drawn = [];
+  const drawn = [], sharing = (j) => j < servers ? [j] : [...at.keys()].slice(servers);
   for (let a = 0; a < Math.min(at.length, servers + 1); a++) {
     for (let b = 0; b < Math.min(a, servers); b++) {
-      const there = blocks(a, b), back = blocks(b, a);
+      const there = sharing(a).every((j) => blocks(j, b)), back = sharing(a).every((j) => blocks(b, j));
       if (there || back) {
         drawn.push(line(at[a], at[b], { stroke: colors.cut, 'stroke-width': 2, 'stroke-dasharray': '5 4' }),
           text(between(at[a], at[b], 0.5), there && back ? 'cut' : `n${there ? a : b}↛n${there ? b : a}`, { class: 'halo' }));
@@ -48,11 +49,11 @@ function timerArc(p, timer, now) {
 }
 
 function server(n, j, p, { chosen, choose, now }, colors) {
-  const anchor = p.side < 0 ? 'end' : 'start', x = p.x + p.side * (RADIUS + 8);
+  const anchor = ['end', '', 'start'][p.side + 1], label = { x: p.x + p.side * (RADIUS + 8), y: p.side ? p.y : p.y - RADIUS - 13 };
   const g = shape('g', { class: 'server' + (chosen.includes(j) ? ' chosen' : '') },
     shape('circle', { class: 'body', cx: p.x, cy: p.y, r: RADIUS - 2, stroke: n.down ? colors.crash : n.color || 'currentColor', 'stroke-dasharray': n.down || n.paused ? '3 3' : 'none' }),
     text(p, 'n' + j, { class: 'name' }),
-    text({ x, y: p.y }, n.down ? 'down' : n.paused ? 'paused' : `${n.leads ? '♛ ' : ''}${n.role}`.slice(0, 14), { class: 'halo ' + anchor }),
+    text(label, n.down ? 'down' : n.paused ? 'paused' : `${n.leads ? '♛ ' : ''}${n.role}`.slice(0, 14), { class: 'halo ' + anchor }),
     ...n.timers.slice(0, 1).map((timer) => timerArc(p, timer, now)));
   g.onclick = () => choose(j);
   return g;

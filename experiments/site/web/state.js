@@ -42,7 +42,7 @@ function setText(id, text) { if ($(id).textContent !== text) $(id).textContent =
 function narration(scene) {
   const { Scene, Findings } = session.runs[0];
   if (!Scene) return (Findings ?? []).slice(1, 3).join(' '); // the headline summarizes the first
-  return !scene ? '' : latest(scene.Lines, session.now)?.Text || 'No fault has happened yet. Press Play, or select a node and act on it.';
+  return !scene ? '' : latest(scene.Lines, session.now)?.Text || 'Press Play, or select a node and act on it.';
 }
 
 function showRequests(scene) {
