@@ -85,7 +85,7 @@ func writeSVG(w io.Writer, t *Trace, o Options) error {
 	p := &picture{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(w), named: map[string][]point{}}
 	p.measure()
 	p.begin()
-	p.take(0, 0, p.width, 30+mul(20, float64(len(p.heading))))
+	p.take(0, 0, p.width, 28+mul(20, float64(len(p.heading))))
 	p.take(0, p.axisY(), p.width, 8)
 	p.drawGrid()
 	p.drawBands()
