@@ -29,6 +29,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("the keyboard alone", s.keyboard)
 	t.Run("an uncommitted entry is overwritten", s.overwritten)
 	t.Run("services open on the system", s.system)
+	t.Run("links and repros of a released version", s.released)
 	t.Run("on a phone in the dark", s.phone)
 	t.Run("in a hurry", s.hurry)
 	t.Run("files", s.files)
@@ -225,6 +226,7 @@ func (s served) hunt(t *testing.T) {
 func (s served) everyProtocol(t *testing.T) {
 	p := s.open(t, "")
 	require.Contains(t, p.value("source"), "protocol: lock", "the page opens with the module's own")
+	require.Contains(t, p.text("nodes"), "lease", "the state view has the fields of its Inspect method")
 	require.Equal(t, "pass", p.text("verdict"))
 	catalog, sources := experiments.Catalog(), map[string][]string{}
 	for _, source := range ask[[]string](p, `(await import('./engine.js')).contents.Scenarios.slice(1).filter((s) => !s.Files?.length).map((s) => s.Source)`) {

@@ -3,6 +3,7 @@
 package site_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -58,4 +59,20 @@ func (s served) system(t *testing.T) {
 	p.noBarriers()
 	p.keys("#view-diagram", kb.Enter)
 	require.Equal(t, []bool{false, true}, []bool{visible("system"), visible("stages")})
+}
+
+// The files in testdata/0.2.0 have the digests that version 0.2.0 computed.
+func (s served) released(t *testing.T) {
+	link, err := os.ReadFile("testdata/0.2.0/link.txt")
+	require.NoError(t, err)
+	p := s.open(t, strings.TrimSpace(string(link)))
+	require.Contains(t, string(link), "digest="+p.digest())
+	require.Contains(t, p.text("notice"), "The run is the same.")
+	require.Contains(t, p.text("narration"), "still believes it is leader")
+	for _, file := range []string{"testdata/0.2.0/minimized.json", "../../cmd/command/testdata/released/0.2.0/repro.json"} {
+		repro, err := os.ReadFile(file)
+		require.NoError(t, err)
+		p.choose("repro.json", string(repro))
+		require.Contains(t, string(repro), `"digest": "`+p.digest(), "%s: %s", file, p.text("notice"))
+	}
 }
