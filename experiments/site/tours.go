@@ -104,7 +104,8 @@ func (t *Tour) show(catalog *scenario.Catalog, step Step) (text string, at sim.T
 	if run.Error != "" {
 		return "", 0, errors.New(run.Error)
 	}
-	narration := strings.Join(run.Findings[:min(len(run.Findings), 2)], " ")
+	n := len(run.Findings)
+	narration := strings.Join(run.Findings[min(n, 1):min(n, 3)], " ") // as in web/state.js
 	if run.Scene != nil {
 		narration = ""
 		for _, line := range run.Scene.Lines {

@@ -17,7 +17,7 @@ steps:
   - set: ["faults[]={kind: pause, service: api, at: 5s, for: 3s}"]
     caption: The service stalls for 3 s, and never recovers. Its queue is now so long that each request times out before it is served, so the work is wasted and the client retries. Four attempts each make 280 requests per second, and the queue keeps growing.
     try: Under Settings and faults, lower the rate in clients.workload to 20/s, so that even four attempts fit.
-    expect: [17 % of, not recovered]
+    expect: [17 % of, not recovered, retries add to the load on api]
   - set: ["clients.retry={policy: full-jitter, base: 100ms, cap: 1s, attempts: 4}"]
     caption: Exponential backoff with jitter does not help here. It delays the retries, but new users keep arriving and each still makes four attempts.
     try: "Under Settings and faults, set retry in clients to {policy: none}. How long does recovery take?"
