@@ -178,8 +178,8 @@ class Run:
         return read_csv(self.directory / file)
 
     def drawn(self, format, **window):
-        """The space-time diagram: svg, text and others; window is from, to, as, time, events, as in lightcone trace."""
-        flags = [part for key, value in window.items() for part in (f"--{key.rstrip('_')}", str(value))]
+        """The space-time diagram: svg, text and others; window is from, to, as, time, events, all, as in lightcone trace."""
+        flags = [f"--{key.rstrip('_').replace('_', '-')}={value}" for key, value in window.items()]
         return call("trace", *self._chosen, "--format", format, *flags)
 
     def link(self, at=None):
@@ -195,7 +195,8 @@ class Run:
     def picture(self, alt, at=None, **window):
         """Show the space-time diagram; alt says in words what is to be seen. Below it are the transcript, folded, and the
         link to the moment at, by default the end of the window."""
-        self._show(self.drawn("svg", **window).encode(), alt, window.get("to") if at is None else at, self.drawn("text", **window))
+        self._show(self.drawn("svg", client_lanes=True, **window).encode(), alt, window.get("to") if at is None else at,
+                   self.drawn("text", **window))
 
     def file(self, name, alt, at=None):
         """Show an image of the results directory, a PNG or SVG file, and the link to the moment at."""

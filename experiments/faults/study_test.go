@@ -58,6 +58,7 @@ func TestGalleryShowsEveryFault(t *testing.T) {
 			require.Contains(t, text.String(), e.Action.String(), "the picture in text")
 		}
 	}
+	o.Picture.Full = true // the default has too few labels to name every cause of loss
 	for format, words := range map[string][]string{
 		"text": {"n1 crashes", "n1 recovers", "n2 pauses", "n2 resumes", "partition split begins", "partition split heals", "cannot reach",
 			"n0's wall clock steps by -40ms", "the network drops it", "a partition blocks it", "the receiver is down", "corrupted and discarded", "a queue is full", "duplicate",

@@ -153,7 +153,11 @@ func (p *picture) naturalSpan() float64 {
 		return min(max(mul(30, n), 640), 12000)
 	}
 	if p.calm {
-		return min(max(mul(18, n), 900), 1240) // fits a screen
+		faults := len(p.bands)
+		for _, g := range p.glyphs {
+			faults += int(one(p.event(g.event).Kind.Fault()))
+		}
+		return max(min(max(mul(18, n), 900), 1240), float64(min(70*faults, 2400))) // fits a screen, unless faults need more
 	}
 	return min(max(mul(18, n), 720), 2400)
 }
