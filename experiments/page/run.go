@@ -2,6 +2,7 @@ package page
 
 import (
 	"slices"
+	"strings"
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
@@ -15,8 +16,8 @@ type Run struct {
 	Verdict  string
 	Digest   string
 	Events   uint64
-	Headline string   // what the clients experienced, and whether the checks pass
-	Findings []string // for a system of services: why
+	Headline string // what the clients experienced, and whether the checks pass
+	Why      string // for a system of services: the findings that explain the headline
 	Moment   Moment
 	Scene    *Scene // nil for a system of services
 	Skips    []Skip
@@ -59,7 +60,10 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	}
 	r := &Run{Reading: readingOf(s, q.Source), Verdict: o.Overall().String(), Digest: scenario.Hex(o.Result.Digest), Events: o.Result.Events}
 	stale := staleReads(o.History)
-	r.Headline, r.Findings, r.Skips = headline(o, stale), o.Account.Findings, skipsOf(p)
+	r.Headline, r.Skips = headline(o, stale), skipsOf(p)
+	if findings := o.Account.Findings; len(findings) > 1 { // the headline summarizes the first
+		r.Why = strings.Join(findings[1:min(len(findings), 3)], " ")
+	}
 	if r.Moment, r.Scene, err = momentOf(o, q, stale); err != nil {
 		return nil, err
 	}

@@ -104,10 +104,8 @@ func (t *Tour) show(catalog *scenario.Catalog, step Step) (text string, at sim.T
 	if run.Error != "" {
 		return "", 0, errors.New(run.Error)
 	}
-	n := len(run.Findings)
-	narration := strings.Join(run.Findings[min(n, 1):min(n, 3)], " ") // as in web/state.js
+	narration := run.Why
 	if run.Scene != nil {
-		narration = ""
 		for _, line := range run.Scene.Lines {
 			if line.At <= run.Moment.At {
 				narration = line.Text

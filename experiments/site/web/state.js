@@ -40,8 +40,8 @@ export function nodesNow() {
 function setText(id, text) { if ($(id).textContent !== text) $(id).textContent = text; }
 
 function narration(scene) {
-  const { Scene, Findings } = session.runs[0];
-  if (!Scene) return (Findings ?? []).slice(1, 3).join(' '); // the headline summarizes the first
+  const { Scene, Why } = session.runs[0];
+  if (!Scene) return Why;
   return !scene ? '' : latest(scene.Lines, session.now)?.Text || 'Press Play, or select a node and act on it.';
 }
 
