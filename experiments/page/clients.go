@@ -31,7 +31,11 @@ func failure(o *scenario.Outcome) string {
 	if v.Name == "" {
 		return ""
 	}
-	return fmt.Sprintf("The check “%s” failed (%v): %s.", runs.CheckLabel(v.Name), v.Verdict, document.Shorten(v.Detail, 300))
+	result := "failed"
+	if v.Verdict <= sim.LimitReached {
+		result = "did not finish"
+	}
+	return fmt.Sprintf("The check “%s” %s (%v): %s.", runs.CheckLabel(v.Name), result, v.Verdict, document.Shorten(v.Detail, 300))
 }
 
 // passed says that no check failed and, if named is set, gives the first check as an example.
@@ -103,13 +107,14 @@ func outage(times []sim.Time) string {
 // nothing but puts are examined.
 func staleReads(h check.History) map[int]int {
 	type written struct{ key, value string }
-	writers, other := map[written]int{}, map[string]bool{}
-	var finished []int // the successful puts
+	settled, other := map[written]sim.Time{}, map[string]bool{} // settled: when the last put of that value returned
+	var finished []int                                          // the successful puts
 	for i := range h {
 		switch op := &h[i]; op.Op.Kind {
 		case check.Get:
 		case check.Put:
-			writers[written{op.Op.Key, op.Op.Value}] = i
+			w := written{op.Op.Key, op.Op.Value}
+			settled[w] = max(settled[w], op.Return)
 			if op.Outcome == check.OK {
 				finished = append(finished, i)
 			}
@@ -129,7 +134,7 @@ func staleReads(h check.History) map[int]int {
 		if !ok || read.Op.Kind != check.Get || read.Outcome != check.OK || other[read.Op.Key] {
 			continue
 		}
-		if seen, ok := writers[written{read.Op.Key, read.Result.Value}]; ok && h[seen].Return < h[missed].Invoke || !read.Result.Found {
+		if seen, ok := settled[written{read.Op.Key, read.Result.Value}]; ok && seen < h[missed].Invoke || !read.Result.Found {
 			stale[i] = missed
 		}
 	}

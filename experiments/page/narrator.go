@@ -65,7 +65,9 @@ const fewOperations = 12
 
 // narrator explains a run as it happens, from what every protocol reports: roles, summaries, logs and client operations.
 type narrator struct {
-	servers, majority int // majority is 0 if the protocol needs none
+	servers, majority int  // majority is 0 if it is unknown, or if the protocol needs none
+	buggy             bool // a bug is planted, so the protocol may decide without a majority
+	harmed            bool // the run violates an invariant or has a stale read
 	leads             string
 	history           check.History
 	stale             map[int]int // see staleReads
@@ -84,11 +86,12 @@ type narrator struct {
 	changed       bool // since the last line
 }
 
-// happened records an event. The format gives a clause in the past tense.
+// happened records an event. The format gives a clause in the past tense. Of simultaneous events it keeps the most
+// interesting, and of simultaneous faults and repairs the last, since it may undo the others.
 func (n *narrator) happened(at sim.Time, i interest, format string, args ...any) {
 	n.changed = true
 	if k := len(n.events) - 1; k >= 0 && n.events[k].at == at {
-		if n.events[k].interest >= i {
+		if n.events[k].interest >= max(i, progress) {
 			return
 		}
 		n.events = n.events[:k]
@@ -126,6 +129,7 @@ func (n *narrator) observe(e *sim.Event) {
 func (n *narrator) reported(e *sim.Event) {
 	before := n.roles[e.Node]
 	n.roles[e.Node], n.badges[e.Node] = e.Role, e.Text
+	n.changed = n.changed || n.leads != "" && before == n.leads // the cluster's condition may quote its status
 	switch {
 	case n.leads == "" || before == e.Role:
 	case e.Role == n.leads:
@@ -170,8 +174,8 @@ func (n *narrator) ended(e *sim.Event, note kv.Returned) {
 		if op.Op.Kind == check.Get {
 			why = ""
 		}
-	case note.Outcome == check.Failed:
-		result = "was rejected"
+	case note.Outcome == check.Failed: // it was rejected, or never sent because the client could not open a session
+		result = "failed without taking effect"
 	case stale:
 		result, i = "returned "+readValue(note.Result)+", which is stale", surprising
 		why = fmt.Sprintf(": the %s had already succeeded at %s", operationName(n.history[missed].Op), roughly(n.history[missed].Return))
@@ -278,23 +282,43 @@ func (n *narrator) condition(v sim.View) sentence {
 			isolated = append(isolated, id)
 		}
 	}
+	believe := fmt.Sprintf("%s each believe they are %s", declare.NodeList(leaders), n.leads)
 	switch {
+	case len(isolated) > 0 && len(leaders) > 1:
+		return sentence{text: n.isolation(v, isolated[0]), interest: conflict}
 	case len(isolated) > 0:
-		id, i := isolated[0], progress
-		if len(leaders) > 1 {
-			i = conflict
-		}
-		reach := "it is cut off from the other servers"
-		if others := v.Reached(id, n.servers) - 1; others > 0 {
-			reach = fmt.Sprintf("it reaches only %d of the other %d servers", others, n.servers-1)
-		}
-		return sentence{text: fmt.Sprintf("%v still believes it is %s, but %s and cannot commit without a majority.", id, n.status(id), reach), interest: i}
+		return sentence{text: n.isolation(v, isolated[0]), interest: progress}
 	case len(leaders) > 1 && n.majority > 0:
-		return sentence{text: fmt.Sprintf("%s each believe they are %s, until the older one hears of the newer one.", declare.NodeList(leaders), n.leads), interest: progress}
-	case len(leaders) > 1:
-		return sentence{text: fmt.Sprintf("%s each believe they are %s: this is split brain.", declare.NodeList(leaders), n.leads), interest: conflict}
+		return sentence{text: believe + n.ifCorrect(", until the older one hears of the newer one") + ".", interest: progress}
+	case len(leaders) > 1 && n.harmed:
+		return sentence{text: believe + ": this is split brain.", interest: conflict}
+	case len(leaders) > 1: // many protocols tolerate a deposed leader
+		return sentence{text: believe + ".", interest: conflict}
 	case !able:
-		return sentence{text: fmt.Sprintf("No %d of the %d servers can reach each other, so there is no majority and nothing new can be decided.", n.majority, n.servers), interest: progress}
+		text := fmt.Sprintf("No %d of the %d servers can reach each other, so there is no majority", n.majority, n.servers)
+		return sentence{text: text + n.ifCorrect(" and nothing new can be decided") + ".", interest: progress}
 	}
 	return sentence{}
+}
+
+// isolation describes a leader that does not reach a majority.
+func (n *narrator) isolation(v sim.View, leader sim.NodeID) string {
+	reach := "it is the only server running"
+	for id := range sim.NodeID(n.servers) {
+		if id != leader && v.Works(id) {
+			reach = "it is cut off from the other servers"
+		}
+	}
+	if others := v.Reached(leader, n.servers) - 1; others > 0 {
+		reach = fmt.Sprintf("it reaches only %d of the other %d servers", others, n.servers-1)
+	}
+	return fmt.Sprintf("%v still believes it is %s, but %s%s.", leader, n.status(leader), reach, n.ifCorrect(" and cannot commit without a majority"))
+}
+
+// ifCorrect returns a claim that holds only for a correct protocol, or "" if a bug is planted.
+func (n *narrator) ifCorrect(claim string) string {
+	if n.buggy {
+		return ""
+	}
+	return claim
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/scenario"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
@@ -36,7 +37,8 @@ func sceneOf(o *scenario.Outcome, stale map[int]int) (*Scene, error) {
 	}
 	cfg, s := p.Config, p.Scenario
 	r := &sceneRecorder{Scene: &Scene{To: o.Result.Now, States: newStates(cfg.Nodes)}, narrator: narrator{
-		servers: s.NodeCount(), majority: p.Instance.Majority, leads: s.Declaration().LeadingRole(), history: o.History, stale: stale,
+		servers: s.NodeCount(), majority: majorityOf(p), leads: s.Declaration().LeadingRole(), history: o.History, stale: stale,
+		buggy: hasPlantedBug(s), harmed: len(stale) > 0 || o.Overall() == sim.Violation,
 		roles: make([]string, s.NodeCount()), badges: make([]string, s.NodeCount()), summaries: make([]sentence, cfg.Nodes), operations: map[operationID]pending{},
 	}}
 	if s.Clients != nil {
@@ -65,6 +67,19 @@ func sceneOf(o *scenario.Outcome, stale map[int]int) (*Scene, error) {
 		}
 	}
 	return r.Scene, nil
+}
+
+// majorityOf returns the number of servers that a decision needs, or 0 if an operator's command may change the membership.
+func majorityOf(p *scenario.Plan) int {
+	if slices.ContainsFunc(p.Scenario.Faults, func(f scenario.Fault) bool { return f.Kind == "ask" }) {
+		return 0
+	}
+	return p.Instance.Majority
+}
+
+func hasPlantedBug(s *scenario.Scenario) bool {
+	v := s.Document().Given("params.bug")
+	return v != nil && slices.ContainsFunc(s.Declaration().Bugs, func(b declare.Bug) bool { return b.Name == v.Raw })
 }
 
 func (r *sceneRecorder) Wants(k sim.Kind) bool {

@@ -73,11 +73,9 @@ func (s *states) inspect(v sim.View, id sim.NodeID) (summary string, replaced []
 	if !ok || !v.Up(id) {
 		return "", nil
 	}
-	state := p.Inspect()
-	now, before := snapshot{At: v.Now(), Log: s.tail(state.Log)}, snapshot{}
-	for _, f := range state.Fields[:min(len(state.Fields), shownFields)] {
-		now.Fields = append(now.Fields, [2]string{document.Shorten(f.Name, shownRunes), document.Shorten(fmt.Sprint(f.Value), shownRunes)})
-	}
+	now, summary := s.snapshotOf(p)
+	now.At = v.Now()
+	var before snapshot
 	if n := len(s.Nodes[id]); n > 0 {
 		before = s.Nodes[id][n-1]
 	}
@@ -89,7 +87,23 @@ func (s *states) inspect(v sim.View, id sim.NodeID) (summary string, replaced []
 		}
 	}
 	s.incarnations[id] = v.Incarnation(id)
-	return state.Summary, replaced
+	return summary, replaced
+}
+
+// snapshotOf returns a process's state and summary. If the process panics, they report the panic, and the scene goes on.
+func (s *states) snapshotOf(p sim.Inspector) (now snapshot, summary string) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			now = snapshot{Fields: [][2]string{{"Inspect", "panicked"}}}
+			summary = fmt.Sprint("cannot be shown, because Inspect panicked: ", cause)
+		}
+	}()
+	state := p.Inspect()
+	now.Log = s.tail(state.Log)
+	for _, f := range state.Fields[:min(len(state.Fields), shownFields)] {
+		now.Fields = append(now.Fields, [2]string{document.Shorten(f.Name, shownRunes), document.Shorten(fmt.Sprint(f.Value), shownRunes)})
+	}
+	return now, state.Summary
 }
 
 func (s *states) tail(log *sim.Log) *logTail {
@@ -97,8 +111,9 @@ func (s *states) tail(log *sim.Log) *logTail {
 		return nil
 	}
 	s.TermName = log.TermName
-	t := &logTail{First: max(log.First, max(log.Last+1, shownEntries)-shownEntries), Commit: log.Commit, Cells: []int{}}
-	for i := t.First; i <= log.Last && log.Entry != nil && len(t.Cells) < shownEntries; i++ {
+	end := log.Last + 1 // wraps to 0 for an empty log that starts at index 0
+	t := &logTail{First: max(log.First, max(end, shownEntries)-shownEntries), Commit: log.Commit, Cells: []int{}}
+	for i := t.First; i < end && log.Entry != nil; i++ {
 		e := log.Entry(i)
 		cell, ok := s.cells[e]
 		if !ok {
@@ -164,11 +179,9 @@ func (s *states) followTimer(e *sim.Event, from sim.Time) {
 
 // timerName returns the name in a timer's tag, or "" if the tag is not meant for people.
 func timerName(tag any) string {
-	switch tag := tag.(type) {
-	case string:
-		return document.Shorten(tag, shownRunes)
-	case fmt.Stringer:
-		return document.Shorten(tag.String(), shownRunes)
+	switch tag.(type) {
+	case string, fmt.Stringer:
+		return document.Shorten(fmt.Sprint(tag), shownRunes) // Sprint survives a String method that panics
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/experiments/page"
 	"lightcone/experiments/scenario"
+	"lightcone/protocols/classics/multipaxos"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/quorum"
 	"lightcone/protocols/raft"
@@ -40,7 +41,7 @@ type shownRun struct {
 
 func show(t *testing.T, q page.Question) (r shownRun) {
 	t.Helper()
-	catalog, err := scenario.NewCatalog([]declare.Protocol{raft.Protocol(), quorum.Protocol()}, nil)
+	catalog, err := scenario.NewCatalog([]declare.Protocol{raft.Protocol(), quorum.Protocol(), multipaxos.Protocol(), careless()}, nil)
 	require.NoError(t, err)
 	q.Verb, q.Seed = "run", 1
 	question, _ := json.Marshal(q)
@@ -129,4 +130,71 @@ clients:
 	require.Contains(t, r.narration(), "the read of x returned A, which is stale: the write x=B had already succeeded")
 	require.Contains(t, r.Headline, "3 of 3 client operations succeeded; 1 returned stale data.")
 	require.NotContains(t, show(t, page.Question{Source: fmt.Sprintf(source, 2)}).Headline, "stale")
+}
+
+// story returns all lines of the narration.
+func (r shownRun) story() (text string) {
+	for _, l := range r.Scene.Lines {
+		text += l.Text + "\n"
+	}
+	return text
+}
+
+func TestNarrationMakesNoFalseClaims(t *testing.T) {
+	const cluster = "protocol: raft\nnodes: 3\nduration: 3s\n"
+	for name, c := range map[string]struct{ source, want, wrong string }{
+		"a planted bug commits with a minority": {
+			cluster + "params: {bug: " + string(raft.QuorumOffByOne) + "}\nfaults: [{kind: crash, nodes: [0, 1], at: 1ms}]",
+			"n2 still believes it is leader", "cannot commit"},
+		"the followers are down": {
+			cluster + "faults: [{kind: crash, node: follower, at: 1s}, {kind: crash, node: follower, at: 1100ms}]",
+			"it is the only server running", "cut off"},
+		"the cluster has shrunk to one member": {
+			cluster + `faults: [{kind: ask, node: leader, operation: transfer, peers: [0], at: 500ms},
+  {kind: ask, node: 0, operation: ` + raft.RemoveServer + `, peers: [1], at: 1s}, {kind: ask, node: 0, operation: ` + raft.RemoveServer + `, peers: [2], at: 1500ms},
+  {kind: crash, nodes: [1, 2], at: 2s}]`,
+			"crashed", "majority"},
+		"no server is there to reject a write": {
+			cluster + "faults: [{kind: crash, nodes: [0, 1, 2], at: 1ms}]\nclients: {count: 1, tokens: true, timeout: 100ms, workload: {loop: none}, requests: [{at: 1s, to: 0, operation: put, value: A}]}",
+			"=A failed without taking effect", "rejected"},
+		"a partition replaces another": {
+			cluster + "faults: [{kind: partition, from: [0], to: [1], at: 1s, for: 1s}, {kind: partition, from: [1], to: [2], at: 2s}]",
+			"a partition separated n1 from n2", "healed"},
+		"Multi-Paxos tolerates a deposed leader": {
+			"protocol: " + multipaxos.Protocol().Name + "\nnodes: 3\nduration: 3s\nfaults: [{kind: pause, node: leader, at: 100ms, for: 2s}]",
+			"each believe they are leader", "split brain"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			story := show(t, page.Question{Source: c.source}).story()
+			require.Contains(t, story, c.want)
+			require.NotContains(t, story, c.wrong)
+		})
+	}
+}
+
+// carelessNode panics in Inspect on n0. On other nodes it has an empty log that starts at index 0.
+type carelessNode struct{ id sim.NodeID }
+
+func (*carelessNode) Init(*sim.Env)                             {}
+func (*carelessNode) Timeout(*sim.Env, any)                     {}
+func (*carelessNode) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+
+func (p *carelessNode) Inspect() sim.State {
+	if p.id == 0 {
+		panic("oops")
+	}
+	var entries []sim.LogEntry
+	return sim.State{Summary: "waited", Log: &sim.Log{Last: uint64(len(entries)) - 1, Entry: func(i uint64) sim.LogEntry { return entries[i] }}}
+}
+
+func careless() declare.Protocol {
+	return declare.Of(struct{}{}, func(struct{}, int) (declare.Instance, error) {
+		return declare.Instance{New: func(id sim.NodeID) sim.Process { return &carelessNode{id} }}, nil
+	}, declare.Protocol{Name: "careless", About: "Panics in Inspect"})
+}
+
+func TestAPanicInInspectIsShown(t *testing.T) {
+	story := show(t, page.Question{Source: "protocol: careless\nnodes: 2\nduration: 1s\n"}).story()
+	require.Contains(t, story, "n0 cannot be shown, because Inspect panicked: oops.")
+	require.Contains(t, story, "n1 waited.")
 }
