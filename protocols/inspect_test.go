@@ -168,7 +168,7 @@ clients: {count: 1, timeout: 200ms, workload: {think: 5ms, mix: {get: 1, put: 1}
 	for w.Now() < end && w.Step() {
 		for id := range sim.NodeID(3) {
 			if s := inspect(t, w.View(), id); s != "" {
-				require.Regexp(t, `^answered a read.* n\d alone \(1 of 3 replicas, R=1\)|^acknowledged.* n\d and n\d \(2 of 3 replicas, W=2\)`, s)
+				require.Regexp(t, `^answered a read.* only n\d \(1 of 3 replicas, R=1\)|^acknowledged.* n\d and n\d \(2 of 3 replicas, W=2\)`, s)
 				seen[strings.Fields(s)[0]] = true
 			}
 		}

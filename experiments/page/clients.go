@@ -78,17 +78,19 @@ func experience(o *scenario.Outcome, stale int) string {
 			parts = append(parts, fmt.Sprintf(p.text, p.n))
 		}
 	}
-	return strings.Join(parts, "; ") + "." + outage(succeeded)
+	return strings.Join(parts, "; ") + "." + outage(succeeded, o.History[0].Invoke, o.History[len(o.History)-1].Invoke)
 }
 
 // A gap between successful operations counts as an outage if it is this many times the mean gap.
 const outageGaps = 20
 
-// outage describes the longest gap between successful operations, if it stands out.
-func outage(times []sim.Time) string {
+// outage describes the longest period without a successful operation, if it stands out. first and last are the times of the
+// first and last requests.
+func outage(times []sim.Time, first, last sim.Time) string {
 	if len(times) <= outageGaps {
 		return ""
 	}
+	times = append(times, first, last)
 	slices.Sort(times)
 	var from, length sim.Time
 	for i := 1; i < len(times); i++ {

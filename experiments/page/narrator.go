@@ -205,7 +205,11 @@ func (n *narrator) inspected(at sim.Time, id sim.NodeID, summary string, replace
 	if len(replaced) > 1 {
 		what = fmt.Sprintf("entries %d (%s) to %d", r.Index, cells[r.Cell].Text, replaced[len(replaced)-1].Index)
 	}
-	n.happened(at, surprising, "%v overwrote its %s %s to match another node's log", id, state, what)
+	if r.overwritten {
+		n.happened(at, surprising, "%v overwrote its %s %s to match another node's log", id, state, what)
+	} else {
+		n.happened(at, surprising, "%v discarded its %s %s", id, state, what)
+	}
 }
 
 // tell adds a line for the present if there is anything new to say: the condition of the cluster if that is remarkable, and

@@ -32,11 +32,12 @@ type logTail struct {
 
 // replacement is a log entry that a node discarded.
 type replacement struct {
-	At        sim.Time
-	Node      sim.NodeID
-	Index     uint64
-	Cell      int
-	committed bool
+	At          sim.Time
+	Node        sim.NodeID
+	Index       uint64
+	Cell        int
+	committed   bool
+	overwritten bool // another entry took its place
 }
 
 // timer is a timer that a node set.
@@ -143,7 +144,7 @@ func (s *states) discarded(at sim.Time, id sim.NodeID, before, now *logTail) (li
 			continue
 		}
 		if i := index - now.First; i >= uint64(len(now.Cells)) || s.Cells[now.Cells[i]].Text != text {
-			list = append(list, replacement{at, id, index, cell, index <= before.Commit})
+			list = append(list, replacement{at, id, index, cell, index <= before.Commit, i < uint64(len(now.Cells))})
 		}
 	}
 	return list

@@ -198,3 +198,13 @@ func TestAPanicInInspectIsShown(t *testing.T) {
 	require.Contains(t, story, "n0 cannot be shown, because Inspect panicked: oops.")
 	require.Contains(t, story, "n1 waited.")
 }
+
+func TestHeadlineOfAClusterThatNeverRecovers(t *testing.T) {
+	r := show(t, page.Question{Source: `protocol: raft
+nodes: 3
+duration: 5s
+clients: {count: 1, timeout: 100ms, workload: {think: 10ms}}
+faults: [{kind: crash, nodes: [0, 1, 2], at: 2s}]
+`})
+	require.Regexp(t, `None succeeded for (2\.[89]|3)\d*s, starting at (1\.9\d*|2)s`, r.Headline)
+}

@@ -100,8 +100,11 @@ func (s served) minimized(t *testing.T) {
 
 	want, other := p.digest(), s.open(t, p.link())
 	require.Equal(t, []string{want, ""}, []string{other.digest(), other.text("notice")})
-	ask[bool](other, `$('time').value = 0, $('time').oninput({ target: $('time') }), $('node-0').click(), $('crash').click(), true`)
+	other.keys("#time", kb.Home)
+	other.await(`session.runs[0].Stage.head.from === 0`) // recording the start would clear the notice
 	other.idle()
+	other.click("#node-0")
+	other.click("#crash")
 	require.Contains(t, other.text("notice"), "a hunt has fixed the faults")
 	other.keys("#seed", "77"+kb.Enter)
 	require.NotContains(t, ask[string](other, `location.hash`), "changes=")

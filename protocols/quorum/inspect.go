@@ -140,7 +140,7 @@ func (r *replica) responders(o *outcome, q System) string {
 	if o.standIns && ids != nil {
 		names += ", directly or through stand-ins"
 	} else if len(ids) == 1 && q.Size() > 1 {
-		names += " alone"
+		names = "only " + names
 	}
 	quorum := ""
 	if t, ok := q.(Threshold); ok && o.storing {

@@ -32,7 +32,7 @@ func (s *standing) add(e Event) {
 	}
 }
 
-// inForce returns, in order, the events that are still in effect after the last one.
+// inForce returns, in order, the crashes, pauses, partitions and role changes that no later event has undone or replaced.
 func inForce(events []Event) []Event {
 	type state struct{ down, paused, role bool } // whether a later event has already determined each state
 	nodes := map[sim.NodeID]state{}

@@ -330,6 +330,9 @@ func shortName(v Value) string {
 	if first := text[:end]; (numbered || first == "not" || first == "no") && strings.HasPrefix(text[end:], " ") {
 		end += 1 + wordEnd(text[end+1:])
 	}
+	if strings.HasPrefix(text[end:], "?") { // "decision?" is not a decision
+		end++
+	}
 	name := strings.TrimSpace(text[:end])
 	if strings.IndexFunc(name, unicode.IsLetter) != 0 {
 		goType, _, _ := strings.Cut(v.Type, "[")

@@ -116,6 +116,7 @@ func TestShortName(t *testing.T) {
 		{Text: "#12 ok, 5"}:                   "ok",
 		{Text: "#3r1 not leader, ask n2"}:     "not leader",
 		{Type: "vector.Stamp", Text: "[1 2]"}: "Stamp",
+		{Text: "decision? for T1"}:            "decision?",
 		{Type: "int", Text: "7"}:              "7",
 		{}:                                    "message",
 	} {

@@ -31,7 +31,7 @@ steps:
     set: ["clients.requests[]={at: 200ms, to: 2, operation: get, key: x}"]
     caption: The network has healed, but n2 still has A. With R = 1, n2 answers a read alone, and the client gets a stale value. R + W = 3 is not more than N, so a read can miss every replica that has the write.
     try: Select n0 and press Read. The result depends on which replica you ask.
-    expect: ["n2 alone (1 of 3 replicas, R=1)", "returned A, which is stale"]
+    expect: ["only n2 (1 of 3 replicas, R=1)", "returned A, which is stale"]
   - at: 260ms
     from: 0s
     set: [params.read=2]

@@ -19,6 +19,7 @@ export function showSystem(how) {
     ...runs.length > 1 ? [element('h2', {}, `${side ? 'With ' + state.other : 'As written'}: ${run.Headline}`)] : [],
     ...figuresOf(run).map((f) => element('figure', { class: 'scroll', tabindex: 0 }, element('img', { src: 'data:image/svg+xml;base64,' + f.SVG, alt: f.Alt }))))) : []);
   if (!services || shownFor !== state.Name && !how.stays) show(services && figuresOf(runs[0]).length > 0);
+  for (const graph of $('system').querySelectorAll('figure:first-of-type')) graph.scrollLeft = (graph.scrollWidth - graph.clientWidth) / 2;
   shownFor = services ? state.Name : undefined;
 }
 

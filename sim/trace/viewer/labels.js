@@ -82,7 +82,7 @@ function labelMessage(v, m, s) {
   const alpha = faded ? 0.3 : 1;
   const chosen = v.sel !== NONE && (m.end === v.sel || m.send === v.sel);
   if (m.lost && v.shown[m.end]) {
-    v.labels.add(s.x1 + 10, s.y1, v.r.causes[v.r.cause[m.end]], 
+    v.labels.add(s.x1 + 10, s.y1, v.r.causes[v.r.cause[m.end]].replace('dead', 'receiver down'),
       { align: 'left', weight: 600, colour: v.theme.lost, priority: 4.5, alpha, apart: 170, or: [[s.x1, s.y1 - 17, 'left'], [s.x1 - 10, s.y1, 'right'], [s.x1, s.y1 + 17, 'left'], [s.x1 + 10, s.y1 - 24, 'left']] });
   }
   if (faded || Math.hypot(s.x1 - s.x0, s.y1 - s.y0) < 30) return;
