@@ -90,7 +90,7 @@ type sweep struct {
 
 func (s *sweep) add(t sim.Time, a sim.Action) { s.plan = append(s.plan, sim.At{Time: t, Action: a}) }
 
-// begin adds the start of an outage to the plan.
+// begin adds the start of an outage to the plan, unless an overlapping outage makes it redundant.
 func (s *sweep) begin(o Outage) {
 	node, ok := stops(o.Action)
 	if !ok {

@@ -90,10 +90,10 @@ type Checked struct {
 // pieces is the number of equal time segments over which two runs are compared.
 const pieces = 40
 
-// Check is like [Run.Do], but also checks that the window is long enough. It runs the same schedule with the given
-// window and with one twice as long, and compares their downtime per time segment. The two may differ by chance,
-// because elections turn out differently, but the mean difference must be within four standard errors of zero. If the
-// window is too short, the error explains why.
+// Check is like [Run.Do], but also checks that the window, the longest time simulated after each fault or repair, is long
+// enough. It runs the same schedule with the given window and with one twice as long, and compares their downtime per time
+// segment. The two may differ by chance, because elections turn out differently, but the mean difference must be within
+// four standard errors of zero. If the window is too short, the error explains why.
 func (r Run) Check() (*Checked, error) {
 	if r.Window <= 0 {
 		return nil, fmt.Errorf("rare: Run.Window is %v, want more than 0 to check it", r.Window)
