@@ -135,14 +135,14 @@ cluster: ## run a sharded sweep with Slurm and with GNU parallel on this machine
 portability: ## the same digests on every platform (needs qemu-user and Node)
 	@command -v qemu-aarch64 >/dev/null || { echo "make portability: no qemu-aarch64: apt-get install qemu-user"; exit 1; }
 	@command -v node >/dev/null || { echo "make portability: no node: apt-get install nodejs"; exit 1; }
-	GOOS=darwin go build ./... && GOOS=windows go build ./...
+	CGO_ENABLED=0 GOOS=darwin go build ./... && CGO_ENABLED=0 GOOS=windows go build ./...
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off $(PINNED)
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off -run Digests ./experiments
 	$(LONG) GODEBUG=cpu.fma=off go test -count=1 $(PINNED)
 	$(LONG) GODEBUG=cpu.fma=off go test -count=1 -run Digests ./experiments
-	GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -short $(PINNED)
-	$(LONG) GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -timeout 30m -run Digests ./experiments
+	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -short $(PINNED)
+	$(LONG) CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -timeout 30m -run Digests ./experiments
 	$(WASM) go test -count=1 -vet=off -short $(PINNED)
 	$(LONG) $(WASM) go test -count=1 -vet=off -timeout 30m -run Digests ./experiments
 	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
@@ -150,7 +150,7 @@ portability: ## the same digests on every platform (needs qemu-user and Node)
 # The compiler fuses multiplications on arm64 as it does on amd64 v3, so the sample leaves v3 out.
 portability-sample: ## the digests of the engine, the models and Raft without FMA, on arm64 and in wasm (needs qemu-user and Node)
 	GODEBUG=cpu.fma=off go test -count=1 -vet=off -short $(SAMPLED)
-	GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
+	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
 	$(WASM) go test -count=1 -vet=off -short $(SAMPLED)
 	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
 

@@ -7,7 +7,6 @@ import (
 	"io"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -117,11 +116,6 @@ func TestTextShowsEverything(t *testing.T) {
 type element struct {
 	name, class, text string
 	attr              map[string]string
-}
-
-func (e element) number(name string) float64 {
-	f, _ := strconv.ParseFloat(e.attr[name], 64)
-	return f
 }
 
 // parseSVG parses a diagram as XML.

@@ -20,7 +20,7 @@ var (
 var subjects = map[string]string{"../raft": "^TestRaft$", "../memberlist": "^TestCluster$", "../kvhttp": "^TestCluster$"}
 
 // emulated is the environment for arm64. Without G_SLICE, a process that qemu-user 7 forks can deadlock in GLib's allocator.
-var emulated = []string{"GOARCH=arm64", "LIGHTCONE_EXEC=qemu-aarch64", "G_SLICE=always-malloc"}
+var emulated = []string{"GOARCH=arm64", "CGO_ENABLED=0", "LIGHTCONE_EXEC=qemu-aarch64", "G_SLICE=always-malloc"}
 
 var digest = regexp.MustCompile(`passed: .* digest (\w+)`)
 
