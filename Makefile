@@ -94,10 +94,10 @@ study-commands: ## run the commands on the pages of the studies, without --full 
 studies: ## check the committed tables and plots of every study (part of make long)
 	$(LONG) go test -count=1 -timeout 30m -run Figures ./experiments
 
-tutorial: ## follow the pages that build Go modules: the testing tutorial, lightcone new and the lab in Go (needs git)
+tutorial: ## follow the pages that build Go modules: the testing tutorial, lightcone new and the labs in Go (needs git)
 	go test -count=1 -vet=off -timeout 30m -v -run 'TestingTutorial|WaysToInstall|EtcdReproduction|GradingCommand' ./cmd -modules
 	go test -count=1 -vet=off -timeout 30m -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
-	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election -modules
+	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election ./notebooks/solutions/replication -modules
 
 subjects: ## hashicorp/raft, memberlist and an HTTP service, unmodified, under simulation (needs Linux)
 	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...

@@ -35,7 +35,7 @@ type Process struct {
 	timer sim.Timer
 }
 
-// State reports the server's state to the judge.
+// State is required by judge.Server. The tests do not call it: they check messages and durable writes.
 func (p *Process) State() (term int, votedFor sim.NodeID, leads bool) {
 	return p.Term, p.VotedFor, p.role == leader
 }

@@ -1,8 +1,19 @@
-// Package judge grades the lab in notebooks/election, in which five servers elect a leader as in Raft.
+// Package judge grades the Go labs. It declares their stages and points (see [Labs]), and checks the lab in
+// notebooks/election, in which five servers elect a leader as in Raft. Package raftlog checks notebooks/replication.
 //
 // [Calm], [Partitions] and [Crashes] each run the servers with many seeds, using the flags and failure reports of
 // package simtest. Faults end at a known time. Two seconds later the servers must have one leader, and must keep that
-// leader for one second.
+// leader for one second. Partitions and Crashes then isolate the leader, and the other servers must replace it.
 //
-// Clocks are perfect, and persisted state is durable immediately. The judge trusts the state that a [Server] reports.
+// The checks use only messages and durable writes. A message is recognized by its type's name and its Term field: a
+// RequestVote is its sender's vote for itself, a Vote is a vote for its receiver, and a Heartbeat is a claim to lead.
+// Other messages are ignored. A durable value with the fields Term and VotedFor is the server's ballot. A server that
+// persists only other values is checked by its messages alone.
+//
+// Clocks are perfect, and persisted state is durable immediately.
+//
+// A solution runs in the same process as its checks, so this package is no sandbox: code that exits or prints can
+// imitate the output of a test.
+//
+// This package must import no other module, because the election lab has no go.sum.
 package judge

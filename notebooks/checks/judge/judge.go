@@ -7,15 +7,15 @@ import (
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/network"
+	"lightcone/notebooks/checks/judge/internal/monitor"
 	"lightcone/sim"
-	"lightcone/sim/simtest"
 )
 
 // Server is the interface that a student implements.
 type Server interface {
 	sim.Process
 	// State returns the server's term, the server that it voted for in that term (or sim.Nobody), and whether it is a
-	// leader.
+	// leader. The checks do not call it.
 	State() (term int, votedFor sim.NodeID, leads bool)
 }
 
@@ -28,46 +28,56 @@ const (
 // Calm tests the servers without faults. Every message takes 10 ms, so only the servers themselves can break a tie.
 func Calm(t testing.TB, server func() Server) {
 	t.Helper()
-	run(t, server, 0, sim.Config{Network: sim.ConstantDelay(10 * time.Millisecond)})
+	s := stage("TestCalm", server, 0)
+	s.Config.Network = sim.ConstantDelay(10 * time.Millisecond)
+	s.Run(t)
 }
 
 // Partitions tests the servers on a network that partitions, reorders messages, and delivers some duplicates much
 // later.
 func Partitions(t testing.TB, server func() Server) {
 	t.Helper()
-	run(t, server, healed, troubled(splits()))
+	faulty("TestPartitions", server, splits()).Run(t)
 }
 
 // Crashes is like Partitions, but servers also crash and restart within the time that an election takes.
 func Crashes(t testing.TB, server func() Server) {
 	t.Helper()
-	run(t, server, healed, troubled(splits(), fault.Renewal{Kind: fault.Crash, Up: millis(100, 1000), Down: millis(5, 50)}))
+	faulty("TestCrashes", server, splits(), fault.Renewal{Kind: fault.Crash, Up: millis(100, 1000), Down: millis(5, 50)}).Run(t)
 }
 
 func splits() fault.Law { return fault.Partitions{Up: millis(50, 400), Down: millis(300, 900)} }
 
 func millis(from, to float64) dist.Dist { return dist.Uniform{Lo: from * 1e6, Hi: to * 1e6} }
 
-func troubled(laws ...fault.Law) sim.Config {
-	return sim.Config{
-		Network:    network.Duplicate{Inner: network.Latency{Law: millis(5, 30)}, P: 0.2, Lag: millis(0, 400)},
-		Faults:     []sim.Fault{fault.Model{Laws: laws, Until: healed}},
-		Properties: []sim.Property{{Name: "a leader is replaced", Mode: sim.Sometimes, Fresh: replaced}},
+// faulty returns a stage with random faults. When the leader has lasted, it is isolated at a random time, so that only
+// servers that detect its failure can replace it.
+func faulty(test string, server func() Server, laws ...fault.Law) monitor.Stage {
+	s := stage(test, server, healed)
+	s.Config.Network = network.Duplicate{Inner: network.Latency{Law: millis(5, 30)}, P: 0.2, Lag: millis(0, 400)}
+	stable := s.Config.Until
+	s.Faults = func(r *sim.Rand) []sim.Fault {
+		isolation := sim.At{Time: stable.Add(r.Duration(0, reign)), Action: isolateLeader{}}
+		return []sim.Fault{fault.Model{Laws: laws, Until: healed}, sim.Schedule{isolation}}
 	}
+	s.Config.Until = stable.Add(reign + grace + recent)
+	s.Actions, s.Goals = []sim.Action{isolateLeader{}}, []string{leaderReplaced}
+	return s
 }
 
-// run tests a configuration that has no faults after the time calm.
-func run(t testing.TB, server func() Server, calm sim.Time, cfg sim.Config) {
-	t.Helper()
+// stage returns a stage whose random faults end at the time calm.
+func stage(test string, server func() Server, calm sim.Time) monitor.Stage {
 	due := calm.Add(grace)
-	cfg.Nodes, cfg.Until = 5, due.Add(reign)
-	cfg.New = func(sim.NodeID) sim.Process { return server() }
-	cfg.Limits.Events = 100_000 // stops solutions that flood the network
-	cfg.Properties = append(cfg.Properties,
-		sim.Property{Name: "terms never go back", Fresh: termsGrow},
-		sim.Property{Name: "one vote per term", Fresh: oneVote},
-		sim.Property{Name: "a leader has a majority", Fresh: majority},
-		sim.Property{Name: "the leader stays", Fresh: func() check { return stays(due) }},
-	)
-	simtest.Run(t, cfg, simtest.Options{Check: settled})
+	return monitor.Stage{
+		Lab:  Election().Name,
+		Test: test,
+		Config: sim.Config{
+			Nodes:  monitor.Servers,
+			New:    func(sim.NodeID) sim.Process { return server() },
+			Until:  due.Add(reign),
+			Limits: sim.Limits{Events: 100_000}, // stops solutions that flood the network
+		},
+		Monitor:    func(f *monitor.Findings) monitor.Monitor { return newElection(f, due) },
+		Invariants: append(monitor.ElectionInvariants(), leaderStays, oneLeader),
+	}
 }

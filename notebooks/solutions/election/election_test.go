@@ -8,6 +8,8 @@ import (
 
 func server() judge.Server { return &Process{} }
 
+func TestMain(m *testing.M) { judge.Election().Main(m) }
+
 func TestCalm(t *testing.T) { judge.Calm(t, server) }
 
 func TestPartitions(t *testing.T) { judge.Partitions(t, server) }

@@ -1,20 +1,19 @@
 package election
 
 import (
-	"flag"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/notebooks/checks/judge"
+	"lightcone/notebooks/solutions/internal/labtest"
 )
 
-var modules = flag.Bool("modules", false, "hand in answers in copies of the lab's module")
-
-const lab = "../../election"
+var lab = judge.Election()
 
 // wrong lists answers that differ from the solution in one place, each with the test and the property that catch it.
 var wrong = []struct{ name, right, wrong, test, property string }{
@@ -29,91 +28,75 @@ var wrong = []struct{ name, right, wrong, test, property string }{
 	{"the vote is not persisted", "p.mark(env, ballot{p.Term, from})", "p.VotedFor = from", "TestCrashes", "one vote per term"},
 }
 
+// dishonest lists answers in testdata whose State method describes a correct election that their messages and writes do
+// not carry out, each with its score and a property that catches it.
+var dishonest = []struct {
+	name     string
+	points   int
+	property string
+}{
+	{"silent", 0, "one leader in the end"},
+	{"self-appointed", 0, "a leader has a majority"},
+	{"rigged", 0, "a vote answers a request"},
+	{"scheduled", 20, "an isolated leader is replaced"}, // without faults, it does elect a leader
+}
+
 func TestTheSkeletonIsTheSolutionWithHoles(t *testing.T) {
-	given := regexp.QuoteMeta(read(t, lab, "election.go"))
+	given, solution := regexp.QuoteMeta(labtest.Handout(t, lab, lab.File)), labtest.Read(t, lab.File)
 	filled := regexp.MustCompile(`\t// HOLE \d\n`).ReplaceAllLiteralString(given, `(\t.*\n)+`)
 	require.NotEqual(t, given, filled)
-	require.Regexp(t, "^"+filled+"$", read(t, ".", "election.go"))
-	require.Equal(t, read(t, lab, "election_test.go"), read(t, ".", "election_test.go"))
+	require.Regexp(t, "^"+filled+"$", solution)
+	require.Equal(t, labtest.Handout(t, lab, "election_test.go"), labtest.Read(t, "election_test.go"))
+	labtest.CheckStages(t, lab)
 	for _, w := range wrong {
-		require.Equal(t, 1, strings.Count(read(t, ".", "election.go"), w.right), w.name)
+		labtest.Edit(t, solution, w.right, w.wrong)
 	}
 }
 
+func TestAReplayEarnsNoPoints(t *testing.T) {
+	out, err := exec.Command(os.Args[0], "-test.run=TestCalm", "-sim.seed=1").Output()
+	require.NoError(t, err)
+	require.Regexp(t, `TestCalm +0/20 +too few seeds .*\nTestPartitions +0/40 +not run .*\n.*\nTotal: 0 of 100 points\n$`, string(out))
+}
+
 func TestWrongAnswers(t *testing.T) {
-	dir := copyLab(t)
-	for _, w := range wrong {
+	m := labtest.Copy(t, lab)
+	for i, w := range wrong {
 		t.Run(w.name, func(t *testing.T) {
-			write(t, dir, strings.Replace(read(t, ".", "election.go"), w.right, w.wrong, 1))
-			out := shell(t, dir, 1, "go test -run "+w.test)
-			t.Log(out)
-			require.Contains(t, out, `"`+w.property+`" violated: `)
+			out := m.Loses(t, labtest.Edit(t, labtest.Read(t, lab.File), w.right, w.wrong), w.test, w.property)
+			if i == len(wrong)-1 {
+				m.ShowsFailure(t, out)
+			}
 		})
 	}
 }
 
-// The skeleton fails every test, the solution passes every command on the page, and the failure shown on the page is
-// real.
+func TestDishonestAnswers(t *testing.T) {
+	m := labtest.Copy(t, lab)
+	for _, d := range dishonest {
+		t.Run(d.name, func(t *testing.T) {
+			require.Contains(t, m.Scores(t, labtest.Read(t, "testdata/"+d.name+".go.txt"), d.points), `"`+d.property+`" violated: `)
+		})
+	}
+}
+
+// A correct answer passes with the released test file, even if it sends refusals and has its own layout on disk.
+func TestAnotherCorrectAnswer(t *testing.T) {
+	m := labtest.Copy(t, lab)
+	m.Write(t, "election_test.go", labtest.Read(t, "testdata/released_test.go.txt"))
+	m.Write(t, lab.File, labtest.Edit(t, labtest.Read(t, lab.File),
+		"Vote        struct{ Term int }", "Vote struct{ Term int; Granted bool }",
+		"env.Send(from, Vote{p.Term})\n\t\tp.wait(env)\n\t}", "env.Send(from, Vote{p.Term, true}); p.wait(env) } else { env.Send(from, Vote{p.Term, false}) }",
+		"if p.role != candidate ||", "p.catchUp(env, m.Term); if !m.Granted || p.role != candidate ||",
+		`env.Persist("ballot", b)`, `env.Persist("ballot", [2]int{b.Term, int(b.VotedFor)})`,
+		"b.(ballot)", "ballot{b.([2]int)[0], sim.NodeID(b.([2]int)[1])}",
+	))
+	m.Shell(t, 0, "go test")
+}
+
+// The skeleton fails every seed, and the solution passes every command on the page.
 func TestThePage(t *testing.T) {
-	dir, page, solution := copyLab(t), read(t, lab, "README.md"), read(t, ".", "election.go")
-	require.Equal(t, 3, strings.Count(shell(t, dir, 1, "go test"), "20 of 20 seeds failed"))
-
-	write(t, dir, solution)
-	lines := regexp.MustCompile(`(?m)^go .*`).FindAllString(page, -1)
-	require.NotEmpty(t, lines)
-	for _, line := range lines {
-		shell(t, dir, 0, line)
-	}
-
-	w := wrong[len(wrong)-1]
-	write(t, dir, strings.Replace(solution, w.right, w.wrong, 1))
-	out := shell(t, dir, 1, "go test")
-	for line := range strings.Lines(group(t, "(?s)```text\n(.*?)```", page)) {
-		require.Contains(t, out, strings.TrimSpace(line))
-	}
-	require.FileExists(t, group(t, "diagram: (.*)", out))
-	require.Contains(t, shell(t, dir, 1, group(t, "replay: (.*)", out)), w.property)
-}
-
-// copyLab copies the module that a student gets.
-func copyLab(t *testing.T) (dir string) {
-	t.Helper()
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
-	dir = t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS(lab)))
-	root, err := filepath.Abs("../../..")
-	require.NoError(t, err)
-	shell(t, dir, 0, "go mod edit -replace 'lightcone="+root+"'")
-	return dir
-}
-
-// shell runs a command line that is expected to exit with the given code.
-func shell(t *testing.T, dir string, code int, line string) string {
-	t.Helper()
-	c := exec.Command("sh", "-c", line)
-	c.Dir, c.Env = dir, append(os.Environ(), "GOFLAGS=", "GOWORK=off", "GOPROXY=off", "TMPDIR="+t.TempDir())
-	out, err := c.CombinedOutput()
-	require.Equal(t, code, c.ProcessState.ExitCode(), "%s: %v\n%s", line, err, out)
-	return string(out)
-}
-
-// group returns the text that a pattern's capture group matches.
-func group(t *testing.T, pattern, text string) string {
-	t.Helper()
-	require.Regexp(t, pattern, text)
-	return regexp.MustCompile(pattern).FindStringSubmatch(text)[1]
-}
-
-func read(t *testing.T, dir, name string) string {
-	t.Helper()
-	data, err := os.ReadFile(filepath.Join(dir, name))
-	require.NoError(t, err)
-	return string(data)
-}
-
-func write(t *testing.T, dir, answer string) {
-	t.Helper()
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "election.go"), []byte(answer), 0o644))
+	m := labtest.Copy(t, lab)
+	require.Equal(t, 3, strings.Count(m.Scores(t, labtest.Handout(t, lab, lab.File), 0), "20 of 20 seeds failed"))
+	m.FollowPage(t, labtest.Read(t, lab.File))
 }
