@@ -85,40 +85,40 @@ func (p *Process) alarm(env *sim.Env, d time.Duration) {
 
 // wait resets the timer to a random election timeout (use env.Rand().Duration).
 func (p *Process) wait(env *sim.Env) {
-	// HOLE 1
+	// GAP 1
 }
 
 // mark updates the ballot and persists it, so that Init finds it after a crash (use env.Persist).
 func (p *Process) mark(env *sim.Env, b ballot) {
-	// HOLE 2
+	// GAP 2
 }
 
 // stand starts an election in the next term (use env.ID and env.Broadcast). The election may have no winner.
 func (p *Process) stand(env *sim.Env) {
-	// HOLE 3
+	// GAP 3
 }
 
 // catchUp makes a node that sees a later term a follower in that term.
 func (p *Process) catchUp(env *sim.Env, term int) {
-	// HOLE 4
+	// GAP 4
 }
 
 // onRequestVote grants the node's vote if the rules allow it (use env.Send).
 func (p *Process) onRequestVote(env *sim.Env, from sim.NodeID, m RequestVote) {
-	// HOLE 5
+	// GAP 5
 }
 
 // onVote counts a vote. A candidate with votes from a majority of env.Nodes() becomes the leader.
 func (p *Process) onVote(env *sim.Env, from sim.NodeID, m Vote) {
-	// HOLE 6
+	// GAP 6
 }
 
 // lead sends a heartbeat to the other nodes and schedules the next one.
 func (p *Process) lead(env *sim.Env) {
-	// HOLE 7
+	// GAP 7
 }
 
 // onHeartbeat makes the node follow the leader of its term.
 func (p *Process) onHeartbeat(env *sim.Env, m Heartbeat) {
-	// HOLE 8
+	// GAP 8
 }

@@ -182,17 +182,24 @@ func (isolateLeader) Apply(c *sim.Control) {
 }
 
 // decode returns the name of a message's type and its term, or "" if the message has no term. The types are declared in
-// the student's package. A message with a field Granted that is false is a refusal, which is ignored too.
+// the student's package. A refusal is ignored too.
 func decode(m sim.Message) (kind string, term int) {
 	v := reflect.Indirect(reflect.ValueOf(m))
 	term, ok := intField(v, "Term")
-	if !ok {
-		return "", 0
-	}
-	if granted := v.FieldByName("Granted"); granted.Kind() == reflect.Bool && !granted.Bool() {
+	if !ok || isRefusal(v) {
 		return "", 0
 	}
 	return v.Type().Name(), term
+}
+
+// isRefusal reports whether a message has a false field named Granted or, as in the paper, VoteGranted.
+func isRefusal(m reflect.Value) bool {
+	for _, name := range []string{"Granted", "VoteGranted"} {
+		if f := m.FieldByName(name); f.Kind() == reflect.Bool && !f.Bool() {
+			return true
+		}
+	}
+	return false
 }
 
 func intField(v reflect.Value, name string) (n int, ok bool) {

@@ -41,9 +41,9 @@ var dishonest = []struct {
 	{"scheduled", 20, "an isolated leader is replaced"}, // without faults, it does elect a leader
 }
 
-func TestTheSkeletonIsTheSolutionWithHoles(t *testing.T) {
+func TestTheSkeletonIsTheSolutionWithGaps(t *testing.T) {
 	given, solution := regexp.QuoteMeta(labtest.Handout(t, lab, lab.File)), labtest.Read(t, lab.File)
-	filled := regexp.MustCompile(`\t// HOLE \d\n`).ReplaceAllLiteralString(given, `(\t.*\n)+`)
+	filled := regexp.MustCompile(`\t// GAP \d\n`).ReplaceAllLiteralString(given, `(\t.*\n)+`)
 	require.NotEqual(t, given, filled)
 	require.Regexp(t, "^"+filled+"$", solution)
 	require.Equal(t, labtest.Handout(t, lab, "election_test.go"), labtest.Read(t, "election_test.go"))
@@ -84,14 +84,16 @@ func TestDishonestAnswers(t *testing.T) {
 func TestAnotherCorrectAnswer(t *testing.T) {
 	m := labtest.Copy(t, lab)
 	m.Write(t, "election_test.go", labtest.Read(t, "testdata/released_test.go.txt"))
-	m.Write(t, lab.File, labtest.Edit(t, labtest.Read(t, lab.File),
-		"Vote        struct{ Term int }", "Vote struct{ Term int; Granted bool }",
-		"env.Send(from, Vote{p.Term})\n\t\tp.wait(env)\n\t}", "env.Send(from, Vote{p.Term, true}); p.wait(env) } else { env.Send(from, Vote{p.Term, false}) }",
-		"if p.role != candidate ||", "p.catchUp(env, m.Term); if !m.Granted || p.role != candidate ||",
-		`env.Persist("ballot", b)`, `env.Persist("ballot", [2]int{b.Term, int(b.VotedFor)})`,
-		"b.(ballot)", "ballot{b.([2]int)[0], sim.NodeID(b.([2]int)[1])}",
-	))
-	m.Shell(t, 0, "go test")
+	for _, granted := range []string{"Granted", "VoteGranted"} {
+		m.Write(t, lab.File, labtest.Edit(t, labtest.Read(t, lab.File),
+			"Vote        struct{ Term int }", "Vote struct{ Term int; "+granted+" bool }",
+			"env.Send(from, Vote{p.Term})\n\t\tp.wait(env)\n\t}", "env.Send(from, Vote{p.Term, true}); p.wait(env) } else { env.Send(from, Vote{p.Term, false}) }",
+			"if p.role != candidate ||", "p.catchUp(env, m.Term); if !m."+granted+" || p.role != candidate ||",
+			`env.Persist("ballot", b)`, `env.Persist("ballot", [2]int{b.Term, int(b.VotedFor)})`,
+			"b.(ballot)", "ballot{b.([2]int)[0], sim.NodeID(b.([2]int)[1])}",
+		))
+		m.Shell(t, 0, "go test")
+	}
 }
 
 // The skeleton fails every seed, and the solution passes every command on the page.

@@ -135,7 +135,8 @@ func (p *Process) mayCommit(index int) bool {
 
 // Stage 5: the store.
 
-// execute applies a kv.Get, kv.Put or kv.Append to the data. Only a Get has a result.
+// execute applies op to the data. op.Kind is kv.Get, kv.Put or kv.Append, and an Append to a missing key creates it.
+// Only a Get has a result: set both Value and Found.
 func (p *Process) execute(op kv.Op) kv.Result {
 	switch op.Kind {
 	case kv.Put:

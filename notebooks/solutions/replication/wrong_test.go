@@ -23,6 +23,7 @@ var wrong = []struct{ name, right, wrong, test, property string }{
 	{"a late message truncates the log", " && p.Log.TermAt(index) != e.Term", " && e.Term > 0", "TestRepair", "acknowledged entries stay"},
 	{"the longer log wins", "m.LastTerm > term || m.LastTerm == term && m.LastIndex", "term >= 0 && m.LastIndex", "TestCommitRule", "the election restriction"},
 	{"the leader reads its own copy", "p.propose(env, wire.Command{", "if m.Op.Kind == kv.Get {\nenv.Send(from, kv.Reply{ID: m.ID, Result: p.execute(m.Op)})\nreturn\n}\np.propose(env, wire.Command{", "TestStore", "linearizability"},
+	{"a read does not set Found", "Found: found}", "Found: found && false}", "TestStore", "linearizability"},
 	{"an old duplicate is executed", "c.ID > p.sessions", "c.ID != p.sessions", "TestStore", "linearizability"},
 	{"old entries are committed by counting", "return p.Log.TermAt(index) == p.Term", "return true", "TestCommitRule", "the commit rule"},
 	{"the vote is not restored", "p.State = saved.(wire.State)", "p.Term, p.Log = saved.(wire.State).Term, saved.(wire.State).Log", "TestRestarts", "one vote per term"},

@@ -147,6 +147,11 @@ func (c *cluster) Observe(e *sim.Event) {
 func (c *cluster) Finish(end sim.Time) error {
 	history := c.history.History(end)
 	if c.linearizable {
+		for _, op := range history {
+			if op.Op.Kind == kv.Get && op.Result.Value != "" && !op.Result.Found {
+				return monitor.Violated(linearizable, "%v has read %q from %s with Result.Found false; set Found if the key exists", sim.NodeID(op.Client), op.Result.Value, op.Op.Key)
+			}
+		}
 		if r := check.Linearizable(history, check.Options{}); r.Verdict != check.Holds {
 			detail := r.Detail
 			if r.Witness != nil {
