@@ -70,6 +70,7 @@ type runFlags struct {
 	out                 string
 	shrink              int
 	full, json, verbose bool
+	dataOnly            bool
 }
 
 func (c *command) run() *cobra.Command {
@@ -106,8 +107,14 @@ With --shard, run one shard of a sweep that was planned in DIR. See lightcone he
 	cmd.Flags().IntVar(&f.shrink, "shrink", runShrinkRuns, "maximum number of runs to spend on minimizing a failure; 0 turns minimizing off")
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print every check, every metric with its id, and all files")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
+	cmd.Flags().BoolVar(&f.dataOnly, "data-only", false, "like --json, but faster: write no space-time diagram or report, and do not minimize a failure")
 	return cmd
 }
+
+// dataOnly saves a run without its diagrams and report.
+type dataOnly struct{ *scenario.Outcome }
+
+func (d dataOnly) ResultFiles() ([]result.File, error) { return d.DataFiles() }
 
 func (c *command) runScenario(arg string, ch choice, f runFlags) error {
 	if f.shrink < 0 {
@@ -139,7 +146,11 @@ func (c *command) runScenario(arg string, ch choice, f runFlags) error {
 		return err
 	}
 	r := runReport{Outcome: o, verbose: f.verbose, dir: out, replay: replay, hunt: c.huntLine(arg, ch, o)}
-	files, err := saveResults(out, o) // before minimizing, which the user may interrupt
+	var results interface{ ResultFiles() ([]result.File, error) } = o
+	if f.dataOnly {
+		results, f.shrink, f.json = dataOnly{o}, 0, true
+	}
+	files, err := saveResults(out, results) // before minimizing, which the user may interrupt
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,12 @@ import (
 
 // ResultFiles returns the files of the run, in manifest order with the manifest last. The same inputs give the same
 // bytes.
-func (o *Outcome) ResultFiles() ([]result.File, error) {
+func (o *Outcome) ResultFiles() ([]result.File, error) { return o.resultFiles(true) }
+
+// DataFiles is like [Outcome.ResultFiles], but omits the space-time diagrams and the report, which are slow to draw.
+func (o *Outcome) DataFiles() ([]result.File, error) { return o.resultFiles(false) }
+
+func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 	files := []result.File{{Name: "scenario.yaml", Data: []byte(o.Plan.Scenario.Source())}, {Name: "repro.json", Data: o.Repro().JSON()}}
 	for _, a := range o.Plan.Scenario.Files() {
 		files = append(files, result.File{Name: a.Name, Data: []byte(a.Text)})
@@ -24,6 +29,9 @@ func (o *Outcome) ResultFiles() ([]result.File, error) {
 	}
 	if o.Trace != nil {
 		for _, f := range []struct{ name, format string }{{"trace.jsonl", "jsonl"}, {"trace.svg", "svg"}, {"trace.html", "html"}} {
+			if !drawn && f.format != "jsonl" {
+				continue
+			}
 			var b bytes.Buffer
 			if err := trace.Write(&b, o.Trace, f.format, o.picture(f.format)); err != nil {
 				return nil, fmt.Errorf("experiments: %s: %w", f.name, err)
@@ -36,8 +44,11 @@ func (o *Outcome) ResultFiles() ([]result.File, error) {
 		return nil, fmt.Errorf("experiments: history: %w", err)
 	}
 	files = append(append(files, history...), o.Files...)
-	d := o.Report(files)
-	files = append(files, result.File{Name: "report.html", Data: d.HTML()}, result.File{Name: "report.md", Data: d.Markdown()}, result.File{Name: "summary.json", Data: nil})
+	if drawn {
+		d := o.Report(files)
+		files = append(files, result.File{Name: "report.html", Data: d.HTML()}, result.File{Name: "report.md", Data: d.Markdown()})
+	}
+	files = append(files, result.File{Name: "summary.json"})
 	files[len(files)-1].Data = o.Summary(result.Names(append(files, result.File{Name: result.ManifestName}))).JSON()
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(o.manifest(files))}), result.Unique(files)
 }
