@@ -16,6 +16,7 @@ import (
 const (
 	webPage          = "docs/web-page.md"
 	teachingTutorial = "docs/tutorial-teaching.md"
+	gradingPage      = "docs/grading.md"
 	etcdReport       = "docs/etcd-raft-async-storage.md"
 )
 
@@ -34,6 +35,10 @@ var consoleBlocks = map[string][]consoleUse{
 	webPage:          {{test: "TestInstallationFromAnArchive"}},
 	teachingTutorial: {{test: "TestInstallationFromAnArchive"}},
 	etcdReport:       {{test: "TestEtcdReproduction"}},
+	gradingPage: {
+		{test: "TestGradingCommandForAClass"},
+		{reason: "it needs Docker, and downloads an image"},
+	},
 	"notebooks/README.md": {
 		{reason: "apt-get changes the system and needs root, and Jupyter's server is interactive; make notebooks executes the notebooks"},
 		{test: "TestGradingCommand"},

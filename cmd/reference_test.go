@@ -49,6 +49,9 @@ func commandReference(t *testing.T, ask func(...string) string) string {
 	require.NotEmpty(t, commands)
 	for _, m := range commands {
 		text += "\n## " + m[1] + "\n\n```\n" + ask(m[1], "--help") + "```\n"
+		if m[1] == "lab" {
+			text += "\n## lab grade\n\n```\n" + ask("lab", "grade", "--help") + "```\n"
+		}
 	}
 	return text
 }

@@ -17,12 +17,12 @@ var sources = sync.OnceValue(func() error {
 			return err
 		}
 		if d.IsDir() {
-			if slices.Contains([]string{".git", "bin", "out", "testdata", "notebooks"}, d.Name()) {
+			if slices.Contains([]string{".git", "bin", "out", "testdata"}, d.Name()) {
 				return fs.SkipDir
 			}
 			return nil
 		}
-		if slices.Contains([]string{".go", ".mod", ".sum", ".yaml", ".csv", ".css", ".js", ".html"}, filepath.Ext(path)) {
+		if slices.Contains([]string{".go", ".mod", ".sum", ".yaml", ".csv", ".css", ".js", ".html", ".py", ".ipynb"}, filepath.Ext(path)) {
 			_, err = os.Stat(path)
 		}
 		return err

@@ -3,8 +3,8 @@
 
     python3 notebooks/grade.py 01-the-missing-reply.ipynb --seeds 1001..1030 [--json]
 
-The answers are the cells exercise-1, exercise-2, ... of the notebook, in this order and without the other cells. They are
-run as Python: grade what you would run.
+The notebook's code runs in a child process with limits, and returns its answers as data. This is not a security sandbox:
+see docs/grading.md.
 """
 
 import argparse
@@ -18,6 +18,11 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
 import labs
 import lightcone
+
+if sys.platform == "win32":
+    sys.exit("grade.py: grading needs Linux or macOS; on Windows, use WSL or a container")
+
+from grading import checker, handin, session, simulator
 
 
 def checks(number):
@@ -44,15 +49,15 @@ def cells(notebook):
 
 def grade(notebook, seeds):
     """The reports of a notebook's answers, in order."""
-    module = checks(notebook["metadata"]["lightcone"]["lab"])
-    known, reports = names(module), []
-    for n, source in sorted(cells(notebook).items()):
-        try:
-            reports.append(labs.grade(module, n, answer(source, n, module, known), seeds))
-        except Exception as problem:
-            reports.append(labs.Report(n, getattr(module, f"exercise_{n}").about))
-            reports[-1].always("the answer's cell runs by itself", False, detail=f"{type(problem).__name__}: {problem}")
-    return reports
+    return checked(handin.parse(notebook), seeds)
+
+
+def checked(work, seeds):
+    """The reports of a hand-in, one for each exercise of its lab."""
+    if work.lab is None:
+        raise handin.Unreadable("the notebook does not say which lab it is; use lightcone lab grade with --lab")
+    with simulator.installed() as scratch:
+        return checker.Checker(scratch, seeds, session.Limits()).reports(work, work.lab)
 
 
 def seed_range(text):
@@ -66,18 +71,19 @@ def main():
     options.add_argument("--seeds", type=seed_range, default=labs.PUBLIC, help="such as 1001..1030; by default the public ones")
     options.add_argument("--json", action="store_true", help="one JSON document, for an autograder")
     chosen = options.parse_args()
-    notebook = json.loads(chosen.notebook.read_text())
-    module = checks(notebook["metadata"]["lightcone"]["lab"])
-    reports = grade(notebook, chosen.seeds)
-    points = {r.exercise: getattr(module, f"exercise_{r.exercise}").points for r in reports}
-    won = sum(points[r.exercise] for r in reports if r.passed)
+    try:
+        work = handin.read(chosen.notebook)
+        reports = checked(work, chosen.seeds)
+    except (handin.Unreadable, lightcone.Refused) as problem:
+        print(f"{chosen.notebook}: {problem}", file=sys.stderr)
+        return 1
+    score = checker.score(work.lab, reports)
     if chosen.json:
-        exercises = [r.data() | {"points": points[r.exercise] if r.passed else 0, "of": points[r.exercise]} for r in reports]
-        print(json.dumps({"notebook": chosen.notebook.name, "points": won, "of": sum(points.values()), "exercises": exercises}, indent=2))
+        print(json.dumps({"notebook": chosen.notebook.name} | score, indent=2))
     else:
         print("\n".join(r.text() for r in reports))
-        print(f"{won} of {sum(points.values())} points")
-    return 0 if won == sum(points.values()) else 1
+        print(f"{score['points']} of {score['of']} points")
+    return 0 if score["points"] == score["of"] else 1
 
 
 if __name__ == "__main__":

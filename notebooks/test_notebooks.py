@@ -255,11 +255,16 @@ def main(arguments):
 
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        grading = None if arguments else pool.submit(subprocess.run, [sys.executable, HERE / "test_grading.py"], capture_output=True, text=True)
         for (test, number), done, seconds in pool.map(run, jobs):
             failed += done.returncode != 0
             print(f"{'FAIL' if done.returncode else 'ok':4}  {notebooks()[number].stem:32} {seconds:5.1f} s  {test.__doc__}", flush=True)
             if done.returncode:
                 print(done.stdout + done.stderr, flush=True)
+    if grading:
+        done = grading.result()
+        failed += done.returncode != 0
+        print(f"FAIL  grading\n{done.stdout}{done.stderr}" if done.returncode else "ok    grading")
     return 1 if failed else 0
 
 

@@ -64,6 +64,9 @@ var examples = map[string]string{
   lightcone page site --scenario shop.yaml`,
 	"classics": `  lightcone classics
   lightcone classics paxos two-phase-commit --runs 50`,
+	"lab": `  lightcone lab grade ada.ipynb
+  lightcone lab grade submissions --seeds 1001..1020 --out grades
+  lightcone lab grade submissions --lab 3 --assignment "Lab 3: vector clocks"`,
 	"bugs": `  lightcone bugs raft
   lightcone bugs contention --bug no-check --swarm --out out/bugs`,
 }

@@ -1,0 +1,67 @@
+package command
+
+import (
+	"io/fs"
+	"os"
+	"runtime"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/notebooks"
+)
+
+// notebooks/test_grading.py tests the grading itself, which needs Python.
+
+func TestLabGradeReportsAllBadArguments(t *testing.T) {
+	inEmptyDir(t)
+	code, _, errs := lightcone(t, "lab", "grade", "absent", "--seeds", "9..3", "--timeout", "0s", "--memory", "1", "--workers", "-1")
+	require.Equal(t, exitUsage, code)
+	for _, want := range []string{"absent: ", `--seeds is "9..3"`, "--timeout is 0s", "--memory is 1,", "--workers is -1"} {
+		require.Contains(t, errs, want)
+	}
+	code, _, errs = lightcone(t, "lab", "mark")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "want grade")
+}
+
+func TestLabGradeNeedsPython(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("grading needs Linux or macOS")
+	}
+	inEmptyDir(t)
+	require.NoError(t, os.WriteFile("ada.ipynb", nil, 0o644))
+	t.Setenv("PATH", t.TempDir())
+	code, _, errs := lightcone(t, "lab", "grade", "ada.ipynb")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "python3 is not on the PATH")
+}
+
+func TestTheEmbeddedGraderHasNoSolutions(t *testing.T) {
+	for _, name := range []string{"grading/__init__.py", "grading/__main__.py", "checks/__init__.py", "checks/lab01.py"} {
+		_, err := fs.Stat(notebooks.Grader, name)
+		require.NoError(t, err)
+	}
+	require.NoError(t, fs.WalkDir(notebooks.Grader, ".", func(name string, _ fs.DirEntry, err error) error {
+		require.NotContains(t, name, "solution")
+		return err
+	}))
+}
+
+// The grader checks answers with --data-only, so the flag must not change the data.
+func TestRunDataOnly(t *testing.T) {
+	inEmptyDir(t)
+	for _, args := range [][]string{{"--out", "all"}, {"--out", "data", "--data-only"}} {
+		code, _, errs := lightcone(t, append([]string{"run", "small.yaml"}, args...)...)
+		require.Equal(t, exitPass, code, errs)
+	}
+	all, err := os.ReadFile("all/trace.jsonl")
+	require.NoError(t, err)
+	data, err := os.ReadFile("data/trace.jsonl")
+	require.NoError(t, err)
+	require.Equal(t, string(all), string(data))
+	for _, name := range []string{"trace.svg", "trace.html", "report.html", "report.md"} {
+		require.FileExists(t, "all/"+name)
+		require.NoFileExists(t, "data/"+name)
+	}
+}

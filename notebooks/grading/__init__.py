@@ -1,0 +1,22 @@
+"""Grades handed-in notebooks without trusting them. docs/grading.md is the manual.
+
+In the grader's process:
+
+    batch      the command: finds hand-ins, grades them in parallel, resumes
+    roster     who handed in which file
+    handin     reads a notebook, and collects its free-text answers
+    checker    checks the answers of one hand-in, and returns the result as plain data
+    course     the labs: their checks, their notebooks, and the helpers that students may use
+    simulator  limits and caches the checker's simulations
+    session    starts the student's process, and enforces its limits
+    outputs    gradebooks and feedback pages
+
+In the student's process, from a copy in a temporary folder:
+
+    guard      sets the limits, and kills every process that the student's code starts
+    child      runs cells, and returns answers
+    cells      decides which cells an answer needs
+    magics     translates IPython syntax
+
+Both sides encode answers with wire.
+"""

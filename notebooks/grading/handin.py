@@ -1,0 +1,103 @@
+"""Reads a handed-in notebook as data. Nothing in it is trusted, and its saved outputs are ignored."""
+
+import dataclasses
+import json
+import pathlib
+import re
+from typing import Any
+
+from . import course
+
+FILE_BYTES = 100 << 20
+GO = "this is a Go hand-in, and only notebooks (.ipynb) are graded here; grade a Go lab with go test, as the lab's README describes"
+OTHER = "Other text"
+
+
+class Unreadable(Exception):
+    """The file is not a notebook."""
+
+
+@dataclasses.dataclass
+class Cell:
+    kind: str
+    id: str
+    source: str
+    count: int | None
+
+
+@dataclasses.dataclass
+class HandIn:
+    cells: list[Cell]
+    lab: int | None  # the lab that the notebook claims to be
+
+
+def is_go(path: pathlib.Path) -> bool:
+    return path.suffix.lower() == ".go" or path.is_dir() and any(path.glob("*.go"))
+
+
+def read(path: pathlib.Path) -> HandIn:
+    if is_go(path):
+        raise Unreadable(GO)
+    try:
+        if path.stat().st_size > FILE_BYTES:
+            raise Unreadable(f"the file is larger than {FILE_BYTES >> 20} MB; clear the notebook's outputs and hand it in again")
+        data = path.read_bytes()
+    except OSError as problem:
+        raise Unreadable(f"the file cannot be read: {problem.strerror}") from None
+    try:
+        try:
+            document = json.loads(data, strict=False)
+        except UnicodeDecodeError:  # saved by a Windows editor
+            document = json.loads(data.decode("cp1252"), strict=False)
+    except (ValueError, RecursionError) as problem:
+        raise Unreadable(f"the file is not a Jupyter notebook, or is damaged ({problem}); hand in the saved .ipynb file") from None
+    return parse(document)
+
+
+def parse(document: Any) -> HandIn:
+    if not isinstance(document, dict) or not isinstance(document.get("cells"), list):
+        raise Unreadable("the file has no list of cells, so it is not a Jupyter notebook; hand in the saved .ipynb file")
+    cells = [_cell(cell) for cell in document["cells"] if isinstance(cell, dict)]
+    match document:
+        case {"metadata": {"lightcone": {"lab": int(lab)}}} if lab in course.notebooks():
+            return HandIn(cells, int(lab))
+    started = (int(n) for cell in cells if cell.kind == "code" for n in re.findall(r"\bLab\((\d{1,3})\)", cell.source))
+    return HandIn(cells, next((lab for lab in started if lab in course.notebooks()), None))  # some editors drop metadata
+
+
+def _cell(cell: dict[str, Any]) -> Cell:
+    source, count = cell.get("source") or "", cell.get("execution_count")
+    text = "".join(map(str, source)) if isinstance(source, list) else str(source)
+    return Cell(str(cell.get("cell_type", "code")), str(cell.get("id", "")), text, count if isinstance(count, int) else None)
+
+
+def written(handin: HandIn, lab: int) -> list[dict[str, str]]:
+    """Return the free-text answers: the text under each Explain question, and then any other text that the student added."""
+    given = course.sources(lab, "markdown")
+    questions = [q for text in given if text.startswith("## Explain") for q in re.findall(r"(?m)^\d\. .*", text)]
+    ids = {cell["id"] for cell in course.notebooks()[lab]["cells"]}
+    answers: dict[str, list[str]] = {question: [] for question in [*questions, OTHER]}
+    current = OTHER
+    for cell in handin.cells:
+        if cell.kind not in ("markdown", "raw"):
+            continue
+        explains = "## Explain" in cell.source
+        if not explains and (cell.id in ids or any(_similar(cell.source, text, 0.5) for text in given)):
+            continue
+        further = False
+        for line in cell.source.splitlines():
+            if asked := next((q for q in questions if line[:3] == q[:3] and _similar(line[:len(q)], q, 0.25)), None):
+                current = asked
+                line = line[len(asked):] if line.startswith(asked) else line if len(line) > 1.3 * len(asked) else ""
+            if line.startswith("## Further"):
+                current, further = OTHER, True
+            elif not line.startswith(("## Explain", "*Rubric:")) and not (further and line.startswith("* ")):
+                answers[current].append(line.replace("*(your words)*", ""))
+    texts = {question: re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip() for question, lines in answers.items()}
+    return [{"question": question, "answer": text} for question, text in texts.items() if text or question != OTHER]
+
+
+def _similar(a: str, b: str, share: float) -> bool:
+    """Report whether two texts have this share of their words in common. Releases of a lab differ in wording."""
+    first, second = (set(re.findall(r"\w+", text.lower())) for text in (a, b))
+    return len(first & second) >= share * len(first | second)

@@ -1,0 +1,121 @@
+"""Writes gradebooks and feedback pages from results, which are plain data. Every file appears whole or not at all."""
+
+import csv
+import html
+import io
+import os
+import pathlib
+import re
+from collections.abc import Iterable
+from typing import Any
+
+Result = dict[str, Any]
+SUMMARIES = ("gradebook.csv", "moodle-worksheet.csv", "scores.csv", "written.html")
+
+STYLE = """body { font: 16px/1.5 system-ui, sans-serif; max-width: 50rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere }
+pre, blockquote { white-space: pre-wrap; background: #f3f3f3; padding: .5rem; margin: .5rem 0 } .failed { color: #a30000 }"""
+
+
+def write(path: pathlib.Path, text: str) -> None:
+    partial = path.with_name(f".{path.name}.partial")
+    with partial.open("wb") as file:
+        file.write(text.encode("utf-8", "replace"))
+        file.flush()
+        os.fsync(file.fileno())
+    partial.replace(path)
+
+
+def as_text(value: Any) -> str:
+    """Return a CSV field that a spreadsheet will not take for a formula."""
+    text = "" if value is None else str(value)
+    return "'" + text if re.match(r"\s*[=+\-@＝＋－＠]|[\t\r\n]", text) else text
+
+
+def _table(rows: Iterable[Iterable[Any]]) -> str:
+    out = io.StringIO()
+    writer = csv.writer(out, quoting=csv.QUOTE_ALL)
+    writer.writerows([as_text(value) for value in row] for row in rows)
+    return out.getvalue()
+
+
+def gradebook(results: list[Result], assignment: str) -> str:
+    """Return the layout that Canvas imports. Canvas takes any further column for another assignment."""
+    rows = [["Student", "ID", "SIS User ID", "SIS Login ID", "Section", assignment], ["Points Possible", "", "", "", "", results[0]["of"]]]
+    for result in results:
+        student = result["student"]
+        name = student["name"].replace("Points Possible", "points possible")  # Canvas would read that row as the maximum
+        canvas, login = (student["id"] if student["system"] == system else "" for system in ("canvas", ""))
+        rows.append([name, canvas, "", login, "", result["points"]])
+    return _table(rows)
+
+
+def worksheet(results: list[Result]) -> str:
+    """Return a grading worksheet for a Moodle assignment, which identifies students by the number in its download."""
+    header = ["Identifier", "Full name", "Grade", "Maximum Grade", "Last modified (grade)"]
+    return _table([header, *([f"Participant {r['student']['id']}", r["student"]["name"], r["points"], r["of"], ""] for r in results)])
+
+
+def scores(results: list[Result]) -> str:
+    exercises = [f"exercise {e['exercise']}" for e in results[0]["exercises"]]
+    rows: list[list[Any]] = [["name", "id", "points", "of", *exercises, "file", "feedback", "notes"]]
+    for r in results:
+        points = [None if r["points"] is None else e["points"] for e in r["exercises"]]
+        rows.append([r["student"]["name"], r["student"]["id"], r["points"], r["of"], *points,
+                     r["notebook"], r["feedback"], "; ".join(r["notes"])])
+    return _table(rows)
+
+
+def summaries(out: pathlib.Path, results: list[Result], assignment: str) -> list[str]:
+    """Write the files that cover the whole class, and return their names."""
+    moodle = [result for result in results if result["student"]["system"] == "moodle"]
+    texts = [gradebook(results, assignment), worksheet(moodle) if moodle else "", scores(results), written(results)]
+    files = {name: text for name, text in zip(SUMMARIES, texts) if text}
+    for name, text in files.items():
+        write(out / name, text)
+    return list(files)
+
+
+def _tag(name: str, text: Any) -> str:
+    return f"<{name}>{html.escape(str(text))}</{name}>"
+
+
+def _page(title: str, body: list[str]) -> str:
+    head = ['<!doctype html>\n<html lang="en">\n<meta charset="utf-8">', '<meta name="viewport" content="width=device-width">',
+            """<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">""",
+            _tag("title", title), f"<style>{STYLE}</style>"]
+    return "\n".join([*head, "<main>", _tag("h1", title), *body, "</main>\n</html>\n"])
+
+
+def headline(result: Result) -> str:
+    return "not graded" if result["points"] is None else f"{result['points']} of {result['of']} points"
+
+
+def feedback(result: Result) -> str:
+    body = [_tag("p", f"{result['notebook'] or 'No notebook'}: {headline(result)}."), *(_tag("p", f"Note: {n}.") for n in result["notes"])]
+    for exercise in result["exercises"] if result["points"] is not None else []:
+        body += [_tag("h2", f"Exercise {exercise['exercise']}: {headline(exercise)}"), _tag("p", exercise["about"])]
+        body += ["<ul>", *map(_property, exercise["lines"]), "</ul>"]
+    if result["written"]:
+        body += [_tag("h2", "Written answers"), _tag("p", "These answers are for a person to read. The points above do not include them.")]
+    for entry in result["written"]:
+        body += [_tag("p", entry["question"]), _tag("blockquote", entry["answer"] or "(no answer)")]
+    return _page(f"Lab {result['lab']}: {result['student']['name']}", body)
+
+
+def _property(line: dict[str, Any]) -> str:
+    if line["held"]:
+        return _tag("li", f"{'Passed' if line['mode'] == 'always' else 'Reached'}: {line['property']}")
+    verdict = _tag("strong", f"{'Failed' if line['mode'] == 'always' else 'Not reached'}: {line['property']}")
+    detail = (_tag("p", line["detail"]) if line["detail"] else "") + (_tag("pre", line["replay"]) if line["replay"] else "")
+    return f'<li><span class="failed">{verdict}</span>{detail}</li>'
+
+
+def written(results: list[Result]) -> str:
+    """Return a page with the class's free-text answers, question by question."""
+    questions: dict[str, list[str]] = {}
+    for result in results:
+        for entry in result["written"]:
+            link = f'<h3><a href="{html.escape(result["feedback"])}">{html.escape(result["student"]["name"])}</a></h3>'
+            questions.setdefault(entry["question"], []).append(link + _tag("blockquote", entry["answer"] or "(no answer)"))
+    body = [part for question, answers in questions.items() for part in (_tag("h2", question), *answers)]
+    return _page(f"Lab {results[0]['lab']}: written answers", body)

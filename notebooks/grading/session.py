@@ -1,0 +1,152 @@
+"""The grader's side of a student's process: starts it in a temporary folder, sends requests and enforces the limits."""
+
+import contextlib
+import dataclasses
+import json
+import os
+import pathlib
+import selectors
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from typing import Any
+
+import matplotlib
+
+import lightcone
+
+NOTEBOOKS = pathlib.Path(__file__).resolve().parent.parent
+COPIED = ["labs.py", "lightcone.py", *(f"grading/{name}.py" for name in ("__init__", "cells", "child", "guard", "magics", "wire"))]
+OUTPUT_BYTES = 10 << 20  # printed by one cell or call
+REPLY_BYTES = 1 << 20  # of one answer
+WAITING = 4  # a request may take this many times its CPU limit by the clock, since the machine may be busy
+
+
+@dataclasses.dataclass(frozen=True)
+class Limits:
+    """The limits on a student's code."""
+
+    seconds: float = 20  # of CPU time, for each cell and each call of an answer
+    megabytes: int = 2048  # for each process
+
+
+class Stopped(Exception):
+    """The student's process ended, or was stopped at a limit."""
+
+
+class Raised(Exception):
+    """The student's code raised an exception. The process goes on."""
+
+
+class Session:
+    """One student process. helper serves the process's calls of remote helpers."""
+
+    def __init__(self, scratch: pathlib.Path, limits: Limits, helper: Callable[[str, Any], dict[str, Any]]) -> None:
+        self.limits, self.helper, self.stopped = limits, helper, ""
+        self.folder = pathlib.Path(tempfile.mkdtemp(dir=scratch))
+        work = _furnish(self.folder)
+        (lifeline, self.lifeline), (requests, self.requests), (self.replies, replies), (self.output, output) = (os.pipe() for _ in range(4))
+        arguments = map(str, [lifeline, requests, replies, limits.megabytes << 20, limits.seconds])
+        self.process = subprocess.Popen(
+            [sys.executable, "-B", "-c", "from grading import child; child.main()", *arguments],
+            cwd=work, env=_environment(self.folder), stdin=subprocess.DEVNULL, stdout=output, stderr=output,
+            pass_fds=[lifeline, requests, replies], start_new_session=True)
+        for descriptor in (lifeline, requests, replies, output):
+            os.close(descriptor)
+        os.set_blocking(self.requests, False)
+
+    def request(self, do: str, **arguments: Any) -> Any:
+        """Call a method of child.Kernel, and return its result."""
+        if self.stopped:
+            raise Stopped(self.stopped)
+        deadline = time.monotonic() + max(WAITING * self.limits.seconds, 10)
+        try:
+            reply = self._exchange({"do": do, **arguments}, deadline)
+            while "helper" in reply:
+                reply = self._exchange(self.helper(str(reply["helper"]), reply.get("arguments")), deadline)
+            if "ended" in reply:
+                raise Stopped(self._ending(reply["ended"]))
+        except Stopped as stop:
+            self.close(str(stop))
+            raise
+        if "error" in reply:
+            raise Raised(str(reply["error"]))
+        return reply.get("value")
+
+    def _exchange(self, message: dict[str, Any], deadline: float) -> dict[str, Any]:
+        unsent, received, printed = json.dumps(message).encode() + b"\n", b"", 0
+        with selectors.DefaultSelector() as selector:
+            selector.register(self.requests, selectors.EVENT_WRITE)
+            selector.register(self.replies, selectors.EVENT_READ)
+            selector.register(self.output, selectors.EVENT_READ)
+            while b"\n" not in received:
+                if (left := deadline - time.monotonic()) <= 0:
+                    raise Stopped("the code exceeded the time limit while waiting")
+                for key, _ in selector.select(left):
+                    if key.fd == self.requests:
+                        try:
+                            unsent = unsent[os.write(key.fd, unsent):]
+                        except BrokenPipeError:  # the reply says how the process ended
+                            unsent = b""
+                        if not unsent:
+                            selector.unregister(key.fd)
+                    elif key.fd == self.output:
+                        printed += len(os.read(key.fd, 1 << 16))
+                    elif chunk := os.read(key.fd, 1 << 16):
+                        received += chunk
+                    else:
+                        raise Stopped("the code ended its process")
+                if printed > OUTPUT_BYTES:
+                    raise Stopped(f"the code exceeded the output limit of {OUTPUT_BYTES >> 20} MB")
+                if len(received) > REPLY_BYTES:
+                    raise Stopped(f"the answer is larger than {REPLY_BYTES >> 20} MB")
+        with contextlib.suppress(ValueError, RecursionError):
+            reply = json.loads(received.partition(b"\n")[0])
+            if isinstance(reply, dict) and reply.keys() & {"value", "error", "helper", "ended"}:
+                return reply
+        raise Stopped("the code wrote to the grader's channel")
+
+    def _ending(self, code: Any) -> str:
+        if code == -signal.SIGPROF:
+            return f"the code exceeded the time limit of {self.limits.seconds:g} s"
+        return f"the code ended its process (exit status {code})"
+
+    def close(self, reason: str = "the session is closed") -> None:
+        """Kill the process and its descendants, and remove its folder."""
+        if self.stopped:
+            return
+        self.stopped = reason
+        os.close(self.lifeline)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self.process.wait(10)
+        with contextlib.suppress(ProcessLookupError, PermissionError):  # in case the guard itself was stopped or killed
+            os.killpg(self.process.pid, signal.SIGKILL)
+        self.process.wait()
+        for descriptor in (self.requests, self.replies, self.output):
+            os.close(descriptor)
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+
+def _furnish(folder: pathlib.Path) -> pathlib.Path:
+    """Copy what a notebook needs, which includes neither the checks nor the solutions. Return the working directory."""
+    work = folder / "notebooks"
+    (work / "grading").mkdir(parents=True)
+    for name in COPIED:
+        shutil.copyfile(NOTEBOOKS / name, work / name)
+    shutil.copytree(NOTEBOOKS / "scenarios", work / "scenarios")
+    for fonts in pathlib.Path(matplotlib.get_cachedir()).glob("fontlist-*.json"):  # rebuilding this list takes seconds
+        shutil.copyfile(fonts, folder / fonts.name)
+    return work
+
+
+def _environment(folder: pathlib.Path) -> dict[str, str]:
+    """Return an environment with the grader's Python packages, but without its other variables or a path to the checks."""
+    packages = [p for p in sys.path if os.path.isabs(p) and pathlib.Path(p).resolve() not in (NOTEBOOKS, NOTEBOOKS.parent)]
+    kept = {name: os.environ[name] for name in ("PATH", "LANG", "LD_LIBRARY_PATH") if name in os.environ}
+    return kept | dict.fromkeys(("HOME", "TMPDIR", "MPLCONFIGDIR"), str(folder)) | {
+        "LIGHTCONE": lightcone.command(), "PYTHONPATH": os.pathsep.join(packages), "PYTHONHASHSEED": "0", "PYTHONUTF8": "1",
+        "MPLBACKEND": "agg", "OPENBLAS_NUM_THREADS": "1"}
