@@ -162,6 +162,7 @@ class Answers(unittest.TestCase):
     def test_endless_output(self) -> None:
         self.expect(code("while True: print('x' * 9999)\n" + PAST, PAIR), [4], "output limit")
 
+    @unittest.skipUnless(sys.platform == "linux", "only Linux enforces the limit")
     def test_memory_hog(self) -> None:
         self.expect(code("hog = bytes(3 << 30)\n" + PAST, PAIR), [4], "memory limit")
 
@@ -256,6 +257,19 @@ class Commands(unittest.TestCase):
         self.hand_in("c.ipynb", code(PAST))
         progress = self.execute(self.command, 0).stderr
         self.assertIn("a: 3 of 11 points (graded earlier)\n[2/3] b: 2 of 11 points\n", progress)
+
+    def test_a_smaller_batch_keeps_the_gradebook(self) -> None:
+        self.hand_in("a.ipynb", code(PAIR))
+        self.hand_in("b.ipynb", code(PAIR))
+        self.execute(self.command, 0)
+        (self.dir / "in" / "b.ipynb").unlink()
+        self.assertIn("holds the result of b", self.execute(self.command, 2).stderr)
+        self.assertTrue((self.dir / "grades" / "gradebook.csv").exists() and (self.dir / "grades" / "feedback" / "b.html").exists())
+
+    def test_two_students_with_one_id(self) -> None:
+        self.hand_in("ada_2026_10_lab3.ipynb", code(PAIR))
+        self.hand_in("bob_2026_10_lab3.ipynb", code(PAIR))
+        self.assertIn("with the id 2026, which ada has too", self.execute(self.command, 2).stderr)
 
     def test_go_hand_in(self) -> None:
         self.hand_in("election.go", "package election")

@@ -129,8 +129,11 @@ def _common_lab(students: dict[roster.Student, list[pathlib.Path]]) -> int:
 
 
 @contextlib.contextmanager
-def _claimed(out: pathlib.Path) -> Iterator[None]:
-    """Create the output folder, and keep other graders out of it."""
+def _claimed(out: pathlib.Path, slugs: set[str]) -> Iterator[None]:
+    """Create the output folder for the given students, and keep other graders out of it."""
+    if others := sorted(saved.stem for saved in (out / "results").glob("*.json") if saved.stem not in slugs):
+        raise Invalid(f"{out} holds the result of {others[0]}, who is not in this batch and would be missing from the gradebook; "
+                      f"choose another folder with --out, or delete that student's files in {out}")
     if out.exists() and any(out.iterdir()) and not (out / roster.MARK).exists():
         raise Invalid(f"{out} holds other files; choose a new or empty folder with --out")
     out.mkdir(parents=True, exist_ok=True)
@@ -157,11 +160,12 @@ def grade(options: argparse.Namespace) -> None:
         raise Invalid(f"--lab is {lab}, want one of {', '.join(map(str, course.notebooks()))}")
     single = f"-{next(iter(students)).slug()}" if len(students) == 1 else ""  # so that it does not replace the class's gradebook
     out = pathlib.Path(options.out or f"out/grades-lab{lab:02d}{single}")
-    with _claimed(out), simulator.installed() as scratch:
+    with _claimed(out, {student.slug() for student in students}), simulator.installed() as scratch:
         seeds = range(options.first, options.last + 1)
         batch = Batch(out, lab, checker.Checker(scratch, seeds, Limits(options.seconds, options.megabytes)))
         results = _in_parallel(batch, students, options.workers)
-        _remove_others(out, {student.slug() for student in students})
+        for partial in out.glob("**/.*.partial"):  # left by an interrupted run
+            partial.unlink()
         names = outputs.summaries(out, results, options.assignment or f"Lab {lab}")
     points = [result["points"] for result in results if result["points"] is not None]
     mean = f", mean {sum(points) / len(points):.1f} of {results[0]['of']} points" if points else ""
@@ -184,15 +188,6 @@ def _in_parallel(batch: Batch, students: dict[roster.Student, list[pathlib.Path]
         _abort(USAGE, f"lightcone: {problem}; fix this and run the same command again to resume")
     pool.shutdown()
     return [future.result()[0] for future in futures]
-
-
-def _remove_others(out: pathlib.Path, slugs: set[str]) -> None:
-    """Remove the pages of students who are no longer in the batch, and files that an interrupted run began."""
-    for saved in (out / "results").glob("*.json"):
-        if saved.stem not in slugs:
-            (out / "feedback" / f"{saved.stem}.html").unlink(missing_ok=True)
-    for partial in out.glob("**/.*.partial"):
-        partial.unlink()
 
 
 def _abort(code: int, message: str) -> NoReturn:
@@ -221,7 +216,7 @@ def main() -> int:
     threading.Thread(target=_follow_parent, daemon=True).start()
     try:
         grade(options)
-    except (Invalid, OSError, lightcone.Refused) as problem:
+    except (Invalid, roster.Ambiguous, OSError, lightcone.Refused) as problem:
         print(f"lightcone: {problem}", file=sys.stderr)
         return USAGE
     return 0

@@ -133,12 +133,12 @@ class Kernel:
         self.replies.write(json.dumps(message) + "\n")
         self.replies.flush()
 
-    def _serve(self, seconds: float) -> None:
+    def _serve(self) -> None:
         pid = os.getpid()
         while line := self.requests.readline():
             request = json.loads(line)
             method: Callable[..., Any] = getattr(self, request.pop("do"))
-            signal.setitimer(signal.ITIMER_PROF, seconds)  # ends the process, even inside a C function
+            signal.setitimer(signal.ITIMER_PROF, request.pop("seconds"))  # ends the process, even inside a C function
             try:
                 reply = {"value": method(**request)}
             except BaseException as failure:
@@ -159,5 +159,5 @@ def main() -> None:
     guard.fork(lifeline, replies, memory)
     warnings.simplefilter("ignore")
     vars(builtins).update(display=nothing)
-    Kernel(requests, replies)._serve(float(sys.argv[5]))
+    Kernel(requests, replies)._serve()
     os._exit(0)

@@ -58,7 +58,7 @@ def _line(line: str) -> str:
     elif name in WRAPPERS and rest:
         code = re.sub("^" + OPTIONS, "", rest)
     elif name == "run" and rest:
-        code = f"exec(open({rest.split()[-1]!r}).read())"
+        code = f"exec(open({next((word for word in rest.split() if word[0] != '-'), rest)!r}).read())"
     elif name in ("env", "set_env") and (setting := re.fullmatch(r"(\w+)[= ]\s*(.*)", rest)):
         code = f"__import__('os').environ.update({{{setting[1]!r}: {setting[2]!r}}})"
     return indent + target + code

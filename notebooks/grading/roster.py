@@ -12,6 +12,10 @@ IGNORED = (".", "__MACOSX", "__pycache__")
 MARK = ".lightcone-grades"  # this file marks an output folder
 
 
+class Ambiguous(Exception):
+    """The names of the files do not tell the students apart."""
+
+
 @dataclasses.dataclass(frozen=True)
 class Student:
     name: str
@@ -46,7 +50,11 @@ def find(path: pathlib.Path) -> dict[Student, list[pathlib.Path]]:
     for entry in _entries(path):
         student, files = identify(entry.name, entry.is_dir()), _files(entry)
         if student.system or entry.is_dir() or entry.suffix.lower() in (".ipynb", ".go"):
-            students.setdefault((student.system, student.id), (student, []))[1].extend(files)
+            first, own = students.setdefault((student.system, student.id), (student, []))
+            if first != student:
+                raise Ambiguous(f"{entry} reads as a download from {student.system.title()} with the id {student.id}, which {first.name} "
+                                "has too; rename each hand-in to its student's login")
+            own.extend(files)
     return {student: sorted(files, key=_upload, reverse=True) for student, files in students.values()}
 
 

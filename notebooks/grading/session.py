@@ -23,6 +23,7 @@ NOTEBOOKS = pathlib.Path(__file__).resolve().parent.parent
 COPIED = ["labs.py", "lightcone.py", *(f"grading/{name}.py" for name in ("__init__", "cells", "child", "guard", "magics", "wire"))]
 OUTPUT_BYTES = 10 << 20  # printed by one cell or call
 REPLY_BYTES = 1 << 20  # of one answer
+SETUP_SECONDS = 20  # of CPU time, for a request that runs none of the student's code
 WAITING = 4  # a request may take this many times its CPU limit by the clock, since the machine may be busy
 
 
@@ -50,7 +51,7 @@ class Session:
         self.folder = pathlib.Path(tempfile.mkdtemp(dir=scratch))
         work = _furnish(self.folder)
         (lifeline, self.lifeline), (requests, self.requests), (self.replies, replies), (self.output, output) = (os.pipe() for _ in range(4))
-        arguments = map(str, [lifeline, requests, replies, limits.megabytes << 20, limits.seconds])
+        arguments = map(str, [lifeline, requests, replies, limits.megabytes << 20])
         self.process = subprocess.Popen(
             [sys.executable, "-B", "-c", "from grading import child; child.main()", *arguments],
             cwd=work, env=_environment(self.folder), stdin=subprocess.DEVNULL, stdout=output, stderr=output,
@@ -63,9 +64,10 @@ class Session:
         """Call a method of child.Kernel, and return its result."""
         if self.stopped:
             raise Stopped(self.stopped)
-        deadline = time.monotonic() + max(WAITING * self.limits.seconds, 10)
+        seconds = self.limits.seconds if do in ("run", "answer", "call") else max(self.limits.seconds, SETUP_SECONDS)
+        deadline = time.monotonic() + max(WAITING * seconds, 10)
         try:
-            reply = self._exchange({"do": do, **arguments}, deadline)
+            reply = self._exchange({"do": do, "seconds": seconds, **arguments}, deadline)
             while "helper" in reply:
                 reply = self._exchange(self.helper(str(reply["helper"]), reply.get("arguments")), deadline)
             if "ended" in reply:
