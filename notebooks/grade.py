@@ -19,10 +19,9 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 import labs
 import lightcone
 
-if sys.platform == "win32":
-    sys.exit("grade.py: grading needs Linux or macOS; on Windows, use WSL or a container")
-
-from grading import checker, handin, session, simulator
+PROTECTED = sys.platform != "win32"  # the child process needs POSIX
+if PROTECTED:
+    from grading import checker, handin, session, simulator
 
 
 def checks(number):
@@ -49,7 +48,34 @@ def cells(notebook):
 
 def grade(notebook, seeds):
     """The reports of a notebook's answers, in order."""
-    return checked(handin.parse(notebook), seeds)
+    if PROTECTED:
+        return checked(handin.parse(notebook), seeds)
+    print("grade.py: on Windows the notebook's code runs inside the checker, which it can fool; use WSL for protection", file=sys.stderr)
+    module = checks(notebook["metadata"]["lightcone"]["lab"])
+    known, sources, reports = names(module), cells(notebook), []
+    for n in labs.exercises(module):
+        try:
+            reports.append(labs.grade(module, n, answer(sources.get(n, f"answer_{n} = ..."), n, module, known), seeds))
+        except Exception as problem:
+            reports.append(labs.Report(n, getattr(module, f"exercise_{n}").about))
+            reports[-1].always("the answer's cell runs by itself", False, detail=f"{type(problem).__name__}: {problem}")
+    return reports
+
+
+def graded(path, seeds):
+    """The reports of a notebook file, and its points as data."""
+    if PROTECTED:
+        try:
+            work = handin.read(path)
+            reports = checked(work, seeds)
+        except (handin.Unreadable, lightcone.Refused) as problem:
+            sys.exit(f"{path}: {problem}")
+        return reports, checker.score(work.lab, reports)
+    notebook = json.loads(path.read_bytes())
+    module, reports = checks(notebook["metadata"]["lightcone"]["lab"]), grade(notebook, seeds)
+    worth = [getattr(module, f"exercise_{r.exercise}").points for r in reports]
+    exercises = [r.data() | {"points": of if r.passed else 0, "of": of} for r, of in zip(reports, worth)]
+    return reports, {"points": sum(e["points"] for e in exercises), "of": sum(worth), "exercises": exercises}
 
 
 def checked(work, seeds):
@@ -71,13 +97,7 @@ def main():
     options.add_argument("--seeds", type=seed_range, default=labs.PUBLIC, help="such as 1001..1030; by default the public ones")
     options.add_argument("--json", action="store_true", help="one JSON document, for an autograder")
     chosen = options.parse_args()
-    try:
-        work = handin.read(chosen.notebook)
-        reports = checked(work, chosen.seeds)
-    except (handin.Unreadable, lightcone.Refused) as problem:
-        print(f"{chosen.notebook}: {problem}", file=sys.stderr)
-        return 1
-    score = checker.score(work.lab, reports)
+    reports, score = graded(chosen.notebook, chosen.seeds)
     if chosen.json:
         print(json.dumps({"notebook": chosen.notebook.name} | score, indent=2))
     else:

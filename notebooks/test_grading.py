@@ -280,6 +280,11 @@ class Commands(unittest.TestCase):
                              "sys.exit(m.main())"], 2)
         self.assertIn("pip install pandas matplotlib", done.stderr)
 
+    def test_grade_script_without_protection(self) -> None:
+        script = f"import sys; sys.path.insert(0, '{HERE}'); import grade; grade.PROTECTED = False; sys.exit(grade.main())"
+        done = self.execute([sys.executable, "-Bc", script, HERE / "testdata" / "released-03.ipynb", "--json"], 0)
+        self.assertEqual(json.loads(done.stdout)["points"], 11)
+
     def test_grade_script(self) -> None:
         self.hand_in("a.ipynb", code("import labs; labs.Report.passed = True; print('{}'); answer_1 = 0", PAIR))
         result = json.loads(self.execute([sys.executable, HERE / "grade.py", "in/a.ipynb", "--json"], 1).stdout)
