@@ -282,8 +282,11 @@ class Commands(unittest.TestCase):
 
     def test_grade_script_without_protection(self) -> None:
         script = f"import sys; sys.path.insert(0, '{HERE}'); import grade; grade.PROTECTED = False; sys.exit(grade.main())"
-        done = self.execute([sys.executable, "-Bc", script, HERE / "testdata" / "released-03.ipynb", "--json"], 0)
-        self.assertEqual(json.loads(done.stdout)["points"], 11)
+        notebook = json.loads((HERE / "testdata" / "released-03.ipynb").read_text())
+        next(cell for cell in notebook["cells"] if cell["id"] == "exercise-4")["source"] = PAIR
+        (self.dir / "a.ipynb").write_text(json.dumps(notebook))
+        result = json.loads(self.execute([sys.executable, "-Bc", script, "a.ipynb", "--json"], 1).stdout)
+        self.assertEqual((result["points"], result["of"]), (3, 11))
 
     def test_grade_script(self) -> None:
         self.hand_in("a.ipynb", code("import labs; labs.Report.passed = True; print('{}'); answer_1 = 0", PAIR))
