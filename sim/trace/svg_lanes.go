@@ -31,7 +31,7 @@ func (p *picture) drawBands() {
 		p.close()
 		for row, apart := range b.apart {
 			if apart {
-				p.rect("apart", point{p.x(b.x0[row]), p.laneY(row) - overhang}, p.x(b.x1[row])-p.x(b.x0[row]), 2*overhang)
+				p.rect("apart", point{p.x(b.x0[row]), p.laneY(row) - overhang}, p.x(b.x1[row])-p.x(b.x0[row]), mul(2, overhang))
 			}
 		}
 		p.labelBand(b)
