@@ -217,7 +217,7 @@ func (d *Hunted) Worth() string {
 		return ""
 	}
 	worth := fmt.Sprintf("no failure in %d distinct, independent runs: at most %.3g %% of such runs fail (95 %% confidence)", d.clean, 300/float64(d.clean))
-	if d.Novelty != nil {
+	if d.Novelty != nil && policyOf(d.Scenario).liveness {
 		worth += fmt.Sprintf("; this holds for the invariants, and liveness was checked in %d of them", d.mild)
 	}
 	return worth

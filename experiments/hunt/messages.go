@@ -15,7 +15,7 @@ func nameMessages(s *Shrunk, x scenario.Execution) error {
 	}
 	past := pastOfFailure(s.Outcome)
 	s.rest.recent = past.lastSent(s.rest.messageFaults, fewMessageFaults)
-	if s.Outcome.Result.Events > mostBranched || s.Most <= 1 || s.Outcome.Plan.Scenario.IsExternal() {
+	if s.Outcome.Result.Events > mostBranched || s.Most <= 1 || !policyOf(s.Outcome.Plan.Scenario).explains {
 		return nil
 	}
 	search := orderSearch{Shrunk: s, x: x, past: past}

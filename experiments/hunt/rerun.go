@@ -17,9 +17,7 @@ const CheckDeterminism = "determinism"
 // repeat compares reruns of a plan with its outcome. It returns a *rerun.Mismatch if a rerun differs. If check is not
 // empty, it compares only that check's verdict.
 func repeat(o *scenario.Outcome, check string, x scenario.Execution, log *rerun.Log, times int) error {
-	if o.Plan.Scenario.IsExternal() {
-		times = min(times, 1) // each run starts processes
-	}
+	times = min(times, policyOf(o.Plan.Scenario).reruns)
 	return rerun.Check(runOf(o, check), log, times, func(observer sim.Observer) (rerun.Run, error) {
 		p, err := o.Plan.Again()
 		if err != nil {

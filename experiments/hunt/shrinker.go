@@ -111,10 +111,10 @@ func (h Shrinker) shrink(d *Hunted) (*Shrunk, error) {
 		s.report()
 	}
 	s.events = 2*s.best.outcome.Result.Events + room(0)
-	if t.Scenario.IsExternal() {
-		s.few()
-	} else {
+	if policyOf(t.Scenario).thorough {
 		s.all(most)
+	} else {
+		s.few()
 	}
 	if s.err != nil {
 		return nil, s.err

@@ -199,7 +199,7 @@ type operation struct {
 // operations returns the client operations of the smallest failing run so far, ordered by client.
 func (s *search) operations() (all []operation) {
 	b := &s.best
-	if b.Scenario.IsExternal() {
+	if b.outcome.Account.Operations != nil {
 		return s.listed()
 	}
 	if b.Scenario.System() != nil {

@@ -33,7 +33,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 		}
 		o.Files = append(o.Files, files...)
 	}
-	if s.rest == nil || s.rest.trial == nil || o.Plan.Scenario.IsExternal() {
+	if s.rest == nil || s.rest.trial == nil || !policyOf(o.Plan.Scenario).explains {
 		return w, nil
 	}
 	if o.Result.Events > mostBranched {
