@@ -175,6 +175,11 @@ var lockstepEdits = []edit{
 	first("crypto/internal/sysrand/rand.go", "Read", "if true { runtime.SimRandom(b); return }"),
 	first("os/exec.go", "Getpid", "if true { return runtime.SimPid() }"),
 
+	// That ID may belong to another process, which must not get the node's signals.
+	first("os/exec.go", "FindProcess", "if pid == runtime.SimPid() { pid = syscall.Getpid() }"),
+	first("syscall/zsyscall_linux_amd64.go syscall/zsyscall_linux_arm64.go syscall/syscall_darwin.go", "Kill",
+		"if own := runtime.SimPid(); pid == own || pid == -own { pid = pid / own * Getpid() }"),
+
 	// Files block instead of using the poller, and there are no sockets.
 	first(poller, "pollDesc.init", "if true { return syscall.EPERM }"),
 	first("net/sock_posix.go", "socket", `if true { return nil, &AddrError{Err: "a node that runs in lockstep cannot use sockets"} }`),

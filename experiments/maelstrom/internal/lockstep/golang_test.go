@@ -67,6 +67,10 @@ func TestGoClocks(t *testing.T) {
 	require.Equal(t, "tick 1s\nfunc 1.5s\ntick 2s\ndone 2.5s", probeGo(t, 1, "timers"))
 }
 
+func TestGoFindsItselfByItsSeededID(t *testing.T) {
+	require.Equal(t, "<nil> <nil> <nil>", probeGo(t, 1, "own pid"))
+}
+
 func TestGoIsDeterministic(t *testing.T) {
 	for _, command := range []string{"random", "mix"} {
 		seen := map[string]bool{}

@@ -28,6 +28,7 @@ func TestJavaScriptModulesAndTimers(t *testing.T) {
 			clearImmediate(setImmediate(say, 'never'));
 			setImmediate(say, 'immediate');
 			queueMicrotask(() => say('microtask'));`, "microtask@0.0 immediate@0.0 tick@0.4 tick@0.8 unref@1.2 refreshed@1.5" + exits},
+		{"own pid", "say(process.kill(process.pid, 0))", "true@0.0" + exits},
 		{"heap", "for (let i = 0; i < 9; i++) setTimeout(say, 100 * (i * 4 % 9), i * 4 % 9)", "0@0.0 1@0.1 2@0.2 3@0.3 4@0.4 5@0.5 6@0.6 7@0.7 8@0.8" + exits},
 		{"promises", `await sleep(9000, 0, {signal: AbortSignal.timeout(300)}).catch(e => say(e.name));
 			for await (const x of ticks(500, 'tick')) { say(x); break }

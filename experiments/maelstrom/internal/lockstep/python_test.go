@@ -27,6 +27,7 @@ func TestPythonInput(t *testing.T) {
 		{"fileinput", "import fileinput\nfor line in fileinput.input(): say(line)", echoed},
 		{"buffer", "for line in sys.stdin.buffer: say(line)", echoed},
 		{"reopened", "for line in open('/dev/stdin'): say(line)", echoed},
+		{"path", "import pathlib\nfor line in pathlib.Path('/dev/stdin').open(): say(line)", echoed},
 		{"fdopen", "f = os.fdopen(os.dup(0), 'rb', 0)\nwhile True: say(f.read(99))", echoed},
 		{"os.read", "while True: say(os.read(0, 99))", echoed},
 		{"polling", "while True:\n if select.select([sys.stdin], [], [], 0)[0]: say(sys.stdin.readline())", echoed},
@@ -89,6 +90,7 @@ for q in queue.Queue(1), queue.SimpleQueue():
 with ThreadPoolExecutor(2) as pool:
  for f in as_completed([pool.submit(lambda n: time.sleep(n) or n, n) for n in (4, 1, 2)]): say(f.result())`, "1@1.0 2@3.0 4@4.0" + exits},
 		{"subprocess", "import subprocess\nsay(subprocess.run(['echo', 'child'], capture_output=True).stdout)", "child@0.0" + exits},
+		{"own pid", "os.kill(os.getpid(), 0)\nos.killpg(os.getpid(), 0)\nsay('found')", "found@0.0" + exits},
 		{"spinning", "e = threading.Event()\nthreading.Timer(1, e.set).start()\nwhile not e.wait(0): pass\nsay('set')", "set@1.0" + exits},
 		{"clocks", `from datetime import *
 import time

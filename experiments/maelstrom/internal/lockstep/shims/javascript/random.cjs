@@ -61,4 +61,11 @@ Object.assign(crypto, {
   randomUUID,
 });
 Object.assign(Object.getPrototypeOf(crypto.webcrypto), { getRandomValues: (array) => fill(array), randomUUID });
+
+// The seeded process ID may belong to another process, which must not get the node's signals.
+const { pid: realPid, kill } = process;
+process.kill = (pid, signal) => {
+  if (Number(pid) === process.ppid) throw Object.assign(new Error('a node in lockstep cannot signal its parent'), { code: 'EPERM' });
+  return kill.call(process, Math.abs(pid) === process.pid ? Math.sign(pid) * realPid : pid, signal);
+};
 Object.defineProperties(process, { pid: { value: 1000 + (next() >>> 11) }, ppid: { value: 1 } });

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from typing import Any, Callable
 
 UPTIME_NS = 1000 * 10**9  # programs assume that a monotonic time of 0 is long ago
+PARENT_PID = 1
 entropy = _random.Random(SEED + (1 << 64))
 
 
@@ -187,10 +188,24 @@ class Patcher:
         return spec
 
 
+def patch_pid() -> None:
+    """Takes the process ID from the seed. That number may belong to another process, which must not get the node's signals."""
+    pid, real_pid = 1000 + entropy.getrandbits(21), os.getpid()
+
+    def to_real(send: Callable[[int, int], None]) -> Callable[[int, int], None]:
+        def call(target: int, signal: int) -> None:
+            if target == PARENT_PID:
+                raise PermissionError("a node in lockstep cannot signal its parent")
+            send({pid: real_pid, -pid: -real_pid}.get(target, target), signal)
+        return call
+
+    replace(os, getpid=lambda: pid, getppid=lambda: PARENT_PID, kill=to_real(os.kill), killpg=to_real(os.killpg))
+
+
 def install() -> None:
-    pid = 1000 + entropy.getrandbits(21)
+    patch_pid()
     patch_time()
-    replace(os, urandom=urandom, getrandom=lambda size, flags=0: urandom(size), getpid=lambda: pid, getppid=lambda: 1,
+    replace(os, urandom=urandom, getrandom=lambda size, flags=0: urandom(size),
             cpu_count=lambda: 8, process_cpu_count=lambda: 8,  # they size thread pools
             read=stdin.read, set_blocking=stdin.set_blocking)
     replace(select, select=stdin.select_files, poll=stdin.Poll, epoll=stdin.Epoll)

@@ -75,7 +75,7 @@ class RawStdin(Stdin):
 
 def open_file(file: Any, mode: str = "r", buffering: int = -1, encoding: str | None = None, errors: str | None = None,
               newline: str | None = None, *args: Any, **kwargs: Any) -> Any:
-    if not (is_stdin(file) if isinstance(file, int) else file in ("/dev/stdin", "/dev/fd/0")):
+    if not (is_stdin(file) if isinstance(file, int) else os.fsdecode(file) in ("/dev/stdin", "/dev/fd/0")):
         return real_open(file, mode, buffering, encoding, errors, newline, *args, **kwargs)
     stream: Any = Stdin() if buffering else RawStdin()
     stream.raw = RawStdin()

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -43,8 +44,12 @@ var commands = map[string]func(){
 		}
 	},
 	"random": func() { fmt.Println(initial, rand.Int63(), rand2.Int64(), crand.Text(), os.Getpid()) },
-	"order":  order,
-	"mix":    mix,
+	"own pid": func() {
+		self, _ := os.FindProcess(os.Getpid())
+		fmt.Println(self.Signal(syscall.Signal(0)), syscall.Kill(os.Getpid(), 0), syscall.Kill(-os.Getpid(), 0))
+	},
+	"order": order,
+	"mix":   mix,
 	"poll": func() {
 		for time.Since(start) < time.Second {
 		}
