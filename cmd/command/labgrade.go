@@ -6,9 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
@@ -110,6 +112,34 @@ func (o *gradeOptions) validate() error {
 	return errors.Join(problems...)
 }
 
+// gatherGoLabs returns the source of the Go labs that the hand-ins may be for, and sets WithoutGo if one is missing.
+func (o *gradeOptions) gatherGoLabs() course.Files {
+	labs := []string{o.Lab}
+	if o.Lab == "" && (o.Gradescope || mayHoldGo(o.Path)) { // the grader finds out which lab it is
+		labs = course.GoLabs
+	}
+	files, err := goLabSource(o.source, labs)
+	if err != nil {
+		o.WithoutGo, files = err.Error(), course.Files{}
+		for _, lab := range labs { // a Gradescope autograder has only the labs of its course
+			own, _ := goLabSource(o.source, []string{lab})
+			maps.Copy(files, own)
+		}
+	}
+	return files.Arranged("")
+}
+
+// mayHoldGo reports whether a path is a Go file or a folder with one. A link or an unreadable folder may hide one.
+func mayHoldGo(path string) (found bool) {
+	_ = filepath.WalkDir(path, func(name string, d fs.DirEntry, err error) error {
+		if found = err != nil || d.Type()&fs.ModeSymlink != 0 || filepath.Ext(name) == ".go"; found {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found
+}
+
 // grade runs the embedded grader.
 func (c *command) grade(o gradeOptions) error {
 	if runtime.GOOS == "windows" {
@@ -119,14 +149,7 @@ func (c *command) grade(o gradeOptions) error {
 	if err != nil {
 		return errors.New("lightcone: python3 is not on the PATH; install Python 3.10 or later with pandas and matplotlib")
 	}
-	goLabs := course.Files{}
-	for _, lab := range course.GoLabs { // a Gradescope autograder has only the labs of its course
-		files, err := goLabSource(o.source, []string{lab})
-		if err != nil {
-			o.WithoutGo = err.Error()
-		}
-		maps.Copy(goLabs, files.Arranged(""))
-	}
+	goLabs := o.gatherGoLabs()
 	options, err := json.Marshal(o)
 	if err != nil {
 		return err
