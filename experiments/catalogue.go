@@ -92,13 +92,13 @@ func With(own ...declare.Protocol) (*scenario.Catalog, error) {
 	if len(own) == 0 {
 		return Catalog(), nil
 	}
-	return classics.Catalog(maelstrom.Beside(services.Beside(slices.Concat(own, protocols.Catalog()))), builtIn())
+	return classics.Catalog(maelstrom.Protocol().AppendTo(services.Beside(slices.Concat(own, protocols.Catalog()))), builtIn())
 }
 
 func init() { scenario.Otherwise(Catalog) }
 
 var everything = sync.OnceValue(func() *scenario.Catalog {
-	c, err := classics.Catalog(maelstrom.Beside(services.Beside(protocols.Catalog())), builtIn())
+	c, err := classics.Catalog(maelstrom.Protocol().AppendTo(services.Beside(protocols.Catalog())), builtIn())
 	if err != nil {
 		panic("experiments: " + err.Error()) // a test covers this
 	}

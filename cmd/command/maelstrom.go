@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -23,12 +22,13 @@ func (c *command) maelstrom() *cobra.Command {
 type maelstromFlags struct {
 	runFlags
 	seed                        uint64
+	nodes                       []string
 	count                       int
 	logStderr, logSend, logRecv bool
 }
 
 func (c *command) maelstromTest() *cobra.Command {
-	var t maelstrom.Test
+	t := maelstrom.DefaultTest()
 	var m maelstromFlags
 	cmd := &cobra.Command{
 		Use:   "test -w WORKLOAD --bin PROGRAM [-- ARGUMENT...]",
@@ -42,6 +42,9 @@ Exit codes: 0 all checks pass; 1 a check is violated; 2 an error; 4 a check is u
 		Example: examples["maelstrom"],
 		RunE: func(cmd *cobra.Command, args []string) error {
 			t.Args = args
+			if cmd.Flags().Changed("nodes") && !cmd.Flags().Changed("node-count") {
+				t.NodeCount = len(m.nodes)
+			}
 			for _, arg := range args { // the command of challenge 6c is often copied with an en dash
 				if name := strings.TrimLeft(arg, "-–—"); strings.ContainsAny(arg, "–—") && cmd.Flags().Lookup(name) != nil {
 					fmt.Fprintf(c.err, "lightcone: %q goes to the node as an argument; for the flag, write --%s with two hyphens\n", arg, name)
@@ -56,23 +59,24 @@ Exit codes: 0 all checks pass; 1 a check is violated; 2 an error; 4 a check is u
 	}
 	f := cmd.Flags()
 	f.StringVar(&t.Bin, "bin", "", "the node: an executable, a Python or JavaScript file, or a Go file or folder")
-	f.StringVarP(&t.Workload, "workload", "w", "lin-kv", "workload: "+strings.Join(maelstrom.Workloads(), ", "))
-	f.IntVar(&t.NodeCount, "node-count", 5, "number of nodes")
-	f.Float64Var(&t.TimeLimit, "time-limit", 60, "seconds for which clients start operations")
-	f.Float64Var(&t.Rate, "rate", 5, "operations per second, over all clients")
-	f.StringVar(&t.Concurrency, "concurrency", "1n", "number of clients, or a multiple of the nodes such as 2n")
+	f.StringVarP(&t.Workload, "workload", "w", t.Workload, "workload: "+strings.Join(maelstrom.Workloads(), ", "))
+	f.IntVar(&t.NodeCount, "node-count", t.NodeCount, "number of nodes")
+	f.StringSliceVar(&m.nodes, "nodes", nil, "a list with one name for each node, instead of --node-count; the nodes are still named n0, n1 and so on")
+	f.Float64Var(&t.TimeLimit, "time-limit", t.TimeLimit, "seconds for which clients start operations")
+	f.Float64Var(&t.Rate, "rate", t.Rate, "operations per second, over all clients")
+	f.StringVar(&t.Concurrency, "concurrency", t.Concurrency, "number of clients, or a multiple of the nodes such as 2n")
 	f.Float64Var(&t.Latency, "latency", 0, "mean latency between nodes, in ms")
-	f.StringVar(&t.LatencyDist, "latency-dist", "constant", "distribution of the latency: constant, uniform or exponential")
-	f.StringVar(&t.Topology, "topology", "grid", "broadcast: grid, line, total, tree, tree2, tree3 or tree4")
+	f.StringVar(&t.LatencyDist, "latency-dist", t.LatencyDist, "distribution of the latency: constant, uniform or exponential")
+	f.StringVar(&t.Topology, "topology", t.Topology, "broadcast: grid, line, total, tree, tree2, tree3 or tree4")
 	f.StringSliceVar(&t.Nemesis, "nemesis", nil, "faults to inject: "+strings.Join(maelstrom.Nemeses, ", "))
-	f.Float64Var(&t.NemesisInterval, "nemesis-interval", 10, "mean seconds between the start and the end of a fault, and until the next")
+	f.Float64Var(&t.NemesisInterval, "nemesis-interval", t.NemesisInterval, "mean seconds between the start and the end of a fault, and until the next")
 	f.StringVar(&t.Availability, "availability", "", "share of the operations that must succeed, from 0 to 1, or total")
 	f.StringSliceVar(&t.ConsistencyModels, "consistency-models", nil, "transactions: models to check (default strict-serializable)")
-	f.IntVar(&t.KeyCount, "key-count", 10, "transactions and kafka: number of keys in use at once")
-	f.IntVar(&t.MaxTxnLength, "max-txn-length", 4, "most reads and writes in a transaction")
-	f.IntVar(&t.MaxWritesPerKey, "max-writes-per-key", 16, "transactions and kafka: number of writes after which a key is replaced")
-	f.StringVar(&t.Runtime, "runtime", "auto", "how to run the node: auto, go, python, javascript, lockstep or real-time")
-	f.DurationVar(&t.StepTimeout, "step-timeout", 10*time.Second, "real time after which a node that has not become idle counts as stuck")
+	f.IntVar(&t.KeyCount, "key-count", t.KeyCount, "transactions and kafka: number of keys in use at once")
+	f.IntVar(&t.MaxTxnLength, "max-txn-length", t.MaxTxnLength, "most reads and writes in a transaction")
+	f.IntVar(&t.MaxWritesPerKey, "max-writes-per-key", t.MaxWritesPerKey, "transactions and kafka: number of writes after which a key is replaced")
+	f.StringVar(&t.Runtime, "runtime", t.Runtime, "how to run the node: auto, go, python, javascript, lockstep or real-time")
+	f.DurationVar(&t.StepTimeout, "step-timeout", t.StepTimeout, "real time after which a node that has not become idle counts as stuck")
 	f.Uint64Var(&m.seed, "seed", 1, "seed that determines every random choice in the run")
 	f.IntVar(&m.count, "test-count", 1, "number of seeds to try, from --seed on; the test stops at the first that does not pass")
 	f.BoolVar(&m.logStderr, "log-stderr", false, "print what the nodes wrote to standard error")
@@ -125,7 +129,10 @@ func (c *command) testNode(s *scenario.Scenario, m maelstromFlags) error {
 		}
 		last := m.seed == first+uint64(m.count-1)
 		if !last && repeatable { // recording and drawing a run take longer than running it
-			if o, err := p.Execute(scenario.Execution{Quick: true}); err == nil && exitCode(o.Overall()) == exitPass {
+			watch := c.monitorOne()
+			o, err := p.Execute(scenario.Execution{Quick: true, Watch: watch})
+			watch.end()
+			if err == nil && exitCode(o.Overall()) == exitPass {
 				continue
 			}
 			if p, err = p.Again(); err != nil {

@@ -17,6 +17,10 @@ const (
 	shownEvery = 200 * time.Millisecond
 )
 
+// A run of external programs that takes more than twice its virtual time gets a warning after slowAfter, and again
+// whenever its elapsed time has doubled.
+const slowAfter = 15 * time.Second
+
 // runMonitor watches runs in progress. It stops a run that exhausts memory, and shows the progress of a long one.
 type runMonitor struct {
 	*memory
@@ -25,7 +29,8 @@ type runMonitor struct {
 	shows  bool
 	clock  func() time.Time
 	began  time.Time
-	shown  time.Time // zero if no progress line is on the screen
+	shown  time.Time     // zero if no progress line is on the screen
+	warned time.Duration // the elapsed time at the last warning about a slow run
 	growth growth
 }
 
@@ -53,8 +58,28 @@ func (o *runMonitor) Look(p *scenario.Plan, now sim.Time, events uint64) error {
 		fmt.Fprintf(o.err, "%s: the run will need about %s of memory, but only %s is available, so it will stop at about %v; %s\n",
 			p.Scenario.Name, space(need), space(float64(o.room())), o.growth.reaches(o.room()), smaller(p, o.growth.reaches(o.room())))
 	}
+	o.warnIfSlow(p, now, events)
 	o.show(p, now, events)
 	return nil
+}
+
+// warnIfSlow explains a slow run of external programs, even if the output is not a terminal. A flood of messages that grows
+// slowly can take minutes to reach its limit.
+func (o *runMonitor) warnIfSlow(p *scenario.Plan, now sim.Time, events uint64) {
+	if !p.Scenario.IsExternal() {
+		return
+	}
+	spent := o.clock().Sub(o.began)
+	if spent < max(slowAfter, 2*o.warned, 2*now.Sub(0)) {
+		return
+	}
+	o.clear()
+	fmt.Fprintf(o.err, "%s: only %v of virtual time has passed in %v, with %s", p.Scenario.Name, now.Sub(0).Round(time.Millisecond), spent.Round(time.Second), eventCount(events))
+	if o.warned == 0 {
+		fmt.Fprint(o.err, "; if this keeps slowing down, look for messages that are forwarded or retried forever, or lower the rate or the time limit")
+	}
+	fmt.Fprintln(o.err)
+	o.warned = spent
 }
 
 // full returns the out-of-memory error, with advice.
@@ -92,7 +117,13 @@ func (o *runMonitor) show(p *scenario.Plan, now sim.Time, events uint64) {
 		return
 	}
 	o.shown = at
-	fmt.Fprintf(o.err, "\r\x1b[K%s", howFar(p.Scenario.Name, now, p.Config.Until, events, at.Sub(o.began)))
+	until := p.Config.Until
+	if p.Scenario.IsExternal() { // its final operations end long before Config.Until
+		if until = sim.Time(p.Scenario.Duration); now >= until {
+			until = 0
+		}
+	}
+	fmt.Fprintf(o.err, "\r\x1b[K%s", howFar(p.Scenario.Name, now, until, events, at.Sub(o.began)))
 }
 
 // howFar formats a progress line, such as "raft 12m0s of 1h0m0s 3.1M events about 14 s left".
@@ -101,11 +132,19 @@ func howFar(name string, now, until sim.Time, events uint64, spent time.Duration
 	if until > 0 {
 		text += " of " + until.Sub(0).String()
 	}
-	text += "  " + strconv.FormatFloat(float64(events)/1e6, 'f', 1, 64) + "M events"
+	text += "  " + eventCount(events)
 	if until > 0 && now > 0 {
 		text += "  about " + about(saturated(spent.Seconds()*float64(until-now)/float64(now))) + " left"
 	}
 	return text
+}
+
+// eventCount formats a number of events, such as "512 events" or "3.1M events".
+func eventCount(events uint64) string {
+	if events < 1e6 {
+		return fmt.Sprint(events, " events")
+	}
+	return strconv.FormatFloat(float64(events)/1e6, 'f', 1, 64) + "M events"
 }
 
 // clear erases the progress line.

@@ -54,7 +54,7 @@ func TestProgressOfARun(t *testing.T) {
 	require.Equal(t, "\r\x1b[Klong  6m0s of 1h0m0s  3.1M events  about 18 s left", out.String())
 	o.end()
 	require.Equal(t, "\r\x1b[K", out.String()[out.Len()-4:])
-	require.Equal(t, "quiet  10s  0.0M events", howFar("quiet", sim.Time(10*time.Second), 0, 10, time.Second))
+	require.Equal(t, "quiet  10s  10 events", howFar("quiet", sim.Time(10*time.Second), 0, 10, time.Second))
 }
 
 // A run that will not fit in memory gets a warning with settings that would fit, and stops cleanly when memory runs

@@ -19,6 +19,7 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
+	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
 
@@ -68,15 +69,7 @@ func (r *results) Close(o *scenario.Outcome) error {
 	if r.how.Lean {
 		return nil
 	}
-	if r.Extra != "" {
-		a.Findings = append(a.Findings, r.Extra+", which Maelstrom itself would reject.")
-	}
-	if r.ReadZero {
-		a.Findings = append(a.Findings, "A transaction read 0, which nobody wrote. This was taken for a key that does not exist, which should read as null.")
-	}
-	if r.Endless != "" {
-		a.Findings = append(a.Findings, r.Endless+". The network slowed this exchange down, so the messages per operation are too low.")
-	}
+	a.Findings = append(a.Findings, r.Notes...)
 	var history bytes.Buffer
 	err := jepsen.WriteEDN(&history, r.History)
 	o.Files = append(o.Files, result.File{Name: "history.edn", Data: history.Bytes()})
@@ -131,11 +124,10 @@ func (r *results) check(o *scenario.Outcome) {
 		reports = append(reports, availability(r.History, float64(*least)))
 	}
 	for _, report := range reports {
-		if wanted := o.Plan.Scenario.Checks; wanted != nil && !slices.Contains(wanted, report.Name) {
+		if !o.Plan.Scenario.Enables(report.Name) {
 			continue
 		}
-		verdict := map[check.Verdict]sim.Verdict{check.Holds: sim.Pass, check.Violated: sim.Violation, check.Undecided: sim.Undecided}[report.Verdict]
-		detail := report.Detail
+		verdict, detail := scenario.HistoryVerdict(report.Verdict), report.Detail
 		if report.Explanation != "" {
 			detail += "\n" + strings.TrimSpace(report.Explanation)
 			o.Files = append(o.Files, result.File{Name: "witness-" + report.Name + ".txt", Data: []byte(report.Explanation)})
@@ -202,11 +194,19 @@ func (r *results) metrics() []result.Measure {
 		quantile("response time, median", latencies, 0.5), quantile("response time, maximum", latencies, 1))
 }
 
-// quantile returns a quantile of sorted durations by Jepsen's rule, which does not interpolate.
+// quantile returns a quantile of sorted durations by Jepsen's rule, which does not interpolate. A sweep pools the
+// samples of any quantile but the maximum.
 func quantile(name string, sorted []time.Duration, p float64) result.Measure {
 	m := declare.Ratio(name, "ms", 0, 0) // has no value
 	if n := len(sorted); n > 0 {
 		m = declare.Plain(name, "ms", float64(sorted[min(n-1, int(p*float64(n)))])/float64(time.Millisecond), n)
+	}
+	if len(sorted) > 0 && p < 1 {
+		var samples measure.Samples
+		for _, d := range sorted {
+			samples.Add(d)
+		}
+		m.Quantile, m.Samples = p, samples.Pack()
 	}
 	return m
 }

@@ -47,6 +47,14 @@ type settings struct {
 	Patience     document.Duration     `yaml:"step-timeout" jsonschema_description:"real time after which a node that has not become idle counts as stuck; default: 10s"`
 }
 
+// defaultNodes is the size of a cluster, as in Maelstrom.
+const defaultNodes = 5
+
+// defaults returns the settings of a section that gives none. They are Maelstrom's.
+func defaults() settings {
+	return settings{Runtime: string(lockstep.Auto), Rate: 5, Concurrency: concurrency{1, true}, Topology: "grid", Keys: 10, Steps: 4, Writes: 16}
+}
+
 // concurrency is a number of clients, or a number for each node.
 type concurrency struct {
 	count   int
@@ -67,6 +75,13 @@ func (c *concurrency) Set(v *document.Value) *document.Complaint {
 	}
 	*c = concurrency{n, perNode}
 	return nil
+}
+
+func (c concurrency) String() string {
+	if c.perNode {
+		return fmt.Sprint(c.count, "n")
+	}
+	return fmt.Sprint(c.count)
 }
 
 func (c concurrency) of(nodes int) int {
@@ -91,14 +106,6 @@ func Protocol() declare.Protocol {
 		Name:  Name,
 		About: "Your own program in any language, which speaks Maelstrom's protocol, as described in a scenario's maelstrom section",
 	})
-}
-
-// Beside returns the given protocols with [Protocol] appended, unless one of them already has its name.
-func Beside(others []declare.Protocol) []declare.Protocol {
-	if slices.ContainsFunc(others, func(p declare.Protocol) bool { return p.Name == Name }) {
-		return others
-	}
-	return append(slices.Clip(others), Protocol())
 }
 
 // Describe implements scenario.System.
@@ -141,7 +148,7 @@ func enum[T ~string](list []T) (values []any) {
 
 // Decode implements scenario.System.
 func (x *section) Decode(root *document.Value) document.Problems {
-	x.settings = settings{Runtime: string(lockstep.Auto), Rate: 5, Concurrency: concurrency{1, true}, Topology: "grid", Keys: 10, Steps: 4, Writes: 16}
+	x.settings = defaults()
 	var d document.Decoder
 	if v := root.Get(Name); v != nil {
 		d.Into(v, &x.settings, "$."+Name)
@@ -175,7 +182,7 @@ func (x *section) Compose(s *scenario.Scenario, problems document.Problems) docu
 	if s.Document().Get(Name) == nil {
 		bad("protocol", "", "a maelstrom section instead of this key")
 	}
-	if s.Nodes = cmp.Or(s.Nodes, 5); s.Nodes > maxNodes {
+	if s.Nodes = cmp.Or(s.Nodes, defaultNodes); s.Nodes > maxNodes {
 		bad("nodes", "", fmt.Sprintf("at most %d, since each node is a process", maxNodes))
 	}
 	x.nodes, s.Clients = min(max(s.Nodes, 0), maxNodes), &scenario.Clients{Count: cluster.Hosts}

@@ -22,6 +22,16 @@ type Test struct {
 	StepTimeout                                                              time.Duration
 }
 
+// DefaultTest returns the options of a test without flags. It lacks only Bin.
+func DefaultTest() Test {
+	s := defaults()
+	return Test{
+		Runtime: s.Runtime, Rate: s.Rate, Concurrency: s.Concurrency.String(), Topology: s.Topology,
+		KeyCount: s.Keys, MaxTxnLength: s.Steps, MaxWritesPerKey: s.Writes, NodeCount: defaultNodes, StepTimeout: lockstep.StepTimeout,
+		Workload: "lin-kv", TimeLimit: 60, LatencyDist: "constant", NemesisInterval: 10,
+	}
+}
+
 // Nemeses lists the faults that a Test can inject.
 var Nemeses = []string{"partition", "one-way", "crash", "pause", "loss", "duplication", "clock-skew"}
 
@@ -77,6 +87,7 @@ func (t Test) Scenario() (string, error) {
 	}
 
 	var b strings.Builder
+	usual := DefaultTest()
 	fmt.Fprintf(&b, "name: %s\nnodes: %d\nduration: %v\n%s:\n", name, t.NodeCount, seconds(t.TimeLimit), Name)
 	set := func(key string, value any, given bool) {
 		if given {
@@ -85,17 +96,17 @@ func (t Test) Scenario() (string, error) {
 	}
 	set("bin", bin, true)
 	set("args", t.Args, len(t.Args) > 0)
-	set("runtime", t.Runtime, t.Runtime != string(lockstep.Auto))
+	set("runtime", t.Runtime, t.Runtime != usual.Runtime)
 	set("workload", t.Workload, true)
 	set("rate", t.Rate, true)
 	set("concurrency", t.Concurrency, true)
-	set("topology", t.Topology, t.Workload == "broadcast" || t.Topology != "grid")
+	set("topology", t.Topology, t.Workload == "broadcast" || t.Topology != usual.Topology)
 	set("availability", strings.Replace(t.Availability, "total", "100%", 1), t.Availability != "")
 	set("consistency-models", t.ConsistencyModels, len(t.ConsistencyModels) > 0)
-	set("key-count", t.KeyCount, t.KeyCount != 10)
-	set("max-txn-length", t.MaxTxnLength, t.MaxTxnLength != 4)
-	set("max-writes-per-key", t.MaxWritesPerKey, t.MaxWritesPerKey != 16)
-	set("step-timeout", t.StepTimeout.String(), t.StepTimeout != lockstep.StepTimeout)
+	set("key-count", t.KeyCount, t.KeyCount != usual.KeyCount)
+	set("max-txn-length", t.MaxTxnLength, t.MaxTxnLength != usual.MaxTxnLength)
+	set("max-writes-per-key", t.MaxWritesPerKey, t.MaxWritesPerKey != usual.MaxWritesPerKey)
+	set("step-timeout", t.StepTimeout.String(), t.StepTimeout != usual.StepTimeout)
 	b.WriteString("network:\n")
 	set("latency", latency, true)
 	set("duplicate", 0.1, slices.Contains(chosen, "duplication"))

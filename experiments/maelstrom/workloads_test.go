@@ -10,6 +10,7 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/maelstrom"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -167,4 +168,30 @@ func TestBroadcastMetrics(t *testing.T) {
 	require.InDelta(t, 4*2*0.5, got["server messages per operation"], 0.5) // half of the operations are reads
 	require.InDelta(t, got["server messages per operation"]+2, got["all messages per operation"], 0.05)
 	require.InDelta(t, 400, got["stable latency, maximum"], 5)
+}
+
+func TestASwarmClaimsNothingAboutLiveness(t *testing.T) {
+	found, err := (&hunt.Hunt{Scenario: scenarioOf(t, ofGoNode("echo", "echo")), First: 1, Last: 8, Swarm: true, Blind: true}).Run()
+	require.NoError(t, err)
+	require.Regexp(t, `^no failure in .*confidence\)$`, found.Worth())
+}
+
+// watcher counts the reports of a run's progress.
+type watcher struct{ looks uint64 }
+
+func (w *watcher) Look(*scenario.Plan, sim.Time, uint64) error {
+	w.looks++
+	return nil
+}
+
+func TestProgressAndPooledSamples(t *testing.T) {
+	p, err := scenarioOf(t, ofGoNode("broadcast", "broadcast")).Plan(1)
+	require.NoError(t, err)
+	var w watcher
+	o, err := p.Execute(scenario.Execution{Lean: true, Watch: &w})
+	require.NoError(t, err)
+	require.NotZero(t, w.looks, "in %d events", o.Result.Events)
+	for _, m := range o.Measures {
+		require.Equal(t, runs.Measure{Name: m.Name}.IsPercentile(), m.Samples != "", m.Name)
+	}
 }

@@ -154,12 +154,20 @@ func (c *checker) refused(err error) {
 	}
 }
 
+// nameable returns the number of nodes that a scenario may name. The hosts of an External system's clients cannot fail.
+func (c *checker) nameable() int {
+	if c.IsExternal() {
+		return c.nodes
+	}
+	return c.Population()
+}
+
 func (c *checker) node(id int, path string) {
 	if id < 0 {
 		c.bad(path, "", "the number of a node, from 0")
 		return
 	}
-	if n := c.Population(); c.nodes > 0 && id >= n {
+	if n := c.nameable(); c.nodes > 0 && id >= n {
 		c.bad(path, fmt.Sprintf("node %d", id), fmt.Sprintf("a node from 0 to %d", n-1))
 	}
 }

@@ -59,7 +59,7 @@ func (o *Outcome) judge(view sim.View) {
 	if c := o.Plan.certifier; c != nil {
 		o.Verdicts = append(o.Verdicts, result.VerdictOf(CheckTiming, c.Err(o.Result.Now)))
 	}
-	if o.Trace != nil && o.Plan.Scenario.checks(CheckRecord) {
+	if o.Trace != nil && o.Plan.Scenario.Enables(CheckRecord) {
 		o.checkRecord()
 	}
 }

@@ -95,7 +95,7 @@ func (c *checker) trace(f *Fault, path string) {
 	if !ok {
 		return
 	}
-	v, err := fault.ParseLog(text, c.Population(), f.Zero.Zero())
+	v, err := fault.ParseLog(text, c.nameable(), f.Zero.Zero())
 	if err != nil {
 		c.traceErrors(err, file, text, path)
 		return

@@ -39,14 +39,15 @@ func (o *Outcome) checkHistory(v sim.View) {
 			options.Replicas, options.Places = kv.Replicas(v, o.Plan.Scenario.NodeCount())
 		}
 		r := o.checkWith(c, options, v)
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: c.Name, Verdict: historyVerdict(r.Verdict), Detail: r.Detail})
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: c.Name, Verdict: HistoryVerdict(r.Verdict), Detail: r.Detail})
 		if r.Witness != nil {
 			o.counterexamples = append(o.counterexamples, counterexample{c.Name, r.Witness})
 		}
 	}
 }
 
-func historyVerdict(v check.Verdict) sim.Verdict {
+// HistoryVerdict converts the result of a history check to the verdict of a run.
+func HistoryVerdict(v check.Verdict) sim.Verdict {
 	switch v {
 	case check.Holds:
 		return sim.Pass

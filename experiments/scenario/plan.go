@@ -70,7 +70,7 @@ func (p *Plan) bindNetwork() error {
 		m, _ := sim.ParseMessageName(text) // validated when the scenario was read
 		p.Config.Drop = append(p.Config.Drop, m)
 	}
-	if claims && p.Scenario.checks(CheckTiming) {
+	if claims && p.Scenario.Enables(CheckTiming) {
 		p.certifier = network.NewCertifier(claim)
 		p.Config.Observers = append(p.Config.Observers, p.certifier)
 	}
@@ -116,8 +116,8 @@ func (s *Scenario) limits() sim.Limits {
 	return l
 }
 
-// checks reports whether the scenario enables a check.
-func (s *Scenario) checks(name string) bool {
+// Enables reports whether the scenario enables a check.
+func (s *Scenario) Enables(name string) bool {
 	return s.Checks == nil || slices.Contains(s.Checks, name)
 }
 
@@ -131,7 +131,7 @@ func (s *Scenario) selected(in declare.Instance) []sim.Property {
 		}
 	}
 	for _, p := range in.Properties {
-		add(p, s.checks(p.Name))
+		add(p, s.Enables(p.Name))
 	}
 	for _, p := range in.Moments {
 		add(p, slices.Contains(s.Checks, p.Name))

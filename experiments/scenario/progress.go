@@ -12,7 +12,7 @@ const (
 // progress returns the progress checker, or nil if the protocol promises no progress or the scenario does not enable
 // the check.
 func (p *Plan) progress() *meter.Progress {
-	if !p.Scenario.checks(CheckProgress) || p.window != nil {
+	if !p.Scenario.Enables(CheckProgress) || p.window != nil {
 		return nil
 	}
 	progress := meter.NewProgress(p.Instance, p.Scenario.NodeCount())

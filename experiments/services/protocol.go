@@ -1,8 +1,6 @@
 package services
 
 import (
-	"slices"
-
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	model "lightcone/protocols/services"
@@ -29,12 +27,7 @@ func Protocol() declare.Protocol {
 
 // Beside returns the given protocols with [Protocol] appended. If one of them is already named "services", Beside
 // returns them unchanged and the services section is unavailable.
-func Beside(others []declare.Protocol) []declare.Protocol {
-	if slices.ContainsFunc(others, func(p declare.Protocol) bool { return p.Name == key }) {
-		return others
-	}
-	return append(slices.Clip(others), Protocol())
-}
+func Beside(others []declare.Protocol) []declare.Protocol { return Protocol().AppendTo(others) }
 
 // build only declares that the service's availability can be measured. Bind creates the processes for each run.
 func build(x section, _ int) (declare.Instance, error) {

@@ -123,3 +123,11 @@ type Watcher interface {
 // leader. A metric that still covers the whole run sets Measure.WholeRun. All metrics of a Watcher that is not a
 // Beginner are marked that way.
 type Beginner interface{ Begin(now sim.View) }
+
+// AppendTo returns a list with p appended, or the list unchanged if it already has a protocol with p's name.
+func (p Protocol) AppendTo(list []Protocol) []Protocol {
+	if slices.ContainsFunc(list, func(other Protocol) bool { return other.Name == p.Name }) {
+		return list
+	}
+	return append(slices.Clip(list), p)
+}

@@ -93,8 +93,8 @@ func (c *client) receive(from sim.NodeID, m *Message) {
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(reply)) {
-		if c.host.Extra == "" && c.expected[key].is == nil && key != "type" && key != "msg_id" && key != "in_reply_to" {
-			c.host.Extra = fmt.Sprintf("%v's %s has the extra key %.40q", from, reply["type"], key)
+		if c.expected[key].is == nil && key != "type" && key != "msg_id" && key != "in_reply_to" {
+			c.host.note("%v's %s has the extra key %.40q, which Maelstrom itself would reject.", from, reply["type"], key)
 		}
 	}
 	c.request = nil

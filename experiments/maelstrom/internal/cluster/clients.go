@@ -111,5 +111,5 @@ func (cs *clients) proceed(env *sim.Env) {
 			}
 		}
 	}
-	cs.finished = cs.final && !slices.ContainsFunc(cs.all, func(c *client) bool { return c.op >= 0 || c.sleeping })
+	cs.finished = cs.finished || cs.final && !slices.ContainsFunc(cs.all, func(c *client) bool { return c.op >= 0 || c.sleeping })
 }

@@ -6,6 +6,7 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"time"
@@ -74,6 +75,7 @@ func (c *Cluster) Configure(cfg *sim.Config) {
 	}
 	cfg.Faults = append(slices.Clip(cfg.Faults), repairs)
 	cfg.Observers = append(slices.Clip(cfg.Observers), watcher{c})
+	c.meanwhile = cfg.Meanwhile
 	cfg.Properties = append(slices.Clip(cfg.Properties),
 		sim.Property{Name: Protocol, Check: func(sim.View) error {
 			if c.Failure != nil {
@@ -94,12 +96,12 @@ var errUnfinished = errors.New("operations are pending")
 // Begin must be called with the world before it runs.
 func (c *Cluster) Begin(v sim.View) { c.view = v }
 
-// Close ends all programs, and removes their files.
+// Close ends all programs, and removes their files. It also returns an error if the test itself was wrong.
 func (c *Cluster) Close() error {
 	for id := range c.clientHost() {
 		c.stop(id)
 	}
-	return os.RemoveAll(c.dir)
+	return errors.Join(c.invalid, os.RemoveAll(c.dir))
 }
 
 func (c *Cluster) stop(id sim.NodeID) {
@@ -116,7 +118,8 @@ func (watcher) Wants(k sim.Kind) bool { return k == sim.Crashed || k == sim.Paus
 func (w watcher) Observe(e *sim.Event) {
 	switch {
 	case e.Node >= w.clientHost():
-		w.fail(e.Node, "Let the scenario's faults name only the nodes under test.", "hosts the clients or the services, and cannot fail")
+		w.finished = true
+		w.invalid = fmt.Errorf("a fault hits %v, which hosts the clients or the services; let faults name only the nodes under test, 0 to %d", e.Node, w.Nodes-1)
 	case e.Kind == sim.Crashed:
 		w.stop(e.Node)
 	case w.running[e.Node] != nil:

@@ -73,7 +73,7 @@ func (n *node) Init(env *sim.Env) {
 // workingDir returns the node's own directory, which survives its crashes.
 func (n *node) workingDir() (dir string, err error) {
 	if n.dir == "" {
-		if n.dir, err = os.MkdirTemp("", "lightcone-nodes-"); err != nil {
+		if n.dir, err = lockstep.TempDir(); err != nil {
 			return "", err
 		}
 	}
@@ -123,6 +123,7 @@ func (n *node) step(env *sim.Env, m *Message) {
 		n.pace.Wait(time.Duration(n.view.Now()))
 	}
 	out, err := n.program.Step(in)
+	n.countStep()
 	advanced := false
 	for _, line := range out.Lines {
 		advanced = n.output(env, line, m) || advanced
@@ -153,8 +154,9 @@ func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
 		return false
 	}
 	if m.bounced(cause) {
-		if m.bounces = cause.bounces + 1; m.bounces == mostBounces && n.Endless == "" {
-			n.Endless = fmt.Sprintf("%s and %s keep responding to each other's responses (%s)", m.Src, m.Dest, quoted([]byte(m.String())))
+		if m.bounces = cause.bounces + 1; m.bounces == mostBounces {
+			n.note("%s and %s keep responding to each other's responses (%s). The network slowed this exchange down, so the messages per operation are too low.",
+				m.Src, m.Dest, quoted([]byte(m.String())))
 		}
 	}
 	if m.Dest != setupClient {

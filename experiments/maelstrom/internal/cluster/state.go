@@ -57,20 +57,22 @@ type State struct {
 	Messages       int      // all that were sent
 	ServerMessages int      // those that involve no client
 	Failure        *Failure // the first way in which a node misbehaved
-	Extra          string   // describes a response with a key that Maelstrom would reject; may be empty
-	ReadZero       bool     // a transaction read 0 from a register, which was taken for null
-	Endless        string   // describes an exchange of responses that the network had to slow down; may be empty
+	Notes          []string // sentences about oddities that do not fail the test, at most one of each kind
 
-	seed     uint64
-	view     sim.View
-	names    []string
-	timeout  time.Duration   // of a request
-	running  []lockstep.Node // by id; nil while a node is down
-	ready    []bool          // the node has been initialized at least once
-	dir      string          // holds the nodes' working directories
-	pace     lockstep.Pace
-	final    bool // the final operations have begun
-	finished bool
+	seed      uint64
+	view      sim.View
+	names     []string
+	timeout   time.Duration   // of a request
+	running   []lockstep.Node // by id; nil while a node is down
+	ready     []bool          // the node has been initialized at least once
+	dir       string          // holds the nodes' working directories
+	pace      lockstep.Pace
+	meanwhile func(sim.Time, uint64) error // sim.Config.Meanwhile; may be nil
+	allSteps  uint64                       // of all programs
+	final     bool                         // the final operations have begun
+	finished  bool
+	noted     []string // the formats of the Notes
+	invalid   error    // why the test itself is wrong
 }
 
 // Failure says how a node misbehaved.
@@ -88,6 +90,24 @@ func (c *State) serviceHost() sim.NodeID { return sim.NodeID(c.Nodes + 1) }
 func (c *State) fail(id sim.NodeID, cause, format string, args ...any) {
 	if c.Failure == nil {
 		c.Failure = &Failure{Node: id, Failure: lockstep.Failure{What: fmt.Sprintf(format, args...), Cause: cause}}
+	}
+}
+
+// reportEvery is the number of steps between reports of progress. The engine's own reports assume events that are a
+// hundred times faster.
+const reportEvery = 256
+
+// countStep counts a step of a program, and reports the run's progress from time to time.
+func (c *State) countStep() {
+	if c.allSteps++; c.meanwhile != nil && c.allSteps%reportEvery == 0 {
+		_ = c.meanwhile(c.view.Now(), c.view.Events()) // the engine ends the run at its own next call
+	}
+}
+
+// note adds a note, unless there is already one with the same format.
+func (c *State) note(format string, args ...any) {
+	if !slices.Contains(c.noted, format) {
+		c.noted, c.Notes = append(c.noted, format), append(c.Notes, fmt.Sprintf(format, args...))
 	}
 }
 

@@ -48,7 +48,8 @@ func transactions(name, write string, read kind) *Workload {
 				// Many nodes return 0 for a missing key, and Maelstrom lets them. No transaction writes 0.
 				for _, step := range reply["txn"].([]any) {
 					if s := step.([]any); s[2] == int64(0) {
-						s[2], c.host.ReadZero = nil, true
+						s[2] = nil
+						c.host.note("A transaction read 0, which nobody wrote. This was taken for a key that does not exist, which should read as null.")
 					}
 				}
 				c.succeed(reply["txn"])

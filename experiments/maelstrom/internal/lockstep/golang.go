@@ -11,9 +11,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/sim/clustertest/nodebuild"
 )
+
+// slowBuild is the time after which a build is announced on standard error.
+const slowBuild = 3 * time.Second
 
 // openGo builds a Go program with a runtime that speaks the lockstep protocol. path is a file, a folder or a binary.
 func openGo(path string, args []string) (Program, error) {
@@ -29,6 +33,10 @@ func openGo(path string, args []string) (Program, error) {
 	if err := os.MkdirAll(cache, 0o700); err != nil {
 		return nil, err
 	}
+	notice := time.AfterFunc(slowBuild, func() {
+		fmt.Fprintf(os.Stderr, "lightcone: compiling %s for virtual time; the first build also compiles Go's standard library, which can take a minute\n", source.Dir)
+	})
+	defer notice.Stop()
 	binary, err := nodebuild.Build(source, cache)
 	if err != nil && len(source.Files) > 0 && strings.Contains(err.Error(), "undefined") {
 		if more := otherGoFiles(source); len(more) > 0 {

@@ -7,9 +7,12 @@ import (
 	"os/exec"
 )
 
-func startGroup(*exec.Cmd) error {
-	return errors.New("running a node needs Linux or macOS; on Windows, use WSL")
-}
+var errPlatform = errors.New("running a node needs Linux or macOS; on Windows, use WSL")
+
+// TempDir would create a folder for the files of nodes.
+func TempDir() (string, error) { return "", errPlatform }
+
+func startGroup(*exec.Cmd) error { return errPlatform }
 
 func killGroup(*exec.Cmd) {}
 
