@@ -27,7 +27,7 @@ func (Law) JSONSchema() *jsonschema.Schema {
 
 // Set parses a distribution of durations.
 func (l *Law) Set(v *Value) *Complaint {
-	d, c := parseDistribution(v, dist.Durations, wantDistribution)
+	d, c := Distribution(v, dist.Durations, wantDistribution)
 	if c == nil {
 		if mean, _ := d.Moments(); mean < 0 {
 			return Wrong("", "a distribution whose mean is at least 0s")
@@ -80,7 +80,7 @@ func (l *DriftLaw) Set(v *Value) *Complaint {
 
 // set parses a distribution in the given unit. It allows negative values.
 func (l *Law) set(v *Value, unit dist.Unit, want string) *Complaint {
-	d, c := parseDistribution(v, unit, want)
+	d, c := Distribution(v, unit, want)
 	if c == nil {
 		v.respell(Text, dist.Plain(v.Raw))
 		*l = Law{v.Raw, d}
@@ -88,7 +88,8 @@ func (l *Law) set(v *Value, unit dist.Unit, want string) *Complaint {
 	return c
 }
 
-func parseDistribution(v *Value, unit dist.Unit, want string) (dist.Dist, *Complaint) {
+// Distribution parses a text value as a distribution in the given unit. want describes the expected form.
+func Distribution(v *Value, unit dist.Unit, want string) (dist.Dist, *Complaint) {
 	if v.Shape == Number {
 		return nil, Wrong(v.String()+", a number without a unit", want)
 	}

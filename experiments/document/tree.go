@@ -178,7 +178,16 @@ func isWord(s string) bool {
 
 // Follow returns the value at a path or, if there is none, its nearest enclosing value.
 func (v *Value) Follow(path string) *Value {
-	location := strings.FieldsFunc(strings.TrimPrefix(path, "$"), func(r rune) bool { return strings.ContainsRune(".[]", r) })
+	var location []string
+	for rest := strings.TrimLeft(strings.TrimPrefix(path, "$"), ".[]"); rest != ""; rest = strings.TrimLeft(rest, ".[]") {
+		name := rest[:strings.IndexAny(rest+".", ".[]")]
+		end := len(name)
+		if quoted, err := strconv.QuotedPrefix(rest); err == nil && rest[0] == '"' {
+			name, _ = strconv.Unquote(quoted) // QuotedPrefix has checked the syntax
+			end = len(quoted)
+		}
+		location, rest = append(location, name), rest[end:]
+	}
 	found, _ := locate(v, location)
 	return found
 }

@@ -137,7 +137,7 @@ func (c *analysis) failing(s int, p *period) string {
 		tried := along(p, c.in[s]).Tried
 		return max(0, errorsOf(&tried)-p.Services[s].Ended[services.CallFailed]), tried.All()
 	}
-	if k, n := own(p); !exceeds(k, n, max(per(own(&c.usual)), c.System.Services[s].Errors)) {
+	if k, n := own(p); !exceeds(k, n, max(per(own(&c.usual)), errorRate(&c.System.Services[s]))) {
 		return ""
 	}
 	tried := along(p, c.in[s]).Tried

@@ -20,18 +20,27 @@ func (r *run) meanLatency() result.Measure {
 // latency returns a metric for the p-quantile of the latency that users saw. p = 1 gives the maximum.
 func (r *run) latency(name string, p float64) result.Measure {
 	w := r.waits
-	m := declare.Percentile(name, p, w.samples())
+	m := w.percentile(name, p)
 	if w.N == 0 {
 		return m
 	}
-	at, above := w.quantile(p)
-	m.Value, m.Above = meter.Milliseconds(at), above
+	at, _ := w.quantile(p)
 	if p == 1 {
 		m.Quantile, m.Samples = 0, ""
 		return m
 	}
 	residuals := r.residuals(func(b *period) (float64, float64) { return b.Users.Latency.Within(at), float64(b.Users.Latency.N) })
 	return result.PercentileWithin(m, w.Quantile, r.dependence(), residuals)
+}
+
+// percentile returns a metric for the p-quantile of the waits, without a confidence interval.
+func (w *waits) percentile(name string, p float64) result.Measure {
+	m := declare.Percentile(name, p, w.samples())
+	if w.N > 0 {
+		at, above := w.quantile(p)
+		m.Value, m.Above = meter.Milliseconds(at), above
+	}
+	return m
 }
 
 func meanOf(name string, h *services.Histogram) result.Measure {

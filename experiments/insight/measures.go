@@ -2,6 +2,7 @@ package insight
 
 import (
 	"slices"
+	"strings"
 
 	"lightcone/experiments/result"
 	"lightcone/protocols/declare"
@@ -39,7 +40,27 @@ func (r *run) measures(faults bool) []result.Measure {
 			list = append(list, m)
 		}
 	}
+	for i := 0; len(r.Entries) > 1 && i < len(r.Entries); i++ {
+		list = append(list, r.ofEntry(i)...)
+	}
 	return list
+}
+
+const entryPrefix = "entry "
+
+// OfEntry reports whether a metric belongs to one of several entry points.
+func OfEntry(metric string) bool { return strings.HasPrefix(metric, entryPrefix) }
+
+// ofEntry returns the users' metrics for one of several entry points, named like "entry web GET /cart: availability".
+func (r *run) ofEntry(i int) []result.Measure {
+	e, own := &r.Entries[i], *r.Record
+	own.Waiting, own.Overdue = e.Waiting, e.Overdue
+	w, prefix := waitsOfUsers(&own, &e.UserCounts), entryPrefix+r.System.AllEntries()[i].String()+": "
+	return []result.Measure{
+		declare.Count(prefix+meter.AskedName, "operations", e.Ended.All()+e.Waiting.N),
+		declare.Share(prefix+meter.AvailabilityName, "of operations", float64(e.Ended.Good()), float64(e.Ended.All()+w.overdue)),
+		w.percentile(prefix+meter.MedianName, 0.5), w.percentile(prefix+meter.P95Name, 0.95), w.percentile(prefix+meter.TailName, 0.99),
+	}
 }
 
 // ofTrouble returns the metrics that show how much service s is to blame, such as the number of failures that it

@@ -50,7 +50,7 @@ func (g gauge) canEnd(o services.Outcome) bool {
 	s := &g.System.Services[g.service]
 	switch o {
 	case services.Failed:
-		return s.Errors > 0
+		return errorRate(s) > 0
 	case services.Full:
 		return s.Queue.Limit != nil || s.Messages != nil && s.Messages.Limit > 0
 	case services.Shed:
@@ -63,6 +63,14 @@ func (g gauge) canEnd(o services.Outcome) bool {
 		return len(g.out[g.service]) > 0
 	}
 	return o == services.Crashed
+}
+
+// errorRate returns the highest share of errors that any endpoint of a service is configured to return.
+func errorRate(s *services.Service) (most float64) {
+	for _, e := range s.AllEndpoints() {
+		most = max(most, e.Errors)
+	}
+	return most
 }
 
 // ofKind returns the metrics that only some services have.

@@ -201,7 +201,7 @@ func (c *checker) withoutSystem() {
 			}
 		}
 	}
-	only("$.clients", "to", "surges")
+	only("$.clients", "to", "endpoint", "entries", "surges")
 	for i := range c.Faults {
 		only(document.Element("$.faults", i), "service", "instance", "zone")
 	}

@@ -25,8 +25,10 @@ type Clients struct {
 	Zero      *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
 	Script    []Request         `yaml:"requests" jsonschema:"maxItems=1000" jsonschema_description:"single requests that the first client sends at given times to given servers, in addition to its workload"`
 
-	To     string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
-	Surges []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`
+	To       string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
+	Endpoint string  `yaml:"endpoint" jsonschema_description:"with services: the endpoint that clients call, if the service has endpoints"`
+	Entries  []Entry `yaml:"entries" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"with services, instead of 'to': several entry points, of which each operation picks one at random; latency and availability are also reported for each"`
+	Surges   []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`
 
 	requests [][]workload.Request // the recorded requests, by client
 }
@@ -38,6 +40,13 @@ type Request struct {
 	Operation string            `yaml:"operation" jsonschema:"required,enum=get,enum=put" jsonschema_description:"get: read the key; put: write it"`
 	Key       string            `yaml:"key" jsonschema:"maxLength=100" jsonschema_description:"the key; default: k0, the first key of a workload"`
 	Value     string            `yaml:"value" jsonschema:"maxLength=100" jsonschema_description:"put: the value to write, which no other request may write to the same key; default: a generated value"`
+}
+
+// Entry is one kind of operation that the clients of services start.
+type Entry struct {
+	To       string  `yaml:"to" jsonschema:"required" jsonschema_description:"the service to call"`
+	Endpoint string  `yaml:"endpoint" jsonschema_description:"the endpoint to call, if the service has endpoints"`
+	Weight   float64 `yaml:"weight" jsonschema:"exclusiveMinimum=0" jsonschema_description:"relative frequency of this entry; default: 1"`
 }
 
 // Surge is a period of higher or lower load.

@@ -1,23 +1,28 @@
 package services
 
 import (
+	"github.com/invopop/jsonschema"
+
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/models/dist"
 	model "lightcone/protocols/services"
 )
 
 // call describes a call to a service.
 type call struct {
 	To          string                `yaml:"to" jsonschema_description:"the service to call"`
+	Endpoint    string                `yaml:"endpoint" jsonschema_description:"the endpoint to call, if the service has endpoints"`
 	Probability *document.Probability `yaml:"probability" jsonschema_description:"the probability that the call is made; by default 1"`
 	On          model.Access          `yaml:"on" jsonschema:"enum=reads,enum=writes" jsonschema_description:"make the call only for reads or only for writes; in clients.workload.mix, get is a read and everything else is a write; by default both"`
 	Wait        *bool                 `yaml:"wait" jsonschema_description:"if false, the request continues without waiting for the response; by default true"`
 	Urgent      bool                  `yaml:"urgent" jsonschema_description:"the call and all its downstream calls take priority over other requests in queues"`
 
-	Times int               `yaml:"times" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"number of parallel calls, each for a different key; by default 1"`
-	Each  bool              `yaml:"each" jsonschema_description:"call every instance in service in parallel (a fan-out to shards); a response that lacks a shard is degraded"`
-	Need  int               `yaml:"need" jsonschema:"minimum=1" jsonschema_description:"with 'times' or 'each': the number of responses needed; by default all. With 'each', they form a quorum and the response is not degraded, unless the callee is sharded ('store' or 'split')"`
-	Merge document.Duration `yaml:"merge" jsonschema_description:"the caller's processing time per call, after the calls have ended"`
+	Times    times             `yaml:"times" jsonschema_description:"number of calls, each for a different key, or a distribution from which each request samples the number, such as poisson(mean=3); by default 1"`
+	Parallel int               `yaml:"parallel" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"with 'times': the maximum number of these calls in flight, so 1 makes them one after the other; by default all at once"`
+	Each     bool              `yaml:"each" jsonschema_description:"call every instance in service in parallel (a fan-out to shards); a response that lacks a shard is degraded"`
+	Need     int               `yaml:"need" jsonschema:"minimum=1" jsonschema_description:"with 'times' or 'each': the number of responses needed; by default all. With 'each', they form a quorum and the response is not degraded, unless the callee is sharded ('store' or 'split')"`
+	Merge    document.Duration `yaml:"merge" jsonschema_description:"the caller's processing time per call, after the calls have ended"`
 
 	Timeout   span            `yaml:"timeout" jsonschema_description:"timeout of one attempt; by default none"`
 	Deadline  span            `yaml:"deadline" jsonschema_description:"time limit across all attempts; by default none"`
@@ -97,4 +102,31 @@ func (s *span) Set(v *document.Value) *document.Complaint {
 		return document.Wrong("", "more than 0s; omit the key (or use null in an override) for the default")
 	}
 	return c
+}
+
+// times is a number of calls, or a distribution of such numbers.
+type times struct {
+	fixed   int
+	sampled dist.Dist
+}
+
+// JSONSchema returns the schema of both forms.
+func (times) JSONSchema() *jsonschema.Schema {
+	return &jsonschema.Schema{Description: "a number of calls, or a distribution of numbers: poisson(mean=3), mixture(0.7: 1, 0.3: 4)",
+		AnyOf: []*jsonschema.Schema{{Type: "integer", Minimum: "1", Maximum: "10000"}, {Type: "string"}}}
+}
+
+// Set reads a whole number or a distribution.
+func (t *times) Set(v *document.Value) (c *document.Complaint) {
+	const want = "a whole number from 1 to 10000, or a distribution, such as poisson(mean=3)"
+	if v.Numeric(true); v.Shape == document.Text {
+		t.sampled, c = document.Distribution(v, dist.Numbers, want)
+		return c
+	}
+	n, ok := v.Whole()
+	if !ok || n < 1 || n > model.MaxInstances {
+		return document.Wrong("", want)
+	}
+	t.fixed = int(n)
+	return nil
 }

@@ -91,7 +91,7 @@ func (c *composer) regions() {
 		c.s.Regions = append(c.s.Regions, c.zone(p))
 	}
 	if u := c.s.Clients; u != nil && u.Regions == nil && len(c.services) > 0 {
-		u.Regions = c.services[max(0, c.number(u.To))].Zones
+		u.Regions = c.services[max(0, c.number(c.system.AllEntries()[0].To))].Zones
 	}
 }
 

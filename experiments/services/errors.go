@@ -2,6 +2,7 @@ package services
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -46,7 +47,9 @@ func (c *composer) refuse(path, want string) {
 
 // wrong reports a validation error from the model.
 func (c *composer) wrong(w model.Wrong) {
-	if w.Unknown != "" {
+	if w.Known != nil {
+		w.Want = document.OneOf(w.Unknown, *w.Known)
+	} else if w.Unknown != "" {
 		w.Want = document.OneOf(w.Unknown, c.names())
 	}
 	switch {
@@ -56,12 +59,24 @@ func (c *composer) wrong(w model.Wrong) {
 		k := c.keys[w.Service]
 		c.problems = append(c.problems, k.Problem(document.Member("$."+key, k.Name), w.Got, w.Want))
 	default:
-		v, path := c.at(w.Service, w.Path)
+		within, rest := c.endpointIn(w)
+		v, path := c.at(w.Service, within+rest)
 		if alone := v.Get("at-once"); alone != nil && len(alone.Items) == 1 { // the model treats this as a plain call
-			v, path = c.at(w.Service, strings.Replace(w.Path, "]", "].at-once[0]", 1))
+			v, path = c.at(w.Service, within+strings.Replace(rest, "]", "].at-once[0]", 1))
 		}
 		c.add(v, path, w.Got, w.Want)
 	}
+}
+
+// endpointIn splits the path of an error after its endpoint, if it has one, and replaces the endpoint's index with its
+// name.
+func (c *composer) endpointIn(w model.Wrong) (endpoint, rest string) {
+	var i int
+	if _, err := fmt.Sscanf(w.Path, "endpoints[%d]", &i); err != nil {
+		return "", w.Path
+	}
+	_, rest, _ = strings.Cut(w.Path, "]")
+	return document.Member("endpoints", c.services[w.Service].Endpoints.names[i]), rest
 }
 
 // surroundings reports keys in the rest of the scenario that conflict with services, or that services require.

@@ -18,8 +18,9 @@ func (s *service) model(name string) model.Service {
 		Queue:    model.Queue{Limit: q.Limit, Order: q.Order, Target: time.Duration(q.Target), Interval: time.Duration(q.Interval)},
 		Balancer: s.Balancer, Reports: time.Duration(s.Reports), Effects: s.Effects, Store: s.Store,
 	}
-	for i := range s.Calls {
-		m.Calls = append(m.Calls, s.Calls[i].model())
+	m.Calls = stepsOf(s.Calls)
+	for i, e := range s.Endpoints.list {
+		m.Endpoints = append(m.Endpoints, model.Endpoint{Name: s.Endpoints.names[i], Time: distributionOf(e.Time), Errors: float64(e.Errors), Calls: stepsOf(e.Calls)})
 	}
 	if h := s.Health; h != nil {
 		m.Health = &model.Health{Every: time.Duration(h.Every), Out: h.Out, In: h.In, Waiting: time.Duration(h.Waiting)}
@@ -51,6 +52,13 @@ func (s *service) kind(m *model.Service) {
 	}
 }
 
+func stepsOf(calls []step) (steps []model.Step) {
+	for i := range calls {
+		steps = append(steps, calls[i].model())
+	}
+	return steps
+}
+
 func (s *step) model() (m model.Step) {
 	calls := []shortCall{s.shortCall}
 	if s.AtOnce != nil {
@@ -66,8 +74,8 @@ func (s *step) model() (m model.Step) {
 
 func (c *shortCall) model() model.Call {
 	m := model.Call{
-		To: c.To, Chance: (*float64)(c.Probability), On: c.On, NoWait: c.Wait != nil && !*c.Wait, Urgent: c.Urgent,
-		Times: c.Times, Each: c.Each, Need: c.Need, Merge: time.Duration(c.Merge),
+		To: c.To, Endpoint: c.Endpoint, Chance: (*float64)(c.Probability), On: c.On, NoWait: c.Wait != nil && !*c.Wait, Urgent: c.Urgent,
+		Times: c.Times.fixed, Count: c.Times.sampled, Parallel: c.Parallel, Each: c.Each, Need: c.Need, Merge: time.Duration(c.Merge),
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline), Propagate: c.Propagate,
 		Retry: c.Retry.Retrier(), Budget: c.Retry.Bucket(), Hedge: time.Duration(c.Hedge), Limit: c.Limit, Fallback: c.Fallback,
 	}
@@ -82,8 +90,11 @@ func usersOf(c *scenario.Clients) (u model.Users) {
 	if c == nil {
 		return u
 	}
-	call := shortCall{To: c.To, Timeout: span(c.Timeout), Deadline: span(c.Deadline), Propagate: c.Propagate, Retry: c.Retry, Hedge: span(c.Hedge)}
+	call := shortCall{To: c.To, Endpoint: c.Endpoint, Timeout: span(c.Timeout), Deadline: span(c.Deadline), Propagate: c.Propagate, Retry: c.Retry, Hedge: span(c.Hedge)}
 	u.Call = call.model()
+	for _, e := range c.Entries {
+		u.Entries = append(u.Entries, model.Entry(e))
+	}
 	for _, s := range c.Surges {
 		u.Surges = append(u.Surges, model.Surge{At: time.Duration(s.At), For: time.Duration(s.For), Factor: s.Factor})
 	}

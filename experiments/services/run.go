@@ -103,7 +103,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 		o.Account.Findings = append(o.Account.Findings, text)
 	}
 	for _, m := range o.Measures {
-		o.Account.Tabled[m.Name] = ofService(m)
+		o.Account.Tabled[m.Name] = ofService(m) && !insight.OfEntry(m.Name)
 	}
 	if !b.Paths {
 		return nil

@@ -13,6 +13,7 @@ type service struct {
 	Split     bool                 `yaml:"split" jsonschema_description:"divide 'time' evenly among the instances, as for shards that are called with each: true"`
 	Errors    document.Probability `yaml:"errors" jsonschema_description:"the share of requests whose processing ends in an error, such as 1%"`
 	Calls     []step               `yaml:"calls" jsonschema:"maxItems=1000" jsonschema_description:"the calls that a request makes after processing, in order; the request fails as soon as one call fails"`
+	Endpoints endpoints            `yaml:"endpoints" jsonschema_description:"named kinds of request, such as HTTP routes, each with its own time, errors and calls; they share the workers and the queue, and calls must name one"`
 	Async     *bool                `yaml:"async" jsonschema_description:"free the worker once processing is done, instead of holding it during the calls; by default true for a cache and false otherwise"`
 	Silent    bool                 `yaml:"silent" jsonschema_description:"a crashed instance does not respond, so callers wait for their timeout; by default calls to it are refused after a round trip"`
 	PreEmpt   bool                 `yaml:"pre-empt" jsonschema_description:"an urgent request takes the worker of a non-urgent one, which fails"`
@@ -31,6 +32,33 @@ type service struct {
 	Job      *job      `yaml:"job" jsonschema_description:"makes each request a job, which repeats the calls step by step and rolls back to its last checkpoint when a call fails"`
 	Store    bool      `yaml:"store" jsonschema_description:"makes the service a store, which versions each key so that stale reads can be detected; its instances are shards"`
 	Replica  *replica  `yaml:"replica" jsonschema_description:"makes the service a replica, which serves reads from copies of a store's writes"`
+}
+
+type endpoint struct {
+	Time   *document.Law        `yaml:"time" jsonschema_description:"processing time of a request before its calls; by default none"`
+	Errors document.Probability `yaml:"errors" jsonschema_description:"the share of requests whose processing ends in an error, such as 1%"`
+	Calls  []step               `yaml:"calls" jsonschema:"maxItems=1000" jsonschema_description:"the calls that a request makes after processing, in order, with the same keys as the calls of a service"`
+}
+
+// endpoints is a mapping from names to endpoints that keeps their order.
+type endpoints struct {
+	names []string
+	list  []endpoint
+}
+
+// JSONSchemaAlias makes the schema describe endpoints as a mapping.
+func (endpoints) JSONSchemaAlias() any { return map[string]endpoint{} }
+
+// Fill decodes the endpoints in the order of the file.
+func (e *endpoints) Fill(d *document.Decoder, v *document.Value, path string) {
+	if len(v.Keys) == 0 {
+		d.Bad(v, path, "", "at least one named endpoint, such as {GET /cart: {time: 2ms}}")
+	}
+	e.list = make([]endpoint, len(v.Keys))
+	for i, k := range v.Keys {
+		e.names = append(e.names, k.Name)
+		d.Into(k.Value, &e.list[i], document.Member(path, k.Name))
+	}
 }
 
 type queue struct {

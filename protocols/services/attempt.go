@@ -20,6 +20,7 @@ type attemptState struct {
 	overdue bool    // with Free: timed out, but still counted as occupying a worker
 
 	trip *trip
+	span *Span
 }
 
 // send makes an attempt at an instance. The attempt is a hedge if another one is pending.

@@ -18,6 +18,7 @@ type little struct{ area, stays float64 }
 // parcel tracks the messages that one request put into a message queue.
 type parcel struct {
 	came      sim.Time
+	span      *Span // the producer's span
 	letters   int
 	confirmed bool // the sender has received its response
 	lost      bool // some messages were missing from the disk after a crash
@@ -74,10 +75,15 @@ func (d *recorder) left(receipt uint64, n int) {
 	}
 }
 
-func (d *recorder) posted(receipt uint64) {
-	if d != nil {
-		d.counts.Accepted++
-		d.left(receipt, -1)
+func (d *recorder) posted(t *task, receipt uint64) {
+	if d == nil {
+		return
+	}
+	d.counts.Accepted++
+	d.left(receipt, -1)
+	if p := d.parcels[receipt]; t.is.stamps.span != nil {
+		p.span = t.is.stamps.span
+		d.parcels[receipt] = p
 	}
 }
 
@@ -89,7 +95,8 @@ func (d *recorder) discarded(receipt uint64) {
 
 func (d *recorder) dispatched(c *call) {
 	if d != nil {
-		c.is.stamps.began = d.parcels[c.is.letter.receipt].came
+		p := d.parcels[c.is.letter.receipt]
+		c.is.stamps.began, c.is.stamps.span = p.came, p.span
 	}
 }
 

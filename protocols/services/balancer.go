@@ -89,7 +89,7 @@ func (o *pool) owner(key uint32) (best sim.NodeID) {
 func (p *instance) onRoster(from sim.NodeID, r roster) {
 	s, _ := p.model.at(from)
 	if s == p.service {
-		p.group = r.Size
+		p.group = len(r.Group)
 	}
 	if i := slices.Index(p.callees, s); i >= 0 && r.Version > p.pools[i].Version {
 		p.pools[i].roster = r

@@ -14,6 +14,8 @@ type Books struct {
 	// Paths enables recording of the critical paths of the slowest operations, at the cost of allocations for every
 	// request.
 	Paths bool
+	// Spans, if not nil, is called with each span when it ends. It must be set before the world starts.
+	Spans func(Span)
 
 	model     *Model
 	view      sim.View
@@ -29,6 +31,7 @@ type Books struct {
 	effects          map[uint64]*recorder // by token: where the write last took effect
 	violations       map[string]Check     // by check: the first violation
 	marks            [markKinds + 1]int   // counts by kind; the last element counts marks of spare instances
+	spans            uint64               // the last span ID issued
 	lastFault        []Mark               // the last fault, if it is beyond the limit on marks
 }
 
@@ -40,7 +43,7 @@ const mostPeriods = 320
 func (m *Model) Books(w *sim.World, until sim.Time) *Books {
 	n := len(m.services)
 	b := &Books{model: m, view: w.View(), recorders: make([]recorder, len(m.places)+len(m.users.nodes)), length: periodLength(time.Duration(until)),
-		record:  Record{System: &m.system, Stays: make([]Histogram, n), Ages: make([]Histogram, n)},
+		record:  Record{System: &m.system, Stays: make([]Histogram, n), Ages: make([]Histogram, n), Entries: make([]EntryCounts, len(m.users.edges))},
 		waiting: make([]int, n), holding: make([]int, n), written: map[uint32]*versions{}, effects: map[uint64]*recorder{}, violations: map[string]Check{}}
 	b.period = Period{To: sim.Time(b.length), Services: make([]Counts, n), Edges: make([]EdgeCounts, len(m.edges))}
 	for _, e := range m.edges {
@@ -125,6 +128,7 @@ func (b *Books) Begin() {
 	r.First, r.Slowest = len(r.Periods), nil
 	clear(r.Stays)
 	clear(r.Ages)
+	clear(r.Entries)
 	for i := range b.recorders {
 		b.recorders[i].load, b.recorders[i].reservedBy = Load{}, nil
 	}
@@ -134,19 +138,9 @@ func (b *Books) Begin() {
 func (b *Books) Record() *Record {
 	b.turnTo(max(b.view.Now(), b.now))
 	b.turn(b.now)
-	r, entry := &b.record, b.model.users.edges[0]
-	patience := min(cmp.Or(entry.Timeout, entry.Deadline), cmp.Or(entry.Deadline, entry.Timeout))
-	for _, id := range b.model.users.nodes {
-		if p := b.recorders[id].process; p != nil {
-			for c := range p.calls.all() {
-				lasted := b.now.Sub(c.is.stamps.began)
-				r.Waiting.Add(lasted)
-				if patience > 0 && lasted >= patience {
-					r.Overdue++
-				}
-			}
-		}
-	}
+	r := &b.record
+	b.countPending()
+	b.finishEntries()
 	r.Marks, r.Checks = b.allMarks(), b.checks()
 	r.Loads, r.Probes = make([][]Load, len(b.model.services)), nil
 	for i := range b.recorders {
@@ -155,6 +149,36 @@ func (b *Books) Record() *Record {
 		}
 	}
 	return r
+}
+
+// countPending records the ages of the operations that are in flight.
+func (b *Books) countPending() {
+	r, call := &b.record, &b.model.system.Users.Call
+	patience := min(cmp.Or(call.Timeout, call.Deadline), cmp.Or(call.Deadline, call.Timeout))
+	for _, id := range b.model.users.nodes {
+		if p := b.recorders[id].process; p != nil {
+			for c := range p.calls.all() {
+				lasted, entry := b.now.Sub(c.is.stamps.began), &r.Entries[c.is.edge.index]
+				r.Waiting.Add(lasted)
+				entry.Waiting.Add(lasted)
+				if patience > 0 && lasted >= patience {
+					r.Overdue++
+					entry.Overdue++
+				}
+			}
+		}
+	}
+}
+
+// finishEntries completes Record.Entries. A single entry is not counted during the run, since it has the users' totals.
+func (b *Books) finishEntries() {
+	r := &b.record
+	for i := range r.Entries {
+		r.Entries[i].Latency.Merge(&r.Entries[i].Good) // until now Latency held only the errors
+	}
+	for i := r.First; len(r.Entries) == 1 && i < len(r.Periods); i++ {
+		r.Entries[0].add(&r.Periods[i].Users)
+	}
 }
 
 // probes returns the oldest attempt without a timeout on each edge whose breaker is half-open and admits no further

@@ -41,6 +41,7 @@ func (p *instance) newCall(e *edge, what errand, owner *task) *call {
 	c := p.calls.add(callDue)
 	s := &c.is
 	s.errand, s.edge, s.only, s.deadline, s.tells = what, e, sim.Nobody, never, e.Propagate
+	s.endpoint = e.endpoint
 	if owner != nil {
 		s.task, s.deadline, s.tells = owner.ref, owner.is.deadline, e.Propagate || owner.is.deadline != never
 	}

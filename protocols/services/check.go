@@ -17,6 +17,7 @@ import (
 // The limits of a System.
 const (
 	MaxServices  = 1000
+	MaxEndpoints = 1000                 // of all services; also the limit for entries
 	MaxInstances = 10_000               // per service; also the limit for Times
 	MaxNodes     = 100_000              // instances of all services
 	MaxName      = 60                   // characters
@@ -29,7 +30,8 @@ type Wrong struct {
 	Service   int    // index in System.Services, or TheUsers for errors outside any service
 	Path      string // path within the service, such as calls[0].to, or empty for its name; with TheUsers, from the top level, such as clients.to
 	Got, Want string
-	Unknown   string // the unknown service name, if that is the error
+	Unknown   string    // the unknown service or endpoint name, if that is the error
+	Known     *[]string // for a missing or unknown endpoint: the valid names
 }
 
 // Validate reports all Wrongs, one per line.
@@ -52,10 +54,15 @@ func (s *System) Wrongs() []Wrong {
 		top.bad("services", fmt.Sprint(n, " services"), fmt.Sprint("1 to ", MaxServices))
 		return wrongs
 	}
-	nodes := 0
+	nodes, endpoints := 0, 0
 	for i := range s.Services {
 		top.of(i).name(s.Services[i].Name)
 		nodes += min(s.Services[i].Most(), MaxInstances)
+		endpoints += len(s.Services[i].Endpoints)
+	}
+	if endpoints > MaxEndpoints {
+		top.bad("services", fmt.Sprint(endpoints, " endpoints"), fmt.Sprint("at most ", MaxEndpoints, " in total"))
+		return wrongs
 	}
 	top.refuse(nodes > MaxNodes, "services", fmt.Sprint(nodes, " instances"), fmt.Sprint("at most ", MaxNodes, " in total"))
 	for i := range s.Services {
@@ -133,13 +140,21 @@ func (c checker) distribution(key string, l Law) (takesTime bool) {
 	return takesTime
 }
 
-// sound calls part's Validate method, if it has one, and reports whether it passed.
+// invalid calls part's Validate method, if it has one.
+func invalid(part any) error {
+	if v, ok := part.(interface{ Validate() error }); ok {
+		return v.Validate()
+	}
+	return nil
+}
+
+// sound reports whether part is valid, and records its errors.
 func (c checker) sound(key string, part any) bool {
-	v, ok := part.(interface{ Validate() error })
-	if !ok || v.Validate() == nil {
+	err := invalid(part)
+	if err == nil {
 		return true
 	}
-	for line := range strings.SplitSeq(v.Validate().Error(), "\n") {
+	for line := range strings.SplitSeq(err.Error(), "\n") {
 		got, want, _ := strings.Cut(line, ", want ")
 		c.bad(key, got, want)
 	}
@@ -159,6 +174,11 @@ func (c checker) name(name string) {
 	_, taken := c.numbers[name]
 	c.refuse(taken, "", "the name of another service", "a unique name")
 	c.numbers[name] = c.service
+	c.spelling(name)
+}
+
+// spelling checks the characters of a service's or an endpoint's name.
+func (c checker) spelling(name string) {
 	if strings.TrimSpace(name) == "" || utf8.RuneCountInString(name) > MaxName || !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl) {
 		c.bad("", "the name "+quotedName(name), fmt.Sprint("1 to ", MaxName, " characters on one line"))
 	}
@@ -173,16 +193,18 @@ func (c checker) named(key, name string) *Service {
 	if name != "" {
 		got = quotedName(name) + ", which is not a service"
 	}
-	*c.wrongs = append(*c.wrongs, Wrong{c.service, c.within(key).path, got, "the name of a service", name})
+	*c.wrongs = append(*c.wrongs, Wrong{Service: c.service, Path: c.within(key).path, Got: got, Want: "the name of a service", Unknown: name})
 	return nil
 }
 
 func (c checker) users(u *Users) {
-	call := u.Call
-	if call.To == "" {
-		call.To = c.system.Services[0].Name
+	c.entries(u)
+	var first *Service
+	if i, ok := c.numbers[c.system.AllEntries()[0].To]; ok {
+		first = &c.system.Services[i]
 	}
-	c.call(&call)
+	c.condition(&u.Call)
+	c.options(&u.Call, first)
 	c.refuse(slices.Contains(u.Asks, nil), "workload", "nothing", "one for each user")
 	var end time.Duration
 	for i, s := range u.Surges {

@@ -36,9 +36,9 @@ func likelihood(k *Call, of Access) float64 {
 	return 0
 }
 
-func (c checker) steps(s *Service) {
-	for i := range s.Calls {
-		step, in := &s.Calls[i], c.within(fmt.Sprintf("calls[%d]", i))
+func (c checker) steps(s *Service, steps []Step) {
+	for i := range steps {
+		step, in := &steps[i], c.within(fmt.Sprintf("calls[%d]", i))
 		in.refuse(len(step.Calls) == 0, "", "no call", "at least one")
 		sum := 0.0
 		for j := range step.Calls {
@@ -57,32 +57,38 @@ func (c checker) steps(s *Service) {
 	}
 }
 
-// callee checks a call's target and the conditions under which it is made.
+// callee checks a call's target and the conditions under which it is made. It returns nil if the callee is unknown.
 func (c checker) callee(k *Call) *Service {
+	c.condition(k)
+	to := c.named("to", k.To)
+	c.endpointOf(to, k.Endpoint)
+	return to
+}
+
+func (c checker) condition(k *Call) {
 	if k.Chance != nil {
 		c.probability("probability", *k.Chance)
 	}
 	checkWord(c, "on", k.On, Reads, Writes)
-	return c.named("to", k.To)
 }
 
 // delivery checks a call made by a message queue.
 func (c checker) delivery(k *Call) {
 	c.callee(k)
-	for _, part := range []struct {
-		key   string
-		there bool
-	}{
-		{"wait", k.NoWait}, {"urgent", k.Urgent}, {"times", k.Times != 0}, {"each", k.Each}, {"need", k.Need != 0}, {"merge", k.Merge != 0},
+	for _, part := range []keyUse{
+		{"wait", k.NoWait}, {"urgent", k.Urgent}, {"times", k.Times != 0 || k.Count != nil}, {"parallel", k.Parallel != 0}, {"each", k.Each}, {"need", k.Need != 0}, {"merge", k.Merge != 0},
 		{"timeout", k.Timeout != 0}, {"deadline", k.Deadline != 0}, {"propagate", k.Propagate}, {"retry", k.Retry != nil || k.Budget != kv.Budget{}},
 		{"hedge", k.Hedge != 0}, {"breaker", k.Breaker != nil}, {"limit", k.Limit != 0}, {"fallback", k.Fallback != ""},
 	} {
-		c.refuse(part.there, part.key, part.key+" on a message delivery", "only to, probability and on; redelivery is configured under messages")
+		c.refuse(part.there, part.key, part.key+" on a message delivery", "only to, endpoint, probability and on; redelivery is configured under messages")
 	}
 }
 
-func (c checker) call(k *Call) {
-	c.fanOut(k, c.callee(k))
+func (c checker) call(k *Call) { c.options(k, c.callee(k)) }
+
+// options checks how a call is made. to is nil if the callee is unknown.
+func (c checker) options(k *Call, to *Service) {
+	c.fanOut(k, to)
 	c.time("timeout", k.Timeout)
 	c.time("deadline", k.Deadline)
 	c.time("hedge", k.Hedge)
@@ -109,10 +115,14 @@ func (c checker) fanOut(k *Call, to *Service) {
 	c.count("times", k.Times, 0, MaxInstances)
 	c.count("need", k.Need, 0, MaxCount)
 	c.time("merge", k.Merge)
+	c.count("parallel", k.Parallel, 0, MaxInstances)
+	c.refuse(k.Parallel > 0 && k.Times == 0 && k.Count == nil, "parallel", "parallel without times", "parallel only with times, the number of calls")
+	c.refuse(k.Parallel > 0 && k.NoWait, "parallel", "parallel on calls that nothing waits for", "no parallel with wait: false")
+	c.refuse(k.Count != nil && c.sound("times", k.Count) && k.Times != 0, "times", "both a number and a distribution", "only one of them")
 	switch {
-	case k.Each && k.Times != 0:
+	case k.Each && (k.Times != 0 || k.Count != nil):
 		c.bad("times", "both times and each", "only one of them")
-	case k.Need <= 0:
+	case k.Need <= 0, k.Count != nil:
 	case !k.Each && k.Times == 0:
 		c.bad("need", "need with a single call", "need only with times or each")
 	case !k.Each && k.Need > k.Times:

@@ -10,9 +10,6 @@ import (
 func (c checker) whole(s *Service) {
 	c.count("instances", s.Instances, 0, MaxInstances)
 	c.count("workers", s.Workers, 0, MaxCount)
-	c.distribution("time", s.Time)
-	c.refuse(s.Split && s.Time == nil, "split", "split without a time", "a time for the instances to share")
-	c.probability("errors", s.Errors)
 	c.refuse(!c.distribution("own", s.Own), "own", "an infinite request rate", "a time between requests of more than 0s")
 	checkWord(c, "effects", s.Effects, EffectsCounted, EffectsOnce)
 	c.within("queue").queue(&s.Queue)
@@ -24,7 +21,7 @@ func (c checker) whole(s *Service) {
 		c.scale(s)
 	}
 	c.kind(s)
-	c.steps(s)
+	c.endpoints(s)
 }
 
 func (c checker) queue(q *Queue) {
@@ -101,18 +98,18 @@ func (c checker) kind(s *Service) {
 	if is("cache", s.Cache != nil) {
 		c.time("cache.ttl", s.Cache.TTL)
 		c.count("cache.size", s.Cache.Size, 0, MaxCount)
-		c.refuse(len(s.Calls) == 0, "calls", "nothing", "the service to call on a cache miss, such as [db]")
+		c.refuse(len(s.Calls)+len(s.Endpoints) == 0, "calls", "nothing", "the service to call on a cache miss, such as [db]")
 	}
 	if is("messages", s.Messages != nil) {
 		c.within("messages").messages(s.Messages)
 		c.refuse(s.Effects == EffectsOnce, "effects", "once on a message queue", "once on the consumer instead: a queue treats a resent message as a new one")
-		c.refuse(len(s.Calls) == 0, "calls", "nothing", "the service that receives the messages, such as [worker]")
+		c.refuse(len(s.Calls)+len(s.Endpoints) == 0, "calls", "nothing", "the service that receives the messages, such as [worker]")
 	}
 	if is("job", s.Job != nil) {
 		c.within("job").job(s.Job)
 		c.refuse(s.Job.Steps > MaxInstances && len(s.Calls) > 0 && !(waitsOn(s, Reads) && waitsOn(s, Writes)), "job.steps", "too many steps that take no time",
 			fmt.Sprint("at most ", MaxInstances, ", or calls that reads and writes wait for"))
-		c.refuse(len(s.Calls) == 0, "calls", "nothing", "the service that the job calls in each step, such as [worker]")
+		c.refuse(len(s.Calls)+len(s.Endpoints) == 0, "calls", "nothing", "the service that the job calls in each step, such as [worker]")
 	}
 	is("store", s.Store)
 	if is("replica", s.Replica != nil) {

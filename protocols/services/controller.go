@@ -196,7 +196,7 @@ func (w *controller) resize(env *sim.Env, n int) {
 
 func (w *controller) roster() roster {
 	w.serial++
-	r := roster{Version: w.serial, Size: w.warm, Loads: slices.Clone(w.loads)}
+	r := roster{Version: w.serial, Group: w.nodes[:w.warm], Loads: slices.Clone(w.loads)}
 	r.Members = slices.DeleteFunc(slices.Clone(w.nodes[:w.warm]), func(id sim.NodeID) bool { return w.out[id-w.nodes[0]] })
 	if len(r.Members) == 0 {
 		r.Members = w.nodes[:w.warm]

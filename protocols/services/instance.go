@@ -69,7 +69,7 @@ func newInstance(m *Model, s *service, number int) *instance {
 		p.links[i].budget = e.Budget.Full()
 	}
 	for i, to := range s.callees {
-		p.pools[i] = pool{to: to, roster: roster{Members: to.nodes[:to.Instances], Size: to.Instances}, inFlight: make([]int32, len(to.nodes)), turn: number}
+		p.pools[i] = pool{to: to, roster: roster{Members: to.nodes[:to.Instances], Group: to.nodes[:to.Instances]}, inFlight: make([]int32, len(to.nodes)), turn: number}
 		if to.Balancer == Free || to.Balancer == "" && s.Messages != nil {
 			p.pools[i].held = make([]ring[ref], 1)
 		} else if to.Balancer == Hash && s.Messages != nil {
@@ -108,8 +108,10 @@ func (p *instance) ReceiveWords(env *sim.Env, from sim.NodeID, w sim.Words) {
 	case !intact(w):
 	case flags(w.A)&isReply != 0:
 		p.onReply(from, attemptIn(w), resultIn(w))
-	case p.index != TheUsers:
-		p.onRequest(from, attemptIn(w), errandIn(w), withinIn(w))
+	default:
+		if e := errandIn(w); int(e.endpoint) < len(p.endpoints) { // users have no endpoints
+			p.onRequest(from, attemptIn(w), e, withinIn(w))
+		}
 	}
 	p.leave()
 }

@@ -75,11 +75,11 @@ func (p *instance) accept(t *task) {
 	if early {
 		p.answer(t, OK)
 	}
-	for i := range p.steps {
-		p.steps[i].chosen(t, func(e *edge, token uint64) {
-			l := letter{errand{token, t.is.key, t.is.flags | isWrite}, letterRef{b.take(), b.receipt}, e.link}
+	for _, s := range p.endpoints[0].steps {
+		s.chosen(t, func(e *edge, token uint64) {
+			l := letter{errand{token: token, key: t.is.key, flags: t.is.flags | isWrite}, letterRef{b.take(), b.receipt}, e.link}
 			p.env.Persist(placeName(l.place), l)
-			p.recorder.posted(l.receipt)
+			p.recorder.posted(t, l.receipt)
 			p.deliver(l)
 		})
 	}

@@ -23,15 +23,15 @@ type Model struct {
 // service is a Service with its defaults, its nodes and its calls.
 type service struct {
 	Service
-	index   int
-	origin  int          // the service whose versions this one holds: itself or, for a replica, its store
-	nodes   []sim.NodeID // the instances
-	steps   []step
-	saves   step       // for Job: the step that writes a checkpoint
-	copies  []*edge    // for Store: edges to the replicas
-	edges   []*edge    // all outgoing edges
-	callees []*service // the distinct targets of those edges
-	callers []*service
+	index     int
+	origin    int          // the service whose versions this one holds: itself or, for a replica, its store
+	nodes     []sim.NodeID // the instances
+	endpoints []endpoint
+	saves     step       // for Job: the step that writes a checkpoint
+	copies    []*edge    // for Store: edges to the replicas
+	edges     []*edge    // all outgoing edges
+	callees   []*service // the distinct targets of those edges
+	callers   []*service
 }
 
 // controller returns the ID of the service's controller, which follows its instances.
@@ -39,6 +39,13 @@ func (s *service) controller() sim.NodeID { return s.nodes[len(s.nodes)-1] + 1 }
 
 // needsSize reports whether an instance's behavior depends on a number of instances that can change.
 func (s *service) needsSize() bool { return s.Scale != nil && (s.Own != nil || s.Split) }
+
+// endpoint is an Endpoint with its edges.
+type endpoint struct {
+	time   Law
+	errors float64
+	steps  []step
+}
 
 type step struct {
 	edges []*edge
@@ -53,6 +60,8 @@ type edge struct {
 	link, pool int // index in from.edges, and index of to in from.callees
 	chance     float64
 	salt       uint64 // distinguishes this edge's tokens from those of other edges
+	endpoint   uint16 // index in to.endpoints
+	fans       bool   // the edge makes a fan-out instead of a single call
 	topic      bool   // the edge delivers a queue's messages
 }
 
@@ -71,9 +80,7 @@ func New(s System) (*Model, error) {
 		}
 	}
 	m.users = &service{index: TheUsers, nodes: row(sim.NodeID(len(m.places)), len(s.Users.Asks))}
-	entry := s.Users.Call
-	entry.To = cmp.Or(entry.To, s.Services[0].Name)
-	m.connect(m.users, entry)
+	m.connectUsers()
 	for _, v := range m.services {
 		m.connectAll(v)
 	}
@@ -85,17 +92,39 @@ func (m *Model) named(name string) *service {
 	return m.services[slices.IndexFunc(m.services, func(s *service) bool { return s.Name == name })]
 }
 
-// connectAll creates the edges that a service declares.
-func (m *Model) connectAll(s *service) {
-	for _, st := range s.Calls {
+// connectUsers creates an edge for each entry. These are the first edges of the model.
+func (m *Model) connectUsers() {
+	entries, total := m.system.AllEntries(), 0.0
+	for _, entry := range entries {
+		total += cmp.Or(entry.Weight, 1)
+	}
+	for _, entry := range entries {
+		c := m.system.Users.Call
+		c.To, c.Endpoint = entry.To, entry.Endpoint
+		e := m.connect(m.users, c)
+		e.link, e.chance = 0, cmp.Or(entry.Weight, 1)/total // a user has one retry budget for all entries
+	}
+}
+
+// connectSteps creates the edges for the calls of one endpoint.
+func (m *Model) connectSteps(s *service, calls []Step) (steps []step) {
+	for _, st := range calls {
 		made := step{oneOf: st.OneOf}
 		for _, c := range st.Calls {
 			if q := s.Messages; q != nil {
-				c = Call{To: c.To, Chance: c.Chance, On: c.On, NoWait: true, Timeout: q.Visibility, Retry: kv.Fixed{Attempts: q.Deliveries}}
+				c = Call{To: c.To, Endpoint: c.Endpoint, Chance: c.Chance, On: c.On, NoWait: true, Timeout: q.Visibility, Retry: kv.Fixed{Attempts: q.Deliveries}}
 			}
 			made.edges = append(made.edges, m.connect(s, c))
 		}
-		s.steps = append(s.steps, made)
+		steps = append(steps, made)
+	}
+	return steps
+}
+
+// connectAll creates the edges that a service declares.
+func (m *Model) connectAll(s *service) {
+	for _, e := range s.AllEndpoints() {
+		s.endpoints = append(s.endpoints, endpoint{e.Time, e.Errors, m.connectSteps(s, e.Calls)})
 	}
 	if s.Job != nil && s.Job.Checkpoint != nil {
 		s.saves.edges = []*edge{m.connect(s, *s.Job.Checkpoint)}
@@ -116,7 +145,7 @@ func (m *Model) connect(from *service, c Call) *edge {
 		from.callees, to.callers = append(from.callees, to), append(to.callers, from)
 	}
 	e := &edge{Call: c.withDefaults(), from: from, to: to, index: len(m.edges), link: len(from.edges), pool: slices.Index(from.callees, to),
-		chance: 1, topic: from.Messages != nil}
+		chance: 1, endpoint: uint16(max(to.endpointNumber(c.Endpoint), 0)), fans: c.Each || c.Times > 1 || c.Count != nil, topic: from.Messages != nil}
 	e.salt = mixed(sim.Fingerprint(from.Name), uint64(e.link))
 	if c.Chance != nil {
 		e.chance = *c.Chance

@@ -42,13 +42,18 @@ func (v *visit) present() *stage { return &v.stages[len(v.stages)-1] }
 
 // visited adds a request to the trace tree of the user operation that is waiting for it, if there is one.
 func (d *recorder) visited(t *task) {
-	if t.is.caller == sim.Nobody || d.stats.recorders[t.is.caller].process == nil {
-		return
-	}
-	if a := d.stats.recorders[t.is.caller].process.attempts.find(t.is.attempt); a != nil && a.is.trip != nil && a.is.trip.visit == nil {
+	if a := d.attemptOf(t); a != nil && a.is.trip != nil && a.is.trip.visit == nil {
 		t.is.stamps.visit = d.newVisit(queued)
 		a.is.trip.visit = t.is.stamps.visit
 	}
+}
+
+// attemptOf returns the caller's side of a request, or nil if the caller is no longer waiting.
+func (d *recorder) attemptOf(t *task) *attempt {
+	if t.is.caller == sim.Nobody || d.stats.recorders[t.is.caller].process == nil {
+		return nil
+	}
+	return d.stats.recorders[t.is.caller].process.attempts.find(t.is.attempt)
 }
 
 func (d *recorder) departed(c *callState, a *attempt) {
@@ -58,7 +63,13 @@ func (d *recorder) departed(c *callState, a *attempt) {
 
 // returned records the end of an attempt, whose call may already be over.
 func (d *recorder) returned(a *attemptState, c *call, r result) {
-	if d == nil || a.trip == nil {
+	if d == nil {
+		return
+	}
+	if a.span != nil && !a.overdue {
+		d.endSpan(a.span, r.outcome)
+	}
+	if a.trip == nil {
 		return
 	}
 	a.trip.until, a.trip.heard = d.stats.now, !r.unheard

@@ -36,7 +36,7 @@ type status struct {
 type roster struct {
 	Version uint64
 	Members []sim.NodeID // at least one
-	Size    int          // size of the group, including instances that are out of service
+	Group   []sim.NodeID // all instances of the group, including those that are out of service
 	Loads   []int32      // by instance; nil without reports
 }
 

@@ -21,6 +21,8 @@ type Record struct {
 	Slowest []Path      // after the warm-up, slowest first; empty unless Books.Paths is set
 	Checks  []Check
 
+	Entries []EntryCounts // after the warm-up, in the order of System.AllEntries
+
 	Loads  [][]Load // by service and instance, after the warm-up
 	Probes []Probe  // probes of half-open breakers that have no timeout and are unanswered at the end
 
@@ -121,6 +123,13 @@ type UserCounts struct {
 	GaveUp       int           // operations that got no response of any kind
 	Patience     time.Duration // the shortest wait among those operations
 	Reads, Stale int           // answered reads of a Store, and those that missed a write acknowledged before they began
+}
+
+// EntryCounts holds the results of the operations of one Entry. It does not count reads.
+type EntryCounts struct {
+	UserCounts
+	Waiting Histogram // as in Record
+	Overdue int
 }
 
 // Counts holds a service's counters, summed over its instances. Sums of times and time integrals are in nanoseconds.

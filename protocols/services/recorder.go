@@ -23,6 +23,8 @@ type recorder struct {
 	reservedBy                      []float64 // by caller: see reserved
 	dormant                         int       // active faults that began while the instance was spare
 
+	active *Span // the span of the task that last changed its phase, which is the one that makes calls
+
 	requests, letters little
 	parcels           map[uint64]parcel // for Messages: by receipt
 }
@@ -32,6 +34,7 @@ type stamps struct {
 	came, since    sim.Time // arrival time, and start of the current phase
 	waited, worked sim.Time
 	visit          *visit
+	span           *Span
 }
 
 // close records the state at the end of a handler.
@@ -97,6 +100,9 @@ func (d *recorder) arrived(t *task) {
 	if d.stats.Paths {
 		d.visited(t)
 	}
+	if d.stats.Spans != nil && t.is.flags&isCopy == 0 {
+		d.beginTaskSpan(t)
+	}
 }
 
 // shifted records that a task has moved to a new phase.
@@ -107,6 +113,9 @@ func (d *recorder) shifted(t *task, to phase) {
 	d.lap(t)
 	if to == working {
 		d.load.Started++
+	}
+	if s := t.is.stamps.span; s != nil {
+		d.active = s
 	}
 	if v := t.is.stamps.visit; v != nil {
 		v.stages = append(v.stages, stage{from: d.stats.now, phase: to})
@@ -133,6 +142,9 @@ func (d *recorder) answered(t *task, how Outcome) {
 	c.Ended[how]++
 	if s.visit != nil {
 		s.visit.until, s.visit.answered = now, how != Crashed
+	}
+	if s.span != nil && how != Crashed {
+		d.endSpan(s.span, how)
 	}
 	if t.is.phase == queued || how == Crashed {
 		return

@@ -12,6 +12,7 @@ type callStamps struct {
 	began sim.Time  // when the operation began or, for a delivery, when its message arrived
 	floor *versions // for a read: the versions written before it began
 	visit *visit    // the visit that waits for the call
+	span  *Span     // the parent of the attempts' spans
 	trip  *trip     // the trip that most recently began or ended
 }
 
@@ -24,9 +25,14 @@ func (d *recorder) edge(e *edge) *EdgeCounts {
 }
 
 func (d *recorder) called(c *call, owner *task) {
+	if d == nil {
+		return
+	}
 	d.edge(c.is.edge).Calls++
 	if owner != nil {
-		c.is.stamps.visit = owner.is.stamps.visit
+		c.is.stamps.visit, c.is.stamps.span = owner.is.stamps.visit, owner.is.stamps.span
+	} else if c.is.flags&isCopy == 0 {
+		c.is.stamps.span = d.active
 	}
 }
 
@@ -44,6 +50,9 @@ func (d *recorder) sent(c *callState, a *attempt) {
 	}
 	if c.stamps.visit != nil {
 		d.departed(c, a)
+	}
+	if c.stamps.span != nil {
+		d.beginAttemptSpan(c, a)
 	}
 }
 
@@ -76,6 +85,12 @@ func (d *recorder) asked(c *callState) {
 	}
 	b := d.stats
 	b.period.Users.Asked++
+	if len(b.record.Entries) > 1 {
+		b.record.Entries[c.edge.index].Asked++
+	}
+	if b.Spans != nil {
+		c.stamps.span = b.newTrace()
+	}
 	c.stamps.began = b.now
 	if len(b.written) > 0 {
 		c.stamps.floor = b.written[c.key]
@@ -91,17 +106,9 @@ func (d *recorder) told(c *callState, r result) {
 	}
 	b := d.stats
 	users, took := &b.period.Users, b.now.Sub(c.stamps.began)
-	users.Ended[r.outcome]++
-	if r.outcome.Good() {
-		users.Good.Add(took)
-	} else {
-		users.Latency.Add(took)
-	}
-	if r.unheard {
-		users.GaveUp++
-		if users.GaveUp == 1 || took < users.Patience {
-			users.Patience = took
-		}
+	users.count(r, took)
+	if len(b.record.Entries) > 1 {
+		b.record.Entries[c.edge.index].count(r, took)
 	}
 	switch {
 	case !r.outcome.Good():
@@ -117,6 +124,22 @@ func (d *recorder) told(c *callState, r result) {
 	}
 	if b.Paths {
 		b.rank(c, r.outcome)
+	}
+}
+
+// count adds an operation that has ended. A successful one is added to Good, which is merged into Latency later.
+func (c *UserCounts) count(r result, took time.Duration) {
+	c.Ended[r.outcome]++
+	if r.outcome.Good() {
+		c.Good.Add(took)
+	} else {
+		c.Latency.Add(took)
+	}
+	if r.unheard {
+		c.GaveUp++
+		if c.GaveUp == 1 || took < c.Patience {
+			c.Patience = took
+		}
 	}
 }
 

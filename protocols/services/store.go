@@ -45,7 +45,7 @@ func (p *instance) access(t *task, fresh bool) {
 	case t.is.flags&isWrite != 0 && p.Store && fresh:
 		version++
 		p.env.Persist(name, version)
-		p.replicate(errand{version, t.is.key, isWrite | isCopy})
+		p.replicate(errand{token: version, key: t.is.key, flags: isWrite | isCopy})
 	case t.is.flags&isWrite == 0 && !p.Store:
 		version = copied(version)
 	}

@@ -34,6 +34,10 @@ type Service struct {
 	Queue     Queue
 	Calls     []Step // run in order
 
+	// Endpoints replaces Time, Errors and Calls if the service handles several kinds of request. Background requests and
+	// a store's copies go to the first endpoint.
+	Endpoints []Endpoint
+
 	Balancer Balancer
 	Reports  time.Duration // for LeastLoaded and TwoChoices: interval between load reports; 0 means each caller counts its own calls in flight
 	Health   *Health
@@ -78,16 +82,19 @@ type Step struct {
 
 // Call describes a call to a service.
 type Call struct {
-	To     string
-	Chance *float64 // probability that the call is made; nil means 1
-	On     Access   // make the call only for reads or only for writes; empty means both
-	NoWait bool     // the request continues without waiting for the response
-	Urgent bool     // the call and all its downstream calls are urgent
+	To       string
+	Endpoint string   // required if the callee has Endpoints
+	Chance   *float64 // probability that the call is made; nil means 1
+	On       Access   // make the call only for reads or only for writes; empty means both
+	NoWait   bool     // the request continues without waiting for the response
+	Urgent   bool     // the call and all its downstream calls are urgent
 
-	Times int           // number of parallel calls, each for a different key; default 1
-	Each  bool          // call every instance in service, plus removed ones if Need requires them; a response that lacks a shard is Degraded
-	Need  int           // for Times and Each: the number of responses needed; 0 means all
-	Merge time.Duration // the caller's processing time per call, after the step
+	Times    int           // number of parallel calls, each for a different key; default 1
+	Count    Law           // replaces Times with a distribution of plain numbers, sampled for each request and rounded; may give 0
+	Parallel int           // for Times and Count: the maximum number of the calls in flight, so 1 makes them in sequence; 0 means all
+	Each     bool          // call every instance in service, plus removed ones if Need requires them; a response that lacks a shard is Degraded
+	Need     int           // for Times and Each: the number of responses needed; 0 means all
+	Merge    time.Duration // the caller's processing time per call, after the step
 
 	Timeout   time.Duration // per attempt; 0 means none
 	Deadline  time.Duration // across all attempts; 0 means none
@@ -213,9 +220,10 @@ type Replica struct {
 
 // Users are the clients. They are nodes, numbered after those of the services.
 type Users struct {
-	Call   Call       // an empty To is the first service
-	Asks   []Workload // one per user
-	Surges []Surge    // in time order, without overlaps
+	Call    Call       // an empty To is the first service
+	Entries []Entry    // replaces the To and Endpoint of Call with a random choice for each operation
+	Asks    []Workload // one per user
+	Surges  []Surge    // in time order, without overlaps
 }
 
 // Workload generates a user's operations. It must have no mutable state.

@@ -93,7 +93,7 @@ func (p *instance) begin(t *task) {
 	if p.PreEmpt && t.is.flags&isUrgent == 0 {
 		p.evictable = append(p.evictable, t.slot)
 	}
-	takes := draw(p.Time, p.env.Rand())
+	takes := draw(p.endpoints[t.is.endpoint].time, p.env.Rand())
 	if p.Split {
 		takes /= time.Duration(p.group)
 	}
@@ -131,7 +131,7 @@ func (p *instance) onTaskDue(t *task) {
 
 // worked continues a task whose processing is done.
 func (p *instance) worked(t *task) {
-	if p.Errors > 0 && p.env.Rand().Bool(p.Errors) {
+	if errors := p.endpoints[t.is.endpoint].errors; errors > 0 && p.env.Rand().Bool(errors) {
 		p.fail(t, Failed)
 		return
 	}
@@ -156,7 +156,7 @@ func (p *instance) worked(t *task) {
 
 // proceed runs a task's steps until it has to wait or is answered.
 func (p *instance) proceed(t *task) {
-	for s := &t.is; ; {
+	for s, steps := &t.is, p.endpoints[t.is.endpoint].steps; ; {
 		switch {
 		case !s.outcome.Good() && p.Job != nil && p.now < s.deadline:
 			p.goBack(t)
@@ -166,9 +166,9 @@ func (p *instance) proceed(t *task) {
 		case s.merge > 0:
 			p.shift(t, merging)
 			s.timer, s.merge = p.env.Work(s.merge, t.tag), 0
-		case int(s.step) < len(p.steps):
+		case int(s.step) < len(steps):
 			s.step++
-			p.issue(t, &p.steps[s.step-1])
+			p.issue(t, &steps[s.step-1])
 			continue
 		case p.Job != nil && p.nextRound(t):
 			continue

@@ -61,7 +61,8 @@ func (p *instance) onAskDue() {
 	if u.next.Write {
 		what.flags = isWrite
 	}
-	if p.edges[0].Urgent {
+	entry := p.entryFor(what.token)
+	if entry.Urgent {
 		what.flags |= isUrgent
 	}
 	u.n++
@@ -69,9 +70,23 @@ func (p *instance) onAskDue() {
 	if u.next.Open {
 		p.awaitNext()
 	}
-	c := p.newCall(p.edges[0], what, nil)
+	c := p.newCall(entry, what, nil)
 	p.recorder.asked(&c.is)
 	p.start(c)
+}
+
+// entryFor chooses the entry of an operation.
+func (p *instance) entryFor(token uint64) *edge {
+	last := len(p.edges) - 1
+	if last > 0 {
+		u := uniform(token, p.edges[0].salt)
+		for _, e := range p.edges[:last] {
+			if u -= e.chance; u < 0 {
+				return e
+			}
+		}
+	}
+	return p.edges[last]
 }
 
 // told handles the end of an operation.

@@ -17,6 +17,8 @@ type errand struct {
 	token uint64 // the same for all attempts, including retries by upstream callers; for a copy, the version
 	key   uint32
 	flags flags
+
+	endpoint uint16 // index in the callee's endpoints
 }
 
 type flags uint8
@@ -26,8 +28,11 @@ const (
 	isUrgent
 	isCopy
 	isReply
-	parityBit = 7
+	hasEndpoint // the low bits of the token are the endpoint, since a request has no other room for it
+	parityBit   = 7
 )
+
+const endpointMask = 1<<10 - 1
 
 // result is the outcome of a request.
 type result struct {
@@ -58,6 +63,9 @@ func sealed(w sim.Words) sim.Words {
 func intact(w sim.Words) bool { return bits.OnesCount64(w.A^w.B^w.C)&1 == 0 }
 
 func requestWords(attempt ref, e errand, within time.Duration) sim.Words {
+	if e.endpoint != 0 {
+		e.flags, e.token = e.flags|hasEndpoint, e.token&^endpointMask|uint64(e.endpoint)
+	}
 	return sealed(sim.Words{A: uint64(e.flags) | uint64(attempt.slot)<<8 | uint64(e.key)<<32,
 		B: uint64(attempt.serial) | uint64(math.Float32bits(float32(float64(within))))<<32, C: e.token})
 }
@@ -68,7 +76,13 @@ func replyWords(attempt ref, r result) sim.Words {
 
 func attemptIn(w sim.Words) ref { return ref{uint32(w.A >> 8 & slotMask), uint32(w.B)} }
 
-func errandIn(w sim.Words) errand { return errand{w.C, uint32(w.A >> 32), flags(w.A) & (isReply - 1)} }
+func errandIn(w sim.Words) errand {
+	e := errand{token: w.C, key: uint32(w.A >> 32), flags: flags(w.A) & (isReply - 1)}
+	if flags(w.A)&hasEndpoint != 0 {
+		e.endpoint = uint16(w.C & endpointMask)
+	}
+	return e
+}
 
 func withinIn(w sim.Words) time.Duration {
 	return time.Duration(math.Float32frombits(uint32(w.B >> 32)))
