@@ -110,7 +110,7 @@ func (s *search) walk(start int32, limit int) []step {
 				s.visitedBy[to], s.parent[to] = start+1, arrival{state, int32(j)}
 				switch {
 				case to == start:
-					return s.trace(start)
+					return s.trace(start, start)
 				case int(to/2) >= len(s.txns):
 					level = append(level, to)
 				case s.shape != singleRW || to&1 == 0:
@@ -123,10 +123,10 @@ func (s *search) walk(start int32, limit int) []step {
 	return nil
 }
 
-// trace returns the cycle that a walk found, without its junctions.
-func (s *search) trace(start int32) []step {
+// trace returns the path that a walk found from start to end, without its junctions. The path has at least one step.
+func (s *search) trace(start, end int32) []step {
 	var cycle []step
-	for state := start; state != start || cycle == nil; {
+	for state := end; state != start || cycle == nil; {
 		p := s.parent[state]
 		last := s.graph.out[p.state/2][p.edge]
 		for int(p.state/2) >= len(s.txns) {

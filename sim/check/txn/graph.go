@@ -29,9 +29,10 @@ type edge struct {
 	read    *microOp // the read that is the evidence, if there is one
 	to      int32
 	version int32 // the version that was read (wr), or the later version (ww, rw)
-	earlier int32 // the earlier version (ww)
+	earlier int32 // the earlier version (ww, and rw if assumed)
 	kind    edgeKind
 	order   order // the order that the edge relies on
+	assumed bool  // the edge follows from a choice of the polygraph search
 }
 
 // step is an edge between two transactions.

@@ -27,6 +27,7 @@ func (a *analysis) inferLists() {
 	observed := make([]bool, len(a.versions))
 	for k := range a.keys {
 		if len(reads[k]) == 0 {
+			a.keys[k].unordered = a.unobserved(int32(k), observed)
 			continue
 		}
 		longest := slices.MaxFunc(reads[k], func(x, y observation) int { return len(x.list) - len(y.list) })
@@ -87,15 +88,21 @@ func (a *analysis) findDirtyUpdate(r observation) {
 	}
 }
 
+// unobserved returns the installed versions of a key that no read observed.
+func (a *analysis) unobserved(k int32, observed []bool) (versions []int32) {
+	for _, v := range a.keys[k].written {
+		if !observed[v] && a.installed(v) && !a.keys[k].ambiguous {
+			versions = append(versions, v)
+		}
+	}
+	return versions
+}
+
 // orderList adds the write-write and read-write dependencies of one key. Committed appends that no read observed come
 // after all observed appends, in an unknown order.
 func (a *analysis) orderList(longest observation, reads []observation, observed []bool) {
-	var unobserved []int32
-	for _, v := range a.keys[longest.key].written {
-		if !observed[v] && a.versions[v].final && a.installer(v) != none {
-			unobserved = append(unobserved, v)
-		}
-	}
+	unobserved := a.unobserved(longest.key, observed)
+	a.keys[longest.key].unordered = unobserved
 	next := make([]int32, len(longest.list)+1) // the first committed element at or after each position
 	next[len(longest.list)] = none
 	for i, v := range slices.Backward(longest.list) {

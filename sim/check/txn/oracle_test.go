@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -217,19 +218,18 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		lists, final bool
 	}{{"lists with a final read", true, true}, {"lists", true, false}, {"registers", false, false}} {
 		t.Run(kind.name, func(t *testing.T) {
-			invalid, missed := make([]int, len(models)), make([]int, len(models))
+			invalid, searched := make([]int, len(models)), make([]int, len(models))
 			for seed := range n {
 				h := randomHistory(rand.New(rand.NewPCG(uint64(seed), 1)), kind.lists, kind.final)
 				for i, m := range models {
 					m.h, m.lists = h, kind.lists
 					valid := m.extend(nil, []store{{}})
 					r := checker(kind.lists)(h, txn.Options{Models: []txn.Model{m.name}})
-					// Snapshot isolation can depend on the order of appends that no read observed.
-					exact := kind.final || kind.lists && m.level != txn.SnapshotIsolation
-					if violated := r.Verdict == check.Violated; valid && violated || !valid && !violated && exact {
+					if valid == (r.Verdict == check.Violated) || strings.Contains(r.Detail, "budget") {
 						t.Fatalf("seed %d, %s: brute force says valid=%v, got %s\n%s", seed, m.name, valid, r.Detail, dump(h))
-					} else if !valid && !violated {
-						missed[i]++
+					}
+					if strings.HasPrefix(r.Detail, "no-version-order") {
+						searched[i]++
 					}
 					if !valid {
 						invalid[i]++
@@ -237,10 +237,9 @@ func TestAgreesWithBruteForce(t *testing.T) {
 				}
 			}
 			for i, m := range models {
-				t.Logf("%-34s %d histories, %d invalid, %d of those missed", m.name, n, invalid[i], missed[i])
+				t.Logf("%-34s %d histories, %d invalid, %d of those found by the search", m.name, n, invalid[i], searched[i])
 				require.Greater(t, invalid[i], n/20)
 				require.Less(t, invalid[i], n-n/20)
-				require.Less(t, missed[i], invalid[i]/4)
 			}
 		})
 	}

@@ -13,6 +13,7 @@ import (
 // process and real-time orders if the model requires writes to respect them.
 func (a *analysis) inferRegisters(writesFollowReads bool) {
 	readers := make([][]observation, len(a.versions))
+	a.readers = readers
 	initial := make([][]observation, len(a.keys))
 	a.eachRead(func(t int32, m *microOp) {
 		if m.version != none {
@@ -43,6 +44,7 @@ func (a *analysis) inferRegisters(writesFollowReads bool) {
 			continue
 		}
 		versions := slices.DeleteFunc(slices.Clone(a.keys[k].written), func(v int32) bool { return !a.installed(v) })
+		a.keys[k].unordered = versions
 		a.addOverwrites(initial[k], versions)
 		if a.rules.cycles[realtimeOrder] >= singleRW {
 			a.orderByTime(versions, readers)

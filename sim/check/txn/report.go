@@ -23,6 +23,7 @@ const (
 	incompatibleOrder = "incompatible-order"
 	lostUpdate        = "lost-update"
 	fracturedRead     = "fractured-read"
+	noVersionOrder    = "no-version-order"
 )
 
 // anomaly is one example of a kind of anomaly.
@@ -30,8 +31,9 @@ type anomaly struct {
 	name     string
 	summary  string
 	txns     []int32
-	cycle    []step // nil if the anomaly is not a cycle
-	shortest bool   // there is no shorter cycle of its kind
+	cycle    []step      // nil if the anomaly is not a cycle
+	shortest bool        // there is no shorter cycle of its kind
+	proof    *refutation // nil unless the anomaly is noVersionOrder
 }
 
 // title returns the anomaly's name, with its meaning if the name is one of Adya's.
@@ -88,6 +90,7 @@ func (a *analysis) report(name string) jepsen.Report {
 	r := jepsen.Report{Name: name}
 	if len(a.anomalies) == 0 {
 		r.Verdict, r.Detail = a.withoutAnomalies()
+		r.Detail = a.withNotes(r.Detail)
 		return r
 	}
 	// Anomalies that need no cycle are the easiest to understand, and come first. The shortest cycle follows.
@@ -101,6 +104,7 @@ func (a *analysis) report(name string) jepsen.Report {
 	if len(others) > 1 {
 		r.Detail += " (also found: " + strings.Join(others[1:], ", ") + ")"
 	}
+	r.Detail = a.withNotes(r.Detail)
 	r.Explanation = strings.Join(paragraphs, "\n")
 	r.SVG = a.draw(&all[max(0, slices.IndexFunc(all, func(x anomaly) bool { return x.cycle != nil }))])
 	for _, t := range all[0].txns {
@@ -111,6 +115,10 @@ func (a *analysis) report(name string) jepsen.Report {
 		}
 	}
 	return r
+}
+
+func (a *analysis) withNotes(detail string) string {
+	return strings.Join(append([]string{detail}, a.notes...), "; ")
 }
 
 func (a *analysis) withoutAnomalies() (check.Verdict, string) {
@@ -146,12 +154,19 @@ func (a *analysis) explain(x *anomaly) string {
 		fmt.Fprintf(&b, "  %s: %s\n", a.heading(t), strings.Join(a.microTexts(t), ", "))
 	}
 	for _, s := range x.cycle {
-		fmt.Fprintf(&b, "  %s comes before %s (%s): %s.\n", a.name(s.from), a.name(s.to), s.kind, a.reason(s))
+		b.WriteString("  " + a.explainStep(s))
+	}
+	if x.proof != nil {
+		a.explainCases(&b, x.proof, "  ", shownCycles)
 	}
 	if x.cycle != nil {
 		fmt.Fprintf(&b, "  So %s comes before itself, which is impossible.\n", a.name(x.txns[0]))
 	}
 	return b.String()
+}
+
+func (a *analysis) explainStep(s step) string {
+	return fmt.Sprintf("%s comes before %s (%s): %s.\n", a.name(s.from), a.name(s.to), s.kind, a.reason(s))
 }
 
 // reason gives the evidence for a step.
@@ -169,6 +184,8 @@ func (a *analysis) reason(s step) string {
 		return fmt.Sprintf("%s saw %s's append of %s to key %s", to, from, v, k)
 	case s.kind == wr:
 		return fmt.Sprintf("%s, which %s wrote", a.read(s.to, s.read), from)
+	case s.kind == ww && s.assumed:
+		return a.precedes(pair{s.earlier, s.version})
 	case s.kind == ww && a.lists():
 		return fmt.Sprintf("%s appended %s to key %s after %s appended %s, since a read returned %s", to, v, k, from, a.value(s.earlier), a.state(s.read.list))
 	case s.kind == ww:

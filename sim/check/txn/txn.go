@@ -18,6 +18,10 @@ type Options struct {
 	// ForeignWrites declares that the history lacks some writes, so a read may return a value that no transaction in it
 	// wrote. Elle assumes this for registers.
 	ForeignWrites bool
+
+	// Budget limits the steps of the search for an order of the writes. The default is 20 million, plus 1,000 for each
+	// transaction. If the budget runs out, the verdict rests on the inferred orders, and the report says so.
+	Budget int64
 }
 
 // ListAppend checks transactions that read lists and append unique elements to them.
@@ -48,6 +52,7 @@ func run(h jepsen.History, o Options, write string, infer func(*analysis)) jepse
 	a.addProcessOrder()
 	a.addRealtimeOrder()
 	a.findCycles()
+	a.searchVersionOrders(o.Budget)
 	return a.report(name)
 }
 
@@ -60,10 +65,12 @@ type analysis struct {
 	keys     []key
 	keyIDs   map[any]int32
 	versions []version
+	readers  [][]observation // the external reads of each installed version of a register
 	graph    graph
 
-	unknownWrites bool   // a malformed transaction, or one outside the history, may have written anything
-	doubt         string // the first reason why the check is incomplete
+	unknownWrites bool     // a malformed transaction, or one outside the history, may have written anything
+	doubt         string   // the first reason why the check is incomplete
+	notes         []string // assumptions that the verdict rests on
 	anomalies     []anomaly
 }
 
@@ -88,6 +95,7 @@ type key struct {
 	name      any
 	ids       map[any]int32 // the version for each value
 	written   []int32       // all versions that have a writer
+	unordered []int32       // the installed versions whose order no read shows
 	ambiguous bool          // a value does not identify its writer, so the key is ignored
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -174,14 +175,14 @@ func TestParseModel(t *testing.T) {
 	require.ErrorContains(t, err, "want one of read-uncommitted, ")
 }
 
-// largeHistory runs n transactions, ten at a time, on ten keys that are replaced as they fill up. If stale is set, half
+// largeHistory runs n transactions, up to ten at a time, on ten keys that are replaced as they fill up. If stale is set, half
 // of the reads miss recent writes.
 func largeHistory(n int, lists, stale bool) (h jepsen.History) {
 	r := rand.New(rand.NewPCG(1, 2))
 	var next int64
 	s := store{}
 	for i := range n {
-		op := jepsen.Op{Index: i, Process: i % 10, F: "txn", Outcome: check.OK, Invoke: sim.Time(i), Return: sim.Time(i + 9)}
+		op := jepsen.Op{Index: i, Process: i % 10, F: "txn", Outcome: check.OK, Invoke: sim.Time(i - r.IntN(5)), Return: sim.Time(i + r.IntN(5))}
 		micro := request(r, lists, func() int64 { return int64(i/25) + r.Int64N(10) }, &next)
 		var result []any
 		for _, e := range micro {
@@ -199,18 +200,24 @@ func largeHistory(n int, lists, stale bool) (h jepsen.History) {
 		op.Value, op.Result = micro, result
 		h = append(h, op)
 	}
+	slices.SortStableFunc(h, func(a, b jepsen.Op) int { return int(a.Invoke - b.Invoke) })
 	return h
 }
 
 func BenchmarkCheck(b *testing.B) {
 	for _, lists := range []bool{true, false} {
-		for _, stale := range []bool{false, true} {
+		for _, c := range []struct {
+			model txn.Model
+			stale bool
+		}{{txn.StrictSerializable, true}, {txn.StrictSerializable, false}, {txn.Serializable, false}, {txn.SnapshotIsolation, false}} {
 			for _, n := range []int{10_000, 100_000} {
-				b.Run(fmt.Sprintf("lists=%v/anomalies=%v/%d", lists, stale, n), func(b *testing.B) {
-					h := largeHistory(n, lists, stale)
+				b.Run(fmt.Sprintf("lists=%v/%s/anomalies=%v/%d", lists, c.model, c.stale, n), func(b *testing.B) {
+					h := largeHistory(n, lists, c.stale)
 					b.ReportAllocs()
 					for b.Loop() {
-						require.Equal(b, stale, checker(lists)(h, txn.Options{}).Verdict == check.Violated)
+						r := checker(lists)(h, txn.Options{Models: []txn.Model{c.model}})
+						require.Equal(b, c.stale, r.Verdict == check.Violated)
+						require.NotContains(b, r.Detail, "budget")
 					}
 					b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/txn")
 				})
