@@ -1,16 +1,12 @@
-// Package bank checks Jepsen's bank test, in which clients transfer money between accounts and read all balances.
-//
-// A transfer has the F "transfer" and a Value such as {"from": 0, "to": 1, "amount": 5}. A read has the F "read", and
-// its Result maps each account to its balance. Under snapshot isolation or a stronger model, every read has the same
-// total. Like Jepsen's checker, this one tests that invariant; it does not test that a transfer took effect.
 package bank
 
 import (
 	"fmt"
 	"maps"
+	"math/big"
 	"slices"
-	"strings"
 
+	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
@@ -19,7 +15,8 @@ import (
 
 // Options configures a check.
 type Options struct {
-	// Total is the sum of all balances. The default is the most common total among the reads.
+	// Total is the sum of all balances. The default is the total that was read before the first transfer began, or
+	// else the most common total among the reads.
 	Total *int64
 	// Accounts lists the accounts. The default is those of the first read and of all transfers.
 	Accounts []string
@@ -31,31 +28,35 @@ type Options struct {
 type read struct {
 	*jepsen.Op
 	balances map[string]any
-	total    int64
+	total    *big.Int // a sum of 64-bit balances can overflow
+	partial  bool     // the total omits a balance that is not a whole number
 }
 
-// Check checks that every read has the right total, only known accounts, and no balance that is missing or negative.
+// Check checks that every read has the right total, only known accounts, and no balance that is null or negative. As in
+// Jepsen, a read may omit an empty account.
 // If there is no violation, the verdict is undecided when no read succeeded or a read is not a map.
 func Check(h jepsen.History, o Options) jepsen.Report {
 	report := jepsen.Report{Name: "bank"}
 	reads, malformed := readsOf(h)
-	total, accounts := o.total(reads), o.accounts(h, reads)
-	var wrong []string
+	total, source := o.total(h, reads)
+	accounts := o.accounts(h, reads)
+	wrong := 0
 	for _, r := range reads {
-		problem := r.problem(total, accounts, o.NegativeBalances)
+		problem := r.problem(total, source, accounts, o.NegativeBalances)
 		if problem == "" {
 			continue
 		}
-		if wrong == nil {
+		if wrong == 0 {
 			report.Verdict, report.Detail, report.At = check.Violated, problem, r.Return
 		}
-		wrong = append(wrong, problem+"\n  "+spell.Shorten(jepsen.Text(r.Result), 400, "…")+"\n")
+		const examples = 5
+		if wrong++; wrong <= examples {
+			report.Explanation += problem + "\n  " + spell.Shorten(jepsen.Text(r.Result), 400, "…") + "\n"
+		}
 	}
-	const examples = 5
 	switch {
-	case wrong != nil:
-		report.Detail += fmt.Sprintf("; wrong reads: %d of %d", len(wrong), len(reads))
-		report.Explanation = strings.Join(wrong[:min(len(wrong), examples)], "")
+	case wrong > 0:
+		report.Detail += fmt.Sprintf("; wrong reads: %d of %d", wrong, len(reads))
 	case malformed != nil:
 		report.Detail = fmt.Sprintf("%v returned %s, want a map from accounts to balances", malformed, spell.Shorten(jepsen.Text(malformed.Result), 60, "…"))
 	case len(reads) == 0:
@@ -80,27 +81,43 @@ func readsOf(h jepsen.History) (reads []read, malformed *jepsen.Op) {
 			}
 			continue
 		}
-		r := read{Op: op, balances: balances}
+		r := read{Op: op, balances: balances, total: new(big.Int)}
 		for _, balance := range balances {
-			n, _ := balance.(int64)
-			r.total += n
+			n, whole := balance.(int64)
+			r.total.Add(r.total, big.NewInt(n))
+			r.partial = r.partial || !whole
 		}
 		reads = append(reads, r)
 	}
 	return reads, malformed
 }
 
-func (o Options) total(reads []read) (total int64) {
+// total returns the total that every read must have, and its source unless the caller gave it. The most common total is
+// only the last resort: once money is lost, most reads may agree on the wrong total.
+func (o Options) total(h jepsen.History, reads []read) (total *big.Int, source string) {
 	if o.Total != nil {
-		return *o.Total
+		return big.NewInt(*o.Total), ""
 	}
-	count := map[int64]int{}
-	for _, r := range reads {
-		if count[r.total]++; count[r.total] > count[total] {
-			total = r.total
+	began := sim.Never
+	for _, op := range h {
+		if op.F == "transfer" && op.Outcome != check.Failed {
+			began = min(began, op.Invoke)
 		}
 	}
-	return total
+	whole := slices.DeleteFunc(slices.Clone(reads), func(r read) bool { return r.partial })
+	source = " (the most common total)"
+	if early := slices.DeleteFunc(slices.Clone(whole), func(r read) bool { return r.Return >= began }); len(early) > 0 {
+		whole, source = early, " (the total before any transfer)"
+	}
+	total = new(big.Int)
+	count, most := map[string]int{}, 0
+	for _, r := range whole {
+		text := r.total.String()
+		if count[text]++; count[text] > most {
+			total, most = r.total, count[text]
+		}
+	}
+	return total, source
 }
 
 func (o Options) accounts(h jepsen.History, reads []read) map[string]bool {
@@ -123,7 +140,7 @@ func (o Options) accounts(h jepsen.History, reads []read) map[string]bool {
 }
 
 // problem describes what is wrong with a read, or returns "".
-func (r read) problem(total int64, accounts map[string]bool, mayBeNegative bool) string {
+func (r read) problem(total *big.Int, source string, accounts map[string]bool, mayBeNegative bool) string {
 	negative := ""
 	for _, name := range slices.Sorted(maps.Keys(r.balances)) {
 		switch balance, ok := r.balances[name].(int64); {
@@ -135,8 +152,8 @@ func (r read) problem(total int64, accounts map[string]bool, mayBeNegative bool)
 			negative = fmt.Sprintf("negative balance: %v returned %d for the account %.60q", r.Op, balance, name)
 		}
 	}
-	if r.total != total {
-		return fmt.Sprintf("wrong total: the balances of %v sum to %d, want %d", r.Op, r.total, total)
+	if r.total.Cmp(total) != 0 {
+		return fmt.Sprintf("wrong total: the balances of %v sum to %d, want %d%s", r.Op, r.total, total, source)
 	}
 	return negative
 }
