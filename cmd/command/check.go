@@ -28,6 +28,7 @@ type checkFlags struct {
 	total       int64
 	negative    bool
 	foreign     bool
+	empty       bool
 
 	given func(flag string) bool
 }
@@ -66,8 +67,9 @@ Exit codes: 0 all checks pass; 1 a check is violated; 2 a file cannot be read; 4
 	cmd.Flags().StringVar(&q.initial, "initial", "", "initial state: a value, a number, or a list of elements such as 1,2 (default: empty)")
 	cmd.Flags().StringSliceVar(&q.checks, "checks", []string{"linearizable"}, "consistency models to check, for a register or map (lightcone list checks)")
 	cmd.Flags().StringSliceVar(&q.consistency, "consistency-models", []string{string(txn.StrictSerializable)}, "consistency models for transactions, such as read-committed, snapshot-isolation or serializable")
-	cmd.Flags().Int64Var(&q.total, "total-amount", 0, "sum of all balances, for bank (default: the most common total of the reads)")
+	cmd.Flags().Int64Var(&q.total, "total-amount", 0, "sum of all balances, for bank (default: inferred from the reads)")
 	cmd.Flags().BoolVar(&q.foreign, "allow-foreign-writes", false, "allow reads of values that no transaction in the history wrote")
+	cmd.Flags().BoolVar(&q.empty, "starts-empty", false, "report every read of a value that no transaction wrote, even if it could be a register's initial value")
 	cmd.Flags().BoolVar(&q.negative, "allow-negative-balances", false, "allow overdrawn accounts, for bank")
 	cmd.Flags().StringVarP(&q.out, "out", "o", "", "directory for counterexamples, as text and as diagrams")
 	cmd.Flags().StringVar(&q.convert, "convert", "", "write the history to this file, in the format of its extension: .jsonl, .edn (Jepsen) or .csv")
@@ -132,6 +134,9 @@ func (q *checkFlags) check(files int) error {
 	}
 	for _, name := range q.checks {
 		known("checks", name, checks)
+	}
+	if q.empty && q.foreign {
+		errs = append(errs, errors.New("lightcone: --starts-empty forbids the reads that --allow-foreign-writes allows; remove one of them"))
 	}
 	if q.budget <= 0 {
 		errs = append(errs, fmt.Errorf("lightcone: --budget is %d, want at least 1", q.budget))

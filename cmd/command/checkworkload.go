@@ -28,11 +28,11 @@ func recordedWorkloads() []recordedWorkload {
 	return []recordedWorkload{
 		{[]string{"list-append", "txn-list-append"}, "transactions that read and append to lists", []string{"txn"},
 			func(h jepsen.History, q *checkFlags) jepsen.Report {
-				return txn.ListAppend(h, txn.Options{Models: q.isolation, ForeignWrites: q.foreign})
+				return txn.ListAppend(h, q.txnOptions())
 			}},
 		{[]string{"rw-register", "txn-rw-register"}, "transactions that read and write registers", []string{"txn"},
 			func(h jepsen.History, q *checkFlags) jepsen.Report {
-				return txn.Register(h, txn.Options{Models: q.isolation, WritesFollowReads: q.model == "txn-rw-register", ForeignWrites: q.foreign})
+				return txn.Register(h, q.txnOptions())
 			}},
 		{[]string{"long-fork"}, "keys that are written once, and reads of groups of them", []string{"txn"}, plain(jepsen.LongFork)},
 		{[]string{"bank"}, "transfers between accounts, and reads of all balances", []string{"transfer", "read"},
@@ -49,6 +49,14 @@ func recordedWorkloads() []recordedWorkload {
 		{[]string{"unique-ids"}, "generated ids that must all differ", []string{"generate"}, plain(jepsen.UniqueIDs)},
 		{[]string{"echo"}, "responses that must repeat their requests", []string{"echo"}, plain(jepsen.Echo)},
 	}
+}
+
+func (q *checkFlags) txnOptions() txn.Options {
+	o := txn.Options{Models: q.isolation, WritesFollowReads: q.model == "txn-rw-register", StartsEmpty: q.empty, ForeignWrites: q.foreign}
+	if q.given("budget") { // the checker's own default grows with the history
+		o.Budget = q.budget
+	}
+	return o
 }
 
 // recordedWorkloadNamed returns the workload with the given name, or nil.
@@ -173,7 +181,7 @@ func (q *checkFlags) unused(model string) error {
 		}
 	}
 	only(w == nil, "objects such as a register", "checks", "initial", "convert")
-	only(model == "list-append" || model == "rw-register", "transactions", "consistency-models", "allow-foreign-writes")
+	only(model == "list-append" || model == "rw-register", "transactions", "consistency-models", "allow-foreign-writes", "starts-empty")
 	only(model == "bank", "bank", "total-amount", "allow-negative-balances")
 	return errors.Join(errs...)
 }

@@ -25,6 +25,8 @@ func sequentialHistory(t *testing.T, ops ...string) string {
 func TestCheckWorkloads(t *testing.T) {
 	stale := []string{"txn|[[:append 1 1]]", "txn|[[:r 1 nil]]|[[:r 1 []]]"}
 	overdrawn := []string{"transfer|{:from 0 :to 1 :amount 6}", "read|nil|{0 -1, 1 6}"}
+	preset := []string{"txn|[[:r 1 nil]]|[[:r 1 2]]", "txn|[[:w 1 1]]"}
+	crossed := []string{"txn|[[:w 1 1] [:w 2 1]]", "txn|[[:w 1 2] [:w 2 2]]", "txn|[[:r 1 nil] [:r 2 nil]]|[[:r 1 1] [:r 2 2]]"}
 	slowSet := []string{"add|1", "read|nil|[]", "read|nil|[1]"}
 	for _, c := range []struct {
 		flags string
@@ -42,7 +44,12 @@ func TestCheckWorkloads(t *testing.T) {
 		{"--model bank", stale, exitUsage, "want only transfer, read"},
 		{"", []string{"txn|[[:w 1 1]]", "txn|[[:r 1 nil]]|[[:r 1 1]]"}, exitPass, "rw-register workload"},
 		{"", []string{"txn|[[:w 1 1]]", "txn|[[:w 1 1]]"}, exitUndecided, "want unique values"},
-		{"", []string{"txn|[[:w 1 1]]", "txn|[[:r 1 nil]]|[[:r 1 2]]"}, exitFailed, "no transaction wrote 2"},
+		{"", preset, exitPass, "started with key 1 = 2"},
+		{"--starts-empty", preset, exitFailed, "no transaction wrote 2"},
+		{"--starts-empty --allow-foreign-writes", preset, exitUsage, "remove one of them"},
+		{"--consistency-models serializable", crossed, exitFailed, "no-version-order"},
+		{"--consistency-models serializable --budget 1", crossed, exitPass, "rests on the inferred orders"},
+		{"", []string{"txn|[[:w 1 1]]", "txn|[[:r 1 nil]]|[[:r 1 2]]"}, exitFailed, "= 2, which T0 overwrote"},
 		{"--allow-foreign-writes", []string{"txn|[[:w 1 1]]", "txn|[[:r 1 nil]]|[[:r 1 2]]"}, exitPass, "no anomalies"},
 		{"--model long-fork", []string{"read|[[:r 1 1] [:r 2 nil]]", "read|[[:r 2 1] [:r 1 nil]]"}, exitFailed, "saw the write of key 1 but not of 2"},
 		{"--model long-fork", []string{"read|[[:r 1 1] [:r 2 1]]", "read|[[:r 2 1] [:r 1 nil]]"}, exitPass, "no fork in 2 reads"},

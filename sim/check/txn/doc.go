@@ -7,12 +7,14 @@
 //	[]any{"w", key, value}         // for Register
 //
 // The checker infers the order of each key's versions, derives write-write, write-read and read-write dependencies
-// between transactions, and searches for the cycles that a [Model] forbids. It assumes that keys start empty and that
+// between transactions, and searches for the cycles that a [Model] forbids. It assumes that lists start empty and that
 // no value is written twice to one key. It does not model predicate reads.
 //
-// A reported anomaly is always real. Some anomalies leave no evidence that the checker can use, because a history need
-// not reveal the order of all writes. Lists reveal much more than registers.
+// A history need not reveal the order of all writes. If the inferred dependencies show no anomaly, the checker searches
+// the remaining orders for one without forbidden cycles. That problem is NP-complete, so the search has a budget, and
+// the report says when the budget ran out. A reported anomaly is always real.
 //
 // References: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 2020;
-// Adya, "Weak Consistency", MIT 1999; Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016.
+// Adya, "Weak Consistency", MIT 1999; Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016;
+// Papadimitriou, "The Serializability of Concurrent Database Updates", JACM 1979.
 package txn

@@ -196,6 +196,61 @@ func randomHistory(r *rand.Rand, lists, final bool) jepsen.History {
 	return h
 }
 
+// presetKeys makes most reads of an unset register return -1 instead. It returns every initial state that is worth
+// trying: each key is unset, or has a value that was read from it and that no transaction writes to it.
+func presetKeys(h jepsen.History) []store {
+	unwritten := map[[2]any]bool{}
+	var candidates [][2]any
+	for i, op := range h {
+		result, _ := op.Result.([]any)
+		for _, e := range result {
+			if m := e.([]any); m[0] == "r" {
+				if m[2] == nil && i != 3 {
+					m[2] = int64(-1)
+				}
+				if c := [2]any{m[1], m[2]}; m[2] != nil && !unwritten[c] {
+					unwritten[c], candidates = true, append(candidates, c)
+				}
+			}
+		}
+	}
+	for _, op := range h {
+		for _, e := range op.Value.([]any) {
+			delete(unwritten, [2]any(e.([]any)[1:]))
+		}
+	}
+	starts := []store{{}}
+	for _, c := range candidates {
+		for _, s := range starts {
+			if unwritten[c] && s[c[0]] == nil {
+				s = maps.Clone(s)
+				s[c[0]] = []any{c[1]}
+				starts = append(starts, s)
+			}
+		}
+	}
+	return starts
+}
+
+// blindHistory returns six concurrent transactions that read some registers and write others. Each read returns the
+// write of any earlier transaction, so the reads imply almost no order of versions.
+func blindHistory(r *rand.Rand) (h jepsen.History) {
+	written := store{}
+	for i := range 6 {
+		var micro []any
+		for key := range int64(4) {
+			if values, n := written[key], r.IntN(5); n < 2 && values != nil {
+				micro = append(micro, []any{"r", key, values[r.IntN(len(values))]})
+			} else if n < 4 {
+				micro, written[key] = append(micro, []any{"w", key, int64(i)}), append(values, int64(i))
+			}
+		}
+		h = append(h, jepsen.Op{Index: i, Process: i, F: "txn", Outcome: check.OK, Value: micro, Result: micro, Invoke: sim.Time(r.IntN(10)), Return: sim.Time(10 + r.IntN(10))})
+	}
+	slices.SortStableFunc(h, func(a, b jepsen.Op) int { return int(a.Invoke - b.Invoke) })
+	return h
+}
+
 func TestAgreesWithBruteForce(t *testing.T) {
 	n := long.Size(200, 3000)
 	if *histories > 0 {
@@ -214,17 +269,29 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		{txn.StrictSerializable, oracle{level: txn.Serializable, session: true, realtime: true}},
 	}
 	for _, kind := range []struct {
-		name         string
-		lists, final bool
-	}{{"lists with a final read", true, true}, {"lists", true, false}, {"registers", false, false}} {
+		name                        string
+		lists, final, preset, blind bool
+	}{
+		{name: "lists with a final read", lists: true, final: true},
+		{name: "lists", lists: true},
+		{name: "registers"},
+		{name: "registers with initial values", preset: true},
+		{name: "registers with blind writes", blind: true},
+	} {
 		t.Run(kind.name, func(t *testing.T) {
 			invalid, searched := make([]int, len(models)), make([]int, len(models))
 			for seed := range n {
 				h := randomHistory(rand.New(rand.NewPCG(uint64(seed), 1)), kind.lists, kind.final)
+				starts := []store{{}}
+				if kind.preset {
+					starts = presetKeys(h)
+				} else if kind.blind {
+					h = blindHistory(rand.New(rand.NewPCG(uint64(seed), 2)))
+				}
 				for i, m := range models {
 					m.h, m.lists = h, kind.lists
-					valid := m.extend(nil, []store{{}})
-					r := checker(kind.lists)(h, txn.Options{Models: []txn.Model{m.name}})
+					valid := slices.ContainsFunc(starts, func(s store) bool { return m.extend(nil, []store{s}) })
+					r := checker(kind.lists)(h, txn.Options{Models: []txn.Model{m.name}, StartsEmpty: !kind.preset})
 					if valid == (r.Verdict == check.Violated) || strings.Contains(r.Detail, "budget") {
 						t.Fatalf("seed %d, %s: brute force says valid=%v, got %s\n%s", seed, m.name, valid, r.Detail, dump(h))
 					}
@@ -238,7 +305,9 @@ func TestAgreesWithBruteForce(t *testing.T) {
 			}
 			for i, m := range models {
 				t.Logf("%-34s %d histories, %d invalid, %d of those found by the search", m.name, n, invalid[i], searched[i])
-				require.Greater(t, invalid[i], n/20)
+				if !kind.blind || m.level != txn.ReadCommitted { // blind histories have only committed reads
+					require.Greater(t, invalid[i], n/20)
+				}
 				require.Less(t, invalid[i], n-n/20)
 			}
 		})

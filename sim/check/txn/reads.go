@@ -91,7 +91,7 @@ func (a *analysis) checkInternal(t int32) {
 		}
 		if extra := len(got) - len(e.versions); extra < 0 || e.whole && extra > 0 || !slices.Equal(got[extra:], e.versions) {
 			a.found(internal, func() string {
-				want := a.state(e.versions)
+				want := a.state(m.key, e.versions)
 				if !e.whole {
 					want = "a list that ends with " + want
 				}

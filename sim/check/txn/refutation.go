@@ -6,82 +6,93 @@ import (
 	"strings"
 )
 
-// shownCycles limits the cycles in the explanation of a refutation.
-const shownCycles = 12
+// pair says that one version of a key precedes another.
+type pair struct{ earlier, later int32 }
+
+func (p pair) reversed() pair { return pair{p.later, p.earlier} }
+
+// choice is the order of two versions. It is either a guess, or is forced because the opposite guess led to a cycle.
+type choice struct {
+	pair
+	basis []*choice // the guesses that it rests on, oldest first; a guess rests on itself
+
+	// For a guess:
+	number     int
+	dependents []*choice // the choices that rest on it
+	refuted    bool
+
+	// For a forced choice:
+	opposite *choice
+	because  *refutation
+}
+
+// refutation is a forbidden cycle, and the choices that its edges follow from.
+type refutation struct {
+	cycle   []step
+	choices []*choice
+}
+
+// shownChoices limits the forced choices in an explanation.
+const shownChoices = 12
+
+// argument puts a refutation into words.
+type argument struct {
+	*analysis
+	text    strings.Builder
+	shown   map[*choice]bool
+	omitted bool     // some forced choices are not explained
+	named   []int32  // the transactions in the text
+	kinds   []string // the names of the cycles in the text
+}
 
 // foundRefutation records that every order of some writes leads to a forbidden cycle.
 func (a *analysis) foundRefutation(r *refutation) {
-	x := anomaly{name: noVersionOrder, proof: r}
-	var names []string
-	count := 0
-	r.eachCycle(func(cycle []step) {
-		if count++; count <= shownCycles {
-			for _, s := range cycle {
-				x.txns = append(x.txns, s.from)
-			}
-		}
-		if name := nameOf(cycle); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	})
-	x.txns = append(x.txns, a.installer(r.pair.earlier), a.installer(r.pair.later))
-	slices.Sort(x.txns)
-	x.txns = slices.Compact(x.txns)
-	x.summary = fmt.Sprintf("whichever comes first, %s or %s to key %s, a cycle results (%s)",
-		a.writeOf(r.pair.earlier), a.writeOf(r.pair.later), show(a.keys[a.versions[r.pair.later].key].name), strings.Join(names, " or "))
-	if count > shownCycles {
-		x.summary += fmt.Sprintf("; the proof has %d cases", count)
+	g := argument{analysis: a, shown: map[*choice]bool{}}
+	g.refute(r, "  ")
+	if g.omitted {
+		g.text.WriteString("  Other orders that this argument uses are forced in the same way, and are not shown.\n")
 	}
-	a.anomalies = append(a.anomalies, x)
+	last := r.choices[len(r.choices)-1]
+	slices.Sort(g.named)
+	slices.Sort(g.kinds)
+	a.anomalies = append(a.anomalies, anomaly{
+		name: noVersionOrder, txns: slices.Compact(g.named), argument: g.text.String(),
+		summary: fmt.Sprintf("whichever write to key %s comes first, %s or %s, a cycle results (%s)",
+			a.keyOf(last.later), a.writeOf(min(last.earlier, last.later)), a.writeOf(max(last.earlier, last.later)), strings.Join(slices.Compact(g.kinds), " or ")),
+	})
 }
 
-func (r *refutation) eachCycle(visit func([]step)) {
-	if r.cycle != nil {
-		visit(r.cycle)
+// refute explains the forced choices of a cycle, and then the cycle.
+func (g *argument) refute(r *refutation, indent string) {
+	for _, c := range r.choices {
+		g.force(c, indent)
+	}
+	for _, s := range r.cycle {
+		g.text.WriteString(indent + g.explainStep(s))
+		if g.named = append(g.named, s.from); s.assumed {
+			g.named = append(g.named, g.installer(s.earlier))
+		}
+	}
+	g.kinds = append(g.kinds, nameOf(r.cycle))
+	fmt.Fprintf(&g.text, "%sSo %s comes before itself (%s), which is impossible.\n", indent, g.name(r.cycle[0].from), nameOf(r.cycle))
+}
+
+// force explains why a choice is forced, unless it is a guess or has been explained.
+func (g *argument) force(c *choice, indent string) {
+	if c.because == nil || g.shown[c] {
 		return
 	}
-	r.cases[0].eachCycle(visit)
-	r.cases[1].eachCycle(visit)
-}
-
-// explainCases describes the cases of a refutation, and returns how many of the given number of cycles it has left to
-// show. If one order of two writes leads straight to a cycle, the other order follows without further indentation.
-func (a *analysis) explainCases(b *strings.Builder, r *refutation, indent string, left int) int {
-	if r.cycle != nil {
-		for _, s := range r.cycle {
-			b.WriteString(indent + a.explainStep(s))
+	if len(g.shown) == shownChoices {
+		g.omitted = true
+		return
+	}
+	g.shown[c] = true
+	for _, d := range c.because.choices {
+		if !slices.Contains(d.basis, c.opposite) {
+			g.force(d, indent)
 		}
-		fmt.Fprintf(b, "%sSo %s comes before itself (%s), which is impossible.\n", indent, a.name(r.cycle[0].from), nameOf(r.cycle))
-		return left - 1
 	}
-	if len(indent) > 2*shownCycles {
-		fmt.Fprintf(b, "%sFurther cases, which are not shown, all lead to cycles.\n", indent)
-		return 0
-	}
-	choice, first, second := r.pair, r.cases[0], r.cases[1]
-	if first.cycle == nil && second.cycle != nil {
-		choice, first, second = choice.reversed(), second, first
-	}
-	fmt.Fprintf(b, "%sSuppose that %s.\n", indent, a.precedes(choice))
-	if left = a.explainCases(b, first, indent+"  ", left); left <= 0 {
-		fmt.Fprintf(b, "%sThe opposite order also leads to cycles, which are not shown.\n", indent)
-		return 0
-	}
-	fmt.Fprintf(b, "%sTherefore %s.\n", indent, a.precedes(choice.reversed()))
-	if second.cycle != nil {
-		indent += "  "
-	}
-	return a.explainCases(b, second, indent, left)
-}
-
-func (a *analysis) precedes(c pair) string {
-	return fmt.Sprintf("%s to key %s precedes %s", a.writeOf(c.earlier), show(a.keys[a.versions[c.later].key].name), a.writeOf(c.later))
-}
-
-func (a *analysis) writeOf(v int32) string {
-	verb := "write"
-	if a.lists() {
-		verb = "append"
-	}
-	return fmt.Sprintf("%s's %s of %s", a.name(a.versions[v].writer), verb, a.value(v))
+	fmt.Fprintf(&g.text, "%sSuppose that %s.\n", indent, g.precedes(c.later, c.earlier))
+	g.refute(c.because, indent+"  ")
+	fmt.Fprintf(&g.text, "%sTherefore %s.\n", indent, g.precedes(c.earlier, c.later))
 }

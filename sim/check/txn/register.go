@@ -1,8 +1,10 @@
 package txn
 
 import (
+	"fmt"
 	"slices"
 	"sort"
+	"strings"
 
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -52,6 +54,36 @@ func (a *analysis) inferRegisters(writesFollowReads bool) {
 	}
 	if a.rules.cycles[processOrder] >= singleRW {
 		a.orderByProcess(readers)
+	}
+}
+
+// inferInitialValues finds the registers that had a value before the history began, and turns the reads of those values
+// into reads of the initial version.
+func (a *analysis) inferInitialValues() {
+	unwritten := make([][]int32, len(a.keys)) // up to two different versions, including none
+	a.eachRead(func(_ int32, m *microOp) {
+		if u := unwritten[m.key]; (m.version == none || a.versions[m.version].writer == none) && len(u) < 2 && !slices.Contains(u, m.version) {
+			unwritten[m.key] = append(u, m.version)
+		}
+	})
+	var examples []string
+	count := 0
+	a.eachRead(func(_ int32, m *microOp) {
+		if u, k := unwritten[m.key], &a.keys[m.key]; m.version != none && len(u) == 1 && u[0] == m.version {
+			if k.initial == nil {
+				k.initial = a.versions[m.version].value
+				if count++; count <= 3 {
+					examples = append(examples, fmt.Sprintf("key %s = %s", show(k.name), show(k.initial)))
+				}
+			}
+			m.version = none
+		}
+	})
+	if count > len(examples) {
+		examples = append(examples, fmt.Sprintf("and %d more", count-len(examples)))
+	}
+	if count > 0 {
+		a.notes = append(a.notes, "assuming that the database started with "+strings.Join(examples, ", ")+", which no transaction wrote")
 	}
 }
 

@@ -31,9 +31,9 @@ type anomaly struct {
 	name     string
 	summary  string
 	txns     []int32
-	cycle    []step      // nil if the anomaly is not a cycle
-	shortest bool        // there is no shorter cycle of its kind
-	proof    *refutation // nil unless the anomaly is noVersionOrder
+	cycle    []step // nil if the anomaly is not a cycle
+	shortest bool   // there is no shorter cycle of its kind
+	argument string // for noVersionOrder, the lines that prove it
 }
 
 // title returns the anomaly's name, with its meaning if the name is one of Adya's.
@@ -156,9 +156,7 @@ func (a *analysis) explain(x *anomaly) string {
 	for _, s := range x.cycle {
 		b.WriteString("  " + a.explainStep(s))
 	}
-	if x.proof != nil {
-		a.explainCases(&b, x.proof, "  ", shownCycles)
-	}
+	b.WriteString(x.argument)
 	if x.cycle != nil {
 		fmt.Fprintf(&b, "  So %s comes before itself, which is impossible.\n", a.name(x.txns[0]))
 	}
@@ -178,16 +176,16 @@ func (a *analysis) reason(s step) string {
 	case realtime:
 		return fmt.Sprintf("%s returned before %s began", from, to)
 	}
-	k, v := show(a.keys[a.versions[s.version].key].name), a.value(s.version)
+	k, v := a.keyOf(s.version), a.value(s.version)
 	switch {
 	case s.kind == wr && a.lists():
 		return fmt.Sprintf("%s saw %s's append of %s to key %s", to, from, v, k)
 	case s.kind == wr:
 		return fmt.Sprintf("%s, which %s wrote", a.read(s.to, s.read), from)
 	case s.kind == ww && s.assumed:
-		return a.precedes(pair{s.earlier, s.version})
+		return a.precedes(s.earlier, s.version)
 	case s.kind == ww && a.lists():
-		return fmt.Sprintf("%s appended %s to key %s after %s appended %s, since a read returned %s", to, v, k, from, a.value(s.earlier), a.state(s.read.list))
+		return fmt.Sprintf("%s appended %s to key %s after %s appended %s, since a read returned %s", to, v, k, from, a.value(s.earlier), a.result(s.read))
 	case s.kind == ww:
 		return fmt.Sprintf("%s read %s's write of %s to key %s and overwrote it with %s", to, from, a.value(s.earlier), k, v)
 	case a.lists():
@@ -207,6 +205,20 @@ func (a *analysis) name(t int32) string { return fmt.Sprint("T", a.txns[t].Index
 
 func (a *analysis) value(v int32) string { return show(a.versions[v].value) }
 
+func (a *analysis) keyOf(v int32) string { return show(a.keys[a.versions[v].key].name) }
+
+func (a *analysis) precedes(earlier, later int32) string {
+	return fmt.Sprintf("%s to key %s precedes %s", a.writeOf(earlier), a.keyOf(earlier), a.writeOf(later))
+}
+
+func (a *analysis) writeOf(v int32) string {
+	verb := "write"
+	if a.lists() {
+		verb = "append"
+	}
+	return fmt.Sprintf("%s's %s of %s", a.name(a.versions[v].writer), verb, a.value(v))
+}
+
 func (a *analysis) heading(t int32) string {
 	return fmt.Sprintf("%s (process %d, %s)", a.name(t), a.txns[t].Process, a.txns[t].Outcome)
 }
@@ -220,11 +232,11 @@ func (a *analysis) result(m *microOp) string {
 	if m.version != none && m.list == nil {
 		return a.value(m.version)
 	}
-	return a.state(m.list)
+	return a.state(m.key, m.list)
 }
 
 // state formats the value of a key. It omits the middle of a long list.
-func (a *analysis) state(versions []int32) string {
+func (a *analysis) state(k int32, versions []int32) string {
 	const ends = 10
 	var texts []string
 	for i, v := range versions {
@@ -238,7 +250,7 @@ func (a *analysis) state(versions []int32) string {
 	case a.lists():
 		return "[" + strings.Join(texts, " ") + "]"
 	case texts == nil:
-		return "null"
+		return show(a.keys[k].initial)
 	}
 	return texts[0]
 }

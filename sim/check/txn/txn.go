@@ -15,8 +15,13 @@ type Options struct {
 	// matters only for read uncommitted.
 	WritesFollowReads bool
 
+	// StartsEmpty declares that no register had a value before the history began. Otherwise, if the reads of a key return
+	// exactly one value that no transaction wrote, and never null, Register takes that value as the key's initial value.
+	// Lists always start empty.
+	StartsEmpty bool
+
 	// ForeignWrites declares that the history lacks some writes, so a read may return a value that no transaction in it
-	// wrote. Elle assumes this for registers.
+	// wrote. Such a read is not ordered at all, so even a stale read passes. Elle assumes this for registers.
 	ForeignWrites bool
 
 	// Budget limits the steps of the search for an order of the writes. The default is 20 million, plus 1,000 for each
@@ -45,6 +50,9 @@ func run(h jepsen.History, o Options, write string, infer func(*analysis)) jepse
 	a := &analysis{rules: r, write: write, keyIDs: map[any]int32{}, unknownWrites: o.ForeignWrites}
 	a.parse(h)
 	a.graph.out = make([][]edge, len(a.txns), 2*len(a.txns))
+	if !a.lists() && !o.StartsEmpty && !a.unknownWrites {
+		a.inferInitialValues()
+	}
 	a.checkReads()
 	infer(a)
 	a.findLostUpdates()
@@ -95,6 +103,7 @@ type key struct {
 	name      any
 	ids       map[any]int32 // the version for each value
 	written   []int32       // all versions that have a writer
+	initial   any           // the value of a register before the first write
 	unordered []int32       // the installed versions whose order no read shows
 	ambiguous bool          // a value does not identify its writer, so the key is ignored
 }

@@ -67,7 +67,8 @@ func TestAnomalies(t *testing.T) {
 		forbids, permits txn.Model
 	}{
 		{"garbage-read", "a x 1 | r x 1 2", ru, ""},
-		{"garbage-read", "w x 1 | r x 2", ru, ""},
+		{"garbage-read", "w x 1 | r x 2 | r x 3", ru, ""},
+		{"garbage-read", "w x 1 | r x 2 | r x", ru, ""},
 		{"duplicate-elements", "a x 1 | r x 1 1", ru, ""},
 		{"G0", "a x 1, a y 1 | a x 2, a y 2 | r x 1 2, r y 2 1", ru, ""},
 		{"G1a", "fail a x 1 | r x 1", rc, ru},
@@ -84,6 +85,9 @@ func TestAnomalies(t *testing.T) {
 		{"G-single", "a x 1, a y 1 | r x 1, r y", "consistent-view", "cursor-stability"},
 		{"G-nonadjacent", "a x 1 | a y 1 | r x 1, r y | r y 1, r x", si, "parallel-snapshot-isolation"},
 		{"G2-item", "r x, a y 1 | r y, a x 1", txn.RepeatableRead, si},
+		{"no-version-order", "a x 1, a y 1, r z | a x 2, a z 1, r y", si, "cursor-stability"},
+		{"no-version-order", "w x 1, w y 1 | w x 2, w y 2 | r x 1, r y 2", "consistent-view", rc},
+		{"no-version-order", "w x 1, w y 1 | w x 2, w y 2 | r x 1, r y 2", ser, rc},
 		{"G0-process", "a x 1 | same a x 2 | r x 2 1", "strong-session-read-uncommitted", ser},
 		{"G0-realtime", "a x 1 | a x 2 | r x 2 1", "strong-read-uncommitted", "strong-session-serializable"},
 		{"G1c-process", "r x 1 | same a x 1", "strong-session-read-committed", ser},

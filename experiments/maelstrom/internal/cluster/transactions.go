@@ -17,7 +17,7 @@ func listAppend() *Workload {
 func rwRegister() *Workload {
 	w := transactions("txn-rw-register", "w", anything)
 	w.Check = func(h jepsen.History, c *Config) jepsen.Report {
-		return txn.Register(h, txn.Options{Models: c.Models, WritesFollowReads: true})
+		return txn.Register(h, txn.Options{Models: c.Models, WritesFollowReads: true, StartsEmpty: true})
 	}
 	return w
 }

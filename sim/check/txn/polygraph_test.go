@@ -1,0 +1,121 @@
+package txn_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/check"
+	"lightcone/sim/check/jepsen"
+	"lightcone/sim/check/txn"
+	"lightcone/sim/simtest/long"
+)
+
+// parallelSnapshot reports whether a commit order of a blind history can be completed under parallel snapshot isolation
+// (Cerone, Bernardi and Gotsman, CONCUR 2015): visibility is transitive, the writers of a key see the earlier writers,
+// and a read returns the last write that it sees. Bit u of sees[t] says that t sees u.
+func parallelSnapshot(h jepsen.History, order []int, sees [6]uint) bool {
+	for t := range h {
+		if slices.Contains(order, t) {
+			continue
+		}
+		micro := h[t].Result.([]any)
+		eachWriter := func(m []any, visit func(u int, value any)) {
+			for _, u := range order {
+				for _, e := range h[u].Result.([]any) {
+					if w := e.([]any); w[0] == "w" && w[1] == m[1] {
+						visit(u, w[2])
+					}
+				}
+			}
+		}
+		sees[t] = 0
+		for _, e := range micro {
+			eachWriter(e.([]any), func(u int, value any) {
+				if m := e.([]any); m[0] == "w" || m[2] == value {
+					sees[t] |= 1<<u | sees[u]
+				}
+			})
+		}
+		wrong := slices.ContainsFunc(micro, func(e any) bool {
+			var last any
+			eachWriter(e.([]any), func(u int, value any) {
+				if sees[t]&(1<<u) != 0 {
+					last = value
+				}
+			})
+			return e.([]any)[0] == "r" && e.([]any)[2] != last
+		})
+		if !wrong && parallelSnapshot(h, append(order, t), sees) {
+			return true
+		}
+	}
+	return len(order) == len(h)
+}
+
+func TestParallelSnapshotIsolationAgreesWithBruteForce(t *testing.T) {
+	n, invalid := max(*histories, long.Size(200, 3000)), 0
+	for seed := range n {
+		h := blindHistory(rand.New(rand.NewPCG(uint64(seed), 2)))
+		r := txn.Register(h, txn.Options{Models: []txn.Model{"parallel-snapshot-isolation"}})
+		valid := parallelSnapshot(h, nil, [6]uint{})
+		if valid == (r.Verdict == check.Violated) {
+			t.Fatalf("seed %d: brute force says valid=%v, got %s\n%s", seed, valid, r.Detail, dump(h))
+		}
+		if !valid {
+			invalid++
+		}
+	}
+	t.Logf("%d histories, %d invalid", n, invalid)
+	require.Greater(t, invalid, n/20)
+}
+
+const crossed = "w x 1, w y 1 | w x 2, w y 2 | r x 1, r y 2"
+
+func TestExplainsBothOrders(t *testing.T) {
+	r := checkText(crossed, txn.Serializable)
+	require.Regexp(t, `whichever write to key "[xy]" comes first, T0's write of 1 or T1's write of 2, a cycle results`, r.Detail)
+	require.Regexp(t, `(?s)Suppose that .*comes before itself.*Therefore .*comes before itself`, r.Explanation)
+}
+
+func TestSaysWhenTheBudgetRunsOut(t *testing.T) {
+	h, _ := history(crossed)
+	r := txn.Register(h, txn.Options{Models: []txn.Model{txn.Serializable}, Budget: 1})
+	require.Equal(t, check.Holds, r.Verdict)
+	require.Contains(t, r.Detail, "rests on the inferred orders")
+}
+
+// The large history uses up its share of the budget, and the violation is in another component.
+func TestSearchesComponentsSeparately(t *testing.T) {
+	large := largeHistory(1000, false, false)
+	small, _ := history(crossed)
+	o := txn.Options{Models: []txn.Model{txn.Serializable}, Budget: 1000}
+	require.Contains(t, txn.Register(large, o).Detail, "budget")
+	require.Contains(t, txn.Register(slices.Concat(large, small), o).Detail, "no-version-order")
+}
+
+func TestDecidesLargeHistories(t *testing.T) {
+	for _, models := range [][]txn.Model{
+		{txn.StrictSerializable}, {txn.Serializable}, {txn.SnapshotIsolation}, {"consistent-view"},
+		{txn.Serializable, "strong-snapshot-isolation"},
+	} {
+		h := largeHistory(long.Size(500, 10_000), false, false)
+		require.Regexp(t, `^no anomalies in \d+ committed transactions$`, txn.Register(h, txn.Options{Models: models}).Detail, models)
+	}
+}
+
+func TestInitialValues(t *testing.T) {
+	r := checkText("r x 3 | w x 2 | r x 2")
+	require.Equal(t, check.Holds, r.Verdict)
+	require.Contains(t, r.Detail, `started with key "x" = 3`)
+
+	const stale = "w x 2 | r x 3 | r x 2"
+	require.Equal(t, check.Holds, checkText(stale, txn.Serializable).Verdict)
+	require.Contains(t, checkText(stale).Detail, `T1 read key "x" = 3, which T0 overwrote with 2`)
+	require.Contains(t, checkText("r x 3, w x 1 | r x 3, w x 2", "cursor-stability").Detail, "lost-update")
+
+	h, _ := history("r x 3 | w x 2")
+	require.Contains(t, txn.Register(h, txn.Options{StartsEmpty: true}).Detail, "garbage-read")
+}
