@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"slices"
 	"sort"
 
 	"lightcone/sim"
@@ -45,6 +46,13 @@ type step struct {
 func (g *graph) add(from int32, e edge) {
 	if from != none && from != e.to {
 		g.out[from] = append(g.out[from], e)
+	}
+}
+
+// remove removes the edges that match.
+func (g *graph) remove(match func(edge) bool) {
+	for n := range g.out {
+		g.out[n] = slices.DeleteFunc(g.out[n], match)
 	}
 }
 
@@ -119,9 +127,6 @@ func (a *analysis) addProcessOrder() {
 
 // addRealtimeOrder orders each transaction before all that began after it returned, through a chain of junctions.
 func (a *analysis) addRealtimeOrder() {
-	if a.rules.cycles[realtimeOrder] == noCycles {
-		return
-	}
 	var returned []int32
 	for t := range a.txns {
 		if a.txns[t].Outcome == check.OK {

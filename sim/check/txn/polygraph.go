@@ -125,13 +125,6 @@ func (p *polygraph) retract(c *choice) {
 	})
 }
 
-// retractAll restores the graph.
-func (p *polygraph) retractAll() {
-	for n, edges := range p.graph.out {
-		p.graph.out[n] = slices.DeleteFunc(edges, func(e edge) bool { return e.assumed })
-	}
-}
-
 // settled reports whether a choice is known to close no cycle.
 func (p *polygraph) settled(c pair) bool {
 	for _, o := range p.orders {

@@ -104,6 +104,12 @@ func TestDecidesLargeHistories(t *testing.T) {
 		h := largeHistory(long.Size(500, 10_000), false, false)
 		require.Regexp(t, `^no anomalies in \d+ committed transactions$`, txn.Register(h, txn.Options{Models: models}).Detail, models)
 	}
+	h := largeHistory(long.Size(500, 10_000), false, false)
+	instantaneous(h)
+	require.Equal(t, check.Violated, txn.Register(h, txn.Options{}).Verdict)
+	for _, m := range []txn.Model{txn.Serializable, txn.SnapshotIsolation, "consistent-view"} {
+		require.Regexp(t, `^no anomalies in \d+ committed transactions$`, txn.Register(h, txn.Options{Models: []txn.Model{m}}).Detail, m)
+	}
 }
 
 func TestInitialValues(t *testing.T) {

@@ -24,7 +24,7 @@ type Options struct {
 	// wrote. Such a read is not ordered at all, so even a stale read passes. Elle assumes this for registers.
 	ForeignWrites bool
 
-	// Budget limits the steps of the search for an order of the writes. The default is 20 million, plus 1,000 for each
+	// Budget limits the steps of each search for an order of the writes. The default is 20 million, plus 1,000 for each
 	// transaction. If the budget runs out, the verdict rests on the inferred orders, and the report says so.
 	Budget int64
 }
@@ -58,7 +58,9 @@ func run(h jepsen.History, o Options, write string, infer func(*analysis)) jepse
 	a.findLostUpdates()
 	a.findFracturedReads()
 	a.addProcessOrder()
-	a.addRealtimeOrder()
+	if r.cycles[realtimeOrder] != noCycles {
+		a.addRealtimeOrder()
+	}
 	a.findCycles()
 	a.searchVersionOrders(o.Budget)
 	return a.report(name)

@@ -208,19 +208,33 @@ func largeHistory(n int, lists, stale bool) (h jepsen.History) {
 	return h
 }
 
+// instantaneous makes each transaction return when it began. The history stays serializable, but not in real time.
+func instantaneous(h jepsen.History) {
+	for i := range h {
+		h[i].Return = h[i].Invoke
+	}
+}
+
 func BenchmarkCheck(b *testing.B) {
 	for _, lists := range []bool{true, false} {
 		for _, c := range []struct {
-			model txn.Model
-			stale bool
-		}{{txn.StrictSerializable, true}, {txn.StrictSerializable, false}, {txn.Serializable, false}, {txn.SnapshotIsolation, false}} {
+			model   txn.Model
+			history string
+		}{
+			{txn.StrictSerializable, "stale"}, {txn.StrictSerializable, "valid"},
+			{txn.Serializable, "valid"}, {txn.Serializable, "reordered"},
+			{txn.SnapshotIsolation, "valid"}, {txn.SnapshotIsolation, "reordered"},
+		} {
 			for _, n := range []int{10_000, 100_000} {
-				b.Run(fmt.Sprintf("lists=%v/%s/anomalies=%v/%d", lists, c.model, c.stale, n), func(b *testing.B) {
-					h := largeHistory(n, lists, c.stale)
+				b.Run(fmt.Sprintf("lists=%v/%s/%s/%d", lists, c.model, c.history, n), func(b *testing.B) {
+					h := largeHistory(n, lists, c.history == "stale")
+					if c.history == "reordered" {
+						instantaneous(h)
+					}
 					b.ReportAllocs()
 					for b.Loop() {
 						r := checker(lists)(h, txn.Options{Models: []txn.Model{c.model}})
-						require.Equal(b, c.stale, r.Verdict == check.Violated)
+						require.Equal(b, c.history == "stale", r.Verdict == check.Violated)
 						require.NotContains(b, r.Detail, "budget")
 					}
 					b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*n), "ns/txn")

@@ -19,6 +19,9 @@ func (a *analysis) searchVersionOrders(budget int64) {
 	if budget <= 0 {
 		budget = baseBudget + budgetPerTransaction*int64(len(a.txns))
 	}
+	if a.holdsInRealTime(budget / 4) {
+		return
+	}
 	searches := a.rules.searches(a)
 	if i := slices.IndexFunc(searches, func(s search) bool { return s.shape == singleRW }); i >= 0 {
 		// Ruling out G-nonadjacent is much faster, and is enough.
@@ -34,6 +37,20 @@ func (a *analysis) searchVersionOrders(budget int64) {
 	} else if !complete {
 		a.notes = append(a.notes, "the search for an order of the writes reached its budget, so this result rests on the inferred orders")
 	}
+}
+
+// holdsInRealTime reports whether some order of the writes also respects real time, for a model that does not ask for
+// that. Many databases provide such an order, and it is much easier to find because only concurrent writes are in doubt.
+func (a *analysis) holdsInRealTime(budget int64) bool {
+	if a.rules.cycles[realtimeOrder] != noCycles {
+		return false
+	}
+	nodes := len(a.graph.out)
+	a.addRealtimeOrder()
+	proof, complete := a.solve([]search{{analysis: a, shape: max(a.rules.cycles[dataOnly], nonadjacent), order: realtimeOrder}}, budget)
+	a.graph.out = a.graph.out[:nodes]
+	a.graph.remove(func(e edge) bool { return e.kind == realtime })
+	return proof == nil && complete
 }
 
 // searches returns a search for each set of forbidden cycles that no other set includes.
@@ -57,7 +74,7 @@ func (a *analysis) solve(searches []search, budget int64) (proof *refutation, co
 		}
 		p.orders = append(p.orders, o)
 	}
-	defer p.retractAll()
+	defer a.graph.remove(func(e edge) bool { return e.assumed })
 	complete = true
 	for i, keys := range groups {
 		share := budget
