@@ -22,7 +22,7 @@ func (r *run) awaited(during *period) []float64 {
 	for i := range over(r.Periods, during.To) {
 		p := &r.Periods[i]
 		for e := range open {
-			open[e] += p.Edges[e].Calls - p.Edges[e].Ended.All()
+			open[e] += p.Edges[e].Open()
 			if p.From >= during.From && !r.Edges[e].Call.NoWait {
 				mean[e] += float64(float64(open[e]) * per(length(p), length(during)))
 			}
@@ -147,7 +147,7 @@ func (r *run) slowestConsumer(s int, p *period) (consumer int, full bool) {
 		return 0, false
 	}
 	sofar := r.sum(r.Periods[:over(r.Periods, p.To)])
-	i, most := greatest(len(out), func(i int) float64 { return float64(sofar.Edges[out[i]].Calls - sofar.Edges[out[i]].Ended.All()) })
+	i, most := greatest(len(out), func(i int) float64 { return float64(sofar.Edges[out[i]].Open()) })
 	if most == 0 {
 		return 0, false
 	}

@@ -90,7 +90,7 @@ func (c *analysis) state(p *period) string {
 func (c *analysis) retryStorm(s int, p *period) bool {
 	now, times := &p.Services[s], c.amplified(p)[s]
 	arrived, served := float64(now.Arrived), float64(now.Served)
-	shed := float64(now.Ended.All() - now.Served)
+	shed := float64(now.Ended.All() + now.Canceled - now.Served)
 	return per(now.Busy, now.Capacity) >= 0.9 && now.Served >= enough && times >= 1.1 && arrived-shed >= 1.1*served
 }
 

@@ -121,6 +121,8 @@ func (c *analysis) crowded(s int, p *period) string {
 	switch {
 	case c.System.Services[s].Messages != nil:
 		return "messages pile up in " + c.name(s)
+	case refuses && 2*now.Limited > refused(now):
+		return c.name(s) + " reaches its rate limit"
 	case full || refuses:
 		text = c.name(s) + " runs out of workers"
 	}

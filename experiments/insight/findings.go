@@ -115,7 +115,9 @@ func (c *analysis) blame() string {
 		return ""
 	}
 	kinds := largest(ended[services.Failed:], func(o int, share string) string {
-		return (services.Failed + services.Outcome(o)).String() + when(share != percent(1), ": "+share)
+		how := services.Failed + services.Outcome(o)
+		limited := when(how == services.Shed && 2*c.total.Users.Limited > ended[how], " by a rate limit")
+		return how.String() + limited + when(share != percent(1), ": "+share)
 	})
 	first, failures := slices.Index(causes, slices.Max(causes)), some(errorsOf(ended), "failure")+" ("+strings.Join(kinds, ", ")+")"
 	text := "Of the " + failures + ", " + strings.Replace(listed(places), " at ", " originated at ", 1)

@@ -22,12 +22,12 @@ func (r *run) hungCalls() (list []hungCalls) {
 	all := r.sum(r.Periods)
 	lately := r.since(r.end().Add(-hungAfter(&all)))
 	for i, e := range r.Edges {
-		old := all.Edges[i].Calls - all.Edges[i].Ended.All() - lately.Edges[i].Calls
+		old := all.Edges[i].Open() - lately.Edges[i].Calls
 		if e.Call.Timeout > 0 || e.Call.Deadline > 0 || e.Call.NoWait || old <= 0 {
 			continue
 		}
 		sent, there, now := &all.Edges[i], &all.Services[e.To], &lately.Services[e.To]
-		lost := sent.Attempts - sent.Tried.All() - lately.Edges[i].Attempts - (there.Arrived - there.Ended.All())
+		lost := sent.Attempts - sent.Tried.All() - sent.Withdrawn - lately.Edges[i].Attempts - (there.Arrived - there.Ended.All() - there.Canceled)
 		switch {
 		case lost > 0 && len(r.faults)+all.Users.Ended.All() > 0:
 			list = append(list, hungCalls{i, min(old, lost), "whose request or response never arrived"})
@@ -64,7 +64,7 @@ func (r *run) stuckBreakers() (edges []int) {
 // flaps reports whether health checks have ejected some instance of a service more than once without a fault.
 func (r *run) flaps(s int) bool { return r.total.Services[s].Ejected > r.System.Services[s].Most() }
 
-// selfInflicted returns one clause for each circuit breaker or health check that is making the outage worse.
+// selfInflicted returns one clause for each circuit breaker, health check or outlier detection that is not doing its job.
 func (r *run) selfInflicted() (clauses []string) {
 	for _, e := range slices.Compact(slices.Sorted(slices.Values(r.stuckBreakers()))) {
 		clauses = append(clauses, fmt.Sprintf("the breaker from %s to %s stays half-open, because its probe has no timeout and got no response",
@@ -74,6 +74,10 @@ func (r *run) selfInflicted() (clauses []string) {
 		if r.flaps(s) {
 			clauses = append(clauses, fmt.Sprintf("the health checks of %s are flapping: they took an instance out %d times while no fault was active",
 				r.name(s), r.total.Services[s].Ejected))
+		}
+		if c := &r.total.Services[s]; c.Spared > 0 && c.Outliers == 0 {
+			clauses = append(clauses, fmt.Sprintf("outlier detection found a failing instance of %s %s, but max-ejected allowed no ejection: raise it, or set always-one",
+				r.name(s), some(c.Spared, "time")))
 		}
 	}
 	return clauses

@@ -54,7 +54,7 @@ func (g gauge) canEnd(o services.Outcome) bool {
 	case services.Full:
 		return s.Queue.Limit != nil || s.Messages != nil && s.Messages.Limit > 0
 	case services.Shed:
-		return s.Queue.Order == services.CoDel
+		return s.Queue.Order == services.CoDel || s.RateLimit != nil
 	case services.Late:
 		return slices.ContainsFunc(g.Edges, func(e services.Edge) bool { return e.Call.Propagate })
 	case services.PreEmpted:
@@ -78,6 +78,18 @@ func (g gauge) ofKind() (list []result.Measure) {
 	s := &g.System.Services[g.service]
 	if s.Scale != nil || s.Health != nil {
 		list = append(list, g.overTime("instances", "instances", func(c *counts) float64 { return c.InService }))
+	}
+	if s.Scale != nil {
+		list = append(list, declare.Count("scaling changes", "changes", g.all.Resized))
+	}
+	if s.Outliers != nil {
+		list = append(list, declare.Count("outlier ejections", "ejections", g.all.Outliers), declare.Count("ejections prevented", "ejections", g.all.Spared))
+	}
+	if s.RateLimit != nil {
+		list = append(list, g.part("rate limited", "of requests", func(c *counts) (int, int) { return c.Limited, c.Ended.All() + c.Canceled }))
+	}
+	if slices.ContainsFunc(g.Edges, func(e services.Edge) bool { return e.Call.Cancel }) {
+		list = append(list, g.part("canceled", "of requests", func(c *counts) (int, int) { return c.Canceled, c.Ended.All() + c.Canceled }))
 	}
 	if s.Cache != nil {
 		list = append(list, g.part("hit ratio", "of reads", func(c *counts) (int, int) { return c.Hits, c.Hits + c.Misses + c.Joined }))

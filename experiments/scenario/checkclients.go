@@ -137,9 +137,9 @@ func (r *Retry) Check(v *document.Value, path string) (problems document.Problem
 		}
 	}
 	growing := []string{"exponential", "full-jitter", "equal-jitter", "decorrelated"}
-	only("base", append([]string{"fixed"}, growing...)...)
-	only("attempts", append([]string{"fixed"}, growing...)...)
-	only("budget", append([]string{"fixed"}, growing...)...)
+	for _, key := range []string{"base", "attempts", "budget", "rate-limit", "avoid", "reselect"} {
+		only(key, append([]string{"fixed"}, growing...)...)
+	}
 	only("cap", growing...)
 	if r.Policy != "none" && v.Get("base") == nil {
 		bad("base", "nothing", "the base delay, such as 10ms")

@@ -201,7 +201,8 @@ func (c *checker) withoutSystem() {
 			}
 		}
 	}
-	only("$.clients", "to", "endpoint", "entries", "surges")
+	only("$.clients", "to", "endpoint", "entries", "cancel", "surges")
+	only("$.clients.retry", "rate-limit", "avoid", "reselect")
 	for i := range c.Faults {
 		only(document.Element("$.faults", i), "service", "instance", "zone")
 	}

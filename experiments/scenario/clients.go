@@ -28,6 +28,7 @@ type Clients struct {
 	To       string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
 	Endpoint string  `yaml:"endpoint" jsonschema_description:"with services: the endpoint that clients call, if the service has endpoints"`
 	Entries  []Entry `yaml:"entries" jsonschema:"minItems=1,maxItems=1000" jsonschema_description:"with services, instead of 'to': several entry points, of which each operation picks one at random; latency and availability are also reported for each"`
+	Cancel   bool    `yaml:"cancel" jsonschema_description:"with services: cancel attempts that time out and hedges that lose, as gRPC does"`
 	Surges   []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`
 
 	requests [][]workload.Request // the recorded requests, by client
@@ -66,6 +67,16 @@ type Retry struct {
 	Cap      document.Duration `yaml:"cap" jsonschema_description:"maximum delay; default: no limit"`
 	Attempts int               `yaml:"attempts" jsonschema:"minimum=1" jsonschema_description:"maximum number of attempts, including the first; default: no limit"`
 	Budget   *Budget           `yaml:"budget" jsonschema_description:"retry budget, which keeps retries from multiplying the load on overloaded servers; default: no limit"`
+
+	RateLimit *RateLimit `yaml:"rate-limit" jsonschema_description:"with services: a token bucket at each caller, from which every retry and hedge takes a token; default: no limit"`
+	Avoid     bool       `yaml:"avoid" jsonschema_description:"with services: retry on an instance that the call has not tried, like Envoy's previous_hosts predicate"`
+	Reselect  int        `yaml:"reselect" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"with 'avoid': how often the balancer chooses again if it picks an instance that was tried, after which its last choice stands (Envoy's host_selection_retry_max_attempts); default: 1"`
+}
+
+// RateLimit is a token bucket that starts full and is refilled continuously.
+type RateLimit struct {
+	Rate  document.Frequency `yaml:"rate" jsonschema:"required" jsonschema_description:"rate at which tokens are added"`
+	Burst int                `yaml:"burst" jsonschema:"minimum=1,maximum=1000000000" jsonschema_description:"capacity of the bucket; default: the tokens of one second"`
 }
 
 // Budget is a retry budget: a token bucket that failures drain and successes refill. A client neither retries nor

@@ -17,6 +17,7 @@ func (s *service) model(name string) model.Service {
 		Async: s.Async != nil && *s.Async, Silent: s.Silent, PreEmpt: s.PreEmpt, Own: distributionOf(s.Own),
 		Queue:    model.Queue{Limit: q.Limit, Order: q.Order, Target: time.Duration(q.Target), Interval: time.Duration(q.Interval)},
 		Balancer: s.Balancer, Reports: time.Duration(s.Reports), Effects: s.Effects, Store: s.Store,
+		Interruptible: s.Interruptible, RateLimit: limitOf(s.RateLimit), Panic: (*float64)(s.Panic),
 	}
 	m.Calls = stepsOf(s.Calls)
 	for i, e := range s.Endpoints.list {
@@ -27,7 +28,12 @@ func (s *service) model(name string) model.Service {
 	}
 	if g := s.Scale; g != nil {
 		m.Scale = &model.Scale{Min: g.Min, Max: g.Max, Metric: g.Metric, Target: g.Target, Every: time.Duration(g.Every),
-			WarmUp: time.Duration(g.WarmUp), CoolDown: time.Duration(g.CoolDown)}
+			WarmUp: time.Duration(g.WarmUp), CoolDown: time.Duration(g.CoolDown),
+			Policy: g.Policy, Tolerance: (*float64)(g.Tolerance), Window: (*time.Duration)(g.Window)}
+	}
+	if o := s.Outliers; o != nil {
+		m.Outliers = &model.Outliers{Consecutive: o.Consecutive, Every: time.Duration(o.Every), Base: time.Duration(o.Base), Max: time.Duration(o.Max),
+			MaxEjected: (*float64)(o.MaxEjected), AlwaysOne: o.AlwaysOne, IgnoreHealth: o.IgnoreHealth, Volume: o.Volume, Hosts: o.Hosts, Deviations: o.Deviations}
 	}
 	s.kind(&m)
 	return m
@@ -77,7 +83,10 @@ func (c *shortCall) model() model.Call {
 		To: c.To, Endpoint: c.Endpoint, Chance: (*float64)(c.Probability), On: c.On, NoWait: c.Wait != nil && !*c.Wait, Urgent: c.Urgent,
 		Times: c.Times.fixed, Count: c.Times.sampled, Parallel: c.Parallel, Each: c.Each, Need: c.Need, Merge: time.Duration(c.Merge),
 		Timeout: time.Duration(c.Timeout), Deadline: time.Duration(c.Deadline), Propagate: c.Propagate,
-		Retry: c.Retry.Retrier(), Budget: c.Retry.Bucket(), Hedge: time.Duration(c.Hedge), Limit: c.Limit, Fallback: c.Fallback,
+		Retry: c.Retry.Retrier(), Budget: c.Retry.Bucket(), Hedge: time.Duration(c.Hedge), Limit: c.Limit, Fallback: c.Fallback, Cancel: c.Cancel,
+	}
+	if r := c.Retry; r != nil {
+		m.RetryLimit, m.Avoid, m.Reselect = limitOf(r.RateLimit), r.Avoid, r.Reselect
 	}
 	if b := c.Breaker; b != nil {
 		m.Breaker = &model.Breaker{Window: b.Window, Failures: b.Failures, Open: time.Duration(b.Open), Probes: b.Probes}
@@ -90,7 +99,7 @@ func usersOf(c *scenario.Clients) (u model.Users) {
 	if c == nil {
 		return u
 	}
-	call := shortCall{To: c.To, Endpoint: c.Endpoint, Timeout: span(c.Timeout), Deadline: span(c.Deadline), Propagate: c.Propagate, Retry: c.Retry, Hedge: span(c.Hedge)}
+	call := shortCall{To: c.To, Endpoint: c.Endpoint, Timeout: span(c.Timeout), Deadline: span(c.Deadline), Propagate: c.Propagate, Retry: c.Retry, Hedge: span(c.Hedge), Cancel: c.Cancel}
 	u.Call = call.model()
 	for _, e := range c.Entries {
 		u.Entries = append(u.Entries, model.Entry(e))
@@ -106,4 +115,11 @@ func distributionOf(l *document.Law) model.Law {
 		return nil
 	}
 	return l.Dist
+}
+
+func limitOf(l *scenario.RateLimit) *model.RateLimit {
+	if l == nil {
+		return nil
+	}
+	return &model.RateLimit{Rate: float64(l.Rate), Burst: l.Burst}
 }

@@ -2,30 +2,35 @@ package services
 
 import (
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
 	model "lightcone/protocols/services"
 )
 
 // service is one entry in a scenario's services section.
 type service struct {
-	Instances int                  `yaml:"instances" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"number of instances, each with its own workers and queue; with 'scale', the initial number; by default 1"`
-	Workers   int                  `yaml:"workers" jsonschema:"minimum=1" jsonschema_description:"number of requests that an instance serves concurrently; a worker stays busy while its request waits for calls, unless async is set; by default 1"`
-	Time      *document.Law        `yaml:"time" jsonschema_description:"processing time of a request before its calls, such as 5ms or exponential(mean=5ms); a 'slow' fault multiplies it; by default none"`
-	Split     bool                 `yaml:"split" jsonschema_description:"divide 'time' evenly among the instances, as for shards that are called with each: true"`
-	Errors    document.Probability `yaml:"errors" jsonschema_description:"the share of requests whose processing ends in an error, such as 1%"`
-	Calls     []step               `yaml:"calls" jsonschema:"maxItems=1000" jsonschema_description:"the calls that a request makes after processing, in order; the request fails as soon as one call fails"`
-	Endpoints endpoints            `yaml:"endpoints" jsonschema_description:"named kinds of request, such as HTTP routes, each with its own time, errors and calls; they share the workers and the queue, and calls must name one"`
-	Async     *bool                `yaml:"async" jsonschema_description:"free the worker once processing is done, instead of holding it during the calls; by default true for a cache and false otherwise"`
-	Silent    bool                 `yaml:"silent" jsonschema_description:"a crashed instance does not respond, so callers wait for their timeout; by default calls to it are refused after a round trip"`
-	PreEmpt   bool                 `yaml:"pre-empt" jsonschema_description:"an urgent request takes the worker of a non-urgent one, which fails"`
-	Own       *document.Law        `yaml:"own" jsonschema_description:"time between requests that each instance generates itself, such as a periodic task or background load"`
-	Zones     []string             `yaml:"zones" jsonschema:"minItems=1" jsonschema_description:"zones assigned to the instances in rotation; used for faults by zone, as the regions of network.matrix, and as the places of domains (eu/a for two levels)"`
-	Queue     shortQueue           `yaml:"queue" jsonschema_description:"each instance's request queue; a number sets its limit; by default unbounded and first in, first out"`
+	Instances     int                  `yaml:"instances" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"number of instances, each with its own workers and queue; with 'scale', the initial number; by default 1"`
+	Workers       int                  `yaml:"workers" jsonschema:"minimum=1" jsonschema_description:"number of requests that an instance serves concurrently; a worker stays busy while its request waits for calls, unless async is set; by default 1"`
+	Time          *document.Law        `yaml:"time" jsonschema_description:"processing time of a request before its calls, such as 5ms or exponential(mean=5ms); a 'slow' fault multiplies it; by default none"`
+	Split         bool                 `yaml:"split" jsonschema_description:"divide 'time' evenly among the instances, as for shards that are called with each: true"`
+	Errors        document.Probability `yaml:"errors" jsonschema_description:"the share of requests whose processing ends in an error, such as 1%"`
+	Calls         []step               `yaml:"calls" jsonschema:"maxItems=1000" jsonschema_description:"the calls that a request makes after processing, in order; the request fails as soon as one call fails"`
+	Endpoints     endpoints            `yaml:"endpoints" jsonschema_description:"named kinds of request, such as HTTP routes, each with its own time, errors and calls; they share the workers and the queue, and calls must name one"`
+	Async         *bool                `yaml:"async" jsonschema_description:"free the worker once processing is done, instead of holding it during the calls; by default true for a cache and false otherwise"`
+	Silent        bool                 `yaml:"silent" jsonschema_description:"a crashed instance does not respond, so callers wait for their timeout; by default calls to it are refused after a round trip"`
+	Interruptible bool                 `yaml:"interruptible" jsonschema_description:"processing stops as soon as the caller cancels the request, as in a handler that watches its context; by default it runs to its end"`
+	PreEmpt       bool                 `yaml:"pre-empt" jsonschema_description:"an urgent request takes the worker of a non-urgent one, which fails"`
+	Own           *document.Law        `yaml:"own" jsonschema_description:"time between requests that each instance generates itself, such as a periodic task or background load"`
+	Zones         []string             `yaml:"zones" jsonschema:"minItems=1" jsonschema_description:"zones assigned to the instances in rotation; used for faults by zone, as the regions of network.matrix, and as the places of domains (eu/a for two levels)"`
+	Queue         shortQueue           `yaml:"queue" jsonschema_description:"each instance's request queue; a number sets its limit; by default unbounded and first in, first out"`
+	RateLimit     *scenario.RateLimit  `yaml:"rate-limit" jsonschema_description:"a token bucket at each instance, like Envoy's local rate limit; a request that finds no token is shed before it reaches the queue; by default no limit"`
 
-	Balancer model.Balancer    `yaml:"balancer" jsonschema:"enum=round-robin,enum=random,enum=least-loaded,enum=two-choices,enum=hash,enum=free" jsonschema_description:"how each caller chooses an instance. round-robin: in turn; random: at random; least-loaded: the least loaded of all; two-choices: the less loaded of two random instances; hash: consistent hashing of the key; free: calls wait at the caller for a free worker until their deadline (the timeout starts when they are sent). The default is hash for a store or a service with effects: once. Otherwise it is free for message deliveries, and round-robin for all other calls"`
-	Reports  document.Duration `yaml:"reports" jsonschema_description:"for the least-loaded and two-choices balancers: interval between load reports to callers; by default each caller counts its own calls in flight"`
-	Health   *health           `yaml:"health" jsonschema_description:"health checks that take instances out of service and put them back; {} uses the defaults; by default callers keep calling an instance that is down"`
-	Scale    *scale            `yaml:"scale" jsonschema_description:"autoscaling: adds and removes instances to keep a metric at its target"`
-	Effects  model.Effects     `yaml:"effects" jsonschema:"enum=counted,enum=once" jsonschema_description:"how duplicate writes and messages are handled. counted: they take effect again and are counted; once: a durable idempotency token prevents duplicates, which the run checks; by default duplicates are not tracked"`
+	Balancer model.Balancer        `yaml:"balancer" jsonschema:"enum=round-robin,enum=random,enum=least-loaded,enum=two-choices,enum=hash,enum=free" jsonschema_description:"how each caller chooses an instance. round-robin: in turn; random: at random; least-loaded: the least loaded of all; two-choices: the less loaded of two random instances; hash: consistent hashing of the key; free: calls wait at the caller for a free worker until their deadline (the timeout starts when they are sent). The default is hash for a store or a service with effects: once. Otherwise it is free for message deliveries, and round-robin for all other calls"`
+	Reports  document.Duration     `yaml:"reports" jsonschema_description:"for the least-loaded and two-choices balancers: interval between load reports to callers; by default each caller counts its own calls in flight"`
+	Health   *health               `yaml:"health" jsonschema_description:"health checks that take instances out of service and put them back; {} uses the defaults; by default callers keep calling an instance that is down"`
+	Outliers *outliers             `yaml:"outliers" jsonschema_description:"outlier detection as in Envoy: each caller stops using an instance that keeps failing; {} uses Envoy's defaults, which eject nothing from fewer than 10 instances"`
+	Panic    *document.Probability `yaml:"panic" jsonschema_description:"the panic threshold: if less than this share of the instances is healthy and not ejected, callers use all of them; with 0%, calls fail when no instance is left; by default 50% with 'outliers', and otherwise callers use all instances only if none is healthy"`
+	Scale    *scale                `yaml:"scale" jsonschema_description:"autoscaling: adds and removes instances to keep a metric at its target; unhealthy instances are removed first"`
+	Effects  model.Effects         `yaml:"effects" jsonschema:"enum=counted,enum=once" jsonschema_description:"how duplicate writes and messages are handled. counted: they take effect again and are counted; once: a durable idempotency token prevents duplicates, which the run checks; by default duplicates are not tracked"`
 
 	Cache    *cache    `yaml:"cache" jsonschema_description:"makes the service a cache, which serves reads of the keys that it holds, and passes misses and writes to the services in 'calls' (clients.workload.keys and mix determine the requests)"`
 	Messages *messages `yaml:"messages" jsonschema_description:"makes the service a message queue, which responds once the request is on disk and then delivers it to each service listed in 'calls'"`
@@ -92,14 +97,30 @@ type health struct {
 	Waiting span `yaml:"waiting" jsonschema_description:"also fail the check if a request has waited longer than this; by default a slow instance passes"`
 }
 
+type outliers struct {
+	Consecutive  int                   `yaml:"consecutive" jsonschema:"minimum=1" jsonschema_description:"consecutive errors or timeouts that eject an instance (consecutive_5xx); by default 5"`
+	Every        span                  `yaml:"every" jsonschema_description:"interval between sweeps, which compare success rates and end ejections (interval); by default 10s"`
+	Base         span                  `yaml:"base" jsonschema_description:"an ejection lasts this long times the number of recent ejections (base_ejection_time); by default 30s"`
+	Max          span                  `yaml:"max" jsonschema_description:"the longest ejection (max_ejection_time); by default 300s, or 'base' if that is longer"`
+	MaxEjected   *document.Probability `yaml:"max-ejected" jsonschema_description:"the largest share of the instances that may be ejected (max_ejection_percent); by default 10%"`
+	AlwaysOne    bool                  `yaml:"always-one" jsonschema_description:"allow one ejection even if that exceeds 'max-ejected' (always_eject_one_host)"`
+	IgnoreHealth bool                  `yaml:"ignore-health" jsonschema_description:"keep an instance ejected when it passes a health check; by default that ends the ejection (successful_active_health_check_uneject_host)"`
+	Volume       int                   `yaml:"volume" jsonschema:"minimum=1" jsonschema_description:"attempts per interval that an instance needs for its success rate to count (success_rate_request_volume); by default 100"`
+	Hosts        int                   `yaml:"hosts" jsonschema:"minimum=1" jsonschema_description:"instances with that volume that are needed to compare success rates (success_rate_minimum_hosts); by default 5"`
+	Deviations   float64               `yaml:"deviations" jsonschema:"exclusiveMinimum=0" jsonschema_description:"an instance is ejected if its success rate is this many standard deviations below the mean (success_rate_stdev_factor / 1000); by default 1.9"`
+}
+
 type scale struct {
-	Min      int               `yaml:"min" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"minimum number of instances; by default 1"`
-	Max      int               `yaml:"max" jsonschema:"required,minimum=1,maximum=10000" jsonschema_description:"maximum number of instances"`
-	Metric   model.Metric      `yaml:"metric" jsonschema:"enum=utilisation,enum=backlog" jsonschema_description:"utilisation: the share of workers that are busy; backlog: requests at an instance plus messages waiting for it; by default utilisation"`
-	Target   float64           `yaml:"target" jsonschema:"exclusiveMinimum=0" jsonschema_description:"target value of the metric per instance; by default 0.6 for utilisation and 10 for backlog"`
-	Every    span              `yaml:"every" jsonschema_description:"interval between evaluations of the metric; by default 10s"`
-	WarmUp   document.Duration `yaml:"warm-up" jsonschema_description:"time until a new instance is in service; by default 0s"`
-	CoolDown document.Duration `yaml:"cool-down" jsonschema_description:"minimum time between changes; by default 0s"`
+	Policy    model.ScalePolicy     `yaml:"policy" jsonschema:"enum=target-tracking,enum=kubernetes" jsonschema_description:"target-tracking: size the group for the target, add one instance for each that does not respond, and wait for warm-ups and cool-downs; kubernetes: the algorithm of the HorizontalPodAutoscaler, with its defaults: metric cpu, target 0.8, every 15s, tolerance 10%, window 5m; by default target-tracking"`
+	Min       int                   `yaml:"min" jsonschema:"minimum=1,maximum=10000" jsonschema_description:"minimum number of instances; by default 1"`
+	Max       int                   `yaml:"max" jsonschema:"required,minimum=1,maximum=10000" jsonschema_description:"maximum number of instances"`
+	Metric    model.Metric          `yaml:"metric" jsonschema:"enum=utilisation,enum=cpu,enum=backlog" jsonschema_description:"utilisation: the share of workers that are busy; cpu: the same, but a worker that waits for a call is not busy; backlog: requests at an instance plus messages waiting for it; by default utilisation"`
+	Target    float64               `yaml:"target" jsonschema:"exclusiveMinimum=0" jsonschema_description:"target value of the metric per instance; by default 0.6 for utilisation and cpu, and 10 for backlog"`
+	Every     span                  `yaml:"every" jsonschema_description:"interval between evaluations of the metric; by default 10s"`
+	WarmUp    document.Duration     `yaml:"warm-up" jsonschema_description:"time until a new instance is in service; by default 0s"`
+	CoolDown  document.Duration     `yaml:"cool-down" jsonschema_description:"minimum time between changes; by default 0s"`
+	Tolerance *document.Probability `yaml:"tolerance" jsonschema_description:"make no change while the metric is within this share of the target; by default 0%"`
+	Window    *document.Duration    `yaml:"window" jsonschema_description:"the scale-down stabilization window: shrink only to the largest size that was recommended within this time; by default 0s"`
 }
 
 type cache struct {

@@ -10,14 +10,15 @@ import (
 type attempt = item[attemptState]
 
 type attemptState struct {
-	edge    *edge
-	call    ref
-	to      sim.NodeID
-	epoch   uint32 // epoch of the breaker that admitted the attempt
-	sent    sim.Local
-	timer   sim.Timer
-	fails   Outcome // the outcome if the timer fires
-	overdue bool    // with Free: timed out, but still counted as occupying a worker
+	edge      *edge
+	call      ref
+	to        sim.NodeID
+	epoch     uint32 // epoch of the breaker that admitted the attempt
+	sent      sim.Local
+	timer     sim.Timer
+	fails     Outcome // the outcome if the timer fires
+	concluded bool    // the call has been told the result
+	overdue   bool    // with Free: timed out or canceled, but still counted as occupying a worker
 
 	trip *trip
 	span *Span
@@ -27,7 +28,7 @@ type attemptState struct {
 func (p *instance) send(c *call, to sim.NodeID) {
 	s, e := &c.is, c.is.edge
 	l, hedge := &p.links[e.link], s.open > 0
-	if why := p.blockedBy(s, l); why != OK {
+	if why := p.blockedBy(s, l, to); why != OK {
 		if !hedge {
 			p.end(c, e.failure(why))
 		}
@@ -41,6 +42,9 @@ func (p *instance) send(c *call, to sim.NodeID) {
 	p.recorder.sent(s, a)
 	*p.pools[e.pool].count(to)++
 	s.open, s.last = s.open+1, to
+	if e.tracked {
+		s.attempts = &refs{a.ref, to, s.attempts}
+	}
 
 	wait, told := e.Timeout, time.Duration(0)
 	if left := s.deadline.Sub(p.now); s.deadline != never && (wait == 0 || left < wait) {
@@ -66,11 +70,11 @@ func (p *instance) send(c *call, to sim.NodeID) {
 }
 
 // blockedBy returns the reason why no attempt can be made now, or OK if one can.
-func (p *instance) blockedBy(s *callState, l *link) Outcome {
+func (p *instance) blockedBy(s *callState, l *link, to sim.NodeID) Outcome {
 	switch {
 	case p.now >= s.deadline:
 		return Late
-	case s.edge.Breaker != nil && !l.breaker.admits(s.edge.Breaker, p.now):
+	case to == sim.Nobody, s.edge.Breaker != nil && !l.breaker.admits(s.edge.Breaker, p.now):
 		return BreakerOpen
 	}
 	return OK
@@ -92,6 +96,9 @@ func (p *instance) onReply(from sim.NodeID, to ref, r result) {
 func (p *instance) onAttemptDue(a *attempt) {
 	s := &a.is
 	s.timer = 0
+	if s.edge.Cancel && s.fails == TimedOut {
+		p.env.SendWords(s.to, cancelWords(a.ref))
+	}
 	if p.pools[s.edge.pool].held != nil && s.fails == TimedOut {
 		p.conclude(s, s.edge.failure(TimedOut))
 		s.overdue = true
@@ -133,14 +140,18 @@ func (p *instance) settle(a *attempt, r result) {
 	p.attempts.remove(a)
 }
 
-// conclude reports an attempt's result to the breaker, the retry budget and the call.
+// conclude reports an attempt's result to the breaker, outlier detection, the retry budget and the call.
 func (p *instance) conclude(a *attemptState, r result) {
 	e, good, c := a.edge, r.outcome.Good(), p.calls.find(a.call)
 	l := &p.links[e.link]
+	a.concluded = true
 	p.recorder.edge(e).Tried[r.outcome]++
 	p.recorder.returned(a, c, r)
 	if e.Breaker != nil && l.breaker.note(e.Breaker, a.epoch, good, p.now) {
 		p.recorder.switched(e, l.breaker.state == open)
+	}
+	if e.to.Outliers != nil {
+		p.observe(a, r)
 	}
 	if !good {
 		l.budget = e.Budget.Failure(l.budget)

@@ -11,13 +11,32 @@ import (
 type pool struct {
 	to *service
 	roster
-	inFlight []int32 // this caller's attempts in flight, by instance
+	usable   []sim.NodeID // the instances that the balancer may choose
+	inFlight []int32      // this caller's attempts in flight, by instance
 	turn     int
 
 	held    []ring[ref] // calls that wait or waited for a free instance; with Hash, one list per instance; nil if calls are never held
 	overdue int         // number of overdue attempts
 	polling bool
 	pause   time.Duration // interval between the last two polls
+
+	hosts    []host // for Outliers, by instance
+	sweeping bool   // a sweep is scheduled
+}
+
+// newPool returns the view that an instance of one service has of another service when it starts.
+func newPool(from, to *service, instance int) pool {
+	group := to.nodes[:to.Instances]
+	o := pool{to: to, roster: roster{Members: group, Group: group}, usable: group, inFlight: make([]int32, len(to.nodes)), turn: instance}
+	if to.Balancer == Free || to.Balancer == "" && from.Messages != nil {
+		o.held = make([]ring[ref], 1)
+	} else if to.Balancer == Hash && from.Messages != nil {
+		o.held = make([]ring[ref], len(to.nodes))
+	}
+	if to.Outliers != nil {
+		o.hosts = make([]host, len(to.nodes))
+	}
+	return o
 }
 
 func (o *pool) count(id sim.NodeID) *int32 { return &o.inFlight[id-o.to.nodes[0]] }
@@ -29,12 +48,44 @@ func (o *pool) load(id sim.NodeID) int32 {
 	return *o.count(id)
 }
 
-// choose picks the instance for a call. A hedge avoids the instance tried last, unless the key determines the instance.
+// choose picks the instance for a call, or Nobody if none is usable. A hedge avoids the instance tried last, unless the
+// key determines the instance.
 func (o *pool) choose(c *call, r *sim.Rand) sim.NodeID {
-	among := o.Members
-	if c.is.open > 0 && len(among) > 1 && o.to.Balancer != Hash {
+	among := o.usable
+	switch {
+	case len(among) == 1:
+		return among[0]
+	case len(among) == 0:
+		return sim.Nobody
+	case c.is.open > 0 && o.to.Balancer != Hash:
 		among = slices.DeleteFunc(slices.Clone(among), func(id sim.NodeID) bool { return id == c.is.last })
 	}
+	if !c.is.edge.Avoid {
+		return o.pick(among, c, r)
+	}
+	if o.to.Balancer == Hash || o.to.Balancer == LeastLoaded {
+		return o.pick(untried(among, c), c, r)
+	}
+	id := o.pick(among, c, r)
+	for n := 0; n < c.is.edge.Reselect && c.is.attempts.includes(id); n++ {
+		id = o.pick(among, c, r)
+	}
+	return id
+}
+
+// untried returns the instances that a call has not tried or, if it has tried them all, all of them.
+func untried(among []sim.NodeID, c *call) []sim.NodeID {
+	if c.is.attempts == nil {
+		return among
+	}
+	if rest := slices.DeleteFunc(slices.Clone(among), c.is.attempts.includes); len(rest) > 0 {
+		return rest
+	}
+	return among
+}
+
+// pick applies the balancer to a list of instances.
+func (o *pool) pick(among []sim.NodeID, c *call, r *sim.Rand) sim.NodeID {
 	n := len(among)
 	if n == 1 {
 		return among[0]
@@ -52,9 +103,9 @@ func (o *pool) choose(c *call, r *sim.Rand) sim.NodeID {
 	case LeastLoaded:
 		return o.leastLoaded(among, r)
 	case Hash:
-		return o.owner(c.is.key)
+		return o.owner(among, c.is.key)
 	}
-	o.turn = (o.turn + 1) % len(o.Members)
+	o.turn = (o.turn + 1) % len(o.usable)
 	return among[o.turn%n]
 }
 
@@ -74,11 +125,11 @@ func (o *pool) leastLoaded(among []sim.NodeID, r *sim.Rand) sim.NodeID {
 	return best
 }
 
-// owner returns the member with the highest weight for a key (rendezvous hashing). Only the keys of an instance that
+// owner returns the instance with the highest weight for a key (rendezvous hashing). Only the keys of an instance that
 // joins or leaves change owner.
-func (o *pool) owner(key uint32) (best sim.NodeID) {
+func (o *pool) owner(among []sim.NodeID, key uint32) (best sim.NodeID) {
 	of, highest := mixed(0, uint64(key)), uint64(0)
-	for _, id := range o.Members {
+	for _, id := range among {
 		if weight := mixed(of, uint64(id-o.to.nodes[0])); weight >= highest {
 			best, highest = id, weight
 		}
@@ -89,10 +140,15 @@ func (o *pool) owner(key uint32) (best sim.NodeID) {
 func (p *instance) onRoster(from sim.NodeID, r roster) {
 	s, _ := p.model.at(from)
 	if s == p.service {
-		p.group = len(r.Group)
+		p.group = r.Group
 	}
 	if i := slices.Index(p.callees, s); i >= 0 && r.Version > p.pools[i].Version {
-		p.pools[i].roster = r
+		o := &p.pools[i]
+		o.roster = r
+		if o.hosts != nil {
+			p.updateHosts(o)
+		}
+		o.refresh()
 	}
 }
 

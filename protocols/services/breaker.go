@@ -64,3 +64,10 @@ func (b *breaker) note(cfg *Breaker, epoch uint32, good bool, now sim.Local) boo
 	b.until = now + sim.Local(cfg.Open)
 	return true
 }
+
+// withdraw makes room for another probe if a canceled attempt was one.
+func (b *breaker) withdraw(epoch uint32) {
+	if b.state == halfOpen && epoch == b.epoch {
+		b.probes--
+	}
+}

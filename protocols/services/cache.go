@@ -115,3 +115,8 @@ func (p *instance) invalidate(key uint32) {
 		}
 	}
 }
+
+// sharesFetch reports whether a task takes part in a fetch that other requests may wait for. Such a task is not canceled.
+func (p *instance) sharesFetch(t *task) bool {
+	return p.Cache != nil && p.Cache.SingleFlight && t.is.flags&isWrite == 0 && (t.is.fetches || t.is.phase == resting)
+}

@@ -17,12 +17,14 @@ type callState struct {
 	tells     bool       // attempts propagate the deadline
 	hedges    bool       // timer is a hedge timer; otherwise it is a backoff or, if held, the deadline
 	held      bool       // the call is waiting for a free instance
+	over      bool       // the call has its result
 	only      sim.NodeID // the required instance; Nobody lets the balancer choose
 	last      sim.NodeID // the instance tried last
 	timer     sim.Timer
 	tries     int32         // attempts so far, excluding hedges
 	open      int32         // pending attempts
 	backOff   time.Duration // the last backoff
+	attempts  *refs         // nil unless the edge is tracked
 	letter    letterRef     // the message, if this call is a delivery
 
 	stamps callStamps
@@ -33,6 +35,7 @@ type callState struct {
 type link struct {
 	inFlight int
 	budget   int64
+	retries  bucket // for RetryLimit
 	breaker  breaker
 	old      map[uint32]uint64 // for OldValue: the last version of each key
 }
@@ -44,6 +47,9 @@ func (p *instance) newCall(e *edge, what errand, owner *task) *call {
 	s.endpoint = e.endpoint
 	if owner != nil {
 		s.task, s.deadline, s.tells = owner.ref, owner.is.deadline, e.Propagate || owner.is.deadline != never
+		if p.cancels {
+			owner.is.calls = &refs{ref: c.ref, rest: owner.is.calls}
+		}
 	}
 	if e.Deadline > 0 {
 		s.deadline = min(s.deadline, p.now+sim.Local(e.Deadline))
@@ -83,8 +89,7 @@ func (p *instance) onCallDue(c *call) {
 	s, e := &c.is, c.is.edge
 	switch s.timer = 0; {
 	case s.hedges && p.orphaned(c):
-	case s.hedges && !e.Budget.Allows(p.links[e.link].budget):
-		p.recorder.edge(e).Denied++
+	case s.hedges && !p.affords(e):
 	case p.orphaned(c):
 		p.end(c, e.failure(CallFailed))
 	case s.held:
@@ -108,8 +113,7 @@ func (p *instance) tried(c *call, r result, sent sim.Local) {
 	switch {
 	case !again || p.now+sim.Local(wait) >= s.deadline:
 		p.end(c, r)
-	case !e.Budget.Allows(p.links[e.link].budget):
-		p.recorder.edge(e).Denied++
+	case !p.affords(e):
 		p.end(c, r)
 	default:
 		p.stop(&s.timer)
@@ -117,11 +121,25 @@ func (p *instance) tried(c *call, r result, sent sim.Local) {
 	}
 }
 
-// end ends a call. Attempts that are still in flight continue, but their work is wasted.
+// affords reports whether the retry budget and the rate limit allow a retry or a hedge. If so, it takes a token.
+func (p *instance) affords(e *edge) bool {
+	l := &p.links[e.link]
+	if e.Budget.Allows(l.budget) && l.retries.take(e.RetryLimit, p.now) {
+		return true
+	}
+	p.recorder.edge(e).Denied++
+	return false
+}
+
+// end ends a call. Unless they are canceled, attempts that are still in flight continue, but their work is wasted.
 func (p *instance) end(c *call, r result) {
 	s, e := &c.is, c.is.edge
 	l := &p.links[e.link]
 	l.inFlight--
+	s.over = true
+	if e.Cancel {
+		p.cancelAttempts(s)
+	}
 	if e.Budget.Max > 0 && r.outcome.Good() {
 		l.budget = e.Budget.Success(l.budget)
 	}

@@ -77,8 +77,8 @@ func (c checker) delivery(k *Call) {
 	c.callee(k)
 	for _, part := range []keyUse{
 		{"wait", k.NoWait}, {"urgent", k.Urgent}, {"times", k.Times != 0 || k.Count != nil}, {"parallel", k.Parallel != 0}, {"each", k.Each}, {"need", k.Need != 0}, {"merge", k.Merge != 0},
-		{"timeout", k.Timeout != 0}, {"deadline", k.Deadline != 0}, {"propagate", k.Propagate}, {"retry", k.Retry != nil || k.Budget != kv.Budget{}},
-		{"hedge", k.Hedge != 0}, {"breaker", k.Breaker != nil}, {"limit", k.Limit != 0}, {"fallback", k.Fallback != ""},
+		{"timeout", k.Timeout != 0}, {"deadline", k.Deadline != 0}, {"propagate", k.Propagate}, {"retry", k.Retry != nil || k.Budget != kv.Budget{} || k.RetryLimit != nil || k.Avoid},
+		{"hedge", k.Hedge != 0}, {"cancel", k.Cancel}, {"breaker", k.Breaker != nil}, {"limit", k.Limit != 0}, {"fallback", k.Fallback != ""},
 	} {
 		c.refuse(part.there, part.key, part.key+" on a message delivery", "only to, endpoint, probability and on; redelivery is configured under messages")
 	}
@@ -98,6 +98,7 @@ func (c checker) options(k *Call, to *Service) {
 	if k.Retry != nil && c.sound("retry", k.Retry) {
 		c.refuse(spins(k.Retry), "retry", "unlimited attempts with no backoff", "a base of more than 0s, or a number of attempts")
 	}
+	c.retries(k, to)
 	if b := k.Breaker; b != nil {
 		c.count("breaker.window", b.Window, 0, MaxInstances)
 		c.probability("breaker.failures", b.Failures)

@@ -13,7 +13,9 @@ func (c checker) whole(s *Service) {
 	c.refuse(!c.distribution("own", s.Own), "own", "an infinite request rate", "a time between requests of more than 0s")
 	checkWord(c, "effects", s.Effects, EffectsCounted, EffectsOnce)
 	c.within("queue").queue(&s.Queue)
+	c.within("rate-limit").rateLimit(s.RateLimit)
 	c.balancer(s)
+	c.ejection(s)
 	if s.Health != nil {
 		c.within("health").health(s.Health)
 	}
@@ -43,7 +45,7 @@ func (c checker) balancer(s *Service) {
 	c.time("reports", s.Reports)
 	c.refuse(s.Reports != 0 && s.Balancer != LeastLoaded && s.Balancer != TwoChoices, "reports", "reports that no balancer reads",
 		"reports only with balancer least-loaded or two-choices")
-	if s.Most() < 2 || !s.Store && s.Effects != EffectsOnce {
+	if !s.ownsKeys() {
 		return
 	}
 	what, why := "effects: once", ": a duplicate must reach the instance that has its token"
@@ -53,6 +55,7 @@ func (c checker) balancer(s *Service) {
 	what = " with " + what + " on several instances"
 	c.refuse(s.Balancer != "" && s.Balancer != Hash, "balancer", string(s.Balancer)+what, "hash"+why)
 	c.refuse(s.Health != nil, "health", "health checks"+what, "none"+why)
+	c.refuse(s.Outliers != nil, "outliers", "outlier detection"+what, "none"+why)
 	c.refuse(s.Scale != nil, "scale", "a scaling group"+what, "none"+why)
 }
 
@@ -74,8 +77,8 @@ func (c checker) scale(s *Service) {
 	case s.Instances != 0 && (s.Instances < g.Min || s.Instances > g.Max):
 		c.bad("instances", strconv.Itoa(s.Instances), fmt.Sprint(max(g.Min, 1), " to ", g.Max, ", the range set by scale"))
 	}
-	checkWord(in, "metric", g.Metric, Utilisation, Backlog)
-	if g.Metric == "" || g.Metric == Utilisation {
+	checkWord(in, "metric", g.Metric, Utilisation, CPU, Backlog)
+	if g.Metric == "" || g.Metric == Utilisation || g.Metric == CPU {
 		in.refuse(!(g.Target >= 0 && g.Target < 1), "target", fmt.Sprint(g.Target), "a utilization below 1, such as 0.6")
 	} else {
 		in.refuse(!(g.Target >= 0 && g.Target <= MaxCount), "target", fmt.Sprint(g.Target), "a number of requests, such as 10")
@@ -83,6 +86,7 @@ func (c checker) scale(s *Service) {
 	in.time("every", g.Every)
 	in.time("warm-up", g.WarmUp)
 	in.time("cool-down", g.CoolDown)
+	in.stability(g)
 }
 
 // kind checks that a service has at most one kind, and checks that kind's settings.

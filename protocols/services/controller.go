@@ -20,33 +20,16 @@ type controller struct {
 	streak []int   // by instance: consecutive health checks that disagree with its current status
 	loads  []int32 // as last reported
 
-	warm    int  // the group's size; it consists of the first warm instances
-	settles bool // a warm-up or cool-down is in progress
+	autoscaler
 }
 
 // round is a survey in progress.
 type round struct {
 	number  uint64 // 0 once the round is over
+	began   sim.Local
 	awaited []sim.NodeID
 	sum     float64
-	heard   int // instances of the group that have responded
-}
-
-// A controller's timers, other than those for surveys.
-type (
-	warmed struct{ Instances int }
-	cooled struct{}
-)
-
-// sizeKey is the storage key under which a controller keeps the size of its group.
-const sizeKey = "instances"
-
-// size returns the group size, given the value stored under sizeKey.
-func (s *service) size(stored any) int {
-	if n, ok := stored.(int); ok && n >= 1 && n <= len(s.nodes) {
-		return n
-	}
-	return s.Instances
+	values  []float64 // by instance; NaN without a response
 }
 
 // every returns how often the controller polls its instances for s (health, load or demand), or 0 if it never does.
@@ -66,7 +49,8 @@ func (w *controller) every(s survey) time.Duration {
 func (w *controller) Init(env *sim.Env) {
 	n := len(w.nodes)
 	stored, _ := env.Recall(sizeKey)
-	w.serial, w.warm, w.out, w.streak = uint64(env.Incarnation())<<40, w.size(stored), make([]bool, n), make([]int, n)
+	w.serial, w.out, w.streak = uint64(env.Incarnation())<<40, make([]bool, n), make([]int, n)
+	w.autoscaler = newAutoscaler(w.groupFrom(stored), n, env.Now())
 	if w.Reports > 0 {
 		w.loads = make([]int32, n)
 	}
@@ -85,15 +69,15 @@ func (w *controller) Timeout(env *sim.Env, tag any) {
 		w.conclude(env, tag)
 		w.ask(env, tag)
 	case warmed:
-		w.resize(env, tag.Instances)
-		w.publish(env)
+		w.onWarmed(env)
+		w.publish(env, nil)
 	case cooled:
 		w.settles = false
 	}
 }
 
 func (w *controller) ask(env *sim.Env, s survey) {
-	asked := w.nodes[:w.warm]
+	asked := w.group
 	if s == ofDemand {
 		asked = w.nodes // include instances that are finishing their last requests or about to get their first
 		for _, c := range w.callers {
@@ -103,7 +87,7 @@ func (w *controller) ask(env *sim.Env, s survey) {
 		}
 	}
 	w.serial++
-	r := round{number: w.serial}
+	r := round{number: w.serial, began: env.Now(), values: slices.Repeat([]float64{math.NaN()}, len(w.nodes))}
 	for _, id := range asked {
 		if w.Silent || !env.Failed(id) {
 			r.awaited = append(r.awaited, id)
@@ -128,13 +112,14 @@ func (w *controller) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		return
 	}
 	r.awaited, r.sum = slices.Delete(r.awaited, i, i+1), r.sum+s.Value
-	switch instance := int(from - w.nodes[0]); {
-	case s.Of == ofHealth:
+	instance := int(from - w.nodes[0])
+	if instance >= 0 && instance < len(w.nodes) { // callers report their backlog too
+		r.values[instance] = s.Value
+	}
+	if s.Of == ofHealth {
 		w.checked(from, s.Value > 0)
-	case s.Of == ofLoad:
+	} else if s.Of == ofLoad {
 		w.loads[instance] = int32(s.Value)
-	case instance >= 0 && instance < w.warm:
-		r.heard++
 	}
 	if len(r.awaited) == 0 {
 		w.conclude(env, s.Of)
@@ -149,15 +134,21 @@ func (w *controller) conclude(env *sim.Env, s survey) {
 	if r.number == 0 {
 		return
 	}
+	var passed []sim.NodeID
 	switch {
 	case s == ofHealth:
 		for _, id := range r.awaited {
 			w.checked(id, false)
 		}
+		for i, id := range w.nodes {
+			if w.Outliers != nil && r.values[i] > 0 && !w.out[i] {
+				passed = append(passed, id)
+			}
+		}
 	case s == ofDemand && !w.settles:
 		w.scale(env, r)
 	}
-	w.publish(env)
+	w.publish(env, passed)
 }
 
 func (w *controller) checked(id sim.NodeID, healthy bool) {
@@ -174,39 +165,22 @@ func (w *controller) checked(id sim.NodeID, healthy bool) {
 	}
 }
 
-// scale sizes the group: it aims for enough instances to bring the metric to its target, plus one for each instance
-// that did not respond.
-func (w *controller) scale(env *sim.Env, r round) {
-	needed := max(int(min(math.Ceil(r.sum/w.Scale.Target), float64(w.Scale.Max))), w.Scale.Min)
-	switch want := min(needed+w.warm-r.heard, w.Scale.Max); {
-	case want > w.warm:
-		w.settles = true
-		env.After(w.Scale.WarmUp, warmed{want})
-	case want < w.warm:
-		w.resize(env, want)
-	}
-}
-
-func (w *controller) resize(env *sim.Env, n int) {
-	w.recorder.scaled(w.warm, n)
-	w.warm, w.settles, w.rounds[ofDemand] = n, true, round{}
-	env.Persist(sizeKey, n)
-	env.After(w.Scale.CoolDown, cooled{})
-}
-
 func (w *controller) roster() roster {
 	w.serial++
-	r := roster{Version: w.serial, Group: w.nodes[:w.warm], Loads: slices.Clone(w.loads)}
-	r.Members = slices.DeleteFunc(slices.Clone(w.nodes[:w.warm]), func(id sim.NodeID) bool { return w.out[id-w.nodes[0]] })
+	r := roster{Version: w.serial, Group: w.group, Loads: slices.Clone(w.loads)}
+	r.Members = slices.DeleteFunc(slices.Clone(w.group), func(id sim.NodeID) bool { return w.out[id-w.nodes[0]] })
 	if len(r.Members) == 0 {
-		r.Members = w.nodes[:w.warm]
+		r.Members, r.AllOut = w.group, true
 	}
 	return r
 }
 
-func (w *controller) publish(env *sim.Env) {
-	w.recorder.listed(w.warm, w.out)
-	m, told := sim.Message(w.roster()), w.callers
+// publish sends the roster to the callers. passed lists the instances that have just passed a health check.
+func (w *controller) publish(env *sim.Env, passed []sim.NodeID) {
+	w.recorder.listed(w.has, w.out)
+	r := w.roster()
+	r.Passed = passed
+	m, told := sim.Message(r), w.callers
 	if w.needsSize() {
 		told = append(slices.Clip(told), w.service)
 	}
@@ -221,8 +195,9 @@ func (w *controller) publish(env *sim.Env) {
 func (w *controller) Clone() sim.Process {
 	c := *w
 	c.recorder, c.out, c.streak, c.loads = nil, slices.Clone(w.out), slices.Clone(w.streak), slices.Clone(w.loads)
-	for s := range c.rounds {
-		c.rounds[s].awaited = slices.Clone(w.rounds[s].awaited)
+	c.autoscaler = w.autoscaler.clone()
+	for s, r := range w.rounds {
+		c.rounds[s].awaited, c.rounds[s].values = slices.Clone(r.awaited), slices.Clone(r.values)
 	}
 	return &c
 }

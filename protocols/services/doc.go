@@ -11,9 +11,9 @@
 // callers, using membership and load information from each service's controller (controller.go).
 //
 // Crashes are fail-stop unless a service is Silent: callers learn of a crash after System.Refusal, even across a
-// partition. A request is served even if its caller has given up, unless its deadline was propagated and expires before
-// it gets a worker.
+// partition. A request is served even if its caller has given up, unless the caller cancels it (cancel.go), or its
+// deadline was propagated and expires before it gets a worker.
 //
-// Not modeled: workers that share a processor, memory, connections and their setup, payload sizes, canceling work that
-// has started, moving keys between shards, and store failover (see packages primarybackup and raft).
+// Not modeled: workers that share a processor, memory, connections and their setup, payload sizes, moving keys
+// between shards, and store failover (see packages primarybackup and raft).
 package services

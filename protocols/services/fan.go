@@ -64,6 +64,9 @@ func (p *instance) fanOut(e *edge, what errand, owner *task) int {
 		return n
 	}
 	for i := range n {
+		if e.Cancel && owner != nil && p.fans.find(fan) == nil {
+			break // calls that failed at once have decided the fan-out
+		}
 		c := p.newCall(e, what.nth(i, n), owner)
 		c.is.fan = fan
 		if e.Each {

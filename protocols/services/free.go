@@ -24,7 +24,7 @@ const (
 func (p *instance) hold(o *pool, c *call) {
 	lane := &o.held[0]
 	if o.to.Balancer == Hash {
-		lane = &o.held[o.owner(c.is.key)-o.to.nodes[0]]
+		lane = &o.held[o.owner(o.usable, c.is.key)-o.to.nodes[0]]
 	}
 	lane.push(c.ref)
 	p.held++
@@ -74,9 +74,12 @@ func (p *instance) offer(c *call) bool {
 // freest returns the member with the most free workers, rotating among ties, or Nobody. It also reports whether a
 // member is down.
 func (p *instance) freest(o *pool, c *call) (best sim.NodeID, missing bool) {
-	best, among := sim.Nobody, o.Members
+	best, among := sim.Nobody, o.usable
+	if c.is.edge.Avoid {
+		among = untried(among, c)
+	}
 	if o.to.Balancer == Hash {
-		among = []sim.NodeID{o.owner(c.is.key)}
+		among = []sim.NodeID{o.owner(among, c.is.key)}
 	}
 	least, n, from := int32(o.to.Workers), len(among), o.turn+1
 	for i := 0; i < n && least > 0; i++ {

@@ -16,6 +16,7 @@ type instance struct {
 	number   int
 	env      *sim.Env  // valid during a handler
 	now      sim.Local // valid during a handler
+	started  sim.Local // when this incarnation began
 	recorder *recorder // write-only statistics; nil if none are collected
 
 	tasks         slab[taskState]
@@ -23,6 +24,8 @@ type instance struct {
 	busy, working int      // occupied workers, and tasks that are being worked on
 	evictable     []uint32 // for PreEmpt: non-urgent tasks that hold workers, in the order in which they got them
 	usage         usage
+	bucket        bucket          // for RateLimit
+	canceled      *cancellations  // nil until a request is canceled
 	senders       map[sender]bool // senders of the tasks; nil until an inquiry needs it, and after the tasks change
 
 	fans     slab[fanState]
@@ -36,7 +39,7 @@ type instance struct {
 	box    *box            // for Messages
 	tokens map[uint64]bool // for VolatileTokens
 	user   user
-	group  int // for Own and Split: the number of instances, as last announced by the controller
+	group  []sim.NodeID // for Own and Split: the service's instances, as last announced by the controller
 }
 
 // never means no deadline.
@@ -57,24 +60,20 @@ const (
 	pollDue
 	askDue
 	ownDue
+	sweepDue
 )
 
 func (a alarm) String() string {
-	return [...]string{"work done", "next attempt", "no answer", "look for a free instance", "next operation", "own request"}[a.kind]
+	return [...]string{"work done", "next attempt", "no answer", "look for a free instance", "next operation", "own request", "look for outliers"}[a.kind]
 }
 
 func newInstance(m *Model, s *service, number int) *instance {
-	p := &instance{model: m, service: s, number: number, group: s.Instances, links: make([]link, len(s.edges)), pools: make([]pool, len(s.callees))}
+	p := &instance{model: m, service: s, number: number, group: s.nodes[:s.Instances], links: make([]link, len(s.edges)), pools: make([]pool, len(s.callees))}
 	for i, e := range s.edges {
 		p.links[i].budget = e.Budget.Full()
 	}
 	for i, to := range s.callees {
-		p.pools[i] = pool{to: to, roster: roster{Members: to.nodes[:to.Instances], Group: to.nodes[:to.Instances]}, inFlight: make([]int32, len(to.nodes)), turn: number}
-		if to.Balancer == Free || to.Balancer == "" && s.Messages != nil {
-			p.pools[i].held = make([]ring[ref], 1)
-		} else if to.Balancer == Hash && s.Messages != nil {
-			p.pools[i].held = make([]ring[ref], len(to.nodes))
-		}
+		p.pools[i] = newPool(s, to, number)
 	}
 	return p
 }
@@ -83,7 +82,7 @@ func newInstance(m *Model, s *service, number int) *instance {
 func (p *instance) Init(env *sim.Env) {
 	p.enter(env)
 	p.attempts.serial = uint32(env.Incarnation()) * 0x9e3779b9 // far from the serials of earlier incarnations, whose responses may still arrive
-	p.usage = usage{from: p.now, upTo: p.now}
+	p.started, p.usage = p.now, usage{from: p.now, upTo: p.now}
 	switch {
 	case p.index == TheUsers:
 		p.beginAsking()
@@ -108,6 +107,8 @@ func (p *instance) ReceiveWords(env *sim.Env, from sim.NodeID, w sim.Words) {
 	case !intact(w):
 	case flags(w.A)&isReply != 0:
 		p.onReply(from, attemptIn(w), resultIn(w))
+	case flags(w.A)&isCancel != 0:
+		p.onCancel(sender{from, attemptIn(w)})
 	default:
 		if e := errandIn(w); int(e.endpoint) < len(p.endpoints) { // users have no endpoints
 			p.onRequest(from, attemptIn(w), e, withinIn(w))
@@ -157,9 +158,11 @@ func (p *instance) Timeout(env *sim.Env, tag any) {
 		p.onAttemptDue(p.attempts.items[a.slot])
 	case a.kind == pollDue:
 		p.onPollDue(&p.pools[a.slot])
+	case a.kind == sweepDue:
+		p.onSweepDue(int(a.slot))
 	case a.kind == ownDue:
 		env.After(draw(p.Own, env.Rand()), tag)
-		if token := env.Rand().Uint64(); p.number < p.group {
+		if token := env.Rand().Uint64(); slices.Contains(p.group, env.ID()) {
 			p.onRequest(sim.Nobody, ref{}, errand{token: token, key: uint32(token >> 44)}, 0)
 		}
 	}
@@ -169,7 +172,7 @@ func (p *instance) Timeout(env *sim.Env, tag any) {
 func (p *instance) enter(env *sim.Env) {
 	p.env, p.now = env, env.Now()
 	if p.Scale != nil {
-		p.usage.add(p.busy, p.now)
+		p.measure()
 	}
 	if p.recorder != nil {
 		p.recorder.stats.turnTo(p.recorder.stats.view.Now())
@@ -217,12 +220,13 @@ func (p *instance) Clone() sim.Process {
 	c := *p
 	c.recorder, c.queue, c.evictable, c.tokens = nil, p.queue.clone(), slices.Clone(p.evictable), maps.Clone(p.tokens)
 	c.tasks, c.fans, c.calls, c.attempts = p.tasks.clone(), p.fans.clone(), p.calls.clone(), p.attempts.clone()
+	c.canceled = p.canceled.clone()
 	c.links, c.pools = slices.Clone(p.links), slices.Clone(p.pools)
 	for i, l := range p.links {
 		c.links[i].old, c.links[i].breaker.last.room = maps.Clone(l.old), slices.Clone(l.breaker.last.room)
 	}
 	for i, o := range p.pools {
-		c.pools[i].inFlight, c.pools[i].held = slices.Clone(o.inFlight), slices.Clone(o.held)
+		c.pools[i].inFlight, c.pools[i].held, c.pools[i].hosts = slices.Clone(o.inFlight), slices.Clone(o.held), slices.Clone(o.hosts)
 		for j, lane := range o.held {
 			c.pools[i].held[j].room = slices.Clone(lane.room)
 		}

@@ -41,7 +41,11 @@ func (p *instance) save(t *task, steps any) {
 func (p *instance) goBack(t *task) {
 	s, counts := &t.is, p.recorder.service()
 	counts.Undone, counts.Restarts = counts.Undone+int(s.done-s.saved), counts.Restarts+1
+	p.abandon(s.calls, cancelable)
 	p.tasks.rename(t) // stop waiting for the step's other calls
+	if p.canceled != nil {
+		p.canceled.admit(t)
+	}
 	s.result, s.done, s.round, s.step, s.pending, s.merge = result{}, s.saved, s.round+1, 0, 0, 0
 	p.shift(t, resting)
 	s.timer = p.env.After(p.Job.Restart, t.tag)

@@ -171,8 +171,28 @@ func (d *recorder) checked(id sim.NodeID, healthy bool) {
 	}
 }
 
+// outlier records that outlier detection has ejected an instance, or would have if its limit had allowed that.
+func (d *recorder) outlier(of *service, id sim.NodeID, ejected bool) {
+	switch {
+	case d == nil:
+	case ejected:
+		d.stats.period.Services[of.index].Outliers++
+		d.stats.mark(TakenOut, of.index, d.stats.model.Name(d.id)+" ejects "+d.stats.model.Name(id))
+	default:
+		d.stats.period.Services[of.index].Spared++
+	}
+}
+
+func (d *recorder) restored(of *service, id sim.NodeID) {
+	if d != nil {
+		d.stats.mark(PutBack, of.index, d.stats.model.Name(d.id)+" uses "+d.stats.model.Name(id)+" again")
+	}
+}
+
 func (d *recorder) scaled(from, to int) {
 	if d != nil {
+		d.stats.turnTo(d.stats.view.Now())
+		d.stats.period.Services[d.of.index].Resized++
 		d.stats.mark(Scaled, d.of.index, fmt.Sprintf("%s scales from %d to %d", d.of.Name, from, to))
 	}
 }

@@ -32,6 +32,9 @@ type service struct {
 	edges     []*edge    // all outgoing edges
 	callees   []*service // the distinct targets of those edges
 	callers   []*service
+
+	cancelable bool // its requests may be canceled
+	cancels    bool // its calls may be canceled, by the service itself or on behalf of its callers
 }
 
 // controller returns the ID of the service's controller, which follows its instances.
@@ -61,6 +64,7 @@ type edge struct {
 	chance     float64
 	salt       uint64 // distinguishes this edge's tokens from those of other edges
 	endpoint   uint16 // index in to.endpoints
+	tracked    bool   // calls list their attempts
 	fans       bool   // the edge makes a fan-out instead of a single call
 	topic      bool   // the edge delivers a queue's messages
 }
@@ -84,8 +88,27 @@ func New(s System) (*Model, error) {
 	for _, v := range m.services {
 		m.connectAll(v)
 	}
+	for _, e := range m.edges {
+		e.tracked = e.tracked || e.Avoid
+		if e.Cancel {
+			e.mayCancel()
+		}
+	}
 	m.require(m.users, make([]bool, len(m.services)))
 	return m, nil
+}
+
+// mayCancel marks an edge whose calls may be canceled, and all edges to which the cancellation can spread.
+func (e *edge) mayCancel() {
+	e.tracked, e.from.cancels = true, true
+	if !e.to.cancelable {
+		e.to.cancelable = true
+		for _, next := range e.to.edges {
+			if !next.NoWait {
+				next.mayCancel()
+			}
+		}
+	}
 }
 
 func (m *Model) named(name string) *service {

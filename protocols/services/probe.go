@@ -37,6 +37,8 @@ type roster struct {
 	Version uint64
 	Members []sim.NodeID // at least one
 	Group   []sim.NodeID // all instances of the group, including those that are out of service
+	AllOut  bool         // no instance is healthy, so Members is the whole group
+	Passed  []sim.NodeID // for Outliers: the members that have just passed a health check
 	Loads   []int32      // by instance; nil without reports
 }
 
@@ -55,9 +57,14 @@ type usage struct {
 	sum        float64
 }
 
-func (u *usage) add(busy int, now sim.Local) {
-	u.sum += float64(float64(busy) * float64(now-u.upTo))
-	u.upTo = now
+// measure advances the usage to now.
+func (p *instance) measure() {
+	u, busy := &p.usage, p.busy
+	if p.Scale.Metric == CPU {
+		busy = p.working
+	}
+	u.sum += float64(float64(busy) * float64(p.now-u.upTo))
+	u.upTo = p.now
 }
 
 func (p *instance) onProbe(from sim.NodeID, m probe) {

@@ -27,17 +27,51 @@ func (a *waiter) before(b *waiter) bool {
 }
 
 func (q *queue) push(cfg *Queue, w waiter, urgent bool) {
-	lane := &q.lanes[1]
-	if urgent {
-		lane = &q.lanes[0]
-	}
+	lane := q.lane(urgent)
 	lane.push(w)
 	q.n++
-	if cfg.Order != ByDeadline {
-		return
+	if cfg.Order == ByDeadline {
+		rise(lane, lane.n-1, false)
 	}
-	for i := lane.n - 1; i > 0 && w.before(lane.at((i-1)/2)); i = (i - 1) / 2 {
-		*lane.at(i), *lane.at((i - 1) / 2) = *lane.at((i - 1) / 2), w
+}
+
+// rise moves element i of a heap up to its place or, if toRoot is set, all the way.
+func rise(heap *ring[waiter], i int, toRoot bool) {
+	for ; i > 0 && (toRoot || heap.at(i).before(heap.at((i-1)/2))); i = (i - 1) / 2 {
+		*heap.at(i), *heap.at((i - 1) / 2) = *heap.at((i - 1) / 2), *heap.at(i)
+	}
+}
+
+func (q *queue) lane(urgent bool) *ring[waiter] {
+	if urgent {
+		return &q.lanes[0]
+	}
+	return &q.lanes[1]
+}
+
+// remove takes a request out of the queue. It searches from both ends, since canceled requests are usually the oldest
+// or the newest.
+func (q *queue) remove(cfg *Queue, slot uint32, urgent bool) {
+	lane, i := q.lane(urgent), 0
+	for lane.at(i).slot != slot && lane.at(lane.n-1-i).slot != slot {
+		i++
+	}
+	if lane.at(i).slot != slot {
+		i = lane.n - 1 - i
+	}
+	if cfg.Order == ByDeadline {
+		rise(lane, i, true)
+		earliest(lane)
+	} else {
+		lane.remove(i)
+	}
+	q.shrink()
+}
+
+func (q *queue) shrink() {
+	q.n--
+	if q.n == 0 {
+		q.long, q.standing = false, false
 	}
 }
 
@@ -60,10 +94,7 @@ func (q *queue) pop(cfg *Queue, now sim.Local) (slot uint32, shed bool) {
 	default:
 		slot, shed = lane.first().slot, cfg.Order == CoDel && q.standing && long
 	}
-	q.n--
-	if q.n == 0 {
-		q.long, q.standing = false, false
-	}
+	q.shrink()
 	return slot, shed
 }
 

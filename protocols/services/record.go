@@ -81,12 +81,12 @@ const (
 	Degraded            // answered with a fallback, or with a shard missing
 	Failed              // the work ended in an error
 	Full                // the queue was full
-	Shed                // shed by CoDel
+	Shed                // shed by CoDel or by a rate limit
 	Late                // the deadline had passed
 	PreEmpted           // preempted by an urgent request
 	Crashed             // the instance was down or crashed
 	TimedOut            // no response arrived in time
-	BreakerOpen         // the caller did not try
+	BreakerOpen         // the caller did not try, because its breaker was open or no instance was usable
 	Bulkhead            // the caller had too many calls in flight
 	CallFailed          // for a request: a call that it needed failed
 	outcomes
@@ -121,6 +121,7 @@ type UserCounts struct {
 	Latency      Histogram     // time until a response, good or not, or until the user gave up
 	Good         Histogram     // the part of Latency that excludes errors
 	GaveUp       int           // operations that got no response of any kind
+	Limited      int           // the part of Ended[Shed] that a rate limit rejected
 	Patience     time.Duration // the shortest wait among those operations
 	Reads, Stale int           // answered reads of a Store, and those that missed a write acknowledged before they began
 }
@@ -134,10 +135,12 @@ type EntryCounts struct {
 
 // Counts holds a service's counters, summed over its instances. Sums of times and time integrals are in nanoseconds.
 type Counts struct {
-	Arrived int
-	Ended   Tally
-	Blamed  int // user operations whose error originated at this service or on a call to it
-	Vain    int // good responses that the caller was no longer waiting for
+	Arrived  int
+	Ended    Tally
+	Canceled int // requests that ended because their caller canceled them; they are not in Ended
+	Limited  int // the part of Ended[Shed] that the rate limit rejected
+	Blamed   int // user operations whose error originated at this service or on a call to it
+	Vain     int // good responses that the caller was no longer waiting for
 
 	Served                 int     // requests that got a worker and were answered; the next three sums cover these
 	Waited, Worked, Called float64 // time waiting for a worker, working, and waiting for other services
@@ -149,6 +152,9 @@ type Counts struct {
 	InService float64 // time integral of instances that are up, warm and in service
 	Longest   int     // peak number of waiting requests
 	Ejected   int     // how often health checks removed an instance while no fault was active
+	Resized   int     // how often the autoscaler changed the number of instances
+
+	Outliers, Spared int // ejections by outlier detection, and those that Outliers.MaxEjected prevented
 
 	Hits, Misses, Joined int // for Cache: reads served from memory, fetched, and joined to another read's fetch
 
@@ -167,10 +173,14 @@ type EdgeCounts struct {
 	Attempts, Retries, Hedges int   // Attempts includes retries and hedges
 	Tried                     Tally // how attempts ended
 	Ended                     Tally // how calls ended, before any fallback
+	Canceled, Withdrawn       int   // canceled calls and canceled attempts; they are not in Ended and Tried
 	Fallbacks                 int
-	Denied                    int // retries and hedges that the budget did not allow
+	Denied                    int // retries and hedges that the budget or the rate limit did not allow
 	Opened                    int // how often a breaker opened
 }
+
+// Open returns the number of calls that began, minus those that ended or were canceled.
+func (c *EdgeCounts) Open() int { return c.Calls - c.Ended.All() - c.Canceled }
 
 // Mark is an event on the timeline.
 type Mark struct {

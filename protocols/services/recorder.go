@@ -139,7 +139,11 @@ func (d *recorder) answered(t *task, how Outcome) {
 	}
 	c, s, now := d.counts, &t.is.stamps, d.stats.now
 	d.lap(t)
-	c.Ended[how]++
+	if how != canceled {
+		c.Ended[how]++
+	} else if c.Canceled++; t.is.phase == queued {
+		d.load.Arrived = max(d.load.Arrived-1, 0) // the request will never need a worker
+	}
 	if s.visit != nil {
 		s.visit.until, s.visit.answered = now, how != Crashed
 	}
@@ -184,7 +188,7 @@ func (d *recorder) crashed() {
 }
 
 // listed records the membership that a controller announces to callers.
-func (d *recorder) listed(warm int, out []bool) {
+func (d *recorder) listed(warm func(sim.NodeID) bool, out []bool) {
 	if d == nil {
 		return
 	}
@@ -192,7 +196,7 @@ func (d *recorder) listed(warm int, out []bool) {
 	for i, id := range d.of.nodes {
 		other := &d.stats.recorders[id]
 		other.integrate()
-		other.warm, other.inService = i < warm, i < warm && !out[i]
+		other.warm, other.inService = warm(id), warm(id) && !out[i]
 		other.activateFaults()
 	}
 }

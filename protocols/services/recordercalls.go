@@ -56,6 +56,12 @@ func (d *recorder) sent(c *callState, a *attempt) {
 	}
 }
 
+// withdrawn records that an attempt was canceled.
+func (d *recorder) withdrawn(a *attemptState) {
+	d.edge(a.edge).Withdrawn++
+	d.returned(a, nil, result{outcome: canceled, unheard: true})
+}
+
 // reserved records how long a caller that uses the Free balancer considered one of an instance's workers busy. Each
 // instance of each calling service may occupy all workers, so the time is divided among that service's instances, and
 // only the busiest calling service counts.
@@ -130,6 +136,9 @@ func (d *recorder) told(c *callState, r result) {
 // count adds an operation that has ended. A successful one is added to Good, which is merged into Latency later.
 func (c *UserCounts) count(r result, took time.Duration) {
 	c.Ended[r.outcome]++
+	if r.limited {
+		c.Limited++
+	}
 	if r.outcome.Good() {
 		c.Good.Add(took)
 	} else {

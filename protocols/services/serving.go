@@ -34,8 +34,8 @@ func (m *Model) Serving(v sim.View) bool {
 	for _, n := range m.needs {
 		warm, working := n.service.nodes, 0
 		if n.service.Scale != nil {
-			size, _ := v.Durable(n.service.controller(), sizeKey)
-			warm = warm[:n.service.size(size)]
+			stored, _ := v.Durable(n.service.controller(), sizeKey)
+			warm = n.service.groupFrom(stored)
 		}
 		for _, id := range warm {
 			if v.Works(id) {

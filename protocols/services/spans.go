@@ -14,6 +14,7 @@ type Span struct {
 	Endpoint          string // the callee's endpoint, or empty
 	From, To          sim.Time
 	Outcome           Outcome
+	Canceled          bool // the caller canceled the request; the Outcome is then Late
 }
 
 // SpanKind is the role of a Span.
@@ -70,6 +71,9 @@ func (d *recorder) beginTaskSpan(t *task) {
 func (d *recorder) endSpan(s *Span, how Outcome) {
 	if d.of.Messages == nil { // a queue only passes its producers' spans on
 		s.To, s.Outcome = d.stats.now, how
+		if how == canceled {
+			s.Outcome, s.Canceled = Late, true
+		}
 		d.stats.Spans(*s)
 	}
 }

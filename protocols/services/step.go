@@ -30,6 +30,7 @@ func uniform(token, salt uint64) float64 {
 // issue makes the calls of a step.
 func (p *instance) issue(t *task, s *step) {
 	p.shift(t, issuing)
+	t.is.calls = nil
 	s.chosen(t, func(e *edge, token uint64) {
 		if !t.is.outcome.Good() {
 			return
@@ -68,6 +69,9 @@ func (p *instance) gather(c *callState, r result) {
 	t := p.tasks.find(c.task)
 	if t == nil {
 		return
+	}
+	if fan := c.fan; fan.serial != 0 && c.edge.Cancel {
+		p.abandon(t.is.calls, func(other *callState) bool { return other.fan == fan })
 	}
 	t.is.pending--
 	if r.outcome.Good() {

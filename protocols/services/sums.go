@@ -30,6 +30,7 @@ func (c *UserCounts) add(d *UserCounts) {
 	}
 	c.Asked, c.GaveUp, c.Reads, c.Stale = c.Asked+d.Asked, c.GaveUp+d.GaveUp, c.Reads+d.Reads, c.Stale+d.Stale
 	c.Ended.add(&d.Ended)
+	c.Limited += d.Limited
 	c.Latency.Merge(&d.Latency)
 	c.Good.Merge(&d.Good)
 }
@@ -41,7 +42,8 @@ func (c *Counts) add(d *Counts) {
 	c.Queued, c.Busy, c.Working = c.Queued+d.Queued, c.Busy+d.Busy, c.Working+d.Working
 	c.Capacity, c.InService, c.Backlog = c.Capacity+d.Capacity, c.InService+d.InService, c.Backlog+d.Backlog
 	c.Longest, c.Deepest = max(c.Longest, d.Longest), max(c.Deepest, d.Deepest)
-	c.Ejected += d.Ejected
+	c.Canceled, c.Limited, c.Resized = c.Canceled+d.Canceled, c.Limited+d.Limited, c.Resized+d.Resized
+	c.Ejected, c.Outliers, c.Spared = c.Ejected+d.Ejected, c.Outliers+d.Outliers, c.Spared+d.Spared
 	c.Hits, c.Misses, c.Joined = c.Hits+d.Hits, c.Misses+d.Misses, c.Joined+d.Joined
 	c.Accepted, c.Acknowledged, c.Dead, c.Dropped = c.Accepted+d.Accepted, c.Acknowledged+d.Acknowledged, c.Dead+d.Dead, c.Dropped+d.Dropped
 	c.Effects, c.Repeated = c.Effects+d.Effects, c.Repeated+d.Repeated
@@ -52,5 +54,6 @@ func (c *EdgeCounts) add(d *EdgeCounts) {
 	c.Tried.add(&d.Tried)
 	c.Ended.add(&d.Ended)
 	c.Calls, c.Attempts, c.Retries, c.Hedges = c.Calls+d.Calls, c.Attempts+d.Attempts, c.Retries+d.Retries, c.Hedges+d.Hedges
+	c.Canceled, c.Withdrawn = c.Canceled+d.Canceled, c.Withdrawn+d.Withdrawn
 	c.Fallbacks, c.Denied, c.Opened = c.Fallbacks+d.Fallbacks, c.Denied+d.Denied, c.Opened+d.Opened
 }

@@ -21,18 +21,20 @@ type Law interface{ Sample(*sim.Rand) float64 }
 // Service is a group of identical instances. At an instance, a request waits for a worker, is processed, makes its
 // calls, and gets a response.
 type Service struct {
-	Name      string
-	Instances int     // default 1; with Scale, the initial number, by default its Min
-	Workers   int     // requests that an instance serves concurrently; default 1
-	Time      Law     // processing time per request; nil means none. The fault slow multiplies it
-	Split     bool    // Time is the total for all instances, and each takes its share
-	Errors    float64 // probability that processing ends in an error
-	Async     bool    // free the worker once processing is done, instead of holding it during the calls
-	Silent    bool    // a crashed instance does not respond, like a machine that is gone; otherwise calls to it are refused
-	PreEmpt   bool    // an urgent request takes the worker of a non-urgent one, which fails
-	Own       Law     // time between background requests that each instance generates itself; nil means none
-	Queue     Queue
-	Calls     []Step // run in order
+	Name          string
+	Instances     int     // default 1; with Scale, the initial number, by default its Min
+	Workers       int     // requests that an instance serves concurrently; default 1
+	Time          Law     // processing time per request; nil means none. The fault slow multiplies it
+	Split         bool    // Time is the total for all instances, and each takes its share
+	Errors        float64 // probability that processing ends in an error
+	Async         bool    // free the worker once processing is done, instead of holding it during the calls
+	Silent        bool    // a crashed instance does not respond, like a machine that is gone; otherwise calls to it are refused
+	Interruptible bool    // processing stops when the caller cancels the request; otherwise it runs to its end
+	PreEmpt       bool    // an urgent request takes the worker of a non-urgent one, which fails
+	Own           Law     // time between background requests that each instance generates itself; nil means none
+	Queue         Queue
+	RateLimit     *RateLimit // requests above the limit are Shed before they reach the queue
+	Calls         []Step     // run in order
 
 	// Endpoints replaces Time, Errors and Calls if the service handles several kinds of request. Background requests and
 	// a store's copies go to the first endpoint.
@@ -41,8 +43,12 @@ type Service struct {
 	Balancer Balancer
 	Reports  time.Duration // for LeastLoaded and TwoChoices: interval between load reports; 0 means each caller counts its own calls in flight
 	Health   *Health
-	Scale    *Scale
-	Effects  Effects
+	Outliers *Outliers
+	// Panic is Envoy's panic threshold: if less than this share of the instances is healthy and not ejected, callers use
+	// all instances. With 0, calls fail as BreakerOpen when no instance is left. The default is 0.5 with Outliers.
+	Panic   *float64
+	Scale   *Scale
+	Effects Effects
 
 	// At most one of the following may be set.
 	Cache    *Cache
@@ -96,15 +102,22 @@ type Call struct {
 	Need     int           // for Times and Each: the number of responses needed; 0 means all
 	Merge    time.Duration // the caller's processing time per call, after the step
 
-	Timeout   time.Duration // per attempt; 0 means none
-	Deadline  time.Duration // across all attempts; 0 means none
-	Propagate bool          // send the deadline to the callee, which passes it on in all further calls
-	Retry     kv.Retrier    // nil means a single attempt
-	Budget    kv.Budget     // limits retries and hedges, per calling instance
-	Hedge     time.Duration // delay before also trying a second instance; 0 means never
-	Breaker   *Breaker
-	Limit     int // bulkhead: maximum calls in flight per calling instance; further calls fail immediately. 0 means no limit
-	Fallback  Fallback
+	Timeout    time.Duration // per attempt; 0 means none
+	Deadline   time.Duration // across all attempts; 0 means none
+	Propagate  bool          // send the deadline to the callee, which passes it on in all further calls
+	Retry      kv.Retrier    // nil means a single attempt
+	Budget     kv.Budget     // limits retries and hedges, per calling instance
+	RetryLimit *RateLimit    // each retry and hedge takes a token, per calling instance
+	// Avoid keeps retries away from the instances that the call has tried, like Envoy's previous_hosts predicate. The
+	// balancer chooses again up to Reselect times, by default once, and the last choice stands. LeastLoaded, Hash and
+	// Free would repeat their choice, so they leave those instances out.
+	Avoid    bool
+	Reselect int
+	Cancel   bool          // cancel attempts that time out, hedges that lose, and calls that their request no longer needs, as gRPC does
+	Hedge    time.Duration // delay before also trying a second instance; 0 means never
+	Breaker  *Breaker
+	Limit    int // bulkhead: maximum calls in flight per calling instance; further calls fail immediately. 0 means no limit
+	Fallback Fallback
 }
 
 // Access is whether a request reads or writes.
@@ -156,14 +169,19 @@ type Health struct {
 	Waiting time.Duration // also fail the check if a request has waited longer than this; 0 means never
 }
 
-// Scale configures autoscaling, which adjusts the number of instances to keep a per-instance metric at its target.
+// Scale configures autoscaling, which adjusts the number of instances to keep a per-instance metric at its target. It
+// removes unhealthy instances first. The Kubernetes policy has other defaults than those given here.
 type Scale struct {
 	Min, Max int // Min defaults to 1
+	Policy   ScalePolicy
 	Metric   Metric
-	Target   float64       // default 0.6 for Utilisation, 10 for Backlog
+	Target   float64       // default 0.6 for Utilisation and CPU, 10 for Backlog
 	Every    time.Duration // interval between evaluations; default 10 s
 	WarmUp   time.Duration // time until a new instance is in service
 	CoolDown time.Duration // minimum time between changes
+
+	Tolerance *float64       // no change while the metric is within this share of the Target; default 0
+	Window    *time.Duration // the group shrinks only to the largest size that was recommended within this time; default 0
 }
 
 // Metric is the metric that a scaling group tracks.
@@ -172,6 +190,7 @@ type Metric string
 // The scaling metrics. The default is Utilisation.
 const (
 	Utilisation Metric = "utilisation" // share of workers that were busy since the last evaluation
+	CPU         Metric = "cpu"         // like Utilisation, but a worker that waits for a call is not busy
 	Backlog     Metric = "backlog"     // requests at the instances, plus messages waiting for them
 )
 

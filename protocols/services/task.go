@@ -21,6 +21,9 @@ type taskState struct {
 	worker   bool // the task holds a worker
 	fetches  bool // for Cache: the task's result will be cached
 
+	abandoned bool  // the caller canceled the request during processing
+	calls     *refs // the calls of the current step; nil unless they may be canceled
+
 	step    int32         // the next step
 	pending int32         // calls of the current step that have not ended
 	merge   time.Duration // processing time due when those calls have ended
@@ -50,6 +53,16 @@ func (p *instance) onRequest(from sim.NodeID, attempt ref, e errand, within time
 		t.is.deadline = p.now + sim.Local(within)
 	}
 	p.recorder.arrived(t)
+	if p.canceled != nil && !p.canceled.admit(t) {
+		p.drop(t)
+		return
+	}
+	if p.RateLimit != nil && !p.bucket.take(p.RateLimit, p.now) {
+		p.recorder.service().Limited++
+		t.is.result = result{outcome: Shed, blame: uint16(p.index), limited: true}
+		p.answer(t, Shed)
+		return
+	}
 	urgent := e.flags&isUrgent != 0
 	if n := len(p.evictable); urgent && p.busy == p.Workers && n > 0 {
 		p.fail(p.tasks.items[p.evictable[n-1]], PreEmpted)
@@ -95,7 +108,7 @@ func (p *instance) begin(t *task) {
 	}
 	takes := draw(p.endpoints[t.is.endpoint].time, p.env.Rand())
 	if p.Split {
-		takes /= time.Duration(p.group)
+		takes /= time.Duration(len(p.group))
 	}
 	p.shift(t, working)
 	if takes == 0 {
@@ -163,6 +176,8 @@ func (p *instance) proceed(t *task) {
 		case !s.outcome.Good():
 			p.answer(t, CallFailed)
 		case s.pending > 0:
+		case s.abandoned && (int(s.step) < len(steps) || p.Job != nil) && !p.sharesFetch(t):
+			p.drop(t)
 		case s.merge > 0:
 			p.shift(t, merging)
 			s.timer, s.merge = p.env.Work(s.merge, t.tag), 0
@@ -189,6 +204,12 @@ func (p *instance) fail(t *task, why Outcome) {
 func (p *instance) answer(t *task, how Outcome) {
 	if t.is.caller != sim.Nobody {
 		p.env.SendWords(t.is.caller, replyWords(t.is.attempt, t.is.result))
+	}
+	if t.is.calls != nil {
+		p.abandon(t.is.calls, cancelable)
+	}
+	if p.canceled != nil {
+		delete(p.canceled.tasks, sender{t.is.caller, t.is.attempt})
 	}
 	if t.is.fetches {
 		p.fetched(t, how)

@@ -58,16 +58,59 @@ func rough(seed uint64) *rig {
 	return g.until(30_000)
 }
 
+// remedied adds endpoints, cancellation, rate limits, outlier detection and the Kubernetes autoscaler to a random system.
+func remedied(seed uint64) *rig {
+	g, r := rough(seed), new(sim.NewRand(^seed))
+	limit := func() *sv.RateLimit { return anyOf(r, nil, &sv.RateLimit{Rate: 150, Burst: 3}) }
+	for i := range g.Services {
+		s := &g.Services[i]
+		s.Interruptible, s.RateLimit = r.Bool(0.5), limit()
+		if !s.Store {
+			s.Outliers = anyOf(r, nil, &sv.Outliers{Consecutive: 2, Every: 50 * milli, Base: 40 * milli, MaxEjected: new(1.0), Volume: 2, Hosts: 2, Deviations: 0.5})
+		}
+		if s.Outliers != nil {
+			s.Panic = anyOf(r, nil, new(0.0))
+		}
+		for j := 0; j < len(s.Calls) && s.Messages == nil; j++ {
+			for k := range s.Calls[j].Calls {
+				c := &s.Calls[j].Calls[k]
+				c.Cancel, c.RetryLimit, c.Avoid = r.Bool(0.6), limit(), r.Bool(0.5) && c.To != "db" && !c.Each
+				if c.Times > 0 && r.Bool(0.5) {
+					c.Times, c.Count, c.Parallel, c.Need = 0, spread(3e-6), r.IntN(3), r.IntN(3)
+				}
+			}
+		}
+	}
+	web, pool := &g.Services[0], &g.Services[4]
+	web.Endpoints = []sv.Endpoint{{Name: "all", Time: web.Time, Calls: web.Calls}, {Name: "some", Errors: 0.1, Calls: web.Calls[1:]}}
+	web.Time, web.Calls = nil, nil
+	pool.Scale.Policy, pool.Scale.Window, pool.Scale.WarmUp = anyOf(r, "", sv.Kubernetes), new(500*milli), anyOf(r, 0, 400*milli)
+	pool.Scale.Min, pool.Scale.Max, pool.Scale.Target = 2, 5, anyOf(r, 0.05, 0.3)
+	g.Users.Entries = []sv.Entry{{To: "web", Endpoint: "all"}, {To: "web", Endpoint: "some"}, {To: "memo"}}
+	g.Users.Call.Cancel, g.Users.Call.Timeout = r.Bool(0.7), anyOf(r, 20*milli, 300*milli)
+	return g
+}
+
+// anySystem alternates between the two kinds of random system.
+func anySystem(seed uint64) *rig {
+	if seed%2 == 0 {
+		return rough(seed / 2)
+	}
+	return remedied(seed / 2)
+}
+
 func TestAllThatBeginsEnds(t *testing.T) {
 	var seen sv.Tally
-	for seed := range *roughRuns {
-		r := rough(seed).run(t)
+	canceled := 0
+	for seed := range 2 * *roughRuns {
+		r := anySystem(seed).run(t)
 		require.Equal(t, r.Users.Asked, r.Users.Ended.All(), seed)
 		for i, s := range r.Services {
-			require.Equal(t, s.Arrived, s.Ended.All(), "seed %d, service %d", seed, i)
+			require.Equal(t, s.Arrived, s.Ended.All()+s.Canceled, "seed %d, service %d", seed, i)
+			canceled += s.Canceled
 		}
 		for i, e := range r.Edges[:len(r.Edges)-1] { // copies back off for longer
-			require.Equal(t, e.Calls, e.Ended.All(), "seed %d, edge %d", seed, i)
+			require.Zero(t, e.Open(), "seed %d, edge %d", seed, i)
 			for how, n := range e.Ended {
 				seen[how] += n
 			}
@@ -75,6 +118,7 @@ func TestAllThatBeginsEnds(t *testing.T) {
 		require.Equal(t, r.longest(), r.record.Slowest[0].To.Sub(r.record.Slowest[0].From))
 	}
 	require.NotContains(t, seen[:], 0, "every outcome happens")
+	require.Positive(t, canceled)
 }
 
 func TestPlantedBugsFall(t *testing.T) {
@@ -91,8 +135,8 @@ func TestPlantedBugsFall(t *testing.T) {
 }
 
 func TestBooksAndForksChangeNothing(t *testing.T) {
-	for seed := range uint64(3) {
-		g := rough(seed).until(3000)
+	for seed := range uint64(6) {
+		g := anySystem(seed).until(3000)
 		want := g.run(t).result.Digest
 		g.cfg.Strict = true
 		_, w := g.world(t)

@@ -29,7 +29,8 @@ const (
 	isCopy
 	isReply
 	hasEndpoint // the low bits of the token are the endpoint, since a request has no other room for it
-	parityBit   = 7
+	isCancel
+	parityBit = 7
 )
 
 const endpointMask = 1<<10 - 1
@@ -39,6 +40,7 @@ type result struct {
 	version uint64 // the key's version at a store, or 0; from a message queue, the receipt
 	blame   uint16 // the service where an error originated
 	outcome Outcome
+	limited bool // the error is a rejection by a rate limit
 	unheard bool // the caller gave up without a response
 }
 
@@ -52,6 +54,8 @@ type reply struct {
 	result
 	attempt ref
 }
+
+type cancel struct{ attempt ref }
 
 const slotMask = 1<<24 - 1
 
@@ -70,8 +74,18 @@ func requestWords(attempt ref, e errand, within time.Duration) sim.Words {
 		B: uint64(attempt.serial) | uint64(math.Float32bits(float32(float64(within))))<<32, C: e.token})
 }
 
+const limitedBit = 1 << 56
+
 func replyWords(attempt ref, r result) sim.Words {
-	return sealed(sim.Words{A: uint64(isReply) | uint64(attempt.slot)<<8 | uint64(r.blame)<<32 | uint64(r.outcome)<<48, B: uint64(attempt.serial), C: r.version})
+	a := uint64(isReply) | uint64(attempt.slot)<<8 | uint64(r.blame)<<32 | uint64(r.outcome)<<48
+	if r.limited {
+		a |= limitedBit
+	}
+	return sealed(sim.Words{A: a, B: uint64(attempt.serial), C: r.version})
+}
+
+func cancelWords(attempt ref) sim.Words {
+	return sealed(sim.Words{A: uint64(isCancel) | uint64(attempt.slot)<<8, B: uint64(attempt.serial)})
 }
 
 func attemptIn(w sim.Words) ref { return ref{uint32(w.A >> 8 & slotMask), uint32(w.B)} }
@@ -89,7 +103,7 @@ func withinIn(w sim.Words) time.Duration {
 }
 
 func resultIn(w sim.Words) result {
-	return result{version: w.C, blame: uint16(w.A >> 32), outcome: Outcome(w.A >> 48)}
+	return result{version: w.C, blame: uint16(w.A >> 32), outcome: Outcome(w.A >> 48), limited: w.A&limitedBit != 0}
 }
 
 // meaning decodes a message for observers.
@@ -99,6 +113,8 @@ func meaning(w sim.Words) sim.Message {
 		return "damaged"
 	case flags(w.A)&isReply != 0:
 		return reply{resultIn(w), attemptIn(w)}
+	case flags(w.A)&isCancel != 0:
+		return cancel{attemptIn(w)}
 	}
 	return request{errandIn(w), attemptIn(w), withinIn(w)}
 }
@@ -120,7 +136,14 @@ func (r request) String() string {
 	return text
 }
 
-func (r reply) String() string { return r.outcome.String() }
+func (r reply) String() string {
+	if r.limited {
+		return "rate limited"
+	}
+	return r.outcome.String()
+}
+
+func (cancel) String() string { return "cancel" }
 
 // mixed hashes two words with the finalizer of SplitMix64.
 func mixed(a, b uint64) uint64 {
