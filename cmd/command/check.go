@@ -68,7 +68,7 @@ Exit codes: 0 all checks pass; 1 a check is violated; 2 a file cannot be read; 4
 	cmd.Flags().StringSliceVar(&q.checks, "checks", []string{"linearizable"}, "consistency models to check, for a register or map (lightcone list checks)")
 	cmd.Flags().StringSliceVar(&q.consistency, "consistency-models", []string{string(txn.StrictSerializable)}, "consistency models for transactions, such as read-committed, snapshot-isolation or serializable")
 	cmd.Flags().Int64Var(&q.total, "total-amount", 0, "sum of all balances, for bank (default: inferred from the reads)")
-	cmd.Flags().BoolVar(&q.foreign, "allow-foreign-writes", false, "allow reads of values that no transaction in the history wrote")
+	cmd.Flags().BoolVar(&q.foreign, "allow-foreign-writes", false, "allow reads of values that no transaction in the history wrote (the default with --model rw-register, as in Elle)")
 	cmd.Flags().BoolVar(&q.empty, "starts-empty", false, "report every read of a value that no transaction wrote, even if it could be a register's initial value")
 	cmd.Flags().BoolVar(&q.negative, "allow-negative-balances", false, "allow overdrawn accounts, for bank")
 	cmd.Flags().StringVarP(&q.out, "out", "o", "", "directory for counterexamples, as text and as diagrams")

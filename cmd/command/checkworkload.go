@@ -53,6 +53,9 @@ func recordedWorkloads() []recordedWorkload {
 
 func (q *checkFlags) txnOptions() txn.Options {
 	o := txn.Options{Models: q.isolation, WritesFollowReads: q.model == "txn-rw-register", StartsEmpty: q.empty, ForeignWrites: q.foreign}
+	if q.model == "rw-register" && !q.empty && !q.given("allow-foreign-writes") { // as in elle-cli, whose name this is
+		o.ForeignWrites = true
+	}
 	if q.given("budget") { // the checker's own default grows with the history
 		o.Budget = q.budget
 	}

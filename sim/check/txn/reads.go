@@ -46,6 +46,9 @@ func (a *analysis) checkVersion(t int32, m *microOp, v int32) {
 			a.found(garbageRead, func() string {
 				return fmt.Sprintf("%s, but no transaction wrote %s to that key", a.read(t, m), a.value(v))
 			}, t)
+		} else if a.doubt == "" && !a.foreignRead {
+			a.foreignRead = true
+			a.notes = append(a.notes, fmt.Sprintf("assuming that the history lacks some writes, since %s, which no transaction wrote; such reads are not checked", a.read(t, m)))
 		}
 	case a.txns[w].Outcome == check.Failed:
 		a.found(abortedRead, func() string {

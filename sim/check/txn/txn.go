@@ -79,6 +79,7 @@ type analysis struct {
 	graph    graph
 
 	unknownWrites bool     // a malformed transaction, or one outside the history, may have written anything
+	foreignRead   bool     // a read of such a write has been noted
 	doubt         string   // the first reason why the check is incomplete
 	notes         []string // assumptions that the verdict rests on
 	anomalies     []anomaly
