@@ -45,6 +45,8 @@ var examples = map[string]string{
   lightcone sweep shop.yaml --seeds 100 --out out/after`,
 	"compare": `  lightcone compare out/before out/after
   lightcone compare out/before out/after --metric latency_p99 --only-differences`,
+	"import": `  lightcone import traces.json
+  lightcone import exports/ --out shop.yaml --workers 16 --workers db=4 --sampling 1%`,
 	"plan": `  lightcone plan pingpong-loss --seeds 10000 --out out/shards
   lightcone run out/shards --shard 0/8
   lightcone merge out/shards`,

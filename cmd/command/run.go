@@ -67,7 +67,7 @@ func (ch *choice) plan(c *scenario.Catalog, arg string) (*scenario.Plan, scenari
 
 // runFlags holds the flags that only the run command has.
 type runFlags struct {
-	out                 string
+	out, spans          string
 	shrink              int
 	full, json, verbose bool
 	dataOnly            bool
@@ -103,6 +103,7 @@ With --shard, run one shard of a sweep that was planned in DIR. See lightcone he
 	ch.flags(cmd)
 	part.flags(cmd)
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO-SEED)")
+	cmd.Flags().StringVar(&f.spans, "spans", "", "with services: also write the run's traces to this file, as OTLP JSON Lines")
 	cmd.Flags().BoolVar(&f.full, "full", false, "run ten times as many trials, in a study that runs its own trials")
 	cmd.Flags().IntVar(&f.shrink, "shrink", runShrinkRuns, "maximum number of runs to spend on minimizing a failure; 0 turns minimizing off")
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print every check, every metric with its id, and all files")
@@ -147,7 +148,16 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	}
 	replay := c.again + " replay " + filepath.Join(out, "repro.json")
 	watch := c.monitorOne()
-	o, err := p.Execute(scenario.Execution{Study: studies.OrExpecting(study, p.Scenario), Strict: ch.strict, Record: true, Replay: replay, Watch: watch})
+	how := scenario.Execution{Study: studies.OrExpecting(study, p.Scenario), Strict: ch.strict, Record: true, Replay: replay, Watch: watch}
+	spans, err := openSpans(f.spans, out, p, &how)
+	if err != nil {
+		return nil, err
+	}
+	var o *scenario.Outcome
+	err = spans.during(func() (err error) {
+		o, err = p.Execute(how)
+		return err
+	})
 	watch.end()
 	if err != nil {
 		return nil, err
@@ -179,6 +189,9 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	}
 	r.files = files
 	c.report(r)
+	if spans != nil {
+		fmt.Fprintf(c.out, "spans: %s  (%d spans)\n", f.spans, spans.Count)
+	}
 	return o, nil
 }
 

@@ -38,7 +38,7 @@ func (p *partFlags) given(cmd *cobra.Command, arg string) (bool, error) {
 		}
 		return false, nil
 	}
-	for _, name := range []string{"seed", "set", "strict", "out", "json"} {
+	for _, name := range []string{"seed", "set", "strict", "out", "json", "spans"} {
 		if cmd.Flags().Changed(name) {
 			return false, fmt.Errorf("lightcone: --%s cannot be used with --shard, since the plan defines the runs", name)
 		}

@@ -411,6 +411,8 @@ type Execution struct {
 	Replay string   // the command that replays the run, which a failure prints
 	Watch  Watch    // monitors the run in progress; may be nil
 
+	Opened func(Books) // called with a System's statistics before the run starts; may be nil
+
 	// Sweep is the scenario of the sweep that the run belongs to, or nil. With Lean, an expensive metric is computed only if that
 	// scenario names it.
 	Sweep *Scenario

@@ -31,6 +31,11 @@ func RecordOf(o *scenario.Outcome) *model.Record {
 	return nil
 }
 
+// ReportSpans makes an execution of services call report with each span when it ends.
+func ReportSpans(x *scenario.Execution, report func(model.Span)) {
+	x.Opened = func(b scenario.Books) { b.(*runStats).Spans = report }
+}
+
 // Lanes implements scenario.System.
 func (x *section) Lanes() []string {
 	lanes := make([]string, len(x.places)+x.users)
@@ -56,6 +61,9 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	return func(w *sim.World, how scenario.Execution) scenario.Books {
 		b := &runStats{Books: m.Books(w, p.Config.Until), how: how}
 		b.Paths = how.Record && !how.Quick && !how.Lean
+		if how.Opened != nil {
+			how.Opened(b)
+		}
 		return b
 	}, nil
 }

@@ -1,0 +1,164 @@
+package infer
+
+import (
+	"slices"
+	"time"
+)
+
+// fit sets an endpoint's time, errors and steps from its requests.
+func (f *fitter) fit(e *Endpoint) {
+	// A request that only its caller saw shows neither its own time nor its calls.
+	f.sample = slices.DeleteFunc(slices.Clone(e.requests), func(i int32) bool { return f.operationOf(i).role == external })
+	if len(f.sample) == 0 {
+		f.sample = e.requests
+	}
+	f.targets, f.byCallee = nil, map[*Endpoint]*target{}
+	if e.Service.role == queue {
+		f.fitDeliveries(e)
+	} else {
+		f.fitCalls(e)
+	}
+	times, durations := make([]time.Duration, len(f.sample)), make([]time.Duration, len(f.sample))
+	for j, i := range f.sample {
+		r := &f.requests[i]
+		r.own = f.ownTime(r)
+		times[j], durations[j] = r.own, f.served(r)
+	}
+	e.Time, e.samples, e.mean = fitTime(times), len(times), time.Duration(mean(durations))
+	for _, i := range e.requests {
+		if f.failedItself(&f.requests[i]) {
+			e.Errors++
+		}
+	}
+	e.Errors /= float64(len(e.requests))
+}
+
+func (f *fitter) fitCalls(e *Endpoint) {
+	if !slices.ContainsFunc(f.sample, func(i int32) bool { return f.requests[i].to > f.requests[i].from }) {
+		return
+	}
+	f.findRetries()
+	for i := range f.sample {
+		f.observe(i)
+	}
+	for _, t := range f.targets {
+		t.settle()
+	}
+	f.order()
+	for _, i := range f.sample {
+		f.findMates(&f.requests[i])
+	}
+	groups := f.group()
+	f.findProbabilities(groups)
+	f.findStagger(groups)
+	e.Steps = f.alternatives(groups)
+}
+
+// fitDeliveries finds the consumers of a queue, and how it repeats failed deliveries.
+func (f *fitter) fitDeliveries(e *Endpoint) {
+	var delays []time.Duration
+	for index, i := range f.sample {
+		last, deliveries := map[*target]call{}, map[*target]int{}
+		for _, k := range f.callsOf(&f.requests[i]) {
+			t := f.targetOf(k)
+			switch prev, again := last[t]; {
+			case !again:
+				t.present = append(t.present, int32(index))
+			case prev.failed:
+				delays = append(delays, time.Duration(k.start-prev.start))
+			default:
+				continue
+			}
+			last[t] = k
+			if deliveries[t]++; k.failed || deliveries[t] > 1 {
+				e.Service.deliveries = max(e.Service.deliveries, deliveries[t])
+			}
+			// A delivery that is still being processed must not be repeated.
+			if d := 2 * time.Duration(k.end-k.start); d > defaultVisibility {
+				e.Service.visibility = max(e.Service.visibility, d)
+			}
+		}
+	}
+	if len(delays) > 0 {
+		e.Service.visibility = min(max(median(delays), time.Millisecond), 24*time.Hour)
+	}
+	var groups [][]*target
+	for _, t := range f.targets[:min(len(f.targets), maxTargets)] {
+		t.Probability, t.mean = float64(len(t.present))/float64(len(f.sample)), 1
+		groups = append(groups, []*target{t})
+	}
+	e.Steps = f.alternatives(groups)
+}
+
+// defaultVisibility is the time after which a scenario's queue repeats a delivery.
+const defaultVisibility = 30 * time.Second
+
+// served returns a request's duration at its service, without the network.
+func (f *fitter) served(r *request) time.Duration {
+	if f.operations[r.operation].role != traced {
+		return max(r.duration-f.rtt, 0)
+	}
+	return r.duration
+}
+
+// ownTime returns the part of a request during which it waited for no call.
+func (f *fitter) ownTime(r *request) time.Duration {
+	if f.operations[r.operation].role != traced {
+		return f.served(r)
+	}
+	var waits []interval
+	for _, u := range waited(f.uses(r)) {
+		waits = append(waits, u.interval)
+	}
+	return r.duration - union(waits)
+}
+
+// failedItself reports whether a request failed although no call that it needed failed.
+func (f *fitter) failedItself(r *request) bool {
+	if !r.failed || f.operations[r.operation].role != traced {
+		return r.failed
+	}
+	return !slices.ContainsFunc(waited(f.uses(r)), func(u use) bool { return u.failed && !u.target.Fallback })
+}
+
+// roundTrip estimates the network's round-trip time: the smallest median, over the pairs of services, of a client
+// span's duration minus its server span's. It is no more than the fast calls to any untraced service take. It also
+// returns the number of pairs of spans.
+func roundTrip(l *log, endpoints []*Endpoint) (rtt time.Duration, pairs int) {
+	type edge struct{ from, to *Service }
+	gaps, untraced, most := map[edge][]time.Duration{}, map[*Service][]time.Duration{}, 0
+	serviceOf := func(r *request) *Service {
+		if e := endpoints[r.operation]; e != nil {
+			return e.Service
+		}
+		return nil
+	}
+	for i := range l.requests {
+		for _, k := range l.callsOf(&l.requests[i]) {
+			switch callee := &l.requests[k.callee]; {
+			case callee.dropped || callee.failed:
+			case callee.gap >= 0:
+				e := edge{serviceOf(&l.requests[i]), serviceOf(callee)}
+				gaps[e] = append(gaps[e], callee.gap)
+				pairs, most = pairs+1, max(most, len(gaps[e]))
+			case serviceOf(callee).role == external:
+				untraced[serviceOf(callee)] = append(untraced[serviceOf(callee)], callee.duration)
+			}
+		}
+	}
+	if pairs == 0 {
+		return 0, 0
+	}
+	rtt = time.Hour
+	for _, list := range gaps {
+		if len(list) >= min(most, 10) {
+			rtt = min(rtt, median(list))
+		}
+	}
+	for _, list := range untraced {
+		if slices.Sort(list); len(list) >= min(most, 10) {
+			rtt = min(rtt, percentile(list, 10))
+		}
+	}
+	return rtt, pairs
+}

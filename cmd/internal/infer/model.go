@@ -1,0 +1,116 @@
+package infer
+
+import (
+	"time"
+
+	"lightcone/cmd/internal/spans"
+)
+
+// Options supplies what traces cannot tell. A zero field selects an assumption, which the model lists. The keys of the
+// maps are names of services.
+type Options struct {
+	Workers   map[string]int           // per instance; the key "" sets the default
+	Instances map[string]int           // the key "" sets the default
+	Timeouts  map[string]time.Duration // of the calls to a service; the key "" sets the clients' timeout
+	Sampling  float64                  // the share of requests that were traced
+	Rate      float64                  // entry requests per second
+	Endpoints int                      // the most endpoints per service; by default DefaultEndpoints
+}
+
+// DefaultEndpoints is the default of Options.Endpoints.
+const DefaultEndpoints = 20
+
+// Model is a system of services as the traces show it.
+type Model struct {
+	Services []*Service    // in the order in which requests reach them
+	Entries  []*Entry      // the most frequent first
+	Latency  time.Duration // one way
+	Rate     float64       // entry requests per second
+	Timeout  time.Duration // of the clients; 0 for none
+
+	WarmUp, Duration time.Duration
+
+	Spans, Traces int
+	Formats       []string
+	Skipped       spans.Skips
+	Assumptions   []string // what the traces and the options left open
+	Notes         []string // how irregular input was read
+	Warnings      []string // reasons to distrust the model
+
+	rateSource, latencySource string // comments for the scenario
+}
+
+// Service is a service, a database, an external host or a message queue.
+type Service struct {
+	Name               string // valid and unique in a scenario
+	Instances, Workers int
+	Endpoints          []*Endpoint // at least one, the most frequent first
+
+	original                         string // the name in the traces
+	role                             role
+	database                         bool
+	workersAssumed, instancesCounted bool
+	deliveries                       int // of a queue; 0 if no delivery failed
+	visibility                       time.Duration
+}
+
+// Endpoint is one type of request to a service.
+type Endpoint struct {
+	Name     string
+	Service  *Service
+	Requests int     // how many the traces show
+	Time     string  // the distribution of its own time, or empty for none
+	Errors   float64 // the share of requests that fail here, and not because of a call
+	Steps    []Step
+
+	requests []int32       // indexes in log.requests
+	samples  int           // the number of requests that Time and Steps are based on
+	mean     time.Duration // of the time from request to response
+	visits   float64       // per entry request, in the model
+}
+
+// Step is one call, several parallel calls, or several alternatives.
+type Step struct {
+	Calls []*Call
+	OneOf bool
+}
+
+// Call describes the calls that an endpoint makes to another endpoint.
+type Call struct {
+	To          *Endpoint
+	Probability float64 // that a request makes any of the calls
+	Times       string  // the number of calls or its distribution; empty for 1
+	Parallel    int     // the most calls in flight; 0 for all
+	Need        int     // the responses that the caller waits for; 0 for all
+	Async       bool
+	Fallback    bool
+	Attempts    int // 0 without retries
+	Backoff     time.Duration
+	Merge       time.Duration // per call, the time by which the step lasts longer than its calls explain
+
+	mean    float64 // of Times
+	timeout time.Duration
+}
+
+// Entry is a type of request that enters the system from outside.
+type Entry struct {
+	To        *Endpoint
+	Latencies []time.Duration // of the requests that succeeded, in ascending order
+	Requests  int
+}
+
+// Label names the endpoint together with its service.
+func (e *Endpoint) Label() string {
+	if len(e.Service.Endpoints) == 1 {
+		return e.Service.Name
+	}
+	return e.Service.Name + " " + e.Name
+}
+
+func (e *Endpoint) eachCall(visit func(*Call)) {
+	for _, s := range e.Steps {
+		for _, c := range s.Calls {
+			visit(c)
+		}
+	}
+}

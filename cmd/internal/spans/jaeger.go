@@ -1,0 +1,118 @@
+package spans
+
+import "cmp"
+
+const microsecond = 1000
+
+// jaegerTrace holds what is needed to give a trace's spans their processes, which usually come after them.
+type jaegerTrace struct {
+	spans     []jaegerSpan
+	processes map[Text]Span // by id; only Service and Instance are set
+}
+
+type jaegerSpan struct {
+	index   int // in Set.Spans
+	process Text
+}
+
+// jaegerMember reads the value of a key of a Jaeger trace. It returns false for any other key.
+func (r *reader) jaegerMember(t *jaegerTrace, key []byte) bool {
+	switch string(key) {
+	case "spans":
+		r.array(func() { r.jaegerSpan(t) })
+	case "processes":
+		t.processes = map[Text]Span{}
+		r.object(func(key []byte) bool {
+			id := r.set.Intern(string(key))
+			var resource attributes
+			var located Span
+			r.jaegerProcess(&resource)
+			r.set.locate(&located, &resource)
+			t.processes[id] = located
+			return true
+		})
+	default:
+		return false
+	}
+	return true
+}
+
+func (r *reader) closeJaeger(t *jaegerTrace) {
+	for _, j := range t.spans {
+		s, p := &r.set.Spans[j.index], t.processes[j.process]
+		s.Service, s.Instance = cmp.Or(s.Service, p.Service), cmp.Or(s.Instance, p.Instance)
+	}
+}
+
+func (r *reader) jaegerProcess(resource *attributes) {
+	r.object(func(key []byte) bool {
+		switch string(key) {
+		case "serviceName":
+			resource.set(slot{attrService, 2}, r.text())
+		case "tags":
+			r.attributes(resource)
+		default:
+			return false
+		}
+		return true
+	})
+}
+
+func (r *reader) jaegerSpan(t *jaegerTrace) {
+	d := newDraft()
+	d.format = "Jaeger"
+	var process Text
+	var childOf Ref
+	r.object(func(key []byte) bool {
+		switch string(key) {
+		case "traceID", "traceId":
+			d.Trace = traceID(r.text())
+		case "spanID", "spanId":
+			d.ID = spanID(r.text())
+		case "parentSpanID", "parentSpanId":
+			d.Parent = spanID(r.text())
+		case "operationName":
+			d.name = r.text()
+		case "startTime":
+			d.Start = r.time(microsecond)
+		case "duration":
+			d.duration = r.time(microsecond)
+		case "tags":
+			r.attributes(&d.attributes)
+		case "processID":
+			process = r.set.Intern(r.text())
+		case "process":
+			r.jaegerProcess(&d.resource)
+		case "references":
+			r.array(func() {
+				if to, follows := r.ref(); follows || childOf.ID != 0 {
+					d.link = cmp.Or(d.link, to)
+				} else {
+					childOf = to
+				}
+			})
+		default:
+			return false
+		}
+		return true
+	})
+	d.adopt(childOf)
+	if r.add(&d) {
+		t.spans = append(t.spans, jaegerSpan{len(r.set.Spans) - 1, process})
+	}
+}
+
+// adopt sets the parent from a span's CHILD_OF reference or, failing that, from its FOLLOWS_FROM reference. A
+// reference to another trace stays a link.
+func (d *draft) adopt(childOf Ref) {
+	local := func(to Ref) bool { return to.ID != 0 && cmp.Or(to.Trace, d.Trace) == d.Trace }
+	switch {
+	case local(childOf):
+		d.Parent = childOf.ID
+	case d.Parent == 0 && local(d.link):
+		d.Parent, d.link = d.link.ID, Ref{}
+		d.Flags |= Follows
+	default:
+		d.link = cmp.Or(d.link, childOf)
+	}
+}
