@@ -77,7 +77,7 @@ func (r importReport) printLatencies(w io.Writer) {
 		fmt.Fprintf(w, "  and %s (--verbose prints all)\n", document.Counting(n, "rarer entry point"))
 	}
 	if missing {
-		fmt.Fprintln(w, "- marks a percentile that the sample cannot support: p95 needs 60 requests that succeeded, and p99 needs 300")
+		fmt.Fprintln(w, "- marks a percentile that the sample cannot support: p95 needs 60 requests, and p99 needs 300")
 	}
 }
 

@@ -39,8 +39,8 @@ var Percents = [...]float64{50, 95, 99}
 // minJudged is the number of requests below which an entry point gets no verdict.
 const minJudged = 10
 
-// Comparison holds the measured and simulated latencies of one entry point. They cover the requests that succeeded,
-// from arrival to response at the entry service.
+// Comparison holds the measured and simulated latencies of one entry point. They run from arrival to response at the
+// entry service, and include the requests that failed.
 type Comparison struct {
 	Entry               *Entry
 	Measured, Simulated Sample
@@ -88,10 +88,10 @@ func (m *Model) Compare(s *scenario.Scenario, seed uint64) ([]Comparison, error)
 	for i, counts := range services.RecordOf(o).Entries {
 		entry := m.Entries[i]
 		c := Comparison{Entry: entry}
-		c.Measured = Sample{Requests: entry.Requests, Failed: entry.Requests - len(entry.Latencies)}
+		c.Measured = Sample{Requests: entry.Requests, Failed: entry.Failed}
 		c.Simulated = Sample{Requests: counts.Ended.All(), Failed: counts.Ended.All() - counts.Ended.Good()}
 		for j := range Percents {
-			c.compare(j, &counts.Good, 2*m.Latency)
+			c.compare(j, &counts.Latency, 2*m.Latency)
 		}
 		list = append(list, c)
 	}
@@ -109,9 +109,6 @@ func (c *Comparison) compare(j int, simulated *measure.Histogram, rtt time.Durat
 		got = max(simulated.Quantile(percent/100)-rtt, 0)
 	}
 	c.Measured.Percentiles[j], c.Simulated.Percentiles[j] = want, got
-	if len(sorted) >= minJudged && simulated.N == 0 && c.Simulated.Requests >= minJudged {
-		c.Agreement = Poor
-	}
 	if want < 0 || got < 0 || min(len(sorted), simulated.N) < minJudged {
 		return
 	}
@@ -147,7 +144,7 @@ func Verdict(list []Comparison) (Agreement, string) {
 	var text string
 	switch worst {
 	case Unknown:
-		return worst, fmt.Sprintf("There are too few requests to tell how well the scenario reproduces the measurements: an entry point needs %d that succeeded.", minJudged)
+		return worst, fmt.Sprintf("There are too few requests to tell how well the scenario reproduces the measurements: an entry point needs %d.", minJudged)
 	case Close:
 		text = "The scenario reproduces the measured latencies within 10 %."
 	case Noise:

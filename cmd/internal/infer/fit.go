@@ -94,12 +94,15 @@ func chooseKnots(sorted []time.Duration, average float64) (knots []dist.Percenti
 			add(percent)
 		}
 	}
-	for len(knots) < maxKnots {
+	for len(knots) < min(maxKnots, int(math.Log2(n))+1) {
 		q, worst, most := curve(knots), 0.0, fitTolerance
 		for _, percent := range grid {
 			noise := math.Sqrt(percent*(100-percent)/n) / 2 // half a standard error, in percent
 			x := q.Quantile(percent / 100)
 			miss := max(at(percent-noise)-x, x-at(percent+noise)) / max(at(percent), average/2)
+			if percent < 95 && int(percent)%5 != 0 {
+				miss *= 0.7 // round percentiles are easier to read
+			}
 			if supported(percent) && miss > most {
 				worst, most = percent, miss
 			}

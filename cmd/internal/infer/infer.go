@@ -138,9 +138,10 @@ func (b *builder) fit(entries []int32) {
 			b.Entries = append(b.Entries, byEndpoint[e])
 		}
 		entry := byEndpoint[e]
-		if entry.Requests++; !r.failed {
-			entry.Latencies = append(entry.Latencies, f.served(r))
+		if entry.Requests++; r.failed {
+			entry.Failed++
 		}
+		entry.Latencies = append(entry.Latencies, f.served(r))
 		b.starts = append(b.starts, r.start)
 	}
 	slices.SortFunc(b.Entries, func(a, b *Entry) int {
@@ -180,7 +181,9 @@ func (b *builder) checkNames() error {
 func (b *builder) setRate() (measured float64) {
 	slices.Sort(b.starts)
 	sampled, period, pauses := arrivalRate(b.starts)
-	measured = sampled / cmp.Or(b.Sampling, 1)
+	if b.Traces >= minArrivals {
+		measured = min(sampled/cmp.Or(b.Sampling, 1), 1e9)
+	}
 	switch {
 	case b.Options.Rate > 0:
 		b.Model.Rate, b.rateSource = b.Options.Rate, "from --rate"
@@ -259,9 +262,7 @@ func (b *builder) setDuration(order []*Endpoint) {
 		visits += e.visits
 	}
 	for _, entry := range b.Entries {
-		if len(entry.Latencies) > 0 {
-			slow = max(slow, percentile(entry.Latencies, 99).Seconds())
-		}
+		slow = max(slow, percentile(entry.Latencies, 99).Seconds())
 	}
 	requests := min(max(200_000/visits, 100), 10_000)
 	b.Duration = roundUp(max(requests/b.Model.Rate, 10*slow))

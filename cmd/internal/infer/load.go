@@ -12,11 +12,14 @@ import (
 // fewRequests is the number of requests below which a sample is called small.
 const fewRequests = 30
 
+// minArrivals is the number of traces from which a rate is estimated.
+const minArrivals = 5
+
 // arrivalRate returns the rate per second of the sorted start times, and the period that it is based on. It leaves out
 // pauses, such as those between two exports: gaps of more than 10 s that are also 50 times the third quartile of the
 // gaps. The rate is 0 if the times are too few or too sparse to give one.
 func arrivalRate(starts []int64) (rate float64, period time.Duration, pauses int) {
-	if len(starts) < 5 {
+	if len(starts) < minArrivals {
 		return 0, 0, 0
 	}
 	gaps := make([]float64, len(starts)-1)

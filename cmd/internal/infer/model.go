@@ -94,9 +94,9 @@ type Call struct {
 
 // Entry is a type of request that enters the system from outside.
 type Entry struct {
-	To        *Endpoint
-	Latencies []time.Duration // of the requests that succeeded, in ascending order
-	Requests  int
+	To               *Endpoint
+	Latencies        []time.Duration // in ascending order
+	Requests, Failed int
 }
 
 // Label names the endpoint together with its service.

@@ -68,6 +68,9 @@ func (p *placer) place(i int32) place {
 	case op.role == queue:
 		return place{peer, true, ""}
 	}
+	if op.flags == spans.Database && p.names[peer] && p.pairs[i] == 0 { // Cassandra's spans have the keyspace as their peer
+		return place{peer + "-db", false, name}
+	}
 	if usual, ok := p.byClient[i]; ok && (peer != "" || p.pairs[i] >= p.counts[i]) {
 		return p.place(usual)
 	}
@@ -77,7 +80,10 @@ func (p *placer) place(i int32) place {
 	if short, domain, _ := strings.Cut(peer, "."); p.names[short] && strings.Contains(domain, "svc") { // a Kubernetes name
 		peer = short
 	}
-	return place{cmp.Or(peer, service+"-dependency"), false, name}
+	if peer == "" || peer == service && p.names[peer] {
+		peer = service + "-dependency"
+	}
+	return place{peer, false, name}
 }
 
 // group creates the services and their endpoints, and returns the endpoint of each operation that has requests.

@@ -23,10 +23,10 @@ func (t *target) settle() {
 		counts = t.cut
 	}
 	t.Times, t.mean = fitCount(counts)
-	if t.Times != "" && len(t.peaks) > t.together {
+	t.Async = float64(t.allLate) >= asyncShare*float64(len(t.present))
+	if t.Times != "" && !t.Async && len(t.peaks) > t.together {
 		t.Parallel = min(median(t.peaks), maxTimes)
 	}
-	t.Async = float64(t.allLate) >= asyncShare*float64(len(t.present))
 	if n, err := strconv.Atoi(t.Times); err == nil && !t.Async && t.Parallel == 0 && 2*len(t.awaited) > len(t.present) {
 		t.Need = min(median(t.awaited), n)
 	}

@@ -25,6 +25,7 @@ const (
 	attrPort
 	attrDatabase
 	attrSchema
+	attrQuery
 	attrBroker
 	attrQueue
 	attrRPC
@@ -49,6 +50,7 @@ var keys = [attributeCount][]string{
 	attrPort:       {"server.port", "net.peer.port", "network.peer.port", "net.sock.peer.port", "peer.port"},
 	attrDatabase:   {"db.system.name", "db.system", "db.type"},
 	attrSchema:     {"db.namespace", "db.name", "db.instance"},
+	attrQuery:      {"db.query.text", "db.statement", "sql.query", "cassandra.query"},
 	attrBroker:     {"messaging.system"},
 	attrQueue:      {"messaging.destination.name", "messaging.destination", "messaging.source.name", "message_bus.destination", "kafka.topic", "rabbit.queue", "jms.queue", "jms.topic", "channel"},
 	attrRPC:        {"rpc.service"},
@@ -173,11 +175,14 @@ func (a *attributes) operation(name string) string {
 	switch {
 	case strings.Trim(route, "/*") != "":
 		return strings.TrimSpace(method + " " + route)
-	case path != "" && (bare == method || bare == ""):
+	case path != "" && (bare == method || bare == "" || a.proxy()):
 		return strings.TrimSpace(method + " " + withoutIDs(path))
 	}
 	return withoutIDs(name)
 }
+
+// proxy reports whether Envoy recorded the span. Its span names, such as "ingress", say little about the request.
+func (a *attributes) proxy() bool { return a.values[attrComponent] == "proxy" }
 
 // peer names the database, service or host that a client span calls.
 func (a *attributes) peer() (string, Flags) {
@@ -187,7 +192,8 @@ func (a *attributes) peer() (string, Flags) {
 		host, port = h, p
 	}
 	named := host != "" && host != "localhost" && net.ParseIP(host) == nil
-	if system := a.values[attrDatabase]; system != "" {
+	if a.values[attrDatabase] != "" || a.ranks[attrQuery] > 0 {
+		system := cmp.Or(a.values[attrDatabase], "database")
 		if schema := a.values[attrSchema]; strings.Trim(schema, "0123456789") != "" { // Redis numbers its databases
 			system += "-" + schema
 		} else if named && host != system {
@@ -198,8 +204,8 @@ func (a *attributes) peer() (string, Flags) {
 	if !named && host != "" && port != "" {
 		host = net.JoinHostPort(host, port)
 	}
-	if !named {
-		host = cmp.Or(a.values[attrRPC], host)
+	if rpc := a.values[attrRPC]; !named && rpc != "" { // shop.CartService usually runs as cartservice
+		host = strings.ToLower(rpc[strings.LastIndexByte(rpc, '.')+1:])
 	}
 	return cmp.Or(a.values[attrPeer], host), 0
 }

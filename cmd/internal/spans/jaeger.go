@@ -2,7 +2,7 @@ package spans
 
 import "cmp"
 
-const microsecond = 1000
+const jaeger = "Jaeger"
 
 // jaegerTrace holds what is needed to give a trace's spans their processes, which usually come after them.
 type jaegerTrace struct {
@@ -60,59 +60,55 @@ func (r *reader) jaegerProcess(resource *attributes) {
 
 func (r *reader) jaegerSpan(t *jaegerTrace) {
 	d := newDraft()
-	d.format = "Jaeger"
-	var process Text
-	var childOf Ref
-	r.object(func(key []byte) bool {
-		switch string(key) {
-		case "traceID", "traceId":
-			d.Trace = traceID(r.text())
-		case "spanID", "spanId":
-			d.ID = spanID(r.text())
-		case "parentSpanID", "parentSpanId":
-			d.Parent = spanID(r.text())
-		case "operationName":
-			d.name = r.text()
-		case "startTime":
-			d.Start = r.time(microsecond)
-		case "duration":
-			d.duration = r.time(microsecond)
-		case "tags":
-			r.attributes(&d.attributes)
-		case "processID":
-			process = r.set.Intern(r.text())
-		case "process":
-			r.jaegerProcess(&d.resource)
-		case "references":
-			r.array(func() {
-				if to, follows := r.ref(); follows || childOf.ID != 0 {
-					d.link = cmp.Or(d.link, to)
-				} else {
-					childOf = to
-				}
-			})
-		default:
-			return false
-		}
-		return true
-	})
-	d.adopt(childOf)
-	if r.add(&d) {
-		t.spans = append(t.spans, jaegerSpan{len(r.set.Spans) - 1, process})
+	r.object(func(key []byte) bool { return r.jaegerSpanMember(&d, key) || r.zipkinMember(&d, key) })
+	if d.format = cmp.Or(d.format, jaeger); r.add(&d) {
+		t.spans = append(t.spans, jaegerSpan{len(r.set.Spans) - 1, d.process})
 	}
+}
+
+// jaegerSpanMember reads the value of a key of a Jaeger span. It returns false for any other key, and for the keys
+// duration and tags, which Zipkin has too.
+func (r *reader) jaegerSpanMember(d *draft, key []byte) bool {
+	switch string(key) {
+	case "traceID":
+		d.Trace = traceID(r.text())
+	case "spanID", "spanId":
+		d.ID, d.format = spanID(r.text()), jaeger
+	case "parentSpanID", "parentSpanId":
+		d.Parent = spanID(r.text())
+	case "operationName":
+		d.name = r.text()
+	case "startTime":
+		d.Start = r.time(microsecond)
+	case "processID":
+		d.process = r.set.Intern(r.text())
+	case "process":
+		r.jaegerProcess(&d.resource)
+	case "references":
+		r.array(func() {
+			if to, follows := r.ref(); follows || d.childOf.ID != 0 {
+				d.link = cmp.Or(d.link, to)
+			} else {
+				d.childOf = to
+			}
+		})
+	default:
+		return false
+	}
+	return true
 }
 
 // adopt sets the parent from a span's CHILD_OF reference or, failing that, from its FOLLOWS_FROM reference. A
 // reference to another trace stays a link.
-func (d *draft) adopt(childOf Ref) {
+func (d *draft) adopt() {
 	local := func(to Ref) bool { return to.ID != 0 && cmp.Or(to.Trace, d.Trace) == d.Trace }
 	switch {
-	case local(childOf):
-		d.Parent = childOf.ID
+	case local(d.childOf):
+		d.Parent = d.childOf.ID
 	case d.Parent == 0 && local(d.link):
 		d.Parent, d.link = d.link.ID, Ref{}
 		d.Flags |= Follows
 	default:
-		d.link = cmp.Or(d.link, childOf)
+		d.link = cmp.Or(d.link, d.childOf)
 	}
 }

@@ -7,7 +7,9 @@ func splitURL(url string) (host, path string) {
 	url, _, _ = strings.Cut(url, "?")
 	_, rest, absolute := strings.Cut(url, "://")
 	if !absolute {
-		return "", url
+		if rest = url; !strings.Contains(url, "/") || url[0] == '/' {
+			return "", url
+		}
 	}
 	host, path, _ = strings.Cut(rest, "/")
 	return host[strings.LastIndexByte(host, '@')+1:], "/" + path

@@ -34,6 +34,8 @@ type draft struct {
 	end, duration int64 // a format has one of them; -1 if missing
 	failed        bool
 	link          Ref
+	childOf       Ref  // Jaeger's reference to the parent
+	process       Text // the id of Jaeger's process
 	format        string
 }
 
@@ -111,7 +113,7 @@ func (r *reader) document() {
 		switch string(key) {
 		case "resourceSpans", "resource_spans", "batches":
 			r.array(r.resourceSpans)
-		case "data", "result", "trace", "traces":
+		case "data", "result", "trace", "traces", "hits", "_source": // the last two are Elasticsearch's
 			r.document()
 		case "resourceMetrics", "resource_metrics", "ScopeMetrics", "resourceLogs", "resource_logs":
 			r.nearMiss = "OpenTelemetry metrics or logs"
@@ -127,7 +129,7 @@ func (r *reader) document() {
 			d.format = zipkinV1
 			return false
 		default:
-			return r.jaegerMember(&trace, key) || r.zipkinMember(&d, key) || r.consoleMember(&d, key)
+			return r.jaegerMember(&trace, key) || r.jaegerSpanMember(&d, key) || r.zipkinMember(&d, key) || r.consoleMember(&d, key)
 		}
 		return true
 	})
@@ -153,6 +155,9 @@ func (r *reader) add(d *draft) bool {
 	case len(r.set.Spans) >= MaxSpans:
 		r.fail(limitError{fmt.Errorf("the input has more than %d spans, want fewer: export a shorter period", MaxSpans)})
 		return false
+	}
+	if d.format == jaeger {
+		d.adopt()
 	}
 	d.time()
 	d.classify(r.set)
@@ -198,11 +203,15 @@ func (d *draft) classify(set *Set) {
 	if d.attributes.failed(d.failed) {
 		flags |= Failed
 	}
-	if d.values[attrComponent] == "proxy" {
+	if d.proxy() {
 		flags |= Proxy
 		d.Instance = set.Intern(d.values[attrInstance])
 	}
-	d.Name, d.Peer, d.Flags = set.Intern(d.operation(d.name)), set.Intern(peer), d.Flags|flags
+	name := d.operation(d.name)
+	if d.Kind == Consumer && flags&Broker == 0 && !strings.Contains(name, peer) { // Brave names every consumer span "poll"
+		name = strings.TrimSpace(name + " " + peer)
+	}
+	d.Name, d.Peer, d.Flags = set.Intern(name), set.Intern(peer), d.Flags|flags
 }
 
 // locate sets a span's service and instance from its resource.

@@ -168,6 +168,8 @@ func (s *scanner) scalar() []byte {
 
 func (s *scanner) text() string { return string(s.scalar()) }
 
+const microsecond = 1000
+
 // maxTime bounds times and durations in nanoseconds, so that the sum of two cannot overflow. It is in the year 2116.
 const maxTime = math.MaxInt64 / 2
 

@@ -1,0 +1,22 @@
+// Package infer builds a scenario of services from the spans of distributed traces.
+//
+//	model, err := infer.Infer(set, infer.Options{Workers: map[string]int{"db": 4}})
+//	text := model.YAML()
+//
+// It works in stages, each of which takes about linear time:
+//
+//  1. forest.go connects the spans to trees, and merges duplicates.
+//  2. walk.go turns the trees into requests and the calls that they make. Internal spans become part of their request.
+//  3. entries.go decides which requests came from outside, and services.go assigns requests to services and endpoints.
+//  4. endpoint.go fits each endpoint: the order of its calls (uses.go, steps.go), its own time (fit.go) and its errors.
+//  5. load.go estimates the rate and the instances, and looks for signs of queueing.
+//
+// Timestamps of two hosts are never subtracted: a call is placed by the caller's client span, and only the duration of
+// the callee's span is used. The exception is a callee without a client span, which is moved into its parent.
+//
+// # Not modeled
+//
+// The model samples each time, call and error independently, so it loses correlations, such as two calls that are both
+// made on a cache miss. A request does all its own work before its first call. The calls of one endpoint to another
+// are one step, even if other calls came between them. The network has one constant latency.
+package infer
