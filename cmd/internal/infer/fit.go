@@ -2,7 +2,6 @@ package infer
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -16,7 +15,7 @@ import (
 const (
 	maxListed    = 5    // samples up to this number are listed
 	maxKnots     = 11   // the most percentiles in a distribution, with the minimum and the maximum
-	maxCounts    = 6    // the most values in a distribution of counts
+	extraKnots   = 3    // the most that are added to them to keep the mean
 	fitTolerance = 0.03 // the relative error at which a percentile is added
 )
 
@@ -63,7 +62,7 @@ func fitTime(sample []time.Duration) string {
 		}
 		return "empirical(" + strings.Join(list, ", ") + ")"
 	}
-	knots := keepMean(chooseKnots(sample, average), average)
+	knots := keepMean(refine(chooseKnots(sample, average), sample, average), average)
 	var list []string
 	for _, k := range knots {
 		name := cmp.Or(map[float64]string{0: "min", 100: "max"}[k.Percent], "p"+strconv.FormatFloat(k.Percent, 'f', -1, 64))
@@ -85,13 +84,9 @@ func chooseKnots(sorted []time.Duration, average float64) (knots []dist.Percenti
 	at := func(percent float64) float64 { return max(float64(percentile(sorted, percent)), 1) }
 	supported := func(percent float64) bool { return n*min(percent, 100-percent) >= 99 }
 	knots = []dist.Percentile{{Value: float64(sorted[0])}, {Percent: 100, Value: at(100)}}
-	add := func(percent float64) {
-		i := slices.IndexFunc(knots, func(k dist.Percentile) bool { return k.Percent > percent })
-		knots = slices.Insert(knots, i, dist.Percentile{Percent: percent, Value: at(percent)})
-	}
 	for _, percent := range []float64{50, 90, 99} {
 		if supported(percent) {
-			add(percent)
+			knots = withKnot(knots, sorted, percent)
 		}
 	}
 	for len(knots) < min(maxKnots, int(math.Log2(n))+1) {
@@ -99,7 +94,7 @@ func chooseKnots(sorted []time.Duration, average float64) (knots []dist.Percenti
 		for _, percent := range grid {
 			noise := math.Sqrt(percent*(100-percent)/n) / 2 // half a standard error, in percent
 			x := q.Quantile(percent / 100)
-			miss := max(at(percent-noise)-x, x-at(percent+noise)) / max(at(percent), average/2)
+			miss := max(at(percent-noise)-x, x-at(percent+noise)) / max(at(percent), average)
 			if percent < 95 && int(percent)%5 != 0 {
 				miss *= 0.7 // round percentiles are easier to read
 			}
@@ -110,13 +105,53 @@ func chooseKnots(sorted []time.Duration, average float64) (knots []dist.Percenti
 		if worst == 0 {
 			break
 		}
-		add(worst)
+		knots = withKnot(knots, sorted, worst)
 	}
 	return knots
 }
 
-// keepMean adjusts the knots so that their distribution has the given mean. It lowers the maximum if that is an outlier
-// which the curve gives too much weight, and scales all values to remove the rest of the difference.
+func withKnot(knots []dist.Percentile, sorted []time.Duration, percent float64) []dist.Percentile {
+	i := slices.IndexFunc(knots, func(k dist.Percentile) bool { return k.Percent > percent })
+	return slices.Insert(knots, i, dist.Percentile{Percent: percent, Value: max(float64(percentile(sorted, percent)), 1)})
+}
+
+// refine adds knots while the curve misses the mean by more than 2 %, as it does when it smooths over the jump between
+// two modes. Each goes where the curve is furthest off, between the two knots that contribute most to the error.
+func refine(knots []dist.Percentile, sorted []time.Duration, average float64) []dist.Percentile {
+	steps := 1000
+	if len(sorted) < steps {
+		steps = 100
+	}
+	for range extraKnots {
+		q := curve(knots)
+		if m, _ := q.Moments(); math.Abs(m-average) <= 0.02*average {
+			break
+		}
+		area, furthest, where := make([]float64, len(knots)), make([]float64, len(knots)), make([]float64, len(knots))
+		for step, next := 1, 1; step < steps; step++ {
+			percent := float64(100*step) / float64(steps)
+			for knots[next].Percent < percent {
+				next++
+			}
+			miss := math.Abs(q.Quantile(percent/100) - float64(percentile(sorted, percent)))
+			if knots[next].Percent == percent {
+				continue
+			}
+			if area[next] += miss; miss > furthest[next] {
+				furthest[next], where[next] = miss, percent
+			}
+		}
+		worst := slices.Index(area, slices.Max(area))
+		if area[worst] < 0.01*average*float64(steps) {
+			break
+		}
+		knots = withKnot(knots, sorted, where[worst])
+	}
+	return knots
+}
+
+// keepMean adjusts the knots so that their distribution has the given mean. If the maximum is an outlier, it
+// corrects the weight of the tail first. It scales all values to remove the rest of the difference.
 func keepMean(knots []dist.Percentile, want float64) []dist.Percentile {
 	fitted := func() float64 { m, _ := curve(knots).Moments(); return m }
 	last, before := &knots[len(knots)-1], knots[len(knots)-2].Value
@@ -125,6 +160,12 @@ func keepMean(knots []dist.Percentile, want float64) []dist.Percentile {
 			break
 		}
 		last.Value = before + 0.85*(last.Value-before)
+	}
+	if missing := want - fitted(); missing > 0.02*want && last.Value >= 2*before {
+		share := 100 * missing / last.Value // in percent: so many more samples must have the maximum
+		if percent := document.Rounded(100-roundDown(share), 12); percent > knots[len(knots)-2].Percent && percent < 100 {
+			knots = slices.Insert(knots, len(knots)-1, dist.Percentile{Percent: percent, Value: last.Value})
+		}
 	}
 	if factor := want / fitted(); math.Abs(factor-1) > 0.005 {
 		for i := range knots {
@@ -135,49 +176,6 @@ func keepMean(knots []dist.Percentile, want float64) []dist.Percentile {
 		knots[i+1].Value = max(knots[i+1].Value, 1)
 	}
 	return knots
-}
-
-// maxTimes is the most calls that one item of a scenario can make.
-const maxTimes = 10_000
-
-// fitCount sorts a sample of positive counts, and returns a short distribution with about its mean, and that mean. The
-// distribution is empty if all counts are 1.
-func fitCount(sample []int) (string, float64) {
-	slices.Sort(sample)
-	if n := min(sample[0], maxTimes); n >= min(sample[len(sample)-1], maxTimes) {
-		if n == 1 {
-			return "", 1
-		}
-		return strconv.Itoa(n), float64(n)
-	}
-	groups := groupCounts(sample, 1)
-	for ratio := 1.1; len(groups) > maxCounts; ratio *= 1.1 {
-		groups = groupCounts(sample, ratio)
-	}
-	shares, largest, total := make([]float64, len(groups)), 0, 0.0
-	for i, g := range groups {
-		shares[i] = roundDown(float64(len(g)) / float64(len(sample)))
-		if total += shares[i]; shares[i] > shares[largest] {
-			largest = i
-		}
-	}
-	shares[largest] += 1 - total
-	parts, sum := make([]string, len(groups)), 0.0
-	for i, g := range groups {
-		value := min(math.Round(mean(g)), maxTimes)
-		parts[i], sum = fmt.Sprintf("%s: %.0f", decimal(shares[i], 9), value), sum+shares[i]*value
-	}
-	return "mixture(" + strings.Join(parts, ", ") + ")", sum
-}
-
-// groupCounts splits sorted counts into groups whose largest count is at most ratio times the smallest.
-func groupCounts(sorted []int, ratio float64) (groups [][]int) {
-	for from, i := 0, 1; i <= len(sorted); i++ {
-		if i == len(sorted) || float64(sorted[i]) > ratio*float64(sorted[from]) {
-			groups, from = append(groups, sorted[from:i]), i
-		}
-	}
-	return groups
 }
 
 // roundDown rounds a positive number down to three significant digits.

@@ -116,12 +116,12 @@ func (b *builder) fit(entries []int32) {
 			e.requests = append(e.requests, int32(i))
 		}
 	}
-	rtt, pairs := roundTrip(b.log, b.endpoints)
+	rtt, known := roundTrip(b.log, b.endpoints)
 	b.Latency = time.Duration(document.Rounded(float64(rtt/2), 3))
 	b.latencySource = "one way, from the difference between client and server spans"
-	if pairs == 0 {
-		b.latencySource = "assumed: no call has both a client and a server span"
-		b.assume("The network has no latency, since no call has both a client and a server span. The services' times include it.")
+	if !known {
+		b.latencySource = "assumed: too few calls have both a client and a server span"
+		b.assume("The network has no latency, since too few calls have both a client and a server span. The services' times include it.")
 	}
 	f := &fitter{log: b.log, endpoints: b.endpoints, rtt: 2 * b.Latency}
 	for _, s := range b.Services {

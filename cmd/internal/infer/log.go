@@ -42,6 +42,7 @@ type call struct {
 	start, end int64
 	callee     int32 // index in log.requests
 	failed     bool
+	clientless bool // the times are those of the callee's span
 	follows    bool // the caller is known not to wait
 }
 

@@ -141,14 +141,6 @@ func continues(top, child *spans.Span) bool {
 	return child.Kind == spans.Internal || child.Kind == top.Kind
 }
 
-// otherClock reports whether two spans may have been timed by different clocks.
-func otherClock(a, b *spans.Span) bool {
-	if a.Instance != 0 && b.Instance != 0 {
-		return a.Instance != b.Instance
-	}
-	return a.Service != b.Service && b.Service != 0
-}
-
 // actsAsClient reports whether a span without a kind only wraps one span of another service.
 func (w *walker) actsAsClient(i int32, top *spans.Span) bool {
 	s, children := &w.spans[i], w.children(i)
@@ -163,7 +155,7 @@ func (w *walker) actsAsClient(i int32, top *spans.Span) bool {
 func (w *walker) direct(i int32) {
 	callee := w.request(i)
 	r := &w.requests[callee]
-	w.pending = append(w.pending, call{start: r.start, end: r.start + int64(r.duration), callee: callee, failed: r.failed})
+	w.pending = append(w.pending, call{start: r.start, end: r.start + int64(r.duration), callee: callee, failed: r.failed, clientless: true})
 }
 
 // below sorts the descendants of a client or producer span into those that received the call, and further client or
@@ -224,7 +216,7 @@ func clientOperation(s *spans.Span) operation {
 }
 
 func (w *walker) add(s *spans.Span, callee int32) {
-	w.pending = append(w.pending, call{s.Start, s.End(), callee, w.requests[callee].failed, s.Is(spans.Follows)})
+	w.pending = append(w.pending, call{start: s.Start, end: s.End(), callee: callee, failed: w.requests[callee].failed, follows: s.Is(spans.Follows)})
 }
 
 // pair adds the call of a client span and its server span. Only their durations are compared, so skew has no effect.
@@ -261,40 +253,4 @@ func (w *walker) send(producer *spans.Span, consumers []int32) {
 	}
 	w.finish(r, height)
 	w.add(producer, r)
-}
-
-// placed is a pending call whose times come from a span on another clock.
-type placed struct {
-	index int
-	span  *spans.Span
-}
-
-// align moves calls that were timed on other hosts into the span that made them, if they lie outside it. The calls to
-// one host move together. The calls to several hosts are taken to be sequential if there is room for that.
-func (w *walker) align(calls []placed, frame *spans.Span) {
-	if len(calls) == 0 {
-		return
-	}
-	first, last, sum, oneHost := w.pending[calls[0].index].start, int64(0), 0.0, true
-	for _, p := range calls {
-		k := &w.pending[p.index]
-		first, last, sum = min(first, k.start), max(last, k.end), sum+float64(k.end-k.start)
-		oneHost = oneHost && !otherClock(calls[0].span, p.span)
-	}
-	if first >= frame.Start && last <= frame.End() {
-		return
-	}
-	w.skewed += len(calls)
-	next := frame.Start
-	for _, p := range calls {
-		k := &w.pending[p.index]
-		start := frame.Start
-		if oneHost && last-first <= int64(frame.Duration) {
-			start += k.start - first
-		} else if sum <= float64(frame.Duration) {
-			start = next
-		}
-		k.start, k.end = start, start+k.end-k.start
-		next = k.end
-	}
 }
