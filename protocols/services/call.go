@@ -43,8 +43,7 @@ type link struct {
 func (p *instance) newCall(e *edge, what errand, owner *task) *call {
 	c := p.calls.add(callDue)
 	s := &c.is
-	s.errand, s.edge, s.only, s.deadline, s.tells = what, e, sim.Nobody, never, e.Propagate
-	s.endpoint = e.endpoint
+	s.errand, s.edge, s.only, s.deadline, s.tells = what.addressed(e.endpoint), e, sim.Nobody, never, e.Propagate
 	if owner != nil {
 		s.task, s.deadline, s.tells = owner.ref, owner.is.deadline, e.Propagate || owner.is.deadline != never
 		if p.cancels {
@@ -70,7 +69,11 @@ func (p *instance) start(c *call) {
 
 // failure returns the result for an error that the caller detects itself.
 func (e *edge) failure(why Outcome) result {
-	return result{outcome: why, blame: uint16(e.to.index), unheard: why == TimedOut || why == Late}
+	r := result{outcome: why, blame: uint16(e.to.index)}
+	if why == TimedOut || why == Late {
+		r.detail = unheard
+	}
+	return r
 }
 
 // try makes an attempt, or holds the call until an instance is free.

@@ -67,11 +67,12 @@ func (p *instance) fanOut(e *edge, what errand, owner *task) int {
 		if e.Cancel && owner != nil && p.fans.find(fan) == nil {
 			break // calls that failed at once have decided the fan-out
 		}
-		c := p.newCall(e, what.nth(i, n), owner)
-		c.is.fan = fan
+		own, only := what.nth(i, n), sim.Nobody
 		if e.Each {
-			c.is.only, c.is.key, c.is.token = members[i], what.key, mixed(what.token, uint64(members[i]))
+			own.key, own.token, only = what.key, mixed(what.token, uint64(members[i])), members[i]
 		}
+		c := p.newCall(e, own, owner)
+		c.is.fan, c.is.only = fan, only
 		p.start(c)
 	}
 	return n

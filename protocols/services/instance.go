@@ -109,10 +109,8 @@ func (p *instance) ReceiveWords(env *sim.Env, from sim.NodeID, w sim.Words) {
 		p.onReply(from, attemptIn(w), resultIn(w))
 	case flags(w.A)&isCancel != 0:
 		p.onCancel(sender{from, attemptIn(w)})
-	default:
-		if e := errandIn(w); int(e.endpoint) < len(p.endpoints) { // users have no endpoints
-			p.onRequest(from, attemptIn(w), e, withinIn(w))
-		}
+	case endpointIn(w) < len(p.endpoints): // users have no endpoints
+		p.onRequest(from, attemptIn(w), errandIn(w), &p.endpoints[endpointIn(w)], withinIn(w))
 	}
 	p.leave()
 }
@@ -163,7 +161,7 @@ func (p *instance) Timeout(env *sim.Env, tag any) {
 	case a.kind == ownDue:
 		env.After(draw(p.Own, env.Rand()), tag)
 		if token := env.Rand().Uint64(); slices.Contains(p.group, env.ID()) {
-			p.onRequest(sim.Nobody, ref{}, errand{token: token, key: uint32(token >> 44)}, 0)
+			p.onRequest(sim.Nobody, ref{}, errand{token: token, key: uint32(token >> 44)}, &p.endpoints[0], 0)
 		}
 	}
 	p.leave()

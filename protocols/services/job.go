@@ -10,7 +10,7 @@ func (p *instance) resume(t *task) {
 // nextRound advances a job whose step or checkpoint calls have finished, and reports whether it has more to do.
 func (p *instance) nextRound(t *task) bool {
 	s := &t.is
-	if int(s.step) > len(p.endpoints[0].steps) {
+	if int(s.step) > len(s.endpoint.steps) {
 		p.save(t, uint64(s.done))
 		s.saved, s.step = s.done, 0
 		return true

@@ -75,7 +75,7 @@ func (p *instance) accept(t *task) {
 	if early {
 		p.answer(t, OK)
 	}
-	for _, s := range p.endpoints[0].steps {
+	for _, s := range t.is.endpoint.steps {
 		s.chosen(t, func(e *edge, token uint64) {
 			l := letter{errand{token: token, key: t.is.key, flags: t.is.flags | isWrite}, letterRef{b.take(), b.receipt}, e.link}
 			p.env.Persist(placeName(l.place), l)

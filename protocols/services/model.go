@@ -45,6 +45,7 @@ func (s *service) needsSize() bool { return s.Scale != nil && (s.Own != nil || s
 
 // endpoint is an Endpoint with its edges.
 type endpoint struct {
+	name   string
 	time   Law
 	errors float64
 	steps  []step
@@ -147,7 +148,7 @@ func (m *Model) connectSteps(s *service, calls []Step) (steps []step) {
 // connectAll creates the edges that a service declares.
 func (m *Model) connectAll(s *service) {
 	for _, e := range s.AllEndpoints() {
-		s.endpoints = append(s.endpoints, endpoint{e.Time, e.Errors, m.connectSteps(s, e.Calls)})
+		s.endpoints = append(s.endpoints, endpoint{e.Name, e.Time, e.Errors, m.connectSteps(s, e.Calls)})
 	}
 	if s.Job != nil && s.Job.Checkpoint != nil {
 		s.saves.edges = []*edge{m.connect(s, *s.Job.Checkpoint)}

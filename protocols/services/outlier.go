@@ -37,7 +37,7 @@ func (p *instance) observe(a *attemptState, r result) {
 	o := &p.pools[a.edge.pool]
 	h := o.host(a.to)
 	h.attempts++
-	if r.outcome.Good() || r.limited && int(r.blame) == o.to.index {
+	if r.outcome.Good() || r.detail == limited && int(r.blame) == o.to.index {
 		h.failures, h.good = 0, h.good+1
 	} else if h.failures++; h.failures == o.to.Outliers.Consecutive && !h.ejected {
 		h.failures = 0

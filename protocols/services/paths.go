@@ -72,7 +72,7 @@ func (d *recorder) returned(a *attemptState, c *call, r result) {
 	if a.trip == nil {
 		return
 	}
-	a.trip.until, a.trip.heard = d.stats.now, !r.unheard
+	a.trip.until, a.trip.heard = d.stats.now, r.detail != unheard
 	if c != nil {
 		c.is.stamps.trip = a.trip
 	}

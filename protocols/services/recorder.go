@@ -39,6 +39,9 @@ type stamps struct {
 
 // close records the state at the end of a handler.
 func (d *recorder) close(p *instance) {
+	if d.busy == p.busy && d.working == p.working && d.queued == p.queue.n && p.box == nil {
+		return
+	}
 	d.integrate()
 	d.busy, d.working = p.busy, p.working
 	d.setQueued(p.queue.n)
@@ -62,7 +65,7 @@ func (d *recorder) setQueued(n int) {
 func (d *recorder) integrate() {
 	c, lasted := d.counts, float64(d.stats.now-d.since)
 	d.since = d.stats.now
-	if c == nil {
+	if c == nil || lasted == 0 {
 		return
 	}
 	queued := float64(lasted * float64(d.queued))

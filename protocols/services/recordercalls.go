@@ -59,7 +59,7 @@ func (d *recorder) sent(c *callState, a *attempt) {
 // withdrawn records that an attempt was canceled.
 func (d *recorder) withdrawn(a *attemptState) {
 	d.edge(a.edge).Withdrawn++
-	d.returned(a, nil, result{outcome: canceled, unheard: true})
+	d.returned(a, nil, result{outcome: canceled, detail: unheard})
 }
 
 // reserved records how long a caller that uses the Free balancer considered one of an instance's workers busy. Each
@@ -136,7 +136,7 @@ func (d *recorder) told(c *callState, r result) {
 // count adds an operation that has ended. A successful one is added to Good, which is merged into Latency later.
 func (c *UserCounts) count(r result, took time.Duration) {
 	c.Ended[r.outcome]++
-	if r.limited {
+	if r.detail == limited {
 		c.Limited++
 	}
 	if r.outcome.Good() {
@@ -144,7 +144,7 @@ func (c *UserCounts) count(r result, took time.Duration) {
 	} else {
 		c.Latency.Add(took)
 	}
-	if r.unheard {
+	if r.detail == unheard {
 		c.GaveUp++
 		if c.GaveUp == 1 || took < c.Patience {
 			c.Patience = took

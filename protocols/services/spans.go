@@ -61,7 +61,7 @@ func (d *recorder) beginTaskSpan(t *task) {
 		t.is.stamps.span = parent
 		return
 	}
-	s := d.beginSpan(parent, ServerSpan, d.of.AllEndpoints()[t.is.endpoint].Name)
+	s := d.beginSpan(parent, ServerSpan, t.is.endpoint.name)
 	if a != nil && a.is.edge.topic {
 		s.Kind, s.Peer = ConsumerSpan, a.is.edge.from.index
 	}

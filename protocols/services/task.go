@@ -13,6 +13,7 @@ type task = item[taskState]
 type taskState struct {
 	errand
 	result
+	endpoint *endpoint
 	caller   sim.NodeID // Nobody for the instance's own background requests
 	attempt  ref        // the caller's attempt
 	deadline sim.Local
@@ -45,10 +46,10 @@ const (
 	resting // waiting for a job to restart, or for another task's cache fetch
 )
 
-func (p *instance) onRequest(from sim.NodeID, attempt ref, e errand, within time.Duration) {
+func (p *instance) onRequest(from sim.NodeID, attempt ref, e errand, at *endpoint, within time.Duration) {
 	t := p.tasks.add(taskDue)
 	p.senders = nil
-	t.is.errand, t.is.caller, t.is.attempt, t.is.deadline = e, from, attempt, never
+	t.is.errand, t.is.endpoint, t.is.caller, t.is.attempt, t.is.deadline = e, at, from, attempt, never
 	if within > 0 {
 		t.is.deadline = p.now + sim.Local(within)
 	}
@@ -59,7 +60,7 @@ func (p *instance) onRequest(from sim.NodeID, attempt ref, e errand, within time
 	}
 	if p.RateLimit != nil && !p.bucket.take(p.RateLimit, p.now) {
 		p.recorder.service().Limited++
-		t.is.result = result{outcome: Shed, blame: uint16(p.index), limited: true}
+		t.is.result = result{outcome: Shed, blame: uint16(p.index), detail: limited}
 		p.answer(t, Shed)
 		return
 	}
@@ -106,7 +107,7 @@ func (p *instance) begin(t *task) {
 	if p.PreEmpt && t.is.flags&isUrgent == 0 {
 		p.evictable = append(p.evictable, t.slot)
 	}
-	takes := draw(p.endpoints[t.is.endpoint].time, p.env.Rand())
+	takes := draw(t.is.endpoint.time, p.env.Rand())
 	if p.Split {
 		takes /= time.Duration(len(p.group))
 	}
@@ -144,7 +145,7 @@ func (p *instance) onTaskDue(t *task) {
 
 // worked continues a task whose processing is done.
 func (p *instance) worked(t *task) {
-	if errors := p.endpoints[t.is.endpoint].errors; errors > 0 && p.env.Rand().Bool(errors) {
+	if errors := t.is.endpoint.errors; errors > 0 && p.env.Rand().Bool(errors) {
 		p.fail(t, Failed)
 		return
 	}
@@ -169,7 +170,7 @@ func (p *instance) worked(t *task) {
 
 // proceed runs a task's steps until it has to wait or is answered.
 func (p *instance) proceed(t *task) {
-	for s, steps := &t.is, p.endpoints[t.is.endpoint].steps; ; {
+	for s, steps := &t.is, t.is.endpoint.steps; ; {
 		switch {
 		case !s.outcome.Good() && p.Job != nil && p.now < s.deadline:
 			p.goBack(t)

@@ -17,8 +17,14 @@ type errand struct {
 	token uint64 // the same for all attempts, including retries by upstream callers; for a copy, the version
 	key   uint32
 	flags flags
+}
 
-	endpoint uint16 // index in the callee's endpoints
+// addressed returns the errand for an endpoint of the callee.
+func (e errand) addressed(endpoint uint16) errand {
+	if endpoint != 0 {
+		e.flags, e.token = e.flags|hasEndpoint, e.token&^endpointMask|uint64(endpoint)
+	}
+	return e
 }
 
 type flags uint8
@@ -40,9 +46,16 @@ type result struct {
 	version uint64 // the key's version at a store, or 0; from a message queue, the receipt
 	blame   uint16 // the service where an error originated
 	outcome Outcome
-	limited bool // the error is a rejection by a rate limit
-	unheard bool // the caller gave up without a response
+	detail  detail // a single field, since the compiler keeps only structs of up to four fields in registers
 }
+
+// detail says more about an error.
+type detail uint8
+
+const (
+	limited detail = 1 + iota // a rate limit rejected the request
+	unheard                   // the caller gave up without a response; never sent
+)
 
 type request struct {
 	errand
@@ -67,21 +80,13 @@ func sealed(w sim.Words) sim.Words {
 func intact(w sim.Words) bool { return bits.OnesCount64(w.A^w.B^w.C)&1 == 0 }
 
 func requestWords(attempt ref, e errand, within time.Duration) sim.Words {
-	if e.endpoint != 0 {
-		e.flags, e.token = e.flags|hasEndpoint, e.token&^endpointMask|uint64(e.endpoint)
-	}
 	return sealed(sim.Words{A: uint64(e.flags) | uint64(attempt.slot)<<8 | uint64(e.key)<<32,
 		B: uint64(attempt.serial) | uint64(math.Float32bits(float32(float64(within))))<<32, C: e.token})
 }
 
-const limitedBit = 1 << 56
-
 func replyWords(attempt ref, r result) sim.Words {
-	a := uint64(isReply) | uint64(attempt.slot)<<8 | uint64(r.blame)<<32 | uint64(r.outcome)<<48
-	if r.limited {
-		a |= limitedBit
-	}
-	return sealed(sim.Words{A: a, B: uint64(attempt.serial), C: r.version})
+	return sealed(sim.Words{A: uint64(isReply) | uint64(attempt.slot)<<8 | uint64(r.blame)<<32 | uint64(r.outcome)<<48 | uint64(r.detail&limited)<<56,
+		B: uint64(attempt.serial), C: r.version})
 }
 
 func cancelWords(attempt ref) sim.Words {
@@ -90,12 +95,13 @@ func cancelWords(attempt ref) sim.Words {
 
 func attemptIn(w sim.Words) ref { return ref{uint32(w.A >> 8 & slotMask), uint32(w.B)} }
 
-func errandIn(w sim.Words) errand {
-	e := errand{token: w.C, key: uint32(w.A >> 32), flags: flags(w.A) & (isReply - 1)}
-	if flags(w.A)&hasEndpoint != 0 {
-		e.endpoint = uint16(w.C & endpointMask)
+func errandIn(w sim.Words) errand { return errand{w.C, uint32(w.A >> 32), flags(w.A) & (isReply - 1)} }
+
+func endpointIn(w sim.Words) int {
+	if flags(w.A)&hasEndpoint == 0 {
+		return 0
 	}
-	return e
+	return int(w.C & endpointMask)
 }
 
 func withinIn(w sim.Words) time.Duration {
@@ -103,7 +109,7 @@ func withinIn(w sim.Words) time.Duration {
 }
 
 func resultIn(w sim.Words) result {
-	return result{version: w.C, blame: uint16(w.A >> 32), outcome: Outcome(w.A >> 48), limited: w.A&limitedBit != 0}
+	return result{version: w.C, blame: uint16(w.A >> 32), outcome: Outcome(w.A >> 48), detail: detail(w.A >> 56)}
 }
 
 // meaning decodes a message for observers.
@@ -137,7 +143,7 @@ func (r request) String() string {
 }
 
 func (r reply) String() string {
-	if r.limited {
+	if r.detail == limited {
 		return "rate limited"
 	}
 	return r.outcome.String()
