@@ -21,10 +21,10 @@ import (
 
 // batchJob describes a sweep or shard to execute.
 type batchJob struct {
-	name  string // the name shown to the user
-	dir   string // the directory of its journal
-	again string // instructions for resuming after an interrupt
-	sweep *sweep.Sweep
+	name  string       // the name shown to the user
+	dir   string       // the directory of its journal
+	again string       // instructions for resuming after an interrupt
+	sweep *sweep.Sweep // nil for a stress test
 }
 
 // working is a batch in progress. It shows a progress bar and handles interrupts: after the first interrupt it waits
@@ -76,7 +76,9 @@ func (c *command) work(u batchJob, workers int, failed func([]byte) bool, do fun
 // interrupted prints the state of the sweep at once, since a run in flight may never end.
 func (w *working) interrupted(finished, running []batch.Job) {
 	fmt.Fprintf(w.out, "%s: interrupted; waiting for the runs in flight (interrupt again to stop at once)\n", w.name)
-	printInterrupted(w.out, w.sweep, finished, running)
+	if w.sweep != nil {
+		printInterrupted(w.out, w.sweep, finished, running)
+	}
 }
 
 // kept says how much of an unfinished batch is saved, and how to resume it.

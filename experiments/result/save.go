@@ -18,6 +18,9 @@ const ManifestName = "manifest.json"
 // ManifestFormat is the value of the format field in the manifest of a run.
 const ManifestFormat = "lightcone results 1"
 
+// StressFormat is the value of the format field in the manifest of a stress test.
+const StressFormat = "lightcone stress 1"
+
 // Manifest lists the contents of a results directory.
 type Manifest struct {
 	Format   string         `json:"format"`
@@ -151,7 +154,7 @@ func canMake(dir string) error {
 func writtenTo(dir string) map[string]bool {
 	var m Manifest
 	data, err := os.ReadFile(filepath.Join(dir, ManifestName))
-	if err != nil || json.Unmarshal(data, &m) != nil || m.Format != ManifestFormat && m.Format != SweepFormat {
+	if err != nil || json.Unmarshal(data, &m) != nil || m.Format != ManifestFormat && m.Format != SweepFormat && m.Format != StressFormat {
 		return nil
 	}
 	ours := map[string]bool{ManifestName: true}

@@ -45,6 +45,11 @@ func (x *section) Lanes() []string {
 	return lanes
 }
 
+// ReportOperations makes an execution of services call report with each user operation.
+func ReportOperations(x *scenario.Execution, report func(model.Operation)) {
+	x.Opened = func(b scenario.Books) { b.(*runStats).Operations = report }
+}
+
 // Bind implements scenario.System.
 func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.World, scenario.Execution) scenario.Books, err error) {
 	system := x.system

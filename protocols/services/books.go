@@ -16,6 +16,8 @@ type Books struct {
 	Paths bool
 	// Spans, if not nil, is called with each span when it ends. It must be set before the world starts.
 	Spans func(Span)
+	// Operations, if not nil, is called with each user operation when it ends, and by Record with those still in flight.
+	Operations func(Operation)
 
 	model     *Model
 	view      sim.View
@@ -161,6 +163,9 @@ func (b *Books) countPending() {
 				lasted, entry := b.now.Sub(c.is.stamps.began), &r.Entries[c.is.edge.index]
 				r.Waiting.Add(lasted)
 				entry.Waiting.Add(lasted)
+				if b.Operations != nil {
+					b.Operations(Operation{Entry: c.is.edge.index, From: c.is.stamps.began, To: b.now, Pending: true})
+				}
 				if patience > 0 && lasted >= patience {
 					r.Overdue++
 					entry.Overdue++

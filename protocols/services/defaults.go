@@ -16,7 +16,8 @@ func (s *Service) Sharded() bool {
 // ownsKeys reports whether the service has several instances, of which only one can serve a given key.
 func (s *Service) ownsKeys() bool { return s.Most() > 1 && (s.Store || s.Effects == EffectsOnce) }
 
-func (s Service) withDefaults() Service {
+// WithDefaults returns a copy of the service in which unset fields have their defaults. It does not fill in the calls.
+func (s Service) WithDefaults() Service {
 	s.Instances, s.Workers, s.Async = s.atFirst(), cmp.Or(s.Workers, 1), !s.HoldsWorkers()
 	s.Queue.Target, s.Queue.Interval = cmp.Or(s.Queue.Target, 5*time.Millisecond), cmp.Or(s.Queue.Interval, 100*time.Millisecond)
 	if s.Sharded() {

@@ -81,7 +81,7 @@ func New(s System) (*Model, error) {
 	for id, at := range m.places {
 		if at.Instance == 0 {
 			of := &s.Services[at.Service]
-			m.services = append(m.services, &service{Service: of.withDefaults(), index: at.Service, origin: at.Service, nodes: row(sim.NodeID(id), of.Most())})
+			m.services = append(m.services, &service{Service: of.WithDefaults(), index: at.Service, origin: at.Service, nodes: row(sim.NodeID(id), of.Most())})
 		}
 	}
 	m.users = &service{index: TheUsers, nodes: row(sim.NodeID(len(m.places)), len(s.Users.Asks))}

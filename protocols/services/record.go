@@ -126,6 +126,14 @@ type UserCounts struct {
 	Reads, Stale int           // answered reads of a Store, and those that missed a write acknowledged before they began
 }
 
+// Operation is one user operation, with all its attempts.
+type Operation struct {
+	Entry    int // index in System.AllEntries
+	From, To sim.Time
+	Outcome  Outcome
+	Pending  bool // still in flight at To, the end of the run; the Outcome is unset
+}
+
 // EntryCounts holds the results of the operations of one Entry. It does not count reads.
 type EntryCounts struct {
 	UserCounts

@@ -1,0 +1,215 @@
+package stress
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// findings returns the summary, the most telling sentences first.
+func (r *Results) findings() []string {
+	return slices.DeleteFunc([]string{
+		r.unhealthyBaseline(), r.violations(), r.singlePoints(), r.unmasked(), r.slowWorseThanDead(), r.outlasting(), r.cause(), r.hidden(), r.worst(), r.rising(),
+	}, func(s string) bool { return s == "" })
+}
+
+// sentence lists the rows for which item returns a text. It returns "" if there are none.
+func sentence(lead string, rows []*Row, item func(*Row) string) string {
+	var items []string
+	for _, row := range rows {
+		if text := item(row); text != "" {
+			items = append(items, text)
+		}
+	}
+	if items == nil {
+		return ""
+	}
+	return lead + ": " + joined(items, "; ") + "."
+}
+
+func (r *Results) unhealthyBaseline() string {
+	if c := r.Capacity; c != nil && c.Headroom < 1 && !r.test.closed {
+		return fmt.Sprintf("The system is overloaded without any fault: %s saturates at %s/s, and the load is %s/s. Fix that first, since it distorts everything below.",
+			oneLine(c.Bottleneck), digits(c.Rate, 3), digits(r.Rate, 3))
+	}
+	if bad := r.Baseline.Bad.Value; bad >= 5*noticeable {
+		return fmt.Sprintf("Even without a fault, %s %% of operations are bad.", percent(bad))
+	}
+	return ""
+}
+
+func (r *Results) violations() string {
+	return sentence("Checks failed", r.Rows(), func(row *Row) string {
+		if row.Violated == "" {
+			return ""
+		}
+		return fmt.Sprintf("%s violates %q", row.Name, row.Violated)
+	})
+}
+
+// outage returns the share of operations that fail or hang in a row, or "" if the fault does not add to it.
+func (r *Results) outage(row *Row) string {
+	failed := row.Failed + row.Unfinished
+	switch more := failed - r.Baseline.Failed - r.Baseline.Unfinished; {
+	case !row.visible() || more < row.Excess.Value/10 || more <= 0:
+		return ""
+	case r.trivial(row):
+		return "the entry point"
+	case len(row.Hit) == 1:
+		return fmt.Sprintf("%s %% fail, through %s", percent(failed), oneLine(row.Hit[0].Entry))
+	}
+	return percent(failed) + " % fail"
+}
+
+// informativeFirst returns the faults with the trivial one last.
+func (r *Results) informativeFirst() []*Row {
+	rows := slices.Clone(r.Faults)
+	if i := slices.IndexFunc(rows, r.trivial); i >= 0 {
+		rows = append(slices.Delete(rows, i, i+1), r.Faults[i])
+	}
+	return rows
+}
+
+func (r *Results) singlePoints() string {
+	return sentence("Single points of failure, with one instance each", r.informativeFirst(), func(row *Row) string {
+		if outage := r.outage(row); row.Kind == Dead && row.Instances == 1 && outage != "" {
+			return oneLine(row.Service) + " (" + outage + ")"
+		}
+		return ""
+	})
+}
+
+func (r *Results) unmasked() string {
+	return sentence("Redundancy does not hide the loss of one instance", r.Faults, func(row *Row) string {
+		if row.Kind != OneDead || !row.Harmful {
+			return ""
+		}
+		return fmt.Sprintf("%s (%s %% bad with 1 of %d dead)", oneLine(row.Service), percent(row.Bad.Value), row.Instances)
+	})
+}
+
+// find returns the row of a fault, or nil.
+func (r *Results) find(service string, kind Kind) *Row {
+	if i := slices.IndexFunc(r.Faults, func(row *Row) bool { return row.Service == service && row.Kind == kind }); i >= 0 {
+		return r.Faults[i]
+	}
+	return nil
+}
+
+func (r *Results) slowWorseThanDead() string {
+	return sentence("Worse slow than dead", r.Faults, func(row *Row) string {
+		dead := r.find(row.Service, Dead)
+		if d := row.sample().minus(dead.sample()); row.Kind != Slow || !d.positive() || d.Value < noticeable {
+			return ""
+		}
+		return fmt.Sprintf("%s (%s %% bad when slow, %s %% when dead)", oneLine(row.Service), percent(row.Bad.Value), percent(dead.Bad.Value))
+	})
+}
+
+// lingers reports whether the system needs more than a quarter of the fault's length to recover.
+func (row *Row) lingers() bool {
+	return row.Unrecovered > 0 || row.Recovery != nil && *row.Recovery > row.For/4
+}
+
+func (r *Results) outlasting() string {
+	rows := slices.Clone(r.Faults)
+	slices.SortStableFunc(rows, func(a, b *Row) int { return b.Unrecovered - a.Unrecovered })
+	return sentence("Failures that outlast the fault", rows, func(row *Row) string {
+		switch {
+		case !row.lingers():
+			return ""
+		case row.Unrecovered > 0:
+			return fmt.Sprintf("%s (not recovered %s later in %d of %d runs)", row.Name, seconds(r.Watched), row.Unrecovered, r.Seeds)
+		}
+		return fmt.Sprintf("%s (recovers in %s)", row.Name, seconds(*row.Recovery))
+	})
+}
+
+func (r *Results) cause() string {
+	for _, row := range r.Faults {
+		if row.Stuck != "" {
+			return "With " + row.Name + ": " + row.Stuck
+		}
+	}
+	return ""
+}
+
+// sideEffects describes the harm that does not show in the share of bad operations.
+func (row *Row) sideEffects() string {
+	var parts []string
+	if row.Backlog > 0 {
+		parts = append(parts, fmt.Sprintf("%s queued at %s", digits(row.Backlog, 2), oneLine(row.BacklogAt)))
+	}
+	if row.Lost > 0 {
+		parts = append(parts, digits(row.Lost, 2)+" messages or background calls lost")
+	}
+	if row.Stale > 0 {
+		parts = append(parts, digits(row.Stale, 2)+" stale reads")
+	}
+	if row.Stopped > 0 {
+		parts = append(parts, fmt.Sprintf("%d runs stopped at the event limit", row.Stopped))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (r *Results) hidden() string {
+	return sentence("Damage that users do not see", r.Faults, func(row *Row) string {
+		if row.Excess.Value >= noticeable || row.sideEffects() == "" {
+			return ""
+		}
+		return row.Name + " (" + row.sideEffects() + ")"
+	})
+}
+
+// Worst returns the worst fault other than the death of the only entry point, or nil if no such fault has an effect.
+func (r *Results) Worst() *Row {
+	rows := r.informativeFirst()
+	if i := slices.IndexFunc(rows, func(row *Row) bool { return row.notable() && !r.trivial(row) }); i >= 0 {
+		return rows[i]
+	}
+	return nil
+}
+
+func (r *Results) worst() string {
+	worst, but := r.Worst(), ""
+	if slices.ContainsFunc(r.Faults, r.trivial) {
+		but = ", apart from a dead entry point"
+	}
+	if worst == nil || !worst.visible() {
+		return "No fault has a measurable effect on users" + but + "."
+	}
+	var tied []string
+	for _, row := range r.Faults {
+		if row != worst && row.Rank == worst.Rank && !r.trivial(row) {
+			tied = append(tied, row.Name)
+		}
+	}
+	text := fmt.Sprintf("The worst fault%s is %s: %s %% of operations are bad.", strings.Replace(but, "point", "point,", 1), worst.Name, percent(worst.Bad.Value))
+	if tied != nil {
+		text += " It cannot be told apart from: " + list(tied) + "."
+	}
+	return text
+}
+
+// rising says at which load users begin to suffer, and which service saturates.
+func (r *Results) rising() string {
+	if len(r.Loads) == 0 {
+		return ""
+	}
+	i := slices.IndexFunc(r.Loads, func(row *Row) bool { return row.Harmful && row.Excess.Value >= noticeable })
+	text := fmt.Sprintf("Users do not measurably suffer at up to %s times the load.", digits(r.Loads[len(r.Loads)-1].Factor, 3))
+	if i >= 0 {
+		below := 1.0
+		if i > 0 {
+			below = r.Loads[i-1].Factor
+		}
+		text = fmt.Sprintf("Users begin to suffer between %s and %s times the load (%s %% bad).", digits(below, 3), digits(r.Loads[i].Factor, 3), percent(r.Loads[i].Bad.Value))
+	}
+	if c := r.Capacity; c != nil {
+		return text + fmt.Sprintf(" The bottleneck is %s, which saturates at about %s/s, or %s times the load.", oneLine(c.Bottleneck), digits(c.Rate, 2), digits(c.Headroom, 2))
+	}
+	if i := slices.IndexFunc(r.Loads, func(row *Row) bool { return row.Backlog > 0 }); i >= 0 {
+		return text + fmt.Sprintf(" The first queue to grow is at %s, at %s times the load.", oneLine(r.Loads[i].BacklogAt), digits(r.Loads[i].Factor, 3))
+	}
+	return text
+}

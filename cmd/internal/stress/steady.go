@@ -1,0 +1,141 @@
+package stress
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/experiments/scenario"
+	"lightcone/models/workload"
+)
+
+// withoutFaults returns the overrides that remove a scenario's faults, the settings that end a run early, and the
+// sections for sweeps and hunts. The note names what the user might expect to have an effect.
+func withoutFaults(s *scenario.Scenario) (sets, notes []string) {
+	remove := func(keys ...string) (removed []string) {
+		for _, key := range keys {
+			if s.Document().Get(key) != nil {
+				sets, removed = append(sets, key+"=null"), append(removed, key)
+			}
+		}
+		return removed
+	}
+	remove("budget", "until", "limits", "availability", "seeds", "metrics", "measure", "baseline", "plot", "expect", "full", "swarm")
+	if ignored := remove("faults", "domains", "vary"); ignored != nil {
+		notes = append(notes, "These sections of the scenario are ignored: "+strings.Join(ignored, ", ")+". Use --set to test a variant.")
+	}
+	return sets, notes
+}
+
+// steadyLoad returns the overrides that hold the load at its peak for as long as a run lasts.
+func steadyLoad(s *scenario.Scenario) (sets, notes []string) {
+	c := s.Clients
+	if c.Workload.Operations > 0 {
+		sets = append(sets, "clients.workload.operations=null")
+	}
+	surge := 1.0
+	for _, x := range c.Surges {
+		surge = max(surge, x.Factor)
+	}
+	if len(c.Surges) > 0 {
+		sets = append(sets, "clients.surges=null")
+	}
+	open := func(total float64) {
+		sets = append(sets, "clients.workload.loop=open", fmt.Sprintf("clients.workload.rate=%.6g/s", total*surge/float64(c.Count)))
+	}
+	switch {
+	case c.Trace != "":
+		sets = append(sets, "clients.trace=null")
+		if c.Zero != nil {
+			sets = append(sets, "clients.zero=null")
+		}
+		requests := slices.Concat(c.Requests()...)
+		peak := peakRate(requests)
+		open(peak)
+		sets = append(sets, mixAndKeys(requests)...)
+		notes = append(notes, fmt.Sprintf("The trace is replaced by Poisson arrivals at its peak rate, %s/s.", digits(peak*surge, 3)))
+	case surge > 1 && c.Workload.Loop == "open":
+		open(float64(*c.Workload.Rate) * float64(c.Count))
+		notes = append(notes, fmt.Sprintf("The load is held at its highest surge, %s times the normal rate.", digits(surge, 3)))
+	case len(c.Surges) > 0:
+		notes = append(notes, "The scenario's surges are ignored.")
+	}
+	return sets, notes
+}
+
+// peakRate returns the highest rate that recorded requests sustain. Among windows of several sizes it takes the one
+// with the highest lower confidence bound, so that a chance cluster of requests does not count as the peak.
+func peakRate(requests []workload.Request) float64 {
+	times := make([]time.Duration, len(requests))
+	for i := range requests {
+		times[i] = requests[i].At
+	}
+	slices.Sort(times)
+	if len(times) < 2 || times[len(times)-1] == times[0] {
+		return float64(max(len(times), 1))
+	}
+	rate := float64(len(times)-1) / (times[len(times)-1] - times[0]).Seconds()
+	surest := rate
+	for n := 100; n < len(times); n *= 2 {
+		for i := n; i < len(times); i++ {
+			r := float64(n) / max(times[i]-times[i-n], time.Second).Seconds()
+			if bound := r * (1 - 5/math.Sqrt(float64(n))); bound > surest {
+				rate, surest = r, bound
+			}
+		}
+	}
+	return rate
+}
+
+// mixAndKeys returns the overrides that give a generated workload the share of writes and the popularity of keys of
+// recorded requests.
+func mixAndKeys(requests []workload.Request) (sets []string) {
+	var reads, writes, keyed float64
+	uses := map[string]float64{}
+	for i := range requests {
+		switch q := &requests[i]; {
+		case !q.Named():
+		case q.Kind == workload.Get:
+			reads++
+		default:
+			writes++
+		}
+		if key := requests[i].Key; key != "" {
+			uses[key]++
+			keyed++
+		}
+	}
+	if all := reads + writes; all > 0 {
+		sets = append(sets, fmt.Sprintf("clients.workload.mix={get: %.4f, put: %.4f}", reads/all, writes/all))
+	}
+	if keyed < 2 {
+		return sets
+	}
+	same := 0.0
+	for _, n := range slices.Sorted(maps.Values(uses)) {
+		same += n * (n - 1) / (keyed * (keyed - 1))
+	}
+	count := min(len(uses), 1_000_000)
+	return append(sets, fmt.Sprintf("clients.workload.keys={distribution: zipf, count: %d, exponent: %.2f}", count, zipfExponent(count, same)))
+}
+
+// zipfExponent returns the exponent at which two requests have the same key with the given probability.
+func zipfExponent(keys int, same float64) float64 {
+	low, high := 0.0, 8.0
+	for range 12 {
+		middle, sum, squares := (low+high)/2, 0.0, 0.0
+		for k := range keys {
+			w := math.Pow(float64(k+1), -middle)
+			sum, squares = sum+w, squares+w*w
+		}
+		if squares/(sum*sum) < same {
+			low = middle
+		} else {
+			high = middle
+		}
+	}
+	return low
+}

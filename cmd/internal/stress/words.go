@@ -1,0 +1,50 @@
+package stress
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/result"
+	"lightcone/sim/spell"
+)
+
+// oneLine makes a user's name safe to print on a terminal.
+func oneLine(name string) string { return spell.Line(name, math.MaxInt) }
+
+// digits formats a number with at most n significant digits.
+func digits(x float64, n int) string {
+	return strconv.FormatFloat(document.Rounded(x, n), 'f', -1, 64)
+}
+
+// percent formats a share as a percentage without the sign. Only exactly 0 and 1 are shown as 0 and 100.
+func percent(share float64) string {
+	switch p := 100 * share; {
+	case p == 0 || p == 100:
+		return digits(p, 3)
+	case p < 0.995:
+		return fmt.Sprintf("%.2f", max(p, 0.01))
+	case p >= 99.95:
+		return fmt.Sprintf("%.2f", min(p, 99.99))
+	default:
+		return fmt.Sprintf("%.1f", p)
+	}
+}
+
+func seconds(s float64) string { return result.Brief(time.Duration(s * 1e9)) }
+
+// mostListed limits the items that a sentence lists.
+const mostListed = 5
+
+// list joins items with commas, and counts those beyond mostListed.
+func list(items []string) string { return joined(items, ", ") }
+
+func joined(items []string, separator string) string {
+	if more := len(items) - mostListed; more > 1 {
+		return strings.Join(items[:mostListed], separator) + fmt.Sprintf("%sand %d more", separator, more)
+	}
+	return strings.Join(items, separator)
+}
