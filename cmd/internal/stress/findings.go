@@ -99,7 +99,10 @@ func (r *Results) find(service string, kind Kind) *Row {
 func (r *Results) slowWorseThanDead() string {
 	return sentence("Worse slow than dead", r.Faults, func(row *Row) string {
 		dead := r.find(row.Service, Dead)
-		if d := row.sample().minus(dead.sample()); row.Kind != Slow || !d.positive() || d.Value < noticeable {
+		if row.Kind != Slow || dead == nil {
+			return ""
+		}
+		if d := row.sample().minus(dead.sample()); !d.positive() || d.Value < noticeable {
 			return ""
 		}
 		return fmt.Sprintf("%s (%s %% bad when slow, %s %% when dead)", oneLine(row.Service), percent(row.Bad.Value), percent(dead.Bad.Value))

@@ -24,7 +24,7 @@ func New(s *scenario.Scenario, o Options) (*Test, error) {
 	o.Slow = cmp.Or(o.Slow, DefaultSlow)
 	sets, notes := withoutFaults(s)
 	load, more := steadyLoad(s)
-	steady, err := s.With(append(sets, load...)...)
+	steady, err := s.With(slices.Concat(sets, load, timeline(0, time.Second))...) // a steady load needs a duration
 	if err != nil {
 		return nil, err
 	}

@@ -173,9 +173,10 @@ func rank(rows []*Row) {
 	})
 	first := 0
 	for i, row := range rows {
-		// Comparing with the ten worst keeps the work linear if hundreds of faults have no effect.
-		above := rows[first:min(i, first+10)]
-		if slices.ContainsFunc(above, func(worse *Row) bool { return worse.sample().minus(row.sample()).positive() }) {
+		worse := func(above *Row) bool {
+			return above.Bad.Value-row.Bad.Value >= negligible && above.sample().minus(row.sample()).positive()
+		}
+		if slices.ContainsFunc(rows[first:i], worse) {
 			first = i
 		}
 		row.Rank = first + 1
