@@ -29,8 +29,8 @@ func sentence(lead string, rows []*Row, item func(*Row) string) string {
 
 func (r *Results) unhealthyBaseline() string {
 	if c := r.Capacity; c != nil && c.Headroom < 1 && !r.test.closed {
-		return fmt.Sprintf("The system is overloaded without any fault: %s saturates at %s/s, and the load is %s/s. Fix that first, since it distorts everything below.",
-			oneLine(c.Bottleneck), digits(c.Rate, 3), digits(r.Rate, 3))
+		return fmt.Sprintf("Even without a fault, a steady %s/s overloads the system: %s saturates at %s/s. That distorts all results below.",
+			digits(r.Rate, 3), oneLine(c.Bottleneck), digits(c.Rate, 3))
 	}
 	if bad := r.Baseline.Bad.Value; bad >= 5*noticeable {
 		return fmt.Sprintf("Even without a fault, %s %% of operations are bad.", percent(bad))
@@ -71,11 +71,12 @@ func (r *Results) informativeFirst() []*Row {
 }
 
 func (r *Results) singlePoints() string {
-	return sentence("Single points of failure, with one instance each", r.informativeFirst(), func(row *Row) string {
-		if outage := r.outage(row); row.Kind == Dead && row.Instances == 1 && outage != "" {
-			return oneLine(row.Service) + " (" + outage + ")"
-		}
+	rows := slices.DeleteFunc(r.informativeFirst(), func(row *Row) bool { return row.Kind != Dead || row.Instances > 1 || r.outage(row) == "" })
+	if len(rows) == 1 && r.trivial(rows[0]) {
 		return ""
+	}
+	return sentence("Single points of failure, with one instance each", rows, func(row *Row) string {
+		return oneLine(row.Service) + " (" + r.outage(row) + ")"
 	})
 }
 
@@ -199,15 +200,7 @@ func (r *Results) rising() string {
 	if len(r.Loads) == 0 {
 		return ""
 	}
-	i := slices.IndexFunc(r.Loads, func(row *Row) bool { return row.Harmful && row.Excess.Value >= noticeable })
-	text := fmt.Sprintf("Users do not measurably suffer at up to %s times the load.", digits(r.Loads[len(r.Loads)-1].Factor, 3))
-	if i >= 0 {
-		below := 1.0
-		if i > 0 {
-			below = r.Loads[i-1].Factor
-		}
-		text = fmt.Sprintf("Users begin to suffer between %s and %s times the load (%s %% bad).", digits(below, 3), digits(r.Loads[i].Factor, 3), percent(r.Loads[i].Bad.Value))
-	}
+	text := r.suffering()
 	if c := r.Capacity; c != nil {
 		return text + fmt.Sprintf(" The bottleneck is %s, which saturates at about %s/s, or %s times the load.", oneLine(c.Bottleneck), digits(c.Rate, 2), digits(c.Headroom, 2))
 	}
@@ -215,4 +208,21 @@ func (r *Results) rising() string {
 		return text + fmt.Sprintf(" The first queue to grow is at %s, at %s times the load.", oneLine(r.Loads[i].BacklogAt), digits(r.Loads[i].Factor, 3))
 	}
 	return text
+}
+
+// suffering brackets the load at which users begin to suffer. Near saturation the runs differ widely, so waiting for a
+// step that is certain would overstate that load.
+func (r *Results) suffering() string {
+	i := slices.IndexFunc(r.Loads, func(row *Row) bool { return row.Excess.Value >= noticeable })
+	if i < 0 {
+		return fmt.Sprintf("Users do not measurably suffer at up to %s times the load.", digits(r.Loads[len(r.Loads)-1].Factor, 3))
+	}
+	below, row, doubt := 1.0, r.Loads[i], ""
+	if i > 0 {
+		below = r.Loads[i-1].Factor
+	}
+	if !row.Harmful {
+		doubt = ", but that could be chance; use more --seeds"
+	}
+	return fmt.Sprintf("Users begin to suffer between %s and %s times the load (%s %% bad%s).", digits(below, 3), digits(row.Factor, 3), percent(row.Bad.Value), doubt)
 }

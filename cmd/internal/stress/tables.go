@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
@@ -101,19 +102,19 @@ func (r *Results) table(first, second string, rows []*Row, lead func(*Row) strin
 	add("unfinished", true, func(row *Row) string { return some(row.Unfinished) })
 	add("degraded", true, func(row *Row) string { return some(row.Degraded) })
 	add("slow", true, func(row *Row) string { return some(row.Slow) })
-	add("recovery", false, (*Row).recoveryText)
+	add("recovery", false, r.recoveryText)
 	add("entry points hit", false, r.hitText)
 	add("side effects", false, (*Row).sideEffects)
 	return g
 }
 
-func (row *Row) recoveryText() string {
+func (r *Results) recoveryText(row *Row) string {
 	switch {
 	case row.Unrecovered > 0:
 		return fmt.Sprintf("none in %d/%d", row.Unrecovered, len(row.trials))
 	case row.Recovery == nil || !row.notable():
 		return ""
-	case *row.Recovery == 0:
+	case *row.Recovery <= time.Duration(r.test.Baseline.Duration).Seconds()/100: // the resolution of the metric
 		return "at once"
 	}
 	return seconds(*row.Recovery)
