@@ -104,7 +104,7 @@ func (p *pilot) objective(entry int) time.Duration {
 	if good.N < 100 {
 		tail = max(tail, p.tail())
 	}
-	return roundUp(max(2*tail, time.Microsecond))
+	return roundUp(cmp.Or(2*tail, time.Millisecond))
 }
 
 // busy returns the mean number of a service's workers that are occupied.

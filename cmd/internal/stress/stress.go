@@ -45,10 +45,10 @@ type Test struct {
 
 // The size of a run. The fault usually takes two sevenths of it.
 const (
-	usualFault      = 10 * time.Second
-	usualEvents     = 50_000  // during a fault, unless the system needs a longer one
-	mostEvents      = 600_000 // during a fault, unless Options.For is set
-	leastOperations = 500     // during a fault
+	usualFault       = 10 * time.Second
+	usualEvents      = 50_000  // during a fault, unless the system needs a longer one
+	mostEvents       = 300_000 // during a fault, unless Options.For is set
+	wantedOperations = 500     // during a fault
 )
 
 // affordable returns the virtual time in which the baseline executes the given number of events.
@@ -59,8 +59,9 @@ func (t *Test) affordable(events float64) time.Duration {
 // schedule chooses the length of the faults and of the warm-up, given the scenario's own warm-up.
 func (t *Test) schedule(warmUp time.Duration) {
 	if t.For == 0 {
-		needed := max(2*t.pilot.reaction(), 2*t.SLO, time.Duration(min(leastOperations/t.pilot.rate, longest.Seconds())*1e9))
-		t.For = roundUp(min(max(needed, min(usualFault, t.affordable(usualEvents))), t.affordable(mostEvents), longest))
+		sample := time.Duration(min(wantedOperations/t.pilot.rate, longest.Seconds()) * 1e9)
+		usual := min(max(usualFault, sample), t.affordable(usualEvents))
+		t.For = roundUp(min(max(usual, 2*t.pilot.reaction(), 2*t.SLO), t.affordable(mostEvents)))
 	}
 	if reaction := t.pilot.reaction(); t.For < reaction {
 		t.Notes = append(t.Notes, fmt.Sprintf("The faults last %s, but the system takes up to %s to react to one. Use --for to make them longer.",
