@@ -60,7 +60,7 @@ func supports(n int, percent float64) bool {
 }
 
 // maxEvents bounds the run that Compare makes.
-const maxEvents = 30_000_000
+const maxEvents = 10_000_000
 
 type eventBudget struct{}
 

@@ -2,26 +2,14 @@ package infer
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"lightcone/cmd/internal/spans"
 	"lightcone/experiments/document"
-	"lightcone/protocols/services"
 )
-
-// builder holds the state of Infer.
-type builder struct {
-	*Model
-	Options
-	log       *log
-	endpoints []*Endpoint // by operation
-	starts    []int64     // of the entry requests
-}
 
 // Infer builds a model from spans. It reorders and modifies the spans of the set.
 func Infer(set *spans.Set, o Options) (*Model, error) {
@@ -39,14 +27,20 @@ func Infer(set *spans.Set, o Options) (*Model, error) {
 	b.fit(entries)
 	order := m.callOrder()
 	if !m.countVisits(order) {
-		m.Warnings = append(m.Warnings, fmt.Sprintf("The scenario leaves out %s, since a cycle of calls would never end.", document.Counting(breakCycles(order), "call")))
+		m.warn("The scenario leaves out %s, since a cycle of calls would never end.", document.Counting(breakCycles(order), "call"))
 		m.countVisits(order)
 	}
 	m.keepReached(order)
 	if err := b.checkNames(); err != nil {
 		return nil, err
 	}
-	b.size(b.setRate())
+	seen := map[*Service]occupancy{}
+	for _, s := range m.Services {
+		seen[s] = occupancyOf(b.log, s)
+	}
+	measured := b.setRate()
+	b.size(seen)
+	b.warnOfLoad(seen, measured)
 	b.setDuration(order)
 	b.caution()
 	return m, nil
@@ -70,42 +64,23 @@ func (b *builder) read(set *spans.Set) ([]int32, error) {
 	if orphans > 0 {
 		b.note("The parent span is missing for %s, whose callers are taken to be outside the system.", document.Counting(orphans, "entry request"))
 	}
+	nameless := 0
+	for i := range f.spans {
+		if f.spans[i].Service == 0 {
+			nameless++
+		}
+	}
+	if nameless > 0 {
+		b.note(`The service name is missing in %s. Such a span belongs to its parent's service, or else to "unknown".`, document.Counting(nameless, "span"))
+	}
 	var names []string
 	for _, g := range generators {
 		names = append(names, cleaned(set.Text(g)))
 	}
 	if len(names) > 0 {
-		b.note("The scenario's clients replace %s, whose spans only send requests.", some(names))
+		b.note("The spans of %s only send requests, so they are taken for a load generator and left out.", some(names))
 	}
 	return entries, nil
-}
-
-func (m *Model) note(format string, args ...any) {
-	m.Notes = append(m.Notes, fmt.Sprintf(format, args...))
-}
-
-func (m *Model) assume(format string, args ...any) {
-	m.Assumptions = append(m.Assumptions, fmt.Sprintf(format, args...))
-}
-
-func (m *Model) warn(format string, args ...any) {
-	m.Warnings = append(m.Warnings, fmt.Sprintf(format, args...))
-}
-
-// SkippedText describes each kind of skipped input.
-func (m *Model) SkippedText() (list []string) {
-	for _, s := range m.Skipped {
-		list = append(list, document.Counting(s.Count, s.Unit)+": "+s.Reason)
-	}
-	return list
-}
-
-// some lists the first few names.
-func some(names []string) string {
-	if len(names) > 4 {
-		return fmt.Sprintf("%s and %d others", strings.Join(names[:3], ", "), len(names)-3)
-	}
-	return strings.Join(names, ", ")
 }
 
 // fit fits the network, the endpoints and the entries.
@@ -153,121 +128,6 @@ func (b *builder) fit(entries []int32) {
 	b.Entries = b.Entries[:min(len(b.Entries), maxTargets)]
 	for _, entry := range b.Entries {
 		slices.Sort(entry.Latencies)
-	}
-}
-
-// checkNames reports the options that name no service.
-func (b *builder) checkNames() error {
-	var names []string
-	known := map[string]bool{"": true}
-	for _, s := range b.Services {
-		names, known[s.Name], known[s.original] = append(names, s.Name), true, true
-	}
-	var errs []error
-	check := func(flag string, given []string) {
-		for _, name := range given {
-			if !known[name] {
-				errs = append(errs, fmt.Errorf("--%s names %q, which is not a service in the traces, want %s", flag, name, document.OneOf(name, names)))
-			}
-		}
-	}
-	check("workers", slices.Sorted(maps.Keys(b.Workers)))
-	check("instances", slices.Sorted(maps.Keys(b.Instances)))
-	check("timeout", slices.Sorted(maps.Keys(b.Timeouts)))
-	return errors.Join(errs...)
-}
-
-// setRate sets the rate of entry requests. It returns the real rate while the traces were taken, or 0 if that is unknown.
-func (b *builder) setRate() (measured float64) {
-	slices.Sort(b.starts)
-	sampled, period, pauses := arrivalRate(b.starts)
-	if b.Traces >= minArrivals {
-		measured = min(sampled/cmp.Or(b.Sampling, 1), 1e9)
-	}
-	switch {
-	case b.Options.Rate > 0:
-		b.Model.Rate, b.rateSource = b.Options.Rate, "from --rate"
-	case measured == 0:
-		b.Model.Rate, b.rateSource = 1, "assumed: the traces are too few or too far apart to give a rate"
-		b.assume("1 request arrives per second, since the traces are too few or too far apart to give a rate (--rate).")
-	default:
-		b.Model.Rate = document.Rounded(measured, 3)
-		b.rateSource = fmt.Sprintf("%d requests in %s", len(b.starts), formatTime(float64(period)))
-		if pauses > 0 {
-			b.note("The rate leaves out %s in which no request arrived.", document.Counting(pauses, "long pause"))
-		}
-		if b.Sampling > 0 {
-			b.rateSource += ", sampled at " + decimal(100*b.Sampling, 3) + "%"
-		} else {
-			b.rateSource += "; assumed: every request was traced"
-			b.assume("Every request was traced and exported, so the rate is %s/s (--sampling, --rate).", decimal(b.Model.Rate, 3))
-		}
-	}
-	return measured
-}
-
-func option[T comparable](values map[string]T, s *Service) T {
-	return cmp.Or(values[s.Name], values[s.original])
-}
-
-// size sets the instances, workers and timeouts, and warns of services that were under load at the measured rate.
-func (b *builder) size(measured float64) {
-	var noWorkers, noInstances, slower, busy []string
-	most := min(services.MaxInstances, 90_000/len(b.Services)) // a scenario has at most 100,000 instances
-	for _, s := range b.Services {
-		o := occupancyOf(b.log, s)
-		s.Workers, s.Instances = option(b.Workers, s), option(b.Instances, s)
-		if s.role != queue {
-			s.Workers, s.Instances = cmp.Or(s.Workers, b.Workers[""]), cmp.Or(s.Instances, b.Instances[""])
-			for _, e := range s.Endpoints {
-				e.eachCall(func(c *Call) { c.timeout = option(b.Timeouts, c.To.Service) })
-			}
-		}
-		if s.Instances == 0 {
-			if s.Instances, s.instancesCounted = min(max(o.instances, 1), most), o.instances > 0; o.instances == 0 {
-				noInstances = append(noInstances, s.Name)
-			}
-		}
-		if s.workersAssumed = s.Workers == 0; s.workersAssumed {
-			s.Workers = ampleWorkers(max(float64(o.peak), s.busyWorkers(b.Model.Rate)/float64(s.Instances)))
-			noWorkers = append(noWorkers, s.Name)
-		} else if load := s.busyWorkers(measured) / float64(s.Workers*s.Instances); load > 0.5 {
-			busy = append(busy, fmt.Sprintf("%s (%.0f %%)", s.Name, 100*load))
-		}
-		if o.slowdown > 0 {
-			slower = append(slower, fmt.Sprintf("%s (%.1f times)", s.Name, o.slowdown))
-		}
-	}
-	if len(noWorkers) > 0 {
-		b.assume("No request waits for a worker at %s. Give the real numbers (--workers) before you raise the load.", some(noWorkers))
-	}
-	if len(noInstances) > 0 {
-		b.assume("There is one instance of %s, since the spans name no hosts (--instances).", some(noInstances))
-	}
-	if len(b.Timeouts) == 0 {
-		b.assume("Calls have no timeouts (--timeout).")
-	}
-	const advice = "Their times then include queueing, which the scenario counts as work. Import traces taken at low load if you can."
-	if len(slower) > 0 {
-		b.warn("The traces were taken under load: requests took longer when others were in flight at %s. "+advice, some(slower))
-	} else if len(busy) > 0 {
-		b.warn("The traces were taken under load: requests in flight filled more than half of the workers at %s. "+advice, some(busy))
-	}
-}
-
-// setDuration makes the run long enough for its percentiles, and short enough to take a second or two.
-func (b *builder) setDuration(order []*Endpoint) {
-	var visits, slow float64
-	for _, e := range order {
-		visits += e.visits
-	}
-	for _, entry := range b.Entries {
-		slow = max(slow, percentile(entry.Latencies, 99).Seconds())
-	}
-	requests := min(max(200_000/visits, 100), 10_000)
-	b.Duration = roundUp(max(requests/b.Model.Rate, 10*slow))
-	if slow > b.Duration.Seconds()/1000 {
-		b.WarmUp = min(roundUp(slow), b.Duration/2)
 	}
 }
 

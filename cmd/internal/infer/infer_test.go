@@ -272,6 +272,9 @@ func TestOptions(t *testing.T) {
 	})
 	require.Contains(t, outline(m), "web: instances: 3 workers: 8 time: 8ms calls: - {to: db, timeout: 50ms} db: instances: 2 workers: 4 time: 2ms "+
 		"clients: timeout: 1s to: web workload: {loop: open, rate: 10/s}")
+	require.Empty(t, m.Warnings)
+	m = traces().infer(t, Options{Workers: map[string]int{"web": 1}, Rate: 600, Endpoints: 1}) // 3 workers, each held for 10 ms
+	require.Equal(t, []string{"At 600 requests per second, the scenario overloads web (200 %). Check --workers, --instances and the rate."}, m.Warnings)
 	_, err := Infer(&traces().Set, Options{Workers: map[string]int{"wbe": 1}})
 	require.ErrorContains(t, err, `--workers names "wbe"`)
 }

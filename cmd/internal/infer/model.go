@@ -1,9 +1,12 @@
 package infer
 
 import (
+	"fmt"
+	"strings"
 	"time"
 
 	"lightcone/cmd/internal/spans"
+	"lightcone/experiments/document"
 )
 
 // Options supplies what traces cannot tell. A zero field selects an assumption, which the model lists. The keys of the
@@ -113,4 +116,32 @@ func (e *Endpoint) eachCall(visit func(*Call)) {
 			visit(c)
 		}
 	}
+}
+
+func (m *Model) note(format string, args ...any) {
+	m.Notes = append(m.Notes, fmt.Sprintf(format, args...))
+}
+
+func (m *Model) assume(format string, args ...any) {
+	m.Assumptions = append(m.Assumptions, fmt.Sprintf(format, args...))
+}
+
+func (m *Model) warn(format string, args ...any) {
+	m.Warnings = append(m.Warnings, fmt.Sprintf(format, args...))
+}
+
+// SkippedText describes each kind of skipped input.
+func (m *Model) SkippedText() (list []string) {
+	for _, s := range m.Skipped {
+		list = append(list, document.Counting(s.Count, s.Unit)+": "+s.Reason)
+	}
+	return list
+}
+
+// some lists the first few names.
+func some(names []string) string {
+	if len(names) > 4 {
+		return fmt.Sprintf("%s and %d others", strings.Join(names[:3], ", "), len(names)-3)
+	}
+	return strings.Join(names, ", ")
 }

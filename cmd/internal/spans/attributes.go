@@ -81,7 +81,7 @@ type attributes struct {
 
 func (a *attributes) set(at slot, value string) {
 	if at.rank > a.ranks[at.attribute] {
-		a.values[at.attribute], a.ranks[at.attribute] = value, at.rank
+		a.values[at.attribute], a.ranks[at.attribute] = strings.TrimSpace(value), at.rank
 	}
 }
 

@@ -207,7 +207,7 @@ func (d *draft) classify(set *Set) {
 		flags |= Proxy
 		d.Instance = set.Intern(d.values[attrInstance])
 	}
-	name := d.operation(d.name)
+	name := d.operation(strings.TrimSpace(d.name))
 	if d.Kind == Consumer && flags&Broker == 0 && !strings.Contains(name, peer) { // Brave names every consumer span "poll"
 		name = strings.TrimSpace(name + " " + peer)
 	}
@@ -216,6 +216,6 @@ func (d *draft) classify(set *Set) {
 
 // locate sets a span's service and instance from its resource.
 func (s *Set) locate(span *Span, resource *attributes) {
-	span.Service = cmp.Or(s.Intern(strings.TrimSpace(resource.values[attrService])), span.Service)
+	span.Service = cmp.Or(s.Intern(resource.values[attrService]), span.Service)
 	span.Instance = cmp.Or(span.Instance, s.Intern(resource.values[attrInstance]))
 }
