@@ -206,6 +206,7 @@ func TestInference(t *testing.T) {
 		"a load generator, a sidecar, and a lost server span": {func(tr *tracer, i int) {
 			r := tr.span(tr.span(tr.span(0, spans.Client, "k6", 0, 10), spans.Server, "web", 0, 10), spans.Server, "web app", 1, 9)
 			if c := tr.span(r, spans.Client, "web>10.0.0.1:80", 2, 6); i%10 > 0 {
+				tr.span(c, spans.Client, "web connect", 2, 3)
 				tr.span(c, spans.Server, "a", 2, 6)
 			}
 		}, "web: time: 6ms calls: - a a: time: 4ms clients: to: web "},
@@ -277,6 +278,13 @@ func TestOptions(t *testing.T) {
 	require.Equal(t, []string{"At 600 requests per second, the scenario overloads web (200 %). Check --workers, --instances and the rate."}, m.Warnings)
 	_, err := Infer(&traces().Set, Options{Workers: map[string]int{"wbe": 1}})
 	require.ErrorContains(t, err, `--workers names "wbe"`)
+}
+
+func TestManyEndpointsAreMerged(t *testing.T) {
+	m := each(1500, func(tr *tracer, i int) { tr.span(0, spans.Server, fmt.Sprintf("s%d e%d", i%100, i/100), 0, 1) }).infer(t, Options{})
+	require.Len(t, m.Services, 100)
+	require.Equal(t, 1500, m.entryRequests())
+	require.Equal(t, "other", m.Services[0].Endpoints[0].Name)
 }
 
 func TestQueueingIsNoticed(t *testing.T) {

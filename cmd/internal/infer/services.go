@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/spans"
+	"lightcone/protocols/services"
 )
 
 const (
@@ -148,6 +149,9 @@ func (p *placer) mergeRare(places []place, mostEndpoints int) (notes []string) {
 			byService[at.service][at.endpoint] += p.counts[i]
 		}
 	}
+	for mostEndpoints > 1 && countEndpoints(byService, mostEndpoints) > services.MaxEndpoints-maxExternal {
+		mostEndpoints--
+	}
 	rare, merged := map[string]map[string]bool{}, 0
 	for service, counts := range byService {
 		rare[service] = rarest(counts, mostEndpoints)
@@ -159,12 +163,21 @@ func (p *placer) mergeRare(places []place, mostEndpoints int) (notes []string) {
 		}
 	}
 	if merged > 0 {
-		notes = append(notes, fmt.Sprintf(`%d rare endpoints were merged into "other", since a service keeps at most %d (--endpoints).`, merged, mostEndpoints))
+		notes = append(notes, fmt.Sprintf(`%d rare endpoints were merged into "other", since a service keeps at most %d (--endpoints) and a scenario %d.`,
+			merged, mostEndpoints, services.MaxEndpoints))
 	}
 	if n := len(rareHosts) + len(rareQueues); n > 0 {
 		notes = append(notes, fmt.Sprintf("%d rarely used hosts or queues were merged into other-hosts or other-queues.", n))
 	}
 	return notes
+}
+
+// countEndpoints returns the number of endpoints that remain if each service keeps at most the given number.
+func countEndpoints(byService map[string]map[string]int, most int) (n int) {
+	for _, counts := range byService {
+		n += min(len(counts), most)
+	}
+	return n
 }
 
 // rarest returns the names that must be merged into one to leave at most the given number.

@@ -182,10 +182,11 @@ func (w *walker) outgoing(i int32, top *spans.Span) {
 		s.Start = top.Start
 	}
 	remote, nested := w.below(i, cmp.Or(s.Service, top.Service), nil, nil)
+	if s.Kind == spans.Producer || len(remote) > 0 { // a client span inside it is the transport, such as the request to the broker
+		nested = slices.DeleteFunc(nested, func(c int32) bool { return w.spans[c].Kind == spans.Client && len(w.children(c)) == 0 })
+	}
 	switch {
 	case s.Kind == spans.Producer || len(remote) > 0 && w.spans[remote[0]].Kind == spans.Consumer:
-		// A client span inside a producer span is the request to the broker.
-		nested = slices.DeleteFunc(nested, func(c int32) bool { return w.spans[c].Kind == spans.Client && len(w.children(c)) == 0 })
 		if len(remote) > 0 || len(nested) == 0 {
 			w.send(s, remote)
 		}

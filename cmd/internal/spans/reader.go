@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -183,6 +184,11 @@ func (d *draft) time() {
 	}
 }
 
+// connectionSteps lists the client spans that Node.js and Go's httptrace record for parts of a call.
+var connectionSteps = []string{
+	"dns.lookup", "tcp.connect", "tls.connect", "http.getconn", "http.dns", "http.connect", "http.tls", "http.headers", "http.send", "http.receive",
+}
+
 // classify sets the span's kind, names and flags from its attributes.
 func (d *draft) classify(set *Set) {
 	if d.Kind = cmp.Or(d.Kind, kindOf(d.values[attrKind])); d.Kind == 0 {
@@ -191,6 +197,9 @@ func (d *draft) classify(set *Set) {
 		if d.values[attrDatabase] != "" || d.values[attrPeer] != "" {
 			d.Kind = Client
 		}
+	}
+	if d.Kind == Client && slices.Contains(connectionSteps, d.name) {
+		d.Kind = Internal
 	}
 	var peer string
 	var flags Flags
