@@ -208,8 +208,8 @@ func (d draws) clients() (c, w section) {
 	return c, w
 }
 
-// faultKinds lists all fault kinds except those that must follow another fault (recover, resume). The most demanding
-// kinds appear more than once.
+// faultKinds lists all fault kinds except those that must follow another fault (recover, resume) and those that need
+// support from the protocol (ask, errors). The most demanding kinds appear more than once.
 var faultKinds = []string{"crash", "crash", "crash", "crash", "stop", "pause", "pause", "isolate", "mute", "deafen", "partition", "partition",
 	"partition", "heal", "backup", "omit-send", "omit-receive", "slow", "drift", "clock-step", "wall-step", "disk-slow", "disk-full", "disk-lost", "disk-old", "lose-writes", "tear-writes", "rot", "disturb", "lie"}
 

@@ -96,7 +96,7 @@ func (w *World) reconsider(id NodeID) {
 	}
 	var receives, full bool
 	var sum load
-	ppm := 0
+	ppm, succeeds := 0, 1.0
 	for i := range w.conditions {
 		if w.conditions[i].is.subject() != id {
 			continue
@@ -112,10 +112,12 @@ func (w *World) reconsider(id NodeID) {
 			full = true
 		case Drift:
 			ppm += a.PPM
+		case FailRequests:
+			succeeds = float64(succeeds * (1 - a.P))
 		}
 	}
 	x := w.coldOf(id)
-	x.store.factor, x.slowness = sum.diskFactor(), sum.factor
+	x.store.factor, x.slowness, x.failing = sum.diskFactor(), sum.factor, 1-succeeds
 	if full != x.store.full {
 		w.fill(id, full)
 	}

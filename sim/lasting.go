@@ -21,6 +21,7 @@ const (
 	DiskFault ImpairmentType = "disk"    // SlowDisk, FullDisk, LoseWrites or TearWrites
 	Disturbed ImpairmentType = "disturb" // Disturb
 	Lying     ImpairmentType = "lie"     // Lie
+	Failing   ImpairmentType = "errors"  // FailRequests
 )
 
 // Starts reports whether the event that carries m starts an impairment. It is false for a nil m.
@@ -40,6 +41,8 @@ func impairmentType(c Condition) ImpairmentType {
 		return Drifting
 	case Disturb:
 		return Disturbed
+	case FailRequests:
+		return Failing
 	}
 	return DiskFault
 }
@@ -67,6 +70,7 @@ func ImpairmentFromText(text string) *Impairment {
 	}{
 		{"omit ", Omitting}, {"slow disk ", DiskFault}, {"slow ", Slowed}, {"drift ", Drifting}, {"fill ", DiskFault},
 		{"lose writes ", DiskFault}, {"tear writes ", DiskFault}, {"disturb ", Disturbed}, {"lie ", Lying},
+		{"fail requests ", Failing},
 	} {
 		// "slow leader by 2: slow n1 by 2" only says which node had the role. The fault itself has its own event.
 		if strings.HasPrefix(text, old.prefix) && !strings.Contains(text, ": "+old.prefix) {

@@ -17,7 +17,7 @@ func TestWhatLastsAndHeals(t *testing.T) {
 	for _, name := range []string{"", "x"} {
 		for _, a := range []sim.Action{
 			sim.OmitSends{Name: name, Node: 1, P: 0.5}, sim.OmitReceives{Name: name, Node: 1, P: 0.5}, sim.Slow{Name: name, Node: 1, Factor: 2},
-			sim.Drift{Name: name, Node: 1, PPM: 9}, sim.SlowDisk{Name: name, Node: 1, Factor: 2}, sim.FullDisk{Name: name, Node: 1},
+			sim.FailRequests{Name: name, Node: 1, P: 1}, sim.Drift{Name: name, Node: 1, PPM: 9}, sim.SlowDisk{Name: name, Node: 1, Factor: 2}, sim.FullDisk{Name: name, Node: 1},
 			sim.LoseWrites{Name: name, Node: 1, P: 1}, sim.TearWrites{Name: name, Node: 1, P: 1}, sim.Disturb{Name: name, Loss: 0.1},
 			sim.Lie{Name: name, Node: 1, How: "l"},
 		} {

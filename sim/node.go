@@ -38,6 +38,7 @@ type cold struct {
 	armed     int      // statusArmed: the number of effects before the crash
 	server    server
 	slowness  float64 // the slowdown factor from Slow; 0 means 1
+	failing   float64 // the probability that a request fails, from FailRequests
 	failed    Time    // when the node last crashed, if Config.FailStop is set
 }
 

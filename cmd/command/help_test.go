@@ -69,6 +69,11 @@ func TestListedExamplesAreAccepted(t *testing.T) {
 	for i, f := range fault.Forms() {
 		require.Contains(t, faults[i].Example, "{kind: "+f.Name+",")
 		require.Equal(t, f.Name, kinds[i])
+		if strings.Contains(faults[i].Example, "service: api") {
+			_, err := experiments.Catalog().Read("a.yaml", []byte("services: {api: {}}\nclients: {workload: {think: 1s}}\nduration: 5s\nfaults: ["+faults[i].Example+"]"))
+			require.NoError(t, err)
+			continue
+		}
 		accept("faults: [" + faults[i].Example + "]")
 	}
 	distributions, names := listed(t, "distributions")

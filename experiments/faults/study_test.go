@@ -23,6 +23,8 @@ func TestGalleryShowsEveryFault(t *testing.T) {
 			continue
 		case "ask": // not a failure, and only for protocols with operations
 			continue
+		case "errors": // only for services
+			continue
 		}
 		require.True(t, hasFault(s, form.Name), "no %s in the scenario", form.Name)
 	}

@@ -43,7 +43,7 @@ type Faults uint8
 const (
 	NoFaults      Faults = iota // the run had none
 	WithoutFaults               // none of the run's faults
-	LastingFaults               // the slowdowns and crashes that last to the end of the run
+	LastingFaults               // the slowdowns, error faults and crashes that last to the end of the run
 )
 
 // Headroom returns the factor by which the peak load can grow; NaN if that is not known.

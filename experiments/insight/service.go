@@ -50,7 +50,7 @@ func (g gauge) canEnd(o services.Outcome) bool {
 	s := &g.System.Services[g.service]
 	switch o {
 	case services.Failed:
-		return errorRate(s) > 0
+		return errorRate(s) > 0 || g.System.ErrorFaults
 	case services.Full:
 		return s.Queue.Limit != nil || s.Messages != nil && s.Messages.Limit > 0
 	case services.Shed:

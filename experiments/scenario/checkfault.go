@@ -38,6 +38,9 @@ func (c *checker) fault(f *Fault, path string) {
 	if entry, ok := c.entry(); ok && f.Kind == "lie" && f.How == declare.Censor && !entry.Censors {
 		c.bad(at("how"), "", "silent, replay or delay: "+entry.Name+" does not model a server that censors a client")
 	}
+	if entry, ok := c.entry(); ok && f.Kind == fault.Errors.String() && !entry.ReturnsErrors {
+		c.bad(at("kind"), "errors with "+entry.Name+", whose servers do not model failed requests", "another kind, such as omit-send or crash; errors applies to a system of services")
+	}
 	if entry, ok := c.entry(); ok && f.Kind == "ask" && c.hasAt(at("operation")) && !slices.Contains(entry.Operations, f.Operation) {
 		want := "another kind: " + entry.Name + " has no operations"
 		if len(entry.Operations) > 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/models/fault"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
 
@@ -21,7 +22,13 @@ func planOf(t testing.TB, more string) *Plan {
 	if strings.Contains(more, "kind: ask") {
 		protocol = "raft" // Raft has operations
 	}
-	s, err := known.Read("kinds.yaml", []byte("protocol: "+protocol+"\nnodes: 3\nduration: 1m\n"+more))
+	catalog := known
+	if strings.Contains(more, "kind: errors") {
+		idle, _ := known.protocol(protocol)
+		idle.ReturnsErrors = true
+		catalog, _ = NewCatalog([]declare.Protocol{idle}, nil)
+	}
+	s, err := catalog.Read("kinds.yaml", []byte("protocol: "+protocol+"\nnodes: 3\nduration: 1m\n"+more))
 	require.NoError(t, err)
 	p, err := s.Plan(1)
 	require.NoError(t, err)
@@ -59,6 +66,7 @@ var statedLines = map[string]string{
 	"rot":          "1s rot n1 \"term\" undetected\n",
 	"disturb":      "1s disturb {n0} | all losing 0.5 delaying 1ms as burst\n3s heal burst\n",
 	"ask":          "1s ask n1 to transfer with {n0}\n",
+	"errors":       "1s fail requests of n1 with 1 as errors-1.n1\n3s heal errors-1.n1\n",
 	"lie":          "1s lie n1 by silent as lie-1.n1\n3s heal lie-1.n1\n",
 }
 
@@ -125,8 +133,8 @@ func TestEveryKindByLawAndByTrace(t *testing.T) {
 			require.Equal(t, 59*sim.Time(time.Second), plan[2].Time)
 		}
 	}
-	require.Equal(t, 23, drawn)
-	require.Equal(t, 16, traced)
+	require.Equal(t, 24, drawn)
+	require.Equal(t, 17, traced)
 }
 
 // comma prefixes keys with a comma, to continue a flow mapping.
@@ -235,6 +243,9 @@ func TestEveryKindIsInTheSchema(t *testing.T) {
 func TestEveryKindWithAWindow(t *testing.T) {
 	var faults strings.Builder
 	for i, form := range fault.Forms() {
+		if form.Name == "errors" { // Raft does not model failed requests
+			continue
+		}
 		fmt.Fprintf(&faults, "  - {kind: %s, at: %ds%s", form.Name, 5+10*i, comma(degrees[form.Name]))
 		if slices.Contains(form.Takes, "node") {
 			faults.WriteString(", node: 1")
@@ -247,4 +258,9 @@ func TestEveryKindWithAWindow(t *testing.T) {
 	o := runServed(t, 1, "protocol: raft\nnodes: 3\nduration: 300s\navailability: {window: 2s}\nfaults:\n"+faults.String())
 	require.NotNil(t, o.Served)
 	require.Equal(t, 300*time.Second, o.Served.Transient.Length()+o.Served.Length())
+}
+
+func TestErrorsNeedAProtocolThatReturnsThem(t *testing.T) {
+	_, err := known.Read("x.yaml", []byte("protocol: raft\nnodes: 3\nduration: 1s\nfaults: [{kind: errors, node: 0, at: 0s}]"))
+	require.ErrorContains(t, err, "x.yaml:4:17: $.faults[0].kind: got errors with raft, whose servers do not model failed requests")
 }

@@ -40,7 +40,7 @@ func (l *leads) at(t sim.Time) sim.NodeID {
 // to the same node.
 func TestFaultsOfTheLeader(t *testing.T) {
 	for _, form := range fault.Forms() {
-		if !slices.Contains(form.Takes, "node") || slices.Contains([]string{"recover", "resume"}, form.Name) {
+		if !slices.Contains(form.Takes, "node") || slices.Contains([]string{"recover", "resume", "errors"}, form.Name) { // Raft returns no errors
 			continue
 		}
 		text := "faults: [{kind: " + form.Name + ", at: 2s, node: leader" + comma(strings.ReplaceAll(degrees[form.Name], "peers: [0]", "peers: [follower]"))

@@ -31,7 +31,7 @@ type Fault struct {
 	Trace  string              `yaml:"trace" jsonschema_description:"recorded outages: a CSV file next to the scenario, or inline CSV, with the columns node, from and to, or node, down and up"`
 	Zero   *document.Moment    `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
 
-	P          document.Probability `yaml:"p" jsonschema_description:"omit-send, omit-receive: probability that a message is omitted; lose-writes, tear-writes: probability that a write is affected"`
+	P          document.Probability `yaml:"p" jsonschema_description:"omit-send, omit-receive: probability that a message is omitted; lose-writes, tear-writes: probability that a write is affected; errors: probability that a request fails (default: 1)"`
 	Max        int                  `yaml:"max" jsonschema:"minimum=1" jsonschema_description:"omit-send, omit-receive, lose-writes, tear-writes: maximum number of messages or writes affected; default: no limit"`
 	Peers      []document.NodeRef   `yaml:"peers" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"omit-send: only messages to these nodes; omit-receive: only messages from these nodes (default: all); ask: the nodes that the operation applies to (default: the protocol's choice or, with up or every, a random node)"`
 	Factor     float64              `yaml:"factor" jsonschema:"minimum=1,maximum=1000000000" jsonschema_description:"slow, disk-slow: slowdown factor"`

@@ -21,6 +21,7 @@ func (x *section) Compose(s *scenario.Scenario, given document.Problems) documen
 		s.Clients.Count = 1
 	}
 	x.system.Users, x.system.Refusal, x.system.Bug = usersOf(s.Clients), x.refusal(&s.Network), x.Bug
+	x.system.ErrorFaults = slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.Kind == fault.Errors.String() })
 	c.surroundings()
 	for _, w := range x.system.Wrongs() {
 		c.wrong(w)

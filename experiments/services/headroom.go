@@ -66,13 +66,14 @@ func capacityOf(o *scenario.Outcome, r *model.Record) insight.Capacity {
 	return c
 }
 
-// lastingFaults returns the slowdowns and crashes that are active throughout the last quarter of a run, rescheduled to
-// time 0. It omits crashes that leave a service without instances, since such a service has no capacity to test.
+// lastingFaults returns the slowdowns, error faults and crashes that are active throughout the last quarter of a run,
+// rescheduled to time 0. It omits crashes that leave a service without instances, since such a service has no capacity to
+// test.
 func lastingFaults(o *scenario.Outcome, system *model.System) (lasting sim.Schedule) {
 	end := o.Result.Now
 	for _, f := range o.Plan.Happened() {
 		switch f.Action.(type) {
-		case sim.Slow, sim.Crash:
+		case sim.Slow, sim.FailRequests, sim.Crash:
 			if f.Time <= end-end/4 {
 				lasting = append(lasting, sim.At{Action: f.Action})
 			}
@@ -90,15 +91,15 @@ func lastingFaults(o *scenario.Outcome, system *model.System) (lasting sim.Sched
 	})
 }
 
-// ends reports whether an action ends a crash or a slowdown.
+// ends reports whether an action ends a crash or a condition, such as a slowdown.
 func ends(action, fault sim.Action) bool {
 	switch a := action.(type) {
 	case sim.Recover:
 		crash, is := fault.(sim.Crash)
 		return is && crash.Node == a.Node
 	case sim.Heal:
-		slow, is := fault.(sim.Slow)
-		return is && (a.Name == "" || a.Name == slow.Name)
+		condition, is := fault.(sim.Condition)
+		return is && (a.Name == "" || a.Name == condition.Label())
 	}
 	return false
 }

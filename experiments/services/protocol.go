@@ -15,7 +15,7 @@ func Protocol() declare.Protocol {
 	return declare.Of(section{}, build, declare.Protocol{
 		Name:   key,
 		About:  "Services that queue requests, process them and call each other, as described in a scenario's services section",
-		Serves: true,
+		Serves: true, ReturnsErrors: true,
 		Bugs: []declare.Bug{
 			bug(model.LostRequest, model.LittlesLaw, "shedding a request also loses the next one"),
 			bug(model.IdleWorker, model.WorkConserved, "a worker stays idle after it sheds a request"),

@@ -28,6 +28,7 @@ var faultItems = []entry{
 	{"rot", "Corrupt one value on a node's disk (bit rot). If 'undetected' is set, readers accept the value as valid.", "{kind: rot, node: 0, at: 1s}"},
 	{"disturb", "Degrade links with extra loss, delay or jitter.", "{kind: disturb, from: [0], loss: 0.2, delay: 50ms, at: 1s, for: 2s}"},
 	{"lie", "Make a node Byzantine. The key 'how' selects its behavior.", "{kind: lie, node: 0, how: silent, at: 1s, for: 2s}"},
+	{"errors", "Make the instances of a service fail each request with probability p (default: 1), as after a bad deploy. Health checks still pass.", "{kind: errors, service: api, instance: 0, p: 0.5, at: 1s, for: 2s}"},
 	{"ask", "Send a node an operator's request, such as a leadership transfer. The protocol defines the operations.", "{kind: ask, node: leader, operation: transfer, at: 1s}"},
 }
 

@@ -43,9 +43,9 @@ func (a *Agenda) Draw(seed uint64) (Plan, error) {
 		case s.At != nil:
 			plan = append(plan, a.stated(i)...)
 		case s.names(a.Nodes):
-			all.Laws = append(all.Laws, a.law(*s, "client-"+s.Kind))
+			all.Laws = append(all.Laws, a.law(s.withDefaults(), "client-"+s.Kind))
 		default:
-			nodes.Laws = append(nodes.Laws, a.law(*s, ""))
+			nodes.Laws = append(nodes.Laws, a.law(s.withDefaults(), ""))
 		}
 	}
 	nodes.Laws = append(nodes.Laws, a.Laws...)
@@ -124,7 +124,7 @@ func (a *Agenda) stated(i int) Plan {
 // actions returns the actions that start a.Faults[i]: one per target node, or a single action for a network fault such
 // as a partition.
 func (a *Agenda) actions(i int) []sim.Action {
-	d := arguments{Spec: a.sided(a.Faults[i])}
+	d := arguments{Spec: a.sided(a.Faults[i].withDefaults())}
 	f := d.form()
 	if by, ok := d.By.(dist.Constant); ok {
 		d.by = time.Duration(by.Value)

@@ -10,7 +10,7 @@ import (
 // Degree is the severity of a fault. Each [Kind] uses the fields that its [Form] lists as keys, and the others must be
 // zero.
 type Degree struct {
-	P      float64       // the probability per message or write, in (0, 1]
+	P      float64       // the probability per message, write or request, in (0, 1]
 	Max    int           // the maximum number of messages or writes affected; 0 means no limit
 	Peers  []sim.NodeID  // affect only messages to or from these nodes; nil means all
 	Factor float64       // the slowdown factor, 1 to 1e9

@@ -22,6 +22,8 @@ func degreeOf(k Kind) Degree {
 		return Degree{P: 0.5, Max: 4}
 	case Slow:
 		return Degree{Factor: 10, Work: time.Millisecond}
+	case Errors:
+		return Degree{P: 0.5}
 	case DiskSlow:
 		return Degree{Factor: 10}
 	case Drift:

@@ -56,6 +56,7 @@
 //	receive omission  arriving messages are not received            omit-receive, deafen    Hadzilacos and Toueg 1994
 //	timing            a node is late, or its clock is wrong         slow, pause, drift,     Cristian 1991
 //	                                                                sim.StepWall
+//	response          a node responds to requests with errors       errors                  Cristian 1991
 //	network           messages are lost, delayed or partitioned     Bursts, Partitions
 //	storage           writes are slow, blocked, lost or torn;       disk-slow, disk-full,
 //	                  stored data is corrupted                      lose-writes,

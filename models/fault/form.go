@@ -107,6 +107,8 @@ var forms = [...]Form{
 		}},
 	{Name: "lie", kind: Lie, Takes: lasting("how"), needs: words("how"), text: "lie NODE by HOW CALLED",
 		does: func(d *arguments) sim.Action { return sim.Lie{Name: d.name, Node: d.node, How: d.How} }},
+	{Name: "errors", kind: Errors, Takes: lasting("p"), word: "return errors", text: "fail requests of NODE with P [as NAME]",
+		does: func(d *arguments) sim.Action { return sim.FailRequests{Name: d.name, Node: d.node, P: d.P} }},
 	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), needs: words("operation"), text: "ask NODE to OPERATION [with PEERS]",
 		does: func(d *arguments) sim.Action { return sim.Ask{Node: d.node, Operation: d.Operation, With: d.Peers} },
 		drawn: func(s *Spec) Law {

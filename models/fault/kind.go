@@ -30,6 +30,7 @@ const (
 	LoseWrites              // acknowledged writes are lost in the next crash: Degree.P, Max
 	TearWrites              // writes are torn in the next crash: Degree.P, Max
 	Lie                     // the node is Byzantine: Degree.How
+	Errors                  // the node responds to some requests with an error: Degree.P
 )
 
 func (k Kind) String() string {

@@ -179,6 +179,7 @@ func TestKindsActAsTheySay(t *testing.T) {
 		DiskLost:    "1s crash n1 losing its disk\n3s recover n1\n",
 		DiskOld:     "0s back up disk of n1\n1s crash n1 restoring its backup\n3s recover n1\n3s back up disk of n1\n",
 		LoseWrites:  "1s lose writes of n1 with 0.5 at most 4 as lose-writes.n1.1\n3s heal lose-writes.n1.1\n",
+		Errors:      "1s fail requests of n1 with 0.5 as errors.n1.1\n3s heal errors.n1.1\n",
 		TearWrites:  "1s tear writes of n1 with 0.5 at most 4 as tear-writes.n1.1\n3s heal tear-writes.n1.1\n",
 		Lie:         "1s lie n1 by silent as lie.n1.1\n3s heal lie.n1.1\n",
 	} {

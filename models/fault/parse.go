@@ -57,6 +57,7 @@ const (
 //	8s fill disk of n2 as f1
 //	8s lose writes of n2 with 0.5 at most 3 as w1
 //	8s tear writes of n2 with 0.5 at most 3 as w2
+//	8s fail requests of n2 with 0.5 as e1
 //	8s rot n2 "term" undetected
 //	8s back up disk of n2
 //	9s crash n2 losing its disk

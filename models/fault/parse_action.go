@@ -12,7 +12,7 @@ import (
 
 const wantSpan = "a duration, such as 10ms"
 
-const actions = "crash, recover, pause, resume, cut, heal, step, lie, omit, slow, drift, fill, lose, tear, rot, back, disturb or ask"
+const actions = "crash, recover, pause, resume, cut, heal, step, lie, omit, slow, drift, fill, lose, tear, rot, back, disturb, fail or ask"
 
 // action parses an action by trying each syntax in forms that starts with its verb. If none matches, it reports the
 // error from the longest partial match.

@@ -36,6 +36,15 @@ type Spec struct {
 	Together      bool   // a recurring fault hits all Nodes at the same times
 }
 
+// withDefaults returns the spec with the default severity of its kind: errors fails every request unless P is set.
+func (s *Spec) withDefaults() Spec {
+	full := *s
+	if s.Kind == Errors.String() && s.P == 0 {
+		full.P = 1
+	}
+	return full
+}
+
 // up returns the distribution of the time to failure. With Every, it returns the period as a placeholder that
 // generators ignore.
 func (s *Spec) up() dist.Dist {

@@ -11,7 +11,8 @@ type Trouble uint8
 
 const (
 	// AnyTrouble is any lasting node fault. The node may be crashed, paused, on the smaller side of a cut, lying,
-	// omitting messages or slow. Its clock may drift, or its disk may be slow, full, or losing or tearing writes.
+	// omitting messages, returning errors or slow. Its clock may drift, or its disk may be slow, full, or losing or
+	// tearing writes.
 	//
 	// Instantaneous faults, such as a clock step or a corrupted value, do not count. Nor do network faults such as
 	// Disturb. Lost writes count while writes are being lost, not until the crash that reveals the loss.

@@ -29,6 +29,8 @@ type Protocol struct {
 	// Censors indicates that a server ignores a client while the Censor lie is in effect on that server (see
 	// sim.Env.Lying).
 	Censors bool
+	// ReturnsErrors indicates that servers call sim.Env.RequestFails, so a scenario may use the fault errors.
+	ReturnsErrors bool
 	// Roles lists the roles that the nodes report (sim.StatusReporter), each a single word. A fault can select a node by role.
 	// A hunt targets the first role.
 	Roles []string

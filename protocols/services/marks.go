@@ -135,6 +135,12 @@ func (b *Books) worded(action, who string) string {
 	if len(words) >= 4 && words[0] == "slow" && words[2] == "by" {
 		return who + " becomes " + words[3] + " times slower"
 	}
+	if len(words) == 6 && words[0] == "fail" && words[4] == "with" {
+		if p, _ := strconv.ParseFloat(words[5], 64); p < 1 {
+			return fmt.Sprintf("%s starts to return errors for %.4g %% of requests", who, 100*p)
+		}
+		return who + " starts to return errors"
+	}
 	for i, word := range words {
 		bare := strings.Trim(word, "{}")
 		number, node := strings.CutPrefix(bare, "n")

@@ -13,6 +13,8 @@ type System struct {
 	Users    Users
 	Refusal  time.Duration // time until a caller learns that an instance has crashed, about a round trip; default 1 ms
 	Bug      Bug
+	// ErrorFaults says that a run may have sim.FailRequests faults, so that every run reports the share of failed requests.
+	ErrorFaults bool
 }
 
 // Law is a distribution of durations, in nanoseconds. The distributions in models/dist implement it.

@@ -145,7 +145,7 @@ func (p *instance) onTaskDue(t *task) {
 
 // worked continues a task whose processing is done.
 func (p *instance) worked(t *task) {
-	if errors := t.is.endpoint.errors; errors > 0 && p.env.Rand().Bool(errors) {
+	if errors := t.is.endpoint.errors; errors > 0 && p.env.Rand().Bool(errors) || p.env.RequestFails() {
 		p.fail(t, Failed)
 		return
 	}

@@ -56,7 +56,7 @@ func (a tapped) Apply(c *sim.Control) {
 			return
 		}
 		a.number = -1
-	case sim.Lie, sim.TearWrites, sim.Ask:
+	case sim.Lie, sim.TearWrites, sim.Ask, sim.FailRequests:
 		s.unsupportedFault(action, "it applies only to handler-based protocols")
 	case sim.Rot:
 		if !action.Undetected || action.Key != "" {
