@@ -224,5 +224,9 @@ func (r *Results) suffering() string {
 	if !row.Harmful {
 		doubt = ", but that could be chance; use more --seeds"
 	}
-	return fmt.Sprintf("Users begin to suffer between %s and %s times the load (%s %% bad%s).", digits(below, 3), digits(row.Factor, 3), percent(row.Bad.Value), doubt)
+	text := fmt.Sprintf("Users begin to suffer between %s and %s times the load (%s %% bad%s).", digits(below, 3), digits(row.Factor, 3), percent(row.Bad.Value), doubt)
+	if c := r.Capacity; c != nil && i > 0 && below > c.Headroom && !r.test.closed {
+		text += fmt.Sprintf(" A lasting load hurts sooner, since queues absorb a step of %s.", seconds(row.For))
+	}
+	return text
 }

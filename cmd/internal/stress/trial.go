@@ -137,17 +137,10 @@ func (t *Test) count(c *counts, op model.Operation, from, to sim.Time) {
 
 // damage records the harm that users may not see.
 func (r *trial) damage(record *model.Record, c *Case) {
-	waiting := func(service int, at time.Duration) (n float64) { // in the last period that ended by then
-		for i := range record.Periods {
-			if p := &record.Periods[i]; p.To <= sim.Time(at) && p.To-p.From > 1 {
-				n = (p.Services[service].Queued + p.Services[service].Backlog) / float64(p.To-p.From)
-			}
-		}
-		return n
-	}
+	before, after := waiting(record, c.from), waiting(record, c.to)
 	total := model.Sum(record.Periods[min(record.First, len(record.Periods)-1):])
 	for i, s := range total.Services {
-		r.Growth = append(r.Growth, math.Round(waiting(i, c.to)-waiting(i, c.from)))
+		r.Growth = append(r.Growth, math.Round(after[i]-before[i]))
 		r.Lost += float64(s.Dead + s.Dropped)
 	}
 	for i, e := range record.Edges {
@@ -156,4 +149,25 @@ func (r *trial) damage(record *model.Record, c *Case) {
 		}
 	}
 	r.Stale = float64(total.Users.Stale)
+}
+
+// waiting returns, by service, the mean number of waiting requests and messages in the last period that ended by the
+// given time. Messages that a consumer is working on do not count.
+func waiting(record *model.Record, at time.Duration) []float64 {
+	n := make([]float64, len(record.System.Services))
+	for _, p := range slices.Backward(record.Periods) {
+		if p.To > sim.Time(at) || p.To-p.From <= 1 {
+			continue
+		}
+		for _, e := range record.Edges { // n first holds the workers of each service's busiest callee
+			if e.From != model.TheUsers {
+				n[e.From] = max(n[e.From], p.Services[e.To].Busy)
+			}
+		}
+		for i, s := range p.Services {
+			n[i] = (s.Queued + max(s.Backlog-n[i], 0)) / float64(p.To-p.From)
+		}
+		break
+	}
+	return n
 }
