@@ -80,7 +80,7 @@ var listed = []struct {
 // systems lists the YAML-only studies of services, in teaching order.
 var systems = []string{
 	"three-tier", "chain", "fan-out", "dead-or-slow", "retry-policies", "burst", "transit-tracker", "training-job", "worker-pool", "map-reduce", "amdahl",
-	"queues", "two-choices", "jackson", "cache-hits", "cache-stampede", "cache-or-replica",
+	"queues", "two-choices", "jackson", "cache-hits", "cache-stampede", "cache-or-replica", "daily-load",
 }
 
 // Catalog returns the catalog of all built-in protocols and studies.
