@@ -11,7 +11,7 @@ import (
 
 // whyStuck explains why a system of services has not recovered after its faults ended. It returns "" for any other run.
 func whyStuck(o *scenario.Outcome) string {
-	if r := services.RecordOf(o); r != nil && faultsOver(r) {
+	if r := services.RecordOf(o); r != nil && faultsOver(r) && !stillRecurring(o.Plan.Scenario, r) {
 		return insight.Stuck(r)
 	}
 	return ""
@@ -21,4 +21,12 @@ func whyStuck(o *scenario.Outcome) string {
 func faultsOver(r *model.Record) bool {
 	end := r.Periods[len(r.Periods)-1].To.Sub(0)
 	return r.Unhealed == 0 && !slices.ContainsFunc(r.System.Users.Surges, func(s model.Surge) bool { return s.At <= end && end < s.At+s.For })
+}
+
+// stillRecurring reports whether random or periodic faults go on into the last tenth of a run. Whether such a run ends
+// between two faults or just after one is a matter of chance.
+func stillRecurring(s *scenario.Scenario, r *model.Record) bool {
+	end := r.Periods[len(r.Periods)-1].To
+	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.Up != nil || f.Every != nil }) &&
+		slices.ContainsFunc(r.Marks, func(m model.Mark) bool { return m.Kind == model.FaultEnds && m.Time > end-end/10 })
 }
