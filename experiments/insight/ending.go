@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/protocols/services"
 )
@@ -30,7 +31,7 @@ func (c *analysis) ending() string {
 	end := when(c.faultLasts(), ", though a fault is still active at the end") + "."
 	switch after, recovered := c.recovery(); {
 	case !recovered:
-		return c.stuck()
+		return c.stuck() + c.loadRose()
 	case after > 0:
 		return fmt.Sprintf("The system is back to normal by %s, %s after %s", c.clock(c.lastFault().Add(after)), lasting(after), oneLine(c.faults[len(c.faults)-1].Text)) + end
 	case c.calm == 0:
@@ -40,6 +41,16 @@ func (c *analysis) ending() string {
 			" Too few operations ended before the first fault to compare p99 latency."
 	}
 	return "From " + c.clock(c.lastFault()) + " on, errors, p99 latency and queues are near their earlier levels" + end
+}
+
+// loadRose returns a caveat if a load curve ends well above its level before the first fault, and otherwise "".
+func (c *analysis) loadRose() string {
+	curve, final := c.System.Users.Curve, c.finalWindow()
+	if curve == nil {
+		return ""
+	}
+	before, after := curve.Mean(0, time.Duration(c.faults[0].Time)), curve.Mean(time.Duration(final.From), time.Duration(final.To))
+	return when(after > 1.1*before, fmt.Sprintf(" The cause may be the load, which rose from %s requests/s before the first fault to %s at the end.", number(before), number(after)))
 }
 
 // stuck explains why the system has not recovered. It does not predict when a queue will have drained: retries, health checks

@@ -139,9 +139,12 @@ func (r *run) amplified(p *period) []float64 {
 	return times
 }
 
-// stationary reports whether the parts of a run can be treated as samples of one steady state: no queue grows
-// throughout, and faults occur in either none of the parts or most of them.
+// stationary reports whether the parts of a run can be treated as samples of one steady state: no load curve changes
+// the rate, no queue grows throughout, and faults occur in either none of the parts or most of them.
 func (r *run) stationary(parts []period) bool {
+	if c := r.System.Users.Curve; c != nil && c.Varies(time.Duration(parts[0].From), time.Duration(r.end())) {
+		return false
+	}
 	struck := map[int]bool{}
 	for _, m := range r.faults {
 		if m.Time > parts[0].From && m.Time < r.end() {

@@ -13,7 +13,7 @@ import (
 // fluidOf returns the fluid model of a scenario. ok is false if the model does not cover the scenario.
 func fluidOf(s *scenario.Scenario) (f overload.Fluid, ok bool) {
 	params, is := s.Params.(*overload.Params)
-	if !is || s.Clients == nil || s.Clients.Workload.Rate == nil || !plainQueue(params) || !askOften(s.Clients) || !stalls(s) {
+	if !is || s.Clients == nil || s.Clients.Workload.Rate == nil || s.Clients.Curve() != nil || !plainQueue(params) || !askOften(s.Clients) || !stalls(s) {
 		return f, false
 	}
 	c := s.Clients

@@ -20,6 +20,9 @@ func (s *Scenario) withClients(server func(sim.NodeID) sim.Process, edits *Edits
 		if err != nil {
 			return nil, err
 		}
+		if curve := s.Clients.curve; curve != nil {
+			configs[i].Curve = curve
+		}
 		if err := configs[i].Validate(); err != nil {
 			return nil, err
 		}

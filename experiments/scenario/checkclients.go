@@ -37,9 +37,7 @@ func (c *checker) clients() {
 	if c.has("clients", "trace") {
 		c.requests()
 	} else {
-		if c.has("clients", "zero") {
-			c.bad("$.clients.zero", "zero without a trace", "this key only with trace")
-		}
+		c.refuseKeys("$.clients", "without a trace", "this key only with trace", "zero", "column", "load-factor", "speedup")
 		c.workload()
 	}
 	c.script()

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -10,22 +11,33 @@ import (
 	"lightcone/sim"
 )
 
-const wantRequests = "the name of a CSV file next to the scenario such as requests.csv, or inline CSV with the columns time,operation,key"
+const wantRequests = "the name of a CSV file next to the scenario such as load.csv, or inline CSV with the columns time,rps or time,operation,key"
 
-// requests reads the request trace and divides it among the clients.
-func (c *checker) requests() {
-	const path = "$.clients.trace"
-	for _, key := range []string{"loop", "think", "arrivals", "rate", "bursts", "operations"} {
-		if c.has("clients", "workload", key) {
-			c.bad("$.clients.workload."+key, key+" together with a trace", "only the trace, which already gives the times of the requests")
+// refuseKeys reports each of the keys that is set in the mapping at path. why follows the key's name in the error.
+func (c *checker) refuseKeys(path, why, want string, keys ...string) {
+	for _, key := range keys {
+		if c.hasAt(path + "." + key) {
+			c.bad(path+"."+key, key+" "+why, want)
 		}
 	}
+}
+
+// requests reads clients.trace. It divides the requests of a request log among the clients.
+func (c *checker) requests() {
+	const path = "$.clients.trace"
+	text, file, ok := c.brought(c.Clients.Trace, path, wantRequests)
+	if ok && (c.Clients.Column != "" || workload.IsCurve(text)) {
+		c.curve(text, file)
+		return
+	}
+	c.refuseKeys("$.clients.workload", "together with a trace", "only the trace, which already gives the times of the requests",
+		"loop", "think", "arrivals", "rate", "bursts", "operations")
 	c.Clients.Workload.Loop = "open"
 	c.drawn(&c.Clients.Workload)
-	text, file, ok := c.brought(c.Clients.Trace, path, wantRequests)
 	if !ok {
 		return
 	}
+	c.refuseKeys("$.clients", "with a request log", "this key only with a load curve, whose columns are time and rps", "load-factor", "speedup")
 	list, err := workload.ReadRequests(text, c.Clients.Zero.Zero())
 	if err != nil {
 		c.tableErrors(err, file, text, path, "the requests")
@@ -46,6 +58,41 @@ func (c *checker) requests() {
 		return
 	}
 	c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
+}
+
+// curve reads a load curve, and gives each client its share of the curve's base rate.
+func (c *checker) curve(text, file string) {
+	const path, of = "$.clients.trace", "$.clients.workload"
+	clients, w := c.Clients, &c.Clients.Workload
+	c.refuseKeys(of, "together with a load curve", "only the curve, which gives the rate; clients.load-factor scales it", "think", "rate", "bursts", "operations")
+	if w.Loop != "" && w.Loop != "open" {
+		c.bad(of+".loop", "", "open, since a load curve gives the rate")
+	}
+	if w.Arrivals == "bursts" {
+		c.bad(of+".arrivals", "", "poisson or constant, with a load curve")
+	}
+	if !c.has("duration") {
+		c.bad("$.duration", "nothing", "the length of the run, since the last rate of a load curve holds forever")
+	}
+	w.Loop, w.Rate = "open", nil
+	c.drawn(w)
+	steps, err := workload.ReadCurve(text, clients.Column, clients.Zero.Zero())
+	if err != nil {
+		c.tableErrors(err, file, text, path, "the load curve")
+		return
+	}
+	speedup := cmp.Or(max(clients.Speedup, 0), 1)
+	beyond := func(s workload.Step) bool { return c.Duration > 0 && float64(s.At)/speedup >= float64(c.Duration) }
+	if i := slices.IndexFunc(steps, beyond); i == 0 && !c.files.saved {
+		c.bad(path, fmt.Sprintf("a curve whose first row is at %v, after the end of the run", steps[0].At), "a longer duration, a speedup or a later zero")
+	} else if i > 0 {
+		clients.late = len(steps) - i
+	}
+	if clients.curve, err = workload.Play(steps, cmp.Or(max(clients.LoadFactor, 0), 1), speedup); err != nil {
+		c.bad(path, "a curve whose peak rate is out of range", "1e-9 to 1e9 requests per second, after load-factor")
+		return
+	}
+	w.Rate = new(document.Frequency(clients.curve.Base() / float64(max(clients.Count, 1))))
 }
 
 // script validates the individually scheduled requests in the scenario's clients.requests list.

@@ -195,11 +195,7 @@ func (c *checker) withoutSystem() {
 		return
 	}
 	only := func(path string, keys ...string) {
-		for _, key := range keys {
-			if c.hasAt(path + "." + key) {
-				c.bad(path+"."+key, key+" with a protocol", "this key only with a services section")
-			}
-		}
+		c.refuseKeys(path, "with a protocol", "this key only with a services section", keys...)
 	}
 	only("$.clients", "to", "endpoint", "entries", "cancel", "surges")
 	only("$.clients.retry", "rate-limit", "avoid", "reselect")

@@ -8,22 +8,25 @@ import (
 // Clients describes the clients: how many there are, what they request, and what they do when they get no response.
 // Clients are nodes too, numbered after the servers.
 type Clients struct {
-	Count     int               `yaml:"count" jsonschema:"required,minimum=1,maximum=10000" jsonschema_description:"number of clients; they are nodes, numbered after the servers"`
-	Regions   []string          `yaml:"regions" jsonschema:"minItems=1" jsonschema_description:"regions of the clients, assigned round robin; default: the scenario's regions"`
-	Timeout   document.Duration `yaml:"timeout" jsonschema:"required" jsonschema_description:"how long a client waits for the response to one attempt, on its own clock"`
-	Deadline  document.Duration `yaml:"deadline" jsonschema_description:"how long a client waits for an operation over all attempts, after which its outcome is unknown; default: forever"`
-	Retry     *Retry            `yaml:"retry" jsonschema_description:"retry policy; default: no retries"`
-	Hedge     document.Duration `yaml:"hedge" jsonschema_description:"send the request to a second server if the first has not responded within this time (writes only with tokens); default: never"`
-	Near      bool              `yaml:"near" jsonschema_description:"contact only the servers in the client's region, if it has any, and follow their redirects to the leader; default: all servers"`
-	Lanes     int               `yaml:"lanes" jsonschema:"minimum=1" jsonschema_description:"maximum number of operations in flight per client, each in its own session; further operations wait; default: no limit"`
-	Tokens    bool              `yaml:"tokens" jsonschema_description:"register a session and send an idempotency token with every operation, so that servers execute it once"`
-	Repeat    bool              `yaml:"repeat" jsonschema_description:"retry a write even without a token, so that it may take effect more than once; by default, a write whose first attempt may have taken effect ends as unknown"`
-	Propagate bool              `yaml:"propagate" jsonschema_description:"send the deadline with every attempt, so that a server can drop queued requests that the client has given up on"`
-	Sticky    bool              `yaml:"sticky" jsonschema_description:"keep using the server that responded last; default: a random server"`
-	Workload  Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
-	Trace     string            `yaml:"trace" jsonschema_description:"recorded requests, replayed at their times in an open loop: a CSV file next to the scenario, or inline CSV. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Each row must be one request; a table of request rates is rejected. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
-	Zero      *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00"`
-	Script    []Request         `yaml:"requests" jsonschema:"maxItems=1000" jsonschema_description:"single requests that the first client sends at given times to given servers, in addition to its workload"`
+	Count      int               `yaml:"count" jsonschema:"required,minimum=1,maximum=10000" jsonschema_description:"number of clients; they are nodes, numbered after the servers"`
+	Regions    []string          `yaml:"regions" jsonschema:"minItems=1" jsonschema_description:"regions of the clients, assigned round robin; default: the scenario's regions"`
+	Timeout    document.Duration `yaml:"timeout" jsonschema:"required" jsonschema_description:"how long a client waits for the response to one attempt, on its own clock"`
+	Deadline   document.Duration `yaml:"deadline" jsonschema_description:"how long a client waits for an operation over all attempts, after which its outcome is unknown; default: forever"`
+	Retry      *Retry            `yaml:"retry" jsonschema_description:"retry policy; default: no retries"`
+	Hedge      document.Duration `yaml:"hedge" jsonschema_description:"send the request to a second server if the first has not responded within this time (writes only with tokens); default: never"`
+	Near       bool              `yaml:"near" jsonschema_description:"contact only the servers in the client's region, if it has any, and follow their redirects to the leader; default: all servers"`
+	Lanes      int               `yaml:"lanes" jsonschema:"minimum=1" jsonschema_description:"maximum number of operations in flight per client, each in its own session; further operations wait; default: no limit"`
+	Tokens     bool              `yaml:"tokens" jsonschema_description:"register a session and send an idempotency token with every operation, so that servers execute it once"`
+	Repeat     bool              `yaml:"repeat" jsonschema_description:"retry a write even without a token, so that it may take effect more than once; by default, a write whose first attempt may have taken effect ends as unknown"`
+	Propagate  bool              `yaml:"propagate" jsonschema_description:"send the deadline with every attempt, so that a server can drop queued requests that the client has given up on"`
+	Sticky     bool              `yaml:"sticky" jsonschema_description:"keep using the server that responded last; default: a random server"`
+	Workload   Workload          `yaml:"workload" jsonschema_description:"what each client requests, and when"`
+	Trace      string            `yaml:"trace" jsonschema_description:"a load curve or a request log, played in an open loop: a CSV file next to the scenario, or inline CSV. A load curve has the columns time and rps; each row gives the total rate of all clients until the next row. In a request log, each row is one request. The column time is required; operation (get, put, append, cas, delete, or an HTTP method), key, value and client are optional. Missing fields are sampled from workload.keys and workload.mix, and rows without a client are assigned round robin"`
+	Zero       *document.Moment  `yaml:"zero" jsonschema_description:"the timestamp in the 'trace' file that marks the start of the run, for files with dates or Unix times, such as 2026-01-05 10:00:00; default for a load curve: its first row"`
+	Column     string            `yaml:"column" jsonschema:"minLength=1,maxLength=1000" jsonschema_description:"load curve: the heading of the column of rates; default: the one column whose heading names a rate, such as rps"`
+	LoadFactor float64           `yaml:"load-factor" jsonschema:"exclusiveMinimum=0,maximum=1000000" jsonschema_description:"load curve: multiplies every rate; default: 1"`
+	Speedup    float64           `yaml:"speedup" jsonschema:"minimum=0.001,maximum=1000000" jsonschema_description:"load curve: divides every time and keeps the rates, so 24 plays a day in an hour; default: 1"`
+	Script     []Request         `yaml:"requests" jsonschema:"maxItems=1000" jsonschema_description:"single requests that the first client sends at given times to given servers, in addition to its workload"`
 
 	To       string  `yaml:"to" jsonschema_description:"with services: the service that clients call; default: the first"`
 	Endpoint string  `yaml:"endpoint" jsonschema_description:"with services: the endpoint that clients call, if the service has endpoints"`
@@ -32,6 +35,8 @@ type Clients struct {
 	Surges   []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`
 
 	requests [][]workload.Request // the recorded requests, by client
+	curve    *workload.Curve
+	late     int // rows of the curve after the end of the run
 }
 
 // Request is a single request at a given time.
@@ -59,6 +64,9 @@ type Surge struct {
 
 // Requests returns the recorded requests of each client.
 func (c *Clients) Requests() [][]workload.Request { return c.requests }
+
+// Curve returns the load curve of all clients together, without surges, or nil if there is none.
+func (c *Clients) Curve() *workload.Curve { return c.curve }
 
 // Retry is a client's retry policy.
 type Retry struct {

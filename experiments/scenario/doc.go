@@ -75,7 +75,7 @@
 // Package check tests the history against the consistency models that the protocol promises (declare.Instance.Promises)
 // or that the scenario names. Faults target servers unless they name clients.
 //
-// With clients.trace, clients replay recorded requests at their original times:
+// With clients.trace, clients replay recorded requests at their original times, or follow a load curve:
 //
 //	clients: {count: 10, timeout: 1s, trace: requests.csv, zero: 2026-01-05 10:00:00}
 //

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -63,9 +64,17 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 	}
 	list = append(list, own...)
 	for i := range list {
+		if m := &list[i]; p.Scenario.LoadVaries() { // intervals within a run assume a steady state
+			m.Low, m.High, m.Level, m.Error, m.Batches, m.TooShort = math.NaN(), math.NaN(), 0, 0, 0, false
+		}
 		list[i] = result.WithinRun(list[i])
 	}
 	return list
+}
+
+// LoadVaries reports whether a load curve changes the rate after the warm-up, so that the run has no steady state.
+func (s *Scenario) LoadVaries() bool {
+	return s.Clients != nil && s.Clients.curve != nil && s.Clients.curve.Varies(time.Duration(s.WarmUp), time.Duration(s.Duration))
 }
 
 // widen inflates the batch-means standard errors of a protocol's metrics by the autocorrelation seen in client

@@ -100,6 +100,7 @@ func (s *Scenario) Reservations() []string {
 func (s *Scenario) askedTooLate() []string {
 	rows := 0
 	if s.Clients != nil && s.Duration > 0 {
+		rows = s.Clients.late
 		for _, r := range slices.Concat(s.Clients.requests...) {
 			if sim.Time(r.At) >= sim.Time(s.Duration) {
 				rows++

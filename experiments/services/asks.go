@@ -35,6 +35,21 @@ func asksOf(c *scenario.Clients, edits *scenario.Edits) ([]model.Workload, error
 	return asks, nil
 }
 
+// curveOf returns the clients' load curve times their surges, or nil if they have no curve.
+func curveOf(c *scenario.Clients) model.Curve {
+	if c == nil || c.Curve() == nil {
+		return nil
+	}
+	if len(c.Surges) == 0 {
+		return c.Curve()
+	}
+	var factors []workload.Step
+	for _, s := range c.Surges {
+		factors = append(factors, workload.Step{At: time.Duration(s.At), Rate: s.Factor}, workload.Step{At: time.Duration(s.At + s.For), Rate: 1})
+	}
+	return c.Curve().Times(factors)
+}
+
 // steadyAsks returns the clients' workloads with the given arrivals and no limit on the number of operations.
 func steadyAsks(c *scenario.Clients, w workload.Workload, arrivals workload.Arrivals) []model.Workload {
 	w.Arrivals, w.Think, w.Ops = arrivals, nil, 0

@@ -60,11 +60,6 @@ func TestAStuckBreakerIsNamed(t *testing.T) {
 	require.Equal(t, []float64{1, 0}, []float64{valueOf(o, "recovered"), valueOf(o, "db: breakers stuck half-open")})
 }
 
-func TestALoadCurveIsRefused(t *testing.T) {
-	_, _, err := catalog.Open("testdata/claims/load-curve-csv.yaml")
-	require.ErrorContains(t, err, `load-curve.csv:1:6: $.clients.trace: got the column "rps", which is not read`)
-}
-
 func TestCapacityByFormula(t *testing.T) {
 	long.Only(t, "a load test for each case")
 	const exp = "time: exponential(mean=10ms)"

@@ -36,6 +36,14 @@ func peakOf(c *scenario.Clients, w workload.Workload, r *model.Record) peak {
 	if asked < fewestOperations {
 		return p
 	}
+	if _, even := w.Arrivals.(workload.Constant); even {
+		p.arrivals = func(rate float64) workload.Arrivals { return workload.Constant(rate) }
+	}
+	if curve, ok := r.System.Users.Curve.(*workload.Curve); ok {
+		begin, end := busiestSteps(curve, time.Duration(from), time.Duration(to))
+		p.rate, p.periods = curve.Mean(begin, end), overlapping(periods, sim.Time(begin), sim.Time(end))
+		return p
+	}
 	if w.Arrivals == nil || c.Requests() != nil {
 		p.periods = busiestStretch(periods)
 		p.rate = rateIn(p.periods)
@@ -50,7 +58,7 @@ func peakOf(c *scenario.Clients, w workload.Workload, r *model.Record) peak {
 		}
 		weighted, covered = weighted+float64((s.Factor-1)*end.Sub(begin).Seconds()), covered+end-begin
 		if s.Factor > max(factor, 1) {
-			p.periods = slices.DeleteFunc(slices.Clone(periods), func(q model.Period) bool { return q.To <= begin || q.From >= end })
+			p.periods = overlapping(periods, begin, end)
 		}
 		factor = max(factor, s.Factor)
 	}
@@ -58,13 +66,10 @@ func peakOf(c *scenario.Clients, w workload.Workload, r *model.Record) peak {
 		factor = max(factor, 1)
 	}
 	p.rate = float64(asked) / weighted * factor
-	switch a := w.Arrivals.(type) {
-	case workload.Constant:
-		p.arrivals = func(rate float64) workload.Arrivals { return workload.Constant(rate) }
-	case workload.Bursts:
+	if a, ok := w.Arrivals.(workload.Bursts); ok {
 		if c.Count == 1 && a.On >= to.Sub(from)/50 { // a long burst counts as the peak load
 			p.rate = float64(a.Peak * factor)
-			break
+			return p
 		}
 		p.rate, p.cycle = float64(a.Rate()*float64(c.Count))*factor, 400*(a.On+a.Off)/time.Duration(c.Count)
 		p.arrivals = func(rate float64) workload.Arrivals {
@@ -72,6 +77,32 @@ func peakOf(c *scenario.Clients, w workload.Workload, r *model.Record) peak {
 		}
 	}
 	return p
+}
+
+// overlapping returns the periods that overlap an interval.
+func overlapping(periods []model.Period, begin, end sim.Time) []model.Period {
+	return slices.DeleteFunc(slices.Clone(periods), func(q model.Period) bool { return q.To <= begin || q.From >= end })
+}
+
+// busiestSteps returns the interval between from and to in which a curve has its highest sustained rate. A step is
+// sustained if it holds fewestOperations or lasts a hundredth of the time. A shorter one is averaged with what follows.
+func busiestSteps(c *workload.Curve, from, to time.Duration) (begin, end time.Duration) {
+	steps, highest := append(c.Steps(), workload.Step{At: to}), -1.0
+	enough := time.Duration(min(fewestOperations*1e9/c.Base(), float64(workload.Never)))
+	for i, s := range steps[:len(steps)-1] {
+		a, b := max(s.At, from), min(steps[i+1].At, to)
+		if b <= a {
+			continue
+		}
+		if shortest := min(c.Stretch(a, enough), (to-from)/100); b-a < shortest {
+			b = min(a+shortest, to)
+			a = b - shortest
+		}
+		if rate := c.Mean(a, b); rate > highest || rate == highest && b-a > end-begin {
+			begin, end, highest = a, b, rate
+		}
+	}
+	return begin, end
 }
 
 func askedIn(periods []model.Period) (n int) {

@@ -57,6 +57,7 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	if err != nil {
 		return nil, err
 	}
+	system.Users.Curve = curveOf(p.Scenario.Clients)
 	m, err := model.New(system)
 	if err != nil {
 		return nil, err

@@ -20,9 +20,9 @@ type startup struct {
 }
 
 // startupOf sums a run's latencies separately for the early phase and for the rest. It returns nil if the run has
-// faults or load surges, and therefore no steady state.
+// faults, load surges or a load curve, and therefore no steady state.
 func startupOf(o *scenario.Outcome) *startup {
-	if len(o.Plan.Faults) > 0 {
+	if len(o.Plan.Faults) > 0 || o.Plan.Scenario.LoadVaries() {
 		return nil
 	}
 	var s startup

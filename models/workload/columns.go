@@ -10,7 +10,7 @@ import (
 	"lightcone/sim/spell"
 )
 
-const wantRequestRows = "one row for each request: a load curve cannot be replayed, so write it as clients.workload.rate with clients.surges"
+const wantRequestRows = "one row for each request, or a load curve with only the columns time and rps (or set clients.column)"
 
 // rateWords lists the words in a heading that suggest that a row represents many requests.
 var rateWords = []string{"rps", "qps", "tps", "rpm", "qpm", "iops", "rate", "count", "requests", "reqs", "queries", "ops", "operations",
@@ -18,7 +18,6 @@ var rateWords = []string{"rps", "qps", "tps", "rpm", "qpm", "iops", "rate", "cou
 
 // checkColumns reports unread columns that the trace's author probably expects to have an effect.
 func checkColumns(t *sheet.Table) (errs []error) {
-	isLog := slices.ContainsFunc(t.Rows, func(r sheet.Row) bool { return r.Cells[1].Text+r.Cells[2].Text+r.Cells[4].Text != "" })
 	for _, column := range t.Unread {
 		heading, name := column[0], strings.ToLower(column[0].Text)
 		got := fmt.Sprintf("the column %.60q, which is not read", heading.Text)
@@ -28,11 +27,16 @@ func checkColumns(t *sheet.Table) (errs []error) {
 			errs = append(errs, heading.Wrong(got, wantRequestRows+"; if each row is a request, remove the column"))
 		case meant != "":
 			errs = append(errs, heading.Wrong(got, fmt.Sprintf("%q, or no such column", meant)))
-		case !isLog:
-			errs = append(errs, heading.Wrong(got, "one row for each request, with the column time and any of operation, key, value and client: rename or remove it"))
+		case !isLog(t):
+			errs = append(errs, heading.Wrong(got, "one row for each request, with the column time and any of operation, key, value and client: rename or remove it; for a load curve, name it in clients.column"))
 		}
 	}
 	return errs
+}
+
+// isLog reports whether a table with the requestColumns gives an operation, a key or a client.
+func isLog(t *sheet.Table) bool {
+	return slices.ContainsFunc(t.Rows, func(r sheet.Row) bool { return r.Cells[1].Text+r.Cells[2].Text+r.Cells[4].Text != "" })
 }
 
 // namesRate reports whether a heading names a request rate or count. It does not match other counts, such as

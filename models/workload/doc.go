@@ -16,7 +16,8 @@
 // time after the previous response, like a fixed number of users, so a slow server gets fewer requests. The two measure
 // different things, and a closed loop hides queueing (Schroeder, Wierman, Harchol-Balter, 2006).
 //
-// A [Replay] is an open loop that sends recorded requests, which [ReadRequests] reads.
+// A [Replay] is an open loop that sends recorded requests, which [ReadRequests] reads. A [Curve] makes the rate of
+// an open loop change over time, as in a load curve that [ReadCurve] reads.
 //
 // All values are immutable and may be shared between worlds. Arrivals, operation kinds and keys use separate random
 // streams, so changing one distribution does not affect the others. Even Bursts is stateless, because an interrupted
@@ -28,12 +29,14 @@
 //
 // # Not modeled
 //
-// Time-of-day rates, sessions of correlated operations, scans, changing key sets and value sizes are not modeled. Each
+// Sessions of correlated operations, scans, changing key sets and value sizes are not modeled. Each
 // write uses a short, unique value.
 //
 // # References
 //
 //   - B. Schroeder, A. Wierman, M. Harchol-Balter, Open Versus Closed: A Cautionary Tale, NSDI 2006.
+//   - E. Çinlar, Introduction to Stochastic Processes, 1975: nonhomogeneous Poisson processes by a change of time.
+//   - H. Chen, Y. Asau, On Generating Random Variates from an Empirical Distribution, AIIE Transactions 6(2), 1974.
 //   - A. Kuczura, The Interrupted Poisson Process As An Overflow Process, Bell System Technical Journal 52(3), 1973.
 //   - W. Fischer, K. Meier-Hellstern, The Markov-modulated Poisson process (MMPP) cookbook, Performance Evaluation
 //     18(2), 1993.

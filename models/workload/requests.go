@@ -38,20 +38,25 @@ var kinds = map[string]Kind{
 	"append": Append, "patch": Append, "cas": CompareAndSwap, "delete": Delete, "del": Delete, "remove": Delete,
 }
 
+var timeNames = []string{"timestamp", "at", "ts", "date", "datetime", "start", "arrival", "@timestamp"}
+
+var requestColumns = []sheet.Column{
+	{Name: "time", Also: timeNames},
+	{Name: "operation", Also: []string{"op", "kind", "method", "type", "command", "verb", "request"}, Optional: true},
+	{Name: "key", Also: []string{"path", "url", "uri", "object", "item", "id"}, Optional: true},
+	{Name: "value", Also: []string{"val", "data", "body"}, Optional: true},
+	{Name: "client", Also: []string{"user", "process", "session", "source"}, Optional: true},
+}
+
 // ReadRequests reads a request trace in any format that package sheet reads. The trace needs a time column, and may
 // have operation, key, value and client columns. Rows may be in any order. Times are written as in a failure log. zero
 // is the date and time at which the run starts, and earlier requests are ignored. The error joins a *sheet.Problem for
 // each invalid row, up to twenty.
 //
-// Each row is one request, so a load curve, whose rows hold a rate or a count, is rejected. Unknown columns are
-// rejected too, unless the table is clearly a request log, such as a web server log with status and bytes columns.
+// Each row is one request, so a load curve, whose rows hold a rate or a count, is rejected (see [ReadCurve]).
+// Unknown columns are rejected too, unless the table is clearly a request log, such as a web server log with status and bytes columns.
 func ReadRequests(text string, zero sheet.Zero) ([]Request, error) {
-	t, err := sheet.Read(text,
-		sheet.Column{Name: "time", Also: []string{"timestamp", "at", "ts", "date", "datetime", "start", "arrival", "@timestamp"}},
-		sheet.Column{Name: "operation", Also: []string{"op", "kind", "method", "type", "command", "verb", "request"}, Optional: true},
-		sheet.Column{Name: "key", Also: []string{"path", "url", "uri", "object", "item", "id"}, Optional: true},
-		sheet.Column{Name: "value", Also: []string{"val", "data", "body"}, Optional: true},
-		sheet.Column{Name: "client", Also: []string{"user", "process", "session", "source"}, Optional: true})
+	t, err := sheet.Read(text, requestColumns...)
 	if err != nil {
 		return nil, err
 	}

@@ -37,12 +37,19 @@ type Timetable interface {
 	From(now time.Duration) (n uint64, before time.Duration)
 }
 
+// Curve makes the rate of an open loop change over time. The curves of package workload implement it.
+type Curve interface {
+	// Stretch returns the actual length of a wait of the workload that starts at time now.
+	Stretch(now, wait time.Duration) time.Duration
+}
+
 // ClientConfig configures a client. Servers, Workload and Timeout are required; the zero value of every other field has
 // a documented meaning.
 type ClientConfig struct {
 	Servers  int           // the servers are nodes 0 to Servers-1
 	Contacts []sim.NodeID  // servers to contact unless redirected to a leader; empty means all
 	Workload Workload      // the operations to issue
+	Curve    Curve         // stretches the waits of the Workload; nil means a steady rate
 	Timeout  time.Duration // timeout of one attempt, on the client's clock
 	Deadline time.Duration // time limit for a whole operation, from when it was issued; 0 means none
 	Retry    Retrier       // nil means a single attempt
@@ -235,7 +242,11 @@ func (c *Client) think(env *sim.Env) {
 	if late := now.Sub(c.due); !c.next.Open || late < heldUp {
 		c.due = now
 	}
-	c.due += sim.Local(min(c.next.Wait, farOff))
+	wait := c.next.Wait
+	if c.cfg.Curve != nil {
+		wait = c.cfg.Curve.Stretch(time.Duration(c.due), wait)
+	}
+	c.due += sim.Local(min(wait, farOff))
 	env.After(max(0, c.due.Sub(now)), newAlarm(arrival, 0))
 }
 

@@ -245,6 +245,18 @@ type Users struct {
 	Entries []Entry    // replaces the To and Endpoint of Call with a random choice for each operation
 	Asks    []Workload // one per user
 	Surges  []Surge    // in time order, without overlaps
+	Curve   Curve      // nil means a steady load; a curve includes the effect of the Surges
+}
+
+// Curve makes the users' rate change over time. Unlike a surge, it does not count as a fault. Times are since the start
+// of the run. The curves of package workload implement it.
+type Curve interface {
+	// Stretch returns the actual length of a wait of the workload that starts at time now.
+	Stretch(now, wait time.Duration) time.Duration
+	// Varies reports whether the rate changes between two times.
+	Varies(from, to time.Duration) bool
+	// Mean returns the mean rate per second between two times.
+	Mean(from, to time.Duration) float64
 }
 
 // Workload generates a user's operations. It must have no mutable state.

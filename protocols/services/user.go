@@ -19,7 +19,7 @@ type user struct {
 func (p *instance) beginAsking() {
 	u := &p.user
 	u.asks, u.draws, u.zero = p.model.system.Users.Asks[p.number], sim.NewRand(p.env.Rand().Uint64()), p.now
-	if len(p.model.system.Users.Surges) > 0 {
+	if users := &p.model.system.Users; len(users.Surges) > 0 || users.Curve != nil {
 		if name, zero := p.stored("zero", 0); p.env.Incarnation() == 0 {
 			p.env.Persist(name, uint64(u.zero))
 		} else {
@@ -31,8 +31,12 @@ func (p *instance) beginAsking() {
 }
 
 func (p *instance) awaitNext() {
-	if u := &p.user; u.more {
-		p.env.After(surged(p.model.system.Users.Surges, p.now.Sub(u.zero), u.next.Wait), alarm{kind: askDue})
+	switch u, users := &p.user, &p.model.system.Users; {
+	case !u.more:
+	case users.Curve != nil:
+		p.env.After(users.Curve.Stretch(p.now.Sub(u.zero), u.next.Wait), alarm{kind: askDue})
+	default:
+		p.env.After(surged(users.Surges, p.now.Sub(u.zero), u.next.Wait), alarm{kind: askDue})
 	}
 }
 

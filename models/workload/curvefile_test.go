@@ -1,0 +1,104 @@
+package workload
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/models/sheet"
+)
+
+// exports all describe 100, 0 and 1500 requests per second, for a minute each.
+var exports = []string{
+	"time,rps\n0,100\n60,0\n120,1500\n",
+	"\ufeffTime;QPS\r\n0s;100,0\r\n1m;0\r\n2m;1.500,0\r\n",
+	"minute,requests_per_second\n2,1500\n0,100\n1,0\n",
+	"time (ms),Requests per minute\n0,6000\n60000,0\n120000,90000\n",
+	"time,rpm,error rate\n23:59,6000,1\n00:00,0,1\n00:01,90000,1\n",
+	"time,requests per row\n11:59 AM,6000\n12:00 PM,0\n12:01 PM,90000\n",
+	"time,req/5min\n0,30000\n60,0\n120,450000\n",
+	"time,krps\n0,0.1\n60,0\n120,1.5\n",
+	"timestamp,value\n1767607200,100\n1767607260,0\n1767607320,1.5e3\n",
+	"Time,Value\n1767607200000,100\n1767607215000,NaN\n1767607230000,\n1767607260000,0\n1767607320000,1500\n",
+	"sep=,\n\"Time\",\"sum(rate(http_requests_total{path=\"\"/min\"\"}[5m]))\"\n2026-01-05 10:00:00,100 req/s\n2026-01-05 10:01:00,0 req/s\n2026-01-05 10:02:00,1.5K req/s\n",
+	"Time,\"{job=\"\"api\"\"}\"\n2026-01-05T10:00:00Z,100\n2026-01-05T11:01:00+01:00,0\n2026-01-05T10:02:00Z,1500\n",
+	"date,requests\n2026-01-05 10:00,100/s\n2026-01-05 10:01,0/s\n2026-01-05 10:02,90K req/m\n",
+}
+
+func TestReadCurve(t *testing.T) {
+	for _, text := range exports {
+		require.True(t, IsCurve(text), text)
+		steps, err := ReadCurve(text, "", sheet.Zero{})
+		require.NoError(t, err, text)
+		require.Len(t, steps, 3, text)
+		for i, rate := range []float64{100, 0, 1500} {
+			require.Equal(t, time.Duration(i)*time.Minute, steps[i].At, text)
+			require.InDelta(t, rate, steps[i].Rate, 1e-9, text)
+		}
+	}
+}
+
+func TestZeroAndColumnOfACurve(t *testing.T) {
+	zero := sheet.Zero{At: time.Date(2026, 1, 5, 10, 0, 30, 0, time.UTC), Known: true}
+	for _, text := range []string{"time,a,b\n10:00,9,1\n10:01,9,2\n", "time,a,B\n1767607200,9,1\n1767607260,9,2\n"} {
+		steps, err := ReadCurve(text, "b", zero)
+		require.NoError(t, err)
+		require.Equal(t, []Step{{-30 * time.Second, 1}, {30 * time.Second, 2}}, steps)
+		c, err := Play(steps, 10, 3)
+		require.NoError(t, err)
+		require.Equal(t, []Step{{0, 10}, {10 * time.Second, 20}}, c.Steps())
+	}
+	_, err := ReadCurve("time,rps\n2026-01-04,1\n", "", zero)
+	require.ErrorContains(t, err, "ends before the run starts")
+}
+
+func TestRequestLogsAreNotCurves(t *testing.T) {
+	for _, text := range []string{"time\n1\n2\n3\n", "time,op,count\n0,get,1\n", "time,value\n0,7\n0.3,8\n1.1,9\n", "time,status\n0,200\n", "time,value\n0,a\n1,b\n2,c\n", "time,users\n0,5\n"} {
+		require.False(t, IsCurve(text), text)
+	}
+}
+
+func TestReadCurveSaysWhatIsWrong(t *testing.T) {
+	for text, want := range map[string]string{
+		"time,rps\n0,-1\n60,many\n":           `(?s)line 2, column 3: got "-1", want a rate from 0.*line 3, column 4: got "many"`,
+		"time,rps\n0,5 ms\n":                  `"5 ms", want a rate`,
+		"time,rps\n0,1 200\n":                 `"1 200", want a rate`,
+		"time,rps\n0,0\n1,NaN\n":              `a curve without load`,
+		"time,rps\n":                          `a curve without load`,
+		"time,rps\n0,1\n0,2\n":                `the same time as in line 2.*add up`,
+		"time,rps\n0,1\n2026-01-05,2\n":       `a date or Unix time, want a time since the start`,
+		"time,rps\n10:05,1\n10:00,2\n":        `before the previous row`,
+		"time,rps\n0,1,5\n":                   `3 fields`,
+		"time,requests\n0,100\n60,100\n":      `^line 1, column 6: got a count of requests without a period[^\n]*$`,
+		"time,http_requests_total{}\n0,100\n": `export a counter with rate`,
+		"time,rate(x[1m]) * 60\n0,100\n":      `unit is unclear`,
+		"time,a rps,b rps\n0,1,2\n":           `several columns.*clients.column with one of "a rps", "b rps"`,
+		strings.Repeat("\n", MaxSteps+1000):   `more than 1048576 rows`,
+	} {
+		_, err := ReadCurve(text, "", sheet.Zero{})
+		require.Error(t, err, "%.80s", text)
+		require.Regexp(t, want, err.Error())
+	}
+}
+
+func FuzzReadCurve(f *testing.F) {
+	for _, text := range exports {
+		f.Add(text, false)
+	}
+	f.Fuzz(func(t *testing.T, text string, known bool) {
+		IsCurve(text)
+		steps, err := ReadCurve(text, "", sheet.Zero{At: time.Unix(1767607230, 0), Known: known})
+		if err != nil {
+			require.ErrorAs(t, err, new(*sheet.Problem))
+			return
+		}
+		c, err := NewCurve(steps)
+		if err != nil {
+			require.ErrorContains(t, err, "no load")
+			return
+		}
+		require.GreaterOrEqual(t, c.Stretch(time.Minute, time.Second), time.Duration(0))
+	})
+}

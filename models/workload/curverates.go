@@ -1,0 +1,162 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"lightcone/models/sheet"
+	"lightcone/sim/amount"
+)
+
+// countWords name a number of requests, without saying in how much time.
+var countWords = []string{"count", "requests", "reqs", "queries", "operations", "calls", "hits", "arrivals", "total", "increase", "n"}
+
+// wordsOf splits a heading into lowercase words. A slash becomes the word "per", and numbers are words of their own.
+func wordsOf(heading string) []string {
+	var b strings.Builder
+	var last rune
+	for _, r := range strings.ReplaceAll(heading, "/", " per ") {
+		if unicode.IsDigit(r) != unicode.IsDigit(last) || unicode.IsUpper(r) && unicode.IsLower(last) {
+			b.WriteByte(' ')
+		}
+		b.WriteRune(unicode.ToLower(r))
+		last = r
+	}
+	return strings.FieldsFunc(b.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+func hasAny(words []string, some ...string) bool {
+	return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(some, w) })
+}
+
+// namesLoad reports whether a heading names a rate or a count of requests, or is a Prometheus series or query.
+func namesLoad(heading string) bool {
+	words := wordsOf(heading)
+	if strings.Contains(heading, "{") || strings.Contains(heading, "rate(") {
+		return true
+	}
+	if hasAny(words, "error", "errors", "failed", "failure", "success", "retry", "cpu", "bytes", "latency") {
+		return false
+	}
+	return perSecond(words) > 0 || hasAny(words, countWords...) || hasAny(words, "rate", "load", "throughput", "traffic", "ops")
+}
+
+// namesValue reports whether a heading is what exports call a series without a name.
+func namesValue(heading string) bool {
+	return hasAny(wordsOf(heading), "value") && len(wordsOf(heading)) <= 2 // such as Value #A or _value
+}
+
+// holdsRates reports whether some cell below a column's heading starts with a number.
+func holdsRates(column []sheet.Cell) bool {
+	return len(column) == 1 || slices.ContainsFunc(column[1:], func(c sheet.Cell) bool { return isNumber(c.Text) })
+}
+
+// perSecond returns the rate per second of the unit that the words name, such as 1/60 for rpm or "req per min", or 0.
+func perSecond(words []string) float64 {
+	for i, w := range words {
+		switch w {
+		case "rps", "qps", "tps", "iops", "reqps", "cps":
+			return 1
+		case "krps", "kqps", "ktps":
+			return 1000
+		case "rpm", "qpm", "tpm", "opm", "cpm", "reqpm":
+			return 1.0 / 60
+		case "rph", "qph", "tph":
+			return 1.0 / 3600
+		}
+		if rest := words[i+1:]; w == "per" && len(rest) > 0 {
+			n, err := strconv.Atoi(rest[0])
+			if err == nil && len(rest) > 1 {
+				rest = rest[1:]
+			}
+			if _, unit, ok := amount.Unit(rest[0]); ok {
+				return 1 / float64(float64(max(n, 1))*unit.Seconds())
+			}
+		}
+	}
+	return 0
+}
+
+// unitOfHeading returns the rate per second that the number 1 stands for in a column. It is 0 if the heading names a
+// count and no period, so that each cell needs its own unit. times holds the times of the rows.
+func unitOfHeading(heading sheet.Cell, times []time.Duration) (float64, *sheet.Problem) {
+	name, _, _ := strings.Cut(heading.Text, "{") // labels may contain anything
+	words := wordsOf(name)
+	switch unit := perSecond(words); {
+	case strings.Contains(name, "rate(") && strings.ContainsAny(heading.Text[strings.LastIndexByte(heading.Text, ')')+1:]+name, "*/"):
+		return 0, heading.Wrong(fmt.Sprintf("%.60q, a query whose unit is unclear", heading.Text), "a heading with the unit, such as rps or rpm")
+	case unit > 0 && hasAny(words, "k", "thousand", "thousands"):
+		return 1000 * unit, nil
+	case unit > 0:
+		return unit, nil
+	case hasAny(words, "per") && hasAny(words, "row", "interval"):
+		return 1 / shortestGap(times).Seconds(), nil
+	case hasAny(words, countWords...) && !hasAny(words, "rate", "irate"):
+		return 0, nil
+	}
+	return 1, nil
+}
+
+// shortestGap returns the shortest time between two rows, or a second if there is only one row.
+func shortestGap(times []time.Duration) (gap time.Duration) {
+	for i := 1; i < len(times); i++ {
+		if d := (times[i] - times[i-1]).Abs(); d > 0 && (gap == 0 || d < gap) {
+			gap = d
+		}
+	}
+	return cmp.Or(gap, time.Second)
+}
+
+// missing lists the ways in which exports write that a sample is missing.
+var missing = []string{"", "nan", "null", "none", "undefined", "na", "n/a", "#n/a", "-", "no data"}
+
+// readRate returns the rate per second in a cell, such as 150 or "1.2K req/s". unit applies if the cell has none.
+func readRate(t *sheet.Table, c sheet.Cell, unit float64) (rate float64, given bool, wrong *sheet.Problem) {
+	if slices.Contains(missing, strings.ToLower(c.Text)) {
+		return 0, false, nil
+	}
+	bad := func(want string) (float64, bool, *sheet.Problem) {
+		return 0, false, c.Wrong(fmt.Sprintf("%.60q", c.Text), want)
+	}
+	const want = "a rate, such as 150 or 1.2K req/s"
+	number := c
+	number.Text = c.Text[:len(c.Text)-len(strings.TrimLeft(c.Text, "0123456789.,+-eE"))]
+	if number.Text == "" {
+		return bad(want)
+	}
+	if rate, wrong = t.Number(number); wrong != nil {
+		return 0, false, wrong
+	}
+	factor, suffix := multiple(strings.TrimSpace(c.Text[len(number.Text):]))
+	if suffix != "" {
+		if unit = perSecond(wordsOf(suffix)); unit == 0 || unicode.IsDigit(rune(suffix[0])) {
+			return bad(want)
+		}
+	}
+	if unit == 0 {
+		return 0, false, &sheet.Problem{Line: t.Header.Line, Column: 1, Got: "a count of requests without a period",
+			Want: `a heading with the unit, such as rps, "requests per minute" or "requests per row"; export a counter with rate(...)`}
+	}
+	if rate = float64(float64(rate*factor) * unit); !(rate >= 0 && rate <= fastest) {
+		return bad(fmt.Sprintf("a rate from 0 to %v per second", fastest))
+	}
+	return rate, true, nil
+}
+
+// multiple splits off a prefix such as the K in "K req/s", and returns its value.
+func multiple(suffix string) (factor float64, rest string) {
+	for _, m := range []struct {
+		prefix string
+		factor float64
+	}{{"K", 1e3}, {"k", 1e3}, {"Mil", 1e6}, {"M", 1e6}} {
+		if rest, ok := strings.CutPrefix(suffix, m.prefix); ok {
+			return m.factor, strings.TrimSpace(rest)
+		}
+	}
+	return 1, suffix
+}
