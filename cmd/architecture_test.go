@@ -58,6 +58,7 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // studies. A package that is not listed is a study.
 var floors = [][]string{
 	{"batch", "chart", "report", "runs"},
+	{"document/internal/promtext"},
 	{"document", "figure", "table"},
 	{"formula", "result", "schematest"},
 	{"grid", "insight"},

@@ -11,7 +11,7 @@ import (
 )
 
 // Law is a distribution of durations, written as text: 25ms, exponential(mean=10ms), uniform(5ms, 15ms). A negative
-// sample counts as 0.
+// sample counts as 0. A Decoder also accepts a mapping that selects a Prometheus histogram (see [Value.LoadMetrics]).
 type Law struct {
 	Text string
 	Dist dist.Dist // in ns
@@ -21,8 +21,9 @@ const wantDistribution = "a duration or a distribution of durations, such as 25m
 
 // JSONSchema returns the schema of the type's text form.
 func (Law) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "string", Description: "a distribution of durations: 25ms, exponential(mean=10ms), uniform(5ms, 15ms), or from measured quantiles: quantiles(p50=2ms, p99=20ms, max=150ms)",
-		Examples: []any{"25ms", "exponential(mean=10ms)", "uniform(5ms, 15ms)", "quantiles(p50=2ms, p99=20ms, max=150ms)"}}
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "string"}, histogramSchema()},
+		Description: "a distribution of durations: 25ms, exponential(mean=10ms), uniform(5ms, 15ms), from measured quantiles: quantiles(p50=2ms, p99=20ms, max=150ms), or from a histogram: {prometheus: metrics.txt, metric: NAME}",
+		Examples:    []any{"25ms", "exponential(mean=10ms)", "uniform(5ms, 15ms)", "quantiles(p50=2ms, p99=20ms, max=150ms)"}}
 }
 
 // Set parses a distribution of durations.

@@ -229,6 +229,9 @@ func (v *Value) Formulaic() any {
 		}
 		return list
 	case Mapping:
+		if v.Raw != "" { // a Prometheus histogram
+			return v.Raw
+		}
 		m := make(map[string]any, len(v.Keys))
 		for _, k := range v.Keys {
 			m[Identifier(k.Name)] = k.Value.Formulaic()

@@ -43,12 +43,13 @@ func (s shape) String() string { return shapeNames[s] }
 // Value is a node of a document, with its position. The keys of a mapping are unique and in document order.
 type Value struct {
 	Shape        shape
-	Raw          string // the text of a scalar
-	Integer      bool   // the number has no fraction or exponent
-	quoted       bool   // the string was in quotes
-	removes      bool   // the null comes from an override, and removes its key
-	Typed        *Value // the value as written, if that differs from its canonical spelling
-	octal        string // in Typed: the value that YAML 1.1 would read
+	Raw          string       // the text of a scalar
+	Integer      bool         // the number has no fraction or exponent
+	quoted       bool         // the string was in quotes
+	removes      bool         // the null comes from an override, and removes its key
+	Typed        *Value       // the value as written, if that differs from its canonical spelling
+	octal        string       // in Typed: the value that YAML 1.1 would read
+	file         *metricsFile // the metrics that the string names: see LoadMetrics
 	Keys         []*Key
 	Items        []*Value
 	Src          *Source

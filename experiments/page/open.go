@@ -24,8 +24,8 @@ type Opened struct {
 // downloaded matches the first line of a scenario that was downloaded from the page.
 var downloaded = regexp.MustCompile(`^# .* --seed (\d+)\s*\n`)
 
-// open reads files as the command does: one scenario or repro, and CSV tables. If there are only tables, they are
-// attached to the request's scenario.
+// open reads files as the command does: one scenario or repro, and data files (CSV tables and Prometheus metrics). If
+// there are only data files, they are attached to the request's scenario.
 func (e Engine) open(q *Question) (*Opened, error) {
 	var main File
 	var errs []error
@@ -34,7 +34,7 @@ func (e Engine) open(q *Question) (*Opened, error) {
 		switch text, err := sheet.Decode(f.Data); {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s: got %w", f.Name, err))
-		case strings.EqualFold(path.Ext(f.Name), ".csv"):
+		case strings.EqualFold(path.Ext(f.Name), ".csv"), document.IsMetricsFile(f.Name) && strings.Contains(text, "_bucket{"):
 			o.Files = append(o.Files, scenario.Attachment{Name: f.Name, Text: text})
 		case main.Name != "":
 			errs = append(errs, fmt.Errorf("%s: got this file as well as %s, want one scenario and its CSV files", f.Name, main.Name))

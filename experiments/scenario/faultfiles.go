@@ -75,15 +75,27 @@ func (a *attachments) text(name string) (string, error) {
 	return text, nil
 }
 
+// metrics returns the contents of a file of Prometheus metrics, if its name is safe to use in a results directory.
+func (a *attachments) metrics(name string) (string, error) {
+	if !plainName(name) {
+		return "", errors.New("which is not a plain file name")
+	}
+	if strings.EqualFold(name, "faults.txt") {
+		return "", errors.New("which is the name of a result file")
+	}
+	return a.text(name)
+}
+
 // isInline reports whether a value is inline CSV as opposed to a file name.
 func isInline(trace string) bool { return strings.ContainsRune(trace, '\n') }
 
 const wantTrace = "the name of a CSV file next to the scenario such as nodes.csv, or inline CSV with the columns node,from,to"
 
 // plainFile reports whether a CSV file's name is safe to use in a results directory.
-func plainFile(name string) bool {
-	base, ok := strings.CutSuffix(name, ".csv")
-	return ok && base != "" && len(name) <= 100 && !strings.HasPrefix(base, ".") && strings.Trim(base, PlainLetters) == ""
+func plainFile(name string) bool { return strings.HasSuffix(name, ".csv") && plainName(name) }
+
+func plainName(name string) bool {
+	return len(name) <= 100 && !strings.HasPrefix(name, ".") && strings.Trim(name, PlainLetters) == ""
 }
 
 // PlainLetters lists the characters that have no special meaning to a file system or a shell.

@@ -72,6 +72,7 @@ func (s *Scenario) interpret(root *document.Value) document.Problems {
 
 // fill fills s from a document. It returns the problems with single values, and those with how the values fit together.
 func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Problems) {
+	root.LoadMetrics(s.files.metrics)
 	d := &document.Decoder{Problems: root.RenameFormerKeys()}
 	d.Into(root, s, "$")
 	if s.Protocol == "" {

@@ -49,6 +49,7 @@ var distributionItems = []entry{
 	{"zipf", "A rank k up to n, with probability proportional to 1/k^s. Multiply by a duration to give it a unit.", "1ms * zipf(n=100, s=1)"},
 	{"quantiles", "Fitted to measured percentiles, and log-normal between them.", "quantiles(p50=2ms, p99=20ms, max=150ms)"},
 	{"empirical", "One of the listed samples, each equally likely.", "empirical(1ms, 2ms, 2ms, 9ms)"},
+	{"histogram", "Cumulative counts up to each bound, as in Prometheus, with an optional mean. {prometheus: metrics.txt, metric: NAME} reads one from a file.", "histogram(5ms: 70, 10ms: 99, inf: 100, mean=4ms)"},
 	{"mixture", "One of several distributions, chosen by weight.", "mixture(0.9: exponential(1ms), 0.1: pareto(5ms, 2))"},
 	{"truncated", "Another distribution, restricted to the range from lo to hi.", "truncated(normal(5ms, 2ms), lo=0ms, hi=10ms)"},
 	{"shifted", "Another distribution plus a constant. You can also write it with +.", "shifted(3ms, exponential(mean=1ms))"},

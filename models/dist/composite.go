@@ -8,6 +8,8 @@ func (p *parser) composite(name string) func(name token, u Unit) (node, error) {
 	switch name {
 	case "empirical":
 		return p.empirical
+	case "histogram":
+		return p.histogram
 	case "mixture":
 		return p.mixture
 	case "quantiles":

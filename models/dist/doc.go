@@ -6,9 +6,9 @@
 //	r := sim.NewRand(seed, sim.ForStudy, 1)
 //	d := dist.Duration(delay, &r)
 //
-// Distributions are plain structs, except for Zipf, Empirical and Quantiles, which have constructors because they
-// precompute tables. Validate reports every problem with a distribution. The other methods assume a valid one and do
-// not check again. Values have no unit; by convention, durations are in nanoseconds and rates are in parts per million.
+// Distributions are plain structs, except for Zipf, Empirical, Histogram and Quantiles, which have constructors because
+// they precompute tables. Validate reports every problem with a distribution. The other methods assume a valid one and
+// do not check again. Values have no unit; by convention, durations are in nanoseconds and rates are in parts per million.
 //
 // # Text form
 //
@@ -30,6 +30,7 @@
 //	mixture(0.9: exponential(1ms), 0.1: pareto(5ms, 2))
 //	empirical(1ms, 2ms, 2ms)
 //	quantiles(p50=2ms, p99=20ms, max=150ms)       measured percentiles, log-normal in between; also min, p99.9
+//	histogram(5ms: 70, 10ms: 99, inf: 100)        cumulative buckets, as in Prometheus; may end in mean=4ms
 //	1ms * poisson(mean=3)                         counts take their unit from a factor; likewise
 //	                                              bernoulli(p), geometric(p), zipf(n, s)
 //
@@ -53,7 +54,7 @@
 // # Not modeled
 //
 // This package has no correlated samples (use a stateful model), sums of two random variables, or multivariate
-// distributions. It does not fit distributions to data, other than through Empirical.
+// distributions. It does not fit distributions to data, other than through Empirical, Histogram and Quantiles.
 //
 // # References
 //

@@ -35,6 +35,8 @@ func appendLaw(b []byte, d Dist, u Unit) []byte {
 			b = appendValue(b, at.Value, u)
 		}
 		return append(b, ')')
+	case Histogram:
+		return appendHistogram(b, d, u)
 	case Empirical:
 		b = append(b, "empirical("...)
 		for i, x := range d.values {

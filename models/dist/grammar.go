@@ -44,7 +44,7 @@ var forms = []form{
 }
 
 // composites lists the distributions that have their own syntax.
-var composites = []string{"empirical", "mixture", "quantiles", "scaled", "shifted", "truncated"}
+var composites = []string{"empirical", "histogram", "mixture", "quantiles", "scaled", "shifted", "truncated"}
 
 func formOf(name string) (form, bool) {
 	for _, f := range forms {

@@ -118,7 +118,7 @@ $('download').onclick = async () => {
   if (session.runs[0].Repro) return download('repro.json', session.runs[0].Repro);
   const line = /^# .* --seed \d+\r?\n/;
   download(fileName(), `# ${$('command').textContent}\n${session.state.Source.replace(line, '')}`);
-  for (const f of session.state.Files ?? []) if (f.name.endsWith('.csv')) download(f.name, f.text);
+  for (const f of session.state.Files ?? []) if (/\.(csv|txt|prom|om)$/i.test(f.name)) download(f.name, f.text);
 };
 
 $('open').onchange = async ({ target }) => {

@@ -1,0 +1,148 @@
+package document
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/invopop/jsonschema"
+
+	"lightcone/experiments/document/internal/promtext"
+	"lightcone/models/dist"
+	"lightcone/sim/amount"
+)
+
+// prometheusKey marks a mapping that stands for a histogram in a file: {prometheus: metrics.txt, metric: ...}.
+const prometheusKey = "prometheus"
+
+// histogramKeys describes the keys of such a mapping.
+var histogramKeys = []struct{ name, kind, about string }{
+	{prometheusKey, "string", "a file of metrics next to the scenario, in the Prometheus text format or OpenMetrics, or that text inline"},
+	{"metric", "string", "name of the histogram; default: the only one in the file"},
+	{"labels", "object", "the value, or a list of values, that each label must have; all series that match are summed"},
+	{"unit", "string", "unit of the buckets, such as ms; default: from the metric's name"},
+	{"linear", "boolean", "ignore _sum and interpolate as histogram_quantile does, even though the mean is then inexact"},
+}
+
+func histogramSchema() *jsonschema.Schema {
+	s := &jsonschema.Schema{Type: "object", Properties: jsonschema.NewProperties(), Required: []string{prometheusKey}, AdditionalProperties: jsonschema.FalseSchema}
+	for _, k := range histogramKeys {
+		s.Properties.Set(k.name, &jsonschema.Schema{Type: k.kind, Description: k.about})
+	}
+	return s
+}
+
+// metricsFile is the outcome of reading the file that a value names.
+type metricsFile struct {
+	name, text string // name is "" for inline text
+	err        error
+}
+
+// IsMetricsFile reports whether a name has the extension of a file of Prometheus metrics.
+func IsMetricsFile(name string) bool {
+	return slices.Contains([]string{".txt", ".prom", ".om"}, strings.ToLower(path.Ext(name)))
+}
+
+// LoadMetrics reads the files that the document's Prometheus histograms name, so that a Decoder can use them. An error
+// from read is reported when the histogram is decoded.
+func (v *Value) LoadMetrics(read func(name string) (string, error)) {
+	v.Each(func(v *Value) {
+		switch name := v.Get(prometheusKey); {
+		case name == nil || name.Shape != Text:
+		case strings.Contains(name.Raw, "\n"):
+			name.file = &metricsFile{text: name.Raw}
+		case IsMetricsFile(name.Raw):
+			text, err := read(name.Raw)
+			name.file = &metricsFile{name.Raw, text, err}
+		}
+	})
+}
+
+// histogram decodes a mapping that selects a Prometheus histogram. It also stores the equivalent histogram(...) in
+// v.Raw, for formulas and for swarm testing.
+func (d *Decoder) histogram(v *Value, law *Law, path string) {
+	d.own = append(d.own, path)
+	before := len(d.Problems)
+	q, source := d.query(v, path), v.Get(prometheusKey)
+	const want = "the name of a .txt, .prom or .om file next to the scenario, or inline Prometheus metrics"
+	if source.file == nil {
+		d.Bad(source, Member(path, prometheusKey), "", want)
+	} else if err := source.file.err; err != nil {
+		d.Bad(source, Member(path, prometheusKey), source.String()+", "+err.Error(), want)
+	}
+	if len(d.Problems) > before {
+		return
+	}
+	h, p := promtext.Read(source.file.text, q)
+	if p != nil {
+		d.Problems = append(d.Problems, metricsProblem(p, v, path))
+		return
+	}
+	v.Raw = dist.Format(h, dist.Durations)
+	*law = Law{v.Raw, h}
+}
+
+// query reads the keys that select a histogram.
+func (d *Decoder) query(v *Value, path string) (q promtext.Query) {
+	for _, k := range v.Keys {
+		at, x := Member(path, k.Name), k.Value
+		switch k.Name {
+		case prometheusKey:
+		case "metric":
+			if q.Metric = x.Raw; x.Shape != Text {
+				d.Bad(x, at, "", "the name of a histogram, such as http_request_duration_seconds")
+			}
+		case "labels":
+			q.Labels = d.labels(x, at)
+		case "unit":
+			if _, q.Unit, _ = amount.Unit(x.Raw); q.Unit == 0 {
+				d.Bad(x, at, "", "a unit of time, such as s or ms")
+			}
+		case "linear":
+			if q.Linear = x.Raw == "true"; x.Shape != Boolean {
+				d.Bad(x, at, "", "true or false")
+			}
+		default:
+			var names []string
+			for _, known := range histogramKeys {
+				names = append(names, known.name)
+			}
+			d.Problems = append(d.Problems, k.Problem(at, "the key "+Shorten(k.Name, 60)+" in a Prometheus histogram", OneOf(k.Name, names)))
+		}
+	}
+	return q
+}
+
+func (d *Decoder) labels(v *Value, path string) map[string][]string {
+	if v.Shape != Mapping {
+		d.Bad(v, path, "", "a mapping such as {route: /cart}")
+	}
+	labels := map[string][]string{}
+	for _, k := range v.Keys {
+		values := k.Value.Items
+		if len(values) == 0 {
+			values = []*Value{k.Value}
+		}
+		for _, x := range values {
+			if x.Shape == Sequence || x.Shape == Mapping {
+				d.Bad(x, Member(path, k.Name), "", "a label value, or a list of them")
+			}
+			labels[k.Name] = append(labels[k.Name], cmp.Or(x.Typed, x).Raw)
+		}
+	}
+	return labels
+}
+
+// metricsProblem places a problem at its line in the file of metrics, or else at the key of v that it concerns.
+func metricsProblem(p *promtext.Problem, v *Value, path string) Problem {
+	source := v.Get(prometheusKey)
+	switch f := source.file; {
+	case p.Line > 0 && f.name != "":
+		return newSource(f.name, f.text).at(p.Line, p.Column, path, p.Got, p.Want)
+	case p.Line > 0:
+		return source.Problem(path, "in line "+strconv.Itoa(p.Line)+" of the metrics "+p.Got, p.Want)
+	}
+	return cmp.Or(v.Get(p.Key), source).Problem(path, p.Got, p.Want)
+}
