@@ -120,7 +120,7 @@ func scenarioReference(t *testing.T, schema string) string {
 	top, sections := head, ""
 	for _, key := range root.keys() {
 		top += keyRow(key, root.Properties[key])
-		if rows := keyRows(&root, key, root.Properties[key], map[string]bool{}); rows != "" && key != "params" {
+		if rows := keyRows(&root, key, root.Properties[key], map[string]bool{"Law": true}); rows != "" && key != "params" {
 			sections += "\n## " + key + "\n" + head + rows
 		}
 	}
@@ -128,6 +128,7 @@ func scenarioReference(t *testing.T, schema string) string {
 }
 
 // keyRows returns a row for each key below path. open holds the definitions that are being listed, since some are recursive.
+// It also holds Law, whose keys for a histogram are documented once, in scenarios.md.
 func keyRows(root *keySchema, path string, s *keySchema, open map[string]bool) (rows string) {
 	if s == nil {
 		return ""

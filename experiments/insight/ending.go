@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"lightcone/protocols/services"
 )
@@ -45,11 +44,11 @@ func (c *analysis) ending() string {
 
 // loadRose returns a caveat if a load curve ends well above its level before the first fault, and otherwise "".
 func (c *analysis) loadRose() string {
-	curve, final := c.System.Users.Curve, c.finalWindow()
-	if curve == nil {
+	if !c.loadVaries(0) {
 		return ""
 	}
-	before, after := curve.Mean(0, time.Duration(c.faults[0].Time)), curve.Mean(time.Duration(final.From), time.Duration(final.To))
+	final := c.finalWindow()
+	before, after := c.offered(0, c.faults[0].Time), c.offered(final.From, final.To)
 	return when(after > 1.1*before, fmt.Sprintf(" The cause may be the load, which rose from %s requests/s before the first fault to %s at the end.", number(before), number(after)))
 }
 

@@ -33,21 +33,36 @@ func (c *analysis) events() []event {
 	}
 	byTime := func(a, b event) int { return cmp.Compare(a.at, b.at) }
 	slices.SortStableFunc(list, byTime)
-	if c.hasRecoveryTime() && !c.faultLasts() { // symptoms after the recovery are noise
+	if c.hasRecoveryTime() && !c.faultLasts() && !c.loadVaries(c.lastFault()) { // symptoms after the recovery are noise
 		if after, recovered := c.recovery(); recovered {
 			until := c.moments[min(over(c.moments, c.lastFault().Add(after)), len(c.moments)-1)].To
 			list = slices.DeleteFunc(list, func(e event) bool { return e.at > until })
 		}
 	}
-	marks, users := c.marked(), []event(nil)
+	marks := c.marked()
+	var users, peak []event
 	if len(list)+len(c.faults) > 0 {
+		peak = c.loadPeak()
 		for _, a := range []degradation{slowing, degrading, failing} {
 			users = append(users, c.first(services.TheUsers, func(p *period, i int) string { return when(c.degradationIn(p, c.inFlight[i]) == a, string(a)) })...)
 		}
 	}
-	list = slices.Concat(list[:min(len(list), mostEvents-len(marks)-len(users))], users, marks)
+	list = slices.Concat(peak, list[:min(len(list), mostEvents-len(peak)-len(marks)-len(users))], users, marks)
 	slices.SortStableFunc(list, byTime)
 	return list
+}
+
+// loadPeak returns an event for the first time window with the highest load, if a load curve rises during the run.
+func (c *analysis) loadPeak() []event {
+	if !c.loadVaries(0) {
+		return nil
+	}
+	offered := func(i int) float64 { return c.offered(c.moments[i].From, c.moments[i].To) }
+	i, most := greatest(len(c.moments), offered)
+	if i <= 0 || most < 1.1*offered(0) {
+		return nil
+	}
+	return []event{{at: c.moments[i].From, service: services.TheUsers, text: "the load rises to " + number(most) + " requests/s"}}
 }
 
 // beforeBreaker keeps the timeline in causal order. If call failures and the breaker that they opened fall in the same time
@@ -65,8 +80,8 @@ func (c *analysis) beforeBreaker(failures []event) []event {
 }
 
 // first returns an event for the first time window that shows a symptom, if there is one. To rule out noise, the symptom
-// must still show when that window is combined with the next two. In a run without faults, the window is combined with all
-// later ones instead.
+// must still show when that window is combined with the next two. In a run with a steady load and no faults, the window is
+// combined with all later ones instead.
 func (c *analysis) first(service int, symptom func(p *period, moment int) string) []event {
 	if len(c.faults) == 0 && c.batches != nil {
 		return nil
@@ -79,7 +94,7 @@ func (c *analysis) first(service int, symptom func(p *period, moment int) string
 		if len(next) < 3 && (len(c.faults) == 0 || c.lastFault() < c.moments[max(0, i-3)].From) {
 			break // too little of the run is left to confirm it
 		}
-		if len(c.faults) > 0 {
+		if len(c.faults) > 0 || c.loadVaries(0) {
 			next = next[:min(len(next), 3)]
 		}
 		if longer := c.sum(next); symptom(&longer, i) != "" {

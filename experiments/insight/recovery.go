@@ -120,8 +120,8 @@ const settled = 3
 
 // recovery returns how long the system stays unhealthy after the last fault, and whether it recovers. A busy queue has
 // unhealthy windows by chance. So once the system has been healthy for a tenth of the run, an unhealthy window counts
-// only if the rest of the run is unhealthy as a whole. If problems come in waves, the healthy time at the end must be
-// longer than any gap between two waves.
+// only if the rest of the run is unhealthy as a whole, and no load curve can explain that. If problems come in waves, the
+// healthy time at the end must be longer than any gap between two waves.
 func (c *analysis) recovery() (after time.Duration, recovered bool) {
 	until, last, lull := c.lastFault(), -1, sim.Time(0)
 	for i := c.calm; i < len(c.moments); i++ {
@@ -131,7 +131,7 @@ func (c *analysis) recovery() (after time.Duration, recovered bool) {
 			continue
 		}
 		if m.From-until > c.end()/10 {
-			if rest := c.since(until); !c.troubled(&rest, i) {
+			if rest := c.since(until); c.loadVaries(until) || !c.troubled(&rest, i) {
 				break
 			}
 		}

@@ -142,7 +142,7 @@ func (r *run) amplified(p *period) []float64 {
 // stationary reports whether the parts of a run can be treated as samples of one steady state: no load curve changes
 // the rate, no queue grows throughout, and faults occur in either none of the parts or most of them.
 func (r *run) stationary(parts []period) bool {
-	if c := r.System.Users.Curve; c != nil && c.Varies(time.Duration(parts[0].From), time.Duration(r.end())) {
+	if r.loadVaries(parts[0].From) {
 		return false
 	}
 	struck := map[int]bool{}
@@ -171,4 +171,15 @@ func grows(parts []period, service int) bool {
 func (r *run) clock(t sim.Time) string {
 	size, name := unitOf(float64(r.end()))
 	return fixed(float64(t)/size, max(0, 4-len(fixed(float64(r.end())/size, 0)))) + " " + name
+}
+
+// loadVaries reports whether a load curve changes the rate between a given time and the end of the run.
+func (r *run) loadVaries(from sim.Time) bool {
+	curve := r.System.Users.Curve
+	return curve != nil && curve.Varies(time.Duration(from), time.Duration(r.end()))
+}
+
+// offered returns the mean rate of the run's load curve between two times.
+func (r *run) offered(from, to sim.Time) float64 {
+	return r.System.Users.Curve.Mean(time.Duration(from), time.Duration(to))
 }

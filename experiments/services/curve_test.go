@@ -95,3 +95,13 @@ func TestKeysThatDoNotFitALoadCurve(t *testing.T) {
 		require.ErrorContains(t, err, want, set)
 	}
 }
+
+// The service is overloaded from 120 s, when the load rises above 200 requests per second.
+func TestFindingsBlameTheLoadWhenItRises(t *testing.T) {
+	_, text := fromFile(t, "load-curve-csv", scenario.Execution{})
+	require.Regexp(t, `events: by 12\d s the load rises to 300 requests/s; by 12\d s (api runs out of workers|requests pile up at api)`, text)
+	o, _ := fromFile(t, "load-curve-csv", scenario.Execution{Lean: true}, "faults=[{kind: errors, service: api, at: 20s, for: 5s}]")
+	require.Equal(t, 1.0, valueOf(o, "recovered"), "the overload comes long after the fault")
+	_, text = fromFile(t, "load-curve-csv", scenario.Execution{}, "faults=[{kind: errors, service: api, at: 110s, for: 15s}]")
+	require.Contains(t, text, "The cause may be the load, which rose from 123 requests/s before the first fault to 300 at the end.")
+}

@@ -15,7 +15,7 @@ var exports = []string{
 	"time,rps\n0,100\n60,0\n120,1500\n",
 	"\ufeffTime;QPS\r\n0s;100,0\r\n1m;0\r\n2m;1.500,0\r\n",
 	"minute,requests_per_second\n2,1500\n0,100\n1,0\n",
-	"time (ms),Requests per minute\n0,6000\n60000,0\n120000,90000\n",
+	"time (ms),Requests per minute\n0,6 000\n60000,0\n120000,90\u00a0000\n",
 	"time,rpm,error rate\n23:59,6000,1\n00:00,0,1\n00:01,90000,1\n",
 	"time,requests per row\n11:59 AM,6000\n12:00 PM,0\n12:01 PM,90000\n",
 	"time,req/5min\n0,30000\n60,0\n120,450000\n",
@@ -64,7 +64,7 @@ func TestReadCurveSaysWhatIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
 		"time,rps\n0,-1\n60,many\n":           `(?s)line 2, column 3: got "-1", want a rate from 0.*line 3, column 4: got "many"`,
 		"time,rps\n0,5 ms\n":                  `"5 ms", want a rate`,
-		"time,rps\n0,1 200\n":                 `"1 200", want a rate`,
+		"time,rps\n0,1 20\n":                  `"1 20", want a rate`,
 		"time,rps\n0,0\n1,NaN\n":              `a curve without load`,
 		"time,rps\n":                          `a curve without load`,
 		"time,rps\n0,1\n0,2\n":                `the same time as in line 2.*add up`,

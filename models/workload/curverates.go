@@ -124,15 +124,15 @@ func readRate(t *sheet.Table, c sheet.Cell, unit float64) (rate float64, given b
 		return 0, false, c.Wrong(fmt.Sprintf("%.60q", c.Text), want)
 	}
 	const want = "a rate, such as 150 or 1.2K req/s"
-	number := c
-	number.Text = c.Text[:len(c.Text)-len(strings.TrimLeft(c.Text, "0123456789.,+-eE"))]
+	text, number := ungrouped(c.Text), c
+	number.Text = text[:len(text)-len(strings.TrimLeft(text, "0123456789.,+-eE"))]
 	if number.Text == "" {
 		return bad(want)
 	}
 	if rate, wrong = t.Number(number); wrong != nil {
 		return 0, false, wrong
 	}
-	factor, suffix := multiple(strings.TrimSpace(c.Text[len(number.Text):]))
+	factor, suffix := multiple(strings.TrimSpace(text[len(number.Text):]))
 	if suffix != "" {
 		if unit = perSecond(wordsOf(suffix)); unit == 0 || unicode.IsDigit(rune(suffix[0])) {
 			return bad(want)
@@ -146,6 +146,20 @@ func readRate(t *sheet.Table, c sheet.Cell, unit float64) (rate float64, given b
 		return bad(fmt.Sprintf("a rate from 0 to %v per second", fastest))
 	}
 	return rate, true, nil
+}
+
+// ungrouped removes the spaces or apostrophes that group a leading number's digits in threes, as in 1 250.
+func ungrouped(text string) string {
+	const digits = "0123456789"
+	for range 3 {
+		rest := strings.TrimLeft(text, digits)
+		after := strings.TrimLeft(rest, " '’\u00a0\u202f")
+		if rest == text || after == rest || len(after)-len(strings.TrimLeft(after, digits)) != 3 {
+			break
+		}
+		text = text[:len(text)-len(rest)] + after
+	}
+	return text
 }
 
 // multiple splits off a prefix such as the K in "K req/s", and returns its value.
