@@ -29,7 +29,7 @@ func (d *Decoder) Into(v *Value, ptr any, path string) {
 // decode decodes v into dst, which must be settable.
 func (d *Decoder) decode(v *Value, dst reflect.Value, path string) {
 	if law, ok := dst.Addr().Interface().(*Law); ok && v.Get(prometheusKey) != nil {
-		d.histogram(v, law, path)
+		d.own, d.Problems = append(d.own, path), append(d.Problems, law.setHistogram(v, path)...)
 		return
 	}
 	switch t := dst.Addr().Interface().(type) {

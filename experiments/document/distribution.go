@@ -39,6 +39,17 @@ func (l *Law) Set(v *Value) *Complaint {
 	return c
 }
 
+// setHistogram reads a mapping that selects a Prometheus histogram. It also stores the equivalent histogram(...) in
+// v.Raw, for formulas and for swarm testing.
+func (l *Law) setHistogram(v *Value, path string) Problems {
+	h, problems := readHistogram(v, path)
+	if problems == nil {
+		v.Raw = dist.Format(h, dist.Durations)
+		*l = Law{v.Raw, h}
+	}
+	return problems
+}
+
 // Constant reports whether the distribution is a single duration.
 func (l *Law) Constant() bool {
 	_, ok := l.Dist.(dist.Constant)

@@ -34,12 +34,6 @@ func histogramSchema() *jsonschema.Schema {
 	return s
 }
 
-// metricsFile is the outcome of reading the file that a value names.
-type metricsFile struct {
-	name, text string // name is "" for inline text
-	err        error
-}
-
 // IsMetricsFile reports whether a name has the extension of a file of Prometheus metrics.
 func IsMetricsFile(name string) bool {
 	return slices.Contains([]string{".txt", ".prom", ".om"}, strings.ToLower(path.Ext(name)))
@@ -60,64 +54,67 @@ func (v *Value) LoadMetrics(read func(name string) (string, error)) {
 	})
 }
 
-// histogram decodes a mapping that selects a Prometheus histogram. It also stores the equivalent histogram(...) in
-// v.Raw, for formulas and for swarm testing.
-func (d *Decoder) histogram(v *Value, law *Law, path string) {
-	d.own = append(d.own, path)
-	before := len(d.Problems)
+// histogramReader collects the problems of a mapping that selects a Prometheus histogram.
+type histogramReader struct{ problems Problems }
+
+func (d *histogramReader) bad(v *Value, path, got, want string) {
+	d.problems = append(d.problems, v.Problem(path, cmp.Or(got, v.String()), want))
+}
+
+// readHistogram returns the Prometheus histogram that a mapping selects.
+func readHistogram(v *Value, path string) (h dist.Histogram, _ Problems) {
+	d := &histogramReader{}
 	q, source := d.query(v, path), v.Get(prometheusKey)
 	const want = "the name of a .txt, .prom or .om file next to the scenario, or inline Prometheus metrics"
 	if source.file == nil {
-		d.Bad(source, Member(path, prometheusKey), "", want)
+		d.bad(source, Member(path, prometheusKey), "", want)
 	} else if err := source.file.err; err != nil {
-		d.Bad(source, Member(path, prometheusKey), source.String()+", "+err.Error(), want)
+		d.bad(source, Member(path, prometheusKey), source.String()+", "+err.Error(), want)
 	}
-	if len(d.Problems) > before {
-		return
+	if len(d.problems) > 0 {
+		return h, d.problems
 	}
 	h, p := promtext.Read(source.file.text, q)
 	if p != nil {
-		d.Problems = append(d.Problems, metricsProblem(p, v, path))
-		return
+		return h, Problems{metricsProblem(p, v, path)}
 	}
-	v.Raw = dist.Format(h, dist.Durations)
-	*law = Law{v.Raw, h}
+	return h, nil
 }
 
 // query reads the keys that select a histogram.
-func (d *Decoder) query(v *Value, path string) (q promtext.Query) {
+func (d *histogramReader) query(v *Value, path string) (q promtext.Query) {
 	for _, k := range v.Keys {
 		at, x := Member(path, k.Name), k.Value
 		switch k.Name {
 		case prometheusKey:
 		case "metric":
 			if q.Metric = x.Raw; x.Shape != Text {
-				d.Bad(x, at, "", "the name of a histogram, such as http_request_duration_seconds")
+				d.bad(x, at, "", "the name of a histogram, such as http_request_duration_seconds")
 			}
 		case "labels":
 			q.Labels = d.labels(x, at)
 		case "unit":
 			if _, q.Unit, _ = amount.Unit(x.Raw); q.Unit == 0 {
-				d.Bad(x, at, "", "a unit of time, such as s or ms")
+				d.bad(x, at, "", "a unit of time, such as s or ms")
 			}
 		case "linear":
 			if q.Linear = x.Raw == "true"; x.Shape != Boolean {
-				d.Bad(x, at, "", "true or false")
+				d.bad(x, at, "", "true or false")
 			}
 		default:
 			var names []string
 			for _, known := range histogramKeys {
 				names = append(names, known.name)
 			}
-			d.Problems = append(d.Problems, k.Problem(at, "the key "+Shorten(k.Name, 60)+" in a Prometheus histogram", OneOf(k.Name, names)))
+			d.problems = append(d.problems, k.Problem(at, "the key "+Shorten(k.Name, 60)+" in a Prometheus histogram", OneOf(k.Name, names)))
 		}
 	}
 	return q
 }
 
-func (d *Decoder) labels(v *Value, path string) map[string][]string {
+func (d *histogramReader) labels(v *Value, path string) map[string][]string {
 	if v.Shape != Mapping {
-		d.Bad(v, path, "", "a mapping such as {route: /cart}")
+		d.bad(v, path, "", "a mapping such as {route: /cart}")
 	}
 	labels := map[string][]string{}
 	for _, k := range v.Keys {
@@ -127,7 +124,7 @@ func (d *Decoder) labels(v *Value, path string) map[string][]string {
 		}
 		for _, x := range values {
 			if x.Shape == Sequence || x.Shape == Mapping {
-				d.Bad(x, Member(path, k.Name), "", "a label value, or a list of them")
+				d.bad(x, Member(path, k.Name), "", "a label value, or a list of them")
 			}
 			labels[k.Name] = append(labels[k.Name], cmp.Or(x.Typed, x).Raw)
 		}

@@ -56,6 +56,12 @@ type Value struct {
 	Line, Column int
 }
 
+// metricsFile is the outcome of reading the file that a value names.
+type metricsFile struct {
+	name, text string // name is "" for inline text
+	err        error
+}
+
 // Key is a key of a mapping, with its value and its position.
 type Key struct {
 	Name         string

@@ -113,3 +113,7 @@ func (s *sample) readLabels(text string) (rest, want string) {
 	}
 	return strings.TrimLeft(rest[1:], blanks), ""
 }
+
+func (s *sample) wrong(got, want string) *Problem {
+	return &Problem{Line: s.line, Column: 1, Got: got, Want: want}
+}

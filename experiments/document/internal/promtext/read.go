@@ -10,14 +10,10 @@ import (
 
 	"lightcone/models/dist"
 	"lightcone/sim/amount"
-	"lightcone/sim/spell"
 )
 
-// Limits on the chosen metric.
-const (
-	MaxSamples = 500_000 // selected lines
-	MaxBuckets = 4000
-)
+// MaxSamples is the maximum number of lines that a query may select.
+const MaxSamples = 500_000
 
 // Query selects a histogram.
 type Query struct {
@@ -26,19 +22,6 @@ type Query struct {
 	Unit   time.Duration       // the unit of the values; 0 takes it from # UNIT or from the metric's name
 	Linear bool                // ignore _sum, and interpolate exactly as histogram_quantile does
 }
-
-// Problem is an error in the text or in the query.
-type Problem struct {
-	Line, Column int    // from 1; 0 if the problem is not at one line
-	Key          string // without a line: the part of the query to change (metric, labels or unit), or ""
-	Got, Want    string
-}
-
-func (p *Problem) Error() string {
-	return fmt.Sprintf("promtext: line %d: got %s, want %s", p.Line, p.Got, p.Want)
-}
-
-const wantClassic = `a classic histogram, with lines such as NAME_bucket{le="0.1"} 7: native histograms are not supported, so configure explicit buckets`
 
 // Read returns the distribution, in nanoseconds, of the histogram that q selects.
 func Read(text string, q Query) (dist.Histogram, *Problem) {
@@ -155,10 +138,6 @@ func (s *sample) matches(labels map[string][]string) bool {
 	return true
 }
 
-func (s *sample) wrong(got, want string) *Problem {
-	return &Problem{Line: s.line, Column: 1, Got: got, Want: want}
-}
-
 // unmatched reports a label or a value of the query that the metric does not have. seen holds the values of each label.
 func unmatched(labels map[string][]string, seen map[string]map[string]bool, some bool) *Problem {
 	for _, name := range slices.Sorted(maps.Keys(labels)) {
@@ -198,8 +177,6 @@ func notClassic(samples []sample, metric string, unit time.Duration) *Problem {
 	return &Problem{Key: "metric", Got: quoted(metric) + ", which has no buckets", Want: wantClassic}
 }
 
-const wantObservations = "at least one observation: scrape the metrics after some traffic"
-
 // unitIn returns the last unit of time that a name contains, such as seconds, or 0.
 func unitIn(name string) time.Duration {
 	words := strings.FieldsFunc(name, func(r rune) bool { return r == '_' || r == '.' || r == ':' })
@@ -209,22 +186,4 @@ func unitIn(name string) time.Duration {
 		}
 	}
 	return 0
-}
-
-func quoted(s string) string { return fmt.Sprintf("%q", spell.Clip(s, 100)) }
-
-// listed lists a few names, starting with those most like the given one.
-func listed(names []string, like string) string {
-	const most = 20
-	if i := slices.IndexFunc(names, func(n string) bool { return like != "" && len(n)+len(like) < 400 && spell.Distance(n, like) <= 2 }); i > 0 {
-		names[0], names[i] = names[i], names[0]
-	}
-	var list []string
-	for _, name := range names[:min(len(names), most)] {
-		list = append(list, quoted(name))
-	}
-	if len(names) > most {
-		list = append(list, fmt.Sprintf("and %d more", len(names)-most))
-	}
-	return cmp.Or(strings.Join(list, ", "), "none")
 }

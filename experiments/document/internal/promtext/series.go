@@ -12,6 +12,9 @@ import (
 	"lightcone/models/dist"
 )
 
+// MaxBuckets is the maximum number of buckets in a histogram.
+const MaxBuckets = 4000
+
 // series is the histogram of one label set.
 type series struct {
 	first      sample
