@@ -67,6 +67,20 @@ func TestStress(t *testing.T) {
 	}
 }
 
+func TestStressReportsAViolation(t *testing.T) {
+	inEmptyDir(t)
+	const lossy = `
+services: {queue: {messages: {visibility: 1s}, calls: [worker]}, worker: {workers: 9, time: 50ms}}
+params: {bug: ack-before-disk}
+disk: {latency: 200ms}
+clients: {workload: {loop: open, rate: 50/s}}
+duration: 1m`
+	require.NoError(t, os.WriteFile("lossy.yaml", []byte(lossy), 0o644))
+	code, out, errs := lightcone(t, "stress", "lossy.yaml", "--seeds", "2", "--for", "2s", "--load", "2")
+	require.Equal(t, exitFailed, code, errs)
+	require.Contains(t, out, `Checks failed: queue dead violates "no acknowledged message is lost"`)
+}
+
 func TestStressRefuses(t *testing.T) {
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("shop.yaml", []byte(stressed), 0o644))
