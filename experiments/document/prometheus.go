@@ -36,7 +36,7 @@ func histogramSchema() *jsonschema.Schema {
 
 // IsMetricsFile reports whether a name has the extension of a file of Prometheus metrics.
 func IsMetricsFile(name string) bool {
-	return slices.Contains([]string{".txt", ".prom", ".om"}, strings.ToLower(path.Ext(name)))
+	return slices.Contains([]string{".txt", ".prom", ".om"}, path.Ext(name))
 }
 
 // LoadMetrics reads the files that the document's Prometheus histograms name, so that a Decoder can use them. An error

@@ -77,7 +77,7 @@ func (a *attachments) text(name string) (string, error) {
 
 // metrics returns the contents of a file of Prometheus metrics, if its name is safe to use in a results directory.
 func (a *attachments) metrics(name string) (string, error) {
-	if !plainName(name) {
+	if !plainName(name) || strings.IndexAny(name, "-_") == 0 {
 		return "", errors.New("which is not a plain file name")
 	}
 	if strings.EqualFold(name, "faults.txt") {

@@ -31,7 +31,9 @@ func TestAHistogramGivesTheSaturationRate(t *testing.T) {
 	o := run(t, s, scenario.Execution{Lean: true})
 	require.InEpsilon(t, 2/0.012, valueOf(o, "throughput"), 0.05)
 
-	saved, err := catalog.ReadSaved(s.Name, s.Source(), s.Files(), nil)
+	repro, err := catalog.ReadRepro("repro.json", o.Repro().JSON())
+	require.NoError(t, err)
+	saved, err := catalog.ReadSaved(repro.Scenario, repro.Source, repro.Files, nil)
 	require.NoError(t, err)
 	written := read(t, measured, `services.api.time="histogram(10ms: 60, 100ms: 100, mean=12ms)"`)
 	for _, same := range []*scenario.Scenario{saved, written} {
