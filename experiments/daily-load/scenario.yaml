@@ -8,8 +8,32 @@ services:
     health: {every: 30s, out: 2, in: 2}
     scale: {min: 2, max: 18, metric: cpu, target: 0.7, every: 1m, warm-up: 2m}
 clients: # the load balancer, which uses round robin and does not retry
-  workload: {loop: open, rate: 1/s}
-  surges: [{at: 0h, for: 1h, factor: 0.6}, {at: 1h, for: 1h, factor: 0.5}, {at: 2h, for: 1h, factor: 0.4}, {at: 3h, for: 1h, factor: 0.4}, {at: 4h, for: 1h, factor: 0.4}, {at: 5h, for: 1h, factor: 0.4}, {at: 6h, for: 1h, factor: 0.5}, {at: 7h, for: 1h, factor: 0.7}, {at: 8h, for: 1h, factor: 1.0}, {at: 9h, for: 1h, factor: 1.3}, {at: 10h, for: 1h, factor: 1.5}, {at: 11h, for: 1h, factor: 1.6}, {at: 12h, for: 1h, factor: 1.6}, {at: 13h, for: 1h, factor: 1.5}, {at: 14h, for: 1h, factor: 1.5}, {at: 15h, for: 1h, factor: 1.4}, {at: 16h, for: 1h, factor: 1.3}, {at: 17h, for: 1h, factor: 1.2}, {at: 18h, for: 1h, factor: 1.2}, {at: 19h, for: 1h, factor: 1.3}, {at: 20h, for: 1h, factor: 1.2}, {at: 21h, for: 1h, factor: 1.0}, {at: 22h, for: 1h, factor: 0.8}, {at: 23h, for: 1h, factor: 0.7}]
+  trace: |
+    time,rps
+    00:00,0.6
+    01:00,0.5
+    02:00,0.4
+    03:00,0.4
+    04:00,0.4
+    05:00,0.4
+    06:00,0.5
+    07:00,0.7
+    08:00,1.0
+    09:00,1.3
+    10:00,1.5
+    11:00,1.6
+    12:00,1.6
+    13:00,1.5
+    14:00,1.5
+    15:00,1.4
+    16:00,1.3
+    17:00,1.2
+    18:00,1.2
+    19:00,1.3
+    20:00,1.2
+    21:00,1.0
+    22:00,0.8
+    23:00,0.7
 faults:
   - {kind: crash, service: render, up: exponential(mean=4h), down: 10m}
 duration: 24h

@@ -84,6 +84,16 @@ func overlapping(periods []model.Period, begin, end sim.Time) []model.Period {
 	return slices.DeleteFunc(slices.Clone(periods), func(q model.Period) bool { return q.To <= begin || q.From >= end })
 }
 
+// PeakOfCurve returns the highest sustained rate of a scenario's load curve, with its surges. It returns 0 if the
+// scenario has no curve.
+func PeakOfCurve(s *scenario.Scenario) float64 {
+	curve, ok := curveOf(s.Clients).(*workload.Curve)
+	if !ok {
+		return 0
+	}
+	return curve.Mean(busiestSteps(curve, time.Duration(s.WarmUp), time.Duration(s.Duration)))
+}
+
 // busiestSteps returns the interval between from and to in which a curve has its highest sustained rate. A step is
 // sustained if it holds fewestOperations or lasts a hundredth of the time. A shorter one is averaged with what follows.
 func busiestSteps(c *workload.Curve, from, to time.Duration) (begin, end time.Duration) {

@@ -17,8 +17,8 @@ func New(s *scenario.Scenario, o Options) (*Test, error) {
 		return nil, fmt.Errorf("lightcone: %s runs the protocol %s, want a scenario with a services section; to inject faults into a protocol, use lightcone hunt", s.Name, s.Protocol)
 	case s.Clients == nil || s.Clients.Workload.Loop == "none":
 		return nil, fmt.Errorf("lightcone: %s has no load, want clients whose operations can be measured, such as clients: {workload: {loop: open, rate: 100/s}}", s.Name)
-	case s.Clients.Trace != "" && len(slices.Concat(s.Clients.Requests()...)) == 0:
-		return nil, fmt.Errorf("lightcone: the trace of %s lists no requests, want a steady load instead: --set clients.trace=null --set 'clients.workload={loop: open, rate: 100/s}'", s.Name)
+	case s.Clients.Trace != "" && services.PeakOfCurve(s) == 0 && len(slices.Concat(s.Clients.Requests()...)) == 0:
+		return nil, fmt.Errorf("lightcone: the trace of %s has no load, want requests or a rate above 0 between the warm-up and the end of the run", s.Name)
 	}
 	if o.Seeds == 0 {
 		o.FirstSeed, o.Seeds = 1, DefaultSeeds

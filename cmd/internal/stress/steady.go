@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/services"
 	"lightcone/models/workload"
 )
 
@@ -33,33 +34,34 @@ func withoutFaults(s *scenario.Scenario) (sets, notes []string) {
 // steadyLoad returns the overrides that hold the load at its peak for as long as a run lasts.
 func steadyLoad(s *scenario.Scenario) (sets, notes []string) {
 	c := s.Clients
-	if c.Workload.Operations > 0 {
-		sets = append(sets, "clients.workload.operations=null")
+	for _, key := range []string{"workload.operations", "surges", "trace", "zero", "column", "load-factor", "speedup"} {
+		v := s.Document().Get("clients")
+		for name := range strings.SplitSeq(key, ".") {
+			if v != nil {
+				v = v.Get(name)
+			}
+		}
+		if v != nil {
+			sets = append(sets, "clients."+key+"=null")
+		}
 	}
 	surge := 1.0
 	for _, x := range c.Surges {
 		surge = max(surge, x.Factor)
 	}
-	if len(c.Surges) > 0 {
-		sets = append(sets, "clients.surges=null")
-	}
-	open := func(total float64) {
-		sets = append(sets, "clients.workload.loop=open", fmt.Sprintf("clients.workload.rate=%.6g/s", total*surge/float64(c.Count)))
+	open := func(total float64, note string) {
+		sets = append(sets, "clients.workload.loop=open", fmt.Sprintf("clients.workload.rate=%.6g/s", total/float64(c.Count)))
+		notes = append(notes, note+", "+digits(total, 3)+"/s.")
 	}
 	switch {
+	case c.Curve() != nil:
+		open(services.PeakOfCurve(s), "The load is held at the peak of its curve")
 	case c.Trace != "":
-		sets = append(sets, "clients.trace=null")
-		if c.Zero != nil {
-			sets = append(sets, "clients.zero=null")
-		}
 		requests := slices.Concat(c.Requests()...)
-		peak := peakRate(requests)
-		open(peak)
+		open(surge*peakRate(requests), "The trace is replaced by Poisson arrivals at its peak rate")
 		sets = append(sets, mixAndKeys(requests)...)
-		notes = append(notes, fmt.Sprintf("The trace is replaced by Poisson arrivals at its peak rate, %s/s.", digits(peak*surge, 3)))
 	case surge > 1 && c.Workload.Loop == "open":
-		open(float64(*c.Workload.Rate) * float64(c.Count))
-		notes = append(notes, fmt.Sprintf("The load is held at its highest surge, %s times the normal rate.", digits(surge, 3)))
+		open(surge*float64(*c.Workload.Rate)*float64(c.Count), "The load is held at the rate of its highest surge")
 	case len(c.Surges) > 0:
 		notes = append(notes, "The scenario's surges are ignored.")
 	}

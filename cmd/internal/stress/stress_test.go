@@ -214,6 +214,7 @@ func TestTheLoadIsHeldAtItsPeak(t *testing.T) {
 	}
 	for clients, rate := range map[string]float64{
 		"{count: 2, workload: {loop: open, rate: 10/s, operations: 5}, surges: [{at: 1s, for: 1s, factor: 3}]}": 60,
+		`{count: 2, load-factor: 2, speedup: 60, trace: "time,rps\n0m,5\n20m,40\n40m,10\n90m,500"}`:             80,
 		`{count: 2, trace: "time,operation,key\n` + trace.String() + `"}`:                                       100,
 	} {
 		test := plan(t, "services: {db: {time: 1ms}}\nfaults: [{kind: crash, service: db, at: 0s}]\nvary: {services.db.workers: [1, 2]}\nclients: "+clients, Options{For: 5 * time.Second})
