@@ -48,3 +48,11 @@ func TestErrorFaultsNeedAProbabilityAboveZero(t *testing.T) {
 	_, _, err := catalog.Open("testdata/claims/errors-fault.yaml", "faults[0].p=0")
 	require.ErrorContains(t, err, "want more than 0")
 }
+
+// A quarter of the first attempts fail and are retried, so 6,400 attempts per second allow fewer operations.
+func TestHeadroomWithALastingErrorFault(t *testing.T) {
+	o, text := fromFile(t, "errors-fault", scenario.Execution{}, "faults[0].for=null", "services.api.balancer=random",
+		"clients.retry={policy: fixed, base: 1ms, attempts: 2}")
+	require.Contains(t, text, "With the faults that are still active at the end")
+	require.InEpsilon(t, 4*8/0.005/1.25, valueOf(o, "capacity"), 0.1, "the load test brackets the limit within 10 %")
+}
