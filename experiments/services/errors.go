@@ -48,7 +48,7 @@ func (c *composer) refuse(path, want string) {
 // wrong reports a validation error from the model.
 func (c *composer) wrong(w model.Wrong) {
 	if w.Known != nil {
-		w.Want = document.OneOf(w.Unknown, *w.Known)
+		w.Want += ": " + document.OneOf(w.Unknown, *w.Known)
 	} else if w.Unknown != "" {
 		w.Want = document.OneOf(w.Unknown, c.names())
 	}

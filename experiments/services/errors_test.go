@@ -28,6 +28,20 @@ faults: [{kind: slow, service: ^wbe, factor: 2, at: ^1h}]` + asked,
   q: {messages: {}, effects: ^once, calls: [b]}
   j: {job: {steps: ^1000000000}, calls: [{to: b, on: writes}]}
   b: {}` + asked, "steps that take no time", "released its worker", "on the consumer"},
+	"endpoints": {`services:
+  a:
+    time: ^1ms
+    endpoints:
+      GET /x.y: {calls: [{to: b, endpoint: ^gte}, {to: c, endpoint: ^get}, ^b]}
+      loop: {calls: [{to: ^a, endpoint: loop, times: poisson(mean=2), probability: 0.9}]}
+  b: {endpoints: {get: {calls: [{to: c, parallel: ^2}, {to: c, times: ^0}]}}}
+  c: {}
+duration: 1s
+clients: {to: ^a, entries: [^{to: a}, {to: c}, ^{to: c}]}`, `an endpoint of "b": get`, "(a loop -> a loop)", "one of GET /x.y, loop", "a second entry"},
+	"remedies": {`services:
+  a: {panic: ^50%, rate-limit: ^{burst: 1}, calls: [{to: db, retry: {policy: fixed, base: 1s, avoid: ^true}}, {to: b, retry: {policy: fixed, base: 1s, reselect: ^2}}]}
+  b: {outliers: {max: ^1s, ignore-health: ^true}, scale: {policy: kubernetes, max: 2, cool-down: ^1s, tolerance: ^100%}}
+  db: {store: true, instances: 2, outliers: ^{}}` + asked, "only one instance has the key", "at least the base, 30s", "Kubernetes has no cool-down"},
 	"circles": {`services:
   a: {calls: [^a]}
   b: {instances: 2, calls: [{to: ^b, probability: 0.5, each: true}]}

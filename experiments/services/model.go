@@ -30,6 +30,9 @@ func (s *service) model(name string) model.Service {
 		m.Scale = &model.Scale{Min: g.Min, Max: g.Max, Metric: g.Metric, Target: g.Target, Every: time.Duration(g.Every),
 			WarmUp: time.Duration(g.WarmUp), CoolDown: time.Duration(g.CoolDown),
 			Policy: g.Policy, Tolerance: (*float64)(g.Tolerance), Window: (*time.Duration)(g.Window)}
+		if g.Metric == "utilization" {
+			m.Scale.Metric = model.Utilisation
+		}
 	}
 	if o := s.Outliers; o != nil {
 		m.Outliers = &model.Outliers{Consecutive: o.Consecutive, Every: time.Duration(o.Every), Base: time.Duration(o.Base), Max: time.Duration(o.Max),
