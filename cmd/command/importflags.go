@@ -31,7 +31,7 @@ func (f *importFlags) flags(cmd *cobra.Command) {
 	flags.StringArrayVar(&f.workers, "workers", nil, "workers per instance: 8 for every service, or db=4 for one (repeatable; default: enough that no request waits)")
 	flags.StringArrayVar(&f.instances, "instances", nil, "instances: 3 for every service, or web=3 for one (repeatable; default: the number of hosts in the traces)")
 	flags.StringArrayVar(&f.timeouts, "timeout", nil, "timeout: 2s for the clients, or db=100ms for the calls to a service (repeatable; default: none)")
-	flags.StringVar(&f.sampling, "sampling", "", "share of requests that were traced, such as 1% (default: all)")
+	flags.StringVar(&f.sampling, "sampling", "", "share of requests that were traced, such as 1% (default: what the spans say, or else all)")
 	flags.StringVar(&f.rate, "rate", "", "entry requests per second, such as 200/s (default: the rate in the traces)")
 	flags.IntVar(&f.endpoints, "endpoints", infer.DefaultEndpoints, "most endpoints per service; the rarest are merged")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the run that is compared with the traces")

@@ -7,9 +7,10 @@
 //
 //  1. forest.go connects the spans to trees, and merges duplicates.
 //  2. walk.go turns the trees into requests and the calls that they make. Internal spans become part of their request.
-//  3. entries.go decides which requests came from outside, and services.go assigns requests to services and endpoints.
-//  4. endpoint.go fits each endpoint: the order of its calls (uses.go, steps.go), its own time (fit.go) and its errors.
-//  5. load.go estimates the rate and the instances, and looks for signs of queueing.
+//  3. entries.go decides which requests came from outside, and split.go separates those from unlike inner requests.
+//  4. services.go assigns requests to services and endpoints.
+//  5. endpoint.go fits each endpoint: its calls (uses.go, steps.go), its own time (owntime.go, fit.go) and its errors.
+//  6. rate.go estimates the rate. load.go counts the instances, and looks for signs of queueing.
 //
 // Timestamps of two hosts are never subtracted: a call is placed by the caller's client span, and only the duration of
 // the callee's span is used. The exception is a callee without a client span, which is moved into its parent.

@@ -12,7 +12,10 @@ func (f *fitter) fit(e *Endpoint) {
 	if len(f.sample) == 0 {
 		f.sample = e.requests
 	}
-	f.targets, f.byCallee = nil, map[*Endpoint]*target{}
+	f.targets, f.byCallee, f.local = nil, map[*Endpoint]*target{}, e.Service
+	if slices.ContainsFunc(f.sample, func(i int32) bool { return f.requests[i].instance != f.requests[f.sample[0]].instance }) {
+		f.local = nil
+	}
 	if e.Service.role == queue {
 		f.fitDeliveries(e)
 	} else {
@@ -92,26 +95,6 @@ func (f *fitter) fitDeliveries(e *Endpoint) {
 
 // defaultVisibility is the time after which a scenario's queue repeats a delivery.
 const defaultVisibility = 30 * time.Second
-
-// served returns a request's duration at its service, without the network.
-func (f *fitter) served(r *request) time.Duration {
-	if f.operations[r.operation].role != traced {
-		return max(r.duration-f.rtt, 0)
-	}
-	return r.duration
-}
-
-// ownTime returns the part of a request during which it waited for no call.
-func (f *fitter) ownTime(r *request) time.Duration {
-	if f.operations[r.operation].role != traced {
-		return f.served(r)
-	}
-	var waits []interval
-	for _, u := range waited(f.uses(r)) {
-		waits = append(waits, u.interval)
-	}
-	return r.duration - union(waits)
-}
 
 // failedItself reports whether a request failed although no call that it needed failed.
 func (f *fitter) failedItself(r *request) bool {

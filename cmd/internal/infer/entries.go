@@ -1,6 +1,8 @@
 package infer
 
 import (
+	"cmp"
+
 	"lightcone/cmd/internal/spans"
 )
 
@@ -83,6 +85,8 @@ func findEntries(all []spans.Span, l *log, skipped *spans.Skips) (entries []int3
 			}
 			for _, k := range l.callsOf(root) {
 				if l.reached(k) || l.operationOf(k.callee).role == queue {
+					entry := &l.requests[k.callee] // Jaeger tags only the root span with its sampler
+					entry.weight, entry.rateLimited = cmp.Or(entry.weight, root.weight), root.rateLimited
 					entries = append(entries, k.callee)
 				} else {
 					l.requests[k.callee].dropped = true

@@ -45,6 +45,14 @@ func mean[T int | time.Duration | float64](sample []T) (sum float64) {
 	return sum / float64(max(len(sample), 1))
 }
 
+func variance[T int | time.Duration](sample []T) (sum float64) {
+	m := mean(sample)
+	for _, x := range sample {
+		sum += (float64(x) - m) * (float64(x) - m)
+	}
+	return sum / float64(max(len(sample), 1))
+}
+
 // fitTime sorts a sample of times, and returns a short distribution with its shape, its tail and its mean. The result
 // is empty if the times are negligible.
 func fitTime(sample []time.Duration) string {

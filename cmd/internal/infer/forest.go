@@ -74,7 +74,7 @@ func (f *forest) removeDuplicates() {
 		case i >= 0:
 			k := &kept[first+i]
 			k.Parent, k.Name, k.Peer = cmp.Or(k.Parent, s.Parent), cmp.Or(k.Name, s.Name), cmp.Or(k.Peer, s.Peer)
-			k.Flags |= s.Flags & spans.Failed
+			k.Weight, k.Flags = max(k.Weight, s.Weight), k.Flags|s.Flags&spans.Failed
 		case len(kept)-first < maxSharing:
 			kept = append(kept, s)
 		}

@@ -31,9 +31,9 @@ func (m *Model) callOrder() (order []*Endpoint) {
 // countVisits sets how many requests each endpoint gets per entry request. It reports false if the count does not
 // converge, because a cycle of calls ends too rarely.
 func (m *Model) countVisits(order []*Endpoint) bool {
-	arriving, total := map[*Endpoint]float64{}, float64(m.entryRequests())
+	arriving, total := map[*Endpoint]float64{}, m.entryWeight()
 	for _, entry := range m.Entries {
-		arriving[entry.To] = float64(entry.Requests) / total
+		arriving[entry.To] = entry.Weight / total
 	}
 	for _, e := range order {
 		e.visits = 0
@@ -51,9 +51,9 @@ func (m *Model) countVisits(order []*Endpoint) bool {
 	return false
 }
 
-func (m *Model) entryRequests() (n int) {
+func (m *Model) entryWeight() (n float64) {
 	for _, entry := range m.Entries {
-		n += entry.Requests
+		n += entry.Weight
 	}
 	return n
 }

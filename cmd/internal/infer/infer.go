@@ -57,6 +57,7 @@ func (b *builder) read(set *spans.Set) ([]int32, error) {
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("no span is usable (%s), want spans with a start, a duration and a root", strings.Join(b.SkippedText(), "; "))
 	}
+	splitEntries(l, entries)
 	b.log, b.Traces = l, f.traces
 	if skewed > 0 {
 		b.note("The hosts' clocks disagree in %s. Only durations are compared between hosts.", document.Counting(skewed, "call"))
@@ -104,6 +105,11 @@ func (b *builder) fit(entries []int32) {
 			f.fit(e)
 		}
 	}
+	b.fitEntries(f, entries)
+}
+
+// fitEntries groups the entry requests by endpoint.
+func (b *builder) fitEntries(f *fitter, entries []int32) {
 	byEndpoint := map[*Endpoint]*Entry{}
 	for _, i := range entries {
 		r := &b.log.requests[i]
@@ -117,7 +123,7 @@ func (b *builder) fit(entries []int32) {
 			entry.Failed++
 		}
 		entry.Latencies = append(entry.Latencies, f.served(r))
-		b.starts = append(b.starts, r.start)
+		entry.Weight += b.arrivals.add(r)
 	}
 	slices.SortFunc(b.Entries, func(a, b *Entry) int {
 		return cmp.Or(b.Requests-a.Requests, cmp.Compare(a.To.Service.Name, b.To.Service.Name), cmp.Compare(a.To.Name, b.To.Name))

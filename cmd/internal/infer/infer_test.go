@@ -112,6 +112,16 @@ func TestInference(t *testing.T) {
 			tr.call(r, "a", 10, 60)
 			tr.call(r, "b", 40, 90)
 		}, "web: time: 20ms calls: - at-once: - {to: a, merge: 30ms} - b a:"},
+		"calls that overlap a little, on one clock": {func(tr *tracer, _ int) {
+			r := tr.root(191)
+			tr.call(r, "a", 0, 100)
+			tr.call(r, "b", 90, 190)
+		}, "web: time: 1ms calls: - at-once: - {to: a, merge: 90ms} - b a:"},
+		"calls that seem to overlap a little, on two clocks": {func(tr *tracer, _ int) {
+			r := tr.root(205)
+			tr.span(r, spans.Server, "a", 0, 100)
+			tr.span(r, spans.Server, "b", 90, 190)
+		}, "web: time: 5ms calls: - a - b a:"},
 		"alternatives": {func(tr *tracer, i int) { tr.call(tr.root(20), []string{"a", "b", "b", "b"}[i%4], 5, 15) },
 			"web: time: 10ms calls: - one-of: - {to: b, probability: 0.75} - {to: a, probability: 0.25}"},
 		"independent optional calls": {func(tr *tracer, i int) {
@@ -158,6 +168,11 @@ func TestInference(t *testing.T) {
 		}, "web: time: 1ms calls: - a - b a: time: 2ms errors: 10% b:"},
 		"a tolerated error": {func(tr *tracer, i int) { tr.call(tr.root(3, failsIf(i%20 == 1)), "a", 1, 3, failsIf(i%4 == 0)) },
 			"web: time: 1ms errors: 5% calls: - {to: a, fallback: partial} a: time: 2ms errors: 25%"},
+		"a failure that the request outlived": {func(tr *tracer, _ int) {
+			r := tr.root(5, spans.Failed)
+			tr.call(r, "a", 1, 3, spans.Failed)
+			tr.call(r, "b", 3, 5, spans.Failed)
+		}, "web: time: 1ms calls: - {to: a, fallback: partial} - b a:"},
 		"retries": {func(tr *tracer, i int) {
 			if i%4 > 0 {
 				tr.call(tr.root(3), "a", 1, 3)
@@ -210,6 +225,12 @@ func TestInference(t *testing.T) {
 				tr.span(c, spans.Server, "a", 2, 6)
 			}
 		}, "web: time: 6ms calls: - a a: time: 4ms clients: to: web "},
+		"an entry point that the system also calls, for less work": {func(tr *tracer, _ int) {
+			tr.span(tr.span(tr.span(0, spans.Consumer, "web poll", 0, 50), spans.Producer, "web>q", 1, 2), spans.Consumer, "web poll", 60, 61)
+		}, `web: endpoints: poll: time: 1ms "poll (entry)": time: 49ms calls: - q q: `},
+		"an entry point that the system also calls, for the same work": {func(tr *tracer, _ int) {
+			tr.span(tr.span(tr.span(0, spans.Consumer, "web poll", 0, 50), spans.Producer, "web>q", 1, 1), spans.Consumer, "web poll", 60, 110)
+		}, "web: time: 50ms calls: - {to: q, probability: 0.5} q: "},
 		"the mix of entries": {func(tr *tracer, i int) {
 			tr.span(99999, spans.Server, []string{"web /a", "web /b", "web /b", "web /b"}[i%4], 0, 1)
 		},
@@ -280,10 +301,55 @@ func TestOptions(t *testing.T) {
 	require.ErrorContains(t, err, `--workers names "wbe"`)
 }
 
+func TestSampling(t *testing.T) {
+	// Each second has one trace. Three in four are of /a.
+	sampled := func(a, b float32, flags spans.Flags) *tracer {
+		return each(100, func(tr *tracer, i int) {
+			root := tr.span(0, spans.Client, "k6", 0, 1, flags)
+			tr.last().Weight = []float32{b, a, a, a}[i%4]
+			tr.span(root, spans.Server, []string{"web /b", "web /a", "web /a", "web /a"}[i%4], 0, 1)
+		})
+	}
+	m := sampled(4, 100, 0).infer(t, Options{})
+	require.Contains(t, outline(m), "/a, weight: 300} - {to: web, endpoint: /b, weight: 2500} workload: {loop: open, rate: 28/s}")
+	require.Equal(t, 2.0, sampled(4, 100, 0).infer(t, Options{Sampling: 0.5}).Rate)
+
+	m = sampled(0, 5, 0).infer(t, Options{})
+	require.Equal(t, 0.75+0.25*5, m.Rate)
+	require.Contains(t, strings.Join(m.Assumptions, ""), "75 of the 100 entry requests state no sampling probability")
+	require.NotContains(t, strings.Join(m.Warnings, ""), "rate limiter")
+	require.Contains(t, strings.Join(sampled(0, 0, spans.RateLimited).infer(t, Options{}).Warnings, ""), "A rate limiter sampled 100 of the 100")
+	require.Equal(t, 1e9, sampled(1e9, 1e9, 0).infer(t, Options{}).Rate)
+}
+
+func TestAnEndlessCycleIsBroken(t *testing.T) {
+	// In the model, b calls a back with a probability of 1 - 1/rounds.
+	pingPong := func(rounds int) *Model {
+		return each(1, func(tr *tracer, _ int) {
+			tr.root(1)
+			for i := range 2 * rounds {
+				tr.span(tr.last().ID, spans.Server, []string{"a", "b"}[i%2], 0, 1)
+			}
+		}).infer(t, Options{})
+	}
+	m := pingPong(4)
+	require.Contains(t, outline(m), "calls: - {to: a, probability: 0.75}")
+	require.NotContains(t, strings.Join(m.Warnings, ""), "cycle")
+	require.InDelta(t, 4, m.Services[1].Endpoints[0].visits, 0.001)
+
+	m = pingPong(2500) // the probability would be written as 1
+	require.Contains(t, m.Warnings, "The scenario leaves out 1 call, since a cycle of calls would never end.")
+	require.Regexp(t, `^web: calls: - a a: workers: \d+ calls: - b b: workers: \d+ clients: `, outline(m))
+	m.Duration = 10 * time.Second
+	list, err := m.Compare(load(t, m), 1)
+	require.NoError(t, err)
+	require.Positive(t, list[0].Simulated.Requests)
+}
+
 func TestManyEndpointsAreMerged(t *testing.T) {
 	m := each(1500, func(tr *tracer, i int) { tr.span(0, spans.Server, fmt.Sprintf("s%d e%d", i%100, i/100), 0, 1) }).infer(t, Options{})
 	require.Len(t, m.Services, 100)
-	require.Equal(t, 1500, m.entryRequests())
+	require.Equal(t, 1500.0, m.entryWeight())
 	require.Equal(t, "other", m.Services[0].Endpoints[0].Name)
 }
 

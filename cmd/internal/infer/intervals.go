@@ -6,11 +6,20 @@ import (
 )
 
 // interval is a period within a request, measured from the request's start.
-type interval struct{ start, end time.Duration }
+type interval struct {
+	start, end time.Duration
+	skewed     bool // the start comes from another host's clock
+}
 
 // firm returns the time until which the interval counts as overlapping a later one. The last fifth does not, because
-// some tracers round start times to milliseconds.
-func (v interval) firm() time.Duration { return v.end - (v.end-v.start)/5 }
+// start times are imprecise. On one clock, that is at most the millisecond to which some tracers round them.
+func (v interval) firm() time.Duration {
+	slack := (v.end - v.start) / 5
+	if !v.skewed {
+		slack = min(slack, time.Millisecond)
+	}
+	return v.end - slack
+}
 
 // union returns the time that is covered by intervals, which are sorted by start.
 func union(list []interval) (sum time.Duration) {

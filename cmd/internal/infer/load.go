@@ -12,35 +12,6 @@ import (
 // fewRequests is the number of requests below which a sample is called small.
 const fewRequests = 30
 
-// minArrivals is the number of traces from which a rate is estimated.
-const minArrivals = 5
-
-// arrivalRate returns the rate per second of the sorted start times, and the period that it is based on. It leaves out
-// pauses, such as those between two exports: gaps of more than 10 s that are also 50 times the third quartile of the
-// gaps. The rate is 0 if the times are too few or too sparse to give one.
-func arrivalRate(starts []int64) (rate float64, period time.Duration, pauses int) {
-	if len(starts) < minArrivals {
-		return 0, 0, 0
-	}
-	gaps := make([]float64, len(starts)-1)
-	for i := range gaps {
-		gaps[i] = float64(starts[i+1]-starts[i]) / 1e9
-	}
-	slices.Sort(gaps)
-	longest, seconds := max(10, 50*percentile(gaps, 75)), 0.0
-	for _, gap := range gaps {
-		if gap > longest {
-			pauses++
-		} else {
-			seconds += gap
-		}
-	}
-	if rate = float64(len(gaps)-pauses) / seconds; !(rate >= 1.0/3600 && rate <= 1e6) {
-		return 0, 0, 0
-	}
-	return rate, time.Duration(seconds * 1e9), pauses
-}
-
 // occupancy describes how busy a service was in the traces.
 type occupancy struct {
 	instances int // distinct ids; 0 if the spans have none

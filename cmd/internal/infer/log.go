@@ -22,19 +22,22 @@ type operation struct {
 	name    spans.Text
 	peer    spans.Text
 	flags   spans.Flags // Database or Broker
+	entry   bool        // only requests from outside the system have this operation; see splitEntries
 }
 
 // request is the work that a service did for one call or one message.
 type request struct {
-	operation int32 // index in log.operations
-	instance  spans.Text
-	from, to  int32 // its calls are log.calls[from:to]
-	start     int64
-	duration  time.Duration // unless the role is traced, as the caller saw it
-	gap       time.Duration // how much longer the client span was; -1 without a pair of spans
-	own       time.Duration // set when the endpoint is fitted
-	failed    bool
-	dropped   bool
+	operation   int32 // index in log.operations
+	instance    spans.Text
+	from, to    int32 // its calls are log.calls[from:to]
+	start       int64
+	duration    time.Duration // unless the role is traced, as the caller saw it
+	gap         time.Duration // how much longer the client span was; -1 without a pair of spans
+	own         time.Duration // set when the endpoint is fitted
+	weight      float32       // as in spans.Span
+	rateLimited bool
+	failed      bool
+	dropped     bool
 }
 
 // call is one attempt that a request made. Its times are on the caller's clock.

@@ -15,7 +15,7 @@ type Options struct {
 	Workers   map[string]int           // per instance; the key "" sets the default
 	Instances map[string]int           // the key "" sets the default
 	Timeouts  map[string]time.Duration // of the calls to a service; the key "" sets the clients' timeout
-	Sampling  float64                  // the share of requests that were traced
+	Sampling  float64                  // the share of requests that were traced; overrides what the spans say
 	Rate      float64                  // entry requests per second
 	Endpoints int                      // the most endpoints per service; by default DefaultEndpoints
 }
@@ -99,7 +99,8 @@ type Call struct {
 type Entry struct {
 	To               *Endpoint
 	Latencies        []time.Duration // in ascending order
-	Requests, Failed int
+	Requests, Failed int             // in the traces
+	Weight           float64         // the number of real requests that the sampled ones stand for
 }
 
 // Label names the endpoint together with its service.

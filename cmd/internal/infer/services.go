@@ -62,6 +62,8 @@ func (p *placer) place(i int32) place {
 	op := p.operations[i]
 	service, name, peer := cmp.Or(p.set.Text(op.service), "unknown"), p.set.Text(op.name), p.set.Text(op.peer)
 	switch {
+	case op.entry:
+		return place{service, false, strings.TrimSpace(name + " (entry)")}
 	case op.role == traced:
 		return place{service, false, name}
 	case op.role == queue && (peer == "" || op.flags != 0):

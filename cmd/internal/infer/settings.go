@@ -17,7 +17,7 @@ type builder struct {
 	Options
 	log       *log
 	endpoints []*Endpoint // by operation
-	starts    []int64     // of the entry requests
+	arrivals  arrivals
 }
 
 // checkNames reports the options that name no service.
@@ -39,35 +39,6 @@ func (b *builder) checkNames() error {
 	check("instances", slices.Sorted(maps.Keys(b.Instances)))
 	check("timeout", slices.Sorted(maps.Keys(b.Timeouts)))
 	return errors.Join(errs...)
-}
-
-// setRate sets the rate of entry requests. It returns the real rate while the traces were taken, or 0 if that is unknown.
-func (b *builder) setRate() (measured float64) {
-	slices.Sort(b.starts)
-	sampled, period, pauses := arrivalRate(b.starts)
-	if b.Traces >= minArrivals {
-		measured = min(sampled/cmp.Or(b.Sampling, 1), 1e9)
-	}
-	switch {
-	case b.Options.Rate > 0:
-		b.Model.Rate, b.rateSource = b.Options.Rate, "from --rate"
-	case measured == 0:
-		b.Model.Rate, b.rateSource = 1, "assumed: the traces are too few or too far apart to give a rate"
-		b.assume("1 request arrives per second, since the traces are too few or too far apart to give a rate (--rate).")
-	default:
-		b.Model.Rate = document.Rounded(measured, 3)
-		b.rateSource = fmt.Sprintf("%d requests in %s", len(b.starts), formatTime(float64(period)))
-		if pauses > 0 {
-			b.note("The rate leaves out %s in which no request arrived.", document.Counting(pauses, "long pause"))
-		}
-		if b.Sampling > 0 {
-			b.rateSource += ", sampled at " + decimal(100*b.Sampling, 3) + "%"
-		} else {
-			b.rateSource += "; assumed: every request was traced"
-			b.assume("Every request was traced and exported, so the rate is %s/s (--sampling, --rate).", decimal(b.Model.Rate, 3))
-		}
-	}
-	return measured
 }
 
 func option[T comparable](values map[string]T, s *Service) T {

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"time"
 )
 
 const (
@@ -174,28 +173,4 @@ func exclusive(groups [][]*target, joined map[*target]bool, made []int, mark int
 		return nil
 	}
 	return list
-}
-
-// findStagger compares how long each step took with how long it takes in the model, where parallel calls start
-// together. A difference of more than 5 % becomes the merge time of the step's most frequent call.
-func (f *fitter) findStagger(groups [][]*target) {
-	took, modeled := make([]float64, len(groups)), make([]float64, len(groups))
-	for _, i := range f.sample {
-		uses := waited(f.uses(&f.requests[i]))
-		covered, longest := map[int][]interval{}, map[int]time.Duration{}
-		for _, u := range uses {
-			covered[u.target.step] = append(covered[u.target.step], u.interval)
-		}
-		eachTarget(uses, func(t *target) { longest[t.step] = max(longest[t.step], makespan(t.intervals, t.Parallel)) })
-		for step, list := range covered {
-			took[step] += float64(union(list))
-			modeled[step] += float64(longest[step])
-		}
-	}
-	for i, g := range groups {
-		if extra := took[i] - modeled[i]; extra > 0.05*took[i] {
-			t := slices.MaxFunc(g, func(a, b *target) int { return a.calls - b.calls })
-			t.Merge = time.Duration(extra / float64(t.calls))
-		}
-	}
 }

@@ -6,7 +6,8 @@ import (
 
 // use is a call as its caller sees it: one attempt, or a failed attempt with its retries.
 type use struct {
-	interval // the part that the model spends waiting: the callee's time and one round trip
+	interval               // the wait for the callee and one round trip, within the caller's span
+	modeled  time.Duration // how long the call takes in the model
 	target   *target
 	attempts int
 	backoff  time.Duration // before the last attempt
@@ -46,9 +47,11 @@ type fitter struct {
 	*log
 	endpoints []*Endpoint // by operation
 	rtt       time.Duration
-	sample    []int32 // the endpoint's requests that are used
+	local     *Service // the endpoint's service if it has one instance, whose calls to itself bypass the model's network
+	sample    []int32  // the endpoint's requests that are used
 	targets   []*target
 	byCallee  map[*Endpoint]*target
+	staggered []bool // by step: its calls did not start together, so it has a merge time
 	buffer    []use
 }
 
@@ -70,6 +73,7 @@ func (f *fitter) uses(r *request) []use {
 		t := u.target
 		if t.last > 0 && t.retries {
 			if prev := &list[t.last-1]; prev.failed && prev.firm() <= u.start {
+				u.modeled += u.start - prev.start
 				u.start, u.attempts, u.backoff = prev.start, prev.attempts+1, max(u.start-prev.ended, 0)
 				*prev = u
 				continue
@@ -91,13 +95,20 @@ func (f *fitter) use(r *request, k call) use {
 	length := end - start
 	u := use{target: f.targetOf(k), attempts: 1, ended: end, failed: k.failed}
 	u.late = k.follows || end-r.duration > max(length/10, 50*time.Microsecond)
-	if callee.gap > f.rtt { // the model has one network latency, so the rest of the gap becomes the caller's time
-		end -= callee.gap - f.rtt
+	rtt := f.rtt
+	if u.target.To.Service == f.local {
+		rtt = 0
+	}
+	if callee.gap > rtt { // the model has one network latency, so the rest of the gap becomes the caller's time
+		end -= callee.gap - rtt
 	}
 	if f.operations[callee.operation].role == queue && length < f.rtt/2 { // the producer did not wait for the broker
 		u.late = true
 	}
-	u.interval = interval{min(max(start, 0), r.duration), min(max(end, 0), r.duration)}
+	u.interval = interval{min(max(start, 0), r.duration), min(max(end, 0), r.duration), k.clientless}
+	if u.modeled = f.served(callee) + rtt; u.late || u.failed { // the caller may have stopped waiting
+		u.modeled = min(u.modeled, u.end-u.start)
+	}
 	return u
 }
 
@@ -140,21 +151,21 @@ func (f *fitter) findRetries() {
 	}
 }
 
-func variance(sample []int) (sum float64) {
-	m := mean(sample)
-	for _, x := range sample {
-		sum += (float64(x) - m) * (float64(x) - m)
-	}
-	return sum / float64(max(len(sample), 1))
-}
-
 // observe adds the request at an index of the sample to the statistics of its targets.
 func (f *fitter) observe(index int) {
 	r := &f.requests[f.sample[index]]
 	uses := f.uses(r)
 	late, failed, distinct := map[*target]int{}, map[*target]bool{}, map[*target]bool{}
+	var lastFailure use
 	for _, u := range uses {
-		u.target.count(u, r)
+		if u.failed && !u.late {
+			lastFailure = u
+		}
+	}
+	for _, u := range uses {
+		// A request survived a failed call if it succeeded, or if it went on and failed at another service.
+		wentOn := lastFailure.failed && lastFailure.start >= u.ended && lastFailure.target.To.Service != u.target.To.Service
+		u.target.count(u, !r.failed || wentOn)
 		distinct[u.target] = true
 		if u.late && !r.failed { // a request that fails abandons its other calls
 			late[u.target]++
@@ -186,7 +197,8 @@ func (f *fitter) observe(index int) {
 	})
 }
 
-func (t *target) count(u use, r *request) {
+// count adds a call to the statistics. If the call failed, survived says whether its request tolerated that.
+func (t *target) count(u use, survived bool) {
 	t.calls++
 	t.attempts += u.attempts
 	t.failures += u.attempts - 1
@@ -199,9 +211,9 @@ func (t *target) count(u use, r *request) {
 	if t.failures++; u.attempts > 1 {
 		t.exhausted++
 	}
-	if r.failed {
-		t.fatal++
-	} else {
+	if survived {
 		t.tolerated++
+	} else {
+		t.fatal++
 	}
 }

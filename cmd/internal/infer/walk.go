@@ -51,6 +51,7 @@ func (w *walker) intern(op operation) int32 {
 func (w *walker) begin(op operation, s *spans.Span) int32 {
 	w.requests = append(w.requests, request{
 		operation: w.intern(op), instance: s.Instance, start: s.Start, duration: s.Duration, gap: -1, failed: s.Is(spans.Failed),
+		weight: s.Weight, rateLimited: s.Is(spans.RateLimited),
 	})
 	return int32(len(w.requests) - 1)
 }
@@ -213,7 +214,7 @@ func (w *walker) outgoing(i int32, top *spans.Span) {
 }
 
 func clientOperation(s *spans.Span) operation {
-	return operation{external, s.Service, s.Name, s.Peer, s.Flags & spans.Database}
+	return operation{role: external, service: s.Service, name: s.Name, peer: s.Peer, flags: s.Flags & spans.Database}
 }
 
 func (w *walker) add(s *spans.Span, callee int32) {

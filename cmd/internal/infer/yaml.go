@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/protocols/services"
 )
 
 // YAML returns the model as a commented scenario.
@@ -189,9 +190,10 @@ func (w *yamlWriter) clients(m *Model) {
 	if e := m.Entries[0].To; len(m.Entries) == 1 && len(e.Service.Endpoints) == 1 {
 		w.line(1, e.address(), "")
 	} else {
-		w.line(1, "entries:", "the weights are the numbers of requests in the traces")
+		w.line(1, "entries:", "the weights are numbers of requests")
+		scale := min(services.MaxCount/m.entryWeight(), 1)
 		for _, entry := range m.Entries {
-			w.line(2, fmt.Sprintf("- {%s, weight: %d}", entry.To.address(), entry.Requests), "")
+			w.line(2, fmt.Sprintf("- {%s, weight: %.0f}", entry.To.address(), max(scale*entry.Weight, 1)), "")
 		}
 	}
 	w.line(1, "workload: {loop: open, rate: "+decimal(m.Rate, 9)+"/s}", m.rateSource)

@@ -30,31 +30,37 @@ const (
 	attrQueue
 	attrRPC
 	attrComponent
+	attrSampler
+	attrSamplerParam
+	attrTraceState
 	attributeCount
 )
 
 // keys lists the keys of each attribute, the preferred one first. They come from the current and earlier OpenTelemetry
 // semantic conventions, from OpenTracing, and from Zipkin's Brave.
 var keys = [attributeCount][]string{
-	attrService:    {"service.name"},
-	attrInstance:   {"service.instance.id", "k8s.pod.name", "container.id", "host.name", "hostname", "node_id", "ip"},
-	attrKind:       {"span.kind"},
-	attrError:      {"error"},
-	attrStatus:     {"otel.status_code", "status.code"},
-	attrHTTPStatus: {"http.response.status_code", "http.status_code"},
-	attrMethod:     {"http.request.method", "http.method"},
-	attrRoute:      {"http.route"},
-	attrURL:        {"url.full", "http.url", "url.path", "http.target", "http.path"},
-	attrPeer:       {"service.peer.name", "peer.service"},
-	attrHost:       {"server.address", "net.peer.name", "peer.hostname", "http.host", "network.peer.address", "net.sock.peer.addr", "net.peer.ip", "peer.address", "peer.ipv4"},
-	attrPort:       {"server.port", "net.peer.port", "network.peer.port", "net.sock.peer.port", "peer.port"},
-	attrDatabase:   {"db.system.name", "db.system", "db.type"},
-	attrSchema:     {"db.namespace", "db.name", "db.instance"},
-	attrQuery:      {"db.query.text", "db.statement", "sql.query", "cassandra.query"},
-	attrBroker:     {"messaging.system"},
-	attrQueue:      {"messaging.destination.name", "messaging.destination", "messaging.source.name", "message_bus.destination", "kafka.topic", "rabbit.queue", "jms.queue", "jms.topic", "channel"},
-	attrRPC:        {"rpc.service"},
-	attrComponent:  {"component"},
+	attrService:      {"service.name"},
+	attrInstance:     {"service.instance.id", "k8s.pod.name", "container.id", "host.name", "hostname", "node_id", "ip"},
+	attrKind:         {"span.kind"},
+	attrError:        {"error"},
+	attrStatus:       {"otel.status_code", "status.code"},
+	attrHTTPStatus:   {"http.response.status_code", "http.status_code"},
+	attrMethod:       {"http.request.method", "http.method"},
+	attrRoute:        {"http.route"},
+	attrURL:          {"url.full", "http.url", "url.path", "http.target", "http.path"},
+	attrPeer:         {"service.peer.name", "peer.service"},
+	attrHost:         {"server.address", "net.peer.name", "peer.hostname", "http.host", "network.peer.address", "net.sock.peer.addr", "net.peer.ip", "peer.address", "peer.ipv4"},
+	attrPort:         {"server.port", "net.peer.port", "network.peer.port", "net.sock.peer.port", "peer.port"},
+	attrDatabase:     {"db.system.name", "db.system", "db.type"},
+	attrSchema:       {"db.namespace", "db.name", "db.instance"},
+	attrQuery:        {"db.query.text", "db.statement", "sql.query", "cassandra.query"},
+	attrBroker:       {"messaging.system"},
+	attrQueue:        {"messaging.destination.name", "messaging.destination", "messaging.source.name", "message_bus.destination", "kafka.topic", "rabbit.queue", "jms.queue", "jms.topic", "channel"},
+	attrRPC:          {"rpc.service"},
+	attrComponent:    {"component"},
+	attrSampler:      {"sampler.type"},
+	attrSamplerParam: {"sampler.param"},
+	attrTraceState:   {"w3c.tracestate"},
 }
 
 // slot says where the value of a key belongs. A higher rank is preferred, and the zero slot ignores the value.
@@ -106,7 +112,7 @@ func (s *scanner) attributes(a *attributes) {
 				at = slots[string(s.scalar())]
 				wanted = at.rank > 0
 				return true
-			case "value", "Value", "vStr", "vBool", "vInt64":
+			case "value", "Value", "vStr", "vBool", "vInt64", "vFloat64":
 				if wanted {
 					value = s.value()
 				}

@@ -7,12 +7,12 @@ import "time"
 func (r *reader) consoleMember(d *draft, key []byte) bool {
 	switch string(key) {
 	case "SpanContext", "context":
-		if self, _ := r.ref(); self.ID != 0 {
+		if self := r.ref(); self.ID != 0 {
 			d.Trace, d.ID, d.format = self.Trace, self.ID, "OpenTelemetry console"
+			d.set(slot{attrTraceState, 1}, self.state)
 		}
 	case "Parent":
-		parent, _ := r.ref()
-		d.Parent = parent.ID
+		d.Parent = r.ref().ID
 	case "parent_id":
 		d.Parent = spanID(r.text())
 	case "Name":

@@ -86,10 +86,10 @@ func (r *reader) jaegerSpanMember(d *draft, key []byte) bool {
 		r.jaegerProcess(&d.resource)
 	case "references":
 		r.array(func() {
-			if to, follows := r.ref(); follows || d.childOf.ID != 0 {
-				d.link = cmp.Or(d.link, to)
+			if to := r.ref(); to.follows || d.childOf.ID != 0 {
+				d.link = cmp.Or(d.link, to.Ref)
 			} else {
-				d.childOf = to
+				d.childOf = to.Ref
 			}
 		})
 	default:

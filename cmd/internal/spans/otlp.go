@@ -31,6 +31,8 @@ func (r *reader) otlpSpan() {
 			d.ID = spanID(r.text())
 		case "parentSpanId", "parent_span_id", "parentSpanID":
 			d.Parent = spanID(r.text())
+		case "traceState", "trace_state":
+			d.set(slot{attrTraceState, 1}, r.text())
 		case "name":
 			d.name = r.text()
 		case "kind":
@@ -56,14 +58,14 @@ func (r *reader) otlpSpan() {
 // links reads a list of links, and keeps the first.
 func (r *reader) links(d *draft) {
 	r.array(func() {
-		if to, _ := r.ref(); d.link.ID == 0 {
-			d.link = to
+		if to := r.ref(); d.link.ID == 0 {
+			d.link = to.Ref
 		}
 	})
 }
 
 // ref reads an object that identifies a span: a link, a span context, or one of Jaeger's references.
-func (s *scanner) ref() (to Ref, follows bool) {
+func (s *scanner) ref() (to reference) {
 	s.object(func(key []byte) bool {
 		switch string(key) {
 		case "traceId", "trace_id", "traceID", "TraceID":
@@ -71,13 +73,22 @@ func (s *scanner) ref() (to Ref, follows bool) {
 		case "spanId", "span_id", "spanID", "SpanID":
 			to.ID = spanID(s.text())
 		case "SpanContext", "context":
-			to, _ = s.ref()
+			to = s.ref()
+		case "TraceState":
+			to.state = s.text()
 		case "refType":
-			follows = s.text() == "FOLLOWS_FROM"
+			to.follows = s.text() == "FOLLOWS_FROM"
 		default:
 			return false
 		}
 		return true
 	})
-	return to, follows
+	return to
+}
+
+// reference is a Ref with the details that only some formats have.
+type reference struct {
+	Ref
+	follows bool   // Jaeger's FOLLOWS_FROM
+	state   string // the W3C trace state
 }

@@ -189,7 +189,7 @@ var connectionSteps = []string{
 	"dns.lookup", "tcp.connect", "tls.connect", "http.getconn", "http.dns", "http.connect", "http.tls", "http.headers", "http.send", "http.receive",
 }
 
-// classify sets the span's kind, names and flags from its attributes.
+// classify sets the span's kind, names, weight and flags from its attributes.
 func (d *draft) classify(set *Set) {
 	if d.Kind = cmp.Or(d.Kind, kindOf(d.values[attrKind])); d.Kind == 0 {
 		d.Kind = Internal
@@ -220,7 +220,8 @@ func (d *draft) classify(set *Set) {
 	if d.Kind == Consumer && flags&Broker == 0 && !strings.Contains(name, peer) { // Brave names every consumer span "poll"
 		name = strings.TrimSpace(name + " " + peer)
 	}
-	d.Name, d.Peer, d.Flags = set.Intern(name), set.Intern(peer), d.Flags|flags
+	weight, limited := d.sampling()
+	d.Name, d.Peer, d.Weight, d.Flags = set.Intern(name), set.Intern(peer), weight, d.Flags|flags|limited
 }
 
 // locate sets a span's service and instance from its resource.

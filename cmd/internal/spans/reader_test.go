@@ -122,6 +122,29 @@ func TestReferences(t *testing.T) {
 	require.Equal(t, []Link{{Ref{TraceID{0, 0xa}, 3}, Ref{TraceID{0, 0xb}, 7}}, {Ref{TraceID{0, 0xc}, 4}, Ref{TraceID{0, 0xa}, 3}}}, s.Links)
 }
 
+func TestSampling(t *testing.T) {
+	jaeger := func(tags string) string { return `{"spans":[{"traceID":"a","spanID":"1","tags":[` + tags + `]}]}` }
+	sampler := func(name, param string) string {
+		return `{"key":"sampler.type","value":"` + name + `"},{"key":"sampler.param","value":` + param + `}`
+	}
+	otlp := func(state string) string {
+		return `{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"a","spanId":"1","traceState":"` + state + `"}]}]}]}`
+	}
+	for text, weight := range map[string]float32{
+		jaeger(""): 0, jaeger(sampler("const", "true")): 1, jaeger(sampler("probabilistic", "1e-3")): 1000,
+		jaeger(sampler("probabilistic", "0")): 0, jaeger(sampler("probabilistic", `"NaN"`)): 0, jaeger(sampler("ratelimiting", "0.5")): 0,
+		jaeger(sampler("const", "true") + `,{"key":"w3c.tracestate","value":"ot=th:8"}`): 2,
+		otlp("ot=th:0"): 1, otlp("a=b, ot=rv:00000000000001;th:c"): 4, otlp("ot=th:e6666666666666"): 10, otlp("ot=p:3;r:9"): 8,
+		otlp("ot=p:63"): 0, otlp("ot=th:"): 0, otlp("ot=th:c00000000000000"): 0, otlp("not=th:8"): 0,
+		`{"SpanContext":{"TraceID":"a","SpanID":"1","TraceState":"ot=th:f"}}`: 16,
+	} {
+		s, err := read(text)
+		require.NoError(t, err)
+		require.Equal(t, weight, s.Spans[0].Weight, text)
+		require.Equal(t, strings.Contains(text, "ratelimiting"), s.Spans[0].Is(RateLimited), text)
+	}
+}
+
 func TestACutLastLineIsSkipped(t *testing.T) {
 	for cut := 1; cut < len(otlp); cut += 7 {
 		s, err := read(otlp + "\n" + otlp[:cut])

@@ -21,9 +21,10 @@ type Span struct {
 	Duration   time.Duration
 
 	Service  Text
-	Instance Text // the process, pod or host; 0 if unknown
-	Name     Text // the operation, with ids replaced by {id}
-	Peer     Text // the database, service or host that a client calls, or the queue of a producer or consumer
+	Instance Text    // the process, pod or host; 0 if unknown
+	Name     Text    // the operation, with ids replaced by {id}
+	Peer     Text    // the database, service or host that a client calls, or the queue of a producer or consumer
+	Weight   float32 // how many spans this one stands for: 1 / the sampling probability; 0 if the span does not say
 	Kind     Kind
 	Flags    Flags
 }
@@ -51,13 +52,14 @@ type Flags uint8
 
 // The flags.
 const (
-	Failed   Flags = 1 << iota // the operation failed; an HTTP status of 4xx is not a failure
-	Follows                    // the parent does not wait for the span (FOLLOWS_FROM)
-	Untimed                    // the start or the duration is missing or negative, and Duration is 0
-	Database                   // Peer is a database
-	Broker                     // Peer is a messaging system, because the queue has no name
-	Proxy                      // a proxy such as Envoy recorded the span
-	NoKind                     // the span states no kind
+	Failed      Flags = 1 << iota // the operation failed; an HTTP status of 4xx is not a failure
+	Follows                       // the parent does not wait for the span (FOLLOWS_FROM)
+	Untimed                       // the start or the duration is missing or negative, and Duration is 0
+	Database                      // Peer is a database
+	Broker                        // Peer is a messaging system, because the queue has no name
+	Proxy                         // a proxy such as Envoy recorded the span
+	NoKind                        // the span states no kind
+	RateLimited                   // a rate limiter sampled the trace, so its sampling probability is unknown
 )
 
 // TraceID identifies a trace. The high half comes first.
