@@ -11,6 +11,7 @@ LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
 WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS=-trimpath
 SUBJECTS    := sim/clustertest/subjects
+REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/dist ./models/clock ./models/network ./models/workload ./protocols/raft
 SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./sim/measure ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
@@ -19,7 +20,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                sed "s,$$(go list -m)/,./,g" | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs swarm alarms test long large check lint api coverage claims maelstrom study-commands studies tutorial subjects subjects-portability race race-sample browser browser-sample axe cluster portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench figures clean
+.PHONY: help run hunt bugs swarm alarms test long large check lint api coverage claims maelstrom study-commands studies tutorial subjects subjects-portability real-services race race-sample browser browser-sample axe cluster portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench figures clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -104,12 +105,18 @@ tutorial: ## follow the pages that build Go modules: the testing tutorial, light
 	go test -count=1 -vet=off -timeout 30m -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
 	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election ./notebooks/solutions/replication -modules
 
-subjects: ## hashicorp/raft, memberlist and an HTTP service, unmodified, under simulation (needs Linux)
+subjects: ## hashicorp/raft, memberlist and an HTTP service, unmodified, under simulation; also vets real-services (needs Linux)
 	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...
+	cd $(REAL) && go vet . && GOGC=400 go run $(STATICCHECK) .
 
 subjects-portability: ## the same digests of the subjects in repeated runs, under the race detector and on arm64 (needs qemu-user)
 	$(LONG) go test -count=1 -race -timeout 30m ./sim/clustertest
 	cd $(SUBJECTS) && go test -count=1 -timeout 0 -v ./portability -portability
+
+real-services: ## compare predictions from imported traces with three real HTTP services (two minutes)
+	go build -o bin/lightcone ./cmd/lightcone
+	go build -C $(REAL) -o $(CURDIR)/bin/realservices .
+	bin/realservices -lightcone bin/lightcone
 
 race: ## all concurrent code under the race detector (needs a C compiler)
 	@command -v gcc >/dev/null || command -v clang >/dev/null || { echo "make race: no C compiler: apt-get install gcc"; exit 1; }
