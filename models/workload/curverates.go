@@ -91,7 +91,7 @@ func unitOfHeading(heading sheet.Cell, times []time.Duration) (float64, *sheet.P
 	case strings.Contains(name, "rate(") && strings.ContainsAny(heading.Text[strings.LastIndexByte(heading.Text, ')')+1:]+name, "*/"):
 		return 0, heading.Wrong(fmt.Sprintf("%.60q, a query whose unit is unclear", heading.Text), "a heading with the unit, such as rps or rpm")
 	case unit > 0 && hasAny(words, "k", "thousand", "thousands"):
-		return 1000 * unit, nil
+		return float64(1000 * unit), nil
 	case unit > 0:
 		return unit, nil
 	case hasAny(words, "per") && hasAny(words, "row", "interval"):

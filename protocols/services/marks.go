@@ -137,7 +137,7 @@ func (b *Books) worded(action, who string) string {
 	}
 	if len(words) == 6 && words[0] == "fail" && words[4] == "with" {
 		if p, _ := strconv.ParseFloat(words[5], 64); p < 1 {
-			return fmt.Sprintf("%s starts to return errors for %.4g %% of requests", who, 100*p)
+			return fmt.Sprintf("%s starts to return errors for %.4g %% of requests", who, float64(100*p))
 		}
 		return who + " starts to return errors"
 	}
