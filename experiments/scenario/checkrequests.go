@@ -26,7 +26,7 @@ func (c *checker) refuseKeys(path, why, want string, keys ...string) {
 func (c *checker) requests() {
 	const path = "$.clients.trace"
 	text, file, ok := c.brought(c.Clients.Trace, path, wantRequests)
-	if ok && (c.Clients.Column != "" || workload.IsCurve(text)) {
+	if ok && c.Clients.classify(text) {
 		c.curve(text, file)
 		return
 	}
@@ -60,6 +60,25 @@ func (c *checker) requests() {
 	c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
 }
 
+// classify reports whether the text of the trace is a load curve. The keys of a curve settle an ambiguous table.
+func (c *Clients) classify(text string) (curve bool) {
+	c.reading = workload.Classify(text, c.Zero.Zero())
+	return c.reading.Curve || c.Column != "" || c.reading.Values != "" && c.setsCurve()
+}
+
+func (c *Clients) setsCurve() bool { return c.Column != "" || c.LoadFactor != 0 || c.Speedup != 0 }
+
+// TraceNotes says how the trace was read, if it could be either a load curve or a request log.
+func (c *Clients) TraceNotes() []string {
+	switch {
+	case c == nil || c.reading.Values == "" || c.setsCurve():
+		return nil
+	case c.reading.Curve:
+		return []string{fmt.Sprintf("clients.trace is read as a load curve, with rates in the column %q; if each row is one request, add the column operation", c.reading.Values)}
+	}
+	return []string{fmt.Sprintf("clients.trace is read as a request log, with one request in each row; if its numbers are rates, set clients.column to %q", c.reading.Values)}
+}
+
 // curve reads a load curve, and gives each client its share of the curve's base rate.
 func (c *checker) curve(text, file string) {
 	const path, of = "$.clients.trace", "$.clients.workload"
@@ -76,7 +95,7 @@ func (c *checker) curve(text, file string) {
 	}
 	w.Loop, w.Rate = "open", nil
 	c.drawn(w)
-	steps, err := workload.ReadCurve(text, clients.Column, clients.Zero.Zero())
+	steps, err := workload.ReadCurve(text, cmp.Or(clients.Column, clients.reading.Values), clients.Zero.Zero())
 	if err != nil {
 		c.tableErrors(err, file, text, path, "the load curve")
 		return

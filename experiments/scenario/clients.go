@@ -35,6 +35,7 @@ type Clients struct {
 	Surges   []Surge `yaml:"surges" jsonschema:"maxItems=1000" jsonschema_description:"with services: periods of higher or lower load, in order and not overlapping"`
 
 	requests [][]workload.Request // the recorded requests, by client
+	reading  workload.Reading
 	curve    *workload.Curve
 	late     int // rows of the curve after the end of the run
 }

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -46,5 +47,28 @@ func TestClientsOfAProtocolFollowALoadCurve(t *testing.T) {
 			off = min(off, math.Abs(float64(at-op.Invoke)))
 		}
 		require.Less(t, off, 100.0, "nanoseconds")
+	}
+}
+
+func TestATableOfTimesAndValuesSaysHowItWasRead(t *testing.T) {
+	const even, dates = `"time,value\n1,100\n2,150\n3,300\n"`, `"Time,Value\n2026-01-05 10:00:01,100\n2026-01-05 10:00:02,150\n2026-01-05 10:00:03,300\n"`
+	for _, c := range []struct {
+		clients string
+		curve   bool
+		note    string
+	}{
+		{even, false, `as a request log.*set clients.column to "value"`},
+		{dates + ", zero: 2026-01-05 10:00:00", false, `as a request log.*set clients.column to "Value"`},
+		{dates, true, `as a load curve.*"Value".*add the column operation`},
+		{even + ", column: value", true, `^$`},
+		{even + ", load-factor: 2", true, `^$`},
+	} {
+		s, err := known.ReadIn(fstest.MapFS{}, "x.yaml", []byte("protocol: raft\nnodes: 3\nduration: 5s\nclients: {count: 1, timeout: 1s, trace: "+c.clients+"}"))
+		require.NoError(t, err, c.clients)
+		require.Equal(t, c.curve, s.Clients.Curve() != nil, c.clients)
+		require.Regexp(t, c.note, strings.Join(s.Reservations(), "\n"), c.clients)
+		if !c.curve {
+			require.Len(t, s.Clients.Requests()[0], 3, c.clients)
+		}
 	}
 }

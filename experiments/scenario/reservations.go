@@ -93,7 +93,7 @@ func (o *Outcome) missed() (list []caveat) {
 
 // Reservations returns the caveats that apply to every run of the scenario.
 func (s *Scenario) Reservations() []string {
-	return slices.Concat(s.agenda().Notes(), s.askedTooLate(), s.refused())
+	return slices.Concat(s.agenda().Notes(), s.Clients.TraceNotes(), s.askedTooLate(), s.refused())
 }
 
 // askedTooLate returns a note on the rows of the request trace that come after the end of the run.

@@ -28,7 +28,7 @@ func checkColumns(t *sheet.Table) (errs []error) {
 		case meant != "":
 			errs = append(errs, heading.Wrong(got, fmt.Sprintf("%q, or no such column", meant)))
 		case !isLog(t):
-			errs = append(errs, heading.Wrong(got, "one row for each request, with the column time and any of operation, key, value and client: rename or remove it; for a load curve, name it in clients.column"))
+			errs = append(errs, heading.Wrong(got, "one row for each request, with the column time and any of operation, key, value and client: rename or remove it; for a load curve, set clients.column to the heading of the rates"))
 		}
 	}
 	return errs
@@ -64,15 +64,4 @@ func misspelled(heading string) string {
 func isNumber(text string) bool {
 	text = strings.TrimRight(text, "/abcdefghijklmnopqrstuvwxyzK ")
 	return text != "" && strings.Trim(text, "0123456789.,'+-eE \u00a0\u202f") == "" && strings.ContainsAny(text, "0123456789")
-}
-
-// isTimeSeries reports whether the rows are evenly spaced and each has only a number, as in a metric export with the
-// columns timestamp and value.
-func isTimeSeries(rows []Request) bool {
-	for i, r := range rows {
-		if r.Named() || r.Key+r.Client != "" || !isNumber(r.Value) || i > 1 && r.At-rows[i-1].At != rows[1].At-rows[0].At {
-			return false
-		}
-	}
-	return len(rows) >= 3
 }

@@ -18,7 +18,6 @@ func TestUnreadColumnsAreRefused(t *testing.T) {
 		"time,rate\n0,100/s\n":                         `"rate".*load curve`,
 		"time,anfragen\n0,100\n":                       `"anfragen".*rename or remove it`,
 		"time,opertion,key\n0,get,a\n":                 `"opertion", which is not read, want "operation"`,
-		"timestamp,value\n0,100\n60,150\n120,300\n":    `load curve.*add the column operation`,
 		"time,qps,weight,op\n0,1,2,get\n0,1,2,fetch\n": `(?s)"qps".*"weight".*"fetch"`,
 	} {
 		_, err := workload.ReadRequests(text, sheet.Zero{})
@@ -32,6 +31,7 @@ func TestLogsKeepTheirOtherColumns(t *testing.T) {
 		"time,method,url,status,bytes,retry_count\n0,GET,/a,200,512,0\n",
 		"time,operation,value\n0,put,100\n60,put,150\n120,put,300\n",
 		"time,key,load_balancer\n0,a,lb1\n",
+		"timestamp,value\n0,100\n60,150\n120,300\n",
 		"time,,\n0,,\n",
 	} {
 		_, err := workload.ReadRequests(text, sheet.Zero{})

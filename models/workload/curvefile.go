@@ -18,44 +18,6 @@ const MaxSteps = 1 << 20
 var curveTime = sheet.Column{Name: "time", Also: slices.Concat(timeNames, []string{"_time", "t", "elapsed", "offset", "epoch", "unix time",
 	"second", "seconds", "sec", "minute", "minutes", "hour", "hours", "day", "days"})}
 
-// IsCurve reports whether a table is a load curve, for [ReadCurve], as opposed to a request log, for [ReadRequests]. A
-// curve has no column for operations, keys or clients, and has a column whose heading names a rate or a count. A numeric
-// column "value" counts only if most rows are evenly spaced or if it is spelled "Value", as Grafana does.
-func IsCurve(text string) bool {
-	const sample = 1 << 16
-	if len(text) > sample {
-		text = text[:strings.LastIndexAny(text[:sample], "\r\n")+1]
-	}
-	t, err := sheet.Read(text, append([]sheet.Column{curveTime}, requestColumns[1:]...)...)
-	if err != nil || isLog(t) {
-		return false
-	}
-	if slices.ContainsFunc(t.Unread, func(column []sheet.Cell) bool { return holdsRates(column) && namesLoad(column[0].Text) }) {
-		return true
-	}
-	values := []sheet.Cell{{}}
-	for _, row := range t.Rows {
-		values = append(values, row.Cells[3])
-	}
-	if !holdsRates(values) {
-		return false
-	}
-	times, _ := readTimes(t)
-	return slices.ContainsFunc(t.Header.Cells, func(c sheet.Cell) bool { return c.Text == "Value" }) || mostlyEven(times.at)
-}
-
-// mostlyEven reports whether there are at least three times, and most of the gaps between them are equal.
-func mostlyEven(times []time.Duration) bool {
-	gaps, most := map[time.Duration]int{}, 0
-	for i := 1; i < len(times); i++ {
-		if gap := times[i] - times[i-1]; gap != 0 {
-			gaps[gap]++
-			most = max(most, gaps[gap])
-		}
-	}
-	return most >= 2 && 2*most >= len(times)
-}
-
 // ReadCurve reads the steps of a load curve, in time order, from any format that package sheet reads. The table needs a
 // time column and a column of rates. column is the heading of the rates, or "" to recognize them by their heading.
 //

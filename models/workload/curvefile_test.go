@@ -29,7 +29,7 @@ var exports = []string{
 
 func TestReadCurve(t *testing.T) {
 	for _, text := range exports {
-		require.True(t, IsCurve(text), text)
+		require.True(t, Classify(text, sheet.Zero{}).Curve, text)
 		steps, err := ReadCurve(text, "", sheet.Zero{})
 		require.NoError(t, err, text)
 		require.Len(t, steps, 3, text)
@@ -56,7 +56,32 @@ func TestZeroAndColumnOfACurve(t *testing.T) {
 
 func TestRequestLogsAreNotCurves(t *testing.T) {
 	for _, text := range []string{"time\n1\n2\n3\n", "time,op,count\n0,get,1\n", "time,value\n0,7\n0.3,8\n1.1,9\n", "time,status\n0,200\n", "time,value\n0,a\n1,b\n2,c\n", "time,users\n0,5\n"} {
-		require.False(t, IsCurve(text), text)
+		require.False(t, Classify(text, sheet.Zero{}).Curve, text)
+	}
+}
+
+func TestNumericValuesAreARequestLogIfTheyCanBe(t *testing.T) {
+	const dates = "Time,Value\n2026-01-05 10:00:00,100\n2026-01-05 10:00:01,10\n"
+	const unix = "timestamp,value\n1767607200,100\n1767607260,0\n1767607320,5\n"
+	for _, c := range []struct {
+		text string
+		zero bool
+		want Reading
+	}{
+		{"time,value\n1,100\n2,150\n3,300\n", false, Reading{false, "value"}},
+		{"Time,Value\n1,100\n2.2,150\n", false, Reading{false, "Value"}},
+		{"time,val\n1s,1\n2s,2\n3s,3\n", false, Reading{false, "val"}},
+		{dates, true, Reading{false, "Value"}},
+		{unix, true, Reading{false, "value"}},
+		{dates, false, Reading{true, "Value"}},
+		{unix, false, Reading{true, "value"}},
+		{"time,value\n10:00,1\n10:01,2\n10:02,3\n", true, Reading{true, "value"}},
+		{"hour,value\n0,1\n1,2\n2,3\n", false, Reading{true, "value"}},
+		{"time,value\n0,100 req/s\n7,1.2K req/s\n", false, Reading{true, "value"}},
+		{"time,op,value\n1,put,1\n2,put,2\n3,put,3\n", false, Reading{}},
+		{"time,rps\n1,1\n", false, Reading{Curve: true}},
+	} {
+		require.Equal(t, c.want, Classify(c.text, sheet.Zero{At: time.Unix(1767607200, 0), Known: c.zero}), c.text)
 	}
 }
 
@@ -88,7 +113,7 @@ func FuzzReadCurve(f *testing.F) {
 		f.Add(text, false)
 	}
 	f.Fuzz(func(t *testing.T, text string, known bool) {
-		IsCurve(text)
+		Classify(text, sheet.Zero{Known: known})
 		steps, err := ReadCurve(text, "", sheet.Zero{At: time.Unix(1767607230, 0), Known: known})
 		if err != nil {
 			require.ErrorAs(t, err, new(*sheet.Problem))

@@ -19,7 +19,10 @@ const (
 	absolute   timeKind = "a date or Unix time"
 )
 
-const day = 24 * time.Hour
+const (
+	day  = 24 * time.Hour
+	year = 365 * day
+)
 
 // curveTimes holds the time of each row of a load curve: since the start, since the first midnight, or since 1970.
 type curveTimes struct {
@@ -75,7 +78,6 @@ func readTime(t *sheet.Table, row sheet.Row, unit time.Duration) (time.Duration,
 			return time.Duration(float64(x*float64(unit)) + 0.5), sinceStart, nil
 		}
 	}
-	const year = 365 * day
 	at, wrong := t.When(row, 0, sheet.Zero{At: time.Unix(0, 0), Known: true})
 	switch {
 	case wrong != nil:
@@ -109,7 +111,7 @@ func parseTimeOfDay(text string) (time.Duration, bool) {
 func after(previous, clock time.Duration, c sheet.Cell) (time.Duration, *sheet.Problem) {
 	at := previous - previous%day + clock
 	switch {
-	case previous > 100*365*day:
+	case previous > 100*year:
 		return 0, c.Wrong("more than 100 years of rows", "a shorter curve")
 	case at >= previous:
 		return at, nil
@@ -135,7 +137,7 @@ func (c *curveTimes) rebase(t *sheet.Table, zero sheet.Zero) []error {
 			start += day
 		}
 	case zero.Known:
-		start = min(max(zero.At.Sub(time.Unix(0, 0)), 0), 250*365*day)
+		start = min(max(zero.At.Sub(time.Unix(0, 0)), 0), 250*year)
 	}
 	if start > slices.Max(c.at) {
 		return []error{first.Wrong("a curve that ends before the run starts", "an earlier zero, or none to start at the first row")}

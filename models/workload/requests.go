@@ -53,8 +53,9 @@ var requestColumns = []sheet.Column{
 // is the date and time at which the run starts, and earlier requests are ignored. The error joins a *sheet.Problem for
 // each invalid row, up to twenty.
 //
-// Each row is one request, so a load curve, whose rows hold a rate or a count, is rejected (see [ReadCurve]).
-// Unknown columns are rejected too, unless the table is clearly a request log, such as a web server log with status and bytes columns.
+// Each row is one request, so a load curve, whose rows hold a rate or a count, is rejected (see [Classify]).
+// Unknown columns are rejected too, unless the table is clearly a request log, such as a web server log with status and
+// bytes columns.
 func ReadRequests(text string, zero sheet.Zero) ([]Request, error) {
 	t, err := sheet.Read(text, requestColumns...)
 	if err != nil {
@@ -77,10 +78,6 @@ func ReadRequests(text string, zero sheet.Zero) ([]Request, error) {
 		}
 	}
 	sort.SliceStable(requests, func(i, j int) bool { return requests[i].At < requests[j].At })
-	if len(errs) == 0 && isTimeSeries(requests) {
-		errs = append(errs, t.Header.Cells[0].Wrong("only times at equal intervals and numbers, as in a load curve",
-			wantRequestRows+"; if each row is a request, add the column operation"))
-	}
 	return requests, errors.Join(errs...)
 }
 
