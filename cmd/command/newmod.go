@@ -17,7 +17,7 @@ import (
 
 // testOnly lists the modules that only lightcone's own tests need. A new module does not require them.
 var testOnly = []string{
-	"github.com/chromedp/cdproto", "github.com/chromedp/chromedp", "github.com/go-json-experiment/json", "github.com/santhosh-tekuri/jsonschema/v6",
+	"github.com/chromedp/cdproto", "github.com/chromedp/chromedp", "github.com/santhosh-tekuri/jsonschema/v6",
 	"github.com/stretchr/testify", "go.yaml.in/yaml/v3", "golang.org/x/exp", "golang.org/x/sync",
 }
 
