@@ -112,13 +112,14 @@ func withoutComment(row string) string {
 func (l line) cells(comma rune) Row {
 	r := Row{Line: l.number, Cells: make([]Cell, 0, min(1+strings.Count(l.text, string(comma)), maxFields+1))}
 	start, inside, number, bol := 0, false, l.number, 0
+	afterQuote := -1 // a quote at this index is the second of a doubled quote
 	add := func(end int) {
 		r.Cells = append(r.Cells, cellOf(l.text[start:end], number, start-bol+1))
 	}
 	for i := range len(l.text) {
 		switch c := l.text[i]; {
-		case c == '"' && (inside || strings.Trim(l.text[start:i], blanks) == ""):
-			inside = !inside
+		case c == '"' && (inside || i == afterQuote || strings.Trim(l.text[start:i], blanks) == ""):
+			inside, afterQuote = !inside, i+1
 		case c == '\n':
 			number, bol = number+1, i+1
 		case rune(c) == comma && !inside:

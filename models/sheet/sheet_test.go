@@ -188,3 +188,11 @@ func TestACommentEndsWithItsLine(t *testing.T) {
 		require.Equal(t, 3, table.Rows[1].Line)
 	}
 }
+
+func TestASeparatorAfterADoubledQuoteStaysInItsCell(t *testing.T) {
+	table, err := sheet.Read("a,b\n"+`"{x=""1"", y=""2""}",""","`, sheet.Column{Name: "a"}, sheet.Column{Name: "b"})
+	require.NoError(t, err)
+	row := table.Rows[0]
+	require.Nil(t, row.Wrong)
+	require.Equal(t, []string{`{x="1", y="2"}`, `",`}, []string{row.Cells[0].Text, row.Cells[1].Text})
+}
