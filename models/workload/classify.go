@@ -30,7 +30,7 @@ func Classify(text string, zero sheet.Zero) Reading {
 	if err != nil || isLog(t) {
 		return Reading{}
 	}
-	if slices.ContainsFunc(t.Unread, func(column []sheet.Cell) bool { return holdsRates(column) && namesLoad(column[0].Text) }) {
+	if slices.ContainsFunc(t.Unread, isRateColumn) {
 		return Reading{Curve: true}
 	}
 	values := valueColumn(t)
@@ -39,7 +39,10 @@ func Classify(text string, zero sheet.Zero) Reading {
 	}
 	times, _ := readTimes(t)
 	series := values[0].Text == "Value" || mostlyEven(times.at) // Grafana writes Value
-	hasUnit := func(c sheet.Cell) bool { return isNumber(c.Text) && perSecond(wordsOf(c.Text)) > 0 }
+	hasUnit := func(c sheet.Cell) bool {
+		number, _, unit := splitRate(c.Text)
+		return number != "" && unitOfCell(unit) > 0
+	}
 	return Reading{Curve: slices.ContainsFunc(values[1:], hasUnit) || series && !hasLogTimes(text, zero), Values: values[0].Text}
 }
 

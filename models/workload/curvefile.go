@@ -74,7 +74,7 @@ func curveTable(text, column string) (t *sheet.Table, heading sheet.Cell, err er
 	var found []sheet.Cell
 	for _, c := range t.Unread {
 		all = append(all, fmt.Sprintf("%.60q", c[0].Text))
-		if name := c[0].Text; column == "" && holdsRates(c) && (namesLoad(name) || namesValue(name)) || strings.EqualFold(name, column) {
+		if column == "" && isRateColumn(c) || strings.EqualFold(c[0].Text, column) {
 			found = append(found, c[0])
 		}
 	}

@@ -24,6 +24,8 @@ var exports = []string{
 	"Time,Value\n1767607200000,100\n1767607215000,NaN\n1767607230000,\n1767607260000,0\n1767607320000,1500\n",
 	"sep=,\n\"Time\",\"sum(rate(http_requests_total{path=\"\"/min\"\"}[5m]))\"\n2026-01-05 10:00:00,100 req/s\n2026-01-05 10:01:00,0 req/s\n2026-01-05 10:02:00,1.5K req/s\n",
 	"Time,\"{job=\"\"api\"\"}\"\n2026-01-05T10:00:00Z,100\n2026-01-05T11:01:00+01:00,0\n2026-01-05T10:02:00Z,1500\n",
+	`"Time","{job=""api"", route=""/""}"` + "\n0,100\n60,0\n120,1500\n",
+	`"Time","Value #A"` + "\n0,100\n60,0\n120,1500\n",
 	"date,requests\n2026-01-05 10:00,100/s\n2026-01-05 10:01,0/s\n2026-01-05 10:02,90K req/m\n",
 }
 
@@ -78,6 +80,7 @@ func TestNumericValuesAreARequestLogIfTheyCanBe(t *testing.T) {
 		{"time,value\n10:00,1\n10:01,2\n10:02,3\n", true, Reading{true, "value"}},
 		{"hour,value\n0,1\n1,2\n2,3\n", false, Reading{true, "value"}},
 		{"time,value\n0,100 req/s\n7,1.2K req/s\n", false, Reading{true, "value"}},
+		{"time,value\n0,5 MB\n7,6 MB/s\n9,1\n", false, Reading{false, "value"}},
 		{"time,op,value\n1,put,1\n2,put,2\n3,put,3\n", false, Reading{}},
 		{"time,rps\n1,1\n", false, Reading{Curve: true}},
 	} {
@@ -87,8 +90,11 @@ func TestNumericValuesAreARequestLogIfTheyCanBe(t *testing.T) {
 
 func TestReadCurveSaysWhatIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
-		"time,rps\n0,-1\n60,many\n":           `(?s)line 2, column 3: got "-1", want a rate from 0.*line 3, column 4: got "many"`,
-		"time,rps\n0,5 ms\n":                  `"5 ms", want a rate`,
+		"time,rps\n0,-1\n60,many\n": `(?s)line 2, column 3: got "-1", want a rate from 0.*line 3, column 4: got "many"`,
+		"time,rps\n0,5 ms\n":        `"5 ms", want a rate`,
+		"time,rate\n0,1\n1,5 MB/s\n":     `"5 MB/s", want a rate`,
+		"time,rate\n0,500 mreq/s\n": `"500 mreq/s", want a rate`,
+		`time,"{__name__=""http_requests_total"", job=""a""}"` + "\n0,100\n": `export a counter with rate`,
 		"time,rps\n0,1 20\n":                  `"1 20", want a rate`,
 		"time,rps\n0,0\n1,NaN\n":              `a curve without load`,
 		"time,rps\n":                          `a curve without load`,

@@ -48,7 +48,13 @@ func namesLoad(heading string) bool {
 
 // namesValue reports whether a heading is what exports call a series without a name.
 func namesValue(heading string) bool {
-	return hasAny(wordsOf(heading), "value") && len(wordsOf(heading)) <= 2 // such as Value #A or _value
+	words := wordsOf(heading) // such as Value #A or _value
+	return len(words) > 0 && words[0] == "value" && len(strings.Join(words[1:], "")) <= 1
+}
+
+// isRateColumn reports whether a column, given with its heading, could hold the rates of a load curve.
+func isRateColumn(column []sheet.Cell) bool {
+	return holdsRates(column) && (namesLoad(column[0].Text) || namesValue(column[0].Text))
 }
 
 // holdsRates reports whether some cell below a column's heading starts with a number.
@@ -85,7 +91,10 @@ func perSecond(words []string) float64 {
 // unitOfHeading returns the rate per second that the number 1 stands for in a column. It is 0 if the heading names a
 // count and no period, so that each cell needs its own unit. times holds the times of the rows.
 func unitOfHeading(heading sheet.Cell, times []time.Duration) (float64, *sheet.Problem) {
-	name, _, _ := strings.Cut(heading.Text, "{") // labels may contain anything
+	name, labels, _ := strings.Cut(heading.Text, "{") // labels may contain anything
+	if _, rest, ok := strings.Cut(labels, `__name__="`); ok && name == "" {
+		name, _, _ = strings.Cut(rest, `"`)
+	}
 	words := wordsOf(name)
 	switch unit := perSecond(words); {
 	case strings.Contains(name, "rate(") && strings.ContainsAny(heading.Text[strings.LastIndexByte(heading.Text, ')')+1:]+name, "*/"):
@@ -124,17 +133,16 @@ func readRate(t *sheet.Table, c sheet.Cell, unit float64) (rate float64, given b
 		return 0, false, c.Wrong(fmt.Sprintf("%.60q", c.Text), want)
 	}
 	const want = "a rate, such as 150 or 1.2K req/s"
-	text, number := ungrouped(c.Text), c
-	number.Text = text[:len(text)-len(strings.TrimLeft(text, "0123456789.,+-eE"))]
-	if number.Text == "" {
+	number := c
+	text, factor, suffix := splitRate(c.Text)
+	if number.Text = text; text == "" {
 		return bad(want)
 	}
 	if rate, wrong = t.Number(number); wrong != nil {
 		return 0, false, wrong
 	}
-	factor, suffix := multiple(strings.TrimSpace(text[len(number.Text):]))
 	if suffix != "" {
-		if unit = perSecond(wordsOf(suffix)); unit == 0 || unicode.IsDigit(rune(suffix[0])) {
+		if unit = unitOfCell(suffix); unit == 0 {
 			return bad(want)
 		}
 	}
@@ -146,6 +154,33 @@ func readRate(t *sheet.Table, c sheet.Cell, unit float64) (rate float64, given b
 		return bad(fmt.Sprintf("a rate from 0 to %v per second", fastest))
 	}
 	return rate, true, nil
+}
+
+// splitRate splits a cell such as "1.2K req/s" into its number, its multiple and its unit.
+func splitRate(text string) (number string, factor float64, unit string) {
+	text = ungrouped(text)
+	number = text[:len(text)-len(strings.TrimLeft(text, "0123456789.,+-eE"))]
+	factor, unit = multiple(strings.TrimSpace(text[len(number):]))
+	return number, factor, unit
+}
+
+// requestWords are what the unit of a cell may count, besides the countWords.
+var requestWords = []string{"r", "req", "request", "q", "op", "ops", "c", "counts", "tx", "transactions", "msg", "msgs", "messages",
+	"events", "io", "rd", "reads", "wr", "writes"}
+
+// unitOfCell returns the rate per second of a unit such as rpm or req/s. It returns 0 for a unit that does not count
+// requests, such as B/s.
+func unitOfCell(unit string) float64 {
+	words := wordsOf(unit)
+	for _, w := range words {
+		if w == "per" {
+			break
+		}
+		if perSecond([]string{w}) == 0 && !slices.Contains(countWords, w) && !slices.Contains(requestWords, w) {
+			return 0
+		}
+	}
+	return perSecond(words)
 }
 
 // ungrouped removes the spaces or apostrophes that group a leading number's digits in threes, as in 1 250.
