@@ -9,7 +9,8 @@ import (
 // findings returns the summary, the most telling sentences first.
 func (r *Results) findings() []string {
 	return slices.DeleteFunc([]string{
-		r.unhealthyBaseline(), r.violations(), r.singlePoints(), r.unmasked(), r.slowWorseThanDead(), r.outlasting(), r.cause(), r.hidden(), r.worst(), r.rising(),
+		r.unhealthyBaseline(), r.violations(), r.singlePoints(), r.unmasked(), r.slowWorseThanDead(), r.outlasting(), r.cause(),
+		r.hidden(), r.worst(), r.rising(), r.assumptions(),
 	}, func(s string) bool { return s == "" })
 }
 
@@ -38,6 +39,14 @@ func (r *Results) unhealthyBaseline() string {
 	return ""
 }
 
+func (r *Results) assumptions() string {
+	if r.test.assumed == nil {
+		return ""
+	}
+	return "The results for slow services and rising load depend on numbers of workers that are marked as assumed: " + list(r.test.assumed) +
+		". Give the real numbers with import --workers, or in the scenario."
+}
+
 func (r *Results) violations() string {
 	return sentence("Checks failed", r.Rows(), func(row *Row) string {
 		if row.Violated == "" {
@@ -49,16 +58,25 @@ func (r *Results) violations() string {
 
 // outage returns the share of operations that fail or hang in a row, or "" if the fault does not add to it.
 func (r *Results) outage(row *Row) string {
-	failed := row.Failed + row.Unfinished
-	switch more := failed - r.Baseline.Failed - r.Baseline.Unfinished; {
+	failed, before := row.Failed+row.Unfinished, r.Baseline.Failed+r.Baseline.Unfinished
+	text := percent(failed) + " % fail" + upFrom(before)
+	switch more := failed - before; {
 	case !row.visible() || more < row.Excess.Value/10 || more <= 0:
 		return ""
 	case r.trivial(row):
 		return "the entry point"
 	case len(row.Hit) == 1:
-		return fmt.Sprintf("%s %% fail, through %s", percent(failed), oneLine(row.Hit[0].Entry))
+		return text + ", through " + oneLine(row.Hit[0].Entry)
 	}
-	return percent(failed) + " % fail"
+	return text
+}
+
+// upFrom names the baseline's share of operations, unless it is too small to matter.
+func upFrom(baseline float64) string {
+	if baseline < noticeable {
+		return ""
+	}
+	return ", up from " + percent(baseline) + " %"
 }
 
 // informativeFirst returns the faults with the trivial one last.
@@ -85,7 +103,7 @@ func (r *Results) unmasked() string {
 		if row.Kind != OneDead || !row.Harmful {
 			return ""
 		}
-		return fmt.Sprintf("%s (%s %% bad with 1 of %d dead)", oneLine(row.Service), percent(row.Bad.Value), row.Instances)
+		return fmt.Sprintf("%s (%s %% bad with 1 of %d dead%s)", oneLine(row.Service), percent(row.Bad.Value), row.Instances, upFrom(r.Baseline.Bad.Value))
 	})
 }
 
@@ -201,13 +219,23 @@ func (r *Results) rising() string {
 		return ""
 	}
 	text := r.suffering()
-	if c := r.Capacity; c != nil {
+	if c := r.Capacity; c != nil && r.test.closed { // more clients do not raise the rate in proportion
+		return text + fmt.Sprintf(" The bottleneck is %s, which saturates at about %s/s.", oneLine(c.Bottleneck), digits(c.Rate, 2))
+	} else if c != nil {
 		return text + fmt.Sprintf(" The bottleneck is %s, which saturates at about %s/s, or %s times the load.", oneLine(c.Bottleneck), digits(c.Rate, 2), digits(c.Headroom, 2))
 	}
 	if i := slices.IndexFunc(r.Loads, func(row *Row) bool { return row.Backlog > 0 }); i >= 0 {
-		return text + fmt.Sprintf(" The first queue to grow is at %s, at %s times the load.", oneLine(r.Loads[i].BacklogAt), digits(r.Loads[i].Factor, 3))
+		return text + fmt.Sprintf(" The first queue to grow is at %s, at %s.", oneLine(r.Loads[i].BacklogAt), r.times(r.Loads[i].Factor))
 	}
 	return text
+}
+
+// times describes a load step. The steps of a closed loop multiply the clients, not the rate.
+func (r *Results) times(factor float64) string {
+	if r.test.closed {
+		return digits(factor, 3) + " times as many clients"
+	}
+	return digits(factor, 3) + " times the load"
 }
 
 // suffering brackets the load at which users begin to suffer. Near saturation the runs differ widely, so waiting for a
@@ -215,7 +243,7 @@ func (r *Results) rising() string {
 func (r *Results) suffering() string {
 	i := slices.IndexFunc(r.Loads, func(row *Row) bool { return row.Excess.Value >= noticeable })
 	if i < 0 {
-		return fmt.Sprintf("Users do not measurably suffer at up to %s times the load.", digits(r.Loads[len(r.Loads)-1].Factor, 3))
+		return fmt.Sprintf("Users do not measurably suffer at up to %s.", r.times(r.Loads[len(r.Loads)-1].Factor))
 	}
 	below, row, doubt := 1.0, r.Loads[i], ""
 	if i > 0 {
@@ -224,7 +252,8 @@ func (r *Results) suffering() string {
 	if !row.Harmful {
 		doubt = ", but that could be chance; use more --seeds"
 	}
-	text := fmt.Sprintf("Users begin to suffer between %s and %s times the load (%s %% bad%s).", digits(below, 3), digits(row.Factor, 3), percent(row.Bad.Value), doubt)
+	text := fmt.Sprintf("Users begin to suffer between %s and %s (%s %% bad%s%s).", digits(below, 3), r.times(row.Factor),
+		percent(row.Bad.Value), upFrom(r.Baseline.Bad.Value), doubt)
 	if c := r.Capacity; c != nil && i > 0 && below > c.Headroom && !r.test.closed {
 		text += fmt.Sprintf(" A lasting load hurts sooner, since queues absorb a step of %s.", seconds(row.For))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/experiments/scenario"
@@ -30,7 +31,7 @@ func New(s *scenario.Scenario, o Options) (*Test, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Test{Options: o, Notes: append(notes, more...), closed: steady.Clients.Workload.Loop != "open"}
+	t := &Test{Options: o, Notes: append(notes, more...), closed: steady.Clients.Workload.Loop != "open", assumed: assumedWorkers(s)}
 	if t.pilot, err = runPilot(steady, o.Watch); err != nil {
 		return nil, err
 	}
@@ -50,4 +51,16 @@ func New(s *scenario.Scenario, o Options) (*Test, error) {
 	}
 	t.Cases = slices.Concat([]Case{t.during(Baseline, t.For)}, t.faults(), t.loadSteps())
 	return t, nil
+}
+
+// assumedWorkers returns the services whose workers have the comment "assumed", which lightcone import writes if it is
+// not given the real number.
+func assumedWorkers(s *scenario.Scenario) (names []string) {
+	for _, k := range s.Document().Get("services").Keys {
+		v := k.Value.Get("workers")
+		if v != nil && v.Src != nil && v.Line > 0 && v.Line <= len(v.Src.Lines) && strings.Contains(v.Src.Lines[v.Line-1], "# assumed") {
+			names = append(names, oneLine(k.Name))
+		}
+	}
+	return names
 }

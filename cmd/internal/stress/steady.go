@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/services"
 	"lightcone/models/workload"
@@ -55,7 +56,9 @@ func steadyLoad(s *scenario.Scenario) (sets, notes []string) {
 	}
 	switch {
 	case c.Curve() != nil:
-		open(services.PeakOfCurve(s), "The load is held at the peak of its curve")
+		peak := services.PeakOfCurve(s)
+		open(peak, "The load is held at the peak of its curve")
+		notes = append(notes, laterPeak(s, peak)...)
 	case c.Trace != "":
 		requests := slices.Concat(c.Requests()...)
 		open(surge*peakRate(requests), "The trace is replaced by Poisson arrivals at its peak rate")
@@ -65,7 +68,25 @@ func steadyLoad(s *scenario.Scenario) (sets, notes []string) {
 	case len(c.Surges) > 0:
 		notes = append(notes, "The scenario's surges are ignored.")
 	}
+	for _, note := range c.TraceNotes() {
+		notes = append(notes, note+".")
+	}
 	return sets, notes
+}
+
+// laterPeak returns a note if the load curve exceeds the given peak after the end of the scenario's run.
+func laterPeak(s *scenario.Scenario, peak float64) []string {
+	end, highest := time.Duration(s.Duration), workload.Step{Rate: peak}
+	for _, step := range s.Clients.Curve().Steps() {
+		if step.At >= end && step.Rate > highest.Rate {
+			highest = step
+		}
+	}
+	if highest.Rate < 1.01*peak {
+		return nil
+	}
+	return []string{fmt.Sprintf("The curve rises to %s/s at %s, but the scenario ends at %s. Set a longer duration to test at that rate.",
+		digits(highest.Rate, 3), result.Brief(highest.At), result.Brief(end))}
 }
 
 // peakRate returns the highest rate that recorded requests sustain. Among windows of several sizes it takes the one

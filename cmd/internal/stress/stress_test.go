@@ -158,6 +158,8 @@ func TestOperationsThatNeverFinishAreBad(t *testing.T) {
 	test := plan(t, text+"clients: {count: 4, workload: {think: 40ms}}", Options{For: 3 * time.Second, Loads: []float64{2.5}})
 	r := only(t, *test, "db dead", string(Load))
 	require.Greater(t, r.Faults[0].Bad.Value, 0.9)
+	require.Contains(t, r.text(), "2.5 times as many clients")
+	require.NotContains(t, r.text(), "times the load")
 	require.Equal(t, 4, r.Faults[0].Unrecovered)
 	require.InEpsilon(t, 2.5, r.Loads[0].Operations/r.Baseline.Operations, 0.05)
 }
@@ -223,6 +225,9 @@ func TestTheLoadIsHeldAtItsPeak(t *testing.T) {
 		require.InEpsilon(t, rate*5*4, r.Baseline.Operations, 0.12)
 		require.Zero(t, r.Baseline.Failed)
 		require.Contains(t, r.Notes[0], "ignored: faults, vary")
+		if rate == 80 {
+			require.Contains(t, r.Notes[2], "rises to 1000/s at 1.5min, but the scenario ends at 1min")
+		}
 		if rate == 100 {
 			require.Contains(t, test.Baseline.Source(), "mix: {get: 0.7500, put: 0.2500}")
 			require.Contains(t, test.Baseline.Source(), "count: 50, exponent: 0.00")
@@ -240,4 +245,32 @@ func TestAScalingGroupStartsAtItsSteadySize(t *testing.T) {
 	test := plan(t, text, Options{})
 	require.Equal(t, int(math.Ceil(54*0.1/2/0.6)), test.Cases[1].Instances)
 	require.GreaterOrEqual(t, test.For, 2*8*time.Second)
+}
+
+func TestAssumptionsAreNamed(t *testing.T) {
+	t.Parallel()
+	const text = `
+services:
+  web:
+    workers: 100 # assumed: enough that no request waits
+    calls: [db]
+  db: {workers: 1, time: 10ms}
+clients: {trace: "time,value\n0,100\n1,200\n2,300"}
+`
+	r := only(t, *plan(t, text, Options{For: time.Second}))
+	require.Contains(t, r.text(), "marked as assumed: web. ")
+	require.Contains(t, strings.Join(r.Notes, "\n"), "read as a request log")
+
+	s, err := catalog.Read("test.yaml", []byte(text), "duration=1m", "services.web.workers=8")
+	require.NoError(t, err)
+	require.Empty(t, assumedWorkers(s))
+}
+
+func TestFindingsAllowForFailuresInTheBaseline(t *testing.T) {
+	t.Parallel()
+	const text = "services: {web: {workers: 20, time: 1ms, errors: 25%, calls: [{to: db, probability: 0.2}]}, db: {time: 1ms}}\nclients: {workload: {loop: open, rate: 100/s}}"
+	r := only(t, *plan(t, text, Options{For: 3 * time.Second}), "db dead")
+	near(t, 0.25, r.Baseline.Failed, r.Baseline)
+	near(t, 1-0.75*0.8, r.Faults[0].Failed, r.Faults[0])
+	require.Contains(t, r.text(), fmt.Sprintf("db (%s %% fail, up from %s %%)", percent(r.Faults[0].Failed), percent(r.Baseline.Failed)))
 }
