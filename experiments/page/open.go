@@ -34,10 +34,10 @@ func (e Engine) open(q *Question) (*Opened, error) {
 		switch text, err := sheet.Decode(f.Data); {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s: got %w", f.Name, err))
-		case strings.EqualFold(path.Ext(f.Name), ".csv"), document.IsMetricsFile(f.Name) && strings.Contains(text, "_bucket{"):
+		case isData(f.Name, text):
 			o.Files = append(o.Files, scenario.Attachment{Name: f.Name, Text: text})
 		case main.Name != "":
-			errs = append(errs, fmt.Errorf("%s: got this file as well as %s, want one scenario and its CSV files", f.Name, main.Name))
+			errs = append(errs, fmt.Errorf("%s: got this file as well as %s, want one scenario and its data files", f.Name, main.Name))
 		default:
 			main = File{f.Name, document.Decoded(f.Data)}
 		}
@@ -58,6 +58,15 @@ func (e Engine) open(q *Question) (*Opened, error) {
 		}
 	}
 	return o, nil
+}
+
+// metricsLine matches a line of Prometheus metrics that a scenario does not have.
+var metricsLine = regexp.MustCompile(`(?m)^(# TYPE \S|[^\s#]*_bucket[{"])`)
+
+// isData reports whether a file is a table or Prometheus metrics. A .txt file may also be a scenario.
+func isData(name, text string) bool {
+	ext := path.Ext(name)
+	return strings.EqualFold(ext, ".csv") || document.IsMetricsFile(name) && (ext != ".txt" || metricsLine.MatchString(text))
 }
 
 // besides returns the new files, plus the old files that they do not replace.

@@ -112,3 +112,16 @@ func TestEveryReproOfAHuntOpens(t *testing.T) {
 		}
 	}
 }
+
+func TestOpenTellsMetricsFromScenarios(t *testing.T) {
+	const source = "services:\n  api:\n    time:\n      prometheus: |\n        x_seconds_bucket{le=\"1\"} 1\n"
+	chosen := []page.File{{Name: "mine.txt", Data: []byte(source)}}
+	for name, text := range map[string]string{
+		"plain.txt": `x_seconds_bucket{le="1"} 1`, "quoted.txt": `{"x.seconds_bucket",le="1"} 1`, "summary.txt": "# TYPE x summary\n", "a.prom": "up 1", "a.om": "# EOF",
+	} {
+		chosen = append(chosen, page.File{Name: name, Data: []byte(text)})
+	}
+	opened := answerOf[page.Opened](t, page.Engine{Catalog: builtIn()}, page.Question{Verb: "open", Chosen: chosen})
+	require.Equal(t, source, opened.Source)
+	require.Len(t, opened.Files, 5)
+}

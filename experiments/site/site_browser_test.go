@@ -33,6 +33,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("on a phone in the dark", s.phone)
 	t.Run("in a hurry", s.hurry)
 	t.Run("files", s.files)
+	t.Run("files of metrics", s.metrics)
 	t.Run("without one fault", s.withoutAFault)
 	t.Run("a hunt", s.hunt)
 	t.Run("a stopped hunt, and its repro", s.minimized)
@@ -185,6 +186,40 @@ func (s served) files(t *testing.T) {
 	require.Contains(t, p.text("notice"), "those of the file, but they run differently")
 	p.choose("repro.json", strings.Replace(string(repro), `"without": []`, `"without": ["1s crash n0"]`, 1))
 	require.Contains(t, p.text("notice"), "those of the file, but they run differently")
+}
+
+func (s served) metrics(t *testing.T) {
+	const histogram = "x_seconds_bucket{le=\"0.01\"} 9\nx_seconds_bucket{le=\"+Inf\"} 10\n"
+	const source = `services:
+  web: {time: {prometheus: a.txt}, calls: [api]}
+  api: {time: {prometheus: b.prom}, calls: [db]}
+  db: {time: {prometheus: c.om}}
+clients: {workload: {loop: open, rate: 10/s}}
+duration: 3s
+`
+	p, names := s.open(t, welcome), []string{"a.txt", "b.prom", "c.om"}
+	p.choose("mine.yaml", source)
+	for _, name := range names {
+		require.Contains(t, strings.Split(ask[string](p, `$('open').accept`), ","), filepath.Ext(name))
+		require.Contains(t, p.text("notice"), name)
+		p.choose(name, histogram)
+	}
+	require.Empty(t, p.text("notice"))
+
+	// Save the downloads, and run them with the command.
+	saved := ask[map[string]string](p, `await (async () => {
+		const files = [], blobs = [], create = URL.createObjectURL;
+		URL.createObjectURL = (blob) => (blobs.push(blob), create(blob));
+		HTMLAnchorElement.prototype.click = function () { files.push(this.download); };
+		await $('download').onclick();
+		return Object.fromEntries(await Promise.all(files.map(async (name, i) => [name, await blobs[i].text()])));
+	})()`)
+	t.Chdir(t.TempDir())
+	for name, text := range saved {
+		require.NoError(t, os.WriteFile(name, []byte(text), 0o644))
+	}
+	require.Len(t, saved, 1+len(names))
+	require.Equal(t, digestOfTheCommand(t, "mine.yaml", "1"), p.digest())
 }
 
 func (s served) withoutAFault(t *testing.T) {
