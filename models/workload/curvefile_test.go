@@ -90,10 +90,10 @@ func TestNumericValuesAreARequestLogIfTheyCanBe(t *testing.T) {
 
 func TestReadCurveSaysWhatIsWrong(t *testing.T) {
 	for text, want := range map[string]string{
-		"time,rps\n0,-1\n60,many\n": `(?s)line 2, column 3: got "-1", want a rate from 0.*line 3, column 4: got "many"`,
-		"time,rps\n0,5 ms\n":        `"5 ms", want a rate`,
-		"time,rate\n0,1\n1,5 MB/s\n":     `"5 MB/s", want a rate`,
-		"time,rate\n0,500 mreq/s\n": `"500 mreq/s", want a rate`,
+		"time,rps\n0,-1\n60,many\n":  `(?s)line 2, column 3: got "-1", want a rate from 0.*line 3, column 4: got "many"`,
+		"time,rps\n0,5 ms\n":         `"5 ms", want a rate`,
+		"time,rate\n0,1\n1,5 MB/s\n": `"5 MB/s", want a rate`,
+		"time,rate\n0,500 mreq/s\n":  `"500 mreq/s", want a rate`,
 		`time,"{__name__=""http_requests_total"", job=""a""}"` + "\n0,100\n": `export a counter with rate`,
 		"time,rps\n0,1 20\n":                  `"1 20", want a rate`,
 		"time,rps\n0,0\n1,NaN\n":              `a curve without load`,
