@@ -43,7 +43,7 @@ func (p *instance) send(c *call, to sim.NodeID) {
 	*p.pools[e.pool].count(to)++
 	s.open, s.last = s.open+1, to
 	if e.tracked {
-		s.attempts = &refs{a.ref, to, s.attempts}
+		s.track(a.ref, to, hedge)
 	}
 
 	wait, told := e.Timeout, time.Duration(0)

@@ -122,3 +122,22 @@ func TestScaleInRemovesUnhealthyInstancesFirst(t *testing.T) {
 		require.Zero(t, late.Users.Ended[sv.Crashed], name)
 	}
 }
+
+// Every attempt times out after it has started, so three attempts triple the work, unless cancellation interrupts it.
+// Health checks pass, and change nothing.
+func TestKubernetesSeesTheWorkOfRetries(t *testing.T) {
+	for cancel, want := range map[bool][]string{false: {"15:6"}, true: {"15:3"}} { // 3 × 0.0475 / 0.025, and half of that
+		g := scaling(4, 0.95, sv.Scale{Policy: sv.Kubernetes, Max: 30, Target: 0.025, Window: new(time.Duration)})
+		g.Services[0].Workers, g.Services[0].Interruptible, g.Services[0].Health = 20, true, &sv.Health{}
+		g.Users.Call = sv.Call{Timeout: 50 * milli, Retry: kv.Fixed{Attempts: 3}, Cancel: cancel}
+		require.Equal(t, want, g.until(50_000).run(t).sizes(), cancel)
+	}
+}
+
+func TestScaleInRemovesAnInstanceThatFailsItsHealthChecks(t *testing.T) {
+	g := scaling(3, 0.5, sv.Scale{Policy: sv.Kubernetes, Min: 2, Max: 3, Target: 0.9, Window: new(time.Duration)})
+	g.Services[0].Health = &sv.Health{Waiting: 100 * milli}
+	r := g.at(0, sim.Slow{Node: 0, Factor: 1000}).until(30_000).run(t)
+	require.Equal(t, []string{"15:2"}, r.sizes())
+	require.Greater(t, r.record.Loads[0][2].Arrived, 60, "instance 2 stays, and gets nearly half of the 150 requests")
+}

@@ -49,7 +49,7 @@ func (m *Model) Books(w *sim.World, until sim.Time) *Books {
 		waiting: make([]int, n), holding: make([]int, n), written: map[uint32]*versions{}, effects: map[uint64]*recorder{}, violations: map[string]Check{}}
 	b.period = Period{To: sim.Time(b.length), Services: make([]Counts, n), Edges: make([]EdgeCounts, len(m.edges))}
 	for _, e := range m.edges {
-		b.record.Edges = append(b.record.Edges, Edge{e.from.index, e.to.index, &e.Call})
+		b.record.Edges = append(b.record.Edges, Edge{e.from.index, e.to.index, &e.Call, e.fromEndpoint})
 	}
 	for id := range sim.NodeID(len(b.recorders)) {
 		s, at := m.at(id)

@@ -23,6 +23,33 @@ type refs struct {
 // includes reports whether one of the attempts went to an instance.
 func (l *refs) includes(id sim.NodeID) bool { return l != nil && (l.to == id || l.rest.includes(id)) }
 
+// without returns the list without the attempts that went to an instance.
+func (l *refs) without(id sim.NodeID) *refs {
+	switch {
+	case l == nil:
+		return nil
+	case l.to == id:
+		return l.rest.without(id)
+	}
+	if rest := l.rest.without(id); rest != l.rest {
+		return &refs{l.ref, l.to, rest}
+	}
+	return l
+}
+
+// track adds an attempt to a call's list. Attempts that have ended matter only to Avoid, and only once per instance, so
+// unlimited retries do not make the list grow.
+func (c *callState) track(attempt ref, to sim.NodeID, hedge bool) {
+	switch {
+	case hedge:
+	case c.edge.Avoid:
+		c.attempts = c.attempts.without(to)
+	default:
+		c.attempts = nil
+	}
+	c.attempts = &refs{attempt, to, c.attempts}
+}
+
 // abandon cancels those calls of a task that are still in flight and that which selects.
 func (p *instance) abandon(calls *refs, which func(*callState) bool) {
 	for ; calls != nil; calls = calls.rest {
@@ -107,7 +134,7 @@ func (p *instance) onCancel(from sender) {
 	case t == nil:
 		c.unmatched[c.next], c.next = from, (c.next+1)%len(c.unmatched)
 	case t.is.phase == queued:
-		p.queue.remove(&p.Queue, t.slot, t.is.flags&isUrgent != 0)
+		p.queue.remove(&p.Queue, t.serial)
 		p.drop(t)
 	case t.is.phase.work() > 0 && !p.Interruptible:
 		t.is.abandoned = true

@@ -196,12 +196,16 @@ func TestCanceledHedgesMatchAnIndependentModel(t *testing.T) {
 		"with timeouts and retries": {hedge: 15, timeout: 20, attempts: 2},
 		"with health checks too":    {hedge: 15, timeout: 20, attempts: 2, dead: true, detected: float64(n)},
 	} {
-		const gap, work = 2, 10
+		const work = 10
+		gap := 2.0
+		if p.dead { // at the same load, the nine other instances are close to collapse, and the median varies by 2 % between seeds
+			gap = 3
+		}
 		g := rigOf(stream{gap: spread(gap), n: uint64(n)}, sv.Service{Name: "api", Instances: 10, Time: spread(work), Balancer: sv.Random, Silent: true})
 		g.Users.Call = sv.Call{Hedge: time.Duration(p.hedge) * milli, Timeout: time.Duration(p.timeout) * milli, Retry: kv.Fixed{Attempts: p.attempts}, Cancel: true}
 		if p.dead { // the third check fails when the fourth begins
 			g.Services[0].Health = &sv.Health{Every: time.Duration(p.detected) * milli / 4}
-			g.at(0, sim.Crash{Node: 0}).until(time.Duration(n) * gap)
+			g.at(0, sim.Crash{Node: 0}).until(time.Duration(n) * time.Duration(gap))
 		}
 		p.rand = sim.NewRand(1)
 		p.run(n, gap, work)
@@ -209,5 +213,18 @@ func TestCanceledHedgesMatchAnIndependentModel(t *testing.T) {
 		require.InEpsilon(t, p.took[n/2], float64(users.Latency.Quantile(0.5))/1e6, within, name)
 		require.InEpsilon(t, p.took[n*99/100], float64(users.Latency.Quantile(0.99))/1e6, within, name)
 		require.InDelta(t, float64(p.failed)/float64(n), float64(users.Ended[sv.TimedOut])/float64(users.Ended.All()), within/5, name)
+	}
+}
+
+// Calls with two timeouts are canceled in the middle of a queue that holds 100,000 requests.
+func BenchmarkCancelInALongQueue(b *testing.B) {
+	call := func(timeout time.Duration) sv.Call {
+		return sv.Call{To: "db", Chance: new(0.5), Timeout: timeout, Cancel: true}
+	}
+	for b.Loop() {
+		_, w := rigOf(stream{gap: spread(0.1), n: 200_000},
+			sv.Service{Name: "web", Async: true, Calls: []sv.Step{{OneOf: true, Calls: []sv.Call{call(5 * time.Second), call(15 * time.Second)}}}},
+			sv.Service{Name: "db", Time: fixed(10)}).world(b)
+		w.Run()
 	}
 }

@@ -1,13 +1,16 @@
 package services_test
 
 import (
+	"math"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/models/dist"
+	"lightcone/protocols/kv"
 	sv "lightcone/protocols/services"
+	"lightcone/sim"
 )
 
 func meanMillis(h *sv.Histogram) float64 { return h.Sum / float64(h.N) / 1e6 }
@@ -93,4 +96,23 @@ func TestSpansFormATrace(t *testing.T) {
 		{sv.ClientSpan, sv.ServerSpan, 0, 0, "", 4}, {sv.ServerSpan, sv.ClientSpan, 2, 0, "", 4},
 		{sv.ProducerSpan, sv.ServerSpan, 0, 0, "", 0}, {sv.ConsumerSpan, sv.ProducerSpan, 4, 0, "", 8},
 	}, got)
+}
+
+// An attempt times out with probability 1/e and is retried once, and a request needs three calls in sequence to succeed.
+// An instance that is dead from the start adds no failures once health checks have removed it.
+func TestSequencesWithTimeoutsRetriesAndHealthChecks(t *testing.T) {
+	call := sv.Call{To: "db", Endpoint: "get", Times: 3, Parallel: 1, Timeout: 10 * milli, Retry: kv.Fixed{Attempts: 2}}
+	g := rigOf(stream{gap: fixed(10)}, sv.Service{Name: "web", Workers: 99, Endpoints: []sv.Endpoint{{Name: "ping"}, {Name: "page", Calls: inOrder(call)}}},
+		sv.Service{Name: "db", Instances: 2, Workers: 99, Health: &sv.Health{Every: 10 * milli}, Endpoints: []sv.Endpoint{{Name: "put"}, {Name: "get", Time: spread(10)}}})
+	g.Users.Entries = []sv.Entry{{To: "web", Endpoint: "ping"}, {To: "web", Endpoint: "page", Weight: 4}}
+	entries := g.at(0, sim.Crash{Node: 1}).until(40_000).run(t).record.Entries
+	require.Equal(t, entries[0].Ended.All(), entries[0].Ended.Good())
+	require.InDelta(t, math.Pow(1-math.Exp(-2), 3), float64(entries[1].Ended.Good())/float64(entries[1].Ended.All()), 0.03)
+}
+
+func TestEntriesCountTheOperationsOfACrashedUser(t *testing.T) {
+	g := rigOf(stream{gap: fixed(10)}, sv.Service{Name: "a", Time: fixed(1000)}, sv.Service{Name: "b", Time: fixed(1000)})
+	g.Users.Entries = []sv.Entry{{To: "a"}, {To: "b"}}
+	entries := g.at(205, sim.Crash{Node: 2}).until(300).run(t).record.Entries
+	require.Equal(t, 20, entries[0].Ended[sv.Crashed]+entries[1].Ended[sv.Crashed])
 }

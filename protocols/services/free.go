@@ -57,7 +57,13 @@ func (p *instance) offer(c *call) bool {
 		return true
 	}
 	o := &p.pools[c.is.edge.pool]
-	to, missing := p.freest(o, c)
+	to, missing := sim.Nobody, false
+	if c.is.edge.Avoid && c.is.attempts != nil { // waiting for an untried instance, which may be down, would block the calls behind
+		to, _ = p.freest(o, c, untried(o.usable, c))
+	}
+	if to == sim.Nobody {
+		to, missing = p.freest(o, c, o.usable)
+	}
 	if to == sim.Nobody {
 		if (missing || o.overdue > 0) && !o.polling {
 			o.polling, o.pause = true, min(max(2*o.pause, firstPoll), lastPoll)
@@ -71,13 +77,10 @@ func (p *instance) offer(c *call) bool {
 	return true
 }
 
-// freest returns the member with the most free workers, rotating among ties, or Nobody. It also reports whether a
-// member is down.
-func (p *instance) freest(o *pool, c *call) (best sim.NodeID, missing bool) {
-	best, among := sim.Nobody, o.usable
-	if c.is.edge.Avoid {
-		among = untried(among, c)
-	}
+// freest returns the instance with the most free workers, rotating among ties, or Nobody. It also reports whether an
+// instance is down.
+func (p *instance) freest(o *pool, c *call, among []sim.NodeID) (best sim.NodeID, missing bool) {
+	best = sim.Nobody
 	if o.to.Balancer == Hash {
 		among = []sim.NodeID{o.owner(among, c.is.key)}
 	}

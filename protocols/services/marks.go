@@ -189,10 +189,15 @@ func (d *recorder) outlier(of *service, id sim.NodeID, ejected bool) {
 	}
 }
 
-func (d *recorder) restored(of *service, id sim.NodeID) {
-	if d != nil {
-		d.stats.mark(PutBack, of.index, d.stats.model.Name(d.id)+" uses "+d.stats.model.Name(id)+" again")
+func (d *recorder) restored(of *service, id sim.NodeID, checked bool) {
+	if d == nil {
+		return
 	}
+	text := d.stats.model.Name(d.id) + " uses " + d.stats.model.Name(id) + " again"
+	if checked {
+		text += " because it passed a health check"
+	}
+	d.stats.mark(PutBack, of.index, text)
 }
 
 func (d *recorder) scaled(from, to int) {

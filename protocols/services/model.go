@@ -68,6 +68,8 @@ type edge struct {
 	tracked    bool   // calls list their attempts
 	fans       bool   // the edge makes a fan-out instead of a single call
 	topic      bool   // the edge delivers a queue's messages
+
+	fromEndpoint string // the name of the endpoint that makes the call
 }
 
 // New prepares a system for running. The Model retains the system's slices and pointers, so they must not be modified.
@@ -148,7 +150,11 @@ func (m *Model) connectSteps(s *service, calls []Step) (steps []step) {
 // connectAll creates the edges that a service declares.
 func (m *Model) connectAll(s *service) {
 	for _, e := range s.AllEndpoints() {
+		first := len(s.edges)
 		s.endpoints = append(s.endpoints, endpoint{e.Name, e.Time, e.Errors, m.connectSteps(s, e.Calls)})
+		for _, made := range s.edges[first:] {
+			made.fromEndpoint = e.Name
+		}
 	}
 	if s.Job != nil && s.Job.Checkpoint != nil {
 		s.saves.edges = []*edge{m.connect(s, *s.Job.Checkpoint)}

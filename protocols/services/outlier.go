@@ -77,10 +77,11 @@ func (p *instance) eject(o *pool, id sim.NodeID) {
 	o.refresh()
 }
 
-func (p *instance) restore(o *pool, id sim.NodeID) {
+// restore ends an ejection, because its time is up or the instance has passed a health check.
+func (p *instance) restore(o *pool, id sim.NodeID, checked bool) {
 	h := o.host(id)
 	h.ejected, h.changed, h.failures = false, p.now, 0
-	p.recorder.restored(o.to, id)
+	p.recorder.restored(o.to, id, checked)
 	o.refresh()
 }
 
@@ -90,7 +91,7 @@ func (p *instance) onSweepDue(pool int) {
 	cfg := o.to.Outliers
 	for _, id := range o.Group {
 		if h := o.host(id); h.ejected && p.now.Sub(h.changed) >= min(time.Duration(h.multiplier)*cfg.Base, cfg.Max) {
-			p.restore(o, id)
+			p.restore(o, id, false)
 		}
 	}
 	for _, id := range o.laggards() {
@@ -138,7 +139,7 @@ func (p *instance) updateHosts(o *pool) {
 	}
 	for _, id := range o.Passed {
 		if o.host(id).ejected && !o.to.Outliers.IgnoreHealth {
-			p.restore(o, id)
+			p.restore(o, id, true)
 		}
 	}
 }

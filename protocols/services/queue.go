@@ -2,6 +2,8 @@ package services
 
 import (
 	"iter"
+	"maps"
+	"math"
 	"slices"
 
 	"lightcone/sim"
@@ -11,6 +13,9 @@ import (
 type queue struct {
 	lanes [2]ring[waiter] // urgent requests, then the others; with ByDeadline each is a binary heap
 	n     int
+
+	gone   map[uint32]bool // serials of removed requests that are still in the lanes; n does not count them
+	tidyAt int             // the length at or below which the queue needs tidying: 0, or any length while gone is set
 
 	long     bool      // the oldest request has exceeded the target delay at every recent check
 	since    sim.Local // when long became true
@@ -31,13 +36,13 @@ func (q *queue) push(cfg *Queue, w waiter, urgent bool) {
 	lane.push(w)
 	q.n++
 	if cfg.Order == ByDeadline {
-		rise(lane, lane.n-1, false)
+		rise(lane, lane.n-1)
 	}
 }
 
-// rise moves element i of a heap up to its place or, if toRoot is set, all the way.
-func rise(heap *ring[waiter], i int, toRoot bool) {
-	for ; i > 0 && (toRoot || heap.at(i).before(heap.at((i-1)/2))); i = (i - 1) / 2 {
+// rise moves element i of a heap up to its place.
+func rise(heap *ring[waiter], i int) {
+	for ; i > 0 && heap.at(i).before(heap.at((i-1)/2)); i = (i - 1) / 2 {
 		*heap.at(i), *heap.at((i - 1) / 2) = *heap.at((i - 1) / 2), *heap.at(i)
 	}
 }
@@ -49,29 +54,62 @@ func (q *queue) lane(urgent bool) *ring[waiter] {
 	return &q.lanes[1]
 }
 
-// remove takes a request out of the queue. It searches from both ends, since canceled requests are usually the oldest
-// or the newest.
-func (q *queue) remove(cfg *Queue, slot uint32, urgent bool) {
-	lane, i := q.lane(urgent), 0
-	for lane.at(i).slot != slot && lane.at(lane.n-1-i).slot != slot {
-		i++
+// remove takes a request out of the queue. Its entry stays in its lane until tidy gets to it, so that canceling
+// requests in the middle of a long queue needs no search.
+func (q *queue) remove(cfg *Queue, serial uint32) {
+	if q.gone == nil {
+		q.gone, q.tidyAt = map[uint32]bool{}, math.MaxInt
 	}
-	if lane.at(i).slot != slot {
-		i = lane.n - 1 - i
-	}
-	if cfg.Order == ByDeadline {
-		rise(lane, i, true)
-		earliest(lane)
-	} else {
-		lane.remove(i)
-	}
-	q.shrink()
+	q.gone[serial] = true
+	q.shrink(cfg)
 }
 
-func (q *queue) shrink() {
+func (q *queue) shrink(cfg *Queue) {
 	q.n--
+	if q.n <= q.tidyAt {
+		q.tidy(cfg)
+	}
+}
+
+// tidy resets an empty queue, and discards the entries of removed requests: those that pop could take next or, once
+// they outnumber the others, all of them.
+func (q *queue) tidy(cfg *Queue) {
 	if q.n == 0 {
 		q.long, q.standing = false, false
+	}
+	switch {
+	case q.gone == nil:
+	case len(q.gone) > q.n:
+		q.compact(cfg)
+	default:
+		q.trim(cfg, &q.lanes[0])
+		q.trim(cfg, &q.lanes[1])
+	}
+}
+
+func (q *queue) trim(cfg *Queue, lane *ring[waiter]) {
+	for lane.n > 0 && q.gone[lane.at(0).serial] {
+		delete(q.gone, lane.at(0).serial)
+		if cfg.Order == ByDeadline {
+			earliest(lane)
+		} else {
+			lane.first()
+		}
+	}
+	for lane.n > 0 && q.gone[lane.at(lane.n-1).serial] {
+		delete(q.gone, lane.last().serial)
+	}
+}
+
+func (q *queue) compact(cfg *Queue) {
+	lanes, gone := q.lanes, q.gone
+	q.lanes, q.n, q.gone, q.tidyAt = [2]ring[waiter]{}, 0, nil, 0
+	for l, lane := range lanes {
+		for i := range lane.n {
+			if w := lane.at(i); !gone[w.serial] {
+				q.push(cfg, *w, l == 0)
+			}
+		}
 	}
 }
 
@@ -94,7 +132,7 @@ func (q *queue) pop(cfg *Queue, now sim.Local) (slot uint32, shed bool) {
 	default:
 		slot, shed = lane.first().slot, cfg.Order == CoDel && q.standing && long
 	}
-	q.shrink()
+	q.shrink(cfg)
 	return slot, shed
 }
 
@@ -119,7 +157,7 @@ func (q *queue) all() iter.Seq[*waiter] {
 	return func(yield func(*waiter) bool) {
 		for l := range q.lanes {
 			for i := range q.lanes[l].n {
-				if !yield(q.lanes[l].at(i)) {
+				if w := q.lanes[l].at(i); !q.gone[w.serial] && !yield(w) {
 					return
 				}
 			}
@@ -131,5 +169,6 @@ func (q queue) clone() queue {
 	for i := range q.lanes {
 		q.lanes[i].room = slices.Clone(q.lanes[i].room)
 	}
+	q.gone = maps.Clone(q.gone)
 	return q
 }

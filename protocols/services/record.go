@@ -59,6 +59,8 @@ type Histogram = measure.Histogram
 type Edge struct {
 	From, To int // indexes in System.Services; From may be TheUsers
 	Call     *Call
+	// FromEndpoint is the endpoint of From that makes the call, or empty.
+	FromEndpoint string
 }
 
 // TheUsers stands for the users wherever a service index is expected.

@@ -180,6 +180,9 @@ func (d *recorder) crashed() {
 		d.edge(e).Ended[Crashed]++
 		if p.index == TheUsers {
 			d.stats.period.Users.Ended[Crashed]++
+			if entries := d.stats.record.Entries; len(entries) > 1 {
+				entries[e.index].Ended[Crashed]++
+			}
 		} else if e.topic && p.Messages.AtMostOnce && c.is.tries > 0 {
 			d.counts.Dropped++
 		}

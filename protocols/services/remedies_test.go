@@ -199,3 +199,68 @@ func TestARateLimitCausesNoEjection(t *testing.T) {
 	require.Greater(t, r.failedShare(), 0.9)
 	require.Zero(t, r.Services[0].Outliers)
 }
+
+// The only instance that a retry has not tried is down, so the retry must go to the other one.
+func TestAvoidDoesNotBlockTheFreeBalancer(t *testing.T) {
+	g := rigOf(stream{gap: fixed(10), n: 4000}, sv.Service{Name: "api", Instances: 2, Workers: 4, Time: fixed(1), Errors: 0.3, Balancer: sv.Free})
+	g.Users.Call = sv.Call{Retry: kv.Fixed{Attempts: 2}, Avoid: true}
+	r := g.at(0, sim.Crash{Node: 0}).until(41_000).run(t)
+	require.Equal(t, 4000, r.Users.Ended.All())
+	require.InDelta(t, 0.3*0.3, r.failedShare(), 0.02)
+
+	g.Services[0].Errors, g.cfg.Faults = 0, nil
+	require.Zero(t, g.at(0, sim.FailRequests{Node: 0, P: 1}).run(t).failedShare(), "a free instance that was not tried comes first")
+}
+
+func TestEndlessRetriesUseBoundedMemory(t *testing.T) {
+	for name, call := range map[string]sv.Call{"avoid": {Avoid: true}, "cancel": {Cancel: true}} {
+		g := rigOf(oneRead(), sv.Service{Name: "api", Instances: 3, Errors: 1})
+		g.Users.Call, g.Users.Call.Retry = call, kv.Fixed{Wait: milli}
+		m, w := g.world(t)
+		stats := m.Books(w, 0)
+		require.NoError(t, w.RunUntil(sim.Time(time.Second)))
+		require.Contains(t, []int{1, 3}, sv.TrackedAttempts(stats, 3), name)
+	}
+}
+
+// One of four instances always returns errors. Round robin sends it every fourth request until it has failed five times.
+func TestAnInstanceWithErrorsIsEjected(t *testing.T) {
+	for name, c := range map[string]struct {
+		call             sv.Call
+		health           *sv.Health
+		attempts, failed int
+	}{
+		"alone":                  {sv.Call{}, nil, 5, 5},
+		"with timeouts":          {sv.Call{Timeout: 5 * milli}, nil, 5, 5},
+		"with retries":           {sv.Call{Retry: kv.Fixed{Attempts: 2}}, nil, 5, 0},
+		"with 9 passed checks":   {sv.Call{}, &sv.Health{Every: 2 * time.Second}, 5 * 10, 5 * 10},
+		"with all three at once": {sv.Call{Timeout: 5 * milli, Retry: kv.Fixed{Attempts: 2}}, &sv.Health{Every: 2 * time.Second}, 5 * 10, 0},
+	} {
+		g := ejecting(4, 0, sv.Outliers{AlwaysOne: true})
+		g.Users.Call, g.Services[0].Health = c.call, c.health
+		r := g.at(0, sim.FailRequests{Node: 0, P: 1}).until(19_900).run(t)
+		require.Equal(t, []int{c.attempts, c.failed}, []int{r.Edges[0].Tried[sv.Failed], r.Users.Ended[sv.Failed]}, name)
+	}
+}
+
+// In a panic, a random balancer picks one of the three bad instances out of five on every attempt.
+func TestAPanicWithTimeoutsAndRetries(t *testing.T) {
+	g := ejecting(5, 3, sv.Outliers{MaxEjected: new(1.0)})
+	g.Services[0].Silent, g.Services[0].Balancer = true, sv.Random
+	g.Users.Call = sv.Call{Timeout: 5 * milli, Retry: kv.Fixed{Attempts: 2}}
+	require.InDelta(t, 0.6*0.6, g.until(29_000).run(t).failedShare(), 0.035)
+}
+
+// Each admitted request takes an exponential time, so the share 1/e of them times out.
+func TestARateLimitWithTimeouts(t *testing.T) {
+	g := rigOf(stream{gap: spread(10), n: 8000}, sv.Service{Name: "api", Workers: 100, Time: spread(10), RateLimit: &sv.RateLimit{Rate: 100, Burst: 1}})
+	g.Users.Call.Timeout = 10 * milli
+	require.InDelta(t, 1-0.5*(1-1/math.E), g.run(t).failedShare(), 0.02)
+}
+
+// Every call to a dead instance wants a retry. Tokens allow 5 + 10/s of them until a health check removes it at 5 s.
+func TestRetryTokensWithHealthChecks(t *testing.T) {
+	g := rigOf(stream{gap: fixed(5)}, sv.Service{Name: "api", Instances: 2, Health: &sv.Health{Every: 5 * time.Second, Out: 1}})
+	g.Users.Call = sv.Call{Retry: kv.Fixed{Attempts: 2}, RetryLimit: &sv.RateLimit{Rate: 10, Burst: 5}}
+	require.InDelta(t, 5+10*5, g.at(0, sim.Crash{Node: 0}).until(8000).run(t).Edges[0].Retries, 1)
+}

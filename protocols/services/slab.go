@@ -99,18 +99,3 @@ func (r *ring[T]) last() T {
 	r.n--
 	return *r.at(r.n)
 }
-
-// remove deletes element i and keeps the order, by moving the elements between it and the nearer end.
-func (r *ring[T]) remove(i int) {
-	if 2*i < r.n {
-		for ; i > 0; i-- {
-			*r.at(i) = *r.at(i - 1)
-		}
-		r.first()
-		return
-	}
-	for ; i < r.n-1; i++ {
-		*r.at(i) = *r.at(i + 1)
-	}
-	r.last()
-}

@@ -111,8 +111,8 @@ type Call struct {
 	Budget     kv.Budget     // limits retries and hedges, per calling instance
 	RetryLimit *RateLimit    // each retry and hedge takes a token, per calling instance
 	// Avoid keeps retries away from the instances that the call has tried, like Envoy's previous_hosts predicate. The
-	// balancer chooses again up to Reselect times, by default once, and the last choice stands. LeastLoaded, Hash and
-	// Free would repeat their choice, so they leave those instances out.
+	// balancer chooses again up to Reselect times, by default once, and the last choice stands. LeastLoaded and Hash
+	// would repeat their choice, so they leave those instances out. So does Free, if another instance has a free worker.
 	Avoid    bool
 	Reselect int
 	Cancel   bool          // cancel attempts that time out, hedges that lose, and calls that their request no longer needs, as gRPC does
