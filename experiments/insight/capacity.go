@@ -32,6 +32,7 @@ type Limit string
 const (
 	QueueGrows   Limit = "a queue grows"
 	Sheds        Limit = "more than 1 % of requests are shed"
+	RateLimited  Limit = "its rate limit rejects more than 1 % of requests"
 	TimesOut     Limit = "queueing makes more than 1 % of requests time out"
 	BulkheadFull Limit = "a bulkhead refuses more than 1 % of calls"
 )
@@ -93,7 +94,7 @@ func (c *Capacity) Finding(system *services.System) string {
 		}
 	}
 	lead := [...]string{"The", "Without faults, the", "With the faults that are still active at the end, the"}[c.Faults]
-	holds := when(c.Hold > 0, ", where a request holds a worker for "+lasting(c.Hold)+when(c.Waits, ", mostly waiting for calls or the network"))
+	holds := when(c.Hold > 0 && c.Limit != RateLimited, ", where a request holds a worker for "+lasting(c.Hold)+when(c.Waits, ", mostly waiting for calls or the network"))
 	return fmt.Sprintf("%s bottleneck is %s%s. Headroom is %s: the load peaks at %s operations/s, and above %s/s %s%s.%s",
 		lead, oneLine(system.Services[c.Service].Name), holds, number(c.Headroom()), number(c.Peak), number(c.Rate), c.Limit,
 		when(sizes != nil, " (with "+listed(sizes)+")"), when(c.EarlyTimeouts, " Requests time out at lower loads too."))

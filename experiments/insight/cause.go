@@ -32,11 +32,20 @@ func (r *run) awaited(during *period) []float64 {
 	return mean
 }
 
-// awaits returns the edge on which service s waits most during p. ok is false if s spends more time working than
-// waiting for other services.
+// awaits returns the busiest edge to the service for which s waits most during p. ok is false if s spends more time
+// working than waiting for other services.
 func (r *run) awaits(s int, p *period) (edge int, ok bool) {
 	open, c, out := r.awaited(p), &p.Services[s], r.out[s]
-	i, most := greatest(len(out), func(i int) float64 { return open[out[i]] })
+	byCallee := map[int]float64{}
+	for _, e := range out {
+		byCallee[r.Edges[e].To] += open[e]
+	}
+	i, most := greatest(len(out), func(i int) float64 { return byCallee[r.Edges[out[i]].To] })
+	for j, e := range out {
+		if r.Edges[e].To == r.Edges[out[i]].To && open[e] > open[out[i]] {
+			i = j
+		}
+	}
 	waits := c.Busy > 2*c.Working
 	if !r.System.Services[s].HoldsWorkers() { // calls hold no worker, so callees never cause this service's queue
 		waits = most > level(c.Working+c.Queued, p)
@@ -121,8 +130,8 @@ func (c *analysis) causeIn(s int, sofar []period) int {
 	if consumer, full := c.slowestConsumer(s, p); full {
 		return c.rootCause(consumer, p)
 	}
-	// Processing errors and crashes are attributed to the service itself.
-	if tried := along(p, c.in[s]).Tried; 2*(p.Services[s].Ended[services.Failed]+tried[services.Crashed]) >= errorsOf(&tried) {
+	// Processing errors, crashes and rejections by a rate limit are attributed to the service itself.
+	if tried := along(p, c.in[s]).Tried; 2*(p.Services[s].Ended[services.Failed]+p.Services[s].Limited+tried[services.Crashed]) >= errorsOf(&tried) {
 		return s
 	}
 	return c.rootCause(s, p)

@@ -149,10 +149,12 @@ func (d systemPicture) card(s int) card {
 	n, of := &d.p.Services[s], &d.System.Services[s]
 	taken, up := per(n.Busy, n.Capacity), level(n.InService, d.p)
 	c := card{lines: []string{roughly(taken) + " busy, " + fixed(pile(d.p, s), 1) + " queued", errorLine(&n.Ended), d.detail(s)}}
-	if vain := min(1, per(n.Vain, n.Ended.All())); vain >= 0.05 && n.Vain > errorsOf(&n.Ended) {
+	if canceled := per(n.Canceled, n.Canceled+n.Ended.All()); canceled >= 0.05 && n.Canceled > max(n.Vain, errorsOf(&n.Ended)) {
+		c.lines[1] = roughly(canceled) + " canceled"
+	} else if vain := min(1, per(n.Vain, n.Ended.All())); vain >= 0.05 && n.Vain > errorsOf(&n.Ended) {
 		c.lines[1] = roughly(vain) + " wasted responses"
 	}
-	full := taken >= saturated && n.Arrived+n.Longest > 1 || exceeds(refused(n), n.Ended.All(), 0)
+	full := taken >= saturated && n.Arrived+n.Longest > 1 || exceeds(refused(n)-n.Limited, n.Ended.All(), 0)
 	switch other, crowded := d.culprit(s, d.p), full || pile(d.p, s) > 10+level(n.Capacity, d.p); {
 	case n.Capacity == 0 && length(d.p) > 0:
 		c.trouble = "down"
@@ -164,6 +166,8 @@ func (d systemPicture) card(s int) card {
 		c.trouble = "out of workers"
 	case crowded:
 		c.trouble = "requests pile up"
+	case exceeds(n.Limited, n.Ended.All(), 0):
+		c.trouble = "at its rate limit"
 	case of.Scale == nil && up > 0 && up <= float64(of.Most())-0.5:
 		c.trouble = fixed(float64(of.Most())-up, 1) + " out of service"
 	case exceeds(errorsOf(&n.Ended)-n.Ended[services.CallFailed], n.Ended.All(), 0):

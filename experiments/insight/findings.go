@@ -23,8 +23,29 @@ func Findings(record *services.Record) []string {
 			all = append(all, strings.ToUpper(problem[:1])+problem[1:]+".")
 		}
 	}
-	all = append(all, c.hanging(), c.undelivered(), c.slowest())
+	all = append(all, c.hanging(), c.undelivered(), c.uncalled(), c.slowest())
 	return slices.DeleteFunc(all, func(s string) bool { return s == "" })
+}
+
+// uncalled names the endpoints to which no entry or call leads. An override with a misspelled name creates such an
+// endpoint.
+func (r *run) uncalled() string {
+	var names []string
+	for s, service := range r.System.Services {
+		for i, e := range service.Endpoints {
+			background := i == 0 && (service.Own != nil || service.Replica != nil)
+			if !background && !slices.ContainsFunc(r.in[s], func(edge int) bool { return r.Edges[edge].Call.Endpoint == e.Name }) {
+				names = append(names, r.name(s)+" "+oneLine(e.Name))
+			}
+		}
+	}
+	if len(names) > 3 {
+		names = append(names[:2], some(len(names)-2, "more endpoint"))
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "No entry or call leads to " + listed(names) + "."
 }
 
 // Headline returns what users saw, in one line.

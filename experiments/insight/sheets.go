@@ -86,22 +86,25 @@ func (r *run) usersSheet() *sheet {
 
 func (r *run) servicesSheet() *sheet {
 	s := newSheet("services.csv", "from_s to_s warm_up service arrived instances utilisation queue_length longest_queue backlog "+
-		"served waiting_ms working_ms waiting_for_others_ms in_vain"+outcomeColumns())
+		"served waiting_ms working_ms waiting_for_others_ms in_vain"+outcomeColumns()+" canceled rate_limited")
 	for i := range r.Periods {
 		p := &r.Periods[i]
 		for j, c := range p.Services {
 			each := result.Ratio(1, c.Served) / 1e6
 			s.add(p.From, p.To, i < r.First, r.cell(j), c.Arrived, level(c.InService, p), per(c.Busy, c.Capacity), level(c.Queued, p), c.Longest,
-				level(c.Backlog, p), c.Served, c.Waited*each, c.Worked*each, c.Called*each, c.Vain, c.Ended)
+				level(c.Backlog, p), c.Served, c.Waited*each, c.Worked*each, c.Called*each, c.Vain, c.Ended, c.Canceled, c.Limited)
 		}
 	}
 	return s
 }
 
 func (r *run) callsSheet() *sheet {
-	s := newSheet("calls.csv", "caller callee calls attempts retries hedges denied fallbacks breaker_openings"+outcomeColumns())
+	s := newSheet("calls.csv", "caller callee calls attempts retries hedges denied fallbacks breaker_openings"+outcomeColumns()+
+		" canceled caller_endpoint callee_endpoint")
 	for i, c := range r.total.Edges {
-		s.add(r.cell(r.Edges[i].From), r.cell(r.Edges[i].To), c.Calls, c.Attempts, c.Retries, c.Hedges, c.Denied, c.Fallbacks, c.Opened, c.Ended)
+		e := r.Edges[i]
+		s.add(r.cell(e.From), r.cell(e.To), c.Calls, c.Attempts, c.Retries, c.Hedges, c.Denied, c.Fallbacks, c.Opened, c.Ended,
+			c.Canceled, e.FromEndpoint, e.Call.Endpoint)
 	}
 	return s
 }
