@@ -44,7 +44,7 @@ type loadTest struct {
 // that saturated the system, which are nil if there is no reliable result. first holds the measurements of the original
 // run, and steady says that they are as reliable as those of a load test step.
 func (t *loadTest) search(first *reading, steady bool) (rate float64, above *reading) {
-	_, demand := first.busiest()
+	demand := first.tightest()
 	if demand == 0 || first.total.Users.Asked == 0 {
 		return 0, nil
 	}
@@ -64,7 +64,7 @@ func (t *loadTest) search(first *reading, steady bool) (rate float64, above *rea
 		} else if high, above = min(high, g.rate()), g; !t.cautious && g.collapsed() {
 			t.cautious, t.operations, low, t.clearBelow = true, 4*t.operations, 0, 0 // a collapse takes a rare burst, which a short step may miss
 		}
-		_, demand := g.busiest()
+		demand := g.tightest()
 		if refuted := guess <= low || guess >= high; guesses < 4 && demand > 0 && (refuted || !steady && steps == 0) {
 			guess, guesses = g.rate()/demand, guesses+1
 		}

@@ -2,6 +2,7 @@ package services_test
 
 import (
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,4 +81,18 @@ func TestEachEntryHasItsOwnMetrics(t *testing.T) {
 		"entry a y: availability": 0, "entry b: latency, 99th percentile": 22, "entry b: availability": 0} {
 		require.Equal(t, want, valueOf(o, metric), metric)
 	}
+}
+
+// The workers could serve 2,000 times as much as the rate limit admits.
+func TestHeadroomNamesARateLimit(t *testing.T) {
+	o := together(t, "api: {workers: 200, time: 1ms, rate-limit: {rate: 100/s}}", "clients.workload={loop: open, rate: 50/s}")
+	require.Contains(t, strings.Join(o.Account.Findings, " "), "its rate limit rejects")
+	require.InEpsilon(t, 100, valueOf(o, "capacity"), 0.1)
+}
+
+// Calls to db fail because their deadline has passed while they waited at web, which is not the first entry.
+func TestHeadroomLooksUpstreamFromTheRightEntry(t *testing.T) {
+	o := together(t, "ping: {}, web: {async: true, workers: 4, time: 30ms, calls: [db]}, db: {}", "network.latency=0s",
+		"clients={workload: {loop: open, rate: 100/s}, timeout: 50ms, propagate: true, entries: [{to: ping}, {to: web}]}")
+	require.Equal(t, 1.0, valueOf(o, "web: bottleneck"))
 }

@@ -100,6 +100,17 @@ func (g *reading) busiest() (service int, demand float64) {
 	return service, demand
 }
 
+// tightest returns the highest demand on any service's workers or on its rate limit, as a share of what is available.
+func (g *reading) tightest() float64 {
+	_, demand := g.busiest()
+	for s, service := range g.System.Services {
+		if c := &g.total.Services[s]; service.RateLimit != nil && c.InService > 0 {
+			demand = max(demand, float64(c.Arrived)/(service.RateLimit.Rate*c.InService/1e9))
+		}
+	}
+	return demand
+}
+
 // loss counts the calls on an edge that fail for lack of capacity. Calls rejected by an open breaker count as late,
 // because timeouts are what opens the breaker.
 type loss struct{ shed, late, bulkhead, of int }
@@ -163,12 +174,17 @@ func (g *reading) limit(idle []float64) (insight.Limit, int) {
 	case l.bulkhead >= l.shed && (l.bulkhead >= l.late || idle != nil && idle[worst] == 1):
 		return insight.BulkheadFull, g.behind(to)
 	case l.shed >= l.late || idle != nil && idle[worst] == 1:
-		return insight.Sheds, g.behind(g.most(to, func(s int) float64 {
+		refused := func(s int) float64 {
 			return float64(g.total.Services[s].Ended[model.Full] + g.total.Services[s].Ended[model.Shed])
-		}))
+		}
+		s := g.most(to, refused)
+		if float64(2*g.total.Services[s].Limited) > refused(s) {
+			return insight.RateLimited, s
+		}
+		return insight.Sheds, g.behind(s)
 	default:
 		if slices.ContainsFunc(g.Edges, func(e model.Edge) bool { return e.Call.Propagate }) && g.total.Edges[worst].Ended[model.Late] > 0 {
-			to = g.Edges[0].To // the time may have been spent upstream
+			to = g.entryOf(to) // the time may have been spent upstream
 		}
 		s := g.most(to, g.wait)
 		if g.use[s].taken < 0.2 {
@@ -176,6 +192,17 @@ func (g *reading) limit(idle []float64) (insight.Limit, int) {
 		}
 		return insight.TimesOut, g.behind(s)
 	}
+}
+
+// entryOf returns the first service that users call and that is s or depends on s. It returns the service of the first
+// entry if there is none.
+func (g *reading) entryOf(s int) int {
+	for _, e := range g.Edges {
+		if e.From == model.TheUsers && (e.To == s || slices.Contains(g.below(e.To), s)) {
+			return e.To
+		}
+	}
+	return g.Edges[0].To
 }
 
 // expired returns the service that drops the largest share of its requests because their deadline passed in its queue.
