@@ -37,17 +37,22 @@ func (s *Sweep) points() document.Problems {
 // levels validates each value of each varied parameter separately, holding the other parameters at their first value.
 func (s *Sweep) levels() document.Problems {
 	g := gathering{index: map[document.Problem]int{}}
-	step := 1
-	for f := len(s.Factors) - 1; f >= 0; f-- {
-		for l := range s.Factors[f].Levels {
-			g.add(s.point(s.Point(l * step)))
-		}
-		step *= len(s.Factors[f].Levels)
-	}
-	if len(s.Factors) == 0 {
-		g.add(s.point(s.Point(0)))
+	for _, point := range s.levelPoints() {
+		g.add(s.point(s.Point(point)))
 	}
 	return g.all()
+}
+
+// levelPoints returns the first point, and the points that differ from it in the level of one factor, in grid order.
+func (s *Sweep) levelPoints() []int {
+	points, step := []int{0}, 1
+	for _, f := range slices.Backward(s.Factors) {
+		for l := 1; l < len(f.Levels); l++ {
+			points = append(points, l*step)
+		}
+		step *= len(f.Levels)
+	}
+	return points
 }
 
 // point returns the problems with the scenario and the expectations at one point.

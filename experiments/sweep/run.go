@@ -249,9 +249,11 @@ func (s *Sweep) firstRun() ([]byte, error) {
 	return s.record(0, o)
 }
 
-// checkMeasures reports metrics that the scenario names and the first run lacks. It does nothing if a factor varies the
-// "protocol", "until", "availability" or "clients" key, since other points may then have those metrics.
-func (s *Sweep) checkMeasures(o *scenario.Outcome) error {
+// checkMeasures reports metrics that the scenario names and that no point measures, given the first run. If that run
+// lacks one, it also runs the first seed with each other level of each factor, and at the last point. It does
+// nothing if a factor varies the "protocol", "until", "availability" or "clients" key, since a metric may then need any
+// combination of levels.
+func (s *Sweep) checkMeasures(first *scenario.Outcome) error {
 	for _, f := range s.Scenario.Vary {
 		for _, o := range f.Paths() {
 			if slices.Contains([]string{"protocol", "until", "availability", "clients"}, o.Steps[0].Name) && len(o.Steps) == 1 {
@@ -259,14 +261,35 @@ func (s *Sweep) checkMeasures(o *scenario.Outcome) error {
 			}
 		}
 	}
-	var have []string
-	for _, m := range o.Measures {
-		have = append(have, m.Name)
-	}
-	if o.Has(meter.AvailabilityName) && !o.Has(meter.EndedName) {
-		have = append(have, meter.EndedName)
+	have := withMetricsOf(first, nil)
+	for _, point := range slices.Compact(append(s.levelPoints(), s.Scenario.Vary.Size()-1)) {
+		if point == 0 || s.missing(have) == nil {
+			continue
+		}
+		o, err := s.outcome(point, s.Seeds().First, true)
+		if err != nil {
+			return err
+		}
+		have = withMetricsOf(o, have)
 	}
 	return s.missing(have)
+}
+
+// withMetricsOf adds the names of a run's metrics to a list, unless they are already in it.
+func withMetricsOf(o *scenario.Outcome, names []string) []string {
+	known := map[string]bool{}
+	for _, name := range names {
+		known[name] = true
+	}
+	for _, m := range o.Measures {
+		if !known[m.Name] {
+			names = append(names, m.Name)
+		}
+	}
+	if o.Has(meter.AvailabilityName) && !slices.Contains(names, meter.EndedName) {
+		names = append(names, meter.EndedName)
+	}
+	return names
 }
 
 // missing reports each reference to a metric that matches either none or several of the available names, which are

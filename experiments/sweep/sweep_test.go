@@ -209,6 +209,19 @@ func TestMissingMeasure(t *testing.T) {
 	require.LessOrEqual(t, runs.Load(), int64(2), "one for each worker, and all but one of them wait")
 }
 
+func TestAMetricMayBeMissingAtTheFirstPoint(t *testing.T) {
+	w := swept(t, `services: {api: {}}
+clients: {count: 1}
+duration: 100ms
+vary:
+  remedy: {cases: {none: {}, outliers: {services.api.outliers: {}}, health: {services.api.health: {}}}}
+  services.api.workers: [1, 2]
+seeds: 2
+metrics: ["api: outlier ejections", "api: instances"]
+`, Options{})
+	require.Subset(t, w.measureNames(), []string{"api: outlier ejections", "api: instances"})
+}
+
 // A failed run is counted and saved as a repro. Its metrics still count.
 func TestFailingRuns(t *testing.T) {
 	w := swept(t, `protocol: raft
