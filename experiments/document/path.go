@@ -199,11 +199,10 @@ func (v *Value) settle(s Step, path string) (Step, *Problem) {
 	case s.Item != "":
 		found := v.called(s.Item)
 		if len(found) != 1 {
-			got := strconv.Quote("[" + s.Item + "]")
+			got, want := strconv.Quote("["+s.Item+"]"), "an index, such as [1]"
 			if len(found) > 1 {
-				got += fmt.Sprintf(", which matches %d items", len(found))
+				return bad(got+fmt.Sprintf(", which matches %d items", len(found)), fmt.Sprintf("the index of one of them, such as [%d] or [%d]", found[0], found[1]))
 			}
-			want := "an index, such as [1]"
 			if names := v.names(); len(names) > 0 {
 				want += ", or the name of an item: " + OneOf(s.Item, names)
 			}

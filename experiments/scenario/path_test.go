@@ -54,7 +54,7 @@ func TestSetIntoListsErrors(t *testing.T) {
 		require.ErrorContains(t, err, want, set)
 	}
 	_, err := known.Read("a.yaml", []byte(listed), "faults[]={kind: pause, node: 1, at: 4s}", "faults[pause].at=1s")
-	require.ErrorContains(t, err, `got "[pause]", which matches 2 items`)
+	require.ErrorContains(t, err, `got "[pause]", which matches 2 items, want the index of one of them, such as [`)
 }
 
 // A factor can refer to a list item by any form of path, even unquoted in a flow mapping.
