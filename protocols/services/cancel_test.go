@@ -196,6 +196,9 @@ func TestCanceledHedgesMatchAnIndependentModel(t *testing.T) {
 		"with timeouts and retries": {hedge: 15, timeout: 20, attempts: 2},
 		"with health checks too":    {hedge: 15, timeout: 20, attempts: 2, dead: true, detected: float64(n)},
 	} {
+		if !p.dead && !long.On() { // the last case includes the others' mechanisms
+			continue
+		}
 		const work = 10
 		gap := 2.0
 		if p.dead { // at the same load, the nine other instances are close to collapse, and the median varies by 2 % between seeds

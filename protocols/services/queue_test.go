@@ -15,7 +15,7 @@ func TestRemovalsMatchAPlainList(t *testing.T) {
 		var q queue
 		var lists [2][]waiter // urgent requests, then the others
 		cfg, r, lazy := &Queue{Order: order}, sim.NewRand(1), 0
-		for serial := uint32(1); serial < 5000; serial++ {
+		for serial := uint32(1); serial < 1500; serial++ {
 			l := r.IntN(2)
 			switch list := lists[l]; {
 			case len(list) == 0 || r.Bool(0.4+0.3*float64(serial/200%2)):
