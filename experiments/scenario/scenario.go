@@ -411,7 +411,7 @@ type Execution struct {
 	Replay string   // the command that replays the run, which a failure prints
 	Watch  Watch    // monitors the run in progress; may be nil
 
-	Opened func(Books) // called with a System's statistics before the run starts; may be nil
+	Reports any // what a System reports during the run, such as spans; set by the System's own package
 
 	// Sweep is the scenario of the sweep that the run belongs to, or nil. With Lean, an expensive metric is computed only if that
 	// scenario names it.

@@ -31,9 +31,28 @@ func RecordOf(o *scenario.Outcome) *model.Record {
 	return nil
 }
 
+// reports holds the callbacks of an execution. It is stored as a pointer, which keeps scenario.Execution comparable.
+type reports struct {
+	spans      func(model.Span)
+	operations func(model.Operation)
+}
+
+// reportsOf returns a copy of an execution's callbacks.
+func reportsOf(x *scenario.Execution) (r reports) {
+	if set, ok := x.Reports.(*reports); ok {
+		r = *set
+	}
+	return r
+}
+
 // ReportSpans makes an execution of services call report with each span when it ends.
 func ReportSpans(x *scenario.Execution, report func(model.Span)) {
-	x.Opened = func(b scenario.Books) { b.(*runStats).Spans = report }
+	x.Reports = &reports{report, reportsOf(x).operations}
+}
+
+// ReportOperations makes an execution of services call report with each user operation.
+func ReportOperations(x *scenario.Execution, report func(model.Operation)) {
+	x.Reports = &reports{reportsOf(x).spans, report}
 }
 
 // Lanes implements scenario.System.
@@ -43,11 +62,6 @@ func (x *section) Lanes() []string {
 		lanes[node] = x.sound.Name(sim.NodeID(node))
 	}
 	return lanes
-}
-
-// ReportOperations makes an execution of services call report with each user operation.
-func ReportOperations(x *scenario.Execution, report func(model.Operation)) {
-	x.Opened = func(b scenario.Books) { b.(*runStats).Operations = report }
 }
 
 // Bind implements scenario.System.
@@ -67,9 +81,7 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	return func(w *sim.World, how scenario.Execution) scenario.Books {
 		b := &runStats{Books: m.Books(w, p.Config.Until), how: how}
 		b.Paths = how.Record && !how.Quick && !how.Lean
-		if how.Opened != nil {
-			how.Opened(b)
-		}
+		b.Spans, b.Operations = reportsOf(&how).spans, reportsOf(&how).operations
 		return b
 	}, nil
 }
