@@ -19,6 +19,10 @@ func (w *World) launch(i uint32, from, to NodeID) {
 		w.schedule(i, s, 0)
 		return
 	}
+	if d, ok := w.network.(ConstantDelay); ok && d >= 0 && len(w.lying.now) == 0 { // the default network needs no routing
+		w.schedule(i, s, time.Duration(d))
+		return
+	}
 	p := &w.packet
 	p.Now, p.From, p.To, p.K = w.now, from, to, uint64(s.k)
 	if s.kind == slotWords {

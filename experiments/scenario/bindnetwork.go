@@ -54,6 +54,8 @@ func (s *Scenario) latency() (sim.Network, error) {
 			j.Extra = n.Jitter.Dist
 		}
 		return s.Matrix().Network(s.Places(), j)
+	case n.Latency != nil && n.Latency.Constant(): // the same delays, without sampling
+		return sim.ConstantDelay(dist.Rounded(dist.Mean(n.Latency.Dist))), nil
 	case n.Latency != nil:
 		return network.Latency{Law: n.Latency.Dist}, nil
 	}

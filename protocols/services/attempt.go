@@ -54,8 +54,8 @@ func (p *instance) send(c *call, to sim.NodeID) {
 		told = wait
 	}
 	p.env.SendWords(to, requestWords(a.ref, s.errand, told))
-	if refusal := p.model.system.Refusal; !e.to.Silent && p.env.Failed(to) && (wait == 0 || refusal < wait) {
-		wait, a.is.fails = refusal, Crashed
+	if p.env.Failed(to) && !e.to.Silent && (wait == 0 || p.model.system.Refusal < wait) {
+		wait, a.is.fails = p.model.system.Refusal, Crashed
 	}
 	if wait > 0 {
 		a.is.timer = p.env.After(wait, a.tag)
@@ -86,7 +86,7 @@ func (p *instance) onReply(from sim.NodeID, to ref, r result) {
 		p.recorder.unwanted(from, r)
 		return
 	}
-	if a.is.edge.to.Messages != nil {
+	if a.is.edge.posts {
 		p.recorder.receipt(from, r)
 		r.version = 0
 	}
@@ -143,17 +143,13 @@ func (p *instance) settle(a *attempt, r result) {
 // conclude reports an attempt's result to the breaker, outlier detection, the retry budget and the call.
 func (p *instance) conclude(a *attemptState, r result) {
 	e, good, c := a.edge, r.outcome.Good(), p.calls.find(a.call)
-	l := &p.links[e.link]
 	a.concluded = true
 	p.recorder.edge(e).Tried[r.outcome]++
 	p.recorder.returned(a, c, r)
-	if e.Breaker != nil && l.breaker.note(e.Breaker, a.epoch, good, p.now) {
-		p.recorder.switched(e, l.breaker.state == open)
+	if e.adapts {
+		p.adapt(a, r)
 	}
-	if e.to.Outliers != nil {
-		p.observe(a, r)
-	}
-	if !good {
+	if l := &p.links[e.link]; !good {
 		l.budget = e.Budget.Failure(l.budget)
 	}
 	if c == nil {
@@ -164,5 +160,16 @@ func (p *instance) conclude(a *attemptState, r result) {
 		p.end(c, r)
 	} else if c.is.open == 0 {
 		p.tried(c, r, a.sent)
+	}
+}
+
+// adapt passes an attempt's result to the breaker and to outlier detection.
+func (p *instance) adapt(a *attemptState, r result) {
+	e, b := a.edge, &p.links[a.edge.link].breaker
+	if e.Breaker != nil && b.note(e.Breaker, a.epoch, r.outcome.Good(), p.now) {
+		p.recorder.switched(e, b.state == open)
+	}
+	if e.to.Outliers != nil {
+		p.observe(a, r)
 	}
 }

@@ -33,6 +33,7 @@ type service struct {
 	callees   []*service // the distinct targets of those edges
 	callers   []*service
 
+	stateless  bool // it has no kind, such as Cache, and no Effects
 	cancelable bool // its requests may be canceled
 	cancels    bool // its calls may be canceled, by the service itself or on behalf of its callers
 }
@@ -65,6 +66,8 @@ type edge struct {
 	chance     float64
 	salt       uint64 // distinguishes this edge's tokens from those of other edges
 	endpoint   uint16 // index in to.endpoints
+	adapts     bool   // a breaker or outlier detection learns from the results
+	posts      bool   // the callee is a message queue
 	tracked    bool   // calls list their attempts
 	fans       bool   // the edge makes a fan-out instead of a single call
 	topic      bool   // the edge delivers a queue's messages
@@ -149,6 +152,7 @@ func (m *Model) connectSteps(s *service, calls []Step) (steps []step) {
 
 // connectAll creates the edges that a service declares.
 func (m *Model) connectAll(s *service) {
+	s.stateless = s.Effects == "" && s.Cache == nil && s.Messages == nil && s.Job == nil && !s.Store && s.Replica == nil
 	for _, e := range s.AllEndpoints() {
 		first := len(s.edges)
 		s.endpoints = append(s.endpoints, endpoint{e.Name, e.Time, e.Errors, m.connectSteps(s, e.Calls)})
@@ -176,6 +180,7 @@ func (m *Model) connect(from *service, c Call) *edge {
 	}
 	e := &edge{Call: c.withDefaults(), from: from, to: to, index: len(m.edges), link: len(from.edges), pool: slices.Index(from.callees, to),
 		chance: 1, endpoint: uint16(max(to.endpointNumber(c.Endpoint), 0)), fans: c.Each || c.Times > 1 || c.Count != nil, topic: from.Messages != nil}
+	e.adapts, e.posts = c.Breaker != nil || to.Outliers != nil, to.Messages != nil
 	e.salt = mixed(sim.Fingerprint(from.Name), uint64(e.link))
 	if c.Chance != nil {
 		e.chance = *c.Chance

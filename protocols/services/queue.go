@@ -119,21 +119,32 @@ func (q *queue) pop(cfg *Queue, now sim.Local) (slot uint32, shed bool) {
 	if lane.n == 0 {
 		lane = &q.lanes[1]
 	}
+	switch cfg.Order {
+	case "", FIFO:
+		slot = lane.first().slot
+	case ByDeadline:
+		slot = earliest(lane)
+	case AdaptiveLIFO, LIFO:
+		if q.watch(cfg, lane, now); cfg.Order == LIFO || q.standing {
+			slot = lane.last().slot
+		} else {
+			slot = lane.first().slot
+		}
+	case CoDel:
+		q.watch(cfg, lane, now)
+		slot, shed = lane.first().slot, q.standing && q.long
+	}
+	q.shrink(cfg)
+	return slot, shed
+}
+
+// watch updates long and standing from the wait of the oldest request.
+func (q *queue) watch(cfg *Queue, lane *ring[waiter], now sim.Local) {
 	long := now.Sub(lane.at(0).came) > cfg.Target
 	if long && !q.long {
 		q.since = now
 	}
 	q.long, q.standing = long, q.standing || long && now.Sub(q.since) >= cfg.Interval
-	switch {
-	case cfg.Order == ByDeadline:
-		slot = earliest(lane)
-	case cfg.Order == LIFO, cfg.Order == AdaptiveLIFO && q.standing:
-		slot = lane.last().slot
-	default:
-		slot, shed = lane.first().slot, cfg.Order == CoDel && q.standing && long
-	}
-	q.shrink(cfg)
-	return slot, shed
 }
 
 // earliest removes and returns the root of a heap.

@@ -45,7 +45,7 @@ func (d *recorder) beginAttemptSpan(c *callState, a *attempt) {
 		a.is.span = c.stamps.span
 		return
 	}
-	if e.to.Messages != nil {
+	if e.posts {
 		kind = ProducerSpan
 	}
 	a.is.span = d.beginSpan(c.stamps.span, kind, e.Endpoint)

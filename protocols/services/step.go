@@ -57,7 +57,7 @@ func (p *instance) issue(t *task, s *step) {
 
 // gather passes a call's result to the task that is waiting for it.
 func (p *instance) gather(c *callState, r result) {
-	if r.outcome.Good() || p.misses(c) {
+	if c.edge.Fallback != "" && (r.outcome.Good() || p.misses(c)) {
 		r = p.fallBack(c, r)
 	}
 	if c.fan.serial != 0 && !p.decides(c.fan, &r) {

@@ -152,6 +152,10 @@ func (p *instance) worked(t *task) {
 	if p.Async {
 		p.release(t)
 	}
+	if p.stateless {
+		p.proceed(t)
+		return
+	}
 	fresh := p.Effects == "" || t.is.flags&isWrite == 0 || p.takeEffect(t)
 	switch {
 	case p.Cache != nil:
