@@ -133,7 +133,10 @@ func keyRows(root *keySchema, path string, s *keySchema, open map[string]bool) (
 	if s == nil {
 		return ""
 	}
-	if name, ok := strings.CutPrefix(s.Ref, "#/$defs/"); ok && !open[name] {
+	const calls = "services.*.calls[]" // the only place where the many keys of a call are listed
+	if name, ok := strings.CutPrefix(s.Ref, "#/$defs/"); (name == "services-call" || name == "services-step") && path != calls {
+		return "| `" + path + "` | a call, with the keys of `" + calls + "` |\n"
+	} else if ok && !open[name] {
 		open[name] = true
 		rows += keyRows(root, path, root.Definitions[name], open)
 		open[name] = false
