@@ -95,7 +95,8 @@ func documented(t *testing.T, page string, n int) string {
 	return consoleTexts(t, page)[n]
 }
 
-// TestEtcdReproduction follows the bug report. The go command's download cache stands in for the module proxy.
+// TestEtcdReproduction follows the bug report. Modules come from the download cache if they are there. go mod tidy also
+// needs those that etcd's own tests import, which no build of lightcone downloads.
 func TestEtcdReproduction(t *testing.T) {
 	if !*modules {
 		t.Skip("a longer check: -modules")
@@ -104,7 +105,8 @@ func TestEtcdReproduction(t *testing.T) {
 	source, err := os.ReadFile("../protocols/etcdraft/internal/divergence/divergence_test.go")
 	require.NoError(t, err)
 	write(t, filepath.Join(dir, "divergence_test.go"), string(source))
-	out := sh(t, dir, documented(t, etcdReport, 0), "GOPROXY="+downloadCache(t), "GOSUMDB=off")
+	proxies := downloadCache(t) + "," + strings.TrimSpace(sh(t, dir, "go env GOPROXY"))
+	out := sh(t, dir, documented(t, etcdReport, 0), "GOPROXY="+proxies, "GOSUMDB=off")
 	_, blocks := readme(t, etcdReport)
 	for line := range strings.Lines(find(t, blocks, "text", 0).text) {
 		require.Contains(t, out, line)
