@@ -73,7 +73,7 @@ Exit codes: 0 all checks pass; 1 a check is violated; 2 a file cannot be read; 4
 	cmd.Flags().BoolVar(&q.negative, "allow-negative-balances", false, "allow overdrawn accounts, for bank")
 	cmd.Flags().StringVarP(&q.out, "out", "o", "", "directory for counterexamples, as text and as diagrams")
 	cmd.Flags().StringVar(&q.convert, "convert", "", "write the history to this file, in the format of its extension: .jsonl, .edn (Jepsen) or .csv")
-	cmd.Flags().Int64Var(&q.budget, "budget", check.DefaultBudget, "maximum number of steps in a search")
+	cmd.Flags().Int64Var(&q.budget, "budget", check.DefaultBudget, "maximum number of steps in a search; for transactions, the default is 20 million plus 1000 for each")
 	cmd.Flags().BoolVar(&q.json, "json", false, "print the result as JSON")
 	return cmd
 }

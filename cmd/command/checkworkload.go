@@ -56,6 +56,9 @@ func (q *checkFlags) txnOptions() txn.Options {
 	if q.model == "rw-register" && !q.empty && !q.given("allow-foreign-writes") { // as in elle-cli, whose name this is
 		o.ForeignWrites = true
 	}
+	if q.model == "txn-rw-register" && !q.foreign { // as in Maelstrom, whose name this is
+		o.StartsEmpty = true
+	}
 	if q.given("budget") { // the checker's own default grows with the history
 		o.Budget = q.budget
 	}

@@ -12,7 +12,8 @@
 //
 // A history need not reveal the order of all writes. If the inferred dependencies show no anomaly, the checker searches
 // the remaining orders for one without forbidden cycles. That problem is NP-complete, so the search has a budget, and
-// the report says when the budget ran out. A reported anomaly is always real.
+// the report says when the budget ran out. A reported anomaly is always real, given the initial values of registers
+// that the report names (see [Options.StartsEmpty]).
 //
 // References: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 2020;
 // Adya, "Weak Consistency", MIT 1999; Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016;

@@ -48,7 +48,8 @@ func (a *analysis) checkVersion(t int32, m *microOp, v int32) {
 			}, t)
 		} else if a.doubt == "" && !a.foreignRead {
 			a.foreignRead = true
-			a.notes = append(a.notes, fmt.Sprintf("assuming that the history lacks some writes, since %s, which no transaction wrote; such reads are not checked", a.read(t, m)))
+			a.notes = append(a.notes, fmt.Sprintf("assuming that the history lacks some writes, since %s, and no transaction wrote %s; such reads are only partly checked",
+				a.read(t, m), a.value(v)))
 		}
 	case a.txns[w].Outcome == check.Failed:
 		a.found(abortedRead, func() string {

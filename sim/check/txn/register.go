@@ -58,8 +58,8 @@ func (a *analysis) inferRegisters(writesFollowReads bool) {
 }
 
 // inferInitialValues finds the registers that had a value before the history began, and turns the reads of those values
-// into reads of the initial version.
-func (a *analysis) inferInitialValues() {
+// into reads of the initial version. It considers only the keys that are eligible.
+func (a *analysis) inferInitialValues(eligible func(key int32) bool) {
 	unwritten := make([][]int32, len(a.keys)) // up to two different versions, including none
 	a.eachRead(func(_ int32, m *microOp) {
 		if u := unwritten[m.key]; (m.version == none || a.versions[m.version].writer == none) && len(u) < 2 && !slices.Contains(u, m.version) {
@@ -69,7 +69,7 @@ func (a *analysis) inferInitialValues() {
 	var examples []string
 	count := 0
 	a.eachRead(func(_ int32, m *microOp) {
-		if u, k := unwritten[m.key], &a.keys[m.key]; m.version != none && len(u) == 1 && u[0] == m.version {
+		if u, k := unwritten[m.key], &a.keys[m.key]; m.version != none && len(u) == 1 && u[0] == m.version && eligible(m.key) {
 			if k.initial == nil {
 				k.initial = a.versions[m.version].value
 				if count++; count <= 3 {
@@ -85,6 +85,23 @@ func (a *analysis) inferInitialValues() {
 	if count > 0 {
 		a.notes = append(a.notes, "assuming that the database started with "+strings.Join(examples, ", ")+", which no transaction wrote")
 	}
+}
+
+// readBeforeWritten returns a function that reports whether a value that no transaction wrote was read from a key before
+// any write to that key had completed.
+func (a *analysis) readBeforeWritten() func(key int32) bool {
+	written, early := slices.Repeat([]sim.Time{sim.Never}, len(a.keys)), make([]bool, len(a.keys))
+	for _, v := range a.versions {
+		if v.writer != none {
+			written[v.key] = min(written[v.key], a.txns[v.writer].end())
+		}
+	}
+	a.eachRead(func(t int32, m *microOp) {
+		if m.version != none && a.versions[m.version].writer == none && a.txns[t].Invoke < written[m.key] {
+			early[m.key] = true
+		}
+	})
+	return func(key int32) bool { return early[key] }
 }
 
 // installed reports whether a version is the final write of a committed transaction.

@@ -21,7 +21,8 @@ type Options struct {
 	StartsEmpty bool
 
 	// ForeignWrites declares that the history lacks some writes, so a read may return a value that no transaction in it
-	// wrote. Such a read is not ordered at all, so even a stale read passes. Elle assumes this for registers.
+	// wrote. Such a read is only partly checked: it may be stale, for example. Elle assumes this for registers. Register
+	// then takes a value as initial only if it was first read before any write to its key had completed.
 	ForeignWrites bool
 
 	// Budget limits the steps of each search for an order of the writes. The default is 20 million, plus 1,000 for each
@@ -50,8 +51,10 @@ func run(h jepsen.History, o Options, write string, infer func(*analysis)) jepse
 	a := &analysis{rules: r, write: write, keyIDs: map[any]int32{}, unknownWrites: o.ForeignWrites}
 	a.parse(h)
 	a.graph.out = make([][]edge, len(a.txns), 2*len(a.txns))
-	if !a.lists() && !o.StartsEmpty && !a.unknownWrites {
-		a.inferInitialValues()
+	if !a.lists() && !o.StartsEmpty && a.doubt == "" && o.ForeignWrites {
+		a.inferInitialValues(a.readBeforeWritten())
+	} else if !a.lists() && !o.StartsEmpty && !a.unknownWrites {
+		a.inferInitialValues(func(int32) bool { return true })
 	}
 	a.checkReads()
 	infer(a)
