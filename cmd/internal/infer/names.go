@@ -3,9 +3,9 @@ package infer
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
-	"unicode"
 
 	"lightcone/protocols/services"
 	"lightcone/sim/spell"
@@ -35,14 +35,7 @@ func nameAll(list []*Service) {
 }
 
 // printable replaces line breaks, control characters and invisible characters by spaces.
-func printable(name string) string {
-	return strings.TrimSpace(strings.Map(func(c rune) rune {
-		if !unicode.IsPrint(c) {
-			return ' '
-		}
-		return c
-	}, name))
-}
+func printable(name string) string { return strings.TrimSpace(spell.Line(name, math.MaxInt)) }
 
 func cleaned(name string) string {
 	return cmp.Or(spell.Shorten(printable(name), services.MaxName, "..."), "unnamed")
