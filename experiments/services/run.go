@@ -81,7 +81,8 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	return func(w *sim.World, how scenario.Execution) scenario.Books {
 		b := &runStats{Books: m.Books(w, p.Config.Until), how: how}
 		b.Paths = how.Record && !how.Quick && !how.Lean
-		b.Spans, b.Operations = reportsOf(&how).spans, reportsOf(&how).operations
+		wanted := reportsOf(&how)
+		b.Spans, b.Operations = wanted.spans, wanted.operations
 		return b
 	}, nil
 }

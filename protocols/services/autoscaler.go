@@ -65,10 +65,13 @@ func (a autoscaler) clone() autoscaler {
 	return a
 }
 
-func (a *autoscaler) has(id sim.NodeID) bool {
-	_, found := slices.BinarySearch(a.group, id)
+// inGroup reports whether a group, which is sorted, has an instance.
+func inGroup(group []sim.NodeID, id sim.NodeID) bool {
+	_, found := slices.BinarySearch(group, id)
 	return found
 }
+
+func (a *autoscaler) has(id sim.NodeID) bool { return inGroup(a.group, id) }
 
 // size returns the number of instances, including those that are warming up.
 func (a *autoscaler) size() int {

@@ -160,7 +160,7 @@ func (p *instance) Timeout(env *sim.Env, tag any) {
 		p.onSweepDue(int(a.slot))
 	case a.kind == ownDue:
 		env.After(draw(p.Own, env.Rand()), tag)
-		if token := env.Rand().Uint64(); slices.Contains(p.group, env.ID()) {
+		if token := env.Rand().Uint64(); inGroup(p.group, env.ID()) {
 			p.onRequest(sim.Nobody, ref{}, errand{token: token, key: uint32(token >> 44)}, &p.endpoints[0], 0)
 		}
 	}

@@ -56,7 +56,7 @@ func (p *instance) awaitSweep(pool int) {
 }
 
 func (p *instance) eject(o *pool, id sim.NodeID) {
-	if !slices.Contains(o.Group, id) {
+	if !inGroup(o.Group, id) {
 		return
 	}
 	cfg, h, ejected := o.to.Outliers, o.host(id), 0
@@ -133,7 +133,7 @@ func (o *pool) laggards() []sim.NodeID {
 // updateHosts applies a new roster to outlier detection, which forgets the instances that have left the group.
 func (p *instance) updateHosts(o *pool) {
 	for i, id := range o.to.nodes {
-		if _, member := slices.BinarySearch(o.Group, id); !member {
+		if !inGroup(o.Group, id) {
 			o.hosts[i] = host{}
 		}
 	}

@@ -124,8 +124,10 @@ func (q *queue) pop(cfg *Queue, now sim.Local) (slot uint32, shed bool) {
 		slot = lane.first().slot
 	case ByDeadline:
 		slot = earliest(lane)
-	case AdaptiveLIFO, LIFO:
-		if q.watch(cfg, lane, now); cfg.Order == LIFO || q.standing {
+	case LIFO:
+		slot = lane.last().slot
+	case AdaptiveLIFO:
+		if q.watch(cfg, lane, now); q.standing {
 			slot = lane.last().slot
 		} else {
 			slot = lane.first().slot
