@@ -115,7 +115,7 @@ tutorial: ## follow the pages that build Go modules: the testing tutorial, light
 corpus: ## lightcone test on twenty correct tests and twenty planted bugs with thousands of seeds, and with -race (needs Linux and a C compiler)
 	go test -count=1 -timeout 60m -run GoTest ./cmd/command -corpus
 
-subjects: ## hashicorp/raft, memberlist and an HTTP service, unmodified, under simulation; also vets real-services (needs Linux)
+subjects: ## hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified, under simulation; also vets real-services (needs Linux)
 	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...
 	cd $(SUBJECTS) && go test -vet=off ./kvhttp -sim.hunt=5m -sim.runs=40
 	cd $(REAL) && go vet . && GOGC=400 go run $(STATICCHECK) .
