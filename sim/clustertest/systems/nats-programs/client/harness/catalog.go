@@ -56,9 +56,14 @@ func (c *catalog) newName() string {
 }
 
 func (c *catalog) createStream(name string) {
-	config := jetstream.StreamConfig{Name: name, Replicas: c.config.Replicas}
+	// A restart empties a stream in memory, but the stream must still exist.
+	storage := pick(jetstream.FileStorage, jetstream.FileStorage, jetstream.MemoryStorage)
+	if name == parentStream {
+		storage = jetstream.FileStorage
+	}
+	config := jetstream.StreamConfig{Name: name, Replicas: c.config.Replicas, Storage: storage}
 	if _, err := c.js.CreateStream(background, config); err == nil {
-		log.Printf("created stream %s", name)
+		log.Printf("created stream %s with %v storage", name, storage)
 		c.present = append(c.present, asset{"STREAM", name})
 	}
 }

@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -14,6 +16,7 @@ type consumer struct {
 	name         string
 	handle       jetstream.Consumer
 	ledger       *ledger
+	consumers    int  // of the stream, including this one
 	removes      bool // whether an acknowledgment may remove the message from the stream
 	confirms     bool // whether to wait for the server to confirm each acknowledgment
 	acknowledged map[uint64]bool
@@ -31,6 +34,7 @@ func newConsumers(js jetstream.JetStream, e *events) []*consumer {
 		c := &consumer{
 			name:         fmt.Sprint("reader", i),
 			ledger:       e.ledger,
+			consumers:    count,
 			removes:      e.config.Retention != jetstream.LimitsPolicy,
 			confirms:     pick(true, false, false),
 			acknowledged: map[uint64]bool{},
@@ -88,10 +92,10 @@ func (c *consumer) respondAtRandom(m jetstream.Msg, seq uint64) {
 }
 
 func (c *consumer) acknowledge(m jetstream.Msg, seq uint64) {
-	c.acknowledged[seq] = true
-	if c.removes {
-		c.ledger.release(seq)
+	if c.removes && !c.acknowledged[seq] {
+		c.ledger.consume(seq, c.consumers)
 	}
+	c.acknowledged[seq] = true
 	if !c.confirms {
 		m.Ack()
 		return
@@ -113,6 +117,19 @@ func (c *consumer) verify() {
 		}
 		return nil
 	})
+}
+
+// verifyConsumed requires that a stream with interest or work-queue retention has removed the
+// messages whose acknowledgments were all confirmed.
+func verifyConsumed(e *events, consumers []*consumer) {
+	if !consumers[0].removes {
+		return
+	}
+	for _, seq := range slices.Sorted(maps.Keys(consumers[0].confirmed)) {
+		if !slices.ContainsFunc(consumers, func(c *consumer) bool { return !c.confirmed[seq] }) {
+			e.verifyRemoved("consumed messages are removed", seq)
+		}
+	}
 }
 
 func (c *consumer) missing() (missing []uint64) {

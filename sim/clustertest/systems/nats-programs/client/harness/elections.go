@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -13,6 +14,8 @@ import (
 
 // elections checks what the servers' /raftz pages say about their Raft groups. A short term can escape it.
 type elections struct {
+	stopped atomic.Bool
+
 	mu      sync.Mutex
 	leaders map[term]string
 	votes   map[ballot]string
@@ -52,7 +55,7 @@ func watchElections(servers []string) *elections {
 			log.Fatal(err)
 		}
 		go func() {
-			for {
+			for !e.stopped.Load() {
 				select {
 				case <-elected:
 				case <-time.After(3 * time.Second):
@@ -65,9 +68,14 @@ func watchElections(servers []string) *elections {
 	return e
 }
 
+// stop ends the polls, and discards the responses that are in flight.
+func (e *elections) stop() {
+	e.stopped.Store(true)
+}
+
 func (e *elections) poll(server, page string) {
 	var accounts map[string]map[string]raftState
-	if monitor(server, page, &accounts) != nil {
+	if monitor(server, page, &accounts) != nil || e.stopped.Load() {
 		return
 	}
 	for _, groups := range accounts {

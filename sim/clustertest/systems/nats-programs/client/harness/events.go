@@ -21,6 +21,7 @@ type events struct {
 	stream  jetstream.Stream
 	ledger  *ledger
 	padding int
+	fixed   bool // no operation here may update the stream
 
 	// Each of these fields belongs to one operation.
 	purged       uint64   // a purge below this sequence number succeeded
@@ -41,8 +42,12 @@ func newEvents(js jetstream.JetStream, replicas int) *events {
 		AllowDirect: pick(true, false),
 		Duplicates:  time.Hour,
 		MaxBytes:    pick[int64](-1, 8<<20), // never reached, but it makes the files smaller
+		Compression: pick(jetstream.NoCompression, jetstream.NoCompression, jetstream.S2Compression),
 	}
-	log.Printf("stream: %v retention, direct gets %v", e.config.Retention, e.config.AllowDirect)
+	// An older server ignores this setting.
+	e.config.AllowAtomicPublish = pick(true, false, false)
+	log.Printf("stream: %v retention, direct gets %v, compression %v",
+		e.config.Retention, e.config.AllowDirect, e.config.Compression)
 	eventually("a stream can be created", func() (err error) {
 		e.stream, err = js.CreateStream(background, e.config)
 		return err
@@ -51,15 +56,21 @@ func newEvents(js jetstream.JetStream, replicas int) *events {
 }
 
 func (e *events) operations() []operation {
-	return []operation{
+	all := []operation{
 		{name: "publish", send: func() { e.publish() }, pause: 400 * time.Millisecond, required: true},
 		{name: "publish with an ID", send: e.publishWithRetries, pause: 600 * time.Millisecond},
 		{name: "publish a burst", send: e.publishBurst, pause: 8 * time.Second},
 		{name: "get", send: e.get, pause: time.Second},
 		{name: "purge", send: e.purge, pause: 15 * time.Second},
 		{name: "delete a message", send: e.deleteMessage, pause: 5 * time.Second},
-		{name: "update the stream", send: e.update, pause: 8 * time.Second},
 	}
+	if !e.fixed {
+		all = append(all, operation{name: "update the stream", send: e.update, pause: 8 * time.Second})
+	}
+	if e.stream.CachedInfo().Config.AllowAtomicPublish {
+		all = append(all, operation{name: "publish a batch", send: e.publishBatch, pause: 3 * time.Second, required: true})
+	}
+	return all
 }
 
 func (e *events) send(m *message, options ...jetstream.PublishOpt) error {
@@ -144,13 +155,13 @@ func (e *events) update() {
 func (e *events) verify() {
 	eventually("the stream accepts messages again", e.publish)
 	for _, seq := range e.ledger.retained() {
-		eventually("acknowledged messages survive", func() error { return e.read(seq) })
+		eventually("acknowledged messages survive", func() error { return readBack(e.js, e.ledger, seq) })
 	}
 	if e.purged > 0 {
-		e.verifyRemoved(e.purged - 1)
+		e.verifyRemoved("removed messages stay removed", e.purged-1)
 	}
 	for _, seq := range e.deleted {
-		e.verifyRemoved(seq)
+		e.verifyRemoved("removed messages stay removed", seq)
 	}
 	eventually("an update of a stream lasts", func() error {
 		info, err := e.stream.Info(background)
@@ -164,18 +175,19 @@ func (e *events) verify() {
 	})
 }
 
-func (e *events) read(seq uint64) error {
-	m, err := readFromLeader(e.js, eventStream, map[string]any{"seq": seq})
+// readBack reads a message of a ledger's stream, and checks it.
+func readBack(js jetstream.JetStream, l *ledger, seq uint64) error {
+	m, err := readFromLeader(js, l.stream, map[string]any{"seq": seq})
 	if err != nil {
-		return fmt.Errorf("message %d: %w", seq, err)
+		return fmt.Errorf("%s: message %d: %w", l.stream, seq, err)
 	}
-	e.ledger.observe("the final read", m.Seq, string(m.Data))
+	l.observe("the final read", m.Seq, string(m.Data))
 	return nil
 }
 
-func (e *events) verifyRemoved(seq uint64) {
-	eventually("removed messages stay removed", func() error {
-		err := e.read(seq)
+func (e *events) verifyRemoved(invariant string, seq uint64) {
+	eventually(invariant, func() error {
+		err := readBack(e.js, e.ledger, seq)
 		if err == nil {
 			return fmt.Errorf("message %d exists", seq)
 		}

@@ -20,13 +20,15 @@ type ledger struct {
 	highest  uint64          // the highest acknowledged sequence number
 	floor    uint64          // a purge may have removed the messages below
 	released map[uint64]bool // a request may have removed these messages
+	consumed map[uint64]int  // how many consumers have acknowledged each message
 }
 
 type message struct {
 	id    string
 	body  string
-	after uint64 // the highest acknowledged sequence number when the message was first sent
-	seq   uint64 // 0 until a server tells
+	after uint64     // the highest acknowledged sequence number when the message was first sent
+	seq   uint64     // 0 until a server tells
+	batch []*message // the atomic batch that has the message, if any
 }
 
 func newLedger(stream string) *ledger {
@@ -36,6 +38,7 @@ func newLedger(stream string) *ledger {
 		bySeq:    map[uint64]*message{},
 		acked:    map[uint64]*message{},
 		released: map[uint64]bool{},
+		consumed: map[uint64]int{},
 	}
 }
 
@@ -49,6 +52,16 @@ func (l *ledger) newMessage(padding int) *message {
 	return m
 }
 
+// newBatch returns messages that must be stored together and in order, or not at all.
+func (l *ledger) newBatch(size, padding int) []*message {
+	batch := make([]*message, size)
+	for i := range batch {
+		batch[i] = l.newMessage(padding)
+		batch[i].batch = batch
+	}
+	return batch
+}
+
 // observe checks a server's claim that a message has a sequence number. The source names the kind of response.
 func (l *ledger) observe(source string, seq uint64, body string) {
 	l.mu.Lock()
@@ -58,6 +71,17 @@ func (l *ledger) observe(source string, seq uint64, body string) {
 	if m == nil {
 		violation("messages are unchanged", "%s, with %d bytes, which nobody sent", claim, len(body))
 	}
+	l.place(claim, seq, m)
+	// A batch is atomic, so one of its messages is as good as an acknowledgment of all.
+	first := seq - uint64(slices.Index(m.batch, m))
+	for i, sibling := range m.batch {
+		l.place(claim+", in a batch with "+sibling.id, first+uint64(i), sibling)
+		l.acked[sibling.seq] = sibling
+	}
+}
+
+// place needs l.mu.
+func (l *ledger) place(claim string, seq uint64, m *message) {
 	if other := l.bySeq[seq]; other != nil && other != m {
 		violation("a sequence number is given once", "%s, where %s was before", claim, other.id)
 	}
@@ -92,6 +116,17 @@ func (l *ledger) release(seq uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.released[seq] = true
+}
+
+// consume must precede a consumer's first acknowledgment of a message, if the stream removes the
+// messages that all its consumers have acknowledged.
+func (l *ledger) consume(seq uint64, consumers int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.consumed[seq]++
+	if l.consumed[seq] == consumers {
+		l.released[seq] = true
+	}
 }
 
 // releaseBelow must precede a request that may remove all messages below a sequence number.

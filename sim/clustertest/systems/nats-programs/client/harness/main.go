@@ -13,13 +13,17 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
 )
 
 var (
 	hosts    = flag.String("hosts", "localhost", "the servers' host names, separated by commas")
 	duration = flag.Duration("duration", 40*time.Second, "how long to send requests; faults must end by then")
 	timeout  = flag.Duration("timeout", time.Second, "how long to wait for a response")
-	recovery = flag.Duration("recovery", 2*time.Minute, "how long a request that must succeed is retried")
+
+	// The servers repair some state only on timers of two to three minutes.
+	recovery = flag.Duration("recovery", 4*time.Minute, "how long a request that must succeed is retried")
 )
 
 // A workload is one use of JetStream, with its checks.
@@ -47,16 +51,30 @@ func main() {
 	log.Printf("replicas: %d", replicas)
 
 	elections := watchElections(servers)
+	js := connect(servers)
+	operator := connectAsOperator(servers)
 	events := newEvents(connect(servers), replicas)
-	workloads := []workload{newCatalog(connect(servers), events.config), events}
 	consumers := newConsumers(connect(servers), events)
+	workloads := []workload{newCatalog(js, events.config), events}
 	for _, c := range consumers {
 		workloads = append(workloads, c)
 	}
-	if pick(true, false) {
-		workloads = append(workloads, newBucket(connect(servers), replicas))
+	workloads = append(workloads, sampleExtras(connect(servers), events)...)
+	workloads = append(workloads, leadership{js, operator, consumers})
+	members := &membership{
+		js:        js,
+		operator:  operator,
+		config:    events.config,
+		consumers: consumers,
+		elections: elections,
+		servers:   servers,
+		replicas:  replicas,
 	}
-	workloads = append(workloads, leadership{connect(servers), connectAsOperator(servers), consumers})
+	if oneIn(3) {
+		// An update names the number of replicas, so a late one would be a second change.
+		events.fixed = true
+		workloads = append(workloads, members)
+	}
 
 	var running sync.WaitGroup
 	for _, w := range workloads {
@@ -67,11 +85,38 @@ func main() {
 		}
 	}
 	running.Wait()
+	elections.stop()
+	log.Printf("verifying, after %d messages", events.ledger.last())
 	for _, w := range workloads {
 		w.verify()
 	}
-	verifyReplicas(servers, replicas)
+	verifyConsumed(events, consumers)
+	verifyReplicas(members.servers, members.replicas)
 	elections.verify()
+}
+
+// sampleExtras returns some of the optional workloads. Each is rare, so that most runs stay small.
+func sampleExtras(js jetstream.JetStream, e *events) (all []workload) {
+	replicas := e.config.Replicas
+	if oneIn(3) {
+		all = append(all, newBucket(js, replicas))
+	}
+	if oneIn(6) {
+		all = append(all, newObjects(js, replicas))
+	}
+	if oneIn(5) {
+		all = append(all, &backups{js: js, replicas: replicas})
+	}
+	// With any other retention, these readers would change which messages the stream keeps.
+	if e.config.Retention == jetstream.LimitsPolicy {
+		if oneIn(3) {
+			all = append(all, newStreamCopy(js, e))
+		}
+		if oneIn(3) {
+			all = append(all, newOrderedReader(js, e.ledger))
+		}
+	}
+	return all
 }
 
 // repeat sends an operation at random times until the end.
@@ -85,6 +130,10 @@ func repeat(op operation, end time.Time) {
 		}
 		op.send()
 	}
+}
+
+func oneIn(n int) bool {
+	return rand.IntN(n) == 0
 }
 
 func pick[T any](options ...T) T {

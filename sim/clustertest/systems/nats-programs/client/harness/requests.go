@@ -49,7 +49,12 @@ func call(js jetstream.JetStream, endpoint string, request, response any) error 
 			return err
 		}
 	}
-	reply, err := js.Conn().Request("$JS.API."+endpoint, body, *timeout)
+	return exchange(js, "$JS.API."+endpoint, body, response)
+}
+
+// exchange sends a request, and decodes the response or the error that it holds.
+func exchange(js jetstream.JetStream, subject string, body []byte, response any) error {
+	reply, err := js.Conn().Request(subject, body, *timeout)
 	if err != nil {
 		return err
 	}
@@ -67,8 +72,14 @@ func call(js jetstream.JetStream, endpoint string, request, response any) error 
 }
 
 type storedMessage struct {
-	Seq  uint64
-	Data []byte
+	Seq     uint64
+	Data    []byte
+	Headers []byte `json:"hdrs"`
+}
+
+func (m storedMessage) header(name string) string {
+	headers, _ := nats.DecodeHeadersMsg(m.Headers) // nil if the message has none
+	return headers.Get(name)
 }
 
 // readFromLeader gets a message from the stream's leader, where the client library might ask any replica.
@@ -95,7 +106,8 @@ func monitor(server, page string, response any) error {
 // eventually repeats an attempt until it succeeds, and reports a violation if the time for recovery passes first.
 func eventually(invariant string, attempt func() error) {
 	deadline := time.Now().Add(*recovery)
-	for {
+	// The pauses grow, since a run that is going to fail would spend most of its CPU time here.
+	for pause := 250 * time.Millisecond; ; pause = min(pause+pause/2, 15*time.Second) {
 		err := attempt()
 		if err == nil {
 			return
@@ -103,6 +115,7 @@ func eventually(invariant string, attempt func() error) {
 		if time.Now().After(deadline) {
 			violation(invariant, "after %v: %v", *recovery, err)
 		}
-		time.Sleep(time.Second)
+		log.Printf("waiting until %s: %v", invariant, err)
+		time.Sleep(pause)
 	}
 }
