@@ -4,7 +4,7 @@ programs:
     package: github.com/nats-io/nats-server/v2@v2.15.3 # the newest that builds with Go 1.26
     nodes: 3
     args: [--config=nats.conf, "--name={node}", --http_port=8222, "--routes={join nats , nats://{node}:6222}"]
-    env: {POOL_SIZE: 3, PING_INTERVAL: 2m, KEY: '""', CATCHUP: 64MB}
+    env: {POOL_SIZE: 3, PING_INTERVAL: 120s, KEY: '""', CATCHUP: 64MB}
     files: # by default, NATS syncs only every two minutes, so a power failure loses acknowledged messages
       nats.conf: |
         jetstream {store_dir: /data, sync_interval: always, key: $KEY, max_outstanding_catchup: $CATCHUP}
@@ -33,4 +33,4 @@ swarm:
       encrypted: {programs.nats.env.KEY: secret}
       slow-catchup: {programs.nats.env.CATCHUP: 16KB}
   programs.nats.env.POOL_SIZE: [-1, 1, 3]
-  programs.nats.env.PING_INTERVAL: [5s, 2m]
+  programs.nats.env.PING_INTERVAL: [5s, 120s] # NATS would read 2m as two million

@@ -21,10 +21,11 @@ type membership struct {
 	consumers []*consumer
 	elections *elections
 
-	servers  []string // those that no request has tried to remove from the cluster
+	servers  []string // all but the one that a request has tried to remove from the cluster
 	replicas int      // after the last change that succeeded
 	vacated  string   // the server that the last change took the stream from, if any
 	unsure   bool     // the last change may take effect at any time, so no other may follow
+	finished bool
 }
 
 func (m *membership) operations() []operation {
@@ -32,7 +33,7 @@ func (m *membership) operations() []operation {
 }
 
 func (m *membership) change() {
-	if m.unsure {
+	if m.unsure || m.finished {
 		return
 	}
 	peers, err := m.settledPeers()
@@ -87,8 +88,10 @@ func (m *membership) removePeer(peer string) {
 func (m *membership) removeServer(peer string) {
 	log.Printf("removing %s from the cluster", peer)
 	m.servers = slices.DeleteFunc(slices.Clone(m.servers), func(s string) bool { return s == peer })
-	m.succeeded(call(m.operator, "SERVER.REMOVE", map[string]string{"peer": peer}, nil))
-	m.unsure = true
+	m.finished = true
+	if m.succeeded(call(m.operator, "SERVER.REMOVE", map[string]string{"peer": peer}, nil)) {
+		m.vacated = peer
+	}
 }
 
 // succeeded records the outcome of a change.
@@ -151,9 +154,15 @@ func currentPeers(group *jetstream.ClusterInfo, want int) ([]string, error) {
 func (m *membership) verify() {
 	eventually("a change of membership completes", func() error {
 		peers, err := m.settledPeers()
-		if err == nil {
-			m.replicas = len(peers)
+		if err != nil {
+			return err
 		}
-		return err
+		m.replicas = len(peers)
+		for _, peer := range peers {
+			if !slices.Contains(m.servers, peer) { // the request to remove it was lost
+				m.servers = append(m.servers, peer)
+			}
+		}
+		return nil
 	})
 }
