@@ -36,6 +36,10 @@ func (p *process) yield(g uintptr) {
 		return
 	}
 	id, locks := Patched.Describe(g)
+	p.eventYields++
+	if p.eventYields > mostWorkDuringDelay && p.waitForHeld(g, locks > 0) {
+		return
+	}
 	if p.m.cfg.Stall > 0 && p.scheduling.IntN(stallEvery) == 0 {
 		delay := p.scheduling.Duration(1, p.m.cfg.Stall)
 		if p.decide(Choice{Goroutine: id, Delay: delay, handle: g}, true) {
@@ -46,6 +50,24 @@ func (p *process) yield(g uintptr) {
 	p.yielded = id
 	p.yielder = g
 	Patched.Ready(g)
+}
+
+// waitForHeld delays a goroutine until the next one continues that a failpoint holds, and reports whether there is one.
+// The goroutine may be polling for it, and polling takes no virtual time.
+func (p *process) waitForHeld(g uintptr, holdsLock bool) bool {
+	var next *alarm
+	for _, d := range p.failpoints.held {
+		if d.alarm.pending() && (next == nil || d.alarm.at < next.at) {
+			next = d.alarm
+		}
+	}
+	if next == nil {
+		return false
+	}
+	// As one of the held goroutines, it also continues as soon as the failpoints end.
+	a := p.delay(g, next.at.Sub(p.env.Now()), holdsLock)
+	p.failpoints.held = append(p.failpoints.held, delayed{g, a})
+	return true
 }
 
 // pick returns the place of the next goroutine to run, among the n that are ready.

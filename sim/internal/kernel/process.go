@@ -42,6 +42,8 @@ type process struct {
 	delayed  []delayed
 	unsynced int // the changes to the file system that were not synced at the start, which the system made
 
+	eventYields int // how often goroutines have yielded in this event
+
 	alarms alarms
 	timer  sim.Timer // the world's timer for the earliest alarm or Go timer
 	due    sim.Local // when that timer fires
@@ -175,6 +177,7 @@ func (p *process) runGoroutines() (next int64, ok bool) {
 	if p.scheduler != nil {
 		return p.runDirected()
 	}
+	p.eventYields = 0
 	p.alarms.fire(p.env.Now())
 	next, ok = Patched.RunTimers(p.id)
 	for Patched.Runnable(p.id) > 0 && p.running() {
