@@ -124,8 +124,8 @@ func (a tapped) Apply(c *sim.Control) {
 	t, s := a.tap, a.tap.s
 	if isRepair(a.Action) {
 		own := t.resampled == nil || slices.ContainsFunc(t.injected, func(fault sim.Action) bool { return undoes(a.Action, fault) })
-		if own && (s.mix == nil || s.mix.repairs(a.Action)) {
-			s.repair(c, a.Action)
+		if own {
+			s.ownRepair(c, a.Action)
 		}
 		return
 	}
@@ -137,9 +137,26 @@ func (a tapped) Apply(c *sim.Control) {
 			s.inject(c, a.Action, a.number)
 		}
 	case s.job.Only != nil && !slices.Contains(s.job.Only, a.number):
+		s.endPause(c, a.Action)
 	case s.mix != nil && s.mix.takes(c, a.Action, a.number, a.until):
+		s.endPause(c, a.Action)
 	default:
 		s.inject(c, a.Action, a.number)
+	}
+}
+
+// endPause resumes the node of a crash that was left out, replaced or postponed. The cluster's faults rely on a crash to
+// end a pause, so the node could otherwise stay paused for the rest of the run.
+func (s *simulation) endPause(c *sim.Control, fault sim.Action) {
+	if repair, crashes := sim.Undo(fault).(sim.Recover); crashes {
+		s.ownRepair(c, sim.Resume(repair))
+	}
+}
+
+// ownRepair applies a repair that the cluster's faults ask for, unless the mix has already ended the outage.
+func (s *simulation) ownRepair(c *sim.Control, action sim.Action) {
+	if s.mix == nil || s.mix.repairs(action) {
+		s.repair(c, action)
 	}
 }
 

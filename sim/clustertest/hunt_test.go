@@ -90,6 +90,25 @@ func TestHuntRaisesNoFalseAlarmAndKeepsToTheClustersOutages(t *testing.T) {
 	require.Contains(t, r.logs, "40 seeds passed")
 }
 
+func TestHuntEndsAPauseWhoseCrashItLeavesOut(t *testing.T) {
+	r := hunt(t, 40, func(c *cluster) {
+		db := c.Node("db", does(func() {}))
+		c.Client("client", does(func() { time.Sleep(5 * time.Second) }))
+		c.Faults = []sim.Fault{sim.Schedule{
+			at(time.Second, sim.Pause{Node: db}),
+			at(2*time.Second, sim.Crash{Node: db}),
+			at(3*time.Second, sim.Recover{Node: db}),
+		}}
+		c.Property(sim.Property{Name: "running after the outage", Check: func(v sim.View) error {
+			if time.Duration(v.Now()) > 3*time.Second && v.Paused(db) {
+				return errors.New("db is paused")
+			}
+			return nil
+		}})
+	})
+	require.Empty(t, r.errors)
+}
+
 // overdraft has two goroutines that check a balance and then withdraw it, in separate critical sections.
 func overdraft(c *cluster) {
 	var mu sync.Mutex

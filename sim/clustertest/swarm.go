@@ -182,7 +182,9 @@ func (m *mix) repairs(repair sim.Action) (needed bool) {
 		}
 		return b.over
 	})
-	return needed
+	// Another outage of the same node may still be in effect. The caller skips a restart or resume that has nothing to end.
+	_, heals := repair.(sim.Heal)
+	return needed || !heals
 }
 
 // undoes reports whether a repair ends a fault.
