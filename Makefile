@@ -12,7 +12,7 @@ LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
 WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS=-trimpath
 SUBJECTS    := sim/clustertest/subjects
-SYSTEMS     ?= bbolt pebble grpc etcd nats
+SYSTEMS     ?= bbolt pebble grpc serf etcd nats
 ETCD        := sim/clustertest/systems/etcd-programs
 NATS        := sim/clustertest/systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
@@ -127,7 +127,7 @@ subjects-portability: ## the same digests of the subjects in repeated runs, unde
 	@digest() { env "$$@" bin/lightcone run experiments/programs/testdata/kv --out out/portability | grep '^digest'; }; \
 		here=$$(digest) && there=$$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64) && echo "$$here; on arm64: $$there" && [ "$$here" = "$$there" ]
 
-systems: ## etcd, NATS JetStream, bbolt, Pebble and gRPC, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux)
+systems: ## etcd, NATS JetStream, bbolt, Pebble, gRPC and serf, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux)
 	@failed=; for s in $(SYSTEMS); do \
 		CGO_ENABLED=0 go test -C sim/clustertest/systems/$$s -v -timeout 0 -skip 'WithoutFaults|Speed' -sim.runs=100 || failed="$$failed $$s"; \
 	done; [ -z "$$failed" ] || { echo "make systems: failed:$$failed"; exit 1; }
@@ -139,7 +139,7 @@ systems-sample: ## bbolt under simulation (needs Linux)
 systems-repeat: ## check that 100 runs of one seed of each of SYSTEMS give one digest, with frequent and with rare garbage collection
 	@set -e; for s in $(SYSTEMS); do \
 		for gc in 20 400; do \
-			CGO_ENABLED=0 go test -C sim/clustertest/systems/$$s -v -timeout 0 -count=25 -exec "env GOGC=$$gc" -run 'Survive|Calls' -sim.seed=1; \
+			CGO_ENABLED=0 go test -C sim/clustertest/systems/$$s -v -timeout 0 -count=25 -exec "env GOGC=$$gc" -run 'Survive|Calls|Cluster' -sim.seed=1; \
 		done | grep -Eo 'digest [0-9a-f]{16}|nondeterminism' | sort | uniq -c | \
 			awk -v s=$$s '{ print s ":", $$0; n = $$1 } END { exit NR != 1 || n != 50 }'; \
 	done

@@ -1,107 +1,69 @@
-// Package grpc tests a gRPC client that balances calls over three servers. Each call must end by its deadline, get its own
-// response, and run at most once. After the faults, calls must succeed again.
+// Package grpc checks grpc-go against its documented guarantees, through its public API.
+//
+// Each seed samples the settings, the workload and the faults. The sources are the package's doc comments and the guides
+// to deadlines, cancellation, retries, keepalive, status codes and graceful shutdown at https://grpc.io/docs/guides.
 package grpc
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
-	pb "google.golang.org/grpc/interop/grpc_testing"
-	"google.golang.org/grpc/keepalive"
-	"google.golang.org/grpc/resolver"
-	"google.golang.org/grpc/resolver/manual"
-
+	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )
 
-const faultsEnd = 30 * time.Second
+const (
+	faultsEnd = time.Minute
 
-var servers = []string{"s1", "s2", "s3"}
+	// recoveryLimit covers TCP's longest retransmission timeout and gRPC's longest backoff, which are 2 minutes each.
+	recoveryLimit = 5 * time.Minute
 
-func TestCalls(t *testing.T) {
-	clustertest.Run(t, func(c *clustertest.Cluster) {
-		service := &echo{}
-		for _, name := range servers {
-			c.Node(name, func() error { return serve(service) })
-		}
-		c.Client("client", callAll)
-		c.Faults = []sim.Fault{fault.Chaos(faultsEnd, c.Servers())}
-	})
+	// slack is how long the client may take for what needs no network. It covers the delays that a hunt adds.
+	slack = time.Second
+)
+
+func TestCalls(t *testing.T) { clustertest.Run(t, setup) }
+
+// cluster is the state that all nodes share. A node can crash while it holds a lock, so the nodes use none of their own.
+type cluster struct {
+	settings
+	servers []string
+	lastID  atomic.Int64
+	calls   sync.Map // from an ID to its *call
 }
 
-// echo returns each request's payload. All servers share it, so that it sees every execution.
-type echo struct {
-	pb.UnimplementedTestServiceServer
-	executed sync.Map
+func setup(c *clustertest.Cluster) {
+	k := &cluster{settings: randomSettings()}
+	for i := range pick(1, 2, 3) {
+		name := fmt.Sprint("s", i+1)
+		k.servers = append(k.servers, name)
+		c.Node(name, k.runServer)
+	}
+	client := c.Client("client", k.runClient)
+
+	// The client is never paused, so that its time limits can be tight.
+	offline := fault.Renewal{
+		Name:  "offline",
+		Kind:  fault.Isolate,
+		Nodes: []sim.NodeID{client},
+		Up:    dist.Exponential{Mean: float64(faultsEnd / 3)},
+		Down:  dist.Exponential{Mean: float64(faultsEnd / 6)},
+	}
+	faults := fault.Chaos(faultsEnd, c.Servers())
+	faults.Laws = append(faults.Laws, offline)
+	c.Faults = []sim.Fault{faults}
 }
 
-func (e *echo) UnaryCall(_ context.Context, r *pb.SimpleRequest) (*pb.SimpleResponse, error) {
-	if _, again := e.executed.LoadOrStore(string(r.Payload.Body), true); again {
-		clustertest.Fail("a call runs at most once", "%s ran again", r.Payload.Body)
-	}
-	time.Sleep(rand.N(20 * time.Millisecond))
-	return &pb.SimpleResponse{Payload: r.Payload}, nil
-}
+func pick[T any](choices ...T) T { return choices[rand.N(len(choices))] }
 
-func serve(service *echo) error {
-	listener, err := net.Listen("tcp", ":50051")
-	if err != nil {
-		return err
-	}
-	server := grpc.NewServer(grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: time.Second}))
-	pb.RegisterTestServiceServer(server, service)
-	return server.Serve(listener)
-}
+// calm reports whether all faults have healed.
+func calm() bool { return clustertest.Now() > sim.Time(faultsEnd) }
 
-func callAll() error {
-	var state resolver.State
-	for _, name := range servers {
-		state.Addresses = append(state.Addresses, resolver.Address{Addr: name + ":50051"})
-	}
-	addresses := manual.NewBuilderWithScheme("fixed")
-	addresses.InitialState(state)
-	conn, err := grpc.NewClient("fixed:///echo",
-		grpc.WithResolvers(addresses),
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithDefaultServiceConfig(`{"loadBalancingConfig": [{"round_robin": {}}]}`),
-		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 2 * time.Second}))
-	if err != nil {
-		return err
-	}
-	client := pb.NewTestServiceClient(conn)
-	var callers sync.WaitGroup
-	for caller := range 3 {
-		callers.Go(func() {
-			// A caller that never succeeds again does not return, which fails the test.
-			var err error
-			for i := 0; clustertest.Now() < sim.Time(faultsEnd) || err != nil; i++ {
-				err = call(client, fmt.Sprintf("call %d.%d", caller, i))
-				time.Sleep(rand.N(200 * time.Millisecond))
-			}
-		})
-	}
-	callers.Wait()
-	return nil
-}
-
-func call(client pb.TestServiceClient, body string) (err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	var response *pb.SimpleResponse
-	clustertest.Within(2*time.Second, "a call ends by its deadline", func() {
-		response, err = client.UnaryCall(ctx, &pb.SimpleRequest{Payload: &pb.Payload{Body: []byte(body)}})
-	})
-	if err == nil && string(response.Payload.Body) != body {
-		clustertest.Fail("a call gets its own response", "%s got %s", body, response.Payload.Body)
-	}
-	return err
-}
+// untilCalm returns the time until all faults have healed.
+func untilCalm() time.Duration { return faultsEnd - time.Duration(clustertest.Now()) }
