@@ -16,6 +16,9 @@ func (s *Scenario) agenda() *fault.Agenda {
 	if s.Domains != nil {
 		a.Laws = []fault.Law{s.Domains.tree(s.NodeCount())}
 	}
+	if s.Budget != nil {
+		a.From = sim.Time(s.Budget.From)
+	}
 	if s.Budget != nil && s.Budget.Healed != nil {
 		a.Healed = sim.Time(*s.Budget.Healed)
 	}

@@ -98,15 +98,21 @@ func (c *checker) budget() {
 	if b == nil {
 		return
 	}
-	onlyHeals := b.Healed != nil && b.Of == "" && b.Settle == 0
-	if c.Document().Given("budget.f") == nil && !onlyHeals {
-		c.bad(path, "no key f", "the key f, the maximum number of faulty nodes, unless healed is the only key")
+	onlyTimes := (b.From > 0 || b.Healed != nil) && b.Of == "" && b.Settle == 0
+	if c.Document().Given("budget.f") == nil && !onlyTimes {
+		c.bad(path, "no key f", "the key f, the maximum number of faulty nodes, unless from and healed are the only keys")
 	}
 	if c.nodes > 0 && b.F >= c.nodes {
 		c.bad(path+".f", "", fmt.Sprintf("less than the number of nodes, %d", c.nodes))
 	}
 	if b.Healed != nil && *b.Healed == 0 {
 		c.bad(path+".healed", "", "more than 0s")
+	}
+	if b.Healed != nil && *b.Healed > 0 && b.From >= *b.Healed {
+		c.bad(path+".from", "", fmt.Sprintf("a time before budget.healed, %v", time.Duration(*b.Healed)))
+	}
+	if b.From > 0 {
+		c.beyond(&b.From, path+".from")
 	}
 	c.beyond(b.Healed, path+".healed")
 	for i := range c.Faults {

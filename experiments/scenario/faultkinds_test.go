@@ -294,3 +294,22 @@ budget: {healed: 5s}
 	_, err = known.Read("healed.yaml", []byte(text), "budget.settle=1s")
 	require.ErrorContains(t, err, "want the key f")
 }
+
+func TestNoRandomFaultStartsBeforeTheBudgetsFrom(t *testing.T) {
+	const text = `
+protocol: idle
+nodes: 3
+duration: 10s
+faults: [{kind: crash, up: exponential(mean=100ms), down: 100ms}]
+budget: {from: 2s, healed: 5s}
+`
+	s, err := known.Read("from.yaml", []byte(text))
+	require.NoError(t, err)
+	plan, err := s.DrawFaults(1)
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, plan[0].Time, sim.Time(2*time.Second))
+	require.Less(t, plan[0].Time, sim.Time(3*time.Second))
+
+	_, err = known.Read("from.yaml", []byte(text), "budget.from=5s")
+	require.ErrorContains(t, err, "a time before budget.healed")
+}

@@ -24,6 +24,7 @@ type Agenda struct {
 	Laws    []Law // additional generators, such as a Tree
 	Nodes   int
 	Clients int      // additional nodes, affected only by faults that name them
+	From    sim.Time // no random fault starts before this time
 	Until   sim.Time // when the run ends; 0 means never, and then no random faults are generated
 	Healed  sim.Time // when all faults are healed for good; 0 means never
 	Budget  Budget   // limits the simultaneous faults among the Nodes
@@ -36,7 +37,9 @@ func (a *Agenda) Draw(seed uint64) (Plan, error) {
 		return nil, err
 	}
 	until := min(a.Until, a.healed())
-	nodes, all := Model{Until: until, Budget: a.Budget}, Model{Until: until}
+	from := min(a.From, until)
+	nodes := Model{From: from, Until: until, Budget: a.Budget}
+	all := Model{From: from, Until: until}
 	var plan Plan
 	for i := range a.Faults {
 		switch s := &a.Faults[i]; {
@@ -59,7 +62,7 @@ func (a *Agenda) Draw(seed uint64) (Plan, error) {
 
 // drawn is like Draw, but accepts a model without generators.
 func (m Model) drawn(seed uint64, nodes int) (Plan, error) {
-	if len(m.Laws) == 0 {
+	if len(m.Laws) == 0 || m.From > 0 && m.From == m.Until {
 		return nil, nil
 	}
 	return m.Draw(seed, nodes)
