@@ -24,11 +24,17 @@ const (
 	FailpointError = "error" // a call that changes or syncs a file fails with EIO
 	FailpointReset = "reset" // the TCP connection that is written to is reset
 	FailpointStall = "stall" // that connection loses all that it sends, for up to 4 seconds
+
+	FailpointLateCrash = "late-crash" // a delay of up to a second ends in a power failure, if other goroutines change a file
+	FailpointLateKill  = "late-kill"  // the same with SIGKILL
 )
 
 // FailpointEffects returns the values of Failpoints.How.
 func FailpointEffects() []string {
-	return []string{FailpointCrash, FailpointKill, FailpointPause, FailpointDelay, FailpointError, FailpointReset, FailpointStall}
+	return []string{
+		FailpointCrash, FailpointKill, FailpointPause, FailpointDelay, FailpointError, FailpointReset, FailpointStall,
+		FailpointLateCrash, FailpointLateKill,
+	}
 }
 
 func (a Failpoints) Apply(c *Control) { c.begin(a) }

@@ -24,7 +24,15 @@ const (
 	fails
 	resets
 	stalls
+	crashesLate
+	killsLate
 )
+
+// isLate reports whether the effect holds a goroutine, and later crashes its node.
+func (e effect) isLate() bool { return e == crashesLate || e == killsLate }
+
+// holds reports whether the effect starts by holding a goroutine, and so also applies at switch points.
+func (e effect) holds() bool { return e == delays || e == pauses || e.isLate() }
 
 // arming is an active sim.Failpoints. It has no pointers.
 type arming struct {
@@ -46,6 +54,7 @@ const (
 	mostHits     = 8 // of the other effects, in one incarnation
 	longestDown  = time.Second
 	longestStall = 4 * time.Second
+	longestLag   = time.Second // between the hit and a late crash
 )
 
 // failpoints is the state of a process's failpoints.
@@ -55,11 +64,17 @@ type failpoints struct {
 	decay int       // the power of the number of visits that divides that share
 	from  sim.Local // earlier visits only count
 
+	// pointWeight scales the share of the switch points, which far outnumber the system calls.
+	pointWeight float64
+
 	visits map[uint64]int  // by site; a site that has hit has never
 	sites  map[uint64]site // by a hash of return addresses
 	hits   int
 	held   []delayed // the goroutines that a hit delays
 	frozen []*stream
+
+	late        *alarm // of a late crash; may be nil
+	fileChanges int    // the calls that have changed or synced a file
 
 	// A goroutine that has made a call that hits goes on to its next one, so that the report can name both.
 	doomed   uintptr
@@ -81,6 +96,7 @@ func (p *process) arm(a arming) {
 	for _, s := range f.frozen {
 		s.frozenUntil = 0
 	}
+	p.alarms.stop(f.late)
 	*f = failpoints{armed: a, sites: f.sites}
 	if a.Effect == noEffect {
 		return
@@ -90,8 +106,14 @@ func (p *process) arm(a arming) {
 	f.share = []float64{1. / 2, 1. / 6, 1. / 20}[r.IntN(3)]
 	f.decay = r.IntN(3)
 	f.from = p.env.Now() + sim.Local([]time.Duration{0, 50 * time.Millisecond, 300 * time.Millisecond}[r.IntN(3)])
+	// One request passes hundreds of switch points in a large server. At a high share, only its first few would hit.
+	f.pointWeight = []float64{1. / 4, 1. / 4, 1. / 32, 1. / 128}[r.IntN(4)]
+	if a.Effect.isLate() {
+		// A process that is starting has no other goroutines to get ahead.
+		f.from = max(f.from, p.env.Now()+sim.Local(50*time.Millisecond))
+	}
 	f.visits = map[uint64]int{}
-	if a.Effect == delays || a.Effect == pauses {
+	if a.Effect.holds() {
 		Patched.WatchSites(p.id)
 	}
 }
@@ -115,7 +137,7 @@ func (p *process) visit(id uint64, weight float64) (hits, later bool) {
 		return false, false
 	}
 	passes := []int{0, 0, 0, 0, 0, 1, 2, 5}[r.IntN(8)] // a loop must also fail in its later rounds
-	if count <= passes || p.env.Now() < f.from || p.m.finishing {
+	if count <= passes || p.env.Now() < f.from || p.m.finishing || f.late.pending() {
 		return false, true
 	}
 	f.visits[id] = never
@@ -130,19 +152,28 @@ func (p *process) lengthAt(s site, longest time.Duration) time.Duration {
 	return r.Duration(most/2, most).Round(10 * time.Microsecond)
 }
 
-// switchPointWeight makes up for the number of locks and channels, which is far above that of the system calls.
-const switchPointWeight = 0.25
+// dependencyDiscount makes the switch points in a program's dependencies hit less often than its own. Libraries for RPC,
+// metrics and logging have most of the switch points, but little of the program's state.
+const dependencyDiscount = 8
 
 // visitSwitchPoint serves the trap of a watched switch point, and reports whether the goroutine can continue at once.
 func (p *process) visitSwitchPoint(g, pc uintptr) bool {
-	s := p.siteAt([]uintptr{pc})
-	hits, later := p.visit(s.id, switchPointWeight)
+	f := &p.failpoints
+	var hits, later bool
+	if f.armed.Effect.holds() {
+		s := p.siteAt([]uintptr{pc})
+		weight := f.pointWeight
+		if p.isDependency(s) {
+			weight /= dependencyDiscount
+		}
+		hits, later = p.visit(s.id, weight)
+	}
 	if later {
 		Patched.Answer(g, 1, 0)
 	} else {
 		Patched.Answer(g, ^uintptr(0), 0)
 	}
-	if e := p.failpoints.armed.Effect; !hits || e != delays && e != pauses {
+	if !hits {
 		return true
 	}
 	p.hold(g, p.siteOfGoroutine(g), "before")
@@ -152,6 +183,10 @@ func (p *process) visitSwitchPoint(g, pc uintptr) bool {
 // hold delays a goroutine at a site, or pauses its node there.
 func (p *process) hold(g uintptr, s site, when string) {
 	f := &p.failpoints
+	if f.armed.Effect.isLate() {
+		p.holdUntilCrash(g, s, when)
+		return
+	}
 	h := hit{Effect: f.armed.Effect, Stack: s.stack, Length: p.lengthAt(s, longestStall)}
 	length := h.Length
 	h.Text = "delay of " + length.String() + " " + when + " " + s.text
@@ -160,9 +195,39 @@ func (p *process) hold(g uintptr, s site, when string) {
 		f.hits = mostHits // the next hit has another key
 		length = 1
 	}
-	_, locks := Patched.Describe(g)
-	f.held = append(f.held, delayed{g, p.delay(g, length, locks > 0)})
+	p.holdFor(g, length)
 	p.report(h)
+}
+
+// holdFor delays a goroutine for some time, or until the failpoints end.
+func (p *process) holdFor(g uintptr, length time.Duration) {
+	_, locks := Patched.Describe(g)
+	p.delaysEnd = max(p.delaysEnd, p.env.Now()+sim.Local(length)) // other goroutines may poll for this one
+	p.failpoints.held = append(p.failpoints.held, delayed{g, p.delay(g, length, locks > 0)})
+}
+
+// holdUntilCrash stops a goroutine at a site, and crashes its node later. Meanwhile, other goroutines can save a state that
+// the stopped one has updated only in part. If they change no file, the crash would be an ordinary one, and is left out.
+func (p *process) holdUntilCrash(g uintptr, s site, when string) {
+	f := &p.failpoints
+	r := sim.NewRand(f.armed.Key, s.id, forFailpoints, 1)
+	lag := r.Duration(time.Millisecond, longestLag>>r.IntN(3)).Round(10 * time.Microsecond)
+	p.holdFor(g, lag+1)
+	p.report(hit{Effect: delays, Text: "delay of " + lag.String() + " " + when + " " + s.text, Stack: s.stack})
+
+	crash := hit{Effect: crashes, Text: "power failure", Length: p.lengthAt(s, longestDown)}
+	if f.armed.Effect == killsLate {
+		crash.Effect = kills
+		crash.Text = "kill"
+	}
+	crash.Text += " during the delay " + when + " " + s.text
+	changes := f.fileChanges
+	f.late = p.after(lag, func() {
+		if f.fileChanges > changes {
+			f.halted = true
+			p.report(crash)
+		}
+	})
 }
 
 // mayStop reports whether a goroutine may stay where it is. In a process with other nodes, they may share its locks.

@@ -64,13 +64,16 @@ func (p *process) dispatchArmed(c *call) (int, error) {
 	if err != nil {
 		return result, err
 	}
+	if file {
+		f.fileChanges++
+	}
 	switch f.armed.Effect {
 	case crashes, kills:
 		if f.doomed == 0 && p.hits(s.id) {
 			f.doomed = c.g
 			f.doomedAt = s
 		}
-	case delays, pauses:
+	case delays, pauses, crashesLate, killsLate:
 		if !c.blocked && p.hits(s.id) {
 			p.hold(c.g, s, "after")
 			c.blocked = true

@@ -6,8 +6,10 @@ import (
 	"path"
 	"reflect"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
 
 	"lightcone/sim"
 )
@@ -25,6 +27,25 @@ type site struct {
 	line  string // the innermost one outside the standard library, such as "compact.go:88"; may be empty
 	text  string // with the function that is called there, such as "Remove at compact.go:88"
 	stack string // the callers, each on an indented line that starts with a newline
+
+	function string // at line, with the import path of its package
+}
+
+// project is the start of the main package's import path, such as "github.com/nats-io/" or "go.etcd.io/etcd/".
+var project = sync.OnceValue(func() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ""
+	}
+	elements := strings.SplitAfter(info.Path, "/")
+	return strings.Join(elements[:min(len(elements)-1, 2)], "")
+})
+
+// isDependency reports whether a site belongs to another project than the program. In a test it never does, since the
+// code under test is often a dependency.
+func (p *process) isDependency(s site) bool {
+	isTest := p.node.program.Main != nil
+	return !isTest && !strings.HasPrefix(s.function, "main.") && !strings.HasPrefix(s.function, project())
 }
 
 // siteDepth is the number of the program's frames that tell sites apart.
@@ -70,6 +91,7 @@ func describeSite(pcs []uintptr) (s site) {
 			line := fmt.Sprintf("%s:%d", path.Base(f.File), f.Line)
 			if depth++; depth == 1 {
 				s.line = line
+				s.function = f.Function
 				s.text = operation(callee) + " at " + line
 			}
 			s.stack += "\n    " + f.Function + " at " + line
