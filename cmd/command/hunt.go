@@ -133,6 +133,11 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	}
 	save := func() error { return nil }
 	if e.shrunk != nil {
+		others, err := found.OtherRepros(scenario.Execution{Strict: f.strict, Watch: monitorMany(cores(0))})
+		if err != nil {
+			return err
+		}
+		e.shrunk.Outcome.Files = append(e.shrunk.Outcome.Files, others...)
 		if e.files, err = e.shrunk.ResultFiles(); err != nil {
 			return err
 		}

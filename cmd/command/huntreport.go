@@ -2,11 +2,13 @@ package command
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
@@ -14,7 +16,7 @@ import (
 	"lightcone/sim/spell"
 )
 
-// maxFailures is the number of failing seeds that are printed.
+// maxFailures is the number of symptoms that are printed, and the number of further seeds for each.
 const maxFailures = 10
 
 // hunted prints the result of a hunt: the verdicts, the first failure if it was minimized, the other failures, and the checks.
@@ -22,7 +24,7 @@ func (c *command) hunted(d *hunt.Hunted, e explained, verbose bool) {
 	paint := painter(colors(c.out))
 	c.firstFailure(d, e, d.Notes())
 	if len(d.Failures) > 1 || len(d.Failures) == 1 && (e.shrunk == nil || verbose) {
-		c.failingSeeds(d, paint)
+		c.failingSeeds(d, e, paint)
 	}
 	c.tallies(d, paint, verbose)
 	c.notes(d.Notes())
@@ -66,20 +68,28 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	fmt.Fprint(c.out, summary)
 }
 
-// failingSeeds prints the first failed check of each failing seed, and the settings that were sampled for the first seed.
-func (c *command) failingSeeds(d *hunt.Hunted, paint painter) {
+// failingSeeds prints the first failure with each symptom, and the settings that were sampled for the first seed.
+func (c *command) failingSeeds(d *hunt.Hunted, e explained, paint painter) {
 	fmt.Fprintln(c.out)
 	t := table{}
-	for _, f := range d.Failures[:min(len(d.Failures), maxFailures)] {
+	groups := d.Groups()
+	for _, group := range groups[:min(len(groups), maxFailures)] {
+		f := group[0]
 		detail := f.First.Detail
-		if f.First.Verdict == sim.Nondeterminism {
-			detail, _, _ = strings.Cut(detail, "\n") // the rest is printed once, below
+		if f.First.Verdict == sim.Nondeterminism || f.First.Symptom != "" && e.shrunk != nil {
+			detail, _, _ = strings.Cut(detail, "\n") // the rest is printed below, or by a replay
 		}
 		t.row("seed "+strconv.FormatUint(f.Seed, 10), paint.verdict(f.First.Verdict), runs.CheckLabel(f.First.Name), detail)
+		if len(group) > 1 {
+			t.row("", "", "", sameSymptom(group[1:]))
+		}
 	}
 	t.print(c.out)
-	if more := len(d.Failures) - maxFailures; more > 0 {
-		fmt.Fprintf(c.out, "  and %d more\n", more)
+	if more := len(groups) - maxFailures; more > 0 {
+		fmt.Fprintf(c.out, "  and %s\n", prose.Count(more, "more symptom"))
+	}
+	if slices.ContainsFunc(e.files, func(f result.File) bool { return strings.HasPrefix(f.Name, "seed-") }) {
+		fmt.Fprintf(c.out, "  repros for the first few of each, not minimized: %s\n", filepath.Join(e.dir, "seed-N.json"))
 	}
 	if f, ok := d.Nondeterministic(); ok {
 		fmt.Fprintf(c.out, "\nnondeterminism: %s\n    No repro was written, since it would not replay.\n", f.First.Detail)
@@ -87,6 +97,18 @@ func (c *command) failingSeeds(d *hunt.Hunted, paint painter) {
 	if drawn := d.Drawn(d.Failures[0]); len(drawn) > 0 {
 		fmt.Fprintf(c.out, "\nsettings sampled for seed %d:\n%s", d.Failures[0].Seed, spell.Filled("  ", drawn))
 	}
+}
+
+// sameSymptom lists further failures with one symptom.
+func sameSymptom(failures []hunt.Failure) string {
+	text := fmt.Sprintf("and %d more with this symptom:", len(failures))
+	for _, f := range failures[:min(len(failures), maxFailures)] {
+		text += fmt.Sprint(" ", f.Seed)
+	}
+	if len(failures) > maxFailures {
+		text += " ..."
+	}
+	return text
 }
 
 // tallies prints the verdicts of each check. Without verbose, the checks that passed in every run share one line.

@@ -63,6 +63,7 @@ func (h *Hunt) Run() (*Hunted, error) {
 			return nil, err
 		}
 		found.Novelty, found.notes, found.drawn = &Novelty{}, space.Notes(), map[uint64][]string{}
+		found.trials = map[uint64]search.Trial{}
 		runs = h.swarm(space, found.Novelty, status)
 	}
 	err := status.update(func() {
@@ -198,10 +199,11 @@ func (h *Hunt) swarm(space *swarm.Space, seen *Novelty, status *Status) iter.Seq
 	return func(yield func(ran, error) bool) {
 		g, r := &guide{reached: map[uint64]int{}}, sim.NewRand(h.First, sim.ForStudy, forLeads)
 		maxEvents := h.room(space)
+		guided := !h.Blind && !h.Scenario.Pace().Opaque
 		for first, made := h.First, generation; made == generation && first >= h.First && first <= h.Last; first += generation {
 			var leads [generation]*lead
 			for i := range uint64(generation) {
-				if (first+i)%2 == 1 && !h.Blind {
+				if (first+i)%2 == 1 && guided {
 					leads[i] = g.follow(&r)
 				}
 			}

@@ -33,8 +33,9 @@ type Hunted struct {
 	clean    int                 // distinct, independently sampled runs that passed
 	mild     int                 // those passing runs that stayed within the swarm.Mild level of stress
 	limited  string              // describes the first swarm run that reached a limit
-	first    *search.Trial       // the first failing run, if settings were sampled
 	drawn    map[uint64][]string // the sampled settings of each failure, by seed
+
+	trials map[uint64]search.Trial // of the first failures, by seed, if settings were sampled
 
 	firstVerdict sim.Verdict // the worst verdict of the first failing run
 }
@@ -95,8 +96,12 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 	}
 	d.firstVerdict = cmp.Or(d.firstVerdict, worst)
 	d.Failures = append(d.Failures, Failure{r.seed, scenario.FirstFailed(r.verdicts, from)})
-	if r.trial != nil {
-		d.first, d.drawn[r.seed] = cmp.Or(d.first, r.trial), settingsOf(*r.trial).Set()
+	if r.trial == nil {
+		return
+	}
+	d.drawn[r.seed] = settingsOf(*r.trial).Set()
+	if len(d.trials) < mostTrials {
+		d.trials[r.seed] = *r.trial
 	}
 }
 

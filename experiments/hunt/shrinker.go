@@ -38,7 +38,7 @@ func (h Shrinker) Shrink(d *Hunted) (*Shrunk, error) {
 	if f, ok := d.Nondeterministic(); ok {
 		return nil, fmt.Errorf("experiments: cannot shrink a run that is not repeatable: %s", f.First.Detail)
 	}
-	t, err := d.failing()
+	t, err := d.trialOf(d.Failures[0])
 	if err != nil {
 		return nil, err
 	}
@@ -52,12 +52,16 @@ func (h Shrinker) Shrink(d *Hunted) (*Shrunk, error) {
 	return shrunk, nameMessages(shrunk, h.Execution)
 }
 
-// failing returns the settings, faults and seed of the hunt's first failing run.
-func (d *Hunted) failing() (search.Trial, error) {
-	if d.first != nil {
-		return *d.first, nil
+// trialOf returns the settings, faults and seed of a failing run.
+func (d *Hunted) trialOf(f Failure) (search.Trial, error) {
+	if d.trials == nil {
+		return asWritten(d.Scenario, f.Seed)
 	}
-	return asWritten(d.Scenario, d.Failures[0].Seed)
+	t, known := d.trials[f.Seed]
+	if !known {
+		return t, errForgotten
+	}
+	return t, nil
 }
 
 // asWritten returns the trial of a seed with the scenario's own settings.

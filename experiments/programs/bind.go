@@ -10,7 +10,7 @@ import (
 
 // Pace tells a search that each run starts processes, whose random choices it cannot reseed.
 func (*section) Pace() scenario.Pace {
-	return scenario.Pace{Startup: 50_000, Shortest: sim.Time(100 * time.Millisecond)}
+	return scenario.Pace{Startup: 50_000, Shortest: sim.Time(100 * time.Millisecond), Opaque: true}
 }
 
 // Bind implements scenario.System. It builds the programs on first use.

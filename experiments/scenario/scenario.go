@@ -499,6 +499,7 @@ type Pace struct {
 	Shortest sim.Time // the shortest run that is worth trying
 	Reseeds  bool     // a sim.Reseed reaches all random choices
 	Settles  bool     // the faults end before the final checks, so that every check applies to every run
+	Opaque   bool     // the nodes show too little of their state to guide a hunt, so its seeds are independent
 }
 
 // Pace returns the pace of the scenario's System, if that has a method Pace, and otherwise that of handlers.

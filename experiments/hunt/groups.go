@@ -1,0 +1,67 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+)
+
+// Groups returns the failures by symptom, in the order in which each symptom first appeared.
+func (d *Hunted) Groups() [][]Failure {
+	var groups [][]Failure
+	for _, f := range d.Failures {
+		i := slices.IndexFunc(groups, func(g []Failure) bool { return symptomOf(g[0].First) == symptomOf(f.First) })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[i] = append(groups[i], f)
+	}
+	return groups
+}
+
+// mostTrials bounds the memory of a swarm hunt in which many runs fail.
+const mostTrials = 1000
+
+var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt can be run again", mostTrials)
+
+// Rerun executes the run of a failure again, as it was.
+func (d *Hunted) Rerun(f Failure, x scenario.Execution) (*scenario.Outcome, error) {
+	t, err := d.trialOf(f)
+	if err != nil {
+		return nil, err
+	}
+	p, err := planOf(t)
+	if err != nil {
+		return nil, err
+	}
+	return p.Execute(x)
+}
+
+// The numbers of failures that get a repro besides the first. Each costs a run.
+const (
+	reprosPerGroup = 5
+	mostRepros     = 50
+)
+
+// OtherRepros returns repros for the first few failures of each group, other than the hunt's first failure. They are
+// named seed-N.json, and are not minimized. Only a swarm hunt has them: its seeds do not describe its runs.
+func (d *Hunted) OtherRepros(x scenario.Execution) ([]result.File, error) {
+	var files []result.File
+	for _, group := range d.Groups() {
+		for _, f := range group[:min(len(group), reprosPerGroup)] {
+			_, known := d.trials[f.Seed]
+			if !known || f.Seed == d.Failures[0].Seed || len(files) == mostRepros {
+				continue
+			}
+			o, err := d.Rerun(f, x)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, result.File{Name: fmt.Sprintf("seed-%d.json", f.Seed), Data: o.Repro().JSON()})
+		}
+	}
+	return files, nil
+}
