@@ -12,6 +12,8 @@ type choice struct {
 	source  source
 	options []option
 	planned bool // the options affect only the sampled faults and the length of the run
+
+	restarts bool // the options add a fault that restarts programs
 }
 
 // source says where a randomized setting is defined.

@@ -3,6 +3,9 @@ package swarm
 import (
 	"fmt"
 	"time"
+
+	"lightcone/internal/search"
+	"lightcone/sim"
 )
 
 // programFaults returns the variations that add random faults on the servers of a scenario of programs. A real program
@@ -32,6 +35,7 @@ func (s written) programFaults() (all []choice) {
 		}
 		c := oneOf(absent(3))
 		c.planned = true
+		c.restarts = k.kind == "crash" || k.kind == "kill" || k.kind == "terminate"
 		rates := []struct{ up, down time.Duration }{{span / 2, span / 20}, {span / 5, span / 50}, {span / 10, span / 500}}
 		switch k.kind {
 		case "crash", "kill":
@@ -55,16 +59,34 @@ func (s written) programFaults() (all []choice) {
 		}
 		all = append(all, c)
 	}
-	if s.hasRandomFault("failpoint") {
-		return all
+	return append(all, s.failpoints(span)...)
+}
+
+// failpoints returns the variations that arm the servers. span is the time over which faults are injected.
+func (s written) failpoints(span time.Duration) (all []choice) {
+	if s.hasRandomFault("failpoint") || !search.Failpoints.On() {
+		return nil
+	}
+	groups := []struct {
+		actions  []string
+		restarts bool
+		on       bool
+	}{
+		{[]string{sim.FailpointCrash, sim.FailpointKill}, true, true},
+		{[]string{sim.FailpointLateCrash, sim.FailpointLateKill}, true, search.LateCrashes.On()},
+		{[]string{sim.FailpointDelay, sim.FailpointPause}, false, true},
+		{[]string{sim.FailpointReset, sim.FailpointStall}, false, search.Connections.On()},
 	}
 	// A node is armed most of the time, since only a few of its calls hit.
 	times := fmt.Sprintf("up: exponential(mean=%v), down: exponential(mean=%v)", span/20, span/10)
-	for _, actions := range [][]string{{"crash", "kill"}, {"delay", "pause"}, {"reset", "stall"}} {
-		c := oneOf(absent(2))
+	for _, g := range groups {
+		c := oneOf(absent(len(g.actions)))
 		c.planned = true
-		for _, action := range actions {
-			c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: failpoint, action: %s, %s}", action, times)))
+		c.restarts = g.restarts
+		for _, action := range g.actions {
+			if g.on {
+				c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: failpoint, action: %s, %s}", action, times)))
+			}
 		}
 		all = append(all, c)
 	}

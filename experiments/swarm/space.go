@@ -143,7 +143,14 @@ func (x *Space) picks(seed, n uint64, most Strain) []int {
 	picks, all := make([]int, len(x.choices)), sim.NewRand(seed, sim.ForStudy, forSettings)
 	// A run of programs costs too much to spend on few faults, and each added kind is often absent anyway.
 	quiet := all.Bool(0.5) && x.scenario.Hosts() == nil
+	// A restart discards connections, caches and subscriptions, and so hides the bugs that need those to become stale.
+	// With five kinds of restart, a run without any would be rare by chance.
+	keepsRunning := all.Bool(0.3)
 	for i := range picks {
+		if keepsRunning && x.choices[i].restarts {
+			picks[i] = asWritten
+			continue
+		}
 		attempt := n
 		if x.choices[i].source == stated && x.scenario.Hosts() != nil && n < tries/2 {
 			attempt = 0 // an added fault gives way to the user's settings, which would otherwise become rare

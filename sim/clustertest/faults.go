@@ -32,6 +32,9 @@ func (s *simulation) tapFaults(stored sim.Schedule) []sim.Fault {
 	}
 	var tapped []sim.Fault
 	for i, f := range faults {
+		if s.job.Swarm {
+			f = denser(f, s.job.Seed)
+		}
 		tapped = append(tapped, &tap{fault: cloned(f), s: s, next: i, step: len(faults)})
 	}
 	if b := s.job.Resample; b != nil {

@@ -31,15 +31,18 @@ var interrupted atomic.Bool
 // of a correct cluster expire.
 const longestHuntDelay = 10 * time.Millisecond
 
-// huntJob returns the job of a hunt's seed. One seed in four runs the cluster as written. The others take a
+// huntJob returns the job of a hunt's seed. One seed in eight runs the cluster as written. The others take a
 // scheduling strategy from the portfolio here, and sample their mix of faults in the worker.
 func huntJob(seed uint64) job {
 	j := job{Seed: seed}
 	r := sim.NewRand(seed, sim.ForStudy, forSwarm)
-	if r.IntN(4) == 0 {
+	if r.IntN(8) == 0 || !search.Variations.On() {
 		return j
 	}
 	j.Swarm = true
+	if !search.Schedulers.On() {
+		return j
+	}
 	strategy := schedule.Portfolio(seed)
 	j.Strategy = &strategy
 	j.Stall = min(max(strategy.LongestStall, strategy.LongestDelay), longestHuntDelay)
@@ -189,6 +192,9 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		h.Add(tried.Seed, tried.Outcome, o.Reached)
 		if o.Failure != nil {
 			h.slowest = max(h.slowest, o.elapsed)
+			if s.shard != nil { // a shard reports nothing else until it is merged
+				s.progress("seed %d failed: %s", tried.Seed, o.Failure.headline())
+			}
 		}
 		h.Stopped = o.Failure != nil && (o.Failure.Kind == invalid || o.Failure.Kind == unsupported)
 		progress()

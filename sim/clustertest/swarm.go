@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/internal/kernel"
 )
@@ -18,11 +19,13 @@ const (
 	forBursts
 	forDisk
 	forFailpoints
+	forRates
 )
 
 // mix is the variation of the cluster's faults in one run of a hunt (Groce et al., Swarm Testing, ISSTA 2012). It leaves
-// out some kinds of fault, splits outages into bursts, turns crashes into kills, fails syncs, and replaces
-// outages by failpoints. A node is never faulty unless the cluster's own faults would make it so, so the mix respects any budget and any time by which faults must end.
+// out some kinds of fault, splits outages into bursts, turns crashes into kills, fails syncs, and replaces outages by
+// failpoints. A node is never faulty unless the cluster's own faults would make it so. The mix therefore respects any
+// budget, and any time by which faults must end.
 type mix struct {
 	s      *simulation
 	omit   float64 // the probability that a kind of fault is left out
@@ -40,13 +43,31 @@ func newMix(s *simulation) *mix {
 	r := sim.NewRand(s.job.Seed, sim.ForStudy, forMix)
 	return &mix{
 		s:      s,
-		omit:   []float64{0, 0, 0.25, 0.5}[r.IntN(4)],
-		split:  r.Bool(0.4),
-		aim:    r.Bool(0.6),
+		omit:   []float64{0, 0, 0, 0.3}[r.IntN(4)],
+		split:  r.Bool(0.4) && search.Bursts.On(),
+		aim:    r.Bool(0.6) && search.Bursts.On(),
 		window: kernel.Window(r.IntN(int(kernel.Windows))),
-		kill:   r.Bool(0.5),
-		arm:    r.Bool(0.4),
+		kill:   r.Bool(0.5) && search.Bursts.On(),
+		arm:    r.Bool(0.4) && search.Failpoints.On(),
 	}
+}
+
+// scalable is a generator of random faults, such as a fault.Model, that can raise its rate within its own limits.
+type scalable interface {
+	Scaled(up, down float64) sim.Fault
+}
+
+// denser returns one of the cluster's faults at the rate that a hunt's seed picks. Long outages let replicas fall behind,
+// and short ones leave time to make progress, so the durations vary too.
+func denser(f sim.Fault, seed uint64) sim.Fault {
+	generator, ok := f.(scalable)
+	if !ok || !search.Rates.On() {
+		return f
+	}
+	scales := []struct{ up, down float64 }{{1, 1}, {0.33, 1}, {0.33, 1}, {0.33, 0.33}, {0.15, 0.5}, {0.1, 0.15}, {0.1, 0.15}}
+	r := sim.NewRand(seed, sim.ForStudy, forRates)
+	scale := scales[r.IntN(len(scales))]
+	return generator.Scaled(scale.up, scale.down)
 }
 
 // mostBursts is the number of times that one outage may begin. The last burst lasts until the outage ends.
@@ -116,18 +137,22 @@ func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time)
 	switch fault := fault.(type) {
 	case sim.Crash:
 		effects = []string{sim.FailpointCrash, sim.FailpointCrash, sim.FailpointKill}
+		if search.LateCrashes.On() {
+			effects = append(effects, sim.FailpointLateCrash)
+		}
 		if m.failsSyncs() {
 			effects = append(effects, sim.FailpointError)
 		}
 	case sim.Kill:
-		effects = []string{sim.FailpointKill}
+		effects = killEffects()
 	case Kill:
 		node = fault.Node
-		effects = []string{sim.FailpointKill}
+		effects = killEffects()
 	case sim.Pause:
 		effects = []string{sim.FailpointPause, sim.FailpointDelay, sim.FailpointDelay}
 	case sim.Cut:
-		if len(fault.From) == 1 && fault.Name != "" { // only that node's connections are known to be affected
+		if len(fault.From) == 1 && fault.Name != "" && search.Connections.On() {
+			// Only that node's connections are known to be affected.
 			node = fault.From[0]
 			effects = []string{sim.FailpointReset, sim.FailpointStall}
 		}
@@ -140,6 +165,13 @@ func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time)
 	m.s.inject(c, armed, number)
 	c.Later(until, disarm{m.s, armed})
 	return true
+}
+
+func killEffects() []string {
+	if !search.LateCrashes.On() {
+		return []string{sim.FailpointKill}
+	}
+	return []string{sim.FailpointKill, sim.FailpointKill, sim.FailpointKill, sim.FailpointLateKill}
 }
 
 // disarm is the action that ends the failpoints of a mix.
