@@ -15,7 +15,8 @@ programs:
     roles: {leader: became leader at term, follower: became follower at term}
   client:
     package: ./client
-    args: ["-endpoints={join etcd , {node}:2379}", -whole-api, -duration=12s, -max-backoff=200ms]
+    # The client library's retries can apply a write twice, which would look like a bug of the servers.
+    args: ["-endpoints={join etcd , {node}:2379}", -whole-api, -duration=12s, -max-backoff=200ms, -retries=false]
     client: true
 duration: 4m # the run ends sooner, when the client has compared all members
 budget: {healed: 12s}
@@ -31,14 +32,18 @@ swarm:
       three: {}
       three-with-slow-disks: {disk.latency: "uniform(2ms, 20ms)"}
       five: {programs.etcd.nodes: 5}
-  programs.etcd.env.ETCD_SNAPSHOT_COUNT: [10000, 100, 20, 5]
-  programs.etcd.env.ETCD_SNAPSHOT_CATCHUP_ENTRIES: [5000, 50, 5] # from 3.6
+  # Each count is sampled at its default, at a small value and at the least, so that a short run crosses its threshold.
+  programs.etcd.env.ETCD_SNAPSHOT_COUNT: [10000, 20, 1]
+  programs.etcd.env.ETCD_SNAPSHOT_CATCHUP_ENTRIES: [5000, 20, 1] # from 3.6
+  programs.etcd.env.ETCD_BACKEND_BATCH_LIMIT: [10000, 20, 1]
   programs.etcd.env.ETCD_BACKEND_BATCH_INTERVAL: [100ms, 10ms, 1s]
   compaction: # 3.6 renamed this setting and the next, and refuses both names at once
     cases:
       default: {}
-      old-name: {programs.etcd.env.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: 10}
-      new-name: {programs.etcd.env.ETCD_COMPACTION_BATCH_LIMIT: 10}
+      small-by-the-old-name: {programs.etcd.env.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: 20}
+      least-by-the-old-name: {programs.etcd.env.ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: 1}
+      small: {programs.etcd.env.ETCD_COMPACTION_BATCH_LIMIT: 20}
+      least: {programs.etcd.env.ETCD_COMPACTION_BATCH_LIMIT: 1}
   progress:
     cases:
       default: {}

@@ -36,8 +36,11 @@ func keysIn(first, end []byte) []string {
 	return slices.DeleteFunc(allKeys(), func(key string) bool { return key < string(first) || key >= string(end) })
 }
 
-// The range of all keys.
+// The range of all keys that are read or watched.
 const firstKey, endKey = "a", "z"
+
+// unwatched is a key outside that range.
+const unwatched = "~"
 
 // randomRange returns one key, the keys with one prefix, or all keys.
 func randomRange() (first, end string) {

@@ -30,6 +30,7 @@ var (
 	maxBackoff = flag.Duration("max-backoff", backoff.DefaultConfig.MaxDelay, "longest wait before a reconnection")
 	recovery   = flag.Duration("recovery", time.Minute, "how long a member may take to serve again at the end; 0 skips the check")
 	storage    = flag.String("storage-version", "", "the storage version that every member must reach at the end, such as 3.7.0")
+	retries    = flag.Bool("retries", true, "let the client library retry requests")
 	wholeAPI   = flag.Bool("whole-api", false, "use and check the whole API; the operations, rates, keys and timeout are then sampled")
 )
 
@@ -65,6 +66,9 @@ func connectWith(members []string, options ...grpc.DialOption) *clientv3.Client 
 		Endpoints:   members,
 		Logger:      zap.NewNop(),
 		DialOptions: append(options, grpc.WithConnectParams(reconnect)),
+	}
+	if !*retries {
+		config.MaxUnaryRetries = 1 // it counts the first attempt
 	}
 	if *keepalive > 0 {
 		config.DialKeepAliveTime = 10 * time.Second // the least that gRPC allows

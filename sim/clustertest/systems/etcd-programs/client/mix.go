@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -52,7 +53,7 @@ func sampleRates() map[string]float64 {
 		}
 		sum += rates[a.name]
 	}
-	total := pick(10., 25, 60)
+	total := pick(4., 15, 60)
 	for name := range rates {
 		rates[name] *= total / sum
 	}
@@ -70,8 +71,11 @@ func testWholeAPI(addresses []string) {
 	watches := pick(0, 4, 12)
 	c := newCluster(addresses)
 	c.asksForProgress = rand.IntN(8) == 0
-	report("note", line{"message": fmt.Sprintf("%d keys per prefix, timeout %v, %d watches, progress requests %v, per second:%s",
-		*keys, *timeout, watches, c.asksForProgress, formatRates(rates))})
+	burst := sampleBurst()
+	phase := pick(0, time.Second)
+	report("note", line{"message": fmt.Sprintf(
+		"%d keys per prefix, timeout %v, %d watches, progress requests %v, a burst of %d writes, idle phases of %v, per second:%s",
+		*keys, *timeout, watches, c.asksForProgress, burst, phase, formatRates(rates))})
 
 	ctx, cancel := context.WithTimeout(context.Background(), *duration)
 	defer cancel()
@@ -79,13 +83,26 @@ func testWholeAPI(addresses []string) {
 	for range watches {
 		running.Go(func() { c.watchRandomly(ctx) })
 	}
-	for _, a := range append(frequent, occasional...) {
-		if rates[a.name] > 0 {
-			running.Go(func() { c.repeat(ctx, a, rates[a.name]) })
-		}
+	running.Go(func() { c.writeBurst(ctx, burst) })
+	var idle atomic.Bool
+	go alternate(ctx, &idle, phase)
+	for _, a := range frequent {
+		running.Go(func() { c.repeat(ctx, a, rates[a.name], idle.Load) })
+	}
+	for _, a := range occasional {
+		running.Go(func() { c.repeat(ctx, a, rates[a.name], func() bool { return false }) })
 	}
 	running.Wait()
 	c.requireAgreement()
+}
+
+// alternate switches between busy and idle phases of a mean length, unless that is 0. Under constant load, the next write
+// often repairs or hides what an operator's request or a crash has left behind.
+func alternate(ctx context.Context, idle *atomic.Bool, mean time.Duration) {
+	for mean > 0 && ctx.Err() == nil {
+		time.Sleep(time.Duration(rand.ExpFloat64() * float64(mean)))
+		idle.Store(!idle.Load())
+	}
 }
 
 func formatRates(rates map[string]float64) (text string) {
@@ -101,8 +118,12 @@ func formatRates(rates map[string]float64) (text string) {
 // and the number of unknown outcomes stays small enough for the linearizability check.
 const mostInFlight = 3
 
-// repeat starts an action at random times until ctx ends. Requests that are then in flight are canceled or left behind.
-func (c *cluster) repeat(ctx context.Context, a action, rate float64) {
+// repeat starts an action at random times until ctx ends, except while idle reports true. Requests that are in flight at
+// the end are canceled or left behind.
+func (c *cluster) repeat(ctx context.Context, a action, rate float64, idle func() bool) {
+	if rate == 0 {
+		return
+	}
 	inFlight := map[*member]chan struct{}{}
 	for _, m := range c.members {
 		inFlight[m] = make(chan struct{}, mostInFlight)
@@ -114,7 +135,7 @@ func (c *cluster) repeat(ctx context.Context, a action, rate float64) {
 		case <-time.After(time.Duration(rand.ExpFloat64() / rate * float64(time.Second))):
 		}
 		m := c.randomMember()
-		if m == nil || len(inFlight[m]) == mostInFlight {
+		if m == nil || idle() || len(inFlight[m]) == mostInFlight {
 			continue
 		}
 		inFlight[m] <- struct{}{}

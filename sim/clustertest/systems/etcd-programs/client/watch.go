@@ -25,7 +25,10 @@ func (c *cluster) watchRandomly(ctx context.Context) {
 		w := watch{history: c.history, first: []byte(first), end: []byte(end)}
 		distance := rand.Int64N(pick[int64](3, 30, 300))
 		latest := c.latest().fact
-		w.next = pick(0, max(1, latest-distance), latest+1+distance)
+		past := max(1, latest-distance)
+		future := latest + 1 + distance
+		compacted := c.oldestKept() - 1 // the oldest revision that a watch may still start from
+		w.next = pick(0, 0, past, compacted, future, future)
 
 		lifetime, cancel := context.WithTimeout(ctx, pick(time.Second, 3*time.Second, 10*time.Second))
 		for compacted := false; !compacted && lifetime.Err() == nil; time.Sleep(50 * time.Millisecond) {
