@@ -26,6 +26,13 @@ swarm:
       three-with-a-slow-network: {network.latency: "uniform(2ms, 30ms)"}
       four: {programs.nats.nodes: 4}
       five: {programs.nats.nodes: 5}
+  # An election takes 4 to 9 seconds. If faults start at once, half of the runs never store a message.
+  fault-limits:
+    cases:
+      from-the-start: {}
+      early: {budget.from: 3s}
+      once-the-cluster-has-formed: {budget.from: 10s}
+      one-server-at-a-time: {budget.from: 10s, budget.f: 1, budget.of: stopped, budget.settle: 500ms}
   disk.file-system: [ext4, ordered]
   storage:
     cases:
