@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -27,16 +28,22 @@ type cluster struct {
 	restless  bool // the nodes also leave, shut down and start again of their own accord
 	hosts     []*host
 	faultsEnd time.Duration
+	absent    *host // shuts down for good when the faults end, if not nil
+	leaver    *host // updates its metadata and leaves, once the cluster has converged
+	converged atomic.Bool
+	departed  atomic.Bool // the leaver has left
 }
 
 // host is the state of a node that survives its crashes.
 type host struct {
 	name     string
-	running  atomic.Bool  // it has a Memberlist that has not been shut down
-	starts   atomic.Int64 // how many it has created
-	version  atomic.Int64 // of its metadata
-	keyStage atomic.Int64 // see rotateKey
-	settled  atomic.Bool  // it has stopped changing its metadata
+	running  atomic.Bool            // it has a Memberlist that has not been shut down
+	serving  atomic.Int64           // the value of starts from the end of Create until Leave or Shutdown, and otherwise zero
+	starts   atomic.Int64           // how many it has created
+	version  atomic.Int64           // of its metadata
+	keyStage atomic.Int64           // see rotateKey
+	settled  atomic.Bool            // it has stopped changing its metadata
+	member   atomic.Pointer[member] // the latest
 	problem  atomic.Pointer[string]
 	reliable atomic.Int64 // how many final messages it has received
 }
@@ -54,15 +61,20 @@ func setup(c *clustertest.Cluster) {
 		k.hosts = append(k.hosts, h)
 		c.Node(h.name, func() error { return k.run(h) })
 	}
+	if len(k.hosts) > 2 && pick(false, true) {
+		k.absent = pick(k.hosts...)
+	}
+	k.leaver = pick(k.survivors()...)
 	k.faultsEnd = 2 * k.detectionBound()
 	c.Client("checker", k.awaitConvergence)
-	c.Duration = 2 * k.deadline()
+	c.Duration = 3 * k.deadline()
 	c.Stall = pick(0, time.Millisecond, k.config.ProbeTimeout/4)
 	c.Network, c.Faults = k.randomNetwork(), k.randomFaults(c.Servers())
 	c.Property(sim.Property{Name: "track crashes", Check: func(v sim.View) error {
 		for id, h := range k.hosts {
 			if !v.Up(sim.NodeID(id)) {
 				h.running.Store(false)
+				h.serving.Store(0)
 			}
 		}
 		return nil
@@ -134,24 +146,41 @@ func (k *cluster) randomFaults(nodes []sim.NodeID) []sim.Fault {
 	return pick([]sim.Fault{short}, []sim.Fault{lasting}, []sim.Fault{short, lasting})
 }
 
-// awaitConvergence returns once no node reports a problem and each has a final message from every peer.
+// survivors returns the hosts that run after the faults.
+func (k *cluster) survivors() []*host { return without(k.hosts, k.absent) }
+
+func without(hosts []*host, h *host) []*host {
+	return slices.DeleteFunc(slices.Clone(hosts), func(o *host) bool { return o == h })
+}
+
+// awaitConvergence waits until no survivor reports a problem and each has a final message from every other. It then
+// waits for the leaver.
 func (k *cluster) awaitConvergence() error {
 	time.Sleep(k.faultsEnd)
 	for {
 		time.Sleep(k.config.ProbeInterval)
 		var problems string
-		for _, h := range k.hosts {
+		for _, h := range k.survivors() {
 			if p := *h.problem.Load(); p != "" {
 				problems += fmt.Sprintf("\n%s: %s", h.name, p)
-			} else if got, want := h.reliable.Load(), int64(len(k.hosts)-1); got != want {
+			} else if got, want := h.reliable.Load(), int64(len(k.survivors())-1); got != want {
 				problems += fmt.Sprintf("\n%s: it has received %d of %d final messages", h.name, got, want)
 			}
 		}
 		if problems == "" {
-			return nil
+			break
 		}
 		if clustertest.Now() > sim.Time(k.deadline()) {
-			clustertest.Fail("the cluster converges", "%v after the last fault:%s", k.deadline()-k.faultsEnd, problems)
+			check := "the cluster converges"
+			if k.absent != nil {
+				check = "the survivors converge while a node is down"
+			}
+			clustertest.Fail(check, "%v after the last fault:%s", k.deadline()-k.faultsEnd, problems)
 		}
 	}
+	k.converged.Store(true)
+	for !k.departed.Load() {
+		time.Sleep(k.config.ProbeInterval)
+	}
+	return nil
 }

@@ -65,7 +65,12 @@ func (m *member) LocalState(join bool) []byte {
 	return seal(fmt.Sprint("state ", join), rand.N(2000))
 }
 
-func (m *member) MergeRemoteState(state []byte, join bool) { unseal(state, fmt.Sprint("state ", join)) }
+func (m *member) MergeRemoteState(state []byte, join bool) {
+	unseal(state, fmt.Sprint("state ", join))
+	if join {
+		m.merges.Add(1)
+	}
+}
 
 func (m *member) AckPayload() []byte { return seal("ack from "+m.self.name, 0) }
 
@@ -98,6 +103,7 @@ func (m *member) NotifyLeave(n *memberlist.Node)  { m.event("leave", n) }
 // event updates the view. The library promises not to deliver events concurrently.
 func (m *member) event(kind string, n *memberlist.Node) {
 	log.Printf("event: %s %s", kind, n.Meta)
+	m.met.Store(n.Name, true)
 	old := m.view.Load()
 	v := maps.Clone(*old)
 	if _, known := v[n.Name]; known == (kind == "join") {

@@ -3,9 +3,11 @@ package memberlist_test
 import (
 	"flag"
 	"log"
+	"math/rand/v2"
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"lightcone/sim/clustertest/subjects/internal/history"
 )
@@ -41,6 +43,17 @@ func (m *member) tolerateStaleMetadata() {
 	own := (*m.view.Load())[m.self.name]
 	if !*knownBugs && string(own.Meta) != m.self.meta() {
 		log.Printf("known bug: concurrent calls to UpdateNode have left the metadata %q", own.Meta)
-		m.update()
+		m.update(m.config.TCPTimeout)
 	}
+}
+
+// tolerateLostWakeup repeats a call to UpdateNode that has timed out without faults. The call misses its notification if
+// the broadcast finishes before the call starts to wait.
+func (m *member) tolerateLostWakeup(err error) error {
+	for attempt := 0; attempt < 4 && err != nil && !*knownBugs; attempt++ {
+		log.Println("known bug: UpdateNode has missed the end of its broadcast:", err)
+		time.Sleep(rand.N(m.config.ProbeInterval)) // the next call starts at another phase of the gossip timer
+		err = m.update(m.callLimit() / 2)
+	}
+	return err
 }

@@ -6,7 +6,6 @@ import (
 	"log"
 	"maps"
 	"math/rand/v2"
-	"net"
 	"os"
 	"slices"
 	"sync"
@@ -27,6 +26,10 @@ type member struct {
 	broadcasts memberlist.TransmitLimitedQueue
 	view       atomic.Pointer[view]
 	events     atomic.Int64
+	met        sync.Map     // the names of all nodes that have ever joined the view
+	merges     atomic.Int64 // counts the states that joins have exchanged
+	updates    atomic.Int64 // counts the calls to UpdateNode that have started
+	updated    atomic.Int64 // counts those that have returned
 	rotating   sync.Mutex
 	left       atomic.Bool // Leave has been called
 	stopped    atomic.Bool // Shutdown has returned
@@ -61,15 +64,20 @@ func (k *cluster) run(h *host) error {
 			continue
 		}
 		workers.Wait()
+		if h == k.absent {
+			m.stop()
+			return nil
+		}
 		m.tolerateStaleMetadata()
 		m.converge()
+		if h == k.leaver {
+			m.depart()
+		}
 		return nil
 	}
 }
 
-func (k *cluster) others(h *host) []*host {
-	return slices.DeleteFunc(slices.Clone(k.hosts), func(o *host) bool { return o == h })
-}
+func (k *cluster) others(h *host) []*host { return without(k.hosts, h) }
 
 func (k *cluster) create(h *host) (m *member, err error) {
 	m = &member{cluster: k, self: h}
@@ -88,6 +96,8 @@ func (k *cluster) create(h *host) (m *member, err error) {
 	h.starts.Add(1)
 	h.running.Store(true)
 	m.call("Create", func() { m.list, err = memberlist.Create(&c) })
+	h.member.Store(m)
+	h.serving.Store(h.starts.Load())
 	return m, err
 }
 
@@ -96,10 +106,10 @@ func (m *member) call(name string, f func()) { clustertest.Within(m.callLimit(),
 
 // stop shuts the member down while its workers still use it, with or without leaving first.
 func (m *member) stop() {
+	m.self.serving.Store(0)
 	if pick(false, true) {
-		m.left.Store(true)
 		for range pick(1, 2) {
-			m.call("Leave", func() { log.Println("Leave:", m.list.Leave(m.config.TCPTimeout)) })
+			m.leave(m.config.TCPTimeout)
 		}
 		time.Sleep(rand.N(pick(time.Millisecond, 2*m.config.GossipToTheDeadTime)))
 	}
@@ -121,7 +131,7 @@ func (m *member) work() {
 		case op == 0:
 			m.join(to)
 		case op == 1:
-			m.update()
+			m.update(m.config.TCPTimeout)
 		case op == 2:
 			m.ping(to)
 		case op == 3 && known:
@@ -139,31 +149,6 @@ func (m *member) work() {
 		}
 		time.Sleep(rand.N(pick(time.Millisecond, 10*m.config.ProbeInterval)))
 	}
-}
-
-func (m *member) join(hosts ...*host) {
-	var addresses []string
-	for _, h := range hosts {
-		addresses = append(addresses, h.name+"/"+pick(h.name, clustertest.Addr(h.name).String()))
-	}
-	m.call("Join", func() {
-		if n, err := m.list.Join(addresses); (n == 0) != (err != nil) || n > len(hosts) {
-			clustertest.Fail("Join fails only if it reaches nobody", "Join(%v) = %d, %v", addresses, n, err)
-		}
-	})
-}
-
-// update changes the member's metadata.
-func (m *member) update() {
-	defer m.toleratePanicAfterLeave()
-	m.self.version.Add(1)
-	m.call("UpdateNode", func() { log.Println("UpdateNode:", m.list.UpdateNode(m.config.TCPTimeout)) })
-}
-
-func (m *member) ping(to *host) (err error) {
-	address := &net.UDPAddr{IP: clustertest.Addr(to.name).AsSlice(), Port: m.config.BindPort}
-	m.call("Ping", func() { _, err = m.list.Ping(to.name, address) })
-	return err
 }
 
 // inspect checks the calls that only read.
@@ -253,9 +238,9 @@ func (m *member) watch() {
 // checker informed. Once its view is right, it sends each peer one final message.
 func (m *member) converge() {
 	m.self.settled.Store(true)
-	for sent := false; ; time.Sleep(m.config.ProbeInterval) {
+	for sent := false; !m.converged.Load(); time.Sleep(m.config.ProbeInterval) {
 		problem, v := "", *m.view.Load()
-		for _, h := range m.hosts {
+		for _, h := range m.survivors() {
 			switch p, known := v[h.name]; {
 			case !known:
 				problem = h.name + " is not a member"
@@ -268,9 +253,14 @@ func (m *member) converge() {
 				problem = h.name + " does not answer a ping"
 			}
 		}
+		if m.absent != nil {
+			if _, known := v[m.absent.name]; known || m.absent.running.Load() {
+				problem = m.absent.name + " has not gone yet"
+			}
+		}
 		if problem == "" && !sent {
 			sent = true
-			for _, h := range m.others(m.self) {
+			for _, h := range without(m.survivors(), m.self) {
 				m.call("SendReliable", func() {
 					if err := m.list.SendReliable(new(v[h.name].Node), seal("final to "+h.name, 1000)); err != nil {
 						clustertest.Fail("SendReliable works without faults", "to %s: %v", h.name, err)

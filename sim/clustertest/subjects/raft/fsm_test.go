@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -21,7 +22,9 @@ type state struct {
 
 // fsm is the state machine. Its commands are values of check.Op in JSON.
 type fsm struct {
-	node *node
+	node     *node
+	restores atomic.Int32 // counts calls to Restore
+	closed   atomic.Bool  // Shutdown has returned
 
 	mu    sync.Mutex
 	state state
@@ -33,10 +36,13 @@ type response struct {
 	position int // among all commands, from 0
 }
 
-// work sometimes takes time, as a real state machine does.
+// work sometimes takes time, as a real state machine does. Every method that the library calls does some.
 func (f *fsm) work(p float64) {
 	if rand.Float64() < p {
 		time.Sleep(rand.N(f.node.fsmDelay + 1))
+	}
+	if f.closed.Load() {
+		f.node.fail(shutdownStops, "a call is still running")
 	}
 }
 
@@ -80,6 +86,7 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.state = s
+	f.restores.Add(1)
 	return nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -26,6 +28,7 @@ var knownBugs = []knownBug{
 	{name: "rejected-log", symptoms: []string{followerAccepts}},
 	{name: "pipeline-deadlock", symptoms: []string{pipelineSends}},
 	{name: "self-removal", symptoms: []string{electsAfterRemoval}},
+	{name: "unsynced-snapshot", symptoms: []string{snapshotHasFiles}},
 	{name: "stale-voter", symptoms: []string{electsLeader}, possible: configurationsDiffer},
 }
 
@@ -40,6 +43,20 @@ func configurationsDiffer(r *run) bool {
 		}
 	}
 	return len(seen) > 1
+}
+
+// snapshotHasFiles is the symptom of a restart that goes wrong while a finished snapshot lacks one of its files.
+const snapshotHasFiles = "a finished snapshot has its files"
+
+// excuseRestart reports whether a known bug explains why the server has not recovered its state.
+func (n *node) excuseRestart() bool {
+	dirs, _ := filepath.Glob("snapshots/*[0-9]")
+	for _, dir := range dirs {
+		if files, _ := os.ReadDir(dir); len(files) < 2 {
+			return n.excuse(snapshotHasFiles, dir+" is incomplete")
+		}
+	}
+	return false
 }
 
 var known = flag.String("known", "all", "the known bugs that do not fail the test: all, none, or names from README.md separated by commas")
@@ -80,4 +97,15 @@ func (r *run) fail(check, format string, args ...any) {
 	if detail := fmt.Sprintf(format, args...); !r.excuse(check, detail) {
 		clustertest.Fail(check, "%s", detail)
 	}
+}
+
+// violation is a violated check.
+type violation struct{ check, detail string }
+
+// failLast reports a violated check at the end of the run, unless another check fails first. It is for violations that
+// leave the cluster working. They are common in old versions, where they would otherwise hide rarer bugs.
+func (r *run) failLast(check, format string, args ...any) {
+	detail := fmt.Sprintf(format, args...)
+	log.Printf("harness: %s: %s", check, detail)
+	r.postponed.CompareAndSwap(nil, &violation{check, fmt.Sprintf("at %v, %s", clustertest.Now(), detail)})
 }

@@ -109,23 +109,17 @@ type progress struct {
 func (r *run) awaitRecovery() error {
 	// The history must not be empty, even if no server gets to record anything.
 	clustertest.Invoke(check.Op{Kind: check.Get, Key: "x"}).Failed()
-	for clustertest.Now() < r.faultsEnd() {
-		time.Sleep(r.tick)
+	// A server that is down when the faults end must not get to run, so the choice comes just before.
+	sleepUntil(r.faultsEnd() - sim.Time(r.tick/10))
+	if r.minority {
+		r.chooseAbsent()
 	}
-	// The limit for calls expires first, because a blocked call explains more.
-	deadline := r.faultsEnd() + sim.Time(r.recoveryLimit()*3/2)
-	for !r.ended.Load() && (!r.restore || r.restored.Load()) {
-		time.Sleep(r.tick)
-		violated, detail := r.unrecovered()
-		if violated == "" {
-			break
-		}
-		if clustertest.Now() > deadline {
-			if (violated == converges || violated == acceptsWrites) && r.rejecting.Load() {
-				violated = followerAccepts
-			}
-			r.fail(violated, "%s", detail)
-		}
+	sleepUntil(r.faultsEnd())
+	if r.minority {
+		r.awaitMajority()
+	}
+	if violated, detail := r.awaitChecks(func() bool { return true }); violated != "" {
+		r.fail(violated, "%s", detail)
 	}
 	r.ended.Store(true)
 	for id := range r.servers {
@@ -133,13 +127,46 @@ func (r *run) awaitRecovery() error {
 			time.Sleep(r.tick)
 		}
 	}
+	if v := r.postponed.Load(); v != nil {
+		r.fail(v.check, "%s", v.detail)
+	}
 	return nil
+}
+
+func sleepUntil(t sim.Time) {
+	for clustertest.Now() < t {
+		time.Sleep(time.Duration(t - clustertest.Now()))
+	}
+}
+
+// awaitChecks waits for the cluster to recover, as long as it is obliged to. It returns the check that still does not
+// hold at the limit, or "".
+func (r *run) awaitChecks(obliged func() bool) (violated, detail string) {
+	// The limit for calls expires first, because a blocked call explains more.
+	deadline := clustertest.Now() + sim.Time(r.recoveryLimit()*3/2)
+	for !r.ended.Load() && (!r.restore || r.restored.Load()) && obliged() {
+		violated, detail = r.unrecovered()
+		if violated == "" {
+			break
+		}
+		if clustertest.Now() > deadline {
+			if (violated == converges || violated == acceptsWrites) && r.rejecting.Load() {
+				violated = followerAccepts
+			}
+			return violated, detail
+		}
+		time.Sleep(r.tick)
+	}
+	return "", ""
 }
 
 // unrecovered returns the first check of a healed cluster that does not hold yet, or "".
 func (r *run) unrecovered() (violated, detail string) {
 	reports, leader := make([]*progress, r.servers), -1
 	for id := range reports {
+		if r.isAbsent(id) {
+			continue
+		}
 		p := r.progress[id].Load()
 		if p == nil {
 			return acceptsWrites, name(id) + " is still busy"
@@ -170,6 +197,9 @@ func (r *run) unrecovered() (violated, detail string) {
 		return converges, "the leader has not reported its configuration"
 	}
 	for _, s := range members.Servers {
+		if r.isAbsent(number(s.ID)) {
+			continue
+		}
 		if got := reports[number(s.ID)].state; got.Count < *goal || got.Count != p.state.Count || !maps.Equal(got.Values, p.state.Values) {
 			return converges, fmt.Sprintf("%s has %v, and the leader has %v%s", s.ID, got, p.state, detail)
 		}

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -34,6 +35,7 @@ type instance struct {
 	stopped   atomic.Bool // the harness has called Shutdown
 	restart   chan struct{}
 	pending   atomic.Int32 // the number of random calls in progress
+	reloading sync.Mutex
 
 	transferTerm atomic.Uint64 // the last term in which a leadership transfer started and failed
 }
@@ -56,7 +58,13 @@ func (r *run) serve(id int) (err error) {
 		return err
 	}
 	for !r.ended.Load() {
+		if err := n.stayDown(); err != nil {
+			return err
+		}
 		in, err := n.start()
+		if err != nil && n.excuseRestart() {
+			break
+		}
 		if err != nil {
 			return err
 		}
@@ -95,14 +103,30 @@ func (n *node) start() (*instance, error) {
 	if n.batchFSM {
 		machine = batchingFSM{in.fsm}
 	}
+	snapshotted := n.snapshotted()
 	var err error
-	if in.Raft, err = raft.NewRaft(&config, machine, logs, n.store, snapshots, transport); err != nil {
+	if in.Raft, err = n.newRaft(&config, machine, logs, snapshotStore{snapshots, n}, transport); err != nil {
 		return nil, fmt.Errorf("NewRaft: %w", err)
 	}
+	in.checkRecovered(snapshotted)
 	clustertest.SetRole("follower", "")
 	in.RegisterObserver(raft.NewObserver(nil, false, in.observe))
 	go in.notifications(notify)
 	return in, nil
+}
+
+// newRaft calls raft.NewRaft, which panics if the log does not reach back to the snapshot. If a known bug explains that,
+// the panic becomes an error.
+func (n *node) newRaft(config *raft.Config, machine raft.FSM, logs raft.LogStore, snapshots raft.SnapshotStore, t raft.Transport) (r *raft.Raft, err error) {
+	returned := false
+	defer func() {
+		if !returned && n.excuseRestart() {
+			err = fmt.Errorf("panic: %v", recover())
+		}
+	}()
+	r, err = raft.NewRaft(config, machine, logs, n.store, snapshots, t)
+	returned = true
+	return r, err
 }
 
 // bootstrap gives an initial member its configuration. A crash can interrupt raft.BootstrapCluster between its two
@@ -155,7 +179,7 @@ func (in *instance) notifications(notify <-chan bool) {
 // watch publishes the instance's configuration for the checks, and notices when it is time to shut down.
 func (in *instance) watch() {
 	for !in.stopped.Load() {
-		if in.node.ended.Load() || in.State() == raft.Shutdown {
+		if in.node.ended.Load() || in.node.isAbsent(in.node.id) || in.State() == raft.Shutdown {
 			in.stop()
 		}
 		go func() { // old versions answer from the main loop, and may never answer
@@ -180,7 +204,11 @@ func (in *instance) shutdown() {
 	in.stopped.Store(true)
 	log.Print("harness: shutting down")
 	removed := in.State() == raft.Shutdown
-	in.call("Shutdown", n.quorumLimit(), func() error { return in.Shutdown().Error() })
+	err := in.call("Shutdown", n.quorumLimit(), func() error { return in.Shutdown().Error() })
+	// Only the first call's future waits, and the library makes that call itself if it is removed.
+	if err == nil && !n.config.ShutdownOnRemove {
+		in.fsm.closed.Store(true)
+	}
 	// After ShutdownOnRemove, nobody has the future that waits for the goroutines and closes the transport.
 	in.transport.Close()
 	if removed {

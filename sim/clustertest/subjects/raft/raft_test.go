@@ -24,6 +24,10 @@ type run struct {
 	bootstrapped   [maxServers]atomic.Bool
 	configurations [maxServers]atomic.Pointer[raft.Configuration] // as each server last reported it
 	progress       [maxServers]atomic.Pointer[progress]
+	snapshotIndex  [maxServers]atomic.Uint64 // the highest index of a snapshot that each server has started to write
+	lastLeader     atomic.Int32
+	absent         atomic.Pointer[[]int]     // the servers that stay down after the faults, until the others have recovered
+	postponed      atomic.Pointer[violation] // see failLast
 
 	values              atomic.Int64 // the last value written; each write has its own
 	resignations        atomic.Int32 // the requests to remove or demote the leader itself whose outcome is unknown
@@ -45,7 +49,7 @@ func TestRaft(t *testing.T) {
 	clustertest.Run(t, func(c *clustertest.Cluster) {
 		r := &run{settings: randomSettings(), operations: randomOperations()}
 		r.servers = r.voters + r.nonvoters + r.spares
-		r.ledger = ledger{leaders: map[uint64]int{}, terms: map[int]uint64{}, entries: map[[2]uint64]payload{}}
+		r.ledger.init()
 		for id := range r.servers {
 			c.Node(name(id), func() error { return r.serve(id) })
 		}
@@ -73,5 +77,6 @@ func TestOldVersions(t *testing.T) {
 		{Name: "390", Module: module, Bad: "v1.1.2", Fixed: "v1.2.0", Symptom: "^Shutdown did not return", Seeds: 200},
 		{Name: "413", Module: module, Bad: "v1.1.2", Fixed: "v1.2.0", Symptom: "^LeadershipTransfer in state Candidate did not return", Seeds: 200},
 		{Name: "493", Module: module, Bad: "v1.3.6", Fixed: "v1.3.7", Symptom: transferEnds, Seeds: 200},
+		{Name: "nonvoter-leader", Module: module, Bad: "v1.3.6", Fixed: "v1.3.7", Symptom: leaderVotes, Seeds: 200},
 	})
 }

@@ -19,7 +19,6 @@ const (
 	responseMatches  = "Apply responds with its own command's result"
 	verifiedLeader   = "VerifyLeader fails on a deposed leader"
 	notifyAlternates = "NotifyCh alternates"
-	reloadSucceeds   = "ReloadConfig accepts a valid configuration"
 )
 
 // ledger records what all servers have done, for the safety checks.
@@ -29,6 +28,23 @@ type ledger struct {
 	terms    map[int]uint64        // by server
 	entries  map[[2]uint64]payload // by index and term
 	commands []command             // in the order in which state machines apply them
+
+	configurations map[slot]raft.Configuration // as last stored
+	changes        []uint64                    // the indexes of successful membership changes
+	snapshotted    [maxServers]int             // the most commands in a snapshot that a server took on request
+}
+
+// slot is a place in one server's log.
+type slot struct {
+	server int
+	index  uint64
+}
+
+func (l *ledger) init() {
+	l.leaders = map[uint64]int{}
+	l.terms = map[int]uint64{}
+	l.entries = map[[2]uint64]payload{}
+	l.configurations = map[slot]raft.Configuration{}
 }
 
 type payload struct {
@@ -59,6 +75,8 @@ func (n *node) check(f func(*ledger) (violated, detail string)) {
 
 // elected is called when the node becomes the leader.
 func (n *node) elected(term uint64) {
+	n.lastLeader.Store(int32(n.id))
+	n.checkVoter()
 	n.check(func(l *ledger) (string, string) {
 		if other, ok := l.leaders[term]; ok && other != n.id {
 			return oneLeader, fmt.Sprintf("%s was already the leader of term %d", name(other), term)
@@ -84,6 +102,9 @@ func (n *node) stored(r record) {
 				return logsMatch, fmt.Sprintf("index %d of term %d is %v %q here and %v %q elsewhere", e.Index, e.Term, p.kind, p.data, other.kind, other.data)
 			}
 			l.entries[key] = p
+			if e.Type == raft.LogConfiguration {
+				l.configurations[slot{n.id, e.Index}] = decodeConfiguration(e.Data)
+			}
 		}
 		return "", ""
 	})
@@ -122,13 +143,14 @@ func (n *node) acknowledged(position int, index uint64, data []byte) {
 	})
 }
 
-// committedTerm returns the term of the last command that any server has applied.
-func (n *node) committedTerm() (term uint64) {
+// committed returns the number of commands that any server has applied, and the term of the last one.
+func (n *node) committed() (count int, term uint64) {
 	n.check(func(l *ledger) (string, string) {
-		if len(l.commands) > 0 {
-			term = l.commands[len(l.commands)-1].term
+		count = len(l.commands)
+		if count > 0 {
+			term = l.commands[count-1].term
 		}
 		return "", ""
 	})
-	return term
+	return count, term
 }

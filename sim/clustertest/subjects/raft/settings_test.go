@@ -26,6 +26,7 @@ type settings struct {
 	inFlight, pool            int
 	rpcTimeout, fsmDelay      time.Duration
 	restore                   bool // the run starts by restoring a backup
+	minority                  bool // a minority stays down after the faults
 }
 
 // The phases and limits of a run, in ticks.
@@ -45,7 +46,7 @@ func randomSettings() settings {
 		tick:   pick[time.Duration](200, 500, 1000) * time.Millisecond,
 		voters: pick(1, 2, 3, 3, 3, 3, 4, 5), nonvoters: pick(0, 0, 1, 2),
 		preVote: chance(0.5), batchChannel: chance(0.5), batchFSM: chance(0.5), logCache: chance(0.3), fastPath: chance(0.7),
-		inFlight: pick(1, 2, 2, 10), pool: pick(1, 3, 3), restore: chance(0.1),
+		inFlight: pick(1, 2, 2, 10), pool: pick(1, 3, 3), restore: chance(0.1), minority: chance(0.5),
 	}
 	s.nonvoters = min(s.nonvoters, maxServers-s.voters)
 	s.spares = max(3-s.voters-s.nonvoters, 0)

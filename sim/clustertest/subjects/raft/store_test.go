@@ -136,6 +136,18 @@ func (s *store) GetLog(index uint64, out *raft.Log) error {
 	return nil
 }
 
+// lastConfiguration returns the last configuration entry, or nil.
+func (s *store) lastConfiguration() (last *raft.Log) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, l := range s.logs {
+		if l.Type == raft.LogConfiguration && (last == nil || l.Index > last.Index) {
+			last = l
+		}
+	}
+	return last
+}
+
 func (s *store) StoreLog(l *raft.Log) error       { return s.StoreLogs([]*raft.Log{l}) }
 func (s *store) StoreLogs(logs []*raft.Log) error { return s.write(record{Append: logs}) }
 
@@ -169,4 +181,18 @@ const termKey = "CurrentTerm"
 func (s *store) term() uint64 {
 	term, _ := s.GetUint64([]byte(termKey))
 	return term
+}
+
+// snapshotStore is the library's file snapshot store, and notes how far a server's snapshots may reach.
+type snapshotStore struct {
+	raft.SnapshotStore
+	node *node
+}
+
+func (s snapshotStore) Create(version raft.SnapshotVersion, index, term uint64, c raft.Configuration, cIndex uint64, t raft.Transport) (raft.SnapshotSink, error) {
+	for highest := &s.node.snapshotIndex[s.node.id]; ; {
+		if old := highest.Load(); highest.CompareAndSwap(old, max(old, index)) {
+			return s.SnapshotStore.Create(version, index, term, c, cIndex, t)
+		}
+	}
 }

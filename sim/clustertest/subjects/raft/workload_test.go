@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log"
 	"math/rand/v2"
-	"reflect"
 	"strings"
 	"time"
 
@@ -154,18 +153,23 @@ func (in *instance) apply(op check.Op) error {
 func (in *instance) barrierRead() {
 	key := randomKey()
 	recorded := clustertest.Invoke(check.Op{Kind: check.Get, Key: key})
+	before, _ := in.node.committed()
 	if in.call("Barrier", in.node.quorumLimit(), func() error { return in.Barrier(in.enqueueTimeout()).Error() }) != nil {
 		recorded.Failed()
 		return
 	}
-	value, found := in.fsm.read().Values[key]
+	after := in.fsm.read()
+	if after.Count < before {
+		in.node.fail(barrierWaits, "the state machine has %d commands, but %d were applied before the call", after.Count, before)
+	}
+	value, found := after.Values[key]
 	recorded.OK(check.Result{Value: value, Found: found})
 }
 
 // verify checks that VerifyLeader fails if a leader of a later term had already committed a command.
 func (in *instance) verify() {
 	n := in.node
-	committed := n.committedTerm()
+	_, committed := n.committed()
 	err := in.call("VerifyLeader", n.quorumLimit(), func() error { return in.VerifyLeader().Error() })
 	if term := n.store.term(); err == nil && term < committed {
 		n.fail(verifiedLeader, "it succeeded in term %d, but a command of term %d was applied before the call", term, committed)
@@ -173,26 +177,30 @@ func (in *instance) verify() {
 }
 
 func (in *instance) changeMembership() {
-	id, timeout := rand.N(in.node.servers), in.enqueueTimeout()
-	var name string
-	var change func() raft.IndexFuture
-	switch rand.N(6) {
-	case 0:
-		name, change = "RemoveServer", func() raft.IndexFuture { return in.RemoveServer(serverID(id), 0, timeout) }
-	case 1:
-		name, change = "DemoteVoter", func() raft.IndexFuture { return in.DemoteVoter(serverID(id), 0, timeout) }
-	case 2:
-		name, change = "AddNonvoter", func() raft.IndexFuture { return in.AddNonvoter(serverID(id), address(id), 0, timeout) }
-	default:
-		name, change = "AddVoter", func() raft.IndexFuture { return in.AddVoter(serverID(id), address(id), 0, timeout) }
+	n := in.node
+	c := change{
+		method:    pick("RemoveServer", "DemoteVoter", "AddNonvoter", "AddVoter", "AddVoter", "AddVoter"),
+		id:        rand.N(n.servers),
+		prevIndex: n.randomPrevIndex(),
 	}
-	resigns := id == in.node.id && (name == "RemoveServer" || name == "DemoteVoter")
+	resigns := c.id == n.id && (c.method == "RemoveServer" || c.method == "DemoteVoter")
 	if resigns {
-		in.node.resignations.Add(1)
+		n.resignations.Add(1)
 	}
-	err := in.call(name, in.node.quorumLimit(), func() error { return change().Error() })
+	term := n.store.term()
+	var f raft.IndexFuture
+	err := in.call(c.method, n.quorumLimit(), func() error {
+		f = c.send(in)
+		return f.Error()
+	})
 	if resigns && (err == nil || err == raft.ErrNotLeader || err == raft.ErrEnqueueTimeout) {
-		in.node.resignations.Add(-1)
+		n.resignations.Add(-1)
+	}
+	if err == nil {
+		n.changed(c, f.Index())
+		if resigns {
+			in.awaitStepDown(resignationEnds, term)
+		}
 	}
 }
 
@@ -207,7 +215,9 @@ func (in *instance) transfer() {
 		return in.LeadershipTransferToServer(serverID(id), address(id)).Error()
 	})
 	switch err {
-	case nil, raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress:
+	case nil:
+		in.awaitStepDown(transferStepsDown, term)
+	case raft.ErrNotLeader, raft.ErrEnqueueTimeout, raft.ErrLeadershipTransferInProgress:
 	default:
 		log.Print("harness: leadership transfer failed: ", err)
 		if !strings.Contains(err.Error(), "itself") {
@@ -217,24 +227,20 @@ func (in *instance) transfer() {
 }
 
 func (in *instance) snapshot() {
-	in.call("Snapshot", in.node.quorumLimit(), func() error { return in.Snapshot().Error() })
-}
-
-// reload calls ReloadConfig in the versions that have it.
-func (in *instance) reload() {
-	method := reflect.ValueOf(in.Raft).MethodByName("ReloadConfig")
-	if !method.IsValid() {
+	restores := in.fsm.restores.Load()
+	before := in.fsm.read().Count
+	var f raft.SnapshotFuture
+	err := in.call("Snapshot", in.node.quorumLimit(), func() error {
+		f = in.Snapshot()
+		return f.Error()
+	})
+	if err != nil {
 		return
 	}
-	n, config := in.node, reflect.New(method.Type().In(0))
-	setField(config.Interface(), "TrailingLogs", pick(0, 2, 16))
-	setField(config.Interface(), "SnapshotInterval", n.ticks(pick(0.5, 3)))
-	setField(config.Interface(), "SnapshotThreshold", pick(1, 8))
-	setField(config.Interface(), "HeartbeatTimeout", n.ticks(pick(1, 1.5)))
-	setField(config.Interface(), "ElectionTimeout", n.ticks(pick(1.5, 2)))
-	if err := method.Call([]reflect.Value{config.Elem()})[0]; !err.IsNil() {
-		n.fail(reloadSucceeds, "%v", err)
+	if in.fsm.restores.Load() != restores {
+		before = 0 // the leader's snapshot can be older than the state that it replaces
 	}
+	in.node.checkSnapshot(f, before)
 }
 
 // inspect calls the methods that only report.
@@ -253,6 +259,9 @@ func (in *instance) restoreBackup() {
 	meta := &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, Index: pick[uint64](1, 1000), Term: 1, Size: int64(len(backup))}
 	recorded := clustertest.Invoke(op)
 	if in.call("Restore", in.node.quorumLimit(), func() error { return in.Restore(meta, bytes.NewReader(backup), 0) }) == nil {
+		if got := in.fsm.read().Values[op.Key]; got != op.Value || in.LastIndex() <= meta.Index {
+			in.node.fail(restoreTakesEffect, "the value is %q at index %d, after a backup with index %d", got, in.LastIndex(), meta.Index)
+		}
 		recorded.OK(check.Result{})
 		in.node.restored.Store(true)
 	}
