@@ -22,9 +22,6 @@ func (d *Hunted) Groups() [][]Failure {
 	return groups
 }
 
-// mostTrials bounds the memory of a swarm hunt in which many runs fail.
-const mostTrials = 1000
-
 var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt can be run again", mostTrials)
 
 // Rerun executes the run of a failure again, as it was.

@@ -13,6 +13,9 @@ import (
 	"lightcone/sim"
 )
 
+// mostTrials bounds the memory of a swarm hunt in which many runs fail.
+const mostTrials = 1000
+
 // Hunted is the result of a hunt.
 type Hunted struct {
 	Scenario    *scenario.Scenario

@@ -7,32 +7,9 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/models/fault"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
-	"lightcone/sim/check"
 	"lightcone/sim/measure"
 )
-
-// decided returns the clients' requests and their outcomes, without those that started just before the run ended.
-func (o *Outcome) decided() []measure.Request {
-	var list []measure.Request
-	backlog := meter.Backlogged(o.waits)
-	for i := range o.History {
-		op, w := &o.History[i], o.waits[i]
-		if w.UnderWay && !backlog && w.Length() < o.Plan.patience() {
-			continue
-		}
-		q := measure.Request{At: op.Invoke}
-		switch op.Outcome {
-		case check.OK:
-			q.End = measure.Answered
-		case check.Failed:
-			q.End = measure.Failed
-		}
-		list = append(list, q)
-	}
-	return list
-}
 
 // servedRun returns the input of the availability metrics.
 func (o *Outcome) servedRun() *uptime.Run {
@@ -46,7 +23,9 @@ func (o *Outcome) servedRun() *uptime.Run {
 		ByCause:      p.Instance.Majority > 0 && s.Availability.Works == "",
 		RandomFaults: slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Up != nil || f.Every != nil }),
 		HasClients:   s.keepsHistory(),
-		Requests:     o.decided(),
+	}
+	if len(o.History) > 0 {
+		r.Requests = uptime.Requests(o.History, o.waits, p.patience())
 	}
 	if f := s.Availability.Probes; f != nil {
 		r.Probes = float64(*f)
