@@ -73,6 +73,24 @@ func TestHunt(t *testing.T) {
 	require.Contains(t, out, "small  seeds 3..3  1 limit reached\n")
 }
 
+func TestSwarmHuntGroupsFailuresAndSavesReprosForThem(t *testing.T) {
+	inEmptyDir(t)
+	args := []string{"hunt", "raft-hunt", "--swarm", "--runs", "100", "--set", "params.bug=local-reads", "--set", "duration=2s",
+		"--keep-going", "--shrink", "0", "--why=false", "--out", "found"}
+	code, out, errs := lightcone(t, args...)
+	require.Equal(t, exitFailed, code, errs)
+	others := regexp.MustCompile(`\n +and \d+ more with this symptom: (\d+)`).FindStringSubmatch(out)
+	require.NotNil(t, others, out)
+	require.Contains(t, out, "found/seed-N.json")
+
+	code, out, errs = lightcone(t, "replay", "found/seed-"+others[1]+".json")
+	require.Equal(t, exitFailed, code, errs)
+	require.Contains(t, out, "the digest matches the recorded one")
+
+	code, _, errs = lightcone(t, args...)
+	require.Equal(t, exitFailed, code, "a second hunt replaces the folder: %s", errs)
+}
+
 // A hunt in which no client got a response has checked nothing, and its run count says so.
 func TestHuntWithoutAnswers(t *testing.T) {
 	inEmptyDir(t)

@@ -7,16 +7,26 @@ import (
 	"lightcone/sim"
 )
 
-// Scaled returns the model with the time between the faults of each [Mix] multiplied by up, and their durations by down.
-// The kinds of fault, the budget and the time by which faults end stay the same. A hunt of a Go test calls it.
+// Scaled returns the model with other rates, for a hunt of a Go test. In each [Mix], it multiplies the mean time between
+// faults by up, and their mean duration by down.
+//
+// Only exponential distributions change. They already allow any time, so the model could have generated each of the
+// result's plans by itself.
 func (m Model) Scaled(up, down float64) sim.Fault {
 	m.Laws = slices.Clone(m.Laws)
 	for i, l := range m.Laws {
 		if mix, ok := l.(Mix); ok {
-			mix.Up = dist.Scaled{Of: mix.Up, By: up}
-			mix.Down = dist.Scaled{Of: mix.Down, By: down}
+			mix.Up = scaledIfExponential(mix.Up, up)
+			mix.Down = scaledIfExponential(mix.Down, down)
 			m.Laws[i] = mix
 		}
 	}
 	return m
+}
+
+func scaledIfExponential(d dist.Dist, factor float64) dist.Dist {
+	if e, ok := d.(dist.Exponential); ok {
+		return dist.Exponential{Mean: float64(e.Mean * factor)}
+	}
+	return d
 }

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -121,14 +122,17 @@ func busyPair(how string, ownProcess bool, notice func(what string)) func(*clust
 				}
 			}
 		}))
-		var armings sim.Schedule
-		for i := range 25 {
-			start := time.Duration(1+2*i) * time.Second
-			armed := sim.Failpoints{Name: fmt.Sprint("a", i), Node: server, How: how}
-			armings = append(armings, at(start, armed), at(start+time.Second, sim.Undo(armed)))
-		}
-		c.Faults = []sim.Fault{armings}
+		c.Faults = []sim.Fault{armedInOddSeconds(server, how)}
 	}
+}
+
+func armedInOddSeconds(node sim.NodeID, how string) (armings sim.Schedule) {
+	for i := range 25 {
+		start := time.Duration(1+2*i) * time.Second
+		armed := sim.Failpoints{Name: fmt.Sprint("a", i), Node: node, How: how}
+		armings = append(armings, at(start, armed), at(start+time.Second, sim.Undo(armed)))
+	}
+	return armings
 }
 
 func TestEveryFailpointHasItsEffect(t *testing.T) {
@@ -165,4 +169,56 @@ func TestEffectsEndWithTheFailpoints(t *testing.T) {
 			}))
 		})
 	}
+}
+
+// halfUpdated has a server that advances an index and then its data, while another goroutine saves both if saves is set.
+// No system call lies between the two updates. The server is armed 25 times, and reports each restart.
+func halfUpdated(how string, saves bool, restarted func(saved []byte)) func(*cluster) {
+	return func(c *cluster) {
+		db := c.Node("db", func() error {
+			if clustertest.Now() > 0 {
+				saved, _ := os.ReadFile("state")
+				restarted(saved)
+			}
+			var index, data atomic.Uint32
+			go func() {
+				time.Sleep(time.Microsecond) // the two goroutines never run at the same time
+				for range time.Tick(20 * time.Millisecond) {
+					index.Add(1)
+					data.Add(1)
+				}
+			}()
+			f := must(os.OpenFile("state", os.O_CREATE|os.O_WRONLY, 0o644))
+			syncDir()
+			for range time.Tick(50 * time.Millisecond) {
+				if saves {
+					must(f.WriteAt([]byte{byte(index.Load()), byte(data.Load())}, 0))
+					must(0, f.Sync())
+				}
+			}
+			return nil
+		})
+		c.Duration = 52 * time.Second
+		c.Faults = []sim.Fault{armedInOddSeconds(db, how)}
+	}
+}
+
+func TestLateCrashKeepsAHalfUpdatedState(t *testing.T) {
+	check := func(saved []byte) {
+		if len(saved) == 2 && saved[0] == saved[1]+1 {
+			clustertest.Fail("the index matches the data", "%v", saved)
+		}
+	}
+	for how, text := range map[string]string{sim.FailpointLateCrash: "power failure", sim.FailpointLateKill: "kill"} {
+		t.Run(how, func(t *testing.T) {
+			fails(t, 20, halfUpdated(how, true, check), `db: `+text+` during the delay before Add at failpoint_test.go:\d+`)
+		})
+	}
+	t.Run("a crash at a system call misses it", func(t *testing.T) {
+		passes(t, 20, halfUpdated(sim.FailpointCrash, true, check))
+	})
+}
+
+func TestLateCrashIsLeftOutIfNoFileChanges(t *testing.T) {
+	passes(t, 10, halfUpdated(sim.FailpointLateCrash, false, func([]byte) { clustertest.Fail("no restart", "restarted") }))
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/search"
+	"lightcone/models/dist"
+	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 	"lightcone/sim/simtest/long"
@@ -107,6 +109,47 @@ func TestHuntEndsAPauseWhoseCrashItLeavesOut(t *testing.T) {
 		}})
 	})
 	require.Empty(t, r.errors)
+}
+
+func TestHuntRaisesTheRateOfRandomFaultsWithinTheirBudget(t *testing.T) {
+	const until = 100 * time.Second
+	chaotic := func(limit func(v sim.View, outages int) error) func(*cluster) {
+		return func(c *cluster) {
+			nodes := []sim.NodeID{c.Node("a", does(func() {})), c.Node("b", does(func() {}))}
+			mean := dist.Exponential{Mean: float64(until / 10)}
+			fullDisks := fault.Mix{Kinds: []fault.Share{{Kind: fault.DiskFull}}, Nodes: nodes, Up: mean, Down: mean}
+			c.Faults = []sim.Fault{fault.Model{Laws: []fault.Law{fullDisks}, Until: sim.Time(until), Budget: fault.Budget{F: 1}}}
+			c.Duration = until + time.Second
+			var outages int
+			var wasFull bool
+			c.Property(sim.Property{Name: "limit", Check: func(v sim.View) error {
+				full := v.DiskFull(0) || v.DiskFull(1)
+				if full && !wasFull {
+					outages++
+				}
+				wasFull = full
+				return limit(v, outages)
+			}})
+		}
+	}
+	// The model itself starts 10 faults on average, and 30 with a probability below one in a million.
+	t.Run("rate", func(t *testing.T) {
+		require.Contains(t, hunt(t, 30, chaotic(func(_ sim.View, outages int) error {
+			if outages >= 30 {
+				return errors.New("many outages")
+			}
+			return nil
+		})).errors, "many outages")
+	})
+	t.Run("budget", func(t *testing.T) {
+		require.Empty(t, hunt(t, 30, chaotic(func(v sim.View, _ int) error {
+			late := v.Now() > sim.Time(until)
+			if v.DiskFull(0) && v.DiskFull(1) || late && (v.DiskFull(0) || v.DiskFull(1)) {
+				return errors.New("beyond the budget")
+			}
+			return nil
+		})).errors)
+	})
 }
 
 // overdraft has two goroutines that check a balance and then withdraw it, in separate critical sections.
