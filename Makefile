@@ -26,7 +26,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                sed "s,$$(go list -m)/,./,g" | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs swarm alarms test long large check lint api coverage claims maelstrom study-commands studies tutorial corpus subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat nats-bugs etcd-upgrade etcd-bugs etcd-availability real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean
+.PHONY: help run hunt bugs swarm alarms test long large check lint api coverage claims maelstrom study-commands studies tutorial corpus subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain rare-window newest real-alarms etcd-availability real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -164,32 +164,32 @@ programs-repeat: ## check that 50 runs of one seed of each of those give one dig
 			awk -v s="$$s" '{ print s ":", $$0; n = $$1 } END { exit NR != 1 || n != 50 }'; \
 	done
 
-# An old release has several bugs, so each hunt runs all its seeds.
-NATS_RELEASES ?= 2.10.22 2.10.23 2.12.3 2.12.9 2.15.3
-NATS_RUNS     ?= 70
-nats-bugs: ## hunt old, fixed and new releases of NATS, and list the failures of each (needs Linux)
-	go build -o bin/lightcone ./cmd/lightcone
-	@set -e; for version in $(NATS_RELEASES); do \
-		echo "NATS $$version"; \
-		bin/lightcone hunt $(NATS)/hunt.yaml --runs $(NATS_RUNS) --keep-going --unguided --shrink 0 --why=false \
-			--set programs.nats.package=github.com/nats-io/nats-server/v2@v$$version --out out/nats-$$version \
-			> bin/nats-$$version.txt || case $$? in 1|4) ;; *) exit 1;; esac; \
-		grep -A 1 -E '^hunt  seeds|^  seed ' bin/nats-$$version.txt; \
-	done
-
 etcd-upgrade: ## a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds (needs Linux)
 	go run ./cmd/lightcone hunt $(ETCD)/upgrade.yaml --runs 100 --out out/etcd-upgrade
 
-# These releases have or fix a known bug. Old releases have other bugs too, so a hunt lists all its failures.
-ETCD_RELEASES ?= 3.5.2 3.5.3 3.5.4 3.5.5 3.5.6 3.5.7 3.5.8 3.5.13 3.5.14 3.6.1 3.6.2 3.6.8 3.6.9 3.7.5
-ETCD_RUNS     ?= 300
-etcd-bugs: ## hunt old releases of etcd for their known bugs, and the newest release (over a CPU hour; needs Linux)
+real-bugs: rediscover search-gain rare-window newest real-alarms ## the next five: all measurements of hunts on real code (many CPU hours; needs Linux)
+
+BUGS ?= ^(etcd|nats|serf)-
+rediscover: ## hunt old releases for the known bugs that match BUGS, and check that their fixes pass
+	go run ./cmd/internal/rediscover -bugs '$(BUGS)' -fixed
+
+search-gain: ## compare the CPU time of a hunt with that of independent random seeds, and of a hunt without each technique
+	go run ./cmd/internal/rediscover -bugs '^(planted|hashicorp|serf)-' -repeat 5 -limit 1m -without nothing,variations
+	go run ./cmd/internal/rediscover -bugs '^planted-' -repeat 5 -limit 1m -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
+	go run ./cmd/internal/rediscover -bugs '^(etcd|nats)-' -without nothing,variations
+
+rare-window: ## hunt a bug that needs a power failure between two system calls of a rare compaction
+	$(LONG) go test -count=1 -v -run CutsThePower ./sim/clustertest -chaos
+
+# Both releases have bugs, so only an error of lightcone itself fails the target.
+NEWEST := --keep-going --shrink 0 --why=false
+newest: ## hunt the newest etcd and NATS for about one CPU hour each, and list the failures by symptom
 	go build -o bin/lightcone ./cmd/lightcone
-	@for v in $(ETCD_RELEASES); do \
-		echo "etcd $$v"; \
-		bin/lightcone hunt $(ETCD)/hunt.yaml --set programs.etcd.package=go.etcd.io/etcd/server/v3@v$$v --runs $(ETCD_RUNS) \
-			--keep-going --unguided --shrink 0 --out out/etcd-bugs/$$v || case $$? in 1|4) ;; *) exit 1;; esac; \
-	done
+	bin/lightcone hunt $(ETCD)/hunt.yaml --runs 3400 $(NEWEST) --out out/newest-etcd || [ $$? = 1 ]
+	bin/lightcone hunt $(NATS)/hunt.yaml --runs 1700 $(NEWEST) --out out/newest-nats || [ $$? = 1 ]
+
+real-alarms: ## check that 10 CPU minutes of hunting each of three correct systems raise no false alarm
+	go run ./cmd/internal/rediscover -bugs '^false-alarm-' -limit 10m
 
 etcd-availability: ## regenerate the study of real etcd's availability (several minutes; needs Linux)
 	go run ./cmd/lightcone sweep $(ETCD_STUDY)/model.yaml --fresh --out out/etcd-availability/model

@@ -8,18 +8,9 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"lightcone/sim/clustertest/subjects/internal/history"
 )
 
-// TestOldVersions checks that TestCluster finds a bug that the library has fixed.
-func TestOldVersions(t *testing.T) {
-	history.Check(t, "TestCluster", []history.Bug{
-		{Name: "242", Module: "github.com/hashicorp/memberlist", Bad: "v0.2.4", Fixed: "v0.3.0", Symptom: "a dead peer is removed", Seeds: 200},
-	})
-}
-
-// The rest of this file handles the bugs of the newest version. README.md describes them.
+// This file handles the bugs of the newest version. README.md describes them.
 
 var knownBugs = flag.Bool("known-bugs", false, "fail on the known bugs of the newest memberlist instead of logging them")
 

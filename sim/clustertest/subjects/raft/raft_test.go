@@ -11,7 +11,6 @@ import (
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/clustertest"
-	"lightcone/sim/clustertest/subjects/internal/history"
 )
 
 // run is the state that all nodes of one run share. It survives their crashes.
@@ -66,17 +65,5 @@ func TestRaft(t *testing.T) {
 			}
 			return check.Linearizable(h, o)
 		})
-	})
-}
-
-// TestOldVersions checks that TestRaft finds bugs that the library has fixed.
-func TestOldVersions(t *testing.T) {
-	const module = "github.com/hashicorp/raft"
-	history.Check(t, "TestRaft", []history.Bug{
-		{Name: "308", Module: module, Bad: "v1.1.0", Fixed: "v1.1.1", Symptom: stepsDown, Seeds: 200},
-		{Name: "390", Module: module, Bad: "v1.1.2", Fixed: "v1.2.0", Symptom: "^Shutdown did not return", Seeds: 200},
-		{Name: "413", Module: module, Bad: "v1.1.2", Fixed: "v1.2.0", Symptom: "^LeadershipTransfer in state Candidate did not return", Seeds: 200},
-		{Name: "493", Module: module, Bad: "v1.3.6", Fixed: "v1.3.7", Symptom: transferEnds, Seeds: 200},
-		{Name: "nonvoter-leader", Module: module, Bad: "v1.3.6", Fixed: "v1.3.7", Symptom: leaderVotes, Seeds: 200},
 	})
 }

@@ -1,0 +1,90 @@
+package main
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// Several of etcd's bugs make the members' revisions differ, and an old release has more than one of them. The logs tell
+// them apart.
+const revisionsDiffer = `"(revisions never go back|every write has a new revision|a write takes effect once|` +
+	`a revision has one content|a key has one state at a revision|members have the same hash)" violated|^linearizable`
+
+func etcdBugs() []bug {
+	etcd := func(cause func(evidence) bool) subject {
+		return programs{file: systems + "etcd-programs/hunt.yaml", program: "etcd", pkg: "go.etcd.io/etcd/server/v3", cause: cause}
+	}
+	const watchGoesBack = `"a watch is ordered and unique"`
+	return []bug{
+		{"etcd-14370", etcd(losesSingleMembersWrite), "v3.5.4", "v3.5.5", revisionsDiffer},
+		{"etcd-13766", etcd(skipsAnEntry), "v3.5.2", "v3.5.3", revisionsDiffer},
+		{"etcd-14685", etcd(repeatsAnEntry), "v3.5.5", "v3.5.6", revisionsDiffer},
+		{"etcd-17780", etcd(losesCompactedRevision), "v3.5.13", "v3.5.14", revisionsDiffer},
+		{"etcd-15271", etcd(evidence.restoresSnapshot), "v3.5.7", "v3.5.8", watchGoesBack},
+		{"etcd-20221", etcd(evidence.restoresSnapshot), "v3.6.1", "v3.6.2", watchGoesBack},
+		{"etcd-20418", etcd(readsStale), "v3.6.8", "v3.6.9", `"revisions never go back"|^linearizable`},
+	}
+}
+
+// losesCompactedRevision reports whether a member restarted below the revision of its unfinished compaction.
+func losesCompactedRevision(e evidence) bool {
+	return e.logged(`compaction encountered error.*future revision`)
+}
+
+func repeatsAnEntry(e evidence) bool { return e.crashesInDefragmentation() && !e.otherCause() }
+
+func losesSingleMembersWrite(e evidence) bool {
+	return len(e.logs) == 1 && e.restarts() && !e.crashesInDefragmentation() && !e.otherCause()
+}
+
+func skipsAnEntry(e evidence) bool {
+	return len(e.logs) > 1 && e.restarts() && !e.crashesInDefragmentation() && !e.otherCause()
+}
+
+func readsStale(e evidence) bool { return e.logged(`retrying`) && !e.otherCause() }
+
+// otherCause reports whether a run may have failed because of issue 17780, of a received snapshot that a crash has lost, or
+// of a watch that misses events.
+func (e evidence) otherCause() bool {
+	lostSnapshot := e.restoresSnapshot() && e.restarts()
+	return losesCompactedRevision(e) || lostSnapshot || missedEvent.MatchString(e.failure)
+}
+
+func (e evidence) restoresSnapshot() bool { return e.logged(`"restored mvcc store"`) }
+
+// started is logged once by each incarnation of a member.
+const started = `"msg":"Running: "`
+
+func (e evidence) restarts() bool { return e.logged(started + `(?s:.*)` + started) }
+
+var (
+	missedEvent   = regexp.MustCompile(`unchanged according to a (watch|progress notification)`)
+	lastOwnLine   = regexp.MustCompile(`(?m)^ *([0-9.]+)s .*"ts":".*\n`) // lines with a numeric "ts" precede a start
+	defragmenting = regexp.MustCompile(`(?m)^ *([0-9.]+)s .*"msg":"defragmenting"`)
+)
+
+// crashesInDefragmentation reports whether a member may have stopped between a defragmentation and its next commit.
+func (e evidence) crashesInDefragmentation() bool {
+	const longestCommitInterval = 1.1 // seconds
+	for _, log := range e.logs {
+		incarnations := strings.Split(log, started)
+		for _, text := range incarnations[:len(incarnations)-1] {
+			began, found := lastTime(defragmenting, text)
+			if end, _ := lastTime(lastOwnLine, text); found && end-began < longestCommitInterval {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// lastTime returns the time of the last line that matches.
+func lastTime(line *regexp.Regexp, text string) (seconds float64, found bool) {
+	all := line.FindAllStringSubmatch(text, -1)
+	if all == nil {
+		return 0, false
+	}
+	seconds, err := strconv.ParseFloat(all[len(all)-1][1], 64)
+	return seconds, err == nil
+}
