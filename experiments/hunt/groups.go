@@ -22,8 +22,6 @@ func (d *Hunted) Groups() [][]Failure {
 	return groups
 }
 
-var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt can be run again", mostTrials)
-
 // Rerun executes the run of a failure again, as it was.
 func (d *Hunted) Rerun(f Failure, x scenario.Execution) (*scenario.Outcome, error) {
 	t, err := d.trialOf(f)

@@ -16,6 +16,8 @@ import (
 // mostTrials bounds the memory of a swarm hunt in which many runs fail.
 const mostTrials = 1000
 
+var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt can be run again", mostTrials)
+
 // Hunted is the result of a hunt.
 type Hunted struct {
 	Scenario    *scenario.Scenario
