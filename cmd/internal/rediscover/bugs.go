@@ -29,7 +29,7 @@ func knownBugs() []bug {
 	others := []bug{
 		{"serf-606", serf, "v0.9.2", "v0.9.3", `the broadcast queues drain.*intent_queue`},
 	}
-	return slices.Concat(etcdBugs(), others, hashicorpBugs(), plantedBugs(), falseAlarms())
+	return slices.Concat(etcdBugs(), natsBugs(), others, hashicorpBugs(), plantedBugs(), falseAlarms())
 }
 
 func hashicorpBugs() []bug {

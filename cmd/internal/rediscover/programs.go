@@ -103,7 +103,7 @@ func (p programs) describe(d *hunt.Hunted, f hunt.Failure, symptom *regexp.Regex
 	if err != nil {
 		return "", err
 	}
-	if !p.cause(evidence{text, logsOf(o, p.program)}) {
+	if !p.cause(evidence{text, o.Plan.Happened().String(), logsOf(o, p.program)}) {
 		return "another cause", nil
 	}
 	return text, nil
@@ -112,6 +112,7 @@ func (p programs) describe(d *hunt.Hunted, f hunt.Failure, symptom *regexp.Regex
 // evidence describes a failing run.
 type evidence struct {
 	failure string
+	faults  string   // as a plan, without the hits of failpoints
 	logs    []string // of the servers
 }
 
