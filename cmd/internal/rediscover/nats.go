@@ -10,7 +10,8 @@ func natsBugs() []bug {
 	return []bug{
 		// Whichever check next uses a stream reports that it has vanished.
 		{"nats-6888", nats(resetsMetaLog), "v2.10.22", "v2.10.23", `stream not found`},
-		{"nats-7698", nats(nil), "v2.12.3", "v2.12.4", `"(a term has at most one leader|a server votes once in a term)" violated`},
+		// A second vote is not enough. A group that a restart recreates after its deletion also votes again.
+		{"nats-7698", nats(nil), "v2.12.3", "v2.12.4", `"a term has at most one leader" violated`},
 	}
 }
 
