@@ -59,8 +59,8 @@ func near(t search.Trial, v abstract.Visit, r *sim.Rand) (search.Trial, error) {
 }
 
 // inject picks one of the given outages and moves it to v.Time, when a rare state was reached, or a little later. It
-// prefers outages of v.Node. It returns nil if there are no outages, or if the moved one would last past the time by
-// which all faults must be healed.
+// prefers outages of v.Node. It returns nil if there are no outages, or if the moved one would start or end outside the
+// times of the budget.
 func inject(t search.Trial, from []sim.Schedule, v abstract.Visit, r *sim.Rand) sim.Schedule {
 	if own := slices.DeleteFunc(slices.Clone(from), func(o sim.Schedule) bool { return !targets(o, v.Node) }); len(own) > 0 && r.Bool(0.6) {
 		from = own
@@ -71,8 +71,12 @@ func inject(t search.Trial, from []sim.Schedule, v abstract.Visit, r *sim.Rand) 
 	o := from[r.IntN(len(from))]
 	by := v.Time.Add(1+r.Duration(0, time.Duration(t.Until)>>(6+r.IntN(10)))) - o[0].Time
 	o = search.Retimed(o, func(u sim.Time) sim.Time { return u + by })
-	if b := settingsOf(t).Scenario.Budget; b != nil && b.Healed != nil && o[len(o)-1].Time > sim.Time(*b.Healed) {
-		return nil
+	if b := settingsOf(t).Scenario.Budget; b != nil {
+		early := o[0].Time < sim.Time(b.From)
+		late := b.Healed != nil && o[len(o)-1].Time > sim.Time(*b.Healed)
+		if early || late {
+			return nil
+		}
 	}
 	return adopted(t, o, r.Uint64())
 }

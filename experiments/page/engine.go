@@ -117,5 +117,9 @@ func shortening(s *scenario.Scenario, end sim.Time) []string {
 			}
 		}
 	}
+	if s.Budget != nil && sim.Time(s.Budget.From) >= end {
+		// Dropping the key would let random faults start at once.
+		sets = append(sets, "budget.from="+(end-1).String())
+	}
 	return sets
 }

@@ -98,7 +98,8 @@ func (c *checker) budget() {
 	if b == nil {
 		return
 	}
-	onlyTimes := (b.From > 0 || b.Healed != nil) && b.Of == "" && b.Settle == 0
+	hasTimes := c.Document().Given("budget.from") != nil || b.Healed != nil
+	onlyTimes := hasTimes && b.Of == "" && b.Settle == 0
 	if c.Document().Given("budget.f") == nil && !onlyTimes {
 		c.bad(path, "no key f", "the key f, the maximum number of faulty nodes, unless from and healed are the only keys")
 	}
@@ -111,8 +112,8 @@ func (c *checker) budget() {
 	if b.Healed != nil && *b.Healed > 0 && b.From >= *b.Healed {
 		c.bad(path+".from", "", fmt.Sprintf("a time before budget.healed, %v", time.Duration(*b.Healed)))
 	}
-	if b.From > 0 {
-		c.beyond(&b.From, path+".from")
+	if c.Duration > 0 && b.From >= c.Duration {
+		c.bad(path+".from", "", fmt.Sprintf("less than the scenario's duration, %v", time.Duration(c.Duration)))
 	}
 	c.beyond(b.Healed, path+".healed")
 	for i := range c.Faults {

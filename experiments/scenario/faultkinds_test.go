@@ -312,4 +312,8 @@ budget: {from: 2s, healed: 5s}
 
 	_, err = known.Read("from.yaml", []byte(text), "budget.from=5s")
 	require.ErrorContains(t, err, "a time before budget.healed")
+	_, err = known.Read("from.yaml", []byte(text), "budget={from: 10s}")
+	require.ErrorContains(t, err, "less than the scenario's duration")
+	_, err = known.Read("from.yaml", []byte(text), "budget={from: 0s}")
+	require.NoError(t, err)
 }

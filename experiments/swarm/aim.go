@@ -27,7 +27,11 @@ func (s Settings) AimedCrashes(seed uint64) fault.Plan {
 	if budget != nil && budget.Healed != nil {
 		end = min(end, time.Duration(*budget.Healed))
 	}
-	if end <= 0 {
+	var from time.Duration
+	if budget != nil {
+		from = time.Duration(budget.From)
+	}
+	if end <= from {
 		return nil
 	}
 	// As with other faults, each run concentrates on one kind of crash window. Half of the runs narrow that to one hash
@@ -46,7 +50,7 @@ func (s Settings) AimedCrashes(seed uint64) fault.Plan {
 			aim.Steps++
 		}
 		aim.For = max(end/50>>r.IntN(12), 1)
-		at := r.Duration(0, end*9/10)
+		at := from + r.Duration(0, (end-from)*9/10)
 		if budget != nil { // the node counts against the fault budget while the crash waits, so limit the wait
 			aim.Within = max(end/20>>r.IntN(4), 1)
 		}

@@ -105,3 +105,16 @@ func TestScaled(t *testing.T) {
 	require.Equal(t, "quantiles(p50=1ms, p99=45s)", scaled("quantiles(p50=2ms, p99=1m30s)", 0.5))
 	require.Equal(t, "weibull(shape=1.5, scale=3s)", scaled("weibull(shape=1.5, scale=1.5s)", 2))
 }
+
+func TestAimedCrashesKeepToTheTimesOfTheBudget(t *testing.T) {
+	x, err := spaceOf(t, crashing+"budget: {from: 4s, healed: 6s}")
+	require.NoError(t, err)
+	var crashes int
+	for seed := range uint64(30) {
+		for _, crash := range x.Draw(seed).AimedCrashes(seed) {
+			require.InDelta(t, 5e9, float64(crash.Time), 1e9)
+			crashes++
+		}
+	}
+	require.Positive(t, crashes)
+}
