@@ -98,6 +98,9 @@ func (t *tap) repairTime(e sim.At, v sim.View, r sim.Rand) sim.Time {
 		if isRepair(action) && undoes(action, e.Action) {
 			return at
 		}
+		if repair, crashes := sim.Undo(action).(sim.Recover); crashes && sim.Undo(e.Action) == sim.Action(sim.Resume(repair)) {
+			return at // a crash ends a pause
+		}
 	}
 	return sim.Never
 }

@@ -188,6 +188,9 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 			if h.Differ == nil {
 				h.Differ = tried.Mismatch
 			}
+			if s.shard != nil {
+				s.progress("seed %d failed: %s", tried.Seed, tried.Outcome.Symptom)
+			}
 		}
 		h.Add(tried.Seed, tried.Outcome, o.Reached)
 		if o.Failure != nil {

@@ -95,15 +95,23 @@ func TestHuntRaisesNoFalseAlarmAndKeepsToTheClustersOutages(t *testing.T) {
 func TestHuntEndsAPauseWhoseCrashItLeavesOut(t *testing.T) {
 	r := hunt(t, 40, func(c *cluster) {
 		db := c.Node("db", does(func() {}))
-		c.Client("client", does(func() { time.Sleep(5 * time.Second) }))
+		c.Client("client", does(func() {
+			for range 12 {
+				time.Sleep(time.Second)
+			}
+		}))
 		c.Faults = []sim.Fault{sim.Schedule{
 			at(time.Second, sim.Pause{Node: db}),
 			at(2*time.Second, sim.Crash{Node: db}),
 			at(3*time.Second, sim.Recover{Node: db}),
+			at(10*time.Second, sim.Pause{Node: db}),
+			at(11*time.Second, sim.Resume{Node: db}),
 		}}
-		c.Property(sim.Property{Name: "running after the outage", Check: func(v sim.View) error {
-			if time.Duration(v.Now()) > 3*time.Second && v.Paused(db) {
-				return errors.New("db is paused")
+		c.Property(sim.Property{Name: "healthy between the outages", Check: func(v sim.View) error {
+			now := time.Duration(v.Now())
+			_, armed := v.Failpoints(db)
+			if now > 3*time.Second && now < 10*time.Second && (v.Paused(db) || armed) {
+				return errors.New("db is paused or armed")
 			}
 			return nil
 		}})

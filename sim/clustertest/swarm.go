@@ -35,6 +35,10 @@ type mix struct {
 	kill   bool // crashes come in bursts, and half of them only kill the process
 	arm    bool // most outages are replaced by failpoints
 
+	// pauses is set once the cluster's faults have paused a node. Until then, its code may rely on timely goroutines, so
+	// no crash is late.
+	pauses bool
+
 	bursts []*burst // the outages in progress
 	due    []*burst // crashes whose window has opened in the current event
 }
@@ -67,7 +71,11 @@ func denser(f sim.Fault, seed uint64) sim.Fault {
 	scales := []struct{ up, down float64 }{{1, 1}, {0.33, 1}, {0.33, 1}, {0.33, 0.33}, {0.15, 0.5}, {0.1, 0.15}, {0.1, 0.15}}
 	r := sim.NewRand(seed, sim.ForStudy, forRates)
 	scale := scales[r.IntN(len(scales))]
-	return generator.Scaled(scale.up, scale.down)
+	scaled := generator.Scaled(scale.up, scale.down)
+	if reflect.TypeOf(scaled) != reflect.Indirect(reflect.ValueOf(f)).Type() {
+		return f // it only embeds a generator, and would lose its own methods
+	}
+	return scaled
 }
 
 // mostBursts is the number of times that one outage may begin. The last burst lasts until the outage ends.
@@ -90,6 +98,9 @@ type burst struct {
 // takes reports whether the mix handles a fault in place of the caller. until is when the cluster's own faults repair it,
 // or sim.Never.
 func (m *mix) takes(c *sim.Control, fault sim.Action, number int, until sim.Time) bool {
+	if _, ok := fault.(sim.Pause); ok {
+		m.pauses = true
+	}
 	kind := sim.NewRand(m.s.job.Seed, sim.ForStudy, forKinds, sim.Fingerprint(reflect.TypeOf(fault).String()))
 	if sim.Undo(fault) != nil && kind.Bool(m.omit) { // a fault without a repair, such as a backup, may serve another
 		return true
@@ -129,7 +140,7 @@ func (m *mix) takes(c *sim.Control, fault sim.Action, number int, until sim.Time
 	return true
 }
 
-// arms may replace an outage by failpoints that do the same or less to its node, and reports whether it has.
+// arms may replace an outage by failpoints of a similar kind on its node, and reports whether it has.
 func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time) bool {
 	r := sim.NewRand(m.s.job.Seed, sim.ForStudy, forFailpoints, uint64(number))
 	node, _ := sim.Subject(fault)
@@ -137,17 +148,17 @@ func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time)
 	switch fault := fault.(type) {
 	case sim.Crash:
 		effects = []string{sim.FailpointCrash, sim.FailpointCrash, sim.FailpointKill}
-		if search.LateCrashes.On() {
+		if m.crashesLate() {
 			effects = append(effects, sim.FailpointLateCrash)
 		}
 		if m.failsSyncs() {
 			effects = append(effects, sim.FailpointError)
 		}
 	case sim.Kill:
-		effects = killEffects()
+		effects = m.killEffects()
 	case Kill:
 		node = fault.Node
-		effects = killEffects()
+		effects = m.killEffects()
 	case sim.Pause:
 		effects = []string{sim.FailpointPause, sim.FailpointDelay, sim.FailpointDelay}
 	case sim.Cut:
@@ -167,8 +178,10 @@ func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time)
 	return true
 }
 
-func killEffects() []string {
-	if !search.LateCrashes.On() {
+func (m *mix) crashesLate() bool { return m.pauses && search.LateCrashes.On() }
+
+func (m *mix) killEffects() []string {
+	if !m.crashesLate() {
 		return []string{sim.FailpointKill}
 	}
 	return []string{sim.FailpointKill, sim.FailpointKill, sim.FailpointKill, sim.FailpointLateKill}
