@@ -134,8 +134,8 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	save := func() error { return nil }
 	if e.shrunk != nil {
 		others, err := found.OtherRepros(scenario.Execution{Strict: f.strict, Watch: monitorMany(cores(0))})
-		if err != nil {
-			return err
+		if err != nil { // the first failure is still worth saving
+			fmt.Fprintf(c.err, "note: some failures have no repro: %v\n", err)
 		}
 		e.shrunk.Outcome.Files = append(e.shrunk.Outcome.Files, others...)
 		if e.files, err = e.shrunk.ResultFiles(); err != nil {

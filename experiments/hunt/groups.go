@@ -42,18 +42,23 @@ const (
 )
 
 // OtherRepros returns repros for the first few failures of each group, other than the hunt's first failure. They are
-// named seed-N.json, and are not minimized. Only a swarm hunt has them: its seeds do not describe its runs.
+// named seed-N.json, and are not minimized. Only a swarm hunt has them: its seeds do not describe its runs. With an error,
+// it returns the repros so far.
 func (d *Hunted) OtherRepros(x scenario.Execution) ([]result.File, error) {
 	var files []result.File
-	for _, group := range d.Groups() {
-		for _, f := range group[:min(len(group), reprosPerGroup)] {
-			_, known := d.trials[f.Seed]
-			if !known || f.Seed == d.Failures[0].Seed || len(files) == mostRepros {
+	groups := d.Groups()
+	for rank := range reprosPerGroup { // every group gets one before any gets a second
+		for _, group := range groups {
+			if rank >= len(group) || len(files) == mostRepros {
+				continue
+			}
+			f := group[rank]
+			if _, known := d.trials[f.Seed]; !known || f.Seed == d.Failures[0].Seed {
 				continue
 			}
 			o, err := d.Rerun(f, x)
 			if err != nil {
-				return nil, err
+				return files, fmt.Errorf("seed %d: %w", f.Seed, err)
 			}
 			files = append(files, result.File{Name: fmt.Sprintf("seed-%d.json", f.Seed), Data: o.Repro().JSON()})
 		}
