@@ -11,7 +11,7 @@ type Technique string
 
 // The techniques.
 const (
-	Variations  Technique = "variations"   // all that a hunt adds to independent random seeds
+	Variations  Technique = "variations"   // all of the following; programs keep the other faults of their swarm
 	Failpoints  Technique = "failpoints"   // of any kind
 	LateCrashes Technique = "late-crashes" // the failpoints sim.FailpointLateCrash and sim.FailpointLateKill
 	Connections Technique = "connections"  // the failpoints that affect one connection

@@ -21,8 +21,8 @@ func etcdBugs() []bug {
 		{"etcd-13766", etcd(skipsAnEntry), "v3.5.2", "v3.5.3", revisionsDiffer},
 		{"etcd-14685", etcd(repeatsAnEntry), "v3.5.5", "v3.5.6", revisionsDiffer},
 		{"etcd-17780", etcd(losesCompactedRevision), "v3.5.13", "v3.5.14", revisionsDiffer},
-		{"etcd-15271", etcd(evidence.restoresSnapshot), "v3.5.7", "v3.5.8", watchGoesBack},
-		{"etcd-20221", etcd(evidence.restoresSnapshot), "v3.6.1", "v3.6.2", watchGoesBack},
+		{"etcd-15271", etcd(repeatsEvents), "v3.5.7", "v3.5.8", watchGoesBack},
+		{"etcd-20221", etcd(deliversEventsBeforeTheStart), "v3.6.1", "v3.6.2", watchGoesBack},
 		{"etcd-20418", etcd(readsStale), "v3.6.8", "v3.6.9", `"revisions never go back"|^linearizable`},
 	}
 }
@@ -31,6 +31,23 @@ func etcdBugs() []bug {
 func losesCompactedRevision(e evidence) bool {
 	return e.logged(`compaction encountered error.*future revision`)
 }
+
+// oldEvent matches a watch's start revision, and the lowest revision that it could still have delivered.
+var oldEvent = regexp.MustCompile(`a watch from revision (\d+) .* want at least (\d+)`)
+
+// repeatsEvents reports whether a watch that had advanced went back after a snapshot.
+func repeatsEvents(e evidence) bool {
+	m := oldEvent.FindStringSubmatch(e.failure)
+	return m != nil && m[1] != m[2] && e.restoresSnapshot()
+}
+
+// deliversEventsBeforeTheStart reports whether a watch's first event after a snapshot preceded its start revision.
+func deliversEventsBeforeTheStart(e evidence) bool {
+	m := oldEvent.FindStringSubmatch(e.failure)
+	return m != nil && m[1] == m[2] && e.restoresSnapshot()
+}
+
+// The next four causes leave no trace in the logs, and are recognized by excluding the others. Trace a find by hand.
 
 func repeatsAnEntry(e evidence) bool { return e.crashesInDefragmentation() && !e.otherCause() }
 

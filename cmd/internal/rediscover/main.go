@@ -24,6 +24,7 @@ var (
 	bugsFlag    = flag.String("bugs", ".", "a regular expression for the names of the bugs to hunt")
 	withoutFlag = flag.String("without", nothing, "hunt once without each of these techniques, and compare the others with the first")
 	repeatFlag  = flag.Int("repeat", 1, "the number of hunts of each kind, with different seeds")
+	firstFlag   = flag.Uint64("first", 1, "the first seed")
 	limitFlag   = flag.Duration("limit", 20*time.Minute, "the CPU time after which a hunt gives up")
 	fixedFlag   = flag.Bool("fixed", false, "also hunt the fixed version for three times the cost of each find")
 	verboseFlag = flag.Bool("v", false, "print the other failures too")
@@ -84,7 +85,7 @@ func run() error {
 	for _, bug := range selected {
 		for _, without := range variants {
 			for i := range uint64(*repeatFlag) {
-				attempts = append(attempts, attempt{bug, without, 1 + i*seedsApart})
+				attempts = append(attempts, attempt{bug, without, *firstFlag + i*seedsApart})
 			}
 		}
 	}

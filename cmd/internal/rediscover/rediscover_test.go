@@ -39,7 +39,7 @@ func TestSummaryHasGeometricMeansAndMarksMisses(t *testing.T) {
 		return result{attempt: attempt{bug: b, without: without}, bad: outcome{cpu: seconds * time.Second, failure: failure}}
 	}
 	results := []result{hunted(nothing, 1, "x"), hunted(nothing, 4, "x"), hunted("rates", 4, "x"), hunted("rates", 9, "")}
-	require.Regexp(t, `\nb +2 +>6\n.*\nratio +1.00 +3.00\n`, summary(results, []*bug{b}, []string{nothing, "rates"}))
+	require.Regexp(t, `\nb +2 +>6\n.*\nhunts that gave up +0 of 2 +1 of 2\nratio +1.00 +3.00\n`, summary(results, []*bug{b}, []string{nothing, "rates"}))
 
 	// With one degree of freedom, Student's t is the Cauchy distribution. The ratios are 4 and 9/4.
 	margin := math.Tan(0.475*math.Pi) * math.Log(4/2.25) / 2

@@ -42,22 +42,24 @@ func (o outcome) describe(version string) string {
 
 // cost is a geometric mean of CPU seconds. A hunt that gave up counts with its limit, so the mean may be too low.
 type cost struct {
-	seconds    float64
-	lowerBound bool
+	seconds float64
+	misses  int
 }
 
 func costOf(results []result) (c cost) {
 	var seconds []float64
 	for _, r := range results {
 		seconds = append(seconds, r.bad.cpu.Seconds())
-		c.lowerBound = c.lowerBound || !r.bad.found()
+		if !r.bad.found() {
+			c.misses++
+		}
 	}
 	c.seconds = stat.GeometricMean(seconds, nil)
 	return c
 }
 
 func (c cost) String() string {
-	if c.lowerBound {
+	if c.misses > 0 {
 		return fmt.Sprintf(">%.3g", c.seconds)
 	}
 	return fmt.Sprintf("%.3g", c.seconds)
@@ -77,17 +79,20 @@ func summary(results []result, bugs []*bug, variants []string) string {
 		fmt.Fprintln(w)
 	}
 	means := "geometric mean"
+	misses := "hunts that gave up"
 	ratios := "ratio"
 	intervals := "95% confidence interval"
 	first := withVariant(results, variants[0])
 	for _, without := range variants {
 		these := withVariant(results, without)
 		means += fmt.Sprint("\t", costOf(these))
+		misses += fmt.Sprintf("\t%d of %d", costOf(these).misses, len(these))
 		ratio, low, high := ratioOf(these, first)
 		ratios += fmt.Sprintf("\t%.2f", ratio)
 		intervals += fmt.Sprintf("\t%.2f to %.2f", low, high)
 	}
 	fmt.Fprintln(w, means)
+	fmt.Fprintln(w, misses)
 	fmt.Fprintln(w, ratios)
 	if len(first) > 1 {
 		fmt.Fprintln(w, intervals)
