@@ -6,7 +6,8 @@ import (
 
 // Failpoints makes a node that runs real Go code fail in the middle of its work, without marks in its source. While the
 // condition lasts, a few of the places in the program at which it changes a file, sends data or synchronizes are picked at
-// random, those that it rarely reaches first. The seed and the name decide which. All effects end with the condition.
+// random, those that it rarely reaches first. The seed and the name decide which. All effects end with the condition,
+// except that a lookup that has begun to time out still does so.
 //
 // If several are active on a node, only the first applies. They have no effect on other processes.
 type Failpoints struct {
@@ -27,13 +28,15 @@ const (
 
 	FailpointLateCrash = "late-crash" // a delay of up to a second ends in a power failure, if other goroutines change a file
 	FailpointLateKill  = "late-kill"  // the same with SIGKILL
+
+	FailpointDNS = "dns" // lookups of another node's name fail, for up to 4 seconds
 )
 
 // FailpointEffects returns the values of Failpoints.How.
 func FailpointEffects() []string {
 	return []string{
 		FailpointCrash, FailpointKill, FailpointPause, FailpointDelay, FailpointError, FailpointReset, FailpointStall,
-		FailpointLateCrash, FailpointLateKill,
+		FailpointLateCrash, FailpointLateKill, FailpointDNS,
 	}
 }
 

@@ -45,7 +45,7 @@ type Fault struct {
 	Operation  string               `yaml:"operation" jsonschema:"maxLength=40" jsonschema_description:"ask: the operator's request, one of the protocol's operations, such as transfer or remove-server"`
 
 	Grace   document.Duration `yaml:"grace" jsonschema_description:"terminate, upgrade: time from SIGTERM until SIGKILL; default: 10s"`
-	Action  string            `yaml:"action" jsonschema:"enum=crash,enum=kill,enum=pause,enum=delay,enum=error,enum=reset,enum=stall,enum=late-crash,enum=late-kill" jsonschema_description:"failpoint: what happens at the places that are picked: a power failure (crash), SIGKILL (kill), a pause of the node, a delay of one goroutine, an I/O error, a reset or stall of one connection, or a power failure or SIGKILL after one goroutine has stopped for a while (late-crash, late-kill)"`
+	Action  string            `yaml:"action" jsonschema:"enum=crash,enum=kill,enum=pause,enum=delay,enum=error,enum=reset,enum=stall,enum=late-crash,enum=late-kill,enum=dns" jsonschema_description:"failpoint: what happens at the places that are picked: a power failure (crash), SIGKILL (kill), a pause of the node, a delay of one goroutine, an I/O error, a reset or stall of one connection, failed lookups of one name (dns), or a power failure or SIGKILL after one goroutine has stopped for a while (late-crash, late-kill)"`
 	Version string            `yaml:"version" jsonschema:"maxLength=40" jsonschema_description:"upgrade: the version to start, one of the program's 'versions', or initial"`
 	Stagger document.Duration `yaml:"stagger" jsonschema_description:"kill, terminate, upgrade: hit the nodes one after another, this far apart, in the order given"`
 

@@ -26,6 +26,7 @@ const (
 	stalls
 	crashesLate
 	killsLate
+	failsLookups
 )
 
 // isLate reports whether the effect holds a goroutine, and later crashes its node.
@@ -72,6 +73,8 @@ type failpoints struct {
 	hits   int
 	held   []delayed // the goroutines that a hit delays
 	frozen []*stream
+
+	unresolved map[*node]lookupOutage
 
 	late        *alarm // of a late crash; may be nil
 	fileChanges int    // the calls that have changed or synced a file

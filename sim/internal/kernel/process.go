@@ -247,6 +247,9 @@ func (p *process) serve(g uintptr, trap string) bool {
 	case "exit":
 		status := int(Patched.Args(g)[1])
 		p.exit(g, ending{Status: status, Reason: fmt.Sprintf("exit status %d", status)})
+	case "resolve":
+		p.resolve(g)
+		return true
 	case "look up":
 		p.m.reachesOutside(Patched.Value(g).(string), g)
 		return true

@@ -35,6 +35,7 @@ var sharedFiles = map[string]string{
 var (
 	kernelPatch = newPatch(clusterEdits, map[string]string{
 		"internal/poll/sim.go":    "poll.go.txt",
+		"net/sim.go":              "net.go.txt",
 		"runtime/sim_child.go":    "runtime_child.go.txt",
 		"runtime/sim_guest.go":    "runtime_guest.go.txt",
 		"runtime/sim_kill.go":     "runtime_kill.go.txt",
@@ -239,6 +240,11 @@ var clusterEdits = []edit{
 
 	// Nodes do not share a lookup in flight, which would never end if its node crashed.
 	replace("net/lookup.go", "Resolver.lookupIPAddr", "lookupKey := ", `$0 string(rune(runtime.SimNode())) + `),
+
+	// A failpoint may fail a lookup.
+	replace("net/lookup.go", "Resolver.LookupHost", "return r.lookupHost(", `if err := simResolve(ctx, host); err != nil { return nil, err }; $0`),
+	replace("net/lookup.go", "Resolver.lookupIPAddr", "resolverFunc := ",
+		`if err := simResolve(ctx, host); err != nil { if trace != nil && trace.DNSDone != nil { trace.DNSDone(nil, false, err) }; return nil, err }; $0`),
 
 	// The whole process may be a node.
 	replace("runtime/proc.go", "main", "last := lastmoduledatap", "simJoin(); $0"),
