@@ -81,8 +81,11 @@ var (
 	defragmenting = regexp.MustCompile(`(?m)^ *([0-9.]+)s .*"msg":"defragmenting"`)
 )
 
-// crashesInDefragmentation reports whether a member may have stopped between a defragmentation and its next commit.
+// crashesInDefragmentation reports whether a member may have restarted from the commit with which a defragmentation begins.
 func (e evidence) crashesInDefragmentation() bool {
+	if e.logged(`found orphaned defragmentation file`) { // a power failure can also undo the rename that ends it
+		return true
+	}
 	const longestCommitInterval = 1.1 // seconds
 	for _, log := range e.logs {
 		incarnations := strings.Split(log, started)

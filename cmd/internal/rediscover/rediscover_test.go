@@ -60,6 +60,7 @@ func TestLogsTellEtcdsBugsApart(t *testing.T) {
 		"one member":               {logs: []string{start + restart}, single: true},
 		"crash in defragmentation": {logs: []string{start, start + line("5.0", "defragmenting") + restart}, repeats: true},
 		"crash long after it":      {logs: []string{start, start + line("5.0", "defragmenting") + line("7.0", "x") + restart}, skips: true},
+		"rename undone":            {logs: []string{start + restart + line("9.0", "found orphaned defragmentation file")}, repeats: true},
 		"crash after a snapshot":   {logs: []string{start, start + line("5.0", "restored mvcc store") + restart}},
 	} {
 		e := evidence{logs: c.logs}

@@ -16,9 +16,10 @@ programs:
   client:
     package: ./client
     # The client library's retries can apply a write twice, which would look like a bug of the servers.
-    args: ["-endpoints={join etcd , {node}:2379}", -whole-api, -duration=12s, -max-backoff=200ms, -retries=false]
+    # With a slow disk, the members can need minutes to apply a burst of writes.
+    args: ["-endpoints={join etcd , {node}:2379}", -whole-api, -duration=12s, -max-backoff=200ms, -retries=false, -recovery=10m]
     client: true
-duration: 4m # the run ends sooner, when the client has compared all members
+duration: 30m # the run ends sooner, when the client has compared all members
 budget: {healed: 12s}
 # The settings are environment variables, since etcd ignores those that it does not know, but refuses an unknown flag.
 swarm:
