@@ -155,8 +155,8 @@ func TestFailures(t *testing.T) {
 		}, []string{"^seed 1: nondeterminism", `one run: .* sends UDP \d+`}},
 
 		"spin loop": {spinning(spin), []string{"^seed 1: spin loop\n +virtual time cannot advance on solo", `clustertest_test.spin\n`}},
-		"polling the clock": {spinning(func() {
-			for start := time.Now(); time.Since(start) < time.Second; {
+		"yielding forever": {spinning(func() {
+			for {
 				runtime.Gosched()
 			}
 		}), []string{"^seed 1: spin loop", "failure_test.go"}},
@@ -342,4 +342,15 @@ func TestKeptCase(t *testing.T) {
 		c.Faults = nil
 	})
 	require.Regexp(t, `^kept case testdata/kept/TestKeptCase-seed-\d+.json: seed \d+: violation\n.*restarted`, r.errors)
+}
+
+func TestPollingTheClockTakesVirtualTime(t *testing.T) {
+	passes(t, 2, alone(func() {
+		start := time.Now()
+		for time.Since(start) < time.Second {
+		}
+		if waited := time.Since(start); waited > time.Second*5/4 {
+			clustertest.Fail("the wait is about as long as asked for", "%v", waited)
+		}
+	}))
 }
