@@ -29,14 +29,15 @@ const (
 	FailpointLateCrash = "late-crash" // a delay of up to a second ends in a power failure, if other goroutines change a file
 	FailpointLateKill  = "late-kill"  // the same with SIGKILL
 
-	FailpointDNS = "dns" // lookups of another node's name fail, for up to 4 seconds
+	FailpointCrashInSync = "crash-in-sync" // a power failure after the node has sent data while a sync is in flight
+	FailpointDNS         = "dns"           // lookups of another node's name fail, for up to 4 seconds
 )
 
 // FailpointEffects returns the values of Failpoints.How.
 func FailpointEffects() []string {
 	return []string{
 		FailpointCrash, FailpointKill, FailpointPause, FailpointDelay, FailpointError, FailpointReset, FailpointStall,
-		FailpointLateCrash, FailpointLateKill, FailpointDNS,
+		FailpointLateCrash, FailpointLateKill, FailpointCrashInSync, FailpointDNS,
 	}
 }
 

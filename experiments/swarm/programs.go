@@ -67,15 +67,18 @@ func (s written) failpoints(span time.Duration) (all []choice) {
 	if s.hasRandomFault("failpoint") || !search.Failpoints.On() {
 		return nil
 	}
+	type action struct {
+		name      string
+		technique search.Technique
+	}
 	groups := []struct {
-		actions  []string
+		actions  []action
 		restarts bool
-		on       bool
 	}{
-		{[]string{sim.FailpointCrash, sim.FailpointKill}, true, true},
-		{[]string{sim.FailpointLateCrash, sim.FailpointLateKill}, true, search.LateCrashes.On()},
-		{[]string{sim.FailpointDelay, sim.FailpointPause}, false, true},
-		{[]string{sim.FailpointReset, sim.FailpointStall}, false, search.Connections.On()},
+		{[]action{{sim.FailpointCrash, search.Failpoints}, {sim.FailpointKill, search.Failpoints}}, true},
+		{[]action{{sim.FailpointCrashInSync, search.SyncCrashes}, {sim.FailpointLateKill, search.LateCrashes}}, true},
+		{[]action{{sim.FailpointDelay, search.Failpoints}, {sim.FailpointPause, search.Failpoints}}, false},
+		{[]action{{sim.FailpointReset, search.Connections}, {sim.FailpointStall, search.Connections}}, false},
 	}
 	// A node is armed most of the time, since only a few of its calls hit.
 	times := fmt.Sprintf("up: exponential(mean=%v), down: exponential(mean=%v)", span/20, span/10)
@@ -83,9 +86,9 @@ func (s written) failpoints(span time.Duration) (all []choice) {
 		c := oneOf(absent(len(g.actions)))
 		c.planned = true
 		c.restarts = g.restarts
-		for _, action := range g.actions {
-			if g.on {
-				c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: failpoint, action: %s, %s}", action, times)))
+		for _, a := range g.actions {
+			if a.technique.On() {
+				c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: failpoint, action: %s, %s}", a.name, times)))
 			}
 		}
 		all = append(all, c)

@@ -14,6 +14,7 @@ const (
 	Variations  Technique = "variations"   // all of the following; programs keep the other faults of their swarm
 	Failpoints  Technique = "failpoints"   // of any kind
 	LateCrashes Technique = "late-crashes" // the failpoints sim.FailpointLateCrash and sim.FailpointLateKill
+	SyncCrashes Technique = "sync-crashes" // the failpoint sim.FailpointCrashInSync, in hunts of programs
 	Connections Technique = "connections"  // the failpoints that affect one connection
 	Rates       Technique = "rates"        // random faults that come more often than a Go test asks for
 	Bursts      Technique = "bursts"       // outages that come in bursts or wait for a window
@@ -22,7 +23,7 @@ const (
 
 // Techniques returns all techniques.
 func Techniques() []Technique {
-	return []Technique{Variations, Failpoints, LateCrashes, Connections, Rates, Bursts, Schedulers}
+	return []Technique{Variations, Failpoints, LateCrashes, SyncCrashes, Connections, Rates, Bursts, Schedulers}
 }
 
 // WithoutVariable is the environment variable that lists the techniques to turn off, separated by commas. It is only for

@@ -222,3 +222,45 @@ func TestLateCrashKeepsAHalfUpdatedState(t *testing.T) {
 func TestLateCrashIsLeftOutIfNoFileChanges(t *testing.T) {
 	passes(t, 10, halfUpdated(sim.FailpointLateCrash, false, func([]byte) { clustertest.Fail("no restart", "restarted") }))
 }
+
+// acknowledging has a server that saves a count ten times a second, and sends to a peer during each sync. If early is set,
+// that counts as an acknowledgment. It is armed 25 times.
+func acknowledging(early bool) func(*cluster) {
+	return func(c *cluster) {
+		var acknowledged atomic.Int64
+		db := c.Node("db", func() error {
+			f := must(os.OpenFile("log", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644))
+			syncDir()
+			saved := must(f.Stat()).Size()
+			if saved < acknowledged.Load() {
+				clustertest.Fail("acknowledged writes survive", "%d of %d", saved, acknowledged.Load())
+			}
+			conn := must(net.Dial("udp", "peer:80"))
+			for range time.Tick(100 * time.Millisecond) {
+				must(f.Write([]byte("x")))
+				saved++
+				synced := make(chan error)
+				go func() { synced <- f.Sync() }()
+				time.Sleep(time.Nanosecond) // the sync has begun
+				conn.Write([]byte("x"))
+				if early {
+					acknowledged.Store(saved)
+				}
+				must(0, <-synced)
+				acknowledged.Store(saved)
+			}
+			return nil
+		})
+		c.Node("peer", does(func() {}))
+		c.Duration = 52 * time.Second
+		c.Faults = []sim.Fault{armedInOddSeconds(db, sim.FailpointCrashInSync)}
+	}
+}
+
+func TestCrashInSyncLosesAnEarlyAcknowledgment(t *testing.T) {
+	fails(t, 1, acknowledging(true), "acknowledged writes survive", `db: power failure during a sync, after Write at failpoint_test.go:\d+`)
+}
+
+func TestCrashInSyncLosesNothingThatWasSynced(t *testing.T) {
+	passes(t, 3, acknowledging(false))
+}

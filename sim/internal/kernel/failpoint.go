@@ -26,6 +26,7 @@ const (
 	stalls
 	crashesLate
 	killsLate
+	crashesInSync
 	failsLookups
 )
 
@@ -247,6 +248,10 @@ func (p *process) halt(next string) {
 	h.Text = "power failure after " + f.doomedAt.text
 	if h.Effect == kills {
 		h.Text = "kill after " + f.doomedAt.text
+	}
+	if h.Effect == crashesInSync {
+		h.Effect = crashes
+		h.Text = "power failure during a sync, after " + f.doomedAt.text
 	}
 	if f.overrun.text != "" {
 		h.Text += " and the calls up to " + f.overrun.text

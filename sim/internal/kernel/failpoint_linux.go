@@ -34,6 +34,9 @@ func (p *process) target(c *call) (file bool, s *socket) {
 	return false, nil
 }
 
+// inSyncWeight makes most sends during a sync hit. A program has only a few such sites.
+const inSyncWeight = 10
+
 // dispatchArmed is dispatchGuarded for a process with failpoints.
 func (p *process) dispatchArmed(c *call) (int, error) {
 	f := &p.failpoints
@@ -72,6 +75,14 @@ func (p *process) dispatchArmed(c *call) (int, error) {
 		if f.doomed == 0 && p.hits(s.id) {
 			f.doomed = c.g
 			f.doomedAt = s
+		}
+	case crashesInSync:
+		// The data may acknowledge what the sync has not yet saved.
+		if socket != nil && len(p.syncs) > 0 && f.doomed == 0 {
+			if hits, _ := p.visit(s.id, inSyncWeight); hits {
+				f.doomed = c.g
+				f.doomedAt = s
+			}
 		}
 	case delays, pauses, crashesLate, killsLate:
 		if !c.blocked && p.hits(s.id) {
