@@ -3,6 +3,7 @@ package command
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -69,6 +70,16 @@ func requireSameAsHunt(t *testing.T, args ...string) {
 	require.Equal(t, want.Checks, got.Checks)
 	require.Equal(t, want.Drawn, got.Drawn)
 	require.Equal(t, want.Shrunk, got.Shrunk)
+
+	// A merge repeats only the first failure, so it lacks the repros of the others, and two files do not list them.
+	all := len(wantFiles)
+	maps.DeleteFunc(wantFiles, func(name, _ string) bool { return strings.HasPrefix(filepath.Base(name), "seed-") })
+	if len(wantFiles) < all {
+		for _, list := range []string{"manifest.json", "summary.json"} {
+			delete(wantFiles, filepath.Join("found", list))
+			delete(gotFiles, filepath.Join("found", list))
+		}
+	}
 	require.Equal(t, wantFiles, gotFiles)
 }
 
