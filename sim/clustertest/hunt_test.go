@@ -277,3 +277,27 @@ func TestMinimizingGivesUpOnACandidateWithTooManyEvents(t *testing.T) {
 		c.Faults = schedule(at(time.Millisecond, sim.Crash{Node: db}), at(2*time.Millisecond, sim.Recover{Node: db}))
 	}, "db restarted", "crash db")
 }
+
+func TestHuntRestartsAServerThatHasSeenADiskError(t *testing.T) {
+	r := hunt(t, 80, func(c *cluster) {
+		failed := sometimes(c, "a write fails")
+		db := c.Node("db", func() error {
+			for range time.Tick(100 * time.Millisecond) {
+				if errors.Is(os.WriteFile("file", []byte("x"), 0o644), syscall.EIO) {
+					failed.Store(true)
+					time.Sleep(1500 * time.Millisecond) // longer than an outage
+					clustertest.Fail("a server that has given up is restarted", "it is still running")
+				}
+			}
+			return nil
+		})
+		var outages sim.Schedule
+		for i := range 60 {
+			start := time.Duration(1+2*i) * time.Second
+			outages = append(outages, at(start, sim.Crash{Node: db}), at(start+time.Second, sim.Recover{Node: db}))
+		}
+		c.Duration = 122 * time.Second
+		c.Faults = []sim.Fault{outages}
+	})
+	require.Empty(t, r.errors)
+}

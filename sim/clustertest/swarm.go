@@ -175,6 +175,9 @@ func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time)
 	m.bursts = append(m.bursts, &burst{m: m, fault: fault}) // it is never active, so the outage's own repair is left out
 	m.s.inject(c, armed, number)
 	c.Later(until, disarm{m.s, armed})
+	if armed.How == sim.FailpointError {
+		c.Later(max(c.Now(), until-1), crashAfterError{m.s, node})
+	}
 	return true
 }
 
@@ -195,6 +198,21 @@ type disarm struct {
 
 func (d disarm) String() string       { return "end " + d.armed.String() }
 func (d disarm) Apply(c *sim.Control) { d.s.repair(c, sim.Undo(d.armed)) }
+
+// crashAfterError is the action that crashes a node that has seen a disk error, just before the cluster's own faults
+// restart it. A correct server may refuse all work until that restart.
+type crashAfterError struct {
+	s    *simulation
+	node sim.NodeID
+}
+
+func (a crashAfterError) String() string { return "crash " + a.node.String() + " after a disk error" }
+
+func (a crashAfterError) Apply(c *sim.Control) {
+	if a.s.machine.MayGiveUp(a.node) {
+		a.s.inject(c, sim.Crash{Node: a.node}, -1)
+	}
+}
 
 // failsSyncs reports whether an outage may start with a failed sync. That goes with the I/O errors of a full disk.
 func (m *mix) failsSyncs() bool { return m.s.variesDisk() && m.s.disk.FullDiskErrors }
