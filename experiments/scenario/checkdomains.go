@@ -98,7 +98,8 @@ func (c *checker) budget() {
 	if b == nil {
 		return
 	}
-	hasTimes := c.Document().Given("budget.from") != nil || b.Healed != nil
+	keys := c.Document().Get("budget")
+	hasTimes := b.Healed != nil || keys != nil && keys.Get("from") != nil
 	onlyTimes := hasTimes && b.Of == "" && b.Settle == 0
 	if c.Document().Given("budget.f") == nil && !onlyTimes {
 		c.bad(path, "no key f", "the key f, the maximum number of faulty nodes, unless from and healed are the only keys")
