@@ -77,11 +77,17 @@ func open(options *bbolt.Options) (*bbolt.DB, error) {
 		if err != nil {
 			return nil, err
 		}
-		if err := errors.Join(db.Close(), os.Rename("new", "db"), syncDir(".")); err != nil {
+		if err := errors.Join(db.Close(), os.Rename("new", "db")); err != nil {
 			return nil, err
 		}
 	}
-	return bbolt.Open("db", 0o600, options)
+	db, err := bbolt.Open("db", 0o600, options)
+	if err != nil {
+		return nil, err
+	}
+	// A killed process may have left its last commit or the rename unsynced. bbolt would trust that commit, and reuse
+	// pages that the last synced commit still needs.
+	return db, errors.Join(db.Sync(), syncDir("."))
 }
 
 func syncDir(name string) error {
