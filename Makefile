@@ -174,10 +174,13 @@ rediscover: ## hunt old releases for the known bugs that match BUGS, and check t
 	go run ./cmd/internal/rediscover -bugs '$(BUGS)' -fixed
 
 # The hunt was tuned on the first seeds, so the cheap bugs are measured on others.
+GAIN := go run ./cmd/internal/rediscover -first 50000001 -repeat 5
 search-gain: ## compare the CPU time of a hunt with that of independent random seeds, and of a hunt without each technique
-	go run ./cmd/internal/rediscover -bugs '^(planted|hashicorp|serf)-' -first 50000001 -repeat 5 -limit 1m -without nothing,variations
-	go run ./cmd/internal/rediscover -bugs '^planted-' -first 50000001 -repeat 5 -limit 1m -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
-	go run ./cmd/internal/rediscover -bugs '^(etcd|nats)-' -without nothing,variations
+	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,variations
+	$(GAIN) -bugs '^hashicorp-' -limit 15s -without nothing,variations
+	$(GAIN) -bugs '^serf-' -limit 1m -without nothing,variations
+	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
+	go run ./cmd/internal/rediscover -bugs '^(etcd|nats)-' -without nothing,failpoints
 
 rare-window: ## hunt a bug that needs a power failure between two system calls of a rare compaction
 	$(LONG) go test -count=1 -v -run CutsThePower ./sim/clustertest -chaos
