@@ -49,7 +49,7 @@ func oneOutage(early bool) func(*cluster) {
 			conn := must(net.ListenPacket("udp", ":7"))
 			for b := make([]byte, 1); ; {
 				_, from, _ := conn.ReadFrom(b)
-				f.Write(b)
+				must(f.Write(b))
 				if !early {
 					must(0, f.Sync())
 				}
