@@ -3,22 +3,25 @@ package explore_test
 import (
 	"math/rand/v2"
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/explore"
 	"lightcone/experiments/scenario"
+	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/generals"
 	"lightcone/protocols/primarybackup"
 	"lightcone/sim"
+	simexplore "lightcone/sim/explore"
 	"lightcone/sim/simtest/long"
 )
 
 func open(t *testing.T, file string, sets ...string) *scenario.Scenario {
 	t.Helper()
-	catalog, err := scenario.NewCatalog([]declare.Protocol{generals.Protocol(), primarybackup.Protocol()}, nil)
+	catalog, err := scenario.NewCatalog([]declare.Protocol{generals.Protocol(), primarybackup.Protocol(), chord.Protocol()}, nil)
 	require.NoError(t, err)
 	s, _, err := catalog.Open(file, sets...)
 	require.NoError(t, err)
@@ -81,6 +84,19 @@ func TestLivenessThatTheDurationCutsShortIsUndecided(t *testing.T) {
 	e := explored(t, open(t, "generals.yaml", "duration=20ms"), explore.Budget{})
 	require.Equal(t, sim.Undecided, e.Verdict)
 	require.ErrorContains(t, e.Err(), "all loyal generals decide: some run reaches its end")
+}
+
+// Chord's ring is never ideal for good, since any join or failure undoes that.
+func TestLivenessThatHoldsAtTheEndOfEveryRunPasses(t *testing.T) {
+	verdict := func(sets ...string) sim.Verdict {
+		claims := explored(t, open(t, "chord.yaml", sets...), explore.Budget{}).Claims
+		i := slices.IndexFunc(claims, func(c simexplore.Claim) bool { return c.Name == "the ring becomes ideal" })
+		require.NotEqual(t, -1, i)
+		return claims[i].Verdict
+	}
+	require.Equal(t, sim.Pass, verdict())
+	// The run ends before the other members can notice the crash.
+	require.Equal(t, sim.Undecided, verdict("faults=[{kind: crash, node: 1, at: 40ms}]"))
 }
 
 // Three generals cannot tolerate a liar, so a search that stops early must not pass.

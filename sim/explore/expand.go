@@ -39,7 +39,11 @@ const maxExpansion = 16 << 20
 type expansion struct {
 	outcomes []outcome
 	bytes    int64
-	cutShort set // the liveness properties that have not held, if a run can reach its end in this state
+
+	// If a run can reach its end in this state, these divide the liveness properties that have not held for good.
+	cutShort  set // would fail
+	heldAtEnd set // would pass, since they return sim.ErrHoldsForNow
+
 	traits
 	err error
 }
@@ -70,6 +74,7 @@ func (m *model) expand(v *visit) (x expansion) {
 	if cut {
 		x.traits |= goesOn
 		x.cutShort = d.awaited(v.state)
+		x.heldAtEnd = d.eventually &^ v.state.held &^ x.cutShort
 	}
 	back := d.restorer(path, &x.traits)
 	for _, mv := range moves {

@@ -85,6 +85,7 @@ func (s *search) dequeue() (visits []*visit) {
 func (s *search) merge(v *visit, x *expansion) {
 	s.traits |= x.traits
 	s.cutShort |= x.cutShort
+	s.held |= x.heldAtEnd
 	s.Depth = max(s.Depth, v.state.depth)
 	deepest := v.state.depth == s.Bounds.Depth
 	s.retire(v)
