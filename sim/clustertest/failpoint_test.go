@@ -75,6 +75,7 @@ func TestHuntCutsThePowerBetweenTwoRareCalls(t *testing.T) {
 		}
 		report := hunt(t, seeds, compacting(true)).errors
 		require.Regexp(t, `db: (power failure|kill) after Remove at failpoint_test.go:\d+, before Rename at failpoint_test.go:\d+`, report)
+		require.NotContains(t, report, sim.Nondeterminism.String())
 	})
 	t.Run("correct", func(t *testing.T) { require.Empty(t, hunt(t, 60, compacting(false)).errors) })
 }
