@@ -30,29 +30,49 @@ func (h *Histogram) Add(d time.Duration) {
 }
 
 func (h *Histogram) put(more bucket) {
-	page := bits.Len64(uint64(more.lo) >> fineBits)
-	if h.pages[page] == nil {
-		h.pages[page] = new([1 << fineBits]bucket)
-	}
-	b := &h.pages[page][more.lo>>max(page-1, 0)&(1<<fineBits-1)]
-	if b.n == 0 {
-		b.lo = more.lo
-	}
-	if more.hi > b.hi {
-		b.hi, b.top = more.hi, more.top
-	} else if more.hi == b.hi {
-		b.top += more.top
-	}
-	b.n, b.lo = b.n+more.n, min(b.lo, more.lo)
+	power := bits.Len64(uint64(more.lo) >> fineBits)
+	index := more.lo >> max(power-1, 0) & (1<<fineBits - 1)
+	h.page(power)[index].merge(more)
 	h.N += more.n
 }
 
 // Merge adds the durations of another histogram.
 func (h *Histogram) Merge(other *Histogram) {
+	h.N += other.N
 	h.Sum += other.Sum
-	for b := range other.buckets() {
-		h.put(b)
+	for power, from := range &other.pages {
+		if from == nil {
+			continue
+		}
+		into := h.page(power)
+		for i := range from {
+			if from[i].n > 0 {
+				into[i].merge(from[i])
+			}
+		}
 	}
+}
+
+// page returns the buckets of one power of two, which it allocates on first use.
+func (h *Histogram) page(power int) *[1 << fineBits]bucket {
+	if h.pages[power] == nil {
+		h.pages[power] = new([1 << fineBits]bucket)
+	}
+	return h.pages[power]
+}
+
+// merge adds the durations of a bucket that is not empty.
+func (b *bucket) merge(more bucket) {
+	if b.n == 0 || more.lo < b.lo {
+		b.lo = more.lo
+	}
+	if more.hi > b.hi {
+		b.hi = more.hi
+		b.top = more.top
+	} else if more.hi == b.hi {
+		b.top += more.top
+	}
+	b.n += more.n
 }
 
 func (h *Histogram) buckets() iter.Seq[bucket] {
