@@ -56,7 +56,7 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		return nil, err
 	}
 	recorded := newRecording(p, target)
-	o, err := recorded.execute(scenario.Execution{Watch: e.Watch, NoLoadTest: !q.LoadTest})
+	o, err := recorded.execute(scenario.Execution{Watch: e.Watch, Preview: !q.LoadTest})
 	if err != nil {
 		return nil, err
 	}

@@ -447,8 +447,8 @@ type Execution struct {
 	Replay string   // the command that replays the run, which a failure prints
 	Watch  Watch    // monitors the run in progress; may be nil
 
-	Recorder   *trace.Recorder // with Record: if not nil, it is reset and used, so that an observer can steer it during the run
-	NoLoadTest bool            // with services: leave out the load test, which takes several more simulations
+	Recorder *trace.Recorder // with Record: if not nil, it is reset and used, so that an observer can steer it during the run
+	Preview  bool            // with services: leave out the files, and the load test, which takes several more simulations
 
 	Reports any // what a System reports during the run, such as spans; set by the System's own package
 

@@ -124,7 +124,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	assumptions := marksOf(o.Plan.Scenario)
 	o.Account.Assumed = assumptions.note()
 	var capacity insight.Capacity
-	if s := o.Plan.Scenario; s.Clients != nil && !b.how.NoLoadTest && (!b.how.Lean || namesCapacity(cmp.Or(b.how.Sweep, s), r.System)) {
+	if s := o.Plan.Scenario; s.Clients != nil && !b.how.Preview && (!b.how.Lean || namesCapacity(cmp.Or(b.how.Sweep, s), r.System)) {
 		capacity = capacityOf(o, r)
 		if assumptions.guessLimits(&capacity, r.System) {
 			capacity = insight.Capacity{}
@@ -149,6 +149,9 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	}
 	caption := fmt.Sprintf("%s, seed %d", o.Plan.Scenario.Name, o.Plan.Seed)
 	o.Account.Figures = analysis.Figures(caption)
+	if b.how.Preview {
+		return nil
+	}
 	files, err := analysis.Files(o.Account.Figures)
 	o.Files = append(o.Files, files...)
 	return err
