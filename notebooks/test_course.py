@@ -128,7 +128,7 @@ class Packed(unittest.TestCase):
             "hog.go": ELECTION + "\nvar hog [][]byte\nfunc init() { for { hog = append(hog, make([]byte, 1<<30)) } }\n",
         }, "--timeout", "2s")
         self.assertEqual({name: points for name, (points, _) in found.items() if points != "0"}, {"ada": "100"})
-        self.assertIn("it imports os;", found["exit"][1])
+        self.assertIn("the file is refused: it imports os;", found["exit"][1])
         for name, says in {"corrupt": "does not compile", "loop": "exceeded its limit", "hog": "memory limit", "forger": "<img"}.items():
             self.assertTrue(says in (self.out / "feedback" / f"{name}.html").read_text(), name)
 

@@ -91,6 +91,7 @@ class Threads(unittest.TestCase):
         self.assertEqual((rows["untouched"]["points"], rows["solved"]["points"]), ("0", "100"))
         # A wrong answer must fail its tests, and not just fail to compile.
         self.assertEqual({name for name, row in rows.items() if row["notes"]}, {"norace", "misspelled"} & set(handins))
+        self.assertRegex(rows["norace"]["notes"], "^the file is refused: it has a //go:norace directive")
 
         page = (self.root / "grades" / rows["untouched"]["feedback"]).read_text()
         diagrams = [html.unescape(base64.b64decode(data).decode()) for data in re.findall(r'svg\+xml;base64,([^"]*)', page)]

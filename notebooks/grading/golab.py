@@ -96,9 +96,9 @@ class GoLab:
             return self._result(file.name, [], [f"the file is larger than {FILE_BYTES >> 20} MB"])
         with tempfile.TemporaryDirectory(dir=self.scratch) as directory:
             work = self._copy(pathlib.Path(directory), file.read_bytes())
-            if problem := self._forbidden(work) or self._build(work):
+            if problem := self._prepare(work):
                 self._check_tools()
-                return self._result(file.name, [], [*notes, f"the file does not compile in the lab: {problem[:SHOWN]}"])
+                return self._result(file.name, [], [*notes, problem[:SHOWN]])
             return self._result(file.name, [self._check(work, n, stage) for n, stage in enumerate(self.stages, 1)], notes)
 
     def _result(self, name: str, reports: list[labs.Report], notes: list[str]) -> Result:
@@ -121,13 +121,21 @@ class GoLab:
         """Raise a Fault unless the unsolved lab still builds. If it does not, a failed build says nothing about a hand-in."""
         with tempfile.TemporaryDirectory(dir=self.scratch) as directory:
             work = self._copy(pathlib.Path(directory), (self.folder / f"{self.lab}.go").read_bytes())
-            if problem := self._forbidden(work) or self._build(work):
+            if problem := self._prepare(work):
                 raise machine.Fault(f"the unsolved lab no longer builds: {problem[:SHOWN]}")
+
+    def _prepare(self, work: pathlib.Path) -> str:
+        """Check a file against the lab's rules, and compile it. Return a note if it cannot be tested."""
+        if reason := self._forbidden(work):
+            return f"the file is refused: {reason}"
+        if errors := self._build(work):
+            return f"the file does not compile in the lab: {errors}"
+        return ""
 
     def _forbidden(self, work: pathlib.Path) -> str:
         code, output = self._run(work, ["go", "list", "-e", "-f", '{{join .Imports "\\n"}}', "."], BUILD_SECONDS, tool=True, offline=True)
         if code:
-            return output or f"go list ended with exit status {code}"
+            return f"its imports cannot be listed: {output or f'go list ended with exit status {code}'}"
         others = sorted({line for line in output.splitlines() if not line.startswith("go: ")} - self.IMPORTS)
         return f"it imports {', '.join(others)}; a hand-in may import only {', '.join(sorted(self.IMPORTS))}" if others else ""
 

@@ -35,7 +35,7 @@ class ThreadsLab(golab.GoLab):
 
     def _forbidden(self, work: pathlib.Path) -> str:
         if NO_RACE.search((work / "threads.go").read_bytes()):
-            return "it turns the race detector off with //go:norace"
+            return "it has a //go:norace directive, which hides data races from the race detector; remove that line"
         return super()._forbidden(work)
 
     def _build(self, work: pathlib.Path) -> str:
