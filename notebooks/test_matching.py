@@ -8,19 +8,24 @@ import csv
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
+import types
 import unicodedata
 import unittest
 
 import lightcone
+import solutions
 from grading import identity, machine, notebook, roster
+from grading.course import notebooks as current_notebooks
 from labkit import variants
 
 DATA = pathlib.Path(__file__).resolve().parent / "testdata"
 NOTEBOOK = (DATA / "lab9.ipynb").read_text()
+WITHOUT_REPORTS = types.SimpleNamespace(reports=lambda *_: [])  # a checker that runs nothing
 
 
 class Matching(unittest.TestCase):
@@ -87,10 +92,51 @@ class Matching(unittest.TestCase):
         self.assertEqual(row["points"], "")
         self.assertIn("another course", row["notes"])
 
+    def test_the_teacher_releases_a_notebook_of_another_course(self):
+        course = self.pack("--roster", DATA / "canvas.csv")
+        self.write("zmueller.ipynb", json.dumps(json.loads(NOTEBOOK) | {"metadata": {"lightcone": {"course": "another"}}}))
+        lab = notebook.NotebookLab(9, course, WITHOUT_REPORTS)
+        student = roster.identify("zmueller.ipynb", False)
+
+        def grade(matches):
+            return lab.grade([self.dir / "zmueller.ipynb"], identity.of_class(course, {student: "zmueller"}, matches)[student])
+
+        self.assertIn("--match", grade({})["notes"][0])
+        self.assertNotIn("held", grade({"zmueller": "zmueller"}))
+
     def test_a_read_error_is_not_a_zero(self):
-        lab = notebook.NotebookLab(9, variants.Course(), None)
-        with self.assertRaises(machine.Fault):
-            lab.grade([self.dir / "vanished.ipynb"], identity.Identity("zmueller"))
+        lab = notebook.NotebookLab(9, variants.Course(), WITHOUT_REPORTS)
+        self.write("draft.ipynb", NOTEBOOK)
+        for names in (["vanished.ipynb"], ["vanished.ipynb", "draft.ipynb"]):
+            with self.assertRaises(machine.Fault, msg=names):
+                lab.grade([self.dir / name for name in names], identity.Identity("zmueller"))
+
+    def test_an_id_or_an_empty_cell_is_not_an_answer(self):
+        opened = solutions.filled(current_notebooks()[9], solutions.student_cell(9, "zmueller"))
+        self.write("opened.ipynb", json.dumps(opened | {"cells": [*opened["cells"], {"cell_type": "code", "source": ""}]}))
+        self.write("solved.ipynb", NOTEBOOK)
+        lab = notebook.NotebookLab(9, variants.Course(), WITHOUT_REPORTS)
+        result = lab.grade([self.dir / "opened.ipynb", self.dir / "solved.ipynb"], identity.Identity("zmueller"))
+        self.assertEqual(result["notebook"], "solved.ipynb")
+
+    def test_the_option_for_a_mistyped_id_grades_what_the_student_solved(self):
+        course = self.pack("--roster", DATA / "canvas.csv")
+        student = roster.identify("müllerzoë_4101_5_a.ipynb", False)
+        note = identity.of_class(course, {student: "zmuller"})[student].note
+        hand_in, text = re.search(r"--match (\w+)=(\w+)", note).groups()
+        self.assertEqual(identity.of_class(course, {student: "zmuller"}, {hand_in: text})[student].id, "zmuller")
+
+    def test_an_honest_id_is_not_overruled(self):
+        self.write("first.csv", "name,email\nAna García,ag1@u.example\nAna María García,ag2@u.example\nJo Smith,js@cs.example\n")
+        self.write("later.csv", "name,email\nJay Sato,js@math.example\nAna García,ag3@u.example\n")
+        first = self.pack("--roster", "first.csv")
+        later = self.pack("--course", "c/teacher/course.json", "--roster", "later.csv", name="later")
+        for course, student, claimed in [
+            (first, roster.identify("Ana García_7_assignsubmission_file", True), "ag2"),  # Moodle omits her middle name
+            (later, roster.identify("Jay Sato_7_assignsubmission_file", True), "js"),  # the newcomer's address starts alike
+            (later, roster.on_gradescope([{"email": "ag3@u.example"}]), "Ana García"),
+        ]:
+            self.assertIsNone(identity.of_class(course, {student: claimed})[student].id, claimed)
 
     def test_headings_in_german(self):
         self.assertEqual(set(self.pack("--roster", DATA / "semicolons-german.csv").students.values()), {0, 1})
@@ -111,6 +157,7 @@ class Matching(unittest.TestCase):
             ("eve.ipynb", "zm", None), ("LATE_anon_aB3dE_5_a.ipynb", "so", 1), ("Participant_7_assignsubmission_file", "so", 1),
             ("anon_aB3dE_5_a.ipynb", "", None), ("müllerzoë_11_5_a.ipynb", "mistyped", None),
             ("Bob So_7_assignsubmission_file", "so", None), ("so_lab9.ipynb", "so", 1),
+            ("Siobhán Mary OBrien-Ng_7_assignsubmission_file", "so", 1), ("Zoe Anna Mueller_7_assignsubmission_file", "zm", 0),
         ]:
             self.assertEqual(owners({name: claimed}), [place], name)
         self.assertEqual(owners({"anon_aaaaa_5_a.ipynb": "zm", "anon_bbbbb_6_a.ipynb": "11"}), [None, None])

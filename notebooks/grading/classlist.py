@@ -4,7 +4,7 @@ import collections
 import re
 import unicodedata
 
-from labkit.variants import Course
+from labkit.variants import Course, normalized
 
 GERMAN = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue"})
 UNDECOMPOSED = str.maketrans({"ø": "o", "ł": "l", "đ": "d", "ð": "d", "ı": "i", "æ": "ae", "œ": "oe", "þ": "th"})
@@ -14,9 +14,13 @@ def _words(name: str) -> list[str]:
     return re.sub(r"[,._\-]", " ", unicodedata.normalize("NFKC", name).casefold()).split()
 
 
+def _letters(word: str) -> str:
+    return "".join(c for c in word if unicodedata.category(c)[0] in "LMN" and c != "ʼ")
+
+
 def _exact(name: str) -> set[str]:
     """Return a name's letters, starting at each of its words. Canvas writes "O'Brien, Zoë" as obrienzoë, and Moodle as Zoë OBrien."""
-    words = ["".join(c for c in word if unicodedata.category(c)[0] in "LMN" and c != "ʼ") for word in _words(name)]
+    words = [_letters(word) for word in _words(name)]
     return {"".join(words[i:] + words[:i]) for i in range(len(words))} - {""}
 
 
@@ -27,6 +31,12 @@ def _unaccented(text: str) -> str:
 def _loose(name: str) -> set[str]:
     """Return the forms of _exact as a system without accents writes them."""
     return {_unaccented(form) for text in _exact(name) for form in (text, text.translate(GERMAN))}
+
+
+def _loose_words(name: str) -> list[set[str]]:
+    """Return a name's words without punctuation, once for each way of writing it without accents."""
+    words = {_letters(word) for word in _words(name)} - {""}
+    return [{_unaccented(word) for word in words}, {_unaccented(word.translate(GERMAN)) for word in words}]
 
 
 def _spellings(name: str) -> set[str]:
@@ -71,10 +81,14 @@ class ClassList:
 
     def resembles(self, name: str, place: int) -> bool:
         """Report whether a name is a student's name with words added or left out."""
-        words = set(map(_unaccented, _words(name)))
         names = self.course.listed[place][1] if place < len(self.course.listed) else []
-        listed = [set(map(_unaccented, _words(other))) for other in names]
-        return any(len(words & other) >= 2 and (words <= other or other <= words) for other in listed)
+        listed = [words for other in names for words in _loose_words(other)]
+        return any(len(words & other) >= 2 and (words <= other or other <= words) for words in _loose_words(name) for other in listed)
+
+    def is_alias(self, text: str, place: int) -> bool:
+        """Report whether a text is a student's name, or the part of their address before the @. Another student may own it."""
+        ids = self.course.listed[place][0] if place < len(self.course.listed) else []
+        return normalized(text) in {listed.partition("@")[0] for listed in ids} or place in self.by_name(text)
 
     def includes_id(self, name: str, place: int) -> bool:
         """Report whether a word of a name is a student's id."""

@@ -14,6 +14,7 @@ from .roster import Account, Student
 class Identity:
     id: str | None  # None if the hand-in is held for the teacher
     note: str = ""
+    is_confirmed: bool = False  # the teacher gave the id with --match
 
 
 def _same(course: Course, a: str, b: str) -> bool:
@@ -33,6 +34,13 @@ def _overruled(course: Course, claimed: str, actual: str) -> Identity:
 def _held(student: Student, claimed: str, why: str) -> Identity:
     option = shlex.quote(f"{student.id}=ID")
     return Identity(None, f"held for the teacher: {why}; {_has(claimed)}; to grade it, pass --match {option} with the student's id")
+
+
+def _held_unlisted(student: Student, claimed: str, why: str) -> Identity:
+    """Hold a notebook with an unlisted id. Its answers are for that id's parameters, so the student's listed id would fail them."""
+    option = shlex.quote(f"{student.id}={claimed}")
+    return Identity(None, f"held for the teacher: {why}; {_has(claimed)}, which is not in the class list; "
+                          f"to grade it with the parameters that the notebook showed, pass --match {option}")
 
 
 def _own_id(student: Student, claimed: str) -> bool:
@@ -62,22 +70,28 @@ def _in_class_list(listed: ClassList, student: Student, claimed: str) -> tuple[I
     """Return a hand-in's identity, its place in the class list, and whether an id from the platform confirms that place."""
     course = listed.course
     place = course.place(claimed)
+    is_unlisted = place is None and bool(claimed.strip())
+    held = _held_unlisted if is_unlisted else _held
     found = [_candidates(listed, account) for account in student.accounts()]
     places, by_id = next((match for match in found if match[0] == {place}), (set().union(*(match[0] for match in found)), False))
     by_id = by_id or len(found) == 1 and found[0][1]
     if len(places) > 1:
         ids = " and ".join(repr(listed.ids[other]) for other in sorted(places))
-        return _held(student, claimed, f"it matches the students {ids}"), None, False
+        return held(student, claimed, f"it matches the students {ids}"), None, False
     if not places:
         if place is not None and _may_own(listed, student, place):
             return Identity(claimed, f"the notebook was checked with its own id, {claimed!r}"), place, False
         why = "it is anonymous" if student.is_anonymous() else f"{student.name!r} is not in the class list"
-        return _held(student, claimed, why), None, False
+        return held(student, claimed, why), None, False
     owner = min(places)
     if place is None and student.system == "gradescope" and _own_id(student, claimed):
         return Identity(claimed), owner, by_id
-    if place is None and claimed.strip():  # a mistyped id, whose parameters the student has solved, or a namesake who is not listed
-        return _held(student, claimed, f"it matches the student {listed.ids[owner]!r}, but its id is not in the class list"), None, False
+    if is_unlisted:  # a mistyped id, or a namesake who is not listed
+        return held(student, claimed, f"it matches the student {listed.ids[owner]!r}"), None, False
+    if place is not None and place != owner:  # a copy, unless one of the two students is easily taken for the other
+        if listed.is_alias(claimed, owner) or not by_id and listed.resembles(student.name, place):
+            why = f"it matches the student {listed.ids[owner]!r}, but its id selects the parameters of a student with a similar name or id"
+            return held(student, claimed, why), None, False
     return _overruled(course, claimed, listed.ids[owner]), owner, by_id
 
 
@@ -122,5 +136,5 @@ def of_class(course: Course, claims: Mapping[Student, str], matches: Mapping[str
             if course.students and course.place(text) is None and not _same(course, text, claimed):
                 identities[student] = _held(student, claimed, f"--match gives it the id {text!r}, which is not in the class list")
             else:
-                identities[student] = _overruled(course, claimed, text)
+                identities[student] = dataclasses.replace(_overruled(course, claimed, text), is_confirmed=True)
     return identities

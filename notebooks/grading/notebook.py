@@ -1,12 +1,16 @@
 """Grades the hand-ins of a notebook lab."""
 
 import pathlib
+import re
 
 from labkit.variants import Course
 
 from . import checker, course, handin, machine
 from .identity import Identity
 from .outputs import Result
+
+FOREIGN = "the notebook is from the student folder of another course, whose parameters differ"
+ID_CELL = re.compile(r"\s*from labs import Lab\s+lab = Lab\(.*\)\s*")
 
 
 def candidates(files: list[pathlib.Path]) -> list[pathlib.Path]:
@@ -47,15 +51,17 @@ class NotebookLab:
         if work.lab not in (self.lab, None):
             notes.append(f"the notebook is for lab {work.lab}, and was graded as lab {self.lab}")
         is_foreign = bool(work.course) and work.course != self.course.hash("course")
-        if is_foreign:
-            notes.append("held for the teacher: the notebook is from the student folder of another course, whose parameters differ; "
-                         "to grade it, pass that course's course.json as --course")
+        if is_foreign and identity.is_confirmed:
+            notes.append(FOREIGN)
+        elif is_foreign:
+            identity = Identity(None, f"held for the teacher: {FOREIGN}; to grade it, pass that course's course.json as --course, "
+                                      "or pass --match HAND-IN=ID for this course's parameters")
         if work.student is None and self.lab in course.notebooks(version_1=True) and not self.course.key:
             variant = None
         elif identity.note:
             notes.append(identity.note)
         result["written"] = handin.written(work, self.lab, variant is None)
-        if identity.id is None or is_foreign:
+        if identity.id is None:
             return result | {"points": None, "held": True, "notes": notes}
         return result | checker.score(self.lab, self.grader.reports(work, self.lab, variant), variant) | {"notes": notes}
 
@@ -67,7 +73,10 @@ class NotebookLab:
         """Prefer a notebook of this lab, and then one with answers in it."""
         try:
             work = handin.read(file)
+        except handin.Inaccessible:  # it may be the right one, so grade reports the failure instead of scoring another
+            return False, False
         except handin.Unreadable:
             return True, True
         given = course.sources(self.lab, "code", work.student is None and self.lab in course.notebooks(version_1=True))
-        return work.lab != self.lab, all(cell.source in given for cell in work.cells if cell.kind == "code")
+        own = [cell.source for cell in work.cells if cell.kind == "code" and cell.source not in given]
+        return work.lab != self.lab, not any(source.strip() and not ID_CELL.fullmatch(source) for source in own)
