@@ -4,14 +4,17 @@
 import argparse
 import contextlib
 import csv
+import functools
 import io
 import json
+import math
 import os
 import pathlib
 import shlex
 import shutil
 import sys
 import tempfile
+import types
 import unittest
 from unittest import mock
 
@@ -27,6 +30,30 @@ def notebook(*sources):
     return json.dumps({"metadata": {"lightcone": {"lab": 3}}, "cells": [{"cell_type": "code", "source": source} for source in sources]})
 
 
+class StagedDeadline(machine.Deadline):
+    """A deadline whose clock is paused until its process hangs, and then runs out at once.
+
+    A process announces a hang by creating a file in folder, named after the deadline's pid. It then prints, which wakes the grader.
+    """
+
+    def __init__(self, folder, pid, seconds):
+        super().__init__(pid, seconds)
+        self.announcement = folder / str(pid)
+
+    def passed(self):
+        if self.announcement.exists():
+            for _ in range(math.ceil(self.limit / machine.TICK)):
+                while not self.is_blocked():
+                    os.sched_yield()
+                self.looked -= machine.TICK
+                super().passed()
+        return super().passed()
+
+    def is_blocked(self):
+        states = [machine._fields(pathlib.Path(f"/proc/{process.pid}"))[0] for process in machine._tree(self.pid)]
+        return set(states) <= {b"S", b"T"}
+
+
 @unittest.skipUnless(sys.platform == "linux", "needs /proc")
 class Faults(unittest.TestCase):
     def setUp(self):
@@ -37,7 +64,9 @@ class Faults(unittest.TestCase):
         self.command = lightcone.command()
         self.addCleanup(lightcone.command.cache_clear)
         stack.enter_context(mock.patch.dict(os.environ, LIGHTCONE=self.command))
-        stack.enter_context(mock.patch.object(machine, "SHORTEST", 1))
+        stack.enter_context(mock.patch.object(machine, "time", types.SimpleNamespace(monotonic=lambda: 0.0)))
+        stack.enter_context(mock.patch.object(machine, "Deadline", functools.partial(StagedDeadline, self.dir)))
+        stack.enter_context(mock.patch.object(machine, "SHORTEST", 4))  # each tick reads all of /proc
         self.options = argparse.Namespace(path=self.dir / "submission", out=str(self.dir / "grades"), lab="3", course="", assignment="",
                                           first=1, last=2, seconds=0.25, megabytes=2048, workers=1, matches={})
 
@@ -47,6 +76,11 @@ class Faults(unittest.TestCase):
         file.write_text(f'#!/bin/sh\n{script}\nexec {shlex.quote(program)} "$@"\n')
         file.chmod(0o755)
         return str(file)
+
+    def hanging(self, statement):
+        """Return a notebook whose answer to exercise 2 announces a hang, and then runs a statement. Its parent is the grader's guard."""
+        announce = f"pathlib.Path({str(self.dir)!r}, str(os.getppid())).touch(); print(flush=True)"
+        return notebook(f"import os, pathlib, signal\ndef answer_2(events):\n    {announce}\n    {statement}", PAIR)
 
     def grade(self, files):
         """Return the exit code, and the points and notes by student."""
@@ -59,8 +93,8 @@ class Faults(unittest.TestCase):
 
     def test_only_the_students_own_failures_cost_points(self):
         code, found = self.grade({
-            "sleeps.ipynb": notebook("import os\ndef answer_2(events):\n    os.read(os.pipe()[0], 1)", PAIR),
-            "stalled.ipynb": notebook("import os, signal\ndef answer_2(events):\n    os.kill(os.getpid(), signal.SIGSTOP)", PAIR),
+            "sleeps.ipynb": self.hanging("signal.pause()"),
+            "stalled.ipynb": self.hanging("os.kill(os.getpid(), signal.SIGSTOP)"),
             "killed.ipynb": notebook("import os, signal\ndef answer_2(events):\n    os.kill(os.getpid(), signal.SIGKILL)", PAIR),
             "full.ipynb": notebook("answer_1 = open('/dev/full', 'wb', buffering=0).write(b'x')", PAIR)})
         self.assertEqual((code, found["sleeps"]), (batch.UNFINISHED, ("3", "")))
@@ -70,12 +104,13 @@ class Faults(unittest.TestCase):
         self.assertEqual([file.name for file in (self.dir / "grades" / "results").iterdir()], ["sleeps.json"])
 
     def test_a_failed_simulation_is_tried_again(self):
-        for script in ("read _ < fifo", "kill -KILL $$", "echo 'write out: no space left on device' >&2; exit 2"):
+        for script in (": > $$; echo; read _ < fifo", "kill -KILL $$", "echo 'write out: no space left on device' >&2; exit 2"):
             os.environ["LIGHTCONE"] = self.wrap(self.command, f"cd {self.dir}; [ -p fifo ] || mkfifo fifo; {script}")
             lightcone.command.cache_clear()
             with mock.patch.object(simulator, "SECONDS", 0.25):
                 code, found = self.grade({"ada.ipynb": notebook(PAIR)})
             self.assertEqual((code, found["ada"][0]), (batch.UNFINISHED, ""), script)
+            self.assertIn("the grader failed", found["ada"][1])
         self.wrap(self.command, "")
         self.assertEqual(self.grade({}), (0, {"ada": ("3", "")}))
 
