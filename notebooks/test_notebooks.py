@@ -254,18 +254,23 @@ def main(arguments):
 
     def run(job):
         began = time.monotonic()
-        done = subprocess.run([sys.executable, __file__, job[0].__name__, str(job[1]), *SAMPLE], capture_output=True, text=True)
-        return job, done, time.monotonic() - began
+        test, number = job
+        if test in EXECUTED:  # these measure the CPU time of their process's children, so each needs a process of its own
+            done = subprocess.run([sys.executable, __file__, test.__name__, str(number), *SAMPLE], capture_output=True, text=True)
+            problems = [done.stdout + done.stderr] if done.returncode else []
+        else:
+            problems = list(test(number, notebooks()[number]))
+        return job, problems, time.monotonic() - began
 
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         others = {name: pool.submit(subprocess.run, [sys.executable, HERE / f"test_{name}.py"], capture_output=True, text=True)
                   for name in ([] if arguments else ["grading", "course", "faults", "matching"])}
-        for (test, number), done, seconds in pool.map(run, jobs):
-            failed += done.returncode != 0
-            print(f"{'FAIL' if done.returncode else 'ok':4}  {notebooks()[number].stem:32} {seconds:5.1f} s  {test.__doc__}", flush=True)
-            if done.returncode:
-                print(done.stdout + done.stderr, flush=True)
+        for (test, number), problems, seconds in pool.map(run, jobs):
+            failed += bool(problems)
+            print(f"{'FAIL' if problems else 'ok':4}  {notebooks()[number].stem:32} {seconds:5.1f} s  {test.__doc__}", flush=True)
+            if problems:
+                print("\n".join(problems), flush=True)
     for name, other in others.items():
         done = other.result()
         failed += done.returncode != 0
