@@ -23,7 +23,7 @@ SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/dist ./models/clock ./mo
 SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
-               sed "s,$$(go list -m)/,./,g" | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
+               tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
 .PHONY: help run hunt bugs swarm alarms test long large check lint api coverage claims maelstrom study-commands studies tutorial corpus subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain rare-window newest real-alarms etcd-availability real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean
