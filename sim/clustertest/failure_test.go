@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"log"
 	"net"
 	"net/http"
@@ -218,6 +219,26 @@ func TestDataRaces(t *testing.T) {
 		time.Sleep(time.Second) // the order is fixed, but nothing synchronizes the two writes
 		spins++
 	}), "^seed 1: data race", "failure_test.go")
+}
+
+// A file or connection may be closed while another goroutine uses it, so the patch must add no race of its own there.
+func TestUseAfterAConcurrentCloseIsNoDataRace(t *testing.T) {
+	if !clustertest.RaceEnabled {
+		t.Skip("needs -race")
+	}
+	passes(t, 1, alone(func() {
+		file := must(os.Create("file"))
+		conn := must(net.Dial("udp", "127.0.0.1:7"))
+		for _, stream := range []io.ReadWriteCloser{file, conn} {
+			go stream.Close()
+			time.Sleep(time.Second) // the order is fixed, but nothing synchronizes the goroutines
+			_, writeErr := stream.Write([]byte("x"))
+			_, readErr := stream.Read(make([]byte, 1))
+			if writeErr == nil || readErr == nil {
+				clustertest.Fail("closed", "Write returned %v, and Read %v", writeErr, readErr)
+			}
+		}
+	}))
 }
 
 // forgetful fails if its node has restarted.
