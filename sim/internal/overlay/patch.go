@@ -214,7 +214,7 @@ var clusterEdits = []edit{
 
 	// Nodes share os.Stdout and os.Stderr, so their locks count like a sync.Mutex; see kernel/delay.go.
 	first("internal/poll/fd_unix.go", "FD.Write",
-		"if runtime.SimNode() != 0 && (fd.Sysfd == 1 || fd.Sysfd == 2) { runtime.SimLocked(1); defer runtime.SimLocked(-1) }"),
+		"if runtime.SimNode() != 0 && fd.simIsOutput() { runtime.SimLocked(1); defer runtime.SimLocked(-1) }"),
 
 	// A check on the host may need a lock that a delayed goroutine holds.
 	first("runtime/sema.go", "semacquire1", "if getg() == sim.host && reason.isMutexWait() { sim.beforeLockWait() }"),
