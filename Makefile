@@ -40,8 +40,15 @@ hunt: ## hunt a thousand seeds of raft-wan on all cores
 bugs: ## count the seeds needed to catch each planted bug
 	go run ./cmd/lightcone bugs
 
-swarm: ## hunt every planted bug without hints, and check RUNS (10000) runs of each correct protocol
-	go run ./cmd/lightcone bugs --swarm --runs $(RUNS) --out out/bugs
+# etcd's Raft has a real bug (docs/etcd-raft-async-storage.md), so the command exits with 1. The target accepts only that failure.
+swarm: ## hunt every planted bug without hints, and check RUNS (10000) runs of each correct protocol (half a CPU hour)
+	go build -o bin/lightcone ./cmd/lightcone
+	@mkdir -p out
+	bin/lightcone bugs --swarm --runs $(RUNS) --out out/bugs >out/bugs.txt || [ $$? = 1 ]
+	@cat out/bugs.txt
+	@grep -Eq '^([0-9]+) of \1 caught' out/bugs.txt
+	@! awk '/^[a-z]/ { protocol = $$1 } $$1 == "(none)" && $$4 != "nothing" { print protocol ":" $$0 }' out/bugs.txt | \
+		grep -v '^etcdraft:.* election safety'
 
 alarms: ## check that RUNS (10000) random scenarios of every protocol raise no false alarm
 	go test -count=1 -timeout 24h -v -run NoFalseAlarm ./experiments -experiments.random $(RUNS)
