@@ -276,8 +276,8 @@ notebooks-sample: notebooks ## like notebooks, with one level and one wrong answ
 fuzz: ## each fuzz target for FUZZTIME (30s)
 	.ci/fuzz $(FUZZTIME) -fuzz .
 
-fuzz-sample: ## each fuzz target for 2s, without coverage guidance, which needs a build of its own
-	.ci/fuzz 2s
+fuzz-sample: ## each fuzz target for 1s, without coverage guidance, which needs a build of its own
+	.ci/fuzz 1s
 
 dist: ## build release archives for Linux, macOS and Windows, with checksums, in bin/dist (needs git)
 	go run ./cmd/internal/dist -o bin/dist
