@@ -13,6 +13,7 @@ import (
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/generals"
+	"lightcone/protocols/pingpong"
 	"lightcone/protocols/primarybackup"
 	"lightcone/sim"
 	simexplore "lightcone/sim/explore"
@@ -21,7 +22,8 @@ import (
 
 func open(t *testing.T, file string, sets ...string) *scenario.Scenario {
 	t.Helper()
-	catalog, err := scenario.NewCatalog([]declare.Protocol{generals.Protocol(), primarybackup.Protocol(), chord.Protocol()}, nil)
+	protocols := []declare.Protocol{generals.Protocol(), primarybackup.Protocol(), chord.Protocol(), pingpong.Protocol()}
+	catalog, err := scenario.NewCatalog(protocols, nil)
 	require.NoError(t, err)
 	s, _, err := catalog.Open(file, sets...)
 	require.NoError(t, err)
@@ -84,6 +86,12 @@ func TestLivenessThatTheDurationCutsShortIsUndecided(t *testing.T) {
 	e := explored(t, open(t, "generals.yaml", "duration=20ms"), explore.Budget{})
 	require.Equal(t, sim.Undecided, e.Verdict)
 	require.ErrorContains(t, e.Err(), "all loyal generals decide: some run reaches its end")
+}
+
+// The reply arrives after 8 to 28 ms, so a shorter run may end with or without it.
+func TestLivenessThatASlowMessageCutsShortIsUndecided(t *testing.T) {
+	require.Equal(t, sim.Pass, explored(t, open(t, "pingpong.yaml", "duration=28ms"), explore.Budget{}).Verdict)
+	require.Equal(t, sim.Undecided, explored(t, open(t, "pingpong.yaml", "duration=27ms"), explore.Budget{}).Verdict)
 }
 
 // Chord's ring is never ideal for good, since any join or failure undoes that.

@@ -34,8 +34,8 @@
 // # Properties
 //
 // An Always property is checked after every step. An Eventually property must have held by the time a run becomes
-// quiescent. It is not checked for runs that go on forever or reach Config.Until. The counters of a sim.View (Stats,
-// Events) are not part of a state.
+// quiescent. It is undecided if a run can reach Config.Until while it does not hold, and is not checked for runs that go
+// on forever. The counters of a sim.View (Stats, Events) are not part of a state.
 //
 // The internal state of a stateful property (sim.Property.Fresh) cannot be compared. The search checks such a property
 // along one complete run through each step, so any violation is real. If there is no violation, a second search

@@ -16,7 +16,7 @@ type move struct {
 }
 
 // moves returns every possible next step from s, which must be the state of the driver's world. cut reports that
-// further steps lie beyond the end of the run.
+// the next step can lie beyond the end of the run.
 func (d *driver) moves(s *state) (moves []move, cut bool) {
 	if s.depth < 0 {
 		return []move{{Step{Do: Start, Node: sim.Nobody}, s.zone, present}}, false
@@ -29,13 +29,17 @@ func (d *driver) moves(s *state) (moves []move, cut bool) {
 		if !ok {
 			return
 		}
-		first, _ := z.span(time)
+		first, last := z.span(time)
 		until := min(d.cfg.Until, endOfTime)
 		if first > endOfTime || until > 0 && first > until {
 			cut = true
 			return
 		}
 		if until > 0 {
+			// The event may come before or after the end. A delay without a bound is assumed to end in time.
+			if time != present && until < last && last <= endOfTime {
+				cut = true
+			}
 			z = z.with(time, origin, int64(until))
 		}
 		for _, step := range steps {

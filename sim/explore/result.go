@@ -141,6 +141,8 @@ func (s *search) claim(name string, mode sim.Mode, held bool) Claim {
 		return Claim{sim.Undecided, name, fmt.Sprintf("stateful: holds in one run to each state, and in all runs up to step %d", s.Depth)}
 	case !s.exhaustive():
 		return Claim{sim.Undecided, name, "not violated so far"}
+	case mode == sim.Eventually && s.traits&goesOn != 0:
+		return Claim{sim.Pass, name, "in every run that becomes quiescent or reaches its end"}
 	case mode == sim.Eventually:
 		return Claim{sim.Pass, name, "in every run that becomes quiescent"}
 	}
