@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -136,7 +137,9 @@ class Matching(unittest.TestCase):
             (later, roster.identify("Jay Sato_7_assignsubmission_file", True), "js"),  # the newcomer's address starts alike
             (later, roster.on_gradescope([{"email": "ag3@u.example"}]), "Ana García"),
         ]:
-            self.assertIsNone(identity.of_class(course, {student: claimed})[student].id, claimed)
+            who = identity.of_class(course, {student: claimed})[student]
+            self.assertIsNone(who.id, claimed)
+            self.assertIn("--match " + shlex.quote(f"{student.id}={claimed}"), who.note)
 
     def test_headings_in_german(self):
         self.assertEqual(set(self.pack("--roster", DATA / "semicolons-german.csv").students.values()), {0, 1})

@@ -36,11 +36,14 @@ def _held(student: Student, claimed: str, why: str) -> Identity:
     return Identity(None, f"held for the teacher: {why}; {_has(claimed)}; to grade it, pass --match {option} with the student's id")
 
 
-def _held_unlisted(student: Student, claimed: str, why: str) -> Identity:
-    """Hold a notebook with an unlisted id. Its answers are for that id's parameters, so the student's listed id would fail them."""
+def _as_shown(student: Student, claimed: str) -> str:
+    """Say how to grade a notebook with its own id. An honest student's answers are for that id's parameters, and for no others."""
     option = shlex.quote(f"{student.id}={claimed}")
-    return Identity(None, f"held for the teacher: {why}; {_has(claimed)}, which is not in the class list; "
-                          f"to grade it with the parameters that the notebook showed, pass --match {option}")
+    return f"to grade it with the parameters that the notebook showed, pass --match {option}"
+
+
+def _held_unlisted(student: Student, claimed: str, why: str) -> Identity:
+    return Identity(None, f"held for the teacher: {why}; {_has(claimed)}, which is not in the class list; {_as_shown(student, claimed)}")
 
 
 def _own_id(student: Student, claimed: str) -> bool:
@@ -91,7 +94,8 @@ def _in_class_list(listed: ClassList, student: Student, claimed: str) -> tuple[I
     if place is not None and place != owner:  # a copy, unless one of the two students is easily taken for the other
         if listed.is_alias(claimed, owner) or not by_id and listed.resembles(student.name, place):
             why = f"it matches the student {listed.ids[owner]!r}, but its id selects the parameters of a student with a similar name or id"
-            return held(student, claimed, why), None, False
+            note = f"held for the teacher: {why}; {_as_shown(student, claimed)}; if it is a copy, pass the student's own id instead"
+            return Identity(None, note), None, False
     return _overruled(course, claimed, listed.ids[owner]), owner, by_id
 
 

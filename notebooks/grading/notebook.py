@@ -52,7 +52,7 @@ class NotebookLab:
             notes.append(f"the notebook is for lab {work.lab}, and was graded as lab {self.lab}")
         is_foreign = bool(work.course) and work.course != self.course.hash("course")
         if is_foreign and identity.is_confirmed:
-            notes.append(FOREIGN)
+            notes.append(f"{FOREIGN}; it was checked with this course's parameters, so right answers may have failed")
         elif is_foreign:
             identity = Identity(None, f"held for the teacher: {FOREIGN}; to grade it, pass that course's course.json as --course, "
                                       "or pass --match HAND-IN=ID for this course's parameters")
