@@ -48,7 +48,7 @@ swarm: ## hunt every planted bug without hints, and check RUNS (10000) runs of e
 	@cat out/bugs.txt
 	@grep -Eq '^([0-9]+) of \1 caught' out/bugs.txt
 	@! awk '/^[a-z]/ { protocol = $$1 } $$1 == "(none)" && $$4 != "nothing" { print protocol ":" $$0 }' out/bugs.txt | \
-		grep -v '^etcdraft:.* election safety'
+		grep -v '^etcdraft:.* election safety at seed 1695$$'
 
 alarms: ## check that RUNS (10000) random scenarios of every protocol raise no false alarm
 	go test -count=1 -timeout 24h -v -run NoFalseAlarm ./experiments -experiments.random $(RUNS)

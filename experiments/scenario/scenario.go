@@ -448,7 +448,7 @@ type Execution struct {
 	Watch  Watch    // monitors the run in progress; may be nil
 
 	Recorder *trace.Recorder // with Record: if not nil, it is reset and used, so that an observer can steer it during the run
-	Preview  bool            // with services: leave out the files, and the load test, which takes several more simulations
+	Preview  bool            // with services: leave out their files, and the load test, which takes several more simulations
 
 	Reports any // what a System reports during the run, such as spans; set by the System's own package
 
