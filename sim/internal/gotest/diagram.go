@@ -56,10 +56,10 @@ type diagram struct {
 }
 
 // diagram returns the explanation as SVG.
-func (x *explanation) diagram(test string, c *cast) string {
+func (x *explanation) diagram(test string, c *cast, goroot string) string {
 	d := &diagram{explanation: x, cast: c, sources: map[string][]string{}}
 	if x.symptom == raceSymptom {
-		d.race = accessesOf(x.message, x.in.job.Module)
+		d.race = accessesOf(x.message, x.in.job.Module, goroot)
 	}
 	// A race is reported only when the test ends, so the last steps say nothing about it.
 	if d.race == nil || len(d.holds) > 0 {

@@ -104,7 +104,7 @@ func (s *session) saveFiles(ctx context.Context, r *record, o *outcome, x *expla
 		lines = append(lines, what+": "+file)
 	}
 	if x != nil {
-		save("diagram", "svg", x.diagram(r.name, c))
+		save("diagram", "svg", x.diagram(r.name, c, s.builder.GOROOT))
 	}
 	save("log", "log", o.in.log.text()+allStacks(o.in.Goroutines))
 	if s.Debug {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lightcone/sim/internal/guest"
-	"lightcone/sim/internal/kernel"
 )
 
 // This file draws the two accesses of a data race. They are not switch points, so a trace does not have them.
@@ -26,11 +25,11 @@ var (
 )
 
 // accessesOf returns the two accesses in a report of the race detector, the earlier one first. It returns nil if the
-// report lacks the program's line for either.
-func accessesOf(report, module string) []access {
+// report lacks the program's line for either. goroot is that of the toolchain that built the test.
+func accessesOf(report, module, goroot string) []access {
 	var all []access
 	for _, m := range raceAccess.FindAllStringSubmatch(report, -1) {
-		own := guest.OwnFrames(raceFrames(m[3]), module)
+		own := guest.OwnFrames(raceFrames(m[3], goroot), module)
 		if len(own) > 0 {
 			all = append(all, access{kind: strings.ToLower(m[1]), goroutine: m[2], frame: own[0]})
 		}
@@ -42,10 +41,10 @@ func accessesOf(report, module string) []access {
 	return all
 }
 
-func raceFrames(stack string) (all []guest.Frame) {
+func raceFrames(stack, goroot string) (all []guest.Frame) {
 	for _, m := range raceFrame.FindAllStringSubmatch(stack, -1) {
 		line, _ := strconv.Atoi(m[3]) // it has only digits
-		standard := strings.HasPrefix(m[2], kernel.StandardFolder)
+		standard := strings.HasPrefix(m[2], goroot+"/src/")
 		all = append(all, guest.Frame{Function: m[1], File: m[2], Line: line, Standard: standard})
 	}
 	return all
