@@ -15,6 +15,9 @@ import (
 )
 
 func goroot(t *testing.T) string {
+	if runtime.GOARCH == "wasm" {
+		t.Skip("WebAssembly cannot start the go command")
+	}
 	out, err := exec.Command("go", "env", "GOROOT").Output()
 	require.NoError(t, err)
 	return strings.TrimSpace(string(out))
