@@ -39,7 +39,7 @@ func rename(to string) error {
 		return fmt.Errorf("%w; run this in the root of the repository", err)
 	}
 	from := modfile.ModulePath(mod)
-	tracked, err := exec.Command("git", "ls-files", "-z", "*.go", "*.md", "*/go.mod", "Makefile").Output()
+	tracked, err := exec.Command("git", "ls-files", "-z", "*.go", "*.go.txt", "*.py", "*.md", "*/go.mod", "Makefile").Output()
 	if err != nil {
 		return fmt.Errorf("git ls-files: %w; run this in a git checkout", err)
 	}
@@ -76,6 +76,6 @@ func rename(to string) error {
 // rewrite replaces the module path in the import paths that a text mentions. It leaves other uses of the name alone, such as the
 // command's name and the keys of file formats.
 func rewrite(text []byte, from, to string) []byte {
-	paths := regexp.MustCompile(`(?m)(^|[^\w./-])` + regexp.QuoteMeta(from) + `(/(?:(?:sim|protocols|models|cmd|experiments|notebooks)\b|\.\.\.))`)
+	paths := regexp.MustCompile(`(?m)(^|[^\w./-])` + regexp.QuoteMeta(from) + `(/(?:(?:sim|protocols|models|cmd|experiments|notebooks|internal)\b|\.\.\.))`)
 	return paths.ReplaceAll(text, []byte("${1}"+to+"${2}"))
 }
