@@ -64,6 +64,7 @@ var floors = [][]string{
 	{"document", "figure", "table"},
 	{"assumed", "formula", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/uptime"},
+	{"scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render"},
 	{"scenario"},
 	{"maelstrom/internal/lockstep"},
 	{"maelstrom/internal/cluster"},

@@ -74,7 +74,7 @@ func (c *checker) endless() {
 
 // heals checks that each heal that gives a name comes after the start of a partition or disturbance with that name.
 func (c *checker) heals() {
-	if c.files.saved {
+	if c.files.Saved {
 		return
 	}
 	names, began := (&fault.Agenda{Faults: specs(c.Faults)}).Begun()

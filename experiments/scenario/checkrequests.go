@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/models/workload"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -25,9 +26,9 @@ func (c *checker) refuseKeys(path, why, want string, keys ...string) {
 // requests reads clients.trace. It divides the requests of a request log among the clients.
 func (c *checker) requests() {
 	const path = "$.clients.trace"
-	text, file, ok := c.brought(c.Clients.Trace, path, wantRequests)
-	if ok && c.Clients.classify(text) {
-		c.curve(text, file)
+	table, ok := c.table(c.Clients.Trace, path, wantRequests)
+	if ok && c.Clients.classify(table.Text) {
+		c.curve(table)
 		return
 	}
 	c.refuseKeys("$.clients.workload", "together with a trace", "only the trace, which already gives the times of the requests",
@@ -38,9 +39,9 @@ func (c *checker) requests() {
 		return
 	}
 	c.refuseKeys("$.clients", "with a request log", "this key only with a load curve, whose columns are time and rps", "load-factor", "speedup")
-	list, err := workload.ReadRequests(text, c.Clients.Zero.Zero())
+	list, err := workload.ReadRequests(table.Text, c.Clients.Zero.Zero())
 	if err != nil {
-		c.tableErrors(err, file, text, path, "the requests")
+		c.rejects(table.Problems(err, "the requests"))
 		return
 	}
 	first := sim.Never
@@ -50,7 +51,7 @@ func (c *checker) requests() {
 		c.bad(path, "a trace without requests", "a row for each request")
 		return
 	}
-	if c.outside(first, "request is", c.Clients.Zero, path) {
+	if c.rejects(table.Outside(c.Duration, first, "request is", c.Clients.Zero)) {
 		return
 	}
 	if entry, ok := c.entry(); ok && !slices.ContainsFunc(list, func(r workload.Request) bool { return !r.Named() || !slices.Contains(entry.Refuses, r.Kind.String()) }) {
@@ -80,7 +81,7 @@ func (c *Clients) TraceNotes() []string {
 }
 
 // curve reads a load curve, and gives each client its share of the curve's base rate.
-func (c *checker) curve(text, file string) {
+func (c *checker) curve(table datafile.Table) {
 	const path, of = "$.clients.trace", "$.clients.workload"
 	clients, w := c.Clients, &c.Clients.Workload
 	c.refuseKeys(of, "together with a load curve", "only the curve, which gives the rate; clients.load-factor scales it", "think", "rate", "bursts", "operations")
@@ -95,14 +96,14 @@ func (c *checker) curve(text, file string) {
 	}
 	w.Loop, w.Rate = "open", nil
 	c.drawn(w)
-	steps, err := workload.ReadCurve(text, cmp.Or(clients.Column, clients.reading.Values), clients.Zero.Zero())
+	steps, err := workload.ReadCurve(table.Text, cmp.Or(clients.Column, clients.reading.Values), clients.Zero.Zero())
 	if err != nil {
-		c.tableErrors(err, file, text, path, "the load curve")
+		c.rejects(table.Problems(err, "the load curve"))
 		return
 	}
 	speedup := cmp.Or(max(clients.Speedup, 0), 1)
 	beyond := func(s workload.Step) bool { return c.Duration > 0 && float64(s.At)/speedup >= float64(c.Duration) }
-	if i := slices.IndexFunc(steps, beyond); i == 0 && !c.files.saved {
+	if i := slices.IndexFunc(steps, beyond); i == 0 && !c.files.Saved {
 		c.bad(path, fmt.Sprintf("a curve whose first row is at %v, after the end of the run", steps[0].At), "a longer duration, a speedup or a later zero")
 	} else if i > 0 {
 		clients.late = len(steps) - i

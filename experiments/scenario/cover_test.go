@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
@@ -51,7 +52,7 @@ func TestLateWindow(t *testing.T) {
 func TestPictureOfALateFailure(t *testing.T) {
 	o := executed(t, planned(t, staleLate))
 	require.Equal(t, sim.Violation, o.Verdict())
-	from, to := span(o.counterexamples[0].Ops)
+	from, to := render.Span(o.counterexamples[0].Ops)
 	require.Greater(t, from, sim.Time(6*time.Second))
 	require.True(t, o.Picture.From <= to && to < o.Picture.To, "%v is not in %v to %v", to, o.Picture.From, o.Picture.To)
 	require.Equal(t, Hex(o.Result.Digest), o.Trace.Header.Digest)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -61,10 +62,10 @@ func (o *Outcome) judge(view sim.View) {
 			o.Verdicts = append(o.Verdicts, result.LeftModel(r)...)
 			continue
 		}
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: propertyDetail(r)})
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: render.PropertyDetail(r)})
 	}
 	if v := o.Result.Verdict; v == sim.Panicked || v == sim.LimitReached || v == sim.Nondeterminism {
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: strings.TrimPrefix(errorText(o.Result.Err), v.String()+": ")})
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: strings.TrimPrefix(render.ErrorText(o.Result.Err), v.String()+": ")})
 	}
 	o.checkHistory(view)
 	o.markNothingToCheck()
@@ -90,34 +91,6 @@ func (o *Outcome) checkRecord() {
 	case o.Plan.Scenario.Checks != nil:
 		o.Verdicts = append(o.Verdicts, result.Verdict{Name: CheckRecord, Verdict: sim.Undecided, Detail: "the trace does not hold the whole run: raise trace.events or trace.level"})
 	}
-}
-
-// propertyDetail says when and why a property got its verdict.
-func propertyDetail(r sim.PropertyResult) string {
-	switch {
-	case r.Verdict == sim.Violation:
-		return fmt.Sprintf("violated at %v, event %d: %s", r.Time, r.Event, r.Detail)
-	case r.Verdict != sim.Pass:
-		return r.Detail
-	case r.Mode != sim.Always:
-		return fmt.Sprintf("held at %v, event %d", r.Time, r.Event)
-	}
-	return ""
-}
-
-func errorText(err error) string {
-	var e *sim.Error
-	if errors.As(err, &e) {
-		text := e.What
-		if e.Node != sim.Nobody {
-			text += " on " + e.Node.String()
-		}
-		return fmt.Sprintf("%s, at %v, event %d", text, e.Time, e.Event)
-	}
-	if err == nil {
-		return ""
-	}
-	return err.Error()
 }
 
 // analyse adds a study's metrics, verdicts and files to the outcome.

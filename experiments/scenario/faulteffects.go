@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/models/fault"
-	"lightcone/protocols/kv"
 	"lightcone/sim"
 )
 
@@ -13,7 +13,7 @@ import (
 // whether each repair had any effect.
 func (p *Plan) watchFaults(agenda *fault.Agenda) {
 	p.agenda = agenda
-	p.hits, p.endings, p.lost = &fault.Hits{}, agenda.Endings(), &misdirected{servers: p.Scenario.NodeCount()}
+	p.hits, p.endings, p.lost = &fault.Hits{}, agenda.Endings(), &notes.Misdirected{Servers: p.Scenario.NodeCount()}
 	if p.Faults.PicksTargets() {
 		p.Config.Observers = append(p.Config.Observers, p.hits)
 	}
@@ -29,31 +29,12 @@ func (p *Plan) watchFaults(agenda *fault.Agenda) {
 // it returns the planned faults.
 func (p *Plan) Happened() fault.Plan { return p.hits.Plan(p.Faults) }
 
-// Wants selects the events for dropped messages.
-func (x *misdirected) Wants(k sim.Kind) bool { return k == sim.Drop }
-
-// Observe counts a client request that was sent to a server that is down.
-func (x *misdirected) Observe(e *sim.Event) {
-	if e.Cause == sim.Dead && int(e.From) >= x.servers && int(e.To) < x.servers {
-		x.dead++
-	}
-}
-
-// count adds the clients' own counters at the end of the run.
-func (x *misdirected) count(v sim.View) {
-	if c := kv.CountsOf(v); c.OK > 0 {
-		x.wrong, x.chosen = c.Redirects+x.dead, c.Attempts-c.Redirects
-	}
-}
-
 // astray returns a note that suggests clients.sticky if most requests first went to the wrong server.
 func (o *Outcome) astray() string {
-	c, lost := o.Plan.Scenario.Clients, o.Plan.lost
-	if c == nil || c.Sticky || lost.servers < 2 || 2*lost.wrong <= lost.chosen {
+	if c := o.Plan.Scenario.Clients; c == nil || c.Sticky {
 		return ""
 	}
-	return fmt.Sprintf("%.0f %% of client attempts went to a server that was down or not the leader: with clients.sticky: true, each client stays with the server that last responded",
-		100*min(1, result.Ratio(lost.wrong, lost.chosen)))
+	return o.Plan.lost.Advice()
 }
 
 // CheckFaults names the check that is undecided if a fault of the scenario could not take effect.

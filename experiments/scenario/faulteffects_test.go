@@ -62,9 +62,9 @@ func TestClientsThatAskInTheWrongPlace(t *testing.T) {
 			}
 		}
 	}
-	require.InDelta(t, wrong, o.Plan.lost.wrong, 0.02*float64(wrong))
-	require.Greater(t, 2*wrong, o.Plan.lost.chosen)
-	require.Less(t, o.Plan.lost.chosen, asked)
+	require.InDelta(t, wrong, o.Plan.lost.Wrong, 0.02*float64(wrong))
+	require.Greater(t, 2*wrong, o.Plan.lost.Chosen)
+	require.Less(t, o.Plan.lost.Chosen, asked)
 
 	o = executed(t, planned(t, dead+"clients: {count: 3, timeout: 500ms, sticky: true, retry: {policy: fixed, base: 50ms}}\n"))
 	require.Empty(t, o.Notes())

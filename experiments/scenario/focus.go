@@ -5,17 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 
 	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
-	"lightcone/sim/check"
 	"lightcone/sim/trace"
 )
-
-// focusMarks is the maximum number of operations that the diagram of a failure highlights.
-const focusMarks = 8
 
 // focus centers the space-time diagram of a failed run on the failure, unless the study has chosen a view. The diagram
 // shows the events before the failure and a few after it, on one page. If the trace lacks that part, a second run
@@ -65,7 +61,7 @@ func (o *Outcome) failed(progress *meter.Progress) *trace.Focus {
 	}
 	var e *sim.Error
 	if errors.As(o.Result.Err, &e) && e.Verdict == sim.Panicked {
-		return trace.At(e.Time, e.Event, errorText(e))
+		return trace.At(e.Time, e.Event, render.ErrorText(e))
 	}
 	if len(o.counterexamples) > 0 {
 		return o.seen(o.counterexamples[0])
@@ -98,61 +94,59 @@ func (o *Outcome) seen(w counterexample) *trace.Focus {
 	if len(w.Ops) == 0 {
 		return trace.Until(o.Result.Now, o.Plan.Scenario.NodeCount(), sentence)
 	}
-	from, to := span(w.Ops)
-	return trace.During(from, to, func(t *trace.Trace) []trace.Mark { return o.operations(t, w.Ops, sentence) })
+	clients := render.Clients{Nodes: o.Plan.Config.Nodes, Programs: o.Plan.Scenario.Hosts() != nil, Named: o.Plan.namedClients}
+	from, to := render.Span(w.Ops)
+	return trace.During(from, to, func(t *trace.Trace) []trace.Mark { return clients.Marks(t, w.Ops, sentence) })
 }
 
-// operations returns marks that highlight each operation's request and response in the space-time diagram. The first
-// mark is for the operation that ended last, which exposes the violation and carries the caption.
-func (o *Outcome) operations(t *trace.Trace, ops check.History, sentence string) []trace.Mark {
-	ops = slices.Clone(ops)
-	sort.SliceStable(ops, func(i, j int) bool { return lastKnown(&ops[i]) > lastKnown(&ops[j]) })
-	var marks []trace.Mark
-	for i := range ops[:min(len(ops), focusMarks)] {
-		caption := sentence
-		if i > 0 {
-			caption = o.Plan.namedClients(ops[i].Label())
-		}
-		node := sim.NodeID(ops[i].Client % o.Plan.Config.Nodes)
-		if ids := o.notesAt(t, node, ops[i].Invoke, ops[i].Return); len(ids) > 0 {
-			marks = append(marks, trace.Mark{Events: ids, Caption: trace.Caption(caption)})
-		}
+// cover makes sure that the trace includes the events around a time. If it does not, cover repeats the run
+// and records from that time on. It does nothing if the caller chose the window to record.
+func (o *Outcome) cover(x Execution, at sim.Time) {
+	h, events := &o.Trace.Header, o.Trace.Whole()
+	startsLater := h.LeftBefore > 0 && len(events) > 0 && at < events[0].Time
+	endsEarlier := h.LeftAfter > 0 && (len(events) == 0 || at > events[len(events)-1].Time)
+	if x.From > 0 || x.To > 0 || !startsLater && !endsEarlier {
+		return
 	}
-	return marks
+	o.Trace = o.TraceFrom(at)
 }
 
-// lastKnown returns the time at which an operation returned or, if it never did, started.
-func lastKnown(o *check.Operation) sim.Time {
-	if o.Return == sim.Never {
-		return o.Invoke
+// TraceFrom repeats the run and returns its trace from about the given time on. If the rerun differs, it returns the
+// existing trace.
+func (o *Outcome) TraceFrom(at sim.Time) *trace.Trace {
+	if t := o.Plan.recorded(at, o.Result); t != nil {
+		return t
 	}
-	return o.Return
+	return o.Trace
 }
 
-// notesAt returns the IDs of the client's trace notes for the start and end of an operation. A program makes no such
-// notes, so its first events at those times stand in for them.
-func (o *Outcome) notesAt(t *trace.Trace, node sim.NodeID, invoked, returned sim.Time) (ids []uint64) {
-	isProgram := o.Plan.Scenario.Hosts() != nil
-	events := t.Whole()
-	for n, at := range [...]sim.Time{invoked, returned} {
-		i, _ := slices.BinarySearchFunc(events, at, func(e trace.Event, t sim.Time) int { return cmp.Compare(e.Time, t) })
-		for ; i < len(events) && events[i].Time == at; i++ {
-			e := &events[i]
-			isNote := e.Kind == sim.Note && e.Value.Type == [...]string{"kv.Invoked", "kv.Returned"}[n]
-			if e.Node == node && (isNote || isProgram) {
-				ids = append(ids, e.ID)
-				break
-			}
-		}
+// recorded repeats the run and returns its trace from the given time on, or nil if the rerun differs.
+func (p *Plan) recorded(from sim.Time, was *sim.Result) *trace.Trace {
+	again, err := p.Again()
+	if err != nil {
+		return nil
 	}
-	return ids
-}
-
-// span returns the time from the first invocation to the last known event of the operations.
-func span(ops check.History) (from, to sim.Time) {
-	from = ops[0].Invoke
-	for i := range ops {
-		to = max(to, lastKnown(&ops[i]))
+	cfg := again.Config
+	recorder := again.recorder(from)
+	cfg.Observers = append(slices.Clone(cfg.Observers), again.presenting(recorder))
+	hosted := p.Scenario.Hosts() != nil
+	if hosted {
+		again.Complete(&cfg)
 	}
-	return from, to
+	w, err := sim.New(cfg)
+	if err != nil {
+		return nil
+	}
+	var m measuring
+	if hosted {
+		m.stats = again.open(w, Execution{Quick: true})
+	}
+	r := m.run(w, cfg.Until)
+	if d, ok := m.stats.(Driver); ok {
+		d.Finish(r)
+	}
+	if r.Digest != was.Digest {
+		return nil
+	}
+	return finished(recorder, was)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -43,7 +44,7 @@ func TestPictureOfAFailure(t *testing.T) {
 
 	o = broken("kv-hunt", "params.bug=no-dedup")
 	require.NotEmpty(t, o.counterexamples)
-	from, to := span(o.counterexamples[0].Ops)
+	from, to := render.Span(o.counterexamples[0].Ops)
 	require.True(t, o.Picture.From <= from && to <= o.Picture.To)
 	files, err := o.ResultFiles()
 	require.NoError(t, err)

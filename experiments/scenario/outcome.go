@@ -3,11 +3,14 @@ package scenario
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -132,13 +135,13 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	}
 	add(report.Section{Heading: "Verdicts", Text: result.Sentences(o.Notes()), Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
 	add(report.Section{Heading: "Notes", Text: result.Sentences(o.Notes())}, len(o.ShownVerdicts()) == 0 && len(o.Verdicts) > 0 && len(o.Notes()) > 0)
-	add(report.Section{Heading: "Metrics", Text: result.MeasuresText(o.Listed()), Table: o.measureGrid()}, len(o.Measures) > 0)
+	add(report.Section{Heading: "Metrics", Text: result.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
 	figures := slices.Concat(o.Account.Figures, slices.DeleteFunc(result.RunFigures(files), func(f report.Figure) bool {
 		return slices.ContainsFunc(o.Account.Figures, func(own report.Figure) bool { return own.Name == f.Name })
 	}))
 	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
-	add(o.faultSection(), len(o.Plan.Faults) > 0)
+	add(render.Faults(o.Plan.hits.Text(o.Plan.Faults), o.Account.Losses, o.Plan.Named), len(o.Plan.Faults) > 0)
 	add(report.Section{Heading: "Scenario", Text: result.OverridesText(s.Set()), Code: s.Source()}, true)
 	add(o.runSection(), true)
 	return d
@@ -154,4 +157,37 @@ func (o *Outcome) InAll() sim.Verdict {
 		}
 	}
 	return v
+}
+
+// Listed returns the metrics that get their own row in reports. It omits those already in the per-service table, unless
+// they have an expected value.
+func (o *Outcome) Listed() []result.Measure {
+	return slices.DeleteFunc(slices.Clone(o.Measures), func(m result.Measure) bool { return o.Account.Tabled[m.Name] && math.IsNaN(m.Expected) })
+}
+
+// faultText returns the planned faults, one per line. With programs, it uses host names, and has comments on what power
+// failures lost.
+func (o *Outcome) faultText() string {
+	p := o.Plan
+	text := replaceIDs(nodeName, p.hits.Text(p.Faults), p.Scenario.Hosts())
+	for _, loss := range o.Account.Losses {
+		text += "# " + loss + "\n"
+	}
+	return text
+}
+
+// runSection returns the report section that identifies the run and says how to replay it.
+func (o *Outcome) runSection() report.Section {
+	g := &report.Grid{Columns: []report.Column{{Name: "run"}, {Name: "value"}}}
+	for _, row := range [][2]string{
+		{"seed", fmt.Sprint(o.Plan.Seed)}, {"digest", Hex(o.Result.Digest)}, {"events", fmt.Sprint(o.Result.Events)},
+		{"virtual time", time.Duration(o.Result.Now).String()}, {"version of lightcone", Version},
+	} {
+		g.Rows = append(g.Rows, []report.Cell{{Text: row[0]}, {Text: row[1]}})
+	}
+	text := []string{"The same scenario, seed and version give the same events on every machine: replay checks the digest."}
+	if o.Plan.Full {
+		text = append(text, "The study's additional runs were made at full size (--full); a replay makes them at the default size.")
+	}
+	return report.Section{Heading: "Replaying this run", Text: text, Table: g, Code: o.Plan.Scenario.catalog.Program() + " replay repro.json"}
 }

@@ -8,18 +8,20 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/experiments/scenario/internal/render"
 )
 
 // Read parses a scenario from YAML or JSON. name is the file name used in errors. Each element of sets is an override
 // as for --set, such as network.loss=0.1. The error is a document.Problems that lists all problems in order of
 // position. The scenario cannot refer to data files; see ReadIn.
 func (c *Catalog) Read(name string, data []byte, sets ...string) (*Scenario, error) {
-	return c.read(&attachments{}, name, data, sets)
+	return c.read(&datafile.Set{}, name, data, sets)
 }
 
 // ReadIn is like Read, and lets the scenario refer to data files in dir, such as failure traces.
 func (c *Catalog) ReadIn(dir fs.FS, name string, data []byte, sets ...string) (*Scenario, error) {
-	return c.read(&attachments{dir: dir}, name, data, sets)
+	return c.read(&datafile.Set{Dir: dir}, name, data, sets)
 }
 
 // ReadSaved parses the scenario of a saved run, with the data files that were saved with it. It accepts what the
@@ -28,13 +30,13 @@ func (c *Catalog) ReadSaved(name, source string, files []Attachment, sets []stri
 	return c.read(attached(files), name+".yaml", []byte(source), sets)
 }
 
-func (c *Catalog) read(files *attachments, name string, data []byte, sets []string) (*Scenario, error) {
+func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []string) (*Scenario, error) {
 	root, problems := document.Parse(name, data)
 	if root == nil {
 		return nil, problems.Sorted()
 	}
 	problems = append(problems, document.Apply(root, sets)...)
-	if files.saved {
+	if files.Saved {
 		root.AsSaved()
 	}
 	root.Prune()
@@ -43,13 +45,13 @@ func (c *Catalog) read(files *attachments, name string, data []byte, sets []stri
 	if len(problems) > 0 {
 		return nil, problems.Sorted()
 	}
-	s.plain = s.respelled()
+	s.plain.source, s.plain.set = render.Canonical(root, s.source, s.set)
 	return s, nil
 }
 
 // With returns a copy of the scenario with further overrides.
 func (s *Scenario) With(sets ...string) (*Scenario, error) {
-	return s.catalog.read(s.files.clone(), s.Name+".yaml", []byte(s.source), slices.Concat(s.set, sets))
+	return s.catalog.read(s.files.Clone(), s.Name+".yaml", []byte(s.source), slices.Concat(s.set, sets))
 }
 
 // Anew returns the scenario as its file defines it, with only the given overrides.
@@ -57,14 +59,14 @@ func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 	if slices.Equal(sets, s.set) {
 		return s, nil
 	}
-	return s.catalog.read(s.files.clone(), s.Name+".yaml", []byte(s.source), sets)
+	return s.catalog.read(s.files.Clone(), s.Name+".yaml", []byte(s.source), sets)
 }
 
 // interpret fills s from a document and validates it. Before suggesting a replacement for an unknown key, it tries the
 // replacement to see whether it would be accepted.
 func (s *Scenario) interpret(root *document.Value) document.Problems {
 	return document.SuggestKeys(root, document.Merge(s.fill(root)), func(edited *document.Value) document.Problems {
-		trial := &Scenario{Name: s.Name, source: s.source, set: s.set, document: edited, files: s.files.clone(), catalog: s.catalog}
+		trial := &Scenario{Name: s.Name, source: s.source, set: s.set, document: edited, files: s.files.Clone(), catalog: s.catalog}
 		ofValues, ofWhole := trial.fill(edited)
 		return append(ofValues, ofWhole...) // not merged, so that a wrong value does not hide that its key is invalid
 	})
@@ -72,7 +74,7 @@ func (s *Scenario) interpret(root *document.Value) document.Problems {
 
 // fill fills s from a document. It returns the problems with single values, and those with how the values fit together.
 func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Problems) {
-	root.LoadMetrics(s.files.metrics)
+	root.LoadMetrics(s.files.Metrics)
 	d := &document.Decoder{Problems: root.RenameFormerKeys()}
 	d.Into(root, s, "$")
 	if s.Protocol == "" {
@@ -121,35 +123,6 @@ func NameOf(file string) string {
 	return base
 }
 
-// respelled returns the scenario's text and overrides with numbers and durations in canonical spelling. The levels of a
-// sweep keep their spelling, because it is also their label.
-func (s *Scenario) respelled() spelling {
-	source, sets := s.source, slices.Clone(s.set)
-	shift := map[spot]int{}
-	s.document.Each(func(v *document.Value) {
-		if v.Typed == nil {
-			return
-		}
-		at, longer := spot{v.Src, v.Line}, 0
-		if v.Src.File != document.SetFile {
-			longer = v.Retype(&source, v.Column+shift[at])
-		}
-		for i := range sets { // the same override may be given twice
-			if v.Src.File == document.SetFile && s.set[i] == v.Src.Lines[0] {
-				longer = v.Retype(&sets[i], v.Column+shift[at])
-			}
-		}
-		shift[at] += longer
-	})
-	return spelling{source, sets}
-}
-
-// spot identifies a line of a source.
-type spot struct {
-	src  *document.Source
-	line int
-}
-
 // At returns the scenario at one point of its sweep. The error lists the problems at that point.
 func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 	root := s.ofOneRun()
@@ -194,7 +167,7 @@ func (s *Scenario) grafted(root *document.Value, overrides document.Overrides, s
 		}
 	}
 	root.Prune()
-	at = &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, sets), document: root, files: s.files.clone(), catalog: s.catalog}
+	at = &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, sets), document: root, files: s.files.Clone(), catalog: s.catalog}
 	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, sets)}
 	return at, append(problems, at.interpret(root)...)
 }

@@ -112,7 +112,7 @@ func (r *Repro) trail() trace.Trail {
 // Plan returns the run that the repro describes.
 func (r *Repro) Plan() (*Plan, error) {
 	files := attached(r.Files)
-	files.near = r.dir
+	files.Near = r.dir
 	s, err := r.catalog.read(files, r.Scenario+".yaml", []byte(r.Source), r.Set)
 	if err != nil {
 		if here := r.catalog.Program(); r.Command != "" && r.Command != here {

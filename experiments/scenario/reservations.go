@@ -2,12 +2,12 @@ package scenario
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/models/fault"
 	"lightcone/models/workload"
 	"lightcone/protocols/kv"
@@ -15,26 +15,17 @@ import (
 )
 
 // reservations returns the caveats that are specific to this run, as opposed to its scenario.
-func (o *Outcome) reservations() []caveat {
-	var list []caveat
-	if r := o.unanswered(); r.text != "" {
-		list = append(list, r)
-	}
-	if o.unsent > 0 {
-		const why = "due while the client was down"
-		list = append(list, caveat{"requests of clients.trace were not sent: " + why,
-			document.Counting(o.unsent, "request") + " of clients.trace could not be sent: " + why})
-	}
-	if o.unscripted > 0 {
-		const why = "the client was down, or the run had ended"
-		list = append(list, caveat{"requests of clients.requests were not sent: " + why,
-			document.Counting(o.unscripted, "request") + " of clients.requests could not be sent: " + why})
-	}
+func (o *Outcome) reservations() []notes.Caveat {
+	list := slices.Concat(
+		o.unanswered(),
+		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),
+		notes.Unsent(o.unscripted, "clients.requests", "the client was down, or the run had ended"),
+	)
 	if o.Plan.window == nil {
-		list = append(list, o.missed()...)
+		list = append(list, notes.MissedRoles(o.Plan.Faults, o.Plan.hits, o.Result.Now)...)
 		for _, text := range o.Plan.endings.Notes(o.Result.Now) {
 			text = replaceIDs(nodeName, text, o.Plan.Scenario.Hosts())
-			list = append(list, caveat{text, text})
+			list = append(list, notes.Plain(text))
 		}
 	}
 	return list
@@ -70,28 +61,6 @@ func (p *Plan) unsent(end sim.View, issued int) int {
 	return max(0, due-issued)
 }
 
-// missed returns a caveat for each role that a fault targets but that no node ever took. The fault's time is left out
-// of the caveat's kind, so that runs with different seeds are counted together.
-func (o *Outcome) missed() (list []caveat) {
-	aimed := map[string]fault.Plan{}
-	for _, e := range o.Plan.Faults {
-		if a, ok := e.Action.(fault.ByRole); ok {
-			role := strings.Join(a.Roles(), " and ")
-			aimed[role] = append(aimed[role], e)
-		}
-	}
-	for _, role := range slices.Sorted(maps.Keys(aimed)) {
-		notes := o.Plan.hits.Notes(aimed[role], o.Result.Now)
-		if len(notes) > 1 {
-			notes[0] += fmt.Sprintf(" (the first of %d such faults)", len(notes))
-		}
-		if len(notes) > 0 {
-			list = append(list, caveat{fmt.Sprintf("a fault on %s was not injected, since no node had the role from then on", role), notes[0]})
-		}
-	}
-	return list
-}
-
 // Reservations returns the caveats that apply to every run of the scenario.
 func (s *Scenario) Reservations() []string {
 	notes := s.agenda().Notes()
@@ -119,8 +88,8 @@ func (s *Scenario) askedTooLate() []string {
 // many runs had each one.
 func (o *Outcome) ReservationKinds() (kinds []string) {
 	for _, r := range o.reservations() {
-		if !slices.Contains(kinds, r.kind) {
-			kinds = append(kinds, r.kind)
+		if !slices.Contains(kinds, r.Kind) {
+			kinds = append(kinds, r.Kind)
 		}
 	}
 	return kinds
@@ -147,9 +116,9 @@ func (s *Scenario) SetInVain() (notes []string) {
 func (o *Outcome) Reservations() []string {
 	var notes []string
 	for _, r := range o.reservations() {
-		notes = append(notes, r.text)
+		notes = append(notes, r.Text)
 	}
-	for _, text := range []string{o.since(), o.from()} {
+	for _, text := range []string{o.clients().PendingFromWarmUp(), o.from()} {
 		if text != "" {
 			notes = append(notes, text)
 		}
@@ -161,7 +130,7 @@ func (o *Outcome) Reservations() []string {
 // scenario probably does not do what its author meant. Each is a sentence without a final period. Most runs have none.
 func (o *Outcome) Notes() []string {
 	notes := o.Reservations()
-	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.waiting(), o.slowAnswers(), o.unrepaired(), o.astray()} {
+	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.clients().Pending(), o.clients().SlowAnswers(o.Measures), o.unrepaired(), o.astray()} {
 		if advice != "" {
 			notes = append(notes, advice)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/sim"
 )
 
@@ -57,7 +58,7 @@ func TestMarksSayHowAMeasureFares(t *testing.T) {
 		{Name: "differing", Value: 5, Low: 4, High: 6, Expected: 7, N: 10},
 		{Name: "a count", Value: 5, Low: nan, High: nan, Expected: nan, N: 1},
 	}}
-	g := o.measureGrid()
+	g := render.Metrics(o.Listed(), o.Covered)
 	require.Equal(t, []report.Cell{{Text: "agreeing"}, {Text: "50"}, {Text: "% of requests"}, {Text: "40 .. 60"}, {Text: "10"}, {Text: "55"}, {Text: "agrees", Mark: report.Good}}, g.Rows[0])
 	require.Equal(t, report.Cell{Text: "differs", Mark: report.Bad}, g.Rows[1][6])
 	require.Equal(t, []report.Cell{{Text: ""}, {Text: "1"}, {Text: ""}, {}}, g.Rows[2][3:])

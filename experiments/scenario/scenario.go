@@ -1,14 +1,14 @@
 package scenario
 
 import (
-	"io/fs"
-
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/models/rare"
@@ -62,7 +62,7 @@ type Scenario struct {
 	document *document.Value // the parsed file, with positions
 
 	catalog *Catalog        // the protocols and studies that it may refer to
-	files   *attachments    // its data files
+	files   *datafile.Set   // its data files
 	own     *network.Matrix // the latency matrix from a data file; nil if there is none
 	system  System          // Params, if they implement System
 }
@@ -274,15 +274,7 @@ func (s *Scenario) Document() *document.Value { return s.document }
 func (s *Scenario) Set() []string { return s.plain.set }
 
 // Saved reports whether the scenario belongs to a saved run, which must stay readable under newer rules.
-func (s *Scenario) Saved() bool { return s.files.saved }
-
-// attachments holds the data files of a scenario.
-type attachments struct {
-	dir   fs.FS // the directory to read from; nil if there is none
-	texts []Attachment
-	saved bool   // the scenario belongs to a saved run, so newer validation rules do not apply
-	near  string // the folder of the saved run, if known
-}
+func (s *Scenario) Saved() bool { return s.files.Saved }
 
 // Attachment is a data file that a scenario reads.
 type Attachment struct {
@@ -363,7 +355,7 @@ type Plan struct {
 	agenda         *fault.Agenda                 // the scenario's faults
 	hits           *fault.Hits                   // records which nodes were hit by faults that target a role
 	endings        *fault.Endings                // whether each repair found a fault to end
-	lost           *misdirected                  // requests sent to the wrong server
+	lost           *notes.Misdirected            // requests sent to the wrong server
 	edits          *Edits                        // nil for an unedited run
 	onMessageFault func(*sim.Packet, []sim.Copy) // see WatchMishaps
 	without        []string                      // lines of faults that were removed
@@ -409,14 +401,6 @@ type Outcome struct {
 type counterexample struct {
 	check string
 	*check.Witness
-}
-
-// misdirected counts the requests that clients sent to a server that was down or not the leader.
-type misdirected struct {
-	servers int
-	dead    int // requests to servers that were down
-	wrong   int // dead, plus requests that were redirected to the leader
-	chosen  int // all requests except those that followed a redirect
 }
 
 // Population returns the total number of nodes: those that run the protocol, plus the clients.

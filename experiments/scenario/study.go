@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/datafile"
 )
 
 // Refuse returns an error for each of the given paths that the scenario sets. A study uses it for settings that its
@@ -79,9 +80,9 @@ func (c *Catalog) openIn(folder string, sets []string) (*Scenario, Study, error)
 }
 
 // filesOf returns the data files of a study.
-func filesOf(s Study) *attachments {
+func filesOf(s Study) *datafile.Set {
 	if a, ok := s.(Attached); ok {
-		return &attachments{dir: a.Files()}
+		return &datafile.Set{Dir: a.Files()}
 	}
-	return &attachments{}
+	return &datafile.Set{}
 }

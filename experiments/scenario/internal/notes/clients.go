@@ -1,0 +1,164 @@
+package notes
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/result"
+	"lightcone/models/fault"
+	"lightcone/protocols/kv"
+	"lightcone/protocols/meter"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// Notes for runs whose client history has too little in it to check.
+const (
+	NoAnswer     = "no client had an answer: what clients saw could not be judged"
+	noneAsked    = "no operation was started during a fault, so the client history says nothing about the faults"
+	noneAnswered = "no operation both started and completed during a fault, so the client history tests only the time before and after"
+)
+
+// Clients holds what the clients of a finished run saw.
+type Clients struct {
+	History check.History
+	Waits   []kv.Wait // one per operation in History; nil if the run was not measured
+	From    sim.Time  // the end of the warm-up
+	End     sim.Time
+	Timeout time.Duration // for one attempt
+}
+
+// Silent returns the caveat for a run in which none of the operations got a response.
+func Silent(operations int) []Caveat {
+	text := fmt.Sprintf("0 of %s got a response, so the client history could not be checked", document.Counting(operations, "operation"))
+	return []Caveat{{NoAnswer, text}}
+}
+
+// Unsent returns a caveat if any requests under a key of the scenario were not sent.
+func Unsent(requests int, key, why string) []Caveat {
+	if requests <= 0 {
+		return nil
+	}
+	return []Caveat{{
+		Kind: fmt.Sprintf("requests of %s were not sent: %s", key, why),
+		Text: fmt.Sprintf("%s of %s could not be sent: %s", document.Counting(requests, "request"), key, why),
+	}}
+}
+
+// Untested returns a caveat if no client got a response during a fault. A response that was in flight when the fault
+// began does not count.
+func (c Clients) Untested(faulty fault.Spans) []Caveat {
+	if faulty.Total() == 0 {
+		return nil
+	}
+	text := noneAsked
+	for i := range c.History {
+		op := &c.History[i]
+		if !faulty.Contains(op.Invoke) {
+			continue
+		}
+		if op.Outcome == check.OK && faulty.Contains(op.Return) {
+			return nil
+		}
+		text = noneAnswered
+	}
+	return []Caveat{Plain(text)}
+}
+
+// NothingFor says which kind of operation a check needs that the history lacks. It returns "" if the check had
+// something to check.
+func (c Clients) NothingFor(name string) string {
+	did := func(is func(*check.Operation) bool) bool {
+		for i := range c.History {
+			if op := &c.History[i]; op.Outcome != check.Failed && is(op) {
+				return true
+			}
+		}
+		return false
+	}
+	switch {
+	case name == "effects-once" && !did(func(op *check.Operation) bool { return op.Op.Kind == check.Append }):
+		return "no client appended anything (clients.workload.mix)"
+	case name == "convergence" && !did(func(op *check.Operation) bool { return op.Op.Kind != check.Get }):
+		return "no client wrote anything (clients.workload.mix)"
+	case name != "effects-once" && name != "convergence" && !did(tells):
+		return "no client read a key's value (clients.workload.mix)"
+	}
+	return ""
+}
+
+// tells reports whether an operation's response reveals anything about the state.
+func tells(op *check.Operation) bool {
+	return op.Outcome == check.OK && (op.Op.Kind == check.Get || op.Op.Kind == check.CompareAndSwap || op.Op.Kind == check.Delete)
+}
+
+// PendingFromWarmUp returns a note on operations from the warm-up that are still pending, since no metric counts them.
+func (c Clients) PendingFromWarmUp() string {
+	n, from := 0, c.From
+	if from == 0 || len(c.Waits) == 0 {
+		return ""
+	}
+	soon := min(c.Timeout, meter.AnswersTake(c.History, c.Waits))
+	for i, w := range c.Waits {
+		if c.History[i].Invoke < from && w.UnderWay && w.Length() >= soon {
+			n++
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return document.Counting(n, "operation") + " from the warm-up had no response by the end of the run; the metrics count only operations started after the warm-up"
+}
+
+// SlowAnswers returns an explanatory note if the uptime seen by clients is much lower than the success rate of their
+// operations.
+func (c Clients) SlowAnswers(metrics []result.Measure) string {
+	value := func(name string) float64 {
+		if i := slices.IndexFunc(metrics, func(m result.Measure) bool { return m.Name == name }); i >= 0 {
+			return metrics[i].Value
+		}
+		return math.NaN()
+	}
+	const gap = 0.05
+	available, served := value(meter.AvailabilityName), value(meter.ServedName)
+	if !(available-served > gap) {
+		return ""
+	}
+	slow, patience := 0, c.Timeout
+	for i, w := range c.Waits {
+		if op := &c.History[i]; op.Outcome == check.OK && w.Length() > patience && op.Invoke >= c.From {
+			slow++
+		}
+	}
+	why := "an unanswered operation counts as one failure, however long its client waited"
+	if slow > 0 {
+		why = fmt.Sprintf("%s took longer than the clients' timeout of %v to succeed, and that waiting counts as not served", document.Counting(slow, "operation"), patience)
+	}
+	return fmt.Sprintf("%.1f %% of operations succeeded, but clients were served for %.1f %% of the time: %s", 100*available, 100*served, why)
+}
+
+// Pending returns a note that explains how operations pending at the end are counted. It returns one only if they form a
+// backlog, or if they have waited unusually long but do not count as unanswered yet.
+func (c Clients) Pending() string {
+	if len(c.Waits) == 0 {
+		return ""
+	}
+	if meter.Backlogged(c.Waits) {
+		return "the run ends with a backlog, so every pending operation counts as unanswered"
+	}
+	n, longest, patience := 0, time.Duration(0), c.Timeout
+	for i, w := range c.Waits {
+		if l := w.Length(); w.UnderWay && l < patience && c.History[i].Invoke >= c.From {
+			n, longest = n+1, max(longest, l)
+		}
+	}
+	measured := c.End.Sub(c.From)
+	if n == 0 || longest < meter.AnswersTake(c.History, c.Waits) || longest < measured/10 { // too short to matter
+		return ""
+	}
+	return fmt.Sprintf("%s had been pending for up to %v when the run ended; clients wait for %v, so availability does not count them yet",
+		document.Counting(n, "operation"), longest.Round(time.Millisecond), patience)
+}

@@ -1,0 +1,64 @@
+// Package render presents a run: its scenario, the details of verdicts, tables for the report, and marks for diagrams.
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/report"
+	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
+)
+
+// Metrics returns the table of metrics, without empty columns. covered adds the period of a metric to its unit.
+func Metrics(metrics []result.Measure, covered func(result.Measure) result.Measure) *report.Grid {
+	g := &report.Grid{Columns: []report.Column{{Name: "metric"}, {Name: "value", Numeric: true}, {Name: "unit"},
+		{Name: result.HeadingConfidence, Numeric: true}, {Name: result.HeadingErrors, Numeric: true}, {Name: "n", Numeric: true}, {Name: "expected", Numeric: true}, {Name: "agreement"}}}
+	for _, m := range metrics {
+		agreement := report.Cell{}
+		switch result.Agree(m) {
+		case result.Agrees:
+			agreement = report.Cell{Text: "agrees", Mark: report.Good}
+		case result.Differs:
+			agreement = report.Cell{Text: "differs", Mark: report.Bad}
+		}
+		m = covered(result.InPercent(m))
+		value, within, over := report.Number(m.Value), report.Range(m.Low, m.High), ""
+		if m.Above && value != "" {
+			value = "> " + value
+		}
+		if m.Level == 0 {
+			within, over = over, within
+		}
+		g.Rows = append(g.Rows, []report.Cell{{Text: runs.MetricLabel(m.Name)}, {Text: value}, {Text: m.Unit}, {Text: within}, {Text: over},
+			{Text: fmt.Sprint(m.N)}, {Text: report.Number(m.Expected)}, agreement})
+	}
+	for i := len(g.Columns) - 1; i >= 0; i-- {
+		if !slices.ContainsFunc(g.Rows, func(row []report.Cell) bool { return row[i].Text != "" }) {
+			g.Columns = slices.Delete(g.Columns, i, i+1)
+			for r := range g.Rows {
+				g.Rows[r] = slices.Delete(g.Rows[r], i, i+1)
+			}
+		}
+	}
+	return g
+}
+
+// mostFaults is the maximum number of faults that a report lists.
+const mostFaults = 40
+
+// Faults returns the section that lists a fault plan and what its power failures lost. named inserts the names of nodes.
+func Faults(plan string, losses []string, named func(string) string) report.Section {
+	lines := strings.Split(strings.TrimRight(plan, "\n"), "\n")
+	s := report.Section{Heading: "Faults"}
+	if len(lines) > mostFaults {
+		s.Text = []string{fmt.Sprintf("The first %d of %d; all are in faults.txt.", mostFaults, len(lines))}
+		lines = lines[:mostFaults]
+	}
+	s.Code = named(strings.Join(lines, "\n"))
+	for _, loss := range losses[:min(len(losses), mostFaults)] {
+		s.Code += "\n# " + loss
+	}
+	return s
+}
