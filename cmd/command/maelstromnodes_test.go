@@ -180,3 +180,25 @@ func TestReleasedMaelstromReproReplays(t *testing.T) {
 	require.Equal(t, exitFailed, code, errs)
 	require.Contains(t, out, "the digest matches")
 }
+
+func TestANodeRunsAndReplaysFromOutsideItsRepository(t *testing.T) {
+	withNodes(t)
+	absolute, err := filepath.Abs("faulty.py")
+	require.NoError(t, err)
+	outside := t.TempDir()
+	relative, err := filepath.Rel(outside, absolute)
+	require.NoError(t, err)
+	t.Chdir(outside)
+	for _, bin := range []string{relative, absolute} {
+		code, out := maelstromTest(t, "-w g-counter --node-count 1 --time-limit 1 --out out --shrink 0 --bin "+bin+" -- none")
+		require.Equal(t, exitFailed, code, out)
+		require.Contains(t, out, "wrong total", "the node always reads 0")
+		for _, again := range []string{"replay out/repro.json", "run out/scenario.yaml --shrink 0 --out again"} {
+			code, out, errs := lightcone(t, strings.Fields(again)...)
+			require.Equal(t, exitFailed, code, "%s%s", out, errs)
+			require.Contains(t, out, "wrong total")
+		}
+		// A file with the same name must not take the node's place.
+		require.NoError(t, os.WriteFile("faulty.py", []byte("raise SystemExit(1)"), 0o755))
+	}
+}

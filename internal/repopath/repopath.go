@@ -13,6 +13,9 @@ const prefix = "//"
 
 // Of returns the portable name of an absolute path. The root is that of the Git repository around the path or, without
 // one, the working directory. Of returns the path itself if it has no root.
+//
+// If the name would not lead back to the path from the working directory, as happens outside the repository, the root
+// precedes it: /home/ann/solutions//node.py.
 func Of(path string) string {
 	root, _ := os.Getwd() // without a working directory, Rel fails below
 	folders := ancestors(path)
@@ -23,18 +26,23 @@ func Of(path string) string {
 	if err != nil || !filepath.IsLocal(rel) {
 		return path
 	}
-	return prefix + filepath.ToSlash(rel)
+	name := prefix + filepath.ToSlash(rel)
+	if exists(path) && Resolve(name, ".") != filepath.Clean(path) {
+		return root + name
+	}
+	return name
 }
 
 // Is reports whether a name is relative to the root of a repository.
 func Is(name string) bool { return strings.HasPrefix(name, prefix) }
 
 // Resolve returns the absolute path of a name from [Of]. It looks in the repositories around the folder near and around
-// the working directory, and then in every folder above these two. It returns any other name unchanged, as it does a
-// name that is not found.
+// the working directory, and then in every folder above these two. A name that includes its root is looked up only if
+// that root is gone. Resolve returns any other name unchanged, as it does a name that is not found.
 func Resolve(name, near string) string {
-	rel, ok := strings.CutPrefix(name, prefix)
-	if !ok {
+	origin, rel, ok := strings.Cut(name, prefix)
+	moved := filepath.IsAbs(origin) && !exists(origin)
+	if !ok || origin != "" && !moved {
 		return name
 	}
 	folders := slices.Concat(ancestors(near), ancestors("."))
