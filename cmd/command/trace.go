@@ -65,6 +65,9 @@ func (c *command) traceScenario(arg string, ch choice, d drawing) error {
 	if err := d.check(p.Config.Nodes); err != nil {
 		return err
 	}
+	for _, problem := range d.unsupported() {
+		fmt.Fprintf(c.err, "note: %s\n", problem)
+	}
 	watch := c.monitorOne()
 	o, err := p.Execute(scenario.Execution{Study: study, Strict: ch.strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})
 	watch.end()
@@ -75,7 +78,7 @@ func (c *command) traceScenario(arg string, ch choice, d drawing) error {
 		return fmt.Errorf("lightcone: --from is %v, want a time within the run, which ends at %v", d.from, end)
 	}
 	var b bytes.Buffer
-	if err := trace.Write(&b, o.Trace, d.format, d.options(o.Picture)); err != nil {
+	if err := d.write(&b, o.Trace, o.Picture); err != nil {
 		return err
 	}
 	c.finish(o)
@@ -118,6 +121,11 @@ func (d *drawing) check(nodes int) error {
 	}
 	if d.events < 0 {
 		bad("--events is %d, want 0 (the format's default) or more", d.events)
+	}
+	if d.exports() { // a drawing shows that a flag was ignored, but a data file does not
+		for _, problem := range d.unsupported() {
+			bad("%s", problem)
+		}
 	}
 	return errors.Join(errs...)
 }

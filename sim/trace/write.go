@@ -22,8 +22,8 @@ func Formats() []string {
 //	shiviz      a log with vector clocks, for ShiViz
 //	perfetto    a timeline, for Perfetto and Chrome's trace viewer
 //
-// The jsonl, shiviz and perfetto formats ignore the options and contain the whole trace. The same trace and options
-// always give the same bytes.
+// The jsonl, shiviz and perfetto formats ignore the options and contain the whole trace; use [Trace.Window] to export
+// a part. The same trace and options always give the same bytes.
 func Write(w io.Writer, t *Trace, format string, o Options) error {
 	if err := errors.Join(t.Header.validate(), o.validate(t)); err != nil {
 		return err
