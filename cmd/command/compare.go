@@ -83,6 +83,9 @@ func (c *command) comparison(r *comparison.Compared, only bool) {
 	}
 	c.changes(paint, r)
 	c.rest(r)
+	for _, note := range r.Notes() {
+		fmt.Fprintf(c.out, "\n%s\n", wrapped("note: "+note))
+	}
 	c.conclusion(paint, r)
 }
 
@@ -178,7 +181,7 @@ func bound(scale float64, e tables.Estimate) string {
 func apart(scale float64, d *tables.Compared) string {
 	text := signed(scale * d.Value)
 	switch {
-	case math.IsNaN(d.Value) || d.First.Above == d.Second.Above:
+	case math.IsNaN(d.Value) || d.Partial || d.First.Above == d.Second.Above:
 		return text
 	case d.First.Above:
 		return "< " + text
@@ -206,12 +209,21 @@ func span(low, high float64) string {
 	if math.IsNaN(low) || math.IsNaN(high) || low == high {
 		return ""
 	}
+	if math.IsInf(high, 1) {
+		return signed(low) + " or more"
+	}
+	if math.IsInf(low, -1) {
+		return signed(high) + " or less"
+	}
 	return signed(low) + " .. " + signed(high)
 }
 
-// finding describes whether a difference is significant, and how many runs have no value.
+// finding describes whether a difference is significant, and how many runs have no exact value.
 func (p painter) finding(d *tables.Compared) string {
 	text := p.significance(d)
+	if n := d.First.Bounds + d.Second.Bounds; n > 0 && (d.First.Above || d.Second.Above) {
+		text += ", " + prose.Count(n, "run") + " with a lower bound"
+	}
 	if d.Missing > 0 {
 		text += ", " + prose.Count(d.Missing, "run") + " without a value"
 	}
@@ -224,6 +236,8 @@ func (p painter) significance(d *tables.Compared) string {
 		return p.paint(red, "differs")
 	case d.Significant():
 		return p.paint(yellow, "perhaps")
+	case d.Partial:
+		return "unknown"
 	case d.First.Above && d.Second.Above:
 		return "both are lower bounds"
 	case d.First.Above || d.Second.Above:
@@ -318,6 +332,14 @@ func (c *command) conclusion(paint painter, r *comparison.Compared) {
 	}
 	if r.Differs() {
 		fmt.Fprintln(c.out, paint.paint(red, "they differ"))
+		return
+	}
+	if n := r.Table.Inconclusive(); n > 0 {
+		text := "lower bounds or missing values leave " + prose.Count(n, "difference") + " untested"
+		if tested > 0 {
+			text += "; otherwise no difference beyond chance"
+		}
+		fmt.Fprintln(c.out, paint.paint(yellow, text))
 		return
 	}
 	fmt.Fprintln(c.out, paint.paint(green, "no difference beyond chance"))

@@ -26,3 +26,30 @@ faults: [{kind: crash, node: 0, at: 0s}]
 	_, out, _ = lightcone(t, "compare", "well", "first", "--measure", "latency, median")
 	require.Regexp(t, `latency, median, ms +\d+ +2 +> 300 +> \+298 +no confidence interval\n`, out)
 }
+
+func TestLowerBoundsSurviveShardsAndSavedResults(t *testing.T) {
+	inEmptyDir(t)
+	// Every operation is abandoned at the timeout.
+	require.NoError(t, os.WriteFile("dead.yaml", []byte(`protocol: kv
+nodes: 1
+duration: 2s
+seeds: 6
+metrics: [latency_mean]
+clients: {count: 1, timeout: 300ms, workload: {loop: open, rate: 10/s}}
+faults: [{kind: crash, node: 0, at: 0s}]
+`), 0o644))
+	lightcone(t, "plan", "dead.yaml", "--out", "parts")
+	lightcone(t, "run", "parts", "--shard", "0/2")
+	lightcone(t, "run", "parts", "--shard", "1/2")
+	_, out, errs := lightcone(t, "merge", "parts", "--out", "dead")
+	require.Regexp(t, `6 +> \S+ +none: a lower bound in 6 runs`, out, errs)
+
+	_, out, _ = lightcone(t, "compare", "dead", "dead")
+	require.Contains(t, out, "both are lower bounds, 12 runs with a lower bound")
+	require.NotContains(t, out, "no difference beyond chance")
+
+	lightcone(t, "sweep", "dead.yaml", "--set", "faults=[]", "--out", "well")
+	code, out, _ := lightcone(t, "compare", "well", "dead")
+	require.Equal(t, exitFailed, code, out)
+	require.Contains(t, out, "or more")
+}

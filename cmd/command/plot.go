@@ -59,6 +59,9 @@ func (c *command) plotResults(dir string, f plotting) error {
 	if err != nil {
 		return err
 	}
+	if note := results.VersionNote(); note != "" {
+		fmt.Fprintf(c.err, "note: %s\n", note)
+	}
 	encode := drawn.SVG
 	if filepath.Ext(f.out) == ".png" {
 		encode = drawn.PNG

@@ -223,18 +223,43 @@ func pointLabel(s *sweep.Summary, point int) string {
 	return strings.Join(parts, ", ")
 }
 
+// estimateCells returns the number of runs, the value and the confidence interval.
 func estimateCells(e tables.SummaryEstimate, unit string) []string {
-	interval := ""
-	if e.Low != nil && e.High != nil && *e.Low != *e.High {
-		interval = valueText(e.Low, unit) + " .. " + valueText(e.High, unit)
+	count := strconv.Itoa(e.N)
+	if e.Missing > 0 {
+		count = fmt.Sprintf("%d of %d", e.N, e.N+e.Missing)
 	}
 	value := valueText(e.Value, unit)
-	if why, ok := strings.CutPrefix(e.Method, tables.PooledMethod+", no interval: "); ok && e.Above {
+	switch {
+	case e.Value == nil:
+	case e.Above:
 		value = "> " + value
-	} else if ok {
-		interval = "none: " + why
+	case e.Below:
+		value = "< " + value
 	}
-	return []string{strconv.Itoa(e.N), value, interval}
+	return []string{count, value, intervalCell(e, unit)}
+}
+
+// intervalCell returns the confidence interval of an estimate, or the reason why it has none.
+func intervalCell(e tables.SummaryEstimate, unit string) string {
+	switch {
+	case e.Partial && e.Missing > 0:
+		return "none: no value in " + prose.Count(e.Missing, "run")
+	case e.Partial:
+		return "none: some runs have no value"
+	case e.Above && e.Bounds > 0:
+		return "none: a lower bound in " + prose.Count(e.Bounds, "run")
+	case e.Low != nil && e.High != nil && *e.Low != *e.High:
+		return valueText(e.Low, unit) + " .. " + valueText(e.High, unit)
+	case e.Above && e.Low != nil:
+		return valueText(e.Low, unit) + " or more"
+	case e.Below && e.High != nil:
+		return valueText(e.High, unit) + " or less"
+	}
+	if why, ok := strings.CutPrefix(e.Method, tables.PooledMethod+", no interval: "); ok {
+		return "none: " + why
+	}
+	return ""
 }
 
 // valueText formats a value, with shares in percent. It returns "" for nil.

@@ -12,6 +12,13 @@ type Line struct {
 	Data []Estimate // sorted by X
 }
 
+// Caveats marks the values of a series that rest on incomplete runs. The values must be on the vertical axis.
+type Caveats struct {
+	Name    string // the name of its series
+	Above   []XY   // lower bounds, which get an upward arrow
+	Missing []XY   // values that some runs lack, which get a ring
+}
+
 // Curve draws expected values as a dashed line, in the color of the series with the same Name. On a categorical axis it
 // draws a black stroke for each value.
 type Curve struct {
@@ -100,6 +107,7 @@ type Cell struct {
 
 func (l Points) layer() Layer    { return l }
 func (l Line) layer() Layer      { return l }
+func (l Caveats) layer() Layer   { return l }
 func (l Curve) layer() Layer     { return l }
 func (l Rule) layer() Layer      { return l }
 func (l Dots) layer() Layer      { return l }

@@ -29,6 +29,8 @@ type Results struct {
 	Source   string          // the scenario, in YAML
 	Run      *result.Summary // nil for a sweep
 	Sweep    *runs.Table     // nil for a single run
+
+	olderRuns int // see sweep.Manifest
 }
 
 // resultsManifest has the fields of both kinds of manifest.
@@ -41,6 +43,8 @@ type resultsManifest struct {
 	Set      []string              `json:"set"`
 	Digest   string                `json:"digest"`
 	Files    []result.ManifestFile `json:"files"`
+
+	OlderRuns int `json:"older_runs"`
 }
 
 // ReadResults reads a directory that run or sweep wrote. It returns an error if dir is not such a directory, or lists
@@ -54,6 +58,7 @@ func ReadResults(dir string) (*Results, error) {
 		return nil, err
 	}
 	r := &Results{Dir: dir, Scenario: m.Scenario, Version: m.Version, Seeds: m.Seeds, Digest: m.Digest, Set: m.Set}
+	r.olderRuns = m.OlderRuns
 	source := sweep.StudyFile
 	if m.Format == result.ManifestFormat {
 		r.Seeds, source = fmt.Sprint(m.Seed), "scenario.yaml"

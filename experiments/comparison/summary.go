@@ -23,6 +23,9 @@ type ComparedSummary struct {
 	OnlyInFirst    ComparedRest         `json:"only_in_first"`
 	OnlyInSecond   ComparedRest         `json:"only_in_second"`
 	MedianPairGain *float64             `json:"median_pair_gain"` // the factor by which more runs would be needed without common seeds
+
+	Inconclusive int      `json:"inconclusive,omitempty"` // differences that lower bounds or missing values leave untested
+	Notes        []string `json:"notes,omitempty"`        // warnings about results from other versions
 }
 
 // ComparedResults identifies one of the two results.
@@ -91,6 +94,8 @@ func (c *Compared) Summary() *ComparedSummary {
 		Settings: []ComparedSetting{}, Differences: []ComparedDifference{}, Verdicts: []ComparedVerdict{}, Checks: []ComparedCheck{},
 		OnlyInFirst: c.rest(0), OnlyInSecond: c.rest(1), MedianPairGain: result.Known(c.Table.MedianGain())}
 	s.Compared, s.Significant, s.ByChance = c.Table.Tested()
+	s.Inconclusive = c.Table.Inconclusive()
+	s.Notes = c.Notes()
 	for _, x := range c.Settings {
 		s.Settings = append(s.Settings, ComparedSetting(x))
 	}

@@ -19,6 +19,7 @@ type drawn interface {
 type (
 	points    chart.Points
 	line      chart.Line
+	caveats   chart.Caveats
 	curve     chart.Curve
 	rule      chart.Rule
 	dots      chart.Dots
@@ -44,6 +45,8 @@ func layersOf(p *Panel) []drawn {
 			list[i] = points(l)
 		case chart.Line:
 			list[i] = line(l)
+		case chart.Caveats:
+			list[i] = caveats(l)
 		case chart.Curve:
 			list[i] = curve(l)
 		case chart.Rule:

@@ -14,6 +14,7 @@ type (
 	Sample    = chart.Sample
 	Points    = chart.Points
 	Line      = chart.Line
+	Caveats   = chart.Caveats
 	Curve     = chart.Curve
 	Rule      = chart.Rule
 	Dots      = chart.Dots

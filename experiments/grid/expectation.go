@@ -85,6 +85,9 @@ func AgreementOf(t *runs.Table, measure int, s runs.Statistic, e Expectation, ch
 	if math.IsNaN(v) || math.IsInf(v, 0) || math.IsNaN(e.Expected) || math.IsInf(e.Expected, 0) {
 		return result.Unknown
 	}
+	if e.Value.Partial {
+		return result.Unknown
+	}
 	if e.Value.Above {
 		return byBound(t, measure, s, e, chance)
 	}

@@ -60,7 +60,7 @@ func (r *plotting) layers(panel []int) (layers []chart.Layer) {
 	if r.kind == "heat" {
 		return r.heat(panel)
 	}
-	var curves []chart.Layer
+	var curves, marks []chart.Layer
 	for _, setting := range r.settings(r.by, panel) {
 		name := r.describe(r.by, setting)
 		if r.samples() {
@@ -71,11 +71,12 @@ func (r *plotting) layers(panel []int) (layers []chart.Layer) {
 			name = "measured"
 		}
 		if data := r.estimates(setting); len(data) > 0 {
-			layers = append(layers, r.series(name, data))
+			layers = append(layers, r.series(name, data)...)
+			marks = append(marks, caveats(name, data)...)
 			curves = append(curves, r.curves(name, setting)...)
 		}
 	}
-	return append(layers, once(curves)...)
+	return slices.Concat(layers, once(curves), marks)
 }
 
 // once merges the expected-value curves of several series into one unnamed curve if they are all identical.

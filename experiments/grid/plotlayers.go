@@ -99,17 +99,6 @@ func (r *plotting) describe(factors, setting []int) string {
 	return strings.Join(list, ", ")
 }
 
-// series returns the layer for one series of estimates.
-func (r *plotting) series(name string, data []chart.Estimate) chart.Layer {
-	switch r.kind {
-	case "bars":
-		return chart.Bars{Name: name, Data: data}
-	case "points":
-		return chart.Points{Name: name, Data: data}
-	}
-	return chart.Line{Name: name, Data: data}
-}
-
 // position returns the x coordinate for the given value index (level) of the parameter on the x axis.
 func (r *plotting) position(level int) float64 {
 	if r.categories() {
@@ -144,15 +133,18 @@ func (r *plotting) order() []int {
 }
 
 // estimates returns the data of one series: the plotted statistic at each value of the x-axis parameter.
-func (r *plotting) estimates(setting []int) (data []chart.Estimate) {
+func (r *plotting) estimates(setting []int) (data []seriesPoint) {
+	afterGap := false
 	for _, level := range r.order() {
 		point, ok := r.at(setting, level)
 		if !ok {
 			continue
 		}
-		if e, ok := r.estimate(point); ok {
-			data = append(data, chart.Estimate{X: r.position(level), Y: e.Value, Low: e.Low, High: e.High})
+		e, ok := r.estimate(point)
+		if ok {
+			data = append(data, seriesPoint{Estimate: e, x: r.position(level), afterGap: afterGap})
 		}
+		afterGap = e.N == 0
 	}
 	return data
 }

@@ -29,6 +29,7 @@ type plotting struct {
 	points   map[string]int // the index of each point, by its levels
 
 	annotated [2]bool  // heat map: whether any cell shows an expected value, or a confidence interval
+	banded    bool     // whether any distribution has a confidence band
 	low, high int      // the smallest and largest number of runs behind a drawn value
 	methods   []string // the methods of the confidence intervals
 	left      []string // what was omitted, and why

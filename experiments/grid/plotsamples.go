@@ -3,6 +3,7 @@ package grid
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"lightcone/experiments/chart"
@@ -25,10 +26,14 @@ func (r *plotting) sampled(name string, setting []int) []chart.Layer {
 		case "histogram":
 			return []chart.Layer{chart.Histogram{Name: name, Values: values}}
 		default:
-			return []chart.Layer{chart.CDF{Name: name, Values: values, Complement: r.kind == "ccdf", Band: true}}
+			largest := r.largest(point)
+			band := !largest.Above && !largest.Partial
+			r.banded = r.banded || band
+			return []chart.Layer{chart.CDF{Name: name, Values: values, Complement: r.kind == "ccdf", Band: band}}
 		}
 	}
 	var data []chart.Sample
+	var tops []seriesPoint
 	for _, level := range r.order() {
 		point, ok := r.at(setting, level)
 		if !ok {
@@ -36,15 +41,18 @@ func (r *plotting) sampled(name string, setting []int) []chart.Layer {
 		}
 		if values := r.values(point, r.unit[1], r.log[1]); len(values) > 0 {
 			data = append(data, chart.Sample{X: r.position(level), Values: values})
+			top := seriesPoint{Estimate: r.largest(point), x: r.position(level)}
+			top.Value = slices.Max(values)
+			tops = append(tops, top)
 		}
 	}
 	switch {
 	case len(data) == 0:
 		return nil
 	case r.kind == "violin":
-		return []chart.Layer{chart.Violin{Name: name, Data: data}}
+		return append([]chart.Layer{chart.Violin{Name: name, Data: data}}, caveats(name, tops)...)
 	}
-	return []chart.Layer{chart.Box{Name: name, Data: data}}
+	return append([]chart.Layer{chart.Box{Name: name, Data: data}}, caveats(name, tops)...)
 }
 
 // values returns the values at a point that can be drawn, and records the others for the caption.
@@ -90,9 +98,14 @@ func (r *plotting) heat(panel []int) []chart.Layer {
 				continue
 			}
 			text := []string{document.ThreeDigits(e.Value)}
+			if e.Above {
+				text[0] = "> " + text[0]
+			}
 			expected := r.expectation(point, Exactly)
 			switch {
 			case wide:
+			case e.Missing > 0:
+				text = append(text, fmt.Sprintf("%d of %d runs", e.N, e.N+e.Missing))
 			case expected != nil:
 				text = append(text, "exp. "+document.ThreeDigits(expected.Expected*r.unit[1].by))
 				r.annotated[0] = true

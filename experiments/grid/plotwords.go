@@ -73,6 +73,7 @@ func (r *plotting) caption() string {
 			parts = append(parts, r.t.Factors[i].Name+" = "+r.t.Factors[i].Levels[level].Label)
 		}
 	}
+	parts = append(parts, r.incomplete()...)
 	const most = 3
 	for i, l := range r.left {
 		if i == most {
@@ -116,6 +117,9 @@ func (r *plotting) intervals() string {
 	}
 	switch r.kind {
 	case "cdf", "ccdf":
+		if !r.banded {
+			return "no confidence bands"
+		}
 		return "bands: 95 % confidence (Dvoretzky-Kiefer-Wolfowitz)"
 	case "box":
 		return "box: quartiles and median, whiskers: up to 1.5 times the interquartile range, circles: outliers"

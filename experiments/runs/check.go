@@ -82,6 +82,12 @@ func (t *Table) checkRows(report func(string, ...any)) {
 		if r.Parts != nil && len(r.Parts) != len(t.Measures) || len(r.Parts) != len(r.Wholes) {
 			report("row %d has %d parts and %d wholes, want %d, one per metric, or none", i, len(r.Parts), len(r.Wholes), len(t.Measures))
 		}
+		if r.Above != nil && len(r.Above) != len(t.Measures) {
+			report("row %d has %d lower bound marks, want %d, one per metric, or none", i, len(r.Above), len(t.Measures))
+		}
+		if r.Unbiased != nil && len(r.Unbiased) != len(t.Measures) {
+			report("row %d has %d unbiased marks, want %d, one per metric, or none", i, len(r.Unbiased), len(t.Measures))
+		}
 		if r.Percentiles != nil && len(r.Percentiles) != len(t.Measures) {
 			report("row %d has %d percentiles, want %d, one for each metric, or none", i, len(r.Percentiles), len(t.Measures))
 		}
@@ -170,6 +176,7 @@ func (t *Table) Only(measures ...int) *Table {
 	for i := range only.Rows {
 		r := &only.Rows[i]
 		r.Values, r.Parts, r.Wholes = chosen(r.Values, measures), chosen(r.Parts, measures), chosen(r.Wholes, measures)
+		r.Unbiased = chosen(r.Unbiased, measures)
 		r.Above, r.Percentiles = chosen(r.Above, measures), chosen(r.Percentiles, measures)
 	}
 	return only

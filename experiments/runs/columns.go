@@ -47,6 +47,9 @@ func (t *Table) headers() []string {
 		h := header(t.Measures[m].Name, t.Measures[m].Unit)
 		hs = append(hs, h+partSuffix, h+wholeSuffix)
 	}
+	for _, m := range t.boundedMetrics() {
+		hs = append(hs, header(t.Measures[m].Name, t.Measures[m].Unit)+boundSuffix)
+	}
 	return hs
 }
 

@@ -77,9 +77,9 @@ func Compare(first, second *Table) (*Comparison, error) {
 // difference uses a paired comparison if the sweeps share enough seeds, and an unpaired one otherwise.
 func difference(a, b sample) Difference {
 	if n := len(common(a.seeds, b.seeds)); n >= 2 && 2*n >= min(len(a.seeds), len(b.seeds)) {
-		return paired(a, b)
+		return censored(paired(a, b), a, b)
 	}
-	return unpaired(a, b)
+	return censored(unpaired(a, b), a, b)
 }
 
 // matchFactors returns, for each factor of the first table, its index in the second.
@@ -209,6 +209,17 @@ func (c *Comparison) Holding() int {
 	n := 0
 	for i := range c.Differences {
 		if c.Differences[i].Holds {
+			n++
+		}
+	}
+	return n
+}
+
+// Inconclusive returns the number of differences that lower bounds or missing values leave untested.
+func (c *Comparison) Inconclusive() int {
+	n := 0
+	for i := range c.Differences {
+		if c.Differences[i].Inconclusive() {
 			n++
 		}
 	}

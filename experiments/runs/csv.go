@@ -37,7 +37,8 @@ func splitHeader(h string) (name, unit string) {
 // The columns are the factors; then seed, verdict, failed, digest, events and virtual_time_s; then the metrics with
 // their units. A factor with labels such as 150ms has a label column and a value column: "params.retry" and
 // "params.retry (s)". Each ratio metric adds two columns at the end for its numerator and denominator, marked (part)
-// and (whole).
+// and (whole). After those, each metric that is a lower bound in any run adds a column marked (lower bound).
+// It holds 1 for Row.Above, 2 if Row.Unbiased is also set, and otherwise 0.
 //
 // Numbers round-trip exactly, and missing values are empty. A name that a spreadsheet would treat as a formula, such as
 // -budget, is prefixed with an apostrophe.
@@ -51,10 +52,14 @@ func (t *Table) WriteCSV(w io.Writer) error {
 	}
 	var record []string
 	valued, ratios := t.valued(), t.ratios()
+	bounded := t.boundedMetrics()
 	for i := range t.Rows {
 		record = t.record(record[:0], &t.Rows[i], valued)
 		for _, m := range ratios {
 			record = append(record, formatFloat(t.Rows[i].Parts[m]), formatFloat(t.Rows[i].Wholes[m]))
+		}
+		for _, m := range bounded {
+			record = append(record, formatFloat(t.Rows[i].boundMark(m)))
 		}
 		if err := c.Write(record); err != nil {
 			return err

@@ -57,12 +57,13 @@ type reader struct {
 	problems []error
 	more     int
 
-	table  Table
-	valued []bool           // per factor: whether it has a value column
-	levels []map[string]int // per factor: the index of each label
-	points map[string]int   // keyed by labels
-	seeds  int              // the index of the seed column
-	ratios []int            // the metrics whose numerators and denominators fill the last columns
+	table   Table
+	valued  []bool           // per factor: whether it has a value column
+	levels  []map[string]int // per factor: the index of each label
+	points  map[string]int   // keyed by labels
+	seeds   int              // the index of the seed column
+	ratios  []int            // the metrics whose numerators and denominators follow the values
+	bounded []int            // the metrics whose lower bound marks fill the last columns
 }
 
 // broken describes a syntax error, after which reading cannot continue.
@@ -116,6 +117,8 @@ func (d *reader) header(names []string) bool {
 	}
 	d.factors(names[:d.seeds])
 	measures := names[d.seeds+len(fixed):]
+	d.bounded = boundColumns(measures)
+	measures = measures[:len(measures)-len(d.bounded)]
 	d.ratios = ratioColumns(measures)
 	for i, h := range measures[:len(measures)-2*len(d.ratios)] {
 		name, unit := splitHeader(h)
@@ -126,6 +129,12 @@ func (d *reader) header(names []string) bool {
 			d.wrong(d.seeds+len(fixed)+i, "name of the measure is %q, want %s", name, why)
 		}
 		d.table.Measures = append(d.table.Measures, Measure{name, unit})
+	}
+	for i, m := range d.bounded {
+		if m >= len(d.table.Measures) {
+			column := len(names) - len(d.bounded) + i
+			d.wrong(column, "column is %q, want the lower bound marks of a metric", names[column])
+		}
 	}
 	return len(d.problems) == 0
 }
@@ -151,7 +160,7 @@ func (d *reader) factors(names []string) {
 }
 
 func (d *reader) row(record []string) {
-	want := d.seeds + len(fixed) + len(d.table.Measures) + 2*len(d.ratios)
+	want := d.seeds + len(fixed) + len(d.table.Measures) + 2*len(d.ratios) + len(d.bounded)
 	if len(record) != want {
 		d.wrong(0, "row has %d columns, want %d", len(record), want)
 		return
@@ -180,6 +189,7 @@ func (d *reader) row(record []string) {
 		r.Values[m] = d.value(record, d.seeds+len(fixed)+m)
 	}
 	d.sums(&r, record)
+	d.boundMarks(&r, record)
 	d.order(&r)
 	d.table.Rows = append(d.table.Rows, r)
 }

@@ -11,7 +11,9 @@ import (
 	"lightcone/models/reliability"
 )
 
-// Difference is the difference in a metric's mean between two sets of runs: the second minus the first.
+// Difference is the difference in a metric's mean between two sets of runs: the second minus the first. If one mean
+// is a lower bound, the interval is open on one side, or absent if the sign is in doubt. If both are, the difference
+// is NaN. If either is Partial, the difference describes only the runs with a value, and has no interval.
 type Difference struct {
 	Estimate // N is the number of pairs or, if unpaired, the total number of runs
 
@@ -36,7 +38,16 @@ type Difference struct {
 // Difference returns the difference in a metric's mean between two points, paired by seed. Runs with the same seed get
 // the same random faults and delays, so much of the noise cancels.
 func (t *Table) Difference(measure, from, to int) Difference {
-	return paired(samplesOf(t, from, measure, t, to, measure))
+	a, b := samplesOf(t, from, measure, t, to, measure)
+	return censored(paired(a, b), a, b)
+}
+
+// censored returns the difference between two samples without the claims that their incomplete runs could overturn.
+func censored(d Difference, a, b sample) Difference {
+	d.First.inheritCensoring(a.mean)
+	d.Second.inheritCensoring(b.mean)
+	d.censor()
+	return d
 }
 
 // Baseline returns, for each point, the point that it is compared with: the same point with its factors set to the
@@ -67,7 +78,8 @@ type sample struct {
 	seeds   []uint64
 	values  []float64
 	missing int
-	ratio   *sums // set for a ratio metric; values then holds each run's contribution
+	mean    Estimate // over all runs of the point
+	ratio   *sums    // set for a ratio metric; values then holds each run's contribution
 
 	pool func(seeds []uint64) *pool // set for a percentile with known samples; pools the runs with the given seeds
 }
@@ -102,9 +114,22 @@ func valuesOf(t *Table, point, measure int) sample {
 func samplesOf(t *Table, point, measure int, other *Table, at, second int) (a, b sample) {
 	a, b = sampleOf(t, point, measure), sampleOf(other, at, second)
 	if (a.ratio == nil) != (b.ratio == nil) || (a.pool == nil) != (b.pool == nil) {
-		return valuesOf(t, point, measure), valuesOf(other, at, second)
+		return perRunSample(t, point, measure), perRunSample(other, at, second)
 	}
+	a.mean = t.Estimate(point, measure, Mean, Confidence)
+	b.mean = other.Estimate(at, second, Mean, Confidence)
 	return a, b
+}
+
+// perRunSample ignores a metric's sums and histograms. Any lower bound then makes the mean a lower bound.
+func perRunSample(t *Table, point, measure int) sample {
+	s := valuesOf(t, point, measure)
+	s.mean = t.censor(Mean.Of(s.values, Confidence), point, measure, Mean)
+	if s.mean.Bounds > 0 {
+		s.mean.Above = true
+		s.mean.dropInterval(boundMethod)
+	}
+	return s
 }
 
 // pairs returns the values for the seeds that both samples have.
@@ -193,13 +218,8 @@ func unpaired(a, b sample) Difference {
 func Independent(first, second Estimate) Difference {
 	d := Difference{Estimate: unknown(), First: first, Second: second, Gain: math.NaN(), Ratio: unknown(), P: math.NaN()}
 	d.Value, d.N = second.Value-first.Value, first.N+second.N
-	switch {
-	case first.Above && second.Above:
-		d.Value = math.NaN()
-	case second.Above:
-		d.Above = true
-	}
 	if math.IsNaN(first.Error) || math.IsNaN(second.Error) || math.IsNaN(d.Value) {
+		d.censor()
 		return d
 	}
 	d.Error = math.Hypot(first.Error, second.Error)
@@ -213,6 +233,7 @@ func Independent(first, second Estimate) Difference {
 	default:
 		d.P = 0
 	}
+	d.censor()
 	return d
 }
 

@@ -22,7 +22,10 @@
 //
 // With a dozen runs or more, an interval either covers the true value in 93 to 97 of 100 sweeps or is labeled
 // conservative. Expected values are tested against a wider bound; see Table.Judge. A single run has no interval, and
-// neither does a statistic that the sample cannot bound. Runs that lack a value for a metric are left out and counted.
+// neither does a statistic that the sample cannot bound.
+//
+// Runs that have only a lower bound, or no value, are counted. An estimate or difference that such runs could overturn
+// has no interval; see [Estimate].
 //
 // Runs with different seeds are treated as independent. Observations within one run are not.
 //

@@ -38,11 +38,30 @@ const (
 // mean uses Student's interval with half the degrees of freedom, extended for skewness (reliability.CautiousMean).
 // Proportions and quantiles use exact intervals.
 func (t *Table) Judge(point, measure int, s Statistic, expected Range, chance float64) Judgement {
-	xs := t.Values(point, measure)
 	now := t.Estimate(point, measure, s, Confidence)
 	if !(expected.Low <= expected.High) || math.IsNaN(now.Value) || math.IsInf(now.Value, 0) {
 		return Untold
 	}
+	if now.Partial {
+		return Untold
+	}
+	if !now.Above {
+		return t.judge(point, measure, s, now, expected, chance)
+	}
+	// A lower bound can confirm a minimum and refute a maximum, but nothing else.
+	if math.IsInf(expected.High, 1) && now.Value >= expected.Low {
+		return Upheld
+	}
+	expected.Low = math.Inf(-1)
+	if t.judge(point, measure, s, now, expected, chance) == Refuted {
+		return Refuted
+	}
+	return Untold
+}
+
+// judge is like Judge, but takes the estimate now as exact.
+func (t *Table) judge(point, measure int, s Statistic, now Estimate, expected Range, chance float64) Judgement {
+	xs := t.Values(point, measure)
 	s = t.Suited(point, measure, s)
 	if s.kind == "min" || s.kind == "max" {
 		return expected.judge(now.Value, now.Value)
@@ -123,6 +142,9 @@ func (t *Table) bounds(point, measure int, s Statistic, level float64) (low, hig
 		return e.Low, e.High
 	}
 	e := s.Of(xs, level)
+	if s.kind == "quantile" && t.reachesBound(point, measure, e.High) {
+		return e.Low, math.Inf(1)
+	}
 	return e.Low, e.High
 }
 

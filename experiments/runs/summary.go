@@ -30,7 +30,7 @@ type Cell struct {
 //
 // Fewer than FewEqual runs with the same value give no interval, because the next run may well differ, unless all runs
 // have the same digest and so involve no randomness. If a metric is never negative in the table, the interval of its
-// mean does not extend below 0.
+// mean does not extend below 0. An estimate that is a lower bound, or is Partial, has no interval.
 func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimate {
 	e := t.estimate(point, measure, s, level)
 	pooled := s == Mean && t.Pooled(point, measure)
@@ -41,7 +41,7 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 		}
 	}
 	if pooled {
-		return e
+		return t.censor(e, point, measure, s)
 	}
 	if s == Mean && e.N > 0 && t.Measures[measure].IsPercentile() {
 		e.Method = UnpooledMethod + "; " + e.Method
@@ -50,8 +50,7 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 		e.Low = 0
 		e.Method += ", not below 0"
 	}
-	e.Above = t.above(point, measure, s, e.Value)
-	return e
+	return t.censor(e, point, measure, s)
 }
 
 // FewEqual is the number of runs with equal values that is taken as evidence that a metric does not vary.
@@ -66,13 +65,6 @@ func (t *Table) Certain(point int) bool {
 // positive reports whether a metric is never negative.
 func (t *Table) positive(measure int) bool {
 	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Values[measure] < 0 })
-}
-
-// above reports whether a statistic is a lower bound because it depends on values that are lower bounds.
-func (t *Table) above(point, measure int, s Statistic, value float64) bool {
-	return s.kind != "share" && slices.ContainsFunc(t.At(point), func(r Row) bool {
-		return r.Above != nil && r.Above[measure] && (s.kind != "quantile" && s.kind != "min" || r.Values[measure] <= value)
-	})
 }
 
 func (t *Table) estimate(point, measure int, s Statistic, level float64) Estimate {
@@ -174,7 +166,8 @@ type Count struct {
 // WriteSummaryCSV writes one row for each metric at each point. The columns are the factors as in WriteCSV, the metric
 // and its unit, n and missing, and the statistics with the ends of their intervals. The first metric of each point is
 // "failed", the proportion of runs in which a check failed. If the table has ratios, the columns part and whole hold
-// their summed numerators and denominators. Unknown values are empty.
+// their summed numerators and denominators. If it has lower bounds, the last columns count them and mark the statistics
+// that depend on them. Unknown values are empty.
 func (t *Table) WriteSummaryCSV(w io.Writer) error {
 	if err := t.Check(); err != nil {
 		return err
@@ -187,18 +180,30 @@ func (t *Table) WriteSummaryCSV(w io.Writer) error {
 	if len(t.ratios()) > 0 {
 		names = append(names, "part", "whole")
 	}
+	width := len(names)
+	hasBounds := len(t.boundedMetrics()) > 0
+	if hasBounds {
+		names = append(names, summaryBoundHeaders...)
+	}
 	if err := c.Write(names); err != nil {
 		return err
 	}
-	write := func(record []string) error { return c.Write(record[:len(names)]) }
+	write := func(record []string, cell Cell) error {
+		record = record[:width]
+		if hasBounds {
+			record = append(record, summaryBoundCells(cell)...)
+		}
+		return c.Write(record)
+	}
 	valued := t.valued()
 	for p := range t.Points {
 		levels := t.levelCells(nil, p, valued)
-		if err := write(failedRecord(slices.Clone(levels), t.Failed(p))); err != nil {
+		if err := write(failedRecord(slices.Clone(levels), t.Failed(p)), Cell{}); err != nil {
 			return err
 		}
 		for m := range t.Measures {
-			if err := write(t.cellRecord(slices.Clone(levels), t.Cell(p, m))); err != nil {
+			cell := t.Cell(p, m)
+			if err := write(t.cellRecord(slices.Clone(levels), cell), cell); err != nil {
 				return err
 			}
 		}
@@ -290,11 +295,29 @@ type SummaryEstimate struct {
 	N      int      `json:"n"`
 	Method string   `json:"method"`
 	Above  bool     `json:"above,omitempty"` // the value is a lower bound
+	Below  bool     `json:"below,omitempty"` // the value is an upper bound
+
+	Bounds  int  `json:"lower_bounds,omitempty"` // runs, among n, whose value is a lower bound
+	Missing int  `json:"missing,omitempty"`      // runs, besides n, that have no value
+	Partial bool `json:"partial,omitempty"`      // those runs could change the value by any amount
 }
 
 // JSON converts the estimate for use in a Summary.
 func (e Estimate) JSON() SummaryEstimate {
-	return SummaryEstimate{finite(e.Value), finite(e.Low), finite(e.High), finite(e.Error), e.Level, e.N, e.Method, e.Above}
+	return SummaryEstimate{
+		Value:   finite(e.Value),
+		Low:     finite(e.Low),
+		High:    finite(e.High),
+		Error:   finite(e.Error),
+		Level:   e.Level,
+		N:       e.N,
+		Method:  e.Method,
+		Above:   e.Above,
+		Below:   e.Below,
+		Bounds:  e.Bounds,
+		Missing: e.Missing,
+		Partial: e.Partial,
+	}
 }
 
 // finite returns a pointer to x, or nil if JSON cannot represent x.

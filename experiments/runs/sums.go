@@ -16,18 +16,38 @@ const (
 // Ratio reports whether a metric is a ratio whose numerator and denominator are known for every run of a point that has
 // a value. The mean of such a metric is the sum of the numerators divided by the sum of the denominators. A run without
 // events then still contributes its time, and a long run weighs more than a short one.
+//
+// A run with a lower bound must include that bound in its sums, unless the ratio allows for open intervals.
 func (t *Table) Ratio(point, measure int) bool {
-	any := false
-	for _, r := range t.At(point) {
-		if r.Wholes == nil || math.IsNaN(r.Wholes[measure]) || math.IsNaN(r.Parts[measure]) {
-			if !math.IsNaN(r.Values[measure]) {
-				return false
-			}
-			continue
-		}
-		any = true
+	if t.allowsForCensoring(point, measure) {
+		return true
 	}
-	return any
+	found := false
+	for _, r := range t.At(point) {
+		switch {
+		case r.isBound(measure) && !r.sumsGiveValue(measure) && t.Measures[measure].Unit != nines:
+			return false
+		case r.hasSums(measure):
+			found = true
+		case !math.IsNaN(r.Values[measure]):
+			return false
+		}
+	}
+	return found
+}
+
+func (r *Row) hasSums(metric int) bool {
+	return r.Wholes != nil && !math.IsNaN(r.Wholes[metric]) && !math.IsNaN(r.Parts[metric])
+}
+
+// sumsGiveValue reports whether the run's value is its numerator divided by its denominator.
+func (r *Row) sumsGiveValue(metric int) bool {
+	if !r.hasSums(metric) {
+		return false
+	}
+	const tolerance = 1e-5 // a mean duration may be rounded to nanoseconds
+	ratio := r.Parts[metric] / r.Wholes[metric]
+	return math.Abs(ratio-r.Values[metric]) <= tolerance*math.Abs(r.Values[metric])
 }
 
 // ratios lists the metrics for which any run has a numerator and denominator.
@@ -53,7 +73,7 @@ type sums struct {
 func (t *Table) sums(point, measure int) sums {
 	s := sums{Sums: reliability.Sums{Share: t.Measures[measure].share(), Nines: t.Measures[measure].Unit == nines}}
 	for _, r := range t.At(point) {
-		if r.Wholes != nil && !math.IsNaN(r.Wholes[measure]) && !math.IsNaN(r.Parts[measure]) {
+		if r.hasSums(measure) {
 			s.seeds = append(s.seeds, r.Seed)
 			s.Part, s.Whole = append(s.Part, r.Parts[measure]), append(s.Whole, r.Wholes[measure])
 		}

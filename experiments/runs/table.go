@@ -61,6 +61,9 @@ type Row struct {
 	Parts, Wholes []float64
 	// Above marks the metrics whose value is a lower bound. It is nil if there are none.
 	Above []bool
+	// Unbiased marks the lower bounds whose Parts and Wholes allow for the open interval, which adds its time but no
+	// event. Their pooled ratio is an estimate, not a bound. Unbiased is nil if there are none.
+	Unbiased []bool
 	// Percentiles holds the samples for the percentile metrics, indexed by metric. It is nil if the run has none.
 	Percentiles []Percentile
 }
@@ -79,6 +82,11 @@ type Estimate struct {
 	N                int     // the number of runs
 	Method           string  // how the interval was computed
 	Above            bool    // Value is a lower bound
+	Below            bool    // Value is an upper bound, as when a lower bound is subtracted
+
+	Bounds  int  // the number of runs, among N, whose value is a lower bound
+	Missing int  // the number of runs, besides N, that have no value
+	Partial bool // the runs without a value could change Value by any amount
 }
 
 // share reports whether a metric is a proportion.

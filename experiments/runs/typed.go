@@ -38,6 +38,9 @@ func (t *Table) TypedColumns() []TypedColumn {
 		list = append(list, TypedColumn{Number: func(r *Row) float64 { return r.Parts[m] }, Gaps: true},
 			TypedColumn{Number: func(r *Row) float64 { return r.Wholes[m] }, Gaps: true})
 	}
+	for _, m := range t.boundedMetrics() {
+		list = append(list, TypedColumn{Number: func(r *Row) float64 { return r.boundMark(m) }})
+	}
 	for i, name := range t.headers() {
 		list[i].Name = name
 	}

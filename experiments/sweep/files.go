@@ -24,6 +24,9 @@ type Manifest struct {
 	About    []string              `json:"about"` // the Task's description
 	Digest   string                `json:"digest"`
 	Files    []result.ManifestFile `json:"files"`
+
+	// OlderRuns is the number of runs that were merged from the shards of an earlier version.
+	OlderRuns int `json:"older_runs,omitempty"`
 }
 
 // ResultFiles returns the files of the sweep: the scenario, runs.csv, summary.csv, runs.parquet, histograms.jsonl if
@@ -76,6 +79,7 @@ func (w *Swept) manifest(files []result.File) Manifest {
 		}
 		m.Vary = append(m.Vary, text)
 	}
+	m.OlderRuns = w.older
 	m.Files = result.Listing(files)
 	return m
 }

@@ -48,7 +48,21 @@ type telling struct {
 	is, falls, rises, pronoun string
 }
 
+// finding describes how a metric varies, and how many runs lack an exact value.
 func (w *Swept) finding(m int) string {
+	text := w.variation(m)
+	points := make([]int, len(w.Table.Points))
+	for p := range points {
+		points[p] = p
+	}
+	if phrases := w.Table.Incomplete(points, m, runs.Mean); text != "" && len(phrases) > 0 {
+		text += " The value is " + strings.Join(phrases, ", and ") + "."
+	}
+	return text
+}
+
+// variation returns one sentence on how a metric varies, or "" if no run has a value.
+func (w *Swept) variation(m int) string {
 	measure := w.Table.Measures[m]
 	t := &telling{w: w, measure: m, QuantityText: document.TextOf(measure), is: "is", falls: "falls", rises: "rises", pronoun: "it"}
 	name, where := runs.MetricLabel(measure.Name), ""
@@ -73,6 +87,8 @@ func (w *Swept) finding(m int) string {
 	switch main := t.main(); {
 	case len(points) == 0:
 		return ""
+	case len(points) == 1 && len(w.Table.Points) > 1:
+		return t.sentence(name + " " + t.is + " " + t.one(points[0]) + " with " + t.others(-1, points[0]))
 	case len(points) == 1:
 		return t.sentence(name + " " + t.is + " " + t.one(points[0]))
 	case len(w.Table.Factors) == 1:
@@ -97,7 +113,7 @@ func (t *telling) severally(main int, series [][]int) string {
 		courses = append(courses, t.along(main, s))
 		parts = append(parts, "with "+t.others(main, s[0])+" "+t.pronoun+" "+courses[len(courses)-1])
 	}
-	if len(series) > 1 && len(slices.Compact(courses)) == 1 {
+	if len(series) > 1 && len(slices.Compact(courses)) == 1 && t.doubt(slices.Concat(series...)) == "" {
 		var names []string
 		for f, factor := range t.w.Table.Factors {
 			if f != main && len(factor.Levels) > 1 {
@@ -122,7 +138,10 @@ func (t *telling) one(point int) string {
 	if n, ok := t.Places(e); ok {
 		text += " (95 % confidence interval " + t.Write(e.Low, n, true) + " to " + t.Write(e.High, n, true) + ")"
 	}
-	if e.N == 1 {
+	switch {
+	case e.Missing > 0:
+		text += fmt.Sprintf(" in %d of %d runs", e.N, e.N+e.Missing)
+	case e.N == 1:
 		text += " in the only run"
 	}
 	return text
@@ -138,7 +157,7 @@ func (t *telling) value(e runs.Estimate) string {
 }
 
 func (t *telling) both(a, b runs.Estimate, d runs.Difference) (string, string) {
-	if a.Above || b.Above {
+	if a.Above || b.Above || d.Partial || d.Above || d.Below {
 		return t.value(a), t.value(b)
 	}
 	return t.QuantityText.Both(a, b, d)
@@ -147,8 +166,8 @@ func (t *telling) both(a, b runs.Estimate, d runs.Difference) (string, string) {
 // difference formats a difference, with "or more" if one of the values is a lower bound.
 func (t *telling) difference(d runs.Difference) string {
 	if d.First.Above || d.Second.Above {
-		n, ok := t.Places(d.Estimate)
-		return t.With(t.Write(math.Abs(d.Value), n, ok), t.Apart) + " or more"
+		size := document.Rounded(math.Abs(d.Value), 3)
+		return t.With(t.Write(size, 0, false), t.Apart) + " or more"
 	}
 	return t.QuantityText.Difference(d)
 }
@@ -162,9 +181,25 @@ func (t *telling) allAbove(points []int) bool {
 	return !slices.ContainsFunc(points, func(p int) bool { return !t.at(p).Above })
 }
 
-// hidden reports whether it is unknown which of two estimates is greater, because one or both are only lower bounds.
-func hidden(d runs.Difference) bool {
-	return d.First.Above && (d.Second.Above || d.Value >= 0) || d.Second.Above && d.Value <= 0
+// doubt says why incomplete runs leave the order of the points open. It returns "" if they do not.
+func (t *telling) doubt(points []int) string {
+	switch {
+	case slices.ContainsFunc(points, func(p int) bool { return t.at(p).Partial }):
+		return sinceMissing
+	case t.anyAbove(points):
+		return t.sinceUnfinished()
+	}
+	return ""
+}
+
+const sinceMissing = "since some runs have no value"
+
+// sinceUnfinished gives the reason for the metric's lower bounds.
+func (t *telling) sinceUnfinished() string {
+	if strings.Contains(t.w.Table.Measures[t.measure].Name, "latency") {
+		return "since some operations got no response"
+	}
+	return "since some runs ended too early to tell"
 }
 
 // main returns the varied parameter against which to describe the metric: the x axis of the metric's plot, or else the
@@ -261,8 +296,7 @@ func (t *telling) baseline(main int, points []int) int {
 // the given number of tests.
 func (t *telling) differs(from, to, tests int) (runs.Difference, bool) {
 	d := t.w.Table.Difference(t.measure, from, to)
-	d.First.Above, d.Second.Above = t.at(from).Above, t.at(to).Above
-	return d, !hidden(d) && (d.Significant() && d.P*float64(tests) < 1-runs.Confidence || t.inEvery(d, from, to))
+	return d, d.Significant() && d.P*float64(tests) < 1-runs.Confidence || t.inEvery(d, from, to)
 }
 
 // inEvery reports whether the difference between two points is the same nonzero amount for every seed. To rule out
@@ -286,7 +320,7 @@ func (t *telling) course(main int, points []int) string {
 		}
 		text = fmt.Sprintf("%s from %s to %s as %s goes from %s to %s, a change of %s", verb, a, b, t.w.Table.Factors[main].Name,
 			t.label(main, first), t.label(main, last), t.difference(d))
-	case d.Known() && d.Value == 0 && d.Error == 0 && !hidden(d):
+	case d.Known() && d.Value == 0 && d.Error == 0:
 		text = fmt.Sprintf("%s %s at both %s and %s", t.is, a, t.level(main, first), t.level(main, last))
 	default:
 		text = fmt.Sprintf("%s %s at %s and %s at %s: %s", t.is, a, t.level(main, first), b, t.level(main, last), t.unproven(d))
@@ -297,11 +331,13 @@ func (t *telling) course(main int, points []int) string {
 // unproven says why two values cannot be said to differ.
 func (t *telling) unproven(d runs.Difference) string {
 	switch {
-	case hidden(d):
-		return "the difference is unknown, since some operations got no response"
+	case d.Partial:
+		return "the difference is unknown, " + sinceMissing
+	case d.Inconclusive():
+		return "the difference is unknown, " + t.sinceUnfinished()
 	case d.Known() && d.Value == 0 && d.Error == 0:
 		return "there is no difference"
-	case !d.Known() || d.Error == 0:
+	case !d.Known() || d.Error == 0 || d.Above || d.Below:
 		return "there are too few runs to rule out chance"
 	}
 	n, ok := t.Places(d.Estimate)
@@ -311,7 +347,7 @@ func (t *telling) unproven(d runs.Difference) string {
 // turn describes an interior point at which the metric is significantly higher, or lower, than at both ends of the range.
 func (t *telling) turn(main int, points []int) string {
 	first, last := points[0], points[len(points)-1]
-	if t.anyAbove(points) { // the true maximum may be elsewhere
+	if t.doubt(points) != "" { // the true maximum may be elsewhere
 		return ""
 	}
 	for _, way := range []struct {
@@ -350,13 +386,13 @@ func (t *telling) extremes(main int, points []int) string {
 		return t.others(-1, p)
 	}
 	switch {
-	case t.at(low).Value == t.at(high).Value:
+	case t.at(low).Value == t.at(high).Value && t.doubt(points) != sinceMissing:
 		if t.anyAbove(points) && !t.allAbove(points) {
 			return fmt.Sprintf("%s %s or more at all %d points", t.is, t.QuantityText.Value(t.at(low)), len(points))
 		}
 		return fmt.Sprintf("%s %s at all %d points", t.is, a, len(points))
-	case t.anyAbove(points):
-		return fmt.Sprintf("%s between %s and %s across %d points; the highest value is unknown, since some operations got no response", t.is, a, b, len(points))
+	case t.doubt(points) != "":
+		return fmt.Sprintf("%s between %s and %s across %d points; the highest value is unknown, %s", t.is, a, b, len(points), t.doubt(points))
 	case !real:
 		return fmt.Sprintf("%s between %s and %s across %d points; there are too few runs to rule out chance", t.is, a, b, len(points))
 	}

@@ -112,13 +112,13 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 		for i := range w.Table.Rows {
 			w.Table.Rows[i].Values[0] = 300
 		}
-		told(t, w, `Latency \(median\) is `+said+` at all 6 points\.`)
+		told(t, w, `Latency \(median\) is `+said+` at all 6 points\.( The value is a lower bound in .*)?`)
 	}
 	numbers := ofNumbers(loss, 0, 0.1, 0.2)
-	told(t, bounded(numbers, []float64{10, 30, 20}, 2), `Latency \(median\) rises from (9|10)\S* ms to more than \S+ ms as network\.loss goes from 0 to 0\.2, a change of \S+ ms or more\.`)
-	told(t, bounded(numbers, []float64{10, 30, 20}, 0), `Latency \(median\) is more than (9|10)\S* ms at network\.loss=0 and \S+ ms at .*: the difference is unknown, since some operations got no response\.`)
-	told(t, bounded(numbers, []float64{20, 30, 20}, 0, 2), `Latency \(median\) is more than .* and more than .* the difference is unknown, since some operations got no response\.`)
-	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms and (29|30)\S* ms across 3 points; the highest value is unknown, since some operations got no response\.`)
+	told(t, bounded(numbers, []float64{10, 30, 20}, 2), `Latency \(median\) rises from (9|10)\S* ms to more than \S+ ms as network\.loss goes from 0 to 0\.2, a change of \S+ ms or more\. The value is a lower bound in 1 of .*`)
+	told(t, bounded(numbers, []float64{10, 30, 20}, 0), `Latency \(median\) is more than (9|10)\S* ms at network\.loss=0 and \S+ ms at .*: the difference is unknown, since some operations got no response\. The value is a lower bound in 1 of .*`)
+	told(t, bounded(numbers, []float64{20, 30, 20}, 0, 2), `Latency \(median\) is more than .* and more than .* the difference is unknown, since some operations got no response\. The value is a lower bound in 1 of .*`)
+	told(t, bounded(ofCases("policy", "none", "fixed", "other"), []float64{10, 30, 20}, 2), `Latency \(median\) is between (9|10)\S* ms and (29|30)\S* ms across 3 points; the highest value is unknown, since some operations got no response\. The value is a lower bound in 1 of .*`)
 }
 
 // Every metric that a scenario names gets a finding.

@@ -87,7 +87,7 @@ func (w *Swept) expectedGrid(list []grid.Expectation, scale float64) *report.Gri
 		if e.Error > 0 {
 			expected += " ± " + report.Number(e.Error*scale)
 		}
-		row := append(w.factorCells(e.Point), report.Cell{Text: fmt.Sprint(e.Value.N)}, report.Cell{Text: report.Number(e.Value.Value * scale)},
+		row := append(w.factorCells(e.Point), report.Cell{Text: fmt.Sprint(e.Value.N)}, report.Cell{Text: marked(e.Value, scale)},
 			report.Cell{Text: report.Range(e.Value.Low*scale, e.Value.High*scale)}, report.Cell{Text: expected},
 			report.Cell{Text: e.Finding().String(), Mark: markOf(e.Finding())}, report.Cell{Text: e.Source})
 		if explained {
@@ -117,7 +117,8 @@ func statisticName(measure, statistic string) string {
 
 const measuredAbout = "Means over the runs at each point, with Student's 95 % confidence intervals (widened if the runs are skewed), or the exact interval for a share that is 0 or 1 in every run. " +
 	"The mean of a ratio is the sum of its numerators over the sum of its denominators. A pooled percentile is computed from the samples of all runs; " +
-	"the columns after its interval describe the runs' own percentiles. Runs without a value are left out of n and counted as missing."
+	"the columns after its interval describe the runs' own percentiles. Runs without a value are left out of n and counted as missing. " +
+	"A value marked > is a lower bound. There is no interval if lower bounds or missing values could overturn it."
 
 // MeanHeading returns the heading for a column of means, given the methods by which they were estimated.
 func MeanHeading(metric string, methods ...string) string {
@@ -143,6 +144,10 @@ func (w *Swept) measuredGrid(m int, scale float64) *report.Grid {
 	if missing {
 		g.Columns = append(g.Columns, report.Column{Name: "missing", Numeric: true})
 	}
+	bounds := slices.ContainsFunc(cells, func(c runs.Cell) bool { return c.Mean.Bounds > 0 })
+	if bounds {
+		g.Columns = append(g.Columns, report.Column{Name: "lower bounds", Numeric: true})
+	}
 	for _, name := range []string{MeanHeading(t.Measures[m].Name, methods...), "95 % confidence interval", "standard deviation", "median", "minimum", "maximum"} {
 		g.Columns = append(g.Columns, report.Column{Name: name, Numeric: true})
 	}
@@ -151,8 +156,14 @@ func (w *Swept) measuredGrid(m int, scale float64) *report.Grid {
 		if missing {
 			row = append(row, report.Cell{Text: fmt.Sprint(len(t.At(p)) - c.Mean.N)})
 		}
-		for _, text := range []string{report.Number(c.Mean.Value * scale), report.Range(c.Mean.Low*scale, c.Mean.High*scale), report.Number(c.SD * scale),
-			report.Number(c.Median.Value * scale), report.Number(c.Min * scale), report.Number(c.Max * scale)} {
+		if bounds {
+			row = append(row, report.Cell{Text: fmt.Sprint(c.Mean.Bounds)})
+		}
+		texts := []string{marked(c.Mean, scale), report.Range(c.Mean.Low*scale, c.Mean.High*scale)}
+		for _, s := range []runs.Statistic{runs.SD, runs.Median, runs.Min, runs.Max} {
+			texts = append(texts, marked(t.Estimate(p, m, s, runs.Confidence), scale))
+		}
+		for _, text := range texts {
 			row = append(row, report.Cell{Text: text})
 		}
 		g.Rows = append(g.Rows, row)
@@ -166,6 +177,8 @@ func (w *Swept) differenceGrid(list []Difference, scale float64) *report.Grid {
 	for _, d := range list {
 		finding := "no significant difference"
 		switch {
+		case d.Inconclusive():
+			finding = "unknown: lower bounds or missing values"
 		case !d.Known():
 			finding = "too few runs"
 		case d.Low > 0:
@@ -173,10 +186,23 @@ func (w *Swept) differenceGrid(list []Difference, scale float64) *report.Grid {
 		case d.High < 0:
 			finding = "lower"
 		}
-		g.Rows = append(g.Rows, append(w.factorCells(d.Point), report.Cell{Text: fmt.Sprint(d.N)}, report.Cell{Text: report.Number(d.Value * scale)},
+		g.Rows = append(g.Rows, append(w.factorCells(d.Point), report.Cell{Text: fmt.Sprint(d.N)}, report.Cell{Text: marked(d.Estimate, scale)},
 			report.Cell{Text: report.Range(d.Low*scale, d.High*scale)}, report.Cell{Text: probability(d.P)}, report.Cell{Text: report.Number(document.Rounded(d.Gain, 2))}, report.Cell{Text: finding}))
 	}
 	return g
+}
+
+// marked formats an estimate, with > for a lower bound and < for an upper bound.
+func marked(e runs.Estimate, scale float64) string {
+	text := report.Number(e.Value * scale)
+	switch {
+	case math.IsNaN(e.Value):
+	case e.Above:
+		return "> " + text
+	case e.Below:
+		return "< " + text
+	}
+	return text
 }
 
 func probability(p float64) string {

@@ -68,7 +68,8 @@ func (w *Swept) olderRuns() (notes []string) {
 	}
 	if text := unpooled(w.Table); text != "" {
 		notes = append(notes, text)
-	} else if w.older > 0 && w.older == len(w.Table.Rows) {
+	}
+	if w.older > 0 && w.older == len(w.Table.Rows) {
 		notes = append(notes, "An earlier version made these runs. The changelog lists the results that have been corrected since.")
 	}
 	return notes

@@ -1,6 +1,8 @@
 package sweep
 
 import (
+	"fmt"
+
 	"lightcone/experiments/document"
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
@@ -50,6 +52,9 @@ func glance(e runs.Estimate, scale float64) report.Cell {
 	text := report.Number(document.Rounded(e.Value*scale, 4))
 	if e.Above {
 		text = "> " + text
+	}
+	if e.Missing > 0 {
+		text += fmt.Sprintf(" (%d of %d runs)", e.N, e.N+e.Missing)
 	}
 	return report.Cell{Text: text}
 }

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"lightcone/experiments/document"
@@ -74,10 +75,11 @@ func isPlan(name string, root *document.Value) error {
 		v := root.Get(key)
 		return v != nil && v.Shape == document.Text && v.Raw == want
 	}
+	releases := []string{scenario.Keyed, "0.2.0", "0.3.0", "0.4.0", scenario.Version}
 	switch {
 	case !is("format", planFormat):
 		return fmt.Errorf("experiments: %s is not a sweep's plan, want a file written by lightcone plan", name)
-	case !is("version", scenario.Version) && !is("version", scenario.Keyed) && !is("version", "0.2.0") && !is("version", "0.3.0"):
+	case !slices.ContainsFunc(releases, func(v string) bool { return is("version", v) }):
 		return fmt.Errorf("experiments: %s is from version %s, want %s or an earlier release, since another version may produce different runs", name, root.Get("version"), scenario.Version)
 	}
 	return nil

@@ -86,9 +86,15 @@ func (w *Swept) row(point int, rec record, columns map[string]int) {
 			t.Measures = append(t.Measures, runs.Measure{Name: v.Name, Unit: v.Unit})
 		}
 		if v.Above {
-			w.above[v.Name]++
+			if !v.Unbiased {
+				w.above[v.Name]++
+			}
 			row.Above = widened(row.Above, c+1)
 			row.Above[c] = true
+		}
+		if v.Unbiased {
+			row.Unbiased = widened(row.Unbiased, c+1)
+			row.Unbiased[c] = true
 		}
 		put(&row.Values, c, v.Value)
 		put(&row.Parts, c, v.Part)
@@ -124,6 +130,9 @@ func (w *Swept) fill() {
 			if len(*list) <= last {
 				put(list, last, nil)
 			}
+		}
+		if r.Unbiased != nil {
+			r.Unbiased = widened(r.Unbiased, last+1)
 		}
 		if r.Above != nil {
 			r.Above = widened(r.Above, last+1)
@@ -176,7 +185,7 @@ func (w *Swept) bounded() []string {
 	if len(parts) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("Some operations never finished, so some values are too low. Out of %s, %s.",
+	return []string{fmt.Sprintf("Some operations or intervals never finished, so some values are too low. Out of %s, %s.",
 		document.Counting(len(w.Table.Rows), "run"), strings.Join(parts, "; "))}
 }
 

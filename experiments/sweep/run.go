@@ -103,7 +103,7 @@ func precise(seeds *grid.Seeds, records [][]byte) bool {
 			if !runs.RefersTo(seeds.Of, v.Name) {
 				continue
 			}
-			if v.Value != nil {
+			if v.Value != nil && !v.Unbiased { // an unbiased run counts through its sums alone
 				values = append(values, *v.Value)
 			}
 			if v.Unit == "ms" && r.Revision > 0 { // shards from earlier versions stopped by the earlier rule
@@ -133,7 +133,7 @@ func precise(seeds *grid.Seeds, records [][]byte) bool {
 }
 
 // recordRevision changes when a release corrects a metric or a verdict. Records of 0.1.0 and 0.2.0 have none.
-const recordRevision = 2
+const recordRevision = 3
 
 // record is the part of a run's outcome that a sweep stores.
 type record struct {
@@ -187,6 +187,8 @@ type recordValue struct {
 	Part  *float64 `json:"part,omitempty"`
 	Whole *float64 `json:"whole,omitempty"`
 	Above bool     `json:"above,omitempty"` // the value is a lower bound
+
+	Unbiased bool `json:"unbiased,omitempty"` // see runs.Row.Unbiased
 }
 
 func recorded(m result.Measure) recordValue {

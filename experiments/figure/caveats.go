@@ -1,0 +1,78 @@
+package figure
+
+import (
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// The legend entries of a Caveats layer.
+const (
+	aboveLegend   = "lower bound: more than this"
+	missingLegend = "some runs have no value"
+)
+
+const arrowLength vg.Length = 12
+
+func (l caveats) check(p *Panel) []error {
+	return about("caveats", l.Name).points(slices.Concat(l.Above, l.Missing), p.X, p.Y)
+}
+
+// extent adds nothing, since the series has the same points.
+func (l caveats) extent(*extents) {}
+
+func (l caveats) keys(*Panel) []key {
+	var keys []key
+	if len(l.Above) > 0 {
+		keys = append(keys, key{text: aboveLegend, thumb: func(c *draw.Canvas, r vg.Rectangle, _ style) {
+			left, right, y := middle(r)
+			drawArrow(c, vg.Point{X: (left + right) / 2, Y: y - arrowLength/2})
+		}})
+	}
+	if len(l.Missing) > 0 {
+		keys = append(keys, key{text: missingLegend, thumb: func(c *draw.Canvas, r vg.Rectangle, _ style) {
+			left, right, y := middle(r)
+			drawRing(c, vg.Point{X: (left + right) / 2, Y: y})
+		}})
+	}
+	return keys
+}
+
+func (l caveats) draw(p *pane) {
+	mark := func(data []XY, drawMark func(*draw.Canvas, vg.Point)) {
+		for _, e := range data {
+			x := p.place(l.Name, e.X)
+			if p.x.within(x) && p.y.within(e.Y) {
+				drawMark(&p.Canvas, p.at(x, e.Y))
+			}
+		}
+	}
+	mark(l.Above, drawArrow)
+	mark(l.Missing, drawRing)
+}
+
+func drawArrow(c *draw.Canvas, foot vg.Point) {
+	const barb = 3
+	line := draw.LineStyle{Color: black, Width: vg.Points(1)}
+	tip := foot.Y + arrowLength
+	c.StrokeLine2(line, foot.X, foot.Y, foot.X, tip)
+	c.StrokeLine2(line, foot.X-barb, tip-barb, foot.X, tip)
+	c.StrokeLine2(line, foot.X+barb, tip-barb, foot.X, tip)
+}
+
+func drawRing(c *draw.Canvas, center vg.Point) {
+	c.DrawGlyphNoClip(draw.GlyphStyle{Color: black, Radius: 5.5, Shape: draw.RingGlyph{}}, center)
+}
+
+func (l caveats) words(p *Panel) string {
+	var parts []string
+	for _, e := range l.Above {
+		parts = append(parts, "more than "+valueOn(p.Y, e.Y)+" at "+valueOn(p.X, e.X))
+	}
+	for _, e := range l.Missing {
+		parts = append(parts, missingLegend+" at "+valueOn(p.X, e.X))
+	}
+	return called(l.Name) + strings.Join(parts, ", ")
+}

@@ -1,0 +1,99 @@
+package grid
+
+import (
+	"lightcone/experiments/chart"
+	"lightcone/experiments/runs"
+)
+
+// seriesPoint is a statistic at its position on the x axis.
+type seriesPoint struct {
+	runs.Estimate
+	x        float64
+	afterGap bool // no run has a value at the previous position
+}
+
+func (p seriesPoint) point() chart.Estimate {
+	return chart.Estimate{X: p.x, Y: p.Value, Low: p.Low, High: p.High}
+}
+
+// series returns the layers for one series of estimates.
+func (r *plotting) series(name string, data []seriesPoint) []chart.Layer {
+	var points []chart.Estimate
+	for _, p := range data {
+		points = append(points, p.point())
+	}
+	switch r.kind {
+	case "bars":
+		return []chart.Layer{chart.Bars{Name: name, Data: points}}
+	case "points":
+		return []chart.Layer{chart.Points{Name: name, Data: points}}
+	}
+	return brokenLine(name, data)
+}
+
+// brokenLine joins neighboring estimates. A slope suggests a trend, so an estimate that incomplete runs could move
+// stands alone.
+func brokenLine(name string, data []seriesPoint) []chart.Layer {
+	var segments [][]chart.Estimate
+	previousFirm := false
+	for _, p := range data {
+		firm := !p.Above && !p.Partial
+		if !firm || !previousFirm || p.afterGap {
+			segments = append(segments, nil)
+		}
+		last := len(segments) - 1
+		segments[last] = append(segments[last], p.point())
+		previousFirm = firm
+	}
+	var layers []chart.Layer
+	var alone []chart.Estimate
+	for _, segment := range segments {
+		if len(segment) == 1 && len(segments) > 1 {
+			alone = append(alone, segment[0])
+		} else {
+			layers = append(layers, chart.Line{Name: name, Data: segment})
+		}
+	}
+	if len(alone) > 0 {
+		layers = append(layers, chart.Points{Name: name, Data: alone})
+	}
+	return layers
+}
+
+// caveats returns the layer that marks the incomplete estimates of a series, if it has any.
+func caveats(name string, data []seriesPoint) []chart.Layer {
+	marks := chart.Caveats{Name: name}
+	for _, p := range data {
+		at := chart.XY{X: p.x, Y: p.Value}
+		if p.Above {
+			marks.Above = append(marks.Above, at)
+		}
+		if p.Missing > 0 {
+			marks.Missing = append(marks.Missing, at)
+		}
+	}
+	if marks.Above == nil && marks.Missing == nil {
+		return nil
+	}
+	return []chart.Layer{marks}
+}
+
+// largest returns the maximum at a point, which is marked if any run there is incomplete.
+func (r *plotting) largest(point int) runs.Estimate {
+	return r.t.Estimate(point, r.y, runs.Max, runs.Confidence)
+}
+
+// incomplete returns the parts of the caption that count lower bounds and missing values.
+func (r *plotting) incomplete() []string {
+	var points []int
+	for point, levels := range r.t.Points {
+		// The caption lists points without any value among the omissions.
+		if r.drawn(levels) && len(r.t.Values(point, r.y)) > 0 {
+			points = append(points, point)
+		}
+	}
+	if r.samples() {
+		return r.t.Incomplete(points, r.y, runs.Max)
+	}
+	return r.t.Incomplete(points, r.y, r.stat)
+}

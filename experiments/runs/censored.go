@@ -1,0 +1,216 @@
+package runs
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"lightcone/internal/prose"
+)
+
+// The values of Estimate.Method when incomplete runs rule out a confidence interval.
+const (
+	boundMethod   = "none: some values are lower bounds"
+	partialMethod = "none: some runs have no value"
+)
+
+// isBound reports whether the run's value of a metric is a lower bound.
+func (r *Row) isBound(metric int) bool {
+	return r.Above != nil && r.Above[metric] && !math.IsNaN(r.Values[metric])
+}
+
+// lowerBounds returns the values of a metric at a point that are lower bounds.
+func (t *Table) lowerBounds(point, metric int) []float64 {
+	var bounds []float64
+	for _, r := range t.At(point) {
+		if r.isBound(metric) {
+			bounds = append(bounds, r.Values[metric])
+		}
+	}
+	return bounds
+}
+
+// reachesBound reports whether any run has a lower bound of at most x. The true value of such a run may lie on either
+// side of x.
+func (t *Table) reachesBound(point, metric int, x float64) bool {
+	bounds := t.lowerBounds(point, metric)
+	return len(bounds) > 0 && slices.Min(bounds) <= x
+}
+
+// censor counts the runs that lack an exact value, and removes from an estimate whatever those runs could overturn.
+func (t *Table) censor(e Estimate, point, metric int, s Statistic) Estimate {
+	e.Missing = len(t.At(point)) - e.N
+	e.Bounds = len(t.lowerBounds(point, metric))
+	if e.N == 0 {
+		return e
+	}
+	if s == Mean && t.Pooled(point, metric) {
+		return e // the pool knows which of its samples are lower bounds
+	}
+	e.Partial = e.Missing > 0 && !t.perEvent(point, metric)
+	e.Above = e.Bounds > 0 && t.dependsOnBounds(point, metric, s, e.Value)
+	switch {
+	case e.Partial:
+		e.dropInterval(partialMethod)
+	case e.Above:
+		e.dropInterval(boundMethod)
+	case s.kind == "quantile" && t.reachesBound(point, metric, e.High):
+		e.High = math.Inf(1)
+	case s == SD && e.Bounds > 0:
+		e.Value = math.NaN() // the true values may be closer together or further apart
+	}
+	return e
+}
+
+// dependsOnBounds reports whether a statistic could rise if the lower bounds were replaced by their true values.
+func (t *Table) dependsOnBounds(point, metric int, s Statistic, value float64) bool {
+	switch s {
+	case Mean:
+		return !t.allowsForCensoring(point, metric)
+	case Max:
+		return true
+	case SD:
+		return false
+	case Nonzero:
+		return t.reachesBound(point, metric, 0)
+	}
+	return t.reachesBound(point, metric, value)
+}
+
+func (e *Estimate) dropInterval(method string) {
+	e.Low = math.NaN()
+	e.High = math.NaN()
+	e.Error = math.NaN()
+	if strings.HasPrefix(e.Method, UnpooledMethod) {
+		method = UnpooledMethod + "; " + method
+	}
+	e.Method = method
+}
+
+// perEvent reports whether a metric describes events, such as takeovers, and not runs. A run without a value then had
+// no such event, so leaving it out biases nothing.
+func (t *Table) perEvent(point, metric int) bool {
+	return slices.ContainsFunc(t.At(point), func(r Row) bool {
+		return r.hasSums(metric) || r.hasSamples(metric)
+	})
+}
+
+// allowsForCensoring reports whether the ratio of a metric's sums estimates its mean although some runs end within an
+// interval. See Row.Unbiased.
+func (t *Table) allowsForCensoring(point, metric int) bool {
+	for _, r := range t.At(point) {
+		if r.isBound(metric) && !r.isUnbiased(metric) {
+			return false
+		}
+		exact := !r.isBound(metric) && !math.IsNaN(r.Values[metric])
+		if exact && !r.hasSums(metric) {
+			return false
+		}
+	}
+	// Unless some interval ended, nothing limits the mean.
+	_, ended := t.sums(point, metric).total()
+	return ended >= 1
+}
+
+func (r *Row) isUnbiased(metric int) bool { return r.Unbiased != nil && r.Unbiased[metric] }
+
+// censor removes from a difference whatever the incomplete runs on either side could overturn.
+func (d *Difference) censor() {
+	d.Partial = d.First.Partial || d.Second.Partial
+	if !d.Partial && !d.First.Above && !d.Second.Above {
+		return
+	}
+	d.Ratio = unknown()
+	d.Gain = math.NaN()
+	method := boundMethod
+	switch {
+	case d.Partial:
+		method = partialMethod
+	case d.First.Above && d.Second.Above:
+		d.Value = math.NaN()
+	case d.Second.Above:
+		d.Above = true
+	default:
+		d.Below = true
+	}
+	// A difference stands if the true values can only move it further from 0.
+	switch {
+	case d.Above && d.Low > 0:
+		d.High = math.Inf(1)
+	case d.Below && d.High < 0:
+		d.Low = math.Inf(-1)
+	default:
+		d.dropInterval(method)
+		d.P = math.NaN()
+	}
+}
+
+// Inconclusive reports whether lower bounds or missing values leave it open which side is greater.
+func (d *Difference) Inconclusive() bool {
+	onlyOneSide := math.IsNaN(d.First.Value) != math.IsNaN(d.Second.Value)
+	incomplete := onlyOneSide || d.Partial || d.First.Above || d.Second.Above
+	return incomplete && !d.Known()
+}
+
+// inheritCensoring copies the marks and counts of a whole sample to the estimate from its compared runs.
+func (e *Estimate) inheritCensoring(whole Estimate) {
+	if e.N == 0 { // no run has a partner with a value
+		*e = whole
+		return
+	}
+	e.Missing = whole.Missing
+	e.Bounds = whole.Bounds
+	e.Partial = whole.Partial
+	e.Above = e.Above || whole.Above
+	if whole.Partial || whole.Above {
+		e.dropInterval(whole.Method)
+	}
+}
+
+// Incomplete says how many runs at the given points have only a lower bound for a statistic, and how many have no
+// value. Each phrase completes "the value is", as in "missing from 3 of 40 runs at network.loss=0.8".
+func (t *Table) Incomplete(points []int, metric int, s Statistic) []string {
+	var bounds, missing []runCount
+	for _, point := range points {
+		e := t.Estimate(point, metric, s, Confidence)
+		if e.Bounds > 0 && (e.Above || s != Mean) {
+			bounds = append(bounds, runCount{point, e.Bounds})
+		}
+		if e.Missing > 0 {
+			missing = append(missing, runCount{point, e.Missing})
+		}
+	}
+	var phrases []string
+	if len(bounds) > 0 {
+		phrases = append(phrases, "a lower bound in "+t.describeCounts(bounds))
+	}
+	if len(missing) > 0 {
+		phrases = append(phrases, "missing from "+t.describeCounts(missing))
+	}
+	return phrases
+}
+
+// runCount is a number of runs at a point.
+type runCount struct{ point, runs int }
+
+// describeCounts names each point if there are few, and otherwise gives the total.
+func (t *Table) describeCounts(counts []runCount) string {
+	const maxNamed = 3
+	var parts []string
+	var affected, all int
+	for _, c := range counts {
+		n := len(t.At(c.point))
+		affected += c.runs
+		all += n
+		text := fmt.Sprintf("%d of %s", c.runs, prose.Count(n, "run"))
+		if label := t.Label(c.point); label != "" {
+			text += " at " + label
+		}
+		parts = append(parts, text)
+	}
+	if len(parts) > maxNamed {
+		return fmt.Sprintf("%d of the %d runs at %d points", affected, all, len(parts))
+	}
+	return strings.Join(parts, ", ")
+}
