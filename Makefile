@@ -5,7 +5,7 @@ RUNS        ?= 10000
 FUZZTIME    ?= 30s
 PYTHON      ?= python3
 AXE         ?= bin/axe/node_modules/axe-core/axe.min.js
-RELEASED    := 8c0da1c 665d89b c2029b7b
+RELEASED    := 8c0da1c 665d89b c2029b7b b7dd208c
 APIDIFF     ?= golang.org/x/exp/cmd/apidiff@v0.0.0-20261113113407-e3970619a1a4
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 LONG        := LIGHTCONE_LONG=1
@@ -92,7 +92,7 @@ api: ## check that programs written against each released version still build (n
 	done
 	@! grep -vE '^- \./cmd/lightcone\.Main: removed$$|^- \./(experiments|experiments/figure|experiments/table|models/fault|protocols)\.[^:]+: (value )?changed from ' bin/released/8c0da1c.txt
 	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from |^- \./protocols/services\.[^:]+: changed from ' bin/released/665d89b.txt
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/c2029b7b.txt
+	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/c2029b7b.txt bin/released/b7dd208c.txt
 	go run ./cmd/moved bin/released/8c0da1c . $(MOVED)
 	go run ./cmd/moved bin/released/665d89b . lightcone/protocols/services
 	@cp -r bin/released/8c0da1c/cmd/lightcone bin/released/665d89b/cmd/command bin/_written

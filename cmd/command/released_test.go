@@ -63,7 +63,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -105,4 +105,28 @@ func TestReleasedPercentilesAreNotCalledPooled(t *testing.T) {
 	require.Contains(t, out, p99+", ms (mean of per-run percentiles, not pooled")
 	require.Contains(t, out, "no difference beyond chance")
 	require.NotContains(t, succeeds("compare", "new", "new"), "not pooled")
+}
+
+func TestOldAndCorrectedValuesAreNeverMixedSilently(t *testing.T) {
+	inRelease(t, "0.4.0")
+	succeeds := func(command string) string {
+		code, out, errs := lightcone(t, strings.Fields(command)...)
+		require.Zero(t, code, "%s%s", out, errs)
+		return out + errs
+	}
+	succeeds("sweep swept/study.yaml --out new")
+	require.NotContains(t, succeeds("compare new new"), "note:")
+	require.Contains(t, succeeds("sweep swept/study.yaml --out swept"), "version 0.4.0 wrote these results")
+	require.Contains(t, succeeds("compare swept new"), "Version 0.4.0 wrote swept")
+	require.Contains(t, succeeds("compare new swept --json"), "Version 0.4.0 wrote swept")
+	require.Contains(t, succeeds("plot swept --y operations"), "Version 0.4.0 wrote swept")
+
+	// This version writes the merged results, but did not measure them.
+	require.Contains(t, succeeds("merge parts --out old"), "An earlier version made these runs")
+	require.Contains(t, succeeds("compare old new"), "An earlier version made 6 of the runs in old")
+
+	require.NoError(t, os.Remove("parts/part-0-of-2"))
+	succeeds("run parts --shard 0/2")
+	require.Contains(t, succeeds("merge parts --out mixed"), "An earlier version made 3 of 6 runs")
+	require.Contains(t, succeeds("compare mixed new"), "An earlier version made 3 of the runs in mixed")
 }

@@ -159,7 +159,7 @@ func (r *Repro) Compare(o *Outcome) *result.Divergence {
 
 // Version is the version of lightcone. Every result records it, since another version may produce a different run for
 // the same seed.
-const Version = "0.4.0"
+const Version = "0.5.0"
 
 // Keyed is the version string that is hashed into a sweep's identifying key. It is the oldest version whose sweep plans
 // and interrupted sweeps this version can resume.
