@@ -3,6 +3,7 @@ package programs
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -10,6 +11,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/repopath"
 	"lightcone/protocols/pingpong"
 	"lightcone/sim/clustertest/programhost"
 )
@@ -218,4 +220,17 @@ faults: [{kind: kill, node: 0, at: 1s}]`)
 	require.Len(t, problems, 2)
 	require.ErrorContains(t, problems, "file-system without programs")
 	require.ErrorContains(t, problems, "kill without programs")
+}
+
+func TestAReproFindsItsProgramFromOutsideTheRepository(t *testing.T) {
+	root := t.TempDir()
+	for _, dir := range []string{".git", "db"} {
+		require.NoError(t, os.Mkdir(filepath.Join(root, dir), 0o755))
+	}
+	t.Chdir(t.TempDir())
+	stored := "programs.db.dir=" + strconv.Quote(repopath.Of(root)) // as a repro stores the scenario's folder
+	for _, pkg := range []string{"./db", "//db"} {
+		_, x := read(t, "duration: 1s\nprograms: {db: {nodes: [a], package: "+pkg+"}}", stored)
+		require.Equal(t, filepath.Join(root, "db"), x.node("a").commands[initial].source.Package)
+	}
 }

@@ -56,8 +56,12 @@ func TestPairsAreMadeBySeed(t *testing.T) {
 	require.Equal(t, 2, d.N, "seeds 1 and 5 are in both with a value")
 	require.Equal(t, 5.0, d.Value, "25 - 20 and 65 - 60")
 	require.Equal(t, 5, d.Left, "0 and 6 there; 2, 3 and 8 here")
-	require.Equal(t, partialMethod, d.Method)
 	require.Equal(t, 1, d.Missing)
+	require.False(t, d.Known(), "seed 2 could overturn the difference")
+
+	table.Rows = append(table.Rows[:2], table.Rows[3:]...)
+	d = table.Difference(0, 0, 1)
+	require.Equal(t, "paired by seed, all differ by the same", d.Method)
 	require.True(t, math.IsInf(d.Gain, 1))
 	require.Equal(t, 0.5, d.P, "the sign test: two of two are above")
 	require.InDelta(t, 90.0/80, d.Ratio.Value, 1e-12)
