@@ -11,7 +11,8 @@ import (
 
 // Drift is a clock timing failure (Cristian 1991): the node's clock runs PPM parts per million fast, or slow if PPM is
 // negative, on top of its normal drift. The monotonic clock, the wall clock and timers are all affected. The
-// accumulated error remains after the drift is healed. Several drifts add up.
+// accumulated error remains after the drift is healed. Several drifts add up, but their sum is never below -MaxDrift: a
+// clock keeps at least half of its speed, so that it cannot stop or run backward.
 type Drift struct {
 	Name string
 	Node NodeID

@@ -30,8 +30,11 @@ func (c *Clock) Receive(m Vector) Vector {
 	return c.Tick()
 }
 
-// Restore sets the clock to the stored time of the last event before a crash.
-func (c *Clock) Restore(last Vector) { c.time = slices.Clone(last) }
+// Restore sets the clock to the stored time of the last event before a crash. Components past the end of last count as 0.
+func (c *Clock) Restore(last Vector) {
+	c.time = make(Vector, max(len(c.time), len(last)))
+	copy(c.time, last)
+}
 
 // Clone returns an independent copy.
 func (c *Clock) Clone() *Clock { return &Clock{c.id, slices.Clone(c.time)} }
