@@ -158,7 +158,7 @@ var metricGroups = []struct {
 		{"entries exchanged", "entries", "Entries sent during anti-entropy."},
 		{"entries per sync", "entries", "Entries sent per anti-entropy exchange."},
 		{"tombstones collected", "tombstones", "Tombstones removed by garbage collection."},
-		{"entries that differ", "entries", "Entries on which replicas disagree at the end."},
+		{"entries that differ", "entries", "Keys on which the running replicas disagree at the end."},
 	}},
 	{"abd", []metric{
 		{"reads answered", "reads", "Reads completed."},

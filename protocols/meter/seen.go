@@ -117,19 +117,3 @@ func (s *Seen) Measures() []declare.Measure {
 		declare.Share(ErrorRateName, "of operations", due-ok, due))
 	return append(list, s.Latencies.measures()...)
 }
-
-// StaleReads returns the share of reads, among those issued at or after from, that missed a write that had already
-// completed.
-func StaleReads(h check.History, from sim.Time) declare.Measure {
-	stale, n := 0, 0
-	for _, a := range check.MeasureStaleness(h, nil).Ages {
-		if h[a.Op].Invoke < from {
-			continue
-		}
-		n++
-		if a.Versions > 0 {
-			stale++
-		}
-	}
-	return declare.Share(StaleName, "of reads", float64(stale), float64(n))
-}

@@ -6,11 +6,14 @@ import (
 	"lightcone/sim"
 )
 
-// Diverged returns the number of entries that differ between replicas of the same range, over all servers that are up.
+// Diverged returns the number of keys on which the replicas that are up disagree.
 func Diverged(v sim.View) int {
-	n := 0
-	differences(v, func(sim.NodeID, Entry, sim.NodeID, []Version) bool { n++; return true })
-	return n
+	keys := map[string]bool{}
+	differences(v, func(_ sim.NodeID, e Entry, _ sim.NodeID, _ []Version) bool {
+		keys[e.Key] = true
+		return true
+	})
+	return len(keys)
 }
 
 // Converged reports whether all servers are up and all replicas of every key have the same versions.

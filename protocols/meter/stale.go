@@ -1,0 +1,147 @@
+package meter
+
+import (
+	"slices"
+	"sort"
+
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// StaleReads returns the share of reads, among those issued at or after from, that missed a write that had already
+// completed. Deletes and appends are writes. If several writes can explain what a read returned, the read is stale only
+// if all of them had been superseded. A read that no write explains is not counted.
+func StaleReads(h check.History, from sim.Time) declare.Measure {
+	keys := map[string]*keyWrites{}
+	var reads []*check.Operation
+	for i := range h {
+		op := &h[i]
+		if keys[op.Op.Key] == nil {
+			keys[op.Op.Key] = newKeyWrites()
+		}
+		keys[op.Op.Key].add(op)
+		if op.Op.Kind == check.Get && op.Outcome == check.OK {
+			reads = append(reads, op)
+		}
+	}
+	for _, read := range reads {
+		keys[read.Op.Key].confirm(read)
+	}
+	var stale, counted float64
+	for _, read := range reads {
+		writes := keys[read.Op.Key]
+		settled, explained := writes.settled(read)
+		if read.Invoke < from || !explained {
+			continue
+		}
+		counted++
+		if writes.completedBetween(settled, read.Invoke) {
+			stale++
+		}
+	}
+	return declare.Share(StaleName, "of reads", stale, counted)
+}
+
+// effect is what a write leaves for a read to see: a value (Put), the end of a value (Append), or no value (Delete).
+type effect struct {
+	kind  check.Kind
+	value string
+}
+
+// writeSpan says when a write was invoked, and by when it had taken effect.
+type writeSpan struct{ invoked, settled sim.Time }
+
+// keyWrites indexes the writes of one key. Its lists are in order of invocation, as a history is.
+type keyWrites struct {
+	// byEffect has the writes that may have taken effect. Each settled time also covers the earlier writes in its list.
+	byEffect map[effect][]writeSpan
+	// completed has the acknowledged writes, except those that enclose another, so it is also in order of response.
+	completed []writeSpan
+	// suffixes has the distinct lengths of the appended values.
+	suffixes []int
+}
+
+func newKeyWrites() *keyWrites {
+	// A key starts as if it had been deleted before the run.
+	initial := writeSpan{invoked: -1, settled: -1}
+	return &keyWrites{byEffect: map[effect][]writeSpan{{kind: check.Delete}: {initial}}}
+}
+
+// add records an operation if it may have changed the key.
+func (k *keyWrites) add(op *check.Operation) {
+	if !op.Op.Kind.Writes() || op.Outcome == check.Failed {
+		return
+	}
+	e := effect{op.Op.Kind, op.Op.Value}
+	switch e.kind {
+	case check.CompareAndSwap:
+		if op.Outcome == check.OK && !op.Result.Swapped {
+			return
+		}
+		e.kind = check.Put
+	case check.Delete:
+		e.value = ""
+	case check.Append:
+		if !slices.Contains(k.suffixes, len(e.value)) {
+			k.suffixes = append(k.suffixes, len(e.value))
+		}
+	}
+	span := writeSpan{op.Invoke, op.Return}
+	if op.Outcome == check.OK {
+		enclosing := sort.Search(len(k.completed), func(i int) bool { return k.completed[i].settled > op.Return })
+		k.completed = append(k.completed[:enclosing], span)
+	}
+	if earlier := k.byEffect[e]; len(earlier) > 0 {
+		span.settled = max(span.settled, earlier[len(earlier)-1].settled)
+	}
+	k.byEffect[e] = append(k.byEffect[e], span)
+}
+
+// sources returns the writes that can have been the last one that a read saw, in one list for each effect.
+func (k *keyWrites) sources(read *check.Operation) [][]writeSpan {
+	var lists [][]writeSpan
+	include := func(e effect) {
+		writes := k.byEffect[e]
+		begun := sort.Search(len(writes), func(i int) bool { return writes[i].invoked > read.Return })
+		if begun > 0 {
+			lists = append(lists, writes[:begun])
+		}
+	}
+	if !read.Result.Found {
+		include(effect{kind: check.Delete})
+		return lists
+	}
+	value := read.Result.Value
+	include(effect{check.Put, value})
+	for _, length := range k.suffixes {
+		if length <= len(value) {
+			include(effect{check.Append, value[len(value)-length:]})
+		}
+	}
+	return lists
+}
+
+// confirm records that a write had taken effect when a read returned, if no other write explains that read.
+func (k *keyWrites) confirm(read *check.Operation) {
+	if lists := k.sources(read); len(lists) == 1 && len(lists[0]) == 1 {
+		write := &lists[0][0]
+		write.settled = min(write.settled, read.Return)
+	}
+}
+
+// settled returns the time by which every write that explains a read had taken effect, and whether there is such a write.
+func (k *keyWrites) settled(read *check.Operation) (sim.Time, bool) {
+	latest := sim.Time(-1)
+	lists := k.sources(read)
+	for _, writes := range lists {
+		latest = max(latest, writes[len(writes)-1].settled)
+	}
+	return latest, len(lists) > 0
+}
+
+// completedBetween reports whether a write was invoked after one time and acknowledged before another.
+func (k *keyWrites) completedBetween(after, before sim.Time) bool {
+	first := sort.Search(len(k.completed), func(i int) bool { return k.completed[i].invoked > after })
+	return first < len(k.completed) && k.completed[first].settled < before
+}
