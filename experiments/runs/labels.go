@@ -53,10 +53,34 @@ func CheckLabels(names []string) []string {
 
 // CheckNamed returns the element of names that ref refers to by name or by label, or ref itself if there is none.
 func CheckNamed(ref string, names []string) string {
-	if i := slices.Index(CheckLabels(names), ref); i >= 0 && !slices.Contains(names, ref) {
-		return names[i]
+	if slices.Contains(names, ref) {
+		return ref
+	}
+	for _, name := range names {
+		if ref == CheckLabel(name) || ref == formerCheckLabels.of(name) {
+			return name
+		}
 	}
 	return ref
+}
+
+// formerMetricLabel is like MetricLabel, but uses the former label of a check that the metric is named after.
+func formerMetricLabel(name string) string {
+	if property, ok := strings.CutPrefix(name, "time until "); ok && formerCheckLabels[property] != "" {
+		return "time until " + formerCheckLabels[property]
+	}
+	return MetricLabel(name)
+}
+
+// formerCheckLabels lists released labels that promised more than their checks do. They are still accepted as input.
+var formerCheckLabels = labels{
+	"who knows goes on knowing":               "no node forgets the rumor",
+	"every node that is up hears":             "every live node is informed",
+	"stamps follow happened-before":           "timestamps respect happened-before",
+	"nobody knows the future":                 "vector clocks count only past events",
+	"l is a wall reading":                     "hybrid time never exceeds all wall clocks",
+	"the living do not block":                 "live sites never block",
+	"nobody is suspected before the deadline": "no suspicion before the deadline",
 }
 
 // metricLabels lists the metrics whose label differs from their name. A name that starts with a colon applies only to a service's
@@ -181,17 +205,17 @@ var checkLabels = labels{
 	"all jobs are done":                                "all jobs complete",
 	"a write is refused":                               "a write is rejected",
 	"nobody learns what was not told":                  "no node invents the rumor",
-	"who knows goes on knowing":                        "no node forgets the rumor",
+	"who knows goes on knowing":                        "no node forgets the rumor except in a crash",
 	"messages go to others only":                       "no node gossips to itself",
 	"everybody knows":                                  "all nodes are informed",
 	"half of the nodes know":                           "half of the nodes are informed",
-	"every node that is up hears":                      "every live node is informed",
-	"stamps follow happened-before":                    "timestamps respect happened-before",
+	"every node that is up hears":                      "every live node is informed at some time",
+	"stamps follow happened-before":                    "timestamps respect happened-before between restarts",
 	"granted in order":                                 "requests are granted in order",
 	"two wait at once":                                 "two nodes wait at the same time",
-	"nobody knows the future":                          "vector clocks count only past events",
-	"l is a wall reading":                              "hybrid time never exceeds all wall clocks",
-	"nobody is suspected before the deadline":          "no suspicion before the deadline",
+	"nobody knows the future":                          "vector clocks count only past events of nodes that never crashed",
+	"l is a wall reading":                              "hybrid time never exceeds all wall clocks before the first crash",
+	"nobody is suspected before the deadline":          "no suspicion before the deadline (except with NFD-S)",
 	"a question is answered":                           "a probe is answered",
 	"the queue keeps its bound":                        "the queue stays within its limit",
 	"versions never go backwards":                      "versions never decrease",
@@ -200,6 +224,8 @@ var checkLabels = labels{
 	"no two writes have the same stamp":                "write timestamps are unique",
 	"a write comes after those acknowledged before it": "timestamps respect real-time write order",
 	"what a read returns is on a write quorum":         "every value read is on a write quorum",
+	"no read is stale":                                 "no read returns a lower version than an acknowledged write",
+	"all loyal generals decide":                        "loyal generals that never crashed decide",
 	"views follow each other":                          "each new primary comes from the previous view",
 	"no going back":                                    "terms and commit indexes never decrease",
 	"IC2: they obey a loyal commander":                 "IC2: loyal lieutenants obey a loyal commander",
@@ -208,7 +234,7 @@ var checkLabels = labels{
 	"commit only if all voted yes":           "commit requires unanimous yes votes",
 	"all decide the same":                    "all decisions agree",
 	"all decide, once repaired":              "all sites decide after recovery",
-	"the living do not block":                "live sites never block",
+	"the living do not block":                "sites that never crashed do not block",
 	"all commit, on both shards":             "every transaction commits on both shards",
 	"only what was proposed is learnt":       "only proposed values are learned",
 	"all learn the value":                    "all nodes learn the value",

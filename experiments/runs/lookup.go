@@ -56,7 +56,11 @@ func factorNames(fs []Factor) []names {
 func measureNames(ms []Measure) []names {
 	var list []names
 	for _, m := range ms {
-		list = append(list, names{m.Name, header(m.Name, m.Unit), MetricLabel(m.Name), header(MetricLabel(m.Name), m.Unit), MetricID(m.Name), longMetricID(m.Name)})
+		column := names{m.Name, header(m.Name, m.Unit), MetricLabel(m.Name), header(MetricLabel(m.Name), m.Unit), MetricID(m.Name), longMetricID(m.Name)}
+		if former := formerMetricLabel(m.Name); former != MetricLabel(m.Name) {
+			column = append(column, former, header(former, m.Unit))
+		}
+		list = append(list, column)
 	}
 	return list
 }

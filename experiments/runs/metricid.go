@@ -117,7 +117,7 @@ func MetricIDs(names []string) map[string]string {
 
 // RefersTo reports whether ref, as a user wrote it, is the name, label or id of the metric with the given name.
 func RefersTo(ref, name string) bool {
-	if ref == name || ref == MetricLabel(name) {
+	if ref == name || ref == MetricLabel(name) || ref == formerMetricLabel(name) {
 		return true
 	}
 	if ref == "" || strings.Contains(ref, " ") { // not an id; return early, since a sweep calls this for every metric of every run
