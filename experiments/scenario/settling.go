@@ -7,6 +7,7 @@ import (
 
 	"lightcone/models/clock"
 	"lightcone/models/fault"
+	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -15,22 +16,28 @@ import (
 // settled repeats the run, and reports whether the replicas had enough time to converge. Because that is expensive, it
 // is called only when a check of the replicas' final states is about to fail.
 func (p *Plan) settled() bool {
+	s := meter.NewSettling(p.Scenario.NodeCount(), p.Instance.Serving)
+	s.Apart = clock.Synchronises
+	return p.rerunWith(s) && s.Settled()
+}
+
+// rerunWith repeats the run with one observer, and reports whether it could.
+func (p *Plan) rerunWith(observer sim.Observer) bool {
 	again, err := p.Again()
 	if err != nil {
 		return false
 	}
-	servers := p.Scenario.NodeCount()
-	s := meter.NewSettling(servers, p.Instance.Serving)
-	s.Apart = clock.Synchronises
 	again.Config.New = p.Config.New
-	again.Config.Observers = []sim.Observer{s}
+	again.Config.Observers = []sim.Observer{observer}
 	w, err := sim.New(again.Config)
 	if err != nil {
 		return false
 	}
-	s.Begin(w.View())
+	if b, ok := observer.(declare.Beginner); ok {
+		b.Begin(w.View())
+	}
 	w.Run()
-	return s.Settled()
+	return true
 }
 
 // lately is the grace period at the end of a run: writes made during it need not have reached the replicas.
@@ -56,6 +63,9 @@ func (o *Outcome) unsettled(v sim.View) string {
 // checkWith runs a history check. A check that inspects the replicas reports missing data only if they had time to
 // receive it.
 func (o *Outcome) checkWith(c check.Check, options check.Options, v sim.View) check.Report {
+	if r := o.Plan.Instance.Replication; c.Name == "convergence" && r != nil {
+		return meter.Convergence(r, v, o.Plan.rerunWith)
+	}
 	if c.Name == "convergence" && len(options.Replicas) == 1 && o.Plan.Scenario.NodeCount() > 1 {
 		return check.Report{Name: c.Name, Detail: "only " + options.Replicas[0].Name + " is up, so there is nothing to compare" + afterRepair}
 	}

@@ -74,11 +74,12 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		return declare.Instance{}, err
 	}
 	return quorum.Counting(measures).Of(declare.Instance{
-		New:        func(sim.NodeID) sim.Process { return quorum.NewABD(c) },
-		Properties: c.Properties(),
-		Serving:    c.Serving,
-		Progress:   declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/4),
-		Promises:   c.Promises(),
+		New:         func(sim.NodeID) sim.Process { return quorum.NewABD(c) },
+		Properties:  c.Properties(),
+		Serving:     c.Serving,
+		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/4),
+		Replication: c.Replication(),
+		Promises:    c.Promises(),
 	}), nil
 }
 

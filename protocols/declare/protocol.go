@@ -79,6 +79,10 @@ type Instance struct {
 	Properties []sim.Property
 	Moments    []sim.Property // Sometimes properties that are checked only where a scenario names them
 
+	// AtRest names the Properties that are checked only while no message is in flight. A run that ends with messages in
+	// flight says so in a note.
+	AtRest []string
+
 	// ForSeed returns the instance to use in the run with the given seed. It is for a protocol whose nodes share a random
 	// initial state, such as a ring of hashed identifiers. If it is nil, every run uses this instance.
 	ForSeed func(seed uint64) Instance
@@ -103,6 +107,10 @@ type Instance struct {
 	Majority int
 	// Stale indicates that a read may miss a write that completed earlier. Runs then measure how often that happens.
 	Stale bool
+
+	// Replication tells the check convergence which data to compare. If it is nil, the check compares the servers that
+	// implement kv.Stored.
+	Replication *Replication
 
 	// Progress specifies when the service must work. It is nil if there is no such guarantee or the protocol is not a
 	// service.

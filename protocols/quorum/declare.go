@@ -63,11 +63,12 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		return declare.Instance{}, err
 	}
 	return Counting(measures).Of(declare.Instance{
-		New:        func(sim.NodeID) sim.Process { return NewDynamo(c) },
-		Properties: c.Properties(),
-		Serving:    c.Serving,
-		Stale:      true,
-		Progress:   declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/2),
+		New:         func(sim.NodeID) sim.Process { return NewDynamo(c) },
+		Properties:  c.Properties(),
+		Serving:     c.Serving,
+		Replication: c.Replication(),
+		Stale:       true,
+		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/2),
 	}), nil
 }
 
@@ -96,7 +97,7 @@ func measures(p *declare.Period[Counts]) []declare.Measure {
 	}
 }
 
-// Divergence measures how many entries differ between the running replicas at the end. It describes a state and is not
+// Divergence measures how many keys differ between the running replicas at the end. It describes a state and is not
 // a counter.
 func Divergence(v sim.View) declare.Measure {
 	return declare.Count("entries that differ", "entries", Diverged(v))

@@ -62,7 +62,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Somebody("an inner server is bridged", func(s *Server) bool { return s.neighbour(+1) > s.ID+1 }),
 			kit.Somebody("the tail is replaced", func(m *Master) bool { return !slices.Contains(m.Chain, master-1) }),
 		},
-		Promises: []string{linearizable},
+		Replication: replication(p, master),
+		Promises:    []string{linearizable},
 		Progress: &declare.Progress{Settles: time.Duration(2*nodes) * p.Beat, Hears: p.Beat / 2, Enough: func(v sim.View, steady func(a, b sim.NodeID) bool) bool {
 			return slices.ContainsFunc(whole, func(id sim.NodeID) bool { return v.Incarnation(id) == 0 && steady(id, master) })
 		}},
