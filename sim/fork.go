@@ -58,8 +58,11 @@ func (w *World) Fork(observers ...Observer) (*World, error) {
 	if w.versions != nil {
 		f.versions = make([]version, len(w.versions)) // the fork's checks have seen no versions yet
 	}
+	f.restartedAt = slices.Clone(w.restartedAt)
 	for i := range f.props {
-		if p := &f.props[i]; p.Fresh != nil {
+		p := &f.props[i]
+		p.awaited = slices.Clone(p.awaited)
+		if p.Fresh != nil {
 			p.Check = p.Fresh()
 		}
 	}

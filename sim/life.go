@@ -36,6 +36,7 @@ func (w *World) recoverNode(id NodeID) {
 		return
 	}
 	n.incarnation++
+	w.noteRestart(id)
 	if w.roles.noted {
 		w.roles.held[id] = held{}
 	}

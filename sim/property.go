@@ -3,6 +3,7 @@ package sim
 import (
 	"errors"
 	"fmt"
+	"time"
 )
 
 // Property is an assertion about a run. It is checked from outside the processes after every handler and every fault.
@@ -24,6 +25,16 @@ type Property struct {
 	// Ends stops the run, without failing it, at the first step at which the property holds. It is valid only for
 	// Sometimes and Eventually. Any other Eventually property that has not held by then gets the verdict Unseen.
 	Ends bool
+
+	// EachNode is for an Eventually property that every running node must reach. It returns nil if a node that is up has
+	// reached the goal, and otherwise an error such as "n3 never decided". A node that was down when Check first held must
+	// then still reach the goal if it restarts. EachNode may be nil.
+	EachNode func(View, NodeID) error
+
+	// CatchUp is how long the goal of an Eventually property may take after a restart. A restart is late if less than
+	// CatchUp, or less than a tenth of the run, remains. With EachNode, the property is Undecided instead of failed if all
+	// blocked nodes restarted late. With CatchUp alone, it is Undecided if any node did.
+	CatchUp time.Duration
 
 	joint joint
 }
@@ -61,7 +72,7 @@ type Verdict uint8
 const (
 	Pass           Verdict = iota
 	Unseen                 // not reached, which is not a failure: a Sometimes property never held, or Property.Ends stopped the run before an Eventually property held
-	Undecided              // a checker ran out of budget
+	Undecided              // a checker ran out of budget, or the run ended too soon to tell
 	LimitReached           // a limit ended the run early
 	Liveness               // an Eventually property never held
 	Violation              // an Always property was violated
@@ -86,4 +97,5 @@ type PropertyResult struct {
 	Detail  string // the error that Check returned at the violation, or its last error
 	Event   uint64 // the record after which the property was violated (Always) or first held
 	Time    Time   // the time of that record
+	Exempt  int    // for an Eventually property that passed: how many nodes it leaves out because they are down at the end
 }

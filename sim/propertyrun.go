@@ -10,6 +10,8 @@ type propertyRun struct {
 	event uint64
 	at    Time
 
+	awaited []NodeID // once the property has held: the nodes that have yet to satisfy EachNode, in ascending order
+
 	allHold func(View) bool // see Jointly: one fast check of properties from this one through upTo; set only on the first
 	upTo    int             // the index of the last property that allHold covers
 }
@@ -38,6 +40,9 @@ func (w *World) check(touched NodeID) {
 	for ; i < len(w.props); i++ {
 		p := &w.props[i]
 		if p.held || !changed && p.OnChange {
+			if len(p.awaited) > 0 {
+				p.checkAwaited(View{w}, touched)
+			}
 			continue
 		}
 		if p.allHold != nil && p.allHold(View{w}) {
@@ -65,6 +70,7 @@ func (w *World) settle(p *propertyRun, err error) (violated bool) {
 		w.err.Cause, w.over = err, true
 		return true
 	}
+	p.noteAwaited(View{w})
 	w.over = w.over || p.Ends
 	return false
 }
@@ -103,10 +109,10 @@ func (w *World) changed(touched NodeID) bool {
 
 // result returns the property's outcome in a world.
 func (p *propertyRun) result(w *World) PropertyResult {
-	r := PropertyResult{Name: p.Name, Mode: p.Mode, Event: p.event, Time: p.at}
-	if p.Mode == Eventually && p.why == ErrHoldsForNow && w.err == nil {
-		return r
+	if p.Mode == Eventually {
+		return p.livenessResult(w)
 	}
+	r := PropertyResult{Name: p.Name, Mode: p.Mode, Event: p.event, Time: p.at}
 	if !p.held {
 		r.Event, r.Time = 0, 0
 	}
@@ -118,12 +124,6 @@ func (p *propertyRun) result(w *World) PropertyResult {
 		r.Verdict = Violation
 	case p.Mode == Sometimes && !p.held:
 		r.Verdict = Unseen
-	case p.Mode == Eventually && !p.held && w.err != nil:
-		r.Verdict = Undecided
-	case p.Mode == Eventually && !p.held && w.over:
-		r.Verdict = Unseen
-	case p.Mode == Eventually && !p.held:
-		r.Verdict = Liveness
 	}
 	return r
 }

@@ -222,20 +222,25 @@ func (w *World) Result() *Result {
 		r.Err, r.Verdict = w.err, w.err.Verdict
 		return r
 	}
-	if r.Verdict == Liveness {
-		r.Err = w.liveness(r.Properties)
+	if r.Verdict == Liveness || r.Verdict == Undecided {
+		r.Err = w.liveness(r.Verdict, r.Properties)
 	}
 	return r
 }
 
-func (w *World) liveness(ps []PropertyResult) error {
+// liveness returns the error for the liveness properties with the given verdict, which is Liveness or Undecided.
+func (w *World) liveness(verdict Verdict, ps []PropertyResult) error {
 	var names []string
 	for _, p := range ps {
-		if p.Verdict == Liveness {
+		if p.Verdict == verdict {
 			names = append(names, fmt.Sprintf("%q (%s)", p.Name, p.Detail))
 		}
 	}
-	return w.newError(Liveness, "liveness property violated: "+strings.Join(names, ", "), Nobody)
+	what := "liveness property violated: "
+	if verdict == Undecided {
+		what = "liveness property undecided: "
+	}
+	return w.newError(verdict, what+strings.Join(names, ", "), Nobody)
 }
 
 func (w *World) newError(v Verdict, what string, node NodeID) *Error {

@@ -79,6 +79,8 @@ type World struct {
 	conditions []condition // the active conditions, in starting order
 	looks      int         // calls of View.Now: see Steering.Looks
 	seed       uint64      // the run's original seed; cfg.Seed is the one in use, which Reseed changes
+
+	restartedAt []Time // each node's last restart; nil before the first one, or if there are no properties
 }
 
 // misuse is the engine's panic value when a process breaks the rules.

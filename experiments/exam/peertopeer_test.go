@@ -172,7 +172,6 @@ func TestChordLivenessMustHoldAtTheEnd(t *testing.T) {
 		{"no member stabilizes", "period: 1h", crash, ideal},
 		{"the run ends before the repair", "joiners: 0", "{kind: crash, node: 5, at: 2990ms}", ideal},
 		{"a joiner is cut off", "joiners: 1", "{kind: partition, nodes: [8], at: 0s}", joins},
-		{"the run ends before a rejoin", "joiners: 0", "{kind: crash, node: 5, at: 500ms, for: 2499ms}", joins},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := chordScenario(t, "nodes: 9\nduration: 3s\nparams: {ids: [0, 1, 2, 3, 4, 5, 6, 7, 8], "+c.params+"}\nfaults: ["+c.fault+"]")
@@ -185,6 +184,13 @@ func TestChordLivenessMustHoldAtTheEnd(t *testing.T) {
 			require.Equal(t, c.violated, scenario.FirstFailed(o.Verdicts, sim.Liveness).Name)
 		})
 	}
+}
+
+func TestChordIsUndecidedIfTheRunEndsBeforeARejoin(t *testing.T) {
+	s := chordScenario(t, "nodes: 9\nduration: 3s\nparams: {ids: [0, 1, 2, 3, 4, 5, 6, 7, 8]}\nfaults: [{kind: crash, node: 5, at: 500ms, for: 2499ms}]")
+	o, _ := runChord(t, s, 1)
+	require.Equal(t, sim.Undecided, o.Overall(), "%v", o.Verdicts)
+	require.Equal(t, "every node joins", scenario.FirstFailed(o.Verdicts, sim.Undecided).Name)
 }
 
 // TestExam finds the planted bugs in chord-hunt. Identifiers that were placed by hand would be a hint.

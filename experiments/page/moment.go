@@ -123,7 +123,7 @@ func failsAfter(o *scenario.Outcome, act sim.Time) bool {
 
 // stopped reports whether a violation, a panic or a limit ended a run early.
 func stopped(o *scenario.Outcome) bool {
-	return o.Result.Err != nil && o.Result.Verdict != sim.Liveness
+	return o.Result.Err != nil && o.Result.Verdict != sim.Liveness && o.Result.Verdict != sim.Undecided
 }
 
 // midway returns the time of the run's middle record, if that is before the end.

@@ -129,11 +129,11 @@ func (o *Outcome) Reservations() []string {
 // Notes returns caveats and advice on the verdicts, for example that the situation under test never arose, or that the
 // scenario probably does not do what its author meant. Each is a sentence without a final period. Most runs have none.
 func (o *Outcome) Notes() []string {
-	notes := o.Reservations()
+	all := o.Reservations()
 	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.clients().Pending(), o.clients().SlowAnswers(o.Measures), o.unrepaired(), o.astray()} {
 		if advice != "" {
-			notes = append(notes, advice)
+			all = append(all, advice)
 		}
 	}
-	return notes
+	return append(all, notes.Exemptions(o.Result, o.Plan.Instance.AtRest)...)
 }

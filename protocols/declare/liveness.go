@@ -3,6 +3,7 @@ package declare
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"lightcone/internal/prose"
 	"lightcone/sim"
@@ -17,11 +18,30 @@ type Liveness struct {
 	// Final is called when some nodes are down and none of the others is blocked. It reports whether the goal counts as
 	// reached for the rest of the run, whatever happens after those nodes restart. A nil Final means false.
 	Final func(sim.View) bool
+
+	// Enough is an alternative to Final that excuses no restart. If it returns true, the nodes that are up are done, and a
+	// run that waits for the goal ends. A node that is down must still reach the goal if it restarts.
+	Enough func(sim.View) bool
+
+	// CatchUp is how long a node may need to reach the goal after a restart. If the blocked nodes had less time, or less
+	// than a tenth of the run, the property is undecided.
+	CatchUp time.Duration
 }
 
 // Property returns the Eventually property of the goal.
 func (l Liveness) Property(name string) sim.Property {
-	return sim.Property{Name: name, Mode: sim.Eventually, Check: l.check}
+	p := sim.Property{Name: name, Mode: sim.Eventually, Check: l.check, CatchUp: l.CatchUp}
+	if l.Final == nil {
+		p.EachNode = l.checkNode
+	}
+	return p
+}
+
+func (l *Liveness) checkNode(v sim.View, id sim.NodeID) error {
+	if l.Blocked(v, id) {
+		return fmt.Errorf("%v %s", id, l.Unmet)
+	}
+	return nil
 }
 
 var errNotStarted = errors.New("not all nodes have started")
@@ -38,7 +58,7 @@ func (l *Liveness) check(v sim.View) error {
 	switch {
 	case v.Events() < uint64(v.Nodes()):
 		return errNotStarted
-	case allUp || l.Final != nil && l.Final(v):
+	case allUp, l.Final != nil && l.Final(v), l.Enough != nil && l.Enough(v):
 		return nil
 	}
 	return sim.ErrHoldsForNow

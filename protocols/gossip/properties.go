@@ -21,10 +21,26 @@ func (c Config) Properties() []sim.Property {
 		{Name: EverybodyKnows, Mode: sim.Sometimes, Fresh: func() func(sim.View) error { return new(census).everybody }},
 	}
 	if c.withDefaults().Stop == Never {
-		ps = append(ps, sim.Property{Name: "every node that is up hears", Mode: sim.Eventually,
-			Fresh: func() func(sim.View) error { return new(census).everyUp }})
+		ps = append(ps, sim.Property{
+			Name:     "every node that is up hears",
+			Mode:     sim.Eventually,
+			Fresh:    func() func(sim.View) error { return new(census).everyUp },
+			EachNode: informed,
+			CatchUp:  catchUpRounds * c.withDefaults().Round,
+		})
 	}
 	return ps
+}
+
+// catchUpRounds is how many rounds a restarted node gets to hear the rumor. When all others know it, a round of pushes
+// misses the node with a probability of at most 1/e.
+const catchUpRounds = 20
+
+func informed(v sim.View, id sim.NodeID) error {
+	if p := process(v, id); p == nil || !p.Knows() {
+		return fmt.Errorf("%v never heard the rumor", id)
+	}
+	return nil
 }
 
 // HalfKnow returns the property that half of the nodes know the rumor.

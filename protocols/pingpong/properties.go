@@ -25,7 +25,7 @@ func (p *Process) Badge() (role, text string) {
 func Properties() []sim.Property {
 	return []sim.Property{
 		{Name: "every round was asked for", Mode: sim.Always, Check: asked},
-		{Name: "all rounds are played", Mode: sim.Eventually, Check: finished},
+		{Name: "all rounds are played", Mode: sim.Eventually, Check: finished, EachNode: nodeFinished},
 	}
 }
 
@@ -45,4 +45,12 @@ func finished(v sim.View) error {
 		return fmt.Errorf("n0 finished %d of %d rounds", p.Round, p.Rounds)
 	}
 	return nil
+}
+
+// nodeFinished is finished for one node. Only n0 counts rounds.
+func nodeFinished(v sim.View, id sim.NodeID) error {
+	if id != 0 {
+		return nil
+	}
+	return finished(v)
 }

@@ -193,6 +193,9 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 	return func(v sim.View) error {
 		before := d.looks()
 		err := check(v)
+		if err == nil && p.Mode == sim.Eventually && p.EachNode != nil && !p.Ends {
+			err = everyNode(p, v)
+		}
 		if !counts {
 			d.reads -= d.looks() - before
 		}
@@ -202,6 +205,20 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 		d.shown = d.shown || d.remembering.has(i)
 		return err
 	}
+}
+
+// everyNode keeps a liveness property open until all nodes are up and have reached its goal. A run remembers which nodes
+// it still waits for, but a state of the search does not.
+func everyNode(p sim.Property, v sim.View) error {
+	var result error
+	for id := range sim.NodeID(v.Nodes()) {
+		if !v.Up(id) {
+			result = sim.ErrHoldsForNow
+		} else if err := p.EachNode(v, id); err != nil {
+			return err
+		}
+	}
+	return result
 }
 
 func (d *driver) clock(id sim.NodeID, _ *sim.Rand) sim.Clock {

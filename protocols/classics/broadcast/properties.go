@@ -39,6 +39,7 @@ func Instance(load kit.Load, layer func() Layer, strongest string) declare.Insta
 	return declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return &Process{Layer: layer(), Load: load} },
 		Properties: append(all, seen),
+		AtRest:     []string{Agreement, Validity},
 		Watch:      load.Watch(kit.Cost(nil)),
 	}
 }

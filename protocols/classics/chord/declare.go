@@ -105,8 +105,8 @@ func (c *circle) guarantees(p Params) []sim.Property {
 		c.invariant(atMostOneRing, p, checkAtMostOneRing),
 		c.invariant(orderedRing, p, c.checkOrderedRing),
 		c.invariant(connectedAppendages, p, checkConnectedAppendages),
-		atTheEnd(allJoin, checkAllJoined),
-		atTheEnd(becomesIdeal, func(v sim.View) error { return checkIdeal(v, c.members(v), p.Successors) }),
+		atTheEnd(allJoin, p, checkAllJoined),
+		atTheEnd(becomesIdeal, p, func(v sim.View) error { return checkIdeal(v, c.members(v), p.Successors) }),
 		c.whileStable(lookupsCorrect, p, (*stablePeriod).checkLookups),
 	}
 }

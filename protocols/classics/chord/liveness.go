@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
+	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/brief"
@@ -20,8 +22,10 @@ var errStarting = errors.New("not all nodes have started")
 
 // atTheEnd returns a liveness property that must hold when the run ends. To have held earlier is not enough, since the
 // ring starts ideal, and any join or failure undoes that.
-func atTheEnd(name string, check func(sim.View) error) sim.Property {
-	return sim.Property{Name: name, Mode: sim.Eventually, OnChange: true, Check: func(v sim.View) error {
+func atTheEnd(name string, p Params, check func(sim.View) error) sim.Property {
+	// After a restart, each entry of the successor lists is repaired in turn.
+	catchUp := time.Duration(kit.Retries+p.Successors) * (p.Period + p.Timeout)
+	return sim.Property{Name: name, Mode: sim.Eventually, OnChange: true, CatchUp: catchUp, Check: func(v sim.View) error {
 		if starting(v) {
 			return errStarting
 		}

@@ -32,7 +32,12 @@ func Instance(name string, nodes int, against []int, timeout time.Duration, proc
 		Properties: []sim.Property{
 			{Name: Validity, Check: func(v sim.View) error { return validity(v, against) }},
 			{Name: Agreement, Check: agreement},
-			declare.Liveness{Unmet: "never decided", Blocked: undecided, Final: allDecided}.Property(Termination),
+			declare.Liveness{
+				Unmet:   "never decided",
+				Blocked: undecided,
+				Enough:  allDecided,
+				CatchUp: kit.Retries * timeout,
+			}.Property(Termination),
 			kit.Somebody("a site commits", func(p sim.StatusReporter) bool { role, _ := p.Badge(); return State(role) == Committed }),
 		},
 		Watch: func() declare.Watcher { return &waiting{Watcher: kit.Cost(nil)(), since: map[sim.NodeID]sim.Time{}} },

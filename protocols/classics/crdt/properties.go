@@ -39,6 +39,13 @@ func Instance(initial Payload, spec Specification, load kit.Load, every time.Dur
 		}
 	}
 	noMoreUpdates := func(sim.View) bool { return len(load.Script) == 0 } // after a restart, only a script resumes
+	delivery := declare.Liveness{
+		Unmet:   "never learned of all updates",
+		Blocked: behind,
+		Enough:  noMoreUpdates,
+		CatchUp: kit.Retries * every,
+	}.Property("all learn of all updates")
+	delivery.EachNode = caughtUp
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process {
 			return &Replica{State: State{initial, initial.String(), make([][]Update, nodes)}, Load: load, Every: every, id: id}
@@ -46,7 +53,7 @@ func Instance(initial Payload, spec Specification, load kit.Load, every time.Dur
 		Properties: []sim.Property{
 			kit.OfEach(spec.Name, spec.check),
 			kit.OfPairs(Convergence, converged),
-			declare.Liveness{Unmet: "never learned of all updates", Blocked: behind, Final: noMoreUpdates}.Property("all learn of all updates"),
+			delivery,
 			kit.Somebody("concurrent updates are merged", concurrent),
 		},
 		Watch: load.Watch(kit.Cost(nil)),
@@ -84,6 +91,24 @@ func behind(v sim.View, id sim.NodeID) bool {
 		}
 	}
 	return false
+}
+
+// caughtUp checks that a replica is not behind. A restarted replica must also pass on what it recovered from its disk,
+// since the others may have agreed without those updates while it was down.
+func caughtUp(v sim.View, id sim.NodeID) error {
+	if behind(v, id) {
+		return fmt.Errorf("%v never learned of all updates", id)
+	}
+	r, ok := v.Process(id).(*Replica)
+	if !ok || v.Incarnation(id) == 0 {
+		return nil
+	}
+	for otherID, other := range kit.Up[*Replica](v) {
+		if !r.knowsAs(other.State) {
+			return fmt.Errorf("%v never passed all its updates to %v", id, otherID)
+		}
+	}
+	return nil
 }
 
 func concurrent(r *Replica) bool {

@@ -57,14 +57,18 @@ func Everybody[P any](name string, is func(P) bool) sim.Property {
 }
 
 // Eventually is the property that at some time every process of type P that is up satisfies a condition. A failure names
-// the blocked nodes, followed by unmet: "n1 and n2 never learned the leader".
+// the blocked nodes, followed by unmet: "n1 and n2 never learned the leader". A node that was down at that time must
+// satisfy the condition if it restarts.
 func Eventually[P any](name, unmet string, is func(P) bool) sim.Property {
 	return declare.Liveness{
 		Unmet:   unmet,
 		Blocked: Lacks(is),
-		Final:   func(v sim.View) bool { return Where(v, is) != nil },
+		Enough:  func(v sim.View) bool { return Where(v, is) != nil },
 	}.Property(name)
 }
+
+// Retries is how many of its timeouts a restarted node gets to reach a goal, since some attempts collide or are lost.
+const Retries = 5
 
 // Lacks returns a declare.Liveness.Blocked that reports whether a node runs a P that does not satisfy a condition.
 func Lacks[P any](is func(P) bool) func(sim.View, sim.NodeID) bool {

@@ -41,6 +41,9 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
+	finished := kit.Eventually("all updates are made", "never finished updating", func(c *Client) bool { return c.Done == c.Rounds })
+	// A restarted client waits for its turn, and then makes all its updates again.
+	finished.CatchUp = time.Duration(nodes+kit.Retries+p.Rounds) * p.Term
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process {
 			switch id {
@@ -54,7 +57,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: []sim.Property{
 			kit.OfEach(noLoss, addsUp),
 			{Name: oneLease, Check: exclusive},
-			kit.Eventually("all updates are made", "never finished updating", func(c *Client) bool { return c.Done == c.Rounds }),
+			finished,
 			kit.Somebody("a former holder is refused", func(c *Client) bool { return c.Refused }),
 		},
 		Watch: kit.Cost(func(m sim.Message) bool {

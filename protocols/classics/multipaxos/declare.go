@@ -55,7 +55,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	for id := range sim.NodeID(nodes) {
 		all = append(all, p.commands(id)...)
 	}
-	learnt := synod.AllLearn(func(p *Process) bool { return len(p.Log) >= len(all) && len(p.missing(all)) == 0 })
+	learnt := func(p *Process) bool { return len(p.Log) >= len(all) && len(p.missing(all)) == 0 }
+	electionTimeout := 3 * p.Beat // on average
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process { return &Process{Params: p, own: p.commands(id)} },
 		Properties: []sim.Property{
@@ -69,7 +70,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 				return nil
 			}),
 			kit.OfEach(noGap, gap),
-			{Name: "all learn all commands", Mode: sim.Eventually, Check: learnt},
+			synod.Learning("all learn all commands", kit.Retries*electionTimeout, learnt),
 			kit.Somebody("a gap is filled", func(p *Process) bool { return slices.Contains(p.Log, NoOp) }),
 		},
 		Watch: kit.Cost(nil),

@@ -39,12 +39,14 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
+	// A restarted proposer waits for its turn before it retries.
+	catchUp := time.Duration(p.Proposers)*p.Stagger + p.Backoff + kit.Retries*p.Patience
 	return declare.Instance{
 		New: func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{
 			synod.OneValue(func(p *Process) []string { return []string{p.Learnt} }),
 			kit.OfEach(synod.Validity, proposed),
-			{Name: "all learn the value", Mode: sim.Eventually, Check: synod.AllLearn(func(p *Process) bool { return p.Learnt != "" })},
+			synod.Learning("all learn the value", catchUp, func(p *Process) bool { return p.Learnt != "" }),
 			kit.Somebody("a proposer adopts the value of another", func(p *Process) bool { return p.v != "" && p.v != synod.Letter(p.n.By) }),
 		},
 		Watch: func() declare.Watcher { return &duel{Watcher: kit.Cost(nil)(), nodes: nodes} },

@@ -73,6 +73,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	if p.F >= p.quorum() {
 		err = errors.Join(err, fmt.Errorf("protocols: f is %d, want less than half of the %d replicas", p.F, p.Replicas))
 	}
+	served := kit.Eventually("all clients are served", "never got all results", (*Client).served)
+	served.CatchUp = kit.Retries * p.Patience
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process {
 			if int(id) < p.Replicas {
@@ -83,7 +85,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: []sim.Property{
 			kit.Agreement(agreement, func(p *Replica) []string { return strings.Split(string(p.State), "") }),
 			{Name: truth, Fresh: trueResults},
-			kit.Eventually("all clients are served", "never got all results", (*Client).served),
+			served,
 			kit.Somebody("a new view begins", func(p *Replica) bool { return p.V > 0 && !p.changing }),
 			kit.Somebody("a checkpoint is stable", func(p *Replica) bool { return p.low() > 0 }),
 		},

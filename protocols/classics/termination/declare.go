@@ -38,7 +38,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	announced := declare.Liveness{Unmet: "never announced the end", Blocked: func(v sim.View, id sim.NodeID) bool {
 		p, ok := v.Process(id).(*Process)
 		return id == 0 && ok && !p.Announced
-	}, Final: func(v sim.View) bool { return v.Up(0) }}.Property("the end is announced")
+	}, Enough: func(v sim.View) bool { return v.Up(0) }}.Property("the end is announced")
 	return declare.Instance{
 		New: func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{

@@ -1,0 +1,143 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// lateShare says that a restart in the last 1/lateShare of a run is too late, whatever Property.CatchUp is. A protocol
+// knows its own timeouts, but only the length of the run reflects how slow the network and the disks are.
+const lateShare = 10
+
+// noteRestart records that a node restarts now.
+func (w *World) noteRestart(id NodeID) {
+	if len(w.props) == 0 {
+		return
+	}
+	if w.restartedAt == nil {
+		w.restartedAt = make([]Time, len(w.nodes))
+	}
+	w.restartedAt[id] = w.now
+}
+
+// noteAwaited records the nodes without which the property has just held.
+func (p *propertyRun) noteAwaited(v View) {
+	if p.Mode != Eventually || p.EachNode == nil {
+		return
+	}
+	for id := range NodeID(v.Nodes()) {
+		if !v.Up(id) || p.EachNode(v, id) != nil {
+			p.awaited = append(p.awaited, id)
+		}
+	}
+}
+
+// checkAwaited stops waiting for a node if it has reached the goal.
+func (p *propertyRun) checkAwaited(v View, id NodeID) {
+	i, awaited := slices.BinarySearch(p.awaited, id)
+	if awaited && v.Up(id) && p.EachNode(v, id) == nil {
+		p.awaited = slices.Delete(p.awaited, i, i+1)
+	}
+}
+
+// blocked reports whether a node is up and has yet to reach the goal. It requires EachNode.
+func (p *propertyRun) blocked(v View, id NodeID) bool {
+	if _, awaited := slices.BinarySearch(p.awaited, id); p.held && !awaited {
+		return false
+	}
+	return v.Up(id) && p.EachNode(v, id) != nil
+}
+
+// livenessResult returns the outcome of an Eventually property.
+func (p *propertyRun) livenessResult(w *World) PropertyResult {
+	r := PropertyResult{Name: p.Name, Mode: p.Mode}
+	holds := p.held || p.why == ErrHoldsForNow && w.err == nil
+	straggler := p.straggler(w)
+	switch {
+	case straggler != Nobody:
+		r.Detail = p.EachNode(View{w}, straggler).Error()
+		if w.nodes[straggler].incarnation > 0 {
+			r.Detail += " after its restart"
+		}
+	case holds:
+		r.Event = p.event
+		r.Time = p.at
+		r.Exempt = p.exempt(View{w})
+		return r
+	case p.why != nil:
+		r.Detail = p.why.Error()
+	}
+
+	switch late := p.lateRestart(w); {
+	case w.err != nil:
+		r.Verdict = Undecided
+	case w.over:
+		r.Verdict = Unseen
+	case late != Nobody:
+		r.Verdict = Undecided
+		left := w.now.Sub(w.restartedAt[late]).Round(time.Microsecond)
+		r.Detail += fmt.Sprintf(", but %v restarted only %v before the end; to decide this, let the run continue", late, left)
+	default:
+		r.Verdict = Liveness
+	}
+	return r
+}
+
+// straggler returns an awaited node that is still blocked, or Nobody. It prefers a node that had time to catch up.
+func (p *propertyRun) straggler(w *World) NodeID {
+	found := Nobody
+	for _, id := range p.awaited {
+		if !p.blocked(View{w}, id) {
+			continue
+		}
+		if !p.restartedLate(w, id) {
+			return id
+		}
+		found = id
+	}
+	return found
+}
+
+// exempt counts the nodes that are down and that the property would otherwise wait for.
+func (p *propertyRun) exempt(v View) int {
+	count := 0
+	for id := range NodeID(v.Nodes()) {
+		_, awaited := slices.BinarySearch(p.awaited, id)
+		if !v.Up(id) && (awaited || !p.held) {
+			count++
+		}
+	}
+	return count
+}
+
+// lateRestart returns a node whose late restart can explain why the property does not hold, or Nobody.
+func (p *propertyRun) lateRestart(w *World) NodeID {
+	if w.err != nil || w.restartedAt == nil || p.EachNode == nil && p.CatchUp == 0 {
+		return Nobody
+	}
+	if !w.running && w.NextTime() == Never {
+		return Nobody // nothing is pending, so more time would not help
+	}
+	late := Nobody
+	for id := range NodeID(len(w.nodes)) {
+		if p.EachNode != nil && !p.blocked(View{w}, id) {
+			continue
+		}
+		if p.restartedLate(w, id) {
+			late = id
+		} else if p.EachNode != nil {
+			return Nobody // this node is blocked although it had the time
+		}
+	}
+	return late
+}
+
+// restartedLate reports whether a node has had too little time since a restart.
+func (p *propertyRun) restartedLate(w *World, id NodeID) bool {
+	if w.nodes[id].incarnation == 0 {
+		return false
+	}
+	needed := max(p.CatchUp, time.Duration(w.now)/lateShare)
+	return w.now.Sub(w.restartedAt[id]) < needed
+}
