@@ -5,9 +5,7 @@ name: backoff-contention
 about: How should clients that contend for one row back off, and what does each policy cost in time and calls?
 protocol: contention
 params:
-  policy: full-jitter
-  base: 5ms
-  cap: 2s
+  policy: full-jitter # with the default base of 5ms and cap of 2s
 nodes: 21 # the row, and 20 clients
 network:
   latency: normal(mean=10ms, sd=2ms)

@@ -27,6 +27,7 @@ func New(d studies.Declared) scenario.Study {
 		Declared: d,
 		Model:    func(p *scenario.Plan) (*Bench, error) { return NewBench(p.Scenario) },
 		Points:   (*Bench).points, Try: (*point).try, Report: (*Bench).report,
+		TriesModes: true,
 	}
 }
 

@@ -27,6 +27,7 @@ func New(d studies.Declared) scenario.Study {
 	return studies.Trials[*primarybackup.Params, failovers]{
 		Declared: d,
 		Model:    paramsOf, Points: kinds, Try: (*failovers).try, Report: report,
+		TriesModes: true,
 	}
 }
 

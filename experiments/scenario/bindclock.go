@@ -55,12 +55,16 @@ func (s *Scenario) synchronized(newProcess func(sim.NodeID) sim.Process) (func(s
 	if c == nil {
 		return newProcess, nil
 	}
-	method, _ := clock.ParseMethod(c.Method)
-	sync := clock.Sync{Method: method, Server: sim.NodeID(c.Server), Every: time.Duration(c.Every)}
+	sync := c.model()
 	if err := sync.Validate(s.Population()); err != nil {
 		return nil, err
 	}
 	return func(id sim.NodeID) sim.Process { return sync.Process(newProcess(id)) }, nil
+}
+
+func (c *Sync) model() clock.Sync {
+	method, _ := clock.ParseMethod(c.Method)
+	return clock.Sync{Method: method, Server: sim.NodeID(c.Server), Every: time.Duration(c.Every)}
 }
 
 // disk is durable storage with random write latency. A crash keeps, tears or loses each write in flight independently.

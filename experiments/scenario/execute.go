@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -71,7 +72,7 @@ func (o *Outcome) judge(view sim.View) {
 	o.markNothingToCheck()
 	o.checkEffects()
 	if c := o.Plan.certifier; c != nil {
-		o.Verdicts = append(o.Verdicts, result.VerdictOf(CheckTiming, c.Err(o.Result.Now)))
+		o.Verdicts = append(o.Verdicts, result.VerdictOf(CheckTiming, notes.ExplainBreach(c.Err(o.Result.Now))))
 	}
 	if o.Trace != nil && o.Plan.Scenario.Enables(CheckRecord) {
 		o.checkRecord()

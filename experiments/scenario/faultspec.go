@@ -12,7 +12,7 @@ import (
 // every), or during the intervals of a trace.
 type Fault struct {
 	Kind   string              `yaml:"kind" jsonschema:"required" jsonschema_description:"type of fault (lightcone list faults)"`
-	At     *document.Duration  `yaml:"at" jsonschema_description:"time at which the fault starts"`
+	At     *document.Duration  `yaml:"at" jsonschema_description:"time at which the fault starts; nodes start, and send their first messages, before a fault at 0s"`
 	For    *document.Duration  `yaml:"for" jsonschema_description:"duration, for faults that last; default: forever, or 0s for an upgrade"`
 	Node   *document.NodeRef   `yaml:"node" jsonschema_description:"target node, by number, name or role"`
 	Nodes  []document.NodeRef  `yaml:"nodes" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"target nodes; a random fault defaults to all servers. For a partition: one side; the other side is the remaining servers and, if this side includes clients, the remaining clients"`

@@ -18,6 +18,7 @@ import (
 func (o *Outcome) reservations() []notes.Caveat {
 	list := slices.Concat(
 		o.unanswered(),
+		o.caveats,
 		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),
 		notes.Unsent(o.unscripted, "clients.requests", "the client was down, or the run had ended"),
 	)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -68,6 +69,7 @@ type running struct {
 	recorder  *trace.Recorder
 	clients   *kv.Recorder
 	scripted  scriptCounter
+	caveats   []notes.Source
 	trail     *trace.TrailObserver
 	measuring *measuring
 	progress  *meter.Progress
@@ -113,6 +115,9 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 		n.Befalls = p.onMessageFault
 		cfg.Network = n
 	}
+	if !x.Quick { // the progress checker's probes of the network must not count as messages
+		r.caveats = p.watchCaveats(cfg)
+	}
 	if p.Complete != nil {
 		p.Complete(cfg)
 	}
@@ -155,6 +160,9 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	}
 	if err := o.report(r.served, r.measuring.stats, r.Execution); err != nil {
 		return nil, err
+	}
+	if !r.Quick {
+		o.collectCaveats(r.caveats, r.analysis, end)
 	}
 	if err := o.analyse(r.analysis, end); err != nil {
 		return nil, err

@@ -326,6 +326,9 @@ type Analysis struct {
 	// Finish is called after the run, with the result, the trace (if recorded) and the protocol's verdicts and metrics
 	// in o. It may run further worlds. Like a run, it must be deterministic. A nil Finish adds nothing.
 	Finish func(v sim.View, o *Outcome) (*Report, error)
+	// TriesModes indicates that Finish also runs the protocol in other modes. A parameter that the scenario's own mode
+	// ignores then gets no note.
+	TriesModes bool
 }
 
 // Report holds the results of an Analysis.
@@ -389,6 +392,8 @@ type Outcome struct {
 	Served   *measure.Report // the availability of the service; nil unless the scenario measures it
 
 	Account Account // empty without a System
+
+	caveats []notes.Caveat // damage, broken assumptions and settings without effect; nil for a Quick run
 
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample

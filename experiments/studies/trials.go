@@ -25,6 +25,8 @@ type Trials[M, P any] struct {
 	Try func(pt *P, p *scenario.Plan, m M) error
 	// Report reports the results of all points.
 	Report func(m M, r *Report, points []P)
+	// TriesModes indicates that the trials run the protocol in other modes than the scenario's (see scenario.Analysis).
+	TriesModes bool
 }
 
 // Analyse runs all points after the scenario's own run, and then reports.
@@ -45,6 +47,7 @@ func (t Trials[M, P]) Analyse(p *scenario.Plan) (*scenario.Analysis, error) {
 		t.Report(m, r, points)
 		return r.Done()
 	}}
+	a.TriesModes = t.TriesModes
 	if t.Watch != nil {
 		a.Observers = t.Watch(m)
 	}

@@ -111,6 +111,9 @@ func (s Sync) fits() error {
 	return errors.Join(errs...)
 }
 
+// ReplyTimeout returns Timeout or its default.
+func (s Sync) ReplyTimeout() time.Duration { return s.withDefaults().Timeout }
+
 func (s Sync) withDefaults() Sync {
 	if s.Every == 0 {
 		s.Every = 64 * time.Second

@@ -80,6 +80,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/4),
 		Replication: c.Replication(),
 		Promises:    c.Promises(),
+		Assumes:     declare.Benign(),
+		Warnings:    p.warnings(),
 	}), nil
 }
 

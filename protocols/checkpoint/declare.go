@@ -37,7 +37,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Measures: func(v sim.View) []declare.Measure {
 			return []declare.Measure{declare.Count("jobs done", "jobs", c.JobsDone(v))}
 		},
-		Watch: func() declare.Watcher { return &JobTimes{} },
+		Watch:   func() declare.Watcher { return &JobTimes{} },
+		Assumes: declare.Benign(),
 	}, declare.AtLeast("checkpoint", 1, nodes)
 }
 

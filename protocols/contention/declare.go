@@ -46,6 +46,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return counting().Of(declare.Instance{
 		New:        New(cfg),
 		Properties: Properties(),
+		Assumes:    declare.Benign(declare.Crashes, declare.Duplicates),
+		Warnings:   p.warnings(),
 	}), errors.Join(cfg.Validate(), declare.AtLeast("contention", 2, nodes))
 }
 

@@ -120,6 +120,14 @@ type Instance struct {
 	// if the protocol guarantees nothing or has no clients.
 	Promises []string
 
+	// Assumes is the failure model with these parameters.
+	Assumes Assumptions
+	// Warnings lists the parameters that are ignored or cannot be met.
+	Warnings []Warning
+	// MeasuresDamage indicates that the protocol has the metrics WritesLost and TwoPrimaries. Otherwise a run infers
+	// both from the replicas' final states and from the nodes' roles.
+	MeasuresDamage bool
+
 	// State returns an abstraction of the world's state for guided hunts, which explore further around runs that reach
 	// new states. It is called after steps that changed a process. If nil, the default from package abstract is used.
 	State func(sim.View) uint64

@@ -111,12 +111,17 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	}
 	c := p.config()
 	if p.Algorithm == swimName {
-		return swimInstance(p.swim(), nodes), nil
+		in := swimInstance(p.swim(), nodes)
+		in.Assumes = p.assumptions()
+		in.Warnings = p.warnings()
+		return in, nil
 	}
 	return counting().Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return New(c) },
 		Properties: append(c.Properties(), p.claims()...),
 		Watch:      func() declare.Watcher { return newQualityWatch(c, nodes) },
+		Assumes:    p.assumptions(),
+		Warnings:   p.warnings(),
 	}), nil
 }
 

@@ -65,6 +65,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, 2*p.ElectionMin),
 		Promises:   promises(),
+		Assumes:    p.assumptions(),
 	}), nil
 }
 

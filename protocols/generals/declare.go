@@ -45,6 +45,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return counting(c).Of(declare.Instance{
 		New:        New(c),
 		Properties: c.Properties(),
+		Assumes:    p.assumptions(nodes),
 	}), err
 }
 

@@ -52,6 +52,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		New:        New(c),
 		Properties: c.Properties(),
 		Moments:    []sim.Property{HalfKnow()},
+		Assumes:    declare.Benign(),
+		Warnings:   declare.IgnoredIf(p.Stop == string(Never), "with stop: never", "k"),
 	}), declare.AtLeast("gossip", 2, nodes)
 }
 

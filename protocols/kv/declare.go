@@ -52,6 +52,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Serving:    func(v sim.View) bool { return v.Works(0) },
 		Progress:   firstSteady(),
 		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
+		Assumes:    declare.Benign(),
 	}), errors.Join(cfg.Validate(), declare.AtLeast("kv", 1, nodes))
 }
 

@@ -30,6 +30,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return counting().Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return lamport.NewMutex(mp) },
 		Properties: lamport.MutexProperties(),
+		Assumes:    declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates, declare.Reordering),
 	}), errors.Join(mp.Validate(), declare.AtLeast("lamport-mutex", 1, nodes))
 }
 

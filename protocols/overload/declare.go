@@ -73,6 +73,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Watch:      func() declare.Watcher { return outageWatch{NewWatch(p.Good)} },
 		Serving:    func(v sim.View) bool { return v.Works(0) },
 		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
+		Assumes:    declare.Benign(),
 	}), errors.Join(p.validate(), declare.AtLeast("overload", 1, nodes))
 }
 

@@ -40,6 +40,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return counting().Of(declare.Instance{
 		New:        func(sim.NodeID) sim.Process { return &Process{Rounds: p.Rounds, Retry: p.Retry} },
 		Properties: Properties(),
+		Assumes:    declare.Benign(),
 	}), errors.Join(p.validate(), declare.AtLeast("pingpong", 2, nodes))
 }
 

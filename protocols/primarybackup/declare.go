@@ -61,6 +61,10 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Serving:    cfg.Serving,
 		Progress:   declare.EverybodySteady(nodes, declare.Elections*p.Timeout, p.Timeout/2),
 		Promises:   promises(cfg),
+		Assumes:    cfg.assumptions(),
+		Warnings:   cfg.warnings(),
+
+		MeasuresDamage: true,
 	}), nil
 }
 

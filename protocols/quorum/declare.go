@@ -69,6 +69,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Replication: c.Replication(),
 		Stale:       true,
 		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/2),
+		Assumes:     p.assumptions(),
+		Warnings:    p.warnings(),
 	}), nil
 }
 

@@ -79,6 +79,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, p.ElectionMax),
 		Promises:   promises(p),
+		Assumes:    p.assumptions(),
+		Warnings:   p.warnings(),
 	}), nil
 }
 

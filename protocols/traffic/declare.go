@@ -23,6 +23,7 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 		return counting[S]().Of(declare.Instance{
 			New:        func(id sim.NodeID) sim.Process { return newProcess(id, nodes, tp) },
 			Properties: claims,
+			Assumes:    declare.Benign(),
 		}), errors.Join(tp.Validate(), declare.AtLeast(name, 1, nodes))
 	}
 	return declare.Of(ScenarioParams{Interval: 20 * time.Millisecond, LocalShare: 0.2}, build, declare.Protocol{

@@ -74,6 +74,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		},
 		Measures: rounds,
 		Watch:    kit.Cost(func(m sim.Message) bool { _, ok := m.(Vote); return ok }),
+		Assumes:  declare.Benign(declare.Restarts, declare.Loss).WithMaxFaulty((nodes - 1) / 2),
 	}, err
 }
 

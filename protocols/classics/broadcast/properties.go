@@ -41,6 +41,7 @@ func Instance(load kit.Load, layer func() Layer, strongest string) declare.Insta
 		Properties: append(all, seen),
 		AtRest:     []string{Agreement, Validity},
 		Watch:      load.Watch(kit.Cost(nil)),
+		Assumes:    declare.Benign(declare.Restarts, declare.Loss),
 	}
 }
 

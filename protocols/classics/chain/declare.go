@@ -72,6 +72,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			reply, ok := m.(kv.Reply)
 			return update || ok && reply.Status == kv.OK
 		}),
+		Assumes: p.assumptions(master),
 	}, errors.Join(declare.AtLeast("chain-replication", 2, nodes), kit.Lasts("beat", p.Beat))
 }
 

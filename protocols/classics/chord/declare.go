@@ -96,6 +96,7 @@ func instance(p Params, nodes int, seed uint64) declare.Instance {
 		ForSeed:    func(seed uint64) declare.Instance { return instance(p, nodes, seed) },
 		Properties: slices.Concat(c.guarantees(p), c.assumptions(p), c.coverage(p)),
 		Watch:      p.Load.Watch(kit.Cost(nil)),
+		Assumes:    declare.Benign(),
 	})
 }
 

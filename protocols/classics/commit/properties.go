@@ -40,7 +40,8 @@ func Instance(name string, nodes int, against []int, timeout time.Duration, proc
 			}.Property(Termination),
 			kit.Somebody("a site commits", func(p sim.StatusReporter) bool { role, _ := p.Badge(); return State(role) == Committed }),
 		},
-		Watch: func() declare.Watcher { return &waiting{Watcher: kit.Cost(nil)(), since: map[sim.NodeID]sim.Time{}} },
+		Watch:   func() declare.Watcher { return &waiting{Watcher: kit.Cost(nil)(), since: map[sim.NodeID]sim.Time{}} },
+		Assumes: declare.Benign(),
 	}, errors.Join(errs...)
 }
 

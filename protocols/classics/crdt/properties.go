@@ -56,7 +56,8 @@ func Instance(initial Payload, spec Specification, load kit.Load, every time.Dur
 			delivery,
 			kit.Somebody("concurrent updates are merged", concurrent),
 		},
-		Watch: load.Watch(kit.Cost(nil)),
+		Watch:   load.Watch(kit.Cost(nil)),
+		Assumes: declare.Benign(),
 	}, errors.Join(errs...)
 }
 

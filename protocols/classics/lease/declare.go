@@ -40,6 +40,9 @@ func Protocol() declare.Protocol {
 	})
 }
 
+// maxDrift is the clock drift that the leases allow for: 1 %, in parts per million.
+const maxDrift = 10_000
+
 func build(p Params, nodes int) (declare.Instance, error) {
 	finished := kit.Eventually("all updates are made", "never finished updating", func(c *Client) bool { return c.Done == c.Rounds })
 	// A restarted client waits for its turn, and then makes all its updates again.
@@ -67,6 +70,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			}
 			return false
 		}),
+		Assumes: declare.Benign().WithMaxDrift(maxDrift),
 	}, errors.Join(declare.AtLeast("lease-lock", 3, nodes), kit.Lasts("term", p.Term))
 }
 

@@ -73,7 +73,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			synod.Learning("all learn all commands", kit.Retries*electionTimeout, learnt),
 			kit.Somebody("a gap is filled", func(p *Process) bool { return slices.Contains(p.Log, NoOp) }),
 		},
-		Watch: kit.Cost(nil),
+		Watch:   kit.Cost(nil),
+		Assumes: declare.Benign(),
 	}, nil
 }
 

@@ -49,7 +49,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			synod.Learning("all learn the value", catchUp, func(p *Process) bool { return p.Learnt != "" }),
 			kit.Somebody("a proposer adopts the value of another", func(p *Process) bool { return p.v != "" && p.v != synod.Letter(p.n.By) }),
 		},
-		Watch: func() declare.Watcher { return &duel{Watcher: kit.Cost(nil)(), nodes: nodes} },
+		Watch:   func() declare.Watcher { return &duel{Watcher: kit.Cost(nil)(), nodes: nodes} },
+		Assumes: declare.Benign(),
 	}, errors.Join(kit.Seats("paxos", 2, nodes), kit.Lasts("timeout", p.Patience))
 }
 

@@ -89,7 +89,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Somebody("a new view begins", func(p *Replica) bool { return p.V > 0 && !p.changing }),
 			kit.Somebody("a checkpoint is stable", func(p *Replica) bool { return p.low() > 0 }),
 		},
-		Watch: kit.Cost(nil),
+		Watch:   kit.Cost(nil),
+		Assumes: p.assumptions(nodes),
 	}, err
 }
 

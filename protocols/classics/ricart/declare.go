@@ -44,6 +44,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Eventually(served, "never finished entering the critical section", func(p *Process) bool { return p.Left == 0 }),
 			kit.Somebody("a reply is deferred", func(p *Process) bool { return len(p.ReplyDeferred) > 0 }),
 		},
-		Watch: p.Load.Watch(kit.Cost(nil)),
+		Watch:   p.Load.Watch(kit.Cost(nil)),
+		Assumes: declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates),
 	}, p.Load.Fits("ricart-agrawala", nodes)
 }

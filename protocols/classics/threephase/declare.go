@@ -42,5 +42,6 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			return nil
 		}),
 		kit.Somebody("a new coordinator precommits", func(p *Process) bool { return p.ticks > 3 && p.asked == PreCommit }))
+	in.Assumes = in.Assumes.WithMaxDelay(p.Patience / 2)
 	return in, err
 }

@@ -42,6 +42,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Eventually("all have their turns", "had too few turns", func(p *Process) bool { return p.Entries >= p.Laps }),
 			kit.Somebody("the ring is purged", func(p *Process) bool { return p.Last.Purge }),
 		},
-		Watch: kit.Cost(nil),
+		Watch:   kit.Cost(nil),
+		Assumes: declare.Benign(declare.Crashes),
 	}, errors.Join(declare.AtLeast("token-ring", 2, nodes), kit.Lasts("patience", p.Patience))
 }

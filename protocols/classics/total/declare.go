@@ -4,6 +4,7 @@ import (
 	"lightcone/protocols/classics/broadcast"
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
+	"lightcone/sim"
 )
 
 // Params are the parameters that a scenario can set.
@@ -28,5 +29,7 @@ func Protocol() declare.Protocol {
 
 func build(p Params, nodes int) (declare.Instance, error) {
 	layer := func() broadcast.Layer { return New(nodes, p.Bug) }
-	return broadcast.Instance(p.Load, layer, broadcast.TotalOrder), p.Load.Fits("total-order-broadcast", nodes)
+	in := broadcast.Instance(p.Load, layer, broadcast.TotalOrder)
+	in.Assumes.StayUp = []sim.NodeID{0} // the sequencer
+	return in, p.Load.Fits("total-order-broadcast", nodes)
 }

@@ -77,6 +77,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			declare.Liveness{Unmet: "never finished committing", Blocked: unfinished}.Property(allCommit),
 			kit.Somebody("a deadlock is broken", func(c *Client) bool { return c.Txn.Attempt > 0 }),
 		},
-		Watch: kit.Cost(nil),
+		Watch:   kit.Cost(nil),
+		Assumes: declare.Benign(declare.Crashes, declare.Loss),
 	}, errors.Join(errs...)
 }

@@ -2,6 +2,14 @@
 // final period.
 package notes
 
+import (
+	"fmt"
+	"time"
+
+	"lightcone/models/fault"
+	"lightcone/sim"
+)
+
 // Caveat is a warning that qualifies a run's verdicts.
 type Caveat struct {
 	Kind string // the generic wording, by which a sweep counts the caveat across runs
@@ -10,3 +18,28 @@ type Caveat struct {
 
 // Plain returns a caveat whose wording is the same in every run.
 func Plain(text string) Caveat { return Caveat{Kind: text, Text: text} }
+
+// detailed returns a caveat whose text is its kind, followed by the details of one run.
+func detailed(kind, format string, args ...any) Caveat {
+	return Caveat{Kind: kind, Text: kind + ": " + fmt.Sprintf(format, args...)}
+}
+
+// rounded keeps four significant digits of a time or a duration.
+func rounded[T ~int64](t T) time.Duration {
+	d := time.Duration(t)
+	unit := time.Nanosecond
+	for d/unit >= 10_000 {
+		unit *= 10
+	}
+	return d.Round(unit)
+}
+
+// Run is a finished run.
+type Run struct {
+	End    sim.View
+	Faults fault.Plan // as they were injected, with roles replaced by nodes
+}
+
+// Source watches one run, and returns its caveats at the end. A Source that is also a sim.Observer must receive the
+// run's events.
+type Source interface{ Caveats(Run) []Caveat }

@@ -1,0 +1,142 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/models/fault"
+	"lightcone/protocols/kv"
+	"lightcone/protocols/meter"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// watchCaveats adds the sources of caveats to a configuration, and returns them. None of them changes the run.
+func (p *Plan) watchCaveats(cfg *sim.Config) (sources []notes.Source) {
+	s := p.Scenario
+	add := func(source notes.Source) {
+		sources = append(sources, source)
+		if o, ok := source.(sim.Observer); ok {
+			cfg.Observers = append(slices.Clip(cfg.Observers), o)
+		}
+	}
+	if s.Network.Timing != nil {
+		timing := &notes.Timing{}
+		cfg.Network = timing.Watch(cfg.Network)
+		add(timing)
+	}
+	if s.IsExternal() {
+		return sources
+	}
+	add(notes.NewAssumptions(s.Protocol, s.NodeCount(), p.Instance.Assumes))
+	if s.Network.Duplicate != nil && p.lacksTokens() {
+		add(&notes.DuplicateWrites{})
+	}
+	if role := s.Declaration().LeadingRole(); role != "" && !p.Instance.MeasuresDamage && p.disturbed() {
+		add(notes.NewLeaders(role, cfg.Nodes))
+	}
+	if s.Clocks.Sync != nil {
+		add(notes.NewClockSync(s.Clocks.Sync.model(), cfg.Nodes))
+	}
+	if start := notes.NewHeadStart(p.Faults); start != nil {
+		add(start)
+	}
+	return sources
+}
+
+// lacksTokens reports whether the protocol's guarantees need tokens that the clients do not send.
+func (p *Plan) lacksTokens() bool {
+	s := p.Scenario
+	supported := !slices.Contains(s.Declaration().Refuses, "tokens")
+	return s.keepsHistory() && !s.Clients.Tokens && supported && len(p.Instance.Promises) > 0
+}
+
+// disturbed reports whether the run has faults, or a network that does more than add latency. Other runs are spared the
+// cost of following roles.
+func (p *Plan) disturbed() bool {
+	n := p.Scenario.Network
+	return len(p.Faults) > 0 || n != Network{Latency: n.Latency, Matrix: n.Matrix, Jitter: n.Jitter, FIFO: n.FIFO}
+}
+
+// collectCaveats records the damage that the run did, the caveats of the sources, and the parameters that were ignored.
+func (o *Outcome) collectCaveats(sources []notes.Source, study *Analysis, end sim.View) {
+	run := notes.Run{End: end, Faults: o.Plan.Happened()}
+	o.caveats = o.damage(run)
+	for _, source := range sources {
+		o.caveats = append(o.caveats, source.Caveats(run)...)
+	}
+	if study != nil && study.TriesModes {
+		return
+	}
+	for _, w := range o.Plan.Instance.Warnings {
+		if o.Plan.Scenario.setsParam(w.Param) {
+			o.caveats = append(o.caveats, notes.Plain("params."+w.Param+" "+w.Text))
+		}
+	}
+}
+
+// setsParam reports whether the scenario's file or an override gives a parameter.
+func (s *Scenario) setsParam(name string) bool {
+	if s.document == nil {
+		return false
+	}
+	params := s.document.Get("params")
+	return params != nil && params.Get(name) != nil
+}
+
+// damage returns caveats on lost writes, two primaries and stale reads, whether or not the protocol allows them.
+func (o *Outcome) damage(run notes.Run) []notes.Caveat {
+	p := o.Plan
+	list := notes.Damage(o.Measures...)
+	if len(o.History) == 0 || p.open != nil {
+		return list
+	}
+	linearizable := slices.ContainsFunc(o.Verdicts, func(v result.Verdict) bool {
+		return v.Name == "linearizable" && v.Verdict == sim.Pass
+	})
+	if !linearizable && !p.Instance.Stale {
+		list = append(list, notes.Damage(meter.StaleReads(o.History, sim.Time(p.Scenario.WarmUp)))...)
+	}
+	// A fault can destroy a write that nobody reads afterward, and leave the history linearizable.
+	mayHaveLost := !linearizable || len(run.Faults) > 0
+	if mayHaveLost && !p.Instance.MeasuresDamage && p.recovered(run) {
+		list = append(list, notes.LostWrites(o.History, p.finalStates(run.End), run.End.Now())...)
+	}
+	return list
+}
+
+// recovered reports whether the servers' final states show all the data that survived. During an outage and shortly after
+// a fault, a write may exist only in a log that has not been applied yet.
+func (p *Plan) recovered(run notes.Run) bool {
+	const replay = time.Second
+	end := run.End.Now()
+	if slices.ContainsFunc(run.Faults, func(f sim.At) bool { return f.Time <= end && end.Sub(f.Time) < replay }) {
+		return false
+	}
+	if p.Instance.Stale { // such a store serves even while the only copy of a write is out of reach
+		for _, span := range run.Faults.Troubles(p.Scenario.NodeCount(), end, fault.AnyTrouble) {
+			if span.To >= end {
+				return false
+			}
+		}
+	}
+	return p.Instance.Serving == nil || p.Instance.Serving(run.End)
+}
+
+// finalStates returns the data of the replicas that are up.
+func (p *Plan) finalStates(end sim.View) (replicas []check.Replica) {
+	if p.Instance.Replication == nil {
+		replicas, _ = kv.Replicas(end, p.Scenario.NodeCount())
+		return replicas
+	}
+	for _, set := range p.Instance.Replication.Sets(end) {
+		for _, id := range set.Nodes {
+			if end.Up(id) {
+				replicas = append(replicas, check.Replica{Name: id.String(), State: set.State(id)})
+			}
+		}
+	}
+	return replicas
+}

@@ -1,0 +1,259 @@
+package notes
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"lightcone/internal/prose"
+	"lightcone/models/clock"
+	"lightcone/models/fault"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
+
+// Assumptions is a Source that compares a run with its protocol's failure model. It reports what happened, not what
+// the scenario allows: a lossy network that lost nothing breaks no assumption.
+type Assumptions struct {
+	declare.Assumptions
+	protocol string
+	servers  int
+
+	broken []Caveat            // the first breach of each assumption
+	seen   map[string]bool     // the assumptions in broken
+	faulty map[sim.NodeID]bool // the nodes that have crashed or lied
+	clocks map[sim.NodeID]reading
+	sent   map[uint64]sim.Time // the messages in flight, by the ID of their Send event
+	latest map[link]uint64     // the highest message number delivered
+}
+
+type link struct{ from, to sim.NodeID }
+
+// reading is a monotonic clock's value at a true time.
+type reading struct {
+	at    sim.Time
+	local sim.Local
+}
+
+// NewAssumptions returns a Source for a protocol that runs on the first nodes of a world.
+func NewAssumptions(protocol string, servers int, a declare.Assumptions) *Assumptions {
+	return &Assumptions{
+		Assumptions: a,
+		protocol:    protocol,
+		servers:     servers,
+		seen:        map[string]bool{},
+		faulty:      map[sim.NodeID]bool{},
+		clocks:      map[sim.NodeID]reading{},
+		sent:        map[uint64]sim.Time{},
+		latest:      map[link]uint64{},
+	}
+}
+
+func (a *Assumptions) excludes(f declare.Failures) bool { return a.Excludes&f != 0 }
+
+func (a *Assumptions) isServer(id sim.NodeID) bool { return id >= 0 && int(id) < a.servers }
+
+// breach records that an assumption was broken, unless it was broken before.
+func (a *Assumptions) breach(assumption string, at sim.Time, format string, args ...any) {
+	if a.seen[assumption] {
+		return
+	}
+	a.seen[assumption] = true
+	kind := fmt.Sprintf("the run is outside the assumptions of %s (%s)", a.protocol, assumption)
+	a.broken = append(a.broken, detailed(kind, "at %v, %s", rounded(at), fmt.Sprintf(format, args...)))
+}
+
+// Wants selects frequent events only if an assumption needs them, since observing them slows a run.
+func (a *Assumptions) Wants(k sim.Kind) bool {
+	switch k {
+	case sim.Crashed, sim.Recovered, sim.Paused, sim.Custom:
+		return true
+	case sim.Timeout:
+		return a.excludes(declare.Drift)
+	case sim.Send:
+		return a.MaxDelay > 0
+	case sim.Drop:
+		return a.MaxDelay > 0 || a.excludes(declare.Loss)
+	case sim.Deliver:
+		return a.MaxDelay > 0 || a.excludes(declare.Duplicates|declare.Reordering)
+	}
+	return false
+}
+
+// Observe checks an event against the assumptions.
+func (a *Assumptions) Observe(e *sim.Event) {
+	switch e.Kind {
+	case sim.Send, sim.Drop, sim.Deliver:
+		if e.From != e.To && a.isServer(e.From) && a.isServer(e.To) && !clock.Synchronises(e.Value) {
+			a.onMessage(e)
+		}
+	default:
+		if a.isServer(e.Node) {
+			a.onNode(e)
+		}
+	}
+}
+
+func (a *Assumptions) onNode(e *sim.Event) {
+	switch {
+	case e.Kind == sim.Timeout:
+		a.checkRate(e)
+	case e.Kind == sim.Crashed && a.excludes(declare.Crashes):
+		a.breach("no node crashes", e.Time, "%v crashed", e.Node)
+	case e.Kind == sim.Crashed && slices.Contains(a.StayUp, e.Node):
+		a.breach(e.Node.String()+" stays up", e.Time, "%v crashed", e.Node)
+	case e.Kind == sim.Crashed:
+		a.countFaulty(e)
+	case e.Kind == sim.Recovered && a.excludes(declare.Restarts):
+		a.breach("a crashed node stays down", e.Time, "%v restarted", e.Node)
+	case e.Kind == sim.Paused && a.excludes(declare.Pauses):
+		a.breach("no node pauses", e.Time, "%v was paused", e.Node)
+	case e.Impairment.Starts() && e.Impairment.Type == sim.Lying:
+		if a.excludes(declare.Lies) {
+			a.breach("no node is Byzantine", e.Time, "%v began to lie", e.Node)
+		}
+		a.countFaulty(e)
+	}
+}
+
+func (a *Assumptions) countFaulty(e *sim.Event) {
+	if !a.excludes(declare.TooManyFaulty) {
+		return
+	}
+	a.faulty[e.Node] = true
+	if len(a.faulty) > a.MaxFaulty {
+		assumption := "at most " + prose.Count(a.MaxFaulty, "faulty node")
+		a.breach(assumption, e.Time, "%s had crashed or lied", prose.Count(len(a.faulty), "node"))
+	}
+}
+
+func (a *Assumptions) onMessage(e *sim.Event) {
+	stable := e.Time >= a.StableFrom
+	switch {
+	case e.Kind == sim.Send && stable:
+		a.sent[e.ID] = e.Time
+	case e.Kind == sim.Deliver:
+		a.onDeliver(e)
+	case e.Kind == sim.Drop:
+		delete(a.sent, e.Link)
+		if stable && e.Cause != sim.Dead && a.excludes(declare.Loss) {
+			a.breach("no message is lost", e.Time, "%v was dropped (%v)", e.Name(), e.Cause)
+		}
+	}
+}
+
+func (a *Assumptions) onDeliver(e *sim.Event) {
+	if at, ok := a.sent[e.Link]; ok {
+		delete(a.sent, e.Link)
+		if delay := e.Time.Sub(at); delay > a.MaxDelay {
+			a.breach(a.delayBound(), e.Time, "%v arrived after %v", e.Name(), rounded(delay))
+		}
+	}
+	if e.Copy > 0 && a.excludes(declare.Duplicates) {
+		a.breach("no message is duplicated", e.Time, "a duplicate of %v arrived", e.Name())
+	}
+	if a.excludes(declare.Reordering) {
+		l := link{e.From, e.To}
+		if e.K < a.latest[l] {
+			a.breach("links are FIFO", e.Time, "%v arrived after a later message; see network.fifo", e.Name())
+		}
+		a.latest[l] = max(a.latest[l], e.K)
+	}
+}
+
+func (a *Assumptions) delayBound() string { return fmt.Sprintf("messages take at most %v", a.MaxDelay) }
+
+func (a *Assumptions) driftBound() string {
+	if a.MaxDrift == 0 {
+		return "clocks keep their rate"
+	}
+	return fmt.Sprintf("clocks drift by at most %d ppm", a.MaxDrift)
+}
+
+// checkRate measures a clock's rate since its previous reading.
+func (a *Assumptions) checkRate(e *sim.Event) {
+	// Over this long, rounding the readings to nanoseconds changes the rate by far less than 1 ppm.
+	const window = 50 * time.Millisecond
+	before, known := a.clocks[e.Node]
+	elapsed := e.Time.Sub(before.at)
+	if known && elapsed < window {
+		return
+	}
+	a.clocks[e.Node] = reading{e.Time, e.Local}
+	if !known {
+		return
+	}
+	gained := e.Local.Sub(before.local) - elapsed
+	if ppm := math.Round(1e6 * float64(gained.Abs()) / float64(elapsed)); ppm > float64(a.MaxDrift) {
+		a.breach(a.driftBound(), e.Time, "the clock of %v had drifted by %v in %v", e.Node, rounded(gained.Abs()), rounded(elapsed))
+	}
+}
+
+// Caveats returns one caveat for each assumption that the run broke.
+func (a *Assumptions) Caveats(r Run) []Caveat {
+	end := r.End.Now()
+	usesDisk := r.End.Stats().Writes > 0
+	for _, f := range r.Faults {
+		switch {
+		case f.Time > end:
+		case usesDisk && a.excludes(declare.DiskDamage) && a.isServer(damagedDisk(f.Action)):
+			a.breach("disks keep durable data", f.Time, "the fault %q was injected", f.Action)
+		case a.excludes(declare.ClockFaults) && a.isServer(a.distortedClock(f.Action)):
+			a.breach(a.driftBound(), f.Time, "the fault %q was injected", f.Action)
+		}
+	}
+	// A late message can cause a violation, which ends the run before the message arrives.
+	oldest := end
+	for _, at := range a.sent {
+		oldest = min(oldest, at)
+	}
+	if wait := end.Sub(oldest); wait > a.MaxDelay {
+		a.breach(a.delayBound(), end, "a message had been in flight for %v", rounded(wait))
+	}
+	a.checkOutages(r)
+	return a.broken
+}
+
+func (a *Assumptions) checkOutages(r Run) {
+	if a.MaxOutage == 0 {
+		return
+	}
+	end := r.End.Now()
+	for _, span := range r.Faults.Troubles(a.servers, end, fault.AnyTrouble) {
+		if length := min(span.To, end).Sub(span.From); length > a.MaxOutage {
+			assumption := fmt.Sprintf("a node is faulty for at most %v", a.MaxOutage)
+			a.breach(assumption, span.From, "%v became faulty for %v", span.Node, rounded(length))
+		}
+	}
+}
+
+// damagedDisk returns the node whose durable data a fault destroys, or sim.Nobody.
+func damagedDisk(action sim.Action) sim.NodeID {
+	switch f := action.(type) {
+	case sim.LoseDisk:
+		return f.Node
+	case sim.OldDisk:
+		return f.Node
+	case sim.LoseWrites:
+		return f.Node
+	case sim.TearWrites:
+		return f.Node
+	case sim.Rot:
+		return f.Node
+	}
+	return sim.Nobody
+}
+
+// distortedClock returns the node whose monotonic clock a fault takes beyond the drift bound, or sim.Nobody.
+func (a *Assumptions) distortedClock(action sim.Action) sim.NodeID {
+	switch f := action.(type) {
+	case sim.StepClock:
+		return f.Node
+	case sim.Drift:
+		if max(f.PPM, -f.PPM) > a.MaxDrift {
+			return f.Node
+		}
+	}
+	return sim.Nobody
+}

@@ -1,0 +1,71 @@
+package notes
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/internal/prose"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/meter"
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+const lostKind = "acknowledged writes were lost"
+
+// Damage returns a caveat for each metric that shows lost writes, two primaries or stale reads.
+func Damage(metrics ...declare.Measure) (list []Caveat) {
+	for _, m := range metrics {
+		if !(m.Value > 0) {
+			continue
+		}
+		switch m.Name {
+		case declare.WritesLost:
+			list = append(list, detailed(lostKind, "the latest primary lacks %s", prose.Count(int(m.Value), "write")))
+		case declare.TwoPrimaries:
+			overlap := time.Duration(m.Value * float64(time.Second))
+			list = append(list, detailed("there were two primaries at once", "both claimed the role for %v", rounded(overlap)))
+		case meter.StaleName:
+			list = append(list, detailed("clients read stale data", "%.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
+		}
+	}
+	return list
+}
+
+// LostWrites returns a caveat if, for some key, every replica ends with an older value than an acknowledged write gave
+// it. It misses a lost write whose key was written again.
+func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []Caveat {
+	writes := map[string]check.History{}
+	for _, op := range h {
+		if op.Op.Kind.Writes() {
+			writes[op.Op.Key] = append(writes[op.Op.Key], op)
+		}
+	}
+	keys := 0
+	for key, ofKey := range writes {
+		if staleEverywhere(key, ofKey, replicas, end) {
+			keys++
+		}
+	}
+	if keys == 0 {
+		return nil
+	}
+	return []Caveat{detailed(lostKind, "for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
+}
+
+// staleEverywhere reports whether a read of a key after the run would be stale at every replica.
+func staleEverywhere(key string, writes check.History, replicas []check.Replica, end sim.Time) bool {
+	h := slices.Clip(writes)
+	for _, r := range replicas {
+		value, found := r.State[key]
+		h = append(h, check.Operation{
+			Op:      check.Op{Kind: check.Get, Key: key},
+			Outcome: check.OK,
+			Result:  check.Result{Value: value, Found: found},
+			Invoke:  end + 1,
+			Return:  end + 1,
+		})
+	}
+	stale := int(meter.StaleReads(h, 0).Part)
+	return stale > 0 && stale == len(replicas)
+}

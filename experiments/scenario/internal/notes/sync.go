@@ -1,0 +1,62 @@
+package notes
+
+import (
+	"fmt"
+
+	"lightcone/internal/prose"
+	"lightcone/models/clock"
+	"lightcone/sim"
+)
+
+// ClockSync is a Source that finds the clocks that synchronization never corrected.
+type ClockSync struct {
+	sync      clock.Sync
+	corrected []bool // by node
+	replies   []int  // from the time server, by node
+}
+
+// NewClockSync returns a Source for a world in which all nodes synchronize their clocks.
+func NewClockSync(sync clock.Sync, nodes int) *ClockSync {
+	return &ClockSync{sync: sync, corrected: make([]bool, nodes), replies: make([]int, nodes)}
+}
+
+// Wants selects notes and deliveries.
+func (*ClockSync) Wants(k sim.Kind) bool { return k == sim.Note || k == sim.Deliver }
+
+// Observe records a correction or a reply.
+func (c *ClockSync) Observe(e *sim.Event) {
+	switch e.Value.(type) {
+	case clock.Correction:
+		c.corrected[e.Node] = true
+	case clock.Reply:
+		c.replies[e.Node]++
+	}
+}
+
+// Caveats names the uncorrected nodes, with the reason.
+func (c *ClockSync) Caveats(Run) []Caveat {
+	var late, unanswered []string
+	for id := range sim.NodeID(len(c.corrected)) {
+		switch {
+		case id == c.sync.Server || c.corrected[id]:
+		case c.replies[id] > 0:
+			late = append(late, id.String())
+		default:
+			unanswered = append(unanswered, id.String())
+		}
+	}
+	timeout := fmt.Sprintf("every reply came after the timeout of %v (a third of clocks.sync.every, and at most 1s)", rounded(c.sync.ReplyTimeout()))
+	silence := fmt.Sprintf("no reply came from the time server, %v", c.sync.Server)
+	return append(uncorrected(late, timeout), uncorrected(unanswered, silence)...)
+}
+
+func uncorrected(nodes []string, why string) []Caveat {
+	const mostNamed = 3
+	if len(nodes) == 0 {
+		return nil
+	}
+	return []Caveat{{
+		Kind: "clocks.sync never corrected some clocks: " + why,
+		Text: fmt.Sprintf("clocks.sync never corrected the clock of %s: %s", prose.First(nodes, mostNamed), why),
+	}}
+}

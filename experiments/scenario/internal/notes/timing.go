@@ -1,0 +1,125 @@
+package notes
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"lightcone/internal/prose"
+	"lightcone/models/network"
+	"lightcone/sim"
+)
+
+// tap is a network that shows the decisions of another network to a function.
+type tap struct {
+	inner sim.Network
+	see   func(*sim.Packet, []sim.Copy)
+}
+
+func (t tap) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
+	first := len(dst)
+	dst = t.inner.Route(dst, p, r)
+	t.see(p, dst[first:])
+	return dst
+}
+
+func (t tap) CloneNetwork() sim.Network {
+	if c, ok := t.inner.(sim.NetworkCloner); ok {
+		t.inner = c.CloneNetwork()
+	}
+	return t
+}
+
+// Timing is a Source that says how a timing model changed the delays and losses of the network beneath it.
+type Timing struct {
+	claim     network.Claim
+	adversary bool // the model adds delays of its own
+
+	messages int
+	hastened int           // messages that would have been late
+	rescued  int           // messages that would have been lost
+	longest  time.Duration // of the delays before the model changed them
+}
+
+// Watch returns a network that behaves like n, and shows t the input of its timing model.
+func (t *Timing) Watch(n sim.Network) sim.Network {
+	if model, ok := n.(network.TimingModel); ok {
+		t.claim = model.Claim()
+	}
+	switch n := n.(type) {
+	case *network.FIFO:
+		watched := *n
+		watched.Inner = t.Watch(n.Inner)
+		return &watched
+	case network.Synchronous:
+		n.Inner = tap{n.Inner, t.count}
+		return n
+	case network.PartiallySynchronous:
+		n.Inner = tap{n.Inner, t.count}
+		return n
+	case *network.Asynchronous:
+		t.adversary = n.Held > 0 || n.Starved > 0 || n.Reversed > 0
+		watched := *n
+		watched.Inner = tap{n.Inner, t.count}
+		return &watched
+	}
+	return n
+}
+
+func (t *Timing) count(p *sim.Packet, copies []sim.Copy) {
+	mayLose := t.claim.EarlyLoss && p.Now < t.claim.GST
+	for _, c := range copies {
+		t.messages++
+		switch {
+		case c.Cause == sim.Delivered:
+			t.longest = max(t.longest, c.Delay)
+			if p.Now.Add(c.Delay) > t.claim.Due(p.Now) {
+				t.hastened++
+			}
+		case !mayLose:
+			t.rescued++
+		}
+	}
+}
+
+// Caveats says what the model overrode, or why it had no effect.
+func (t *Timing) Caveats(r Run) (list []Caveat) {
+	all := prose.Count(t.messages, "message")
+	if t.hastened > 0 {
+		list = append(list, detailed("network.timing shortened delays",
+			"%d of %s would have taken up to %v, but delta is %v", t.hastened, all, rounded(t.longest), rounded(t.claim.Delta)))
+	}
+	if t.rescued > 0 {
+		list = append(list, detailed("network.timing prevented message loss",
+			"%d of %s would have been lost, but the model's links are reliable", t.rescued, all))
+	}
+	if list != nil || t.adversary || t.messages == 0 {
+		return list
+	}
+	return []Caveat{detailed("network.timing had no effect", "%s", t.whyIdle(r.End.Now()))}
+}
+
+func (t *Timing) whyIdle(end sim.Time) string {
+	switch {
+	case t.claim.Delta == 0:
+		return "the asynchronous model adds delays only with held, starved or reversed"
+	case t.claim.GST >= end:
+		return fmt.Sprintf("the run ended before gst, which is %v", rounded(t.claim.GST))
+	case t.claim.GST > 0:
+		return "every message met its bound anyway, and the model adds no delay before gst"
+	}
+	return fmt.Sprintf("the longest delay was %v, and delta is %v", rounded(t.longest), rounded(t.claim.Delta))
+}
+
+// ExplainBreach adds the cause and the remedy to a violation of the timing model. It returns nil for nil.
+func ExplainBreach(err error) error {
+	var b *network.Breach
+	if !errors.As(err, &b) || b.Overtaker != 0 {
+		return err
+	}
+	const cause = "faults and network.drop override the timing model"
+	if b.Cause != sim.Delivered && b.Sent < b.Claim.GST {
+		return fmt.Errorf("%w; %s: to allow loss before gst, set network.timing.early-loss: true", err, cause)
+	}
+	return fmt.Errorf("%w; %s: to allow that, list the checks without timing", err, cause)
+}

@@ -1,0 +1,74 @@
+package declare
+
+import (
+	"time"
+
+	"lightcone/sim"
+)
+
+// Assumptions is the failure model on which a protocol's guarantees rest. A run that leaves it goes on, keeps its
+// verdicts, and gets a note that names the assumption. To end such a run instead, use [Outside].
+//
+// The zero value assumes nothing. The assumptions concern the protocol's own nodes and the messages between them, not a
+// scenario's clients.
+type Assumptions struct {
+	Excludes Failures
+	StayUp   []sim.NodeID // nodes that must never crash, even if others may
+
+	MaxFaulty int // with TooManyFaulty: how many nodes may crash or lie in a run
+	MaxDrift  int // with ClockFaults or Drift: the tolerated error of a clock's rate, in parts per million
+
+	MaxOutage  time.Duration // the longest time for which a node may be faulty; 0 means no bound
+	MaxDelay   time.Duration // the longest message delay; 0 means no bound
+	StableFrom sim.Time      // MaxDelay and Loss apply only from this time on
+}
+
+// Failures is a set of failure types.
+type Failures uint
+
+// The failure types that a protocol can exclude.
+const (
+	Crashes       Failures = 1 << iota // a node crashes
+	Restarts                           // a crashed node starts again
+	Pauses                             // a node is paused
+	Lies                               // a node is Byzantine
+	DiskDamage                         // a disk loses or changes data that was durable
+	ClockFaults                        // a fault steps a monotonic clock, or changes its rate by more than MaxDrift
+	Drift                              // a clock's rate is off by more than MaxDrift, for any reason
+	Loss                               // a message to a node that is up is lost
+	Duplicates                         // a message arrives twice
+	Reordering                         // a message overtakes an earlier one on its link
+	TooManyFaulty                      // more than MaxFaulty nodes crash or lie
+)
+
+// Benign returns the usual assumptions: no node lies, and disks keep durable data. It also excludes the
+// given failures.
+func Benign(excluded ...Failures) Assumptions {
+	a := Assumptions{Excludes: Lies | DiskDamage}
+	for _, f := range excluded {
+		a.Excludes |= f
+	}
+	return a
+}
+
+// WithMaxDrift adds the assumption behind leases: every clock's rate is within ppm parts per million of true time.
+func (a Assumptions) WithMaxDrift(ppm int) Assumptions {
+	a.Excludes |= ClockFaults | Drift
+	a.MaxDrift = ppm
+	return a
+}
+
+// WithMaxDelay adds the assumption behind timeouts that must never be wrong: every message arrives within d, and nodes
+// neither pause nor have clock faults.
+func (a Assumptions) WithMaxDelay(d time.Duration) Assumptions {
+	a.Excludes |= Loss | Pauses | ClockFaults
+	a.MaxDelay = d
+	return a
+}
+
+// WithMaxFaulty adds the assumption that at most n nodes crash or lie.
+func (a Assumptions) WithMaxFaulty(n int) Assumptions {
+	a.Excludes |= TooManyFaulty
+	a.MaxFaulty = n
+	return a
+}

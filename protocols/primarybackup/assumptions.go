@@ -1,0 +1,37 @@
+package primarybackup
+
+import (
+	"fmt"
+	"slices"
+
+	"lightcone/protocols/declare"
+)
+
+// assumptions returns the failure model. Only leases depend on clocks.
+func (c Config) assumptions() declare.Assumptions {
+	if c.Lease > 0 {
+		return declare.Benign().WithMaxDrift(int(c.Drift))
+	}
+	return declare.Benign()
+}
+
+// warnings lists the parameters that are ignored or cannot be met.
+func (c Config) warnings() []declare.Warning {
+	return slices.Concat(
+		c.resolved().acksWarning(),
+		declare.IgnoredIf(c.Lease == 0, "without a lease", "drift-bound"),
+		declare.IgnoredIf(c.Compact == 0 && c.Durable(), "without snapshot-every", "snapshot-chunk"),
+	)
+}
+
+func (c Config) acksWarning() []declare.Warning {
+	backups := len(c.firstView().Backups)
+	if c.Replication != SemiSync {
+		return declare.IgnoredIf(true, "with replication: "+string(c.Replication), "acks")
+	}
+	when := fmt.Sprintf("above the number of backups, which is %d", backups)
+	if c.Failover == ViewService {
+		when += " (node 0 is the view service)"
+	}
+	return declare.IgnoredIf(c.Acks > backups, when, "acks")
+}

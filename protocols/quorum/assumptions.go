@@ -1,0 +1,16 @@
+package quorum
+
+import "lightcone/protocols/declare"
+
+// assumptions returns the failure model. A tombstone may be deleted only when no older version can still arrive.
+func (p Params) assumptions() declare.Assumptions {
+	a := declare.Benign()
+	a.MaxDelay = p.Grace
+	a.MaxOutage = p.Grace
+	return a
+}
+
+// warnings lists the parameters that the chosen mode ignores.
+func (p Params) warnings() []declare.Warning {
+	return declare.IgnoredIf(p.HandOff == 0, "without hand-off", "hint-every")
+}
