@@ -15,6 +15,14 @@ func (c Config) assumptions() declare.Assumptions {
 	return declare.Benign()
 }
 
+// progress returns the guarantee of progress, or nil if even a complete view has too few backups.
+func (c Config) progress() *declare.Progress {
+	if c.tooFew(len(c.firstView().Backups)) {
+		return nil
+	}
+	return declare.EverybodySteady(c.Servers, declare.Elections*c.Timeout, c.Timeout/2)
+}
+
 // warnings lists the parameters that are ignored or cannot be met.
 func (c Config) warnings() []declare.Warning {
 	return slices.Concat(
@@ -26,12 +34,16 @@ func (c Config) warnings() []declare.Warning {
 
 func (c Config) acksWarning() []declare.Warning {
 	backups := len(c.firstView().Backups)
-	if c.Replication != SemiSync {
+	if c.tooFew(backups) {
+		text := fmt.Sprintf("refuses every write: acks is %d, but the number of backups is %d", c.Acks, backups)
+		return []declare.Warning{{Param: "strict", Text: text}}
+	}
+	if c.Replication != SemiSync && !c.Strict {
 		return declare.IgnoredIf(true, "with replication: "+string(c.Replication), "acks")
 	}
 	when := fmt.Sprintf("above the number of backups, which is %d", backups)
 	if c.Failover == ViewService {
 		when += " (node 0 is the view service)"
 	}
-	return declare.IgnoredIf(c.Acks > backups, when, "acks")
+	return declare.IgnoredIf(c.Acks > backups, when+"; params.strict refuses writes while backups are lacking", "acks")
 }

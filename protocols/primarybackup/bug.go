@@ -48,11 +48,14 @@ const (
 	// effect. The primary, not yet informed, acknowledges a write that this backup lacks and then fails, and the backup
 	// is promoted.
 	ProposedNotAwaited Bug = "proposed-not-awaited"
+	// SwitchoverWithoutCatchUp promotes the successor of a switchover even if its log is behind. With semi-synchronous
+	// replication, the writes that only another backup confirmed are lost.
+	SwitchoverWithoutCatchUp Bug = "switchover-without-catch-up"
 )
 
 // Bugs returns all bugs.
 func Bugs() []Bug {
 	return []Bug{NaiveFailover, NoFencing, NoLeaseWait, NoDriftMargin, LeaseByTimer, UnleasedReads, StalePromotion, EarlyReply,
 		AckBeforeDurable, NoSessionsInTransfer, NoPreviousCheck, ViewNotPersisted, PromiseNotPersisted, ReignAfterRestart,
-		LeasesForgotten, LeaseFromReceipt, ProposedNotAwaited}
+		LeasesForgotten, LeaseFromReceipt, ProposedNotAwaited, SwitchoverWithoutCatchUp}
 }

@@ -113,7 +113,7 @@ func TestTheSameWithoutTheBug(t *testing.T) {
 // Every bug is in the table, has a script in testdata, or is left to hunts that are not tuned to it.
 func TestEveryBugIsShown(t *testing.T) {
 	told := []pb.Bug{pb.PromiseNotPersisted}
-	untuned := []pb.Bug{pb.LeasesForgotten, pb.LeaseFromReceipt, pb.ProposedNotAwaited}
+	untuned := []pb.Bug{pb.LeasesForgotten, pb.LeaseFromReceipt, pb.ProposedNotAwaited, pb.SwitchoverWithoutCatchUp}
 	for _, b := range pb.Bugs() {
 		hunted := slices.ContainsFunc(hunts, func(h hunt) bool { return h.bug == b })
 		require.True(t, hunted || slices.Contains(told, b) || slices.Contains(untuned, b), b)

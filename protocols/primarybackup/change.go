@@ -17,6 +17,8 @@ type change struct {
 	view    View // the new view, once the primary is chosen
 	ticks   int  // ticks since the primary was chosen
 	ready   bool // the primary has prepared
+
+	switchover
 }
 
 type answer struct {
@@ -28,7 +30,14 @@ type answer struct {
 // replace starts a view change to replace a failed primary.
 func (s *Service) replace(env *sim.Env) {
 	s.issued++
-	s.change = change{number: s.issued, asked: append([]sim.NodeID{s.view.Primary}, s.view.Backups...)}
+	s.change = change{
+		number:     s.issued,
+		asked:      append([]sim.NodeID{s.view.Primary}, s.view.Backups...),
+		switchover: s.change.switchover, // a switchover that starts over keeps its successor
+	}
+	if s.change.planned {
+		s.change.since = env.Now()
+	}
 	if s.cfg.Bug == StalePromotion {
 		s.change.asked = nil
 		for id := sim.NodeID(s.cfg.first()); int(id) < s.cfg.Servers; id++ {
@@ -64,6 +73,9 @@ func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 		return
 	}
 	c.answers = append(c.answers, answer{from, m.Incarnation, m.Last})
+	if c.planned && from == s.view.Primary {
+		s.granted = false // the primary has promised never to use its lease again
+	}
 	missing := len(c.asked) - len(c.answers)
 	if missing == 0 || missing == 1 && c.answer(s.view.Primary) == nil || s.cfg.Bug == StalePromotion {
 		s.choose(env)
@@ -83,7 +95,7 @@ func (s *Service) enough() bool {
 // choose makes the respondent with the longest log the new primary.
 func (s *Service) choose(env *sim.Env) {
 	c := &s.change
-	if !s.enough() {
+	if !s.enough() || s.awaitsSwitchover(env) {
 		return
 	}
 	best := c.answers[0]
@@ -93,6 +105,7 @@ func (s *Service) choose(env *sim.Env) {
 			best = *a
 		}
 	}
+	best = s.preferSuccessor(best)
 	c.view = View{Number: c.number, Primary: best.from, Incarnation: best.incarnation}
 	for _, id := range c.asked {
 		if id != best.from && c.answer(id) != nil {

@@ -41,7 +41,8 @@ type PPM int64
 type Config struct {
 	Servers     int           // the servers are nodes 0 to Servers-1; node 0 is the view service, if there is one
 	Replication Replication   // default Sync
-	Acks        int           // for SemiSync: how many backups must have a write; default 1
+	Acks        int           // for SemiSync: how many backups must have a write; for Strict: how many must be left; default 1
+	Strict      bool          // refuse writes while the view has fewer than Acks backups; not with Async
 	Failover    Failover      // default ViewService
 	Unfenced    bool          // servers take part in outdated views; by default they refuse
 	Lease       time.Duration // how long a primary may serve after a reply from the view service, on its own clock; 0 means no leases
@@ -106,6 +107,9 @@ func (c Config) Validate() error {
 	}
 	if d.Acks < 1 {
 		bad("Acks is %d, want at least 1, or 0 for the default", c.Acks)
+	}
+	if d.Strict && d.Replication == Async {
+		bad("Strict is set with async replication, want sync or semi-sync: an asynchronous primary waits for no backup")
 	}
 	if d.Chunk < 1 || d.Batch < 1 || d.Compact < 0 || d.Expiry < 0 {
 		bad("Chunk, Batch, Compact and Expiry are %d, %d, %d and %v, want none below 0", c.Chunk, c.Batch, c.Compact, c.Expiry)

@@ -11,7 +11,8 @@ import (
 // Params are the parameters of "primary-backup".
 type Params struct {
 	Replication   string        `yaml:"replication" jsonschema:"enum=sync,enum=semi-sync,enum=async" jsonschema_description:"how many backups must have a write on disk before it is acknowledged: all in the view (sync), the number given by acks (semi-sync), or none (async)"`
-	Acks          int           `yaml:"acks" jsonschema:"minimum=1,description=for semi-sync: how many backups must have a write"`
+	Acks          int           `yaml:"acks" jsonschema:"minimum=1,description=for semi-sync: how many backups must have a write; with strict: how many backups must be left"`
+	Strict        bool          `yaml:"strict" jsonschema_description:"for sync and semi-sync: refuse writes, and reads that go through the log, while the view has fewer backups than acks; by default the primary continues with those that are left"`
 	Failover      string        `yaml:"failover" jsonschema:"enum=view-service,enum=naive,description=how the primary is replaced: view-service (node 0 decides) or naive (each backup decides after a timeout; unsafe)"`
 	Fencing       bool          `yaml:"fencing" jsonschema:"description=servers reject messages from old views; turning this off is unsafe"`
 	Lease         time.Duration `yaml:"lease" jsonschema:"description=how long a primary may serve after a reply from the view service; 0s means no leases"`
@@ -28,7 +29,7 @@ type Params struct {
 
 func (p Params) config(servers int) Config {
 	return Config{
-		Servers: servers, Replication: Replication(p.Replication), Acks: p.Acks,
+		Servers: servers, Replication: Replication(p.Replication), Acks: p.Acks, Strict: p.Strict,
 		Failover: Failover(p.Failover), Unfenced: !p.Fencing,
 		Lease: p.Lease, Drift: PPM(p.DriftBound), Reads: Reads(p.Reads),
 		Ping: p.Ping, Timeout: p.Timeout, Compact: p.SnapshotEvery, Chunk: p.SnapshotChunk, Batch: p.MaxBatch,
@@ -46,6 +47,8 @@ func Protocol() declare.Protocol {
 		Roles:    []string{"primary", "backup", "candidate", "unleased", "spare", "views"},
 		Serves:   true,
 		Bugs:     bugs(),
+
+		Operations: []string{Transfer},
 	})
 }
 
@@ -59,7 +62,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: append(cfg.Properties(), cfg.Coverage()...),
 		Watch:      func() declare.Watcher { return &failoverWatch{NewWatch()} },
 		Serving:    cfg.Serving,
-		Progress:   declare.EverybodySteady(nodes, declare.Elections*p.Timeout, p.Timeout/2),
+		Progress:   cfg.resolved().progress(),
 		Promises:   promises(cfg),
 		Assumes:    cfg.assumptions(),
 		Warnings:   cfg.warnings(),

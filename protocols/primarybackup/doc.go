@@ -37,6 +37,19 @@
 // primary continues as long as its backups respond and its lease, if any, holds. For a replicated service of that kind,
 // see package raft.
 //
+// # Strict mode
+//
+// By default a primary drops unresponsive backups and continues, alone if need be. With Config.Strict it refuses writes
+// while its view has fewer than Acks backups, and pending writes wait. Replicated reads are refused too, since they go
+// through the log. Local reads continue.
+//
+// # Switchover
+//
+// On the operation [Transfer], the primary refuses new writes until the successor has its whole log, and then asks for a
+// view change. The view service waits for both servers to seal the view, and prefers the successor among the longest logs.
+// It need not wait for the old lease. Even asynchronous replication loses no write, unless a server fails meanwhile. A
+// primary that has not been replaced within Timeout resumes service.
+//
 // # Leases
 //
 // A lease runs on the primary's clock, from when it sent the ping that was answered. The wait for its expiry runs on

@@ -41,6 +41,10 @@ func (p *Replica) summary() string {
 		return p.backupSummary()
 	case p.role == Candidate:
 		return ""
+	case p.draining.active:
+		return fmt.Sprintf("refuses writes while it hands over to %v", p.draining.successor)
+	case p.lacksBackups():
+		return fmt.Sprintf("refuses writes as primary of view %d, because too few backups are left", p.view.Number)
 	case !p.serving && p.granted:
 		return fmt.Sprintf("cannot serve as primary of view %d, because its lease expired", p.view.Number)
 	case !p.serving:

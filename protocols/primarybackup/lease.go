@@ -49,7 +49,7 @@ func (p *Replica) onExpired(env *sim.Env) {
 
 // startServing and stopServing record notes for observers, which cannot see the primary's clock.
 func (p *Replica) startServing(env *sim.Env) {
-	if p.role == Primary && !p.serving && (p.cfg.Lease == 0 || p.holds(env.Now())) {
+	if p.role == Primary && !p.serving && !p.refusesWrites() && (p.cfg.Lease == 0 || p.holds(env.Now())) {
 		p.serving = true
 		env.Note(Serving{p.view.Number, cut(p.log.spans, p.log.last())})
 	}
@@ -63,6 +63,9 @@ func (p *Replica) stopServing(env *sim.Env) {
 }
 
 // Serving reports whether the replica would accept a write at the given local time.
-func (p *Replica) Serving(now sim.Local) bool {
+func (p *Replica) Serving(now sim.Local) bool { return p.reigns(now) && !p.refusesWrites() }
+
+// reigns reports whether the replica is a primary that may serve local reads at the given local time.
+func (p *Replica) reigns(now sim.Local) bool {
 	return p.role == Primary && (p.cfg.Lease == 0 || p.holds(now) || p.cfg.Bug == LeaseByTimer && p.serving)
 }

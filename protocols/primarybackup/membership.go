@@ -49,6 +49,7 @@ func (p *Replica) propose(env *sim.Env) {
 		v.Backups = p.target
 		p.view, p.target = v, nil
 		p.keepPromise(env)
+		p.noteBackups(env)
 	case !p.proposed:
 		p.proposed = true
 		p.sendProposal(env)
@@ -86,6 +87,7 @@ func (p *Replica) mine(v View) bool { return v.Primary == p.id && v.Incarnation 
 func (p *Replica) goOn(env *sim.Env, v View) {
 	p.view, p.target, p.proposed = v, nil, false
 	p.promise(env, v.Number)
+	p.noteBackups(env)
 	for id := p.cfg.first(); id < p.cfg.Servers; id++ {
 		if to := sim.NodeID(id); to != p.id {
 			p.send(env, to)

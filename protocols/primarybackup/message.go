@@ -87,6 +87,21 @@ type (
 	}
 )
 
+// Messages of a switchover.
+type (
+	// TransferRequest is an operator's request to make To the primary. With sim.Nobody, the primary chooses the first
+	// backup that responds.
+	TransferRequest struct{ To sim.NodeID }
+	// Handover says that To has the whole log of view Number, and should take over.
+	Handover struct {
+		Number Number
+		To     sim.NodeID
+	}
+)
+
+func (TransferRequest) primarybackup() {}
+func (Handover) primarybackup()        {}
+
 // Messages that a server sends itself to learn that its earlier writes are durable.
 type (
 	logged      struct{ at Position }

@@ -36,5 +36,7 @@ func bugs() []declare.Bug {
 			About: "A primary counts its lease from the arrival of the grant (Gray and Cheriton, Leases, 1989, section 3.1)"},
 		{Name: string(ProposedNotAwaited), Property: lost + ", linearizable",
 			About: "A primary that has proposed a new backup keeps acknowledging writes without it until it hears of the new view (Lin et al., PacificA, 2008, section 2.5)"},
+		{Name: string(SwitchoverWithoutCatchUp), Property: lost + ", linearizable",
+			About: "A switchover promotes the chosen backup without waiting for it to catch up"},
 	}
 }

@@ -57,6 +57,10 @@ func (p *Replica) onRequest(env *sim.Env, from sim.NodeID, m kv.Request) {
 		p.read(env, from, m)
 		return
 	}
+	if p.refusesWrites() {
+		env.Send(from, kv.Reply{ID: m.ID, Status: kv.Unavailable})
+		return
+	}
 	e := Entry{p.view.Number, kv.Command{Token: m.Token, Op: m.Op, Register: m.Register, Time: env.Now(), Client: from, Request: m.ID}}
 	p.order(env, e)
 }
@@ -124,6 +128,7 @@ func (p *Replica) tend(env *sim.Env) {
 		p.send(env, to)
 	}
 	if p.role == Primary {
+		p.abandonSlowSwitchover(env)
 		p.chooseBackups(env)
 	}
 	p.advance(env)
@@ -228,13 +233,19 @@ func (p *Replica) advance(env *sim.Env) {
 		}
 		return
 	}
+	lacking := p.lacksBackups() // in the view that q is for; with naive failover, propose changes the view
 	if p.target != nil && (!p.proposed || p.cfg.Bug != ProposedNotAwaited) {
 		q = min(q, p.acknowledged(p.target))
 		if q >= p.commit {
 			p.propose(env)
 		}
 	}
+	if lacking {
+		// Pending writes wait for a backup. Entries from earlier primaries get no reply, and local reads need them.
+		q = min(q, p.took)
+	}
 	if q > p.commit {
 		p.advanceTo(env, q)
 	}
+	p.handOver(env)
 }

@@ -256,7 +256,7 @@ func (j *ledger) enter(id sim.NodeID, number Number, at Position, sum uint64) er
 	return nil
 }
 
-// exclusion checks that no two nodes would accept a write at the same time. A paused node would not accept one.
+// exclusion checks that no two nodes would accept a request at the same time. A paused node would not accept one.
 type exclusion struct {
 	primaries []*Replica // by node; nil if the node is not a primary
 }
@@ -267,12 +267,12 @@ func (j *exclusion) see(v sim.View, id sim.NodeID, p *Replica) error {
 		return nil
 	}
 	j.primaries[id] = p
-	if v.Paused(id) || !p.Serving(v.Local(id)) {
+	if v.Paused(id) || !p.reigns(v.Local(id)) {
 		return nil
 	}
 	for other, q := range j.primaries {
 		o := sim.NodeID(other)
-		if o != id && q != nil && v.Up(o) && !v.Paused(o) && q.Serving(v.Local(o)) {
+		if o != id && q != nil && v.Up(o) && !v.Paused(o) && q.reigns(v.Local(o)) {
 			return fmt.Errorf("%v serves in view %d, and %v in view %d", o, q.view.Number, id, p.view.Number)
 		}
 	}

@@ -72,6 +72,7 @@ type Replica struct {
 	lease    sim.Local    // when the lease expires, on the local clock
 	over     sim.Timer    // fires when the lease expires
 	serving  bool         // the last note recorded was Serving
+	draining draining     // the switchover in progress
 	counts   Counts
 
 	history history
@@ -169,6 +170,10 @@ func (p *Replica) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		p.onSeal(env, m)
 	case Lead:
 		p.onLead(env, m)
+	case TransferRequest:
+		p.onTransferRequest(env, m)
+	case Handover:
+		p.onHandover(env, m)
 	case logged:
 		p.onLogged(env, m)
 	case snapshotted:
@@ -236,7 +241,7 @@ func (p *Replica) Clone() sim.Process {
 // Badge shows the role and the view.
 func (p *Replica) Badge() (role, text string) {
 	switch {
-	case p.role == Primary && !p.serving:
+	case p.role == Primary && !p.serving && !p.refusesWrites():
 		return "unleased", fmt.Sprintf("view %d", p.view.Number)
 	case p.role == Backup && !p.view.has(p.id):
 		return "spare", fmt.Sprintf("view %d", p.view.Number)

@@ -68,6 +68,8 @@ func (s *Service) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		s.onPing(env, from, m)
 	case Propose:
 		s.onPropose(env, from, m)
+	case Handover:
+		s.onHandover(env, from, m)
 	case Sealed:
 		s.onSealed(env, from, m)
 	case Ready:

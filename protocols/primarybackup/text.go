@@ -88,6 +88,8 @@ func (m Propose) String() string {
 	return fmt.Sprintf("Propose{after view %d: %v}", m.Number, m.Backups)
 }
 
+func (m Handover) String() string { return fmt.Sprintf("Handover{view %d, to %v}", m.Number, m.To) }
+
 func (m logged) String() string { return fmt.Sprintf("log durable to %v", m.at) }
 
 func (m snapshotted) String() string { return fmt.Sprintf("snapshot durable to %v", m.at) }

@@ -1,0 +1,117 @@
+package primarybackup
+
+import (
+	"slices"
+
+	"lightcone/sim"
+)
+
+// Transfer is the operation that asks the primary for a switchover (see sim.Ask).
+const Transfer = "transfer"
+
+// Request implements sim.Operable. The first node in with is the successor; without one, the primary chooses.
+func (p *Replica) Request(operation string, with []sim.NodeID) sim.Message {
+	switch {
+	case operation != Transfer:
+		return nil
+	case len(with) == 0:
+		return TransferRequest{To: sim.Nobody}
+	}
+	return TransferRequest{To: with[0]}
+}
+
+// draining is the primary's side of a switchover: it refuses new writes, so that the successor can catch up.
+type draining struct {
+	active    bool
+	successor sim.NodeID
+	since     sim.Local
+}
+
+// onTransferRequest starts a switchover, or notes why it cannot.
+func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
+	if p.role != Primary || p.draining.active {
+		env.Note("refuses the switchover: it is not the primary, or has already begun one")
+		return
+	}
+	i := slices.IndexFunc(p.view.Backups, func(id sim.NodeID) bool {
+		return (m.To == id || m.To == sim.Nobody) && p.answers(env, id)
+	})
+	if i < 0 {
+		env.Note("refuses the switchover: the successor must be a backup that responds")
+		return
+	}
+	p.draining = draining{active: true, successor: p.view.Backups[i], since: env.Now()}
+	p.stopServing(env)
+	p.handOver(env)
+}
+
+// handOver asks for the view change once every entry is acknowledged and on the successor's disk. The primary keeps
+// its role until the view is sealed, so a lost request costs no failover.
+func (p *Replica) handOver(env *sim.Env) {
+	if !p.draining.active {
+		return
+	}
+	successor := p.draining.successor
+	caughtUp := min(p.commit, p.peers[successor].match) >= p.log.last()
+	if !caughtUp && p.cfg.Bug != SwitchoverWithoutCatchUp {
+		return
+	}
+	decider := sim.NodeID(0)
+	if p.cfg.Failover == Naive {
+		decider = successor
+	}
+	env.Send(decider, Handover{Number: p.view.Number, To: successor})
+}
+
+// abandonSlowSwitchover resumes service if a switchover has not finished within the timeout.
+func (p *Replica) abandonSlowSwitchover(env *sim.Env) {
+	if p.draining.active && env.Now().Sub(p.draining.since) > p.cfg.Timeout {
+		env.Note("abandons the switchover: it timed out")
+		p.draining = draining{}
+		p.startServing(env)
+	}
+}
+
+// onHandover promotes the successor under naive failover, which has no view service to do it.
+func (p *Replica) onHandover(env *sim.Env, m Handover) {
+	if m.Number == p.promised {
+		p.onSilence(env)
+	}
+}
+
+// switchover is the view service's side of a switchover. It is an ordinary view change, so the longest log still wins.
+// That keeps it safe if the request was delayed and the primary has accepted more writes since.
+type switchover struct {
+	planned   bool
+	successor sim.NodeID
+	since     sim.Local
+}
+
+// onHandover starts the view change that the primary asks for.
+func (s *Service) onHandover(env *sim.Env, from sim.NodeID, m Handover) {
+	if from != s.view.Primary || m.Number != s.view.Number || !s.view.has(m.To) || s.changing() {
+		return
+	}
+	s.change.switchover = switchover{planned: true, successor: m.To}
+	s.replaceBecause(env, "it asked for a switchover")
+}
+
+// awaitsSwitchover reports whether the choice of a primary must wait for the two servers that swap roles. With
+// asynchronous replication, no other server need have every write. After the timeout, the silent one counts as failed.
+func (s *Service) awaitsSwitchover(env *sim.Env) bool {
+	c := &s.change
+	if !c.planned || env.Now().Sub(c.since) > s.cfg.Timeout {
+		return false
+	}
+	return c.answer(s.view.Primary) == nil || c.answer(c.successor) == nil
+}
+
+// preferSuccessor returns the answer of a switchover's successor if its log is as long as the best, and otherwise best.
+func (s *Service) preferSuccessor(best answer) answer {
+	c := &s.change
+	a := c.answer(c.successor)
+	if c.planned && a != nil && (a.last == best.last || s.cfg.Bug == SwitchoverWithoutCatchUp) {
+		return *a
+	}
+	return best
+}
