@@ -106,6 +106,10 @@ type Observer interface{ Observe(*Event) }
 // no observer wants BadgeSet events, they are not generated.
 type Chooser interface{ Wants(Kind) bool }
 
+// StepObserver is an [Observer] that also inspects the world after each step: a handler, a completed write or a fault.
+// Events are reported in the middle of a step, while the state may be half updated. See [View.Touched].
+type StepObserver interface{ Stepped(View) }
+
 // ObserverFunc adapts a function to the [Observer] interface.
 type ObserverFunc func(*Event)
 

@@ -26,11 +26,14 @@ func newPropertyRun(p Property) propertyRun {
 // check evaluates, after a step, all properties whose outcome is still open. touched is the node that the step
 // affected, or Nobody if unknown.
 func (w *World) check(touched NodeID) {
-	if len(w.props) == 0 || w.err != nil {
+	if len(w.props) == 0 && len(w.steppers) == 0 || w.err != nil {
 		return
 	}
 	w.blame(Nobody)
 	w.touched = touched
+	for _, s := range w.steppers {
+		s.Stepped(View{w})
+	}
 	w.rounds++
 	changed := w.versions == nil || w.changed(touched)
 	i := 0

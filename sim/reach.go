@@ -1,13 +1,49 @@
 package sim
 
+import "slices"
+
+// This file is the one place that says whether a node can work and a link can deliver. It answers from the faults that
+// are active, and counts only those that stop everything. Degradations lists the others.
+
 // Works reports whether a node is up and not paused.
 func (v View) Works(id NodeID) bool { return v.w.nodes[id].status&(statusUp|statusPaused) == statusUp }
 
-// Reaches reports whether two nodes can communicate: both are up and not paused, and no cut separates them in either
-// direction. A working node reaches itself.
-func (v View) Reaches(a, b NodeID) bool {
-	return v.Works(a) && (a == b || v.Works(b) && !v.w.severed(a, b) && !v.w.severed(b, a))
+// CanWrite reports whether a node works and its disk accepts writes.
+func (v View) CanWrite(id NodeID) bool { return v.Works(id) && !v.DiskFull(id) }
+
+// CanRespond reports whether a node works and [FailRequests] does not fail all of its requests.
+func (v View) CanRespond(id NodeID) bool {
+	x := v.w.cold[id]
+	return v.Works(id) && (x == nil || x.failing < 1)
 }
+
+// Delivers reports whether the link from one node to another can deliver a message, whether or not the nodes work. It
+// cannot if a fault drops every message: a cut, total omission at either end, total loss, or a [Silencer].
+func (v View) Delivers(from, to NodeID) bool {
+	if from == to {
+		return true
+	}
+	for i := range v.w.conditions {
+		if v.w.conditions[i].dropsAll(from, to) {
+			return false
+		}
+	}
+	for _, lie := range v.w.lying.now {
+		if liar, ok := v.w.lying.liars[lie.How].(Silencer); ok && lie.Node == from && liar.Silences(to) {
+			return false
+		}
+	}
+	return !v.w.severed(from, to)
+}
+
+// Silencer is a [Liar] that sends nothing to some nodes, and tells the truth to the others.
+type Silencer interface{ Silences(to NodeID) bool }
+
+// Linked reports whether the links between two nodes deliver in both directions.
+func (v View) Linked(a, b NodeID) bool { return v.Delivers(a, b) && v.Delivers(b, a) }
+
+// Reaches reports whether two nodes can communicate: both work, and they are linked. A working node reaches itself.
+func (v View) Reaches(a, b NodeID) bool { return v.Works(a) && v.Works(b) && v.Linked(a, b) }
 
 // Reached returns how many of the nodes 0 to n-1 the node from can reach, including itself if it is in that range.
 func (v View) Reached(from NodeID, n int) int {
@@ -18,4 +54,83 @@ func (v View) Reached(from NodeID, n int) int {
 		}
 	}
 	return count
+}
+
+// Accessible reports whether a server can respond to some client. The clients are the nodes after the given number of
+// servers. They need not be up, since a client's crash is not an outage. Without clients, only the server matters.
+func (v View) Accessible(server NodeID, servers int) bool {
+	if !v.CanRespond(server) {
+		return false
+	}
+	for client := servers; client < v.Nodes(); client++ {
+		if v.Linked(server, NodeID(client)) {
+			return true
+		}
+	}
+	return servers >= v.Nodes()
+}
+
+// dropsAll reports whether the condition drops every message on a link until it is healed.
+func (x *condition) dropsAll(from, to NodeID) bool {
+	switch a := x.is.(type) {
+	case OmitSends:
+		return a.Node == from && x.to.in(to) && x.always(a.P)
+	case OmitReceives:
+		return a.Node == to && x.to.in(from) && x.always(a.P)
+	case Disturb:
+		return x.always(a.Loss) && x.between(from, to, a.OneWay)
+	}
+	return false
+}
+
+// always reports whether a condition that fires with probability p fires every time.
+func (x *condition) always(p float64) bool { return p >= 1 && x.left < 0 }
+
+// Degradations names the kinds of active faults that may or may not stop a service, such as "partial message loss".
+// Their effect depends on chance and on timeouts, so the state of the world does not show it.
+func (v View) Degradations() []string {
+	var names []string
+	add := func(name string) {
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	for i := range v.w.conditions {
+		add(v.w.conditions[i].degradation())
+	}
+	for _, lie := range v.w.lying.now {
+		if _, silent := v.w.lying.liars[lie.How].(Silencer); !silent {
+			add("Byzantine nodes")
+		}
+	}
+	return names
+}
+
+// degradation returns the condition's name in Degradations, or "" if it has none.
+func (x *condition) degradation() string {
+	const partialLoss = "partial message loss"
+	unlessAlways := func(p float64, name string) string {
+		if x.always(p) {
+			return ""
+		}
+		return name
+	}
+	switch a := x.is.(type) {
+	case OmitSends:
+		return unlessAlways(a.P, partialLoss)
+	case OmitReceives:
+		return unlessAlways(a.P, partialLoss)
+	case Disturb:
+		if a.Loss == 0 {
+			return "delayed messages"
+		}
+		return unlessAlways(a.Loss, partialLoss)
+	case FailRequests:
+		return unlessAlways(a.P, "requests that fail at random")
+	case Slow:
+		return "slow nodes"
+	case SlowDisk:
+		return "slow disks"
+	}
+	return ""
 }

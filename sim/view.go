@@ -64,6 +64,7 @@ func (v View) Durable(id NodeID, key string) (value any, ok bool) { return v.w.d
 func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].store.full }
 
 // Connected reports whether messages can travel from one node to another, in that direction, without crossing a cut.
+// [View.Delivers] also considers the other faults that drop every message.
 func (v View) Connected(from, to NodeID) bool { return !v.w.severed(from, to) }
 
 // Events returns the number of handlers and faults executed so far.

@@ -41,7 +41,8 @@ type World struct {
 	versions     []version // the process versions at the last check; nil unless a property sets OnChange
 	prints       []uint64  // in strict mode, the fingerprint of the message in each slot
 	observer     []watcher
-	wanted       kinds // the event kinds that any observer or trigger wants
+	steppers     []StepObserver // the observers that inspect each step
+	wanted       kinds          // the event kinds that any observer or trigger wants
 	props        []propertyRun
 	firstUngated int // the index of the first property without OnChange
 	shared       []shared
@@ -176,13 +177,17 @@ func New(cfg Config) (*World, error) {
 // watch recomputes the flags that select the slow paths for handlers and messages.
 func (w *World) watch() {
 	w.wanted = 0
+	w.steppers = nil
 	for _, o := range w.observer {
+		if s, ok := o.Observer.(StepObserver); ok {
+			w.steppers = append(w.steppers, s)
+		}
 		w.wanted |= o.wants
 	}
 	for _, t := range w.triggers {
 		w.wanted |= t.wants
 	}
-	w.watched = w.cfg.Strict || len(w.props) > 0 || w.wants(Deliver) || w.wants(BadgeSet) || w.roles.noted || len(w.triggers) > 0
+	w.watched = w.cfg.Strict || len(w.props) > 0 || len(w.steppers) > 0 || w.wants(Deliver) || w.wants(BadgeSet) || w.roles.noted || len(w.triggers) > 0
 	w.examined = w.cfg.Strict || w.wants(Deliver)
 	w.careful = w.cfg.Strict || w.wants(Send) || len(w.edited) > 0 || len(w.cuts) > 0 || len(w.lying.now) > 0 || w.omitsSends()
 }

@@ -78,9 +78,12 @@ type Silent struct {
 	To []sim.NodeID // the affected recipients; nil means all
 }
 
+// Silences implements [sim.Silencer].
+func (l Silent) Silences(to sim.NodeID) bool { return l.To == nil || slices.Contains(l.To, to) }
+
 // Tell drops the message if its recipient is affected.
 func (l Silent) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
-	if l.To == nil || slices.Contains(l.To, p.To) {
+	if l.Silences(p.To) {
 		return dst
 	}
 	return truth(dst, p)
