@@ -60,6 +60,6 @@ func TestSweepSaysWhyRetriesNeverRecover(t *testing.T) {
 	require.Regexp(t, "^The cause, with policy=at once and seed 1: .*4 attempts", s.Findings[len(s.Findings)-1])
 	require.Equal(t, []string{"policy", "recovered (%)", "load amplification", "time to recover (s)", "failed operations"}, s.Overview[0])
 	require.Equal(t, []string{"no retry", "100", "1"}, s.Overview[1][:3])
-	require.Equal(t, "-", s.Overview[2][3])
+	require.Equal(t, "> 45", s.Overview[2][3])
 	require.NotContains(t, strings.Join(summary("faults[0].for=null").Findings, " "), "No recovery")
 }

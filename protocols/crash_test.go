@@ -50,6 +50,9 @@ func requireSame(t *testing.T, want, got map[string]declare.Measure, when string
 	t.Helper()
 	for name, m := range want {
 		is := got[name]
+		if is.Above && !m.Above { // the crash has started an interval
+			continue
+		}
 		if when == "a recovery" && m.Whole == 0 && is.Value > m.Value {
 			continue
 		}

@@ -51,7 +51,9 @@ func watch(p *scenario.Plan) (*scenario.Analysis, error) {
 		Observers: []sim.Observer{w, first},
 		Finish: func(v sim.View, _ *scenario.Outcome) (*scenario.Report, error) {
 			rate := result.PlainMeasure(mistakeRateName, "1/s", float64(w.Report().Mistakes)/time.Duration(p.Scenario.Duration).Seconds(), 1)
-			return &scenario.Report{Measures: []result.Measure{rate, result.PlainMeasure(firstDetectionName, "periods", first.Periods, 1)}}, nil
+			detection := result.PlainMeasure(firstDetectionName, "periods", 0, 1)
+			detection.Value, detection.Above = first.Waited(v.Now())
+			return &scenario.Report{Measures: []result.Measure{rate, detection}}, nil
 		},
 	}, nil
 }

@@ -11,9 +11,6 @@ import (
 // the record, which take most of the time, so use it if you need more than one result.
 type Analysis struct{ c *analysis }
 
-// Analyze returns the analysis of a record, which must not change afterward.
-func Analyze(record *services.Record) Analysis { return Analysis{read(record).analysis()} }
-
 // analysis divides a run into short time windows, called moments, and compares them with a baseline taken before the
 // first fault.
 type analysis struct {
@@ -29,7 +26,8 @@ type analysis struct {
 // enough is the number of requests needed to evaluate a time window.
 const enough = 20
 
-func (r *run) analysis() *analysis {
+// inWindows divides the run into time windows and finds the baseline.
+func (r *run) inWindows() *analysis {
 	c := &analysis{run: r, moments: r.inMoments(), slow: forever, piles: make([]float64, len(r.order))}
 	if len(r.faults) > 0 {
 		c.calm = over(c.moments, r.faults[0].Time)

@@ -24,9 +24,10 @@
 // The run is divided into time windows, each about a hundredth of its length. A window is unhealthy if errors, degraded
 // responses, or responses slower than twice the baseline 99th percentile are five percentage points more frequent than
 // before the first fault, beyond random variation. It is also unhealthy if a queue is three times its baseline length.
-// The time to recover runs from the last start or end of a fault to the end of the last unhealthy window. A run that
-// ends unhealthy has not recovered and has no time to recover. For a run that was overloaded before the first fault,
-// neither "recovered" nor "time to recover" has a value.
+// The time to recover runs from the last start or end of a fault to the end of the last unhealthy window. Faults
+// that begin after that window do not count. A run that ends unhealthy has not recovered, and its time is a lower
+// bound. For a run that was overloaded before the first fault, neither "recovered" nor "time to recover" has a
+// value.
 //
 // One run does not show how much more load a system can take. [Capacity] holds the result of a load test, which package
 // experiments/services runs for a scenario.

@@ -32,7 +32,7 @@ func (c *analysis) ending() string {
 	case !recovered:
 		return c.stuck() + c.loadRose()
 	case after > 0:
-		return fmt.Sprintf("The system is back to normal by %s, %s after %s", c.clock(c.lastFault().Add(after)), lasting(after), oneLine(c.faults[len(c.faults)-1].Text)) + end
+		return fmt.Sprintf("The system is back to normal by %s, %s after %s", c.clock(c.lastFault().Add(after)), lasting(after), oneLine(c.lastMark().Text)) + end
 	case c.calm == 0:
 		return ""
 	case c.usual.Users.Latency.N < enough:
@@ -57,7 +57,7 @@ func (c *analysis) earlyRelief() string {
 		}
 		relief := c.moments[i].To
 		return when(i+1 < before, fmt.Sprintf("Users are served normally again by %s, %s before %s. ",
-			c.clock(relief), lasting(c.lastFault()-relief), oneLine(c.faults[len(c.faults)-1].Text)))
+			c.clock(relief), lasting(c.lastFault()-relief), oneLine(c.lastMark().Text)))
 	}
 	return ""
 }

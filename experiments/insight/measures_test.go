@@ -1,7 +1,6 @@
 package insight_test
 
 import (
-	"math"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -61,7 +60,7 @@ func TestRecoveryTakesAsLongAsAFluidDrains(t *testing.T) {
 	}
 	list := insight.Measures(storm().run())
 	require.Zero(t, named(t, list, insight.RecoveredName).Value)
-	require.True(t, math.IsNaN(named(t, list, insight.RecoveryName).Value))
+	require.True(t, named(t, list, insight.RecoveryName).Above)
 }
 
 func TestNoiseIsNoTrouble(t *testing.T) {

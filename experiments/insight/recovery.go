@@ -10,21 +10,45 @@ import (
 	"lightcone/protocols/declare"
 	"lightcone/protocols/services"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
+// Analyze returns the analysis of a record, which must not change afterward.
+func Analyze(record *services.Record) Analysis { return Analysis{read(record).analysis()} }
+
+func (r *run) analysis() *analysis {
+	c := r.inWindows()
+	c.skipHarmlessFaults()
+	return c
+}
+
 func (c *analysis) ofRecovery() []result.Measure {
-	recovered, after, load := math.NaN(), math.NaN(), math.NaN()
+	recovered, load := math.NaN(), math.NaN()
+	recovery := declare.Plain(RecoveryName, "s", math.NaN(), 1)
 	if len(c.faults) > 0 {
 		load = c.amplification()
 	}
 	if c.hasRecoveryTime() {
 		recovered = 0
-		if d, ok := c.recovery(); ok {
-			recovered, after = 1, d.Seconds()
+		interval := c.recoveryInterval()
+		if !interval.Open {
+			recovered = 1
 		}
+		recovery = declare.Duration(RecoveryName, "s", interval.Observed())
 	}
 	return []result.Measure{declare.Count(FaultsName, "faults", c.Faults), declare.Plain(RecoveredName, "of runs", recovered, 1),
-		declare.Plain(RecoveryName, "s", after, 1), declare.Plain(AmplificationName, "attempts per call", load, 1)}
+		recovery, declare.Plain(AmplificationName, "attempts per call", load, 1)}
+}
+
+// recoveryInterval returns the time from the last fault until recovery. If the run did not recover, the interval is open
+// and lasts as long as the system was seen to be unhealthy.
+func (c *analysis) recoveryInterval() measure.Interval {
+	after, recovered := c.recovery()
+	unhealthy := measure.Span{From: c.lastFault(), To: c.lastFault().Add(after)}
+	if c.lingers(unhealthy.To) || len(c.stuckBreakers()) > 0 {
+		unhealthy.To = c.end()
+	}
+	return measure.Interval{Span: unhealthy, Open: !recovered}
 }
 
 // amplification returns the largest product of attempts per call along a call chain, in the phase of the run where it
@@ -112,8 +136,34 @@ func (r *run) finalWindow() *period {
 	return new(r.since(r.end() - max(left/2, 1)))
 }
 
-// lastFault returns when the last fault began or ended.
-func (r *run) lastFault() sim.Time { return r.faults[len(r.faults)-1].Time }
+// lastMark returns the start or end of a fault from which recovery is timed.
+func (r *run) lastMark() *services.Mark { return &r.faults[len(r.faults)-1-r.harmless] }
+
+// lastFault returns the time of lastMark.
+func (r *run) lastFault() sim.Time { return r.lastMark().Time }
+
+// skipHarmlessFaults keeps a fault that begins after the last unhealthy window from resetting the time to recover to 0.
+func (c *analysis) skipHarmlessFaults() {
+	spans := c.faultSpans()
+	if len(spans) < 2 {
+		return
+	}
+	var healthyFrom sim.Time
+	for i := c.calm; i < len(c.moments); i++ {
+		if c.troubled(&c.moments[i], i) {
+			healthyFrom = c.moments[i].To
+		}
+	}
+	first := slices.IndexFunc(spans, func(s faultSpan) bool { return s.from >= healthyFrom })
+	if first <= 0 {
+		return
+	}
+	earlier := slices.IndexFunc(c.faults, func(m services.Mark) bool { return m.Time >= spans[first].from })
+	c.harmless = len(c.faults) - earlier
+	if after, recovered := c.recovery(); after == 0 || !recovered { // there is no finished recovery to preserve
+		c.harmless = 0
+	}
+}
 
 // settled is the number of final time windows that must be healthy for a run to count as recovered.
 const settled = 3

@@ -20,10 +20,11 @@ const (
 type run struct {
 	*services.Record
 	graph
-	total   period          // after the warm-up
-	batches []period        // total split into batches; empty if the run is too short or not stationary
-	faults  []services.Mark // starts and ends, in time order
-	waits   *waits
+	total    period          // after the warm-up
+	batches  []period        // total split into batches; empty if the run is too short or not stationary
+	faults   []services.Mark // starts and ends, in time order
+	harmless int             // how many marks at the end of faults came after the recovery, and did no harm
+	waits    *waits
 
 	endpoints    graph // like graph, but with a vertex for each endpoint
 	mostAttempts []int // by edge: the most attempts that any call of the run made

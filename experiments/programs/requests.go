@@ -65,12 +65,10 @@ func setOutages(r *measure.Report, h check.History, timeout time.Duration, first
 		r.From = min(max(r.From, start), r.To)
 		r.Transient.To = r.From
 	}
-	r.Outages = nil
+	var down measure.Intervals
 	for _, span := range outagesOf(h, timeout, r.To) {
-		if span.To > r.From {
-			o := measure.Outage{Span: span, Begun: span.From < r.From, Open: span.To == r.To}
-			o.From = max(o.From, r.From)
-			r.Outages = append(r.Outages, o)
-		}
+		down = append(down, measure.Interval{Span: span, Open: span.To == r.To})
 	}
+	r.SetOutages(down)
+	r.Degradations = nil // the history shows their effect
 }

@@ -48,7 +48,7 @@ func Bounded(measures []Measure) string {
 	if !slices.ContainsFunc(measures, func(m Measure) bool { return m.Above }) {
 		return ""
 	}
-	return "> marks a lower bound: some operations never finished, so the true value is higher"
+	return "> marks a lower bound: some operations or intervals had not finished, so the true value may be higher"
 }
 
 // Withheld says which metrics have no confidence interval because the run is too short; it is empty if there are none.

@@ -3,9 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
-	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
@@ -13,21 +11,7 @@ import (
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/measure"
 )
-
-// unrepaired returns a note if the mean time to repair omits an ongoing outage that is longer than all completed ones.
-func (o *Outcome) unrepaired() string {
-	if o.Served == nil || len(o.Served.Outages) < 2 {
-		return ""
-	}
-	rest, last := o.Served.Outages, o.Served.Outages[len(o.Served.Outages)-1]
-	rest = slices.DeleteFunc(slices.Clone(rest[:len(rest)-1]), func(a measure.Outage) bool { return a.Begun })
-	if !last.Open || len(rest) == 0 || slices.ContainsFunc(rest, func(a measure.Outage) bool { return a.Length() >= last.Length() }) {
-		return ""
-	}
-	return fmt.Sprintf("the mean time to repair covers only outages that ended; the longest outage, %v so far, is still going on at the end of the run", last.Length().Round(time.Millisecond))
-}
 
 // NoAnswer is the note for a run in which no client got a response.
 const NoAnswer = notes.NoAnswer
@@ -88,10 +72,21 @@ func (o *Outcome) Covered(m result.Measure) result.Measure {
 	return m
 }
 
-// from returns a note if availability was measured from a later time than the scenario specified.
-func (o *Outcome) from() string {
-	if o.Served == nil || o.Plan.Scenario.Availability.WarmUp == 0 || o.Served.From <= sim.Time(max(o.Plan.Scenario.Availability.WarmUp, o.Plan.Scenario.WarmUp)) {
-		return ""
+// metricCaveats returns what the run's metrics leave out or cannot tell.
+func (o *Outcome) metricCaveats() (list []notes.Caveat) {
+	for _, m := range o.Measures {
+		if m.Note != "" {
+			list = append(list, notes.Plain(m.Note))
+		}
 	}
-	return fmt.Sprintf("availability is measured from %v on, since until then the nodes had never all been up at once (availability.warm-up)", o.Served.From)
+	s := o.Plan.Scenario
+	if o.Served == nil || s.Availability.Works != "" { // a block diagram means just what it says
+		return list
+	}
+	list = append(list, notes.LateStart(o.Served, sim.Time(max(s.Availability.WarmUp, s.WarmUp)))...)
+	if s.Hosts() != nil { // the outages of programs come from their clients' history
+		return list
+	}
+	lossy := s.Network.Loss != nil && *s.Network.Loss > 0 || s.Network.Bursts != nil
+	return append(list, o.clients().Omissions(o.Served, lossy, o.Measures)...)
 }

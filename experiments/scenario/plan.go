@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"errors"
-	"math"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"lightcone/models/network"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // These are the default limits on the number of events in a run, for scenarios with and without a duration.
@@ -154,17 +154,19 @@ func (s *Scenario) selected(in declare.Instance) []sim.Property {
 func timeUntilName(property string) string { return "time until " + property }
 
 // timeUntil returns a metric for the time at which the scenario's "until" property, which ends the run, first held. The
-// value is NaN if it never held. The result is nil if the scenario has no "until" key.
+// value is a lower bound if it never held. The result is nil if the scenario has no "until" key.
 func (s *Scenario) timeUntil(r *sim.Result) []result.Measure {
 	if s.Until == "" {
 		return nil
 	}
-	m := result.PlainMeasure(timeUntilName(s.Until), "s", math.NaN(), 1)
+	held := sim.Never
 	for _, p := range r.Properties {
 		if p.Name == s.Until && p.Verdict == sim.Pass {
-			m.Value = float64(p.Time) / 1e9
+			held = p.Time
 		}
 	}
+	m := declare.Duration(timeUntilName(s.Until), "s", measure.Between(0, held, r.Now).Observed())
+	m.WholeRun = s.WarmUp > 0
 	return []result.Measure{m}
 }
 

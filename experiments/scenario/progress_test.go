@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments/result"
 	"lightcone/protocols"
 	"lightcone/sim"
 )
@@ -76,13 +77,13 @@ func TestHealsOfWhatIsThere(t *testing.T) {
 }
 
 // Clients with long timeouts make too few attempts for many to fail. From 5 s on, the leader receives no messages but
-// stays leader.
+// stays leader. The omission is not quite total, so only the clients can show the stall.
 const patient = `protocol: raft
 nodes: 5
 network: {latency: 2ms}
 clients: {count: 3, timeout: 5s, workload: {think: 10ms}}
 duration: 60s
-faults: [{kind: omit-receive, node: leader, p: 1, at: 5s}]
+faults: [{kind: omit-receive, node: leader, p: 0.9999999, at: 5s}]
 `
 
 func TestPatientClientsInVainAreNoProgress(t *testing.T) {
@@ -186,11 +187,12 @@ func TestNotesOfRefusedOperations(t *testing.T) {
 	require.Empty(t, executed(t, planned(t, text, "clients.workload.mix={put: 1, delete: 1}")).Notes())
 }
 
-// An outage that is ongoing at the end is excluded from the mean time to repair. A note says so if it is the longest
-// outage.
-func TestNotesOfAnOutageThatLasts(t *testing.T) {
+func TestAnOutageThatLastsBoundsTheTimeToRepair(t *testing.T) {
 	const text = "protocol: idle\nnodes: 1\nduration: 100s\navailability: {works: n0}\nfaults: [{kind: crash, node: 0, at: 10s, for: 2s}, {kind: crash, node: 0, at: 40s, for: %s}]\n"
-	require.Contains(t, executed(t, planned(t, fmt.Sprintf(text, "90s"))).Notes()[0], "the longest outage, 1m0s so far, is still going on at the end of the run")
-	require.Empty(t, executed(t, planned(t, fmt.Sprintf(text, "30s"))).Notes())
-	require.Empty(t, executed(t, planned(t, fmt.Sprintf(text, "90s"), "faults[1].at=99s")).Notes())
+	open := measureNamed(t, executed(t, planned(t, fmt.Sprintf(text, "90s"))), result.MTTRName)
+	require.Equal(t, (2+60)/2.0, open.Value)
+	require.True(t, open.Above)
+	ended := measureNamed(t, executed(t, planned(t, fmt.Sprintf(text, "30s"))), result.MTTRName)
+	require.Equal(t, (2+30)/2.0, ended.Value)
+	require.False(t, ended.Above)
 }

@@ -19,6 +19,7 @@ func (o *Outcome) reservations() []notes.Caveat {
 	list := slices.Concat(
 		o.unanswered(),
 		o.caveats,
+		o.metricCaveats(),
 		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),
 		notes.Unsent(o.unscripted, "clients.requests", "the client was down, or the run had ended"),
 	)
@@ -119,10 +120,8 @@ func (o *Outcome) Reservations() []string {
 	for _, r := range o.reservations() {
 		notes = append(notes, r.Text)
 	}
-	for _, text := range []string{o.clients().PendingFromWarmUp(), o.from()} {
-		if text != "" {
-			notes = append(notes, text)
-		}
+	if text := o.clients().PendingFromWarmUp(); text != "" {
+		notes = append(notes, text)
 	}
 	return append(notes, o.Plan.Scenario.Reservations()...)
 }
@@ -131,7 +130,7 @@ func (o *Outcome) Reservations() []string {
 // scenario probably does not do what its author meant. Each is a sentence without a final period. Most runs have none.
 func (o *Outcome) Notes() []string {
 	all := o.Reservations()
-	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.clients().Pending(), o.clients().SlowAnswers(o.Measures), o.unrepaired(), o.astray()} {
+	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.clients().Pending(), o.clients().SlowAnswers(o.Measures), o.astray()} {
 		if advice != "" {
 			all = append(all, advice)
 		}

@@ -86,7 +86,7 @@ func (c *checker) availability() {
 	if c.has("availability", "works") {
 		c.works(a, path+".works")
 	} else if entry, ok := c.entry(); ok && !concerns(c.given, "$.params") && c.Hosts() == nil {
-		if in, err := entry.Build(c.Params, c.nodes); err == nil && in.Serving == nil {
+		if in, err := entry.Build(c.Params, c.nodes); err == nil && in.Serving == nil && in.ServesAt == nil {
 			c.bad(path+".works", "nothing with "+c.Protocol+", which has no service to measure", "a diagram over the nodes, such as kofn(2, n0, n1, n2)")
 		}
 	}
@@ -157,7 +157,11 @@ func (c *checker) works(a *Availability, path string) {
 func (p *Plan) serving() (func(sim.View) bool, error) {
 	nodes := p.Scenario.NodeCount()
 	if p.Scenario.Availability.Works == "" {
-		return p.Instance.Serving, nil
+		in := &p.Instance
+		if in.Serving == nil && in.ServesAt == nil {
+			return nil, nil
+		}
+		return func(v sim.View) bool { return in.Available(v, nodes) }, nil
 	}
 	d, err := p.Scenario.Availability.Diagram(nodes, AlwaysUp)
 	if err != nil {
@@ -200,7 +204,7 @@ func (p *Plan) track() (*measure.Track, error) {
 	if err != nil || serves == nil {
 		return nil, errors.Join(err, orError(serves == nil, "the protocol has no service whose availability could be measured, want a diagram in availability.works"))
 	}
-	t := &measure.Track{Serving: serves, Servers: p.Scenario.NodeCount(), From: sim.Time(max(a.WarmUp, p.Scenario.WarmUp)), Settled: a.WarmUp > 0, Begins: a.Works == ""}
+	t := &measure.Track{Serving: serves, Servers: p.Scenario.NodeCount(), From: sim.Time(max(a.WarmUp, p.Scenario.WarmUp)), Begins: a.Works == ""}
 	if a.Works == "" {
 		t.Majority = p.Instance.Majority
 	}

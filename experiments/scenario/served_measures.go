@@ -21,7 +21,7 @@ func (o *Outcome) servedRun() *uptime.Run {
 		Probes:       defaultProbes,
 		Exact:        p.exact(),
 		ByCause:      p.Instance.Majority > 0 && s.Availability.Works == "",
-		RandomFaults: slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Up != nil || f.Every != nil }),
+		RandomFaults: s.faultsRecur(),
 		HasClients:   s.keepsHistory(),
 	}
 	if len(o.History) > 0 {
@@ -35,6 +35,12 @@ func (o *Outcome) servedRun() *uptime.Run {
 		r.Excused = fault.Excused(p.RealFaults(), s.NodeCount(), *b, o.Served.To)
 	}
 	return r
+}
+
+// faultsRecur reports whether the scenario has faults, and all of them recur, so that its outages are a sample.
+func (s *Scenario) faultsRecur() bool {
+	once := func(f Fault) bool { return f.Up == nil && f.Every == nil }
+	return (len(s.Faults) > 0 || s.Domains != nil) && !slices.ContainsFunc(s.Faults, once)
 }
 
 // report adds the availability metrics and tables to the outcome, and plots if the run is recorded.

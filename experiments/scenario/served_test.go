@@ -86,7 +86,7 @@ func TestAvailabilityOfStatedFaults(t *testing.T) {
 	require.InDelta(t, 8.0/42, measured(t, o, result.ExcusedName).Value, 1e-12)
 
 	o = runServed(t, 1, statedFaults, "availability={works: n1, warm-up: 30s}")
-	require.InDelta(t, 1-2.0/60, measured(t, o, result.ByTimeName).Value, 1e-12, "n0 is back at 40s")
+	require.InDelta(t, 1-2.0/70, measured(t, o, result.ByTimeName).Value, 1e-12, "from the warm-up on, although n0 is down until 40s")
 
 	o = runServed(t, 1, statedFaults, "faults=[]")
 	require.Equal(t, 1.0, measured(t, o, result.ByTimeName).Value)

@@ -193,7 +193,8 @@ type recordValue struct {
 
 func recorded(m result.Measure) recordValue {
 	v := recordValue{Name: m.Name, Unit: m.Unit, Value: result.Known(m.Value), Above: m.Above}
-	if m.Part != 0 || m.Whole != 0 {
+	v.Unbiased = m.Above && m.Unbiased
+	if m.Part != 0 || m.Whole != 0 || m.Unbiased && v.Value != nil {
 		v.Part, v.Whole = result.Known(m.Part), result.Known(m.Whole)
 	}
 	return v

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"math"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,19 +11,18 @@ import (
 	"lightcone/sim"
 )
 
-// If the until property never holds, the "time until" metric is missing, not 0.
+// If the until property never holds, the "time until" metric is a lower bound.
 func TestUntilWhatDoesNotComeTrue(t *testing.T) {
 	w := swept(t, "protocol: raft\n"+scenariotest.Electing+"seeds: 40\nmeasure: [time until a leader is elected]\n", Options{Set: []string{"duration=260ms"}})
 	c := w.Table.Cell(0, 0)
-	require.Positive(t, c.Missing)
-	require.Positive(t, c.N)
-	require.Equal(t, 40, c.N+c.Missing)
-	require.Less(t, c.Max, 0.26)
+	require.True(t, c.Mean.Above)
+	require.Equal(t, 40, c.N)
+	require.Equal(t, 0.26, c.Max)
 	require.Greater(t, c.Min, 0.15, "no timeout is shorter")
 	_, failures := w.Runs()
 	require.Zero(t, failures)
 	for _, r := range w.Table.Rows {
-		require.Equal(t, map[bool]string{true: "unseen", false: "pass"}[math.IsNaN(r.Values[0])], r.Verdict)
+		require.Equal(t, map[bool]string{true: "unseen", false: "pass"}[r.Above != nil && r.Above[0]], r.Verdict)
 	}
 }
 

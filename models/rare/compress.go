@@ -107,7 +107,7 @@ func (m *Map) windowEnd(i int) sim.Time {
 
 // Report converts a report on the compressed run to real time.
 func (m *Map) Report(r *measure.Report) *measure.Report {
-	real := &measure.Report{Span: m.span(r.Span), Transient: m.span(r.Transient)}
+	real := &measure.Report{Span: m.span(r.Span), Transient: m.span(r.Transient), Degradations: r.Degradations}
 	for _, o := range r.Outages {
 		o.Span = m.span(o.Span)
 		o.Blame, o.Parts = slices.Clone(o.Blame), slices.Clone(o.Parts)

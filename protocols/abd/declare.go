@@ -82,6 +82,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Promises:    c.Promises(),
 		Assumes:     declare.Benign(),
 		Warnings:    p.warnings(),
+		ServesAt:    c.ServesAt,
 	}), nil
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Params are the parameters of "checkpoint".
@@ -45,18 +46,28 @@ func build(p Params, nodes int) (declare.Instance, error) {
 // JobTimes is an observer that records when jobs finish.
 type JobTimes struct {
 	Done []time.Duration // completion times, in order
+
+	finished map[sim.NodeID]bool
 }
 
-// Observe records a finished job.
+// Observe records a finished job. A job that loses its last checkpoint and finishes again keeps its first time.
 func (j *JobTimes) Observe(e *sim.Event) {
-	if _, ok := e.Value.(Finished); ok && e.Kind == sim.Note {
-		j.Done = append(j.Done, time.Duration(e.Time))
+	if _, ok := e.Value.(Finished); !ok || e.Kind != sim.Note || j.finished[e.Node] {
+		return
 	}
+	if j.finished == nil {
+		j.finished = map[sim.NodeID]bool{}
+	}
+	j.finished[e.Node] = true
+	j.Done = append(j.Done, time.Duration(e.Time))
 }
 
 // Measures returns the mean completion time, plus or minus four standard errors. Jobs do not wait for each other, so
-// they are independent if their machines' crashes are.
-func (j *JobTimes) Measures(sim.View) []declare.Measure {
+// they are independent if their machines' crashes are. The mean is a lower bound if a job is unfinished.
+func (j *JobTimes) Measures(end sim.View) []declare.Measure {
+	if end != (sim.View{}) && len(j.Done) < end.Nodes() {
+		return []declare.Measure{declare.MeanDuration("completion", "h", j.intervals(end))}
+	}
 	n, sum, squares := float64(len(j.Done)), 0., 0.
 	for _, d := range j.Done {
 		sum += d.Hours()
@@ -71,4 +82,17 @@ func (j *JobTimes) Measures(sim.View) []declare.Measure {
 		m.Low, m.High = m.Value-half, m.Value+half
 	}
 	return []declare.Measure{m}
+}
+
+// intervals returns the time that each job has taken.
+func (j *JobTimes) intervals(end sim.View) measure.Intervals {
+	jobs := make(measure.Intervals, end.Nodes())
+	for i := range jobs {
+		finished := sim.Never
+		if i < len(j.Done) {
+			finished = sim.Time(j.Done[i])
+		}
+		jobs[i] = measure.Between(0, finished, end.Now())
+	}
+	return jobs
 }

@@ -4,22 +4,27 @@ import "lightcone/sim"
 
 // Serving reports whether a command sent to the right server now would be committed if nothing changed. That requires a
 // leader that is not paused and is connected in both directions to a majority of its configuration, none of which has
-// seen a later term. A joint configuration needs a majority of both halves.
+// seen a later term or has a full disk. A joint configuration needs a majority of both halves.
 //
 // The leader's log does not matter: a newly elected leader can serve, since its first command commits together with all
 // earlier entries. A leader that is transferring leadership is treated like any other.
 func Serving(v sim.View, servers int) bool {
 	for id := range sim.NodeID(servers) {
-		n, ok := v.Process(id).(Node)
-		if !ok || !n.Leader() || v.Paused(id) {
-			continue
-		}
-		c := n.Configuration()
-		if followed(v, id, n.Term(), c.Voters) && (len(c.Outgoing) == 0 || followed(v, id, n.Term(), c.Outgoing)) {
+		if ServesAt(v, id) {
 			return true
 		}
 	}
 	return false
+}
+
+// ServesAt is like [Serving], for a command that is sent to the given server.
+func ServesAt(v sim.View, id sim.NodeID) bool {
+	n, ok := v.Process(id).(Node)
+	if !ok || !n.Leader() || !v.CanWrite(id) {
+		return false
+	}
+	c := n.Configuration()
+	return followed(v, id, n.Term(), c.Voters) && (len(c.Outgoing) == 0 || followed(v, id, n.Term(), c.Outgoing))
 }
 
 // followed reports whether a majority of the voters would accept entries from the leader of a term.
@@ -30,7 +35,7 @@ func followed(v sim.View, leader sim.NodeID, term Term, voters []sim.NodeID) boo
 			n++
 			continue
 		}
-		if p, ok := v.Process(id).(Node); ok && p.Term() <= term && v.Reaches(leader, id) {
+		if p, ok := v.Process(id).(Node); ok && p.Term() <= term && v.Reaches(leader, id) && v.CanWrite(id) {
 			n++
 		}
 	}

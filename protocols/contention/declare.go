@@ -8,6 +8,7 @@ import (
 
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Params are the parameters of "contention".
@@ -48,14 +49,15 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: Properties(),
 		Assumes:    declare.Benign(declare.Crashes, declare.Duplicates),
 		Warnings:   p.warnings(),
+		Watch:      func() declare.Watcher { return &completion{measure.Goal{Reached: hasWritten}} },
 	}), errors.Join(cfg.Validate(), declare.AtLeast("contention", 2, nodes))
 }
 
 // counted holds the clients' counters.
 type counted struct {
 	calls, written int
-	ended          []sim.Time // by node: when it first learned that its write was accepted
-	done           int        // number of nodes that have written
+	ended          []bool // by node: whether it has learned that its write was accepted
+	done           int    // number of nodes that have written
 }
 
 // Clone returns an independent copy.
@@ -75,11 +77,11 @@ func counting() declare.Counting[counted] {
 			return
 		}
 		if sum.ended == nil {
-			sum.ended = make([]sim.Time, l.Nodes())
+			sum.ended = make([]bool, l.Nodes())
 		}
 		sum.written++
-		if sum.ended[l.Node] == 0 {
-			sum.ended[l.Node] = l.Now() - sim.Time(l.Local(l.Node)-c.Ended) // ignoring clock drift since then
+		if !sum.ended[l.Node] {
+			sum.ended[l.Node] = true
 			sum.done++
 		}
 	}}
@@ -95,9 +97,23 @@ func measures(p *declare.Period[counted]) []declare.Measure {
 	done, wasted := declare.Count("completion time", "ms", 0), declare.Ratio("calls in vain", "of calls", 0, 0)
 	done.Value = math.NaN()
 	if p.End.done == clients {
-		done.Value = float64(time.Duration(slices.Max(p.End.ended)).Seconds() * 1000)
+		// The clients know only their own clocks. In an observed run, completion replaces this value.
+		done.Value = float64(Sum(p.View).Ended) / float64(time.Millisecond)
 		wasted = declare.Ratio(wasted.Name, wasted.Unit, float64(p.End.calls-p.End.written), float64(p.End.calls))
 	}
 	wasted.N = max(p.End.calls, 1)
 	return []declare.Measure{p.Whole(done), calls, each, p.Whole(wasted)}
+}
+
+// completion measures the time until every client has written.
+type completion struct{ measure.Goal }
+
+func hasWritten(p sim.Process) bool {
+	c, ok := p.(*Client)
+	return ok && c.State == Done
+}
+
+func (c *completion) Measures(end sim.View) []declare.Measure {
+	clients := end.Nodes() - 1
+	return []declare.Measure{declare.Duration("completion time", "ms", c.Until(clients, end.Now()).Observed())}
 }

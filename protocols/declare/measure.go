@@ -20,6 +20,9 @@ type Measure struct {
 	// Runs are pooled by summing both, so a run without a failure still contributes its uptime. Both are 0 if Value is
 	// not a ratio.
 	Part, Whole float64
+	// Unbiased indicates that Part and Whole already allow for unfinished intervals, as the uptime and the number of
+	// random failures do. The pooled ratio is then an estimate, even if Above is set for this run.
+	Unbiased bool
 	// Error is the standard error of Value when Value is a mean of autocorrelated observations, and Batches is the
 	// number of batch means from which it was estimated (see measure.Series). If Low and High are left NaN, they are
 	// derived from these two fields. Both are 0 if there is no estimate.
@@ -30,6 +33,8 @@ type Measure struct {
 	WholeRun bool
 	// TooShort indicates that there is no confidence interval because the run is too short for its autocorrelation.
 	TooShort bool
+	// Note is a sentence without a final period that the run prints, for example to say why there is no value.
+	Note string
 
 	// Quantile and Samples are set for a percentile: Value is that quantile of the samples, in milliseconds. A sweep pools the samples
 	// of its runs.

@@ -94,13 +94,17 @@ type Instance struct {
 	// as Measures, but across restarts, and its results replace those of Measures. It implements Beginner. Tally may be
 	// nil if crashes lose nothing that Measures reads. Counting.Of sets both fields.
 	Tally func(sim.View) Watcher
-	// Watch creates an observer for one run, for metrics that cannot be read from any process. It may be nil.
+	// Watch creates an observer for one run, for metrics that cannot be read from any process. It may be nil. Its
+	// metrics replace those of Tally and Measures that have the same names.
 	Watch func() Watcher
 
 	// Serving reports whether the service can serve requests now, regardless of what its clients see. Time-weighted
 	// availability is based on it. It is called after steps that changed a process, so it must be cheap. It is nil if
 	// the protocol has no such state or needs every node.
 	Serving func(sim.View) bool
+	// ServesAt reports whether a request that arrived at the given server now would be served there. With it, a leader
+	// that no client can reach counts as an outage. If it is nil, any server will do while Serving holds.
+	ServesAt func(v sim.View, server sim.NodeID) bool
 
 	// Majority is the quorum size if decisions need a majority of all nodes, and 0 otherwise. It lets measure.Track
 	// attribute downtime to its cause.
@@ -140,10 +144,9 @@ type Watcher interface {
 }
 
 // Beginner is a Watcher that can exclude a warm-up. Begin is called between two events, when the warm-up ends. The
-// watcher must discard its counts so far, and anything that started earlier, such as a failure detector's ongoing false
-// suspicion. It keeps the state that it needs to interpret later events, such as which nodes are up and which is the
-// leader. A metric that still covers the whole run sets Measure.WholeRun. All metrics of a Watcher that is not a
-// Beginner are marked that way.
+// watcher must discard its counts so far, and pass the time to measure.Stopwatch.Intervals for its durations. It keeps
+// the state that it needs to interpret later events, such as which nodes are up and which is the leader. A metric that
+// still covers the whole run sets Measure.WholeRun. All metrics of a Watcher that is not a Beginner are marked that way.
 type Beginner interface{ Begin(now sim.View) }
 
 // AppendTo returns a list with p appended, or the list unchanged if it already has a protocol with p's name.

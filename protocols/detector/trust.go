@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Trust is an observer that measures, over all pairs of nodes, how long a monitor correctly trusted a node that was up.
@@ -11,21 +12,27 @@ import (
 // time rather than cycles, so a run with one mistake or none contributes as much as an equal stretch of a long run.
 //
 // A pair counts while both nodes are up, but only after an initial period in which the detector trusts every node and
-// so cannot be wrong. The zero Trust is not usable. A Trust can observe several runs in turn.
+// so cannot be wrong. A fault ends that period early.
+//
+// The zero Trust is not usable. A Trust can observe several runs in turn.
 type Trust struct {
-	cfg   Config
-	up    []bool
-	pairs []opinion
-	last  uint64 // ID of the latest event
-	began int    // mistakes that began in the counted time
+	cfg    Config
+	up     []bool
+	pairs  []opinion
+	last   uint64   // ID of the latest event
+	began  int      // mistakes that began in the counted time
+	from   sim.Time // the end of the warm-up
+	faulty bool     // a node or link has been impaired, so mistakes are not in a steady state
 }
 
 // opinion is one node's view of another.
 type opinion struct {
 	pair
-	suspected    bool
-	at           sim.Time // time up to which the opinion has been counted
-	right, wrong time.Duration
+	suspected bool
+	settles   sim.Time          // the end of the initial period
+	counted   measure.Stopwatch // runs while both nodes are up, after the initial period
+	wrong     measure.Stopwatch // runs while the time is counted and the node is suspected
+	mistake   measure.Stopwatch // runs for each mistake, even in the initial period
 }
 
 // NewTrust returns an observer for sim.Config.Observers, for a detector with the given configuration and number of
@@ -40,8 +47,8 @@ func NewTrust(c Config, nodes int) *Trust {
 	return t
 }
 
-// Wants selects node starts, notes and crashes.
-func (t *Trust) Wants(k sim.Kind) bool { return k == sim.Init || k == sim.Note || k == sim.Crashed }
+// Wants selects node starts, notes and faults.
+func (t *Trust) Wants(k sim.Kind) bool { return k == sim.Init || k == sim.Note || k >= sim.Crashed }
 
 // Observe records an event.
 func (t *Trust) Observe(e *sim.Event) {
@@ -51,12 +58,18 @@ func (t *Trust) Observe(e *sim.Event) {
 	t.last = e.ID
 	switch e.Kind {
 	case sim.Crashed:
-		t.each(e.Node, func(o *opinion) { t.count(o, e.Time) })
+		t.each(e.Node, func(o *opinion) {
+			t.settle(o, e.Time)
+			o.counted.Stop(e.Time)
+			o.wrong.Stop(e.Time)
+			o.mistake.Stop(e.Time)
+		})
 		t.up[e.Node] = false
 	case sim.Init:
 		t.up[e.Node] = true
 		t.each(e.Node, func(o *opinion) {
-			o.at, o.suspected = e.Time+sim.Time(t.settled()), o.suspected && o.by != e.Node
+			o.settles = e.Time.Add(t.settled())
+			o.suspected = o.suspected && o.by != e.Node
 		})
 	case sim.Note:
 		switch n := e.Value.(type) {
@@ -65,15 +78,19 @@ func (t *Trust) Observe(e *sim.Event) {
 		case Trusted:
 			t.turn(e.Node, n.Of, e.Time, false)
 		}
+	default:
+		if measure.StartsFault(e) {
+			t.faulty = true
+			for i := range t.pairs {
+				t.pairs[i].settles = min(t.pairs[i].settles, e.Time)
+			}
+		}
 	}
 }
 
-// Begin discards everything measured so far, such as a warm-up.
+// Begin ends the warm-up.
 func (t *Trust) Begin(now sim.Time) {
-	for i := range t.pairs {
-		o := &t.pairs[i]
-		o.at, o.right, o.wrong = max(o.at, now), 0, 0
-	}
+	t.from = now
 	t.began = 0
 }
 
@@ -89,27 +106,32 @@ func (t *Trust) each(id sim.NodeID, f func(*opinion)) {
 func (t *Trust) turn(by, of sim.NodeID, now sim.Time, suspected bool) {
 	for i := range t.pairs {
 		if o := &t.pairs[i]; o.by == by && o.of == of {
-			t.count(o, now)
-			if suspected && !o.suspected && now >= o.at && t.up[by] && t.up[of] {
+			t.settle(o, now)
+			if suspected && !o.suspected && o.counted.Running() {
 				t.began++
+				o.wrong.Start(now)
 			}
 			o.suspected = suspected
+			if !suspected {
+				o.wrong.Stop(now)
+				o.mistake.Stop(now)
+			} else if t.up[by] && t.up[of] {
+				o.mistake.Start(now)
+			}
 		}
 	}
 }
 
-// count adds the time since o was last updated to its total of correct trust or of false suspicion, if both of its
-// nodes are up.
-func (t *Trust) count(o *opinion, now sim.Time) {
-	if now <= o.at || !t.up[o.by] || !t.up[o.of] {
+// settle starts counting a pair's time if its initial period has ended. No event marks that moment, so settle is called
+// before each change.
+func (t *Trust) settle(o *opinion, now sim.Time) {
+	if o.counted.Running() || now < o.settles || !t.up[o.by] || !t.up[o.of] {
 		return
 	}
+	o.counted.Start(o.settles)
 	if o.suspected {
-		o.wrong += now.Sub(o.at)
-	} else {
-		o.right += now.Sub(o.at)
+		o.wrong.Start(o.settles)
 	}
-	o.at = now
 }
 
 // settled returns the length of the initial period that is not counted because the detector cannot be wrong yet. It is
@@ -118,7 +140,16 @@ func (t *Trust) settled() time.Duration {
 	if t.cfg.Interval <= 0 {
 		return 0
 	}
-	wait := t.cfg.Interval + max(t.cfg.Timeout, t.cfg.Delta, t.cfg.Alpha)
+	wait := t.cfg.Interval
+	switch t.cfg.Algorithm {
+	case NFDS:
+		wait += t.cfg.Delta
+	case NFDE:
+		wait += t.cfg.Alpha
+	case Phi, PhiExponential: // they have no fixed margin
+	default:
+		wait += t.cfg.Timeout
+	}
 	return (wait + t.cfg.Interval - 1) / t.cfg.Interval * t.cfg.Interval
 }
 
@@ -130,9 +161,19 @@ func (t *Trust) Began() int { return t.began }
 
 // Right returns how long nodes have been right so far, and the total counted time, summed over all pairs.
 func (t *Trust) Right(now sim.Time) (right, all time.Duration) {
+	counted, wrong, _ := t.intervals(now)
+	all = counted.Total().Duration
+	return all - wrong.Total().Duration, all
+}
+
+// intervals returns the intervals of all pairs' stopwatches.
+func (t *Trust) intervals(now sim.Time) (counted, wrong, mistakes measure.Intervals) {
+	measured := measure.Span{From: t.from, To: now}
 	for _, o := range t.pairs { // o is a copy, so t is not modified
-		t.count(&o, now)
-		right, all = right+o.right, all+o.right+o.wrong
+		t.settle(&o, now)
+		counted = append(counted, o.counted.Intervals(measured)...)
+		wrong = append(wrong, o.wrong.Intervals(measured)...)
+		mistakes = append(mistakes, o.mistake.Intervals(measured)...)
 	}
-	return right, all
+	return counted, wrong, mistakes
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Watch is an observer that measures a failure detector's quality of service (Chen, Toueg and Aguilera 2002, section
@@ -13,13 +14,15 @@ import (
 //
 // Suspecting a node that is up is a mistake, even if the node is paused or partitioned.
 type Watch struct {
-	cfg    Config
-	nodes  []life
-	pairs  []history
-	of     map[pair]int // indexes into pairs
-	last   uint64       // ID of the latest event
-	since  sim.Time     // earlier crashes do not count
-	report Report
+	cfg      Config
+	nodes    []life
+	pairs    []history
+	of       map[pair]int      // indexes into pairs
+	last     uint64            // ID of the latest event
+	since    sim.Time          // the end of the warm-up
+	now      sim.Time          // the time of the latest event
+	detected measure.Intervals // the detections that no later event can change
+	report   Report
 }
 
 type pair struct{ by, of sim.NodeID }
@@ -50,7 +53,7 @@ func (c Cycle) Recurrence() time.Duration { return c.Mistake + c.Good }
 type Report struct {
 	Mistakes   int             // S-transitions about live nodes, including those of unfinished cycles
 	Cycles     []Cycle         // completed cycles of all pairs, in the order in which they ended
-	Detections []time.Duration // time until a crashed node was suspected permanently, for each monitoring node that stayed up
+	Detections []time.Duration // time until a crashed node was suspected permanently, for each monitoring node that was up
 	Undetected int             // crashes, counted per monitoring node, that were still undetected at recovery or at the end of the run
 }
 
@@ -78,6 +81,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		*w = *NewWatch(w.cfg, len(w.nodes))
 	}
 	w.last = e.ID
+	w.now = e.Time
 	switch e.Kind {
 	case sim.Crashed:
 		w.onCrash(e.Node, e.Time)
@@ -93,7 +97,7 @@ func (w *Watch) Observe(e *sim.Event) {
 	}
 }
 
-// Begin discards everything measured so far, including ongoing mistakes and past crashes.
+// Begin ends the warm-up. It discards the mistakes and the cycles so far.
 func (w *Watch) Begin(now sim.Time) {
 	w.since, w.report = now, Report{}
 	for i := range w.pairs {
@@ -101,10 +105,15 @@ func (w *Watch) Begin(now sim.Time) {
 	}
 }
 
-// onCrash stops timing the false suspicions that involve the crashed node, either as monitor or as target.
+// onCrash stops timing the false suspicions that involve the crashed node, either as monitor or as target. The crashes
+// that the node had detected stay detected.
 func (w *Watch) onCrash(id sim.NodeID, now sim.Time) {
 	for i := range w.pairs {
-		if h := &w.pairs[i]; h.by == id || h.of == id {
+		h := &w.pairs[i]
+		if h.by == id && h.suspected {
+			w.detected = w.appendDetection(w.detected, h, now)
+		}
+		if h.by == id || h.of == id {
 			h.mistaken, h.corrected = sim.Never, sim.Never
 		}
 	}
@@ -113,31 +122,40 @@ func (w *Watch) onCrash(id sim.NodeID, now sim.Time) {
 
 // onInit records how the node's crash, if any, was detected, and discards the suspicions of its previous incarnation.
 func (w *Watch) onInit(id sim.NodeID, now sim.Time) {
-	w.detect(id, &w.report)
-	w.nodes[id] = life{since: now}
 	for i := range w.pairs {
-		if h := &w.pairs[i]; h.by == id {
+		h := &w.pairs[i]
+		if h.of == id {
+			w.detected = w.appendDetection(w.detected, h, now)
+		}
+		if h.by == id {
 			h.suspected, h.changed = false, now
 		}
 	}
+	w.nodes[id] = life{since: now}
 }
 
-// detect adds to r how the ongoing crash of id was detected by the nodes that have been up throughout.
-func (w *Watch) detect(id sim.NodeID, r *Report) {
-	crash := w.nodes[id]
-	if !crash.down || crash.since < w.since {
-		return
+// appendDetection appends the time from a crash until its detection, if the pair's target is down and its monitor has
+// been up throughout. The interval is open if the monitor still trusts the target.
+func (w *Watch) appendDetection(list measure.Intervals, h *history, now sim.Time) measure.Intervals {
+	crash := w.nodes[h.of]
+	monitor := w.nodes[h.by]
+	if !crash.down || monitor.down || monitor.since > crash.since {
+		return list
 	}
+	until := sim.Never
+	if h.suspected {
+		until = h.changed
+	}
+	return append(list, measure.Between(crash.since, until, now))
+}
+
+// detections returns the detections up to end. Ongoing crashes are counted in their current state.
+func (w *Watch) detections(end sim.Time) measure.Intervals {
+	list := slices.Clone(w.detected)
 	for i := range w.pairs {
-		h := &w.pairs[i]
-		switch by := w.nodes[h.by]; {
-		case h.of != id || by.down || by.since > crash.since:
-		case h.suspected:
-			r.Detections = append(r.Detections, max(0, h.changed.Sub(crash.since)))
-		default:
-			r.Undetected++
-		}
+		list = w.appendDetection(list, &w.pairs[i], end)
 	}
+	return list.After(w.since)
 }
 
 func (w *Watch) onSuspected(h *history, now sim.Time) {
@@ -160,12 +178,13 @@ func (w *Watch) onTrusted(h *history, now sim.Time) {
 }
 
 // Report returns the measurements. Ongoing crashes are counted in their current state.
-func (w *Watch) Report() Report {
+func (w *Watch) Report() Report { return w.reportAt(w.now) }
+
+func (w *Watch) reportAt(end sim.Time) Report {
+	detections := w.detections(end)
 	r := w.report
-	r.Detections = slices.Clone(r.Detections)
-	for id := range w.nodes {
-		w.detect(sim.NodeID(id), &r)
-	}
+	r.Detections = detections.Complete()
+	r.Undetected = len(detections) - detections.Ends()
 	return r
 }
 

@@ -61,6 +61,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
+		ServesAt:   consensus.ServesAt,
 		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, 2*p.ElectionMin),

@@ -54,6 +54,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Moments:    []sim.Property{HalfKnow()},
 		Assumes:    declare.Benign(),
 		Warnings:   declare.IgnoredIf(p.Stop == string(Never), "with stop: never", "k"),
+		Watch:      func() declare.Watcher { return newRoundWatch(c) },
 	}), declare.AtLeast("gossip", 2, nodes)
 }
 

@@ -49,12 +49,16 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			return Referrer{To: 0}
 		},
 		Properties: Properties(),
-		Serving:    func(v sim.View) bool { return v.Works(0) },
+		Serving:    func(v sim.View) bool { return v.CanWrite(0) },
+		ServesAt:   ServesAtFirst,
 		Progress:   firstSteady(),
 		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
 		Assumes:    declare.Benign(),
 	}), errors.Join(cfg.Validate(), declare.AtLeast("kv", 1, nodes))
 }
+
+// ServesAtFirst is declare.Instance.ServesAt for a store that node 0 holds alone.
+func ServesAtFirst(v sim.View, server sim.NodeID) bool { return server == 0 && v.CanWrite(server) }
 
 // counting counts the commands that the server executed for clients, excluding log replay after a crash.
 func counting() declare.Counting[int] {

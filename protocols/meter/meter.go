@@ -1,6 +1,8 @@
 package meter
 
 import (
+	"slices"
+
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -62,7 +64,19 @@ func (m *Meter) Measures() []declare.Measure {
 		if _, ok := w.(declare.Beginner); !ok {
 			own = m.whole(own)
 		}
-		list = append(list, own...)
+		list = merged(list, own)
+	}
+	return list
+}
+
+// merged adds metrics to a list. One whose name is in the list replaces that entry.
+func merged(list, more []declare.Measure) []declare.Measure {
+	for _, m := range more {
+		if i := slices.IndexFunc(list, func(old declare.Measure) bool { return old.Name == m.Name }); i >= 0 {
+			list[i] = m
+		} else {
+			list = append(list, m)
+		}
 	}
 	return list
 }

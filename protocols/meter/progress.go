@@ -107,7 +107,8 @@ func (p *Progress) poll(v sim.View) error {
 	if p.again != sim.Never {
 		return nil
 	}
-	now, serves := v.Now(), p.in.Serving(v)
+	now := v.Now()
+	serves := p.in.Serving(v) || p.someDiskFull(v)
 	switch {
 	case serves:
 		p.ceased = sim.Never
@@ -126,6 +127,12 @@ func (p *Progress) poll(v sim.View) error {
 		return nil
 	}
 	return p.checkStall(v, answered, serves)
+}
+
+// someDiskFull reports whether a working server has a full disk. The servers cannot notice that and react until they
+// write, so only unanswered requests show a stall.
+func (p *Progress) someDiskFull(v sim.View) bool {
+	return slices.ContainsFunc(p.working(v), v.DiskFull)
 }
 
 // checkStall decides whether the service has stalled for too long.

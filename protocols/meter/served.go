@@ -7,6 +7,7 @@ import (
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
+	"lightcone/sim/measure"
 )
 
 // Time returns how long clients were served, and the total time in which they could have been. For each client, the
@@ -19,7 +20,7 @@ import (
 func (s *Seen) Time() (served, all time.Duration) {
 	later := make([]afterwards, s.nodes)
 	for i := range later {
-		later[i] = afterwards{answer: sim.Never, known: sim.Never}
+		later[i] = afterwards{answer: sim.Never}
 	}
 	for i := len(s.history) - 1; i >= 0; i-- {
 		o, w, l := &s.history[i], s.waits[i], &later[s.history[i].Client%s.nodes]
@@ -31,18 +32,14 @@ func (s *Seen) Time() (served, all time.Duration) {
 		if o.Outcome == check.OK && w.Length() <= s.patience || s.inFlight(i) {
 			continue
 		}
-		until := l.answer
-		if until == sim.Never {
-			until = l.waited
-		}
-		l.unserved += max(0, min(until, l.known).Sub(l.began))
-		l.known = min(l.known, l.began)
+		l.unserved = append(l.unserved, measure.Between(w.From, l.answer, l.waited))
 	}
 	for _, l := range later {
 		if l.waited > 0 {
 			asked := max(0, l.waited.Sub(l.began))
 			if l.answer != sim.Never { // a client that never got a response was not served between its operations either
-				served += max(0, asked-l.unserved)
+				unserved := l.unserved.Union().After(s.from).Total()
+				served += max(0, asked-unserved.Duration)
 			}
 			all += asked
 		}
@@ -69,8 +66,7 @@ func AnswersTake(h check.History, waits []kv.Wait) time.Duration {
 type afterwards struct {
 	answer sim.Time // time of the first response
 	waited sim.Time // when the client last waited for a response
-	known  sim.Time // the unserved time from here on is already counted
 	began  sim.Time // when the operation was due
 
-	unserved time.Duration
+	unserved measure.Intervals
 }

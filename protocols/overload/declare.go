@@ -9,6 +9,7 @@ import (
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Params are the parameters of "overload".
@@ -71,7 +72,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		},
 		Properties: cfg.Properties(),
 		Watch:      func() declare.Watcher { return outageWatch{NewWatch(p.Good)} },
-		Serving:    func(v sim.View) bool { return v.Works(0) },
+		Serving:    func(v sim.View) bool { return v.CanWrite(0) },
+		ServesAt:   kv.ServesAtFirst,
 		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
 		Assumes:    declare.Benign(),
 	}), errors.Join(p.validate(), declare.AtLeast("overload", 1, nodes))
@@ -135,7 +137,7 @@ func measures(p *declare.Period[counted], workers int) []declare.Measure {
 type outageWatch struct{ *Watch }
 
 // Begin discards everything measured so far.
-func (w outageWatch) Begin(now sim.View) { w.Watch.Begin(now.Now(), !now.Works(0)) }
+func (w outageWatch) Begin(now sim.View) { w.Watch.Begin(now.Now(), false) }
 
 // Measures returns the outage metrics at the end of the run, or nil if there was no outage.
 func (w outageWatch) Measures(end sim.View) []declare.Measure {
@@ -148,13 +150,18 @@ func (w outageWatch) Measures(end sim.View) []declare.Measure {
 		m.Value = value
 		return m
 	}
-	recovered, after := 0.0, math.NaN()
-	if r.Recovered {
-		recovered, after = 1, r.After.Seconds()
+	recovered := of("recovered", "of runs", 0)
+	switch {
+	case r.Recovered:
+		recovered.Value = 1
+	case r.Undecided:
+		recovered.Value = math.NaN()
+		recovered.Note = "the run ends too soon after the outage to tell whether the server recovered; raise the duration"
 	}
+	recovery := measure.Interval{Span: measure.Span{From: r.To, To: r.To.Add(r.After)}, Open: !r.Recovered}
 	return []declare.Measure{
-		of("recovered", "of runs", recovered),
-		of("time to recover", "s", after),
+		recovered,
+		declare.Duration("time to recover", "s", recovery.Observed()),
 		of("served before the outage", "of operations", r.Served[0]),
 		of("served during the outage", "of operations", r.Served[1]),
 		of("served after the outage", "of operations", r.Served[2]),

@@ -2,11 +2,13 @@ package overload
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
+	"lightcone/sim/measure"
 )
 
 // Second holds the counts for one second of a run.
@@ -23,12 +25,9 @@ type Watch struct {
 	Good    time.Duration
 	Seconds []Second
 
-	open     map[operation]sim.Time // when each pending operation was issued
-	troubled bool
-	from, to sim.Time            // the first and the last fault
-	still    map[sim.NodeID]bool // nodes that are down or paused
-	cuts     int                 // number of active network cuts
-	begin    int                 // the first second that counts
+	open   map[operation]sim.Time // when each pending operation was issued
+	faults measure.FaultWatch
+	from   sim.Time // the end of the warm-up
 }
 
 // operation identifies a client's operation.
@@ -39,19 +38,15 @@ type operation struct {
 
 // NewWatch returns an observer for one run.
 func NewWatch(good time.Duration) *Watch {
-	return &Watch{Good: good, open: map[operation]sim.Time{}, still: map[sim.NodeID]bool{}}
+	return &Watch{Good: good, open: map[operation]sim.Time{}}
 }
 
 // Wants selects notes, sends and faults.
 func (w *Watch) Wants(k sim.Kind) bool { return k == sim.Note || k == sim.Send || k >= sim.Crashed }
 
 // Begin excludes everything before the next full second from the report. An outage that is over no longer counts, and
-// one that is in progress counts from now.
-func (w *Watch) Begin(now sim.Time, outage bool) {
-	const second = sim.Time(time.Second)
-	w.begin = int((now + second - 1) / second)
-	w.troubled, w.from, w.to = outage, now, now
-}
+// one that is in progress counts from now. The watch sees the faults itself, so it ignores the second argument.
+func (w *Watch) Begin(now sim.Time, _ bool) { w.from = now }
 
 // Observe counts an event.
 func (w *Watch) Observe(e *sim.Event) {
@@ -66,21 +61,8 @@ func (w *Watch) Observe(e *sim.Event) {
 	case kv.Returned:
 		w.onReturned(e, v)
 	}
-	if e.Kind >= sim.Crashed {
-		if !w.troubled {
-			w.troubled, w.from = true, e.Time
-		}
-		w.to = e.Time
-		switch e.Kind {
-		case sim.Crashed, sim.Paused:
-			w.still[e.Node] = true
-		case sim.Recovered, sim.Resumed:
-			delete(w.still, e.Node)
-		case sim.CutMade:
-			w.cuts++
-		case sim.CutHealed:
-			w.cuts--
-		}
+	if w.faults.Wants(e.Kind) {
+		w.faults.Observe(e)
 	}
 }
 
@@ -110,9 +92,9 @@ const (
 	Settled = 5 // seconds
 )
 
-// Report describes the effects of an outage, which lasts from a run's first fault to its last, or to the end of the run
-// if a fault is still active. Only whole seconds count. The final seconds are excluded if their operations may still be
-// answered in time. A share with a denominator of 0 is NaN.
+// Report describes the effects of an outage, which lasts from a run's first fault to its last harmful one, or to the
+// end of the run if a fault is still active. Only whole seconds count. The final seconds are excluded if their
+// operations may still be answered in time. A share with a denominator of 0 is NaN.
 type Report struct {
 	Outage    bool
 	From, To  sim.Time
@@ -120,24 +102,26 @@ type Report struct {
 	Served    [3]float64    // share of operations served, among those issued before, during and after the outage
 	Peak      float64       // 1 plus the peak retry rate since the outage began, divided by Before
 	Amplified float64       // attempts per operation after the outage
-	Recovered bool          // at least the last Settled seconds were healthy
+	Recovered bool          // the last Settled seconds were healthy, or all seconds after the outage
+	Undecided bool          // the outage is over, but the run ended too soon to tell whether the server recovered
 	After     time.Duration // time from the end of the outage to the end of the last unhealthy second; 0 if there is none
 }
 
 // Report returns the effects of the outage in a run that ended at the given time.
 func (w *Watch) Report(end sim.Time) Report {
 	const second = sim.Time(time.Second)
-	lasts := w.to
-	if len(w.still)+w.cuts > 0 {
-		lasts = end
-	}
-	r := Report{Outage: w.troubled, From: w.from, To: lasts}
 	judged := min(len(w.Seconds), max(0, int((end-sim.Time(w.Good))/second)))
-	from, to := min(int(w.from/second), judged), min(int((lasts+second-1)/second), judged)
-	if !w.troubled {
+	faults := w.withoutHarmless(w.faults.Intervals(measure.Span{From: w.from, To: end}), judged)
+	r := Report{Outage: len(faults) > 0}
+	if r.Outage {
+		r.From = faults[0].From
+		r.To = faults[len(faults)-1].To
+	}
+	from, to := min(int(r.From/second), judged), min(int((r.To+second-1)/second), judged)
+	if !r.Outage {
 		from, to = judged, judged
 	}
-	begin := min(w.begin, judged)
+	begin := min(int((w.from+second-1)/second), judged)
 	from, to = max(from, begin), max(to, begin)
 	half := from - (from-begin+1)/2
 	before := sum(w.Seconds[half:from])
@@ -145,7 +129,7 @@ func (w *Watch) Report(end sim.Time) Report {
 	r.Before = float64(before.Attempts) / float64(from-half)
 	r.Served = [3]float64{before.share(), during.share(), after.share()}
 	r.Amplified = float64(after.Attempts) / float64(after.Asked)
-	if !w.troubled {
+	if !r.Outage {
 		r.Peak = math.NaN()
 		return r
 	}
@@ -153,16 +137,34 @@ func (w *Watch) Report(end sim.Time) Report {
 	for i := from; i < judged; i++ {
 		s := &w.Seconds[i]
 		r.Peak = max(r.Peak, 1+float64(s.Attempts-s.Asked)/r.Before)
-		if i >= to && float64(s.Served) < float64(Enough*float64(s.Asked)) {
+		if i >= to && s.unhealthy() {
 			last = i
 		}
 	}
-	r.Recovered = judged-1-last >= Settled
+	healthy := judged - 1 - last // seconds at the end
+	r.Recovered = healthy >= Settled || healthy > 0 && last < to
+	r.Undecided = !r.Recovered && !faults[len(faults)-1].Open && judged-to < Settled
 	if last >= to {
-		r.After = (sim.Time(last+1) * second).Sub(lasts)
+		r.After = (sim.Time(last+1) * second).Sub(r.To)
 	}
 	return r
 }
+
+// withoutHarmless removes the later faults from whose start on all seconds were healthy, so that they do not reset the
+// time to recover. Only the given number of seconds can be judged.
+func (w *Watch) withoutHarmless(faults measure.Intervals, judged int) measure.Intervals {
+	for len(faults) > 1 {
+		last := len(faults) - 1
+		start := int(faults[last].From / sim.Time(time.Second))
+		if start >= judged || slices.ContainsFunc(w.Seconds[start:judged], Second.unhealthy) {
+			break
+		}
+		faults = faults[:last]
+	}
+	return faults
+}
+
+func (s Second) unhealthy() bool { return float64(s.Served) < float64(Enough*float64(s.Asked)) }
 
 func sum(list []Second) (t Second) {
 	for _, s := range list {

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Params are the parameters of "primary-backup".
@@ -63,6 +64,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Watch:      func() declare.Watcher { return &failoverWatch{NewWatch()} },
 		Serving:    cfg.Serving,
 		Progress:   cfg.resolved().progress(),
+		ServesAt:   servesAt,
 		Promises:   promises(cfg),
 		Assumes:    cfg.assumptions(),
 		Warnings:   cfg.warnings(),
@@ -117,26 +119,18 @@ func (w *failoverWatch) Begin(now sim.View) { w.Watch.Begin(now.Now()) }
 
 func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	r := w.Report(v.Now())
+	measured := measure.Span{From: w.from, To: v.Now()}
+	overlap := w.overlap.Intervals(measured).Total()
+	// A stale primary can go on losing writes.
+	losing := overlap.AtLeast && r.Lost > 0
 	return []declare.Measure{
-		seconds("two primaries", r.Overlap),
+		declare.Duration("two primaries", "s", overlap),
 		declare.Count("writes acknowledged", "writes", r.Acknowledged),
 		declare.Count("writes acknowledged by a stale primary", "writes", r.Contested),
 		declare.Count("writes lost", "writes", r.Lost),
-		seconds("recovery point", r.Reach),
-		meanSeconds("takeover", r.Takeovers),
-		meanSeconds("downtime", r.Downtimes),
-		seconds("longest time without a write", r.Gap),
+		declare.Duration("recovery point", "s", measure.Length{Duration: r.Reach, AtLeast: losing}),
+		declare.MeanDuration("takeover", "s", w.outages.takeover.Intervals(measured)),
+		declare.MeanDuration("downtime", "s", w.outages.downtimes(measured)),
+		declare.Duration("longest time without a write", "s", w.outages.longestGap(measured)),
 	}
-}
-
-// seconds returns a Measure of one duration.
-func seconds(name string, d time.Duration) declare.Measure {
-	m := declare.Count(name, "s", 0)
-	m.Value = d.Seconds()
-	return m
-}
-
-// meanSeconds returns the mean of successive durations, or NaN if there are none.
-func meanSeconds(name string, all []time.Duration) declare.Measure {
-	return declare.Successive(name, "s", len(all), func(i int) float64 { return all[i].Seconds() })
 }

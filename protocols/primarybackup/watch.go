@@ -4,21 +4,22 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Watch is an observer that measures the effects of failovers: downtime, lost writes and overlapping primaries. It can
 // observe several runs in turn, and keeps the report of the last.
 type Watch struct {
-	nodes    []watched
-	last     uint64   // ID of the latest event
-	since    sim.Time // the nodes' states have been unchanged since this time
-	report   Report
-	losses   losses
-	newest   Number     // the latest view in which a primary has served
-	primary  sim.NodeID // that view's primary
-	down     sim.Time   // when the serving primary went down; sim.Never if none did, or a write has been acknowledged since
-	vacant   sim.Time   // like down, but reset as soon as any primary serves
-	previous sim.Time   // when the last write was acknowledged
+	nodes   []watched
+	last    uint64   // ID of the latest event
+	from    sim.Time // the end of the warm-up
+	report  Report
+	losses  losses
+	newest  Number            // the latest view in which a primary has served
+	primary sim.NodeID        // that view's primary
+	overlap measure.Stopwatch // runs while several nodes would accept writes
+	outages outages
+	stepped bool // the watch sees the world, and not only its events
 }
 
 // watched is the watch's state for a node.
@@ -30,26 +31,41 @@ type watched struct {
 func (n watched) accepts() bool { return n.serving && !n.paused }
 
 // Report holds a Watch's measurements. Lost is based on the log, so it omits a write whose entry is present but has no
-// effect because a failover lost its session's registration.
+// effect because a failover lost its session's registration. Takeovers and Downtimes list only the failovers that
+// finished.
 type Report struct {
 	Overlap      time.Duration   // how long two or more nodes would have accepted writes
 	Acknowledged int             // acknowledged writes, counting retries once
 	Contested    int             // writes acknowledged by a node while a later primary served
 	Lost         int             // acknowledged writes missing from the latest primary's log: never received, or overwritten
 	Reach        time.Duration   // RPO: the longest span of lost writes, from the first until its primary failed or made its last write
-	Takeovers    []time.Duration // time from the failure of a serving primary until another serves
+	Takeovers    []time.Duration // time from a failure that stops writes until a primary can serve
 	Downtimes    []time.Duration // RTO: time from that failure until a write is acknowledged
-	Gap          time.Duration   // the longest time between two acknowledgments
+	Gap          time.Duration   // the longest time without an acknowledgment
+	Unfinished   time.Duration   // how long the run had gone without a write since a failure, when it ended
 }
 
 // NewWatch returns an observer for sim.Config.Observers.
 func NewWatch() *Watch {
-	return &Watch{losses: losses{entries: map[Position]write{}, acked: map[write]bool{}}, primary: sim.Nobody, down: sim.Never, vacant: sim.Never}
+	return &Watch{losses: losses{entries: map[Position]write{}, acked: map[write]bool{}}, primary: sim.Nobody}
 }
 
-// Wants selects node starts, notes, disk writes, crashes, pauses and resumptions.
+// Wants selects node starts, notes, disk writes and faults.
 func (w *Watch) Wants(k sim.Kind) bool {
-	return k == sim.Init || k == sim.Note || k == sim.Persist || k == sim.Crashed || k == sim.Paused || k == sim.Resumed
+	return k == sim.Init || k == sim.Note || k == sim.Persist || k >= sim.Crashed
+}
+
+// Stepped checks whether a client's write could be acknowledged now.
+func (w *Watch) Stepped(v sim.View) {
+	w.stepped = true
+	available := false
+	for id := range sim.NodeID(len(w.nodes)) {
+		if w.nodes[id].serving && servesAt(v, id) {
+			servers := v.Process(id).(*Replica).cfg.Servers
+			available = available || v.Accessible(id, servers)
+		}
+	}
+	w.outages.update(v.Now(), available)
 }
 
 // Observe records an event.
@@ -58,6 +74,7 @@ func (w *Watch) Observe(e *sim.Event) {
 		*w = *NewWatch()
 	}
 	w.last = e.ID
+	w.outages.observe(e)
 	if e.Node == sim.Nobody {
 		return
 	}
@@ -69,8 +86,8 @@ func (w *Watch) Observe(e *sim.Event) {
 	case sim.Crashed, sim.Paused:
 		w.onFailure(n, e)
 	case sim.Resumed:
-		w.pass(e.Time)
 		n.paused = false
+		w.countPrimaries(e.Time)
 	case sim.Persist:
 		if latest := e.Node == w.primary; latest || n.serving {
 			w.losses.persisted(e, latest)
@@ -80,52 +97,46 @@ func (w *Watch) Observe(e *sim.Event) {
 		case Serving:
 			w.onServing(e.Node, e.Time, v)
 		case Stopped:
-			w.pass(e.Time)
 			n.serving, n.ended = false, e.Time
+			w.countPrimaries(e.Time)
 		case Acknowledged:
 			w.onAcknowledged(e, v.At)
 		}
 	}
 }
 
-// Begin discards everything measured so far, including acknowledged writes and any failover in progress.
+// Begin ends the warm-up, and discards the writes that were acknowledged so far.
 func (w *Watch) Begin(now sim.Time) {
-	w.pass(now)
+	w.from = now
 	w.report, w.losses.acks = Report{}, nil
-	w.down, w.vacant = sim.Never, sim.Never
 }
 
-// pass accounts for the time up to now, during which no node changed state.
-func (w *Watch) pass(now sim.Time) {
+// countPrimaries is called whenever a node starts or stops accepting writes.
+func (w *Watch) countPrimaries(now sim.Time) {
 	accepting := 0
 	for i := range w.nodes {
 		if w.nodes[i].accepts() {
 			accepting++
 		}
 	}
-	if accepting > 1 {
-		w.report.Overlap += now.Sub(w.since)
+	w.overlap.Set(now, accepting > 1)
+	if !w.stepped { // the caller forwards only events, which do not show whether links deliver
+		w.outages.update(now, accepting > 0)
 	}
-	w.since = now
 }
 
 func (w *Watch) onFailure(n *watched, e *sim.Event) {
-	w.pass(e.Time)
 	if n.accepts() {
 		n.ended = e.Time
-		w.down, w.vacant = min(w.down, e.Time), min(w.vacant, e.Time)
 	}
 	n.paused = e.Kind == sim.Paused
 	n.serving = n.serving && n.paused
+	w.countPrimaries(e.Time)
 }
 
 func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
-	w.pass(now)
 	w.nodes[id].serving = true
-	if w.vacant != sim.Never {
-		w.report.Takeovers = append(w.report.Takeovers, now.Sub(w.vacant))
-		w.vacant = sim.Never
-	}
+	w.countPrimaries(now)
 	if v.Number <= w.newest {
 		return
 	}
@@ -134,14 +145,6 @@ func (w *Watch) onServing(id sim.NodeID, now sim.Time, v Serving) {
 }
 
 func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
-	if w.report.Acknowledged > 0 {
-		w.report.Gap = max(w.report.Gap, e.Time.Sub(w.previous))
-	}
-	w.previous = e.Time
-	if w.down != sim.Never {
-		w.report.Downtimes = append(w.report.Downtimes, e.Time.Sub(w.down))
-		w.down = sim.Never
-	}
 	first, stale := w.losses.acknowledged(e, at, e.Node == w.primary)
 	if first {
 		w.report.Acknowledged++
@@ -153,8 +156,16 @@ func (w *Watch) onAcknowledged(e *sim.Event, at Position) {
 
 // Report returns the measurements up to end.
 func (w *Watch) Report(end sim.Time) Report {
-	c := *w
-	c.pass(end)
-	c.report.Lost, c.report.Reach = w.losses.count()
-	return c.report
+	measured := measure.Span{From: w.from, To: end}
+	downtimes := w.outages.downtimes(measured)
+	r := w.report
+	r.Lost, r.Reach = w.losses.count()
+	r.Overlap = w.overlap.Intervals(measured).Total().Duration
+	r.Takeovers = w.outages.takeover.Intervals(measured).Complete()
+	r.Downtimes = downtimes.Complete()
+	r.Gap = w.outages.longestGap(measured).Duration
+	if n := len(downtimes); n > 0 && downtimes[n-1].Open {
+		r.Unfinished = downtimes[n-1].Length()
+	}
+	return r
 }

@@ -71,6 +71,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/2),
 		Assumes:     p.assumptions(),
 		Warnings:    p.warnings(),
+		ServesAt:    c.ServesAt,
 	}), nil
 }
 

@@ -15,12 +15,22 @@ func (c Config) Serving(v sim.View) bool {
 	return false
 }
 
+// ServesAt is like [Config.Serving], for requests that are sent to the given server.
+func (c Config) ServesAt(v sim.View, id sim.NodeID) bool {
+	return v.Works(id) && c.coordinates(v, c.ring(), id)
+}
+
+// stores reports whether a coordinator can have a replica store a write.
+func stores(v sim.View, coordinator, replica sim.NodeID) bool {
+	return v.Reaches(coordinator, replica) && v.CanWrite(replica)
+}
+
 func (c Config) coordinates(v sim.View, r ring, id sim.NodeID) bool {
 	for span := range r.ranges {
 		var got Set
 		spare := 0
 		for i := range r.servers {
-			switch reached := v.Reaches(id, r.server(span, i)); {
+			switch reached := stores(v, id, r.server(span, i)); {
 			case reached && i < r.replicas:
 				got = got.With(i)
 			case reached && c.Sloppy:
@@ -60,13 +70,21 @@ func (c ABDConfig) Serving(v sim.View) bool {
 	return some
 }
 
+// ServesAt is like [ABDConfig.Serving], for requests that are sent to the given server.
+func (c ABDConfig) ServesAt(v sim.View, id sim.NodeID) bool {
+	if c.SingleWriter && id != 0 {
+		return false
+	}
+	return c.withDefaults().coordinates(v, id) && (!c.Home || c.Serving(v))
+}
+
 func (c ABDConfig) coordinates(v sim.View, id sim.NodeID) bool {
 	if !v.Works(id) {
 		return false
 	}
 	var got Set
 	for other := range sim.NodeID(c.Servers) {
-		if v.Reaches(id, other) {
+		if stores(v, id, other) {
 			got = got.With(int(other))
 		}
 	}

@@ -75,7 +75,9 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
+		ServesAt:   consensus.ServesAt,
 		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
+		Watch:      func() declare.Watcher { return &commitWatch{leaders: make([]proposals, nodes)} },
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, p.ElectionMax),
 		Promises:   promises(p),
@@ -150,7 +152,7 @@ func measures(c *declare.Period[counted], p Params, servers int) []declare.Measu
 		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
 		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
 		each,
-		// from the proposal of a command to its commit, on the leader's clock
+		// from the proposal of a command to its commit, on the leader's clock; in an observed run, commitWatch replaces it
 		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
 			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
 		}),

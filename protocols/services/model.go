@@ -17,7 +17,6 @@ type Model struct {
 	services []*service
 	users    *service
 	edges    []*edge
-	needs    []need
 }
 
 // service is a Service with its defaults, its nodes and its calls.
@@ -100,7 +99,6 @@ func New(s System) (*Model, error) {
 			e.mayCancel()
 		}
 	}
-	m.require(m.users, make([]bool, len(m.services)))
 	return m, nil
 }
 

@@ -2,49 +2,81 @@ package services
 
 import "lightcone/sim"
 
-// need is the number of a service's instances that must work for every operation to succeed.
-type need struct {
-	service *service
-	least   int // 0 means all
-}
-
-// require records the instances that a service's calls need, transitively.
-func (m *Model) require(s *service, seen []bool) {
-	for _, e := range s.edges {
-		if e.NoWait || e.Fallback != "" || e.chance == 0 {
-			continue
-		}
-		n := need{e.to, 1}
-		if e.Each && e.Need > 0 {
-			n.least = e.Need
-		} else if (e.Each || e.to.Balancer == Hash) && e.to.Health == nil {
-			n.least = 0
-		}
-		m.needs = append(m.needs, n)
-		if !seen[e.to.index] {
-			seen[e.to.index] = true
-			m.require(e.to, seen)
+// Serving reports whether every operation of some user can succeed. Each call that an operation may wait for without a
+// fallback needs an instance that the caller can reach, and that can serve in turn. For shards and fan-outs, all required
+// instances must serve. Serving ignores load.
+func (m *Model) Serving(v sim.View) bool {
+	s := dependencies{view: v, known: map[sim.NodeID]bool{}}
+	for _, user := range m.users.nodes {
+		if s.callsSucceed(m.users, user) {
+			return true
 		}
 	}
+	return len(m.users.nodes) == 0
 }
 
-// Serving reports whether every service that an operation may wait for without a fallback has a working instance. For
-// shards and fan-outs, all required instances must work. Serving ignores load.
-func (m *Model) Serving(v sim.View) bool {
-	for _, n := range m.needs {
-		warm, working := n.service.nodes, 0
-		if n.service.Scale != nil {
-			stored, _ := v.Durable(n.service.controller(), sizeKey)
-			warm = n.service.groupFrom(stored)
-		}
-		for _, id := range warm {
-			if v.Works(id) {
-				working++
-			}
-		}
-		if working < min(n.least, len(warm)) || n.least == 0 && working < len(warm) {
+// Passive implements measure.Passive, since Serving reads no state of an instance.
+func (*instance) Passive() {}
+
+// dependencies finds the instances that can serve at one moment.
+type dependencies struct {
+	view  sim.View
+	known map[sim.NodeID]bool // whether each instance that was visited can serve
+}
+
+// serves reports whether a request that arrives at an instance can succeed.
+func (s *dependencies) serves(of *service, id sim.NodeID) bool {
+	if serves, ok := s.known[id]; ok {
+		return serves
+	}
+	works := s.view.CanRespond(id) && (!of.writesToDisk() || s.view.CanWrite(id))
+	s.known[id] = works // ends the recursion if the calls form a cycle
+	s.known[id] = works && s.callsSucceed(of, id)
+	return s.known[id]
+}
+
+// writesToDisk reports whether some responses of the service wait for a disk write.
+func (s *service) writesToDisk() bool {
+	return s.Store || s.Messages != nil || s.Effects != "" || s.Job != nil && s.Job.Every > 0
+}
+
+// callsSucceed reports whether all calls on which a caller's requests depend can succeed.
+func (s *dependencies) callsSucceed(of *service, caller sim.NodeID) bool {
+	for _, e := range of.edges {
+		optional := e.NoWait || e.Fallback != "" || e.chance == 0
+		if !optional && !s.callSucceeds(e, caller) {
 			return false
 		}
 	}
 	return true
+}
+
+func (s *dependencies) callSucceeds(e *edge, caller sim.NodeID) bool {
+	group := e.to.nodes
+	if e.to.Scale != nil {
+		stored, _ := s.view.Durable(e.to.controller(), sizeKey)
+		group = e.to.groupFrom(stored)
+	}
+	missing := 1
+	needsAll := e.Each || e.to.Balancer == Hash
+	if e.Each && e.Need > 0 {
+		missing = min(e.Need, len(group))
+		needsAll = false
+	}
+	for _, id := range group {
+		if s.view.Linked(caller, id) && s.serves(e.to, id) {
+			missing--
+		} else if needsAll && !s.failsHealthChecks(e.to, id) {
+			return false
+		}
+		if missing <= 0 && !needsAll {
+			break
+		}
+	}
+	return missing <= 0
+}
+
+// failsHealthChecks reports whether health checks will take an instance out, so that others get its share.
+func (s *dependencies) failsHealthChecks(of *service, id sim.NodeID) bool {
+	return of.Health != nil && !(s.view.Works(id) && s.view.Linked(of.controller(), id))
 }

@@ -1,5 +1,14 @@
-// Package measure is plumbing for metrics: it measures a service's availability during a run. It records when the
-// service was down and which faults were active, what its clients saw, and what random probes would have found.
+// Package measure times intervals in a run, and measures a service's availability.
+//
+// # Intervals
+//
+// A metric of the form "from X until Y" is an observer with a [Stopwatch], or a [Goal] if X is the start of the run.
+// Both return an [Interval] for each occurrence, in true time. [Intervals] cuts them at the warm-up, merges overlaps, and
+// computes statistics that are marked if they are only lower bounds. The functions declare.Duration and
+// declare.MeanDuration turn those into metrics. See the example of [Stopwatch], and docs/reference-metrics.md for the
+// rules.
+//
+// # Availability
 //
 // A [Track] follows a predicate that is true while the service can serve. It attaches to the run as a property that
 // never fails and as an observer of faults, so it does not change the run:
@@ -41,7 +50,7 @@
 //
 // # Assumptions
 //
-// The predicate may depend on the processes, on which nodes are up or paused, and on cuts. It must not depend on
+// The predicate may depend on the processes, and on the faults that sim.View reports. It must not depend on
 // anything that changes between events, such as a clock. For a process that is sim.Versioned, the predicate is
 // reevaluated only when the version changes.
 //

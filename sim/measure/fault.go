@@ -22,6 +22,39 @@ func (f Fault) String() string { return f.Text }
 // stops reports whether the fault stops its node.
 func (f Fault) stops() bool { return f.kind == sim.Crashed || f.kind == sim.Paused }
 
+// StartsFault reports whether an event starts a fault that can stop or slow a service. Clock faults do not count.
+func StartsFault(e *sim.Event) bool {
+	switch e.Kind {
+	case sim.Crashed, sim.Paused, sim.CutMade:
+		return true
+	}
+	return e.Impairment.Starts() && e.Impairment.Type != sim.Drifting
+}
+
+// FaultWatch is an observer whose stopwatch runs while any fault is active, as [StartsFault] defines faults. The zero
+// FaultWatch is ready for one run.
+type FaultWatch struct {
+	Stopwatch
+	faults Track
+}
+
+// Wants selects the fault events.
+func (w *FaultWatch) Wants(k sim.Kind) bool { return w.faults.Wants(k) }
+
+// Observe records the start or end of a fault.
+func (w *FaultWatch) Observe(e *sim.Event) {
+	if e.Impairment != nil && e.Impairment.Type == sim.Drifting {
+		return
+	}
+	w.faults.Observe(e)
+	w.Set(e.Time, len(w.faults.active) > 0)
+}
+
+// linksMayFail reports whether any fault other than a crash or a pause is active. It saves testing every link.
+func (t *Track) linksMayFail() bool {
+	return slices.ContainsFunc(t.active, func(f Fault) bool { return !f.stops() })
+}
+
 // node records when one node was down or paused.
 type node struct{ down, paused []Span }
 
@@ -74,7 +107,9 @@ func (t *Track) heal(e *sim.Event) {
 }
 
 func (t *Track) begin(e *sim.Event, text string) {
-	t.start(e.Time)
+	if StartsFault(e) {
+		t.start(e.Time)
+	}
 	t.ended, t.last = false, text
 	name := e.Text
 	if e.Impairment != nil {

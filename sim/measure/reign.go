@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"lightcone/sim"
@@ -16,16 +17,15 @@ type Reign struct {
 
 // ReignWatch is an observer that records which nodes hold a role, and when. A node loses the role when it crashes.
 type ReignWatch struct {
-	role   string
-	open   map[sim.NodeID]sim.Time
-	reigns []Reign
-	last   map[sim.NodeID]string
-	Begun  map[string]int // the number of times that each role was taken
+	role  string
+	holds []Stopwatch // by node
+	last  map[sim.NodeID]string
+	Begun map[string]int // the number of times that each role was taken
 }
 
 // NewReignWatch returns an observer for the given role. Use a new one for each run.
 func NewReignWatch(role string) *ReignWatch {
-	return &ReignWatch{role: role, open: map[sim.NodeID]sim.Time{}, last: map[sim.NodeID]string{}, Begun: map[string]int{}}
+	return &ReignWatch{role: role, last: map[sim.NodeID]string{}, Begun: map[string]int{}}
 }
 
 // Wants selects status changes and crashes.
@@ -33,13 +33,16 @@ func (w *ReignWatch) Wants(k sim.Kind) bool { return k == sim.BadgeSet || k == s
 
 // Observe records the start or end of a reign.
 func (w *ReignWatch) Observe(e *sim.Event) {
-	from, reigns := w.open[e.Node]
-	switch has := e.Kind == sim.BadgeSet && e.Role == w.role; {
-	case has && !reigns:
-		w.open[e.Node] = e.Time
-	case !has && reigns:
-		delete(w.open, e.Node)
-		w.reigns = append(w.reigns, Reign{e.Node, from, e.Time})
+	if e.Node == sim.Nobody {
+		return
+	}
+	for int(e.Node) >= len(w.holds) {
+		w.holds = append(w.holds, Stopwatch{})
+	}
+	if e.Kind == sim.BadgeSet && e.Role == w.role {
+		w.holds[e.Node].Start(e.Time)
+	} else {
+		w.holds[e.Node].Stop(e.Time)
 	}
 	if e.Kind == sim.BadgeSet && e.Role != w.last[e.Node] {
 		w.Begun[e.Role]++
@@ -49,12 +52,15 @@ func (w *ReignWatch) Observe(e *sim.Event) {
 
 // Settle ends the reigns that last until the end of the run, and returns all reigns sorted by start time.
 func (w *ReignWatch) Settle(end sim.Time) []Reign {
-	for id, from := range w.open { //det:ok sorted below
-		w.reigns = append(w.reigns, Reign{id, from, end})
+	var reigns []Reign
+	for id := range w.holds {
+		w.holds[id].Stop(end)
+		for _, i := range w.holds[id].Intervals(Span{0, end}) {
+			reigns = append(reigns, Reign{sim.NodeID(id), i.From, i.To})
+		}
 	}
-	clear(w.open)
-	slices.SortFunc(w.reigns, func(a, b Reign) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Node, b.Node)) }) //det:ok a node begins one reign at a time
-	return w.reigns
+	sort.SliceStable(reigns, func(a, b int) bool { return reigns[a].From < reigns[b].From })
+	return reigns
 }
 
 // Overlap returns the total time before end during which no node held the role, and during which several did.

@@ -2,23 +2,11 @@ package measure
 
 import (
 	"math"
+	"sort"
 	"time"
 
 	"lightcone/sim"
 )
-
-// Span is the half-open period [From, To).
-type Span struct{ From, To sim.Time }
-
-// Length returns the duration of the span.
-func (s Span) Length() time.Duration { return s.To.Sub(s.From) }
-
-// clip returns the part of s within t, which may be empty.
-func (s Span) clip(t Span) Span {
-	s = Span{max(s.From, t.From), min(s.To, t.To)}
-	s.To = max(s.From, s.To)
-	return s
-}
 
 // Part is a segment of an outage, with its attributed cause.
 type Part struct {
@@ -48,25 +36,29 @@ type Report struct {
 	Outages   []Outage // in time order
 	Nodes     []Node   // the servers, by node ID
 	Transient Span     // the warm-up period that was skipped
+
+	// Degradations names the kinds of faults that were active while the service counted as up, and whose effect the
+	// report leaves out. See sim.View.Degradations.
+	Degradations []string
 }
 
 // Report returns the measurements up to end, which is the end of the run.
 func (t *Track) Report(end sim.Time) *Report {
 	r := &Report{Span: Span{min(t.From, end), end}, Nodes: make([]Node, max(t.Servers, 0))}
 	if t.Settled {
-		r.From = min(t.settled, end)
+		r.From = t.settledAt(end)
 	}
 	if t.Begins && t.begun {
 		r.From = min(max(r.From, t.first), end)
 	}
 	r.Transient = Span{0, r.From}
-	for i, m := range t.marks {
-		until := end
-		if i+1 < len(t.marks) {
-			until = t.marks[i+1].at
-		}
-		if !m.up {
-			r.add(Span{m.at, until}, m, t.Majority > 0)
+	r.SetOutages(t.down.Intervals(Span{0, end}))
+	for i := range r.Outages {
+		t.explain(&r.Outages[i])
+	}
+	for i := range t.degraded {
+		if d := &t.degraded[i]; len(d.Intervals(r.Span)) > 0 {
+			r.Degradations = append(r.Degradations, d.name)
 		}
 	}
 	for i := range r.Nodes {
@@ -77,24 +69,53 @@ func (t *Track) Report(end sim.Time) *Report {
 	return r
 }
 
-// add adds a period during which the service did not serve.
-func (r *Report) add(s Span, m mark, accounted bool) {
-	n := len(r.Outages)
-	within := s.clip(r.Span)
-	if within.Length() == 0 {
+// settledAt returns the first time from the end of the warm-up at which the service served with all servers up.
+func (t *Track) settledAt(end sim.Time) sim.Time {
+	if healthy := t.healthy.Intervals(Span{t.From, end}); len(healthy) > 0 {
+		return healthy[0].From
+	}
+	return end
+}
+
+// explain adds the faults and the causes to an outage.
+func (t *Track) explain(o *Outage) {
+	first := sort.Search(len(t.marks), func(i int) bool { return t.marks[i].at > o.From }) - 1
+	began := first // earlier than first if the cause changed during the warm-up
+	for began > 0 && !t.marks[began-1].up {
+		began--
+	}
+	o.Blame = t.marks[began].blame
+	o.After = t.marks[began].after
+	if t.Majority == 0 {
 		return
 	}
-	if n > 0 && r.Outages[n-1].To == s.From {
-		r.Outages[n-1].To = within.To
-	} else {
-		r.Outages = append(r.Outages, Outage{Span: within, Blame: m.blame, After: m.after, Begun: s.From < r.From})
-		n++
+	for i := first; i < len(t.marks) && t.marks[i].at < o.To; i++ {
+		part := Span{t.marks[i].at, o.To}
+		if i+1 < len(t.marks) {
+			part.To = t.marks[i+1].at
+		}
+		o.Parts = append(o.Parts, Part{part.clip(o.Span), t.marks[i].term})
 	}
-	o := &r.Outages[n-1]
-	o.Open = within.To == r.To
-	if accounted {
-		o.Parts = append(o.Parts, Part{within, m.term})
+}
+
+// SetOutages replaces the report's outages with the parts of the intervals that are in the measured period.
+func (r *Report) SetOutages(down Intervals) {
+	r.Outages = nil
+	for _, i := range down.After(r.From) {
+		if i.Length() > 0 {
+			r.Outages = append(r.Outages, Outage{Span: i.Span, Begun: i.Begun, Open: i.Open})
+		}
 	}
+}
+
+// Intervals returns the outages as intervals.
+func (r *Report) Intervals() Intervals {
+	list := make(Intervals, len(r.Outages))
+	for i := range r.Outages {
+		o := &r.Outages[i]
+		list[i] = Interval{Span: o.Span, Begun: o.Begun, Open: o.Open}
+	}
+	return list
 }
 
 func clipped(all []Span, to Span) []Span {
@@ -108,13 +129,7 @@ func clipped(all []Span, to Span) []Span {
 }
 
 // Down returns the total downtime.
-func (r *Report) Down() time.Duration {
-	var sum time.Duration
-	for i := range r.Outages {
-		sum += r.Outages[i].Length()
-	}
-	return sum
-}
+func (r *Report) Down() time.Duration { return r.Intervals().Total().Duration }
 
 // DownIn returns the downtime within a span.
 func (r *Report) DownIn(s Span) time.Duration {
@@ -145,13 +160,7 @@ func (r *Report) Term(t Term) time.Duration {
 }
 
 // Longest returns the observed length of the longest outage.
-func (r *Report) Longest() time.Duration {
-	var most time.Duration
-	for i := range r.Outages {
-		most = max(most, r.Outages[i].Length())
-	}
-	return most
-}
+func (r *Report) Longest() time.Duration { return r.Intervals().Longest().Duration }
 
 // Cycles returns the alternating up and down times, starting with an up time. If the service is up at the end, up has
 // one more entry than down. open reports that the last down time has not ended. An outage that began before the
@@ -177,26 +186,11 @@ func (r *Report) MTTF() time.Duration { return r.per(r.Up(), r.Failures()) }
 
 // MTTR returns the mean time to repair: the downtime divided by the number of outages that ended. It returns -1 if none
 // ended. An open outage contributes its observed length, as in the maximum likelihood estimate for exponential times.
-// With other distributions or few outages, the result can therefore exceed the longest outage. A run's "mean time to
-// repair" metric instead averages the outages that were observed from start to end.
-func (r *Report) MTTR() time.Duration {
-	ended := 0
-	for i := range r.Outages {
-		if !r.Outages[i].Open {
-			ended++
-		}
-	}
-	return r.per(r.Down(), ended)
-}
+// With other distributions or few outages, the result can therefore exceed the longest outage.
+func (r *Report) MTTR() time.Duration { return r.per(r.Down(), r.Intervals().Ends()) }
 
 // Failures counts the outages that began during the measurement.
-func (r *Report) Failures() int {
-	n := len(r.Outages)
-	if n > 0 && r.Outages[0].Begun {
-		n--
-	}
-	return n
-}
+func (r *Report) Failures() int { return r.Intervals().Starts() }
 
 // per returns d/n, or -1 if n is 0.
 func (r *Report) per(d time.Duration, n int) time.Duration {

@@ -12,9 +12,9 @@ type Term uint8
 // The causes of downtime, for a service that needs Track.Majority servers to make a decision.
 const (
 	Unaccounted Term = iota // Track.Majority is not set
-	Quorum                  // fewer than a majority are up
+	Quorum                  // fewer than a majority are up and can write
 	Correlation             // like Quorum, but caused by simultaneous failures: had only one of those servers failed, a majority would remain
-	Partition               // a majority is up but no server reaches a majority in both directions; includes the recovery afterward
+	Partition               // a majority is up but no server reaches both a majority and a client; includes the recovery afterward
 	Failover                // a majority is up and connected, but must still detect a failure and elect a leader
 	CatchUp                 // like Failover, but after a repair: the quorum has returned, or a restarted server has disrupted it
 	terms
@@ -36,7 +36,7 @@ func Terms() []Term { return []Term{Quorum, Failover, CatchUp, Partition, Correl
 func (t *Track) term(v sim.View, n int) Term {
 	up := 0
 	for id := range sim.NodeID(t.Servers) {
-		if v.Works(id) {
+		if v.CanWrite(id) {
 			up++
 		}
 	}
@@ -79,13 +79,10 @@ func (t *Track) shared() int {
 	return count
 }
 
-// connected reports whether some server reaches a majority, including itself, in both directions.
+// connected reports whether some server reaches a client and a majority, including itself, in both directions.
 func (t *Track) connected(v sim.View) bool {
-	if t.cuts == 0 {
-		return true
-	}
 	for a := range sim.NodeID(t.Servers) {
-		if v.Works(a) && v.Reached(a, t.Servers) >= t.Majority {
+		if v.Accessible(a, t.Servers) && v.Reached(a, t.Servers) >= t.Majority {
 			return true
 		}
 	}

@@ -15,9 +15,11 @@ type Track struct {
 	Settled  bool                // also skip the time until the service next serves with all servers up
 	Begins   bool                // also skip the time before the service first serves or has a fault, so that startup is not an outage
 
-	started  bool // attached to a world
-	primed   bool // has checked the world once
-	settled  sim.Time
+	started  bool      // attached to a world
+	primed   bool      // has checked the world once
+	down     Stopwatch // runs while the service cannot serve
+	healthy  Stopwatch // runs while the service serves with all servers up; kept only for Settled
+	degraded []degradation
 	begun    bool     // the service has served or had a fault: see Begins
 	first    sim.Time // when that first happened
 	marks    []mark
@@ -28,6 +30,9 @@ type Track struct {
 	nodes    []node
 	cuts     int // the number of active cuts
 }
+
+// Passive marks a process whose state does not affect whether the service can serve. A [Track] skips its steps.
+type Passive interface{ Passive() }
 
 // Serving returns a track for a service on all nodes that is available while pred holds.
 func Serving(pred func(sim.View) bool) *Track { return &Track{Serving: pred} }
@@ -47,12 +52,12 @@ func (t *Track) Property() sim.Property {
 		if t.started { // a fork, or another world
 			return func(sim.View) error { return nil }
 		}
-		t.started, t.settled = true, sim.Never
+		t.started = true
 		return t.look
 	}}
 }
 
-// mark records a change in the service's state. The state holds until the next mark.
+// mark records a change in the service's state, for explaining outages. The state holds until the next mark.
 type mark struct {
 	at    sim.Time
 	up    bool
@@ -78,8 +83,12 @@ func (t *Track) look(v sim.View) error {
 	}
 	now := v.Now()
 	m := mark{at: now, up: t.Serving(v)}
-	if m.up && t.settled == sim.Never && now >= t.From && t.allUp(v) {
-		t.settled = now
+	if m.up == t.down.Running() || v.Touched() == sim.Nobody {
+		t.timeDegradations(v, m.up)
+	}
+	t.down.Set(now, !m.up)
+	if t.Settled {
+		t.healthy.Set(now, m.up && t.allUp(v))
 	}
 	if m.up {
 		t.start(now)
@@ -100,6 +109,25 @@ func (t *Track) look(v sim.View) error {
 	}
 	t.marks = append(t.marks, m)
 	return nil
+}
+
+// degradation times one of sim.View.Degradations while the service counts as up.
+type degradation struct {
+	name string
+	Stopwatch
+}
+
+func (t *Track) timeDegradations(v sim.View, up bool) {
+	active := v.Degradations()
+	for _, name := range active {
+		if !slices.ContainsFunc(t.degraded, func(d degradation) bool { return d.name == name }) {
+			t.degraded = append(t.degraded, degradation{name: name})
+		}
+	}
+	for i := range t.degraded {
+		d := &t.degraded[i]
+		d.Set(v.Now(), up && slices.Contains(active, d.name))
+	}
 }
 
 // start records when the service first served or had a fault.
@@ -129,12 +157,15 @@ func (t *Track) changed(v sim.View) bool {
 	if int(id) >= t.Servers {
 		return false
 	}
-	p, ok := v.Process(id).(sim.Versioned)
-	if !ok { // it is down, or has no version
+	now := version{incarnation: v.Incarnation(id), known: true}
+	switch p := v.Process(id).(type) {
+	case Passive:
+	case sim.Versioned:
+		now.number = p.Version()
+	default: // it is down, or has no version
 		t.versions[id] = version{}
 		return true
 	}
-	now := version{v.Incarnation(id), p.Version(), true}
 	if t.versions[id] == now {
 		return false
 	}
@@ -144,7 +175,7 @@ func (t *Track) changed(v sim.View) bool {
 
 func (t *Track) allUp(v sim.View) bool {
 	for id := range sim.NodeID(t.Servers) {
-		if !v.Works(id) {
+		if !v.CanWrite(id) || t.linksMayFail() && v.Reached(id, t.Servers) < t.Servers {
 			return false
 		}
 	}

@@ -64,6 +64,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		},
 		Replication: replication(p, master),
 		Promises:    []string{linearizable},
+		ServesAt:    servesAt,
 		Progress: &declare.Progress{Settles: time.Duration(2*nodes) * p.Beat, Hears: p.Beat / 2, Enough: func(v sim.View, steady func(a, b sim.NodeID) bool) bool {
 			return slices.ContainsFunc(whole, func(id sim.NodeID) bool { return v.Incarnation(id) == 0 && steady(id, master) })
 		}},

@@ -9,6 +9,7 @@ import (
 	"lightcone/protocols/classics/kit"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // The names of the properties.
@@ -40,8 +41,10 @@ func Instance(name string, nodes int, against []int, timeout time.Duration, proc
 			}.Property(Termination),
 			kit.Somebody("a site commits", func(p sim.StatusReporter) bool { role, _ := p.Badge(); return State(role) == Committed }),
 		},
-		Watch:   func() declare.Watcher { return &waiting{Watcher: kit.Cost(nil)(), since: map[sim.NodeID]sim.Time{}} },
 		Assumes: declare.Benign(),
+		Watch: func() declare.Watcher {
+			return &waiting{Watcher: kit.Cost(nil)(), uncertain: make([]measure.Stopwatch, nodes)}
+		},
 	}, errors.Join(errs...)
 }
 
@@ -95,8 +98,7 @@ func allDecided(v sim.View) bool {
 // waiting measures the longest time for which a participant was uncertain.
 type waiting struct {
 	declare.Watcher
-	since   map[sim.NodeID]sim.Time
-	longest sim.Time
+	uncertain []measure.Stopwatch // by node
 }
 
 func (w *waiting) Observe(e *sim.Event) {
@@ -104,20 +106,18 @@ func (w *waiting) Observe(e *sim.Event) {
 	if e.Kind != sim.Durable || e.Node == Coordinator {
 		return
 	}
-	if since, ok := w.since[e.Node]; ok && State(e.Text).Decided() {
-		w.longest = max(w.longest, e.Time-since)
-		delete(w.since, e.Node)
+	if State(e.Text).Decided() {
+		w.uncertain[e.Node].Stop(e.Time)
 	} else if State(e.Text) == Uncertain {
-		w.since[e.Node] = e.Time
+		w.uncertain[e.Node].Start(e.Time)
 	}
 }
 
 func (w *waiting) Measures(end sim.View) []declare.Measure {
-	longest := w.longest
-	for _, since := range w.since { //det:ok a maximum does not depend on the order
-		longest = max(longest, end.Now()-since)
+	var waits measure.Intervals
+	for i := range w.uncertain {
+		waits = append(waits, w.uncertain[i].Intervals(measure.Span{To: end.Now()})...)
 	}
-	wait := declare.Plain("wait for the decision", "ms", float64(longest)/1e6, 1)
-	wait.Above = len(w.since) > 0
+	wait := declare.Duration("wait for the decision", "ms", waits.Longest())
 	return append(w.Watcher.Measures(end), wait, declare.Count("sites that commit", "sites", len(sites(end, Committed))))
 }

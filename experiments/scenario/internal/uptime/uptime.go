@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -24,7 +25,7 @@ type Run struct {
 	Probes       float64 // per second
 	Exact        float64 // the theoretical availability, or NaN
 	ByCause      bool    // the outages are broken down by cause
-	RandomFaults bool    // the scenario has faults at random times
+	RandomFaults bool    // all faults of the scenario recur
 
 	HasClients bool
 	Requests   []measure.Request
@@ -58,6 +59,8 @@ func (p *Run) Measures() []result.Measure {
 			e.Low, e.High = math.NaN(), math.NaN()
 		}
 	}
+	longest := declare.Duration(result.LongestName, "s", r.Intervals().Longest())
+	longest.N = max(1, len(r.Outages))
 	n := r.Failures()
 	byTime := result.Estimated(result.ByTimeName, "of the time", u.Complement(), n)
 	byTime.Expected = p.Exact
@@ -67,10 +70,10 @@ func (p *Run) Measures() []result.Measure {
 	}
 	list = append(list,
 		result.PlainMeasure(result.OutagesName, "outages", float64(len(r.Outages)), 1),
-		result.PerEvent(result.Estimated(result.MTTFName, "s", mttf, n), cycles.Up, len(down)),
-		p.repairs(result.Estimated(result.MTTRName, "s", mttr, result.Ended(len(down), open)), r),
+		p.timeToFailure(result.PerEvent(result.Estimated(result.MTTFName, "s", mttf, n), cycles.Up, len(down))),
+		p.timeToRepair(result.Estimated(result.MTTRName, "s", mttr, result.Ended(len(down), open))),
 		result.WithSums(result.Estimated(result.NinesName, "nines", nines, n), r.Down().Seconds(), r.Length().Seconds()),
-		result.PlainMeasure(result.LongestName, "s", r.Longest().Seconds(), max(1, len(r.Outages))))
+		longest)
 	if p.ByCause {
 		for _, t := range measure.Terms() {
 			list = append(list, result.ShareOfTime("downtime by "+t.String(), "of the time", r.Term(t), r.Length(), 1))
@@ -147,30 +150,58 @@ func (p *Run) OutagesTable() []byte {
 	return b.Bytes()
 }
 
-// repairs sets m.Part and m.Whole, the numerator and denominator that a sweep sums over its runs to estimate the mean
-// time to repair.
-//
-// With random faults, only outages that began in the first three quarters of the run count. Part is their total
-// downtime, including ongoing outages, and Whole is the number that ended. The pooled estimate then converges for
-// exponential repair times of any length, and for constant ones of up to a quarter of the run. Counting only completed
-// repairs would miss the long ones, and dividing the whole run's downtime by its repairs would overestimate constant
-// ones. Scheduled faults are the same in every run, so all completed repairs count.
-func (p *Run) repairs(m result.Measure, r *measure.Report) result.Measure {
-	drawn := p.RandomFaults
-	settled := r.From.Add(time.Duration(result.SettledShare * float64(r.Length())))
-	for i := range r.Outages {
-		o := &r.Outages[i]
-		weight := 1.0
-		if drawn && o.From > settled {
-			weight = result.LateWeight
-		}
-		if o.Begun || o.Open && (!drawn || weight < 1) {
-			continue
-		}
-		m.Part += float64(weight * o.Length().Seconds())
-		if !o.Open {
-			m.Whole += weight
-		}
+// timeToFailure makes the estimate of the mean time to failure a lower bound if the service was up and never failed.
+func (p *Run) timeToFailure(m result.Measure) result.Measure {
+	m.Unbiased = true
+	if r := p.Report; r.Failures() == 0 && r.Up() > 0 {
+		m.Value = r.Up().Seconds()
+		m.Above = true
 	}
 	return m
+}
+
+// timeToRepair returns the mean length of the outages, given the estimate from those that were observed in full. That
+// estimate stands if there are no others, or if it comes from many random outages and the others are no longer.
+// Otherwise the mean is a lower bound.
+func (p *Run) timeToRepair(estimate result.Measure) result.Measure {
+	outages := p.Report.Intervals()
+	complete := outages.Complete()
+	typical := p.RandomFaults && len(complete) >= result.FewestCycles && slices.Max(complete) == outages.Longest().Duration
+	m := estimate
+	if outages.Mean().AtLeast && !typical {
+		m = declare.MeanDuration(estimate.Name, estimate.Unit, outages)
+	}
+	if !p.RandomFaults {
+		return result.WithSums(m, outages.Total().Duration.Seconds(), float64(len(outages)))
+	}
+	m.Part, m.Whole = p.randomRepairs()
+	m.Unbiased = true
+	return m
+}
+
+// randomRepairs returns the numerator and denominator that a sweep sums over runs with random faults, to estimate the
+// mean time to repair.
+//
+// Only outages that began in the first three quarters of the run count. The downtime includes ongoing outages, and the
+// repairs are those that ended. The pooled estimate then converges for exponential repair times of any length, and for
+// constant ones of up to a quarter of the run. Counting only completed repairs would miss the long ones, and dividing
+// the whole run's downtime by its repairs would overestimate constant ones.
+func (p *Run) randomRepairs() (downtime, repairs float64) {
+	r := p.Report
+	settled := r.From.Add(time.Duration(result.SettledShare * float64(r.Length())))
+	for _, o := range r.Intervals() {
+		late := o.From > settled
+		if o.Begun || o.Open && late {
+			continue
+		}
+		weight := 1.0
+		if late {
+			weight = result.LateWeight
+		}
+		downtime += float64(weight * o.Length().Seconds())
+		if !o.Open {
+			repairs += weight
+		}
+	}
+	return downtime, repairs
 }

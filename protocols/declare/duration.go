@@ -1,0 +1,40 @@
+package declare
+
+import (
+	"fmt"
+	"time"
+
+	"lightcone/sim/measure"
+)
+
+// Duration returns the metric for a length of time, such as the longest of some intervals. The unit is "ms", "s" or "h".
+func Duration(name, unit string, length measure.Length) Measure {
+	m := Plain(name, unit, inUnit(length.Duration, unit), 1)
+	m.Above = length.AtLeast
+	return m
+}
+
+// MeanDuration returns the metric for the mean length of successive intervals. It has no value if there are none, and
+// no standard error if it is a lower bound. The unit is "ms", "s" or "h".
+func MeanDuration(name, unit string, list measure.Intervals) Measure {
+	m := Successive(name, unit, len(list), func(i int) float64 { return inUnit(list[i].Length(), unit) })
+	if list.Mean().AtLeast {
+		m.Above = true
+		m.Error = 0
+		m.Batches = 0
+		m.TooShort = false
+	}
+	return m
+}
+
+func inUnit(d time.Duration, unit string) float64 {
+	switch unit {
+	case "ms":
+		return float64(d) / float64(time.Millisecond)
+	case "s":
+		return d.Seconds()
+	case "h":
+		return d.Hours()
+	}
+	panic(fmt.Sprintf("declare: the unit of a duration is %q, want ms, s or h", unit))
+}

@@ -1,0 +1,80 @@
+package primarybackup
+
+import (
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/measure"
+)
+
+// outages times the interruptions of writes, whatever caused them.
+type outages struct {
+	takeover measure.Stopwatch // runs while no primary can acknowledge a write
+	downtime measure.Stopwatch // starts with takeover, and runs until a write is acknowledged
+	gap      measure.Stopwatch // runs from each acknowledgment to the next
+
+	started bool // a primary has served or a fault has begun; the time before that is startup, not an outage
+	writes  bool // clients have issued writes
+	owed    bool // a write has been issued since the last acknowledgment
+	pending int  // operations of any kind that clients are waiting for
+}
+
+// update records whether a write could be acknowledged now.
+func (o *outages) update(now sim.Time, available bool) {
+	o.started = o.started || available
+	down := o.started && !available
+	o.takeover.Set(now, down)
+	if down {
+		o.downtime.Start(now)
+		o.gap.Start(now)
+	}
+}
+
+// observe follows the faults, the clients' operations and the acknowledgments.
+func (o *outages) observe(e *sim.Event) {
+	o.started = o.started || measure.StartsFault(e)
+	switch note := e.Value.(type) {
+	case kv.Invoked:
+		o.pending++
+		if note.Op.Kind != kv.Get {
+			o.writes = true
+			o.owed = true
+		}
+	case kv.Returned:
+		o.pending--
+	case Acknowledged:
+		o.writes = true
+		// During an outage, a primary can still acknowledge a write that was in flight, or one whose client cannot hear it.
+		if !o.takeover.Running() {
+			o.owed = false
+			o.downtime.Stop(e.Time)
+			o.gap.Stop(e.Time)
+			o.gap.Start(e.Time)
+		}
+	}
+}
+
+// downtimes returns the times from each failure until the next write. Without writes, there are none to wait for.
+func (o *outages) downtimes(measured measure.Span) measure.Intervals {
+	if !o.writes && !o.takeover.Running() {
+		return nil
+	}
+	return o.downtime.Intervals(measured)
+}
+
+// longestGap returns the longest time without an acknowledged write. Every run ends between two writes, so the last gap
+// counts only if it follows a failure, or if clients are waiting and it is already the longest.
+func (o *outages) longestGap(measured measure.Span) measure.Length {
+	if !o.gap.Running() && o.owed { // no write was ever acknowledged
+		return measure.Between(measured.From, sim.Never, measured.To).Observed()
+	}
+	gaps := o.gap.Intervals(measured)
+	if len(gaps) == 0 || o.downtime.Running() {
+		return gaps.Longest()
+	}
+	ended := gaps[:len(gaps)-1].Longest()
+	waiting := o.owed || o.pending > 0
+	if waiting && gaps[len(gaps)-1].Length() > ended.Duration {
+		return gaps.Longest()
+	}
+	return ended
+}

@@ -1,0 +1,99 @@
+package raft
+
+import (
+	"slices"
+
+	"lightcone/protocols/declare"
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+	"lightcone/sim/measure"
+)
+
+// commitWatch measures the time from the proposal of a command until its leader commits it. A command whose leader
+// crashes or steps down first has no such time.
+type commitWatch struct {
+	leaders []proposals // by node
+	commits measure.Intervals
+	from    sim.Time // the end of the warm-up
+}
+
+// proposals holds the commands that one leader has yet to commit.
+type proposals struct {
+	term    Term
+	last    Index      // the latest entry that the watch has seen
+	pending []proposed // oldest first
+}
+
+type proposed struct {
+	index Index
+	at    sim.Time
+}
+
+// Wants selects no events, since the watch looks at steps.
+func (w *commitWatch) Wants(sim.Kind) bool { return false }
+
+// Observe does nothing.
+func (w *commitWatch) Observe(*sim.Event) {}
+
+// Stepped records what a leader has just proposed and committed.
+func (w *commitWatch) Stepped(v sim.View) {
+	id := v.Touched()
+	p := w.leaderOn(v, id)
+	if p == nil {
+		return
+	}
+	l := &w.leaders[id]
+	if l.term != p.term {
+		*l = proposals{term: p.term, last: p.log.last()}
+	}
+	for index := max(l.last+1, p.log.first()); index <= p.log.last(); index++ {
+		if _, ok := p.log.at(index).Data.(kv.Command); ok {
+			l.pending = append(l.pending, proposed{index, v.Now()})
+		}
+	}
+	l.last = p.log.last()
+	for len(l.pending) > 0 && l.pending[0].index <= p.commit {
+		if at := l.pending[0].at; at >= w.from { // like a client's operation, it belongs to the period in which it began
+			w.commits = append(w.commits, measure.Between(at, v.Now(), v.Now()))
+		}
+		l.pending = l.pending[1:]
+	}
+}
+
+// leaderOn returns the server on a node if it is a leader, and otherwise nil.
+func (w *commitWatch) leaderOn(v sim.View, id sim.NodeID) *Process {
+	if id == sim.Nobody || int(id) >= len(w.leaders) {
+		return nil
+	}
+	if p, ok := v.Process(id).(*Process); ok && p.Leader() {
+		return p
+	}
+	return nil
+}
+
+// Begin ends the warm-up.
+func (w *commitWatch) Begin(now sim.View) {
+	w.from = now.Now()
+	w.commits = nil
+}
+
+// Measures returns the mean commit latency. A busy leader always has commands in flight, so one counts as unfinished
+// only if it has waited more than twice as long as the slowest commit.
+func (w *commitWatch) Measures(end sim.View) []declare.Measure {
+	overdue := 2 * w.commits.Longest().Duration
+	var stuck measure.Intervals
+	for id, l := range w.leaders {
+		if w.leaderOn(end, sim.NodeID(id)) == nil {
+			continue
+		}
+		for _, command := range l.pending {
+			if wait := measure.Between(command.at, sim.Never, end.Now()); wait.Length() > overdue {
+				stuck = append(stuck, wait)
+			}
+		}
+	}
+	all := append(slices.Clip(w.commits), stuck.After(w.from)...)
+	m := declare.MeanDuration("commit latency", "ms", all)
+	m.N = max(m.N, 1)
+	return []declare.Measure{m}
+}
