@@ -1,0 +1,5 @@
+protocol: raft
+nodes: 3
+duration: 1s
+warm-up: 100ms
+until: a leader is elected
