@@ -132,23 +132,6 @@ func (r *plotting) order() []int {
 	return list
 }
 
-// estimates returns the data of one series: the plotted statistic at each value of the x-axis parameter.
-func (r *plotting) estimates(setting []int) (data []seriesPoint) {
-	afterGap := false
-	for _, level := range r.order() {
-		point, ok := r.at(setting, level)
-		if !ok {
-			continue
-		}
-		e, ok := r.estimate(point)
-		if ok {
-			data = append(data, seriesPoint{Estimate: e, x: r.position(level), afterGap: afterGap})
-		}
-		afterGap = e.N == 0
-	}
-	return data
-}
-
 // estimate returns the statistic at a point, in the plot's unit. If it cannot be drawn, the reason is recorded for the
 // caption.
 func (r *plotting) estimate(point int) (runs.Estimate, bool) {

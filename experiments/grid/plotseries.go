@@ -97,3 +97,20 @@ func (r *plotting) incomplete() []string {
 	}
 	return r.t.Incomplete(points, r.y, r.stat)
 }
+
+// estimates returns the data of one series: the plotted statistic at each value of the x-axis parameter.
+func (r *plotting) estimates(setting []int) (data []seriesPoint) {
+	afterGap := false
+	for _, level := range r.order() {
+		point, ok := r.at(setting, level)
+		if !ok {
+			continue
+		}
+		e, ok := r.estimate(point)
+		if ok {
+			data = append(data, seriesPoint{Estimate: e, x: r.position(level), afterGap: afterGap})
+		}
+		afterGap = e.N == 0
+	}
+	return data
+}

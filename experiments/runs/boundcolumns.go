@@ -2,7 +2,6 @@ package runs
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -62,25 +61,6 @@ func boundColumns(names []string) []int {
 	return metrics
 }
 
-// boundMarks reads the lower bound columns of a row.
-func (d *reader) boundMarks(r *Row, record []string) {
-	first := len(record) - len(d.bounded)
-	for i, m := range d.bounded {
-		column := first + i
-		mark, ok := parseFloat(record[column])
-		switch {
-		case ok && mark == markExact:
-		case mark == markBound:
-			r.Above = r.withMark(r.Above, m)
-		case mark == markUnbiased:
-			r.Above = r.withMark(r.Above, m)
-			r.Unbiased = r.withMark(r.Unbiased, m)
-		default:
-			d.wrong(column, "%s is %q, want 0, 1 or 2", d.table.Measures[m].Name+boundSuffix, record[column])
-		}
-	}
-}
-
 // withMark sets a metric's entry in one of the row's lists of marks, which may be nil.
 func (r *Row) withMark(marks []bool, metric int) []bool {
 	if marks == nil {
@@ -88,16 +68,4 @@ func (r *Row) withMark(marks []bool, metric int) []bool {
 	}
 	marks[metric] = true
 	return marks
-}
-
-// summaryBoundHeaders names the columns of summaryBoundCells.
-var summaryBoundHeaders = []string{"lower_bounds", "mean_above", "median_above", "p90_above", "p99_above"}
-
-// summaryBoundCells returns the number of runs with a lower bound, and a mark for each statistic that is one.
-func summaryBoundCells(c Cell) []string {
-	cells := []string{strconv.Itoa(c.Mean.Bounds)}
-	for _, e := range []Estimate{c.Mean, c.Median, c.P90, c.P99} {
-		cells = append(cells, formatFloat(indicator(e.Above)))
-	}
-	return cells
 }

@@ -15,11 +15,6 @@ const (
 	partialMethod = "none: some runs have no value"
 )
 
-// isBound reports whether the run's value of a metric is a lower bound.
-func (r *Row) isBound(metric int) bool {
-	return r.Above != nil && r.Above[metric] && !math.IsNaN(r.Values[metric])
-}
-
 // lowerBounds returns the values of a metric at a point that are lower bounds.
 func (t *Table) lowerBounds(point, metric int) []float64 {
 	var bounds []float64
@@ -96,63 +91,6 @@ func (t *Table) perEvent(point, metric int) bool {
 	})
 }
 
-// allowsForCensoring reports whether the ratio of a metric's sums estimates its mean although some runs end within an
-// interval. See Row.Unbiased.
-func (t *Table) allowsForCensoring(point, metric int) bool {
-	for _, r := range t.At(point) {
-		if r.isBound(metric) && !r.isUnbiased(metric) {
-			return false
-		}
-		exact := !r.isBound(metric) && !math.IsNaN(r.Values[metric])
-		if exact && !r.hasSums(metric) {
-			return false
-		}
-	}
-	// Unless some interval ended, nothing limits the mean.
-	_, ended := t.sums(point, metric).total()
-	return ended >= 1
-}
-
-func (r *Row) isUnbiased(metric int) bool { return r.Unbiased != nil && r.Unbiased[metric] }
-
-// censor removes from a difference whatever the incomplete runs on either side could overturn.
-func (d *Difference) censor() {
-	d.Partial = d.First.Partial || d.Second.Partial
-	if !d.Partial && !d.First.Above && !d.Second.Above {
-		return
-	}
-	d.Ratio = unknown()
-	d.Gain = math.NaN()
-	method := boundMethod
-	switch {
-	case d.Partial:
-		method = partialMethod
-	case d.First.Above && d.Second.Above:
-		d.Value = math.NaN()
-	case d.Second.Above:
-		d.Above = true
-	default:
-		d.Below = true
-	}
-	// A difference stands if the true values can only move it further from 0.
-	switch {
-	case d.Above && d.Low > 0:
-		d.High = math.Inf(1)
-	case d.Below && d.High < 0:
-		d.Low = math.Inf(-1)
-	default:
-		d.dropInterval(method)
-		d.P = math.NaN()
-	}
-}
-
-// Inconclusive reports whether lower bounds or missing values leave it open which side is greater.
-func (d *Difference) Inconclusive() bool {
-	onlyOneSide := math.IsNaN(d.First.Value) != math.IsNaN(d.Second.Value)
-	incomplete := onlyOneSide || d.Partial || d.First.Above || d.Second.Above
-	return incomplete && !d.Known()
-}
-
 // inheritCensoring copies the marks and counts of a whole sample to the estimate from its compared runs.
 func (e *Estimate) inheritCensoring(whole Estimate) {
 	if e.N == 0 { // no run has a partner with a value
@@ -166,29 +104,6 @@ func (e *Estimate) inheritCensoring(whole Estimate) {
 	if whole.Partial || whole.Above {
 		e.dropInterval(whole.Method)
 	}
-}
-
-// Incomplete says how many runs at the given points have only a lower bound for a statistic, and how many have no
-// value. Each phrase completes "the value is", as in "missing from 3 of 40 runs at network.loss=0.8".
-func (t *Table) Incomplete(points []int, metric int, s Statistic) []string {
-	var bounds, missing []runCount
-	for _, point := range points {
-		e := t.Estimate(point, metric, s, Confidence)
-		if e.Bounds > 0 && (e.Above || s != Mean) {
-			bounds = append(bounds, runCount{point, e.Bounds})
-		}
-		if e.Missing > 0 {
-			missing = append(missing, runCount{point, e.Missing})
-		}
-	}
-	var phrases []string
-	if len(bounds) > 0 {
-		phrases = append(phrases, "a lower bound in "+t.describeCounts(bounds))
-	}
-	if len(missing) > 0 {
-		phrases = append(phrases, "missing from "+t.describeCounts(missing))
-	}
-	return phrases
 }
 
 // runCount is a number of runs at a point.

@@ -359,3 +359,22 @@ func ratioColumns(names []string) (ratios []int) {
 	slices.Reverse(ratios)
 	return ratios
 }
+
+// boundMarks reads the lower bound columns of a row.
+func (d *reader) boundMarks(r *Row, record []string) {
+	first := len(record) - len(d.bounded)
+	for i, m := range d.bounded {
+		column := first + i
+		mark, ok := parseFloat(record[column])
+		switch {
+		case ok && mark == markExact:
+		case mark == markBound:
+			r.Above = r.withMark(r.Above, m)
+		case mark == markUnbiased:
+			r.Above = r.withMark(r.Above, m)
+			r.Unbiased = r.withMark(r.Unbiased, m)
+		default:
+			d.wrong(column, "%s is %q, want 0, 1 or 2", d.table.Measures[m].Name+boundSuffix, record[column])
+		}
+	}
+}

@@ -387,3 +387,41 @@ func pooledDifference(a, b sample, byPairs bool) Difference {
 	}
 	return d
 }
+
+// censor removes from a difference whatever the incomplete runs on either side could overturn.
+func (d *Difference) censor() {
+	d.Partial = d.First.Partial || d.Second.Partial
+	if !d.Partial && !d.First.Above && !d.Second.Above {
+		return
+	}
+	d.Ratio = unknown()
+	d.Gain = math.NaN()
+	method := boundMethod
+	switch {
+	case d.Partial:
+		method = partialMethod
+	case d.First.Above && d.Second.Above:
+		d.Value = math.NaN()
+	case d.Second.Above:
+		d.Above = true
+	default:
+		d.Below = true
+	}
+	// A difference stands if the true values can only move it further from 0.
+	switch {
+	case d.Above && d.Low > 0:
+		d.High = math.Inf(1)
+	case d.Below && d.High < 0:
+		d.Low = math.Inf(-1)
+	default:
+		d.dropInterval(method)
+		d.P = math.NaN()
+	}
+}
+
+// Inconclusive reports whether lower bounds or missing values leave it open which side is greater.
+func (d *Difference) Inconclusive() bool {
+	onlyOneSide := math.IsNaN(d.First.Value) != math.IsNaN(d.Second.Value)
+	incomplete := onlyOneSide || d.Partial || d.First.Above || d.Second.Above
+	return incomplete && !d.Known()
+}

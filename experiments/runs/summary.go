@@ -361,3 +361,38 @@ func (t *Table) summaryPoint(p int) SummaryPoint {
 	}
 	return s
 }
+
+// summaryBoundHeaders names the columns of summaryBoundCells.
+var summaryBoundHeaders = []string{"lower_bounds", "mean_above", "median_above", "p90_above", "p99_above"}
+
+// summaryBoundCells returns the number of runs with a lower bound, and a mark for each statistic that is one.
+func summaryBoundCells(c Cell) []string {
+	cells := []string{strconv.Itoa(c.Mean.Bounds)}
+	for _, e := range []Estimate{c.Mean, c.Median, c.P90, c.P99} {
+		cells = append(cells, formatFloat(indicator(e.Above)))
+	}
+	return cells
+}
+
+// Incomplete says how many runs at the given points have only a lower bound for a statistic, and how many have no
+// value. Each phrase completes "the value is", as in "missing from 3 of 40 runs at network.loss=0.8".
+func (t *Table) Incomplete(points []int, metric int, s Statistic) []string {
+	var bounds, missing []runCount
+	for _, point := range points {
+		e := t.Estimate(point, metric, s, Confidence)
+		if e.Bounds > 0 && (e.Above || s != Mean) {
+			bounds = append(bounds, runCount{point, e.Bounds})
+		}
+		if e.Missing > 0 {
+			missing = append(missing, runCount{point, e.Missing})
+		}
+	}
+	var phrases []string
+	if len(bounds) > 0 {
+		phrases = append(phrases, "a lower bound in "+t.describeCounts(bounds))
+	}
+	if len(missing) > 0 {
+		phrases = append(phrases, "missing from "+t.describeCounts(missing))
+	}
+	return phrases
+}

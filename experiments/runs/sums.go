@@ -131,3 +131,20 @@ func (s sums) among(seeds []uint64) reliability.Sums {
 // rounding is the relative difference below which two values count as equal. It allows for a different order of
 // summation.
 const rounding = 1e-12
+
+// allowsForCensoring reports whether the ratio of a metric's sums estimates its mean although some runs end within an
+// interval. See Row.Unbiased.
+func (t *Table) allowsForCensoring(point, metric int) bool {
+	for _, r := range t.At(point) {
+		if r.isBound(metric) && !r.isUnbiased(metric) {
+			return false
+		}
+		exact := !r.isBound(metric) && !math.IsNaN(r.Values[metric])
+		if exact && !r.hasSums(metric) {
+			return false
+		}
+	}
+	// Unless some interval ended, nothing limits the mean.
+	_, ended := t.sums(point, metric).total()
+	return ended >= 1
+}

@@ -1,6 +1,7 @@
 package runs
 
 import (
+	"math"
 	"slices"
 	"sort"
 	"strings"
@@ -97,4 +98,11 @@ func (t *Table) At(point int) []Row {
 	from := sort.Search(len(t.Rows), func(i int) bool { return t.Rows[i].Point >= point })
 	to := from + sort.Search(len(t.Rows)-from, func(i int) bool { return t.Rows[from+i].Point > point })
 	return t.Rows[from:to]
+}
+
+func (r *Row) isUnbiased(metric int) bool { return r.Unbiased != nil && r.Unbiased[metric] }
+
+// isBound reports whether the run's value of a metric is a lower bound.
+func (r *Row) isBound(metric int) bool {
+	return r.Above != nil && r.Above[metric] && !math.IsNaN(r.Values[metric])
 }
