@@ -14,4 +14,11 @@
 //	choices_stay(load, d)                           shortest of d queues, in mean service times
 //	ttl_hits(keys, exponent, rate, ttl)             hit ratios for Zipf-distributed keys
 //	lru_hits(keys, exponent, size)
+//
+// These functions describe n independent trials, each of which succeeds with probability p:
+//
+//	binomial(n, k)          the coefficient, n choose k
+//	binomial_pmf(k, n, p)   the probability of exactly k successes
+//	binomial_cdf(k, n, p)   of at most k
+//	kofn(k, n, p)           of at least k: the availability of a k-of-n system
 package formula

@@ -2,6 +2,7 @@ package formula
 
 import (
 	"errors"
+	"maps"
 	"math"
 	"slices"
 
@@ -15,7 +16,9 @@ import (
 )
 
 func init() {
-	document.Speak(document.Language{Parse: parse, Compute: compute, Available: available, Functions: queueingFunctions()})
+	functions := queueingFunctions()
+	maps.Copy(functions, binomialFunctions())
+	document.Speak(document.Language{Parse: parse, Compute: compute, Available: available, Functions: functions})
 }
 
 func parse(text string) (names []string, members [][]string, at int, err error) {
