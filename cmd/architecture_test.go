@@ -63,7 +63,7 @@ var floors = [][]string{
 	{"document/internal/promtext"},
 	{"document", "figure", "table"},
 	{"assumed", "formula", "result", "schematest"},
-	{"grid", "insight", "scenario/internal/uptime"},
+	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},
 	{"scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render"},
 	{"scenario"},
 	{"maelstrom/internal/lockstep"},

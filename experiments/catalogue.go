@@ -52,6 +52,7 @@ var listed = []struct {
 	{"raft-cost", "messages, bytes and latency per committed Raft entry, for 3 to 9 servers in one region, one continent and worldwide", raftcost.New},
 	{"raft-wan", "latency and errors for Raft clients in five regions during partitions and crashes", raftwan.New},
 	{"availability-raft", "availability of 3, 5 and 7 servers by formula, Markov chain, renewal simulation and a run of Raft, and why the results differ", availabilityraft.New},
+	{"clock-drift", "when two clocks that tick at 990 and 1,015 per 1,000 are 5 s apart", nil},
 	{"clocks-wan", "how often wall clocks misorder cause and effect across five regions, and which clocks never do", clockswan.New},
 	{"faults", "what every fault looks like in a space-time diagram", nil},
 	{"trace-replay", "replays a failure log and reproduces its availability to the nanosecond", tracereplay.New},

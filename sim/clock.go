@@ -31,3 +31,16 @@ func (PerfectClock) Read(t Time) Local { return Local(t) }
 
 // When returns l.
 func (PerfectClock) When(l Local) Time { return Time(l) }
+
+// wallSnapshot is a node's clock with the sum of the steps that its wall time has taken so far.
+type wallSnapshot struct {
+	clock Clock
+	step  Local
+}
+
+func (s wallSnapshot) Wall(t Time) Local {
+	if c, ok := s.clock.(WallClock); ok {
+		return c.Wall(t) + s.step
+	}
+	return s.clock.Read(t) + s.step
+}

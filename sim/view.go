@@ -49,6 +49,19 @@ func (v View) Local(id NodeID) Local { return v.w.local(id) }
 // Wall returns the reading of the node's wall clock.
 func (v View) Wall(id NodeID) Local { return v.w.wall(id) }
 
+// WallClock returns a snapshot of the node's wall clock. It gives the readings from now until the next step or clock
+// fault on that node, and is not affected by either.
+func (v View) WallClock(id NodeID) WallClock {
+	snapshot := wallSnapshot{clock: PerfectClock{}}
+	if x := v.w.cold[id]; x != nil {
+		snapshot.step = x.step
+		if x.clock != nil {
+			snapshot.clock = x.clock // a fault replaces the clock instead of modifying it
+		}
+	}
+	return snapshot
+}
+
 // Touched tells a property's Check which node has changed since the previous check: the node whose handler or write has
 // just completed. After a fault, which can change any number of nodes, it returns Nobody. A Check that has examined
 // every node once can use Touched to examine only the changed node.

@@ -118,6 +118,9 @@ func (c *checker) length() {
 }
 
 func (c *checker) clocks() {
+	if c.has("clocks", "skew-limit") && c.Clocks.SkewLimit == 0 {
+		c.bad("$.clocks.skew-limit", "", "more than 0s")
+	}
 	for i, s := range c.Clocks.Steps {
 		c.inRange(s.Nodes, document.Member(document.Element("$.clocks.steps", i), "nodes"))
 	}

@@ -3,9 +3,11 @@ package scenario
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -18,10 +20,15 @@ type measuring struct {
 	meter   *meter.Meter   // the protocol's own metrics
 	traffic *meter.Traffic // nil without clients
 	stats   Books          // nil without a System
+	clocks  *skew.Watch    // nil unless the clocks are measured
 }
 
 // attach adds the observers to a configuration.
-func (m *measuring) attach(p *Plan, cfg *sim.Config) {
+func (m *measuring) attach(p *Plan, cfg *sim.Config, x Execution) {
+	if p.measuresClocks(x.Sweep) {
+		m.clocks = p.Scenario.watchClocks(!x.Lean)
+		cfg.Observers = append(cfg.Observers, m.clocks)
+	}
 	if p.Scenario.keepsHistory() && p.open == nil {
 		m.traffic = meter.NewTraffic(p.Scenario.NodeCount(), p.Scenario.Clients.Count, sim.Time(p.Scenario.WarmUp))
 		cfg.Observers = append(cfg.Observers, m.traffic)
@@ -31,6 +38,9 @@ func (m *measuring) attach(p *Plan, cfg *sim.Config) {
 // begin starts measuring a world and runs it through the warm-up, which the metrics exclude.
 func (m *measuring) begin(p *Plan, w *sim.World) {
 	m.meter = meter.New(p.Instance, w)
+	if m.clocks != nil {
+		m.clocks.Start(w.View())
+	}
 	if from := sim.Time(p.Scenario.WarmUp); from > 0 {
 		m.advance(w, from-1)
 		m.meter.Begin()
@@ -118,4 +128,59 @@ func (p *Plan) patience() time.Duration {
 		return time.Duration(min(c.Timeout, c.Deadline))
 	}
 	return time.Duration(c.Timeout)
+}
+
+// NamedMetrics returns the ids or names of the metrics that the sections metrics, expect, plot and seeds refer to.
+func (s *Scenario) NamedMetrics() []string {
+	names := slices.Clone(s.Measure)
+	add := func(name string) {
+		if name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	for _, e := range s.Expect {
+		add(e.Measure)
+	}
+	for _, p := range s.Plot {
+		add(p.Y)
+	}
+	if s.Seeds != nil {
+		add(s.Seeds.Of)
+	}
+	return names
+}
+
+// measuresClocks reports whether the run has clock metrics. sweep is nil for a single run.
+func (p *Plan) measuresClocks(sweep *Scenario) bool {
+	s := p.Scenario
+	switch {
+	case p.window != nil: // clocks do not drift in the time that is skipped
+		return false
+	case skew.AnyNamed(cmp.Or(sweep, s).NamedMetrics()):
+		return true
+	case sweep != nil && sweep.Measure != nil: // the sweep would discard them
+		return false
+	}
+	c := s.Clocks
+	return p.Config.Clock != nil || c.Sync != nil || c.SkewLimit > 0 || slices.ContainsFunc(s.Faults, isClockFault)
+}
+
+func isClockFault(f Fault) bool {
+	return f.Kind == "drift" || f.Kind == "clock-step" || f.Kind == "wall-step"
+}
+
+func (s *Scenario) watchClocks(series bool) *skew.Watch {
+	cfg := skew.Config{
+		WarmUp:   sim.Time(s.WarmUp),
+		Duration: time.Duration(s.Duration),
+		Limit:    time.Duration(s.Clocks.SkewLimit),
+		Series:   series,
+	}
+	for _, step := range s.Clocks.Steps {
+		cfg.Steps = append(cfg.Steps, sim.Time(step.At))
+	}
+	if s.Clocks.Walk != nil {
+		cfg.Walk = time.Duration(s.Clocks.Walk.Every)
+	}
+	return skew.NewWatch(cfg)
 }

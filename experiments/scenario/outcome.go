@@ -47,6 +47,13 @@ func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 		return nil, fmt.Errorf("experiments: history: %w", err)
 	}
 	files = append(append(files, history...), o.Files...)
+	if drawn && o.plotClocks != nil {
+		plot, err := o.plotClocks()
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, plot...)
+	}
 	if drawn {
 		d := o.Report(files)
 		files = append(files, result.File{Name: "report.html", Data: d.HTML()}, result.File{Name: "report.md", Data: d.Markdown()})

@@ -103,7 +103,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 		}
 	}
 	if !x.Quick {
-		r.measuring.attach(p, cfg)
+		r.measuring.attach(p, cfg, x)
 	}
 	if !x.Quick && !x.Lean {
 		cfg.Observers = append(cfg.Observers, r.trail)
@@ -161,6 +161,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	if err := o.report(r.served, r.measuring.stats, r.Execution); err != nil {
 		return nil, err
 	}
+	r.measuring.reportClocks(o, end, r.Execution)
 	if !r.Quick {
 		o.collectCaveats(r.caveats, r.analysis, end)
 	}
@@ -169,4 +170,21 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	}
 	o.focus(r.Execution, r.progress)
 	return o, nil
+}
+
+// reportClocks adds the clock metrics to an outcome, with their table and plot if the execution keeps files.
+func (m *measuring) reportClocks(o *Outcome, end sim.View, x Execution) {
+	if m.clocks == nil {
+		return
+	}
+	m.clocks.Finish(end)
+	for _, metric := range m.clocks.Metrics() {
+		if !o.Has(metric.Name) { // a user's protocol may have a metric of the same name
+			o.Measures = append(o.Measures, metric)
+		}
+	}
+	if !x.Lean {
+		o.Files = append(o.Files, m.clocks.Table())
+		o.plotClocks = m.clocks.Plot
+	}
 }

@@ -216,6 +216,8 @@ type Clocks struct {
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
 	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network"`
+
+	SkewLimit document.Duration `yaml:"skew-limit" jsonschema_description:"report when two wall clocks are first this far apart, as the metric time_to_skew_limit; it does not change the run"`
 }
 
 // Walk is a random walk of a clock's rate.
@@ -394,6 +396,8 @@ type Outcome struct {
 	Account Account // empty without a System
 
 	caveats []notes.Caveat // damage, broken assumptions and settings without effect; nil for a Quick run
+
+	plotClocks func() ([]result.File, error) // slow, so only ResultFiles calls it; nil without clock metrics
 
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample

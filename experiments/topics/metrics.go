@@ -49,6 +49,14 @@ var metricGroups = []struct {
 		{"stale reads", "of reads", "Share of reads that returned an outdated value."},
 		{"time until PROPERTY", "s", "Time at which the property given in the scenario's 'until' key first became true."},
 	}},
+	{"With the section clocks, or clock faults", []metric{
+		{"max clock skew", "ms", "Largest difference between two wall clocks at the same instant."},
+		{"mean clock skew", "ms", "Difference between the highest and the lowest wall clock, averaged over time."},
+		{"final clock skew", "ms", "Difference between the highest and the lowest wall clock at the end of the run."},
+		{"max clock error", "ms", "Largest difference between a wall clock and true time, in either direction."},
+		{"time to skew limit", "s", "Time at which the skew first reached clocks.skew-limit."},
+		{"messages that the wall clock inverts", "of messages", "Share of delivered messages that, by wall clocks, arrived before they were sent."},
+	}},
 	{"With the section availability", []metric{
 		{"availability by time", "of the time", "Share of time in which the service could serve requests."},
 		{"availability by probes", "of probes", "Share of randomly timed probes that found the service up."},

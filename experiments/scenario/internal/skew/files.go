@@ -1,0 +1,94 @@
+package skew
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"lightcone/experiments/chart"
+	"lightcone/experiments/result"
+	"lightcone/sim"
+)
+
+const (
+	fileName = "clock-skew"
+	maxLines = 6 // the most clocks that a plot can tell apart
+)
+
+// Table returns the skew and the errors over time as a CSV file. It needs Config.Series.
+func (w *Watch) Table() result.File {
+	text := []byte("time_s,skew_ms,lowest_error_ms,highest_error_ms")
+	for node := range w.series.rows[0].errors {
+		text = fmt.Appendf(text, ",n%d_error_ms", node)
+	}
+	text = append(text, '\n')
+	for _, r := range w.series.rows {
+		text = strconv.AppendFloat(text, float64(r.at)/float64(time.Second), 'f', -1, 64)
+		for _, ns := range append([]float64{r.skew(), r.lowest, r.highest}, r.errors...) {
+			text = append(text, ',')
+			text = strconv.AppendFloat(text, milliseconds(ns), 'f', -1, 64)
+		}
+		text = append(text, '\n')
+	}
+	return result.File{Name: fileName + ".csv", Data: text}
+}
+
+// Plot draws the errors and the skew over time. It needs Config.Series, and draws nothing if no time passed.
+func (w *Watch) Plot() ([]result.File, error) {
+	if w.at == 0 {
+		return nil, nil
+	}
+	x := chart.Axis{Label: "true time (s)", Max: result.Seconds(w.at)}
+	f := &chart.Figure{
+		Title:   "Clock skew and error",
+		Caption: "error: wall clock minus true time; skew: highest error minus lowest",
+		Panels: []chart.Panel{
+			{X: x, Y: chart.Axis{Label: "clock skew (ms)"}, Layers: w.skewLayers()},
+			{X: x, Y: chart.Axis{Label: "clock error (ms)"}, Layers: w.errorLayers()},
+		},
+	}
+	if w.series.thinned {
+		f.Caption += "; thinned to the extremes of the skew"
+	}
+	return result.FigureFiles(f, fileName)
+}
+
+func (w *Watch) errorLayers() (layers []chart.Layer) {
+	if len(w.clocks) > maxLines {
+		return []chart.Layer{
+			w.line("highest error", func(r row) float64 { return r.highest }),
+			w.line("lowest error", func(r row) float64 { return r.lowest }),
+		}
+	}
+	for id := range sim.NodeID(len(w.clocks)) {
+		layers = append(layers, w.line(id.String(), func(r row) float64 { return r.errors[id] }))
+	}
+	return layers
+}
+
+func (w *Watch) skewLayers() (layers []chart.Layer) {
+	if w.cfg.WarmUp > 0 {
+		warmUp := chart.Band{To: result.Seconds(min(w.cfg.WarmUp, w.at))}
+		layers = append(layers, chart.Bands{Name: "warm-up", Spans: []chart.Band{warmUp}})
+	}
+	layers = append(layers, w.line("skew", row.skew))
+	if w.cfg.Limit > 0 {
+		layers = append(layers, chart.Rule{Form: "skew limit", At: milliseconds(w.totals.limit)})
+	}
+	if w.totals.reached != sim.Never {
+		at := result.Seconds(w.totals.reached)
+		note := chart.Note{At: at, Text: fmt.Sprintf("%v apart at %.6gs", w.cfg.Limit, at)}
+		layers = append(layers, chart.Notes{Marks: []chart.Note{note}})
+	}
+	return layers
+}
+
+func (w *Watch) line(name string, value func(row) float64) chart.Line {
+	line := chart.Line{Name: name}
+	for _, r := range w.series.rows {
+		p := chart.Estimate{X: result.Seconds(r.at), Y: milliseconds(value(r)), Low: math.NaN(), High: math.NaN()}
+		line.Data = append(line.Data, p)
+	}
+	return line
+}

@@ -1,0 +1,70 @@
+package skew
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/experiments/runs"
+	"lightcone/protocols/declare"
+	"lightcone/sim/measure"
+)
+
+const (
+	limitName      = "time to skew limit"
+	maxSkewName    = "max clock skew"
+	meanSkewName   = "mean clock skew"
+	finalSkewName  = "final clock skew"
+	maxErrorName   = "max clock error"
+	misorderedName = "messages that the wall clock inverts"
+)
+
+// AnyNamed reports whether any of the ids or names refers to a metric of this package.
+func AnyNamed(refs []string) bool {
+	// A sweep asks for every run, and deriving ids is slow compared with a short run.
+	plausible := func(ref string) bool { return strings.Contains(ref, "clock") || strings.Contains(ref, "skew") }
+	if !slices.ContainsFunc(refs, plausible) {
+		return false
+	}
+	names := []string{limitName, maxSkewName, meanSkewName, finalSkewName, maxErrorName, misorderedName}
+	return slices.ContainsFunc(names, func(name string) bool { return runs.AnyRefersTo(refs, name) })
+}
+
+// Metrics returns the metrics of the finished run.
+func (w *Watch) Metrics() (list []declare.Measure) {
+	if w.cfg.Limit > 0 {
+		m := declare.Duration(limitName, "s", measure.Between(0, w.totals.reached, w.at).Observed())
+		m.WholeRun = w.cfg.WarmUp > 0
+		list = append(list, m)
+	}
+	maxSkew := w.metric(maxSkewName, w.totals.maxSkew)
+	maxError := w.metric(maxErrorName, w.totals.maxError)
+	if w.sampled {
+		maxSkew.Above = true
+		maxError.Above = true
+		maxSkew.Note = "the clock metrics come from samples, because too many clocks changed too often to examine every change"
+	}
+	list = append(list, maxSkew, maxError)
+	if m := w.messages; m.sent > 0 {
+		list = append(list, declare.Ratio(misorderedName, "of messages", float64(m.misordered), float64(m.delivered)))
+	}
+	return append(list, w.metric(meanSkewName, w.meanSkew()), w.metric(finalSkewName, w.totals.last.skew()))
+}
+
+func (w *Watch) meanSkew() float64 {
+	if w.at == w.cfg.WarmUp {
+		return w.totals.last.skew()
+	}
+	return w.totals.area / float64(w.at-w.cfg.WarmUp)
+}
+
+// metric returns a metric in milliseconds. It has no value if the run ended during the warm-up.
+func (w *Watch) metric(name string, ns float64) declare.Measure {
+	if w.at < w.cfg.WarmUp {
+		return declare.Plain(name, "ms", math.NaN(), 0)
+	}
+	return declare.Plain(name, "ms", milliseconds(ns), 1)
+}
+
+func milliseconds(ns float64) float64 { return math.Round(ns) / float64(time.Millisecond) }

@@ -1,0 +1,195 @@
+package skew
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/sim"
+)
+
+// Config describes the run to measure.
+type Config struct {
+	WarmUp   sim.Time
+	Duration time.Duration // the planned length of the run; 0 if unknown
+	Limit    time.Duration // the skew whose first occurrence is timed; 0 for none
+	Series   bool          // keep the points for the table and the plot
+
+	// The clock model makes these changes without an event.
+	Steps []sim.Time    // when wall clocks jump
+	Walk  time.Duration // the time between changes of rate; 0 for constant rates
+}
+
+const (
+	// If n clocks synchronize, reading all of them at each correction takes n² readings per round. A run therefore
+	// has a budget of readings, which each change increases. Changes beyond the budget are not examined.
+	initialBudget   = 20_000_000
+	budgetPerChange = 64
+
+	// gridRows is the number of evenly spaced readings, which make the table useful even if no clock ever changes.
+	// Worlds with more than maxGridNodes nodes do without them.
+	gridRows     = 100
+	maxGridNodes = 10_000
+
+	// walkSteps is the number of steps after which a clock.RandomWalk keeps its rate.
+	walkSteps = 1 << 20
+)
+
+// Watch is an observer that follows the wall clocks of one run.
+type Watch struct {
+	cfg     Config
+	clocks  []sim.WallClock // by node, as of its last change
+	changed []sim.NodeID    // nodes whose clocks the current step may have changed
+
+	at     sim.Time  // the time up to which the clocks have been followed
+	errors []float64 // by node: the error at that time, in ns
+	spare  []float64 // a buffer for the next reading
+
+	budget  int
+	sampled bool // some changes were not examined
+
+	totals   totals
+	series   series
+	messages messages
+}
+
+// NewWatch returns an observer for sim.Config.Observers. Call Start before the world runs, and Finish afterward.
+func NewWatch(cfg Config) *Watch {
+	cfg.Steps = slices.Sorted(slices.Values(cfg.Steps))
+	return &Watch{
+		cfg:      cfg,
+		budget:   initialBudget,
+		totals:   totals{limit: float64(cfg.Limit), reached: sim.Never},
+		messages: messages{warmUp: cfg.WarmUp, inFlight: map[uint64]sim.Local{}},
+	}
+}
+
+// Start reads the clocks of a world that has not run yet.
+func (w *Watch) Start(v sim.View) {
+	for id := range sim.NodeID(v.Nodes()) {
+		w.clocks = append(w.clocks, v.WallClock(id))
+	}
+	w.errors = make([]float64, v.Nodes())
+	w.spare = make([]float64, v.Nodes())
+	w.read(w.errors, 0)
+}
+
+// Wants selects messages, and the events that can change a clock.
+func (w *Watch) Wants(k sim.Kind) bool {
+	return mayChangeClock(k) || k == sim.Send || k == sim.Deliver || k == sim.Drop
+}
+
+// mayChangeClock includes Custom, which is how drift faults and steps of the monotonic clock are reported.
+func mayChangeClock(k sim.Kind) bool { return k == sim.WallStepped || k == sim.Custom }
+
+// Observe implements sim.Observer.
+func (w *Watch) Observe(e *sim.Event) {
+	switch {
+	case !mayChangeClock(e.Kind):
+		w.messages.observe(e)
+	case e.Node != sim.Nobody:
+		w.changed = append(w.changed, e.Node)
+	}
+}
+
+// Stepped follows the old clocks up to now, and then replaces those that the step changed.
+func (w *Watch) Stepped(v sim.View) {
+	if len(w.changed) == 0 {
+		return
+	}
+	now := v.Now()
+	w.followSchedule(now)
+	w.budget += budgetPerChange
+	switch {
+	case w.at == now: // the clocks were already read at this instant
+	case w.budget >= len(w.clocks):
+		w.budget -= len(w.clocks)
+		w.follow(now)
+	default:
+		w.sampled = true
+	}
+	for _, id := range w.changed {
+		w.clocks[id] = v.WallClock(id)
+		if w.at == now {
+			w.errors[id] = errorAt(w.clocks[id], now)
+		}
+	}
+	w.changed = w.changed[:0]
+}
+
+// Finish follows the clocks to the end of the run.
+func (w *Watch) Finish(end sim.View) {
+	w.Stepped(end) // a failure may have interrupted the last step
+	w.followSchedule(end.Now())
+	w.follow(end.Now())
+	// A clock may have jumped at the last instant.
+	w.add(segment{from: w.at, to: w.at, start: w.errors, end: w.errors})
+}
+
+// followSchedule makes the readings that are due by the given time regardless of events.
+func (w *Watch) followSchedule(until sim.Time) {
+	for next := w.nextReading(); next <= until; next = w.nextReading() {
+		w.follow(next)
+	}
+}
+
+// nextReading returns the first scheduled reading after w.at, or sim.Never.
+func (w *Watch) nextReading() sim.Time {
+	next := sim.Never
+	if w.at < w.cfg.WarmUp {
+		next = w.cfg.WarmUp
+	}
+	if i, _ := slices.BinarySearch(w.cfg.Steps, w.at+1); i < len(w.cfg.Steps) {
+		next = min(next, w.cfg.Steps[i])
+	}
+	if every := w.cfg.Walk; every > 0 && w.at/sim.Time(every) < walkSteps {
+		next = min(next, nextMultiple(w.at, every))
+	}
+	if every := w.cfg.Duration / gridRows; every > 0 && len(w.clocks) <= maxGridNodes && w.at < sim.Time(w.cfg.Duration) {
+		next = min(next, nextMultiple(w.at, every))
+	}
+	return next
+}
+
+func nextMultiple(after sim.Time, of time.Duration) sim.Time {
+	previous := after - after%sim.Time(of)
+	return previous.Add(of)
+}
+
+// follow adds the segment from w.at to the given time. Empty segments are ignored, so that clocks which jump at the
+// same instant, one after another, cause no skew.
+func (w *Watch) follow(to sim.Time) {
+	if to == w.at {
+		return
+	}
+	_, jumps := slices.BinarySearch(w.cfg.Steps, to)
+	if jumps {
+		w.read(w.spare, to-1) // the jump belongs to the next segment
+	} else {
+		w.read(w.spare, to)
+	}
+	w.add(segment{from: w.at, to: to, start: w.errors, end: w.spare})
+	w.at = to
+	w.errors, w.spare = w.spare, w.errors
+	if jumps {
+		w.read(w.errors, to)
+	}
+}
+
+// add records a segment, which lies entirely before or after the end of the warm-up.
+func (w *Watch) add(s segment) {
+	for _, fraction := range s.corners() {
+		p := s.point(fraction)
+		w.totals.add(p, s.from >= w.cfg.WarmUp)
+		if w.cfg.Series {
+			w.series.add(p, s, fraction)
+		}
+	}
+}
+
+func (w *Watch) read(errors []float64, t sim.Time) {
+	for id, c := range w.clocks {
+		errors[id] = errorAt(c, t)
+	}
+}
+
+func errorAt(c sim.WallClock, t sim.Time) float64 { return float64(c.Wall(t) - sim.Local(t)) }
