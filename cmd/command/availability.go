@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,6 +33,9 @@ the argument itself, as a file, or on standard input (-).
 Components: a number is a component's availability, such as 0.999 or 99.9%. A component may have a name, which refers to the same
 component wherever it is used, and attributes: db=0.999, db(u=1e-6), db(mttf=1000h, mttr=30min). Times are in ms, s, min, h, d or
 y (365 days). A component with only mttf= is never repaired, and --mission then says how long the system must last.
+
+mtbf= is the mean operating time between failures. It excludes the repair, and so equals mttf=. lambda= and mu= are the failure
+and repair rates, per hour unless they have a unit: db(lambda=2/y, mu=0.5).
 
 Blocks: series(...), parallel(...), kofn(k, ...), majority(...), vote(threshold, weight: x, ...), bridge(a, b, c, d, e),
 network(from, to, x-y: a, x->y: b, x: c), separated(...), grid(rows, columns, ...), not(x), xor(...); 3 * x makes independent copies.
@@ -167,11 +171,25 @@ func (c *command) answer(source availability.DiagramText, out string, asJSON boo
 		return err
 	}
 	c.reportAvailability(r)
+	c.notationNotes(source.Text, r)
 	if out != "" {
 		fmt.Fprintln(c.out)
 		c.where(out, files)
 	}
 	return nil
+}
+
+// notationNotes says how textbook notation was read, where the user may have meant something else.
+func (c *command) notationNotes(diagram string, r *availability.Report) {
+	if regexp.MustCompile(`(?i)\bmtbf\s*=`).MatchString(diagram) {
+		fmt.Fprintln(c.out, "\n"+wrapped("note: mtbf is the mean operating time between failures, so a component's availability is "+
+			"MTBF / (MTBF + MTTR). If your MTBF includes the repair, subtract MTTR from it."))
+	}
+	for _, part := range r.Parts {
+		if part.Name == "lambda" && r.Tree == nil {
+			fmt.Fprintln(c.out, "\nnote: lambda is the name of a component here; for a failure rate, write part(lambda=...)")
+		}
+	}
 }
 
 // maxPartsShown is the maximum number of components that are printed. --json and --out have all of them.

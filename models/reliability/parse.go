@@ -31,6 +31,10 @@ const (
 //	attributes = a= | u= | mttf= , mttr=                  availability, unavailability (or q=), or mean times in
 //	                                                      ms, s, min (or m), h, d or y; at most two attributes;
 //	                                                      mttf alone means never repaired
+//	           | mtbf= | lambda= | mu=                    mtbf or lambda in place of mttf, and mu in place of mttr
+//
+// mtbf is the mean operating time between failures. It excludes the repair, and so equals mttf. lambda is 1/mttf and mu
+// is 1/mttr; they are rates such as 0.001/h, 2/y or 5/1e6h, and a plain number is per hour.
 //
 // These are the kinds of blocks. Items are separated by commas.
 //
@@ -293,7 +297,7 @@ func (p *parser) block() *expr {
 		}
 		return e
 	}
-	return p.attributes(t)
+	return p.component(t)
 }
 
 // number reads a component given by its availability.
@@ -381,12 +385,11 @@ func (p *parser) attributes(name token) *expr {
 		return nil
 	}
 	p.advance()
-	if p.tok().kind != nameToken || !p.peek().is("=") || !slices.Contains(attributeNames, p.tok().text) {
-		if !isPart && (p.tok().kind != nameToken || !p.peek().is("=")) {
-			p.wrong(name, name.quoted(), oneOf("a kind of block", name.text))
-			p.skipArguments()
-			return nil
-		}
+	isKey := p.tok().kind == nameToken || attributeOf(p.tok()) != ""
+	if !isPart && (!isKey || !p.peek().is("=")) {
+		p.wrong(name, name.quoted(), oneOf("a kind of block", name.text))
+		p.skipArguments()
+		return nil
 	}
 	e := &expr{kind: exprPart, at: name}
 	if !isPart {
@@ -416,13 +419,16 @@ func (p *parser) skipArguments() {
 	p.advance()
 }
 
+// attributeNames lists the attributes that make not(...) and xor(...) ambiguous. Inside those, the textbook spellings
+// are names of items.
 var attributeNames = []string{"a", "u", "q", "mttf", "mttr"}
 
 // attribute reads one attribute of a component.
 func (p *parser) attribute(a *attributes) bool {
 	name := p.tok()
-	if name.kind != nameToken || !slices.Contains(attributeNames, name.text) {
-		p.unexpected("one of a=, u=, q=, mttf=, mttr=")
+	key := attributeOf(name)
+	if key == "" {
+		p.unexpected("one of a=, u=, q=, mttf=, mttr=, mtbf=, lambda=, mu=")
 		return false
 	}
 	p.advance()
@@ -438,11 +444,14 @@ func (p *parser) attribute(a *attributes) bool {
 		return false
 	}
 	t := p.advance()
-	if given := a.find(name.text); given {
-		p.wrong(name, name.quoted(), "each attribute once, and one of a, u and q")
+	if key == "lambda" || key == "mu" {
+		t = p.withDenominator(t)
+	}
+	if want := a.conflict(key); want != "" {
+		p.wrong(name, name.quoted(), want)
 		return true
 	}
-	a.set(name.text, t, negative, func(want string) { p.wrong(at, signed(t, negative), want) })
+	a.set(key, t, negative, func(want string) { p.wrong(at, signed(t, negative), want) })
 	return true
 }
 
@@ -452,14 +461,23 @@ type attributes struct {
 	hasQ, hasMTTF, hasMTTR, wrong bool
 }
 
-func (a *attributes) find(name string) bool {
+// conflict returns the want text of an error if an earlier attribute gave the same quantity, and otherwise "".
+func (a *attributes) conflict(name string) string {
 	switch name {
-	case "mttf":
-		return a.hasMTTF
-	case "mttr":
-		return a.hasMTTR
+	case "mttf", "mtbf", "lambda":
+		if a.hasMTTF {
+			return "only one of mttf, mtbf and lambda: mtbf excludes the repair, so mtbf = mttf = 1/lambda"
+		}
+	case "mttr", "mu":
+		if a.hasMTTR {
+			return "only one of mttr and mu: mttr = 1/mu"
+		}
+	default:
+		if a.hasQ {
+			return "each attribute once, and one of a, u and q"
+		}
 	}
-	return a.hasQ
+	return ""
 }
 
 func (a *attributes) set(name string, t token, negative bool, wrong func(want string)) {
@@ -469,7 +487,19 @@ func (a *attributes) set(name string, t token, negative bool, wrong func(want st
 	}
 	var ok bool
 	switch name {
-	case "mttf":
+	case "lambda":
+		a.hasMTTF = true
+		a.mttf, ok = meanTimeOfRate(t.text)
+		if !ok || negative {
+			fail("a failure rate above 0, such as 0.001/h or 2/y")
+		}
+	case "mu":
+		a.hasMTTR = true
+		a.mttr, ok = meanTimeOfRate(t.text)
+		if !ok || negative {
+			fail("a repair rate above 0, such as 0.5/h; omit mu if there is no repair")
+		}
+	case "mttf", "mtbf":
 		a.hasMTTF = true
 		a.mttf, ok = duration(t)
 		if !ok {
@@ -511,7 +541,7 @@ func (a *attributes) part() (p Part, got, want string) {
 	case a.hasMTTF && !a.hasQ:
 		p = Part{MTTF: a.mttf, MTTR: math.Inf(1)}
 	case !a.hasQ:
-		return Part{}, "mttr alone", "mttf too, or the availability"
+		return Part{}, "mttr or mu alone", "mttf, mtbf or lambda too, or the availability"
 	case a.hasMTTF && a.q < 1:
 		p = Part{MTTF: a.mttf, MTTR: a.mttf * a.q / (1 - a.q)}
 	case a.hasMTTR && a.q > 0 && a.mttr > 0:

@@ -42,9 +42,9 @@ func TestParseReportsEverythingThatIsWrong(t *testing.T) {
 		{"bridge", "bridge(0.9)", []string{`line 1, column 1: got a bridge of 1 blocks, want 5`}},
 		{"network without links at an end", "network(s, t, s-a: 0.9)", []string{`line 1, column 12: got no link at "t", want links at both ends`}},
 		{"MTTF of zero", "db(mttf=0h, mttr=1h)", []string{`line 1, column 9: got "0h", want a mean time to failure of more than 0`}},
-		{"MTTR alone", "db(mttr=1h)", []string{`line 1, column 1: got mttr alone, want mttf too, or the availability`}},
+		{"MTTR alone", "db(mttr=1h)", []string{`line 1, column 1: got mttr or mu alone, want mttf, mtbf or lambda too, or the availability`}},
 		{"no unit", "db(mttf=1000, mttr=1h)", []string{`line 1, column 9: got "1000", want a time such as 1000h, in ms, s, min, h, d or y`}},
-		{"no such attribute", "db(mtbf=1h)", []string{`line 1, column 4: got "mtbf", want one of a=, u=, q=, mttf=, mttr=`}},
+		{"no such attribute", "db(life=1h)", []string{`line 1, column 4: got "life", want one of a=, u=, q=, mttf=, mttr=, mtbf=, lambda=, mu=`}},
 		{"attribute twice", "db(u=0.1, q=0.1)", []string{`line 1, column 11: got "q", want each attribute once, and one of a, u and q`}},
 		{"name twice", "series(db=0.9, db=0.8)", []string{`line 1, column 16: got "db", want a unique name: line 1, column 8 defines this one`}},
 		{"two names", "a = b(u=0.1)", []string{`line 1, column 1: got "a", want one name: this is already called "b"`}},
@@ -121,4 +121,40 @@ func messages(err error) []string {
 		return list
 	}
 	return []string{err.Error()[len("reliability: "):]}
+}
+
+func TestTextbookNotation(t *testing.T) {
+	for _, attributes := range []string{
+		"mtbf=500h, mttr=2h", "MTBF=500 hours, MTTR=2h", "lambda=0.002, mu=0.5", "λ=2e-3/h, μ=12 / day",
+		"lambda=1/500, mu=1/120min", "lambda=2000/1e6h, µ=0.5", "lambda=17.52/y, mttr=2h",
+	} {
+		d, err := reliability.Parse("standby(" + attributes + ")")
+		require.NoError(t, err, attributes)
+		require.InEpsilon(t, 500, d.Parts()[0].MTTF, 1e-12, attributes)
+		require.InEpsilon(t, 2, d.Parts()[0].MTTR, 1e-12, attributes)
+	}
+	require.True(t, diagram("x(lambda=0.1)").Parts()[0].Unrepaired())
+	require.Len(t, diagram("xor(lambda=0.1, mu=0.2)").Parts(), 2, "items may have these names")
+}
+
+func TestTextbookMistakes(t *testing.T) {
+	for text, want := range map[string]string{
+		"x(mttf=9h, mtbf=10h)":               "mtbf excludes the repair",
+		"x(mtbf=9h, mu=1, mttr=1h)":          "only one of mttr and mu",
+		"x(lambda=10h)":                      "a failure rate",
+		"x(lambda=-1/h)":                     "a failure rate",
+		"x(lambda=1/)":                       "a failure rate",
+		"x(lambda=1/mile)":                   `got "1/mile"`,
+		"x(lambda=1, mu=0)":                  "omit mu",
+		"weibull(shape=2, scale=9h)":         "in a scenario",
+		"x(mttf=weibull(2, 9h), mttr=1h)":    "in a scenario",
+		"series(0.9, standby(a=0.9, b=0.9))": "reliability.Standby",
+		"cold_standby(2 * x(mttf=9h))":       "reliability.Standby",
+		"x(mttf=9h, spares=1)":               "reliability.Standby",
+		"standby(mttf=9h, mtr=1h)":           `got "mtr"`,
+	} {
+		_, err := reliability.Parse(text)
+		require.ErrorContains(t, err, want, text)
+		require.Len(t, messages(err), 1, text)
+	}
 }
