@@ -127,6 +127,12 @@ func TestALinkToTheCallerContinuesItsRequest(t *testing.T) {
 			"web: time: 2ms calls: - cart cart: time: 8ms clients: to: web ", 1},
 		"a background job": {func(tr *tracer, root uint64) { tr.linked(spans.Internal, "web job", 500, 550, root) },
 			"{to: web, endpoint: job, wait: false}", 1},
+		"an inner handler": {func(tr *tracer, root uint64) { tr.linked(spans.Server, "web handle", 1, 9, root) },
+			"web: time: 10ms clients: to: web ", 1},
+		"an inner handler with the same name": {func(tr *tracer, root uint64) { tr.linked(spans.Server, "web", 2, 11, root) },
+			"web: time: 10ms clients: to: web ", 1},
+		"an inner step": {func(tr *tracer, root uint64) { tr.linked(spans.Internal, "web render", 1, 9, root) },
+			"web: time: 10ms clients: to: web ", 1},
 		"the previous page of a session": {func(tr *tracer, root uint64) { tr.linked(spans.Server, "web", 500, 510, root) },
 			"web: time: 10ms clients: to: web ", 2},
 	} {

@@ -53,6 +53,8 @@ func (f *forest) adopt(child, linked int) bool {
 		}
 	case cause.Kind == spans.Client:
 		s.Kind = spans.Server
+	case s.Service == cause.Service && nested(s, cause):
+		// The service began a new trace within the request, so the span is an ordinary child.
 	case s.Service == cause.Service && (s.Name == cause.Name || s.Kind == spans.Server):
 		return false // the link names an earlier attempt, run or page of a session
 	case s.Service != cause.Service && during(s, cause):
@@ -72,4 +74,19 @@ const clockSlack = int64(10 * time.Millisecond)
 // during reports whether a span may lie within a span of another host.
 func during(inner, outer *spans.Span) bool {
 	return inner.Duration <= outer.Duration && inner.Start >= outer.Start-clockSlack && inner.End() <= outer.End()+clockSlack
+}
+
+// nested reports whether a span is part of the work of another span of the same service.
+func nested(inner, outer *spans.Span) bool {
+	// Slack at the start would also admit a retry, or the next page of a session.
+	if inner.Start < outer.Start || inner.Start >= outer.End() {
+		return false
+	}
+	if inner.Kind != spans.Server {
+		return inner.End() <= outer.End() // a job that outlives the request is background work
+	}
+	if outer.Kind != spans.Server && outer.Parent == 0 {
+		return false // a span for a whole process or connection contains many requests
+	}
+	return during(inner, outer) // a handler may end just after the response
 }

@@ -34,7 +34,7 @@ func TestADamagedLineCostsOnlyThatLine(t *testing.T) {
 }
 
 func TestOtherTextBetweenRecordsIsSkipped(t *testing.T) {
-	s, err := read("\x00\x00\x00\x00\x00\x00\x00\n" + otlp + "\nshutting down\n" + otlp)
+	s, err := read("starting\n" + otlp + "\nshutting down\n" + otlp)
 	require.NoError(t, err)
 	require.Len(t, s.Spans, 4)
 	require.Equal(t, 2, s.Skipped[0].Count)
@@ -57,4 +57,24 @@ func TestADamagedExportInAFolderIsNotPassedOver(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "b.log"), []byte(otlp[:len(otlp)-3]), 0o644))
 	_, err := Load([]string{dir}, nil)
 	require.ErrorContains(t, err, "b.log")
+}
+
+func TestZeroBytesCostNoSoundRecord(t *testing.T) {
+	line := strings.ReplaceAll(otlp, "\n", "") + "\n"
+	for _, n := range []int{1, 64, 200_000} {
+		hole := strings.Repeat("\x00", n)
+		for name, text := range map[string]string{
+			"at the start":       hole + line + line,
+			"on their own line":  hole + "\n" + line + line,
+			"between lines":      line + hole + line,
+			"at the end":         line + line + hole,
+			"after half a line":  line + line[:99] + hole + line,
+			"before half a line": hole + line[99:] + line + line,
+		} {
+			s, err := read(text)
+			require.NoError(t, err, name)
+			require.Len(t, s.Spans, 4, name)
+			require.Contains(t, s.Skipped, Skip{n, "byte", "zeros, as after a log rotation"}, name)
+		}
+	}
 }

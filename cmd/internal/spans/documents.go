@@ -45,7 +45,9 @@ func (r *reader) documents(name string) (line int, err error) {
 			case atEnd:
 				d.err = errors.New("the file ends in the middle of a JSON value, want a complete export: download it again")
 			case cut:
-				d.line = line - 1 // the line break has been read
+				if r.in.lineStart {
+					d.line = line - 1 // the line break has been read
+				}
 				d.err = fmt.Errorf("invalid JSON (the line ends in the middle of a value), %s", wantFormats)
 			default:
 				d.err = fmt.Errorf("invalid JSON (%v), %s", syntax.Err, wantFormats)
@@ -73,6 +75,7 @@ func (r *reader) documents(name string) (line int, err error) {
 	} else {
 		r.skipped.Add(d.records, unit, fmt.Sprintf("invalid JSON at %s:%d", name, d.line))
 	}
+	r.skipped.Add(int(r.in.zeros), "byte", "zeros, as after a log rotation")
 	if d.cutOff {
 		r.skipped.Add(1, "line", "cut off at the end of a file")
 	}

@@ -126,7 +126,7 @@ func decode(in io.Reader) (*bufio.Reader, error) {
 		return b, err
 	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "{\x00"), strings.HasPrefix(text, "[\x00"):
 		return fromUTF16(b, unicode.LittleEndian), nil
-	case strings.HasPrefix(text, "\xfe\xff"), strings.HasPrefix(text, "\x00{"), strings.HasPrefix(text, "\x00["):
+	case strings.HasPrefix(text, "\xfe\xff"), strings.HasPrefix(text, "\x00{\x00"), strings.HasPrefix(text, "\x00[\x00"):
 		return fromUTF16(b, unicode.BigEndian), nil
 	}
 	if what := otherFormat(head); what != "" {

@@ -17,6 +17,7 @@ type records struct {
 	head      string // the first bytes of the current record; empty before its first Read
 	last      byte   // its last byte so far that is not white space
 	lineStart bool   // the next byte begins a line
+	zeros     int64  // the number of zero bytes that were skipped
 	err       error  // what ended the stream
 }
 
@@ -27,6 +28,9 @@ func (r *records) next() bool {
 }
 
 func (r *records) Read(p []byte) (int, error) {
+	if r.head == "" {
+		r.skipZeros()
+	}
 	if r.err != nil {
 		return 0, r.err
 	}
@@ -37,16 +41,37 @@ func (r *records) Read(p []byte) (int, error) {
 		return 0, err
 	case r.head == "":
 		r.head = string(head)
-	case r.lineStart && r.begins(head):
+	case head[0] == 0, r.lineStart && r.begins(head):
 		return 0, io.EOF
 	}
 	text, _ := r.in.Peek(min(r.in.Buffered(), len(p)))
 	text = text[:untilOpeningLine(text)]
+	text, _, _ = bytes.Cut(text, []byte{0})
 	if trimmed := bytes.TrimRight(text, " \t\r\n"); len(trimmed) > 0 {
 		r.last = trimmed[len(trimmed)-1]
 	}
 	r.lineStart = bytes.HasSuffix(text, []byte("\n"))
 	return r.in.Discard(copy(p, text))
+}
+
+// skipZeros discards the zero bytes before a record. A file has such a hole if it was truncated while its writer kept
+// the offset, as in a log rotation, or if its host crashed. JSON has no zero bytes, so a hole always ends a record.
+func (r *records) skipZeros() {
+	for r.err == nil {
+		if _, r.err = r.in.Peek(1); r.err != nil {
+			return
+		}
+		text, _ := r.in.Peek(r.in.Buffered())
+		n := len(text) - len(bytes.TrimLeft(text, "\x00"))
+		if n == 0 {
+			return
+		}
+		_, r.err = r.in.Discard(n)
+		r.zeros += int64(n)
+		if r.zeros > MaxBytes {
+			r.err = tooLarge()
+		}
+	}
 }
 
 func opens(c byte) bool { return c == '{' || c == '[' }
