@@ -175,6 +175,9 @@ func (r *Results) outlasting() string {
 			return ""
 		case row.Unrecovered > 0:
 			return row.explained(row.Name, fmt.Sprintf("not recovered %s later in %d of %d runs", seconds(r.Watched), row.Unrecovered, r.Seeds))
+		case row.unknownRecoveries() > 0:
+			return row.explained(row.Name, fmt.Sprintf("recovers in %s in %d of %d runs, unknown in the rest",
+				seconds(*row.Recovery), row.Recovered, len(row.trials)))
 		}
 		return row.explained(row.Name, "recovers in "+seconds(*row.Recovery))
 	})

@@ -153,6 +153,11 @@ func (row *Row) recovery() {
 	}
 }
 
+// unknownRecoveries returns the number of runs that reached a limit, or could not tell whether the system recovered.
+func (row *Row) unknownRecoveries() int {
+	return len(row.trials) - row.Recovered - row.Unrecovered
+}
+
 // reproduce fills in the command that repeats the most telling run of a row.
 func (t *Test) reproduce(row *Row, run string) {
 	i := slices.IndexFunc(row.trials, func(t trial) bool { return t.Violated != "" })

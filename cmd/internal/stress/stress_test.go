@@ -277,3 +277,12 @@ clients:
 		require.Equal(t, 100*r.Baseline.Bad.Value, layers[len(layers)-1].(chart.Rule).At)
 	}
 }
+
+func TestRecoveryCountsTheRunsWithoutATime(t *testing.T) {
+	row := &Row{trials: []trial{{Recovers: new(true), Recovery: 5}, {Stopped: true}, {}}}
+	row.recovery()
+	r := &Results{Faults: []*Row{row}}
+	require.Equal(t, "unknown in 2/3", r.recoveryText(row))
+	require.Contains(t, r.outlasting(), "recovers in 5s in 1 of 3 runs, unknown in the rest")
+	require.Equal(t, 5.0, *row.Recovery)
+}

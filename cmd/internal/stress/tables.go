@@ -133,10 +133,14 @@ func (r *Results) questionTable() *report.Grid {
 
 func (r *Results) recoveryText(row *Row) string {
 	switch {
+	case row.Unrecovered > 0 && row.unknownRecoveries() > 0:
+		return fmt.Sprintf("none in %d/%d, unknown in %d", row.Unrecovered, len(row.trials), row.unknownRecoveries())
 	case row.Unrecovered > 0:
 		return fmt.Sprintf("none in %d/%d", row.Unrecovered, len(row.trials))
 	case row.Recovery == nil || !row.notable():
 		return ""
+	case row.unknownRecoveries() > 0: // those runs could move the median
+		return fmt.Sprintf("unknown in %d/%d", row.unknownRecoveries(), len(row.trials))
 	case *row.Recovery <= time.Duration(r.test.Baseline.Duration).Seconds()/100: // the resolution of the metric
 		return "at once"
 	}
