@@ -40,9 +40,12 @@ one panel per level. You can shorten a factor's name if it stays unambiguous: lo
 	flags.StringSliceVar(&f.by, "by", nil, "draw one series per level of this factor (repeatable); in a heat map, one row per level")
 	flags.StringVar(&f.spec.Kind, "kind", "", "lines, points, bars, cdf, ccdf, heat, box, violin or histogram (default: lines if x is numeric, else bars)")
 	flags.StringVar(&f.spec.Statistic, "statistic", "", "mean, median, share (of runs in which the metric is not 0) or a percentile such as p99 (default mean)")
-	flags.StringVar(&f.spec.Log, "log", "", "logarithmic axes: none, x, y or xy (default: x if its levels grow geometrically)")
+	flags.StringVar(&f.spec.Log, "log", "", "logarithmic axes: none, x, y or xy (default: x if its levels grow geometrically and the data is not linear)")
 	flags.StringArrayVar(&f.where, "where", nil, "hold a factor at a level: --where policy=none (repeatable)")
 	flags.StringVar(&f.spec.Title, "title", "", "title of the plot (default: the metric and the factors)")
+	flags.StringVar(&f.spec.XLabel, "x-label", "", "label of the horizontal axis (default: the factor in words, with its unit)")
+	flags.StringVar(&f.spec.YLabel, "y-label", "", "label of the vertical axis (default: the metric, with its unit)")
+	flags.StringArrayVar((*[]string)(&f.spec.Legend), "legend", nil, "name of a series; repeat it for each series, in the order of their levels")
 	flags.StringVarP(&f.out, "out", "o", "", "output file, .svg or .png (default: an SVG in the current directory, named after the metric and the factors)")
 	return cmd
 }

@@ -15,7 +15,7 @@ func TestPlot(t *testing.T) {
 	code, out, errs := lightcone(t, "plot", "a", "--x", "loss", "--y", "pings per round", "--by", "retry")
 	require.Equal(t, exitPass, code, errs)
 	require.Empty(t, errs)
-	require.Contains(t, out, "Mean pings per round against loss, by retry.")
+	require.Contains(t, out, "Mean pings per round against message loss, by retry.")
 	require.Contains(t, out, "12 runs per point, on the same seeds; bands: 95 % confidence intervals (ratio of sums, jackknife)")
 	require.Contains(t, out, "\npings-per-round-loss-retry.svg\n")
 	first, err := os.ReadFile("pings-per-round-loss-retry.svg")
@@ -28,9 +28,12 @@ func TestPlot(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, string(first), string(again))
 
-	code, out, errs = lightcone(t, "plot", "a", "--y", "pings per round", "--kind", "ccdf", "--where", "loss=0.2", "--by", "retry", "--title", "The tail", "-o", "tail.png")
+	code, out, errs = lightcone(t, "plot", "a", "--y", "pings per round", "--kind", "ccdf", "--where", "loss=0.2", "--by", "retry", "--title", "The tail",
+		"--x-label", "Pings sent", "--legend", "short, 50 ms", "--legend", "long", "-o", "tail.png")
 	require.Equal(t, exitPass, code, errs)
 	require.Contains(t, out, "The tail.")
+	require.Contains(t, out, "Pings sent")
+	require.Contains(t, out, "short, 50 ms")
 	data, err := os.ReadFile("tail.png")
 	require.NoError(t, err)
 	_, err = png.Decode(bytes.NewReader(data))

@@ -3,11 +3,10 @@ package figure
 import (
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
-
-	"lightcone/sim/spell"
 )
 
 // xLabels chooses the ticks of the horizontal axis so that their labels do not overlap. It uses fewer ticks for
@@ -34,11 +33,81 @@ func (c *cell) xLabels(p *pane) {
 		c.rotated = c.rotated || len(lines) > 3 || broken
 		c.xLines = append(c.xLines, lines)
 	}
-	if c.rotated {
-		for i, t := range c.xTicks {
-			c.xLines[i] = []string{spell.Shorten(t.Label, 24, "…")}
+	if !c.rotated {
+		return
+	}
+	var labels []string
+	for _, t := range c.xTicks {
+		labels = append(labels, t.Label)
+	}
+	if stacks := stacked(small, labels, room); stacks != nil {
+		c.xLines = stacks
+		c.rotated = false
+		return
+	}
+	for i, label := range abbreviated(labels) {
+		c.xLines[i] = []string{label}
+	}
+}
+
+// maxSlanted is the number of characters that fit in a slanted label.
+const maxSlanted = 24
+
+func tooLongToSlant(label string) bool { return utf8.RuneCountInString(label) > maxSlanted }
+
+// stacked breaks labels that are too long to slant into lines, at spaces and punctuation. It returns nil if the labels
+// can be slanted whole, or if a line is wider than room.
+func stacked(s text.Style, labels []string, room vg.Length) [][]string {
+	if !slices.ContainsFunc(labels, tooLongToSlant) {
+		return nil
+	}
+	breaks := strings.NewReplacer("(", "\n(", "=", "=\n", " ", " \n")
+	var stacks [][]string
+	for _, label := range labels {
+		var lines []string
+		line := ""
+		for piece := range strings.SplitSeq(breaks.Replace(label), "\n") {
+			if s.Width(piece) > room {
+				return nil
+			}
+			if s.Width(line+piece) > room {
+				lines = append(lines, strings.TrimSpace(line))
+				line = ""
+			}
+			line += piece
+		}
+		stacks = append(stacks, append(lines, line))
+	}
+	return stacks
+}
+
+// abbreviated cuts the middle out of long labels. It keeps as many characters as it takes to tell the labels apart.
+func abbreviated(labels []string) []string {
+	for keep := maxSlanted; ; keep++ {
+		var short []string
+		for _, label := range labels {
+			short = append(short, withoutMiddle(label, keep))
+		}
+		if distinct(short) == distinct(labels) {
+			return short
 		}
 	}
+}
+
+// withoutMiddle shortens a label to n characters. Most are from its end, where the values usually are.
+func withoutMiddle(label string, n int) string {
+	runes := []rune(label)
+	if len(runes) <= n {
+		return label
+	}
+	head := n / 3
+	tail := n - head - 1
+	return string(runes[:head]) + "…" + string(runes[len(runes)-tail:])
+}
+
+// distinct returns the number of different labels.
+func distinct(labels []string) int {
+	return len(slices.Compact(slices.Sorted(slices.Values(labels))))
 }
 
 // slant is the angle of labels that do not fit side by side.

@@ -1,6 +1,7 @@
 package grid
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,12 +33,17 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 	}
 	r.expected = expected
 	r.measure()
+	if p.Log == "" && r.log[0] && r.linearData() {
+		r.log[0] = false
+	}
 	f := &chart.Figure{Title: p.Title, Shared: len(r.panels) > 1, Columns: min(len(r.panels), 2)}
 	if f.Title == "" {
 		f.Title = r.title()
 	}
 	for _, levels := range r.panels {
 		panel := chart.Panel{X: r.axisX(), Y: r.axisY(), Layers: r.layers(levels)}
+		panel.X.Label = cmp.Or(p.XLabel, panel.X.Label)
+		panel.Y.Label = cmp.Or(p.YLabel, panel.Y.Label)
 		if len(r.facets) > 0 {
 			panel.Title = r.describe(r.facets, levels)
 		}
@@ -61,13 +67,16 @@ func (r *plotting) layers(panel []int) (layers []chart.Layer) {
 		return r.heat(panel)
 	}
 	var curves, marks []chart.Layer
-	for _, setting := range r.settings(r.by, panel) {
+	for i, setting := range r.settings(r.by, panel) {
 		name := r.describe(r.by, setting)
+		if len(r.spec.Legend) > 0 {
+			name = r.spec.Legend[i]
+		}
 		if r.samples() {
 			layers = append(layers, r.sampled(name, setting)...)
 			continue
 		}
-		if name == "" && len(r.expected) > 0 {
+		if name == "" && len(r.curves(name, setting)) > 0 {
 			name = "measured"
 		}
 		if data := r.estimates(setting); len(data) > 0 {

@@ -2,6 +2,7 @@ package grid
 
 import (
 	"flag"
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -70,18 +71,18 @@ func TestPlot(t *testing.T) {
 	at := LevelSet{{"retry", "10ms"}}
 	t.Run("lines", func(t *testing.T) {
 		f := drawPlot(t, PlotSpec{X: "loss", Y: "latency", By: NameList{"policy"}, Where: at}, tab)
-		require.Equal(t, "Mean latency against loss, by policy", f.Title)
-		require.Equal(t, chart.Axis{Label: "network.loss", Ticks: []chart.Tick{{At: 0.1, Label: "0.1"}, {At: 0.2, Label: "0.2"}, {At: 0.3, Label: "0.3"}}}, f.X)
-		require.Equal(t, chart.Axis{Label: "mean latency (ms)"}, f.Y)
+		require.Equal(t, "Mean latency against message loss, by policy", f.Title)
+		require.Equal(t, chart.Axis{Label: "message loss", Ticks: []chart.Tick{{At: 0.1, Label: "0.1"}, {At: 0.2, Label: "0.2"}, {At: 0.3, Label: "0.3"}}}, f.X)
+		require.Equal(t, chart.Axis{Label: "mean latency (s)"}, f.Y)
 		require.Contains(t, f.Caption, "40 runs per point, on the same seeds; bands: 95 % confidence intervals")
-		require.Contains(t, f.Caption, "params.retry = 10ms")
+		require.Contains(t, f.Caption, "retry = 10ms")
 		require.Len(t, f.Layers, 2)
 		line := f.Layers[1].(chart.Line)
 		require.Equal(t, "full", line.Name)
 		for i, e := range line.Data {
 			require.InDelta(t, []float64{0.1, 0.2, 0.3}[i], e.X, 1e-12)
-			require.InDelta(t, 20*float64(i+1), e.Y, 4*2*float64(i+1)/math.Sqrt(40))
-			require.InDelta(t, 2.023*2*float64(i+1)/math.Sqrt(40), (e.High-e.Low)/2, 0.4*float64(i+1)) // Student's t with 39 degrees of freedom
+			require.InDelta(t, 20*float64(i+1), 1000*e.Y, 4*2*float64(i+1)/math.Sqrt(40))
+			require.InDelta(t, 2.023*2*float64(i+1)/math.Sqrt(40), 1000*(e.High-e.Low)/2, 0.4*float64(i+1)) // Student's t with 39 degrees of freedom
 		}
 	})
 	t.Run("expected", func(t *testing.T) {
@@ -97,24 +98,24 @@ func TestPlot(t *testing.T) {
 		curve := f.Layers[3].(chart.Curve)
 		require.Equal(t, "full", curve.Name)
 		require.Equal(t, "expected: 0.01 (l+1)(p+1)", curve.Form)
-		require.InDeltaSlice(t, []float64{20, 40, 60}, []float64{curve.Data[0].Y, curve.Data[1].Y, curve.Data[2].Y}, 1e-9)
+		require.InDeltaSlice(t, []float64{0.02, 0.04, 0.06}, []float64{curve.Data[0].Y, curve.Data[1].Y, curve.Data[2].Y}, 1e-9)
 	})
 	t.Run("panels", func(t *testing.T) {
 		f := drawPlot(t, PlotSpec{X: "retry", Y: "latency", By: NameList{"loss"}, Statistic: "median"}, tab)
 		require.True(t, f.Shared)
 		require.Len(t, f.Panels, 2)
 		require.Equal(t, "full", f.Panels[1].Title)
-		require.Equal(t, chart.Axis{Label: "params.retry (s)", Log: true, Ticks: []chart.Tick{{At: 0.01, Label: "0.01"}, {At: 0.1, Label: "0.1"}, {At: 1, Label: "1"}}},
+		require.Equal(t, chart.Axis{Label: "retry (ms)", Log: true, Ticks: []chart.Tick{{At: 10, Label: "10"}, {At: 100, Label: "100"}, {At: 1000, Label: "1000"}}},
 			f.Panels[0].X, "10ms, 100ms, 1s grow geometrically")
-		require.Equal(t, "loss = 0.3", f.Panels[0].Layers[2].(chart.Line).Name)
+		require.Equal(t, "message loss = 0.3", f.Panels[0].Layers[2].(chart.Line).Name)
 	})
 	t.Run("bars of a share", func(t *testing.T) {
 		f := drawPlot(t, PlotSpec{X: "policy", Y: "answered", By: NameList{"loss"}, Where: at, Statistic: "share"}, tab)
-		require.Equal(t, "share of runs with answered", f.Y.Label)
+		require.Equal(t, "share of runs with answered (%)", f.Y.Label)
 		bars := f.Layers[0].(chart.Bars)
-		require.Equal(t, 0.75, bars.Data[0].Y)
-		require.InDelta(t, 0.588, bars.Data[0].Low, 0.001) // the Clopper-Pearson interval for 30 out of 40
-		require.InDelta(t, 0.873, bars.Data[0].High, 0.001)
+		require.Equal(t, 75.0, bars.Data[0].Y)
+		require.InDelta(t, 58.8, bars.Data[0].Low, 0.1) // the Clopper-Pearson interval for 30 out of 40
+		require.InDelta(t, 87.3, bars.Data[0].High, 0.1)
 	})
 	t.Run("heat", func(t *testing.T) {
 		f := drawPlot(t, PlotSpec{X: "loss", Y: "latency", By: NameList{"retry"}, Kind: "heat", Where: LevelSet{{"policy", "none"}}}, tab)
@@ -174,6 +175,7 @@ func TestPlotRefuses(t *testing.T) {
 		"log names": {PlotSpec{X: "policy", Y: "latency", Log: "x"}, []string{"x has categories"}},
 		"x of cdf":  {PlotSpec{X: "loss", Y: "latency", Kind: "cdf"}, []string{"a cdf has the metric on that axis"}},
 		"heat":      {PlotSpec{X: "loss", Y: "latency", Kind: "heat"}, []string{"by has 0 factors, want one"}},
+		"legend":    {PlotSpec{X: "loss", Y: "latency", Legend: NameList{"a", "a"}}, []string{"legend has 2 names, want 1", `"a" twice`}},
 		"panels":    {PlotSpec{Y: "latency", Kind: "cdf"}, []string{"want at most 6"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -212,4 +214,67 @@ func TestGeometric(t *testing.T) {
 // The schemas for seeds and levels are valid JSON Schemas.
 func TestSchemas(t *testing.T) {
 	require.NoError(t, schematest.Prove(seedsSchema(), rangeSchema(), casesSchema()))
+}
+
+func TestLinearDataGetsALinearAxis(t *testing.T) {
+	isLog := func(axes string, y func(float64) float64) bool {
+		tab := plotted()
+		for _, row := range tab.Rows {
+			retry := tab.Factors[2].Levels[tab.Points[row.Point][2]]
+			row.Values[0] = y(retry.Value)
+		}
+		f, err := PlotSpec{X: "retry", Y: "latency", By: NameList{"loss", "policy"}, Log: axes}.Figure(tab, nil)
+		require.NoError(t, err)
+		return f.X.Log
+	}
+	line := func(x float64) float64 { return 3 + 2*x }
+	require.False(t, isLog("", line))
+	require.True(t, isLog("x", line))
+	require.True(t, isLog("", math.Log))
+	require.True(t, isLog("", func(x float64) float64 { return 1 / x }))
+}
+
+func TestEveryKindTakesLabels(t *testing.T) {
+	tab := plotted()
+	for _, kind := range plotKinds {
+		p := PlotSpec{Kind: kind, Y: "latency", By: NameList{"policy"}, Where: LevelSet{{"retry", "1s"}},
+			XLabel: "Across", YLabel: "Upward", Legend: NameList{"Without", "Jittered"}}
+		svg, err := drawPlot(t, p, tab).SVG()
+		require.NoError(t, err)
+		for _, label := range []string{"Across", "Upward", "Jittered"} {
+			require.Contains(t, string(svg), label, kind)
+		}
+	}
+}
+
+func TestDefaultPlotShowsTheFormulaInPercent(t *testing.T) {
+	tab := plotted()
+	tab.Measures[1].Unit = "of runs"
+	expected := []Expectation{{Measure: "answered", Expected: 0.75}}
+	f, err := PlotsFor(tab, expected, nil)[0].Figure(tab, expected)
+	require.NoError(t, err)
+	require.Equal(t, "mean answered (% of runs)", f.Panels[0].Y.Label)
+	require.Equal(t, 75.0, f.Panels[0].Layers[2].(chart.Curve).Data[0].Y)
+}
+
+func TestCommonForm(t *testing.T) {
+	form, values := commonForm([]string{"uniform(-5ms, 5ms)", "uniform(-0.5s, 0.5s)"})
+	require.Equal(t, "uniform(-x, x)", form)
+	require.Equal(t, []string{"5ms", "0.5s"}, values)
+	for _, levels := range [][]string{{"f(1, 2)", "f(3, 4)"}, {"f(1)", "g(1)"}, {"f(1)", "f(2)", "3"}} {
+		form, _ := commonForm(levels)
+		require.Empty(t, form, levels)
+	}
+}
+
+func TestLongCategoriesKeepWhatDiffers(t *testing.T) {
+	for _, n := range []int{6, 20} {
+		f := chart.Figure{Title: "t", Y: chart.Axis{Label: "y"}, Layers: []chart.Layer{chart.Bars{Data: []chart.Estimate{{}}}}}
+		for i := range n {
+			f.X.Categories = append(f.X.Categories, fmt.Sprintf("normal(mean=0ppm, sd=500%dppm)", i))
+		}
+		svg, err := f.SVG()
+		require.NoError(t, err)
+		require.Contains(t, string(svg), "5003ppm)</text>")
+	}
 }

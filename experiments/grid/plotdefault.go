@@ -15,20 +15,42 @@ const mostPlots = 3
 // runs. The x axis is the numeric factor with the most levels, or else the first factor. The next factor gives the
 // series, further ones give panels if there are few, and the rest are held at their first level. Without factors, the
 // plots are histograms.
-func DefaultPlots(t *runs.Table) []PlotSpec {
+func DefaultPlots(t *runs.Table) []PlotSpec { return PlotsFor(t, nil, nil) }
+
+// PlotsFor is like DefaultPlots, but begins with the statistics that have expected values, and then the listed metrics.
+func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec {
 	var list []PlotSpec
 	x, by, where := defaultAxes(t.Factors)
-	for _, m := range result.InOrder(t, result.ClientsSee) {
-		if len(list) == mostPlots {
-			break
+	tried := map[int]bool{}
+	add := func(metric, statistic string) {
+		m, err := t.Measure(metric)
+		if err != nil || tried[m] || len(list) == mostPlots {
+			return
 		}
-		p := PlotSpec{Y: t.Measures[m].Name, X: x, By: by, Where: where}
+		tried[m] = true
+		p := PlotSpec{Y: t.Measures[m].Name, Statistic: statistic, X: x, By: by, Where: where}
 		if x == "" {
 			p.Kind = "histogram"
 		}
-		if _, err := p.Figure(t, nil); err == nil && varies(t, m) {
+		if _, err := p.Figure(t, nil); err == nil {
 			list = append(list, p)
 		}
+	}
+	for _, e := range expected {
+		add(e.Measure, e.Statistic)
+	}
+	for _, name := range listed {
+		if m, err := t.Measure(name); err == nil && varies(t, m) {
+			add(name, "")
+		}
+	}
+	for _, m := range result.InOrder(t, result.ClientsSee) {
+		if varies(t, m) {
+			add(t.Measures[m].Name, "")
+		}
+	}
+	if len(list) == 0 && len(listed) > 0 {
+		add(listed[0], "") // a flat line answers the question too
 	}
 	return list
 }

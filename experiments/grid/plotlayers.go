@@ -8,59 +8,47 @@ import (
 	"strings"
 
 	"lightcone/experiments/chart"
+	"lightcone/experiments/document"
 	"lightcone/experiments/runs"
 )
 
-// scalingOf chooses a unit of time that suits the largest value.
-func scalingOf(unit string, most float64) scaling {
-	switch {
-	case unit == "ms" && most >= 600e3:
-		return scaling{1 / 60e3, "min"}
-	case unit == "ms" && most >= 60e3:
-		return scaling{1e-3, "s"}
-	case unit != "s" || most == 0:
-		return scaling{1, unit}
-	case most < 1e-3:
-		return scaling{1e6, "µs"}
-	case most < 1:
-		return scaling{1e3, "ms"}
-	case most >= 2*3600:
-		return scaling{1. / 3600, "h"}
-	}
-	return scaling{1, unit}
-}
-
-// measure chooses the units of the axes.
+// measure gives the axes the units of the sweep's tables.
 func (r *plotting) measure() {
-	most := 0.0
-	for i, levels := range r.t.Points {
-		if !r.drawn(levels) {
-			continue
-		}
-		if r.distribution() || r.kind == "box" || r.kind == "violin" {
-			for _, v := range r.t.Values(i, r.y) {
-				most = max(most, magnitude(v))
-			}
-			continue
-		}
-		most = max(most, magnitude(r.t.Estimate(i, r.y, r.stat, runs.Confidence).Value))
-	}
-	y := scalingOf(r.t.Measures[r.y].Unit, most)
+	unit, scale := runs.Shown(r.t.Measures[r.y].Unit)
+	y := scaling{scale, unit}
 	if r.stat == runs.Nonzero && !r.samples() {
-		y = scaling{1, ""}
+		y = scaling{100, "%"}
 	}
 	x := scaling{1, ""}
 	if r.x >= 0 && !r.categories() {
-		most = 0
-		for _, l := range r.t.Factors[r.x].Levels {
-			most = max(most, magnitude(l.Value))
-		}
-		x = scalingOf(r.t.Factors[r.x].Unit, most)
+		x = writtenUnit(r.t.Factors[r.x])
 	}
 	if r.distribution() {
 		x, y = y, scaling{1, ""}
 	}
 	r.unit = [2]scaling{x, y}
+}
+
+// writtenUnit returns the unit in which most levels of a numeric factor are written.
+func writtenUnit(f runs.Factor) scaling {
+	best := scaling{1, f.Unit}
+	most := 0
+	counts := map[string]int{}
+	for _, level := range f.Levels {
+		q, ok := document.QuantityOf(named(level.Label))
+		if !ok || q.Written == "" || q.Value == 0 {
+			continue
+		}
+		counts[q.Written]++
+		one, ok := document.QuantityOf(named("1" + q.Written))
+		if ok && counts[q.Written] > most {
+			most = counts[q.Written]
+			best = scaling{1 / one.Value, q.Written}
+		}
+	}
+	symbols := map[string]string{"m": "min", "us": "µs", "/s": "1/s"}
+	best.unit = cmp.Or(symbols[best.unit], best.unit)
+	return best
 }
 
 // samples reports whether the plot shows individual values as opposed to a statistic.
@@ -83,20 +71,6 @@ func (r *plotting) drawn(levels []int) bool {
 		}
 	}
 	return true
-}
-
-// describe returns a label for the levels of the given factors. It includes a factor's name if the factor is numeric or
-// there are several.
-func (r *plotting) describe(factors, setting []int) string {
-	var list []string
-	for _, f := range factors {
-		label := r.t.Factors[f].Levels[setting[f]].Label
-		if r.t.Factors[f].Numeric || len(factors) > 1 {
-			label = lastWord(r.t.Factors[f].Name) + " = " + label
-		}
-		list = append(list, label)
-	}
-	return strings.Join(list, ", ")
 }
 
 // position returns the x coordinate for the given value index (level) of the parameter on the x axis.

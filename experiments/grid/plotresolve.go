@@ -60,6 +60,7 @@ func (p PlotSpec) resolve(t *runs.Table) (*plotting, error) {
 	if len(errs) == 0 {
 		r.matchLog(say)
 		r.matchPanels(say)
+		r.matchLegend(say)
 	}
 	for i, err := range errs {
 		errs[i] = fmt.Errorf("experiments: %s: %w", p.called(), err)
@@ -213,6 +214,22 @@ func (r *plotting) matchKind(say func(error)) {
 		say(fmt.Errorf("kind is lines but the levels of %s are not numbers, want bars or points", r.t.Factors[r.x].Name))
 	case r.kind == "heat" && len(r.by) != 1:
 		say(fmt.Errorf("by has %d factors, want one: the rows of the heat map", len(r.by)))
+	}
+}
+
+// matchLegend checks that a legend gives each series a name of its own.
+func (r *plotting) matchLegend(say func(error)) {
+	names := r.spec.Legend
+	if len(names) == 0 {
+		return
+	}
+	if series := len(r.settings(r.by, r.fixed)); len(names) != series {
+		say(fmt.Errorf("legend has %s, want %d: one for each series that by selects", document.Counting(len(names), "name"), series))
+	}
+	for i, name := range names {
+		if slices.Contains(names[:i], name) {
+			say(fmt.Errorf("legend has %q twice, want a different name for each series", name))
+		}
 	}
 }
 

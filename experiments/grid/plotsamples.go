@@ -24,7 +24,7 @@ func (r *plotting) sampled(name string, setting []int) []chart.Layer {
 		}
 		switch r.kind {
 		case "histogram":
-			return []chart.Layer{chart.Histogram{Name: name, Values: values}}
+			return append([]chart.Layer{chart.Histogram{Name: name, Values: values}}, r.expectedRule(point)...)
 		default:
 			largest := r.largest(point)
 			band := !largest.Above && !largest.Partial
@@ -53,6 +53,16 @@ func (r *plotting) sampled(name string, setting []int) []chart.Layer {
 		return append([]chart.Layer{chart.Violin{Name: name, Data: data}}, caveats(name, tops)...)
 	}
 	return append([]chart.Layer{chart.Box{Name: name, Data: data}}, caveats(name, tops)...)
+}
+
+// expectedRule marks the expected value in a histogram of one series, if that value lies on the metric's axis.
+func (r *plotting) expectedRule(point int) []chart.Layer {
+	e := r.expectation(point, Exactly)
+	if e == nil || len(r.by) > 0 || r.stat == runs.Nonzero || r.stat == runs.SD || r.log[0] && e.Expected <= 0 {
+		return nil
+	}
+	label := r.stat.String() + " " + r.form(Exactly)
+	return []chart.Layer{chart.Rule{Form: label, At: e.Expected * r.unit[0].by, Vertical: true}}
 }
 
 // values returns the values at a point that can be drawn, and records the others for the caption.
@@ -130,6 +140,9 @@ func (r *plotting) measureName() string {
 	if r.distribution() {
 		unit = r.unit[0].unit
 	}
+	if metric := r.t.Measures[r.y]; unit == metric.Unit && metric.Speaks() {
+		unit = "" // as in the tables
+	}
 	return withUnit(r.statisticName(), unit)
 }
 
@@ -143,7 +156,7 @@ func (r *plotting) statisticName() string {
 		return m
 	case r.stat == runs.Mean && r.t.Measures[r.y].IsPercentile():
 		return "mean of each run's " + m
-	case r.stat == runs.Mean && (strings.Contains(m, ": ") || strings.HasSuffix(m, ", mean")):
+	case r.stat == runs.Mean && (strings.Contains(m, ": ") || slices.Contains(strings.Fields(m), "mean")):
 		return m // "mean db: waiting" would be hard to read
 	case r.stat == runs.Nonzero:
 		return "share of runs with " + m
@@ -161,8 +174,10 @@ func (r *plotting) pooled() bool {
 	return false
 }
 
+// withUnit adds a unit to a name, unless the name already says what is counted.
 func withUnit(name, unit string) string {
-	if unit == "" {
+	words := strings.Fields(strings.ReplaceAll(name, ",", ""))
+	if unit == "" || slices.Contains(words, unit) {
 		return name
 	}
 	return name + " (" + unit + ")"

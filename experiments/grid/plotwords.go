@@ -15,15 +15,26 @@ func (r *plotting) axisX() chart.Axis {
 	}
 	f := r.t.Factors[r.x]
 	if r.categories() {
-		return chart.Axis{Label: f.Name, Categories: labels(f)}
+		return r.categoryAxis(r.x)
 	}
-	a := chart.Axis{Label: withUnit(f.Name, r.unit[0].unit), Log: r.log[0]}
+	a := chart.Axis{Label: withUnit(r.factorName(r.x), r.unit[0].unit), Log: r.log[0]}
 	const mostTicks = 8
-	if len(f.Levels) <= mostTicks {
+	crowded := !a.Log && geometric(f.Levels)
+	if len(f.Levels) <= mostTicks && !crowded {
 		for _, level := range r.order() {
 			at := r.position(level)
 			a.Ticks = append(a.Ticks, chart.Tick{At: at, Label: chart.Number(at)})
 		}
+	}
+	return a
+}
+
+// categoryAxis returns an axis with one category for each level of a factor.
+func (r *plotting) categoryAxis(factor int) chart.Axis {
+	a := chart.Axis{Label: r.factorName(factor), Categories: labels(r.t.Factors[factor])}
+	if form, values := commonForm(a.Categories); form != "" {
+		a.Label += ": " + form
+		a.Categories = values
 	}
 	return a
 }
@@ -38,8 +49,10 @@ func (r *plotting) axisY() chart.Axis {
 	case "histogram":
 		return chart.Axis{Label: "share of runs"}
 	case "heat":
-		f := r.t.Factors[r.by[0]]
-		return chart.Axis{Label: f.Name, Categories: labels(f)}
+		if len(r.spec.Legend) > 0 {
+			return chart.Axis{Label: r.factorName(r.by[0]), Categories: r.spec.Legend}
+		}
+		return r.categoryAxis(r.by[0])
 	}
 	return chart.Axis{Label: r.measureName(), Log: r.log[1]}
 }
@@ -48,13 +61,13 @@ func (r *plotting) axisY() chart.Axis {
 func (r *plotting) title() string {
 	var by []string
 	for _, f := range append(append([]int{}, r.by...), r.facets...) {
-		by = append(by, lastWord(r.t.Factors[f].Name))
+		by = append(by, r.factorName(f))
 	}
 	text := r.statisticName()
 	if r.distribution() {
 		text = "distribution of " + text
 	} else {
-		text += " against " + lastWord(r.t.Factors[r.x].Name)
+		text += " against " + r.factorName(r.x)
 	}
 	if len(by) > 0 {
 		text += ", by " + strings.Join(by, " and ")
@@ -70,7 +83,7 @@ func (r *plotting) caption() string {
 	}
 	for i, level := range r.fixed {
 		if level >= 0 {
-			parts = append(parts, r.t.Factors[i].Name+" = "+r.t.Factors[i].Levels[level].Label)
+			parts = append(parts, r.factorName(i)+" = "+r.t.Factors[i].Levels[level].Label)
 		}
 	}
 	parts = append(parts, r.incomplete()...)

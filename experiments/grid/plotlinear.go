@@ -1,0 +1,68 @@
+package grid
+
+import (
+	"math"
+
+	"lightcone/experiments/chart"
+	"lightcone/experiments/runs"
+)
+
+// linearData reports whether the series are close to straight lines, which a logarithmic x axis would bend into what
+// looks like exponential growth. The levels of x must be positive.
+func (r *plotting) linearData() bool {
+	const maxUnexplained = 0.05 // of the variance
+	var total, linearError, logError float64
+	for _, panel := range r.panels {
+		for _, setting := range r.settings(r.by, panel) {
+			data := r.finiteValues(setting)
+			residual, variation := fitLine(data)
+			total += variation
+			linearError += residual
+			for i := range data {
+				data[i].X = math.Log(data[i].X)
+			}
+			residual, _ = fitLine(data)
+			logError += residual
+		}
+	}
+	return linearError < logError && linearError <= maxUnexplained*total
+}
+
+// finiteValues returns the statistic of a series at each level of x that has one. It adds nothing to the caption.
+func (r *plotting) finiteValues(setting []int) []chart.XY {
+	var data []chart.XY
+	for _, level := range r.order() {
+		point, ok := r.at(setting, level)
+		if !ok {
+			continue
+		}
+		y := r.t.Estimate(point, r.y, r.stat, runs.Confidence).Value
+		if !math.IsNaN(y) && !math.IsInf(y, 0) {
+			data = append(data, chart.XY{X: r.position(level), Y: y})
+		}
+	}
+	return data
+}
+
+// fitLine returns the sums of the squared distances from the least-squares line, and from the mean.
+func fitLine(data []chart.XY) (residual, total float64) {
+	if len(data) < 3 {
+		return 0, 0 // two points are straight on any axis
+	}
+	var mean chart.XY
+	for _, p := range data {
+		mean.X += p.X
+		mean.Y += p.Y
+	}
+	mean.X /= float64(len(data))
+	mean.Y /= float64(len(data))
+	var xx, xy, yy float64
+	for _, p := range data {
+		dx := p.X - mean.X
+		dy := p.Y - mean.Y
+		xx += float64(dx * dx)
+		xy += float64(dx * dy)
+		yy += float64(dy * dy)
+	}
+	return yy - xy*xy/xx, yy
+}
