@@ -116,6 +116,9 @@ func (c *command) tallies(d *hunt.Hunted, paint painter, verbose bool) {
 	var t table
 	var passed []string
 	for _, check := range d.Checks {
+		if !verbose && check.Runs[sim.Unseen] == d.Total() {
+			continue // the last lines of the output name these checks
+		}
 		if !verbose && len(check.Runs) == 1 && check.Runs[sim.Pass] > 0 {
 			passed = append(passed, runs.CheckLabel(check.Name))
 		} else {

@@ -470,3 +470,18 @@ func TestMain(m *testing.M) {
 	}
 	os.Exit(m.Run())
 }
+
+func TestHealthySweepPasses(t *testing.T) {
+	inEmptyDir(t)
+	const writesOnly = "protocol: primary-backup\nnodes: 4\nduration: 1s\nseeds: 2\nmetrics: [availability]\n" +
+		"clients: {count: 1, timeout: 1s, workload: {think: 50ms, mix: {put: 1}}}\n"
+	require.NoError(t, os.WriteFile("store.yaml", []byte(writesOnly), 0o644))
+	code, out, errs := lightcone(t, "sweep", "store.yaml", "--out", "a")
+	require.Equal(t, exitPass, code, errs)
+	require.Contains(t, out, "\n2 runs: 2 pass\n")
+	require.Contains(t, out, "Nothing to check in any run: linearizable")
+	require.NotContains(t, out, "not reached")
+	rows, err := os.ReadFile("a/runs.csv")
+	require.NoError(t, err)
+	require.Contains(t, string(rows), ",unseen,")
+}

@@ -42,14 +42,9 @@ func (c *command) swept(out string, s *sweep.Summary) {
 		fmt.Fprintf(c.out, "\nalso measured (summary.csv): %s\n", strings.Join(names, "; "))
 	}
 	c.sweptFailures(paint, out, s)
-	fmt.Fprintf(c.out, "\n%s: %s", prose.Count(s.Runs, "run"), verdictCounts(paint, s.Verdicts))
+	fmt.Fprintf(c.out, "\n%s: %s", prose.Count(s.Runs, "run"), counted(paint, overallVerdicts(s)))
 	if n := len(s.Expectations); n > 0 {
 		fmt.Fprintf(c.out, "  %d of %d as expected", s.AsExpected, n)
-	}
-	for _, n := range s.Verdicts {
-		if verdictOf(n.Verdict) == sim.Unseen {
-			fmt.Fprint(c.out, "\nnot reached: no check failed, but a condition that should sometimes hold never did in those runs")
-		}
 	}
 	fmt.Fprintf(c.out, "\ndigest %s  events %d  virtual time %v\n", s.Digest, s.Events, virtual(s.VirtualTime))
 	for _, note := range s.Notes {
@@ -327,12 +322,20 @@ func verdictOf(name string) sim.Verdict {
 	return sim.Undecided
 }
 
-func verdictCounts(paint painter, counts []tables.SummaryCount) string {
-	var parts []string
-	for _, n := range counts {
-		parts = append(parts, fmt.Sprintf("%d %s", n.Runs, paint.verdict(verdictOf(n.Verdict))))
+// overallVerdicts counts the runs of a sweep by the verdict that the run command prints: a run passes even if it did
+// not reach a coverage property, and is undecided if no client got a response.
+func overallVerdicts(s *sweep.Summary) map[sim.Verdict]int {
+	counts := map[sim.Verdict]int{}
+	for _, n := range s.Verdicts {
+		verdict := verdictOf(n.Verdict)
+		if verdict == sim.Unseen {
+			verdict = sim.Pass
+		}
+		counts[verdict] += n.Runs
 	}
-	return strings.Join(parts, ", ")
+	counts[sim.Pass] -= s.OnlySilent
+	counts[sim.Undecided] += s.OnlySilent
+	return counts
 }
 
 // virtual converts seconds to a duration for printing: whole seconds from one minute on, and four significant digits

@@ -32,16 +32,13 @@ func (w *Swept) result() []string {
 	switch {
 	case failed > 0:
 		text += fmt.Sprintf("; %s failed a check.", document.Counting(failed, "run"))
-	case len(verdicts) == 1 && verdicts[0].Verdict == sim.Pass.String():
+	case w.silent == 0:
 		text += "; every run passed its checks."
 	default:
 		text += "; no run failed a check."
 	}
 	for _, v := range verdicts {
-		switch v.Verdict {
-		case sim.Unseen.String():
-			text += fmt.Sprintf(" In %s, a condition that should sometimes hold never did (not reached).", document.Counting(v.Runs, "run"))
-		case sim.Undecided.String():
+		if v.Verdict == sim.Undecided.String() {
 			text += fmt.Sprintf(" In %s, a check could not reach a verdict (undecided).", document.Counting(v.Runs, "run"))
 		}
 	}

@@ -48,7 +48,11 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			w.reserved.Add(rec.Reserved)
 			if slices.Contains(rec.Reserved, scenario.NoAnswer) {
 				w.silent++
+				if rec.Failed == "" {
+					w.onlySilent++
+				}
 			}
+			w.noteUnchecked(rec)
 			if rec.Stuck != "" {
 				w.noteStuck(point, rec)
 			}
@@ -193,6 +197,9 @@ func (w *Swept) bounded() []string {
 // every point.
 func (w *Swept) reservations() []string {
 	notes := slices.Concat(w.reserved.Notes(len(w.Table.Rows)), w.ofEveryPoint(), w.Sweep.Scenario.SetInVain())
+	if len(w.unchecked) > 0 { // a reader would take "pass" to cover these checks
+		notes = append(notes, "nothing to check in any run: "+strings.Join(runs.CheckLabels(w.unchecked), "; "))
+	}
 	for i, text := range notes {
 		notes[i] = strings.ToUpper(text[:1]) + text[1:] + "."
 	}
@@ -226,4 +233,12 @@ func (w *Swept) noteStuck(point int, rec record) {
 		w.stuck = append(w.stuck, stuckPoint{point: point, seed: rec.Seed, why: rec.Stuck})
 	}
 	w.stuck[len(w.stuck)-1].runs++
+}
+
+// noteUnchecked keeps the checks that had nothing to check in any run so far. rec is the last row of the table.
+func (w *Swept) noteUnchecked(rec record) {
+	if len(w.Table.Rows) == 1 {
+		w.unchecked = slices.Clone(rec.Unchecked)
+	}
+	w.unchecked = slices.DeleteFunc(w.unchecked, func(name string) bool { return !slices.Contains(rec.Unchecked, name) })
 }

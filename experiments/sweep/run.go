@@ -152,6 +152,7 @@ type record struct {
 
 	Histograms []runs.Histogram `json:"histograms,omitempty"` // the samples behind the values that are percentiles
 	Startup    *startup         `json:"startup,omitempty"`
+	Unchecked  []string         `json:"unchecked,omitempty"` // the history checks that had nothing to check
 }
 
 // rowOf returns the run as a row of a table with one metric.
@@ -367,6 +368,11 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	}
 	if slices.ContainsFunc(r.Values, func(v recordValue) bool { return v.Unit == "ms" }) {
 		r.Startup = startupOf(o)
+	}
+	for _, v := range o.Verdicts {
+		if !scenario.HadToJudge(v.Name, v.Verdict.String()) {
+			r.Unchecked = append(r.Unchecked, v.Name)
+		}
 	}
 	if i := slices.IndexFunc(o.Verdicts, func(v result.Verdict) bool { return scenario.Failed(v.Verdict) }); i >= 0 {
 		r.Failed, r.Detail = o.Verdicts[i].Name, o.Verdicts[i].Detail

@@ -19,6 +19,7 @@ func (w *Swept) Summary(files []string) *Summary {
 	w.arrange(sum)
 	sum.Runs, sum.Failed = w.Runs()
 	sum.Silent = w.silent
+	sum.OnlySilent = w.onlySilent
 	for _, r := range w.Table.Rows {
 		sum.Events += r.Events
 		sum.VirtualTime += r.VirtualTime

@@ -35,6 +35,8 @@ type Summary struct {
 	runs.Summary
 	Files []string `json:"files"`
 	Notes []string `json:"notes,omitempty"` // caveats on the verdicts, the metrics and the plots
+
+	OnlySilent int `json:"only_silent,omitempty"` // the silent runs in which no check failed
 }
 
 // SummaryExpectation is one expectation of a Summary.

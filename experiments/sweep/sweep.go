@@ -192,14 +192,17 @@ type Swept struct {
 	Failures     []Failure     // the first few failed runs at each point
 	Repros       []result.File // one for each of Failures
 
-	above    map[string]int     // for each metric, the number of runs in which it is a lower bound
-	ended    []int              // the rows of runs without overdue operations; see copyEnded
-	silent   int                // runs in which clients sent requests and got no response
-	older    int                // runs that an earlier version made
-	startups map[int][]*startup // by point
-	stuck    []stuckPoint
-	reserved result.Tallied
-	notes    []string // caveats on the metrics and, once they are drawn, the plots
+	above  map[string]int // for each metric, the number of runs in which it is a lower bound
+	ended  []int          // the rows of runs without overdue operations; see copyEnded
+	silent int            // runs in which clients sent requests and got no response
+
+	onlySilent int                // the silent runs in which no check failed
+	unchecked  []string           // the history checks that had nothing to check in any run
+	older      int                // runs that an earlier version made
+	startups   map[int][]*startup // by point
+	stuck      []stuckPoint
+	reserved   result.Tallied
+	notes      []string // caveats on the metrics and, once they are drawn, the plots
 }
 
 // Failure is a run of a sweep that failed.
