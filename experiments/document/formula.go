@@ -165,6 +165,9 @@ func (f Formula) Evaluate(names map[string]any) (float64, error) {
 	}
 	for _, name := range f.names {
 		if _, ok := names[name]; !ok && !isBuiltin(name) {
+			if strings.Contains(f.Text, name+"(") {
+				return 0, fmt.Errorf("the unknown function %s, want %s", name, OneOf(name, Functions()))
+			}
 			return 0, fmt.Errorf("the unknown name %s, want %s", name, OneOf(name, slices.Sorted(maps.Keys(names))))
 		}
 	}

@@ -132,6 +132,7 @@ func TestFormulas(t *testing.T) {
 		"los + 1":                 "unknown name los, want one of",
 		"params.retyr":            "unknown value params.retyr, want one of retry, rounds; nearest is retry",
 		"network.nowhere.deep":    "unknown value network.nowhere",
+		"k_of_n(2, 3, 1)":         "kofn",
 		"log(-1)":                 "not a number",
 		"protocol":                "pingpong is not a number",
 		"exp('a')":                "a is not a number",
