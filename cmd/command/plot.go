@@ -38,7 +38,7 @@ one panel per level. You can shorten a factor's name if it stays unambiguous: lo
 	flags.StringVar(&f.spec.X, "x", "", "factor on the horizontal axis (default: the only factor not otherwise used)")
 	flags.StringVar(&f.spec.Y, "y", "", "metric to plot, by id or name")
 	flags.StringSliceVar(&f.by, "by", nil, "draw one series per level of this factor (repeatable); in a heat map, one row per level")
-	flags.StringVar(&f.spec.Kind, "kind", "", "lines, points, bars, cdf, ccdf, heat, box, violin or histogram (default: lines if x is numeric, else bars)")
+	flags.StringVar(&f.spec.Kind, "kind", "", "lines, points, bars, cdf, ccdf, heat, box, violin or histogram (default: lines if x is numeric, else bars, or points for shares near 100 %)")
 	flags.StringVar(&f.spec.Statistic, "statistic", "", "mean, median, share (of runs in which the metric is not 0) or a percentile such as p99 (default mean)")
 	flags.StringVar(&f.spec.Log, "log", "", "logarithmic axes: none, x, y or xy (default: x if its levels grow geometrically and the data is not linear)")
 	flags.StringArrayVar(&f.where, "where", nil, "hold a factor at a level: --where policy=none (repeatable)")

@@ -36,6 +36,9 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 	if p.Log == "" && r.log[0] && r.linearData() {
 		r.log[0] = false
 	}
+	if p.Kind == "" && r.kind == "bars" && r.nearlyAll() {
+		r.kind = "points"
+	}
 	f := &chart.Figure{Title: p.Title, Shared: len(r.panels) > 1, Columns: min(len(r.panels), 2)}
 	if f.Title == "" {
 		f.Title = r.title()
@@ -59,6 +62,21 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 	}
 	f.Caption = r.caption()
 	return f, nil
+}
+
+// nearlyAll reports whether the metric is a share that is close to 100 % at every point, as availability usually is.
+// Bars begin at zero, and would all look alike.
+func (r *plotting) nearlyAll() bool {
+	if !strings.HasPrefix(r.unit[1].unit, "%") {
+		return false
+	}
+	const least = 0.9
+	for point, levels := range r.t.Points {
+		if r.drawn(levels) && r.t.Estimate(point, r.y, r.stat, runs.Confidence).Value < least {
+			return false
+		}
+	}
+	return true
 }
 
 // layers draws the series of a panel.

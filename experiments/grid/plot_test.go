@@ -105,7 +105,7 @@ func TestPlot(t *testing.T) {
 		require.True(t, f.Shared)
 		require.Len(t, f.Panels, 2)
 		require.Equal(t, "full", f.Panels[1].Title)
-		require.Equal(t, chart.Axis{Label: "retry (ms)", Log: true, Ticks: []chart.Tick{{At: 10, Label: "10"}, {At: 100, Label: "100"}, {At: 1000, Label: "1000"}}},
+		require.Equal(t, chart.Axis{Label: "retry (s)", Log: true, Ticks: []chart.Tick{{At: 0.01, Label: "0.01"}, {At: 0.1, Label: "0.1"}, {At: 1, Label: "1"}}},
 			f.Panels[0].X, "10ms, 100ms, 1s grow geometrically")
 		require.Equal(t, "message loss = 0.3", f.Panels[0].Layers[2].(chart.Line).Name)
 	})
@@ -277,4 +277,27 @@ func TestLongCategoriesKeepWhatDiffers(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, string(svg), "5003ppm)</text>")
 	}
+}
+
+func TestMappingsAreNamedByTheirFirstValues(t *testing.T) {
+	f := runs.Factor{Levels: []runs.Level{{Label: `{model: "synchronous", delta: "5ms"}`}, {Label: `{model: "asynchronous"}`}}}
+	require.Equal(t, []string{"synchronous", "asynchronous"}, levelNames(f))
+	f.Levels[1].Label = `{model: "synchronous", delta: "9ms"}`
+	require.Equal(t, labels(f), levelNames(f))
+}
+
+func TestAxisHasTheUnitOfTheLevels(t *testing.T) {
+	require.Equal(t, scaling{1000, "ms"}, writtenUnit(plotted().Factors[2], "mistakes"))
+	loss := runs.Factor{Levels: []runs.Level{{Label: "0"}, {Label: "5%"}}}
+	require.Equal(t, scaling{100, "%"}, writtenUnit(loss, "s"))
+}
+
+func TestHighAvailabilityIsDrawnAsPoints(t *testing.T) {
+	tab := plotted()
+	tab.Measures[0] = runs.Measure{Name: "availability", Unit: "of the time"}
+	for _, row := range tab.Rows {
+		row.Values[0] = 1 - row.Values[0]
+	}
+	f := drawPlot(t, PlotSpec{X: "policy", Y: "availability", By: NameList{"loss"}, Where: LevelSet{{"retry", "1s"}}}, tab)
+	require.IsType(t, chart.Points{}, f.Layers[0])
 }

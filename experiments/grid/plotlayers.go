@@ -21,7 +21,7 @@ func (r *plotting) measure() {
 	}
 	x := scaling{1, ""}
 	if r.x >= 0 && !r.categories() {
-		x = writtenUnit(r.t.Factors[r.x])
+		x = writtenUnit(r.t.Factors[r.x], unit)
 	}
 	if r.distribution() {
 		x, y = y, scaling{1, ""}
@@ -29,8 +29,9 @@ func (r *plotting) measure() {
 	r.unit = [2]scaling{x, y}
 }
 
-// writtenUnit returns the unit in which most levels of a numeric factor are written.
-func writtenUnit(f runs.Factor) scaling {
+// writtenUnit returns the unit in which most levels of a numeric factor are written. If any level has the metric's
+// unit, that unit wins, so that the slope can be read off.
+func writtenUnit(f runs.Factor, metricUnit string) scaling {
 	best := scaling{1, f.Unit}
 	most := 0
 	counts := map[string]int{}
@@ -41,6 +42,9 @@ func writtenUnit(f runs.Factor) scaling {
 		}
 		counts[q.Written]++
 		one, ok := document.QuantityOf(named("1" + q.Written))
+		if ok && q.Written == metricUnit {
+			return scaling{1 / one.Value, q.Written}
+		}
 		if ok && counts[q.Written] > most {
 			most = counts[q.Written]
 			best = scaling{1 / one.Value, q.Written}

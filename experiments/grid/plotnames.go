@@ -65,16 +65,30 @@ func (r *plotting) factorName(factor int) string {
 func (r *plotting) describe(factors, setting []int) string {
 	var list []string
 	for _, f := range factors {
-		label := r.t.Factors[f].Levels[setting[f]].Label
+		label := levelNames(r.t.Factors[f])[setting[f]]
 		isSwitch := label == "true" || label == "false"
 		if r.t.Factors[f].Numeric || isSwitch || len(factors) > 1 {
 			label = r.factorName(f) + " = " + label
-		} else if strings.HasPrefix(label, "{") && label != "{}" {
-			label = strings.TrimSuffix(label[1:], "}")
 		}
 		list = append(list, label)
 	}
 	return strings.Join(list, ", ")
+}
+
+// leadingWord matches a mapping whose first value is a word, such as {model: "synchronous", delta: "5ms"}.
+var leadingWord = regexp.MustCompile(`^\{[\w-]+: "([a-z][a-z-]*)"`)
+
+// levelNames returns the labels of a factor's levels. Mappings are named by their first values, if those all differ.
+func levelNames(f runs.Factor) []string {
+	var names []string
+	for _, level := range f.Levels {
+		match := leadingWord.FindStringSubmatch(level.Label)
+		if match == nil || slices.Contains(names, match[1]) {
+			return labels(f)
+		}
+		names = append(names, match[1])
+	}
+	return names
 }
 
 // labelPiece matches a number with its unit, a word, or any other character.

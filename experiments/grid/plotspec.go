@@ -16,7 +16,7 @@ type PlotSpec struct {
 	X         string   `yaml:"x" jsonschema_description:"factor on the horizontal axis; a distribution plot (cdf, ccdf, histogram) has none"`
 	Y         string   `yaml:"y" jsonschema:"required" jsonschema_description:"metric to plot, by id or name"`
 	By        NameList `yaml:"by" jsonschema_description:"factor, or list of factors, with one series per level; in a heat map, one row per level"`
-	Kind      string   `yaml:"kind" jsonschema:"enum=lines,enum=points,enum=bars,enum=cdf,enum=ccdf,enum=heat,enum=box,enum=violin,enum=histogram" jsonschema_description:"kind of plot; default: lines if x is numeric, else bars"`
+	Kind      string   `yaml:"kind" jsonschema:"enum=lines,enum=points,enum=bars,enum=cdf,enum=ccdf,enum=heat,enum=box,enum=violin,enum=histogram" jsonschema_description:"kind of plot; default: lines if x is numeric, else bars, or points for shares near 100 %"`
 	Statistic string   `yaml:"statistic" jsonschema:"enum=mean,enum=median,enum=p90,enum=p99,enum=share" jsonschema_description:"statistic of the metric over the seeds; 'share' is the fraction of runs in which the metric is not 0; default: mean"`
 	Log       string   `yaml:"log" jsonschema:"enum=none,enum=x,enum=y,enum=xy" jsonschema_description:"logarithmic axes; default: x if its levels grow geometrically and the data is not linear, and y for a ccdf"`
 	Where     LevelSet `yaml:"where" jsonschema_description:"factors to hold at one value, such as {policy: none}; any factor not named in 'x', 'by' or 'where' gets one panel per level"`

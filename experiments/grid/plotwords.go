@@ -31,7 +31,7 @@ func (r *plotting) axisX() chart.Axis {
 
 // categoryAxis returns an axis with one category for each level of a factor.
 func (r *plotting) categoryAxis(factor int) chart.Axis {
-	a := chart.Axis{Label: r.factorName(factor), Categories: labels(r.t.Factors[factor])}
+	a := chart.Axis{Label: r.factorName(factor), Categories: levelNames(r.t.Factors[factor])}
 	if form, values := commonForm(a.Categories); form != "" {
 		a.Label += ": " + form
 		a.Categories = values
