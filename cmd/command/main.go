@@ -115,7 +115,7 @@ Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nond
 	addGroup(root, "go", "Test existing Go code:", c.goTest())
 	addGroup(root, "test", "Test a protocol:", c.run(), c.hunt(), c.replay(), c.explore(), c.check(), c.maelstrom(), c.new())
 	addGroup(root, "measure", "Measure a system:", c.sweep(), c.compare(), c.importTraces(), c.stress(), c.availability(), c.plan(), c.merge())
-	addGroup(root, "view", "View results and references:", c.trace(), c.plot(), c.list(), c.schema())
+	addGroup(root, "view", "View results and references:", c.trace(), c.plot(), c.list(), c.show(), c.schema())
 	addGroup(root, "teach", "Teach and learn:", c.serve(), c.page(), c.classics(), c.bugs(), c.lab())
 	takeTyped(root)
 	acceptFormerFlags(root)

@@ -2,6 +2,7 @@
 # version, and is rejected if another client wrote first. The model, the network and the policies are from M. Brooker,
 # Exponential Backoff And Jitter, AWS Architecture Blog, 2015.
 name: backoff-contention
+study: backoff-contention
 about: How should clients that contend for one row back off, and what does each policy cost in time and calls?
 protocol: contention
 params:

@@ -2,6 +2,7 @@
 # agree. The study tries 3 to 10 generals with up to three traitors, and every strategy of one traitor among three and
 # four generals.
 name: byzantine-thresholds
+study: byzantine-thresholds
 about: How many traitors can n generals tolerate, with oral messages and with signed messages?
 protocol: generals
 params: {m: 1, order: attack, start: 10ms, round: 30ms}

@@ -1,6 +1,7 @@
 # Five servers and six clients. For eight seconds, two servers and three clients are cut off from the rest. The study
 # runs the scenario with Raft, and again with an always-available store, using the same partition, delays and requests.
 name: cap
+study: cap
 about: During a network partition, what do the clients of a consistent store see, and what do the clients of an available store see?
 protocol: raft
 params:

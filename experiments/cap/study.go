@@ -143,6 +143,9 @@ func (d *division) report(r *studies.Report, others []store) {
 	consistent.read(d, r.Own.History)
 	stores := []*store{&consistent, &available}
 	d.measures(r, stores)
+	if r.MetricsOnly {
+		return
+	}
 	d.verdicts(r, &consistent, &available)
 	t := r.Table("sides.csv", "store", "side", "phase", "asked", "answered", "mean_ms", "reads", "stale")
 	for _, s := range stores {

@@ -3,6 +3,7 @@ package clockswan
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"lightcone/experiments/result"
@@ -13,9 +14,34 @@ import (
 	"lightcone/sim/trace"
 )
 
-// report compares the timestamps of a run with its true causal order.
+// messages returns the messages that count: those sent after the warm-up, and early enough to arrive.
+func (l *links) messages(r *studies.Report) []*clocks.Message {
+	warmUp := sim.Time(r.Plan.Scenario.WarmUp)
+	return slices.DeleteFunc(l.watch.Messages(r.Own.Result.Now), func(m *clocks.Message) bool { return m.Sent < warmUp })
+}
+
+// measure compares the timestamps of a run with its true causal order.
+func (l *links) measure(r *studies.Report) {
+	var all clocks.Inversions
+	for _, m := range l.messages(r) {
+		all.Add(m)
+	}
+	if all.Messages > 0 {
+		r.Measure(inverted(all))
+	}
+	c := l.watch.Pairs()
+	r.Measure(studies.WholeRun(r.Plan,
+		shareOf("causal pairs that the wall clock inverts", "of causal pairs", c.Inverted, c.Causal, math.NaN()),
+		shareOf("causal pairs that Lamport clocks invert", "of causal pairs", c.Lamport, c.Causal, 0),
+		shareOf("causal pairs that hybrid clocks invert", "of causal pairs", c.Hybrid, c.Causal, 0),
+		shareOf("pairs ordered by Lamport clocks that are concurrent", "of ordered pairs", c.Ordered-(c.Causal-c.Lamport), c.Ordered, math.NaN()),
+		shareOf("vector stamps that are not the causal past", "of events", c.Wrong, c.Events, 0),
+	)...)
+}
+
+// report checks the run and the trials against their expected values.
 func (l *links) report(r *studies.Report, curve []invertedAt) {
-	messages := l.watch.Messages(r.Own.Result.Now)
+	messages := l.messages(r)
 	if len(messages) == 0 {
 		r.Fail(fmt.Errorf("no message arrived that was sent %v before the end, want a longer run", clocks.Slowest))
 		return
@@ -27,14 +53,6 @@ func (l *links) report(r *studies.Report, curve []invertedAt) {
 		links[int(m.From)*l.nodes+int(m.To)].Add(m)
 	}
 	c := l.watch.Pairs()
-	r.Measure(
-		inverted(all),
-		shareOf("causal pairs that the wall clock inverts", "of causal pairs", c.Inverted, c.Causal, math.NaN()),
-		shareOf("causal pairs that Lamport clocks invert", "of causal pairs", c.Lamport, c.Causal, 0),
-		shareOf("causal pairs that hybrid clocks invert", "of causal pairs", c.Hybrid, c.Causal, 0),
-		shareOf("pairs ordered by Lamport clocks that are concurrent", "of ordered pairs", c.Ordered-(c.Causal-c.Lamport), c.Ordered, math.NaN()),
-		shareOf("vector stamps that are not the causal past", "of events", c.Wrong, c.Events, 0),
-	)
 	r.Check("inverted as expected", studies.Agrees(r.Measures[0]),
 		"%d of %d messages inverted, expected %.1f +- %.1f (4 standard errors)", all.Inverted, all.Messages, all.Mean, 4*math.Sqrt(all.Variance))
 	judgeLinks(r, links)

@@ -2,6 +2,7 @@
 # clock, a vector clock and a hybrid clock. The wall clocks drift by up to 50 ppm, like good quartz at varying
 # temperatures. Every five minutes they synchronize with us-east-1 using Cristian's algorithm.
 name: clocks-wan
+study: clocks-wan
 about: How often do wall clocks say that a message arrived before it was sent, and which clocks never do?
 protocol: clocks
 params:

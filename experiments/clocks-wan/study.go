@@ -21,6 +21,7 @@ func New(d studies.Declared) scenario.Study {
 		Declared: d,
 		Model:    linksOf,
 		Watch:    func(l *links) []sim.Observer { return []sim.Observer{l.watch} },
+		Measure:  (*links).measure,
 		Points:   errorsOfClocks, Try: (*invertedAt).try, Report: (*links).report,
 	}
 }

@@ -2,6 +2,7 @@
 # rows are NFD-S on a link that loses 1% of heartbeats and delays the rest by 20 ms on average. In the other rows, a
 # node crashes.
 name: detector-rows
+study: detector-rows
 about: Do the detection times and mistake rates of failure detectors match their closed forms?
 protocol: detector
 params: {algorithm: nfd-s, pairs: star, interval: 1s, delta: 1s}

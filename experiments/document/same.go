@@ -20,5 +20,6 @@ func settingsOf(source []byte) map[string]any {
 	settings, _ := root.Plain().(map[string]any)
 	delete(settings, "about")
 	delete(settings, "plot")
+	delete(settings, "study") // the built-in scenarios of earlier releases did not name their study
 	return settings
 }

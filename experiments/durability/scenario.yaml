@@ -1,6 +1,7 @@
 # One year of three replicas on disks that last 1000 hours and take a day to rebuild. Data is lost when all three are
 # down at once. Real disks last a thousand times longer, which would make losses too rare to observe.
 name: durability
+study: durability
 about: How long does replicated data survive when failed disks are rebuilt, and where should replicas be placed?
 protocol: idle
 nodes: 3

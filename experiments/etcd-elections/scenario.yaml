@@ -1,6 +1,7 @@
 # The same election in two implementations: the built-in Raft and etcd's, whose timeouts are whole ticks between the
 # minimum and twice the minimum.
 name: etcd-elections
+study: etcd-elections
 about: Does etcd's Raft elect a leader as quickly as the built-in one?
 protocol: raft
 params: {election-min: 300ms, election-max: 600ms, heartbeat: 100ms}

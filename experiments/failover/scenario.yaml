@@ -2,6 +2,7 @@
 # acknowledges writes, and which writes are lost? The study repeats this with a pause and with a partition, for every
 # failover and replication mode.
 name: failover
+study: failover
 about: What does each failover mode cost, and can there be two primaries at once?
 protocol: primary-backup
 params:

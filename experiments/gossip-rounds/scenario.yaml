@@ -2,6 +2,7 @@
 # round, every node calls one random peer. With push it sends the rumor if it knows it, with pull it asks for the rumor
 # if it does not, and with push-pull it does whichever applies. The run ends when every node knows the rumor.
 name: gossip-rounds
+study: gossip-rounds
 about: How many rounds does a rumor take to reach every node with push, pull and push-pull gossip?
 protocol: gossip
 params:

@@ -1,6 +1,7 @@
 # Three replicas, variable message delays, and one client that reads and writes one key through random servers. With
 # small quorums, a read can miss the preceding write. The study runs every combination of R and W.
 name: quorum-staleness
+study: quorum-staleness
 about: How do the read and write quorum sizes R and W affect staleness, latency and availability?
 protocol: quorum
 params: {replicas: 3, read: 1, write: 1, repair: false}

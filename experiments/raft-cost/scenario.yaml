@@ -1,6 +1,7 @@
 # Raft without batching. Node 0 has a fast clock until it is elected, so it becomes the leader. One open-loop client
 # issues twenty writes per second. One-way delays are half of measured round-trip times, without jitter.
 name: raft-cost
+study: raft-cost
 about: What does a committed Raft entry cost in messages and latency, for 3 to 9 servers in one region and in several?
 protocol: raft
 params:

@@ -2,6 +2,7 @@
 # take until one is the leader? A narrow range of timeouts splits the vote, and a wide range makes every server wait.
 # Each run is one election.
 name: raft-elections
+study: raft-elections
 about: How long does an election take with narrow and wide timeout ranges, crashed servers and clock drift?
 protocol: raft
 params:

@@ -2,6 +2,7 @@
 # off along with its clients. That includes the leader's region, so the others elect a new leader. Servers also crash
 # occasionally.
 name: raft-wan
+study: raft-wan
 about: What do Raft's clients in five regions experience during crashes and network partitions?
 protocol: raft
 params:

@@ -3,6 +3,7 @@
 # 2 s. The retries keep the server from recovering: its queueing delay exceeds the timeout, so all its work is wasted,
 # and every wasted request is retried.
 name: retry-storm
+study: retry-storm
 about: How long does an overload last after the outage that caused it?
 protocol: overload
 params:

@@ -2,6 +2,7 @@
 # timeout, up to a maximum number of attempts. Whether the overload ever ends depends on the load times the number of
 # attempts.
 name: retry-threshold
+study: retry-threshold
 about: At what load and number of attempts does an overload become permanent?
 protocol: overload
 params:

@@ -77,6 +77,12 @@ func (s *Scenario) fill(root *document.Value) (ofValues, ofWhole document.Proble
 	root.LoadMetrics(s.files.Metrics)
 	d := &document.Decoder{Problems: root.RenameFormerKeys()}
 	d.Into(root, s, "$")
+	if s.Study != "" && !s.files.Saved {
+		study, _ := s.catalog.Study(s.Study)
+		if a, ok := study.(Attached); ok {
+			s.files.BuiltIn = a.Files()
+		}
+	}
 	if s.Protocol == "" {
 		s.Protocol = s.catalog.described(root)
 	}

@@ -135,13 +135,34 @@ func (r *Repro) Plan() (*Plan, error) {
 	return p, nil
 }
 
-// Study returns the built-in study that the run belongs to. It returns nil if the repro's scenario is not identical to
-// a study's, or if the run was edited.
+// Study returns the study that the repro's scenario names, or whose scenario it is. It returns nil if the run was
+// edited, or if the study does not support its settings, which a hunt or a sweep may have chosen.
 func (r *Repro) Study() Study {
-	if s, ok := r.catalog.Study(r.Scenario); ok && r.Edits == nil && document.SameSettings(s.Scenario(), []byte(r.Source)) {
-		return s
+	if r.Edits != nil {
+		return nil
 	}
-	return nil
+	builtIn, ok := r.catalog.Study(r.Scenario)
+	if !ok || !document.SameSettings(builtIn.Scenario(), []byte(r.Source)) {
+		builtIn = nil
+	}
+	s, err := r.catalog.ReadSaved(r.Scenario, r.Source, r.Files, r.Set)
+	if err != nil { // Plan reports the error
+		return nil
+	}
+	study, _ := s.study(builtIn) // the run can be replayed without an unknown study
+	if study == nil || s.Unsupported(study, r.Seed) != nil {
+		return nil
+	}
+	return study
+}
+
+// Unsupported returns the reason why a study cannot analyze a run of the scenario, or nil if it can.
+func (s *Scenario) Unsupported(study Study, seed uint64) error {
+	p, err := s.Plan(seed)
+	if err == nil {
+		_, err = study.Analyse(p)
+	}
+	return err
 }
 
 // Compare returns how an outcome differs from the recorded run, or nil if their digests match.

@@ -26,6 +26,7 @@ import (
 type Scenario struct {
 	Name         string            `yaml:"name" jsonschema:"pattern=^[a-z0-9][a-z0-9.-]*$,maxLength=60" jsonschema_description:"name of the runs and their output directories; default: the file's name"`
 	About        string            `yaml:"about" jsonschema_description:"the question that the scenario answers, in one sentence"`
+	Study        string            `yaml:"study" jsonschema:"minLength=1,maxLength=60" jsonschema_description:"built-in study that adds its metrics, checks and plots to runs and sweeps (lightcone list studies); a copy of a study keeps them through this key; default: none"`
 	Protocol     string            `yaml:"protocol" jsonschema:"required" jsonschema_description:"protocol that every node runs (lightcone list protocols)"`
 	Params       any               `yaml:"params" jsonschema_description:"the protocol's parameters; omitted ones have the protocol's defaults"`
 	Nodes        int               `yaml:"nodes" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of nodes that run the protocol, numbered from 0; default: one per region"`

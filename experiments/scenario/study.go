@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/datafile"
@@ -28,10 +29,14 @@ func Refuse(s *Scenario, why string, paths ...string) (errs []error) {
 const Declared = "scenario.yaml"
 
 // Open reads a scenario by the name of a built-in study, or by the path of a file or of a folder with a scenario.yaml.
-// The Study is nil unless the scenario is built in.
+// The Study is the one that the key study names. Without that key, it is nil unless the scenario is built in.
 func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 	if study, ok := c.Study(arg); ok && !c.hidden(arg) {
 		s, err := c.read(filesOf(study), arg+".yaml", study.Scenario(), sets)
+		if err != nil {
+			return nil, study, err
+		}
+		study, err = s.study(study)
 		return s, study, err
 	}
 	if info, err := os.Stat(arg); err == nil && info.IsDir() {
@@ -48,8 +53,31 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 		return nil, nil, fmt.Errorf("experiments: %s is a repro, want a scenario; use the replay command to run a repro", arg)
 	}
 	s, err := c.ReadIn(folder{os.DirFS(filepath.Dir(arg)).(fs.StatFS), filepath.Dir(arg)}, arg, data, sets...)
-	return s, nil, err
+	if err != nil {
+		return nil, nil, err
+	}
+	study, err := s.study(nil)
+	return s, study, err
 }
+
+// study returns the study that the scenario names. Otherwise it returns builtIn, the study that the scenario came from,
+// unless an override removed the key. Reading a scenario does not check the key, since the web page has no studies.
+func (s *Scenario) study(builtIn Study) (Study, error) {
+	if s.Study == "" {
+		if slices.ContainsFunc(s.set, setsStudy) {
+			return nil, nil
+		}
+		return builtIn, nil
+	}
+	study, ok := s.catalog.Study(s.Study)
+	if !ok {
+		v := s.document.Get("study")
+		return nil, document.Problems{v.Problem("$.study", v.String(), s.catalog.OneStudy(s.Study))}.Sorted()
+	}
+	return study, nil
+}
+
+func setsStudy(override string) bool { return strings.HasPrefix(override, "study=") }
 
 // hidden reports whether a user's file or folder shadows the unlisted scenario of the same name.
 func (c *Catalog) hidden(name string) bool {
@@ -69,14 +97,14 @@ func (c *Catalog) openIn(folder string, sets []string) (*Scenario, Study, error)
 	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, fmt.Errorf("experiments: %s is a directory, want a file, or a %s in it", folder, Declared)
 	}
-	s, _, err := c.Open(file, sets...)
+	s, study, err := c.Open(file, sets...)
 	if err != nil {
 		return nil, nil, err
 	}
 	if whole, err := filepath.Abs(folder); err == nil && s.document.Get("name") == nil {
 		s.Name = NameOf(whole)
 	}
-	return s, nil, nil
+	return s, study, nil
 }
 
 // filesOf returns the data files of a study.

@@ -22,6 +22,9 @@ type Report struct {
 	Plan *scenario.Plan    // the plan of the scenario's own run
 	Own  *scenario.Outcome // the outcome of that run
 
+	// MetricsOnly indicates a run of a sweep, which discards files. Figure then draws nothing.
+	MetricsOnly bool
+
 	err error
 }
 
@@ -69,7 +72,11 @@ func (r *Report) Add(files []result.File, err error) {
 }
 
 // Figure renders a figure and adds its files.
-func (r *Report) Figure(name string, f *figure.Figure) { r.Add(result.FigureFiles(f, name)) }
+func (r *Report) Figure(name string, f *figure.Figure) {
+	if !r.MetricsOnly {
+		r.Add(result.FigureFiles(f, name))
+	}
+}
 
 // Table is a CSV table in a report.
 type Table struct {
@@ -119,4 +126,12 @@ func Agreeing(list ...result.Measure) (n int) {
 		}
 	}
 	return n
+}
+
+// WholeRun marks metrics that do not exclude the scenario's warm-up, if it has one, and returns them.
+func WholeRun(p *scenario.Plan, list ...result.Measure) []result.Measure {
+	for i := range list {
+		list[i].WholeRun = p.Scenario.WarmUp > 0
+	}
+	return list
 }

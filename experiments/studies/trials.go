@@ -1,6 +1,8 @@
 package studies
 
 import (
+	"slices"
+
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search/pool"
@@ -23,6 +25,9 @@ type Trials[M, P any] struct {
 	// Try runs the trials of one point. Points run in parallel, so each must derive its own random stream from the
 	// seed.
 	Try func(pt *P, p *scenario.Plan, m M) error
+	// Measure adds the metrics that need no trials, which every sweep then has. It is called before Report, and may be
+	// nil.
+	Measure func(m M, r *Report)
 	// Report reports the results of all points.
 	Report func(m M, r *Report, points []P)
 	// TriesModes indicates that the trials run the protocol in other modes than the scenario's (see scenario.Analysis).
@@ -31,20 +36,53 @@ type Trials[M, P any] struct {
 
 // Analyse runs all points after the scenario's own run, and then reports.
 func (t Trials[M, P]) Analyse(p *scenario.Plan) (*scenario.Analysis, error) {
+	return t.analysis(p, t.runTrials)
+}
+
+// Metrics returns the analysis for one run of a sweep, which adds only metrics. It runs the trials if needsTrials
+// returns true for the names of the metrics that the run has without them.
+func (t Trials[M, P]) Metrics(p *scenario.Plan, needsTrials func(have []string) bool) (*scenario.Analysis, error) {
+	t.TriesModes = false // most sweeps run only the scenario's own mode
+	return t.analysis(p, func(m M, r *Report) {
+		r.MetricsOnly = true
+		var have []string
+		for _, metric := range slices.Concat(r.Own.Measures, r.Measures) {
+			have = append(have, metric.Name)
+		}
+		if needsTrials(have) {
+			t.runTrials(m, r)
+		}
+		// A statistical check that is sound for one run would raise false alarms over the many runs of a sweep.
+		r.Report = scenario.Report{Measures: r.Measures}
+	})
+}
+
+func (t Trials[M, P]) runTrials(m M, r *Report) {
+	var points []P
+	if t.Points != nil {
+		points = t.Points(m, r.Plan)
+	}
+	if err := SideBySide(len(points), func(i int) error { return t.Try(&points[i], r.Plan, m) }); err != nil {
+		r.Fail(err)
+		return
+	}
+	own := len(r.Measures)
+	t.Report(m, r, points)
+	WholeRun(r.Plan, r.Measures[own:]...) // trials choose their own periods, whatever the warm-up
+}
+
+// analysis returns an analysis that observes and measures the scenario's own run, and then calls finish.
+func (t Trials[M, P]) analysis(p *scenario.Plan, finish func(M, *Report)) (*scenario.Analysis, error) {
 	m, err := t.Model(p)
 	if err != nil {
 		return nil, err
 	}
 	a := &scenario.Analysis{Finish: func(_ sim.View, o *scenario.Outcome) (*scenario.Report, error) {
-		var points []P
-		if t.Points != nil {
-			points = t.Points(m, p)
-		}
-		if err := SideBySide(len(points), func(i int) error { return t.Try(&points[i], p, m) }); err != nil {
-			return nil, err
-		}
 		r := &Report{Plan: p, Own: o}
-		t.Report(m, r, points)
+		if t.Measure != nil {
+			t.Measure(m, r)
+		}
+		finish(m, r)
 		return r.Done()
 	}}
 	a.TriesModes = t.TriesModes

@@ -276,7 +276,14 @@ func (s *Sweep) checkMeasures(first *scenario.Outcome) error {
 		}
 		have = withMetricsOf(o, have)
 	}
-	return s.missing(have)
+	err := s.missing(have)
+	if err == nil {
+		return nil
+	}
+	if cause := s.unsupportedPoint(); cause != nil {
+		return fmt.Errorf("%v\n%w", err, cause)
+	}
+	return err
 }
 
 // withMetricsOf adds the names of a run's metrics to a list, unless they are already in it.
@@ -405,8 +412,11 @@ func (s *Sweep) outcome(point int, seed uint64, lean bool) (*scenario.Outcome, e
 		return nil, err
 	}
 	x := scenario.Execution{Lean: lean, Watch: s.Watch, Sweep: s.Scenario}
-	if w, ok := s.Study.(WatchedStudy); ok {
-		x.Study = watching{w}
+	switch study := s.Study.(type) {
+	case WatchedStudy:
+		x.Study = watching{study}
+	case trialStudy:
+		x.Study = onDemand{study, s.Scenario.NamedMetrics()}
 	}
 	p, err := at.Plan(seed)
 	if err != nil {

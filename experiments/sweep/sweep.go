@@ -3,7 +3,6 @@ package sweep
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"sync"
 
@@ -114,13 +113,7 @@ func (s *Sweep) wanted() []string {
 	if s.Scenario.Measure == nil {
 		return nil
 	}
-	list := slices.Clone(s.Scenario.Measure)
-	for _, name := range mentioned(s.Scenario) {
-		if !slices.Contains(list, name) {
-			list = append(list, name)
-		}
-	}
-	return list
+	return s.Scenario.NamedMetrics()
 }
 
 // mentioned returns the metrics that the sections expect, plot and seeds refer to.

@@ -1,6 +1,7 @@
 # Failures from a log, replayed to the nanosecond. The service needs three of its five nodes, and its availability must
 # match the log exactly.
 name: trace-replay
+study: trace-replay
 about: Does a service's simulated availability match the log of its nodes' failures?
 protocol: raft
 nodes: 5

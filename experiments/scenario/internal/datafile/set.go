@@ -26,6 +26,8 @@ type Set struct {
 	Files []File // the files read so far
 	Saved bool   // the scenario belongs to a saved run, so newer validation rules do not apply
 	Near  string // the folder of the saved run, if known
+
+	BuiltIn fs.FS // the files of the scenario's study, which stand in for those that Dir lacks; may be nil
 }
 
 // Clone returns a copy that reads further files from the same directory.
@@ -44,7 +46,12 @@ func (s *Set) text(name string) (string, error) {
 	if s.Dir == nil {
 		return "", errors.New("but no files can be read here")
 	}
-	info, err := fs.Stat(s.Dir, name)
+	dir := s.Dir
+	info, err := fs.Stat(dir, name)
+	if errors.Is(err, fs.ErrNotExist) && s.BuiltIn != nil {
+		dir = s.BuiltIn
+		info, err = fs.Stat(dir, name)
+	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", errors.New("no such file next to the scenario")
@@ -55,7 +62,7 @@ func (s *Set) text(name string) (string, error) {
 	case info.Size() > MaxBytes:
 		return "", fmt.Errorf("a file of %d bytes, more than %d", info.Size(), MaxBytes)
 	}
-	data, err := fs.ReadFile(s.Dir, name)
+	data, err := fs.ReadFile(dir, name)
 	if err != nil {
 		return "", errors.New("a file that cannot be read")
 	}
