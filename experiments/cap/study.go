@@ -4,7 +4,6 @@ package capstudy
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/protocols/consensus"
+	"lightcone/protocols/declare"
 	"lightcone/protocols/quorum"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
@@ -135,7 +135,8 @@ type store struct {
 	rewound int          // keys that both sides wrote, and on which one write was lost
 	split   int          // keys to which both sides wrote
 	history check.History
-	agreed  sim.PropertyResult // available store: when all replicas were equal again
+
+	converging measure.Interval // available store: from the healing until all replicas were equal again
 }
 
 func (d *division) report(r *studies.Report, others []store) {
@@ -186,13 +187,21 @@ func (s *store) diverge(p *scenario.Plan, d *division) error {
 	if err != nil {
 		return err
 	}
-	plan.Config.Properties = append(plan.Config.Properties, quorum.ConvergedAfter(d.to))
+	converged := quorum.ConvergedAfter(d.to)
+	converged.Name += " after healing" // distinct from the protocol's own properties
+	plan.Config.Properties = append(plan.Config.Properties, converged)
 	o, err := plan.Execute(scenario.Execution{Quick: true})
 	if err != nil {
 		return err
 	}
 	s.read(d, o.History)
-	s.agreed = o.Result.Properties[len(o.Result.Properties)-1]
+	agreed := sim.Never
+	for _, property := range o.Result.Properties {
+		if property.Name == converged.Name && property.Verdict == sim.Pass {
+			agreed = property.Time
+		}
+	}
+	s.converging = measure.Between(d.to, agreed, o.Result.Now)
 	s.rewound, s.split = d.rewound(o.History)
 	return nil
 }
@@ -285,10 +294,7 @@ func (d *division) measures(r *studies.Report, stores []*store) {
 		r.Measure(m)
 	}
 	available := stores[1]
-	agreed := result.PlainMeasure("available store, time after healing until replicas agree", "ms", math.NaN(), 1)
-	if a := available.agreed; a.Verdict == sim.Pass {
-		agreed.Value = float64(a.Time)/1e6 - float64(d.to)/1e6
-	}
+	agreed := declare.Duration("available store, time after healing until replicas agree", "ms", available.converging.Observed())
 	r.Measure(agreed, result.PlainMeasure("available store, keys of which a side's acknowledged write was undone", "keys", float64(available.rewound), available.split))
 }
 
@@ -304,7 +310,11 @@ func (d *division) verdicts(r *studies.Report, cp, ap *store) {
 	r.Check("consistent: linearizable", cp.report.Verdict == check.Holds, "%s", cp.report.Detail)
 	r.Check("available: both sides are served", left.share() >= 0.99 && right.share() >= 0.99, "%d of %d and %d of %d operations", left.ok, left.asked, right.ok, right.asked)
 	r.Check("available: not linearizable", ap.report.Verdict == check.Violated, "%s", ap.report.Detail)
-	r.Check("available: replicas agree after healing", ap.agreed.Verdict == sim.Pass, "%v after the partition healed", ap.agreed.Time.Sub(d.to))
+	when := fmt.Sprintf("%v after the partition healed", ap.converging.Length())
+	if ap.converging.Open {
+		when = "they still differ " + when
+	}
+	r.Check("available: replicas agree after healing", !ap.converging.Open, "%s", when)
 	r.Check("available: acknowledged writes are undone", true, "of %d keys that both sides wrote, %d visibly lost a write", ap.split, ap.rewound)
 	if ap.rewound == 0 {
 		r.Verdicts[len(r.Verdicts)-1].Verdict = sim.Unseen // the keys were overwritten before anyone read them

@@ -1,11 +1,13 @@
 package capstudy
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
 	"lightcone/experiments/studies"
@@ -70,4 +72,23 @@ func TestRewound(t *testing.T) {
 	h[2] = op(0, check.Get, "b", 210)
 	rewound, _ = d.rewound(h)
 	require.Equal(t, 1, rewound)
+}
+
+func TestConvergenceIsALowerBoundIfReplicasNeverAgree(t *testing.T) {
+	// A write takes 100ms to reach the other replicas, and the next one comes long before that.
+	s, err := scenariotest.Protocols.Read("cap", study.Scenario(), "duration=3s", "faults[0].at=1s", "faults[0].for=1s",
+		"network.latency=100ms", "clients.deadline=300ms", "clients.workload.rate=50/s", "clients.workload.keys.count=1000", "checks=[]")
+	require.NoError(t, err)
+	p, err := s.Plan(1)
+	require.NoError(t, err)
+	d, err := divided(p)
+	require.NoError(t, err)
+	var available store
+	require.NoError(t, available.diverge(p, d))
+	r := &studies.Report{Plan: p}
+	d.measures(r, []*store{{}, &available})
+	i := slices.IndexFunc(r.Measures, func(m result.Measure) bool { return m.Above })
+	require.GreaterOrEqual(t, i, 0)
+	require.Contains(t, r.Measures[i].Name, "until replicas agree")
+	require.Equal(t, 1000.0, r.Measures[i].Value) // from the healing to the end
 }

@@ -50,10 +50,10 @@ func watch(p *scenario.Plan) (*scenario.Analysis, error) {
 	return &scenario.Analysis{
 		Observers: []sim.Observer{w, first},
 		Finish: func(v sim.View, _ *scenario.Outcome) (*scenario.Report, error) {
-			rate := result.PlainMeasure(mistakeRateName, "1/s", float64(w.Report().Mistakes)/time.Duration(p.Scenario.Duration).Seconds(), 1)
+			rate := result.PlainMeasure(mistakeRateName, "1/s", float64(w.Report().Mistakes)/time.Duration(v.Now()).Seconds(), 1)
 			detection := result.PlainMeasure(firstDetectionName, "periods", 0, 1)
 			detection.Value, detection.Above = first.Waited(v.Now())
-			return &scenario.Report{Measures: []result.Measure{rate, detection}}, nil
+			return &scenario.Report{Measures: studies.WholeRun(p, rate, detection)}, nil
 		},
 	}, nil
 }

@@ -151,6 +151,9 @@ func (pt *point) try(p *scenario.Plan, b *Bench) error {
 		return err
 	}
 	pt.is = [measured]result.Measure{byErrors("s", crashing.Detection()), byErrors("s", alive.Recurrence()), byErrors("s", alive.Mistake()), byErrors("of time", alive.Accuracy())}
+	if crashing.Undetected > 0 { // those crashes would have taken longer to detect than any that the mean includes
+		pt.is[detection].Above = true
+	}
 	delta := pt.config.Delta
 	switch pt.config.Algorithm {
 	case detector.NFDE:

@@ -16,6 +16,7 @@ import (
 	"lightcone/experiments/studies"
 	"lightcone/protocols/primarybackup"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // New returns the study. It measures the time with two primaries, the lost writes (the recovery point) and the time
@@ -36,6 +37,8 @@ func paramsOf(p *scenario.Plan) (*primarybackup.Params, error) {
 	switch {
 	case !ok:
 		return nil, fmt.Errorf("protocol is %q, want primary-backup: the study compares its failover modes", p.Scenario.Protocol)
+	case params.Strict && params.Acks > 1:
+		return nil, fmt.Errorf("params.acks is %d with params.strict, want 1: a failover among three servers leaves one backup", params.Acks)
 	case p.Scenario.Clients == nil:
 		return nil, errors.New("the scenario has no clients, want some: the study counts their lost writes")
 	case p.Scenario.Network.Latency != nil && !p.Scenario.Network.Latency.Constant() || p.Scenario.Disk.Latency != nil && !p.Scenario.Disk.Latency.Constant():
@@ -95,9 +98,15 @@ type failovers struct {
 
 	overlap, reach                float64 // seconds: the mean and the maximum
 	contested, lost, acknowledged float64 // writes, summed over all runs
-	takeovers, downtimes          []float64
-	expected, least, most         float64   // takeover times after a crash
-	quiet, busy                   []float64 // takeover times of the additional crashes under synchronous replication, without and with client writes
+	takeovers, downtimes          measure.Intervals
+	expected, least, most         float64           // takeover times after a crash
+	quiet, busy                   measure.Intervals // takeover times of the additional crashes under synchronous replication, without and with client writes
+}
+
+// trial holds the results of one run. Its intervals include a failover that was unfinished at the end.
+type trial struct {
+	primarybackup.Report
+	takeovers, downtimes measure.Intervals
 }
 
 // begin is the start time of a failure, uniform between two pings, and the seed of its run.
@@ -127,13 +136,14 @@ func kinds(params *primarybackup.Params, p *scenario.Plan) (list []failovers) {
 func (f *failovers) hasBounds() bool { return f.failure == crash && f.replication == "sync" }
 
 func (f *failovers) try(p *scenario.Plan, params *primarybackup.Params) error {
-	err := f.each(p, f.begins, func(r primarybackup.Report) {
+	err := f.each(p, f.begins, func(r trial) {
 		f.overlap += r.Overlap.Seconds() / float64(len(f.begins))
 		f.reach = math.Max(f.reach, r.Reach.Seconds())
 		f.contested += float64(r.Contested)
 		f.lost += float64(r.Lost)
 		f.acknowledged += float64(r.Acknowledged)
-		f.takeovers, f.downtimes = append(f.takeovers, result.InSeconds(r.Takeovers)...), append(f.downtimes, result.InSeconds(r.Downtimes)...)
+		f.takeovers = append(f.takeovers, r.takeovers...)
+		f.downtimes = append(f.downtimes, r.downtimes...)
 	})
 	if err != nil || f.failure != crash {
 		return err
@@ -152,14 +162,18 @@ func (f *failovers) try(p *scenario.Plan, params *primarybackup.Params) error {
 	}
 	r := sim.NewRand(p.Seed, sim.ForStudy, purpose, f.number)
 	more := begins(&r, p.Times(crashRuns), params.Ping)
-	takeovers := func(to *[]float64) func(primarybackup.Report) {
-		return func(r primarybackup.Report) { *to = append(*to, result.InSeconds(r.Takeovers)...) }
+	takeovers := func(to *measure.Intervals) func(trial) {
+		return func(r trial) { *to = append(*to, r.takeovers...) }
 	}
 	return cmp.Or(f.each(p, more, takeovers(&f.quiet), "duration=5s", "clients.workload.operations=1"), f.each(p, more, takeovers(&f.busy), "duration=5s"))
 }
 
 // each runs failovers with additional settings and passes each report to see.
-func (f *failovers) each(p *scenario.Plan, begins []begin, see func(primarybackup.Report), more ...string) error {
+func (f *failovers) each(p *scenario.Plan, begins []begin, see func(trial), more ...string) error {
+	more = append(more, "warm-up=null") // a trial may be shorter than the scenario's warm-up
+	if f.replication == "async" {
+		more = append(more, "params.strict=false") // an asynchronous primary waits for no backup
+	}
 	for _, b := range begins {
 		fault := fmt.Sprintf("{kind: %s, node: %d, at: %v, for: 1500ms}", f.failure, f.primary, b.at)
 		if f.failure == partition {
@@ -174,7 +188,8 @@ func (f *failovers) each(p *scenario.Plan, begins []begin, see func(primarybacku
 		if err != nil {
 			return err
 		}
-		see(w.Report(end))
+		takeovers, downtimes := w.Failovers(end)
+		see(trial{w.Report(end), takeovers, downtimes})
 	}
 	return nil
 }
@@ -198,9 +213,11 @@ func report(_ *primarybackup.Params, r *studies.Report, all []failovers) {
 		if !f.hasBounds() {
 			continue
 		}
-		for _, d := range slices.Concat(f.takeovers, f.quiet, f.busy) {
+		for _, takeover := range slices.Concat(f.takeovers, f.quiet, f.busy) {
 			takeovers++
-			if f.least-1e-9 <= d && d <= f.most+1e-9 {
+			d := takeover.Length().Seconds()
+			longEnough := takeover.Open || f.least-1e-9 <= d
+			if longEnough && d <= f.most+1e-9 {
 				within++
 			}
 		}
@@ -219,28 +236,31 @@ func report(_ *primarybackup.Params, r *studies.Report, all []failovers) {
 // table writes one row for each kind of failover.
 func table(r *studies.Report, all []failovers) {
 	t := r.Table("failover.csv", "failover", "replication", "failure", "runs", "two_primaries_s", "writes_acknowledged", "by_a_stale_primary", "lost",
-		"recovery_point_s", "takeover_s", "takeover_least", "takeover_expected", "takeover_most", "downtime_s")
+		"recovery_point_s", "takeover_s", "takeover_least", "takeover_expected", "takeover_most", "downtime_s", "unfinished_takeovers", "unfinished_downtimes")
 	for _, f := range all {
 		least, expected, most := any(f.least), any(f.expected), any(f.most)
 		if f.failure != crash {
 			least, expected, most = "", "", ""
 		}
-		t.Row(f.name, f.replication, f.failure, len(f.begins), f.overlap, f.acknowledged, f.contested, f.lost, f.reach, mean(f.takeovers), least, expected, most, mean(f.downtimes))
+		t.Row(f.name, f.replication, f.failure, len(f.begins), f.overlap, f.acknowledged, f.contested, f.lost, f.reach, mean(f.takeovers), least, expected, most, mean(f.downtimes),
+			unfinished(f.takeovers), unfinished(f.downtimes))
 	}
 }
 
-// mean returns the mean of xs, or NaN if xs is empty.
-func mean(xs []float64) float64 {
-	sum := 0.0
-	for _, x := range xs {
-		sum += x
-	}
-	return sum / float64(len(xs))
+// mean returns the mean length in seconds, or NaN if there are no intervals. It is a lower bound if any is unfinished.
+func mean(list measure.Intervals) float64 {
+	return list.Total().Duration.Seconds() / float64(len(list))
 }
+
+func unfinished(list measure.Intervals) int { return len(list) - list.Ends() }
 
 // takeover returns the mean of times that are uniformly distributed between the bounds.
-func (f *failovers) takeover(name string, times []float64) result.Measure {
+func (f *failovers) takeover(name string, times measure.Intervals) result.Measure {
 	m := result.PlainMeasure(name, "ms", 1000*mean(times), len(times))
+	if unfinished(times) > 0 {
+		m.Above = true
+		return m
+	}
 	se := 4 * 1000 * (f.most - f.least) / math.Sqrt(12*float64(len(times)))
 	m.Low, m.High = m.Value-se, m.Value+se
 	return m

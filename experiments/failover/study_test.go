@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -42,4 +43,31 @@ func TestFullFailovers(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, strconv.Itoa(c.runs), rows[1][3])
 	}
+}
+
+// crashAt3s runs one crash of a fenced primary under a view service.
+func crashAt3s(t *testing.T, replication string, sets ...string) failovers {
+	t.Helper()
+	s, _, err := catalog.Open("failover", sets...)
+	require.NoError(t, err)
+	p, err := s.Plan(1)
+	require.NoError(t, err)
+	params, err := paramsOf(p)
+	require.NoError(t, err)
+	f := failovers{variant: variant{primary: 1}, replication: replication, failure: crash, begins: []begin{{at: 3 * time.Second}}}
+	require.NoError(t, f.try(p, params))
+	return f
+}
+
+func TestUnfinishedFailoverIsALowerBound(t *testing.T) {
+	f := crashAt3s(t, "semi-sync", "duration=3100ms") // the timeout is 200ms
+	m := f.takeover("takeover", f.takeovers)
+	require.True(t, m.Above)
+	require.InDelta(t, 100, m.Value, 1e-9)
+	require.Equal(t, 1, unfinished(f.downtimes))
+}
+
+func TestStrictModeSparesAsynchronousTrials(t *testing.T) {
+	f := crashAt3s(t, "async", "params.strict=true", "duration=4s")
+	require.Equal(t, 1, f.takeovers.Ends())
 }

@@ -43,18 +43,36 @@ func watch(more func(*studies.Report, []measure.Reign)) func(p *scenario.Plan) (
 		w := measure.NewReignWatch("leader")
 		return &scenario.Analysis{Observers: []sim.Observer{w}, Finish: func(v sim.View, o *scenario.Outcome) (*scenario.Report, error) {
 			reigns := w.Settle(v.Now())
-			none, several := measure.Overlap(reigns, v.Now())
-			total := float64(v.Now())
 			fastest, sooner := closest(o.History, bound)
 			r := &studies.Report{Plan: p, Own: o}
-			r.Measure(result.PlainMeasure("leaders elected", "elections", float64(len(reigns)), 1),
-				result.PlainMeasure("time without a leader", "of the time", float64(none)/total, 1),
-				result.PlainMeasure("time with a deposed leader beside the new one", "of the time", float64(several)/total, 1), fastest)
+			r.Measure(leaderMetrics(reigns, sim.Time(p.Scenario.WarmUp), v.Now())...)
+			r.Measure(studies.WholeRun(p, fastest)...)
 			r.Check("no answer before a majority can have heard", sooner == 0,
 				"%d of %d operations completed faster than a round trip to a leader plus a round trip from there to a majority", sooner, fastest.N)
 			more(r, reigns)
 			return r.Done()
 		}}, nil
+	}
+}
+
+// leaderMetrics measures the part of the reigns that follows the warm-up.
+func leaderMetrics(reigns []measure.Reign, warmUp, end sim.Time) []result.Measure {
+	elected := 0
+	var measured []measure.Reign // timed from the end of the warm-up
+	for _, r := range reigns {
+		if r.From >= warmUp {
+			elected++
+		}
+		if r.To > warmUp {
+			measured = append(measured, measure.Reign{Node: r.Node, From: max(0, r.From-warmUp), To: r.To - warmUp})
+		}
+	}
+	length := max(0, end-warmUp)
+	none, several := measure.Overlap(measured, length)
+	return []result.Measure{
+		result.PlainMeasure("leaders elected", "elections", float64(elected), 1),
+		result.PlainMeasure("time without a leader", "of the time", float64(none)/float64(length), 1),
+		result.PlainMeasure("time with a deposed leader beside the new one", "of the time", float64(several)/float64(length), 1),
 	}
 }
 

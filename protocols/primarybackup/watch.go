@@ -169,3 +169,10 @@ func (w *Watch) Report(end sim.Time) Report {
 	}
 	return r
 }
+
+// Failovers returns the intervals behind Report.Takeovers and Report.Downtimes, including those that were unfinished
+// at the given end of the run.
+func (w *Watch) Failovers(end sim.Time) (takeovers, downtimes measure.Intervals) {
+	measured := measure.Span{From: w.from, To: end}
+	return w.outages.takeover.Intervals(measured), w.outages.downtimes(measured)
+}
