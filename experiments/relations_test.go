@@ -177,8 +177,13 @@ func secondsOf(m result.Measure) float64 { return m.Value * secondsPer[m.Unit] }
 // durationsOf returns the metrics that are lengths of time.
 func durationsOf(o *scenario.Outcome) []result.Measure {
 	return slices.DeleteFunc(slices.Clone(o.Measures), func(m result.Measure) bool {
-		return secondsPer[m.Unit] == 0 || m.Name == "worst moment" // a point in time
+		return secondsPer[m.Unit] == 0 || isClockDifference(m) || m.Name == "worst moment" // a point in time
 	})
+}
+
+// isClockDifference reports whether a metric compares clock readings. It has a unit of time, but is not an interval.
+func isClockDifference(m result.Measure) bool {
+	return strings.HasSuffix(m.Name, "clock skew") || strings.HasSuffix(m.Name, "clock error")
 }
 
 // metricOf returns a metric of a run, without a value if the run lacks it.

@@ -1,5 +1,6 @@
 # A Raft cluster whose servers crash once a day and restart after a minute. The run covers a year, but simulates only
 # the time around crashes and repairs.
+study: availability-raft
 about: How available are 3, 5 and 7 servers according to the majority formula, a Markov chain, renewal simulation and the protocol itself?
 protocol: raft
 nodes: 3
