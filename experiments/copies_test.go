@@ -2,6 +2,7 @@ package experiments
 
 import (
 	"encoding/json"
+	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,6 +18,14 @@ import (
 	"lightcone/experiments/sweep"
 	"lightcone/sim/simtest/long"
 )
+
+var allCopies = flag.Bool("experiments.copies", false, "in TestFigures, also compare the copies of slow studies with their originals")
+
+// slowCopies lists the studies whose copies take seconds each to measure.
+var slowCopies = []string{
+	"availability-raft", "byzantine-thresholds", "cache-or-replica", "checkpoint-interval", "detectors", "durability",
+	"failover", "map-reduce", "quorum-staleness", "replicas-and-zones", "series-parallel",
+}
 
 var nameLine = regexp.MustCompile(`(?m)^name: .*$`)
 

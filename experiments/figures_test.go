@@ -52,7 +52,9 @@ func TestFigures(t *testing.T) {
 			require.NoError(t, err)
 			require.False(t, scenario.Failed(o.Verdict()), "%v", o.Verdicts)
 			requireCalm(t, o)
-			requireSweptCopyMatches(t, study.Name(), o)
+			if *allCopies || !slices.Contains(slowCopies, study.Name()) {
+				requireSweptCopyMatches(t, study.Name(), o)
+			}
 			files, err := o.ResultFiles()
 			require.NoError(t, err)
 			if slices.Contains(systems, study.Name()) {
