@@ -254,6 +254,10 @@ class Row:
     def value(self, name):
         return self._row[name]
 
+    def above(self, name: str) -> bool:
+        """Report whether the value is only a lower bound, because the run ended first."""
+        return bool(self._row.get(name + _BOUND, 0) > 0)
+
     def image(self, name):
         return run(self.name, self.settings, self.seed).image(name)
 
@@ -265,11 +269,21 @@ def measured(name, settings=None, seeds=range(1, 21)):
     return [Row(row, name, settings or {}) for row in table.to_dict("records")]
 
 
+_BOUND = ": lower bound"  # ends the name of the column that marks a metric's lower bounds
+
+
+def _column(header: str) -> str:
+    """Return the name of a column of runs.csv without its unit."""
+    metric = header.removesuffix(" (lower bound)")
+    name = re.sub(r" \([^()]*\)$", "", metric)
+    return name if metric == header else name + _BOUND
+
+
 def _sweep(chosen):
     """The table runs.csv of a sweep, its measures by their names without the units."""
     out = pathlib.Path(tempfile.mkdtemp(dir=_results.name)) / "sweep"
     call("sweep", *chosen, "--yes", "--json", "--out", out)
-    table = read_csv(out / "runs.csv").rename(columns=lambda header: re.sub(r" \([^()]*\)$", "", header))
+    table = read_csv(out / "runs.csv").rename(columns=_column)
     return table.loc[:, ~table.columns.duplicated()]  # of a factor its label, not the value beside it
 
 
@@ -287,7 +301,13 @@ class Sweep:
         """The mean of a column at every point: a table of the factors, mean, low, high (95 %) and n."""
         rows = []
         for _, group in self.runs.groupby(self.factors[0] if len(self.factors) == 1 else self.factors, sort=False):
-            rows.append(group[self.factors].iloc[0].to_dict() | mean(group[column]))
+            row = group[self.factors].iloc[0].to_dict() | mean(group[column])
+            bounds = int(group[column + _BOUND].gt(0).sum()) if column + _BOUND in group else 0
+            if bounds:
+                point = ", ".join(f"{factor}={row[factor]}" for factor in self.factors)
+                print(f"With {point}, {column} is only a lower bound in {bounds} of {len(group)} runs, so its mean is too.")
+                row["low"] = row["high"] = float("nan")
+            rows.append(row)
         return pandas.DataFrame(rows)
 
 

@@ -79,7 +79,7 @@ def _mean_takeover(answer, report, seeds):
         report.always(f"timeout {timeout}: within four standard errors of the mean of {len(rows)} takeovers", abs(ms - m["mean"]) <= four, rows[0],
                       too(ms, m["mean"]), _between(2950, 3600))
         for run in rows[:20]:
-            report.sometimes("the backup takes over", run.value("takeover") > 0, run)
+            report.sometimes("the backup takes over", run.value("takeover") > 0 and not run.above("takeover"), run)
 
 
 SETTINGS = ["params.failover", "params.fencing", "params.lease", "params.drift-bound", "params.replication", "params.reads"]

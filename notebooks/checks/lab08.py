@@ -112,7 +112,7 @@ def exercise_3(answer, report, seeds, heartbeat=100, delay=75, median=1000, tail
     found, rows = waits(settings, many(seeds, 10))
     window = {"events": 150}
     for run in rows:
-        report.always("at most one leader per term, and a leader is elected", run.failed == "" and run.value(ELECTED) > 0, run, run.failed, window)
+        report.always("at most one leader per term, and a leader is elected", run.failed == "" and not run.above(ELECTED), run, run.failed, window)
     ordered = sorted(rows, key=lambda run: run.value(ELECTED))
     for share, p, limit in [("half", 0.5, median), ("99 %", 0.99, tail)]:
         report.always(f"{share} of the elections finish within {limit / 1000:g} s", quantile(found, p) <= limit / 1000, quantile(ordered, p),
