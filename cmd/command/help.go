@@ -22,9 +22,10 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 // examples holds the examples in each command's help, by command name. The root command's examples are stored under the
 // empty name.
 var examples = map[string]string{
-	"": `  lightcone run raft-elections
+	"": `  lightcone run raft-wan --seed 7
   lightcone hunt raft-hunt --runs 1000
-  lightcone sweep retry-policies
+  lightcone sweep write-quorum
+  lightcone list quorum
   lightcone serve`,
 	"test": `  lightcone test ./... --runs 100
   lightcone test ./store --race --hunt 10m
@@ -61,7 +62,9 @@ var examples = map[string]string{
   lightcone trace raft-hunt --seed 7 --from 2s --to 3s --format svg --out raft.svg`,
 	"plot": `  lightcone plot out/pingpong-loss --x loss --y pings_per_round
   lightcone plot out/shop --y latency_p99 --kind ccdf --by policy --where loss=0.1 --out tail.png`,
-	"list": `  lightcone list studies
+	"list": `  lightcone list primary-backup
+  lightcone list keys clients.workload
+  lightcone list studies
   lightcone list faults
   lightcone list metrics --json`,
 	"schema": `  lightcone schema > scenario.schema.json`,

@@ -8,72 +8,97 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/describe"
+	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/topics"
+	"lightcone/internal/prose"
+	"lightcone/protocols/declare"
 )
 
+// keysTopic is the topic that takes a section of a scenario as a second argument.
+const keysTopic = "keys"
+
 func (c *command) list() *cobra.Command {
-	names := topics.Names()
+	names := append(topics.Names(), keysTopic)
+	for _, p := range c.catalog.Protocols() {
+		names = append(names, p.Name)
+	}
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:       "list [" + strings.Join(names, "|") + "]",
-		Short:     "List protocols, studies, faults, distributions, metrics and more",
+		Use:   "list [TOPIC | PROTOCOL | keys [SECTION]]",
+		Short: "List protocols and their parameters, studies, scenario keys, faults, metrics and more",
+		Long: `Without an argument, print an index. For a PROTOCOL, print its parameters with their defaults, its checks, metrics and
+planted bugs, and a minimal scenario. With keys, print the keys of a scenario or of one of its sections.
+
+The topics are ` + prose.And(topics.Names()) + ".",
 		ValidArgs: names,
 		Args: func(cmd *cobra.Command, args []string) error {
 			switch {
-			case len(args) > 1:
-				return usage(cmd, fmt.Errorf("lightcone: list has %d arguments, want at most 1: one of %s", len(args), strings.Join(names, ", ")))
-			case len(args) == 1 && !slices.Contains(names, args[0]):
-				return usage(cmd, fmt.Errorf("lightcone: the topic is %q, want one of %s", args[0], strings.Join(names, ", ")))
+			case len(args) > 2 || len(args) == 2 && args[0] != keysTopic:
+				return usage(cmd, fmt.Errorf("lightcone: list has %d arguments, want a topic, a protocol, or keys and a section", len(args)))
+			case len(args) > 0 && !slices.Contains(names, args[0]):
+				return usage(cmd, fmt.Errorf("lightcone: the topic is %q, want %s", args[0], document.OneOf(args[0], names)))
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, args []string) error {
-			all := topics.Of(c.catalog)
-			if len(args) == 1 {
-				all = slices.DeleteFunc(all, func(t topics.Topic) bool { return t.Name != args[0] })
+		RunE: func(cmd *cobra.Command, args []string) error {
+			data, printText, err := c.listing(args)
+			if err != nil {
+				return usage(cmd, fmt.Errorf("lightcone: %w", err))
 			}
-			if !asJSON {
-				c.topics(all)
-				return nil
+			if asJSON {
+				_, err = c.out.Write(result.Indented(data))
+				return err
 			}
-			byTopic := map[string][]topics.Item{}
-			for _, t := range all {
-				byTopic[t.Name] = append([]topics.Item{}, t.Items...)
-			}
-			var document any = byTopic
-			if len(args) == 1 {
-				document = byTopic[args[0]]
-			}
-			_, err := c.out.Write(result.Indented(document))
-			return err
+			printText()
+			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON: an array of entries or, if no topic is given, an object with one array per topic")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON: an array of entries for a topic, an object for a protocol, or by default an object with one array per topic")
 	return cmd
 }
 
-// topics prints the entries of each topic with their descriptions and examples.
-func (c *command) topics(all []topics.Topic) {
-	for i, t := range all {
-		if i > 0 {
-			fmt.Fprintln(c.out)
-		}
-		fmt.Fprintln(c.out, t.Name)
-		if len(t.Items) > 0 && t.Items[0].ID != "" {
-			c.metrics(t.Items)
-			continue
-		}
-		var rows table
-		for _, item := range t.Items {
-			rows.row(cmp.Or(item.Label, item.Name), item.About)
-			if item.Example != "" {
-				rows.row("", "  "+item.Example)
-			}
-		}
-		rows.print(c.out)
+// listing returns what the arguments of list ask for, as data for JSON and as a function that prints it.
+func (c *command) listing(args []string) (data any, printText func(), err error) {
+	byTopic := map[string][]topics.Item{}
+	for _, t := range topics.Of(c.catalog) {
+		byTopic[t.Name] = append([]topics.Item{}, t.Items...)
 	}
+	if len(args) == 0 {
+		return byTopic, func() { c.listIndex(byTopic) }, nil
+	}
+	name := args[0]
+	if items, ok := byTopic[name]; ok {
+		return items, func() { c.topic(name, items) }, nil
+	}
+	if name == keysTopic {
+		section := strings.Join(args[1:], "")
+		keys, err := describe.Keys(c.catalog, section)
+		return keys, func() { c.listKeys(section, keys) }, err
+	}
+	all := c.catalog.Protocols()
+	i := slices.IndexFunc(all, func(p declare.Protocol) bool { return p.Name == name })
+	p := describe.ProtocolOf(c.catalog, all[i])
+	return p, func() { c.listProtocol(p) }, nil
+}
+
+// topic prints the entries of a topic with their descriptions and examples.
+func (c *command) topic(name string, items []topics.Item) {
+	fmt.Fprintln(c.out, name)
+	if len(items) > 0 && items[0].ID != "" {
+		c.metrics(items)
+		return
+	}
+	var rows table
+	for _, item := range items {
+		rows.row(cmp.Or(item.Label, item.Name), item.About)
+		if item.Example != "" {
+			rows.row("", "  "+item.Example)
+		}
+	}
+	rows.print(c.out)
 }
 
 // metrics prints the documentation of metrics, group by group.

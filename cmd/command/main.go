@@ -93,8 +93,11 @@ func (c *command) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   c.name,
 		Short: "A deterministic simulator for distributed protocols",
-		Long: `Lightcone tests and measures distributed protocols in a deterministic discrete-event simulator with fault injection.
-The same scenario and seed always produce the same run.
+		Long: `Lightcone is a deterministic discrete-event simulator for distributed protocols. It simulates drifting clocks,
+synchronous, partially synchronous and asynchronous networks, and faults. It runs logical clocks, primary-backup, quorums,
+Raft or your own protocol, and measures availability. The same scenario and seed always produce the same run.
+
+Protocols also run under plain go test, where a failing seed replays and shrinks. The command new sets that up.
 
 Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nondeterminism; 4 limit reached or undecided.`,
 		Example:       examples[""],

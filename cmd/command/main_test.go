@@ -15,6 +15,7 @@ import (
 	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/topics"
 	"lightcone/sim/simtest/long"
 )
 
@@ -280,7 +281,8 @@ func TestTrace(t *testing.T) {
 func TestListAndSchema(t *testing.T) {
 	code, out, _ := lightcone(t, "list")
 	require.Equal(t, exitPass, code)
-	for _, want := range []string{"protocols\n", "  pingpong ", "\nmodels\n", "  network.loss ", "\nstudies\n", "  clocks-wan ", "  pingpong-loss ", "\nchecks\n", "  timing "} {
+	require.Less(t, strings.Count(out, "\n"), 48, "an index fits two screens")
+	for _, want := range append(topics.Names(), "pingpong,", "clocks-wan") {
 		require.Contains(t, out, want)
 	}
 	code, out, _ = lightcone(t, "list", "studies")

@@ -167,6 +167,7 @@ func (c *Catalog) Schema() []byte {
 	allowFormerKey(s.Definitions["Expect"], "metric", "measure")
 	allowFormerKey(s.Definitions["Keys"], "distribution", "law")
 	allowFormerKey(s.Definitions["params-of-overload"], "distribution", "law")
+	document.CopyDescribedDefaults(s)
 	document.Typed(s)
 	return document.Compile(s).Text()
 }
@@ -214,6 +215,9 @@ func (c *Catalog) Describe() *jsonschema.Schema {
 func paramsOf(e declare.Protocol, defs jsonschema.Definitions) *jsonschema.Schema {
 	params := document.Reflector().Reflect(e.Params())
 	params.Version = ""
+	if _, isSection := e.Params().(System); !isSection {
+		document.SetDefaults(params, e.Params())
+	}
 	for name, def := range params.Definitions {
 		defs[name] = def
 	}

@@ -19,6 +19,12 @@ func metricItems() (list []Item) {
 	return list
 }
 
+// The values of Item.Group for the metrics that every protocol with clients can have.
+const (
+	ClientMetrics       = "Clients"
+	AvailabilityMetrics = "With the section availability"
+)
+
 // metric is the documentation of one metric, by its released name and unit.
 type metric struct{ name, unit, about string }
 
@@ -27,7 +33,7 @@ var metricGroups = []struct {
 	name    string
 	metrics []metric
 }{
-	{"Clients", []metric{
+	{ClientMetrics, []metric{
 		{"operations", "operations", "Operations that clients started."},
 		{"operations that succeeded", "operations", "Operations that got a successful response."},
 		{"operations that failed", "operations", "Operations that ended with an error."},
@@ -57,7 +63,7 @@ var metricGroups = []struct {
 		{"time to skew limit", "s", "Time at which the skew first reached clocks.skew-limit."},
 		{"messages that the wall clock inverts", "of messages", "Share of delivered messages that, by wall clocks, arrived before they were sent."},
 	}},
-	{"With the section availability", []metric{
+	{AvailabilityMetrics, []metric{
 		{"availability by time", "of the time", "Share of time in which the service could serve requests."},
 		{"availability by probes", "of probes", "Share of randomly timed probes that found the service up."},
 		{"availability by requests", "of operations", "Share of client requests that succeeded."},
