@@ -46,6 +46,10 @@ var listed = []struct {
 	name, about string
 	with        func(studies.Declared) scenario.Study // nil for a YAML-only study
 }{
+	{"timing-models", "false suspicions versus the timeout in a synchronous, a partially synchronous and an asynchronous network", nil},
+	{"last-write-wins", "stale reads versus clock drift when wall clocks order the writes of a quorum store", nil},
+	{"write-quorum", "availability of writes that need W of 5 replicas, compared with the binomial formula", nil},
+	{"failover-timeout", "downtime of primary-backup versus the failover timeout", nil},
 	{"pingpong-loss", "attempts until a reply when each message is lost with probability p, compared with 1/(1-p)^2", nil},
 	{"raft-elections", "time to elect a leader versus the timeout range, with crashed servers and clock drift, compared with a model and a closed form", raftelections.New},
 	{"etcd-elections", "time to elect a leader in the built-in Raft and in etcd's, compared with a model", raftelections.New},

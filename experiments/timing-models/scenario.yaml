@@ -1,0 +1,24 @@
+# Node 0 suspects node 1 when it has had no heartbeat for the timeout. Node 1 never fails, so every suspicion is false.
+name: timing-models
+about: Which timeout avoids false suspicions in a synchronous, a partially synchronous and an asynchronous network?
+protocol: detector
+params: {pairs: star, interval: 100ms, timeout: 200ms}
+nodes: 2
+duration: 60s
+network:
+  latency: lognormal(median=40ms, sigma=1.5)
+
+seeds: 30
+vary:
+  params.timeout: {from: 180ms, to: 390ms, step: 30ms}
+  timing:
+    cases:
+      synchronous: {network.timing: {model: synchronous, delta: 100ms}}
+      partially synchronous: {network.timing: {model: partially-synchronous, delta: 100ms, gst: 20s}}
+      asynchronous: {network.timing: {model: asynchronous, held: 0.05}}
+metrics: [mistakes]
+expect:
+  # Two heartbeats arrive at most interval + delta apart.
+  - {metric: mistakes, statistic: max, at-most: 0, where: {timing: synchronous, params.timeout: 210ms}}
+plot:
+  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing}
