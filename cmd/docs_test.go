@@ -98,13 +98,13 @@ func testFlakyExample(t *testing.T, module, report string) {
 	if *update {
 		write(t, diagram, string(drawn))
 		text, blocks := readme(t, "README.md")
-		rewrite(t, "README.md", text, find(t, blocks, "text", 1), excerpt)
+		rewrite(t, "README.md", text, find(t, blocks, "text", 2), excerpt)
 	}
 	committed, err := os.ReadFile(diagram)
 	require.NoError(t, err)
 	require.Equal(t, string(drawn), string(committed), "run make figures")
 	_, blocks := readme(t, "README.md")
-	require.Equal(t, excerpt, find(t, blocks, "text", 1).text, "run make figures")
+	require.Equal(t, excerpt, find(t, blocks, "text", 2).text, "run make figures")
 }
 
 // built holds the command, which the tests share because linking it takes seconds.
@@ -268,6 +268,26 @@ func TestREADMEProtocol(t *testing.T) {
 		first = find(t, blocks, "go", 0)
 	}
 	require.Equal(t, string(code), first.text)
+}
+
+// TestREADMETest checks that the README's test is the one that TestREADMEModule runs.
+func TestREADMETest(t *testing.T) {
+	_, shown := readme(t, "README.md")
+	_, whole := readme(t, protocols)
+	require.Contains(t, find(t, whole, "go", 1).text, find(t, shown, "go", 0).text)
+}
+
+// TestREADMEQuestions runs the commands in the README's table, each of which must draw something.
+func TestREADMEQuestions(t *testing.T) {
+	long.Only(t, "builds the command, and runs whole studies")
+	text, _ := readme(t, "README.md")
+	rows := regexp.MustCompile("(?m)\\? \\| `(lightcone .*)` \\|$").FindAllStringSubmatch(text, -1)
+	require.Len(t, rows, 7)
+	for _, row := range rows {
+		dir := t.TempDir()
+		runLine(t, dir, buildCommand(t), row[1])
+		require.NotEmpty(t, glob(t, filepath.Join(dir, "out", "*", "*.svg")), row[1])
+	}
 }
 
 // TestREADMEModule runs the test from the protocols page in a separate module, which imports lightcone as the page
