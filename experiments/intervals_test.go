@@ -25,10 +25,11 @@ func moreThan(name string, x float64) wantMetric        { return wantMetric{name
 
 func TestInputsOfIntervalsAndOutages(t *testing.T) {
 	const (
-		byTime  = result.ByTimeName
-		outages = result.OutagesName
-		longest = result.LongestName
-		elected = "time until a leader is elected"
+		byTime     = result.ByTimeName
+		outages    = result.OutagesName
+		longest    = result.LongestName
+		fullLeader = "faults=[{kind: disk-full, node: leader, at: 1s, for: 3s}]"
+		elected    = "time until a leader is elected"
 	)
 	fiveOfNine := []wantMetric{exactly(byTime, 5.0/9), exactly(outages, 1), exactly(longest, 4)}
 	fiveOfThirty := []wantMetric{exactly(byTime, 5.0/30), exactly(outages, 1), moreThan(longest, 25), moreThan(result.MTTRName, 25)}
@@ -53,6 +54,13 @@ func TestInputsOfIntervalsAndOutages(t *testing.T) {
 		{"omission-is-no-outage", []string{"protocol=etcdraft"}, []wantMetric{exactly(outages, 1), exactly(longest, 3)}},
 		{"omission-is-no-outage", []string{"faults[0].kind=omit-send"}, []wantMetric{inRange(longest, 0.1, 0.31)}}, // an election timeout
 		{"omission-is-no-outage", []string{"faults=[{kind: disturb, loss: 1, at: 1s, for: 3s}]"}, []wantMetric{inRange(longest, 3, 3.31)}},
+		{"omission-is-no-outage", []string{fullLeader}, []wantMetric{exactly(outages, 0)}}, // its followers are a majority
+		{"omission-is-no-outage", []string{fullLeader, "protocol=etcdraft"}, []wantMetric{exactly(longest, 3)}},
+		{"isolated-database-is-available", []string{"faults=[]", "network.loss=1"}, []wantMetric{exactly(byTime, 0)}},
+		{"isolated-database-is-available", []string{"faults=[]", "services.db.errors=1"}, []wantMetric{exactly(byTime, 0)}},
+		{"isolated-database-is-available", []string{"faults[0].at=29.99s"}, []wantMetric{moreThan("time to recover", 0)}},
+		{"isolated-primary", []string{"params.failover=naive"}, failover},
+		{"isolated-primary", []string{"clients.workload.operations=10"}, []wantMetric{moreThan("downtime", 0.15)}},
 		{"isolated-primary", nil, failover},
 		{"isolated-primary", []string{"faults=[{kind: isolate, node: 1, at: 1s}]"}, failover},
 		{"isolated-primary", []string{"faults=[{kind: stop, node: 1, at: 1s}]"}, failover},

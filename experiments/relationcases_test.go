@@ -157,9 +157,12 @@ func (s measuredSystem) cases(times int) []faultCase {
 	var list []faultCase
 	for range times {
 		for _, f := range relationFaults {
-			for _, place := range placements {
-				node := s.targets[r.IntN(len(s.targets))]
-				list = append(list, faultCase{system: s, fault: f, place: place, node: node, seed: r.Uint64N(1000), duration: relationDuration})
+			// With one seed the leader stays the same, so a rotating target is sure to hit it.
+			seed := r.Uint64N(1000)
+			first := r.IntN(len(s.targets))
+			for i, place := range placements {
+				node := s.targets[(first+i)%len(s.targets)]
+				list = append(list, faultCase{system: s, fault: f, place: place, node: node, seed: seed, duration: relationDuration})
 			}
 		}
 	}

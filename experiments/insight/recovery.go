@@ -35,9 +35,20 @@ func (c *analysis) ofRecovery() []result.Measure {
 			recovered = 1
 		}
 		recovery = declare.Duration(RecoveryName, "s", interval.Observed())
+		if recovered == 1 && c.faultJustBegan() {
+			recovered = math.NaN()
+			recovery.Above = true
+			recovery.Note = "the run ends too soon after a fault begins to tell whether the system recovers; raise the duration"
+		}
 	}
 	return []result.Measure{declare.Count(FaultsName, "faults", c.Faults), declare.Plain(RecoveredName, "of runs", recovered, 1),
 		recovery, declare.Plain(AmplificationName, "attempts per call", load, 1)}
+}
+
+// faultJustBegan reports whether a fault began so late that its effect need not show yet.
+func (c *analysis) faultJustBegan() bool {
+	last := c.faults[len(c.faults)-1]
+	return last.Kind == services.FaultBegins && over(c.moments, last.Time) >= len(c.moments)-settled
 }
 
 // recoveryInterval returns the time from the last fault until recovery. If the run did not recover, the interval is open

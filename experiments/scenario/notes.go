@@ -87,6 +87,6 @@ func (o *Outcome) metricCaveats() (list []notes.Caveat) {
 	if s.Hosts() != nil { // the outages of programs come from their clients' history
 		return list
 	}
-	lossy := s.Network.Loss != nil && *s.Network.Loss > 0 || s.Network.Bursts != nil
+	lossy := s.Network.Loss != nil && *s.Network.Loss > 0 && !s.losesEveryRequest() || s.Network.Bursts != nil
 	return append(list, o.clients().Omissions(o.Served, lossy, o.Measures)...)
 }

@@ -161,6 +161,9 @@ func (p *Plan) serving() (func(sim.View) bool, error) {
 		if in.Serving == nil && in.ServesAt == nil {
 			return nil, nil
 		}
+		if p.Scenario.losesEveryRequest() {
+			return func(sim.View) bool { return false }, nil
+		}
 		return func(v sim.View) bool { return in.Available(v, nodes) }, nil
 	}
 	d, err := p.Scenario.Availability.Diagram(nodes, AlwaysUp)
@@ -168,6 +171,13 @@ func (p *Plan) serving() (func(sim.View) bool, error) {
 		return nil, err
 	}
 	return diagramServes(d), nil
+}
+
+// losesEveryRequest reports whether the network's own loss is total. That is no fault, so a sim.View cannot show it. A
+// timing model delivers the messages after all.
+func (s *Scenario) losesEveryRequest() bool {
+	n := s.Network
+	return s.Clients != nil && n.Timing == nil && n.Loss != nil && *n.Loss == 1
 }
 
 // diagramServes returns a predicate that reports whether the service is up according to a reliability block diagram. A

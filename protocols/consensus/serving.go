@@ -20,7 +20,7 @@ func Serving(v sim.View, servers int) bool {
 // ServesAt is like [Serving], for a command that is sent to the given server.
 func ServesAt(v sim.View, id sim.NodeID) bool {
 	n, ok := v.Process(id).(Node)
-	if !ok || !n.Leader() || !v.CanWrite(id) {
+	if !ok || !n.Leader() || !v.Works(id) {
 		return false
 	}
 	c := n.Configuration()
@@ -31,11 +31,14 @@ func ServesAt(v sim.View, id sim.NodeID) bool {
 func followed(v sim.View, leader sim.NodeID, term Term, voters []sim.NodeID) bool {
 	n := 0
 	for _, id := range voters {
+		if v.DiskFull(id) { // even a leader can commit without its own disk (Ongaro 2014, section 10.2.1)
+			continue
+		}
 		if id == leader {
 			n++
 			continue
 		}
-		if p, ok := v.Process(id).(Node); ok && p.Term() <= term && v.Reaches(leader, id) && v.CanWrite(id) {
+		if p, ok := v.Process(id).(Node); ok && p.Term() <= term && v.Reaches(leader, id) {
 			n++
 		}
 	}

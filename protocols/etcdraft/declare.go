@@ -61,7 +61,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: consensus.Properties(nodes),
 		Moments:    consensus.Moments(nodes),
 		Serving:    func(v sim.View) bool { return consensus.Serving(v, nodes) },
-		ServesAt:   consensus.ServesAt,
+		ServesAt:   servesAt,
 		State:      func(v sim.View) uint64 { return consensus.State(v, nodes) },
 		Majority:   nodes/2 + 1,
 		Progress:   consensus.Progress(nodes, p.ElectionMin, 2*p.ElectionMin),
@@ -102,3 +102,6 @@ func measures(p *declare.Period[counted]) []declare.Measure {
 		declare.Ratio("entries committed per second", "1/s", committed.Value, p.Length()),
 	}
 }
+
+// servesAt also requires the leader's own disk, because the library applies only entries that are durable locally.
+func servesAt(v sim.View, id sim.NodeID) bool { return v.CanWrite(id) && consensus.ServesAt(v, id) }

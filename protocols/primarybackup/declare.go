@@ -123,6 +123,11 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	overlap := w.overlap.Intervals(measured).Total()
 	// A stale primary can go on losing writes.
 	losing := overlap.AtLeast && r.Lost > 0
+	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured))
+	if len(w.degraded.Intervals(measured)) > 0 {
+		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +
+			"and the uptime seen by clients"
+	}
 	return []declare.Measure{
 		declare.Duration("two primaries", "s", overlap),
 		declare.Count("writes acknowledged", "writes", r.Acknowledged),
@@ -130,7 +135,7 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 		declare.Count("writes lost", "writes", r.Lost),
 		declare.Duration("recovery point", "s", measure.Length{Duration: r.Reach, AtLeast: losing}),
 		declare.MeanDuration("takeover", "s", w.outages.takeover.Intervals(measured)),
-		declare.MeanDuration("downtime", "s", w.outages.downtimes(measured)),
+		downtime,
 		declare.Duration("longest time without a write", "s", w.outages.longestGap(measured)),
 	}
 }

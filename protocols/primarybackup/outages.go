@@ -12,6 +12,9 @@ type outages struct {
 	downtime measure.Stopwatch // starts with takeover, and runs until a write is acknowledged
 	gap      measure.Stopwatch // runs from each acknowledgment to the next
 
+	failed   sim.Time // when the running downtime began
+	restored sim.Time // when the last takeover ended
+
 	started bool // a primary has served or a fault has begun; the time before that is startup, not an outage
 	writes  bool // clients have issued writes
 	owed    bool // a write has been issued since the last acknowledgment
@@ -22,12 +25,24 @@ type outages struct {
 func (o *outages) update(now sim.Time, available bool) {
 	o.started = o.started || available
 	down := o.started && !available
+	if down == o.takeover.Running() {
+		return
+	}
 	o.takeover.Set(now, down)
-	if down {
+	switch {
+	case down && !o.downtime.Running():
+		o.failed = now
 		o.downtime.Start(now)
 		o.gap.Start(now)
+	case !down && o.failed == now: // the outage took no time
+		o.downtime.Set(now, false)
+	case !down:
+		o.restored = now
 	}
 }
+
+// waiting reports whether clients are waiting for a response.
+func (o *outages) waiting() bool { return o.owed || o.pending > 0 }
 
 // observe follows the faults, the clients' operations and the acknowledgments.
 func (o *outages) observe(e *sim.Event) {
@@ -58,6 +73,9 @@ func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 	if !o.writes && !o.takeover.Running() {
 		return nil
 	}
+	if o.downtime.Running() && !o.takeover.Running() && !o.waiting() {
+		measured.To = o.restored // nobody has tried to write since
+	}
 	return o.downtime.Intervals(measured)
 }
 
@@ -72,8 +90,7 @@ func (o *outages) longestGap(measured measure.Span) measure.Length {
 		return gaps.Longest()
 	}
 	ended := gaps[:len(gaps)-1].Longest()
-	waiting := o.owed || o.pending > 0
-	if waiting && gaps[len(gaps)-1].Length() > ended.Duration {
+	if o.waiting() && gaps[len(gaps)-1].Length() > ended.Duration {
 		return gaps.Longest()
 	}
 	return ended

@@ -10,16 +10,17 @@ import (
 // Watch is an observer that measures the effects of failovers: downtime, lost writes and overlapping primaries. It can
 // observe several runs in turn, and keeps the report of the last.
 type Watch struct {
-	nodes   []watched
-	last    uint64   // ID of the latest event
-	from    sim.Time // the end of the warm-up
-	report  Report
-	losses  losses
-	newest  Number            // the latest view in which a primary has served
-	primary sim.NodeID        // that view's primary
-	overlap measure.Stopwatch // runs while several nodes would accept writes
-	outages outages
-	stepped bool // the watch sees the world, and not only its events
+	nodes    []watched
+	last     uint64   // ID of the latest event
+	from     sim.Time // the end of the warm-up
+	report   Report
+	losses   losses
+	newest   Number            // the latest view in which a primary has served
+	primary  sim.NodeID        // that view's primary
+	overlap  measure.Stopwatch // runs while several nodes would accept writes
+	degraded measure.Stopwatch // runs while a fault is active whose effect outages cannot see
+	outages  outages
+	stepped  bool // the watch sees the world, and not only its events
 }
 
 // watched is the watch's state for a node.
@@ -58,6 +59,9 @@ func (w *Watch) Wants(k sim.Kind) bool {
 // Stepped checks whether a client's write could be acknowledged now.
 func (w *Watch) Stepped(v sim.View) {
 	w.stepped = true
+	if v.Touched() == sim.Nobody {
+		w.degraded.Set(v.Now(), len(v.Degradations()) > 0)
+	}
 	available := false
 	for id := range sim.NodeID(len(w.nodes)) {
 		if w.nodes[id].serving && servesAt(v, id) {

@@ -52,6 +52,9 @@ func (s *dependencies) callsSucceed(of *service, caller sim.NodeID) bool {
 }
 
 func (s *dependencies) callSucceeds(e *edge, caller sim.NodeID) bool {
+	if e.to.endpoints[e.endpoint].errors >= 1 {
+		return false
+	}
 	group := e.to.nodes
 	if e.to.Scale != nil {
 		stored, _ := s.view.Durable(e.to.controller(), sizeKey)
