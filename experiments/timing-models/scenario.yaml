@@ -21,4 +21,4 @@ expect:
   # Two heartbeats arrive at most interval + delta apart.
   - {metric: mistakes, statistic: max, at-most: 0, where: {timing: synchronous, params.timeout: 210ms}}
 plot:
-  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing}
+  - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, y-label: false suspicions}
