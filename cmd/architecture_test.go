@@ -70,6 +70,7 @@ var floors = [][]string{
 	{"maelstrom/internal/cluster"},
 	{"classics", "swarm", "services", "maelstrom", "programs"},
 	{"sweep", "hunt", "explore", "availability", "topics", "scenariotest"},
+	{"page/internal/overview"},
 	{"comparison", "exam", "page", "studies", "hunttest"},
 	{"site"},
 	{"study"},

@@ -8,18 +8,20 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
 
-// headline says what the clients experienced in a run, and whether its checks pass.
-func headline(o *scenario.Outcome, stale map[int]int) string {
+// headline says what the clients experienced in a run, what its overview shows, and whether its checks pass.
+func headline(o *scenario.Outcome, stale map[int]int, views *overview.Overview) string {
 	saw := cmp.Or(o.Account.Headline, experience(o, len(stale)))
 	if saw == "" && o.Plan.Scenario.Declaration().Serves {
 		saw = "No client sends a request."
 	}
+	saw = strings.TrimSpace(saw + " " + views.Headline())
 	if len(stale) > 0 && o.Overall() == sim.Pass {
 		return saw + " No check of this scenario forbids stale reads."
 	}
@@ -43,13 +45,18 @@ func passed(o *scenario.Outcome, named bool) string {
 	for _, v := range o.ShownVerdicts() {
 		switch {
 		case v.Verdict != sim.Pass || v.Name == scenario.CheckRecord:
-		case named:
+		case named && !holdsOnlySometimes(o, v.Name):
 			return fmt.Sprintf("No check fails, including “%s”.", runs.CheckLabel(v.Name))
 		default:
 			return "No check fails."
 		}
 	}
 	return ""
+}
+
+// holdsOnlySometimes reports whether a check passes once it has been true. Its name would read as a claim about the whole run.
+func holdsOnlySometimes(o *scenario.Outcome, name string) bool {
+	return slices.ContainsFunc(o.Plan.Config.Properties, func(p sim.Property) bool { return p.Name == name && p.Mode == sim.Sometimes })
 }
 
 // experience summarizes the client history, or returns "" if it is empty.
@@ -92,6 +99,7 @@ func outage(times []sim.Time, first, last sim.Time) string {
 	if len(times) <= outageGaps {
 		return ""
 	}
+	lastSuccess := slices.Max(times)
 	times = append(times, first, last)
 	slices.Sort(times)
 	var from, length sim.Time
@@ -102,6 +110,9 @@ func outage(times []sim.Time, first, last sim.Time) string {
 	}
 	if length/outageGaps <= (times[len(times)-1]-times[0])/sim.Time(len(times)) {
 		return ""
+	}
+	if from >= lastSuccess {
+		return fmt.Sprintf(" None succeeded for at least %s, starting at %s.", roughly(length), roughly(from))
 	}
 	return fmt.Sprintf(" None succeeded for %s, starting at %s.", roughly(length), roughly(from))
 }

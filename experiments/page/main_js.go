@@ -1,10 +1,13 @@
 package page
 
 import (
+	"math"
 	"runtime/debug"
 	"syscall/js"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/models/reliability"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -14,6 +17,8 @@ import (
 func Main(protocols ...declare.Protocol) {
 	ballast = make([]byte, 32<<20)
 	debug.SetGCPercent(200)
+	// The formula language is too large for a page, which needs only the value of a block diagram.
+	document.Speak(document.Language{Available: exactAvailability})
 	catalog, err := scenario.NewCatalog(protocols, nil)
 	if err != nil {
 		panic(err)
@@ -21,6 +26,19 @@ func Main(protocols ...declare.Protocol) {
 	e := Engine{Catalog: catalog, Watch: progressReporter{}, Shrinking: progressReporter{}}
 	js.Global().Set("answer", js.FuncOf(func(_ js.Value, args []js.Value) any { return string(e.Answer([]byte(args[0].String()))) }))
 	select {}
+}
+
+// exactAvailability returns the long-run availability of a block diagram, or NaN if it has none.
+func exactAvailability(diagram string) float64 {
+	d, err := reliability.Parse(diagram)
+	if err != nil {
+		return math.NaN()
+	}
+	exact, err := d.Evaluate()
+	if err != nil {
+		return math.NaN()
+	}
+	return exact.Availability
 }
 
 // ballast reduces the number of garbage collections of a small heap. A worker has no second core to run them on.

@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 
+	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -28,8 +29,16 @@ const (
 
 // momentOf chooses the moment, moves the outcome's trace window and diagram to it, and returns the scene of that window. The
 // scene is nil for a system of services.
-func momentOf(o *scenario.Outcome, r *recording, q *Question, stale map[int]int) (m Moment, s *Scene, err error) {
+func momentOf(o *scenario.Outcome, r *recording, q *Question, stale map[int]int, views *overview.Overview) (m Moment, s *Scene, err error) {
 	cause, m, failed := firstChoice(o, q)
+	focus, focused := views.Focus()
+	// With clients or a leader, the narrator knows better what to show.
+	narrated := len(o.History) > 0 || o.Plan.Scenario.Declaration().LeadingRole() != ""
+	focused = focused && q.At == nil && !failed && !narrated
+	if focused {
+		cause = focus.At
+		m = Moment{At: focus.At}
+	}
 	if !covers(o.Trace, m.At) && m.At != r.target { // with the same target, a second run would record the same
 		if r, err = recordAgain(o, m.At); err != nil {
 			return m, nil, err
@@ -41,7 +50,11 @@ func momentOf(o *scenario.Outcome, r *recording, q *Question, stale map[int]int)
 	switch {
 	case failed && o.Picture.Marks != nil: // the diagram already shows the failure
 		return m, s, nil
-	case failed || s == nil || len(o.Trace.Whole()) == 0:
+	case focused && focus.From < focus.To:
+		o.Picture.From = focus.From
+		o.Picture.To = focus.To
+		return m, s, nil
+	case focused || failed || s == nil || len(o.Trace.Whole()) == 0:
 	case q.Acted:
 		m.At = effect(o, s, q, cause, m.At)
 	case q.At == nil:

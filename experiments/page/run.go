@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/page/internal/overview"
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
 	"lightcone/sim"
@@ -22,6 +23,8 @@ type Run struct {
 	Why        string // for a system of services: the findings that explain the headline
 	Moment     Moment
 	Scene      *Scene // nil for a system of services
+	Overview   *overview.Overview
+	Notes      int // the number of notes in Sections
 	Skips      []Skip
 	Repro      string `json:",omitempty"` // set if the run has a hunt's changes, so that the scenario alone does not give it
 	Sections   []report.Section
@@ -44,6 +47,17 @@ func skipsOf(p *scenario.Plan) (skips []Skip) {
 	return skips
 }
 
+// markMisordered marks the clock view's message in the diagram, unless the mark could be mistaken for a failure.
+func markMisordered(o *scenario.Outcome, c *overview.Clocks) {
+	if c == nil || c.Incidental || c.Worst == nil || failure(o) != "" {
+		return
+	}
+	if _, recorded := o.Trace.Index(c.Worst.Deliver); recorded {
+		mark := trace.Mark{Events: []uint64{c.Worst.Send, c.Worst.Deliver}, Caption: "seems to arrive before it was sent"}
+		o.Picture.Marks = append(o.Picture.Marks, mark)
+	}
+}
+
 func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 	target := q.At
 	if slices.Contains(s.Checks, scenario.CheckRecord) { // that check needs the whole trace
@@ -56,21 +70,29 @@ func (e Engine) run(s *scenario.Scenario, q *Question) (*Run, error) {
 		return nil, err
 	}
 	recorded := newRecording(p, target)
+	views := overview.Attach(p)
 	o, err := recorded.execute(scenario.Execution{Watch: e.Watch, Preview: !q.LoadTest})
 	if err != nil {
 		return nil, err
 	}
 	r := &Run{Reading: readingOf(s, q.Source), Verdict: o.Overall().String(), Digest: scenario.Hex(o.Result.Digest), Events: o.Result.Events}
 	stale := staleReads(o.History)
-	r.Headline, r.Skips = headline(o, stale), skipsOf(p)
+	r.Overview = views.Finish(o)
+	r.Headline = headline(o, stale, r.Overview)
+	r.Skips = skipsOf(p)
+	r.Notes = len(o.Notes())
 	r.LoadTested = q.LoadTest
 	r.Stopped = stopped(o)
 	if findings := o.Account.Findings; len(findings) > 1 { // the headline summarizes the first
 		r.Why = strings.Join(findings[1:min(len(findings), 3)], " ")
 	}
-	if r.Moment, r.Scene, err = momentOf(o, recorded, q, stale); err != nil {
+	if r.Moment, r.Scene, err = momentOf(o, recorded, q, stale, r.Overview); err != nil {
 		return nil, err
 	}
+	if a := r.Overview.Availability; a != nil {
+		a.Clip(r.Scene.From, r.Scene.To)
+	}
+	markMisordered(o, r.Overview.Clocks)
 	if q.Changes != nil {
 		r.Repro = string(o.Repro().JSON())
 	}

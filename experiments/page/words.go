@@ -3,12 +3,11 @@ package page
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/internal/faultwords"
+	"lightcone/experiments/page/internal/overview"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -16,25 +15,7 @@ import (
 )
 
 // roughly formats a time with four digits, in the unit that the diagram uses.
-func roughly(t sim.Time) string {
-	switch d := time.Duration(t); {
-	case d >= 48*time.Hour:
-		return digits(d.Hours()/24) + "d"
-	case d >= 2*time.Hour:
-		return digits(d.Hours()) + "h"
-	case d >= time.Second:
-		return digits(d.Seconds()) + "s"
-	case d >= time.Millisecond:
-		return digits(float64(d)/1e6) + "ms"
-	default:
-		return d.String()
-	}
-}
-
-func digits(x float64) string {
-	x, _ = strconv.ParseFloat(fmt.Sprintf("%.4g", x), 64)
-	return strconv.FormatFloat(x, 'f', -1, 64)
-}
+func roughly(t sim.Time) string { return overview.Roughly(t) }
 
 // nodeVerb says what a fault or a repair did to a node, or to several. It returns "" for other kinds of events.
 func nodeVerb(kind sim.Kind, nodes int) string {
@@ -67,7 +48,7 @@ func faultClause(e *sim.Event) string {
 	case sim.CutHealed:
 		return "the partition healed"
 	case sim.WallStepped:
-		return fmt.Sprintf("the wall clock of %v jumped by %v", e.Node, time.Duration(e.Step))
+		return fmt.Sprintf("the wall clock of %v jumped by %v", e.Node, roughly(sim.Time(e.Step)))
 	case sim.Custom:
 		return faultwords.Teller{Past: true}.Clause(e.Node, e.Text, e.Impairment)
 	}

@@ -219,5 +219,5 @@ duration: 5s
 clients: {count: 1, timeout: 100ms, workload: {think: 10ms}}
 faults: [{kind: crash, nodes: [0, 1, 2], at: 2s}]
 `})
-	require.Regexp(t, `None succeeded for (2\.[89]|3)\d*s, starting at (1\.9\d*|2)s`, r.Headline)
+	require.Regexp(t, `None succeeded for at least (2\.[89]|3)\d*s, starting at (1\.9\d*|2)s`, r.Headline)
 }

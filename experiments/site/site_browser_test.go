@@ -39,6 +39,7 @@ func TestBrowser(t *testing.T) {
 	t.Run("a stopped hunt, and its repro", s.minimized)
 	t.Run("a tour", s.tour)
 	t.Run("every Try of every tour", s.tries)
+	t.Run("first screens", s.firstScreens)
 	t.Run("a new step hides the last run", s.newStep)
 	t.Run("a first run takes one simulation", s.firstRunSpeed)
 	t.Run("where two runs diverge", s.divergence)

@@ -21,8 +21,14 @@ import (
 var tourFiles embed.FS
 
 // builtInTours names the files in the tours directory, in the order of the start page.
-var builtInTours = []string{"raft-elections", "raft-replication", "paxos", "quorum-reads", "split-brain", "two-phase-commit", "logical-clocks",
-	"vector-clocks", "retry-storm", "dead-or-slow"}
+var builtInTours = []string{
+	"clock-drift", "timing-models", "logical-clocks", "vector-clocks",
+	"quorum-reads", "safe-failover", "split-brain",
+	"series-parallel",
+	"raft-elections", "raft-replication", "paxos",
+	"two-phase-commit",
+	"retry-storm", "dead-or-slow",
+}
 
 // ReadTours reads tour files and runs each of their steps. The error lists the problems of all files, including the steps that do not
 // show what they expect.

@@ -25,6 +25,10 @@ type experiment struct {
 }
 
 var tries = map[string][]experiment{
+	"clock-drift":     clockDriftTries,
+	"timing-models":   timingModelTries,
+	"safe-failover":   safeFailoverTries,
+	"series-parallel": seriesParallelTries,
 	"raft-elections": {
 		{"least time left. Then press Play", func(r reader) {
 			first := ask[int](r.tab, `[...$('nodes').children].map((n, j) => [parseFloat(n.textContent.match(/ in ([\d.]+)ms/)[1]), j]).sort((a, b) => a[0] - b[0])[0][1]`)
@@ -190,7 +194,10 @@ var tries = map[string][]experiment{
 }
 
 // sampledTries are the steps that -short follows, at one width. It still checks that every Try has a test.
-var sampledTries = []string{"raft-elections-6", "raft-replication-5", "split-brain-3", "two-phase-commit-2", "paxos-1", "dead-or-slow-2"}
+var sampledTries = []string{
+	"clock-drift-2", "timing-models-2", "safe-failover-5", "series-parallel-2",
+	"raft-elections-6", "raft-replication-5", "split-brain-3", "two-phase-commit-2", "paxos-1", "dead-or-slow-2",
+}
 
 // tries follows every Try on a laptop and on a phone. LIGHTCONE_SHOTS may name a directory for screenshots.
 func (s served) tries(t *testing.T) {

@@ -6,6 +6,7 @@ import { $, download, element, notify, option, verbatim } from './dom.js';
 import { Engine, contents } from './engine.js';
 import { showBugs } from './hunt.js';
 import { base64, fragmentOf, isSeed, readFragment } from './link.js';
+import { forgetOverview, showOverview } from './overview.js';
 import { player, showRuns } from './player.js';
 import { showResults, showSections } from './results.js';
 import { change, session, settled } from './session.js';
@@ -156,7 +157,7 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(revealRun, forgetChoice, showSystem, showRuns, showDivergence, showTourChange, showOfferedSettings, showScenario);
+session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showRuns, showOverview, showDivergence, showTourChange, showOfferedSettings, showScenario);
 player.moved.push(showNodes);
 addEventListener('hashchange', openLink);
 await openLink();

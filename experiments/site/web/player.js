@@ -3,7 +3,11 @@
 import { $ } from './dom.js';
 import { change, session, settled } from './session.js';
 
-export const player = { stages: [], moved: [] }; // moved: who is told when the present has, and of a node that was pointed at
+export const player = {
+  stages: [],
+  moved: [], // called when the cursor moves, with the node that was clicked, if any
+  looked: [], // called when the diagram's window moves
+};
 
 const { stages } = player, frames = [];
 let playing = 0, following = false, asked = false, refill; // asked: the user has said whether details are wanted
@@ -22,6 +26,7 @@ const host = {
     following = true;
     for (const other of visible()) if (other !== stage) other.showTimes(...stage.times());
     following = false;
+    for (const tell of player.looked) tell();
   },
 };
 
@@ -67,6 +72,12 @@ function seek(time, node) {
   for (const tell of player.moved) tell(node);
   clearTimeout(refill);
   if (lacking()) refill = setTimeout(record, 150);
+}
+
+// goTo stops playing, and moves the cursor.
+export function goTo(time) {
+  play(false);
+  seek(time);
 }
 
 // beyond reports whether a time is outside the stretch that is recorded whole.

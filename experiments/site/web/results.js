@@ -30,6 +30,7 @@ $('results-box').ontoggle = async () => {
 export function showResults() {
   const [run] = session.runs;
   Object.assign($('verdict'), { textContent: run.Verdict, className: run.Verdict === 'pass' ? '' : 'bad' });
+  $('note-count').textContent = run.Notes ? `; notes: ${run.Notes}` : '';
   $('facts').textContent = `${run.Events} events, digest ${run.Digest}`;
   showSections();
   $('differences').replaceChildren(...session.runs.length > 1 ? [differences()] : []);

@@ -1,17 +1,11 @@
 // The ring: the servers on a circle, with their links, their next timer and the messages in flight. All clients share one place.
 
 import { $ } from './dom.js';
+import { shape } from './plot.js';
 import { termClass } from './terms.js';
 
 const WIDTH = 400, HEIGHT = 186, RADIUS = 17, LINE = 13;
 const MOST_SERVERS = 12, MOST_LINKED = 7, MOST_DETAILED = 7, MOST_MESSAGES = 60, MOST_KINDS = 3;
-
-function shape(tag, attributes, ...children) {
-  const e = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(attributes)) e.setAttribute(name, value);
-  e.append(...children);
-  return e;
-}
 
 const between = (a, b, share) => ({ x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share });
 const line = (a, b, attributes) => shape('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, ...attributes });
@@ -101,6 +95,7 @@ function inWords(flying) {
 export function showRing(view) {
   const { nodes, servers, stage } = view;
   $('ring-box').hidden = servers > MOST_SERVERS;
+  $('ring-box').classList.toggle('silent', stage.scene.messages.length === 0);
   if (servers > MOST_SERVERS) return;
   const at = places(nodes, servers), colors = stage.palette(), cuts = stage.cuts(), flying = stage.inFlight().filter((m) => at[m.from].x !== at[m.to].x || at[m.from].y !== at[m.to].y);
   const clients = nodes.length - servers, p = at[servers];

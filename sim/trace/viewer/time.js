@@ -19,6 +19,8 @@ function makeScale(r, scene, mapping) {
   }
   if (lo > hi) lo = hi = 0;
   if (!scale.steps) hi = Math.max(hi, Math.min(scale.place(0, r.head.until), hi + (hi - lo) / 50));
+  // Nodes that only idle have no events to end the axis with.
+  if (!scale.steps && scene.messages.length === 0) hi = Math.max(hi, scale.place(0, r.head.until));
   return Object.assign(scale, { mapping, lo, hi: hi > lo ? hi : lo + 1 });
 }
 

@@ -1,0 +1,31 @@
+question: When can a timeout tell a crashed node from a slow network?
+topic: Time and order
+scenario:
+  protocol: detector
+  params: {algorithm: timeout, pairs: star, interval: 100ms, timeout: 210ms}
+  nodes: 2
+  duration: 10s
+  network:
+    latency: exponential(mean=150ms)
+    timing: {model: synchronous, delta: 100ms}
+steps:
+  - at: 3s
+    from: 1500ms
+    caption: n1 sends a heartbeat every 100 ms. A synchronous network delivers each message within a known bound Δ, here 100 ms. So heartbeats arrive at most 200 ms apart, and n0's timeout of 210 ms is never wrong.
+    try: Set the timeout to 150ms. Now n0 suspects n1, although n1 is running.
+    settings: [params.timeout]
+    expect: [The slowest message took 100ms.]
+  - at: 6s
+    from: 3s
+    set: ["network.timing={model: partially-synchronous, delta: 100ms, gst: 5s}"]
+    caption: In a partially synchronous network, the bound holds only after a global stabilization time (GST), which the nodes do not know. The same timeout is wrong at first, but never after GST + Δ. Raft and Paxos rely on this for progress.
+    try: Move GST to 8s. The false suspicions go on for longer, but they still stop.
+    settings: [network.timing.gst]
+    expect: [falsely suspected, last at 5.0]
+  - at: 9s
+    from: 6s
+    set: ["network.timing={model: asynchronous, starved: {share: 0.3, for: 700ms}}"]
+    caption: An asynchronous network delivers every message eventually, with no bound. Here it sometimes holds all messages for a while. To n0, that silence looks exactly like a crash, so no timeout is always right.
+    try: Set the timeout to 500ms. False suspicions become rarer, but they remain.
+    settings: [params.timeout]
+    expect: [falsely suspected]
