@@ -17,4 +17,4 @@ metrics: [availability_by_time]
 expect:
   - {metric: availability_by_time, value: "kofn(write, 5, 0.9)"}
 plot:
-  - {name: availability, title: Availability of writes, x: params.write, y: availability_by_time, y-label: availability}
+  - {name: availability, title: Availability of writes, x: params.write, y: availability_by_time, y-label: availability (%)}
