@@ -61,6 +61,11 @@ func TestInputsOfIntervalsAndOutages(t *testing.T) {
 		{"isolated-database-is-available", []string{"faults[0].at=29.99s"}, []wantMetric{moreThan("time to recover", 0)}},
 		{"isolated-primary", []string{"params.failover=naive"}, failover},
 		{"isolated-primary", []string{"clients.workload.operations=10"}, []wantMetric{moreThan("downtime", 0.15)}},
+		// The request that arrives at 5 s is still there at 30 s. A tenth of those that follow wait for over 22 s.
+		{"isolated-database-is-available", []string{"faults=[{kind: slow, service: api, factor: 100000, at: 5s}]"},
+			[]wantMetric{{"api: latency, 99th percentile", 22_000, 25_000, true}, {"api: waiting", 10_000, 12_500, true}}},
+		{"isolated-primary", []string{"faults=[{kind: disturb, from: [3], loss: 0.9999, at: 0s, for: 2s}]"},
+			[]wantMetric{inRange("longest time without a write", 1.9, 2.2)}},
 		{"isolated-primary", nil, failover},
 		{"isolated-primary", []string{"faults=[{kind: isolate, node: 1, at: 1s}]"}, failover},
 		{"isolated-primary", []string{"faults=[{kind: stop, node: 1, at: 1s}]"}, failover},
@@ -115,4 +120,16 @@ func TestSweepsOfOpenIntervals(t *testing.T) {
 	// Eight runs elect a leader after 0.29 s on average, and 32 end at 0.5 s.
 	text = findings("election-time-of-survivors", sweep.Options{Seeds: "40", Measure: []string{"time_until_leader_elected"}})
 	require.Regexp(t, `more than 0\.4[56].* 32 of 40 runs`, text)
+}
+
+// A crash comes on average half an interval after the last heartbeat, which took 1 ms to arrive.
+func TestRecurringCrashesGiveADetectionTime(t *testing.T) {
+	crashes := "faults=[{kind: crash, node: 1, up: exponential(2s), down: 1s}]"
+	w, err := sweep.New(Catalog(), "testdata/inputs/mistake-early.yaml",
+		sweep.Options{Seeds: "100", Set: []string{crashes, "duration=30s"}, Measure: []string{"detection_time"}})
+	require.NoError(t, err)
+	mean := swept(t, w).Table.Cell(0, 0).Mean
+	require.Positive(t, mean.Bounds, "some runs end during a detection")
+	require.True(t, mean.Known())
+	require.InDelta(t, 0.3-0.05+0.001, mean.Value, 4*mean.Error)
 }

@@ -35,7 +35,8 @@ half of the runs have a partner, Welch's confidence interval is used. Two single
 Among many comparisons, some show a difference by chance: one in twenty 95 % confidence intervals excludes 0 when nothing
 differs. A difference is marked "differs" only if it is significant after Holm's correction, and "perhaps" otherwise.
 
-Exit codes: 0 if nothing differs beyond chance; 1 if a metric differs or a verdict changed; 2 if the results cannot be compared.`,
+Exit codes: 0 if nothing differs beyond chance; 1 if a metric differs or a verdict changed; 2 if the results cannot be compared;
+4 if the only values that differ are lower bounds, or come from some of the runs.`,
 		Args: exactly(2, "2: directories written by run or sweep"),
 		RunE: func(_ *cobra.Command, args []string) error { return c.compareResults(args[0], args[1], f) },
 	}
@@ -60,6 +61,8 @@ func (c *command) compareResults(first, second string, f comparing) error {
 	}
 	if r.Differs() {
 		c.code = exitFailed
+	} else if r.Table.Undecided() {
+		c.code = exitCode(sim.Undecided)
 	}
 	if f.json {
 		_, err := c.out.Write(r.Summary().JSON())

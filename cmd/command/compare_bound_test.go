@@ -52,4 +52,8 @@ faults: [{kind: crash, node: 0, at: 0s}]
 	code, out, _ := lightcone(t, "compare", "well", "dead")
 	require.Equal(t, exitFailed, code, out)
 	require.Contains(t, out, "or more")
+
+	lightcone(t, "sweep", "dead.yaml", "--set", "clients.timeout=900ms", "--out", "patient")
+	code, out, _ = lightcone(t, "compare", "dead", "patient")
+	require.Equal(t, 4, code, out)
 }

@@ -29,7 +29,7 @@ func (r *run) ofService(s int) []result.Measure {
 		g.perRequest("waiting", func(c *counts) float64 { return c.Waited }),
 		g.perRequest("working", func(c *counts) float64 { return c.Worked }),
 		g.perRequest("waiting for others", func(c *counts) float64 { return c.Called }),
-		quantileOf(meter.TailName, &r.Stays[s], 0.99),
+		g.tailLatency(),
 		g.part("errors", "of requests", func(c *counts) (int, int) { return errorsOf(&c.Ended), c.Ended.All() }),
 	}
 	for o := services.Failed; o <= services.CallFailed; o++ {
@@ -97,7 +97,7 @@ func (g gauge) ofKind() (list []result.Measure) {
 	if s.Messages != nil {
 		list = append(list, g.overTime("backlog", "messages", func(c *counts) float64 { return c.Backlog }),
 			declare.Count("deepest backlog", "messages", g.all.Deepest),
-			meanOf("message age", &g.Ages[g.service]), quantileOf("message age, 99th percentile", &g.Ages[g.service], 0.99),
+			g.messageAge(), quantileOf("message age, 99th percentile", &g.Ages[g.service], 0.99),
 			declare.Count("redeliveries", "messages", along(&g.total, g.out[g.service]).Retries),
 			declare.Count("dead letters", "messages", g.all.Dead), declare.Count("messages dropped", "messages", g.all.Dropped))
 	}
@@ -121,7 +121,41 @@ func (g gauge) overTime(name, unit string, integral func(*counts) float64) resul
 }
 
 func (g gauge) perRequest(name string, sum func(*counts) float64) result.Measure {
+	if stuck := g.unfinished(); stuck.Served > 0 {
+		total := sum(g.all) + sum(&stuck.Counts)
+		m := declare.Share(name, "ms", total/1e6, float64(g.all.Served+stuck.Served))
+		m.Above = true
+		return m
+	}
 	return g.ratio(name, "ms", g.all.Served, func(p *period) (float64, float64) {
 		return sum(&p.Services[g.service]) / 1e6, float64(p.Services[g.service].Served)
 	})
+}
+
+// unfinished returns the requests that are stuck at the service at the end. A record that was built by hand has none.
+func (g gauge) unfinished() services.Unfinished {
+	if g.Unfinished == nil {
+		return services.Unfinished{}
+	}
+	return g.Unfinished[g.service]
+}
+
+// tailLatency returns the 99th percentile of the time that requests spend in the service, including those that are stuck.
+func (g gauge) tailLatency() result.Measure {
+	w := &waits{least: forever}
+	w.Merge(&g.Stays[g.service])
+	for _, stay := range g.unfinished().Stays {
+		w.Add(stay.Length())
+		w.least = min(w.least, stay.Length())
+		w.unanswered++
+	}
+	return w.percentile(meter.TailName, 0.99)
+}
+
+func (g gauge) messageAge() result.Measure {
+	m := meanOf("message age", &g.Ages[g.service])
+	if g.unfinished().Messages {
+		m.Note = g.System.Services[g.service].Name + " ends with a backlog, which its message age leaves out"
+	}
+	return m
 }

@@ -240,6 +240,18 @@ func (c *Comparison) MedianGain() float64 {
 // Differs reports whether the sweeps differ beyond chance: a difference holds, or a run has a different verdict.
 func (c *Comparison) Differs() bool { return c.Holding() > 0 || len(c.Verdicts) > 0 }
 
+// Undecided reports whether some observed values differ beyond chance, by Bonferroni's correction, although lower bounds
+// or missing values leave it open whether the true ones do.
+func (c *Comparison) Undecided() bool {
+	level := (1 - Confidence) / float64(len(c.Differences))
+	for i := range c.Differences {
+		if d := &c.Differences[i]; d.untested && d.observedP <= level {
+			return true
+		}
+	}
+	return false
+}
+
 // Correct sets Holds by Holm's procedure (Scandinavian Journal of Statistics 6, 1979). With the m differences sorted by
 // p-value, the k-th (counting from 0) holds as long as its p-value is at most 0.05/(m-k). The procedure is valid under
 // any dependence.

@@ -22,6 +22,9 @@ type Difference struct {
 	Left          int      // runs that a paired comparison omits because they have no partner
 	Missing       int      // runs that have no value
 
+	untested  bool    // incomplete runs could overturn the difference
+	observedP float64 // if untested: the p-value of the values as they were observed
+
 	// Gain is the variance of the unpaired difference divided by that of the paired difference, which is the factor by
 	// which common seeds reduce the number of runs needed. A value below 1 means that pairing lost precision. Gain is
 	// infinite if all pairs differ by the same amount, and NaN if the runs are unpaired or do not vary.
@@ -414,6 +417,8 @@ func (d *Difference) censor() {
 	case d.Below && d.High < 0:
 		d.Low = math.Inf(-1)
 	default:
+		d.untested = true
+		d.observedP = d.P
 		d.dropInterval(method)
 		d.P = math.NaN()
 	}

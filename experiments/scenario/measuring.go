@@ -88,6 +88,11 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 		}
 	}
 	own := m.meter.Measures()
+	if p.Scenario.faultsRecur() {
+		for i := range own {
+			own[i] = own[i].Recurring(v.Now().Sub(sim.Time(p.Scenario.WarmUp)))
+		}
+	}
 	if len(p.Faults) == 0 { // with faults, latency autocorrelation mostly reflects outages and does not carry over to other metrics
 		widen(own, latencies)
 	}
@@ -183,4 +188,10 @@ func (s *Scenario) watchClocks(series bool) *skew.Watch {
 		cfg.Walk = time.Duration(s.Clocks.Walk.Every)
 	}
 	return skew.NewWatch(cfg)
+}
+
+// faultsRecur reports whether the scenario has faults, and all of them recur, so that its outages are a sample.
+func (s *Scenario) faultsRecur() bool {
+	once := func(f Fault) bool { return f.Every == nil && (f.Up == nil || f.Kind == "stop") }
+	return (len(s.Faults) > 0 || s.Domains != nil) && !slices.ContainsFunc(s.Faults, once)
 }

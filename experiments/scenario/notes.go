@@ -88,5 +88,8 @@ func (o *Outcome) metricCaveats() (list []notes.Caveat) {
 		return list
 	}
 	lossy := s.Network.Loss != nil && *s.Network.Loss > 0 && !s.losesEveryRequest() || s.Network.Bursts != nil
+	if t := s.Network.Timing; t != nil && !t.EarlyLoss { // the timing model delivers every message
+		lossy = false
+	}
 	return append(list, o.clients().Omissions(o.Served, lossy, o.Measures)...)
 }

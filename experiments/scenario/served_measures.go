@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/uptime"
@@ -35,12 +34,6 @@ func (o *Outcome) servedRun() *uptime.Run {
 		r.Excused = fault.Excused(p.RealFaults(), s.NodeCount(), *b, o.Served.To)
 	}
 	return r
-}
-
-// faultsRecur reports whether the scenario has faults, and all of them recur, so that its outages are a sample.
-func (s *Scenario) faultsRecur() bool {
-	once := func(f Fault) bool { return f.Up == nil && f.Every == nil }
-	return (len(s.Faults) > 0 || s.Domains != nil) && !slices.ContainsFunc(s.Faults, once)
 }
 
 // report adds the availability metrics and tables to the outcome, and plots if the run is recorded.

@@ -132,7 +132,7 @@ var metricGroups = []struct {
 		{"SERVICE: hit ratio", "of reads", "Share of cache reads that hit."},
 		{"SERVICE: backlog", "messages", "Mean number of messages in a message queue."},
 		{"SERVICE: deepest backlog", "messages", "Highest number of messages in a message queue."},
-		{"SERVICE: message age", "ms", "Mean age of a message queue's messages."},
+		{"SERVICE: message age", "ms", "Mean age of a message queue's messages when they are acknowledged."},
 		{"SERVICE: message age, 99th percentile", "ms", "99th percentile of message age."},
 		{"SERVICE: redeliveries", "messages", "Repeated deliveries of messages."},
 		{"SERVICE: dead letters", "messages", "Messages abandoned after their last allowed delivery."},

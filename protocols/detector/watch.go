@@ -21,6 +21,7 @@ type Watch struct {
 	last     uint64            // ID of the latest event
 	since    sim.Time          // the end of the warm-up
 	now      sim.Time          // the time of the latest event
+	missed   measure.Intervals // the crashes that were too short to be detected, and so have no detection time
 	detected measure.Intervals // the detections that no later event can change
 	report   Report
 }
@@ -124,8 +125,10 @@ func (w *Watch) onCrash(id sim.NodeID, now sim.Time) {
 func (w *Watch) onInit(id sim.NodeID, now sim.Time) {
 	for i := range w.pairs {
 		h := &w.pairs[i]
-		if h.of == id {
+		if h.of == id && h.suspected {
 			w.detected = w.appendDetection(w.detected, h, now)
+		} else if h.of == id {
+			w.missed = w.appendDetection(w.missed, h, now)
 		}
 		if h.by == id {
 			h.suspected, h.changed = false, now
@@ -134,19 +137,24 @@ func (w *Watch) onInit(id sim.NodeID, now sim.Time) {
 	w.nodes[id] = life{since: now}
 }
 
-// appendDetection appends the time from a crash until its detection, if the pair's target is down and its monitor has
-// been up throughout. The interval is open if the monitor still trusts the target.
-func (w *Watch) appendDetection(list measure.Intervals, h *history, now sim.Time) measure.Intervals {
+// witnesses reports whether a pair's target is down, and its monitor has been up since before the crash.
+func (w *Watch) witnesses(h *history) bool {
 	crash := w.nodes[h.of]
 	monitor := w.nodes[h.by]
-	if !crash.down || monitor.down || monitor.since > crash.since {
+	return crash.down && !monitor.down && monitor.since <= crash.since
+}
+
+// appendDetection appends the time from a crash that the monitor witnesses until its detection. The interval is open if
+// the monitor still trusts the target.
+func (w *Watch) appendDetection(list measure.Intervals, h *history, now sim.Time) measure.Intervals {
+	if !w.witnesses(h) {
 		return list
 	}
 	until := sim.Never
 	if h.suspected {
 		until = h.changed
 	}
-	return append(list, measure.Between(crash.since, until, now))
+	return append(list, measure.Between(w.nodes[h.of].since, until, now))
 }
 
 // detections returns the detections up to end. Ongoing crashes are counted in their current state.
@@ -184,7 +192,7 @@ func (w *Watch) reportAt(end sim.Time) Report {
 	detections := w.detections(end)
 	r := w.report
 	r.Detections = detections.Complete()
-	r.Undetected = len(detections) - detections.Ends()
+	r.Undetected = len(detections) - detections.Ends() + len(w.missed.After(w.since))
 	return r
 }
 

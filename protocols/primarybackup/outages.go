@@ -10,7 +10,7 @@ import (
 type outages struct {
 	takeover measure.Stopwatch // runs while no primary can acknowledge a write
 	downtime measure.Stopwatch // starts with takeover, and runs until a write is acknowledged
-	gap      measure.Stopwatch // runs from each acknowledgment to the next
+	gap      measure.Stopwatch // runs from the first request or failure, and from each acknowledgment, until the next one
 
 	failed   sim.Time // when the running downtime began
 	restored sim.Time // when the last takeover ended
@@ -53,6 +53,7 @@ func (o *outages) observe(e *sim.Event) {
 		if note.Op.Kind != kv.Get {
 			o.writes = true
 			o.owed = true
+			o.gap.Start(e.Time)
 		}
 	case kv.Returned:
 		o.pending--
@@ -82,9 +83,6 @@ func (o *outages) downtimes(measured measure.Span) measure.Intervals {
 // longestGap returns the longest time without an acknowledged write. Every run ends between two writes, so the last gap
 // counts only if it follows a failure, or if clients are waiting and it is already the longest.
 func (o *outages) longestGap(measured measure.Span) measure.Length {
-	if !o.gap.Running() && o.owed { // no write was ever acknowledged
-		return measure.Between(measured.From, sim.Never, measured.To).Observed()
-	}
 	gaps := o.gap.Intervals(measured)
 	if len(gaps) == 0 || o.downtime.Running() {
 		return gaps.Longest()

@@ -20,34 +20,36 @@ func (c Config) ServesAt(v sim.View, id sim.NodeID) bool {
 	return v.Works(id) && c.coordinates(v, c.ring(), id)
 }
 
-// stores reports whether a coordinator can have a replica store a write.
-func stores(v sim.View, coordinator, replica sim.NodeID) bool {
-	return v.Reaches(coordinator, replica) && v.CanWrite(replica)
-}
-
 func (c Config) coordinates(v sim.View, r ring, id sim.NodeID) bool {
+	reads := func(server sim.NodeID) bool { return v.Reaches(id, server) }
+	writes := func(server sim.NodeID) bool { return reads(server) && v.CanWrite(server) }
 	for span := range r.ranges {
-		var got Set
-		spare := 0
-		for i := range r.servers {
-			switch reached := stores(v, id, r.server(span, i)); {
-			case reached && i < r.replicas:
-				got = got.With(i)
-			case reached && c.Sloppy:
-				spare++
-			}
-		}
-		for i := 0; i < r.replicas && spare > 0; i++ {
-			if !got.Has(i) {
-				got = got.With(i)
-				spare--
-			}
-		}
-		if !c.Quorums.Read(got) || !c.Quorums.Write(got) {
+		if !c.Quorums.Read(c.usable(r, span, reads)) || !c.Quorums.Write(c.usable(r, span, writes)) {
 			return false
 		}
 	}
 	return true
+}
+
+// usable returns the replicas of a key range that respond, or for which another server can stand in.
+func (c Config) usable(r ring, span int, responds func(sim.NodeID) bool) Set {
+	var got Set
+	spare := 0
+	for i := range r.servers {
+		switch reached := responds(r.server(span, i)); {
+		case reached && i < r.replicas:
+			got = got.With(i)
+		case reached && c.Sloppy:
+			spare++
+		}
+	}
+	for i := 0; i < r.replicas && spare > 0; i++ {
+		if !got.Has(i) {
+			got = got.With(i)
+			spare--
+		}
+	}
+	return got
 }
 
 // Serving reports whether any client's read and write, sent to the right server now, would be answered if nothing
@@ -84,7 +86,7 @@ func (c ABDConfig) coordinates(v sim.View, id sim.NodeID) bool {
 	}
 	var got Set
 	for other := range sim.NodeID(c.Servers) {
-		if stores(v, id, other) {
+		if v.Reaches(id, other) && v.CanWrite(other) {
 			got = got.With(int(other))
 		}
 	}

@@ -10,10 +10,11 @@ import (
 )
 
 // commitWatch measures the time from the proposal of a command until its leader commits it. A command whose leader
-// crashes or steps down first has no such time.
+// crashes or is replaced first has no such time.
 type commitWatch struct {
 	leaders []proposals // by node
 	commits measure.Intervals
+	latest  Term     // the highest term that has had a leader
 	from    sim.Time // the end of the warm-up
 }
 
@@ -42,6 +43,7 @@ func (w *commitWatch) Stepped(v sim.View) {
 	if p == nil {
 		return
 	}
+	w.latest = max(w.latest, p.term)
 	l := &w.leaders[id]
 	if l.term != p.term {
 		*l = proposals{term: p.term, last: p.log.last()}
@@ -83,7 +85,7 @@ func (w *commitWatch) Measures(end sim.View) []declare.Measure {
 	overdue := 2 * w.commits.Longest().Duration
 	var stuck measure.Intervals
 	for id, l := range w.leaders {
-		if w.leaderOn(end, sim.NodeID(id)) == nil {
+		if w.leaderOn(end, sim.NodeID(id)) == nil || l.term < w.latest {
 			continue
 		}
 		for _, command := range l.pending {

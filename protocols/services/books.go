@@ -146,6 +146,10 @@ func (b *Books) Record() *Record {
 	r := &b.record
 	b.countPending()
 	b.finishEntries()
+	r.Unfinished = nil
+	for _, s := range b.model.services {
+		r.Unfinished = append(r.Unfinished, b.unfinished(s))
+	}
 	r.Marks, r.Checks = b.allMarks(), b.checks()
 	r.Loads, r.Probes = make([][]Load, len(b.model.services)), nil
 	for i := range b.recorders {

@@ -23,6 +23,8 @@ type Record struct {
 
 	Entries []EntryCounts // after the warm-up, in the order of System.AllEntries
 
+	Unfinished []Unfinished // by service
+
 	Loads  [][]Load // by service and instance, after the warm-up
 	Probes []Probe  // probes of half-open breakers that have no timeout and are unanswered at the end
 

@@ -126,11 +126,17 @@ func (d *recorder) shifted(t *task, to phase) {
 }
 
 func (d *recorder) lap(t *task) {
-	s, now := &t.is.stamps, d.stats.now
+	t.is.stamps.lap(t.is.phase, d.stats.now)
 	if t.is.phase == queued {
+		d.requests.stays += float64(t.is.stamps.waited)
+	}
+}
+
+// lap adds the time since the last change to the phase that the task was in.
+func (s *stamps) lap(in phase, now sim.Time) {
+	if in == queued {
 		s.waited = now - s.since
-		d.requests.stays += float64(s.waited)
-	} else if t.is.phase <= merging {
+	} else if in <= merging {
 		s.worked += now - s.since
 	}
 	s.since = now

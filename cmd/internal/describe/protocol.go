@@ -106,7 +106,7 @@ func smallInstance(p declare.Protocol) (declare.Instance, int) {
 func minimalScenario(p declare.Protocol, instance declare.Instance, nodes int) string {
 	text := fmt.Sprintf("protocol: %s\nnodes: %d\nduration: 5s\n", p.Name, nodes)
 	if p.Serves {
-		text += "clients: {count: 1, timeout: 100ms, retry: {policy: fixed, base: 10ms}, workload: {think: 10ms}}\n"
+		text += "clients: {count: 1, timeout: 100ms, sticky: true, retry: {policy: fixed, base: 10ms}, workload: {think: 10ms}}\n"
 	}
 	if instance.Serving != nil || instance.ServesAt != nil {
 		text += "availability: {}\n"

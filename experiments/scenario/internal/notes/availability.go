@@ -75,6 +75,6 @@ func (c Clients) tolerance(r *measure.Report) float64 {
 	)
 	length := r.Length().Seconds()
 	timeouts := c.Timeout.Seconds() * float64(len(r.Outages)+1) / length
-	unmeasured := r.From.Sub(c.From).Seconds() / length
-	return min(max(timeouts+unmeasured, least), most)
+	unmeasured := r.From.Sub(c.From).Seconds() / r.To.Sub(c.From).Seconds()
+	return min(max(timeouts, least), most) + unmeasured
 }

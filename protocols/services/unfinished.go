@@ -1,0 +1,55 @@
+package services
+
+import (
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/measure"
+)
+
+// Unfinished sums up the requests that are stuck at a service when the run ends. Their times are lower bounds.
+type Unfinished struct {
+	Counts   // only Served, Waited, Worked and Called are set, as if the requests had ended now
+	Stays    measure.Intervals
+	Messages bool // a message queue ends with a backlog of messages that Record.Ages lacks
+}
+
+// unfinished returns the requests at a service that its finished requests do not represent. Every run ends with some in
+// progress. They count if they form a backlog, or have taken twice as long as the slowest finished request.
+func (b *Books) unfinished(s *service) Unfinished {
+	var pending []*task
+	for _, id := range s.nodes {
+		if p := b.recorders[id].process; p != nil {
+			for t := range p.tasks.all() {
+				pending = append(pending, t)
+			}
+		}
+	}
+	finished := &b.record.Stays[s.index]
+	var usual time.Duration
+	if finished.N > 0 && !backlogged(len(pending), finished.N) {
+		usual = 2 * finished.Quantile(1)
+	}
+	u := Unfinished{Messages: backlogged(b.holding[s.index], b.record.Ages[s.index].N)}
+	for _, t := range pending {
+		if b.now.Sub(t.is.stamps.came) > usual {
+			u.add(t, b.now)
+		}
+	}
+	return u
+}
+
+// backlogged reports whether so many requests or messages are pending that leaving them out would distort a mean.
+func backlogged(pending, finished int) bool {
+	return pending >= measure.MinBacklog && pending > finished/10
+}
+
+func (u *Unfinished) add(t *task, now sim.Time) {
+	s := t.is.stamps
+	s.lap(t.is.phase, now)
+	u.Served++
+	u.Waited += float64(s.waited)
+	u.Worked += float64(s.worked)
+	u.Called += float64(now - s.came - s.waited - s.worked)
+	u.Stays = append(u.Stays, measure.Between(s.came, sim.Never, now))
+}
