@@ -133,3 +133,15 @@ func TestRecurringCrashesGiveADetectionTime(t *testing.T) {
 	require.True(t, mean.Known())
 	require.InDelta(t, 0.3-0.05+0.001, mean.Value, 4*mean.Error)
 }
+
+// The only replica is down for 2 s each time, and then needs at most a few pings to serve again. Runs hold only two or
+// three such outages, and many end within one.
+func TestRecurringFailoversOfShortRunsAreUnbiased(t *testing.T) {
+	sets := []string{"nodes=2", "clients=null", "faults=[{kind: crash, node: 1, up: \"uniform(1s, 5s)\", down: 2s}]"}
+	w, err := sweep.New(Catalog(), "testdata/inputs/outage-to-the-end.yaml", sweep.Options{Seeds: "50", Set: sets, Measure: []string{"takeover"}})
+	require.NoError(t, err)
+	mean := swept(t, w).Table.Cell(0, 0).Mean
+	require.Positive(t, mean.Bounds)
+	require.False(t, mean.Above)
+	require.InDelta(t, 2.05, mean.Value, 0.05)
+}

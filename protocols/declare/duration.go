@@ -2,7 +2,6 @@ package declare
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"lightcone/sim/measure"
@@ -19,9 +18,9 @@ func Duration(name, unit string, length measure.Length) Measure {
 // no standard error if it is a lower bound. The unit is "ms", "s" or "h".
 func MeanDuration(name, unit string, list measure.Intervals) Measure {
 	m := Successive(name, unit, len(list), func(i int) float64 { return inUnit(list[i].Length(), unit) })
+	m.intervals = &list
 	if list.Mean().AtLeast {
 		m.Above = true
-		m.cut = cutShortOf(list)
 		m.Error = 0
 		m.Batches = 0
 		m.TooShort = false
@@ -29,24 +28,16 @@ func MeanDuration(name, unit string, list measure.Intervals) Measure {
 	return m
 }
 
-// cutShort describes the intervals of a mean that the warm-up or the end of the run cut short.
-type cutShort struct {
-	some    bool
-	open    int
-	longest time.Duration
-}
-
-func cutShortOf(list measure.Intervals) cutShort {
-	cut := slices.DeleteFunc(slices.Clone(list), func(i measure.Interval) bool { return !i.Open && !i.Begun })
-	return cutShort{some: len(cut) > 0, open: len(cut) - cut.Ends(), longest: cut.Longest().Duration}
-}
-
 // Recurring prepares a result of MeanDuration for pooling over runs whose faults recur. Some of those runs end within an
-// interval, however long they are. In a steady state, the total time per interval that ended estimates the mean all the
-// same. An interval that takes a quarter of the measured time suggests that the run is stuck, and stays a lower bound.
-func (m Measure) Recurring(measured time.Duration) Measure {
-	if m.cut.some && !m.Unbiased && m.cut.longest < measured/4 {
-		m.Whole -= float64(m.cut.open)
+// interval, however long they are, so the sums cover only measure.Intervals.Sample. If even an interval of that sample is
+// open, the run is too short or stuck, and its mean stays a lower bound.
+func (m Measure) Recurring(measured measure.Span) Measure {
+	if m.intervals == nil || m.Unbiased {
+		return m
+	}
+	if sample := m.intervals.Sample(measured); !sample.Stuck {
+		m.Part = float64(sample.Seconds * inUnit(time.Second, m.Unit))
+		m.Whole = sample.Ended
 		m.Unbiased = true
 	}
 	return m

@@ -174,34 +174,7 @@ func (p *Run) timeToRepair(estimate result.Measure) result.Measure {
 	if !p.RandomFaults {
 		return result.WithSums(m, outages.Total().Duration.Seconds(), float64(len(outages)))
 	}
-	m.Part, m.Whole = p.randomRepairs()
+	sample := outages.Sample(p.Report.Span)
 	m.Unbiased = true
-	return m
-}
-
-// randomRepairs returns the numerator and denominator that a sweep sums over runs with random faults, to estimate the
-// mean time to repair.
-//
-// Only outages that began in the first three quarters of the run count. The downtime includes ongoing outages, and the
-// repairs are those that ended. The pooled estimate then converges for exponential repair times of any length, and for
-// constant ones of up to a quarter of the run. Counting only completed repairs would miss the long ones, and dividing
-// the whole run's downtime by its repairs would overestimate constant ones.
-func (p *Run) randomRepairs() (downtime, repairs float64) {
-	r := p.Report
-	settled := r.From.Add(time.Duration(result.SettledShare * float64(r.Length())))
-	for _, o := range r.Intervals() {
-		late := o.From > settled
-		if o.Begun || o.Open && late {
-			continue
-		}
-		weight := 1.0
-		if late {
-			weight = result.LateWeight
-		}
-		downtime += float64(weight * o.Length().Seconds())
-		if !o.Open {
-			repairs += weight
-		}
-	}
-	return downtime, repairs
+	return result.WithSums(m, sample.Seconds, sample.Ended)
 }
