@@ -121,7 +121,7 @@ func (g gauge) overTime(name, unit string, integral func(*counts) float64) resul
 }
 
 func (g gauge) perRequest(name string, sum func(*counts) float64) result.Measure {
-	if stuck := g.unfinished(); stuck.Served > 0 {
+	if stuck := g.unfinished(); sum(&stuck.Counts) > 0 {
 		total := sum(g.all) + sum(&stuck.Counts)
 		m := declare.Share(name, "ms", total/1e6, float64(g.all.Served+stuck.Served))
 		m.Above = true
@@ -149,7 +149,11 @@ func (g gauge) tailLatency() result.Measure {
 		w.least = min(w.least, stay.Length())
 		w.unanswered++
 	}
-	return w.percentile(meter.TailName, 0.99)
+	m := w.percentile(meter.TailName, 0.99)
+	if g.unfinished().Paused {
+		m.Note = g.System.Services[g.service].Name + " is paused at the end, so its own times leave out the requests sent to it since; see the clients' latency"
+	}
+	return m
 }
 
 func (g gauge) messageAge() result.Measure {

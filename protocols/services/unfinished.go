@@ -11,29 +11,30 @@ import (
 type Unfinished struct {
 	Counts   // only Served, Waited, Worked and Called are set, as if the requests had ended now
 	Stays    measure.Intervals
+	Paused   bool // an instance is paused, and has not seen the requests that were sent to it since
 	Messages bool // a message queue ends with a backlog of messages that Record.Ages lacks
 }
 
 // unfinished returns the requests at a service that its finished requests do not represent. Every run ends with some in
-// progress. They count if they form a backlog, or have taken twice as long as the slowest finished request.
+// progress. They count if they wait in a backlog, or have taken twice as long as the slowest finished request.
 func (b *Books) unfinished(s *service) Unfinished {
-	var pending []*task
-	for _, id := range s.nodes {
-		if p := b.recorders[id].process; p != nil {
-			for t := range p.tasks.all() {
-				pending = append(pending, t)
-			}
-		}
-	}
 	finished := &b.record.Stays[s.index]
 	var usual time.Duration
-	if finished.N > 0 && !backlogged(len(pending), finished.N) {
+	if finished.N > 0 {
 		usual = 2 * finished.Quantile(1)
 	}
+	backlog := backlogged(b.waiting[s.index], finished.N)
 	u := Unfinished{Messages: backlogged(b.holding[s.index], b.record.Ages[s.index].N)}
-	for _, t := range pending {
-		if b.now.Sub(t.is.stamps.came) > usual {
-			u.add(t, b.now)
+	for _, id := range s.nodes {
+		d := &b.recorders[id]
+		if d.process == nil {
+			continue
+		}
+		u.Paused = u.Paused || d.paused
+		for t := range d.process.tasks.all() {
+			if backlog && t.is.phase == queued || b.now.Sub(t.is.stamps.came) > usual {
+				u.add(t, b.now)
+			}
 		}
 	}
 	return u
