@@ -19,7 +19,11 @@ const generatedMark = "<!-- from here on: written by make figures -->"
 func testReference(t *testing.T, bin string) {
 	ask := func(args ...string) string { return run(t, t.TempDir(), bin, args...) }
 	page := func(name, title, intro, body string) {
-		requireFile(t, "docs/reference-"+name+".md", "# "+title+"\n\n"+generatedMark+"\n\n"+intro+"\n"+body)
+		file := "docs/reference-" + name + ".md"
+		text, _ := readme(t, file)
+		written, _, _ := strings.Cut(text, generatedMark)
+		require.True(t, strings.HasPrefix(written, "# "+title+"\n"), file)
+		requireFile(t, file, written+generatedMark+"\n\n"+intro+"\n"+body)
 	}
 	page("command", "The lightcone command", "This page has the output of `lightcone --help` and of `lightcone COMMAND --help`.", commandReference(t, ask))
 	page("scenario", "Scenario keys",
