@@ -113,11 +113,14 @@ func (c *command) listProtocol(p describe.Protocol) {
 // printMetricsOf describes a protocol's own metrics, and only names the many that all services share.
 func (c *command) printMetricsOf(p describe.Protocol) {
 	var own table
-	var shared []string
+	var shared, clocks []string
 	for _, m := range p.Metrics {
-		if m.Group == topics.ClientMetrics || m.Group == topics.AvailabilityMetrics {
+		switch m.Group {
+		case topics.ClientMetrics, topics.AvailabilityMetrics:
 			shared = append(shared, m.ID)
-		} else {
+		case topics.ClockMetrics:
+			clocks = append(clocks, m.ID)
+		default:
 			own.wrappedRow(m.About, m.ID)
 		}
 	}
@@ -126,6 +129,8 @@ func (c *command) printMetricsOf(p describe.Protocol) {
 		fmt.Fprintf(c.out, "\nMetrics from the sections clients and availability (%s list metrics describes them):\n", c.name)
 		c.printNames(shared)
 	}
+	fmt.Fprintln(c.out, "\nMetrics from the section clocks:")
+	c.printNames(clocks)
 }
 
 func (c *command) printSection(heading string, rows table) {

@@ -44,7 +44,7 @@ func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec
 			add(name, "")
 		}
 	}
-	for _, m := range result.InOrder(t, result.ClientsSee) {
+	for _, m := range result.InOrder(t, result.Leading(t)) {
 		if varies(t, m) {
 			add(t.Measures[m].Name, "")
 		}

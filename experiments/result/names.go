@@ -26,6 +26,15 @@ var ClientsSee = []string{meter.AvailabilityName, meter.ServedName, ByTimeName, 
 	LongestName, OutagesName, MTTFName, MTTRName, NinesName, ByProbesName, ExcusedName,
 	meter.AskedName, meter.OKName, meter.FailedName, meter.UnknownName, meter.UnderWayName, meter.AttemptsPerName, meter.MessagesName, meter.BetweenName}
 
+// Leading returns the metrics that a sweep shows first, unless it names others. The protocols of logical clocks only count
+// their events, so the clocks' metrics come before those counts.
+func Leading(t *runs.Table) []string {
+	if _, err := t.Measure("local events"); err != nil {
+		return ClientsSee
+	}
+	return slices.Concat(ClientsSee, []string{"messages that the wall clock inverts", "max clock skew", "max clock error"})
+}
+
 // MetricIDs returns the unique id of each metric of a run, by name.
 func MetricIDs(metrics []Measure) map[string]string {
 	names := make([]string, len(metrics))

@@ -1,5 +1,6 @@
 # One year of six idle nodes that crash and recover. Three are up 95% of the time, and one of them is needed. The other
-# three are up 99% of the time, and two of them are needed. The study also evaluates other systems.
+# three are up 99% of the time, and two of them are needed. The key study adds fixed examples, such as "3 in
+# parallel", which do not depend on this file. Remove that key to see only your own system.
 study: series-parallel
 about: How available are components in series, in parallel and mixed, with and without common-cause failures?
 protocol: idle

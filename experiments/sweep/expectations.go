@@ -58,7 +58,8 @@ func (s *Sweep) expected(p grid.Point) (list []grid.Expectation, err error) {
 	if study, ok := s.Study.(Study); ok {
 		more, err := study.Expect(s, p)
 		if err != nil {
-			return nil, fmt.Errorf("experiments: study %s at %s: %w", study.Name(), p.Label, err)
+			return nil, fmt.Errorf("experiments: study %s at %s: %w\n%s", study.Name(), p.Label, err,
+				"to sweep without the study, remove the key study, and the study's own metrics from metrics, plot and expect")
 		}
 		wanted := s.wanted()
 		for _, e := range more {

@@ -13,7 +13,7 @@ import (
 func (w *Swept) order() []int { return result.InOrder(w.Table, w.first()) }
 
 // first returns the names of the metrics to show first.
-func (w *Swept) first() []string { return append(w.asked(), result.ClientsSee...) }
+func (w *Swept) first() []string { return append(w.asked(), result.Leading(w.Table)...) }
 
 // asked returns the metrics that the scenario or the study refers to.
 func (w *Swept) asked() []string {

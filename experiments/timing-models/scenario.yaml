@@ -10,7 +10,7 @@ network:
 
 seeds: 30
 vary:
-  params.timeout: {from: 180ms, to: 390ms, step: 30ms}
+  params.timeout: {from: 210ms, to: 390ms, step: 30ms}
   timing:
     cases:
       synchronous: {network.timing: {model: synchronous, delta: 100ms}}
@@ -18,7 +18,10 @@ vary:
       asynchronous: {network.timing: {model: asynchronous, held: 0.05}}
 metrics: [mistakes]
 expect:
-  # Two heartbeats arrive at most interval + delta apart.
-  - {metric: mistakes, statistic: max, at-most: 0, where: {timing: synchronous, params.timeout: 210ms}}
+  # Two heartbeats arrive at most interval + delta apart. With a shorter timeout, each of them can be late.
+  - metric: mistakes
+    statistic: max
+    at-most: "params.timeout > params.interval + network.timing.delta ? 0 : duration / params.interval"
+    where: {timing: synchronous}
 plot:
   - {name: suspicions, title: False suspicions in one minute, x: params.timeout, y: mistakes, by: timing, y-label: false suspicions}

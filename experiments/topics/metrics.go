@@ -19,9 +19,10 @@ func metricItems() (list []Item) {
 	return list
 }
 
-// The values of Item.Group for the metrics that every protocol with clients can have.
+// The values of Item.Group for the metrics that do not depend on the protocol.
 const (
 	ClientMetrics       = "Clients"
+	ClockMetrics        = "With the section clocks, or clock faults"
 	AvailabilityMetrics = "With the section availability"
 )
 
@@ -55,7 +56,7 @@ var metricGroups = []struct {
 		{"stale reads", "of reads", "Share of reads that returned an outdated value."},
 		{"time until PROPERTY", "s", "Time at which the property given in the scenario's 'until' key first became true."},
 	}},
-	{"With the section clocks, or clock faults", []metric{
+	{ClockMetrics, []metric{
 		{"max clock skew", "ms", "Largest difference between two wall clocks at the same instant."},
 		{"mean clock skew", "ms", "Difference between the highest and the lowest wall clock, averaged over time."},
 		{"final clock skew", "ms", "Difference between the highest and the lowest wall clock at the end of the run."},

@@ -15,6 +15,7 @@ vary:
   params.write: [1, 2, 3, 4, 5]
 metrics: [availability_by_time]
 expect:
-  - {metric: availability_by_time, value: "kofn(write, 5, 0.9)"}
+  # write is the value that the sweep varies. 0.9 is up / (up + down). Change it along with the fault.
+  - {metric: availability_by_time, value: "kofn(write, nodes, 0.9)"}
 plot:
   - {name: availability, title: Availability of writes, x: params.write, y: availability_by_time, y-label: availability (%)}

@@ -114,12 +114,12 @@ func minimalScenario(p declare.Protocol, instance declare.Instance, nodes int) s
 	return text
 }
 
-// documentedMetrics returns the metrics that the reference lists under the protocol. A run reports some of them only
-// with faults, or in some modes.
+// documentedMetrics returns the metrics that the reference lists under the protocol, and those of clocks. A run reports
+// some of them only with faults, or in some modes.
 func documentedMetrics(p declare.Protocol, all []topics.Item) []topics.Item {
 	own := []topics.Item{}
 	for _, m := range all {
-		if slices.Contains(strings.Split(strings.ToLower(m.Group), ", "), p.Name) {
+		if m.Group == topics.ClockMetrics || slices.Contains(strings.Split(strings.ToLower(m.Group), ", "), p.Name) {
 			own = append(own, m)
 		}
 	}
