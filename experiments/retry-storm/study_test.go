@@ -52,7 +52,7 @@ func TestRetryStormExpects(t *testing.T) {
 // The fluid model is applied only to the kind of outage that it covers.
 func TestFluidIsNotVacuous(t *testing.T) {
 	of := func(sets ...string) bool {
-		s, _, err := catalog.Open("../retry-threshold/scenario.yaml", sets...)
+		s, _, err := catalog.Open("../retry-threshold/scenario.yaml", append(sets, "study=null")...)
 		require.NoError(t, err)
 		_, ok := fluidOf(s)
 		return ok

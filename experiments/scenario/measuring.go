@@ -90,7 +90,7 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 	own := m.meter.Measures()
 	if p.Scenario.faultsRecur() {
 		for i := range own {
-			own[i] = own[i].Recurring(measure.Span{From: sim.Time(p.Scenario.WarmUp), To: v.Now()})
+			own[i] = own[i].Recurring()
 		}
 	}
 	if len(p.Faults) == 0 { // with faults, latency autocorrelation mostly reflects outages and does not carry over to other metrics

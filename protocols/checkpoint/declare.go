@@ -66,7 +66,7 @@ func (j *JobTimes) Observe(e *sim.Event) {
 // they are independent if their machines' crashes are. The mean is a lower bound if a job is unfinished.
 func (j *JobTimes) Measures(end sim.View) []declare.Measure {
 	if end != (sim.View{}) && len(j.Done) < end.Nodes() {
-		return []declare.Measure{declare.MeanDuration("completion", "h", j.intervals(end))}
+		return []declare.Measure{declare.MeanDuration("completion", "h", j.intervals(end), measure.Span{To: end.Now()})}
 	}
 	n, sum, squares := float64(len(j.Done)), 0., 0.
 	for _, d := range j.Done {

@@ -14,11 +14,12 @@ func Duration(name, unit string, length measure.Length) Measure {
 	return m
 }
 
-// MeanDuration returns the metric for the mean length of successive intervals. It has no value if there are none, and
-// no standard error if it is a lower bound. The unit is "ms", "s" or "h".
-func MeanDuration(name, unit string, list measure.Intervals) Measure {
+// MeanDuration returns the metric for the mean length of successive intervals in the measured period. It has no value
+// if there are none, and no standard error if it is a lower bound. The unit is "ms", "s" or "h".
+func MeanDuration(name, unit string, list measure.Intervals, measured measure.Span) Measure {
 	m := Successive(name, unit, len(list), func(i int) float64 { return inUnit(list[i].Length(), unit) })
-	m.intervals = &list
+	m.sample = list.Sample(measured)
+	m.sampled = true
 	if list.Mean().AtLeast {
 		m.Above = true
 		m.Error = 0
@@ -31,13 +32,10 @@ func MeanDuration(name, unit string, list measure.Intervals) Measure {
 // Recurring prepares a result of MeanDuration for pooling over runs whose faults recur. Some of those runs end within an
 // interval, however long they are, so the sums cover only measure.Intervals.Sample. If even an interval of that sample is
 // open, the run is too short or stuck, and its mean stays a lower bound.
-func (m Measure) Recurring(measured measure.Span) Measure {
-	if m.intervals == nil || m.Unbiased {
-		return m
-	}
-	if sample := m.intervals.Sample(measured); !sample.Stuck {
-		m.Part = float64(sample.Seconds * inUnit(time.Second, m.Unit))
-		m.Whole = sample.Ended
+func (m Measure) Recurring() Measure {
+	if m.sampled && !m.sample.Stuck && !m.Unbiased {
+		m.Part = float64(m.sample.Seconds * inUnit(time.Second, m.Unit))
+		m.Whole = m.sample.Ended
 		m.Unbiased = true
 	}
 	return m

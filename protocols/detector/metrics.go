@@ -5,6 +5,7 @@ import (
 
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // qualityWatch measures the quality of service. Its observations are not independent: nodes that miss the same
@@ -38,7 +39,7 @@ func (w *qualityWatch) Measures(end sim.View) []declare.Measure {
 	r := w.reportAt(now)
 	right, all := w.trust.Right(now)
 	return []declare.Measure{
-		declare.MeanDuration("detection time", "s", w.detections(now)),
+		declare.MeanDuration("detection time", "s", w.detections(now), measure.Span{From: w.since, To: now}),
 		declare.Count("crashes not detected", "pairs", r.Undetected),
 		declare.Count("mistakes", "mistakes", r.Mistakes),
 		withError(w.perMistake("mistake recurrence", all, now), r.Cycles, Cycle.Recurrence),
@@ -67,7 +68,7 @@ func (w *qualityWatch) perMistake(name string, total time.Duration, now sim.Time
 // the time spent wrong per mistake that ended estimates that mean, however short the pooled runs are.
 func (w *qualityWatch) mistakeDuration(now sim.Time) declare.Measure {
 	_, wrong, mistakes := w.trust.intervals(now)
-	m := declare.MeanDuration("mistake duration", "s", mistakes)
+	m := declare.MeanDuration("mistake duration", "s", mistakes, measure.Span{From: w.since, To: now})
 	m.N = max(1, m.N)
 	m.TooShort = false
 	if !w.trust.faulty {

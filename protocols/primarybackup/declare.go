@@ -123,7 +123,7 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 	overlap := w.overlap.Intervals(measured).Total()
 	// A stale primary can go on losing writes.
 	losing := overlap.AtLeast && r.Lost > 0
-	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured))
+	downtime := declare.MeanDuration("downtime", "s", w.outages.downtimes(measured), measured)
 	if len(w.degraded.Intervals(measured)) > 0 {
 		downtime.Note = "downtime and takeover time leave out slowness and partial loss; see the longest time without a write, " +
 			"and the uptime seen by clients"
@@ -134,7 +134,7 @@ func (w *failoverWatch) Measures(v sim.View) []declare.Measure {
 		declare.Count("writes acknowledged by a stale primary", "writes", r.Contested),
 		declare.Count("writes lost", "writes", r.Lost),
 		declare.Duration("recovery point", "s", measure.Length{Duration: r.Reach, AtLeast: losing}),
-		declare.MeanDuration("takeover", "s", w.outages.takeover.Intervals(measured)),
+		declare.MeanDuration("takeover", "s", w.outages.takeover.Intervals(measured), measured),
 		downtime,
 		declare.Duration("longest time without a write", "s", w.outages.longestGap(measured)),
 	}

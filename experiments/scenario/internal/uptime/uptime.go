@@ -169,7 +169,7 @@ func (p *Run) timeToRepair(estimate result.Measure) result.Measure {
 	typical := p.RandomFaults && len(complete) >= result.FewestCycles && slices.Max(complete) == outages.Longest().Duration
 	m := estimate
 	if outages.Mean().AtLeast && !typical {
-		m = declare.MeanDuration(estimate.Name, estimate.Unit, outages)
+		m = declare.MeanDuration(estimate.Name, estimate.Unit, outages, p.Report.Span)
 	}
 	if !p.RandomFaults {
 		return result.WithSums(m, outages.Total().Duration.Seconds(), float64(len(outages)))
