@@ -12,12 +12,14 @@ import (
 // crash.
 type First struct {
 	period  time.Duration
-	wait    measure.Stopwatch // from the first crash until the first suspicion
-	Periods float64           // NaN until a node is suspected
+	wait    *measure.Stopwatch // from the first crash until the first suspicion; a pointer keeps First comparable
+	Periods float64            // NaN until a node is suspected
 }
 
 // NewFirst returns an observer for one run of a detector with the given period.
-func NewFirst(period time.Duration) *First { return &First{period: period, Periods: math.NaN()} }
+func NewFirst(period time.Duration) *First {
+	return &First{period: period, wait: new(measure.Stopwatch), Periods: math.NaN()}
+}
 
 // Wants selects crashes and notes.
 func (f *First) Wants(k sim.Kind) bool { return k == sim.Crashed || k == sim.Note }
