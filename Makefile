@@ -1,6 +1,5 @@
 # The targets help, run, test, long and bench need only Go. The other targets name any program that is missing.
 
-SEEDS       ?= 20
 RUNS        ?= 10000
 FUZZTIME    ?= 30s
 PYTHON      ?= python3
@@ -8,15 +7,12 @@ AXE         ?= bin/axe/node_modules/axe-core/axe.min.js
 RELEASED    := 8c0da1c 665d89b c2029b7b b7dd208c
 APIDIFF     ?= golang.org/x/exp/cmd/apidiff@v0.0.0-20261113113407-e3970619a1a4
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
+DELVE       ?= github.com/go-delve/delve/cmd/dlv@v1.27.2
+NEXT_GO     ?= go1.27.0
 LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
 WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS=-trimpath
-SUBJECTS    := sim/clustertest/subjects
-SYSTEMS     ?= bbolt pebble grpc serf etcd nats
-ETCD        := sim/clustertest/systems/etcd-programs
-NATS        := sim/clustertest/systems/nats-programs
-ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
-ETCD_STUDY  := sim/clustertest/systems/etcd-availability
+HARNESSES   := subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/dist ./models/clock ./models/network ./models/workload ./protocols/raft
@@ -26,7 +22,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs swarm alarms test long large check lint api relations coverage claims maelstrom study-commands studies tutorial corpus subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain rare-window newest real-alarms etcd-availability real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean
+.PHONY: help run hunt bugs swarm alarms test long large check lint api relations coverage claims maelstrom study-commands studies tutorial corpus rare-window real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -92,9 +88,11 @@ api: ## check that programs written against each released version still build (n
 	done
 	@! grep -vE '^- \./cmd/lightcone\.Main: removed$$|^- \./(experiments|experiments/figure|experiments/table|models/fault|protocols)\.[^:]+: (value )?changed from ' bin/released/8c0da1c.txt
 	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from |^- \./protocols/services\.[^:]+: changed from ' bin/released/665d89b.txt
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/c2029b7b.txt bin/released/b7dd208c.txt
+	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from |^- \./sim/clustertest/(nodebuild|programhost|testcommand)\.[^:]+: changed from ' \
+		bin/released/c2029b7b.txt bin/released/b7dd208c.txt
 	go run ./cmd/moved bin/released/8c0da1c . $(MOVED)
 	go run ./cmd/moved bin/released/665d89b . lightcone/protocols/services
+	go run ./cmd/moved bin/released/b7dd208c . $(addprefix lightcone/sim/clustertest/,nodebuild programhost testcommand)
 	@cp -r bin/released/8c0da1c/cmd/lightcone bin/released/665d89b/cmd/command bin/_written
 	go build -o /dev/null ./bin/_written/lightcone ./bin/_written/command
 
@@ -126,90 +124,28 @@ tutorial: ## follow the pages that build Go modules: the testing tutorial, light
 corpus: ## lightcone test on twenty correct tests and twenty planted bugs with thousands of seeds, and with -race (needs Linux and a C compiler)
 	go test -count=1 -timeout 60m -run GoTest ./cmd/command -corpus
 
-subjects: ## hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified, under simulation; also vets real-services (needs Linux)
-	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...
-	cd $(SUBJECTS) && go test -vet=off ./kvhttp -sim.hunt=5m -sim.runs=40
-	cd $(REAL) && go vet . && GOGC=400 go run $(STATICCHECK) .
+debugger: ## start Delve with the commands that --debug and -sim.debug print (needs Linux)
+	GOBIN="$(CURDIR)/bin" go install $(DELVE)
+	go test -count=1 -vet=off -timeout 30m -run Delve ./cmd -delve "$(CURDIR)/bin"
 
-subjects-portability: ## the same digests of the subjects in repeated runs, under the race detector and on arm64 (needs qemu-user)
-	$(LONG) go test -count=1 -race -timeout 30m ./sim/clustertest
-	cd $(SUBJECTS) && go test -count=1 -timeout 0 -v ./portability -portability
+next-go: ## apply the runtime patch to NEXT_GO (go1.27.0), and run a sample of each kind of real code with it (needs Linux)
 	go build -o bin/lightcone ./cmd/lightcone
-	@digest() { env "$$@" bin/lightcone run experiments/programs/testdata/kv --out out/portability | grep '^digest'; }; \
-		here=$$(digest) && there=$$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64) && echo "$$here; on arm64: $$there" && [ "$$here" = "$$there" ]
-
-systems: ## etcd, NATS JetStream, bbolt, Pebble, gRPC and serf, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux)
-	@failed=; for s in $(SYSTEMS); do \
-		CGO_ENABLED=0 go test -C sim/clustertest/systems/$$s -v -timeout 0 -skip 'WithoutFaults|Speed' -sim.runs=100 || failed="$$failed $$s"; \
-	done; [ -z "$$failed" ] || { echo "make systems: failed:$$failed"; exit 1; }
-
-systems-sample: ## bbolt under simulation (needs Linux)
-	cd sim/clustertest/systems/bbolt && go vet . && GOGC=400 go run $(STATICCHECK) . && go test -vet=off .
-
-# Each test runs its seed twice, and fails if the runs differ.
-systems-repeat: ## check that 100 runs of one seed of each of SYSTEMS give one digest, with frequent and with rare garbage collection
-	@set -e; for s in $(SYSTEMS); do \
-		for gc in 20 400; do \
-			CGO_ENABLED=0 go test -C sim/clustertest/systems/$$s -v -timeout 0 -count=25 -exec "env GOGC=$$gc" -run 'Survive|Calls|Cluster' -sim.seed=1; \
-		done | grep -Eo 'digest [0-9a-f]{16}|nondeterminism' | sort | uniq -c | \
-			awk -v s=$$s '{ print s ":", $$0; n = $$1 } END { exit NR != 1 || n != 50 }'; \
-	done
-
-programs: ## the released etcd 3.7, etcd 3.6 and nats-server as programs, with SEEDS (20) seeds each (needs Linux)
-	cd $(ETCD)/client && go vet . && GOGC=400 go run $(STATICCHECK) .
-	cd $(NATS)/client && go vet ./... && GOGC=400 go run $(STATICCHECK) ./...
-	go build -o bin/lightcone ./cmd/lightcone
-	bin/lightcone hunt $(ETCD)/scenario.yaml --runs $(SEEDS) --out out/etcd
-	bin/lightcone hunt $(ETCD)/scenario.yaml --runs $(SEEDS) --out out/etcd-3.6 $(ETCD_3_6)
-	bin/lightcone hunt $(NATS)/scenario.yaml --runs $(SEEDS) --out out/nats
-
-# request-timeout changes only the metrics, so a sweep over it repeats one run.
-programs-repeat: ## check that 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4 (needs Linux)
-	go build -o bin/lightcone ./cmd/lightcone
-	@set -e; for s in "$(ETCD)/scenario.yaml" "$(ETCD)/scenario.yaml $(ETCD_3_6)" "$(NATS)/scenario.yaml"; do \
-		for procs in 1 4; do \
-			GOMAXPROCS=$$procs bin/lightcone sweep $$s --set 'programs.client.args[1]=-duration=10s' --seeds 1 \
-				--vary programs.client.request-timeout=$$(seq -s, -f %gs 25) --fresh --out out/repeat/$$procs >/dev/null; \
-		done; \
-		tail -q -n +2 out/repeat/[14]/runs.csv | grep -Eo ',[0-9a-f]{16},' | sort | uniq -c | \
-			awk -v s="$$s" '{ print s ":", $$0; n = $$1 } END { exit NR != 1 || n != 50 }'; \
-	done
-
-etcd-upgrade: ## a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds (needs Linux)
-	go run ./cmd/lightcone hunt $(ETCD)/upgrade.yaml --runs 100 --out out/etcd-upgrade
-
-real-bugs: rediscover search-gain rare-window newest real-alarms ## the next five: all measurements of hunts on real code (many CPU hours; needs Linux)
-
-BUGS ?= ^(etcd|nats|serf)-
-rediscover: ## hunt old releases for the known bugs that match BUGS, and check that their fixes pass
-	go run ./cmd/internal/rediscover -bugs '$(BUGS)' -fixed
-
-# The hunt was tuned on the first seeds, so the cheap bugs are measured on others.
-GAIN := go run ./cmd/internal/rediscover -first 50000001 -repeat 5
-search-gain: ## compare the CPU time of a hunt with that of independent random seeds, and of a hunt without each technique
-	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,variations
-	$(GAIN) -bugs '^hashicorp-' -limit 15s -without nothing,variations
-	$(GAIN) -bugs '^serf-' -limit 1m -without nothing,variations
-	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
-	go run ./cmd/internal/rediscover -bugs '^(etcd|nats)-' -without nothing,failpoints
+	GOTOOLCHAIN=$(NEXT_GO) go test -count=1 -vet=off ./internal/host/patch
+	GOTOOLCHAIN=$(NEXT_GO) $(LONG) go test -count=1 -vet=off -timeout 30m ./sim/clustertest/conformance
+	GOTOOLCHAIN=$(NEXT_GO) $(LONG) go test -count=1 -vet=off -timeout 30m -run '^TestGo' ./experiments/maelstrom/internal/lockstep
+	GOTOOLCHAIN=$(NEXT_GO) bin/lightcone hunt experiments/programs/testdata/kv --runs 5 --out out/next-go
+	cd internal/gotest/testdata/corpus && export GOTOOLCHAIN=$(NEXT_GO) && \
+		"$(CURDIR)/bin/lightcone" test ./process ./correct --runs 5 && \
+		"$(CURDIR)/bin/lightcone" test ./planted -run LastItem | grep -A 3 '^--- FLAKY' | grep '_test.go:[0-9]*: .'
 
 rare-window: ## hunt a bug that needs a power failure between two system calls of a rare compaction
 	$(LONG) go test -count=1 -v -run CutsThePower ./sim/clustertest -chaos
 
-# Both releases have bugs, so only an error of lightcone itself fails the target.
-NEWEST := --keep-going --shrink 0 --why=false
-newest: ## hunt the newest etcd and NATS for about one CPU hour each, and list the failures by symptom
-	go build -o bin/lightcone ./cmd/lightcone
-	bin/lightcone hunt $(ETCD)/hunt.yaml --runs 3400 $(NEWEST) --out out/newest-etcd || [ $$? = 1 ]
-	bin/lightcone hunt $(NATS)/hunt.yaml --runs 1700 $(NEWEST) --out out/newest-nats || [ $$? = 1 ]
+harnesses: ## list the targets that run etcd, NATS and other projects; they also work here
+	@$(MAKE) --no-print-directory -C experiments/harnesses help
 
-real-alarms: ## check that 10 CPU minutes of hunting each of three correct systems raise no false alarm
-	go run ./cmd/internal/rediscover -bugs '^false-alarm-' -limit 10m
-
-etcd-availability: ## regenerate the study of real etcd's availability (several minutes; needs Linux)
-	go run ./cmd/lightcone sweep $(ETCD_STUDY)/model.yaml --fresh --out out/etcd-availability/model
-	go run ./cmd/lightcone sweep $(ETCD_STUDY)/etcd.yaml --fresh --yes --out out/etcd-availability/etcd
-	go run ./cmd/internal/etcdstudy $(ETCD_STUDY) out/etcd-availability/model out/etcd-availability/etcd
+$(HARNESSES):
+	$(MAKE) -C experiments/harnesses $@
 
 real-services: ## compare predictions from imported traces with three real HTTP services (two minutes)
 	go build -o bin/lightcone ./cmd/lightcone

@@ -28,6 +28,8 @@ func forbidden(from, to string) bool {
 		return true // used only by tests
 	case from == "lightcone/sim":
 		return true
+	case hostLayer(to) >= 0 && !in(from, "experiments") && !in(from, "cmd") && !in(from, "notebooks"):
+		return hostLayer(to) >= hostLayer(from)
 	case in(from, "sim"), in(from, "internal"):
 		return !in(to, "sim") && !in(to, "internal")
 	case in(from, "models/reliability"):
@@ -48,6 +50,26 @@ func forbidden(from, to string) bool {
 		return in(to, "cmd") || in(to, "experiments") && above
 	}
 	return false
+}
+
+// hostLayers lists the packages that run real code, lowest first. Neither the engine nor a model may import them.
+var hostLayers = [][]string{
+	{"internal/host", "internal/host/stack"},
+	{"internal/host/simfs", "internal/host/schedule"},
+	{"internal/host/launch"},
+	{"internal/host/kernel"},
+	{"internal/host/patch", "internal/host/guest"},
+	{"internal/host/build"},
+	{"internal/host/minimize"},
+	{"internal/host/program"},
+	{"internal/gotest", "internal/huntshard"},
+	{"sim/clustertest", "sim/clustertest/nodebuild", "sim/clustertest/programhost", "sim/clustertest/testcommand"},
+}
+
+// hostLayer returns the index of a package in hostLayers, or -1.
+func hostLayer(pkg string) int {
+	name := strings.TrimPrefix(pkg, modulePrefix)
+	return slices.IndexFunc(hostLayers, func(layer []string) bool { return slices.Contains(layer, name) })
 }
 
 // leaves are the packages that any protocol may import.
@@ -123,7 +145,7 @@ func TestEngineIsStandardLibrary(t *testing.T) {
 }
 
 func checksHistories(pkg string) bool {
-	return slices.Contains([]string{"sim/clustertest", "sim/clustertest/programhost", "sim/internal/program"}, strings.TrimPrefix(pkg, modulePrefix))
+	return slices.Contains([]string{"sim/clustertest", "sim/clustertest/programhost"}, strings.TrimPrefix(pkg, modulePrefix))
 }
 
 // heavy lists the packages that a program must not link just to read and run a scenario, for example in a browser:
@@ -154,6 +176,9 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 	for _, e := range [][2]string{
 		{"lightcone/sim", "lightcone/models/dist"},
 		{"lightcone/sim", "lightcone/sim/trace"},
+		{"lightcone/sim/simtest", "lightcone/internal/host"},
+		{"lightcone/internal/host/kernel", "lightcone/internal/host/build"},
+		{"lightcone/internal/host/program", "lightcone/sim/clustertest"},
 		{"lightcone/sim/trace", "lightcone/models/dist"},
 		{"lightcone/protocols/lamport", "lightcone/models/clock"},
 		{"lightcone/models/clock", "lightcone/protocols/lamport"},

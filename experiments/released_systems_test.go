@@ -14,7 +14,7 @@ import (
 )
 
 // These scenarios download and build their servers, so only make systems-programs and make etcd-availability run them.
-const releasedSystems = "../sim/clustertest/systems/"
+const releasedSystems = "../experiments/harnesses/systems/"
 
 func TestScenariosOfReleasedSystemsAreValidAndShort(t *testing.T) {
 	paths, err := filepath.Glob(releasedSystems + "*-programs/*.yaml")

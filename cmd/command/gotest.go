@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -14,13 +13,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"lightcone/sim/clustertest/testcommand"
+	"lightcone/internal/gotest"
 )
 
 const defaultTestRuns = 20
 
 func (c *command) goTest() *cobra.Command {
-	var o testcommand.Options
+	var o gotest.Options
 	var count uint64
 	cmd := &cobra.Command{
 		Use:   "test [PACKAGE...] [-- ARGUMENT...]",
@@ -48,18 +47,18 @@ Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondetermi
 	f.Uint64Var(&o.FirstSeed, "seed", 1, "replay this seed; with --runs or --hunt, start with it")
 	f.DurationVar(&o.Hunt, "hunt", 0, "try seeds for this much real time, such as 10m")
 	f.BoolVar(&o.Leaks, "leaks", false, "also fail a test whose goroutines stay blocked forever")
-	f.StringVar(&o.Scheduler, "scheduler", "", "use one scheduler instead of all: "+strings.Join(testcommand.Schedulers(), ", "))
+	f.StringVar(&o.Scheduler, "scheduler", "", "use one scheduler instead of all: "+strings.Join(gotest.Schedulers(), ", "))
 	f.IntVar(&o.Shrink, "shrink", 2000, "maximum number of runs to spend on minimizing a failure; 0 turns minimizing off")
-	f.BoolVar(&o.Plain, "plain", true, "run a test that always fails under plain go test too, outside the simulation")
+	f.BoolVar(&o.Plain, "plain", false, "run a test that always fails under plain go test too, where it can reach real files and servers")
 	f.BoolVar(&o.Debug, "debug", false, "print the command that replays a failure under Delve")
 	f.IntVarP(&o.Workers, "workers", "p", 0, "number of runs at once (default one for each core)")
-	f.StringVarP(&o.Out, "out", "o", "", "directory for logs and diagrams (default lightcone-tests in the temporary directory)")
+	f.StringVarP(&o.Out, "out", "o", "", "directory for logs and diagrams (default lightcone-tests-UID in the temporary directory)")
 	f.StringVar(&o.Run, "run", "", "run only the tests that match this regular expression")
 	f.StringVar(&o.Skip, "skip", "", "skip the tests that match this regular expression")
 	f.BoolVar(&o.Race, "race", false, "detect data races")
 	f.StringVar(&o.Tags, "tags", "", "build tags, separated by commas")
 	f.BoolVar(&o.Short, "short", false, "tell long tests to shorten their run time")
-	f.DurationVar(&o.Timeout, "timeout", testcommand.DefaultTimeout, "virtual time after which a test hangs; 0 means a day")
+	f.DurationVar(&o.Timeout, "timeout", gotest.DefaultTimeout, "virtual time after which a test hangs; 0 means a day")
 	f.IntVar(&o.Parallel, "parallel", 0, "number of tests that call t.Parallel to run at once (default 4)")
 	f.BoolVar(&o.FailFast, "failfast", false, "stop at the first failure")
 	f.Uint64Var(&count, "count", 1, "if above 1, the same as --runs")
@@ -72,7 +71,7 @@ Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondetermi
 }
 
 // settleTestFlags checks the flags, and applies the defaults that depend on other flags.
-func settleTestFlags(o *testcommand.Options, f *pflag.FlagSet, count uint64) error {
+func settleTestFlags(o *gotest.Options, f *pflag.FlagSet, count uint64) error {
 	var problems []error
 	bad := func(format string, args ...any) {
 		problems = append(problems, fmt.Errorf("lightcone: "+format, args...))
@@ -96,29 +95,26 @@ func settleTestFlags(o *testcommand.Options, f *pflag.FlagSet, count uint64) err
 			bad("--%s is %v, want 0 or more", name, f.Lookup(name).Value)
 		}
 	}
-	if all := testcommand.Schedulers(); o.Scheduler != "" && !slices.Contains(all, o.Scheduler) {
+	if all := gotest.Schedulers(); o.Scheduler != "" && !slices.Contains(all, o.Scheduler) {
 		bad("--scheduler is %q, want one of %s", o.Scheduler, strings.Join(all, ", "))
 	}
 	if o.Mod != "" && o.Mod != "readonly" && o.Mod != "vendor" {
 		bad("--mod is %q, want readonly or vendor, since the command does not change go.mod", o.Mod)
 	}
-	if o.Out == "" {
-		o.Out = filepath.Join(os.TempDir(), "lightcone-tests")
-	}
 	slices.SortFunc(problems, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
 	return errors.Join(problems...)
 }
 
-func (c *command) runGoTests(o testcommand.Options) error {
+func (c *command) runGoTests(o gotest.Options) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	o.Command = c.again
 	o.Stdout = c.out
 	o.Stderr = c.err
 	o.Terminal = c.shows()
-	verdict, err := testcommand.Run(ctx, o)
+	verdict, err := gotest.Run(ctx, o)
 	switch {
-	case errors.Is(err, testcommand.ErrBuild):
+	case errors.Is(err, gotest.ErrBuild):
 		c.code = exitUsage
 	case err != nil:
 		return fmt.Errorf("lightcone test: %w", err)

@@ -23,7 +23,7 @@ import (
 
 var wholeCorpus = flag.Bool("corpus", false, "run lightcone test on its whole corpus, with thousands of seeds and with -race")
 
-const corpus = "../../sim/internal/gotest/testdata/corpus"
+const corpus = "../../internal/gotest/testdata/corpus"
 
 // inCorpus makes the corpus the working directory, and returns a function that runs lightcone test and checks its exit
 // code.

@@ -117,7 +117,10 @@ func (c *command) planHunt(cmd *cobra.Command, arg string, g gridFlags, h huntPl
 	if h.search.Unguided && !h.search.Swarm {
 		return usage(cmd, errors.New("lightcone: --unguided needs --swarm"))
 	}
-	p := huntplan.OfScenario(s, h.search, seeds)
+	p, err := huntplan.OfScenario(s, h.search, seeds)
+	if err != nil {
+		return err
+	}
 	cost, err := c.tryHunt(context.Background(), p, dir, dir)
 	if err != nil {
 		return err

@@ -75,6 +75,14 @@ func compared(r *scenario.Repro, o *scenario.Outcome, name string) result.Verdic
 	if d == nil {
 		return result.Verdict{Name: checkReplay, Detail: "the digest matches the recorded one"}
 	}
+	code, _ := o.Plan.Scenario.Code() // the programs have run, so they have been built
+	if change := scenario.CodeChange(r.Code, code); change != "" {
+		detail := change + ", so this is not the recorded run; hunt again to see whether the failure is gone"
+		return result.Verdict{Name: checkReplay, Verdict: sim.Undecided, Detail: detail}
+	}
+	if o.Account.Aborted {
+		return result.Verdict{Name: checkReplay, Verdict: sim.Undecided, Detail: "the run has reached a limit of this machine"}
+	}
 	detail := d.Error() + versions(r)
 	if r.Command != "" && r.Command != o.Plan.Scenario.Catalog().Program() {
 		detail += fmt.Sprintf(" (recorded by %s, whose %s may be a different protocol)", r.Command, o.Plan.Scenario.Protocol)

@@ -114,6 +114,9 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 	}
 
 	first, err := s.System.Run(ctx, t)
+	if err == nil && f.First.Verdict == sim.LimitReached && sc.IsExternal() && !first.Shows(symptomOf(f.First)) {
+		return nil, fmt.Errorf("experiments: seed %d reached a limit of this machine, but another run of it did not", f.Seed)
+	}
 	if err == nil {
 		err = s.Confirm(ctx, search.Run{Trial: t, Outcome: first})
 	}

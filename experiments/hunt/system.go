@@ -4,11 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/outdir"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -80,7 +84,11 @@ func (r runner) Repeat(_ context.Context, _ search.Trial, first *search.Outcome,
 	comparable := func(o *scenario.Outcome) rerun.Run {
 		return rerun.Run{Result: o.Result, Failure: symptomOf(scenario.FirstFailed(o.Verdicts, sim.Undecided))}
 	}
-	return rerun.Check(comparable(d.Outcome), d.log, times, func(observer sim.Observer) (rerun.Run, error) {
+	if d.Account.Aborted {
+		return nil
+	}
+	var different *scenario.Outcome
+	err := rerun.Check(comparable(d.Outcome), d.log, times, func(observer sim.Observer) (rerun.Run, error) {
 		p, err := d.Plan.Again()
 		if err != nil {
 			return rerun.Run{}, err
@@ -92,8 +100,40 @@ func (r runner) Repeat(_ context.Context, _ search.Trial, first *search.Outcome,
 		if err != nil {
 			return rerun.Run{}, err
 		}
+		if again.Account.Aborted {
+			return rerun.Run{}, errAborted
+		}
+		if different == nil || different.Result.Digest == d.Result.Digest {
+			different = again
+		}
 		return comparable(again), nil
 	})
+	if m, ok := errors.AsType[*rerun.Mismatch](err); ok && d.Plan.Scenario.IsExternal() {
+		m.Other += "\n    logs: " + saveLogs(d.Outcome, 1) + " " + saveLogs(different, 2)
+	}
+	if errors.Is(err, errAborted) {
+		return nil
+	}
+	return err
+}
+
+// errAborted ends a comparison whose rerun has reached a limit of the real machine, and so shows nothing.
+var errAborted = errors.New("the run was aborted")
+
+// saveLogs saves the failures and the nodes' logs of one of two runs that differ. See outdir.SaveRun.
+func saveLogs(o *scenario.Outcome, number int) string {
+	var text strings.Builder
+	for _, v := range o.Verdicts {
+		fmt.Fprintln(&text, v.Name, v.Verdict, v.Detail)
+	}
+	for _, f := range o.Files {
+		if strings.HasSuffix(f.Name, ".log") {
+			fmt.Fprintf(&text, "\n%s:\n%s", f.Name, f.Data)
+		}
+	}
+	here, _ := os.Getwd() // it only tells projects apart
+	dir := filepath.Join(outdir.For(here), outdir.Name(o.Plan.Scenario.Name))
+	return outdir.SaveRun(dir, o.Plan.Seed, number, text.String())
 }
 
 // comparing adapts an observer that fingerprints the values of events. A packet between programs points into its kernel, and

@@ -28,8 +28,8 @@ var (
 func advice(c *cluster.Cluster) string {
 	var text string
 	f := c.Failure
-	if f.Cause != "" {
-		text = "\n" + f.Cause
+	if f.Detail != "" {
+		text = "\n" + f.Detail
 	}
 	if int(f.Node) >= len(c.Stderr) {
 		return text

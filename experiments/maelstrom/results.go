@@ -3,7 +3,6 @@ package maelstrom
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -51,13 +50,14 @@ func (r *results) Close(o *scenario.Outcome) error {
 	}
 	a.Unrepeatable = r.unrepeatable
 	if f := r.Failure; f != nil {
-		if f.Slow && r.how.Quick { // every further run of a hunt could take as long
-			return errors.New("maelstrom: " + f.Error() + advice(r.Cluster))
+		if f.Fatal && r.how.Quick { // every further run of a hunt could take as long
+			return fmt.Errorf("maelstrom: %v %s%s", f.Node, f.Symptom, advice(r.Cluster))
 		}
 		for i := range o.Result.Properties {
 			o.Result.Properties[i].Detail += advice(r.Cluster)
 		}
-		a.Slow = f.Slow
+		a.Slow = f.Fatal
+		a.Aborted = f.Fatal
 	} else if o.Result.Err == nil {
 		r.check(o)
 	} else if clues(r.Cluster) != "" {

@@ -48,6 +48,16 @@ func (x *section) Unrepeatable() string {
 	return text
 }
 
+// Code implements scenario.Compiled.
+func (x *section) Code() ([]scenario.Code, error) {
+	p, err := x.program()
+	code, known := lockstep.CodeOf(p.Program)
+	if !known {
+		return nil, err
+	}
+	return []scenario.Code{{Program: "node", Hash: code.Hash, Go: code.Go}}, nil
+}
+
 // Pace tells a search that each run starts processes, whose random choices it cannot reseed.
 func (*section) Pace() scenario.Pace {
 	return scenario.Pace{Startup: 50_000, Shortest: sim.Time(100 * time.Millisecond), Settles: true}

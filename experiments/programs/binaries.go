@@ -9,7 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"lightcone/sim/clustertest/programhost"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/host/build"
+	hosted "lightcone/internal/host/program"
 )
 
 var (
@@ -26,41 +28,67 @@ func Shutdown() {
 }
 
 // compile builds a version of a node's program, or finds it in the cache.
-func (n *node) compile(version string) (programhost.Command, error) {
+func (n *node) compile(version string) (*build.Binary, error) {
 	building.RLock()
 	defer building.RUnlock()
-	name := n.program.name
-	if version != initial {
-		name += " (version " + version + ")"
-	}
-	c := n.commands[version]
-	binary, err := programhost.Build(builds, c.source, func() {
-		fmt.Fprintf(os.Stderr, "building %s from %s\n", name, c.source.Package)
-	})
+	name := n.program.label(version)
+	source := n.commands[version].source
+	binary, err := build.Once(builds, source, func() { fmt.Fprintf(os.Stderr, "building %s from %s\n", name, source.Package) })
 	if err != nil {
-		return programhost.Command{}, fmt.Errorf("programs: %s: %w", name, err)
+		return nil, fmt.Errorf("programs: %s: %w", name, err)
 	}
-	return programhost.Command{Binary: binary, Args: c.args, Env: c.env}, nil
+	return binary, nil
+}
+
+// label names a version of a program.
+func (p *entry) label(version string) string {
+	if version == initial {
+		return p.name
+	}
+	return p.name + " (version " + version + ")"
+}
+
+func (p *entry) allVersions() []string {
+	return append([]string{initial}, slices.Sorted(maps.Keys(p.Versions))...)
+}
+
+// Code implements scenario.Compiled.
+func (x *section) Code() ([]scenario.Code, error) {
+	var all []scenario.Code
+	for _, n := range x.nodes {
+		for _, version := range n.program.allVersions() {
+			binary, err := n.compile(version)
+			if err != nil {
+				return nil, err
+			}
+			code := scenario.Code{Program: n.program.label(version), Hash: binary.Code.Hash, Go: binary.Code.Go}
+			if !slices.Contains(all, code) {
+				all = append(all, code)
+			}
+		}
+	}
+	return all, nil
 }
 
 // built returns the node as its host needs it.
-func (n *node) built() (programhost.Node, error) {
+func (n *node) built() (hosted.Node, error) {
 	p := n.program
-	versions := map[string]programhost.Command{}
-	for _, name := range slices.Concat([]string{initial}, slices.Sorted(maps.Keys(p.Versions))) {
-		c, err := n.compile(name)
+	versions := map[string]hosted.Command{}
+	for _, name := range p.allVersions() {
+		binary, err := n.compile(name)
 		if err != nil {
-			return programhost.Node{}, err
+			return hosted.Node{}, err
 		}
-		versions[name] = c
+		c := n.commands[name]
+		versions[name] = hosted.Command{Binary: binary.Path, Args: c.args, Env: c.env}
 	}
-	return programhost.Node{
+	return hosted.Node{
 		Name:         n.name,
 		Command:      versions[initial],
 		Versions:     versions,
 		Files:        n.files,
 		Client:       p.Client,
-		Restart:      programhost.RestartPolicy(p.Restart),
+		Restart:      hosted.RestartPolicy(p.Restart),
 		RestartDelay: time.Duration(p.RestartDelay),
 		Roles:        n.roles,
 	}, nil

@@ -4,8 +4,9 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/host/kernel"
+	hosted "lightcone/internal/host/program"
 	"lightcone/sim"
-	"lightcone/sim/clustertest/programhost"
 )
 
 // Pace tells a search that each run starts processes, whose random choices it cannot reseed.
@@ -15,7 +16,7 @@ func (*section) Pace() scenario.Pace {
 
 // Bind implements scenario.System. It builds the programs on first use.
 func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.World, scenario.Execution) scenario.Books, err error) {
-	cfg := programhost.Config{FileSystem: p.Scenario.Disk.FileSystem, KeepLogs: true}
+	cfg := hosted.Config{FileSystem: p.Scenario.Disk.FileSystem, KeepLogs: true}
 	for _, n := range x.nodes {
 		built, err := n.built()
 		if err != nil {
@@ -23,12 +24,12 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 		}
 		cfg.Nodes = append(cfg.Nodes, built)
 	}
-	host := programhost.New(cfg)
+	host := hosted.New(cfg)
 	p.Complete = func(world *sim.Config) {
 		world.Strict = false // its rules are for handlers, and a process cannot break them
 		host.Configure(world)
 	}
-	p.Present = programhost.Drawn
+	p.Present = kernel.Drawn
 	// Only the history says when the service was down: see run.Outages.
 	p.Instance.Serving = func(sim.View) bool { return true }
 	return func(w *sim.World, how scenario.Execution) scenario.Books {

@@ -3,7 +3,7 @@ package programs
 import (
 	"cmp"
 	"errors"
-	"go/build"
+	gobuild "go/build"
 	"io/fs"
 	"maps"
 	"os"
@@ -16,8 +16,9 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/host/build"
+	hosted "lightcone/internal/host/program"
 	"lightcone/internal/repopath"
-	"lightcone/sim/clustertest/programhost"
 )
 
 // maxFileSize limits a file that is copied to a node, in bytes.
@@ -39,7 +40,7 @@ func findFolder(name string) (string, error) {
 
 // isRelease reports whether a package is named as MODULE/PATH@VERSION.
 func isRelease(pkg string) bool {
-	return strings.Contains(pkg, "@") && !build.IsLocalImport(pkg) && !filepath.IsAbs(pkg) && !repopath.Is(pkg)
+	return strings.Contains(pkg, "@") && !gobuild.IsLocalImport(pkg) && !filepath.IsAbs(pkg) && !repopath.Is(pkg)
 }
 
 // needsFolder reports whether a program uses anything from the scenario's folder. If not, its repro works anywhere.
@@ -77,7 +78,7 @@ func (c *composer) missingFolder(at, name, want string) {
 	c.bad(at, strconv.Quote(name)+", which is not a folder", want)
 }
 
-// resolve returns a package as programhost.Source names it. at is its path in the document.
+// resolve returns a package as build.Source names it. at is its path in the document.
 func (c *composer) resolve(p *entry, pkg, at string) string {
 	if pkg == "" || isRelease(pkg) {
 		return pkg
@@ -86,7 +87,7 @@ func (c *composer) resolve(p *entry, pkg, at string) string {
 	switch {
 	case err == nil:
 		return folder
-	case strings.HasSuffix(pkg, ".go") || build.IsLocalImport(pkg) || filepath.IsAbs(pkg) || repopath.Is(pkg):
+	case strings.HasSuffix(pkg, ".go") || gobuild.IsLocalImport(pkg) || filepath.IsAbs(pkg) || repopath.Is(pkg):
 		c.missingFolder(at, pkg, "the folder of a main package, relative to the scenario")
 	case strings.HasPrefix(pkg, "-") || strings.Contains(pkg, "..."):
 		c.bad(at, "", "one main package, such as ./cmd/db")
@@ -104,7 +105,7 @@ func (p *entry) inFolder(name string) string {
 
 // setCommands gives a program's nodes the command of each version.
 func (c *composer) setCommands(p *entry) {
-	source := programhost.Source{Dir: p.Dir, Tags: p.Tags, LDFlags: p.LDFlags}
+	source := build.Source{Dir: p.Dir, Tags: p.Tags, LDFlags: p.LDFlags}
 	source.Package = c.resolve(p, p.Package, p.path+".package")
 	for _, n := range p.nodes {
 		env := c.environment(nil, p.Env, n, p.path)
@@ -124,7 +125,7 @@ func (c *composer) setCommands(p *entry) {
 }
 
 // addVersion gives a program's nodes the command of a version. source is that of the initial version.
-func (c *composer) addVersion(p *entry, name string, source programhost.Source) {
+func (c *composer) addVersion(p *entry, name string, source build.Source) {
 	v := p.Versions[name]
 	at := document.Member(p.path+".versions", name)
 	if v.Package != "" {
@@ -190,7 +191,7 @@ func (c *composer) setFiles(n *node) {
 				c.bad(at, got+", which collides with "+other.Path, "a different path")
 			}
 		}
-		n.files = append(n.files, programhost.File{Path: target, Data: c.contents(p.Files[name], n, at)})
+		n.files = append(n.files, hosted.File{Path: target, Data: c.contents(p.Files[name], n, at)})
 	}
 }
 

@@ -7,5 +7,5 @@
 //	duration: 2m
 //
 // This package reads and checks the section, and turns a run into verdicts, a history and files. Package
-// lightcone/sim/clustertest/programhost builds and runs the programs.
+// lightcone/internal/host/program runs the programs.
 package programs

@@ -6,7 +6,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
-	"lightcone/sim/clustertest/programhost"
+	hosted "lightcone/internal/host/program"
 )
 
 // program holds the keys of one program.
@@ -118,7 +118,7 @@ func (h *hosts) Set(v *document.Value) *document.Complaint {
 }
 
 // restart is a restart policy.
-type restart programhost.RestartPolicy
+type restart hosted.RestartPolicy
 
 // JSONSchema implements jsonschema's interface for custom types.
 func (restart) JSONSchema() *jsonschema.Schema {

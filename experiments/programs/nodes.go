@@ -9,8 +9,8 @@ import (
 	"strconv"
 
 	"lightcone/experiments/document"
+	hosted "lightcone/internal/host/program"
 	"lightcone/models/fault"
-	"lightcone/sim/clustertest/programhost"
 )
 
 var (
@@ -107,7 +107,7 @@ func (c *composer) checkRestarts(p *entry) {
 
 // compileRoles gives a program's nodes the patterns of its roles.
 func (c *composer) compileRoles(p *entry) {
-	var compiled []programhost.Role
+	var compiled []hosted.RolePattern
 	for _, r := range p.Roles {
 		got := "the role " + strconv.Quote(document.Shorten(r.name, 60))
 		if !fault.IsRoleName(r.name) {
@@ -128,7 +128,7 @@ func (c *composer) compileRoles(p *entry) {
 			c.bad(r.path, c.root.Follow(r.path).String()+" ("+why+")", `a regular expression in Go's syntax; escape special characters with \`)
 			continue
 		}
-		compiled = append(compiled, programhost.Role{Name: r.name, Pattern: pattern})
+		compiled = append(compiled, hosted.RolePattern{Name: r.name, Pattern: pattern})
 	}
 	for _, n := range p.nodes {
 		n.roles = compiled

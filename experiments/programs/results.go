@@ -9,12 +9,13 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/host"
+	hosted "lightcone/internal/host/program"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/clustertest/programhost"
 	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
@@ -22,11 +23,11 @@ import (
 // run drives one run, and turns it into verdicts and files.
 type run struct {
 	*section
-	host   *programhost.Run
+	host   *hosted.Run
 	plan   *scenario.Plan
 	edited bool
 	how    scenario.Execution
-	result *programhost.Result // nil until the run has finished
+	result *hosted.Result // nil until the run has finished
 }
 
 var _ scenario.Driver = (*run)(nil)
@@ -42,7 +43,7 @@ func (r *run) Finish(world *sim.Result) (check.History, []kv.Wait) {
 	r.result = r.host.Close()
 	world.Digest = r.result.Digest
 	// Close reports a failure, with more detail than the property has.
-	world.Properties = slices.DeleteFunc(world.Properties, func(p sim.PropertyResult) bool { return p.Name == programhost.Check })
+	world.Properties = slices.DeleteFunc(world.Properties, func(p sim.PropertyResult) bool { return p.Name == hosted.Check })
 	h := r.result.History
 	if len(h) == 0 {
 		return nil, nil
@@ -71,6 +72,7 @@ func (r *run) Outages(report *measure.Report) {
 func (r *run) Close(o *scenario.Outcome) error {
 	a := &o.Account
 	a.Books = r
+	a.EventDigest = r.result.EventDigest
 	a.Operations = [][]uint64{} // a program chooses its own operations, so minimizing cannot remove any
 	for _, loss := range r.result.Losses {
 		a.Losses = append(a.Losses, fmt.Sprintf("%v %s %s", search.Briefly(loss.At), r.nodes[loss.Node].name, loss.Text))
@@ -89,6 +91,7 @@ func (r *run) Close(o *scenario.Outcome) error {
 		}
 		o.Verdicts = append(o.Verdicts, v)
 		a.Slow = f.Fatal
+		a.Aborted = f.DependsOnMachine()
 		a.Fell = focusOn(f.Node, f.At, r.headline(f))
 	case o.Result.Err == nil:
 		o.Verdicts = append(o.Verdicts, result.Verdict{Name: checkPrograms})
@@ -99,7 +102,7 @@ func (r *run) Close(o *scenario.Outcome) error {
 }
 
 // headline says in one line which node failed, and how.
-func (r *run) headline(f *programhost.Failure) string {
+func (r *run) headline(f *host.Failure) string {
 	if f.Node == sim.Nobody {
 		return fmt.Sprintf("at %v: %s", search.Briefly(f.At), f.Symptom)
 	}
@@ -107,7 +110,7 @@ func (r *run) headline(f *programhost.Failure) string {
 }
 
 // verdictOf describes a failure, with its stack and the end of the node's log.
-func (r *run) verdictOf(f *programhost.Failure) result.Verdict {
+func (r *run) verdictOf(f *host.Failure) result.Verdict {
 	lines := []string{r.headline(f)}
 	for _, text := range []string{f.Detail, f.Stack} {
 		if text != "" {
@@ -121,9 +124,6 @@ func (r *run) verdictOf(f *programhost.Failure) result.Verdict {
 		}
 	}
 	v := result.Verdict{Name: checkPrograms, Verdict: f.Verdict, Detail: strings.Join(lines, "\n"), Symptom: f.Symptom}
-	if v.Verdict == sim.Panicked { // that verdict is for the simulator's own models
-		v.Verdict = sim.Violation
-	}
 	if f.Node != sim.Nobody { // a server's exit status 1 is not a client's
 		v.Symptom = r.nodes[f.Node].program.name + ": " + f.Symptom
 	}

@@ -9,9 +9,10 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/host/build"
+	hosted "lightcone/internal/host/program"
 	"lightcone/protocols/declare"
 	"lightcone/sim/check"
-	"lightcone/sim/clustertest/programhost"
 )
 
 // Name is the scenario key of the section, and also the name of its protocol.
@@ -22,8 +23,8 @@ const initial = "initial"
 
 // The names of the checks, besides those of the history.
 const (
-	checkPrograms = programhost.Check // no program panics, exits with an error or reports a violation
-	checkFinish   = "clients-finish"  // every client exits within the scenario's duration
+	checkPrograms = hosted.Check     // no program panics, exits with an error or reports a violation
+	checkFinish   = "clients-finish" // every client exits within the scenario's duration
 )
 
 // section is a scenario's decoded programs section. It also serves as the parameter struct of the protocol, which has none.
@@ -48,13 +49,13 @@ type node struct {
 	index    int // among the nodes of its program
 	program  *entry
 	commands map[string]command // by version
-	files    []programhost.File
-	roles    []programhost.Role
+	files    []hosted.File
+	roles    []hosted.RolePattern
 }
 
 // command is a version of a program as one node starts it.
 type command struct {
-	source programhost.Source
+	source build.Source
 	args   []string
 	env    []string
 }

@@ -11,9 +11,9 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
+	hosted "lightcone/internal/host/program"
 	"lightcone/internal/repopath"
 	"lightcone/protocols/pingpong"
-	"lightcone/sim/clustertest/programhost"
 )
 
 func catalog(t *testing.T) *scenario.Catalog {
@@ -99,7 +99,7 @@ duration: 1s`,
 	}
 	s, _, err := catalog(t).Open(filepath.Join(dir, "s.yaml"))
 	require.NoError(t, err)
-	require.Equal(t, []programhost.File{
+	require.Equal(t, []hosted.File{
 		{Path: "/etc/conf", Data: []byte("name = a")},
 		{Path: "/data/key", Data: []byte("\xff{node}")},
 		{Path: "/data/a/id", Data: []byte("7")},

@@ -23,14 +23,6 @@ const (
 // Plan binds the scenario to a seed. The error lists the settings that the models reject.
 func (s *Scenario) Plan(seed uint64) (*Plan, error) { return s.plan(seed, nil) }
 
-// Build builds the programs of a [Hosted] system, which the first plan would otherwise do.
-func (s *Scenario) Build() (err error) {
-	if s.Hosts() != nil {
-		_, err = s.Plan(1)
-	}
-	return err
-}
-
 func (s *Scenario) plan(seed uint64, edits *Edits) (*Plan, error) {
 	entry, ok := s.entry()
 	if !ok {

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/internal/release"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -27,6 +28,7 @@ type Repro struct {
 	Scenario string       `yaml:"scenario" json:"scenario" jsonschema:"required,maxLength=60" jsonschema_description:"the scenario's name"`
 	Source   string       `yaml:"source" json:"source" jsonschema:"required" jsonschema_description:"the scenario, in YAML"`
 	Files    []Attachment `yaml:"files" json:"files,omitempty" jsonschema_description:"data files that the scenario reads"`
+	Code     []Code       `yaml:"code" json:"code,omitempty" jsonschema_description:"the programs that ran"`
 	Set      []string     `yaml:"set" json:"set" jsonschema_description:"overrides of the scenario, key=value"`
 	Seed     uint64       `yaml:"seed" json:"seed" jsonschema:"required,minimum=0" jsonschema_description:"the seed"`
 	Drop     []string     `yaml:"drop" json:"drop" jsonschema_description:"additional messages that the network drops, such as n0->n1#3"`
@@ -51,6 +53,7 @@ func (o *Outcome) Repro() *Repro {
 		Seed: p.Seed, Drop: []string{}, Without: append([]string{}, p.without...), Digest: Hex(o.Result.Digest),
 		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(), Edits: p.edits.saved(),
 	}
+	r.Code, _ = p.Scenario.Code() // the programs have run, so they have been built
 	if program := r.catalog.Program(); program != Lightcone {
 		r.Command = program
 	}
@@ -168,6 +171,9 @@ func (s *Scenario) Unsupported(study Study, seed uint64) error {
 // Compare returns how an outcome differs from the recorded run, or nil if their digests match.
 func (r *Repro) Compare(o *Outcome) *result.Divergence {
 	got := Hex(o.Result.Digest)
+	if r.Code == nil && o.Account.EventDigest != 0 { // lightcone 0.4 wrote the repro
+		got = Hex(o.Account.EventDigest)
+	}
 	if got == r.Digest {
 		return nil
 	}
@@ -180,7 +186,7 @@ func (r *Repro) Compare(o *Outcome) *result.Divergence {
 
 // Version is the version of lightcone. Every result records it, since another version may produce a different run for
 // the same seed.
-const Version = "0.5.0"
+const Version = release.Version
 
 // Keyed is the version string that is hashed into a sweep's identifying key. It is the oldest version whose sweep plans
 // and interrupted sweeps this version can resume.

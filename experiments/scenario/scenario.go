@@ -141,6 +141,8 @@ type Account struct {
 	Operations   [][]uint64 // for each client, the numbers of the operations that it started, as in Edits.Operations
 	Unrepeatable string     // why the run cannot be replayed; "" if it can
 	Slow         bool       // the run failed in a way that takes too long to repeat
+	Aborted      bool       // the real machine ended the run, so another run may get further
+	EventDigest  uint64     // the digest that lightcone 0.4 computed, if that is another; otherwise 0
 	Losses       []string   // what failpoints and power failures did, such as "1.5s a lost 48 unsynced bytes of /data/wal"
 }
 

@@ -66,20 +66,3 @@ func (s *Sweep) Check() error {
 	}
 	return s.Build()
 }
-
-// Build builds the programs of every point, if the scenario has programs, so that a compiler error comes before any run.
-func (s *Sweep) Build() error {
-	if s.Scenario.Hosts() == nil {
-		return nil
-	}
-	for i := range s.Scenario.Vary.Size() {
-		at, err := s.At(s.Point(i))
-		if err != nil {
-			return err
-		}
-		if err := at.Build(); err != nil {
-			return err
-		}
-	}
-	return nil
-}

@@ -25,6 +25,7 @@ type Plan struct {
 	Study    string                `yaml:"study" json:"study" jsonschema_description:"name of the built-in study; empty if there is none"`
 	Source   string                `yaml:"source" json:"source" jsonschema:"required" jsonschema_description:"the scenario, in YAML"`
 	Files    []scenario.Attachment `yaml:"files" json:"files,omitempty" jsonschema_description:"data files that the scenario reads"`
+	Code     []scenario.Code       `yaml:"code" json:"code,omitempty" jsonschema_description:"the programs that every shard must run"`
 	Set      []string              `yaml:"set" json:"set" jsonschema:"required" jsonschema_description:"overrides of the scenario as key=value, including the factors and the seeds"`
 }
 
@@ -32,6 +33,7 @@ type Plan struct {
 func (s *Sweep) Plan() *Plan {
 	p := &Plan{Format: planFormat, Version: scenario.Version, Key: s.Key(), About: s.about(), Scenario: s.Scenario.Name, Source: s.Scenario.Source(),
 		Files: s.Scenario.Files(), Set: append([]string{}, s.Scenario.Set()...)}
+	p.Code = s.code()
 	if s.Study != nil {
 		p.Study = s.Study.Name()
 	}
@@ -63,6 +65,7 @@ func ReadPlan(c *scenario.Catalog, name string, data []byte) (*Sweep, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
+	s.plan = p
 	if key := s.Key(); key != p.Key {
 		return nil, fmt.Errorf("experiments: %s has key %s, want %s: the file was edited, or written by another program", name, p.Key, key)
 	}

@@ -25,14 +25,18 @@ func (s *Sweep) Task() batch.Task {
 	return batch.Task{Key: s.Key(), About: s.about(), Points: s.Scenario.Vary.Size(), Need: s.need, Sequential: s.Seeds().Count == 0, Run: s.run}
 }
 
-// Key returns a hash that identifies the runs. It covers the scenario with its overrides and data files, and
+// Key returns a hash that identifies the runs. It covers the scenario with its overrides, data files and programs, and
 // scenario.Keyed.
 func (s *Sweep) Key() string {
 	study := ""
 	if s.Study != nil {
 		study = s.Study.Name()
 	}
-	text, err := json.Marshal([]any{scenario.Keyed, study, s.Scenario.Name, s.Scenario.Source(), s.Scenario.Set(), s.Scenario.Files()})
+	inputs := []any{scenario.Keyed, study, s.Scenario.Name, s.Scenario.Source(), s.Scenario.Set(), s.Scenario.Files()}
+	for _, c := range s.code() {
+		inputs = append(inputs, c)
+	}
+	text, err := json.Marshal(inputs)
 	if err != nil {
 		panic("experiments: " + err.Error())
 	}
@@ -44,6 +48,9 @@ func (s *Sweep) Key() string {
 func (s *Sweep) about() []string {
 	sum := sha256.Sum256([]byte(s.Scenario.Source()))
 	lines := []string{"version " + scenario.Version, "scenario " + s.Scenario.Name, "its text " + hex.EncodeToString(sum[:8])}
+	for _, c := range s.code() {
+		lines = append(lines, c.String())
+	}
 	var files, varied []string
 	for _, a := range s.Scenario.Files() {
 		sum := sha256.Sum256([]byte(a.Text))
@@ -240,6 +247,9 @@ func (s *Sweep) run(j batch.Job) ([]byte, error) {
 
 // firstRun executes the first point with the first seed, and validates the metric names.
 func (s *Sweep) firstRun() ([]byte, error) {
+	if err := s.Build(); err != nil {
+		return nil, err
+	}
 	if _, err := s.expected(s.Point(0)); err != nil { // fail now, not after all runs
 		return nil, err
 	}

@@ -24,11 +24,13 @@ type Sweep struct {
 	Factors  []runs.Factor
 	Watch    scenario.Watch // monitors runs in progress; may be nil
 
-	once    sync.Once // guards the first run, which validates the metric names
-	first   []byte
-	refused error
-	cache   scenarioCache
-	options Options
+	once     sync.Once // guards the first run, which validates the metric names
+	first    []byte
+	refused  error
+	cache    scenarioCache
+	options  Options
+	programs programs
+	plan     *Plan // that the sweep was read from, or nil
 }
 
 // Options holds the command-line options that modify a sweep.

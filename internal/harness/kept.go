@@ -19,7 +19,7 @@ import (
 // The file formats of a kept case. The first is written whenever it is enough.
 const (
 	keptFormat  = "lightcone kept 1"
-	reproFormat = "lightcone kept 2" // adds Call, Digest, Run and Kernel
+	reproFormat = "lightcone kept 2" // adds Call, Digest, Run, Kernel, Version and Code
 )
 
 // Kept is a saved failure that is replayed before any seed. It stores the faults themselves, because the seed may
@@ -35,6 +35,9 @@ type Kept struct {
 	Digest string          `json:"digest,omitzero"` // of the run that was saved
 	Run    json.RawMessage `json:"run,omitzero"`    // what else clustertest changed in the run
 	Kernel int             `json:"kernel,omitzero"` // the version of clustertest's kernel; 0 means the first
+
+	Version string          `json:"version,omitzero"` // of lightcone
+	Code    json.RawMessage `json:"code,omitzero"`    // what clustertest had built
 }
 
 // Fault is an action and its time, in a form that can be stored.
@@ -141,29 +144,74 @@ func Keep(test, symptom string, seed uint64, faults sim.Schedule) (string, error
 		}
 		k.Faults = append(k.Faults, f)
 	}
-	return k.Path(), k.Write(k.Path())
+	return k.Keep()
 }
 
-// Path returns the name under which a test finds the case.
-func (k Kept) Path() string {
-	name := fmt.Sprintf("%s-seed-%d", quote.FileName(k.Test), k.Seed)
-	if k.Call > 0 {
-		name += fmt.Sprint("-call-", k.Call)
+// Keep saves the case where its test finds it, and returns the file name. It never replaces a file. If the same case is
+// there already, it returns the name of that file.
+func (k Kept) Keep() (string, error) {
+	data, err := k.encode()
+	if err != nil {
+		return "", err
 	}
-	return filepath.Join("testdata", "kept", name+".json")
+	dir := filepath.Join("testdata", "kept")
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	stem := filepath.Join(dir, fmt.Sprintf("%s-seed-%d", quote.FileName(k.Test), k.Seed))
+	if k.Call > 0 {
+		stem += fmt.Sprint("-call-", k.Call)
+	}
+	name := stem + ".json"
+	for number := 2; ; number++ {
+		if err := createFile(name, data); !errors.Is(err, os.ErrExist) {
+			return name, err
+		}
+		if other, err := ReadKeptHeader(name); err == nil && k.sameCase(other) {
+			return name, nil
+		}
+		name = fmt.Sprintf("%s-%d.json", stem, number)
+	}
 }
 
-// Write saves the case under a name, and creates the folder.
-func (k Kept) Write(name string) error {
+// sameCase reports whether two cases differ at most in the code that they were found with.
+func (k Kept) sameCase(other Kept) bool {
+	other.Version = k.Version
+	other.Code = k.Code
+	a, _ := k.encode() // each has been encoded or decoded before
+	b, _ := other.encode()
+	return bytes.Equal(a, b)
+}
+
+// createFile writes a file that must not exist. It leaves nothing behind if that fails.
+func createFile(name string, data []byte) error {
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(data)
+	if err = errors.Join(err, f.Close()); err != nil {
+		os.Remove(name)
+	}
+	return err
+}
+
+func (k Kept) encode() ([]byte, error) {
 	k.Format = keptFormat
 	if k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 {
 		k.Format = reproFormat
 	}
-	body, err := json.MarshalIndent(k, "", "  ")
+	data, err := json.MarshalIndent(k, "", "  ")
+	return append(data, '\n'), err
+}
+
+// Write saves the case under a name, and creates the folder.
+func (k Kept) Write(name string) error {
+	data, err := k.encode()
 	if err != nil {
 		return err
 	}
-	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, append(body, '\n'), 0o644))
+	return errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, data, 0o644))
 }
 
 // KeptFiles returns the files that may hold a test's kept cases. Kept.Test tells which of them do.

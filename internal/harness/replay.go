@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"lightcone/internal/outdir"
 	"lightcone/internal/quote"
 )
 
@@ -31,16 +32,21 @@ func packagePath() string {
 	if err != nil {
 		return "."
 	}
-	for dir := here; ; dir = filepath.Dir(dir) {
+	relative, err := filepath.Rel(ModuleDir(here), here)
+	if err != nil || relative == "." {
+		return "."
+	}
+	return "./" + filepath.ToSlash(relative)
+}
+
+// ModuleDir returns the root of the module that holds a directory, or that directory if no module does.
+func ModuleDir(start string) string {
+	for dir := start; ; dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			rel, err := filepath.Rel(dir, here)
-			if err != nil || rel == "." {
-				return "."
-			}
-			return "./" + filepath.ToSlash(rel)
+			return dir
 		}
 		if filepath.Dir(dir) == dir {
-			return "."
+			return start
 		}
 	}
 }
@@ -51,5 +57,8 @@ func OutputDir(t testing.TB) string {
 	if f := flag.Lookup("test.artifacts"); f != nil && f.Value.String() == "true" {
 		return t.ArtifactDir()
 	}
-	return filepath.Join(os.TempDir(), "lightcone-tests", quote.FileName(packagePath()), quote.FileName(t.Name()))
+	return filepath.Join(outdir.For(PackageDir), outdir.Name(t.Name()))
 }
+
+// PackageDir is the directory of the package under test, before any test changes the working directory.
+var PackageDir, _ = os.Getwd()

@@ -2,7 +2,13 @@
 // a test binary that uses package clustertest, with a [Request] in the environment.
 package huntshard
 
-import "lightcone/sim"
+import (
+	"cmp"
+	"slices"
+
+	"lightcone/internal/host/build"
+	"lightcone/sim"
+)
 
 // Variable is the environment variable that holds a Request, as JSON.
 const Variable = "LIGHTCONE_SHARD"
@@ -13,8 +19,12 @@ type Request struct {
 	// Worker is the test binary as built with the simulated runtime. With it, a machine needs no Go toolchain.
 	Worker string
 
-	// Build asks the test to build Worker, and to run nothing.
-	Build bool `json:",omitzero"`
+	// Build asks the test to build Worker and its programs. If Built names a file, each call to Run appends a list of [Code].
+	Build bool   `json:",omitzero"`
+	Built string `json:",omitzero"`
+
+	// Code is what that step has built. Each machine builds the programs again, and refuses to go on if they differ.
+	Code []Code `json:",omitzero"`
 
 	// Record asks the test to run the seeds First to Last, and to append a line of JSON to this file for each call to
 	// Run. The lines depend only on the code and the seeds. The test passes even if seeds fail.
@@ -35,4 +45,21 @@ type Request struct {
 type Result struct {
 	Test    string
 	Verdict sim.Verdict // the worst of the call's runs
+	Refused bool        `json:",omitzero"` // the shards have run other code than this machine has
+}
+
+// Code identifies the code of a test, or of one of its programs.
+type Code struct {
+	Package string `json:"package,omitzero"` // as in clustertest.Program; empty for the test itself
+	Tags    string `json:"tags,omitzero"`
+	LDFlags string `json:"ldflags,omitzero"`
+	build.Code
+}
+
+// Sorted sorts a list in place, with the test first, and returns it without duplicates.
+func Sorted(list []Code) []Code {
+	slices.SortFunc(list, func(a, b Code) int {
+		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Tags, b.Tags), cmp.Compare(a.LDFlags, b.LDFlags))
+	})
+	return slices.Compact(list)
 }

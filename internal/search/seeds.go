@@ -114,11 +114,19 @@ func (s *Search) repeat(ctx context.Context, r Run, times int) error {
 		if err != nil {
 			return err
 		}
-		if again.Digest != r.Outcome.Digest || again.Symptom != r.Outcome.Symptom {
-			return &rerun.Mismatch{Seed: r.Trial.Seed, One: ending(r.Outcome), Other: ending(again)}
+		if m := Compare(r.Trial, r.Outcome, again); m != nil {
+			return m
 		}
 	}
 	return nil
+}
+
+// Compare returns how two runs of a trial differ, or nil.
+func Compare(t Trial, one, other *Outcome) *rerun.Mismatch {
+	if one.Digest == other.Digest && one.Symptom == other.Symptom {
+		return nil
+	}
+	return &rerun.Mismatch{Seed: t.Seed, One: ending(one), Other: ending(other)}
 }
 
 func ending(o *Outcome) string {

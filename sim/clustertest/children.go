@@ -1,7 +1,6 @@
 package clustertest
 
 import (
-	"context"
 	"encoding/gob"
 	"encoding/json"
 	"fmt"
@@ -9,58 +8,21 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strings"
-	"sync"
 	"syscall"
 
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/launch"
+	"lightcone/internal/host/program"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/overlay"
-	"lightcone/sim/internal/program"
 )
 
 // This file runs nodes in child processes of a worker: programs, and nodes with Cluster.OwnProcess.
 
-// binary is a program that has been built.
-type binary struct {
-	Source overlay.Source
-	Path   string
-}
-
-// binaries holds the builds of a test process. Only a worker calls the setup function, so a worker must ask for them.
-type binaries struct {
-	mu  sync.Mutex
-	all []binary
-}
-
-var built binaries
-
-func (b *binaries) list() []binary {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.Clone(b.all)
-}
-
-func (b *binaries) add(ctx context.Context, sources []overlay.Source) error {
-	for _, source := range sources {
-		path, err := program.Build(ctx, source, func() {
-			fmt.Fprintf(os.Stderr, "clustertest: building %s; later builds are cached\n", source.Package)
-		})
-		if err != nil {
-			return err
-		}
-		b.mu.Lock()
-		if !slices.Contains(b.all, binary{source, path}) {
-			b.all = append(b.all, binary{source, path})
-		}
-		b.mu.Unlock()
-	}
-	return nil
-}
-
 // missingPrograms is the error of a worker whose job lacks binaries.
-type missingPrograms []overlay.Source
+type missingPrograms []build.Source
 
 func (missingPrograms) Error() string { return "the programs have not been built" }
 
@@ -117,10 +79,10 @@ func (s *simulation) configureProgram(id sim.NodeID, k *kernel.Program) {
 
 // command returns the command for a program, or notes that its binary is missing.
 func (s *simulation) command(p Program) *kernel.Command {
-	source := overlay.Source{Dir: packageDir, Package: p.Package, Tags: p.Tags, LDFlags: p.LDFlags}
+	source := build.Source{Package: p.Package, Tags: p.Tags, LDFlags: p.LDFlags}
 	for _, b := range s.job.Binaries {
 		if b.Source == source {
-			return program.Command(b.Path, p.Args, p.Env)
+			return program.Command{Binary: b.Path, Args: p.Args, Env: p.Env}.ForKernel()
 		}
 	}
 	s.children.missing = append(s.children.missing, source)
@@ -139,14 +101,11 @@ func (s *simulation) ownCommand(id sim.NodeID) (*kernel.Command, error) {
 		"TMPDIR=" + s.t.TempDir(), // the child is killed, and so cannot clean up
 		"GORACE=halt_on_error=1 " + os.Getenv("GORACE"),
 	}
-	inherited := slices.DeleteFunc(slices.Clone(startEnvironment), func(v string) bool {
-		key, _, _ := strings.Cut(v, "=")
-		return slices.ContainsFunc(own, func(set string) bool { return strings.HasPrefix(set, key+"=") })
-	})
-	return &kernel.Command{Argv: append(program.Argv(self), os.Args[1:]...), RealEnv: append(inherited, own...), RealDir: packageDir}, nil
+	real := launch.Command{Argv: launch.Argv(self, os.Args[1:]...), Env: slices.Concat(startEnvironment, own), Dir: packageDir}
+	return &kernel.Command{Real: real}, nil
 }
 
-// These are what a node with a process of its own tells the worker, besides a program.Report.
+// These are what a node with a process of its own tells the worker, besides a program.Report and a host.Failure.
 type (
 	mainStarted struct{ Goroutine uint64 }
 	mainEnded   struct {
@@ -162,14 +121,10 @@ type (
 		Outcome check.Outcome
 		Result  check.Result
 	}
-	childFailure struct {
-		Failure   *failure
-		Goroutine uint64
-	}
 )
 
 func init() {
-	for _, value := range []any{program.Report{}, mainStarted{}, mainEnded{}, invocation{}, completion{}, childFailure{}} {
+	for _, value := range []any{program.Report{}, mainStarted{}, mainEnded{}, invocation{}, completion{}, &host.Failure{}} {
 		gob.Register(value)
 	}
 }
@@ -190,17 +145,18 @@ func (s *simulation) received(c kernel.Caller, value any) {
 		s.children.operations[childOperation{c.Child(), v.ID}] = s.reports.Invoke(c, v.Op)
 	case completion:
 		s.reports.Complete(c, s.children.operations[childOperation{c.Child(), v.ID}], v.Outcome, v.Result)
-	case childFailure:
-		s.fail(v.Failure, c.Node(), v.Goroutine)
+	case *host.Failure:
+		s.fail(v, c.Node())
 	}
 }
 
 // failFrom ends the run on behalf of a node, which may be in a child process.
-func (s *simulation) failFrom(c kernel.Caller, f *failure, goroutine uint64) {
+func (s *simulation) failFrom(c kernel.Caller, f *host.Failure, goroutine uint64) {
+	f.Goroutine = goroutine
 	if s.job.Node != nil {
-		c.Tell(childFailure{f, goroutine})
+		c.Tell(f)
 	} else {
-		s.fail(f, c.Node(), goroutine)
+		s.fail(f, c.Node())
 	}
 }
 
@@ -213,7 +169,7 @@ func (s *simulation) serveParent() {
 		Environment: os.Environ(),
 		Logged: func(c kernel.Caller) {
 			if s.t.Failed() {
-				s.failFrom(c, &failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"}, 0)
+				s.failFrom(c, &host.Failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"}, 0)
 			}
 		},
 	})

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/stack"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/stack"
 )
 
 // Limits on the scheduling choices that a worker reports.

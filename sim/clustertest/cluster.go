@@ -43,7 +43,7 @@ type Cluster struct {
 	// supervisor would. Otherwise both fail the test.
 	Restart time.Duration
 	// SpinLimit is the CPU time that the nodes may use at one instant of virtual time before a spin loop is reported.
-	// Zero means 3 seconds, or 20 with the race detector.
+	// Zero means 10 seconds, or 30 with the race detector.
 	SpinLimit time.Duration
 
 	// Actions lists one value of each action type outside package sim that a kept case may contain, such as

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host/kernel"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/internal/kernel"
 	"lightcone/sim/trace"
 )
 
@@ -71,8 +71,8 @@ func (s *simulation) mark(event uint64, caption string) {
 // failureMark marks where the run failed: the last response of a counterexample, or else the last event of the node at
 // fault.
 func (s *simulation) failureMark(t *trace.Trace) (trace.Mark, bool) {
-	caption, _, _ := strings.Cut(s.failure.headline(), "\n")
-	node, at := sim.NodeID(slices.Index(s.names, s.failure.Node)), s.machine.World.Now()
+	caption, _, _ := strings.Cut(s.failure.Error(), "\n")
+	node, at := sim.NodeID(slices.Index(s.names, s.failure.NodeName)), s.machine.World.Now()
 	if last := s.lastOfCounterexample(); last != nil {
 		node, at, caption = sim.NodeID(last.Client), last.Return, s.failure.Symptom
 	}

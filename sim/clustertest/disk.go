@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/simfs"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/simfs"
 )
 
 // FileSystem names a model of what a power failure (sim.Crash) can do to unsynced changes. Each model allows everything

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
+	"lightcone/internal/host/stack"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/program"
-	"lightcone/sim/internal/stack"
 )
 
 // logs holds what the nodes have written to standard output and standard error.
@@ -40,7 +40,7 @@ func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 	if from, ok := s.machine.Handler(); ok && s.cluster.nodes[node].program != nil {
 		s.reports.Read(from, text)
 	} else if _, after, found := bytes.Cut(text, []byte(program.HandlerPanic)); found {
-		s.failReported(program.HandlerPanicked(node, after))
+		s.failOnNode(program.HandlerPanicked(node, after))
 	}
 	for line := range bytes.Lines(text) {
 		if n := len(l.lines) - 1; n >= 0 && l.lines[n].node == node && !bytes.HasSuffix(l.lines[n].text, []byte("\n")) {
@@ -96,13 +96,18 @@ func (s *simulation) observers() []sim.Observer {
 	return list
 }
 
+func (s *simulation) endOfLog() (lines []string) {
+	for _, l := range s.logs.lines[max(len(s.logs.lines)-lastLogs, 0):] {
+		lines = append(lines, s.formatLog(l))
+	}
+	return lines
+}
+
 // explain adds the stacks and the end of the log to the outcome of a failed run, and writes the run's files.
 func (s *simulation) explain(o *outcome) {
 	all := s.goroutines()
 	o.Stacks = s.stacksThatMatter(all)
-	for _, l := range s.logs.lines[max(len(s.logs.lines)-lastLogs, 0):] {
-		o.Log = append(o.Log, s.formatLog(l))
-	}
+	o.Log = s.endOfLog()
 	if s.job.Files == "" {
 		return
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"lightcone/sim/internal/kernel"
+	"lightcone/internal/host/kernel"
 )
 
 // SetWorkerEnvironment adds a variable to the environment of the workers of one test.

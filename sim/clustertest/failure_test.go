@@ -25,12 +25,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host/kernel"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/clustertest"
 	"lightcone/sim/clustertest/testdata/cgo"
-	"lightcone/sim/internal/kernel"
 	"lightcone/sim/simtest/long"
 )
 
@@ -75,10 +75,10 @@ func TestFailures(t *testing.T) {
 			log.Print("last words")
 			go func() { panic(errors.New("boom")) }()
 			select {}
-		}), []string{"^seed 1: panic\n +panic: boom on solo", `goroutine on solo:\n.*TestFailures.*\n.*failure_test.go:\d+`, `0.000000s solo \| .* last words`}},
+		}), []string{"^seed 1: violation\n +panic: boom on solo", `goroutine on solo:\n.*TestFailures.*\n.*failure_test.go:\d+`, `0.000000s solo \| .* last words`}},
 		"nil pointer": {alone(func() { _ = *(*int)(nil) }), []string{"nil pointer dereference"}},
 		"fatal error": {alone(func() { new(sync.Mutex).Unlock() }), []string{"fatal error: sync: unlock of unlocked mutex", "failure_test.go"}},
-		"exit":        {alone(func() { log.Fatal("no config") }), []string{"exit status 1 on solo", "log.Fatal", "no config"}},
+		"exit":        {alone(func() { log.Fatal("no config") }), []string{"exit status 1 at failure_test.go:[0-9]+ on solo", "log.Fatal", "no config"}},
 		"handler panic": {func(c *cluster) {
 			c.Node("server", func() error {
 				return http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("boom") }))
@@ -88,7 +88,7 @@ func TestFailures(t *testing.T) {
 		"client exit under Restart": {func(c *cluster) {
 			c.Restart = time.Second
 			c.Client("solo", does(func() { os.Exit(2) }))
-		}, []string{"exit status 2 on solo"}},
+		}, []string{"exit status 2 at failure_test.go:[0-9]+ on solo"}},
 		"lock order": {func(c *cluster) {
 			c.Node("server", does(func() {
 				var a, b sync.Mutex

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
 	"lightcone/sim"
 )
 
@@ -237,7 +238,7 @@ func (s *simulation) refuse(action sim.Action) {
 	}
 	if why != "" {
 		symptom := fmt.Sprintf("the fault %q is not supported", s.named(planned.String()))
-		s.fail(&failure{Verdict: sim.Undecided, Kind: unsupported, Symptom: symptom, Detail: why, Fatal: true}, sim.Nobody)
+		s.fail(host.Unsupported.Failure(symptom, why), sim.Nobody)
 	}
 }
 

@@ -9,15 +9,19 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
+	"lightcone/internal/host/schedule"
+	"lightcone/internal/huntshard"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/internal/schedule"
 	"lightcone/sim/rerun"
 )
 
@@ -54,9 +58,11 @@ type hunted struct {
 	Test string
 	Call int
 	search.Tally
-	Stopped bool            // the last seed failed in a way that all others would repeat
-	Spent   time.Duration   `json:",omitzero"` // real time, before the hunt was interrupted
-	Differ  *rerun.Mismatch `json:",omitzero"` // the first pair of runs that differed
+	Stopped bool             // the last seed failed in a way that all others would repeat
+	Spent   time.Duration    `json:",omitzero"` // real time, before the hunt was interrupted
+	Differ  *rerun.Mismatch  `json:",omitzero"` // the first pair of runs that differed
+	Code    []huntshard.Code // that has run
+	Limits  []string         `json:",omitzero"` // the symptoms of the failures that depend on the machine
 
 	slowest time.Duration // the real time of the slowest run that failed
 }
@@ -80,18 +86,16 @@ func (s *suite) hunt(budget time.Duration) error {
 	}
 	defer stop()
 
-	// The worker's name is a hash of the test binary, so a hunt resumes only with the same code.
-	key := fmt.Sprint(filepath.Base(s.binary), s.arguments(), s.call, seeds.First, seeds.Last)
-	file := filepath.Join(filepath.Dir(s.binary), fmt.Sprintf("hunt-%016x.json", sim.Fingerprint(key)))
-	h := &hunted{}
-	if data, err := os.ReadFile(file); err == nil && json.Unmarshal(data, h) == nil {
-		s.progress("resuming after %d runs and %v", h.Runs, h.Spent.Round(time.Second))
-	} else {
-		h = &hunted{}
+	folder, err := build.Folder(fmt.Sprintf("hunt-%016x", sim.Fingerprint(fmt.Sprint(packageDir, s.arguments(), s.call))), nil)
+	if err != nil {
+		return err
 	}
+	file := filepath.Join(folder, fmt.Sprintf("seeds-%d-%d.json", seeds.First, seeds.Last))
+	h := s.resume(file)
 	began := time.Now().Add(-h.Spent)
 	save := func() error {
 		h.Spent = time.Since(began)
+		h.Code = s.builtCode()
 		return replaceFile(file, h)
 	}
 	seeds.Skip = h.Runs
@@ -139,7 +143,21 @@ func (s *suite) hunt(budget time.Duration) error {
 		return errors.Join(report, fmt.Errorf("the hunt stopped after %d runs, to report before the test times out; "+
 			"add -timeout 0, or run the same command to resume it", h.Runs))
 	}
-	return errors.Join(report, os.Remove(file))
+	return errors.Join(report, os.RemoveAll(file)) // a hunt that ran at the same time may have removed the file
+}
+
+// resume returns the state that an interrupted hunt of the same code has saved in a file, or else that of a new hunt.
+func (s *suite) resume(file string) *hunted {
+	h := &hunted{}
+	if data, err := os.ReadFile(file); err != nil || json.Unmarshal(data, h) != nil || h.Stopped {
+		return &hunted{}
+	}
+	if err := s.checkCode(h.Code); err != nil {
+		s.progress("starting the interrupted hunt again: %v", err)
+		return &hunted{}
+	}
+	s.progress("resuming after %d runs and %v", h.Runs, h.Spent.Round(time.Second))
+	return h
 }
 
 // interruptible returns a context that INT and TERM cancel.
@@ -174,9 +192,6 @@ func replaceFile(name string, v any) error {
 
 // tally runs seeds of a hunt and adds them to h. It calls progress after each.
 func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progress func()) error {
-	if h.Stopped {
-		return nil
-	}
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(huntJob(seed)), nil }
 	for tried := range s.search().Seeds(ctx, seeds) {
 		if tried.Err != nil {
@@ -196,10 +211,13 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		if o.Failure != nil {
 			h.slowest = max(h.slowest, o.elapsed)
 			if s.shard != nil { // a shard reports nothing else until it is merged
-				s.progress("seed %d failed: %s", tried.Seed, o.Failure.headline())
+				s.progress("seed %d failed: %s", tried.Seed, o.Failure.Error())
 			}
 		}
-		h.Stopped = o.Failure != nil && (o.Failure.Kind == invalid || o.Failure.Kind == unsupported)
+		if o.Failure.DependsOnMachine() && !slices.Contains(h.Limits, o.symptom()) {
+			h.Limits = append(h.Limits, o.symptom())
+		}
+		h.Stopped = o.Failure != nil && slices.Contains([]host.Kind{host.Invalid, host.Unsupported, host.Lost}, o.Failure.Kind)
 		progress()
 		if h.Stopped {
 			break
@@ -207,6 +225,9 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 	}
 	return nil
 }
+
+// passedLater explains a failure that depends on the machine, and has not recurred.
+const passedLater = "another run of the seed passed, so the machine was short of resources, or the run is close to Cluster.SpinLimit"
 
 // conclude minimizes one failure of each group, and returns the worst verdict and the reports.
 func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
@@ -229,6 +250,11 @@ func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
 		}
 		j := huntJob(g.Simplest)
 		o := s.launch(context.WithoutCancel(ctx), j)
+		if o.Failure == nil && slices.Contains(h.Limits, g.Symptom) {
+			worst = max(worst, sim.Undecided)
+			reports = append(reports, fmt.Errorf("seed %d: %v%s", j.Seed, sim.Undecided, indent(g.Symptom+"\n"+passedLater)))
+			continue
+		}
 		if o.Failure == nil {
 			reports = append(reports, nondeterministic(&rerun.Mismatch{Seed: j.Seed, One: "fails: " + g.Symptom, Other: o.ending()}))
 			continue

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/host/kernel"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
 )
 
 // crash is a node's last crash. What it did to the node's files is known only once the node restarts.

@@ -7,10 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/program"
 )
 
 // The functions in this file are for the goroutines of nodes.
@@ -74,7 +75,7 @@ func Fail(invariant, format string, args ...any) {
 func Within(d time.Duration, name string, f func()) {
 	caller := onHost("Within", func(_ *simulation, c kernel.Caller) uintptr { return uintptr(c.Goroutine()) })
 	defer time.AfterFunc(d, func() {
-		late := &failure{Verdict: sim.Liveness, Symptom: name + " did not return", Detail: fmt.Sprint("still blocked after ", d), Blocked: true}
+		late := &host.Failure{Verdict: sim.Liveness, Symptom: name + " did not return", Detail: fmt.Sprint("still blocked after ", d), Blocked: true}
 		onHost("Within", func(s *simulation, c kernel.Caller) uintptr {
 			s.failFrom(c, late, uint64(caller))
 			return 0

@@ -141,7 +141,7 @@ func TestProgramThatExitsIsRestartedOnlyOnRequest(t *testing.T) {
 		passes(t, 1, setup(time.Second))
 	})
 	t.Run("no restart", func(t *testing.T) {
-		fails(t, 1, setup(0), "exit status 3 on db")
+		fails(t, 1, setup(0), "exit status 3 at main.go:[0-9]+ on db")
 	})
 }
 
@@ -250,7 +250,7 @@ func TestFailuresOfAProgramAreExplained(t *testing.T) {
 		args []string
 		want string
 	}{
-		"exit":      {[]string{"fatal"}, `(?s)exit status 1 on actor: at main.go:\d+.*main\.main.*about to fail.*no configuration`},
+		"exit":      {[]string{"fatal"}, `(?s)exit status 1 at main.go:\d+ on actor.*main\.main.*about to fail.*no configuration`},
 		"panic":     {[]string{"panic"}, `(?s)panic: broken on actor.*main\.main\.func1`},
 		"fatal":     {[]string{"recurse"}, `(?s)fatal error: stack overflow on actor.*main\.recurse`},
 		"spin":      {[]string{"spin"}, `(?s)virtual time cannot advance.*main\.main`},

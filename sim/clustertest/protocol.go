@@ -7,15 +7,17 @@ import (
 	"time"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
+	"lightcone/internal/host/schedule"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/internal/overlay"
-	"lightcone/sim/internal/schedule"
 )
 
-// The test process starts one worker process per run. It passes a job in the environment, and the worker answers with
+// The test process starts one worker process per run. It passes a job on standard input, and the worker answers with
 // JSON messages on file descriptor 3.
 
+// jobVariable holds the job of a process that has no input, or "-".
 const jobVariable = "LIGHTCONE_JOB"
 
 // job tells a worker what to run.
@@ -30,8 +32,8 @@ type job struct {
 	Resample *branch `json:",omitzero"`
 	File     string  `json:"-"` // the repro or kept case that the job was read from, if any
 
-	Node     *sim.NodeID `json:",omitzero"` // the process is a child of a worker, and runs only this node
-	Binaries []binary    `json:",omitzero"` // the programs that have been built
+	Node     *sim.NodeID    `json:",omitzero"` // the process is a child of a worker, and runs only this node
+	Binaries []builtProgram `json:",omitzero"` // the programs that have been built
 
 	MaxEvents uint64 `json:",omitzero"` // give up once the run has more events; 0 means no limit
 
@@ -87,6 +89,7 @@ func (j *job) exceeds(events uint64) bool { return j.MaxEvents > 0 && events > j
 
 // message is one line from a worker. Faults and events are sent as they happen, so that they survive a fatal error.
 type message struct {
+	Standard string    `json:",omitzero"` // the worker's kernel.StandardFolder
 	Fault    *injected `json:",omitzero"`
 	Addition *addition `json:",omitzero"`
 	Event    string    `json:",omitzero"`
@@ -115,12 +118,13 @@ type addition struct {
 
 // outcome is the result of a run.
 type outcome struct {
-	Seed    uint64
-	Digest  uint64
-	Events  uint64
-	Now     sim.Time
-	Failure *failure
-	Reached map[string]bool // for each Sometimes property, whether it held
+	Seed        uint64
+	Digest      uint64
+	EventDigest uint64 // see kernel.Machine.EventDigest
+	Events      uint64
+	Now         sim.Time
+	Failure     *host.Failure
+	Reached     map[string]bool // for each Sometimes property, whether it held
 
 	FailedAt  sim.Time // when the failure was evident
 	Restarted bool     // a node that shares the worker's process had restarted by the end of the run
@@ -142,37 +146,15 @@ type outcome struct {
 	Probed      bool     // the worker of job.Probe reached the call
 
 	// Needs lists the programs that the job lacks. If there are any, nothing has run.
-	Needs []overlay.Source `json:",omitzero"`
+	Needs []build.Source `json:",omitzero"`
 
 	Faults []injected    `json:"-"`
 	Trace  []string      `json:"-"` // with job.Verbose
 	cpu    time.Duration // used by the worker process
 
 	elapsed time.Duration // real time
+	output  string        // what the worker wrote to its real standard output and error
 }
-
-// failure says how a run failed.
-type failure struct {
-	Verdict sim.Verdict
-	Kind    string // a more precise name for the verdict, or ""
-	Symptom string // equal for runs that fail in the same way
-	Detail  string
-	Node    string
-	// Fatal marks a failure that other seeds would only repeat, or that is too slow to minimize.
-	Fatal   bool
-	Blocked bool // the goroutines at fault wait for others
-
-	goroutines []uint64 // the goroutines at fault
-}
-
-// The kinds of failure.
-const (
-	deadlock    = "deadlock"
-	dataRace    = "data race"
-	spinning    = "spin loop"
-	unsupported = "unsupported"
-	invalid     = "invalid test"
-)
 
 // symptom returns a key that is equal for runs that fail in the same way, or "" if the run passed.
 func (o *outcome) symptom() string {
@@ -190,21 +172,6 @@ func (o *outcome) whyNotStorable() string {
 		}
 	}
 	return ""
-}
-
-// label returns the verdict as a report names it.
-func (f *failure) label() string { return cmp.Or(f.Kind, f.Verdict.String()) }
-
-// headline describes a failure in a line, or in a few if its detail has them.
-func (f *failure) headline() string {
-	text := f.Symptom
-	if f.Node != "" {
-		text += " on " + f.Node
-	}
-	if f.Detail != "" {
-		text += ": " + f.Detail
-	}
-	return text
 }
 
 // where describes the point at which a run ended.

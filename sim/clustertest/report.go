@@ -11,10 +11,11 @@ import (
 	"strings"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/release"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/rerun"
 	"lightcone/sim/shrink"
 )
 
@@ -45,8 +46,8 @@ type finding struct {
 // report minimizes a failure, writes its files, and returns its summary as an error. If the context is canceled, it reports
 // the best result so far.
 func (s *suite) report(ctx context.Context, j job, first *outcome, e effort) error {
-	if first.Failure.Kind == invalid {
-		return errors.New(strings.TrimSpace("clustertest: " + first.Failure.headline() + indent(first.Stacks)))
+	if first.Failure.Kind == host.Invalid {
+		return errors.New(strings.TrimSpace("clustertest: " + first.Failure.Error() + indent(first.Stacks)))
 	}
 	j.Verbose = false
 	f := &finding{job: j, outcome: first}
@@ -65,10 +66,10 @@ func (s *suite) report(ctx context.Context, j job, first *outcome, e effort) err
 	}
 	ctx = context.WithoutCancel(ctx)
 	shown := s.launch(ctx, j)
-	if !f.outcome.same(shown) {
+	if f.outcome.contradicts(shown) {
 		return nondeterministic(s.locate(ctx, j, f.outcome, shown))
 	}
-	if shown.Failure != nil { // the race detector may have missed the race this time
+	if shown.symptom() == f.outcome.symptom() { // a race or a limit may not have shown this time
 		f.outcome = shown
 	}
 	summary := f.summary()
@@ -131,7 +132,7 @@ func editable(f *finding) search.Trial {
 // summary returns the summary of a finding, without the lines that point to its files.
 func (f *finding) summary() search.Summary {
 	o := f.outcome
-	summary := search.Summary{Failure: fmt.Sprintf("seed %d: %s\n%s", o.Seed, o.Failure.label(), o.Failure.headline())}
+	summary := search.Summary{Failure: fmt.Sprintf("seed %d: %s\n%s", o.Seed, o.Failure.Label(), o.Failure.Error())}
 	if o.Events > 0 {
 		summary.Failure += "\n" + o.where()
 	}
@@ -235,6 +236,8 @@ func (s *suite) reproOf(f *finding) harness.Kept {
 	}
 	k := harness.Kept{Test: s.name, Call: s.call, Symptom: f.outcome.symptom(), Seed: j.Seed, Faults: j.Faults}
 	k.Kernel = kernel.Version
+	k.Version = release.Version
+	k.Code, _ = json.Marshal(s.builtCode()) // it holds only strings
 	k.Digest = fmt.Sprintf("%016x", f.outcome.Digest)
 	k.Run, _ = json.Marshal(j.variation) // it holds only numbers and strings
 	return k
@@ -249,10 +252,11 @@ func keep(repro harness.Kept, o *outcome) string {
 	if string(repro.Run) == "{}" {
 		repro.Run = nil
 	}
-	if err := repro.Write(repro.Path()); err != nil {
+	name, err := repro.Keep()
+	if err != nil {
 		return fmt.Sprint("no: ", err)
 	}
-	return repro.Path()
+	return name
 }
 
 // indent starts each line of a text on a new, indented line.
@@ -261,24 +265,4 @@ func indent(text string) string {
 		return ""
 	}
 	return "\n    " + strings.ReplaceAll(text, "\n", "\n    ")
-}
-
-// errNondeterminism is wrapped by the report of two runs that differ.
-var errNondeterminism = errors.New(sim.Nondeterminism.String())
-
-// nondeterministic returns the report for a *rerun.Mismatch. It returns any other error as it is.
-func nondeterministic(err error) error {
-	m, ok := errors.AsType[*rerun.Mismatch](err)
-	if !ok {
-		return err
-	}
-	return fmt.Errorf(`seed %d: %w
-    two runs of this seed differ
-    one run:   %s
-    the other: %s
-    Likely causes:
-      - input from outside the nodes: a real file, the environment, or the clock before Run
-      - an address that is sent, compared or hashed
-      - memory statistics
-      - a goroutine that was started outside the nodes`, m.Seed, errNondeterminism, m.One, m.Other)
 }

@@ -10,8 +10,9 @@ import (
 	"sync"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/huntshard"
 	"lightcone/internal/quote"
-	"lightcone/sim/internal/kernel"
 )
 
 // readJob reads a repro or a kept case.
@@ -97,6 +98,18 @@ func (s *suite) otherKernel(k harness.Kept) string {
 		"%s\nand then delete the old file", max(k.Kernel, 1), kernel.Version, s.searchAgain(k))
 }
 
+// whatChanged says why the run of a repro may differ from the saved one.
+func (s *suite) whatChanged(k harness.Kept) string {
+	var recorded []huntshard.Code
+	if json.Unmarshal(k.Code, &recorded) != nil {
+		return "the code or the Go release has changed"
+	}
+	if err := s.checkCode(recorded); err != nil {
+		return err.Error()
+	}
+	return "the code is the same, so the test's flags, environment or files have changed, or it is nondeterministic"
+}
+
 // searchAgain says how to find the failure of a case whose run has changed.
 func (s *suite) searchAgain(k harness.Kept) string {
 	return fmt.Sprintf("the bug may still be there (%s); to find it again and keep it, run\n    %s",
@@ -109,14 +122,14 @@ func (s *suite) notice(text string) {
 	fmt.Printf("%s: %s%s\n", s.name, first, indent(rest))
 }
 
-// probes remembers, for each launcher, whether its test reaches its call to Run. The values have the type func() bool.
+// probes remembers, for each call to Run, whether its test reaches it. The values have the type func() bool.
 var probes sync.Map
 
 // checkOwner returns an error unless this process will reach the call to Run that a repro belongs to. Package testing has
 // no hook after the last test, so every other call must know this before it passes.
 func (s *suite) checkOwner(k harness.Kept) error {
-	owner := launcher{binary: s.binary, name: k.Test, call: k.Call}
-	reached, _ := probes.LoadOrStore(owner, sync.OnceValue(func() bool {
+	owner := launcher{binary: s.binary, name: k.Test, call: k.Call, programs: &programs{}}
+	reached, _ := probes.LoadOrStore(fmt.Sprint(k.Call, " ", k.Test), sync.OnceValue(func() bool {
 		return owner.launch(context.Background(), job{Probe: true}).Probed
 	}))
 	if !reached.(func() bool)() {
@@ -156,8 +169,12 @@ func (s *suite) replayRepro(file string) error {
 	o := s.launch(context.Background(), j)
 	s.logTrace(o)
 	var changed string
-	if digest := fmt.Sprintf("%016x", o.Digest); k.Digest != "" && k.Digest != digest {
-		changed = fmt.Sprintf("the run differs from the saved one, whose digest is %s: the code or the Go release has changed", k.Digest)
+	digest := o.Digest
+	if k.Version == "" { // lightcone 0.4 or earlier saved it
+		digest = o.EventDigest
+	}
+	if k.Digest != "" && k.Digest != fmt.Sprintf("%016x", digest) {
+		changed = fmt.Sprintf("the run differs from the saved one, whose digest is %s: %s", k.Digest, s.whatChanged(k))
 		if o.symptom() != k.Symptom {
 			changed += "\n" + s.searchAgain(k)
 		}

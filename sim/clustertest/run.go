@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host/kernel"
 	"lightcone/internal/huntshard"
 	"lightcone/internal/search"
-	"lightcone/sim/internal/kernel"
 )
 
 var (
@@ -76,7 +76,7 @@ func (s *suite) outputDir() string {
 		dir = filepath.Join(s.shard.Out, filepath.Base(dir))
 	}
 	if s.call > 0 {
-		dir += fmt.Sprint("-", s.call+1)
+		dir += fmt.Sprint(".", s.call+1)
 	}
 	return dir
 }
@@ -100,23 +100,33 @@ func newSuite(t testing.TB, setup func(*Cluster)) (*suite, error) {
 		}
 		return nil, nil
 	}
-	s := &suite{t: t, launcher: launcher{name: t.Name(), call: call}}
-	var flagErr, faultsErr, shardErr, err error
+	s := &suite{t: t, launcher: launcher{name: t.Name(), call: call, programs: &programs{}}}
+	var flagErr, faultsErr, shardErr error
 	s.request, flagErr = harness.ReadFlags()
 	s.only, faultsErr = parseFaults(*faultsFlag)
 	s.shard, shardErr = shardRequest()
 	if err := errors.Join(flagErr, faultsErr, shardErr, s.checkFlags()); err != nil {
 		return nil, err
 	}
-	switch {
-	case s.shard != nil && !s.shard.Build:
+	if s.shard != nil && !s.shard.Build {
 		s.binary = s.shard.Worker
-	case *debugFlag:
-		s.binary, err = debugBinary()
-	default:
-		s.binary, err = workerBinary()
+		if len(s.shard.Code) > 0 {
+			s.code = s.shard.Code[0].Code // the command has checked the worker's hash
+		}
+		return s, nil
 	}
-	return s, err
+	binary := workerBinary
+	if *debugFlag {
+		binary = debugBinary
+	}
+	worker, err := binary()
+	if err != nil {
+		return nil, err
+	}
+	s.binary = worker.Path
+	s.code = worker.Code
+	t.Cleanup(func() { s.guardTestCache(worker.Inputs) })
+	return s, nil
 }
 
 // ownJob returns the job of this worker process.
@@ -214,7 +224,7 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 			return s.report(ctx, s.job(o.Seed), o, describeOnly)
 		}
 		if *surveyFlag {
-			s.progress("seed %d failed: %s", o.Seed, o.Failure.headline())
+			s.progress("seed %d failed: %s", o.Seed, o.Failure.Error())
 		}
 		if tally.Groups[0].Simplest == o.Seed {
 			simplest = o
@@ -239,10 +249,10 @@ func (s *suite) logTrace(o *outcome) {
 // debugCommand returns the instructions for replaying a run under a debugger. They are an error, because the test has
 // not run.
 func (s *suite) debugCommand(j job) error {
-	s.launch(context.Background(), job{Seed: j.Seed, MaxEvents: 1}) // builds the cluster's programs
+	s.buildPrograms(j.Seed)
 	j.Manual = true
 	return fmt.Errorf("not run because of -sim.debug; to replay seed %d under Delve, run:\n    cd %s && env %s dlv exec %s -- %s",
-		j.Seed, shellWords(packageDir), shellWords(s.environment(j)...), shellWords(s.binary), shellWords(s.arguments()...))
+		j.Seed, shellWords(packageDir), shellWords(environment(string(s.encode(j)))...), shellWords(s.binary), shellWords(s.arguments()...))
 }
 
 // shellWords quotes words for a POSIX shell.

@@ -359,3 +359,21 @@ func TestCommonMainFunctionIdioms(t *testing.T) {
 		require.Equal(t, "through a pipe", string(must(io.ReadAll(r))))
 	}))
 }
+
+func TestTimerThatFiredUnwatchedSendsVirtualTime(t *testing.T) {
+	passes(t, 2, alone(func() {
+		due := time.Now().Add(time.Second)
+		after := time.After(time.Second)
+		ticker := time.NewTicker(time.Second)
+		selected := time.NewTimer(time.Second)
+		time.Sleep(3 * time.Second)
+		require.WithinDuration(t, due, <-after, 0)
+		require.WithinDuration(t, due, <-ticker.C, 0)
+		select {
+		case now := <-selected.C:
+			require.WithinDuration(t, due, now, 0)
+		case <-time.After(time.Hour):
+			t.Error("the timer has not fired")
+		}
+	}))
+}

@@ -4,10 +4,12 @@ import (
 	"context"
 	"slices"
 
+	"lightcone/internal/host/minimize"
+	"lightcone/internal/host/schedule"
 	"lightcone/internal/search"
 )
 
-// mostScripted is the number of scheduling choices, and of decisions, up to which shrinkScript tries to remove each.
+// mostScripted is the number of scheduling choices, and of decisions, up to which shrinkScript tries to remove some.
 const mostScripted = 64
 
 // shrinkScript removes more scheduling choices from a minimized finding. Without one choice, a strategy makes other
@@ -23,38 +25,37 @@ func (s *suite) shrinkScript(ctx context.Context, f *finding) {
 	recording := f.job
 	recording.ListDecisions = true
 	script := s.launch(ctx, recording).Decisions
-	if len(script) > mostScripted {
+	if len(script) == 0 || len(script) > mostScripted {
 		return
 	}
-	symptom := f.outcome.symptom()
-	for removed := true; removed; {
-		removed = false
-		for i := len(script) - 1; i >= 0 && f.minimized.Runs < f.minimized.Budget; i-- {
-			if script[i].Delay > 0 {
-				continue
-			}
-			shorter := slices.Delete(slices.Clone(script), i, i+1)
-			t := best.Trial
-			scripted := settingsOf(t)
-			scripted.base.Script = shorter
-			t.Settings = scripted
-			t.Choices = nil
-			o, err := s.Run(ctx, t)
-			if err != nil {
-				return // the context is canceled
-			}
-			f.minimized.Runs++
-			if !o.Shows(symptom) || o.FailedAt != best.Outcome.FailedAt {
-				continue
-			}
-			script = shorter
-			removed = true
-			if left := search.SizeOf(o).Choices; left < choices {
-				choices = left
-				f.minimized.Best = search.Run{Trial: t, Outcome: o}
-				f.job = jobOf(t)
-				f.outcome = outcomeOf(o)
-			}
+	trial := func(script schedule.Decisions) search.Trial {
+		t := best.Trial
+		scripted := settingsOf(t)
+		scripted.base.Script = script
+		t.Settings = scripted
+		t.Choices = nil
+		return t
+	}
+	recurs := func(o *search.Outcome) bool {
+		return o.Shows(best.Outcome.Symptom) && o.FailedAt == best.Outcome.FailedAt
+	}
+	k := minimize.Shrinker{Best: script, Runs: f.minimized.Runs, Budget: f.minimized.Budget}
+	k.Fails = func(ctx context.Context, shorter schedule.Decisions) (uint64, bool) {
+		if !slices.Equal(shorter.Delays(), script.Delays()) {
+			return 0, false
 		}
+		o, err := s.Run(ctx, trial(shorter))
+		if err != nil { // the context is canceled
+			return 0, false
+		}
+		return o.Digest, recurs(o)
+	}
+	k.Shrink(ctx)
+	f.minimized.Runs = k.Runs
+	t := trial(k.Best)
+	if o, err := s.Run(ctx, t); err == nil && recurs(o) && search.SizeOf(o).Choices < choices {
+		f.minimized.Best = search.Run{Trial: t, Outcome: o}
+		f.job = jobOf(t)
+		f.outcome = outcomeOf(o)
 	}
 }

@@ -31,24 +31,48 @@ func (s *suite) runShard(r *huntshard.Request) error {
 	s.t.Helper()
 	switch {
 	case r.Build:
-		binary, err := os.ReadFile(s.binary)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(r.Worker, binary, 0o755)
+		return s.buildShard(r)
 	case r.Record != "":
 		return s.record(r)
 	}
 	verdict, report := s.merge(r.Merge)
-	return errors.Join(report, appendLine(r.Merged, huntshard.Result{Test: s.name, Verdict: verdict}))
+	result := huntshard.Result{Test: s.name, Verdict: verdict, Refused: errors.Is(report, errOtherCode)}
+	return errors.Join(report, appendLine(r.Merged, result))
+}
+
+// buildShard saves the worker, and the identity of all code.
+func (s *suite) buildShard(r *huntshard.Request) error {
+	binary, err := os.ReadFile(s.binary)
+	if err == nil {
+		err = os.WriteFile(r.Worker, binary, 0o755)
+	}
+	if err != nil || r.Built == "" {
+		return err
+	}
+	s.buildPrograms(1)
+	return appendLine(r.Built, s.builtCode())
+}
+
+var errOtherCode = errors.New("restore the code that was planned, or plan the hunt again in a new directory")
+
+// requireCode returns an error if this machine has other code than the plan or a shard.
+func (s *suite) requireCode(recorded []huntshard.Code) error {
+	if err := s.checkCode(recorded); err != nil {
+		return fmt.Errorf("%w; %w", err, errOtherCode)
+	}
+	return nil
 }
 
 // record runs a range of a hunt's seeds, and appends their tally to a file.
 func (s *suite) record(r *huntshard.Request) error {
+	if err := s.requireCode(r.Code); err != nil {
+		return err
+	}
 	h := &hunted{Test: s.name, Call: s.call}
 	if err := s.tally(context.Background(), search.Seeds{First: 1, Skip: r.First - 1, Last: r.Last}, h, func() {}); err != nil {
 		return err
 	}
+	h.Code = s.builtCode()
 	return appendLine(r.Record, h)
 }
 
@@ -77,6 +101,10 @@ func (s *suite) merge(file string) (sim.Verdict, error) {
 		if part.Test != s.name || part.Call != s.call {
 			continue
 		}
+		if err := s.requireCode(part.Code); err != nil {
+			return sim.Undecided, err
+		}
+		all.Limits = append(all.Limits, part.Limits...)
 		all.Append(&part.Tally)
 		all.Stopped = part.Stopped
 		if all.Differ == nil {

@@ -9,10 +9,11 @@ import (
 	"testing"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/program"
 	"lightcone/sim/trace"
 )
 
@@ -47,7 +48,7 @@ type simulation struct {
 	truncated bool          // job.Until ended the run
 	cutShort  bool          // a failure ended the run
 	witness   *check.Witness
-	failure   *failure
+	failure   *host.Failure
 	prepared  atomic.Bool // setup has returned, and the machine exists
 	checking  atomic.Bool // the events are over, and the final checks are running
 }
@@ -97,7 +98,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 	if c.Disk == nil {
 		cfg.World.Disk = defaultDisk
 	}
-	s.reports.Fail = s.failReported
+	s.reports.Fail = s.failOnNode
 	cfg.Hit = s.reportHit
 	for _, n := range c.nodes {
 		cfg.Programs = append(cfg.Programs, kernel.Program{Name: n.name, Main: func() { runMain(n) }, Once: n.client})
@@ -180,7 +181,7 @@ func (s *simulation) mainFailed(id sim.NodeID, reason string) (restarts bool) {
 	case s.cluster.Restart > 0 && !s.cluster.nodes[id].client:
 		s.log(id, s.machine.World.Now(), []byte(reason+"\n"))
 	default:
-		s.fail(&failure{Verdict: sim.Violation, Symptom: "main returned an error", Detail: reason}, id)
+		s.fail(&host.Failure{Verdict: sim.Violation, Symptom: "main returned an error", Detail: reason}, id)
 		return false
 	}
 	return true
@@ -193,15 +194,16 @@ func (s *simulation) finished(c kernel.Caller) {
 }
 
 // fail ends the run, unless it has already failed.
-func (s *simulation) fail(f *failure, node sim.NodeID, goroutines ...uint64) {
+func (s *simulation) fail(f *host.Failure, node sim.NodeID) {
 	if s.failure != nil {
 		return
 	}
-	s.failure, f.goroutines = f, goroutines
+	s.failure = f
+	f.Node = node
 	if node != sim.Nobody {
-		f.Node = s.names[node]
+		f.NodeName = s.names[node]
 	}
-	s.machine.Fail(kernel.Failure{})
+	s.machine.Fail(f)
 }
 
 // run executes the run and decides its verdict.
@@ -246,7 +248,9 @@ func (s *simulation) run() {
 // outcome describes the finished run.
 func (s *simulation) outcome() *outcome {
 	r := s.machine.World.Result()
-	o := &outcome{Seed: s.job.Seed, Digest: s.machine.Digest(), Events: r.Events, Now: r.Now, Failure: s.failure, Reached: map[string]bool{}}
+	o := &outcome{Seed: s.job.Seed, Events: r.Events, Now: r.Now, Failure: s.failure, Reached: map[string]bool{}}
+	o.Digest = s.machine.Digest(s.failure)
+	o.EventDigest = s.machine.EventDigest()
 	for _, p := range r.Properties {
 		if p.Mode == sim.Sometimes {
 			o.Reached[p.Name] = p.Verdict == sim.Pass
@@ -271,6 +275,8 @@ func (s *simulation) outcome() *outcome {
 	o.Critical = s.timeline.critical()
 	if s.failure != nil && (s.job.Files != "" || s.job.Manual) {
 		s.explain(o)
+	} else {
+		o.Log = s.endOfLog()
 	}
 	return o
 }

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
+	"lightcone/internal/host/stack"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/program"
-	"lightcone/sim/internal/stack"
 )
 
 // allStacks returns every goroutine of the process.
@@ -66,7 +67,7 @@ func (s *simulation) rank(g stack.Goroutine) int {
 		return rankLock
 	case handlesRequest(g) || strings.HasPrefix(g.State, "chan send"):
 		return rankStuck
-	case s.names[g.Node] != s.failure.Node && s.failure.Kind != deadlock:
+	case s.names[g.Node] != s.failure.NodeName && s.failure.Kind != host.Deadlock:
 		return rankUnrelated
 	case g.State == "IO wait" || g.State == "sleep":
 		return rankReading
@@ -82,7 +83,7 @@ func (s *simulation) stacksThatMatter(all []stack.Goroutine) string {
 	idle := 0
 	for _, g := range all {
 		switch {
-		case slices.Contains(s.failure.goroutines, g.ID) && (s.failure.Node == "" || s.failure.Node == s.names[g.Node]):
+		case s.failure.Goroutine == g.ID && (s.failure.NodeName == "" || s.failure.NodeName == s.names[g.Node]):
 			state := ""
 			if s.failure.Blocked {
 				state = " [" + g.State + "]"

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/host/kernel"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
 )
 
 // The random streams of a hunt.

@@ -3,15 +3,12 @@ package clustertest
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/rerun"
 )
 
 // This file adapts the worker processes to package search.
@@ -193,74 +190,3 @@ func (s *suite) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 }
 
 func outcomeOf(o *search.Outcome) *outcome { return o.Detail.(*outcome) }
-
-// Repeat implements search.Repeater.
-func (s *suite) Repeat(ctx context.Context, t search.Trial, first *search.Outcome, times int) error {
-	o, j := outcomeOf(first), jobOf(t)
-	if o.Failure != nil && o.Failure.Fatal {
-		return nil
-	}
-	j.Verbose = false
-	for range times {
-		if again := s.launch(ctx, j); !o.same(again) && ctx.Err() == nil {
-			return s.locate(ctx, j, o, again)
-		}
-	}
-	return ctx.Err()
-}
-
-// same reports whether two runs were identical. The race detector may miss a race that it has reported before.
-func (o *outcome) same(other *outcome) bool {
-	return o.Digest == other.Digest && (o.symptom() == other.symptom() || o.symptom() == dataRace || other.symptom() == dataRace)
-}
-
-func (o *outcome) spun() bool { return o.Failure != nil && o.Failure.Kind == spinning }
-
-// locateTries is the number of reruns that look for the first differing event.
-const locateTries = 6
-
-// locate describes how two runs of a job differed, with the first differing event if reruns reveal it.
-func (s *suite) locate(ctx context.Context, j job, one, other *outcome) *rerun.Mismatch {
-	m := &rerun.Mismatch{Seed: j.Seed, One: one.ending(), Other: other.ending()}
-	if one.spun() != other.spun() { // the limit is in CPU time, so the runs need not differ in any event
-		m.Other += "; the run is close to Cluster.SpinLimit, so raise that"
-		return m
-	}
-	j.Verbose = true
-	j.Files = ""
-	first := s.launch(ctx, j).Trace
-	for range locateTries {
-		if one, other, found := firstDifference(first, s.launch(ctx, j).Trace); found {
-			m.One = one
-			m.Other = other
-			break
-		}
-	}
-	return m
-}
-
-var (
-	logged  = regexp.MustCompile(`^ *\S+ \S+ \| `) // a line of formatLog
-	address = regexp.MustCompile(`0x[0-9a-f]{6,}`)
-)
-
-// firstDifference returns the lines at which two traces part. Addresses differ between any two runs, and what a node logs
-// cannot change a run, so they are blamed only if nothing else differs. A logged address is never blamed.
-func firstDifference(a, b []string) (one, other string, found bool) {
-	events := func(trace []string) []string { return slices.DeleteFunc(slices.Clone(trace), logged.MatchString) }
-	masked := func(line string) string { return address.ReplaceAllString(line, "0x") }
-	exact := func(line string) string { return line }
-	for _, view := range []struct {
-		a, b []string
-		key  func(string) string
-	}{{events(a), events(b), masked}, {events(a), events(b), exact}, {a, b, masked}} {
-		left := append(slices.Clip(view.a), "has ended")
-		right := append(slices.Clip(view.b), "has ended")
-		for i := range min(len(left), len(right)) {
-			if view.key(left[i]) != view.key(right[i]) {
-				return strings.TrimSpace(left[i]), strings.TrimSpace(right[i]), true
-			}
-		}
-	}
-	return "", "", false
-}

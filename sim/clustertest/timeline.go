@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
+	"lightcone/internal/host/kernel"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
 	"lightcone/sim/trace"
 )
 

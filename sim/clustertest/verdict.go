@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
+	"lightcone/internal/host/program"
+	"lightcone/internal/host/stack"
 	"lightcone/sim"
 	"lightcone/sim/check"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/program"
-	"lightcone/sim/internal/stack"
 )
 
 const testFailed = "the test failed"
@@ -20,7 +20,7 @@ const testFailed = "the test failed"
 // checkTest fails the run if a node or a check has called t.Error or t.Fatal.
 func (s *simulation) checkTest() {
 	if s.t.Failed() {
-		s.fail(&failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"}, sim.Nobody)
+		s.fail(&host.Failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"}, sim.Nobody)
 	}
 }
 
@@ -34,28 +34,22 @@ func (s *simulation) checkPrograms() {
 	if k.Node != sim.Nobody && s.cluster.nodes[k.Node].isChild() {
 		goroutines = program.Goroutines(s.machine, k.Node)
 	}
-	described := program.Describe(k, goroutines)
-	f := failureOf(described)
-	f.Kind = string(k.Kind)
-	if k.Kind == kernel.Unsupported && slices.ContainsFunc(goroutines, func(g stack.Goroutine) bool {
+	f := withAdvice(program.Describe(k, goroutines))
+	if k.Kind == host.Unsupported && slices.ContainsFunc(goroutines, func(g stack.Goroutine) bool {
 		return g.ID == k.Goroutine && g.Calls("net/http.(*Transport).CloseIdleConnections")
 	}) {
 		f.Symptom = "CloseIdleConnections was called on an http.Transport that nodes share"
 		f.Detail = "give the node its own, such as &http.Client{Transport: &http.Transport{}}"
 	}
-	if k.Kind == kernel.DataRace {
+	if k.Kind == host.DataRace {
 		dump, _ := s.machine.Stacks(k.Node)
 		fmt.Fprint(os.Stderr, dump) // where the test process looks for the race detector's reports
 	}
-	s.fail(f, k.Node, described.Goroutine)
+	s.fail(f, f.Node)
 }
 
-func failureOf(f program.Failure) *failure {
-	return &failure{Verdict: f.Verdict, Symptom: f.Symptom, Detail: f.Detail, Fatal: f.Fatal}
-}
-
-// failReported ends the run because of what a node has reported or logged.
-func (s *simulation) failReported(f program.Failure) { s.fail(failureOf(f), f.Node, f.Goroutine) }
+// failOnNode ends the run with a failure that names its node.
+func (s *simulation) failOnNode(f *host.Failure) { s.fail(f, f.Node) }
 
 // checkWorld reports violated properties and the engine's own errors.
 func (s *simulation) checkWorld() {
@@ -64,7 +58,7 @@ func (s *simulation) checkWorld() {
 	if !failed || s.truncated && r.Verdict == sim.Liveness {
 		return
 	}
-	f := &failure{Verdict: r.Verdict, Symptom: e.What, Detail: e.Stack}
+	f := &host.Failure{Verdict: r.Verdict, Symptom: e.What, Detail: e.Stack}
 	if i := slices.IndexFunc(r.Properties, func(p sim.PropertyResult) bool { return p.Verdict == r.Verdict }); i >= 0 {
 		f.Symptom, f.Detail = harness.PropertyFailure(r.Properties[i]), r.Properties[i].Detail
 	}
@@ -79,7 +73,7 @@ func (s *simulation) checkProgress() {
 		if !n.client || s.returned[i] {
 			continue
 		}
-		id, f := sim.NodeID(i), &failure{Verdict: sim.Liveness, Symptom: "a client did not return", Blocked: true}
+		id, f := sim.NodeID(i), &host.Failure{Verdict: sim.Liveness, Symptom: "a client did not return", Blocked: true}
 		switch {
 		case !w.View().Up(id) || w.View().Paused(id):
 			f.Detail = "a fault stopped it for good"
@@ -88,7 +82,7 @@ func (s *simulation) checkProgress() {
 		default:
 			f.Detail = fmt.Sprintf("still running after %v (Cluster.Duration)", s.cluster.end())
 		}
-		s.fail(f, id, s.mains[i])
+		s.failOnNode(f.On(id, s.mains[i]))
 	}
 	if s.failure == nil && idle {
 		s.checkDeadlock()
@@ -103,19 +97,19 @@ func (s *simulation) checkDeadlock() {
 		listens := slices.ContainsFunc(all, func(o stack.Goroutine) bool { return o.Node == g.Node && o.State == "IO wait" })
 		blockedMain := g.ID == s.mains[g.Node] && !listens && g.State != "select (no cases)"
 		if !s.machine.World.View().Paused(g.Node) && (g.WaitsForLock() || blockedMain) {
-			s.fail(deadlocked(), g.Node, g.ID)
+			s.failOnNode(deadlocked().On(g.Node, g.ID))
 		}
 	}
 }
 
-func deadlocked() *failure {
-	return &failure{Verdict: sim.Liveness, Kind: deadlock, Symptom: deadlock, Detail: "all goroutines are blocked, and no timer or message is pending", Blocked: true}
+func deadlocked() *host.Failure {
+	return host.Deadlock.Failure("deadlock", "all goroutines are blocked, and no timer or message is pending")
 }
 
 func (s *simulation) checkFinals() {
 	for _, f := range s.cluster.finals {
 		if err := f.check(); err != nil {
-			s.fail(&failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("final check %q failed", f.name), Detail: err.Error()}, sim.Nobody)
+			s.fail(&host.Failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("final check %q failed", f.name), Detail: err.Error()}, sim.Nobody)
 		}
 	}
 	s.checkTest()
@@ -126,7 +120,7 @@ func (s *simulation) checkHistory() {
 		return
 	}
 	if len(s.cluster.checks) > 0 && len(s.reports.History) == 0 {
-		s.fail(&failure{Verdict: sim.Undecided, Kind: invalid, Symptom: "the history is empty", Detail: "record operations with clustertest.Invoke", Fatal: true}, sim.Nobody)
+		s.fail(host.Invalid.Failure("the history is empty", "record operations with clustertest.Invoke"), sim.Nobody)
 	}
 	for _, run := range s.cluster.checks {
 		switch r := run(s.reports.History, check.Options{}); {
@@ -137,9 +131,9 @@ func (s *simulation) checkHistory() {
 				detail = r.Witness.String()
 			}
 			detail = s.replaceIDs(clientID, detail)
-			s.fail(&failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}, sim.Nobody)
+			s.fail(&host.Failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}, sim.Nobody)
 		case r.Verdict == check.Undecided:
-			s.fail(&failure{Verdict: sim.Undecided, Symptom: fmt.Sprintf("consistency check %q is undecided", r.Name),
+			s.fail(&host.Failure{Verdict: sim.Undecided, Symptom: fmt.Sprintf("consistency check %q is undecided", r.Name),
 				Detail: cmp.Or(r.Detail, "record fewer operations")}, sim.Nobody)
 		}
 	}

@@ -16,9 +16,11 @@ import (
 	"time"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/launch"
+	"lightcone/internal/host/stack"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/stack"
 )
 
 // work runs one job in a worker process, and ends the test.
@@ -29,11 +31,12 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 		t.SkipNow()
 	}
 	current = s
+	s.send(message{Standard: kernel.StandardFolder})
 	var done atomic.Bool
 	if !j.Manual && j.Node == nil {
 		// The first timer of a process initializes package time under a lock. That happens here, so that no node can
 		// find the watchdog holding the lock.
-		go s.watch(time.NewTicker(watchInterval), &done)
+		go s.watch(time.NewTicker(host.WatchInterval), &done)
 	}
 	kernel.Patched.Start(j.Seed)
 	defer done.Store(true)
@@ -43,7 +46,7 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 		t.SkipNow()
 	}
 	if err != nil {
-		s.send(message{Outcome: &outcome{Seed: j.Seed, Failure: &failure{Verdict: sim.Undecided, Kind: invalid, Symptom: err.Error(), Fatal: true}}})
+		s.send(message{Outcome: &outcome{Seed: j.Seed, Failure: host.Invalid.Failure(err.Error(), "")}})
 		t.SkipNow()
 	}
 	s.prepared.Store(true)
@@ -53,7 +56,7 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 			s.checkTest()
 		}
 		if p := recover(); p != nil {
-			s.failure = &failure{Verdict: sim.Panicked, Symptom: "a check panicked", Detail: fmt.Sprintf("%v\n%s", p, debug.Stack())}
+			s.failure = &host.Failure{Verdict: sim.Panicked, Symptom: "a check panicked", Detail: fmt.Sprintf("%v\n%s", p, debug.Stack())}
 		}
 		s.send(message{Outcome: s.outcome()})
 		s.machine.Close()
@@ -83,24 +86,18 @@ func sender(j job) func(message) {
 	}
 }
 
-// The watchdog's limits.
-const (
-	spinLimit     = 3 * time.Second
-	raceSpinLimit = 20 * time.Second
-	idleTicks     = 20 // for how long the setup function or a check may be blocked
-	watchInterval = 100 * time.Millisecond
-)
+// idleTicks is the number of ticks of the watchdog for which the setup function or a check may be blocked.
+const idleTicks = 8
 
 func (s *simulation) spinLimit() time.Duration {
 	if raceEnabled {
-		return cmp.Or(s.cluster.SpinLimit, raceSpinLimit)
+		return cmp.Or(s.cluster.SpinLimit, host.LongSpinLimit)
 	}
-	return cmp.Or(s.cluster.SpinLimit, spinLimit)
+	return cmp.Or(s.cluster.SpinLimit, host.SpinLimit)
 }
 
-// watch ends the process if the setup function blocks, or if virtual time stops advancing while the run's events are
-// executed. It measures CPU time, so a busy machine does not trigger it. It has no select statement, which would take
-// random numbers from the setup function.
+// watch ends the process if it exceeds a limit, or if the setup function or a check blocks. It has no select statement,
+// which would take random numbers from the setup function.
 func (s *simulation) watch(tick *time.Ticker, done *atomic.Bool) {
 	defer tick.Stop()
 	for ticks := 1; !s.prepared.Load() && !done.Load(); ticks++ {
@@ -112,9 +109,8 @@ func (s *simulation) watch(tick *time.Ticker, done *atomic.Bool) {
 	if done.Load() {
 		return
 	}
-	limit := s.spinLimit()
+	watchdog := host.Watchdog{Spin: s.spinLimit(), Nodes: len(s.names)}
 	now := int64(-1)
-	since := kernel.CPUTime()
 	blocked := 0 // for how many ticks in a row the host has been blocked
 	for range tick.C {
 		if done.Load() {
@@ -122,7 +118,6 @@ func (s *simulation) watch(tick *time.Ticker, done *atomic.Bool) {
 		}
 		if t := s.machine.Now.Load(); t != now {
 			now = t
-			since = kernel.CPUTime()
 			blocked = 0
 		}
 		// One sample proves nothing, because the host also waits on a channel while the garbage collector starts.
@@ -130,14 +125,23 @@ func (s *simulation) watch(tick *time.Ticker, done *atomic.Bool) {
 		if !kernel.Patched.HostBlocked() {
 			blocked = 0
 		}
-		switch used := kernel.CPUTime() - since; {
-		case used > limit && !s.checking.Load():
-			s.abandon(kernel.Patched.Running(), &failure{Verdict: sim.LimitReached, Kind: spinning, Symptom: "virtual time cannot advance",
-				Detail: fmt.Sprintf("goroutines have run for %v of CPU time without all blocking; make the loop wait or sleep, or raise Cluster.SpinLimit", limit)})
-		case blocked >= idleTicks:
+		if blocked >= idleTicks {
 			s.checkHost()
 		}
+		usage := launch.OwnUsage()
+		usage.Busy = true // the process may wait for a child, which the kernel watches
+		if f := watchdog.Check(now, usage); f != nil && !s.checking.Load() {
+			s.abandon(kernel.Patched.Running(), withAdvice(f))
+		}
 	}
+}
+
+// withAdvice names the setting that raises the limit that a run has reached, if there is one.
+func withAdvice(f *host.Failure) *host.Failure {
+	if f.Kind == host.Spinning {
+		f.Detail += ", or raise Cluster.SpinLimit"
+	}
+	return f
 }
 
 var waitsForProgram = regexp.MustCompile(`^(chan |select|sleep|sync\.)`)
@@ -159,22 +163,22 @@ func (s *simulation) checkSetup() {
 		return g.State == "runnable" || g.State == "syscall" && !g.Calls("signal_recv")
 	})
 	if id := blockedHost(all); id != 0 && !busy && !s.prepared.Load() {
-		s.abandon(id, &failure{Verdict: sim.Undecided, Kind: invalid, Symptom: "the setup function is blocked",
-			Detail: "nodes start and virtual time advances only after it returns; sleep or wait in a client's main function instead"})
+		s.abandon(id, host.Invalid.Failure("the setup function is blocked",
+			"nodes start and virtual time advances only after it returns; sleep or wait in a client's main function instead"))
 	}
 }
 
 // checkHost ends the process if the test's own check code has blocked the goroutine that drives the simulation.
 func (s *simulation) checkHost() {
 	if id := blockedHost(allStacks()); id != 0 {
-		s.abandon(id, &failure{Verdict: sim.Undecided, Kind: invalid, Symptom: "a check is blocked",
-			Detail: "nodes do not run and virtual time does not advance during a check, so it must not sleep, or wait for a node or a lock that one holds"})
+		s.abandon(id, host.Invalid.Failure("a check is blocked",
+			"nodes do not run and virtual time does not advance during a check, so it must not sleep, or wait for a node or a lock that one holds"))
 	}
 }
 
 // abandon reports a failure with the stack of a goroutine, and exits. The simulation is still running, so abandon reads
 // none of its state.
-func (s *simulation) abandon(id uint64, f *failure) {
+func (s *simulation) abandon(id uint64, f *host.Failure) {
 	f.Fatal = true
 	o := &outcome{Seed: s.job.Seed, Failure: f}
 	if s.prepared.Load() {
@@ -184,7 +188,7 @@ func (s *simulation) abandon(id uint64, f *failure) {
 		if g.ID == id {
 			o.Stacks = "goroutine:" + stack.Format(g.Brief(stack.CulpritFrames))
 			if g.Bubble > 0 {
-				f.Node = s.names[s.machine.Current.Load()]
+				f.NodeName = s.names[s.machine.Current.Load()]
 			}
 		}
 	}

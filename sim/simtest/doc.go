@@ -22,7 +22,7 @@
 //	    Minimized: 10 faults → 1, in 9 of at most 1,000 runs
 //	      1.247327406s crash n1; 1.310394261s recover n1
 //	    replay: go test -run '^TestLease$' ./lease -sim.seed=4
-//	    diagram: /tmp/lightcone-tests/lease/TestLease/seed-4.html
+//	    diagram: /tmp/lightcone-tests-1000/lease-5c1e07a2/TestLease/seed-4.html
 //	        shows the minimized run, which fails at 1.402207313s: n0 and n1 lead
 //	    keep: go test -run '^TestLease$' ./lease -sim.seed=4 -sim.keep
 //

@@ -3,6 +3,7 @@ package huntplan
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -83,12 +84,20 @@ func (t *Test) compile(ctx context.Context, dir string) error {
 	return err
 }
 
-// buildWorker has the test binary build its worker, and sets the worker's hash.
+// buildWorker has the test binary build its worker, and sets the worker's hash and the identity of the code.
 func (t *Test) buildWorker(ctx context.Context, dir string) error {
 	h := &TestHunt{test: t, dir: dir}
-	output, err := h.command(ctx, huntshard.Request{Build: true}).CombinedOutput()
+	built, err := tempFile(nil)
+	if err != nil {
+		return err
+	}
+	defer os.Remove(built)
+	output, err := h.command(ctx, huntshard.Request{Build: true, Built: built}).CombinedOutput()
 	if err != nil {
 		return failed("lightcone: the tests of "+t.Package+" failed before any seed was run", err, output)
+	}
+	if t.Code, err = readCode(built); err != nil {
+		return err
 	}
 	t.Worker, err = hashFile(filepath.Join(dir, workerFile))
 	switch {
@@ -99,6 +108,18 @@ func (t *Test) buildWorker(ctx context.Context, dir string) error {
 	}
 	return fmt.Errorf("lightcone: no test of %s that matches --run %q called clustertest.Run, want one that does\n%s",
 		t.Package, t.Run, bytes.TrimSpace(output))
+}
+
+// readCode reads the file huntshard.Request.Built.
+func readCode(name string) ([]huntshard.Code, error) {
+	data, err := os.ReadFile(name)
+	var all []huntshard.Code
+	for line := range bytes.Lines(data) {
+		var code []huntshard.Code
+		err = errors.Join(err, json.Unmarshal(line, &code))
+		all = append(all, code...)
+	}
+	return huntshard.Sorted(all), err
 }
 
 // MoveBinaries moves the binaries that [OfTest] built to another folder on the same file system.

@@ -2,6 +2,7 @@ package huntplan
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -39,18 +40,24 @@ type Test struct {
 	Args    []string `json:"args,omitempty"` // the test's own flags
 	Binary  string   `json:"binary"`         // the hash of binaryFile
 	Worker  string   `json:"worker"`         // the hash of workerFile
+
+	Code []huntshard.Code `json:"code,omitempty"`
 }
 
 func (t *Test) name() string { return path.Base(t.Package) }
 
 func (t *Test) about() []string {
-	return []string{
+	lines := []string{
 		fmt.Sprintf("tests %q of %s", t.Run, t.Package),
 		fmt.Sprintf("tags %q, race %t", t.Tags, t.Race),
 		"flags " + quoted(t.Args),
 		"test binary " + t.Binary,
 		"worker " + t.Worker,
 	}
+	for _, c := range t.Code {
+		lines = append(lines, fmt.Sprintf("code of %q: %s, built with %s", cmp.Or(c.Package, t.Package), c.Hash, c.Go))
+	}
+	return lines
 }
 
 // TestHunt runs and merges the blocks of a Go test's hunt.
@@ -102,6 +109,7 @@ func hashFile(name string) (string, error) {
 // command returns the test binary, set up to perform one step.
 func (h *TestHunt) command(ctx context.Context, r huntshard.Request) *exec.Cmd {
 	r.Worker = filepath.Join(h.dir, workerFile)
+	r.Code = h.test.Code
 	request, _ := json.Marshal(r) // it has only strings and numbers
 	args := append([]string{"-test.run=" + h.test.Run, "-test.timeout=0", "-test.v=true"}, h.test.Args...)
 	cmd := exec.CommandContext(ctx, filepath.Join(h.dir, binaryFile), args...)
@@ -203,6 +211,9 @@ func (h *TestHunt) Merge(ctx context.Context, records [][]byte, out string, w io
 	if err != nil {
 		return sim.Undecided, fmt.Errorf("lightcone: %w", err)
 	}
+	if refused(results) {
+		return sim.Undecided, errors.New("lightcone: the shards have run other code than this machine has")
+	}
 	verdict = sim.Pass
 	if !passed {
 		verdict = verdictOfFailedTest(results, all.Bytes())
@@ -213,6 +224,17 @@ func (h *TestHunt) Merge(ctx context.Context, records [][]byte, out string, w io
 			prose.Count(calls, "time"), prose.Count(n, "time"), sameTests)
 	}
 	return verdict, nil
+}
+
+// refused reports whether a test has refused to merge its shards.
+func refused(results []byte) bool {
+	for line := range bytes.Lines(results) {
+		var r huntshard.Result
+		if json.Unmarshal(line, &r) == nil && r.Refused {
+			return true
+		}
+	}
+	return false
 }
 
 // verdictOfFailedTest returns the worst verdict in the results of a merge. If none says why the test failed, it failed

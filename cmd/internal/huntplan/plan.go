@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lightcone/experiments/batch"
@@ -16,6 +17,9 @@ import (
 
 // Format is the value of the format field in the plan of a hunt.
 const Format = "lightcone hunt plan 1"
+
+// releases lists the versions whose plans can be run and merged.
+var releases = []string{"0.4.0", scenario.Version}
 
 // MaxSeeds is the largest number of seeds in a plan.
 const MaxSeeds = 1_000_000_000_000
@@ -99,7 +103,7 @@ func Read(name string, data []byte) (*Plan, error) {
 	d.DisallowUnknownFields()
 	err := d.Decode(p)
 	switch {
-	case p.Version != "" && p.Version != scenario.Version:
+	case p.Version != "" && !slices.Contains(releases, p.Version):
 		return nil, fmt.Errorf("lightcone: %s is from version %s, want %s, since another version may produce different runs",
 			name, p.Version, scenario.Version)
 	case err != nil:

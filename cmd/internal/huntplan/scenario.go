@@ -35,17 +35,22 @@ type Scenario struct {
 	Source string                `json:"source"`
 	Files  []scenario.Attachment `json:"files,omitempty"`
 	Set    []string              `json:"set,omitempty"`
+	Code   []scenario.Code       `json:"code,omitempty"`
 	Search
 }
 
 // OfScenario plans the hunt of a scenario.
-func OfScenario(s *scenario.Scenario, search Search, seeds Seeds) *Plan {
-	p := &Plan{Scenario: &Scenario{Name: s.Name, Source: s.Source(), Files: s.Files(), Set: s.Set(), Search: search}}
+func OfScenario(s *scenario.Scenario, search Search, seeds Seeds) (*Plan, error) {
+	code, err := s.Code()
+	if err != nil {
+		return nil, err
+	}
+	p := &Plan{Scenario: &Scenario{Name: s.Name, Source: s.Source(), Files: s.Files(), Set: s.Set(), Code: code, Search: search}}
 	if search.guided() {
-		return p.complete(seeds, longBlock)
+		return p.complete(seeds, longBlock), nil
 	}
 	block := max(seeds.Count()/enoughBlocks, shortBlock)
-	return p.complete(seeds, min(block, longBlock))
+	return p.complete(seeds, min(block, longBlock)), nil
 }
 
 func (s *Scenario) about() []string {
@@ -53,13 +58,17 @@ func (s *Scenario) about() []string {
 	for _, f := range s.Files {
 		files = append(files, f.Name+" "+shortHash([]byte(f.Text)))
 	}
-	return []string{
+	lines := []string{
 		"scenario " + s.Name,
 		"its text " + shortHash([]byte(s.Source)),
 		"files " + quoted(files),
 		"settings " + quoted(s.Set),
 		fmt.Sprintf("swarm %t, unguided %t, strict %t", s.Swarm, s.Unguided, s.Strict),
 	}
+	for _, c := range s.Code {
+		lines = append(lines, c.String())
+	}
+	return lines
 }
 
 // ScenarioHunt runs and merges the blocks of a scenario's hunt.
@@ -77,6 +86,13 @@ func (p *Plan) OpenScenario(c *scenario.Catalog, watch scenario.Watch) (*Scenari
 		return nil, err
 	}
 	s.Name = saved.Name
+	code, err := s.Code()
+	if err != nil {
+		return nil, err
+	}
+	if err := scenario.CheckPlannedCode(saved.Code, code); err != nil {
+		return nil, err
+	}
 	return &ScenarioHunt{plan: p, scenario: s, watch: watch}, nil
 }
 

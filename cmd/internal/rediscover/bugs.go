@@ -20,8 +20,8 @@ type subject interface {
 }
 
 const (
-	systems  = "sim/clustertest/systems/"
-	subjects = "sim/clustertest/subjects/"
+	systems  = "experiments/harnesses/systems/"
+	subjects = "experiments/harnesses/subjects/"
 )
 
 func knownBugs() []bug {

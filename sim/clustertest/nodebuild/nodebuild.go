@@ -1,16 +1,42 @@
-// Package nodebuild is plumbing for the command lightcone maelstrom: it builds a Go program with the scheduler of package
-// clustertest, so that the program runs as one node in lockstep. docs/lockstep.md describes the result.
+// Package nodebuild builds a Go program so that it runs as one node in lockstep; see docs/lockstep.md.
 //
-// The package is exported only because its caller is outside the folder sim. Programs have no need to import it.
+// It only forwards to an internal package, for the programs that imported it in lightcone 0.4.
 package nodebuild
 
-import "lightcone/sim/internal/overlay"
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"lightcone/internal/host/build"
+)
 
 // Program is the source of a main package.
-type Program = overlay.Program
+type Program = build.Node
 
 // UnsupportedError means that a program cannot run in lockstep here, although it may be correct.
-type UnsupportedError = overlay.UnsupportedError
+type UnsupportedError = build.UnsupportedError
 
 // Build builds a program and returns its path in the folder cache. Run it with GOMAXPROCS=1.
-func Build(p Program, cache string) (string, error) { return overlay.BuildLockstep(p, cache) }
+func Build(p Program, cache string) (string, error) {
+	b, err := build.Build(context.Background(), p.Request())
+	if err != nil {
+		return "", err
+	}
+	data, err := os.ReadFile(b.Path)
+	if err != nil {
+		return "", err
+	}
+	temp, err := os.CreateTemp(cache, "copy-")
+	if err != nil {
+		return "", err
+	}
+	defer os.Remove(temp.Name())
+	_, err = temp.Write(data)
+	if err := errors.Join(err, temp.Chmod(0o755), temp.Close()); err != nil {
+		return "", err
+	}
+	path := filepath.Join(cache, filepath.Base(b.Path)+"-"+b.Hash)
+	return path, os.Rename(temp.Name(), path)
+}

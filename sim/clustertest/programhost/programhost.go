@@ -1,92 +1,55 @@
-// Package programhost is plumbing for scenarios of programs: it builds main packages, and runs each as a node in a process
-// of its own. docs/programs.md describes the result.
+// Package programhost builds main packages, and runs each as a node in a process of its own.
 //
-// The package is exported only because its caller is outside the folder sim. Programs have no need to import it.
+// It only forwards to internal packages, for the programs that imported it in lightcone 0.4. Use a scenario or
+// clustertest.Cluster.Program instead; see docs/programs.md.
 package programhost
 
 import (
-	"cmp"
 	"context"
-	"time"
 
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
 	"lightcone/sim"
-	"lightcone/sim/internal/kernel"
-	"lightcone/sim/internal/overlay"
-	"lightcone/sim/internal/program"
-	"lightcone/sim/internal/simfs"
 )
 
-// Source names a main package.
-type Source = overlay.Source
+// These types describe programs, a run of them, and its result.
+type (
+	Source        = build.Source
+	Command       = program.Command
+	File          = program.File
+	RestartPolicy = program.RestartPolicy
+	Role          = program.RolePattern
+	Node          = program.Node
+	Config        = program.Config
+	Run           = program.Run
+	Result        = program.Result
+	Failure       = host.Failure
+	Loss          = program.Loss
+)
+
+// The restart policies.
+const (
+	Never     = program.Never
+	OnFailure = program.OnFailure
+	Always    = program.Always
+)
+
+// Check is the name of the property that fails if a program does.
+const Check = program.Check
 
 // Build returns the binary of a program. It builds each program once. slow, if not nil, is called if that takes long.
 func Build(ctx context.Context, s Source, slow func()) (binary string, err error) {
-	return program.Build(ctx, s, slow)
-}
-
-// Command is a binary from [Build], with what it is started with.
-type Command struct {
-	Binary string
-	Args   []string
-	Env    []string // as "key=value"; HOME, HOSTNAME, PATH, TZ and USER have defaults
-}
-
-// File is a file that a node starts with, and has again after it has lost its disk.
-type File = kernel.File
-
-// RestartPolicy says after which exits a server is restarted. A panic is a failure under any policy.
-type RestartPolicy string
-
-// The policies. The empty one is Never.
-const (
-	Never     RestartPolicy = "no" // an exit with a status other than 0 is a failure
-	OnFailure RestartPolicy = "on-failure"
-	Always    RestartPolicy = "always"
-)
-
-// defaultRestartDelay is Docker's first delay.
-const defaultRestartDelay = 100 * time.Millisecond
-
-// Role gives a node a role when a line of its log matches. The first match wins, and a restart clears the role.
-type Role = program.RolePattern
-
-// Node describes one node. The first has the address 10.0.0.1, and so on.
-type Node struct {
-	Name string // the host name
-	Command
-	Versions     map[string]Command // for sim.Upgrade
-	Files        []File
-	Client       bool // the run ends when all clients have exited with status 0
-	Restart      RestartPolicy
-	RestartDelay time.Duration // 0 means 100 ms
-	Roles        []Role
-}
-
-// Config describes a run.
-type Config struct {
-	Nodes      []Node
-	FileSystem string        // "ext4", "ordered" (the default), "writeback" or "posix"
-	SpinLimit  time.Duration // the CPU time that a node may use in one event; 0 means 10 s
-	KeepLogs   bool
-}
-
-var fileSystems = map[string]simfs.Model{
-	"ext4": simfs.Ext4, "": simfs.Ordered, "ordered": simfs.Ordered, "writeback": simfs.Writeback, "posix": simfs.POSIX,
-}
-
-func (c Command) command() *kernel.Command { return program.Command(c.Binary, c.Args, c.Env) }
-
-func (n *Node) program() kernel.Program {
-	p := kernel.Program{Name: n.Name, Once: n.Client, Files: n.Files, Command: n.command(), Versions: map[string]*kernel.Command{}}
-	for name, version := range n.Versions {
-		p.Versions[name] = version.command()
+	b, err := build.Once(ctx, s, slow)
+	if err != nil {
+		return "", err
 	}
-	if n.Restart == OnFailure || n.Restart == Always {
-		p.Restart = cmp.Or(n.RestartDelay, defaultRestartDelay)
-		p.RestartsAlways = n.Restart == Always
-	}
-	return p
+	return b.Path, nil
 }
+
+// New returns a run whose nodes have not started.
+func New(cfg Config) *Run { return program.New(cfg) }
 
 // Drawn returns an event as diagrams show it, or nil if it is noise.
 func Drawn(e *sim.Event) *sim.Event { return kernel.Drawn(e) }

@@ -1,13 +1,13 @@
-// Package testcommand is plumbing for the command lightcone test, which docs/flaky-tests.md describes.
+// Package testcommand runs the command lightcone test, which docs/flaky-tests.md describes.
 //
-// The package is exported only because its caller is outside the folder sim. Programs have no need to import it.
+// It only forwards to an internal package, for the programs that imported it in lightcone 0.4.
 package testcommand
 
 import (
 	"context"
 
+	"lightcone/internal/gotest"
 	"lightcone/sim"
-	"lightcone/sim/internal/gotest"
 )
 
 // Options has a field for each flag of the command.

@@ -80,7 +80,7 @@ func (c *Cluster) Configure(cfg *sim.Config) {
 	cfg.Properties = append(slices.Clip(cfg.Properties),
 		sim.Property{Name: Protocol, Check: func(sim.View) error {
 			if c.Failure != nil {
-				return c.Failure
+				return fmt.Errorf("%v %s", c.Failure.Node, c.Failure.Symptom)
 			}
 			return nil
 		}},

@@ -104,7 +104,7 @@ func TestParse(t *testing.T) {
 		if _, wrong := New(Config{Nodes: 2}, echo(), 1).parse([]byte(line)); cause == "" {
 			require.Nil(t, wrong, line)
 		} else {
-			require.Contains(t, wrong.Cause, cause, line)
+			require.Contains(t, wrong.Detail, cause, line)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/maelstrom/internal/lockstep"
+	"lightcone/internal/host"
 	"lightcone/sim"
 	"lightcone/sim/check/jepsen"
 )
@@ -127,10 +128,10 @@ func (n *node) step(env *sim.Env, m *Message) {
 	for _, line := range out.Lines {
 		advanced = n.output(env, line, m) || advanced
 	}
-	if f, ok := errors.AsType[*lockstep.Failure](err); ok && n.Failure == nil {
-		n.Failure = &Failure{Node: n.id, Failure: *f}
+	if f, ok := errors.AsType[*host.Failure](err); ok && n.Failure == nil {
+		n.Failure = new(*f).On(n.id, 0)
 		if m != nil {
-			n.Failure.What += ", after it read " + quoted(in.Lines[0])
+			n.Failure.Symptom += ", after it read " + quoted(in.Lines[0])
 		}
 	}
 	n.checkFlood(env, out.Lines)
@@ -161,7 +162,7 @@ func (n *node) output(env *sim.Env, line []byte, cause *Message) bool {
 	}
 	m, wrong := n.parse(line)
 	if wrong != nil {
-		n.fail(n.id, wrong.Cause, "wrote a line that %s (line %d of its standard output): %s", wrong.What, n.written, quoted(line))
+		n.fail(n.id, wrong.Detail, "wrote a line that %s (line %d of its standard output): %s", wrong.Symptom, n.written, quoted(line))
 		return false
 	}
 	if m.bounced(cause) {
@@ -222,7 +223,7 @@ func (n *node) checkFlood(env *sim.Env, lines [][]byte) {
 	default:
 		return
 	}
-	n.Failure.Slow = true
+	n.Failure.Fatal = true
 }
 
 // arm sets the timer for the program's next timer.

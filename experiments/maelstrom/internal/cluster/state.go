@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"lightcone/experiments/maelstrom/internal/lockstep"
+	"lightcone/internal/host"
 	"lightcone/sim"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"
@@ -58,7 +59,7 @@ type State struct {
 	Started        []uint64        // the numbers of the operations that were started
 	Messages       int             // all that were sent
 	ServerMessages int             // those that involve no client
-	Failure        *Failure        // the first way in which a node misbehaved
+	Failure        *host.Failure   // the first way in which a node misbehaved
 	Stale          []StaleResponse // the services' latest stale responses
 	Notes          []string        // sentences about oddities that do not fail the test, at most one of each kind
 
@@ -93,21 +94,13 @@ func (s StaleResponse) String() string {
 	return fmt.Sprintf("%s gave %s a stale response, as it may: %s instead of %s", s.Service, s.To, s.Got, s.Fresh)
 }
 
-// Failure says how a node misbehaved.
-type Failure struct {
-	Node sim.NodeID
-	lockstep.Failure
-}
-
-func (f *Failure) Error() string { return fmt.Sprintf("%v %s", f.Node, f.What) }
-
 func (c *State) clientHost() sim.NodeID  { return sim.NodeID(c.Nodes) }
 func (c *State) serviceHost() sim.NodeID { return sim.NodeID(c.Nodes + 1) }
 
 // fail ends the run because a node misbehaved.
 func (c *State) fail(id sim.NodeID, cause, format string, args ...any) {
 	if c.Failure == nil {
-		c.Failure = &Failure{Node: id, Failure: lockstep.Failure{What: fmt.Sprintf(format, args...), Cause: cause}}
+		c.Failure = &host.Failure{Node: id, Symptom: fmt.Sprintf(format, args...), Detail: cause}
 	}
 }
 
@@ -129,10 +122,10 @@ func (c *State) note(format string, args ...any) {
 	}
 }
 
-// parse reads a line of a node's output. Failure.What of the result continues "wrote a line that".
-func (c *State) parse(line []byte) (*Message, *lockstep.Failure) {
-	wrong := func(what, cause string) (*Message, *lockstep.Failure) {
-		return nil, &lockstep.Failure{What: what, Cause: cause}
+// parse reads a line of a node's output. Failure.Symptom of the result continues "wrote a line that".
+func (c *State) parse(line []byte) (*Message, *host.Failure) {
+	wrong := func(what, cause string) (*Message, *host.Failure) {
+		return nil, &host.Failure{Symptom: what, Detail: cause}
 	}
 	var keys map[string]json.RawMessage
 	if err := json.Unmarshal(line, &keys); err != nil || keys == nil {

@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"sync"
 	"time"
+
+	"lightcone/internal/host"
 )
 
 // child is an operating-system process with pipes to its standard input and output.
@@ -51,16 +53,16 @@ func (c *child) Close() []byte {
 }
 
 // exited returns the failure of a child that has closed its standard output.
-func (c *child) exited() *Failure {
+func (c *child) exited() *host.Failure {
 	time.Sleep(20 * time.Millisecond) // a process closes its files before its exit status is known
 	c.Close()
 	switch code := c.cmd.ProcessState.ExitCode(); code {
 	case 0:
-		return &Failure{What: "exited with status 0", Cause: "A node must keep reading standard input until it is closed."}
+		return &host.Failure{Symptom: "exited with status 0", Detail: "A node must keep reading standard input until it is closed."}
 	case -1:
-		return &Failure{What: fmt.Sprintf("closed its standard output or was killed (%v)", c.cmd.ProcessState)}
+		return &host.Failure{Symptom: fmt.Sprintf("closed its standard output or was killed (%v)", c.cmd.ProcessState)}
 	default:
-		return &Failure{What: fmt.Sprintf("exited with status %d", code), Cause: "It probably crashed."}
+		return &host.Failure{Symptom: fmt.Sprintf("exited with status %d", code), Detail: "It probably crashed."}
 	}
 }
 

@@ -10,12 +10,16 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
 )
 
 // command is a Program whose processes speak the lockstep protocol, usually through a shim.
 type command struct {
 	runtime   Runtime
 	argv, env []string
+	code      build.Code // if runtime is Go
 }
 
 func (c command) Runtime() Runtime { return c.runtime }
@@ -44,7 +48,7 @@ type stepped struct {
 func (s *stepped) Step(in Input) (out Output, err error) {
 	deadline := time.Now().Add(s.timeout)
 	if err := errors.Join(s.in.SetWriteDeadline(deadline), s.out.SetReadDeadline(deadline)); err != nil {
-		return out, &Failure{What: "cannot be reached: " + err.Error()}
+		return out, &host.Failure{Symptom: "cannot be reached: " + err.Error()}
 	}
 	s.request = fmt.Appendf(s.request[:0], "step %d %d %d\n", in.Now, in.Wall, len(in.Lines))
 	for _, line := range in.Lines {

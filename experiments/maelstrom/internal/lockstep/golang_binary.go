@@ -14,11 +14,11 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/clustertest/nodebuild"
+	"lightcone/internal/host/build"
 )
 
 // sourceOfBinary returns the source that a binary was built from, unless that is gone or has changed since.
-func sourceOfBinary(path string) (p nodebuild.Program, err error) {
+func sourceOfBinary(path string) (p build.Node, err error) {
 	info, err := buildinfo.ReadFile(path)
 	if err != nil {
 		return p, fmt.Errorf("%s is not a Go file, a folder or a binary built by Go", path)

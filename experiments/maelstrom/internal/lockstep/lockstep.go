@@ -9,6 +9,9 @@ package lockstep
 import (
 	"fmt"
 	"time"
+
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
 )
 
 // The limits on a node. The first two apply to each step.
@@ -19,7 +22,7 @@ const (
 )
 
 // StepTimeout is the default real time after which a node that has not become idle counts as stuck.
-const StepTimeout = 10 * time.Second
+const StepTimeout = host.SpinLimit
 
 // Program starts nodes. It is safe for concurrent use.
 type Program interface {
@@ -38,8 +41,9 @@ type Options struct {
 
 // Node is a running program.
 type Node interface {
-	// Step advances the node's clocks, gives it input, and runs it until it is idle. An error is a [*Failure], and is
-	// final. The output before the failure is still returned.
+	// Step advances the node's clocks, gives it input, and runs it until it is idle. An error is a [*host.Failure], and is
+	// final. Its symptom has the node as its subject, and its detail gives the likely cause and the fix.
+	// The output before the failure is still returned.
 	Step(Input) (Output, error)
 	// Unfinished returns the start of what the program has written since its last newline.
 	Unfinished() []byte
@@ -63,33 +67,30 @@ type Output struct {
 // NoTimer means that a node has nothing to do until it gets input.
 const NoTimer time.Duration = -1
 
-// Failure describes how a node misbehaved. Its sentences have the node as their subject.
-type Failure struct {
-	What  string // such as "exited with status 2"
-	Cause string // the likely cause and its fix, as a sentence; may be empty
-	Slow  bool   // it takes long to happen
-}
-
-func (f *Failure) Error() string { return f.What }
-
-func lineTooLong(start []byte) *Failure {
-	return &Failure{
-		What:  fmt.Sprintf("wrote a line longer than %d MB, which starts with %.80q", MaxLineBytes>>20, start),
-		Cause: "End each message with a newline, and keep messages smaller.",
+func lineTooLong(start []byte) *host.Failure {
+	return &host.Failure{
+		Symptom: fmt.Sprintf("wrote a line longer than %d MB, which starts with %.80q", MaxLineBytes>>20, start),
+		Detail:  "End each message with a newline, and keep messages smaller.",
 	}
 }
 
-func tooManyLines(last []byte) *Failure {
-	return &Failure{
-		What:  fmt.Sprintf("wrote more than %d lines without waiting for anything, the last of them %.200q", MaxLines, last),
-		Cause: "A loop probably sends or retries without sleeping.",
+func tooManyLines(last []byte) *host.Failure {
+	return &host.Failure{
+		Symptom: fmt.Sprintf("wrote more than %d lines without waiting for anything, the last of them %.200q", MaxLines, last),
+		Detail:  "A loop probably sends or retries without sleeping.",
 	}
 }
 
-func stuck(timeout time.Duration) *Failure {
-	return &Failure{
-		What:  fmt.Sprintf("ran for %v of real time without waiting for input or a timer", timeout),
-		Cause: "It is probably in an endless loop, or busy-waiting: virtual time advances only while every node is idle.",
-		Slow:  true,
+func stuck(timeout time.Duration) *host.Failure {
+	return &host.Failure{
+		Symptom: fmt.Sprintf("ran for %v of real time without waiting for input or a timer", timeout),
+		Detail:  "It is probably in an endless loop, or busy-waiting: virtual time advances only while every node is idle.",
+		Fatal:   true,
 	}
+}
+
+// CodeOf identifies the source of a program. It reports false unless that is a Go program in lockstep.
+func CodeOf(p Program) (build.Code, bool) {
+	c, _ := p.(command)
+	return c.code, c.runtime == Go
 }

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"lightcone/internal/host"
 )
 
 // Pace holds a simulation back to real time. Its zero value starts at the first call of Wait.
@@ -71,7 +73,7 @@ type running struct {
 	timeout time.Duration
 	lines   chan []byte   // closed at the end of the output
 	ended   atomic.Bool   // lines is closed
-	failure *Failure      // valid once lines is closed; nil if the process closed its output
+	failure *host.Failure // valid once lines is closed; nil if the process closed its output
 	done    chan struct{} // closed by Close
 	last    lastLine
 }
@@ -124,7 +126,7 @@ func (n *running) Step(in Input) (out Output, err error) {
 	for _, line := range in.Lines {
 		_ = n.in.SetWriteDeadline(time.Now().Add(n.timeout)) // fails only for a closed file, and so does Write
 		if _, err := n.in.Write(append(line[:len(line):len(line)], '\n')); errors.Is(err, os.ErrDeadlineExceeded) {
-			return out, &Failure{What: "has not read its standard input for " + n.timeout.String(), Cause: "It is probably in an endless loop, or deadlocked."}
+			return out, &host.Failure{Symptom: "has not read its standard input for " + n.timeout.String(), Detail: "It is probably in an endless loop, or deadlocked."}
 		}
 	}
 	for out.Next = poll; ; {

@@ -1,0 +1,102 @@
+# Runs other projects' code, unmodified, under lightcone. The repository's own Makefile forwards these targets.
+
+ROOT        := ../..
+OUT         := $(ROOT)/out
+LIGHTCONE   := $(ROOT)/bin/lightcone
+BUILD       := go build -o $(LIGHTCONE) $(ROOT)/cmd/lightcone
+REDISCOVER  := go run -C $(ROOT) ./cmd/internal/rediscover
+STATICCHECK ?= $(shell sed -n 's/^STATICCHECK ?= //p' $(ROOT)/Makefile)
+SEEDS       ?= 20
+SUBJECTS    := subjects
+SYSTEMS     ?= bbolt pebble grpc serf etcd nats
+ETCD        := systems/etcd-programs
+NATS        := systems/nats-programs
+ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
+ETCD_STUDY  := systems/etcd-availability
+
+.PHONY: help subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
+
+help: ## list the targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+subjects: ## hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified, under simulation; also vets real-services (needs Linux)
+	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...
+	cd $(SUBJECTS) && go test -vet=off ./kvhttp -sim.hunt=5m -sim.runs=40
+	cd $(ROOT)/cmd/internal/realservices && go vet . && GOGC=400 go run $(STATICCHECK) .
+
+subjects-portability: ## the same digests of the subjects in repeated runs, under the race detector and on arm64 (needs qemu-user)
+	LIGHTCONE_LONG=1 go test -count=1 -race -timeout 30m $(ROOT)/sim/clustertest
+	cd $(SUBJECTS) && go test -count=1 -timeout 0 -v ./portability -portability
+	$(BUILD)
+	@digest() { env "$$@" $(LIGHTCONE) run ../programs/testdata/kv --out $(OUT)/portability | grep '^digest'; }; \
+		here=$$(digest) && there=$$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64) && echo "$$here; on arm64: $$there" && [ "$$here" = "$$there" ]
+
+systems: ## etcd, NATS JetStream, bbolt, Pebble, gRPC and serf, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux)
+	@failed=; for s in $(SYSTEMS); do \
+		CGO_ENABLED=0 go test -C systems/$$s -v -timeout 0 -skip 'WithoutFaults|Speed' -sim.runs=100 || failed="$$failed $$s"; \
+	done; [ -z "$$failed" ] || { echo "make systems: failed:$$failed"; exit 1; }
+
+systems-sample: ## bbolt under simulation (needs Linux)
+	cd systems/bbolt && go vet . && GOGC=400 go run $(STATICCHECK) . && go test -vet=off .
+
+# Each test runs its seed twice, and fails if the runs differ.
+systems-repeat: ## check that 100 runs of one seed of each of SYSTEMS give one digest, with frequent and with rare garbage collection
+	@set -e; for s in $(SYSTEMS); do \
+		for gc in 20 400; do \
+			CGO_ENABLED=0 go test -C systems/$$s -v -timeout 0 -count=25 -exec "env GOGC=$$gc" -run 'Survive|Calls|Cluster' -sim.seed=1; \
+		done | grep -Eo 'digest [0-9a-f]{16}|nondeterminism' | sort | uniq -c | \
+			awk -v s=$$s '{ print s ":", $$0; n = $$1 } END { exit NR != 1 || n != 50 }'; \
+	done
+
+programs: ## the released etcd 3.7, etcd 3.6 and nats-server as programs, with SEEDS (20) seeds each (needs Linux)
+	cd $(ETCD)/client && go vet . && GOGC=400 go run $(STATICCHECK) .
+	cd $(NATS)/client && go vet ./... && GOGC=400 go run $(STATICCHECK) ./...
+	$(BUILD)
+	$(LIGHTCONE) hunt $(ETCD)/scenario.yaml --runs $(SEEDS) --out $(OUT)/etcd
+	$(LIGHTCONE) hunt $(ETCD)/scenario.yaml --runs $(SEEDS) --out $(OUT)/etcd-3.6 $(ETCD_3_6)
+	$(LIGHTCONE) hunt $(NATS)/scenario.yaml --runs $(SEEDS) --out $(OUT)/nats
+
+# request-timeout changes only the metrics, so a sweep over it repeats one run.
+programs-repeat: ## check that 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4 (needs Linux)
+	$(BUILD)
+	@set -e; for s in "$(ETCD)/scenario.yaml" "$(ETCD)/scenario.yaml $(ETCD_3_6)" "$(NATS)/scenario.yaml"; do \
+		for procs in 1 4; do \
+			GOMAXPROCS=$$procs $(LIGHTCONE) sweep $$s --set 'programs.client.args[1]=-duration=10s' --seeds 1 \
+				--vary programs.client.request-timeout=$$(seq -s, -f %gs 25) --fresh --out $(OUT)/repeat/$$procs >/dev/null; \
+		done; \
+		tail -q -n +2 $(OUT)/repeat/[14]/runs.csv | grep -Eo ',[0-9a-f]{16},' | sort | uniq -c | \
+			awk -v s="$$s" '{ print s ":", $$0; n = $$1 } END { exit NR != 1 || n != 50 }'; \
+	done
+
+etcd-upgrade: ## a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds (needs Linux)
+	go run $(ROOT)/cmd/lightcone hunt $(ETCD)/upgrade.yaml --runs 100 --out $(OUT)/etcd-upgrade
+
+real-bugs: rediscover search-gain newest real-alarms ## the next four: all measurements of hunts on real code (many CPU hours; needs Linux)
+
+BUGS ?= ^(etcd|nats|serf)-
+rediscover: ## hunt old releases for the known bugs that match BUGS, and check that their fixes pass
+	$(REDISCOVER) -bugs '$(BUGS)' -fixed
+
+# The hunt was tuned on the first seeds, so the cheap bugs are measured on others.
+GAIN := $(REDISCOVER) -first 50000001 -repeat 5
+search-gain: ## compare the CPU time of a hunt with that of independent random seeds, and of a hunt without each technique
+	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,variations
+	$(GAIN) -bugs '^hashicorp-' -limit 15s -without nothing,variations
+	$(GAIN) -bugs '^serf-' -limit 1m -without nothing,variations
+	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
+	$(REDISCOVER) -bugs '^(etcd|nats)-' -without nothing,failpoints
+
+# Both releases have bugs, so only an error of lightcone itself fails the target.
+NEWEST := --keep-going --shrink 0 --why=false
+newest: ## hunt the newest etcd and NATS for about one CPU hour each, and list the failures by symptom
+	$(BUILD)
+	$(LIGHTCONE) hunt $(ETCD)/hunt.yaml --runs 3400 $(NEWEST) --out $(OUT)/newest-etcd || [ $$? = 1 ]
+	$(LIGHTCONE) hunt $(NATS)/hunt.yaml --runs 1700 $(NEWEST) --out $(OUT)/newest-nats || [ $$? = 1 ]
+
+real-alarms: ## check that 10 CPU minutes of hunting each of three correct systems raise no false alarm
+	$(REDISCOVER) -bugs '^false-alarm-' -limit 10m
+
+etcd-availability: ## regenerate the study of real etcd's availability (several minutes; needs Linux)
+	go run $(ROOT)/cmd/lightcone sweep $(ETCD_STUDY)/model.yaml --fresh --out $(OUT)/etcd-availability/model
+	go run $(ROOT)/cmd/lightcone sweep $(ETCD_STUDY)/etcd.yaml --fresh --yes --out $(OUT)/etcd-availability/etcd
+	go run $(ROOT)/cmd/internal/etcdstudy $(ETCD_STUDY) $(OUT)/etcd-availability/model $(OUT)/etcd-availability/etcd

@@ -1,0 +1,19 @@
+module lightcone/experiments/harnesses/systems/grpc
+
+go 1.26.0
+
+require (
+	google.golang.org/grpc v1.86.0
+	lightcone v0.0.0
+)
+
+require (
+	github.com/anishathalye/porcupine v1.3.1 // indirect
+	golang.org/x/net v0.60.0 // indirect
+	golang.org/x/sys v0.49.0 // indirect
+	golang.org/x/text v0.42.0 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260921155816-b14227669459 // indirect
+	google.golang.org/protobuf v1.36.12 // indirect
+)
+
+replace lightcone => ../../../..

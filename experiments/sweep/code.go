@@ -1,0 +1,57 @@
+package sweep
+
+import (
+	"slices"
+	"sync"
+
+	"lightcone/experiments/scenario"
+)
+
+// programs holds the result of building a sweep's programs.
+type programs struct {
+	once sync.Once
+	code []scenario.Code
+	err  error
+}
+
+// Build builds the programs of every point, if the scenario has programs, so that a compiler error comes before any run. If
+// the sweep was read from a plan, they must be the programs that were planned.
+func (s *Sweep) Build() error {
+	p := &s.programs
+	p.once.Do(func() { p.code, p.err = s.buildPoints() })
+	if p.err != nil || s.plan == nil {
+		return p.err
+	}
+	return scenario.CheckPlannedCode(s.plan.Code, p.code)
+}
+
+func (s *Sweep) buildPoints() (all []scenario.Code, err error) {
+	if _, compiled := s.Scenario.System().(scenario.Compiled); !compiled {
+		return nil, nil
+	}
+	for i := range s.Scenario.Vary.Size() {
+		at, err := s.At(s.Point(i))
+		if err != nil {
+			return nil, err
+		}
+		code, err := at.Code()
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range code {
+			if !slices.Contains(all, c) {
+				all = append(all, c)
+			}
+		}
+	}
+	return all, nil
+}
+
+// code identifies the programs that the sweep runs. A plan records them, so merging its shards needs no source.
+func (s *Sweep) code() []scenario.Code {
+	if s.plan != nil {
+		return s.plan.Code
+	}
+	_ = s.Build() // the first run reports the error
+	return s.programs.code
+}

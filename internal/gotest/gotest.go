@@ -1,0 +1,97 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"lightcone/internal/host/build"
+	"lightcone/internal/host/schedule"
+	"lightcone/sim"
+)
+
+// Options describes what [Run] does.
+type Options struct {
+	Dir      string   // in which the go command runs; empty means the current directory
+	Packages []string // as go test takes them
+
+	// These mean what they do for go test. Timeout is in virtual time, for each run; 0 means a day.
+	Run, Skip     string
+	Race, Short   bool
+	Tags, LDFlags string
+	Mod           string
+	Parallel      int // 0 means the default
+	Timeout       time.Duration
+	FailFast      bool
+	Verbose, JSON bool
+	Args          []string // for the test binary
+
+	FirstSeed uint64
+	Runs      uint64        // the number of seeds; 0 means no limit, and needs Hunt
+	Hunt      time.Duration // if not 0, no seed but the first starts after this much real time
+	Scheduler string        // one of Schedulers; empty means the portfolio
+	Leaks     bool
+	Workers   int  // 0 means one for each core
+	Shrink    int  // the most runs to spend on shrinking one failure; 0 turns it off
+	Plain     bool // run a test that always fails under plain go test too
+	Debug     bool // prepare each failure for Delve
+	Out       string
+
+	Command        string // that starts this program, for the commands that replay a failure
+	Stdout, Stderr io.Writer
+	Terminal       bool // Stderr is a terminal, which can show a status line
+}
+
+// Schedulers returns the valid values of Options.Scheduler.
+func Schedulers() []string {
+	var names []string
+	for _, k := range schedule.Kinds {
+		names = append(names, string(k))
+	}
+	return names
+}
+
+// ErrBuild means that the tests of some packages could not be built. The others have run, and the report names them all.
+var ErrBuild = errors.New("some packages could not be built")
+
+// session is one call of Run.
+type session struct {
+	Options
+	tools    *build.Toolchain
+	packages []*pkg
+	progress *progress
+	cpuTime  atomic.Int64 // of the test processes that have ended, in nanoseconds
+}
+
+// Run tests the packages, writes the report, and returns the worst verdict. If the context is canceled, it reports what it
+// has found so far.
+func Run(ctx context.Context, o Options) (sim.Verdict, error) {
+	if runtime.GOOS != "linux" {
+		return sim.Undecided, errors.New("this command needs Linux; docs/flaky-tests.md shows how to run it in a container")
+	}
+	tools, err := build.FindToolchain(build.Test, o.Dir, nil)
+	if err != nil {
+		return sim.Undecided, err
+	}
+	s := &session{Options: o, tools: tools, progress: startProgress(o)}
+	defer s.progress.stop()
+	if s.packages, err = s.listPackages(ctx); err == nil {
+		err = s.prepare(ctx)
+	}
+	if ctx.Err() != nil {
+		s.progress.note("interrupted before there was a result")
+		return sim.Undecided, nil
+	}
+	if err != nil {
+		return sim.Undecided, err
+	}
+	complete, err := s.survey(ctx)
+	if err != nil {
+		return sim.Undecided, fmt.Errorf("cannot run a test: %w", err)
+	}
+	return s.conclude(ctx, complete)
+}

@@ -1,0 +1,100 @@
+package gotest
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"strings"
+
+	"lightcone/internal/host/guest"
+	"lightcone/internal/search/pool"
+)
+
+// The limits of the search for a narrower selection.
+const (
+	narrowingRuns  = 400
+	narrowingSeeds = 4 // for each pair of parallel tests
+)
+
+// narrow returns a failure like the given one, in a run of fewer tests: of only the subtest that failed, or of only two
+// parallel tests. Such a run is another one, and may need another seed. If narrow finds none, it returns the failure.
+func (s *session) narrow(ctx context.Context, r *record, failure *outcome) *outcome {
+	selectsSubtests := strings.Contains(s.Run, "/") // one pattern cannot say both that and the narrower selection
+	if s.Runs == 1 || selectsSubtests || slices.Equal(failure.in.job.Only, []string{r.name}) {
+		return failure
+	}
+	try := func(job guest.Job) *outcome {
+		e, err := s.execute(ctx, r.p, job)
+		if err != nil {
+			return nil
+		}
+		return e.failure(r.name, failure.symptom)
+	}
+	for o := range pool.InOrder(s.Workers, s.narrowerJobs(ctx, r), try) {
+		if o == nil {
+			continue
+		}
+		if s.lacksSetup(r, o, try) {
+			break
+		}
+		return o
+	}
+	return failure
+}
+
+// lacksSetup reports whether a narrower selection also fails with the seeds that passed. It then fails for another reason,
+// such as a subtest that needs an earlier one.
+func (s *session) lacksSetup(r *record, narrowed *outcome, try func(guest.Job) *outcome) bool {
+	const enough = 5
+	tried := 0
+	for n := range uint64(r.seeds()) {
+		seed := s.FirstSeed + n
+		if slices.Contains(r.failing().failedSeeds, seed) {
+			continue
+		}
+		if try(s.job(r.p, seed, narrowed.in.job.Only)) == nil {
+			return false
+		}
+		if tried++; tried == enough {
+			break
+		}
+	}
+	return tried > 0
+}
+
+func (s *session) narrowerJobs(ctx context.Context, r *record) iter.Seq[guest.Job] {
+	selections := [][]string{{r.name}}
+	seeds := slices.Clone(r.failing().failedSeeds)
+	if r.failing() == &r.together {
+		selections = nil
+		for _, other := range r.p.parallel {
+			if other != r.top() {
+				selections = append(selections, []string{r.top(), other})
+			}
+		}
+	}
+	for seed := uint64(1); len(seeds) < max(narrowingRuns/len(selections), narrowingSeeds); seed++ {
+		if !slices.Contains(seeds, seed) {
+			seeds = append(seeds, seed)
+		}
+	}
+	return func(yield func(guest.Job) bool) {
+		for _, seed := range seeds {
+			for _, tests := range selections {
+				if ctx.Err() != nil || !yield(s.job(r.p, seed, tests)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// failure returns the outcome of a test if it failed with a symptom, and otherwise nil.
+func (e *execution) failure(test, symptom string) *outcome {
+	for _, o := range e.outcomes() {
+		if o.test == test && o.status == failed && !o.inherited && o.symptom == symptom {
+			return o
+		}
+	}
+	return nil
+}

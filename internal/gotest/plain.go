@@ -1,0 +1,139 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/internal/host"
+	"lightcone/internal/host/build"
+)
+
+// This file runs a test outside the simulation, to tell whether the simulation is why it fails.
+
+// comparePlain runs a test plainly if it always fails, or if its failure was put down to the simulation.
+func (s *session) comparePlain(ctx context.Context, r *record) {
+	var failure *outcome
+	switch {
+	case r.class() == alwaysFails:
+		failure = r.failing().failures[0]
+	case r.class() == cannotBeSimulated && len(r.excused.failures) > 0:
+		failure = r.excused.failures[0]
+	default:
+		return
+	}
+	if failure.in.Ending.Kind == host.Leaked {
+		r.plain = "plain go test does not look for leaks"
+		return
+	}
+	s.progress.set("running %s under plain go test", r.name)
+	finding, fails, err := s.runPlain(ctx, r.p, failure)
+	switch {
+	case ctx.Err() != nil:
+	case err != nil:
+		r.plain = "it was not run under plain go test: " + err.Error()
+	case r.class() == cannotBeSimulated && fails:
+		r.unsimulated = ""
+		r.alone.failures = r.excused.failures
+		r.alone.failedSeeds = r.excused.failedSeeds
+		r.plain = finding
+	default:
+		r.plain = finding
+	}
+}
+
+// shortestPlainLimit is the real time that a test gets under plain go test, in addition to what it took in simulation.
+const shortestPlainLimit = 20 * time.Second
+
+// runPlain runs the tests of a failure's process once without the simulation, and says how the failed test ended.
+func (s *session) runPlain(ctx context.Context, p *pkg, failure *outcome) (finding string, fails bool, err error) {
+	work, err := os.MkdirTemp("", "lightcone-plain-")
+	if err != nil {
+		return "", false, err
+	}
+	defer os.RemoveAll(work)
+	binary := filepath.Join(work, "plain.test")
+	compile := []string{"test", "-c", "-o", binary, "-vet=off"}
+	if s.tools.Go(ctx, slices.Concat(compile, s.buildFlags(), p.target)...).Run() != nil {
+		return "", false, errors.New("it does not build")
+	}
+	root := filepath.Join(work, "root")
+	if err := copyModule(p.module, root); err != nil {
+		return "", false, err
+	}
+	limit := shortestPlainLimit
+	if failure.in.Ending.Kind != host.TimedOut {
+		limit += 2 * failure.in.Now.Sub(0).Round(time.Second)
+	}
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	flags := s.testFlags(s.runPattern(failure.in.job.Only))
+	cmd := exec.CommandContext(limited, binary, flags...)
+	cmd.Dir = filepath.Join(root, p.dir)
+	build.Supervise(cmd)
+	out, exit := cmd.CombinedOutput()
+	if limited.Err() != nil {
+		return fmt.Sprintf("under plain go test, it does not finish within %v", limit), false, nil
+	}
+	switch t := parseLog(string(out)).tests[failure.test]; {
+	case t != nil && t.status == skipped:
+		return "it is skipped under plain go test", false, nil
+	case t != nil && t.status == passed && (exit == nil || !failure.ended), failure.test == startup && exit == nil:
+		return "it passes under plain go test, so the simulation may be at fault", false, nil
+	case t == nil && (exit == nil || strings.Contains(failure.test, "/")):
+		return "plain go test does not get to it", false, nil
+	case len(p.tests) > 1 && len(failure.in.job.Only) == 1:
+		return "it also fails under plain go test, when run on its own", true, nil
+	}
+	return "it also fails under plain go test", true, nil
+}
+
+// largestCopy is the size of the largest module that is copied.
+const largestCopy = 1 << 30
+
+// copyModule copies a module's folder to the same path below root, so that a test's writes do not change the module.
+// Symbolic links stand for the rest of the folders above it, which tests reach by relative paths.
+func copyModule(module, root string) error {
+	size := int64(0)
+	err := filepath.WalkDir(module+string(filepath.Separator), func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		info, err := d.Info()
+		if err != nil {
+			return err
+		}
+		to := filepath.Join(root, path)
+		switch size += info.Size(); {
+		case size > largestCopy:
+			return fmt.Errorf("the module is too large to copy, at over %d GiB", largestCopy>>30)
+		case d.IsDir() && d.Name() == ".git":
+			return fs.SkipDir
+		case d.IsDir():
+			return os.MkdirAll(to, 0o755)
+		case d.Type() == fs.ModeSymlink:
+			target, err := os.Readlink(path)
+			return errors.Join(err, os.Symlink(target, to))
+		case d.Type().IsRegular():
+			data, err := os.ReadFile(path)
+			return errors.Join(err, os.WriteFile(to, data, info.Mode().Perm()|0o200))
+		}
+		return nil
+	})
+	for dir := module; err == nil && dir != filepath.Dir(dir); {
+		dir = filepath.Dir(dir)
+		entries, _ := os.ReadDir(dir) // a test could not list it either
+		for _, e := range entries {
+			path := filepath.Join(dir, e.Name())
+			_ = os.Symlink(path, filepath.Join(root, path)) // the way to the module exists already
+		}
+	}
+	return err
+}

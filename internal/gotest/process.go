@@ -1,0 +1,105 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"lightcone/internal/host/guest"
+	"lightcone/internal/host/launch"
+	"lightcone/internal/host/schedule"
+	"lightcone/sim"
+)
+
+// execution is one finished process.
+type execution struct {
+	guest.Result
+	job  guest.Job
+	log  *log
+	died bool // the process ended without a result
+}
+
+// forSpeed is the purpose of the random stream that decides how fast a seed's machine is.
+const forSpeed = 0x7370
+
+// wakeTimes lists the times that it may take to wake a goroutine. They are those of a machine that is busy, or runs the
+// race detector.
+var wakeTimes = []time.Duration{2 * time.Microsecond, 4 * time.Microsecond, 8 * time.Microsecond}
+
+// job returns the job that runs some tests with a seed.
+func (s *session) job(p *pkg, seed uint64, tests []string) guest.Job {
+	speed := sim.NewRand(seed, sim.ForStudy, forSpeed)
+	j := guest.Job{
+		Seed:     seed,
+		Strategy: schedule.Portfolio(seed),
+		WakeTime: wakeTimes[speed.IntN(len(wakeTimes))],
+		Only:     tests,
+		Timeout:  cmp.Or(s.Timeout, 24*time.Hour),
+		Leaks:    s.Leaks,
+		Dir:      p.dir,
+		Module:   p.module,
+		Shared:   p.shared,
+	}
+	if s.Timeout > 0 {
+		j.MostCPU = max(s.Timeout, time.Minute)
+	}
+	if s.Scheduler != "" {
+		j.Strategy = schedule.Kind(s.Scheduler).Strategy(seed)
+	}
+	return j
+}
+
+// testFlags returns the arguments of a test binary, with a pattern for -run. They do not depend on -v, which must not change a run.
+func (s *session) testFlags(run string) []string {
+	flags := []string{"-test.v=test2json", "-test.paniconexit0", "-test.timeout=" + s.Timeout.String()}
+	if run != "" {
+		flags = append(flags, "-test.run="+run)
+	}
+	if s.Skip != "" {
+		flags = append(flags, "-test.skip="+s.Skip)
+	}
+	if s.Short {
+		flags = append(flags, "-test.short")
+	}
+	if s.Parallel > 0 {
+		flags = append(flags, fmt.Sprint("-test.parallel=", s.Parallel))
+	}
+	return append(flags, s.Args...)
+}
+
+// execute runs a job with a package's binary.
+func (s *session) execute(ctx context.Context, p *pkg, job guest.Job) (*execution, error) {
+	return s.executeBinary(ctx, p.binary, job)
+}
+
+func (s *session) executeBinary(ctx context.Context, binary string, job guest.Job) (*execution, error) {
+	input, err := json.Marshal(job)
+	if err != nil {
+		return nil, err
+	}
+	command := launch.Command{Argv: launch.Argv(binary, s.testFlags(s.Run)...), Dir: job.Dir}
+	command.Env = append(os.Environ(),
+		"PWD="+job.Dir,
+		guest.JobVariable+"=-",
+		"PATH="+filepath.Join(s.tools.Root, "bin")+":"+os.Getenv("PATH"), // as under go test
+	)
+	e := &execution{job: job}
+	exit, err := launch.Run(ctx, command, input, func(results io.Reader) bool {
+		e.died = json.NewDecoder(results).Decode(&e.Result) != nil
+		return !e.died
+	})
+	s.cpuTime.Add(int64(exit.CPU()))
+	if err != nil {
+		return nil, err
+	}
+	if e.died {
+		e.Ending = *exit.Failure()
+	}
+	e.log = parseLog(exit.Output)
+	return e, nil
+}

@@ -1,0 +1,128 @@
+package gotest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/internal/host/build"
+	"lightcone/internal/host/guest"
+	"lightcone/internal/quote"
+)
+
+// DefaultTimeout is the default of go test's -timeout.
+const DefaultTimeout = 10 * time.Minute
+
+func shellWords(words []string) string {
+	quoted := make([]string, len(words))
+	for i, w := range words {
+		quoted[i] = quote.ShellUnlessPlain(w, "-_./=,:+@")
+	}
+	return strings.Join(quoted, " ")
+}
+
+// argument returns how a command line names a package.
+func (s *session) argument(p *pkg) []string {
+	here, err := filepath.Abs(s.Dir)
+	if p.importPath == ofFiles || err != nil {
+		return p.target
+	}
+	switch relative, err := filepath.Rel(here, p.dir); {
+	case err != nil || !filepath.IsLocal(relative):
+		return p.target
+	case relative == ".":
+		return []string{"."}
+	default:
+		return []string{"./" + relative}
+	}
+}
+
+// runPattern returns the value of -run that selects the given tests, and the same subtests as the user's pattern.
+func (s *session) runPattern(tests []string) string {
+	if slices.Equal(tests, []string{startup}) || strings.Contains(s.Run, "/") {
+		return s.Run
+	}
+	var patterns []string
+	for _, name := range tests {
+		patterns = append(patterns, quote.RunPattern(name))
+	}
+	return strings.Join(patterns, "|")
+}
+
+// selectionFlags returns the flags that go test and lightcone test share, and that affect a run.
+func (s *session) selectionFlags(run string) []string {
+	var flags []string
+	for _, f := range [][2]string{{"-run", run}, {"-skip", s.Skip}} {
+		if f[1] != "" {
+			flags = append(flags, f[0], f[1])
+		}
+	}
+	if s.Short {
+		flags = append(flags, "-short")
+	}
+	if s.Parallel > 0 {
+		flags = append(flags, "-parallel", fmt.Sprint(s.Parallel))
+	}
+	return append(flags, s.buildFlags()...)
+}
+
+func (s *session) testArguments() []string {
+	if len(s.Args) == 0 {
+		return nil
+	}
+	return append([]string{"-args"}, s.Args...)
+}
+
+// replayCommand returns the command that runs some tests with one seed.
+func (s *session) replayCommand(p *pkg, tests []string, seed uint64) string {
+	words := slices.Concat([]string{"test"}, s.argument(p), s.selectionFlags(s.runPattern(tests)))
+	if s.Timeout != DefaultTimeout {
+		words = append(words, "-timeout", s.Timeout.String())
+	}
+	if s.Leaks {
+		words = append(words, "--leaks")
+	}
+	if s.Scheduler != "" {
+		words = append(words, "--scheduler", s.Scheduler)
+	}
+	words = append(words, "--seed", fmt.Sprint(seed))
+	return s.Command + " " + shellWords(append(words, s.testArguments()...))
+}
+
+// debugCommand builds a failure's test for a debugger, saves its job in a directory, and returns the command that runs it
+// under Delve.
+func (s *session) debugCommand(ctx context.Context, p *pkg, o *outcome, dir string) (string, error) {
+	s.progress.set("building %s without optimizations", p.importPath)
+	test := s.test(p)
+	test.Debug = true
+	binary, err := build.Build(ctx, test)
+	if err != nil {
+		return "", err
+	}
+	e, err := s.executeBinary(ctx, binary.Path, o.in.job)
+	if err != nil {
+		return "", err
+	}
+	if e.failure(o.test, o.symptom) == nil {
+		return "", fmt.Errorf("without optimizations, seed %d does not fail in this way; try another seed", o.in.job.Seed)
+	}
+	job, err := json.Marshal(o.in.job)
+	if err != nil {
+		return "", err
+	}
+	// The test reads its job in the package's folder.
+	file, err := filepath.Abs(filepath.Join(dir, fmt.Sprintf("seed-%d-job.json", o.in.job.Seed)))
+	if err != nil {
+		return "", err
+	}
+	if err := os.WriteFile(file, job, 0o644); err != nil {
+		return "", err
+	}
+	words := slices.Concat([]string{"dlv", "exec", "--wd", p.dir, binary.Path, "--"}, s.testFlags(s.Run))
+	return guest.JobVariable + "=" + shellWords([]string{file}) + " " + shellWords(words), nil
+}

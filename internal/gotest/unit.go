@@ -1,0 +1,128 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"lightcone/internal/host"
+	"lightcone/internal/search"
+	"lightcone/sim"
+)
+
+// unit is a selection of top-level tests that share a process. It implements search.System.
+type unit struct {
+	s     *session
+	p     *pkg
+	tests []string
+}
+
+// startupCost is the work that takes as long as starting a process.
+const startupCost = 20_000
+
+func (unit) Traits(search.Trial) search.Traits { return search.Traits{Startup: startupCost} }
+
+// mostProcesses is the number of processes that one unit gets with one seed.
+const mostProcesses = 50
+
+// Run runs the tests with a seed. If one of them ends the process, another process runs them again without it, since the
+// later subtests may need the earlier ones. The detail of the result is a list of outcomes.
+func (u unit) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	job := u.s.job(u.p, t.Seed, u.tests)
+	result := &search.Outcome{}
+	var all outcomes
+	for process := 1; ; process++ {
+		e, err := u.s.execute(ctx, u.p, job)
+		if err != nil {
+			return nil, err
+		}
+		result.Digest = result.Digest*31 + e.Digest
+		result.Events += e.Work
+		ended := all.merge(e)
+		job.Skip = slices.Concat(job.Skip, ended)
+		if len(ended) == 0 || process == mostProcesses || len(all.missing(u.tests)) == 0 {
+			all.explainMissing(u.tests, e, len(ended) > 0)
+			break
+		}
+	}
+	for _, o := range all.list {
+		if o.status == failed && !o.inherited {
+			result.Verdict = sim.Violation
+			result.Symptom = cmp.Or(result.Symptom, o.test+": "+o.symptom)
+		}
+	}
+	all.inherit()
+	result.Detail = all.list
+	return result, nil
+}
+
+// outcomes holds the worst outcome of each test, over the processes of one seed.
+type outcomes struct {
+	list   []*outcome
+	byName map[string]*outcome
+}
+
+func (all *outcomes) add(o *outcome) {
+	switch known := all.byName[o.test]; {
+	case known == nil:
+		if all.byName == nil {
+			all.byName = map[string]*outcome{}
+		}
+		all.byName[o.test] = o
+		all.list = append(all.list, o)
+	case o.status >= failed && (known.status < failed || known.inherited):
+		*known = *o
+	}
+}
+
+// merge adds the outcomes of a process, and returns the tests that ended it early and were not yet to be skipped.
+func (all *outcomes) merge(e *execution) (ended []string) {
+	found := e.outcomes()
+	var unfinished []string // they have more subtests to run
+	for _, o := range found {
+		if o.ended && e.Ending.Kind != host.Leaked && !slices.Contains(e.job.Skip, o.test) {
+			ended = append(ended, o.test)
+			unfinished = append(unfinished, o.ancestors...)
+		}
+	}
+	for _, o := range found {
+		if o.ended || !slices.Contains(unfinished, o.test) {
+			all.add(o)
+		}
+	}
+	return ended
+}
+
+func (all *outcomes) missing(tests []string) []string {
+	return slices.DeleteFunc(slices.Clone(tests), func(name string) bool { return all.byName[name] != nil })
+}
+
+// explainMissing gives an outcome to each test that has none after the last process, so that no test goes unmentioned.
+func (all *outcomes) explainMissing(tests []string, last *execution, gaveUp bool) {
+	for _, name := range all.missing(tests) {
+		o := &outcome{test: name, status: unsimulated, message: "it did not run to its end, or did not report a result", in: last}
+		switch {
+		case gaveUp:
+			o.message = fmt.Sprintf("%d of its subtests have ended the process, and the rest did not run", len(last.job.Skip)+1)
+		case name == startup && !last.Started:
+			o.status = skipped
+		}
+		all.add(o)
+	}
+}
+
+// inherit gives each test that passed the status of a subtest that did not.
+func (all *outcomes) inherit() {
+	for _, o := range all.list {
+		if o.status < failed || o.inherited {
+			continue
+		}
+		for _, name := range o.ancestors {
+			if parent := all.byName[name]; parent != nil && parent.status < failed {
+				parent.status = o.status
+				parent.inherited = true
+			}
+		}
+	}
+}

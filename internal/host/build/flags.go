@@ -1,0 +1,117 @@
+package build
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"lightcone/internal/host/patch"
+)
+
+// Flags returns the flags of the go command for build tags and linker flags. An empty value gets no flag, so that GOFLAGS
+// applies.
+func Flags(tags, ldflags string) []string {
+	var list []string
+	if tags != "" {
+		list = append(list, "-tags="+tags)
+	}
+	if ldflags != "" {
+		list = append(list, "-ldflags="+ldflags)
+	}
+	return list
+}
+
+// flags holds the user's values of the flags that the patch needs too. The go command would let one value replace the
+// other, so they are merged here. It reads all other flags by itself.
+type flags struct {
+	tags    []string
+	linker  []string          // each value of -ldflags, in order, since one may apply only to some packages
+	overlay map[string]string // the files that replace others, by absolute paths
+	race    bool
+}
+
+// flagWord matches a word of GOFLAGS, which may be quoted as a whole.
+var flagWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
+
+// readFlags reads GOFLAGS, and then the flags of a request.
+func readFlags(t *Toolchain, requested []string) (f flags, err error) {
+	var words []string
+	for _, m := range flagWord.FindAllStringSubmatch(t.settings["GOFLAGS"], -1) {
+		words = append(words, m[1]+m[2]+m[3])
+	}
+	for _, word := range append(words, requested...) {
+		switch name, value, _ := strings.Cut(strings.TrimLeft(word, "-"), "="); name {
+		case "tags":
+			f.tags = strings.Fields(strings.ReplaceAll(value, ",", " "))
+		case "ldflags":
+			f.linker = append(f.linker, strings.TrimSpace(value))
+		case "overlay":
+			f.overlay, err = readOverlay(t.dir, value)
+		case "race":
+			f.race = value != "false"
+		}
+	}
+	return f, err
+}
+
+// linkerFlags returns the -ldflags that give the linker the needed flags, and then the user's.
+func (f flags) linkerFlags(needed string) []string {
+	list := []string{"-ldflags=" + needed}
+	for _, value := range f.linker {
+		if pattern, rest, found := strings.Cut(value, "="); found && !strings.HasPrefix(value, "-") {
+			list = append(list, "-ldflags="+pattern+"="+needed+" "+rest)
+		} else {
+			list = append(list, "-ldflags="+needed+" "+value)
+		}
+	}
+	return list
+}
+
+// selection returns the flags that decide which files are compiled.
+func (b *builder) selection() []string {
+	tags := b.flags.tags
+	if b.Kind != Lockstep {
+		tags = append([]string{patch.Tag, "netgo", "osusergo"}, tags...)
+	}
+	list := append(slices.Clone(b.Flags), "-tags="+strings.Join(tags, ","), "-buildvcs=false", "-cover=false")
+	if !b.Kind.isTest() {
+		list = append(list, "-race=false")
+	}
+	return list
+}
+
+// arguments returns the arguments of the go command that builds a binary with an overlay.
+func (b *builder) arguments(binary, overlay string) ([]string, error) {
+	args := []string{"build"}
+	if b.Kind.isTest() {
+		args = []string{"test", "-c", "-vet=off"}
+	}
+	args = append(args, b.selection()...)
+	args = append(args, "-o="+binary, "-overlay="+overlay)
+	args = append(args, "-trimpath=false") // the runtime tells the standard library from the program by their paths
+
+	linker, err := b.Kind.patch().LinkerFlags(b.tools.Root)
+	if err != nil {
+		return nil, err
+	}
+	compiler := ""
+	switch {
+	case b.Debug:
+		compiler = "-N -l"
+	case b.Kind == Worker: // it keeps its symbols, for profilers
+	case b.Kind == Lockstep:
+		compiler = "-dwarf=false"
+		linker += " -s"
+	default:
+		linker += " -s -w"
+	}
+	args = append(args, b.flags.linkerFlags(linker)...)
+	args = append(args, patch.CompilerFlags(compiler)...)
+	if b.Kind != Lockstep {
+		args = append(args, patch.AssemblerFlags)
+	}
+	if b.Kind == Program {
+		args = append(args, patch.ProgramFlags(b.Package[0])...)
+	}
+	return append(args, b.Package...), nil
+}

@@ -1,0 +1,47 @@
+package patch
+
+import (
+	"go/build"
+	"strings"
+)
+
+// This file has the flags of the go command that a patched standard library needs.
+
+// Tag is the build tag of a binary with the simulated kernel.
+const Tag = "lightcone_overlay"
+
+// CompilerFlags returns the go command's flags that turn off intrinsics wherever a switch point may be. Each package gets
+// the last flag that matches it, and also the given extra compiler flags.
+func CompilerFlags(extra string) []string {
+	const off = " -d=ssa/intrinsics/off"
+	flags := []string{"-gcflags=all=" + extra + off}
+	// Go 1.27 does not match the dependencies of a test against std, so the packages that most need intrinsics are named.
+	for _, pattern := range []string{"std", "runtime", "internal/...", "math/...", "crypto/..."} {
+		flags = append(flags, "-gcflags="+pattern+"="+extra)
+	}
+	return append(flags, "-gcflags=sync/...="+extra+off, "-gcflags=internal/sync="+extra+off)
+}
+
+// AssemblerFlags makes the two functions of golang.org/x/sys/unix that enter the kernel by themselves jump to package
+// syscall instead. The go command overlays no file in the module cache, so macros replace the instructions.
+const AssemblerFlags = "-asmflags=golang.org/x/sys/unix=" +
+	"'-D=SYSCALL=RET syscall·rawSyscallNoError(SB)' '-D=SVC=RET syscall·rawSyscallNoError(SB)' " +
+	"-D=runtime·entersyscall=runtime·simNothing"
+
+// LinkerFlags returns the flags for the linker.
+func (p Patch) LinkerFlags(goroot string) (string, error) {
+	const always = "-checklinkname=0" // without intrinsics, package sync links to internal/runtime/atomic
+	if !p.hasGuest() {
+		return always, nil
+	}
+	folders, err := standardFolders(goroot)
+	return always + " " + folders, err
+}
+
+// ProgramFlags returns the flags that link package guest into a main package; see programEdits.
+func ProgramFlags(target string) []string {
+	if strings.HasSuffix(target, ".go") && build.IsLocalImport(target) {
+		target = "command-line-arguments"
+	}
+	return []string{"-cover", "-covermode=set", "-coverpkg=" + target}
+}

@@ -1,0 +1,98 @@
+package program
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/stack"
+	"lightcone/sim"
+)
+
+// HandlerPanic starts the line that net/http logs after it has recovered from a panic.
+const HandlerPanic = "http: panic serving "
+
+// HandlerPanicked returns the failure for the text that follows [HandlerPanic].
+func HandlerPanicked(node sim.NodeID, text []byte) *host.Failure {
+	return host.Panic.Failure("an HTTP handler panicked", "while serving "+string(text)).On(node, 0)
+}
+
+// MainGoroutine is the ID of the goroutine that runs a program's main function.
+const MainGoroutine = 1
+
+// firstGoroutine is the lowest ID that the patched runtime gives a goroutine that a node starts.
+const firstGoroutine = 1_000_000
+
+// Goroutines returns the goroutines of a node's child process, if it has one.
+func Goroutines(m *kernel.Machine, node sim.NodeID) (own []stack.Goroutine) {
+	for _, g := range stack.Parse(m.Stacks(node)) {
+		if isMain := g.ID == MainGoroutine && !g.Calls("testing.(*M).Run"); isMain || g.ID >= firstGoroutine {
+			g.Node = node
+			own = append(own, g)
+		}
+	}
+	return own
+}
+
+// Describe completes a failure that the kernel or the launcher has detected. goroutines are those of the process in which it
+// happened.
+func Describe(detected *host.Failure, goroutines []stack.Goroutine) *host.Failure {
+	f := *detected
+	var culprit stack.Goroutine
+	for _, g := range goroutines {
+		if g.ID == f.Goroutine || f.Goroutine == 0 && g.State == "running" { // a dying process cannot name the goroutine
+			culprit = g
+			f.Goroutine = g.ID
+		}
+	}
+	f.Stack = stack.Format(culprit.Brief(stack.CulpritFrames))
+	switch f.Kind {
+	case host.Unsupported:
+		f.Detail = calledBy(culprit)
+	case host.Exit:
+		if site := exitSite(culprit); site != "" { // a program exits with 1 for many reasons
+			f.Symptom += " at " + site
+		}
+	case host.Panic:
+		first, _, _ := strings.Cut(f.Symptom, "\n")
+		masked := host.MaskNumbers(first)
+		if masked != f.Symptom {
+			f.Detail = f.Symptom
+		}
+		f.Symptom = "panic: " + masked
+	}
+	return &f
+}
+
+// calledBy names the package for which a goroutine has made a call, or returns "". The wrappers of system calls in
+// golang.org/x/sys do not count.
+func calledBy(g stack.Goroutine) string {
+	for _, f := range g.Frames {
+		if f.InProgram() && !strings.HasPrefix(f.Function, "golang.org/x/sys/") {
+			return "called by package " + packageOf(f)
+		}
+	}
+	return ""
+}
+
+func packageOf(f stack.Frame) string {
+	function, _, _ := strings.Cut(f.Function, "[") // type arguments may have slashes
+	dir, name := path.Split(function)
+	name, _, _ = strings.Cut(name, ".")
+	return dir + strings.ReplaceAll(name, "%2e", ".")
+}
+
+// logging matches the packages that exit on behalf of their callers.
+var logging = regexp.MustCompile(`(^|/)([a-z]{0,4}log(ger|ging|rus)?|zap|zapcore|zap/.*)(/v\d+)?$`)
+
+// exitSite returns the line at which a goroutine has decided to exit, such as "main.go:40", or "".
+func exitSite(g stack.Goroutine) string {
+	i := slices.IndexFunc(g.Frames, func(f stack.Frame) bool { return f.InProgram() && !logging.MatchString(packageOf(f)) })
+	if i < 0 {
+		return ""
+	}
+	return path.Base(g.Frames[i].Position)
+}

@@ -1,0 +1,168 @@
+package clustertest
+
+import (
+	"context"
+	"debug/buildinfo"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+
+	"lightcone/internal/harness"
+	"lightcone/internal/host/build"
+	"lightcone/internal/huntshard"
+)
+
+// This file builds the code that a test runs, and keeps the results of one version from counting for another.
+
+var packageDir = harness.PackageDir
+
+// workerBinary and debugBinary return the test binary, built against the patched runtime.
+var (
+	workerBinary = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(false) })
+	debugBinary  = sync.OnceValues(func() (*build.Binary, error) { return buildWorker(true) })
+)
+
+// buildWorker builds the running test again, with the same settings.
+func buildWorker(forDebugger bool) (*build.Binary, error) {
+	self, ok := debug.ReadBuildInfo()
+	if !ok {
+		return nil, errors.New("the test binary has no build information: build it with go test")
+	}
+	r := build.Request{
+		Kind:    build.Worker,
+		Dir:     packageDir,
+		Package: []string{"."},
+		Name:    filepath.Base(packageDir) + ".test",
+		Flags:   []string{"-tags=", "-race=false"}, // the command line may have overridden GOFLAGS
+		Debug:   forDebugger,
+		Slow: func() {
+			fmt.Fprintln(os.Stderr, "clustertest: building this test with the simulated runtime; the first build takes a minute or two, and later ones are cached")
+		},
+	}
+	for _, s := range self.Settings {
+		switch {
+		case s.Key == "-tags", s.Key == "-ldflags", s.Key == "-race":
+			r.Flags = append(r.Flags, s.Key+"="+s.Value)
+		case strings.HasPrefix(s.Key, "GO"), s.Key == "CGO_ENABLED":
+			r.Env = append(r.Env, s.Key+"="+s.Value)
+		}
+	}
+	binary, err := build.Build(context.Background(), r)
+	if err != nil {
+		return nil, fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
+	}
+	return binary, sameModules(self, binary.Path)
+}
+
+// sameModules returns an error if the patched binary has other dependencies than the running one.
+func sameModules(self *debug.BuildInfo, binary string) error {
+	built, err := buildinfo.ReadFile(binary)
+	if err != nil {
+		return err
+	}
+	versions := map[string]string{}
+	for _, m := range built.Deps {
+		versions[m.Path] = m.Version
+	}
+	for _, m := range self.Deps {
+		if v, ok := versions[m.Path]; ok && v != m.Version {
+			return fmt.Errorf("the test uses %s %s, but a plain build selects %s: pass flags such as -modfile in GOFLAGS", m.Path, m.Version, v)
+		}
+	}
+	return nil
+}
+
+// builtProgram is a program that has been built. Its source is relative to packageDir.
+type builtProgram struct {
+	Source build.Source
+	Path   string
+	inputs *build.Inputs
+}
+
+// programs holds the programs of one call to Run. Only a worker calls the setup function, so a worker must ask for them.
+type programs struct {
+	mu  sync.Mutex
+	all []builtProgram
+}
+
+func (p *programs) list() []builtProgram {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.all)
+}
+
+func (p *programs) add(ctx context.Context, sources []build.Source) error {
+	for _, source := range sources {
+		located := source
+		located.Dir = packageDir
+		binary, err := build.Once(ctx, located, func() {
+			fmt.Fprintf(os.Stderr, "clustertest: building %s; later builds are cached\n", source.Package)
+		})
+		if err != nil {
+			return err
+		}
+		built := builtProgram{Source: source, Path: binary.Path, inputs: binary.Inputs}
+		p.mu.Lock()
+		if !slices.Contains(p.all, built) {
+			p.all = append(p.all, built)
+		}
+		p.mu.Unlock()
+	}
+	return nil
+}
+
+// builtCode identifies the test, and then each program that its runs have needed so far.
+func (l launcher) builtCode() []huntshard.Code {
+	all := []huntshard.Code{{Code: l.code}}
+	for _, p := range l.programs.list() {
+		s := p.Source
+		all = append(all, huntshard.Code{Package: s.Package, Tags: s.Tags, LDFlags: s.LDFlags, Code: p.inputs.Code})
+	}
+	return huntshard.Sorted(all)
+}
+
+// checkCode returns an error unless the code is the same as when builtCode returned recorded.
+func (l launcher) checkCode(recorded []huntshard.Code) error {
+	for _, c := range recorded {
+		what := "the test"
+		if c.Package != "" {
+			what = "the program " + c.Package
+			source := build.Source{Package: c.Package, Tags: c.Tags, LDFlags: c.LDFlags}
+			if err := l.programs.add(context.Background(), []build.Source{source}); err != nil {
+				return err
+			}
+		}
+		if !slices.Contains(l.builtCode(), c) {
+			return fmt.Errorf("the code of %s, or the version of Go, has changed", what)
+		}
+	}
+	return nil
+}
+
+// guardTestCache keeps go test from reusing this test's result for other code than has run.
+//
+// The go command checks the files that it has compiled into the test, and those in the test's module that the test has
+// looked at, as every build does. It misses a program's files in other modules, and an edit while the test runs.
+func (l launcher) guardTestCache(worker *build.Inputs) {
+	log := flag.Lookup("test.testlogfile")
+	if log == nil || log.Value.String() == "" { // the result is not going to be cached
+		return
+	}
+	module := harness.ModuleDir(packageDir)
+	outsideModule := func(path string) bool {
+		relative, err := filepath.Rel(module, path)
+		return err != nil || !filepath.IsLocal(relative)
+	}
+	unchecked := func(p builtProgram) bool {
+		return p.inputs.Touched() || slices.ContainsFunc(p.inputs.Watched(), outsideModule)
+	}
+	if worker.Touched() || slices.ContainsFunc(l.programs.list(), unchecked) {
+		os.Remove(log.Value.String()) // without the list of the files that a test has used, go test caches nothing
+	}
+}
