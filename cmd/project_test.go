@@ -66,6 +66,7 @@ func (p *project) apply(folder string) {
 // write writes a file and dates it back, since go test caches no result that depends on a new file.
 func (p *project) write(name, text string) {
 	path := filepath.Join(p.dir, name)
+	require.NoError(p.t, os.MkdirAll(filepath.Dir(path), 0o755))
 	write(p.t, path, text)
 	p.edits++
 	modified := time.Date(2020, time.January, 1, 0, 0, p.edits, 0, time.UTC)

@@ -175,7 +175,7 @@ func classesOf(report string) map[string]string {
 func TestGoTestSortsTests(t *testing.T) {
 	test := inCorpus(t)
 	before := corpusFiles(t)
-	out := test(exitNondeterminism, "./troubled", "--leaks", "--plain=false", "--shrink", "0", "-skip", "Polls|Parallel")
+	out := test(exitNondeterminism, "./troubled", "--leaks", "--shrink", "0", "-skip", "Polls|Parallel")
 	require.Equal(t, before, corpusFiles(t))
 
 	require.Equal(t, map[string]string{
@@ -206,7 +206,7 @@ func TestGoTestSortsTests(t *testing.T) {
 
 func TestGoTestBlamesRightSubtest(t *testing.T) {
 	test := inCorpus(t)
-	out := test(exitFailed, "./subtests", "-run", "Parent|Paths|Steps", "--runs", "2", "--plain=false", "--shrink", "0")
+	out := test(exitFailed, "./subtests", "-run", "Parent|Paths|Steps", "--runs", "2", "--shrink", "0")
 	require.Equal(t, map[string]string{
 		"TestParentFailsToo":       always,
 		"TestParentFailsToo/child": always,
@@ -224,7 +224,7 @@ func TestGoTestSeesThroughTestMain(t *testing.T) {
 	test := inCorpus(t)
 	run := func(setup string, code int, args ...string) string {
 		t.Setenv("SETUP", setup)
-		return test(code, append([]string{"./setup", "--runs", "2", "--plain=false", "--shrink", "0"}, args...)...)
+		return test(code, append([]string{"./setup", "--runs", "2", "--shrink", "0"}, args...)...)
 	}
 	for _, setup := range []string{"silent", "terse"} {
 		require.Equal(t, map[string]string{"TestFails": always}, classesOf(run(setup, exitFailed, "-run", "Test")), setup)
@@ -237,7 +237,7 @@ func TestGoTestSeesThroughTestMain(t *testing.T) {
 func TestGoTestComparesWithPlainRun(t *testing.T) {
 	test := inCorpus(t)
 	before := corpusFiles(t)
-	out := test(exitFailed, "./troubled", "./subtests", "-run", "TestFails", "--runs", "3", "--shrink", "0")
+	out := test(exitFailed, "./troubled", "./subtests", "-run", "TestFails", "--plain", "--runs", "3", "--shrink", "0")
 	require.Equal(t, before, corpusFiles(t))
 	require.Regexp(t, "TestFailsAfterCollection: fails .*; it also fails under plain go test", out)
 	require.Contains(t, out, "TestFailsEverywhere: fails in all 3 seeds; it also fails under plain go test")

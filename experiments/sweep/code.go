@@ -2,27 +2,19 @@ package sweep
 
 import (
 	"slices"
-	"sync"
 
 	"lightcone/experiments/scenario"
 )
-
-// programs holds the result of building a sweep's programs.
-type programs struct {
-	once sync.Once
-	code []scenario.Code
-	err  error
-}
 
 // Build builds the programs of every point, if the scenario has programs, so that a compiler error comes before any run. If
 // the sweep was read from a plan, they must be the programs that were planned.
 func (s *Sweep) Build() error {
 	p := &s.programs
 	p.once.Do(func() { p.code, p.err = s.buildPoints() })
-	if p.err != nil || s.plan == nil {
+	if p.err != nil {
 		return p.err
 	}
-	return scenario.CheckPlannedCode(s.plan.Code, p.code)
+	return scenario.CheckPlannedCode(p.planned, p.code)
 }
 
 func (s *Sweep) buildPoints() (all []scenario.Code, err error) {
@@ -49,8 +41,8 @@ func (s *Sweep) buildPoints() (all []scenario.Code, err error) {
 
 // code identifies the programs that the sweep runs. A plan records them, so merging its shards needs no source.
 func (s *Sweep) code() []scenario.Code {
-	if s.plan != nil {
-		return s.plan.Code
+	if s.programs.fromPlan {
+		return s.programs.planned
 	}
 	_ = s.Build() // the first run reports the error
 	return s.programs.code

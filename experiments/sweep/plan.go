@@ -65,7 +65,8 @@ func ReadPlan(c *scenario.Catalog, name string, data []byte) (*Sweep, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	s.plan = p
+	s.programs.fromPlan = true
+	s.programs.planned = p.Code
 	if key := s.Key(); key != p.Key {
 		return nil, fmt.Errorf("experiments: %s has key %s, want %s: the file was edited, or written by another program", name, p.Key, key)
 	}

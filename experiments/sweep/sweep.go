@@ -30,7 +30,16 @@ type Sweep struct {
 	cache    scenarioCache
 	options  Options
 	programs programs
-	plan     *Plan // that the sweep was read from, or nil
+}
+
+// programs identifies the code that a sweep runs.
+type programs struct {
+	once sync.Once
+	code []scenario.Code // as built on this machine
+	err  error
+
+	fromPlan bool
+	planned  []scenario.Code // nil in the plans of lightcone 0.4
 }
 
 // Options holds the command-line options that modify a sweep.

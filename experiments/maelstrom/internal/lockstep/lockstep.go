@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"lightcone/internal/host"
-	"lightcone/internal/host/build"
 )
 
 // The limits on a node. The first two apply to each step.
@@ -87,10 +86,4 @@ func stuck(timeout time.Duration) *host.Failure {
 		Detail:  "It is probably in an endless loop, or busy-waiting: virtual time advances only while every node is idle.",
 		Fatal:   true,
 	}
-}
-
-// CodeOf identifies the source of a program. It reports false unless that is a Go program in lockstep.
-func CodeOf(p Program) (build.Code, bool) {
-	c, _ := p.(command)
-	return c.code, c.runtime == Go
 }
