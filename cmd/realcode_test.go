@@ -84,6 +84,7 @@ func TestShardsRunOnlyThePlannedCode(t *testing.T) {
 			p.run(0, "lightcone run p --shard 1/2")
 			p.run(0, "lightcone merge p")
 			p.apply("_broken")
+			p.run(2, "lightcone run p --shard 0/2") // although it has nothing left to run
 			p.run(c.merge, "lightcone merge p --out again")
 		})
 	}
@@ -199,6 +200,8 @@ func TestPackageThatRunsNoTestIsNoPass(t *testing.T) {
 	require.Contains(t, p.run(4, "lightcone test"), "No test has run")
 	p.write("other/other_test.go", `package other; import "testing"; func TestOther(*testing.T) {}`)
 	require.Contains(t, p.run(4, "lightcone test ./..."), "TestMain exits before it runs any test")
+	p.write("store_test.go", `package store; import "testing"; func TestAll(t *testing.T) { t.Run("a", (*testing.T).SkipNow) }`)
+	require.Contains(t, p.run(4, "lightcone test ./..."), "Every test of example.com/store is skipped")
 }
 
 func TestCommandChangesNoRealFile(t *testing.T) {

@@ -229,7 +229,7 @@ func TestGoTestSeesThroughTestMain(t *testing.T) {
 	for _, setup := range []string{"silent", "terse"} {
 		require.Equal(t, map[string]string{"TestFails": always}, classesOf(run(setup, exitFailed, "-run", "Test")), setup)
 	}
-	require.Contains(t, run("absent", exitPass), "TestMain exits before it runs any test")
+	require.Contains(t, run("absent", exitUndecided), "TestMain exits before it runs any test")
 	require.Equal(t, "Flaky", classesOf(run("flaky", exitFailed, "-run", "Passes", "--runs", "20"))["TestPasses"])
 	run("watchdog", exitPass, "-skip", "Fails", "--leaks")
 }

@@ -71,12 +71,16 @@ func (c *command) replayFile(name string, asJSON, strict, verbose bool) error {
 
 // compared returns the verdict on whether a replay matches its repro.
 func compared(r *scenario.Repro, o *scenario.Outcome, name string) result.Verdict {
+	code, _ := o.Plan.Scenario.Code() // the programs have run, so they have been built
+	change := scenario.CodeChange(r.Code, code)
 	d := r.Compare(o)
+	if d == nil && change != "" {
+		return result.Verdict{Name: checkReplay, Detail: "the digest matches the recorded one, although " + change}
+	}
 	if d == nil {
 		return result.Verdict{Name: checkReplay, Detail: "the digest matches the recorded one"}
 	}
-	code, _ := o.Plan.Scenario.Code() // the programs have run, so they have been built
-	if change := scenario.CodeChange(r.Code, code); change != "" {
+	if change != "" {
 		detail := change + ", so this is not the recorded run; hunt again to see whether the failure is gone"
 		return result.Verdict{Name: checkReplay, Verdict: sim.Undecided, Detail: detail}
 	}

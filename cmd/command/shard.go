@@ -75,6 +75,9 @@ func (c *command) runPart(arg string, f partFlags) error {
 	if p.hunt != nil {
 		return c.runHuntPart(p.hunt, p.dir, part, f.workers)
 	}
+	if err := p.sweep.Build(); err != nil { // even a finished shard must not pass for other code
+		return err
+	}
 	s := p.sweep
 	dir := p.dir
 	spareMemory(s)

@@ -114,8 +114,8 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 	}
 
 	first, err := s.System.Run(ctx, t)
-	if err == nil && f.First.Verdict == sim.LimitReached && sc.IsExternal() && !first.Shows(symptomOf(f.First)) {
-		return nil, fmt.Errorf("experiments: seed %d reached a limit of this machine, but another run of it did not", f.Seed)
+	if err == nil && sc.IsExternal() && !first.Shows(symptomOf(f.First)) {
+		return nil, vanishedFrom(f, detailOf(first).Outcome)
 	}
 	if err == nil {
 		err = s.Confirm(ctx, search.Run{Trial: t, Outcome: first})
@@ -124,6 +124,9 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 		return nil, err
 	}
 	m, err := s.Minimize(ctx, t, symptomOf(f.First), limits)
+	if errors.Is(err, search.ErrNotReproduced) && sc.IsExternal() { // the run itself has just been confirmed
+		return nil, fmt.Errorf("experiments: seed %d cannot be minimized: %w", f.Seed, err)
+	}
 	if errors.Is(err, search.ErrNotReproduced) {
 		return nil, vanished(f)
 	}
@@ -131,15 +134,29 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 		return nil, err
 	}
 	shrunk, err := finish(m, h.Execution)
-	if err == nil && shrunk.Outcome.Result.Digest != m.Best.Outcome.Digest && shrunk.Outcome.Stopped() == nil {
-		return nil, vanished(f)
+	if err == nil && shrunk.Outcome.Result.Digest != m.Best.Outcome.Digest && shrunk.Outcome.Stopped() == nil && !shrunk.Outcome.Account.Aborted {
+		return nil, vanishedFrom(f, shrunk.Outcome)
 	}
 	return shrunk, err
 }
 
 // vanished returns the error for a failure that does not reproduce.
-func vanished(f Failure) error {
+func vanished(f Failure) *rerun.Mismatch {
 	return &rerun.Mismatch{Seed: f.Seed, One: "fails: " + symptomOf(f.First), Other: "does not"}
+}
+
+// vanishedFrom is like vanished, given the run that lacks the failure. Real programs may also differ because of the machine.
+func vanishedFrom(f Failure, again *scenario.Outcome) error {
+	m := vanished(f)
+	switch {
+	case !again.Plan.Scenario.IsExternal():
+	case again.Account.Aborted || f.First.Verdict == sim.LimitReached:
+		return fmt.Errorf("experiments: one run of seed %d has reached a limit of this machine, and another has not", f.Seed)
+	default:
+		first := &scenario.Outcome{Plan: again.Plan, Verdicts: []result.Verdict{f.First}} // the hunt has kept no more of it
+		m.Other += "\n    logs: " + saveLogs(first, 1) + " " + saveLogs(again, 2)
+	}
+	return m
 }
 
 // maxShrinkRuns is the run budget of Shrink.

@@ -57,7 +57,7 @@ func (r *results) Close(o *scenario.Outcome) error {
 			o.Result.Properties[i].Detail += advice(r.Cluster)
 		}
 		a.Slow = f.Fatal
-		a.Aborted = f.Fatal
+		a.Aborted = f.DependsOnMachine()
 	} else if o.Result.Err == nil {
 		r.check(o)
 	} else if clues(r.Cluster) != "" {

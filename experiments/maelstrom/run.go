@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/maelstrom/internal/cluster"
 	"lightcone/experiments/maelstrom/internal/lockstep"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/host/build"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -17,7 +18,8 @@ import (
 // program is a node that is ready to run.
 type program struct {
 	lockstep.Program
-	why string // the reason why it runs in real time
+	why  string // the reason why it runs in real time
+	code build.Code
 }
 
 // programs maps the settings of a node to a function that prepares it. A program is compiled once, not for every run.
@@ -28,9 +30,9 @@ func (x *section) program() (program, error) {
 	prepare, _ := programs.LoadOrStore(fmt.Sprintf("%q %q %q", s.Bin, s.Args, s.Runtime), sync.OnceValues(func() (program, error) {
 		p, why, err := lockstep.Open(s.Bin, s.Args, lockstep.Runtime(s.Runtime))
 		if err != nil {
-			err = fmt.Errorf("maelstrom: %w", err)
+			return program{}, fmt.Errorf("maelstrom: %w", err)
 		}
-		return program{p, why}, err
+		return program{Program: p, why: why, code: lockstep.CodeOf(p, s.Bin)}, nil
 	}))
 	return prepare.(func() (program, error))()
 }
@@ -48,14 +50,13 @@ func (x *section) Unrepeatable() string {
 	return text
 }
 
-// Code implements scenario.Compiled.
+// Code implements scenario.Compiled. Of a node that lightcone does not build, it identifies only the main file.
 func (x *section) Code() ([]scenario.Code, error) {
 	p, err := x.program()
-	code, known := lockstep.CodeOf(p.Program)
-	if !known {
+	if err != nil {
 		return nil, err
 	}
-	return []scenario.Code{{Program: "node", Hash: code.Hash, Go: code.Go}}, nil
+	return []scenario.Code{{Program: "node", Hash: p.code.Hash, Go: p.code.Go}}, nil
 }
 
 // Pace tells a search that each run starts processes, whose random choices it cannot reseed.

@@ -1,16 +1,19 @@
 package scenario
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Code identifies the source from which a program was built. It does not depend on where the source is.
 type Code struct {
 	Program string `yaml:"program" json:"program" jsonschema:"required,maxLength=200" jsonschema_description:"the program's name"`
 	Hash    string `yaml:"hash" json:"hash" jsonschema:"required,pattern=^[0-9a-f]+$" jsonschema_description:"hash of its files, dependencies and build settings"`
-	Go      string `yaml:"go" json:"go" jsonschema:"required,maxLength=100" jsonschema_description:"version of Go that built it"`
+	Go      string `yaml:"go" json:"go,omitempty" jsonschema:"maxLength=100" jsonschema_description:"version of Go that built it"`
 }
 
 func (c Code) String() string {
-	return fmt.Sprintf("code of %s: %s, built with %s", c.Program, c.Hash, c.Go)
+	return strings.TrimSpace("code of " + c.Program + ": " + c.Hash + " " + c.Go)
 }
 
 // Compiled is a [System] that builds the code of its nodes.

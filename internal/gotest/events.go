@@ -104,7 +104,7 @@ func (s *session) packageEvents(p *pkg, complete bool) []event {
 	}
 	m.add("start", "")
 	action := m.tests()
-	anyPassed := slices.ContainsFunc(p.order, func(r *record) bool { return r.class() == passes })
+	anyPassed := slices.ContainsFunc(p.counted(), func(r *record) bool { return r.class() == passes })
 	note := s.totals([]*pkg{p}, complete)
 	switch {
 	case p.buildError != "":

@@ -78,7 +78,7 @@ func (r *record) hasReasonOfParent() bool {
 
 func (s *session) verdict(problems []*record, complete bool) sim.Verdict {
 	verdict := sim.Pass
-	if !complete || !slices.ContainsFunc(s.packages, (*pkg).ran) || slices.ContainsFunc(s.packages, (*pkg).exitsEarly) {
+	if !complete || !slices.ContainsFunc(s.packages, (*pkg).ran) || slices.ContainsFunc(s.packages, (*pkg).untested) {
 		verdict = sim.Undecided
 	}
 	for _, r := range problems {
@@ -87,10 +87,28 @@ func (s *session) verdict(problems []*record, complete bool) sim.Verdict {
 	return verdict
 }
 
+// counted returns the tests that the totals count. A test with subtests counts only if it has a problem of its own.
+func (p *pkg) counted() (tests []*record) {
+	if p.exitsEarly() {
+		return nil
+	}
+	all := p.sorted()
+	for i, r := range all {
+		isParent := i+1 < len(all) && slices.Contains(all[i+1].ancestors, r.name)
+		if c := r.class(); c < ofSubtests || c > ofSubtests && !isParent {
+			tests = append(tests, r)
+		}
+	}
+	return tests
+}
+
 // ran reports whether any of a package's tests has run without being skipped.
 func (p *pkg) ran() bool {
-	return slices.ContainsFunc(p.order, func(r *record) bool { return r.class() != skips })
+	return slices.ContainsFunc(p.counted(), func(r *record) bool { return r.class() != skips })
 }
+
+// untested reports whether the flags select tests of a package, and none of those has run.
+func (p *pkg) untested() bool { return len(p.order) > 0 && !p.ran() }
 
 // exitsEarly reports whether a package's setup exits with status 0 before any test has run.
 func (p *pkg) exitsEarly() bool {
@@ -150,6 +168,8 @@ func (s *session) overview(problems []*record, complete bool) string {
 	for _, p := range s.packages {
 		if p.exitsEarly() {
 			fmt.Fprintf(&b, "%s exits before it runs any test\n", s.title(p.records[startup]))
+		} else if p.untested() {
+			fmt.Fprintf(&b, "Every test of %s is skipped\n", p.importPath)
 		}
 	}
 	for i, r := range problems {
@@ -216,22 +236,17 @@ func (s *session) describe(ctx context.Context, r *record, shrink bool) string {
 	return ""
 }
 
-// totals counts the tests of some packages by class. A test with subtests counts only if it has a problem of its own.
+// totals counts the tests of some packages by class.
 func (s *session) totals(packages []*pkg, complete bool) string {
 	counts := map[class]int{}
 	tests, seeds := 0, 0
 	for _, p := range packages {
-		if p.exitsEarly() {
-			continue
-		}
-		all := p.sorted()
-		for i, r := range all {
+		for _, r := range p.order {
 			seeds = max(seeds, r.alone.runs)
-			isParent := i+1 < len(all) && slices.Contains(all[i+1].ancestors, r.name)
-			if c := r.class(); c < ofSubtests || c > ofSubtests && !isParent {
-				counts[c]++
-				tests++
-			}
+		}
+		for _, r := range p.counted() {
+			counts[r.class()]++
+			tests++
 		}
 	}
 	if tests == 0 {

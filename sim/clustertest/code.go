@@ -154,6 +154,9 @@ func (l launcher) guardTestCache(worker *build.Inputs) {
 	if log == nil || log.Value.String() == "" { // the result is not going to be cached
 		return
 	}
+	for _, name := range []string{"GOFLAGS", "GOWORK", "GOENV", "GOTOOLCHAIN"} {
+		os.Getenv(name) // the go command also checks the variables that a test has read
+	}
 	module := harness.ModuleDir(packageDir)
 	outsideModule := func(path string) bool {
 		relative, err := filepath.Rel(module, path)

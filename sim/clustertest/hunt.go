@@ -198,6 +198,9 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 			return tried.Err
 		}
 		o := outcomeOf(tried.Outcome)
+		if o.Failure != nil && o.Failure.Kind == host.Lost { // the seed has no result, and must run again
+			return fmt.Errorf("seed %d: %w", tried.Seed, o.Failure)
+		}
 		if tried.Mismatch != nil {
 			tried.Outcome.Symptom = sim.Nondeterminism.String()
 			if h.Differ == nil {
@@ -217,7 +220,7 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		if o.Failure.DependsOnMachine() && !slices.Contains(h.Limits, o.symptom()) {
 			h.Limits = append(h.Limits, o.symptom())
 		}
-		h.Stopped = o.Failure != nil && slices.Contains([]host.Kind{host.Invalid, host.Unsupported, host.Lost}, o.Failure.Kind)
+		h.Stopped = o.Failure != nil && (o.Failure.Kind == host.Invalid || o.Failure.Kind == host.Unsupported)
 		progress()
 		if h.Stopped {
 			break
@@ -256,7 +259,8 @@ func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
 			continue
 		}
 		if o.Failure == nil {
-			reports = append(reports, nondeterministic(&rerun.Mismatch{Seed: j.Seed, One: "fails: " + g.Symptom, Other: o.ending()}))
+			earlier := &outcome{Failure: &host.Failure{Symptom: g.Symptom}} // it may have run on another machine
+			reports = append(reports, nondeterministic(s.locate(ctx, j, earlier, o)))
 			continue
 		}
 		worst = max(worst, o.Failure.Verdict)

@@ -180,4 +180,10 @@ func (o *outcome) where() string {
 }
 
 // ending describes how a run ended, for comparison with a rerun.
-func (o *outcome) ending() string { return cmp.Or(o.symptom(), "passes") + " (" + o.where() + ")" }
+func (o *outcome) ending() string {
+	text := cmp.Or(o.symptom(), "passes")
+	if o.Events > 0 {
+		text += " (" + o.where() + ")"
+	}
+	return text
+}

@@ -24,10 +24,11 @@ func Flags(tags, ldflags string) []string {
 // flags holds the user's values of the flags that the patch needs too. The go command would let one value replace the
 // other, so they are merged here. It reads all other flags by itself.
 type flags struct {
-	tags    []string
-	linker  []string          // each value of -ldflags, in order, since one may apply only to some packages
-	overlay map[string]string // the files that replace others, by absolute paths
-	race    bool
+	tags        []string
+	linker      []string          // each value of -ldflags, in order, since one may apply only to some packages
+	overlay     map[string]string // the files that replace others, by absolute paths
+	overlayFile string            // absolute, or ""
+	race        bool
 }
 
 // flagWord matches a word of GOFLAGS, which may be quoted as a whole.
@@ -46,11 +47,12 @@ func readFlags(t *Toolchain, requested []string) (f flags, err error) {
 		case "ldflags":
 			f.linker = append(f.linker, strings.TrimSpace(value))
 		case "overlay":
-			f.overlay, err = readOverlay(t.dir, value)
+			f.overlayFile = absolute(t.dir, value)
 		case "race":
 			f.race = value != "false"
 		}
 	}
+	f.overlay, err = readOverlay(t.dir, f.overlayFile)
 	return f, err
 }
 

@@ -100,6 +100,7 @@ func (b *builder) readInputs(ctx context.Context) (*Inputs, error) {
 		in.watch(b.tools.settings["GOMOD"])
 		in.watch(b.tools.settings["GOWORK"])
 	}
+	in.watch(b.flags.overlayFile)
 	var fields []string
 	for f := range reflect.TypeFor[listedPackage]().Fields() {
 		fields = append(fields, f.Name)

@@ -26,19 +26,21 @@ func (k Kind) patch() patch.Patch {
 	return patch.Process
 }
 
+// absolute resolves a path from dir. An empty path, with which an overlay hides a file, stays empty.
+func absolute(dir, path string) string {
+	if path == "" || filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(dir, path)
+}
+
 // readOverlay reads the user's own overlay. Its paths are relative to dir.
 func readOverlay(dir, name string) (map[string]string, error) {
 	if name == "" {
 		return nil, nil
 	}
-	absolute := func(path string) string {
-		if path == "" || filepath.IsAbs(path) { // an empty replacement hides a file
-			return path
-		}
-		return filepath.Join(dir, path)
-	}
 	var o overlay
-	data, err := os.ReadFile(absolute(name))
+	data, err := os.ReadFile(name)
 	if err == nil {
 		err = json.Unmarshal(data, &o)
 	}
@@ -47,7 +49,7 @@ func readOverlay(dir, name string) (map[string]string, error) {
 	}
 	replaced := map[string]string{}
 	for original, replacement := range o.Replace {
-		replaced[absolute(original)] = absolute(replacement)
+		replaced[absolute(dir, original)] = absolute(dir, replacement)
 	}
 	return replaced, nil
 }

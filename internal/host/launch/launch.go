@@ -1,4 +1,4 @@
-// Package launch starts the real processes in which simulated code runs, and says why one has died.
+// Package launch starts the real processes that run on the simulated kernel, and says why one has died.
 //
 // [Start] starts every such process. The kernel then talks to a node's process event by event, and [Run] waits for a
 // process that simulates a whole run. The package is compiled into patched binaries, so it does not import os/exec.

@@ -86,9 +86,3 @@ func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
 }
-
-// CodeOf identifies the source of a program. It reports false unless that is a Go program in lockstep.
-func CodeOf(p Program) (build.Code, bool) {
-	c, _ := p.(command)
-	return c.code, c.runtime == Go
-}

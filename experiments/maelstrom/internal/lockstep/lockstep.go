@@ -81,9 +81,7 @@ func tooManyLines(last []byte) *host.Failure {
 }
 
 func stuck(timeout time.Duration) *host.Failure {
-	return &host.Failure{
-		Symptom: fmt.Sprintf("ran for %v of real time without waiting for input or a timer", timeout),
-		Detail:  "It is probably in an endless loop, or busy-waiting: virtual time advances only while every node is idle.",
-		Fatal:   true,
-	}
+	return host.Spinning.Failure(
+		fmt.Sprintf("ran for %v of real time without waiting for input or a timer", timeout),
+		"It is probably in an endless loop, or busy-waiting: virtual time advances only while every node is idle.")
 }

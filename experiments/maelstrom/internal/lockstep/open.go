@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"crypto/sha256"
 	"debug/buildinfo"
 	"errors"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"lightcone/internal/host/build"
 )
 
 // Open prepares a program, which may take as long as compiling it. path is an executable, a script, a Go file or a
@@ -98,4 +101,14 @@ func detect(path string) Runtime {
 		return Go
 	}
 	return RealTime
+}
+
+// CodeOf identifies the program that [Open] has returned for a path.
+func CodeOf(p Program, path string) build.Code {
+	if c, ok := p.(command); ok && c.runtime == Go {
+		return c.code
+	}
+	path, _ = Find(path)         // Open has found it
+	data, _ := os.ReadFile(path) // a program may be executable without being readable
+	return build.Code{Hash: fmt.Sprintf("%.8x", sha256.Sum256(data))}
 }
