@@ -60,8 +60,8 @@ var hostLayers = [][]string{
 	{"internal/host/kernel"},
 	{"internal/host/patch", "internal/host/guest"},
 	{"internal/host/build"},
-	{"internal/host/minimize"},
-	{"internal/host/program"},
+	{"internal/host/minimize", "internal/host/swarm", "internal/host/workload"},
+	{"internal/host/program", "internal/host/workload/client"},
 	{"internal/gotest", "internal/huntshard"},
 	{"sim/clustertest", "sim/clustertest/nodebuild", "sim/clustertest/programhost", "sim/clustertest/testcommand"},
 }

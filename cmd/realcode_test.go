@@ -69,7 +69,7 @@ func TestShardsRunOnlyThePlannedCode(t *testing.T) {
 		merge int // the exit code after the code has changed
 	}{
 		"hunt":    {plan: "db.yaml --hunt --runs 102", merge: 2},
-		"Go test": {plan: ". --hunt --runs 34", merge: 2},
+		"Go test": {plan: ". --hunt --run Value --runs 34", merge: 2},
 		"sweep":   {plan: "db.yaml --seeds 4"}, // its merge runs nothing
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -101,12 +101,12 @@ func TestSweepIsNotReusedForAChangedProgram(t *testing.T) {
 func TestRunsThatLoseDifferentDataHaveDifferentDigests(t *testing.T) {
 	p := newProject(t, "changed-program")
 	p.apply("_broken")
-	require.NotContains(t, p.run(1, "lightcone hunt db.yaml --runs 30 --keep-going"), "give the same run")
+	require.NotContains(t, p.run(1, "lightcone hunt db.yaml --set start.spread=0s --runs 30 --keep-going"), "give the same run")
 
 	p.replace("cmd/db/main.go", `log.Fatal("the value is lost")`, `log.Printf("read %q", data)`)
 	logs := map[string]string{} // by digest
 	for seed := range 8 {
-		digest := group(t, `digest +(\w+)`, p.run(0, fmt.Sprint("lightcone run db.yaml -v --out o --seed ", seed)))
+		digest := group(t, `digest +(\w+)`, p.run(0, fmt.Sprint("lightcone run db.yaml --set start.spread=0s -v --out o --seed ", seed)))
 		read := p.run(0, "grep -so 'read .*' o/db.log; rm -r o")
 		if earlier, seen := logs[digest]; seen {
 			require.Equal(t, earlier, read)

@@ -116,14 +116,17 @@ func (c *command) tallies(d *hunt.Hunted, paint painter, verbose bool) {
 	var t table
 	var passed []string
 	for _, check := range d.Checks {
-		if !verbose && check.Runs[sim.Unseen] == d.Total() {
+		if !verbose && check.Runs[sim.Unseen] == check.Total() {
 			continue // the last lines of the output name these checks
 		}
-		if !verbose && len(check.Runs) == 1 && check.Runs[sim.Pass] > 0 {
+		counts := counted(paint, check.Runs)
+		if skipped := d.Total() - check.Total(); skipped > 0 && check.Runs[sim.Pass] > 0 { // some checks appear only when they fail
+			counts += fmt.Sprintf(", %d not checked", skipped)
+		} else if !verbose && check.Runs[sim.Pass] == d.Total() {
 			passed = append(passed, runs.CheckLabel(check.Name))
-		} else {
-			t.row(runs.CheckLabel(check.Name), counted(paint, check.Runs))
+			continue
 		}
+		t.row(runs.CheckLabel(check.Name), counts)
 	}
 	if len(d.Checks) > 0 {
 		fmt.Fprintln(c.out)

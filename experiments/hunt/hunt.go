@@ -52,6 +52,7 @@ func (h *Hunt) Run() (*Hunted, error) {
 		return nil, err
 	}
 	found := &Hunted{Scenario: h.Scenario, First: h.First, Last: h.First, Runs: map[sim.Verdict]int{}, digests: map[uint64]bool{}}
+	found.checked = map[string]int{}
 	status := cmp.Or(h.Status, &Status{})
 	runs := h.runs(search.Seeds{First: h.First, Last: h.Last})
 	if h.Swarm {

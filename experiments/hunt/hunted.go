@@ -36,6 +36,7 @@ type Hunted struct {
 	notes    []string
 	digests  map[uint64]bool
 	clean    int                 // distinct, independently sampled runs that passed
+	checked  map[string]int      // by check: those passing runs in which it had something to check
 	mild     int                 // those passing runs that stayed within the swarm.Mild level of stress
 	limited  string              // describes the first swarm run that reached a limit
 	drawn    map[uint64][]string // the sampled settings of each failure, by seed
@@ -49,6 +50,14 @@ type Hunted struct {
 type Tally struct {
 	Name string
 	Runs map[sim.Verdict]int
+}
+
+// Total returns the number of runs that had the check.
+func (t Tally) Total() (runs int) {
+	for _, n := range t.Runs {
+		runs += n
+	}
+	return runs
 }
 
 // Failure is a failing seed and its first failed check.
@@ -89,6 +98,11 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 	d.Runs[worst]++
 	if worst == sim.Pass && r.from == 0 && !r.silent && !repeated {
 		d.clean++
+		for _, v := range r.verdicts {
+			if scenario.HadToJudge(v.Name, v.Verdict.String()) {
+				d.checked[v.Name]++
+			}
+		}
 		if r.trial != nil && settingsOf(*r.trial).Strain() == swarm.Mild {
 			d.mild++
 		}
@@ -158,6 +172,9 @@ func (d *Hunted) Notes() []string {
 	case 10*d.Distinct < 9*total:
 		notes = append(notes, fmt.Sprintf("only %d of the %d runs are distinct: the others have the digest of an earlier run", d.Distinct, total))
 	}
+	if d.Silent > 0 && d.Novelty != nil && d.Scenario.IsExternal() { // without a swarm, the runs have their own notes
+		notes = append(notes, fmt.Sprintf("%d of the runs had no successful operation, and do not count toward the bound", d.Silent))
+	}
 	if len(d.Failures) == 0 && d.Quiet == d.Total() {
 		notes = append(notes, "no fault was injected and no message was lost in any run, so only the fault-free case was tested (set faults or network.loss)")
 	}
@@ -189,7 +206,7 @@ func (d *Hunted) Verdict() sim.Verdict {
 func (d *Hunted) Unseen() []string {
 	var names []string
 	for _, t := range d.Checks {
-		if t.Runs[sim.Unseen] == d.Total() {
+		if t.Runs[sim.Unseen] == t.Total() {
 			names = append(names, t.Name)
 		}
 	}
@@ -216,7 +233,28 @@ func (d *Hunted) Worth() string {
 	if d.Novelty != nil && !d.Scenario.Pace().Settles {
 		worth += fmt.Sprintf("; this holds for the invariants, and liveness was checked in %d of them", d.mild)
 	}
-	return worth
+	return worth + d.leastChecked()
+}
+
+// leastChecked states the bound for the history check that had something to check in the fewest runs, unless those are all
+// runs. Unjudged lists the checks without any such run.
+func (d *Hunted) leastChecked() string {
+	name := ""
+	fewest := d.clean
+	for _, t := range d.Checks {
+		needsOperations := !scenario.HadToJudge(t.Name, sim.Unseen.String()) && t.Name != scenario.CheckProgress
+		if n := d.checked[t.Name]; needsOperations && n > 0 && n < fewest {
+			name = t.Name
+			fewest = n
+		}
+	}
+	switch {
+	case name == "":
+		return ""
+	case fewest <= 3:
+		return fmt.Sprintf("; %s was checked in only %d of them, which gives no bound", name, fewest)
+	}
+	return fmt.Sprintf("; %s was checked in only %d of them, so its bound is %.3g %%", name, fewest, 300/float64(fewest))
 }
 
 // Novelty describes the state coverage of a swarm hunt.

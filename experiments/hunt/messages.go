@@ -16,7 +16,7 @@ func nameMessages(s *Shrunk, x scenario.Execution) error {
 	}
 	past := pastOfFailure(s.Outcome)
 	s.rest.recent = past.lastSent(s.rest.messageFaults, fewMessageFaults)
-	if s.Outcome.Result.Events > search.MostBranched || s.Most <= 1 || !s.Outcome.Plan.Scenario.Pace().Reseeds {
+	if s.Outcome.Result.Events > search.MostBranched || s.Most <= 1 || s.Outcome.Plan.Scenario.IsExternal() {
 		return nil
 	}
 	order := orderSearch{Shrunk: s, runner: runner{x}, past: past}

@@ -41,6 +41,9 @@ type rest struct {
 	verdict       result.Verdict
 	messageFaults []messageFault
 
+	choicesBefore, choicesAfter int           // of the scheduler of programs
+	choiceLines                 []search.Line // describe the remaining ones, if they are few
+
 	// These are set only if the run was recorded.
 	recent      []messageFault // the last few message faults in the causal past of the failure
 	overtakings []overtaking   // the reorderings that the failure depends on
@@ -74,6 +77,9 @@ func newShrunk(o *scenario.Outcome, m *search.Minimized, f Failure, faultsOnly b
 	s.After = sizeOf(m.Best)
 	s.rest.settings = settingsOf(m.Best.Trial).BesidePlan()
 	s.rest.edited = &m.Best
+	s.rest.choicesBefore = r.Before.Choices
+	s.rest.choicesAfter = r.After.Choices
+	s.rest.choiceLines = detailOf(m.Best.Outcome).Account.ChoiceLines
 	s.rest.messageFaults = detailOf(m.Best.Outcome).messageFaults
 	return s
 }
@@ -166,7 +172,10 @@ func (s *Shrunk) Lines() []string {
 	for _, o := range s.rest.overtakings {
 		timed = append(timed, search.Line{At: o.early.Time, Text: o.String()})
 	}
-	lines := search.InTimeOrder(timed)
+	lines := search.InTimeOrder(append(timed, s.rest.choiceLines...))
+	if others := s.rest.choicesAfter - len(s.rest.choiceLines); others > 0 {
+		lines = append(lines, fmt.Sprintf("not listed: %d scheduling choices that could not be removed (the minimized repro has them)", others))
+	}
 	if others := len(s.rest.messageFaults) - len(messageFaults); others > 0 {
 		lines = append(lines, fmt.Sprintf("not listed: %d message faults that could not be removed (the minimized repro has them)", others))
 	}
@@ -200,6 +209,10 @@ func (s *Shrunk) Minimized() string {
 		Runs:     s.Runs,
 		Budget:   s.Most,
 		Settings: s.Settings(),
+	}
+	if s.rest != nil {
+		r.Before.Choices = s.rest.choicesBefore
+		r.After.Choices = s.rest.choicesAfter
 	}
 	for _, line := range s.Lines() {
 		r.Lines = append(r.Lines, p.Named(line))

@@ -225,6 +225,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 		return &search.Outcome{}, nil // the scenario does not allow the edits
 	}
 	d := &detail{}
+	p.ListChoices = true
 	p.WatchMishaps(func(p *sim.Packet, copies []sim.Copy) {
 		d.messageFaults = append(d.messageFaults, messageFault{p.Name(), p.Now, reflect.TypeOf(p.Message), slices.Clone(copies)})
 	})
@@ -244,6 +245,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 		o.FailedAt = min(o.FailedAt, t.Until)
 	}
 	o.Faults = happened(d.Outcome)
+	o.Choices = d.Account.Choices
 	o.Operations = operationsOf(t, d.Outcome)
 	for _, m := range d.messageFaults {
 		o.MessageFaults = append(o.MessageFaults, search.MessageFault{Name: m.name, At: m.at})

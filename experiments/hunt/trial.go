@@ -103,6 +103,7 @@ func editsOf(t search.Trial) scenario.Edits {
 		Faults:   fault.Plan(t.Faults),
 		Until:    t.Until,
 		Branches: t.Branches,
+		Choices:  t.Choices,
 		Mishaps:  t.MessageFaults,
 		Rough:    t.AllMessageFaultsFrom,
 	}

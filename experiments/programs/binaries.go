@@ -2,6 +2,7 @@ package programs
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
+	"lightcone/internal/host/workload"
 )
 
 var (
@@ -27,69 +29,96 @@ func Shutdown() {
 	building.Lock()
 }
 
-// compile builds a version of a node's program, or finds it in the cache.
-func (n *node) compile(version string) (*build.Binary, error) {
+// binaries holds the builds of a scenario's programs.
+type binaries struct {
+	nodes []hosted.Node
+	code  []scenario.Code
+	sdks  map[string]build.SDK // by the names in code
+}
+
+// build builds all programs, or finds them in the cache.
+func (x *section) build() (*binaries, error) {
 	building.RLock()
 	defer building.RUnlock()
-	name := n.program.label(version)
-	source := n.commands[version].source
-	binary, err := build.Once(builds, source, func() { fmt.Fprintf(os.Stderr, "building %s from %s\n", name, source.Package) })
-	if err != nil {
-		return nil, fmt.Errorf("programs: %s: %w", name, err)
+	b := &binaries{sdks: map[string]build.SDK{}}
+	for _, n := range x.nodes {
+		if err := b.addNode(n); err != nil {
+			return nil, err
+		}
 	}
-	return binary, nil
-}
-
-// label names a version of a program.
-func (p *entry) label(version string) string {
-	if version == initial {
-		return p.name
-	}
-	return p.name + " (version " + version + ")"
-}
-
-func (p *entry) allVersions() []string {
-	return append([]string{initial}, slices.Sorted(maps.Keys(p.Versions))...)
+	return b, nil
 }
 
 // Code implements scenario.Compiled.
 func (x *section) Code() ([]scenario.Code, error) {
-	var all []scenario.Code
-	for _, n := range x.nodes {
-		for _, version := range n.program.allVersions() {
-			binary, err := n.compile(version)
-			if err != nil {
-				return nil, err
-			}
-			code := scenario.Code{Program: n.program.label(version), Hash: binary.Code.Hash, Go: binary.Code.Go}
-			if !slices.Contains(all, code) {
-				all = append(all, code)
-			}
-		}
+	b, err := x.build()
+	if err != nil {
+		return nil, err
 	}
-	return all, nil
+	return b.code, nil
 }
 
-// built returns the node as its host needs it.
-func (n *node) built() (hosted.Node, error) {
-	p := n.program
-	versions := map[string]hosted.Command{}
-	for _, name := range p.allVersions() {
-		binary, err := n.compile(name)
-		if err != nil {
-			return hosted.Node{}, err
-		}
-		c := n.commands[name]
-		versions[name] = hosted.Command{Binary: binary.Path, Args: c.args, Env: c.env}
+// compile builds a command. name says what it is for.
+func (b *binaries) compile(name string, c command) (hosted.Command, error) {
+	binary, err := build.Once(builds, c.source, func() { fmt.Fprintf(os.Stderr, "building %s from %s\n", name, c.source.Package) })
+	if err != nil {
+		return hosted.Command{}, fmt.Errorf("programs: %s: %w", name, err)
 	}
-	return hosted.Node{
+	code := scenario.Code{Program: name, Hash: binary.Code.Hash, Go: binary.Code.Go}
+	if !slices.Contains(b.code, code) {
+		b.code = append(b.code, code)
+		b.sdks[name] = binary.SDK
+	}
+	return hosted.Command{Binary: binary.Path, Args: c.args, Env: c.env, SDK: binary.SDK.Enabled}, nil
+}
+
+// addNode builds all that a node may run.
+func (b *binaries) addNode(n *node) error {
+	p := n.program
+	built := hosted.Node{
 		Name:         n.name,
-		Command:      versions[initial],
-		Versions:     versions,
 		Files:        n.files,
 		Client:       p.Client,
 		Restart:      hosted.RestartPolicy(p.Restart),
 		RestartDelay: time.Duration(p.RestartDelay),
 		Roles:        n.roles,
-	}, nil
+		Once:         p.Once,
+		After:        n.after,
+		Ready:        n.ready,
+		Needed:       n.needed,
+		BuiltIn:      p.builtIn != nil,
+	}
+	first, err := n.initialCommand()
+	if err != nil {
+		return err
+	}
+	if built.Command, err = b.compile(p.name, first); err != nil {
+		return err
+	}
+	built.Versions = map[string]hosted.Command{initial: built.Command}
+	for _, version := range slices.Sorted(maps.Keys(p.Versions)) {
+		if built.Versions[version], err = b.compile(p.name+" (version "+version+")", n.commands[version]); err != nil {
+			return err
+		}
+	}
+	for _, step := range n.steps {
+		c, err := b.compile(p.name+" (init)", step)
+		if err != nil {
+			return err
+		}
+		built.Steps = append(built.Steps, c)
+	}
+	b.nodes = append(b.nodes, built)
+	return nil
+}
+
+func (n *node) initialCommand() (command, error) {
+	if n.program.builtIn == nil {
+		return n.commands[initial], nil
+	}
+	cfg := *n.program.builtIn
+	cfg.Index = n.index
+	argument, _ := json.Marshal(cfg) // it has only plain data
+	source, err := workload.Source()
+	return command{source: source, args: []string{string(argument)}}, err
 }

@@ -49,6 +49,9 @@ func (p *entry) needsFolder() bool {
 	for _, v := range p.Versions {
 		needs = needs || v.Package != "" && !isRelease(v.Package)
 	}
+	for _, keys := range p.allNodeKeys() {
+		needs = needs || slices.ContainsFunc(keys.Init, func(s step) bool { return s.Package != "" && !isRelease(s.Package) })
+	}
 	for _, f := range p.Files {
 		needs = needs || f.from != ""
 	}
@@ -106,10 +109,10 @@ func (p *entry) inFolder(name string) string {
 // setCommands gives a program's nodes the command of each version.
 func (c *composer) setCommands(p *entry) {
 	source := build.Source{Dir: p.Dir, Tags: p.Tags, LDFlags: p.LDFlags}
+	source.Assertions = c.options.Assertions.SDK == nil || *c.options.Assertions.SDK
 	source.Package = c.resolve(p, p.Package, p.path+".package")
 	for _, n := range p.nodes {
-		env := c.environment(nil, p.Env, n, p.path)
-		n.commands = map[string]command{initial: {source, c.arguments(p.Args, n, p.path), env}}
+		c.setInitialCommands(n, source)
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Versions)) {
 		switch {
@@ -121,6 +124,30 @@ func (c *composer) setCommands(p *entry) {
 		default:
 			c.addVersion(p, name, source)
 		}
+	}
+}
+
+// setInitialCommands gives a node its steps, and the command that it starts with.
+func (c *composer) setInitialCommands(n *node, source build.Source) {
+	main := command{source: source}
+	var steps layer
+	for _, keys := range n.layers() {
+		main.env = c.environment(main.env, keys.Env, n, keys.path)
+		if keys.Args != nil {
+			main.args = c.arguments(keys.Args, n, keys.path)
+		}
+		if keys.Init != nil {
+			steps = keys
+		}
+	}
+	n.commands = map[string]command{initial: main}
+	for i, s := range steps.Init {
+		at := document.Element(steps.path+".init", i)
+		cmd := command{source: source, args: c.arguments(s.Args, n, at), env: main.env}
+		if s.Package != "" {
+			cmd.source.Package = c.resolve(n.program, s.Package, at+".package")
+		}
+		n.steps = append(n.steps, cmd)
 	}
 }
 

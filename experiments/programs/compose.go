@@ -2,16 +2,15 @@ package programs
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/models/dist"
 )
-
-// defaultTimeout is how long a client is assumed to wait for a response.
-const defaultTimeout = document.Duration(time.Second)
 
 // refusedKeys lists the scenario keys that cannot take effect on programs, with what to write instead.
 var refusedKeys = []struct{ path, want string }{
@@ -29,6 +28,8 @@ var refusedKeys = []struct{ path, want string }{
 func (x *section) Compose(s *scenario.Scenario, given document.Problems) document.Problems {
 	c := &composer{section: x, s: s, problems: given}
 	c.refuseKeys()
+	c.prepareWorkloads()
+	c.prepareOrder()
 	servers := c.layOut()
 	if servers == 0 { // faults and metrics need servers, so a client on its own counts as one
 		servers = len(c.nodes)
@@ -47,6 +48,8 @@ func (x *section) Compose(s *scenario.Scenario, given document.Problems) documen
 	for i := range s.Faults {
 		c.checkFault(&s.Faults[i], document.Element("$.faults", i))
 	}
+	c.setOrder()
+	c.setAssertions()
 	c.resolveClockSteps()
 	c.resolveTexts()
 	c.setDefaults()
@@ -97,15 +100,34 @@ func isWithin(path, outer string) bool {
 func (c *composer) checkProgram(p *entry) {
 	c.checkRestarts(p)
 	c.compileRoles(p)
+	for _, name := range slices.Sorted(maps.Keys(p.PerNode)) {
+		if !slices.Contains(namesOf(p.nodes), name) {
+			c.badKey(p.path+".per-node", name, strconv.Quote(document.Shorten(name, 60)), document.OneOf(name, namesOf(p.nodes)))
+		}
+	}
 	if c.has(p.path, "request-timeout") && p.Timeout == 0 {
 		c.bad(p.path+".request-timeout", "", "more than 0s")
 	}
-	if !c.locate(p) {
+	if p.Workload != nil {
+		c.setWorkload(p)
+	}
+	if p.builtIn != nil || !c.locate(p) {
 		return
 	}
 	c.setCommands(p)
 	for _, n := range p.nodes {
 		c.setFiles(n)
+	}
+}
+
+func (c *composer) setAssertions() {
+	c.assertions.Ignored = c.options.Assertions.Ignore
+	for i, text := range c.options.Assertions.Logs {
+		path := document.Element("$.assertions.logs", i)
+		if text == "" {
+			c.bad(path, "", "a regular expression for the log lines that are failures")
+		}
+		c.assertions.Logs = append(c.assertions.Logs, c.compile(text, path))
 	}
 }
 

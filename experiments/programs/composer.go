@@ -2,6 +2,9 @@ package programs
 
 import (
 	"cmp"
+	"errors"
+	"regexp"
+	"regexp/syntax"
 	"slices"
 
 	"lightcone/experiments/document"
@@ -37,3 +40,19 @@ func (c *composer) forgive(path string) {
 
 // has reports whether the mapping at a path has a key.
 func (c *composer) has(path, key string) bool { return c.root.Follow(path).Get(key) != nil }
+
+// compile returns the regular expression at a path. It returns nil if that is empty or invalid.
+func (c *composer) compile(text, path string) *regexp.Regexp {
+	if text == "" {
+		return nil
+	}
+	pattern, err := regexp.Compile(text)
+	if err != nil {
+		why := err.Error()
+		if e, ok := errors.AsType[*syntax.Error](err); ok {
+			why = e.Code.String()
+		}
+		c.bad(path, c.root.Follow(path).String()+" ("+why+")", `a regular expression in Go's syntax; escape special characters with \`)
+	}
+	return pattern
+}

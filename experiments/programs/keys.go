@@ -2,6 +2,7 @@ package programs
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/invopop/jsonschema"
 
@@ -11,7 +12,7 @@ import (
 
 // program holds the keys of one program.
 type program struct {
-	Package      string             `yaml:"package" jsonschema:"required,minLength=1" jsonschema_description:"the main package: a folder such as ./cmd/db, //cmd/db from the root of the repository, an import path, or MODULE/PATH@VERSION"`
+	Package      string             `yaml:"package" jsonschema:"minLength=1" jsonschema_description:"required without a workload; the main package: a folder such as ./cmd/db, //cmd/db from the root of the repository, an import path, or MODULE/PATH@VERSION"`
 	Dir          string             `yaml:"dir" jsonschema:"minLength=1" jsonschema_description:"the folder from which packages and files are found; default: the scenario's folder"`
 	Tags         string             `yaml:"tags" jsonschema_description:"build tags, separated by commas"`
 	LDFlags      string             `yaml:"ldflags" jsonschema_description:"linker flags, as for go build -ldflags"`
@@ -25,6 +26,14 @@ type program struct {
 	RestartDelay document.Duration  `yaml:"restart-delay" jsonschema_description:"time from an exit to the restart; default: 100ms"`
 	Roles        roles              `yaml:"roles" jsonschema_description:"roles that faults can target, each with a regular expression for the log line that announces it; or a list of the roles that the program reports as JSON lines"`
 	Versions     map[string]version `yaml:"versions" jsonschema_description:"other versions of the program by name, for the fault upgrade"`
+
+	DependsOn dependencies        `yaml:"depends-on" jsonschema_description:"programs or nodes to wait for, each with started, ready or completed; a list means ready; first and previous name a node of the same program; default: a client waits for all other programs"`
+	Ready     *readiness          `yaml:"ready" jsonschema_description:"when a node is ready; default: as soon as it has started"`
+	Init      []step              `yaml:"init" jsonschema_description:"steps that run once on each node's files, before its program"`
+	Once      bool                `yaml:"once" jsonschema_description:"the program is a job that must exit with status 0 before the cluster is ready; implied if another waits until it has completed"`
+	First     nodeKeys            `yaml:"first" jsonschema_description:"the keys in which the first node differs"`
+	PerNode   map[string]nodeKeys `yaml:"per-node" jsonschema_description:"the keys in which other nodes differ, by host name"`
+	Workload  *requests           `yaml:"workload" jsonschema_description:"instead of a package, run the built-in key-value client, by default on 3 nodes"`
 }
 
 // version holds the keys in which a version differs from its program.
@@ -34,32 +43,6 @@ type version struct {
 	LDFlags *string         `yaml:"ldflags" jsonschema_description:"replaces the program's linker flags"`
 	Args    []text          `yaml:"args" jsonschema_description:"replaces the program's arguments"`
 	Env     map[string]text `yaml:"env" jsonschema_description:"adds to the program's environment variables"`
-}
-
-func anyOf(types ...string) *jsonschema.Schema {
-	s := &jsonschema.Schema{}
-	for _, t := range types {
-		s.AnyOf = append(s.AnyOf, &jsonschema.Schema{Type: t})
-	}
-	return s
-}
-
-// text is a string that may also be written as a number or a boolean.
-type text string
-
-// JSONSchema implements jsonschema's interface for custom types.
-func (text) JSONSchema() *jsonschema.Schema { return anyOf("string", "number", "boolean") }
-
-// Set decodes a value of a document.
-func (t *text) Set(v *document.Value) *document.Complaint {
-	switch v.Shape {
-	case document.Text, document.Number, document.Boolean:
-		*t = text(v.Verbatim())
-		return nil
-	case document.Mapping:
-		return document.Wrong("", `text; put quotes around a value that has braces or a colon, as in "{node}"`)
-	}
-	return document.Wrong("", `text, such as info or ""`)
 }
 
 // file is the contents of a file, or the name of a real file that has them.
@@ -172,3 +155,6 @@ func (r *roles) Fill(d *document.Decoder, v *document.Value, path string) {
 		*r = append(*r, role{name: k.Name, pattern: k.Value.Raw, path: at})
 	}
 }
+
+// defaultTimeout is how long a client is assumed to wait for a response.
+const defaultTimeout = document.Duration(time.Second)

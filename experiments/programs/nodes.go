@@ -1,10 +1,8 @@
 package programs
 
 import (
-	"errors"
 	"fmt"
 	"regexp"
-	"regexp/syntax"
 	"slices"
 	"strconv"
 
@@ -20,7 +18,7 @@ var (
 
 const maxHostName = 63
 
-// layOut names and numbers the nodes: first the servers in the order written, and then the clients. It returns the number
+// layOut names and numbers the nodes: first the servers in the order written, and then the others. It returns the number
 // of servers.
 func (c *composer) layOut() (servers int) {
 	for _, p := range c.programs {
@@ -28,13 +26,13 @@ func (c *composer) layOut() (servers int) {
 			c.badKey("$."+Name, p.name, "the name "+strconv.Quote(document.Shorten(p.name, 60)),
 				"a name of up to 50 lowercase letters, digits and hyphens that starts with a letter, such as db")
 		}
-		if !p.Client {
+		if p.isServer() {
 			c.addNodes(p)
 		}
 	}
 	servers = len(c.nodes)
 	for _, p := range c.programs {
-		if p.Client {
+		if !p.isServer() {
 			c.addNodes(p)
 		}
 	}
@@ -94,6 +92,12 @@ func (c *composer) checkRestarts(p *entry) {
 	if p.Client && p.Restart != "" {
 		c.bad(p.path+".restart", "a restart policy for a client", "none: a client runs once, and the run ends when all have exited")
 	}
+	if p.Once && p.Restart != "" {
+		c.bad(p.path+".restart", "a restart policy for a program that runs once", "none; use depends-on to start it at the right time")
+	}
+	if p.Once && p.Client {
+		c.bad(p.path+".once", "once together with client", "only one: faults begin after a job has completed, and while a client runs")
+	}
 	if !c.has(p.path, "restart-delay") {
 		return
 	}
@@ -116,19 +120,9 @@ func (c *composer) compileRoles(p *entry) {
 		if c.node(r.name) != nil || c.program(r.name) != nil {
 			c.bad(r.path, got+", which is also a node or a program", "a different name, so that faults can tell them apart")
 		}
-		if r.pattern == "" {
-			continue
+		if pattern := c.compile(r.pattern, r.path); pattern != nil {
+			compiled = append(compiled, hosted.RolePattern{Name: r.name, Pattern: pattern})
 		}
-		pattern, err := regexp.Compile(r.pattern)
-		if err != nil {
-			why := err.Error()
-			if e, ok := errors.AsType[*syntax.Error](err); ok {
-				why = e.Code.String()
-			}
-			c.bad(r.path, c.root.Follow(r.path).String()+" ("+why+")", `a regular expression in Go's syntax; escape special characters with \`)
-			continue
-		}
-		compiled = append(compiled, hosted.RolePattern{Name: r.name, Pattern: pattern})
 	}
 	for _, n := range p.nodes {
 		n.roles = compiled

@@ -10,9 +10,11 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/host"
+	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -26,6 +28,7 @@ type run struct {
 	host   *hosted.Run
 	plan   *scenario.Plan
 	edited bool
+	sdks   map[string]build.SDK
 	how    scenario.Execution
 	result *hosted.Result // nil until the run has finished
 }
@@ -42,6 +45,9 @@ func (r *run) Advance(until sim.Time) { r.host.Advance(until) }
 func (r *run) Finish(world *sim.Result) (check.History, []kv.Wait) {
 	r.result = r.host.Close()
 	world.Digest = r.result.Digest
+	if r.start.Timeout > 0 {
+		r.plan.Faults = after(r.plan.Faults, r.result.ReadyAt)
+	}
 	// Close reports a failure, with more detail than the property has.
 	world.Properties = slices.DeleteFunc(world.Properties, func(p sim.PropertyResult) bool { return p.Name == hosted.Check })
 	h := r.result.History
@@ -55,6 +61,23 @@ func (r *run) Finish(world *sim.Result) (check.History, []kv.Wait) {
 		return r.nodes[id%len(r.nodes)].program.Client && !slices.Contains(r.result.Unfinished, sim.NodeID(id))
 	}
 	return h, waitsOf(h, r.timeout(), world.Now, exited)
+}
+
+// after returns the faults without those that were left out because the cluster was not ready, and without their repairs. It
+// keeps a repair that may also have ended a later fault.
+func after(faults fault.Plan, ready sim.Time) (kept fault.Plan) {
+	var leftOut []sim.Action // the repairs of such faults
+	for _, e := range faults {
+		undoes := func(earlier sim.At) bool { return sim.Undo(earlier.Action) == e.Action }
+		switch {
+		case e.Time <= ready:
+			leftOut = append(leftOut, sim.Undo(e.Action))
+		case hosted.IsRepair(e.Action) && slices.Contains(leftOut, e.Action) && !slices.ContainsFunc(kept, undoes) && !kept.PicksTargets():
+		default:
+			kept = append(kept, e)
+		}
+	}
+	return kept
 }
 
 func (r *run) timeout() time.Duration { return time.Duration(r.plan.Scenario.Clients.Timeout) }
@@ -83,6 +106,10 @@ func (r *run) Close(o *scenario.Outcome) error {
 		}
 	}
 	o.Picture.Mapping = trace.Compressed // programs are idle most of the time
+	a.Choices = r.result.Choices.Ranges()
+	a.ChoiceLines = r.result.Choices.Lines()
+	a.Servers = r.result.Servers
+	e := evidence{section: r.section, Result: r.result, o: o}
 	switch f := r.result.Failure; {
 	case f != nil:
 		v := r.verdictOf(f)
@@ -95,9 +122,18 @@ func (r *run) Close(o *scenario.Outcome) error {
 		a.Fell = focusOn(f.Node, f.At, r.headline(f))
 	case o.Result.Err == nil:
 		o.Verdicts = append(o.Verdicts, result.Verdict{Name: checkPrograms})
+		if !e.checkReady() {
+			break
+		}
+		a.Idle = r.result.Idle
+		e.checkServers()
+		if i := slices.IndexFunc(r.programs, func(p *entry) bool { return p.Workload != nil }); i >= 0 {
+			e.checkRecovery(r.programs[i])
+		}
 		r.checkClients(o)
 		r.checkFaultTimes(o)
 	}
+	e.checkAssertions(r.sdks)
 	return nil
 }
 
@@ -132,7 +168,7 @@ func (r *run) verdictOf(f *host.Failure) result.Verdict {
 
 // checkClients checks that all clients have exited. An edited run may be too short or too harsh for that.
 func (r *run) checkClients(o *scenario.Outcome) {
-	hasClients := slices.ContainsFunc(r.programs, func(p *entry) bool { return p.Client })
+	hasClients := slices.ContainsFunc(r.programs, func(p *entry) bool { return p.Client && p.Workload == nil })
 	if !hasClients || r.edited || !r.plan.Scenario.Enables(checkFinish) {
 		return
 	}
@@ -152,7 +188,8 @@ func (r *run) checkClients(o *scenario.Outcome) {
 	o.Verdicts = append(o.Verdicts, v)
 }
 
-// checkFaultTimes makes the run undecided if the clients exited before a scheduled fault.
+// checkFaultTimes makes the run undecided if the clients exited before a scheduled fault, or if the
+// cluster was not ready for it.
 func (r *run) checkFaultTimes(o *scenario.Outcome) {
 	if r.edited {
 		return
@@ -160,11 +197,19 @@ func (r *run) checkFaultTimes(o *scenario.Outcome) {
 	for i := range r.plan.Scenario.Faults {
 		f := &r.plan.Scenario.Faults[i]
 		isRepair := f.Kind == "recover" || f.Kind == "resume" || f.Kind == "heal"
-		if f.At == nil || isRepair || sim.Time(lastStart(f)) <= o.Result.Now {
+		var detail string
+		switch {
+		case f.At == nil || isRepair:
+			continue
+		case r.start.Timeout > 0 && sim.Time(*f.At) <= r.result.ReadyAt:
+			detail = fmt.Sprintf("faults[%d] (%s) was due at %v, but the cluster was not ready until %v; schedule it later, or set start.faults",
+				i, f.Kind, time.Duration(*f.At), search.Briefly(r.result.ReadyAt))
+		case sim.Time(lastStart(f)) > o.Result.Now:
+			detail = fmt.Sprintf("faults[%d] (%s) was due at %v, but the clients had exited by %v; let them run longer",
+				i, f.Kind, lastStart(f), search.Briefly(o.Result.Now))
+		default:
 			continue
 		}
-		detail := fmt.Sprintf("faults[%d] (%s) was due at %v, but the clients had exited by %v; let them run longer",
-			i, f.Kind, lastStart(f), search.Briefly(o.Result.Now))
 		o.Verdicts = append(o.Verdicts, result.Verdict{Name: scenario.CheckFaults, Verdict: sim.Undecided, Detail: detail})
 		return
 	}

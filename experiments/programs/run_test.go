@@ -22,24 +22,26 @@ import (
 // open reads the scenario of the key-value server in testdata.
 func open(t *testing.T, sets ...string) *scenario.Scenario {
 	t.Helper()
+	return openIn(t, "kv", sets...)
+}
+
+// openIn reads the scenario of a folder in testdata.
+func openIn(t *testing.T, folder string, sets ...string) *scenario.Scenario {
+	t.Helper()
 	long.Only(t, "it builds and starts programs")
 	if runtime.GOOS != "linux" {
 		t.Skip("programs need Linux")
 	}
 	c, err := scenario.NewCatalog(programs.Protocol().AppendTo(nil), nil)
 	require.NoError(t, err)
-	s, _, err := c.Open("testdata/kv", sets...)
+	s, _, err := c.Open("testdata/"+folder, sets...)
 	require.NoError(t, err)
 	return s
 }
 
 func execute(t *testing.T, sets ...string) *scenario.Outcome {
 	t.Helper()
-	p, err := open(t, sets...).Plan(1)
-	require.NoError(t, err)
-	o, err := p.Execute(scenario.Execution{Record: true})
-	require.NoError(t, err)
-	return o
+	return runIn(t, "kv", sets...)
 }
 
 func failure(o *scenario.Outcome) result.Verdict {
@@ -147,7 +149,7 @@ func TestFailureNamesTheNodeAndQuotesItsLog(t *testing.T) {
 	require.NotEqual(t, panicked.Symptom, exited.Symptom)
 
 	restarted := execute(t, restart, "programs.db.env.BUG=exits-on-restart", "programs.db.restart=on-failure", "programs.db.restart-delay=1s")
-	require.Equal(t, sim.Pass, restarted.Overall())
+	require.Contains(t, strings.Join(restarted.Notes(), "\n"), "db exited and was restarted")
 	require.Greater(t, strings.Count(fileOf(t, restarted, "db.log"), "the log is not empty"), 1)
 }
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/invopop/jsonschema"
 
@@ -11,6 +12,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
+	"lightcone/internal/host/workload"
 	"lightcone/protocols/declare"
 	"lightcone/sim/check"
 )
@@ -23,24 +25,36 @@ const initial = "initial"
 
 // The names of the checks, besides those of the history.
 const (
-	checkPrograms = hosted.Check     // no program panics, exits with an error or reports a violation
-	checkFinish   = "clients-finish" // every client exits within the scenario's duration
+	checkPrograms = hosted.Check      // no program panics, exits with an error or reports a violation
+	checkFinish   = "clients-finish"  // every client exits within the scenario's duration
+	checkReady    = "cluster-ready"   // every node becomes ready
+	checkServers  = "servers-stay-up" // no server quits or keeps exiting
+	checkRecovery = "servers-recover" // the final requests of a workload succeed
 )
 
 // section is a scenario's decoded programs section. It also serves as the parameter struct of the protocol, which has none.
 type section struct {
 	root     *document.Value
 	programs []*entry // in the order written
-	nodes    []*node  // by node ID: servers, then clients
+	nodes    []*node  // by node ID: servers, then clients and jobs
+	options  options
+
+	ordered     bool // some key says when a node may start, or when it is ready
+	start       hosted.Start
+	assertions  hosted.Assertions
+	workloadEnd time.Duration // when the final reads begin; 0 without a workload
 }
 
 // entry is a program with its place in the scenario.
 type entry struct {
 	program
-	name  string
-	path  string // in the document
-	nodes []*node
+	name    string
+	path    string // in the document
+	nodes   []*node
+	builtIn *workload.Config // not nil if it runs the built-in client
 }
+
+func (p *entry) isServer() bool { return !p.Client && !p.Once }
 
 // node is one node of a program, with all placeholders replaced.
 type node struct {
@@ -51,6 +65,34 @@ type node struct {
 	commands map[string]command // by version
 	files    []hosted.File
 	roles    []hosted.RolePattern
+
+	steps  []command
+	after  []hosted.Dependency
+	ready  hosted.Readiness
+	probe  workload.Probe // without a URL unless its readiness has http
+	needed hosted.Condition
+}
+
+// allNodeKeys returns the start keys of a program, and those of each of its nodes that differs.
+func (p *entry) allNodeKeys() []nodeKeys {
+	all := []nodeKeys{{DependsOn: p.DependsOn, Ready: p.Ready, Init: p.Init}, p.First}
+	return slices.AppendSeq(all, maps.Values(p.PerNode))
+}
+
+// layer is a set of keys that apply to a node, with their path in the document.
+type layer struct {
+	nodeKeys
+	path string
+}
+
+// layers returns the keys that apply to a node. A later layer overrides the earlier ones.
+func (n *node) layers() []layer {
+	p := n.program
+	all := []layer{{nodeKeys{Args: p.Args, Env: p.Env, DependsOn: p.DependsOn, Ready: p.Ready, Init: p.Init}, p.path}}
+	if n.index == 0 {
+		all = append(all, layer{p.First, p.path + ".first"})
+	}
+	return append(all, layer{p.PerNode[n.name], document.Member(p.path+".per-node", n.name)})
 }
 
 // command is a version of a program as one node starts it.
@@ -96,6 +138,13 @@ func (*section) Describe(root *jsonschema.Schema) {
 		}},
 	})
 	_ = root.Properties.MoveBefore(Name, "regions") // both keys exist
+	r.ExpandedStruct = true
+	own := r.Reflect(&options{})
+	maps.Copy(root.Definitions, own.Definitions)
+	for key := own.Properties.Oldest(); key != nil; key = key.Next() {
+		root.Properties.Set(key.Key, key.Value)
+		_ = root.Properties.MoveBefore(key.Key, "regions")
+	}
 	document.InsteadOfRequired(root, Name)
 }
 
@@ -107,6 +156,7 @@ func (x *section) Decode(root *document.Value) document.Problems {
 		return nil
 	}
 	var d document.Decoder
+	d.Into(root, &x.options, "$")
 	for _, k := range v.Keys {
 		p := &entry{name: k.Name, path: document.Member("$."+Name, k.Name)}
 		d.Into(k.Value, &p.program, p.path)
@@ -151,7 +201,7 @@ func (x *section) Roles() []string {
 
 // Checks implements scenario.System.
 func (*section) Checks() []string {
-	names := []string{checkPrograms, checkFinish}
+	names := []string{checkPrograms, checkFinish, checkReady, checkServers, checkRecovery}
 	for _, c := range check.All() {
 		if c.Name != "convergence" && c.Name != "effects-once" { // these inspect the replicas
 			names = append(names, c.Name)

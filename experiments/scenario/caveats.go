@@ -63,7 +63,7 @@ func (p *Plan) disturbed() bool {
 // collectCaveats records the damage that the run did, the caveats of the sources, and the parameters that were ignored.
 func (o *Outcome) collectCaveats(sources []notes.Source, study *Analysis, end sim.View) {
 	run := notes.Run{End: end, Faults: o.Plan.Happened()}
-	o.caveats = o.damage(run)
+	o.caveats = append(o.caveats, o.damage(run)...)
 	for _, source := range sources {
 		o.caveats = append(o.caveats, source.Caveats(run)...)
 	}

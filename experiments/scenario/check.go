@@ -136,8 +136,10 @@ func (c *checker) clocks() {
 }
 
 func (c *checker) disk() {
-	if c.Hosts() == nil && c.has("disk", "file-system") {
-		c.bad("$.disk.file-system", "file-system without programs", "this key only with a programs section")
+	for _, key := range []string{"disk.file-system", "start", "scheduler", "assertions"} {
+		if c.Document().Given(key) != nil && c.Hosts() == nil {
+			c.bad("$."+key, strings.TrimPrefix(key, "disk.")+" without programs", "this key only with a programs section")
+		}
 	}
 	if d := c.Disk; d.Kept+d.Torn > 1 {
 		c.bad("$.disk.torn", fmt.Sprintf("%g torn and %g kept", d.Torn, d.Kept), "at most 1 together")

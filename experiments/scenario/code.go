@@ -59,3 +59,12 @@ func CheckPlannedCode(planned, current []Code) error {
 	}
 	return nil
 }
+
+// AsSaved returns the scenario as it ran for a repro or a plan that records the given code. A file without any is from
+// lightcone 0.4, in which programs had other defaults.
+func (s *Scenario) AsSaved(recorded []Code) (*Scenario, error) {
+	if system, ok := s.system.(interface{ SettingsOf04() []string }); ok && recorded == nil {
+		return s.With(system.SettingsOf04()...)
+	}
+	return s, nil
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -42,7 +43,7 @@ func (o *Outcome) checkHistory(v sim.View) {
 		if len(o.History) > 0 || o.Plan.open == nil {
 			r = o.checkWith(c, options, v)
 		}
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: c.Name, Verdict: HistoryVerdict(r.Verdict), Detail: o.Plan.namedClients(r.Detail)})
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: c.Name, Verdict: HistoryVerdict(r.Verdict), Detail: o.Plan.namedClients(r.Detail) + render.Servers(r.Witness, o.Account.Servers)})
 		if r.Witness != nil {
 			o.counterexamples = append(o.counterexamples, counterexample{c.Name, r.Witness})
 		}

@@ -16,6 +16,9 @@ import (
 // NoAnswer is the note for a run in which no client got a response.
 const NoAnswer = notes.NoAnswer
 
+// NoOperation is the note for a run in which no client did anything.
+const NoOperation = notes.NoOperation
+
 // clients returns what the notes on the run's clients are based on.
 func (o *Outcome) clients() notes.Clients {
 	c := notes.Clients{History: o.History, Waits: o.waits, From: sim.Time(o.Plan.Scenario.WarmUp), End: o.Result.Now}
@@ -36,14 +39,19 @@ func (o *Outcome) unanswered() []notes.Caveat {
 	return o.clients().Untested(fault.Excused(o.Plan.Happened(), o.Plan.Config.Nodes, 0, o.Result.Now))
 }
 
-// Silent reports whether clients sent requests and got no successful response at all.
+// Note adds a caveat to a run. kind is the text without the details of the run, by which hunts and sweeps count it.
+func (o *Outcome) Note(kind, text string) {
+	o.caveats = append(o.caveats, notes.Caveat{Kind: kind, Text: text})
+}
+
+// Silent reports whether clients sent requests and got no successful response at all, or did nothing.
 func (o *Outcome) Silent() bool {
 	for i := range o.History {
 		if o.History[i].Outcome == check.OK {
 			return false
 		}
 	}
-	return o.Asked() > 0 && o.Account.Answered == 0
+	return o.Account.Idle || o.Asked() > 0 && o.Account.Answered == 0
 }
 
 // markNothingToCheck changes the verdict of a history check from pass to not reached if it had nothing to check, such as no

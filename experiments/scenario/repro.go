@@ -117,6 +117,9 @@ func (r *Repro) Plan() (*Plan, error) {
 	files := attached(r.Files)
 	files.Near = r.dir
 	s, err := r.catalog.read(files, r.Scenario+".yaml", []byte(r.Source), r.Set)
+	if err == nil {
+		s, err = s.AsSaved(r.Code)
+	}
 	if err != nil {
 		if here := r.catalog.Program(); r.Command != "" && r.Command != here {
 			err = fmt.Errorf("%w\nthe repro was written by %s, with protocols that %s may lack: use %s replay", err, r.Command, here, r.Command)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/amount"
@@ -19,6 +20,7 @@ type SavedEdits struct {
 	Mishaps    []string   `yaml:"mishaps" json:"mishaps,omitzero" jsonschema_description:"the only messages that the network may lose, duplicate or delay, such as n0->n1#3"`
 	Rough      string     `yaml:"rough" json:"rough,omitzero" jsonschema_description:"time from which the network may again lose, duplicate or delay any message"`
 	Operations [][]uint64 `yaml:"operations" json:"operations,omitzero" jsonschema_description:"for each client, the only operations that it starts, numbered from 0"`
+	Choices    [][]uint64 `yaml:"choices" json:"choices,omitzero" jsonschema_description:"the only scheduling choices of programs that stand, as ranges of a first and a last number"`
 }
 
 // PlanSaved returns the plan for a seed with the changes that a repro stores: its edits, which may be nil, and the faults that
@@ -41,7 +43,7 @@ func (e *Edits) saved() *SavedEdits {
 	if e == nil {
 		return nil
 	}
-	s := &SavedEdits{Faults: []string{}}
+	s := &SavedEdits{Faults: []string{}, Choices: search.ChoicePairs(e.Choices)}
 	for _, at := range e.Faults {
 		s.Faults = append(s.Faults, fault.Line(at))
 	}
@@ -99,6 +101,10 @@ func (s *SavedEdits) read(bad func(path, want string)) *Edits {
 			bad(path, "no earlier than the branch before it")
 		}
 		e.Branches = append(e.Branches, sim.At{Time: at, Action: sim.Reseed{Seed: seed}})
+	}
+	var valid bool
+	if e.Choices, valid = search.ParseChoicePairs(s.Choices); !valid {
+		bad("$.edits.choices", "ascending ranges, such as [[3, 3], [8, 20]]")
 	}
 	e.Mishaps = messageNames("$.edits.mishaps", s.Mishaps, bad)
 	for c, numbers := range s.Operations {

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/models/rare"
@@ -138,12 +139,16 @@ type Account struct {
 	Assumed         string // a note on the settings that an import marked as assumed; "" if there are none
 
 	// Only an External system sets these.
-	Operations   [][]uint64 // for each client, the numbers of the operations that it started, as in Edits.Operations
-	Unrepeatable string     // why the run cannot be replayed; "" if it can
-	Slow         bool       // the run failed in a way that takes too long to repeat
-	Aborted      bool       // the real machine ended the run, so another run may get further
-	EventDigest  uint64     // the digest that lightcone 0.4 computed, if that is another; otherwise 0
-	Losses       []string   // what failpoints and power failures did, such as "1.5s a lost 48 unsynced bytes of /data/wal"
+	Operations   [][]uint64       // for each client, the numbers of the operations that it started, as in Edits.Operations
+	Unrepeatable string           // why the run cannot be replayed; "" if it can
+	Slow         bool             // the run failed in a way that takes too long to repeat
+	Aborted      bool             // the real machine ended the run, so another run may get further
+	EventDigest  uint64           // the digest that lightcone 0.4 computed, if that is another; otherwise 0
+	Idle         bool             // no client did anything
+	Servers      map[int]string   // where the operations of the history went, by ID, as far as that is known
+	Choices      []search.Choices // the scheduling choices that differ from the default
+	ChoiceLines  []search.Line    // describe those, if there are only a few
+	Losses       []string         // what failpoints and power failures did, such as "1.5s a lost 48 unsynced bytes of /data/wal"
 }
 
 // LastLosses returns as many of the last Losses as a failure summary has room for.
@@ -352,13 +357,14 @@ type Plan struct {
 	// Present returns an event as traces show it, or nil to leave it out. A System may set it.
 	Present func(*sim.Event) *sim.Event
 
-	Scenario *Scenario
-	Seed     uint64
-	Config   sim.Config       // without the caller's observers
-	Instance declare.Instance // the protocol, with the scenario's parameters
-	Lanes    []string         // each node's region; nil if there are none
-	Faults   fault.Plan       // the faults, sampled in advance
-	Full     bool             // a study makes enough runs for publication instead of finishing in seconds
+	Scenario    *Scenario
+	Seed        uint64
+	Config      sim.Config       // without the caller's observers
+	Instance    declare.Instance // the protocol, with the scenario's parameters
+	Lanes       []string         // each node's region; nil if there are none
+	Faults      fault.Plan       // the faults, sampled in advance
+	ListChoices bool             // fill in Account.Choices, which takes time
+	Full        bool             // a study makes enough runs for publication instead of finishing in seconds
 
 	agenda         *fault.Agenda                 // the scenario's faults
 	hits           *fault.Hits                   // records which nodes were hit by faults that target a role
@@ -378,6 +384,7 @@ type Edits struct {
 	Faults     fault.Plan        // replaces the seed's own faults
 	Until      sim.Time          // the end of the run; 0 means the scenario's duration
 	Branches   sim.Schedule      // sim.Reseed actions, after which other seeds are used
+	Choices    []search.Choices  // with programs, the only scheduling choices that stand; nil means all
 	Mishaps    []sim.MessageName // the only messages that the network may lose, corrupt, duplicate or delay; nil means all
 	Rough      sim.Time          // when the Mishaps restriction ends and any message may be faulty again; 0 means never
 	Operations [][]uint64        // for each client, the only operations that it starts (see kv.Some); nil means all
@@ -498,6 +505,7 @@ type Pace struct {
 	Shortest sim.Time // the shortest run that is worth trying
 	Reseeds  bool     // a sim.Reseed reaches all random choices
 	Settles  bool     // the faults end before the final checks, so that every check applies to every run
+	Paced    bool     // the nodes decide how long a run must be, so a hunt must not shorten it
 	Opaque   bool     // the nodes show too little of their state to guide a hunt, so its seeds are independent
 }
 

@@ -77,7 +77,7 @@ func (s written) nodes() choice {
 func (s written) length(progress *declare.Progress) choice {
 	d := time.Duration(s.Duration)
 	c := choice{planned: true, options: []option{{weight: 1, long: true}}}
-	if d == 0 || s.Hosts() != nil && s.Population() > s.NodeCount() { // client programs decide when the run ends
+	if d == 0 || s.Pace().Paced {
 		return c
 	}
 	c.options = append(c.options, stalling(2, fmt.Sprint("duration=", d/10)), stalling(1, fmt.Sprint("duration=", d/5)))

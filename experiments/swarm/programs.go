@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	hostswarm "lightcone/internal/host/swarm"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -60,6 +61,24 @@ func (s written) programFaults() (all []choice) {
 		all = append(all, c)
 	}
 	return append(all, s.failpoints(span)...)
+}
+
+// machines returns the variations of the scheduler and the file system of programs. What the scenario sets stays as it is.
+func (s written) machines() (all []choice) {
+	if s.Hosts() == nil {
+		return nil
+	}
+	if s.Document().Given("scheduler") == nil && search.Schedulers.On() {
+		all = append(all, oneOf(mild(1), mild(hostswarm.PlainShare-1, "scheduler=varied")))
+	}
+	if s.Disk.FileSystem == "" {
+		models := oneOf()
+		for _, name := range hostswarm.FileSystems() {
+			models.options = append(models.options, mild(1, "disk.file-system="+name))
+		}
+		all = append(all, models)
+	}
+	return all
 }
 
 // failpoints returns the variations that arm the servers. span is the time over which faults are injected.

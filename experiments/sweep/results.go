@@ -46,7 +46,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 			}
 			poolable = poolable && rec.Revision > 0
 			w.reserved.Add(rec.Reserved)
-			if slices.Contains(rec.Reserved, scenario.NoAnswer) {
+			if slices.Contains(rec.Reserved, scenario.NoAnswer) || slices.Contains(rec.Reserved, scenario.NoOperation) {
 				w.silent++
 				if rec.Failed == "" {
 					w.onlySilent++

@@ -108,7 +108,13 @@ func (s *Sweep) Population() int {
 func (s *Sweep) Point(i int) grid.Point { return s.Scenario.Vary.Point(i) }
 
 // At returns the scenario of a point.
-func (s *Sweep) At(p grid.Point) (*scenario.Scenario, error) { return s.Scenario.At(p) }
+func (s *Sweep) At(p grid.Point) (*scenario.Scenario, error) {
+	at, err := s.Scenario.At(p)
+	if err != nil || !s.programs.fromPlan {
+		return at, err
+	}
+	return at.AsSaved(s.programs.planned)
+}
 
 // Seeds returns the scenario's seeds, or the default.
 func (s *Sweep) Seeds() *grid.Seeds {

@@ -6,6 +6,8 @@
 // A package imports only those in later lines, and the engine. The engine imports none of them.
 //
 //	program           main packages as nodes: their commands, their reports and a whole run
+//	workload          the built-in client
+//	swarm             the schedulers and file systems that a hunt tries
 //	minimize          shrinks a schedule of goroutines
 //	build             compiles code with the patch, identifies the code, and caches the binary
 //	patch, guest      the changes to Go's standard library; the simulator's entry point in a patched binary

@@ -39,6 +39,7 @@ type childOperation struct{ process, id int }
 func (s *simulation) configureChildren(cfg *kernel.Config) error {
 	s.children.operations = map[childOperation]int{}
 	s.reports.Roles = map[sim.NodeID][]program.RolePattern{}
+	s.reports.Assertions = map[sim.NodeID]program.Assertions{}
 	cfg.Received = s.received
 	cfg.SpinLimit = s.spinLimit()
 	cfg.Finished = s.finished
@@ -63,6 +64,7 @@ func (s *simulation) configureChildren(cfg *kernel.Config) error {
 func (s *simulation) configureProgram(id sim.NodeID, k *kernel.Program) {
 	p := s.cluster.nodes[id].program
 	s.mains[id] = program.MainGoroutine
+	s.reports.Assertions[id] = program.Assertions{Ignored: p.IgnoreAssertions}
 	k.Command = s.command(*p)
 	k.Versions = map[string]*kernel.Command{}
 	for _, name := range slices.Sorted(maps.Keys(p.Versions)) {
@@ -82,7 +84,7 @@ func (s *simulation) command(p Program) *kernel.Command {
 	source := build.Source{Package: p.Package, Tags: p.Tags, LDFlags: p.LDFlags}
 	for _, b := range s.job.Binaries {
 		if b.Source == source {
-			return program.Command{Binary: b.Path, Args: p.Args, Env: p.Env}.ForKernel()
+			return program.Command{Binary: b.Path, Args: p.Args, Env: p.Env, SDK: b.SDK}.ForKernel()
 		}
 	}
 	s.children.missing = append(s.children.missing, source)

@@ -1,29 +1,14 @@
 package clustertest
 
 import (
-	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"lightcone/internal/host/kernel"
+	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
-	"lightcone/internal/search"
 	"lightcone/sim"
 )
-
-// Limits on the scheduling choices that a worker reports.
-const (
-	mostRanges    = 128
-	mostDescribed = 8
-)
-
-// choices records the scheduler's decisions that differ from its default.
-type choices struct {
-	s     *simulation
-	made  []choiceRange // each has one decision
-	lines []search.Line // for the first few, if the job writes files
-}
 
 // choiceRange is a search.Choices with all fields encoded.
 type choiceRange struct {
@@ -32,54 +17,23 @@ type choiceRange struct {
 	At          sim.Time
 }
 
-// rangesOf converts job.Choices for the kernel. It keeps nil and empty apart.
-func rangesOf(only []search.Choices) []kernel.ChoiceRange {
-	if only == nil {
-		return nil
+// recordChoices makes the kernel report its scheduling choices, and keep only those of the job.
+func (s *simulation) recordChoices(cfg *kernel.Config) {
+	if s.job.Files != "" {
+		s.choices.Describe = s.describeChoice
 	}
-	ranges := make([]kernel.ChoiceRange, len(only))
-	for i, c := range only {
-		ranges[i] = kernel.ChoiceRange{First: c.First, Last: c.Last}
-	}
-	return ranges
+	cfg.Chose = func(c kernel.Choice) { s.choices.Add(c, sim.Time(s.machine.Now.Load())) }
+	cfg.Only = program.Only(s.job.Choices)
 }
 
-// add implements kernel.Config.Chose.
-func (c *choices) add(choice kernel.Choice) {
-	now := sim.Time(c.s.machine.Now.Load())
-	c.made = append(c.made, choiceRange{choice.Number, choice.Number, 1, now})
-	if c.s.job.Files != "" && len(c.made) <= mostDescribed {
-		c.lines = append(c.lines, search.Line{At: now, Text: fmt.Sprintf("%v %s", search.Briefly(now), c.describe(choice))})
-	}
-}
-
-// describe says what a decision did, and at which line of the program.
-func (c *choices) describe(choice kernel.Choice) string {
-	node := c.s.names[choice.Node]
-	if choice.Goroutine == 0 {
-		return fmt.Sprintf("a ready goroutine on %s runs ahead of its turn", node)
-	}
-	text := fmt.Sprintf("a goroutine on %s is preempted", node)
-	if choice.Delay > 0 {
-		text = fmt.Sprintf("a goroutine on %s is delayed by %v", node, search.Briefly(sim.Time(choice.Delay)))
-	}
-	if c.s.cluster.nodes[choice.Node].isChild() {
-		return strings.TrimSuffix(text+" at "+choice.Site, " at ")
-	}
-	for _, g := range allStacks() {
-		if i := slices.IndexFunc(g.Frames, stack.Frame.InProgram); g.ID == choice.Goroutine && i >= 0 {
-			text += " at " + path.Base(g.Frames[i].Position)
+// describeChoice says what a decision did. Only a child process reports the site by itself.
+func (s *simulation) describeChoice(choice kernel.Choice) string {
+	if choice.Goroutine != 0 && !s.cluster.nodes[choice.Node].isChild() {
+		for _, g := range allStacks() {
+			if i := slices.IndexFunc(g.Frames, stack.Frame.InProgram); g.ID == choice.Goroutine && i >= 0 {
+				choice.Site = path.Base(g.Frames[i].Position)
+			}
 		}
 	}
-	return text
-}
-
-// report adds the decisions to an outcome.
-func (c *choices) report(o *outcome) {
-	if len(c.made) <= mostDescribed {
-		o.ChoiceLines = c.lines
-	}
-	for part := range slices.Chunk(c.made, len(c.made)/mostRanges+1) {
-		o.Choices = append(o.Choices, choiceRange{part[0].First, part[len(part)-1].Last, len(part), part[0].At})
-	}
+	return program.DescribeChoice(choice, s.names[choice.Node])
 }

@@ -82,6 +82,7 @@ func sameModules(self *debug.BuildInfo, binary string) error {
 type builtProgram struct {
 	Source build.Source
 	Path   string
+	SDK    bool // see program.Command
 	inputs *build.Inputs
 }
 
@@ -101,13 +102,14 @@ func (p *programs) add(ctx context.Context, sources []build.Source) error {
 	for _, source := range sources {
 		located := source
 		located.Dir = packageDir
+		located.Assertions = true
 		binary, err := build.Once(ctx, located, func() {
 			fmt.Fprintf(os.Stderr, "clustertest: building %s; later builds are cached\n", source.Package)
 		})
 		if err != nil {
 			return err
 		}
-		built := builtProgram{Source: source, Path: binary.Path, inputs: binary.Inputs}
+		built := builtProgram{Source: source, Path: binary.Path, SDK: binary.SDK.Enabled, inputs: binary.Inputs}
 		p.mu.Lock()
 		if !slices.Contains(p.all, built) {
 			p.all = append(p.all, built)

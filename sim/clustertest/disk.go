@@ -7,6 +7,7 @@ import (
 
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/simfs"
+	"lightcone/internal/host/swarm"
 	"lightcone/sim"
 )
 
@@ -102,7 +103,8 @@ func (s *simulation) chooseDisk() diskVariation {
 	usual := cmp.Or(s.cluster.FileSystem, Ordered)
 	if s.variesDisk() {
 		r := sim.NewRand(s.job.Seed, sim.ForStudy, forDisk)
-		usual = []FileSystem{Ordered, Ordered, Writeback, POSIX}[r.IntN(4)]
+		models := swarm.FileSystems()
+		usual = FileSystem(models[r.IntN(len(models))])
 		v.FullDiskErrors = r.Bool(0.5)
 	}
 	v.FileSystem = cmp.Or(v.FileSystem, usual)

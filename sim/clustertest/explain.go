@@ -39,6 +39,7 @@ func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 	l.fresh = true
 	if from, ok := s.machine.Handler(); ok && s.cluster.nodes[node].program != nil {
 		s.reports.Read(from, text)
+		text = program.WithoutSDK(text)
 	} else if _, after, found := bytes.Cut(text, []byte(program.HandlerPanic)); found {
 		s.failOnNode(program.HandlerPanicked(node, after))
 	}

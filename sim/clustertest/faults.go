@@ -9,6 +9,7 @@ import (
 
 	"lightcone/internal/harness"
 	"lightcone/internal/host"
+	"lightcone/internal/host/program"
 	"lightcone/sim"
 )
 
@@ -96,7 +97,7 @@ func (t *tap) repairTime(e sim.At, v sim.View, r sim.Rand) sim.Time {
 		if at, action, ok = future.Next(at, v, &r); !ok {
 			break
 		}
-		if isRepair(action) && undoes(action, e.Action) {
+		if program.IsRepair(action) && undoes(action, e.Action) {
 			return at
 		}
 		if repair, crashes := sim.Undo(action).(sim.Recover); crashes && sim.Undo(e.Action) == sim.Action(sim.Resume(repair)) {
@@ -119,17 +120,9 @@ type tapped struct {
 	until  sim.Time // when it will be repaired, if a mix needs to know
 }
 
-func isRepair(a sim.Action) bool {
-	switch a.(type) {
-	case sim.Recover, sim.Resume, sim.Heal:
-		return true
-	}
-	return false
-}
-
 func (a tapped) Apply(c *sim.Control) {
 	t, s := a.tap, a.tap.s
-	if isRepair(a.Action) {
+	if program.IsRepair(a.Action) {
 		own := t.resampled == nil || slices.ContainsFunc(t.injected, func(fault sim.Action) bool { return undoes(a.Action, fault) })
 		if own {
 			s.ownRepair(c, a.Action)
@@ -184,7 +177,7 @@ func (s *simulation) inject(c *sim.Control, action sim.Action, number int) {
 		f.NotStored = err.Error()
 	}
 	s.send(message{Fault: f})
-	if !isRepair(action) {
+	if !program.IsRepair(action) {
 		s.applying = s.named(action.String())
 	}
 	if crash, ok := action.(sim.Crash); ok {

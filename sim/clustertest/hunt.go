@@ -18,7 +18,7 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/build"
-	"lightcone/internal/host/schedule"
+	"lightcone/internal/host/swarm"
 	"lightcone/internal/huntshard"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -31,25 +31,21 @@ const progressEvery = 10 * time.Second
 // interrupted is set once a hunt has been interrupted, so that the hunts of later tests do not start.
 var interrupted atomic.Bool
 
-// longestHuntDelay limits each delay of a goroutine, unless Cluster.Stall is longer. Longer delays would make the timeouts
-// of a correct cluster expire.
-const longestHuntDelay = 10 * time.Millisecond
-
 // huntJob returns the job of a hunt's seed. One seed in eight runs the cluster as written. The others take a
 // scheduling strategy from the portfolio here, and sample their mix of faults in the worker.
 func huntJob(seed uint64) job {
 	j := job{Seed: seed}
 	r := sim.NewRand(seed, sim.ForStudy, forSwarm)
-	if r.IntN(8) == 0 || !search.Variations.On() {
+	if r.IntN(swarm.PlainShare) == 0 || !search.Variations.On() {
 		return j
 	}
 	j.Swarm = true
 	if !search.Schedulers.On() {
 		return j
 	}
-	strategy := schedule.Portfolio(seed)
+	strategy, longest := swarm.Scheduler(seed)
 	j.Strategy = &strategy
-	j.Stall = min(max(strategy.LongestStall, strategy.LongestDelay), longestHuntDelay)
+	j.Stall = longest
 	return j
 }
 

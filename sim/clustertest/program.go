@@ -30,6 +30,8 @@ type Program struct {
 	Files map[string]string
 	// Roles maps a role, such as "leader", to a regular expression for the log line in which the node takes it.
 	Roles map[string]string
+	// IgnoreAssertions lists the messages of the Antithesis SDK's assertions that do not fail the test.
+	IgnoreAssertions []string
 	// Versions has what the node runs after a sim.Upgrade. An empty field of a version is that of the program.
 	Versions map[string]Program
 }

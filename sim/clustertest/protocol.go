@@ -57,6 +57,8 @@ type variation struct {
 	Strategy *schedule.Strategy `json:"strategy,omitzero"`
 	// Script, if not nil, replaces the strategy's decisions.
 	Script schedule.Decisions `json:"script,omitzero"`
+	// LocalOnly is set for the repros of lightcone 0.4. See kernel.Direction.
+	LocalOnly bool `json:"local-only,omitzero"`
 	// SwitchEvery is in the repros that hunts wrote before they had strategies. See kernel.Config.
 	SwitchEvery *int `json:"switch-every,omitzero"`
 

@@ -27,6 +27,9 @@ func readJob(file string) (job, harness.Kept, error) {
 	if err := d.Decode(&j.variation); err != nil {
 		return j, k, fmt.Errorf("run: %w", err)
 	}
+	if k.Version == "" && j.Strategy != nil {
+		j.LocalOnly = true
+	}
 	return j, k, j.variation.validate()
 }
 

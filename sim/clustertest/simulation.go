@@ -42,11 +42,11 @@ type simulation struct {
 	marks     []trace.Mark // the captions of the faults
 	recording *recording
 	timeline  *timeline
-	choices   *choices      // nil unless the job lists or restricts them
-	mix       *mix          // nil unless the job has Swarm
-	disk      diskVariation // as the run has it
-	truncated bool          // job.Until ended the run
-	cutShort  bool          // a failure ended the run
+	choices   program.Choices // empty unless the job lists or restricts them
+	mix       *mix            // nil unless the job has Swarm
+	disk      diskVariation   // as the run has it
+	truncated bool            // job.Until ended the run
+	cutShort  bool            // a failure ended the run
 	witness   *check.Witness
 	failure   *host.Failure
 	prepared  atomic.Bool // setup has returned, and the machine exists
@@ -88,9 +88,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 		cfg.Window = s.mix.entered
 	}
 	if s.job.ListChoices || s.job.Choices != nil {
-		s.choices = &choices{s: s}
-		cfg.Chose = s.choices.add
-		cfg.Only = rangesOf(s.job.Choices)
+		s.recordChoices(&cfg)
 	}
 	if c.Network == nil {
 		cfg.World.Network = jitter{}
@@ -124,7 +122,7 @@ func (s *simulation) direction() *kernel.Direction {
 		strategy.StallEvery = cmp.Or(strategy.StallEvery, stallEvery)
 		strategy.LongestStall = max(strategy.LongestStall, own)
 	}
-	return &kernel.Direction{Strategy: strategy, PerEvent: true, Script: s.job.Script, Record: s.job.ListDecisions}
+	return &kernel.Direction{Strategy: strategy, PerEvent: true, Script: s.job.Script, Record: s.job.ListDecisions, LocalOnly: s.job.LocalOnly}
 }
 
 // properties returns the cluster's properties. An invariant that fails while a goroutine is delayed with a lock may have
@@ -267,8 +265,9 @@ func (s *simulation) outcome() *outcome {
 	if last := s.lastOfCounterexample(); last != nil {
 		o.FailedAt = last.Return
 	}
-	if s.choices != nil {
-		s.choices.report(o)
+	o.ChoiceLines = s.choices.Lines()
+	for _, c := range s.choices.Ranges() {
+		o.Choices = append(o.Choices, choiceRange(c))
 	}
 	o.Decisions = s.machine.Decisions()
 	o.Times = s.timeline.times

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/host/program"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -80,7 +81,7 @@ func scheduleOf(o *outcome) sim.Schedule {
 	for i, f := range o.Faults {
 		r := remote{injected: f}
 		faults[i] = sim.At{Time: f.Stored.At, Action: r}
-		if known, err := harness.Decode([]harness.Fault{f.Stored}, ownActions...); err == nil && isRepair(known[0].Action) {
+		if known, err := harness.Decode([]harness.Fault{f.Stored}, ownActions...); err == nil && program.IsRepair(known[0].Action) {
 			faults[i] = known[0]
 		} else if err == nil {
 			r.undo = sim.Undo(known[0].Action)

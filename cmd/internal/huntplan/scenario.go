@@ -82,6 +82,9 @@ type ScenarioHunt struct {
 func (p *Plan) OpenScenario(c *scenario.Catalog, watch scenario.Watch) (*ScenarioHunt, error) {
 	saved := p.Scenario
 	s, err := c.ReadSaved(saved.Name, saved.Source, saved.Files, saved.Set)
+	if err == nil {
+		s, err = s.AsSaved(saved.Code)
+	}
 	if err != nil {
 		return nil, err
 	}

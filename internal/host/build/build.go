@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -35,12 +36,13 @@ type Request struct {
 	Dir  string // in which the go command runs
 	// Package is an import path, a folder or a list of files, as the go command takes them. The import path of a Program may
 	// have a version, as in example.com/db/cmd/db@v1.2.3.
-	Package []string
-	Name    string   // of the binary
-	Flags   []string // of the go command, each as one word; they override GOFLAGS
-	Env     []string // for the go command
-	Debug   bool     // compile without optimizations, for a debugger
-	Slow    func()   // called once if the build takes more than a few seconds; may be nil
+	Package    []string
+	Name       string   // of the binary
+	Flags      []string // of the go command, each as one word; they override GOFLAGS
+	Env        []string // for the go command
+	Debug      bool     // compile without optimizations, for a debugger
+	Assertions bool     // turn on the Antithesis SDK, if the code uses it
+	Slow       func()   // called once if the build takes more than a few seconds; may be nil
 }
 
 // Binary is the result of a build. Its file stays as it is for as long as this process runs.
@@ -79,9 +81,9 @@ var errEdited = errors.New("the source keeps changing during the build; try agai
 // builder holds the state of one call to Build.
 type builder struct {
 	Request
-	tools    *Toolchain
-	flags    flags
-	released bool // the package has a version, and is built in a module of the cache
+	tools  *Toolchain
+	flags  flags
+	sdkTag string // see findSDK
 }
 
 func newBuilder(ctx context.Context, r Request) (*builder, error) {
@@ -94,7 +96,6 @@ func newBuilder(ctx context.Context, r Request) (*builder, error) {
 		return nil, err
 	}
 	if path, version, released := strings.Cut(r.Package[0], "@"); released && r.Kind == Program && !strings.HasPrefix(path, ".") {
-		b.released = true
 		b.Package = []string{path}
 		b.tools, err = tools.forRelease(ctx, path, version)
 	}
@@ -203,4 +204,15 @@ func unsupported(format string, args ...any) error {
 // shortHash returns a hash of plain values.
 func shortHash(values ...any) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%#v", values)))
+}
+
+// HashFiles returns a hash of embedded files, for the name of a [Folder].
+func HashFiles(files fs.FS) string {
+	contents := map[string]string{}
+	fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
+		data, _ := fs.ReadFile(files, name) // only a folder cannot be read
+		contents[name] = string(data)
+		return nil
+	})
+	return shortHash(contents)
 }

@@ -75,6 +75,9 @@ func (b *builder) selection() []string {
 	if b.Kind != Lockstep {
 		tags = append([]string{patch.Tag, "netgo", "osusergo"}, tags...)
 	}
+	if b.sdkTag != "" {
+		tags = append(tags, b.sdkTag)
+	}
 	list := append(slices.Clone(b.Flags), "-tags="+strings.Join(tags, ","), "-buildvcs=false", "-cover=false")
 	if !b.Kind.isTest() {
 		list = append(list, "-race=false")

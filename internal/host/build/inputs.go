@@ -29,6 +29,7 @@ type Inputs struct {
 	// downloaded modules, which their versions identify.
 	Files    []string
 	Settings []string // as name=value
+	SDK      SDK
 
 	// stamps covers Files, and the other paths whose change could select different files: folders, go.mod files, and the
 	// files that build constraints exclude.
@@ -79,7 +80,7 @@ type listedPackage struct {
 	Module                          listedModule
 
 	GoFiles, CgoFiles, CFiles, CXXFiles, MFiles, HFiles, FFiles, SFiles, SysoFiles []string
-	EmbedFiles, IgnoredGoFiles                                                     []string
+	EmbedFiles, IgnoredGoFiles, Imports                                            []string
 }
 
 type listedModule struct {
@@ -93,14 +94,7 @@ func (b *builder) list(ctx context.Context, format string) *exec.Cmd {
 	return b.tools.Go(ctx, slices.Concat(args, b.selection(), b.Package)...)
 }
 
-// readInputs lists and hashes what a build would read.
-func (b *builder) readInputs(ctx context.Context) (*Inputs, error) {
-	in := &Inputs{Settings: b.settings(), stamps: map[string]stamp{}}
-	if !b.released {
-		in.watch(b.tools.settings["GOMOD"])
-		in.watch(b.tools.settings["GOWORK"])
-	}
-	in.watch(b.flags.overlayFile)
+func (b *builder) listPackages(ctx context.Context) ([]listedPackage, error) {
 	var fields []string
 	for f := range reflect.TypeFor[listedPackage]().Fields() {
 		fields = append(fields, f.Name)
@@ -109,12 +103,37 @@ func (b *builder) readInputs(ctx context.Context) (*Inputs, error) {
 	if err != nil {
 		return nil, err
 	}
-	parts := map[string]string{} // the hash or the version of each input, by a name that is the same on every machine
+	var packages []listedPackage
 	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
 		var p listedPackage
 		if err := d.Decode(&p); err != nil {
 			return nil, fmt.Errorf("cannot read the output of go list: %w", err)
 		}
+		packages = append(packages, p)
+	}
+	return packages, nil
+}
+
+// readInputs lists and hashes what a build would read.
+func (b *builder) readInputs(ctx context.Context) (*Inputs, error) {
+	in := &Inputs{Settings: b.settings(), stamps: map[string]stamp{}}
+	if !b.tools.inCache() {
+		in.watch(b.tools.settings["GOMOD"])
+		in.watch(b.tools.settings["GOWORK"])
+	}
+	in.watch(b.flags.overlayFile)
+	packages, err := b.listPackages(ctx)
+	if err != nil {
+		return nil, err
+	}
+	sdk, tag := b.findSDK(packages)
+	if tag != "" && b.sdkTag == "" { // the tag selects other files
+		b.sdkTag = tag
+		return b.readInputs(ctx)
+	}
+	in.SDK = sdk
+	parts := map[string]string{} // the hash or the version of each input, by a name that is the same on every machine
+	for _, p := range packages {
 		switch module := cmp.Or(p.Module.Replace, &p.Module); {
 		case p.Standard:
 		case b.tools.inModuleCache(p.Dir):
@@ -158,6 +177,7 @@ func (b *builder) settings() []string {
 	list := []string{
 		"-tags=" + strings.Join(slices.Sorted(slices.Values(b.flags.tags)), ","),
 		"-ldflags=" + strings.Join(b.flags.linker, " "),
+		"assertions=" + b.sdkTag,
 		fmt.Sprint("-race=", b.flags.race && b.Kind.isTest()),
 	}
 	for _, name := range codeSettings {

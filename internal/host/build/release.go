@@ -7,15 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 )
 
 // forRelease returns the toolchain in a module that requires only one version of a package. A build there has the
 // dependencies of that release. Unlike go install, this also works if the release's go.mod has replace directives.
 func (t *Toolchain) forRelease(ctx context.Context, path, version string) (*Toolchain, error) {
 	inModule := *t
-	// Flags such as -mod=vendor are about the user's own module. An empty GOFLAGS would fall back to go env -w.
-	inModule.env = append(slices.Clone(t.env), "GOWORK=off", "GOFLAGS=-buildvcs=false")
 	folder, err := Folder("module-"+shortHash(path, version), func(dir string) error {
 		// go get raises the Go version to that of the release, which decides the defaults of GODEBUG.
 		const manifest = "module release\n\ngo 1.21\n"

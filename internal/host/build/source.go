@@ -18,6 +18,7 @@ type Source struct {
 	// an import path with a version, such as example.com/db/cmd/db@v1.2.3.
 	Package       string
 	Tags, LDFlags string
+	Assertions    bool // see Request
 }
 
 // programs maps a Source to the function that returns its binary.
@@ -33,12 +34,13 @@ func Once(ctx context.Context, s Source, slow func()) (*Binary, error) {
 		}
 		name, _, _ := strings.Cut(filepath.Base(filepath.Join(dir, target)), "@")
 		b, err := Build(ctx, Request{
-			Kind:    Program,
-			Dir:     dir,
-			Package: []string{target},
-			Name:    strings.TrimSuffix(name, ".go"),
-			Flags:   Flags(s.Tags, s.LDFlags),
-			Slow:    slow,
+			Kind:       Program,
+			Dir:        dir,
+			Package:    []string{target},
+			Name:       strings.TrimSuffix(name, ".go"),
+			Flags:      Flags(s.Tags, s.LDFlags),
+			Assertions: s.Assertions,
+			Slow:       slow,
 		})
 		if err != nil {
 			return nil, fmt.Errorf("cannot build %s:\n%w", s.Package, err)

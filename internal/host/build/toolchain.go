@@ -128,11 +128,20 @@ func (t *Toolchain) overlayableRoot() (string, error) {
 	return filepath.Join(folder, "go"), err
 }
 
+// inCache reports whether the go command runs in a module that lightcone has written.
+func (t *Toolchain) inCache() bool {
+	return strings.HasPrefix(t.dir, cacheDir()+string(filepath.Separator))
+}
+
 // Go returns a command that runs the toolchain, without the patch.
 func (t *Toolchain) Go(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(t.Root, "bin", "go"), args...)
 	cmd.Dir = t.dir
 	cmd.Env = append(cmd.Environ(), t.env...)
+	if t.inCache() {
+		// Flags such as -mod=vendor are about the user's own module. An empty GOFLAGS would fall back to go env -w.
+		cmd.Env = append(cmd.Env, "GOWORK=off", "GOFLAGS=-buildvcs=false")
+	}
 	Supervise(cmd)
 	return cmd
 }

@@ -33,6 +33,7 @@ const firstChildPID = 100_000
 // child stands for the process that runs a node.
 type child struct {
 	p        *process
+	command  *Command
 	os       *osProcess // nil before the first event
 	ended    bool       // it handles no more events
 	midLine  bool       // its output so far does not end with a newline
@@ -49,14 +50,15 @@ func newChild(p *process) *child {
 	m, n := p.m, p.node
 	m.children++
 	p.pid = firstChildPID + m.children
-	c := &child{p: p, ended: n.finished, streams: streamTable{}}
+	c := &child{p: p, command: cmp.Or(n.step(), n.command), ended: n.finished || n.startup.held, streams: streamTable{}}
 	c.next.Start = &start{
-		Node: n.id, Incarnation: p.incarnation, PID: p.pid, Once: n.program.Once, Env: n.command.Env, Files: n.fs.Snapshot(),
+		Node: n.id, Incarnation: p.incarnation, PID: p.pid, Once: n.program.Once, Env: c.command.Env, Files: n.fs.Snapshot(),
 		SwitchEvery: m.switchEvery, Stall: m.cfg.Stall, SpinLimit: m.spinLimit(), Disk: m.cfg.Disk,
 		Chooses: m.cfg.Chose != nil, Restricts: m.cfg.Only != nil, Only: m.cfg.Only,
 	}
 	s := c.next.Start
-	s.Args = append([]string{n.executable()}, n.command.Args...)
+	s.Incarnation += uint64(n.startup.steps) << 32 // it keys the random numbers, which must not repeat those of a step
+	s.Args = append([]string{n.executable()}, c.command.Args...)
 	for _, other := range m.nodes {
 		s.Names = append(s.Names, other.program.Name)
 	}
@@ -84,7 +86,7 @@ func (c *child) deliver(from sim.NodeID, m sim.Message) {
 		k.Sender = seg.from.state()
 		k.From = endpointOf(seg.from.socket.local)
 		k.To = endpointOf(seg.from.socket.remote)
-	case to.owner == c.p:
+	case c.streams[to.id] == to: // and not a stream of an earlier process
 		k.Stream = to.id
 	}
 	c.next.Packets = append(c.next.Packets, k)
@@ -166,7 +168,7 @@ func (c *child) exchange(q *request) (*reply, error) {
 	if c.os == nil {
 		c.p.m.placement.release()
 		var err error
-		if c.os, err = startProcess(c.p.node.command, c.p.m.spinLimit()); err != nil {
+		if c.os, err = startProcess(c.command, c.p.m.spinLimit()); err != nil {
 			return nil, err
 		}
 		hello, err := c.os.exchange(&request{event: event{Task: introduce}})
@@ -199,7 +201,9 @@ func (c *child) applyStreams(r *reply) {
 		}
 	}
 	for i := range r.Packets {
-		p.env.Send(r.Packets[i].Node, c.message(&r.Packets[i]))
+		k := &r.Packets[i]
+		p.env.Send(k.Node, c.message(k))
+		p.node.acted = p.node.acted || k.Datagram || k.Kind != syn && k.Kind != rst
 	}
 	for _, own := range r.Streams {
 		if own.Gone {
@@ -230,6 +234,12 @@ func (c *child) applyEffects(r *reply) {
 	p.setCounters(r.Counters)
 	for _, change := range r.Changes {
 		p.start(p.node.fs.Repeat(change))
+	}
+	p.node.acted = p.node.acted || len(r.Changes) > 0
+	for _, port := range r.Listens {
+		if m.cfg.Listens != nil {
+			m.cfg.Listens(p.node.id, port)
+		}
 	}
 	m.FailedSyncs += r.FailedSyncs
 	p.syncFailed = p.syncFailed || r.FailedSyncs > 0

@@ -39,12 +39,10 @@ func (p *process) onDevice(c *call, d *device) (int, error) {
 		return p.writeDevice(d, gather(a[1], a[2], math.MaxInt))
 	case syscall.SYS_FSTAT:
 		p.storeStat(a[1], d.info)
-	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
-		if !d.logs() { // a log is often a file, which can be synced
+	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC, syscall.SYS_FTRUNCATE:
+		if !d.logs() { // a log is often a file, which can be synced and truncated
 			return 0, syscall.EINVAL
 		}
-	case syscall.SYS_FTRUNCATE:
-		return 0, syscall.EINVAL
 	case syscall.SYS_GETDENTS64, syscall.SYS_FCHDIR:
 		return 0, syscall.ENOTDIR
 	case syscall.SYS_GETSOCKOPT, syscall.SYS_GETSOCKNAME:

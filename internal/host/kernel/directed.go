@@ -12,8 +12,10 @@ import (
 // Direction describes a directed run, in which a strategy or a script decides the schedule.
 type Direction struct {
 	Strategy schedule.Strategy
-	Script   schedule.Decisions // see schedule.Config
+	Script   schedule.Decisions `json:",omitzero"` // see schedule.Config; without the tag, a child would read nil as empty
 	Record   bool
+	// LocalOnly gives child processes the default schedule instead of the strategy's, as lightcone 0.4 did.
+	LocalOnly bool
 
 	// PerEvent starts the strategy anew in each event, with random choices that follow from the position of the first
 	// goroutine to wake. If Config.Only overrules decisions in one event, those of the later events then stay the same.

@@ -77,6 +77,9 @@ func (p *process) mount(env *sim.Env) {
 	} else {
 		stored, found := env.Recall(diskKey)
 		image, ok := stored.(*simfs.Image)
+		if !found && n.loss == lostDisk { // the files of the steps are gone too
+			n.startup.steps = 0
+		}
 		if found && !ok { // the last sync was torn, and simfs decides what is left of it
 			image = n.durable
 		}
@@ -268,9 +271,10 @@ func (n *node) synced(image *simfs.Image) {
 		if stored == any(image) {
 			n.fs.Settle(image)
 		}
+		child := p.child // by the time of the interrupt, it may have made way for the next step
 		p.m.interrupt(p, image.String()+" done", func() {
-			if p.child != nil {
-				p.child.next.Synced++
+			if child != nil {
+				child.next.Synced++
 			}
 			done.wake()
 		})

@@ -69,6 +69,11 @@ func (p *process) supervise(e ending) bool {
 	case p.mayGiveUp(): // that is the right response to a failed sync
 		p.log("exits after a failed sync: " + e.Reason)
 		delay = cmp.Or(p.restartDelay(), restartAfterIOError)
+	case n.step() != nil:
+		if succeeded {
+			p.endStep()
+		}
+		return succeeded
 	case succeeded && n.program.Once:
 		n.finished = true
 		p.child.retire()
@@ -83,6 +88,9 @@ func (p *process) supervise(e ending) bool {
 			p.log("exits: " + e.Reason)
 		}
 		delay = p.restartDelay()
+	}
+	if byItself := !p.terminating && !p.mayGiveUp(); byItself && p.m.cfg.Exited != nil {
+		p.m.cfg.Exited(n.id, e.Reason, delay > 0)
 	}
 	p.exited = true
 	p.m.act(stop{p, delay})

@@ -123,6 +123,7 @@ type rareEffects struct {
 	Told    []any
 	Choices []Choice
 	Hits    []hit
+	Listens []uint16 // TCP ports
 
 	Exit      *ending
 	Goroutine uint64 // the one that has called os.Exit

@@ -35,6 +35,8 @@ type Program struct {
 	// Command, if not nil, runs the node in a child process, and Main is not used. The other fields apply only then.
 	Command  *Command
 	Versions map[string]*Command // for sim.Upgrade
+	Steps    []*Command          // run in order before Command, once for each disk; each must exit with status 0
+	Held     bool                // nothing runs before Machine.Start
 	// Restart overrides Config.Restart. An exit with status 0 is no failure, and leads to a restart only with RestartsAlways.
 	Restart        time.Duration
 	RestartsAlways bool
@@ -88,6 +90,10 @@ type Config struct {
 
 	// Finished is told when a Program that runs Once has exited with status 0. It does not start again.
 	Finished func(Caller)
+	// Exited, if not nil, is told when a server exits by itself, and that is no failure.
+	Exited func(node sim.NodeID, reason string, restarts bool)
+	// Listens, if not nil, is told when a node listens on a TCP port.
+	Listens func(node sim.NodeID, port uint16)
 	// Received gets the values of Caller.Tell.
 	Received func(Caller, any)
 	// SpinLimit is the CPU time that a process may use in one event. Zero means host.SpinLimit.
@@ -148,6 +154,8 @@ type node struct {
 	command  *Command // of the next child process
 	armed    armedNode
 	finished bool // see Config.Finished
+	acted    bool // see Machine.HasActed
+	startup  startup
 
 	fs      *simfs.FS
 	durable *simfs.Image // the last sync that completed
@@ -200,6 +208,7 @@ func Prepare(cfg Config) *Machine {
 	m := &Machine{cfg: cfg, seed: cfg.World.Seed}
 	for i, p := range cfg.Programs {
 		m.nodes = append(m.nodes, &node{id: sim.NodeID(i), program: p, addr: Address(sim.NodeID(i)), command: p.Command})
+		m.nodes[i].startup.held = p.Held
 	}
 	// Some bugs need a switch at one particular point and others need a long stretch without one, so seeds differ.
 	r := sim.NewRand(cfg.World.Seed, forSwitching)

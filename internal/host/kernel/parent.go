@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/launch"
+	"lightcone/internal/host/schedule"
 	"lightcone/sim"
 )
 
@@ -113,6 +114,9 @@ func (up *parent) start(child Child) {
 	if len(s.Direction) > 0 {
 		if err := json.Unmarshal(s.Direction, &cfg.Direction); err != nil {
 			panic(err) // the parent has encoded the same type
+		}
+		if d := cfg.Direction; d.LocalOnly && d.Script == nil {
+			d.Script = schedule.Decisions{}
 		}
 	}
 	for _, name := range s.Names {

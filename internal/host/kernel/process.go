@@ -32,6 +32,7 @@ type process struct {
 	paused      bool
 	exited      bool
 	terminating bool    // it has been sent SIGTERM
+	stepEnded   bool    // see endStep
 	restartDue  bool    // it restarts as soon as it has terminated
 	exiting     uintptr // the goroutine that asked for the exit
 	calling     uintptr // the goroutine whose trap is being served
@@ -152,6 +153,7 @@ func (p *process) setClocks() {
 // run does the work of an event.
 func (p *process) run() {
 	if p.child != nil {
+		p.startAfterStep()
 		p.wakeAt(p.child.step())
 	} else {
 		p.wakeAt(p.compute())

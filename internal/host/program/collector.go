@@ -23,10 +23,16 @@ type RolePattern struct {
 type Collector struct {
 	// Roles has the patterns of each node that has any. The first match wins.
 	Roles map[sim.NodeID][]RolePattern
+	// Assertions has the settings of each node that has any.
+	Assertions map[sim.NodeID]Assertions
 	// Fail is told about a violation, and about a report that makes no sense.
 	Fail func(*host.Failure)
 
-	History check.History
+	History   check.History
+	Servers   map[int]string  // that got the requests, by their indexes in History, if the reports say so
+	Satisfied map[string]bool // by message, for the assertions that some run should satisfy
+
+	startup *startup // may be nil
 
 	pending map[operation]int // the indexes in History
 	partial map[sim.NodeID]partialLine
@@ -81,6 +87,9 @@ func isWholeReport(line []byte) bool {
 }
 
 func (c *Collector) readLine(from kernel.Caller, line []byte) {
+	if c.readSDK(from, line) {
+		return
+	}
 	r, ok, err := Parse(line)
 	if ok && err == nil {
 		r.Text = fmt.Sprintf("%.*s", longestMessage, r.Text)
@@ -96,11 +105,23 @@ func (c *Collector) readLine(from kernel.Caller, line []byte) {
 	if _, after, found := bytes.Cut(line, []byte(HandlerPanic)); found {
 		c.Fail(HandlerPanicked(from.Node(), after))
 	}
+	line = bytes.TrimRight(line, "\r\n")
+	c.checkLine(from.Node(), line)
+	if c.startup != nil {
+		c.startup.logs(from.Node(), line)
+	}
 	for _, role := range c.Roles[from.Node()] {
-		if role.Pattern.Match(bytes.TrimRight(line, "\r\n")) {
-			from.SetRole(role.Name, "")
+		if role.Pattern.Match(line) {
+			c.setRole(from, role.Name, "")
 			return
 		}
+	}
+}
+
+func (c *Collector) setRole(from kernel.Caller, role, status string) {
+	from.SetRole(role, status)
+	if c.startup != nil {
+		c.startup.takesRole(from.Node(), role)
 	}
 }
 
@@ -125,7 +146,11 @@ func (c *Collector) apply(from kernel.Caller, r Report) error {
 		symptom := fmt.Sprintf("invariant %q violated", r.Name)
 		c.Fail(&host.Failure{Verdict: sim.Violation, Symptom: symptom, Detail: r.Text, Node: from.Node(), Goroutine: r.Goroutine})
 	case Role:
-		from.SetRole(r.Name, r.Text)
+		c.setRole(from, r.Name, r.Text)
+	case IsReady:
+		if c.startup != nil {
+			return c.startup.reportsReady(from.Node(), r.Name)
+		}
 	case Note:
 		from.Note(r.Text)
 	}
@@ -139,8 +164,12 @@ func (c *Collector) invoke(from kernel.Caller, r Report) error {
 	}
 	if c.pending == nil {
 		c.pending = map[operation]int{}
+		c.Servers = map[int]string{}
 	}
 	c.pending[key] = c.Invoke(from, r.Op)
+	if r.Name != "" {
+		c.Servers[c.pending[key]] = r.Name
+	}
 	return nil
 }
 

@@ -2,12 +2,14 @@ package program
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/launch"
 	"lightcone/internal/host/simfs"
+	"lightcone/internal/search"
 )
 
 // Command is a binary from package build, with what it is started with.
@@ -15,6 +17,7 @@ type Command struct {
 	Binary string
 	Args   []string
 	Env    []string // as "key=value"; HOME, HOSTNAME, PATH, TZ and USER have defaults
+	SDK    bool     // the binary has the assertions of the Antithesis SDK
 }
 
 // File is a file that a node starts with, and has again after it has lost its disk.
@@ -43,6 +46,13 @@ type Node struct {
 	Restart      RestartPolicy
 	RestartDelay time.Duration // 0 means 100 ms
 	Roles        []RolePattern
+
+	Once    bool         // it must exit with status 0, like a client, but does not end the run
+	Steps   []Command    // see kernel.Program
+	After   []Dependency // what it waits for before its first start
+	Ready   Readiness
+	Needed  Condition // what it must reach for the cluster to be ready
+	BuiltIn bool      // it runs the client of package workload
 }
 
 // Config describes a run.
@@ -51,6 +61,12 @@ type Config struct {
 	FileSystem string        // "ext4", "ordered" (the default), "writeback" or "posix"
 	SpinLimit  time.Duration // the CPU time that a node may use in one event; 0 means 10 s
 	KeepLogs   bool
+	Start      Start
+	Assertions Assertions
+
+	VariedScheduler bool             // the seed picks a strategy; see package swarm
+	Choices         []search.Choices // the scheduling choices that stand; nil means all
+	ListChoices     bool
 }
 
 var fileSystems = map[string]simfs.Model{
@@ -65,13 +81,20 @@ func (c Command) ForKernel() *kernel.Command {
 			real.Env = append(real.Env, variable)
 		}
 	}
+	if c.SDK {
+		others := slices.DeleteFunc(slices.Clone(c.Env), func(v string) bool { return strings.HasPrefix(v, sdkOutput) })
+		c.Env = append(others, sdkOutput+"/dev/stderr")
+	}
 	return &kernel.Command{Real: real, Args: c.Args, Env: c.Env}
 }
 
 func (n *Node) program() kernel.Program {
-	p := kernel.Program{Name: n.Name, Once: n.Client, Files: n.Files, Command: n.ForKernel(), Versions: map[string]*kernel.Command{}}
+	p := kernel.Program{Name: n.Name, Once: n.Client || n.Once, Files: n.Files, Command: n.ForKernel(), Versions: map[string]*kernel.Command{}}
 	for name, version := range n.Versions {
 		p.Versions[name] = version.ForKernel()
+	}
+	for _, step := range n.Steps {
+		p.Steps = append(p.Steps, step.ForKernel())
 	}
 	if n.Restart == OnFailure || n.Restart == Always {
 		p.Restart = cmp.Or(n.RestartDelay, defaultRestartDelay)

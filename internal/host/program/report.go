@@ -21,7 +21,7 @@ type Report struct {
 	Op     check.Op
 	Result Response
 
-	Name string // of the invariant or the role
+	Name string // of the invariant, the role, the node that is ready, or the server that gets a request
 	Text string // the details of a violation, the status of a role, or a note
 
 	Goroutine uint64 // the one that a violation is about, if that is known
@@ -44,6 +44,7 @@ const (
 	Violation Kind = "violation"
 	Role      Kind = "role"
 	Note      Kind = "note"
+	IsReady   Kind = "ready"
 )
 
 // kindKey is the key that makes a line of JSON a report.
@@ -51,12 +52,13 @@ const kindKey = "lightcone"
 
 // keys lists the other keys of each kind of report.
 var keys = map[Kind][]string{
-	Invoke:    {"id", "op", "key", "value", "expect"},
+	Invoke:    {"id", "op", "key", "value", "expect", "server"},
 	OK:        {"id", "value", "found", "swapped"},
 	Fail:      {"id", "message"},
 	Violation: {"invariant", "message"},
 	Role:      {"role", "status"},
 	Note:      {"message"},
+	IsReady:   {"node"},
 }
 
 // meantAsReport matches a line that was meant to be a report, even if it is damaged.
@@ -65,7 +67,8 @@ var meantAsReport = regexp.MustCompile(`"[lL]ightcone"\s*:\s*"`)
 // Parse reads a line of a node's output. It reports false if the line is ordinary output.
 func Parse(line []byte) (r Report, ok bool, err error) {
 	if !bytes.Contains(line, []byte(kindKey[1:]+`"`)) || !meantAsReport.Match(line) { // the first test is much faster
-		return r, false, nil
+		err := misspelled(line)
+		return r, err != nil, err
 	}
 	var f fields
 	if err := json.Unmarshal(line, &f.values); err != nil {
@@ -109,6 +112,7 @@ func (f *fields) fill(r *Report) {
 	case Invoke:
 		r.ID = f.text("id")
 		r.Op = f.operation()
+		r.Name = orZero(f.optional("server"))
 	case OK:
 		r.ID = f.text("id")
 		r.Result = Response{Value: f.optional("value"), Found: f.truth("found"), Swapped: f.truth("swapped")}
@@ -120,6 +124,8 @@ func (f *fields) fill(r *Report) {
 	case Role:
 		r.Name = f.text("role")
 		r.Text = orZero(f.optional("status"))
+	case IsReady:
+		r.Name = orZero(f.optional("node"))
 	case Note:
 		r.Text = f.text("message")
 	}

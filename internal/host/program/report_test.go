@@ -86,3 +86,21 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestMisspelledReportIsToldFromALog(t *testing.T) {
+	for line, meant := range map[string]bool{
+		`{"lightcome":"invoke","id":1,"op":"get","key":"x"}`:          true,
+		`{"LIGHTCONE":"ok","id":1}`:                                   true,
+		`12:00:00 {"light_cone":"violation","invariant":"a"}`:         true,
+		`{"type":"invoke","id":1,"op":"get","key":"x"}`:               true,
+		`map[id:1 key:x lightcone:invoke op:get]`:                     true,
+		`{'lightcone': 'invoke', 'id': 1}`:                            true,
+		`{"level":"info","msg":"invoke","id":1,"op":"get","key":"x"}`: false,
+		`{"status":"ok","id":1}`:                                      false,
+		`{"msg":"started by lightcone","role":"leader"}`:              false,
+	} {
+		_, ok, err := Parse([]byte(line))
+		require.Equal(t, meant, ok, line)
+		require.Equal(t, meant, err != nil, line)
+	}
+}

@@ -7,8 +7,8 @@ import (
 	"lightcone/internal/host"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/stack"
+	"lightcone/internal/host/swarm"
 	"lightcone/sim"
-	"lightcone/sim/check"
 )
 
 // Check is the name of the property that fails if a program does.
@@ -20,6 +20,9 @@ type Run struct {
 	machine *kernel.Machine
 	reports Collector
 	logs    []nodeLog
+	startup startup
+	choices Choices
+	exits   [][]Exit // by node
 
 	clients    int
 	unfinished []sim.NodeID
@@ -31,31 +34,17 @@ type Run struct {
 	losses    []Loss
 }
 
-// Result describes a finished run.
-type Result struct {
-	Digest      uint64        // see kernel.Machine.Digest
-	EventDigest uint64        // see kernel.Machine.EventDigest
-	Failure     *host.Failure // the first, or nil
-	Unfinished  []sim.NodeID  // the clients that had not exited
-	Stacks      []string      // where the main goroutine of each unfinished client is, or "" if the client is down
-	History     check.History // Client is the ID of the node
-	Logs        [][]byte      // by node, with virtual times, if Config.KeepLogs is set
-	Losses      []Loss
-}
-
-// Loss is something that a power failure did to a node's files, or that happened at a failpoint.
-type Loss struct {
-	Node sim.NodeID
-	At   sim.Time // of the crash
-	Text string   // such as "lost 48 unsynced bytes of /data/wal"
-}
-
 // New returns a run whose nodes have not started.
 func New(cfg Config) *Run {
 	r := &Run{cfg: cfg, logs: make([]nodeLog, len(cfg.Nodes)), crashed: make([]sim.Time, len(cfg.Nodes))}
-	r.reports = Collector{Roles: map[sim.NodeID][]RolePattern{}, Fail: r.fail}
+	r.reports = Collector{Roles: map[sim.NodeID][]RolePattern{}, Assertions: map[sim.NodeID]Assertions{}, Fail: r.fail, startup: &r.startup}
+	r.startup = startup{cfg: &r.cfg, readyAt: sim.Never}
+	r.exits = make([][]Exit, len(cfg.Nodes))
 	for i, n := range cfg.Nodes {
 		r.reports.Roles[sim.NodeID(i)] = n.Roles
+		if !n.BuiltIn { // its log quotes the servers' errors
+			r.reports.Assertions[sim.NodeID(i)] = cfg.Assertions
+		}
 		r.logs[i].whole = cfg.KeepLogs
 		if n.Client {
 			r.unfinished = append(r.unfinished, sim.NodeID(i))
@@ -72,59 +61,57 @@ func (r *Run) Configure(world *sim.Config) {
 		Disk:      kernel.DiskConfig{Model: fileSystems[r.cfg.FileSystem]},
 		SpinLimit: r.cfg.SpinLimit,
 		Log:       r.log,
+		Exited:    r.exited,
+		Listens:   r.startup.listens,
 		Finished:  r.finished,
 		Hit:       func(h kernel.Hit) { r.losses = append(r.losses, Loss{h.Failpoints.Node, h.At, "had a " + h.Text}) },
 	}
 	for _, n := range r.cfg.Nodes {
-		cfg.Programs = append(cfg.Programs, n.program())
+		p := n.program()
+		r.startup.add(&n, &p)
+		cfg.Programs = append(cfg.Programs, p)
 	}
+	r.configureScheduler(&cfg)
 	r.machine = kernel.Prepare(cfg)
+	r.startup.machine = r.machine
+	r.startup.seed = world.Seed
 	r.machine.Configure(world)
-	world.Faults = r.withPowerFailures(world.Faults)
+	world.Faults = r.adapted(world.Faults)
 	world.Observers = append(world.Observers, restarts{r})
 	world.Properties = append(slices.Clip(world.Properties), sim.Property{Name: Check, Check: r.check})
 }
 
-// withPowerFailures returns a copy of the faults in which each scheduled crash also reaches a node whose process has ended.
-func (r *Run) withPowerFailures(faults []sim.Fault) []sim.Fault {
-	faults = slices.Clone(faults)
-	for i, f := range faults {
-		schedule, ok := f.(sim.Schedule)
-		if !ok {
-			continue
-		}
-		schedule = slices.Clone(schedule)
-		for k, e := range schedule {
-			if crash, ok := e.Action.(sim.Crash); ok {
-				schedule[k].Action = powerFailure{crash, r.machine}
-			}
-		}
-		faults[i] = schedule
+func (r *Run) configureScheduler(cfg *kernel.Config) {
+	if r.cfg.VariedScheduler {
+		strategy, longest := swarm.Scheduler(cfg.World.Seed)
+		cfg.Direction = &kernel.Direction{Strategy: strategy.Limited(longest), PerEvent: true}
 	}
-	return faults
-}
-
-// powerFailure is a crash that empties the page cache even if the world knows the node as down.
-type powerFailure struct {
-	sim.Crash
-	machine *kernel.Machine
-}
-
-func (a powerFailure) Apply(c *sim.Control) {
-	a.machine.PowerOff(c, a.Node)
-	a.Crash.Apply(c)
+	if r.cfg.ListChoices || r.cfg.Choices != nil {
+		r.choices.Describe = func(c kernel.Choice) string { return DescribeChoice(c, r.cfg.Nodes[c.Node].Name) }
+		cfg.Chose = func(c kernel.Choice) { r.choices.Add(c, r.machine.World.Now()) }
+		cfg.Only = Only(r.cfg.Choices)
+	}
 }
 
 // Begin gives the run its world. From then on, only Advance may execute events.
 func (r *Run) Begin(w *sim.World) { r.machine.Attach(w) }
 
-// Advance runs up to a time, or until all clients have exited or the run has failed.
+// Advance runs up to a time. It stops early if all clients have exited, if the run has failed, or if the cluster is not
+// ready in time.
 func (r *Run) Advance(until sim.Time) {
-	r.machine.RunUntil(until, func() bool {
+	done := func() bool {
 		r.collectLosses()
+		r.startup.update()
 		return r.clients > 0 && len(r.unfinished) == 0
-	})
-	r.collectLosses()
+	}
+	defer r.collectLosses()
+	if timeout := sim.Time(r.cfg.Start.Timeout); timeout > 0 && r.startup.readyAt == sim.Never {
+		r.machine.RunUntil(min(until, timeout), func() bool { return done() || r.startup.readyAt != sim.Never })
+		if r.startup.readyAt == sim.Never {
+			return
+		}
+	}
+	r.machine.RunUntil(until, done)
 }
 
 // Close ends the processes.
@@ -133,10 +120,19 @@ func (r *Run) Close() *Result {
 		return &Result{}
 	}
 	defer r.machine.Close()
+	r.checkDeadlock()
 	result := &Result{Failure: r.describe(), History: r.reports.History, Losses: r.losses}
 	result.Digest = r.machine.Digest(result.Failure)
 	result.EventDigest = r.machine.EventDigest()
 	result.Unfinished = r.unfinished
+	result.ReadyAt = r.startup.readyAt
+	result.Obstacles = r.startup.obstacles()
+	result.Exits = r.exits
+	result.Idle = r.idle()
+	result.Servers = r.reports.Servers
+	result.Satisfied = r.reports.Satisfied
+	result.Choices = &r.choices
+	result.logs = r.logs
 	for _, id := range r.unfinished {
 		result.Stacks = append(result.Stacks, formatStack(Goroutines(r.machine, id), MainGoroutine))
 	}
@@ -148,14 +144,45 @@ func (r *Run) Close() *Result {
 	return result
 }
 
+// checkDeadlock fails the run if a node has no timer, and none of its goroutines waits for the network or a file.
+func (r *Run) checkDeadlock() {
+	for i := range r.cfg.Nodes {
+		id := sim.NodeID(i)
+		if r.machine.Failure != nil || r.machine.World.Err() != nil || !r.machine.Dormant(id) {
+			continue
+		}
+		all := Goroutines(r.machine, id)
+		if len(all) == 0 || slices.ContainsFunc(all, func(g stack.Goroutine) bool { return g.State == "IO wait" }) {
+			continue
+		}
+		culprit := all[max(slices.IndexFunc(all, stack.Goroutine.WaitsForLock), 0)]
+		const detail = "all goroutines are blocked, and none waits for a timer or the network"
+		r.machine.Fail(host.Deadlock.Failure("deadlock", detail).On(id, culprit.ID))
+	}
+}
+
+func (r *Run) idle() bool {
+	for i, n := range r.cfg.Nodes {
+		if n.Client && r.machine.HasActed(sim.NodeID(i)) {
+			return false
+		}
+	}
+	return r.clients > 0 && len(r.reports.History) == 0
+}
+
+func (r *Run) exited(node sim.NodeID, reason string, restarts bool) {
+	r.exits[node] = append(r.exits[node], Exit{At: r.machine.World.Now(), Reason: reason, Restarts: restarts})
+}
+
 func (r *Run) log(node sim.NodeID, now sim.Time, text []byte) {
-	r.logs[node].add(now, text)
+	r.logs[node].add(now, WithoutSDK(text))
 	if from, ok := r.machine.Handler(); ok {
 		r.reports.Read(from, text)
 	}
 }
 
 func (r *Run) finished(client kernel.Caller) {
+	r.startup.nodes[client.Node()].completed = true
 	r.unfinished = slices.DeleteFunc(r.unfinished, func(id sim.NodeID) bool { return id == client.Node() })
 }
 

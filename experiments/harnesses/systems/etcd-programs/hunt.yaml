@@ -11,7 +11,7 @@ programs:
       - --initial-advertise-peer-urls=http://{node}:2380
       - --advertise-client-urls=http://{node}:2379
       - --initial-cluster={join etcd , {node}=http://{node}:2380}
-    env: {ETCD_LOG_LEVEL: info}
+    env: {ETCD_LOG_LEVEL: info, ETCD_VERIFY: all} # etcd then checks its own invariants, and panics
     roles: {leader: became leader at term, follower: became follower at term}
   client:
     package: ./client

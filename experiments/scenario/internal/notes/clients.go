@@ -18,6 +18,7 @@ import (
 // Notes for runs whose client history has too little in it to check.
 const (
 	NoAnswer     = "no client had an answer: what clients saw could not be judged"
+	NoOperation  = "no operation was reported and no client reached a server or changed a file, so nothing was tested"
 	noneAsked    = "no operation was started during a fault, so the client history says nothing about the faults"
 	noneAnswered = "no operation both started and completed during a fault, so the client history tests only the time before and after"
 )
@@ -33,6 +34,9 @@ type Clients struct {
 
 // Silent returns the caveat for a run in which none of the operations got a response.
 func Silent(operations int) []Caveat {
+	if operations == 0 {
+		return []Caveat{Plain(NoOperation)}
+	}
 	text := fmt.Sprintf("0 of %s got a response, so the client history could not be checked", document.Counting(operations, "operation"))
 	return []Caveat{{NoAnswer, text}}
 }

@@ -1,0 +1,182 @@
+package programs
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/host/build"
+	hosted "lightcone/internal/host/program"
+	"lightcone/internal/prose"
+	"lightcone/internal/search"
+	"lightcone/models/fault"
+	"lightcone/sim"
+)
+
+// This file checks that a run without a failure has really tested a working cluster.
+
+// evidence is a finished run.
+type evidence struct {
+	*section
+	*hosted.Result
+	o *scenario.Outcome
+}
+
+func (e evidence) add(v result.Verdict) { e.o.Verdicts = append(e.o.Verdicts, v) }
+
+func (e evidence) end() sim.Time { return e.o.Result.Now }
+
+// cutShort reports whether minimizing has ended the run early. What is still missing at such an end proves nothing.
+func (e evidence) cutShort() bool {
+	p := e.o.Plan
+	return p.Config.Until < sim.Time(p.Scenario.Duration) && e.end() >= p.Config.Until
+}
+
+// endOfLog returns up to most of the last lines of a node's log, under a heading. Each line starts with a newline.
+func (e evidence) endOfLog(n *node, most int) string {
+	lines := e.LastLines(sim.NodeID(n.id))
+	if len(lines) == 0 {
+		return ""
+	}
+	return "\nThe end of " + n.name + ".log:\n  " + strings.Join(lines[max(len(lines)-most, 0):], "\n  ")
+}
+
+// shownLines is the number of lines that a verdict shows of a log.
+const shownLines = 5
+
+// checkReady reports whether the cluster has become ready, and adds the verdict.
+func (e evidence) checkReady() bool {
+	if !e.ordered {
+		return true
+	}
+	if e.ReadyAt != sim.Never {
+		e.add(result.Verdict{Name: checkReady, Detail: fmt.Sprint("at ", search.Briefly(e.ReadyAt))})
+		return true
+	}
+	v := result.Verdict{Name: checkReady, Verdict: sim.Undecided} // a fault or an early end may be why
+	if e.start.Timeout > 0 && e.end() >= sim.Time(e.start.Timeout) {
+		v.Verdict = sim.Liveness
+	}
+	v.Detail = fmt.Sprintf("the cluster was not ready by %v: %s", search.Briefly(e.end()), strings.Join(e.Obstacles, "; "))
+	for _, n := range e.nodes {
+		v.Detail += e.endOfLog(n, shownLines)
+	}
+	e.add(v)
+	return false
+}
+
+// faulty returns the periods in which any fault was in effect.
+func (e evidence) faulty() fault.Spans {
+	return fault.Excused(e.o.Plan.Happened(), len(e.nodes), 0, e.end())
+}
+
+// checkServers checks that no server has quit or keeps exiting.
+func (e evidence) checkServers() {
+	if !slices.ContainsFunc(e.programs, (*entry).isServer) {
+		return
+	}
+	worst := result.Verdict{Name: checkServers}
+	for _, n := range e.nodes {
+		if v := e.judgeExits(n); v.Verdict > worst.Verdict {
+			worst = v
+			worst.Detail += e.endOfLog(n, shownLines)
+		}
+	}
+	e.add(worst)
+}
+
+// judgeExits returns the verdict on the times that a node has exited by itself.
+func (e evidence) judgeExits(n *node) result.Verdict {
+	v := result.Verdict{Name: checkServers}
+	exits := e.Exits[n.id]
+	if len(exits) == 0 {
+		return v
+	}
+	last := exits[len(exits)-1]
+	var times []sim.Time
+	for _, exit := range exits {
+		if !exit.Restarts {
+			v.Verdict = sim.Undecided
+			v.Symptom = n.program.name + ": quits"
+			v.Detail = fmt.Sprintf("%s quit at %v with %s; if it is meant to, set once: true or client: true", n.name, search.Briefly(exit.At), exit.Reason)
+			return v
+		}
+		times = append(times, exit.At)
+	}
+	excused := withAftermath(e.faulty())
+	if e.ordered { // a server may exit until the others are up
+		excused = append(excused, fault.Span{To: e.ReadyAt})
+	}
+	count := fmt.Sprintf("%s exited and was restarted %s, the last time at %v with %s",
+		n.name, prose.Count(len(exits), "time"), search.Briefly(last.At), last.Reason)
+	switch {
+	case isLooping(times, e.end(), excused) && !e.cutShort():
+		v.Verdict = sim.Liveness
+		v.Symptom = n.program.name + ": crash loop"
+		v.Detail = "crash loop: " + count
+	case len(outside(times, excused)) >= manyExits:
+		v.Verdict = sim.Undecided
+		v.Symptom = n.program.name + ": many restarts"
+		v.Detail = count + "; if it needs another node first, use depends-on"
+	case len(exits) > 1:
+		e.o.Note("a server exited and was restarted several times", count)
+	}
+	return v
+}
+
+// checkRecovery checks that the built-in client has finished its final reads.
+func (e evidence) checkRecovery(p *entry) {
+	faulty := e.faulty()
+	healed := len(faulty) == 0 || faulty[len(faulty)-1].To <= sim.Time(e.workloadEnd)
+	reader := p.nodes[0]
+	switch {
+	case !slices.Contains(e.Unfinished, sim.NodeID(reader.id)):
+		e.add(result.Verdict{Name: checkRecovery})
+	case e.cutShort():
+	case !healed:
+		e.add(result.Verdict{Name: checkRecovery, Verdict: sim.Undecided, Detail: "a fault was still in effect during the final reads"})
+	default:
+		problem := e.LastMessage(sim.NodeID(reader.id))
+		detail := fmt.Sprintf("all faults had ended by %v, but the final requests had not succeeded by %v", e.workloadEnd, e.end())
+		e.o.Account.Fell = focusOn(sim.NodeID(reader.id), e.end(), detail)
+		detail += "\nThe last error: " + cmp.Or(problem, "none, so the duration may be too short")
+		for _, n := range e.nodes {
+			if strings.Contains(problem, " through "+n.name+":") {
+				detail += e.endOfLog(n, shownLines)
+			}
+		}
+		e.add(result.Verdict{Name: checkRecovery, Verdict: sim.Liveness, Detail: detail})
+	}
+}
+
+// checkAssertions adds a verdict for each assertion that some run should satisfy.
+func (e evidence) checkAssertions(sdks map[string]build.SDK) {
+	places := map[string]string{} // by message
+	for message := range e.Satisfied {
+		places[message] = ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(sdks)) {
+		sdk := sdks[name]
+		if sdk.Version != "" && !sdk.Enabled {
+			text := fmt.Sprintf("the assertions of %s are off, since %s of the Antithesis SDK needs cgo", name, sdk.Version)
+			e.o.Note(text, text)
+		}
+		for _, a := range sdk.Expected {
+			places[a.Message] = "at " + a.Place
+		}
+	}
+	for _, message := range slices.Sorted(maps.Keys(places)) {
+		v := result.Verdict{Name: "assertion " + strconv.Quote(message), Verdict: sim.Unseen, Detail: places[message]}
+		if e.Satisfied[message] {
+			v.Verdict = sim.Pass
+		}
+		if !slices.Contains(e.options.Assertions.Ignore, message) {
+			e.add(v)
+		}
+	}
+}

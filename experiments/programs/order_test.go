@@ -1,0 +1,55 @@
+package programs
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/models/fault"
+	"lightcone/sim"
+)
+
+func TestMistakesInStartOrderAndWorkloadAreNamed(t *testing.T) {
+	const workload = "programs.load={workload: {redis: 6379}}"
+	for want, sets := range map[string][]string{
+		"a cycle, in which n1 waits for itself": {"programs.db.depends-on=[db]"},
+		`"dv", which is no program or node`:     {"programs.load.depends-on=[dv]"},
+		"started, ready or completed":           {"programs.load.depends-on={db: service_healthy}"},
+		"a wait until the server b completes":   {"programs.load.depends-on={b: completed}"},
+		"a path and a port":                     {"programs.db.ready={http: /health}"},
+		"port, http, log, role or report":       {"programs.db.ready={}"},
+		"a role that is listed under":           {"programs.db.ready={role: primary}"},
+		"missing closing )":                     {`programs.db.ready={log: "("}`},
+		"per-node.z":                            {"programs.db.per-node={z: {args: []}}"},
+		"a timeout that has no effect":          {"start.timeout=1s"},
+		"package together with workload":        {"programs.load.workload={redis: 6379}"},
+		"not exactly one of http and redis":     {workload, "programs.load.workload.http=80"},
+		"a request with {value} or {value64}":   {workload, "programs.load.workload.put=SET {key} {val}"},
+		"a method, a path and any body":         {"programs.load={workload: {http: 80}}"},
+		"a group around the value":              {workload, "programs.load.workload.value.pattern=x"},
+		"when the workload's final reads begin": {workload, "faults=[{kind: crash, node: b, at: 45s}]"},
+	} {
+		_, err := catalog(t).Read("test.yaml", []byte(cluster), sets...)
+		require.ErrorContains(t, err, want)
+	}
+	_, err := catalog(t).Read("test.yaml", []byte("protocol: pingpong\nnodes: 2\nscheduler: varied\n"))
+	require.ErrorContains(t, err, "scheduler without programs")
+}
+
+func TestCrashLoopIsToldFromOtherRestarts(t *testing.T) {
+	const end = 100
+	for name, c := range map[string]struct {
+		exits   []sim.Time
+		excused []fault.Span
+		want    bool
+	}{
+		"a single restart":             {exits: []sim.Time{99}},
+		"a slow loop":                  {exits: []sim.Time{30, 60, 90}, want: true},
+		"only at the start":            {exits: []sim.Time{1, 2, 3, 4, 5}},
+		"only during a fault":          {exits: []sim.Time{96, 97, 98, 99}, excused: []fault.Span{{From: 90, To: end}}},
+		"at the start, and in a fault": {exits: []sim.Time{1, 2, 3, 4, 98, 99}, excused: []fault.Span{{From: 90, To: end}}},
+		"on after a fault":             {exits: []sim.Time{95, 96, 97, 98, 99}, excused: []fault.Span{{From: 90, To: 96}}, want: true},
+	} {
+		require.Equal(t, c.want, isLooping(c.exits, end, c.excused), name)
+	}
+}

@@ -1,0 +1,3 @@
+programs:
+  db: {package: .}
+duration: 1s

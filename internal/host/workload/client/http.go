@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lightcone/internal/host/workload"
+)
+
+type httpTransport struct {
+	client  *http.Client
+	headers map[string]string
+}
+
+func newHTTPTransport(cfg workload.Config) httpTransport {
+	// If a connection that was used before breaks, package http sends a request again that it takes for idempotent.
+	// A put could then take effect twice.
+	mayResendPut := strings.HasPrefix(cfg.Put, http.MethodGet)
+	for name := range cfg.Headers {
+		mayResendPut = mayResendPut || strings.HasSuffix(strings.ToLower(name), "idempotency-key")
+	}
+	connections := &http.Transport{DialContext: dial, DisableKeepAlives: mayResendPut}
+	return httpTransport{client: &http.Client{Transport: connections, CheckRedirect: keepRedirect}, headers: cfg.Headers}
+}
+
+// keepRedirect stops package http from following redirects, since it would turn some writes into GET requests.
+func keepRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
+// redirects leaves out 303 See Other, which may come after a write has taken effect.
+var redirects = []int{http.StatusMovedPermanently, http.StatusFound, http.StatusTemporaryRedirect, http.StatusPermanentRedirect}
+
+func (t httpTransport) send(ctx context.Context, server, request string) (response, error) {
+	parts := workload.HTTPRequest.FindStringSubmatch(request) // the scenario has checked it
+	method := parts[1]
+	target := "http://" + server + parts[2]
+	body := parts[3]
+	for range mostRedirects + 1 {
+		resp, err := t.do(ctx, method, target, body)
+		if err != nil {
+			return response{}, err
+		}
+		data, err := io.ReadAll(io.LimitReader(resp.Body, longestBody))
+		resp.Body.Close()
+		next, noLocation := resp.Location()
+		if noLocation != nil || !slices.Contains(redirects, resp.StatusCode) {
+			return response{
+				status: strconv.Itoa(resp.StatusCode),
+				body:   string(data),
+				ok:     resp.StatusCode/100 == 2,
+				absent: resp.StatusCode == http.StatusNotFound,
+			}, err
+		}
+		target = next.String()
+	}
+	return response{}, errors.New("too many redirects")
+}
+
+func (t httpTransport) do(ctx context.Context, method, target, body string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, target, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	if strings.HasPrefix(body, "{") || strings.HasPrefix(body, "[") {
+		req.Header.Set("Content-Type", "application/json")
+	}
+	for name, value := range t.headers {
+		req.Header.Set(name, value)
+	}
+	return t.client.Do(req)
+}

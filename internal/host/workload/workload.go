@@ -1,0 +1,64 @@
+// Package workload describes the built-in client of a scenario of programs. The client itself is in the folder client. It is
+// an ordinary program, which is built and simulated like any other, and gets a [Config] as its argument.
+//
+// docs/workloads.md is the manual.
+package workload
+
+import (
+	"encoding/base64"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Config tells one client node what to do. It has either Probes or Servers.
+type Config struct {
+	Probes []Probe
+
+	Servers    []string // as host:port
+	Redis      bool     // the servers speak the Redis protocol, and not HTTP
+	LeaderOnly bool     // only some of the servers need to serve reads
+
+	Setup    []string // requests, like Put and Get
+	Put, Get string   // "METHOD PATH BODY", or a Redis command
+	Headers  map[string]string
+	Value    Extraction
+
+	// These are regular expressions for a response. An empty one matches nothing.
+	Missing, Error, Rejected string
+
+	Index, Clients int // this node's number, from 0, and the number of nodes
+	Keys           int
+	Think, Timeout time.Duration
+	Until          time.Duration // the time of the run at which the faults end, and the final reads begin
+}
+
+// Extraction says where the value is in the body of a response. Its steps apply in this order, if they are set.
+type Extraction struct {
+	JSON    string // a path such as kvs.0.value
+	Pattern string // a regular expression whose first group is the value
+	Base64  bool
+}
+
+// Probe asks a node over HTTP until it is ready.
+type Probe struct {
+	Node   string
+	URL    string
+	Status int // 0 means any from 200 to 399
+}
+
+// StartVariable is the environment variable that holds the time of the run at which the client starts, such as 1.5s.
+const StartVariable = "LIGHTCONE_START"
+
+// Fill replaces the placeholders in a request.
+func Fill(template, key, value string) string {
+	return strings.NewReplacer(
+		"{key}", key,
+		"{value}", value,
+		"{key64}", base64.StdEncoding.EncodeToString([]byte(key)),
+		"{value64}", base64.StdEncoding.EncodeToString([]byte(value)),
+	).Replace(template)
+}
+
+// HTTPRequest matches a request, and has groups for its method, its path and its body.
+var HTTPRequest = regexp.MustCompile(`(?s)^([A-Z]+) +(/\S*)\s*(.*)$`)
