@@ -78,7 +78,7 @@ func (b *binaries) addNode(n *node) error {
 	built := hosted.Node{
 		Name:         n.name,
 		Files:        n.files,
-		Client:       p.Client,
+		Client:       n.endsRun(),
 		Restart:      hosted.RestartPolicy(p.Restart),
 		RestartDelay: time.Duration(p.RestartDelay),
 		Roles:        n.roles,

@@ -36,8 +36,13 @@ func outside(times []sim.Time, spans []fault.Span) []sim.Time {
 
 // isLooping reports whether a server's exits go on until the end of a run, and began or went on without a fault.
 func isLooping(exits []sim.Time, end sim.Time, excused []fault.Span) bool {
+	return len(outside(finalStreak(exits, end), excused)) >= fewestInLoop
+}
+
+// finalStreak returns the exits that lead up to the end of a run without a quiet time.
+func finalStreak(exits []sim.Time, end sim.Time) []sim.Time {
 	if len(exits) < fewestInLoop {
-		return false
+		return nil
 	}
 	var gaps []sim.Time
 	for i := 1; i < len(exits); i++ {
@@ -46,9 +51,9 @@ func isLooping(exits []sim.Time, end sim.Time, excused []fault.Span) bool {
 	slices.Sort(gaps)
 	quiet := quietGaps * gaps[(len(gaps)-1)/2]
 
-	first := len(exits) // of the exits that lead up to the end without a quiet time
+	first := len(exits)
 	for next := end; first > 0 && next-exits[first-1] <= quiet; next = exits[first] {
 		first--
 	}
-	return len(outside(exits[first:], excused)) >= fewestInLoop
+	return exits[first:]
 }

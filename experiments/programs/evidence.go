@@ -1,7 +1,6 @@
 package programs
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
+	"lightcone/sim/check"
 )
 
 // This file checks that a run without a failure has really tested a working cluster.
@@ -123,6 +123,10 @@ func (e evidence) judgeExits(n *node) result.Verdict {
 		v.Verdict = sim.Undecided
 		v.Symptom = n.program.name + ": many restarts"
 		v.Detail = count + "; if it needs another node first, use depends-on"
+	case len(finalStreak(times, e.end())) >= manyExits:
+		v.Verdict = sim.Undecided
+		v.Symptom = n.program.name + ": crash loop during faults"
+		v.Detail = count + "; to tell whether the faults are why, end them sooner with budget.healed"
 	case len(exits) > 1:
 		e.o.Note("a server exited and was restarted several times", count)
 	}
@@ -133,6 +137,8 @@ func (e evidence) judgeExits(n *node) result.Verdict {
 func (e evidence) checkRecovery(p *entry) {
 	faulty := e.faulty()
 	healed := len(faulty) == 0 || faulty[len(faulty)-1].To <= sim.Time(e.workloadEnd)
+	// A server may use the grace period of SIGTERM well beyond the end of that fault.
+	healed = healed && e.LastStop <= (sim.Time(e.workloadEnd)+e.end())/2
 	reader := p.nodes[0]
 	switch {
 	case !slices.Contains(e.Unfinished, sim.NodeID(reader.id)):
@@ -140,11 +146,14 @@ func (e evidence) checkRecovery(p *entry) {
 	case e.cutShort():
 	case !healed:
 		e.add(result.Verdict{Name: checkRecovery, Verdict: sim.Undecided, Detail: "a fault was still in effect during the final reads"})
+	case e.stillSucceeds(reader):
+		detail := fmt.Sprintf("the final reads were still going on at %v; raise duration, or lower budget.healed or the number of keys", e.end())
+		e.add(result.Verdict{Name: checkRecovery, Verdict: sim.Undecided, Detail: detail})
 	default:
 		problem := e.LastMessage(sim.NodeID(reader.id))
 		detail := fmt.Sprintf("all faults had ended by %v, but the final requests had not succeeded by %v", e.workloadEnd, e.end())
 		e.o.Account.Fell = focusOn(sim.NodeID(reader.id), e.end(), detail)
-		detail += "\nThe last error: " + cmp.Or(problem, "none, so the duration may be too short")
+		detail += "\nThe last error: " + problem
 		for _, n := range e.nodes {
 			if strings.Contains(problem, " through "+n.name+":") {
 				detail += e.endOfLog(n, shownLines)
@@ -152,6 +161,14 @@ func (e evidence) checkRecovery(p *entry) {
 		}
 		e.add(result.Verdict{Name: checkRecovery, Verdict: sim.Liveness, Detail: detail})
 	}
+}
+
+// stillSucceeds reports whether one of the last requests of a built-in client has succeeded. Between two successes, the
+// client may try each server, and its last request may be in flight.
+func (e evidence) stillSucceeds(client *node) bool {
+	own := slices.DeleteFunc(slices.Clone(e.History), func(op check.Operation) bool { return op.Client != client.id })
+	last := own[max(len(own)-len(client.program.builtIn.Servers)-1, 0):]
+	return len(last) == 0 || slices.ContainsFunc(last, func(op check.Operation) bool { return op.Outcome == check.OK })
 }
 
 // checkAssertions adds a verdict for each assertion that some run should satisfy.

@@ -17,9 +17,9 @@ import (
 // This file checks the start order of a scenario, and gives each node its part of it.
 
 // The defaults of start.spread. Without a start order, a server may connect to another at once, and only once. The short
-// spread is below the default latency of the network, so the other server is listening by then.
+// spread is below the latency of a fast network, so the other server is listening by then.
 const (
-	shortSpread = 400 * time.Microsecond
+	shortSpread = 10 * time.Microsecond
 	longSpread  = 10 * time.Millisecond
 )
 

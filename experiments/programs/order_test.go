@@ -26,6 +26,7 @@ func TestMistakesInStartOrderAndWorkloadAreNamed(t *testing.T) {
 		"not exactly one of http and redis":     {workload, "programs.load.workload.http=80"},
 		"a request with {value} or {value64}":   {workload, "programs.load.workload.put=SET {key} {val}"},
 		"a method, a path and any body":         {"programs.load={workload: {http: 80}}"},
+		"kill of the built-in client":           {workload, "faults=[{kind: kill, node: load-0, at: 1s}]"},
 		"a group around the value":              {workload, "programs.load.workload.value.pattern=x"},
 		"when the workload's final reads begin": {workload, "faults=[{kind: crash, node: b, at: 45s}]"},
 	} {

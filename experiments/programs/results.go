@@ -168,7 +168,7 @@ func (r *run) verdictOf(f *host.Failure) result.Verdict {
 
 // checkClients checks that all clients have exited. An edited run may be too short or too harsh for that.
 func (r *run) checkClients(o *scenario.Outcome) {
-	hasClients := slices.ContainsFunc(r.programs, func(p *entry) bool { return p.Client && p.Workload == nil })
+	hasClients := slices.ContainsFunc(r.nodes, func(n *node) bool { return n.endsRun() && n.program.Workload == nil })
 	if !hasClients || r.edited || !r.plan.Scenario.Enables(checkFinish) {
 		return
 	}

@@ -79,6 +79,12 @@ func (p *entry) allNodeKeys() []nodeKeys {
 	return slices.AppendSeq(all, maps.Values(p.PerNode))
 }
 
+// endsRun reports whether the run waits for the node to exit: it is a client, or a job that follows one.
+func (n *node) endsRun() bool {
+	p := n.program
+	return p.Client || p.Once && p.builtIn == nil && n.needed == hosted.Waiting
+}
+
 // layer is a set of keys that apply to a node, with their path in the document.
 type layer struct {
 	nodeKeys

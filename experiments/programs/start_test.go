@@ -85,8 +85,9 @@ func TestFaultsWaitForTheCluster(t *testing.T) {
 
 func TestClusterThatIsNotUpIsReportedAsThat(t *testing.T) {
 	for want, sets := range map[string][]string{
-		`db-0 did not listen on port 81; db-1 waits for db-0.*db-0.log:.*became leader`: {"programs.db.ready.port=81"},
-		`get through db-1:80: the value is "", want "1"`:                                {"programs.db.args=[lead]", "programs.db.init=[{args: [init]}]"},
+		`db-0 did not listen on port 81 for other nodes; db-1 waits for db-0.*db-0.log:.*became leader`: {"programs.db.ready.port=81"},
+		`get through db-1:80: the value is "", want "1"`:                                                {"programs.db.args=[lead]", "programs.db.init=[{args: [init]}]"},
+		`get through db-1:80: .*connection refused`:                                                     {"programs.db.args=[nothing]", "programs.db.ready=null", "programs.load.workload.leader-only=true"},
 		`404 page not found`: {"programs.load.workload.get=GET /wrong/{key}"},
 	} {
 		v := failure(runIn(t, "cluster", sets...))
@@ -179,4 +180,15 @@ func TestNamedLogLineIsAFailure(t *testing.T) {
 	v := failure(runIn(t, "cluster", "assertions.logs=[became l.ader]"))
 	require.Equal(t, sim.Violation, v.Verdict)
 	require.Regexp(t, `(?s)^db-0 at 3.*a log line matches "became l.ader"`, v.Detail)
+}
+
+func TestRunWaitsForAJobThatFollowsAClient(t *testing.T) {
+	v := failure(runIn(t, "cluster", "programs.audit={package: ./server, args: [follow, nowhere], once: true, depends-on: {load: completed}}"))
+	require.Regexp(t, `^audit at \S+ exit status 1`, v.Detail)
+}
+
+func TestSlowFinalReadsAreNoFailure(t *testing.T) {
+	o := runIn(t, "cluster", "network.latency=100ms")
+	require.Equal(t, sim.Undecided, o.Overall())
+	require.Contains(t, failure(o).Detail, "the final reads were still going on")
 }

@@ -15,7 +15,7 @@ type options struct {
 }
 
 type start struct {
-	Spread  *document.Duration `yaml:"spread" jsonschema_description:"each node starts at a random time up to this long after it may; default: 10ms with a start order or a workload, and otherwise 400us"`
+	Spread  *document.Duration `yaml:"spread" jsonschema_description:"each node starts at a random time up to this long after it may; default: 10ms with a start order or a workload, and otherwise 10us"`
 	Timeout document.Duration  `yaml:"timeout" jsonschema_description:"time by which the cluster must be ready; default: 1m, or the end of the workload or of the run if that is sooner"`
 	Faults  bool               `yaml:"faults" jsonschema_description:"inject faults before the cluster is ready too"`
 }

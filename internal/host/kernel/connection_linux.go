@@ -132,7 +132,7 @@ func (p *process) listen(s *socket, backlog uint32) error {
 	}
 	s.listening = true
 	s.maxBacklog = int(min(backlog, maxBacklog))
-	if up := p.m.parent; up != nil && s.isIP() {
+	if up := p.m.parent; up != nil && s.isIP() && !s.local.Addr().IsLoopback() {
 		up.reply.Listens = append(up.reply.Listens, s.local.Port())
 	}
 	return nil

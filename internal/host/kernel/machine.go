@@ -92,7 +92,7 @@ type Config struct {
 	Finished func(Caller)
 	// Exited, if not nil, is told when a server exits by itself, and that is no failure.
 	Exited func(node sim.NodeID, reason string, restarts bool)
-	// Listens, if not nil, is told when a node listens on a TCP port.
+	// Listens, if not nil, is told when a node listens on a TCP port that other nodes can reach.
 	Listens func(node sim.NodeID, port uint16)
 	// Received gets the values of Caller.Tell.
 	Received func(Caller, any)

@@ -59,6 +59,7 @@ func (p *process) endStep() {
 	p.child.retire()
 	p.start(p.node.fs.SyncAll())
 	p.stepEnded = true
+	p.node.acted = false            // only the program itself counts
 	p.m.interrupt(p, "", func() {}) // there may be nothing to sync
 }
 

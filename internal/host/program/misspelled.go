@@ -14,12 +14,12 @@ import (
 )
 
 // looseReport matches the start of a report that is not JSON, as when a map is printed with package fmt.
-var looseReport = regexp.MustCompile(`[{\[, ]'?lightcone'?\s*[:=]\s*['"]?(invoke|violation)\b`)
+var looseReport = regexp.MustCompile(`(?i)(^|[{\[, ])'?lightcone'?\s*[:=]\s*['"]?(invoke|violation)\b`)
 
-// quotedKinds has each kind of report as a JSON string.
+// quotedKinds has the end of each kind of report as a JSON string, since its first letter may be a capital.
 var quotedKinds = func() (all [][]byte) {
 	for kind := range keys {
-		all = append(all, []byte(`"`+kind+`"`))
+		all = append(all, []byte(kind[1:]+`"`))
 	}
 	return all
 }()
@@ -30,7 +30,7 @@ const mostTypos = 2
 // misspelled returns an error if a line without the key of a report is plainly meant as one. Ignoring it would let a run
 // pass with part of its history missing.
 func misspelled(line []byte) error {
-	if bytes.Contains(line, []byte(kindKey)) && looseReport.Match(line) {
+	if bytes.Contains(line, []byte(kindKey[1:])) && looseReport.Match(line) {
 		return errors.New("it is not JSON; write each report with package encoding/json")
 	}
 	start := bytes.IndexByte(line, '{')
@@ -43,6 +43,7 @@ func misspelled(line []byte) error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(object)) {
 		kind, _ := object[key].(string)
+		kind = strings.ToLower(kind)
 		if _, known := keys[Kind(kind)]; !known {
 			continue
 		}

@@ -96,6 +96,9 @@ func TestMisspelledReportIsToldFromALog(t *testing.T) {
 		`map[id:1 key:x lightcone:invoke op:get]`:                     true,
 		`{'lightcone': 'invoke', 'id': 1}`:                            true,
 		`{"level":"info","msg":"invoke","id":1,"op":"get","key":"x"}`: false,
+		`{"ligthcone":"Violation","invariant":"x"}`:                   true,
+		`{Lightcone:violation Invariant:x}`:                           true,
+		`lightcone=violation invariant=x`:                             true,
 		`{"status":"ok","id":1}`:                                      false,
 		`{"msg":"started by lightcone","role":"leader"}`:              false,
 	} {

@@ -23,6 +23,7 @@ type Result struct {
 	ReadyAt   sim.Time        // when the cluster became ready, or sim.Never
 	Obstacles []string        // why it did not
 	Exits     [][]Exit        // by node
+	LastStop  sim.Time        // when a fault last ended a process, or the end of the run if one is still terminating
 	Idle      bool            // there are clients, but no sign that any has done anything
 	Servers   map[int]string  // see Collector
 	Satisfied map[string]bool // see Collector

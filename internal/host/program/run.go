@@ -128,6 +128,7 @@ func (r *Run) Close() *Result {
 	result.ReadyAt = r.startup.readyAt
 	result.Obstacles = r.startup.obstacles()
 	result.Exits = r.exits
+	result.LastStop = r.lastStop()
 	result.Idle = r.idle()
 	result.Servers = r.reports.Servers
 	result.Satisfied = r.reports.Satisfied
@@ -157,8 +158,25 @@ func (r *Run) checkDeadlock() {
 		}
 		culprit := all[max(slices.IndexFunc(all, stack.Goroutine.WaitsForLock), 0)]
 		const detail = "all goroutines are blocked, and none waits for a timer or the network"
-		r.machine.Fail(host.Deadlock.Failure("deadlock", detail).On(id, culprit.ID))
+		f := host.Deadlock.Failure("deadlock", detail)
+		if culprit.State == "chan receive" || culprit.State == "select" {
+			f.Verdict = sim.Undecided
+			f.Symptom = "deadlock, or a wait for a signal"
+		}
+		r.machine.Fail(f.On(id, culprit.ID))
 	}
+}
+
+func (r *Run) lastStop() (last sim.Time) {
+	for id, at := range r.crashed {
+		if r.machine.Terminating(sim.NodeID(id)) {
+			return r.machine.World.Now()
+		}
+		if byItself := slices.ContainsFunc(r.exits[id], func(e Exit) bool { return e.At == at }); !byItself {
+			last = max(last, at)
+		}
+	}
+	return last
 }
 
 func (r *Run) idle() bool {

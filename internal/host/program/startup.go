@@ -44,7 +44,7 @@ type Readiness struct {
 func (r *Readiness) unmet() string {
 	switch {
 	case r.Port != 0:
-		return fmt.Sprint("listen on port ", r.Port)
+		return fmt.Sprintf("listen on port %d for other nodes", r.Port)
 	case r.Log != nil:
 		return fmt.Sprintf("log a line that matches %q", r.Log)
 	case r.Role != "":

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/host"
 	"lightcone/sim/simtest/long"
 )
 
@@ -41,7 +42,7 @@ func transcript(t *testing.T, p Program, seed uint64) string {
 			words = append(words, fmt.Sprintf("%s@%.1f", line, now.Seconds()))
 		}
 		if err != nil {
-			return strings.TrimSpace(strings.Join(append(words, err.Error(), string(n.Close())), " "))
+			return strings.TrimSpace(strings.Join(append(words, err.(*host.Failure).Symptom, string(n.Close())), " "))
 		}
 		next := now.Truncate(time.Second) + time.Second
 		if out.Next != NoTimer {

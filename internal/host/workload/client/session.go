@@ -35,13 +35,20 @@ func (s *session) throughAny(attempt func(server string) error) func() error {
 	}
 }
 
-// readers returns an attempt for each server that must serve reads.
+// readers returns the attempts that read through every server. With LeaderOnly, all servers must respond, but only one must
+// serve the read.
 func (s *session) readers(read func(server string) error) (attempts []func() error) {
-	if s.LeaderOnly {
-		return []func() error{s.throughAny(read)}
-	}
 	for _, server := range s.Servers {
-		attempts = append(attempts, func() error { return read(server) })
+		attempts = append(attempts, func() error {
+			err := read(server)
+			if s.LeaderOnly && errors.Is(err, errResponse) {
+				return nil
+			}
+			return err
+		})
+	}
+	if s.LeaderOnly {
+		attempts = append(attempts, s.throughAny(read))
 	}
 	return attempts
 }
@@ -63,7 +70,7 @@ func (s *session) awaitCluster() {
 	reads := s.readers(func(server string) error {
 		value, r, err := s.get(server, key)
 		if want := s.testValue(); err == nil && value != want {
-			err = fmt.Errorf("the value is %q, want %q, which was put through %s; %w", value, want, s.writer, r.asError())
+			err = fmt.Errorf("the value is %q, want %q, which was put through %s; the response is %.200q", value, want, s.writer, r.text())
 		}
 		return about("get", server, err)
 	})

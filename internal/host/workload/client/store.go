@@ -25,7 +25,10 @@ type response struct {
 // text returns the response as the user's patterns see it.
 func (r response) text() string { return strings.TrimSpace(r.status + " " + r.body) }
 
-func (r response) asError() error { return fmt.Errorf("the response is %.200q", r.text()) }
+// errResponse is wrapped by the error of a request that a server has responded to.
+var errResponse = errors.New("the response")
+
+func (r response) asError() error { return fmt.Errorf("%w is %.200q", errResponse, r.text()) }
 
 // errNoEffect is wrapped by the error of a request that certainly has no effect. Any other error leaves that unknown.
 var errNoEffect = errors.New("no effect")
