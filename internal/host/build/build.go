@@ -106,7 +106,7 @@ func newBuilder(ctx context.Context, r Request) (*builder, error) {
 func (b *builder) attempt(ctx context.Context) (*Binary, error) {
 	inputs, err := b.readInputs(ctx)
 	if err != nil {
-		return nil, err
+		return nil, b.explain(ctx, err)
 	}
 	work, err := newStage()
 	if err != nil {
@@ -152,7 +152,13 @@ func (b *builder) compile(ctx context.Context, binary string) error {
 	if err != nil {
 		return err
 	}
-	if _, err = output(b.tools.Go(ctx, args...)); err == nil || b.Kind.isTest() {
+	_, err = output(b.tools.Go(ctx, args...))
+	return b.explain(ctx, err)
+}
+
+// explain adds the likely cause to an error of the go command, which may be nil.
+func (b *builder) explain(ctx context.Context, err error) error {
+	if err == nil || b.Kind.isTest() {
 		return err
 	}
 	problem := coverNoise.ReplaceAllString(err.Error(), "")

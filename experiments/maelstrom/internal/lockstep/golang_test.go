@@ -174,7 +174,7 @@ func TestGoFindsTheSourceOfABinary(t *testing.T) {
 func TestGoThatCannotBeBuilt(t *testing.T) {
 	for _, c := range []struct{ name, source, want string }{
 		{"main.go", "package main\nfunc main() { missing() }\n", "main.go:2:15: undefined: missing"},
-		{"main.go", "package main\nimport \"C\"\nfunc main() {}\n", "It uses cgo"},
+		{"main.go", "package main\nimport \"C\"\nfunc main() {}\n", "it uses cgo"},
 		{"main.go", "package library\n", "is not a main package"},
 		{"notes.txt", "", "a folder without Go files"},
 	} {
