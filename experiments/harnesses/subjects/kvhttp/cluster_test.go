@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/experiments/harnesses/subjects/kvhttp"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/clustertest"
-	"lightcone/experiments/harnesses/subjects/kvhttp"
 )
 
 const (

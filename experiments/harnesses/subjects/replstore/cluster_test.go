@@ -14,11 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/experiments/harnesses/subjects/replstore"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/clustertest"
-	"lightcone/experiments/harnesses/subjects/replstore"
 )
 
 var bugFlag = flag.String("bug", "", "enable this planted bug in TestCluster and TestScript")

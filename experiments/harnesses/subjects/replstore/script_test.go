@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/experiments/harnesses/subjects/replstore"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
-	"lightcone/experiments/harnesses/subjects/replstore"
 )
 
 // A script replaces the random faults with those that one bug needs. The workload and the checks are TestCluster's.
