@@ -206,6 +206,10 @@ func (c *command) recorder(p *huntplan.Plan, dir string, workers int) (huntplan.
 		if err != nil {
 			return nil, err
 		}
+		// A shard that has finished runs no block, and must not report success for other code.
+		if err := h.CheckPrograms(context.Background()); err != nil {
+			return nil, err
+		}
 		return h.Record, nil
 	}
 	h, err := p.OpenScenario(c.catalog, monitorMany(cores(workers)))

@@ -151,6 +151,17 @@ func (h *TestHunt) Record(ctx context.Context, seeds Seeds) ([]byte, error) {
 	return json.Marshal(slices.Sorted(strings.Lines(string(data))))
 }
 
+// CheckPrograms returns an error if the test's programs have other code on this machine than in the plan.
+func (h *TestHunt) CheckPrograms(ctx context.Context) error {
+	isProgram := func(c huntshard.Code) bool { return c.Package != "" }
+	if !slices.ContainsFunc(h.test.Code, isProgram) {
+		return nil
+	}
+	// The test compares its programs before it runs any range of seeds, even an empty one.
+	_, err := h.Record(ctx, Seeds{First: 1, Last: 0})
+	return err
+}
+
 // tempFile writes a temporary file, and returns its absolute path.
 func tempFile(data []byte) (string, error) {
 	dir, err := filepath.Abs(os.TempDir())
