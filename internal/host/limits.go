@@ -7,7 +7,7 @@ import (
 
 // The limits on what real code may use of the real machine. docs/simulated-linux.md has the same table.
 const (
-	// SpinLimit is the CPU time that a cluster may use while virtual time stands still.
+	// SpinLimit is the CPU time that a cluster may use while virtual time does not advance.
 	SpinLimit = 10 * time.Second
 	// LongSpinLimit replaces SpinLimit under the race detector, and for ordinary tests, which often compute for long.
 	LongSpinLimit = 30 * time.Second
