@@ -17,6 +17,15 @@
 // Run must be deterministic, and safe for concurrent use unless Search.Workers is 1. Every result of this package is then
 // the same for any number of workers: runs may start early, but are used in a fixed order.
 //
+// # From a failure to a fix
+//
+// A system that fills in Outcome.Facts gets the following too.
+//
+//  1. [Search.Bugs] groups a hunt's failures by their [Identity] and by the [Class] of faults that they need. It compares
+//     each group with a [Census] of the passing runs. Package known sets failures aside.
+//  2. [Search.Measure] counts how often a minimized failure recurs with fresh seeds. The repro stores that [Recurrence].
+//  3. After an edit, [Search.Recheck] runs the same steps, and says whether the failure is gone.
+//
 // # Branches
 //
 // To branch a run, the search executes it again with a sim.Reseed at the branch point. Forking would be faster, but real

@@ -18,6 +18,8 @@ type Limits struct {
 	// Progress is called after each run, with the number of runs so far. If a smaller failing run has just been found,
 	// best is the result so far; otherwise best is nil. Calls are never concurrent. It may be nil.
 	Progress func(runs int, best *Minimized)
+	// Keep stops the run from turning into another failure with the same symptom. It may be nil.
+	Keep *Recurrence
 }
 
 // Minimized is a failure after minimizing.
@@ -41,6 +43,7 @@ func (s *Search) Minimize(ctx context.Context, t Trial, symptom string, l Limits
 		return nil, cmp.Or(m.err, ctx.Err(), ErrNotReproduced)
 	}
 	first := Run{t, m.outcome}
+	m.keep = l.Keep
 	result := func() *Minimized { return &Minimized{first, Run{m.best, m.outcome}, m.runs, budget} }
 	if l.Progress != nil {
 		reported := 0

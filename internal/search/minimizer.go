@@ -12,7 +12,8 @@ import (
 type minimizer struct {
 	*Search
 	ctx     context.Context
-	symptom string // the failure to preserve
+	symptom string      // the failure to preserve
+	keep    *Recurrence // see Limits.Keep
 
 	best    Trial // the smallest failing trial so far
 	outcome *Outcome
@@ -41,8 +42,9 @@ type change struct {
 // attempt is a candidate and its result.
 type attempt struct {
 	Run
-	key string // in minimizer.passed
-	err error
+	key   string // in minimizer.passed
+	fails bool   // in the way that is to be preserved
+	err   error
 }
 
 // try tests n candidates in order, and accepts the first that still fails. It returns that candidate's index, or -1 if
@@ -63,7 +65,7 @@ func (m *minimizer) try(n int, nth func(int) change) int {
 	for a := range pool.InOrder(m.Workers, pool.UpTo(min(n*m.luck, m.limit-m.spent)), work) {
 		if m.err = a.err; a.err == nil && a.Outcome != nil {
 			m.count(a.Outcome)
-			if a.Outcome.Shows(m.symptom) {
+			if a.fails {
 				found = &a.Run
 			} else {
 				passed = append(passed, a.key)
@@ -106,6 +108,10 @@ func (m *minimizer) attempt(ctx context.Context, t Trial) (a attempt) {
 	a.Trial = t
 	t.MaxEvents = m.maxEvents
 	a.Outcome, a.err = m.System.Run(ctx, t)
+	a.fails = a.err == nil && a.Outcome.Shows(m.symptom)
+	if a.fails && m.keep != nil {
+		a.fails, a.err = m.Recurs(ctx, m.keep, a.Run)
+	}
 	return a
 }
 

@@ -14,6 +14,7 @@ import (
 // Summary is a failure summary. Its fields are printed in this order, and any of them may be empty.
 type Summary struct {
 	Failure   string   // what failed, and where
+	Evidence  string   // from EvidenceText
 	Minimized string   // from Reduction.String
 	Critical  string   // from Curve.Says
 	Details   string   // such as stack traces and the end of a log
@@ -26,7 +27,7 @@ func (s Summary) String() string { return s.Indented("") }
 // Indented is like String, but starts each line after the first with a margin.
 func (s Summary) Indented(margin string) string {
 	var lines []string
-	for _, part := range slices.Concat([]string{s.Failure, s.Minimized, s.Critical, s.Details}, s.Next) {
+	for _, part := range slices.Concat([]string{s.Failure, s.Evidence, s.Minimized, s.Critical, s.Details}, s.Next) {
 		if part = strings.TrimRight(part, "\n"); part != "" {
 			lines = append(lines, strings.Split(part, "\n")...)
 		}
@@ -55,7 +56,7 @@ func (r Reduction) String() string {
 	var b strings.Builder
 	b.WriteString("Minimized: " + reduced(r.Before.Faults, r.After.Faults, "fault"))
 	optional := func(before, after int, noun string) {
-		if before > 0 {
+		if before > 0 && after <= before { // a program that chooses its own operations may make more
 			b.WriteString(", " + reduced(before, after, noun))
 		}
 	}

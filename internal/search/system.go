@@ -60,6 +60,8 @@ type Traits struct {
 	Shortest, Longest sim.Time
 	// Timing says how far faults may be moved.
 	Timing Timing
+	// LastFault is the time by which all faults must have ended, or 0.
+	LastFault sim.Time
 	// Reseed says that the system obeys Trial.Branches.
 	Reseed bool
 
@@ -95,6 +97,10 @@ type Outcome struct {
 	Also    []string // the run's further symptoms
 	Digest  uint64
 	Events  uint64 // the cost of the run
+
+	Message  string // describes the failure in one line, with its numbers
+	Facts    Facts  // for comparing runs; may be nil
+	Untested bool   // the run did not fail, but its checks were undecided or had nothing to check
 
 	End      sim.Time // when the run ended
 	FailedAt sim.Time // when the failure was evident
@@ -163,4 +169,5 @@ func Room(events uint64) uint64 { return 30*events + 200_000 }
 const (
 	forLuck uint64 = 0x61 + iota
 	forOdds
+	forStretch
 )

@@ -1,0 +1,153 @@
+package search
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sort"
+)
+
+// Census counts the runs that have each fact. The zero Census is ready to use.
+type Census struct {
+	Runs int
+	with map[Fact]int
+}
+
+// CensusRuns is the number of passing runs that a hunt should describe. More would hardly change a comparison.
+const CensusRuns = 1000
+
+// Add counts a run, unless its facts are nil.
+func (c *Census) Add(facts Facts) {
+	if facts == nil {
+		return
+	}
+	if c.with == nil {
+		c.with = map[Fact]int{}
+	}
+	c.Runs++
+	for fact := range facts {
+		c.with[fact]++
+	}
+}
+
+// Clue is a fact that failing runs have more often than passing runs. It may be a cause, a consequence or a coincidence.
+type Clue struct {
+	Kind      FactKind `json:"kind"`
+	Text      string   `json:"text"`
+	Failing   int      `json:"failing"` // the failing runs that have the fact
+	OfFailing int      `json:"of_failing"`
+	Passing   int      `json:"passing"`
+	OfPassing int      `json:"of_passing"`
+}
+
+func clueOf(f Fact, failing, passing *Census) Clue {
+	return Clue{f.Kind, f.Text, failing.with[f], failing.Runs, passing.with[f], passing.Runs}
+}
+
+func (c Clue) fact() Fact { return Fact{c.Kind, c.Text} }
+
+func (c Clue) String() string {
+	return fmt.Sprintf("%s: %s (%d of %d failing runs, %d of %d passing)", c.Kind, c.Text, c.Failing, c.OfFailing, c.Passing, c.OfPassing)
+}
+
+// Describes reports whether the clue is about an effect or a log message with the given text.
+func (c Clue) Describes(text string) bool {
+	facts := Facts{}
+	facts.Add(c.Kind, text)
+	return facts[c.fact()]
+}
+
+// strength says how well the clue separates the runs. See surprise.
+func (c Clue) strength() float64 { return surprise(c.Failing, c.OfFailing, c.Passing, c.OfPassing) }
+
+// surprise returns -log10 of the p-value of Fisher's exact test that a of m is a larger share than b of n.
+func surprise(a, m, b, n int) float64 {
+	if a*n <= b*m {
+		return 0
+	}
+	logTerm := func(k int) float64 { return logChoose(m, k) + logChoose(n, a+b-k) - logChoose(m+n, a+b) }
+	first := logTerm(a) // the largest term, which is factored out against underflow
+	sum := 0.0
+	for k := a; k <= min(m, a+b); k++ {
+		sum += math.Exp(logTerm(k) - first)
+	}
+	exact := -(first + math.Log(sum)) / math.Ln10
+	return math.Round(exact*1e6) / 1e6 // the last bits differ between platforms
+}
+
+func logChoose(n, k int) float64 {
+	logFactorial := func(n int) float64 {
+		value, _ := math.Lgamma(float64(n + 1))
+		return value
+	}
+	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
+}
+
+// A run has hundreds of facts, so a clue must be much less likely than 5 % to stand out by chance. Log lines are the most
+// numerous.
+const (
+	leastStrength       = 2.5
+	leastLoggedStrength = 3
+)
+
+// The numbers of clues that are shown.
+const (
+	mostCauses = 3
+	mostLogged = 2
+)
+
+// Evidence returns the few facts that best separate failing from passing runs. What was done to the system comes before
+// what it logged or reached, because the lines that separate best are usually consequences of the failure.
+func Evidence(failing, passing *Census) []Clue {
+	var causes, logged []Clue
+	for _, c := range rankedClues(failing, passing) {
+		isCause := c.Kind != Logged && c.Kind != Milestone
+		// Lines with equal counts mostly come from one path through the code.
+		sameRuns := func(other Clue) bool { return other.Failing == c.Failing && other.Passing == c.Passing }
+		switch {
+		case isCause && len(causes) < mostCauses:
+			causes = append(causes, c)
+		case isCause, len(logged) == mostLogged, slices.ContainsFunc(logged, sameRuns):
+		case c.strength() >= leastLoggedStrength:
+			logged = append(logged, c)
+		}
+	}
+	return append(causes, logged...)
+}
+
+// rankedClues returns the significant facts that most failing runs have, the strongest first.
+func rankedClues(failing, passing *Census) []Clue {
+	var clues []Clue
+	strengths := map[Clue]float64{}
+	for fact, runs := range failing.with {
+		isClass := fact.Kind == Milestone && slices.Contains(Classes(), Class(fact.Text)) // the faults say more
+		if 2*runs <= failing.Runs || isClass {
+			continue
+		}
+		c := clueOf(fact, failing, passing)
+		strengths[c] = c.strength()
+		if strengths[c] >= leastStrength {
+			clues = append(clues, c)
+		}
+	}
+	sort.SliceStable(clues, func(i, k int) bool {
+		a, b := clues[i], clues[k]
+		if strengths[a] != strengths[b] {
+			return strengths[a] > strengths[b]
+		}
+		return a.String() < b.String()
+	})
+	return clues
+}
+
+// EvidenceText returns the part of a failure summary that lists clues, or "" if there are none.
+func EvidenceText(clues []Clue) string {
+	if len(clues) == 0 {
+		return ""
+	}
+	text := "What the failing runs have in common (evidence, not proof):\n"
+	for _, c := range clues {
+		text += "  " + c.String() + "\n"
+	}
+	return text
+}

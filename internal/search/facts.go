@@ -1,0 +1,112 @@
+package search
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+	"lightcone/sim/spell"
+)
+
+// Fact is something that is true of a run, in words that other runs can share.
+type Fact struct {
+	Kind FactKind
+	Text string
+}
+
+// FactKind says where a fact comes from.
+type FactKind string
+
+// The kinds of facts.
+const (
+	Setting FactKind = "setting"
+	Fault   FactKind = "fault"
+	Effect  FactKind = "effect" // what a fault destroyed, or a failpoint that hit
+	Logged  FactKind = "log"
+	// A Milestone shows that a run has tested something: a class of faults, a successful read, a Sometimes property.
+	Milestone FactKind = "reached"
+)
+
+// Facts is the set of facts about a run.
+type Facts map[Fact]bool
+
+// These limits bound the memory for a program that logs random words.
+const (
+	longestFact = 160
+	mostFacts   = 2000
+)
+
+// Add adds a fact. It masks the numbers of faults, effects and log lines.
+func (f Facts) Add(kind FactKind, text string) {
+	if kind != Setting && kind != Milestone {
+		text = spell.Line(Mask(text), longestFact)
+	}
+	if text != "" && (kind != Logged || len(f) < mostFacts) {
+		f[Fact{kind, text}] = true
+	}
+}
+
+// AddFaults adds the faults that were injected, and their classes.
+func (f Facts) AddFaults(faults sim.Schedule) {
+	for _, outage := range Outages(faults) {
+		if kind := kindOf(outage[0].Action); kind.class != "" {
+			f.Add(Fault, kind.name)
+			f.AddClass(kind.class)
+		}
+	}
+}
+
+// AddClass records that the run had a fault of some class.
+func (f Facts) AddClass(c Class) { f.Add(Milestone, string(c)) }
+
+func (f Facts) hasClass(c Class) bool { return f[Fact{Milestone, string(c)}] }
+
+// AddLog adds the message of each line of a log. The lines may start with times.
+func (f Facts) AddLog(log []byte) {
+	for line := range bytes.Lines(log) {
+		f.Add(Logged, LogMessage(line))
+	}
+}
+
+// LogMessage returns a log line without the time at its start. Of a structured line, in JSON or logfmt, it returns the
+// message and the error, since the other fields mostly differ from line to line.
+func LogMessage(line []byte) string {
+	const longest = 4 * longestFact // masking shortens a text
+	message := field(line, `"msg":"`, `"message":"`, ` msg="`)
+	if message == nil {
+		message = withoutTime(line)
+	} else if problem := field(line, `"error":"`, `"err":"`, `"panic":"`, ` err="`, ` error="`); problem != nil {
+		message = slices.Concat(message, []byte(": "), problem)
+	}
+	return strings.TrimSpace(string(message[:min(len(message), longest)]))
+}
+
+// field returns the quoted text that follows the first of the openings that the line has, or nil.
+func field(line []byte, openings ...string) []byte {
+	for _, opening := range openings {
+		_, rest, found := bytes.Cut(line, []byte(opening))
+		for i := 0; found && i < len(rest); i++ {
+			switch rest[i] {
+			case '\\':
+				i++
+			case '"':
+				return rest[:i]
+			}
+		}
+	}
+	return nil
+}
+
+// withoutTime removes the words at the start of a line that begin with a digit, such as a date or "[42]".
+func withoutTime(line []byte) []byte {
+	for {
+		line = bytes.TrimSpace(line)
+		word, rest, _ := bytes.Cut(line, []byte(" "))
+		word = bytes.TrimPrefix(word, []byte("["))
+		if len(word) == 0 || !isDigit(word[0]) {
+			return line
+		}
+		line = rest
+	}
+}

@@ -1,0 +1,83 @@
+package search
+
+import (
+	"strings"
+)
+
+// Mask removes from a text what differs between runs and between edits. Numbers, durations, addresses and random IDs become
+// N, and the line numbers of Go files are dropped. Names such as G1a and Inv2 stay. Masking twice changes nothing more.
+func Mask(text string) string {
+	masked := make([]byte, 0, len(text))
+	for text != "" {
+		length := wordLength(text)
+		if length == 0 {
+			masked = append(masked, text[0])
+			text = text[1:]
+			continue
+		}
+		word := maskWord(text[:length])
+		text = text[length:]
+		switch {
+		case word == "N" && endsWith(masked, ".go:"):
+			masked = masked[:len(masked)-1]
+		case word == "N" && (endsWith(masked, "N.") || endsWith(masked, "N,")): // the rest of one number
+			masked = masked[:len(masked)-1]
+		case word == "N" && endsWith(masked, " -"): // a sign
+			masked[len(masked)-1] = 'N'
+		default:
+			masked = append(masked, word...)
+		}
+	}
+	return string(masked)
+}
+
+// Identity returns the stable form of a symptom, as one line. Failures are grouped, and known, by their identity.
+func Identity(symptom string) string {
+	return Mask(strings.Join(strings.Fields(strings.ToValidUTF8(symptom, "?")), " "))
+}
+
+func endsWith(text []byte, suffix string) bool {
+	return len(text) >= len(suffix) && string(text[len(text)-len(suffix):]) == suffix
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+func isUpper(c byte) bool { return 'A' <= c && c <= 'Z' }
+func isLower(c byte) bool { return 'a' <= c && c <= 'z' }
+
+// wordLength returns the number of bytes in the letters and digits that start a text.
+func wordLength(text string) (n int) {
+	for n < len(text) {
+		switch c := text[n]; {
+		case isDigit(c) || isUpper(c) || isLower(c):
+			n++
+		case strings.HasPrefix(text[n:], "µ"):
+			n += len("µ")
+		default:
+			return n
+		}
+	}
+	return n
+}
+
+// maskWord masks a word of letters and digits.
+func maskWord(word string) string {
+	const digits = "0123456789"
+	const shortestID = 8
+	firstDigit := strings.IndexAny(word, digits)
+	if firstDigit < 0 {
+		return word
+	}
+	name := word[:firstDigit]
+	rest := word[firstDigit:]
+	isHex := strings.Trim(word, digits+"abcdef") == ""
+	isCapitalized := name != "" && isUpper(name[0]) && name[1:] == strings.ToLower(name[1:])
+	switch {
+	case name == "", isHex && len(word) >= shortestID:
+		return "N"
+	case isCapitalized && len(rest) <= 2: // G1a
+		return word
+	case strings.Trim(rest, digits) == "" && name[1:] == strings.ToLower(name[1:]): // key17
+		return name + "N"
+	}
+	return "N"
+}

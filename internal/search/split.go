@@ -1,0 +1,166 @@
+package search
+
+import (
+	"context"
+	"slices"
+
+	"lightcone/internal/search/pool"
+)
+
+// split divides failures with one symptom by what they need. It removes the class of faults that most runs need. The runs
+// that then pass are one bug. It goes on with the others, until no further class is needed.
+func (s *Search) split(ctx context.Context, failures []Failure) ([]*Bug, error) {
+	var remaining, undescribed []Failure
+	for _, f := range failures {
+		if f.Facts == nil {
+			undescribed = append(undescribed, f)
+		} else {
+			remaining = append(remaining, f)
+		}
+	}
+	if remaining == nil {
+		return []*Bug{{Failures: failures}}, nil
+	}
+	var bugs []*Bug
+	var removed []Class
+	for len(remaining) > 0 {
+		class, err := s.mostNeeded(ctx, remaining, removed)
+		if err != nil {
+			return nil, err
+		}
+		if class == "" {
+			if bugs, err = s.addRest(ctx, bugs, remaining); err != nil {
+				return nil, err
+			}
+			break
+		}
+		b := &Bug{Needs: class}
+		removed = append(removed, class)
+		if b.Failures, remaining, err = s.divide(ctx, remaining, removed); err != nil {
+			return nil, err
+		}
+		bugs = append(bugs, b)
+	}
+	bugs = slices.DeleteFunc(bugs, func(b *Bug) bool { return b.Failures == nil }) // only if the system is nondeterministic
+	bugs[0].Failures = append(bugs[0].Failures, undescribed...)
+	return bugs, nil
+}
+
+// divide runs failures without some classes of faults.
+func (s *Search) divide(ctx context.Context, failures []Failure, without []Class) (pass, fail []Failure, err error) {
+	type result struct {
+		Failure
+		fails bool
+		err   error
+	}
+	try := func(f Failure) result {
+		if err := ctx.Err(); err != nil {
+			return result{err: err}
+		}
+		fails, err := s.FailsWithout(ctx, f, without...)
+		return result{f, fails, err}
+	}
+	for r := range pool.InOrder(s.Workers, slices.Values(failures), try) {
+		switch {
+		case r.err != nil:
+			return nil, nil, r.err
+		case r.fails:
+			fail = append(fail, r.Failure)
+		default:
+			pass = append(pass, r.Failure)
+		}
+	}
+	return pass, fail, nil
+}
+
+// mostNeeded estimates from a sample which further class of faults most of the failures need. It returns "" if they need
+// none.
+func (s *Search) mostNeeded(ctx context.Context, failures []Failure, removed []Class) (Class, error) {
+	const sampleSize = 6
+	var best Class
+	most := 0.0
+	for _, class := range Classes() {
+		having := slices.DeleteFunc(slices.Clone(failures), func(f Failure) bool { return !f.Facts.hasClass(class) })
+		if float64(len(having)) <= most || slices.Contains(removed, class) {
+			continue
+		}
+		without := append(slices.Clip(removed), class)
+		sample := having[:min(len(having), sampleSize)]
+		pass, _, err := s.divide(ctx, sample, without)
+		if err == nil && pass == nil && best == "" && len(having) > len(sample) { // a frequent bug may hide a rare one
+			sample = having
+			pass, _, err = s.divide(ctx, sample, without)
+		}
+		if err != nil {
+			return "", err
+		}
+		if needing := float64(len(having)*len(pass)) / float64(len(sample)); needing > most {
+			best = class
+			most = needing
+		}
+	}
+	return best, nil
+}
+
+// addRest adds a bug for the failures that need no single class of faults.
+func (s *Search) addRest(ctx context.Context, bugs []*Bug, rest []Failure) ([]*Bug, error) {
+	pass, fail, err := s.divide(ctx, rest, Classes())
+	if err != nil {
+		return nil, err
+	}
+	if len(fail) > 0 {
+		return s.absorb(ctx, &Bug{Needs: NoFault, Failures: slices.Concat(fail, pass), example: &fail[0]}, bugs)
+	}
+	// Any of several classes will do, so the classes do not tell these failures apart.
+	for _, b := range bugs {
+		pass = append(pass, b.Failures...)
+	}
+	return []*Bug{{Failures: pass}}, nil
+}
+
+// absorb merges into a bug that needs no fault the groups that only seem to need one, and returns the bugs that remain. Such
+// groups always arise, since a run without its faults is another run, which may miss the bug by chance.
+func (s *Search) absorb(ctx context.Context, faultless *Bug, bugs []*Bug) (distinct []*Bug, err error) {
+	for _, b := range bugs {
+		matter, err := s.faultsMatter(ctx, b)
+		if err != nil {
+			return nil, err
+		}
+		if matter {
+			distinct = append(distinct, b)
+		} else {
+			faultless.Failures = append(faultless.Failures, b.Failures...)
+		}
+	}
+	return append(distinct, faultless), nil
+}
+
+// faultsMatter reports whether fresh seeds fail significantly more often with the faults of a bug's runs than without any.
+func (s *Search) faultsMatter(ctx context.Context, b *Bug) (bool, error) {
+	const mostPairs, pairsPerFailure = 100, 10
+	const least = 2 // a p-value of 1 %
+	pairs := min(mostPairs, pairsPerFailure*len(b.Failures))
+	trial := func(seed uint64) (Trial, error) {
+		pair := (seed - FirstFreshSeed) / 2
+		f := b.Failures[pair%uint64(len(b.Failures))]
+		t := f.Trial.reseeded(FirstFreshSeed + pair)
+		t.MaxEvents = Room(f.Events)
+		if seed%2 == 0 {
+			t = withoutClasses(t, Classes()...)
+		}
+		return t, nil
+	}
+	var with, without int
+	for r := range s.Fresh(trial)(ctx, 2*pairs) {
+		switch {
+		case r.Err != nil:
+			return false, r.Err
+		case !r.Outcome.hasIdentity(b.Failures[0].Identity):
+		case r.Seed%2 == 0:
+			without++
+		default:
+			with++
+		}
+	}
+	return surprise(with, pairs, without, pairs) >= least, ctx.Err()
+}
