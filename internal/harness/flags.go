@@ -8,9 +8,11 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 
 	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 )
 
 // DefaultRuns is the default number of seeds that a test runs.
@@ -22,6 +24,9 @@ var (
 	runsFlag    = flag.String("sim.runs", "", "run seeds 1 to N (LIGHTCONE_RUNS)")
 	verboseFlag = bare("sim.v", "log every event (LIGHTCONE_V)")
 	keepFlag    = bare("sim.keep", "save the first failure in testdata/kept as a regression test (LIGHTCONE_KEEP)")
+
+	knownFlag      = flag.String("sim.known", "", "count the failures that this `file` lists, but do not fail on them (LIGHTCONE_KNOWN)")
+	writeKnownFlag = flag.String("sim.write-known", "", "add the failures to this `file`, for -sim.known (LIGHTCONE_WRITE_KNOWN)")
 )
 
 // bare defines a flag whose value is optional.
@@ -41,6 +46,9 @@ type Request struct {
 	Runs    int // 0 if not set
 	Verbose bool
 	Keep    bool
+
+	Known      *known.List // of all tests; nil if not set
+	WriteKnown string      // an absolute path, or ""
 }
 
 // Seeds returns the seeds to run. runs is the number that the test asks for, or 0 for the default.
@@ -53,12 +61,29 @@ func (r Request) Seeds(runs int) search.Seeds {
 
 // ReadFlags reads the flags and the environment.
 func ReadFlags() (Request, error) {
-	return parseRequest(
+	r, err := parseRequest(
 		cmp.Or(*seedFlag, os.Getenv("LIGHTCONE_SEED")),
 		cmp.Or(*runsFlag, os.Getenv("LIGHTCONE_RUNS")),
 		cmp.Or(*verboseFlag, os.Getenv("LIGHTCONE_V")),
 		cmp.Or(*keepFlag, os.Getenv("LIGHTCONE_KEEP")),
 	)
+	var readErr, writeErr error
+	if file := cmp.Or(*knownFlag, os.Getenv("LIGHTCONE_KNOWN")); file != "" {
+		r.Known, readErr = known.Read(inPackage(file))
+	}
+	if file := cmp.Or(*writeKnownFlag, os.Getenv("LIGHTCONE_WRITE_KNOWN")); file != "" {
+		r.WriteKnown = inPackage(file)
+		writeErr = known.CanAppend(r.WriteKnown)
+	}
+	return r, errors.Join(err, readErr, writeErr)
+}
+
+// inPackage resolves a path against the package under test, since a test may change the working directory.
+func inPackage(file string) string {
+	if filepath.IsAbs(file) {
+		return file
+	}
+	return filepath.Join(PackageDir, file)
 }
 
 func parseRequest(seed, runs, verbose, keep string) (r Request, err error) {

@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -52,5 +54,22 @@ func TestReplayLineNamesTheTest(t *testing.T) {
 	}
 	if got := packagePath(); got != "./internal/harness" {
 		t.Errorf("package is %q", got)
+	}
+}
+
+func TestKnownFailuresAreRead(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "known.txt")
+	t.Setenv("LIGHTCONE_KNOWN", file)
+	t.Setenv("LIGHTCONE_WRITE_KNOWN", "new.txt")
+	if _, err := ReadFlags(); err == nil {
+		t.Error("a missing list is accepted")
+	}
+	if err := os.WriteFile(file, []byte("failure: lost write\nreason: no sync\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	r, err := ReadFlags()
+	if err != nil || len(r.Known.Entries) != 1 || r.WriteKnown != filepath.Join(PackageDir, "new.txt") {
+		t.Errorf("got %+v, %v", r, err)
 	}
 }
