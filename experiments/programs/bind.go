@@ -26,7 +26,7 @@ func (x *section) Pace() scenario.Pace {
 
 // SettingsOf04 returns the overrides with which a scenario runs, and is hunted, as in lightcone 0.4.
 func (x *section) SettingsOf04() []string {
-	sets := []string{"start.spread=0s", "assertions.sdk=false", "scheduler=default"}
+	sets := []string{"start.spread=0s", "assertions.sdk=false", "scheduler=v0.4"}
 	if x.root.Given("disk.file-system") == nil && !mentions(x.root.Get("swarm"), "file-system") && !mentions(x.root.Get("vary"), "file-system") {
 		sets = append(sets, "disk.file-system=ordered")
 	}
@@ -59,6 +59,7 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 		Start:           x.start,
 		Assertions:      x.assertions,
 		VariedScheduler: x.options.Scheduler == "varied",
+		SchedulerOf04:   x.options.Scheduler == "v0.4",
 	}
 	if edits != nil {
 		cfg.Choices = edits.Choices

@@ -59,6 +59,8 @@ type variation struct {
 	Script schedule.Decisions `json:"script,omitzero"`
 	// LocalOnly is set for the repros of lightcone 0.4. See kernel.Direction.
 	LocalOnly bool `json:"local-only,omitzero"`
+	// LogsSwitch is set for the repros of lightcone 0.4. It turns kernel.Config.NeutralLogs off.
+	LogsSwitch bool `json:"logs-switch,omitzero"`
 	// SwitchEvery is in the repros that hunts wrote before they had strategies. See kernel.Config.
 	SwitchEvery *int `json:"switch-every,omitzero"`
 

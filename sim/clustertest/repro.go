@@ -19,6 +19,7 @@ import (
 func readJob(file string) (job, harness.Kept, error) {
 	k, err := harness.ReadKeptHeader(file)
 	j := job{Seed: k.Seed, Faults: k.Faults, File: file}
+	j.LogsSwitch = k.Version == ""
 	if err != nil || k.Run == nil {
 		return j, k, err
 	}

@@ -79,6 +79,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 		Faults: s.tapFaults(stored), Properties: s.properties(), Observers: s.observers(),
 	}}
 	cfg.Direction = s.direction()
+	cfg.NeutralLogs = !s.job.LogsSwitch
 	s.disk = s.chooseDisk()
 	cfg.Disk = s.diskConfig()
 	cfg.Inherited = startEnvironment

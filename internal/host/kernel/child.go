@@ -57,6 +57,7 @@ func newChild(p *process) *child {
 		Chooses: m.cfg.Chose != nil, Restricts: m.cfg.Only != nil, Only: m.cfg.Only,
 	}
 	s := c.next.Start
+	s.NeutralLogs = m.cfg.NeutralLogs
 	s.Incarnation += uint64(n.startup.steps) << 32 // it keys the random numbers, which must not repeat those of a step
 	s.Args = append([]string{n.executable()}, c.command.Args...)
 	for _, other := range m.nodes {

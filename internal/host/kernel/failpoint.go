@@ -69,11 +69,12 @@ type failpoints struct {
 	// pointWeight scales the share of the switch points, which far outnumber the system calls.
 	pointWeight float64
 
-	visits map[uint64]int  // by site; a site that has hit has never
-	sites  map[uint64]site // by a hash of return addresses
-	hits   int
-	held   []delayed // the goroutines that a hit delays
-	frozen []*stream
+	visits   map[uint64]int      // by site; a site that has hit has never
+	sites    map[uint64]site     // by a hash of return addresses
+	families map[uint64][]uint64 // the IDs of the visited sites, by site.family
+	hits     int
+	held     []delayed // the goroutines that a hit delays
+	frozen   []*stream
 
 	unresolved map[*node]lookupOutage
 
@@ -117,6 +118,7 @@ func (p *process) arm(a arming) {
 		f.from = max(f.from, p.env.Now()+sim.Local(50*time.Millisecond))
 	}
 	f.visits = map[uint64]int{}
+	f.families = map[uint64][]uint64{}
 	if a.Effect.holds() {
 		Patched.WatchSites(p.id)
 	}
@@ -165,7 +167,7 @@ func (p *process) visitSwitchPoint(g, pc uintptr) bool {
 	f := &p.failpoints
 	var hits, later bool
 	if f.armed.Effect.holds() {
-		s := p.siteAt([]uintptr{pc})
+		s := p.asFailpoint(p.siteAt([]uintptr{pc}))
 		weight := f.pointWeight
 		if p.isDependency(s) {
 			weight /= dependencyDiscount
@@ -180,7 +182,7 @@ func (p *process) visitSwitchPoint(g, pc uintptr) bool {
 	if !hits {
 		return true
 	}
-	p.hold(g, p.siteOfGoroutine(g), "before")
+	p.hold(g, p.asFailpoint(p.siteOfGoroutine(g)), "before")
 	return false
 }
 

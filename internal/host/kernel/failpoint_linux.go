@@ -44,7 +44,7 @@ func (p *process) dispatchArmed(c *call) (int, error) {
 	if !file && socket == nil {
 		return p.dispatchGuarded(c)
 	}
-	s := p.siteOfGoroutine(c.g)
+	s := p.asFailpoint(p.siteOfGoroutine(c.g))
 	if f.doomed == c.g && p.mayStop(c.g) {
 		p.halt(", before " + s.text)
 		c.blocked = true

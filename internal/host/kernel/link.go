@@ -59,6 +59,7 @@ type start struct {
 	Args, Env   []string
 	Files       *simfs.Snapshot
 
+	NeutralLogs bool
 	SwitchEvery int
 	Stall       time.Duration
 	SpinLimit   time.Duration

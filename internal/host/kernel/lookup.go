@@ -57,7 +57,7 @@ func (p *process) visitLookup(g uintptr, peer *node) lookupResult {
 	if outage, ok := f.unresolved[peer]; ok && p.env.Now() < outage.until {
 		return outage.result
 	}
-	s := p.siteOfGoroutine(g)
+	s := p.asFailpoint(p.siteOfGoroutine(g))
 	s.id ^= sim.Fingerprint(peer.program.Name)
 	if hits, _ := p.visit(s.id, 1); !hits {
 		return resolves

@@ -63,6 +63,9 @@ type Config struct {
 	Workstation bool
 	// Unprivileged runs the programs as an ordinary user instead of root, so that file permissions apply.
 	Unprivileged bool
+	// NeutralLogs keeps a new log line from changing the run: logging has no switch points, and failpoints ignore line
+	// numbers. The runs of lightcone 0.4 lack it.
+	NeutralLogs bool
 
 	// The remaining fields may be nil.
 
@@ -220,6 +223,7 @@ func Prepare(cfg Config) *Machine {
 	m.listed, m.unlisted = splitEnvironment(cfg.Inherited, cfg.Environment)
 	if Patched != nil {
 		m.direct()
+		Patched.NeutralLogs(cfg.NeutralLogs)
 		Patched.BeforeLockWait(func() { m.FinishCriticalSections() })
 	}
 	return m

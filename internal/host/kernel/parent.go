@@ -99,6 +99,7 @@ func (up *parent) start(child Child) {
 		SpinLimit:   s.SpinLimit,
 		SwitchEvery: &s.SwitchEvery,
 		Disk:        s.Disk,
+		NeutralLogs: s.NeutralLogs,
 		Inherited:   child.Inherited,
 		Environment: slices.Concat(child.Environment, s.Env),
 		Signal:      child.Signal,

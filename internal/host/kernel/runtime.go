@@ -12,6 +12,8 @@ type Runtime interface {
 	Start(seed uint64)
 	// Stop makes the host an ordinary goroutine again.
 	Stop()
+	// NeutralLogs sets whether logging leaves the schedule and the order of maps alone, before any node exists.
+	NeutralLogs(on bool)
 	// SetTime sets the host's clock, in nanoseconds since the start of the run.
 	SetTime(now int64)
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"reflect"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -23,10 +24,11 @@ var StandardFolder = func() string {
 
 // site is a place in a program.
 type site struct {
-	id    uint64 // the same in every build of the same source
-	line  string // the innermost one outside the standard library, such as "compact.go:88"; may be empty
-	text  string // with the function that is called there, such as "Remove at compact.go:88"
-	stack string // the callers, each on an indented line that starts with a newline
+	id     uint64 // the same in every build of the same source
+	family uint64 // like id, but without line numbers, so that several sites may share it
+	line   string // the innermost one outside the standard library, such as "compact.go:88"; may be empty
+	text   string // with the function that is called there, such as "Remove at compact.go:88"
+	stack  string // the callers, each on an indented line that starts with a newline
 
 	function string // at line, with the import path of its package
 }
@@ -79,6 +81,7 @@ func (p *process) siteAt(pcs []uintptr) site {
 
 func describeSite(pcs []uintptr) (s site) {
 	var callee string
+	var functions string
 	depth := 0
 	for frames, more := runtime.CallersFrames(pcs), len(pcs) > 0; more && depth < siteDepth; {
 		var f runtime.Frame
@@ -93,15 +96,44 @@ func describeSite(pcs []uintptr) (s site) {
 				s.line = line
 				s.function = f.Function
 				s.text = operation(callee) + " at " + line
+				functions = operation(callee)
 			}
+			functions += " " + path.Base(f.File) + ":" + declaredName(f.Function)
 			s.stack += "\n    " + f.Function + " at " + line
 		}
 	}
 	if depth == 0 { // as when package net/http sends a response
 		s.text = "a call in " + path.Base(callee)
 		s.stack = "\n    " + callee
+		functions = callee
 	}
 	s.id = sim.Fingerprint(s.text + s.stack)
+	s.family = sim.Fingerprint(functions)
+	return s
+}
+
+// generatedSuffix matches what the compiler appends to a function's name for its closures, loop bodies and instances.
+var generatedSuffix = regexp.MustCompile(`(\.func\d+|\.\d+|-range\d+|\[\.\.\.\])+$`)
+
+// declaredName returns the bare name of the function whose declaration contains a function. The rest of a closure's name
+// depends on inlining, which a new log line can prevent.
+func declaredName(function string) string {
+	return operation(generatedSuffix.ReplaceAllString(function, ""))
+}
+
+// asFailpoint returns a site with the ID that decides about its hits. That ID must survive an edit that moves lines, so
+// the sites of a family are numbered in the order of their first visits. The process must be armed.
+func (p *process) asFailpoint(s site) site {
+	if !p.m.cfg.NeutralLogs {
+		return s
+	}
+	families := p.failpoints.families
+	number := slices.Index(families[s.family], s.id)
+	if number < 0 {
+		number = len(families[s.family])
+		families[s.family] = append(families[s.family], s.id)
+	}
+	s.id = s.family + uint64(number)
 	return s
 }
 

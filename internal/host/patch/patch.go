@@ -22,6 +22,7 @@ type Patch struct {
 var sharedFiles = map[string]string{
 	"runtime/sim_bubble.go":   "runtime_bubble.go.txt",
 	"runtime/sim_directed.go": "runtime_directed.go.txt",
+	"runtime/sim_log.go":      "runtime_log.go.txt",
 	"runtime/sim_sched.go":    "runtime_sched.go.txt",
 	"runtime/sim_sites.go":    "runtime_sites.go.txt",
 	"runtime/sim_switch.go":   "runtime_switch.go.txt",
@@ -60,6 +61,7 @@ func (p Patch) with(name string, edits []edit, files map[string]string) Patch {
 
 const (
 	inNode     = "simNodeOf(getg()) != nil"
+	logs       = "runtime.SimLogging(1); defer runtime.SimLogging(-1)"
 	simSyscall = `if runtime.SimNode() != 0 { r1, r2, errno := runtime.SimSyscall(trap, a1, a2, a3, %s); return r1, r2, Errno(errno) }`
 )
 
@@ -214,6 +216,14 @@ var clusterEdits = []edit{
 	// Nodes share os.Stdout and os.Stderr, so their locks count like a sync.Mutex; see kernel/delay.go.
 	first("internal/poll/fd_unix.go", "FD.Write",
 		"if runtime.SimNode() != 0 && fd.simIsOutput() { runtime.SimLocked(1); defer runtime.SimLocked(-1) }"),
+
+	// Logging does not change a run; see runtime_log.go.txt.
+	first("internal/poll/fd_unix.go", "FD.Write", "if runtime.SimNode() != 0 && fd.simIsOutput() { "+logs+" }"),
+	rewrite("fmt/print.go", `(?m)^func Fprint(f|ln)?\(.*`, "$0 if simIsOutput(w) { "+logs+" };").times(3),
+	declare("fmt/print.go", "//go:norace\nfunc simIsOutput(w io.Writer) bool { return w == os.Stdout || w == os.Stderr }"),
+	first("log/log.go", "Logger.output", logs),
+	first("log/slog/logger.go", "Logger.log", logs),
+	first("log/slog/logger.go", "Logger.logAttrs", logs),
 
 	// A check on the host may need a lock that a delayed goroutine holds.
 	first("runtime/sema.go", "semacquire1", "if getg() == sim.host && reason.isMutexWait() { sim.beforeLockWait() }"),

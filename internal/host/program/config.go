@@ -67,6 +67,7 @@ type Config struct {
 	VariedScheduler bool             // the seed picks a strategy; see package swarm
 	Choices         []search.Choices // the scheduling choices that stand; nil means all
 	ListChoices     bool
+	SchedulerOf04   bool // turns kernel.Config.NeutralLogs off
 }
 
 var fileSystems = map[string]simfs.Model{

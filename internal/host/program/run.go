@@ -82,6 +82,7 @@ func (r *Run) Configure(world *sim.Config) {
 }
 
 func (r *Run) configureScheduler(cfg *kernel.Config) {
+	cfg.NeutralLogs = !r.cfg.SchedulerOf04
 	if r.cfg.VariedScheduler {
 		strategy, longest := swarm.Scheduler(cfg.World.Seed)
 		cfg.Direction = &kernel.Direction{Strategy: strategy.Limited(longest), PerEvent: true}
