@@ -1,9 +1,11 @@
 package command
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -12,24 +14,29 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 	"lightcone/sim/amount"
 )
 
 // hunting holds the flags of hunt.
 type hunting struct {
-	set       []string
-	runs      int
-	seeds     string
-	budget    time.Duration
-	keepGoing bool
-	strict    bool
-	swarm     bool
-	blind     bool
-	shrink    int
-	why       bool
-	out       string
-	json      bool
-	verbose   bool
+	set        []string
+	runs       int
+	seeds      string
+	budget     time.Duration
+	keepGoing  bool
+	strict     bool
+	swarm      bool
+	blind      bool
+	shrink     int
+	reruns     int
+	known      string
+	writeKnown string
+	why        bool
+	out        string
+	json       bool
+	verbose    bool
 }
 
 func (c *command) hunt() *cobra.Command {
@@ -41,6 +48,9 @@ func (c *command) hunt() *cobra.Command {
 operations, lost messages and time are removed as long as it still fails. The result is written to a directory, with a repro, a
 failure summary, a space-time diagram, the causal past of the failure, and the critical event that made the failure likely.
 
+With --keep-going, failures are grouped by their symptoms and by the faults that they need. Each group gets a repro, and is
+compared with the passing runs. After an edit, lightcone replay says whether a repro's failure is fixed.
+
 With --swarm, each seed also samples its settings from the ranges that the scenario and the protocol declare, and half of the
 runs continue from rarely reached states. Values given with --set are not sampled.
 
@@ -48,7 +58,7 @@ Every failing seed and a sample of the others are run twice. If the two runs dif
 An interrupted hunt prints which seeds finished and which were running. If none has failed, the exit code is 4. Otherwise the
 hunt reports its failures, and saves the first, minimized as far as it got.
 
-The exit code is that of the worst run, and 0 if none failed.`,
+The exit code is that of the worst run, and 0 if none failed. Known failures do not count.`,
 		Args: oneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return c.interruptible(func() error { return c.huntScenario(cmd, theScenario(args), h) })
@@ -60,6 +70,9 @@ The exit code is that of the worst run, and 0 if none failed.`,
 	f.BoolVar(&h.swarm, "swarm", false, "also sample each run's settings, guided by earlier runs (default if the scenario has a swarm section)")
 	f.BoolVar(&h.blind, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
 	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs to spend on minimizing; a long run counts as several")
+	f.IntVar(&h.reruns, "reruns", search.DefaultReruns, "maximum number of fresh seeds for each of the two rates that a repro records to confirm a fix")
+	f.StringVar(&h.known, "known", "", "file of known failures, which are counted but neither fail nor stop the hunt")
+	f.StringVar(&h.writeKnown, "write-known", "", "add the failures to this file of known failures; implies --keep-going")
 	f.BoolVar(&h.why, "why", true, "find the causal past of a failure and its critical event")
 	f.StringVar(&h.seeds, "seeds", "", "range of seeds to run instead of --runs, such as 1..1000")
 	f.DurationVar(&h.budget, "budget", 0, "keep starting new seeds for this much real time, instead of using --runs (the only setting that depends on the machine)")
@@ -90,6 +103,8 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	switch {
 	case f.shrink < 0:
 		return usage(cmd, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink))
+	case f.reruns < 0:
+		return usage(cmd, fmt.Errorf("lightcone: --reruns is %d, want 0 or more", f.reruns))
 	case f.blind && !f.swarm:
 		return usage(cmd, fmt.Errorf("lightcone: --unguided needs --swarm"))
 	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
@@ -100,7 +115,10 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 			return err
 		}
 	}
-	h := &hunt.Hunt{Scenario: s, First: first, Last: last, KeepGoing: f.keepGoing, Strict: f.strict, Swarm: f.swarm, Blind: f.blind, Watch: monitorMany(cores(0))}
+	h := &hunt.Hunt{Scenario: s, First: first, Last: last, KeepGoing: f.keepGoing || f.writeKnown != "", Strict: f.strict, Swarm: f.swarm, Blind: f.blind, Watch: monitorMany(cores(0))}
+	if h.Known, err = f.knownFailures(); err != nil {
+		return err
+	}
 	var interrupted atomic.Bool
 	end := time.Now().Add(f.budget)
 	h.More = func() bool { return !interrupted.Load() && (f.budget == 0 || time.Now().Before(end)) }
@@ -120,33 +138,45 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err != nil {
 		return err
 	}
-	var e explained
-	if len(found.Failures) > 0 {
-		conclude := func(best *hunt.Shrunk) error { return c.concludeHunt(found, f, best) }
-		c.ifInterrupted(func() error { return conclude(nil) })
-		if first := found.Failures[0]; s.IsExternal() { // minimizing takes long
-			fmt.Fprintf(c.err, "%s: seed %d: %v: %s: %s\n", s.Name, first.Seed, first.First.Verdict, first.First.Name, first.First.Detail)
-		}
-		if e, err = c.explain(found, f, "repro.json", conclude); err != nil {
-			return err
-		}
+	if len(found.Failures) == 0 {
+		c.ifInterrupted(nil)
+		c.writeKnown(f.writeKnown, nil)
+		return c.printHunt(found, explained{}, f)
 	}
-	save := func() error { return nil }
-	if e.shrunk != nil {
-		others, err := found.OtherRepros(scenario.Execution{Strict: f.strict, Watch: monitorMany(cores(0))})
-		if err != nil { // the first failure is still worth saving
-			fmt.Fprintf(c.err, "note: some failures have no repro: %v\n", err)
-		}
-		e.shrunk.Outcome.Files = append(e.shrunk.Outcome.Files, others...)
-		if e.files, err = e.shrunk.ResultFiles(); err != nil {
-			return err
-		}
-		save = func() error { return result.Save(e.dir, e.files) }
+	failure := found.Failures[0]
+	headline, _, _ := strings.Cut(failure.First.Detail, "\n")
+	c.nextStage(found, "seed %d: %v: %s: %s", failure.Seed, failure.First.Verdict, failure.First.Name, headline)
+	e, err := c.triage(found, f)
+	if err != nil {
+		return err
 	}
-	if err := c.saveAndThen(save, nil); err != nil {
+	if err := c.saveAndThen(e.save, nil); err != nil {
 		return err
 	}
 	return c.printHunt(found, e, f)
+}
+
+// knownFailures reads the file of --known, if there is one, and checks that of --write-known.
+func (f *hunting) knownFailures() (list *known.List, err error) {
+	if f.known != "" {
+		list, err = known.Read(f.known)
+	}
+	if f.writeKnown != "" && f.writeKnown != f.known {
+		err = errors.Join(err, known.CanAppend(f.writeKnown))
+	}
+	return list.For(""), err
+}
+
+// save writes the files of the first failure and of the groups, if there are any.
+func (e *explained) save() (err error) {
+	if e.shrunk == nil {
+		return nil
+	}
+	e.shrunk.Outcome.Files = append(e.shrunk.Outcome.Files, e.groups.files...)
+	if e.files, err = e.shrunk.ResultFiles(); err != nil {
+		return err
+	}
+	return result.Save(e.dir, e.files)
 }
 
 // concludeSearch concludes a hunt that was interrupted while it ran seeds. It saves the first failure, if there is one,
@@ -158,28 +188,27 @@ func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
 	}
 	replay := c.again + " replay " + filepath.Join(f.dir(found), "repro.json")
 	how := scenario.Execution{Strict: f.strict, Replay: replay, Watch: monitorMany(cores(0))}
-	first, err := hunt.Shrinker{Most: 1, Execution: how}.Shrink(found)
+	t := bySymptom(found)
+	first, err := t.ShrinkFirst(hunt.Shrinker{Most: 1, Execution: how})
 	if _, differs := found.Nondeterministic(); err != nil && !differs {
 		fmt.Fprintf(c.err, "note: no repro was written: %v\n", err)
 	}
 	if err != nil {
-		first = nil
+		return c.concludeHunt(found, f, explained{groups: groupsOf(bySymptom(found), "")})
 	}
-	return c.concludeHunt(found, f, first)
+	if err := t.AddRepros(how); err != nil {
+		fmt.Fprintf(c.err, "note: some groups have no repro: %v\n", err)
+	}
+	return c.concludeHunt(found, f, explained{shrunk: first, groups: groupsOf(t, f.dir(found))})
 }
 
-// concludeHunt saves and reports a hunt that was interrupted after it had found a failure. best is the smallest failing
-// run so far, or nil.
-func (c *command) concludeHunt(found *hunt.Hunted, f hunting, best *hunt.Shrunk) (err error) {
-	e := explained{shrunk: best, dir: f.dir(found)}
-	if best != nil {
-		e.replay = c.again + " replay " + filepath.Join(e.dir, "repro.json")
-		if e.files, err = best.ResultFiles(); err != nil {
-			return err
-		}
-		if err := result.Save(e.dir, e.files); err != nil {
-			return err
-		}
+// concludeHunt saves and reports a hunt that was interrupted after it had found a failure. e has the smallest failing run
+// so far, if there is one.
+func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error {
+	e.dir = f.dir(found)
+	e.replay = c.again + " replay " + filepath.Join(e.dir, "repro.json")
+	if err := e.save(); err != nil {
+		return err
 	}
 	fmt.Fprintf(c.err, "%s: interrupted; this is the best result so far\n", c.name)
 	return c.printHunt(found, e, f)
@@ -191,6 +220,7 @@ func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 	if f.json {
 		summary := found.Summary(e.shrunk, paths(e.dir, e.files))
 		summary.Why = e.why
+		summary.Groups = e.groups.summary
 		_, err := c.out.Write(summary.JSON())
 		return err
 	}

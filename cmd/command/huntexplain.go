@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -19,6 +20,7 @@ type explained struct {
 	diagram string // the path of the space-time diagram
 	dir     string
 	files   []result.File
+	groups  groups
 }
 
 // explain minimizes the first failure and finds its critical event. repro is the file name under which the caller will
@@ -28,6 +30,15 @@ func (c *command) explain(found *hunt.Hunted, f hunting, repro string, conclude 
 	if _, ok := found.Nondeterministic(); ok {
 		return e, nil
 	}
+	t, err := found.Triage(context.Background())
+	if err != nil {
+		return e, err
+	}
+	return c.explainFirst(found, t, f, repro, conclude)
+}
+
+// explainFirst is like explain, for failures that have been grouped.
+func (c *command) explainFirst(found *hunt.Hunted, t *hunt.Triage, f hunting, repro string, conclude func(*hunt.Shrunk) error) (e explained, err error) {
 	e.dir = f.dir(found)
 	if err := result.CanSave(e.dir); err != nil {
 		return e, err
@@ -40,7 +51,8 @@ func (c *command) explain(found *hunt.Hunted, f hunting, repro string, conclude 
 	e.diagram = filepath.Join(e.dir, "trace.html")
 	h := hunt.Shrinker{Most: max(f.shrink, 1), Execution: scenario.Execution{Strict: f.strict, Record: true, Replay: e.replay, Watch: monitorMany(cores(0))}}
 	h.Progress = minimizing{c, conclude}
-	e.shrunk, err = h.Shrink(found)
+	h.Reruns = f.reruns
+	e.shrunk, err = t.ShrinkFirst(h)
 	if _, ok := found.Nondeterministic(); ok {
 		return explained{}, nil
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lightcone/experiments/hunt"
@@ -16,16 +15,11 @@ import (
 	"lightcone/sim/spell"
 )
 
-// maxFailures is the number of symptoms that are printed, and the number of further seeds for each.
-const maxFailures = 10
-
-// hunted prints the result of a hunt: the verdicts, the first failure if it was minimized, the other failures, and the checks.
+// hunted prints the result of a hunt: the verdicts, the groups of failures, the first failure if it was minimized, and the checks.
 func (c *command) hunted(d *hunt.Hunted, e explained, verbose bool) {
 	paint := painter(colors(c.out))
 	c.firstFailure(d, e, d.Notes())
-	if len(d.Failures) > 1 || len(d.Failures) == 1 && (e.shrunk == nil || verbose) {
-		c.failingSeeds(d, e, paint)
-	}
+	c.failureDetails(d, e, verbose)
 	c.tallies(d, paint, verbose)
 	c.notes(d.Notes())
 	fmt.Fprintf(c.out, "\nevents %d  virtual time %v\n", d.Events, briefTime(d.VirtualTime))
@@ -49,14 +43,21 @@ func (c *command) hunted(d *hunt.Hunted, e explained, verbose bool) {
 	}
 }
 
-// firstFailure prints the verdicts of a hunt, and the summary of its first failure if that was minimized.
+// firstFailure prints the verdicts of a hunt, its groups of failures, and the summary of its first failure if that was minimized.
 func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	paint := painter(colors(c.out))
 	verdicts := d.Runs
 	if d.Verdict() == sim.Undecided && verdicts[sim.Undecided] == 0 { // no client got a response in any run
 		verdicts = map[sim.Verdict]int{sim.Undecided: d.Total()}
 	}
-	fmt.Fprintf(c.out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counted(paint, verdicts), reserved(notes))
+	counts := counted(paint, verdicts)
+	if d.Known > 0 {
+		counts = strings.TrimPrefix(fmt.Sprintf("%s, %d known", counts, d.Known), ", ")
+	}
+	fmt.Fprintf(c.out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counts, reserved(notes))
+	if e.groups.text != "" && (len(d.Failures) > 1 || e.shrunk == nil) {
+		fmt.Fprint(c.out, "\n", e.groups.text)
+	}
 	var summary search.Summary
 	if e.shrunk != nil {
 		fmt.Fprintln(c.out)
@@ -68,47 +69,23 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	fmt.Fprint(c.out, summary)
 }
 
-// failingSeeds prints the first failure with each symptom, and the settings that were sampled for the first seed.
-func (c *command) failingSeeds(d *hunt.Hunted, e explained, paint painter) {
-	fmt.Fprintln(c.out)
-	t := table{}
-	groups := d.Groups()
-	for _, group := range groups[:min(len(groups), maxFailures)] {
-		f := group[0]
-		detail := f.First.Detail
-		if f.First.Verdict == sim.Nondeterminism || f.First.Symptom != "" && e.shrunk != nil {
-			detail, _, _ = strings.Cut(detail, "\n") // the rest is printed below, or by a replay
-		}
-		t.row("seed "+strconv.FormatUint(f.Seed, 10), paint.verdict(f.First.Verdict), runs.CheckLabel(f.First.Name), detail)
-		if len(group) > 1 {
-			t.row("", "", "", sameSymptom(group[1:]))
-		}
-	}
-	t.print(c.out)
-	if more := len(groups) - maxFailures; more > 0 {
-		fmt.Fprintf(c.out, "  and %s\n", prose.Count(more, "more symptom"))
-	}
+// failureDetails prints what follows the summary of the first failure: further repros, nondeterminism, the sampled settings and
+// the known failures.
+func (c *command) failureDetails(d *hunt.Hunted, e explained, verbose bool) {
 	if slices.ContainsFunc(e.files, func(f result.File) bool { return strings.HasPrefix(f.Name, "seed-") }) {
-		fmt.Fprintf(c.out, "  repros for the first few of each, not minimized: %s\n", filepath.Join(e.dir, "seed-N.json"))
+		fmt.Fprintf(c.out, "more repros for each symptom, not minimized: %s\n", filepath.Join(e.dir, "seed-N.json"))
 	}
 	if f, ok := d.Nondeterministic(); ok {
 		fmt.Fprintf(c.out, "\nnondeterminism: %s\n    No repro was written, since it would not replay.\n", f.First.Detail)
 	}
-	if drawn := d.Drawn(d.Failures[0]); len(drawn) > 0 {
-		fmt.Fprintf(c.out, "\nsettings sampled for seed %d:\n%s", d.Failures[0].Seed, spell.Filled("  ", drawn))
+	if len(d.Failures) > 0 && (e.shrunk == nil || verbose) {
+		if drawn := d.Drawn(d.Failures[0]); len(drawn) > 0 {
+			fmt.Fprintf(c.out, "\nsettings sampled for seed %d:\n%s", d.Failures[0].Seed, spell.Filled("  ", drawn))
+		}
 	}
-}
-
-// sameSymptom lists further failures with one symptom.
-func sameSymptom(failures []hunt.Failure) string {
-	text := fmt.Sprintf("and %d more with this symptom:", len(failures))
-	for _, f := range failures[:min(len(failures), maxFailures)] {
-		text += fmt.Sprint(" ", f.Seed)
+	if text := d.KnownFailures(); text != "" {
+		fmt.Fprint(c.out, "\n", text)
 	}
-	if len(failures) > maxFailures {
-		text += " ..."
-	}
-	return text
 }
 
 // tallies prints the verdicts of each check. Without verbose, the checks that passed in every run share one line.

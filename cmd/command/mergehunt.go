@@ -18,6 +18,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/internal/prose"
+	"lightcone/internal/search"
 	"lightcone/sim"
 )
 
@@ -44,7 +45,7 @@ func (c *command) mergeScenarioHunt(p *huntplan.Plan, dir string, f mergeFlags) 
 		return c.printMerged(merged, explained{}, f.json)
 	}
 
-	options := hunting{out: f.out, strict: p.Scenario.Strict, shrink: hunt.ShrinkRuns, why: true}
+	options := hunting{out: f.out, strict: p.Scenario.Strict, shrink: hunt.ShrinkRuns, reruns: search.DefaultReruns, why: true}
 	conclude := func(best *hunt.Shrunk) error {
 		fmt.Fprintf(c.err, "%s: interrupted; this is the best result so far\n", c.name)
 		e := explained{shrunk: best, dir: options.dir(merged.Total)}

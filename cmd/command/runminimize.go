@@ -23,6 +23,7 @@ const (
 // not minimize long runs.
 const (
 	runShrinkRuns      = 300
+	runReruns          = 20
 	maxMinimizedEvents = 100_000
 )
 
@@ -54,7 +55,7 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 	h := &hunt.Hunt{Scenario: o.Plan.Scenario, First: o.Plan.Seed, Last: o.Plan.Seed, Strict: strict, Watch: monitorMany(cores(0))}
 	found, err := h.Run()
 	if err == nil && len(found.Failures) > 0 {
-		flags := hunting{out: r.dir, strict: strict, shrink: f.shrink, why: true}
+		flags := hunting{out: r.dir, strict: strict, shrink: f.shrink, reruns: min(f.shrink, runReruns), why: true}
 		r.minimized, err = c.explain(found, flags, minimizedRepro, func(best *hunt.Shrunk) error {
 			return c.concludeRun(original, f, best)
 		})

@@ -370,3 +370,6 @@ func sweepCode(s *sweep.Summary) int {
 	}
 	return exitPass
 }
+
+// maxFailures is the number of failing seeds that are listed.
+const maxFailures = 10

@@ -5,6 +5,8 @@
 // does not depend on the machine. With Swarm set, it also samples settings and continues from rarely reached states. A
 // [Shrinker] minimizes a failure and finds its critical event. The function [Shrink] removes only faults.
 //
+// A [Triage] groups the failures of a hunt, and a [Recheck] looks for one of them again after an edit.
+//
 // The package adapts scenarios to internal/search, which does the searching and the minimizing.
 //
 // A [BugHunt] hunts for the bugs planted in protocols. Each bug must be caught by its expected check, and a protocol

@@ -6,12 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"slices"
+	"sync"
 
-	"lightcone/experiments/result"
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 	"lightcone/sim"
 	"lightcone/sim/abstract"
 	"lightcone/sim/rerun"
@@ -38,6 +39,9 @@ type Hunt struct {
 	Swarm bool
 	// Blind turns off the guidance of a Swarm, so that all runs are independent.
 	Blind bool
+
+	// Known lists failures that are only counted, and do not stop the hunt. It may be nil.
+	Known *known.List
 }
 
 // Run executes the hunt. An error means that a run could not be executed, not that a check failed.
@@ -53,13 +57,15 @@ func (h *Hunt) Run() (*Hunted, error) {
 	}
 	found := &Hunted{Scenario: h.Scenario, First: h.First, Last: h.First, Runs: map[sim.Verdict]int{}, digests: map[uint64]bool{}}
 	found.checked = map[string]int{}
+	found.sorter = h.newSorter()
+	found.origin = origin.Hunt{Set: h.Scenario.SavedSet(), First: h.First, Swarm: h.Swarm, Unguided: h.Blind, Strict: h.Strict}
 	status := cmp.Or(h.Status, &Status{})
 	runs := h.runs(search.Seeds{First: h.First, Last: h.Last})
 	if h.Swarm {
 		if !h.Scenario.Editable() {
 			return nil, errors.New("experiments: a swarm hunt cannot use a scenario with availability.window; remove that key")
 		}
-		space, err := swarm.New(h.Scenario)
+		space, err := found.sorter.space()
 		if err != nil {
 			return nil, err
 		}
@@ -76,6 +82,9 @@ func (h *Hunt) Run() (*Hunted, error) {
 		return nil, err
 	}
 	for r, err := range runs {
+		if err == nil {
+			r.known, err = found.sorter.match(r)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("experiments: seed %d: %w", r.seed, err)
 		}
@@ -96,6 +105,20 @@ func (h *Hunt) Run() (*Hunted, error) {
 	}
 	return found, nil
 }
+
+func (h *Hunt) newSorter() sorter {
+	return sorter{
+		search:   &search.Search{System: varying{editing{h.executor()}, h.failing()}, Workers: h.Workers},
+		space:    sync.OnceValues(func() (*swarm.Space, error) { return swarm.New(h.Scenario) }),
+		failing:  h.failing(),
+		known:    h.Known,
+		matched:  map[*known.Entry]int{},
+		symptoms: map[string]int{},
+	}
+}
+
+// guided reports whether the runs of the hunt depend on earlier ones.
+func (h *Hunt) guided() bool { return h.Swarm && !h.Blind && !h.Scenario.Pace().Opaque }
 
 // failing returns the least severe verdict that counts as a failure.
 func (h *Hunt) failing() sim.Verdict {
@@ -154,17 +177,17 @@ func (h hunting) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	} else {
 		d.ran.sampled(t, trail)
 	}
-	return outcomeOf(d, d.ran.verdicts, h.failing()), nil
+	o := outcomeOf(d, d.ran.verdicts, h.failing())
+	if o.Symptom != "" || t.Seed-h.First < search.CensusRuns {
+		o.Facts = factsOf(t, d.Outcome)
+	}
+	return o, nil
 }
 
 // sampled completes the record of a swarm's run, and drops the verdicts that do not apply to its settings.
 func (r *ran) sampled(t search.Trial, trail *abstract.Trail) {
 	s := settingsOf(t)
-	r.verdicts = slices.DeleteFunc(slices.Clone(r.verdicts), func(v result.Verdict) bool {
-		return v.Name == abstract.TrailName ||
-			v.Name == scenario.CheckFaults && s.changesFaults() ||
-			v.Name == scenario.CheckProgress && s.Strain() == swarm.Stalling
-	})
+	r.verdicts = applicable(r.verdicts, s)
 	if r.events >= t.MaxEvents { // stop before the limit, so that an earlier failure reproduces without hitting it
 		t.Edited = true
 		t.Until = max(r.now-1, 1)
@@ -200,7 +223,7 @@ func (h *Hunt) swarm(space *swarm.Space, seen *Novelty, status *Status) iter.Seq
 	return func(yield func(ran, error) bool) {
 		g, r := &guide{reached: map[uint64]int{}}, sim.NewRand(h.First, sim.ForStudy, forLeads)
 		maxEvents := h.room(space)
-		guided := !h.Blind && !h.Scenario.Pace().Opaque
+		guided := h.guided()
 		for first, made := h.First, generation; made == generation && first >= h.First && first <= h.Last; first += generation {
 			var leads [generation]*lead
 			for i := range uint64(generation) {
@@ -263,7 +286,7 @@ func sampled(space *swarm.Space, seed uint64, l *lead) (t search.Trial, err erro
 		t, err = near(l.trial, l.visit, &r)
 		diverges = l.visit.Time + 1
 	}
-	t.Settings = settings{settingsOf(t).Settings, diverges}
+	t.Settings = settings{Settings: settingsOf(t).Settings, diverges: diverges}
 	if err != nil {
 		err = fmt.Errorf("with %q: %w", settingsOf(t).Set(), err)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
@@ -13,10 +14,7 @@ import (
 	"lightcone/sim"
 )
 
-// mostTrials bounds the memory of a swarm hunt in which many runs fail.
-const mostTrials = 1000
-
-var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt can be run again", mostTrials)
+var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt, and the first with each symptom, can be run again", mostTrials)
 
 // Hunted is the result of a hunt.
 type Hunted struct {
@@ -29,6 +27,7 @@ type Hunted struct {
 	VirtualTime sim.Time            // in all runs
 	Quiet       int                 // runs in which no fault was injected and no message was lost
 	Silent      int                 // runs in which clients sent requests and got no response
+	Known       int                 // runs with a known failure, which are in neither Runs nor Failures
 	Distinct    int                 // runs with different digests
 	Novelty     *Novelty            // nil unless settings were sampled
 
@@ -44,6 +43,9 @@ type Hunted struct {
 	trials map[uint64]search.Trial // of the first failures, by seed, if settings were sampled
 
 	firstVerdict sim.Verdict // the worst verdict of the first failing run
+
+	sorter sorter
+	origin origin.Hunt // without the fields of a single failure
 }
 
 // Tally counts the verdicts of one check over all runs.
@@ -66,17 +68,6 @@ type Failure struct {
 	First result.Verdict
 }
 
-// worst returns the verdict of the run. A Sometimes property that was not reached does not count.
-func (r *ran) worst() sim.Verdict {
-	worst := sim.Pass
-	for _, v := range r.verdicts {
-		if v.Verdict != sim.Unseen {
-			worst = max(worst, v.Verdict)
-		}
-	}
-	return worst
-}
-
 func (d *Hunted) add(r ran, from sim.Verdict) {
 	d.Last = r.seed
 	repeated := d.digests[r.digest]
@@ -93,6 +84,11 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 	d.reserved.Add(r.reserved)
 	for _, v := range r.verdicts {
 		d.tally(v)
+	}
+	d.sorter.add(r)
+	if r.known != nil {
+		d.Known++
+		return
 	}
 	worst := r.worst()
 	d.Runs[worst]++
@@ -119,7 +115,7 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 		return
 	}
 	d.drawn[r.seed] = settingsOf(*r.trial).Set()
-	if len(d.trials) < mostTrials {
+	if d.sorter.keepsLast() {
 		d.trials[r.seed] = *r.trial
 	}
 }
@@ -133,6 +129,9 @@ func (d *Hunted) disqualify(v result.Verdict) {
 	d.Runs[v.Verdict]++
 	d.tally(v)
 	d.Failures[0].First = v
+	if len(d.sorter.failures) > 0 {
+		d.sorter.failures[0] = search.Failure{Seed: d.Failures[0].Seed, Identity: symptomOf(v), Message: messageOf(v)}
+	}
 }
 
 // Nondeterministic returns the first failure whose reruns differed, if there is one.
@@ -156,7 +155,7 @@ func (d *Hunted) tally(v result.Verdict) {
 
 // Total returns the number of runs.
 func (d *Hunted) Total() int {
-	n := 0
+	n := d.Known
 	for _, count := range d.Runs {
 		n += count
 	}
@@ -219,6 +218,9 @@ func (d *Hunted) Unjudged() []string {
 	return slices.DeleteFunc(d.Unseen(), func(name string) bool { return scenario.HadToJudge(name, sim.Unseen.String()) })
 }
 
+// KnownFailures returns a line for each entry of [Hunt.Known], with the number of runs that it has matched.
+func (d *Hunted) KnownFailures() string { return d.sorter.known.Report(d.sorter.matched) }
+
 // Drawn returns the settings that were sampled for a failing run, as key=value.
 func (d *Hunted) Drawn(f Failure) []string { return d.drawn[f.Seed] }
 
@@ -226,7 +228,7 @@ func (d *Hunted) Drawn(f Failure) []string { return d.drawn[f.Seed] }
 // Lippman-Hand, 1983). It counts only independently sampled runs that passed; runs with the same digest count as one.
 // It returns "" if there are too few for a bound.
 func (d *Hunted) Worth() string {
-	if d.clean <= 3 || len(d.Failures) > 0 {
+	if d.clean <= 3 || len(d.Failures) > 0 || d.Known > 0 {
 		return ""
 	}
 	worth := fmt.Sprintf("no failure in %d distinct, independent runs: at most %.3g %% of such runs fail (95 %% confidence)", d.clean, 300/float64(d.clean))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
@@ -26,6 +27,11 @@ type Shrinker struct {
 	Most      int                // the run budget, in which a long run counts as up to 20; 0 means ShrinkRuns
 	Workers   int                // the number of concurrent runs; 0 means one per core
 	Progress  ShrinkProgress     // may be nil
+	Reruns    int                // for a Triage: the most fresh seeds in each step that measures how often the failure recurs
+
+	// A Triage sets these.
+	origin   *origin.Hunt
+	evidence []search.Clue
 }
 
 // Shrink shrinks the first failure of a hunt. It repeats the failing run before shrinking, and the shrunk run
@@ -79,8 +85,7 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 	t.MaxEvents = 0
 	s := &search.Search{System: editing{run}, Workers: h.Workers}
 	plan := planOf
-	invariant := f.First.Verdict >= sim.Violation || f.First.Name == scenario.CheckProgress
-	faultsOnly := !t.Edited && !(invariant && sc.Editable())
+	faultsOnly := needsWholeRun(t, f.First)
 	if faultsOnly {
 		system := skipping{run, sc}
 		s.System = system
@@ -100,9 +105,15 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 		if err != nil {
 			return nil, err
 		}
-		return newShrunk(o, m, f, faultsOnly), nil
+		o.Hunt = h.origin
+		shrunk := newShrunk(o, m, f, faultsOnly)
+		shrunk.rest.evidence = h.evidence
+		return shrunk, nil
 	}
 	limits := search.Limits{Budget: h.Most}
+	if h.origin != nil {
+		limits.Keep = h.origin.Recurrence
+	}
 	if h.Progress != nil {
 		limits.Progress = func(runs int, m *search.Minimized) {
 			var best *Shrunk

@@ -40,6 +40,7 @@ type rest struct {
 	edited        *search.Run // nil if only faults were shrunk
 	verdict       result.Verdict
 	messageFaults []messageFault
+	evidence      []search.Clue
 
 	choicesBefore, choicesAfter int           // of the scheduler of programs
 	choiceLines                 []search.Line // describe the remaining ones, if they are few
@@ -182,7 +183,14 @@ func (s *Shrunk) Lines() []string {
 	return lines
 }
 
-// Story returns the failure summary: the checks that failed, then the settings and faults of the minimized run.
+func (s *Shrunk) evidence() []search.Clue {
+	if s.rest == nil {
+		return nil
+	}
+	return s.rest.evidence
+}
+
+// Story returns the failure summary: the checks that failed, the evidence, and the settings and faults of the minimized run.
 func (s *Shrunk) Story() string {
 	var b strings.Builder
 	p := s.Outcome.Plan
@@ -196,7 +204,7 @@ func (s *Shrunk) Story() string {
 			fmt.Fprintf(&b, "%v: %s: %s\n", v.Verdict, runs.CheckLabel(v.Name), v.Detail)
 		}
 	}
-	return search.Summary{Failure: b.String(), Minimized: s.Minimized()}.String()
+	return search.Summary{Failure: b.String(), Evidence: search.EvidenceText(s.evidence()), Minimized: s.Minimized()}.String()
 }
 
 // Minimized returns the part of the failure summary that describes the minimized run: how much was removed, and the settings and
@@ -217,7 +225,7 @@ func (s *Shrunk) Minimized() string {
 	for _, line := range s.Lines() {
 		r.Lines = append(r.Lines, p.Named(line))
 	}
-	r.Lines = append(r.Lines, s.Outcome.Account.LastLosses()...)
+	r.Lines = append(r.Lines, lossesThatMatter(s.Outcome.Account.Losses, s.evidence())...)
 	if lost := s.Outcome.Result.Stats.Dropped[sim.Loss]; lost > 0 && s.Before.Mishaps == 0 && p.Scenario.Network.Loss != nil {
 		r.Lines = append(r.Lines, fmt.Sprint("messages lost at random throughout the run: ", lost))
 	}

@@ -34,8 +34,9 @@ func (s *Status) Stop() *Hunted {
 	defer s.mu.Unlock()
 	if s.found != nil && !s.ended && !s.stopped {
 		for _, tried := range s.seeds.Waiting() {
-			if s.found.Total() == 0 || tried.Seed > s.found.Last {
-				s.found.add(ranOf(tried), s.failing)
+			isMissing := s.found.Total() == 0 || tried.Seed > s.found.Last
+			if r := ranOf(tried); isMissing && !s.found.sorter.mayBeKnown(r) { // it would take reruns to tell
+				s.found.add(r, s.failing)
 			}
 		}
 	}
@@ -61,6 +62,7 @@ func ranOf(tried search.Tried) ran {
 		r = *detailOf(tried.Outcome).ran
 	}
 	r.seed = tried.Seed
+	r.tried = tried
 	if tried.Mismatch != nil {
 		v, _ := determinism(tried.Mismatch)
 		r.verdicts = []result.Verdict{v} // the other verdicts may not hold in the next run

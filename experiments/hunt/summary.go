@@ -3,6 +3,8 @@ package hunt
 import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
@@ -27,6 +29,25 @@ type Summary struct {
 	Novelty     *Novelty            `json:"novelty,omitempty"` // set if settings were sampled
 	Drawn       map[uint64][]string `json:"drawn,omitempty"`   // the sampled settings of each failure, by seed
 	Why         *Why                `json:"why,omitempty"`     // for the caller to fill in
+	Groups      []GroupSummary      `json:"groups,omitempty"`  // for the caller to fill in
+	Known       []KnownSummary      `json:"known,omitempty"`
+}
+
+// GroupSummary describes a group of failures.
+type GroupSummary struct {
+	Failure   string        `json:"failure"` // the stable identity
+	Message   string        `json:"message"`
+	Needs     string        `json:"needs,omitempty"`
+	Seeds     []uint64      `json:"seeds"`
+	Evidence  []search.Clue `json:"evidence,omitempty"`
+	RelatedTo int           `json:"related_to,omitempty"` // the group, counted from 1, whose cause it may share
+	Repro     string        `json:"repro,omitempty"`
+}
+
+// KnownSummary is an entry of the known failures, with the number of runs that it has matched.
+type KnownSummary struct {
+	known.Entry
+	Runs int `json:"runs"`
 }
 
 // Check counts the verdicts of one check over all runs.
@@ -77,6 +98,11 @@ func (d *Hunted) Summary(shrunk *Shrunk, files []string) *Summary {
 	}
 	for _, f := range d.Failures {
 		s.Failures = append(s.Failures, FailureSummary{f.Seed, f.First.Name, f.First.Verdict.String(), f.First.Detail})
+	}
+	if list := d.sorter.known; list != nil {
+		for _, e := range list.Entries {
+			s.Known = append(s.Known, KnownSummary{*e, d.sorter.matched[e]})
+		}
 	}
 	return s
 }

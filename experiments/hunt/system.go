@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/outdir"
 	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/abstract"
@@ -51,9 +52,23 @@ type ran struct {
 	silent   bool
 	reserved []string // the kinds of its caveats
 
+	tried search.Tried
+	known *known.Entry // nil unless its failure is known
+
 	trial  *search.Trial    // set if settings were sampled
 	visits []abstract.Visit // the abstract states that a swarm run reached
 	from   sim.Time         // when the run diverges from an earlier one; 0 if it is independent
+}
+
+// worst returns the verdict of the run. A Sometimes property that was not reached does not count.
+func (r *ran) worst() sim.Verdict {
+	worst := sim.Pass
+	for _, v := range r.verdicts {
+		if v.Verdict != sim.Unseen {
+			worst = max(worst, v.Verdict)
+		}
+	}
+	return worst
 }
 
 // detail is what a run of a scenario adds to its search.Outcome.
@@ -160,6 +175,10 @@ func symptomOf(v result.Verdict) string {
 	if v.Name == "" {
 		return ""
 	}
+	if v.Verdict == sim.Panicked && v.Symptom == "" { // of a handler
+		what, _, _ := strings.Cut(v.Detail, ", at ")
+		v.Symptom = search.Identity(what)
+	}
 	if v.Symptom != "" {
 		return fmt.Sprintf("%v of %s: %s", v.Verdict, v.Name, v.Symptom)
 	}
@@ -172,6 +191,8 @@ func outcomeOf(d *detail, verdicts []result.Verdict, from sim.Verdict) *search.O
 	o := &search.Outcome{
 		Verdict:  first.Verdict,
 		Symptom:  symptomOf(first),
+		Message:  messageOf(first),
+		Untested: d.Silent() || scenario.FirstFailed(verdicts, sim.Undecided).Name != "",
 		Digest:   d.Result.Digest,
 		Events:   d.Result.Events,
 		End:      d.Result.Now,
@@ -200,6 +221,10 @@ func (editing) Traits(t search.Trial) search.Traits {
 	s := settingsOf(t)
 	traits := scenarioTraits(s.Scenario)
 	traits.Shorten = true
+	traits.LastFault = traits.Longest
+	if budget := s.Scenario.Budget; budget != nil && budget.Healed != nil {
+		traits.LastFault = sim.Time(*budget.Healed)
+	}
 	traits.Resample = resampled
 	traits.Permute = permuted
 	traits.Tidy = []func(search.Trial) (search.Trial, bool){withoutIdleClients, withShortNames}
@@ -239,6 +264,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	if o.Symptom == "" {
 		return o, nil
 	}
+	o.Facts = factsOf(t, d.Outcome)
 	o.FailedAt = d.FellAt()
 	if t.Until > 0 { // the clients of a System may finish their operations after that
 		o.End = min(o.End, t.Until)
@@ -251,11 +277,6 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 		o.MessageFaults = append(o.MessageFaults, search.MessageFault{Name: m.name, At: m.at})
 	}
 	return o, nil
-}
-
-// happened returns the faults that were injected before a run ended.
-func happened(o *scenario.Outcome) sim.Schedule {
-	return search.Before(o.Plan.Happened().Schedule(), o.Result.Now+1)
 }
 
 // skipping is the system that only leaves faults out of a seed's run. Unlike an edited run, such a run keeps its liveness
@@ -283,6 +304,7 @@ func (s skipping) Run(_ context.Context, t search.Trial) (*search.Outcome, error
 	o := outcomeOf(d, d.Verdicts, sim.Undecided)
 	o.Also = nil // a run that another check ends early leaves a liveness property undecided
 	o.Faults = t.Faults
+	o.Facts = factsOf(t, d.Outcome)
 	return o, nil
 }
 

@@ -18,6 +18,8 @@ type settings struct {
 	swarm.Settings
 	// diverges is when a trial of a guided swarm leaves the earlier run that it continues. It is 0 for an independent one.
 	diverges sim.Time
+	// liveness says that the trial may only leave out faults of its seed, since other edits turn off liveness properties.
+	liveness bool
 }
 
 func settingsOf(t search.Trial) settings { return t.Settings.(settings) }
@@ -107,6 +109,9 @@ func editsOf(t search.Trial) scenario.Edits {
 		Mishaps:  t.MessageFaults,
 		Rough:    t.AllMessageFaultsFrom,
 	}
+	if !settingsOf(t).Scenario.Network.Forgetful() { // its message faults cannot be removed
+		e.Mishaps = nil
+	}
 	if t.Operations == nil {
 		return e
 	}
@@ -117,6 +122,31 @@ func editsOf(t search.Trial) scenario.Edits {
 		}
 	}
 	return e
+}
+
+// trialOfPlan is the inverse of planOf.
+func trialOfPlan(p *scenario.Plan, s settings) search.Trial {
+	t := search.Trial{Seed: p.Seed, Settings: s, Faults: p.Faults.Schedule()}
+	e := p.Edits()
+	if e == nil {
+		return t
+	}
+	t.Edited = true
+	t.Faults = e.Faults.Schedule()
+	t.Until = e.Until
+	t.Branches = e.Branches
+	t.Choices = e.Choices
+	t.MessageFaults = e.Mishaps
+	t.AllMessageFaultsFrom = e.Rough
+	if e.Operations != nil {
+		t.Operations = []search.Operation{}
+	}
+	for client, numbers := range e.Operations {
+		for _, number := range numbers {
+			t.Operations = append(t.Operations, search.Operation{Client: client, Number: number})
+		}
+	}
+	return t
 }
 
 func clientsOf(t search.Trial) int {

@@ -33,11 +33,10 @@ func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	if request.Verbose {
 		logEvents(t, s, seeds)
 	}
-	found, err := (&hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true}).Run()
-	must(t, err)
+	found := run(t, &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true}, request)
 	if len(found.Failures) > 0 {
 		seed := found.Failures[0].Seed
-		report(t, found, reporting{strict: true, keep: request.Keep, replay: harness.ReplayLine(t, seed)})
+		report(t, found, reporting{strict: true, keep: request.Keep, writeKnown: request.WriteKnown, replay: harness.ReplayLine(t, seed)})
 		return
 	}
 	requireChecked(t, found)

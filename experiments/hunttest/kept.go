@@ -1,13 +1,17 @@
 package hunttest
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"lightcone/experiments/hunt"
+	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
+	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -35,9 +39,49 @@ func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution) bool {
 		}
 		o, err := p.Execute(x)
 		must(t, err)
-		pass = passes(t, name, o, r.Property) && pass
+		pass = passes(t, name, o, r.Property) && staysFixed(t, name, r, o) && pass
 	}
 	return pass
+}
+
+// keptRuns is the number of runs in each step that looks for the failure of a regression case.
+const keptRuns = 40
+
+// staysFixed looks for the failure of a regression case with other seeds too, since any edit can make its own run miss the
+// bug. If the failure is back, it fails the test.
+func staysFixed(t testing.TB, name string, r *scenario.Repro, o *scenario.Outcome) bool {
+	t.Helper()
+	if r.Hunt == nil { // the case does not say how to recognize its failure
+		return true
+	}
+	recheck := hunt.Recheck{Repro: r, Run: o, Effort: search.Effort{Runs: keptRuns}}
+	rechecked, err := recheck.Execute(context.Background())
+	if err != nil {
+		t.Fatalf("%s no longer applies: %v", name, err)
+	}
+	if rechecked.Answer == search.Inconclusive {
+		t.Logf("%s: %s", name, rechecked.Headline())
+	}
+	if rechecked.Found == nil {
+		return true
+	}
+	again, err := recheck.Rerun(*rechecked.Found, scenario.Execution{Record: true})
+	must(t, err)
+	recheck.Inherit(again)
+	files, err := again.ResultFiles()
+	must(t, err)
+	dir := save(t, r.Scenario, files)
+	t.Errorf("%s: %v%s\nnew repro: %s", name, rechecked, rechecked.Found.Outcome.Message, filepath.Join(dir, "repro.json"))
+	return false
+}
+
+// save writes the files of a scenario's run to a directory that outlives the test, and returns its path.
+func save(t testing.TB, name string, files []result.File) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "lightcone-"+name+"-")
+	must(t, err)
+	must(t, result.Save(dir, files))
+	return dir
 }
 
 // keptFaultsPass replays the test's cases in testdata/kept, which versions before 0.4.0 wrote, and reports whether they

@@ -1,6 +1,7 @@
 package hunttest
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,23 +11,29 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/harness"
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
 // reporting says how to report a failure.
 type reporting struct {
-	strict bool
-	keep   bool   // save the repro as a regression case
-	replay string // the command that reruns the seed; "" if there is none
+	strict     bool
+	keep       bool   // save the repro as a regression case
+	writeKnown string // the file of known failures to add to, or ""
+	replay     string // the command that reruns the seed; "" if there is none
 }
 
 // report minimizes the first failure of a hunt as `lightcone hunt` does, and fails the test with its summary.
 func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	t.Helper()
 	name := found.Scenario.Name
-	h := hunt.Shrinker{Execution: scenario.Execution{Record: true, Strict: how.strict}}
-	shrunk, err := h.Shrink(found)
+	triage, err := found.Triage(context.Background())
+	must(t, err)
+	h := hunt.Shrinker{Reruns: search.DefaultReruns, Execution: scenario.Execution{Record: true, Strict: how.strict}}
+	shrunk, err := triage.ShrinkFirst(h)
 	if f, ok := found.Nondeterministic(); ok {
 		t.Errorf("%s, seed %d: %v\n    %s", name, f.Seed, f.First.Verdict, f.First.Detail)
 		return
@@ -34,11 +41,14 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	must(t, err)
 	why, err := h.Why(shrunk)
 	must(t, err)
+	must(t, triage.AddRepros(h.Execution))
+	for _, b := range triage.Others() {
+		must(t, triage.ShrinkOther(h, b))
+	}
+	shrunk.Outcome.Files = append(shrunk.Outcome.Files, triage.Files()...)
 	files, err := shrunk.ResultFiles()
 	must(t, err)
-	dir, err := os.MkdirTemp("", "lightcone-"+name+"-")
-	must(t, err)
-	must(t, result.Save(dir, files))
+	dir := save(t, name, files)
 
 	summary := search.Summary{Failure: shrunk.Story(), Critical: shrunk.Outcome.Plan.Named(why.Says)}
 	if e, ok := shrunk.Outcome.Result.Err.(*sim.Error); ok {
@@ -62,7 +72,31 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	if how.replay != "" {
 		summary.Next = append(summary.Next, failingSeeds(found))
 	}
+	if len(triage.Bugs) > 1 {
+		repro := func(b *search.Bug) string { return filepath.Join(dir, triage.Repro(b)) }
+		summary.Next = append(summary.Next, search.BugsText(triage.Bugs, repro))
+	}
+	if how.writeKnown != "" {
+		added, err := known.Append(how.writeKnown, t.Name(), triage.Bugs)
+		must(t, err)
+		summary.Next = append(summary.Next, fmt.Sprintf("added %s to %s", prose.Count(added, "known failure"), how.writeKnown))
+	}
 	t.Errorf("%s", summary)
+}
+
+// run runs a hunt with the known failures that the flags name, and logs how often each has occurred.
+func run(t testing.TB, h *hunt.Hunt, request harness.Request) *hunt.Hunted {
+	t.Helper()
+	if request.Known != nil {
+		h.Known = request.Known.For(t.Name())
+	}
+	h.KeepGoing = h.KeepGoing || request.WriteKnown != ""
+	found, err := h.Run()
+	must(t, err)
+	if text := found.KnownFailures(); text != "" {
+		t.Logf("%s", text)
+	}
+	return found
 }
 
 // failingSeeds lists the seeds of a hunt that failed, by check.

@@ -5,6 +5,7 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/harness"
 	"lightcone/protocols/declare"
 )
 
@@ -22,10 +23,11 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 	if !keptPass(t, s, scenario.Execution{Quick: true}) {
 		return
 	}
-	found, err := (&hunt.Hunt{Scenario: s, First: 1, Last: uint64(runs), Swarm: true}).Run()
+	request, err := harness.ReadFlags()
 	must(t, err)
+	found := run(t, &hunt.Hunt{Scenario: s, First: 1, Last: uint64(runs), Swarm: true}, request)
 	if len(found.Failures) > 0 {
-		report(t, found, reporting{})
+		report(t, found, reporting{writeKnown: request.WriteKnown})
 		return
 	}
 	requireChecked(t, found)

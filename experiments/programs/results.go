@@ -161,7 +161,7 @@ func (r *run) verdictOf(f *host.Failure) result.Verdict {
 	}
 	v := result.Verdict{Name: checkPrograms, Verdict: f.Verdict, Detail: strings.Join(lines, "\n"), Symptom: f.Symptom}
 	if f.Node != sim.Nobody { // a server's exit status 1 is not a client's
-		v.Symptom = r.nodes[f.Node].program.name + ": " + f.Symptom
+		v.Symptom = r.nodes[f.Node].program.name + ": " + f.Signature()
 	}
 	return v
 }

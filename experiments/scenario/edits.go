@@ -98,3 +98,6 @@ func (p *Plan) Again() (*Plan, error) {
 	}
 	return again, err
 }
+
+// Edits returns the plan's edits, which the caller must not change, or nil.
+func (p *Plan) Edits() *Edits { return p.edits }

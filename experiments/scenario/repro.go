@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
 	"lightcone/internal/release"
 	"lightcone/sim"
@@ -39,6 +40,8 @@ type Repro struct {
 	Records  uint64       `yaml:"records" json:"records" jsonschema:"required,minimum=0" jsonschema_description:"number of trace records in the run"`
 	Every    uint64       `yaml:"every" json:"every" jsonschema:"required,minimum=1" jsonschema_description:"number of trace records between two digest samples in 'trail'; a power of two"`
 	Trail    string       `yaml:"trail" json:"trail" jsonschema:"required" jsonschema_description:"16-bit samples of the digest, in base64, used to find where a replay diverges"`
+	Build    string       `yaml:"build" json:"build,omitempty" jsonschema:"maxLength=64" jsonschema_description:"hash of the executable that wrote the file, if the run failed"`
+	Hunt     *origin.Hunt `yaml:"hunt" json:"hunt,omitempty" jsonschema_description:"the hunt that found the failure"`
 
 	catalog *Catalog // the catalog that read the repro
 	dir     string   // the folder of its file
@@ -49,7 +52,7 @@ func (o *Outcome) Repro() *Repro {
 	p := o.Plan
 	r := &Repro{
 		catalog: p.Scenario.catalog,
-		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: overridden(p.Scenario.Set(), p.Scenario.located...),
+		Format:  ReproFormat, Version: Version, Scenario: p.Scenario.Name, Source: p.Scenario.Source(), Files: p.Scenario.Files(), Set: p.Scenario.SavedSet(),
 		Seed: p.Seed, Drop: []string{}, Without: append([]string{}, p.without...), Digest: Hex(o.Result.Digest),
 		Records: o.Trail.Records, Every: o.Trail.Every, Trail: o.Trail.Text(), Edits: p.edits.saved(),
 	}
@@ -63,8 +66,15 @@ func (o *Outcome) Repro() *Repro {
 		}
 	}
 	r.Property = FirstFailed(o.Verdicts, sim.Undecided).Name
+	r.Hunt = o.Hunt
+	if r.Property != "" {
+		r.Build = release.Build()
+	}
 	return r
 }
+
+// SavedSet returns the scenario's overrides as a repro stores them, with paths that also hold in another clone.
+func (s *Scenario) SavedSet() []string { return overridden(s.Set(), s.located...) }
 
 // JSON returns the contents of the repro file.
 func (r *Repro) JSON() []byte { return result.Indented(r) }

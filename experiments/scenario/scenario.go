@@ -5,6 +5,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
@@ -402,6 +403,7 @@ type Outcome struct {
 	Trace    *trace.Trace  // nil unless recorded
 	Trail    trace.Trail
 	Served   *measure.Report // the availability of the service; nil unless the scenario measures it
+	Hunt     *origin.Hunt    // the hunt that found the run, for its repro; may be nil
 
 	Account Account // empty without a System
 

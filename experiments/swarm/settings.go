@@ -42,7 +42,8 @@ func (s Settings) With(set string) (Settings, error) {
 }
 
 // Strain returns how harsh the settings are: the highest level among the selected options.
-func (s Settings) Strain() (most Strain) {
+func (s Settings) Strain() Strain {
+	most := s.strain
 	for i, k := range s.picks {
 		if k != asWritten {
 			most = max(most, s.space.choices[i].options[k].strain)

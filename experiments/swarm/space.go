@@ -22,9 +22,10 @@ type Space struct {
 type Settings struct {
 	Scenario *scenario.Scenario // the scenario with the settings applied
 
-	space *Space
-	picks []int    // the option picked for each choice
-	more  []string // see With
+	space  *Space
+	picks  []int    // the option picked for each choice
+	more   []string // see With
+	strain Strain   // of more; see Restore
 }
 
 // length is the index of the run length in Space.choices.
@@ -111,7 +112,7 @@ func (x *Space) Notes() []string { return x.notes }
 
 // AsWritten returns the settings of the unmodified scenario.
 func (x *Space) AsWritten() Settings {
-	return Settings{x.scenario.Scenario, x, slices.Repeat([]int{asWritten}, len(x.choices)), nil}
+	return Settings{Scenario: x.scenario.Scenario, space: x, picks: slices.Repeat([]int{asWritten}, len(x.choices))}
 }
 
 // forSettings identifies the random stream for settings.
@@ -165,10 +166,7 @@ func (x *Space) picks(seed, n uint64, most Strain) []int {
 // protocol would then no longer promise a guarantee that the scenario checks.
 func (x *Space) at(picks []int) (Settings, error) {
 	var overrides document.Overrides
-	var sets []string
-	if x.scenario.gap { // otherwise later overrides would index the list as it was before the removal
-		sets = append(sets, "faults="+x.scenario.Document().Get("faults").Flow())
-	}
+	sets := x.firstSets()
 	for i, k := range picks {
 		if k != asWritten {
 			o := &x.choices[i].options[k]
@@ -180,7 +178,7 @@ func (x *Space) at(picks []int) (Settings, error) {
 		_, err = s.DrawFaults(0) // the swarm section may leave too few nodes for an added partition
 	}
 	if err != nil || s.Checks == nil {
-		return Settings{s, x, picks, nil}, err
+		return Settings{Scenario: s, space: x, picks: picks}, err
 	}
 	in, err := s.Declaration().Build(s.Params, s.NodeCount())
 	for _, promise := range x.promises {
@@ -188,5 +186,24 @@ func (x *Space) at(picks []int) (Settings, error) {
 			err = fmt.Errorf("swarm: with %q %s does not guarantee %s, which the scenario checks", sets, s.Protocol, promise)
 		}
 	}
-	return Settings{s, x, picks, nil}, err
+	return Settings{Scenario: s, space: x, picks: picks}, err
+}
+
+// firstSets returns the overrides that must precede the sampled ones.
+func (x *Space) firstSets() []string {
+	if x.scenario.gap { // otherwise later overrides would index the list as it was before the removal
+		return []string{"faults=" + x.scenario.Document().Get("faults").Flow()}
+	}
+	return nil
+}
+
+// Restore returns settings that were sampled earlier, given their Set and their Strain. The space may have changed since.
+func (x *Space) Restore(sets []string, strain Strain) (s Settings, err error) {
+	s = x.AsWritten()
+	s.more = sets
+	s.strain = strain
+	if len(sets) > 0 {
+		s.Scenario, err = s.Scenario.With(append(x.firstSets(), sets...)...)
+	}
+	return s, err
 }

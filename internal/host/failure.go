@@ -13,6 +13,7 @@ type Failure struct {
 	Kind    Kind   // empty if a check failed, since the verdict then says enough
 	Symptom string // equal for runs that fail in the same way
 	Detail  string
+	Site    string // tells apart panics and exits with one symptom, such as "in wal.Open"; may be empty
 
 	Node      sim.NodeID
 	NodeName  string // empty if no node is at fault
@@ -22,6 +23,7 @@ type Failure struct {
 	Log       []string // the node's last lines
 
 	Fatal   bool // other seeds would only repeat the failure, or it is too slow to minimize
+	Logged  bool // a function such as log.Fatal has ended the process, so its last line says why
 	Blocked bool // the goroutine at fault waits for others
 }
 
@@ -85,6 +87,14 @@ func (f *Failure) Label() string {
 		return f.Verdict.String()
 	}
 	return string(f.Kind)
+}
+
+// Signature returns the symptom with its site. Failures are grouped by their signatures.
+func (f *Failure) Signature() string {
+	if f.Site == "" {
+		return f.Symptom
+	}
+	return f.Symptom + ", " + f.Site
 }
 
 // Error describes the failure in a line, or in a few if its detail has them.

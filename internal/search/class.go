@@ -126,7 +126,7 @@ func (s *Search) FailsWithout(ctx context.Context, f Failure, classes ...Class) 
 		return true, nil
 	}
 	t := withoutClasses(f.Trial, classes...)
-	t.MaxEvents = Room(f.Events)
+	t.MaxEvents = max(t.MaxEvents, Room(f.Events))
 	o, err := s.System.Run(ctx, t)
 	if err != nil {
 		return false, err

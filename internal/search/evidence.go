@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 )
 
 // Census counts the runs that have each fact. The zero Census is ready to use.
@@ -57,6 +58,11 @@ func (c Clue) Describes(text string) bool {
 	return facts[c.fact()]
 }
 
+// overlaps reports whether one of two clues only adds a detail to the other.
+func (c Clue) overlaps(other Clue) bool {
+	return strings.HasPrefix(c.Text, other.Text+", ") || strings.HasPrefix(other.Text, c.Text+", ")
+}
+
 // strength says how well the clue separates the runs. See surprise.
 func (c Clue) strength() float64 { return surprise(c.Failing, c.OfFailing, c.Passing, c.OfPassing) }
 
@@ -105,6 +111,7 @@ func Evidence(failing, passing *Census) []Clue {
 		// Lines with equal counts mostly come from one path through the code.
 		sameRuns := func(other Clue) bool { return other.Failing == c.Failing && other.Passing == c.Passing }
 		switch {
+		case c.Kind == Effect && slices.ContainsFunc(causes, c.overlaps):
 		case isCause && len(causes) < mostCauses:
 			causes = append(causes, c)
 		case isCause, len(logged) == mostLogged, slices.ContainsFunc(logged, sameRuns):

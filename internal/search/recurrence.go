@@ -10,7 +10,8 @@ import (
 // Recurrence says how to recognize a failure, and how often it recurred. A repro stores it, to confirm a fix later.
 type Recurrence struct {
 	Failure string `yaml:"failure" json:"failure" jsonschema:"required"` // its identity
-	// Needs and Effect tell the failure from another one with the same identity. Both are empty if none was seen.
+	// Needs tells the failure from another one with the same identity, and is empty if none was seen. Effect does so too, and
+	// also ties the related symptoms to the failure.
 	Needs  Class  `yaml:"needs" json:"needs,omitempty"`
 	Effect string `yaml:"effect" json:"effect,omitempty"`
 
@@ -64,28 +65,45 @@ func (b *Bug) Recurrence(all []*Bug, runs int) *Recurrence {
 	r := &Recurrence{Failure: b.Identity, Seeds: b.Seeds()[:min(len(b.Failures), listedSeeds)]}
 	failed := 0
 	for _, other := range all {
-		switch {
-		case !b.isRelated(other) && other.Identity == b.Identity:
-			r.Needs = b.Needs
-			r.Others = including(r.Others, other.Identity)
-		case !b.isRelated(other):
-			r.Others = including(r.Others, other.Identity)
-		case other.Identity != b.Identity:
+		if !b.isRelated(other) {
+			r.SetApart(b, other.Identity)
+			continue
+		}
+		failed += len(other.Failures)
+		if other.Identity != b.Identity {
 			r.Related = including(r.Related, other.Identity)
-		}
-		if b.isRelated(other) {
-			failed += len(other.Failures)
-		}
-	}
-	if len(b.Evidence) > 0 && (r.Needs != "" || r.Related != nil) {
-		if c := b.Evidence[0]; c.Kind == Effect && c.isTypical() {
-			r.Effect = c.Text
+			r.Effect = b.typicalEffect()
 		}
 	}
 	if runs > 1 { // a single seed is usually chosen because it fails
 		r.Rates = []Rate{{Step: WholeHunt, Runs: runs, Failed: failed}}
 	}
 	return r
+}
+
+// SetApart records that the code has another failure besides the bug that r describes.
+func (r *Recurrence) SetApart(b *Bug, identity string) {
+	r.Others = including(r.Others, identity)
+	if identity == b.Identity {
+		r.Needs = b.Needs
+		r.Effect = b.typicalEffect()
+	}
+}
+
+// typicalEffect returns the bug's first clue if that is an effect which nearly all its runs have, or "".
+func (b *Bug) typicalEffect() string {
+	if len(b.Evidence) == 0 || b.Evidence[0].Kind != Effect || !b.Evidence[0].isTypical() {
+		return ""
+	}
+	return b.Evidence[0].Text
+}
+
+// Clone returns a copy that [Search.Measure] can change.
+func (r *Recurrence) Clone() *Recurrence {
+	c := *r
+	c.Others = slices.Clone(r.Others)
+	c.Rates = slices.Clone(r.Rates)
+	return &c
 }
 
 func including(list []string, item string) []string {

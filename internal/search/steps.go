@@ -18,6 +18,22 @@ type Step struct {
 // Runs yields up to n runs, always the same ones in the same order. It ends early if the context is canceled.
 type Runs func(ctx context.Context, n int) iter.Seq[Tried]
 
+// Each returns the same runs, and calls change on the outcome of each before it is yielded.
+func (runs Runs) Each(change func(*Outcome)) Runs {
+	return func(ctx context.Context, n int) iter.Seq[Tried] {
+		return func(yield func(Tried) bool) {
+			for r := range runs(ctx, n) {
+				if r.Err == nil {
+					change(r.Outcome)
+				}
+				if !yield(r) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // StepKind says how much of a failing run a step keeps.
 type StepKind string
 
@@ -119,7 +135,8 @@ func (s *Search) WithFaultsOf(minimized Trial) Step {
 		}
 		return t, nil
 	}
-	return Step{SameFaults, s.Fresh(trial)}
+	// With the seeds of another step, a scenario whose faults are fixed would count the same runs twice.
+	return Step{SameFaults, s.From(2*FirstFreshSeed, trial)}
 }
 
 // stretched returns a trial whose times are up to twice as long. It moves no fault beyond latest, unless that is 0.

@@ -2,8 +2,6 @@ package program
 
 import (
 	"path"
-	"regexp"
-	"slices"
 	"strings"
 
 	"lightcone/internal/host"
@@ -49,12 +47,17 @@ func Describe(detected *host.Failure, goroutines []stack.Goroutine) *host.Failur
 		}
 	}
 	f.Stack = stack.Format(culprit.Brief(stack.CulpritFrames))
+	frame, found := decidingFrame(culprit)
+	if found && (f.Kind == host.Exit || f.Kind == host.Panic) {
+		f.Site = "in " + functionName(frame)
+		f.Logged = culprit.Calls("Fatal", "Fatalf", "Fatalln", "Fatalw")
+	}
 	switch f.Kind {
 	case host.Unsupported:
 		f.Detail = calledBy(culprit)
 	case host.Exit:
-		if site := exitSite(culprit); site != "" { // a program exits with 1 for many reasons
-			f.Symptom += " at " + site
+		if found { // a program exits with 1 for many reasons
+			f.Symptom += " at " + path.Base(frame.Position)
 		}
 	case host.Panic:
 		first, _, _ := strings.Cut(f.Symptom, "\n")
@@ -83,16 +86,4 @@ func packageOf(f stack.Frame) string {
 	dir, name := path.Split(function)
 	name, _, _ = strings.Cut(name, ".")
 	return dir + strings.ReplaceAll(name, "%2e", ".")
-}
-
-// logging matches the packages that exit on behalf of their callers.
-var logging = regexp.MustCompile(`(^|/)([a-z]{0,4}log(ger|ging|rus)?|zap|zapcore|zap/.*)(/v\d+)?$`)
-
-// exitSite returns the line at which a goroutine has decided to exit, such as "main.go:40", or "".
-func exitSite(g stack.Goroutine) string {
-	i := slices.IndexFunc(g.Frames, func(f stack.Frame) bool { return f.InProgram() && !logging.MatchString(packageOf(f)) })
-	if i < 0 {
-		return ""
-	}
-	return path.Base(g.Frames[i].Position)
 }

@@ -1,0 +1,107 @@
+package hunt
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/internal/origin"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/swarm"
+	"lightcone/internal/search"
+	"lightcone/sim"
+)
+
+// Recheck looks for the failure of a repro in code or settings that have changed.
+type Recheck struct {
+	Repro   *scenario.Repro
+	Run     *scenario.Outcome // the repro's run, as it is now
+	Effort  search.Effort
+	Watch   scenario.Watch // may be nil
+	Workers int            // the number of concurrent runs; 0 means one per core
+}
+
+// Execute runs the steps of the recheck. If the context is canceled, the result is that of the runs so far.
+func (r Recheck) Execute(ctx context.Context) (*search.Rechecked, error) {
+	o := r.origin()
+	if err := o.Recurrence.Validate(); err != nil {
+		return nil, err
+	}
+	hunted := r.Run.Plan.Scenario
+	if r.Repro.Hunt != nil {
+		var err error
+		if hunted, err = hunted.Anew(o.Set...); err != nil {
+			return nil, err
+		}
+	}
+	w, err := newWidening(hunted, o, r.Run, r.Watch, r.Workers)
+	if err != nil {
+		return nil, err
+	}
+	steps := w.allSteps()
+	if r.Repro.Hunt == nil {
+		steps = steps[:len(steps)-1]
+		for i := range steps {
+			steps[i].Runs = steps[i].Runs.Each(r.nameByCheck)
+		}
+	}
+	return w.search.Recheck(ctx, o.Recurrence, steps, r.Effort)
+}
+
+// origin returns the repro's hunt. A repro of a single run or of an earlier release names only the check that failed.
+func (r Recheck) origin() *origin.Hunt {
+	if r.Repro.Hunt != nil {
+		return r.Repro.Hunt
+	}
+	o := &origin.Hunt{Recurrence: &search.Recurrence{Failure: search.Identity(r.Repro.Property)}}
+	if r.Repro.Edits != nil { // a swarm may have chosen the settings
+		o.Strain = int(swarm.Harsh)
+	}
+	return o
+}
+
+// nameByCheck adds the name of the repro's check to the symptoms of a run in which that check fails.
+func (r Recheck) nameByCheck(o *search.Outcome) {
+	if o.Detail == nil {
+		return
+	}
+	for _, v := range detailOf(o).Verdicts {
+		if v.Name == r.Repro.Property && v.Verdict >= sim.Liveness {
+			o.Also = append(o.Also, v.Name)
+		}
+	}
+}
+
+// Rerun executes a failing run of the recheck again, so that it can be saved.
+func (r Recheck) Rerun(run search.Tried, x scenario.Execution) (*scenario.Outcome, error) {
+	p, err := detailOf(run.Outcome).Plan.Again()
+	if err != nil {
+		return nil, err
+	}
+	return p.Execute(x)
+}
+
+// Inherit gives a new run of the same failure the repro's hunt, so that its own repro can confirm a fix too.
+func (r Recheck) Inherit(o *scenario.Outcome) {
+	if r.Repro.Hunt == nil {
+		return
+	}
+	inherited := *r.Repro.Hunt
+	inherited.Recurrence = inherited.Recurrence.Clone()
+	hasOtherFaults := func(rate search.Rate) bool { return rate.Step == search.SameFaults }
+	inherited.Recurrence.Rates = slices.DeleteFunc(inherited.Recurrence.Rates, hasOtherFaults)
+	o.Hunt = &inherited
+}
+
+// Override adds overrides to a repro, for its own run and for all steps of a recheck.
+func Override(r *scenario.Repro, sets ...string) {
+	for _, set := range sets {
+		key, _, _ := strings.Cut(set, "=")
+		isReplaced := func(other string) bool { return strings.HasPrefix(other, key+"=") && !strings.HasSuffix(key, "[]") }
+		r.Set = append(slices.DeleteFunc(r.Set, isReplaced), set)
+		if r.Hunt != nil {
+			r.Hunt.Set = append(slices.DeleteFunc(r.Hunt.Set, isReplaced), set)
+			r.Hunt.Sampled = slices.DeleteFunc(r.Hunt.Sampled, isReplaced)
+		}
+	}
+}

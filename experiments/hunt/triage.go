@@ -1,0 +1,191 @@
+package hunt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"lightcone/experiments/internal/origin"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/search"
+	"lightcone/sim"
+)
+
+// Triage holds a hunt's failures in groups that are probably one bug each, and a repro for each group.
+type Triage struct {
+	Bugs []*search.Bug // the largest first
+
+	hunted *Hunted
+	files  map[*search.Bug][]result.File // the repro comes first
+}
+
+// Triage groups the failures of a finished hunt, which takes a few runs for each. If the context is canceled, it groups them
+// by their symptoms alone.
+func (d *Hunted) Triage(ctx context.Context) (*Triage, error) {
+	bugs, err := d.sorter.bugs(ctx)
+	return &Triage{Bugs: bugs, hunted: d, files: map[*search.Bug][]result.File{}}, err
+}
+
+// ShrinkFirst is like [Shrinker.Shrink]. It also measures how often the failure recurs, and what the failing runs have in
+// common.
+func (t *Triage) ShrinkFirst(h Shrinker) (*Shrunk, error) {
+	first := t.hunted.Failures[0]
+	i := slices.IndexFunc(t.Bugs, func(b *search.Bug) bool { return b.Failures[0].Seed == first.Seed })
+	h.origin = t.originOf(t.Bugs[i], first)
+	h.evidence = t.Bugs[i].Evidence
+	shrunk, err := h.Shrink(t.hunted)
+	if err != nil {
+		return nil, err
+	}
+	return shrunk, t.measure(h, t.Bugs[i], shrunk)
+}
+
+// Each further group is minimized with a smaller budget than the first failure, and only a few are.
+const (
+	mostOthersShrunk = 3
+	otherShrinkRuns  = 300
+)
+
+// Others returns the groups that are worth minimizing besides that of the first failure.
+func (t *Triage) Others() (others []*search.Bug) {
+	for _, b := range t.Bugs {
+		if !t.isFirst(b) && b.Parent == nil && b.Example().Facts != nil && len(others) < mostOthersShrunk {
+			others = append(others, b)
+		}
+	}
+	return others
+}
+
+// isFirst reports whether the hunt's first failure stands for a group.
+func (t *Triage) isFirst(b *search.Bug) bool { return b.Example().Seed == t.hunted.Failures[0].Seed }
+
+func (t *Triage) example(b *search.Bug) Failure {
+	seed := b.Example().Seed
+	return t.hunted.Failures[slices.IndexFunc(t.hunted.Failures, func(f Failure) bool { return f.Seed == seed })]
+}
+
+// AddRepros gives each group a repro that is not minimized. With an error, some groups have none.
+func (t *Triage) AddRepros(x scenario.Execution) error {
+	for _, b := range t.Bugs[:min(len(t.Bugs), mostRepros)] {
+		f := t.example(b)
+		if t.isFirst(b) || f.First.Verdict == sim.Nondeterminism {
+			continue
+		}
+		o, err := t.hunted.Rerun(f, x)
+		if err != nil {
+			return fmt.Errorf("seed %d: %w", f.Seed, err)
+		}
+		o.Hunt = t.originOf(b, f)
+		t.files[b] = []result.File{{Name: t.fileName(b) + ".json", Data: o.Repro().JSON()}}
+	}
+	return nil
+}
+
+// ShrinkOther replaces the repro of one of [Triage.Others] with a minimized one, and adds its failure summary.
+func (t *Triage) ShrinkOther(h Shrinker, b *search.Bug) error {
+	if h.Most == 0 || h.Most > otherShrinkRuns {
+		h.Most = otherShrinkRuns
+	}
+	f := t.example(b)
+	h.origin = t.originOf(b, f)
+	h.evidence = b.Evidence
+	trial, err := t.hunted.trialOf(f)
+	if err != nil {
+		return err
+	}
+	shrunk, err := h.shrink(trial, f)
+	if err != nil {
+		return err
+	}
+	if err := t.measure(h, b, shrunk); err != nil {
+		return err
+	}
+	t.files[b] = []result.File{
+		{Name: t.fileName(b) + ".json", Data: shrunk.Outcome.Repro().JSON()},
+		{Name: t.fileName(b) + ".txt", Data: []byte(shrunk.Story())},
+	}
+	return nil
+}
+
+func (t *Triage) fileName(b *search.Bug) string {
+	return fmt.Sprint("group-", slices.Index(t.Bugs, b)+1)
+}
+
+// originOf describes how the hunt found a failure of a group.
+func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
+	d := t.hunted
+	o := d.origin
+	o.Recurrence = b.Recurrence(t.Bugs, d.Total())
+	if d.sorter.known != nil {
+		for _, e := range d.sorter.known.Entries {
+			o.Recurrence.SetApart(b, e.Failure)
+		}
+	}
+	if trial, err := d.trialOf(f); err == nil { // otherwise there will be no repro
+		o.Sampled = settingsOf(trial).Set()
+		o.Strain = int(settingsOf(trial).Strain())
+		o.Liveness = needsWholeRun(trial, f.First)
+	}
+	return &o
+}
+
+// measure records in a minimized run how often its failure recurs. If the hunt has no evidence on the bug, as with a single
+// failure, those runs provide it.
+func (t *Triage) measure(h Shrinker, b *search.Bug, s *Shrunk) error {
+	if h.Reruns == 0 || b.Example().Facts == nil {
+		return nil
+	}
+	// An interrupt may save an earlier result, which shares the origin.
+	measured := *h.origin
+	measured.Recurrence = h.origin.Recurrence.Clone()
+	w, err := newWidening(t.hunted.Scenario, &measured, s.Outcome, h.Execution.Watch, h.Workers)
+	if err != nil {
+		return err
+	}
+	evidence, err := w.search.Measure(context.Background(), measured.Recurrence, w.exact.Outcome.Facts, w.freshSteps(), h.Reruns)
+	if err != nil {
+		return err
+	}
+	s.Outcome.Hunt = &measured
+	if b.Evidence == nil {
+		b.Evidence = evidence
+		s.rest.evidence = evidence
+	}
+	return nil
+}
+
+// Files returns the repros and summaries of the groups, other than those of the hunt's first failure.
+func (t *Triage) Files() (files []result.File) {
+	for _, b := range t.Bugs {
+		files = append(files, t.files[b]...)
+	}
+	return files
+}
+
+// Repro returns the file name of a group's repro, or "" if it has none.
+func (t *Triage) Repro(b *search.Bug) string {
+	switch {
+	case t.isFirst(b):
+		return "repro.json"
+	case t.files[b] == nil:
+		return ""
+	}
+	return t.files[b][0].Name
+}
+
+// Summary returns the JSON form of the groups. repro returns the path of a group's repro.
+func (t *Triage) Summary(repro func(*search.Bug) string) (groups []GroupSummary) {
+	for _, b := range t.Bugs {
+		groups = append(groups, GroupSummary{
+			Failure:   b.Identity,
+			Message:   b.Example().Message,
+			Needs:     string(b.Needs),
+			Seeds:     b.Seeds(),
+			Evidence:  b.Evidence,
+			RelatedTo: slices.Index(t.Bugs, b.Parent) + 1,
+			Repro:     repro(b),
+		})
+	}
+	return groups
+}

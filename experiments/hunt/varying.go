@@ -1,0 +1,62 @@
+package hunt
+
+import (
+	"context"
+	"slices"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/swarm"
+	"lightcone/internal/search"
+	"lightcone/sim"
+	"lightcone/sim/abstract"
+)
+
+// varying is the system that runs variations of a hunt's runs, to group their failures and to look for one again. It checks a
+// run as the hunt would.
+type varying struct {
+	editing
+	failing sim.Verdict // the least severe verdict that is a failure
+}
+
+// Run implements search.System.
+func (v varying) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
+	p, err := v.plan(t)
+	if err != nil {
+		return &search.Outcome{Untested: true}, nil // the scenario does not allow the edits
+	}
+	o, err := v.execute(p)
+	if err != nil {
+		return nil, err
+	}
+	return v.describe(t, o), nil
+}
+
+func (v varying) describe(t search.Trial, o *scenario.Outcome) *search.Outcome {
+	described := outcomeOf(&detail{Outcome: o}, applicable(o.Verdicts, settingsOf(t)), v.failing)
+	described.Facts = factsOf(t, o)
+	return described
+}
+
+func (v varying) plan(t search.Trial) (*scenario.Plan, error) {
+	s := settingsOf(t)
+	if t.Edited && s.liveness {
+		return skipping{v.runner, s.Scenario}.plan(t)
+	}
+	return planOf(t)
+}
+
+// applicable returns a run's verdicts without those that do not apply to its sampled settings.
+func applicable(verdicts []result.Verdict, s settings) []result.Verdict {
+	return slices.DeleteFunc(slices.Clone(verdicts), func(v result.Verdict) bool {
+		return v.Name == abstract.TrailName ||
+			v.Name == scenario.CheckFaults && s.changesFaults() ||
+			v.Name == scenario.CheckProgress && s.Strain() == swarm.Stalling
+	})
+}
+
+// needsWholeRun reports whether a failure shows only in a run that is not edited, as that of a liveness property does.
+func needsWholeRun(t search.Trial, v result.Verdict) bool {
+	invariant := v.Verdict >= sim.Violation || v.Name == scenario.CheckProgress
+	return !t.Edited && !(invariant && settingsOf(t).Scenario.Editable())
+}

@@ -1,0 +1,20 @@
+// Package origin holds the part of a repro that says how its failure was found.
+package origin
+
+import "lightcone/internal/search"
+
+// Hunt describes the hunt that found a failure, so that a replay can repeat it on changed code.
+type Hunt struct {
+	Set      []string `yaml:"set" json:"set,omitempty" jsonschema_description:"overrides of the hunted scenario"`
+	First    uint64   `yaml:"first" json:"first" jsonschema:"required,minimum=0" jsonschema_description:"the hunt's first seed"`
+	Swarm    bool     `yaml:"swarm" json:"swarm,omitempty" jsonschema_description:"the hunt sampled settings"`
+	Unguided bool     `yaml:"unguided" json:"unguided,omitempty" jsonschema_description:"as the flag of hunt"`
+	Strict   bool     `yaml:"strict" json:"strict,omitempty" jsonschema_description:"as the flag of hunt"`
+
+	Sampled []string `yaml:"sampled" json:"sampled,omitempty" jsonschema_description:"the settings that were sampled for the failing run"`
+	Strain  int      `yaml:"strain" json:"strain,omitempty" jsonschema:"minimum=0,maximum=2" jsonschema_description:"1 if they are too harsh for liveness properties, and 2 if also for progress"`
+
+	Liveness bool `yaml:"liveness" json:"liveness,omitempty" jsonschema_description:"the failure shows only in a run of full length, with its seed's own faults"`
+
+	Recurrence *search.Recurrence `yaml:"recurrence" json:"recurrence" jsonschema:"required" jsonschema_description:"how to recognize the failure, and how often it recurred"`
+}
