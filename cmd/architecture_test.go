@@ -57,7 +57,7 @@ var hostLayers = [][]string{
 	{"internal/host", "internal/host/stack"},
 	{"internal/host/simfs", "internal/host/schedule"},
 	{"internal/host/launch"},
-	{"internal/host/kernel"},
+	{"internal/host/kernel", "internal/host/launch/group"},
 	{"internal/host/patch", "internal/host/guest"},
 	{"internal/host/build"},
 	{"internal/host/minimize", "internal/host/swarm", "internal/host/workload"},

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/maelstrom/internal/lockstep"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/host/build"
+	"lightcone/internal/host/launch/group"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -102,7 +103,7 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 
 // Shutdown kills all nodes and removes their files. The program must exit afterward: runs in flight never return, and
 // new ones do not start.
-func Shutdown() { lockstep.Shutdown() }
+func Shutdown() { group.Shutdown() }
 
 // MessageLog returns an observer that prints each message as it is sent, as it is received, or both.
 func MessageLog(w io.Writer, sent, received bool) sim.Observer {

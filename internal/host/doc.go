@@ -12,7 +12,7 @@
 //	build             compiles code with the patch, identifies the code, and caches the binary
 //	patch, guest      the changes to Go's standard library; the simulator's entry point in a patched binary
 //	kernel            Linux, as a sim.Process for each node
-//	launch            starts real processes
+//	launch            starts real processes; launch/group runs them on the real kernel, for Maelstrom
 //	simfs, schedule   the file system; the order of goroutines
 //	stack, host       stack traces; this package
 //

@@ -41,10 +41,15 @@ type Watchdog struct {
 	TotalCPU time.Duration // for the whole process; 0 means no limit
 	Nodes    int           // that share the process; 0 means 1
 
+	// BlockingSpins counts the time for which the process is not busy toward Spin, and turns off WaitLimit. On the real
+	// kernel, an endless loop may sleep, and so use almost no CPU time.
+	BlockingSpins bool
+
 	started  bool
 	progress int64
 	since    time.Duration // the CPU time when progress last changed
-	waited   time.Duration
+	waited   time.Duration // since progress last changed or the process was last busy
+	blocked  time.Duration // in all, since progress last changed
 }
 
 // idleRatio is the real time per CPU time above which a process counts as waiting. Watching itself takes some CPU time.
@@ -54,16 +59,23 @@ const idleRatio = 200
 // simulation advances.
 func (w *Watchdog) Check(progress int64, u Usage) *Failure {
 	w.waited += WatchInterval
+	if !u.Busy {
+		w.blocked += WatchInterval
+	}
 	if !w.started || progress != w.progress {
 		w.started = true
 		w.progress = progress
 		w.since = u.CPU
 		w.waited = 0
+		w.blocked = 0
 	}
 	if u.Busy {
 		w.waited = 0
 	}
 	used := u.CPU - w.since
+	if w.BlockingSpins {
+		used += w.blocked
+	}
 	memory := MemoryLimit * int64(max(w.Nodes, 1))
 	switch {
 	case u.Memory > memory:

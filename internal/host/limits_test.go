@@ -10,12 +10,13 @@ import (
 func TestWatchdogTellsLoadFromSpinningAndWaiting(t *testing.T) {
 	const watched = 10 * time.Minute
 	for name, c := range map[string]struct {
-		share    float64 // of a processor
-		busy     bool
-		advances bool
-		memory   int64
-		want     string
-		after    time.Duration
+		share         float64 // of a processor
+		busy          bool
+		advances      bool
+		blockingSpins bool
+		memory        int64
+		want          string
+		after         time.Duration
 	}{
 		"works":             {share: 1, advances: true, after: watched},
 		"is starved":        {share: 0.001, busy: true, after: watched},
@@ -23,9 +24,12 @@ func TestWatchdogTellsLoadFromSpinningAndWaiting(t *testing.T) {
 		"spins under load":  {share: 0.1, want: "cannot advance", after: 10 * SpinLimit},
 		"waits":             {share: 0.001, want: "outside the simulation", after: WaitLimit},
 		"grows as it works": {share: 1, advances: true, memory: MemoryLimit + 1, want: "6 GiB"},
+
+		"blocks on the real kernel":     {blockingSpins: true, want: "cannot advance", after: SpinLimit},
+		"is starved on the real kernel": {blockingSpins: true, share: 0.001, busy: true, after: watched},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := Watchdog{Spin: SpinLimit}
+			w := Watchdog{Spin: SpinLimit, BlockingSpins: c.blockingSpins}
 			var elapsed time.Duration
 			var progress int64
 			for ; elapsed < watched; elapsed += WatchInterval {

@@ -1,7 +1,8 @@
-// Package launch starts the real processes that run on the simulated kernel, and says why one has died.
+// Package launch starts the real processes that run the code under test, and says why one has died.
 //
-// [Start] starts every such process. The kernel then talks to a node's process event by event, and [Run] waits for a
-// process that simulates a whole run. The package is compiled into patched binaries, so it does not import os/exec.
+// [Spawn] creates every such process. [Start] prepares one for the simulated kernel, and package group for the real one.
+// The simulated kernel talks to a node's process event by event, and [Run] waits for a process that simulates a whole run.
+// The package is compiled into patched binaries, so it does not import os/exec.
 package launch
 
 import (
@@ -13,6 +14,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 
 	"lightcone/internal/host"
 )
@@ -54,7 +56,7 @@ var defaults = []string{"GOMAXPROCS=1", "GOGC=400"}
 func (c Command) environment() []string {
 	var unique []string
 	seen := map[string]bool{}
-	for _, variable := range slices.Backward(slices.Concat(defaults, c.Env)) {
+	for _, variable := range slices.Backward(c.Env) {
 		name, _, _ := strings.Cut(variable, "=")
 		if !seen[name] {
 			seen[name] = true
@@ -63,6 +65,11 @@ func (c Command) environment() []string {
 	}
 	slices.Reverse(unique)
 	return unique
+}
+
+// Spawn creates a process that has files as its descriptors from 0 on.
+func Spawn(c Command, files []*os.File, attributes *syscall.SysProcAttr) (*os.Process, error) {
+	return os.StartProcess(c.Argv[0], c.Argv, &os.ProcAttr{Dir: c.Dir, Env: c.environment(), Files: files, Sys: attributes})
 }
 
 // Process is a real process. It needs no goroutine, so the host of a simulation can own it.
@@ -89,12 +96,9 @@ func Start(c Command, input []byte, files ...*os.File) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	process, err := os.StartProcess(c.Argv[0], c.Argv, &os.ProcAttr{
-		Dir:   c.Dir,
-		Env:   c.environment(),
-		Files: append([]*os.File{stdin, output, output}, files...),
-		Sys:   Attributes(),
-	})
+	c.Env = slices.Concat(defaults, c.Env)
+	standard := []*os.File{stdin, output, output}
+	process, err := Spawn(c, append(standard, files...), Attributes())
 	if err != nil {
 		output.Close()
 		return nil, err

@@ -20,5 +20,8 @@ func memoryFile(string) (*os.File, error) {
 	return nil, errors.New("the simulated kernel runs only on Linux")
 }
 
+// GroupUsage returns nothing, so a watchdog takes the group to be blocked.
+func GroupUsage(int) host.Usage { return host.Usage{} }
+
 // OwnUsage returns nothing, since the simulated kernel runs only on Linux.
 func OwnUsage() host.Usage { return host.Usage{} }

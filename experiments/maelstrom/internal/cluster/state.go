@@ -13,6 +13,7 @@ import (
 
 	"lightcone/experiments/maelstrom/internal/lockstep"
 	"lightcone/internal/host"
+	"lightcone/internal/host/launch/group"
 	"lightcone/sim"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"
@@ -180,7 +181,7 @@ func (c *State) send(env *sim.Env, m *Message) {
 // workingDir returns a node's own directory, which survives its crashes.
 func (c *State) workingDir(id sim.NodeID) (dir string, err error) {
 	if c.dir == "" {
-		if c.dir, err = lockstep.TempDir(); err != nil {
+		if c.dir, err = group.TempDir(); err != nil {
 			return "", err
 		}
 	}

@@ -1,66 +1,99 @@
 package lockstep
 
 import (
-	"errors"
 	"fmt"
+	"io"
 	"os"
-	"os/exec"
 	"sync"
 	"time"
 
 	"lightcone/internal/host"
+	"lightcone/internal/host/launch"
+	"lightcone/internal/host/launch/group"
 )
 
-// child is an operating-system process with pipes to its standard input and output.
+// child is a group of real processes, with pipes to its standard input, output and error.
 type child struct {
-	cmd     *exec.Cmd
-	in, out *os.File
-	stderr  tail
-	closed  bool
+	group        *group.Group
+	in, out, log *os.File
+	stderr       tail           // of what was read from log
+	copying      sync.WaitGroup // from log to stderr
+	closed       bool
+	state        *os.ProcessState // set by Close
 }
 
 func startChild(argv, env []string, dir string) (*child, error) {
-	stdin, in, err := os.Pipe()
-	if err != nil {
+	c := &child{}
+	if err := c.start(launch.Command{Argv: argv, Env: append(os.Environ(), env...), Dir: dir}); err != nil {
+		c.closePipes()
 		return nil, err
 	}
+	c.copying.Go(func() { _, _ = io.Copy(&c.stderr, c.log) })
+	return c, nil
+}
+
+func (c *child) start(command launch.Command) (err error) {
+	var stdin, stdout, stderr *os.File
+	if stdin, c.in, err = os.Pipe(); err != nil {
+		return err
+	}
 	defer stdin.Close()
-	out, stdout, err := os.Pipe()
-	if err != nil {
-		return nil, errors.Join(err, in.Close())
+	if c.out, stdout, err = os.Pipe(); err != nil {
+		return err
 	}
 	defer stdout.Close()
-	c := &child{cmd: exec.Command(argv[0], argv[1:]...), in: in, out: out}
-	c.cmd.Dir, c.cmd.Env = dir, append(os.Environ(), env...)
-	c.cmd.Stdin, c.cmd.Stdout, c.cmd.Stderr = stdin, stdout, &c.stderr
-	c.cmd.WaitDelay = time.Second // a process that left the group may hold standard error open
-	if err := startGroup(c.cmd); err != nil {
-		return nil, errors.Join(err, in.Close(), out.Close())
+	if c.log, stderr, err = os.Pipe(); err != nil {
+		return err
 	}
-	return c, nil
+	defer stderr.Close()
+	c.group, err = group.Start(command, stdin, stdout, stderr)
+	return err
+}
+
+func (c *child) closePipes() {
+	c.in.Close()
+	c.out.Close()
+	c.log.Close()
 }
 
 // Close implements Node.
 func (c *child) Close() []byte {
 	if !c.closed {
 		c.closed = true
-		killGroup(c.cmd)
-		_ = c.cmd.Wait() // exited reads the status
-		c.in.Close()
-		c.out.Close()
+		c.state = c.group.Close()
+		_ = c.log.SetDeadline(time.Now().Add(time.Second)) // a process that left the group may hold standard error open
+		c.copying.Wait()
+		c.closePipes()
 	}
 	return c.stderr.bytes()
 }
 
+// awaitExit gives the child time to exit, since a process closes its files before its exit status is known.
+func (c *child) awaitExit() {
+	const pause = 20 * time.Millisecond
+	for range host.ExitLimit / pause {
+		time.Sleep(pause)
+		if !c.group.Usage().Busy {
+			return
+		}
+	}
+}
+
 // exited returns the failure of a child that has closed its standard output.
 func (c *child) exited() *host.Failure {
-	time.Sleep(20 * time.Millisecond) // a process closes its files before its exit status is known
+	const notExecutable, notFound = 126, 127 // see group.Start
+	c.awaitExit()
 	c.Close()
-	switch code := c.cmd.ProcessState.ExitCode(); code {
+	switch code := c.state.ExitCode(); code {
 	case 0:
 		return &host.Failure{Symptom: "exited with status 0", Detail: "A node must keep reading standard input until it is closed."}
 	case -1:
-		return &host.Failure{Symptom: fmt.Sprintf("closed its standard output or was killed (%v)", c.cmd.ProcessState)}
+		return &host.Failure{Symptom: fmt.Sprintf("closed its standard output or was killed (%v)", c.state)}
+	case notExecutable, notFound:
+		return &host.Failure{
+			Symptom: fmt.Sprintf("exited with status %d", code),
+			Detail:  "The program, the interpreter in its #! line, or a command that it runs probably cannot be started.",
+		}
 	default:
 		return &host.Failure{Symptom: fmt.Sprintf("exited with status %d", code), Detail: "It probably crashed."}
 	}

@@ -6,12 +6,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"time"
 
-	"lightcone/internal/host"
 	"lightcone/internal/host/build"
 )
 
@@ -30,7 +28,8 @@ func (c command) Start(o Options) (Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &stepped{child: child, reader: bufio.NewReaderSize(child.out, 64<<10), timeout: cmp.Or(o.Timeout, StepTimeout)}, nil
+	pipes := watch(child, cmp.Or(o.Timeout, StepTimeout))
+	return &stepped{child: child, pipes: pipes, reader: bufio.NewReaderSize(pipes, 64<<10)}, nil
 }
 
 // idleMark starts the line that ends a step. JSON cannot contain its first byte, the ASCII record separator.
@@ -40,26 +39,24 @@ const idleMark = "\x1eidle "
 type stepped struct {
 	*child
 	reader  *bufio.Reader
-	timeout time.Duration
+	pipes   *watchedPipes
 	request []byte
 	partial []byte // the start of a line that the node has not finished
 }
 
 func (s *stepped) Step(in Input) (out Output, err error) {
-	deadline := time.Now().Add(s.timeout)
-	if err := errors.Join(s.in.SetWriteDeadline(deadline), s.out.SetReadDeadline(deadline)); err != nil {
-		return out, &host.Failure{Symptom: "cannot be reached: " + err.Error()}
-	}
+	s.pipes.beginStep()
 	s.request = fmt.Appendf(s.request[:0], "step %d %d %d\n", in.Now, in.Wall, len(in.Lines))
 	for _, line := range in.Lines {
 		s.request = append(append(s.request, line...), '\n')
 	}
-	_, _ = s.in.Write(s.request) // if the node has exited or is stuck, reading its output tells which
+	_, _ = s.pipes.Write(s.request) // if the node has exited or is stuck, reading its output tells which
+	lookLater(s.out)
 	for {
 		line, err := readLine(s.reader, s.partial)
 		switch {
-		case errors.Is(err, os.ErrDeadlineExceeded):
-			return out, stuck(s.timeout)
+		case s.pipes.overuse != nil:
+			return out, s.pipes.failure(stuck)
 		case errors.Is(err, errTooLong):
 			return out, lineTooLong(line)
 		case err != nil:

@@ -20,7 +20,8 @@ const (
 	stderrBytes  = 1 << 20 // kept of a node's standard error, from its end
 )
 
-// StepTimeout is the default real time after which a node that has not become idle counts as stuck.
+// StepTimeout is the default real time after which a node that has not become idle counts as stuck. Time that
+// the node spends waiting for a processor does not count.
 const StepTimeout = host.SpinLimit
 
 // Program starts nodes. It is safe for concurrent use.
@@ -77,6 +78,13 @@ func tooManyLines(last []byte) *host.Failure {
 	return &host.Failure{
 		Symptom: fmt.Sprintf("wrote more than %d lines without waiting for anything, the last of them %.200q", MaxLines, last),
 		Detail:  "A loop probably sends or retries without sleeping.",
+	}
+}
+
+func notReading(timeout time.Duration) *host.Failure {
+	return &host.Failure{
+		Symptom: fmt.Sprintf("has not read its standard input for %v", timeout),
+		Detail:  "It is probably in an endless loop, or deadlocked.",
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -63,14 +62,15 @@ func (r realTime) Start(o Options) (Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &running{child: child, timeout: cmp.Or(o.Timeout, StepTimeout), lines: make(chan []byte, MaxLines+1), done: make(chan struct{})}
+	pipes := watch(child, cmp.Or(o.Timeout, StepTimeout))
+	n := &running{child: child, pipes: pipes, lines: make(chan []byte, MaxLines+1), done: make(chan struct{})}
 	go n.read()
 	return n, nil
 }
 
 type running struct {
 	*child
-	timeout time.Duration
+	pipes   *watchedPipes // only for input, since the node may be silent for any time
 	lines   chan []byte   // closed at the end of the output
 	ended   atomic.Bool   // lines is closed
 	failure *host.Failure // valid once lines is closed; nil if the process closed its output
@@ -124,9 +124,10 @@ func (n *running) read() {
 
 func (n *running) Step(in Input) (out Output, err error) {
 	for _, line := range in.Lines {
-		_ = n.in.SetWriteDeadline(time.Now().Add(n.timeout)) // fails only for a closed file, and so does Write
-		if _, err := n.in.Write(append(line[:len(line):len(line)], '\n')); errors.Is(err, os.ErrDeadlineExceeded) {
-			return out, &host.Failure{Symptom: "has not read its standard input for " + n.timeout.String(), Detail: "It is probably in an endless loop, or deadlocked."}
+		n.pipes.beginStep()
+		_, _ = n.pipes.Write(append(slices.Clip(line), '\n')) // if the node has exited, its output ends
+		if n.pipes.overuse != nil {
+			return out, n.pipes.failure(notReading)
 		}
 	}
 	for out.Next = poll; ; {
@@ -146,7 +147,7 @@ func (n *running) Step(in Input) (out Output, err error) {
 	}
 }
 
-func (n *running) Suspend(paused bool) { suspendGroup(n.cmd, paused) }
+func (n *running) Suspend(paused bool) { n.group.Suspend(paused) }
 
 func (n *running) Close() []byte {
 	if !n.closed {
