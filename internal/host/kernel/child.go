@@ -38,6 +38,7 @@ type child struct {
 	ended    bool       // it handles no more events
 	midLine  bool       // its output so far does not end with a newline
 	next     request    // collects what the child must be told
+	reply    reply      // to the last event; other tasks may interrupt its handling, and so have their own
 	sender   *stream    // of the segment in next
 	streams  streamTable
 	touched  touchedStreams
@@ -100,8 +101,9 @@ func (c *child) step() (at sim.Local, set bool) {
 		return 0, false
 	}
 	c.describeEvent()
-	r, err := c.exchange(&c.next)
-	c.next = request{}
+	r := &c.reply
+	err := c.exchange(&c.next, r)
+	c.next.reset()
 	if err != nil {
 		c.fail(err)
 		return 0, false
@@ -164,21 +166,27 @@ func (p *process) sees(n *node) (state nodeState) {
 	return state
 }
 
-// exchange sends a request and returns the reply. It starts the process if necessary.
-func (c *child) exchange(q *request) (*reply, error) {
+// exchange sends a request and reads the reply into r. It starts the process if necessary.
+func (c *child) exchange(q *request, r *reply) error {
 	if c.os == nil {
 		c.p.m.placement.release()
 		var err error
 		if c.os, err = startProcess(c.command, c.p.m.spinLimit()); err != nil {
-			return nil, err
+			return err
 		}
-		hello, err := c.os.exchange(&request{event: event{Task: introduce}})
+		hello, err := c.perform(introduce)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		c.standard = hello.StandardFolder
 	}
-	return c.os.exchange(q)
+	return c.os.exchange(q, r)
+}
+
+// perform has the child do a task that is not an event.
+func (c *child) perform(t task) (*reply, error) {
+	r := new(reply)
+	return r, c.exchange(&request{event: event{Task: t}}, r)
 }
 
 // applyStreams updates the mirrors, and sends the child's packets.
@@ -294,7 +302,7 @@ func (m *Machine) Stacks(id sim.NodeID) (dump, standard string) {
 	}
 	c := p.child
 	if !c.ended {
-		if r, err := c.exchange(&request{event: event{Task: dumpStacks}}); err == nil {
+		if r, err := c.perform(dumpStacks); err == nil {
 			return r.Stacks, c.standard
 		}
 	}
@@ -304,7 +312,7 @@ func (m *Machine) Stacks(id sim.NodeID) (dump, standard string) {
 // finish ends the child, and keeps its last stores to mapped files.
 func (c *child) finish() {
 	if !c.ended {
-		r, err := c.exchange(&request{event: event{Task: closeFiles}})
+		r, err := c.perform(closeFiles)
 		if err != nil {
 			c.fail(err)
 			return

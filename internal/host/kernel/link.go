@@ -22,6 +22,9 @@ type request struct {
 	Resets  []uint64 // streams
 }
 
+// reset empties a request, and keeps the memory of the lists that most events need.
+func (q *request) reset() { *q = request{Peers: q.Peers[:0], Packets: q.Packets[:0]} }
+
 // event is the part of a request that has no pointers.
 type event struct {
 	Task        task
@@ -105,7 +108,13 @@ type reply struct {
 	Packets []packet
 	Windows []Window
 	Log     []byte
+	Changes []simfs.Change
 	rareEffects
+}
+
+// reset empties a reply, and keeps the memory of the lists that most events need.
+func (r *reply) reset() {
+	*r = reply{Streams: r.Streams[:0], Packets: r.Packets[:0], Windows: r.Windows[:0]}
 }
 
 // summary is the part of a reply that has no pointers.
@@ -119,7 +128,6 @@ type summary struct {
 
 // rareEffects are the effects that most events do not have.
 type rareEffects struct {
-	Changes []simfs.Change
 	Notes   []string
 	Told    []any
 	Choices []Choice

@@ -61,15 +61,14 @@ func startProcess(c *Command, spinLimit time.Duration) (*osProcess, error) {
 }
 
 // exchange sends a request and waits for the reply. After an error, postMortem says what has happened.
-func (p *osProcess) exchange(q *request) (*reply, error) {
+func (p *osProcess) exchange(q *request, r *reply) error {
 	if p.events++; p.events%watchEvery == 0 && !p.withinLimits() {
-		return nil, p.overuse
+		return p.overuse
 	}
 	if err := p.wire.sendRequest(q); err != nil {
-		return nil, err
+		return err
 	}
-	r := new(reply)
-	return r, p.wire.receiveReply(r)
+	return p.wire.receiveReply(r)
 }
 
 // Write implements io.Writer.

@@ -55,11 +55,10 @@ func ServeParent(cfg Child) {
 	link := newWire(parentPipes{})
 	up := &parent{streams: streamTable{}, cpu: -1}
 	for {
-		up.request = request{}
 		if err := link.receiveRequest(&up.request); err != nil {
 			panic(err)
 		}
-		up.reply = reply{}
+		up.reply.reset()
 		switch up.request.Task {
 		case handleEvent:
 			if up.request.Start != nil {

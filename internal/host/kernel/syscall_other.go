@@ -27,7 +27,7 @@ func startProcess(*Command, time.Duration) (*osProcess, error) {
 	return nil, errors.New("programs run as nodes only on Linux")
 }
 
-func (*osProcess) exchange(*request) (*reply, error)   { return nil, errors.ErrUnsupported }
+func (*osProcess) exchange(*request, *reply) error     { return errors.ErrUnsupported }
 func (*osProcess) postMortem() (*host.Failure, string) { return nil, "" }
 func (*osProcess) close()                              {}
 

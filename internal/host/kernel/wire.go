@@ -7,10 +7,13 @@ import (
 	"io"
 	"net/netip"
 	"reflect"
+	"slices"
 	"unsafe"
+
+	"lightcone/internal/host/simfs"
 )
 
-// wire carries requests and replies between two processes. What every event needs is copied as it is in memory, which
+// wire carries requests and replies between two processes. What many events need is copied as it is in memory, which
 // has the same layout on amd64 and arm64. Package gob encodes the rest; using it for everything costs a sixth of a run.
 type wire struct {
 	to      io.Writer
@@ -39,11 +42,12 @@ func (w *wire) sendRequest(q *request) error {
 }
 
 func (w *wire) receiveRequest(q *request) error {
+	q.reset()
 	getValue(w, &q.event)
-	q.Nodes = getList[nodeState](w)
-	q.Peers = getList[peerState](w)
-	q.Resets = getList[uint64](w)
-	q.Packets = w.getPackets()
+	q.Nodes = getList[nodeState](w, nil)
+	q.Peers = getList(w, q.Peers)
+	q.Resets = getList[uint64](w, nil)
+	q.Packets = w.getPackets(q.Packets)
 	w.getRare(&q.Start)
 	return w.err
 }
@@ -54,16 +58,19 @@ func (w *wire) sendReply(r *reply) error {
 	putList(w, r.Windows)
 	putList(w, r.Log)
 	w.putPackets(r.Packets)
+	w.putChanges(r.Changes)
 	w.putRare(&r.rareEffects, !reflect.ValueOf(&r.rareEffects).Elem().IsZero())
 	return w.flush()
 }
 
 func (w *wire) receiveReply(r *reply) error {
+	r.reset()
 	getValue(w, &r.summary)
-	r.Streams = getList[ownState](w)
-	r.Windows = getList[Window](w)
-	r.Log = getList[byte](w)
-	r.Packets = w.getPackets()
+	r.Streams = getList(w, r.Streams)
+	r.Windows = getList(w, r.Windows)
+	r.Log = getList[byte](w, nil)
+	r.Packets = w.getPackets(r.Packets)
+	r.Changes = w.getChanges()
 	w.getRare(&r.rareEffects)
 	return w.err
 }
@@ -88,16 +95,71 @@ func (w *wire) putPackets(packets []packet) {
 	}
 }
 
-func (w *wire) getPackets() []packet {
+func (w *wire) getPackets(spare []packet) []packet {
 	var count int
 	getValue(w, &count)
-	packets := make([]packet, count)
+	packets := resize(spare, count)
 	for i := range packets {
 		getValue(w, &packets[i].header)
-		packets[i].Data = getList[byte](w)
+		packets[i].Data = getList[byte](w, nil)
 	}
 	return packets
 }
+
+func (w *wire) putChanges(changes []simfs.Change) {
+	count := len(changes)
+	putValue(w, &count)
+	for i := range changes {
+		c := &changes[i]
+		putValue(w, &c.Kind)
+		putValue(w, &c.Ino)
+		putValue(w, &c.Off)
+		putValue(w, &c.Op)
+		putValue(w, &c.Mode)
+		putValue(w, &c.Time)
+		putList(w, c.Data)
+		w.putSlot(c.From)
+		w.putSlot(c.To)
+		w.putString(c.Label)
+		putValue(w, &c.Length)
+	}
+}
+
+func (w *wire) getChanges() []simfs.Change {
+	var count int
+	getValue(w, &count)
+	changes := make([]simfs.Change, count)
+	for i := range changes {
+		c := &changes[i]
+		getValue(w, &c.Kind)
+		getValue(w, &c.Ino)
+		getValue(w, &c.Off)
+		getValue(w, &c.Op)
+		getValue(w, &c.Mode)
+		getValue(w, &c.Time)
+		c.Data = getList[byte](w, nil)
+		c.From = w.getSlot()
+		c.To = w.getSlot()
+		c.Label = w.getString()
+		getValue(w, &c.Length)
+	}
+	return changes
+}
+
+func (w *wire) putSlot(s simfs.SavedSlot) {
+	putValue(w, &s.Dir)
+	w.putString(s.Name)
+}
+
+func (w *wire) getSlot() (s simfs.SavedSlot) {
+	getValue(w, &s.Dir)
+	s.Name = w.getString()
+	return s
+}
+
+func (w *wire) putString(s string) { putList(w, []byte(s)) }
+
+func (w *wire) getString() string { return string(getList[byte](w, nil)) }
 
 func (w *wire) putRare(value any, present bool) {
 	putValue(w, &present)
@@ -113,6 +175,9 @@ func (w *wire) getRare(into any) {
 		w.err = w.decoder.Decode(into)
 	}
 }
+
+// resize returns a list of count arbitrary values, in the memory of spare if they fit.
+func resize[T any](spare []T, count int) []T { return slices.Grow(spare[:0], count)[:count] }
 
 // In the following functions, T must not contain pointers.
 
@@ -130,13 +195,11 @@ func putList[T any](w *wire, values []T) {
 	w.out.Write(memoryOf(values))
 }
 
-// getList returns nil for an empty list.
-func getList[T any](w *wire) []T {
+// getList reuses the memory of spare. If spare is nil, so is an empty list.
+func getList[T any](w *wire, spare []T) []T {
 	var count int
-	if getValue(w, &count); count == 0 {
-		return nil
-	}
-	values := make([]T, count)
+	getValue(w, &count)
+	values := resize(spare, count)
 	w.read(memoryOf(values))
 	return values
 }

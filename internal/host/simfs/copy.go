@@ -81,7 +81,7 @@ func (s *Snapshot) Copy() *FS {
 	return fs
 }
 
-// Change is something that has happened to a copy, in a form that package gob can encode.
+// Change is something that has happened to a copy. Package kernel sends each field to the original's process.
 type Change struct {
 	Kind changeKind
 	Ino  uint64
