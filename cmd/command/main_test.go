@@ -253,7 +253,7 @@ func TestReplayThatDiffers(t *testing.T) {
 	require.NoError(t, os.WriteFile("r/repro.json", changed, 0o644))
 	code, out, _ := lightcone(t, "replay", "r/repro.json")
 	require.Equal(t, exitNondeterminism, code)
-	require.Regexp(t, `nondeterminism: replay: digest is [0-9a-f]{16}, want [0-9a-f]{16}: the runs diverge at event \d+\n`, out)
+	require.Regexp(t, `nondeterminism: replay: digest is [0-9a-f]{16}, want [0-9a-f]{16}: the runs have diverged by \S+s\n`, out)
 	require.Contains(t, out, "100ms n1 ", "what the recorded run did there")
 
 	code, out, _ = lightcone(t, "replay", "r/repro.json", "--json")

@@ -1,9 +1,7 @@
 package command
 
 import (
-	"bytes"
 	"fmt"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -13,7 +11,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/sim"
-	"lightcone/sim/trace"
 )
 
 // checkReplay is the name of the check that compares a replay's digest with the recorded one.
@@ -21,27 +18,35 @@ const checkReplay = "replay"
 
 func (c *command) replay() *cobra.Command {
 	var asJSON, strict, verbose bool
+	var look inspectFlags
 	cmd := &cobra.Command{
 		Use:   "replay REPRO",
 		Short: "Replay a saved run and verify its digest",
 		Long:  "Replay the run that a repro.json describes. If the replay differs, print the first event that differs and exit with code 3.",
 		Args:  exactly(1, "1: a repro.json written by run, hunt or explore"),
-		RunE: func(_ *cobra.Command, args []string) error {
-			return c.interruptible(func() error { return c.replayFile(args[0], asJSON, strict, verbose) })
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := look.check(cmd, args[0]); err != nil {
+				return err
+			}
+			return c.interruptible(func() error { return c.replayFile(args[0], asJSON, strict, verbose, look) })
 		},
 	}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "print every check and every metric, with its id")
 	cmd.Flags().BoolVar(&strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
+	look.flags(cmd)
 	return cmd
 }
 
-func (c *command) replayFile(name string, asJSON, strict, verbose bool) error {
+func (c *command) replayFile(name string, asJSON, strict, verbose bool, look inspectFlags) error {
 	data, err := document.ReadFile(name, scenario.MaxReproSize)
 	if err != nil {
 		return err
 	}
 	if explore.IsRepro(data) {
+		if look != (inspectFlags{}) {
+			return fmt.Errorf("lightcone: %s is the repro of an exploration, whose files explore writes; leave out --out and --at", name)
+		}
 		return c.replaySteps(name, data, asJSON, strict)
 	}
 	r, err := c.catalog.ReadRepro(name, data)
@@ -58,14 +63,22 @@ func (c *command) replayFile(name string, asJSON, strict, verbose bool) error {
 	if err != nil {
 		return err
 	}
+	if look.at > 0 {
+		return c.inspect(look, r, o)
+	}
+	saved, err := look.save(o) // before the comparison, whose verdict is not about this run
+	if err != nil {
+		return err
+	}
 	c.ifInterrupted(nil)
 	o.Verdicts = append(o.Verdicts, compared(r, o, name))
 	c.finish(o)
 	if asJSON {
-		_, err = c.out.Write(o.Summary(nil).JSON())
+		_, err = c.out.Write(o.Summary(saved).JSON())
 		return err
 	}
 	c.report(runReport{Outcome: o, verbose: verbose})
+	c.printSaved(look, o, name)
 	return nil
 }
 
@@ -87,7 +100,7 @@ func compared(r *scenario.Repro, o *scenario.Outcome, name string) result.Verdic
 	if o.Account.Aborted {
 		return result.Verdict{Name: checkReplay, Verdict: sim.Undecided, Detail: "the run has reached a limit of this machine"}
 	}
-	detail := d.Error() + versions(r)
+	detail := differentRun(d, o) + versions(r)
 	if r.Command != "" && r.Command != o.Plan.Scenario.Catalog().Program() {
 		detail += fmt.Sprintf(" (recorded by %s, whose %s may be a different protocol)", r.Command, o.Plan.Scenario.Protocol)
 	}
@@ -103,29 +116,4 @@ func versions(r *scenario.Repro) string {
 		return ""
 	}
 	return fmt.Sprintf(" (recorded by version %s, this is %s)", r.Version, scenario.Version)
-}
-
-// firstDivergence describes the first event that differs from the trace saved next to the repro. It returns "" if there is
-// none.
-func firstDivergence(name string, o *scenario.Outcome) string {
-	if filepath.Base(name) == minimizedRepro { // the trace in its folder belongs to the original run
-		return ""
-	}
-	data, err := document.ReadFile(filepath.Join(filepath.Dir(name), "trace.jsonl"), trace.DefaultBytes)
-	if err != nil {
-		return ""
-	}
-	recorded, err := trace.Read(bytes.NewReader(data))
-	if err != nil {
-		return ""
-	}
-	again := o.Trace
-	if events := recorded.Whole(); recorded.Header.LeftBefore > 0 && len(events) > 0 {
-		again = o.TraceFrom(events[0].Time)
-	}
-	d := trace.Diverge(recorded, again)
-	if d == nil {
-		return ""
-	}
-	return d.String()
 }

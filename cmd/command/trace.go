@@ -37,11 +37,17 @@ func (c *command) trace() *cobra.Command {
 	var ch choice
 	var d drawing
 	cmd := &cobra.Command{
-		Use:   "trace [SCENARIO]",
+		Use:   "trace [SCENARIO | REPRO]",
 		Short: "Draw the space-time diagram of a run",
-		Long:  "Run a scenario (a file or a built-in name) and print its trace as a space-time diagram, a transcript or a data file.",
+		Long:  "Run a scenario (a file or a built-in name) or a repro, and print its trace as a space-time diagram, a transcript or a data file.",
 		Args:  oneScenario,
-		RunE:  func(_ *cobra.Command, args []string) error { return c.traceScenario(theScenario(args), ch, d) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			run, err := c.openTraced(cmd, theScenario(args), ch)
+			if err != nil {
+				return err
+			}
+			return c.traceRun(run, ch.strict, d)
+		},
 	}
 	ch.flags(cmd)
 	cmd.Flags().StringVar(&d.format, "format", "text", "output format: "+strings.Join(trace.Formats(), ", "))
@@ -57,11 +63,8 @@ func (c *command) trace() *cobra.Command {
 	return cmd
 }
 
-func (c *command) traceScenario(arg string, ch choice, d drawing) error {
-	p, study, err := ch.plan(c.catalog, arg)
-	if err != nil {
-		return err
-	}
+func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
+	p := run.plan
 	if err := d.check(p.Config.Nodes); err != nil {
 		return err
 	}
@@ -69,10 +72,13 @@ func (c *command) traceScenario(arg string, ch choice, d drawing) error {
 		fmt.Fprintf(c.err, "note: %s\n", problem)
 	}
 	watch := c.monitorOne()
-	o, err := p.Execute(scenario.Execution{Study: study, Strict: ch.strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})
+	o, err := p.Execute(scenario.Execution{Study: run.study, Strict: strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})
 	watch.end()
 	if err != nil {
 		return err
+	}
+	if run.repro != nil {
+		c.noteOtherRun(run.repro, o)
 	}
 	if end := o.Result.Now; sim.Time(d.from) > end {
 		return fmt.Errorf("lightcone: --from is %v, want a time within the run, which ends at %v", d.from, end)

@@ -62,10 +62,10 @@ func describeMoment(o *scenario.Outcome, first int) string {
 	var faults []string
 	for k := first; k < len(t.Events) && t.Events[k].Time == t.Events[first].Time; k++ {
 		if kind := t.Events[k].Kind; kind.Fault() && kind != sim.Drop && kind != sim.WriteLost {
-			faults = append(faults, t.Sentence(k))
+			faults = append(faults, t.NamedSentence(k, o.Picture.Names))
 		}
 	}
-	return namingClients(o.Plan.Scenario, cmp.Or(strings.Join(faults, "; "), t.Sentence(first)))
+	return namingClients(o.Plan.Scenario, cmp.Or(strings.Join(faults, "; "), t.NamedSentence(first, o.Picture.Names)))
 }
 
 var nodeID = regexp.MustCompile(`\bn\d+\b`)

@@ -81,7 +81,7 @@ func pastFiles(o *scenario.Outcome) ([]result.File, error) {
 			events = events[more:]
 		}
 		for _, i := range events {
-			fmt.Fprintf(&text, "  %14v  %s\n", t.Events[i].Time, t.Sentence(i))
+			fmt.Fprintf(&text, "  %14v  %s\n", t.Events[i].Time, t.NamedSentence(i, o.Picture.Names))
 		}
 	}
 	fmt.Fprintln(&text, o.Picture.Marks[0].Caption)
@@ -89,10 +89,15 @@ func pastFiles(o *scenario.Outcome) ([]result.File, error) {
 	list(fmt.Sprintf("Causal past (%d of the %d events up to the failure):", len(past), all), past, mostListed)
 
 	last := &t.Events[event]
+	viewer := last.Node.String()
+	if int(last.Node) < len(o.Picture.Names) {
+		viewer = o.Picture.Names[last.Node]
+	}
 	var svg bytes.Buffer
 	err := trace.Write(&svg, t, "svg", trace.Options{
-		Title: fmt.Sprintf("The causal past of the failure: what %v can know", last.Node), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
+		Title: fmt.Sprintf("The causal past of the failure: what %v can know", viewer), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
 		From: t.Events[past[max(0, len(past)-mostDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
+		Names: o.Picture.Names, Logs: o.Picture.Logs,
 	})
 	return []result.File{{Name: "past.txt", Data: []byte(text.String())}, {Name: "past.svg", Data: svg.Bytes()}}, err
 }

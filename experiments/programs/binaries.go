@@ -34,13 +34,15 @@ type binaries struct {
 	nodes []hosted.Node
 	code  []scenario.Code
 	sdks  map[string]build.SDK // by the names in code
+
+	sources map[string]build.Source // by the path of the binary
 }
 
 // build builds all programs, or finds them in the cache.
 func (x *section) build() (*binaries, error) {
 	building.RLock()
 	defer building.RUnlock()
-	b := &binaries{sdks: map[string]build.SDK{}}
+	b := &binaries{sdks: map[string]build.SDK{}, sources: map[string]build.Source{}}
 	for _, n := range x.nodes {
 		if err := b.addNode(n); err != nil {
 			return nil, err
@@ -64,6 +66,7 @@ func (b *binaries) compile(name string, c command) (hosted.Command, error) {
 	if err != nil {
 		return hosted.Command{}, fmt.Errorf("programs: %s: %w", name, err)
 	}
+	b.sources[binary.Path] = c.source
 	code := scenario.Code{Program: name, Hash: binary.Code.Hash, Go: binary.Code.Go}
 	if !slices.Contains(b.code, code) {
 		b.code = append(b.code, code)

@@ -46,6 +46,9 @@ func mentions(v *document.Value, name string) bool {
 	return false
 }
 
+// preparation, as an execution's Reports, sets up a run before its first event.
+type preparation func(*hosted.Run)
+
 // Bind implements scenario.System. It builds the programs on first use.
 func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.World, scenario.Execution) scenario.Books, err error) {
 	built, err := x.build()
@@ -76,6 +79,11 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	p.Instance.Serving = func(sim.View) bool { return true }
 	return func(w *sim.World, how scenario.Execution) scenario.Books {
 		host.Begin(w)
+		if prepare, ok := how.Reports.(preparation); ok {
+			prepare(host)
+		} else if keepsFiles(how) {
+			host.KeepTimeline()
+		}
 		return &run{section: x, host: host, plan: p, edited: edits != nil, how: how, sdks: built.sdks}
 	}, nil
 }

@@ -22,6 +22,12 @@ import (
 	"lightcone/sim/trace"
 )
 
+// TimelineFile is the name of the file that merges the logs of all nodes with the faults and the operations.
+const TimelineFile = "timeline.txt"
+
+// keepsFiles reports whether a person may read the files of a run.
+func keepsFiles(how scenario.Execution) bool { return how.Record && !how.Quick && !how.Lean }
+
 // run drives one run, and turns it into verdicts and files.
 type run struct {
 	*section
@@ -104,6 +110,11 @@ func (r *run) Close(o *scenario.Outcome) error {
 		if len(log) > 0 {
 			o.Files = append(o.Files, result.File{Name: r.nodes[id].name + ".log", Data: log})
 		}
+	}
+	if keepsFiles(r.how) {
+		o.Files = append(o.Files, result.File{Name: TimelineFile, Data: r.result.Timeline.Text()})
+		o.Picture.Logs = r.result.Timeline.ForDiagram()
+		a.Source = r.portable(r.plan.Scenario.Source())
 	}
 	o.Picture.Mapping = trace.Compressed // programs are idle most of the time
 	a.Choices = r.result.Choices.Ranges()

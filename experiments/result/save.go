@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -70,6 +72,23 @@ func Unique(files []File) error {
 	return nil
 }
 
+// Extend adds files to the results of a run, whose last file is their manifest. The new names may have folders.
+func Extend(results, more []File) ([]File, error) {
+	last := len(results) - 1
+	var m Manifest
+	if err := json.Unmarshal(results[last].Data, &m); err != nil {
+		return nil, fmt.Errorf("experiments: %s: %w", results[last].Name, err)
+	}
+	for _, f := range more {
+		if !filepath.IsLocal(f.Name) {
+			return nil, fmt.Errorf("experiments: result file is %q, want a name inside the directory", f.Name)
+		}
+	}
+	files := slices.Concat(results[:last], more)
+	m.Files = Listing(files)
+	return append(files, File{Name: ManifestName, Data: Indented(m)}), nil
+}
+
 // Save writes files to a new directory atomically. It writes them to a temporary directory next to dir, syncs them, and
 // renames that directory. An existing dir is replaced only if it holds nothing but lightcone's results. Otherwise Save
 // returns an error and leaves it unchanged.
@@ -117,18 +136,28 @@ func CanSave(dir string) error {
 	case !info.IsDir():
 		return fmt.Errorf("experiments: output directory %s is a file, want a directory or nothing", dir)
 	}
-	entries, err := os.ReadDir(dir)
+	other, err := otherFile(dir)
 	if err != nil {
 		return fmt.Errorf("experiments: output directory %s cannot be read: %w", dir, err)
 	}
-	ours := writtenTo(dir)
-	for _, e := range entries {
-		if !ours[e.Name()] {
-			return fmt.Errorf("experiments: output directory %s holds another file (%s), want only the files of earlier results, as listed in their %s",
-				dir, e.Name(), ManifestName)
-		}
+	if other != "" {
+		return fmt.Errorf("experiments: output directory %s holds another file (%s), want only the files of earlier results, as listed in their %s",
+			dir, other, ManifestName)
 	}
 	return canMake(dir)
+}
+
+// otherFile returns the name of a file or folder below dir that is not among its results, or "".
+func otherFile(dir string) (other string, err error) {
+	ours := writtenTo(dir)
+	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, err error) error {
+		if name != "." && !ours[name] {
+			other = name
+			return fs.SkipAll
+		}
+		return err
+	})
+	return other, err
 }
 
 // canMake tests whether dir can be created, by creating a temporary directory in its nearest existing ancestor.
@@ -159,7 +188,9 @@ func writtenTo(dir string) map[string]bool {
 	}
 	ours := map[string]bool{ManifestName: true}
 	for _, f := range m.Files {
-		ours[f.Name] = true
+		for name := f.Name; !ours[name]; name = path.Dir(name) { // with its folders
+			ours[name] = true
+		}
 	}
 	return ours
 }
@@ -169,7 +200,11 @@ func writeAll(dir string, files []File) error {
 		return err
 	}
 	for _, f := range files {
-		if err := writeFile(filepath.Join(dir, f.Name), f.Data); err != nil {
+		name := filepath.Join(dir, f.Name)
+		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+			return err
+		}
+		if err := writeFile(name, f.Data); err != nil {
 			return err
 		}
 	}

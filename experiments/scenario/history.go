@@ -72,7 +72,7 @@ func (o *Outcome) historyFiles() ([]result.File, error) {
 	}
 	files := []result.File{{Name: "history.jsonl", Data: b.Bytes()}}
 	for _, w := range o.counterexamples {
-		list, err := WitnessFiles("witness-"+w.check, w.Witness)
+		list, err := WitnessFiles("witness-"+w.check, render.WithHosts(w.Witness, o.Plan.Scenario.Hosts(), o.Plan.namedClients))
 		if err != nil {
 			return nil, err
 		}

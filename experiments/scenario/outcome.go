@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -23,7 +24,8 @@ func (o *Outcome) ResultFiles() ([]result.File, error) { return o.resultFiles(tr
 func (o *Outcome) DataFiles() ([]result.File, error) { return o.resultFiles(false) }
 
 func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
-	files := []result.File{{Name: "scenario.yaml", Data: []byte(o.Plan.Scenario.Source())}, {Name: "repro.json", Data: o.Repro().JSON()}}
+	source := cmp.Or(o.Account.Source, o.Plan.Scenario.Source())
+	files := []result.File{{Name: "scenario.yaml", Data: []byte(source)}, {Name: "repro.json", Data: o.Repro().JSON()}}
 	for _, a := range o.Plan.Scenario.Files() {
 		files = append(files, result.File{Name: a.Name, Data: []byte(a.Text)})
 	}

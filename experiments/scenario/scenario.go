@@ -145,6 +145,7 @@ type Account struct {
 	Slow         bool             // the run failed in a way that takes too long to repeat
 	Aborted      bool             // the real machine ended the run, so another run may get further
 	EventDigest  uint64           // the digest that lightcone 0.4 computed, if that is another; otherwise 0
+	Source       string           // the scenario as a copy in another folder must be written; "" if that is no different
 	Idle         bool             // no client did anything
 	Servers      map[int]string   // where the operations of the history went, by ID, as far as that is known
 	Choices      []search.Choices // the scheduling choices that differ from the default

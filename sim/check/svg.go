@@ -24,7 +24,7 @@ const svgStyle = `
 `
 
 const (
-	svgLeft = 70.0  // x of the first instant
+	svgLeft = 70.0  // the least x of the first instant
 	svgStep = 120.0 // distance between instants
 	svgLane = 44.0  // distance between lanes
 	svgBar  = 22.0  // height of an operation
@@ -54,6 +54,7 @@ type drawing struct {
 	clients []int // the client of each lane
 	lane    []int // the lane of each operation
 	heading []string
+	left    float64 // x of the first instant
 	top     float64
 	width   float64
 }
@@ -76,7 +77,12 @@ func (d *drawing) lanes() {
 		}
 		d.lane, until[lane] = append(d.lane, lane), o.Return
 	}
-	d.width = max(svgLeft+float64(float64(len(d.times))*svgStep)+60, 480)
+	d.left = svgLeft
+	for _, c := range d.clients {
+		const perLetter, margins = 8, 20
+		d.left = max(d.left, float64(len(d.w.client(c))*perLetter+margins))
+	}
+	d.width = max(d.left+float64(float64(len(d.times))*svgStep)+60, 480)
 	if len(d.w.Story) > 0 {
 		d.heading = prose.Wrap(brief(d.w.Story[0]), "", prose.AtMost(int((d.width-32)/svgBold)))
 	}
@@ -103,7 +109,7 @@ func (d *drawing) begin() {
 func (d *drawing) y(lane int) float64 { return d.top + float64(float64(lane)*svgLane) }
 
 func (d *drawing) x(t sim.Time) float64 {
-	return svgLeft + float64((float64(d.times.rank(t))+0.3)*svgStep)
+	return d.left + float64((float64(d.times.rank(t))+0.3)*svgStep)
 }
 
 // grid draws the time grid and the lanes.
@@ -115,8 +121,8 @@ func (d *drawing) grid() {
 	}
 	for lane, c := range d.clients {
 		y := d.y(lane) + svgBar/2
-		d.line("lane", svgLeft, y, d.width-16, y)
-		d.text("name end", svgLeft-12, y+4, clientName(c))
+		d.line("lane", d.left, y, d.width-16, y)
+		d.text("name end", d.left-12, y+4, d.w.client(c))
 	}
 }
 

@@ -17,17 +17,26 @@ type Witness struct {
 	// unused.
 	Labels []string
 	Names  map[int]string // client names, if the history file has them; for example, c0 may be alice
+	Hosts  []string       // by client: the names that the timelines show in place of c0, c1 and so on; may be nil
 
 	literal bool // keys and values are EDN literals, and are shown without further quotes
 }
 
 // who returns the client of operation i, with its name if it has one.
 func (w *Witness) who(i int) string {
-	c := clientName(w.Ops[i].Client)
+	c := w.client(w.Ops[i].Client)
 	if name := w.Names[w.Ops[i].Client]; name != "" {
 		return c + " " + word(name)
 	}
 	return c
+}
+
+// client returns the name of a client.
+func (w *Witness) client(c int) string {
+	if c >= 0 && c < len(w.Hosts) {
+		return w.Hosts[c]
+	}
+	return clientName(c)
 }
 
 func (w *Witness) String() string { return strings.Join(w.Story, "\n") }

@@ -162,6 +162,33 @@ func (d *Divergence) String() string {
 	return b.String()
 }
 
+// Replayed describes how a replay, the second trace, differs from a recorded run, with the names of Options.Names. Unlike
+// String, it shows only what a transcript would, and so goes on to the first events that read differently.
+func (d *Divergence) Replayed(names []string) string {
+	if d.Scenario != "" {
+		return d.String()
+	}
+	line := func(t *Trace, i int) string {
+		if i >= t.extent().last {
+			return fmt.Sprintf("%v the trace ends", t.extent().to)
+		}
+		return fmt.Sprintf("%v %s", t.Events[i].Time, t.NamedSentence(i, names))
+	}
+	i, j := d.Index[0], d.Index[1]
+	for ; line(d.a, i) == line(d.b, j); i, j = i+1, j+1 {
+		if i >= d.a.extent().last {
+			return "the first difference is in a detail of this event: " + line(d.a, d.Index[0])
+		}
+	}
+	var b strings.Builder
+	b.WriteString("the first events that differ:\n")
+	for k := max(i-contextEvents, 0); k < i; k++ {
+		fmt.Fprintf(&b, "  both      %s\n", line(d.a, k))
+	}
+	fmt.Fprintf(&b, "  recorded  %s\n  now       %s\n", line(d.a, i), line(d.b, j))
+	return b.String()
+}
+
 // logLine formats event i as a log line: its time and a description.
 func (t *Trace) logLine(i int) string {
 	return fmt.Sprintf("%v %s", t.Events[i].Time, t.Sentence(i))

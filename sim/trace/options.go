@@ -27,7 +27,8 @@ type Options struct {
 	Full        bool // draw every event, and every label that fits; in SVG, Collapse implies it
 	ClientLanes bool // give each client its own lane, as Full does; by default, clients share one
 
-	Marks []Mark // events to highlight
+	Marks []Mark    // events to highlight
+	Logs  []LogLine // lines to show as notes, in order
 
 	// Names holds the names that diagrams and transcripts show in place of n0, n1 and so on, by node ID. A node that has
 	// no entry, or an empty one, keeps its ID. The texts of messages, notes and marks are shown as they are.
@@ -110,6 +111,11 @@ func (o *Options) validate(t *Trace) error {
 	}
 	if len(o.Names) > t.Header.Nodes {
 		bad("Names has %d entries, want at most %d, one for each node", len(o.Names), t.Header.Nodes)
+	}
+	for n, l := range o.Logs {
+		if l.Node < 0 || int(l.Node) >= t.Header.Nodes {
+			bad("Logs[%d].Node is %d, want a node from 0 to %d", n, l.Node, t.Header.Nodes-1)
+		}
 	}
 	for n, m := range o.Marks {
 		for _, id := range m.Events {

@@ -279,6 +279,9 @@ func (c *classifier) weighOthers() {
 				c.weight[i] = c.weight[cause]
 			}
 		case sim.Note, sim.Persist:
+			if e.Value.Type == logType { // log lines share a type, but each may say something new
+				break
+			}
 			if c.counts[typeName(e)] >= manyOfType && (h < 0 || !c.did[h].role || e.Kind == sim.Persist) {
 				c.weight[i] = steady
 			}

@@ -13,6 +13,9 @@ import (
 // Sentence describes event i without its time, for example "n2 receives ping 4 from n1, sent 10.1ms earlier".
 func (t *Trace) Sentence(i int) string { return narrator{Trace: t}.sentence(i) }
 
+// NamedSentence is like Sentence, with the names of Options.Names.
+func (t *Trace) NamedSentence(i int, names []string) string { return narrator{t, names}.sentence(i) }
+
 // narrator describes the events of a trace, and calls the nodes by their names.
 type narrator struct {
 	*Trace
@@ -49,6 +52,9 @@ func (t narrator) sentence(i int) string {
 	case sim.WriteLost:
 		return t.lostWrite(e)
 	case sim.Note:
+		if e.Value.Type == logType {
+			return fmt.Sprintf("%v logs: %s", t.names.of(e.Node), brief(e.Value.Text))
+		}
 		return fmt.Sprintf("%v notes: %s", t.names.of(e.Node), brief(e.Value.Text))
 	case sim.BadgeSet:
 		return t.becomes(e)

@@ -30,13 +30,13 @@ func Write(w io.Writer, t *Trace, format string, o Options) error {
 	}
 	switch format {
 	case "text":
-		return writeText(w, t, o)
+		return writeText(w, t.withLogs(o.Logs), o)
 	case "transcript":
-		return writeTranscript(w, t, o)
+		return writeTranscript(w, t.withLogs(o.Logs), o)
 	case "svg":
-		return writeSVG(w, t, o)
+		return writeSVG(w, t.withLogs(o.Logs), o)
 	case "html":
-		return writeHTML(w, t, o)
+		return writeHTML(w, t.withLogs(o.Logs), o)
 	case "jsonl":
 		return writeJSONL(w, t)
 	case "shiviz":

@@ -19,6 +19,7 @@ type Source struct {
 	Package       string
 	Tags, LDFlags string
 	Assertions    bool // see Request
+	Debug         bool // see Request
 }
 
 // programs maps a Source to the function that returns its binary.
@@ -40,6 +41,7 @@ func Once(ctx context.Context, s Source, slow func()) (*Binary, error) {
 			Name:       strings.TrimSuffix(name, ".go"),
 			Flags:      Flags(s.Tags, s.LDFlags),
 			Assertions: s.Assertions,
+			Debug:      s.Debug,
 			Slow:       slow,
 		})
 		if err != nil {

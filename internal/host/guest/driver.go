@@ -61,7 +61,11 @@ func Prepare(signal func(sender uintptr, signal uint32) bool, awaitsCollector fu
 	if os.Getenv(kernel.ChildVariable) != "" {
 		return func() {
 			kernel.Patched.Start(0)
-			kernel.ServeParent(kernel.Child{Signal: signal})
+			if recording := os.Getenv(kernel.RecordingVariable); recording != "" {
+				kernel.PlayBack(recording, kernel.Child{Signal: signal})
+			} else {
+				kernel.ServeParent(kernel.Child{Signal: signal})
+			}
 		}
 	}
 	current = newDriver()

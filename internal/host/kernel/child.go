@@ -45,6 +45,9 @@ type child struct {
 	nodes    []nodeState // as the child knows them
 	stacks   string      // at its end, if that was a fatal error or a limit
 	standard string      // its StandardFolder
+
+	output    Output     // of the current event
+	recording *Recording // may be nil
 }
 
 func newChild(p *process) *child {
@@ -101,8 +104,12 @@ func (c *child) step() (at sim.Local, set bool) {
 		return 0, false
 	}
 	c.describeEvent()
+	c.countEvent()
 	r := &c.reply
 	err := c.exchange(&c.next, r)
+	if err == nil {
+		c.record(r)
+	}
 	c.next.reset()
 	if err != nil {
 		c.fail(err)
@@ -262,7 +269,7 @@ func (c *child) applyEffects(r *reply) {
 		p.note(text)
 	}
 	if len(r.Log) > 0 {
-		m.cfg.Log(p.node.id, m.view.Now(), r.Log)
+		c.passLog(r)
 		c.midLine = r.Log[len(r.Log)-1] != '\n'
 	}
 	if r.Exit != nil && c.midLine { // readers of the log examine only whole lines

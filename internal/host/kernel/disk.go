@@ -140,6 +140,12 @@ func (m *Machine) Kill(id sim.NodeID) {
 	}
 }
 
+// KeepsPower reports whether the next crash of a node ends only its process.
+func (m *Machine) KeepsPower(id sim.NodeID) bool {
+	p := m.nodes[id].process
+	return p != nil && p.exited
+}
+
 // PowerFails is the text of the event for a crash of a node whose process had already ended.
 const PowerFails = "power fails"
 

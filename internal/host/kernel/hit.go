@@ -47,11 +47,14 @@ func (m *Machine) rearm(n *node) {
 	}
 }
 
+// HitPrefix starts the report of a hit in a node's log.
+const HitPrefix = "failpoint: "
+
 // applyHit records a hit, and stops the node if the hit asks for that.
 func (p *process) applyHit(h hit) {
 	m, a := p.m, &p.node.armed
 	p.note(h.Text)
-	p.log("failpoint: " + h.Text + h.Stack)
+	p.log(HitPrefix + h.Text + h.Stack)
 	if m.cfg.Hit != nil {
 		m.cfg.Hit(Hit{Failpoints: a.by, At: m.view.Now(), Text: h.Text})
 	}

@@ -36,6 +36,7 @@ type event struct {
 	DiskFull    bool
 	FailSync    bool
 	Arming      arming
+	BreakAfter  int // the bytes of output after which the child stops, or 0; see Breakpoint
 
 	// These are causes of the event.
 	Synced    int // the number of syncs that have completed
@@ -49,7 +50,8 @@ const (
 	handleEvent task = iota
 	introduce        // before the program can fail
 	dumpStacks
-	closeFiles // the parent is about to kill the child
+	closeFiles    // the parent is about to kill the child
+	enterDebugger // only in a Recording
 )
 
 // start describes a child's process.
@@ -136,6 +138,7 @@ type rareEffects struct {
 
 	Exit      *ending
 	Goroutine uint64 // the one that has called os.Exit
+	Writer    uint64 // the goroutine that has reached the breakpoint
 	Failure   *host.Failure
 
 	Stacks         string

@@ -88,6 +88,8 @@ type Config struct {
 	Window func(sim.NodeID, Window)
 	// Hit is told whenever a node hits a failpoint.
 	Hit func(Hit)
+	// Remounted is told when a node that restarts has its files, and has not run yet.
+	Remounted func(sim.NodeID)
 
 	// These apply to the nodes that run in child processes.
 
@@ -138,6 +140,7 @@ type Machine struct {
 	effects     uint64    // a hash of the values of AddToDigest, or 0
 	ended       []uintptr // see Ended
 	after       []func()  // work that waits for the end of the current event
+	inspection
 }
 
 // view is what the kernel sees of the world. It is a sim.View, or in a child process what the parent has passed on.

@@ -35,6 +35,7 @@ type parent struct {
 	traps     int           // in this event
 	busySince time.Duration // the CPU time when watchSpin first looked in this event
 	cpu       int
+	playback  *playback // nil unless the requests come from a Recording
 }
 
 // Child configures [ServeParent].
@@ -53,7 +54,7 @@ type Child struct {
 func ServeParent(cfg Child) {
 	Patched.BecomeChild()
 	link := newWire(parentPipes{})
-	up := &parent{streams: streamTable{}, cpu: -1}
+	up := &parent{streams: streamTable{}, cpu: anyCPU}
 	for {
 		if err := link.receiveRequest(&up.request); err != nil {
 			panic(err)
@@ -337,6 +338,7 @@ func (up *parent) log(text []byte) {
 		up.exceeds(fmt.Sprintf("the process has flooded its log with %d MiB without waiting", host.EventLogLimit>>20))
 	default:
 		up.reply.Log = append(append(up.reply.Log, printed...), text...)
+		up.checkBreakpoint(len(text))
 	}
 }
 

@@ -78,6 +78,9 @@ func (p *process) Init(env *sim.Env) {
 	p.mount(env)
 	if p.incarnation > 0 {
 		p.enters(Restarted)
+		if p.m.cfg.Remounted != nil {
+			p.m.cfg.Remounted(p.node.id)
+		}
 	}
 	if p.node.command != nil {
 		p.child = newChild(p)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lightcone/internal/host"
+	"lightcone/internal/host/kernel"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -28,6 +29,10 @@ type Result struct {
 	Servers   map[int]string  // see Collector
 	Satisfied map[string]bool // see Collector
 	Choices   *Choices
+
+	Timeline  Timeline          // see Run.KeepTimeline
+	Moment    *Moment           // see Run.StopAt; nil if the run has not reached the line
+	Recording *kernel.Recording // see Run.RecordAt; nil if the node had no process
 
 	logs []nodeLog
 }

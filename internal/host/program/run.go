@@ -32,6 +32,10 @@ type Run struct {
 	crashed   []sim.Time   // by node: when it last did
 	restarted []sim.NodeID // since the losses were last collected
 	losses    []Loss
+
+	timeline  timeline
+	moment    *Moment
+	recording *kernel.Recording
 }
 
 // New returns a run whose nodes have not started.
@@ -64,6 +68,7 @@ func (r *Run) Configure(world *sim.Config) {
 		Exited:    r.exited,
 		Listens:   r.startup.listens,
 		Finished:  r.finished,
+		Remounted: r.timeline.remounted,
 		Hit:       func(h kernel.Hit) { r.losses = append(r.losses, Loss{h.Failpoints.Node, h.At, "had a " + h.Text}) },
 	}
 	for _, n := range r.cfg.Nodes {
@@ -75,6 +80,8 @@ func (r *Run) Configure(world *sim.Config) {
 	r.machine = kernel.Prepare(cfg)
 	r.startup.machine = r.machine
 	r.startup.seed = world.Seed
+	// The timeline sees a crash before the kernel does, and so while the process can still be inspected.
+	world.Observers = append(slices.Clip(world.Observers), &r.timeline)
 	r.machine.Configure(world)
 	world.Faults = r.adapted(world.Faults)
 	world.Observers = append(world.Observers, restarts{r})
@@ -135,6 +142,9 @@ func (r *Run) Close() *Result {
 	result.Satisfied = r.reports.Satisfied
 	result.Choices = &r.choices
 	result.logs = r.logs
+	result.Timeline = r.timeline.finish(result.Failure)
+	result.Moment = r.moment
+	result.Recording = r.recording
 	for _, id := range r.unfinished {
 		result.Stacks = append(result.Stacks, formatStack(Goroutines(r.machine, id), MainGoroutine))
 	}
@@ -195,6 +205,7 @@ func (r *Run) exited(node sim.NodeID, reason string, restarts bool) {
 
 func (r *Run) log(node sim.NodeID, now sim.Time, text []byte) {
 	r.logs[node].add(now, WithoutSDK(text))
+	r.timeline.log(node, text)
 	if from, ok := r.machine.Handler(); ok {
 		r.reports.Read(from, text)
 	}

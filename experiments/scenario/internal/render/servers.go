@@ -26,3 +26,15 @@ func Servers(w *check.Witness, servers map[int]string) string {
 	}
 	return "\nServers: " + strings.Join(parts, ", ")
 }
+
+// WithHosts returns a copy of a counterexample that calls its clients by their host names, if they have any. named does the
+// same for a sentence.
+func WithHosts(w *check.Witness, hosts []string, named func(string) string) *check.Witness {
+	renamed := *w
+	renamed.Hosts = hosts
+	renamed.Story = nil
+	for _, sentence := range w.Story {
+		renamed.Story = append(renamed.Story, named(sentence))
+	}
+	return &renamed
+}
