@@ -22,7 +22,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs swarm alarms test long large check lint api relations coverage claims maelstrom study-commands studies tutorial corpus rare-window real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
+.PHONY: help run hunt bugs swarm alarms test long large check lint api fixes relations coverage claims maelstrom study-commands studies tutorial corpus rare-window real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -95,6 +95,9 @@ api: ## check that programs written against each released version still build (n
 	go run ./cmd/moved bin/released/b7dd208c . $(addprefix lightcone/sim/clustertest/,nodebuild programhost testcommand)
 	@cp -r bin/released/8c0da1c/cmd/lightcone bin/released/665d89b/cmd/command bin/_written
 	go build -o /dev/null ./bin/_written/lightcone ./bin/_written/command
+
+fixes: ## check that replay confirms the fixes of ten planted bugs, and rejects thirty other edits
+	go test -count=1 -timeout 0 -v -run RealFixes ./experiments -experiments.fixes
 
 relations: ## check the relations between duration and availability metrics, for every protocol and fault (three CPU minutes)
 	go test -count=1 -timeout 60m -run Relations ./experiments -experiments.relations 1

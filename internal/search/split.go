@@ -121,13 +121,15 @@ func (s *Search) addRest(ctx context.Context, bugs []*Bug, rest []Failure) ([]*B
 // absorb merges into a bug that needs no fault the groups that only seem to need one, and returns the bugs that remain. Such
 // groups always arise, since a run without its faults is another run, which may miss the bug by chance.
 func (s *Search) absorb(ctx context.Context, faultless *Bug, bugs []*Bug) (distinct []*Bug, err error) {
+	var explained []Class // by the distinct bugs so far
 	for _, b := range bugs {
-		matter, err := s.faultsMatter(ctx, b)
+		matter, err := s.faultsMatter(ctx, b, explained)
 		if err != nil {
 			return nil, err
 		}
 		if matter {
 			distinct = append(distinct, b)
+			explained = append(explained, b.Needs)
 		} else {
 			faultless.Failures = append(faultless.Failures, b.Failures...)
 		}
@@ -136,14 +138,15 @@ func (s *Search) absorb(ctx context.Context, faultless *Bug, bugs []*Bug) (disti
 }
 
 // faultsMatter reports whether fresh seeds fail significantly more often with the faults of a bug's runs than without any.
-func (s *Search) faultsMatter(ctx context.Context, b *Bug) (bool, error) {
+// It leaves out the classes that trigger other bugs.
+func (s *Search) faultsMatter(ctx context.Context, b *Bug, leftOut []Class) (bool, error) {
 	const mostPairs, pairsPerFailure = 100, 10
 	const least = 2 // a p-value of 1 %
 	pairs := min(mostPairs, pairsPerFailure*len(b.Failures))
 	trial := func(seed uint64) (Trial, error) {
 		pair := (seed - FirstFreshSeed) / 2
 		f := b.Failures[pair%uint64(len(b.Failures))]
-		t := f.Trial.reseeded(FirstFreshSeed + pair)
+		t := withoutClasses(f.Trial.reseeded(FirstFreshSeed+pair), leftOut...)
 		t.MaxEvents = Room(f.Events)
 		if seed%2 == 0 {
 			t = withoutClasses(t, Classes()...)
