@@ -2,11 +2,13 @@ package command
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/explore"
+	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
@@ -16,104 +18,120 @@ import (
 // checkReplay is the name of the check that compares a replay's digest with the recorded one.
 const checkReplay = "replay"
 
+// replayFlags holds the flags of replay.
+type replayFlags struct {
+	inspectFlags
+	set     []string
+	budget  time.Duration
+	json    bool
+	strict  bool
+	verbose bool
+}
+
 func (c *command) replay() *cobra.Command {
-	var asJSON, strict, verbose bool
-	var look inspectFlags
+	var f replayFlags
 	cmd := &cobra.Command{
 		Use:   "replay REPRO",
-		Short: "Replay a saved run and verify its digest",
-		Long:  "Replay the run that a repro.json describes. If the replay differs, print the first event that differs and exit with code 3.",
-		Args:  exactly(1, "1: a repro.json written by run, hunt or explore"),
+		Short: "Replay a saved run, or confirm that its failure is fixed",
+		Long: `Replay the run that a repro.json describes. If the same build gives another run, print the first event that differs and exit
+with code 3.
+
+If the code, the simulator or a setting has changed, look for the repro's failure in widening steps: the exact run, the seeds
+that failed, fresh seeds with the minimized faults, fresh seeds with the same settings, and the hunt that found it. The exit code
+is then 0 if the failure was not found again, 1 if it still occurs, and 4 if the runs cannot tell.`,
+		Args: exactly(1, "1: a repro.json written by run, hunt or explore"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := look.check(cmd, args[0]); err != nil {
+			if err := f.check(cmd, args[0]); err != nil {
 				return err
 			}
-			return c.interruptible(func() error { return c.replayFile(args[0], asJSON, strict, verbose, look) })
+			if f.budget <= 0 {
+				return usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
+			}
+			return c.interruptible(func() error { return c.replayFile(args[0], f) })
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print the result as JSON")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "print every check and every metric, with its id")
-	cmd.Flags().BoolVar(&strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
-	look.flags(cmd)
+	flags := cmd.Flags()
+	flags.StringArrayVar(&f.set, "set", nil, "override a value of the repro's scenario, to try a fix in the settings (repeatable)")
+	flags.DurationVar(&f.budget, "budget", defaultRecheckBudget, "most real time to spend on looking for the failure after a change")
+	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every check and every metric, with its id")
+	flags.BoolVar(&f.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
+	f.flags(cmd)
 	return cmd
 }
 
-func (c *command) replayFile(name string, asJSON, strict, verbose bool, look inspectFlags) error {
+func (c *command) replayFile(name string, f replayFlags) error {
 	data, err := document.ReadFile(name, scenario.MaxReproSize)
 	if err != nil {
 		return err
 	}
 	if explore.IsRepro(data) {
-		if look != (inspectFlags{}) {
-			return fmt.Errorf("lightcone: %s is the repro of an exploration, whose files explore writes; leave out --out and --at", name)
+		if f.inspectFlags != (inspectFlags{}) || f.set != nil {
+			return fmt.Errorf("lightcone: %s is the repro of an exploration, whose files explore writes; leave out --out, --at and --set", name)
 		}
-		return c.replaySteps(name, data, asJSON, strict)
+		return c.replaySteps(name, data, f.json, f.strict)
 	}
 	r, err := c.catalog.ReadRepro(name, data)
 	if err != nil {
 		return err
 	}
+	hunt.Override(r, f.set...)
 	p, err := r.Plan()
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	watch := c.monitorOne()
-	o, err := p.Execute(scenario.Execution{Study: studies.OrExpecting(r.Study(), p.Scenario), Strict: strict, Record: true, Replay: c.again + " replay " + name, Watch: watch})
+	o, err := p.Execute(scenario.Execution{Study: studies.OrExpecting(r.Study(), p.Scenario), Strict: f.strict, Record: true, Replay: c.again + " replay " + name, Watch: watch})
 	watch.end()
 	if err != nil {
 		return err
 	}
-	if look.at > 0 {
-		return c.inspect(look, r, o)
+	if f.at > 0 {
+		return c.inspect(f.inspectFlags, r, o)
 	}
-	saved, err := look.save(o) // before the comparison, whose verdict is not about this run
+	change := whatChanged(r, p.Scenario, f.set)
+	recheck := hunt.Recheck{Repro: r, Run: o}
+	if o.Repro().Property == r.Property {
+		o.Hunt = r.Hunt
+	}
+	saved, err := f.save(o) // before the comparison, whose verdict is not about this run
 	if err != nil {
 		return err
 	}
+	if change != "" && recheck.Needed() {
+		return c.recheck(rechecking{Recheck: recheck, file: name, change: change, flags: f}, saved)
+	}
 	c.ifInterrupted(nil)
-	o.Verdicts = append(o.Verdicts, compared(r, o, name))
+	o.Verdicts = append(o.Verdicts, compared(r, o, name, change))
 	c.finish(o)
-	if asJSON {
+	if f.json {
 		_, err = c.out.Write(o.Summary(saved).JSON())
 		return err
 	}
-	c.report(runReport{Outcome: o, verbose: verbose})
-	c.printSaved(look, o, name)
+	c.report(runReport{Outcome: o, verbose: f.verbose})
+	c.printSaved(f.inspectFlags, o, name)
 	return nil
 }
 
 // compared returns the verdict on whether a replay matches its repro.
-func compared(r *scenario.Repro, o *scenario.Outcome, name string) result.Verdict {
-	code, _ := o.Plan.Scenario.Code() // the programs have run, so they have been built
-	change := scenario.CodeChange(r.Code, code)
+func compared(r *scenario.Repro, o *scenario.Outcome, name, change string) result.Verdict {
 	d := r.Compare(o)
-	if d == nil && change != "" {
+	if d == nil && change != "" && o.Plan.Scenario.IsExternal() {
 		return result.Verdict{Name: checkReplay, Detail: "the digest matches the recorded one, although " + change}
 	}
 	if d == nil {
 		return result.Verdict{Name: checkReplay, Detail: "the digest matches the recorded one"}
 	}
 	if change != "" {
-		detail := change + ", so this is not the recorded run; hunt again to see whether the failure is gone"
+		detail := change + ", so this is not the recorded run"
 		return result.Verdict{Name: checkReplay, Verdict: sim.Undecided, Detail: detail}
 	}
 	if o.Account.Aborted {
 		return result.Verdict{Name: checkReplay, Verdict: sim.Undecided, Detail: "the run has reached a limit of this machine"}
 	}
-	detail := differentRun(d, o) + versions(r)
-	if r.Command != "" && r.Command != o.Plan.Scenario.Catalog().Program() {
-		detail += fmt.Sprintf(" (recorded by %s, whose %s may be a different protocol)", r.Command, o.Plan.Scenario.Protocol)
-	}
+	detail := differentRun(d, o)
 	if divergence := firstDivergence(name, o); divergence != "" {
 		detail += "\n" + divergence
 	}
 	return result.Verdict{Name: checkReplay, Verdict: sim.Nondeterminism, Detail: detail}
-}
-
-// versions returns a remark if a different version recorded the repro, which may explain why the runs differ.
-func versions(r *scenario.Repro) string {
-	if r.Version == scenario.Version {
-		return ""
-	}
-	return fmt.Sprintf(" (recorded by version %s, this is %s)", r.Version, scenario.Version)
 }

@@ -21,6 +21,13 @@ type Recheck struct {
 	Workers int            // the number of concurrent runs; 0 means one per core
 }
 
+// Needed reports whether the repro has a failure that its run does not simply repeat.
+func (r Recheck) Needed() bool {
+	failed := scenario.FirstFailed(r.Run.Verdicts, sim.Undecided)
+	repeats := r.Repro.Compare(r.Run) == nil && failed.Name == r.Repro.Property
+	return r.Repro.Property != "" && !repeats && r.Run.Account.Unrepeatable == ""
+}
+
 // Execute runs the steps of the recheck. If the context is canceled, the result is that of the runs so far.
 func (r Recheck) Execute(ctx context.Context) (*search.Rechecked, error) {
 	o := r.origin()

@@ -188,11 +188,12 @@ func symptomOf(v result.Verdict) string {
 // outcomeOf describes a run for the search. The verdicts that are at least as severe as from are its symptoms.
 func outcomeOf(d *detail, verdicts []result.Verdict, from sim.Verdict) *search.Outcome {
 	first := scenario.FirstFailed(verdicts, from)
+	isIdle := d.Plan.Scenario.IsExternal() && d.Silent() // the invariants of a protocol need no client
 	o := &search.Outcome{
 		Verdict:  first.Verdict,
 		Symptom:  symptomOf(first),
 		Message:  messageOf(first),
-		Untested: d.Silent() || scenario.FirstFailed(verdicts, sim.Undecided).Name != "",
+		Untested: isIdle || scenario.FirstFailed(verdicts, sim.Undecided).Name != "",
 		Digest:   d.Result.Digest,
 		Events:   d.Result.Events,
 		End:      d.Result.Now,

@@ -2,7 +2,6 @@ package search
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -138,7 +137,19 @@ func (c *Rechecked) missChance(share float64) float64 {
 	return chance
 }
 
-func (r StepResult) tested() int { return r.Now.Runs - r.Untested }
+// tested returns the number of runs that count against the failure.
+func (r StepResult) tested() int {
+	tested := r.Now.Runs - r.Untested
+	if r.missesSituation() {
+		return min(tested, r.Now.Reached)
+	}
+	return tested
+}
+
+// missesSituation reports whether the runs reach the situation less than half as often as before.
+func (r StepResult) missesSituation() bool {
+	return 2*r.Now.Reached*r.Before.Runs < r.Before.Reached*r.Now.Runs
+}
 
 func (c *rechecker) plannedRuns(kind StepKind, last bool) int {
 	before := c.recorded.rate(kind)
@@ -249,7 +260,7 @@ func (c *rechecker) doubt() string {
 		return missing
 	}
 	wide := slices.DeleteFunc(slices.Clone(c.Steps), func(r StepResult) bool { return !r.Now.Step.isWide() })
-	isShort := func(r StepResult) bool { return r.tested() < leastWideRuns }
+	isShort := func(r StepResult) bool { return r.Now.Runs-r.Untested < leastWideRuns }
 	switch {
 	case len(c.recorded.Rates) == 0:
 		return "the repro does not record how often the failure recurred"
@@ -270,17 +281,11 @@ func (r StepResult) isReplaced() bool {
 	return 4*r.newFailures*r.Before.Runs >= r.Before.Failed*r.Now.Runs
 }
 
-// lostSituation says which milestones the runs miss, if they reach the situation less than half as often as before.
+// lostSituation says which milestones the runs miss, if no step reaches the situation as it did. A real fix may keep one step
+// from reaching it, as when a cluster no longer fails over under settings in which that is unsafe.
 func (c *rechecker) lostSituation() string {
-	expected := 0.0
-	reached := 0
-	for _, step := range c.Steps {
-		if step.Before.Reached > 0 {
-			expected += float64(step.Now.Runs*step.Before.Reached) / float64(step.Before.Runs)
-			reached += step.Now.Reached
-		}
-	}
-	if 2*float64(reached) >= expected {
+	stillReaches := func(r StepResult) bool { return r.Before.Reached > 0 && !r.missesSituation() }
+	if !slices.ContainsFunc(c.Steps, StepResult.missesSituation) || slices.ContainsFunc(c.Steps, stillReaches) {
 		return ""
 	}
 	var missed []string
@@ -289,7 +294,7 @@ func (c *rechecker) lostSituation() string {
 			missed = append(missed, strconv.Quote(milestone))
 		}
 	}
-	text := fmt.Sprintf("the runs no longer reach the situation (%d do, instead of about %.0f)", reached, expected)
+	text := "the runs no longer reach the situation"
 	if missed != nil {
 		text += "; most lack " + prose.First(missed, 3)
 	}

@@ -73,7 +73,7 @@ func (c *Rechecked) String() string {
 
 func (r Rate) counts() string {
 	if r.Runs == 0 {
-		return "not run"
+		return "unknown"
 	}
 	return fmt.Sprintf("%d of %d", r.Failed, r.Runs)
 }
@@ -86,6 +86,9 @@ func (r StepResult) remark() string {
 	}
 	if r.Untested > 0 {
 		remarks = append(remarks, fmt.Sprintf("%d failed differently or went unchecked", r.Untested))
+	}
+	if r.missesSituation() {
+		remarks = append(remarks, fmt.Sprintf("only %d reached the situation", r.Now.Reached))
 	}
 	if r.Now.Step == WholeHunt && r.Now.Failed == 0 && r.Now.Runs < r.Before.Runs {
 		remarks = append(remarks, fmt.Sprintf("repeats only %d %% of the hunt", 100*r.Now.Runs/r.Before.Runs))
