@@ -18,17 +18,20 @@ func describeOps(ops History) []string {
 // sentence describes operation i.
 func (w *Witness) sentence(i int) string {
 	if w.Labels != nil {
-		return clientName(w.Ops[i].Client) + " " + w.Labels[i] + ", " + when(&w.Ops[i])
+		return w.client(w.Ops[i].Client) + " " + w.Labels[i] + ", " + when(&w.Ops[i])
 	}
-	return w.Ops[i].sentence()
+	return w.Ops[i].sentenceAbout(w.client(w.Ops[i].Client))
 }
 
 // sentence describes the operation.
-func (o *Operation) sentence() string {
+func (o *Operation) sentence() string { return o.sentenceAbout(clientName(o.Client)) }
+
+// sentenceAbout is like sentence, with a name for the client.
+func (o *Operation) sentenceAbout(client string) string {
 	if o.Client == Beginning {
 		return fmt.Sprintf("%s was %q at the beginning", word(o.Op.Key), o.Op.Value)
 	}
-	s := clientName(o.Client) + " " + o.verb()
+	s := client + " " + o.verb()
 	switch {
 	case o.Outcome == Unknown:
 		return s + fmt.Sprintf(", asked at %v, and got no reply", o.Invoke)

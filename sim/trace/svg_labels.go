@@ -16,6 +16,7 @@ const (
 	forLossyBand
 	forBand
 	forLoss
+	forLog
 	forFirstMessage // the first of its type
 	forStatus
 	forNote

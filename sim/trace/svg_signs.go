@@ -21,6 +21,8 @@ func (p *picture) drawGlyphs() {
 		switch {
 		case e.Kind.Fault():
 			p.labelGlyph(g, forFault, "label faulttext")
+		case e.Kind == sim.Note && e.Value.Type == logType:
+			p.labelLog(g)
 		case e.Kind == sim.Note && g.mark >= 0:
 			p.labelGlyph(g, forFault, "label notetext")
 		case e.Kind == sim.Note:
@@ -68,18 +70,32 @@ func (p *picture) sign(k sim.Kind, at point) {
 	}
 }
 
+// longestGlyphLabel is the number of characters that are shown next to a symbol.
+const longestGlyphLabel = 44
+
 // labelGlyph writes an event's label below or above its symbol, if there is room.
 func (p *picture) labelGlyph(g *glyph, priority int, class string) {
 	if g.label == "" || p.calm && p.event(g.event).Kind == sim.Recovered {
 		return
 	}
 	at := p.at(g.row, g.x)
-	text := spell.Shorten(g.label, 44, ellipsis)
+	text := spell.Shorten(g.label, longestGlyphLabel, ellipsis)
 	w := textWidth(text)
 	p.later(priority, 0, func() {
 		_ = g.row < 0 && p.fit(class, text, point{at.x + 9, at.y + 4}) ||
 			priority == forFault && p.fit(class, text, point{at.x + 7, at.y - 12}) ||
 			p.fit(class, text, point{at.x + 3, at.y + 20}, point{at.x - w, at.y + 20}, point{at.x + 3, at.y - 10}, point{at.x - w, at.y - 10}) ||
 			p.fit(class, text, point{at.x + 3, at.y - 24}, point{at.x - w, at.y - 24}, point{at.x + 3, at.y + 36}, point{at.x - w, at.y + 36})
+	})
+}
+
+// labelLog writes a log line so that it starts at its symbol. Later lines come first, since they are closer to a failure.
+func (p *picture) labelLog(g *glyph) {
+	at := p.at(g.row, g.x)
+	text := spell.Shorten(g.label, longestGlyphLabel, ellipsis)
+	x := min(at.x+3, p.width-textWidth(text)-1)
+	p.later(forLog, float64(g.event), func() {
+		_ = p.fit("label notetext", text, point{x, at.y - 10}, point{x, at.y + 20}) ||
+			p.fit("label notetext", text, point{x, at.y - 24}, point{x, at.y + 36})
 	})
 }

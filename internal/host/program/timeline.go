@@ -155,10 +155,20 @@ func (t *timeline) Observe(e *sim.Event) {
 	case e.Kind == sim.Crashed, e.Kind == sim.Custom && e.Text == kernel.PowerFails:
 		t.goesDown(e.Node, FaultLine, kernel.PowerFails)
 	default:
-		var r trace.Recorder
-		r.Observe(e)
-		t.add(e.Node, FaultLine, r.Trace().NamedSentence(0, t.names))
+		t.add(e.Node, FaultLine, t.describeFault(e))
 	}
+}
+
+// describeFault puts a fault into the words of a transcript, without the subject that the line has in its own column.
+func (t *timeline) describeFault(e *sim.Event) string {
+	var r trace.Recorder
+	r.Observe(e)
+	sentence := r.Trace().NamedSentence(0, t.names)
+	subject, rest, _ := strings.Cut(sentence, " ")
+	if e.Node != sim.Nobody && strings.TrimSuffix(subject, ":") == t.names[e.Node] {
+		return rest
+	}
+	return sentence
 }
 
 func (t *timeline) goesDown(node sim.NodeID, kind LineKind, text string) {

@@ -53,16 +53,17 @@ func (t Timeline) Excerpt(first, last int) (text []byte) {
 // mostDrawn is the number of one event's lines that a diagram shows. A server that starts may log hundreds.
 const mostDrawn = 4
 
-// ForDiagram returns the lines that the programs have written.
+// ForDiagram returns the log lines, without the reports. A diagram already marks the operations that matter.
 func (t Timeline) ForDiagram() (logs []trace.LogLine) {
 	drawn := map[uint64]int{} // by event
 	for i, l := range t.Lines {
 		o := l.output
-		if o.Event == 0 || drawn[o.Event] == mostDrawn || meantAsReport.MatchString(l.Text) {
+		if l.Kind != LogLine || drawn[o.Event] == mostDrawn || meantAsReport.MatchString(l.Text) {
 			continue
 		}
 		drawn[o.Event]++
-		text := fmt.Sprintf("L%d %s", i+1, messageOf(l.Text))
+		words := strings.Fields(messageOf(l.Text))
+		text := fmt.Sprintf("L%d %s", i+1, strings.Join(words, " "))
 		logs = append(logs, trace.LogLine{After: o.Record, Time: l.At, Node: l.Node, Local: o.Local, Wall: o.Wall, Text: text})
 	}
 	return logs
