@@ -69,7 +69,7 @@ func compacting(careless bool) func(*cluster) {
 
 func TestHuntCutsThePowerBetweenTwoRareCalls(t *testing.T) {
 	t.Run("careless", func(t *testing.T) {
-		seeds := 120
+		seeds := 500 // about one in a hundred fails
 		if *chaos {
 			seeds = 1500
 		}
