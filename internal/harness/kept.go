@@ -13,13 +13,14 @@ import (
 	"strings"
 
 	"lightcone/internal/quote"
+	"lightcone/internal/search"
 	"lightcone/sim"
 )
 
 // The file formats of a kept case. The first is written whenever it is enough.
 const (
 	keptFormat  = "lightcone kept 1"
-	reproFormat = "lightcone kept 2" // adds Call, Digest, Run, Kernel, Version and Code
+	reproFormat = "lightcone kept 2" // adds Call, Digest, Run, Kernel, Version, Code, Recurrence and Hunt
 )
 
 // Kept is a saved failure that is replayed before any seed. It stores the faults themselves, because the seed may
@@ -38,6 +39,18 @@ type Kept struct {
 
 	Version string          `json:"version,omitzero"` // of lightcone
 	Code    json.RawMessage `json:"code,omitzero"`    // what clustertest had built
+
+	Recurrence *search.Recurrence `json:"recurrence,omitzero"` // nil if it was not recorded
+	Hunt       Hunt               `json:"hunt,omitzero"`
+}
+
+// Hunt holds what clustertest needs, besides the run, to look for a failure again.
+type Hunt struct {
+	Varied bool `json:"varied,omitzero"` // the seeds were those of -sim.hunt
+	// Until is when the failure cut the run short, or 0. The saved faults lack the repairs that were due after that.
+	Until sim.Time `json:"until,omitzero"`
+	// LastFault is the time up to which the test is known to allow faults. If it is 0, the faults are not stretched.
+	LastFault sim.Time `json:"last-fault,omitzero"`
 }
 
 // Fault is an action and its time, in a form that can be stored.
@@ -174,10 +187,12 @@ func (k Kept) Keep() (string, error) {
 	}
 }
 
-// sameCase reports whether two cases differ at most in the code that they were found with.
+// sameCase reports whether two cases differ at most in the code and the search that they were found with.
 func (k Kept) sameCase(other Kept) bool {
 	other.Version = k.Version
 	other.Code = k.Code
+	other.Recurrence = k.Recurrence
+	other.Hunt = k.Hunt
 	a, _ := k.encode() // each has been encoded or decoded before
 	b, _ := other.encode()
 	return bytes.Equal(a, b)
@@ -198,7 +213,7 @@ func createFile(name string, data []byte) error {
 
 func (k Kept) encode() ([]byte, error) {
 	k.Format = keptFormat
-	if k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 {
+	if k.Call != 0 || k.Digest != "" || k.Run != nil || k.Kernel != 0 || k.Recurrence != nil {
 		k.Format = reproFormat
 	}
 	data, err := json.MarshalIndent(k, "", "  ")
@@ -247,7 +262,14 @@ func ReadKeptHeader(name string) (k Kept, err error) {
 	if k.Format == keptFormat && k.Faults == nil {
 		k.Faults = []Fault{}
 	}
-	return k, requireFields(data)
+	errs := []error{requireFields(data)}
+	if k.Recurrence != nil {
+		errs = append(errs, k.Recurrence.Validate())
+	}
+	if k.Hunt.Until < 0 || k.Hunt.LastFault < 0 {
+		errs = append(errs, errors.New("hunt has a negative until or last-fault, want 0 or more"))
+	}
+	return k, errors.Join(errs...)
 }
 
 // requireFields reports the fields that a kept case lacks. Their zero values would replay another run, or none.

@@ -162,7 +162,6 @@ func TestTallyDoesNotDependOnHowSeedsAreSplit(t *testing.T) {
 		var sum Tally
 		for seed := first; seed <= last; seed++ {
 			o := &Outcome{Digest: seed * seed, Events: seed, Symptom: []string{"", "lost", "stale"}[seed%3]}
-			o.Faults = crashes(int(seed+3) % 7).Faults
 			sum.Add(seed, o, map[string]bool{"late": seed == 50, "never": false})
 		}
 		return &sum
@@ -175,7 +174,7 @@ func TestTallyDoesNotDependOnHowSeedsAreSplit(t *testing.T) {
 	}
 	require.Equal(t, 40, whole.Failed())
 	require.Equal(t, []string{"never"}, whole.NotReached())
-	require.Equal(t, uint64(4), whole.Groups[0].Simplest, "the first seed without faults that loses data")
+	require.Len(t, whole.Groups[0].Seeds, 20)
 }
 
 func TestTheCriticalEventIsTheOneThatDecidesTheFailure(t *testing.T) {

@@ -25,14 +25,11 @@ type Tally struct {
 type Group struct {
 	Symptom string
 	Count   int
-	Seeds   []uint64 // the first few
-
-	// Simplest is the first of the seeds with the fewest faults, which is the best one to minimize.
-	Simplest uint64
-	Faults   int
+	Seeds   []uint64 // in order; a Tally has all of them
+	Verdict sim.Verdict
 }
 
-// listedSeeds is the number of seeds that a group remembers.
+// listedSeeds is the number of seeds that are shown for a group.
 const listedSeeds = 12
 
 // digestFactor chains the digests of runs.
@@ -42,7 +39,7 @@ const digestFactor = 0x9e3779b97f4a7c15
 func (t *Tally) Add(seed uint64, o *Outcome, reached map[string]bool) {
 	one := Tally{Runs: 1, Events: o.Events, Virtual: o.End, Digest: o.Digest, Reached: reached}
 	if o.Symptom != "" {
-		one.Groups = []*Group{{Symptom: o.Symptom, Count: 1, Seeds: []uint64{seed}, Simplest: seed, Faults: SizeOf(o).Faults}}
+		one.Groups = []*Group{{Symptom: o.Symptom, Count: 1, Seeds: []uint64{seed}, Verdict: o.Verdict}}
 	}
 	t.Append(&one)
 }
@@ -70,11 +67,7 @@ func (t *Tally) Append(next *Tally) {
 		}
 		own := t.Groups[i]
 		own.Count += g.Count
-		own.Seeds = append(own.Seeds, g.Seeds[:min(len(g.Seeds), listedSeeds-len(own.Seeds))]...)
-		if g.Faults < own.Faults {
-			own.Simplest = g.Simplest
-			own.Faults = g.Faults
-		}
+		own.Seeds = append(own.Seeds, g.Seeds...)
 	}
 }
 
@@ -108,8 +101,9 @@ func (t *Tally) Failures() string {
 }
 
 func (g *Group) seeds() string {
-	text := strings.Trim(fmt.Sprint(g.Seeds), "[]")
-	if g.Count > len(g.Seeds) {
+	listed := g.Seeds[:min(len(g.Seeds), listedSeeds)]
+	text := strings.Trim(fmt.Sprint(listed), "[]")
+	if g.Count > len(listed) {
 		text += " ..."
 	}
 	return text

@@ -56,9 +56,9 @@ func (l timeLimit) usable(failures int, slowest time.Duration) time.Duration {
 }
 
 // searchLeft returns how much longer a hunt may search. Once it has a failure, a quarter of its time is for minimizing.
-func (l timeLimit) searchLeft(h *hunted) time.Duration {
-	usable := l.usable(len(h.Groups), h.slowest)
-	if len(h.Groups) > 0 {
+func (l timeLimit) searchLeft(failures int, slowest time.Duration) time.Duration {
+	usable := l.usable(failures, slowest)
+	if failures > 0 {
 		usable -= usable / 4
 	}
 	return usable - time.Since(l.start)

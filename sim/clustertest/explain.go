@@ -23,9 +23,10 @@ type logs struct {
 }
 
 type logLine struct {
-	time sim.Time
-	node sim.NodeID
-	text []byte // ends with a newline once the line is complete
+	time   sim.Time
+	node   sim.NodeID
+	text   []byte // ends with a newline once the line is complete
+	remark bool   // the simulator has written it
 }
 
 const (
@@ -47,7 +48,7 @@ func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 		if n := len(l.lines) - 1; n >= 0 && l.lines[n].node == node && !bytes.HasSuffix(l.lines[n].text, []byte("\n")) {
 			l.lines[n].text = append(l.lines[n].text, line...)
 		} else {
-			l.lines = append(l.lines, logLine{now, node, slices.Clip(line)})
+			l.lines = append(l.lines, logLine{time: now, node: node, text: slices.Clip(line)})
 		}
 		if s.job.Verbose && bytes.HasSuffix(line, []byte("\n")) {
 			s.send(message{Event: s.formatLog(l.lines[len(l.lines)-1])})
@@ -60,7 +61,7 @@ func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 
 // logAt adds a line about an earlier time to the log, ahead of the other nodes' reactions at that time.
 func (s *simulation) logAt(at sim.Time, node sim.NodeID, text string) {
-	l, line := &s.logs, logLine{at, node, []byte(text + "\n")}
+	l, line := &s.logs, logLine{time: at, node: node, text: []byte(text + "\n"), remark: true}
 	i := len(l.lines)
 	for i > 0 && (l.lines[i-1].time > at || l.lines[i-1].time == at && l.lines[i-1].node != node) {
 		i--
@@ -108,6 +109,7 @@ func (s *simulation) endOfLog() (lines []string) {
 func (s *simulation) explain(o *outcome) {
 	all := s.goroutines()
 	o.Stacks = s.stacksThatMatter(all)
+	o.Sightings = s.sightings()
 	o.Log = s.endOfLog()
 	if s.job.Files == "" {
 		return

@@ -336,7 +336,7 @@ func TestReproThatPassesSaysThatItsRunHasChanged(t *testing.T) {
 	require.NoError(t, repro.Write(file))
 	setFlag(t, "sim.repro", file)
 	output := printed(t, func() { passes(t, 1, fixed) })
-	require.Regexp(t, `no longer fails\n +the run differs from the saved one.*\n`+searchAgain, output)
+	require.Regexp(t, `undecided: .*does not record(.*\n)+ +the run differs from the saved one.*\n`+searchAgain, output)
 }
 
 func TestPackageVariablesAreASuspectOnlyAfterARestart(t *testing.T) {

@@ -21,6 +21,8 @@ type tap struct {
 	next  int // the number of the next action
 	step  int // the distance between the numbers of one fault's actions
 
+	fresh *sim.Rand // the stream of job.FaultSeed, or nil
+
 	// These are set if the fault is sampled anew for a branch of the run.
 	resampled *sim.Rand
 	injected  []sim.Action
@@ -34,10 +36,14 @@ func (s *simulation) tapFaults(stored sim.Schedule) []sim.Fault {
 	}
 	var tapped []sim.Fault
 	for i, f := range faults {
-		if s.job.Swarm {
+		if s.job.mixes() {
 			f = denser(f, s.job.Seed)
 		}
-		tapped = append(tapped, &tap{fault: cloned(f), s: s, next: i, step: len(faults)})
+		t := &tap{fault: cloned(f), s: s, next: i, step: len(faults)}
+		if s.job.FaultSeed != 0 {
+			t.fresh = new(sim.FaultRand(s.job.FaultSeed, i))
+		}
+		tapped = append(tapped, t)
 	}
 	if b := s.job.Resample; b != nil {
 		for i, f := range s.cluster.Faults {
@@ -73,7 +79,7 @@ func (a reseed) Apply(c *sim.Control) {
 }
 
 func (t *tap) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim.Action, bool) {
-	r = cmp.Or(t.resampled, r)
+	r = cmp.Or(t.resampled, t.fresh, r)
 	at, action, ok := t.fault.Next(now, v, r)
 	a := tapped{Action: action, tap: t, number: t.next, until: sim.Never}
 	t.next += t.step

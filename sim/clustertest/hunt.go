@@ -20,6 +20,7 @@ import (
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/swarm"
 	"lightcone/internal/huntshard"
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
@@ -61,9 +62,11 @@ type hunted struct {
 	Limits  []string         `json:",omitzero"` // the symptoms of the failures that depend on the machine
 
 	slowest time.Duration // the real time of the slowest run that failed
+	first   uint64        // seed
+	triaged bool          // suite.triage gets each run, which it cannot if other processes have made some
 }
 
-// hunt searches for failures for some time, and reports one of each symptom.
+// hunt searches for failures for some time, and reports one of each group.
 func (s *suite) hunt(budget time.Duration) error {
 	s.t.Helper()
 	seeds := search.Seeds{First: 1, Last: math.MaxUint64}
@@ -88,6 +91,8 @@ func (s *suite) hunt(budget time.Duration) error {
 	}
 	file := filepath.Join(folder, fmt.Sprintf("seeds-%d-%d.json", seeds.First, seeds.Last))
 	h := s.resume(file)
+	h.first = seeds.First
+	h.triaged = h.Runs == 0
 	began := time.Now().Add(-h.Spent)
 	save := func() error {
 		h.Spent = time.Since(began)
@@ -96,18 +101,19 @@ func (s *suite) hunt(budget time.Duration) error {
 	}
 	seeds.Skip = h.Runs
 	seeds.More = func() bool { return time.Since(began) < budget }
-	shown, groups := time.Now(), len(h.Groups)
+	shown := time.Now()
+	announced := map[string]bool{}
 	limit := newTimeLimit(s.t)
 	searching, stopSearching := context.WithCancel(ctx)
 	defer stopSearching()
-	cutoff := time.AfterFunc(limit.searchLeft(h), stopSearching)
+	cutoff := time.AfterFunc(limit.searchLeft(s.toReport(h), h.slowest), stopSearching)
 	defer cutoff.Stop()
-	err = s.tally(searching, seeds, h, func() {
-		cutoff.Reset(limit.searchLeft(h))
-		for _, g := range h.Groups[groups:] {
-			s.progress("seed %d failed: %s", g.Seeds[0], g.Symptom)
+	err = s.tally(searching, seeds, h, func(o *search.Outcome, isNew bool) {
+		cutoff.Reset(limit.searchLeft(s.toReport(h), h.slowest))
+		if isNew && !announced[o.Symptom] {
+			announced[o.Symptom] = true
+			s.progress("seed %d failed: %s", outcomeOf(o).Seed, o.Symptom)
 		}
-		groups = len(h.Groups)
 		if time.Since(shown) >= progressEvery {
 			shown = time.Now()
 			s.progress("%v of %v: %d runs, %d failed", time.Since(began).Round(time.Second), budget, h.Runs, h.Failed())
@@ -119,7 +125,7 @@ func (s *suite) hunt(budget time.Duration) error {
 	}
 	seedsLeft := !h.Stopped && h.Runs <= seeds.Last-seeds.First
 	searchCut := searching.Err() != nil && seedsLeft && h.Spent < budget
-	minimizing, stopMinimizing := limit.minimizing(ctx, len(h.Groups), h.slowest)
+	minimizing, stopMinimizing := limit.minimizing(ctx, s.toReport(h), h.slowest)
 	defer stopMinimizing()
 	var report error
 	switch {
@@ -132,7 +138,7 @@ func (s *suite) hunt(budget time.Duration) error {
 		interrupted.Store(true)
 		return errors.Join(report, fmt.Errorf("the hunt was interrupted after %d runs; run the same command to resume it", h.Runs))
 	}
-	if len(h.Groups) > 0 && minimizing.Err() != nil {
+	if s.triage.Failed() > 0 && minimizing.Err() != nil {
 		report = errors.Join(report, errMinimizingCut)
 	}
 	if searchCut || h.Runs == 0 {
@@ -140,6 +146,14 @@ func (s *suite) hunt(budget time.Duration) error {
 			"add -timeout 0, or run the same command to resume it", h.Runs))
 	}
 	return errors.Join(report, os.RemoveAll(file)) // a hunt that ran at the same time may have removed the file
+}
+
+// toReport estimates the number of failures that a hunt will report.
+func (s *suite) toReport(h *hunted) int {
+	if h.triaged {
+		return s.triage.Identities()
+	}
+	return len(h.Groups)
 }
 
 // resume returns the state that an interrupted hunt of the same code has saved in a file, or else that of a new hunt.
@@ -186,8 +200,9 @@ func replaceFile(name string, v any) error {
 	return os.Rename(temp, name)
 }
 
-// tally runs seeds of a hunt and adds them to h. It calls progress after each.
-func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progress func()) error {
+// tally runs seeds of a hunt and adds them to h. After each, it tells progress whether the run has a failure that is
+// not known.
+func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progress func(o *search.Outcome, isNew bool)) error {
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(huntJob(seed)), nil }
 	for tried := range s.search().Seeds(ctx, seeds) {
 		if tried.Err != nil {
@@ -199,11 +214,19 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		}
 		if tried.Mismatch != nil {
 			tried.Outcome.Symptom = sim.Nondeterminism.String()
+			tried.Outcome.Verdict = sim.Nondeterminism
 			if h.Differ == nil {
 				h.Differ = tried.Mismatch
 			}
 			if s.shard != nil {
 				s.progress("seed %d failed: %s", tried.Seed, tried.Outcome.Symptom)
+			}
+		}
+		isNew := tried.Outcome.Symptom != ""
+		if h.triaged && tried.Mismatch == nil {
+			var err error
+			if isNew, err = s.triage.Add(ctx, tried.Run); err != nil {
+				return err
 			}
 		}
 		h.Add(tried.Seed, tried.Outcome, o.Reached)
@@ -217,7 +240,7 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 			h.Limits = append(h.Limits, o.symptom())
 		}
 		h.Stopped = o.Failure != nil && (o.Failure.Kind == host.Invalid || o.Failure.Kind == host.Unsupported)
-		progress()
+		progress(tried.Outcome, isNew)
 		if h.Stopped {
 			break
 		}
@@ -231,56 +254,75 @@ const passedLater = "another run of the seed passed, so the machine was short of
 // conclude minimizes one failure of each group, and returns the worst verdict and the reports.
 func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
 	s.t.Helper()
-	if len(h.Groups) == 0 {
-		if ctx.Err() != nil {
-			return sim.Undecided, nil
-		}
-		if err := s.passed(&h.Tally, ""); err != nil {
-			return sim.Violation, err // in a Go test, a property that was not reached is a failure
-		}
-		return sim.Pass, nil
+	if len(h.Groups) == 0 && ctx.Err() != nil {
+		return sim.Undecided, nil
 	}
-	var worst sim.Verdict
-	var reports []error
-	for _, g := range h.Groups {
-		if g.Symptom == sim.Nondeterminism.String() {
-			reports = append(reports, nondeterministic(h.Differ))
-			continue
+	if len(h.Groups) > 0 && !h.triaged {
+		trial := func(seed uint64) search.Trial { return trialOf(huntJob(seed)) }
+		if err := s.triage.Rerun(ctx, &h.Tally, h.first, trial, h.Limits); err != nil {
+			return sim.Undecided, err
 		}
-		j := huntJob(g.Simplest)
-		o := s.launch(context.WithoutCancel(ctx), j)
-		if o.Failure == nil && slices.Contains(h.Limits, g.Symptom) {
-			worst = max(worst, sim.Undecided)
-			reports = append(reports, fmt.Errorf("seed %d: %v%s", j.Seed, sim.Undecided, indent(g.Symptom+"\n"+passedLater)))
-			continue
-		}
-		if o.Failure == nil {
-			earlier := &outcome{Failure: &host.Failure{Symptom: g.Symptom}} // it may have run on another machine
-			reports = append(reports, nondeterministic(s.locate(ctx, j, earlier, o)))
-			continue
-		}
-		worst = max(worst, o.Failure.Verdict)
-		reports = append(reports, s.report(ctx, j, o, thoroughly))
 	}
-	if failures := h.Failures(); failures != "" {
-		reports = append(reports, errors.New(failures))
+	s.showKnown()
+	verdict, report := s.reportBugs(ctx, h)
+	if h.Differ != nil {
+		return sim.Nondeterminism, errors.Join(nondeterministic(h.Differ), report)
 	}
-	report := errors.Join(reports...)
+	if report != nil {
+		return verdict, report
+	}
+	if err := s.passed(&h.Tally, ""); err != nil {
+		return sim.Violation, err // in a Go test, a property that was not reached is a failure
+	}
+	return sim.Pass, nil
+}
+
+// reportBugs groups the failures of a hunt that are not known, and reports each group. It returns nil if there are none.
+func (s *suite) reportBugs(ctx context.Context, h *hunted) (worst sim.Verdict, report error) {
+	bugs, err := s.triage.Bugs(ctx)
+	if err != nil || len(bugs) == 0 {
+		return sim.Undecided, err
+	}
+	repros := map[*search.Bug]string{}
+	for _, b := range bugs {
+		f := &finding{job: huntJob(harness.Simplest(b).Seed), evidence: b.Evidence, hunt: harness.Hunt{Varied: true}}
+		f.recurrence = s.triage.Recurrence(b, bugs, h.Runs)
+		verdict, summary := s.reportBug(ctx, h, f)
+		worst = max(worst, verdict)
+		report = errors.Join(report, summary)
+		repros[b] = f.repro
+	}
 	if errors.Is(report, errNondeterminism) {
 		worst = sim.Nondeterminism
 	}
-	return worst, report
+	repro := func(b *search.Bug) string { return repros[b] }
+	return worst, errors.New(s.triage.Conclude(bugs, h.Runs, repro, report.Error()))
 }
 
-// passed logs the totals of runs that all passed. It returns an error for each Sometimes property that none reached.
+// reportBug runs the job of a hunt's finding again, and reports it.
+func (s *suite) reportBug(ctx context.Context, h *hunted, f *finding) (sim.Verdict, error) {
+	identity := f.recurrence.Failure
+	o := s.launch(context.WithoutCancel(ctx), f.job)
+	if o.Failure != nil {
+		f.outcome = o
+		return o.Failure.Verdict, s.report(ctx, f, thoroughly)
+	}
+	if slices.ContainsFunc(h.Limits, func(symptom string) bool { return search.Identity(symptom) == identity }) {
+		return sim.Undecided, fmt.Errorf("seed %d: %v%s", o.Seed, sim.Undecided, indent(identity+"\n"+passedLater))
+	}
+	earlier := &outcome{Failure: &host.Failure{Symptom: identity}} // it may have run on another machine
+	return sim.Nondeterminism, nondeterministic(s.locate(ctx, f.job, earlier, o))
+}
+
+// passed logs the totals of runs without a new failure. It returns an error for each Sometimes property that none reached.
 func (s *suite) passed(t *search.Tally, cost string) error {
 	s.t.Helper()
-	seeds := fmt.Sprintf("%d seeds", t.Runs)
-	if t.Runs == 1 {
-		seeds = "1 seed"
+	seeds := prose.Count(t.Runs-uint64(t.Failed()), "seed") + " passed"
+	if t.Failed() > 0 {
+		seeds += fmt.Sprintf(", and %d had known failures", t.Failed())
 	}
 	virtual := time.Duration(t.Virtual).Round(time.Millisecond)
-	totals := fmt.Sprintf("%s passed: %d events and %v of virtual time%s, digest %016x", seeds, t.Events, virtual, cost, t.Digest)
+	totals := fmt.Sprintf("%s: %d events and %v of virtual time%s, digest %016x", seeds, t.Events, virtual, cost, t.Digest)
 	s.t.Log(totals)
 	var errs []error
 	for _, name := range t.NotReached() {

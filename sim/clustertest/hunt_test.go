@@ -227,7 +227,8 @@ func TestHuntGroupsFailuresBySymptom(t *testing.T) {
 			}
 		})(c)
 	}).errors
-	require.Regexp(t, `(?s)^seed 1: .*"first".*\nseed 2: .*"second".*\n6 of 9 seeds failed:\n.*\(3\): 1 4 7\n.*\(3\): 2 5 8`, report)
+	require.Regexp(t, `^6 failures in 2 groups:\n 1\. .*"first".*\n.*broken\n +3 seeds: 1 4 7; needs no fault; repro: \S+seed-1.json\n 2\. `, report)
+	require.Regexp(t, `(?s)\nseed 1: .*"first".*\nseed 2: .*"second".*6 of 9 seeds failed: 1 2 4 5 7 8`, report)
 }
 
 // An interrupted hunt and its continuation must add up to the hunt that was not interrupted.

@@ -70,6 +70,7 @@ func (w *faultWatcher) reportLosses() {
 		action := "crash " + s.names[node]
 		for _, text := range lost {
 			s.logAt(c.time, node, action+": "+text)
+			s.effects = append(s.effects, effect{c.time, node, text})
 		}
 		if len(lost) > maxLosses {
 			lost = append(slices.Clip(lost[:maxLosses]), fmt.Sprintf("and %d more in the log", len(lost)-maxLosses))
@@ -88,6 +89,7 @@ func (w *faultWatcher) reportLosses() {
 
 // reportHit adds what has happened at a failpoint to the line of its fault.
 func (s *simulation) reportHit(h kernel.Hit) {
+	s.effects = append(s.effects, effect{h.At, h.Failpoints.Node, h.Text})
 	index := len(s.applied) - 1 // failpoints that were aimed at a role have another action
 	for i, e := range s.applied {
 		if a, ok := e.Action.(sim.Failpoints); ok && a == h.Failpoints {

@@ -45,6 +45,8 @@ type job struct {
 	Verbose       bool      `json:",omitzero"` // send every event and log line
 	Manual        bool      `json:",omitzero"` // a person started the worker, perhaps in a debugger
 	Probe         bool      `json:",omitzero"` // only report that the test reaches the call
+
+	Clues []search.Clue `json:",omitzero"` // report where the run shows these
 }
 
 // variation says how a run differs from that of its seed and faults. A repro stores it.
@@ -52,6 +54,8 @@ type variation struct {
 	// Only lists the faults to inject, by number, if it is not nil. Actions that end a fault are always applied.
 	Only  []int `json:"only,omitzero"`
 	Swarm bool  `json:"swarm,omitzero"` // vary the cluster's faults by seed; see mix
+	// FaultSeed, if not 0, samples the cluster's faults. The job's seed still decides the settings.
+	FaultSeed uint64 `json:"fault-seed,omitzero"`
 
 	// Strategy directs the scheduler. Its delays are cut to the longer of Stall and Cluster.Stall.
 	Strategy *schedule.Strategy `json:"strategy,omitzero"`
@@ -85,8 +89,13 @@ type branch struct {
 
 // plain reports whether -sim.seed and -sim.faults can describe the job.
 func (j *job) plain() bool {
-	return j.Faults == nil && !j.Swarm && j.Strategy == nil && j.diskVariation == diskVariation{}
+	return j.Faults == nil && !j.Swarm && j.Strategy == nil && j.Branches == nil && j.diskVariation == diskVariation{}
 }
+
+// mixes reports whether the run varies the cluster's faults. With a list of faults, Swarm varies only the disk.
+func (j *job) mixes() bool { return j.Swarm && j.Faults == nil }
+
+func (j *job) faultSeed() uint64 { return cmp.Or(j.FaultSeed, j.Seed) }
 
 // exceeds reports whether a number of events is above the job's limit.
 func (j *job) exceeds(events uint64) bool { return j.MaxEvents > 0 && events > j.MaxEvents }
@@ -129,6 +138,8 @@ type outcome struct {
 	Now         sim.Time
 	Failure     *host.Failure
 	Reached     map[string]bool // for each Sometimes property, whether it held
+	Facts       []search.Fact   // see factsOf
+	Untested    bool            // see search.Outcome
 
 	FailedAt  sim.Time // when the failure was evident
 	Restarted bool     // a node that shares the worker's process had restarted by the end of the run
@@ -144,6 +155,7 @@ type outcome struct {
 	Decisions   schedule.Decisions `json:",omitzero"`
 	Times       []sim.Time
 	Critical    string
+	Sightings   []string // of job.Clues
 	Stacks      string   // the stacks that explain the failure
 	Log         []string // the last lines of the nodes' logs
 	Written     bool     // the files of job.Files exist

@@ -41,26 +41,49 @@ type finding struct {
 	minimized *search.Minimized // may be nil
 	curve     *search.Curve     // may be nil
 	models    modelResults      // may be nil
+	name      string            // of its files, if that is not seed-N
+	repro     string            // the file, once it is written
+
+	evidence   []search.Clue
+	recurrence *search.Recurrence // may be nil if the effort is describeOnly, or the failure is fatal
+	hunt       harness.Hunt
+}
+
+// usualEffort returns the effort outside a hunt.
+func usualEffort() effort {
+	if *surveyFlag {
+		return describeOnly
+	}
+	return removeFaults
+}
+
+// filesOf returns the path of a finding's files, without the extension.
+func (s *suite) filesOf(f *finding) string {
+	return filepath.Join(s.outputDir(), cmp.Or(f.name, fmt.Sprint("seed-", f.job.Seed)))
 }
 
 // report minimizes a failure, writes its files, and returns its summary as an error. If the context is canceled, it reports
 // the best result so far.
-func (s *suite) report(ctx context.Context, j job, first *outcome, e effort) error {
+func (s *suite) report(ctx context.Context, f *finding, e effort) error {
+	first := f.outcome
 	if first.Failure.Kind == host.Invalid {
 		return errors.New(strings.TrimSpace("clustertest: " + first.Failure.Error() + indent(first.Stacks)))
 	}
-	j.Verbose = false
-	f := &finding{job: j, outcome: first}
+	f.job.Verbose = false
 	if !first.Failure.Fatal && e != describeOnly {
 		if err := s.minimize(ctx, f, e); err != nil {
 			return nondeterministic(err)
+		}
+		if err := s.measure(ctx, f, first, e); err != nil {
+			return err
 		}
 	}
 	if f.outcome.PowerFailed && !first.Failure.Fatal && !*surveyFlag {
 		f.models = s.tryModels(ctx, f)
 	}
-	j = f.job
-	j.Files = filepath.Join(s.outputDir(), fmt.Sprintf("seed-%d", j.Seed))
+	j := f.job
+	j.Clues = f.evidence
+	j.Files = s.filesOf(f)
 	if f.curve != nil && f.curve.Step > 0 {
 		j.Critical = &f.curve.Odds[f.curve.Step].Time
 	}
@@ -86,11 +109,13 @@ func (s *suite) minimize(ctx context.Context, f *finding, e effort) error {
 	var m *search.Minimized
 	err := search.ErrNotReproduced
 	if e == thoroughly && f.outcome.whyNotStorable() == "" {
-		m, err = s.search().Minimize(ctx, editable(f), symptom, search.Limits{Budget: thoroughBudget, Progress: s.minimizing(symptom)})
+		limits := search.Limits{Budget: thoroughBudget, Progress: s.minimizing(symptom), Keep: f.recurrence}
+		m, err = s.search().Minimize(ctx, editable(f), symptom, limits)
 	}
-	if t := trialOf(f.job); errors.Is(err, search.ErrNotReproduced) {
+	if errors.Is(err, search.ErrNotReproduced) {
+		t := search.Trial{Seed: f.job.Seed, Settings: settings{base: f.job, timing: search.Fixed}}
 		if t.Faults = numberedFaults(f.outcome); len(t.Faults) > 0 {
-			m, err = s.search().Minimize(ctx, t, symptom, search.Limits{Budget: quickBudget})
+			m, err = s.search().Minimize(ctx, t, symptom, search.Limits{Budget: quickBudget, Keep: f.recurrence})
 		}
 	}
 	if errors.Is(err, search.ErrNotReproduced) || m == nil && ctx.Err() != nil {
@@ -118,15 +143,19 @@ func (s *suite) minimize(ctx context.Context, f *finding, e effort) error {
 // editable returns a trial for a finding in which everything may be shrunk.
 func editable(f *finding) search.Trial {
 	j := f.job
-	timing := search.Free
-	if f.outcome.Failure.Verdict == sim.Liveness { // a longer outage could be the cause, instead of the bug
-		timing = search.Rigid
-	}
-	t := search.Trial{Seed: j.Seed, Settings: settings{j, timing}, Faults: scheduleOf(f.outcome), Until: j.Until, Choices: j.Choices}
-	for _, b := range j.Branches {
-		t = t.Branched(b.At, b.Seed)
-	}
+	j.Swarm = false // the disk is spelled out
+	t := trialOf(j)
+	t.Settings = settings{base: j, timing: timingOf(f.outcome)}
+	t.Faults = scheduleOf(f.outcome)
 	return t
+}
+
+// timingOf says how far the faults of a failing run may move.
+func timingOf(o *outcome) search.Timing {
+	if o.Failure.Verdict == sim.Liveness { // a longer outage could be the cause, instead of the bug
+		return search.Rigid
+	}
+	return search.Free
 }
 
 // summary returns the summary of a finding, without the lines that point to its files.
@@ -135,6 +164,10 @@ func (f *finding) summary() search.Summary {
 	summary := search.Summary{Failure: fmt.Sprintf("seed %d: %s\n%s", o.Seed, o.Failure.Label(), o.Failure.Error())}
 	if o.Events > 0 {
 		summary.Failure += "\n" + o.where()
+	}
+	summary.Evidence = search.EvidenceText(f.evidence)
+	if len(o.Sightings) > 0 {
+		summary.Evidence += "In this run:\n" + strings.Join(o.Sightings, "\n")
 	}
 	lines := search.InTimeOrder(slices.Concat(faultLines(o), o.ChoiceLines))
 	if f.minimized == nil {
@@ -145,16 +178,7 @@ func (f *finding) summary() search.Summary {
 		if r.After.Choices > len(o.ChoiceLines) {
 			r.Lines = append(r.Lines, fmt.Sprintf("not listed: %d scheduling choices that could not be removed (the repro has them)", r.After.Choices))
 		}
-		if f.job.Stall > 0 {
-			r.Settings = []string{fmt.Sprint("Cluster.Stall=", f.job.Stall)}
-		}
-		if f.job.biasesSelect() {
-			r.Settings = append(r.Settings, "select statements that prefer one case")
-		}
-		if f.job.shortensReads() {
-			r.Settings = append(r.Settings, "short reads from TCP connections")
-		}
-		r.Settings = append(r.Settings, o.Disk.weaknesses()...)
+		r.Settings = addedSettings(f.job, o)
 		summary.Minimized = r.String()
 	}
 	if f.curve != nil {
@@ -200,6 +224,7 @@ func (s *suite) pointers(f *finding, files string, e effort) (lines []string) {
 			return []string{fmt.Sprint("cannot write the repro: ", err)}
 		}
 	}
+	f.repro = j.File
 	replay := harness.ReplayFlags(s.t, "-sim.repro="+harness.ShellWord(j.File))
 	if j.plain() {
 		replay = harness.ReplayLine(s.t, j.Seed)
@@ -213,7 +238,7 @@ func (s *suite) pointers(f *finding, files string, e effort) (lines []string) {
 	}
 	lines = append(lines, "replay: "+replay, "    add -sim.v to see every event, or -sim.debug to use a debugger")
 	if j.plain() && !o.Failure.Fatal {
-		lines = append(lines, "repro: "+j.File, "    -sim.repro=FILE replays it; with -sim.hunt=1m, it is shrunk further and gets a critical event")
+		lines = append(lines, "repro: "+j.File, "    -sim.repro=FILE replays it, or confirms a fix; with -sim.hunt=1m, it is shrunk further and gets a critical event")
 	}
 	if o.Written {
 		base := filepath.Base(files)
@@ -235,6 +260,8 @@ func (s *suite) reproOf(f *finding) harness.Kept {
 		j.Only = nil
 	}
 	k := harness.Kept{Test: s.name, Call: s.call, Symptom: f.outcome.symptom(), Seed: j.Seed, Faults: j.Faults}
+	k.Recurrence = f.recurrence
+	k.Hunt = f.hunt
 	k.Kernel = kernel.Version
 	k.Version = release.Version
 	k.Code, _ = json.Marshal(s.builtCode()) // it holds only strings

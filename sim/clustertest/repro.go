@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/huntshard"
 	"lightcone/internal/quote"
+	"lightcone/internal/search"
 )
 
 // readJob reads a repro or a kept case.
@@ -74,16 +75,7 @@ func (s *suite) replayKept() error {
 		j, k, err := readJob(file)
 		// A case with only a seed and faults applies to every call of its test.
 		if err == nil && k.Test == s.name && (k.Run == nil && k.Call == 0 || k.Call == s.call) {
-			o := s.launch(context.Background(), j)
-			var changed string
-			if o.symptom() != k.Symptom {
-				changed = s.otherKernel(k)
-			}
-			if o.Failure != nil {
-				err = fmt.Errorf("%w%s", s.report(context.Background(), j, o, describeOnly), indent(changed))
-			} else if changed != "" {
-				s.notice(fmt.Sprintf("kept case %s passes, but %s", file, changed))
-			}
+			err = s.replayCase(j, k)
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("kept case %s: %w", file, err))
@@ -92,14 +84,68 @@ func (s *suite) replayKept() error {
 	return errors.Join(errs...)
 }
 
-// otherKernel explains that another version of the kernel saved a case, and how to find its failure again. It returns ""
-// if this version saved it.
-func (s *suite) otherKernel(k harness.Kept) string {
-	if k.Kernel == kernel.Version {
-		return ""
+// replayCase runs a kept case and, if it passes, a few similar runs.
+func (s *suite) replayCase(j job, k harness.Kept) error {
+	s.t.Helper()
+	ctx := context.Background()
+	run, err := s.runJob(ctx, j)
+	if err != nil {
+		return err
 	}
-	return fmt.Sprintf("its run has changed: it was saved with version %d of the simulated kernel, and this is version %d\n"+
-		"%s\nand then delete the old file", max(k.Kernel, 1), kernel.Version, s.searchAgain(k))
+	f := savedFinding(j, k, outcomeOf(run.Outcome))
+	var changed string
+	if k.Kernel != kernel.Version && !run.Outcome.Shows(k.Symptom) {
+		changed = otherKernel(k) + "\n" + s.searchAgain(k) + "\nand then delete the old file"
+	}
+	if err := s.reportUnlessKnown(ctx, run); err != nil {
+		return fmt.Errorf("%w%s", err, indent(changed))
+	}
+	switch {
+	case run.Outcome.Shows(k.Symptom): // it is known
+	case k.Recurrence != nil && k.Call == s.call:
+		return s.recheckKept(ctx, f)
+	case changed != "":
+		s.notice(fmt.Sprintf("kept case %s passes, but %s", j.File, changed))
+	}
+	return nil
+}
+
+func (s *suite) runJob(ctx context.Context, j job) (search.Run, error) {
+	t := trialOf(j)
+	o, err := s.Run(ctx, t)
+	return search.Run{Trial: t, Outcome: o}, err
+}
+
+// reportUnlessKnown describes the failure of a saved run. It returns nil if there is none, or if it is known.
+func (s *suite) reportUnlessKnown(ctx context.Context, run search.Run) error {
+	if run.Outcome.Symptom == "" {
+		return nil
+	}
+	if excused, err := s.triage.Excuses(ctx, run); excused || err != nil {
+		return err
+	}
+	return s.report(ctx, &finding{job: jobOf(run.Trial), outcome: outcomeOf(run.Outcome)}, describeOnly)
+}
+
+// otherKernel explains that another version of the kernel saved a case.
+func otherKernel(k harness.Kept) string {
+	return fmt.Sprintf("its run has changed: it was saved with version %d of the simulated kernel, and this is version %d",
+		max(k.Kernel, 1), kernel.Version)
+}
+
+// difference says why the run of a repro is not the saved one. It returns "" if the run is the same, as far as the file tells.
+func (s *suite) difference(k harness.Kept, o *outcome) string {
+	digest := o.Digest
+	if k.Version == "" { // lightcone 0.4 or earlier saved it
+		digest = o.EventDigest
+	}
+	switch {
+	case k.Digest == fmt.Sprintf("%016x", digest), k.Digest == "" && o.Failure != nil:
+		return ""
+	case k.Kernel != kernel.Version:
+		return otherKernel(k)
+	}
+	return "the run differs from the saved one: " + s.whatChanged(k)
 }
 
 // whatChanged says why the run of a repro may differ from the saved one.
@@ -170,37 +216,50 @@ func (s *suite) replayRepro(file string) error {
 	if *debugFlag {
 		return s.debugCommand(j)
 	}
-	o := s.launch(context.Background(), j)
-	s.logTrace(o)
-	var changed string
-	digest := o.Digest
-	if k.Version == "" { // lightcone 0.4 or earlier saved it
-		digest = o.EventDigest
-	}
-	if k.Digest != "" && k.Digest != fmt.Sprintf("%016x", digest) {
-		changed = fmt.Sprintf("the run differs from the saved one, whose digest is %s: %s", k.Digest, s.whatChanged(k))
-		if o.symptom() != k.Symptom {
-			changed += "\n" + s.searchAgain(k)
-		}
-	}
-	if text := s.otherKernel(k); text != "" && (changed != "" || k.Digest == "" && o.symptom() != k.Symptom) {
-		changed = text
-	}
-	if o.Failure == nil {
-		s.notice("the repro no longer fails\n" + changed)
-		return nil
-	}
-	if *huntFlag == 0 {
-		return fmt.Errorf("%w%s", s.report(context.Background(), j, o, describeOnly), indent(changed))
-	}
+	return s.replay(j, k)
+}
+
+// replay reports the failure of a repro. If the run no longer has it, replay tries to confirm the fix.
+func (s *suite) replay(j job, k harness.Kept) error {
+	s.t.Helper()
 	ctx, stop, err := interruptible()
 	if err != nil {
 		return err
 	}
 	defer stop()
-	minimizing, stopMinimizing := newTimeLimit(s.t).minimizing(ctx, 1, o.elapsed)
-	defer stopMinimizing()
-	report := s.report(minimizing, j, o, thoroughly)
+	run, err := s.runJob(ctx, j)
+	if err != nil {
+		return err
+	}
+	o := outcomeOf(run.Outcome)
+	s.logTrace(o)
+	f := savedFinding(j, k, o)
+	changed := s.difference(k, o)
+	recurs, err := s.search().Recurs(ctx, f.recurrence, run)
+	switch {
+	case err != nil:
+		return err
+	case o.Failure == nil, !recurs && changed != "" && !o.Failure.Fatal:
+		verdict := s.confirmFix(ctx, f, k, changed)
+		if other := s.reportUnlessKnown(ctx, run); other != nil {
+			return errors.Join(verdict, fmt.Errorf("the exact run now has a different failure: %w", other))
+		}
+		return verdict
+	case *huntFlag > 0:
+		f = f.successor(j, o)
+		f.recurrence.Failure = search.Identity(o.symptom())
+		return s.minimizeRepro(ctx, f)
+	case recurs && changed != "":
+		return fmt.Errorf("%s: the exact run has the same failure\n%w%s", search.StillFailing, s.report(ctx, f, describeOnly), indent(changed))
+	}
+	return fmt.Errorf("%w%s", s.report(ctx, f, describeOnly), indent(changed))
+}
+
+// minimizeRepro reports the failure of a repro as a hunt would.
+func (s *suite) minimizeRepro(ctx context.Context, f *finding) error {
+	minimizing, stop := newTimeLimit(s.t).minimizing(ctx, 1, f.outcome.elapsed)
+	defer stop()
+	report := s.report(minimizing, f, thoroughly)
 	if ctx.Err() == nil && minimizing.Err() != nil {
 		return errors.Join(report, errMinimizingCut)
 	}

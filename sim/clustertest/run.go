@@ -25,7 +25,7 @@ var (
 	faultsFlag = flag.String("sim.faults", "", "with -sim.seed, inject only the faults with these numbers, or none (clustertest)")
 	surveyFlag = flag.Bool("sim.survey", false, "print each failing seed as soon as it is found, and do not minimize (clustertest)")
 	huntFlag   = flag.Duration("sim.hunt", 0, "search for this long with varied faults and scheduling, and explain one failure of each kind (clustertest)")
-	reproFlag  = flag.String("sim.repro", "", "replay the run in this file (clustertest)")
+	reproFlag  = flag.String("sim.repro", "", "replay the run in this file or, if it no longer fails, confirm the fix (clustertest)")
 	debugFlag  = flag.Bool("sim.debug", false, "with -sim.seed or -sim.repro, print the command that replays the run under a debugger (clustertest)")
 )
 
@@ -65,6 +65,8 @@ type suite struct {
 	request harness.Request
 	only    []int              // from -sim.faults
 	shard   *huntshard.Request // may be nil
+	runs    int                // that the test asks for
+	triage  *harness.Triage
 }
 
 func (s *suite) search() *search.Search { return &search.Search{System: s} }
@@ -175,6 +177,8 @@ func parseFaults(text string) ([]int, error) {
 // test does what the flags ask for, and returns a report of what failed.
 func (s *suite) test(runs int) error {
 	s.t.Helper()
+	s.runs = runs
+	s.triage = harness.NewTriage(s.search(), s.name, s.request)
 	switch {
 	case s.shard != nil:
 		return s.runShard(s.shard)
@@ -198,14 +202,15 @@ func (s *suite) job(seed uint64) job {
 	return job{Seed: seed, variation: variation{Only: s.only}, Verbose: s.request.Verbose}
 }
 
-// runSeeds runs the cluster as written. Of the failures with the first symptom, it reports the one with the fewest faults.
+// runSeeds runs the cluster as written. It minimizes a failure of the earliest group.
 func (s *suite) runSeeds(seeds search.Seeds) error {
 	s.t.Helper()
 	ctx := context.Background()
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(s.job(seed)), nil }
 	var tally search.Tally
 	var cpu time.Duration
-	var simplest *outcome
+	var fatal *outcome
+	failed := map[uint64]*outcome{}
 	for tried := range s.search().Seeds(ctx, seeds) {
 		if tried.Err != nil {
 			return tried.Err
@@ -217,27 +222,50 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 		}
 		tally.Add(tried.Seed, tried.Outcome, o.Reached)
 		cpu += o.cpu
-		if o.Failure == nil {
+		isNew, err := s.triage.Add(ctx, tried.Run)
+		if err != nil {
+			return err
+		}
+		if !isNew {
 			continue
 		}
+		o.Trace = nil // these are large, and have been used
+		o.Facts = nil
+		failed[o.Seed] = o
 		if o.Failure.Fatal {
-			return s.report(ctx, s.job(o.Seed), o, describeOnly)
+			fatal = o
+			break
 		}
 		if *surveyFlag {
 			s.progress("seed %d failed: %s", o.Seed, o.Failure.Error())
 		}
-		if tally.Groups[0].Simplest == o.Seed {
-			simplest = o
-		}
 	}
-	if simplest == nil {
+	s.showKnown()
+	if len(failed) == 0 {
 		return s.passed(&tally, fmt.Sprintf(" in %v of CPU time", cpu.Round(time.Millisecond)))
 	}
-	e := removeFaults
-	if *surveyFlag {
-		e = describeOnly
+	bugs, err := s.triage.Bugs(ctx)
+	if err != nil {
+		return err
 	}
-	return fmt.Errorf("%w%s", s.report(ctx, s.job(simplest.Seed), simplest, e), indent(tally.Failures()))
+	f := &finding{outcome: fatal}
+	if fatal == nil {
+		b := harness.Earliest(bugs)
+		f.outcome = failed[harness.Simplest(b).Seed]
+		f.evidence = b.Evidence
+		f.recurrence = s.triage.Recurrence(b, bugs, tally.Runs)
+	}
+	f.job = s.job(f.outcome.Seed)
+	summary := s.report(ctx, f, usualEffort())
+	replay := func(b *search.Bug) string { return fmt.Sprint("-sim.seed=", harness.Simplest(b).Seed) }
+	return errors.New(s.triage.Conclude(bugs, tally.Runs, replay, summary.Error()))
+}
+
+// showKnown prints the counts of the known failures, and the entries that matched nothing.
+func (s *suite) showKnown() {
+	for line := range strings.Lines(s.triage.KnownText()) {
+		s.progress("%s", line)
+	}
 }
 
 func (s *suite) logTrace(o *outcome) {

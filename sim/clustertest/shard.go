@@ -69,7 +69,8 @@ func (s *suite) record(r *huntshard.Request) error {
 		return err
 	}
 	h := &hunted{Test: s.name, Call: s.call}
-	if err := s.tally(context.Background(), search.Seeds{First: 1, Skip: r.First - 1, Last: r.Last}, h, func() {}); err != nil {
+	seeds := search.Seeds{First: 1, Skip: r.First - 1, Last: r.Last}
+	if err := s.tally(context.Background(), seeds, h, func(*search.Outcome, bool) {}); err != nil {
 		return err
 	}
 	h.Code = s.builtCode()
@@ -92,7 +93,7 @@ func (s *suite) merge(file string) (sim.Verdict, error) {
 	if err != nil {
 		return sim.Undecided, err
 	}
-	all := &hunted{}
+	all := &hunted{first: 1}
 	for d := json.NewDecoder(bytes.NewReader(data)); d.More() && !all.Stopped; {
 		var part hunted
 		if err := d.Decode(&part); err != nil {

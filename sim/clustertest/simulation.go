@@ -37,13 +37,14 @@ type simulation struct {
 	invoked   int // in a child process: the number of calls to Invoke
 	applied   sim.Schedule
 	logs      logs
+	effects   []effect
 	applying  string // the fault that is being injected, until its first event
 	watcher   *faultWatcher
 	marks     []trace.Mark // the captions of the faults
 	recording *recording
 	timeline  *timeline
 	choices   program.Choices // empty unless the job lists or restricts them
-	mix       *mix            // nil unless the job has Swarm
+	mix       *mix            // nil unless the job mixes
 	disk      diskVariation   // as the run has it
 	truncated bool            // job.Until ended the run
 	cutShort  bool            // a failure ended the run
@@ -84,7 +85,7 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 	cfg.Disk = s.diskConfig()
 	cfg.Inherited = startEnvironment
 	cfg.Environment = os.Environ()
-	if s.job.Swarm {
+	if s.job.mixes() {
 		s.mix = newMix(s)
 		cfg.Window = s.mix.entered
 	}
@@ -258,6 +259,8 @@ func (s *simulation) outcome() *outcome {
 	for id, n := range s.cluster.nodes {
 		o.Restarted = o.Restarted || !n.isChild() && s.machine.World.View().Incarnation(sim.NodeID(id)) > 0
 	}
+	o.Facts = s.facts()
+	o.Untested = s.untested()
 	o.CutShort = s.cutShort
 	o.Disk = s.disk
 	o.FailedSyncs = s.machine.FailedSyncs

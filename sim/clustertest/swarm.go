@@ -123,7 +123,7 @@ func (m *mix) takes(c *sim.Control, fault sim.Action, number int, until sim.Time
 		return false
 	}
 	b := &burst{m: m, fault: fault, number: number, length: until.Sub(c.Now())}
-	b.rand = sim.NewRand(m.s.job.Seed, sim.ForStudy, forBursts, uint64(number))
+	b.rand = sim.NewRand(m.s.job.faultSeed(), sim.ForStudy, forBursts, uint64(number))
 	b.left = 1 + b.rand.IntN(mostBursts)
 	m.bursts = append(m.bursts, b)
 	crash, isCrash := fault.(sim.Crash)
@@ -142,7 +142,7 @@ func (m *mix) takes(c *sim.Control, fault sim.Action, number int, until sim.Time
 
 // arms may replace an outage by failpoints of a similar kind on its node, and reports whether it has.
 func (m *mix) arms(c *sim.Control, fault sim.Action, number int, until sim.Time) bool {
-	r := sim.NewRand(m.s.job.Seed, sim.ForStudy, forFailpoints, uint64(number))
+	r := sim.NewRand(m.s.job.faultSeed(), sim.ForStudy, forFailpoints, uint64(number))
 	node, _ := sim.Subject(fault)
 	var effects []string
 	switch fault := fault.(type) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/internal/harness"
@@ -21,12 +22,20 @@ type settings struct {
 	// timing says how far the faults may move. If it is Fixed, they are only removed, by their numbers. That also works
 	// for faults that cannot be stored, and gives a replay command that needs no file.
 	timing search.Timing
+	// lastFault is the time beyond which no fault may move, or 0.
+	lastFault sim.Time
 }
 
 func settingsOf(t search.Trial) settings { return t.Settings.(settings) }
 
 // trialOf returns the trial that runs a job as it is.
-func trialOf(j job) search.Trial { return search.Trial{Seed: j.Seed, Settings: settings{base: j}} }
+func trialOf(j job) search.Trial {
+	t := search.Trial{Seed: j.Seed, Settings: settings{base: j, timing: search.Rigid}, Until: j.Until, Choices: j.Choices}
+	for _, b := range j.Branches {
+		t = t.Branched(b.At, b.Seed)
+	}
+	return t
+}
 
 // Count implements search.Settings. The settings are what a hunt adds: a stall, I/O errors, a file-system model, a
 // biased select and short reads.
@@ -105,13 +114,14 @@ func jobOf(t search.Trial) job {
 	j := s.base
 	switch {
 	case !t.Edited:
-	case s.timing == search.Fixed:
+	case s.timing == search.Fixed || slices.ContainsFunc(t.Faults, isUnstorable):
 		j.Only = []int{}
 		for _, e := range t.Faults {
-			j.Only = append(j.Only, e.Action.(remote).Number)
+			if r, ok := e.Action.(remote); ok && r.Number >= 0 {
+				j.Only = append(j.Only, r.Number)
+			}
 		}
 	default:
-		j.Swarm = false
 		j.Only = nil
 		j.Faults = storedFaults(t.Faults)
 		j.Until = t.Until
@@ -122,7 +132,23 @@ func jobOf(t search.Trial) job {
 		j.Choices = t.Choices
 		j.ListChoices = true
 	}
+	if t.Seed != j.Seed {
+		// The setup function may derive the cluster from its seed, so a fresh seed takes over only once the run starts.
+		j.Branches = []branch{{At: 0, Seed: t.Seed}}
+		j.Script = nil
+		j.Choices = nil
+		if t.Edited {
+			j.FaultSeed = j.faultSeed() // the branch must not change the faults that Only selects
+		} else {
+			j.FaultSeed = t.Seed
+		}
+	}
 	return j
+}
+
+func isUnstorable(e sim.At) bool {
+	r, ok := e.Action.(remote)
+	return ok && r.NotStored != ""
 }
 
 func storedFaults(faults sim.Schedule) []harness.Fault {
@@ -148,6 +174,7 @@ func (s *suite) Traits(t search.Trial) search.Traits {
 	if traits.Timing == search.Fixed {
 		return traits
 	}
+	traits.LastFault = settingsOf(t).lastFault
 	traits.Shorten = true
 	traits.Shortest = sim.Time(time.Millisecond)
 	traits.Reseed = true
@@ -174,9 +201,14 @@ func (s *suite) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 		o.Failure = nil
 	}
 	result := &search.Outcome{Symptom: o.symptom(), Digest: o.Digest, Events: o.Events, End: o.Now, Detail: o}
+	if o.Failure == nil || !o.Failure.Fatal { // without facts, grouping does not repeat a run
+		result.Facts = factsOf(j, o)
+	}
 	if o.Failure == nil {
+		result.Untested = o.Untested
 		return result, nil
 	}
+	result.Message, _, _ = strings.Cut(o.Failure.Error(), "\n")
 	result.Verdict = o.Failure.Verdict
 	result.FailedAt = o.FailedAt
 	result.CutShort = o.CutShort

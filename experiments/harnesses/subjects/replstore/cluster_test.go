@@ -34,8 +34,11 @@ func selectedBug(t *testing.T) replstore.Bug {
 // TestCluster checks the guarantees in the package comment under random faults.
 func TestCluster(t *testing.T) {
 	bug := selectedBug(t)
+	edit := selectedEdit(t)
 	clustertest.Run(t, func(c *clustertest.Cluster) {
-		newRun(bug).addTo(c)
+		r := newRun(bug)
+		edit(&r.config)
+		r.addTo(c)
 		c.Faults = []sim.Fault{fault.Chaos(faultsEnd, c.Servers()), randomKills()}
 		c.Stall = pick(0, 5*time.Millisecond)
 		c.IOErrors = rand.N(4) == 0
