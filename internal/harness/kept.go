@@ -147,9 +147,9 @@ func nodeFields(t reflect.Type) (fields []reflect.StructField) {
 	return fields
 }
 
-// Keep writes a keepable failure of a test to testdata/kept and returns the file name.
-func Keep(test, symptom string, seed uint64, faults sim.Schedule) (string, error) {
-	k := Kept{Test: test, Symptom: symptom, Seed: seed, Faults: []Fault{}}
+// Keep writes a keepable failure of a test to testdata/kept and returns the file name. r may be nil.
+func Keep(test, symptom string, seed uint64, faults sim.Schedule, r *search.Recurrence) (string, error) {
+	k := Kept{Test: test, Symptom: symptom, Seed: seed, Faults: []Fault{}, Recurrence: r}
 	for _, e := range faults {
 		f, err := Encode(e)
 		if err != nil {

@@ -42,20 +42,41 @@ func (s *swarm) Run(_ context.Context, t search.Trial) (*search.Outcome, error) 
 		return nil, err
 	}
 	a.log = log
+	o := a.outcome()
+	o.Faults = t.Faults
+	return o, nil
+}
+
+func (a *attempt) outcome() *search.Outcome {
 	return &search.Outcome{
 		Verdict: a.res.Verdict,
 		Symptom: a.symptom(),
 		Digest:  a.res.Digest,
 		Events:  a.res.Events,
 		End:     a.res.Now,
-		Faults:  t.Faults,
 		Detail:  a,
-	}, nil
+	}
 }
+
+// variedBy is the settings of a trial: the seed that Options.Vary gets. A fresh seed keeps it, since the faults of one
+// configuration may not fit another.
+type variedBy uint64
+
+func (variedBy) Count() int                               { return 0 }
+func (variedBy) Simpler(search.Trial, int) []search.Trial { return nil }
+
+func trialOf(seed uint64) search.Trial { return search.Trial{Seed: seed, Settings: variedBy(seed)} }
+
+// seedTrial is trialOf in the form that package search takes.
+func seedTrial(seed uint64) (search.Trial, error) { return trialOf(seed), nil }
 
 // configOf returns the configuration for a trial.
 func (s *swarm) configOf(t search.Trial) sim.Config {
-	cfg := s.config(t.Seed)
+	original := uint64(t.Settings.(variedBy))
+	cfg := s.config(original)
+	if t.Seed != original {
+		cfg.Seed = t.Seed
+	}
 	if t.Edited {
 		cfg.Faults = []sim.Fault{t.Faults}
 	}
@@ -100,6 +121,10 @@ func (a *attempt) symptom() string {
 		if p.Verdict == a.res.Verdict {
 			return fmt.Sprintf("%v of %s", p.Verdict, p.Name)
 		}
+	}
+	if e, ok := a.res.Err.(*sim.Error); ok && a.res.Verdict == sim.Panicked {
+		what, _, _ := strings.Cut(e.What, "\n")
+		return fmt.Sprintf("%v: %s", a.res.Verdict, search.Mask(what))
 	}
 	return a.res.Verdict.String()
 }

@@ -34,7 +34,12 @@
 // seed differ, the test fails with the verdict nondeterminism, the first differing event and the likely causes.
 //
 // The keep command saves the minimized faults in testdata/kept as a regression test. Until the file is deleted, Run
-// replays those exact faults before any seed, even if the seed would now generate different faults.
+// replays those exact faults before any seed, even if the seed would now generate different faults. If that run
+// passes, Run looks for the same failure in about 50 similar runs, since any edit may make the exact run miss the bug.
+//
+// Run groups failures by their symptom and by the faults that they need, and shows what the failing runs have in common.
+// -sim.write-known=FILE (LIGHTCONE_WRITE_KNOWN) lists the groups in a file. With -sim.known=FILE (LIGHTCONE_KNOWN), Run
+// counts those failures in the test's log, and fails only on others.
 //
 //	-sim.seed=N   run seed N only                  LIGHTCONE_SEED
 //	-sim.runs=N   run seeds 1 to N                 LIGHTCONE_RUNS

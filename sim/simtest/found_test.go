@@ -115,7 +115,7 @@ func TestKeptActions(t *testing.T) {
 	}
 	all = append(all, sim.At{Time: 8, Action: sim.Cut{Name: "c", From: []sim.NodeID{0, 1}, To: []sim.NodeID{4}, OneWay: true}},
 		sim.At{Time: 9, Action: sim.Slow{Name: "s", Node: 1, Factor: 1.1, Work: time.Second}})
-	name, err := harness.Keep("TestKept/a b", "", 3, all)
+	name, err := harness.Keep("TestKept/a b", "", 3, all, nil)
 	require.NoError(t, err)
 	_, read, err := harness.ReadKept(name)
 	require.NoError(t, err)

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/sim"
+	"lightcone/sim/rerun"
 )
 
 // Options configures [Run]. The zero value gives the defaults.
@@ -52,6 +54,8 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 	}
 	seeds := r.Seeds(o.Runs)
 	s := &swarm{t: t, cfg: cfg, options: o, request: r, firstSeed: seeds.First}
+	s.triage = harness.NewTriage(s.describedSearch(), t.Name(), r)
+	seeds.Trial = seedTrial
 	if !r.OneSeed {
 		if err := s.again(); err != nil {
 			t.Errorf("%v", err)
@@ -59,7 +63,6 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		}
 	}
 	var tally search.Tally
-	var first *search.Run // the first failure
 	for tried := range s.search().Seeds(context.Background(), seeds) {
 		switch {
 		case tried.Err != nil:
@@ -71,28 +74,49 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		}
 		a := attemptOf(tried.Outcome)
 		tally.Add(tried.Seed, tried.Outcome, a.reached())
-		if first == nil && tried.Outcome.Symptom != "" {
-			first = &tried.Run
-		}
-		if a.endless() {
-			break // the other seeds would take just as long
+		if a.endless() { // the other seeds would take just as long
+			const advice = "this run has no end: set Config.Until, or set Config.Limits.Events if the run does end by itself"
+			t.Errorf("%s", harness.Report(search.Summary{Failure: a.failure(), Details: advice, Next: []string{tally.Failures()}}))
+			return
 		}
 	}
-	if first == nil {
-		for _, name := range tally.NotReached() {
-			if !r.OneSeed {
-				t.Errorf("%v", harness.NotReached(name, tally.Runs))
-			}
-		}
-		return
+	err := s.reportBugs(&tally)
+	if text := s.triage.KnownText(); text != "" {
+		t.Logf("%s", text)
 	}
-	summary, err := s.explain(*first)
 	if err != nil {
-		t.Errorf("%v", nondeterministic(first.Trial.Seed, err))
+		t.Errorf("%v", err)
 		return
 	}
-	summary.Next = append(summary.Next, tally.Failures())
-	t.Errorf("%s", harness.Report(summary))
+	for _, name := range tally.NotReached() {
+		if !r.OneSeed {
+			t.Errorf("%v", harness.NotReached(name, tally.Runs))
+		}
+	}
+}
+
+// reportBugs groups the failures that are not known, and minimizes one of the earliest group. It returns nil if there are none.
+func (s *swarm) reportBugs(tally *search.Tally) error {
+	if tally.Failed() == 0 {
+		return nil
+	}
+	ctx := context.Background()
+	if err := s.triage.Rerun(ctx, tally, s.firstSeed, trialOf, nil); err != nil {
+		return err
+	}
+	bugs, err := s.triage.Bugs(ctx)
+	if err != nil || len(bugs) == 0 {
+		return err
+	}
+	earliest := harness.Earliest(bugs)
+	seed := earliest.Example().Seed
+	summary, err := s.explain(seed, s.triage.Recurrence(earliest, bugs, tally.Runs))
+	if err != nil {
+		return nondeterministic(seed, err)
+	}
+	summary.Evidence = search.EvidenceText(earliest.Evidence)
+	replay := func(b *search.Bug) string { return fmt.Sprint("-sim.seed=", b.Example().Seed) }
+	return errors.New(s.triage.Conclude(bugs, tally.Runs, replay, harness.Report(summary)))
 }
 
 // swarm holds the settings of one test. It is the system that package search runs.
@@ -102,6 +126,7 @@ type swarm struct {
 	options   Options
 	request   harness.Request
 	firstSeed uint64
+	triage    *harness.Triage
 }
 
 func (s *swarm) search() *search.Search {
@@ -115,15 +140,18 @@ func (s *swarm) search() *search.Search {
 // itself.
 const mostEvents = 10_000_000
 
-// explain minimizes a failure, and returns its summary.
-func (s *swarm) explain(failed search.Run) (search.Summary, error) {
-	a, seed := attemptOf(failed.Outcome), failed.Trial.Seed
-	summary := search.Summary{Failure: a.failure()}
-	if a.endless() {
-		summary.Details = "this run has no end: set Config.Until, or set Config.Limits.Events if the run does end by itself"
-		return summary, nil
+// explain minimizes the failure of a seed, and returns its summary.
+func (s *swarm) explain(seed uint64, recurrence *search.Recurrence) (summary search.Summary, err error) {
+	failed := search.Run{Trial: trialOf(seed)}
+	failed.Outcome, err = described{s}.Run(context.Background(), failed.Trial)
+	if err != nil {
+		return summary, err
 	}
-	m, err := s.minimize(failed)
+	if search.Identity(failed.Outcome.Symptom) != recurrence.Failure {
+		return summary, &rerun.Mismatch{Seed: seed, One: "fails: " + recurrence.Failure, Other: "does not fail"}
+	}
+	summary.Failure = attemptOf(failed.Outcome).failure()
+	m, err := s.minimize(failed, recurrence)
 	if err != nil {
 		return summary, err
 	}
@@ -136,19 +164,23 @@ func (s *swarm) explain(failed search.Run) (search.Summary, error) {
 	if best.Digest != failed.Outcome.Digest {
 		summary.Next = append(summary.Next, fmt.Sprintf("    shows the minimized run, which fails at %v: %s", best.End, attemptOf(best).headline()))
 	}
-	summary.Next = append(summary.Next, s.keep(seed, best))
+	summary.Next = append(summary.Next, s.keep(seed, best, recurrence))
 	return summary, nil
 }
 
 // keep saves a failure as a regression case if the user asked for that, and returns the line that says so, or how to.
-func (s *swarm) keep(seed uint64, o *search.Outcome) string {
+func (s *swarm) keep(seed uint64, o *search.Outcome, r *search.Recurrence) string {
 	if err := harness.Keepable(o.Faults, s.options.Actions...); err != nil {
 		return fmt.Sprint("kept: no: ", err)
 	}
 	if !s.request.Keep {
 		return "keep: " + harness.ReplayLine(s.t, seed) + " -sim.keep"
 	}
-	name, err := harness.Keep(s.t.Name(), o.Symptom, seed, o.Faults)
+	steps := s.freshSteps(seed, o.Faults)
+	if _, err := s.describedSearch().Measure(context.Background(), r, o.Facts, steps, search.DefaultReruns); err != nil {
+		return fmt.Sprint("kept: no: ", err)
+	}
+	name, err := harness.Keep(s.t.Name(), o.Symptom, seed, o.Faults, r)
 	if err != nil {
 		return fmt.Sprint("kept: no: ", err)
 	}
