@@ -29,7 +29,8 @@ failure replays exactly, and is shrunk to the few switches that matter. The modu
 
 Flags may have one hyphen, as for go test. Arguments after -args or -- go to the test binary.
 
-Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondeterministic; 4 a test cannot be simulated, or none has run.`,
+Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondeterministic; 4 a test cannot be simulated, or none has run.
+With --repro after a change: 0 the failure is not found again; 1 it is still there; 4 undecided.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Packages = args
 			if dash := cmd.ArgsLenAtDash(); dash >= 0 {
@@ -46,6 +47,9 @@ Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondetermi
 	f.Uint64Var(&o.Runs, "runs", defaultTestRuns, "number of seeds to try with each test; 1 with --seed, and no limit with --hunt")
 	f.Uint64Var(&o.FirstSeed, "seed", 1, "replay this seed; with --runs or --hunt, start with it")
 	f.DurationVar(&o.Hunt, "hunt", 0, "try seeds for this much real time, such as 10m")
+	f.StringVar(&o.Repro, "repro", "", "replay the failure in this `file` or, if the code has changed, confirm its fix")
+	f.StringVar(&o.Known, "known", "", "count the failures that this `file` lists, but do not fail on them")
+	f.StringVar(&o.WriteKnown, "write-known", "", "add the failures to this `file`, for --known")
 	f.BoolVar(&o.Leaks, "leaks", false, "also fail a test whose goroutines stay blocked forever")
 	f.StringVar(&o.Scheduler, "scheduler", "", "use one scheduler instead of all: "+strings.Join(gotest.Schedulers(), ", "))
 	f.IntVar(&o.Shrink, "shrink", 2000, "maximum number of runs to spend on minimizing a failure; 0 turns minimizing off")
@@ -70,6 +74,12 @@ Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondetermi
 	return cmd
 }
 
+// notWithRepro lists the flags that a repro has saved, and then those that apply only to a survey.
+var notWithRepro = []string{
+	"seed", "run", "skip", "race", "short", "tags", "parallel", "timeout", "scheduler", "leaks",
+	"json", "plain", "failfast", "write-known",
+}
+
 // settleTestFlags checks the flags, and applies the defaults that depend on other flags.
 func settleTestFlags(o *gotest.Options, f *pflag.FlagSet, count uint64) error {
 	var problems []error
@@ -82,7 +92,7 @@ func settleTestFlags(o *gotest.Options, f *pflag.FlagSet, count uint64) error {
 	case f.Changed("runs"):
 	case count > 1:
 		o.Runs = count
-	case o.Hunt > 0:
+	case o.Hunt > 0, o.Repro != "":
 		o.Runs = 0
 	case f.Changed("seed"):
 		o.Runs = 1
@@ -100,6 +110,14 @@ func settleTestFlags(o *gotest.Options, f *pflag.FlagSet, count uint64) error {
 	}
 	if o.Mod != "" && o.Mod != "readonly" && o.Mod != "vendor" {
 		bad("--mod is %q, want readonly or vendor, since the command does not change go.mod", o.Mod)
+	}
+	if o.Repro != "" && len(o.Packages)+len(o.Args) > 0 {
+		bad("--repro takes no packages or arguments, since the file has them")
+	}
+	for _, name := range notWithRepro {
+		if o.Repro != "" && f.Changed(name) {
+			bad("--%s cannot be used with --repro", name)
+		}
 	}
 	slices.SortFunc(problems, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
 	return errors.Join(problems...)

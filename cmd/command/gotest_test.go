@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"flag"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -18,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
+	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
 
@@ -292,4 +294,59 @@ func TestGoTestWithC(t *testing.T) {
 	t.Setenv("CGO_ENABLED", "1")
 	require.Regexp(t, `1 pass, 1 cannot be simulated\s+Cannot be simulated:\s+TestCallsC: cgo`, test(exitUndecided, "./native"))
 	require.Contains(t, test(exitFailed, "./racy", "-race", "--seed", "1"), "data race")
+}
+
+// impatient is a test that waits for a goroutine with the statement in its verb.
+const impatient = `package job
+
+import (
+	"testing"
+	"time"
+)
+
+func TestJob(t *testing.T) {
+	done := make(chan bool, 1)
+	go func() {
+		time.Sleep(time.Millisecond)
+		done <- true
+	}()
+	%s
+	if len(done) == 0 {
+		t.Log("giving up")
+		t.Error("the job is not done")
+	}
+}
+`
+
+func TestGoTestGoesFromFailureToFix(t *testing.T) {
+	test := inCorpus(t)
+	t.Chdir(t.TempDir())
+	write := func(file, text string) { require.NoError(t, os.WriteFile(file, []byte(text), 0o644)) }
+	waitWith := func(statement string) { write("job_test.go", fmt.Sprintf(impatient, statement)) }
+	write("go.mod", "module job\n\ngo 1.26\n")
+
+	waitWith("time.Sleep(5 * time.Millisecond)")
+	out := test(exitFailed, "--runs", "60", "--write-known", "known.txt")
+	require.Contains(t, out, "log: job_test.go: giving up (")
+	repro := group(t, `--repro (\S+)`, out)
+	seed := group(t, `--seed (\d+)`, out)
+	require.Contains(t, test(exitFailed, "--repro", repro), "The build is the same")
+	saved, err := os.ReadFile(repro)
+	require.NoError(t, err)
+	write("other.json", strings.Replace(string(saved), `"digest": "`, `"digest": "0`, 1))
+	test(exitCode(sim.Nondeterminism), "--repro", "other.json")
+
+	waitWith("\ntime.Sleep(6 * time.Millisecond)")
+	require.Contains(t, test(exitPass, "--runs", "60", "--known", "known.txt"), "1 with known failures\nknown, in ")
+	out = test(exitFailed, "--repro", repro)
+	require.Regexp(t, `^The code has changed.*\nstill failing.* before`, out)
+	require.Contains(t, test(exitFailed, "--repro", group(t, `--repro (\S+)`, out)), "The build is the same")
+
+	waitWith("t.Skip()")
+	require.Contains(t, test(exitUndecided, "--repro", repro, "--runs", "30"), "undecided")
+
+	waitWith("done <- <-done")
+	require.Contains(t, test(exitPass, "--repro", repro, "--runs", "60"), "not found again")
+	require.Contains(t, test(exitUndecided, "--repro", repro, "--runs", "2"), "undecided")
+	require.Regexp(t, `matched nothing.*\n.*one seed proves nothing`, test(exitPass, "--seed", seed, "--known", "known.txt"))
 }

@@ -59,7 +59,7 @@ func (m *stream) test(all []*record) (action string, rest []*record) {
 			action = inner
 		}
 	}
-	if r.class() <= cannotBeSimulated {
+	if r.class() <= failsAsKnown {
 		finding := r.finding()
 		if r.class() == cannotBeSimulated && !strings.Contains(finding, "cannot be simulated") {
 			finding = "cannot be simulated: " + finding
@@ -78,6 +78,7 @@ var actions = map[class]string{
 	flakyIfHarsh:      "fail",
 	nondeterministic:  "fail",
 	cannotBeSimulated: "skip",
+	failsAsKnown:      "skip",
 	ofSubtests:        "skip",
 	skips:             "skip",
 	passes:            "pass",

@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/schedule"
+	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
@@ -41,6 +42,11 @@ type Options struct {
 	Debug     bool // prepare each failure for Delve
 	Out       string
 
+	Known, WriteKnown string // files with known failures; may be empty
+	// Repro, if not empty, is the file to replay instead of a survey. It sets the packages and the flags of go test. Hunt
+	// then limits the time for confirming a fix, and Runs limits each of its steps.
+	Repro string
+
 	Command        string // that starts this program, for the commands that replay a failure
 	Stdout, Stderr io.Writer
 	Terminal       bool // Stderr is a terminal, which can show a status line
@@ -65,6 +71,9 @@ type session struct {
 	packages []*pkg
 	progress *progress
 	cpuTime  atomic.Int64 // of the test processes that have ended, in nanoseconds
+
+	known   *known.List          // may be nil
+	matched map[*known.Entry]int // runs; guarded by survey.mu
 }
 
 // Run tests the packages, writes the report, and returns the worst verdict. If the context is canceled, it reports what it
@@ -73,12 +82,19 @@ func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if runtime.GOOS != "linux" {
 		return sim.Undecided, errors.New("this command needs Linux; docs/flaky-tests.md shows how to run it in a container")
 	}
+	saved, err := o.loadRepro()
+	if err != nil {
+		return sim.Undecided, fmt.Errorf("%s: %w", o.Repro, err)
+	}
 	tools, err := build.FindToolchain(build.Test, o.Dir, nil)
 	if err != nil {
 		return sim.Undecided, err
 	}
 	s := &session{Options: o, tools: tools, progress: startProgress(o)}
 	defer s.progress.stop()
+	if err := s.readKnown(); err != nil {
+		return sim.Undecided, err
+	}
 	if s.packages, err = s.listPackages(ctx); err == nil {
 		err = s.prepare(ctx)
 	}
@@ -88,6 +104,9 @@ func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	}
 	if err != nil {
 		return sim.Undecided, err
+	}
+	if saved != nil {
+		return s.replay(ctx, saved)
 	}
 	complete, err := s.survey(ctx)
 	if err != nil {

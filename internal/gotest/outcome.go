@@ -22,6 +22,7 @@ type outcome struct {
 	symptom   string // equal for failures of the test that are alike
 	inherited bool   // it has its status only because a subtest has
 	ended     bool   // it ended the process
+	known     bool   // it has failed as --known lists
 	elapsed   time.Duration
 	parallel  bool
 	ancestors []string

@@ -28,6 +28,7 @@ type pkg struct {
 	hasTests   bool
 
 	binary     string
+	code       build.Code // of binary
 	buildError string
 	tests      []string // the selected top-level tests, examples and fuzz targets
 	parallel   []string // those among them that call t.Parallel, once the first seed has run
@@ -110,6 +111,7 @@ func (s *session) prepare(ctx context.Context) error {
 			return nil
 		}
 		p.binary = binary.Path
+		p.code = binary.Code
 		return s.listTests(ctx, p)
 	}
 	// The first build compiles the standard library, which the others would otherwise compile too.

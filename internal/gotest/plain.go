@@ -43,6 +43,8 @@ func (s *session) comparePlain(ctx context.Context, r *record) {
 		r.unsimulated = ""
 		r.alone.failures = r.excused.failures
 		r.alone.failedSeeds = r.excused.failedSeeds
+		r.alone.byIdentity = r.excused.byIdentity
+		r.alone.symptoms = r.excused.symptoms
 		r.plain = finding
 	default:
 		r.plain = finding

@@ -24,8 +24,11 @@ type execution struct {
 	died bool // the process ended without a result
 }
 
-// forSpeed is the purpose of the random stream that decides how fast a seed's machine is.
-const forSpeed = 0x7370
+// The purposes of a seed's random streams.
+const (
+	forSpeed   = 0x7370 + iota // how fast its machine is
+	forStretch                 // how much longer the delays of a repro are
+)
 
 // wakeTimes lists the times that it may take to wake a goroutine. They are those of a machine that is busy, or runs the
 // race detector.

@@ -37,6 +37,11 @@ func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, err
 	} else if slices.ContainsFunc(problems, func(r *record) bool { return r.report != "" }) && s.Runs != 1 {
 		s.print("\n" + s.totals(s.packages, complete) + "\n")
 	}
+	written, err := s.writeKnown(problems)
+	if err != nil {
+		return sim.Undecided, fmt.Errorf("cannot write the known failures: %w", err)
+	}
+	s.remark(s.knownText() + written + s.staleReplays())
 	if slices.ContainsFunc(s.packages, func(p *pkg) bool { return p.buildError != "" }) {
 		return sim.Undecided, ErrBuild
 	}
@@ -44,6 +49,15 @@ func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, err
 }
 
 func (s *session) print(text string) { s.progress.print(s.Stdout, text) }
+
+// remark prints text that has no event under -json.
+func (s *session) remark(text string) {
+	if s.JSON {
+		s.progress.print(s.Stderr, text)
+	} else {
+		s.print(text)
+	}
+}
 
 func indent(text string) string {
 	var b strings.Builder
@@ -190,6 +204,8 @@ func (r *record) finding() string {
 		return fmt.Sprintf("two runs of seed %d differ", r.mismatchSeed)
 	case cannotBeSimulated:
 		return r.whyUnsimulated()
+	case failsAsKnown:
+		return "has known failures in " + prose.Count(r.alone.known+r.together.known, "run")
 	case flaky, flakyIfHarsh:
 		text = fmt.Sprintf("fails in %d of %d seeds (%s)", len(t.failedSeeds), r.seeds(), someSeeds(t.failedSeeds))
 	case alwaysFails:
@@ -219,6 +235,8 @@ func someSeeds(seeds []uint64) string {
 	return text
 }
 
+const whyNondeterministic = "The test depends on something that a seed does not fix, such as addresses, memory statistics or files that change.\n"
+
 // describe returns the details of a test's problem, or "" if its finding says all.
 func (s *session) describe(ctx context.Context, r *record, shrink bool) string {
 	switch r.class() {
@@ -230,7 +248,7 @@ func (s *session) describe(ctx context.Context, r *record, shrink bool) string {
 		return text
 	case nondeterministic:
 		return r.mismatch + "\n" +
-			"The test depends on something that a seed does not fix, such as addresses, memory statistics or files that change.\n" +
+			whyNondeterministic +
 			"replay: " + s.replayCommand(r.p, r.mismatchTests, r.mismatchSeed) + "\n"
 	}
 	return ""
@@ -263,6 +281,7 @@ func (s *session) totals(packages []*pkg, complete bool) string {
 		flakyIfHarsh:      "flaky under harsh conditions",
 		nondeterministic:  "nondeterministic",
 		cannotBeSimulated: "cannot be simulated",
+		failsAsKnown:      "with known failures",
 		skips:             "skipped",
 	}
 	for c, word := range words {

@@ -43,6 +43,10 @@ type tally struct {
 	failedSeeds []uint64
 	failures    []*outcome // one for each symptom
 	inherited   int        // the runs in which only a subtest failed or could not be simulated
+	known       int        // the runs with a known failure, which is in no other field
+
+	byIdentity map[string][]uint64 // the failed seeds
+	symptoms   map[string]string   // of the failures, by identity
 }
 
 func (r *results) record(p *pkg, name string) *record {
@@ -79,6 +83,8 @@ func (r *record) add(o *outcome, together, keepOutput bool) (news bool) {
 	switch {
 	case o.inherited:
 		t.inherited++
+	case o.known:
+		t.known++
 	case o.status == skipped:
 		t.skips++
 	case o.status == unsimulated && !together:
@@ -94,6 +100,13 @@ func (r *record) add(o *outcome, together, keepOutput bool) (news bool) {
 
 // fail counts a failure. Of those with one symptom it keeps the most convincing.
 func (t *tally) fail(o *outcome) {
+	if t.byIdentity == nil {
+		t.byIdentity = map[string][]uint64{}
+		t.symptoms = map[string]string{}
+	}
+	identity := o.identity()
+	t.byIdentity[identity] = append(t.byIdentity[identity], o.in.job.Seed)
+	t.symptoms[identity] = o.symptom
 	i, _ := slices.BinarySearch(t.failedSeeds, o.in.job.Seed)
 	t.failedSeeds = slices.Insert(t.failedSeeds, i, o.in.job.Seed)
 	t.failures = append(t.failures, o)
@@ -151,6 +164,7 @@ const (
 	flakyIfHarsh // all seeds that fail have long delays or short reads
 	nondeterministic
 	cannotBeSimulated
+	failsAsKnown
 	ofSubtests // only its subtests have a problem
 	skips
 	passes
@@ -188,6 +202,8 @@ func (r *record) class() class {
 		return flaky
 	case r.whyUnsimulated() != "":
 		return cannotBeSimulated
+	case r.alone.known+r.together.known > 0:
+		return failsAsKnown
 	case r.alone.inherited+r.together.inherited > 0:
 		return ofSubtests
 	case r.alone.skips == r.alone.runs:

@@ -38,6 +38,9 @@ func (s *session) newShrinker(ctx context.Context, p *pkg, failure *outcome) (*s
 		return nil, err
 	}
 	k.recorded = append(schedule.Decisions{}, e.Decisions...)
+	if job.Script != nil { // as in the run of a repro
+		k.recorded = append(schedule.Decisions{}, *job.Script...)
+	}
 	k.Shrinker = minimize.Shrinker{Fails: k.repeats, Workers: s.Workers, Budget: s.Shrink, Best: k.recorded}
 	if e.died || k.try(ctx, k.recorded) == nil {
 		return nil, errNotRecorded

@@ -148,6 +148,7 @@ func (v *survey) count(t task, tried search.Tried) {
 	together := len(t.tests) > 1
 	for _, o := range tried.Outcome.Detail.([]*outcome) {
 		r := t.p.record(t.p, o.test)
+		v.excuse(o)
 		if r.add(o, together, v.Verbose || v.JSON) {
 			v.found(r, t.seed)
 		}

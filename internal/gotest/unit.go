@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lightcone/internal/host"
+	"lightcone/internal/host/guest"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -29,7 +30,10 @@ const mostProcesses = 50
 // Run runs the tests with a seed. If one of them ends the process, another process runs them again without it, since the
 // later subtests may need the earlier ones. The detail of the result is a list of outcomes.
 func (u unit) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
-	job := u.s.job(u.p, t.Seed, u.tests)
+	return u.runJob(ctx, u.s.job(u.p, t.Seed, u.tests))
+}
+
+func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error) {
 	result := &search.Outcome{}
 	var all outcomes
 	for process := 1; ; process++ {

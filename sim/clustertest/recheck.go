@@ -113,12 +113,9 @@ func savedFinding(j job, k harness.Kept, o *outcome) *finding {
 	return f
 }
 
-// successor returns the finding for another run with a saved finding's failure. It keeps what the hunt has shown, and drops
-// the rates that belong to the saved run.
+// successor returns the finding for another run with a saved finding's failure.
 func (f *finding) successor(j job, o *outcome) *finding {
-	r := *f.recurrence
-	r.Rates = slices.DeleteFunc(slices.Clone(r.Rates), func(rate search.Rate) bool { return rate.Step != search.WholeHunt })
-	return &finding{job: j, outcome: o, recurrence: &r, hunt: harness.Hunt{Varied: f.hunt.Varied}}
+	return &finding{job: j, outcome: o, recurrence: f.recurrence.ForAnotherRun(), hunt: harness.Hunt{Varied: f.hunt.Varied}}
 }
 
 // reportAgain reports the run in which a recheck has found a saved failure.

@@ -1,0 +1,227 @@
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/internal/host/guest"
+	"lightcone/internal/search"
+	"lightcone/sim"
+)
+
+// This file measures how often a failure recurs, and looks for it again after a change.
+
+// suspect is the test of a repro. It implements search.System.
+type suspect struct {
+	s     *session
+	p     *pkg
+	repro *repro
+	// symptom is that of the repro's failure if the code is unchanged, and otherwise "". It is more exact than an identity.
+	symptom string
+}
+
+// jobSettings holds the whole job of a trial.
+type jobSettings struct{ guest.Job }
+
+func (jobSettings) Count() int                               { return 0 }
+func (jobSettings) Simpler(search.Trial, int) []search.Trial { return nil }
+
+func (suspect) Traits(search.Trial) search.Traits { return search.Traits{Startup: startupCost} }
+
+// Run runs a trial's job. The detail of the result is the test's outcome, if it has passed or failed.
+func (u suspect) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	job := t.Settings.(jobSettings).Job
+	whole, err := unit{u.s, u.p, job.Only}.runJob(ctx, job)
+	if err != nil {
+		return nil, err
+	}
+	all := whole.Detail.([]*outcome)
+	i := slices.IndexFunc(all, func(o *outcome) bool {
+		return o.test == u.repro.Test && (o.status == passed || o.status == failed && !o.inherited)
+	})
+	if i < 0 {
+		return &search.Outcome{Untested: true}, nil
+	}
+	o := all[i]
+	result := &search.Outcome{Digest: o.in.Digest, Events: whole.Events, Facts: search.Facts{}, Detail: o}
+	for _, line := range o.logBeforeFailure() {
+		result.Facts.AddLog([]byte(line))
+	}
+	if o.status == failed {
+		result.Verdict = sim.Violation
+		result.Symptom = o.identity()
+		if o.symptom == u.symptom {
+			result.Also = []string{u.repro.Recurrence.Failure}
+		}
+	}
+	return result, nil
+}
+
+func (u suspect) search() *search.Search { return &search.Search{System: u, Workers: u.s.Workers} }
+
+// trials adapts a function that returns the job of a seed.
+func trials(job func(seed uint64) guest.Job) func(uint64) (search.Trial, error) {
+	return func(seed uint64) (search.Trial, error) {
+		return search.Trial{Seed: seed, Settings: jobSettings{job(seed)}}, nil
+	}
+}
+
+func (u suspect) inSurvey(seed uint64) guest.Job { return u.s.job(u.p, seed, u.repro.Survey.Only) }
+
+func (u suspect) withSettings(seed uint64) guest.Job {
+	saved := u.repro.Run
+	job := u.s.job(u.p, seed, saved.Only)
+	job.Skip = saved.Skip
+	job.Strategy = saved.Strategy
+	job.WakeTime = saved.WakeTime
+	return job
+}
+
+func (u suspect) withScript(seed uint64) guest.Job {
+	job := u.withSettings(seed)
+	job.Script = u.repro.Run.Script
+	return job
+}
+
+// withDelays is like withScript, but every second seed makes the delays up to twice as long. Minimizing has cut them to just
+// what the old timeouts needed.
+func (u suspect) withDelays(seed uint64) guest.Job {
+	job := u.withScript(seed)
+	if seed%2 == 0 {
+		r := sim.NewRand(seed, sim.ForStudy, forStretch)
+		percent := time.Duration(1 + r.IntN(100))
+		script := slices.Clone(*job.Script)
+		for i := range script {
+			script[i].Delay += script[i].Delay * percent / 100
+		}
+		job.Script = &script
+	}
+	return job
+}
+
+func (u suspect) freshSteps() (steps []search.Step) {
+	if u.repro.Run.Script != nil {
+		steps = append(steps, search.Step{Kind: search.SameDelays, Runs: u.search().Fresh(trials(u.withDelays))})
+	}
+	return append(steps, search.Step{Kind: search.SameSettings, Runs: u.search().Fresh(trials(u.withSettings))})
+}
+
+func (u suspect) allSteps() []search.Step {
+	r := u.repro
+	steps := []search.Step{{Kind: search.ExactRun, Runs: u.search().Listed([]uint64{r.Run.Seed}, trials(u.withScript))}}
+	if seeds := r.Recurrence.Seeds; len(seeds) > 0 {
+		steps = append(steps, search.Step{Kind: search.FailingSeeds, Runs: u.search().Listed(seeds, trials(u.inSurvey))})
+	}
+	steps = append(steps, u.freshSteps()...)
+	return append(steps, search.Step{Kind: search.WholeHunt, Runs: u.search().From(r.Survey.FirstSeed, trials(u.inSurvey))})
+}
+
+// measure adds the rates of fresh seeds to the repro, and returns the part of a summary that compares their logs.
+func (u suspect) measure(ctx context.Context) string {
+	ctx, cancel := u.s.withTimeLimit(ctx, measuringTime)
+	defer cancel()
+	clues, err := u.search().Measure(ctx, &u.repro.Recurrence, nil, u.freshSteps(), search.DefaultReruns)
+	if err != nil {
+		return "Not tried with fresh seeds: " + err.Error()
+	}
+	return search.EvidenceText(clues)
+}
+
+// recheckTime is the real time for confirming a fix, unless Options.Hunt sets it.
+const recheckTime = 10 * time.Minute
+
+// replay runs a repro and, if the build has changed, looks for its failure in widening steps.
+func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
+	p := s.packages[0]
+	if p.buildError != "" {
+		return sim.Undecided, fmt.Errorf("cannot build %s:\n%s", p.importPath, p.buildError)
+	}
+	if top, _, _ := strings.Cut(r.Test, "/"); !p.hasTests || top != startup && !slices.Contains(p.tests, top) {
+		return sim.Undecided, fmt.Errorf("%s: %s has no test %s; if it was renamed, edit the file", s.Repro, p.importPath, top)
+	}
+	u := suspect{s: s, p: p, repro: r}
+	if r.change(p) == "" {
+		return u.replayExactly(ctx)
+	}
+	s.print(r.change(p) + " since the repro was saved.\n")
+	return u.recheck(ctx)
+}
+
+// replayExactly runs a repro with the build that saved it.
+func (u suspect) replayExactly(ctx context.Context) (sim.Verdict, error) {
+	run, err := u.Run(ctx, search.Trial{Settings: jobSettings{u.withScript(u.repro.Run.Seed)}})
+	if err != nil {
+		return sim.Undecided, err
+	}
+	failure, _ := run.Detail.(*outcome)
+	if run.Symptom == "" || failure.in.digest() != u.repro.Run.Digest {
+		u.s.print("nondeterminism: the build is the same, but the run differs from the saved one\n" + whyNondeterministic)
+		return sim.Nondeterminism, nil
+	}
+	u.s.print("The build is the same, and so is the failure.\n")
+	u.report(ctx, failure)
+	return sim.Violation, nil
+}
+
+func (u suspect) recheck(ctx context.Context) (sim.Verdict, error) {
+	s := u.s
+	c, err := u.search().Recheck(ctx, &u.repro.Recurrence, u.allSteps(), search.Effort{
+		Time:     cmp.Or(s.Hunt, recheckTime),
+		Runs:     int(min(s.Runs, math.MaxInt32)),
+		Progress: func(step string, _ int) { s.progress.set("trying %s", step) },
+	})
+	if err != nil {
+		return sim.Undecided, err
+	}
+	// An identity comes from the failure's message, which an edit or another schedule may have changed.
+	isNew := func(f search.OtherFailure) bool { return f.New && s.knownEntry(u.repro.Test, f.Identity) == nil }
+	if c.Answer == search.NotFoundAgain && slices.ContainsFunc(c.Others, isNew) {
+		c.Answer = search.Inconclusive
+		c.Reason = "the test has a new failure, which may be the same bug"
+	}
+	s.progress.set("")
+	s.print(c.String())
+	switch c.Answer {
+	case search.NotFoundAgain:
+		return sim.Pass, nil
+	case search.StillFailing:
+		u.report(ctx, c.Found.Outcome.Detail.(*outcome))
+		return sim.Violation, nil
+	}
+	if c.OutOfTime {
+		s.print("To allow more runs, raise --hunt.\n")
+	}
+	return sim.Undecided, nil
+}
+
+// report prints a run that has the repro's failure, and saves it as a new repro.
+func (u suspect) report(ctx context.Context, failure *outcome) {
+	r := u.repro
+	r.Recurrence = *r.Recurrence.ForAnotherRun()
+	name := strings.TrimSuffix(filepath.Base(u.s.Repro), ".json") + "-again"
+	files := filepath.Join(u.s.outputDir(u.p, r.Test), name)
+	summary := u.s.summarize(ctx, u.p, failure, r, files, u.s.Shrink > 0 && ctx.Err() == nil)
+	u.s.print(fmt.Sprintf("\n--- FAIL: %s\n%s", r.Test, indent(summary.String())))
+}
+
+// staleReplays warns of each test that passes with the one seed, although another build has saved a failure of that seed.
+func (s *session) staleReplays() (text string) {
+	if s.Runs != 1 {
+		return ""
+	}
+	for _, p := range s.packages {
+		for _, r := range p.sorted() {
+			file := s.filesOf(p, r.name, s.FirstSeed) + ".json"
+			if saved, err := readRepro(file); err == nil && r.class() == passes && saved.change(p) != "" {
+				text += fmt.Sprintf("%s since %s failed, so one seed proves nothing.\n%s\n", saved.change(p), s.title(r), s.confirmLine(file))
+			}
+		}
+	}
+	return text
+}
