@@ -14,7 +14,7 @@ NATS        := systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
 ETCD_STUDY  := systems/etcd-availability
 
-.PHONY: help subjects subjects-portability systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
+.PHONY: help subjects subjects-portability confirm-fixes systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -23,6 +23,9 @@ subjects: ## hashicorp/raft, memberlist, an HTTP service and a replicated store,
 	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...
 	cd $(SUBJECTS) && go test -vet=off ./kvhttp -sim.hunt=5m -sim.runs=40
 	cd $(ROOT)/cmd/internal/realservices && go vet . && GOGC=400 go run $(STATICCHECK) .
+
+confirm-fixes: ## hunt replstore's ten bugs, and replay each with its fix and with three edits that leave it in (30 CPU minutes)
+	cd $(SUBJECTS)/replstore && go test -vet=off -timeout 0 -v -run TestOnlyFixesAreConfirmed -fixes 500
 
 subjects-portability: ## the same digests of the subjects in repeated runs, under the race detector and on arm64 (needs qemu-user)
 	LIGHTCONE_LONG=1 go test -count=1 -race -timeout 30m $(ROOT)/sim/clustertest

@@ -152,13 +152,16 @@ func (t *Triage) Bugs(ctx context.Context) ([]*search.Bug, error) {
 
 // Recurrence is like the method of search.Bug, and also tells the bug from the known failures.
 func (t *Triage) Recurrence(b *search.Bug, all []*search.Bug, runs uint64) *search.Recurrence {
-	all = slices.Clone(all)
-	if t.known != nil {
-		for _, e := range t.known.Entries {
-			all = append(all, &search.Bug{Identity: e.Failure, Needs: e.Needs})
+	r := b.Recurrence(all, int(runs))
+	if t.known == nil {
+		return r
+	}
+	for _, e := range t.known.Entries {
+		if t.matched[e] > 0 {
+			r.SetApart(b, e.Failure)
 		}
 	}
-	return b.Recurrence(all, int(runs))
+	return r
 }
 
 // Conclude returns a test's report: the groups if there are several, some summaries, and the failing seeds. It also obeys

@@ -27,7 +27,8 @@
 //	-sim.v          log every event, and the nodes' logs
 //	-sim.keep       save the failure in testdata/kept as a regression test
 //	-sim.hunt=D     search for this long with varied faults and scheduling, and explain one failure of each kind
-//	-sim.repro=F    replay the run in a file
+//	-sim.repro=F    replay the run in a file or, if it no longer fails, confirm the fix
+//	-sim.known=F    fail only on the failures that a file does not list; -sim.write-known=F writes it
 //	-sim.faults=L   with -sim.seed, inject only the faults that a replay line lists
 //	-sim.debug      with -sim.seed, print the command that replays the run under a debugger
 //	-sim.survey     print each failing seed as soon as it is found, and do not minimize

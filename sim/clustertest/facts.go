@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"lightcone/internal/host/program"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -53,6 +54,16 @@ func (s *simulation) facts() []search.Fact {
 
 func (s *simulation) describedLog() []logLine {
 	return s.logs.lines[max(len(s.logs.lines)-describedLines, 0):]
+}
+
+// lastWords returns a node's last log message, masked and after a colon, or "" if it has none.
+func (s *simulation) lastWords(node sim.NodeID) string {
+	for _, l := range slices.Backward(s.describedLog()) {
+		if l.node == node && !l.remark {
+			return ": " + program.LastWords(string(l.text))
+		}
+	}
+	return ""
 }
 
 // untested reports whether the consistency checks had no successful operation to check.

@@ -177,7 +177,7 @@ func (o *outcome) symptom() string {
 	if o.Failure == nil {
 		return ""
 	}
-	return o.Failure.Symptom
+	return o.Failure.Signature()
 }
 
 // whyNotStorable returns why the faults of a run cannot be stored in a file, or "" if they can.

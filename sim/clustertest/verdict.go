@@ -41,6 +41,9 @@ func (s *simulation) checkPrograms() {
 		f.Symptom = "CloseIdleConnections was called on an http.Transport that nodes share"
 		f.Detail = "give the node its own, such as &http.Client{Transport: &http.Transport{}}"
 	}
+	if f.Kind == host.Exit && f.Logged {
+		f.Site += s.lastWords(f.Node)
+	}
 	if k.Kind == host.DataRace {
 		dump, _ := s.machine.Stacks(k.Node)
 		fmt.Fprint(os.Stderr, dump) // where the test process looks for the race detector's reports

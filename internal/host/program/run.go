@@ -244,7 +244,7 @@ func (r *Run) describe() *host.Failure {
 	f.At = r.machine.World.Now()
 	f.Log = r.logs[f.Node].last()
 	if f.Kind == host.Exit && f.Logged && len(f.Log) > 0 {
-		f.Site += ": " + lastWords(f.Log[len(f.Log)-1])
+		f.Site += ": " + LastWords(f.Log[len(f.Log)-1])
 	}
 	r.failure = f
 	return f

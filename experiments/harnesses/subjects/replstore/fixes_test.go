@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,7 +71,11 @@ func TestOnlyFixesAreConfirmed(t *testing.T) {
 			if repro == "" {
 				t.Skip("the hunt has not found the bug, so its fix counts as not confirmed")
 			}
-			if _, passed := runCluster(t, "fix", repro); passed {
+			report, passed := runCluster(t, "fix", repro)
+			if strings.Contains(report, "too rare") { // the limit on runs is only there to save time
+				_, passed = runCluster(t, "fix-more-runs", repro, fmt.Sprint("-sim.runs=", 2**fixesFlag))
+			}
+			if passed {
 				confirmed++
 			}
 			for _, edit := range editNames() {
