@@ -23,6 +23,7 @@ var update = flag.Bool("update", false, "rewrite the command output, the code an
 const (
 	protocols       = "docs/protocols.md"
 	install         = "docs/install.md"
+	fixingTutorial  = "docs/tutorial-fixing.md"
 	testingTutorial = "docs/tutorial-testing.md"
 )
 
@@ -62,6 +63,9 @@ func TestDocumentedCommands(t *testing.T) {
 	for _, name := range append(manual, "../README.md", "../protocols/classics/README.md") {
 		if page := filepath.ToSlash(name)[len("../"):]; page != testingTutorial {
 			t.Run(page, func(t *testing.T) {
+				if page == fixingTutorial && runtime.GOOS != "linux" {
+					t.Skip("programs need Linux")
+				}
 				t.Parallel()
 				testCommands(t, bin, page)
 			})
@@ -138,6 +142,9 @@ func buildCommand(t *testing.T) string {
 // testProgress matches the lines in which lightcone test shows its progress, which depend on the machine's speed.
 var testProgress = regexp.MustCompile(`(?m)^(building |seed \d+ of |shrinking |running \S+ under plain |\w+ fails with seed ).*\n`)
 
+// programProgress matches the lines in which a hunt of programs shows its progress.
+var programProgress = regexp.MustCompile(`(?m)^(building \S+ from |\S+: seed \d+: violation: |\S+: grouping ).*\n`)
+
 var exitComment = regexp.MustCompile(`  # exit code (\d)$`)
 
 // testCommands runs the sh blocks of a page, and returns the directory in which the last command ran.
@@ -188,6 +195,7 @@ func runLine(t *testing.T, dir, bin, line string) (next, out string) {
 		if args[1] == "test" {
 			out = testProgress.ReplaceAllString(out, "")
 		}
+		out = programProgress.ReplaceAllString(out, "")
 	default:
 		t.Fatalf("cannot run %q, want lightcone, go, make or cd", line)
 	}

@@ -90,8 +90,8 @@ search-gain: ## compare the CPU time of a hunt with that of independent random s
 	$(REDISCOVER) -bugs '^(etcd|nats)-' -without nothing,failpoints
 
 # Both releases have bugs, so only an error of lightcone itself fails the target.
-NEWEST := --keep-going --shrink 0 --why=false
-newest: ## hunt the newest etcd and NATS for about one CPU hour each, and list the failures by symptom
+NEWEST := --keep-going --shrink 0 --reruns 0 --why=false
+newest: ## hunt the newest etcd and NATS for about one CPU hour each, and group the failures
 	$(BUILD)
 	$(LIGHTCONE) hunt $(ETCD)/hunt.yaml --runs 3400 $(NEWEST) --out $(OUT)/newest-etcd || [ $$? = 1 ]
 	$(LIGHTCONE) hunt $(NATS)/hunt.yaml --runs 1700 $(NEWEST) --out $(OUT)/newest-nats || [ $$? = 1 ]
