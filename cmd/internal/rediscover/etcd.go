@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Several of etcd's bugs make the members' revisions differ, and an old release has more than one of them. The logs tell
-// them apart.
+// Several of etcd's bugs make the members' revisions differ, and an old release has more than one of them. Most need
+// a crash, so a hunt puts them in the same groups, and only the logs tell them apart.
 const revisionsDiffer = `"(revisions never go back|every write has a new revision|a write takes effect once|` +
 	`a revision has one content|a key has one state at a revision|members have the same hash)" violated|^linearizable`
 
@@ -32,19 +32,21 @@ func losesCompactedRevision(e evidence) bool {
 	return e.logged(`compaction encountered error.*future revision`)
 }
 
+// The two bugs of watches have a group of their own, so they need no logs.
+
 // oldEvent matches a watch's start revision, and the lowest revision that it could still have delivered.
 var oldEvent = regexp.MustCompile(`a watch from revision (\d+) .* want at least (\d+)`)
 
-// repeatsEvents reports whether a watch that had advanced went back after a snapshot.
+// repeatsEvents reports whether a watch that had advanced went back.
 func repeatsEvents(e evidence) bool {
 	m := oldEvent.FindStringSubmatch(e.failure)
-	return m != nil && m[1] != m[2] && e.restoresSnapshot()
+	return m != nil && m[1] != m[2]
 }
 
-// deliversEventsBeforeTheStart reports whether a watch's first event after a snapshot preceded its start revision.
+// deliversEventsBeforeTheStart reports whether a watch's first event preceded its start revision.
 func deliversEventsBeforeTheStart(e evidence) bool {
 	m := oldEvent.FindStringSubmatch(e.failure)
-	return m != nil && m[1] == m[2] && e.restoresSnapshot()
+	return m != nil && m[1] == m[2]
 }
 
 // The next four causes leave no trace in the logs, and are recognized by excluding the others. Trace a find by hand.
