@@ -143,7 +143,7 @@ func buildCommand(t *testing.T) string {
 var testProgress = regexp.MustCompile(`(?m)^(building |seed \d+ of |shrinking |running \S+ under plain |\w+ fails with seed ).*\n`)
 
 // programProgress matches the lines in which a hunt of programs shows its progress.
-var programProgress = regexp.MustCompile(`(?m)^(building \S+ from |\S+: seed \d+: violation: |\S+: grouping ).*\n`)
+var programProgress = regexp.MustCompile(`(?m)^(building \S+ from |\S+: seed \d+: violation: |\S+: grouping |trying ).*\n`)
 
 var exitComment = regexp.MustCompile(`  # exit code (\d)$`)
 

@@ -15,7 +15,7 @@ import (
 func TestReplayTellsAFixFromOtherEdits(t *testing.T) {
 	p := newProject(t, "register")
 	require.Contains(t, p.run(1, "lightcone hunt scenario.yaml --why=false -o found"), "effect: lost N unsynced bytes of /data/value")
-	const replay = "lightcone replay found/repro.json"
+	const replay = "lightcone replay found/repro.json 2>/dev/null"
 	require.Contains(t, p.run(1, replay), "the digest matches")
 
 	p.apply("_fix")

@@ -112,6 +112,9 @@ func TestOnlyRealFixesAreConfirmed(t *testing.T) {
 					t.Errorf("%s were called a fix", e.name)
 				}
 			}
+			if !*allFixes {
+				require.NotEqual(t, search.NotFoundAgain, edit{name: "no checks", set: []string{"checks=[]"}}.recheck(t, found))
+			}
 			require.Equal(t, search.NotFoundAgain, fix.recheck(t, found))
 		})
 	}

@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -158,7 +159,9 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 
 // knownFailures reads the file of --known, if there is one, and checks that of --write-known.
 func (f *hunting) knownFailures() (list *known.List, err error) {
-	if f.known != "" {
+	_, missing := os.Stat(f.known)
+	startsList := f.known == f.writeKnown && missing != nil
+	if f.known != "" && !startsList {
 		list, err = known.Read(f.known)
 	}
 	if f.writeKnown != "" && f.writeKnown != f.known {
@@ -182,6 +185,9 @@ func (e *explained) save() (err error) {
 // concludeSearch concludes a hunt that was interrupted while it ran seeds. It saves the first failure, if there is one,
 // without minimizing it. found may be nil.
 func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
+	if f.writeKnown != "" {
+		fmt.Fprintf(c.err, "note: %s is unchanged, since the failures were not grouped\n", f.writeKnown)
+	}
 	if found == nil || len(found.Failures) == 0 {
 		c.code = exitUndecided
 		return nil

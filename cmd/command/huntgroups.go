@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"lightcone/experiments/hunt"
@@ -24,13 +23,7 @@ type groups struct {
 
 // groupsOf describes the groups as they are now. dir is where their repros will be, or "" if none will be saved.
 func groupsOf(t *hunt.Triage, dir string) groups {
-	repro := func(b *search.Bug) string {
-		if dir == "" || t.Repro(b) == "" {
-			return ""
-		}
-		return filepath.Join(dir, t.Repro(b))
-	}
-	return groups{text: search.BugsText(t.Bugs, repro), summary: t.Summary(repro), files: t.Files()}
+	return groups{text: t.Text(dir), summary: t.Summary(dir), files: t.Files()}
 }
 
 // bySymptom groups a hunt's failures without running anything.
@@ -54,7 +47,10 @@ func (c *command) triage(found *hunt.Hunted, f hunting) (explained, error) {
 	if err != nil {
 		return explained{}, err
 	}
-	c.writeKnown(f.writeKnown, t.Bugs)
+	c.writeKnown(f.writeKnown, t.Knowable())
+	written := f
+	written.writeKnown = ""
+	c.ifInterrupted(func() error { return c.concludeSearch(found, written) })
 	how := scenario.Execution{Strict: f.strict, Watch: monitorMany(cores(0))}
 	if err := t.AddRepros(how); err != nil { // the first failure is still worth saving
 		fmt.Fprintf(c.err, "note: some groups have no repro: %v\n", err)

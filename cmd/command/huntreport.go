@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/programs"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/internal/prose"
@@ -65,6 +66,10 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	}
 	if e.diagram != "" {
 		summary.Next = append(summary.Next, "open: "+e.diagram)
+	}
+	if slices.Contains(result.Names(e.files), programs.TimelineFile) {
+		timeline := filepath.Join(e.dir, programs.TimelineFile)
+		summary.Next = append(summary.Next, "merged log: "+timeline+" (replay --at LINE shows the stacks and files at a line)")
 	}
 	fmt.Fprint(c.out, summary)
 }

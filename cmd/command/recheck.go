@@ -97,6 +97,8 @@ func (c *command) lookAgain(r rechecking) (*search.Rechecked, error) {
 	if terminal(c.err) {
 		r.Effort.Progress = func(step string, runs int) { fmt.Fprintf(c.err, "\r\x1b[K%s: up to %d runs", step, runs) }
 		defer fmt.Fprint(c.err, "\r\x1b[K")
+	} else if r.Run.Plan.Scenario.IsExternal() { // a step can take minutes
+		r.Effort.Progress = func(step string, _ int) { fmt.Fprintf(c.err, "trying %s\n", step) }
 	}
 	return r.Execute(context.Background())
 }
@@ -132,7 +134,7 @@ func (c *command) saveFinds(r rechecking, rechecked *search.Rechecked) (repros [
 		return nil, err
 	}
 	if rechecked.Found != nil {
-		r.Inherit(first)
+		r.Inherit(first, rechecked)
 	}
 	for i, run := range runs[1:] {
 		o, err := r.Rerun(run, scenario.Execution{})

@@ -108,13 +108,17 @@ func (h *Hunt) Run() (*Hunted, error) {
 
 func (h *Hunt) newSorter() sorter {
 	return sorter{
-		search:   &search.Search{System: varying{editing{h.executor()}, h.failing()}, Workers: h.Workers},
+		search:   &search.Search{System: h.variations(), Workers: h.Workers},
 		space:    sync.OnceValues(func() (*swarm.Space, error) { return swarm.New(h.Scenario) }),
 		failing:  h.failing(),
 		known:    h.Known,
 		matched:  map[*known.Entry]int{},
 		symptoms: map[string]int{},
 	}
+}
+
+func (h *Hunt) variations() varying {
+	return varying{editing: editing{h.executor()}, failing: h.failing(), swarm: h.Swarm}
 }
 
 // guided reports whether the runs of the hunt depend on earlier ones.

@@ -6,10 +6,12 @@ import (
 	"strings"
 
 	"lightcone/experiments/internal/origin"
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
 	"lightcone/sim"
+	"lightcone/sim/check"
 )
 
 // Recheck looks for the failure of a repro in code or settings that have changed.
@@ -48,9 +50,9 @@ func (r Recheck) Execute(ctx context.Context) (*search.Rechecked, error) {
 	steps := w.allSteps()
 	if r.Repro.Hunt == nil {
 		steps = steps[:len(steps)-1]
-		for i := range steps {
-			steps[i].Runs = steps[i].Runs.Each(r.nameByCheck)
-		}
+	}
+	for i := range steps {
+		steps[i].Runs = steps[i].Runs.Each(r.applyCheck)
 	}
 	return w.search.Recheck(ctx, o.Recurrence, steps, r.Effort)
 }
@@ -67,16 +69,29 @@ func (r Recheck) origin() *origin.Hunt {
 	return o
 }
 
-// nameByCheck adds the name of the repro's check to the symptoms of a run in which that check fails.
-func (r Recheck) nameByCheck(o *search.Outcome) {
+// applyCheck marks a run as untested if it lacks the repro's check, since removing a check fixes nothing. If the repro names
+// only that check, the name becomes a symptom of the runs that fail it.
+func (r Recheck) applyCheck(o *search.Outcome) {
 	if o.Detail == nil {
 		return
 	}
-	for _, v := range detailOf(o).Verdicts {
-		if v.Name == r.Repro.Property && v.Verdict >= sim.Liveness {
-			o.Also = append(o.Also, v.Name)
-		}
+	name := r.Repro.Property
+	verdicts := detailOf(o).Verdicts
+	i := slices.IndexFunc(verdicts, func(v result.Verdict) bool { return v.Name == name })
+	switch {
+	case i < 0 && r.isListedIfPassed(name):
+		o.Untested = true
+	case i >= 0 && r.Repro.Hunt == nil && verdicts[i].Verdict >= sim.Liveness:
+		o.Also = append(o.Also, name)
 	}
+}
+
+// isListedIfPassed reports whether every run with a check has a verdict for it. Some checks have one only if they fail.
+func (r Recheck) isListedIfPassed(name string) bool {
+	if _, isHistoryCheck := check.Find(name); isHistoryCheck {
+		return true
+	}
+	return !r.Run.Plan.Scenario.IsExternal() && name != "run" && name != scenario.CheckFaults
 }
 
 // Rerun executes a failing run of the recheck again, so that it can be saved.
@@ -89,14 +104,12 @@ func (r Recheck) Rerun(run search.Tried, x scenario.Execution) (*scenario.Outcom
 }
 
 // Inherit gives a new run of the same failure the repro's hunt, so that its own repro can confirm a fix too.
-func (r Recheck) Inherit(o *scenario.Outcome) {
+func (r Recheck) Inherit(o *scenario.Outcome, rechecked *search.Rechecked) {
 	if r.Repro.Hunt == nil {
 		return
 	}
 	inherited := *r.Repro.Hunt
-	inherited.Recurrence = inherited.Recurrence.Clone()
-	hasOtherFaults := func(rate search.Rate) bool { return rate.Step == search.SameFaults }
-	inherited.Recurrence.Rates = slices.DeleteFunc(inherited.Recurrence.Rates, hasOtherFaults)
+	inherited.Recurrence = rechecked.Successor(inherited.Recurrence)
 	o.Hunt = &inherited
 }
 

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"context"
-	"slices"
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
@@ -55,7 +54,7 @@ func (s *sorter) trialOf(r ran) (search.Trial, error) {
 	return drawn(space.AsWritten(), r.seed)
 }
 
-// match returns the entry under which a run's failure is known, or nil. Nondeterminism is never known.
+// match returns the entry under which a run's failure is known, or nil.
 func (s *sorter) match(r ran) (*known.Entry, error) {
 	if !s.mayBeKnown(r) {
 		return nil, nil
@@ -65,12 +64,15 @@ func (s *sorter) match(r ran) (*known.Entry, error) {
 
 // mayBeKnown reports whether a run has the symptom of a known failure.
 func (s *sorter) mayBeKnown(r ran) bool {
-	if s.known == nil || r.worst() < s.failing || r.worst() == sim.Nondeterminism {
+	if s.known == nil || r.worst() < s.failing || !isKnowable(r.worst()) {
 		return false
 	}
 	identity := search.Identity(symptomOf(scenario.FirstFailed(r.verdicts, s.failing)))
-	return slices.ContainsFunc(s.known.Entries, func(e *known.Entry) bool { return e.Failure == identity })
+	return s.known.Has(identity)
 }
+
+// isKnowable reports whether a verdict is a result. A run that is undecided, unfinished or nondeterministic has none.
+func isKnowable(v sim.Verdict) bool { return v >= sim.Liveness && v != sim.Nondeterminism }
 
 // mostTrials bounds the memory of a hunt in which many runs fail.
 const mostTrials = 1000

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"lightcone/experiments/internal/origin"
@@ -55,6 +56,11 @@ func (t *Triage) Others() (others []*search.Bug) {
 		}
 	}
 	return others
+}
+
+// Knowable returns the groups that a list of known failures can cover.
+func (t *Triage) Knowable() []*search.Bug {
+	return slices.DeleteFunc(slices.Clone(t.Bugs), func(b *search.Bug) bool { return !isKnowable(t.example(b).First.Verdict) })
 }
 
 // isFirst reports whether the hunt's first failure stands for a group.
@@ -119,7 +125,9 @@ func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
 	o.Recurrence = b.Recurrence(t.Bugs, d.Total())
 	if d.sorter.known != nil {
 		for _, e := range d.sorter.known.Entries {
-			o.Recurrence.SetApart(b, e.Failure)
+			if d.sorter.matched[e] > 0 {
+				o.Recurrence.SetApart(b, e.Failure)
+			}
 		}
 	}
 	if trial, err := d.trialOf(f); err == nil { // otherwise there will be no repro
@@ -163,19 +171,25 @@ func (t *Triage) Files() (files []result.File) {
 	return files
 }
 
-// Repro returns the file name of a group's repro, or "" if it has none.
-func (t *Triage) Repro(b *search.Bug) string {
+// Repro returns the path of a group's repro in the hunt's directory, or "" if there is no repro or no directory.
+func (t *Triage) Repro(b *search.Bug, dir string) string {
 	switch {
+	case dir == "":
 	case t.isFirst(b):
-		return "repro.json"
-	case t.files[b] == nil:
-		return ""
+		return filepath.Join(dir, "repro.json")
+	case t.files[b] != nil:
+		return filepath.Join(dir, t.files[b][0].Name)
 	}
-	return t.files[b][0].Name
+	return ""
 }
 
-// Summary returns the JSON form of the groups. repro returns the path of a group's repro.
-func (t *Triage) Summary(repro func(*search.Bug) string) (groups []GroupSummary) {
+// Text lists the groups. dir is as for Repro.
+func (t *Triage) Text(dir string) string {
+	return search.BugsText(t.Bugs, func(b *search.Bug) string { return t.Repro(b, dir) })
+}
+
+// Summary returns the JSON form of the groups. dir is as for Repro.
+func (t *Triage) Summary(dir string) (groups []GroupSummary) {
 	for _, b := range t.Bugs {
 		groups = append(groups, GroupSummary{
 			Failure:   b.Identity,
@@ -184,7 +198,7 @@ func (t *Triage) Summary(repro func(*search.Bug) string) (groups []GroupSummary)
 			Seeds:     b.Seeds(),
 			Evidence:  b.Evidence,
 			RelatedTo: slices.Index(t.Bugs, b.Parent) + 1,
-			Repro:     repro(b),
+			Repro:     t.Repro(b, dir),
 		})
 	}
 	return groups

@@ -17,6 +17,17 @@ import (
 type varying struct {
 	editing
 	failing sim.Verdict // the least severe verdict that is a failure
+	swarm   bool
+}
+
+// Traits implements search.System. Without a swarm, faults stay within the bounds that the user wrote, on which correct code
+// may rely.
+func (v varying) Traits(t search.Trial) search.Traits {
+	traits := v.editing.Traits(t)
+	if !v.swarm {
+		traits.Timing = search.Fixed
+	}
+	return traits
 }
 
 // Run implements search.System.

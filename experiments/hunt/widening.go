@@ -34,7 +34,7 @@ func newWidening(hunted *scenario.Scenario, o *origin.Hunt, run *scenario.Outcom
 	if err != nil {
 		return nil, err
 	}
-	system := varying{editing{h.executor()}, h.failing()}
+	system := h.variations()
 	w := &widening{origin: o, hunt: h, space: space, sampled: sampled}
 	w.search = &search.Search{System: system, Workers: workers}
 	w.maxEvents = sync.OnceValue(func() uint64 {

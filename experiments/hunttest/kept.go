@@ -62,17 +62,24 @@ func staysFixed(t testing.TB, name string, r *scenario.Repro, o *scenario.Outcom
 	if rechecked.Answer == search.Inconclusive {
 		t.Logf("%s: %s", name, rechecked.Headline())
 	}
-	if rechecked.Found == nil {
+	if rechecked.Found == nil || isKnown(t, rechecked.Found.Outcome.Symptom) {
 		return true
 	}
 	again, err := recheck.Rerun(*rechecked.Found, scenario.Execution{Record: true})
 	must(t, err)
-	recheck.Inherit(again)
+	recheck.Inherit(again, rechecked)
 	files, err := again.ResultFiles()
 	must(t, err)
 	dir := save(t, r.Scenario, files)
 	t.Errorf("%s: %v%s\nnew repro: %s", name, rechecked, rechecked.Found.Outcome.Message, filepath.Join(dir, "repro.json"))
 	return false
+}
+
+// isKnown reports whether a known failure of the test has a symptom.
+func isKnown(t testing.TB, symptom string) bool {
+	request, err := harness.ReadFlags()
+	must(t, err)
+	return request.Known.For(t.Name()).Has(search.Identity(symptom))
 }
 
 // save writes the files of a scenario's run to a directory that outlives the test, and returns its path.

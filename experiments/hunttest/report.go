@@ -2,6 +2,7 @@ package hunttest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -41,9 +42,12 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	must(t, err)
 	why, err := h.Why(shrunk)
 	must(t, err)
-	must(t, triage.AddRepros(h.Execution))
+	err = triage.AddRepros(h.Execution)
 	for _, b := range triage.Others() {
-		must(t, triage.ShrinkOther(h, b))
+		err = errors.Join(err, triage.ShrinkOther(h, b))
+	}
+	if err != nil { // the first failure is still worth reporting
+		t.Logf("some groups have no minimized repro: %v", err)
 	}
 	shrunk.Outcome.Files = append(shrunk.Outcome.Files, triage.Files()...)
 	files, err := shrunk.ResultFiles()
@@ -73,11 +77,10 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 		summary.Next = append(summary.Next, failingSeeds(found))
 	}
 	if len(triage.Bugs) > 1 {
-		repro := func(b *search.Bug) string { return filepath.Join(dir, triage.Repro(b)) }
-		summary.Next = append(summary.Next, search.BugsText(triage.Bugs, repro))
+		summary.Next = append(summary.Next, triage.Text(dir))
 	}
 	if how.writeKnown != "" {
-		added, err := known.Append(how.writeKnown, t.Name(), triage.Bugs)
+		added, err := known.Append(how.writeKnown, t.Name(), triage.Knowable())
 		must(t, err)
 		summary.Next = append(summary.Next, fmt.Sprintf("added %s to %s", prose.Count(added, "known failure"), how.writeKnown))
 	}
@@ -87,9 +90,7 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 // run runs a hunt with the known failures that the flags name, and logs how often each has occurred.
 func run(t testing.TB, h *hunt.Hunt, request harness.Request) *hunt.Hunted {
 	t.Helper()
-	if request.Known != nil {
-		h.Known = request.Known.For(t.Name())
-	}
+	h.Known = request.Known.For(t.Name())
 	h.KeepGoing = h.KeepGoing || request.WriteKnown != ""
 	found, err := h.Run()
 	must(t, err)

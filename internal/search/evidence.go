@@ -128,7 +128,8 @@ func rankedClues(failing, passing *Census) []Clue {
 	strengths := map[Clue]float64{}
 	for fact, runs := range failing.with {
 		isClass := fact.Kind == Milestone && slices.Contains(Classes(), Class(fact.Text)) // the faults say more
-		if 2*runs <= failing.Runs || isClass {
+		isOptional := fact.Kind == Fault && runs < failing.Runs                           // another fault of its class has done as well
+		if 2*runs <= failing.Runs || isClass || isOptional {
 			continue
 		}
 		c := clueOf(fact, failing, passing)

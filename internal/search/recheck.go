@@ -27,7 +27,7 @@ type Rechecked struct {
 	Steps  []StepResult   `json:"steps"`
 	Others []OtherFailure `json:"other_failures,omitempty"`
 
-	Found     *Tried `json:"-"` // the first run that still has the failure
+	Found     *Tried `json:"-"` // the first run with the failure, in the last step that has one
 	OutOfTime bool   `json:"-"` // the budget has cut a step short
 }
 
@@ -208,11 +208,12 @@ func (c *rechecker) count(result *StepResult, tried Tried, recurs bool) {
 	switch {
 	case recurs:
 		result.Now.Failed++
-		if c.Found == nil {
+		if result.Now.Failed == 1 {
 			c.Found = &tried
 		}
 	case o.Symptom != "":
 		result.Untested++
+		result.Now.Other++
 		if c.addOther(tried).New {
 			result.newFailures++
 		}
@@ -254,7 +255,7 @@ func (c *rechecker) conclude(interrupted bool) {
 // doubt returns the reason why runs without the failure do not confirm a fix, or "".
 func (c *rechecker) doubt() string {
 	if slices.ContainsFunc(c.Steps, StepResult.isReplaced) {
-		return "a new failure has taken its place, which may be the same bug"
+		return "another failure has taken its place, which may be the same bug"
 	}
 	if missing := c.lostSituation(); missing != "" {
 		return missing
@@ -262,6 +263,8 @@ func (c *rechecker) doubt() string {
 	wide := slices.DeleteFunc(slices.Clone(c.Steps), func(r StepResult) bool { return !r.Now.Step.isWide() })
 	isShort := func(r StepResult) bool { return r.Now.Runs-r.Untested < leastWideRuns }
 	switch {
+	case !slices.ContainsFunc(c.Steps, func(r StepResult) bool { return r.tested() > 0 }):
+		return "no run was checked for it"
 	case len(c.recorded.Rates) == 0:
 		return "the repro does not record how often the failure recurred"
 	case c.missChance(leastRuledOut) > significance:
@@ -272,13 +275,21 @@ func (c *rechecker) doubt() string {
 	return ""
 }
 
-// isReplaced reports whether new failures occur at a quarter of the old failure's rate or more. An edit may have changed
-// only the symptom.
+// isReplaced reports whether other failures have gained much of the old failure's rate: a quarter if they are new, and
+// otherwise half. An edit may have changed only the symptom, or the name of a file that the bug damages.
 func (r StepResult) isReplaced() bool {
-	if !r.Now.Step.isSample() || r.Before.Failed == 0 || r.newFailures < 2 {
+	const least = 2 // a p-value of 1 %
+	before, now := r.Before, r.Now
+	if !now.Step.isSample() || before.Failed == 0 {
 		return false
 	}
-	return 4*r.newFailures*r.Before.Runs >= r.Before.Failed*r.Now.Runs
+	scale := float64(now.Runs) / float64(before.Runs)
+	expected := scale * float64(before.Failed)
+	if r.newFailures > 1 && float64(r.newFailures) >= expected/4 {
+		return true
+	}
+	gained := float64(now.Other) - scale*float64(before.Other)
+	return now.Step != WholeHunt && gained >= expected/2 && surprise(now.Other, now.Runs, before.Other, before.Runs) >= least
 }
 
 // lostSituation says which milestones the runs miss, if no step reaches the situation as it did. A real fix may keep one step

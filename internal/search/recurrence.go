@@ -28,6 +28,7 @@ type Rate struct {
 	Runs    int      `yaml:"runs" json:"runs" jsonschema:"required"`
 	Failed  int      `yaml:"failed" json:"failed" jsonschema:"required"`
 	Reached int      `yaml:"reached" json:"reached,omitempty"` // the runs that reached the situation, if they were counted
+	Other   int      `yaml:"other" json:"other,omitempty"`     // the runs with a different failure; a hunt does not count them
 }
 
 // Validate reports every value that no measurement can give.
@@ -44,8 +45,8 @@ func (r *Recurrence) Validate() error {
 		if !slices.Contains(steps, rate.Step) {
 			errs = append(errs, fmt.Errorf("recurrence.rates[%d].step is %q, want one of %q", i, rate.Step, steps))
 		}
-		if min(rate.Failed, rate.Reached) < 0 || max(rate.Failed, rate.Reached) > rate.Runs {
-			errs = append(errs, fmt.Errorf("recurrence.rates[%d] has %d runs, want failed and reached from 0 to that number", i, rate.Runs))
+		if min(rate.Failed, rate.Reached, rate.Other) < 0 || max(rate.Failed, rate.Reached, rate.Other) > rate.Runs {
+			errs = append(errs, fmt.Errorf("recurrence.rates[%d] has %d runs, want failed, reached and other from 0 to that number", i, rate.Runs))
 		}
 	}
 	return errors.Join(errs...)
@@ -171,6 +172,7 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 				rate.Failed++
 				failing.Add(o.Facts)
 			case o.Symptom != "":
+				rate.Other++
 				r.Others = including(r.Others, Identity(o.Symptom))
 			default:
 				passing.Add(o.Facts)

@@ -76,30 +76,85 @@ func (s *Search) divide(ctx context.Context, failures []Failure, without []Class
 // mostNeeded estimates from a sample which further class of faults most of the failures need. It returns "" if they need
 // none.
 func (s *Search) mostNeeded(ctx context.Context, failures []Failure, removed []Class) (Class, error) {
-	const sampleSize = 6
-	var best Class
+	var best []Class // several if they are tied
 	most := 0.0
 	for _, class := range Classes() {
 		having := slices.DeleteFunc(slices.Clone(failures), func(f Failure) bool { return !f.Facts.hasClass(class) })
-		if float64(len(having)) <= most || slices.Contains(removed, class) {
+		if len(having) == 0 || float64(len(having)) < most || slices.Contains(removed, class) {
 			continue
 		}
 		without := append(slices.Clip(removed), class)
-		sample := having[:min(len(having), sampleSize)]
+		sample := having[:min(len(having), sampledFailures)]
 		pass, _, err := s.divide(ctx, sample, without)
-		if err == nil && pass == nil && best == "" && len(having) > len(sample) { // a frequent bug may hide a rare one
+		if err == nil && pass == nil && best == nil && len(having) > len(sample) { // a frequent bug may hide a rare one
 			sample = having
 			pass, _, err = s.divide(ctx, sample, without)
 		}
 		if err != nil {
 			return "", err
 		}
-		if needing := float64(len(having)*len(pass)) / float64(len(sample)); needing > most {
-			best = class
+		switch needing := float64(len(having)*len(pass)) / float64(len(sample)); {
+		case needing > most:
+			best = []Class{class}
 			most = needing
+		case needing == most && needing > 0:
+			best = append(best, class)
+		}
+	}
+	if best == nil {
+		return "", nil
+	}
+	return s.breakTie(ctx, failures, removed, best)
+}
+
+// sampledFailures is the number of failures that are tried without each class of faults.
+const sampledFailures = 6
+
+// breakTie returns the class without which fresh seeds fail least often. A run often passes after any change, so a few
+// failures seem to need every fault that they have.
+func (s *Search) breakTie(ctx context.Context, failures []Failure, removed, tied []Class) (Class, error) {
+	const mostRuns, fewestUseful, eventsPerClass = 40, 9, 500_000
+	cost := 1 + failures[0].Events + s.System.Traits(failures[0].Trial).Startup
+	runs := int(min(mostRuns, eventsPerClass/cost))
+	best := tied[0]
+	if len(tied) == 1 || runs < fewestUseful {
+		return best, nil
+	}
+	fewest := runs
+	for _, class := range tied {
+		failed, err := s.freshFailures(ctx, failures, append(slices.Clip(removed), class), runs)
+		if err != nil {
+			return "", err
+		}
+		if failed < fewest {
+			best = class
+			fewest = failed
+		}
+		if fewest == 0 {
+			break
 		}
 	}
 	return best, nil
+}
+
+// freshFailures runs fresh seeds with the faults of each failure in turn, without some classes. It returns how many fail in
+// the same way.
+func (s *Search) freshFailures(ctx context.Context, failures []Failure, without []Class, runs int) (failed int, err error) {
+	trial := func(seed uint64) (Trial, error) {
+		f := failures[seed%uint64(len(failures))]
+		t := withoutClasses(f.Trial.reseeded(seed), without...)
+		t.MaxEvents = Room(f.Events)
+		return t, nil
+	}
+	for r := range s.Fresh(trial)(ctx, runs) {
+		if r.Err != nil {
+			return 0, r.Err
+		}
+		if r.Outcome.hasIdentity(failures[0].Identity) {
+			failed++
+		}
+	}
+	return failed, ctx.Err()
 }
 
 // addRest adds a bug for the failures that need no single class of faults.
@@ -140,30 +195,13 @@ func (s *Search) absorb(ctx context.Context, faultless *Bug, bugs []*Bug) (disti
 // faultsMatter reports whether fresh seeds fail significantly more often with the faults of a bug's runs than without any.
 // It leaves out the classes that trigger other bugs.
 func (s *Search) faultsMatter(ctx context.Context, b *Bug, leftOut []Class) (bool, error) {
-	const mostPairs, pairsPerFailure = 100, 10
+	const mostRuns, runsPerFailure = 100, 10
 	const least = 2 // a p-value of 1 %
-	pairs := min(mostPairs, pairsPerFailure*len(b.Failures))
-	trial := func(seed uint64) (Trial, error) {
-		pair := (seed - FirstFreshSeed) / 2
-		f := b.Failures[pair%uint64(len(b.Failures))]
-		t := withoutClasses(f.Trial.reseeded(FirstFreshSeed+pair), leftOut...)
-		t.MaxEvents = Room(f.Events)
-		if seed%2 == 0 {
-			t = withoutClasses(t, Classes()...)
-		}
-		return t, nil
+	runs := min(mostRuns, runsPerFailure*len(b.Failures))
+	with, err := s.freshFailures(ctx, b.Failures, leftOut, runs)
+	if err != nil || surprise(with, runs, 0, runs) < least {
+		return false, err
 	}
-	var with, without int
-	for r := range s.Fresh(trial)(ctx, 2*pairs) {
-		switch {
-		case r.Err != nil:
-			return false, r.Err
-		case !r.Outcome.hasIdentity(b.Failures[0].Identity):
-		case r.Seed%2 == 0:
-			without++
-		default:
-			with++
-		}
-	}
-	return surprise(with, pairs, without, pairs) >= least, ctx.Err()
+	without, err := s.freshFailures(ctx, b.Failures, Classes(), runs)
+	return surprise(with, runs, without, runs) >= least, err
 }

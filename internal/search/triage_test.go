@@ -20,6 +20,7 @@ type store struct {
 	symptoms   []string // default: a stale read
 	staleCache float64  // the chance of a stale read without any fault
 	timeout    sim.Time // if not 0, a longer pause causes a stale read
+	file       string   // that loses the write
 	idle       bool     // it serves no read
 }
 
@@ -57,7 +58,7 @@ func (s store) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
 		_, isCrash := outage[0].Action.(sim.Crash)
 		switch {
 		case isCrash && r.Bool(s.lostWrite):
-			o.Facts.Add(search.Effect, fmt.Sprintf("lost %d bytes", r.IntN(100)))
+			o.Facts.Add(search.Effect, fmt.Sprintf("lost %d bytes%s", r.IntN(100), s.file))
 			o.Facts.AddLog([]byte("12:00:01 giving up\n"))
 			o.Symptom = staleRead
 			if s.symptoms != nil {
@@ -210,6 +211,7 @@ func TestRecheck(t *testing.T) {
 		"no more reads":         {lossy, store{idle: true}, crash, 3, 0, `^undecided.*no longer reach.*"a read"`},
 		"another symptom":       {lossy, store{lostWrite: 0.6, symptoms: []string{"exit"}}, crash, 3, 0, "(?s)^undecided.*not seen before the change: exit"},
 		"one of two bugs fixed": {twoBugs, store{staleCache: 0.05}, crash, 3, 0, "(?s)^not found again.*also seen before the change: stale read"},
+		"a renamed file":        {twoBugs, store{lostWrite: 0.6, staleCache: 0.05, file: " of b"}, crash, 3, 0, "^undecided.*taken its place"},
 		"the other one fixed":   {twoBugs, lossy, crash, 3, 0, "^still failing"},
 		"a longer timeout":      {store{timeout: 1000}, store{timeout: 1200}, pause(1001), 1, 0, "^still failing"},
 		"a much longer timeout": {store{timeout: 1000}, store{timeout: 9000}, pause(1001), 3, 0, "^still failing"},

@@ -171,7 +171,8 @@ func paragraph(test string, b *search.Bug) string {
 	if test != "" {
 		text += "test: " + test + "\n"
 	}
-	if b.Needs != "" {
+	untried := slices.ContainsFunc(b.Failures, func(f search.Failure) bool { return f.Facts == nil })
+	if b.Needs != "" && !untried { // the entry must cover every run of the group
 		text += "needs: " + string(b.Needs) + "\n"
 	}
 	return text + fmt.Sprintf("reason: not yet investigated; first seen at seed %d\n", b.Failures[0].Seed)

@@ -41,6 +41,11 @@ func (l *List) For(test string) *List {
 	return &List{l.File, slices.DeleteFunc(slices.Clone(l.Entries), isForeign)}
 }
 
+// Has reports whether any entry has an identity.
+func (l *List) Has(identity string) bool {
+	return l != nil && slices.ContainsFunc(l.Entries, func(e *Entry) bool { return e.Failure == identity })
+}
+
 // Match returns the entry that covers a failure, or nil. An entry that needs a fault covers only a run that passes without
 // such faults, which takes a few reruns to tell. Any other entry covers every failure with its identity.
 func (l *List) Match(ctx context.Context, s *search.Search, f search.Failure) (*Entry, error) {
