@@ -67,13 +67,17 @@ func TestOnlyFixesAreConfirmed(t *testing.T) {
 			tried++
 			withBug := "-bug=" + string(bug)
 			report, _ := runCluster(t, "hunt", withBug, "-sim.hunt=1h")
+			if !reproFlag.MatchString(report) {
+				const longer = 6
+				report, _ = runCluster(t, "longer-hunt", withBug, "-sim.hunt=1h", fmt.Sprint("-sim.runs=", *fixesFlag*longer))
+			}
 			repro := reproFlag.FindString(report)
 			if repro == "" {
 				t.Skip("the hunt has not found the bug, so its fix counts as not confirmed")
 			}
 			report, passed := runCluster(t, "fix", repro)
 			if strings.Contains(report, "too rare") { // the limit on runs is only there to save time
-				_, passed = runCluster(t, "fix-more-runs", repro, fmt.Sprint("-sim.runs=", 2**fixesFlag))
+				_, passed = runCluster(t, "fix-without-limit", repro, "-sim.runs=")
 			}
 			if passed {
 				confirmed++
