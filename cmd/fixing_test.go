@@ -15,7 +15,7 @@ import (
 func TestReplayTellsAFixFromOtherEdits(t *testing.T) {
 	p := newProject(t, "register")
 	require.Contains(t, p.run(1, "lightcone hunt scenario.yaml --why=false -o found"), "effect: lost N unsynced bytes of /data/value")
-	const replay = "lightcone replay found/repro.json 2>/dev/null"
+	const replay = "lightcone replay found/repro.json --budget 1h 2>/dev/null"
 	require.Contains(t, p.run(1, replay), "the digest matches")
 
 	p.apply("_fix")
@@ -49,8 +49,8 @@ func TestTwoBugsWithOneSymptom(t *testing.T) {
 	require.Regexp(t, `\d+ pass, \d+ known`, p.run(0, sixtySeeds+"--known known.txt"))
 
 	p.apply("_fix")
-	require.Contains(t, p.run(0, "lightcone replay "+lostWrite.Repro), "a different failure")
-	p.run(1, "lightcone replay "+staleCache.Repro)
+	require.Contains(t, p.run(0, "lightcone replay --budget 1h "+lostWrite.Repro), "a different failure")
+	p.run(1, "lightcone replay --budget 1h "+staleCache.Repro)
 
 	p.write("known.txt", "failure: "+lostWrite.Failure+"\nneeds: a crash\nreason: no sync\n")
 	require.Contains(t, p.run(1, sixtySeeds+"--known known.txt --reruns 0"), "known.txt:1: matched nothing")

@@ -1,7 +1,10 @@
 package command
 
 import (
+	"encoding/json"
 	"fmt"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,6 +15,9 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/experiments/sweep"
+	"lightcone/internal/gotest"
+	"lightcone/internal/quote"
 	"lightcone/sim"
 )
 
@@ -71,6 +77,9 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		}
 		return c.replaySteps(name, data, f.json, f.strict)
 	}
+	if command := c.replayOfTest(name, data); command != "" {
+		return fmt.Errorf("lightcone: %s is the repro of a Go test; in its package, run %s", name, command)
+	}
 	r, err := c.catalog.ReadRepro(name, data)
 	if err != nil {
 		return err
@@ -111,6 +120,25 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	c.report(runReport{Outcome: o, verbose: f.verbose})
 	c.printSaved(f.inspectFlags, o, name)
 	return nil
+}
+
+// replayOfTest returns the command that replays the repro of a Go test, or "" for any other file.
+func (c *command) replayOfTest(name string, data []byte) string {
+	var header struct{ Format, Test, Digest string }
+	file, err := filepath.Abs(name)
+	if err != nil || json.Unmarshal(data, &header) != nil {
+		return ""
+	}
+	goTest := "go test -run " + sweep.ShellQuoted(quote.RunPattern(header.Test))
+	switch {
+	case header.Format == gotest.ReproFormat:
+		return c.again + " test --repro " + sweep.ShellQuoted(file)
+	case !strings.HasPrefix(header.Format, "lightcone kept "):
+		return ""
+	case header.Digest == "": // a kept case, which its test always runs
+		return goTest
+	}
+	return goTest + " -sim.repro=" + sweep.ShellQuoted(file)
 }
 
 // compared returns the verdict on whether a replay matches its repro.

@@ -114,7 +114,7 @@ type tallied struct {
 func (t *Triage) seedsOf(tally *search.Tally, first uint64) (seeds []tallied) {
 	failing := map[uint64]tallied{}
 	for _, g := range tally.Groups {
-		listed := t.lists(search.Identity(g.Symptom))
+		listed := t.known.Has(search.Identity(g.Symptom))
 		for i, seed := range g.Seeds {
 			failing[seed] = tallied{seed, g.Symptom, g.Verdict, listed || i < describedFailures}
 		}
@@ -130,10 +130,6 @@ func (t *Triage) seedsOf(tally *search.Tally, first uint64) (seeds []tallied) {
 		}
 	}
 	return seeds
-}
-
-func (t *Triage) lists(identity string) bool {
-	return t.known != nil && slices.ContainsFunc(t.known.Entries, func(e *known.Entry) bool { return e.Failure == identity })
 }
 
 // Failed returns the number of failures that are not known.

@@ -18,6 +18,9 @@ func (c *Rechecked) Headline() string {
 	if before.Runs == 0 {
 		counts = fmt.Sprintf("failed %d of %s now", now.Failed, prose.Count(now.Runs, "run"))
 	}
+	if now.Step == FailingSeeds {
+		counts = fmt.Sprintf("%d of %s that failed before still fail", now.Failed, prose.Count(now.Runs, "seed"))
+	}
 	const least = 3 // a p-value of 0.1 %
 	switch {
 	case c.Reason != "":
