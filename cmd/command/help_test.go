@@ -135,7 +135,7 @@ func TestReproIsNotAScenario(t *testing.T) {
 	inEmptyDir(t)
 	code, _, errs := lightcone(t, "run", "paxos", "--out", "r")
 	require.Equal(t, exitPass, code, errs)
-	code, _, errs = lightcone(t, "trace", "r/repro.json")
+	code, _, errs = lightcone(t, "run", "r/repro.json")
 	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, "r/repro.json is a repro, want a scenario; use the replay command")
 }

@@ -76,10 +76,10 @@ func TestHunt(t *testing.T) {
 func TestSwarmHuntGroupsFailuresAndSavesReprosForThem(t *testing.T) {
 	inEmptyDir(t)
 	args := []string{"hunt", "raft-hunt", "--swarm", "--runs", "100", "--set", "params.bug=local-reads", "--set", "duration=2s",
-		"--keep-going", "--shrink", "0", "--why=false", "--out", "found"}
+		"--keep-going", "--shrink", "0", "--reruns", "0", "--why=false", "--out", "found"}
 	code, out, errs := lightcone(t, args...)
 	require.Equal(t, exitFailed, code, errs)
-	others := regexp.MustCompile(`\n +and \d+ more with this symptom: (\d+)`).FindStringSubmatch(out)
+	others := regexp.MustCompile(`\n +\d+ seeds: \d+ (\d+).*; needs a network fault; repro: found/repro.json`).FindStringSubmatch(out)
 	require.NotNil(t, others, out)
 	require.Contains(t, out, "found/seed-N.json")
 

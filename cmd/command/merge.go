@@ -25,7 +25,7 @@ func (c *command) merge() *cobra.Command {
 are byte-for-byte identical to those that lightcone sweep would have written.
 
 For the hunt of a scenario, list the failures by check, and minimize the first as lightcone hunt does. For the hunt of a Go
-test, minimize one failure of each symptom as -sim.hunt does, and save the test's report with their files.
+test, minimize one failure of each group as -sim.hunt does, and save the test's report with their files.
 
 The error lists every shard that is missing, is damaged, or belongs to a different plan or shard count.`,
 		Args: exactly(1, "1: a directory written by lightcone plan"),

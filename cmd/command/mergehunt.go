@@ -58,6 +58,7 @@ func (c *command) mergeScenarioHunt(p *huntplan.Plan, dir string, f mergeFlags) 
 	if err != nil {
 		return err
 	}
+	found.PartOf(merged.Total)
 	var e explained
 	if len(found.Failures) > 0 && found.Failures[0].Seed == first.Seed {
 		if e, err = c.explain(found, options, "repro.json", conclude); err != nil {

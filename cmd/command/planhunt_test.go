@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -71,14 +72,11 @@ func requireSameAsHunt(t *testing.T, args ...string) {
 	require.Equal(t, want.Drawn, got.Drawn)
 	require.Equal(t, want.Shrunk, got.Shrunk)
 
-	// A merge repeats only the first failure, so it lacks the repros of the others, and two files do not list them.
-	all := len(wantFiles)
-	maps.DeleteFunc(wantFiles, func(name, _ string) bool { return strings.HasPrefix(filepath.Base(name), "seed-") })
-	if len(wantFiles) < all {
-		for _, list := range []string{"manifest.json", "summary.json"} {
-			delete(wantFiles, filepath.Join("found", list))
-			delete(gotFiles, filepath.Join("found", list))
-		}
+	// A merge repeats only the first failure. It lacks the repros of the others, so two files do not list them, and its summary
+	// takes the evidence from fresh seeds.
+	differs := regexp.MustCompile(`^(seed-|group-|manifest.json|summary.json|story.txt)`)
+	for _, files := range []map[string]string{wantFiles, gotFiles} {
+		maps.DeleteFunc(files, func(name, _ string) bool { return differs.MatchString(filepath.Base(name)) })
 	}
 	require.Equal(t, wantFiles, gotFiles)
 }

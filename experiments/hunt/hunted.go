@@ -46,6 +46,7 @@ type Hunted struct {
 
 	sorter sorter
 	origin origin.Hunt // without the fields of a single failure
+	whole  *Hunted     // see PartOf; may be nil
 }
 
 // Tally counts the verdicts of one check over all runs.

@@ -123,6 +123,10 @@ func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
 	d := t.hunted
 	o := d.origin
 	o.Recurrence = b.Recurrence(t.Bugs, d.Total())
+	if d.whole != nil {
+		o.First = d.whole.First
+		o.Recurrence = d.whole.recurrenceOf(b.Identity)
+	}
 	if d.sorter.known != nil {
 		for _, e := range d.sorter.known.Entries {
 			if d.sorter.matched[e] > 0 {
@@ -136,6 +140,24 @@ func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
 		o.Liveness = needsWholeRun(trial, f.First)
 	}
 	return &o
+}
+
+// PartOf says that a hunt only repeats the first failure of a larger one, whose shards have been merged. Its repro then
+// describes the larger hunt.
+func (d *Hunted) PartOf(whole *Hunted) { d.whole = whole }
+
+// recurrenceOf says how often a symptom has occurred in a merged hunt, which has kept too little to split its groups.
+func (d *Hunted) recurrenceOf(identity string) *search.Recurrence {
+	own := &search.Bug{Identity: identity}
+	all := []*search.Bug{own}
+	for _, f := range d.Failures {
+		if other := search.Identity(symptomOf(f.First)); other != identity {
+			all = append(all, &search.Bug{Identity: other})
+		} else {
+			own.Failures = append(own.Failures, search.Failure{Seed: f.Seed})
+		}
+	}
+	return own.Recurrence(all, d.Total())
 }
 
 // measure records in a minimized run how often its failure recurs. If the hunt has no evidence on the bug, as with a single

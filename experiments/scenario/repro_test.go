@@ -54,7 +54,7 @@ func TestReproErrors(t *testing.T) {
 	require.NoError(t, err)
 	for _, c := range []struct{ name, old, new, want string }{
 		{"digest", `"digest": "`, `"digest": "x`, "repro.json:13:13: $.digest: got \"x"},
-		{"unknown key", `"seed"`, `"sed"`, "$.sed: got the unknown key sed, want one of code, command, digest, drop"},
+		{"unknown key", `"seed"`, `"sed"`, "$.sed: got the unknown key sed, want one of build, code, command, digest, drop"},
 		{"missing key", `"seed"`, `"sed"`, "$.seed: got nothing, want the key seed: the seed"},
 		{"seed", `"seed": 1`, `"seed": -1`, "$.seed: got -1, want"},
 		{"message", `"drop": []`, `"drop": ["n0-n1"]`, "$.drop[0]: got \"n0-n1\", want a message, such as n0->n1#3"},
