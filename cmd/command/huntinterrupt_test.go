@@ -44,7 +44,7 @@ func TestInterruptedHuntReportsTheFailuresThatItFound(t *testing.T) {
 	for _, swarm := range []string{"--swarm=false", "--swarm"} {
 		code, out := interruptHunt(t, `failed seeds: +\d+, \d`, swarm, "--out", "found")
 		require.Equal(t, exitFailed, code, out)
-		require.Regexp(t, `seed \d+ +liveness +all rounds complete`, out)
+		require.Regexp(t, `1\. liveness of all rounds complete`, out)
 		require.Contains(t, out, "replay found/repro.json")
 
 		code, out, errs := lightcone(t, "replay", "found/repro.json")

@@ -39,7 +39,7 @@ faults:
 
 	test := &failingTest{TB: t}
 	hunttest.Run(test, "store.yaml", kv.Protocol())
-	code, out, errs := lightcone(t, "hunt", "store.yaml", "--out", "hunted")
+	code, out, errs := lightcone(t, "hunt", "store.yaml", "--runs", "20", "--keep-going", "--strict", "--out", "hunted")
 	require.Equal(t, exitFailed, code, errs)
 
 	summary := regexp.MustCompile(`(?s)store, seed .*\nMinimized: \d+ faults → .*ritical event.*\nreplay:`)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/outdir"
 	"lightcone/internal/search"
@@ -180,9 +181,9 @@ func symptomOf(v result.Verdict) string {
 		v.Symptom = search.Identity(what)
 	}
 	if v.Symptom != "" {
-		return fmt.Sprintf("%v of %s: %s", v.Verdict, v.Name, v.Symptom)
+		return fmt.Sprintf("%v of %s: %s", v.Verdict, runs.CheckLabel(v.Name), v.Symptom)
 	}
-	return fmt.Sprintf("%v of %s", v.Verdict, v.Name)
+	return fmt.Sprintf("%v of %s", v.Verdict, runs.CheckLabel(v.Name))
 }
 
 // outcomeOf describes a run for the search. The verdicts that are at least as severe as from are its symptoms.
