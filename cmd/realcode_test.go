@@ -123,7 +123,7 @@ func TestReplaySaysThatTheProgramHasChanged(t *testing.T) {
 	require.Regexp(t, `"program": "db",\s+"hash": "\w+",\s+"go": "go1\.`, p.read("found/repro.json"))
 	p.run(1, "lightcone replay found/repro.json")
 	p.apply(".")
-	require.Contains(t, p.run(4, "lightcone replay found/repro.json"), "the code of db has changed")
+	require.Contains(t, p.run(4, "lightcone replay found/repro.json --budget 1ns"), "the code of db has changed")
 }
 
 // The files in _released were written by lightcone 0.4.0 with _broken applied.
