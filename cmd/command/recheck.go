@@ -78,8 +78,12 @@ func (c *command) recheck(r rechecking, written []string) error {
 	if found := rechecked.Found; found != nil {
 		fmt.Fprintf(c.out, "seed %d: %s: %s\n", found.Seed, search.Identity(found.Outcome.Symptom), found.Outcome.Message)
 	}
-	for _, repro := range repros {
-		fmt.Fprintf(c.out, "new repro: %s\n", repro)
+	for i, repro := range repros {
+		label := "repro of a different failure"
+		if i == 0 && rechecked.Found != nil {
+			label = "new repro"
+		}
+		fmt.Fprintf(c.out, "%s: %s\n", label, repro)
 	}
 	if rechecked.Answer == search.Inconclusive {
 		fmt.Fprint(c.out, r.advice(rechecked))

@@ -54,8 +54,17 @@ var faultCases = map[string]struct {
 	"ask":          {line: "ask n0 to transfer", refused: true},
 	"kill":         {line: "kill n0"},
 	"terminate":    {line: "terminate n0 with grace 1s", refused: true}, // the server has no process of its own
-	"failpoint":    {line: "arm n0 with crash failpoints as a", with: "700ms heal a\n701ms arm n0 with crash failpoints as b"},
+	"failpoint":    {line: armedRepeatedly()},
 	"upgrade":      {line: "upgrade n0 to v2 with grace 1s", refused: true},
+}
+
+// armedRepeatedly arms a node ten times, since each time selects only a few of its calls.
+func armedRepeatedly() string {
+	plan := "arm n0 with crash failpoints as a500"
+	for at := 540; at < 900; at += 40 {
+		plan += fmt.Sprintf("\n%dms heal a%d\n%dms arm n0 with crash failpoints as a%[1]d", at, at-40, at+1)
+	}
+	return plan
 }
 
 // probe returns a cluster in which a server tells a client all that it can observe: its clocks and its file. The run
