@@ -30,8 +30,8 @@ type Shrinker struct {
 	Reruns    int                // for a Triage: the most fresh seeds in each step that measures how often the failure recurs
 
 	// A Triage sets these.
-	origin   *origin.Hunt
-	evidence []search.Clue
+	origin *origin.Hunt
+	bug    *search.Bug
 }
 
 // Shrink shrinks the first failure of a hunt. It repeats the failing run before shrinking, and the shrunk run
@@ -107,7 +107,9 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 		}
 		o.Hunt = h.origin
 		shrunk := newShrunk(o, m, f, faultsOnly)
-		shrunk.rest.evidence = h.evidence
+		if h.bug != nil {
+			shrunk.rest.evidence = h.bug.Evidence
+		}
 		return shrunk, nil
 	}
 	limits := search.Limits{Budget: h.Most}

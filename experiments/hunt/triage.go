@@ -34,7 +34,7 @@ func (t *Triage) ShrinkFirst(h Shrinker) (*Shrunk, error) {
 	first := t.hunted.Failures[0]
 	i := slices.IndexFunc(t.Bugs, func(b *search.Bug) bool { return b.Failures[0].Seed == first.Seed })
 	h.origin = t.originOf(t.Bugs[i], first)
-	h.evidence = t.Bugs[i].Evidence
+	h.bug = t.Bugs[i]
 	shrunk, err := h.Shrink(t.hunted)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func (t *Triage) ShrinkOther(h Shrinker, b *search.Bug) error {
 	}
 	f := t.example(b)
 	h.origin = t.originOf(b, f)
-	h.evidence = b.Evidence
+	h.bug = b
 	trial, err := t.hunted.trialOf(f)
 	if err != nil {
 		return err

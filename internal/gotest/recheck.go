@@ -191,6 +191,7 @@ func (u suspect) recheck(ctx context.Context) (sim.Verdict, error) {
 	case search.NotFoundAgain:
 		return sim.Pass, nil
 	case search.StillFailing:
+		u.repro.Recurrence = *c.Successor(&u.repro.Recurrence)
 		u.report(ctx, c.Found.Outcome.Detail.(*outcome))
 		return sim.Violation, nil
 	}

@@ -168,6 +168,7 @@ func (s *suite) recheck(ctx context.Context, f *finding) (*search.Rechecked, err
 	}
 	minimizing, stop := limit.minimizing(ctx, 1, outcomeOf(c.Found.Outcome).elapsed)
 	defer stop()
+	f.recurrence = c.Successor(f.recurrence)
 	return c, s.reportAgain(minimizing, f, c, e)
 }
 

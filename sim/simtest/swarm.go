@@ -73,12 +73,16 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 			return
 		}
 		a := attemptOf(tried.Outcome)
-		tally.Add(tried.Seed, tried.Outcome, a.reached())
 		if a.endless() { // the other seeds would take just as long
+			if err := s.reportBugs(&tally); err != nil {
+				t.Errorf("%v", err)
+			}
+			tally.Add(tried.Seed, tried.Outcome, nil)
 			const advice = "this run has no end: set Config.Until, or set Config.Limits.Events if the run does end by itself"
 			t.Errorf("%s", harness.Report(search.Summary{Failure: a.failure(), Details: advice, Next: []string{tally.Failures()}}))
 			return
 		}
+		tally.Add(tried.Seed, tried.Outcome, a.reached())
 	}
 	err := s.reportBugs(&tally)
 	if text := s.triage.KnownText(); text != "" {
