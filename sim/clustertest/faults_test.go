@@ -58,11 +58,11 @@ var faultCases = map[string]struct {
 	"upgrade":      {line: "upgrade n0 to v2 with grace 1s", refused: true},
 }
 
-// armedRepeatedly arms a node ten times, since each time selects only a few of its calls.
+// armedRepeatedly arms a node many times, since each time hits with a small probability.
 func armedRepeatedly() string {
 	plan := "arm n0 with crash failpoints as a500"
-	for at := 540; at < 900; at += 40 {
-		plan += fmt.Sprintf("\n%dms heal a%d\n%dms arm n0 with crash failpoints as a%[1]d", at, at-40, at+1)
+	for at := 520; at < 960; at += 20 {
+		plan += fmt.Sprintf("\n%dms heal a%d\n%dms arm n0 with crash failpoints as a%[1]d", at, at-20, at+1)
 	}
 	return plan
 }
