@@ -111,7 +111,7 @@ type rechecker struct {
 // missChance returns the probability that a number of runs all pass, if the failure still has a share of its old rate.
 //
 // The old rate is itself an estimate, so this is the exact test for two Poisson counts (Przyborowski and Wilenski, 1940): each
-// failure falls among the old runs with a probability that depends only on the share.
+// failure occurs in an old run with a probability that depends only on the share.
 func missChance(before Rate, runs int, share float64) float64 {
 	if before.Failed == 0 {
 		return 1
