@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/internal/prose"
+	"lightcone/sim"
 )
 
 // Answer says whether a failure is still there after a change.
@@ -211,19 +212,22 @@ func (c *rechecker) count(result *StepResult, tried Tried, recurs bool) {
 		if result.Now.Failed == 1 {
 			c.Found = &tried
 		}
-	case o.Symptom != "":
+	case o.hasFailed():
 		result.Untested++
 		result.Now.Other++
 		if c.addOther(tried).New {
 			result.newFailures++
 		}
-	case o.Untested:
+	case o.Untested, o.Symptom != "":
 		result.Untested++
 	}
-	if o.Symptom == "" && result.Before.Reached > 0 {
+	if !o.hasFailed() && result.Before.Reached > 0 {
 		c.clean.Add(o.Facts)
 	}
 }
+
+// hasFailed reports whether a run shows a failure. An undecided run has a symptom too, but that says only what went unchecked.
+func (o *Outcome) hasFailed() bool { return o.Symptom != "" && o.Verdict != sim.Undecided }
 
 func (c *rechecker) addOther(tried Tried) OtherFailure {
 	identity := Identity(tried.Outcome.Symptom)

@@ -171,10 +171,10 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 			case recurs:
 				rate.Failed++
 				failing.Add(o.Facts)
-			case o.Symptom != "":
+			case o.hasFailed():
 				rate.Other++
 				r.Others = including(r.Others, Identity(o.Symptom))
-			default:
+			case o.Symptom == "":
 				passing.Add(o.Facts)
 			}
 			if rate.Failed >= enoughFailures && rate.Runs >= enoughRuns {
