@@ -54,7 +54,7 @@ func forbidden(from, to string) bool {
 
 // hostLayers lists the packages that run real code, lowest first. Neither the engine nor a model may import them.
 var hostLayers = [][]string{
-	{"internal/host", "internal/host/stack"},
+	{"internal/host", "internal/host/stack", "internal/gotest/sleeps"},
 	{"internal/host/simfs", "internal/host/schedule"},
 	{"internal/host/launch"},
 	{"internal/host/kernel", "internal/host/launch/group"},

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -30,6 +31,7 @@ failure replays exactly, and is shrunk to the few switches that matter. The modu
 Flags may have one hyphen, as for go test. Arguments after -args or -- go to the test binary.
 
 Exit codes: 0 all tests pass; 1 a test fails; 2 an error; 3 a test is nondeterministic; 4 a test cannot be simulated, or none has run.
+--fail-on chooses the problems that count.
 With --repro after a change: 0 the failure is not found again; 1 it is still there; 4 undecided.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Packages = args
@@ -47,6 +49,13 @@ With --repro after a change: 0 the failure is not found again; 1 it is still the
 	f.Uint64Var(&o.Runs, "runs", defaultTestRuns, "number of seeds to try with each test; 1 with --seed, and no limit with --hunt")
 	f.Uint64Var(&o.FirstSeed, "seed", 1, "replay this seed; with --runs or --hunt, start with it")
 	f.DurationVar(&o.Hunt, "hunt", 0, "try seeds for this much real time, such as 10m")
+	f.DurationVar(&o.Budget, "budget", 0, "real time for the whole command, builds included, such as 5m; costly tests then get fewer seeds")
+	f.StringVar(&o.Since, "since", "", "run only the packages that the changes since this git `revision` can affect, with more seeds for changed tests")
+	f.StringSliceVar(&o.FailOn, "fail-on", nil, "fail only on these `classes`, each of which may end in :changed (default all): "+strings.Join(gotest.Classes(), ", ")+", or none")
+	f.StringVar(&o.JUnit, "junit", "", "write a JUnit report to this `file`")
+	f.BoolVar(&o.GitHub, "github", false, "print annotations for GitHub Actions")
+	f.BoolVar(&o.Sleeps, "sleeps", false, "write a patch of sleeps for each failure, and try it under plain go test, where it can reach real files and servers")
+	f.StringSliceVar(&o.Order, "order", nil, "run only these top-level `tests`, in this order and in one process")
 	f.StringVar(&o.Repro, "repro", "", "replay the failure in this `file` or, if the code has changed, confirm its fix")
 	f.StringVar(&o.Known, "known", "", "count the failures that this `file` lists, but do not fail on them")
 	f.StringVar(&o.WriteKnown, "write-known", "", "add the failures to this `file`, for --known")
@@ -76,8 +85,8 @@ With --repro after a change: 0 the failure is not found again; 1 it is still the
 
 // notWithRepro lists the flags that a repro has saved, and then those that apply only to a survey.
 var notWithRepro = []string{
-	"seed", "run", "skip", "race", "short", "tags", "parallel", "timeout", "scheduler", "leaks",
-	"json", "plain", "failfast", "write-known",
+	"seed", "run", "skip", "race", "short", "tags", "parallel", "timeout", "scheduler", "leaks", "order",
+	"json", "plain", "failfast", "write-known", "budget", "since", "fail-on", "junit", "github",
 }
 
 // settleTestFlags checks the flags, and applies the defaults that depend on other flags.
@@ -97,8 +106,24 @@ func settleTestFlags(o *gotest.Options, f *pflag.FlagSet, count uint64) error {
 	case f.Changed("seed"):
 		o.Runs = 1
 	}
-	if f.Changed("hunt") && o.Hunt <= 0 {
-		bad("--hunt is %v, want a positive duration such as 10m", o.Hunt)
+	for name, limit := range map[string]time.Duration{"hunt": o.Hunt, "budget": o.Budget} {
+		if f.Changed(name) && limit <= 0 {
+			bad("--%s is %v, want a positive duration such as 10m", name, limit)
+		}
+	}
+	for name, empty := range map[string]bool{"since": o.Since == "", "fail-on": len(o.FailOn) == 0, "order": len(o.Order) == 0} {
+		if f.Changed(name) && empty {
+			bad("--%s is empty; give it a value, or leave it out", name)
+		}
+	}
+	for i, class := range o.FailOn {
+		o.FailOn[i] = strings.TrimSpace(class)
+	}
+	if err := o.CheckFailOn(); err != nil {
+		bad("%w", err)
+	}
+	if o.FailFast && len(o.FailOn) > 0 {
+		bad("--failfast cannot be used with --fail-on, since it stops before a failure has its class")
 	}
 	for name, negative := range map[string]bool{"timeout": o.Timeout < 0, "shrink": o.Shrink < 0, "workers": o.Workers < 0, "parallel": o.Parallel < 0} {
 		if negative {

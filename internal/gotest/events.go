@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lightcone/sim"
 )
 
 // This file reports each test once, with its result over all seeds, in the formats of go test -json and go test -v.
@@ -24,8 +26,12 @@ type event struct {
 
 // stream collects the events of one package.
 type stream struct {
-	p      *pkg
-	events []event
+	s        *session
+	p        *pkg
+	events   []event         // those that have not been printed
+	reported map[string]bool // the top-level tests that have their result
+	failed   bool
+	ended    bool
 }
 
 func (m *stream) add(action, test string) *event {
@@ -46,13 +52,13 @@ func (m *stream) test(all []*record) (action string, rest []*record) {
 	m.add("run", r.name)
 	m.output(r.name, "=== RUN   "+r.name+"\n")
 	output := r.output
-	if failures := r.failing().failures; len(failures) > 0 && failures[0].in.log.tests[r.name] != nil {
-		output = failures[0].in.log.tests[r.name].lines
+	if len(r.diagnoses) > 0 && r.diagnoses[0].failure.in.log.tests[r.name] != nil {
+		output = r.diagnoses[0].failure.in.log.tests[r.name].lines
 	}
 	for _, line := range output {
 		m.output(r.name, line+"\n")
 	}
-	action = actions[r.class()]
+	action = m.s.action(r)
 	for len(rest) > 0 && slices.Contains(rest[0].ancestors, r.name) {
 		var inner string
 		if inner, rest = m.test(rest); inner == "fail" {
@@ -71,40 +77,110 @@ func (m *stream) test(all []*record) (action string, rest []*record) {
 	return action, rest
 }
 
-// actions has no pass for a test that was not checked.
-var actions = map[class]string{
-	flaky:             "fail",
-	alwaysFails:       "fail",
-	flakyIfHarsh:      "fail",
-	nondeterministic:  "fail",
-	cannotBeSimulated: "skip",
-	failsAsKnown:      "skip",
-	ofSubtests:        "skip",
-	skips:             "skip",
-	passes:            "pass",
+// action returns the event that ends a test. It is never a pass if the test has a problem.
+func (s *session) action(r *record) string {
+	switch verdict := s.verdictOf(r); {
+	case r.class() == passes:
+		return "pass"
+	case verdict == sim.Pass, verdict == sim.Undecided:
+		return "skip"
+	}
+	return "fail"
 }
 
-func (m *stream) tests() (action string) {
-	action = "pass"
-	for rest := m.p.sorted(); len(rest) > 0; {
-		var result string
-		if result, rest = m.test(rest); result == "fail" {
-			action = result
+// report adds the events of the top-level tests that do not have them yet.
+func (m *stream) report(tests ...string) {
+	for _, top := range tests {
+		if m.reported[top] {
+			continue
+		}
+		m.reported[top] = true
+		for rest := m.p.family(top); len(rest) > 0; {
+			var action string
+			action, rest = m.test(rest)
+			m.failed = m.failed || action == "fail"
 		}
 	}
-	return action
 }
 
-func (s *session) packageEvents(p *pkg, complete bool) []event {
-	m := &stream{p: p}
-	if p.buildError != "" {
-		m.events = []event{
-			{ImportPath: p.importPath, Action: "build-output", Output: p.buildError + "\n"},
-			{ImportPath: p.importPath, Action: "build-fail"},
+func (m *stream) flush() {
+	var b strings.Builder
+	encoder := json.NewEncoder(&b)
+	for _, e := range m.events {
+		encoder.Encode(e) // every field can be encoded
+	}
+	m.events = nil
+	m.s.print(b.String())
+}
+
+// streamOf returns the stream of a package, or nil if that takes no events.
+func (s *session) streamOf(p *pkg) *stream {
+	if !s.JSON || p.stream != nil && p.stream.ended {
+		return nil
+	}
+	if p.stream == nil {
+		p.stream = &stream{s: s, p: p, reported: map[string]bool{}}
+		if p.buildError != "" {
+			p.stream.events = []event{
+				{ImportPath: p.importPath, Action: "build-output", Output: p.buildError + "\n"},
+				{ImportPath: p.importPath, Action: "build-fail"},
+			}
+		}
+		p.stream.add("start", "")
+	}
+	return p.stream
+}
+
+// streamFailure announces a test's first failure. Its result waits for its class.
+func (s *session) streamFailure(r *record, seed uint64) {
+	if m := s.streamOf(r.p); m != nil {
+		m.output("", fmt.Sprintf("%s fails with seed %d\n", r.name, seed))
+		m.flush()
+	}
+}
+
+// streamSettled prints the results that neither further seeds nor shrinking can change.
+func (s *session) streamSettled(p *pkg) {
+	m := s.streamOf(p)
+	if m == nil {
+		return
+	}
+	defer m.flush()
+	isPending := func(g grouping) bool {
+		return slices.ContainsFunc(p.series, func(e *series) bool { return e.grouping == g && !e.isDone() })
+	}
+	if isPending(inSequence) {
+		return
+	}
+	sharesMore := isPending(inParallel)
+	hasProblem := func(r *record) bool { return r.class().isProblem() }
+	for _, e := range p.series {
+		if e.grouping != alone || !e.isDone() || e.parallel && sharesMore {
+			continue
+		}
+		if top := e.tests[0]; !m.reported[top] && !slices.ContainsFunc(p.families[top], hasProblem) {
+			m.report(top)
 		}
 	}
-	m.add("start", "")
-	action := m.tests()
+	if !sharesMore && !isPending(alone) && !slices.ContainsFunc(p.order, hasProblem) {
+		s.streamEnd(p, true)
+	}
+}
+
+// streamEnd prints the remaining results of a package.
+func (s *session) streamEnd(p *pkg, complete bool) {
+	m := s.streamOf(p)
+	if m == nil {
+		return
+	}
+	defer m.flush()
+	m.ended = true
+	m.report(p.tops()...)
+	m.output("", s.costs([]*pkg{p}))
+	action := "pass"
+	if m.failed {
+		action = "fail"
+	}
 	anyPassed := slices.ContainsFunc(p.counted(), func(r *record) bool { return r.class() == passes })
 	note := s.totals([]*pkg{p}, complete)
 	switch {
@@ -129,27 +205,14 @@ func (s *session) packageEvents(p *pkg, complete bool) []event {
 	if p.buildError != "" {
 		end.FailedBuild = p.importPath
 	}
-	return m.events
-}
-
-// events returns the output for -json.
-func (s *session) events(complete bool) string {
-	var b strings.Builder
-	encoder := json.NewEncoder(&b)
-	for _, p := range s.packages {
-		for _, e := range s.packageEvents(p, complete) {
-			encoder.Encode(e) // every field can be encoded
-		}
-	}
-	return b.String()
 }
 
 // logs returns the output for -v.
 func (s *session) logs() string {
 	var b strings.Builder
 	for _, p := range s.packages {
-		m := &stream{p: p}
-		m.tests()
+		m := &stream{s: s, p: p, reported: map[string]bool{}}
+		m.report(p.tops()...)
 		for _, e := range m.events {
 			b.WriteString(e.Output)
 		}

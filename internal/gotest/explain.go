@@ -18,8 +18,9 @@ type explanation struct {
 	before, after int // the number of decisions
 	runs          int
 	trace         *guest.Trace
-	holds         []hold   // for the first decisions, in the order of the run
+	holds         []hold   // in the order of the run
 	needs         []string // the other random choices that the failure depends on
+	elaborated    bool
 }
 
 // hold is the effect of one decision: a goroutine waits, and others overtake it.
@@ -31,30 +32,28 @@ type hold struct {
 	crucial int // the last step of another goroutine that must come first
 }
 
-// mostHolds is the number of decisions that an explanation describes.
+// mostHolds is the number of decisions up to which a schedule counts as shrunk.
 const mostHolds = 6
 
-// explain traces the best schedule, and finds out what each of its decisions lets happen. The runs that only add detail
-// end with the context probing.
-func (k *shrinker) explain(ctx, probing context.Context) *explanation {
-	if len(k.Best) <= mostHolds {
-		for i := range k.Best {
-			k.postpone(probing, i)
-		}
-		k.Remove(probing) // a decision that has moved may make another needless
-		for i := range k.Best {
-			k.shortenDelay(probing, i)
-		}
+// refine moves and shortens the decisions of a schedule that has shrunk.
+func (k *shrinker) refine(ctx context.Context) {
+	if len(k.Best) > mostHolds {
+		return
 	}
+	for i := range k.Best {
+		k.postpone(ctx, i)
+	}
+	k.Remove(ctx) // a decision that has moved may make another needless
+	for i := range k.Best {
+		k.shortenDelay(ctx, i)
+	}
+}
+
+// explain traces the best schedule. It returns nil if that does not fail.
+func (k *shrinker) explain(ctx context.Context) *explanation {
 	x := k.traced(ctx)
 	if x == nil {
 		return nil
-	}
-	for i := range x.holds {
-		k.findCrucial(probing, x.trace, &x.holds[i])
-	}
-	if len(k.Best) <= mostHolds {
-		x.needs = k.needs(probing)
 	}
 	// Shrinking may have used a shorter timeout.
 	x.outcome = k.tryJob(ctx, k.failure.in.job, k.Best)
@@ -67,6 +66,18 @@ func (k *shrinker) explain(ctx, probing context.Context) *explanation {
 	return x
 }
 
+// elaborate finds out what each decision lets happen, and what else the failure needs.
+func (k *shrinker) elaborate(ctx context.Context, x *explanation) {
+	if x.elaborated || x.after > mostHolds {
+		return
+	}
+	x.elaborated = true
+	for i := range x.holds {
+		k.findCrucial(ctx, x.trace, &x.holds[i])
+	}
+	x.needs = k.needs(ctx)
+}
+
 // traced runs the best schedule with a trace.
 func (k *shrinker) traced(ctx context.Context) *explanation {
 	job := k.job
@@ -76,7 +87,10 @@ func (k *shrinker) traced(ctx context.Context) *explanation {
 		return nil
 	}
 	x := &explanation{trace: o.in.Trace}
-	for _, d := range k.Best[:min(len(k.Best), mostHolds)] {
+	if len(k.Best) > mostHolds { // a few of many decisions would explain nothing
+		return x
+	}
+	for _, d := range k.Best {
 		if h, ok := locate(x.trace, d); ok {
 			x.holds = append(x.holds, h)
 		}
@@ -186,33 +200,4 @@ func (k *shrinker) findCrucial(ctx context.Context, t *guest.Trace, h *hold) {
 		return k.try(ctx, script) != nil
 	})
 	h.crucial = steps[first]
-}
-
-// streamTries is the number of other values with which a random choice is tried.
-const streamTries = 4
-
-// needs returns the random choices besides the schedule without which the test can pass.
-func (k *shrinker) needs(ctx context.Context) (names []string) {
-	choices := []struct {
-		name string
-		vary func(j *guest.Job, n uint64)
-	}{
-		{"which ready case a select statement takes", func(j *guest.Job, n uint64) { j.Streams.Select = n }},
-		{"the order of a loop over a map", func(j *guest.Job, n uint64) { j.Streams.Maps = n }},
-		{"the program's random numbers", func(j *guest.Job, n uint64) { j.Streams.Program = n }},
-		{"a read from a TCP connection that returns only part of what was sent", func(j *guest.Job, _ uint64) { j.Strategy.ShortReads = false }},
-		{"how long computation takes", func(j *guest.Job, n uint64) { j.WakeTime /= time.Duration(2 * n) }},
-	}
-	for _, c := range choices {
-		for n := range uint64(streamTries) {
-			job := k.job
-			c.vary(&job, n+1)
-			k.Runs++
-			if k.tryJob(ctx, job, k.Best) == nil && ctx.Err() == nil {
-				names = append(names, c.name)
-				break
-			}
-		}
-	}
-	return names
 }

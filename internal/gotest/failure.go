@@ -2,10 +2,10 @@ package gotest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -31,81 +31,74 @@ const (
 	logLines     = 8
 )
 
-// describeFailure returns the report of a test that has failed. If shrink is false, it runs nothing.
-func (s *session) describeFailure(ctx context.Context, r *record, shrink bool) string {
-	failures := r.failing().failures
-	failure := failures[0]
-	saved := s.newRepro(r, failure)
-	if shrink {
-		s.progress.set("shrinking the failure of %s", r.name)
-		narrowing, cancel := s.withTimeLimit(ctx, narrowingTime)
-		failure = s.narrow(narrowing, r, failure)
-		cancel()
+// describeFailure returns the details of a test that has failed. Unless thorough is set, it runs nothing.
+func (s *session) describeFailure(ctx context.Context, r *record, thorough bool) string {
+	d := r.diagnoses[0]
+	if thorough && d.class == alwaysFails {
+		d.failure = s.narrow(ctx, r, d.tally, d.failure)
 	}
-	seed := failure.in.job.Seed
-	files := s.filesOf(r.p, r.name, seed)
-	replay := []string{"replay: " + s.replayCommand(r.p, failure.in.job.Only, seed)}
+	job := d.failure.in.job
+	saved := s.newRepro(r, d)
+	files := s.filesOf(r.p, r.name, job.Seed)
+	replay := []string{"replay: " + s.replayCommand(r.p, job)}
+	if !slices.Contains(d.tally.failedSeeds, job.Seed) {
+		replay = append(replay, "    this runs fewer tests than the seeds above did, so it has other schedules, and another seed fails")
+	}
 	if s.Runs == 1 {
-		replay = append(replay, fmt.Sprintf("    the run of this seed has the digest %s; add -v to see its log, or --debug to use Delve", failure.in.digest()))
+		replay = append(replay, fmt.Sprintf("    the run of this seed has the digest %s; add -v to see its log, or --debug to use Delve", d.failure.in.digest()))
 		saved.keepSurvey(r.p, files+".json")
 	}
-	summary := s.summarize(ctx, r.p, failure, saved, files, shrink)
+	summary := s.summarize(ctx, r.p, d, saved, files, thorough)
 	summary.Next = append(replay, summary.Next...)
-	for _, other := range failures[1:] {
-		first, _, _ := strings.Cut(other.message, "\n")
-		summary.Next = append(summary.Next, fmt.Sprintf("seed %d fails differently: %s", other.in.job.Seed, spell.Shorten(first, 120, "...")))
+	for _, other := range d.tally.failures {
+		if other.symptom != d.failure.symptom {
+			summary.Next = append(summary.Next, fmt.Sprintf("seed %d fails differently: %s", other.in.job.Seed, spell.Shorten(gist(other.message), 120, "...")))
+		}
 	}
 	return summary.String()
 }
 
 // summarize explains a failure, completes its repro, and writes its files. files is their path without the extension.
-func (s *session) summarize(ctx context.Context, p *pkg, failure *outcome, saved *repro, files string, shrink bool) search.Summary {
-	var x *explanation
-	var summary search.Summary
-	if shrink {
-		var err error
-		if x, err = s.explain(ctx, p, failure); err != nil && ctx.Err() == nil {
-			summary.Minimized = "Not minimized: " + err.Error()
-		}
+func (s *session) summarize(ctx context.Context, p *pkg, d *diagnosis, saved *repro, files string, thorough bool) search.Summary {
+	if thorough {
+		s.progress.set("explaining the failure of %s", d.failure.test)
+		s.shrink(ctx, p, d)
 	}
-	shown := failure
+	var summary search.Summary
+	if d.err != nil {
+		summary.Minimized = "Not minimized: " + d.err.Error()
+	}
+	shown := d.failure
 	c := &cast{}
+	x := d.shrunk
 	if x != nil {
+		if thorough {
+			probing, cancel := s.withTimeLimit(ctx, shrinkingTime)
+			d.shrinker.elaborate(probing, x)
+			cancel()
+		}
 		shown = x.outcome
 		summary.Minimized = x.schedule(c)
 	}
+	if x != nil && x.after == 0 && (d.class == dependsOnOrder || d.class == dependsOnCalendar) {
+		summary.Minimized = "Minimized: it needs no switch, but " + d.needs
+		x = nil // a diagram would show nothing
+	}
 	saved.setRun(p, shown)
-	if shrink {
+	if thorough {
 		summary.Evidence = suspect{s, p, saved, shown.symptom}.measure(ctx)
 	}
 	summary.Failure = firstLines(shown.message, messageLines)
 	summary.Details = stacks(shown, c) + endOfLog(shown)
 	summary.Next = append(s.saveFiles(ctx, p, files, shown, x, c), s.saveRepro(saved, files+".json"))
+	if thorough && s.Sleeps {
+		text, err := s.showWithSleeps(ctx, p, d.shrunk, files+".patch")
+		if err != nil {
+			text = "not tried: " + err.Error()
+		}
+		summary.Next = append(summary.Next, "sleeps: "+text)
+	}
 	return summary
-}
-
-// errLost means that the shrunk schedule did not fail when it was traced.
-var errLost = errors.New("the shrunk schedule does not fail every time")
-
-func (s *session) explain(ctx context.Context, p *pkg, failure *outcome) (*explanation, error) {
-	k, err := s.newShrinker(ctx, p, failure)
-	if err != nil {
-		return nil, err
-	}
-	limit := shrinkingTime
-	if s.Runs == 1 {
-		limit *= replayFactor
-	}
-	shrinking, cancel := s.withTimeLimit(ctx, limit)
-	defer cancel()
-	k.Shrink(shrinking)
-	// A slow test may have no time for the details, but it gets its trace.
-	probing, cancel := s.withTimeLimit(ctx, limit)
-	defer cancel()
-	if x := k.explain(ctx, probing); x != nil {
-		return x, nil
-	}
-	return nil, errLost
 }
 
 // outputDir returns the folder for the files of a test.
@@ -188,8 +181,13 @@ func (o *outcome) logBeforeFailure() (lines []string) {
 // endOfLog returns the last lines that a test wrote before its failure.
 func endOfLog(o *outcome) string {
 	lines := o.logBeforeFailure()
+	if i := printedPanic(lines); i >= 0 { // the end of its stack would say least
+		inModule := func(line string) bool { return strings.Contains(line, o.in.job.Module+"/") }
+		lines = slices.Compact(append([]string{lines[i]}, filter(lines[i:], inModule)...))
+		lines = lines[:min(len(lines), logLines)]
+	}
 	lines = lines[max(0, len(lines)-logLines):]
-	if strings.Join(lines, "") == "" {
+	if strings.Join(lines, "") == "" || !o.ended && o.in.log.hasGinkgoSuite() {
 		return ""
 	}
 	text := "end of the log:\n"

@@ -42,6 +42,14 @@ type Options struct {
 	Debug     bool // prepare each failure for Delve
 	Out       string
 
+	Order  []string      // if not empty, only these top-level tests run, in this order and in one process
+	Budget time.Duration // if not 0, the real time for everything, builds included
+	Since  string        // if not empty, a git revision; only the packages that the changes since then can affect run
+	FailOn []string      // the [Classes] that count for the verdict; empty means all
+	Sleeps bool          // try each failure under plain go test, with sleeps for its switches
+	JUnit  string        // the file for a JUnit report; may be empty
+	GitHub bool          // print annotations for GitHub Actions
+
 	Known, WriteKnown string // files with known failures; may be empty
 	// Repro, if not empty, is the file to replay instead of a survey. It sets the packages and the flags of go test. Hunt
 	// then limits the time for confirming a fix, and Runs limits each of its steps.
@@ -67,13 +75,14 @@ var ErrBuild = errors.New("some packages could not be built")
 // session is one call of Run.
 type session struct {
 	Options
-	tools    *build.Toolchain
-	packages []*pkg
-	progress *progress
-	cpuTime  atomic.Int64 // of the test processes that have ended, in nanoseconds
+	tools      *build.Toolchain
+	packages   []*pkg
+	candidates int // the packages with tests, before Since has selected some
+	progress   *progress
+	cpuTime    atomic.Int64 // of the test processes that have ended, in nanoseconds
 
 	known   *known.List          // may be nil
-	matched map[*known.Entry]int // runs; guarded by survey.mu
+	matched map[*known.Entry]int // runs
 }
 
 // Run tests the packages, writes the report, and returns the worst verdict. If the context is canceled, it reports what it
@@ -81,6 +90,15 @@ type session struct {
 func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if runtime.GOOS != "linux" {
 		return sim.Undecided, errors.New("this command needs Linux; docs/flaky-tests.md shows how to run it in a container")
+	}
+	if err := errors.Join(o.CheckFailOn(), o.checkJUnit()); err != nil {
+		return sim.Undecided, err
+	}
+	outer := ctx
+	if o.Budget > 0 {
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, o.Budget-o.Budget/50) // the rest is for the report
+		defer cancel()
 	}
 	saved, err := o.loadRepro()
 	if err != nil {
@@ -95,11 +113,13 @@ func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if err := s.readKnown(); err != nil {
 		return sim.Undecided, err
 	}
-	if s.packages, err = s.listPackages(ctx); err == nil {
-		err = s.prepare(ctx)
+	err = s.prepare(ctx)
+	if outer.Err() != nil {
+		s.progress.note("interrupted before there was a result")
+		return sim.Undecided, nil
 	}
 	if ctx.Err() != nil {
-		s.progress.note("interrupted before there was a result")
+		s.remark("No test has run, since the builds took all of --budget. The next command continues them.\n")
 		return sim.Undecided, nil
 	}
 	if err != nil {
@@ -108,9 +128,9 @@ func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if saved != nil {
 		return s.replay(ctx, saved)
 	}
-	complete, err := s.survey(ctx)
-	if err != nil {
+	if err := s.survey(ctx); err != nil {
 		return sim.Undecided, fmt.Errorf("cannot run a test: %w", err)
 	}
-	return s.conclude(ctx, complete)
+	s.examine(ctx)
+	return s.conclude(ctx, outer.Err() == nil)
 }

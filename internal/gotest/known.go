@@ -124,7 +124,7 @@ func (s *session) writeKnown(problems []*record) (string, error) {
 		return "", err
 	}
 	for _, r := range problems {
-		for _, t := range []*tally{&r.alone, &r.together} {
+		for _, t := range r.tallies() {
 			added, err := known.Append(s.WriteKnown, r.name, t.bugs())
 			if err != nil {
 				return "", err

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -66,7 +67,8 @@ var errorMarks = strings.NewReplacer("\x1b\x1b", "\x1b", "\x0f", "", "\x0e", "")
 func parseLog(output string) *log {
 	l := &log{tests: map[string]*loggedTest{}}
 	current := ""
-	for i, part := range strings.Split(errorMarks.Replace(output), guest.Marker) {
+	output = colorCode.ReplaceAllString(errorMarks.Replace(output), "")
+	for i, part := range strings.Split(output, guest.Marker) {
 		rest := part
 		if i > 0 {
 			frame, after, _ := strings.Cut(part, "\n")
@@ -169,7 +171,8 @@ func (t *loggedTest) message() (text, place string) {
 		}
 	}
 	if t.failedAt >= 0 {
-		return "the test was marked as failed, without a message", ""
+		text, place = printedFailure(t.lines)
+		return cmp.Or(text, "the test was marked as failed, without a message"), place
 	}
 	return strings.Join(t.lines, "\n"), ""
 }

@@ -18,11 +18,15 @@ const (
 
 // narrow returns a failure like the given one, in a run of fewer tests: of only the subtest that failed, or of only two
 // parallel tests. Such a run is another one, and may need another seed. If narrow finds none, it returns the failure.
-func (s *session) narrow(ctx context.Context, r *record, failure *outcome) *outcome {
+func (s *session) narrow(ctx context.Context, r *record, t *tally, failure *outcome) *outcome {
 	selectsSubtests := strings.Contains(s.Run, "/") // one pattern cannot say both that and the narrower selection
-	if s.Runs == 1 || selectsSubtests || slices.Equal(failure.in.job.Only, []string{r.name}) {
+	if s.Runs == 1 || s.Shrink == 0 || failure.in.job.Ordered || selectsSubtests || slices.Equal(failure.in.job.Only, []string{r.name}) {
 		return failure
 	}
+	ctx, cancelShare := share(ctx, 0.25)
+	defer cancelShare()
+	ctx, cancel := s.withTimeLimit(ctx, narrowingTime)
+	defer cancel()
 	try := func(job guest.Job) *outcome {
 		e, err := s.execute(ctx, r.p, job)
 		if err != nil {
@@ -30,7 +34,7 @@ func (s *session) narrow(ctx context.Context, r *record, failure *outcome) *outc
 		}
 		return e.failure(r.name, failure.symptom)
 	}
-	for o := range pool.InOrder(s.Workers, s.narrowerJobs(ctx, r), try) {
+	for o := range pool.InOrder(s.Workers, s.narrowerJobs(ctx, r, t, failure), try) {
 		if o == nil {
 			continue
 		}
@@ -46,28 +50,17 @@ func (s *session) narrow(ctx context.Context, r *record, failure *outcome) *outc
 // such as a subtest that needs an earlier one.
 func (s *session) lacksSetup(r *record, narrowed *outcome, try func(guest.Job) *outcome) bool {
 	const enough = 5
-	tried := 0
-	for n := range uint64(r.seeds()) {
-		seed := s.FirstSeed + n
-		if slices.Contains(r.failing().failedSeeds, seed) {
-			continue
-		}
-		if try(s.job(r.p, seed, narrowed.in.job.Only)) == nil {
-			return false
-		}
-		if tried++; tried == enough {
-			break
-		}
-	}
-	return tried > 0
+	seeds := s.passingSeeds(r, enough)
+	passes := func(seed uint64) bool { return try(s.job(r.p, seed, narrowed.in.job.Only)) == nil }
+	return len(seeds) > 0 && !slices.ContainsFunc(seeds, passes)
 }
 
-func (s *session) narrowerJobs(ctx context.Context, r *record) iter.Seq[guest.Job] {
+func (s *session) narrowerJobs(ctx context.Context, r *record, t *tally, failure *outcome) iter.Seq[guest.Job] {
 	selections := [][]string{{r.name}}
-	seeds := slices.Clone(r.failing().failedSeeds)
-	if r.failing() == &r.together {
+	seeds := slices.Clone(t.failedSeeds)
+	if t == &r.together {
 		selections = nil
-		for _, other := range r.p.parallel {
+		for _, other := range failure.in.job.Only {
 			if other != r.top() {
 				selections = append(selections, []string{r.top(), other})
 			}
@@ -92,7 +85,7 @@ func (s *session) narrowerJobs(ctx context.Context, r *record) iter.Seq[guest.Jo
 // failure returns the outcome of a test if it failed with a symptom, and otherwise nil.
 func (e *execution) failure(test, symptom string) *outcome {
 	for _, o := range e.outcomes() {
-		if o.test == test && o.status == failed && !o.inherited && o.symptom == symptom {
+		if o.test == test && o.failsWith(symptom) {
 			return o
 		}
 	}

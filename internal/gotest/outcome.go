@@ -32,6 +32,13 @@ type outcome struct {
 
 const raceSymptom = "data race"
 
+// failureAt starts the symptom of a test that has reported a failure. The place follows, if it is known.
+const failureAt = "failure at "
+
+func (o *outcome) failsWith(symptom string) bool {
+	return o.status == failed && !o.inherited && o.symptom == symptom
+}
+
 // outcomes returns those of the tests that finished in a process, or that ended it.
 func (e *execution) outcomes() []*outcome {
 	var all []*outcome
@@ -71,7 +78,7 @@ func (e *execution) finished(name string, t *loggedTest) *outcome {
 		return o
 	}
 	o.message, o.symptom = t.message()
-	o.symptom = "failure at " + o.symptom
+	o.symptom = failureAt + o.symptom
 	o.inherited = t.failedAt < 0 && slices.ContainsFunc(e.log.names, func(other string) bool {
 		return e.log.tests[other].status == failed && slices.Contains(e.log.tests[other].ancestors, name)
 	})
@@ -169,5 +176,14 @@ func (e *execution) culprits() []string {
 	if names := e.log.innermost(running); len(names) > 0 {
 		return names
 	}
-	return slices.DeleteFunc(slices.Clone(e.job.Only), func(name string) bool { return slices.Contains(e.job.Skip, name) })
+	ran := filter(e.job.Only, func(name string) bool { return !slices.Contains(e.job.Skip, name) })
+	if e.job.Ordered && len(ran) > 0 { // shrinking the sequence finds the others
+		return ran[len(ran)-1:]
+	}
+	return ran
+}
+
+// endsOutsideTests reports whether the process has ended in its setup, or after its last test.
+func (e *execution) endsOutsideTests() bool {
+	return len(e.Tests) == 0 && len(e.log.innermost(running)) == 0
 }

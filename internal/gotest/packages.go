@@ -26,12 +26,18 @@ type pkg struct {
 	target     []string // how to name it to the go command
 	shared     []string // the real directories that its tests can read
 	hasTests   bool
+	testFiles  []string
+	changes    testChanges // under --since
 
 	binary     string
 	code       build.Code // of binary
 	buildError string
 	tests      []string // the selected top-level tests, examples and fuzz targets
-	parallel   []string // those among them that call t.Parallel, once the first seed has run
+
+	series    []*series
+	untried   int      // the tests whose first seed has neither ended nor been cut off
+	polluters []string // the tests that were found to affect another
+	stream    *stream  // under -json
 
 	results
 }
@@ -80,6 +86,7 @@ func (s *session) listPackages(ctx context.Context) ([]*pkg, error) {
 			dir:        listed.Dir,
 			module:     cmp.Or(listed.Module.Dir, listed.Dir),
 			target:     []string{listed.ImportPath},
+			testFiles:  slices.Concat(listed.TestGoFiles, listed.XTestGoFiles),
 			hasTests:   len(listed.TestGoFiles)+len(listed.XTestGoFiles) > 0,
 		}
 		p.shared = s.shared(p)
@@ -97,8 +104,19 @@ func (s *session) listPackages(ctx context.Context) ([]*pkg, error) {
 	return all, errors.Join(problems...)
 }
 
-// prepare builds the packages, and lists their tests.
-func (s *session) prepare(ctx context.Context) error {
+// prepare selects the packages, builds them, and lists their tests.
+func (s *session) prepare(ctx context.Context) (err error) {
+	if s.packages, err = s.listPackages(ctx); err != nil {
+		return err
+	}
+	if len(s.Order) > 0 && len(s.packages) > 1 {
+		return errors.New("--order needs a single package")
+	}
+	if s.Since != "" {
+		if err := s.selectChanged(ctx); err != nil {
+			return err
+		}
+	}
 	todo := slices.DeleteFunc(slices.Clone(s.packages), func(p *pkg) bool { return !p.hasTests })
 	if len(todo) == 0 {
 		return nil
@@ -112,7 +130,13 @@ func (s *session) prepare(ctx context.Context) error {
 		}
 		p.binary = binary.Path
 		p.code = binary.Code
-		return s.listTests(ctx, p)
+		if err := s.listTests(ctx, p); err != nil {
+			return err
+		}
+		if unknown := filter(s.Order, func(name string) bool { return !slices.Contains(p.tests, name) }); len(unknown) > 0 {
+			return fmt.Errorf("--order has %q, want top-level tests of %s that -run and -skip select", unknown, p.importPath)
+		}
+		return nil
 	}
 	// The first build compiles the standard library, which the others would otherwise compile too.
 	errs := []error{work(todo[0])}

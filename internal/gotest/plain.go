@@ -1,7 +1,9 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,6 +16,7 @@ import (
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/build"
+	"lightcone/internal/host/guest"
 )
 
 // This file runs a test outside the simulation, to tell whether the simulation is why it fails.
@@ -44,6 +47,7 @@ func (s *session) comparePlain(ctx context.Context, r *record) {
 		r.alone.failures = r.excused.failures
 		r.alone.failedSeeds = r.excused.failedSeeds
 		r.alone.byIdentity = r.excused.byIdentity
+		r.alone.candidates = r.excused.candidates
 		r.alone.symptoms = r.excused.symptoms
 		r.plain = finding
 	default:
@@ -56,35 +60,23 @@ const shortestPlainLimit = 20 * time.Second
 
 // runPlain runs the tests of a failure's process once without the simulation, and says how the failed test ended.
 func (s *session) runPlain(ctx context.Context, p *pkg, failure *outcome) (finding string, fails bool, err error) {
-	work, err := os.MkdirTemp("", "lightcone-plain-")
+	plain, err := s.newPlainTest(p)
 	if err != nil {
 		return "", false, err
 	}
-	defer os.RemoveAll(work)
-	binary := filepath.Join(work, "plain.test")
-	compile := []string{"test", "-c", "-o", binary, "-vet=off"}
-	if s.tools.Go(ctx, slices.Concat(compile, s.buildFlags(), p.target)...).Run() != nil {
-		return "", false, errors.New("it does not build")
-	}
-	root := filepath.Join(work, "root")
-	if err := copyModule(p.module, root); err != nil {
+	defer plain.close()
+	if err := plain.build(ctx, nil); err != nil {
 		return "", false, err
 	}
 	limit := shortestPlainLimit
 	if failure.in.Ending.Kind != host.TimedOut {
 		limit += 2 * failure.in.Now.Sub(0).Round(time.Second)
 	}
-	limited, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	flags := s.testFlags(s.runPattern(failure.in.job.Only))
-	cmd := exec.CommandContext(limited, binary, flags...)
-	cmd.Dir = filepath.Join(root, p.dir)
-	build.Supervise(cmd)
-	out, exit := cmd.CombinedOutput()
-	if limited.Err() != nil {
+	out, exit := plain.run(ctx, failure.in.job, limit)
+	if errors.Is(exit, context.DeadlineExceeded) {
 		return fmt.Sprintf("under plain go test, it does not finish within %v", limit), false, nil
 	}
-	switch t := parseLog(string(out)).tests[failure.test]; {
+	switch t := parseLog(out).tests[failure.test]; {
 	case t != nil && t.status == skipped:
 		return "it is skipped under plain go test", false, nil
 	case t != nil && t.status == passed && (exit == nil || !failure.ended), failure.test == startup && exit == nil:
@@ -95,6 +87,65 @@ func (s *session) runPlain(ctx context.Context, p *pkg, failure *outcome) (findi
 		return "it also fails under plain go test, when run on its own", true, nil
 	}
 	return "it also fails under plain go test", true, nil
+}
+
+// plainTest is a package's test binary without the simulation, in a temporary copy of its module.
+type plainTest struct {
+	s    *session
+	p    *pkg
+	work string
+}
+
+func (s *session) newPlainTest(p *pkg) (*plainTest, error) {
+	work, err := os.MkdirTemp("", "lightcone-plain-")
+	if err != nil {
+		return nil, err
+	}
+	t := &plainTest{s, p, work}
+	if err := copyModule(p.module, t.root()); err != nil {
+		t.close()
+		return nil, err
+	}
+	return t, nil
+}
+
+func (t *plainTest) close()         { os.RemoveAll(t.work) }
+func (t *plainTest) root() string   { return filepath.Join(t.work, "root") }
+func (t *plainTest) binary() string { return filepath.Join(t.work, "plain.test") }
+
+// build builds the binary with a patch as an overlay. The patch may be nil.
+func (t *plainTest) build(ctx context.Context, patch sleepPatch) error {
+	compile := []string{"test", "-c", "-o", t.binary(), "-vet=off", "-trimpath=false"}
+	if patch != nil {
+		replace := map[string]string{}
+		var errs []error
+		for file, source := range patch {
+			patched := filepath.Join(t.work, fmt.Sprint(len(replace), ".go"))
+			replace[file] = patched
+			errs = append(errs, os.WriteFile(patched, []byte(source), 0o644))
+		}
+		index := filepath.Join(t.work, "overlay.json")
+		data, err := json.Marshal(map[string]any{"Replace": replace})
+		if err := errors.Join(append(errs, err, os.WriteFile(index, data, 0o644))...); err != nil {
+			return err
+		}
+		compile = append(compile, "-overlay="+index)
+	}
+	if t.s.tools.Go(ctx, slices.Concat(compile, t.s.buildFlags(), t.p.target)...).Run() != nil {
+		return cmp.Or(ctx.Err(), errors.New("it does not build"))
+	}
+	return nil
+}
+
+// run runs the tests of a job once, and returns their output.
+func (t *plainTest) run(ctx context.Context, job guest.Job, limit time.Duration, flags ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, t.binary(), append(t.s.testFlags(t.s.runPattern(job.Only)), flags...)...)
+	cmd.Dir = filepath.Join(t.root(), t.p.dir)
+	build.Supervise(cmd)
+	out, err := cmd.CombinedOutput()
+	return string(out), cmp.Or(ctx.Err(), err)
 }
 
 // largestCopy is the size of the largest module that is copied.

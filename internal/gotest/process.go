@@ -22,12 +22,15 @@ type execution struct {
 	job  guest.Job
 	log  *log
 	died bool // the process ended without a result
+	cpu  time.Duration
 }
 
 // The purposes of a seed's random streams.
 const (
 	forSpeed   = 0x7370 + iota // how fast its machine is
 	forStretch                 // how much longer the delays of a repro are
+	forCalendar
+	forOrder // of the tests
 )
 
 // wakeTimes lists the times that it may take to wake a goroutine. They are those of a machine that is busy, or runs the
@@ -41,6 +44,7 @@ func (s *session) job(p *pkg, seed uint64, tests []string) guest.Job {
 		Seed:     seed,
 		Strategy: schedule.Portfolio(seed),
 		WakeTime: wakeTimes[speed.IntN(len(wakeTimes))],
+		Calendar: calendarOf(seed),
 		Only:     tests,
 		Timeout:  cmp.Or(s.Timeout, 24*time.Hour),
 		Leaks:    s.Leaks,
@@ -75,15 +79,16 @@ func (s *session) testFlags(run string) []string {
 	return append(flags, s.Args...)
 }
 
-// execute runs a job with a package's binary.
+// execute runs a job with a package's binary. After an error, the result has only the CPU time.
 func (s *session) execute(ctx context.Context, p *pkg, job guest.Job) (*execution, error) {
 	return s.executeBinary(ctx, p.binary, job)
 }
 
 func (s *session) executeBinary(ctx context.Context, binary string, job guest.Job) (*execution, error) {
+	e := &execution{job: job}
 	input, err := json.Marshal(job)
 	if err != nil {
-		return nil, err
+		return e, err
 	}
 	command := launch.Command{Argv: launch.Argv(binary, s.testFlags(s.Run)...), Dir: job.Dir}
 	command.Env = append(os.Environ(),
@@ -91,14 +96,14 @@ func (s *session) executeBinary(ctx context.Context, binary string, job guest.Jo
 		guest.JobVariable+"=-",
 		"PATH="+filepath.Join(s.tools.Root, "bin")+":"+os.Getenv("PATH"), // as under go test
 	)
-	e := &execution{job: job}
 	exit, err := launch.Run(ctx, command, input, func(results io.Reader) bool {
 		e.died = json.NewDecoder(results).Decode(&e.Result) != nil
 		return !e.died
 	})
-	s.cpuTime.Add(int64(exit.CPU()))
+	e.cpu = exit.CPU()
+	s.cpuTime.Add(int64(e.cpu))
 	if err != nil {
-		return nil, err
+		return e, err
 	}
 	if e.died {
 		e.Ending = *exit.Failure()

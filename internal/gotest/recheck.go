@@ -37,7 +37,7 @@ func (suspect) Traits(search.Trial) search.Traits { return search.Traits{Startup
 // Run runs a trial's job. The detail of the result is the test's outcome, if it has passed or failed.
 func (u suspect) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	job := t.Settings.(jobSettings).Job
-	whole, err := unit{u.s, u.p, job.Only}.runJob(ctx, job)
+	whole, err := unit{s: u.s, p: u.p}.runJob(ctx, job)
 	if err != nil {
 		return nil, err
 	}
@@ -72,11 +72,16 @@ func trials(job func(seed uint64) guest.Job) func(uint64) (search.Trial, error) 
 	}
 }
 
-func (u suspect) inSurvey(seed uint64) guest.Job { return u.s.job(u.p, seed, u.repro.Survey.Only) }
+func (u suspect) job(seed uint64, tests []string) guest.Job {
+	return unit{s: u.s, p: u.p, tests: tests, ordered: u.repro.Run.Ordered}.job(seed)
+}
+
+func (u suspect) inSurvey(seed uint64) guest.Job { return u.job(seed, u.repro.Survey.Only) }
 
 func (u suspect) withSettings(seed uint64) guest.Job {
 	saved := u.repro.Run
-	job := u.s.job(u.p, seed, saved.Only)
+	job := u.job(seed, saved.Only)
+	job.Calendar = cmp.Or(saved.Calendar, job.Calendar)
 	job.Skip = saved.Skip
 	job.Strategy = saved.Strategy
 	job.WakeTime = saved.WakeTime
@@ -107,7 +112,8 @@ func (u suspect) withDelays(seed uint64) guest.Job {
 
 func (u suspect) freshSteps() (steps []search.Step) {
 	if u.repro.Run.Script != nil {
-		steps = append(steps, search.Step{Kind: search.SameDelays, Runs: u.search().Fresh(trials(u.withDelays))})
+		runs := u.search().From(2*search.FirstFreshSeed, trials(u.withDelays)) // with shared seeds, the steps would not be independent
+		steps = append(steps, search.Step{Kind: search.SameDelays, Runs: runs})
 	}
 	return append(steps, search.Step{Kind: search.SameSettings, Runs: u.search().Fresh(trials(u.withSettings))})
 }
@@ -207,7 +213,7 @@ func (u suspect) report(ctx context.Context, failure *outcome) {
 	r.Recurrence = *r.Recurrence.ForAnotherRun()
 	name := strings.TrimSuffix(filepath.Base(u.s.Repro), ".json") + "-again"
 	files := filepath.Join(u.s.outputDir(u.p, r.Test), name)
-	summary := u.s.summarize(ctx, u.p, failure, r, files, u.s.Shrink > 0 && ctx.Err() == nil)
+	summary := u.s.summarize(ctx, u.p, &diagnosis{failure: failure}, r, files, u.s.Shrink > 0 && ctx.Err() == nil)
 	u.s.print(fmt.Sprintf("\n--- FAIL: %s\n%s", r.Test, indent(summary.String())))
 }
 

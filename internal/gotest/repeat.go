@@ -11,7 +11,8 @@ import (
 
 // Repeat implements search.Repeater. If two runs differ, it saves the logs of both.
 func (u unit) Repeat(ctx context.Context, t search.Trial, first *search.Outcome, times int) error {
-	if dependsOnMachine(first) {
+	// A difference in a whole package would not say which test is at fault. Shrinking repeats its failures anyway.
+	if dependsOnMachine(first) || u.ordered && len(u.s.Order) == 0 {
 		return nil
 	}
 	for range times {

@@ -78,9 +78,13 @@ func (s *session) testArguments() []string {
 	return append([]string{"-args"}, s.Args...)
 }
 
-// replayCommand returns the command that runs some tests with one seed.
-func (s *session) replayCommand(p *pkg, tests []string, seed uint64) string {
-	words := slices.Concat([]string{"test"}, s.argument(p), s.selectionFlags(s.runPattern(tests)))
+// replayCommand returns the command that runs the tests of a job with its seed.
+func (s *session) replayCommand(p *pkg, job guest.Job) string {
+	selection := s.selectionFlags(s.runPattern(job.Only))
+	if job.Ordered {
+		selection = append(s.selectionFlags(s.Run), "--order", strings.Join(job.Only, ","))
+	}
+	words := slices.Concat([]string{"test"}, s.argument(p), selection)
 	if s.Timeout != DefaultTimeout {
 		words = append(words, "-timeout", s.Timeout.String())
 	}
@@ -90,7 +94,7 @@ func (s *session) replayCommand(p *pkg, tests []string, seed uint64) string {
 	if s.Scheduler != "" {
 		words = append(words, "--scheduler", s.Scheduler)
 	}
-	words = append(words, "--seed", fmt.Sprint(seed))
+	words = append(words, "--seed", fmt.Sprint(job.Seed))
 	return s.Command + " " + shellWords(append(words, s.testArguments()...))
 }
 

@@ -7,35 +7,44 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
 	"lightcone/sim"
 )
 
-// mostShrunk is the number of failures that one command shrinks. The replay command of each other one shrinks it.
-const mostShrunk = 25
-
-// conclude reports the results of the survey, and returns the worst verdict.
-func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, error) {
+// examine completes the records after the survey.
+func (s *session) examine(ctx context.Context) {
+	for _, p := range s.packages {
+		for _, e := range p.series {
+			if e.grouping == alone && (!s.FailFast || s.Budget > 0) { // a test that had no time must not go unmentioned
+				p.record(p, e.tests[0])
+			}
+		}
+	}
 	if s.Plain && s.Runs != 1 {
 		for _, r := range s.problems() {
 			s.comparePlain(ctx, r)
 		}
 	}
+	s.diagnose(ctx)
+}
+
+// conclude reports the results, and returns the worst verdict.
+func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, error) {
 	problems := s.problems()
+	entries := s.entries(problems)
 	s.progress.set("")
 	if !s.JSON {
-		s.print(s.overview(problems, complete))
+		s.print(s.overview(entries, complete))
 	}
-	for i, r := range problems {
-		r.report = s.describe(ctx, r, i < mostShrunk && s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil)
-		if !s.JSON && r.report != "" {
-			s.print(fmt.Sprintf("\n--- %s: %s\n%s", labels[r.class()], s.title(r), indent(r.report)))
-		}
-	}
-	if s.JSON {
-		s.print(s.events(complete))
-	} else if slices.ContainsFunc(problems, func(r *record) bool { return r.report != "" }) && s.Runs != 1 {
+	if detailed := s.details(ctx, entries); detailed > 0 && !s.JSON && s.Runs != 1 {
 		s.print("\n" + s.totals(s.packages, complete) + "\n")
+	}
+	s.progress.set("")
+	for _, p := range s.packages {
+		s.streamEnd(p, complete)
+	}
+	s.remark(s.annotations(entries))
+	if err := s.writeJUnit(); err != nil {
+		return sim.Undecided, fmt.Errorf("cannot write the JUnit report: %w", err)
 	}
 	written, err := s.writeKnown(problems)
 	if err != nil {
@@ -46,6 +55,42 @@ func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, err
 		return sim.Undecided, ErrBuild
 	}
 	return s.verdict(problems, complete), nil
+}
+
+// mostDetailed is the number of entries that get details. The replay command of each other one prints them.
+const mostDetailed = 25
+
+// details gives each test of the entries its report, and prints the detailed ones. It returns their number.
+func (s *session) details(ctx context.Context, entries []entry) (detailed int) {
+	for _, e := range entries {
+		for _, r := range e {
+			if r.class().isFailure() {
+				failure := r.diagnoses[0].failure
+				r.report = firstLines(failure.message, messageLines) + "\nreplay: " + s.replayCommand(r.p, failure.in.job) + "\n"
+			}
+		}
+		r := e[0]
+		if !s.getsDetails(r, entries) || detailed == mostDetailed {
+			continue
+		}
+		detailed++
+		r.report = s.describe(ctx, r, s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil)
+		if !s.JSON {
+			s.print(fmt.Sprintf("\n--- %s: %s\n%s", r.class().label(), s.title(r), indent(r.report)))
+		}
+	}
+	return detailed
+}
+
+// getsDetails reports whether an entry's first test gets more than its line. The lower ranks do only if the user has
+// singled them out, or if there is nothing else to read.
+func (s *session) getsDetails(r *record, all []entry) bool {
+	c := r.class()
+	if !c.isFailure() {
+		return c == nondeterministic
+	}
+	isChosen := len(s.FailOn) > 0 && s.verdictOf(r) != sim.Pass
+	return c.leads() || isChosen || s.Run != "" || s.Verbose || s.Sleeps || s.Debug || len(all) == 1 && c != needsEarlier
 }
 
 func (s *session) print(text string) { s.progress.print(s.Stdout, text) }
@@ -72,7 +117,7 @@ func (s *session) problems() []*record {
 	var all []*record
 	for _, p := range s.packages {
 		for _, r := range p.sorted() {
-			if r.class() <= cannotBeSimulated && !r.hasReasonOfParent() {
+			if r.class().isProblem() && !r.hasReasonOfParent() {
 				all = append(all, r)
 			}
 		}
@@ -92,11 +137,12 @@ func (r *record) hasReasonOfParent() bool {
 
 func (s *session) verdict(problems []*record, complete bool) sim.Verdict {
 	verdict := sim.Pass
-	if !complete || !slices.ContainsFunc(s.packages, (*pkg).ran) || slices.ContainsFunc(s.packages, (*pkg).untested) {
+	ranNothing := !slices.ContainsFunc(s.packages, (*pkg).ran) && s.Since == ""
+	if !complete || ranNothing || s.failsOn(untested) && slices.ContainsFunc(s.packages, (*pkg).untested) {
 		verdict = sim.Undecided
 	}
 	for _, r := range problems {
-		verdict = max(verdict, verdicts[r.class()])
+		verdict = max(verdict, s.verdictOf(r))
 	}
 	return verdict
 }
@@ -118,7 +164,7 @@ func (p *pkg) counted() (tests []*record) {
 
 // ran reports whether any of a package's tests has run without being skipped.
 func (p *pkg) ran() bool {
-	return slices.ContainsFunc(p.counted(), func(r *record) bool { return r.class() != skips })
+	return slices.ContainsFunc(p.counted(), func(r *record) bool { return r.class() != skips && r.class() != untested })
 }
 
 // untested reports whether the flags select tests of a package, and none of those has run.
@@ -130,168 +176,29 @@ func (p *pkg) exitsEarly() bool {
 	return r != nil && r.class() == skips
 }
 
-var verdicts = map[class]sim.Verdict{
-	flaky:             sim.Violation,
-	alwaysFails:       sim.Violation,
-	flakyIfHarsh:      sim.Violation,
-	nondeterministic:  sim.Nondeterminism,
-	cannotBeSimulated: sim.Undecided,
-}
-
-var labels = map[class]string{flaky: "FLAKY", flakyIfHarsh: "FLAKY", alwaysFails: "FAIL", nondeterministic: "NONDETERMINISTIC"}
-
 // title names a test, with its package if there are several.
-func (s *session) title(r *record) string {
-	if len(s.packages) == 1 {
-		return r.name
+func (s *session) title(r *record) string { return s.qualified(r.p, r.name) }
+
+func (s *session) qualified(p *pkg, name string) string {
+	if len(s.packages) == 1 && s.candidates <= 1 {
+		return name
 	}
-	return s.argument(r.p)[0] + " " + r.name
+	return s.argument(p)[0] + " " + name
 }
 
 // fewSeeds reports whether a test that fails with all its seeds may have had only one.
 func (s *session) fewSeeds() bool { return s.Runs == 1 || s.FailFast }
 
-func (s *session) heading(c class) string {
-	switch {
-	case c == flaky:
-		return "Flaky"
-	case c == flakyIfHarsh:
-		return "Flaky under harsh conditions"
-	case c == alwaysFails && s.fewSeeds():
-		return "Fails"
-	case c == alwaysFails:
-		return "Always fails in simulation"
-	case c == nondeterministic:
-		return "Nondeterministic"
-	}
-	return "Cannot be simulated"
-}
-
-// overview returns the totals, and a line for each test that has a problem.
-func (s *session) overview(problems []*record, complete bool) string {
-	var b strings.Builder
-	if s.Verbose {
-		b.WriteString(s.logs())
-	}
-	b.WriteString(s.totals(s.packages, complete) + "\n")
-	for _, p := range s.packages {
-		if p.buildError != "" {
-			fmt.Fprintf(&b, "\nCannot be built: %s\n%s\n", p.importPath, indent(p.buildError))
-		}
-	}
-	for _, p := range s.packages {
-		if p.exitsEarly() {
-			fmt.Fprintf(&b, "%s exits before it runs any test\n", s.title(p.records[startup]))
-		} else if p.untested() {
-			fmt.Fprintf(&b, "Every test of %s is skipped\n", p.importPath)
-		}
-	}
-	for i, r := range problems {
-		if i == 0 || problems[i-1].class() != r.class() {
-			fmt.Fprintf(&b, "\n%s:\n", s.heading(r.class()))
-		}
-		fmt.Fprintf(&b, "  %s: %s\n", s.title(r), r.finding())
-	}
-	return b.String()
-}
-
-// finding says in one line what the seeds have shown about a test.
-func (r *record) finding() string {
-	t := r.failing()
-	var text string
-	switch r.class() {
-	case nondeterministic:
-		return fmt.Sprintf("two runs of seed %d differ", r.mismatchSeed)
-	case cannotBeSimulated:
-		return r.whyUnsimulated()
-	case failsAsKnown:
-		return "has known failures in " + prose.Count(r.alone.known+r.together.known, "run")
-	case flaky, flakyIfHarsh:
-		text = fmt.Sprintf("fails in %d of %d seeds (%s)", len(t.failedSeeds), r.seeds(), someSeeds(t.failedSeeds))
-	case alwaysFails:
-		text = fmt.Sprintf("fails in all %d seeds", len(t.failedSeeds))
-		if len(t.failedSeeds) == 1 {
-			text = fmt.Sprint("fails with seed ", t.failedSeeds[0])
-		}
-	}
-	if r.class() == flakyIfHarsh {
-		text += ", with " + t.failures[0].in.harshness()
-	}
-	if t == &r.together {
-		text += ", but only in parallel with other tests"
-	}
-	if r.plain != "" {
-		text += "; " + r.plain
-	}
-	return text
-}
-
-func someSeeds(seeds []uint64) string {
-	const most = 6
-	text := strings.Trim(fmt.Sprint(seeds[:min(len(seeds), most)]), "[]")
-	if len(seeds) > most {
-		text += " ..."
-	}
-	return text
-}
-
 const whyNondeterministic = "The test depends on something that a seed does not fix, such as addresses, memory statistics or files that change.\n"
 
-// describe returns the details of a test's problem, or "" if its finding says all.
-func (s *session) describe(ctx context.Context, r *record, shrink bool) string {
-	switch r.class() {
-	case flaky, alwaysFails, flakyIfHarsh:
-		text := s.describeFailure(ctx, r, shrink)
-		if r.class() == alwaysFails && !s.Plain && !s.fewSeeds() {
-			text += "--plain also runs the test outside the simulation, to tell whether the simulation is at fault\n"
-		}
-		return text
-	case nondeterministic:
-		return r.mismatch + "\n" +
-			whyNondeterministic +
-			"replay: " + s.replayCommand(r.p, r.mismatchTests, r.mismatchSeed) + "\n"
+// describe returns the details of a test that has failed or is nondeterministic.
+func (s *session) describe(ctx context.Context, r *record, thorough bool) string {
+	if r.class() == nondeterministic {
+		return r.mismatch + "\n" + whyNondeterministic + "replay: " + s.replayCommand(r.p, r.mismatchJob) + "\n"
 	}
-	return ""
-}
-
-// totals counts the tests of some packages by class.
-func (s *session) totals(packages []*pkg, complete bool) string {
-	counts := map[class]int{}
-	tests, seeds := 0, 0
-	for _, p := range packages {
-		for _, r := range p.order {
-			seeds = max(seeds, r.alone.runs)
-		}
-		for _, r := range p.counted() {
-			counts[r.class()]++
-			tests++
-		}
-	}
-	if tests == 0 {
-		return "No test has run"
-	}
-	fails := "always fail"
-	if s.fewSeeds() {
-		fails = "fail"
-	}
-	parts := []string{fmt.Sprint(counts[passes], " pass")}
-	words := []string{
-		flaky:             "flaky",
-		alwaysFails:       fails,
-		flakyIfHarsh:      "flaky under harsh conditions",
-		nondeterministic:  "nondeterministic",
-		cannotBeSimulated: "cannot be simulated",
-		failsAsKnown:      "with known failures",
-		skips:             "skipped",
-	}
-	for c, word := range words {
-		if n := counts[class(c)]; n > 0 {
-			parts = append(parts, fmt.Sprint(n, " ", word))
-		}
-	}
-	text := fmt.Sprintf("%s, %s: %s", prose.Count(tests, "test"), prose.Count(seeds, "seed"), strings.Join(parts, ", "))
-	if !complete {
-		text += " (interrupted)"
+	text := s.describeFailure(ctx, r, thorough)
+	if r.class() == alwaysFails && !s.Plain && !s.fewSeeds() {
+		text += "--plain also runs the test outside the simulation, to tell whether the simulation is at fault\n"
 	}
 	return text
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"lightcone/internal/host/build"
+	"lightcone/internal/host/guest"
 	"lightcone/internal/host/schedule"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
@@ -54,6 +55,8 @@ type savedRun struct {
 	Seed     uint64              `json:"seed"`
 	Only     []string            `json:"only"`
 	Skip     []string            `json:"skip,omitzero"`
+	Ordered  bool                `json:"ordered,omitzero"`
+	Calendar guest.Calendar      `json:"calendar,omitzero"`
 	Strategy schedule.Strategy   `json:"strategy"`
 	WakeTime time.Duration       `json:"wake-time"`
 	Script   *schedule.Decisions `json:"script,omitzero"` // nil if the failure was not minimized
@@ -67,8 +70,9 @@ type savedSurvey struct {
 }
 
 // newRepro returns the repro of a failure that the survey has found, as yet without its run.
-func (s *session) newRepro(r *record, failure *outcome) *repro {
-	bugs := r.failing().bugs()
+func (s *session) newRepro(r *record, d *diagnosis) *repro {
+	failure := d.tally.candidates[d.failure.symptom][0] // as the survey has run it
+	bugs := d.tally.bugs()
 	own := slices.IndexFunc(bugs, func(b *search.Bug) bool { return b.Identity == failure.identity() })
 	saved := &repro{
 		Format:  ReproFormat,
@@ -90,8 +94,13 @@ func (s *session) newRepro(r *record, failure *outcome) *repro {
 		Survey:     savedSurvey{FirstSeed: s.FirstSeed, Only: failure.in.job.Only},
 		Recurrence: *bugs[own].Recurrence(bugs, r.seeds()),
 	}
+	if d.tally == &r.ordered { // each seed had another sequence, so the survey has measured no rate
+		saved.Survey.Only = d.failure.in.job.Only
+		saved.Recurrence.Seeds = nil
+		saved.Recurrence.Rates = nil
+	}
 	for _, b := range bugs {
-		if r.failing().symptoms[b.Identity] == failure.symptom {
+		if d.tally.symptoms[b.Identity] == failure.symptom {
 			saved.relate(b.Identity)
 		}
 	}
@@ -116,6 +125,8 @@ func (r *repro) setRun(p *pkg, failure *outcome) {
 		Seed:     job.Seed,
 		Only:     job.Only,
 		Skip:     job.Skip,
+		Ordered:  job.Ordered,
+		Calendar: job.Calendar,
 		Strategy: job.Strategy,
 		WakeTime: job.WakeTime,
 		Script:   job.Script,
@@ -204,6 +215,8 @@ func (r *repro) validate() error {
 	refuse(len(r.Package) == 0 || slices.ContainsFunc(r.Package, isFlag), "package is missing or invalid, want an import path")
 	refuse(r.Test == "" || len(r.Run.Only) == 0 || len(r.Survey.Only) == 0, "test, run.only or survey.only is missing, want the names of tests")
 	refuse(r.Run.WakeTime <= 0, "run.wake-time is missing or negative, want a time in nanoseconds")
+	_, err := time.LoadLocation(r.Run.Calendar.Zone)
+	refuse(err != nil, "run.calendar.zone is unknown, want a name such as Europe/Berlin")
 	refuse(r.Flags.Timeout < 0, "flags.timeout is negative, want 0 or more")
 	refuse(r.Flags.Scheduler != "" && !slices.Contains(Schedulers(), r.Flags.Scheduler), "flags.scheduler is unknown, want a value of --scheduler")
 	return errors.Join(errs...)

@@ -1,12 +1,10 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"math"
 	"slices"
-	"sync"
 	"time"
 
 	"lightcone/internal/prose"
@@ -14,176 +12,238 @@ import (
 	"lightcone/internal/search/pool"
 )
 
-// survey runs every test with every seed.
+// survey runs the seeds of all tests. The next seed goes to the series that has had the least CPU time, so a heavy test
+// holds up no other.
 type survey struct {
 	*session
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	busy   sync.WaitGroup // the tasks that were handed to the workers
-
-	mu      sync.Mutex // guards the packages' results, and the fields below
-	failing int
-	err     error
+	open     []*series     // those that may still have seeds
+	inFlight []*task       // oldest first
+	slice    time.Duration // the real time after which a seed first gives way to other tests; 0 means never
+	failing  int
 }
 
-// task is one unit with one seed.
+// task is one seed of a series.
 type task struct {
-	unit
-	seed uint64
+	*series
+	unit unit
+	n    uint64
+
+	tried *search.Tried // nil if it did not end
+	used  time.Duration // CPU time
 }
 
-// errEnough ends a survey that has done what was asked.
-var errEnough = errors.New("enough")
+// surveyShare is the part of the budget, after the builds, that is not kept for shrinking.
+const surveyShare = 0.7
 
-// survey runs the seeds, and reports whether it did all that was asked.
-func (s *session) survey(parent context.Context) (complete bool, err error) {
+// survey runs the seeds.
+func (s *session) survey(ctx context.Context) (err error) {
 	v := &survey{session: s}
-	v.ctx, v.cancel = context.WithCancelCause(parent)
-	defer v.cancel(nil)
-	tasks, stop := pool.Start(s.Workers, v.run)
-	began := time.Now()
-	for n := uint64(0); (s.Runs == 0 || n < s.Runs) && v.ctx.Err() == nil; n++ {
-		seed := s.FirstSeed + n
-		if !v.start(tasks, seed, n, v.alone()) {
-			break
+	for _, p := range s.packages {
+		s.plan(p)
+		v.open = append(v.open, p.series...)
+		s.streamSettled(p)
+	}
+	ctx, cancel := share(ctx, surveyShare)
+	defer cancel()
+	if deadline, ok := ctx.Deadline(); ok {
+		const fewestSlices = 10
+		v.slice = max(time.Until(deadline)/time.Duration(max(len(v.open), fewestSlices)), time.Second/2)
+	}
+	later := ctx // for all seeds but the first
+	if s.Hunt > 0 {
+		var cancel func()
+		later, cancel = context.WithTimeout(ctx, s.Hunt)
+		defer cancel()
+	}
+	finished := make(chan *task)
+	for {
+		v.fill(ctx, later, finished)
+		if len(v.inFlight) == 0 {
+			return err
 		}
+		v.showProgress()
+		err = cmp.Or(err, v.finish(<-finished))
+		if err != nil || v.FailFast && v.failing > 0 {
+			cancel()
+		}
+	}
+}
+
+// fill starts tasks until all workers are busy, or no series is ready.
+func (v *survey) fill(first, later context.Context, finished chan<- *task) {
+	for len(v.inFlight) < pool.Size(v.Workers) && first.Err() == nil {
+		e := v.pick(later.Err() != nil)
+		if e == nil {
+			return
+		}
+		n, tests := e.take(v.FirstSeed)
+		if tests == nil {
+			v.streamSettled(e.p)
+			continue
+		}
+		t := &task{series: e, n: n}
+		t.unit = unit{s: v.session, p: e.p, tests: tests, ordered: e.grouping == inSequence || len(v.Order) > 0, cpu: &t.used}
+		ctx := later
 		if n == 0 {
-			v.busy.Wait() // the first seed shows which tests are parallel
+			ctx = first
 		}
-		v.start(tasks, seed, n, v.together())
-		if n == 0 && s.Hunt > 0 {
-			v.busy.Wait()
-			end := time.AfterFunc(s.Hunt-time.Since(began), func() { v.cancel(errEnough) })
-			defer end.Stop()
-		}
-		if seed == math.MaxUint64 {
-			break
-		}
+		limit := v.limitOf(e)
+		e.running++
+		v.inFlight = append(v.inFlight, t)
+		go func() {
+			v.run(ctx, t, limit)
+			finished <- t
+		}()
 	}
-	stop()
-	return parent.Err() == nil, v.err
 }
 
-// start hands units to the workers, and reports whether there were any.
-func (v *survey) start(tasks chan<- task, seed, n uint64, units []unit) bool {
-	for i, u := range units {
-		v.showProgress(n, i, len(units))
-		v.busy.Add(1)
-		tasks <- task{u, seed}
+// pick returns the series whose turn it is, or nil.
+func (v *survey) pick(onlyFirstSeeds bool) (best *series) {
+	v.open = slices.DeleteFunc(v.open, (*series).isDone)
+	before := func(a, b *series) bool {
+		if v.FailFast && v.slice == 0 { // the first failure must not depend on the machine's speed
+			return a.next < b.next
+		}
+		return a.usage() < b.usage()
 	}
-	return len(units) > 0
-}
-
-func (v *survey) showProgress(n uint64, test, tests int) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	seeds := fmt.Sprint("seed ", n+1)
-	if v.Runs > 0 {
-		seeds += fmt.Sprint(" of ", v.Runs)
-	}
-	v.progress.set("%s, test %d of %d; %s so far", seeds, test+1, tests, prose.Count(v.failing, "failing test"))
-}
-
-// alone returns a unit for each top-level test that is still worth running.
-func (v *survey) alone() []unit {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	var units []unit
-	for _, p := range v.packages {
-		for _, name := range p.tests {
-			if r := p.records[name]; r == nil || r.unsimulated == "" && !r.costly {
-				units = append(units, unit{v.session, p, []string{name}})
-			}
+	for _, e := range v.open {
+		if e.isReady() && (e.next == 0 || !onlyFirstSeeds) && (best == nil || before(e, best)) {
+			best = e
 		}
 	}
-	return units
+	return best
 }
 
-// together returns a unit for the parallel top-level tests of each package that has several.
-func (v *survey) together() []unit {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	var units []unit
-	for _, p := range v.packages {
-		if p.parallel == nil {
-			p.parallel = slices.DeleteFunc(slices.Clone(p.tests), func(name string) bool {
-				r := p.records[name]
-				return r == nil || !r.parallel || r.unsimulated != ""
-			})
-		}
-		if len(p.parallel) > 1 {
-			units = append(units, unit{v.session, p, p.parallel})
-		}
+// limitOf returns the real time after which a seed is cut off, so that other tests get their turn. 0 means no limit.
+func (v *survey) limitOf(e *series) time.Duration {
+	if v.slice == 0 || len(v.open) <= pool.Size(v.Workers) {
+		return 0
 	}
-	return units
+	const growth = 2 // the limit grows fourfold, so the lost attempts add up to little
+	return max(v.slice<<(growth*e.cuts), e.cpu)
 }
 
-// run runs a task on a worker, with the reruns that check its determinism.
-func (v *survey) run(t task) {
-	defer v.busy.Done()
+// run runs a task, with the reruns that check its determinism.
+func (v *survey) run(ctx context.Context, t *task, limit time.Duration) {
+	if limit > 0 {
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, limit)
+		defer cancel()
+	}
 	// The search repeats the first seed of a range. For a whole suite that would double the time to the first result, so
 	// the range starts one seed earlier, unless this is a replay.
 	first := v.FirstSeed
-	if isReplay := v.Runs == 1 && v.Run != ""; !isReplay && first > 0 {
+	if !v.isReplay() && first > 0 {
 		first--
 	}
-	seeds := search.Seeds{First: first, Last: t.seed, Skip: t.seed - first}
-	for tried := range (&search.Search{System: t.unit, Workers: 1}).Seeds(v.ctx, seeds) {
-		v.count(t, tried)
+	seed := v.FirstSeed + t.n
+	for tried := range (&search.Search{System: t.unit, Workers: 1}).Seeds(ctx, search.Seeds{First: first, Last: seed, Skip: seed - first}) {
+		t.tried = &tried
 	}
+}
+
+// showProgress names the task that has run longest, since that is the one to blame for a stall.
+func (v *survey) showProgress() {
+	t := v.inFlight[0]
+	seeds := fmt.Sprint("seed ", t.n+1)
+	if v.Runs > 0 {
+		seeds += fmt.Sprint(" of ", t.wanted)
+	}
+	v.progress.set("running %s, %s; %s so far", v.seriesTitle(t.series), seeds, prose.Count(v.failing, "failing test"))
+}
+
+// finish accounts for a task that has returned.
+func (v *survey) finish(t *task) error {
+	v.inFlight = slices.DeleteFunc(v.inFlight, func(other *task) bool { return other == t })
+	t.running--
+	t.cpu += t.used
+	if t.grouping == alone && t.ended == 0 && t.cuts == 0 {
+		t.p.untried--
+	}
+	switch {
+	case t.tried == nil:
+		t.cutOff = append(t.cutOff, t.n)
+		t.cuts++
+	case t.tried.Err != nil:
+		return t.tried.Err
+	default:
+		t.ended++
+		v.count(t)
+	}
+	if t.isDone() {
+		v.streamSettled(t.p)
+	}
+	return nil
 }
 
 // costlyWork is the work of a failing run, usually a livelock, after which the test gets no more seeds. It takes about a
 // minute of CPU time.
 const costlyWork = 100_000_000
 
-func (v *survey) count(t task, tried search.Tried) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if tried.Err != nil {
-		v.err = tried.Err
-		v.cancel(tried.Err)
+func (v *survey) count(t *task) {
+	p := t.p
+	for _, o := range t.tried.Outcome.Detail.([]*outcome) {
+		v.excuse(o)
+		var news bool
+		if t.grouping == inSequence {
+			news = p.addOrdered(o)
+		} else {
+			news = p.record(p, o.test).add(o, t.grouping, v.Verbose || v.JSON)
+		}
+		if news {
+			v.found(p.records[o.test], t.tried.Seed)
+		}
+		overLimit := o.in.Ending.DependsOnMachine() && o.ended // it would take as long with every seed
+		if overLimit && t.grouping != inSequence {
+			p.record(p, topOf(o.test)).unsimulated = o.message
+		}
+		if overLimit || o.status == failed && o.in.Work > costlyWork {
+			t.closed = true
+		}
+	}
+	if t.tried.Mismatch != nil {
+		v.noteMismatch(t)
+	}
+	if t.grouping == alone && !t.unit.ordered {
+		t.learn(p.record(p, t.tests[0]))
+	}
+}
+
+// learn decides from a seed of one test how the survey goes on with that test.
+func (t *task) learn(r *record) {
+	t.closed = t.closed || r.unsimulated != ""
+	if t.n > 0 {
 		return
 	}
-	together := len(t.tests) > 1
-	for _, o := range tried.Outcome.Detail.([]*outcome) {
-		r := t.p.record(t.p, o.test)
-		v.excuse(o)
-		if r.add(o, together, v.Verbose || v.JSON) {
-			v.found(r, t.seed)
-		}
-		if o.status == failed && o.in.Work > costlyWork {
-			t.p.record(t.p, r.top()).costly = true
-		}
-		if o.in.Ending.DependsOnMachine() && o.ended { // it would take as long with every seed
-			top := t.p.record(t.p, r.top())
-			top.unsimulated = o.message
-		}
-	}
-	if tried.Mismatch != nil {
-		v.noteMismatch(t, tried)
+	t.shareable = !t.closed && r.name != startup
+	t.parallel = r.parallel
+	processes := processesOf(t.tried.Outcome)
+	r.runsOnce = processes[0].log.hasGinkgoSuite()
+	mayDiffer := func(e *execution) bool { return e.Varied || e.died }
+	// A failing test goes on, so that its report has the usual counts.
+	if !t.closed && t.wanted > 1 && r.class() >= skips && !slices.ContainsFunc(processes, mayDiffer) {
+		t.closed = true
+		t.constant = true
 	}
 }
 
 func (v *survey) found(r *record, seed uint64) {
+	const mostNoted = 5
 	v.failing++
-	if v.Runs != 1 {
+	v.streamFailure(r, seed)
+	if v.Runs != 1 && v.failing <= mostNoted {
 		v.progress.note(fmt.Sprintf("%s fails with seed %d", v.title(r), seed))
-	}
-	if v.FailFast {
-		v.cancel(errEnough)
 	}
 }
 
-func (v *survey) noteMismatch(t task, tried search.Tried) {
+func (v *survey) noteMismatch(t *task) {
 	blamed := func(name string) bool { return t.p.record(t.p, name).mismatch != "" }
-	if slices.ContainsFunc(t.tests, blamed) {
+	if slices.ContainsFunc(t.unit.tests, blamed) {
 		return
 	}
-	for _, name := range t.tests {
+	for _, name := range t.unit.tests {
 		r := t.p.record(t.p, name)
-		r.mismatch = fmt.Sprintf("one run %s\nanother %s", tried.Mismatch.One, tried.Mismatch.Other)
-		r.mismatchSeed = t.seed
-		r.mismatchTests = t.tests
+		r.mismatch = fmt.Sprintf("one run %s\nanother %s", t.tried.Mismatch.One, t.tried.Mismatch.Other)
+		r.mismatchJob = t.unit.job(t.tried.Seed)
 	}
 }

@@ -27,3 +27,12 @@ func (s *session) withTimeLimit(parent context.Context, limit time.Duration) (co
 	}()
 	return ctx, cancel
 }
+
+// share returns a context that gets a part of the time that its parent has left, if that is limited.
+func share(parent context.Context, part float64) (context.Context, func()) {
+	deadline, ok := parent.Deadline()
+	if !ok {
+		return context.WithCancel(parent)
+	}
+	return context.WithTimeout(parent, time.Duration(part*float64(time.Until(deadline))))
+}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"lightcone/internal/host"
 	"lightcone/internal/host/guest"
@@ -14,9 +15,18 @@ import (
 
 // unit is a selection of top-level tests that share a process. It implements search.System.
 type unit struct {
-	s     *session
-	p     *pkg
-	tests []string
+	s       *session
+	p       *pkg
+	tests   []string
+	ordered bool           // the tests run in the given order
+	cpu     *time.Duration // if not nil, the CPU time of each process is added
+}
+
+func (u unit) job(seed uint64) guest.Job {
+	if u.ordered {
+		return u.s.orderedJob(u.p, seed, u.tests)
+	}
+	return u.s.job(u.p, seed, u.tests)
 }
 
 // startupCost is the work that takes as long as starting a process.
@@ -30,7 +40,7 @@ const mostProcesses = 50
 // Run runs the tests with a seed. If one of them ends the process, another process runs them again without it, since the
 // later subtests may need the earlier ones. The detail of the result is a list of outcomes.
 func (u unit) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
-	return u.runJob(ctx, u.s.job(u.p, t.Seed, u.tests))
+	return u.runJob(ctx, u.job(t.Seed))
 }
 
 func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error) {
@@ -38,6 +48,9 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 	var all outcomes
 	for process := 1; ; process++ {
 		e, err := u.s.execute(ctx, u.p, job)
+		if u.cpu != nil {
+			*u.cpu += e.cpu
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -45,8 +58,10 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 		result.Events += e.Work
 		ended := all.merge(e)
 		job.Skip = slices.Concat(job.Skip, ended)
-		if len(ended) == 0 || process == mostProcesses || len(all.missing(u.tests)) == 0 {
-			all.explainMissing(u.tests, e, len(ended) > 0)
+		// A sequence that is too long for the limits, or that TestMain has ended, would end in the same way again.
+		futile := job.Ordered && (e.Ending.Kind == host.TimedOut || e.Ending.DependsOnMachine() || e.endsOutsideTests())
+		if futile || len(ended) == 0 || process == mostProcesses || len(all.missing(job.Only)) == 0 {
+			all.explainMissing(job.Only, e, len(ended) > 0)
 			break
 		}
 	}

@@ -78,10 +78,25 @@ func (x *explanation) where(h hold) string {
 		return "in the standard library"
 	case e.At.Stops > 0:
 		return "on waking at " + operation(site)
+	case site.Woke:
+		return "just after a system call at " + operation(site)
 	case site.After:
 		return "after " + operation(site)
 	}
 	return "at " + operation(site)
+}
+
+// whereAlone is like where, for a sentence that does not introduce the goroutine.
+func (x *explanation) whereAlone(h hold) string {
+	e := x.trace.Events[h.start]
+	g := x.trace.Goroutines[e.At.Task]
+	switch {
+	case e.At.Point == 0 && e.At.Stops == 0:
+		return "before the start of " + origin(g)
+	case e.Site == 0:
+		return "in " + origin(g)
+	}
+	return x.where(h)
 }
 
 // step says what a goroutine ran in an event.
@@ -134,9 +149,6 @@ func (x *explanation) schedule(c *cast) string {
 	for _, h := range x.holds {
 		at := x.trace.Events[h.start].Time
 		fmt.Fprintf(&b, "  %v %s\n", search.Briefly(at), x.sentence(h, c))
-	}
-	if x.after > mostHolds {
-		fmt.Fprintf(&b, "  and %d more\n", x.after-mostHolds)
 	}
 	for _, task := range c.tasks {
 		fmt.Fprintf(&b, "  %s is %s\n", c.letter(task), origin(x.trace.Goroutines[task]))

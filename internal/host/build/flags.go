@@ -104,6 +104,8 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 	case b.Debug:
 		compiler = "-N -l"
 	case b.Kind == Worker: // it keeps its symbols, for profilers
+	case b.Kind == Program: // likewise
+		linker += " -w"
 	case b.Kind == Lockstep:
 		compiler = "-dwarf=false"
 		linker += " -s"

@@ -40,9 +40,10 @@ type driver struct {
 	manual  bool
 	machine *kernel.Machine
 
-	// These are functions of the patched runtime.
+	// These are parts of the patched runtime.
 	signal          func(sender uintptr, signal uint32) bool
 	awaitsCollector func() (feature string)
+	probe           Probe
 
 	out     *bufio.Writer
 	written int
@@ -57,7 +58,7 @@ type driver struct {
 }
 
 // Prepare creates the host of this process from functions of the patched runtime, and returns the function that runs it.
-func Prepare(signal func(sender uintptr, signal uint32) bool, awaitsCollector func() string) (serve func()) {
+func Prepare(signal func(sender uintptr, signal uint32) bool, awaitsCollector func() string, probe Probe) (serve func()) {
 	if os.Getenv(kernel.ChildVariable) != "" {
 		return func() {
 			kernel.Patched.Start(0)
@@ -71,6 +72,8 @@ func Prepare(signal func(sender uintptr, signal uint32) bool, awaitsCollector fu
 	current = newDriver()
 	current.signal = signal
 	current.awaitsCollector = awaitsCollector
+	current.probe = probe
+	current.startProbe()
 	return current.serve
 }
 
@@ -116,6 +119,8 @@ func (d *driver) serve() {
 	r.Work = s.Work()
 	r.LongestDelay = s.LongestDelay()
 	r.ShortReads = d.machine.ShortReads
+	r.Varied = d.probe.Varied()
+	r.Loops = d.loops()
 	r.Decisions = s.Decisions()
 	if d.tracer != nil {
 		r.Trace = d.tracer.trace()
@@ -128,7 +133,8 @@ func (d *driver) scheduler() *schedule.Scheduler { return d.machine.Scheduler(th
 
 func (d *driver) config() kernel.Config {
 	j := &d.job
-	direction := &kernel.Direction{Strategy: j.Strategy, Record: j.Record, WakeTime: j.WakeTime, Streams: j.Streams}
+	speedup := time.Duration(max(j.Speedup, 1))
+	direction := &kernel.Direction{Strategy: j.Strategy, Record: j.Record, WakeTime: j.WakeTime / speedup, Streams: j.Streams}
 	if j.Script != nil {
 		direction.Script = *j.Script
 	}
@@ -137,29 +143,20 @@ func (d *driver) config() kernel.Config {
 		direction.Observe = d.tracer.observe
 	}
 	return kernel.Config{
-		World:        sim.Config{Seed: j.Seed, Disk: disk},
+		World:        sim.Config{Seed: j.Seed, Disk: sim.LatentDisk{Min: disk.Min / speedup, Max: disk.Max / speedup}},
 		Programs:     []kernel.Program{{Name: hostName, Dir: j.Dir, Shared: j.Shared, Environment: environment()}},
 		Direction:    direction,
 		Log:          d.write,
 		Outside:      d.reachesOutside,
 		Signal:       d.signal,
-		WallOffset:   wallOffset(j.Seed),
+		WallOffset:   time.Unix(0, j.Calendar.Start).Sub(epoch),
 		Workstation:  true,
 		Unprivileged: os.Geteuid() != 0, // as under go test
 	}
 }
 
-// forWallClock is the purpose of the random stream that decides when a run starts.
-const forWallClock = 0x7763
-
-// wallOffset returns how long after the simulator's epoch a run starts. Tests expect an ordinary moment, and not the
-// midnight with which 2026 begins. The day is fixed so that seeds replay, and late so that recent certificates are valid.
-func wallOffset(seed uint64) time.Duration {
-	epoch := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
-	earliest := time.Date(2026, time.December, 16, 13, 10, 0, 0, time.UTC)
-	r := sim.NewRand(seed, sim.ForStudy, forWallClock)
-	return earliest.Sub(epoch) + r.Duration(0, 30*time.Minute)
-}
+// epoch is the simulator's wall clock without an offset.
+var epoch = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // environment returns the variables of the process, without those that describe the real one.
 func environment() []string {

@@ -93,6 +93,7 @@ func siteOf(frames []Frame, module string) (s Site, ok bool) {
 		s.Operation = ShortName(callee.Function)
 	}
 	s.After = callee.Standard && slices.ContainsFunc(frames[:i], func(f Frame) bool { return f.Function == "runtime.SimPointAfter" })
+	s.Woke = slices.ContainsFunc(frames[:i], func(f Frame) bool { return f.Function == "runtime.simPointAfterCall" })
 	return s, true
 }
 
@@ -105,9 +106,29 @@ func inModule(file, module string) bool {
 // ShortName returns a function's name as "pkg.Function", or a method's as "Type.Method".
 func ShortName(function string) string {
 	name := strings.ReplaceAll(function, "[...]", "")
+	name = withoutMajorVersion(name)
 	name = name[strings.LastIndex(name, "/")+1:]
 	if _, method, ok := strings.Cut(name, ".(*"); ok {
 		return strings.Replace(method, ")", "", 1)
 	}
 	return name
+}
+
+// withoutMajorVersion turns the function "example.com/store/v3.Get" into "example.com/store.Get". It also knows the
+// linker's spelling of "gopkg.in/yaml.v3".
+func withoutMajorVersion(function string) string {
+	for _, mark := range []string{"/v", "%2ev"} {
+		i := strings.LastIndex(function, mark)
+		if i < 0 {
+			continue
+		}
+		after := function[i+len(mark):]
+		rest := strings.TrimLeft(after, "0123456789")
+		version := strings.TrimSuffix(after, rest)
+		endsPath := strings.HasPrefix(rest, ".") || strings.HasPrefix(rest, "_test.")
+		if version != "" && endsPath && mark+version != "/v1" { // no module ends in /v1, so that is a package's name
+			return function[:i] + rest
+		}
+	}
+	return function
 }

@@ -35,6 +35,35 @@ func Selects(name string) bool {
 	return (j.Only == nil || slices.ContainsFunc(j.Only, related)) && !slices.Contains(j.Skip, name)
 }
 
+// Rounds returns the tests of an ordered job, or nil for any other. A test that occurs again starts a new round, which is
+// like a repetition under go test -count.
+func Rounds() (rounds [][]string) {
+	if !current.job.Ordered || InTest() {
+		return nil
+	}
+	var round []string
+	for _, name := range current.job.Only {
+		if slices.Contains(round, name) {
+			rounds = append(rounds, round)
+			round = nil
+		}
+		round = append(round, name)
+	}
+	return append(rounds, round)
+}
+
+// Arrange returns the tests of a round, in its order.
+func Arrange[T any](tests []T, round []string, nameOf func(T) string) (arranged []T) {
+	for _, name := range round {
+		for _, t := range tests {
+			if nameOf(t) == name {
+				arranged = append(arranged, t)
+			}
+		}
+	}
+	return arranged
+}
+
 // within reports whether a test is another one, or a subtest of it at any depth.
 func within(name, ancestor string) bool {
 	rest, ok := strings.CutPrefix(name, ancestor)

@@ -5,5 +5,5 @@ package guest
 import "runtime"
 
 func init() {
-	runtime.SimServe(Prepare(runtime.SimSignal, runtime.SimAwaitsCollector))
+	runtime.SimServe(Prepare(runtime.SimSignal, runtime.SimAwaitsCollector, runtime.SimProbe{}))
 }

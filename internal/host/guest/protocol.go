@@ -28,12 +28,16 @@ type Job struct {
 	Strategy schedule.Strategy
 	Script   *schedule.Decisions `json:",omitzero"` // replaces the strategy's decisions
 	WakeTime time.Duration
+	Speedup  int // if above 1, computation and the disk are so many times as fast
 	Streams  kernel.Streams
+	Calendar Calendar
+	Rotation *Rotation `json:",omitzero"`
 
 	// These narrow the selection of the flags -test.run and -test.skip. A name includes the subtests below it.
-	Only []string // nil means all
-	Skip []string
-	List bool // name the top-level tests, and run none
+	Only    []string // nil means all
+	Skip    []string
+	Ordered bool // Only has top-level tests, which run in that order; see [Rounds]
+	List    bool // name the top-level tests, and run none
 
 	Timeout time.Duration // in virtual time
 	MostCPU time.Duration // 0 means no limit
@@ -45,6 +49,24 @@ type Job struct {
 
 	Record bool   // report the decisions
 	Trace  string // if not empty, report the steps around the script's decisions, and before the failure of this test
+}
+
+// Calendar says when and where a run starts.
+type Calendar struct {
+	Start int64  `json:"start"` // in Unix nanoseconds
+	Zone  string `json:"zone"`  // as time.LoadLocation takes it; the variable TZ overrides it
+}
+
+// Rotation makes loops over maps start at another entry than the seed has chosen.
+type Rotation struct {
+	Loop uintptr // the address of the only loop to change; 0 means all
+	By   uint64
+}
+
+// Loop is a line of the program that iterates over a map.
+type Loop struct {
+	Address uintptr
+	Frame
 }
 
 // Result describes a finished run.
@@ -63,6 +85,8 @@ type Result struct {
 
 	LongestDelay time.Duration
 	ShortReads   int
+	Varied       bool   // the result of a single test may depend on the seed
+	Loops        []Loop `json:",omitzero"` // if the job has a rotation
 
 	Decisions schedule.Decisions `json:",omitzero"`
 	Trace     *Trace             `json:",omitzero"`
@@ -112,4 +136,5 @@ type Site struct {
 	Callers   [3]Frame // the next lines in the program, outward; unused ones are empty
 	Operation string   // such as "send" or "Mutex.Lock"
 	After     bool     // the operation is over
+	Woke      bool     // a system call within the operation has just woken another goroutine
 }

@@ -23,6 +23,7 @@ var sharedFiles = map[string]string{
 	"runtime/sim_bubble.go":   "runtime_bubble.go.txt",
 	"runtime/sim_directed.go": "runtime_directed.go.txt",
 	"runtime/sim_log.go":      "runtime_log.go.txt",
+	"runtime/sim_probe.go":    "runtime_probe.go.txt",
 	"runtime/sim_sched.go":    "runtime_sched.go.txt",
 	"runtime/sim_sites.go":    "runtime_sites.go.txt",
 	"runtime/sim_switch.go":   "runtime_switch.go.txt",
@@ -46,7 +47,7 @@ var (
 		"syscall/sim.go":          "syscall.go.txt",
 	})
 	Cluster = kernelPatch.with("cluster", neighborEdits, nil)
-	Process = kernelPatch.with("process", slices.Concat(processEdits, testingEdits, programEdits), map[string]string{
+	Process = kernelPatch.with("process", slices.Concat(processEdits, testingEdits, variationEdits, programEdits), map[string]string{
 		"runtime/sim_process.go": "runtime_process.go.txt",
 	})
 	Lockstep = sharedPatch.with("lockstep", lockstepEdits, map[string]string{"runtime/sim_lockstep.go": "runtime_lockstep.go.txt"})
@@ -326,6 +327,10 @@ var neighborEdits = []edit{
 var processEdits = []edit{
 	first("runtime/debug.go", "GOMAXPROCS", "if "+inNode+" { return simSetProcessors(n) }"),
 
+	// The seed chooses the time zone, unless the user or the test sets TZ.
+	replace("time/zoneinfo_unix.go", "initLocal", "case !ok:",
+		`$0 if zone, ok := runtime.SimZone().(*Location); ok { localLoc = *zone; localLoc.name = "Local"; return };`),
+
 	// A test may change GODEBUG.
 	replace(environment, "Setenv", "runtime.SimSetenv(key, value);", `$0 if key == "GODEBUG" { runtimeSetenv(key, value) };`),
 	replace(environment, "Unsetenv", "runtime.SimUnsetenv(key);", `$0 if key == "GODEBUG" { runtimeUnsetenv(key) };`),
@@ -362,6 +367,11 @@ var testingEdits = []edit{
 	first("testing/fuzz.go", "fRunner", "guest.Begin(f.name)"),
 	first("testing/run_example.go", "runExample", "guest.Begin(eg.Name); defer guest.End()"),
 
+	// A job may order and repeat the top-level tests.
+	first("testing/testing.go", "runTests", "count := count; rounds := guest.Rounds(); if rounds != nil { count = new(uint(len(rounds))) }"),
+	replace("testing/testing.go", "runTests", "tstate.deadline = deadline",
+		"$0; tests := tests; if rounds != nil { tests = guest.Arrange(tests, rounds[i], func(t InternalTest) string { return t.Name }) }"),
+
 	// Only a test's own failure gets a frame, and not that of a subtest.
 	replace("testing/testing.go", "common.Fail", "c.parent.Fail()", "c.parent.failQuietly()"),
 	first("testing/testing.go", "common.Fail", `if c.chatty != nil && c.chatty.json { c.chatty.Updatef(c.name, guest.FailFrame+"%s\n", c.name) }; `+
@@ -379,6 +389,26 @@ var testingEdits = []edit{
 	replace("testing/match.go", "newMatcher", "return &matcher{", "$0 nested: guest.InTest(),"),
 	replace("testing/testing.go", "newChattyPrinter", "json: chatty.json", "$0 && !guest.InTest()"),
 }
+
+// variationEdits lists the ways in which a seed reaches a test, besides those that the folder std notes by itself: goroutines,
+// timers, clocks, system calls, the time zone and the random streams. See runtime_probe.go.txt.
+var variationEdits = []edit{
+	first("runtime/time.go", "time_runtimeNano", "SimVaries()"),
+	first("runtime/mstats.go", "ReadMemStats", "SimVaries()"),
+	first("runtime/metrics.go", "readMetrics", "SimVaries()"),
+	first("sync/map.go", "Map.Range", "runtime.SimVaries()"),
+	first("testing/testing.go", "T.Deadline", "runtime.SimVaries()"),
+	first("testing/testing.go", "T.Parallel", "if m := t.tstate.match; t.level > 1 || m == nil || m.nested { runtime.SimVaries() }"),
+	first("testing/benchmark.go", "Benchmark", "runtime.SimVaries()"),
+
+	// A test sees neither how package testing times it, nor the goroutine that waits for it.
+	first("testing/testing.go", "M.startAlarm", unobserved),
+	first("testing/testing_other.go", "highPrecisionTimeNow", unobserved),
+	first("testing/testing_other.go", "highPrecisionTimeSince", unobserved),
+	replace("testing/testing.go", "T.Run", "go tRunner(t, f)", "varied := runtime.SimVaried(); $0; runtime.SimSetVaried(varied)"),
+}
+
+const unobserved = "defer runtime.SimSetVaried(runtime.SimVaried())"
 
 // programEdits link package guest into any main package. The go command overlays no file in the module cache, so the
 // program itself cannot be given an import. With -cover, however, the go command makes it import runtime/coverage. Its

@@ -1,0 +1,126 @@
+package gotest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/sim"
+)
+
+// class is the verdict on a test over all seeds. The report lists the classes in this order.
+type class uint8
+
+const (
+	flaky class = iota // it needs no delay, a short one, or one that outlasts only computation
+	alwaysFails
+	dependsOnOrder
+	dependsOnCalendar
+	needsEarlier
+	needsShortRead
+	needsLongDelay
+	unshrunk
+	nondeterministic
+	cannotBeSimulated
+	untested // none of its runs has ended
+	failsAsKnown
+	ofSubtests // only its subtests have a problem
+	skips
+	passes
+)
+
+func (c class) leads() bool     { return c <= dependsOnCalendar }
+func (c class) isFailure() bool { return c <= unshrunk }
+func (c class) isProblem() bool { return c <= untested }
+
+// classWords has the words for each class.
+var classWords = [passes + 1]struct {
+	name    string // for --fail-on
+	heading string
+	count   string // follows a number in the totals
+}{
+	flaky:             {"flaky", "Flaky", "flaky"},
+	alwaysFails:       {"always", "Always fails in simulation", "always fail"},
+	dependsOnOrder:    {"order", "Flaky with other tests", "flaky with other tests"},
+	dependsOnCalendar: {"calendar", "Flaky by the calendar", "flaky by the calendar"},
+	needsEarlier:      {"needs-earlier", "Needs an earlier test", "in need of an earlier test"},
+	needsShortRead:    {"short-read", "Flaky with a short read", "flaky with a short read"},
+	needsLongDelay:    {"long-delay", "Flaky with a long delay", "flaky with a long delay"},
+	unshrunk:          {"unshrunk", "Flaky, and did not shrink", "flaky but not shrunk"},
+	nondeterministic:  {"nondeterministic", "Nondeterministic", "nondeterministic"},
+	cannotBeSimulated: {"unsimulated", "Cannot be simulated", "cannot be simulated"},
+	untested:          {"untested", "Not tested", "not tested"},
+	failsAsKnown:      {count: "with known failures"},
+	skips:             {count: "skipped"},
+}
+
+// verdict returns that of a problem.
+func (c class) verdict() sim.Verdict {
+	switch {
+	case c.isFailure():
+		return sim.Violation
+	case c == nondeterministic:
+		return sim.Nondeterminism
+	}
+	return sim.Undecided
+}
+
+// label starts the details of a problem.
+func (c class) label() string {
+	switch c {
+	case alwaysFails, needsEarlier:
+		return "FAIL"
+	case nondeterministic:
+		return "NONDETERMINISTIC"
+	}
+	return "FLAKY"
+}
+
+// Classes returns the names of the classes, for Options.FailOn.
+func Classes() (names []string) {
+	for c := flaky; c.isProblem(); c++ {
+		names = append(names, classWords[c].name)
+	}
+	return names
+}
+
+// ifChanged follows the name of a class to limit it to new and edited tests.
+const ifChanged = ":changed"
+
+// CheckFailOn reports every invalid value of o.FailOn.
+func (o *Options) CheckFailOn() error {
+	var errs []error
+	for _, value := range o.FailOn {
+		name, limited := strings.CutSuffix(value, ifChanged)
+		switch {
+		case value != "none" && !slices.Contains(Classes(), name):
+			errs = append(errs, fmt.Errorf("--fail-on has %q, want none or some of %s", value, strings.Join(Classes(), ", ")))
+		case limited && o.Since == "":
+			errs = append(errs, fmt.Errorf("--fail-on has %q, which needs --since", value))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// failsOn reports whether a class fails the command in any test.
+func (s *session) failsOn(c class) bool {
+	return len(s.FailOn) == 0 || slices.Contains(s.FailOn, classWords[c].name)
+}
+
+// verdictOf returns what a test contributes to the exit code. Each of its failures counts, and not only the one that ranks
+// first.
+func (s *session) verdictOf(r *record) sim.Verdict {
+	classes := []class{r.class()}
+	for _, d := range r.diagnoses {
+		classes = append(classes, d.class)
+	}
+	verdict := sim.Pass
+	for _, c := range classes {
+		failsIfEdited := slices.Contains(s.FailOn, classWords[c].name+ifChanged)
+		if c.isProblem() && (s.failsOn(c) || failsIfEdited && r.p.changes.edits(r.name)) {
+			verdict = max(verdict, c.verdict())
+		}
+	}
+	return verdict
+}

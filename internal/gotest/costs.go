@@ -1,0 +1,83 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/internal/prose"
+)
+
+// This file says where the seeds and the CPU time went.
+
+// notableCPU is the CPU time from which the summary may name a test as costly.
+const notableCPU = 3 * time.Second
+
+// costs returns the lines of the summary about the tests that were costly, or got fewer seeds.
+func (s *session) costs(packages []*pkg) string {
+	var all []*series
+	for _, p := range packages {
+		all = append(all, p.series...)
+	}
+	slices.SortStableFunc(all, func(a, b *series) int { return cmp.Compare(b.cpu, a.cpu) })
+	const mostCostly = 3
+	var costly, short []string
+	constant := 0
+	for _, e := range all {
+		if e.grouping == alone && e.cpu >= notableCPU && len(costly) < mostCostly {
+			costly = append(costly, fmt.Sprintf("%s (%v)", s.seriesTitle(e), e.cpu.Round(time.Second)))
+		}
+		switch {
+		case e.constant:
+			constant++
+		case s.Runs == 0 || s.FailFast || !e.isShort():
+		case e.grouping == inSequence:
+			short = append(short, fmt.Sprintf("%s (%d)", s.seriesTitle(e), e.ended))
+		default:
+			short = append(short, fmt.Sprintf("%s (%d of %d)", s.seriesTitle(e), e.ended, e.wanted))
+		}
+	}
+	var b strings.Builder
+	if constant > 0 {
+		fmt.Fprintf(&b, "One seed was enough for %s, whose results no seed can change\n", prose.Count(constant, "top-level test"))
+	}
+	if costly != nil {
+		fmt.Fprintf(&b, "Most CPU time: %s\n", strings.Join(costly, ", "))
+	}
+	if short != nil {
+		fmt.Fprintf(&b, "Fewer seeds than asked for: %s\n", s.some(short))
+	}
+	return b.String()
+}
+
+// isShort reports whether a series lacks seeds, and the summary does not say so elsewhere.
+func (e *series) isShort() bool {
+	if e.grouping != alone {
+		return e.hasSeeds() || e.closed && e.ended > 0
+	}
+	return e.ended > 0 && e.ended < e.wanted && e.p.record(e.p, e.tests[0]).unsimulated == ""
+}
+
+// some lists the first few items, or all of them under -v.
+func (s *session) some(items []string) string {
+	const most = 8
+	if s.Verbose || len(items) <= most+1 {
+		return strings.Join(items, ", ")
+	}
+	return prose.First(items, most) + " (-v lists them)"
+}
+
+// seeds returns the most seeds that any test of some packages has a result for.
+func (s *session) seeds(packages []*pkg) (most uint64) {
+	for _, p := range packages {
+		for _, e := range p.series {
+			most = max(most, e.ended)
+			if e.constant {
+				most = max(most, s.Runs)
+			}
+		}
+	}
+	return min(most, cmp.Or(s.Runs, most)) // a changed test gets more
+}

@@ -1,0 +1,234 @@
+package gotest
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"lightcone/internal/host"
+	"lightcone/internal/host/guest"
+	"lightcone/internal/prose"
+	"lightcone/internal/search/pool"
+	"lightcone/sim"
+)
+
+// This file runs a package's tests in one process, and finds out which of them affect each other.
+
+// firstRepeat is the number of the first seed that runs the tests twice.
+const firstRepeat = 2
+
+// sequence returns the tests that share a process with the nth seed, counting from 0. Most seeds have none.
+func (p *pkg) sequence(n, seed uint64, tests []string) []string {
+	const shuffleEvery, repeatEvery = 5, 20
+	tests = slices.Clone(tests)
+	repeats := n%repeatEvery == firstRepeat
+	switch {
+	case n == 0, n == firstRepeat: // as under go test, and under go test -count=2
+	case n == 1: // each test has then run both before and after each other one
+		slices.Reverse(tests)
+	case n%shuffleEvery == 0, repeats:
+		r := sim.NewRand(seed, sim.ForStudy, forOrder)
+		for i := range tests {
+			j := r.IntN(i + 1)
+			tests[i], tests[j] = tests[j], tests[i]
+		}
+	default:
+		return nil
+	}
+	// Package testing runs examples and fuzz targets last, in the order of the source.
+	tests = slices.Concat(filter(tests, isPlainTest), filter(p.tests, func(name string) bool {
+		return !isPlainTest(name) && slices.Contains(tests, name)
+	}))
+	if repeats {
+		once := filter(tests, func(name string) bool { return isPlainTest(name) && !p.records[name].runsOnce })
+		tests = append(once, tests...)
+	}
+	if len(tests) < 2 {
+		return nil
+	}
+	return tests
+}
+
+func isPlainTest(name string) bool { return strings.HasPrefix(name, "Test") }
+
+func filter[T any](all []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return !keep(item) })
+}
+
+// orderedJob returns the job that runs tests in a given order. It has no delays and an ordinary calendar, so that its
+// failures are mostly due to the order.
+func (s *session) orderedJob(p *pkg, seed uint64, tests []string) guest.Job {
+	job := s.job(p, seed, tests)
+	job.Ordered = true
+	job.Strategy = job.Strategy.Limited(0)
+	job.Strategy.ShortReads = false
+	job.Calendar = ordinary.sample(seed).calendar()
+	job.Leaks = false
+	return job
+}
+
+// addOrdered counts an outcome of a sequence, and reports whether it is the test's first failure.
+func (p *pkg) addOrdered(o *outcome) (news bool) {
+	r := p.records[o.test]
+	switch {
+	case o.inherited:
+	case o.ended && o.in.Ending.Kind == host.TimedOut: // the time limit is meant for one test
+	case o.status == failed, o.excused != nil:
+		return p.record(p, o.test).add(o, inSequence, false)
+	case o.status == passed && r != nil && len(r.alone.failures) > 0:
+		if r.passedInOrder == nil || o.in.job.Seed < r.passedInOrder.Seed {
+			r.passedInOrder = new(o.in.job)
+		}
+	}
+	return false
+}
+
+// forgetForeignExits drops the failures of a sequence that TestMain has ended, as after a check for leaks, if some test
+// causes that on its own. The last test of the sequence has only taken the blame.
+func (r *record) forgetForeignExits() {
+	r.ordered.failures = slices.DeleteFunc(r.ordered.failures, func(o *outcome) bool {
+		hasIt := func(other *record) bool { return other.alone.candidates[o.symptom] != nil || other.alone.known > 0 }
+		return o.ended && o.in.endsOutsideTests() && slices.ContainsFunc(r.p.order, hasIt)
+	})
+}
+
+// orderSearch shrinks a sequence of tests in which one test has some result.
+type orderSearch struct {
+	s     *session
+	r     *record
+	seed  uint64
+	shows func(*outcome) bool // recognizes the result
+
+	tests []string // the shortest sequence so far
+	shown *outcome // in that sequence; nil until it has shrunk
+}
+
+// try returns the test's outcome in a sequence, if it has the result.
+func (q *orderSearch) try(ctx context.Context, seed uint64, tests []string) *outcome {
+	if !slices.Contains(tests, q.r.top()) {
+		return nil
+	}
+	run, err := unit{s: q.s, p: q.r.p}.runJob(ctx, q.s.orderedJob(q.r.p, seed, tests))
+	if err != nil {
+		return nil
+	}
+	for _, o := range run.Detail.([]*outcome) {
+		if o.test == q.r.name && q.shows(o) {
+			return o
+		}
+	}
+	return nil
+}
+
+// take keeps a sequence if it is shorter, and has the result.
+func (q *orderSearch) take(ctx context.Context, tests []string) bool {
+	if len(tests) >= len(q.tests) {
+		return false
+	}
+	o := q.try(ctx, q.seed, tests)
+	if o != nil {
+		q.tests = tests
+		q.shown = o
+	}
+	return o != nil
+}
+
+// shrink removes ever smaller parts of the sequence.
+func (q *orderSearch) shrink(ctx context.Context) {
+	ctx, cancelShare := share(ctx, 0.5)
+	defer cancelShare()
+	ctx, cancel := q.s.withTimeLimit(ctx, 2*shrinkingTime)
+	defer cancel()
+	own := q.r.top()
+	q.take(ctx, []string{own})
+	for _, other := range q.r.p.polluters { // one test often spoils many
+		if other != own {
+			q.take(ctx, []string{other, own})
+		}
+	}
+	for size := len(q.tests); size > 0 && ctx.Err() == nil; size /= 2 {
+		for end := len(q.tests); end > 0; end -= size {
+			start := max(end-size, 0)
+			var kept []string
+			if size > 1 {
+				kept = filter(q.tests[start:end], func(name string) bool { return name == own })
+			}
+			q.take(ctx, slices.Concat(q.tests[:start], kept, q.tests[end:]))
+		}
+	}
+	if len(q.tests) == 2 && !slices.Contains(q.r.p.polluters, q.tests[0]) {
+		q.r.p.polluters = append(q.r.p.polluters, q.tests[0])
+	}
+}
+
+// isChance reports whether the other tests seem not to matter. Removing them also changes the schedule and the random
+// numbers, so a flaky test can appear to need them.
+func (q *orderSearch) isChance(ctx context.Context) bool {
+	const seeds, leastGain = 12, 5
+	if len(q.tests) == 1 {
+		return true
+	}
+	gainOf := func(n int) (gain int) {
+		seed := q.seed + 1 + uint64(n)
+		if q.try(ctx, seed, q.tests) != nil {
+			gain++
+		}
+		if q.try(ctx, seed, []string{q.r.top()}) != nil {
+			gain -= 2 // otherwise a test that fails half of the time would often get that far ahead
+		}
+		return gain
+	}
+	total := 0
+	for gain := range pool.InOrder(q.s.Workers, pool.UpTo(seeds), gainOf) {
+		total += gain
+	}
+	return total < leastGain && ctx.Err() == nil
+}
+
+// company says how the sequence differs from running the test alone.
+func (q *orderSearch) company() string {
+	own := q.r.top()
+	others := filter(q.tests, func(name string) bool { return name != own })
+	switch {
+	case len(others) == 0:
+		return "when it runs twice, as under -count=2"
+	case len(q.tests) > len(others)+1:
+		return "when it runs twice, with " + prose.First(others, 3)
+	case q.tests[len(q.tests)-1] == own:
+		return "after " + prose.First(others, 3)
+	}
+	return "in one process with " + prose.First(others, 3)
+}
+
+// diagnoseOrder ranks a failure in a sequence.
+func (s *session) diagnoseOrder(ctx context.Context, r *record, failure *outcome) *diagnosis {
+	q := &orderSearch{s: s, r: r, seed: failure.in.job.Seed, tests: failure.in.job.Only, shown: failure}
+	q.shows = func(o *outcome) bool { return o.failsWith(failure.symptom) }
+	if s.Shrink > 0 {
+		q.shrink(ctx)
+	}
+	if s.Shrink > 0 && q.isChance(ctx) {
+		d := s.rank(ctx, r, q.shown)
+		if len(q.tests) > 1 {
+			d.needs = joinFindings("seen "+q.company(), d.needs)
+		}
+		return d
+	}
+	needs := "fails " + q.company()
+	return &diagnosis{class: dependsOnOrder, needs: needs, cause: needs, failure: q.shown}
+}
+
+// neededTests says in which company a test passes, although it always fails alone. It returns "" if there is none.
+func (s *session) neededTests(ctx context.Context, r *record) string {
+	job := r.passedInOrder
+	if job == nil {
+		return ""
+	}
+	q := &orderSearch{s: s, r: r, seed: job.Seed, tests: job.Only}
+	q.shows = func(o *outcome) bool { return o.status == passed }
+	q.shrink(ctx)
+	if q.isChance(ctx) {
+		return ""
+	}
+	return q.company()
+}
