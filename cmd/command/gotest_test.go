@@ -54,16 +54,18 @@ func TestGoTestTakesFlagsAsGoTestDoes(t *testing.T) {
 
 func TestGoTestReportsAllBadFlags(t *testing.T) {
 	var stdout, stderr bytes.Buffer
-	args := []string{"test", "--runs", "0", "--hunt", "0s", "-timeout=-1s", "--scheduler", "fair", "-mod=mod"}
+	args := []string{"test", "--runs", "0", "--hunt", "0s", "-timeout=-1s", "--scheduler", "fair", "-mod=mod", "--budget=0s", "--since=", "--fail-on=slow,flaky:changed"}
 	require.Equal(t, exitUsage, Run(experiments.Catalog(), args, &stdout, &stderr))
-	for _, name := range []string{"runs", "hunt", "timeout", "scheduler", "mod"} {
+	require.Contains(t, stderr.String(), `--fail-on has "slow", want`)
+	require.Contains(t, stderr.String(), "which needs --since")
+	for _, name := range []string{"runs", "budget", "since", "hunt", "timeout", "scheduler", "mod"} {
 		require.Contains(t, stderr.String(), "--"+name+" is ")
 	}
 }
 
 func TestGoTestSimulatesWholeProcess(t *testing.T) {
 	test := inCorpus(t)
-	require.Regexp(t, `^\d+ tests, 5 seeds: \d+ pass, 2 skipped\n$`, test(exitPass, "./process", "--runs", "5"))
+	require.Regexp(t, `^\d+ tests, 5 seeds: \d+ pass, 2 skipped\n`, test(exitPass, "./process", "--runs", "5"))
 	require.Contains(t, test(exitUndecided, "./process", "-run", "NoSuchTest"), "No test has run")
 }
 
@@ -82,7 +84,7 @@ func TestGoTestShrinksPlantedBugs(t *testing.T) {
 	args := []string{"./planted", "--runs", "100", "-run", "LastItem|Mailbox|Replica|Scan"}
 	bugs := 4
 	if *wholeCorpus {
-		args = []string{"./planted", "--runs", "3000", "-timeout", "1m"}
+		args = []string{"./planted", "--runs", "3000", "-run", "Test", "-timeout", "1m"}
 		bugs = 20
 	}
 	out := test(exitFailed, args...)
@@ -165,7 +167,11 @@ func classesOf(report string) map[string]string {
 	classes := map[string]string{}
 	class := ""
 	for line := range strings.Lines(overview) {
-		if name, _, ok := strings.Cut(line, ": "); ok && strings.HasPrefix(name, "  ") {
+		if names, ok := strings.CutPrefix(strings.TrimSpace(line), "likewise: "); ok {
+			for name := range strings.SplitSeq(names, ", ") {
+				classes[name] = class
+			}
+		} else if name, _, ok := strings.Cut(line, ": "); ok && strings.HasPrefix(name, "  ") {
 			classes[name[2:]] = class
 		} else {
 			class = strings.TrimSuffix(line, ":\n")
@@ -177,7 +183,7 @@ func classesOf(report string) map[string]string {
 func TestGoTestSortsTests(t *testing.T) {
 	test := inCorpus(t)
 	before := corpusFiles(t)
-	out := test(exitNondeterminism, "./troubled", "--leaks", "--shrink", "0", "-skip", "Polls|Parallel")
+	out := test(exitNondeterminism, "./troubled", "--leaks", "--shrink", "0", "-run", "Test", "-skip", "Polls|Parallel")
 	require.Equal(t, before, corpusFiles(t))
 
 	require.Equal(t, map[string]string{

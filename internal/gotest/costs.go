@@ -41,7 +41,7 @@ func (s *session) costs(packages []*pkg) string {
 	}
 	var b strings.Builder
 	if constant > 0 {
-		fmt.Fprintf(&b, "One seed was enough for %s, whose results no seed can change\n", prose.Count(constant, "top-level test"))
+		fmt.Fprintf(&b, "One seed was enough for %s that no seed can affect\n", prose.Count(constant, "top-level test"))
 	}
 	if costly != nil {
 		fmt.Fprintf(&b, "Most CPU time: %s\n", strings.Join(costly, ", "))

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/host/guest"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -161,7 +160,7 @@ func (s *session) rank(ctx context.Context, r *record, failure *outcome) *diagno
 	case d.delay() > shortDelay && !k.outlastsOnlyWork(ctx):
 		d.class = needsLongDelay
 		d.needs = "needs " + x.delays(d.delay())
-		d.cause = fmt.Sprintf("%s %.1g", x.places(), d.delay().Seconds())
+		d.cause = fmt.Sprintf("%s %.1g", x.cause(), d.delay().Seconds())
 	case x.in.ShortReads > 0 && k.passesWith(ctx, withoutShortReads):
 		d.class = needsShortRead
 		d.needs = "needs " + shortRead
@@ -176,20 +175,23 @@ func (s *session) rankLeading(ctx context.Context, r *record, d *diagnosis) {
 	const calendarsTried = 3
 	if d.needs = d.shrinker.calendarNeeds(ctx, s.passingSeeds(r, calendarsTried)); d.needs != "" {
 		d.class = dependsOnCalendar
+		d.cause = d.needs
 		return
 	}
 	x := d.shrunk
-	d.shrinker.elaborate(ctx, x)
-	d.cause = x.places()
+	d.cause = x.cause()
 	switch {
 	case d.delay() > shortDelay:
 		d.needs = "needs " + x.delays(d.delay()) + ", which outlasts no timer"
 	case d.delay() > 0:
 		d.needs = "needs " + x.delays(d.delay())
 	case len(x.holds) > 0:
-		d.needs = "needs a switch " + x.whereAlone(x.holds[0])
-	case len(x.needs) > 0:
-		d.needs = "depends on " + prose.And(x.needs)
+		d.needs = "needs a switch " + x.whereAlone(x.mainHold())
+	default:
+		d.shrinker.elaborate(ctx, x)
+		if len(x.needs) > 0 {
+			d.needs = "depends on " + prose.And(x.needs)
+		}
 	}
 }
 
@@ -260,26 +262,28 @@ func (o *outcome) signature() string {
 	return text
 }
 
-// places is equal for schedules that hold goroutines at the same lines.
-func (x *explanation) places() string {
-	var frames []guest.Frame
+// mainHold returns the hold with the longest delay, or else the last one. The earlier ones mostly set the scene.
+func (x *explanation) mainHold() hold {
+	main := x.holds[0]
 	for _, h := range x.holds {
-		for _, i := range []int{h.start, h.crucial} {
-			if i >= 0 {
-				frames = append(frames, x.frameOf(i))
-			}
+		if h.Delay >= main.Delay {
+			main = h
 		}
 	}
-	if len(frames) == 0 || slices.Contains(frames, guest.Frame{}) {
-		return fmt.Sprint(frames, x.signature())
-	}
-	return fmt.Sprint(frames)
+	return main
 }
 
-// frameOf returns the line of an event, or else the line that started its goroutine. Both may be unknown.
-func (x *explanation) frameOf(event int) guest.Frame {
-	e := x.trace.Events[event]
-	return cmp.Or(x.trace.Sites[e.Site].Frame, x.trace.Goroutines[e.At.Task].Created)
+// cause is equal for schedules whose main holds are at one line.
+func (x *explanation) cause() string {
+	if len(x.holds) == 0 {
+		return x.signature()
+	}
+	e := x.trace.Events[x.mainHold().start]
+	frame := cmp.Or(x.trace.Sites[e.Site].Frame, x.trace.Goroutines[e.At.Task].Created)
+	if frame.File == "" {
+		return x.signature()
+	}
+	return fmt.Sprintln(frame.File, frame.Line)
 }
 
 // delays describes the delays of a schedule by their sum, and the place of the longest.
@@ -288,7 +292,7 @@ func (x *explanation) delays(sum time.Duration) string {
 	if len(x.holds) == 0 {
 		return text
 	}
-	longest := slices.MaxFunc(x.holds, func(a, b hold) int { return cmp.Compare(a.Delay, b.Delay) })
+	longest := x.mainHold()
 	if longest.Delay < sum {
 		text = fmt.Sprintf("delays of %v in all, the longest", briefly(sum))
 	}

@@ -8,5 +8,5 @@
 //     tests were selected. The parallel tests also run together, and some seeds run all tests in one process.
 //  2. diagnose.go ranks each failure by what it needs. narrow.go and order.go remove tests, shrink.go removes scheduling
 //     decisions, and explain.go finds the source lines that the remaining decisions reorder.
-//  3. report.go prints an entry for each cause, and the details of the leading ones.
+//  3. summary.go prints an entry for each cause, and details.go explains the leading ones.
 package gotest

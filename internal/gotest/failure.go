@@ -182,8 +182,7 @@ func (o *outcome) logBeforeFailure() (lines []string) {
 func endOfLog(o *outcome) string {
 	lines := o.logBeforeFailure()
 	if i := printedPanic(lines); i >= 0 { // the end of its stack would say least
-		inModule := func(line string) bool { return strings.Contains(line, o.in.job.Module+"/") }
-		lines = slices.Compact(append([]string{lines[i]}, filter(lines[i:], inModule)...))
+		lines = append([]string{lines[i]}, printedFrames(lines[i:], o.in.job.Module)...)
 		lines = lines[:min(len(lines), logLines)]
 	}
 	lines = lines[max(0, len(lines)-logLines):]

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lightcone/internal/host/guest"
 )
 
 // This file reads the failures that test frameworks print by themselves, before they mark the test as failed.
@@ -59,6 +61,18 @@ func printedPanic(lines []string) int {
 		i--
 	}
 	return max(i, -1)
+}
+
+// printedFrames returns the different frames of a printed stack trace that are in a module's folder.
+func printedFrames(lines []string, module string) (frames []string) {
+	for i := 1; i < len(lines); i++ {
+		file, _, _ := strings.Cut(strings.TrimSpace(lines[i]), " +0x")
+		call := strings.TrimSpace(lines[i-1])
+		if arguments := strings.LastIndex(call, "("); arguments > 0 && isWithin(file, module) {
+			frames = append(frames, path.Base(file)+" in "+guest.ShortName(call[:arguments]))
+		}
+	}
+	return slices.Compact(frames)
 }
 
 // gist returns the part of a message that says most in one line.

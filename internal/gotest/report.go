@@ -32,12 +32,11 @@ func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, err
 	problems := s.problems()
 	entries := s.entries(problems)
 	s.progress.set("")
+	overview := s.overview(entries, complete)
 	if !s.JSON {
-		s.print(s.overview(entries, complete))
+		s.print(overview)
 	}
-	if detailed := s.details(ctx, entries); detailed > 0 && !s.JSON && s.Runs != 1 {
-		s.print("\n" + s.totals(s.packages, complete) + "\n")
-	}
+	s.details(ctx, entries, screenLines-strings.Count(overview, "\n"), complete)
 	s.progress.set("")
 	for _, p := range s.packages {
 		s.streamEnd(p, complete)
@@ -55,42 +54,6 @@ func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, err
 		return sim.Undecided, ErrBuild
 	}
 	return s.verdict(problems, complete), nil
-}
-
-// mostDetailed is the number of entries that get details. The replay command of each other one prints them.
-const mostDetailed = 25
-
-// details gives each test of the entries its report, and prints the detailed ones. It returns their number.
-func (s *session) details(ctx context.Context, entries []entry) (detailed int) {
-	for _, e := range entries {
-		for _, r := range e {
-			if r.class().isFailure() {
-				failure := r.diagnoses[0].failure
-				r.report = firstLines(failure.message, messageLines) + "\nreplay: " + s.replayCommand(r.p, failure.in.job) + "\n"
-			}
-		}
-		r := e[0]
-		if !s.getsDetails(r, entries) || detailed == mostDetailed {
-			continue
-		}
-		detailed++
-		r.report = s.describe(ctx, r, s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil)
-		if !s.JSON {
-			s.print(fmt.Sprintf("\n--- %s: %s\n%s", r.class().label(), s.title(r), indent(r.report)))
-		}
-	}
-	return detailed
-}
-
-// getsDetails reports whether an entry's first test gets more than its line. The lower ranks do only if the user has
-// singled them out, or if there is nothing else to read.
-func (s *session) getsDetails(r *record, all []entry) bool {
-	c := r.class()
-	if !c.isFailure() {
-		return c == nondeterministic
-	}
-	isChosen := len(s.FailOn) > 0 && s.verdictOf(r) != sim.Pass
-	return c.leads() || isChosen || s.Run != "" || s.Verbose || s.Sleeps || s.Debug || len(all) == 1 && c != needsEarlier
 }
 
 func (s *session) print(text string) { s.progress.print(s.Stdout, text) }
@@ -188,17 +151,3 @@ func (s *session) qualified(p *pkg, name string) string {
 
 // fewSeeds reports whether a test that fails with all its seeds may have had only one.
 func (s *session) fewSeeds() bool { return s.Runs == 1 || s.FailFast }
-
-const whyNondeterministic = "The test depends on something that a seed does not fix, such as addresses, memory statistics or files that change.\n"
-
-// describe returns the details of a test that has failed or is nondeterministic.
-func (s *session) describe(ctx context.Context, r *record, thorough bool) string {
-	if r.class() == nondeterministic {
-		return r.mismatch + "\n" + whyNondeterministic + "replay: " + s.replayCommand(r.p, r.mismatchJob) + "\n"
-	}
-	text := s.describeFailure(ctx, r, thorough)
-	if r.class() == alwaysFails && !s.Plain && !s.fewSeeds() {
-		text += "--plain also runs the test outside the simulation, to tell whether the simulation is at fault\n"
-	}
-	return text
-}

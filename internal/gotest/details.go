@@ -1,0 +1,103 @@
+package gotest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"lightcone/internal/prose"
+	"lightcone/sim"
+)
+
+// This file prints the details of the entries that rank first.
+
+// screenLines is the length of a report beyond which further details go to a file.
+const screenLines = 40
+
+// mostDetailed is the number of entries that get details. The replay command of each other one prints them.
+const mostDetailed = 25
+
+// details gives each failing test its report. It prints the first detailed one, and then as many as fit in room lines.
+func (s *session) details(ctx context.Context, entries []entry, room int, complete bool) {
+	var chosen []*record
+	for _, e := range entries {
+		for _, r := range e {
+			r.report = s.briefReport(r)
+		}
+		if s.getsDetails(e[0], entries) && len(chosen) < mostDetailed {
+			chosen = append(chosen, e[0])
+		}
+	}
+	const closingLines = 3
+	var held []string
+	for i, r := range chosen {
+		r.report = s.describe(ctx, r, s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil)
+		text := fmt.Sprintf("\n--- %s: %s\n%s", r.class().label(), s.title(r), indent(r.report))
+		room -= strings.Count(text, "\n")
+		switch {
+		case s.JSON:
+		case i == 0, room >= closingLines, s.wantsAllDetails():
+			s.print(text)
+		default:
+			held = append(held, text)
+		}
+	}
+	if len(chosen) > 0 && !s.JSON && s.Runs != 1 {
+		s.print("\n" + s.saveDetails(chosen[0].p, held) + s.totals(s.packages, complete) + "\n")
+	}
+}
+
+// wantsAllDetails reports whether the user has singled out some tests, or has asked for something that only details show.
+func (s *session) wantsAllDetails() bool {
+	return s.Run != "" || s.Runs == 1 || s.Verbose || s.Sleeps || s.Debug
+}
+
+// getsDetails reports whether an entry's first test gets more than its line.
+func (s *session) getsDetails(r *record, all []entry) bool {
+	c := r.class()
+	if !c.isFailure() {
+		return c == nondeterministic
+	}
+	isChosen := len(s.FailOn) > 0 && s.verdictOf(r) != sim.Pass
+	return c.leads() || isChosen || s.wantsAllDetails() || len(all) == 1
+}
+
+// saveDetails writes the details that do not fit, and returns the line that says so. If it cannot, it returns the details.
+func (s *session) saveDetails(p *pkg, held []string) string {
+	if len(held) == 0 {
+		return ""
+	}
+	text := strings.TrimPrefix(strings.Join(held, ""), "\n")
+	dir := filepath.Dir(s.outputDir(p, startup))
+	file := filepath.Join(dir, "details.txt")
+	if errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(file, []byte(text), 0o644)) != nil {
+		return text
+	}
+	return fmt.Sprintf("Details of %s: %s\n", prose.Count(len(held), "more failure"), file)
+}
+
+// briefReport returns the message and the replay command of a test that has failed, or "".
+func (s *session) briefReport(r *record) string {
+	if !r.class().isFailure() {
+		return ""
+	}
+	failure := r.diagnoses[0].failure
+	return firstLines(failure.message, messageLines) + "\nreplay: " + s.replayCommand(r.p, failure.in.job) + "\n"
+}
+
+const whyNondeterministic = "The test depends on something that a seed does not fix, such as addresses, memory statistics or files that change.\n"
+
+// describe returns the details of a test that has failed or is nondeterministic.
+func (s *session) describe(ctx context.Context, r *record, thorough bool) string {
+	if r.class() == nondeterministic {
+		return r.mismatch + "\n" + whyNondeterministic + "replay: " + s.replayCommand(r.p, r.mismatchJob) + "\n"
+	}
+	text := s.describeFailure(ctx, r, thorough)
+	if r.class() == alwaysFails && !s.Plain && !s.fewSeeds() {
+		text += "--plain also runs the test outside the simulation, to tell whether the simulation is at fault\n"
+	}
+	return text
+}

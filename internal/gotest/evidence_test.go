@@ -1,0 +1,51 @@
+package gotest
+
+import (
+	"go/format"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/gotest/sleeps"
+)
+
+func TestSleepsGoNextToTheirStatements(t *testing.T) {
+	const source = `package x
+func f() int {
+	go func() { c <- 1 }()
+	select {
+	case <-c:
+	default:
+	}
+	if done.Load() {
+	}
+	return <-c
+}
+func g() {
+	defer wg.Done()
+}`
+	for _, c := range []struct {
+		line     int
+		position sleeps.Position
+		want     string
+	}{
+		{3, sleeps.Before, "{ SLEEP; c <- 1 }"},
+		{3, sleeps.After, "{ c <- 1; SLEEP }"},
+		{2, sleeps.Inside, "int { SLEEP;"},
+		{5, sleeps.Before, "SLEEP; select"},
+		{4, sleeps.After, "case <-c: SLEEP;\n\tdefault: SLEEP;"},
+		{8, sleeps.After, "{ SLEEP; return holds }(done.Load())"},
+		{10, sleeps.After, "defer SLEEP; return"},
+		{14, sleeps.Before, "Done()\nSLEEP }"},
+		{14, sleeps.After, "g() { defer SLEEP;"},
+	} {
+		got, err := sleeps.Insert(source, []sleeps.Sleep{{Line: c.line, Position: c.position, Length: time.Second}})
+		require.NoError(t, err)
+		require.Contains(t, strings.ReplaceAll(got, "flakytime.Sleep(1000 * flakytime.Millisecond)", "SLEEP"), c.want)
+		require.Equal(t, strings.Count(source, "\n"), strings.Count(got, "\n"))
+		_, err = format.Source([]byte(got))
+		require.NoError(t, err, got)
+	}
+}
