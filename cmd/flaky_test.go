@@ -26,6 +26,22 @@ func TestFlakyOrderNamesThePolluter(t *testing.T) {
 	require.Contains(t, newProject(t, "needs-order").run(1, "lightcone test"), "TestDelete: fails on its own, and passes after TestCreate\n")
 }
 
+func TestFlakyOrderHidesNoFailure(t *testing.T) {
+	p := newProject(t, "pollute")
+	p.write("store_test.go", `package store
+import ("os/exec"; "testing"; "time")
+var late, spoiled bool
+func TestTooEarly(t *testing.T) { if !late { t.Fatal("unset") } }
+func TestSlow(*testing.T) { time.Sleep(6 * time.Minute); late = true }
+func TestSpoils(*testing.T) { time.Sleep(6 * time.Minute); spoiled = true }
+func TestPolls(*testing.T) { for spoiled { time.Sleep(time.Minute) } }
+func TestStarts(*testing.T) { if spoiled { exec.Command("true").Run() } }
+`)
+	out := p.run(1, "lightcone test --runs 3")
+	require.Contains(t, out, "2 pass, 1 always fail, 1 flaky with other tests, 1 cannot be simulated")
+	require.Contains(t, out, "TestPolls: fails after TestSpoils")
+}
+
 func TestFlakyCalendarNamesWhatMatters(t *testing.T) {
 	const test = "unset TZ; lightcone test"
 	require.Contains(t, newProject(t, "time-of-day").run(1, test), "; depends on the time of day (")
@@ -52,12 +68,12 @@ func TestFlakyRanksFollowTheShrunkSchedule(t *testing.T) {
 	require.LessOrEqual(t, strings.Count(out, "\n"), 40, out)
 	require.FileExists(t, group(t, `more failures: (.*)`, out))
 	for _, finding := range []string{
-		`Flaky with a long delay:\n  TestTimeout: .* needs a delay of [78]\.\d+ms at store_test.go:13`,
+		`Flaky with a long delay:\n  TestTimeout: .* needs a delay of [78]\.\d+ms at store_test.go:14`,
 		`TestHeadStart: .* which outlasts no timer`,
 		`TestRegisters: fails when it runs twice`,
 		`TestNextMonth: .* depends on the date \(`,
 		`TestSeededByClock: .* the exact time on the clock`,
-		`TestLastKey: .* a loop over a map at store_test.go:49`,
+		`TestLastKey: .* a loop over a map at store_test.go:54`,
 	} {
 		require.Regexp(t, finding, out)
 	}
@@ -107,11 +123,13 @@ func TestFlakyWorkflowFailsOnALongDelayOnlyInAChangedTest(t *testing.T) {
 	p.write("store.go", "package store")
 	out := p.run(0, command)
 	require.Contains(t, out, "affect 1 of 2 packages")
-	require.Contains(t, out, "\n::warning file=store_test.go,line=16,")
+	require.Contains(t, out, "\n::warning file=store_test.go,line=17,")
+
+	p.run(4, command+" -run Nothing")
 
 	p.replace("store_test.go", "8 * time", "9 * time")
 	out = p.run(1, command)
-	require.Regexp(t, `\n::error file=store_test.go,line=16,.* of 200 seeds.*100%25 late,%0A`, out)
+	require.Regexp(t, `\n::error file=store_test.go,line=17,.* of 200 seeds.*100%25 late,%0A`, out)
 	var report struct {
 		Failures []string `xml:"testsuite>testcase>failure"`
 	}

@@ -188,6 +188,7 @@ func TestGoTestSortsTests(t *testing.T) {
 
 	require.Equal(t, map[string]string{
 		"TestDependsOnMapOrder":       "Flaky",
+		"TestOverwritesOwnSource":     "Flaky with other tests",
 		"TestFailsEverywhere":         always,
 		"TestFailsOnlyInSimulation":   always,
 		"TestSubtests/panics":         always,
@@ -199,7 +200,7 @@ func TestGoTestSortsTests(t *testing.T) {
 		"TestIgnoresOutsideHost":      cannot,
 		"TestSubtests/starts_a_child": cannot,
 	}, classesOf(out))
-	require.Contains(t, out, ": 7 pass, ") // with the subtests before and after those that end the process
+	require.Contains(t, out, ": 6 pass, ") // with the subtests before and after those that end the process
 	for _, reason := range []string{
 		"got 1,\n        want 2\n", "panic: in the background", "partial deadlock", "fatal error: sync: unlock of unlocked mutex",
 		"blocked in chan send", "os/exec cannot be simulated", "the outside host example.com",

@@ -50,6 +50,8 @@ var (
 	firstMinutes = hours{0, 10 * time.Minute}
 	lastMinutes  = hours{day - 10*time.Minute, day}
 	lastSecond   = hours{day - time.Second, day}
+	lastInstant  = hours{day - time.Millisecond, day - time.Millisecond/2} // most setups end sooner
+	noon         = hours{12 * time.Hour, 13 * time.Hour}
 	smallHours   = hours{time.Hour, 2 * time.Hour}
 	morning      = hours{5 * time.Hour, 9 * time.Hour}
 	evening      = hours{19 * time.Hour, 23 * time.Hour}
@@ -113,17 +115,17 @@ var occasions = []occasion{
 	{utc, monthEnd, anyHour},
 	{savingZones, clockChange(true, -1), evening},
 	{utc, weekday(time.Saturday), morning},
-	{utc, on(date(2026, time.December, 31)), lastSecond},
+	{utc, on(date(2026, time.December, 31)), lastInstant},
 	{oddZones, anyDay, anyHour},
 	{savingZones, clockChange(false, 0), smallHours},
 	{utc, weekday(time.Monday), firstMinutes},
 	{utc, on(date(2027, time.January, 1)), firstMinutes},
 	{westernZones, weekday(time.Sunday), lastMinutes},
-	{utc, on(date(2028, time.February, 29)), anyHour},
+	{utc, on(date(2028, time.February, 29)), noon},
 	{savingZones, clockChange(true, 0), smallHours},
 	{easternZones, monthStart, morning},
 	{savingZones, clockChange(false, 0), afternoon},
-	{utc, on(date(2027, time.February, 28)), anyHour},
+	{utc, on(date(2027, time.February, 28)), lastSecond},
 }
 
 // calendarOf returns the calendar of a seed.

@@ -66,7 +66,11 @@ func declarations(sources []string) (all []declaration) {
 		ast.Inspect(file, func(node ast.Node) bool {
 			d, ok := declared(node)
 			if ok {
-				d.tokens = tokensOf(source[node.Pos()-file.FileStart : node.End()-file.FileStart])
+				text := source[node.Pos()-file.FileStart : node.End()-file.FileStart]
+				d.tokens = tokensOf(text)
+				if strings.HasPrefix(d.function, "Example") { // a comment has its expected output
+					d.tokens = append(d.tokens, text)
+				}
 				all = append(all, d)
 			}
 			return !ok

@@ -99,7 +99,7 @@ var (
 	escapeProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C").Replace
 )
 
-// annotations obeys --github. An entry is an error if it fails the command, and a warning if it is another failure.
+// annotations obeys --github. An entry is an error if it fails the command, and a warning otherwise.
 func (s *session) annotations(entries []entry) string {
 	var b strings.Builder
 	for _, e := range entries {
@@ -108,7 +108,7 @@ func (s *session) annotations(entries []entry) string {
 		if s.verdictOf(r) == sim.Pass {
 			level = "warning"
 		}
-		if !s.GitHub || level == "warning" && r.class().verdict() == sim.Undecided {
+		if !s.GitHub || level == "warning" && r.class() == cannotBeSimulated {
 			continue
 		}
 		title := escapeProperty(s.heading(r.class()) + ": " + r.name)

@@ -44,7 +44,7 @@ var classWords = [passes + 1]struct {
 	alwaysFails:       {"always", "Always fails in simulation", "always fail"},
 	dependsOnOrder:    {"order", "Flaky with other tests", "flaky with other tests"},
 	dependsOnCalendar: {"calendar", "Flaky by the calendar", "flaky by the calendar"},
-	needsEarlier:      {"needs-earlier", "Needs an earlier test", "in need of an earlier test"},
+	needsEarlier:      {"needs-earlier", "Needs an earlier test", "need an earlier test"},
 	needsShortRead:    {"short-read", "Flaky with a short read", "flaky with a short read"},
 	needsLongDelay:    {"long-delay", "Flaky with a long delay", "flaky with a long delay"},
 	unshrunk:          {"unshrunk", "Flaky, and did not shrink", "flaky but not shrunk"},

@@ -34,7 +34,7 @@ func (s *session) costs(packages []*pkg) string {
 			constant++
 		case s.Runs == 0 || s.FailFast || !e.isShort():
 		case e.grouping == inSequence:
-			short = append(short, fmt.Sprintf("%s (%d)", s.seriesTitle(e), e.ended))
+			short = append(short, fmt.Sprintf("%s (%s)", s.seriesTitle(e), prose.Count(e.ended, "run")))
 		default:
 			short = append(short, fmt.Sprintf("%s (%d of %d)", s.seriesTitle(e), e.ended, e.wanted))
 		}

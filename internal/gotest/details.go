@@ -71,7 +71,7 @@ func (s *session) saveDetails(p *pkg, held []string) string {
 		return ""
 	}
 	text := strings.TrimPrefix(strings.Join(held, ""), "\n")
-	dir := filepath.Dir(s.outputDir(p, startup))
+	dir := s.packageOutput(p)
 	file := filepath.Join(dir, "details.txt")
 	if errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(file, []byte(text), 0o644)) != nil {
 		return text

@@ -56,14 +56,20 @@ func (s *session) diagnose(ctx context.Context) {
 }
 
 func (s *session) diagnoseTest(ctx context.Context, r *record) {
-	if r.failsWithEverySeed() {
-		r.diagnoses = []*diagnosis{s.diagnoseConstant(ctx, r)}
-		return
-	}
 	var all []*diagnosis
-	for _, t := range r.tallies() {
+	tallies := r.tallies()
+	if r.failsWithEverySeed() {
+		all = []*diagnosis{s.diagnoseAlways(ctx, r)}
+		tallies = nil
+		if all[0].class == needsEarlier { // only there does it get far enough to fail in other ways
+			tallies = []*tally{&r.ordered}
+		}
+	}
+	for _, t := range tallies {
 		for _, failure := range t.failures {
-			explains := func(d *diagnosis) bool { return d.failure.symptom == failure.symptom && d.class == flaky }
+			explains := func(d *diagnosis) bool {
+				return d.failure.symptom == failure.symptom && (d.class == flaky || d.class == needsEarlier)
+			}
 			if !slices.ContainsFunc(all, explains) {
 				all = append(all, s.diagnoseSymptom(ctx, r, t, failure))
 			}
@@ -73,8 +79,8 @@ func (s *session) diagnoseTest(ctx context.Context, r *record) {
 	r.diagnoses = all
 }
 
-// diagnoseConstant ranks a test that fails with every seed.
-func (s *session) diagnoseConstant(ctx context.Context, r *record) *diagnosis {
+// diagnoseAlways ranks a test that fails with every seed.
+func (s *session) diagnoseAlways(ctx context.Context, r *record) *diagnosis {
 	t := r.failing()
 	d := &diagnosis{class: alwaysFails, tally: t, failure: t.failures[0], cause: t.failures[0].signature()}
 	if earlier := s.neededTests(ctx, r); earlier != "" {
@@ -239,7 +245,7 @@ func (s *session) shrink(ctx context.Context, p *pkg, d *diagnosis) {
 }
 
 // outlastsOnlyWork reports whether the delays must outlast computation, and no timer or deadline. A faster machine then
-// fails with shorter delays. Such a test lacks synchronization, and no longer timeout would mend it.
+// fails with shorter delays. Such a test lacks synchronization, and a longer timeout would not fix it.
 func (k *shrinker) outlastsOnlyWork(ctx context.Context) bool {
 	shorter := slices.Clone(k.Best)
 	for i := range shorter {

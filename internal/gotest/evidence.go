@@ -72,7 +72,7 @@ func (x *explanation) patch(how placement) (sleepPatch, error) {
 		}
 	}
 	if len(byFile) == 0 {
-		return nil, errors.New("the failure needs no switch in the module's own code")
+		return nil, errors.New("no switch is at a known line of the module")
 	}
 	patch := sleepPatch{}
 	for file, all := range byFile {
@@ -100,10 +100,17 @@ func (patch sleepPatch) save(file, module string) error {
 }
 
 // showWithSleeps writes the patch that reproduces a failure best, and returns the lines that report on it.
-func (s *session) showWithSleeps(ctx context.Context, p *pkg, x *explanation, file string) (string, error) {
+func (s *session) showWithSleeps(ctx context.Context, p *pkg, d *diagnosis, file string) (string, error) {
+	x := d.shrunk
 	switch {
+	case ctx.Err() != nil:
+		return "", errors.New("no time is left")
+	case d.class == dependsOnOrder, d.class == dependsOnCalendar:
+		return "", errors.New("no sleep can change the order of the tests or the calendar")
 	case x == nil || x.after > mostHolds:
-		return "", errors.New("the failure did not shrink")
+		return "", errors.New("the failure was not shrunk")
+	case x.after == 0:
+		return "", errors.New("the failure needs no switch")
 	case x.in.Ending.Kind == host.Leaked:
 		return "", errors.New("plain go test does not look for leaks")
 	}
@@ -169,7 +176,7 @@ func (t *plainTest) countFailures(ctx context.Context, x *explanation, patch sle
 		timeout += 3 * x.in.Now.Sub(0)
 	}
 	for range runs {
-		out, _ := t.run(ctx, x.in.job, timeout+shortestPlainLimit, "-test.timeout="+timeout.String())
+		out, _ := t.run(ctx, x.in.job, timeout, timeout+shortestPlainLimit)
 		if x.recursIn(parseLog(out), patch) {
 			failures++
 		}

@@ -37,7 +37,7 @@ func g() {
 		{5, sleeps.Before, "SLEEP; select"},
 		{4, sleeps.After, "case <-c: SLEEP;\n\tdefault: SLEEP;"},
 		{8, sleeps.After, "{ SLEEP; return holds }(done.Load())"},
-		{10, sleeps.After, "defer SLEEP; return"},
+		{10, sleeps.After, "int { defer SLEEP;"},
 		{14, sleeps.Before, "Done()\nSLEEP }"},
 		{14, sleeps.After, "g() { defer SLEEP;"},
 	} {

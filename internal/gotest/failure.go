@@ -91,8 +91,8 @@ func (s *session) summarize(ctx context.Context, p *pkg, d *diagnosis, saved *re
 	summary.Failure = firstLines(shown.message, messageLines)
 	summary.Details = stacks(shown, c) + endOfLog(shown)
 	summary.Next = append(s.saveFiles(ctx, p, files, shown, x, c), s.saveRepro(saved, files+".json"))
-	if thorough && s.Sleeps {
-		text, err := s.showWithSleeps(ctx, p, d.shrunk, files+".patch")
+	if s.Sleeps {
+		text, err := s.showWithSleeps(ctx, p, d, files+".patch")
 		if err != nil {
 			text = "not tried: " + err.Error()
 		}
@@ -101,12 +101,17 @@ func (s *session) summarize(ctx context.Context, p *pkg, d *diagnosis, saved *re
 	return summary
 }
 
+// packageOutput returns the folder for the files of a package.
+func (s *session) packageOutput(p *pkg) string {
+	if s.Out == "" {
+		return outdir.For(p.dir)
+	}
+	return filepath.Join(s.Out, outdir.Name(p.importPath))
+}
+
 // outputDir returns the folder for the files of a test.
 func (s *session) outputDir(p *pkg, test string) string {
-	if s.Out == "" {
-		return filepath.Join(outdir.For(p.dir), outdir.Name(test))
-	}
-	return filepath.Join(s.Out, outdir.Name(p.importPath), outdir.Name(test))
+	return filepath.Join(s.packageOutput(p), outdir.Name(test))
 }
 
 // filesOf returns the path of the files of a test's seed, without the extension.

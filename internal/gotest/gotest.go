@@ -120,7 +120,8 @@ func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	}
 	if ctx.Err() != nil {
 		s.remark("No test has run, since the builds took all of --budget. The next command continues them.\n")
-		return sim.Undecided, nil
+		s.packages = nil
+		return sim.Undecided, s.writeJUnit() // an older report must not stay
 	}
 	if err != nil {
 		return sim.Undecided, err

@@ -23,8 +23,8 @@ func withoutShortReads(j *guest.Job) { j.Strategy.ShortReads = false }
 
 // needs returns the choices without which the test can pass.
 func (k *shrinker) needs(ctx context.Context) (names []string) {
-	const tries = 4 // other values of a choice
-	const partOfSecond = int64(time.Second) / (tries + 1)
+	const tries = 4                                                // other values of a choice
+	const clockStep = int64(time.Minute+time.Second)/(tries+1) + 1 // spreads the tries over both a minute and a second
 	check := func(name string, vary func(j *guest.Job, n uint64)) {
 		for n := uint64(1); n <= tries; n++ {
 			if k.passesWith(ctx, func(j *guest.Job) { vary(j, n) }) {
@@ -44,7 +44,7 @@ func (k *shrinker) needs(ctx context.Context) (names []string) {
 		names = append(names, shortRead)
 	}
 	check("how long computation takes", func(j *guest.Job, n uint64) { j.WakeTime /= time.Duration(2 * n) })
-	check("the exact time on the clock", func(j *guest.Job, n uint64) { j.Calendar.Start -= int64(n) * (partOfSecond + 1) })
+	check("the exact time on the clock", func(j *guest.Job, n uint64) { j.Calendar.Start -= int64(n) * clockStep })
 	return names
 }
 

@@ -40,8 +40,8 @@ func (p *pkg) sequence(n, seed uint64, tests []string) []string {
 		return !isPlainTest(name) && slices.Contains(tests, name)
 	}))
 	if repeats {
-		once := filter(tests, func(name string) bool { return isPlainTest(name) && !p.records[name].runsOnce })
-		tests = append(once, tests...)
+		repeatable := filter(tests, func(name string) bool { return isPlainTest(name) && !p.records[name].runsOnce })
+		tests = append(repeatable, tests...)
 	}
 	if len(tests) < 2 {
 		return nil
@@ -68,17 +68,14 @@ func (s *session) orderedJob(p *pkg, seed uint64, tests []string) guest.Job {
 }
 
 // addOrdered counts an outcome of a sequence, and reports whether it is the test's first failure.
-func (p *pkg) addOrdered(o *outcome) (news bool) {
+func (p *pkg) addOrdered(o *outcome, inSourceOrder bool) (news bool) {
 	r := p.records[o.test]
 	switch {
 	case o.inherited:
-	case o.ended && o.in.Ending.Kind == host.TimedOut: // the time limit is meant for one test
-	case o.status == failed, o.excused != nil:
+	case o.status == failed, o.excused != nil, o.ended && o.in.Ending.Kind == host.Unsupported:
 		return p.record(p, o.test).add(o, inSequence, false)
-	case o.status == passed && r != nil && len(r.alone.failures) > 0:
-		if r.passedInOrder == nil || o.in.job.Seed < r.passedInOrder.Seed {
-			r.passedInOrder = new(o.in.job)
-		}
+	case o.status == passed && inSourceOrder && r != nil && len(r.alone.failures) > 0:
+		r.passedInOrder = new(o.in.job)
 	}
 	return false
 }
@@ -188,12 +185,17 @@ func (q *orderSearch) isChance(ctx context.Context) bool {
 // company says how the sequence differs from running the test alone.
 func (q *orderSearch) company() string {
 	own := q.r.top()
-	others := filter(q.tests, func(name string) bool { return name != own })
+	var others []string
+	for _, name := range q.tests {
+		if name != own && !slices.Contains(others, name) {
+			others = append(others, name)
+		}
+	}
 	switch {
 	case len(others) == 0:
 		return "when it runs twice, as under -count=2"
 	case len(q.tests) > len(others)+1:
-		return "when it runs twice, with " + prose.First(others, 3)
+		return "under -count=2, with " + prose.First(others, 3)
 	case q.tests[len(q.tests)-1] == own:
 		return "after " + prose.First(others, 3)
 	}

@@ -72,7 +72,7 @@ func (s *session) runPlain(ctx context.Context, p *pkg, failure *outcome) (findi
 	if failure.in.Ending.Kind != host.TimedOut {
 		limit += 2 * failure.in.Now.Sub(0).Round(time.Second)
 	}
-	out, exit := plain.run(ctx, failure.in.job, limit)
+	out, exit := plain.run(ctx, failure.in.job, s.Timeout, limit)
 	if errors.Is(exit, context.DeadlineExceeded) {
 		return fmt.Sprintf("under plain go test, it does not finish within %v", limit), false, nil
 	}
@@ -137,11 +137,11 @@ func (t *plainTest) build(ctx context.Context, patch sleepPatch) error {
 	return nil
 }
 
-// run runs the tests of a job once, and returns their output.
-func (t *plainTest) run(ctx context.Context, job guest.Job, limit time.Duration, flags ...string) (string, error) {
+// run runs the tests of a job once, and returns their output. timeout is that of go test, and limit kills the process.
+func (t *plainTest) run(ctx context.Context, job guest.Job, timeout, limit time.Duration) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, t.binary(), append(t.s.testFlags(t.s.runPattern(job.Only)), flags...)...)
+	cmd := exec.CommandContext(ctx, t.binary(), t.s.testFlags(t.s.runPattern(job.Only), timeout)...)
 	cmd.Dir = filepath.Join(t.root(), t.p.dir)
 	build.Supervise(cmd)
 	out, err := cmd.CombinedOutput()

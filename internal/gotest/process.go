@@ -61,9 +61,17 @@ func (s *session) job(p *pkg, seed uint64, tests []string) guest.Job {
 	return j
 }
 
+// flagsOf returns the arguments of a simulated test binary.
+func (s *session) flagsOf(job guest.Job) []string {
+	if job.Ordered { // the job limits each test, and the flag would limit their sum
+		return s.testFlags(s.Run, 0)
+	}
+	return s.testFlags(s.Run, s.Timeout)
+}
+
 // testFlags returns the arguments of a test binary, with a pattern for -run. They do not depend on -v, which must not change a run.
-func (s *session) testFlags(run string) []string {
-	flags := []string{"-test.v=test2json", "-test.paniconexit0", "-test.timeout=" + s.Timeout.String()}
+func (s *session) testFlags(run string, timeout time.Duration) []string {
+	flags := []string{"-test.v=test2json", "-test.paniconexit0", "-test.timeout=" + timeout.String()}
 	if run != "" {
 		flags = append(flags, "-test.run="+run)
 	}
@@ -90,7 +98,7 @@ func (s *session) executeBinary(ctx context.Context, binary string, job guest.Jo
 	if err != nil {
 		return e, err
 	}
-	command := launch.Command{Argv: launch.Argv(binary, s.testFlags(s.Run)...), Dir: job.Dir}
+	command := launch.Command{Argv: launch.Argv(binary, s.flagsOf(job)...), Dir: job.Dir}
 	command.Env = append(os.Environ(),
 		"PWD="+job.Dir,
 		guest.JobVariable+"=-",

@@ -127,6 +127,6 @@ func (s *session) debugCommand(ctx context.Context, p *pkg, o *outcome, dir stri
 	if err := os.WriteFile(file, job, 0o644); err != nil {
 		return "", err
 	}
-	words := slices.Concat([]string{"dlv", "exec", "--wd", p.dir, binary.Path, "--"}, s.testFlags(s.Run))
+	words := slices.Concat([]string{"dlv", "exec", "--wd", p.dir, binary.Path, "--"}, s.flagsOf(o.in.job))
 	return guest.JobVariable + "=" + shellWords([]string{file}) + " " + shellWords(words), nil
 }

@@ -100,7 +100,7 @@ func (r *record) hasReasonOfParent() bool {
 
 func (s *session) verdict(problems []*record, complete bool) sim.Verdict {
 	verdict := sim.Pass
-	ranNothing := !slices.ContainsFunc(s.packages, (*pkg).ran) && s.Since == ""
+	ranNothing := !slices.ContainsFunc(s.packages, (*pkg).ran) && len(s.packages) > 0 // under --since, no package need be affected
 	if !complete || ranNothing || s.failsOn(untested) && slices.ContainsFunc(s.packages, (*pkg).untested) {
 		verdict = sim.Undecided
 	}

@@ -25,7 +25,7 @@ type record struct {
 
 	alone, together     tally
 	ordered             tally      // in sequences; it counts no passes
-	passedInOrder       *guest.Job // a sequence in which it has passed, although it has failed alone
+	passedInOrder       *guest.Job // the sequence of go test, if it has passed there although it has failed alone
 	unsimulated         string     // the reason, if any seed had one
 	unsimulatedTogether string     // likewise, in a process with other tests
 	mismatch            string     // how two runs of one seed differed

@@ -124,9 +124,9 @@ func (e *series) take(firstSeed uint64) (n uint64, tests []string) {
 func (s *session) seriesTitle(e *series) string {
 	switch e.grouping {
 	case inParallel:
-		return s.qualified(e.p, "(the parallel tests)")
+		return s.qualified(e.p, "the parallel tests together")
 	case inSequence:
-		return s.qualified(e.p, "(all tests in one process)")
+		return s.qualified(e.p, "all tests in one process")
 	}
 	return s.qualified(e.p, e.tests[len(e.tests)-1])
 }

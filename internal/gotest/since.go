@@ -126,8 +126,12 @@ func (s *session) selectChanged(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.files = slices.DeleteFunc(c.files, func(file string) bool { // an earlier command may have written them
-		return isWithin(file, realPath(s.Out)) && !strings.HasSuffix(file, ".go") || file == realPath(s.JUnit)
+	written := []string{realPath(s.JUnit)} // by an earlier command
+	for _, p := range s.packages {
+		written = append(written, realPath(s.packageOutput(p)))
+	}
+	c.files = slices.DeleteFunc(c.files, func(file string) bool {
+		return slices.ContainsFunc(written, func(path string) bool { return isWithin(file, path) })
 	})
 	all, err := s.dependencies(ctx)
 	if err != nil {

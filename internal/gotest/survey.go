@@ -100,18 +100,25 @@ func (v *survey) fill(first, later context.Context, finished chan<- *task) {
 // pick returns the series whose turn it is, or nil.
 func (v *survey) pick(onlyFirstSeeds bool) (best *series) {
 	v.open = slices.DeleteFunc(v.open, (*series).isDone)
-	before := func(a, b *series) bool {
-		if v.FailFast && v.slice == 0 { // the first failure must not depend on the machine's speed
-			return a.next < b.next
-		}
-		return a.usage() < b.usage()
-	}
 	for _, e := range v.open {
-		if e.isReady() && (e.next == 0 || !onlyFirstSeeds) && (best == nil || before(e, best)) {
+		lacksFirst := e.next == 0 || len(e.cutOff) > 0 && e.cutOff[0] == 0
+		if e.isReady() && (lacksFirst || !onlyFirstSeeds) && (best == nil || v.precedes(e, best)) {
 			best = e
 		}
 	}
 	return best
+}
+
+// precedes reports whether one series gets its next seed before another.
+func (v *survey) precedes(a, b *series) bool {
+	if !v.FailFast || v.slice > 0 {
+		return a.usage() < b.usage()
+	}
+	// The first failure must not depend on the machine's speed. Sequences wait, since their failures are harder to explain.
+	if waits := b.grouping == inSequence; v.Runs > 0 && waits != (a.grouping == inSequence) {
+		return waits
+	}
+	return a.next < b.next
 }
 
 // limitOf returns the real time after which a seed is cut off, so that other tests get their turn. 0 means no limit.
@@ -119,8 +126,11 @@ func (v *survey) limitOf(e *series) time.Duration {
 	if v.slice == 0 || len(v.open) <= pool.Size(v.Workers) {
 		return 0
 	}
-	const growth = 2 // the limit grows fourfold, so the lost attempts add up to little
-	return max(v.slice<<(growth*e.cuts), e.cpu)
+	limit := v.slice
+	for range e.cuts {
+		limit *= 4 // so the lost attempts add up to little
+	}
+	return max(limit, e.cpu)
 }
 
 // run runs a task, with the reruns that check its determinism.
@@ -186,7 +196,7 @@ func (v *survey) count(t *task) {
 		v.excuse(o)
 		var news bool
 		if t.grouping == inSequence {
-			news = p.addOrdered(o)
+			news = p.addOrdered(o, t.n == 0)
 		} else {
 			news = p.record(p, o.test).add(o, t.grouping, v.Verbose || v.JSON)
 		}

@@ -58,8 +58,8 @@ func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error
 		result.Events += e.Work
 		ended := all.merge(e)
 		job.Skip = slices.Concat(job.Skip, ended)
-		// A sequence that is too long for the limits, or that TestMain has ended, would end in the same way again.
-		futile := job.Ordered && (e.Ending.Kind == host.TimedOut || e.Ending.DependsOnMachine() || e.endsOutsideTests())
+		// A sequence that exceeds the machine's limits, or that TestMain has ended, would end in the same way again.
+		futile := job.Ordered && (e.Ending.DependsOnMachine() || e.endsOutsideTests())
 		if futile || len(ended) == 0 || process == mostProcesses || len(all.missing(job.Only)) == 0 {
 			all.explainMissing(job.Only, e, len(ended) > 0)
 			break

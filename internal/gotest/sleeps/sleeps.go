@@ -70,21 +70,27 @@ func Insert(source string, all []Sleep) (string, error) {
 func (s Sleep) find(files *token.FileSet, file *ast.File) (found ast.Node) {
 	lineOf := func(at token.Pos) int { return files.PositionFor(at, false).Line }
 	covers := func(n ast.Node) bool { return lineOf(n.Pos()) <= s.Line && s.Line <= lineOf(n.End()) }
+	var function *ast.BlockStmt
 	for node := range ast.Preorder(file) {
 		if !covers(node) {
 			continue
 		}
-		if body := bodyOf(node); body != nil && (s.Position == Inside || lineOf(body.Rbrace) == s.Line) {
-			found = body
-		}
-		if s.Position == Inside {
-			continue
+		if body := bodyOf(node); body != nil {
+			function = body
+			if lineOf(body.Rbrace) == s.Line {
+				found = body
+			}
 		}
 		for _, statement := range statementsOf(node) {
 			if covers(statement) {
 				found = statement
 			}
 		}
+	}
+	// A sleep after a return statement must also follow the deferred calls.
+	_, returns := found.(*ast.ReturnStmt)
+	if function != nil && (s.Position == Inside || s.Position == After && returns) {
+		return function
 	}
 	return found
 }
@@ -149,8 +155,6 @@ func (s Sleep) insert(node ast.Node, inserts map[token.Pos]string) {
 	case *ast.IfStmt:
 		inserts[node.Cond.Pos()] += "func(holds bool) bool { " + call + "; return holds }("
 		inserts[node.Cond.End()] += ")"
-	case *ast.ReturnStmt:
-		inserts[node.Pos()] += "defer " + call + "; "
 	default:
 		inserts[node.End()] += "; " + call
 	}

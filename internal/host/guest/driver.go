@@ -51,6 +51,7 @@ type driver struct {
 	tests   []string          // by label; the first is ""
 	runners map[uint64]string // by task: the test whose function it runs
 	started bool              // testing.M.Run was called
+	limit   sim.Time          // when the job's timeout expires
 	outside []Contact
 	tracer  *tracer // nil unless the job asks for a trace
 
@@ -197,6 +198,9 @@ func (d *driver) begin(name string, c kernel.Caller) {
 	c.BeginTest(len(d.tests))
 	d.tests = append(d.tests, name)
 	d.runners[c.Task()] = name
+	if d.job.Ordered && !strings.Contains(name, "/") { // each test has as much time as it has alone
+		d.limit = max(d.limit, c.Now()+sim.Time(d.job.Timeout))
+	}
 }
 
 // testOf returns the test that a goroutine belongs to, or "".

@@ -18,12 +18,12 @@ import (
 // run executes events until the process ends or its time is up.
 func (d *driver) run() Result {
 	m := d.machine
-	limit := sim.Time(d.job.Timeout)
-	for m.World.NextTime() <= limit && m.Step() {
+	d.limit = sim.Time(d.job.Timeout)
+	for m.World.NextTime() <= d.limit && m.Step() {
 	}
 	m.Synchronize()
 	if m.Failure == nil && m.World.Err() == nil {
-		return d.hang(limit)
+		return d.hang()
 	}
 	r := d.failure()
 	if r.Ending.Kind == host.Exit && r.Code == 0 && d.job.Leaks {
@@ -83,14 +83,14 @@ func stuck(t *schedule.Task, since sim.Time) bool {
 }
 
 // hang describes a run whose time is up. A goroutine that was blocked for the whole second half counts as deadlocked.
-func (d *driver) hang(limit sim.Time) Result {
+func (d *driver) hang() Result {
 	var r Result
 	kind := host.Deadlock
 	var tests, others []Goroutine
 	testIsStuck := false
 	for _, t := range d.tasks() {
 		g := d.describe(t.Handle)
-		isStuck := stuck(t, limit/2)
+		isStuck := stuck(t, d.limit-sim.Time(d.job.Timeout/2))
 		if !isStuck {
 			kind = host.PartialDeadlock
 		}
