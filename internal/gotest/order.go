@@ -217,7 +217,11 @@ func (s *session) diagnoseOrder(ctx context.Context, r *record, failure *outcome
 		return d
 	}
 	needs := "fails " + q.company()
-	return &diagnosis{class: dependsOnOrder, needs: needs, cause: needs, failure: q.shown}
+	d := &diagnosis{class: dependsOnOrder, needs: needs, cause: needs, failure: q.shown}
+	if slices.Equal(q.tests, []string{r.top(), r.top()}) { // each such test is its own polluter
+		d.cause = r.top()
+	}
+	return d
 }
 
 // neededTests says in which company a test passes, although it always fails alone. It returns "" if there is none.
