@@ -66,7 +66,7 @@ func TestFlakyRanksFollowTheShrunkSchedule(t *testing.T) {
 	p := newProject(t, "ranks")
 	out = p.run(1, "lightcone test --runs 60 2>/dev/null")
 	require.LessOrEqual(t, strings.Count(out, "\n"), 40, out)
-	require.FileExists(t, group(t, `more failures: (.*)`, out))
+	require.FileExists(t, group(t, `Further details, .*: (.*)`, out))
 	for _, finding := range []string{
 		`Flaky with a long delay:\n  TestTimeout: .* needs a delay of [78]\.\d+ms at store_test.go:14`,
 		`TestHeadStart: .* which outlasts no timer`,

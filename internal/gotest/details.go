@@ -20,7 +20,7 @@ const screenLines = 40
 // mostDetailed is the number of entries that get details. The replay command of each other one prints them.
 const mostDetailed = 25
 
-// details gives each failing test its report. It prints the first detailed one, and then as many as fit in room lines.
+// details gives each failing test its report. It prints as many detailed ones as fit in room lines.
 func (s *session) details(ctx context.Context, entries []entry, room int, complete bool) {
 	var chosen []*record
 	for _, e := range entries {
@@ -32,6 +32,7 @@ func (s *session) details(ctx context.Context, entries []entry, room int, comple
 		}
 	}
 	const closingLines = 3
+	firstMayOverflow := room >= screenLines/2 // a short summary alone would say too little
 	var held []string
 	for i, r := range chosen {
 		r.report = s.describe(ctx, r, s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil)
@@ -39,7 +40,7 @@ func (s *session) details(ctx context.Context, entries []entry, room int, comple
 		room -= strings.Count(text, "\n")
 		switch {
 		case s.JSON:
-		case i == 0, room >= closingLines, s.wantsAllDetails():
+		case i == 0 && firstMayOverflow, room >= closingLines, s.wantsAllDetails():
 			s.print(text)
 		default:
 			held = append(held, text)
@@ -76,7 +77,7 @@ func (s *session) saveDetails(p *pkg, held []string) string {
 	if errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(file, []byte(text), 0o644)) != nil {
 		return text
 	}
-	return fmt.Sprintf("Details of %s: %s\n", prose.Count(len(held), "more failure"), file)
+	return fmt.Sprintf("Further details, of %s: %s\n", prose.Count(len(held), "failure"), file)
 }
 
 // briefReport returns the message and the replay command of a test that has failed, or "".

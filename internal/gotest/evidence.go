@@ -53,10 +53,15 @@ func (x *explanation) sleepFor(h hold, how placement) (file string, s sleeps.Sle
 	site := x.trace.Sites[e.Site]
 	s = sleeps.Sleep{Line: site.Line, Length: how.factor*shortestSleep + 2*h.Delay, Sometimes: how.sometimes}
 	if e.At.Point == 0 && e.At.Stops == 0 {
-		entry := x.trace.Goroutines[e.At.Task].Entry
-		s.Line = entry.Line
+		g := x.trace.Goroutines[e.At.Task]
+		start := g.Entry
 		s.Position = sleeps.Inside
-		return entry.File, s
+		if !isWithin(start.File, x.in.job.Module) { // it has never run, or its function is not ours to change
+			start = g.Created
+			s.Position = sleeps.InGo
+		}
+		s.Line = start.Line
+		return start.File, s
 	}
 	if isOver := site.After || site.Woke || e.At.Stops > 0; isOver != how.opposite {
 		s.Position = sleeps.After
@@ -176,8 +181,8 @@ func (t *plainTest) countFailures(ctx context.Context, x *explanation, patch sle
 		timeout += 3 * x.in.Now.Sub(0)
 	}
 	for range runs {
-		out, _ := t.run(ctx, x.in.job, timeout, timeout+shortestPlainLimit)
-		if x.recursIn(parseLog(out), patch) {
+		out, exit := t.run(ctx, x.in.job, timeout, timeout+shortestPlainLimit)
+		if x.recursIn(parseLog(out), exit, patch) {
 			failures++
 		}
 	}
@@ -185,7 +190,7 @@ func (t *plainTest) countFailures(ctx context.Context, x *explanation, patch sle
 }
 
 // recursIn reports whether the log of a plain run shows the same failure. A sleep can also cause others, which prove nothing.
-func (o *outcome) recursIn(l *log, patch sleepPatch) bool {
+func (o *outcome) recursIn(l *log, exit error, patch sleepPatch) bool {
 	text := l.text()
 	t := l.tests[o.test]
 	switch {
@@ -197,6 +202,8 @@ func (o *outcome) recursIn(l *log, patch sleepPatch) bool {
 		return slices.ContainsFunc(l.lines, func(line string) bool {
 			return strings.HasPrefix(search.Identity(line), search.Identity(gist(o.message)))
 		})
+	case o.ended && t != nil && t.status == passed: // as when TestMain looks for leaks
+		return exit != nil && o.in.endsOutsideTests() && len(l.innermost(failed)) == 0 && !strings.Contains(text, "panic: ")
 	case o.ended:
 		return t != nil && t.status == running && !strings.Contains(text, "panic: ")
 	}

@@ -25,7 +25,8 @@ func f() int {
 }
 func g() {
 	defer wg.Done()
-}`
+}
+func h() { go g() }`
 	for _, c := range []struct {
 		line     int
 		position sleeps.Position
@@ -38,6 +39,7 @@ func g() {
 		{4, sleeps.After, "case <-c: SLEEP;\n\tdefault: SLEEP;"},
 		{8, sleeps.After, "{ SLEEP; return holds }(done.Load())"},
 		{10, sleeps.After, "int { defer SLEEP;"},
+		{15, sleeps.InGo, "go func() { SLEEP; g() }()"},
 		{14, sleeps.Before, "Done()\nSLEEP }"},
 		{14, sleeps.After, "g() { defer SLEEP;"},
 	} {

@@ -206,10 +206,15 @@ func (q *orderSearch) company() string {
 func (s *session) diagnoseOrder(ctx context.Context, r *record, failure *outcome) *diagnosis {
 	q := &orderSearch{s: s, r: r, seed: failure.in.job.Seed, tests: failure.in.job.Only, shown: failure}
 	q.shows = func(o *outcome) bool { return o.failsWith(failure.symptom) }
+	isChance := false
 	if s.Shrink > 0 {
 		q.shrink(ctx)
+		isChance = q.isChance(ctx)
 	}
-	if s.Shrink > 0 && q.isChance(ctx) {
+	if s.Shrink == 0 || ctx.Err() != nil { // only the survey can tell
+		isChance = r.alone.candidates[failure.symptom] != nil
+	}
+	if isChance {
 		d := s.rank(ctx, r, q.shown)
 		if len(q.tests) > 1 {
 			d.needs = joinFindings("seen "+q.company(), d.needs)

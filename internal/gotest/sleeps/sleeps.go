@@ -21,6 +21,7 @@ const (
 	Before Position = iota
 	After           // for a select statement or a loop, at the start of each body
 	Inside          // at the start of the function that begins on the line
+	InGo            // in the new goroutine of a go statement, before its call
 )
 
 // Sleep is one call to insert.
@@ -54,7 +55,7 @@ func Insert(source string, all []Sleep) (string, error) {
 	}
 	for _, s := range all {
 		node := s.find(files, file)
-		if node == nil {
+		if _, isGo := node.(*ast.GoStmt); node == nil || s.Position == InGo && !isGo {
 			return "", fmt.Errorf("line %d has no place for a sleep", s.Line)
 		}
 		s.insert(node, inserts)
@@ -137,6 +138,11 @@ func (s Sleep) insert(node ast.Node, inserts map[token.Pos]string) {
 		case After:
 			open(body.Lbrace, "defer "+call)
 		}
+		return
+	}
+	if s.Position == InGo {
+		inserts[node.(*ast.GoStmt).Call.Pos()] += "func() { " + call + "; "
+		inserts[node.End()] += " }()"
 		return
 	}
 	if s.Position == Before {
