@@ -36,7 +36,8 @@ subjects-portability: ## the same digests of the subjects in repeated runs, unde
 
 systems: ## etcd, NATS JetStream, bbolt, Pebble, gRPC and serf, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux)
 	@failed=; for s in $(SYSTEMS); do \
-		CGO_ENABLED=0 go test -C systems/$$s -v -timeout 0 -skip 'WithoutFaults|Speed' -sim.runs=100 || failed="$$failed $$s"; \
+		known=; [ ! -e systems/$$s/known.txt ] || known=-sim.known=known.txt; \
+		CGO_ENABLED=0 go test -C systems/$$s -v -timeout 0 -skip 'WithoutFaults|Speed' -sim.runs=100 $$known || failed="$$failed $$s"; \
 	done; [ -z "$$failed" ] || { echo "make systems: failed:$$failed"; exit 1; }
 
 systems-sample: ## bbolt under simulation (needs Linux)
