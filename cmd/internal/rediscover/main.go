@@ -3,6 +3,7 @@
 //
 //	go run ./cmd/internal/rediscover -bugs etcd-14370 -fixed
 //	go run ./cmd/internal/rediscover -bugs planted -repeat 5 -without nothing,variations,failpoints
+//	go run ./cmd/internal/rediscover -bugs 'etcd-(14370|14685)' -count v3.5.4 -without nothing,variations
 package main
 
 import (
@@ -27,6 +28,7 @@ var (
 	firstFlag   = flag.Uint64("first", 1, "the first seed")
 	limitFlag   = flag.Duration("limit", 20*time.Minute, "the CPU time after which a hunt gives up")
 	fixedFlag   = flag.Bool("fixed", false, "also hunt the fixed version for three times the cost of each find")
+	countFlag   = flag.String("count", "", "hunt this release of etcd or NATS for the whole limit, and count the finds of each bug")
 	verboseFlag = flag.Bool("v", false, "print the other failures too")
 )
 
@@ -73,6 +75,9 @@ func run() error {
 	selected, variants, err := readFlags()
 	if err != nil {
 		return err
+	}
+	if *countFlag != "" {
+		return compareCounts(selected, variants)
 	}
 	builds, err := os.MkdirTemp("", "rediscover")
 	if err != nil {
