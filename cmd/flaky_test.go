@@ -42,6 +42,21 @@ func TestStarts(*testing.T) { if spoiled { exec.Command("true").Run() } }
 	require.Contains(t, out, "TestPolls: fails after TestSpoils")
 }
 
+func TestFlakyKnownFailureHidesNoFailureOfTestMain(t *testing.T) {
+	p := newProject(t, "pollute")
+	p.write("store_test.go", `package store
+import ("math/rand"; "testing")
+var calls int
+func TestCoin(t *testing.T) { if rand.Intn(4) == 0 { t.Fatal("tails") } }
+func TestA(*testing.T) { calls++ }
+func TestB(*testing.T) { calls++ }
+`)
+	p.run(1, "lightcone test --shrink 0 --write-known known.txt")
+	p.write("main_test.go", `package store; import ("os"; "testing")
+func TestMain(m *testing.M) { if m.Run(); calls > 1 { os.Exit(3) } }`)
+	require.Contains(t, p.run(1, "lightcone test --known known.txt"), "exited with status 3")
+}
+
 func TestFlakyCalendarNamesWhatMatters(t *testing.T) {
 	const test = "unset TZ; lightcone test"
 	require.Contains(t, newProject(t, "time-of-day").run(1, test), "; depends on the time of day (")

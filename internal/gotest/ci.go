@@ -62,7 +62,7 @@ func (s *session) writeJUnit() error {
 	}
 	var report junitReport
 	for _, p := range s.packages {
-		if p.hasTests {
+		if p.hasTests() {
 			report.Suites = append(report.Suites, s.junitSuite(p))
 		}
 	}

@@ -23,11 +23,14 @@ func (s *session) costs(packages []*pkg) string {
 	}
 	slices.SortStableFunc(all, func(a, b *series) int { return cmp.Compare(b.cpu, a.cpu) })
 	const mostCostly = 3
-	var costly, short []string
+	var costly, short, leftOut []string
 	constant := 0
 	for _, e := range all {
 		if e.grouping == alone && e.cpu >= notableCPU && len(costly) < mostCostly {
 			costly = append(costly, fmt.Sprintf("%s (%v)", s.seriesTitle(e), e.cpu.Round(time.Second)))
+		}
+		if e.leftOut && e.shareable {
+			leftOut = append(leftOut, s.seriesTitle(e))
 		}
 		switch {
 		case e.constant:
@@ -48,6 +51,9 @@ func (s *session) costs(packages []*pkg) string {
 	}
 	if short != nil {
 		fmt.Fprintf(&b, "Fewer seeds than asked for: %s\n", s.some(short))
+	}
+	if leftOut != nil {
+		fmt.Fprintf(&b, "Too slow to join every run with other tests: %s\n", s.some(leftOut))
 	}
 	return b.String()
 }

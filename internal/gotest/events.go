@@ -187,7 +187,7 @@ func (s *session) streamEnd(p *pkg, complete bool) {
 	case p.buildError != "":
 		action = "fail"
 		note = "[build failed]"
-	case !p.hasTests:
+	case !p.hasTests():
 		action = "skip"
 		note = "[no test files]"
 	case action == "pass" && (!anyPassed || !complete):

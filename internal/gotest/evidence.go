@@ -195,7 +195,8 @@ func (o *outcome) recursIn(l *log, exit error, patch sleepPatch) bool {
 	t := l.tests[o.test]
 	switch {
 	case o.symptom == raceSymptom:
-		return strings.Contains(text, "WARNING: DATA RACE")
+		reports := strings.Split(text, "WARNING: DATA RACE")[1:]
+		return slices.ContainsFunc(reports, func(report string) bool { return raceIdentity(report) == o.identity() })
 	case o.symptom == hangSymptom, o.ended && o.in.Ending.Kind == host.TimedOut:
 		return strings.Contains(text, "panic: test timed out") && !patch.isAsleep(text)
 	case o.ended && o.in.Ending.Kind == host.Panic:
@@ -207,7 +208,12 @@ func (o *outcome) recursIn(l *log, exit error, patch sleepPatch) bool {
 	case o.ended:
 		return t != nil && t.status == running && !strings.Contains(text, "panic: ")
 	}
-	return t != nil && t.status == failed && strings.Contains(strings.Join(t.lines, "\n"), strings.TrimPrefix(o.symptom, failureAt))
+	if t == nil || t.status != failed {
+		return false
+	}
+	place := strings.TrimPrefix(o.symptom, failureAt)
+	wholePlace := regexp.MustCompile(`(^|[\s/])` + regexp.QuoteMeta(place) + `(\D|$)`)
+	return place == "" || slices.ContainsFunc(t.lines, wholePlace.MatchString)
 }
 
 var sleeper = regexp.MustCompile(`(?m)^time\.Sleep\(.*\n.*\n.*\n\t(.*):\d+`)

@@ -51,3 +51,21 @@ func h() { go g() }`
 		require.NoError(t, err, got)
 	}
 }
+
+func TestOnlyTheSameFailureRecurs(t *testing.T) {
+	recurs := func(o *outcome, output string) bool {
+		l := parseLog("\x16=== RUN   TestA\n" + output + "\n\x16--- FAIL: TestA (0.00s)\n")
+		return o.recursIn(l, nil, nil)
+	}
+	assertion := &outcome{test: "TestA", symptom: failureAt + "a_test.go:12"}
+	require.True(t, recurs(assertion, "    a_test.go:12: wrong"))
+	require.False(t, recurs(assertion, "    a_test.go:120: wrong"))
+	require.False(t, recurs(assertion, "    data_test.go:12: wrong"))
+
+	raceIn := func(function string) string {
+		return "WARNING: DATA RACE\nWrite at 0x10 by goroutine 7:\n  " + function + "()\n"
+	}
+	race := &outcome{test: "TestA", symptom: raceSymptom, message: raceIn("x.put")}
+	require.True(t, recurs(race, raceIn("x.get")+raceIn("x.put")))
+	require.False(t, recurs(race, raceIn("x.get")))
+}

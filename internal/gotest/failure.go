@@ -71,8 +71,9 @@ func (s *session) summarize(ctx context.Context, p *pkg, d *diagnosis, saved *re
 	shown := d.failure
 	c := &cast{}
 	x := d.shrunk
+	isExplained := x != nil && x.after == 0 && (d.class == dependsOnOrder || d.class == dependsOnCalendar)
 	if x != nil {
-		if thorough {
+		if thorough && !isExplained {
 			probing, cancel := s.withTimeLimit(ctx, shrinkingTime)
 			d.shrinker.elaborate(probing, x)
 			cancel()
@@ -80,7 +81,7 @@ func (s *session) summarize(ctx context.Context, p *pkg, d *diagnosis, saved *re
 		shown = x.outcome
 		summary.Minimized = x.schedule(c)
 	}
-	if x != nil && x.after == 0 && (d.class == dependsOnOrder || d.class == dependsOnCalendar) {
+	if isExplained {
 		summary.Minimized = "Minimized: it needs no switch, but " + d.needs
 		x = nil // a diagram would show nothing
 	}

@@ -84,7 +84,9 @@ func (p *pkg) addOrdered(o *outcome, inSourceOrder bool) (news bool) {
 // causes that on its own. The last test of the sequence has only taken the blame.
 func (r *record) forgetForeignExits() {
 	r.ordered.failures = slices.DeleteFunc(r.ordered.failures, func(o *outcome) bool {
-		hasIt := func(other *record) bool { return other.alone.candidates[o.symptom] != nil || other.alone.known > 0 }
+		hasIt := func(other *record) bool {
+			return other.alone.candidates[o.symptom] != nil || slices.Contains(other.alone.knownSymptoms, o.symptom)
+		}
 		return o.ended && o.in.endsOutsideTests() && slices.ContainsFunc(r.p.order, hasIt)
 	})
 }
@@ -118,16 +120,14 @@ func (q *orderSearch) try(ctx context.Context, seed uint64, tests []string) *out
 }
 
 // take keeps a sequence if it is shorter, and has the result.
-func (q *orderSearch) take(ctx context.Context, tests []string) bool {
+func (q *orderSearch) take(ctx context.Context, tests []string) {
 	if len(tests) >= len(q.tests) {
-		return false
+		return
 	}
-	o := q.try(ctx, q.seed, tests)
-	if o != nil {
+	if o := q.try(ctx, q.seed, tests); o != nil {
 		q.tests = tests
 		q.shown = o
 	}
-	return o != nil
 }
 
 // shrink removes ever smaller parts of the sequence.

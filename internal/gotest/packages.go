@@ -25,7 +25,6 @@ type pkg struct {
 	module     string   // the directory of its module
 	target     []string // how to name it to the go command
 	shared     []string // the real directories that its tests can read
-	hasTests   bool
 	testFiles  []string
 	changes    testChanges // under --since
 
@@ -87,13 +86,12 @@ func (s *session) listPackages(ctx context.Context) ([]*pkg, error) {
 			module:     cmp.Or(listed.Module.Dir, listed.Dir),
 			target:     []string{listed.ImportPath},
 			testFiles:  slices.Concat(listed.TestGoFiles, listed.XTestGoFiles),
-			hasTests:   len(listed.TestGoFiles)+len(listed.XTestGoFiles) > 0,
 		}
 		p.shared = s.shared(p)
 		if p.importPath == ofFiles {
 			p.target = s.Packages
 		}
-		if listed.Error.Err != "" && !p.hasTests { // otherwise the build reports it
+		if listed.Error.Err != "" && !p.hasTests() { // otherwise the build reports it
 			problems = append(problems, errors.New(listed.Error.Err))
 		}
 		all = append(all, p)
@@ -117,7 +115,7 @@ func (s *session) prepare(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	todo := slices.DeleteFunc(slices.Clone(s.packages), func(p *pkg) bool { return !p.hasTests })
+	todo := slices.DeleteFunc(slices.Clone(s.packages), func(p *pkg) bool { return !p.hasTests() })
 	if len(todo) == 0 {
 		return nil
 	}
@@ -199,3 +197,5 @@ func (s *session) shared(p *pkg) []string {
 	}
 	return dirs
 }
+
+func (p *pkg) hasTests() bool { return len(p.testFiles) > 0 }

@@ -148,7 +148,7 @@ func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
 	if p.buildError != "" {
 		return sim.Undecided, fmt.Errorf("cannot build %s:\n%s", p.importPath, p.buildError)
 	}
-	if top, _, _ := strings.Cut(r.Test, "/"); !p.hasTests || top != startup && !slices.Contains(p.tests, top) {
+	if top, _, _ := strings.Cut(r.Test, "/"); !p.hasTests() || top != startup && !slices.Contains(p.tests, top) {
 		return sim.Undecided, fmt.Errorf("%s: %s has no test %s; if it was renamed, edit the file", s.Repro, p.importPath, top)
 	}
 	u := suspect{s: s, p: p, repro: r}

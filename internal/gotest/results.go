@@ -54,6 +54,8 @@ type tally struct {
 	candidates map[string][]*outcome // the failures to shrink, by symptom
 	byIdentity map[string][]uint64   // the failed seeds
 	symptoms   map[string]string     // of the failures, by identity
+
+	knownSymptoms []string // of the known failures
 }
 
 func (r *results) record(p *pkg, name string) *record {
@@ -97,6 +99,9 @@ func (r *record) add(o *outcome, g grouping, keepOutput bool) (news bool) {
 		t.inherited++
 	case o.known:
 		t.known++
+		if !slices.Contains(t.knownSymptoms, o.symptom) {
+			t.knownSymptoms = append(t.knownSymptoms, o.symptom)
+		}
 	case o.status == skipped:
 		t.skips++
 	case o.status == unsimulated && !together:

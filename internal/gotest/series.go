@@ -33,6 +33,7 @@ type series struct {
 	constant  bool // it is closed because no seed can change its result
 	shareable bool // its first seed has shown that it can share a process
 	parallel  bool // likewise, that it calls t.Parallel
+	leftOut   bool // other tests have shared a process before its first seed had ended
 }
 
 // changedWeight is how many times as many seeds a new or changed test gets.
@@ -106,6 +107,9 @@ func (e *series) take(firstSeed uint64) (n uint64, tests []string) {
 		return n, e.tests
 	}
 	for _, other := range e.p.series {
+		if other.grouping == alone && other.ended == 0 {
+			other.leftOut = true
+		}
 		if other.shareable && (other.parallel || e.grouping == inSequence) {
 			tests = append(tests, other.tests...)
 		}
@@ -116,8 +120,9 @@ func (e *series) take(firstSeed uint64) (n uint64, tests []string) {
 		}
 		return n, tests
 	}
-	e.closed = e.p.sequence(firstRepeat, firstSeed, tests) == nil
-	return n, e.p.sequence(n, firstSeed+n, tests)
+	tests = e.p.sequence(n, firstSeed+n, tests)
+	e.closed = n == firstRepeat && tests == nil // no sequence is longer than that one
+	return n, tests
 }
 
 // seriesTitle names a series, with its package if there are several.

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/host/build"
 	"lightcone/internal/prose"
 )
 
@@ -26,19 +26,10 @@ type change struct {
 	files []string // absolute; those that were added, edited or deleted
 }
 
-// output runs a command. If it fails, the error is what it has printed.
-func output(cmd *exec.Cmd) ([]byte, error) {
-	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok && len(exit.Stderr) > 0 {
-		err = errors.New(strings.TrimSpace(string(exit.Stderr)))
-	}
-	return out, err
-}
-
 func (c *change) git(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "git", args...)
 	cmd.Dir = c.root
-	out, err := output(cmd)
+	out, err := build.Output(cmd)
 	return strings.TrimSuffix(string(out), "\n"), err
 }
 
@@ -75,7 +66,7 @@ type dependency struct {
 // dependencies returns all packages that go into the tests, by import path.
 func (s *session) dependencies(ctx context.Context) (map[string]dependency, error) {
 	list := []string{"list", "-e", "-test", "-deps", "-json=ImportPath,Dir,Deps,EmbedFiles"}
-	out, err := output(s.tools.Go(ctx, slices.Concat(list, s.buildFlags(), s.Packages)...))
+	out, err := build.Output(s.tools.Go(ctx, slices.Concat(list, s.buildFlags(), s.Packages)...))
 	all := map[string]dependency{}
 	for decoder := json.NewDecoder(bytes.NewReader(out)); err == nil && decoder.More(); {
 		var d dependency
@@ -137,7 +128,7 @@ func (s *session) selectChanged(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	withTests := filter(s.packages, func(p *pkg) bool { return p.hasTests })
+	withTests := filter(s.packages, (*pkg).hasTests)
 	s.candidates = len(withTests)
 	s.packages = filter(withTests, func(p *pkg) bool {
 		binary, isValid := all[p.importPath+".test"]

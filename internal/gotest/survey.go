@@ -100,7 +100,13 @@ func (v *survey) fill(first, later context.Context, finished chan<- *task) {
 // pick returns the series whose turn it is, or nil.
 func (v *survey) pick(onlyFirstSeeds bool) (best *series) {
 	v.open = slices.DeleteFunc(v.open, (*series).isDone)
+	// The failures of sequences are harder to explain, so those wait even if a worker is idle.
+	sequencesWait := v.takesTurns() && v.Runs > 0 && !onlyFirstSeeds &&
+		slices.ContainsFunc(v.open, func(e *series) bool { return e.grouping != inSequence })
 	for _, e := range v.open {
+		if sequencesWait && e.grouping == inSequence {
+			continue
+		}
 		lacksFirst := e.next == 0 || len(e.cutOff) > 0 && e.cutOff[0] == 0
 		if e.isReady() && (lacksFirst || !onlyFirstSeeds) && (best == nil || v.precedes(e, best)) {
 			best = e
@@ -109,16 +115,15 @@ func (v *survey) pick(onlyFirstSeeds bool) (best *series) {
 	return best
 }
 
+// takesTurns reports whether seeds start in the order of their numbers, so that CPU times do not decide the first failure.
+func (v *survey) takesTurns() bool { return v.FailFast && v.slice == 0 }
+
 // precedes reports whether one series gets its next seed before another.
 func (v *survey) precedes(a, b *series) bool {
-	if !v.FailFast || v.slice > 0 {
-		return a.usage() < b.usage()
+	if v.takesTurns() {
+		return a.next < b.next
 	}
-	// The first failure must not depend on the machine's speed. Sequences wait, since their failures are harder to explain.
-	if waits := b.grouping == inSequence; v.Runs > 0 && waits != (a.grouping == inSequence) {
-		return waits
-	}
-	return a.next < b.next
+	return a.usage() < b.usage()
 }
 
 // limitOf returns the real time after which a seed is cut off, so that other tests get their turn. 0 means no limit.

@@ -11,7 +11,6 @@ import (
 	"lightcone/internal/host/guest"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
-	"lightcone/sim"
 )
 
 // This file puts schedules and stacks into words.
@@ -118,7 +117,7 @@ func (x *explanation) step(i int) string {
 func (x *explanation) sentence(h hold, c *cast) string {
 	text := fmt.Sprintf("goroutine %s was delayed %s", c.letter(h.At.Task), x.where(h))
 	if h.Delay > 0 {
-		text = fmt.Sprintf("goroutine %s was delayed by %v %s", c.letter(h.At.Task), search.Briefly(sim.Time(h.Delay)), x.where(h))
+		text = fmt.Sprintf("goroutine %s was delayed by %v %s", c.letter(h.At.Task), briefly(h.Delay), x.where(h))
 	}
 	if h.crucial >= 0 {
 		text += fmt.Sprintf(", and %s ran %s first", c.letter(x.trace.Events[h.crucial].At.Task), x.step(h.crucial))

@@ -152,7 +152,7 @@ func (b *builder) compile(ctx context.Context, binary string) error {
 	if err != nil {
 		return err
 	}
-	_, err = output(b.tools.Go(ctx, args...))
+	_, err = Output(b.tools.Go(ctx, args...))
 	return b.explain(ctx, err)
 }
 

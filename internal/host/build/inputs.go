@@ -99,7 +99,7 @@ func (b *builder) listPackages(ctx context.Context) ([]listedPackage, error) {
 	for f := range reflect.TypeFor[listedPackage]().Fields() {
 		fields = append(fields, f.Name)
 	}
-	out, err := output(b.list(ctx, "-json="+strings.Join(fields, ",")))
+	out, err := Output(b.list(ctx, "-json="+strings.Join(fields, ",")))
 	if err != nil {
 		return nil, err
 	}

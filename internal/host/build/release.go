@@ -20,7 +20,7 @@ func (t *Toolchain) forRelease(ctx context.Context, path, version string) (*Tool
 			return err
 		}
 		inModule.dir = dir
-		goCommand := func(args ...string) ([]byte, error) { return output(inModule.Go(ctx, args...)) }
+		goCommand := func(args ...string) ([]byte, error) { return Output(inModule.Go(ctx, args...)) }
 		return getRelease(goCommand, path, version)
 	})
 	if err != nil {

@@ -105,7 +105,7 @@ func (t *Toolchain) readSettings(env ...string) error {
 	}
 	cmd.Dir = t.dir
 	cmd.Env = slices.Concat(cmd.Environ(), t.env, env)
-	out, err := output(cmd)
+	out, err := Output(cmd)
 	if err != nil {
 		return unsupported("the go command failed: %v", err)
 	}
@@ -154,8 +154,8 @@ func Supervise(cmd *exec.Cmd) {
 	cmd.WaitDelay = time.Second
 }
 
-// output runs a go command and returns its standard output. If it fails, the error is its standard error.
-func output(cmd *exec.Cmd) ([]byte, error) {
+// Output runs a command and returns its standard output. If it fails, the error is its standard error.
+func Output(cmd *exec.Cmd) ([]byte, error) {
 	runtime.LockOSThread() // the command dies with the thread that starts it
 	defer runtime.UnlockOSThread()
 	var stderr bytes.Buffer
