@@ -1,5 +1,8 @@
 # The targets help, run, test, long and bench need only Go. The other targets name any program that is missing.
 
+# SAMPLE=1 shortens the checks whose description ends with [sample]. CONTRIBUTING.md says what they then leave out.
+SAMPLE      :=
+SAMPLING    := $(filter 1,$(SAMPLE))
 RUNS        ?= 10000
 FUZZTIME    ?= 30s
 PYTHON      ?= python3
@@ -12,7 +15,7 @@ NEXT_GO     ?= go1.27.0
 LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
 WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS=-trimpath
-HARNESSES   := subjects subjects-portability confirm-fixes systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
+HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/dist ./models/clock ./models/network ./models/workload ./protocols/raft
@@ -22,10 +25,13 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help run hunt bugs swarm alarms test long large check lint api fixes relations coverage claims maelstrom study-commands studies tutorial corpus rare-window real-services race race-sample browser browser-sample axe cluster cluster-sample portability portability-sample notebooks notebooks-sample fuzz fuzz-sample dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
+.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes relations coverage claims maelstrom study-commands studies tutorial corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
 
-help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+help: ## list the main targets
+	@awk -F ': ## ' '/^[a-z-]+: ## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+checks: ## list the checks of single parts, such as race, browser and corpus
+	@awk -F ': ### ' '/^[a-z-]+: ### / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: ## the main job: Raft in five regions under faults, as its clients see it
 	go run ./cmd/lightcone run raft-wan --seed 7
@@ -37,7 +43,7 @@ bugs: ## count the seeds needed to catch each planted bug
 	go run ./cmd/lightcone bugs
 
 # etcd's Raft has a real bug (docs/etcd-raft-async-storage.md), so the command exits with 1. The target accepts only that failure.
-swarm: ## hunt every planted bug without hints, and check RUNS (10000) runs of each correct protocol (half a CPU hour)
+swarm: ### hunt every planted bug without hints, and check RUNS (10000) runs of each correct protocol (half a CPU hour)
 	go build -o bin/lightcone ./cmd/lightcone
 	@mkdir -p out
 	bin/lightcone bugs --swarm --runs $(RUNS) --out out/bugs >out/bugs.txt || [ $$? = 1 ]
@@ -46,7 +52,7 @@ swarm: ## hunt every planted bug without hints, and check RUNS (10000) runs of e
 	@! awk '/^[a-z]/ { protocol = $$1 } $$1 == "(none)" && $$4 != "nothing" { print protocol ":" $$0 }' out/bugs.txt | \
 		grep -v '^etcdraft:.* election safety at seed 1695$$'
 
-alarms: ## check that RUNS (10000) random scenarios of every protocol raise no false alarm
+alarms: ### check that RUNS (10000) random scenarios of every protocol raise no false alarm
 	go test -count=1 -timeout 24h -v -run NoFalseAlarm ./experiments -experiments.random $(RUNS)
 
 # A test in cmd loads the compiled packages of experiments. Unless they are built first, it and go test both compile them.
@@ -58,7 +64,7 @@ test: ## the quick tier of the tests (under two minutes on two cores)
 long: ## the tests at full size, including those that make test skips
 	$(LONG) go test -vet=off -timeout 60m ./...
 
-large: ## the tests of which make long runs a sample: the classics, and scenarios with very many mistakes
+large: ### the tests of which make long runs a sample: the classics, and scenarios with very many mistakes
 	go test -count=1 -timeout 60m -run '^TestExam$$' ./experiments/exam -seeds 1000
 	go test -count=1 -timeout 60m -v -run '^TestChord' ./experiments/exam -chord.full
 	go test -count=1 -timeout 60m -run '^TestVeryWrong$$' ./experiments -experiments.mistakes 20000
@@ -96,42 +102,42 @@ api: ## check that programs written against each released version still build (n
 	@cp -r bin/released/8c0da1c/cmd/lightcone bin/released/665d89b/cmd/command bin/_written
 	go build -o /dev/null ./bin/_written/lightcone ./bin/_written/command
 
-fixes: ## check that replay confirms the fixes of ten planted bugs, and rejects thirty other edits
+fixes: ### check that replay confirms the fixes of ten planted bugs, and rejects thirty other edits
 	go test -count=1 -timeout 0 -v -run RealFixes ./experiments -experiments.fixes
 
-relations: ## check the relations between duration and availability metrics, for every protocol and fault (three CPU minutes)
+relations: ### check the relations between duration and availability metrics, for every protocol and fault (three CPU minutes)
 	go test -count=1 -timeout 60m -run Relations ./experiments -experiments.relations 1
 
-coverage: ## measure how often confidence intervals contain the true value (several minutes)
+coverage: ### measure how often confidence intervals contain the true value (several minutes)
 	go test -count=1 -timeout 60m -v -run TestIntervalsCoverAtEveryLoad ./experiments -coverage
 
-claims: ## check the statements about services by experiment, on 500 random service graphs (several minutes)
+claims: ### check the statements about services by experiment, on 500 random service graphs (several minutes)
 	go test -count=1 -timeout 60m -v -run RandomGraphs ./experiments/services -graphs 500
 
-maelstrom: ## test nodes in Go, Python and JavaScript with 100 seeds, and the transaction checker against brute force (needs Python and Node)
+maelstrom: ### test nodes in Go, Python and JavaScript with 100 seeds, and the transaction checker against brute force (needs Python and Node)
 	go test -count=1 -timeout 60m ./experiments/maelstrom -seeds 100 -script-runs 100
 	go test -count=1 -timeout 60m ./experiments/maelstrom/internal/lockstep -go-runs 100
 	go test -count=1 -timeout 60m -v -run BruteForce ./sim/check/txn -histories 10000
 
-study-commands: ## run the commands on the pages of the studies, without --full (several minutes)
+study-commands: ### run the commands on the pages of the studies, without --full (several minutes)
 	go test -count=1 -timeout 60m -run StudyCommands ./cmd -studies
 
-studies: ## check the committed tables and plots of every study (part of make long)
+studies: ### check the committed tables and plots of every study (part of make long)
 	$(LONG) go test -count=1 -timeout 30m -run Figures ./experiments
 
-tutorial: ## follow the pages that build Go modules: the testing tutorial, lightcone new and the labs in Go (needs git)
+tutorial: ### follow the pages that build Go modules: the testing tutorial, lightcone new and the labs in Go (needs git)
 	go test -count=1 -vet=off -timeout 30m -v -run 'TestingTutorial|WaysToInstall|EtcdReproduction|GradingCommand' ./cmd -modules
 	go test -count=1 -vet=off -timeout 30m -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
 	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election ./notebooks/solutions/replication -modules
 
-corpus: ## lightcone test on twenty correct tests and twenty planted bugs with thousands of seeds, and with -race (needs Linux and a C compiler)
+corpus: ### lightcone test on twenty correct tests and twenty planted bugs with thousands of seeds, and with -race (needs Linux and a C compiler)
 	go test -count=1 -timeout 60m -run GoTest ./cmd/command -corpus
 
-debugger: ## start Delve with the commands that --debug and -sim.debug print (needs Linux)
+debugger: ### start Delve with the commands that --debug and -sim.debug print (needs Linux)
 	GOBIN="$(CURDIR)/bin" go install $(DELVE)
 	go test -count=1 -vet=off -timeout 30m -run Delve ./cmd -delve "$(CURDIR)/bin"
 
-next-go: ## apply the runtime patch to NEXT_GO (go1.27.0), and run a sample of each kind of real code with it (needs Linux)
+next-go: ### apply the runtime patch to NEXT_GO (go1.27.0), and run a sample of each kind of real code with it (needs Linux)
 	go build -o bin/lightcone ./cmd/lightcone
 	GOTOOLCHAIN=$(NEXT_GO) go test -count=1 -vet=off ./internal/host/patch
 	GOTOOLCHAIN=$(NEXT_GO) $(LONG) go test -count=1 -vet=off -timeout 30m ./sim/clustertest/conformance
@@ -141,8 +147,16 @@ next-go: ## apply the runtime patch to NEXT_GO (go1.27.0), and run a sample of e
 		"$(CURDIR)/bin/lightcone" test ./process ./correct --runs 5 && \
 		"$(CURDIR)/bin/lightcone" test ./planted -run LastItem | grep -A 3 '^--- FLAKY' | grep '_test.go:[0-9]*: .'
 
-rare-window: ## hunt a bug that needs a power failure between two system calls of a rare compaction
+rare-window: ### hunt a bug that needs a power failure between two system calls of a rare compaction
 	$(LONG) go test -count=1 -v -run CutsThePower ./sim/clustertest -chaos
+
+# The measurements of real systems are left out, since they have no result that fails a release.
+CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
+          swarm alarms large fixes relations coverage claims study-commands real-services \
+          maelstrom corpus debugger next-go rare-window \
+          subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade real-alarms
+release-check: ## run all full checks, or those in CHECKS, and list the result of each (many CPU hours)
+	@.ci/release $(CHECKS)
 
 harnesses: ## list the targets that run etcd, NATS and other projects; they also work here
 	@$(MAKE) --no-print-directory -C experiments/harnesses help
@@ -150,43 +164,45 @@ harnesses: ## list the targets that run etcd, NATS and other projects; they also
 $(HARNESSES):
 	$(MAKE) -C experiments/harnesses $@
 
-real-services: ## compare predictions from imported traces with three real HTTP services (two minutes)
+real-services: ### compare predictions from imported traces with three real HTTP services (two minutes)
 	go build -o bin/lightcone ./cmd/lightcone
 	go build -C $(REAL) -o $(CURDIR)/bin/realservices .
 	bin/realservices -lightcone bin/lightcone
 
-race: ## all concurrent code under the race detector (needs a C compiler)
+race: ### all concurrent code under the race detector (needs a C compiler) [sample]
 	@command -v gcc >/dev/null || command -v clang >/dev/null || { echo "make race: no C compiler: apt-get install gcc"; exit 1; }
+ifdef SAMPLING
+	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -tags nocatalog ./internal/search/... ./sim/simtest ./experiments/batch ./experiments/hunt ./experiments/hunttest
+else
 	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m $(CONCURRENT)
 	$(LONG) CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -run '^Test(Figures|BugsAreCaught|SweepKilled)$$' ./experiments ./cmd/command
+endif
 
-race-sample: ## the race detector on the packages that run seeds in parallel (needs a C compiler)
-	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -tags nocatalog ./internal/search/... ./sim/simtest ./experiments/batch ./experiments/hunt ./experiments/hunttest
-
-browser: ## diagrams, reports and the web page in a real browser (needs Chromium)
+browser: ### diagrams, reports and the web page in a real browser (needs Chromium) [sample]
 	@command -v chromium >/dev/null || { echo "make browser: no chromium: apt-get install chromium"; exit 1; }
-	LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -vet=off -p 1 $(SAMPLE) -timeout 30m -tags browser -run Browser ./sim/trace ./experiments/report ./experiments/site
+	LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -vet=off -p 1 $(if $(SAMPLING),-short) -timeout 30m -tags browser -run Browser ./sim/trace ./experiments/report ./experiments/site
 
-browser-sample: SAMPLE := -short
-browser-sample: browser ## like browser, with one scenario of each protocol
-
-axe: ## install axe-core, so that make browser also checks accessibility (needs npm)
+axe: ### install axe-core, so that make browser also checks accessibility (needs npm)
 	@command -v npm >/dev/null || { echo "make axe: no npm: apt-get install npm"; exit 1; }
 	npm install --silent --no-audit --no-fund --prefix bin/axe axe-core@4
 
-cluster: ## run sharded sweeps and hunts with Slurm and with GNU parallel on this machine (needs both)
+cluster: ### run sharded sweeps and hunts with Slurm and with GNU parallel on this machine (needs both) [sample]
 	@for c in slurmctld slurmd sbatch munged parallel; do \
 		command -v $$c >/dev/null || { echo "make cluster: no $$c: apt-get install slurmctld slurmd slurm-client munge parallel"; exit 1; }; \
 	done
-	$(LONG) go test -count=1 -vet=off -tags slurm $(SAMPLE) ./experiments/cluster
-
-cluster-sample: SAMPLE := -run '^TestSlurm'
-cluster-sample: cluster ## like cluster, without the tests that make long runs
+	$(LONG) go test -count=1 -vet=off -tags slurm $(if $(SAMPLING),-run '^TestSlurm') ./experiments/cluster
 
 # make long covers the default build, which on amd64 is v1 with all cores.
-portability: ## the same digests on every platform (needs qemu-user and Node)
+# The compiler fuses multiplications on arm64 as it does on amd64 v3, so the sample leaves v3 out.
+portability: ### the same digests on every platform (needs qemu-user and Node) [sample]
 	@command -v qemu-aarch64 >/dev/null || { echo "make portability: no qemu-aarch64: apt-get install qemu-user"; exit 1; }
 	@command -v node >/dev/null || { echo "make portability: no node: apt-get install nodejs"; exit 1; }
+ifdef SAMPLING
+	GODEBUG=cpu.fma=off go test -count=1 -vet=off -short $(SAMPLED)
+	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
+	$(WASM) go test -count=1 -vet=off -short $(SAMPLED)
+	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
+else
 	CGO_ENABLED=0 GOOS=darwin go build ./... && CGO_ENABLED=0 GOOS=windows go build ./...
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off $(PINNED)
@@ -198,33 +214,25 @@ portability: ## the same digests on every platform (needs qemu-user and Node)
 	$(WASM) go test -count=1 -vet=off -short $(PINNED)
 	$(LONG) $(WASM) go test -count=1 -vet=off -timeout 30m -run Digests ./experiments
 	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
+endif
 
-# The compiler fuses multiplications on arm64 as it does on amd64 v3, so the sample leaves v3 out.
-portability-sample: ## the digests of the engine, the models and Raft without FMA, on arm64 and in wasm (needs qemu-user and Node)
-	GODEBUG=cpu.fma=off go test -count=1 -vet=off -short $(SAMPLED)
-	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
-	$(WASM) go test -count=1 -vet=off -short $(SAMPLED)
-	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
-
-notebooks: ## execute every notebook, unsolved and solved, and grade the threads lab (needs Jupyter, Linux and gcc)
+notebooks: ### execute every notebook, unsolved and solved, and grade the threads lab (needs Jupyter, Linux and gcc) [sample]
 	@/usr/bin/python3 -c "import ipykernel, matplotlib, nbconvert, pandas" 2>/dev/null && test -x /usr/bin/jupyter-nbconvert || { \
 		echo "make notebooks: no Jupyter with matplotlib and pandas: apt-get install -y --no-install-recommends jupyter-nbconvert python3-ipykernel python3-matplotlib python3-pandas"; exit 1; }
-	/usr/bin/python3 notebooks/test_notebooks.py $(SAMPLE)
-	/usr/bin/python3 notebooks/test_threads.py $(SAMPLE)
+	/usr/bin/python3 notebooks/test_notebooks.py $(if $(SAMPLING),--sample)
+	/usr/bin/python3 notebooks/test_threads.py $(if $(SAMPLING),--sample)
 
-notebooks-sample: SAMPLE := --sample
-notebooks-sample: notebooks ## like notebooks, with one level and one wrong answer of each exercise
-
-fuzz: ## each fuzz target for FUZZTIME (30s)
-	.ci/fuzz $(FUZZTIME) -fuzz .
-
-fuzz-sample: ## each fuzz target for 1s, without coverage guidance, which needs a build of its own
+fuzz: ### each fuzz target for FUZZTIME (30s) [sample]
+ifdef SAMPLING
 	.ci/fuzz 1s
+else
+	.ci/fuzz $(FUZZTIME) -fuzz .
+endif
 
 dist: ## build release archives for Linux, macOS and Windows, with checksums, in bin/dist (needs git)
 	go run ./cmd/internal/dist -o bin/dist
 
-install-check: ## install from an archive, from a git URL and by version, and use each installation (needs git)
+install-check: ### install from an archive, from a git URL and by version, and use each installation (needs git)
 	go test -count=1 -timeout 60m -v -run 'Installation|WaysToInstall' ./cmd -installation -modules
 
 bench: ## run the benchmarks; those of the engine include a minimal reference loop

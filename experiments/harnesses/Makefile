@@ -6,6 +6,7 @@ LIGHTCONE   := $(ROOT)/bin/lightcone
 BUILD       := go build -o $(LIGHTCONE) $(ROOT)/cmd/lightcone
 REDISCOVER  := go run -C $(ROOT) ./cmd/internal/rediscover
 STATICCHECK ?= $(shell sed -n 's/^STATICCHECK ?= //p' $(ROOT)/Makefile)
+SAMPLE      :=
 SEEDS       ?= 20
 SUBJECTS    := subjects
 SYSTEMS     ?= bbolt pebble grpc serf etcd nats
@@ -14,7 +15,7 @@ NATS        := systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
 ETCD_STUDY  := systems/etcd-availability
 
-.PHONY: help subjects subjects-portability confirm-fixes systems systems-sample systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
+.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -34,14 +35,15 @@ subjects-portability: ## the same digests of the subjects in repeated runs, unde
 	@digest() { env "$$@" $(LIGHTCONE) run ../programs/testdata/kv --out $(OUT)/portability | grep '^digest'; }; \
 		here=$$(digest) && there=$$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64) && echo "$$here; on arm64: $$there" && [ "$$here" = "$$there" ]
 
-systems: ## etcd, NATS JetStream, bbolt, Pebble, gRPC and serf, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux)
+systems: ## etcd, NATS JetStream, bbolt, Pebble, gRPC and serf, unmodified, with 100 seeds each; SYSTEMS selects some (needs Linux) [sample]
+ifeq ($(SAMPLE),1)
+	cd systems/bbolt && go vet . && GOGC=400 go run $(STATICCHECK) . && go test -vet=off .
+else
 	@failed=; for s in $(SYSTEMS); do \
 		known=; [ ! -e systems/$$s/known.txt ] || known=-sim.known=known.txt; \
 		CGO_ENABLED=0 go test -C systems/$$s -v -timeout 0 -skip 'WithoutFaults|Speed' -sim.runs=100 $$known || failed="$$failed $$s"; \
 	done; [ -z "$$failed" ] || { echo "make systems: failed:$$failed"; exit 1; }
-
-systems-sample: ## bbolt under simulation (needs Linux)
-	cd systems/bbolt && go vet . && GOGC=400 go run $(STATICCHECK) . && go test -vet=off .
+endif
 
 # Each test runs its seed twice, and fails if the runs differ.
 systems-repeat: ## check that 100 runs of one seed of each of SYSTEMS give one digest, with frequent and with rare garbage collection
@@ -88,6 +90,7 @@ search-gain: ## compare the CPU time of a hunt with that of independent random s
 	$(GAIN) -bugs '^hashicorp-' -limit 15s -without nothing,variations
 	$(GAIN) -bugs '^serf-' -limit 1m -without nothing,variations
 	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
+	$(REDISCOVER) -bugs 'etcd-(14370|14685|17780|15271|20221)' -count v3.5.4 -without nothing,variations
 	$(REDISCOVER) -bugs '^(etcd|nats)-' -without nothing,failpoints
 
 # Both releases have bugs, so only an error of lightcone itself fails the target.

@@ -1,4 +1,4 @@
-// make race-sample leaves this file out: the catalog imports every study and the heavy libraries, which are slow to build.
+// make race SAMPLE=1 leaves this file out: the catalog imports every study and the heavy libraries, which are slow to build.
 
 //go:build !nocatalog
 
