@@ -45,13 +45,14 @@ func TestStarts(*testing.T) { if spoiled { exec.Command("true").Run() } }
 func TestFlakyKnownFailureHidesNoFailureOfTestMain(t *testing.T) {
 	p := newProject(t, "pollute")
 	p.write("store_test.go", `package store
-import ("math/rand"; "testing")
+import ("log"; "testing")
 var calls int
-func TestCoin(t *testing.T) { if rand.Intn(4) == 0 { t.Fatal("tails") } }
+func TestFails(t *testing.T) { t.Fatal("always") }
+func TestExits(*testing.T) { log.Fatal("always") }
 func TestA(*testing.T) { calls++ }
 func TestB(*testing.T) { calls++ }
 `)
-	p.run(1, "lightcone test --shrink 0 --write-known known.txt")
+	p.run(1, "lightcone test --shrink 0 --plain=false --write-known known.txt")
 	p.write("main_test.go", `package store; import ("os"; "testing")
 func TestMain(m *testing.M) { if m.Run(); calls > 1 { os.Exit(3) } }`)
 	require.Contains(t, p.run(1, "lightcone test --known known.txt"), "exited with status 3")

@@ -255,7 +255,7 @@ func TestGoTestComparesWithPlainRun(t *testing.T) {
 
 func TestGoTestFindsInterferenceOfParallelTests(t *testing.T) {
 	test := inCorpus(t)
-	out := test(exitFailed, "./troubled", "-run", "Parallel", "--runs", "100", "-failfast")
+	out := test(exitFailed, "./troubled", "-run", "Parallel", "--runs", "100", "-failfast", "-p", "1")
 	require.Contains(t, out, "but only in parallel with other tests")
 	replay := replayArguments(t, out)
 	require.NotContains(t, strings.Join(replay, " "), "Bystander")

@@ -29,7 +29,7 @@ func (s *session) costs(packages []*pkg) string {
 		if e.grouping == alone && e.cpu >= notableCPU && len(costly) < mostCostly {
 			costly = append(costly, fmt.Sprintf("%s (%v)", s.seriesTitle(e), e.cpu.Round(time.Second)))
 		}
-		if e.leftOut && e.shareable {
+		if e.wasLeftOut() {
 			leftOut = append(leftOut, s.seriesTitle(e))
 		}
 		switch {
@@ -53,7 +53,7 @@ func (s *session) costs(packages []*pkg) string {
 		fmt.Fprintf(&b, "Fewer seeds than asked for: %s\n", s.some(short))
 	}
 	if leftOut != nil {
-		fmt.Fprintf(&b, "Too slow to join every run with other tests: %s\n", s.some(leftOut))
+		fmt.Fprintf(&b, "Too slow for some runs with other tests: %s\n", s.some(leftOut))
 	}
 	return b.String()
 }

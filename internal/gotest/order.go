@@ -17,15 +17,22 @@ import (
 // firstRepeat is the number of the first seed that runs the tests twice.
 const firstRepeat = 2
 
+// withoutKnown is the number of the seed that leaves out the tests with known failures. After a test has failed, TestMain
+// often skips its own checks, and its exit status says nothing about them.
+const withoutKnown = 3
+
 // sequence returns the tests that share a process with the nth seed, counting from 0. Most seeds have none.
 func (p *pkg) sequence(n, seed uint64, tests []string) []string {
 	const shuffleEvery, repeatEvery = 5, 20
 	tests = slices.Clone(tests)
 	repeats := n%repeatEvery == firstRepeat
+	isKnown := func(name string) bool { return p.records[name].knownAtFirst }
 	switch {
 	case n == 0, n == firstRepeat: // as under go test, and under go test -count=2
 	case n == 1: // each test has then run both before and after each other one
 		slices.Reverse(tests)
+	case n == withoutKnown && slices.ContainsFunc(tests, isKnown):
+		tests = slices.DeleteFunc(tests, isKnown)
 	case n%shuffleEvery == 0, repeats:
 		r := sim.NewRand(seed, sim.ForStudy, forOrder)
 		for i := range tests {
@@ -80,14 +87,23 @@ func (p *pkg) addOrdered(o *outcome, inSourceOrder bool) (news bool) {
 	return false
 }
 
+// outsideExit is a failure that ends the process while no test runs.
+type outsideExit struct {
+	symptom string
+	status  int
+}
+
+func (o *outcome) outsideExit() (exit outsideExit, ok bool) {
+	return outsideExit{o.symptom, o.in.Code}, o.status == failed && o.ended && o.in.endsOutsideTests()
+}
+
 // forgetForeignExits drops the failures of a sequence that TestMain has ended, as after a check for leaks, if some test
 // causes that on its own. The last test of the sequence has only taken the blame.
 func (r *record) forgetForeignExits() {
 	r.ordered.failures = slices.DeleteFunc(r.ordered.failures, func(o *outcome) bool {
-		hasIt := func(other *record) bool {
-			return other.alone.candidates[o.symptom] != nil || slices.Contains(other.alone.knownSymptoms, o.symptom)
-		}
-		return o.ended && o.in.endsOutsideTests() && slices.ContainsFunc(r.p.order, hasIt)
+		exit, ok := o.outsideExit()
+		hasIt := func(other *record) bool { return slices.Contains(other.exits, exit) }
+		return ok && slices.ContainsFunc(r.p.order, hasIt)
 	})
 }
 

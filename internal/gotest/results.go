@@ -32,7 +32,9 @@ type record struct {
 	mismatchJob         guest.Job
 	excused             tally // the failures that were put down to the simulation
 	parallel            bool
-	runsOnce            bool // it cannot run twice in one process
+	runsOnce            bool          // it cannot run twice in one process
+	knownAtFirst        bool          // with the first seed, it or a subtest had a known failure
+	exits               []outsideExit // those that it causes on its own, known or not
 
 	sampleSeed uint64
 	elapsed    time.Duration // with that seed
@@ -54,8 +56,6 @@ type tally struct {
 	candidates map[string][]*outcome // the failures to shrink, by symptom
 	byIdentity map[string][]uint64   // the failed seeds
 	symptoms   map[string]string     // of the failures, by identity
-
-	knownSymptoms []string // of the known failures
 }
 
 func (r *results) record(p *pkg, name string) *record {
@@ -84,6 +84,9 @@ func (r *record) add(o *outcome, g grouping, keepOutput bool) (news bool) {
 	t.runs++
 	r.parallel = r.parallel || o.parallel
 	r.ancestors = o.ancestors
+	if exit, ok := o.outsideExit(); ok && !together && !slices.Contains(r.exits, exit) {
+		r.exits = append(r.exits, exit)
+	}
 	if o.excused != nil && !together {
 		r.excused.fail(o.excused)
 	}
@@ -99,9 +102,6 @@ func (r *record) add(o *outcome, g grouping, keepOutput bool) (news bool) {
 		t.inherited++
 	case o.known:
 		t.known++
-		if !slices.Contains(t.knownSymptoms, o.symptom) {
-			t.knownSymptoms = append(t.knownSymptoms, o.symptom)
-		}
 	case o.status == skipped:
 		t.skips++
 	case o.status == unsimulated && !together:

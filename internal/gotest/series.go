@@ -33,7 +33,8 @@ type series struct {
 	constant  bool // it is closed because no seed can change its result
 	shareable bool // its first seed has shown that it can share a process
 	parallel  bool // likewise, that it calls t.Parallel
-	leftOut   bool // other tests have shared a process before its first seed had ended
+
+	missed [inSequence + 1]bool // by grouping; see wasLeftOut
 }
 
 // changedWeight is how many times as many seeds a new or changed test gets.
@@ -85,7 +86,31 @@ func (e *series) isDone() bool { return e.running == 0 && !e.hasSeeds() }
 
 // isReady reports whether a seed can start. The first seeds show what a test costs, and whether it can share a process.
 func (e *series) isReady() bool {
-	return e.hasSeeds() && (e.ended > 0 || e.running == 0) && (e.grouping == alone || e.p.untried == 0)
+	if !e.hasSeeds() || e.ended == 0 && e.running > 0 {
+		return false
+	}
+	if e.grouping == alone || e.ended > 0 {
+		return true
+	}
+	if e.p.untried > 0 {
+		return false
+	}
+	// A test whose first seed was cut off is worth the wait only if the process would not be shared without it.
+	tests, pending := e.members()
+	return len(tests) >= 2 || len(tests)+len(pending) < 2
+}
+
+// members returns the tests of a shared process, and the series that cannot join it before their first seed has ended.
+func (e *series) members() (tests []string, pending []*series) {
+	for _, other := range e.p.series {
+		switch {
+		case other.grouping == alone && other.ended == 0:
+			pending = append(pending, other)
+		case other.shareable && (other.parallel || e.grouping == inSequence):
+			tests = append(tests, other.tests...)
+		}
+	}
+	return tests, pending
 }
 
 // usage returns the weighted CPU time that the series has had, with an estimate for its runs in flight.
@@ -106,23 +131,23 @@ func (e *series) take(firstSeed uint64) (n uint64, tests []string) {
 	if e.grouping == alone {
 		return n, e.tests
 	}
-	for _, other := range e.p.series {
-		if other.grouping == alone && other.ended == 0 {
-			other.leftOut = true
-		}
-		if other.shareable && (other.parallel || e.grouping == inSequence) {
-			tests = append(tests, other.tests...)
-		}
+	tests, pending := e.members()
+	if e.grouping == inSequence {
+		tests = e.p.sequence(n, firstSeed+n, tests)
 	}
-	if e.grouping == inParallel {
-		if e.closed = len(tests) < 2; e.closed {
-			return n, nil
-		}
-		return n, tests
+	if len(tests) < 2 {
+		e.closed = e.grouping == inParallel || n == firstRepeat // the first repeat is the longest sequence
+		return n, nil
 	}
-	tests = e.p.sequence(n, firstSeed+n, tests)
-	e.closed = n == firstRepeat && tests == nil // no sequence is longer than that one
+	for _, other := range pending {
+		other.missed[e.grouping] = true
+	}
 	return n, tests
+}
+
+// wasLeftOut reports whether a test could have joined a shared process that started before its first seed had ended.
+func (e *series) wasLeftOut() bool {
+	return e.shareable && (e.missed[inSequence] || e.parallel && e.missed[inParallel])
 }
 
 // seriesTitle names a series, with its package if there are several.

@@ -234,6 +234,7 @@ func (t *task) learn(r *record) {
 	t.parallel = r.parallel
 	processes := processesOf(t.tried.Outcome)
 	r.runsOnce = processes[0].log.hasGinkgoSuite()
+	r.knownAtFirst = slices.ContainsFunc(t.p.families[r.name], func(member *record) bool { return member.alone.known > 0 })
 	mayDiffer := func(e *execution) bool { return e.Varied || e.died }
 	// A failing test goes on, so that its report has the usual counts.
 	if !t.closed && t.wanted > 1 && r.class() >= skips && !slices.ContainsFunc(processes, mayDiffer) {

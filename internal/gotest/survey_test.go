@@ -41,3 +41,21 @@ func TestSummaryNamesATestThatMissedSharedRuns(t *testing.T) {
 	slow.shareable = true
 	require.Contains(t, v.costs(v.packages), "with other tests: TestC\n")
 }
+
+func TestParallelTestWaitsForItsOnlyPossiblePartner(t *testing.T) {
+	_, p := surveyOf(Options{Runs: 5}, 2)
+	together := p.series[len(p.tests)]
+	p.series[0].parallel = true
+	require.False(t, together.isReady())
+	p.series[1].parallel = true
+	require.True(t, together.isReady())
+}
+
+func TestSequenceWithoutTestsEndsAnEndlessSeries(t *testing.T) {
+	_, p := surveyOf(Options{}, 0)
+	sequence := p.series[len(p.series)-1]
+	for range firstRepeat + 1 {
+		sequence.take(1)
+	}
+	require.True(t, sequence.isDone())
+}

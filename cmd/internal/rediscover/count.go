@@ -21,6 +21,7 @@ import (
 )
 
 // This file compares hunts by how often they find each bug. An old release has several bugs, so one hunt measures them all.
+// A failure counts for the first selected bug that it fits, so select only bugs that the release has.
 
 // countVariable is set in the process that counts the finds of one hunt.
 const countVariable = "LIGHTCONE_REDISCOVER_COUNT"
@@ -135,14 +136,14 @@ func countTable(hunts []counted, bugs []*bug, variants []string) string {
 			baseAll = append(baseAll, base.Finds[b.name]...)
 		}
 		row("all", all, baseAll)
-		fmt.Fprintf(w, "%d in %.0f CPU s, of which %d failed\n", c.Seeds, c.CPU.Seconds(), c.Failures)
+		fmt.Fprintf(w, "%d of %d seeds failed, in %.0f CPU s\n", c.Failures, c.Seeds, c.CPU.Seconds())
 	}
 	w.Flush()
 	return text.String()
 }
 
-// rateRatio returns the ratio of two Poisson rates, and its exact 95% confidence interval. Given the total, the first count
-// is binomial, so the interval follows from that of Clopper and Pearson.
+// rateRatio returns the ratio of two independent Poisson rates, and its exact 95% confidence interval. Given the total,
+// the first count is binomial, so the interval follows from that of Clopper and Pearson.
 func rateRatio(finds int, cpu time.Duration, baseFinds int, baseCPU time.Duration) (ratio, low, high float64) {
 	a := float64(finds)
 	b := float64(baseFinds)

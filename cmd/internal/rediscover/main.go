@@ -146,6 +146,9 @@ func readFlags() (selected []*bug, variants []string, err error) {
 	if *repeatFlag < 1 || *limitFlag <= 0 {
 		errs = append(errs, errors.New("-repeat and -limit must be positive"))
 	}
+	if *countFlag != "" && (*repeatFlag > 1 || *fixedFlag || *verboseFlag) {
+		errs = append(errs, errors.New("-count works without -repeat, -fixed and -v"))
+	}
 	return selected, variants, errors.Join(errs...)
 }
 
