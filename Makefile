@@ -150,7 +150,7 @@ next-go: ### apply the runtime patch to NEXT_GO (go1.27.0), and run a sample of 
 rare-window: ### hunt a bug that needs a power failure between two system calls of a rare compaction
 	$(LONG) go test -count=1 -v -run CutsThePower ./sim/clustertest -chaos
 
-# The measurements of real systems are left out, since they have no result that fails a release.
+# The long measurements of real systems are not checks; make harnesses lists them.
 CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
           swarm alarms large fixes relations coverage claims study-commands real-services \
           maelstrom corpus debugger next-go rare-window \
