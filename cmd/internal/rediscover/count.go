@@ -13,11 +13,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"gonum.org/v1/gonum/stat/distuv"
-
 	"lightcone/experiments/hunt"
 	"lightcone/internal/search"
 	"lightcone/internal/search/pool"
+	"lightcone/models/reliability"
 )
 
 // This file compares hunts by how often they find each bug. An old release has several bugs, so one hunt measures them all.
@@ -145,15 +144,7 @@ func countTable(hunts []counted, bugs []*bug, variants []string) string {
 // rateRatio returns the ratio of two independent Poisson rates, and its exact 95% confidence interval. Given the total,
 // the first count is binomial, so the interval follows from that of Clopper and Pearson.
 func rateRatio(finds int, cpu time.Duration, baseFinds int, baseCPU time.Duration) (ratio, low, high float64) {
-	a := float64(finds)
-	b := float64(baseFinds)
 	ofShare := func(share float64) float64 { return share / (1 - share) * baseCPU.Seconds() / cpu.Seconds() }
-	high = math.Inf(1)
-	if finds > 0 {
-		low = ofShare(distuv.Beta{Alpha: a, Beta: b + 1}.Quantile(0.025))
-	}
-	if baseFinds > 0 {
-		high = ofShare(distuv.Beta{Alpha: a + 1, Beta: b}.Quantile(0.975))
-	}
-	return ofShare(a / (a + b)), low, high
+	share := reliability.ClopperPearson(finds, finds+baseFinds, 0.95)
+	return ofShare(share.Value), ofShare(share.Low), ofShare(share.High)
 }
