@@ -1,8 +1,6 @@
 package host
 
 import (
-	"regexp"
-
 	"lightcone/sim"
 )
 
@@ -109,7 +107,7 @@ func (f *Failure) Error() string {
 	return text
 }
 
-var numbers = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
+var numbers = LazyRegexp(`0x[0-9a-f]+|\d+`)
 
 // MaskNumbers replaces each number and address in a text by N.
-func MaskNumbers(text string) string { return numbers.ReplaceAllString(text, "N") }
+func MaskNumbers(text string) string { return numbers().ReplaceAllString(text, "N") }

@@ -104,13 +104,11 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 	case b.Debug:
 		compiler = "-N -l"
 	case b.Kind == Worker: // it keeps its symbols, for profilers
-	case b.Kind == Program: // likewise
-		linker += " -w"
 	case b.Kind == Lockstep:
 		compiler = "-dwarf=false"
 		linker += " -s"
-	default:
-		linker += " -s -w"
+	default: // perf needs the symbols, but no DWARF
+		linker += " -w"
 	}
 	args = append(args, b.flags.linkerFlags(linker)...)
 	args = append(args, patch.CompilerFlags(compiler)...)

@@ -3,7 +3,6 @@ package kernel
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
@@ -27,7 +26,7 @@ const killedBySignal = 128
 const restartAfterIOError = 100 * time.Millisecond
 
 // runtimeError matches the panics that no program intends. Only a panic's text reaches the kernel.
-var runtimeError = regexp.MustCompile(`^(runtime error: |interface conversion: |assignment to entry in nil map|(send on|close of) \w+ channel)`)
+var runtimeError = host.LazyRegexp(`^(runtime error: |interface conversion: |assignment to entry in nil map|(send on|close of) \w+ channel)`)
 
 // mayGiveUp reports whether the process is a server that has seen a sync fail.
 func (p *process) mayGiveUp() bool { return p.syncFailed && !p.node.program.Once }

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -127,6 +128,7 @@ type Machine struct {
 	listed      []string // the environment variables that the test has set
 	unlisted    []string // those that it has inherited
 	handling    bool     // a handler is running
+	computing   *process // the local process that has handled the latest event
 	finishing   bool     // FinishCriticalSections is running
 	seed        uint64   // of the kernel's random streams
 	switchEvery int
@@ -227,6 +229,7 @@ func Prepare(cfg Config) *Machine {
 	if Patched != nil {
 		m.direct()
 		Patched.NeutralLogs(cfg.NeutralLogs)
+		Patched.ServeInline(m.serveInline)
 		Patched.BeforeLockWait(func() { m.FinishCriticalSections() })
 	}
 	return m
@@ -354,7 +357,8 @@ func (m *Machine) Fail(f *host.Failure) {
 	}
 }
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+// castagnoli takes long to compute, and most tests use no socket.
+var castagnoli = sync.OnceValue(func() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) })
 
 // Synchronize lets the host read what the nodes have written, as far as the race detector is concerned.
 func (m *Machine) Synchronize() {

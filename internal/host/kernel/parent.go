@@ -53,7 +53,11 @@ type Child struct {
 // ServeParent runs the node that the parent process describes, and exits when the parent does. The caller must be the host.
 func ServeParent(cfg Child) {
 	Patched.BecomeChild()
-	link := newWire(parentPipes{})
+	end, err := connectToParent()
+	if err != nil {
+		panic(err)
+	}
+	link := newWire(end)
 	up := &parent{streams: streamTable{}, cpu: anyCPU}
 	for {
 		if err := link.receiveRequest(&up.request); err != nil {

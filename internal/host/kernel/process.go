@@ -169,6 +169,7 @@ func (p *process) run() {
 // compute fires the expired timers and runs goroutines until all of them are blocked. It returns when the process next
 // needs to run, if it does.
 func (p *process) compute() (at sim.Local, set bool) {
+	p.m.computing = p
 	next, ok := p.runGoroutines()
 	p.haltIfDoomed()
 	p.start(p.node.fs.WriteBack())
@@ -245,7 +246,7 @@ func (p *process) serve(g uintptr, trap string) bool {
 		return g != p.exiting
 	case "panic":
 		Patched.Synchronize(p.id)
-		if text := fmt.Sprint(Patched.Value(g)); p.mayGiveUp() && !runtimeError.MatchString(text) {
+		if text := fmt.Sprint(Patched.Value(g)); p.mayGiveUp() && !runtimeError().MatchString(text) {
 			p.exit(g, ending{Status: 2, Reason: "panic: " + text})
 		} else {
 			p.fail(g, host.Panic, text)

@@ -41,6 +41,9 @@ type Runtime interface {
 	Ready(g uintptr)
 	// Resume runs a goroutine until it hands back control. The trap is empty if it blocked or exited.
 	Resume(g uintptr) (stopped uintptr, trap string)
+	// ServeInline sets a function that a goroutine may call itself, in place of a trap. If the function reports true, it has
+	// answered, and the goroutine continues. It may call the host's methods, except those that need a held goroutine.
+	ServeInline(serve func(g uintptr, trap string) bool)
 	// Finishing sets whether a goroutine yields as soon as it holds no lock.
 	Finishing(on bool)
 	// BeforeLockWait sets a function that the host calls before it waits for a sync.Mutex or sync.RWMutex.

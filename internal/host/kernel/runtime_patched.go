@@ -7,4 +7,4 @@ import (
 	_ "time/tzdata" // time zones come from the Go release, so they are the same on every machine
 )
 
-func init() { Patched = runtime.SimHost{} }
+func init() { Patched = new(runtime.SimHost) }

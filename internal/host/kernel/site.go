@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"path"
 	"reflect"
-	"regexp"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
 
+	"lightcone/internal/host"
 	"lightcone/sim"
 )
 
@@ -113,12 +113,12 @@ func describeSite(pcs []uintptr) (s site) {
 }
 
 // generatedSuffix matches what the compiler appends to a function's name for its closures, loop bodies and instances.
-var generatedSuffix = regexp.MustCompile(`(\.func\d+|\.\d+|-range\d+|\[\.\.\.\])+$`)
+var generatedSuffix = host.LazyRegexp(`(\.func\d+|\.\d+|-range\d+|\[\.\.\.\])+$`)
 
 // declaredName returns the bare name of the function whose declaration contains a function. The rest of a closure's name
 // depends on inlining, which a new log line can prevent.
 func declaredName(function string) string {
-	return operation(generatedSuffix.ReplaceAllString(function, ""))
+	return operation(generatedSuffix().ReplaceAllString(function, ""))
 }
 
 // asFailpoint returns a site with the ID that decides about its hits. That ID must survive an edit that moves lines, so

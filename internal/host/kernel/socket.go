@@ -176,7 +176,7 @@ type unixKey struct {
 
 // send puts a packet with a payload on the network. A packet to the node itself waits for deliverLocally.
 func (p *process) send(to *node, m sim.Message, payload []byte) {
-	p.m.content = crc32.Update(p.m.content, castagnoli, payload)
+	p.m.content = crc32.Update(p.m.content, castagnoli(), payload)
 	if to == gateway {
 		return
 	}

@@ -12,6 +12,8 @@ import (
 
 func (p *process) syscall(uintptr) bool { panic("kernel: system calls are simulated only on Linux") }
 
+func (*Machine) serveInline(uintptr, string) bool { return false }
+
 type (
 	system       struct{}
 	addressSpace struct{}
@@ -31,7 +33,7 @@ func (*osProcess) exchange(*request, *reply) error     { return errors.ErrUnsupp
 func (*osProcess) postMortem() (*host.Failure, string) { return nil, "" }
 func (*osProcess) close()                              {}
 
-type parentPipes struct{ io.ReadWriter }
+func connectToParent() (io.ReadWriter, error) { return nil, errors.ErrUnsupported }
 
 type placement struct{}
 

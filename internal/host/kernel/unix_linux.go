@@ -191,7 +191,7 @@ func (s *socket) unixRoom(other *socket, size int) (int, error) {
 }
 
 func (p *process) deliverUnix(to *socket, d *datagram) {
-	p.m.content = crc32.Update(p.m.content, castagnoli, d.data)
+	p.m.content = crc32.Update(p.m.content, castagnoli(), d.data)
 	p.enqueue(to, d)
 }
 

@@ -24,8 +24,8 @@ type wire struct {
 	err     error // the first one
 }
 
-func newWire(pipes io.ReadWriter) *wire {
-	w := &wire{to: pipes, in: bufio.NewReaderSize(pipes, 64<<10)}
+func newWire(link io.ReadWriter) *wire {
+	w := &wire{to: link, in: bufio.NewReaderSize(link, 64<<10)}
 	w.encoder = gob.NewEncoder(&w.out)
 	w.decoder = gob.NewDecoder(w.in) // it reads no further than its value, since w.in is an io.ByteReader
 	return w

@@ -11,7 +11,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -84,7 +83,7 @@ func Start(c Command, input []byte, files ...*os.File) (*Process, error) {
 	for _, f := range files {
 		defer f.Close()
 	}
-	stdin, err := memoryFile("input")
+	stdin, err := MemoryFile("input")
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +91,7 @@ func Start(c Command, input []byte, files ...*os.File) (*Process, error) {
 	if _, err := stdin.WriteAt(input, 0); err != nil {
 		return nil, err
 	}
-	output, err := memoryFile("output")
+	output, err := MemoryFile("output")
 	if err != nil {
 		return nil, err
 	}
@@ -124,13 +123,13 @@ func (p *Process) Wait() Exit {
 }
 
 var (
-	raceReport = regexp.MustCompile(`(?s)WARNING: DATA RACE\n(.*?)\n(\nGoroutine \d+ \(|==================)`)
-	fatalError = regexp.MustCompile(`(?m)^(?:panic: (.*)|(?:fatal error:|unexpected fault address) .*)`)
+	raceReport = host.LazyRegexp(`(?s)WARNING: DATA RACE\n(.*?)\n(\nGoroutine \d+ \(|==================)`)
+	fatalError = host.LazyRegexp(`(?m)^(?:panic: (.*)|(?:fatal error:|unexpected fault address) .*)`)
 )
 
 // Race returns the first report of the race detector in a process's output, or "".
 func Race(output string) string {
-	if m := raceReport.FindStringSubmatch(output); m != nil {
+	if m := raceReport().FindStringSubmatch(output); m != nil {
 		return m[1]
 	}
 	return ""
@@ -141,7 +140,7 @@ func (e Exit) Failure() *host.Failure {
 	if Race(e.Output) != "" {
 		return host.DataRace.Failure(string(host.DataRace), "")
 	}
-	if m := fatalError.FindStringSubmatch(e.Output); m != nil {
+	if m := fatalError().FindStringSubmatch(e.Output); m != nil {
 		text := cmp.Or(m[1], m[0])
 		if strings.HasSuffix(text, "runtime: out of memory") || text == "fatal error: newosproc" {
 			return host.Lost.Failure("the machine is out of memory or threads", text)

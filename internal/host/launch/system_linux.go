@@ -30,10 +30,23 @@ func MemoryFD(name string) (uintptr, syscall.Errno) {
 	return fd, errno
 }
 
-func memoryFile(name string) (*os.File, error) {
+// MemoryFile returns a new file in memory.
+func MemoryFile(name string) (*os.File, error) {
 	fd, errno := MemoryFD(name)
 	if errno != 0 {
 		return nil, os.NewSyscallError("memfd_create", errno)
 	}
 	return os.NewFile(fd, name), nil
+}
+
+// HasEnded reports whether Wait would return at once.
+func (p *Process) HasEnded() bool {
+	const byPID = 1
+	var info struct { // a siginfo_t
+		signal int32
+		_      [124]byte
+	}
+	const options = syscall.WEXITED | syscall.WNOHANG | syscall.WNOWAIT
+	_, _, errno := syscall.RawSyscall6(syscall.SYS_WAITID, byPID, uintptr(p.Pid), uintptr(unsafe.Pointer(&info)), options, 0, 0)
+	return errno == syscall.ECHILD || info.signal != 0
 }

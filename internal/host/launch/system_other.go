@@ -16,7 +16,8 @@ func Attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{} }
 // Interrupt interrupts a process.
 func Interrupt(p *os.Process) error { return p.Signal(os.Interrupt) }
 
-func memoryFile(string) (*os.File, error) {
+// MemoryFile returns a new file in memory.
+func MemoryFile(string) (*os.File, error) {
 	return nil, errors.New("the simulated kernel runs only on Linux")
 }
 

@@ -22,6 +22,7 @@ type Patch struct {
 var sharedFiles = map[string]string{
 	"runtime/sim_bubble.go":   "runtime_bubble.go.txt",
 	"runtime/sim_directed.go": "runtime_directed.go.txt",
+	"runtime/sim_fast.go":     "runtime_fast.go.txt",
 	"runtime/sim_log.go":      "runtime_log.go.txt",
 	"runtime/sim_probe.go":    "runtime_probe.go.txt",
 	"runtime/sim_sched.go":    "runtime_sched.go.txt",
@@ -82,6 +83,13 @@ var sharedEdits = []edit{
 	first("runtime/proc.go", "internal_sync_runtime_canSpin", "if "+inNode+" { return false }"),
 	first("runtime/mgc.go", "GC", "if gp := getg(); simNodeOf(gp) != nil { b := gp.bubble; gp.bubble = nil; defer func() { gp.bubble = b }() }"),
 	replace("runtime/sema.go", "poll_runtime_Semacquire", "waitReasonSemacquire", "waitReasonSyncMutexLock"),
+
+	// Shortcuts; see runtime_fast.go.txt.
+	first("runtime/proc.go", "casgstatus", "if simSetStatus(gp, oldval, newval) { return }"),
+	rewrite("runtime/chan.go runtime/select.go", `\block\(&c\.lock`, "simLockChannel(&c.lock").times(4, 1),
+	rewrite("runtime/chan.go runtime/select.go", `\bunlock\((&|\()`, "simUnlockChannel($1").times(12, 3),
+	replace("runtime/mheap.go", "mheap.grow", `sysMap(unsafe.Pointer(v), nBase-v, &gcController.heapReleased, "heap")`,
+		"$0; simAdviseHeap(unsafe.Pointer(v), nBase-v)"),
 
 	// Nodes may share channels, wait groups and condition variables, which synctest would forbid.
 	replace("runtime/chan.go", "makechan", "if b := getg().bubble; b != nil", "c.serial = simChannels.Add(1); $0 && !b.isNode()"),
@@ -265,7 +273,7 @@ var clusterEdits = []edit{
 	rewrite("runtime/panic.go", `(?m)^func (sync|internal_sync|maps)_fatal\(s string\) \{`, `$0 simFatal(s);`).times(3),
 
 	// The node's host may be in another process.
-	replace("runtime/proc.go", "sysmon", "usleep(delay)", "$0; simParkMonitor()"),
+	replace("runtime/proc.go", "sysmon", "usleep(delay)", "usleep(max(delay, simMonitorSleep)); simParkMonitor()"),
 	first("runtime/print.go", "gwrite", "if simPrint(b) { return }"),
 
 	// There is no name server, unless the program brings its own.

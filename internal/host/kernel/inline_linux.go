@@ -1,0 +1,34 @@
+//go:build amd64 || arm64
+
+package kernel
+
+import "syscall"
+
+// serveInline serves a trap on the stack of the goroutine that has made it, and reports whether it has.
+func (m *Machine) serveInline(g uintptr, trap string) bool {
+	p := m.computing
+	if p == nil || m.Failure != nil || !p.isSimple(g, trap) {
+		return false
+	}
+	if p.scheduler != nil {
+		p.catchUp()
+	}
+	return p.serve(g, trap)
+}
+
+// isSimple reports whether a trap always returns at once, and is no failpoint. Most traps of a server are of this kind.
+func (p *process) isSimple(g uintptr, trap string) bool {
+	switch trap {
+	case "poll reset", "poll deadline":
+		fd := int(Patched.Args(g)[1])
+		return p.watchers[fd] != nil
+	case "syscall":
+		args := Patched.Args(g)
+		if args[0] != syscall.SYS_READ {
+			return false
+		}
+		s, isSocket := p.fds[int(int32(args[1]))].(*socket)
+		return isSocket && s.isTCP() && s.nonblocking
+	}
+	return false
+}
