@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -37,6 +38,9 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 		// The first timer of a process initializes package time under a lock. That happens here, so that no node can
 		// find the watchdog holding the lock.
 		go s.watch(time.NewTicker(host.WatchInterval), &done)
+	}
+	if !j.Manual {
+		runtime.MemProfileRate = 0 // nobody reads a worker's heap profile
 	}
 	kernel.Patched.Start(j.Seed)
 	defer done.Store(true)

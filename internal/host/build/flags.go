@@ -108,6 +108,7 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 		compiler = "-dwarf=false"
 		linker += " -s"
 	default: // perf needs the symbols, but no DWARF
+		compiler = "-dwarf=false"
 		linker += " -w"
 	}
 	args = append(args, b.flags.linkerFlags(linker)...)

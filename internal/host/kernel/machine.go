@@ -129,6 +129,7 @@ type Machine struct {
 	unlisted    []string // those that it has inherited
 	handling    bool     // a handler is running
 	computing   *process // the local process that has handled the latest event
+	spare       []byte   // see scratch
 	finishing   bool     // FinishCriticalSections is running
 	seed        uint64   // of the kernel's random streams
 	switchEvery int

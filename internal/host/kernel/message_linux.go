@@ -96,10 +96,8 @@ func (p *process) transferBatch(c *socketCall) (int, error) {
 	const headerSize = unsafe.Sizeof(msghdr{})
 	sends := c.number == sysSendmmsg
 	count := int(uint32(c.arg[2]))
-	transfer := p.recvmsg
 	if sends {
 		count = min(count, maxBuffers)
-		transfer = p.sendmsg
 	}
 	flags := int(c.arg[3])
 	hasTimeout := c.arg[4] != 0
@@ -109,7 +107,7 @@ func (p *process) transferBatch(c *socketCall) (int, error) {
 			flags |= syscall.MSG_DONTWAIT
 		}
 		header := c.arg[1] + uintptr(c.messages)*(headerSize+8) // a struct mmsghdr ends with the message's size
-		n, err := transfer(c, header, flags)
+		n, err := p.transferOne(c, header, flags)
 		if err != nil && (c.messages == 0 || mustWait(err)) {
 			return 0, err
 		}
@@ -123,6 +121,14 @@ func (p *process) transferBatch(c *socketCall) (int, error) {
 		c.done = 0
 	}
 	return c.messages, nil
+}
+
+// transferOne transfers one message of a batch. A function value in its place would move every socketCall to the heap.
+func (p *process) transferOne(c *socketCall, header uintptr, flags int) (int, error) {
+	if c.number == sysSendmmsg {
+		return p.sendmsg(c, header, flags)
+	}
+	return p.recvmsg(c, header, flags)
 }
 
 var errOutOfBand = errors.New("out-of-band data (MSG_OOB) is not simulated")

@@ -117,9 +117,11 @@ func store[T any](addr uintptr, v T) {
 }
 
 // loadBytes reads n bytes from a program's memory.
-func loadBytes(addr, n uintptr) []byte {
-	b := make([]byte, n)
-	Patched.Copy(unsafe.Pointer(unsafe.SliceData(b)), pointer(addr), n)
+func loadBytes(addr, n uintptr) []byte { return loadInto(make([]byte, n), addr) }
+
+// loadInto fills b from a program's memory, and returns b.
+func loadInto(b []byte, addr uintptr) []byte {
+	Patched.Copy(unsafe.Pointer(unsafe.SliceData(b)), pointer(addr), uintptr(len(b)))
 	return b
 }
 

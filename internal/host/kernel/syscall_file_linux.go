@@ -218,11 +218,11 @@ func (p *process) onFile(c *call, f *simfs.File) (n int, err error) {
 	case syscall.SYS_PWRITEV:
 		n, err = f.WriteAt(gather(a[1], a[2], math.MaxInt), int64(a[3]))
 	case syscall.SYS_WRITE:
-		n, err = f.Write(loadBytes(a[1], a[2]))
+		n, err = f.Write(p.loadBriefly(a[1], a[2]))
 	case syscall.SYS_WRITEV:
 		n, err = f.Write(gather(a[1], a[2], math.MaxInt))
 	case syscall.SYS_PWRITE64:
-		n, err = f.WriteAt(loadBytes(a[1], a[2]), int64(a[3]))
+		n, err = f.WriteAt(p.loadBriefly(a[1], a[2]), int64(a[3]))
 	default:
 		return p.manageFile(c, f)
 	}
@@ -241,13 +241,28 @@ func (p *process) onFile(c *call, f *simfs.File) (n int, err error) {
 	return n, nil
 }
 
+// scratch returns n bytes with arbitrary contents, which are valid until the next call.
+func (m *Machine) scratch(n int) []byte {
+	const kept = 1 << 20
+	if n > kept {
+		return make([]byte, n)
+	}
+	m.spare = resize(m.spare, n)
+	return m.spare
+}
+
+// loadBriefly is loadBytes into the scratch buffer.
+func (p *process) loadBriefly(addr, n uintptr) []byte {
+	return loadInto(p.m.scratch(int(n)), addr)
+}
+
 // readFile fills buffers from the file's own position or, if positioned is set, from an offset.
 func (p *process) readFile(f *simfs.File, into []iovec, off int64, positioned bool) (n int, err error) {
 	var size int64
 	for _, v := range into {
 		size += int64(v.size)
 	}
-	b := make([]byte, min(size, f.Stat().Size+1))
+	b := p.m.scratch(int(min(size, f.Stat().Size+1)))
 	if positioned {
 		collect(f, off, size)
 		n, err = f.ReadAt(b, off)

@@ -18,7 +18,7 @@ type content struct {
 
 type page struct {
 	data   []byte // at most pageSize bytes
-	shared bool   // data belongs to a frozen tree, and must be copied before a write
+	shared bool   // data belongs to a frozen tree or to the journal, and must be copied before a write
 }
 
 // clone returns a copy-on-write copy. The original must not change afterward.
@@ -44,9 +44,16 @@ func (c *content) readAt(p []byte, off int64) int {
 	return total
 }
 
+// writeAt may keep p, which must not change afterward.
 func (c *content) writeAt(p []byte, off int64) {
 	if c.pages == nil {
 		c.pages = map[int64]page{}
+	}
+	// Databases write single pages. A page of a longer write is copied, or it would keep the whole write in memory.
+	if len(p) == pageSize && cap(p) == pageSize && off%pageSize == 0 {
+		c.pages[off/pageSize] = page{data: p, shared: true}
+		c.size = max(c.size, off+pageSize)
+		return
 	}
 	for len(p) > 0 {
 		start := int(off % pageSize)

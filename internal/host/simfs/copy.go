@@ -68,7 +68,7 @@ func (s *Snapshot) Copy() *FS {
 			content: content{size: saved.Size, pages: map[int64]page{}}, target: saved.Target,
 		}
 		for i, data := range saved.Pages {
-			n.content.pages[i] = page{data: data}
+			n.content.pages[i] = page{data: data, shared: true}
 		}
 		if n.isDir() {
 			n.entries = map[string]uint64{}
