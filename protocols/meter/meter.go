@@ -21,9 +21,16 @@ type Meter struct {
 	instance declare.Instance
 	view     sim.View
 	watchers []declare.Watcher
-	clients  *declare.Tally[kv.Counts]
+	clients  clientTally
 	before   kv.Counts // the clients' counts during the warm-up
 	begun    bool      // a warm-up has ended
+}
+
+// clientTally hides a *declare.Tally[kv.Counts]. Otherwise the compiler would instantiate that type again in each of the
+// many packages that can reach a Meter.
+type clientTally interface {
+	sim.Observer
+	Sum() kv.Counts
 }
 
 // New returns a Meter that observes w.
