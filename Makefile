@@ -14,11 +14,11 @@ DELVE       ?= github.com/go-delve/delve/cmd/dlv@v1.27.2
 NEXT_GO     ?= go1.27.0
 LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
-WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS=-trimpath
+WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$$GOFLAGS -trimpath"
 HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
-SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/dist ./models/clock ./models/network ./models/workload ./protocols/raft
+SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/clock ./models/network ./protocols/raft
 SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
@@ -61,8 +61,12 @@ test: ## the quick tier of the tests (under two minutes on two cores)
 	go build ./experiments/...
 	go test -vet=off ./...
 
-long: ## the tests at full size, including those that make test skips
+long: ## the tests at full size, including those that make test skips [sample]
+ifdef SAMPLING
+	.ci/sample
+else
 	$(LONG) go test -vet=off -timeout 60m ./...
+endif
 
 large: ### the tests of which make long runs a sample: the classics, and scenarios with very many mistakes
 	go test -count=1 -timeout 60m -run '^TestExam$$' ./experiments/exam -seeds 1000
@@ -84,23 +88,26 @@ lint: ## flake8, mypy and ESLint on Python and JavaScript (needs flake8, mypy an
 # Nobody can import cmd/lightcone, and the version constant changes with each release.
 # The source of each released command is a program written against the released packages, so it must build with the current ones.
 MOVED := lightcone/experiments lightcone/experiments/figure lightcone/experiments/table lightcone/models/fault lightcone/protocols
-api: ## check that programs written against each released version still build (needs git, with the history)
+SINCE_0_3 := '^- \./experiments(/scenario)?\.Version: value changed from |^- \./sim/clustertest/(nodebuild|programhost|testcommand)\.[^:]+: changed from '
+api: ## check that programs written against each released version still build (needs git, with the history) [sample]
 	@rm -rf bin/released bin/_written && mkdir -p bin/released bin/_written
 	go run $(APIDIFF) -m -w bin/released/current.api lightcone
-	@set -e; for v in $(RELEASED); do \
+	@set -e; for v in $(if $(SAMPLING),$(lastword $(RELEASED)),$(RELEASED)); do \
 		echo "api: $$v"; mkdir bin/released/$$v; git archive $$v | tar -x -C bin/released/$$v; \
 		(cd bin/released/$$v && go run $(APIDIFF) -m -w ../$$v.api lightcone); \
 		go run $(APIDIFF) -m -incompatible bin/released/$$v.api bin/released/current.api > bin/released/$$v.txt; \
 	done
+	@! grep -vE $(SINCE_0_3) bin/released/b7dd208c.txt
+	go run ./cmd/moved bin/released/b7dd208c . $(addprefix lightcone/sim/clustertest/,nodebuild programhost testcommand)
+ifndef SAMPLING
 	@! grep -vE '^- \./cmd/lightcone\.Main: removed$$|^- \./(experiments|experiments/figure|experiments/table|models/fault|protocols)\.[^:]+: (value )?changed from ' bin/released/8c0da1c.txt
 	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from |^- \./protocols/services\.[^:]+: changed from ' bin/released/665d89b.txt
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from |^- \./sim/clustertest/(nodebuild|programhost|testcommand)\.[^:]+: changed from ' \
-		bin/released/c2029b7b.txt bin/released/b7dd208c.txt
+	@! grep -vE $(SINCE_0_3) bin/released/c2029b7b.txt
 	go run ./cmd/moved bin/released/8c0da1c . $(MOVED)
 	go run ./cmd/moved bin/released/665d89b . lightcone/protocols/services
-	go run ./cmd/moved bin/released/b7dd208c . $(addprefix lightcone/sim/clustertest/,nodebuild programhost testcommand)
 	@cp -r bin/released/8c0da1c/cmd/lightcone bin/released/665d89b/cmd/command bin/_written
 	go build -o /dev/null ./bin/_written/lightcone ./bin/_written/command
+endif
 
 fixes: ### check that replay confirms the fixes of ten planted bugs, and rejects thirty other edits
 	go test -count=1 -timeout 0 -v -run RealFixes ./experiments -experiments.fixes
@@ -172,25 +179,31 @@ real-services: ### compare predictions from imported traces with three real HTTP
 race: ### all concurrent code under the race detector (needs a C compiler) [sample]
 	@command -v gcc >/dev/null || command -v clang >/dev/null || { echo "make race: no C compiler: apt-get install gcc"; exit 1; }
 ifdef SAMPLING
-	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -tags nocatalog ./internal/search/... ./sim/simtest ./experiments/batch ./experiments/hunt ./experiments/hunttest
+	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m ./internal/search/...
 else
 	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m $(CONCURRENT)
 	$(LONG) CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -run '^Test(Figures|BugsAreCaught|SweepKilled)$$' ./experiments ./cmd/command
 endif
 
+IN_BROWSER = LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -vet=off -p 1 -timeout 30m -tags browser
 browser: ### diagrams, reports and the web page in a real browser (needs Chromium) [sample]
 	@command -v chromium >/dev/null || { echo "make browser: no chromium: apt-get install chromium"; exit 1; }
-	LIGHTCONE_AXE=$(abspath $(wildcard $(AXE))) go test -count=1 -vet=off -p 1 $(if $(SAMPLING),-short) -timeout 30m -tags browser -run Browser ./sim/trace ./experiments/report ./experiments/site
+ifdef SAMPLING
+	$(IN_BROWSER) -short -run 'Browser$$/^(keys|hostile|every_mapping)' ./sim/trace
+	$(IN_BROWSER) -short -run 'Browser$$/^(size|a_crash|links_and|a_tour)' ./experiments/site
+else
+	$(IN_BROWSER) -run Browser ./sim/trace ./experiments/report ./experiments/site
+endif
 
 axe: ### install axe-core, so that make browser also checks accessibility (needs npm)
 	@command -v npm >/dev/null || { echo "make axe: no npm: apt-get install npm"; exit 1; }
 	npm install --silent --no-audit --no-fund --prefix bin/axe axe-core@4
 
-cluster: ### run sharded sweeps and hunts with Slurm and with GNU parallel on this machine (needs both) [sample]
+cluster: ### run sharded sweeps and hunts with Slurm and with GNU parallel on this machine (needs both)
 	@for c in slurmctld slurmd sbatch munged parallel; do \
 		command -v $$c >/dev/null || { echo "make cluster: no $$c: apt-get install slurmctld slurmd slurm-client munge parallel"; exit 1; }; \
 	done
-	$(LONG) go test -count=1 -vet=off -tags slurm $(if $(SAMPLING),-run '^TestSlurm') ./experiments/cluster
+	$(LONG) go test -count=1 -vet=off -tags slurm ./experiments/cluster
 
 # make long covers the default build, which on amd64 is v1 with all cores.
 # The compiler fuses multiplications on arm64 as it does on amd64 v3, so the sample leaves v3 out.
@@ -198,10 +211,8 @@ portability: ### the same digests on every platform (needs qemu-user and Node) [
 	@command -v qemu-aarch64 >/dev/null || { echo "make portability: no qemu-aarch64: apt-get install qemu-user"; exit 1; }
 	@command -v node >/dev/null || { echo "make portability: no node: apt-get install nodejs"; exit 1; }
 ifdef SAMPLING
-	GODEBUG=cpu.fma=off go test -count=1 -vet=off -short $(SAMPLED)
 	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
 	$(WASM) go test -count=1 -vet=off -short $(SAMPLED)
-	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
 else
 	CGO_ENABLED=0 GOOS=darwin go build ./... && CGO_ENABLED=0 GOOS=windows go build ./...
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
@@ -219,12 +230,16 @@ endif
 notebooks: ### execute every notebook, unsolved and solved, and grade the threads lab (needs Jupyter, Linux and gcc) [sample]
 	@/usr/bin/python3 -c "import ipykernel, matplotlib, nbconvert, pandas" 2>/dev/null && test -x /usr/bin/jupyter-nbconvert || { \
 		echo "make notebooks: no Jupyter with matplotlib and pandas: apt-get install -y --no-install-recommends jupyter-nbconvert python3-ipykernel python3-matplotlib python3-pandas"; exit 1; }
-	/usr/bin/python3 notebooks/test_notebooks.py $(if $(SAMPLING),--sample)
-	/usr/bin/python3 notebooks/test_threads.py $(if $(SAMPLING),--sample)
+ifdef SAMPLING
+	/usr/bin/python3 notebooks/test_notebooks.py --sample 7
+else
+	/usr/bin/python3 notebooks/test_notebooks.py
+	/usr/bin/python3 notebooks/test_threads.py
+endif
 
 fuzz: ### each fuzz target for FUZZTIME (30s) [sample]
 ifdef SAMPLING
-	.ci/fuzz 1s
+	.ci/fuzz 300ms
 else
 	.ci/fuzz $(FUZZTIME) -fuzz .
 endif

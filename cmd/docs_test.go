@@ -340,7 +340,7 @@ func runWith(t *testing.T, code int, dir, name string, args ...string) string {
 	require.NoError(t, sources())
 	c := exec.Command(name, args...)
 	c.Dir = dir
-	c.Env = append(os.Environ(), "NO_COLOR=1", "GOFLAGS=-buildvcs=false", "GOPROXY=off")
+	c.Env = append(os.Environ(), "NO_COLOR=1", "GOFLAGS=-buildvcs=false "+os.Getenv("GOFLAGS"), "GOPROXY=off")
 	out, err := c.CombinedOutput()
 	require.NotNil(t, c.ProcessState, "%v", err)
 	require.Equal(t, code, c.ProcessState.ExitCode(), "%s %v in %s:\n%s", name, args, dir, out)

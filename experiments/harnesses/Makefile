@@ -20,10 +20,15 @@ ETCD_STUDY  := systems/etcd-availability
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-subjects: ## hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified, under simulation; also vets real-services (needs Linux)
-	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./... && go test -vet=off -timeout 30m ./...
+subjects: ## hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified, under simulation; also vets real-services (needs Linux) [sample]
+	cd $(SUBJECTS) && go vet ./... && GOGC=400 go run $(STATICCHECK) ./...
+ifeq ($(SAMPLE),1)
+	cd $(SUBJECTS) && go test -vet=off ./example
+else
+	cd $(SUBJECTS) && go test -vet=off -timeout 30m ./...
 	cd $(SUBJECTS) && go test -vet=off ./kvhttp -sim.hunt=5m -sim.runs=40
 	cd $(ROOT)/cmd/internal/realservices && go vet . && GOGC=400 go run $(STATICCHECK) .
+endif
 
 confirm-fixes: ## hunt replstore's ten bugs, and replay each with its fix and with three edits that leave it in (over 30 CPU minutes)
 	cd $(SUBJECTS)/replstore && go test -vet=off -timeout 0 -v -run TestOnlyFixesAreConfirmed -fixes 500

@@ -1,7 +1,3 @@
-// make race SAMPLE=1 leaves this file out: the catalog imports every study and the heavy libraries, which are slow to build.
-
-//go:build !nocatalog
-
 package hunt_test
 
 import (
