@@ -24,11 +24,14 @@ func (p *process) isSimple(g uintptr, trap string) bool {
 		return p.watchers[fd] != nil
 	case "syscall":
 		args := Patched.Args(g)
-		if args[0] != syscall.SYS_READ {
+		s, isSocket := p.fds[int(int32(args[1]))].(*socket)
+		if !isSocket || s.stream == nil || !s.nonblocking {
 			return false
 		}
-		s, isSocket := p.fds[int(int32(args[1]))].(*socket)
-		return isSocket && s.isTCP() && s.nonblocking
+		if s.stream.to == p.node || len(p.loop) > 0 { // chargeLocalSend may delay the caller
+			return false
+		}
+		return args[0] == syscall.SYS_READ || args[0] == syscall.SYS_WRITE && p.failpoints.armed.Effect == noEffect
 	}
 	return false
 }
