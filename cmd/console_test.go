@@ -16,7 +16,6 @@ import (
 const (
 	webPage          = "docs/web-page.md"
 	teachingTutorial = "docs/tutorial-teaching.md"
-	gradingPage      = "docs/grading.md"
 	coursePage       = "docs/course.md"
 	maelstromPage    = "docs/maelstrom.md"
 	etcdReport       = "docs/etcd-raft-async-storage.md"
@@ -37,10 +36,11 @@ var consoleBlocks = map[string][]consoleUse{
 	webPage:               {{test: "TestInstallationFromAnArchive"}},
 	teachingTutorial:      {{test: "TestInstallationFromAnArchive"}},
 	etcdReport:            {{test: "TestEtcdReproduction"}},
-	coursePage:            {{test: "TestGradingCommandForAClass"}, {test: "TestGradingCommandForAClass"}},
 	"docs/flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs Docker, and downloads an image"}},
 	maelstromPage:         {{test: "TestMaelstromPage"}},
-	gradingPage: {
+	coursePage: {
+		{test: "TestGradingCommandForAClass"},
+		{test: "TestGradingCommandForAClass"},
 		{test: "TestGradingCommandForAClass"},
 		{reason: "it needs Docker, and downloads an image"},
 	},

@@ -127,7 +127,7 @@ func TestFlakyUnsimulatedTestsCanBeAccepted(t *testing.T) {
 }
 
 func TestFlakyWorkflowFailsOnALongDelayOnlyInAChangedTest(t *testing.T) {
-	page, err := os.ReadFile("../docs/flaky-tests-in-ci.md")
+	page, err := os.ReadFile("../docs/flaky-tests.md")
 	require.NoError(t, err)
 	command := strings.Join(strings.Fields(group(t, `(?s)run: >-\s+(lightcone test .*?)\n +- `, string(page))), " ")
 	command = "BASE=HEAD; unset GITHUB_WORKSPACE; " + command + " -run 'Timeout|Other'"

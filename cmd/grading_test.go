@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestGradingCommandForAClass follows docs/course.md and docs/grading.md outside the checkout, with two hand-ins named as Canvas names them.
+// TestGradingCommandForAClass follows docs/course.md outside the checkout, with two hand-ins named as Canvas names them.
 func TestGradingCommandForAClass(t *testing.T) {
 	if !*modules {
 		t.Skip("a longer check: -modules")
@@ -32,9 +32,9 @@ func TestGradingCommandForAClass(t *testing.T) {
 	require.NoError(t, os.Mkdir(filepath.Join(dir, "submissions"), 0o755))
 	write(t, filepath.Join(dir, "submissions", "hoppergrace_1207_88102_lab1.ipynb"), string(solved[:100]))
 	write(t, filepath.Join(dir, "submissions", "lovelaceada_1815_88101_lab1.ipynb"), string(solved))
-	run(t, dir, bin, words(documented(t, gradingPage, 0))[1:]...)
+	run(t, dir, bin, words(documented(t, coursePage, 2))[1:]...)
 	gradebook, err := os.ReadFile(filepath.Join(dir, "grades", "gradebook.csv"))
 	require.NoError(t, err)
-	_, blocks := readme(t, gradingPage)
+	_, blocks := readme(t, coursePage)
 	require.Equal(t, find(t, blocks, "csv", 0).text, strings.ReplaceAll(string(gradebook), "\r", ""))
 }

@@ -194,7 +194,7 @@ func (o *Outcome) runSection() report.Section {
 	} {
 		g.Rows = append(g.Rows, []report.Cell{{Text: row[0]}, {Text: row[1]}})
 	}
-	text := []string{"The same scenario, seed and version give the same events on every machine: replay checks the digest."}
+	text := []string{"The same scenario, seed and version give the same events; real code also needs the same source and toolchain. Replay checks the digest."}
 	if o.Plan.Full {
 		text = append(text, "The study's additional runs were made at full size (--full); a replay makes them at the default size.")
 	}

@@ -23,7 +23,7 @@ var welcome []byte
 
 const welcomeName = "five-servers"
 
-// Tour is a question on the start page, and the steps that answer it. See docs/tours.md.
+// Tour is a question on the start page, and the steps that answer it. See docs/web-page.md.
 type Tour struct {
 	Name, Question, Topic string
 	Seed                  uint64 `json:",string"`

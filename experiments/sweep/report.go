@@ -124,7 +124,8 @@ func (w *Swept) againSection() report.Section {
 		g.Rows = append(g.Rows, []report.Cell{{Text: row[0]}, {Text: row[1]}})
 	}
 	return report.Section{Heading: "Repeating this sweep", Table: g, Code: s.Command(),
-		Text: []string{"The same scenario, seeds and version give the same bytes on every machine, with any number of cores or shards."}}
+		Text: []string{"The same scenario, seeds and version give the same bytes, with any number of cores or shards. " +
+			"Real code also needs the same source and toolchain."}}
 }
 
 func virtualTime(seconds float64) string {

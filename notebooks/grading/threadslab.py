@@ -24,7 +24,7 @@ class ThreadsLab(golab.GoLab):
 
     def __init__(self, folder: pathlib.Path, scratch: pathlib.Path, seeds: Sequence[int], limits: Limits) -> None:
         if sys.platform != "linux":
-            raise golab.Unavailable("the threads lab needs Linux; grade it in a container, as docs/grading.md explains")
+            raise golab.Unavailable("the threads lab needs Linux; grade it in a container, as docs/course.md explains")
         if not shutil.which("gcc"):
             raise golab.Unavailable("gcc is not on the PATH; install it to grade the threads lab, which uses the race detector")
         super().__init__(folder, scratch, seeds, limits)
