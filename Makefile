@@ -18,7 +18,7 @@ WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFL
 HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
-SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/clock ./models/network ./protocols/raft
+SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network ./protocols/raft
 SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
@@ -239,7 +239,7 @@ endif
 
 fuzz: ### each fuzz target for FUZZTIME (30s) [sample]
 ifdef SAMPLING
-	.ci/fuzz 300ms
+	.ci/fuzz 200x
 else
 	.ci/fuzz $(FUZZTIME) -fuzz .
 endif

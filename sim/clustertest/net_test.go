@@ -23,6 +23,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/models/network"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )
@@ -89,6 +90,35 @@ func TestTCPSometimesSplitsAWrite(t *testing.T) {
 			return nil
 		})
 	}, "main returned an error on client: short read")
+}
+
+// watchedNetwork calls a function for each packet.
+type watchedNetwork func()
+
+func (watch watchedNetwork) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
+	watch()
+	return network.LAN().Route(dst, p, r)
+}
+
+// A write is served on the writer's own goroutine, where the clock would be the real one.
+func TestNetworkModelRunsOnTheHost(t *testing.T) {
+	start := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+	passes(t, 1, func(c *cluster) {
+		var latest time.Duration
+		c.Network = watchedNetwork(func() { latest = max(latest, time.Since(start).Abs()) })
+		c.Node("server", serving(echo))
+		c.Client("client", does(func() {
+			conn := must(net.Dial("tcp", "server:80"))
+			must(conn.Write([]byte("x")))
+			must(conn.Read(make([]byte, 1)))
+		}))
+		c.Finally("the clock is virtual", func() error {
+			if latest == 0 || latest > time.Second {
+				return errors.New("the network model saw the time " + latest.String())
+			}
+			return nil
+		})
+	})
 }
 
 func TestTCPBackpressureAndDeadlines(t *testing.T) {

@@ -262,7 +262,7 @@ func (p *process) runTask(t *schedule.Task) {
 // resumeTask runs a goroutine and serves its traps. It returns the first one after which the goroutine does not continue.
 func (p *process) resumeTask(t *schedule.Task) (trap string) {
 	for {
-		t.Handle, trap = Patched.Resume(t.Handle)
+		t.Handle, trap = p.runUntilTrap(t.Handle)
 		p.catchUp()
 		_, points, _, exited := Patched.Task(t.Handle)
 		p.m.points += points - t.Point

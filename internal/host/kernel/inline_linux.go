@@ -4,18 +4,6 @@ package kernel
 
 import "syscall"
 
-// serveInline serves a trap on the stack of the goroutine that has made it, and reports whether it has.
-func (m *Machine) serveInline(g uintptr, trap string) bool {
-	p := m.computing
-	if p == nil || m.Failure != nil || !p.isSimple(g, trap) {
-		return false
-	}
-	if p.scheduler != nil {
-		p.catchUp()
-	}
-	return p.serve(g, trap)
-}
-
 // isSimple reports whether a trap always returns at once, and is no failpoint. Most traps of a server are of this kind.
 func (p *process) isSimple(g uintptr, trap string) bool {
 	switch trap {

@@ -128,10 +128,10 @@ type Machine struct {
 	listed      []string // the environment variables that the test has set
 	unlisted    []string // those that it has inherited
 	handling    bool     // a handler is running
-	computing   *process // the local process that has handled the latest event
-	spare       []byte   // see scratch
-	finishing   bool     // FinishCriticalSections is running
-	seed        uint64   // of the kernel's random streams
+	inline      inline
+	spare       []byte // see scratch
+	finishing   bool   // FinishCriticalSections is running
+	seed        uint64 // of the kernel's random streams
 	switchEvery int
 	decisions   uint64                // of the scheduler
 	points      uint64                // the switch points that all nodes have reached, in a directed run

@@ -130,6 +130,8 @@ func connectToParent() (io.ReadWriter, error) {
 	if err != nil {
 		return nil, err
 	}
+	// launch.Attributes asks for the same, but an emulator may have forked since.
+	syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_SET_PDEATHSIG, uintptr(syscall.SIGKILL), 0)
 	end.wait = func() bool {
 		end.sleep(nil)
 		return true // Linux kills the child if its parent dies

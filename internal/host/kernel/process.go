@@ -169,7 +169,7 @@ func (p *process) run() {
 // compute fires the expired timers and runs goroutines until all of them are blocked. It returns when the process next
 // needs to run, if it does.
 func (p *process) compute() (at sim.Local, set bool) {
-	p.m.computing = p
+	p.m.inline.process = p
 	next, ok := p.runGoroutines()
 	p.haltIfDoomed()
 	p.start(p.node.fs.WriteBack())
@@ -216,7 +216,7 @@ func (p *process) wakeAt(at sim.Local, set bool) {
 // resume runs a goroutine and serves its traps, until it blocks or yields.
 func (p *process) resume(g uintptr) {
 	for trap := ""; p.m.Failure == nil; {
-		g, trap = Patched.Resume(g)
+		g, trap = p.runUntilTrap(g)
 		if !p.serve(g, trap) {
 			return
 		}

@@ -184,12 +184,22 @@ func (p *process) send(to *node, m sim.Message, payload []byte) {
 		p.loop = append(p.loop, m)
 		return
 	}
-	if up := p.m.parent; up != nil {
-		up.send(to.id, m)
+	out := outgoing{to: to.id, message: m, unsynced: len(payload) > 0 && p.node.fs.Unsynced() > p.unsynced}
+	if p.m.inline.serving {
+		p.m.inline.outbox = append(p.m.inline.outbox, out)
 	} else {
-		p.env.Send(to.id, m)
+		p.transmit(out)
 	}
-	if len(payload) > 0 && p.node.fs.Unsynced() > p.unsynced {
+}
+
+// transmit hands a packet to the world. Only the host may call it.
+func (p *process) transmit(out outgoing) {
+	if up := p.m.parent; up != nil {
+		up.send(out.to, out.message)
+	} else {
+		p.env.Send(out.to, out.message)
+	}
+	if out.unsynced {
 		p.enters(UnsyncedSend)
 	}
 }

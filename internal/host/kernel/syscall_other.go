@@ -12,7 +12,7 @@ import (
 
 func (p *process) syscall(uintptr) bool { panic("kernel: system calls are simulated only on Linux") }
 
-func (*Machine) serveInline(uintptr, string) bool { return false }
+func (*process) isSimple(uintptr, string) bool { return false }
 
 type (
 	system       struct{}

@@ -88,8 +88,8 @@ var sharedEdits = []edit{
 	first("runtime/proc.go", "casgstatus", "if simSetStatus(gp, oldval, newval) { return }"),
 	rewrite("runtime/chan.go runtime/select.go", `\block\(&c\.lock`, "simLockChannel(&c.lock").times(4, 1),
 	rewrite("runtime/chan.go runtime/select.go", `\bunlock\((&|\()`, "simUnlockChannel($1").times(12, 3),
-	replace("runtime/proc.go", "gfput", "!= uintptr(startingStackSize)", "> simKeptStack"),
-	replace("runtime/proc.go", "gfget", "!= uintptr(startingStackSize)", "> simKeptStack"),
+	replace("runtime/proc.go", "gfput", "!= uintptr(startingStackSize)", "> max(simKeptStack, uintptr(startingStackSize))"),
+	replace("runtime/proc.go", "gfget", "!= uintptr(startingStackSize)", "> max(simKeptStack, uintptr(startingStackSize))"),
 	replace("runtime/mheap.go", "mheap.grow", `sysMap(unsafe.Pointer(v), nBase-v, &gcController.heapReleased, "heap")`,
 		"$0; simAdviseHeap(unsafe.Pointer(v), nBase-v)"),
 

@@ -152,7 +152,7 @@ func TestSpeed(t *testing.T) {
 	slices.Sort(ratios)
 	median := ratios[rounds/2]
 	t.Logf("median ratio %.2f", median)
-	if median < 0.5 {
-		t.Error("clustertest is less than half as fast as synctest")
+	if median < 0.6 {
+		t.Error("clustertest is less than 0.6 times as fast as synctest")
 	}
 }
