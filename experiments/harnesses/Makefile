@@ -15,7 +15,7 @@ NATS        := systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
 ETCD_STUDY  := systems/etcd-availability
 
-.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade real-bugs rediscover search-gain newest real-alarms etcd-availability
+.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions real-bugs rediscover search-gain newest real-alarms etcd-availability
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -81,6 +81,12 @@ programs-repeat: ## check that 50 runs of one seed of each of those give one dig
 
 etcd-upgrade: ## a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds (needs Linux)
 	go run $(ROOT)/cmd/lightcone hunt $(ETCD)/upgrade.yaml --runs 100 --out $(OUT)/etcd-upgrade
+
+reproductions: ## show bugs of etcd and NATS on real processes, without lightcone, each with a control (needs Linux) [sample]
+	cd reproductions && go vet . && GOGC=400 go run $(STATICCHECK) .
+ifneq ($(SAMPLE),1)
+	cd reproductions && go test -vet=off -count=1 -v -timeout 30m .
+endif
 
 real-bugs: rediscover search-gain newest real-alarms ## the next four: all measurements of hunts on real code (many CPU hours; needs Linux)
 
