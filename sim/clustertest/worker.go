@@ -72,6 +72,9 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 
 // sender returns the function with which a worker reports to the test process, or to the person who started it.
 func sender(j job) func(message) {
+	if j.Node != nil { // a node's own process has the kernel's mailbox as descriptor 3, and reports through that
+		return func(message) {}
+	}
 	var mu sync.Mutex // the watchdog also sends
 	var out io.Writer = os.NewFile(3, "results")
 	return func(m message) {
