@@ -102,6 +102,7 @@ search-gain: ## compare the CPU time of a hunt with that of independent random s
 	$(GAIN) -bugs '^serf-' -limit 1m -without nothing,variations
 	$(GAIN) -bugs '^planted-' -limit 30s -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
 	$(REDISCOVER) -bugs 'etcd-(14370|14685|17780|15271|20221)' -count v3.5.4 -without nothing,variations
+	$(REDISCOVER) -bugs nats-6888 -count v2.10.22 -limit 8m -without nothing,variations
 	$(REDISCOVER) -bugs '^(etcd|nats)-' -without nothing,failpoints
 
 # Both releases have bugs, so only an error of lightcone itself fails the target.
