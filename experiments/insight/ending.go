@@ -79,7 +79,7 @@ func (c *analysis) stuck() string {
 	left, p := c.end()-c.lastFault(), c.finalWindow()
 	switch problems := c.selfInflicted(); {
 	case c.faultLasts():
-		return lead + "a fault or surge is still active; " + c.state(p) + "."
+		return "A fault or surge is still active at the end: " + c.state(p) + "."
 	case len(c.stuckBreakers()) > 0, slices.ContainsFunc(c.order, func(s int) bool { return c.flaps(s) && p.Services[s].Ejected > 0 }):
 		return lead + strings.Join(problems, "; ") + "."
 	case len(c.moments)-over(c.moments, c.lastFault()) <= 2*settled:

@@ -71,7 +71,11 @@ func (a Analysis) Headline() string {
 		text += "; p99 latency " + c.took(0.99)
 	}
 	if c.hasRecoveryTime() {
-		if _, recovered := c.recovery(); !recovered {
+		switch _, recovered := c.recovery(); {
+		case recovered:
+		case c.faultLasts(): // the system has had no chance to recover, and may be coping well
+			text += "; a fault or surge is still active"
+		default:
 			text += "; not recovered"
 		}
 	}

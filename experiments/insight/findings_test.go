@@ -25,7 +25,7 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 	for name, c := range map[string]struct{ says, not string }{
 		"calm":      {`successful response to 100 %`, `Sequence of events|hang|recover|failure`},
 		"slow":      {`originated at db; most surfaced at web.*db runs out.*app runs out of workers \(waiting for db\).*users see errors.*back to normal`, `hang`},
-		"dead":      {`\(crashed\) originated at db.*still active`, `calls to (app|web)|never recovers`},
+		"dead":      {`\(crashed\) originated at db.*still active`, `calls to (app|web)|recover`},
 		"guarded":   {`db crashes.*calls to db fail.*opens its breaker.*degraded.*closes its breaker`, `see errors`},
 		"storm":     {`never recovers.*3 attempts per call, db receives 300 requests/s and serves 200`, `back to normal|no normal state`},
 		"hung":      {`at least 16 from app to db`, `from (users|web)`},
@@ -43,6 +43,12 @@ func TestFindingsNameWhatWasPlanted(t *testing.T) {
 			require.NotRegexp(t, c.not, text)
 		})
 	}
+}
+
+func TestHeadlineExpectsRecoveryOnlyAfterTheFault(t *testing.T) {
+	all := gallery()
+	require.Regexp(t, `s; a fault or surge is still active\.$`, insight.Headline(all["dead"].run()))
+	require.Regexp(t, `s; not recovered\.$`, insight.Headline(all["storm"].run()))
 }
 
 // A request arrives every 10 ms at a server that takes 4 ms.

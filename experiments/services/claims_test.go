@@ -320,7 +320,8 @@ func (c *claims) worse(twin *model.Record, slow time.Duration, from, to float64)
 // not after it.
 func (c *claims) recovery() {
 	recovered, known := c.metrics["recovered"]
-	c.want(known && recovered == 0 == strings.Contains(c.text, "; not recovered") || !known, "the headline disagrees with the metric recovered")
+	endsUnhealthy := strings.Contains(c.text, "; not recovered") || strings.Contains(c.text, "; a fault or surge is still active")
+	c.want(known && recovered == 0 == endsUnhealthy || !known, "the headline disagrees with the metric recovered")
 	if !known {
 		return
 	}
