@@ -180,9 +180,10 @@ var tries = map[string][]experiment{
 			percent, _ := strconv.ParseFloat(share[1], 64)
 			require.InDelta(r, 30.0*25/30, percent, 3.2, "30 % of the pages in the last 25 of 30 s, within four standard errors of 3,000 pages")
 		}},
-		{"50 workers", func(r reader) {
+		{"80 workers", func(r reader) {
 			require.Regexp(r, `shop: [^.]*(\.\d[^.]*)*; waits for reviews\. reviews: .*; is slow; the cause\.`, ask[string](r.tab, `$('system').querySelector('img').alt`))
-			require.Greater(r, r.set("services.shop.workers", "50").succeeded(), 99.0)
+			require.Equal(r, 100.0, r.set("services.shop.workers", "80").succeeded())
+			require.NotRegexp(r, "out of workers|not recovered", r.text("headline")+r.text("narration"))
 			ask[bool](r.tab, `$('results-box').open = true`)
 			r.await(`session.runs[0].LoadTested`)
 		}},

@@ -8,7 +8,7 @@ steps:
     expect: [100 % of, degraded]
   - set: ["faults=[{kind: slow, service: reviews, factor: 50, at: 5s}]"]
     caption: Now reviews stays up, but becomes 50 times slower. Each call holds one of the shop's workers for about a second, so all 10 are soon waiting. The shop rejects most requests, even those that need no reviews.
-    try: Give the shop 50 workers. That is enough for all the calls that wait.
+    try: Give the shop 80 workers. About 30 calls wait on average, and 80 workers cover the peaks too. No operation fails, but pages with reviews stay slow.
     settings: [services.shop.workers]
     expect: [40 % of, "most surfaced at shop, which was waiting for its calls"]
   - set: ["services.shop.calls[reviews].limit=4", "services.shop.calls[reviews].timeout=20s"]
