@@ -37,6 +37,17 @@ func TestBuiltInToursShowWhatTheyExpect(t *testing.T) {
 	}
 }
 
+// The state view of a Raft cluster shows terms and no-ops, and a reader may start with either tour.
+func TestRaftToursDefineTheirWords(t *testing.T) {
+	for _, name := range []string{"raft-elections", "raft-replication"} {
+		tour, problems := builtInTour(builtIn(), name)
+		require.Empty(t, problems)
+		opening := tour.Steps[0].Caption + tour.Steps[1].Caption
+		assert.Regexp(t, `term(,| is) a numbered period`, opening, name)
+		assert.Contains(t, opening, "no-op, an empty entry", name)
+	}
+}
+
 // readTour writes files, given as names and texts, and reads the first as a tour.
 func readTour(t *testing.T, files ...string) (*Tour, string) {
 	t.Chdir(t.TempDir())
