@@ -137,6 +137,7 @@ func TestBrowser(t *testing.T) {
 		{"the legend has what occurs", legend},
 		{"bands and the clients' lane expand", bands},
 		{"labels do not overlap", labels},
+		{"faults do not cover each other", stackedFaults},
 		{"a part of a run", partsOfRuns},
 		{"targets, names and contrast", accessible},
 		{"a hundred thousand events", manyEvents},
@@ -693,4 +694,19 @@ func namedNodes(t *testing.T, browser context.Context) {
 	p.do(chromedp.SendKeys(chromedp.CSS("#search"), "db-primary crashes"+kb.Enter))
 	require.Equal(t, []int{find(run, 1, sim.Crashed, 0)}, ask[[]int](p, rowsShown))
 	require.Equal(t, "db-primary crashes", ask[string](p, "document.querySelector('#details h2').textContent"))
+}
+
+func stackedFaults(t *testing.T, browser context.Context) {
+	run := closeFaults(t)
+	p := openPage(t, browser, run, Options{}, "")
+	var heights []float64
+	for i, e := range run.Events {
+		if e.Kind.Fault() {
+			heights = append(heights, ask[[2]float64](p, fmt.Sprintf("lightcone.point(%d)", i))[1])
+		}
+	}
+	require.Len(t, heights, 3)
+	slices.Sort(heights)
+	require.Greater(t, heights[1], heights[0]+symbolSize)
+	require.Greater(t, heights[2], heights[1]+symbolSize)
 }

@@ -86,7 +86,8 @@ type glyph struct {
 	row   int
 	x     float64
 	label string
-	mark  int // -1 for none
+	mark  int     // -1 for none
+	shift float64 // in an SVG diagram: pixels below the lane; see stackFaults
 }
 
 // band is a partition. Its width on each lane is its duration.

@@ -320,7 +320,8 @@ func (h *Header) clients() []bool {
 }
 
 // shortName returns the type of a message in a word or two: the leading word of its text, or else its Go type. A text
-// that starts with a request number keeps two words, so "#12 put x 5" gives "put x".
+// that starts with a request number keeps two words, so "#12 put x 5" gives "put x". The name of a refusal ends in
+// refusedSuffix.
 func shortName(v Value) string {
 	text, numbered := v.Text, strings.HasPrefix(v.Text, "#")
 	if numbered {
@@ -347,7 +348,27 @@ func shortName(v Value) string {
 	if name == "" {
 		return "message"
 	}
-	return spell.Shorten(name, 28, ellipsis)
+	name = spell.Shorten(name, 28, ellipsis)
+	if !numbered && isRefusal(v) { // a numbered text may end in a client's data
+		return name + refusedSuffix
+	}
+	return name
+}
+
+// refusedSuffix is also known to viewer/words.js.
+const refusedSuffix = " (refused)"
+
+// isRefusal reports whether a message says no in its details, as "Vote{term 2, no}" does. Its leading word is then the same
+// as if it said yes.
+func isRefusal(v Value) bool {
+	text := strings.TrimSuffix(v.Text, "}")
+	for _, answer := range [...]string{", no", ", refused", ", rejected"} {
+		if strings.HasSuffix(text, answer) {
+			return true
+		}
+	}
+	// A struct without a String method shows its fields. These two are in the Raft paper.
+	return strings.Contains(text, "Granted:false") || strings.Contains(text, "Success:false")
 }
 
 // kindOf returns the name under which a band counts a message: its short name, without the key of a request.

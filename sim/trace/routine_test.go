@@ -109,6 +109,21 @@ func TestClientsShareALane(t *testing.T) {
 	require.Contains(t, draw(t, heartbeats(t, 1), "svg", Options{}), ">n2 client<")
 }
 
+func TestShortNameTellsARefusal(t *testing.T) {
+	for text, want := range map[string]string{
+		"Vote{term 2, yes}":            "Vote",
+		"Vote{term 2, no}":             "Vote (refused)",
+		"MsgVoteResp term 2, rejected": "MsgVoteResp (refused)",
+		"{Term:2 VoteGranted:true}":    "Reply",
+		"{Term:2 VoteGranted:false}":   "Reply (refused)",
+		"#1 put x no":                  "put x",
+		"#1 ok, no":                    "ok",
+		"no":                           "no",
+	} {
+		require.Equal(t, want, shortName(Value{Type: "mine.Reply", Text: text}))
+	}
+}
+
 func TestShortName(t *testing.T) {
 	for v, want := range map[Value]string{
 		{Text: "AppendEntries{term 1}"}:       "AppendEntries",

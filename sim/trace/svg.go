@@ -93,6 +93,7 @@ func writeSVG(w io.Writer, t *Trace, o Options) error {
 	p.drawBands()
 	p.drawLanes()
 	p.drawBundles()
+	p.stackFaults()
 	p.drawMarks()
 	p.drawArrows()
 	p.drawHooks()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"lightcone/sim/spell"
 )
@@ -21,7 +22,7 @@ func (p *picture) drawMarks() {
 		if g.mark < 0 {
 			continue
 		}
-		at := p.at(g.row, g.x)
+		at := p.glyphAt(g)
 		p.circle("ring", at, 9)
 		p.badge(point{at.x + 10, at.y - 14}, g.mark)
 	}
@@ -236,6 +237,9 @@ func (p *picture) labelArrow(a *arrow, from, to point) {
 	attempt(forFirstMessage, name, maxWidth)
 	if whole {
 		attempt(forNote, a.label, 200) // a broadcast is labeled once before its other copies are
+	}
+	if strings.HasSuffix(name, refusedSuffix) { // without its own label, a refusal would pass for a grant
+		attempt(forNote, name, 0)
 	}
 	attempt(forMessage, name, apart)
 }

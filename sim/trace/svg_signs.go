@@ -1,10 +1,72 @@
 package trace
 
 import (
+	"math"
+
 	"lightcone/sim"
 
 	"lightcone/sim/spell"
 )
+
+// The width and height of a fault's symbol, and the distance between stacked symbols, in pixels.
+const (
+	symbolSize = 12
+	stackStep  = 17
+)
+
+// stackFaults moves a fault's symbol off its lane if it would cover an earlier one, as is common in a minimized run. The
+// symbol keeps its time. If all places are taken, it stays on the lane.
+func (p *picture) stackFaults() {
+	type place struct {
+		row   int
+		shift float64
+	}
+	lastX := map[place]float64{}
+	crashes := map[sim.NodeID]*glyph{} // the latest of each node
+	for i := range p.glyphs {
+		g := &p.glyphs[i]
+		kind := p.event(g.event).Kind
+		if !kind.Fault() || g.row < 0 {
+			continue
+		}
+		x := p.x(g.x)
+		if kind == sim.WriteLost { // sign draws it below the lane
+			lastX[place{g.row, stackStep}] = x
+			continue
+		}
+		for _, shift := range [...]float64{0, stackStep, -stackStep, 2 * stackStep, -2 * stackStep} {
+			last, used := lastX[place{g.row, shift}]
+			covers := used && math.Abs(x-last) < symbolSize
+			nearOtherLane := math.Abs(shift) > p.gap/2
+			if covers || nearOtherLane {
+				continue
+			}
+			g.shift = shift
+			lastX[place{g.row, shift}] = x
+			break
+		}
+		node := p.event(g.event).Node
+		if kind == sim.Crashed {
+			crashes[node] = g
+		}
+		if g.shift == 0 {
+			continue
+		}
+		p.take(x-symbolSize/2, p.glyphAt(g).y-symbolSize/2, symbolSize, symbolSize)
+		// In its usual place above the lane, the crash's label could stand next to a third fault's symbol.
+		if crash := crashes[node]; kind == sim.Recovered && crash != nil && x-p.x(crash.x) < symbolSize {
+			g.label = crash.label + ", restart"
+			crash.label = ""
+		}
+	}
+}
+
+// glyphAt returns the center of an event's symbol.
+func (p *picture) glyphAt(g *glyph) point {
+	at := p.at(g.row, g.x)
+	at.y += g.shift
+	return at
+}
 
 // drawGlyphs draws the symbols of events on their lanes.
 func (p *picture) drawGlyphs() {
@@ -14,7 +76,7 @@ func (p *picture) drawGlyphs() {
 		if e.Kind == sim.TimerSet || e.Kind == sim.TimerStopped || e.Kind == sim.BadgeSet {
 			continue // shown by a timer line or a thick lane
 		}
-		at := p.at(g.row, g.x)
+		at := p.glyphAt(g)
 		p.open("event", p.logLine(g.event))
 		p.sign(e.Kind, at)
 		p.close()
@@ -75,14 +137,15 @@ const longestGlyphLabel = 44
 
 // labelGlyph writes an event's label below or above its symbol, if there is room.
 func (p *picture) labelGlyph(g *glyph, priority int, class string) {
-	if g.label == "" || p.calm && p.event(g.event).Kind == sim.Recovered {
+	if g.label == "" || p.calm && p.event(g.event).Kind == sim.Recovered && g.shift == 0 {
 		return
 	}
-	at := p.at(g.row, g.x)
+	at := p.glyphAt(g)
 	text := spell.Shorten(g.label, longestGlyphLabel, ellipsis)
 	w := textWidth(text)
 	p.later(priority, 0, func() {
-		_ = g.row < 0 && p.fit(class, text, point{at.x + 9, at.y + 4}) ||
+		_ = g.shift != 0 && p.fit(class, text, point{at.x + 10, at.y + 4}, point{at.x - 10 - w, at.y + 4}) ||
+			g.row < 0 && p.fit(class, text, point{at.x + 9, at.y + 4}) ||
 			priority == forFault && p.fit(class, text, point{at.x + 7, at.y - 12}) ||
 			p.fit(class, text, point{at.x + 3, at.y + 20}, point{at.x - w, at.y + 20}, point{at.x + 3, at.y - 10}, point{at.x - w, at.y - 10}) ||
 			p.fit(class, text, point{at.x + 3, at.y - 24}, point{at.x - w, at.y - 24}, point{at.x + 3, at.y + 36}, point{at.x - w, at.y + 36})
@@ -91,7 +154,7 @@ func (p *picture) labelGlyph(g *glyph, priority int, class string) {
 
 // labelLog writes a log line so that it starts at its symbol. Later lines come first, since they are closer to a failure.
 func (p *picture) labelLog(g *glyph) {
-	at := p.at(g.row, g.x)
+	at := p.glyphAt(g)
 	text := spell.Shorten(g.label, longestGlyphLabel, ellipsis)
 	x := min(at.x+3, p.width-textWidth(text)-1)
 	p.later(forLog, float64(g.event), func() {

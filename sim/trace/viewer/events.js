@@ -43,6 +43,7 @@ function paintEvents(v) {
     const kind = r.kind[i], [x, y] = eventPoint(v, i);
     if (x < v.gutter - 20 || x > v.w + 20 || y < -20 || y > v.h - AXIS + 20) return;
     if (kind === BADGE && (v.fold || !v.scene.notable[i] || (!many && hidesHandler(v, i)))) return; // the lane shows the role
+    if (kind === INIT && r.kind[i - 1] === RECOVERED && v.shown[i - 1]) return; // the restart's symbol stands for both
     c.globalAlpha = eventAlpha(v, i);
     c.strokeStyle = c.fillStyle = glyphColour(v, i);
     c.lineWidth = isFault(kind) ? 2 : 1.5;
@@ -65,6 +66,7 @@ function paintEvents(v) {
     c.fillStyle = classColour(v, cls);
     c.fill(path);
   });
+  late.sort((a, b) => isFault(r.kind[a]) - isFault(r.kind[b])); // no other symbol may hide a fault
   late.forEach(draw);
   c.globalAlpha = 1;
   if (!dense) paintClocks(v, t);

@@ -90,6 +90,10 @@ function labelMessage(v, m, s, inKnot) {
   const name = messageWords(v.r, m), text = valueText(v.r, m.end !== NONE ? m.end : m.send);
   const whole = text && text.length <= (chosen || v.full ? 44 : 24) && (chosen || v.full || (v.visibleMessages.count <= 40 && !v.fold.bands.length && v.w > 700));
   const places = [0.5, 0.35, 0.65, 0.2, 0.8].map(along).flatMap(([x, y]) => [[x + 7, y, 'left'], [x - 7, y, 'right']]);
+  if (isRefusal(v.r, m) && !chosen && !v.full) { // without its own label, a refusal would pass for one of the grants next to it
+    v.labels.add(...places[0].slice(0, 2), name, { align: 'left', shorter: ['refused'], weight: 600, priority: 4.4, or: places.slice(1) });
+    return;
+  }
   v.labels.add(...places[0].slice(0, 2), whole ? text : name,
     { align: 'left', shorter: whole ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
 }
@@ -97,10 +101,27 @@ function labelMessage(v, m, s, inKnot) {
 // labelEvent writes beside its glyph what an event says that its shape does not.
 function labelEvent(v, i, x, y) {
   const { r } = v, kind = r.kind[i], alpha = eventAlpha(v, i) < 0.5 ? 0.35 : 1;
-  if (kind === CRASHED) v.labels.add(x + 4, y - 19, shared(v, r.node[i]) ? nodeName(r.node[i]) + ' crashes' : 'crash', { align: 'left', weight: 600, colour: v.theme.crash, priority: 9.2, alpha, must: true, or: [[x - 4, y - 19, 'right']] });
+  if (kind === CRASHED) labelCrash(v, i, x, y, alpha);
   if (kind === NOTE) v.labels.add(x + 9, y, valueText(r, i) || textOf(r, i), { align: 'left', priority: v.scene.notable[i] ? 9 : 3.5, alpha, or: [[x - 9, y, 'right']] });
   if (kind === WALL_STEPPED) v.labels.add(x + 11, y, signedDuration(r.step[i]), { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 11, y, 'right'], [x, y - 16, 'center']] });
   if (kind === WRITE_LOST) v.labels.add(x + 10, y, ['lost', 'kept', 'torn'][r.fate[i]] || '', { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 10, y, 'right'], [x, y + 16, 'center']] });
   if (kind === CUSTOM && !textOf(r, i).startsWith('heal ') && !r.ails.some((x) => x.end === i)) v.labels.add(x + 10, y, textOf(r, i).split(' as ')[0], { align: 'left', priority: 9.2, colour: v.theme.crash, strip: r.node[i] === NOBODY, alpha, or: [[x - 10, y, 'right']] });
   if (kind === PERSIST) v.labels.add(x + 8, y, textOf(r, i), { align: 'left', priority: 2, alpha, colour: v.theme.muted });
+}
+
+// labelCrash writes above a crash. If the restart is stacked with it, both share a label next to the restart, because the place above the
+// crash may hold a third fault.
+function labelCrash(v, i, x, y, alpha) {
+  const node = v.r.node[i];
+  const text = shared(v, node) ? nodeName(node) + ' crashes' : 'crash';
+  const look = { align: 'left', weight: 600, colour: v.theme.crash, priority: 9.2, alpha, must: true };
+  const restart = v.scene.gaps.find((gap) => gap.start === i)?.end;
+  if (v.stacked.get(restart)) {
+    const [restartX, restartY] = eventPoint(v, restart);
+    if (restartX - x < SYMBOL) {
+      v.labels.add(restartX + 10, restartY, text + ', restart', { ...look, or: [[x - 10, restartY, 'right']] });
+      return;
+    }
+  }
+  v.labels.add(x + 4, y - 19, text, { ...look, or: [[x - 4, y - 19, 'right']] });
 }

@@ -25,6 +25,7 @@ function legendEntries(v) {
   const band = (fill, line) => (c) => { c.beginPath(); c.roundRect(3, 3, 34, 16, 4); c.fillStyle = fill; c.fill(); c.strokeStyle = line; c.stroke(); };
   return [
     ['message', some((m) => m.end !== NONE && !m.lost && !m.copy), legendArrow(t.message, [])],
+    ['refusal', some((m) => !m.lost && isRefusal(r, m)), (c) => legendRefusal(c, t.message)],
     ['routine messages', bands.length, band(t.routine, t.lane)],
     ['routine, most or all lost', bands.some((b) => 2 * b.lost > b.sent), band(t.lostBand, t.lost)],
     ['lost', some((m) => m.lost), (c) => { legendLine(c, t.lost, [], 26); c.lineWidth = 2; cross(c, 28, 11, 4.5); }],
@@ -32,7 +33,7 @@ function legendEntries(v) {
     ['partition', has(CUT_MADE), (c) => { c.fillStyle = t.cut; c.globalAlpha = 2 * t.bandAlpha; c.fillRect(6, 2, 28, 18); c.globalAlpha = 1; c.strokeStyle = t.cutLine; c.setLineDash([4, 3]); c.beginPath(); c.moveTo(6, 2); c.lineTo(6, 20); c.moveTo(34, 2); c.lineTo(34, 20); c.stroke(); c.setLineDash([]); }],
     ['down', has(CRASHED), (c) => legendGap(c, t, false)],
     ['disk survives', scene.gaps.some((g) => g.durable), (c) => legendGap(c, t, true)],
-    ['recovers', detail && has(RECOVERED), glyph(RECOVERED)],
+    ['recovers', has(RECOVERED), glyph(RECOVERED)],
     ['paused', has(PAUSED), (c) => { c.strokeStyle = t.ink; c.lineWidth = 2.5; c.lineCap = 'round'; legendLine(c, t.ink, [0.1, 6], 36); c.lineCap = 'butt'; }],
     ['in flight', detail && some((m) => m.end === NONE), (c) => legendLine(c, t.message, [2, 3], 34)],
     ['only faults and roles are recorded', r.head.until > r.head.to, (c) => legendLine(c, t.lane, [7, 5], 34)],
@@ -60,6 +61,13 @@ function legendEntries(v) {
     ['past of the selected event', !framed, (c) => legendBand(c, t.past, [])],
     ['future of the selected event', !framed, (c) => legendBand(c, t.future, [4, 3])],
   ];
+}
+
+function legendRefusal(c, colour) {
+  legendLine(c, colour, [], 26);
+  c.beginPath();
+  arrowHead(c, 4, 11, 36, 11, 12);
+  hollow(c);
 }
 
 function swatch(v, draw) {

@@ -32,7 +32,7 @@ function paintMessages(v) {
     let l = looks.get(key);
     if (!l || l.count === PATH) {
       if (l) strokeArrows(v.c, l);
-      l = { colour, alpha, dash, width, lines: new Path2D(), heads: new Path2D(), count: 0 };
+      l = { colour, alpha, dash, width, lines: new Path2D(), heads: new Path2D(), hollowHeads: new Path2D(), count: 0 };
       looks.set(key, l);
     }
     l.count++;
@@ -69,6 +69,9 @@ function strokeArrows(c, l) {
   c.stroke(l.lines);
   c.setLineDash([]);
   c.fill(l.heads);
+  c.fillStyle = c.canvasColour;
+  c.fill(l.hollowHeads);
+  c.stroke(l.hollowHeads);
 }
 
 function paintMessage(v, m, s, look) {
@@ -93,7 +96,8 @@ function paintMessage(v, m, s, look) {
   if (m.lost || m.end === NONE || !v.shown[m.end] || v.visibleMessages.count > ALL_HEADS) return;
   const d = Math.hypot(s.x1 - s.x0, s.y1 - s.y0) || 1, back = 4 / d;
   const hx = s.x1 - (s.x1 - s.x0) * back, hy = s.y1 - (s.y1 - s.y0) * back;
-  arrowHead(l.heads, s.x0, s.y0, hx, hy, 8);
+  if (isRefusal(v.r, m)) arrowHead(l.hollowHeads, s.x0, s.y0, hx, hy, 12);
+  else arrowHead(l.heads, s.x0, s.y0, hx, hy, 8);
   if (m.copy) { // a second head, before the first
     const behind = 13 / d;
     arrowHead(l.heads, s.x0, s.y0, s.x1 - (s.x1 - s.x0) * behind, s.y1 - (s.y1 - s.y0) * behind, 8);

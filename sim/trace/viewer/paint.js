@@ -16,6 +16,7 @@ function paint(v) {
     v.visible = unfolded(v.visible, (i) => isDrawn(v, i) && (v.r.kind[i] !== BADGE || v.scene.notable[i]));
     v.visibleMessages = unfolded(v.visibleMessages, (k) => isDrawn(v, messages[k].end === NONE ? messages[k].send : messages[k].end));
   }
+  v.stacked = stackFaults(v);
   v.labels = newLabels(v);
   v.written = [];
   paintAxis(v);

@@ -52,7 +52,32 @@ function eventPoint(v, i) {
   }
   const x = xOf(v, v.scale.u[i]);
   if (r.node[i] === NOBODY) return [x, STRIP - 12];
-  return [x, laneY(v, r.node[i]) + offset(kind)];
+  return [x, laneY(v, r.node[i]) + (v.stacked?.get(i) ?? offset(kind))];
+}
+
+const SYMBOL = 14; // pixels: the width and height of a fault's symbol
+const STACK = [19, -19, 34, -34]; // the distances from its lane at which a symbol can stand instead
+
+// stackFaults returns the distance from its lane of each fault in view. A symbol that would cover an earlier one moves up or down, so
+// that it keeps its time. If all places are taken, it stays.
+function stackFaults(v) {
+  const { r } = v;
+  const stacked = new Map();
+  const neighbors = v.lanes.map(() => []); // by lane: the latest symbols
+  eachVisible(v.visible, (i) => {
+    const kind = r.kind[i];
+    if (!isFault(kind) || kind === DROP || r.node[i] === NOBODY || !v.shown[i]) return;
+    const lane = v.laneOf[r.node[i]];
+    const x = xOf(v, v.scale.u[i]);
+    neighbors[lane] = neighbors[lane].filter((other) => Math.abs(other.x - x) < SYMBOL);
+    const isFree = (dy) => neighbors[lane].every((other) => Math.abs(other.dy - dy) >= SYMBOL);
+    const nearOwnLane = STACK.filter((dy) => Math.abs(dy) <= v.gap - SYMBOL);
+    const dy = [offset(kind), ...nearOwnLane].find(isFree);
+    if (dy === undefined) return;
+    neighbors[lane].push({ x, dy });
+    stacked.set(i, dy);
+  });
+  return stacked;
 }
 
 function offset(kind) {

@@ -93,7 +93,8 @@ class Stage extends Viewer {
       const reach = m.lost ? DIES_AT[r.causes[r.cause[m.end]]] ?? 0.55 : 1;
       const takes = m.end !== NONE && (!m.lost || r.at[m.end] > sent) ? r.at[m.end] - sent : scene.transit * reach;
       if (now >= sent + takes) continue;
-      list.push({ from: r.from[m.send], to: r.to[m.send], label: messageWords(r, m), share: reach * (now - sent) / takes, lost: m.lost, routine: r.weight[m.send] === REPEATED });
+      list.push({ from: r.from[m.send], to: r.to[m.send], label: messageWords(r, m), share: reach * (now - sent) / takes, lost: m.lost,
+        refused: isRefusal(r, m), routine: r.weight[m.send] === REPEATED });
     }
     return list;
   }

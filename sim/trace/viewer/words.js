@@ -109,3 +109,6 @@ function announcement(r, s, i) {
 function messageWords(r, m) {
   return r.strings[r.names[r.value[m.end !== NONE ? m.end : m.send]][0]];
 }
+
+// isRefusal reports whether a message says no. See refusedSuffix in routine.go.
+const isRefusal = (r, m) => messageWords(r, m).endsWith(' (refused)');
