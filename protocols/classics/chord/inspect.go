@@ -54,12 +54,12 @@ func (p *Process) Inspect() sim.State {
 	return s
 }
 
-// Badge shows the identifier, as in the paper's figures, and a member's successor.
+// Badge shows the identifier and a member's successor. It avoids the paper's notation N8, which reads like the node n8.
 func (p *Process) Badge() (role, text string) {
 	if !p.Member() {
-		return "joining", fmt.Sprintf("N%d", p.Self.ID)
+		return "joining", fmt.Sprintf("id %d", p.Self.ID)
 	}
-	return "member", fmt.Sprintf("N%d → N%d", p.Self.ID, p.Successors[0].ID)
+	return "member", fmt.Sprintf("id %d, successor %v", p.Self.ID, p.Successors[0])
 }
 
 // Version is a hash of the pointers that the properties read, so that they are checked only when one has changed.

@@ -1,4 +1,4 @@
-about: "Chord: N8 finds key 54 by following fingers, while N26 joins between N21 and N32"
+about: "Chord: n0 finds key 54 by following fingers, while n6 joins between n1 and n2"
 protocol: chord
 params:
   bits: 6
