@@ -3,10 +3,14 @@
 package site_test
 
 import (
+	"fmt"
+	"math"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/require"
 )
@@ -49,6 +53,51 @@ func (s served) overwritten(t *testing.T) {
 	other := s.open(t, strings.TrimPrefix(ask[string](p, `$('notice').querySelector('input').value`), s.url))
 	require.Equal(t, p.digest(), other.digest())
 	require.Equal(t, healed, other.logOf(old))
+}
+
+// All five election timers fire within 1 ms, so each server votes for itself and refuses the other four.
+func (s served) refusedVote(t *testing.T) {
+	p := s.open(t, welcome+"&set=params.election-min=300ms&set=params.election-max=301ms&set=network.latency=20ms&at=330000000")
+	require.Contains(t, p.text("flying"), "20 × Vote (refused)")
+	require.Equal(t, 20, ask[int](p, `$('ring').querySelectorAll('.refusal').length`))
+}
+
+// hue returns the angle on the color wheel, in degrees, of a color variable in a window's style sheet.
+func (p tab) hue(window, variable string) float64 {
+	color := ask[string](p, `getComputedStyle(%s.document.documentElement).getPropertyValue(%q)`, window, variable)
+	var r, g, b int
+	_, err := fmt.Sscanf(color, "#%02x%02x%02x", &r, &g, &b)
+	require.NoError(p, err, variable)
+	return math.Atan2(math.Sqrt(3)*float64(g-b), float64(2*r-g-b)) * 180 / math.Pi
+}
+
+func (s served) termHues(t *testing.T) {
+	const leastDegrees = 30
+	p := s.open(t, welcome)
+	for _, scheme := range []string{"light", "dark"} {
+		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
+		_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
+		require.NoError(t, err)
+		for _, term := range []string{"--term-1", "--term-2", "--term-3", "--term-4", "--term-5"} { // term 0 is gray
+			for _, role := range []string{"--leads", "--role-1", "--role-2", "--role-3"} {
+				apart := math.Remainder(p.hue("window", term)-p.hue("frames[0]", role), 360)
+				require.Greater(t, math.Abs(apart), float64(leastDegrees), "%s and %s, %s", term, role, scheme)
+			}
+		}
+	}
+}
+
+// The scenario's identifiers are 8, 21, 32, 42, 51, 56 and 26.
+func (s served) chordRing(t *testing.T) {
+	p := s.open(t, "#name=chord")
+	const downTheRightSide = `[...$('ring').querySelectorAll('.server:has(.start) .name')]
+		.sort((a, b) => a.getAttribute('y') - b.getAttribute('y')).map((name) => name.textContent)`
+	want := []string{"n0", "n1", "n6", "n2"}
+	require.Equal(t, want, ask[[]string](p, downTheRightSide))
+	require.NotRegexp(t, `N\d`, p.text("run-page"), "a node has one name")
+	p.click("#node-6")
+	p.click("#crash")
+	require.Equal(t, want, ask[[]string](p, downTheRightSide), "a node that is down keeps its place")
 }
 
 func (s served) system(t *testing.T) {

@@ -11,12 +11,19 @@ const between = (a, b, share) => ({ x: a.x + (b.x - a.x) * share, y: a.y + (b.y 
 const line = (a, b, attributes) => shape('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, ...attributes });
 const text = (p, words, attributes = {}) => shape('text', { x: p.x, y: p.y, ...attributes }, words);
 
+// clockwise returns the servers in the order of their identifiers. Those without one follow in the order of their names.
+function clockwise(nodes, servers) {
+  const identifier = (j) => nodes[j].identifier ?? Number.MAX_VALUE;
+  return [...nodes.keys()].slice(0, servers).sort((a, b) => identifier(a) - identifier(b));
+}
+
 // places returns the position of each node.
 function places(nodes, servers) {
   const clients = nodes.length > servers, middle = { x: WIDTH / 2 + (clients ? 26 : 0), y: HEIGHT / 2 + (servers % 2 ? 4 : 0) };
+  const order = clockwise(nodes, servers);
   return nodes.map((_, j) => {
     if (j >= servers) return { x: 26, y: servers % 2 ? middle.y + 18 : HEIGHT - 20 }; // clear of the labels
-    const angle = 2 * Math.PI * j / servers - (servers === 2 ? Math.PI : Math.PI / 2), share = servers === 1 ? 0 : 1;
+    const angle = 2 * Math.PI * order.indexOf(j) / servers - (servers === 2 ? Math.PI : Math.PI / 2), share = servers === 1 ? 0 : 1;
     const across = Math.cos(angle), side = across < -0.1 ? -1 : 1; // where the label goes
     return { x: middle.x + (clients ? 80 : 98) * share * across, y: middle.y + 68 * share * Math.sin(angle), side };
   });
@@ -52,10 +59,11 @@ function voteLine(n, servers) {
   return fieldOf(n, 'voted for') && !n.leads ? 'voted ' + fieldOf(n, 'voted for') : '';
 }
 
-// labelLines returns what is written next to a server: its role and, where there is room, its term and its votes.
+// labelLines returns what is written next to a server: its role and, where there is room, its identifier, or its term and votes.
 function labelLines(n, servers) {
   if (n.down) return ['down'];
   const role = n.paused ? 'paused' : `${n.leads ? '♛ ' : ''}${n.role}`.slice(0, 14);
+  if (n.identifier !== undefined && servers <= MOST_DETAILED) return [role, `id ${n.identifier}`];
   if (n.term === undefined) return [role];
   return servers > MOST_DETAILED ? [`${role.slice(0, 10)} ${n.term}`] : [role, n.text, voteLine(n, servers)].filter(Boolean);
 }
@@ -77,7 +85,9 @@ function server(n, j, p, { chosen, choose, now, servers }, colors) {
 function message(m, at, colors) {
   const [a, b] = [at[m.from], at[m.to]], margin = Math.min((RADIUS + 10) / Math.hypot(b.x - a.x, b.y - a.y), 0.5);
   const p = between(a, b, margin + (1 - 2 * margin) * m.share), turn = Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI;
-  return shape('path', { d: 'M6 0L-5 4.5L-5 -4.5Z', fill: m.lost ? colors.lost : colors.message, transform: `translate(${p.x} ${p.y}) rotate(${turn})` });
+  const color = m.lost ? colors.lost : colors.message;
+  const look = m.refused ? { class: 'refusal', stroke: color } : { fill: color };
+  return shape('path', { d: 'M6 0L-5 4.5L-5 -4.5Z', ...look, transform: `translate(${p.x} ${p.y}) rotate(${turn})` });
 }
 
 // inWords lists the most frequent kinds of messages in flight.
@@ -108,6 +118,7 @@ export function showRing(view) {
   const keys = [
     nodes.some((n) => n.timers.length) && 'An arc is the time left on a timer.',
     nodes.some((n) => n.term !== undefined && fieldOf(n, 'votes')) && '● is a vote received.',
+    nodes.some((n) => n.identifier !== undefined) && 'Identifiers (id) grow clockwise.',
   ];
   $('arcs').textContent = keys.filter(Boolean).join(' ');
 }

@@ -23,6 +23,13 @@ function present() {
   return Scene && session.now >= Scene.From && Math.min(session.now, player.stages[0].r.head.end) <= Scene.To ? Scene : null;
 }
 
+// identifierOf returns a node's point on a circle of identifiers, as in Chord, or undefined. It reads the first snapshot, so that a node
+// keeps its place while it is down.
+function identifierOf(snapshots) {
+  const value = snapshots?.[0]?.Fields?.find(([name]) => name === 'identifier')?.[1];
+  return /^\d+$/.test(value) ? Number(value) : undefined;
+}
+
 // nodesNow returns each node's status from the diagram, together with its fields, its log and its running timers.
 export function nodesNow() {
   const { now } = session, states = present()?.States, nodes = player.stages[0].nodes();
@@ -30,6 +37,7 @@ export function nodesNow() {
     const state = latest(states?.Nodes[j], now);
     Object.assign(n, { fields: n.down ? [] : state?.Fields ?? [], log: state?.Log, followers: n.down ? undefined : state?.Followers, timers: [] });
     n.term = termOf(n, states?.TermName || 'term');
+    n.identifier = identifierOf(states?.Nodes[j]);
   });
   for (const timer of states?.Timers ?? []) {
     if (timer.Set > now) break;
