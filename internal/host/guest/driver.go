@@ -124,6 +124,9 @@ func (d *driver) serve() {
 	r.Loops = d.loops()
 	r.Decisions = s.Decisions()
 	if d.tracer != nil {
+		if r.Ending.Kind == host.Deadlock || r.Ending.Kind == host.PartialDeadlock {
+			d.tracer.LockWaits = d.lockWaits()
+		}
 		r.Trace = d.tracer.trace()
 	}
 	d.out.Flush()
@@ -142,6 +145,7 @@ func (d *driver) config() kernel.Config {
 	if j.Trace != "" {
 		d.tracer = newTracer(j.Module, direction.Script)
 		direction.Observe = d.tracer.observe
+		kernel.Patched.WatchLocks()
 	}
 	return kernel.Config{
 		World:        sim.Config{Seed: j.Seed, Disk: sim.LatentDisk{Min: disk.Min / speedup, Max: disk.Max / speedup}},

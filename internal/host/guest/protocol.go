@@ -118,6 +118,23 @@ type Trace struct {
 	Events     []Event
 	Sites      []Site               // the first stands for no site
 	Goroutines map[uint64]Goroutine // by task, without frames
+	LockWaits  []LockWait           `json:",omitzero"` // if the run ends in a deadlock; the earliest first
+}
+
+// LockWait is a goroutine that is blocked on a sync.Mutex or a sync.RWMutex.
+type LockWait struct {
+	Task    uint64
+	Site    int
+	Lock    uintptr // the address
+	Holders []LockHolder
+}
+
+// LockHolder is a goroutine that keeps another from taking a lock. It may have ended.
+type LockHolder struct {
+	Task   uint64
+	Point  uint64 // the switch point at which it took the lock, or 0
+	Reads  bool   // it holds a read lock
+	Queued bool   // it is a writer that still waits for readers, and so keeps new readers out
 }
 
 // Event is a step of a goroutine.

@@ -118,5 +118,11 @@ func (t *tracer) trace() *Trace {
 	for _, e := range t.Events {
 		t.Goroutines[e.At.Task] = all[e.At.Task]
 	}
+	for _, w := range t.LockWaits {
+		for _, h := range w.Holders { // a holder's last event may be long ago
+			t.Goroutines[h.Task] = all[h.Task]
+		}
+		t.Goroutines[w.Task] = all[w.Task]
+	}
 	return &t.Trace
 }

@@ -68,6 +68,13 @@ type Runtime interface {
 	// Waits says what a held goroutine waits for, as stack traces do, and whether a timer can end the wait.
 	Waits(g uintptr) (reason string, forTimer bool)
 
+	// WatchLocks starts to record the use of sync.Mutex and sync.RWMutex, for LastLock and HeldLocks.
+	WatchLocks()
+	// LastLock returns the address of the lock in a held goroutine's latest call of Lock or RLock.
+	LastLock(g uintptr) uintptr
+	// HeldLocks visits each holder of each lock. point is the switch point at which the task took the lock, or 0.
+	HeldLocks(visit func(address uintptr, task, point uint64, shared bool))
+
 	// WatchSites makes the first visit to each switch point in a node's program trap with "site" and its return address.
 	// The answer is the number of further visits until the next trap there.
 	WatchSites(node int)

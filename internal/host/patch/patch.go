@@ -23,6 +23,7 @@ var sharedFiles = map[string]string{
 	"runtime/sim_bubble.go":   "runtime_bubble.go.txt",
 	"runtime/sim_directed.go": "runtime_directed.go.txt",
 	"runtime/sim_fast.go":     "runtime_fast.go.txt",
+	"runtime/sim_locks.go":    "runtime_locks.go.txt",
 	"runtime/sim_log.go":      "runtime_log.go.txt",
 	"runtime/sim_probe.go":    "runtime_probe.go.txt",
 	"runtime/sim_sched.go":    "runtime_sched.go.txt",
@@ -145,12 +146,12 @@ var sharedEdits = []edit{
 	rewrite("runtime/race_amd64.s runtime/race_arm64.s", `sync∕atomic·`, `${0}raw`).times(58, 58),
 	rewrite("runtime/race.go runtime/atomic_pointer.go", `(?m)^//go:linkname \w+ sync/atomic\.`, `${0}raw`).times(33, 6),
 	first("crypto/internal/constanttime/constant_time.go", "boolToUint8", "if b { return 1 } else if true { return 0 }"), // has no body without intrinsics
-	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimLocked(1); $0"),
-	replace("sync/mutex.go", "Mutex.TryLock", "return m.mu.TryLock()", "runtime.SimLocked(1); if m.mu.TryLock() { return true }; runtime.SimLocked(-1); runtime.SimPointBefore(); return false"),
-	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimLocked(-1); runtime.SimPointAfter()"),
-	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimLocked(1)"),
-	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimLocked(1); $0"),
-	first("sync/rwmutex.go", "RWMutex.RUnlock", "defer runtime.SimLocked(-1)"),
+	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimLocked(1); runtime.SimAwaitLock(m); $0; runtime.SimHoldLock(m, false)"),
+	replace("sync/mutex.go", "Mutex.TryLock", "return m.mu.TryLock()", "runtime.SimLocked(1); if m.mu.TryLock() { runtime.SimHoldLock(m, false); return true }; runtime.SimLocked(-1); runtime.SimPointBefore(); return false"),
+	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimReleaseLock(m, false); runtime.SimLocked(-1); runtime.SimPointAfter()"),
+	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimLocked(1); runtime.SimAwaitLock(rw); defer runtime.SimHoldLock(rw, true)"),
+	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimLocked(1); runtime.SimHoldLock(rw, true); $0"),
+	first("sync/rwmutex.go", "RWMutex.RUnlock", "runtime.SimReleaseLock(rw, true); defer runtime.SimLocked(-1)"),
 
 	// Each node has its own clocks.
 	first("runtime/time.go", "time_runtimeNow", "simReadClock(); if wall, mono, ok := simNow(); ok { return wall / 1e9, int32(wall % 1e9), mono }"),
