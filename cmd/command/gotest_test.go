@@ -121,6 +121,32 @@ func replayArguments(t *testing.T, report string) []string {
 	return strings.Fields(strings.ReplaceAll(group(t, `replay: lightcone test (.*)`, report), "'", ""))
 }
 
+func TestGoTestDrawsWhoHoldsEachLock(t *testing.T) {
+	test := inCorpus(t)
+	t.Chdir("../locks")
+	diagram := func(name string) string {
+		out := test(exitFailed, ".", "-run", name, "--runs", "2", "--plain=false")
+		svg, err := os.ReadFile(group(t, `diagram: (.*)`, out))
+		require.NoError(t, err)
+		require.NoError(t, xml.Unmarshal(svg, new(struct{})))
+		return string(svg)
+	}
+	cycle := diagram("Cycle")
+	require.Contains(t, cycle, "A holds lock 1 and waits for lock 2")
+	require.Contains(t, cycle, "B holds lock 2 and waits for lock 1")
+	require.Regexp(t, `>holds lock 1<.*\n.*>first\.Lock`, cycle)
+	require.Regexp(t, `>waits for lock 1<.*\n.*>second\.Lock`, cycle)
+	require.Equal(t, 2, strings.Count(cycle, `class="lane"`))
+	require.Regexp(t, `^<svg \S+ width="3[0-8]\d"`, cycle, "it fits on a phone")
+
+	readers := diagram("ReadTwice")
+	require.Contains(t, readers, "holds lock 1 to read and waits for lock 1")
+	require.Contains(t, readers, "waits for lock 1, and is next in line")
+
+	forgotten := lineOf(t, "locks_test.go", "func TestForgottenUnlock", "// forgotten")
+	require.Contains(t, diagram("Forgotten"), "A waits for lock 1; B holds lock 1 since "+forgotten+"<")
+}
+
 func TestGoTestExplainsAndReplays(t *testing.T) {
 	test := inCorpus(t)
 	out := test(exitFailed, "./planted", "-run", "Mailbox", "--runs", "100")

@@ -20,13 +20,14 @@ import (
 
 // The layout, in pixels and in characters of a 12 px monospace font.
 const (
-	margin     = 16
-	timeWidth  = 84
-	laneWidth  = 372
-	laneChars  = 47
-	rowHeight  = 38
-	lineHeight = 18
-	charWidth  = 7.3
+	margin      = 16
+	timeWidth   = 84
+	laneWidth   = 372
+	laneChars   = 47
+	rowHeight   = 38
+	lineHeight  = 18
+	charWidth   = 7.3
+	screenWidth = 1380 // a wider diagram is scaled down
 )
 
 // The number of steps that a diagram shows around each that matters, and before the failure.
@@ -52,6 +53,7 @@ type diagram struct {
 	lanes   []uint64
 	rows    []row
 	race    []access            // if the failure is a data race
+	locks   []uintptr           // in the order in which they are mentioned
 	sources map[string][]string // the lines of each file
 	b       strings.Builder
 }
@@ -59,6 +61,9 @@ type diagram struct {
 // diagram returns the explanation as SVG.
 func (x *explanation) diagram(test string, c *cast, goroot string) string {
 	d := &diagram{explanation: x, cast: c, sources: map[string][]string{}}
+	if cycle := lockCycle(x.trace.LockWaits); cycle != nil && x.symptom == hangSymptom {
+		return d.drawCycle(test, cycle)
+	}
 	if x.symptom == raceSymptom {
 		d.race = accessesOf(x.message, x.in.job.Module, goroot)
 	}
@@ -217,14 +222,11 @@ func laneX(lane int) int { return margin + timeWidth + lane*laneWidth }
 
 func (d *diagram) draw(test string) string {
 	width := laneX(max(len(d.lanes), 2)) + margin
-	chars := int(float64(width-2*margin) / charWidth)
+	chars := charsIn(width)
 	y := margin + lineHeight
 	d.text(margin, y, "title", fmt.Sprintf("%s, seed %d", test, d.in.job.Seed), chars)
 	for _, h := range d.holds {
-		for _, line := range prose.Wrap(d.sentence(h, d.cast), "  ", prose.AtMost(chars)) {
-			y += lineHeight
-			d.text(margin, y, "", line, chars)
-		}
+		y = d.paragraph(y, "", d.sentence(h, d.cast), chars)
 	}
 	if len(d.lanes) > 0 {
 		y += 2 * lineHeight
@@ -238,15 +240,37 @@ func (d *diagram) draw(test string) string {
 	if d.race != nil {
 		y = d.drawRace(y) + lineHeight/2
 	}
-	message, _, _ := strings.Cut(d.message, "\n")
-	for _, line := range prose.Wrap(spell.Shorten(message, 4*chars, "..."), "  ", prose.AtMost(chars)) {
-		y += lineHeight
-		d.text(margin, y, "failure", line, chars)
+	for _, w := range d.trace.LockWaits {
+		if slices.Contains(d.lanes, w.Task) && len(w.Holders) > 0 {
+			y = d.paragraph(y, "", d.waitSentence(w), chars)
+		}
 	}
-	const head = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" role="img">` + "\n"
+	return d.finish(test, y, width)
+}
+
+// charsIn returns the length of a line of text in a diagram of the given width.
+func charsIn(width int) int { return int(float64(width-2*margin) / charWidth) }
+
+// paragraph writes a text below the line at y, and returns the position of its last line.
+func (d *diagram) paragraph(y int, class, text string, chars int) int {
+	for _, line := range prose.Wrap(text, "  ", prose.AtMost(chars)) {
+		y += lineHeight
+		d.text(margin, y, class, line, chars)
+	}
+	return y
+}
+
+// finish writes the failure below the line at y, and returns the whole SVG.
+func (d *diagram) finish(test string, y, width int) string {
+	chars := charsIn(width)
+	message, _, _ := strings.Cut(d.message, "\n")
+	height := d.paragraph(y, "failure", spell.Shorten(message, 4*chars, "..."), chars) + margin
+	shownWidth := min(width, screenWidth)
+	shownHeight := height * shownWidth / width
+	const head = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %d %d" role="img">` + "\n"
 	title := "<title>The schedule with which " + quote.SVG(test) + " fails</title>\n"
 	background := `<rect width="100%" height="100%" fill="white"/>` + "\n"
-	return fmt.Sprintf(head, width, y+margin) + title + diagramStyle + background + d.b.String() + "</svg>\n"
+	return fmt.Sprintf(head, shownWidth, shownHeight, width, height) + title + diagramStyle + background + d.b.String() + "</svg>\n"
 }
 
 // drawRows draws the lanes from top on, and returns where they end.
