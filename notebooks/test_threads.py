@@ -94,9 +94,10 @@ class Threads(unittest.TestCase):
         self.assertRegex(rows["norace"]["notes"], "^the file is refused: it has a //go:norace directive")
 
         page = (self.root / "grades" / rows["untouched"]["feedback"]).read_text()
+        self.assertIn("Requirement not met: TestTheater must pass with 100 seeds", page)
         diagrams = [html.unescape(base64.b64decode(data).decode()) for data in re.findall(r'svg\+xml;base64,([^"]*)', page)]
         self.assertEqual(len(diagrams), 3)
-        for diagram, step in zip(diagrams, ["t.mu.Lock()", "deadlock", "c.loaded = true"]):
+        for diagram, step in zip(diagrams, ["t.mu.Lock()", "and waits for lock 1", "c.loaded = true"]):
             self.assertIn(step, diagram)
 
     @unittest.skipIf(SAMPLE, "it builds the standard library a second time, without the race detector")

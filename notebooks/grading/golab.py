@@ -162,7 +162,7 @@ class GoLab:
         elif "out of memory" in output or "cannot allocate memory" in output:
             output = f"the test exceeded the memory limit of {self.limits.megabytes} MB"
         lines = [printable(line) for line in output.splitlines() if not LEFT_OUT.match(line)]
-        report.always(f"{stage.test} passes with {self.runs} seeds", code == 0, detail="\n".join(lines)[:SHOWN])
+        report.always(f"{stage.test} must pass with {self.runs} seeds", code == 0, detail="\n".join(lines)[:SHOWN])
         if code == 0:
             report.sometimes(self.REACHED, True)
         elif image := next(work.glob(f"tmp/**/{stage.test}/*.svg"), None):

@@ -124,9 +124,10 @@ def title(lab: int | str) -> str:
 
 
 def _property(line: dict[str, Any]) -> str:
+    # A property states what should be true, so the label must say that it is a requirement and not an observation.
     if line["held"]:
-        return _tag("li", f"{'Passed' if line['mode'] == 'always' else 'Reached'}: {line['property']}")
-    verdict = _tag("strong", f"{'Failed' if line['mode'] == 'always' else 'Not reached'}: {line['property']}")
+        return _tag("li", f"{'Requirement met' if line['mode'] == 'always' else 'Reached'}: {line['property']}")
+    verdict = _tag("strong", f"{'Requirement not met' if line['mode'] == 'always' else 'Not reached'}: {line['property']}")
     detail = _tag("pre" if "\n" in line["detail"] else "p", line["detail"]) if line["detail"] else ""
     detail += _tag("pre", line["replay"]) if line["replay"] else ""
     return f'<li><span class="failed">{verdict}</span>{detail}</li>'
