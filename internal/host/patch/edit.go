@@ -48,6 +48,17 @@ func first(file, function, statement string) edit {
 	}}
 }
 
+// last appends a statement to a function that has no return statement. It costs less than a deferred call.
+func last(file, function, statement string) edit {
+	return edit{files: file, target: function, apply: func(src string) (string, int, error) {
+		from, to, err := body(src, function)
+		if err == nil && strings.Contains(src[from:to], "return") {
+			err = errors.New(function + " may return early")
+		}
+		return src[:to] + statement + "; " + src[to:], 1, err
+	}}
+}
+
 // field adds a field to the end of a struct type.
 func field(file, name, declaration string) edit {
 	return edit{files: file, target: name, apply: func(src string) (string, int, error) {

@@ -146,12 +146,12 @@ var sharedEdits = []edit{
 	rewrite("runtime/race_amd64.s runtime/race_arm64.s", `sync∕atomic·`, `${0}raw`).times(58, 58),
 	rewrite("runtime/race.go runtime/atomic_pointer.go", `(?m)^//go:linkname \w+ sync/atomic\.`, `${0}raw`).times(33, 6),
 	first("crypto/internal/constanttime/constant_time.go", "boolToUint8", "if b { return 1 } else if true { return 0 }"), // has no body without intrinsics
-	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimLocked(1); runtime.SimAwaitLock(m); $0; runtime.SimHoldLock(m, false)"),
-	replace("sync/mutex.go", "Mutex.TryLock", "return m.mu.TryLock()", "runtime.SimLocked(1); if m.mu.TryLock() { runtime.SimHoldLock(m, false); return true }; runtime.SimLocked(-1); runtime.SimPointBefore(); return false"),
-	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimReleaseLock(m, false); runtime.SimLocked(-1); runtime.SimPointAfter()"),
-	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimLocked(1); runtime.SimAwaitLock(rw); defer runtime.SimHoldLock(rw, true)"),
-	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimLocked(1); runtime.SimHoldLock(rw, true); $0"),
-	first("sync/rwmutex.go", "RWMutex.RUnlock", "runtime.SimReleaseLock(rw, true); defer runtime.SimLocked(-1)"),
+	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimLocked(1); $0"),
+	replace("sync/mutex.go", "Mutex.TryLock", "return m.mu.TryLock()", "runtime.SimLocked(1); if m.mu.TryLock() { return true }; runtime.SimLocked(-1); runtime.SimPointBefore(); return false"),
+	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimLocked(-1); runtime.SimPointAfter()"),
+	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimLocked(1)"),
+	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimLocked(1); $0"),
+	last("sync/rwmutex.go", "RWMutex.RUnlock", "runtime.SimLocked(-1)"),
 
 	// Each node has its own clocks.
 	first("runtime/time.go", "time_runtimeNow", "simReadClock(); if wall, mono, ok := simNow(); ok { return wall / 1e9, int32(wall % 1e9), mono }"),
@@ -336,6 +336,15 @@ var neighborEdits = []edit{
 
 // processEdits lists the changes for a node that has its process to itself. They apply after clusterEdits.
 var processEdits = []edit{
+	// The diagram of a deadlock shows who holds each lock.
+	replace("sync/mutex.go", "Mutex.Lock", "m.mu.Lock()", "runtime.SimAwaitLock(m); $0; runtime.SimHoldLock(m, false)"),
+	replace("sync/mutex.go", "Mutex.TryLock", "return true", "runtime.SimHoldLock(m, false); $0"),
+	replace("sync/mutex.go", "Mutex.Unlock", "m.mu.Unlock()", "$0; runtime.SimReleaseLock(m, false)"),
+	first("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimAwaitLock(rw)"),
+	last("sync/rwmutex.go", "RWMutex.RLock", "runtime.SimHoldLock(rw, true)"),
+	replace("sync/rwmutex.go", "RWMutex.TryRLock", "return true", "runtime.SimHoldLock(rw, true); $0"),
+	first("sync/rwmutex.go", "RWMutex.RUnlock", "runtime.SimReleaseLock(rw, true)"),
+
 	first("runtime/debug.go", "GOMAXPROCS", "if "+inNode+" { return simSetProcessors(n) }"),
 
 	// The seed chooses the time zone, unless the user or the test sets TZ.
