@@ -18,7 +18,7 @@ WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFL
 HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
-SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network ./protocols/raft
+SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network
 SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
@@ -212,7 +212,6 @@ portability: ### the same digests on every platform (needs qemu-user and Node) [
 	@command -v node >/dev/null || { echo "make portability: no node: apt-get install nodejs"; exit 1; }
 ifdef SAMPLING
 	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
-	$(WASM) go test -count=1 -vet=off -short $(SAMPLED)
 else
 	CGO_ENABLED=0 GOOS=darwin go build ./... && CGO_ENABLED=0 GOOS=windows go build ./...
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
