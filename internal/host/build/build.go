@@ -137,6 +137,7 @@ func (b *builder) attempt(ctx context.Context) (*Binary, error) {
 	if err := b.verify(data); err != nil {
 		return nil, err
 	}
+	cacheInHugePages(built, len(data))
 	hash := fmt.Sprintf("%.16x", sha256.Sum256(data))
 	folder, err := work.install(family+hash, family)
 	return &Binary{Path: filepath.Join(folder, name), Hash: hash, Inputs: inputs}, err

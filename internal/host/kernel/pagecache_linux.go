@@ -19,7 +19,12 @@ type pageCache struct {
 	fd      int
 	mapping *simfs.Mapping
 	regions int // how many map it
+	size    int64
+	view    uintptr // the address of the kernel's own mapping, or 0 before the first overwrite
 }
+
+// viewSize is the part of a file that the kernel overwrites without a system call.
+const viewSize = 16 << 20
 
 // cacheOf returns the page cache of a file, and creates it if necessary.
 func cacheOf(f *simfs.File) (*pageCache, error) {
@@ -37,6 +42,9 @@ func cacheOf(f *simfs.File) (*pageCache, error) {
 
 // WriteAt implements simfs.Memory.
 func (c *pageCache) WriteAt(p []byte, off int64) {
+	if c.overwrite(p, off) {
+		return
+	}
 	for len(p) > 0 {
 		n, err := syscall.Pwrite(c.fd, p, off)
 		if err != nil {
@@ -44,7 +52,24 @@ func (c *pageCache) WriteAt(p []byte, off int64) {
 		}
 		p = p[n:]
 		off += int64(n)
+		c.size = max(c.size, off)
 	}
+}
+
+// overwrite writes through the kernel's own mapping, and reports whether it could.
+func (c *pageCache) overwrite(p []byte, off int64) bool {
+	if off+int64(len(p)) > min(c.size, viewSize) {
+		return false
+	}
+	if c.view == 0 {
+		view, err := direct(syscall.SYS_MMAP, 0, viewSize, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED, uintptr(c.fd), 0)
+		if err != nil {
+			return false
+		}
+		c.view = view
+	}
+	storeBytes(c.view+uintptr(off), uintptr(len(p)), p)
+	return true
 }
 
 // Truncate implements simfs.Memory.
@@ -52,6 +77,7 @@ func (c *pageCache) Truncate(size int64) {
 	if err := syscall.Ftruncate(c.fd, size); err != nil {
 		panic(realError("ftruncate", err))
 	}
+	c.size = size
 }
 
 // release ends one region's use of the cache.
@@ -61,6 +87,9 @@ func (c *pageCache) release() {
 	}
 	collect(c.mapping.File(), 0, math.MaxInt64)
 	c.mapping.Close()
+	if c.view != 0 {
+		direct(syscall.SYS_MUNMAP, c.view, viewSize)
+	}
 	syscall.Close(c.fd)
 }
 
