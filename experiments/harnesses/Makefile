@@ -110,7 +110,7 @@ NEWEST := --keep-going --shrink 0 --reruns 0 --why=false
 newest: ## hunt the newest etcd and NATS for about one CPU hour each, and group the failures
 	$(BUILD)
 	$(LIGHTCONE) hunt $(ETCD)/hunt.yaml --runs 3400 $(NEWEST) --out $(OUT)/newest-etcd || [ $$? = 1 ]
-	$(LIGHTCONE) hunt $(NATS)/hunt.yaml --runs 1700 $(NEWEST) --out $(OUT)/newest-nats || [ $$? = 1 ]
+	$(LIGHTCONE) hunt $(NATS)/hunt.yaml --runs 1600 $(NEWEST) --out $(OUT)/newest-nats || [ $$? = 1 ]
 
 real-alarms: ## check that 10 CPU minutes of hunting each of three correct systems raise no false alarm
 	$(REDISCOVER) -bugs '^false-alarm-' -limit 10m
