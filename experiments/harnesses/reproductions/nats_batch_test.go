@@ -33,9 +33,13 @@ func batchStaysPartial(t *testing.T, cluster natsCluster) bool {
 	server.start(t)
 
 	stored := streamInfo(t, server.connect(t), streamName).State.Msgs
-	t.Logf("the kill interrupted the batch: %t", server.logged(t, "Restoring partial batch write"))
+	partial := 0 < stored && stored < batchSize
+	restored := stored == batchSize && server.logged(t, "Restoring partial batch write")
 	t.Logf("the stream has %d of the batch's %d messages", stored, batchSize)
-	return 0 < stored && stored < batchSize
+	if !partial && !restored {
+		t.Skip("the kill did not interrupt the batch")
+	}
+	return partial
 }
 
 // publishBatch sends an atomic batch, and does not wait for the acknowledgment.

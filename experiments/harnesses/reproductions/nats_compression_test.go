@@ -28,10 +28,13 @@ func killCorruptsStream(t *testing.T, compression jetstream.StoreCompression) bo
 	corrupt := func() bool { return follower.logged(t, "error reading compression reader") }
 
 	published := 0
-	publishAndRestart := func(signal syscall.Signal) {
+	replicateOne := func() {
 		published++
 		publish(t, js, published, published)
 		await(t, "replication", func() bool { return corrupt() || follower.status(t).Messages == uint64(published) })
+	}
+	publishAndRestart := func(signal syscall.Signal) {
+		replicateOne()
 		follower.stop(t, signal)
 		follower.start(t)
 		await(t, "the replica's start", func() bool { return corrupt() || follower.logged(t, "Starting stream monitor") })
@@ -44,6 +47,7 @@ func killCorruptsStream(t *testing.T, compression jetstream.StoreCompression) bo
 		publishAndRestart(syscall.SIGKILL)
 		kills++
 	}
+	replicateOne() // a replica without the error must still work
 	t.Logf("after %d kills, the replica cannot read its store: %t", kills, corrupt())
 	return corrupt()
 }

@@ -44,9 +44,13 @@ func restartsBlockElections(t *testing.T, completeChange bool) bool {
 	replicas.stop(t, syscall.SIGKILL)
 	cluster.start(t)
 
+	js = source.connect(t)
+	if completeChange { // the control must recover, and not only lack the signs of this bug
+		await(t, "a leader", func() bool { return hasLeader(t, js) })
+	}
+
 	// Counting refusals, rather than seconds, tells a blocked group from a slow one.
 	const enoughRefusals = 6 // three elections
-	js = source.connect(t)
 	refusals := 0
 	await(t, "a leader or repeated refusals", func() bool {
 		refusals = len(refusedVote.FindAllString(source.log(t), -1))

@@ -36,6 +36,12 @@ func growthLosesMessages(t *testing.T, signal syscall.Signal) bool {
 	source.start(t)
 
 	js = source.connect(t)
+	acknowledged := slices.Max(sequences)
+	if signal == syscall.SIGTERM { // the control must have neither symptom
+		await(t, "a leader with every acknowledged message", func() bool {
+			return hasLeader(t, js) && source.status(t).Messages >= acknowledged
+		})
+	}
 	stuck := false
 	await(t, "a leader or an aborted recovery", func() bool {
 		if hasLeader(t, js) {
@@ -49,7 +55,6 @@ func growthLosesMessages(t *testing.T, signal syscall.Signal) bool {
 	for _, server := range cluster {
 		most = max(most, server.status(t).Messages)
 	}
-	acknowledged := slices.Max(sequences)
 	t.Logf("%d messages were acknowledged, and the fullest replica has %d; recovery is stuck: %t", acknowledged, most, stuck)
 	return stuck && most < acknowledged
 }

@@ -42,8 +42,7 @@ func shrinkingLosesMessages(t *testing.T, withStepDown bool) bool {
 	await(t, "writes that bypass the log", func() bool { return announcements() > seen })
 	publish(t, js, before+1, total)
 	if leader.logged(t, "detected stream remapping") {
-		t.Log("the change completed before the kill")
-		return false
+		t.Skip("the change completed before the kill")
 	}
 
 	if withStepDown {

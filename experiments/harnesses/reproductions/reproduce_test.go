@@ -18,30 +18,37 @@ const (
 )
 
 // A trial starts fresh servers, logs its counts, and reports whether the bug showed.
+// It skips the test if a signal has missed its window, since such a trial shows nothing either way.
 type trial func(t *testing.T) bool
 
-// reproduce repeats a trial until it shows the bug. The control runs equally often, and must never show the bug.
+// reproduce repeats a trial and its control until the trial has shown the bug and the control has run to its end.
+// The control must never show the bug.
 func reproduce(t *testing.T, bug, control trial) {
 	t.Helper()
+	shown := 0
+	completedControls := 0
 	for attempt := 1; attempt <= maxAttempts; attempt++ {
-		shown := false
 		t.Run("bug", func(t *testing.T) {
-			shown = bug(t)
+			if bug(t) {
+				shown++
+			}
 		})
 		t.Run("control", func(t *testing.T) {
 			if control(t) {
 				t.Error("the control shows the bug")
 			}
+			completedControls++
 		})
 		if t.Failed() {
 			return
 		}
-		if shown {
-			t.Logf("the bug showed in attempt %d", attempt)
+		if shown > 0 && completedControls > 0 {
+			t.Logf("the bug showed in %d of %d attempts", shown, attempt)
 			return
 		}
 	}
-	t.Errorf("the bug did not show in %d attempts", maxAttempts)
+	t.Errorf("in %d attempts, the bug showed %d times and %d controls completed, want at least 1 of each",
+		maxAttempts, shown, completedControls)
 }
 
 // retry calls try until it succeeds.
