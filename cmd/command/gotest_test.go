@@ -145,6 +145,13 @@ func TestGoTestDrawsWhoHoldsEachLock(t *testing.T) {
 
 	forgotten := lineOf(t, "locks_test.go", "func TestForgottenUnlock", "// forgotten")
 	require.Contains(t, diagram("Forgotten"), "A waits for lock 1; B holds lock 1 since "+forgotten+"<")
+
+	holder := lineOf(t, "locks_test.go", "func TestOverwrittenMutex", "// the real holder")
+	require.Contains(t, diagram("Overwritten"), "A waits for lock 1; B holds lock 1 since "+holder+"<")
+
+	stuck := lineOf(t, "locks_test.go", "func TestMutexAsSignal", "// stuck")
+	require.Contains(t, diagram("Signal"), stuck)
+	require.NotContains(t, cycle, "not for a lock")
 }
 
 func TestGoTestExplainsAndReplays(t *testing.T) {

@@ -138,6 +138,10 @@ func (d *diagram) drawCycle(test string, cycle []cycleMember) string {
 		d.drawLockStep(x, top+cycleRowHeight, m.Lock, "waits for "+d.lockName(m.Lock), waitsAt)
 	}
 	y += lineHeight / 2
+	if others := d.outsideLocks(); len(others) > 0 {
+		const mostOthers = 3
+		y = d.paragraph(y, "quiet", "Waiting, but not for a lock: "+prose.First(others, mostOthers)+".", chars)
+	}
 	for _, h := range d.holds {
 		text := "Earlier, " + d.sentence(h, d.cast) + "."
 		if !slices.Contains(d.lanes, h.At.Task) {
@@ -146,6 +150,19 @@ func (d *diagram) drawCycle(test string, cycle []cycleMember) string {
 		y = d.paragraph(y, "quiet", text, chars)
 	}
 	return d.finish(test, y+lineHeight/2, width)
+}
+
+// outsideLocks describes the goroutines that wait for something other than a lock. One of them may be the cause of the
+// hang: it may have been meant to unlock for another goroutine, or the test may not depend on the cycle at all.
+func (d *diagram) outsideLocks() (others []string) {
+	for _, g := range d.in.Goroutines {
+		awaitsLock := slices.ContainsFunc(d.trace.LockWaits, func(w guest.LockWait) bool { return w.Task == g.Task })
+		frames := programFrames(g.Frames)
+		if !awaitsLock && !g.IsMain() && len(frames) > 0 {
+			others = append(others, fmt.Sprintf("%s (%s)", place(frames[0]), g.State))
+		}
+	}
+	return others
 }
 
 // drawLockStep draws a box in the color of a lock that has been named, next to the lane at x.

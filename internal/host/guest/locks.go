@@ -27,8 +27,14 @@ func (d *driver) lockWaits() (waits []LockWait) {
 		for i, w := range waits {
 			// Only the first writer waits for the readers. Everyone else waits for that writer.
 			isFirstWriter := awaitsReaders[w.Task] == lock
-			if w.Lock == lock && shared == isFirstWriter {
+			if w.Lock != lock || shared != isFirstWriter {
+				continue
+			}
+			if shared {
 				waits[i].Holders = append(w.Holders, holder)
+			} else {
+				// The oldest holder comes first. Any but the last held a mutex that was overwritten or freed.
+				waits[i].Holders = []LockHolder{holder}
 			}
 		}
 	})

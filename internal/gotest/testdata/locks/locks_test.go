@@ -43,3 +43,26 @@ func TestForgottenUnlock(t *testing.T) {
 	time.Sleep(time.Minute)
 	mu.Lock()
 }
+
+// The test's first hold ends without an unlock.
+func TestOverwrittenMutex(t *testing.T) {
+	var mu sync.Mutex
+	mu.Lock()
+	mu = sync.Mutex{}
+	go func() {
+		mu.Lock() // the real holder
+	}()
+	time.Sleep(time.Minute)
+	mu.Lock()
+}
+
+// The test seems to wait for itself, but the cause is a channel.
+func TestMutexAsSignal(t *testing.T) {
+	var mu sync.Mutex
+	mu.Lock()
+	go func() {
+		<-make(chan int) // stuck
+		mu.Unlock()
+	}()
+	mu.Lock()
+}
