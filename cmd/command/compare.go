@@ -36,7 +36,7 @@ Among many comparisons, some show a difference by chance: one in twenty 95 % con
 differs. A difference is marked "differs" only if it is significant after Holm's correction, and "perhaps" otherwise.
 
 Exit codes: 0 if nothing differs beyond chance; 1 if a metric differs or a verdict changed; 2 if the results cannot be compared;
-4 if the only values that differ are lower bounds, or come from some of the runs.`,
+4 if the only values that differ are lower bounds, come from some of the runs, or have no confidence interval.`,
 		Args: exactly(2, "2: directories written by run or sweep"),
 		RunE: func(_ *cobra.Command, args []string) error { return c.compareResults(args[0], args[1], f) },
 	}
@@ -59,9 +59,11 @@ func (c *command) compareResults(first, second string, f comparing) error {
 	if err != nil {
 		return err
 	}
+	tested, untested := changedValues(r.Table.Differences)
+	nothingTested := untested > 0 && tested == 0
 	if r.Differs() {
 		c.code = exitFailed
-	} else if r.Table.Undecided() {
+	} else if r.Table.Undecided() || nothingTested {
 		c.code = exitCode(sim.Undecided)
 	}
 	if f.json {
@@ -70,6 +72,23 @@ func (c *command) compareResults(first, second string, f comparing) error {
 	}
 	c.comparison(r, f.only)
 	return nil
+}
+
+// changedValues counts the exact values that are not the same in both results. A change is untested if it has no
+// confidence interval, as in a short run or a sweep of one seed.
+func changedValues(all []tables.Compared) (tested, untested int) {
+	for i := range all {
+		d := &all[i]
+		if d.Value == 0 || math.IsNaN(d.Value) || d.Inconclusive() {
+			continue
+		}
+		if math.IsNaN(d.P) {
+			untested++
+		} else {
+			tested++
+		}
+	}
+	return tested, untested
 }
 
 // comparison prints how two results differ.
@@ -337,8 +356,15 @@ func (c *command) conclusion(paint painter, r *comparison.Compared) {
 		fmt.Fprintln(c.out, paint.paint(red, "they differ"))
 		return
 	}
+	var gaps []string
+	if _, n := changedValues(r.Table.Differences); n > 0 {
+		gaps = append(gaps, prose.Count(n, "changed value")+" cannot be tested without more seeds")
+	}
 	if n := r.Table.Inconclusive(); n > 0 {
-		text := "lower bounds or missing values leave " + prose.Count(n, "difference") + " untested"
+		gaps = append(gaps, "lower bounds or missing values leave "+prose.Count(n, "difference")+" untested")
+	}
+	if len(gaps) > 0 {
+		text := strings.Join(gaps, "; ")
 		if tested > 0 {
 			text += "; otherwise no difference beyond chance"
 		}

@@ -109,6 +109,31 @@ func TestCompareRuns(t *testing.T) {
 	require.Contains(t, out, "no difference beyond chance")
 }
 
+func TestCompareIsUndecidedWithoutConfidenceIntervals(t *testing.T) {
+	inEmptyDir(t)
+	const scenario = `
+services: {api: {workers: 4, time: 10ms}}
+clients: {timeout: 1s, workload: {loop: open, rate: 20/s}}
+faults: [{kind: errors, service: api, p: 0.1, at: 2s, for: 2s}]
+duration: 10s
+seeds: 1
+`
+	require.NoError(t, os.WriteFile("errors.yaml", []byte(scenario), 0o644))
+	for _, command := range []string{"run", "sweep"} {
+		for _, p := range []string{"0.1", "1"} {
+			code, _, errs := lightcone(t, command, "errors.yaml", "--set", "faults[0].p="+p, "--out", command+p)
+			require.Equal(t, exitPass, code, errs)
+		}
+		code, out, _ := lightcone(t, "compare", command+"0.1", command+"1", "--metric", "availability")
+		require.Equal(t, exitUndecided, code, out)
+		require.Contains(t, out, "1 changed value cannot be tested")
+		require.NotContains(t, out, "no difference beyond chance")
+
+		code, out, _ = lightcone(t, "compare", command+"1", command+"1")
+		require.Equal(t, exitPass, code, out)
+	}
+}
+
 func TestCompareRefuses(t *testing.T) {
 	inEmptyDir(t)
 	sweptIn(t, "a")
