@@ -33,13 +33,14 @@ func batchStaysPartial(t *testing.T, cluster natsCluster) bool {
 	server.start(t)
 
 	stored := streamInfo(t, server.connect(t), streamName).State.Msgs
-	partial := 0 < stored && stored < batchSize
-	restored := stored == batchSize && server.logged(t, "Restoring partial batch write")
 	t.Logf("the stream has %d of the batch's %d messages", stored, batchSize)
-	if !partial && !restored {
+	if !server.logged(t, "Restoring partial batch write") {
 		t.Skip("the kill did not interrupt the batch")
 	}
-	return partial
+	if stored == 0 || stored > batchSize {
+		t.Fatal("recovery lost the whole batch, or repeated messages")
+	}
+	return stored < batchSize
 }
 
 // publishBatch sends an atomic batch, and does not wait for the acknowledgment.
