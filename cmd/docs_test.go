@@ -225,21 +225,29 @@ func words(line string) (list []string) {
 	return list
 }
 
-// TestStudyCommands runs the commands on the pages of the studies, except those that take minutes.
+// TestStudyCommands runs the commands on the pages of the studies, without --full. Unless -studies is set, it only checks that
+// each page has commands.
 func TestStudyCommands(t *testing.T) {
-	if !*studyCommands {
-		t.Skip("a longer check: -studies")
-	}
-	bin := buildCommand(t)
-	pages, err := filepath.Glob("../experiments/*/README.md")
-	require.NoError(t, err)
+	pages := glob(t, "../experiments/*/README.md")
+	require.NotEmpty(t, pages)
 	for _, page := range pages {
-		_, blocks := readme(t, page[len("../"):])
-		for line := range strings.Lines(find(t, blocks, "sh", 0).text) {
-			line, _, _ = strings.Cut(strings.TrimSpace(line), " > ")
-			line = regexp.MustCompile(` --full| +# .*`).ReplaceAllStringFunc(line, func(cut string) string { return exitComment.FindString(cut) })
-			t.Run(line, func(t *testing.T) { runLine(t, t.TempDir(), bin, line) })
+		folder := filepath.Dir(page)
+		isStudy := len(glob(t, filepath.Join(folder, "scenario.yaml"))) > 0
+		if !isStudy {
+			continue
 		}
+		t.Run(filepath.Base(folder), func(t *testing.T) {
+			_, blocks := readme(t, page[len("../"):])
+			commands := find(t, blocks, "sh", 0).text
+			if !*studyCommands {
+				return
+			}
+			for line := range strings.Lines(commands) {
+				line, _, _ = strings.Cut(strings.TrimSpace(line), " > ")
+				line = regexp.MustCompile(` --full| +# .*`).ReplaceAllStringFunc(line, func(cut string) string { return exitComment.FindString(cut) })
+				t.Run(line, func(t *testing.T) { runLine(t, t.TempDir(), buildCommand(t), line) })
+			}
+		})
 	}
 }
 

@@ -15,6 +15,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/module"
+
+	"lightcone/internal/release"
 )
 
 var installation = flag.Bool("installation", false, "test the three ways to install; each compiles lightcone from scratch")
@@ -113,7 +115,7 @@ func TestInstallationFromAGitURL(t *testing.T) {
 
 func TestInstallationByVersion(t *testing.T) {
 	source, home := cloned(t), t.TempDir()
-	published := module.Version{Path: "example.org/team/lightcone", Version: "v0.4.0"}
+	published := module.Version{Path: "example.org/team/lightcone", Version: "v" + release.Version}
 	sh(t, source, documented(t, install, 2))
 	serve(t, source, filepath.Join(home, "proxy"), published)
 	env := []string{
@@ -126,4 +128,14 @@ func TestInstallationByVersion(t *testing.T) {
 	mod := sh(t, home, "./lightcone new mine >/dev/null && cd mine && go test ./lock >/dev/null && cat go.mod", env...)
 	require.Contains(t, mod, published.Path+" "+published.Version)
 	require.NotContains(t, mod, "replace")
+}
+
+// A new release must update these pages, or their readers install an old version.
+func TestManualInstallsTheCurrentVersion(t *testing.T) {
+	for _, page := range []string{install, "docs/flaky-tests.md"} {
+		text, _ := readme(t, page)
+		named := regexp.MustCompile(`cmd/lightcone@v(\S+)`).FindStringSubmatch(text)
+		require.NotNil(t, named, page)
+		require.Equal(t, release.Version, named[1], page)
+	}
 }
