@@ -30,7 +30,7 @@ else
 	cd $(ROOT)/cmd/internal/realservices && go vet . && GOGC=400 go run $(STATICCHECK) .
 endif
 
-confirm-fixes: ## hunt replstore's ten bugs, and replay each with its fix and with three edits that leave it in (over 30 CPU minutes)
+confirm-fixes: ## hunt replstore's ten bugs, and replay each with its fix and with three edits that leave it in (about 20 CPU minutes)
 	cd $(SUBJECTS)/replstore && go test -vet=off -timeout 0 -v -run TestOnlyFixesAreConfirmed -fixes 500
 
 subjects-portability: ## the same digests of the subjects in repeated runs, under the race detector and on arm64 (needs qemu-user)
