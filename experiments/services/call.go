@@ -28,7 +28,7 @@ type call struct {
 	Deadline  span            `yaml:"deadline" jsonschema_description:"time limit across all attempts; by default none"`
 	Propagate bool            `yaml:"propagate" jsonschema_description:"send the deadline to the callee, so that it and its downstream services drop expired requests"`
 	Retry     *scenario.Retry `yaml:"retry" jsonschema_description:"retry policy for failed attempts, such as {policy: full-jitter, base: 10ms, attempts: 3}; each calling instance has its own budget; by default no retries"`
-	Hedge     span            `yaml:"hedge" jsonschema_description:"also try a second instance if the first has not responded within this time; by default never"`
+	Hedge     span            `yaml:"hedge" jsonschema_description:"send a second request if the first has no response within this time. It goes to another instance, unless only one is usable or the balancer is hash; by default never"`
 	Cancel    bool            `yaml:"cancel" jsonschema_description:"cancel attempts that time out, hedges that lose, and calls that the request no longer needs, as gRPC does. The callee drops a canceled request from its queue and cancels the request's own calls; processing that has begun continues unless the callee is interruptible"`
 	Breaker   *breaker        `yaml:"breaker" jsonschema_description:"a circuit breaker at each calling instance: after many failures, calls fail immediately until probes succeed; {} uses the defaults"`
 	Limit     int             `yaml:"limit" jsonschema:"minimum=1" jsonschema_description:"a bulkhead: the maximum number of these calls in flight per calling instance; further calls fail immediately; by default no limit"`
