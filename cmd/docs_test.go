@@ -228,15 +228,15 @@ func words(line string) (list []string) {
 // TestStudyCommands runs the commands on the pages of the studies, without --full. Unless -studies is set, it only checks that
 // each page has commands.
 func TestStudyCommands(t *testing.T) {
-	pages := glob(t, "../experiments/*/README.md")
+	var pages []string
+	for _, scenario := range glob(t, "../experiments/*/scenario.yaml") {
+		// The scenarios for hunts have no page.
+		pages = append(pages, glob(t, filepath.Join(filepath.Dir(scenario), "README.md"))...)
+	}
 	require.NotEmpty(t, pages)
 	for _, page := range pages {
-		folder := filepath.Dir(page)
-		isStudy := len(glob(t, filepath.Join(folder, "scenario.yaml"))) > 0
-		if !isStudy {
-			continue
-		}
-		t.Run(filepath.Base(folder), func(t *testing.T) {
+		study := filepath.Base(filepath.Dir(page))
+		t.Run(study, func(t *testing.T) {
 			_, blocks := readme(t, page[len("../"):])
 			commands := find(t, blocks, "sh", 0).text
 			if !*studyCommands {

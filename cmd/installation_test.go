@@ -134,8 +134,10 @@ func TestInstallationByVersion(t *testing.T) {
 func TestManualInstallsTheCurrentVersion(t *testing.T) {
 	for _, page := range []string{install, "docs/flaky-tests.md"} {
 		text, _ := readme(t, page)
-		named := regexp.MustCompile(`cmd/lightcone@v(\S+)`).FindStringSubmatch(text)
-		require.NotNil(t, named, page)
-		require.Equal(t, release.Version, named[1], page)
+		named := regexp.MustCompile(`cmd/lightcone@v(\S+)`).FindAllStringSubmatch(text, -1)
+		require.NotEmpty(t, named, page)
+		for _, match := range named {
+			require.Equal(t, release.Version, match[1], page)
+		}
 	}
 }
