@@ -79,7 +79,7 @@ var leaves = []string{"declare", "kv", "traffic", "consensus"}
 var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", "vector"}, "mutex": {"lamport"}}
 
 // floors lists the layers of experiments, lowest first. Packages in one layer do not import each other, except for
-// studies. A package that is not listed is a study.
+// studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
 	{"internal/survival"},
 	{"batch", "chart", "internal/faultwords", "internal/origin", "report", "runs"},
@@ -193,7 +193,7 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 		{"lightcone/experiments/scenario", "lightcone/experiments/sweep"},
 		{"lightcone/experiments/hunt", "lightcone/experiments/sweep"},
 		{"lightcone/experiments/document", "lightcone/experiments"},
-		{"lightcone/experiments/scenario", "lightcone/experiments/raft-cost"},
+		{"lightcone/experiments/scenario", "lightcone/experiments/internal/studies/raft-cost"},
 	} {
 		require.True(t, forbidden(e[0], e[1]), "%s -> %s", e[0], e[1])
 	}
@@ -201,7 +201,7 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 	require.False(t, forbidden("lightcone/protocols/clocks", "lightcone/protocols/vector"))
 	require.False(t, forbidden("lightcone/experiments", "lightcone/protocols/lamport"))
 	require.False(t, forbidden("lightcone/experiments/sweep", "lightcone/experiments/scenario"))
-	require.False(t, forbidden("lightcone/experiments/detector-rows", "lightcone/experiments/detectors"))
+	require.False(t, forbidden("lightcone/experiments/internal/studies/detector-rows", "lightcone/experiments/internal/studies/detectors"))
 }
 
 // A program whose catalog names only one protocol links no other protocol.

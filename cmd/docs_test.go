@@ -229,7 +229,7 @@ func words(line string) (list []string) {
 // each page has commands.
 func TestStudyCommands(t *testing.T) {
 	var pages []string
-	for _, scenario := range glob(t, "../experiments/*/scenario.yaml") {
+	for _, scenario := range glob(t, "../experiments/studies/*/*/scenario.yaml") {
 		// The scenarios for hunts have no page.
 		pages = append(pages, glob(t, filepath.Join(filepath.Dir(scenario), "README.md"))...)
 	}

@@ -37,7 +37,7 @@ func withFiles(t *testing.T, files map[string]string) (bin string) {
 func TestAFolderIsAStudy(t *testing.T) {
 	long.Only(t, "builds the command")
 	const question = "How long does a round take at home?"
-	bin := withFiles(t, map[string]string{"experiments/my-study/scenario.yaml": "about: " + question +
+	bin := withFiles(t, map[string]string{"experiments/studies/protocols/my-study/scenario.yaml": "about: " + question +
 		"\nprotocol: pingpong\nnodes: 2\nduration: 10s\nparams: {rounds: 10, retry: 100ms}\nvary: {network.loss: [0, 0.1]}\nseeds: 3\n"})
 	dir := t.TempDir()
 	listed := strings.Split(strings.TrimSpace(run(t, dir, bin, "list", "studies")), "\n")

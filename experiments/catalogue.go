@@ -1,44 +1,38 @@
 package experiments
 
 import (
-	"embed"
-	"io/fs"
-	"path"
 	"slices"
 	"sync"
 
-	availabilityraft "lightcone/experiments/availability-raft"
-	backoffcontention "lightcone/experiments/backoff-contention"
-	byzantinethresholds "lightcone/experiments/byzantine-thresholds"
-	capstudy "lightcone/experiments/cap"
-	checkpointinterval "lightcone/experiments/checkpoint-interval"
 	"lightcone/experiments/classics"
-	clockswan "lightcone/experiments/clocks-wan"
-	detectorrows "lightcone/experiments/detector-rows"
-	"lightcone/experiments/detectors"
-	"lightcone/experiments/durability"
-	"lightcone/experiments/failover"
-	gossiprounds "lightcone/experiments/gossip-rounds"
+	availabilityraft "lightcone/experiments/internal/studies/availability-raft"
+	backoffcontention "lightcone/experiments/internal/studies/backoff-contention"
+	byzantinethresholds "lightcone/experiments/internal/studies/byzantine-thresholds"
+	capstudy "lightcone/experiments/internal/studies/cap"
+	checkpointinterval "lightcone/experiments/internal/studies/checkpoint-interval"
+	clockswan "lightcone/experiments/internal/studies/clocks-wan"
+	detectorrows "lightcone/experiments/internal/studies/detector-rows"
+	"lightcone/experiments/internal/studies/detectors"
+	"lightcone/experiments/internal/studies/durability"
+	"lightcone/experiments/internal/studies/failover"
+	gossiprounds "lightcone/experiments/internal/studies/gossip-rounds"
+	quorumstaleness "lightcone/experiments/internal/studies/quorum-staleness"
+	raftcost "lightcone/experiments/internal/studies/raft-cost"
+	raftelections "lightcone/experiments/internal/studies/raft-elections"
+	raftwan "lightcone/experiments/internal/studies/raft-wan"
+	replicaszones "lightcone/experiments/internal/studies/replicas-and-zones"
+	retrystorm "lightcone/experiments/internal/studies/retry-storm"
+	seriesparallel "lightcone/experiments/internal/studies/series-parallel"
+	thousandmachines "lightcone/experiments/internal/studies/thousand-machines"
+	tracereplay "lightcone/experiments/internal/studies/trace-replay"
 	"lightcone/experiments/maelstrom"
 	"lightcone/experiments/programs"
-	quorumstaleness "lightcone/experiments/quorum-staleness"
-	raftcost "lightcone/experiments/raft-cost"
-	raftelections "lightcone/experiments/raft-elections"
-	raftwan "lightcone/experiments/raft-wan"
-	replicaszones "lightcone/experiments/replicas-and-zones"
-	retrystorm "lightcone/experiments/retry-storm"
 	"lightcone/experiments/scenario"
-	seriesparallel "lightcone/experiments/series-parallel"
 	"lightcone/experiments/services"
 	"lightcone/experiments/studies"
-	thousandmachines "lightcone/experiments/thousand-machines"
-	tracereplay "lightcone/experiments/trace-replay"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
 )
-
-//go:embed */scenario.yaml
-var scenarios embed.FS
 
 // listed holds the studies that have Go code, and the YAML-only studies whose description is not in their scenario.
 // Related studies are adjacent.
@@ -121,7 +115,7 @@ func builtIn() (list []scenario.Study) {
 	known := map[string]bool{}
 	for _, l := range listed {
 		known[l.name] = true
-		study := studies.Declare(l.name, l.about, textOf(l.name))
+		study := studies.Declare(l.name, l.about, studies.Text(l.name))
 		if l.with == nil {
 			list = append(list, study)
 		} else {
@@ -132,25 +126,16 @@ func builtIn() (list []scenario.Study) {
 		known[name] = true
 		list = append(list, studies.Expecting(declared(name)))
 	}
-	files, _ := fs.Glob(scenarios, "*/scenario.yaml") // the pattern is valid
-	for _, file := range files {
-		if name := path.Dir(file); !known[name] {
+	for _, name := range studies.Names() {
+		if !known[name] {
 			list = append(list, declared(name))
 		}
 	}
 	return list
 }
 
-// declared returns the study in a directory whose scenario has its own description.
-func declared(folder string) studies.Declared {
-	return studies.Declare(folder, studies.About(textOf(folder)), textOf(folder))
-}
-
-// textOf returns the scenario in a directory.
-func textOf(folder string) []byte {
-	text, err := scenarios.ReadFile(folder + "/scenario.yaml")
-	if err != nil {
-		panic("experiments: " + err.Error()) // it is embedded
-	}
-	return text
+// declared returns a study whose scenario has its own description.
+func declared(name string) studies.Declared {
+	text := studies.Text(name)
+	return studies.Declare(name, studies.About(text), text)
 }

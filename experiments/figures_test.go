@@ -69,7 +69,7 @@ func TestFigures(t *testing.T) {
 				files = append(swept, files...)
 			}
 			keepPixels(t, study.Name(), files)
-			requireGenerated(t, filepath.Join(study.Name(), pageName), text)
+			requireGenerated(t, filepath.Join(folderOf(t, study.Name()), pageName), text)
 		})
 	}
 }
@@ -124,7 +124,7 @@ func keepCommitted(t *testing.T, name string, files []result.File) (shown []resu
 			require.NoError(t, svgtest.Calm(f.Data), f.Name)
 		}
 		if ext := filepath.Ext(f.Name); ext == ".svg" || ext == ".csv" && f.Name != "runs.csv" && f.Name != "tidy.csv" {
-			requireCommitted(t, filepath.Join(name, f.Name), string(f.Data))
+			requireCommitted(t, filepath.Join(folderOf(t, name), f.Name), string(f.Data))
 			shown = append(shown, f)
 		}
 	}
@@ -142,7 +142,7 @@ func keepPixels(t *testing.T, name string, files []result.File) {
 		}
 	}
 	if sums != "" {
-		requireCommitted(t, filepath.Join(name, pixelSums), sums)
+		requireCommitted(t, filepath.Join(folderOf(t, name), pixelSums), sums)
 	}
 }
 

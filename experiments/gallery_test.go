@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -16,12 +17,13 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
 	"lightcone/sim"
 )
 
 // Each study has a README.md in its directory. The page has prose and, between two markers, generated findings that
-// TestFigures keeps current. The gallery is the README.md next to those directories, and lists all studies between the
+// TestFigures keeps current. The gallery is the README.md in this directory, and lists all studies between the
 // same markers.
 const (
 	generatedFrom = "<!-- from here on: written by make figures -->"
@@ -54,30 +56,77 @@ func requireGenerated(t *testing.T, page, text string) {
 	require.Equal(t, text, have, "%s is not what the code finds: run make figures and look at the difference", page)
 }
 
-// TestGallery checks what the pages have in common, and that the gallery lists every study.
+// folderOf returns the folder of a study, studies/TOPIC/NAME.
+func folderOf(t *testing.T, name string) string {
+	t.Helper()
+	folders, err := filepath.Glob("studies/*/" + name)
+	require.NoError(t, err)
+	require.Len(t, folders, 1, "folders of the study %s", name)
+	return filepath.ToSlash(folders[0])
+}
+
+const studyColumns = "| study | command | question | result |\n|---|---|---|---|\n"
+
+// sections are the gallery's sections, one for each folder in studies.
+var sections = []struct{ topic, head string }{
+	{"protocols", "## Protocols and clocks\n\n" + studyColumns},
+	{"availability", "## Availability and durability\n\n" + studyColumns},
+	{"hunts", "## Scenarios for hunts\n\nThese inject many kinds of fault at once. No check may fail unless a bug is planted.\n\n| scenario | question |\n|---|---|\n"},
+	{"services", "## Systems of services\n\n" + studyColumns},
+}
+
+// TestGallery checks what the pages have in common, and that the gallery lists every study under its topic.
 func TestGallery(t *testing.T) {
-	var list, course, grounds strings.Builder
-	list.WriteString("\n| study | command | question | result |\n|---|---|---|---|\n")
-	course.WriteString("\n## Systems of services\n\n| study | command | question | result |\n|---|---|---|---|\n")
-	grounds.WriteString("\n## Scenarios for hunts\n\nThese inject many kinds of fault at once. No check may fail unless a bug is planted.\n\n| scenario | question |\n|---|---|\n")
+	rows := map[string]string{}
 	for _, s := range Catalog().Studies() {
-		if hunted(s) {
-			fmt.Fprintf(&grounds, "| [%s](%s/scenario.yaml) | %s |\n", s.Name(), s.Name(), cell(s.About()))
+		topic := path.Base(path.Dir(folderOf(t, s.Name())))
+		rows[topic] += galleryRow(t, s)
+	}
+	var gallery strings.Builder
+	for _, section := range sections {
+		gallery.WriteString("\n" + section.head + rows[section.topic])
+		delete(rows, section.topic)
+	}
+	require.Empty(t, rows, "these topics have no section in the gallery")
+	requireGenerated(t, pageName, gallery.String()+"\n")
+}
+
+func galleryRow(t *testing.T, s scenario.Study) string {
+	t.Helper()
+	name := s.Name()
+	folder := folderOf(t, name)
+	if hunted(s) {
+		return fmt.Sprintf("| [%s](%s/scenario.yaml) | %s |\n", name, folder, cell(s.About()))
+	}
+	scenario, err := openStudy(s)
+	require.NoError(t, err)
+	how := "run"
+	if len(scenario.Vary) > 0 {
+		how = "sweep"
+	}
+	return fmt.Sprintf("| [%s](%s/%s) | %s | %s | ![%s](%s/%s) |\n", name, folder, pageName, how, cell(s.About()), name, folder, checkPage(t, name))
+}
+
+// TestMapNamesEveryFolder checks the map at the top of the gallery.
+func TestMapNamesEveryFolder(t *testing.T) {
+	page, err := os.ReadFile(pageName)
+	require.NoError(t, err)
+	overview, _, _ := strings.Cut(string(page), generatedFrom)
+	entries, err := os.ReadDir(".")
+	require.NoError(t, err)
+	for _, entry := range entries {
+		name := entry.Name()
+		if !entry.IsDir() || name == "testdata" || name == "out" {
 			continue
 		}
-		scenario, err := openStudy(s)
+		if !slices.Contains(studies.Names(), name) {
+			require.Contains(t, overview, "`"+name+"`", "the map in %s lacks a folder", pageName)
+			continue
+		}
+		files, err := filepath.Glob(filepath.Join(name, "*"))
 		require.NoError(t, err)
-		how := "run"
-		if len(scenario.Vary) > 0 {
-			how = "sweep"
-		}
-		topic := &list
-		if slices.Contains(systems, s.Name()) {
-			topic = &course
-		}
-		fmt.Fprintf(topic, "| [%s](%s/%s) | %s | %s | ![%s](%s/%s) |\n", s.Name(), s.Name(), pageName, how, cell(s.About()), s.Name(), s.Name(), checkPage(t, s.Name()))
+		require.Equal(t, []string{filepath.Join(name, "released.go")}, files, "a folder with a study's name only forwards")
 	}
-	requireGenerated(t, pageName, list.String()+grounds.String()+course.String()+"\n")
 }
 
 var linked = regexp.MustCompile(`\]\(([^)#]+)\)`)
@@ -85,7 +134,8 @@ var linked = regexp.MustCompile(`\]\(([^)#]+)\)`)
 // checkPage checks the page of a study, and returns the figure that it shows first.
 func checkPage(t *testing.T, name string) (first string) {
 	t.Helper()
-	data, err := os.ReadFile(filepath.Join(name, pageName))
+	folder := folderOf(t, name)
+	data, err := os.ReadFile(filepath.Join(folder, pageName))
 	require.NoError(t, err)
 	page, last := string(data), 0
 	require.True(t, strings.HasPrefix(page, "# "+name+"\n"), "%s: the title is the study's name", name)
@@ -101,10 +151,10 @@ func checkPage(t *testing.T, name string) (first string) {
 			if first == "" && strings.HasSuffix(m[1], ".svg") {
 				first = m[1]
 			}
-			require.FileExists(t, filepath.Join(name, m[1]), "%s links to it", name)
+			require.FileExists(t, filepath.Join(folder, m[1]), "%s links to it", name)
 		}
 	}
-	pictures, err := filepath.Glob(filepath.Join(name, "*.svg"))
+	pictures, err := filepath.Glob(filepath.Join(folder, "*.svg"))
 	require.NoError(t, err)
 	require.NotEmpty(t, pictures, "%s has no figure", name)
 	for _, p := range pictures {

@@ -5,11 +5,11 @@ import (
 	"io/fs"
 
 	"lightcone/experiments/availability"
-	availabilityraft "lightcone/experiments/availability-raft"
 	"lightcone/experiments/comparison"
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/hunt"
+	availabilityraft "lightcone/experiments/internal/studies/availability-raft"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"

@@ -16,7 +16,7 @@ import (
 // expose a client-visible anomaly.
 func TestPictureOfAFailure(t *testing.T) {
 	broken := func(name string, sets ...string) *Outcome {
-		s, _, err := known.Open("../"+name+"/scenario.yaml", sets...)
+		s, _, err := known.Open("../studies/hunts/"+name+"/scenario.yaml", sets...)
 		require.NoError(t, err)
 		for seed := uint64(1); seed <= 10; seed++ {
 			p, err := s.Plan(seed)

@@ -116,7 +116,7 @@ func TestPlantedBugsAreFoundAndShrunk(t *testing.T) {
 	if long.Brief() {
 		t.Skip("some hundred runs")
 	}
-	ground, err := os.ReadFile("../services-hunt/scenario.yaml")
+	ground, err := os.ReadFile("../studies/hunts/services-hunt/scenario.yaml")
 	require.NoError(t, err)
 	c, err := scenario.NewCatalog(services.Beside(nil), []scenario.Study{studies.Declare("services-hunt", "", ground)})
 	require.NoError(t, err)

@@ -1,8 +1,9 @@
 // Package studies is plumbing for the built-in studies: the types from which a study is built, and helpers that several
 // studies share.
 //
-// A study is a sibling directory with a scenario.yaml, a README and, if YAML is not enough, Go code. The code has a
-// function New that extends the declared study. Package experiments lists every study. A study is one of three types:
+// A study is a directory TOPIC/NAME here, with a scenario.yaml and a README. If YAML is not enough, the study has Go code
+// in experiments/internal/studies/NAME, with a function New that extends the declared study. Package experiments lists
+// every study. A study is one of three types:
 //
 //	Declared  the scenario declares everything: factors, metrics, expected values and plots
 //	Sweep     the scenario declares a sweep, and functions add metrics, closed forms and figures

@@ -16,7 +16,7 @@ import (
 )
 
 var catalog = func() *scenario.Catalog {
-	text, err := os.ReadFile("../pingpong-loss/scenario.yaml")
+	text, err := os.ReadFile("../studies/protocols/pingpong-loss/scenario.yaml")
 	if err != nil {
 		panic(err)
 	}

@@ -1,0 +1,14 @@
+// Package backoffcontention forwards to the code of the study backoff-contention.
+//
+// Most programs need not import this package. It keeps a released import path working. The study is in
+// experiments/studies/protocols/backoff-contention.
+package backoffcontention
+
+import (
+	study "lightcone/experiments/internal/studies/backoff-contention"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/studies"
+)
+
+// New returns the study.
+func New(d studies.Declared) scenario.Study { return study.New(d) }

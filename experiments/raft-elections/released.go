@@ -1,0 +1,14 @@
+// Package raftelections forwards to the code of the study raft-elections.
+//
+// Most programs need not import this package. It keeps a released import path working. The study is in
+// experiments/studies/protocols/raft-elections.
+package raftelections
+
+import (
+	study "lightcone/experiments/internal/studies/raft-elections"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/studies"
+)
+
+// New returns the study.
+func New(d studies.Declared) scenario.Study { return study.New(d) }
