@@ -12,13 +12,13 @@ const lateShare = 10
 
 // noteRestart records that a node restarts now.
 func (w *World) noteRestart(id NodeID) {
-	if len(w.props) == 0 {
+	if len(w.checks.properties) == 0 {
 		return
 	}
-	if w.restartedAt == nil {
-		w.restartedAt = make([]Time, len(w.nodes))
+	if w.checks.restartedAt == nil {
+		w.checks.restartedAt = make([]Time, len(w.nodes))
 	}
-	w.restartedAt[id] = w.now
+	w.checks.restartedAt[id] = w.now
 }
 
 // noteAwaited records the nodes without which the property has just held.
@@ -52,7 +52,7 @@ func (p *propertyRun) blocked(v View, id NodeID) bool {
 // livenessResult returns the outcome of an Eventually property.
 func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	r := PropertyResult{Name: p.Name, Mode: p.Mode}
-	holds := p.held || p.why == ErrHoldsForNow && w.err == nil
+	holds := p.held || p.why == ErrHoldsForNow && w.status.err == nil
 	straggler := p.straggler(w)
 	switch {
 	case straggler != Nobody:
@@ -70,13 +70,13 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	}
 
 	switch late := p.lateRestart(w); {
-	case w.err != nil:
+	case w.status.err != nil:
 		r.Verdict = Undecided
-	case w.over:
+	case w.status.ended:
 		r.Verdict = Unseen
 	case late != Nobody:
 		r.Verdict = Undecided
-		left := w.now.Sub(w.restartedAt[late]).Round(time.Microsecond)
+		left := w.now.Sub(w.checks.restartedAt[late]).Round(time.Microsecond)
 		r.Detail += fmt.Sprintf(", but %v restarted only %v before the end; to decide this, let the run continue", late, left)
 	default:
 		r.Verdict = Liveness
@@ -113,10 +113,10 @@ func (p *propertyRun) exempt(v View) int {
 
 // lateRestart returns a node whose late restart can explain why the property does not hold, or Nobody.
 func (p *propertyRun) lateRestart(w *World) NodeID {
-	if w.err != nil || w.restartedAt == nil || p.EachNode == nil && p.CatchUp == 0 {
+	if w.status.err != nil || w.checks.restartedAt == nil || p.EachNode == nil && p.CatchUp == 0 {
 		return Nobody
 	}
-	if !w.running && w.NextTime() == Never {
+	if !w.status.running && w.NextTime() == Never {
 		return Nobody // nothing is pending, so more time would not help
 	}
 	late := Nobody
@@ -139,5 +139,5 @@ func (p *propertyRun) restartedLate(w *World, id NodeID) bool {
 		return false
 	}
 	needed := max(p.CatchUp, time.Duration(w.now)/lateShare)
-	return w.now.Sub(w.restartedAt[id]) < needed
+	return w.now.Sub(w.checks.restartedAt[id]) < needed
 }

@@ -55,7 +55,7 @@ func (c *Control) begin(is Condition) {
 		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
 	}
 	w.startImpairment(id, is, impairmentType(is), is.Label())
-	w.conditions = append(w.conditions, x)
+	w.faults.conditions = append(w.faults.conditions, x)
 	w.reconsider(id)
 }
 
@@ -81,12 +81,12 @@ func (x *condition) fires(p float64, r Rand) bool {
 func (w *World) healConditions(name string) {
 	ends := func(x condition) bool { return name == "" || x.is.Label() == name }
 	over := make([]condition, 0, 2) // usually on the stack
-	for _, x := range w.conditions {
+	for _, x := range w.faults.conditions {
 		if ends(x) {
 			over = append(over, x)
 		}
 	}
-	w.conditions = slices.DeleteFunc(w.conditions, ends)
+	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
 	for _, x := range over {
 		w.endImpairment(x.is.subject(), impairmentType(x.is), x.is.Label())
 		w.reconsider(x.is.subject())
@@ -97,18 +97,18 @@ func (w *World) healConditions(name string) {
 // reconsider recomputes the combined effect of the active conditions on a node, or on the network if id is Nobody.
 func (w *World) reconsider(id NodeID) {
 	w.reroute()
-	w.watch()
+	w.choosePaths()
 	if id == Nobody {
 		return
 	}
 	var receives, full bool
 	var sum load
 	ppm, succeeds := 0, 1.0
-	for i := range w.conditions {
-		if w.conditions[i].is.subject() != id {
+	for i := range w.faults.conditions {
+		if w.faults.conditions[i].is.subject() != id {
 			continue
 		}
-		switch a := w.conditions[i].is.(type) {
+		switch a := w.faults.conditions[i].is.(type) {
 		case OmitReceives:
 			receives = true
 		case Slow:

@@ -6,6 +6,16 @@ import (
 	"time"
 )
 
+// faultState is the state of the faults during a run. Those of the network are in networkState.
+type faultState struct {
+	runs       []faultRun  // one for each of Config.Faults
+	conditions []condition // the active conditions, in starting order
+	roles      roles
+
+	triggers     []armed
+	triggerFired bool // in the current step
+}
+
 // faultRun is the state of one Fault during a run.
 type faultRun struct {
 	fault Fault
@@ -15,7 +25,7 @@ type faultRun struct {
 
 // nextFault asks a fault for its next action and queues it.
 func (w *World) nextFault(i int) error {
-	f := &w.faults[i]
+	f := &w.faults.runs[i]
 	at, act, ok := f.fault.Next(w.now, View{w}, &f.rand)
 	if !ok {
 		f.act = nil
@@ -26,23 +36,23 @@ func (w *World) nextFault(i int) error {
 	}
 	f.act = act
 	s := w.alloc()
-	w.slots[s].kind, w.slots[s].k = slotFault, uint32(i)
-	w.queue.push(key{uint64(min(at, Never-1)), w.rank(s)})
+	w.pending.slots[s].kind, w.pending.slots[s].k = slotFault, uint32(i)
+	w.pending.queue.push(key{uint64(min(at, Never-1)), w.rank(s)})
 	return nil
 }
 
 // apply executes an action as one step.
 func (w *World) apply(a Action) {
 	w.blame(Nobody)
-	w.handlers++
-	w.control.w = w // a new Control would be allocated for each action
-	a.Apply(&w.control)
+	w.totals.handlers++
+	w.step.control.w = w // a new Control would be allocated for each action
+	a.Apply(&w.step.control)
 	w.check(Nobody)
 	w.blame(Nobody)
 }
 
 func (w *World) applyFault(i int) {
-	w.apply(w.faults[i].act)
+	w.apply(w.faults.runs[i].act)
 	if err := w.nextFault(i); err != nil {
 		panic(misuse{err.Error()})
 	}
@@ -102,14 +112,14 @@ func (c *Control) Resume(id NodeID) {
 func (w *World) handleWaiting(id NodeID) {
 	x := w.cold[id]
 	for _, i := range x.waiting {
-		s := &w.slots[i]
+		s := &w.pending.slots[i]
 		k := key{uint64(w.now), w.rank(i)}
 		if s.kind == slotDead {
 			s.kind, s.words = slotTimer, Words{A: k.time, B: k.rank, C: k.time}
 		} else {
 			s.kind += slotHeld - slotMessage
 		}
-		w.queue.push(k)
+		w.pending.queue.push(k)
 	}
 	x.waiting = nil
 }
@@ -118,8 +128,8 @@ func (w *World) handleWaiting(id NodeID) {
 func (c *Control) Cut(cut Cut) {
 	w := c.w
 	a := activeCut{cut: cut, from: w.setOf(cut.From), to: w.setOf(cut.To)}
-	w.cuts = append(w.cuts, a)
-	w.watch()
+	w.net.cuts = append(w.net.cuts, a)
+	w.choosePaths()
 	w.mark(Event{Kind: CutMade, Node: Nobody, Text: cut.Name, Cut: &a.cut})
 }
 
@@ -127,13 +137,13 @@ func (c *Control) Cut(cut Cut) {
 func (c *Control) Heal(name string) {
 	w := c.w
 	ends := func(a activeCut) bool { return name == "" || a.cut.Name == name }
-	for _, a := range w.cuts {
+	for _, a := range w.net.cuts {
 		if ends(a) {
 			w.mark(Event{Kind: CutHealed, Node: Nobody, Text: a.cut.Name})
 		}
 	}
-	w.cuts = slices.DeleteFunc(w.cuts, ends)
-	w.watch()
+	w.net.cuts = slices.DeleteFunc(w.net.cuts, ends)
+	w.choosePaths()
 	c.honest(name)
 	w.healConditions(name)
 }

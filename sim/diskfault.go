@@ -217,8 +217,8 @@ func flipped(b []byte, r *Rand) []byte {
 // fakesWrite reports whether a completing write is acknowledged without becoming durable. The process can read such a
 // write until it crashes.
 func (w *World) fakesWrite(id NodeID, x *write) bool {
-	for i := range w.conditions {
-		c := &w.conditions[i]
+	for i := range w.faults.conditions {
+		c := &w.faults.conditions[i]
 		var p float64
 		torn := false
 		switch a := c.is.(type) {
@@ -244,8 +244,8 @@ func (w *World) fakesWrite(id NodeID, x *write) bool {
 
 // tears reports whether an active TearWrites fault tears the write x, which is in flight when its node crashes.
 func (w *World) tears(id NodeID, x *write) bool {
-	for i := range w.conditions {
-		c := &w.conditions[i]
+	for i := range w.faults.conditions {
+		c := &w.faults.conditions[i]
 		if a, ok := c.is.(TearWrites); ok && a.Node == id && c.fires(a.P, w.writeCase(id, x, c.key)) {
 			return true
 		}
@@ -298,8 +298,8 @@ type stalled struct {
 
 // stall blocks the message in slot i until its sender's disk has space.
 func (w *World) stall(i uint32, id NodeID) {
-	if w.queue.radix == nil && w.queue.tree.leaves()[i] != never {
-		w.queue.tree.remove(i)
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
+		w.pending.queue.tree.remove(i)
 	}
 	st := &w.cold[id].store
 	st.stalled = append(st.stalled, stalled{slot: i})
@@ -316,7 +316,7 @@ func (w *World) fill(id NodeID, full bool) {
 	st.stalled = nil
 	for _, x := range list {
 		if x.write == 0 {
-			w.queue.push(key{uint64(max(st.last, w.now)), w.rank(x.slot)})
+			w.pending.queue.push(key{uint64(max(st.last, w.now)), w.rank(x.slot)})
 			continue
 		}
 		for k := range st.flight {
@@ -332,7 +332,7 @@ func (w *World) fill(id NodeID, full bool) {
 func (w *World) unstall(st *storage) {
 	for _, x := range st.stalled {
 		if x.write == 0 {
-			w.count.Unsent++
+			w.totals.stats.Unsent++
 			w.release(x.slot)
 		}
 	}

@@ -78,10 +78,10 @@ func (a Disturb) Validate(nodes int) error {
 
 // reroute wraps the world's network if any Disturb is active, and unwraps it otherwise.
 func (w *World) reroute() {
-	w.network = w.baseNetwork
-	for i := range w.conditions {
-		if _, ok := w.conditions[i].is.(Disturb); ok {
-			w.network = disturbed{w}
+	w.net.model = w.net.undisturbed
+	for i := range w.faults.conditions {
+		if _, ok := w.faults.conditions[i].is.(Disturb); ok {
+			w.net.model = disturbed{w}
 			return
 		}
 	}
@@ -93,9 +93,9 @@ type disturbed struct{ w *World }
 // Route calls the underlying network and then applies the disturbances.
 func (n disturbed) Route(dst []Copy, p *Packet, r *Rand) []Copy {
 	first := len(dst)
-	dst = n.w.baseNetwork.Route(dst, p, r)
-	for i := range n.w.conditions {
-		x := &n.w.conditions[i]
+	dst = n.w.net.undisturbed.Route(dst, p, r)
+	for i := range n.w.faults.conditions {
+		x := &n.w.faults.conditions[i]
 		if a, ok := x.is.(Disturb); ok && x.between(p.From, p.To, a.OneWay) {
 			for k := first; k < len(dst); k++ {
 				a.disturb(&dst[k], NewRand(n.w.cfg.Seed, forCondition, x.key, disturbing, uint64(p.From), uint64(p.To), p.K<<8|uint64(k-first)&255))

@@ -82,7 +82,7 @@ func (e *Env) Incarnation() int { return int(e.world().nodes[e.id].incarnation) 
 // outgoing messages. With Lying, a protocol can also model Byzantine behavior inside the process, such as ignoring a
 // client.
 func (e *Env) Lying(how string) bool {
-	return slices.ContainsFunc(e.world().lying.now, func(a Lie) bool { return a.Node == e.id && a.How == how })
+	return slices.ContainsFunc(e.world().net.lying.now, func(a Lie) bool { return a.Node == e.id && a.How == how })
 }
 
 // Rand returns the node's own random stream. The stream continues across restarts.
@@ -93,16 +93,16 @@ func (e *Env) Rand() *Rand { return e.world().nodeRand(e.id) }
 // message leaves only once that write is durable, and never leaves if the node crashes first.
 func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
-	if m == nil || w == nil || w.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
+	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
 		e.sendSlowly(to, m, Words{})
 		return
 	}
-	i := w.hole
+	i := w.pending.vacated
 	if i == noSlot {
 		i = w.alloc()
 	}
-	w.hole = noSlot
-	s := &w.slots[i]
+	w.pending.vacated = noSlot
+	s := &w.pending.slots[i]
 	s.kind, s.value = slotMessage, m
 	w.launch(i, e.id, to)
 }
@@ -111,16 +111,16 @@ func (e *Env) Send(to NodeID, m Message) {
 // add a call for every message.
 func (e *Env) SendWords(to NodeID, m Words) {
 	w := e.w
-	if w == nil || w.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
+	if w == nil || w.step.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
 		e.sendSlowly(to, unboxed{}, m)
 		return
 	}
-	i := w.hole
+	i := w.pending.vacated
 	if i == noSlot {
 		i = w.alloc()
 	}
-	w.hole = noSlot
-	s := &w.slots[i]
+	w.pending.vacated = noSlot
+	s := &w.pending.slots[i]
 	s.kind, s.words = slotWords, m
 	w.launch(i, e.id, to)
 }
@@ -140,7 +140,7 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 		panic(misuse{fmt.Sprintf("%v sent a message to %v, want n0 to n%d", e.id, to, len(w.nodes)-1)})
 	}
 	i := w.alloc()
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	if m == (unboxed{}) {
 		s.kind, s.words = slotWords, words
 	} else {
@@ -217,7 +217,7 @@ func (e *Env) Notef(format string, args ...any) {
 // effect counts an effect and returns the world, or nil if the handler has already been interrupted by a crash.
 func (e *Env) effect() *World {
 	w := e.world()
-	if w.crashing {
+	if w.step.crashing {
 		return w.countdown()
 	}
 	return w

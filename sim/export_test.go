@@ -7,25 +7,24 @@ import (
 
 // UseRadix switches the world to the radix heap, regardless of how many events are pending.
 func UseRadix(w *World) {
-	if w.queue.radix != nil {
+	if w.pending.queue.radix != nil {
 		return
 	}
-	if w.hole != noSlot {
-		w.fillHole()
-	}
-	w.queue.grow(treeLimit+1, w.now)
-	w.queue.radix.touch = w.touch
+	w.freeVacated()
+	w.pending.queue.grow(treeLimit+1, w.now)
+	w.pending.queue.radix.touch = w.prefetch
+	w.choosePaths()
 }
 
 // InRadix reports whether the world uses the radix heap.
-func InRadix(w *World) bool { return w.queue.radix != nil }
+func InRadix(w *World) bool { return w.pending.queue.radix != nil }
 
 // PendingSlots returns the number of slots that the world has allocated, which is the peak number of pending events.
-func PendingSlots(w *World) int { return len(w.slots) }
+func PendingSlots(w *World) int { return len(w.pending.slots) }
 
 // MessageRand returns the stream that decides the fate of a message.
 func MessageRand(w *World, m MessageName) Rand {
-	return Rand{key: w.netKey + uint64(m.From)*fromStep + uint64(m.To)*toStep + m.K*kStep}
+	return Rand{key: w.net.randKey + uint64(m.From)*fromStep + uint64(m.To)*toStep + m.K*kStep}
 }
 
 // StreamAt returns the stream with the given key.
@@ -33,17 +32,15 @@ func StreamAt(key uint64) Rand { return Rand{key: key} }
 
 // Audit reports a slot that is leaked or used twice. Each slot must be free, in the queue, or in a node's backlog.
 func Audit(w *World) error {
-	if w.hole != noSlot {
-		w.fillHole()
-	}
-	queued, held, free := make([]int, len(w.slots)), make([]int, len(w.slots)), make([]int, len(w.slots))
-	for i := w.free; i != noSlot; i = uint32(w.slots[i].link) {
+	w.freeVacated()
+	queued, held, free := make([]int, len(w.pending.slots)), make([]int, len(w.pending.slots)), make([]int, len(w.pending.slots))
+	for i := w.pending.free; i != noSlot; i = uint32(w.pending.slots[i].link) {
 		if free[i]++; free[i] > 1 {
 			return fmt.Errorf("slot %d is free twice", i)
 		}
 	}
 	count := func(k key) { queued[k.slot()]++ }
-	if h := w.queue.radix; h != nil {
+	if h := w.pending.queue.radix; h != nil {
 		for _, k := range slices.Concat(h.now[h.head:], h.odd) {
 			count(k)
 		}
@@ -55,7 +52,7 @@ func Audit(w *World) error {
 			}
 		}
 	} else {
-		for i, k := range w.queue.tree.leaves() {
+		for i, k := range w.pending.queue.tree.leaves() {
 			if k == never {
 				continue
 			}
@@ -83,8 +80,8 @@ func Audit(w *World) error {
 			}
 		}
 	}
-	for i := range w.slots {
-		s := &w.slots[i]
+	for i := range w.pending.slots {
+		s := &w.pending.slots[i]
 		timer := s.kind == slotTimer || s.kind == slotDead
 		switch {
 		case free[i] > 0 && (queued[i] > 0 || held[i] > 0):

@@ -60,8 +60,8 @@ func (a Failpoints) Validate(nodes int) error {
 
 // Failpoints returns the failpoints that apply to a node, if any.
 func (v View) Failpoints(id NodeID) (Failpoints, bool) {
-	for i := range v.w.conditions {
-		if a, ok := v.w.conditions[i].is.(Failpoints); ok && a.Node == id {
+	for i := range v.w.faults.conditions {
+		if a, ok := v.w.faults.conditions[i].is.(Failpoints); ok && a.Node == id {
 			return a, true
 		}
 	}

@@ -11,69 +11,39 @@ import (
 // is changed. Every process that is up must implement [Cloner]. Observers are not copied: the fork has only the
 // observers passed to Fork.
 func (w *World) Fork(observers ...Observer) (*World, error) {
-	if w.running {
+	if w.status.running {
 		return nil, errors.New("sim: Fork was called inside a handler; call it between events")
 	}
-	if w.closed || w.over || w.err != nil {
+	if !w.status.canContinue() {
 		return nil, fmt.Errorf("sim: Fork of an ended world: %w", w.failure())
 	}
-	if w.hole != noSlot {
-		w.fillHole()
-	}
+	w.freeVacated()
+
 	f := *w
-	f.observer = nil
-	for _, o := range observers {
-		f.observer = append(f.observer, newWatcher(o))
-	}
-	f.env, f.current, f.shared = Env{}, nil, nil
-	f.strict = strictness{}
 	f.cfg.Meanwhile = nil
-	f.schedulePause()
-	f.queue = w.queue.clone()
-	if f.queue.radix != nil {
-		f.queue.radix.touch = f.touch
-	}
-	f.slots, f.prints, f.links = slices.Clone(w.slots), slices.Clone(w.prints), slices.Clone(w.links)
-	f.linkMap = maps.Clone(w.linkMap)
-	if c, ok := w.baseNetwork.(NetworkCloner); ok {
-		f.baseNetwork = c.CloneNetwork()
-	}
-	f.conditions = slices.Clone(w.conditions)
-	f.heldMessages = slices.Clone(w.heldMessages)
-	f.reroute()
-	if c, ok := w.disk.(DiskCloner); ok {
-		f.disk = c.CloneDisk()
-	}
-	f.faults = slices.Clone(w.faults)
-	for i := range f.faults {
-		if c, ok := f.faults[i].fault.(FaultCloner); ok {
-			f.faults[i].fault = c.CloneFault()
-		}
-	}
-	f.triggers = slices.Clone(w.triggers)
-	for i := range f.triggers {
-		f.triggers[i].Trigger = f.triggers[i].CloneTrigger()
-	}
-	f.lying = w.lying.clone()
-	f.roles.held, f.roles.awaited = slices.Clone(w.roles.held), slices.Clone(w.roles.awaited)
-	f.cuts, f.props = slices.Clone(w.cuts), slices.Clone(w.props)
-	if w.versions != nil {
-		f.versions = make([]version, len(w.versions)) // the fork's checks have seen no versions yet
-	}
-	f.restartedAt = slices.Clone(w.restartedAt)
-	for i := range f.props {
-		p := &f.props[i]
-		p.awaited = slices.Clone(p.awaited)
-		if p.Fresh != nil {
-			p.Check = p.Fresh()
-		}
-	}
-	f.makeShortcuts()
-	f.packet = Packet{Seed: w.cfg.Seed}
-	f.watch()
 	f.nodes = slices.Clone(w.nodes)
 	f.cold = make([]*cold, len(w.cold))
-	f.badges = slices.Clone(w.badges)
+	f.step = stepState{}
+	f.strict = strictness{}
+	f.disk = cloneDisk(w.disk)
+	f.pending.unshare()
+	f.net.unshare()
+	f.faults.unshare()
+	f.checks.unshare()
+	f.observers = observerState{badges: slices.Clone(w.observers.badges)}
+	for _, o := range observers {
+		f.observers.all = append(f.observers.all, newWatcher(o))
+	}
+
+	// These derive values from the state, or refer to the world.
+	if f.pending.queue.radix != nil {
+		f.pending.queue.radix.touch = f.prefetch
+	}
+	f.scheduleLimitCheck()
+	f.reroute()
+	f.makeShortcuts()
+	f.choosePaths()
+
 	var errs []error
 	for i := range f.nodes {
 		errs = append(errs, f.cloneNode(NodeID(i), w.cold[i]))
@@ -82,6 +52,77 @@ func (w *World) Fork(observers ...Observer) (*World, error) {
 		return nil, err
 	}
 	return &f, nil
+}
+
+// The unshare methods turn a shallow copy into an independent one.
+
+func (p *pendingEvents) unshare() {
+	p.queue = p.queue.clone()
+	p.slots = slices.Clone(p.slots)
+	p.seals = slices.Clone(p.seals)
+}
+
+func (n *networkState) unshare() {
+	n.undisturbed = cloneNetwork(n.undisturbed)
+	n.linkCounts = slices.Clone(n.linkCounts)
+	n.sparseLinkCounts = maps.Clone(n.sparseLinkCounts)
+	n.cuts = slices.Clone(n.cuts)
+	n.held = slices.Clone(n.held)
+	n.lying = n.lying.clone()
+	n.packet = Packet{Seed: n.packet.Seed}
+}
+
+func (s *faultState) unshare() {
+	s.runs = slices.Clone(s.runs)
+	for i := range s.runs {
+		s.runs[i].fault = cloneFault(s.runs[i].fault)
+	}
+	s.triggers = slices.Clone(s.triggers)
+	for i := range s.triggers {
+		s.triggers[i].Trigger = s.triggers[i].CloneTrigger()
+	}
+	s.conditions = slices.Clone(s.conditions)
+	s.roles.held = slices.Clone(s.roles.held)
+	s.roles.awaited = slices.Clone(s.roles.awaited)
+}
+
+func (c *checkState) unshare() {
+	c.properties = slices.Clone(c.properties)
+	for i := range c.properties {
+		p := &c.properties[i]
+		p.awaited = slices.Clone(p.awaited)
+		if p.Fresh != nil {
+			p.Check = p.Fresh()
+		}
+	}
+	if c.versions != nil {
+		c.versions = make([]version, len(c.versions)) // the fresh checks have seen no versions yet
+	}
+	c.shared = nil
+	c.restartedAt = slices.Clone(c.restartedAt)
+}
+
+// A model that has no method to clone it is stateless, and can be shared.
+
+func cloneNetwork(n Network) Network {
+	if c, ok := n.(NetworkCloner); ok {
+		return c.CloneNetwork()
+	}
+	return n
+}
+
+func cloneDisk(d Disk) Disk {
+	if c, ok := d.(DiskCloner); ok {
+		return c.CloneDisk()
+	}
+	return d
+}
+
+func cloneFault(f Fault) Fault {
+	if c, ok := f.(FaultCloner); ok {
+		return c.CloneFault()
+	}
+	return f
 }
 
 // cloneNode replaces a node's process and cold state with deep copies.

@@ -124,8 +124,8 @@ type heldMessage struct {
 // interceptor returns the first active Hold or Block that catches the message in s, or nil.
 func (w *World) interceptor(s *slot) Condition {
 	var messageType string // looked up at most once, since that takes reflection
-	for i := range w.conditions {
-		x := &w.conditions[i]
+	for i := range w.faults.conditions {
+		x := &w.faults.conditions[i]
 		var wanted string
 		switch a := x.is.(type) {
 		case Hold:
@@ -167,16 +167,16 @@ func (w *World) typeOf(s *slot) string {
 // intercepted drops or holds the message in slot i if a Block or a Hold catches it, and reports whether one did. The
 // caller must then free the slot.
 func (w *World) intercepted(i uint32) bool {
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	switch a := w.interceptor(s).(type) {
 	case Block:
 		w.drop(s, Omission, w.now)
 	case Hold:
 		m := heldMessage{slot: *s, hold: a.Name}
 		if w.cfg.Strict {
-			m.print = w.prints[i]
+			m.print = w.pending.seals[i]
 		}
-		w.heldMessages = append(w.heldMessages, m)
+		w.net.held = append(w.net.held, m)
 		w.markHold(Held, &m)
 	default:
 		return false
@@ -187,7 +187,7 @@ func (w *World) intercepted(i uint32) bool {
 // releaseMessages releases the messages of the holds with the given name, or of all holds if the name is empty.
 func (w *World) releaseMessages(name string) {
 	var released []heldMessage
-	w.heldMessages = slices.DeleteFunc(w.heldMessages, func(m heldMessage) bool {
+	w.net.held = slices.DeleteFunc(w.net.held, func(m heldMessage) bool {
 		ends := name == "" || m.hold == name
 		if ends {
 			released = append(released, m)
@@ -200,9 +200,9 @@ func (w *World) releaseMessages(name string) {
 		m := &released[k]
 		w.markHold(Released, m)
 		i := w.alloc()
-		w.slots[i] = m.slot
+		w.pending.slots[i] = m.slot
 		if w.cfg.Strict {
-			w.prints[i] = m.print
+			w.pending.seals[i] = m.print
 		}
 		if w.intercepted(i) {
 			w.unalloc(i)
@@ -217,6 +217,6 @@ func (w *World) markHold(k Kind, m *heldMessage) {
 	s := &m.slot
 	w.tally(k, s.to, s.origin())
 	if w.wants(k) {
-		w.tell(Event{Kind: k, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Link: s.link, Text: m.hold, Value: s.message()})
+		w.notify(Event{Kind: k, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Link: s.link, Text: m.hold, Value: s.message()})
 	}
 }

@@ -60,7 +60,7 @@ func impairmentType(c Condition) ImpairmentType {
 func (w *World) startImpairment(node NodeID, a Action, t ImpairmentType, name string) {
 	w.tally(Custom, node, 0)
 	if w.wants(Custom) { // a hunt starts many impairments, and formatting one costs as much as several handlers
-		w.tell(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: &Impairment{Type: t, Name: name}})
+		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: &Impairment{Type: t, Name: name}})
 	}
 }
 
@@ -68,7 +68,7 @@ func (w *World) startImpairment(node NodeID, a Action, t ImpairmentType, name st
 func (w *World) endImpairment(node NodeID, t ImpairmentType, name string) {
 	w.tally(Custom, node, 0)
 	if w.wants(Custom) {
-		w.tell(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: &Impairment{Type: t, Name: name, Healed: true}})
+		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: &Impairment{Type: t, Name: name, Healed: true}})
 	}
 }
 

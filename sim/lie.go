@@ -90,15 +90,15 @@ func validateLiars(liars map[string]Liar) error {
 func (c *Control) lie(a Lie) {
 	w := c.w
 	w.node(a.Node)
-	if w.lying.liars[a.How] == nil {
+	if w.net.lying.liars[a.How] == nil {
 		panic(misuse{fmt.Sprintf("%q: Config.Liars has no %q", a, a.How)})
 	}
-	if w.lying.before == nil {
-		w.lying.before = make(nodeSet, (len(w.nodes)+63)/64)
+	if w.net.lying.before == nil {
+		w.net.lying.before = make(nodeSet, (len(w.nodes)+63)/64)
 	}
-	w.lying.before[a.Node/64] |= 1 << (a.Node % 64)
-	w.lying.now = append(slices.Clip(w.lying.now), a)
-	w.watch()
+	w.net.lying.before[a.Node/64] |= 1 << (a.Node % 64)
+	w.net.lying.now = append(slices.Clip(w.net.lying.now), a)
+	w.choosePaths()
 	w.startImpairment(a.Node, a, Lying, a.Name)
 }
 
@@ -106,27 +106,27 @@ func (c *Control) lie(a Lie) {
 func (c *Control) honest(name string) {
 	w := c.w
 	var kept []Lie
-	for _, a := range w.lying.now {
+	for _, a := range w.net.lying.now {
 		if name != "" && a.Name != name {
 			kept = append(kept, a)
 			continue
 		}
 		w.endImpairment(a.Node, Lying, a.Name)
 	}
-	w.lying.now = kept
-	w.watch()
+	w.net.lying.now = kept
+	w.choosePaths()
 }
 
 // Lied reports whether a [Lie] is or has ever been active on the node. Once a node has lied, it counts as Byzantine for
 // the rest of the run.
 func (v View) Lied(id NodeID) bool {
-	b := v.w.lying.before
+	b := v.w.net.lying.before
 	return b != nil && b[id/64]>>(id%64)&1 == 1
 }
 
 // liesNow reports whether a lie is active on a node.
 func (w *World) liesNow(id NodeID) bool {
-	return slices.ContainsFunc(w.lying.now, func(a Lie) bool { return a.Node == id })
+	return slices.ContainsFunc(w.net.lying.now, func(a Lie) bool { return a.Node == id })
 }
 
 // forLie is the key that separates the random streams of Byzantine nodes from all other streams.
@@ -141,16 +141,16 @@ func (w *World) deceive(i uint32, p *Packet) {
 	truth := p.Message
 	print := Fingerprint(truth)
 	told := []Told{{Message: truth}}
-	for n, a := range w.lying.now {
+	for n, a := range w.net.lying.now {
 		if a.Node == p.From {
-			told = w.retell(told, w.lying.liars[a.How], p, NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K))
+			told = w.retell(told, w.net.lying.liars[a.How], p, NewRand(w.cfg.Seed, forLie, uint64(n), uint64(p.From)<<32|uint64(p.To), p.K))
 		}
 	}
 	var copies []Copy
 	for _, t := range told {
 		p.Message = t.Message
 		first := len(copies)
-		copies = w.network.Route(copies, p, &w.rand)
+		copies = w.net.model.Route(copies, p, &w.step.rand)
 		for k := first; k < len(copies); k++ {
 			c := &copies[k]
 			if t.After < 0 {
@@ -164,7 +164,7 @@ func (w *World) deceive(i uint32, p *Packet) {
 	}
 	p.Message = truth
 	if len(told) == 0 {
-		w.drop(&w.slots[i], Omission, w.now)
+		w.drop(&w.pending.slots[i], Omission, w.now)
 		w.unalloc(i)
 		return
 	}

@@ -4,7 +4,7 @@ import "fmt"
 
 // boot runs the first Init of a node.
 func (w *World) boot(id NodeID) {
-	w.starting++
+	w.booted++
 	w.start(id)
 }
 
@@ -18,12 +18,12 @@ func (w *World) start(id NodeID) {
 	}
 	n.inspect()
 	n.status |= statusUp
-	w.handlers++
+	w.totals.handlers++
 	w.mark(Event{Kind: Init, Node: id})
-	env := w.enter(id)
+	env := w.beginHandler(id)
 	n.proc.Init(env)
-	if w.watched || w.crashing {
-		w.after(env)
+	if w.slow.afterHandler || w.step.crashing {
+		w.finishHandler(env)
 	}
 }
 
@@ -32,13 +32,13 @@ func (w *World) recoverNode(id NodeID) {
 	if p, ok := n.proc.(Supervised); ok {
 		p.Restart()
 	}
-	if n.status&statusUp != 0 || int(id) >= w.starting {
+	if n.status&statusUp != 0 || int(id) >= w.booted {
 		return
 	}
 	n.incarnation++
 	w.noteRestart(id)
-	if w.roles.noted {
-		w.roles.held[id] = held{}
+	if w.faults.roles.noted {
+		w.faults.roles.held[id] = held{}
 	}
 	w.mark(Event{Kind: Recovered, Node: id})
 	w.start(id)
@@ -53,14 +53,14 @@ func (w *World) crash(id NodeID) {
 	stop(n.proc)
 	n.proc, n.words, n.spare = nil, nil, 0
 	n.status &= statusClock | statusImpaired
-	w.count.Crashes++
+	w.totals.stats.Crashes++
 	w.mark(Event{Kind: Crashed, Node: id})
 	if w.cfg.FailStop != nil {
 		w.coldOf(id).failed = w.now
 		w.announce(id)
 	}
-	if w.badges != nil {
-		w.badges[id] = badge{}
+	if w.observers.badges != nil {
+		w.observers.badges[id] = badge{}
 	}
 	x := w.cold[id]
 	if x == nil {
@@ -70,7 +70,7 @@ func (w *World) crash(id NodeID) {
 	waiting := append(w.abandon(id), x.waiting...)
 	x.waiting = nil
 	for _, i := range waiting {
-		if s := &w.slots[i]; s.kind == slotDead {
+		if s := &w.pending.slots[i]; s.kind == slotDead {
 			w.forget(i, s)
 		} else {
 			m := *s

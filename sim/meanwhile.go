@@ -2,24 +2,30 @@ package sim
 
 import "fmt"
 
+// limitState tracks the run against Config.Limits.
+type limitState struct {
+	nextCheck   uint64 // the number of handlers at which the loop next calls checkLimits
+	sameInstant uint64 // events executed since the time last advanced
+}
+
 // pauseEvery is the number of events between calls to Config.Meanwhile, about 50 ms of real time.
 const pauseEvery = 1 << 16
 
-// schedulePause sets the event count at which the event loop next stops to call checkLimits.
-func (w *World) schedulePause() {
-	w.pause = w.cfg.Limits.Events
+// scheduleLimitCheck sets the event count at which the event loop next stops to call checkLimits.
+func (w *World) scheduleLimitCheck() {
+	w.limits.nextCheck = w.cfg.Limits.Events
 	if w.cfg.Meanwhile != nil {
-		w.pause = min(w.pause, w.handlers+pauseEvery)
+		w.limits.nextCheck = min(w.limits.nextCheck, w.totals.handlers+pauseEvery)
 	}
 }
 
 // checkLimits ends the run if it has reached its event limit or if Config.Meanwhile returns an error.
 func (w *World) checkLimits() {
-	if w.handlers >= w.cfg.Limits.Events {
+	if w.totals.handlers >= w.cfg.Limits.Events {
 		panic(limitHit{text: fmt.Sprintf("%d events", w.cfg.Limits.Events)})
 	}
-	if err := w.cfg.Meanwhile(w.now, w.handlers); err != nil {
+	if err := w.cfg.Meanwhile(w.now, w.totals.handlers); err != nil {
 		panic(limitHit{err.Error(), err})
 	}
-	w.schedulePause()
+	w.scheduleLimitCheck()
 }

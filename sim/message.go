@@ -5,57 +5,100 @@ import (
 	"time"
 )
 
+// networkState is the state of the network during a run.
+type networkState struct {
+	model       Network // the network in use
+	undisturbed Network // Config.Network, without the disturbances that faults add
+	randKey     uint64  // see messageRand
+
+	// With PerLink naming, one of these counts the messages sent on each link.
+	linkCounts       []uint32          // with few nodes, indexed by from*nodes+to
+	sparseLinkCounts map[uint64]uint32 // with many nodes, keyed by from<<32|to
+
+	toDrop map[MessageName]struct{} // Config.Drop
+	cuts   []activeCut
+	held   []heldMessage // caught by a Hold and not released yet
+	lying  lying
+
+	// These are the arguments of Network.Route, which would otherwise be allocated for each message.
+	packet Packet
+	copies [4]Copy
+}
+
+func newNetworkState(cfg *Config) networkState {
+	n := networkState{
+		model:   cloneNetwork(cfg.Network),
+		randKey: NewRand(cfg.Seed, forNetwork).key,
+		lying:   newLying(cfg.Liars),
+		packet:  Packet{Seed: cfg.Seed},
+	}
+	n.undisturbed = n.model
+	if cfg.Naming == PerLink && cfg.Nodes <= denseLinks {
+		n.linkCounts = make([]uint32, cfg.Nodes*cfg.Nodes)
+	} else if cfg.Naming == PerLink {
+		n.sparseLinkCounts = map[uint64]uint32{}
+	}
+	if len(cfg.Drop) > 0 {
+		n.toDrop = map[MessageName]struct{}{}
+	}
+	for _, m := range cfg.Drop {
+		n.toDrop[m] = struct{}{}
+	}
+	return n
+}
+
 // launch sends the message in slot i: it numbers the message, routes it through the network and queues its copies.
 func (w *World) launch(i uint32, from, to NodeID) {
-	s := &w.slots[i]
-	w.records++
-	w.count.Sent++
-	s.from, s.to, s.copy, s.link = from, to, 0, w.records
+	s := &w.pending.slots[i]
+	w.totals.records++
+	w.totals.stats.Sent++
+	s.from, s.to, s.copy, s.link = from, to, 0, w.totals.records
 	s.k = w.number(from, to)
-	if w.careful && !w.leaves(i, s) {
+	if w.slow.onSend && !w.inspectSend(i, s) {
 		return
 	}
 	if from == to {
 		w.schedule(i, s, 0)
 		return
 	}
-	if d, ok := w.network.(ConstantDelay); ok && d >= 0 && len(w.lying.now) == 0 { // the default network needs no routing
+	if len(w.net.lying.now) > 0 {
+		w.route(i)
+		return
+	}
+
+	// The rest is route without lies, with fast paths for the default network and for a message with one intact copy.
+	if d, ok := w.net.model.(ConstantDelay); ok && d >= 0 {
 		w.schedule(i, s, time.Duration(d))
 		return
 	}
-	p := w.packetOf(s)
-	w.rand = w.messageRand(s)
-	if len(w.lying.now) > 0 && w.liesNow(from) {
-		w.deceive(i, p)
-		return
-	}
-	copies := w.network.Route(w.copies[:0], p, &w.rand)
+	w.step.rand = w.messageRand(from, to, s.k)
+	copies := w.net.model.Route(w.net.copies[:0], w.packetOf(s), &w.step.rand)
 	if len(copies) == 1 && copies[0].Cause == Delivered && copies[0].Altered == nil && copies[0].Delay >= 0 {
-		if w.cfg.Shuffle || w.queue.radix != nil {
+		if w.cfg.Shuffle || w.pending.queue.radix != nil {
 			w.schedule(i, s, copies[0].Delay)
 		} else { // schedule, inlined
-			w.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.rank(i)})
+			w.pending.queue.tree.set(i, key{uint64(w.now.Add(copies[0].Delay)), w.rank(i)})
 		}
 		return
 	}
 	w.scatter(i, copies)
 }
 
-// route passes the message in slot i to the network and queues its copies. launch does the same, with fast paths.
+// route passes the message in slot i to the network and queues its copies.
 func (w *World) route(i uint32) {
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	p := w.packetOf(s)
-	w.rand = w.messageRand(s)
+	w.step.rand = w.messageRand(s.from, s.to, s.k)
 	if w.liesNow(s.from) {
 		w.deceive(i, p)
 		return
 	}
-	w.scatter(i, w.network.Route(w.copies[:0], p, &w.rand))
+	w.scatter(i, w.net.model.Route(w.net.copies[:0], p, &w.step.rand))
 }
 
 // packetOf returns the message in s as the network sees it. The packet is reused for every message.
 func (w *World) packetOf(s *slot) *Packet {
-	p := &w.packet
+	p := &w.net.packet
 	p.Now, p.From, p.To, p.K = w.now, s.from, s.to, uint64(s.k)
 	if s.kind == slotWords {
 		p.Message, p.Words = nil, &s.words
@@ -65,30 +108,30 @@ func (w *World) packetOf(s *slot) *Packet {
 	return p
 }
 
-// messageRand returns the random stream of the message in s.
-func (w *World) messageRand(s *slot) Rand {
-	return Rand{key: w.netKey + uint64(s.from)*fromStep + uint64(s.to)*toStep + uint64(s.k)*kStep}
+// messageRand returns the random stream of the k-th message from one node to another.
+func (w *World) messageRand(from, to NodeID, k uint32) Rand {
+	return Rand{key: w.net.randKey + uint64(from)*fromStep + uint64(to)*toStep + uint64(k)*kStep}
 }
 
-// leaves is the slow path of sending the message in slot i, which few runs need. It handles observers and strict mode,
+// inspectSend is the slow path of sending the message in slot i, which few runs need. It handles observers and strict mode,
 // and returns false if Config.Drop or a fault drops or holds the message.
-func (w *World) leaves(i uint32, s *slot) bool {
+func (w *World) inspectSend(i uint32, s *slot) bool {
 	if w.wants(Send) {
-		w.tell(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
+		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
 	}
 	if w.cfg.Strict {
-		w.prints[i] = w.seal(s.message())
+		w.pending.seals[i] = w.seal(s.message())
 	}
 	if s.from == s.to {
 		return true
 	}
-	if _, ok := w.edited[MessageName{s.from, s.to, uint64(s.k)}]; ok {
+	if _, ok := w.net.toDrop[MessageName{s.from, s.to, uint64(s.k)}]; ok {
 		w.drop(s, Edited, w.now)
-	} else if len(w.cuts) > 0 && w.severed(s.from, s.to) {
+	} else if len(w.net.cuts) > 0 && w.severed(s.from, s.to) {
 		w.drop(s, Partition, w.now)
-	} else if len(w.conditions) > 0 && w.omitted(sending, s) {
+	} else if len(w.faults.conditions) > 0 && w.omitted(sending, s) {
 		w.drop(s, Omission, w.now)
-	} else if len(w.conditions) == 0 || !w.intercepted(i) {
+	} else if len(w.faults.conditions) == 0 || !w.intercepted(i) {
 		return true
 	}
 	w.unalloc(i)
@@ -107,21 +150,21 @@ const (
 
 // scatter queues the copies of the message in slot i when the network returned anything other than one ordinary copy.
 func (w *World) scatter(i uint32, copies []Copy) {
-	m := w.slots[i]
+	m := w.pending.slots[i]
 	if len(copies) == 0 {
 		w.drop(&m, Loss, w.now)
 	} else {
-		w.count.Duplicated += uint64(len(copies) - 1)
+		w.totals.stats.Duplicated += uint64(len(copies) - 1)
 	}
 	var print seal
 	if w.cfg.Strict {
-		print = w.prints[i]
+		print = w.pending.seals[i]
 	}
 	free := true // slot i is not used yet
 	for n, c := range copies {
 		if c.Delay < 0 || n > 255 {
 			panic(misuse{fmt.Sprintf("the network (%T) gave copy %d of %v a delay of %v, want 0 or more and at most 256 copies",
-				w.network, n, MessageName{m.from, m.to, uint64(m.k)}, c.Delay)})
+				w.net.model, n, MessageName{m.from, m.to, uint64(m.k)}, c.Delay)})
 		}
 		m.copy = uint8(n)
 		if c.Cause != Delivered {
@@ -132,15 +175,15 @@ func (w *World) scatter(i uint32, copies []Copy) {
 			i = w.alloc()
 		}
 		free = false
-		s := &w.slots[i]
+		s := &w.pending.slots[i]
 		*s = m
 		if w.cfg.Strict {
-			w.prints[i] = print
+			w.pending.seals[i] = print
 		}
 		if c.Altered != nil {
 			s.alter(c.Altered)
 			if w.cfg.Strict {
-				w.prints[i] = w.seal(c.Altered)
+				w.pending.seals[i] = w.seal(c.Altered)
 			}
 		}
 		w.schedule(i, s, c.Delay)
@@ -157,24 +200,24 @@ func (w *World) schedule(i uint32, s *slot, d time.Duration) {
 		rank = w.tie(uint64(uint32(s.from))<<32|uint64(uint32(s.to)), uint64(s.k)<<8|uint64(s.copy), i)
 	}
 	k := key{uint64(w.now.Add(d)), rank}
-	if w.queue.radix == nil {
-		w.queue.tree.set(i, k)
+	if w.pending.queue.radix == nil {
+		w.pending.queue.tree.set(i, k)
 	} else {
-		w.queue.radix.push(k)
+		w.pending.queue.radix.push(k)
 	}
 }
 
 // number returns the sequence number (MessageName.K) of the next message from one node to another.
 func (w *World) number(from, to NodeID) uint32 {
 	switch {
-	case w.links != nil:
-		l := &w.links[int(from)*len(w.nodes)+int(to)]
+	case w.net.linkCounts != nil:
+		l := &w.net.linkCounts[int(from)*len(w.nodes)+int(to)]
 		*l++
 		return *l
-	case w.linkMap != nil:
+	case w.net.sparseLinkCounts != nil:
 		l := uint64(uint32(from))<<32 | uint64(uint32(to))
-		w.linkMap[l]++
-		return w.linkMap[l]
+		w.net.sparseLinkCounts[l]++
+		return w.net.sparseLinkCounts[l]
 	}
 	n := &w.nodes[from]
 	n.sent++
@@ -183,25 +226,25 @@ func (w *World) number(from, to NodeID) uint32 {
 
 // drop records that the message, or duplicate of a message, in s was lost.
 func (w *World) drop(s *slot, c Cause, at Time) {
-	w.count.Dropped[c]++
-	w.records++
-	w.digest.add(uint64(w.now), uint64(Drop)<<56|uint64(s.copy)<<48|uint64(c)<<40|uint64(uint32(s.to)), uint64(uint32(s.from))<<32|uint64(s.k))
+	w.totals.stats.Dropped[c]++
+	w.totals.records++
+	w.totals.digest.add(uint64(w.now), uint64(Drop)<<56|uint64(s.copy)<<48|uint64(c)<<40|uint64(uint32(s.to)), uint64(uint32(s.from))<<32|uint64(s.k))
 	if w.wants(Drop) {
-		w.tell(Event{Kind: Drop, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Copy: s.copy, Cause: c, At: at, Link: s.link, Value: s.message()})
+		w.notify(Event{Kind: Drop, Node: Nobody, From: s.from, To: s.to, K: uint64(s.k), Copy: s.copy, Cause: c, At: at, Link: s.link, Value: s.message()})
 	}
 }
 
 // dropArriving records that the message in slot i was lost on arrival.
 func (w *World) dropArriving(i uint32, c Cause) {
-	m := w.slots[i]
+	m := w.pending.slots[i]
 	w.take(i)
 	w.drop(&m, c, w.now)
 }
 
 // severed reports whether a cut blocks messages from a to b.
 func (w *World) severed(a, b NodeID) bool {
-	for i := range w.cuts {
-		c := &w.cuts[i]
+	for i := range w.net.cuts {
+		c := &w.net.cuts[i]
 		if c.from.has(a) && c.to.has(b) || !c.cut.OneWay && c.from.has(b) && c.to.has(a) {
 			return true
 		}

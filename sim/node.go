@@ -28,6 +28,9 @@ const (
 	statusImpaired // a condition affects arriving messages or expiring timers
 )
 
+// isHealthy reports whether the node is up, and no fault affects how it handles events.
+func (n *node) isHealthy() bool { return n.status&^statusClock == statusUp }
+
 // cold is the per-node state that only some nodes need.
 type cold struct {
 	clock     Clock
@@ -42,26 +45,25 @@ type cold struct {
 	failed    Time    // when the node last crashed, if Config.FailStop is set
 }
 
-func (w *World) giveClock(id NodeID) error {
+func (w *World) giveClock(id NodeID) {
 	if w.cfg.Clock == nil {
-		return nil
+		return
 	}
 	r := NewRand(w.cfg.Seed, forClock, uint64(id))
 	c := w.cfg.Clock(id, &r)
 	if c == nil || c == (PerfectClock{}) {
-		return nil
+		return
 	}
 	x := w.coldOf(id)
 	x.clock = c
 	x.wallClock, _ = c.(WallClock)
 	w.nodes[id].status |= statusClock
-	return nil
 }
 
 func (w *World) coldOf(id NodeID) *cold {
 	if w.cold[id] == nil {
 		w.cold[id] = &cold{}
-		w.cooled = true
+		w.anyCold = true
 	}
 	return w.cold[id]
 }
@@ -72,13 +74,13 @@ func (w *World) nodeRand(id NodeID) *Rand { return &w.nodes[id].rand }
 // peersOf implements Env.Peers.
 func (w *World) peersOf(id NodeID) []NodeID {
 	n := len(w.nodes)
-	if w.ring == nil {
-		w.ring = make([]NodeID, 2*n)
-		for i := range w.ring {
-			w.ring[i] = NodeID(i % n)
+	if w.peerRing == nil {
+		w.peerRing = make([]NodeID, 2*n)
+		for i := range w.peerRing {
+			w.peerRing[i] = NodeID(i % n)
 		}
 	}
-	return w.ring[int(id)+1 : int(id)+n : int(id)+n]
+	return w.peerRing[int(id)+1 : int(id)+n : int(id)+n]
 }
 
 // local returns the reading of a node's monotonic clock.
@@ -91,7 +93,7 @@ func (w *World) local(id NodeID) Local {
 
 // wall returns the reading of a node's wall clock.
 func (w *World) wall(id NodeID) Local {
-	if !w.cooled {
+	if !w.anyCold {
 		return Local(w.now)
 	}
 	x := w.cold[id]

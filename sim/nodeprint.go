@@ -39,7 +39,7 @@ func (w *World) foldDisk(h uint64, id NodeID, st *storage) uint64 {
 	}
 	flight := st.flight
 	for _, k := range w.diskQueue(id) {
-		if s := &w.slots[k.slot()]; s.kind == slotDurable {
+		if s := &w.pending.slots[k.slot()]; s.kind == slotDurable {
 			h = fold(h, markWrite)
 			h = foldText(h, flight[0].key)
 			h = fold(h, qualifiedPrint(flight[0].value))
@@ -88,7 +88,7 @@ func (p *nodePrint) special(f *printer, h uint64, v reflect.Value) (uint64, bool
 
 // timer hashes a timer by its tag and by the number of the node's timers with that tag that were armed before it.
 func (p *nodePrint) timer(h uint64, t Timer) uint64 {
-	s := p.w.pending(p.id, t)
+	s := p.w.pendingTimer(p.id, t)
 	if s == nil {
 		return fold(h, markNil)
 	}

@@ -78,8 +78,8 @@ const forCondition = forLie + 1
 
 // filtersSends reports whether an active condition may stop a message when it is sent.
 func (w *World) filtersSends() bool {
-	for i := range w.conditions {
-		switch w.conditions[i].is.(type) {
+	for i := range w.faults.conditions {
+		switch w.faults.conditions[i].is.(type) {
 		case OmitSends, Hold, Block:
 			return true
 		}
@@ -89,8 +89,8 @@ func (w *World) filtersSends() bool {
 
 // omitted reports whether the message in s is omitted by its sender or its receiver, as selected by side.
 func (w *World) omitted(side uint64, s *slot) bool {
-	for i := range w.conditions {
-		x := &w.conditions[i]
+	for i := range w.faults.conditions {
+		x := &w.faults.conditions[i]
 		var p float64
 		switch a := x.is.(type) {
 		case OmitSends:

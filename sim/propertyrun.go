@@ -2,6 +2,33 @@ package sim
 
 import "fmt"
 
+// checkState is the state of the properties during a run.
+type checkState struct {
+	properties   []propertyRun
+	firstUngated int       // the index of the first property without OnChange
+	versions     []version // by node, at the last check; nil unless a property sets OnChange
+
+	touched     NodeID   // see View.Touched
+	rounds      uint64   // see View.Round
+	shared      []shared // see View.Shared
+	timeReads   int      // see Steering.Looks
+	restartedAt []Time   // each node's last restart; nil before the first one, or if there are no properties
+}
+
+func newCheckState(cfg *Config) checkState {
+	var c checkState
+	for i, p := range cfg.Properties {
+		c.properties = append(c.properties, newPropertyRun(p))
+		if p.OnChange && c.firstUngated == i {
+			c.firstUngated++
+		}
+		if p.OnChange && c.versions == nil {
+			c.versions = make([]version, cfg.Nodes)
+		}
+	}
+	return c
+}
+
 // propertyRun is the state of one Property during a run.
 type propertyRun struct {
 	Property
@@ -26,22 +53,22 @@ func newPropertyRun(p Property) propertyRun {
 // check evaluates, after a step, all properties whose outcome is still open. touched is the node that the step
 // affected, or Nobody if unknown.
 func (w *World) check(touched NodeID) {
-	if len(w.props) == 0 && len(w.steppers) == 0 || w.err != nil {
+	if len(w.checks.properties) == 0 && len(w.observers.steppers) == 0 || w.status.err != nil {
 		return
 	}
 	w.blame(Nobody)
-	w.touched = touched
-	for _, s := range w.steppers {
+	w.checks.touched = touched
+	for _, s := range w.observers.steppers {
 		s.Stepped(View{w})
 	}
-	w.rounds++
-	changed := w.versions == nil || w.changed(touched)
+	w.checks.rounds++
+	changed := w.checks.versions == nil || w.changed(touched)
 	i := 0
 	if !changed {
-		i = w.firstUngated
+		i = w.checks.firstUngated
 	}
-	for ; i < len(w.props); i++ {
-		p := &w.props[i]
+	for ; i < len(w.checks.properties); i++ {
+		p := &w.checks.properties[i]
 		if p.held || !changed && p.OnChange {
 			if len(p.awaited) > 0 {
 				p.checkAwaited(View{w}, touched)
@@ -61,20 +88,20 @@ func (w *World) check(touched NodeID) {
 // settle records the result of a property's check, and reports whether an invariant was violated.
 func (w *World) settle(p *propertyRun, err error) (violated bool) {
 	if err == ErrHoldsForNow && p.why != err {
-		p.event, p.at = w.records, w.now
+		p.event, p.at = w.totals.records, w.now
 	}
 	p.why = err
 	if (err != nil) != (p.Mode == Always) {
 		return false
 	}
-	p.held, p.event, p.at = true, w.records, w.now
+	p.held, p.event, p.at = true, w.totals.records, w.now
 	if p.Mode == Always {
-		w.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
-		w.err.Cause, w.over = err, true
+		w.status.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
+		w.status.err.Cause, w.status.ended = err, true
 		return true
 	}
 	p.noteAwaited(View{w})
-	w.over = w.over || p.Ends
+	w.status.ended = w.status.ended || p.Ends
 	return false
 }
 
@@ -92,7 +119,7 @@ func (w *World) changed(touched NodeID) bool {
 	if touched == Nobody || w.nodes[touched].status&statusUp == 0 {
 		return true
 	}
-	n, v := &w.nodes[touched], &w.versions[touched]
+	n, v := &w.nodes[touched], &w.checks.versions[touched]
 	started := v.incarnation != n.incarnation+1
 	if started || n.wrapped { // a wrapper may have replaced its inner process
 		p := View{w}.Process(touched)

@@ -24,13 +24,13 @@ func (v View) Delivers(from, to NodeID) bool {
 	if from == to {
 		return true
 	}
-	for i := range v.w.conditions {
-		if v.w.conditions[i].dropsAll(from, to) {
+	for i := range v.w.faults.conditions {
+		if v.w.faults.conditions[i].dropsAll(from, to) {
 			return false
 		}
 	}
-	for _, lie := range v.w.lying.now {
-		if liar, ok := v.w.lying.liars[lie.How].(Silencer); ok && lie.Node == from && liar.Silences(to) {
+	for _, lie := range v.w.net.lying.now {
+		if liar, ok := v.w.net.lying.liars[lie.How].(Silencer); ok && lie.Node == from && liar.Silences(to) {
 			return false
 		}
 	}
@@ -100,11 +100,11 @@ func (v View) Degradations() []string {
 			names = append(names, name)
 		}
 	}
-	for i := range v.w.conditions {
-		add(v.w.conditions[i].degradation())
+	for i := range v.w.faults.conditions {
+		add(v.w.faults.conditions[i].degradation())
 	}
-	for _, lie := range v.w.lying.now {
-		if _, silent := v.w.lying.liars[lie.How].(Silencer); !silent {
+	for _, lie := range v.w.net.lying.now {
+		if _, silent := v.w.net.lying.liars[lie.How].(Silencer); !silent {
 			add("Byzantine nodes")
 		}
 	}

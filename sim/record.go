@@ -4,13 +4,46 @@ import (
 	"math/bits"
 )
 
+// totals summarizes the run so far.
+type totals struct {
+	records  uint64 // the ID of the last Event
+	handlers uint64 // handlers and actions executed
+	digest   digest
+	content  digest // in strict mode, the hash of the contents of messages, notes and writes
+	stats    Stats
+}
+
+// observerState is what the world keeps for its observers.
+type observerState struct {
+	all      []watcher
+	steppers []StepObserver // those that inspect each step
+	wanted   kinds          // the kinds of events that any observer or trigger wants
+	event    Event          // reused for every call of Observe
+	badges   []badge        // each node's last status; allocated when first wanted
+}
+
+// subscribe recomputes steppers and wanted.
+func (s *observerState) subscribe(triggers []armed) {
+	s.wanted = 0
+	s.steppers = nil
+	for _, o := range s.all {
+		if stepper, ok := o.Observer.(StepObserver); ok {
+			s.steppers = append(s.steppers, stepper)
+		}
+		s.wanted |= o.wants
+	}
+	for _, t := range triggers {
+		s.wanted |= t.wants
+	}
+}
+
 func (w *World) note(id NodeID, v any) {
 	if w.cfg.Strict {
-		w.content.add(uint64(uint32(id)), w.seal(v).print, uint64(w.now))
+		w.totals.content.add(uint64(uint32(id)), w.seal(v).print, uint64(w.now))
 	}
 	w.tally(Note, id, 0)
 	if w.wants(Note) {
-		w.tell(Event{Kind: Note, Node: id, Value: v})
+		w.notify(Event{Kind: Note, Node: id, Value: v})
 	}
 }
 
@@ -19,23 +52,23 @@ func (w *World) note(id NodeID, v any) {
 func (w *World) mark(e Event) {
 	w.tally(e.Kind, e.Node, uint64(e.Step)^e.Link)
 	if w.wants(e.Kind) {
-		w.tell(e)
+		w.notify(e)
 	}
 }
 
 // tally assigns the next event ID and updates the digest, without notifying observers. Hot paths use it so that they
 // build an Event only if an observer wants it.
 func (w *World) tally(k Kind, id NodeID, detail uint64) {
-	w.records++
-	w.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
+	w.totals.records++
+	w.totals.digest.add(uint64(w.now), uint64(k)<<56|uint64(uint32(id)), detail)
 }
 
-// tell fills in an event's common fields, such as its ID and time, and passes it to the observers. The same Event is
+// notify fills in an event's common fields, such as its ID and time, and passes it to the observers. The same Event is
 // reused for every call.
-func (w *World) tell(record Event) {
-	w.told = record
-	e := &w.told
-	e.ID, e.Time = w.records, w.now
+func (w *World) notify(record Event) {
+	w.observers.event = record
+	e := &w.observers.event
+	e.ID, e.Time = w.totals.records, w.now
 	if !e.Kind.message() {
 		e.From, e.To = Nobody, Nobody
 	} else if words, ok := e.Value.(Words); ok && w.cfg.Words != nil {
@@ -47,12 +80,12 @@ func (w *World) tell(record Event) {
 	if e.Node >= 0 {
 		e.Local, e.Wall = w.local(e.Node), w.wall(e.Node)
 	}
-	for _, o := range w.observer {
+	for _, o := range w.observers.all {
 		if o.wants.has(e.Kind) {
 			o.Observe(e)
 		}
 	}
-	if len(w.triggers) > 0 {
+	if len(w.faults.triggers) > 0 {
 		w.showTriggers(e)
 	}
 }
@@ -63,7 +96,7 @@ type kinds uint32
 func (s kinds) has(k Kind) bool { return s>>k&1 != 0 }
 
 // wants reports whether any observer wants events of this kind.
-func (w *World) wants(k Kind) bool { return w.wanted.has(k) }
+func (w *World) wants(k Kind) bool { return w.observers.wanted.has(k) }
 
 // watcher is an Observer with the event kinds that it subscribes to.
 type watcher struct {
@@ -95,12 +128,12 @@ func (w *World) showBadge(id NodeID) {
 		return
 	}
 	role, text := b.Badge()
-	if w.badges == nil {
-		w.badges = make([]badge, len(w.nodes))
+	if w.observers.badges == nil {
+		w.observers.badges = make([]badge, len(w.nodes))
 	}
-	if now := (badge{role, text}); w.badges[id] != now {
-		w.badges[id] = now
-		w.tell(Event{Kind: BadgeSet, Node: id, Role: role, Text: text})
+	if now := (badge{role, text}); w.observers.badges[id] != now {
+		w.observers.badges[id] = now
+		w.notify(Event{Kind: BadgeSet, Node: id, Role: role, Text: text})
 	}
 }
 

@@ -14,16 +14,16 @@ type Reseeder interface{ Reseed(r *Rand) }
 // Apply replaces the streams.
 func (a Reseed) Apply(c *Control) {
 	w := c.w
-	w.cfg.Seed, w.packet.Seed = a.Seed, a.Seed
-	w.netKey = NewRand(a.Seed, forNetwork).key
+	w.cfg.Seed, w.net.packet.Seed = a.Seed, a.Seed
+	w.net.randKey = NewRand(a.Seed, forNetwork).key
 	for i := range w.nodes {
 		w.nodes[i].rand = NewRand(a.Seed, forNode, uint64(i))
 		if p, ok := c.Process(NodeID(i)).(Reseeder); ok {
 			p.Reseed(&w.nodes[i].rand)
 		}
 	}
-	for i := range w.faults {
-		w.faults[i].rand = FaultRand(a.Seed, i)
+	for i := range w.faults.runs {
+		w.faults.runs[i].rand = FaultRand(a.Seed, i)
 	}
 }
 

@@ -38,9 +38,9 @@ func seeksRoles(of any) bool {
 
 // noteRoles starts tracking roles.
 func (w *World) noteRoles() {
-	if !w.roles.noted {
-		w.roles.noted, w.roles.held = true, make([]held, len(w.nodes))
-		w.watch()
+	if !w.faults.roles.noted {
+		w.faults.roles.noted, w.faults.roles.held = true, make([]held, len(w.nodes))
+		w.choosePaths()
 	}
 }
 
@@ -52,15 +52,15 @@ func (w *World) noteRole(id NodeID) {
 	}
 	var role string
 	if w.wants(BadgeSet) {
-		role = w.badges[id].role // showBadge has just updated it
+		role = w.observers.badges[id].role // showBadge has just updated it
 	} else {
 		role, _ = b.Badge()
 	}
-	if h := &w.roles.held[id]; h.role != role {
-		w.roles.taken++
-		*h = held{role, w.roles.taken}
-		again := w.roles.awaited
-		w.roles.awaited = nil
+	if h := &w.faults.roles.held[id]; h.role != role {
+		w.faults.roles.taken++
+		*h = held{role, w.faults.roles.taken}
+		again := w.faults.roles.awaited
+		w.faults.roles.awaited = nil
 		for _, a := range again {
 			w.intervene(w.now, a)
 		}
@@ -72,7 +72,7 @@ func (w *World) noteRole(id NodeID) {
 // returns only nodes that are up, in ID order.
 func (v View) Holders(role string) []NodeID {
 	var ids []NodeID
-	known := v.w.roles.held
+	known := v.w.faults.roles.held
 	for id := range NodeID(v.Nodes()) {
 		has := known != nil && known[id].role == role
 		if b, ok := v.w.nodes[id].proc.(StatusReporter); ok {
@@ -92,7 +92,7 @@ func (v View) Holders(role string) []NodeID {
 // Await applies an action as soon as any node changes its role.
 func (c *Control) Await(a Action) {
 	c.w.noteRoles()
-	c.w.roles.awaited = append(c.w.roles.awaited, a)
+	c.w.faults.roles.awaited = append(c.w.faults.roles.awaited, a)
 }
 
 // Later schedules an action for the given time, or for now if that time has passed.
@@ -104,7 +104,7 @@ func (w *World) intervene(at Time, a Action) {
 		panic(misuse{fmt.Sprintf("a nil action was scheduled for %v", at)})
 	}
 	i := w.alloc()
-	w.slots[i].kind = slotAction
-	w.slots[i].value = a
-	w.queue.push(key{uint64(min(at, Never-1)), w.rank(i)})
+	w.pending.slots[i].kind = slotAction
+	w.pending.slots[i].value = a
+	w.pending.queue.push(key{uint64(min(at, Never-1)), w.rank(i)})
 }

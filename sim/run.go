@@ -48,7 +48,7 @@ func (s *Stats) Lost() uint64 {
 }
 
 func (w *World) stats() Stats {
-	s := w.count
+	s := w.totals.stats
 	s.InFlight = s.Sent + s.Duplicated - s.Delivered - s.Lost()
 	return s
 }
@@ -84,6 +84,32 @@ func (e *Error) Error() string {
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Cause }
 
+// runStatus says whether a world can go on.
+type runStatus struct {
+	running bool // a step is being executed, so the world must not be driven, forked or closed
+	ended   bool // a property has failed or ended the run
+	closed  bool
+	err     *Error
+}
+
+// canContinue reports whether the world may execute more events.
+func (s *runStatus) canContinue() bool { return s.err == nil && !s.ended && !s.closed }
+
+// The engine panics with these values, and leaveLoop turns them into the run's error.
+type (
+	// misuse means that a process broke the rules.
+	misuse struct{ text string }
+
+	// limitHit means that a limit was reached.
+	limitHit struct {
+		text  string
+		cause error // the error from Config.Meanwhile, if any
+	}
+
+	// stuckInTime means that Limits.Instant was reached. It has no text, so that advanceTo is small enough to be inlined.
+	stuckInTime struct{}
+)
+
 // Run runs the world until Config.Until, or until no events are left. It then closes the world and returns the result,
 // which includes the error if the run failed.
 func (w *World) Run() *Result {
@@ -99,14 +125,14 @@ func (w *World) Run() *Result {
 // RunUntil executes all events up to and including time t, and then advances the time to t. The time does not advance
 // if the run ends earlier or if t is Never-1.
 func (w *World) RunUntil(t Time) error {
-	if w.err == nil && !w.over && !w.closed && t >= w.now {
+	if w.status.canContinue() && t >= w.now {
 		w.loop(t, ^uint64(0))
 	}
-	if w.err != nil {
-		return w.err
+	if w.status.err != nil {
+		return w.status.err
 	}
-	if t > w.now && t < Never-1 && !w.over {
-		w.now, w.instant = t, 0
+	if t > w.now && t < Never-1 && !w.status.ended {
+		w.now, w.limits.sameInstant = t, 0
 	}
 	return nil
 }
@@ -116,7 +142,7 @@ func (w *World) Step() bool { return w.Steps(1) == 1 }
 
 // Steps executes up to n events and returns how many it executed. It ignores Config.Until.
 func (w *World) Steps(n uint64) uint64 {
-	if w.err != nil || w.closed || w.over {
+	if !w.status.canContinue() {
 		return 0
 	}
 	return w.loop(Never-1, n)
@@ -124,19 +150,17 @@ func (w *World) Steps(n uint64) uint64 {
 
 // NextTime returns a lower bound on the time of the next event, or Never if nothing is pending.
 func (w *World) NextTime() Time {
-	if w.starting < len(w.nodes) {
+	if w.booted < len(w.nodes) {
 		return w.now
 	}
-	if w.hole != noSlot {
-		w.fillHole()
-	}
-	return min(Time(w.queue.min().time&(1<<63-1)), Never)
+	w.freeVacated()
+	return min(Time(w.pending.queue.min().time&(1<<63-1)), Never)
 }
 
 // Act applies an action now, as a fault would. It is for tests and scripts that drive a world manually.
 func (w *World) Act(a Action) error {
 	return w.interfere(Nobody, func() {
-		w.handlers++
+		w.totals.handlers++
 		a.Apply(&Control{View{w}})
 		w.check(Nobody)
 	})
@@ -159,7 +183,7 @@ func (w *World) Inject(from, to NodeID, m Message) error {
 
 // interfere runs f between two events, and returns the run's error if the run has failed.
 func (w *World) interfere(node NodeID, f func()) error {
-	if w.err != nil || w.closed || w.over {
+	if !w.status.canContinue() {
 		return w.failure()
 	}
 	func() {
@@ -172,10 +196,10 @@ func (w *World) interfere(node NodeID, f func()) error {
 }
 
 func (w *World) failure() error {
-	if w.err != nil {
-		return w.err
+	if w.status.err != nil {
+		return w.status.err
 	}
-	if !w.closed {
+	if !w.status.closed {
 		return errors.New("sim: the world has ended")
 	}
 	return errors.New("sim: the world is closed")
@@ -183,25 +207,25 @@ func (w *World) failure() error {
 
 // Err returns the error that failed the run, or nil if the run has not failed.
 func (w *World) Err() error {
-	if w.err == nil {
+	if w.status.err == nil {
 		return nil
 	}
-	return w.err
+	return w.status.err
 }
 
 // Digest returns the digest so far.
-func (w *World) Digest() uint64 { return w.digest.sum() }
+func (w *World) Digest() uint64 { return w.totals.digest.sum() }
 
 // Close ends the world and releases the coroutines of its Scripts. Run calls Close; call it yourself if you only step
 // the world.
 func (w *World) Close() {
-	if w.closed {
+	if w.status.closed {
 		return
 	}
-	if w.running {
+	if w.status.running {
 		panic(misuse{"the world was closed from inside one of its own handlers"})
 	}
-	w.closed = true
+	w.status.closed = true
 	for i := range w.nodes {
 		stop(w.nodes[i].proc)
 	}
@@ -209,17 +233,17 @@ func (w *World) Close() {
 
 // Result returns the outcome of the run so far. Eventually properties that have not held yet count as failed.
 func (w *World) Result() *Result {
-	r := &Result{Seed: w.seed, Digest: w.Digest(), Events: w.handlers, Records: w.records, Now: w.now, Stats: w.stats()}
+	r := &Result{Seed: w.seed, Digest: w.Digest(), Events: w.totals.handlers, Records: w.totals.records, Now: w.now, Stats: w.stats()}
 	if w.cfg.Strict {
-		r.Content = w.content.sum()
+		r.Content = w.totals.content.sum()
 	}
-	for i := range w.props {
-		p := w.props[i].result(w)
+	for i := range w.checks.properties {
+		p := w.checks.properties[i].result(w)
 		r.Properties = append(r.Properties, p)
 		r.Verdict = max(r.Verdict, p.Verdict)
 	}
-	if w.err != nil {
-		r.Err, r.Verdict = w.err, w.err.Verdict
+	if w.status.err != nil {
+		r.Err, r.Verdict = w.status.err, w.status.err.Verdict
 		return r
 	}
 	if r.Verdict == Liveness || r.Verdict == Undecided {
@@ -244,39 +268,43 @@ func (w *World) liveness(verdict Verdict, ps []PropertyResult) error {
 }
 
 func (w *World) newError(v Verdict, what string, node NodeID) *Error {
-	return &Error{Verdict: v, Seed: w.seed, Digest: w.Digest(), Event: w.records, Time: w.now, Node: node, What: what, Replay: w.cfg.Replay}
+	return &Error{Verdict: v, Seed: w.seed, Digest: w.Digest(), Event: w.totals.records, Time: w.now, Node: node, What: what, Replay: w.cfg.Replay}
 }
 
 func (w *World) enterLoop() {
-	if w.running {
+	if w.status.running {
 		panic(misuse{"the world was driven from inside one of its own handlers"})
 	}
-	w.running = true
-	if w.queue.radix != nil {
-		w.queue.radix.back(uint64(w.now))
+	w.status.running = true
+	w.step.env.w = w
+	if w.pending.queue.radix != nil {
+		w.pending.queue.radix.back(uint64(w.now))
 	}
 }
 
 // blame sets the node to which an error outside a handler is attributed.
-func (w *World) blame(id NodeID) { w.env.id, w.current = id, nil }
+func (w *World) blame(id NodeID) { w.step.env.id, w.step.strictEnv = id, nil }
 
 // leaveLoop turns a panic into the run's error.
 func (w *World) leaveLoop() {
-	w.running = false
+	w.status.running = false
 	p := recover()
 	if p == nil {
 		return
 	}
-	node := w.env.id
-	if w.current != nil {
-		node = w.current.id
+	node := w.step.env.id
+	if w.step.strictEnv != nil {
+		node = w.step.strictEnv.id
 	}
 	switch p := p.(type) {
+	case stuckInTime:
+		what := fmt.Sprintf("limit reached: %d events without time advancing", w.cfg.Limits.Instant)
+		w.status.err = w.newError(LimitReached, what, Nobody)
 	case limitHit:
-		w.err = w.newError(LimitReached, "limit reached: "+p.text, Nobody)
-		w.err.Cause = p.cause
+		w.status.err = w.newError(LimitReached, "limit reached: "+p.text, Nobody)
+		w.status.err.Cause = p.cause
 	case misuse:
-		w.err = w.newError(Panicked, p.text, node)
+		w.status.err = w.newError(Panicked, p.text, node)
 	case scriptPanic:
 		w.panicked(p.value, p.stack, node)
 	default:
@@ -285,9 +313,9 @@ func (w *World) leaveLoop() {
 }
 
 func (w *World) panicked(p any, stack string, node NodeID) {
-	w.err = w.newError(Panicked, fmt.Sprintf("panic: %v", p), node)
-	w.err.Stack = handlerStack(stack)
-	w.err.Cause, _ = p.(error)
+	w.status.err = w.newError(Panicked, fmt.Sprintf("panic: %v", p), node)
+	w.status.err.Stack = handlerStack(stack)
+	w.status.err.Cause, _ = p.(error)
 }
 
 // handlerStack returns the handler's part of a stack trace: the frames between the panic and the engine.

@@ -12,19 +12,19 @@ type shared struct{ key, value any }
 // properties share work that each would otherwise repeat after every step. As with Property.Fresh, a fork starts
 // without the value. The key must be comparable and should have a type that the caller defines.
 func (v View) Shared(key any, fresh func() any) any {
-	for _, s := range v.w.shared {
+	for _, s := range v.w.checks.shared {
 		if s.key == key {
 			return s.value
 		}
 	}
 	value := fresh()
-	v.w.shared = append(v.w.shared, shared{key, value})
+	v.w.checks.shared = append(v.w.checks.shared, shared{key, value})
 	return value
 }
 
 // Round returns a positive number that increases each time the world starts checking its properties. All checks after
 // the same step see the same number.
-func (v View) Round() uint64 { return v.w.rounds + 1 }
+func (v View) Round() uint64 { return v.w.checks.rounds + 1 }
 
 // Jointly returns the given properties with a shared fast path: a single check that reports whether all of them hold.
 // fresh creates that check for each world, as Property.Fresh does. If the check returns true after a step, the
@@ -56,10 +56,10 @@ func (p *Property) shortcut() *func() func(View) bool {
 // makeShortcuts creates the combined fast check for each sequence of adjacent properties that were grouped by Jointly,
 // and stores it in the first of them.
 func (w *World) makeShortcuts() {
-	for i := 0; i < len(w.props); i++ {
-		first := &w.props[i]
+	for i := 0; i < len(w.checks.properties); i++ {
+		first := &w.checks.properties[i]
 		if fresh := first.shortcut(); fresh != nil {
-			for i+1 < len(w.props) && w.props[i+1].shortcut() == fresh {
+			for i+1 < len(w.checks.properties) && w.checks.properties[i+1].shortcut() == fresh {
 				i++
 			}
 			first.allHold, first.upTo = (*fresh)(), i

@@ -5,6 +5,20 @@ import (
 	"slices"
 )
 
+// pendingEvents holds the events that have yet to happen. Each event has a slot, and the queue orders the slots.
+type pendingEvents struct {
+	queue queue
+	slots []slot
+	seals []seal // in strict mode, the seal of the message in each slot
+
+	free    uint32 // the head of the list of free slots; noSlot if the list is empty
+	vacated uint32 // the slot of an executed event that is still in the queue, for the next event to reuse; or noSlot
+
+	scheduled  uint64 // the number of events so far, which breaks ties in time
+	timersSet  uint64
+	prefetched uint64 // never read; storing the loaded values keeps the compiler from removing the loads
+}
+
 // slot holds one pending event. It fits in one cache line.
 type slot struct {
 	value any
@@ -39,6 +53,8 @@ const (
 
 const noSlot = ^uint32(0)
 
+func (s *slot) isTimer() bool { return s.kind == slotTimer || s.kind == slotDead }
+
 // alter replaces the message in a slot.
 func (s *slot) alter(m Message) {
 	if words, ok := m.(Words); ok && s.kind == slotWords {
@@ -65,11 +81,11 @@ func (s *slot) origin() uint64 { return uint64(uint32(s.from))<<32 | uint64(s.k)
 // rank returns the tie-breaker for the event in slot i, so that simultaneous events run in the order in which they were
 // scheduled.
 func (w *World) rank(i uint32) uint64 {
-	w.seq++
-	if w.seq > seqMask {
+	w.pending.scheduled++
+	if w.pending.scheduled > seqMask {
 		panic(limitHit{text: "2^40 events scheduled"})
 	}
-	return w.seq<<slotBits | uint64(i)
+	return w.pending.scheduled<<slotBits | uint64(i)
 }
 
 // tie returns a random tie-breaker for the event in slot i, to shuffle simultaneous events. It sorts after every
@@ -81,29 +97,30 @@ func (w *World) tie(a, b uint64, i uint32) uint64 {
 
 // alloc returns a slot for a new event.
 func (w *World) alloc() uint32 {
-	if i := w.hole; i != noSlot {
-		w.hole = noSlot
+	if i := w.pending.vacated; i != noSlot {
+		w.pending.vacated = noSlot
 		return i
 	}
-	if i := w.free; i != noSlot {
-		w.free = uint32(w.slots[i].link)
+	if i := w.pending.free; i != noSlot {
+		w.pending.free = uint32(w.pending.slots[i].link)
 		return i
 	}
-	n := len(w.slots)
+	n := len(w.pending.slots)
 	if n >= w.cfg.Limits.Pending {
 		panic(limitHit{text: fmt.Sprintf("%d events pending", w.cfg.Limits.Pending)})
 	}
-	if n == cap(w.slots) {
-		w.slots = slices.Grow(w.slots, max(n, 16)) // double the capacity; append grows by only 25%, which would waste most allocations on copying
+	if n == cap(w.pending.slots) {
+		w.pending.slots = slices.Grow(w.pending.slots, max(n, 16)) // double the capacity; append grows by only 25%, which would waste most allocations on copying
 	}
-	w.slots = append(w.slots, slot{})
+	w.pending.slots = append(w.pending.slots, slot{})
 	if w.cfg.Strict {
-		w.prints = append(w.prints, seal{})
+		w.pending.seals = append(w.pending.seals, seal{})
 	}
-	if n >= int(w.queue.tree.size) {
-		w.queue.grow(n+1, w.now)
-		if w.queue.radix != nil && w.queue.radix.touch == nil {
-			w.queue.radix.touch = w.touch
+	if n >= int(w.pending.queue.tree.size) {
+		w.pending.queue.grow(n+1, w.now)
+		if w.pending.queue.radix != nil && w.pending.queue.radix.touch == nil {
+			w.pending.queue.radix.touch = w.prefetch
+			w.choosePaths()
 		}
 	}
 	return uint32(n)
@@ -111,88 +128,94 @@ func (w *World) alloc() uint32 {
 
 // unalloc frees a slot that alloc returned and that was never queued.
 func (w *World) unalloc(i uint32) {
-	if w.queue.radix == nil && w.queue.tree.leaves()[i] != never {
-		if w.hole == noSlot {
-			w.slots[i].value = nil
-			w.hole = i
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
+		if w.pending.vacated == noSlot {
+			w.pending.slots[i].value = nil
+			w.pending.vacated = i
 			return
 		}
-		w.queue.tree.remove(i)
+		w.pending.queue.tree.remove(i)
 	}
 	w.release(i)
 }
 
 // release puts a slot on the free list.
 func (w *World) release(i uint32) {
-	s := &w.slots[i]
-	s.value, s.link = nil, uint64(w.free)
-	w.free = i
+	s := &w.pending.slots[i]
+	s.value, s.link = nil, uint64(w.pending.free)
+	w.pending.free = i
 }
 
 // take removes the earliest event from the queue and makes its slot reusable.
 func (w *World) take(i uint32) {
-	if w.queue.radix != nil {
-		w.queue.radix.pop()
+	if w.pending.queue.radix != nil {
+		w.pending.queue.radix.pop()
 		w.release(i)
 		return
 	}
-	w.hole = i
+	w.pending.vacated = i
 }
 
-// fillHole removes the event that just ran from the queue and frees its slot. Removal is deferred until now in case the
-// handler schedules a new event, which reuses the slot.
-func (w *World) fillHole() {
-	w.queue.tree.remove(w.hole)
-	w.release(w.hole)
-	w.hole = noSlot
+// freeVacated removes the last executed event from the queue and frees its slot, unless a new event has reused the slot.
+func (w *World) freeVacated() {
+	if w.pending.vacated != noSlot {
+		w.removeVacated()
+	}
+}
+
+// removeVacated is separate so that freeVacated is inlined.
+func (w *World) removeVacated() {
+	w.pending.queue.tree.remove(w.pending.vacated)
+	w.release(w.pending.vacated)
+	w.pending.vacated = noSlot
 }
 
 // detach removes the earliest event from the queue but keeps its slot.
 func (w *World) detach(i uint32) {
-	if w.queue.radix != nil {
-		w.queue.radix.pop()
+	if w.pending.queue.radix != nil {
+		w.pending.queue.radix.pop()
 		return
 	}
-	w.queue.tree.remove(i)
+	w.pending.queue.tree.remove(i)
 }
 
-// touch prefetches the slots and nodes of events that are due soon, all at once so that the cache misses overlap.
-func (w *World) touch(keys []key) {
+// prefetch prefetches the slots and nodes of events that are due soon, all at once so that the cache misses overlap.
+func (w *World) prefetch(keys []key) {
 	var x uint64
 	for _, k := range keys {
-		x += uint64(w.slots[k.slot()].to)
+		x += uint64(w.pending.slots[k.slot()].to)
 	}
 	for _, k := range keys {
-		x += uint64(w.nodes[w.slots[k.slot()].to].incarnation)
+		x += uint64(w.nodes[w.pending.slots[k.slot()].to].incarnation)
 	}
-	w.sunk = x
+	w.pending.prefetched = x
 }
 
 // largeTree is the number of leaves at which a tournament tree, together with its slots and nodes, no longer fits in
 // the CPU cache.
 const (
-	largeTree = 1 << 13
-	foresight = 16 // events between two calls of foresee
+	largeTree     = 1 << 13
+	prefetchEvery = 16 // events between two calls of prefetchNearRoot
 )
 
-// foresee prefetches the data of upcoming events when the event queue is a large tournament tree. Most of those events
+// prefetchNearRoot prefetches the data of upcoming events when the event queue is a large tournament tree. Most of those events
 // are in the tree nodes near the root.
-func (w *World) foresee() {
-	t := &w.queue.tree
-	var to [2 * foresight]NodeID
+func (w *World) prefetchNearRoot() {
+	t := &w.pending.queue.tree
+	var to [2 * prefetchEvery]NodeID
 	var x uint64
 	for n, k := range t.nodes[len(to) : 2*len(to)] {
-		if i := k.slot(); int(i) < len(w.slots) {
-			to[n] = w.slots[i].to
+		if i := k.slot(); int(i) < len(w.pending.slots) {
+			to[n] = w.pending.slots[i].to
 			x += t.nodes[t.size+i].time + t.nodes[(t.size+i)/2].time
 		}
 	}
 	for _, id := range to {
 		if uint(id) < uint(len(w.nodes)) {
-			x += w.slots[w.nodes[id].timer].link
+			x += w.pending.slots[w.nodes[id].timer].link
 		}
 	}
-	w.sunk = x
+	w.pending.prefetched = x
 }
 
 // holdBack keeps an event for a paused node.

@@ -45,7 +45,7 @@ func (a Slow) Validate(nodes int) error {
 // takes Factor times d.
 func (e *Env) Work(d time.Duration, tag any) Timer {
 	w := e.world()
-	w.count.Tasks++
+	w.totals.stats.Tasks++
 	if x := w.cold[e.id]; x != nil && x.slowness > 1 {
 		d = scaled(d, x.slowness)
 	}
@@ -138,9 +138,9 @@ func (w *World) expect(id NodeID) {
 	v := &w.cold[id].server
 	v.turn++
 	i := w.alloc()
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	s.kind, s.to, s.words.A = slotWorked, id, v.turn
-	w.queue.push(key{uint64(v.due), w.rank(i)})
+	w.pending.queue.push(key{uint64(v.due), w.rank(i)})
 }
 
 // worked is called when a slow node's processing delay for a message or timer ends, so that its handler may run. The
@@ -163,20 +163,20 @@ func (w *World) worked(id NodeID, turn uint64) {
 	v.queue = v.queue[1:]
 	v.busy, v.due = false, w.now
 	k := key{uint64(w.now), w.rank(j.slot)}
-	s := &w.slots[j.slot]
+	s := &w.pending.slots[j.slot]
 	if j.link != 0 {
 		v.ready = j.link
 		s.words = Words{A: k.time, B: k.rank, C: k.time}
 	} else {
 		s.kind += slotWorkedOn - slotMessage
 	}
-	w.queue.push(k)
+	w.pending.queue.push(k)
 	w.expect(id)
 }
 
 // void reports whether a job is a timer that was canceled or reset while queued.
 func (w *World) void(j job) bool {
-	s := &w.slots[j.slot]
+	s := &w.pending.slots[j.slot]
 	return j.link != 0 && (s.kind != slotTimer || s.words.C != onHold || s.link != j.link)
 }
 
@@ -199,7 +199,7 @@ func (w *World) resumeWork(id NodeID) {
 	x := w.cold[id]
 	v := &x.server
 	for _, i := range x.waiting {
-		s := &w.slots[i]
+		s := &w.pending.slots[i]
 		j := job{slot: i}
 		if s.kind == slotDead {
 			s.kind, s.words.B, s.words.C, j.link = slotTimer, 0, onHold, s.link
@@ -226,7 +226,7 @@ func (w *World) dismiss(id NodeID) {
 			continue
 		}
 		if j.link != 0 {
-			w.slots[j.slot].kind = slotDead
+			w.pending.slots[j.slot].kind = slotDead
 		}
 		first = append(first, j.slot)
 	}
@@ -245,7 +245,7 @@ func (w *World) abandon(id NodeID) (lost []uint32) {
 			continue
 		}
 		if j.link != 0 {
-			w.slots[j.slot].kind = slotDead
+			w.pending.slots[j.slot].kind = slotDead
 		}
 		lost = append(lost, j.slot)
 	}

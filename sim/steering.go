@@ -28,7 +28,7 @@ type Pending struct {
 // Pending returns the messages in flight, the timers and the writes in flight, in the order in which they were
 // scheduled.
 func (s Steering) Pending() []Pending {
-	list := make([]Pending, 0, len(s.w.slots))
+	list := make([]Pending, 0, len(s.w.pending.slots))
 	for k := range s.w.queued {
 		if p, ok := s.w.pendingAt(k); ok {
 			list = append(list, p)
@@ -43,7 +43,7 @@ func (s Steering) Advance(t Time) { s.w.now = max(s.w.now, t) }
 
 // Looks returns the number of calls to View.Now so far. If the count increases during a step, that step may depend on
 // true time.
-func (s Steering) Looks() int { return s.w.looks }
+func (s Steering) Looks() int { return s.w.checks.timeReads }
 
 // Take executes a pending event now, and returns the run's error if the run fails. A node's writes must be taken in
 // order, and messages that waited for a write are sent when it is taken. Set arrived for a message that already arrived
@@ -61,34 +61,30 @@ func (s Steering) Take(link uint64, copy uint8, arrived bool) error {
 // steerTo executes the event in slot i.
 func (w *World) steerTo(i uint32, p Pending, arrived bool) {
 	if p.Kind == Deliver {
-		w.held = arrived
-		w.arrive(i, &w.slots[i])
-		w.held = false
+		reached := arriving
+		if arrived {
+			reached = arrivedBefore
+		}
+		w.deliver(i, &w.pending.slots[i], reached)
 		return
 	}
-	w.other(i, &w.slots[i])
-	if p.Kind != Durable || w.over {
+	w.execute(i, &w.pending.slots[i])
+	if p.Kind != Durable || w.status.ended {
 		return
 	}
 	for _, k := range w.diskQueue(p.Node) {
-		if w.slots[k.slot()].kind == slotDurable {
+		if w.pending.slots[k.slot()].kind == slotDurable {
 			return
 		}
 		w.leaveDisk(k.slot())
-		w.closeHole()
-	}
-}
-
-func (w *World) closeHole() {
-	if w.hole != noSlot {
-		w.fillHole()
+		w.freeVacated()
 	}
 }
 
 // queued yields the queue entries of all pending events, in slot order.
 func (w *World) queued(yield func(key) bool) {
-	w.closeHole()
-	for _, k := range w.queue.tree.leaves() {
+	w.freeVacated()
+	for _, k := range w.pending.queue.tree.leaves() {
 		if k != never && !yield(k) {
 			return
 		}
@@ -98,7 +94,7 @@ func (w *World) queued(yield func(key) bool) {
 // pendingAt describes the event that the queue entry k refers to. It returns false if the event is obsolete or is not a
 // delivery, timer or write.
 func (w *World) pendingAt(k key) (Pending, bool) {
-	s := &w.slots[k.slot()]
+	s := &w.pending.slots[k.slot()]
 	switch s.kind {
 	case slotMessage, slotWords:
 		return Pending{Kind: Deliver, Copy: s.copy, Node: s.to, From: s.from, Link: s.link, Due: Time(k.time), Value: s.message()}, true
@@ -123,7 +119,7 @@ func (w *World) lives(id NodeID, incarnation uint32) bool {
 // order.
 func (w *World) diskQueue(id NodeID) (keys []key) {
 	for k := range w.queued {
-		switch s := &w.slots[k.slot()]; s.kind {
+		switch s := &w.pending.slots[k.slot()]; s.kind {
 		case slotDurable:
 			if _, ok := w.pendingAt(k); ok && s.to == id {
 				keys = append(keys, k)

@@ -35,16 +35,16 @@ func (w *World) writeRand(id NodeID, number uint64) Rand {
 func (w *World) persist(e *Env, under string, value any) {
 	st := &w.coldOf(e.id).store
 	st.written++
-	w.count.Writes++
+	w.totals.stats.Writes++
 	sealed := w.seal(value)
 	if w.cfg.Strict {
-		w.content.add(uint64(uint32(e.id)), sealed.print, uint64(w.now))
+		w.totals.content.add(uint64(uint32(e.id)), sealed.print, uint64(w.now))
 	}
 	w.tally(Persist, e.id, 0)
 	if w.wants(Persist) {
-		w.tell(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
+		w.notify(Event{Kind: Persist, Node: e.id, Text: under, Value: value})
 	}
-	x := write{number: st.written, link: w.records, key: under, value: value, seal: sealed, wait: st.full}
+	x := write{number: st.written, link: w.totals.records, key: under, value: value, seal: sealed, wait: st.full}
 	if st.full {
 		st.flight = append(st.flight, x)
 		st.stalled = append(st.stalled, stalled{write: st.written})
@@ -67,8 +67,8 @@ func (w *World) durableAt(id NodeID, x *write) Time {
 	if w.disk == nil {
 		return w.now
 	}
-	w.rand = w.writeRand(id, x.number) // a local Rand would be heap-allocated for each write
-	d := w.disk.Latency(w.now, id, x.key, x.value, &w.rand)
+	w.step.rand = w.writeRand(id, x.number) // a local Rand would be heap-allocated for each write
+	d := w.disk.Latency(w.now, id, x.key, x.value, &w.step.rand)
 	if d < 0 {
 		panic(misuse{fmt.Sprintf("the disk (%T) gave a write of %v a latency of %v, want 0 or more", w.disk, id, d)})
 	}
@@ -82,15 +82,15 @@ func (w *World) durableAt(id NodeID, x *write) Time {
 func (w *World) await(id NodeID, number uint64, done Time) {
 	w.cold[id].store.last = done
 	i := w.alloc()
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	s.kind, s.to, s.words.A = slotDurable, id, number
-	w.queue.push(key{uint64(done), w.rank(i)})
+	w.pending.queue.push(key{uint64(done), w.rank(i)})
 }
 
 // land completes a write, which becomes durable unless a disk fault loses or tears it.
 func (w *World) land(id NodeID, x *write) {
 	st := &w.cold[id].store
-	if len(w.conditions) == 0 || !w.fakesWrite(id, x) {
+	if len(w.faults.conditions) == 0 || !w.fakesWrite(id, x) {
 		if len(st.cached) > 0 {
 			st.dropCached(x.key)
 		}
@@ -98,7 +98,7 @@ func (w *World) land(id NodeID, x *write) {
 	}
 	w.tally(Durable, id, x.link)
 	if w.wants(Durable) {
-		w.tell(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
+		w.notify(Event{Kind: Durable, Node: id, Text: x.key, Value: x.value, Link: x.link})
 	}
 }
 
@@ -148,7 +148,7 @@ func (w *World) fateOf(id NodeID, x *write) WriteFate {
 	switch {
 	case x.wait || w.disk == nil:
 		return WriteGone
-	case len(w.conditions) > 0 && w.tears(id, x):
+	case len(w.faults.conditions) > 0 && w.tears(id, x):
 		return WriteTorn
 	}
 	r := w.fateRand(id, x)
@@ -221,34 +221,34 @@ func (w *World) durable(id NodeID, key string) (any, bool) {
 
 // delaySend keeps the message in slot i until the write that it waits for is durable.
 func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	s.kind += slotSend - slotMessage
 	s.from, s.to, s.k = from, to, w.nodes[from].incarnation
 	if w.cfg.Strict {
-		w.prints[i] = w.seal(s.message())
+		w.pending.seals[i] = w.seal(s.message())
 	}
 	if until == whenThereIsRoom {
 		w.stall(i, from)
 		return
 	}
-	w.queue.push(key{uint64(until), w.rank(i)})
+	w.pending.queue.push(key{uint64(until), w.rank(i)})
 }
 
 // leaveDisk sends the message in slot i, which was waiting for a write, unless its sender has crashed since.
 func (w *World) leaveDisk(i uint32) {
-	m := w.slots[i]
+	m := w.pending.slots[i]
 	w.blame(m.from)
-	if w.cfg.Strict && w.broken(w.prints[i]) {
+	if w.cfg.Strict && w.broken(w.pending.seals[i]) {
 		panic(misuse{fmt.Sprintf("a message of %v to %v (%T) was changed after it was sent: messages are immutable", m.from, m.to, m.value)})
 	}
 	w.take(i)
 	n := &w.nodes[m.from]
 	if n.status&statusUp == 0 || n.incarnation != m.k {
-		w.count.Unsent++
+		w.totals.stats.Unsent++
 		return
 	}
 	i = w.alloc()
 	m.kind -= slotSend - slotMessage
-	w.slots[i] = m
+	w.pending.slots[i] = m
 	w.launch(i, m.from, m.to)
 }

@@ -35,28 +35,28 @@ func (w *World) setTimer(id NodeID, d time.Duration, tag any) Timer {
 		due = min(w.due(id, d), Never-1)
 	}
 	i := n.spare - 1
-	fresh := n.spare == 0 || w.slots[i].words.C > uint64(due)
+	fresh := n.spare == 0 || w.pending.slots[i].words.C > uint64(due)
 	if fresh {
 		i = w.alloc()
 	} else {
 		n.spare = 0
 	}
-	w.timers++
+	w.pending.timersSet++
 	n.timer = uint16(i)
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	s.kind, s.to, s.from, s.value = slotTimer, id, NodeID(n.incarnation), tag
-	s.k, s.copy = uint32(w.timers), uint8(w.timers>>32)
+	s.k, s.copy = uint32(w.pending.timersSet), uint8(w.pending.timersSet>>32)
 	if plain { // the rest of arm, inlined
-		w.records++
-		s.words.A, s.words.B, s.link = uint64(due), w.rank(i), w.records
+		w.totals.records++
+		s.words.A, s.words.B, s.link = uint64(due), w.rank(i), w.totals.records
 	} else {
 		w.arm(i, s, due)
 	}
 	if fresh {
 		s.keys, s.words.C = 1, uint64(due)
-		w.queue.push(key{uint64(due), s.words.B})
+		w.pending.queue.push(key{uint64(due), s.words.B})
 	}
-	return Timer((w.timers&(1<<genBits-1))<<slotBits | uint64(i))
+	return Timer((w.pending.timersSet&(1<<genBits-1))<<slotBits | uint64(i))
 }
 
 // aim stores a new due time and tie-breaker in a timer's slot, and returns the tie-breaker. It does not update the
@@ -73,21 +73,21 @@ func (w *World) aim(i uint32, s *slot, due Time) (rank uint64) {
 // arm sets a timer's due time, as aim does, and also records a TimerSet event.
 func (w *World) arm(i uint32, s *slot, due Time) (rank uint64) {
 	rank = w.aim(i, s, due)
-	w.records++
-	s.link = w.records
+	w.totals.records++
+	s.link = w.totals.records
 	if w.wants(TimerSet) {
-		w.tell(Event{Kind: TimerSet, Node: s.to, At: due, Value: s.value})
+		w.notify(Event{Kind: TimerSet, Node: s.to, At: due, Value: s.value})
 	}
 	return rank
 }
 
-// pending returns the slot of a node's timer, or nil if the timer is not pending.
-func (w *World) pending(id NodeID, t Timer) *slot {
+// pendingTimer returns the slot of a node's timer, or nil if the timer is not pending.
+func (w *World) pendingTimer(id NodeID, t Timer) *slot {
 	i := uint64(t) & slotMask
-	if i >= uint64(len(w.slots)) || t == 0 {
+	if i >= uint64(len(w.pending.slots)) || t == 0 {
 		return nil
 	}
-	s := &w.slots[i]
+	s := &w.pending.slots[i]
 	if s.kind != slotTimer || s.generation() != uint64(t)>>slotBits || s.to != id || uint32(s.from) != w.nodes[id].incarnation {
 		return nil
 	}
@@ -95,14 +95,14 @@ func (w *World) pending(id NodeID, t Timer) *slot {
 }
 
 func (w *World) resetTimer(id NodeID, t Timer, d time.Duration) bool {
-	s := w.pending(id, t)
+	s := w.pendingTimer(id, t)
 	if s == nil {
 		return false
 	}
 	i := uint32(uint64(t) & slotMask)
 	if due := uint64(w.now) + uint64(max(d, 0)); s.words.C <= due && due < uint64(Never) && w.plainTimers(id) {
-		w.records++ // the common case of postponing a timer: due, arm and advance, inlined
-		s.words.A, s.words.B, s.link = due, w.rank(i), w.records
+		w.totals.records++ // the common case of postponing a timer: due, arm and advance, inlined
+		s.words.A, s.words.B, s.link = due, w.rank(i), w.totals.records
 		return true
 	}
 	due := min(w.due(id, d), Never-1)
@@ -125,21 +125,21 @@ func (w *World) advance(s *slot, k key) {
 	if s.keys == math.MaxUint16 {
 		panic(limitHit{text: fmt.Sprintf("a timer on %v was reset to an earlier time %d times", s.to, s.keys)})
 	}
-	w.queue.push(k) // a tournament tree moves the existing entry; a radix heap gains a second one
-	if w.queue.radix != nil && s.words.C != onHold {
+	w.pending.queue.push(k) // a tournament tree moves the existing entry; a radix heap gains a second one
+	if w.pending.queue.radix != nil && s.words.C != onHold {
 		s.keys++
 	}
 	s.words.C = k.time
 }
 
 func (w *World) cancelTimer(id NodeID, t Timer) bool {
-	s := w.pending(id, t)
+	s := w.pendingTimer(id, t)
 	if s == nil {
 		return false
 	}
-	w.records++
+	w.totals.records++
 	if w.wants(TimerStopped) {
-		w.tell(Event{Kind: TimerStopped, Node: id, Link: s.link, Value: s.value})
+		w.notify(Event{Kind: TimerStopped, Node: id, Link: s.link, Value: s.value})
 	}
 	s.kind, s.value = slotDead, nil
 	i := uint32(uint64(t) & slotMask)
@@ -147,8 +147,8 @@ func (w *World) cancelTimer(id NodeID, t Timer) bool {
 		w.forget(i, s)
 	} else if n := &w.nodes[id]; n.spare == 0 {
 		n.spare = i + 1
-	} else if w.queue.radix == nil {
-		w.queue.tree.remove(i)
+	} else if w.pending.queue.radix == nil {
+		w.pending.queue.tree.remove(i)
 		w.release(i)
 	}
 	return true
@@ -164,17 +164,14 @@ func (w *World) forget(i uint32, s *slot) {
 	}
 }
 
-// ripe reports whether the earliest event, which is not a message, should be executed. It returns false for the stale
-// queue entry of a timer that was canceled, reset or lost in a crash, and removes or moves that entry.
-func (w *World) ripe(k key, s *slot) bool {
-	if s.kind > slotDead {
-		return true
-	}
+// discardStale reports whether the earliest queue entry, which belongs to a timer, is stale because the timer was canceled,
+// reset or lost in a crash. If so, it removes or moves that entry.
+func (w *World) discardStale(k key, s *slot) bool {
 	n := &w.nodes[s.to]
 	live := s.kind == slotTimer && n.status&statusUp != 0 && uint32(s.from) == n.incarnation
 	final := key{s.words.A, s.words.B}
 	if live && k == final {
-		return true
+		return false
 	}
 	i := k.slot()
 	s.keys--
@@ -192,25 +189,25 @@ func (w *World) ripe(k key, s *slot) bool {
 	if !live && n.spare == i+1 {
 		n.spare = 0
 	}
-	return false
+	return true
 }
 
 // unqueue replaces the earliest entry in the event queue, which belongs to slot i, with by. If by is never, it only
 // removes the entry.
 func (w *World) unqueue(i uint32, by key) {
-	if w.queue.radix == nil {
-		w.queue.tree.set(i, by)
+	if w.pending.queue.radix == nil {
+		w.pending.queue.tree.set(i, by)
 		return
 	}
-	w.queue.radix.pop()
+	w.pending.queue.radix.pop()
 	if by != never {
-		w.queue.radix.push(by)
+		w.pending.queue.radix.push(by)
 	}
 }
 
-// prompt reports whether a timer that expires on a paused or impaired node can be handled now. If not, it holds the
+// admitTimer reports whether a timer that expires on a paused or impaired node can be handled now. If not, it holds the
 // timer back.
-func (w *World) prompt(i uint32, s *slot, n *node) bool {
+func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 	if n.status&statusPaused != 0 {
 		s.kind = slotDead // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
 		w.holdBack(i, s.to)
@@ -228,7 +225,7 @@ func (w *World) prompt(i uint32, s *slot, n *node) bool {
 func (w *World) fire(i uint32, s *slot) {
 	id := s.to
 	n := &w.nodes[id]
-	if n.status&(statusPaused|statusImpaired) != 0 && !w.prompt(i, s, n) {
+	if n.status&(statusPaused|statusImpaired) != 0 && !w.admitTimer(i, s, n) {
 		return
 	}
 	s.keys--
@@ -240,16 +237,16 @@ func (w *World) fire(i uint32, s *slot) {
 		s.value = nil
 		w.detach(i)
 	}
-	w.handlers++
-	w.count.Timeouts++
-	w.records++
-	w.digest.add(uint64(w.now), uint64(Timeout)<<56|uint64(uint32(id)), link)
+	w.totals.handlers++
+	w.totals.stats.Timeouts++
+	w.totals.records++
+	w.totals.digest.add(uint64(w.now), uint64(Timeout)<<56|uint64(uint32(id)), link)
 	if w.wants(Timeout) {
-		w.tell(Event{Kind: Timeout, Node: id, Link: link, Value: tag})
+		w.notify(Event{Kind: Timeout, Node: id, Link: link, Value: tag})
 	}
-	env := w.enter(id)
+	env := w.beginHandler(id)
 	n.proc.Timeout(env, tag)
-	if w.watched || w.crashing {
-		w.after(env)
+	if w.slow.afterHandler || w.step.crashing {
+		w.finishHandler(env)
 	}
 }

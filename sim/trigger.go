@@ -27,8 +27,8 @@ func (c *Control) Arm(t Trigger) {
 	if t.Wants(BadgeSet) && !w.wants(BadgeSet) {
 		w.refreshBadges()
 	}
-	w.triggers = append(w.triggers, armed{Trigger: t, wants: kindsOf(t)})
-	w.watch()
+	w.faults.triggers = append(w.faults.triggers, armed{Trigger: t, wants: kindsOf(t)})
+	w.choosePaths()
 }
 
 // Unsynced returns how many writes of a node are issued but not yet durable.
@@ -42,20 +42,20 @@ func (v View) Unsynced(id NodeID) int {
 // refreshBadges rereads every node's role and status text, which are tracked only while an observer or trigger wants
 // them. This way a trigger sees the same status changes whether or not an observer is also tracking them.
 func (w *World) refreshBadges() {
-	w.badges = make([]badge, len(w.nodes))
+	w.observers.badges = make([]badge, len(w.nodes))
 	for id := range w.nodes {
 		if b, ok := w.nodes[id].proc.(StatusReporter); ok {
-			w.badges[id].role, w.badges[id].text = b.Badge()
+			w.observers.badges[id].role, w.observers.badges[id].text = b.Badge()
 		}
 	}
 }
 
 // showTriggers passes an event to the triggers that have not fired.
 func (w *World) showTriggers(e *Event) {
-	for i := range w.triggers {
-		if t := &w.triggers[i]; t.fired == nil && t.wants.has(e.Kind) {
+	for i := range w.faults.triggers {
+		if t := &w.faults.triggers[i]; t.fired == nil && t.wants.has(e.Kind) {
 			t.fired = t.Fire(View{w}, e)
-			w.triggered = w.triggered || t.fired != nil
+			w.faults.triggerFired = w.faults.triggerFired || t.fired != nil
 		}
 	}
 }
@@ -63,12 +63,12 @@ func (w *World) showTriggers(e *Event) {
 // queueTriggered queues the actions of the triggers that have fired. It is called at the end of a step, since queueing may move
 // the slots that a step refers to.
 func (w *World) queueTriggered() {
-	w.triggered = false
-	for _, t := range w.triggers {
+	w.faults.triggerFired = false
+	for _, t := range w.faults.triggers {
 		if t.fired != nil {
 			w.intervene(w.now, t.fired)
 		}
 	}
-	w.triggers = slices.DeleteFunc(w.triggers, func(t armed) bool { return t.fired != nil })
-	w.watch()
+	w.faults.triggers = slices.DeleteFunc(w.faults.triggers, func(t armed) bool { return t.fired != nil })
+	w.choosePaths()
 }

@@ -5,7 +5,7 @@ type View struct{ w *World }
 
 // Now returns true time.
 func (v View) Now() Time {
-	v.w.looks++
+	v.w.checks.timeReads++
 	return v.w.now
 }
 
@@ -68,7 +68,7 @@ func (v View) WallClock(id NodeID) WallClock {
 //
 // There is one exception. If an Action changes some nodes and then restarts another, Touched returns only the restarted
 // node in the check after that node's Init. The other changes are covered by the check at the end of the action.
-func (v View) Touched() NodeID { return v.w.touched }
+func (v View) Touched() NodeID { return v.w.checks.touched }
 
 // Durable returns the value that is durably stored on the node under key.
 func (v View) Durable(id NodeID, key string) (value any, ok bool) { return v.w.durable(id, key) }
@@ -81,10 +81,10 @@ func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[
 func (v View) Connected(from, to NodeID) bool { return !v.w.severed(from, to) }
 
 // Events returns the number of handlers and faults executed so far.
-func (v View) Events() uint64 { return v.w.handlers }
+func (v View) Events() uint64 { return v.w.totals.handlers }
 
 // Records returns the number of records so far, which is the ID of the last Event.
-func (v View) Records() uint64 { return v.w.records }
+func (v View) Records() uint64 { return v.w.totals.records }
 
 // Digest returns the digest so far.
 func (v View) Digest() uint64 { return v.w.Digest() }

@@ -189,18 +189,18 @@ func (w *World) moveTimers(id NodeID, before, after Clock) {
 		return
 	}
 	var list []uint32
-	for i := range w.slots {
-		s := &w.slots[i]
+	for i := range w.pending.slots {
+		s := &w.pending.slots[i]
 		if s.kind == slotTimer && s.to == id && uint32(s.from) == n.incarnation && s.words.C != onHold && Time(s.words.A) < Never-1 {
 			list = append(list, uint32(i))
 		}
 	}
 	slices.SortFunc(list, func(a, b uint32) int { //det:ok a total order: ranks differ
-		x, y := w.slots[a].words, w.slots[b].words
+		x, y := w.pending.slots[a].words, w.pending.slots[b].words
 		return cmp.Or(cmp.Compare(x.A, y.A), cmp.Compare(x.B, y.B))
 	})
 	for _, i := range list {
-		s := &w.slots[i]
+		s := &w.pending.slots[i]
 		due := min(max(after.When(before.Read(Time(s.words.A))), w.now), Never-1)
 		w.advance(s, key{uint64(due), w.aim(i, s, due)})
 	}

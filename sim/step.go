@@ -1,0 +1,75 @@
+package sim
+
+// stepState is the working memory of the step that is being executed: a handler or an action. The values are kept here
+// because each step would otherwise allocate them.
+type stepState struct {
+	env       Env
+	strictEnv *Env // in strict mode, which never reuses an Env: that of the last handler
+	control   Control
+	rand      Rand // the random stream of the message or write in hand
+
+	// These describe a handler that a CrashDuring interrupts.
+	crashing    bool
+	effectsLeft int  // before the crash
+	hadEffect   bool // a handler without effects leaves the crash armed
+}
+
+// beginHandler returns the Env for a handler of a node.
+func (w *World) beginHandler(id NodeID) *Env {
+	env := &w.step.env
+	if w.cfg.Strict {
+		env = w.strict.newEnv()
+		env.w = w
+		w.step.strictEnv = env
+	}
+	env.reset(id)
+	if w.nodes[id].status&statusArmed != 0 {
+		w.step.crashing = true
+		w.step.effectsLeft = w.cold[id].armed
+		w.step.hadEffect = false
+	}
+	return env
+}
+
+func (e *Env) reset(id NodeID) {
+	e.id = id
+	e.barrier = 0
+	e.now = 0
+}
+
+// finishHandler runs when a handler returns. It invalidates the Env, applies an armed crash, updates the status and checks
+// the properties.
+func (w *World) finishHandler(env *Env) {
+	id := env.id
+	if w.cfg.Strict {
+		env.w = nil
+	}
+	if w.step.crashing {
+		w.step.crashing = false
+		if w.step.hadEffect {
+			w.nodes[id].status &^= statusArmed
+			w.crash(id)
+		}
+	}
+	if w.wants(BadgeSet) {
+		w.showBadge(id)
+	}
+	if w.faults.roles.noted {
+		w.noteRole(id)
+	}
+	if w.faults.triggerFired {
+		w.queueTriggered()
+	}
+	w.check(id)
+}
+
+// countdown is called for each effect of a handler during which the node will crash. It returns the world until the
+// crash point, and nil afterward.
+func (w *World) countdown() *World {
+	w.step.hadEffect = true
+	if w.step.effectsLeft == 0 {
+		return nil
+	}
+	w.step.effectsLeft--
+	return w
+}
