@@ -89,13 +89,19 @@ lint: ## flake8, mypy and ESLint on Python and JavaScript (needs flake8, mypy an
 # The source of each released command is a program written against the released packages, so it must build with the current ones.
 MOVED := lightcone/experiments lightcone/experiments/figure lightcone/experiments/table lightcone/models/fault lightcone/protocols
 SINCE_0_3 := '^- \./experiments(/scenario)?\.Version: value changed from |^- \./sim/clustertest/(nodebuild|programhost|testcommand)\.[^:]+: changed from '
+# These packages have aliases for types in experiments/internal/studies. The first release has only the first of them.
+# experiments/faults had only tests, so no program can have imported it.
+STUDY_TYPES := lightcone/experiments lightcone/experiments/availability-raft lightcone/experiments/detectors
+STUDY_MOVES := '^- \./experiments(/availability-raft|/detectors)?\.(Bench|NewBench|CompareAvailability|Comparison|Forced|GapTerm|Pair|Replicated|Way): changed from |^- package lightcone/experiments/faults: removed$$'
 api: ## check that programs written against each released version still build (needs git, with the history) [sample]
 	@rm -rf bin/released bin/_written && mkdir -p bin/released bin/_written
 	go run $(APIDIFF) -m -w bin/released/current.api lightcone
 	@set -e; for v in $(if $(SAMPLING),$(lastword $(RELEASED)),$(RELEASED)); do \
 		echo "api: $$v"; mkdir bin/released/$$v; git archive $$v | tar -x -C bin/released/$$v; \
 		(cd bin/released/$$v && go run $(APIDIFF) -m -w ../$$v.api lightcone); \
-		go run $(APIDIFF) -m -incompatible bin/released/$$v.api bin/released/current.api > bin/released/$$v.txt; \
+		go run $(APIDIFF) -m -incompatible bin/released/$$v.api bin/released/current.api > bin/released/$$v.all; \
+		grep -vE $(STUDY_MOVES) bin/released/$$v.all > bin/released/$$v.txt || true; \
+		[ $$v = $(firstword $(RELEASED)) ] || go run ./cmd/moved bin/released/$$v . $(STUDY_TYPES); \
 	done
 	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/83fac109.txt
 ifndef SAMPLING
