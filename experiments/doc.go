@@ -1,4 +1,6 @@
-// Package experiments is plumbing: the catalog of built-in studies.
+// Package experiments is the catalog of built-in protocols and studies.
+//
+// Most programs need not import this package.
 //
 // Catalog holds all studies and all protocols, and opens each by name:
 //

@@ -1,4 +1,6 @@
-// Package chart is plumbing for plots: it describes figures, axes and layers as data.
+// Package chart describes plots as data: figures, axes and layers.
+//
+// Most programs need not import this package.
 //
 //	f := &chart.Figure{
 //		Title:  "Attempts per response",

@@ -1,5 +1,6 @@
-// Package classics is plumbing for the command: it adds the algorithms of package protocols/classics, and their
-// scenarios, to a catalog.
+// Package classics adds the algorithms of package protocols/classics, and their scenarios, to a catalog.
+//
+// Most programs need not import this package.
 package classics
 
 import (

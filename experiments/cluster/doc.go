@@ -1,4 +1,5 @@
-// Package cluster is plumbing for sweeps and hunts on several machines: it holds templates for Slurm, Kubernetes,
-// GNU parallel and CI, which docs/sweeps.md describes. The templates need only the command. The Go code here only
-// tests them.
+// Package cluster holds templates that run sweeps and hunts on several machines, with Slurm, Kubernetes, GNU parallel
+// or CI. docs/sweeps.md describes them. The templates need only the command. The Go code here only tests them.
+//
+// Most programs need not import this package.
 package cluster

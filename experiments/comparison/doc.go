@@ -1,5 +1,6 @@
-// Package comparison is plumbing for the compare and plot commands: it reads results directories and finds their
-// significant differences.
+// Package comparison reads results directories and finds their significant differences.
+//
+// Most programs need not import this package.
 //
 // [ReadResults] reads what a run or a sweep wrote, and verifies every file against the manifest. [Compare] then lists
 // the settings, metrics and verdicts that differ. Both results must be from single runs, or both from sweeps.

@@ -1,5 +1,7 @@
-// Package exam is plumbing that validates the classic algorithms. It runs each one under the faults that it tolerates,
-// hunts its planted bugs, and compares its message counts with the formulas in its paper.
+// Package exam validates the classic algorithms. It runs each one under the faults that it tolerates, hunts its planted
+// bugs, and compares its message counts with the formulas in its paper.
+//
+// Most programs need not import this package.
 package exam
 
 import (

@@ -1,5 +1,6 @@
-// Package figure is plumbing that renders the figures of package chart as SVG, PNG and PDF, in one style, using
-// gonum/plot.
+// Package figure renders the figures of package chart as SVG, PNG and PDF, in one style, using gonum/plot.
+//
+// Most programs need not import this package.
 //
 //	f := &figure.Figure{
 //	    Title:   "Attempts until an answer",

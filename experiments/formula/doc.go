@@ -1,6 +1,8 @@
-// Package formula is plumbing that evaluates the formulas in scenarios, using expr-lang.
+// Package formula evaluates the formulas in scenarios, using expr-lang.
 //
-// A program must import it, if only for its side effects, for document.Formula.Evaluate to work and for formulas to be
+// Most programs need not import this package.
+//
+// It must be linked, if only for its side effects, for document.Formula.Evaluate to work and for formulas to be
 // validated when they are read.
 //
 // Formulas can use the elementary functions and those of models/queueing. Rates are per second and times are in

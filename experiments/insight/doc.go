@@ -1,5 +1,6 @@
-// Package insight is plumbing for scenarios with services: it turns the [services.Record] of a run into metrics,
-// findings and figures.
+// Package insight turns the [services.Record] of a run of services into metrics, findings and figures.
+//
+// Most programs need not import this package.
 //
 //	run := insight.Analyze(books.Record())
 //	measures := run.Measures()

@@ -1,5 +1,7 @@
-// Package programs is plumbing for scenarios with a programs section, whose nodes are ordinary Go programs. Each runs in
-// its own process, on the simulated kernel. docs/programs.md is the manual.
+// Package programs runs scenarios with a programs section, whose nodes are ordinary Go programs. Each runs in its own
+// process, on the simulated kernel. docs/programs.md is the manual.
+//
+// Most programs need not import this package.
 //
 //	programs:
 //	  db: {package: ./cmd/db, nodes: [a, b, c], args: [--name, "{node}"]}

@@ -1,5 +1,7 @@
-// Package runs is plumbing for sweeps: it holds and analyzes their results. It reads and writes tidy files with one row
-// per run, computes statistics with confidence intervals, and compares two points or two sweeps.
+// Package runs holds and analyzes the results of sweeps. It reads and writes tidy files with one row per run, computes
+// statistics with confidence intervals, and compares two points or two sweeps.
+//
+// Most programs need not import this package.
 //
 //	t, err := runs.ReadCSV("runs.csv", file)
 //	m, err := t.Measure("latency, p99")

@@ -1,4 +1,6 @@
-// Package scenariotest is plumbing for this module's tests of scenarios:
+// Package scenariotest reads and runs scenarios in this module's tests.
+//
+// Most programs need not import this package.
 //
 //	o := scenariotest.Executed(t, scenariotest.Planned(t, scenariotest.Served, "duration=5s"))
 //	require.Equal(t, sim.Pass, scenariotest.VerdictNamed(t, o, "linearizable").Verdict)

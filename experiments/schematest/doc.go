@@ -1,3 +1,5 @@
-// Package schematest is plumbing for tests. It checks this module's JSON schemas, and their verdicts on documents,
-// against an independent implementation.
+// Package schematest checks this module's JSON schemas, and their verdicts on documents, against an independent
+// implementation.
+//
+// Most programs need not import this package.
 package schematest

@@ -1,5 +1,7 @@
-// Package services is plumbing for scenarios: it reads the services section, which describes a system of services in
-// YAML instead of a protocol and its nodes.
+// Package services reads a scenario's services section, which describes a system of services in YAML instead of a
+// protocol and its nodes.
+//
+// Most programs need not import this package.
 //
 //	services:
 //	  web: {workers: 8, time: 5ms, calls: [{to: db, timeout: 100ms}]}

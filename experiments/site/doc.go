@@ -1,4 +1,6 @@
-// Package site is plumbing that builds and serves the interactive web page. See docs/web-page.md.
+// Package site builds and serves the interactive web page. See docs/web-page.md.
+//
+// Most programs need not import this package.
 //
 // The page is the web directory, which needs no build step, plus the viewer from package trace. It runs scenarios in
 // engines (package page) that are compiled to WebAssembly, so building the page needs Go and the source. Each group of

@@ -1,5 +1,7 @@
-// Package studies is plumbing for the built-in studies: the types from which a study is built, and helpers that several
-// studies share.
+// Package studies holds the built-in studies, the types from which a study is built, and helpers that several studies
+// share.
+//
+// Most programs need not import this package.
 //
 // A study is a directory TOPIC/NAME here, with a scenario.yaml and a README. If YAML is not enough, the study has Go code
 // in experiments/internal/studies/NAME, with a function New that extends the declared study. Package experiments lists

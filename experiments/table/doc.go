@@ -1,3 +1,5 @@
-// Package table is plumbing that adds Parquet output to package runs. Call [WriteParquet]. Importing the package
-// also enables (*Table).WriteParquet.
+// Package table adds Parquet output to package runs. Call [WriteParquet]. Importing the package also enables
+// (*Table).WriteParquet.
+//
+// Most programs need not import this package.
 package table

@@ -1,5 +1,7 @@
-// Package topics is plumbing for the list command: it describes the protocols, models, studies, checks, planted bugs,
-// faults, distributions and metrics that scenarios can refer to.
+// Package topics describes the protocols, models, studies, checks, planted bugs, faults, distributions and metrics that
+// scenarios can refer to.
+//
+// Most programs need not import this package.
 //
 //	for _, t := range topics.Of(experiments.Catalog()) {
 //		fmt.Println(t.Name, len(t.Items))

@@ -1,5 +1,5 @@
-// Package harness is plumbing for packages simtest, hunttest and clustertest: it holds the flags, replay commands and
-// kept cases that they share.
+// Package harness holds the flags, replay commands and kept cases that packages simtest, hunttest and clustertest
+// share.
 package harness
 
 import (

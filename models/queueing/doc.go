@@ -1,5 +1,6 @@
-// Package queueing is plumbing for validation: it computes steady-state results from queueing theory for servers, load
-// balancers, networks and caches.
+// Package queueing computes steady-state results from queueing theory for servers, load balancers, networks and caches.
+//
+// Most programs need not import this package.
 //
 //	MMC               c servers with exponential service times and a finite or infinite queue: wait, loss, quantiles
 //	MG1               one server with any service time distribution: wait, quantiles

@@ -1,6 +1,8 @@
-// Package rare is plumbing for rare-event simulation: it estimates a protocol's unavailability in minutes instead of
-// years. It runs the real protocol only around failures and repairs, and uses importance sampling with exact weights to
-// make rare failures frequent.
+// Package rare estimates a protocol's unavailability by rare-event simulation, in minutes instead of years. It runs the
+// real protocol only around failures and repairs, and uses importance sampling with exact weights to make rare failures
+// frequent.
+//
+// Most programs need not import this package.
 //
 // # Windows
 //

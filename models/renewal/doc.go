@@ -1,5 +1,7 @@
-// Package renewal is plumbing for availability models: it simulates systems of components that fail and are repaired.
-// It tracks only which components are up, so ten million transitions take a second or less.
+// Package renewal simulates systems of components that fail and are repaired. It tracks only which components are up,
+// so ten million transitions take a second or less.
+//
+// Most programs need not import this package.
 //
 //	system := renewal.System{
 //		Parts: []renewal.Part{ // in hours

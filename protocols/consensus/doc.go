@@ -1,5 +1,7 @@
-// Package consensus is plumbing for protocols that replicate a log through elected leaders: it checks their invariants
-// from outside the nodes. Packages raft and etcdraft both use it.
+// Package consensus checks, from outside the nodes, the invariants of protocols that replicate a log through elected
+// leaders. Packages raft and etcdraft both use it.
+//
+// Most programs need not import this package.
 //
 // A process exposes its term, vote, log and configuration as a [Node]. [Properties] returns the properties for
 // sim.Config:

@@ -1,5 +1,6 @@
-// Package meter is plumbing for scenarios: it measures and checks one run of a protocol, using the protocol's
-// declaration and the clients' history.
+// Package meter measures and checks one run of a protocol, using the protocol's declaration and the clients' history.
+//
+// Most programs need not import this package.
 //
 //	w, err := sim.New(cfg)  // cfg.New makes the instance's processes
 //	m := meter.New(in, w)   // before the world starts

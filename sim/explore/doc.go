@@ -1,6 +1,6 @@
-// Package explore is plumbing for model checking: it explores every state of a small world. At each step, it tries
-// every message, timer and write that could be next, and every fault within a budget. The search is breadth first, so
-// the first violation that it finds has a shortest counterexample.
+// Package explore model-checks a small world by exploring every state. At each step, it tries every message, timer and
+// write that could be next, and every fault within a budget. The search is breadth first, so the first violation that
+// it finds has a shortest counterexample.
 //
 //	r, err := explore.Search(cfg, explore.Options{Budget: explore.Budget{Crashes: 1, Losses: 2}})
 //	if err == nil {

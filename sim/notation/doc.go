@@ -1,5 +1,7 @@
-// Package notation is plumbing for input tables: it works out how a spreadsheet has written a table's text, numbers and
-// dates. Package models/sheet and the reader of histories use it, so that all tables follow the same rules.
+// Package notation works out how a spreadsheet has written a table's text, numbers and dates. Package models/sheet and
+// the reader of histories use it, so that all tables follow the same rules.
+//
+// Most programs need not import this package.
 //
 //	var column notation.Column
 //	for _, cell := range cells {

@@ -1,4 +1,6 @@
-// Package rerun is plumbing for test harnesses: it detects nondeterminism by running a seed again and comparing the runs.
+// Package rerun detects nondeterminism by running a seed again and comparing the runs.
+//
+// Most programs need not import this package.
 //
 // A harness asks [Sample] how often to repeat a run that passed and [Confirm] how often to repeat a failure, and calls
 // [Check]. Packages simtest and hunt do this by default.

@@ -1,4 +1,6 @@
-// Package shrink is plumbing for minimizing failures: it finds a minimal subset of items that still fails.
+// Package shrink finds a minimal subset of items that still fails.
+//
+// Most programs need not import this package.
 //
 //	few := shrink.Fewest(faults, func(some []sim.At) bool { return fails(some) })
 package shrink

@@ -1,6 +1,6 @@
 //go:build js
 
-// Classics is plumbing: the web page's engine for the classic algorithms.
+// Classics is the web page's engine for the classic algorithms.
 package main
 
 import (

@@ -1,6 +1,6 @@
 //go:build js
 
-// Etcd is plumbing: the web page's engine for etcd's Raft.
+// Etcd is the web page's engine for etcd's Raft.
 package main
 
 import (

@@ -1,7 +1,6 @@
 //go:build js
 
-// Protocols is plumbing: the web page's engine for the built-in protocols other than Raft. It is built with the tag
-// norafts.
+// Protocols is the web page's engine for the built-in protocols other than Raft. It is built with the tag norafts.
 package main
 
 import (

@@ -1,6 +1,6 @@
 //go:build js
 
-// Raft is plumbing: the engine that the web page loads first.
+// Raft is the engine that the web page loads first.
 package main
 
 import (

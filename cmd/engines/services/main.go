@@ -1,6 +1,6 @@
 //go:build js
 
-// Services is plumbing: the web page's engine for systems of services.
+// Services is the web page's engine for systems of services.
 package main
 
 import (

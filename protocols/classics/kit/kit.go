@@ -1,5 +1,7 @@
-// Package kit is plumbing for the classics: it has helpers to inspect processes from outside and to count the messages
-// and message delays that a decision takes.
+// Package kit helps the classics to inspect processes from outside and to count the messages and message delays that a
+// decision takes.
+//
+// Most programs need not import this package.
 package kit
 
 import (

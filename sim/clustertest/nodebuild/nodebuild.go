@@ -1,6 +1,7 @@
 // Package nodebuild builds a Go program so that it runs as one node in lockstep; see docs/lockstep.md.
 //
-// It only forwards to an internal package, for the programs that imported it in lightcone 0.4.
+// Most programs need not import this package. It only forwards to an internal package, for the programs that imported
+// it in lightcone 0.4.
 package nodebuild
 
 import (

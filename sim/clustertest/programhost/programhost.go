@@ -1,7 +1,7 @@
 // Package programhost builds main packages, and runs each as a node in a process of its own.
 //
-// It only forwards to internal packages, for the programs that imported it in lightcone 0.4. Use a scenario or
-// clustertest.Cluster.Program instead; see docs/programs.md.
+// Most programs need not import this package. It only forwards to internal packages, for the programs that imported it
+// in lightcone 0.4. Use a scenario or clustertest.Cluster.Program instead; see docs/programs.md.
 package programhost
 
 import (

@@ -1,6 +1,7 @@
 // Package testcommand runs the command lightcone test, which docs/flaky-tests.md describes.
 //
-// It only forwards to an internal package, for the programs that imported it in lightcone 0.4.
+// Most programs need not import this package. It only forwards to an internal package, for the programs that imported
+// it in lightcone 0.4.
 package testcommand
 
 import (

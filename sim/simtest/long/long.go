@@ -1,6 +1,8 @@
-// Package long is plumbing for this module's tests: it divides them into two tiers. Plain go test runs the quick tier.
-// With LIGHTCONE_LONG=1, as in make long, every test runs at full size, including large samples, exhaustive searches,
-// all studies, and tests that run the go command.
+// Package long divides this module's tests into two tiers. Plain go test runs the quick tier. With LIGHTCONE_LONG=1, as
+// in make long, every test runs at full size, including large samples, exhaustive searches, all studies, and tests that
+// run the go command.
+//
+// Most programs need not import this package.
 //
 // Setting any flag that the tests define, such as -update or a sample size, also selects the long tier, so that the
 // request is carried out in full. The -short flag is independent of the tier, and is meant for slow platforms and the

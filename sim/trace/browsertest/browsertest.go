@@ -1,6 +1,8 @@
 //go:build browser
 
-// Package browsertest is plumbing for tests with the browser build tag: it opens pages in Chromium.
+// Package browsertest opens pages in Chromium, for tests with the browser build tag.
+//
+// Most programs need not import this package.
 package browsertest
 
 import (

@@ -1,4 +1,6 @@
-// Package svgtest is plumbing for tests: it checks the labels of a space-time diagram in SVG.
+// Package svgtest checks the labels of a space-time diagram in SVG, for tests.
+//
+// Most programs need not import this package.
 package svgtest
 
 import (
