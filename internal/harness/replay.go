@@ -19,6 +19,10 @@ func ReplayLine(t testing.TB, seed uint64) string {
 
 // ReplayFlags is like ReplayLine, with other flags.
 func ReplayFlags(t testing.TB, flags string) string {
+	// Only this module's own tests have tiers; see package long.
+	if tier := flag.Lookup("lightcone.long"); tier != nil && tier.Value.String() == "true" {
+		flags += " -" + tier.Name
+	}
 	return fmt.Sprintf("go test -run '%s' %s %s", quote.RunPattern(t.Name()), packagePath(), flags)
 }
 

@@ -255,8 +255,7 @@ func forgetful(c *cluster) {
 	c.Faults = []sim.Fault{fault.Chaos(30*time.Second, nil)}
 }
 
-// setFlag changes a flag's value for one test. Unlike flag.Set, it does not mark the flag as given on the command line,
-// which would select the long tier for the tests that follow.
+// setFlag changes a flag's value for one test.
 func setFlag(t *testing.T, name, value string) {
 	if clustertest.InWorker() {
 		return

@@ -268,7 +268,7 @@ func TestHuntSeedSelectsOtherRuns(t *testing.T) {
 	cfg := counters(inOrder())
 	cfg.Seed = 1
 	report := quickHunt(cfg, HuntOptions{})
-	seed := capture(t, report, `-sim.seed=(\d{10})\n`)
+	seed := capture(t, report, `-sim.seed=(\d{10})\s`)
 
 	var r harness.Request
 	r.OneSeed = true

@@ -5,8 +5,9 @@
 // Most programs need not import this package.
 //
 // Setting any flag that the tests define, such as -update or a sample size, also selects the long tier, so that the
-// request is carried out in full. The -short flag is independent of the tier, and is meant for slow platforms and the
-// race detector.
+// request is carried out in full. The -sim flags, such as -sim.seed, do not: a replay must check the same properties as
+// the run that failed. The replay command of a failure in the long tier includes -lightcone.long. The -short flag is
+// independent of the tier, and is meant for slow platforms and the race detector.
 //
 // Only tests import this package. Importing it lowers the garbage collection frequency to that of the lightcone
 // command, unless GOGC is set.
@@ -16,13 +17,23 @@ import (
 	"flag"
 	"os"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"testing"
 )
 
 const variable = "LIGHTCONE_LONG"
 
+// tierFlag selects the long tier by being given, like any flag of the tests. Its value reports the tier, however that
+// was selected, to package harness, which must not import this package.
+type tierFlag struct{}
+
+func (tierFlag) String() string   { return strconv.FormatBool(On()) }
+func (tierFlag) Set(string) error { return nil }
+func (tierFlag) IsBoolFlag() bool { return true }
+
 func init() {
+	flag.Var(tierFlag{}, "lightcone.long", "select the long tier, as "+variable+"=1 does")
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(400)
 	}
@@ -33,7 +44,11 @@ func init() {
 func On() bool {
 	v := os.Getenv(variable)
 	on := v != "" && v != "0"
-	flag.Visit(func(f *flag.Flag) { on = on || !strings.HasPrefix(f.Name, "test.") })
+	flag.Visit(func(f *flag.Flag) {
+		if !strings.HasPrefix(f.Name, "test.") && !strings.HasPrefix(f.Name, "sim.") {
+			on = true
+		}
+	})
 	return on
 }
 
