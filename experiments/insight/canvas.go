@@ -1,13 +1,12 @@
 package insight
 
 import (
-	"fmt"
-	"html"
 	"math"
 	"strings"
 
 	"lightcone/experiments/report"
 	"lightcone/internal/prose"
+	"lightcone/internal/svg"
 )
 
 // Lengths are in pixels.
@@ -33,24 +32,21 @@ const (
 </defs>`
 )
 
-// markup is trusted SVG. Any other text is escaped.
-type markup string
-
 // Text styles, which can be concatenated.
 const (
-	plain    markup = ""
-	bold     markup = ` font-weight="bold"`
-	small    markup = ` font-size="10"`
-	faint    markup = ` fill="` + grey + `"`
-	alarm    markup = ` fill="` + red + `"`
-	centered markup = ` text-anchor="middle"`
-	flush    markup = ` text-anchor="end"`
+	plain    svg.Markup = ""
+	bold     svg.Markup = ` font-weight="bold"`
+	small    svg.Markup = ` font-size="10"`
+	faint    svg.Markup = ` fill="` + grey + `"`
+	alarm    svg.Markup = ` fill="` + red + `"`
+	centered svg.Markup = ` text-anchor="middle"`
+	flush    svg.Markup = ` text-anchor="end"`
 )
 
 // canvas is an SVG figure that is drawn from the top down. Its coordinates are integers, so the output is the same on
 // every platform.
 type canvas struct {
-	body     strings.Builder
+	svg.Writer
 	title    string
 	width, y int // y is where the next element goes
 }
@@ -62,38 +58,29 @@ func newCanvas(width int, title, caption string) *canvas {
 	return c
 }
 
-func (c *canvas) put(format string, args ...any) {
-	for i, a := range args {
-		if s, ok := a.(string); ok {
-			args[i] = html.EscapeString(oneLine(s))
-		}
-	}
-	fmt.Fprintf(&c.body, format+"\n", args...)
-}
-
-func (c *canvas) text(x, y int, style markup, s string) {
-	c.put(`<text x="%d" y="%d"%s>%s</text>`, x, y, style, s)
+func (c *canvas) text(x, y int, style svg.Markup, s string) {
+	c.Put(`<text x="%d" y="%d"%s>%s</text>`, x, y, style, s)
 }
 
 func (c *canvas) rect(x, y, w, h int, fill string) {
 	if w > 0 {
-		c.put(`<rect x="%d" y="%d" width="%d" height="%d" fill="%s"/>`, x, y, w, h, fill)
+		c.Put(`<rect x="%d" y="%d" width="%d" height="%d" fill="%s"/>`, x, y, w, h, fill)
 	}
 }
 
 func (c *canvas) line(x1, y1, x2, y2 int, color string) {
-	c.put(`<path d="M%d %dL%d %d" stroke="%s"/>`, x1, y1, x2, y2, color)
+	c.Put(`<path d="M%d %dL%d %d" stroke="%s"/>`, x1, y1, x2, y2, color)
 }
 
 // titled draws something with a tooltip.
 func (c *canvas) titled(title string, draw func()) {
-	c.put(`<g><title>%s</title>`, title)
+	c.Put(`<g><title>%s</title>`, title)
 	draw()
-	c.put(`</g>`)
+	c.Put(`</g>`)
 }
 
 // paragraph writes text, wrapped over as many lines as it needs.
-func (c *canvas) paragraph(x int, style markup, s string) {
+func (c *canvas) paragraph(x int, style svg.Markup, s string) {
 	room := c.width - margin - x
 	if strings.TrimSpace(s) == "" {
 		return
@@ -131,12 +118,14 @@ func (c *canvas) axis(left, width int, ns float64) {
 }
 
 func (c *canvas) figure(name, alt string) report.Figure {
-	var head canvas
-	head.put(`<svg xmlns="http://www.w3.org/2000/svg" role="img" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d">`, c.width, c.y+margin)
-	head.put(`<title>%s</title><desc>%s</desc>%s`, c.title, alt, markup(patterns))
-	head.rect(0, 0, c.width, c.y+margin, "#fff")
-	head.put(`<g font-family="Helvetica, Arial, 'Liberation Sans', sans-serif" font-size="12" fill="%s">`, ink)
-	return report.Figure{Name: name, Caption: c.title, Alt: alt, SVG: []byte(head.body.String() + c.body.String() + "</g></svg>\n")}
+	var whole canvas
+	whole.Put(`<svg xmlns="http://www.w3.org/2000/svg" role="img" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d">`, c.width, c.y+margin)
+	whole.Put(`<title>%s</title><desc>%s</desc>%s`, c.title, alt, svg.Markup(patterns))
+	whole.rect(0, 0, c.width, c.y+margin, "#fff")
+	whole.Put(`<g font-family="Helvetica, Arial, 'Liberation Sans', sans-serif" font-size="12" fill="%s">`, ink)
+	whole.Append(&c.Writer)
+	whole.Put("</g></svg>")
+	return report.Figure{Name: name, Caption: c.title, Alt: alt, SVG: whole.Bytes()}
 }
 
 // scaled returns length times value/most, rounded and capped at length.

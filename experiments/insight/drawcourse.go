@@ -157,7 +157,7 @@ func (t timeline) heading(s int) {
 }
 
 func (t timeline) badge(x, y, i int) {
-	t.put(`<circle cx="%d" cy="%d" r="8"/>`, x, y)
+	t.Put(`<circle cx="%d" cy="%d" r="8"/>`, x, y)
 	t.text(x, y+4, small+bold+centered+` fill="#fff"`, strconv.Itoa(i+1))
 }
 
@@ -197,9 +197,9 @@ func (t timeline) steps(of series, most float64) string {
 }
 
 func (t timeline) area(of series, most float64, fill string) {
-	t.put(`<path d="%sV%dH%dz" fill="%s"/>`, t.steps(of, most), t.y, plotLeft, fill)
+	t.Put(`<path d="%sV%dH%dz" fill="%s"/>`, t.steps(of, most), t.y, plotLeft, fill)
 }
 
 func (t timeline) curve(of series, most float64, color string) {
-	t.put(`<path d="%s" fill="none" stroke="%s"/>`, t.steps(of, most), color)
+	t.Put(`<path d="%s" fill="none" stroke="%s"/>`, t.steps(of, most), color)
 }

@@ -6,6 +6,7 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/internal/prose"
+	"lightcone/internal/svg"
 	"lightcone/protocols/services"
 )
 
@@ -72,7 +73,7 @@ func (d systemPicture) arrow(a *arrow, most float64) {
 		head, end = fmt.Sprintf("M%d %dl-5 -9h10z", x, y), y-8
 	}
 	d.titled(d.name(e.From)+" calls "+d.name(e.To), func() {
-		d.put(`<path d="%sV%d" fill="none" stroke="%s" stroke-width="%d" stroke-dasharray="%s"/><path d="%s" fill="%[3]s"/>`,
+		d.Put(`<path d="%sV%d" fill="none" stroke="%s" stroke-width="%d" stroke-dasharray="%s"/><path d="%s" fill="%[3]s"/>`,
 			path, end, color, 1+scaled(float64(c.Attempts), most, 1), dashes, head)
 		for i, label := range d.traffic(a.edges, failed) {
 			d.text(x+7, y-stub+9+11*i, small, when(up && i == 0, "↑")+label)
@@ -106,13 +107,13 @@ func (d systemPicture) box(b *box) string {
 	if d.causes[b.service] {
 		card = d.blamed(card, b.service)
 	}
-	frame := markup(`stroke="` + grey + `"`)
+	frame := svg.Markup(`stroke="` + grey + `"`)
 	if card.trouble != "" {
-		frame = markup(`stroke="` + red + `" stroke-width="3"` + when(card.victim, ` stroke-dasharray="7 3"`))
+		frame = svg.Markup(`stroke="` + red + `" stroke-width="3"` + when(card.victim, ` stroke-dasharray="7 3"`))
 	}
 	said := d.name(b.service) + ": " + strings.Join(card.lines, "; ") + when(card.trouble != "", "; "+card.trouble) + when(card.cause, "; the cause") + "."
 	d.titled(said, func() {
-		d.put(`<rect x="%d" y="%d" width="%d" height="%d" rx="5" fill="#fff" %s/>`, b.x, y, b.width, boxHeight, frame)
+		d.Put(`<rect x="%d" y="%d" width="%d" height="%d" rx="5" fill="#fff" %s/>`, b.x, y, b.width, boxHeight, frame)
 		d.text(x, y+17, bold, fit(d.name(b.service), room*6/7))
 		if b.service != services.TheUsers {
 			c := &d.p.Services[b.service]
@@ -152,7 +153,7 @@ func (d systemPicture) blamed(c card, s int) card {
 func (d systemPicture) causeTag(right, bottom int) {
 	const width, height = 44, 15
 	x := right - width - 4
-	d.put(`<rect x="%d" y="%d" width="%d" height="%d" rx="4" fill="%s"/>`, x, bottom-3, width, height, red)
+	d.Put(`<rect x="%d" y="%d" width="%d" height="%d" rx="4" fill="%s"/>`, x, bottom-3, width, height, red)
 	d.text(x+width/2, bottom+8, small+bold+centered+` fill="#fff"`, "cause")
 }
 

@@ -168,9 +168,9 @@ func (d *diagram) outsideLocks() (others []string) {
 // drawLockStep draws a box in the color of a lock that has been named, next to the lane at x.
 func (d *diagram) drawLockStep(x, y int, lock uintptr, title string, at guest.Frame) {
 	color := lockColors[slices.Index(d.locks, lock)%len(lockColors)]
-	const box = `<rect x="%d" y="%d" width="%d" height="%d" rx="4" fill="%s"/>` + "\n"
-	fmt.Fprintf(&d.b, box, x+8, y+3, cycleLaneWidth-16, cycleRowHeight-6, color)
-	fmt.Fprintf(&d.b, `<circle cx="%d" cy="%d" r="4" class="dot"/>`+"\n", x, y+cycleRowHeight/2)
+	const box = `<rect x="%d" y="%d" width="%d" height="%d" rx="4" fill="%s"/>`
+	d.body.Put(box, x+8, y+3, cycleLaneWidth-16, cycleRowHeight-6, color)
+	d.body.Put(`<circle cx="%d" cy="%d" r="4" class="dot"/>`, x, y+cycleRowHeight/2)
 	d.text(x+13, y+18, "title", title, cycleLaneChars)
 	if at.File == "" {
 		return

@@ -10,8 +10,8 @@ import (
 	"lightcone/internal/host/guest"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/prose"
-	"lightcone/internal/quote"
 	"lightcone/internal/search"
+	"lightcone/internal/svg"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -55,7 +55,7 @@ type diagram struct {
 	race    []access            // if the failure is a data race
 	locks   []uintptr           // in the order in which they are mentioned
 	sources map[string][]string // the lines of each file
-	b       strings.Builder
+	body    svg.Writer
 }
 
 // diagram returns the explanation as SVG.
@@ -207,15 +207,14 @@ text { font: 12px ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", monospace; 
 .gap { stroke: #c8ced4; stroke-dasharray: 2 5 } .dot { fill: #59636e }
 .held, .resumed { fill: #fef0c7; stroke: #b54708 } .crucial { fill: #dbeafe; stroke: #175cd3 }
 .racing { fill: #fee4e2; stroke: #b42318 }
-</style>
-`
+</style>`
 
 func (d *diagram) text(x, y int, class, text string, most int) {
-	fmt.Fprintf(&d.b, `<text x="%d" y="%d" class="%s">%s</text>`+"\n", x, y, class, quote.SVG(spell.Shorten(text, most, "...")))
+	d.body.Put(`<text x="%d" y="%d" class="%s">%s</text>`, x, y, class, spell.Shorten(text, most, "..."))
 }
 
 func (d *diagram) line(x1, y1, x2, y2 int, class string) {
-	fmt.Fprintf(&d.b, `<line x1="%d" y1="%d" x2="%d" y2="%d" class="%s"/>`+"\n", x1, y1, x2, y2, class)
+	d.body.Put(`<line x1="%d" y1="%d" x2="%d" y2="%d" class="%s"/>`, x1, y1, x2, y2, class)
 }
 
 func laneX(lane int) int { return margin + timeWidth + lane*laneWidth }
@@ -267,10 +266,14 @@ func (d *diagram) finish(test string, y, width int) string {
 	height := d.paragraph(y, "failure", spell.Shorten(message, 4*chars, "..."), chars) + margin
 	shownWidth := min(width, screenWidth)
 	shownHeight := height * shownWidth / width
-	const head = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %d %d" role="img">` + "\n"
-	title := "<title>The schedule with which " + quote.SVG(test) + " fails</title>\n"
-	background := `<rect width="100%" height="100%" fill="white"/>` + "\n"
-	return fmt.Sprintf(head, shownWidth, shownHeight, width, height) + title + diagramStyle + background + d.b.String() + "</svg>\n"
+	var whole svg.Writer
+	whole.Put(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %d %d" role="img">`, shownWidth, shownHeight, width, height)
+	whole.Put("<title>The schedule with which %s fails</title>", test)
+	whole.Put(diagramStyle)
+	whole.Put(`<rect width="100%%" height="100%%" fill="white"/>`)
+	whole.Append(&d.body)
+	whole.Put("</svg>")
+	return string(whole.Bytes())
 }
 
 // drawRows draws the lanes from top on, and returns where they end.
@@ -312,9 +315,9 @@ func (d *diagram) drawRows(top, width int) (bottom int) {
 func (d *diagram) drawRow(r row, y int) {
 	x := laneX(r.lane)
 	if r.class != "" {
-		fmt.Fprintf(&d.b, `<rect x="%d" y="%d" width="%d" height="%d" rx="4" class="%s"/>`+"\n", x+8, y+1, laneWidth-18, rowHeight-3, r.class)
+		d.body.Put(`<rect x="%d" y="%d" width="%d" height="%d" rx="4" class="%s"/>`, x+8, y+1, laneWidth-18, rowHeight-3, r.class)
 	}
-	fmt.Fprintf(&d.b, `<circle cx="%d" cy="%d" r="4" class="dot"/>`+"\n", x, y+rowHeight/2)
+	d.body.Put(`<circle cx="%d" cy="%d" r="4" class="dot"/>`, x, y+rowHeight/2)
 	d.text(x+13, y+15, "", r.title, laneChars)
 	d.text(x+13, y+30, "quiet", r.source, laneChars)
 }

@@ -1,5 +1,5 @@
-// Package quote keeps users' text from being read as shell syntax or as SVG markup. It imports only the standard
-// library, so any package may use it.
+// Package quote keeps users' text from being read as shell syntax. It imports only the standard library, so any
+// package may use it.
 package quote
 
 import "strings"
@@ -16,18 +16,4 @@ func ShellUnlessPlain(s, punctuation string) string {
 		return s
 	}
 	return Shell(s)
-}
-
-var markup = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;")
-
-// SVG escapes s for the text of an element or for an attribute in double quotes. It replaces line breaks, the
-// characters that XML forbids, and invalid UTF-8.
-func SVG(s string) string {
-	printable := func(r rune) rune {
-		if r < ' ' && r != '\t' || r == 0xFFFE || r == 0xFFFF {
-			return ' '
-		}
-		return r
-	}
-	return markup.Replace(strings.Map(printable, strings.ToValidUTF8(s, "\uFFFD")))
 }

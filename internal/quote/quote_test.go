@@ -1,7 +1,6 @@
 package quote
 
 import (
-	"encoding/xml"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,15 +16,4 @@ func TestShellQuotesAllButPlainArguments(t *testing.T) {
 	} {
 		require.Equal(t, want, ShellUnlessPlain(argument, "./"))
 	}
-}
-
-func TestSVGTextReadsBackAsText(t *testing.T) {
-	escaped := SVG("<b> & \"c\"\x00\xff")
-	var element struct {
-		Attribute string `xml:"a,attr"`
-		Text      string `xml:",chardata"`
-	}
-	require.NoError(t, xml.Unmarshal([]byte(`<text a="`+escaped+`">`+escaped+`</text>`), &element))
-	require.Equal(t, "<b> & \"c\" \uFFFD", element.Text)
-	require.Equal(t, element.Text, element.Attribute)
 }

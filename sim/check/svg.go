@@ -1,21 +1,17 @@
 package check
 
 import (
-	"bufio"
 	"io"
-	"math"
-	"strconv"
 	"strings"
 
 	"lightcone/internal/prose"
-	"lightcone/internal/quote"
+	"lightcone/internal/svg"
 	"lightcone/sim"
 )
 
 // svgStyle matches the space-time diagrams of sim/trace. It uses the Okabe and Ito (2008) palette, and no symbols
 // differ by color alone.
-const svgStyle = `
-.lightcone text{font-family:system-ui,-apple-system,"Segoe UI",Helvetica,Arial,sans-serif;font-size:11px;fill:#222}
+const svgStyle = `.lightcone text{font-family:system-ui,-apple-system,"Segoe UI",Helvetica,Arial,sans-serif;font-size:11px;fill:#222}
 .lightcone .title{font-size:14px;font-weight:600}.lightcone .name{font-size:12px;font-weight:600}.lightcone .axis{fill:#555;font-size:10px}
 .lightcone .mid{text-anchor:middle}.lightcone .end{text-anchor:end}.lightcone path{fill:none}.lightcone .paper{fill:#fff}
 .lightcone .grid{stroke:#e4e4e4}.lightcone .lane{stroke:#777;stroke-width:1.3}
@@ -35,21 +31,22 @@ const (
 // WriteSVG draws one lane per client and a bar from invocation to response for each operation. Writes have a thick
 // border, and an operation without a response is open on the right. Instants are evenly spaced.
 func (w *Witness) WriteSVG(out io.Writer) error {
-	d := &drawing{w: w, out: bufio.NewWriter(out), times: moments(w.Ops)}
+	d := &drawing{w: w, times: moments(w.Ops)}
 	d.lanes()
 	d.begin()
 	d.grid()
 	for i := range w.Ops {
 		d.bar(i)
 	}
-	d.put("</svg>\n")
-	return d.out.Flush()
+	d.Put("</svg>")
+	_, err := out.Write(d.Bytes())
+	return err
 }
 
 // drawing is an SVG in progress.
 type drawing struct {
+	svg.Writer
 	w       *Witness
-	out     *bufio.Writer
 	times   instants
 	clients []int // the client of each lane
 	lane    []int // the lane of each operation
@@ -89,20 +86,12 @@ func (d *drawing) lanes() {
 	d.top = 40 + float64(18*float64(len(d.heading)))
 }
 
-func (d *drawing) put(parts ...string) {
-	for _, p := range parts {
-		d.out.WriteString(p)
-	}
-}
-
 func (d *drawing) begin() {
 	height := d.y(len(d.clients)) + 16
-	w, h := px(d.width), px(height)
-	d.put(`<svg xmlns="http://www.w3.org/2000/svg" width="`, w, `" height="`, h, `" viewBox="0 0 `, w, " ", h, `" class="lightcone" role="img" aria-labelledby="check-title check-desc">`, "\n")
-	d.put(`<title id="check-title">`, quote.SVG(strings.Join(d.heading, " ")), "</title>\n", `<desc id="check-desc">`, quote.SVG(strings.Join(d.w.Story, ". ")), "</desc>\n")
-	d.put("<style>", svgStyle, "</style>\n", `<rect class="paper" width="`, w, `" height="`, h, `"/>`, "\n")
+	d.Begin("check", d.width, height, strings.Join(d.heading, " "), strings.Join(d.w.Story, ". "), svgStyle)
+	d.Put(`<rect class="paper" width="%v" height="%v"/>`, d.width, height)
 	for i, line := range d.heading {
-		d.text("title", 16, 26+float64(18*float64(i)), line)
+		d.Text("title", 16, 26+float64(18*float64(i)), line)
 	}
 }
 
@@ -117,12 +106,12 @@ func (d *drawing) grid() {
 	bottom := d.y(len(d.clients)) - 8
 	for _, t := range d.times {
 		d.line("grid", d.x(t), d.top-14, d.x(t), bottom)
-		d.text("axis mid", d.x(t), bottom+14, t.String())
+		d.Text("axis mid", d.x(t), bottom+14, t.String())
 	}
 	for lane, c := range d.clients {
 		y := d.y(lane) + svgBar/2
 		d.line("lane", d.left, y, d.width-16, y)
-		d.text("name end", d.left-12, y+4, d.w.client(c))
+		d.Text("name end", d.left-12, y+4, d.w.client(c))
 	}
 }
 
@@ -138,10 +127,10 @@ func (d *drawing) bar(i int) {
 	if o.Op.Kind.Writes() {
 		class = "write"
 	}
-	d.put("<g><title>", quote.SVG(d.w.sentence(i)), "</title>\n")
-	d.put(`<rect class="`, class, `" x="`, px(x), `" y="`, px(y), `" width="`, px(end-x), `" height="`, px(svgBar), `" rx="3"/>`, "\n")
+	d.Put("<g><title>%v</title>", d.w.sentence(i))
+	d.Put(`<rect class="%v" x="%v" y="%v" width="%v" height="%v" rx="3"/>`, class, x, y, end-x, svgBar)
 	if o.Return == sim.Never {
-		d.put(`<rect class="paper" x="`, px(end-14), `" y="`, px(y-2), `" width="16" height="`, px(svgBar+4), `"/>`, "\n")
+		d.Put(`<rect class="paper" x="%v" y="%v" width="16" height="%v"/>`, end-14, y-2, svgBar+4)
 		d.line("open", end-14, y, end, y)
 		d.line("open", end-14, y+svgBar, end, y+svgBar)
 	}
@@ -149,17 +138,10 @@ func (d *drawing) bar(i int) {
 	if room := int((end - x - 8) / svgFont); len(label) > room && room > 1 {
 		label = append(label[:room-1], '…')
 	}
-	d.text("label", x+5, y+15, string(label))
-	d.put("</g>\n")
+	d.Text("label", x+5, y+15, string(label))
+	d.Put("</g>")
 }
 
 func (d *drawing) line(class string, x0, y0, x1, y1 float64) {
-	d.put(`<path class="`, class, `" d="M`, px(x0), " ", px(y0), "L", px(x1), " ", px(y1), "\"/>\n")
+	d.Put(`<path class="%v" d="M%v %vL%v %v"/>`, class, x0, y0, x1, y1)
 }
-
-func (d *drawing) text(class string, x, y float64, s string) {
-	d.put(`<text class="`, class, `" x="`, px(x), `" y="`, px(y), `">`, quote.SVG(s), "</text>\n")
-}
-
-// px formats a length to a tenth of a pixel.
-func px(v float64) string { return strconv.FormatFloat(math.Round(float64(v*10))/10, 'f', -1, 64) }

@@ -1,14 +1,13 @@
 package trace
 
 import (
-	"bufio"
-	"io"
 	"math"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"lightcone/internal/prose"
-	"lightcone/internal/quote"
+	"lightcone/internal/svg"
 )
 
 // point is a position in a diagram, in pixels from the top left corner.
@@ -40,7 +39,7 @@ func (p point) along(d point, s, t float64) point {
 
 // canvas writes SVG elements.
 type canvas struct {
-	out   *bufio.Writer
+	svg.Writer
 	taken map[cell]struct{}
 	inked map[cell]struct{} // crossed by an arrow
 }
@@ -50,78 +49,56 @@ type cell struct{ x, y int }
 
 const cellSize = 2
 
-func newCanvas(w io.Writer) *canvas {
-	return &canvas{out: bufio.NewWriter(w), taken: map[cell]struct{}{}, inked: map[cell]struct{}{}}
-}
-
-// px formats a length to a tenth of a pixel.
-func px(v float64) string {
-	v = math.Round(mul(v, 10)) / 10
-	if v == 0 {
-		v = 0 // not -0
-	}
-	return strconv.FormatFloat(v, 'f', -1, 64)
-}
-
-// put writes text without escaping it.
-func (c *canvas) put(parts ...string) {
-	for _, p := range parts {
-		c.out.WriteString(p)
-	}
+func newCanvas() *canvas {
+	return &canvas{taken: map[cell]struct{}{}, inked: map[cell]struct{}{}}
 }
 
 // path writes a line through points.
 func (c *canvas) path(class string, points ...point) {
-	c.put(`<path class="`, class, `" d="`)
-	move := "M"
-	for _, p := range points {
-		c.put(move, px(p.x), " ", px(p.y))
-		move = "L"
-	}
-	c.put("\"/>\n")
+	c.Put(`<path class="%v" d="M%v"/>`, class, coordinates(points, " ", "L"))
 }
 
 // polygon writes a filled shape.
 func (c *canvas) polygon(class string, points ...point) {
-	c.put(`<polygon class="`, class, `" points="`)
+	c.Put(`<polygon class="%v" points="%v"/>`, class, coordinates(points, ",", " "))
+}
+
+// coordinates lists points, with one separator within each point and another between them.
+func coordinates(points []point, within, between string) string {
+	pairs := make([]string, len(points))
 	for i, p := range points {
-		if i > 0 {
-			c.put(" ")
-		}
-		c.put(px(p.x), ",", px(p.y))
+		pairs[i] = svg.Pixels(p.x) + within + svg.Pixels(p.y)
 	}
-	c.put("\"/>\n")
+	return strings.Join(pairs, between)
 }
 
 func (c *canvas) circle(class string, p point, r float64) {
-	c.put(`<circle class="`, class, `" cx="`, px(p.x), `" cy="`, px(p.y), `" r="`, px(r), "\"/>\n")
+	c.Put(`<circle class="%v" cx="%v" cy="%v" r="%v"/>`, class, p.x, p.y, r)
 }
 
 func (c *canvas) rect(class string, p point, w, h float64) {
-	c.put(`<rect class="`, class, `" x="`, px(p.x), `" y="`, px(p.y), `" width="`, px(max(w, 0)), `" height="`, px(h), "\"/>\n")
+	c.Put(`<rect class="%v" x="%v" y="%v" width="%v" height="%v"/>`, class, p.x, p.y, max(w, 0), h)
 }
 
-// open begins a group with a tooltip.
+// open begins a group, with a tooltip unless title is empty.
 func (c *canvas) open(class, title string) {
-	c.put(`<g class="`, class, `">`)
-	if title != "" {
-		c.put("<title>", quote.SVG(title), "</title>")
+	if title == "" {
+		c.Put(`<g class="%v">`, class)
+		return
 	}
-	c.put("\n")
+	c.Put(`<g class="%v"><title>%v</title>`, class, title)
 }
 
-func (c *canvas) close() { c.put("</g>\n") }
+func (c *canvas) close() { c.Put("</g>") }
 
 // text writes a line of text whose baseline begins at p.
-func (c *canvas) text(class string, p point, s string) {
-	c.put(`<text class="`, class, `" x="`, px(p.x), `" y="`, px(p.y), `">`, quote.SVG(s), "</text>\n")
-}
+func (c *canvas) text(class string, p point, s string) { c.Text(class, p.x, p.y, s) }
 
 // textAlong writes a line of text in direction d, centered on p.
 func (c *canvas) textAlong(class string, p, d point, s string) {
 	f := func(v float64) string { return strconv.FormatFloat(math.Round(mul(v, 1000))/1000, 'f', -1, 64) }
-	c.put(`<text class="`, class, ` mid" transform="matrix(`, f(d.x), " ", f(d.y), " ", f(-d.y), " ", f(d.x), " ", px(p.x), " ", px(p.y), `)">`,
-		quote.SVG(s), "</text>\n")
+	c.Put(`<text class="%v mid" transform="matrix(%v %v %v %v %v %v)">%v</text>`,
+		class, f(d.x), f(d.y), f(-d.y), f(d.x), p.x, p.y, s)
 }
 
 // widthOf estimates the width of a text at a font size.

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"lightcone/internal/prose"
-	"lightcone/internal/quote"
+	"lightcone/internal/svg"
 	"lightcone/sim"
 )
 
@@ -84,7 +84,7 @@ func scoped(style string) string {
 
 // writeSVG writes a space-time diagram as SVG, with lanes from top to bottom and time from left to right.
 func writeSVG(w io.Writer, t *Trace, o Options) error {
-	p := &picture{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(w), named: map[string][]point{}}
+	p := &picture{layout: layOut(t, o, svgLimit, !o.Full && !o.Collapse), canvas: newCanvas(), named: map[string][]point{}}
 	p.measure()
 	p.begin()
 	p.take(0, 0, p.width, 28+mul(20, float64(len(p.heading))))
@@ -103,8 +103,9 @@ func writeSVG(w io.Writer, t *Trace, o Options) error {
 	p.drawLabels()
 	p.drawAxis()
 	p.drawFoot()
-	p.put("</svg>\n")
-	return p.out.Flush()
+	p.Put("</svg>")
+	_, err := w.Write(p.Bytes())
+	return err
 }
 
 // picture is a layout being drawn.
@@ -215,10 +216,6 @@ func (l look) class() string {
 }
 
 func (p *picture) begin() {
-	w, h := px(p.width), px(p.height)
-	p.put(`<svg xmlns="http://www.w3.org/2000/svg" width="`, w, `" height="`, h, `" viewBox="0 0 `, w, " ", h,
-		`" class="lightcone" role="img" aria-labelledby="lightcone-title lightcone-desc">`, "\n")
-	p.put(`<title id="lightcone-title">`, quote.SVG(p.title), "</title>\n", `<desc id="lightcone-desc">`, quote.SVG(p.describe()), "</desc>\n")
 	style := scoped(svgStyle)
 	if p.thins() {
 		style += scoped(thinStyle)
@@ -229,9 +226,9 @@ func (p *picture) begin() {
 	if len(p.filters) > 0 || len(p.waits) > 0 {
 		style += scoped(holdStyle)
 	}
-	p.put("<style>\n", colored(style), "</style>\n")
-	p.put(`<defs><pattern id="lightcone-hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">`,
-		`<rect width="6" height="6" class="paper"/><rect width="2" height="6" class="hatch"/></pattern></defs>`, "\n")
+	p.Begin("lightcone", p.width, p.height, p.title, p.describe(), svg.Markup(colored(style)))
+	p.Put(`<defs><pattern id="lightcone-hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">` +
+		`<rect width="6" height="6" class="paper"/><rect width="2" height="6" class="hatch"/></pattern></defs>`)
 	p.rect("paper", point{0, 0}, p.width, p.height)
 	y := 28.0
 	for _, line := range p.heading {
@@ -290,7 +287,7 @@ func (p *picture) drawGrid() {
 		x := p.x(p.thinFrom(p.lanes[0]))
 		p.rect("wash", point{x, p.top - 20}, p.x(1)-x, p.axisY()-p.top+20)
 	}
-	p.put(`<g class="grid">`, "\n")
+	p.open("grid", "")
 	for _, t := range p.ticks() {
 		p.path("grid", point{p.x(t.x), p.top - 20}, point{p.x(t.x), p.axisY()})
 	}

@@ -137,11 +137,11 @@ func (p *picture) saw(state spanState, from, to point) {
 	if state == spanLying {
 		class, teeth = "lies", [...]string{"v-4h4", "v4h4"}
 	}
-	p.put(`<path class="`, class, `" d="M`, px(from.x), " ", px(from.y+8))
+	var wave strings.Builder
 	for i := range max(int((to.x-from.x)/4), 1) {
-		p.put(teeth[i%2])
+		wave.WriteString(teeth[i%2])
 	}
-	p.put("\"/>\n")
+	p.Put(`<path class="%v" d="M%v %v%v"/>`, class, from.x, from.y+8, wave.String())
 }
 
 // drawRole draws a thick lane in the role's color.
@@ -221,6 +221,6 @@ func (p *picture) labelRun(run []*span) {
 
 // disk draws the symbol for durable state.
 func (p *picture) disk(c point) {
-	p.put(`<path class="disk" d="M`, px(c.x-5), " ", px(c.y-4), "v8a5 2 0 0 0 10 0v-8", "\"/>\n")
-	p.put(`<ellipse class="disk" cx="`, px(c.x), `" cy="`, px(c.y-4), `" rx="5" ry="2"/>`, "\n")
+	p.Put(`<path class="disk" d="M%v %vv8a5 2 0 0 0 10 0v-8"/>`, c.x-5, c.y-4)
+	p.Put(`<ellipse class="disk" cx="%v" cy="%v" rx="5" ry="2"/>`, c.x, c.y-4)
 }

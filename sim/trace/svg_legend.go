@@ -75,7 +75,7 @@ func (p *picture) footHeight() float64 { return mul(footStep, float64(len(p.foot
 
 func (p *picture) drawFoot() {
 	y := p.axisY() + 56
-	p.put(`<g class="legend">`, "\n")
+	p.open("legend", "")
 	for _, line := range p.foot {
 		x := 16.0
 		switch {
@@ -115,7 +115,7 @@ func (p *picture) legend() []legendItem {
 		stopped = stopped || !p.hooks[i].fired
 	}
 	hook := func(p *picture, at point) {
-		p.put(`<path class="hook" d="M`, px(at.x+2), " ", px(at.y+6), "v-8q0 -3 3 -3h15q3 0 3 3v4", "\"/>\n")
+		p.Put(`<path class="hook" d="M%v %vv-8q0 -3 3 -3h15q3 0 3 3v4"/>`, at.x+2, at.y+6)
 	}
 	add(timers, "timer, set and fired", func(p *picture, at point) {
 		hook(p, at)

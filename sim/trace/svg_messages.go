@@ -192,8 +192,7 @@ func (p *picture) loop(a *arrow, from, to point) {
 	if a.lost {
 		class = "lost"
 	}
-	p.put(`<path class="`, class, `" d="M`, px(from.x), " ", px(from.y), "C", px(from.x-8), " ", px(from.y-24), " ", px(to.x+14), " ",
-		px(to.y-24), " ", px(to.x+3), " ", px(to.y-4), "\"/>\n")
+	p.Put(`<path class="%v" d="M%v %vC%v %v %v %v %v %v"/>`, class, from.x, from.y, from.x-8, from.y-24, to.x+14, to.y-24, to.x+3, to.y-4)
 	p.head("head", point{to.x + 2, to.y - 3}, point{-0.5, 0.866})
 }
 
@@ -300,10 +299,10 @@ func (p *picture) hookLine(from, to point, rise float64) {
 	const near = 40
 	top := from.y - rise
 	if to.x-from.x <= 3*near {
-		p.put(`<path class="hook" d="M`, px(from.x), " ", px(from.y-2), "V", px(top+3), "q0 -3 3 -3H", px(to.x-3), "q3 0 3 3V", px(to.y-5), "\"/>\n")
+		p.Put(`<path class="hook" d="M%v %vV%vq0 -3 3 -3H%vq3 0 3 3V%v"/>`, from.x, from.y-2, top+3, to.x-3, to.y-5)
 		return
 	}
-	p.put(`<path class="hook" d="M`, px(from.x), " ", px(from.y-2), "V", px(top+3), "q0 -3 3 -3H", px(from.x+near), "\"/>\n")
+	p.Put(`<path class="hook" d="M%v %vV%vq0 -3 3 -3H%v"/>`, from.x, from.y-2, top+3, from.x+near)
 	p.path("far", point{from.x + near, top}, point{to.x - near, top})
-	p.put(`<path class="hook" d="M`, px(to.x-near), " ", px(top), "H", px(to.x-3), "q3 0 3 3V", px(to.y-5), "\"/>\n")
+	p.Put(`<path class="hook" d="M%v %vH%vq3 0 3 3V%v"/>`, to.x-near, top, to.x-3, to.y-5)
 }

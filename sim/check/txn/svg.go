@@ -1,10 +1,10 @@
 package txn
 
 import (
-	"bytes"
-	"encoding/xml"
 	"fmt"
 	"strings"
+
+	"lightcone/internal/svg"
 )
 
 // Dimensions of a diagram, in pixels and in characters.
@@ -30,7 +30,7 @@ func (a *analysis) draw(x *anomaly) []byte {
 	top := c.y
 	for i, t := range x.txns {
 		body := wrap(strings.Join(a.microTexts(t), ", "), boxChars)
-		fmt.Fprintf(&c, `<rect x="%d" y="%d" width="%d" height="%d" rx="6" fill="#f3f5f8" stroke="#66707c"/>`+"\n", left, c.y, boxWidth, (len(body)+1)*lineHeight+12)
+		c.Put(`<rect x="%d" y="%d" width="%d" height="%d" rx="6" fill="#f3f5f8" stroke="#66707c"/>`, left, c.y, boxWidth, (len(body)+1)*lineHeight+12)
 		c.y += 2
 		c.lines(left+12, `font-weight="bold"`, a.heading(t))
 		c.lines(left+12, "", body...)
@@ -40,7 +40,7 @@ func (a *analysis) draw(x *anomaly) []byte {
 			continue
 		}
 		s, from := x.cycle[i], c.y
-		color := [...]string{ww: "#9a4a00", wr: "#0b62a4", rw: "#b3203c", process: "#4a525c", realtime: "#4a525c"}[s.kind]
+		color := [...]svg.Markup{ww: "#9a4a00", wr: "#0b62a4", rw: "#b3203c", process: "#4a525c", realtime: "#4a525c"}[s.kind]
 		c.y += 12
 		c.lines(axis+16, `fill="`+color+`"`, wrap(s.kind.String()+": "+a.reason(s), labelChars)...)
 		c.y += 22
@@ -49,26 +49,27 @@ func (a *analysis) draw(x *anomaly) []byte {
 			path = fmt.Sprintf("M%d %dV%dH%dV%dH%d", axis, from, c.y, margin, top+lineHeight, left-8)
 			head = fmt.Sprintf("M%d %dl-10 -5v10z", left, top+lineHeight)
 		}
-		fmt.Fprintf(&c, `<path d="%s" fill="none" stroke="%s" stroke-width="2"/><path d="%s" fill="%[2]s"/>`+"\n", path, color, head)
+		c.Put(`<path d="%s" fill="none" stroke="%s" stroke-width="2"/><path d="%s" fill="%[2]s"/>`, path, color, head)
 	}
-	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" font-family="monospace" font-size="13">
-<rect width="%[1]d" height="%[2]d" fill="white"/>
-%s</svg>
-`, left+boxWidth+margin, c.y+margin, c.Bytes())
+	width, height := left+boxWidth+margin, c.y+margin
+	var whole svg.Writer
+	whole.Put(`<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" viewBox="0 0 %[1]d %[2]d" font-family="monospace" font-size="13">`, width, height)
+	whole.Put(`<rect width="%d" height="%d" fill="white"/>`, width, height)
+	whole.Append(&c.Writer)
+	whole.Put("</svg>")
+	return whole.Bytes()
 }
 
 // canvas is an SVG body that grows downward.
 type canvas struct {
-	bytes.Buffer
+	svg.Writer
 	y int
 }
 
-func (c *canvas) lines(x int, attributes string, lines ...string) {
+func (c *canvas) lines(x int, attributes svg.Markup, lines ...string) {
 	for _, line := range lines {
 		c.y += lineHeight
-		fmt.Fprintf(c, `<text x="%d" y="%d" %s>`, x, c.y, attributes)
-		_ = xml.EscapeText(c, []byte(line)) // writing to a buffer cannot fail
-		c.WriteString("</text>\n")
+		c.Put(`<text x="%d" y="%d" %s>%s</text>`, x, c.y, attributes, line)
 	}
 }
 

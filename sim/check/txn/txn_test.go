@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/svg/hostile"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
@@ -214,6 +215,7 @@ func TestDiagramKeepsTextAsText(t *testing.T) {
 	}
 	require.NoError(t, xml.Unmarshal(checkText("a <b>&\x01 1 | r <b>&\x01").SVG, &diagram))
 	require.Contains(t, diagram.Text, `append "<b>&\x01" 1`)
+	require.NoError(t, hostile.Check(checkText("a "+hostile.Name+" 1 | r "+hostile.Name).SVG))
 }
 
 func TestParseModel(t *testing.T) {
