@@ -165,7 +165,7 @@ func (t timeline) badge(x, y, i int) {
 func (t timeline) strip(label, top string) {
 	free := 0
 	for _, f := range t.faultSpans() {
-		from, to := max(t.x(f.from), free), max(t.x(f.to), t.x(f.from)+1)
+		from, to := max(t.x(f.From), free), max(t.x(f.To), t.x(f.From)+1)
 		t.rect(from, t.y, to-from, stripHeight+5, faultFill)
 		free = to
 	}

@@ -165,11 +165,11 @@ func (c *analysis) skipHarmlessFaults() {
 			healthyFrom = c.moments[i].To
 		}
 	}
-	first := slices.IndexFunc(spans, func(s faultSpan) bool { return s.from >= healthyFrom })
+	first := slices.IndexFunc(spans, func(s measure.Interval) bool { return s.From >= healthyFrom })
 	if first <= 0 {
 		return
 	}
-	earlier := slices.IndexFunc(c.faults, func(m services.Mark) bool { return m.Time >= spans[first].from })
+	earlier := slices.IndexFunc(c.faults, func(m services.Mark) bool { return m.Time >= spans[first].From })
 	c.harmless = len(c.faults) - earlier
 	if after, recovered := c.recovery(); after == 0 || !recovered { // there is no finished recovery to preserve
 		c.harmless = 0
@@ -228,27 +228,21 @@ func (c *analysis) behind(p *period, s int) bool {
 	return c.piled(p, s) && (c.calm > 0 || c.batches == nil && c.System.Services[s].Messages != nil)
 }
 
-// faultSpan is an interval in which at least one fault is active.
-type faultSpan struct {
-	from, to sim.Time
-	open     bool // still active at the end of the run
-}
-
-func (r *run) faultSpans() (spans []faultSpan) {
-	inForce := 0
+// faultSpans returns the intervals in which at least one fault is active. A [measure.FaultWatch] cannot time them,
+// because surges count as faults here, and the faults of spare instances do not.
+func (r *run) faultSpans() measure.Intervals {
+	var faulty measure.Stopwatch
+	active := 0
 	for _, m := range r.faults {
-		switch {
-		case m.Kind == services.FaultBegins:
-			inForce++
-			if inForce == 1 {
-				spans = append(spans, faultSpan{m.Time, r.end(), true})
-			}
-		case inForce > 0:
-			inForce--
-			if inForce == 0 {
-				spans[len(spans)-1].to, spans[len(spans)-1].open = m.Time, false
-			}
+		if m.Kind == services.FaultBegins {
+			active++
+			faulty.Start(m.Time)
+			continue
+		}
+		active = max(active-1, 0)
+		if active == 0 {
+			faulty.Stop(m.Time)
 		}
 	}
-	return spans
+	return faulty.Intervals(measure.Span{To: r.end()})
 }

@@ -145,8 +145,8 @@ func TestSettling(t *testing.T) {
 	require.Equal(t, plan, plan.Within(3, m.Budget))
 	free := draw(t, Model{Laws: laws, Until: 9 * sec}, 1, 3)
 	require.Equal(t, "1s crash n0\n2s recover n0\n3s crash n2\n3.5s recover n1\n4s recover n2\n", free.Within(3, m.Budget).String(), "what ends nothing stays")
-	require.Equal(t, Spans{{2500 * sec / 1000, 4500 * sec / 1000}}, m.Budget.Excused(free, 3, 9*sec))
-	require.Equal(t, Spans{{3 * sec, 3500 * sec / 1000}}, Excused(free, 3, 1, 9*sec))
+	require.Equal(t, Spans{{From: 2500 * sec / 1000, To: 4500 * sec / 1000}}, m.Budget.Excused(free, 3, 9*sec))
+	require.Equal(t, Spans{{From: 3 * sec, To: 3500 * sec / 1000}}, Excused(free, 3, 1, 9*sec))
 	require.Empty(t, Budget{}.Excused(free, 3, 9*sec), "no bound excuses nothing")
 	for seed := range uint64(size(100)) {
 		m := mixed(2, 500*time.Millisecond)

@@ -79,7 +79,7 @@ func (v Intervals) Of(node sim.NodeID) Spans {
 	var spans Spans
 	for _, a := range v {
 		if a.Node == node {
-			spans = append(spans, Span{a.From, a.To})
+			spans = append(spans, Span{From: a.From, To: a.To})
 		}
 	}
 	return spans
@@ -111,12 +111,12 @@ func (v Intervals) Outages(nodes int, until sim.Time, works func(up []bool) bool
 			continue
 		}
 		if !well {
-			outages = outages.append(Span{at, c.at})
+			outages = outages.append(Span{From: at, To: c.at})
 		}
 		at, well = c.at, works(up)
 	}
 	if !well && at < until {
-		outages = outages.append(Span{at, until})
+		outages = outages.append(Span{From: at, To: until})
 	}
 	return slices.DeleteFunc(outages, func(s Span) bool { return s.From == s.To })
 }

@@ -26,11 +26,11 @@ func count(up []bool) int {
 func TestOutagesOfASystem(t *testing.T) {
 	v := Intervals{{0, sec, 3 * sec}, {1, 2 * sec, 5 * sec}, {0, 4 * sec, 6 * sec}, {2, 8 * sec, sim.Never}, {1, 9 * sec, 10 * sec}, {0, 10 * sec, 11 * sec}}
 	require.NoError(t, v.Validate(3))
-	require.Equal(t, Spans{{2 * sec, 3 * sec}, {4 * sec, 5 * sec}, {9 * sec, 11 * sec}}, v.Outages(3, 20*sec, twoOfThree), "one outage passes into the next without a gap")
-	require.Equal(t, Spans{{2 * sec, 3 * sec}, {4 * sec, 4*sec + 1}}, v.Outages(3, 4*sec+1, twoOfThree), "an outage may be open")
-	require.Equal(t, Spans{{0, 7}}, Intervals(nil).Outages(3, 7, func([]bool) bool { return false }))
+	require.Equal(t, Spans{{From: 2 * sec, To: 3 * sec}, {From: 4 * sec, To: 5 * sec}, {From: 9 * sec, To: 11 * sec}}, v.Outages(3, 20*sec, twoOfThree), "one outage passes into the next without a gap")
+	require.Equal(t, Spans{{From: 2 * sec, To: 3 * sec}, {From: 4 * sec, To: 4*sec + 1}}, v.Outages(3, 4*sec+1, twoOfThree), "an outage may be open")
+	require.Equal(t, Spans{{From: 0, To: 7}}, Intervals(nil).Outages(3, 7, func([]bool) bool { return false }))
 	require.Empty(t, Intervals{{0, 1, 2}, {0, 2, 4}}.Outages(2, 9, func(up []bool) bool { return up[1] }))
-	require.Equal(t, Spans{{0, 2}}, Intervals{{0, 0, 2}}.Outages(1, 9, func(up []bool) bool { return up[0] }), "down from the start")
+	require.Equal(t, Spans{{From: 0, To: 2}}, Intervals{{0, 0, 2}}.Outages(1, 9, func(up []bool) bool { return up[0] }), "down from the start")
 	require.Equal(t, 4*time.Second, v.Down(0, 6*sec))
 	require.Equal(t, time.Second, v.Down(2, 9*sec))
 }

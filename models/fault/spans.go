@@ -6,10 +6,11 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/measure"
 )
 
 // Span is the half-open period of true time [From, To).
-type Span struct{ From, To sim.Time }
+type Span = measure.Span
 
 // Spans is a sorted list of nonempty, nonoverlapping spans. Spans may touch, but the set operations merge touching
 // spans in their results.
@@ -42,7 +43,7 @@ func (s Spans) Union(t Spans) Spans { return SpansOf(slices.Concat(s, t)...) }
 func (s Spans) Intersect(t Spans) Spans {
 	var both Spans
 	for len(s) > 0 && len(t) > 0 {
-		if c := (Span{max(s[0].From, t[0].From), min(s[0].To, t[0].To)}); c.From < c.To {
+		if c := (Span{From: max(s[0].From, t[0].From), To: min(s[0].To, t[0].To)}); c.From < c.To {
 			both = both.append(c)
 		}
 		if s[0].To < t[0].To {
@@ -63,12 +64,12 @@ func (s Spans) Complement(until sim.Time) Spans {
 			break
 		}
 		if at < c.From {
-			gaps = append(gaps, Span{at, c.From})
+			gaps = append(gaps, Span{From: at, To: c.From})
 		}
 		at = c.To
 	}
 	if at < until {
-		gaps = append(gaps, Span{at, until})
+		gaps = append(gaps, Span{From: at, To: until})
 	}
 	return gaps
 }
@@ -77,13 +78,13 @@ func (s Spans) Complement(until sim.Time) Spans {
 func (s Spans) Minus(t Spans) Spans { return s.Intersect(t.Complement(sim.Never)) }
 
 // Clip returns the part of s between from and until.
-func (s Spans) Clip(from, until sim.Time) Spans { return s.Intersect(Spans{{from, until}}) }
+func (s Spans) Clip(from, until sim.Time) Spans { return s.Intersect(Spans{{From: from, To: until}}) }
 
 // Total returns the total duration of s.
 func (s Spans) Total() time.Duration {
 	var sum time.Duration
 	for _, c := range s {
-		sum += c.To.Sub(c.From)
+		sum += c.Length()
 	}
 	return sum
 }

@@ -14,7 +14,7 @@ func someSpans(r *sim.Rand) Spans {
 	var list []Span
 	for range r.IntN(6) {
 		from := sim.Time(r.IntN(50))
-		list = append(list, Span{from, from + sim.Time(r.IntN(12))})
+		list = append(list, Span{From: from, To: from + sim.Time(r.IntN(12))})
 	}
 	return SpansOf(list...)
 }
@@ -57,11 +57,11 @@ func TestSpansAreSets(t *testing.T) {
 
 // Contains gives the same results as a linear search.
 func TestSpansContain(t *testing.T) {
-	s := Spans{{1, 3}, {3, 4}, {6, sim.Never}}
+	s := Spans{{From: 1, To: 3}, {From: 3, To: 4}, {From: 6, To: sim.Never}}
 	for at, want := range map[sim.Time]bool{0: false, 1: true, 2: true, 3: true, 4: false, 5: false, 6: true, sim.Never - 1: true} {
 		require.Equal(t, want, s.Contains(at), "%d", at)
 	}
 	require.False(t, Spans(nil).Contains(0))
-	require.Equal(t, Spans{{0, 5}}, Spans(nil).Complement(5))
-	require.Equal(t, Spans{{4, 6}}, s.Complement(sim.Never)[1:])
+	require.Equal(t, Spans{{From: 0, To: 5}}, Spans(nil).Complement(5))
+	require.Equal(t, Spans{{From: 4, To: 6}}, s.Complement(sim.Never)[1:])
 }
