@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"lightcone/internal/atomicfile"
 )
 
 // ManifestName is the file that marks a directory as lightcone's results, which Save may replace.
@@ -225,17 +227,8 @@ func SaveFile(name string, data []byte) error {
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		return fmt.Errorf("experiments: output %s is a directory, want a file or nothing", name)
 	}
-	temp, err := os.CreateTemp(filepath.Dir(name), ".lightcone-")
-	if err != nil {
+	if err := atomicfile.Write(name, data, 0o644); err != nil {
 		return fmt.Errorf("experiments: %s cannot be written: %w", name, err)
-	}
-	_, err = temp.Write(data)
-	err = errors.Join(err, temp.Chmod(0o644), temp.Sync(), temp.Close())
-	if err == nil {
-		err = os.Rename(temp.Name(), name)
-	}
-	if err != nil {
-		return fmt.Errorf("experiments: %s cannot be written: %w", name, errors.Join(err, os.Remove(temp.Name())))
 	}
 	return nil
 }

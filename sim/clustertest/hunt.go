@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"lightcone/internal/atomicfile"
 	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/build"
@@ -193,11 +194,7 @@ func replaceFile(name string, v any) error {
 	if err != nil {
 		return err
 	}
-	temp := fmt.Sprint(name, ".", os.Getpid())
-	if err := os.WriteFile(temp, data, 0o644); err != nil {
-		return err
-	}
-	return os.Rename(temp, name)
+	return atomicfile.Write(name, data, 0o644)
 }
 
 // tally runs seeds of a hunt and adds them to h. After each, it tells progress whether the run has a failure that is

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"lightcone/internal/atomicfile"
 	"lightcone/internal/search"
 )
 
@@ -186,14 +187,5 @@ func replace(file, text string) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	temporary, err := os.CreateTemp(filepath.Dir(file), ".known-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(temporary.Name())
-	_, err = temporary.WriteString(text)
-	if err := errors.Join(err, temporary.Chmod(0o644), temporary.Close()); err != nil {
-		return err
-	}
-	return os.Rename(temporary.Name(), file)
+	return atomicfile.Write(file, []byte(text), 0o644)
 }

@@ -6,10 +6,10 @@ package nodebuild
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 
+	"lightcone/internal/atomicfile"
 	"lightcone/internal/host/build"
 )
 
@@ -29,15 +29,6 @@ func Build(p Program, cache string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	temp, err := os.CreateTemp(cache, "copy-")
-	if err != nil {
-		return "", err
-	}
-	defer os.Remove(temp.Name())
-	_, err = temp.Write(data)
-	if err := errors.Join(err, temp.Chmod(0o755), temp.Close()); err != nil {
-		return "", err
-	}
 	path := filepath.Join(cache, filepath.Base(b.Path)+"-"+b.Hash)
-	return path, os.Rename(temp.Name(), path)
+	return path, atomicfile.Write(path, data, 0o755)
 }
