@@ -9,12 +9,17 @@ import (
 // node 1 is "up". Every other node tests the component at its level and follows its down or up edge. Children precede
 // their parents in nodes.
 type bdd struct {
+	nodeTable
+	cache []iteEntry
+	steps int // at most stepsPerNode times the limit
+}
+
+// nodeTable stores each node of a decision diagram once. Nodes 0 and 1 are the terminals.
+type nodeTable struct {
 	nodes  []decision
 	unique []int32 // open-addressing hash table of nodes; 0 marks a free slot
-	cache  []iteEntry
-	limit  int // maximum number of nodes; also scales the step limit
-	steps  int
-	full   bool // a limit was reached, so later results are invalid
+	limit  int     // maximum number of nodes
+	full   bool    // a limit was reached, so later results are invalid
 }
 
 // decision is a node of a bdd.
@@ -32,9 +37,12 @@ const (
 )
 
 func newBDD(limit int) *bdd {
-	b := &bdd{limit: limit, unique: make([]int32, 1<<8), cache: make([]iteEntry, 1<<8)}
-	b.nodes = append(b.nodes, decision{level: terminal}, decision{level: terminal})
-	return b
+	return &bdd{nodeTable: newNodeTable(limit, 1<<8), cache: make([]iteEntry, 1<<8)}
+}
+
+// newNodeTable returns a table with only the terminals. slots must be a power of two.
+func newNodeTable(limit, slots int) nodeTable {
+	return nodeTable{nodes: []decision{{level: terminal}, {level: terminal}}, unique: make([]int32, slots), limit: limit}
 }
 
 func hash3(a, b, c int32) uint64 {
@@ -49,42 +57,46 @@ func (b *bdd) node(level, down, up int32) int32 {
 	if down == up {
 		return down
 	}
-	mask := uint64(len(b.unique) - 1)
-	i := hash3(level, down, up) & mask
-	for ; b.unique[i] != 0; i = (i + 1) & mask {
-		if n := b.nodes[b.unique[i]]; n == (decision{level, down, up}) {
-			return b.unique[i]
-		}
-	}
-	if len(b.nodes) >= b.limit {
-		b.full = true
-		return isDown
-	}
-	id := int32(len(b.nodes))
-	b.nodes = append(b.nodes, decision{level, down, up})
-	b.unique[i] = id
-	if 2*len(b.nodes) > len(b.unique) {
-		b.grow()
+	id := b.intern(decision{level, down, up})
+	if len(b.cache) < len(b.unique) {
+		b.cache = make([]iteEntry, len(b.unique))
 	}
 	return id
 }
 
-func (b *bdd) grow() {
-	b.unique = make([]int32, 2*len(b.unique))
-	b.cache = make([]iteEntry, len(b.unique))
-	b.rehash()
+// intern returns the index of a node, and adds the node if it is new. It returns 0 if there is no room for it.
+func (t *nodeTable) intern(n decision) int32 {
+	mask := uint64(len(t.unique) - 1)
+	i := hash3(n.level, n.down, n.up) & mask
+	for ; t.unique[i] != 0; i = (i + 1) & mask {
+		if t.nodes[t.unique[i]] == n {
+			return t.unique[i]
+		}
+	}
+	if len(t.nodes) >= t.limit {
+		t.full = true
+		return 0
+	}
+	id := int32(len(t.nodes))
+	t.nodes = append(t.nodes, n)
+	t.unique[i] = id
+	if 2*len(t.nodes) > len(t.unique) {
+		t.rehash(2 * len(t.unique))
+	}
+	return id
 }
 
-// rehash inserts all nodes into an empty table.
-func (b *bdd) rehash() {
-	mask := uint64(len(b.unique) - 1)
-	for id := 2; id < len(b.nodes); id++ {
-		n := b.nodes[id]
+// rehash rebuilds the hash table with the given number of slots.
+func (t *nodeTable) rehash(slots int) {
+	t.unique = make([]int32, slots)
+	mask := uint64(slots - 1)
+	for id := 2; id < len(t.nodes); id++ {
+		n := t.nodes[id]
 		i := hash3(n.level, n.down, n.up) & mask
-		for b.unique[i] != 0 {
+		for t.unique[i] != 0 {
 			i = (i + 1) & mask
 		}
-		b.unique[i] = int32(id)
+		t.unique[i] = int32(id)
 	}
 }
 

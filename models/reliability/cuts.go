@@ -109,16 +109,16 @@ func (d *Diagram) SinglePoints() []int {
 // family, and node 1 contains only the empty set. Any other node contains the sets of its "without" child, plus the
 // sets of its "with" child, each extended by the component at the node's level.
 type families struct {
-	nodes  []choice
-	unique []int32 // open-addressing hash table of nodes; 0 marks a free slot
-	cache  []difference
-	steps  int
-	full   bool
-	part   []int
-	of     []float64 // probability of the component at each level
+	nodeTable
+	cache []difference
+	steps int
+	part  []int
+	of    []float64 // probability of the component at each level
 }
 
-type choice struct{ level, without, with int32 }
+// with and without name the children of a node in families.
+func (n decision) with() int32    { return n.down }
+func (n decision) without() int32 { return n.up }
 
 // difference caches a result of minus.
 type difference struct{ a, b, result int32 }
@@ -134,11 +134,10 @@ const (
 // families returns the minimal sets of components that force the system to goal, either down or up (Rauzy 1993, section
 // 3).
 func (c *decisions) families(goal int32) (*families, int32, error) {
-	f := &families{unique: make([]int32, 1<<10), cache: make([]difference, 1<<10), part: c.part, of: c.q}
+	f := &families{nodeTable: newNodeTable(mostFamilies, 1<<10), cache: make([]difference, 1<<10), part: c.part, of: c.q}
 	if goal == isUp {
 		f.of = c.p
 	}
-	f.nodes = []choice{{level: terminal}, {level: terminal}}
 	of := make([]int32, len(c.nodes)) // the minimal sets of each node
 	of[goal] = empty
 	for i := 2; i < len(c.nodes) && !f.full; i++ {
@@ -159,38 +158,14 @@ func (f *families) node(level, without, with int32) int32 {
 	if with == noSets {
 		return without
 	}
-	n := choice{level, without, with}
-	mask := uint64(len(f.unique) - 1)
-	i := hash3(level, without, with) & mask
-	for ; f.unique[i] != 0; i = (i + 1) & mask {
-		if f.nodes[f.unique[i]] == n {
-			return f.unique[i]
-		}
-	}
-	if len(f.nodes) >= mostFamilies {
-		f.full = true
-		return noSets
-	}
-	id := int32(len(f.nodes))
-	f.nodes = append(f.nodes, n)
-	f.unique[i] = id
-	if 2*len(f.nodes) > len(f.unique) {
-		f.grow()
+	id := f.intern(decision{level: level, down: with, up: without})
+	if len(f.cache) < len(f.unique) {
+		f.growCache()
 	}
 	return id
 }
 
-func (f *families) grow() {
-	f.unique = make([]int32, 2*len(f.unique))
-	mask := uint64(len(f.unique) - 1)
-	for id := 2; id < len(f.nodes); id++ {
-		n := f.nodes[id]
-		i := hash3(n.level, n.without, n.with) & mask
-		for f.unique[i] != 0 {
-			i = (i + 1) & mask
-		}
-		f.unique[i] = int32(id)
-	}
+func (f *families) growCache() {
 	old := f.cache
 	f.cache = make([]difference, 2*len(old))
 	for _, d := range old {
@@ -218,11 +193,11 @@ func (f *families) minus(a, b int32) int32 {
 	var r int32
 	switch x, y := f.nodes[a], f.nodes[b]; {
 	case x.level < y.level:
-		r = f.node(x.level, f.minus(x.without, b), f.minus(x.with, b))
+		r = f.node(x.level, f.minus(x.without(), b), f.minus(x.with(), b))
 	case x.level > y.level:
-		r = f.minus(a, y.without)
+		r = f.minus(a, y.without())
 	default:
-		r = f.node(x.level, f.minus(x.without, y.without), f.minus(f.minus(x.with, y.with), y.without))
+		r = f.node(x.level, f.minus(x.without(), y.without()), f.minus(f.minus(x.with(), y.with()), y.without()))
 	}
 	f.cache[key&uint64(len(f.cache)-1)] = difference{a, b, r}
 	return r
@@ -234,7 +209,7 @@ func (f *families) fold(weight func(level int32) float64) []float64 {
 	sum[empty] = 1
 	for i := 2; i < len(f.nodes); i++ {
 		n := f.nodes[i]
-		sum[i] = sum[n.without] + float64(weight(n.level)*sum[n.with])
+		sum[i] = sum[n.without()] + float64(weight(n.level)*sum[n.with()])
 	}
 	return sum
 }
@@ -255,9 +230,9 @@ func (f *families) list(root int32, order, limit int) Sets {
 		}
 		for i := 2; i < len(f.nodes); i++ {
 			n := f.nodes[i]
-			table[i] = table[n.without]
+			table[i] = table[n.without()]
 			if k > 0 {
-				table[i] += tables[k-1][n.with]
+				table[i] += tables[k-1][n.with()]
 			}
 		}
 		tables = append(tables, table)
@@ -305,10 +280,10 @@ func (f *families) ofOrder(tables [][]float64, root int32, k, limit int) []Set {
 		n := f.nodes[id]
 		if k > 0 {
 			levels = append(levels, n.level)
-			walk(n.with, k-1)
+			walk(n.with(), k-1)
 			levels = levels[:len(levels)-1]
 		}
-		walk(n.without, k)
+		walk(n.without(), k)
 	}
 	walk(root, k)
 	return list

@@ -100,11 +100,12 @@ const mostClosures = 1 << 22
 // truncate discards all but the first n nodes.
 func (c *decisions) truncate(n int) {
 	c.nodes = c.nodes[:n]
-	c.unique, c.cache = make([]int32, 1<<8), make([]iteEntry, 1<<8)
-	for 2*n > len(c.unique) {
-		c.unique, c.cache = make([]int32, 2*len(c.unique)), make([]iteEntry, 2*len(c.cache))
+	slots := 1 << 8
+	for slots < 2*n {
+		slots *= 2
 	}
-	c.rehash()
+	c.rehash(slots)
+	c.cache = make([]iteEntry, slots)
 }
 
 // ofPart returns the set of states in which the component at the given level is critical, or becomes critical once some
