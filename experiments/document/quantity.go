@@ -14,21 +14,20 @@ type Quantity struct {
 	Value   float64
 	Unit    string // s, bit/s, 1/s, B, ppm; "" for plain numbers
 	Written string // the unit as it was written
-	places  int    // decimal places as written
 }
 
 // QuantityOf parses a value as a quantity. ok is false if it is not one.
 func QuantityOf(v *Value) (q Quantity, ok bool) {
 	switch {
 	case v.Shape == Number:
-		return Quantity{Value: v.float(), places: placesOf(v.Raw)}, true
+		return Quantity{Value: v.float()}, true
 	case v.Shape != Text || v.Raw == "":
 		return Quantity{}, false
 	}
 	if plain, err := amount.PlainDuration(v.Raw); err == nil {
 		d, err := time.ParseDuration(plain)
 		figure := strings.TrimRight(plain, "nuµmsh")
-		return Quantity{d.Seconds(), "s", plain[len(figure):], placesOf(figure)}, err == nil
+		return Quantity{d.Seconds(), "s", plain[len(figure):]}, err == nil
 	}
 	figure, unit, ok := amount.Split(v.Raw)
 	f, err := strconv.ParseFloat(figure, 64)
@@ -37,13 +36,13 @@ func QuantityOf(v *Value) (q Quantity, ok bool) {
 	}
 	switch {
 	case unit == "" && !v.quoted: // such as 08, which YAML treats as a string
-		return Quantity{Value: f, places: placesOf(figure)}, true
+		return Quantity{Value: f}, true
 	case unit == "%":
-		return Quantity{Value: f / 100, Written: unit, places: placesOf(figure)}, true
+		return Quantity{Value: f / 100, Written: unit}, true
 	}
 	for _, u := range units() {
 		if u.name == unit {
-			return Quantity{f * u.factor, u.base, unit, placesOf(figure)}, true
+			return Quantity{f * u.factor, u.base, unit}, true
 		}
 	}
 	return Quantity{}, false
@@ -64,15 +63,6 @@ func units() []namedUnit {
 		list = append(list, namedUnit{u.name, "bit/s", u.bits})
 	}
 	return list
-}
-
-// placesOf returns the number of decimal places. A number with an exponent counts as having 12.
-func placesOf(figure string) int {
-	if strings.ContainsAny(figure, "eE") {
-		return 12
-	}
-	_, after, _ := strings.Cut(figure, ".")
-	return len(after)
 }
 
 // Text formats another value in the unit in which q was written.

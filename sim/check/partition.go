@@ -8,10 +8,9 @@ import (
 // keyed is a history grouped by key. Linearizability is local (Herlihy & Wing 1990, theorem 1), so each key can be
 // checked separately.
 type keyed struct {
-	h     History
 	keys  []string // sorted
 	start []int32  // offset of each key in ops, followed by len(ops)
-	ops   []int32  // indices into h, in the order of h
+	ops   []int32  // indices into the history, in its order
 }
 
 // partition groups a history by key.
@@ -35,7 +34,7 @@ func partition(h History) keyed {
 		order[i] = int32(i)
 	}
 	slices.SortStableFunc(order, func(a, b int32) int { return cmp.Compare(keys[a], keys[b]) })
-	p := keyed{h: h, start: make([]int32, len(keys)+1), ops: make([]int32, len(h))}
+	p := keyed{start: make([]int32, len(keys)+1), ops: make([]int32, len(h))}
 	at, place := make([]int32, len(keys)), int32(0)
 	for n, k := range order {
 		p.keys = append(p.keys, keys[k])
