@@ -24,6 +24,8 @@ func forbidden(from, to string) bool {
 		return false
 	case in(to, "internal/prose"), in(to, "internal/quote"), in(to, "internal/readable"): // they import only the standard library
 		return from == "lightcone/sim" || in(from, "models/reliability")
+	case in(to, "internal/stats"): // pure mathematics, with only the standard library
+		return from == "lightcone/sim"
 	case in(to, "sim/simtest/long"):
 		return true // used only by tests
 	case from == "lightcone/sim":
@@ -33,7 +35,7 @@ func forbidden(from, to string) bool {
 	case in(from, "sim"), in(from, "internal"):
 		return !in(to, "sim") && !in(to, "internal")
 	case in(from, "models/reliability"):
-		return true // pure mathematics, with no imports from this module
+		return true // pure mathematics, with no other imports from this module
 	case in(from, "models"):
 		return !in(to, "models") && !in(to, "sim")
 	case from == "lightcone/protocols":

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"lightcone/experiments/hunt"
+	"lightcone/internal/stats"
 )
 
 // unhinted returns the table row of a bug that was hunted with --swarm.
@@ -50,9 +51,8 @@ func medians(fates []*hunt.BugFate) string {
 	if len(lines) == 0 {
 		return text
 	}
-	median := func(x []float64) float64 {
-		slices.Sort(x)
-		return (x[(len(x)-1)/2] + x[len(x)/2]) / 2
-	}
-	return fmt.Sprintf("%s; median size of a minimized failure: %g; CPU seconds to find and shrink: median %.1f, maximum %.1f", text, median(lines), median(seconds), slices.Max(seconds))
+	slices.Sort(lines)
+	slices.Sort(seconds)
+	return fmt.Sprintf("%s; median size of a minimized failure: %g; CPU seconds to find and shrink: median %.1f, maximum %.1f",
+		text, stats.InterpolatedQuantile(lines, 0.5), stats.InterpolatedQuantile(seconds, 0.5), slices.Max(seconds))
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/invopop/jsonschema"
 
+	"lightcone/internal/stats"
 	"lightcone/sim/amount"
 )
 
@@ -139,13 +140,10 @@ func harmonic(n float64) (sum float64) {
 
 // binomial returns the binomial coefficient n choose k.
 func binomial(n, k float64) float64 {
-	a, _ := math.Lgamma(n + 1)
-	b, _ := math.Lgamma(k + 1)
-	c, _ := math.Lgamma(n - k + 1)
 	if k < 0 || k > n {
 		return 0
 	}
-	return math.Round(math.Exp(a - b - c))
+	return math.Round(math.Exp(stats.LogChoose(n, k)))
 }
 
 func numberOf(x any) (float64, error) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"lightcone/internal/stats"
 )
 
 // alt returns a text alternative for the figure: its axes, its series, and where they start, end and turn.
@@ -140,9 +142,9 @@ func spread(name string, values []float64, a Axis) string {
 	}
 	v := sorted(values)
 	if len(v) < 5 {
-		return fmt.Sprintf("%s%d values, median %s", called(name), len(v), valueOn(a, quantile(v, 0.5)))
+		return fmt.Sprintf("%s%d values, median %s", called(name), len(v), valueOn(a, stats.InterpolatedQuantile(v, 0.5)))
 	}
-	return fmt.Sprintf("%s%d values, median %s, 90th percentile %s, highest %s", called(name), len(v), valueOn(a, quantile(v, 0.5)), valueOn(a, quantile(v, 0.9)), valueOn(a, v[len(v)-1]))
+	return fmt.Sprintf("%s%d values, median %s, 90th percentile %s, highest %s", called(name), len(v), valueOn(a, stats.InterpolatedQuantile(v, 0.5)), valueOn(a, stats.InterpolatedQuantile(v, 0.9)), valueOn(a, v[len(v)-1]))
 }
 
 func (l cdf) words(p *Panel) string { return spread(l.Name, l.Values, p.X) }

@@ -6,6 +6,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"lightcone/internal/stats"
 )
 
 func (l bars) slotName() string { return l.Name }
@@ -146,7 +148,7 @@ type five struct {
 
 func summarise(values []float64) five {
 	v := sorted(values)
-	f := five{lower: quantile(v, 0.25), median: quantile(v, 0.5), upper: quantile(v, 0.75), low: math.Inf(1), high: math.Inf(-1)}
+	f := five{lower: stats.InterpolatedQuantile(v, 0.25), median: stats.InterpolatedQuantile(v, 0.5), upper: stats.InterpolatedQuantile(v, 0.75), low: math.Inf(1), high: math.Inf(-1)}
 	reach := 1.5 * (f.upper - f.lower)
 	var under, over []float64
 	for _, x := range v {

@@ -4,6 +4,8 @@ import (
 	"image/color"
 	"math"
 	"slices"
+
+	"lightcone/internal/stats"
 )
 
 // sorted returns a sorted copy.
@@ -21,7 +23,7 @@ func density(sorted []float64, x float64) float64 {
 		square += (v - mean) * (v - mean) / n
 	}
 	spread := math.Sqrt(square)
-	if quarters := (quantile(sorted, 0.75) - quantile(sorted, 0.25)) / 1.34; quarters > 0 {
+	if quarters := (stats.InterpolatedQuantile(sorted, 0.75) - stats.InterpolatedQuantile(sorted, 0.25)) / 1.34; quarters > 0 {
 		spread = min(spread, quarters)
 	}
 	wide := 0.9 * spread * math.Pow(n, -0.2)
@@ -40,14 +42,4 @@ func density(sorted []float64, x float64) float64 {
 func translucent(c color.RGBA) color.RGBA {
 	const part = 4
 	return color.RGBA{c.R / part, c.G / part, c.B / part, 0xff / part}
-}
-
-// quantile returns a quantile of sorted values, with linear interpolation (type 7 of Hyndman and Fan 1996).
-func quantile(sorted []float64, q float64) float64 {
-	at := q * float64(len(sorted)-1)
-	i := int(at)
-	if i+1 >= len(sorted) {
-		return sorted[len(sorted)-1]
-	}
-	return sorted[i] + (at-float64(i))*(sorted[i+1]-sorted[i])
 }

@@ -6,6 +6,8 @@ import (
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"lightcone/internal/stats"
 )
 
 // curve returns the step function. For the complementary CDF, the last step drops to half an observation instead of
@@ -103,7 +105,7 @@ func (l histogram) rule(p *pane) int {
 		at[i] = p.x.share(v)
 	}
 	slices.Sort(at)
-	wide := 2 * (quantile(at, 0.75) - quantile(at, 0.25)) / math.Cbrt(float64(len(at)))
+	wide := 2 * (stats.InterpolatedQuantile(at, 0.75) - stats.InterpolatedQuantile(at, 0.25)) / math.Cbrt(float64(len(at)))
 	if !(wide > 0) {
 		return 20
 	}

@@ -1,6 +1,6 @@
 package formula
 
-import "math"
+import "lightcone/internal/stats"
 
 // binomialFunctions returns the functions of the binomial distribution. A k outside 0 to n is valid, so that a formula
 // such as binomial_cdf(w-1, n, p) holds at every point of a sweep.
@@ -43,26 +43,7 @@ func (b binomial) between(low, high int) float64 {
 	}
 	sum := 0.0
 	for k := max(low, 0); k <= min(high, b.n); k++ {
-		sum += b.mass(k)
+		sum += stats.BinomialMass(k, b.n, b.p)
 	}
 	return min(sum, 1)
-}
-
-// mass returns the probability of k successes. It uses logarithms, because the coefficient overflows for a large n.
-func (b binomial) mass(k int) float64 {
-	failures := b.n - k
-	logMass := logFactorial(b.n) - logFactorial(k) - logFactorial(failures)
-	// The conditions avoid 0 times infinity when p is 0 or 1.
-	if k > 0 {
-		logMass += float64(float64(k) * math.Log(b.p))
-	}
-	if failures > 0 {
-		logMass += float64(float64(failures) * math.Log1p(-b.p))
-	}
-	return math.Exp(logMass)
-}
-
-func logFactorial(n int) float64 {
-	value, _ := math.Lgamma(float64(n + 1))
-	return value
 }

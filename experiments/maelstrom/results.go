@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/maelstrom/internal/cluster"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/stats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -174,7 +175,7 @@ func (r *results) metrics() []result.Measure {
 func quantile(name string, sorted []time.Duration, p float64) result.Measure {
 	m := declare.Ratio(name, "ms", 0, 0) // has no value
 	if n := len(sorted); n > 0 {
-		m = declare.Plain(name, "ms", float64(sorted[min(n-1, int(p*float64(n)))])/float64(time.Millisecond), n)
+		m = declare.Plain(name, "ms", float64(stats.UpperQuantile(sorted, p))/float64(time.Millisecond), n)
 	}
 	if len(sorted) > 0 && p < 1 {
 		var samples measure.Samples

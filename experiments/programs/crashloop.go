@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/stats"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -49,7 +50,7 @@ func finalStreak(exits []sim.Time, end sim.Time) []sim.Time {
 		gaps = append(gaps, exits[i]-exits[i-1])
 	}
 	slices.Sort(gaps)
-	quiet := quietGaps * gaps[(len(gaps)-1)/2]
+	quiet := quietGaps * stats.Quantile(gaps, 0.5)
 
 	first := len(exits)
 	for next := end; first > 0 && next-exits[first-1] <= quiet; next = exits[first] {

@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/gonum/mathext"
 
+	"lightcone/internal/stats"
 	"lightcone/models/reliability"
 )
 
@@ -249,12 +250,7 @@ func significance(e Estimate, degrees, constant float64) float64 {
 
 // apart returns the probability that n values all lie above, or all below, m other values if both groups come from the same
 // distribution.
-func apart(n, m int) float64 {
-	all, _ := math.Lgamma(float64(n + m + 1))
-	first, _ := math.Lgamma(float64(n + 1))
-	second, _ := math.Lgamma(float64(m + 1))
-	return 2 * math.Exp(first+second-all)
-}
+func apart(n, m int) float64 { return 2 / stats.Choose(n+m, n) }
 
 func unknown() Estimate {
 	return Estimate{Value: math.NaN(), Low: math.NaN(), High: math.NaN(), Level: Confidence, Error: math.NaN(), Method: "none"}

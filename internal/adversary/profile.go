@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/stats"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
@@ -131,7 +132,8 @@ func (p *Profile) describe(calm, rough *census, calmRuns int) {
 	p.Timers = map[string]time.Duration{}
 	for _, c := range []*census{rough, calm} {
 		for name, lengths := range c.timers { //det:ok each name has its own entry
-			p.Timers[name] = quantile(lengths, 0.5)
+			slices.Sort(lengths)
+			p.Timers[name] = stats.UpperQuantile(lengths, 0.5)
 		}
 	}
 	p.lengths = slices.Sorted(maps.Values(p.Timers))
@@ -143,8 +145,9 @@ func (p *Profile) describe(calm, rough *census, calmRuns int) {
 	if len(all) == 0 {
 		all = []time.Duration{defaultScale}
 	}
-	p.Short = quantile(all, 0.1)
-	p.Long = quantile(all, 0.9)
+	slices.Sort(all)
+	p.Short = stats.UpperQuantile(all, 0.1)
+	p.Long = stats.UpperQuantile(all, 0.9)
 
 	mostRare := 30 * calmRuns
 	p.types = slices.Sorted(maps.Keys(calm.sent))
@@ -182,9 +185,4 @@ func (p *Profile) LongerTimers(before map[string]time.Duration) []string {
 		}
 	}
 	return longer
-}
-
-func quantile(lengths []time.Duration, q float64) time.Duration {
-	slices.Sort(lengths)
-	return lengths[int(q*float64(len(lengths)))]
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"lightcone/internal/stats"
 )
 
 // Census counts the runs that have each fact. The zero Census is ready to use.
@@ -71,7 +73,9 @@ func surprise(a, m, b, n int) float64 {
 	if a*n <= b*m {
 		return 0
 	}
-	logTerm := func(k int) float64 { return logChoose(m, k) + logChoose(n, a+b-k) - logChoose(m+n, a+b) }
+	logTerm := func(k int) float64 {
+		return stats.LogChoose(m, k) + stats.LogChoose(n, a+b-k) - stats.LogChoose(m+n, a+b)
+	}
 	first := logTerm(a) // the largest term, which is factored out against underflow
 	sum := 0.0
 	for k := a; k <= min(m, a+b); k++ {
@@ -79,14 +83,6 @@ func surprise(a, m, b, n int) float64 {
 	}
 	exact := -(first + math.Log(sum)) / math.Ln10
 	return math.Round(exact*1e6) / 1e6 // the last bits differ between platforms
-}
-
-func logChoose(n, k int) float64 {
-	logFactorial := func(n int) float64 {
-		value, _ := math.Lgamma(float64(n + 1))
-		return value
-	}
-	return logFactorial(n) - logFactorial(k) - logFactorial(n-k)
 }
 
 // A run has hundreds of facts, so a clue must be much less likely than 5 % to stand out by chance. Log lines are the most

@@ -3,7 +3,8 @@ package reliability
 import (
 	"errors"
 	"fmt"
-	"math"
+
+	"lightcone/internal/stats"
 )
 
 // maxGroup limits the size of a group whose common causes can hit any subset, since there are 2^n - 1 subsets.
@@ -36,19 +37,10 @@ func greekShares(m int, letters []float64) []float64 {
 				next = letters[k-1]
 			}
 		}
-		shares[k-1] = product * (1 - next) / choose(m-1, k-1)
+		shares[k-1] = product * (1 - next) / stats.Choose(m-1, k-1)
 		product = float64(product * next)
 	}
 	return shares
-}
-
-// choose returns the binomial coefficient.
-func choose(n, k int) float64 {
-	c := 1.
-	for i := 1; i <= min(k, n-k); i++ {
-		c = c * float64(n-i+1) / float64(i)
-	}
-	return math.Round(c)
 }
 
 // onlyBeta reports whether the multiple Greek letter parameters reduce to the beta-factor model, in which every common

@@ -7,6 +7,8 @@ import (
 	"sort"
 
 	"gonum.org/v1/gonum/mathext"
+
+	"lightcone/internal/stats"
 )
 
 // Wilson estimates a proportion from k successes in n independent trials, with Wilson's score interval (JASA 22, 1927;
@@ -152,8 +154,7 @@ func OrderStatistics(xs []float64, p, level float64) Estimate {
 		return sorted[rank-1]
 	}
 	low, high := quantileRanks(n, p, level)
-	value := at(min(n, max(1, int(math.Ceil(float64(p*float64(n)))))))
-	return Estimate{Value: value, Low: at(low), High: at(high), Level: level, N: n, Method: method}
+	return Estimate{Value: stats.Quantile(sorted, p), Low: at(low), High: at(high), Level: level, N: n, Method: method}
 }
 
 // quantileRanks returns the ranks of the interval's ends; 0 and n+1 mean unbounded. The number of observations below

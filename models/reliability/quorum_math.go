@@ -3,6 +3,8 @@ package reliability
 import (
 	"fmt"
 	"math"
+
+	"lightcone/internal/stats"
 )
 
 // PoissonBinomial returns the probabilities that exactly 0, 1, ... n of n independent components are down, given each
@@ -53,7 +55,7 @@ func BetaBinomialKofN(k, n int, q, rho float64) float64 {
 	}
 	sum := 0.
 	for down := n; down > n-k; down-- {
-		term := choose(n, down) // Polya's urn: each draw adds rho of its own kind
+		term := stats.Choose(n, down) // Polya's urn: each draw adds rho of its own kind
 		for i := range n {
 			of := 1 - rho + float64(float64(i)*rho)
 			if i < down {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"lightcone/internal/stats"
 )
 
 // maxGroupEvents bounds the events that one common-cause group expands to.
@@ -77,7 +79,7 @@ func (r *treeReader) expandGroup(g *causeGroup) {
 	shares, count := r.shares(g), 0.
 	for k, share := range shares {
 		if share > 0 {
-			count += choose(n, k+1)
+			count += stats.Choose(n, k+1)
 		}
 	}
 	if count > maxGroupEvents {
@@ -155,7 +157,7 @@ func (r *treeReader) shares(g *causeGroup) []float64 {
 		return greekShares(n, append(factors, 0))[:len(factors)+1]
 	case model == "alpha-factor" && sum > 0: // non-staggered testing
 		for k := range factors {
-			factors[k] = float64(float64(k+1)*factors[k]) / weighted / choose(n-1, k)
+			factors[k] = float64(float64(k+1)*factors[k]) / weighted / stats.Choose(n-1, k)
 		}
 		return factors
 	case model == "phi-factor" && math.Abs(sum-1) <= 1e-4:

@@ -1,6 +1,10 @@
 package gossip
 
-import "math"
+import (
+	"math"
+
+	"lightcone/internal/stats"
+)
 
 // ChainExact is the largest number of nodes for which Rounds is exact.
 const ChainExact = 200
@@ -167,9 +171,8 @@ func binomialLaw(n int, q float64, f func(r int, p float64)) {
 		f(map[bool]int{true: 0, false: n}[q <= 0], 1)
 		return
 	}
-	lg := func(x int) float64 { y, _ := math.Lgamma(float64(x + 1)); return y } //det:ok only reported, never used in a run
 	mode := min(int(float64(n+1)*q), n)
-	at := math.Exp(lg(n) - lg(mode) - lg(n-mode) + float64(float64(mode)*math.Log(q)) + float64(float64(n-mode)*math.Log1p(-q))) //det:ok only reported, never used in a run
+	at := stats.BinomialMass(mode, n, q)
 	ratio := q / (1 - q)
 	for r, p := mode, at; r <= n && p > negligible; r++ {
 		f(r, p)

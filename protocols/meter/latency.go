@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/stats"
 	"lightcone/protocols/declare"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"
@@ -120,10 +121,7 @@ func (l *Latencies) Mean() declare.Measure {
 }
 
 // Quantile returns the p-quantile of the latencies. There must be at least one latency.
-func (l *Latencies) Quantile(p float64) time.Duration {
-	n := len(l.Sorted)
-	return l.Sorted[min(n-1, int(float64(n)*p))]
-}
+func (l *Latencies) Quantile(p float64) time.Duration { return stats.UpperQuantile(l.Sorted, p) }
 
 // exact sets the value of a metric to the p-quantile, without the rounding of a histogram.
 func (l *Latencies) exact(m declare.Measure, p float64) declare.Measure {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/stats"
 	"lightcone/sim"
 )
 
@@ -93,22 +94,5 @@ func (c Config) draw(r *sim.Rand) time.Duration {
 	if c.Law == Constant {
 		return c.Service
 	}
-	return time.Duration(float64(exponential(r) * float64(c.Service)))
-}
-
-// exponential samples the exponential distribution with mean 1 using only comparisons, so the result is the same on
-// every machine (J. von Neumann, Various techniques used in connection with random digits, 1951). It takes uniform
-// numbers for as long as they decrease. If there were an odd number of them, the first is the fractional part;
-// otherwise it adds one to the integer part and repeats.
-func exponential(r *sim.Rand) float64 {
-	for whole := 0.0; ; whole++ {
-		first := r.Float64()
-		last, odd := first, true
-		for next := r.Float64(); next < last; next = r.Float64() {
-			last, odd = next, !odd
-		}
-		if odd {
-			return whole + first
-		}
-	}
+	return time.Duration(float64(stats.Exponential(r.Float64) * float64(c.Service)))
 }

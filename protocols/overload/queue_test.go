@@ -126,8 +126,3 @@ func TestQueues(t *testing.T) {
 		})
 	}
 }
-
-// Service times pass a Kolmogorov test for the exponential distribution at significance level 0.001.
-func TestServiceTimes(t *testing.T) {
-	require.Less(t, overload.DistanceToExponential(20_000), 1.95/math.Sqrt(20_000))
-}

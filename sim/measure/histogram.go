@@ -2,9 +2,10 @@ package measure
 
 import (
 	"iter"
-	"math"
 	"math/bits"
 	"time"
+
+	"lightcone/internal/stats"
 )
 
 // Histogram counts durations in 32 buckets per power of two. It assumes that durations are spread evenly between their
@@ -90,7 +91,7 @@ func (h *Histogram) buckets() iter.Seq[bucket] {
 // Quantile returns the smallest duration d such that a fraction p of the durations are at most d. It returns 0 for an
 // empty histogram.
 func (h *Histogram) Quantile(p float64) time.Duration {
-	rank := min(max(int(math.Ceil(float64(p*float64(h.N)))), 1), h.N)
+	rank := stats.Rank(h.N, p)
 	for b := range h.buckets() {
 		if rank <= b.n-b.top {
 			return b.lo + time.Duration(float64(float64(b.hi-b.lo)*float64(rank-1))/float64(b.n-b.top))

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"lightcone/internal/stats"
 	"lightcone/sim"
 )
 
@@ -32,7 +33,7 @@ func (r *Report) Probe(seed uint64, perSecond float64) Probes {
 	next := 0
 	at := float64(r.From)
 	for {
-		at += float64(exponential(&draw) * (float64(time.Second) / perSecond))
+		at += float64(stats.Exponential(draw.Float64) * (float64(time.Second) / perSecond))
 		if at >= float64(r.To) {
 			return p
 		}
@@ -61,24 +62,4 @@ func (r *Report) ProbeAtOnce(seed uint64, perSecond float64, count func(mean flo
 		}
 	}
 	return p
-}
-
-// exponential samples the exponential distribution with mean 1, using only comparisons of uniform numbers (von Neumann,
-// 1951). If a descending run u1 > u2 > ... breaks off at an even position, u1 is the fractional part. Each rejected run
-// adds 1 to the integer part.
-func exponential(r *sim.Rand) float64 {
-	for whole := 0.0; ; whole++ {
-		first := r.Float64()
-		last, odd := first, true
-		for {
-			u := r.Float64()
-			if u >= last {
-				break
-			}
-			last, odd = u, !odd
-		}
-		if odd {
-			return whole + first
-		}
-	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/stats"
 	"lightcone/models/dist"
 )
 
@@ -30,7 +31,7 @@ var grid = func() (percents []float64) {
 
 // percentile returns the sample's percentile by the nearest-rank method. The sample is sorted and not empty.
 func percentile[T any](sorted []T, percent float64) T {
-	return sorted[min(max(int(math.Ceil(percent*float64(len(sorted))/100-1e-9))-1, 0), len(sorted)-1)]
+	return stats.Quantile(sorted, percent/100)
 }
 
 // median sorts a sample that is not empty, and returns its median.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lightcone/internal/stats"
 	"lightcone/models/reliability"
 )
 
@@ -143,10 +144,8 @@ func (b *Block) formula(available []float64, used map[int]bool) (text string, ok
 // binomialTail writes the probability that at least k of n blocks work, if each has the availability a.
 func binomialTail(k, n int, a string) string {
 	sum := power(a, n)
-	ways := int64(1)
 	for down := 1; down <= n-k; down++ {
-		ways = ways * int64(n-down+1) / int64(down)
-		sum += fmt.Sprintf(" + %d × %s × %s", ways, power(a, n-down), power(complement(a), down))
+		sum += fmt.Sprintf(" + %.0f × %s × %s", stats.Choose(n, down), power(a, n-down), power(complement(a), down))
 	}
 	return sum
 }
