@@ -1,18 +1,9 @@
 package studies
 
-import "math"
+import "lightcone/internal/stats"
 
 // Choose returns the binomial coefficient.
-func Choose(n, k int) float64 {
-	if k < 0 || k > n {
-		return 0
-	}
-	c := 1.0
-	for i := range k {
-		c = float64(c*float64(n-i)) / float64(i+1)
-	}
-	return math.Round(c)
-}
+func Choose(n, k int) float64 { return stats.Choose(n, k) }
 
 // Majority reports whether more than half of the nodes are up.
 func Majority(up []bool) bool {

@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
 	"lightcone/models/dist"
+	"lightcone/models/reliability"
 	"lightcone/protocols/contention"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -60,29 +61,23 @@ func expect(_ *sweep.Sweep, _ grid.Point, at *scenario.Scenario) ([]grid.Expecta
 	if ended.Within == 0 {
 		runs := min(200, 10_000/race.Clients)
 		ended.Source = fmt.Sprintf("Brooker's model, %d runs", runs)
-		var ends, made moments
+		var ends, made reliability.Tally
 		for i := range runs {
 			r := sim.NewRand(uint64(i), sim.ForStudy, uint64(race.Clients))
 			e, c := race.Run(&r)
-			ends.add(e)
-			made.add(float64(c))
+			ends.Add(e)
+			made.Add(float64(c))
 		}
-		ended.Expected, ended.Error = ends.mean()
-		calls.Expected, calls.Error = made.mean()
+		ended.Expected, ended.Error = meanError(&ends)
+		calls.Expected, calls.Error = meanError(&made)
 	}
 	calls.Source = ended.Source
 	return []grid.Expectation{ended, calls}, nil
 }
 
-// moments holds the running sums of a sample.
-type moments struct{ n, sum, squares float64 }
-
-func (s *moments) add(x float64) { s.n, s.sum, s.squares = s.n+1, s.sum+x, s.squares+x*x }
-
-// mean returns the sample mean and its standard error.
-func (s *moments) mean() (mean, err float64) {
-	mean = s.sum / s.n
-	return mean, math.Sqrt(max(0, s.squares/s.n-mean*mean) / (s.n - 1))
+// meanError returns the mean of a sample and its standard error.
+func meanError(t *reliability.Tally) (mean, err float64) {
+	return t.Mean(), math.Sqrt(t.Variance() / float64(t.N()))
 }
 
 // raceOf returns the model of a scenario. ok is false if the scenario has settings that the model does not cover.

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/stats"
 	"lightcone/models/reliability"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
@@ -205,9 +206,9 @@ func quantileBeside(sample, model []float64, p float64) result.Measure {
 	slices.Sort(model)
 	n := float64(len(sample))
 	spread := 4 * math.Sqrt(n*p*(1-p))
-	m := result.PlainMeasure("", "ms", sample[int(n*p)], len(sample))
+	m := result.PlainMeasure("", "ms", stats.UpperQuantile(sample, p), len(sample))
 	m.Low, m.High = sample[max(0, int(n*p-spread))], sample[min(len(sample)-1, int(math.Ceil(n*p+spread)))]
-	m.Expected = model[int(float64(len(model))*p)]
+	m.Expected = stats.UpperQuantile(model, p)
 	return m
 }
 

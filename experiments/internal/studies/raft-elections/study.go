@@ -12,7 +12,9 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/stats"
 	"lightcone/models/dist"
+	"lightcone/models/reliability"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/etcdraft"
 	"lightcone/protocols/meter"
@@ -150,21 +152,14 @@ func expectedOf(m consensus.FirstElection, point, runs int) []grid.Expectation {
 		won.Expected, won.Error, won.Source = 1/float64(m.Up), 0, "1/s"
 	}
 	const elected = "time until a leader is elected"
-	mean, off := meanError(times)
+	var tally reliability.Tally
+	for _, t := range times {
+		tally.Add(t)
+	}
+	mean := tally.Mean()
+	off := math.Sqrt(tally.Variance() / float64(tally.N()))
 	p90, spread := quantileError(times, 0.9)
 	return []grid.Expectation{expect(elected, "mean", mean, off), expect(elected, "p90", p90, spread), first, won}
-}
-
-// meanError returns the mean of a sample and its standard error.
-func meanError(xs []float64) (mean, err float64) {
-	n := float64(len(xs))
-	for _, x := range xs {
-		mean += x / n
-	}
-	for _, x := range xs {
-		err += (x - mean) * (x - mean)
-	}
-	return mean, math.Sqrt(err / (n - 1) / n)
 }
 
 // quantileError returns a sample quantile and its standard error, estimated as half the distance between the order
@@ -174,5 +169,5 @@ func quantileError(xs []float64, p float64) (q, err float64) {
 	n := float64(len(xs))
 	off := math.Sqrt(n * p * (1 - p))
 	at := func(rank float64) float64 { return xs[int(math.Max(0, math.Min(n-1, rank)))] }
-	return at(n * p), (at(n*p+off) - at(n*p-off)) / 2
+	return stats.UpperQuantile(xs, p), (at(n*p+off) - at(n*p-off)) / 2
 }

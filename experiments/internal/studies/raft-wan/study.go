@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/stats"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -203,5 +204,5 @@ func median(sorted []time.Duration) float64 {
 	if len(sorted) == 0 {
 		return math.NaN()
 	}
-	return meter.Milliseconds(sorted[len(sorted)/2])
+	return meter.Milliseconds(stats.UpperQuantile(sorted, 0.5))
 }

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/stats"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/reliability"
@@ -86,7 +87,7 @@ func placedExactly(zones []int, node, zone float64) float64 {
 			}
 		}
 		for up := range min(need, standing+1) {
-			down += p * studies.Choose(standing, up) * math.Pow(1-node, float64(up)) * math.Pow(node, float64(standing-up))
+			down += p * stats.BinomialMass(standing-up, standing, node)
 		}
 	}
 	return down
