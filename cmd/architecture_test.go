@@ -22,7 +22,7 @@ func forbidden(from, to string) bool {
 	switch {
 	case from == to:
 		return false
-	case in(to, "internal/prose"), in(to, "internal/quote"), in(to, "internal/readable"): // they import only the standard library
+	case in(to, "internal/prose"), in(to, "internal/quote"), in(to, "internal/readable"), in(to, "internal/svg"): // they import only the standard library
 		return from == "lightcone/sim" || in(from, "models/reliability")
 	case in(to, "internal/stats"): // pure mathematics, with only the standard library
 		return from == "lightcone/sim"
