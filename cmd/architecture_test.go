@@ -26,6 +26,8 @@ func forbidden(from, to string) bool {
 		return from == "lightcone/sim" || in(from, "models/reliability")
 	case in(to, "internal/stats"): // pure mathematics, with only the standard library
 		return from == "lightcone/sim"
+	case in(to, "internal/actions") && in(from, "models") && !in(from, "models/reliability"):
+		return false // plans and traces share one parser
 	case in(to, "sim/simtest/long"):
 		return true // used only by tests
 	case from == "lightcone/sim":
@@ -84,7 +86,7 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
 	{"internal/survival"},
-	{"batch", "chart", "internal/faultwords", "internal/origin", "report", "runs"},
+	{"batch", "chart", "internal/origin", "report", "runs"},
 	{"document/internal/promtext"},
 	{"document", "figure", "table"},
 	{"assumed", "formula", "result", "schematest"},

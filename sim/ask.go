@@ -18,7 +18,7 @@ type Operable interface {
 
 // Apply sends the request.
 func (a Ask) Apply(c *Control) {
-	c.Record(a.Node, a.String())
+	c.RecordAction(a.Node, a)
 	p, ok := c.Process(a.Node).(Operable)
 	if !ok {
 		return
@@ -28,10 +28,4 @@ func (a Ask) Apply(c *Control) {
 	}
 }
 
-func (a Ask) String() string {
-	text := "ask " + a.Node.String() + " to " + a.Operation
-	if len(a.With) > 0 {
-		text += " with " + nodeList(a.With)
-	}
-	return text
-}
+func (a Ask) String() string { return format(a) }

@@ -1,11 +1,6 @@
 package sim
 
-import (
-	"errors"
-	"fmt"
-	"slices"
-	"strings"
-)
+import "slices"
 
 // Condition is an action with a lasting effect, such as a slow node, omitted messages, a full disk or a degraded
 // network. A [Heal] with the same name ends it, as it ends a [Cut]. Any number of conditions can be active at once, and
@@ -54,7 +49,7 @@ func (c *Control) begin(is Condition) {
 	case Block:
 		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
 	}
-	w.startImpairment(id, is, impairmentType(is), is.Label())
+	w.startImpairment(id, is, is.Label())
 	w.faults.conditions = append(w.faults.conditions, x)
 	w.reconsider(id)
 }
@@ -88,7 +83,7 @@ func (w *World) healConditions(name string) {
 	}
 	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
 	for _, x := range over {
-		w.endImpairment(x.is.subject(), impairmentType(x.is), x.is.Label())
+		w.endImpairment(x.is.subject(), x.is, x.is.Label())
 		w.reconsider(x.is.subject())
 	}
 	w.releaseMessages(name)
@@ -159,86 +154,4 @@ func hashName(s string) uint64 {
 		h = mix(h*golden + uint64(s[i]) + 1)
 	}
 	return h
-}
-
-// problems collects the validation errors of an action.
-type problems struct {
-	of   string
-	errs []error
-}
-
-func (p *problems) add(format string, args ...any) {
-	p.errs = append(p.errs, fmt.Errorf("sim: "+p.of+"."+format, args...))
-}
-
-func (p *problems) err() error { return errors.Join(p.errs...) }
-
-func (p *problems) node(id NodeID, nodes int) {
-	if id < 0 || int(id) >= nodes {
-		p.add("Node is %v, want n0 to n%d", id, nodes-1)
-	}
-}
-
-func (p *problems) nodes(field string, ids []NodeID, nodes int) {
-	if ids != nil && len(ids) == 0 {
-		p.add("%s is empty, want at least 1 node, or nil for all", field)
-	}
-	for i, id := range ids {
-		if id < 0 || int(id) >= nodes {
-			p.add("%s[%d] is %v, want n0 to n%d", field, i, id, nodes-1)
-		} else if slices.Contains(ids[:i], id) {
-			p.add("%s[%d] is %v, which is already in the list", field, i, id)
-		}
-	}
-}
-
-// links validates the two sides of a set of links.
-func (p *problems) links(from, to []NodeID, oneWay bool, nodes int) {
-	p.nodes("From", from, nodes)
-	p.nodes("To", to, nodes)
-	if oneWay && from == nil && to == nil {
-		p.add("OneWay is set but From and To are both nil, want at least one of them")
-	}
-}
-
-func (p *problems) chance(field string, x float64) {
-	if !(x > 0 && x <= 1) {
-		p.add("%s is %v, want more than 0, at most 1", field, x)
-	}
-}
-
-// factor validates a slowdown factor. A value above maxFactor is taken to be in the wrong unit.
-func (p *problems) factor(x float64) {
-	if !(x >= 1 && x <= maxFactor) {
-		p.add("Factor is %v, want 1 to %v", x, float64(maxFactor))
-	}
-}
-
-const maxFactor = 1e9
-
-func (p *problems) most(n int) {
-	if n < 0 {
-		p.add("Max is %d, want at least 1, or 0 for no limit", n)
-	}
-}
-
-// words joins the nonempty parts of an action's text.
-func words(parts ...string) string {
-	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " ")
-}
-
-// as returns the part of a condition's text that gives its name.
-func as(name string) string {
-	if name == "" {
-		return ""
-	}
-	return "as " + name
-}
-
-// atMost returns the part of a condition's text that limits how often it fires.
-func atMost(n int) string {
-	if n == 0 {
-		return ""
-	}
-	return fmt.Sprintf("at most %d", n)
 }

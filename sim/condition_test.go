@@ -372,7 +372,7 @@ func TestConditionsThatCannotBe(t *testing.T) {
 		act  sim.Action
 		want string
 	}{
-		{sim.OmitSends{Node: 7, P: 2, Max: -1, Peers: []sim.NodeID{}}, "OmitSends.Node is n7, want n0 to n1\nsim: OmitSends.Peers is empty, want at least 1 node, or nil for all\nsim: OmitSends.P is 2, want more than 0, at most 1\nsim: OmitSends.Max is -1"},
+		{sim.OmitSends{Node: 7, P: 2, Max: -1, Peers: []sim.NodeID{}}, "OmitSends.Node is n7, want n0 to n1\nsim: OmitSends.P is 2, want more than 0, at most 1\nsim: OmitSends.Max is -1, want at least 1, or 0 for no limit\nsim: OmitSends.Peers is empty, want at least 1 node, or nil for all"},
 		{sim.OmitReceives{P: 0}, "OmitReceives.P is 0"},
 		{sim.Slow{Factor: .5, Work: -1}, "Slow.Factor is 0.5, want 1 to 1e+09\nsim: Slow.Work is -1ns"},
 		{sim.SlowDisk{Factor: 0}, "SlowDisk.Factor is 0"},

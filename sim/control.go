@@ -154,12 +154,20 @@ func (c *Control) StepWall(id NodeID, by time.Duration) {
 	c.w.stepWall(id, Local(by))
 }
 
-// Record emits a [Custom] event, for an action that has no event kind of its own.
-func (c *Control) Record(node NodeID, text string) {
-	if node != Nobody {
-		c.w.node(node)
+// Record emits a [Custom] event with a text, for an action that has no event kind of its own.
+func (c *Control) Record(node NodeID, text string) { c.record(Event{Node: node, Text: text}) }
+
+// RecordAction emits a [Custom] event that carries an action and its text.
+func (c *Control) RecordAction(node NodeID, a Action) {
+	c.record(Event{Node: node, Text: a.String(), Injected: &a})
+}
+
+func (c *Control) record(e Event) {
+	if e.Node != Nobody {
+		c.w.node(e.Node)
 	}
-	c.w.mark(Event{Kind: Custom, Node: node, Text: text})
+	e.Kind = Custom
+	c.w.mark(e)
 }
 
 // node returns the node with the given ID, and panics if there is none.

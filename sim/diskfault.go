@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 )
@@ -79,61 +78,26 @@ func (a FullDisk) subject() NodeID   { return a.Node }
 func (a LoseWrites) subject() NodeID { return a.Node }
 func (a TearWrites) subject() NodeID { return a.Node }
 
-func (a SlowDisk) String() string {
-	return words("slow disk of", a.Node.String(), fmt.Sprintf("by %v", a.Factor), as(a.Name))
-}
-func (a FullDisk) String() string { return words("fill disk of", a.Node.String(), as(a.Name)) }
-func (a LoseWrites) String() string {
-	return words("lose writes of", a.Node.String(), fmt.Sprintf("with %v", a.P), atMost(a.Max), as(a.Name))
-}
-func (a TearWrites) String() string {
-	return words("tear writes of", a.Node.String(), fmt.Sprintf("with %v", a.P), atMost(a.Max), as(a.Name))
-}
-func (a LoseDisk) String() string { return fmt.Sprintf("crash %v losing its disk", a.Node) }
-func (a Backup) String() string   { return fmt.Sprintf("back up disk of %v", a.Node) }
-func (a OldDisk) String() string  { return fmt.Sprintf("crash %v restoring its backup", a.Node) }
-func (a Rot) String() string {
-	var key, how string
-	if a.Key != "" {
-		key = fmt.Sprintf("%q", a.Key)
-	}
-	if a.Undetected {
-		how = "undetected"
-	}
-	return words("rot", a.Node.String(), key, how)
-}
+func (a SlowDisk) String() string   { return format(a) }
+func (a FullDisk) String() string   { return format(a) }
+func (a LoseWrites) String() string { return format(a) }
+func (a TearWrites) String() string { return format(a) }
+func (a LoseDisk) String() string   { return format(a) }
+func (a Backup) String() string     { return format(a) }
+func (a OldDisk) String() string    { return format(a) }
+func (a Rot) String() string        { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a SlowDisk) Validate(nodes int) error {
-	p := problems{of: "SlowDisk"}
-	p.node(a.Node, nodes)
-	p.factor(a.Factor)
-	return p.err()
-}
+func (a SlowDisk) Validate(nodes int) error { return validate(a, nodes) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a FullDisk) Validate(nodes int) error {
-	p := problems{of: "FullDisk"}
-	p.node(a.Node, nodes)
-	return p.err()
-}
+func (a FullDisk) Validate(nodes int) error { return validate(a, nodes) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a LoseWrites) Validate(nodes int) error {
-	return validateWriteFault(problems{of: "LoseWrites"}, a.Node, a.P, a.Max, nodes)
-}
+func (a LoseWrites) Validate(nodes int) error { return validate(a, nodes) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a TearWrites) Validate(nodes int) error {
-	return validateWriteFault(problems{of: "TearWrites"}, a.Node, a.P, a.Max, nodes)
-}
-
-func validateWriteFault(p problems, node NodeID, chance float64, most, nodes int) error {
-	p.node(node, nodes)
-	p.chance("P", chance)
-	p.most(most)
-	return p.err()
-}
+func (a TearWrites) Validate(nodes int) error { return validate(a, nodes) }
 
 // Apply crashes the node and wipes its disk.
 func (a LoseDisk) Apply(c *Control) { c.replaceDisk(a.Node, a, table{}) }
@@ -149,12 +113,12 @@ func (a Backup) Apply(c *Control) {
 	c.w.node(a.Node)
 	st := &c.w.coldOf(a.Node).store
 	st.backup = st.data.clone()
-	c.Record(a.Node, a.String())
+	c.RecordAction(a.Node, a)
 }
 
 func (c *Control) replaceDisk(id NodeID, a Action, data table) {
 	c.w.node(id)
-	c.Record(id, a.String())
+	c.RecordAction(id, a)
 	c.w.crash(id)
 	st := &c.w.coldOf(id).store
 	st.data = data
@@ -164,7 +128,7 @@ func (c *Control) replaceDisk(id NodeID, a Action, data table) {
 func (a Rot) Apply(c *Control) {
 	w := c.w
 	w.node(a.Node)
-	c.Record(a.Node, a.String())
+	c.RecordAction(a.Node, a)
 	st := &w.coldOf(a.Node).store
 	r := NewRand(w.cfg.Seed, forCondition, rotting, uint64(a.Node), uint64(w.now), hashName(a.Key))
 	key := a.Key

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"fmt"
 	"time"
 )
 
@@ -28,52 +27,15 @@ func (a Disturb) Apply(c *Control) { c.begin(a) }
 func (a Disturb) Label() string   { return a.Name }
 func (a Disturb) subject() NodeID { return Nobody }
 
-func (a Disturb) String() string {
-	var loss, delay, jitter string
-	if a.Loss > 0 {
-		loss = fmt.Sprintf("losing %v", a.Loss)
-	}
-	if a.Delay > 0 {
-		delay = fmt.Sprintf("delaying %v", a.Delay)
-	}
-	if a.Jitter > 0 {
-		jitter = fmt.Sprintf("jitter %v", a.Jitter)
-	}
-	return words("disturb", linksText(a.From, a.To, a.OneWay), loss, delay, jitter, as(a.Name))
-}
-
-// linksText returns the part of an action's text that names the links between two sides.
-func linksText(from, to []NodeID, oneWay bool) string {
-	switch {
-	case from == nil && to == nil:
-		return "all"
-	case oneWay:
-		return someNodes(from) + " -/> " + someNodes(to)
-	}
-	return someNodes(from) + " | " + someNodes(to)
-}
-
-func someNodes(ids []NodeID) string {
-	if ids == nil {
-		return "all"
-	}
-	return nodeList(ids)
-}
+func (a Disturb) String() string { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
 func (a Disturb) Validate(nodes int) error {
-	p := problems{of: "Disturb"}
-	p.links(a.From, a.To, a.OneWay, nodes)
-	if !(a.Loss >= 0 && a.Loss <= 1) {
-		p.add("Loss is %v, want 0 to 1", a.Loss)
-	}
-	if a.Delay < 0 || a.Jitter < 0 {
-		p.add("Delay is %v and Jitter %v, want 0 or more", a.Delay, a.Jitter)
-	}
+	err := validate(a, nodes)
 	if a.Loss == 0 && a.Delay == 0 && a.Jitter == 0 {
-		p.errs = append(p.errs, errors.New("sim: Disturb does nothing, want a Loss, a Delay or a Jitter"))
+		return errors.Join(err, errors.New("sim: Disturb does nothing, want a Loss, a Delay or a Jitter"))
 	}
-	return p.err()
+	return err
 }
 
 // reroute wraps the world's network if any Disturb is active, and unwraps it otherwise.

@@ -29,6 +29,18 @@ type Event struct {
 
 	// Impairment is set on a Custom event that starts or ends a lasting fault. It is immutable.
 	Impairment *Impairment
+
+	// Injected holds what [Event.Action] returns. It is a pointer so that == on events cannot panic, as it would on an
+	// action with a slice.
+	Injected *Action
+}
+
+// Action returns the action of a Custom event. It returns nil if the event has only a text, or is of another kind.
+func (e *Event) Action() Action {
+	if e.Injected == nil {
+		return nil
+	}
+	return *e.Injected
 }
 
 // Name returns the name of the message in a Send, Deliver, Drop, Held or Released event.
@@ -59,7 +71,7 @@ const (
 	CutMade                      // a partition started
 	CutHealed                    // a partition ended
 	WallStepped                  // a wall clock was stepped
-	Custom                       // an Action reported what it did (Control.Record)
+	Custom                       // an Action reported what it did (Control.Record and RecordAction)
 	Held                         // a Hold caught a message
 	Released                     // a held message entered the network
 

@@ -1,9 +1,5 @@
 package sim
 
-import (
-	"slices"
-)
-
 // Failpoints makes a node that runs real Go code fail in the middle of its work, without marks in its source. While the
 // condition lasts, a few of the places in the program at which it changes a file, sends data or synchronizes are picked at
 // random, those that it rarely reaches first. The seed and the name decide which. All effects end with the condition,
@@ -44,19 +40,33 @@ func FailpointEffects() []string {
 func (a Failpoints) Apply(c *Control) { c.begin(a) }
 func (a Failpoints) Label() string    { return a.Name }
 func (a Failpoints) subject() NodeID  { return a.Node }
-func (a Failpoints) String() string {
-	return words("arm", a.Node.String(), "with", a.How, "failpoints", as(a.Name))
+func (a Failpoints) String() string   { return format(a) }
+
+// Classify returns the name and the class of the fault that happens at the failpoints.
+func (a Failpoints) Classify() (string, FaultClass) {
+	switch a.How {
+	case FailpointCrash, FailpointLateCrash, FailpointCrashInSync:
+		return Classify(Crash{})
+	case FailpointKill, FailpointLateKill:
+		return Classify(Kill{})
+	case FailpointPause:
+		return Classify(Pause{})
+	case FailpointDelay:
+		return "delayed goroutine", ClassPause
+	case FailpointError:
+		return "I/O error", ClassDisk
+	case FailpointReset:
+		return "connection reset", ClassNetwork
+	case FailpointStall:
+		return "stalled connection", ClassNetwork
+	case FailpointDNS:
+		return "failed lookup", ClassNetwork
+	}
+	return "failpoints", ClassOther
 }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Failpoints) Validate(nodes int) error {
-	p := problems{of: "Failpoints"}
-	p.node(a.Node, nodes)
-	if !slices.Contains(FailpointEffects(), a.How) {
-		p.add("How is %q, want one of %q", a.How, FailpointEffects())
-	}
-	return p.err()
-}
+func (a Failpoints) Validate(nodes int) error { return validate(a, nodes) }
 
 // Failpoints returns the failpoints that apply to a node, if any.
 func (v View) Failpoints(id NodeID) (Failpoints, bool) {

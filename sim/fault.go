@@ -1,10 +1,6 @@
 package sim
 
-import (
-	"fmt"
-	"strings"
-	"time"
-)
+import "time"
 
 // Fault is a source of actions to inject. The world calls Next at the start of the run and again after applying each
 // action, until ok is false. The time at must not be before now. All randomness must come from r, a stream keyed by the
@@ -17,7 +13,7 @@ type Fault interface {
 type FaultCloner interface{ CloneFault() Fault }
 
 // Action is one injected fault or repair, represented as data. It changes the world through a [Control]. An action does
-// nothing to a node that is already in the target state.
+// nothing to a node that is already in the target state. An action of your own may also be an [Undoer] and a [Classifier].
 type Action interface {
 	Apply(c *Control)
 	String() string
@@ -71,28 +67,21 @@ func (a Cut) Apply(c *Control)         { c.Cut(a) }
 func (a Heal) Apply(c *Control)        { c.Heal(a.Name) }
 func (a StepWall) Apply(c *Control)    { c.StepWall(a.Node, a.By) }
 
-func (a Crash) String() string       { return "crash " + a.Node.String() }
-func (a CrashDuring) String() string { return fmt.Sprintf("crash %v after effect %d", a.Node, a.After) }
-func (a Recover) String() string     { return "recover " + a.Node.String() }
-func (a Pause) String() string       { return "pause " + a.Node.String() }
-func (a Resume) String() string      { return "resume " + a.Node.String() }
-func (a Heal) String() string        { return strings.TrimSpace("heal " + a.Name) }
-func (a StepWall) String() string    { return fmt.Sprintf("step wall clock of %v by %v", a.Node, a.By) }
-func (a Cut) String() string {
-	arrow := "|"
-	if a.OneWay {
-		arrow = "-/>"
-	}
-	return fmt.Sprintf("cut %s %s %s %s", a.Name, nodeList(a.From), arrow, nodeList(a.To))
-}
+func (a Crash) String() string       { return format(a) }
+func (a CrashDuring) String() string { return format(a) }
+func (a Recover) String() string     { return format(a) }
+func (a Pause) String() string       { return format(a) }
+func (a Resume) String() string      { return format(a) }
+func (a Heal) String() string        { return format(a) }
+func (a StepWall) String() string    { return format(a) }
+func (a Cut) String() string         { return format(a) }
 
-func nodeList(ids []NodeID) string {
-	parts := make([]string, len(ids))
-	for i, id := range ids {
-		parts[i] = id.String()
-	}
-	return "{" + strings.Join(parts, " ") + "}"
-}
+// Picked is the action that another action has chosen during the run, as in "crash leader: crash n2". An event that
+// carries it only announces the choice. The fault itself follows as another event.
+type Picked struct{ By, Action Action }
+
+func (a Picked) Apply(c *Control) { a.Action.Apply(c) }
+func (a Picked) String() string   { return a.By.String() + ": " + a.Action.String() }
 
 // At is an action and the time at which to apply it.
 type At struct {

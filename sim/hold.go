@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
-	"strconv"
 	"time"
-	"unicode"
 )
 
 // Hold keeps messages in the network until it is healed. It catches the messages of one type that are sent between the
@@ -72,47 +70,14 @@ func (a Block) Label() string { return a.Name }
 func (a Hold) subject() NodeID  { return Nobody }
 func (a Block) subject() NodeID { return Nobody }
 
-func (a Hold) String() string {
-	var window string
-	if a.For > 0 {
-		window = "sent within " + a.For.String()
-	}
-	return words("hold", linksText(a.From, a.To, a.OneWay), typeText(a.Type), window, as(a.Name))
-}
-
-func (a Block) String() string {
-	return words("block", linksText(a.From, a.To, a.OneWay), typeText(a.Type), as(a.Name))
-}
-
-// typeText returns the part of an action's text that names a message type. Any name but a Go identifier is quoted.
-func typeText(name string) string {
-	if name == "" {
-		return ""
-	}
-	for _, r := range name {
-		if r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) {
-			return "type " + strconv.Quote(name)
-		}
-	}
-	return "type " + name
-}
+func (a Hold) String() string  { return format(a) }
+func (a Block) String() string { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Hold) Validate(nodes int) error {
-	p := problems{of: "Hold"}
-	p.links(a.From, a.To, a.OneWay, nodes)
-	if a.For < 0 {
-		p.add("For is %v, want 0 or more", a.For)
-	}
-	return p.err()
-}
+func (a Hold) Validate(nodes int) error { return validate(a, nodes) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Block) Validate(nodes int) error {
-	p := problems{of: "Block"}
-	p.links(a.From, a.To, a.OneWay, nodes)
-	return p.err()
-}
+func (a Block) Validate(nodes int) error { return validate(a, nodes) }
 
 // heldMessage is a message that a Hold has caught. It has no slot and no entry in the event queue.
 type heldMessage struct {

@@ -33,42 +33,21 @@ func (m *Impairment) Starts() bool { return m != nil && !m.Healed }
 // Ends reports whether the event that carries m ends an impairment. It is false for a nil m.
 func (m *Impairment) Ends() bool { return m != nil && m.Healed }
 
-// impairmentType returns the type of a condition.
-func impairmentType(c Condition) ImpairmentType {
-	switch c.(type) {
-	case OmitSends, OmitReceives:
-		return Omitting
-	case Slow:
-		return Slowed
-	case Drift:
-		return Drifting
-	case Disturb:
-		return Disturbed
-	case FailRequests:
-		return Failing
-	case Failpoints:
-		return Armed
-	case Hold:
-		return Holding
-	case Block:
-		return Blocking
-	}
-	return DiskFault
-}
-
 // startImpairment records that action a impairs a node, or the network if the node is Nobody.
-func (w *World) startImpairment(node NodeID, a Action, t ImpairmentType, name string) {
+func (w *World) startImpairment(node NodeID, a Action, name string) {
 	w.tally(Custom, node, 0)
 	if w.wants(Custom) { // a hunt starts many impairments, and formatting one costs as much as several handlers
-		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: &Impairment{Type: t, Name: name}})
+		m := &Impairment{Type: kindOf(a).impairs, Name: name}
+		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: m, Injected: new(a)})
 	}
 }
 
-// endImpairment records that an impairment was healed.
-func (w *World) endImpairment(node NodeID, t ImpairmentType, name string) {
+// endImpairment records that the impairment that action a started was healed.
+func (w *World) endImpairment(node NodeID, a Action, name string) {
 	w.tally(Custom, node, 0)
 	if w.wants(Custom) {
-		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: &Impairment{Type: t, Name: name, Healed: true}})
+		m := &Impairment{Type: kindOf(a).impairs, Name: name, Healed: true}
+		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: m, Injected: new(Action(Heal{name}))})
 	}
 }
 

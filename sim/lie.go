@@ -39,13 +39,7 @@ type Lie struct {
 // Apply activates the lie.
 func (a Lie) Apply(c *Control) { c.lie(a) }
 
-func (a Lie) String() string {
-	s := fmt.Sprintf("lie %v by %s", a.Node, a.How)
-	if a.Name != "" {
-		s += " as " + a.Name
-	}
-	return s
-}
+func (a Lie) String() string { return format(a) }
 
 // Troubles returns the node that the lie affects.
 func (a Lie) Troubles() []NodeID { return []NodeID{a.Node} }
@@ -99,7 +93,7 @@ func (c *Control) lie(a Lie) {
 	w.net.lying.before[a.Node/64] |= 1 << (a.Node % 64)
 	w.net.lying.now = append(slices.Clip(w.net.lying.now), a)
 	w.choosePaths()
-	w.startImpairment(a.Node, a, Lying, a.Name)
+	w.startImpairment(a.Node, a, a.Name)
 }
 
 // honest ends the lies with the given name, or all lies if the name is empty.
@@ -111,7 +105,7 @@ func (c *Control) honest(name string) {
 			kept = append(kept, a)
 			continue
 		}
-		w.endImpairment(a.Node, Lying, a.Name)
+		w.endImpairment(a.Node, a, a.Name)
 	}
 	w.net.lying.now = kept
 	w.choosePaths()

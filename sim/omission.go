@@ -1,7 +1,5 @@
 package sim
 
-import "fmt"
-
 // OmitSends is a send omission failure (Hadzilacos and Toueg 1994, section 2.3): each message that the node sends to
 // one of Peers is dropped before it reaches the wire, with probability P. If Max is not 0, at most Max messages are
 // dropped. The choice is keyed by the message's name, so it does not affect other random choices. A node's messages to
@@ -33,36 +31,14 @@ func (a OmitReceives) Label() string { return a.Name }
 func (a OmitSends) subject() NodeID    { return a.Node }
 func (a OmitReceives) subject() NodeID { return a.Node }
 
-func (a OmitSends) String() string { return omits("sends", "to", a.Node, a.Peers, a.P, a.Max, a.Name) }
-func (a OmitReceives) String() string {
-	return omits("receives", "from", a.Node, a.Peers, a.P, a.Max, a.Name)
-}
-
-func omits(what, peer string, node NodeID, peers []NodeID, p float64, most int, name string) string {
-	toward := ""
-	if peers != nil {
-		toward = peer + " " + nodeList(peers)
-	}
-	return words("omit", what, "of", node.String(), toward, fmt.Sprintf("with %v", p), atMost(most), as(name))
-}
+func (a OmitSends) String() string    { return format(a) }
+func (a OmitReceives) String() string { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a OmitSends) Validate(nodes int) error {
-	return omission(problems{of: "OmitSends"}, a.Node, a.Peers, a.P, a.Max, nodes)
-}
+func (a OmitSends) Validate(nodes int) error { return validate(a, nodes) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a OmitReceives) Validate(nodes int) error {
-	return omission(problems{of: "OmitReceives"}, a.Node, a.Peers, a.P, a.Max, nodes)
-}
-
-func omission(p problems, node NodeID, peers []NodeID, chance float64, most, nodes int) error {
-	p.node(node, nodes)
-	p.nodes("Peers", peers, nodes)
-	p.chance("P", chance)
-	p.most(most)
-	return p.err()
-}
+func (a OmitReceives) Validate(nodes int) error { return validate(a, nodes) }
 
 // These constants identify the kinds of random decisions that a condition makes. Each kind has its own random stream.
 const (

@@ -1,9 +1,6 @@
 package sim
 
-import (
-	"fmt"
-	"time"
-)
+import "time"
 
 // Slow is a performance failure (Cristian 1991): the node runs Factor times slower than a node whose handlers take
 // Work. Messages and expired timers wait in a FIFO queue. The node spends Work x Factor on each one and then runs its
@@ -22,24 +19,10 @@ type Slow struct {
 func (a Slow) Apply(c *Control) { c.begin(a) }
 func (a Slow) Label() string    { return a.Name }
 func (a Slow) subject() NodeID  { return a.Node }
-func (a Slow) String() string {
-	with := ""
-	if a.Work != 0 {
-		with = fmt.Sprintf("with handlers of %v", a.Work)
-	}
-	return words("slow", a.Node.String(), fmt.Sprintf("by %v", a.Factor), with, as(a.Name))
-}
+func (a Slow) String() string   { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Slow) Validate(nodes int) error {
-	p := problems{of: "Slow"}
-	p.node(a.Node, nodes)
-	p.factor(a.Factor)
-	if a.Work < 0 {
-		p.add("Work is %v, want 0 or more", a.Work)
-	}
-	return p.err()
-}
+func (a Slow) Validate(nodes int) error { return validate(a, nodes) }
 
 // Work is like After, for a timer that models processing time. If the node is [Slow] when the work starts, the timer
 // takes Factor times d.

@@ -1,9 +1,6 @@
 package sim
 
-import (
-	"fmt"
-	"time"
-)
+import "time"
 
 // This file has the faults that an operator causes by signaling a program. They differ from a [Crash], which is a power
 // failure, only for a [Supervised] process.
@@ -56,20 +53,10 @@ func (a Terminate) Apply(c *Control) {
 
 // Apply records a [Custom] event such as "upgrade n0 to v2", from which the node's host learns the version.
 func (a Upgrade) Apply(c *Control) {
-	c.Record(a.Node, Upgrade{Node: a.Node, Version: a.Version}.String())
+	c.RecordAction(a.Node, Upgrade{Node: a.Node, Version: a.Version})
 	Terminate{a.Node, a.Grace}.Apply(c)
 }
 
-func (a Kill) String() string      { return "kill " + a.Node.String() }
-func (a Terminate) String() string { return "terminate " + a.Node.String() + graceText(a.Grace) }
-
-func (a Upgrade) String() string {
-	return fmt.Sprintf("upgrade %v to %s", a.Node, a.Version) + graceText(a.Grace)
-}
-
-func graceText(grace time.Duration) string {
-	if grace == 0 {
-		return ""
-	}
-	return " with grace " + grace.String()
-}
+func (a Kill) String() string      { return format(a) }
+func (a Terminate) String() string { return format(a) }
+func (a Upgrade) String() string   { return format(a) }

@@ -1,24 +1,34 @@
 package sim
 
+import "reflect"
+
 // Undoer is an action that provides the action that reverses it.
 type Undoer interface{ Undo() Action }
 
 // Undo returns the action that ends the effect of a, or nil if there is none.
 func Undo(a Action) Action {
-	switch a := a.(type) {
-	case Crash, CrashDuring, LoseDisk, OldDisk, Kill, Terminate, Upgrade:
-		node, _ := Subject(a)
+	if c, ok := a.(Condition); ok { // also a type of another package that embeds one
+		return Heal{Name: c.Label()}
+	}
+	if kind := kindOf(a); kind != nil {
+		return kind.undo(a)
+	}
+	if u, ok := a.(Undoer); ok {
+		return u.Undo()
+	}
+	return nil
+}
+
+// undo returns the action that ends a, which has this kind.
+func (k *ActionKind) undo(a Action) Action {
+	node, _ := Subject(a)
+	switch k.endedBy.(type) {
+	case Recover:
 		return Recover{Node: node}
-	case Pause:
-		return Resume(a)
-	case Cut:
-		return Heal{Name: a.Name}
-	case Lie:
-		return Heal{Name: a.Name}
-	case Condition:
-		return Heal{Name: a.Label()}
-	case Undoer:
-		return a.Undo()
+	case Resume:
+		return Resume{Node: node}
+	case Heal:
+		return Heal{Name: reflect.ValueOf(a).FieldByName("Name").String()}
 	}
 	return nil
 }
@@ -27,40 +37,15 @@ func Undo(a Action) Action {
 // in this package.
 func Subject(a Action) (NodeID, bool) {
 	switch a := a.(type) {
-	case Crash:
-		return a.Node, true
-	case CrashDuring:
-		return a.Node, true
-	case Kill:
-		return a.Node, true
-	case Terminate:
-		return a.Node, true
-	case Upgrade:
-		return a.Node, true
-	case Recover:
-		return a.Node, true
-	case Pause:
-		return a.Node, true
-	case Resume:
-		return a.Node, true
-	case StepWall:
-		return a.Node, true
-	case StepClock:
-		return a.Node, true
-	case Lie:
-		return a.Node, true
-	case LoseDisk:
-		return a.Node, true
-	case OldDisk:
-		return a.Node, true
-	case Backup:
-		return a.Node, true
-	case Ask:
-		return a.Node, true
-	case Rot:
+	case Crash: // needs no reflection, since a study of availability plans millions of crashes
 		return a.Node, true
 	case Condition:
 		return a.subject(), a.subject() != Nobody
+	}
+	if kindOf(a) != nil {
+		if node := reflect.ValueOf(a).FieldByName("Node"); node.IsValid() {
+			return NodeID(node.Int()), true
+		}
 	}
 	return Nobody, false
 }

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"math/bits"
 	"slices"
@@ -31,33 +30,17 @@ type StepClock struct {
 	By   time.Duration
 }
 
-func (a Drift) Apply(c *Control) { c.begin(a) }
-func (a Drift) Label() string    { return a.Name }
-func (a Drift) subject() NodeID  { return a.Node }
-func (a Drift) String() string {
-	return words("drift clock of", a.Node.String(), fmt.Sprintf("by %dppm", a.PPM), as(a.Name))
-}
-func (a StepClock) String() string { return fmt.Sprintf("step clock of %v by %v", a.Node, a.By) }
+func (a Drift) Apply(c *Control)   { c.begin(a) }
+func (a Drift) Label() string      { return a.Name }
+func (a Drift) subject() NodeID    { return a.Node }
+func (a Drift) String() string     { return format(a) }
+func (a StepClock) String() string { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Drift) Validate(nodes int) error {
-	p := problems{of: "Drift"}
-	p.node(a.Node, nodes)
-	if a.PPM == 0 || a.PPM < -MaxDrift || a.PPM > MaxDrift {
-		p.add("PPM is %d, want -%d to %d and not 0", a.PPM, MaxDrift, MaxDrift)
-	}
-	return p.err()
-}
+func (a Drift) Validate(nodes int) error { return validate(a, nodes) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a StepClock) Validate(nodes int) error {
-	p := problems{of: "StepClock"}
-	p.node(a.Node, nodes)
-	if a.By <= 0 {
-		p.add("By is %v, want more than 0: a monotonic clock does not step back", a.By)
-	}
-	return p.err()
-}
+func (a StepClock) Validate(nodes int) error { return validate(a, nodes) }
 
 // Apply steps the clock.
 func (a StepClock) Apply(c *Control) {
@@ -66,7 +49,7 @@ func (a StepClock) Apply(c *Control) {
 		panic(misuse{err.Error()})
 	}
 	w.warp(a.Node, w.warpOf(a.Node).ppm, Local(a.By))
-	c.Record(a.Node, a.String())
+	c.RecordAction(a.Node, a)
 }
 
 // warped is a clock whose rate or reading was changed by faults. The fields base and shown are the readings of the

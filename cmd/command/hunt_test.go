@@ -105,3 +105,20 @@ func TestHuntWithoutAnswers(t *testing.T) {
 	require.Equal(t, exitUndecided, code, errs)
 	require.Contains(t, out, "seeds 1..3  3 undecided")
 }
+
+const partitionNamedHeal = `protocol: primary-backup
+params: {failover: naive}
+nodes: 2
+duration: 5s
+clients: {count: 2, timeout: 100ms, tokens: true, retry: {policy: fixed, base: 10ms}, workload: {think: 10ms, keys: {count: 1}}}
+checks: [linearizable]
+faults: [{kind: partition, name: heal, nodes: [0,2], at: 1s, for: 2s}]
+`
+
+func TestPartitionNamedHealIsANetworkFault(t *testing.T) {
+	inEmptyDir(t)
+	require.NoError(t, os.WriteFile("heal.yaml", []byte(partitionNamedHeal), 0o644))
+	_, out, errs := lightcone(t, "hunt", "heal.yaml", "--runs", "6", "--keep-going")
+	require.Contains(t, out, "needs a network fault", errs)
+	require.NotContains(t, out, "needs no fault")
+}

@@ -3,15 +3,15 @@ package hunt
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lightcone/experiments/chart"
-	"lightcone/experiments/internal/faultwords"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/faultwords"
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/timeline"
 	"lightcone/models/reliability"
@@ -66,7 +66,7 @@ func describeMoment(o *scenario.Outcome, first int) string {
 	var other string
 	for i := first; i < len(t.Events) && t.Events[i].Time == t.Events[first].Time; i++ {
 		switch e := &t.Events[i]; {
-		case e.Kind == sim.Custom && faultwords.Announces(e.Text): // the fault itself follows
+		case faultwords.Announces(e.Action()): // the fault itself follows
 		case isInjected(e.Kind):
 			faults = append(faults, describeFault(o, i))
 		case other == "":
@@ -91,7 +91,7 @@ func describeFault(o *scenario.Outcome, event int) string {
 	switch e := &o.Trace.Events[event]; {
 	case o.Plan.Scenario.System() != nil:
 	case e.Kind == sim.Custom:
-		return faultwords.Teller{}.Clause(e.Node, e.Text, e.Impairment)
+		return faultwords.Teller{}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
 	case e.Kind == sim.CutMade && e.Cut != nil:
 		return timeline.Partition(*e.Cut)
 	case e.Kind == sim.CutHealed:
@@ -102,14 +102,12 @@ func describeFault(o *scenario.Outcome, event int) string {
 	return o.Trace.NamedSentence(event, o.Picture.Names)
 }
 
-var nodeID = regexp.MustCompile(`\bn\d+\b`)
-
 // namingClients replaces the node IDs of clients in a text, such as n4, with their names in a history, such as client c4.
 func namingClients(s *scenario.Scenario, text string) string {
 	if s.System() != nil {
 		return text // a system has its own names
 	}
-	return nodeID.ReplaceAllStringFunc(text, func(name string) string {
+	return prose.NodeID.ReplaceAllStringFunc(text, func(name string) string {
 		if id, _ := strconv.Atoi(name[1:]); isClient(s, sim.NodeID(id)) {
 			return "client c" + name[1:]
 		}

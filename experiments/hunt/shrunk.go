@@ -289,20 +289,13 @@ func (s *Shrunk) ResultFiles() ([]result.File, error) {
 // a trace has only its faults.
 func (s *Shrunk) timeline() []string {
 	o := s.Outcome
-	run := timeline.Run{Trace: &trace.Trace{}, More: s.overtakingLines()}
+	run := timeline.Run{Trace: &trace.Trace{}, Faults: happened(o), More: s.overtakingLines()}
 	if o.Trace != nil {
 		marked := markedEvents(o)
 		run.Trace = withoutRoutineOperations(o, marked)
 		run.Failure = failureText(o, s.Check, marked)
 		if event := culprit(o); event >= 0 {
 			run.Last = o.Trace.Events[event].ID
-		}
-	}
-	for _, outage := range search.Outages(happened(o)) {
-		if timeline.HasWordsFor(outage[0].Action) {
-			run.Faults = search.Merge(run.Faults, outage)
-		} else {
-			run.More = append(run.More, outageLine(outage))
 		}
 	}
 	for _, m := range s.listedMessageFaults() {

@@ -4,9 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/internal/faultwords"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -53,14 +51,4 @@ func failureText(o *scenario.Outcome, check string, marked []uint64) string {
 		}
 	}
 	return strings.Join(parts, " ")
-}
-
-// outageLine describes a fault for which package timeline has no words, and says when it ends.
-func outageLine(outage sim.Schedule) search.Line {
-	start := outage[0]
-	line := search.Line{At: start.Time, Text: faultwords.Teller{}.Clause(sim.Nobody, start.Action.String(), nil)}
-	if len(outage) > 1 {
-		line.Text += ", until " + search.Briefly(outage[len(outage)-1].Time).String()
-	}
-	return line
 }

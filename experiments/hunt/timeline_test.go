@@ -46,12 +46,6 @@ func TestSummaryMergesNotesWithFaults(t *testing.T) {
 	require.Equal(t, []string{"200ms crash n1", "300ms recover n1"}, s.Faults())
 }
 
-func TestOtherFaultsAreInEnglish(t *testing.T) {
-	slow := sim.Slow{Node: 1, Factor: 3}
-	line := outageLine(sim.Schedule{{Time: 1e9, Action: slow}, {Time: 2e9, Action: sim.Heal{}}})
-	require.Equal(t, "n1 begins to run 3 times slower, until 2s", line.Text)
-}
-
 func TestCriticalEventHasNoInternalTerms(t *testing.T) {
 	p, err := custom(t, func() sim.Process { return &diarist{} }, "nodes: 3\nduration: 1s").Plan(1)
 	require.NoError(t, err)

@@ -137,7 +137,7 @@ func (d systemPicture) box(b *box) string {
 func (d systemPicture) blamed(c card, s int) card {
 	switch {
 	case c.trouble != "":
-	case d.faulty(s, d.p) != nil && strings.HasSuffix(d.faulty(s, d.p).Text, " slower"):
+	case d.faulty(s, d.p) != nil && d.faulty(s, d.p).Slows:
 		c.trouble = "is slow"
 	case d.faulty(s, d.p) != nil:
 		c.trouble = "has a fault"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/faultwords"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/faultwords"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -77,7 +77,7 @@ func (v *visible) Observe(e *sim.Event) {
 	_, result := e.Value.(kv.Returned)
 	switch {
 	case prominence(e.Kind) == 0, e.Kind == sim.Note && !result, e.Kind == sim.BadgeSet && e.Role == v.roles[e.Node]:
-	case e.Kind == sim.Custom && faultwords.Announces(e.Text):
+	case faultwords.Announces(e.Action()):
 	case v.room == 0:
 		v.until = min(v.until, e.Time)
 	default:
@@ -203,7 +203,7 @@ func clause(t *trace.Trace, i int) string {
 	case e.Kind == sim.Note:
 		return fmt.Sprintf("an operation of the client %v ends (%s)", e.Node, document.Shorten(e.Value.Text, shownRunes))
 	case e.Kind == sim.Custom:
-		return faultwords.Teller{}.Clause(e.Node, e.Text, e.Impairment)
+		return faultwords.Teller{}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
 	case e.Kind == sim.CutMade && e.Cut.OneWay:
 		return fmt.Sprintf("a partition blocks messages from %s to %s", declare.NodeList(e.Cut.From), declare.NodeList(e.Cut.To))
 	case e.Kind == sim.CutMade:

@@ -111,6 +111,7 @@ func outline(o *scenario.Outcome) []sentence {
 			continue
 		}
 		event := &sim.Event{Time: e.Time, Kind: e.Kind, Node: e.Node, Text: e.Text, Role: e.Role, Cut: e.Cut, Step: e.Step, Impairment: e.Impairment}
+		event.Injected = new(e.Action())
 		// The effect of a lost message or a slow disk often comes after the fault has ended, so the end must not cut the sequel short.
 		if clause := faultClause(event); clause != "" && !e.Impairment.Ends() {
 			n.faulted(e.Time, toldFault{e.Kind, e.Node, clause})

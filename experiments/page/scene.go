@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"lightcone/experiments/internal/faultwords"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -149,7 +148,7 @@ func (r *sceneRecorder) omissionOf(e *sim.Event) *omission {
 		return nil
 	}
 	if e.Impairment.Starts() {
-		_, sends := faultwords.Action(e.Text).(sim.OmitSends)
+		_, sends := e.Action().(sim.OmitSends)
 		o := &omission{node: e.Node, name: e.Impairment.Name, sends: sends}
 		r.omissions = append(r.omissions, o)
 		return o

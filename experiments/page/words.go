@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/internal/faultwords"
 	"lightcone/experiments/page/internal/overview"
+	"lightcone/internal/faultwords"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -50,7 +50,7 @@ func faultClause(e *sim.Event) string {
 	case sim.WallStepped:
 		return fmt.Sprintf("the wall clock of %v jumped by %v", e.Node, roughly(sim.Time(e.Step)))
 	case sim.Custom:
-		return faultwords.Teller{Past: true}.Clause(e.Node, e.Text, e.Impairment)
+		return faultwords.Teller{Past: true}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
 	}
 	return ""
 }
@@ -92,10 +92,10 @@ func jointClause(faults []toldFault) string {
 
 // rewordFaults replaces the syntax of faults in a trace with sentences, which the diagram then shows.
 func rewordFaults(t *trace.Trace) {
-	t.Events = slices.DeleteFunc(t.Events, func(e trace.Event) bool { return e.Kind == sim.Custom && faultwords.Announces(e.Text) })
+	t.Events = slices.DeleteFunc(t.Events, func(e trace.Event) bool { return faultwords.Announces(e.Action()) })
 	for i := range t.Events {
 		if e := &t.Events[i]; e.Kind == sim.Custom {
-			e.Text = faultwords.Teller{}.Clause(e.Node, e.Text, e.Impairment)
+			e.Text = faultwords.Teller{}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/render"
-	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/internal/prose"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -182,7 +182,7 @@ func (o *Outcome) Listed() []result.Measure {
 // failures lost.
 func (o *Outcome) faultText() string {
 	p := o.Plan
-	text := render.ReplaceIDs(uptime.NodeName, p.hits.Text(p.Faults), p.Scenario.Hosts())
+	text := prose.ReplaceIDs(prose.NodeID, p.hits.Text(p.Faults), p.Scenario.Hosts())
 	for _, loss := range o.Account.Losses {
 		text += "# " + loss + "\n"
 	}

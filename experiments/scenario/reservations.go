@@ -8,8 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/experiments/scenario/internal/render"
-	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/internal/prose"
 	"lightcone/models/fault"
 	"lightcone/models/workload"
 	"lightcone/protocols/kv"
@@ -28,7 +27,7 @@ func (o *Outcome) reservations() []notes.Caveat {
 	if o.Plan.window == nil {
 		list = append(list, notes.MissedRoles(o.Plan.Faults, o.Plan.hits, o.Result.Now)...)
 		for _, text := range o.Plan.endings.Notes(o.Result.Now) {
-			text = render.ReplaceIDs(uptime.NodeName, text, o.Plan.Scenario.Hosts())
+			text = prose.ReplaceIDs(prose.NodeID, text, o.Plan.Scenario.Hosts())
 			list = append(list, notes.Plain(text))
 		}
 	}
@@ -69,7 +68,7 @@ func (p *Plan) unsent(end sim.View, issued int) int {
 func (s *Scenario) Reservations() []string {
 	notes := s.agenda().Notes()
 	for i := range notes {
-		notes[i] = render.ReplaceIDs(uptime.NodeName, notes[i], s.Hosts())
+		notes[i] = prose.ReplaceIDs(prose.NodeID, notes[i], s.Hosts())
 	}
 	return slices.Concat(notes, s.Clients.TraceNotes(), s.askedTooLate(), s.refused())
 }

@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/scenario/internal/render"
 	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/internal/prose"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/rare"
@@ -287,7 +287,7 @@ func LaneOf(p *Plan, node int) string { return fmt.Sprintf("n%d %s", node, p.Lan
 
 // namedClients replaces c3 and so on in the text of a history check with host names, if the nodes have them.
 func (p *Plan) namedClients(text string) string {
-	return render.ReplaceIDs(render.ClientName, text, p.Scenario.Hosts())
+	return prose.ReplaceIDs(prose.ClientID, text, p.Scenario.Hosts())
 }
 
 // Named replaces n0, n1 and so on in text with the names that the scenario's System gives those nodes.
@@ -295,7 +295,7 @@ func (p *Plan) Named(text string) string {
 	if p.Scenario.system == nil {
 		return text
 	}
-	return render.ReplaceIDs(uptime.NodeName, text, p.Lanes)
+	return prose.ReplaceIDs(prose.NodeID, text, p.Lanes)
 }
 
 // startedSlowly reports whether the time that a report skips before the service first came up should count as an outage.

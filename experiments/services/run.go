@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"lightcone/experiments/insight"
-	"lightcone/experiments/internal/faultwords"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	model "lightcone/protocols/services"
@@ -82,9 +81,6 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 	return func(w *sim.World, how scenario.Execution) scenario.Books {
 		b := &runStats{Books: m.Books(w, p.Config.Until), how: how}
 		b.Paths = how.Record && !how.Quick && !how.Lean
-		b.Describe = func(e *sim.Event) string {
-			return faultwords.Teller{Names: m.Name}.Clause(e.Node, e.Text, e.Impairment)
-		}
 		wanted := reportsOf(&how)
 		b.Spans, b.Operations = wanted.spans, wanted.operations
 		return b

@@ -61,12 +61,13 @@ type Fault struct {
 	Of     json.RawMessage `json:"of"`
 }
 
-// Actions lists the action types that every kept case may use.
-var Actions = []sim.Action{
-	sim.Crash{}, sim.CrashDuring{}, sim.Recover{}, sim.Pause{}, sim.Resume{}, sim.Cut{}, sim.Heal{}, sim.StepWall{}, sim.StepClock{}, sim.Lie{},
-	sim.OmitSends{}, sim.OmitReceives{}, sim.Slow{}, sim.Drift{}, sim.Disturb{}, sim.SlowDisk{}, sim.FullDisk{}, sim.LoseWrites{}, sim.TearWrites{},
-	sim.LoseDisk{}, sim.OldDisk{}, sim.Backup{}, sim.Rot{}, sim.Ask{}, sim.Reseed{}, sim.FailRequests{},
-	sim.Kill{}, sim.Terminate{}, sim.Upgrade{}, sim.Failpoints{}, sim.Hold{}, sim.Block{},
+// Actions returns the action types that a kept case may use: those of package sim, and more.
+func Actions(more ...sim.Action) []sim.Action {
+	var all []sim.Action
+	for _, kind := range sim.ActionKinds() {
+		all = append(all, kind.Zero)
+	}
+	return append(all, more...)
 }
 
 // typeName returns the name of an action's type in a kept case, such as Crash or fault.ByRole.
@@ -74,7 +75,7 @@ func typeName(a sim.Action) string { return strings.TrimPrefix(fmt.Sprintf("%T",
 
 // Keepable returns an error for the first fault that could not be read back from a file.
 func Keepable(faults sim.Schedule, more ...sim.Action) error {
-	known := slices.Concat(Actions, more)
+	known := Actions(more...)
 	for _, e := range faults {
 		if !slices.ContainsFunc(known, func(a sim.Action) bool { return reflect.TypeOf(a) == reflect.TypeOf(e.Action) }) {
 			return fmt.Errorf("%q is a %T, want an action from package sim or the test's Actions", e.Action, e.Action)
@@ -91,7 +92,7 @@ func Encode(e sim.At) (Fault, error) {
 
 // Decode returns the faults from their stored form. Their actions may have the types of Actions and more.
 func Decode(stored []Fault, more ...sim.Action) (sim.Schedule, error) {
-	known := slices.Concat(Actions, more)
+	known := Actions(more...)
 	var faults sim.Schedule
 	for i, f := range stored {
 		n := slices.IndexFunc(known, func(a sim.Action) bool { return typeName(a) == f.Action })

@@ -3,23 +3,21 @@ package search
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"lightcone/sim"
 )
 
-// Class is a broad kind of fault. Faults of one class can often replace each other: most bugs that a kill exposes, a power
-// failure exposes too. Finer classes would split one bug into several groups.
+// Class is what a failure needs: a sim.FaultClass, or NoFault.
 type Class string
 
 // The classes.
 const (
-	Crashes       Class = "a crash" // anything that stops or restarts a node
-	NetworkFaults Class = "a network fault"
-	Pauses        Class = "a pause"
-	DiskFaults    Class = "a disk fault"
-	ClockFaults   Class = "a clock fault"
-	OtherFaults   Class = "another fault" // such as an operator's request or a Byzantine node
+	Crashes       = Class(sim.ClassCrash)
+	NetworkFaults = Class(sim.ClassNetwork)
+	Pauses        = Class(sim.ClassPause)
+	DiskFaults    = Class(sim.ClassDisk)
+	ClockFaults   = Class(sim.ClassClock)
+	OtherFaults   = Class(sim.ClassOther)
 
 	// NoFault is what a failure needs if it occurs without any fault.
 	NoFault Class = "no fault"
@@ -30,66 +28,19 @@ func Classes() []Class {
 	return []Class{Crashes, NetworkFaults, Pauses, DiskFaults, ClockFaults, OtherFaults}
 }
 
-// faultKind describes the faults whose text has a phrase.
-type faultKind struct {
-	phrase string
-	name   string
-	class  Class // empty for an action that is no fault
-}
-
-// faultKinds is searched in order. It goes by the text of a fault, which is all that a test knows of a worker's faults.
-var faultKinds = []faultKind{
-	{"hold", "held messages", NetworkFaults}, // first, since a message type may have any name
-	{"block", "blocked messages", NetworkFaults},
-	{"heal", "", ""},
-	{"recover", "", ""},
-	{"resume", "", ""},
-	{"reseed", "", ""},
-	{"ask", "operator request", OtherFaults},
-	{"lie", "Byzantine node", OtherFaults},
-	{"cut", "partition", NetworkFaults},
-	{"isolate", "partition", NetworkFaults},
-	{"disturb", "disturbed link", NetworkFaults},
-	{"omit", "omitted messages", NetworkFaults},
-	{"losing its disk", "lost disk", Crashes},
-	{"crash", "crash", Crashes},
-	{"late-crash", "crash", Crashes},
-	{"crash-in-sync", "crash", Crashes},
-	{"kill", "kill", Crashes},
-	{"late-kill", "kill", Crashes},
-	{"terminate", "SIGTERM", Crashes},
-	{"upgrade", "upgrade", Crashes},
-	{"reset", "connection reset", NetworkFaults},
-	{"stall", "stalled connection", NetworkFaults},
-	{"dns", "failed lookup", NetworkFaults},
-	{"slow disk", "slow disk", DiskFaults},
-	{"fill disk", "full disk", DiskFaults},
-	{"writes", "damaged writes", DiskFaults},
-	{"rot", "bit rot", DiskFaults},
-	{"sync", "I/O error", DiskFaults},
-	{"error", "I/O error", DiskFaults},
-	{"pause", "pause", Pauses},
-	{"delay", "delayed goroutine", Pauses},
-	{"slow", "slow node", Pauses},
-	{"drift", "clock drift", ClockFaults},
-	{"clock", "clock step", ClockFaults},
-}
-
-func kindOf(a sim.Action) faultKind {
-	text, _, _ := strings.Cut(a.String(), " as ") // the user chooses the name
-	spaced := " " + text + " "
-	for _, kind := range faultKinds {
-		if strings.Contains(spaced, " "+kind.phrase+" ") {
-			return kind
-		}
+// classOf returns the class of an action, or "" if it is no fault.
+func classOf(a sim.Action) Class {
+	_, class := sim.Classify(a)
+	if class != "" && !slices.Contains(Classes(), Class(class)) {
+		return OtherFaults // grouping never removes a made-up class, so its failures would seem to need no fault
 	}
-	return faultKind{name: text, class: OtherFaults}
+	return Class(class)
 }
 
 // withoutClasses returns a trial, which must list its faults, without those of some classes.
 func withoutClasses(t Trial, classes ...Class) Trial {
 	kept := slices.DeleteFunc(Outages(t.Faults), func(outage sim.Schedule) bool {
-		return slices.Contains(classes, kindOf(outage[0].Action).class)
+		return slices.Contains(classes, classOf(outage[0].Action))
 	})
 	t.Edited = true
 	t.Faults = Merge(kept...)

@@ -50,9 +50,10 @@ func (f Facts) Add(kind FactKind, text string) {
 // AddFaults adds the faults that were injected, and their classes.
 func (f Facts) AddFaults(faults sim.Schedule) {
 	for _, outage := range Outages(faults) {
-		if kind := kindOf(outage[0].Action); kind.class != "" {
-			f.Add(Fault, kind.name)
-			f.AddClass(kind.class)
+		if class := classOf(outage[0].Action); class != "" {
+			name, _ := sim.Classify(outage[0].Action)
+			f.Add(Fault, name)
+			f.AddClass(class)
 		}
 	}
 }

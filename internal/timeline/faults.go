@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/faultwords"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -51,11 +52,8 @@ func (r *Run) outageLine(outage sim.Schedule) search.Line {
 		if len(lost) != 1 {
 			line.Text += ending(" until ", end)
 		}
-	default: // any other action describes itself
-		line.Text = a.String()
-		if len(outage) > 1 {
-			line.Text += ending(" until ", end)
-		}
+	default:
+		line.Text = faultwords.Teller{}.Clause(sim.Nobody, a, a.String(), nil) + ending(", until ", end)
 	}
 	return line
 }

@@ -2,10 +2,10 @@ package timeline
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -101,8 +101,6 @@ func (r *Run) steps(faults []search.Line) []step {
 	return steps
 }
 
-var nodeName = regexp.MustCompile(`\bn(\d+)\b`)
-
 // past returns, for each node, the index of its last event that can have influenced the failure, or -1.
 func (r *Run) past() []int {
 	t := r.Trace
@@ -150,7 +148,7 @@ func (r *Run) involved() []sim.NodeID {
 		return nil
 	}
 	nodes := []sim.NodeID{t.Events[last].Node}
-	for _, match := range nodeName.FindAllStringSubmatch(r.Failure, -1) {
+	for _, match := range prose.NodeID.FindAllStringSubmatch(r.Failure, -1) {
 		if id, err := strconv.Atoi(match[1]); err == nil && id < t.Header.Nodes {
 			nodes = append(nodes, sim.NodeID(id))
 		}

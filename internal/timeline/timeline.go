@@ -55,16 +55,6 @@ func (r *Run) Lines(most int) []string {
 	return texts
 }
 
-// HasWordsFor reports whether [Run.Lines] describes a fault in English. Any other fault appears in the syntax of a plan, so
-// a caller with better words passes it in Run.More.
-func HasWordsFor(fault sim.Action) bool {
-	switch fault.(type) {
-	case sim.Crash, sim.CrashDuring, sim.Pause, sim.Cut, sim.StepClock, sim.Hold, sim.Block:
-		return true
-	}
-	return false
-}
-
 // longestLine is the length at which a line is cut, since a note or a message may hold a whole log.
 const longestLine = 150
 

@@ -87,3 +87,8 @@ func TestLongRunKeepsItsFaultsAndDropsRoutine(t *testing.T) {
 		"1.001s   n1: got ping 100",
 	}, r.Lines(10))
 }
+
+func TestOtherFaultsAreInEnglish(t *testing.T) {
+	r := runOf(t, ms(5), sim.Schedule{{Time: ms(1), Action: sim.Slow{Node: 1, Factor: 3}}, {Time: ms(2), Action: sim.Heal{}}})
+	require.Equal(t, []string{"1ms      n1 begins to run 3 times slower, until 2ms"}, r.Lines(10))
+}

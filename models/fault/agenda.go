@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/models/dist"
@@ -157,11 +156,13 @@ func (a *Agenda) actions(i int) []sim.Action {
 // named cut-1 by default.
 func (a *Agenda) name(i int) string {
 	s := &a.Faults[i]
-	verb, _, _ := strings.Cut(s.form().text, " ")
-	if s.Name != "" || s.form().noEffect != "" {
+	switch {
+	case s.Name != "" || s.form().noEffect != "":
 		return s.Name
+	case s.Kind == "partition":
+		return fmt.Sprintf("cut-%d", i+1)
 	}
-	return fmt.Sprintf("%s-%d", verb, i+1)
+	return fmt.Sprintf("%s-%d", s.Kind, i+1)
 }
 
 // Begun returns the names that a heal can refer to, and the earliest start time for each name. These are the names of

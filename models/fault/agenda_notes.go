@@ -100,7 +100,7 @@ func called(nodes []sim.NodeID, roles []string) string {
 			break
 		}
 		if IsRole(id) {
-			names = append(names, "the "+roles[id-firstRole])
+			names = append(names, "the "+roles[id-RoleNode(0)])
 		} else {
 			names = append(names, id.String())
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -49,6 +50,9 @@ func joinNodes(ids []sim.NodeID) string {
 	text := fmt.Sprint(ids)
 	return text[1 : len(text)-1]
 }
+
+// Classify implements sim.Classifier.
+func (a AimedCrash) Classify() (string, sim.FaultClass) { return sim.Classify(sim.Crash{}) }
 
 // Apply starts waiting for a crash window.
 func (a AimedCrash) Apply(c *sim.Control) {
@@ -138,42 +142,42 @@ func (h aimedHit) Apply(c *sim.Control) {
 		h.arm(c, h.deadline) // another fault came first, or the window has closed
 	default:
 		crash := sim.Crash{Node: h.node}
-		c.Record(h.node, h.String()+hits+crash.String())
+		c.RecordAction(h.node, sim.Picked{By: h.AimedCrash, Action: crash})
 		crash.Apply(c)
 		c.Later(h.end(c.Now()), sim.Recover(crash))
 	}
 }
 
-// aimedCrash parses an AimedCrash.
-func (p *parser) aimedCrash() sim.Action {
+// parseAimedCrash parses an AimedCrash.
+func parseAimedCrash(p *actions.Parser) sim.Action {
 	var a AimedCrash
-	p.expect("aim", "crash", "at")
-	a.Nodes = p.nodes()
-	if len(p.roles) > 0 {
-		p.fail("nodes such as {n0 n1} before this, not roles")
+	p.Expect("aim", "crash", "at")
+	a.Nodes = p.Nodes()
+	if len(p.Roles) > 0 {
+		p.Fail("nodes such as {n0 n1} before this, not roles")
 	}
-	p.expect("in")
-	a.Window = CrashWindow(p.peek())
+	p.Expect("in")
+	a.Window = CrashWindow(p.Peek())
 	if !slices.Contains(CrashWindows(), a.Window) {
-		p.fail(fmt.Sprint("one of ", CrashWindows()))
+		p.Fail(fmt.Sprint("one of ", CrashWindows()))
 	}
-	p.next()
-	if p.clause("class") {
-		a.Class = p.count()
-		p.expect("of")
-		a.Classes = p.count()
+	p.Next()
+	if p.Clause("class") {
+		a.Class = p.Count()
+		p.Expect("of")
+		a.Classes = p.Count()
 		if a.Classes <= a.Class {
-			p.fail("a class below the number of classes before this, such as class 0 of 8")
+			p.Fail("a class below the number of classes before this, such as class 0 of 8")
 		}
 	}
-	if p.clause("after") {
-		a.Steps = p.count()
-		p.expect("steps")
+	if p.Clause("after") {
+		a.Steps = p.Count()
+		p.Expect("steps")
 	}
-	p.expect("for")
-	a.For = p.span(wantSpan, 0)
-	if p.clause("within") {
-		a.Within = p.span(wantSpan, 1)
+	p.Expect("for")
+	a.For = p.Span(actions.WantSpan, 0)
+	if p.Clause("within") {
+		a.Within = p.Span(actions.WantSpan, 1)
 	}
 	return a
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -22,24 +23,33 @@ type ByRole struct {
 }
 
 // RoleNode returns a placeholder NodeID for the i-th role in a list. See [Named] and [Cast].
-func RoleNode(i int) sim.NodeID { return firstRole + sim.NodeID(i) }
+func RoleNode(i int) sim.NodeID { return actions.FirstRole + sim.NodeID(i) }
 
 // IsRole reports whether a NodeID is a placeholder for a role.
-func IsRole(id sim.NodeID) bool { return id >= firstRole }
-
-// firstRole is the first placeholder NodeID. It is above every real node ID, and all NodeIDs from it upward have the
-// same number of digits.
-const firstRole sim.NodeID = 2_000_000_000
+func IsRole(id sim.NodeID) bool { return id >= actions.FirstRole }
 
 // Named converts an action that contains [RoleNode] placeholders to a [ByRole] with no end time. It returns other
 // actions unchanged.
 func Named(a sim.Action, roles []string) sim.Action {
-	was := a.String()
-	text := was
-	for i, role := range roles {
-		text = strings.ReplaceAll(text, RoleNode(i).String(), role)
+	if len(roles) == 0 {
+		return a
 	}
-	if text == was {
+	// A generated name contains its node, as in slow-1.n2.
+	named := actions.Renamed(a, func(name string) string {
+		for i, role := range roles {
+			name = strings.ReplaceAll(name, RoleNode(i).String(), role)
+		}
+		return name
+	})
+	hasRole := false
+	text := sim.ActionFormat{Names: func(id sim.NodeID) string {
+		if i := int(id - actions.FirstRole); i >= 0 && i < len(roles) {
+			hasRole = true
+			return roles[i]
+		}
+		return id.String()
+	}}.Text(named)
+	if !hasRole {
 		return a
 	}
 	return ByRole{Text: text}
@@ -63,27 +73,27 @@ func (a ByRole) SeeksRoles() bool { return true }
 // Apply applies the action to the current holders of the roles, or waits for them. If the text is invalid, it ends the
 // run with an error that says so.
 func (a ByRole) Apply(c *sim.Control) {
-	roles, ok := a.parse()
+	s, ok := a.parse()
 	if !ok {
 		panic(fmt.Errorf("fault: ByRole."+badText, a.Text)) // the world turns this into the run's error
 	}
-	(&seeking{a, roles}).Apply(c)
+	s.Apply(c)
 }
 
 // badText is the format of the error for an invalid ByRole.Text.
 const badText = `Text is %q, want an action in ParsePlan syntax with a role, such as "crash leader"`
 
-// parse returns the roles that the text names, and reports whether the text is one action with at least one role.
-func (a ByRole) parse() (roles []string, ok bool) {
-	p := parser{rest: a.Text, line: 1}
-	p.action()
-	return p.roles, p.err == nil && p.peek() == "" && len(p.roles) > 0
+// parse parses the text, and reports whether it is one action with at least one role.
+func (a ByRole) parse() (*seeking, bool) {
+	template, roles := actions.Parse(a.Text)
+	return &seeking{a, template, roles}, len(roles) > 0
 }
 
-// seeking is a ByRole action with its role names parsed. If no node has a role yet, it is retried at every role change.
+// seeking is a ByRole action with its text parsed. If no node has a role yet, it is retried at every role change.
 type seeking struct {
 	ByRole
-	roles []string
+	template sim.Action // RoleNode(i) stands for roles[i]
+	roles    []string
 }
 
 func (a *seeking) Apply(c *sim.Control) {
@@ -92,21 +102,18 @@ func (a *seeking) Apply(c *sim.Control) {
 	}
 	whom, ok := a.holders(c.View)
 	if !ok {
-		if a.Waits() {
+		if a.waits() {
 			c.Await(a)
 		}
 		return
 	}
 	act := a.on(whom)
-	c.Record(whom[0], a.String()+hits+act.String())
+	c.RecordAction(whom[0], sim.Picked{By: a.ByRole, Action: act})
 	act.Apply(c)
 	if undo, end := Undo(act), a.end(c.Now()); undo != nil && end < sim.Never {
 		c.Later(end, undo)
 	}
 }
-
-// hits is the separator in the event text that records a fault's actual target, as in "crash leader: crash n2".
-const hits = ": "
 
 // end returns when the fault ends, given the time at which it was injected.
 func (a ByRole) end(hit sim.Time) sim.Time {
@@ -121,16 +128,22 @@ func (a ByRole) end(hit sim.Time) sim.Time {
 }
 
 // Waits reports whether the action waits for a node to take the role. Recover and resume do not.
-func (a ByRole) Waits() bool { return a.verb() != "recover" && a.verb() != "resume" }
+func (a ByRole) Waits() bool {
+	s, _ := a.parse()
+	return s.waits()
+}
 
-func (a ByRole) verb() string {
-	verb, _, _ := strings.Cut(a.Text, " ")
-	return verb
+func (a *seeking) waits() bool {
+	switch a.template.(type) {
+	case sim.Recover, sim.Resume:
+		return false
+	}
+	return true
 }
 
 // Roles returns the roles in the order in which the text names them.
 func (a ByRole) Roles() []string {
-	roles, _ := a.parse()
+	_, roles := actions.Parse(a.Text)
 	return roles
 }
 
@@ -148,13 +161,13 @@ func (a *seeking) holders(v sim.View) ([]sim.NodeID, bool) {
 }
 
 // fits reports whether the action would have an effect on a node in its current state.
-func (a ByRole) fits(v sim.View, id sim.NodeID) bool {
-	switch a.verb() {
-	case "recover":
+func (a *seeking) fits(v sim.View, id sim.NodeID) bool {
+	switch a.template.(type) {
+	case sim.Recover:
 		return !v.Up(id)
-	case "resume":
+	case sim.Resume:
 		return v.Paused(id)
-	case "pause":
+	case sim.Pause:
 		return v.Works(id)
 	}
 	return v.Up(id)
@@ -162,57 +175,58 @@ func (a ByRole) fits(v sim.View, id sim.NodeID) bool {
 
 // on returns the action with nodes substituted for the roles. If a node would end up on both sides of a cut, it stays
 // on the side that names its role, or on the first side if neither does.
-func (a ByRole) on(whom []sim.NodeID) sim.Action {
-	p := parser{rest: a.Text, line: 1, cast: whom}
-	act := p.action()
-	if cut, ok := act.(sim.Cut); ok {
-		second := a.second(whom)
-		cut.From = slices.DeleteFunc(cut.From, func(id sim.NodeID) bool { return slices.Contains(second, id) })
-		cut.To = slices.DeleteFunc(cut.To, func(id sim.NodeID) bool { return slices.Contains(cut.From, id) })
-		return cut
+func (a *seeking) on(whom []sim.NodeID) sim.Action {
+	holder := func(id sim.NodeID) sim.NodeID {
+		if i := int(id - actions.FirstRole); i >= 0 && i < len(whom) {
+			return whom[i]
+		}
+		return id
 	}
-	return act
-}
-
-// second returns the nodes in whom that the action's text places, by role, on the To side of a partition.
-func (a ByRole) second(whom []sim.NodeID) []sim.NodeID {
-	p := parser{rest: a.Text, line: 1}
-	for i := range whom {
-		p.cast = append(p.cast, RoleNode(i))
+	act := actions.Renumbered(a.template, holder)
+	cut, ok := act.(sim.Cut)
+	if !ok {
+		return act
 	}
-	var ids []sim.NodeID
-	if cut, ok := p.action().(sim.Cut); ok {
-		for _, id := range cut.To {
-			if IsRole(id) {
-				ids = append(ids, whom[id-firstRole])
-			}
+	for _, named := range a.template.(sim.Cut).To {
+		if IsRole(named) {
+			cut.From = slices.DeleteFunc(cut.From, func(id sim.NodeID) bool { return id == holder(named) })
 		}
 	}
-	return ids
+	cut.To = slices.DeleteFunc(cut.To, func(id sim.NodeID) bool { return slices.Contains(cut.From, id) })
+	return cut
 }
 
 // Sample returns the action as it would be applied to some nodes, so that its type can be inspected. It returns nil if
 // the text is invalid.
 func (a ByRole) Sample() sim.Action {
-	if _, ok := a.parse(); !ok {
-		return nil
-	}
 	act, _ := a.sample(0)
 	return act
 }
 
-// sample returns the action applied to dummy nodes numbered from nodes upward, so that its type can be inspected.
+// Classify implements sim.Classifier.
+func (a ByRole) Classify() (string, sim.FaultClass) {
+	if act := a.Sample(); act != nil {
+		return sim.Classify(act)
+	}
+	return a.Text, sim.ClassOther
+}
+
+// sample returns the action applied to dummy nodes numbered from nodes upward, or nil if the text is invalid.
 func (a ByRole) sample(nodes int) (act sim.Action, population int) {
+	s, ok := a.parse()
+	if !ok {
+		return nil, nodes
+	}
 	var whom []sim.NodeID
-	for range a.Roles() {
+	for range s.roles {
 		whom = append(whom, sim.NodeID(nodes+len(whom)))
 	}
-	return a.on(whom), nodes + len(whom)
+	return s.on(whom), nodes + len(whom)
 }
 
 // affected returns how many nodes the action makes faulty, counting only faults of the given class.
 func (a ByRole) affected(of Trouble) int {
-	act, _ := a.sample(int(firstRole))
+	act, _ := a.sample(int(actions.FirstRole))
 	if Undo(act) == nil {
 		return 0
 	}
@@ -221,50 +235,36 @@ func (a ByRole) affected(of Trouble) int {
 
 // byRole validates a ByRole.
 func (p *problems) byRole(field string, a ByRole, nodes int) {
-	if _, ok := a.parse(); !ok {
+	act, population := a.sample(nodes)
+	if act == nil {
 		p.add("%s."+badText, field, a.Text)
 		return
 	}
 	if a.For < 0 || a.Until < 0 {
 		p.add("%s lasts for %v until %v, want times of 0 or more", field, a.For, a.Until)
 	}
-	act, population := a.sample(nodes)
 	p.action(field, act, population)
 }
 
-// grammar lists the plan keywords, which cannot be role names.
-var grammar = [...]string{"after", "all", "as", "at", "by", "for", "from", "of", "to", "until", "up", "with"}
-
 // IsRoleName reports whether a word is a valid role name in a plan: 2 to 40 lowercase letters and hyphens that do not
 // start with a hyphen or form a keyword.
-func IsRoleName(word string) bool {
-	return len(word) > 1 && len(word) <= 40 && strings.Trim(word, "abcdefghijklmnopqrstuvwxyz-") == "" && word[0] != '-' && !slices.Contains(grammar[:], word)
-}
+func IsRoleName(word string) bool { return actions.IsRoleName(word) }
 
-// role parses a role in place of a node. It returns the node assigned to the role, or node 0 if none is assigned yet.
-func (p *parser) role() sim.NodeID {
-	p.roles = append(p.roles, p.next())
-	if n := len(p.roles); n <= len(p.cast) {
-		return p.cast[n-1]
-	}
-	return 0
-}
-
-// byRole parses the optional "for" and "until" clauses after an action that names a role, such as "crash leader". text
+// parseByRole parses the optional "for" and "until" clauses after an action that names a role, such as "crash leader". text
 // is that action.
-func (p *parser) byRole(text string) sim.Action {
+func parseByRole(p *actions.Parser, text string) sim.Action {
 	a := ByRole{Text: strings.Join(strings.Fields(text), " ")}
 	if strings.Contains(text, `"`) {
-		a.Text = strings.Trim(text, blanks)
+		a.Text = strings.Trim(text, actions.Blanks)
 	}
-	if p.clause("for") {
-		a.For = p.span(wantSpan, 0)
+	if p.Clause("for") {
+		a.For = p.Span(actions.WantSpan, 0)
 		if a.For == 0 {
-			p.fail("a duration, such as 10s")
+			p.Fail("a duration, such as 10s")
 		}
 	}
-	if p.clause("until") {
-		a.Until = p.time()
+	if p.Clause("until") {
+		a.Until = parseTime(p)
 	}
 	return a
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lightcone/internal/actions"
 	"lightcone/models/sheet"
 	"lightcone/sim"
 	spelling "lightcone/sim/spell" // here a spell is a stretch of trouble
@@ -119,7 +120,7 @@ type traceReader struct {
 func (r *traceReader) bad(column int, got, want string) { r.badAt(r.line, column, got, want) }
 
 func (r *traceReader) badAt(line, column int, got, want string) {
-	r.errs = append(r.errs, &TraceError{line, column, spelling.Clip(got, maxShown), want})
+	r.errs = append(r.errs, &TraceError{line, column, spelling.Clip(got, actions.MaxShown), want})
 }
 
 // err joins the errors in line order.

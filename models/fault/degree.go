@@ -40,43 +40,13 @@ func (p *problems) degree(k Kind, d Degree, nodes int) {
 			p.add("Degree.%s is set, want zero for kind %v", f.name, k)
 		}
 	}
-	if takes("P") && !(d.P > 0 && d.P <= 1) {
-		p.add("Degree.P is %v, want more than 0, at most 1", d.P)
-	}
-	if takes("Max") && d.Max < 0 {
-		p.add("Degree.Max is %d, want at least 1, or 0 for no limit", d.Max)
-	}
-	if takes("Peers") && d.Peers != nil {
-		if len(d.Peers) == 0 {
-			p.add("Degree.Peers is empty, want at least 1 node, or nil for all")
+	switch {
+	case form == nil || k.cuts(): // a cut has no severity
+	case k == Failpoint: // its action has another name for the field
+		if !slices.Contains(sim.FailpointEffects(), d.Action) {
+			p.add("Degree.Action is %q, want one of %q", d.Action, sim.FailpointEffects())
 		}
-		p.nodes("Degree.Peers", d.Peers, nodes)
-	}
-	if takes("Factor") && !(d.Factor >= 1 && d.Factor <= maxFactor) {
-		p.add("Degree.Factor is %v, want 1 to %g", d.Factor, maxFactor)
-	}
-	if takes("Work") && d.Work < 0 {
-		p.add("Degree.Work is %v, want 0 or more", d.Work)
-	}
-	if takes("PPM") && (d.PPM == 0 || d.PPM < -maxPPM || d.PPM > maxPPM) {
-		p.add("Degree.PPM is %d, want %d to %d and not 0", d.PPM, -maxPPM, maxPPM)
-	}
-	if takes("How") {
-		p.liar("Degree.How", d.How)
-	}
-	if takes("Grace") {
-		p.grace("Degree.Grace", d.Grace)
-	}
-	if takes("Action") && !slices.Contains(sim.FailpointEffects(), d.Action) {
-		p.add("Degree.Action is %q, want one of %q", d.Action, sim.FailpointEffects())
-	}
-	if takes("Version") {
-		p.version("Degree.Version", d.Version)
+	default:
+		p.action("Degree", k.On(0, nodes, "", d), max(nodes, 1))
 	}
 }
-
-// The limits that package sim accepts.
-const (
-	maxFactor = 1e9
-	maxPPM    = 500_000
-)

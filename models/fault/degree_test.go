@@ -193,7 +193,7 @@ func TestActionsOfPlansAreValidated(t *testing.T) {
 		"Plan[0].Action.Peers[0] is n4, want n0 to n2":                                         sim.OmitSends{P: 1, Peers: []sim.NodeID{4}},
 		"Plan[0].Action.Name is \"a b\", want a name without":                                  sim.FullDisk{Name: "a b"},
 		"Plan[0].Action.OneWay is set but From and To are both nil, want at least one of them": sim.Disturb{Loss: 1, OneWay: true},
-		"Plan[0].Action.Delay is -1ns and Jitter 0s, want 0 or more":                           sim.Disturb{Loss: 1, Delay: -1},
+		"Plan[0].Action.Delay is -1ns, want 0 or more":                                         sim.Disturb{Loss: 1, Delay: -1},
 		"Plan[0].Action does nothing, want a Loss, a Delay or a Jitter":                        sim.Disturb{},
 		"Plan[0].Action.PPM is 500001, want -500000 to 500000 and not 0":                       sim.Drift{PPM: 500001},
 		"Plan[0].Action.Work is -1s, want 0 or more":                                           sim.Slow{Factor: 1, Work: -time.Second},

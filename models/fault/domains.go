@@ -6,6 +6,7 @@ import (
 	"iter"
 	"strings"
 
+	"lightcone/internal/actions"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -73,7 +74,7 @@ func (v Level) validate(p *problems, i, nodes int) {
 
 func plainPlace(names []string) bool {
 	for _, n := range names {
-		if n == "" || !plainName(n) || strings.Contains(n, "~") {
+		if n == "" || !actions.IsPlainName(n) || strings.Contains(n, "~") {
 			return false
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"lightcone/sim"
 )
 
-// Form defines a kind of fault for scenarios, plans and notes. To add a kind, add an entry to forms.
+// Form defines a kind of fault for scenarios and their notes: its keys, and the action that it injects. Several forms may
+// share one sim.ActionKind, as isolate, mute and partition do.
 type Form struct {
 	Name  string   // the value of Spec.Kind
 	Takes []string // the keys that a Spec of this kind may have
@@ -17,7 +18,6 @@ type Form struct {
 	kind     Kind                        // the node fault that generators inject, or noKind
 	does     func(*arguments) sim.Action // builds the action that starts the fault
 	drawn    func(*Spec) Law             // for noKind: builds the generator for a recurring fault
-	text     string                      // the syntax in a plan, such as "crash NODE"; "" if another form's syntax covers it
 	word     string                      // the verb for warnings, such as "are muted"; "" means "are hit by"
 	shows    sim.Kind                    // for recover, resume and heal: the kind of event that shows that it took effect
 	noEffect string                      // the explanation if that event is missing
@@ -26,124 +26,102 @@ type Form struct {
 // noKind is the Kind of a Form that is not a lasting fault of one node, such as a partition or a clock step.
 const noKind Kind = 255
 
-// arguments holds the arguments of one fault in a plan.
+// arguments holds the arguments of one action.
 type arguments struct {
 	Spec
 	node    sim.NodeID
 	name    string // the name by which Heal ends it
 	effects int
 	by      time.Duration
-
-	messageType string        // of a hold or a block
-	window      time.Duration // how long a hold catches messages
 }
 
 // forms defines every kind of fault, in display order. Entries that have a Kind follow the order of the Kind constants.
 var forms = [...]Form{
-	{Name: "crash", kind: Crash, Takes: lasting("effect"), word: "crash", text: "crash NODE",
+	{Name: "crash", kind: Crash, Takes: lasting("effect"), word: "crash",
 		does: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
-	{Name: "recover", kind: noKind, Takes: words("at node nodes"), shows: sim.Recovered, noEffect: "the node was not down", text: "recover NODE",
+	{Name: "recover", kind: noKind, Takes: words("at node nodes"), shows: sim.Recovered, noEffect: "the node was not down",
 		does: func(d *arguments) sim.Action { return sim.Recover{Node: d.node} }},
 	{Name: "stop", kind: Stop, Takes: words("at node nodes up"), word: "stop",
 		does: func(d *arguments) sim.Action { return sim.Crash{Node: d.node} }},
-	{Name: "midway", kind: Midway, Takes: lasting("effect"), text: "crash NODE after effect EFFECT", // written in a Spec as a crash with an effect
+	{Name: "midway", kind: Midway, Takes: lasting("effect"), // written in a Spec as a crash with an effect
 		does: func(d *arguments) sim.Action { return sim.CrashDuring{Node: d.node, After: d.effects} }},
-	{Name: "pause", kind: Pause, Takes: lasting(""), word: "pause", text: "pause NODE",
+	{Name: "pause", kind: Pause, Takes: lasting(""), word: "pause",
 		does: func(d *arguments) sim.Action { return sim.Pause{Node: d.node} }},
-	{Name: "resume", kind: noKind, Takes: words("at node nodes"), shows: sim.Resumed, noEffect: "the node was not paused", text: "resume NODE",
+	{Name: "resume", kind: noKind, Takes: words("at node nodes"), shows: sim.Resumed, noEffect: "the node was not paused",
 		does: func(d *arguments) sim.Action { return sim.Resume{Node: d.node} }},
 	{Name: "isolate", kind: Isolate, Takes: lasting(""), word: "are isolated", does: cutOff},
 	{Name: "mute", kind: Mute, Takes: lasting(""), word: "are muted",
 		does: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.From, To: d.To, OneWay: true} }},
 	{Name: "deafen", kind: Deafen, Takes: lasting(""), word: "are deafened",
 		does: func(d *arguments) sim.Action { return sim.Cut{Name: d.name, From: d.To, To: d.From, OneWay: true} }},
-	{Name: "partition", kind: noKind, Takes: words("at for node nodes from to one-way name every up down shapes"), text: "cut CUT SIDES",
+	{Name: "partition", kind: noKind, Takes: words("at for node nodes from to one-way name every up down shapes"),
 		does: cutOff, drawn: partitions},
-	{Name: "heal", kind: noKind, Takes: words("at name"), shows: sim.CutHealed, noEffect: "there was nothing to heal", text: "heal CUT",
+	{Name: "heal", kind: noKind, Takes: words("at name"), shows: sim.CutHealed, noEffect: "there was nothing to heal",
 		does: func(d *arguments) sim.Action { return sim.Heal{Name: d.name} }},
-	{Name: "omit-send", kind: OmitSend, Takes: lasting("p max peers"), needs: words("p"), text: "omit sends of NODE [to PEERS] with P [at most MAX] [as NAME]",
+	{Name: "omit-send", kind: OmitSend, Takes: lasting("p max peers"), needs: words("p"),
 		does: func(d *arguments) sim.Action {
 			return sim.OmitSends{Name: d.name, Node: d.node, P: d.P, Max: d.Max, Peers: d.Peers}
 		}},
-	{Name: "omit-receive", kind: OmitReceive, Takes: lasting("p max peers"), needs: words("p"), text: "omit receives of NODE [from PEERS] with P [at most MAX] [as NAME]",
+	{Name: "omit-receive", kind: OmitReceive, Takes: lasting("p max peers"), needs: words("p"),
 		does: func(d *arguments) sim.Action {
 			return sim.OmitReceives{Name: d.name, Node: d.node, P: d.P, Max: d.Max, Peers: d.Peers}
 		}},
-	{Name: "slow", kind: Slow, Takes: lasting("factor work"), needs: words("factor"), text: "slow NODE by FACTOR [with handlers of WORK] [as NAME]",
+	{Name: "slow", kind: Slow, Takes: lasting("factor work"), needs: words("factor"),
 		does: func(d *arguments) sim.Action {
 			return sim.Slow{Name: d.name, Node: d.node, Factor: d.Factor, Work: d.Work}
 		}},
-	{Name: "drift", kind: Drift, Takes: lasting("ppm"), needs: words("ppm"), text: "drift clock of NODE by PPM [as NAME]",
+	{Name: "drift", kind: Drift, Takes: lasting("ppm"), needs: words("ppm"),
 		does: func(d *arguments) sim.Action { return sim.Drift{Name: d.name, Node: d.node, PPM: d.PPM} }},
-	{Name: "clock-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"), text: "step clock of NODE by STEP",
+	{Name: "clock-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"),
 		does:  func(d *arguments) sim.Action { return sim.StepClock{Node: d.node, By: d.by} },
 		drawn: func(s *Spec) Law { return ClockSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
-	{Name: "wall-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"), text: "step wall clock of NODE by STEP",
+	{Name: "wall-step", kind: noKind, Takes: words("at node nodes by every up"), needs: words("by"),
 		does:  func(d *arguments) sim.Action { return sim.StepWall{Node: d.node, By: d.by} },
 		drawn: func(s *Spec) Law { return WallSteps{Name: s.Name, Nodes: s.Nodes, Every: s.up(), By: s.By} }},
-	{Name: "disk-slow", kind: DiskSlow, Takes: lasting("factor"), needs: words("factor"), text: "slow disk of NODE by FACTOR [as NAME]",
+	{Name: "disk-slow", kind: DiskSlow, Takes: lasting("factor"), needs: words("factor"),
 		does: func(d *arguments) sim.Action { return sim.SlowDisk{Name: d.name, Node: d.node, Factor: d.Factor} }},
-	{Name: "disk-full", kind: DiskFull, Takes: lasting(""), text: "fill disk of NODE [as NAME]",
+	{Name: "disk-full", kind: DiskFull, Takes: lasting(""),
 		does: func(d *arguments) sim.Action { return sim.FullDisk{Name: d.name, Node: d.node} }},
-	{Name: "disk-lost", kind: DiskLost, Takes: lasting(""), text: "crash NODE losing its disk",
+	{Name: "disk-lost", kind: DiskLost, Takes: lasting(""),
 		does: func(d *arguments) sim.Action { return sim.LoseDisk{Node: d.node} }},
-	{Name: "disk-old", kind: DiskOld, Takes: lasting(""), text: "crash NODE restoring its backup",
+	{Name: "disk-old", kind: DiskOld, Takes: lasting(""),
 		does: func(d *arguments) sim.Action { return sim.OldDisk{Node: d.node} }},
-	{Name: "backup", kind: noKind, Takes: words("at node nodes"), text: "back up disk of NODE",
+	{Name: "backup", kind: noKind, Takes: words("at node nodes"),
 		does: func(d *arguments) sim.Action { return sim.Backup{Node: d.node} }},
-	{Name: "lose-writes", kind: LoseWrites, Takes: lasting("p max"), needs: words("p"), text: "lose writes of NODE with P [at most MAX] [as NAME]",
+	{Name: "lose-writes", kind: LoseWrites, Takes: lasting("p max"), needs: words("p"),
 		does: func(d *arguments) sim.Action { return sim.LoseWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
-	{Name: "tear-writes", kind: TearWrites, Takes: lasting("p max"), needs: words("p"), text: "tear writes of NODE with P [at most MAX] [as NAME]",
+	{Name: "tear-writes", kind: TearWrites, Takes: lasting("p max"), needs: words("p"),
 		does: func(d *arguments) sim.Action { return sim.TearWrites{Name: d.name, Node: d.node, P: d.P, Max: d.Max} }},
-	{Name: "rot", kind: noKind, Takes: words("at node nodes key undetected every up"), text: "rot NODE KEY UNDETECTED",
+	{Name: "rot", kind: noKind, Takes: words("at node nodes key undetected every up"),
 		does: func(d *arguments) sim.Action { return sim.Rot{Node: d.node, Key: d.Key, Undetected: d.Undetected} },
 		drawn: func(s *Spec) Law {
 			return Rots{Name: s.Name, Nodes: s.Nodes, Every: s.up(), Key: s.Key, Undetected: s.Undetected}
 		}},
 	{Name: "disturb", kind: noKind, Takes: words("at for from to one-way name loss delay jitter every up down"),
-		text: "disturb LINKS [losing LOSS] [delaying DELAY] [jitter JITTER] [as NAME]",
 		does: func(d *arguments) sim.Action {
 			return sim.Disturb{Name: d.name, From: d.From, To: d.To, OneWay: d.OneWay, Loss: d.Loss, Delay: d.Delay, Jitter: d.Jitter}
 		},
 		drawn: func(s *Spec) Law {
 			return Bursts{Name: s.Name, From: s.From, To: s.To, OneWay: s.OneWay, Up: s.up(), Down: s.down(), Loss: s.Loss, Delay: s.Delay, Jitter: s.Jitter}
 		}},
-	{Name: "lie", kind: Lie, Takes: lasting("how"), needs: words("how"), text: "lie NODE by HOW CALLED",
+	{Name: "lie", kind: Lie, Takes: lasting("how"), needs: words("how"),
 		does: func(d *arguments) sim.Action { return sim.Lie{Name: d.name, Node: d.node, How: d.How} }},
-	{Name: "errors", kind: Errors, Takes: lasting("p"), word: "return errors", text: "fail requests of NODE with P [as NAME]",
+	{Name: "errors", kind: Errors, Takes: lasting("p"), word: "return errors",
 		does: func(d *arguments) sim.Action { return sim.FailRequests{Name: d.name, Node: d.node, P: d.P} }},
-	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), needs: words("operation"), text: "ask NODE to OPERATION [with PEERS]",
+	{Name: "ask", kind: noKind, Takes: words("at node nodes operation peers every up"), needs: words("operation"),
 		does: func(d *arguments) sim.Action { return sim.Ask{Node: d.node, Operation: d.Operation, With: d.Peers} },
 		drawn: func(s *Spec) Law {
 			return Asks{Name: s.Name, Nodes: s.Nodes, Every: s.up(), Operation: s.Operation, With: s.Peers}
 		}},
-	{Name: "kill", kind: Kill, Takes: lasting("stagger"), word: "are killed", text: "kill NODE",
+	{Name: "kill", kind: Kill, Takes: lasting("stagger"), word: "are killed",
 		does: func(d *arguments) sim.Action { return sim.Kill{Node: d.node} }},
 	{Name: "terminate", kind: Terminate, Takes: lasting("grace stagger"), word: "are terminated",
-		text: "terminate NODE [with grace GRACE]",
 		does: func(d *arguments) sim.Action { return sim.Terminate{Node: d.node, Grace: d.Grace} }},
 	{Name: "upgrade", kind: Upgrade, Takes: lasting("version grace stagger"), needs: words("version"), word: "are upgraded",
-		text: "upgrade NODE to VERSION [with grace GRACE]",
 		does: func(d *arguments) sim.Action { return sim.Upgrade{Node: d.node, Version: d.Version, Grace: d.Grace} }},
 	{Name: "failpoint", kind: Failpoint, Takes: lasting("action"), needs: words("action"), word: "have failpoints",
-		text: "arm NODE with ACTION failpoints [as NAME]",
 		does: func(d *arguments) sim.Action { return sim.Failpoints{Name: d.name, Node: d.node, How: d.Action} }},
 }
-
-// planOnlyForms defines the faults that a plan can hold but a scenario cannot name. A fault search injects them.
-var planOnlyForms = [...]Form{
-	{text: "hold LINKS [type TYPE] [sent within WINDOW] [as NAME]",
-		does: func(d *arguments) sim.Action {
-			return sim.Hold{Name: d.name, Type: d.messageType, From: d.From, To: d.To, OneWay: d.OneWay, For: d.window}
-		}},
-	{text: "block LINKS [type TYPE] [as NAME]",
-		does: func(d *arguments) sim.Action {
-			return sim.Block{Name: d.name, Type: d.messageType, From: d.From, To: d.To, OneWay: d.OneWay}
-		}},
-}
-
-// planForms lists every form whose syntax a plan accepts.
-var planForms = slices.Concat(forms[:], planOnlyForms[:])
 
 func cutOff(d *arguments) sim.Action {
 	return sim.Cut{Name: d.name, From: d.From, To: d.To, OneWay: d.OneWay}

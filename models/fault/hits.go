@@ -41,14 +41,9 @@ func (h *Hits) Wants(k sim.Kind) bool { return k == sim.Custom }
 
 // Observe records which node a fault hit, if e reports that.
 func (h *Hits) Observe(e *sim.Event) {
-	entry, done, ok := strings.Cut(e.Text, hits)
-	if !ok || e.Node == sim.Nobody {
-		return
-	}
-	planned, err1 := ParseLine("0s " + entry)
-	did, err2 := ParseLine("0s " + done)
-	if a, is := planned.Action.(deferred); is && err1 == nil && err2 == nil {
-		h.hits = append(h.hits, hit{entry, e.Time, did.Action, a.end(e.Time)})
+	picked, _ := e.Action().(sim.Picked)
+	if planned, ok := picked.By.(deferred); ok {
+		h.hits = append(h.hits, hit{picked.By.String(), e.Time, picked.Action, planned.end(e.Time)})
 	}
 }
 

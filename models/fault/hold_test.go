@@ -36,7 +36,8 @@ func TestHoldByRole(t *testing.T) {
 	require.Equal(t, []string{"leader"}, byRole.Roles(), "the type is not a role")
 	require.Equal(t, 5*time.Second, byRole.For)
 	want := sim.Hold{Name: "h", Type: "leader", From: []sim.NodeID{2}, OneWay: true, For: time.Second}
-	require.Equal(t, want, byRole.on([]sim.NodeID{2}))
+	parsed, _ := byRole.parse()
+	require.Equal(t, want, parsed.on([]sim.NodeID{2}))
 }
 
 func TestBadHoldsAndBlocks(t *testing.T) {

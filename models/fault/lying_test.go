@@ -83,7 +83,7 @@ func TestLiesInPlans(t *testing.T) {
 		"1s lie by x":       `fault: plan line 1, column 8: got "by", want a node, such as n0`,
 		"1s lie n1 with x":  `fault: plan line 1, column 11: got "with", want "by"`,
 		"1s lie n1 by":      `fault: plan line 1, column 13: got the end of the line, want a liar, such as twofaced`,
-		"1s lie n1 by x y":  `fault: plan line 1, column 16: got "y", want "as"`,
+		"1s lie n1 by x y":  `fault: plan line 1, column 16: got "y", want the end of the line`,
 		"1s lie n1 by x as": `fault: plan line 1, column 18: got the end of the line, want a name, without special characters`,
 	} {
 		_, err := ParseLine(line)
@@ -96,7 +96,7 @@ func TestLiesInPlans(t *testing.T) {
 	} {
 		require.EqualError(t, Plan{{Action: a}}.Validate(3), want)
 	}
-	require.EqualError(t, Once{Action: sim.Lie{How: "x"}}.Validate(3), "fault: Once.Action is a lie without a name, want a name to heal it by")
+	require.EqualError(t, Once{Action: sim.Lie{How: "x"}}.Validate(3), `fault: Once.Action is "lie n0 by x", without a name, want a name to heal it by`)
 	err = Lying{Nodes: []sim.NodeID{9}}.Validate(3)
 	for _, want := range []string{"Lying.Nodes[0] is n9", `Lying.How is ""`, "Lying.Up is nil", "Lying.Down is nil"} {
 		require.ErrorContains(t, err, want)

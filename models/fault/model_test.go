@@ -180,7 +180,7 @@ func TestModelValidateReportsAllProblems(t *testing.T) {
 		"fault: Once.For is -1ns, want more than 0, or 0 until everything is healed",
 		"fault: Once.Action is nil, want an action",
 		`fault: Once.Action is "heal", want an action that starts a fault`,
-		"fault: Once.Action is a cut without a name",
+		", without a name, want a name to heal it by",
 	} {
 		require.ErrorContains(t, err, want)
 	}

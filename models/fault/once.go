@@ -27,16 +27,8 @@ func (l Once) Validate(nodes int) error {
 	switch a := l.Action.(type) {
 	case sim.Recover, sim.Resume, sim.Heal:
 		p.add("Action is %q, want an action that starts a fault", a)
-	case sim.Cut:
-		if a.Name == "" {
-			p.add("Action is a cut without a name, want a name to heal it by")
-		}
-	case sim.Lie:
-		if a.Name == "" {
-			p.add("Action is a lie without a name, want a name to heal it by")
-		}
-	case sim.Condition:
-		if a.Label() == "" {
+	default:
+		if heal, ok := Undo(a).(sim.Heal); ok && heal.Name == "" {
 			p.add("Action is %q, without a name, want a name to heal it by", a)
 		}
 	}

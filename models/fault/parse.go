@@ -3,15 +3,11 @@ package fault
 import (
 	"errors"
 	"fmt"
-	"math"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
-	"lightcone/sim/amount"
-	spelling "lightcone/sim/spell" // here a spell is a stretch of trouble
 )
 
 // SyntaxError describes an error in a plan's text: its position, the text found and the text expected.
@@ -30,10 +26,8 @@ func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("fault: plan line %d, column %d: got %s, want %s", e.Line, e.Column, got, e.Want)
 }
 
-const (
-	maxReported = 10 // the maximum number of errors reported
-	maxShown    = 40 // the maximum bytes of an offending word that are shown
-)
+// maxReported is the maximum number of errors reported.
+const maxReported = 10
 
 // ParsePlan parses a plan. Each line has a time and an action, as Plan.String writes them:
 //
@@ -84,11 +78,11 @@ func ParsePlan(text string) (Plan, error) {
 	line := 0
 	for s := range strings.Lines(text) {
 		line++
-		p := parser{rest: withoutComment(s), line: line}
-		if p.peek() == "" {
+		s = withoutComment(s)
+		if strings.Trim(s, actions.Blanks) == "" {
 			continue
 		}
-		e, err := p.entry()
+		e, err := parseEntry(s, line)
 		if err == nil && len(plan) > 0 && e.Time < plan[len(plan)-1].Time {
 			err = &SyntaxError{Line: line, Column: 1, Got: e.Time.String(), Want: "no earlier than the entry before it, at " + plan[len(plan)-1].Time.String()}
 		}
@@ -115,10 +109,7 @@ func ParsePlan(text string) (Plan, error) {
 const maxEntries = 4 * maxOutages
 
 // ParseLine parses one plan entry.
-func ParseLine(s string) (sim.At, error) {
-	p := parser{rest: withoutComment(s), line: 1}
-	return p.entry()
-}
+func ParseLine(s string) (sim.At, error) { return parseEntry(withoutComment(s), 1) }
 
 // withoutComment removes the text from the first # that is outside quotes.
 func withoutComment(s string) string {
@@ -138,168 +129,28 @@ func withoutComment(s string) string {
 	return s
 }
 
-// parser reads the words of one line. Each brace is a separate word. Only the first error is kept.
-type parser struct {
-	rest string // the unread input
-	line int
-	read int // bytes read
-	err  error
-
-	roles []string     // the roles seen so far in place of nodes
-	cast  []sim.NodeID // the nodes assigned to those roles
-}
-
-const blanks = " \t\r\n"
-
-// peek returns the next word, or "" at the end of the line.
-func (p *parser) peek() string {
-	trimmed := strings.TrimLeft(p.rest, blanks)
-	p.read += len(p.rest) - len(trimmed)
-	p.rest = trimmed
-	switch end := strings.IndexAny(trimmed, blanks+"{}"); {
-	case end < 0:
-		return trimmed
-	case end == 0:
-		return trimmed[:1]
-	default:
-		return trimmed[:end]
-	}
-}
-
-func (p *parser) next() string {
-	word := p.peek()
-	p.rest = p.rest[len(word):]
-	p.read += len(word)
-	return word
-}
-
-// fail records an error at the next word.
-func (p *parser) fail(want string) {
-	if p.err == nil {
-		got := spelling.Clip(p.peek(), maxShown)
-		p.err = &SyntaxError{Line: p.line, Column: p.read + 1, Got: got, Want: want}
-	}
-}
-
-// expect reads the given words.
-func (p *parser) expect(words ...string) {
-	for _, w := range words {
-		if p.peek() != w {
-			p.fail(strconv.Quote(w))
-			return
-		}
-		p.next()
-	}
-}
-
-// entry reads a whole line.
-func (p *parser) entry() (sim.At, error) {
-	e := sim.At{Time: p.time()}
-	if p.err == nil && p.peek() == "aim" {
-		e.Action = p.aimedCrash()
-	} else if p.err == nil {
-		text := p.rest
-		e.Action = p.action()
-		if p.err == nil && len(p.roles) > 0 {
-			e.Action = p.byRole(text[:len(text)-len(p.rest)])
+// parseEntry parses a line without its comment. line is its number.
+func parseEntry(text string, line int) (sim.At, error) {
+	p := &actions.Parser{Rest: text}
+	e := sim.At{Time: parseTime(p)}
+	if p.Err == nil && p.Peek() == "aim" {
+		e.Action = parseAimedCrash(p)
+	} else if p.Err == nil {
+		rest := p.Rest
+		e.Action = p.Action()
+		if p.Err == nil && len(p.Roles) > 0 {
+			e.Action = parseByRole(p, rest[:len(rest)-len(p.Rest)])
 		}
 	}
-	if p.err == nil && p.peek() != "" {
-		p.fail("the end of the line")
+	if p.Peek() != "" {
+		p.Fail("the end of the line")
 	}
-	if p.err != nil {
-		return sim.At{}, p.err
+	if p.Err != nil {
+		return sim.At{}, &SyntaxError{Line: line, Column: p.Err.Column, Got: p.Err.Got, Want: p.Err.Want}
 	}
 	return e, nil
 }
 
-func (p *parser) time() sim.Time { return sim.Time(p.span("a time since the start, such as 1.5s", 0)) }
-
-// span reads a duration that is no shorter than least.
-func (p *parser) span(want string, least time.Duration) time.Duration {
-	d, rest := p.lasts()
-	if rest == nil || d < least {
-		p.fail(want)
-		return 0
-	}
-	*p = *rest
-	return d
-}
-
-// lasts reads a duration of one or more words, such as 1.5s or 2 days 3 h. It returns the parser state after the
-// duration, or nil if there is none.
-func (p *parser) lasts() (d time.Duration, rest *parser) {
-	const most = 8 // words
-	text, q := "", *p
-	for range most {
-		word := q.peek()
-		if word == "" || rest != nil && strings.Trim(word[:1], "0123456789.") != "" {
-			break
-		}
-		text += " " + q.next()
-		if longer, err := amount.Duration(strings.TrimSpace(text)); err == nil {
-			behind := q
-			d, rest = longer, &behind
-		}
-	}
-	return d, rest
-}
-
-func (p *parser) node() sim.NodeID {
-	if IsRoleName(p.peek()) {
-		return p.role()
-	}
-	digits, ok := strings.CutPrefix(p.peek(), "n")
-	id, err := strconv.ParseUint(digits, 10, 31)
-	if !ok || err != nil {
-		p.fail("a node, such as n0")
-		return 0
-	}
-	p.next()
-	return sim.NodeID(id)
-}
-
-func (p *parser) count() int {
-	k, err := amount.Whole(p.peek())
-	if err != nil || k < 0 || k > math.MaxInt32 {
-		p.fail("a number, such as 3")
-		return 0
-	}
-	p.next()
-	return int(k)
-}
-
-// nodes reads a set of nodes in braces.
-func (p *parser) nodes() []sim.NodeID {
-	var ids []sim.NodeID
-	p.expect("{")
-	for p.err == nil && p.peek() != "}" {
-		if id := p.node(); p.cast == nil || !slices.Contains(ids, id) { // one node may hold several roles
-			ids = append(ids, id)
-		}
-	}
-	p.expect("}")
-	return ids
-}
-
-// name reads the name of a cut, if there is one.
-func (p *parser) name() string {
-	word := p.peek()
-	if word == "{" || word == "" {
-		return ""
-	}
-	if !plainName(word) {
-		p.fail("a name, without special characters")
-		return ""
-	}
-	return p.next()
-}
-
-// word reads a required name.
-func (p *parser) word(want string) string {
-	word := p.name()
-	if word == "" {
-		p.fail(want)
-	}
-	return word
+func parseTime(p *actions.Parser) sim.Time {
+	return sim.Time(p.Span("a time since the start, such as 1.5s", 0))
 }

@@ -59,7 +59,7 @@ func everyAction() (Plan, string) {
 			{Time: 8 * sec, Action: sim.Block{Name: "k1", Type: "[]int #{", From: []sim.NodeID{0, 1}, OneWay: true}},
 			{Time: 90 * sec, Action: sim.Heal{Name: "halves"}},
 			{Time: sim.Never, Action: sim.StepWall{Node: 2, By: -300 * time.Millisecond}},
-		}, `0s cut  {n0} | {n1}
+		}, `0s cut {n0} | {n1}
 1ns heal
 1.5s crash n2
 1.5s crash n3 after effect 2

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
+	"lightcone/internal/actions"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -55,7 +54,7 @@ func (p *problems) nodes(field string, ids []sim.NodeID, nodes int) {
 }
 
 func (p *problems) name(name string) {
-	if !plainName(name) || strings.Contains(name, "~") {
+	if !actions.IsPlainName(name) || strings.Contains(name, "~") {
 		p.add("Name is %q, want a name without spaces, braces, # or ~", name)
 	}
 }
@@ -126,13 +125,13 @@ func (p *problems) condition(field string, a sim.Condition, nodes int) {
 }
 
 func (p *problems) liar(field, name string) {
-	if name == "" || !plainName(name) {
+	if name == "" || !actions.IsPlainName(name) {
 		p.add("%s is %q, want a liar's name without spaces, braces or #", field, name)
 	}
 }
 
 func (p *problems) operation(field, name string) {
-	if name == "" || !plainName(name) {
+	if name == "" || !actions.IsPlainName(name) {
 		p.add("%s is %q, want an operation's name without spaces, braces or #", field, name)
 	}
 }
@@ -144,20 +143,13 @@ func (p *problems) grace(field string, d time.Duration) {
 }
 
 func (p *problems) version(field, name string) {
-	if name == "" || !plainName(name) {
+	if name == "" || !actions.IsPlainName(name) {
 		p.add("%s is %q, want a version's name without spaces, braces or #", field, name)
 	}
 }
 
 func (p *problems) cutName(field, name string) {
-	if !plainName(name) {
+	if !actions.IsPlainName(name) {
 		p.add("%s.Name is %q, want a name without spaces, braces or #", field, name)
 	}
-}
-
-// plainName reports whether a name can be written in a plan. The empty name can.
-func plainName(name string) bool {
-	return utf8.ValidString(name) && !strings.ContainsFunc(name, func(r rune) bool {
-		return r == '{' || r == '}' || r == '#' || unicode.IsSpace(r) || !unicode.IsPrint(r)
-	})
 }

@@ -2,7 +2,6 @@ package fault
 
 import (
 	"slices"
-	"strings"
 
 	"lightcone/sim"
 )
@@ -112,11 +111,22 @@ type tracker struct {
 	down    []bool // crashed, or armed to crash inside a handler
 	sure    []bool // certainly crashed
 	paused  []bool
-	lasting map[string][][]sim.NodeID // the nodes affected by each lasting fault, keyed by the action that ends it
+	lasting map[repair][][]sim.NodeID // the nodes affected by each lasting fault, keyed by the action that ends it
+}
+
+// repair identifies the action that ends a fault. The action itself may not be comparable.
+type repair struct {
+	text   string
+	isHeal bool
+}
+
+func repairOf(a sim.Action) repair {
+	_, isHeal := a.(sim.Heal)
+	return repair{a.String(), isHeal}
 }
 
 func newTracker(nodes int, b Budget) *tracker {
-	return &tracker{newCensus(nodes, b), make([]bool, nodes), make([]bool, nodes), make([]bool, nodes), map[string][][]sim.NodeID{}}
+	return &tracker{newCensus(nodes, b), make([]bool, nodes), make([]bool, nodes), make([]bool, nodes), map[repair][][]sim.NodeID{}}
 }
 
 // apply applies a plan entry. Nodes that do not exist are ignored.
@@ -140,9 +150,9 @@ func (p *tracker) apply(e sim.At) {
 			p.crash(node, e)
 			return
 		}
-		p.drop(a.String(), e.Time)
+		p.drop(repairOf(a), e.Time)
 		if undo := Undo(a); undo != nil {
-			p.begin(undo.String(), p.budget.Of.affected(a))
+			p.begin(repairOf(undo), p.budget.Of.affected(a))
 		}
 	}
 }
@@ -170,9 +180,9 @@ func (p *tracker) crash(node sim.NodeID, e sim.At) {
 	}
 }
 
-func (p *tracker) begin(name string, whom []sim.NodeID) {
+func (p *tracker) begin(by repair, whom []sim.NodeID) {
 	if len(whom) > 0 {
-		p.lasting[name] = append(p.lasting[name], whom)
+		p.lasting[by] = append(p.lasting[by], whom)
 		p.add(whom...)
 	}
 }
@@ -180,19 +190,19 @@ func (p *tracker) begin(name string, whom []sim.NodeID) {
 // heal ends the faults with the heal's name, or all healable faults if it has no name.
 func (p *tracker) heal(h sim.Heal, now sim.Time) {
 	if h.Name != "" {
-		p.drop(h.String(), now)
+		p.drop(repairOf(h), now)
 		return
 	}
-	for name := range p.lasting { //det:ok what is dropped is counted only
-		if strings.HasPrefix(name, h.String()) {
-			p.drop(name, now)
+	for by := range p.lasting { //det:ok what is dropped is counted only
+		if by.isHeal {
+			p.drop(by, now)
 		}
 	}
 }
 
-func (p *tracker) drop(name string, now sim.Time) {
-	for _, whom := range p.lasting[name] {
+func (p *tracker) drop(by repair, now sim.Time) {
+	for _, whom := range p.lasting[by] {
 		p.remove(now, whom...)
 	}
-	delete(p.lasting, name)
+	delete(p.lasting, by)
 }

@@ -19,7 +19,7 @@ type Books struct {
 	// Operations, if not nil, is called with each user operation when it ends, and by Record with those still in flight.
 	Operations func(Operation)
 	// Describe, if not nil, returns the text of the Mark for a fault of the kind sim.Custom, other than a slowdown or errors. The
-	// default is the syntax of a fault plan.
+	// default is an English sentence.
 	Describe func(*sim.Event) string
 
 	model     *Model

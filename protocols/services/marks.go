@@ -4,9 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
+	"lightcone/internal/faultwords"
 	"lightcone/sim"
 )
 
@@ -14,7 +13,7 @@ import (
 const mostMarks = 1000
 
 func (b *Books) mark(kind MarkKind, service int, text string) {
-	b.keep(Mark{b.view.Now(), kind, service, text, false})
+	b.keep(Mark{Time: b.view.Now(), Kind: kind, Service: service, Text: text})
 }
 
 func (b *Books) keep(m Mark) {
@@ -75,8 +74,9 @@ func (d *recorder) activateFaults() {
 func (b *Books) allMarks() []Mark {
 	marks := slices.Concat(b.record.Marks, b.lastFault)
 	for _, s := range b.model.system.Users.Surges {
-		marks = append(marks, Mark{sim.Time(s.At), FaultBegins, TheUsers, fmt.Sprintf("traffic surges to %v times the normal rate", s.Factor), false},
-			Mark{sim.Time(s.At + s.For), FaultEnds, TheUsers, "the surge ends", false})
+		text := fmt.Sprintf("traffic surges to %v times the normal rate", s.Factor)
+		marks = append(marks, Mark{Time: sim.Time(s.At), Kind: FaultBegins, Service: TheUsers, Text: text},
+			Mark{Time: sim.Time(s.At + s.For), Kind: FaultEnds, Service: TheUsers, Text: "the surge ends"})
 	}
 	slices.SortStableFunc(marks, func(a, b Mark) int { return cmp.Compare(a.Time, b.Time) })
 	return slices.DeleteFunc(marks, func(m Mark) bool { return m.Time > b.now })
@@ -94,7 +94,7 @@ func (b *Books) markFault(e *sim.Event) {
 		} else if spare {
 			d.dormant--
 		}
-		b.keep(Mark{b.view.Now(), kind, d.place.Service, text, spare})
+		b.keep(Mark{Time: b.view.Now(), Kind: kind, Service: d.place.Service, Text: text, Spare: spare, Slows: slows(e.Action())})
 	}
 	switch e.Kind {
 	case sim.Crashed:
@@ -128,30 +128,30 @@ func (b *Books) markFault(e *sim.Event) {
 	}
 }
 
-// worded returns an action's text with service names in place of node IDs, and without the action's own name.
+// worded returns the text of a fault's event, with service names in place of node IDs.
 func (b *Books) worded(e *sim.Event, who string) string {
-	action, _, _ := strings.Cut(e.Text, " as ")
-	words := strings.Fields(action)
-	if len(words) >= 4 && words[0] == "slow" && words[2] == "by" {
-		return who + " becomes " + words[3] + " times slower"
-	}
-	if len(words) == 6 && words[0] == "fail" && words[4] == "with" {
-		if p, _ := strconv.ParseFloat(words[5], 64); p < 1 {
-			return fmt.Sprintf("%s starts to return errors for %.4g %% of requests", who, float64(100*p))
+	switch a := e.Action().(type) {
+	case sim.Slow:
+		return fmt.Sprintf("%s becomes %v times slower", who, a.Factor)
+	case sim.FailRequests:
+		if a.P < 1 {
+			return fmt.Sprintf("%s starts to return errors for %.4g %% of requests", who, float64(100*a.P))
 		}
 		return who + " starts to return errors"
 	}
 	if b.Describe != nil {
 		return b.Describe(e)
 	}
-	for i, word := range words {
-		bare := strings.Trim(word, "{}")
-		number, node := strings.CutPrefix(bare, "n")
-		if id, err := strconv.Atoi(number); node && err == nil && id >= 0 && id < len(b.recorders) {
-			words[i] = strings.Replace(word, bare, b.model.Name(sim.NodeID(id)), 1)
-		}
+	return faultwords.Teller{Names: b.model.Name}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
+}
+
+// slows reports whether an action slows a node or its disk.
+func slows(a sim.Action) bool {
+	switch a.(type) {
+	case sim.Slow, sim.SlowDisk:
+		return true
 	}
-	return strings.Join(words, " ")
+	return false
 }
 
 // switched records that a breaker has opened or closed.

@@ -202,6 +202,7 @@ type Mark struct {
 	Service int    // TheUsers if no service is involved; for a breaker, the called service
 	Text    string // such as "db/1 crashes"
 	Spare   bool   // the event concerns an instance that its scaling group was not using at the time
+	Slows   bool   // a fault begins that slows an instance or its disk
 }
 
 // MarkKind is the type of a Mark.

@@ -59,6 +59,9 @@ func (a Kill) Apply(c *sim.Control) {
 // Undo returns the action that restarts the node.
 func (a Kill) Undo() sim.Action { return sim.Recover(a) }
 
+// Classify implements sim.Classifier.
+func (a Kill) Classify() (string, sim.FaultClass) { return sim.Classify(sim.Kill(a)) }
+
 func (a Kill) String() string { return "kill " + a.Node.String() }
 
 // FailSync is a fault that makes one sync of a node's current process fail with EIO: the next one that has data to
@@ -70,11 +73,14 @@ type FailSync struct{ Node sim.NodeID }
 
 // Apply arranges for the sync to fail.
 func (a FailSync) Apply(c *sim.Control) {
-	c.Record(a.Node, a.String())
+	c.RecordAction(a.Node, a)
 	if current != nil {
 		current.machine.FailSync(a.Node)
 	}
 }
+
+// Classify implements sim.Classifier.
+func (a FailSync) Classify() (string, sim.FaultClass) { return "I/O error", sim.ClassDisk }
 
 func (a FailSync) String() string { return "fail the next sync of " + a.Node.String() }
 

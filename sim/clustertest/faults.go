@@ -3,13 +3,12 @@ package clustertest
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/host"
 	"lightcone/internal/host/program"
+	"lightcone/internal/prose"
 	"lightcone/sim"
 )
 
@@ -178,13 +177,14 @@ func (s *simulation) inject(c *sim.Control, action sim.Action, number int) {
 	e := sim.At{Time: c.Now(), Action: action}
 	s.applied = append(s.applied, e)
 	stored, err := harness.Encode(e)
-	f := &injected{Number: number, Line: s.named(stored.Says), Stored: stored}
+	f := &injected{Number: number, Line: s.named(stored.Says), Stored: stored, Text: action.String()}
+	f.Name, f.Class = sim.Classify(action)
 	if err := cmp.Or(harness.Keepable(sim.Schedule{e}, s.actions()...), err); err != nil {
 		f.NotStored = err.Error()
 	}
 	s.send(message{Fault: f})
 	if !program.IsRepair(action) {
-		s.applying = s.named(action.String())
+		s.applying = s.named(f.Text)
 	}
 	if crash, ok := action.(sim.Crash); ok {
 		s.machine.PowerOff(c, crash.Node)
@@ -241,17 +241,5 @@ func (s *simulation) refuse(action sim.Action) {
 	}
 }
 
-// The IDs of nodes, as the engine and the consistency checks write them.
-var nodeID, clientID = regexp.MustCompile(`\bn\d+\b`), regexp.MustCompile(`\bc\d+\b`)
-
 // named replaces the node IDs in a text, such as n2, with the names of the nodes.
-func (s *simulation) named(text string) string { return s.replaceIDs(nodeID, text) }
-
-func (s *simulation) replaceIDs(ids *regexp.Regexp, text string) string {
-	return ids.ReplaceAllStringFunc(text, func(id string) string {
-		if i, err := strconv.Atoi(id[1:]); err == nil && i < len(s.names) {
-			return s.names[i]
-		}
-		return id
-	})
-}
+func (s *simulation) named(text string) string { return prose.ReplaceIDs(prose.NodeID, text, s.names) }

@@ -38,14 +38,14 @@ func (w *faultWatcher) Observe(e *sim.Event) {
 		s.mark(e.ID, s.applying)
 		s.applying = ""
 	}
+	picked, announces := e.Action().(sim.Picked)
 	switch {
 	case e.Kind == sim.Crashed, e.Kind == sim.Custom && e.Text == kernel.PowerFails:
 		last := len(s.applied) - 1
 		own := last >= 0 && s.applied[last].Time == e.Time && s.applied[last].Action == sim.Action(sim.Crash{Node: e.Node})
 		w.crashes[e.Node] = crash{e.Time, e.ID, last, own}
-	case e.Kind == sim.Custom:
-		text := s.named(e.Text)
-		if i := slices.IndexFunc(w.waiting, func(fault string) bool { return strings.HasPrefix(text, fault+": ") }); i >= 0 {
+	case announces:
+		if i := slices.Index(w.waiting, s.named(picked.By.String())); i >= 0 {
 			s.mark(e.ID, w.waiting[i])
 			w.waiting = slices.Delete(w.waiting, i, i+1)
 		}

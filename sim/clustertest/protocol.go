@@ -3,7 +3,6 @@ package clustertest
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"lightcone/internal/harness"
@@ -115,12 +114,11 @@ type injected struct {
 	Line      string
 	Stored    harness.Fault
 	NotStored string // why another worker could not read Stored, or ""
-}
 
-// text returns the action without its time.
-func (f injected) text() string {
-	_, text, _ := strings.Cut(f.Stored.Says, " ")
-	return text
+	// The worker describes the action, since the test process may not know its type.
+	Text  string
+	Name  string
+	Class sim.FaultClass
 }
 
 // addition is text that a worker appends to its description of a fault that it reported earlier.

@@ -80,8 +80,10 @@ type remote struct {
 }
 
 func (remote) Apply(*sim.Control) { panic("clustertest: a remote fault cannot be applied") }
-func (r remote) String() string   { return r.text() }
+func (r remote) String() string   { return r.Text }
 func (r remote) Undo() sim.Action { return r.undo }
+
+func (r remote) Classify() (string, sim.FaultClass) { return r.Name, r.Class }
 
 // scheduleOf returns the faults of a run, in the order of o.Faults. Repairs keep their own types, so that they pair up with
 // their faults.

@@ -11,6 +11,7 @@ import (
 	"lightcone/internal/host"
 	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
+	"lightcone/internal/prose"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -133,7 +134,7 @@ func (s *simulation) checkHistory() {
 			if s.witness = r.Witness; r.Witness != nil {
 				detail = r.Witness.String()
 			}
-			detail = s.replaceIDs(clientID, detail)
+			detail = prose.ReplaceIDs(prose.ClientID, detail, s.names)
 			s.fail(&host.Failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}, sim.Nobody)
 		case r.Verdict == check.Undecided:
 			s.fail(&host.Failure{Verdict: sim.Undecided, Symptom: fmt.Sprintf("consistency check %q is undecided", r.Name),

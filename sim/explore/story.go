@@ -67,8 +67,8 @@ func (t *narrator) step(i int, whole bool) (said []string) {
 
 // sentence describes the next event.
 func (t *narrator) sentence(e *trace.Event) string {
-	switch {
-	case e.Kind == sim.Custom && strings.HasPrefix(e.Text, sim.Lie{Node: e.Node, How: byChoice}.String()):
+	switch lie, _ := e.Action().(sim.Lie); {
+	case lie.How == byChoice:
 		return fmt.Sprintf("%v is a liar", e.Node)
 	case e.Kind == sim.Drop && e.Cause == sim.Omission:
 		return fmt.Sprintf("%v withholds %q from %v", e.From, spell.Line(e.Value.Text, 80), e.To)

@@ -111,7 +111,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 func TestKeptActions(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var all sim.Schedule
-	for _, a := range harness.Actions {
+	for _, a := range harness.Actions() {
 		all = append(all, sim.At{Time: 7, Action: a})
 	}
 	all = append(all, sim.At{Time: 8, Action: sim.Cut{Name: "c", From: []sim.NodeID{0, 1}, To: []sim.NodeID{4}, OneWay: true}},
@@ -142,7 +142,7 @@ func TestKeptActionsOfOnesOwn(t *testing.T) {
 	require.NotContains(t, told, "-sim.keep")
 	require.Contains(t, swarmFailures(cfg, o, harness.Request{Keep: true}), "kept: testdata")
 	cfg.Faults = nil
-	require.Regexp(t, `(?s)^kept case .*7ns +reboot n2`, swarmFailures(cfg, o, harness.Request{}))
+	require.Regexp(t, `(?s)^kept case .*7ns +the fault “reboot n2” is injected`, swarmFailures(cfg, o, harness.Request{}))
 }
 
 // A failure that depends on state outside the run is reported as nondeterminism.

@@ -60,7 +60,7 @@ func (s *script) exist(ids []sim.NodeID) error {
 // drop makes the network lose messages that have not been sent yet.
 func (s *script) drop(args []string) error {
 	for _, a := range args {
-		name, err := messageName(a)
+		name, err := sim.ParseMessageName(a)
 		if err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 	"lightcone/sim/amount"
 )
@@ -43,15 +44,8 @@ func parseNodeAction(command string, args []string) (sim.Action, error) {
 	case len(args) > 1:
 		return nil, fmt.Errorf("%s %s, want one node", command, strings.Join(args, " "))
 	}
-	switch command {
-	case "crash":
-		return sim.Crash{Node: id}, nil
-	case "recover":
-		return sim.Recover{Node: id}, nil
-	case "pause":
-		return sim.Pause{Node: id}, nil
-	}
-	return sim.Resume{Node: id}, nil
+	action, _ := actions.Parse(command + " " + id.String()) // these commands have the syntax of a plan
+	return action, nil
 }
 
 // parseCut parses NAME n0 n1 | n2.
@@ -92,19 +86,6 @@ func nodeID(word string) (sim.NodeID, error) {
 		return sim.Nobody, fmt.Errorf("node is %q, want a name such as n0", word)
 	}
 	return sim.NodeID(n), nil
-}
-
-// messageName parses a name such as n0->n1#3.
-func messageName(word string) (sim.MessageName, error) {
-	ends, k, ok := strings.Cut(word, "#")
-	from, to, ok2 := strings.Cut(ends, "->")
-	f, err := nodeID(from)
-	t, err2 := nodeID(to)
-	n, err3 := strconv.ParseUint(k, 10, 64)
-	if !ok || !ok2 || err != nil || err2 != nil || err3 != nil || n == 0 {
-		return sim.MessageName{}, fmt.Errorf("message is %q, want a name such as n0->n1#3", word)
-	}
-	return sim.MessageName{From: f, To: t, K: n}, nil
 }
 
 func number(words []string) (uint64, error) {

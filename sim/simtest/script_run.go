@@ -181,7 +181,7 @@ func (s *script) deliver(args []string) error {
 	var name sim.MessageName
 	if len(args) > 0 {
 		var err error
-		if name, err = messageName(args[0]); err != nil {
+		if name, err = sim.ParseMessageName(args[0]); err != nil {
 			return err
 		}
 	}

@@ -1,8 +1,7 @@
 package trace
 
 import (
-	"strings"
-
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -35,11 +34,19 @@ func (t *Trace) faultSpans() []faultSpan {
 // lies reports whether an event starts a lie.
 func lies(e *Event) bool { return e.Impairment.Starts() && e.Impairment.Type == sim.Lying }
 
-// faultLabel returns the label of a lasting fault on its node's lane: the event's text without the node and the fault's name.
+// faultLabel returns the label of a Custom event: its text without the node, on whose lane it stands, and without the
+// fault's name.
 func faultLabel(e *Event, names nodeNames) string {
-	text, _, _ := strings.Cut(e.Text, " as ")
-	if e.Node != sim.Nobody {
-		text = strings.Replace(strings.Replace(text, " of "+e.Node.String(), "", 1), " "+e.Node.String(), "", 1)
+	text := e.Text
+	switch a := e.Action().(type) {
+	case nil:
+		if e.Impairment != nil {
+			text = actions.WithoutName(text)
+		}
+	case sim.Picked:
+		text = actions.WithoutName(a.By.String())
+	default:
+		return brief(sim.ActionFormat{Names: names.of, NoName: e.Impairment.Starts(), NoNode: e.Node != sim.Nobody}.Text(a))
 	}
-	return brief(names.inFault(text))
+	return brief(names.inText(text))
 }

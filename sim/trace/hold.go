@@ -2,7 +2,6 @@ package trace
 
 import (
 	"slices"
-	"strings"
 
 	"lightcone/sim"
 )
@@ -36,19 +35,12 @@ func (l *layout) addFilter(span faultSpan) {
 		x1:     1,
 		healed: span.healed >= 0 && l.event(span.healed).Time <= l.sel.to,
 		blocks: e.Impairment.Type == sim.Blocking,
-		label:  filterLabel(e, l.names),
+		label:  faultLabel(e, l.names),
 	}
 	if f.healed {
 		f.x1 = l.place(span.healed)
 	}
 	l.filters = append(l.filters, f)
-}
-
-// filterLabel returns the text of a hold or a block without its name.
-func filterLabel(e *Event, names nodeNames) string {
-	// The name is cut from the end, because a message type may be called "as".
-	text := strings.TrimSuffix(e.Text, " as "+e.Impairment.Name)
-	return brief(names.inFault(text))
 }
 
 // detention is the time that one message spends in holds. If a second hold catches the message at its release, the

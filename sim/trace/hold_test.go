@@ -107,7 +107,7 @@ func TestFilterLabelKeepsItsType(t *testing.T) {
 		"hold all type as as h":         "hold all type as",
 		"hold {n1} | {n0} type n1 as h": "hold {tokyo} | {paris} type n1",
 	} {
-		e := Event{Text: text, Impairment: &sim.Impairment{Type: sim.Holding, Name: "h"}}
-		require.Equal(t, want, filterLabel(&e, names))
+		e := Event{Kind: sim.Custom, Text: text, Impairment: &sim.Impairment{Type: sim.Holding, Name: "h"}}
+		require.Equal(t, want, faultLabel(&e, names))
 	}
 }

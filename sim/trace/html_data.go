@@ -43,6 +43,8 @@ type pageData struct {
 	Late  []int       `json:"late"`  // indexes of the late deliveries
 	Ails  []pageFault `json:"ails"`  // lasting faults on nodes or the network
 
+	Labels map[int]string `json:"labels"` // of Custom events, by index
+
 	Weight []int      `json:"weight"` // see routine
 	Band   [][2]int32 `json:"band"`   // Send: hub, period
 	Names  [][2]int   `json:"names"`  // for each of Values: its short name and its kind, as indexes into Strings
@@ -126,6 +128,7 @@ func newPageData(t *Trace, o Options) *pageData {
 	d := newColumns(len(events))
 	d.Head, d.Show = newPageHead(t, o), newPageShow(t, o, len(events))
 	d.Kinds, d.Causes, d.Looks = kindNames(), causeNames(), looksOf(t, o.Roles...)
+	d.Labels = map[int]string{}
 	d.Limits = pageLimits{routine.busy, minBand, maxLabels}
 	for i := range events {
 		d.Weight = append(d.Weight, int(routine.weight[i]))
@@ -228,7 +231,10 @@ func (d *pageData) add(t *Trace, i int, before *Event, in *interner) {
 	d.Value = append(d.Value, in.value(e.Value))
 	text := e.Text
 	if e.Kind == sim.Custom {
-		text = in.names.inFault(text)
+		text = in.names.inFault(e)
+		if !e.Impairment.Ends() { // the end of the fault's span shows a heal
+			d.Labels[i] = faultLabel(e, in.names)
+		}
 	}
 	d.Text = append(d.Text, in.text(text))
 	if e.Message() {

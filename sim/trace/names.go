@@ -1,10 +1,11 @@
 package trace
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
+	"lightcone/internal/actions"
+	"lightcone/internal/prose"
 	"lightcone/sim"
 )
 
@@ -39,21 +40,22 @@ func (names nodeNames) lane(h *Header, id sim.NodeID) string {
 	return name + " " + h.Lanes[id]
 }
 
-var nodeID = regexp.MustCompile(`\bn(0|[1-9]\d*)\b`)
-
-var filterText = regexp.MustCompile(`^(hold|block) (all|\{)`)
-
-// inFault replaces the node IDs in the text of a fault, such as "slow n2 by 10x". A trace has no other record of the
-// nodes that such a fault involves.
-func (names nodeNames) inFault(text string) string {
+// inFault returns the text of a Custom event with names in place of node IDs.
+func (names nodeNames) inFault(e *Event) string {
 	if len(names) == 0 {
-		return text
+		return e.Text
 	}
-	// A message type may look like a node, and the nodes of a hold or a block come before the type.
-	if links, rest, ok := strings.Cut(text, " type "); ok && filterText.MatchString(links) {
-		return names.inFault(links) + " type " + rest
+	switch a := e.Action().(type) {
+	case nil, sim.Picked:
+		return names.inText(e.Text)
+	default: // a generated name contains its node, as in slow-1.n2
+		return sim.ActionFormat{Names: names.of}.Text(actions.Renamed(a, names.inText))
 	}
-	return nodeID.ReplaceAllStringFunc(text, func(word string) string {
+}
+
+// inText replaces the node IDs in free text.
+func (names nodeNames) inText(text string) string {
+	return prose.NodeID.ReplaceAllStringFunc(text, func(word string) string {
 		n, err := strconv.ParseInt(word[1:], 10, 32)
 		if err != nil {
 			return word

@@ -40,7 +40,7 @@ func TestSVGShowsNamesInPlaceOfIDs(t *testing.T) {
 
 func TestNodeWithoutNameKeepsItsID(t *testing.T) {
 	names := nodeNames{"n1", " "}
-	require.Equal(t, "cut n1 from n1, n2 and an0", names.inFault("cut n0 from n1, n2 and an0"))
+	require.Equal(t, "cut n1 from n1, n2 and an0", names.inText("cut n0 from n1, n2 and an0"))
 }
 
 func TestTextShowsNamesInPlaceOfIDs(t *testing.T) {

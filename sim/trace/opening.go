@@ -51,7 +51,7 @@ func (s *selection) opening(hosts nodeNames) string {
 		case e.Kind == sim.CutMade:
 			network = append(network, partition(e.Text)+" "+hosts.sides(e.Cut))
 		case isFilter(e.Impairment):
-			network = append(network, filterLabel(&e, hosts))
+			network = append(network, faultLabel(&e, hosts))
 		case e.Kind == sim.Held:
 			held++
 		}

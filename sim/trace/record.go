@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -82,6 +83,15 @@ type Event struct {
 
 // Name returns the name of the message in an event about a message.
 func (e *Event) Name() sim.MessageName { return sim.MessageName{From: e.From, To: e.To, K: e.K} }
+
+// Action returns the action of a Custom event, or nil if it is not one of package sim. An Event holds only what a file
+// holds, so the action is parsed from the text.
+func (e *Event) Action() sim.Action {
+	if e.Kind != sim.Custom {
+		return nil
+	}
+	return actions.OfEvent(e.Text)
+}
 
 // Message reports whether the event is a Send, Deliver, Drop, Held or Released.
 func (e *Event) Message() bool {

@@ -273,6 +273,16 @@ func (c *classifier) assignPeriods(changes []bool) {
 	}
 }
 
+// announcesNext reports whether a Custom event only announces the crash or the partition that follows.
+func (c *classifier) announcesNext(i int) bool {
+	switch c.events[i].Action().(type) {
+	case sim.Picked, sim.LoseDisk, sim.OldDisk:
+		next := &c.events[min(i+1, len(c.events)-1)]
+		return next.Time == c.events[i].Time && (next.Kind == sim.CutMade || next.Kind == sim.Crashed)
+	}
+	return false
+}
+
 // weighOthers weighs the events that are not Sends.
 func (c *classifier) weighOthers() {
 	for i := range c.events {
@@ -289,9 +299,8 @@ func (c *classifier) weighOthers() {
 			if c.counts[typeName(e)] >= manyOfType && (h < 0 || !c.did[h].role || e.Kind == sim.Persist) {
 				c.weight[i] = steady
 			}
-		case sim.Custom: // one that only announces the crash or partition that follows
-			if next := c.events[min(i+1, len(c.events)-1)]; e.Impairment == nil && next.Time == e.Time && (next.Kind == sim.CutMade || next.Kind == sim.Crashed) &&
-				(strings.HasPrefix(e.Text, "cut ") || strings.HasPrefix(e.Text, "crash ")) {
+		case sim.Custom:
+			if c.announcesNext(i) {
 				c.weight[i] = repeated
 			}
 		case sim.TimerSet, sim.TimerStopped, sim.Timeout:

@@ -82,7 +82,7 @@ func (t narrator) fault(e *Event) string {
 	case sim.WallStepped:
 		return fmt.Sprintf("%v's wall clock steps by %s", t.names.of(e.Node), signed(e.Step))
 	case sim.Custom:
-		text := brief(t.names.inFault(e.Text))
+		text := brief(t.names.inFault(e))
 		if e.Node != sim.Nobody {
 			return fmt.Sprintf("%v: %s", t.names.of(e.Node), text)
 		}

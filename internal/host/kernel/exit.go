@@ -185,15 +185,6 @@ func (a gracePeriod) Apply(c *sim.Control) {
 
 func (a gracePeriod) String() string { return "grace period of " + a.p.node.id.String() }
 
-// upgrade changes the node's next command if the text of an event is that of a sim.Upgrade.
-func (n *node) upgrade(text string) {
-	for version, command := range n.program.Versions { // at most one matches
-		if text == (sim.Upgrade{Node: n.id, Version: version}).String() {
-			n.command = command
-		}
-	}
-}
-
 // crashed ends the process. Its goroutines are destroyed. After half of the crashes the host's network stack
 // survives and resets the connections; after the others, as after a power failure, peers hear nothing.
 func (p *process) crashed() {

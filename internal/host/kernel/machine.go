@@ -442,12 +442,14 @@ func (o observer) Observe(e *sim.Event) {
 	case sim.Durable:
 		o.m.nodes[e.Node].synced(e.Value.(*simfs.Image))
 	case sim.Custom:
-		if e.Text == (sim.LoseDisk{Node: e.Node}).String() || e.Text == (sim.OldDisk{Node: e.Node}).String() {
+		switch a := e.Action().(type) {
+		case sim.LoseDisk, sim.OldDisk:
 			o.m.nodes[e.Node].loss = lostDisk
 			o.m.nodes[e.Node].awaitsRestart = nil
-		}
-		if e.Node != sim.Nobody {
-			o.m.nodes[e.Node].upgrade(e.Text)
+		case sim.Upgrade:
+			if command, ok := o.m.nodes[e.Node].program.Versions[a.Version]; ok {
+				o.m.nodes[e.Node].command = command
+			}
 		}
 		if e.Impairment != nil && e.Node != sim.Nobody {
 			n := o.m.nodes[e.Node]

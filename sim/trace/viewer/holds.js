@@ -1,5 +1,5 @@
 // Holds: messages that wait in the network, and the bars of the holds and blocks above the lanes. See hold.go and svg_holds.go.
-/* global NONE, HELD, RELEASED, CUSTOM, xOf, laneY, laneU, laneStart, laneEnd, nodeName, textOf, disc, hollow */
+/* global NONE, HELD, RELEASED, CUSTOM, xOf, laneY, laneU, laneStart, laneEnd, nodeName, disc, hollow */
 // The other scripts of the viewer share this scope, and call these functions.
 /* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(isFilter|addHolds|holdPoint|releasedSegment|paintWaits|paintFilters|isFilterEvent|holdLegend)$" }] */
 
@@ -160,8 +160,7 @@ function paintFilters(v) {
     const colour = f.type === 'block' ? t.lost : t.crash;
     c.strokeStyle = colour;
     filterBar(c, left, Math.min(end, v.w + 30), y, [left === start, healed]);
-    const text = textOf(r, f.start).replace(/ as \S+$/, '');
-    v.labels.add(left + 5, y - 9, text, { align: 'left', priority: 9.2, colour, strip: true, clamp: true, shorter: [f.type] });
+    v.labels.add(left + 5, y - 9, r.labels[f.start], { align: 'left', priority: 9.2, colour, strip: true, clamp: true, shorter: [f.type] });
   }
 }
 

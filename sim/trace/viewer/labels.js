@@ -105,7 +105,7 @@ function labelEvent(v, i, x, y) {
   if (kind === NOTE) v.labels.add(x + 9, y, valueText(r, i) || textOf(r, i), { align: 'left', priority: v.scene.notable[i] ? 9 : 3.5, alpha, or: [[x - 9, y, 'right']] });
   if (kind === WALL_STEPPED) v.labels.add(x + 11, y, signedDuration(r.step[i]), { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 11, y, 'right'], [x, y - 16, 'center']] });
   if (kind === WRITE_LOST) v.labels.add(x + 10, y, ['lost', 'kept', 'torn'][r.fate[i]] || '', { align: 'left', weight: 600, priority: 7, alpha, must: true, or: [[x - 10, y, 'right'], [x, y + 16, 'center']] });
-  if (kind === CUSTOM && !textOf(r, i).startsWith('heal ') && !r.ails.some((x) => x.end === i)) v.labels.add(x + 10, y, textOf(r, i).split(' as ')[0], { align: 'left', priority: 9.2, colour: v.theme.crash, strip: r.node[i] === NOBODY, alpha, or: [[x - 10, y, 'right']] });
+  if (kind === CUSTOM && r.labels[i]) v.labels.add(x + 10, y, r.labels[i], { align: 'left', priority: 9.2, colour: v.theme.crash, strip: r.node[i] === NOBODY, alpha, or: [[x - 10, y, 'right']] });
   if (kind === PERSIST) v.labels.add(x + 8, y, textOf(r, i), { align: 'left', priority: 2, alpha, colour: v.theme.muted });
 }
 

@@ -24,7 +24,7 @@ function readRecord(data) {
     local: new Float64Array(n), wall: new Float64Array(n), at: new Float64Array(n), link: new Int32Array(n),
     from: new Int32Array(n).fill(NOBODY), to: new Int32Array(n).fill(NOBODY), k: new Float64Array(n),
     copy: new Uint8Array(n), cause: new Uint8Array(n), role: new Int32Array(n), fate: new Uint8Array(n),
-    step: new Float64Array(n), cut: new Map(), late: new Set(data.late), ails: data.ails,
+    step: new Float64Array(n), cut: new Map(), late: new Set(data.late), ails: data.ails, labels: data.labels,
   };
   const next = reader();
   for (let i = 0; i < n; i++) {

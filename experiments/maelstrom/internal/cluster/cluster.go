@@ -123,7 +123,7 @@ func (w watcher) Observe(e *sim.Event) {
 	switch {
 	case e.Kind == sim.Custom:
 		if e.Node != sim.Nobody && e.Node < w.clientHost() {
-			w.invalid = errors.Join(w.invalid, w.diskFault(e.Node, e.Text, w.stop))
+			w.invalid = errors.Join(w.invalid, w.diskFault(e.Node, e.Action(), w.stop))
 		}
 	case e.Node >= w.clientHost():
 		w.finished = true

@@ -10,10 +10,10 @@ import (
 
 // diskFault applies the faults that replace a whole disk to a node's working directory. The world reports each of them
 // as an event with the action's text. stop ends a node's program.
-func (c *State) diskFault(id sim.NodeID, text string, stop func(sim.NodeID)) error {
-	backUp := text == sim.Backup{Node: id}.String()
-	restore := text == sim.OldDisk{Node: id}.String()
-	lose := text == sim.LoseDisk{Node: id}.String()
+func (c *State) diskFault(id sim.NodeID, action sim.Action, stop func(sim.NodeID)) error {
+	_, backUp := action.(sim.Backup)
+	_, restore := action.(sim.OldDisk)
+	_, lose := action.(sim.LoseDisk)
 	if !backUp && !restore && !lose {
 		return nil
 	}

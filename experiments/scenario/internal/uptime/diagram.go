@@ -2,16 +2,13 @@ package uptime
 
 import (
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"lightcone/internal/prose"
 	"lightcone/models/reliability"
 	"lightcone/sim"
 )
-
-// NodeName matches the name of a node, such as n0.
-var NodeName = regexp.MustCompile(`\bn(0|[1-9][0-9]*)\b`)
 
 // DiagramText returns the source of a reliability block diagram over the nodes, extended with a component definition for each
 // node that it names. value returns a node's parameters, such as a=0.99.
@@ -19,7 +16,7 @@ func DiagramText(works string, nodes int, value func(node int) string) (diagram 
 	var text strings.Builder
 	text.WriteString(works)
 	named = map[string]bool{}
-	for _, name := range NodeName.FindAllString(works, -1) {
+	for _, name := range prose.NodeID.FindAllString(works, -1) {
 		if id, err := strconv.Atoi(name[1:]); err == nil && id < nodes && !named[name] {
 			named[name] = true
 			fmt.Fprintf(&text, "\n%s = part(%s)", name, value(id))

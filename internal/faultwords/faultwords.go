@@ -1,14 +1,11 @@
-// Package faultwords describes injected faults in English, for the narration of a run. The events of a run name a fault in the
-// syntax of a fault plan, such as "omit sends of n0 to {n1} with 1".
+// Package faultwords describes injected faults in English, for the narration of a run.
 package faultwords
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"lightcone/internal/prose"
-	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -19,32 +16,22 @@ type Teller struct {
 	Names func(sim.NodeID) string // may be nil
 }
 
-// Action returns the action that an event's text names, or nil if the text is not in the syntax of a plan.
-func Action(text string) sim.Action {
-	entry, err := fault.ParseLine("0s " + text)
-	if err != nil {
-		return nil
-	}
-	return entry.Action
-}
-
-// Announces reports whether an event's text only says which node a fault has picked, as in "crash leader: crash n2". The fault
-// itself follows as another event.
-func Announces(text string) bool {
-	_, picked, found := strings.Cut(text, ": ")
-	// In a whole action, the colon is part of a quoted text, such as a message type.
-	return found && Action(picked) != nil && Action(text) == nil
+// Announces reports whether an event's action only says which node a fault has picked. The fault itself follows as another
+// event.
+func Announces(action sim.Action) bool {
+	_, picked := action.(sim.Picked)
+	return picked
 }
 
 // Clause describes the start or the end of a fault, without a capital or a period. It returns "" for an announcement.
-func (t Teller) Clause(node sim.NodeID, text string, impairment *sim.Impairment) string {
+// The arguments are those of the event, and action may be nil.
+func (t Teller) Clause(node sim.NodeID, action sim.Action, text string, impairment *sim.Impairment) string {
 	if impairment.Ends() {
 		return t.repair(node, impairment.Type)
 	}
-	if Announces(text) {
+	if Announces(action) {
 		return ""
 	}
-	action := Action(text)
 	if subject, symptom := t.lasting(action); subject != "" {
 		return subject + t.tense(" begins to ", " began to ") + symptom
 	}

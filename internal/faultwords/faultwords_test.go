@@ -3,6 +3,7 @@ package faultwords
 import (
 	"testing"
 
+	"lightcone/internal/actions"
 	"lightcone/sim"
 )
 
@@ -19,7 +20,7 @@ func TestHoldsAndBlocksAreDescribed(t *testing.T) {
 		{"heal h", sim.Impairment{Type: sim.Holding, Healed: true}, "the network releases the messages that it held back"},
 		{"heal k", sim.Impairment{Type: sim.Blocking, Healed: true}, "the network stops dropping messages"},
 	} {
-		if got := (Teller{}).Clause(sim.Nobody, c.text, &c.is); got != c.want {
+		if got := (Teller{}).Clause(sim.Nobody, actions.OfEvent(c.text), c.text, &c.is); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.text, got, c.want)
 		}
 	}

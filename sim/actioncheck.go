@@ -1,0 +1,80 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+)
+
+// maxFactor is the largest slowdown. A larger factor is taken to be in the wrong unit.
+const maxFactor = 1e9
+
+// validate reports every problem with the fields of an action, for a world with the given number of nodes. Fields of
+// one name follow the same rule in every action.
+func validate(a Action, nodes int) error {
+	fields := reflect.ValueOf(a)
+	p := problems{of: fields.Type()}
+	for i := range fields.NumField() {
+		v := fields.Field(i)
+		switch name := p.of.Field(i).Name; name {
+		case "Node":
+			p.want(v.Int() >= 0 && v.Int() < int64(nodes), name, v, "n0 to n%d", nodes-1)
+		case "From", "To", "Peers":
+			p.nodes(name, v.Interface().([]NodeID), nodes)
+		case "OneWay":
+			if v.Bool() && fields.FieldByName("From").IsNil() && fields.FieldByName("To").IsNil() {
+				p.add("OneWay is set but From and To are both nil, want at least one of them")
+			}
+		case "P":
+			p.want(v.Float() > 0 && v.Float() <= 1, name, v, "more than 0, at most 1")
+		case "Loss":
+			p.want(v.Float() >= 0 && v.Float() <= 1, name, v, "0 to 1")
+		case "Max":
+			p.want(v.Int() >= 0, name, v, "at least 1, or 0 for no limit")
+		case "Factor":
+			p.want(v.Float() >= 1 && v.Float() <= maxFactor, name, v, "1 to %v", maxFactor)
+		case "PPM":
+			p.want(v.Int() != 0 && v.Int() >= -MaxDrift && v.Int() <= MaxDrift, name, v, "-%d to %[1]d and not 0", MaxDrift)
+		case "By":
+			p.want(v.Int() > 0, name, v, "more than 0: a monotonic clock does not step back")
+		case "Work", "For", "Delay", "Jitter":
+			p.want(v.Int() >= 0, name, v, "0 or more")
+		case "How":
+			if !slices.Contains(FailpointEffects(), v.String()) {
+				p.add("How is %q, want one of %q", v.String(), FailpointEffects())
+			}
+		}
+	}
+	return errors.Join(p.errs...)
+}
+
+// problems collects the validation errors of an action.
+type problems struct {
+	of   reflect.Type
+	errs []error
+}
+
+func (p *problems) add(format string, args ...any) {
+	p.errs = append(p.errs, fmt.Errorf("sim: "+p.of.Name()+"."+format, args...))
+}
+
+// want adds a problem unless a field is valid. The format says what a valid field holds.
+func (p *problems) want(valid bool, field string, got reflect.Value, format string, args ...any) {
+	if !valid {
+		p.add("%s is %v, want %s", field, got, fmt.Sprintf(format, args...))
+	}
+}
+
+func (p *problems) nodes(field string, ids []NodeID, nodes int) {
+	if ids != nil && len(ids) == 0 {
+		p.add("%s is empty, want at least 1 node, or nil for all", field)
+	}
+	for i, id := range ids {
+		if id < 0 || int(id) >= nodes {
+			p.add("%s[%d] is %v, want n0 to n%d", field, i, id, nodes-1)
+		} else if slices.Contains(ids[:i], id) {
+			p.add("%s[%d] is %v, which is already in the list", field, i, id)
+		}
+	}
+}

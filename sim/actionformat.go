@@ -1,0 +1,119 @@
+package sim
+
+import (
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// ActionFormat prints actions in the syntax of their [ActionKind]. The zero value prints what a fault plan holds.
+type ActionFormat struct {
+	Names  func(NodeID) string // nil means n0, n1 and so on
+	NoName bool                // leave out the name by which a Heal ends the fault
+	NoNode bool                // leave out the node, as for a label on that node's lane
+}
+
+// format returns the text of an action whose kind has a syntax.
+func format(a Action) string { return ActionFormat{}.Text(a) }
+
+// Text returns the text of an action. An action without a syntax prints itself.
+func (f ActionFormat) Text(a Action) string {
+	kind := kindOf(a)
+	if kind == nil || kind.Syntax == "" {
+		return a.String()
+	}
+	fields := reflect.ValueOf(a)
+	words := make([]string, 0, 16)
+	clause := 0 // where the last optional clause starts in words
+	for word := range strings.FieldsSeq(kind.Syntax) {
+		word, opens := strings.CutPrefix(word, "[")
+		if opens {
+			clause = len(words)
+		}
+		word, closes := strings.CutSuffix(word, "]")
+		field, isField := strings.CutPrefix(word, "$")
+		switch {
+		case !isField:
+			words = append(words, word)
+		case closes && (isUnset(fields.FieldByName(field)) || field == "Name" && f.NoName):
+			words = words[:clause]
+		case field == "Node" && f.NoNode:
+			if last := len(words) - 1; words[last] == "of" {
+				words = words[:last]
+			}
+		default:
+			words = append(words, f.field(fields, field))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+func isUnset(v reflect.Value) bool { return v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0 }
+
+// field returns the text of one field of an action.
+func (f ActionFormat) field(fields reflect.Value, name string) string {
+	v := fields.FieldByName(name)
+	switch name {
+	case "Node":
+		return f.node(NodeID(v.Int()))
+	case "From", "To", "Peers", "With":
+		return f.nodes(v.Interface().([]NodeID))
+	case "Links":
+		return f.links(fields)
+	case "OneWay":
+		if v.Bool() {
+			return "-/>"
+		}
+		return "|"
+	case "PPM":
+		return fmt.Sprintf("%dppm", v.Int())
+	case "Key":
+		return strconv.Quote(v.String())
+	case "Type":
+		return quoteUnlessIdentifier(v.String())
+	case "Undetected":
+		return "undetected"
+	}
+	return fmt.Sprint(v.Interface())
+}
+
+func (f ActionFormat) node(id NodeID) string {
+	if f.Names == nil {
+		return id.String()
+	}
+	return f.Names(id)
+}
+
+func (f ActionFormat) nodes(ids []NodeID) string {
+	names := make([]string, len(ids))
+	for i, id := range ids {
+		names[i] = f.node(id)
+	}
+	return "{" + strings.Join(names, " ") + "}"
+}
+
+// links returns the text of the links between two sides. A nil side means all nodes.
+func (f ActionFormat) links(fields reflect.Value) string {
+	side := func(name string) string {
+		if fields.FieldByName(name).IsNil() {
+			return "all"
+		}
+		return f.field(fields, name)
+	}
+	from, to := side("From"), side("To")
+	if from == "all" && to == "all" {
+		return "all"
+	}
+	return from + " " + f.field(fields, "OneWay") + " " + to
+}
+
+func quoteUnlessIdentifier(name string) string {
+	for _, r := range name {
+		if r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+			return strconv.Quote(name)
+		}
+	}
+	return name
+}
