@@ -1,4 +1,4 @@
-# The targets help, run, test, long and bench need only Go. The other targets name any program that is missing.
+# The targets help, run, test, long and bench need only Go, bash and awk. The other targets name any program that is missing.
 
 # SAMPLE=1 shortens the checks whose description ends with [sample]. CONTRIBUTING.md says what they then leave out.
 SAMPLE      :=
