@@ -7,12 +7,12 @@ import (
 	"hash/fnv"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/readable"
 	"lightcone/models/reliability"
 )
 
@@ -208,7 +208,9 @@ func (r *Report) addParts(d, moment *reliability.Diagram, list []reliability.Imp
 		if a.FussellVesely == nil || b.FussellVesely == nil { // in that case it is unknown for all components
 			a.FussellVesely, b.FussellVesely = a.Criticality, b.Criticality
 		}
-		return cmp.Or(cmp.Compare(nineDigits(orZero(b.FussellVesely)), nineDigits(orZero(a.FussellVesely))), cmp.Compare(nineDigits(b.Birnbaum), nineDigits(a.Birnbaum)))
+		// Values that differ only by rounding errors compare equal.
+		compare := func(x, y float64) int { return cmp.Compare(readable.Significant(x, 9), readable.Significant(y, 9)) }
+		return cmp.Or(compare(orZero(b.FussellVesely), orZero(a.FussellVesely)), compare(b.Birnbaum, a.Birnbaum))
 	})
 }
 
@@ -218,12 +220,6 @@ func orZero(f *float64) float64 {
 		return 0
 	}
 	return *f
-}
-
-// nineDigits rounds f to nine digits, so that values that differ only by rounding errors compare equal.
-func nineDigits(f float64) float64 {
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(f, 'g', 9, 64), 64)
-	return rounded
 }
 
 // addSets lists the minimal cut sets. It lists none if there are too many to find.

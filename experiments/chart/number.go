@@ -1,9 +1,13 @@
 package chart
 
-import "strconv"
+import (
+	"strconv"
+
+	"lightcone/internal/readable"
+)
 
 // Number formats a number as axis labels do (0.001, 1e-5, 2.5e7), after rounding away floating-point noise.
-func Number(v float64) string { return Brief(round(v)) }
+func Number(v float64) string { return Brief(readable.Significant(v, 12)) }
 
 // Brief formats a number exactly, with as few characters as possible: 0.001, 1e-5, 2.5e7.
 func Brief(v float64) string {
@@ -24,10 +28,4 @@ func cut(text string) (mantissa, exponent string, found bool) {
 		}
 	}
 	return text, "", false
-}
-
-// round rounds away floating-point noise.
-func round(v float64) float64 {
-	r, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 12, 64), 64)
-	return r
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/chart"
+	"lightcone/internal/readable"
 )
 
 // ticks returns the ticks of an axis that has room for about n labels. A tick with an empty label is a minor tick.
@@ -59,8 +60,7 @@ func number(v, step float64) string {
 			return "0"
 		}
 		exact := max(6, 2+int(math.Floor(math.Log10(math.Abs(v)/step)))) // enough digits to distinguish neighboring ticks
-		v, _ = strconv.ParseFloat(strconv.FormatFloat(v, 'g', exact, 64), 64)
-		return chart.Brief(v)
+		return chart.Brief(readable.Significant(v, exact))
 	}
 	text := strconv.FormatFloat(v, 'f', digits, 64)
 	if v == 0 {

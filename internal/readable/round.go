@@ -32,11 +32,11 @@ func Fixed(x float64, places int) string {
 	clean := denoised(x)
 	digit, exponent := leading(clean)
 	for places = max(places, -exponent); ; places++ {
-		rounded := significant(x, places+exponent+1)
+		rounded := Significant(x, places+exponent+1)
 		if d, e := leading(rounded); d == digit && e == exponent {
 			return strconv.FormatFloat(rounded, 'f', max(places, 0), 64)
 		}
-		if clean == significant(clean, places+exponent+1) { // x is just short of clean, and only by noise
+		if clean == Significant(clean, places+exponent+1) { // x is just short of clean, and only by noise
 			return strconv.FormatFloat(clean, 'f', max(places, 0), 64)
 		}
 	}
@@ -45,9 +45,9 @@ func Fixed(x float64, places int) string {
 // denoised removes the error of floating-point arithmetic and numerical solvers, by which 0.2 may be 0.19999999999.
 func denoised(x float64) float64 {
 	if 0.99 < x && x < 1 || 99 < x && x < 100 {
-		return significant(x, 14) // durabilities have eleven nines and more
+		return Significant(x, 14) // durabilities have eleven nines and more
 	}
-	return significant(x, 9)
+	return Significant(x, 9)
 }
 
 // leading returns the first significant digit of x, and its power of ten.
@@ -57,7 +57,8 @@ func leading(x float64) (digit byte, exponent int) {
 	return mantissa[0], exponent
 }
 
-func significant(x float64, digits int) float64 {
+// Significant rounds x to the given number of significant digits, even if that changes the leading digit.
+func Significant(x float64, digits int) float64 {
 	return parse(strconv.FormatFloat(x, 'e', digits-1, 64))
 }
 

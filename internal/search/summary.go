@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
+	"lightcone/internal/readable"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -126,7 +126,4 @@ func InTimeOrder(lines []Line) []string {
 }
 
 // Briefly rounds a time to four significant digits.
-func Briefly(t sim.Time) sim.Time {
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(float64(t), 'e', 3, 64), 64) // the text is a number
-	return sim.Time(rounded)
-}
+func Briefly(t sim.Time) sim.Time { return sim.Time(readable.Significant(float64(t), 4)) }

@@ -1,11 +1,11 @@
 package overview
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 	"time"
 
+	"lightcone/internal/readable"
 	"lightcone/sim"
 )
 
@@ -27,10 +27,7 @@ func Roughly(t sim.Time) string {
 	}
 }
 
-func digits(x float64) string {
-	x, _ = strconv.ParseFloat(fmt.Sprintf("%.4g", x), 64)
-	return strconv.FormatFloat(x, 'f', -1, 64)
-}
+func digits(x float64) string { return strconv.FormatFloat(readable.Significant(x, 4), 'f', -1, 64) }
 
 // probability formats an availability as a fraction.
 func probability(a float64) string { return rounded(a, decimalsOf(a)) }

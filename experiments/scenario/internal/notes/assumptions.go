@@ -11,6 +11,7 @@ import (
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
+	"lightcone/sim/brief"
 )
 
 // Assumptions is a Source that compares a run with its protocol's failure model. It reports what happened, not what
@@ -61,7 +62,7 @@ func (a *Assumptions) breach(assumption string, at sim.Time, format string, args
 	}
 	a.seen[assumption] = true
 	kind := fmt.Sprintf("the run is outside the assumptions of %s (%s)", a.protocol, assumption)
-	a.broken = append(a.broken, detailed(kind, "at %v, %s", rounded(at), fmt.Sprintf(format, args...)))
+	a.broken = append(a.broken, detailed(kind, "at %v, %s", brief.Time(at), fmt.Sprintf(format, args...)))
 }
 
 // Wants selects frequent events only if an assumption needs them, since observing them slows a run.
@@ -147,7 +148,7 @@ func (a *Assumptions) onDeliver(e *sim.Event) {
 	if at, ok := a.sent[e.Link]; ok {
 		delete(a.sent, e.Link)
 		if delay := e.Time.Sub(at); delay > a.MaxDelay {
-			a.breach(a.delayBound(), e.Time, "%v arrived after %v", e.Name(), rounded(delay))
+			a.breach(a.delayBound(), e.Time, "%v arrived after %v", e.Name(), brief.Time(delay))
 		}
 	}
 	if e.Copy > 0 && a.excludes(declare.Duplicates) {
@@ -186,7 +187,7 @@ func (a *Assumptions) checkRate(e *sim.Event) {
 	}
 	gained := e.Local.Sub(before.local) - elapsed
 	if ppm := math.Round(1e6 * float64(gained.Abs()) / float64(elapsed)); ppm > float64(a.MaxDrift) {
-		a.breach(a.driftBound(), e.Time, "the clock of %v had drifted by %v in %v", e.Node, rounded(gained.Abs()), rounded(elapsed))
+		a.breach(a.driftBound(), e.Time, "the clock of %v had drifted by %v in %v", e.Node, brief.Time(gained.Abs()), brief.Time(elapsed))
 	}
 }
 
@@ -209,7 +210,7 @@ func (a *Assumptions) Caveats(r Run) []Caveat {
 		oldest = min(oldest, at)
 	}
 	if wait := end.Sub(oldest); wait > a.MaxDelay {
-		a.breach(a.delayBound(), end, "a message had been in flight for %v", rounded(wait))
+		a.breach(a.delayBound(), end, "a message had been in flight for %v", brief.Time(wait))
 	}
 	a.checkOutages(r)
 	return a.broken
@@ -223,7 +224,7 @@ func (a *Assumptions) checkOutages(r Run) {
 	for _, span := range r.Faults.Troubles(a.servers, end, fault.AnyTrouble) {
 		if length := min(span.To, end).Sub(span.From); length > a.MaxOutage {
 			assumption := fmt.Sprintf("a node is faulty for at most %v", a.MaxOutage)
-			a.breach(assumption, span.From, "%v became faulty for %v", span.Node, rounded(length))
+			a.breach(assumption, span.From, "%v became faulty for %v", span.Node, brief.Time(length))
 		}
 	}
 }

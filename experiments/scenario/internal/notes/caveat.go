@@ -4,7 +4,6 @@ package notes
 
 import (
 	"fmt"
-	"time"
 
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -22,16 +21,6 @@ func Plain(text string) Caveat { return Caveat{Kind: text, Text: text} }
 // detailed returns a caveat whose text is its kind, followed by the details of one run.
 func detailed(kind, format string, args ...any) Caveat {
 	return Caveat{Kind: kind, Text: kind + ": " + fmt.Sprintf(format, args...)}
-}
-
-// rounded keeps four significant digits of a time or a duration.
-func rounded[T ~int64](t T) time.Duration {
-	d := time.Duration(t)
-	unit := time.Nanosecond
-	for d/unit >= 10_000 {
-		unit *= 10
-	}
-	return d.Round(unit)
 }
 
 // Run is a finished run.

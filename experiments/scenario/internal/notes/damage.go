@@ -8,6 +8,7 @@ import (
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
+	"lightcone/sim/brief"
 	"lightcone/sim/check"
 )
 
@@ -24,7 +25,7 @@ func Damage(metrics ...declare.Measure) (list []Caveat) {
 			list = append(list, detailed(lostKind, "the latest primary lacks %s", prose.Count(int(m.Value), "write")))
 		case declare.TwoPrimaries:
 			overlap := time.Duration(m.Value * float64(time.Second))
-			list = append(list, detailed("there were two primaries at once", "both claimed the role for %v", rounded(overlap)))
+			list = append(list, detailed("there were two primaries at once", "both claimed the role for %v", brief.Time(overlap)))
 		case meter.StaleName:
 			list = append(list, detailed("clients read stale data", "%.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
 		}

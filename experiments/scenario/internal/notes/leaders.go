@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"lightcone/sim"
+	"lightcone/sim/brief"
 )
 
 // handover is how long a replaced leader may take to hear of its successor. Shorter overlaps are part of an ordinary
@@ -69,5 +70,5 @@ func (l *Leaders) Caveats(r Run) []Caveat {
 		return nil
 	}
 	kind := "two nodes claimed to be " + l.role + " at once"
-	return []Caveat{detailed(kind, "the longest overlap was %v, from %v", rounded(l.longest), rounded(l.start))}
+	return []Caveat{detailed(kind, "the longest overlap was %v, from %v", brief.Time(l.longest), brief.Time(l.start))}
 }

@@ -6,6 +6,7 @@ import (
 	"lightcone/internal/prose"
 	"lightcone/models/clock"
 	"lightcone/sim"
+	"lightcone/sim/brief"
 )
 
 // ClockSync is a Source that finds the clocks that synchronization never corrected.
@@ -45,7 +46,7 @@ func (c *ClockSync) Caveats(Run) []Caveat {
 			unanswered = append(unanswered, id.String())
 		}
 	}
-	timeout := fmt.Sprintf("every reply came after the timeout of %v (a third of clocks.sync.every, and at most 1s)", rounded(c.sync.ReplyTimeout()))
+	timeout := fmt.Sprintf("every reply came after the timeout of %v (a third of clocks.sync.every, and at most 1s)", brief.Time(c.sync.ReplyTimeout()))
 	silence := fmt.Sprintf("no reply came from the time server, %v", c.sync.Server)
 	return append(uncorrected(late, timeout), uncorrected(unanswered, silence)...)
 }

@@ -8,6 +8,7 @@ import (
 	"lightcone/internal/prose"
 	"lightcone/models/network"
 	"lightcone/sim"
+	"lightcone/sim/brief"
 )
 
 // tap is a network that shows the decisions of another network to a function.
@@ -87,7 +88,7 @@ func (t *Timing) Caveats(r Run) (list []Caveat) {
 	all := prose.Count(t.messages, "message")
 	if t.hastened > 0 {
 		list = append(list, detailed("network.timing shortened delays",
-			"%d of %s would have taken up to %v, but delta is %v", t.hastened, all, rounded(t.longest), rounded(t.claim.Delta)))
+			"%d of %s would have taken up to %v, but delta is %v", t.hastened, all, brief.Time(t.longest), brief.Time(t.claim.Delta)))
 	}
 	if t.rescued > 0 {
 		list = append(list, detailed("network.timing prevented message loss",
@@ -104,11 +105,11 @@ func (t *Timing) whyIdle(end sim.Time) string {
 	case t.claim.Delta == 0:
 		return "the asynchronous model adds delays only with held, starved or reversed"
 	case t.claim.GST >= end:
-		return fmt.Sprintf("the run ended before gst, which is %v", rounded(t.claim.GST))
+		return fmt.Sprintf("the run ended before gst, which is %v", brief.Time(t.claim.GST))
 	case t.claim.GST > 0:
 		return "every message met its bound anyway, and the model adds no delay before gst"
 	}
-	return fmt.Sprintf("the longest delay was %v, and delta is %v", rounded(t.longest), rounded(t.claim.Delta))
+	return fmt.Sprintf("the longest delay was %v, and delta is %v", brief.Time(t.longest), brief.Time(t.claim.Delta))
 }
 
 // ExplainBreach adds the cause and the remedy to a violation of the timing model. It returns nil for nil.
