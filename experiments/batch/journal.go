@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"lightcone/internal/atomicfile"
 )
 
 // journal is a file to which runs are appended as they finish.
@@ -152,7 +154,7 @@ func writeRuns(name, temp string, h header, entries []entry, ended bool) error {
 		_ = os.Remove(temp)
 		return fileError(name, "written", err)
 	}
-	syncDir(filepath.Dir(name))
+	_ = atomicfile.SyncDir(filepath.Dir(name)) // the file is in place, even if its folder cannot be opened
 	return nil
 }
 
@@ -172,12 +174,4 @@ func writeLines(f *os.File, h header, entries []entry, ended bool) error {
 	}
 	_, err := f.Write(b)
 	return err
-}
-
-// syncDir makes a rename durable, on systems whose directories can be synced.
-func syncDir(dir string) {
-	if d, err := os.Open(dir); err == nil {
-		_ = d.Sync()
-		_ = d.Close()
-	}
 }

@@ -119,7 +119,7 @@ func Save(dir string, files []File) (err error) {
 	if err := replace(dir, fresh, filepath.Join(temp, "old")); err != nil {
 		return fmt.Errorf("experiments: output directory %s cannot be replaced: %w", dir, err)
 	}
-	return syncDir(parent)
+	return atomicfile.SyncDir(parent)
 }
 
 // CanSave returns the error that Save would return for dir, as far as that can be known in advance. dir must not exist,
@@ -210,7 +210,7 @@ func writeAll(dir string, files []File) error {
 			return err
 		}
 	}
-	return syncDir(dir)
+	return atomicfile.SyncDir(dir)
 }
 
 func writeFile(name string, data []byte) error {
@@ -248,16 +248,6 @@ func replace(dir, fresh, old string) error {
 		return err
 	}
 	return nil
-}
-
-// syncDir makes the entries of a directory durable, on systems whose directories can be synced.
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	_ = d.Sync() // not every file system supports this
-	return d.Close()
 }
 
 // SweepFormat is the value of the format field in the manifest of a sweep.

@@ -23,3 +23,13 @@ func Write(name string, data []byte, mode os.FileMode) error {
 	}
 	return nil
 }
+
+// SyncDir makes the entries of a directory durable, on systems whose directories can be synced.
+func SyncDir(dir string) error {
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	_ = d.Sync() // not every file system supports this
+	return d.Close()
+}
