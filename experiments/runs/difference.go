@@ -70,7 +70,8 @@ func (s *sample) setMean(t *Table, point, measure int) {
 		s.plausible.Low, s.plausible.High = t.rareBounds(point, measure, s.mean.Value, Confidence)
 	}
 	m := t.Measures[measure]
-	s.ofOutages = m.ofTime() || m.Unit == nines || m.Name == "availability"
+	// A count of outages is not among these, since each outage adds exactly 1 to it.
+	s.anySize = m.ofTime() || m.Unit == nines || m.Name == "availability"
 }
 
 // perRunSample ignores a metric's sums and histograms. Any lower bound then makes the mean a lower bound.

@@ -57,9 +57,9 @@ type sample struct {
 	mean    Estimate // over all runs of the point
 	ratio   *sums    // set for a ratio metric; values then holds each run's contribution
 
-	// plausible is mean with an interval even if it is Rare. ofOutages says that a few events may be of any size.
+	// plausible is mean with an interval even if it is Rare. anySize says that a few events may be of any size.
 	plausible Estimate
-	ofOutages bool
+	anySize   bool
 
 	sampled   bool      // the mean comes from survival analysis, and there are no values
 	influence []float64 // if sampled: each run's contribution to the error

@@ -52,7 +52,7 @@ func reconcile(d Difference, a, b sample) Difference {
 func withFewEvents(d Difference, a, b sample) Difference {
 	// The runs show that events are rarer on one side. Its mean is lower only if its unseen events cannot make up for
 	// that. They can if an outage may be far longer there, or if that side was watched for much less time.
-	if d.Significant() && (a.ofOutages || a.seenLess(b) || b.seenLess(a)) {
+	if d.Significant() && (a.anySize || a.seenLess(b) || b.seenLess(a)) {
 		d.Low = b.plausible.Low - a.plausible.High
 		d.High = b.plausible.High - a.plausible.Low
 		d.Method = "from both intervals, conservative"
