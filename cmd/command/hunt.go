@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -12,9 +13,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
 	"lightcone/sim/amount"
@@ -38,8 +42,10 @@ type hunting struct {
 	out        string
 	json       bool
 	verbose    bool
+	workers    int
 
-	more func() bool // see hunt.Shrinker.Budget
+	brief  bool             // see hunt.Shrinker.Brief
+	merged *huntplan.Merged // nil unless the seeds have run in shards
 }
 
 func (c *command) hunt() *cobra.Command {
@@ -51,8 +57,8 @@ func (c *command) hunt() *cobra.Command {
 operations, lost messages and time are removed as long as it still fails. The result is written to a directory, with a repro, a
 failure summary, a space-time diagram, the causal past of the failure, and the critical event that made the failure likely.
 
-With --keep-going, failures are grouped by their symptoms and by the faults that they need. Each group gets a repro, and is
-compared with the passing runs. After an edit, lightcone replay says whether a repro's failure is fixed.
+With --keep-going, each failure of each run is grouped by its symptom, the faults that it needs, and its clues. Each group gets a
+repro, and is compared with the passing runs. After an edit, lightcone replay says whether a repro's failure is fixed.
 
 With --swarm, each seed also samples its settings from the ranges that the scenario and the protocol declare, and half of the
 runs continue from rarely reached states. Values given with --set are not sampled.
@@ -78,7 +84,8 @@ The exit code is that of the worst run, and 0 if none failed. Known failures do 
 	f.StringVar(&h.writeKnown, "write-known", "", "add the failures to this file of known failures; implies --keep-going")
 	f.BoolVar(&h.why, "why", true, "find the causal past of a failure and its critical event")
 	f.StringVar(&h.seeds, "seeds", "", "range of seeds to run instead of --runs, such as 1..1000")
-	f.DurationVar(&h.budget, "budget", 0, "keep starting new seeds for this much real time, instead of using --runs (the only setting that depends on the machine)")
+	f.DurationVar(&h.budget, "budget", 0, "real time for the whole hunt, including minimizing but not building, instead of --runs (the only setting that depends on the machine)")
+	f.IntVar(&h.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
 	f.BoolVar(&h.keepGoing, "keep-going", false, "run all seeds, even after a failure")
 	f.BoolVar(&h.strict, "strict", false, "check that processes follow the simulator's rules, in one seed in eight (all, if at most 20) and in every failure")
 	f.StringVarP(&h.out, "out", "o", "", "directory for a failing run (default out/SCENARIO-SEED)")
@@ -108,6 +115,8 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 		return usage(cmd, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink))
 	case f.reruns < 0:
 		return usage(cmd, fmt.Errorf("lightcone: --reruns is %d, want 0 or more", f.reruns))
+	case f.workers < 0:
+		return usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
 	case f.blind && !f.swarm:
 		return usage(cmd, fmt.Errorf("lightcone: --unguided needs --swarm"))
 	case f.swarm && !given("runs") && !given("seeds") && !given("budget"):
@@ -118,46 +127,78 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 			return err
 		}
 	}
-	h := &hunt.Hunt{Scenario: s, First: first, Last: last, KeepGoing: f.keepGoing || f.writeKnown != "", Strict: f.strict, Swarm: f.swarm, Blind: f.blind, Watch: monitorMany(cores(0))}
+	h := &hunt.Hunt{Scenario: s, First: first, Last: last, Strict: f.strict, Swarm: f.swarm, Blind: f.blind}
+	h.KeepGoing = f.keepGoing || f.writeKnown != ""
+	h.Workers = f.workers
+	h.Watch = f.watch()
 	if h.Known, err = f.knownFailures(); err != nil {
 		return err
 	}
-	var interrupted atomic.Bool
-	end := time.Now().Add(f.budget)
-	h.More = func() bool { return !interrupted.Load() && (f.budget == 0 || time.Now().Before(end)) }
-	f.more = h.More
-	if !f.swarm && s.Population() <= smallWorld {
-		collect(garbageOfHunts)
+	if err := s.Build(); err != nil { // before the budget begins
+		return err
 	}
-	done := c.progress(h)
-	h.Status = &hunt.Status{}
-	c.ifInterrupted(func() error {
-		interrupted.Store(true)
-		fmt.Fprintf(c.err, "%s: interrupted\n%s", s.Name, h.Status)
-		return c.concludeSearch(h.Status.Stop(), f)
-	})
-	found, err := h.Run()
-	collect(garbageOfMany)
-	done()
+	ctx, stop := c.within(f.budget)
+	defer stop()
+	found, err := c.runSeeds(h, f)
 	if err != nil {
 		return err
 	}
+	return c.concludeSeeds(ctx, found, f)
+}
+
+func (f *hunting) watch() scenario.Watch { return monitorMany(cores(f.workers)) }
+
+// runSeeds runs the seeds of a hunt. Once one has failed, they get only half of the budget, and explaining gets the rest.
+func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
+	name := h.Scenario.Name
+	var interrupted, failed atomic.Bool
+	began := time.Now()
+	h.More = func() bool {
+		share := f.budget
+		if failed.Load() {
+			share /= 2
+		}
+		return !interrupted.Load() && (f.budget == 0 || time.Since(began) < share)
+	}
+	c.stage("%s: running seeds", name)
+	defer c.stage("")
+	h.Progress = func(d *hunt.Hunted) {
+		failed.Store(len(d.Failures) > 0)
+		c.stage("%s: running seeds: %s, %d failed", name, prose.Count(d.Total(), "run"), len(d.Failures))
+	}
+	h.Status = &hunt.Status{}
+	c.ifInterrupted(func() error {
+		interrupted.Store(true)
+		if !c.interruption.expired {
+			fmt.Fprintf(c.err, "%s: interrupted\n%s", name, h.Status)
+		}
+		return c.concludeSearch(h.Status.Stop(), f)
+	})
+	if !f.swarm && h.Scenario.Population() <= smallWorld {
+		collect(garbageOfHunts)
+	}
+	defer collect(garbageOfMany)
+	return h.Run()
+}
+
+// concludeSeeds explains and reports the failures of a hunt whose seeds have run. An error on the way comes after the report.
+func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunting) error {
 	if len(found.Failures) == 0 {
 		c.ifInterrupted(nil)
-		c.writeKnown(f.writeKnown, nil)
+		c.writeKnown(f.writeKnown, nil, 0)
 		return c.printHunt(found, explained{}, f)
 	}
 	failure := found.Failures[0]
 	headline, _, _ := strings.Cut(failure.First.Detail, "\n")
-	c.nextStage(found, "seed %d: %v: %s: %s", failure.Seed, failure.First.Verdict, failure.First.Name, headline)
-	e, err := c.triage(found, f)
-	if err != nil {
-		return err
+	if found.Scenario.IsExternal() { // the next steps can take minutes
+		fmt.Fprintf(c.err, "%s: seed %d: %v: %s: %s\n", found.Scenario.Name, failure.Seed, failure.First.Verdict, failure.First.Name, headline)
 	}
-	if err := c.saveAndThen(e.save, nil); err != nil {
-		return err
+	e, err := c.triage(ctx, found, f)
+	c.stage("")
+	if ctx.Err() != nil {
+		c.note("the budget has run out while the failures were explained; for a smaller repro and better rates, raise --budget")
 	}
-	return c.printHunt(found, e, f)
+	return errors.Join(err, c.saveAndThen(func() error { return c.reportHunt(found, f, e) }, nil))
 }
 
 // knownFailures reads the file of --known, if there is one, and checks that of --write-known.
@@ -173,68 +214,84 @@ func (f *hunting) knownFailures() (list *known.List, err error) {
 	return list.For(""), err
 }
 
-// save writes the files of the first failure and of the groups, if there are any.
-func (e *explained) save() (err error) {
-	if e.shrunk == nil {
-		return nil
-	}
-	e.shrunk.Outcome.Files = append(e.shrunk.Outcome.Files, e.groups.files...)
-	if e.files, err = e.shrunk.ResultFiles(); err != nil {
-		return err
-	}
-	return result.Save(e.dir, e.files)
-}
-
-// concludeSearch concludes a hunt that was interrupted while it ran seeds. It saves the first failure, if there is one,
-// without minimizing it. found may be nil.
+// concludeSearch concludes a hunt that has ended while it ran seeds or grouped failures. It saves the failures without
+// minimizing them. found may be nil.
 func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
-	if f.writeKnown != "" {
-		fmt.Fprintf(c.err, "note: %s is unchanged, since the failures were not grouped\n", f.writeKnown)
+	expired := c.interruption.expired
+	if found == nil || found.Total() == 0 && expired {
+		return c.undecided("no seed has finished")()
 	}
-	if found == nil || len(found.Failures) == 0 {
-		c.code = exitUndecided
-		return nil
-	}
-	replay := c.again + " replay " + filepath.Join(f.dir(found), "repro.json")
-	how := scenario.Execution{Strict: f.strict, Replay: replay, Watch: monitorMany(cores(0))}
 	t := bySymptom(found)
-	first, err := t.ShrinkFirst(hunt.Shrinker{Most: 1, Execution: how})
-	if _, differs := found.Nondeterministic(); err != nil && !differs {
-		fmt.Fprintf(c.err, "note: no repro was written: %v\n", err)
+	if expired {
+		c.writeKnown(f.writeKnown, t.Bugs, found.Total())
+	} else if f.writeKnown != "" {
+		c.note("%s is unchanged, since the failures were not grouped", f.writeKnown)
 	}
-	if err != nil {
-		return c.concludeHunt(found, f, explained{groups: groupsOf(bySymptom(found), "")})
+	switch {
+	case len(found.Failures) > 0:
+		return c.concludeHunt(found, f, unminimized(found, t, f))
+	case expired:
+		return c.printHunt(found, explained{}, f)
 	}
-	if err := t.AddRepros(how); err != nil {
-		fmt.Fprintf(c.err, "note: some groups have no repro: %v\n", err)
-	}
-	return c.concludeHunt(found, f, explained{shrunk: first, groups: groupsOf(t, f.dir(found))})
+	c.code = exitUndecided
+	return nil
 }
 
-// concludeHunt saves and reports a hunt that was interrupted after it had found a failure. e has the smallest failing run
-// so far, if there is one.
+// concludeHunt reports a hunt that was interrupted after it had found a failure.
 func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error {
+	c.bestSoFar()
+	return c.reportHunt(found, f, e)
+}
+
+// reportHunt prints the failures of a hunt, and saves their files.
+func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 	e.dir = f.dir(found)
-	e.replay = c.again + " replay " + filepath.Join(e.dir, "repro.json")
-	if err := e.save(); err != nil {
-		return err
+	e.replay = c.again + " replay " + sweep.ShellQuoted(filepath.Join(e.dir, "repro.json"))
+	var filesErr error
+	e.files, filesErr = e.allFiles()
+	save := func() error {
+		if e.files == nil || filesErr != nil {
+			return filesErr
+		}
+		return c.saveKeepingRepros(e.dir, e.files)
 	}
-	fmt.Fprintf(c.err, "%s: interrupted; this is the best result so far\n", c.name)
-	return c.printHunt(found, e, f)
+	return printThenSave(func() error { return c.printHunt(found, e, f) }, save)
+}
+
+// allFiles returns the files of the first failure and of the groups, or nil if there is no repro.
+func (e explained) allFiles() ([]result.File, error) {
+	switch {
+	case e.shrunk != nil:
+		e.shrunk.Outcome.Files = append(e.shrunk.Outcome.Files, e.groups.files...)
+		return e.shrunk.ResultFiles()
+	case e.groups.first == nil:
+		return nil, nil
+	}
+	r := e.groups.first
+	files := append([]result.File{{Name: "repro.json", Data: r.JSON()}}, e.groups.files...)
+	m := result.Manifest{Format: result.ManifestFormat, Version: r.Version, Scenario: r.Scenario, Seed: r.Seed, Set: r.Set, Digest: r.Digest}
+	m.Files = result.Listing(files)
+	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(m)}), nil
 }
 
 // printHunt prints the result of a hunt, and sets the exit code.
 func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
-	c.code = exitCode(found.Verdict())
-	if f.json {
-		summary := found.Summary(e.shrunk, paths(e.dir, e.files))
-		summary.Why = e.why
-		summary.Groups = e.groups.summary
-		_, err := c.out.Write(summary.JSON())
-		return err
+	c.code = exitCode(max(found.Verdict(), e.groups.worstAlsoFound))
+	if !f.json {
+		c.hunted(found, e, f)
+		return nil
 	}
-	c.hunted(found, e, f.verbose)
-	return nil
+	summary := found.Summary(e.shrunk, paths(e.dir, e.files))
+	summary.Why = e.why
+	summary.Groups = e.groups.summary
+	summary.AlsoFound = e.groups.alsoFound
+	if f.merged != nil {
+		summary.Notes = f.merged.Notes
+		summary.Drawn = f.merged.Drawn
+		summary.Novelty = nil
+	}
+	_, err := c.out.Write(summary.JSON())
+	return err
 }
 
 // window returns the range of seeds that the flags select.
@@ -262,19 +319,4 @@ func (f *hunting) window(cmd *cobra.Command) (first, last uint64, err error) {
 		return 0, 0, usage(cmd, fmt.Errorf("lightcone: --runs is %d, want at least 1", f.runs))
 	}
 	return 1, uint64(f.runs), nil
-}
-
-// progress shows the hunt's progress if standard error is a terminal. Call done to clear the line.
-func (c *command) progress(h *hunt.Hunt) (done func()) {
-	if !terminal(c.err) {
-		return func() {}
-	}
-	shown := time.Now()
-	h.Progress = func(d *hunt.Hunted) {
-		if now := time.Now(); now.Sub(shown) >= 200*time.Millisecond {
-			shown = now
-			fmt.Fprintf(c.err, "\r\x1b[K%s: seed %d, %d failed", d.Scenario.Name, d.Last, len(d.Failures))
-		}
-	}
-	return func() { fmt.Fprint(c.err, "\r\x1b[K") }
 }

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
 )
 
 // explained is the first failure of a hunt after it has been minimized.
@@ -31,49 +32,56 @@ func (c *command) explain(found *hunt.Hunted, f hunting, repro string, conclude 
 	if _, ok := found.Nondeterministic(); ok {
 		return e, nil
 	}
-	t, err := found.Triage(context.Background())
+	ctx := c.counting(context.Background())
+	t, err := found.Triage(ctx)
 	if err != nil {
 		return e, err
 	}
-	return c.explainFirst(found, t, f, repro, conclude)
+	defer c.stage("")
+	e, err = c.explainFirst(ctx, found, t, f, repro, conclude)
+	e.groups.alsoFoundText, _, _ = found.AlsoFound("")
+	return e, err
+}
+
+// shrinker returns the Shrinker that the flags call for.
+func (f *hunting) shrinker(ctx context.Context) hunt.Shrinker {
+	h := hunt.Shrinker{Most: max(f.shrink, 1), Reruns: f.reruns, Brief: f.brief, Workers: f.workers}
+	h.Execution = scenario.Execution{Strict: f.strict, Watch: f.watch()}
+	return h.WithContext(ctx)
 }
 
 // explainFirst is like explain, for failures that have been grouped.
-func (c *command) explainFirst(found *hunt.Hunted, t *hunt.Triage, f hunting, repro string, conclude func(*hunt.Shrunk) error) (e explained, err error) {
+func (c *command) explainFirst(ctx context.Context, found *hunt.Hunted, t *hunt.Triage, f hunting, repro string, conclude func(*hunt.Shrunk) error) (e explained, err error) {
 	e.dir = f.dir(found)
-	if err := result.CanSave(e.dir); err != nil {
-		return e, err
-	}
-	if terminal(c.err) {
-		fmt.Fprintf(c.err, "%s: seed %d fails, shrinking", found.Scenario.Name, found.Failures[0].Seed)
-		defer fmt.Fprint(c.err, "\r\x1b[K")
-	}
-	e.replay = c.again + " replay " + filepath.Join(e.dir, repro)
-	e.diagram = filepath.Join(e.dir, "trace.html")
-	h := hunt.Shrinker{Most: max(f.shrink, 1), Execution: scenario.Execution{Strict: f.strict, Record: true, Replay: e.replay, Watch: monitorMany(cores(0))}}
+	e.replay = c.again + " replay " + sweep.ShellQuoted(filepath.Join(e.dir, repro))
+	h := f.shrinker(ctx)
+	h.Execution.Record = true
+	h.Execution.Replay = e.replay
 	h.Progress = minimizing{c, conclude}
-	h.Reruns = f.reruns
-	h.Budget = hunt.BudgetFunc(f.more)
+	c.stage("%s: minimizing and measuring seed %d", found.Scenario.Name, found.Failures[0].Seed)
 	e.shrunk, err = t.ShrinkFirst(h)
 	if _, ok := found.Nondeterministic(); ok {
 		return explained{}, nil
 	}
-	if err == nil {
-		e.rarity = f.rarity(e.shrunk)
+	if err != nil {
+		return e, err
 	}
-	if err == nil && f.why {
+	e.diagram = filepath.Join(e.dir, "trace.html")
+	e.rarity = f.rarity(e.shrunk, ctx.Err() != nil)
+	if f.why {
+		c.stage("%s: looking for the critical event", found.Scenario.Name)
 		e.why, err = h.Why(e.shrunk)
 	}
 	return e, err
 }
 
 // rarity returns a line that says how to measure a failure for longer, or "" if its rate is known.
-func (f *hunting) rarity(s *hunt.Shrunk) string {
+func (f *hunting) rarity(s *hunt.Shrunk, outOfTime bool) string {
 	rarity := s.Rarity()
 	switch {
 	case rarity == "":
 		return ""
-	case f.more != nil && !f.more():
+	case outOfTime:
 		return rarity + "; to measure for longer, raise --budget"
 	}
 	return fmt.Sprintf("%s; to measure for longer, hunt with --reruns %d", rarity, 10*f.reruns)

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
+	"lightcone/sim"
 )
 
 // groups is what a hunt prints and saves about its groups of failures. It is a copy, so an interrupt can use it while the
@@ -19,11 +21,30 @@ type groups struct {
 	text    string
 	summary []hunt.GroupSummary
 	files   []result.File
+	first   *scenario.Repro // of the first failure, not minimized; nil if it would not replay
+
+	alsoFoundText  string
+	alsoFound      []hunt.GroupSummary
+	worstAlsoFound sim.Verdict
 }
 
-// groupsOf describes the groups as they are now. dir is where their repros will be, or "" if none will be saved.
-func groupsOf(t *hunt.Triage, dir string) groups {
-	return groups{text: t.Text(dir), summary: t.Summary(dir), files: t.Files()}
+// groupsOf describes the groups as they are now.
+func groupsOf(found *hunt.Hunted, t *hunt.Triage, f hunting) groups {
+	if _, differs := found.Nondeterministic(); differs { // no repro would replay
+		return groups{text: t.Text(""), summary: t.Summary("")}
+	}
+	dir := f.dir(found)
+	others, _ := found.OtherRepros(scenario.Execution{}) // it runs nothing
+	g := groups{text: t.Text(dir), summary: t.Summary(dir), first: t.FirstRepro()}
+	g.alsoFoundText, g.alsoFound, g.worstAlsoFound = found.AlsoFound(dir)
+	g.files = slices.Concat(t.Files(), others)
+	return g
+}
+
+// unminimized gives the groups of a hunt their repros, without running anything.
+func unminimized(found *hunt.Hunted, t *hunt.Triage, f hunting) explained {
+	_ = t.AddRepros(scenario.Execution{})
+	return explained{groups: groupsOf(found, t, f)}
 }
 
 // bySymptom groups a hunt's failures without running anything.
@@ -34,69 +55,77 @@ func bySymptom(found *hunt.Hunted) *hunt.Triage {
 	return t
 }
 
-// triage groups the failures of a hunt, writes them to the list of known failures if asked to, and explains them.
-func (c *command) triage(found *hunt.Hunted, f hunting) (explained, error) {
+// The shares of the remaining budget for the steps after the seeds.
+const (
+	groupingShare = 0.25
+	firstShare    = 0.6 // if other groups are to be minimized too
+)
+
+// triage groups the failures of a hunt, writes them to the list of known failures if asked to, and explains them. Even with an
+// error, the result has all groups.
+func (c *command) triage(ctx context.Context, found *hunt.Hunted, f hunting) (explained, error) {
+	name := found.Scenario.Name
 	if _, ok := found.Nondeterministic(); ok {
-		return explained{groups: groupsOf(bySymptom(found), "")}, nil
+		return unminimized(found, bySymptom(found), f), nil
 	}
 	c.ifInterrupted(func() error { return c.concludeSearch(found, f) })
-	if len(found.Failures) > 1 {
-		c.nextStage(found, "grouping %d failures", len(found.Failures))
-	}
-	t, err := found.Triage(context.Background())
+	c.stage("%s: grouping %s", name, prose.Count(len(found.Failures), "failure"))
+	grouping, cancel := search.Share(ctx, groupingShare)
+	defer cancel()
+	t, err := found.Triage(grouping)
 	if err != nil {
-		return explained{}, err
+		return unminimized(found, bySymptom(found), f), err
 	}
-	c.writeKnown(f.writeKnown, t.Knowable())
-	written := f
-	written.writeKnown = ""
-	c.ifInterrupted(func() error { return c.concludeSearch(found, written) })
-	how := scenario.Execution{Strict: f.strict, Watch: monitorMany(cores(0))}
-	if err := t.AddRepros(how); err != nil { // the first failure is still worth saving
-		fmt.Fprintf(c.err, "note: some groups have no repro: %v\n", err)
+	rough := unminimized(found, t, f)
+	writeKnown := func() error {
+		c.writeKnown(f.writeKnown, t.Bugs, found.Total())
+		return nil
 	}
-	unminimized := groupsOf(t, f.dir(found))
-	e, err := c.explainFirst(found, t, f, "repro.json", func(best *hunt.Shrunk) error {
-		return c.concludeHunt(found, f, explained{shrunk: best, groups: unminimized})
+	_ = c.saveAndThen(writeKnown, func() error { return c.concludeHunt(found, f, rough) })
+
+	others := t.Others()
+	share := 1.0
+	if len(others) > 0 {
+		share = firstShare
+	}
+	first, cancel := search.Share(ctx, share)
+	defer cancel()
+	e, err := c.explainFirst(first, found, t, f, "repro.json", func(best *hunt.Shrunk) error {
+		return c.concludeHunt(found, f, explained{shrunk: best, groups: rough.groups})
 	})
-	if err != nil || e.shrunk == nil {
-		return explained{groups: groupsOf(bySymptom(found), "")}, err
+	if _, differs := found.Nondeterministic(); differs {
+		return unminimized(found, bySymptom(found), f), nil
+	}
+	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+		return rough, err
 	}
 	keep := func() {
-		e.groups = groupsOf(t, e.dir)
+		e.groups = groupsOf(found, t, f)
 		soFar := e
 		c.ifInterrupted(func() error { return c.concludeHunt(found, f, soFar) })
 	}
 	keep()
-	for _, b := range t.Others() {
+	for i, b := range others {
 		number := slices.Index(t.Bugs, b) + 1
-		c.nextStage(found, "minimizing group %d of %d", number, len(t.Bugs))
-		if err := t.ShrinkOther(hunt.Shrinker{Most: max(f.shrink, 1), Reruns: f.reruns, Budget: hunt.BudgetFunc(f.more), Execution: how}, b); err != nil {
-			fmt.Fprintf(c.err, "note: group %d was not minimized: %v\n", number, err)
+		c.stage("%s: minimizing group %d of %d", name, number, len(t.Bugs))
+		own, cancel := search.Share(ctx, 1/float64(len(others)-i))
+		err := t.ShrinkOther(f.shrinker(own), b)
+		cancel()
+		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			c.note("group %d was not minimized: %v", number, err)
 		}
 		keep()
 	}
-	others, err := found.OtherRepros(how)
-	if err != nil {
-		fmt.Fprintf(c.err, "note: some failures have no repro: %v\n", err)
-	}
-	e.groups.files = slices.Concat(e.groups.files, others)
 	return e, nil
 }
 
-// nextStage says what a hunt of real programs does next, since that can take minutes.
-func (c *command) nextStage(found *hunt.Hunted, format string, args ...any) {
-	if found.Scenario.IsExternal() {
-		fmt.Fprintf(c.err, "%s: %s\n", found.Scenario.Name, fmt.Sprintf(format, args...))
-	}
-}
-
 // writeKnown adds bugs to a list of known failures, unless file is "". The hunt's results are worth reporting even if that fails.
-func (c *command) writeKnown(file string, bugs []*search.Bug) {
+func (c *command) writeKnown(file string, bugs []*search.Bug, runs int) {
 	if file == "" {
 		return
 	}
-	switch added, err := known.Append(file, "", bugs); {
+	c.stage("")
+	switch added, err := known.Append(file, "", bugs, runs); {
 	case err != nil:
 		fmt.Fprintf(c.err, "%s: the known failures were not written: %v\n", c.name, err)
 	case added > 0:

@@ -17,14 +17,19 @@ import (
 )
 
 // hunted prints the result of a hunt: the verdicts, the groups of failures, the first failure if it was minimized, and the checks.
-func (c *command) hunted(d *hunt.Hunted, e explained, verbose bool) {
+func (c *command) hunted(d *hunt.Hunted, e explained, f hunting) {
 	paint := painter(colors(c.out))
-	c.firstFailure(d, e, d.Notes())
+	verbose := f.verbose
+	notes := d.Notes()
+	if f.merged != nil {
+		notes = f.merged.Notes
+	}
+	c.firstFailure(d, e, notes)
 	c.failureDetails(d, e, verbose)
 	c.tallies(d, paint, verbose)
-	c.notes(d.Notes())
+	c.notes(notes)
 	fmt.Fprintf(c.out, "\nevents %d  virtual time %v\n", d.Events, briefTime(d.VirtualTime))
-	if d.Novelty != nil {
+	if d.Novelty != nil && f.merged == nil { // each block had its own coverage
 		fmt.Fprintln(c.out, d.Novelty)
 	}
 	if worth := d.Worth(); worth != "" && d.Novelty == nil {
@@ -56,13 +61,15 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 		counts = strings.TrimPrefix(fmt.Sprintf("%s, %d known", counts, d.Known), ", ")
 	}
 	fmt.Fprintf(c.out, "%s  seeds %d..%d  %s%s\n", d.Scenario.Name, d.First, d.Last, counts, reserved(notes))
-	if e.groups.text != "" && (len(d.Failures) > 1 || e.shrunk == nil) {
+	if e.groups.text != "" && (len(d.Failures) > 1 || len(e.groups.summary) > 1 || e.shrunk == nil) {
 		fmt.Fprint(c.out, "\n", e.groups.text)
 	}
 	var summary search.Summary
 	if e.shrunk != nil {
 		fmt.Fprintln(c.out)
 		summary = search.Summary{Failure: e.shrunk.Story(), Critical: e.critical(), Next: []string{"replay: " + e.replay}}
+	} else if e.groups.first != nil {
+		summary.Next = []string{"replay, not minimized: " + e.replay}
 	}
 	if e.diagram != "" {
 		summary.Next = append(summary.Next, "open: "+e.diagram)
@@ -72,7 +79,7 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 		summary.Next = append(summary.Next, "merged log: "+timeline+" (replay --at LINE shows the stacks and files at a line)")
 	}
 	summary.Next = append(summary.Next, e.rarity)
-	fmt.Fprint(c.out, summary)
+	fmt.Fprint(c.out, summary, e.groups.alsoFoundText)
 }
 
 // failureDetails prints what follows the summary of the first failure: further repros, nondeterminism, the sampled settings and

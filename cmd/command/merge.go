@@ -14,6 +14,7 @@ type mergeFlags struct {
 	out   string
 	fresh bool
 	json  bool
+	known string
 }
 
 func (c *command) merge() *cobra.Command {
@@ -24,7 +25,7 @@ func (c *command) merge() *cobra.Command {
 		Long: `Read the shards that lightcone run DIR --shard produced for a plan, and write the results to a directory. The files of a sweep
 are byte-for-byte identical to those that lightcone sweep would have written.
 
-For the hunt of a scenario, list the failures by check, and minimize the first as lightcone hunt does. For the hunt of a Go
+For the hunt of a scenario, group and minimize the failures as lightcone hunt does. For the hunt of a Go
 test, minimize one failure of each group as -sim.hunt does, and save the test's report with their files.
 
 The error lists every shard that is missing, is damaged, or belongs to a different plan or shard count.`,
@@ -34,6 +35,7 @@ The error lists every shard that is missing, is damaged, or belongs to a differe
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO, out/SCENARIO-SEED for its hunt, or out/PACKAGE)")
 	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "replace different results in the output directory")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print summary.json, with the paths of the files")
+	cmd.Flags().StringVar(&f.known, "known", "", "for the hunt of a scenario: file of known failures, which are counted but do not fail")
 	return cmd
 }
 
@@ -42,6 +44,8 @@ func (c *command) mergeParts(arg string, f mergeFlags) error {
 	switch {
 	case err != nil:
 		return err
+	case p.sweep != nil && f.known != "":
+		return errors.New("lightcone: --known cannot be used with a sweep, want the plan of a hunt")
 	case p.sweep != nil:
 		return c.mergeSweep(p.sweep, p.dir, f)
 	case p.hunt.Test != nil:

@@ -85,7 +85,7 @@ func TestShardedHuntFindsWhatHuntFinds(t *testing.T) {
 	withLossy(t)
 	requireSameAsHunt(t, "lossy.yaml", "--seeds", "7..230")
 	_, out, _ := lightcone(t, "merge", "shared")
-	require.Regexp(t, `failures by check:\n +liveness +all rounds complete +\d+ seeds: `, out)
+	require.Regexp(t, `failures in 1 group:\n 1. liveness of all rounds complete\n.*\n +\d+ seeds: `, out)
 }
 
 func TestShardedUnguidedSwarmFindsWhatHuntFinds(t *testing.T) {

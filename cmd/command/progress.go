@@ -86,7 +86,7 @@ func (o *runMonitor) warnIfSlow(p *scenario.Plan, now sim.Time, events uint64) {
 func (o *runMonitor) full(p *scenario.Plan, now sim.Time, held uint64) error {
 	text := fmt.Sprintf("%s of memory is in use, but only %s is available", space(float64(held)), space(float64(o.room())))
 	if o.runs > 1 {
-		return fmt.Errorf("%s with up to %d runs at once; use fewer (sweep: --workers 1, hunt: GOMAXPROCS=1) or a shorter duration", text, o.runs)
+		return fmt.Errorf("%s with up to %d runs at once; use fewer (--workers 1) or a shorter duration", text, o.runs)
 	}
 	return fmt.Errorf("%s; %s", text, smaller(p, now.Sub(0)))
 }

@@ -106,7 +106,7 @@ func TestMemoryOfRunsAtOnce(t *testing.T) {
 	require.EqualError(t, m.roomFor("big", 8), "lightcone: one run of big needs 300 MB of memory, so 8 runs at once need 2.4 GB, want at most 1 GB: use --workers 3, or --yes to run it anyway")
 	o := &runMonitor{memory: m}
 	held = 1.1e9
-	require.ErrorContains(t, o.Look(planOf(t, longRaft), 1, 1), "with up to 8 runs at once; use fewer (sweep: --workers 1")
+	require.ErrorContains(t, o.Look(planOf(t, longRaft), 1, 1), "with up to 8 runs at once; use fewer (--workers 1")
 }
 
 func TestFreeMemory(t *testing.T) {

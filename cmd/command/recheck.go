@@ -2,8 +2,11 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +23,7 @@ const defaultRecheckBudget = 4 * time.Minute
 
 // whatChanged says how the code of a replay differs from the code that a repro records, or returns "".
 func whatChanged(r *scenario.Repro, s *scenario.Scenario, overrides []string) string {
-	code, _ := s.Code() // the programs have run, so they have been built
+	code, _ := s.Code() // the plan has built the programs
 	program := s.Catalog().Program()
 	switch change := scenario.CodeChange(r.Code, code); {
 	case change != "":
@@ -54,29 +57,81 @@ type recheckSummary struct {
 }
 
 // recheck looks for the failure of a repro, and reports whether it is fixed. written lists the files of the exact run.
-func (c *command) recheck(r rechecking, written []string) error {
+func (c *command) recheck(ctx context.Context, r rechecking, written []string) error {
 	if !r.flags.json {
 		fmt.Fprintf(c.out, "%s: %s\n", r.file, r.change)
 	}
-	rechecked, err := c.lookAgain(r)
+	// An interrupt reports the counts so far, even if a run is stuck.
+	reportIfInterrupted := func(soFar *search.Rechecked) {
+		c.ifInterrupted(func() error {
+			c.bestSoFar()
+			c.printAnswer(r, soFar)
+			return c.printFinds(r, soFar, written, nil)
+		})
+	}
+	r.Effort.Progress = func(p search.Progress) {
+		c.stage("%v", p)
+		reportIfInterrupted(p.SoFar())
+	}
+	rechecked, err := r.Execute(withoutCount(ctx))
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.file, err)
 	}
-	verdict := map[search.Answer]sim.Verdict{search.StillFailing: sim.Violation, search.Inconclusive: sim.Undecided}[rechecked.Answer]
-	c.code = exitCode(verdict)
-	repros, err := c.saveFinds(r, rechecked)
-	if err != nil { // the answer stands
-		fmt.Fprintf(c.err, "note: no new repro was written: %v\n", err)
+	final := *rechecked
+	reportIfInterrupted(rechecked)
+	c.stage("minimizing the failure that remains")
+	r.CompareNeeds(ctx, &final)
+	c.stage("")
+
+	// Saving repeats runs, and must not hold up the answer.
+	printAnswer := func() error {
+		c.printAnswer(r, &final)
+		return nil
 	}
+	_ = c.saveAndThen(printAnswer, func() error { return c.printFinds(r, &final, written, nil) })
+	c.stage("saving the failures")
+	files, repros, err := c.filesOfFinds(r, &final)
+	c.stage("")
+	return c.saveAndThen(func() error {
+		if err == nil && files != nil {
+			err = result.Save(filepath.Dir(repros[0]), files)
+		}
+		if err != nil { // the answer stands
+			c.note("no new repro was written: %v", err)
+			repros = nil
+		}
+		return c.printFinds(r, &final, written, repros)
+	}, nil)
+}
+
+// withoutCount returns a context for a step whose line of progress has a count of its own.
+func withoutCount(ctx context.Context) context.Context { return search.WithCount(ctx, func() {}) }
+
+func recheckVerdict(rechecked *search.Rechecked) sim.Verdict {
+	return map[search.Answer]sim.Verdict{search.StillFailing: sim.Violation, search.Inconclusive: sim.Undecided}[rechecked.Answer]
+}
+
+// printAnswer prints the answer of a recheck with its counts, and sets the exit code.
+func (c *command) printAnswer(r rechecking, rechecked *search.Rechecked) {
+	c.code = exitCode(recheckVerdict(rechecked))
 	if r.flags.json {
-		r.Run.Verdicts = append(r.Run.Verdicts, result.Verdict{Name: checkReplay, Verdict: verdict, Detail: r.change + "; " + rechecked.Headline()})
-		summary := recheckSummary{r.Run.Summary(written), r.change, rechecked, repros}
-		_, err := c.out.Write(result.Indented(summary))
-		return err
+		return
 	}
 	fmt.Fprint(c.out, rechecked)
 	if found := rechecked.Found; found != nil {
-		fmt.Fprintf(c.out, "seed %d: %s: %s\n", found.Seed, search.Identity(found.Outcome.Symptom), found.Outcome.Message)
+		s := rechecked.FoundSymptom
+		fmt.Fprintf(c.out, "seed %d: %s: %s\n", found.Seed, s.Identity(), s.Message)
+	}
+}
+
+// printFinds prints what follows the answer, or else the whole JSON form.
+func (c *command) printFinds(r rechecking, rechecked *search.Rechecked, written, repros []string) error {
+	if r.flags.json {
+		run := *r.Run
+		v := result.Verdict{Name: checkReplay, Verdict: recheckVerdict(rechecked), Detail: r.change + "; " + rechecked.Headline()}
+		run.Verdicts = append(slices.Clip(run.Verdicts), v)
+		_, err := c.out.Write(result.Indented(recheckSummary{run.Summary(written), r.change, rechecked, repros}))
+		return err
 	}
 	for i, repro := range repros {
 		label := "repro of a different failure"
@@ -92,77 +147,70 @@ func (c *command) recheck(r rechecking, written []string) error {
 	return nil
 }
 
-// lookAgain runs the steps of a recheck. An interrupt ends the command without a verdict.
-func (c *command) lookAgain(r rechecking) (*search.Rechecked, error) {
-	c.ifInterrupted(c.undecided("interrupted before there was a result"))
-	defer c.ifInterrupted(nil)
-	r.Watch = monitorMany(cores(0))
-	r.Effort.Time = r.flags.budget
-	if terminal(c.err) {
-		r.Effort.Progress = func(step string, runs int) { fmt.Fprintf(c.err, "\r\x1b[K%s: up to %d runs", step, runs) }
-		defer fmt.Fprint(c.err, "\r\x1b[K")
-	} else if r.Run.Plan.Scenario.IsExternal() { // a step can take minutes
-		r.Effort.Progress = func(step string, _ int) { fmt.Fprintf(c.err, "trying %s\n", step) }
-	}
-	return r.Execute(context.Background())
-}
-
 // advice says how to get from an undecided recheck to a verdict, or returns "".
 func (r rechecking) advice(rechecked *search.Rechecked) string {
 	switch {
 	case r.Repro.Hunt == nil || len(r.Repro.Hunt.Recurrence.Rates) == 0:
 		return "To confirm the fix, hunt the code from before the change, and replay the repro of that hunt.\n"
 	case rechecked.OutOfTime && r.Repro.Hunt.Recurrence.IsRare() && !r.Run.Plan.Scenario.IsExternal():
-		return fmt.Sprintf("The budget of %v ran out; raise --budget for more runs. The repro knows of few failures, so it also helps to\n"+
+		return fmt.Sprintf("The runs were cut short; let them finish, or raise --budget from %v. The repro knows of few failures, so it also helps to\n"+
 			"hunt the code from before the change with more --reruns.\n", r.flags.budget)
 	case rechecked.OutOfTime:
-		return fmt.Sprintf("The budget of %v ran out; raise --budget for more runs.\n", r.flags.budget)
+		return fmt.Sprintf("The runs were cut short; let them finish, or raise --budget from %v.\n", r.flags.budget)
 	}
 	return ""
 }
 
-// saveFinds saves the run that still fails and a repro of each different failure, and returns the paths of the repros. They get
-// a directory of their own, since the original repro is still the best one to check the next edit with.
-func (c *command) saveFinds(r rechecking, rechecked *search.Rechecked) (repros []string, err error) {
-	var runs []search.Tried
+// filesOfFinds returns the files of the run that still fails and a repro of each different failure, and the paths that the
+// repros will have. They get a directory of their own, since the original repro is still the best one to check the next edit with.
+func (c *command) filesOfFinds(r rechecking, rechecked *search.Rechecked) (files []result.File, repros []string, err error) {
+	dir := r.dirOfFinds()
+	var first *scenario.Outcome
+	add := func(run search.Tried, inherit func(*scenario.Outcome)) error {
+		name := "repro.json"
+		how := scenario.Execution{Record: true, Replay: c.again + " replay " + filepath.Join(dir, name)}
+		if first != nil {
+			name = fmt.Sprintf("different-%d.json", len(repros))
+			how = scenario.Execution{}
+		}
+		o, err := r.Rerun(run, how)
+		if err != nil {
+			return err
+		}
+		inherit(o)
+		repros = append(repros, filepath.Join(dir, name))
+		if first == nil {
+			first = o
+		} else {
+			first.Files = append(first.Files, result.File{Name: name, Data: o.Repro().JSON()})
+		}
+		return nil
+	}
 	if rechecked.Found != nil {
-		runs = append(runs, *rechecked.Found)
+		err = add(*rechecked.Found, func(o *scenario.Outcome) { r.Inherit(o, rechecked) })
 	}
 	for _, other := range rechecked.Others {
-		runs = append(runs, other.First)
+		err = errors.Join(err, add(other.First, func(o *scenario.Outcome) { r.InheritOther(o, other) }))
 	}
-	if runs == nil {
-		return nil, nil
+	if err != nil || first == nil {
+		return nil, nil, err
 	}
-	dir := r.dirOfFinds()
-	repros = []string{filepath.Join(dir, "repro.json")}
-	first, err := r.Rerun(runs[0], scenario.Execution{Record: true, Replay: c.again + " replay " + repros[0]})
-	if err != nil {
-		return nil, err
-	}
-	if rechecked.Found != nil {
-		r.Inherit(first, rechecked)
-	}
-	for i, run := range runs[1:] {
-		o, err := r.Rerun(run, scenario.Execution{})
-		if err != nil {
-			return nil, err
-		}
-		name := fmt.Sprintf("different-%d.json", i+1)
-		first.Files = append(first.Files, result.File{Name: name, Data: o.Repro().JSON()})
-		repros = append(repros, filepath.Join(dir, name))
-	}
-	if _, err := saveResults(dir, first); err != nil {
-		return nil, err
-	}
-	return repros, nil
+	files, err = first.ResultFiles()
+	return files, repros, err
 }
 
-// dirOfFinds returns a directory that is named after the repro's, so it is never the same one.
+// dirOfFinds returns a directory that does not exist yet, and is named after the repro's.
 func (r rechecking) dirOfFinds() string {
 	name := strings.TrimSuffix(filepath.Base(r.file), filepath.Ext(r.file))
 	if file, err := filepath.Abs(r.file); err == nil {
 		name = strings.TrimSuffix(filepath.Base(filepath.Dir(file))+"-"+name, "-repro")
 	}
-	return filepath.Join("out", name+"-again")
+	base := filepath.Join("out", name+"-again")
+	dir := base
+	for n := 2; ; n++ {
+		if _, err := os.Lstat(dir); err != nil {
+			return dir
+		}
+		dir = fmt.Sprint(base, "-", n)
+	}
 }

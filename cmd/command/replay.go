@@ -32,6 +32,7 @@ type replayFlags struct {
 	json    bool
 	strict  bool
 	verbose bool
+	workers int
 }
 
 func (c *command) replay() *cobra.Command {
@@ -43,8 +44,9 @@ func (c *command) replay() *cobra.Command {
 with code 3.
 
 If the code, the simulator or a setting has changed, look for the repro's failure in widening steps: the exact run, the seeds
-that failed, fresh seeds with the minimized faults, fresh seeds with the same settings, and the hunt that found it. The exit code
-is then 0 if the failure was not found again, 1 if it still occurs, and 4 if the runs cannot tell.`,
+that failed, fresh seeds with the minimized faults, fresh seeds with the same settings, and the hunt that found it. The last three
+take turns, so an interrupt still gives their counts. The exit code is then 0 if the failure was not found again, 1 if it still
+occurs, and 4 if the runs cannot tell. Other failures are listed, and do not change the exit code.`,
 		Args: exactly(1, "1: a repro.json written by run, hunt or explore"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(cmd, args[0]); err != nil {
@@ -53,12 +55,16 @@ is then 0 if the failure was not found again, 1 if it still occurs, and 4 if the
 			if f.budget <= 0 {
 				return usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
 			}
+			if f.workers < 0 {
+				return usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
+			}
 			return c.interruptible(func() error { return c.replayFile(args[0], f) })
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.set, "set", nil, "override a value of the repro's scenario, to try a fix in the settings (repeatable)")
-	flags.DurationVar(&f.budget, "budget", defaultRecheckBudget, "most real time to spend on looking for the failure after a change")
+	flags.DurationVar(&f.budget, "budget", defaultRecheckBudget, "real time for the whole replay of a failure after a change, without building")
+	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every check and every metric, with its id")
 	flags.BoolVar(&f.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
@@ -89,18 +95,29 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+	change := whatChanged(r, p.Scenario, f.set)
+	var budget time.Duration // a replay that confirms no fix is a single run, which may take as long as it does
+	if change != "" && r.Property != "" && f.at == 0 {
+		budget = f.budget
+	}
+	ctx, stop := c.within(budget)
+	defer stop()
 	watch := c.monitorOne()
+	if !watch.shows {
+		c.stage("%s: repeating the exact run", name)
+	}
 	o, err := p.Execute(scenario.Execution{Study: studies.OrExpecting(r.Study(), p.Scenario), Strict: f.strict, Record: true, Replay: c.again + " replay " + name, Watch: watch})
 	watch.end()
+	c.stage("")
 	if err != nil {
 		return err
 	}
 	if f.at > 0 {
 		return c.inspect(f.inspectFlags, r, o)
 	}
-	change := whatChanged(r, p.Scenario, f.set)
-	recheck := hunt.Recheck{Repro: r, Run: o}
-	if o.Repro().Property == r.Property {
+	recheck := hunt.Recheck{Repro: r, Run: o, Workers: f.workers, Watch: monitorMany(cores(f.workers))}
+	if recheck.FailsAgain() && r.Hunt != nil {
+		r.Hunt.Check = r.Property
 		o.Hunt = r.Hunt
 	}
 	saved, err := f.save(o) // before the comparison, whose verdict is not about this run
@@ -108,7 +125,7 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		return err
 	}
 	if change != "" && recheck.Needed() {
-		return c.recheck(rechecking{Recheck: recheck, file: name, change: change, flags: f}, saved)
+		return c.recheck(ctx, rechecking{Recheck: recheck, file: name, change: change, flags: f}, saved)
 	}
 	c.ifInterrupted(nil)
 	o.Verdicts = append(o.Verdicts, compared(r, o, name, change))

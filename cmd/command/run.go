@@ -167,7 +167,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	}
 	minimize := f.shrink != 0 && o.Result.Events <= maxMinimizedEvents && minimizable(o)
 	announce := func() error {
-		if minimize && !f.json {
+		if exitCode(o.Overall()) != exitPass && !f.json {
 			r.announced = c.announce(r)
 		}
 		return nil
@@ -183,7 +183,7 @@ func (c *command) runPlan(p *scenario.Plan, study scenario.Study, arg string, ch
 	if minimize {
 		next = func() error { return c.concludeRun(r, f, nil) }
 	}
-	err = c.saveAndThen(func() error { return errors.Join(spans.finish(), result.Save(out, r.files)) }, next)
+	err = c.saveAndThen(func() error { return errors.Join(spans.finish(), c.saveKeepingRepros(out, r.files)) }, next)
 	if err != nil {
 		return nil, err
 	}

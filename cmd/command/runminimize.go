@@ -53,10 +53,12 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 	o := *r.Outcome
 	r.Outcome = &o
 	h := &hunt.Hunt{Scenario: o.Plan.Scenario, First: o.Plan.Seed, Last: o.Plan.Seed, Strict: strict, Watch: monitorMany(cores(0))}
+	c.stage("%s: repeating seed %d", o.Plan.Scenario.Name, o.Plan.Seed)
 	found, err := h.Run()
+	c.stage("")
 	if err == nil && len(found.Failures) > 0 {
 		flags := hunting{out: r.dir, strict: strict, shrink: f.shrink, reruns: min(f.shrink, runReruns), why: true}
-		flags.more = func() bool { return false } // continuing after a rare failure would take seconds
+		flags.brief = true // continuing after a rare failure would take seconds
 		r.minimized, err = c.explain(found, flags, minimizedRepro, func(best *hunt.Shrunk) error {
 			return c.concludeRun(original, f, best)
 		})
@@ -76,7 +78,7 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 	if r.files, err = o.ResultFiles(); err != nil {
 		return r, err
 	}
-	return r, c.saveAndThen(func() error { return result.Save(r.dir, r.files) }, nil)
+	return r, c.saveAndThen(func() error { return c.saveKeepingRepros(r.dir, r.files) }, nil)
 }
 
 // addMinimized adds the files of a minimized run to those of the original run.
@@ -115,10 +117,10 @@ func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error 
 	if r.files, err = o.DataFiles(); err != nil {
 		return err
 	}
-	if err := result.Save(r.dir, r.files); err != nil {
+	if err := c.saveKeepingRepros(r.dir, r.files); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.err, "%s: interrupted; this is the best result so far\n", c.name)
+	c.bestSoFar()
 	return c.printRun(r, f)
 }
 

@@ -52,7 +52,7 @@ func attacksOn(t *testing.T, s *scenario.Scenario) (records []search.Trial) {
 	sampler := h.newSampler(space)
 	seeds := search.Seeds{First: 1, Last: 24}
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return sampler.trial(space.DrawAttacked(seed), seed, seed) }
-	for r, err := range h.runs(seeds) {
+	for r, err := range h.runs(t.Context(), seeds) {
 		require.NoError(t, err)
 		if !settingsOf(*r.trial).Attacked() {
 			break

@@ -3,6 +3,7 @@ package hunt
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -14,9 +15,19 @@ import (
 	"lightcone/sim/check"
 )
 
-// factsOf describes the run of a trial, so that failing runs can be compared with passing ones.
-func factsOf(t search.Trial, o *scenario.Outcome) search.Facts {
+// observe prepares the run of a protocol so that its facts include its notes and its lost writes. Programs have logs instead.
+func (d *detail) observe(p *scenario.Plan) {
+	if !p.Scenario.IsExternal() {
+		d.observed = search.Facts{}
+		p.Config.Observers = append(p.Config.Observers, search.FactObserver(d.observed))
+	}
+}
+
+// facts describes the run of a trial, so that failing runs can be compared with passing ones.
+func (d *detail) facts(t search.Trial) search.Facts {
+	o := d.Outcome
 	facts := search.Facts{}
+	maps.Copy(facts, d.observed)
 	if t.Settings != nil {
 		for _, set := range settingsOf(t).BesidePlan() {
 			facts.Add(search.Setting, set)

@@ -1,23 +1,31 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search"
 )
 
-// Groups returns the failures by symptom, in the order in which each symptom first appeared.
-func (d *Hunted) Groups() [][]Failure {
-	var groups [][]Failure
+// Groups returns the failures by symptom, in the order in which each symptom first appeared. A run with several failures is
+// in several groups, and First is the failure of that group.
+func (d *Hunted) Groups() (groups [][]Failure) {
+	var all []search.Failure
 	for _, f := range d.Failures {
-		i := slices.IndexFunc(groups, func(g []Failure) bool { return symptomOf(g[0].First) == symptomOf(f.First) })
-		if i < 0 {
-			i = len(groups)
-			groups = append(groups, nil)
+		for _, v := range d.AllOf(f) {
+			all = append(all, search.Failure{Seed: f.Seed, Symptom: symptomOf(v)})
 		}
-		groups[i] = append(groups[i], f)
+	}
+	for _, b := range search.Group(all) {
+		var group []Failure
+		for _, f := range b.Failures {
+			i, _ := slices.BinarySearchFunc(d.Failures, f.Seed, func(run Failure, seed uint64) int { return cmp.Compare(run.Seed, seed) })
+			group = append(group, Failure{f.Seed, verdictWith(d.AllOf(d.Failures[i]), f.Symptom)})
+		}
+		groups = append(groups, group)
 	}
 	return groups
 }
@@ -35,16 +43,15 @@ func (d *Hunted) Rerun(f Failure, x scenario.Execution) (*scenario.Outcome, erro
 	return p.Execute(x)
 }
 
-// The numbers of failures that get a repro besides the first. Each costs a run.
+// The numbers of failures that get a repro besides the first.
 const (
 	reprosPerGroup = 5
 	mostRepros     = 50
 )
 
 // OtherRepros returns repros for the first few failures of each group, other than the hunt's first failure. They are
-// named seed-N.json, and are not minimized. Only a swarm hunt has them: its seeds do not describe its runs. With an error,
-// it returns the repros so far.
-func (d *Hunted) OtherRepros(x scenario.Execution) ([]result.File, error) {
+// named seed-N.json, and are not minimized. Only a swarm hunt has them: its seeds do not describe its runs. It runs nothing.
+func (d *Hunted) OtherRepros(scenario.Execution) ([]result.File, error) {
 	var files []result.File
 	groups := d.Groups()
 	for rank := range reprosPerGroup { // every group gets one before any gets a second
@@ -52,15 +59,12 @@ func (d *Hunted) OtherRepros(x scenario.Execution) ([]result.File, error) {
 			if rank >= len(group) || len(files) == mostRepros {
 				continue
 			}
-			f := group[rank]
-			if _, known := d.trials[f.Seed]; !known || f.Seed == d.Failures[0].Seed {
-				continue
+			seed := group[rank].Seed
+			name := fmt.Sprintf("seed-%d.json", seed)
+			run := d.failures.runs[seed]
+			if run != nil && run.trial != nil && seed != d.Failures[0].Seed && !slices.Contains(result.Names(files), name) {
+				files = append(files, result.File{Name: name, Data: run.repro.JSON()})
 			}
-			o, err := d.Rerun(f, x)
-			if err != nil {
-				return files, fmt.Errorf("seed %d: %w", f.Seed, err)
-			}
-			files = append(files, result.File{Name: fmt.Sprintf("seed-%d.json", f.Seed), Data: o.Repro().JSON()})
 		}
 	}
 	return files, nil

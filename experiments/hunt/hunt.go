@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"sync"
 
 	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
+	"lightcone/internal/search/triage"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/abstract"
@@ -47,51 +47,36 @@ type Hunt struct {
 
 // Run executes the hunt. An error means that a run could not be executed, not that a check failed.
 func (h *Hunt) Run() (*Hunted, error) {
-	if h.Last < h.First {
-		return nil, fmt.Errorf("experiments: seeds are %d to %d, want a first seed that is not after the last", h.First, h.Last)
-	}
-	if why := h.Scenario.Unrepeatable(); why != "" {
-		return nil, errors.New("experiments: a hunt needs runs that repeat; use sweep instead. " + why)
-	}
-	if err := h.Scenario.Build(); err != nil {
+	found, err := h.begin()
+	if err != nil {
 		return nil, err
 	}
-	found := &Hunted{Scenario: h.Scenario, First: h.First, Last: h.First, Runs: map[sim.Verdict]int{}, digests: map[uint64]bool{}}
-	found.checked = map[string]int{}
-	found.sorter = h.newSorter()
-	found.origin = origin.Hunt{Set: h.Scenario.SavedSet(), First: h.First, Swarm: h.Swarm, Unguided: h.Blind, Strict: h.Strict}
+	ctx := context.Background()
 	status := cmp.Or(h.Status, &Status{})
-	runs := h.runs(search.Seeds{First: h.First, Last: h.Last})
+	runs := h.runs(ctx, search.Seeds{First: h.First, Last: h.Last})
 	if h.Swarm {
-		if !h.Scenario.Editable() {
-			return nil, errors.New("experiments: a swarm hunt cannot use a scenario with availability.window; remove that key")
-		}
-		space, err := found.sorter.space()
-		if err != nil {
-			return nil, err
-		}
-		found.Novelty, found.notes, found.drawn = &Novelty{}, space.Notes(), map[uint64][]string{}
-		found.trials = map[uint64]search.Trial{}
-		runs = h.swarm(h.newSampler(space), found.Novelty, status)
+		space, _ := found.failures.space() // begin has checked it
+		runs = h.swarm(ctx, h.newSampler(space), found.Novelty, status)
 	}
-	err := status.update(func() {
+	err = status.update(func() {
 		status.found = found
-		status.failing = h.failing()
 		status.ended = false
 	})
 	if err != nil {
 		return nil, err
 	}
 	for r, err := range runs {
+		var matched *triage.Run
 		if err == nil {
-			r.known, err = found.sorter.match(r)
+			matched = found.failures.describe(r)
+			err = found.failures.Match(ctx, matched)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("experiments: seed %d: %w", r.seed, err)
 		}
 		var enough bool
 		err = status.update(func() {
-			found.add(r, h.failing())
+			found.add(r, matched)
 			if h.Progress != nil {
 				h.Progress(found)
 			}
@@ -107,15 +92,34 @@ func (h *Hunt) Run() (*Hunted, error) {
 	return found, nil
 }
 
-func (h *Hunt) newSorter() sorter {
-	return sorter{
-		search:   &search.Search{System: h.variations(), Workers: h.Workers},
-		space:    sync.OnceValues(func() (*swarm.Space, error) { return swarm.New(h.Scenario) }),
-		failing:  h.failing(),
-		known:    h.Known,
-		matched:  map[*known.Entry]int{},
-		symptoms: map[string]int{},
+// begin checks the hunt, and returns its result before the first run.
+func (h *Hunt) begin() (*Hunted, error) {
+	if h.Last < h.First {
+		return nil, fmt.Errorf("experiments: seeds are %d to %d, want a first seed that is not after the last", h.First, h.Last)
 	}
+	if why := h.Scenario.Unrepeatable(); why != "" {
+		return nil, errors.New("experiments: a hunt needs runs that repeat; use sweep instead. " + why)
+	}
+	if h.Swarm && !h.Scenario.Editable() {
+		return nil, errors.New("experiments: a swarm hunt cannot use a scenario with availability.window; remove that key")
+	}
+	if err := h.Scenario.Build(); err != nil {
+		return nil, err
+	}
+	found := &Hunted{Scenario: h.Scenario, First: h.First, Last: h.First, Runs: map[sim.Verdict]int{}, digests: map[uint64]bool{}}
+	found.checked = map[string]int{}
+	found.failures = newFailures(h.Scenario, &search.Search{System: h.variations(), Workers: h.Workers}, h.failing(), h.Known)
+	found.origin = origin.Hunt{Set: h.Scenario.SavedSet(), First: h.First, Swarm: h.Swarm, Unguided: h.Blind, Strict: h.Strict}
+	if h.Swarm {
+		space, err := found.failures.space()
+		if err != nil {
+			return nil, err
+		}
+		found.Novelty = &Novelty{}
+		found.notes = space.Notes()
+		found.drawn = map[uint64][]string{}
+	}
+	return found, nil
 }
 
 func (h *Hunt) variations() varying {
@@ -160,24 +164,28 @@ func (h *Hunt) isStrict(seed uint64) bool {
 // Run implements search.System. A trial without settings runs the scenario as written.
 func (h hunting) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
 	strict := h.isStrict(t.Seed)
-	o, err := h.run(t, strict)
-	if err != nil || o.Symptom == "" || strict == h.Strict {
+	isDescribed := t.Seed-h.First < describedRuns || h.Scenario.IsExternal() && t.Seed-h.First < search.CensusRuns
+	o, err := h.run(t, strict, isDescribed)
+	if err != nil || o.Symptom == "" || strict == h.Strict && (isDescribed || h.Scenario.IsExternal()) {
 		return o, err
 	}
-	// The cause of the failure may be a broken rule, which only strict mode reports.
-	checked, err := h.run(t, true)
+	// The cause of the failure may be a broken rule, which only strict mode reports, and grouping needs its facts.
+	checked, err := h.run(t, h.Strict, true)
 	if err == nil && checked.Symptom == "" { // the reruns of the failure report the difference
 		return o, nil
 	}
 	return checked, err
 }
 
+// describedRuns is the number of a protocol's first runs that failing runs are compared with. Observing a run slows it down.
+const describedRuns = 300
+
 // Repeat implements search.Repeater. Only runs in the same mode can be compared.
 func (h hunting) Repeat(ctx context.Context, t search.Trial, first *search.Outcome, times int) error {
 	return h.withStrict(detailOf(first).strict).Repeat(ctx, t, first, times)
 }
 
-func (h hunting) run(t search.Trial, strict bool) (*search.Outcome, error) {
+func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, error) {
 	p, err := h.plan(t)
 	if err != nil {
 		return nil, err
@@ -189,6 +197,9 @@ func (h hunting) run(t search.Trial, strict bool) (*search.Outcome, error) {
 		p.Config.Properties = append(p.Config.Properties, trail.Property())
 	}
 	d := &detail{strict: strict}
+	if describe {
+		d.observe(p)
+	}
 	if own.diverges == 0 && t.Seed == h.First {
 		d.log = rerun.NewLog() // state leaked between runs may make only the very first run differ
 		p.Config.Observers = append(p.Config.Observers, comparing(p, d.log))
@@ -214,8 +225,8 @@ func (h hunting) run(t search.Trial, strict bool) (*search.Outcome, error) {
 		d.ran.reserved = d.ReservationKinds() // for a swarm, they would be advice on a scenario that the user did not write
 	}
 	o := outcomeOf(d, d.ran.verdicts, h.failing())
-	if o.Symptom != "" || t.Seed-h.First < search.CensusRuns {
-		o.Facts = factsOf(t, d.Outcome)
+	if o.Symptom != "" || describe {
+		o.Facts = d.facts(t)
 	}
 	if attack != nil { // reruns use the record, and so verify it
 		d.Plan, err = planOf(t)
@@ -264,14 +275,14 @@ func (r *ran) sampled(t search.Trial, trail *abstract.Trail) {
 }
 
 // runs yields the runs of some seeds, in order.
-func (h *Hunt) runs(seeds search.Seeds) iter.Seq2[ran, error] {
+func (h *Hunt) runs(ctx context.Context, seeds search.Seeds) iter.Seq2[ran, error] {
 	s := &search.Search{System: hunting{h.executor(), h}, Workers: h.Workers}
 	if h.Status != nil {
 		s.Status = &h.Status.seeds
 	}
 	seeds.More = h.More
 	return func(yield func(ran, error) bool) {
-		for tried := range s.Seeds(context.Background(), seeds) {
+		for tried := range s.Seeds(ctx, seeds) {
 			if !yield(ranOf(tried), tried.Err) {
 				return
 			}
@@ -285,7 +296,7 @@ const generation = 64
 
 // swarm yields runs with randomly sampled settings. After the first batch, each odd seed that is not a plain run is a
 // variation of an earlier run that reached a rare state.
-func (h *Hunt) swarm(s *sampler, seen *Novelty, status *Status) iter.Seq2[ran, error] {
+func (h *Hunt) swarm(ctx context.Context, s *sampler, seen *Novelty, status *Status) iter.Seq2[ran, error] {
 	return func(yield func(ran, error) bool) {
 		g, r := &guide{reached: map[uint64]int{}}, sim.NewRand(h.First, sim.ForStudy, forLeads)
 		guided := h.guided()
@@ -302,13 +313,10 @@ func (h *Hunt) swarm(s *sampler, seen *Novelty, status *Status) iter.Seq2[ran, e
 				if l := leads[seed-first]; l != nil {
 					return s.following(l, seed)
 				}
-				if s.isPlain(seed) {
-					return s.plain(seed), nil
-				}
-				return s.trial(s.space.Draw(seed), seed, seed)
+				return s.independent(seed)
 			}
 			made = 0
-			for x, err := range h.runs(seeds) {
+			for x, err := range h.runs(ctx, seeds) {
 				made++
 				if err == nil && !settingsOf(*x.trial).plain {
 					news := g.learn(*x.trial, x.visits, x.from, &r)

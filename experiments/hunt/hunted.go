@@ -11,10 +11,11 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 )
 
-var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt, and the first with each symptom, can be run again", mostTrials)
+var errForgotten = fmt.Errorf("experiments: only the first %d failures of a swarm hunt with each symptom can be run again", mostTrials)
 
 // Hunted is the result of a hunt.
 type Hunted struct {
@@ -27,7 +28,7 @@ type Hunted struct {
 	VirtualTime sim.Time            // in all runs
 	Quiet       int                 // runs in which no fault was injected and no message was lost
 	Silent      int                 // runs in which clients sent requests and got no response
-	Known       int                 // runs with a known failure, which are in neither Runs nor Failures
+	Known       int                 // runs with only known failures, which are in neither Runs nor Failures
 	Distinct    int                 // runs with different digests
 	Novelty     *Novelty            // nil unless settings were sampled
 
@@ -40,13 +41,10 @@ type Hunted struct {
 	limited  string              // describes the first swarm run that reached a limit
 	drawn    map[uint64][]string // the sampled settings of each failure, by seed
 
-	trials map[uint64]search.Trial // of the first failures, by seed, if settings were sampled
-
 	firstVerdict sim.Verdict // the worst verdict of the first failing run
 
-	sorter sorter
-	origin origin.Hunt // without the fields of a single failure
-	whole  *Hunted     // see PartOf; may be nil
+	failures failures
+	origin   origin.Hunt // without the fields of a single failure
 }
 
 // Tally counts the verdicts of one check over all runs.
@@ -63,13 +61,13 @@ func (t Tally) Total() (runs int) {
 	return runs
 }
 
-// Failure is a failing seed and its first failed check.
+// Failure is a failing seed and its leading failure that is not known. See [Hunted.AllOf] for the others.
 type Failure struct {
 	Seed  uint64
 	First result.Verdict
 }
 
-func (d *Hunted) add(r ran, from sim.Verdict) {
+func (d *Hunted) add(r ran, matched *triage.Run) {
 	d.Last = r.seed
 	repeated := d.digests[r.digest]
 	d.digests[r.digest] = true
@@ -86,13 +84,8 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 	for _, v := range r.verdicts {
 		d.tally(v)
 	}
-	d.sorter.add(r)
-	if r.known != nil {
-		d.Known++
-		return
-	}
+	d.classify(r, matched)
 	worst := r.worst()
-	d.Runs[worst]++
 	if worst == sim.Pass && r.from == 0 && !r.silent && !repeated {
 		d.clean++
 		for _, v := range r.verdicts {
@@ -107,18 +100,34 @@ func (d *Hunted) add(r ran, from sim.Verdict) {
 	if worst == sim.LimitReached && r.trial != nil && d.limited == "" {
 		d.limited = fmt.Sprintf("seed %d, with %s", r.trial.Seed, strings.Join(settingsOf(*r.trial).Set(), "  "))
 	}
-	if worst < from {
+}
+
+// classify counts a run as known, or by its worst verdict that is not known.
+func (d *Hunted) classify(r ran, matched *triage.Run) {
+	fresh := d.failures.add(r, matched)
+	switch {
+	case len(matched.Failures) == 0:
+		d.Runs[r.worst()]++
+		return
+	case len(fresh) == 0:
+		d.Known++
 		return
 	}
+	worst := (&ran{verdicts: fresh}).worst()
+	d.Runs[worst]++
 	d.firstVerdict = cmp.Or(d.firstVerdict, worst)
-	d.Failures = append(d.Failures, Failure{r.seed, scenario.FirstFailed(r.verdicts, from)})
-	if r.trial == nil {
-		return
+	d.Failures = append(d.Failures, Failure{r.seed, fresh[0]})
+	if r.trial != nil {
+		d.drawn[r.seed] = settingsOf(*r.trial).Set()
 	}
-	d.drawn[r.seed] = settingsOf(*r.trial).Set()
-	if d.sorter.keepsLast() {
-		d.trials[r.seed] = *r.trial
+}
+
+// AllOf returns all failures of a failing run that are not known, starting with f.First.
+func (d *Hunted) AllOf(f Failure) []result.Verdict {
+	if run := d.failures.runs[f.Seed]; run != nil {
+		return run.verdicts
 	}
+	return []result.Verdict{f.First}
 }
 
 // disqualify replaces the verdict of the first failing run with v, which says that the run is not repeatable.
@@ -130,8 +139,9 @@ func (d *Hunted) disqualify(v result.Verdict) {
 	d.Runs[v.Verdict]++
 	d.tally(v)
 	d.Failures[0].First = v
-	if len(d.sorter.failures) > 0 {
-		d.sorter.failures[0] = search.Failure{Seed: d.Failures[0].Seed, Identity: symptomOf(v), Message: messageOf(v)}
+	if run := d.failures.runs[d.Failures[0].Seed]; run != nil {
+		run.verdicts[0] = v
+		d.failures.Failures()[0] = search.Failure{Seed: d.Failures[0].Seed, Symptom: symptomOf(v)}
 	}
 }
 
@@ -220,7 +230,7 @@ func (d *Hunted) Unjudged() []string {
 }
 
 // KnownFailures returns a line for each entry of [Hunt.Known], with the number of runs that it has matched.
-func (d *Hunted) KnownFailures() string { return d.sorter.known.Report(d.sorter.matched) }
+func (d *Hunted) KnownFailures() string { return d.failures.matches.Report(d.failures.known) }
 
 // Drawn returns the settings that were sampled for a failing run, as key=value.
 func (d *Hunted) Drawn(f Failure) []string { return d.drawn[f.Seed] }

@@ -119,7 +119,7 @@ func (s *orderSearch) fails(late, before int, seed uint64) bool {
 	p.Config.Limits.Events = min(p.Config.Limits.Events, search.Room(s.Outcome.Result.Events))
 	o, err := s.execute(p)
 	s.err = cmp.Or(s.err, err)
-	return err != nil || outcomeOf(&detail{Outcome: o}, o.Verdicts, sim.Undecided).Shows(symptomOf(s.rest.verdict))
+	return err != nil || outcomeOf(&detail{Outcome: o}, o.Verdicts, sim.Undecided).Shows(symptomOf(s.rest.verdict).String())
 }
 
 // hurried is a network in which one copy of one message arrives at a given time.

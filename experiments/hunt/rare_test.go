@@ -49,9 +49,9 @@ func TestRareFailureIsMeasuredForLonger(t *testing.T) {
 	_, oneWorker := measured(Shrinker{Reruns: search.DefaultReruns, Workers: 1})
 	require.Equal(t, recurrence, oneWorker.Outcome.Hunt.Recurrence)
 
-	found, outOfTime := measured(Shrinker{Reruns: 10, Budget: BudgetFunc(func() bool { return false })})
-	require.Equal(t, found.Total(), outOfTime.Outcome.Hunt.Recurrence.RunsOf(search.WholeHunt))
-	require.Regexp(t, `^only \d of \d+ runs failed`, outOfTime.Rarity())
+	found, notContinued := measured(Shrinker{Reruns: 10, Brief: true})
+	require.Equal(t, found.Total(), notContinued.Outcome.Hunt.Recurrence.RunsOf(search.WholeHunt))
+	require.Regexp(t, `^only \d of \d+ runs failed`, notContinued.Rarity())
 
 	found, brief := measured(Shrinker{Reruns: 1})
 	added := brief.Outcome.Hunt.Recurrence.RunsOf(search.WholeHunt) - found.Total()

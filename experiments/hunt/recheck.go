@@ -25,9 +25,13 @@ type Recheck struct {
 
 // Needed reports whether the repro has a failure that its run does not simply repeat.
 func (r Recheck) Needed() bool {
-	failed := scenario.FirstFailed(r.Run.Verdicts, sim.Undecided)
-	repeats := r.Repro.Compare(r.Run) == nil && failed.Name == r.Repro.Property
+	repeats := r.Repro.Compare(r.Run) == nil && r.FailsAgain()
 	return r.Repro.Property != "" && !repeats && r.Run.Account.Unrepeatable == ""
+}
+
+// FailsAgain reports whether the run fails the repro's check, possibly among others.
+func (r Recheck) FailsAgain() bool {
+	return slices.ContainsFunc(r.Run.Verdicts, func(v result.Verdict) bool { return v.Name == r.Repro.Property && scenario.Failed(v.Verdict) })
 }
 
 // Execute runs the steps of the recheck. If the context is canceled, the result is that of the runs so far.
@@ -85,8 +89,10 @@ func (r Recheck) applyCheck(o *search.Outcome) {
 	switch {
 	case i < 0 && r.isListedIfPassed(name):
 		o.Untested = true
+	case i >= 0 && verdicts[i].Verdict == sim.Pass && o.Complete: // it does not matter that another check is undecided
+		o.Untested = isIdle(detailOf(o).Outcome)
 	case i >= 0 && r.Repro.Hunt == nil && verdicts[i].Verdict >= sim.Liveness:
-		o.Also = append(o.Also, name)
+		o.Aliases = append(o.Aliases, name)
 	}
 }
 
@@ -113,8 +119,33 @@ func (r Recheck) Inherit(o *scenario.Outcome, rechecked *search.Rechecked) {
 		return
 	}
 	inherited := *r.Repro.Hunt
+	inherited.Check = r.Repro.Property
 	inherited.Recurrence = rechecked.Successor(inherited.Recurrence)
 	o.Hunt = &inherited
+}
+
+// InheritOther gives the run of a different failure the repro's hunt, so that its own repro names that failure.
+func (r Recheck) InheritOther(o *scenario.Outcome, other search.OtherFailure) {
+	inherited := *r.origin()
+	inherited.Check = verdictWith(o.Verdicts, other.Symptom).Name
+	inherited.Recurrence = &search.Recurrence{Failure: other.Identity}
+	if r.Repro.Hunt != nil {
+		o.Hunt = &inherited
+	}
+}
+
+// CompareNeeds minimizes the run with which a failure was found again, and sets rechecked.NeedsMore if that run still needs much
+// more than the repro's. An edit that only makes a bug harder to trigger then shows as such.
+func (r Recheck) CompareNeeds(ctx context.Context, rechecked *search.Rechecked) {
+	found := rechecked.Found
+	if found == nil || r.Repro.Hunt == nil || r.Repro.Hunt.Liveness || r.Repro.Edits == nil || r.FailsAgain() {
+		return
+	}
+	s := &search.Search{System: editing{runner{scenario.Execution{Watch: r.Watch}}}, Workers: r.Workers}
+	m, err := s.Minimize(ctx, found.Trial, rechecked.FoundSymptom.String(), search.Limits{Keep: r.Repro.Hunt.Recurrence})
+	if err == nil && ctx.Err() == nil { // an unfinished search would overstate what the failure needs
+		rechecked.NeedsMore = search.MoreFaults(r.Run.Plan.Faults.Schedule(), m.Best.Outcome.Faults)
+	}
 }
 
 // Override adds overrides to a repro, for its own run and for all steps of a recheck.

@@ -69,6 +69,14 @@ func (s *sampler) trial(with swarm.Settings, seed, style uint64) (t search.Trial
 	return t, err
 }
 
+// independent returns the trial of a seed that does not continue an earlier run.
+func (s *sampler) independent(seed uint64) (search.Trial, error) {
+	if s.isPlain(seed) {
+		return s.plain(seed), nil
+	}
+	return s.trial(s.space.Draw(seed), seed, seed)
+}
+
 // following returns a variation of an earlier run that reached a rare state. It either has settings close to that run's, or
 // continues from that state.
 func (s *sampler) following(l *lead, seed uint64) (t search.Trial, err error) {

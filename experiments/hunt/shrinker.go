@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,28 +30,24 @@ type Shrinker struct {
 	Progress  ShrinkProgress     // may be nil
 	Reruns    int                // for a Triage: the most fresh seeds in each step that measures how often the failure recurs
 
-	// After a rare failure, a Triage continues the hunt for an amount of work that grows with Reruns. It then asks Budget
-	// between runs whether to go on. Budget may be nil.
-	Budget Budget
+	// Brief keeps a Triage from continuing the hunt after a rare failure, for an amount of work that grows with Reruns.
+	Brief bool
+
+	ctx context.Context // may be nil
 
 	// A Triage sets these.
 	origin *origin.Hunt
 	bug    *search.Bug
 }
 
-// Budget limits the time of a search.
-type Budget interface {
-	// More reports whether there is time for another run.
-	More() bool
+// WithContext returns a Shrinker that ends with its best result so far once the context is canceled. If the context has a
+// deadline, minimizing leaves a part of the time for measuring.
+func (h Shrinker) WithContext(ctx context.Context) Shrinker {
+	h.ctx = ctx
+	return h
 }
 
-// BudgetFunc adapts a function to a Budget. A nil function sets no limit.
-type BudgetFunc func() bool
-
-// More calls f.
-func (f BudgetFunc) More() bool { return f == nil || f() }
-
-func (h Shrinker) hasTime() bool { return h.Budget == nil || h.Budget.More() }
+func (h Shrinker) context() context.Context { return cmp.Or(h.ctx, context.Background()) }
 
 // Shrink shrinks the first failure of a hunt. It repeats the failing run before shrinking, and the shrunk run
 // afterward. If a rerun differs, it records that in d (see [Hunted.Nondeterministic]) and returns an error that wraps a
@@ -78,14 +75,14 @@ func (h Shrinker) Shrink(d *Hunted) (*Shrunk, error) {
 
 // trialOf returns the settings, faults and seed of a failing run.
 func (d *Hunted) trialOf(f Failure) (search.Trial, error) {
-	if d.trials == nil {
+	if d.Novelty == nil {
 		return asWritten(d.Scenario, f.Seed)
 	}
-	t, known := d.trials[f.Seed]
-	if !known {
-		return t, errForgotten
+	run := d.failures.runs[f.Seed]
+	if run == nil || run.trial == nil {
+		return search.Trial{}, errForgotten
 	}
-	return t, nil
+	return *run.trial, nil
 }
 
 // asWritten returns the trial of a seed with the scenario's own settings.
@@ -99,7 +96,10 @@ func asWritten(s *scenario.Scenario, seed uint64) (search.Trial, error) {
 
 // shrink confirms a failure and minimizes it.
 func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
-	ctx, run, sc := context.Background(), runner{h.Execution}, settingsOf(t).Scenario
+	ctx := h.context()
+	run := runner{h.Execution}
+	sc := settingsOf(t).Scenario
+	symptom := symptomOf(f.First).String()
 	t.MaxEvents = 0
 	s := &search.Search{System: editing{run}, Workers: h.Workers}
 	plan := planOf
@@ -144,8 +144,11 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 		}
 	}
 
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	first, err := s.System.Run(ctx, t)
-	if err == nil && sc.IsExternal() && !first.Shows(symptomOf(f.First)) {
+	if err == nil && sc.IsExternal() && !first.Shows(symptom) {
 		return nil, vanishedFrom(f, detailOf(first).Outcome)
 	}
 	if err == nil {
@@ -154,7 +157,7 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.Minimize(ctx, t, symptomOf(f.First), limits)
+	m, err := s.Minimize(ctx, t, symptom, limits)
 	if errors.Is(err, search.ErrNotReproduced) && sc.IsExternal() { // the run itself has just been confirmed
 		return nil, fmt.Errorf("experiments: seed %d cannot be minimized: %w", f.Seed, err)
 	}
@@ -173,7 +176,7 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 
 // vanished returns the error for a failure that does not reproduce.
 func vanished(f Failure) *rerun.Mismatch {
-	return &rerun.Mismatch{Seed: f.Seed, One: "fails: " + symptomOf(f.First), Other: "does not"}
+	return &rerun.Mismatch{Seed: f.Seed, One: "fails: " + symptomOf(f.First).String(), Other: "does not"}
 }
 
 // vanishedFrom is like vanished, given the run that lacks the failure. Real programs may also differ because of the machine.

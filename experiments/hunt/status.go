@@ -6,7 +6,6 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/search"
-	"lightcone/sim"
 )
 
 // Status tracks the seeds of a hunt, so that another goroutine can report them if the hunt is interrupted, even while a run
@@ -16,8 +15,7 @@ type Status struct {
 
 	mu      sync.Mutex // held while the results change
 	found   *Hunted    // nil before the hunt has begun
-	failing sim.Verdict
-	ended   bool // Run no longer changes found
+	ended   bool       // Run no longer changes found
 	stopped bool
 }
 
@@ -35,8 +33,10 @@ func (s *Status) Stop() *Hunted {
 	if s.found != nil && !s.ended && !s.stopped {
 		for _, tried := range s.seeds.Waiting() {
 			isMissing := s.found.Total() == 0 || tried.Seed > s.found.Last
-			if r := ranOf(tried); isMissing && !s.found.sorter.mayBeKnown(r) { // it would take reruns to tell
-				s.found.add(r, s.failing)
+			r := ranOf(tried)
+			described := s.found.failures.describe(r)
+			if isMissing && !s.found.failures.MayBeKnown(described) { // it would take reruns to tell
+				s.found.add(r, described)
 			}
 		}
 	}

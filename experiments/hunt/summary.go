@@ -31,6 +31,9 @@ type Summary struct {
 	Why         *Why                `json:"why,omitempty"`     // for the caller to fill in
 	Groups      []GroupSummary      `json:"groups,omitempty"`  // for the caller to fill in
 	Known       []KnownSummary      `json:"known,omitempty"`
+
+	Further   []FailureSummary `json:"further_failures,omitempty"` // of the runs in Failures, which has only the leading one of each
+	AlsoFound []GroupSummary   `json:"also_found,omitempty"`       // while minimizing or measuring; for the caller to fill in
 }
 
 // GroupSummary describes a group of failures.
@@ -38,6 +41,8 @@ type GroupSummary struct {
 	Failure   string        `json:"failure"` // the stable identity
 	Message   string        `json:"message"`
 	Needs     string        `json:"needs,omitempty"`
+	With      []string      `json:"with,omitempty"`    // the clues that set it apart from a group with the same identity
+	Without   []string      `json:"without,omitempty"` // the clues of such groups
 	Seeds     []uint64      `json:"seeds"`
 	Evidence  []search.Clue `json:"evidence,omitempty"`
 	RelatedTo int           `json:"related_to,omitempty"` // the group, counted from 1, whose cause it may share
@@ -97,11 +102,18 @@ func (d *Hunted) Summary(shrunk *Shrunk, files []string) *Summary {
 		s.Checks = append(s.Checks, Check{t.Name, byName(t.Runs)})
 	}
 	for _, f := range d.Failures {
-		s.Failures = append(s.Failures, FailureSummary{f.Seed, f.First.Name, f.First.Verdict.String(), f.First.Detail})
+		for i, v := range d.AllOf(f) {
+			one := FailureSummary{f.Seed, v.Name, v.Verdict.String(), v.Detail}
+			if i == 0 {
+				s.Failures = append(s.Failures, one)
+			} else {
+				s.Further = append(s.Further, one)
+			}
+		}
 	}
-	if list := d.sorter.known; list != nil {
+	if list := d.failures.known; list != nil {
 		for _, e := range list.Entries {
-			s.Known = append(s.Known, KnownSummary{*e, d.sorter.matched[e]})
+			s.Known = append(s.Known, KnownSummary{*e, d.failures.matches.Runs(e)})
 		}
 	}
 	return s

@@ -15,10 +15,8 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/outdir"
 	"lightcone/internal/search"
-	"lightcone/internal/search/known"
 	"lightcone/models/fault"
 	"lightcone/sim"
-	"lightcone/sim/abstract"
 	"lightcone/sim/rerun"
 )
 
@@ -33,55 +31,6 @@ func determinism(err error) (result.Verdict, bool) {
 	}
 	return result.Verdict{Name: CheckDeterminism, Verdict: sim.Nondeterminism, Detail: m.Error()}, true
 }
-
-// messageFault is a fault that the network applied to one message.
-type messageFault struct {
-	name   sim.MessageName
-	at     sim.Time
-	kind   reflect.Type // nil for sim.Words
-	copies []sim.Copy
-}
-
-// ran is the part of a run's outcome that a hunt keeps.
-type ran struct {
-	seed     uint64
-	digest   uint64
-	verdicts []result.Verdict
-	events   uint64
-	now      sim.Time
-	quiet    bool
-	silent   bool
-	reserved []string // the kinds of its caveats
-
-	tried search.Tried
-	known *known.Entry // nil unless its failure is known
-
-	trial  *search.Trial    // set if settings were sampled
-	visits []abstract.Visit // the abstract states that a swarm run reached
-	from   sim.Time         // when the run diverges from an earlier one; 0 if it is independent
-}
-
-// worst returns the verdict of the run. A Sometimes property that was not reached does not count.
-func (r *ran) worst() sim.Verdict {
-	worst := sim.Pass
-	for _, v := range r.verdicts {
-		if v.Verdict != sim.Unseen {
-			worst = max(worst, v.Verdict)
-		}
-	}
-	return worst
-}
-
-// detail is what a run of a scenario adds to its search.Outcome.
-type detail struct {
-	*scenario.Outcome
-	log           *rerun.Log     // nil unless reruns are compared with it
-	messageFaults []messageFault // only while minimizing
-	ran           *ran           // only while hunting
-	strict        bool           // only while hunting
-}
-
-func detailOf(o *search.Outcome) *detail { return o.Detail.(*detail) }
 
 // runner has what all systems of this package share.
 type runner struct{ x scenario.Execution }
@@ -104,7 +53,7 @@ func (r runner) execute(p *scenario.Plan) (*scenario.Outcome, error) {
 func (r runner) Repeat(_ context.Context, _ search.Trial, first *search.Outcome, times int) error {
 	d := detailOf(first)
 	comparable := func(o *scenario.Outcome) rerun.Run {
-		return rerun.Run{Result: o.Result, Failure: symptomOf(scenario.FirstFailed(o.Verdicts, sim.Undecided))}
+		return rerun.Run{Result: o.Result, Failure: symptomOf(scenario.FirstFailed(o.Verdicts, sim.Undecided)).String()}
 	}
 	if d.Account.Aborted {
 		return nil
@@ -177,43 +126,64 @@ func comparing(p *scenario.Plan, observer sim.Observer) sim.Observer {
 	})
 }
 
-// symptomOf returns the symptom of a failed check, or "" for the zero Verdict.
-func symptomOf(v result.Verdict) string {
+// symptomOf returns the symptom of a failed check, or the zero Symptom for the zero Verdict.
+func symptomOf(v result.Verdict) search.Symptom {
 	if v.Name == "" {
-		return ""
+		return search.Symptom{}
 	}
+	s := search.Symptom{Verdict: v.Verdict, Cause: v.Cause, Message: messageOf(v)}
 	if v.Verdict == sim.Panicked && v.Symptom == "" { // of a handler
 		what, _, _ := strings.Cut(v.Detail, ", at ")
 		v.Symptom = search.Identity(what)
 	}
+	s.Text = fmt.Sprintf("%v of %s", v.Verdict, runs.CheckLabel(v.Name))
 	if v.Symptom != "" {
-		return fmt.Sprintf("%v of %s: %s", v.Verdict, runs.CheckLabel(v.Name), v.Symptom)
+		s.Text += ": " + v.Symptom
 	}
-	return fmt.Sprintf("%v of %s", v.Verdict, runs.CheckLabel(v.Name))
+	return s
+}
+
+// symptomsOf returns the symptoms of the verdicts that are at least as severe as from, in the order of search.Outcome.
+func symptomsOf(verdicts []result.Verdict, from sim.Verdict) []search.Symptom {
+	var all []search.Symptom
+	for _, v := range verdicts {
+		if v.Verdict >= from {
+			all = append(all, symptomOf(v))
+		}
+	}
+	var o search.Outcome
+	o.SetSymptoms(all...)
+	return o.Symptoms()
+}
+
+// verdictWith returns the verdict that has a symptom.
+func verdictWith(verdicts []result.Verdict, s search.Symptom) result.Verdict {
+	for _, v := range verdicts {
+		if v.Verdict == s.Verdict && symptomOf(v).Identity() == s.Identity() {
+			return v
+		}
+	}
+	return result.Verdict{}
 }
 
 // outcomeOf describes a run for the search. The verdicts that are at least as severe as from are its symptoms.
 func outcomeOf(d *detail, verdicts []result.Verdict, from sim.Verdict) *search.Outcome {
-	first := scenario.FirstFailed(verdicts, from)
-	isIdle := d.Plan.Scenario.IsExternal() && d.Silent() // the invariants of a protocol need no client
+	isUndecided := func(v result.Verdict) bool { return v.Verdict == sim.Undecided || v.Verdict == sim.LimitReached }
 	o := &search.Outcome{
-		Verdict:  first.Verdict,
-		Symptom:  symptomOf(first),
-		Message:  messageOf(first),
-		Untested: isIdle || scenario.FirstFailed(verdicts, sim.Undecided).Name != "",
+		Untested: isIdle(d.Outcome) || slices.ContainsFunc(verdicts, isUndecided),
+		Complete: d.Result.Err == nil || d.Result.Verdict == sim.Liveness,
 		Digest:   d.Result.Digest,
 		Events:   d.Result.Events,
 		End:      d.Result.Now,
 		CutShort: d.Result.Err != nil,
 		Detail:   d,
 	}
-	for _, v := range verdicts {
-		if v.Verdict >= from {
-			o.Also = append(o.Also, symptomOf(v))
-		}
-	}
+	o.SetSymptoms(symptomsOf(verdicts, from)...)
 	return o
 }
+
+// isIdle reports whether a run of programs has tested nothing. The invariants of a protocol need no client.
+func isIdle(o *scenario.Outcome) bool { return o.Plan.Scenario.IsExternal() && o.Silent() }
 
 // scenarioTraits returns the traits that do not depend on a trial.
 func scenarioTraits(s *scenario.Scenario) search.Traits {
@@ -258,6 +228,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 		return &search.Outcome{}, nil // the scenario does not allow the edits
 	}
 	d := &detail{}
+	d.observe(p)
 	p.ListChoices = true
 	p.WatchMishaps(func(p *sim.Packet, copies []sim.Copy) {
 		d.messageFaults = append(d.messageFaults, messageFault{p.Name(), p.Now, reflect.TypeOf(p.Message), slices.Clone(copies)})
@@ -272,7 +243,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	if o.Symptom == "" {
 		return o, nil
 	}
-	o.Facts = factsOf(t, d.Outcome)
+	o.Facts = d.facts(t)
 	o.FailedAt = d.FellAt()
 	if t.Until > 0 { // the clients of a System may finish their operations after that
 		o.End = min(o.End, t.Until)
@@ -306,13 +277,13 @@ func (s skipping) Run(_ context.Context, t search.Trial) (*search.Outcome, error
 		return nil, err
 	}
 	d := &detail{}
+	d.observe(p)
 	if d.Outcome, err = s.execute(p); err != nil {
 		return nil, err
 	}
 	o := outcomeOf(d, d.Verdicts, sim.Undecided)
-	o.Also = nil // a run that another check ends early leaves a liveness property undecided
 	o.Faults = t.Faults
-	o.Facts = factsOf(t, d.Outcome)
+	o.Facts = d.facts(t)
 	return o, nil
 }
 

@@ -10,12 +10,13 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
 // Triage holds a hunt's failures in groups that are probably one bug each, and a repro for each group.
 type Triage struct {
-	Bugs []*search.Bug // the largest first
+	Bugs []*search.Bug // safety failures first, and then the largest
 
 	hunted *Hunted
 	files  map[*search.Bug][]result.File // the repro comes first
@@ -24,7 +25,7 @@ type Triage struct {
 // Triage groups the failures of a finished hunt, which takes a few runs for each. If the context is canceled, it groups them
 // by their symptoms alone.
 func (d *Hunted) Triage(ctx context.Context) (*Triage, error) {
-	bugs, err := d.sorter.bugs(ctx)
+	bugs, err := d.failures.bugs(ctx)
 	return &Triage{Bugs: bugs, hunted: d, files: map[*search.Bug][]result.File{}}, err
 }
 
@@ -32,14 +33,32 @@ func (d *Hunted) Triage(ctx context.Context) (*Triage, error) {
 // common.
 func (t *Triage) ShrinkFirst(h Shrinker) (*Shrunk, error) {
 	first := t.hunted.Failures[0]
-	i := slices.IndexFunc(t.Bugs, func(b *search.Bug) bool { return b.Failures[0].Seed == first.Seed })
-	h.origin = t.originOf(t.Bugs[i], first)
-	h.bug = t.Bugs[i]
-	shrunk, err := h.Shrink(t.hunted)
+	return t.explain(h, t.firstBug(), first, func(h Shrinker) (*Shrunk, error) { return h.Shrink(t.hunted) })
+}
+
+// firstBug returns the group of the hunt's first failure.
+func (t *Triage) firstBug() *search.Bug {
+	return t.Bugs[slices.IndexFunc(t.Bugs, func(b *search.Bug) bool { return t.isFirstFailure(b.Failures[0]) })]
+}
+
+func (t *Triage) isFirstFailure(f search.Failure) bool {
+	first := t.hunted.Failures[0]
+	return f.Seed == first.Seed && f.Identity() == symptomOf(first.First).Identity()
+}
+
+// explain minimizes a failure of a group with the given function, and measures it.
+func (t *Triage) explain(h Shrinker, b *search.Bug, f Failure, shrink func(Shrinker) (*Shrunk, error)) (*Shrunk, error) {
+	const minimizingShare = 0.6 // of the time
+	h.ctx = t.hunted.failures.Watch(h.context())
+	h.origin = t.originOf(b, f)
+	h.bug = b
+	minimizing, cancel := search.Share(h.ctx, minimizingShare)
+	defer cancel()
+	shrunk, err := shrink(h.WithContext(minimizing))
 	if err != nil {
 		return nil, err
 	}
-	return shrunk, t.measure(h, t.Bugs[i], shrunk)
+	return shrunk, t.measure(h, b, shrunk)
 }
 
 // Each further group is minimized with a smaller budget than the first failure, and only a few are.
@@ -60,32 +79,41 @@ func (t *Triage) Others() (others []*search.Bug) {
 
 // Knowable returns the groups that a list of known failures can cover.
 func (t *Triage) Knowable() []*search.Bug {
-	return slices.DeleteFunc(slices.Clone(t.Bugs), func(b *search.Bug) bool { return !isKnowable(t.example(b).First.Verdict) })
+	return slices.DeleteFunc(slices.Clone(t.Bugs), func(b *search.Bug) bool { return !known.CanCover(b.Example().Symptom) })
 }
 
 // isFirst reports whether the hunt's first failure stands for a group.
-func (t *Triage) isFirst(b *search.Bug) bool { return b.Example().Seed == t.hunted.Failures[0].Seed }
+func (t *Triage) isFirst(b *search.Bug) bool { return t.isFirstFailure(b.Example()) }
 
 func (t *Triage) example(b *search.Bug) Failure {
-	seed := b.Example().Seed
-	return t.hunted.Failures[slices.IndexFunc(t.hunted.Failures, func(f Failure) bool { return f.Seed == seed })]
+	f := b.Example()
+	return Failure{Seed: f.Seed, First: verdictWith(t.hunted.failures.runs[f.Seed].verdicts, f.Symptom)}
 }
 
-// AddRepros gives each group a repro that is not minimized. With an error, some groups have none.
-func (t *Triage) AddRepros(x scenario.Execution) error {
+// AddRepros gives each group a repro that is not minimized. It runs nothing, so the repros exist even if no time is left.
+func (t *Triage) AddRepros(scenario.Execution) error {
 	for _, b := range t.Bugs[:min(len(t.Bugs), mostRepros)] {
-		f := t.example(b)
-		if t.isFirst(b) || f.First.Verdict == sim.Nondeterminism {
-			continue
+		if repro := t.unminimized(b, t.example(b)); repro != nil && !t.isFirst(b) {
+			t.files[b] = []result.File{{Name: t.fileName(b) + ".json", Data: repro.JSON()}}
 		}
-		o, err := t.hunted.Rerun(f, x)
-		if err != nil {
-			return fmt.Errorf("seed %d: %w", f.Seed, err)
-		}
-		o.Hunt = t.originOf(b, f)
-		t.files[b] = []result.File{{Name: t.fileName(b) + ".json", Data: o.Repro().JSON()}}
 	}
 	return nil
+}
+
+// FirstRepro returns the repro of the hunt's first failure, which is not minimized. It returns nil if that would not replay.
+func (t *Triage) FirstRepro() *scenario.Repro {
+	return t.unminimized(t.firstBug(), t.hunted.Failures[0])
+}
+
+func (t *Triage) unminimized(b *search.Bug, f Failure) *scenario.Repro {
+	kept := t.hunted.failures.runs[f.Seed].repro
+	if kept == nil || f.First.Verdict == sim.Nondeterminism {
+		return nil
+	}
+	repro := *kept
+	repro.Property = f.First.Name
+	repro.Hunt = t.originOf(b, f)
+	return &repro
 }
 
 // ShrinkOther replaces the repro of one of [Triage.Others] with a minimized one, and adds its failure summary.
@@ -97,20 +125,17 @@ func (t *Triage) ShrinkOther(h Shrinker, b *search.Bug) error {
 		h.Execution.Record = true // the summary takes a protocol's steps from the trace
 	}
 	f := t.example(b)
-	h.origin = t.originOf(b, f)
-	h.bug = b
-	trial, err := t.hunted.trialOf(f)
-	if err != nil {
-		return err
-	}
-	shrunk, err := h.shrink(trial, f)
+	shrunk, err := t.explain(h, b, f, func(h Shrinker) (*Shrunk, error) {
+		trial, err := t.hunted.trialOf(f)
+		if err != nil {
+			return nil, err
+		}
+		return h.shrink(trial, f)
+	})
 	if err != nil {
 		return err
 	}
 	shrunk.selectMessageFaults()
-	if err := t.measure(h, b, shrunk); err != nil {
-		return err
-	}
 	t.files[b] = []result.File{
 		{Name: t.fileName(b) + ".json", Data: shrunk.Outcome.Repro().JSON()},
 		{Name: t.fileName(b) + ".txt", Data: []byte(shrunk.Story())},
@@ -126,18 +151,8 @@ func (t *Triage) fileName(b *search.Bug) string {
 func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
 	d := t.hunted
 	o := d.origin
-	o.Recurrence = b.Recurrence(t.Bugs, d.Total())
-	if d.whole != nil {
-		o.First = d.whole.First
-		o.Recurrence = d.whole.recurrenceOf(b.Identity)
-	}
-	if d.sorter.known != nil {
-		for _, e := range d.sorter.known.Entries {
-			if d.sorter.matched[e] > 0 {
-				o.Recurrence.SetApart(b, e.Failure)
-			}
-		}
-	}
+	o.Check = f.First.Name
+	o.Recurrence = d.failures.Recurrence(b, t.Bugs, uint64(d.Total()))
 	if trial, err := d.trialOf(f); err == nil { // otherwise there will be no repro
 		o.Sampled = settingsOf(trial).Set()
 		o.Strain = int(settingsOf(trial).Strain())
@@ -147,28 +162,15 @@ func (t *Triage) originOf(b *search.Bug, f Failure) *origin.Hunt {
 	return &o
 }
 
-// PartOf says that a hunt only repeats the first failure of a larger one, whose shards have been merged. Its repro then
-// describes the larger hunt.
-func (d *Hunted) PartOf(whole *Hunted) { d.whole = whole }
-
-// recurrenceOf says how often a symptom has occurred in a merged hunt, which has kept too little to split its groups.
-func (d *Hunted) recurrenceOf(identity string) *search.Recurrence {
-	own := &search.Bug{Identity: identity}
-	all := []*search.Bug{own}
-	for _, f := range d.Failures {
-		if other := search.Identity(symptomOf(f.First)); other != identity {
-			all = append(all, &search.Bug{Identity: other})
-		} else {
-			own.Failures = append(own.Failures, search.Failure{Seed: f.Seed})
-		}
-	}
-	return own.Recurrence(all, d.Total())
-}
+// PartOf says that a hunt only repeats a part of a larger one, which a replay of its repro is to repeat.
+//
+// Deprecated: Use [Hunt.Merged].
+func (d *Hunted) PartOf(whole *Hunted) { d.origin.First = whole.First }
 
 // measure records in a minimized run how often its failure recurs. If the hunt has no evidence on the bug, as with a single
 // failure, those runs provide it.
 func (t *Triage) measure(h Shrinker, b *search.Bug, s *Shrunk) error {
-	if h.Reruns == 0 || b.Example().Facts == nil {
+	if h.Reruns == 0 || h.ctx.Err() != nil || b.Example().Facts == nil {
 		return nil
 	}
 	// An interrupt may save an earlier result, which shares the origin.
@@ -178,12 +180,14 @@ func (t *Triage) measure(h Shrinker, b *search.Bug, s *Shrunk) error {
 	if err != nil {
 		return err
 	}
-	evidence, err := w.search.Measure(context.Background(), measured.Recurrence, w.exact.Outcome.Facts, w.freshSteps(), h.Reruns)
+	evidence, err := w.search.Measure(h.ctx, measured.Recurrence, w.exact.Outcome.Facts, w.freshSteps(), h.Reruns)
 	if err != nil {
 		return err
 	}
 	if measured.Recurrence.IsRare() && !t.hunted.Scenario.IsExternal() { // runs of programs cost too much
-		s.rest.measuringErr = t.measureRare(h, measured.Recurrence, s) // the failure is worth reporting in any case
+		if !h.Brief {
+			s.rest.measuringErr = t.measureRare(h, measured.Recurrence, s) // the failure is worth reporting in any case
+		}
 		s.rest.isRare = measured.Recurrence.IsRare()
 	}
 	s.Outcome.Hunt = &measured
@@ -194,12 +198,13 @@ func (t *Triage) measure(h Shrinker, b *search.Bug, s *Shrunk) error {
 	return nil
 }
 
-// Files returns the repros and summaries of the groups, other than those of the hunt's first failure.
+// Files returns the repros and summaries of the groups, other than those of the hunt's first failure, and the repros
+// of [Hunted.AlsoFound].
 func (t *Triage) Files() (files []result.File) {
 	for _, b := range t.Bugs {
 		files = append(files, t.files[b]...)
 	}
-	return files
+	return append(files, t.hunted.sightingFiles()...)
 }
 
 // Repro returns the path of a group's repro in the hunt's directory, or "" if there is no repro or no directory.
@@ -226,6 +231,8 @@ func (t *Triage) Summary(dir string) (groups []GroupSummary) {
 			Failure:   b.Identity,
 			Message:   b.Example().Message,
 			Needs:     string(b.Needs),
+			With:      b.With,
+			Without:   b.Without,
 			Seeds:     b.Seeds(),
 			Evidence:  b.Evidence,
 			RelatedTo: slices.Index(t.Bugs, b.Parent) + 1,
@@ -242,12 +249,8 @@ const workPerRerun search.Work = 40_000
 // measureRare continues a hunt whose failure is too rare for a fix to be confirmed, and adds the runs to r. The hunt's own
 // results stay as they are.
 func (t *Triage) measureRare(h Shrinker, r *search.Recurrence, s *Shrunk) error {
-	hunted := t.hunted
-	if hunted.whole != nil {
-		hunted = hunted.whole
-	}
 	continued := *h.origin
-	continued.First = hunted.Last + 1
+	continued.First = t.hunted.Last + 1
 	w, err := newWidening(t.hunted.Scenario, &continued, s.Outcome, h.Execution.Watch, h.Workers)
 	if err != nil {
 		return err
@@ -261,7 +264,7 @@ func (t *Triage) measureRare(h Shrinker, r *search.Recurrence, s *Shrunk) error 
 
 	// In a swarm, the failing run's settings usually expose the bug most often, so they go first in case time runs out.
 	for _, step := range []search.Step{sameSettings, laterSeeds} {
-		if err := w.search.MeasureMore(context.Background(), r, step, search.Work(h.Reruns)*workPerRerun, h.hasTime); err != nil {
+		if err := w.search.MeasureMore(h.ctx, r, step, search.Work(h.Reruns)*workPerRerun); err != nil {
 			return err
 		}
 	}

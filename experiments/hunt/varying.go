@@ -36,17 +36,18 @@ func (v varying) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	if err != nil {
 		return &search.Outcome{Untested: true}, nil // the scenario does not allow the edits
 	}
-	o, err := v.execute(p)
-	if err != nil {
+	d := &detail{}
+	d.observe(p)
+	if d.Outcome, err = v.execute(p); err != nil {
 		return nil, err
 	}
-	return v.describe(t, o), nil
+	return v.describe(t, d), nil
 }
 
-func (v varying) describe(t search.Trial, o *scenario.Outcome) *search.Outcome {
-	described := outcomeOf(&detail{Outcome: o}, applicable(o.Verdicts, settingsOf(t)), v.failing)
-	described.Facts = factsOf(t, o)
-	return described
+func (v varying) describe(t search.Trial, d *detail) *search.Outcome {
+	o := outcomeOf(d, applicable(d.Verdicts, settingsOf(t)), v.failing)
+	o.Facts = d.facts(t)
+	return o
 }
 
 func (v varying) plan(t search.Trial) (*scenario.Plan, error) {

@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"context"
 	"errors"
 
 	"lightcone/experiments/result"
@@ -40,7 +39,10 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	}
 	times, firsts := moments(o.Trace)
 	searcher := &search.Search{System: system, Workers: h.Workers}
-	curve, err := searcher.Critical(context.Background(), *s.rest.edited, symptomOf(s.rest.verdict), times)
+	curve, err := searcher.Critical(h.context(), *s.rest.edited, symptomOf(s.rest.verdict).String(), times)
+	if h.context().Err() != nil {
+		return w, nil
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -44,7 +44,13 @@ func newWidening(hunted *scenario.Scenario, o *origin.Hunt, run *scenario.Outcom
 	minimized := sampled
 	minimized.Scenario = run.Plan.Scenario
 	w.exact.Trial = trialOfPlan(run.Plan, settings{Settings: minimized, liveness: o.Liveness})
-	w.exact.Outcome = system.describe(w.exact.Trial, run)
+	d := &detail{Outcome: run}
+	if !run.Plan.Scenario.IsExternal() {
+		if d.observed, err = system.observedIn(run); err != nil {
+			return nil, err
+		}
+	}
+	w.exact.Outcome = system.describe(w.exact.Trial, d)
 	return w, nil
 }
 
@@ -112,8 +118,7 @@ func (w *widening) guidedRuns(ctx context.Context, n int) iter.Seq[search.Tried]
 	return func(yield func(search.Tried) bool) {
 		h := *w.hunt
 		h.Last = h.First + uint64(n) - 1
-		h.More = func() bool { return ctx.Err() == nil }
-		for r := range h.swarm(w.sampler(), &Novelty{}, &Status{}) {
+		for r := range h.swarm(ctx, w.sampler(), &Novelty{}, &Status{}) {
 			if r.trial != nil { // it lists the adversary's faults
 				r.tried.Trial = *r.trial
 			}
@@ -136,4 +141,16 @@ func (r runner) recorded(t search.Trial) (search.Trial, error) {
 	a := startAttack(t, p)
 	_, err = r.withStrict(false).execute(p)
 	return a.record(), err
+}
+
+// observedIn repeats the run of a protocol that was executed without [detail.observe], and returns what that adds.
+func (r runner) observedIn(run *scenario.Outcome) (search.Facts, error) {
+	p, err := run.Plan.Again()
+	if err != nil {
+		return nil, err
+	}
+	d := &detail{}
+	d.observe(p)
+	_, err = r.withStrict(false).execute(p)
+	return d.observed, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"lightcone/experiments/hunt"
@@ -62,7 +63,7 @@ func staysFixed(t testing.TB, name string, r *scenario.Repro, o *scenario.Outcom
 	if rechecked.Answer == search.Inconclusive {
 		t.Logf("%s: %s", name, rechecked.Headline())
 	}
-	if rechecked.Found == nil || isKnown(t, rechecked.Found.Outcome.Symptom) {
+	if rechecked.Found == nil || isKnown(t, rechecked.Found.Outcome) {
 		return true
 	}
 	again, err := recheck.Rerun(*rechecked.Found, scenario.Execution{Record: true})
@@ -75,11 +76,12 @@ func staysFixed(t testing.TB, name string, r *scenario.Repro, o *scenario.Outcom
 	return false
 }
 
-// isKnown reports whether a known failure of the test has a symptom.
-func isKnown(t testing.TB, symptom string) bool {
+// isKnown reports whether the test knows all failures of a run by their symptoms.
+func isKnown(t testing.TB, o *search.Outcome) bool {
 	request, err := harness.ReadFlags()
 	must(t, err)
-	return request.Known.For(t.Name()).Has(search.Identity(symptom))
+	list := request.Known.For(t.Name())
+	return !slices.ContainsFunc(o.Symptoms(), func(s search.Symptom) bool { return !list.Has(s) })
 }
 
 // save writes the files of a scenario's run to a directory that outlives the test, and returns its path.

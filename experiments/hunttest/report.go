@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
-	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
@@ -82,8 +82,10 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	if len(triage.Bugs) > 1 {
 		summary.Next = append(summary.Next, triage.Text(dir))
 	}
+	alsoFound, _, _ := found.AlsoFound(dir)
+	summary.Next = append(summary.Next, strings.TrimSpace(alsoFound))
 	if how.writeKnown != "" {
-		added, err := known.Append(how.writeKnown, t.Name(), triage.Knowable())
+		added, err := known.Append(how.writeKnown, t.Name(), triage.Bugs, found.Total())
 		must(t, err)
 		summary.Next = append(summary.Next, fmt.Sprintf("added %s to %s", prose.Count(added, "known failure"), how.writeKnown))
 	}
@@ -103,14 +105,13 @@ func run(t testing.TB, h *hunt.Hunt, request harness.Request) *hunt.Hunted {
 	return found
 }
 
-// failingSeeds lists the seeds of a hunt that failed, by check.
+// failingSeeds lists the seeds of a hunt that failed.
 func failingSeeds(found *hunt.Hunted) string {
-	var tally search.Tally
+	var failures []search.Failure
 	for _, f := range found.Failures {
-		tally.Add(f.Seed, &search.Outcome{Symptom: runs.CheckLabel(f.First.Name)}, nil)
+		failures = append(failures, search.Failure{Seed: f.Seed})
 	}
-	tally.Runs = uint64(found.Total())
-	return tally.Failures()
+	return search.FailedSeeds(failures, uint64(found.Total()))
 }
 
 // requireChecked fails the test if a hunt without a failure has still not passed.

@@ -42,6 +42,8 @@ type Verdict struct {
 
 	// Symptom tells apart the ways in which one check can fail, so that minimizing keeps the failure. It may be empty.
 	Symptom string
+	// Cause tells apart failures with one symptom, such as why a program quit. It may be empty.
+	Cause string `json:",omitempty"`
 }
 
 // VerdictLabel returns the word that is printed for a verdict. JSON and CSV use the verdict's String method instead.

@@ -136,10 +136,10 @@ func HadToJudge(name, verdict string) bool {
 // Failed reports whether a verdict means that a run or check failed.
 func Failed(v sim.Verdict) bool { return v > sim.Unseen }
 
-// FirstFailed returns the first check whose verdict is at least as severe as the parameter from. A run that ends early
-// leaves its liveness properties undecided, so the check that ended the run takes precedence over them.
+// FirstFailed returns the first check whose verdict is at least as severe as the parameter from. Safety comes before liveness. A
+// run that ends early leaves its liveness properties undecided, so the check that ended the run takes precedence over them.
 func FirstFailed(all []result.Verdict, from sim.Verdict) result.Verdict {
-	for _, least := range []sim.Verdict{max(from, sim.LimitReached), from} {
+	for _, least := range []sim.Verdict{max(from, sim.Violation), max(from, sim.Liveness), max(from, sim.LimitReached), from} {
 		if i := slices.IndexFunc(all, func(v result.Verdict) bool { return v.Verdict >= least }); i >= 0 {
 			return all[i]
 		}

@@ -66,7 +66,7 @@ func (o *Outcome) Repro() *Repro {
 			r.Drop = append(r.Drop, m.String())
 		}
 	}
-	r.Property = FirstFailed(o.Verdicts, sim.Undecided).Name
+	r.Property = o.Hunt.CheckOr(FirstFailed(o.Verdicts, sim.Undecided).Name)
 	r.Hunt = o.Hunt
 	if r.Property != "" {
 		r.Build = release.Build()

@@ -81,8 +81,8 @@ type session struct {
 	progress   *progress
 	cpuTime    atomic.Int64 // of the test processes that have ended, in nanoseconds
 
-	known   *known.List          // may be nil
-	matched map[*known.Entry]int // runs
+	known   *known.List   // may be nil
+	matched known.Matches // runs
 }
 
 // Run tests the packages, writes the report, and returns the worst verdict. If the context is canceled, it reports what it

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -13,7 +14,7 @@ import (
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
-	"lightcone/sim/spell"
+	"lightcone/sim"
 )
 
 // identity names a failure in words that outlast an edit. Its symptom does not, since that has a line number.
@@ -38,24 +39,17 @@ func (o *outcome) identity() string {
 var (
 	// testify starts a message with the stack, and names the assertion on a later line.
 	assertion = regexp.MustCompile(`(?m)^\s+Error:\s+(.*)`)
-	// Strings, slices, maps and structs mostly differ from run to run.
-	values = regexp.MustCompile(`"(\\.|[^"\\])*"|\[.*\]|\{.*\}`)
 	// racingFunction matches the innermost function of an access in the race detector's report.
 	racingFunction = regexp.MustCompile(`(?i)(?:read|write) .*by .*goroutine.*:\n\s*(\S+)\(\)`)
 )
 
 // messageIdentity returns the first line of a message, without its values.
 func messageIdentity(message string) string {
-	const longest = 160
 	line, rest, _ := strings.Cut(strings.TrimSpace(message), "\n")
 	if m := assertion.FindStringSubmatch(rest); m != nil {
 		line += " " + m[1]
 	}
-	masked := search.Identity(values.ReplaceAllString(line, "_"))
-	if masked == "" {
-		return "failure without a message"
-	}
-	return search.Identity(spell.Shorten(masked, longest, "..."))
+	return cmp.Or(search.CauseOf(line), "failure without a message")
 }
 
 func raceIdentity(report string) string {
@@ -72,7 +66,6 @@ func raceIdentity(report string) string {
 
 // readKnown reads the list of --known, and checks that of --write-known.
 func (s *session) readKnown() (err error) {
-	s.matched = map[*known.Entry]int{}
 	if s.Known != "" {
 		s.known, err = known.Read(s.Known)
 	}
@@ -85,7 +78,7 @@ func (s *session) readKnown() (err error) {
 // knownEntry returns the entry that covers a test's failure, or nil.
 func (s *session) knownEntry(test, identity string) *known.Entry {
 	// A failure without faults takes no rerun to match, so nothing can go wrong.
-	entry, _ := s.known.For(test).Match(context.Background(), &search.Search{}, search.Failure{Identity: identity})
+	entry, _ := s.known.For(test).Match(context.Background(), &search.Search{}, failureWith(0, identity))
 	return entry
 }
 
@@ -96,14 +89,14 @@ func (s *session) excuse(o *outcome) {
 	}
 	if entry := s.knownEntry(o.test, o.identity()); entry != nil {
 		o.known = true
-		s.matched[entry]++
+		s.matched.Add(entry, search.Count{})
 	}
 }
 
 // knownText lists the known failures with their counts. It leaves out the entries of tests that -run or -skip has excluded.
 func (s *session) knownText() string {
 	if s.known == nil || s.Run == "" && s.Skip == "" {
-		return s.known.Report(s.matched)
+		return s.matched.Report(s.known)
 	}
 	tried := &known.List{File: s.known.File}
 	for _, e := range s.known.Entries {
@@ -111,7 +104,7 @@ func (s *session) knownText() string {
 			tried.Entries = append(tried.Entries, e)
 		}
 	}
-	return tried.Report(s.matched)
+	return s.matched.Report(tried)
 }
 
 // writeKnown obeys --write-known, and returns the line that says so.
@@ -119,13 +112,13 @@ func (s *session) writeKnown(problems []*record) (string, error) {
 	if s.WriteKnown == "" {
 		return "", nil
 	}
-	total, err := known.Append(s.WriteKnown, "", nil) // --known needs the file even if nothing fails
+	total, err := known.Append(s.WriteKnown, "", nil, 0) // --known needs the file even if nothing fails
 	if err != nil {
 		return "", err
 	}
 	for _, r := range problems {
 		for _, t := range r.tallies() {
-			added, err := known.Append(s.WriteKnown, r.name, t.bugs())
+			added, err := known.Append(s.WriteKnown, r.name, t.bugs(), t.runs)
 			if err != nil {
 				return "", err
 			}
@@ -140,9 +133,13 @@ func (t *tally) bugs() (bugs []*search.Bug) {
 	for _, identity := range slices.Sorted(maps.Keys(t.byIdentity)) {
 		b := &search.Bug{Identity: identity}
 		for _, seed := range slices.Sorted(slices.Values(t.byIdentity[identity])) {
-			b.Failures = append(b.Failures, search.Failure{Seed: seed})
+			b.Failures = append(b.Failures, failureWith(seed, identity))
 		}
 		bugs = append(bugs, b)
 	}
 	return bugs
+}
+
+func failureWith(seed uint64, identity string) search.Failure {
+	return search.Failure{Seed: seed, Symptom: search.Symptom{Verdict: sim.Violation, Text: identity}}
 }

@@ -57,7 +57,7 @@ func (u suspect) Run(ctx context.Context, t search.Trial) (*search.Outcome, erro
 		result.Verdict = sim.Violation
 		result.Symptom = o.identity()
 		if o.symptom == u.symptom {
-			result.Also = []string{u.repro.Recurrence.Failure}
+			result.Aliases = []string{u.repro.Recurrence.Failure}
 		}
 	}
 	return result, nil
@@ -180,7 +180,7 @@ func (u suspect) recheck(ctx context.Context) (sim.Verdict, error) {
 	c, err := u.search().Recheck(ctx, &u.repro.Recurrence, u.allSteps(), search.Effort{
 		Time:     cmp.Or(s.Hunt, recheckTime),
 		Runs:     int(min(s.Runs, math.MaxInt32)),
-		Progress: func(step string, _ int) { s.progress.set("trying %s", step) },
+		Progress: func(p search.Progress) { s.progress.set("%v", p) },
 	})
 	if err != nil {
 		return sim.Undecided, err

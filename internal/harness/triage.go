@@ -10,92 +10,60 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/pool"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 )
 
-// These limit the runs whose facts are compared, since [Triage.Rerun] must repeat them.
-const (
-	describedPasses   = 300
-	describedFailures = 100 // of each identity
-)
+// limits bounds the runs whose facts are compared, since [Triage.Rerun] must repeat them.
+var limits = triage.Limits{Passes: 300, Failures: 100}
 
-// Triage sorts the runs of a test's seeds into passes, known failures and bugs.
+// Triage adds to triage.Triage what only a Go test needs: its flags, its report, and runs that were made elsewhere.
 type Triage struct {
+	*triage.Triage
 	search *search.Search
 	test   string
 	known  *known.List
 	output string // the file of -sim.write-known, or ""
 
-	passing   search.Census
-	failures  []search.Failure // those that are not known, in seed order
-	counts    map[string]int   // of those failures, by identity
-	undecided map[string]bool  // the identities of runs without a result, which no list can excuse
-	matched   map[*known.Entry]int
+	// SaveSighting writes the repro of a sighting, and returns the flag that runs it, or "". It may be nil.
+	SaveSighting func(triage.Sighting) string
 }
 
 // NewTriage returns a Triage without runs.
 func NewTriage(s *search.Search, test string, r Request) *Triage {
-	return &Triage{
-		search:    s,
-		test:      test,
-		known:     r.Known.For(test),
-		output:    r.WriteKnown,
-		counts:    map[string]int{},
-		undecided: map[string]bool{},
-		matched:   map[*known.Entry]int{},
-	}
+	list := r.Known.For(test)
+	return &Triage{Triage: triage.New(s, list, &known.Matches{}, limits), search: s, test: test, known: list, output: r.WriteKnown}
 }
 
-// Excuses reports whether a failing run is a known failure, and counts it if so.
+// Excuses reports whether all failures of a run outside the hunt are known, and counts those that are.
 func (t *Triage) Excuses(ctx context.Context, r search.Run) (bool, error) {
-	if r.Outcome.Verdict == sim.Undecided {
-		return false, nil
-	}
-	entry, err := t.known.Match(ctx, t.search, search.FailureOf(r.Trial.Seed, r))
-	if entry != nil {
-		t.matched[entry]++
-	}
-	return entry != nil, err
+	fresh, err := t.Unknown(ctx, triage.RunOf(r))
+	return err == nil && len(fresh) == 0, err
 }
 
-// Add adds the run of the next seed, and reports whether it has a failure that is not known.
-func (t *Triage) Add(ctx context.Context, r search.Run) (isNew bool, err error) {
-	if r.Outcome.Symptom == "" {
-		if t.passing.Runs < describedPasses {
-			t.passing.Add(r.Outcome.Facts)
-		}
-		return false, nil
-	}
-	// An interrupt must not turn a known failure into a new one.
-	if excused, err := t.Excuses(context.WithoutCancel(ctx), r); excused || err != nil {
-		return false, err
-	}
-	f := search.FailureOf(r.Trial.Seed, r)
-	t.undecided[f.Identity] = r.Outcome.Verdict == sim.Undecided
-	t.counts[f.Identity]++
-	if t.counts[f.Identity] > describedFailures {
-		f = search.Failure{Seed: f.Seed, Identity: f.Identity}
-	}
-	t.failures = append(t.failures, f)
-	return true, nil
+// AddRun adds the run of the next seed, and reports whether it has a failure that is not known.
+func (t *Triage) AddRun(ctx context.Context, r search.Run) (isNew bool, err error) {
+	fresh, err := t.Add(ctx, triage.RunOf(r))
+	return len(fresh) > 0, err
 }
 
-// Rerun adds the seeds of a tally that starts at the seed first, with the same result as Add for each. It runs the seeds
+// Rerun adds the seeds of a tally that starts at the seed first, with the same result as AddRun for each. It runs the seeds
 // that it needs again, except those with one of the slow symptoms. Once the context is canceled, it adds only symptoms.
 func (t *Triage) Rerun(ctx context.Context, tally *search.Tally, first uint64, trial func(seed uint64) search.Trial, slow []string) error {
 	describe := func(s tallied) search.Run {
-		r := search.Run{Trial: trial(s.seed), Outcome: &search.Outcome{Symptom: s.symptom, Verdict: s.verdict}}
-		if !s.needed || slices.Contains(slow, s.symptom) || ctx.Err() != nil {
+		r := search.Run{Trial: trial(s.seed), Outcome: &search.Outcome{}}
+		r.Outcome.SetSymptoms(s.symptoms...)
+		if !s.needed || slices.ContainsFunc(slow, r.Outcome.Shows) || ctx.Err() != nil {
 			return r
 		}
 		// If the rerun differs, the tally stands. Reporting the failure reveals the nondeterminism.
-		if o, err := t.search.System.Run(ctx, r.Trial); err == nil && o.Symptom == s.symptom {
+		if o, err := t.search.System.Run(ctx, r.Trial); err == nil && o.Symptom == r.Outcome.Symptom {
 			r.Outcome = o
 		}
 		return r
 	}
 	for r := range pool.InOrder(t.search.Workers, slices.Values(t.seedsOf(tally, first)), describe) {
-		if _, err := t.Add(ctx, r); err != nil {
+		if _, err := t.AddRun(ctx, r); err != nil {
 			return err
 		}
 	}
@@ -104,27 +72,30 @@ func (t *Triage) Rerun(ctx context.Context, tally *search.Tally, first uint64, t
 
 // tallied is what a tally says about a seed.
 type tallied struct {
-	seed    uint64
-	symptom string
-	verdict sim.Verdict
-	needed  bool // its facts matter
+	seed     uint64
+	symptoms []search.Symptom
+	needed   bool // its facts matter
 }
 
 // seedsOf returns a tally's failing seeds and its first passing seeds, in order.
 func (t *Triage) seedsOf(tally *search.Tally, first uint64) (seeds []tallied) {
 	failing := map[uint64]tallied{}
-	for _, g := range tally.Groups {
-		listed := t.known.Has(search.Identity(g.Symptom))
-		for i, seed := range g.Seeds {
-			failing[seed] = tallied{seed, g.Symptom, g.Verdict, listed || i < describedFailures}
-		}
+	counts := map[search.Symptom]int{}
+	for _, f := range tally.Failures {
+		f.Message = ""
+		counts[f.Symptom]++
+		s := failing[f.Seed]
+		s.seed = f.Seed
+		s.symptoms = append(s.symptoms, f.Symptom)
+		s.needed = s.needed || t.known.Has(f.Symptom) || counts[f.Symptom] <= limits.Failures
+		failing[f.Seed] = s
 	}
 	passes := 0
 	for i := range tally.Runs {
 		switch s, failed := failing[first+i]; {
-		case failed && s.verdict != sim.Nondeterminism:
+		case failed && s.symptoms[0].Verdict != sim.Nondeterminism:
 			seeds = append(seeds, s)
-		case !failed && passes < describedPasses:
+		case !failed && passes < limits.Passes:
 			seeds = append(seeds, tallied{seed: first + i, needed: true})
 			passes++
 		}
@@ -132,49 +103,18 @@ func (t *Triage) seedsOf(tally *search.Tally, first uint64) (seeds []tallied) {
 	return seeds
 }
 
-// Failed returns the number of failures that are not known.
-func (t *Triage) Failed() int { return len(t.failures) }
-
-// Identities returns the number of identities among those failures.
-func (t *Triage) Identities() int { return len(t.counts) }
+// Failed returns the number of runs with a failure that is not known.
+func (t *Triage) Failed() int { return len(search.SeedsOf(t.Failures())) }
 
 // KnownText lists the test's known failures with their counts, and the entries that matched nothing. It may be "".
-func (t *Triage) KnownText() string { return strings.TrimSpace(t.known.Report(t.matched)) }
-
-// Bugs groups the failures that are not known.
-func (t *Triage) Bugs(ctx context.Context) ([]*search.Bug, error) {
-	return t.search.Bugs(ctx, t.failures, &t.passing)
-}
-
-// BugsBySymptom is like Bugs, but does not split a symptom by the faults that its runs need.
-func (t *Triage) BugsBySymptom(ctx context.Context) ([]*search.Bug, error) {
-	failures := slices.Clone(t.failures)
-	for i := range failures {
-		failures[i].Facts = nil
-	}
-	return t.search.Bugs(ctx, failures, &t.passing)
-}
-
-// Recurrence is like the method of search.Bug, and also tells the bug from the known failures.
-func (t *Triage) Recurrence(b *search.Bug, all []*search.Bug, runs uint64) *search.Recurrence {
-	r := b.Recurrence(all, int(runs))
-	if t.known == nil {
-		return r
-	}
-	for _, e := range t.known.Entries {
-		if t.matched[e] > 0 {
-			r.SetApart(b, e.Failure)
-		}
-	}
-	return r
-}
+func (t *Triage) KnownText() string { return strings.TrimSpace(t.Triage.KnownText()) }
 
 // Conclude returns a test's report: the groups if there are several, some summaries, and the failing seeds. It also obeys
 // -sim.write-known. repro is as for search.BugsText.
 func (t *Triage) Conclude(bugs []*search.Bug, runs uint64, repro func(*search.Bug) string, summaries string) string {
 	text := t.frame(bugs, runs, repro, summaries)
 	if t.output != "" {
-		text += "\n    " + t.writeKnown(bugs)
+		text += "\n    " + t.writeKnown(bugs, runs)
 	}
 	return text
 }
@@ -184,19 +124,24 @@ func (t *Triage) AddedLines(bugs []*search.Bug, runs uint64, repro func(*search.
 	return strings.Count(t.frame(bugs, runs, repro, ""), "\n")
 }
 
-// frame puts the groups before some summaries, and the failing seeds after them.
+// frame puts the groups before some summaries, and the sightings and the failing seeds after them.
 func (t *Triage) frame(bugs []*search.Bug, runs uint64, repro func(*search.Bug) string, summaries string) string {
 	text := summaries
 	if len(bugs) > 1 {
 		text = search.BugsText(bugs, repro) + text
 	}
-	if runs > 1 {
-		var seeds []uint64
-		for _, f := range t.failures {
-			seeds = append(seeds, f.Seed)
+	sightings := t.Sightings()
+	save := func(i int) string {
+		if t.SaveSighting == nil {
+			return ""
 		}
-		failed := search.Tally{Runs: runs, Groups: []*search.Group{{Count: len(seeds), Seeds: seeds}}}
-		text += "\n    " + failed.Failures()
+		return t.SaveSighting(sightings[i])
+	}
+	for line := range strings.Lines(triage.SightingsText(sightings, save)) {
+		text += "\n    " + strings.TrimSpace(line)
+	}
+	if runs > 1 {
+		text += "\n    " + search.FailedSeeds(t.Failures(), runs)
 		if len(bugs) == 1 && bugs[0].Needs != "" {
 			text += "; needs " + string(bugs[0].Needs)
 		}
@@ -204,9 +149,8 @@ func (t *Triage) frame(bugs []*search.Bug, runs uint64, repro func(*search.Bug) 
 	return text
 }
 
-func (t *Triage) writeKnown(bugs []*search.Bug) string {
-	decided := slices.DeleteFunc(slices.Clone(bugs), func(b *search.Bug) bool { return t.undecided[b.Identity] })
-	added, err := known.Append(t.output, t.test, decided)
+func (t *Triage) writeKnown(bugs []*search.Bug, runs uint64) string {
+	added, err := known.Append(t.output, t.test, bugs, int(runs))
 	if err != nil {
 		return fmt.Sprint("cannot write the known failures: ", err)
 	}
@@ -229,11 +173,13 @@ func (t *Triage) RecheckKept(ctx context.Context, r *search.Recurrence, steps []
 	return c, nil
 }
 
-// Earliest returns the bug with the lowest failing seed. Running more seeds rarely changes it.
+// Earliest returns the bug with the lowest failing seed, among the safety failures if there are any. Running more seeds rarely
+// changes it.
 func Earliest(bugs []*search.Bug) *search.Bug {
-	earliest := bugs[0]
+	earliest := bugs[0] // safety failures come first
 	for _, b := range bugs {
-		if b.Failures[0].Seed < earliest.Failures[0].Seed {
+		own, other := b.Failures[0], earliest.Failures[0]
+		if own.IsSafety() == other.IsSafety() && own.Seed < other.Seed {
 			earliest = b
 		}
 	}
@@ -245,11 +191,9 @@ func Simplest(b *search.Bug) search.Failure {
 	best := b.Example()
 	faults := func(f search.Failure) int { return len(search.Outages(f.Trial.Faults)) }
 	for _, f := range b.Failures {
-		typical := f.Facts != nil
+		typical := b.IsTypical(f)
 		if b.Needs == search.NoFault {
-			typical = typical && faults(f) == 0
-		} else if len(b.Evidence) > 0 {
-			typical = f.Facts[search.Fact{Kind: b.Evidence[0].Kind, Text: b.Evidence[0].Text}]
+			typical = f.Facts != nil && faults(f) == 0
 		}
 		if typical && faults(f) < faults(best) {
 			best = f

@@ -11,49 +11,83 @@ type Bug struct {
 	Identity string
 	// Needs is the class of faults without which each of the runs passes, or NoFault. It is empty if no single class is.
 	Needs Class
+	Distinction
 	// Rank is the bug's position among those with its identity. The runs of a later one still fail without the faults that
 	// the earlier ones need.
 	Rank     int
 	Failures []Failure // in seed order
 	Evidence []Clue
 
-	// Parent is a larger bug that seems to have the same cause, or nil. The first clue then says why.
+	// Parent is a larger bug that seems to have the same cause, or nil. The first clue then says why. It is only a suggestion,
+	// on which no verdict depends.
 	Parent *Bug
 
 	example *Failure // is known to need no fault; may be nil
+	ownClue Fact     // sets the bug apart from the others with its identity; may be zero
 	failing Census
 }
 
-// Bugs groups failures, and compares each group with the passing runs. The largest group comes first, and each is followed
-// by those that seem to share its cause. It takes a few runs for each failure.
-//
-// If the context is canceled, the remaining failures are grouped by their symptoms alone.
-func (s *Search) Bugs(ctx context.Context, failures []Failure, passing *Census) ([]*Bug, error) {
-	var identities []string
-	byIdentity := map[string][]Failure{}
+// Group groups failures by their identity, in the order in which the identities first appear. Every way to run code groups its
+// failures with this function, directly or through [Search.Bugs].
+func Group(failures []Failure) (bugs []*Bug) {
+	byIdentity := map[string]*Bug{}
 	for _, f := range failures {
-		if byIdentity[f.Identity] == nil {
-			identities = append(identities, f.Identity)
+		identity := f.Identity()
+		if byIdentity[identity] == nil {
+			byIdentity[identity] = &Bug{Identity: identity}
+			bugs = append(bugs, byIdentity[identity])
 		}
-		byIdentity[f.Identity] = append(byIdentity[f.Identity], f)
+		byIdentity[identity].Failures = append(byIdentity[identity].Failures, f)
 	}
+	return bugs
+}
+
+// Bugs groups failures, and divides each group by the class of faults that its runs need, and by their clues. It compares each
+// result with the passing runs. Safety failures come first, then larger groups, and each group is followed by those that seem
+// to share its cause. It takes a few runs for each failure.
+//
+// If the context is canceled, the remaining groups are divided by their clues alone.
+func (s *Search) Bugs(ctx context.Context, failures []Failure, passing *Census) ([]*Bug, error) {
 	var all []*Bug
-	for _, identity := range identities {
-		bugs, err := s.split(ctx, byIdentity[identity])
+	for _, group := range Group(failures) {
+		byClass, err := s.split(ctx, group.Failures)
 		if ctx.Err() != nil {
-			bugs = []*Bug{{Failures: byIdentity[identity]}}
+			byClass = []*Bug{group}
 		} else if err != nil {
 			return nil, err
 		}
+		bugs := separateAll(group.Identity, byClass, runsWithout(group, failures, passing))
 		for rank, b := range bugs {
-			b.Identity = identity
+			b.Identity = group.Identity
 			b.Rank = rank
 			b.compare(passing)
 		}
 		all = append(all, bugs...)
 	}
-	sort.SliceStable(all, func(i, k int) bool { return len(all[i].Failures) > len(all[k].Failures) })
+	sort.SliceStable(all, func(i, k int) bool {
+		if a, b := all[i].Failures[0], all[k].Failures[0]; a.IsSafety() != b.IsSafety() {
+			return a.IsSafety()
+		}
+		return len(all[i].Failures) > len(all[k].Failures)
+	})
 	return inFamilies(all, passing), nil
+}
+
+// runsWithout returns a census of the runs that lack a group's failure. If a frequent bug leaves few passing runs, the runs
+// with only that bug are all that a rare one can be compared with.
+func runsWithout(group *Bug, failures []Failure, passing *Census) *Census {
+	c := passing.clone()
+	skipped := map[uint64]bool{}
+	for _, f := range group.Failures {
+		skipped[f.Seed] = true
+	}
+	for _, f := range failures {
+		if !skipped[f.Seed] {
+			skipped[f.Seed] = true
+			c.Add(f.Facts)
+		}
+	}
+	return c
 }
 
 func (b *Bug) compare(passing *Census) {
@@ -62,7 +96,7 @@ func (b *Bug) compare(passing *Census) {
 		b.failing.Add(f.Facts)
 	}
 	if b.failing.Runs > 1 { // every single run has some rare facts
-		b.Evidence = Evidence(&b.failing, passing)
+		b.Evidence = Evidence(b.Identity, &b.failing, passing)
 	}
 }
 
@@ -75,7 +109,8 @@ func inFamilies(bugs []*Bug, passing *Census) (ordered []*Bug) {
 		ordered = append(ordered, parent)
 		for _, b := range bugs[i+1:] {
 			shared, ok := b.sharedClue(parent, passing)
-			if !ok || b.Parent != nil {
+			wereSeparated := b.Identity == parent.Identity && b.Needs == parent.Needs
+			if !ok || b.Parent != nil || wereSeparated {
 				continue
 			}
 			b.Parent = parent
@@ -87,14 +122,15 @@ func inFamilies(bugs []*Bug, passing *Census) (ordered []*Bug) {
 	return ordered
 }
 
-// sharedClue looks among another bug's clues for one that is typical of both bugs, and rare in passing runs.
+// sharedClue looks among another bug's clues for one that is typical of both bugs, and rare in passing runs. A type of
+// fault is no such clue, since unrelated bugs often need the same one.
 func (b *Bug) sharedClue(other *Bug, passing *Census) (Clue, bool) {
 	const rarity = 10 // at most one in so many passing runs
 	const least = 1.3 // a p-value of 5 % is enough, since only a few facts are tried
 	for _, theirs := range other.Evidence {
 		c := clueOf(theirs.fact(), &b.failing, passing)
 		isRare := rarity*c.Passing <= c.OfPassing
-		if isRare && theirs.isTypical() && c.isTypical() && c.strength() >= least {
+		if c.Kind != Fault && isRare && theirs.isTypical() && c.isTypical() && c.strength() >= least {
 			return c, true
 		}
 	}
@@ -111,22 +147,28 @@ func (b *Bug) Example() Failure {
 		return *b.example
 	}
 	for _, f := range b.Failures {
-		if len(b.Evidence) > 0 && f.Facts[b.Evidence[0].fact()] {
+		if b.IsTypical(f) {
 			return f
 		}
 	}
 	return b.Failures[0]
 }
 
-// Seeds returns the seeds of the bug's failures.
-func (b *Bug) Seeds() (seeds []uint64) {
-	for _, f := range b.Failures {
-		seeds = append(seeds, f.Seed)
+// IsTypical reports whether one of the bug's failures is described, and has the bug's first clue.
+func (b *Bug) IsTypical(f Failure) bool {
+	switch {
+	case b.ownClue != (Fact{}):
+		return f.Facts[b.ownClue]
+	case len(b.Evidence) > 0:
+		return f.Facts[b.Evidence[0].fact()]
 	}
-	return seeds
+	return f.Facts != nil
 }
 
-// isRelated reports whether two bugs are the same, or seem to share a cause.
+// Seeds returns the seeds of the bug's failures.
+func (b *Bug) Seeds() []uint64 { return SeedsOf(b.Failures) }
+
+// isRelated reports whether two different bugs seem to share a cause.
 func (b *Bug) isRelated(other *Bug) bool {
-	return b == other || b.Parent == other || other.Parent == b || b.Parent != nil && b.Parent == other.Parent
+	return b.Parent == other || other.Parent == b || b.Parent != nil && b.Parent == other.Parent
 }

@@ -24,7 +24,7 @@ func BugsText(bugs []*Bug, repro func(*Bug) string) string {
 			margin = "    "
 		}
 		fmt.Fprintf(&text, "%s%2d. %s\n", margin, i+1, spell.Line(b.Identity, longestLine))
-		lines := []string{spell.Line(b.Example().Message, longestLine), b.overview(repro(b))}
+		lines := []string{spell.Line(b.Example().Message, longestLine), b.overview(repro(b)), b.distinction()}
 		if b.Parent != nil {
 			lines = append(lines, fmt.Sprintf("may share the cause of group %d: %v", slices.Index(bugs, b.Parent)+1, b.Evidence[0]))
 		} else {
@@ -43,8 +43,7 @@ func BugsText(bugs []*Bug, repro func(*Bug) string) string {
 func (b *Bug) overview(repro string) string {
 	const shownSeeds = 6
 	seeds := b.Seeds()
-	listed := Group{Count: len(seeds), Seeds: seeds[:min(len(seeds), shownSeeds)]}
-	parts := []string{prose.Count(len(seeds), "seed") + ": " + listed.seeds()}
+	parts := []string{prose.Count(len(seeds), "seed") + ": " + seedList(seeds, shownSeeds)}
 	if b.Needs != "" {
 		parts = append(parts, "needs "+string(b.Needs))
 	}
@@ -52,6 +51,24 @@ func (b *Bug) overview(repro string) string {
 		parts = append(parts, "repro: "+repro)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// distinction returns a line that says what sets the bug apart from others with its identity, or "". If that is its first
+// clue, the line of that clue says enough.
+func (b *Bug) distinction() string {
+	var parts []string
+	for _, fact := range b.With {
+		if len(b.Evidence) == 0 || b.Evidence[0].fact().String() != fact {
+			parts = append(parts, "with "+fact)
+		}
+	}
+	for _, fact := range b.Without {
+		parts = append(parts, "without "+fact)
+	}
+	if parts == nil {
+		return ""
+	}
+	return "the runs " + strings.Join(parts, "; ")
 }
 
 // leadingClues returns the first clue, and the first log line if that is another clue.

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"context"
 	"slices"
 
 	"lightcone/sim"
@@ -48,46 +47,4 @@ func withoutClasses(t Trial, classes ...Class) Trial {
 		t.MessageFaults = []sim.MessageName{}
 	}
 	return t
-}
-
-// Failure is what grouping keeps of a failing run.
-type Failure struct {
-	Seed     uint64
-	Identity string
-	Message  string
-	Events   uint64
-
-	// A caller may leave these out to save memory. The failure then joins the first group with its identity.
-	Facts Facts
-	Trial Trial // lists its faults
-}
-
-// FailureOf returns the record of a failing run.
-func FailureOf(seed uint64, r Run) Failure {
-	o := r.Outcome
-	if !r.Trial.Edited && r.Trial.Faults == nil {
-		r.Trial.Faults = o.Faults
-	}
-	return Failure{Seed: seed, Identity: Identity(o.Symptom), Message: o.Message, Events: o.Events, Facts: o.Facts, Trial: r.Trial}
-}
-
-// FailsWithout reports whether a failure still occurs without the faults of some classes. It takes at most one run.
-//
-// True proves that those faults are not needed. False is weaker, since removing a fault changes all that follows.
-func (s *Search) FailsWithout(ctx context.Context, f Failure, classes ...Class) (bool, error) {
-	if !slices.ContainsFunc(classes, f.Facts.hasClass) {
-		return true, nil
-	}
-	t := withoutClasses(f.Trial, classes...)
-	t.MaxEvents = max(t.MaxEvents, Room(f.Events))
-	o, err := s.System.Run(ctx, t)
-	if err != nil {
-		return false, err
-	}
-	return o.hasIdentity(f.Identity), nil
-}
-
-func (o *Outcome) hasIdentity(identity string) bool {
-	matches := func(symptom string) bool { return symptom != "" && Identity(symptom) == identity }
-	return matches(o.Symptom) || slices.ContainsFunc(o.Also, matches)
 }

@@ -40,7 +40,7 @@ type Curve struct {
 // A branch repeats the run up to a moment. From there on, faults, message faults, delays and the nodes' random numbers
 // are sampled anew. Outages in progress end as they would have, and clients start only the operations of the run.
 func (s *Search) Critical(ctx context.Context, r Run, symptom string, times []sim.Time) (*Curve, error) {
-	b := &brancher{Search: s, ctx: ctx, run: r, symptom: symptom, times: times}
+	b := &brancher{Search: s, ctx: ctx, failed: r, symptom: symptom, times: times}
 	b.events = r.Outcome.Events
 	if b.events > MostBranched {
 		return &b.Curve, nil
@@ -91,7 +91,7 @@ type brancher struct {
 	Curve
 	*Search
 	ctx     context.Context
-	run     Run
+	failed  Run
 	symptom string
 	times   []sim.Time
 	err     error
@@ -153,7 +153,7 @@ func (b *brancher) branch(from sim.Time, k int) (a attempt) {
 	if a.err = b.ctx.Err(); a.err != nil {
 		return a
 	}
-	t := b.run.Trial
+	t := b.failed.Trial
 	r := sim.NewRand(t.Seed, sim.ForStudy, forOdds, uint64(k))
 	seed := r.Uint64() >> 32
 	if resample := b.System.Traits(t).Resample; resample != nil {
@@ -164,6 +164,6 @@ func (b *brancher) branch(from sim.Time, k int) (a attempt) {
 	t = t.Branched(from, seed)
 	t.AllMessageFaultsFrom = max(from, 1)
 	t.MaxEvents = Room(b.events)
-	a.Outcome, a.err = b.System.Run(b.ctx, t)
+	a.Outcome, a.err = b.run(b.ctx, t)
 	return a
 }

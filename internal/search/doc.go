@@ -9,7 +9,8 @@
 //
 //  1. Start with no traits. For a trial that is not Edited, derive everything from its Seed, and list the faults that you
 //     injected in Outcome.Faults. For an Edited trial, inject exactly Trial.Faults.
-//  2. Give each way of failing a Symptom. Minimizing keeps the symptom, and a hunt groups failures by it.
+//  2. Give each way of failing a [Symptom]. A run may have several. Minimizing keeps one, and a hunt groups
+//     failures by them.
 //  3. Call [Search.Seeds] to find failures, [Search.Minimize] to shrink one, and print a [Summary].
 //  4. Add dimensions one at a time. Each field of [Traits] turns on the passes that use it, and Reseed also allows
 //     [Search.Critical].
@@ -21,8 +22,9 @@
 //
 // A system that fills in Outcome.Facts gets the following too.
 //
-//  1. [Search.Bugs] groups a hunt's failures by their [Identity] and by the [Class] of faults that they need. It compares
-//     each group with a [Census] of the passing runs. Package known sets failures aside.
+//  1. [Search.Bugs] groups a hunt's failures by their [Identity], by the [Class] of faults that they need, and by their
+//     clues. It compares each group with a [Census] of the passing runs. Package triage feeds it, and sets aside the
+//     failures that a list of package known covers.
 //  2. [Search.Measure] counts how often a minimized failure recurs with fresh seeds. The repro stores that [Recurrence].
 //  3. After an edit, [Search.Recheck] runs the same steps, and says whether the failure is gone.
 //

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -14,6 +15,8 @@ import (
 type Census struct {
 	Runs int
 	with map[Fact]int
+
+	byClass map[Class]*Census // the runs with a fault of each class
 }
 
 // CensusRuns is the number of passing runs that a hunt should describe. More would hardly change a comparison.
@@ -24,6 +27,15 @@ func (c *Census) Add(facts Facts) {
 	if facts == nil {
 		return
 	}
+	c.count(facts)
+	for _, class := range Classes() {
+		if facts.hasClass(class) {
+			c.having(class).count(facts)
+		}
+	}
+}
+
+func (c *Census) count(facts Facts) {
 	if c.with == nil {
 		c.with = map[Fact]int{}
 	}
@@ -31,6 +43,25 @@ func (c *Census) Add(facts Facts) {
 	for fact := range facts {
 		c.with[fact]++
 	}
+}
+
+// having returns the census of the runs with a fault of some class.
+func (c *Census) having(class Class) *Census {
+	if c.byClass == nil {
+		c.byClass = map[Class]*Census{}
+	}
+	if c.byClass[class] == nil {
+		c.byClass[class] = &Census{}
+	}
+	return c.byClass[class]
+}
+
+func (c *Census) clone() *Census {
+	copied := &Census{Runs: c.Runs, with: maps.Clone(c.with)}
+	for class, part := range c.byClass {
+		*copied.having(class) = *part.clone()
+	}
+	return copied
 }
 
 // Clue is a fact that failing runs have more often than passing runs. It may be a cause, a consequence or a coincidence.
@@ -94,21 +125,25 @@ const (
 
 // The numbers of clues that are shown.
 const (
-	mostCauses = 3
-	mostLogged = 2
+	mostCauses   = 3
+	mostRequired = 2
+	mostLogged   = 2
 )
 
 // Evidence returns the few facts that best separate failing from passing runs. What was done to the system comes before
 // what it logged or reached, because the lines that separate best are usually consequences of the failure.
-func Evidence(failing, passing *Census) []Clue {
+func Evidence(identity string, failing, passing *Census) []Clue {
 	var causes, logged []Clue
 	for _, c := range rankedClues(failing, passing) {
 		isCause := c.Kind != Logged && c.Kind != Milestone
 		// Lines with equal counts mostly come from one path through the code.
 		sameRuns := func(other Clue) bool { return other.Failing == c.Failing && other.Passing == c.Passing }
+		// A setting that every failing run has is shown in any case, since it may be all that the user has to change.
+		isRequired := c.Kind == Setting && c.Failing == c.OfFailing
 		switch {
+		case restates(c.fact(), identity):
 		case c.Kind == Effect && slices.ContainsFunc(causes, c.overlaps):
-		case isCause && len(causes) < mostCauses:
+		case isCause && len(causes) < mostCauses, isRequired && len(causes) < mostCauses+mostRequired:
 			causes = append(causes, c)
 		case isCause, len(logged) == mostLogged, slices.ContainsFunc(logged, sameRuns):
 		case c.strength() >= leastLoggedStrength:
@@ -154,4 +189,13 @@ func EvidenceText(clues []Clue) string {
 		text += "  " + c.String() + "\n"
 	}
 	return text
+}
+
+// FarExceeds reports whether a rate is much higher than an earlier one: three times as high, or with ten times the odds, which
+// matters for a rate that cannot triple. The test is strict, since a hunt repeats it after every failure.
+func (c Count) FarExceeds(old Count) bool {
+	const least = 4 // a p-value of 0.01 %
+	tripled := c.Failed*old.Runs >= 3*old.Failed*c.Runs
+	tenfoldOdds := c.Failed*(old.Runs-old.Failed) >= 10*old.Failed*(c.Runs-c.Failed)
+	return (tripled || tenfoldOdds) && surprise(c.Failed, c.Runs, old.Failed, old.Runs) >= least
 }

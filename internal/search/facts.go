@@ -2,6 +2,7 @@ package search
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +14,14 @@ import (
 type Fact struct {
 	Kind FactKind
 	Text string
+}
+
+func (f Fact) String() string { return string(f.Kind) + ": " + f.Text }
+
+// parseFact is the inverse of Fact.String.
+func parseFact(text string) Fact {
+	kind, rest, _ := strings.Cut(text, ": ")
+	return Fact{FactKind(kind), rest}
 }
 
 // FactKind says where a fact comes from.
@@ -40,7 +49,7 @@ const (
 // Add adds a fact. It masks the numbers of faults, effects and log lines.
 func (f Facts) Add(kind FactKind, text string) {
 	if kind != Setting && kind != Milestone {
-		text = spell.Line(Mask(text), longestFact)
+		text = spell.Line(Identity(text), longestFact)
 	}
 	if text != "" && (kind != Logged || len(f) < mostFacts) {
 		f[Fact{kind, text}] = true
@@ -109,5 +118,24 @@ func withoutTime(line []byte) []byte {
 			return line
 		}
 		line = rest
+	}
+}
+
+// FactObserver is a sim.Observer that adds the facts of a protocol's run: what crashes have destroyed, and the notes of its
+// processes, which stand for a log.
+type FactObserver Facts
+
+// Wants implements sim.Chooser.
+func (FactObserver) Wants(k sim.Kind) bool { return k == sim.WriteLost || k == sim.Note }
+
+// Observe implements sim.Observer.
+func (f FactObserver) Observe(e *sim.Event) {
+	switch e.Kind {
+	case sim.WriteLost:
+		Facts(f).Add(Effect, fmt.Sprintf("a write of %s is %v", e.Text, e.Fate))
+	case sim.Note:
+		if text, ok := e.Value.(string); ok { // other values are records for checkers, and far more frequent
+			Facts(f).Add(Logged, text)
+		}
 	}
 }

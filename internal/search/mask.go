@@ -1,11 +1,16 @@
 package search
 
 import (
+	"regexp"
 	"strings"
+	"sync"
+	"unicode"
+
+	"lightcone/sim/spell"
 )
 
-// Mask removes from a text what differs between runs and between edits. Numbers, durations, addresses and random IDs become
-// N, and the line numbers of Go files are dropped. Names such as G1a and Inv2 stay. Masking twice changes nothing more.
+// Mask removes from a text what differs between runs and between edits. Numbers, durations, dates, addresses and random IDs
+// become N, and the line numbers of Go files are dropped. Names such as G1a and Inv2 stay. Masking twice changes nothing more.
 func Mask(text string) string {
 	masked := make([]byte, 0, len(text))
 	for text != "" {
@@ -28,12 +33,30 @@ func Mask(text string) string {
 			masked = append(masked, word...)
 		}
 	}
-	return string(masked)
+	return maskDates(string(masked))
 }
 
-// Identity returns the stable form of a symptom, as one line. Failures are grouped, and known, by their identity.
+// longestIdentity is in bytes. A message may hold a whole buffer, and a list of known failures must still have room for it.
+const longestIdentity = 1000
+
+// Identity returns the stable form of a symptom, as one line of printable text. Failures are grouped, and known, by their
+// identity. The identity of an identity is that identity.
 func Identity(symptom string) string {
-	return Mask(strings.Join(strings.Fields(strings.ToValidUTF8(symptom, "?")), " "))
+	printable := func(r rune) rune {
+		if unicode.IsControl(r) && !unicode.IsSpace(r) || r == '\ufeff' {
+			return '?'
+		}
+		return r
+	}
+	text := strings.Map(printable, strings.ToValidUTF8(symptom, "?"))
+	for {
+		shorter := Mask(strings.Join(strings.Fields(text), " "))
+		shorter = strings.ToValidUTF8(shorter[:min(len(shorter), longestIdentity)], "")
+		if shorter == text {
+			return text
+		}
+		text = shorter
+	}
 }
 
 func endsWith(text []byte, suffix string) bool {
@@ -80,4 +103,16 @@ func maskWord(word string) string {
 		return name + "N"
 	}
 	return "N"
+}
+
+// values matches strings, slices, maps and structs, which mostly differ from run to run.
+var values = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(\\.|[^"\\])*"|\[.*\]|\{.*\}`) })
+
+// CauseOf returns the stable part of the first line of a message that the code under test has written, such as an error. It
+// is shorter than an [Identity], and also leaves out the values that the message prints.
+func CauseOf(message string) string {
+	const longest = 160
+	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
+	masked := Identity(values().ReplaceAllString(line, "_"))
+	return Identity(spell.Shorten(masked, longest, "..."))
 }

@@ -65,6 +65,7 @@ func (m *minimizer) try(n int, nth func(int) change) int {
 	for a := range pool.InOrder(m.Workers, pool.UpTo(min(n*m.luck, m.limit-m.spent)), work) {
 		if m.err = a.err; a.err == nil && a.Outcome != nil {
 			m.count(a.Outcome)
+			notice(ctx, a.Run)
 			if a.fails {
 				found = &a.Run
 			} else {
@@ -107,7 +108,7 @@ func (m *minimizer) attempt(ctx context.Context, t Trial) (a attempt) {
 	}
 	a.Trial = t
 	t.MaxEvents = m.maxEvents
-	a.Outcome, a.err = m.System.Run(ctx, t)
+	a.Outcome, a.err = m.run(ctx, t)
 	a.fails = a.err == nil && a.Outcome.Shows(m.symptom)
 	if a.fails && m.keep != nil {
 		a.fails, a.err = m.Recurs(ctx, m.keep, a.Run)

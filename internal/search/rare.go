@@ -15,57 +15,42 @@ func WorkOf(o *Outcome) Work {
 	return Work(o.Events) + setup
 }
 
-// MeasureMore adds runs to the rate of a step, until that rate is known well enough or the work is done. The step must yield
-// only runs that r has not counted yet. If more is not nil, it is asked between runs whether to go on.
+// MeasureMore adds runs to the rate of a step, until that rate is known well enough, the work is done or the context is
+// canceled. The step must yield only runs that r has not counted yet.
 //
 // With an error, r has the runs so far.
-func (s *Search) MeasureMore(ctx context.Context, r *Recurrence, step Step, work Work, more func() bool) error {
+func (s *Search) MeasureMore(ctx context.Context, r *Recurrence, step Step, work Work) error {
 	// With so many failures, a recheck needs fewer runs than the measurement took to rule out half of the rate.
 	const enoughFailures = 8
 	rate := r.rate(step.Kind)
 	defer func() { r.setRate(rate) }()
 	var done Work
-	goesOn := func() bool { return rate.Failed < enoughFailures && done < work && (more == nil || more()) }
+	goesOn := func() bool { return rate.Failed < enoughFailures && done < work }
 	if !goesOn() {
 		return nil
 	}
 	for tried := range step.Runs(ctx, math.MaxInt32) {
 		recurs, err := s.triedRecurs(ctx, r, tried)
+		if ctx.Err() != nil {
+			break
+		}
 		if err != nil {
 			return err
 		}
-		r.count(&rate, tried, recurs)
+		notice(ctx, tried.Run)
+		r.count(&rate, tried.Outcome, recurs)
+		if rate.Step == WholeHunt && recurs && len(r.Seeds) < listedSeeds {
+			r.Seeds = append(slices.Clip(r.Seeds), tried.Seed) // a clone shares the seeds
+		}
+		if rate.Step != WholeHunt && r.reaches(tried.Outcome.Facts) { // the hunt has not counted this for its own runs
+			rate.Reached++
+		}
 		done += WorkOf(tried.Outcome)
 		if !goesOn() {
 			break
 		}
 	}
 	return nil
-}
-
-// count adds a run to a rate.
-func (r *Recurrence) count(rate *Rate, tried Tried, recurs bool) {
-	o := tried.Outcome
-	isOther := !recurs && o.hasFailed()
-	rate.Runs++
-	if recurs {
-		rate.Failed++
-	}
-	if isOther {
-		r.Others = including(r.Others, Identity(o.Symptom))
-	}
-	if rate.Step == WholeHunt {
-		if recurs && len(r.Seeds) < listedSeeds {
-			r.Seeds = append(slices.Clip(r.Seeds), tried.Seed) // a clone shares the seeds
-		}
-		return // the hunt has not counted the rest for its own runs
-	}
-	if isOther {
-		rate.Other++
-	}
-	if r.reaches(o.Facts) {
-		rate.Reached++
-	}
 }
 
 // RunsOf returns the number of runs that r has counted for a step.

@@ -3,13 +3,13 @@ package search
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"iter"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
-	"lightcone/internal/prose"
-	"lightcone/sim"
+	"lightcone/internal/search/pool"
 )
 
 // Answer says whether a failure is still there after a change.
@@ -31,8 +31,12 @@ type Rechecked struct {
 	// Skipped has the old rates of the steps that were left out, since they never had the failure.
 	Skipped []Rate `json:"skipped,omitempty"`
 
-	Found     *Tried `json:"-"` // the first run with the failure, in the last step that has one
-	OutOfTime bool   `json:"-"` // the budget has cut a step short
+	// NeedsMore says what a failure that remains needs now, if that is much more than before. The caller fills it in.
+	NeedsMore string `json:"needs_more,omitempty"`
+
+	Found        *Tried  `json:"-"` // the first run with the failure, in the last step that has one
+	FoundSymptom Symptom `json:"-"` // in that run, which may have others
+	OutOfTime    bool    `json:"-"` // the budget or an interrupt has cut a step short
 }
 
 // StepResult compares the runs of a step before and after the change.
@@ -43,14 +47,31 @@ type StepResult struct {
 	Untested int `json:"untested"`
 
 	newFailures int // runs with a failure that the old code did not show
+	lookalikes  int // runs with a related failure, or with the same identity for another reason
+	planned     int
 }
 
 // OtherFailure is a different failure that has turned up.
 type OtherFailure struct {
 	Identity string `json:"failure"`
 	Runs     int    `json:"runs"`
-	New      bool   `json:"new"` // it was not seen before the change
-	First    Tried  `json:"-"`
+	New      bool   `json:"new"`               // it was not seen before the change
+	Safety   bool   `json:"safety,omitempty"`  // it is no mere liveness failure
+	Related  bool   `json:"related,omitempty"` // the hunt has suggested that it shares the cause
+	// Before and Now count it in the steps that have a rate. Before is zero if the repro does not have the counts.
+	Before Count `json:"before,omitzero"`
+	Now    Count `json:"now,omitzero"`
+
+	First   Tried   `json:"-"`
+	Symptom Symptom `json:"-"` // in that run
+
+	byStep map[StepKind]int
+}
+
+// Count is the number of failures in some runs.
+type Count struct {
+	Failed int `json:"failed"`
+	Runs   int `json:"runs"`
 }
 
 // Effort limits [Search.Recheck].
@@ -59,8 +80,21 @@ type Effort struct {
 	Runs int           // for each step; 0 means as many as its rate calls for
 	// Usual is the most runs that a step takes unless the verdict needs more. Zero means 2,000, which suits slow runs.
 	Usual int
-	// Progress is called before each step, with the most runs that it will take. It may be nil.
-	Progress func(step string, runs int)
+	// Progress is called before each run. It may be nil.
+	Progress func(Progress)
+}
+
+// Progress says how far a recheck has come.
+type Progress struct {
+	Step          string // whose turn it is
+	Done, Planned int    // the runs of that step
+
+	// SoFar returns the result if the recheck ended now. It must be called before Effort.Progress returns.
+	SoFar func() *Rechecked
+}
+
+func (p Progress) String() string {
+	return fmt.Sprintf("trying %s: %d of %d runs", p.Step, p.Done, p.Planned)
 }
 
 // The statistics of a recheck.
@@ -77,34 +111,23 @@ const (
 	usualRuns  = 2000 // see Effort.Usual
 )
 
-// Recheck looks for a recorded failure in changed code. It tries the steps in order, until one finds the failure. If the
-// context is canceled, the result is that of the runs so far.
+// Recheck looks for a recorded failure in changed code. It first repeats the runs that failed. The steps with fresh seeds then
+// take turns, until one finds the failure. If the context is canceled, the result is that of the runs so far.
 func (s *Search) Recheck(ctx context.Context, r *Recurrence, steps []Step, e Effort) (*Rechecked, error) {
-	c := &rechecker{Search: s, recorded: r, usualRuns: cmp.Or(e.Usual, usualRuns)}
-	steps, c.Skipped = r.informative(steps)
-	deadline := time.Now().Add(e.Time)
-	for i, step := range steps {
-		runs := c.plannedRuns(step.Kind, i == len(steps)-1)
-		if e.Runs > 0 {
-			runs = min(runs, e.Runs)
-		}
-		if e.Progress != nil {
-			e.Progress(step.Kind.label(), runs)
-		}
-		var end time.Time
-		if e.Time > 0 { // the remaining steps share the remaining time
-			end = time.Now().Add(time.Until(deadline) / time.Duration(len(steps)-i))
-		}
-		if err := c.run(ctx, step, runs, end); err != nil {
-			return nil, err
-		}
-		// One more step after a listed seed has failed tells how often the failure now occurs.
-		if c.Found != nil && step.Kind != FailingSeeds {
-			break
-		}
+	if e.Time > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, e.Time)
+		defer cancel()
 	}
-	c.conclude(ctx.Err() != nil)
-	return &c.Rechecked, nil
+	c := &rechecker{Search: s, recorded: r, effort: e}
+	steps, c.Skipped = r.informative(steps)
+	err := c.runSteps(withWorkers(ctx, pool.Size(s.Workers)), steps)
+	if ctx.Err() != nil {
+		c.OutOfTime = true
+	} else if err != nil {
+		return nil, err
+	}
+	return c.result(), nil
 }
 
 // informative returns the steps without those that never had the failure before the change. Such a step passes with or
@@ -127,100 +150,122 @@ func (r *Recurrence) informative(steps []Step) (kept []Step, skipped []Rate) {
 type rechecker struct {
 	Rechecked
 	*Search
-	recorded  *Recurrence
-	usualRuns int
-	clean     Census // the runs without a failure, in the steps that count how many reach the situation
+	recorded *Recurrence
+	effort   Effort
+	clean    Census // the runs without a failure, in the steps that count how many reach the situation
 }
 
-// missChance returns the probability that a number of runs all pass, if the failure still has a share of its old rate.
-//
-// The old rate is itself an estimate, so this is the exact test for two Poisson counts (Przyborowski and Wilenski, 1940): each
-// failure occurs in an old run with a probability that depends only on the share.
-func missChance(before Rate, runs int, share float64) float64 {
-	if before.Failed == 0 {
-		return 1
-	}
-	old := float64(before.Runs)
-	return math.Pow(old/(old+share*float64(runs)), float64(before.Failed))
+// runningStep is a step that may have further runs.
+type runningStep struct {
+	*StepResult
+	next func() (Tried, bool)
 }
 
-// runsFor is the inverse of missChance. The failure must have occurred before.
-func runsFor(before Rate, share, chance float64) int {
-	ratio := math.Pow(chance, -1/float64(before.Failed)) - 1
-	return int(min(math.Ceil(ratio*float64(before.Runs)/share), math.MaxInt32))
-}
+// turnRuns is the length of a step's turn.
+const turnRuns = 5
 
-// missChance is that of all steps together.
-func (c *Rechecked) missChance(share float64) float64 {
-	chance := 1.0
-	for _, step := range c.Steps {
-		if step.Now.Step.isSample() {
-			chance *= missChance(step.Before, step.tested(), share)
+func (c *rechecker) runSteps(ctx context.Context, steps []Step) error {
+	ctx, cancel := context.WithCancel(ctx)
+	c.Steps = make([]StepResult, len(steps))
+	var listed, samples []runningStep
+	for i, step := range steps {
+		c.Steps[i] = StepResult{Before: c.recorded.rate(step.Kind), Now: Rate{Step: step.Kind}, planned: c.plannedRuns(step.Kind)}
+		most := c.Steps[i].planned
+		if i == len(steps)-1 && step.Kind.isSample() { // the last step may have to make up for the others
+			most = cmp.Or(c.effort.Runs, math.MaxInt32)
+		}
+		next, stop := iter.Pull(step.Runs(ctx, most))
+		defer stop()
+		if step.Kind.isSample() {
+			samples = append(samples, runningStep{&c.Steps[i], next})
+		} else {
+			listed = append(listed, runningStep{&c.Steps[i], next})
 		}
 	}
-	return chance
-}
+	defer cancel() // before the steps wait for their runs in flight
 
-// tested returns the number of runs that count against the failure.
-func (r StepResult) tested() int {
-	tested := r.Now.Runs - r.Untested
-	if r.missesSituation() {
-		return min(tested, r.Now.Reached)
+	for _, step := range listed {
+		step.Before.Runs = step.planned
+		step.Before.Failed = step.planned
+		if err := c.turn(ctx, step, step.planned); err != nil || c.Found != nil && step.Now.Step == ExactRun {
+			return err
+		}
 	}
-	return tested
-}
-
-// missesSituation reports whether the runs reach the situation less than half as often as before.
-func (r StepResult) missesSituation() bool {
-	return 2*r.Now.Reached*r.Before.Runs < r.Before.Reached*r.Now.Runs
-}
-
-func (c *rechecker) plannedRuns(kind StepKind, last bool) int {
-	before := c.recorded.rate(kind)
-	switch {
-	case kind == ExactRun:
-		return 1
-	case kind == FailingSeeds:
-		return len(c.recorded.Seeds)
-	case before.Failed == 0 && kind == WholeHunt:
-		return 5 * fewestRuns
-	case before.Failed == 0:
-		return fewestRuns
+	if err := c.takeTurns(ctx, samples); err != nil || c.Found != nil || len(samples) == 0 {
+		return err
 	}
-	runs := min(runsFor(before, halfFix, significance), c.usualRuns)
-	if soFar := c.missChance(leastRuledOut); last && soFar > significance {
-		runs = max(runs, 2*runsFor(before, leastRuledOut, significance/soFar)) // some runs will be untested
-	}
-	return max(runs, fewestRuns, before.Runs)
+	last := samples[len(samples)-1]
+	last.planned += c.missingRuns(*last.StepResult)
+	return c.turn(ctx, last, last.planned)
 }
 
-// run executes one step, until end unless that is zero.
-func (c *rechecker) run(ctx context.Context, step Step, runs int, end time.Time) error {
+// takeTurns executes the planned runs of some steps. Once the failure has been found, only one step goes on, to tell how often
+// the failure now occurs.
+func (c *rechecker) takeTurns(ctx context.Context, steps []runningStep) error {
+	isPending := func(step runningStep) bool { return step.Now.Runs < step.planned }
+	for i := 0; slices.ContainsFunc(steps, isPending); i = (i + 1) % len(steps) {
+		if err := c.turn(ctx, steps[i], turnRuns); err != nil {
+			return err
+		}
+		if c.Found != nil {
+			return c.turn(ctx, steps[i], steps[i].planned)
+		}
+	}
+	return nil
+}
+
+// turn executes up to some number of a step's planned runs.
+func (c *rechecker) turn(ctx context.Context, step runningStep, runs int) error {
 	const enoughFailures = 10
-	result := StepResult{Before: c.recorded.rate(step.Kind), Now: Rate{Step: step.Kind}}
-	if !step.Kind.isSample() {
-		result.Before.Runs = runs
-		result.Before.Failed = runs
-	}
-	for tried := range step.Runs(ctx, runs) {
-		recurs, err := c.triedRecurs(ctx, c.recorded, tried)
-		if ctx.Err() != nil {
+	for range min(runs, step.planned-step.Now.Runs) {
+		if c.Found != nil && (step.Now.Runs >= fewestRuns || step.Now.Failed >= enoughFailures) {
 			break
 		}
+		if c.effort.Progress != nil {
+			c.effort.Progress(Progress{Step: step.Now.Step.label(), Done: step.Now.Runs, Planned: step.planned, SoFar: c.soFar})
+		}
+		tried, ok := step.next()
+		if !ok { // the step has no further runs
+			step.planned = step.Now.Runs
+			return ctx.Err()
+		}
+		recurs, err := c.triedRecurs(ctx, c.recorded, tried)
 		if err != nil {
 			return err
 		}
-		c.count(&result, tried, recurs)
-		if c.Found != nil && (result.Now.Runs >= fewestRuns || result.Now.Failed >= enoughFailures) {
-			break
-		}
-		if result.Now.Runs < runs && !end.IsZero() && time.Now().After(end) {
-			c.OutOfTime = true
-			break
-		}
+		c.count(step.StepResult, tried, recurs)
 	}
-	c.Steps = append(c.Steps, result)
 	return nil
+}
+
+func (c *rechecker) plannedRuns(kind StepKind) int {
+	before := c.recorded.rate(kind)
+	var runs int
+	switch {
+	case kind == ExactRun:
+		runs = 1
+	case kind == FailingSeeds:
+		runs = len(c.recorded.Seeds)
+	case before.Failed == 0 && kind == WholeHunt:
+		runs = 5 * fewestRuns
+	case before.Failed == 0:
+		runs = fewestRuns
+	default:
+		runs = min(runsFor(before, halfFix, significance), cmp.Or(c.effort.Usual, usualRuns))
+		runs = max(runs, fewestRuns, before.Runs)
+	}
+	return min(runs, cmp.Or(c.effort.Runs, runs))
+}
+
+// missingRuns returns how many more runs a step needs for all steps together to allow a verdict.
+func (c *rechecker) missingRuns(step StepResult) int {
+	all := c.missChance(leastRuledOut)
+	if step.Before.Failed == 0 || all <= significance {
+		return 0
+	}
+	ofOthers := all / missChance(step.Before, step.tested(), leastRuledOut)
+	needed := 2 * runsFor(step.Before, leastRuledOut, significance/ofOthers) // some runs will be untested
+	return max(needed-step.Now.Runs, 0)
 }
 
 func (c *rechecker) count(result *StepResult, tried Tried, recurs bool) {
@@ -229,112 +274,52 @@ func (c *rechecker) count(result *StepResult, tried Tried, recurs bool) {
 	if result.Before.Reached > 0 && c.recorded.reaches(o.Facts) {
 		result.Now.Reached++
 	}
-	switch {
-	case recurs:
+	others := c.recorded.othersIn(o, recurs)
+	var hasNew, hasLookalike bool
+	for _, symptom := range others {
+		other := c.addOther(result.Now.Step, tried, symptom)
+		hasNew = hasNew || other.New
+		hasLookalike = hasLookalike || other.Related
+	}
+	if recurs {
 		result.Now.Failed++
 		if result.Now.Failed == 1 {
 			c.Found = &tried
+			c.FoundSymptom, _ = c.recorded.find(o)
 		}
-	case o.hasFailed():
-		result.Untested++
-		result.Now.Other++
-		if c.addOther(tried).New {
-			result.newFailures++
-		}
-	case o.Untested, o.Symptom != "":
-		result.Untested++
+		return
 	}
-	if !o.hasFailed() && result.Before.Reached > 0 {
+
+	_, hasIdentity := c.recorded.find(o)
+	if len(others) > 0 {
+		result.Now.Other++
+	} else if result.Before.Reached > 0 {
 		c.clean.Add(o.Facts)
+	}
+	if hasNew {
+		result.newFailures++
+	}
+	if hasLookalike || hasIdentity {
+		result.lookalikes++
+	}
+	// Another failure may have hidden this one, by ending the run or by failing the same check.
+	if o.Untested || hasIdentity || o.Symptom != "" && !o.Complete {
+		result.Untested++
 	}
 }
 
-// hasFailed reports whether a run shows a failure. An undecided run has a symptom too, but that says only what went unchecked.
-func (o *Outcome) hasFailed() bool { return o.Symptom != "" && o.Verdict != sim.Undecided }
-
-func (c *rechecker) addOther(tried Tried) OtherFailure {
-	identity := Identity(tried.Outcome.Symptom)
+func (c *rechecker) addOther(step StepKind, tried Tried, s Symptom) OtherFailure {
+	identity := s.Identity()
 	i := slices.IndexFunc(c.Others, func(f OtherFailure) bool { return f.Identity == identity })
 	if i < 0 {
 		i = len(c.Others)
-		isNew := !slices.Contains(c.recorded.Others, identity)
-		c.Others = append(c.Others, OtherFailure{Identity: identity, New: isNew, First: tried})
+		names := func(recorded string) bool { return s.isCalled(Identity(recorded)) }
+		f := OtherFailure{Identity: identity, Safety: s.IsSafety(), First: tried, Symptom: s, byStep: map[StepKind]int{}}
+		f.Related = slices.ContainsFunc(c.recorded.Related, names)
+		f.New = !f.Related && !slices.ContainsFunc(c.recorded.Others, names)
+		c.Others = append(c.Others, f)
 	}
 	c.Others[i].Runs++
+	c.Others[i].byStep[step]++
 	return c.Others[i]
-}
-
-func (c *rechecker) conclude(interrupted bool) {
-	if c.Found != nil {
-		c.Answer = StillFailing
-		return
-	}
-	c.Reason = c.doubt()
-	if interrupted {
-		c.Reason = "the search was interrupted"
-	}
-	c.Answer = NotFoundAgain
-	if c.Reason != "" {
-		c.Answer = Inconclusive
-	}
-}
-
-// doubt returns the reason why runs without the failure do not confirm a fix, or "".
-func (c *rechecker) doubt() string {
-	if slices.ContainsFunc(c.Steps, StepResult.isReplaced) {
-		return "another failure has taken its place, which may be the same bug"
-	}
-	if missing := c.lostSituation(); missing != "" {
-		return missing
-	}
-	wide := slices.DeleteFunc(slices.Clone(c.Steps), func(r StepResult) bool { return !r.Now.Step.isWide() })
-	isShort := func(r StepResult) bool { return r.Now.Runs-r.Untested < leastWideRuns }
-	switch {
-	case !slices.ContainsFunc(c.Steps, func(r StepResult) bool { return r.tested() > 0 }):
-		return "no run was checked for it"
-	case len(c.recorded.Rates) == 0:
-		return "the repro does not record how often the failure recurred"
-	case c.missChance(leastRuledOut) > significance:
-		return "the failure was too rare for this number of runs"
-	case len(wide) == 0 || slices.ContainsFunc(wide, isShort):
-		return "too few runs went beyond the minimized one"
-	}
-	return ""
-}
-
-// isReplaced reports whether other failures have gained much of the old failure's rate: a quarter if they are new, and
-// otherwise half. An edit may have changed only the symptom, or the name of a file that the bug damages.
-func (r StepResult) isReplaced() bool {
-	const least = 2 // a p-value of 1 %
-	before, now := r.Before, r.Now
-	if !now.Step.isSample() || before.Failed == 0 {
-		return false
-	}
-	scale := float64(now.Runs) / float64(before.Runs)
-	expected := scale * float64(before.Failed)
-	if r.newFailures > 1 && float64(r.newFailures) >= expected/4 {
-		return true
-	}
-	gained := float64(now.Other) - scale*float64(before.Other)
-	return now.Step != WholeHunt && gained >= expected/2 && surprise(now.Other, now.Runs, before.Other, before.Runs) >= least
-}
-
-// lostSituation says which milestones the runs miss, if no step reaches the situation as it did. A real fix may keep one step
-// from reaching it, as when a cluster no longer fails over under settings in which that is unsafe.
-func (c *rechecker) lostSituation() string {
-	stillReaches := func(r StepResult) bool { return r.Before.Reached > 0 && !r.missesSituation() }
-	if !slices.ContainsFunc(c.Steps, StepResult.missesSituation) || slices.ContainsFunc(c.Steps, stillReaches) {
-		return ""
-	}
-	var missed []string
-	for _, milestone := range c.recorded.Situation {
-		if 2*c.clean.with[Fact{Milestone, milestone}] <= c.clean.Runs {
-			missed = append(missed, strconv.Quote(milestone))
-		}
-	}
-	text := "the runs no longer reach the situation"
-	if missed != nil {
-		text += "; most lack " + prose.First(missed, 3)
-	}
-	return text
 }

@@ -3,13 +3,26 @@ package search
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"lightcone/internal/prose"
+	"lightcone/sim"
 )
 
 // Headline returns the answer with its counts, such as "not found again: failed 12 of 100 runs before, and 0 of 60 now".
 func (c *Rechecked) Headline() string {
+	text := c.answerText()
+	if c.NeedsMore != "" {
+		text += "; " + c.NeedsMore
+	}
+	if c.Found == nil && slices.ContainsFunc(c.Others, func(f OtherFailure) bool { return f.Related }) {
+		text += "; a failure that may share its cause remains"
+	}
+	return text
+}
+
+func (c *Rechecked) answerText() string {
 	if c.Found != nil && len(c.Steps) == 1 && c.Steps[0].Now.Step == ExactRun {
 		return string(c.Answer) + ": the exact run has the same failure"
 	}
@@ -47,9 +60,15 @@ func (c *Rechecked) totals() (before, now Rate) {
 	return before, now
 }
 
-// String returns the headline, a line for each step, and a line for each different failure.
+// String returns the headline, a line for each step, and a line for each different failure. A new safety failure comes before
+// all that, since the edit may have caused it.
 func (c *Rechecked) String() string {
 	var text strings.Builder
+	for _, f := range c.Others {
+		if f.IsUrgent() {
+			fmt.Fprintln(&text, f)
+		}
+	}
 	text.WriteString(c.Headline() + "\n")
 	row := func(label, before, now, remark string) {
 		line := fmt.Sprintf("  %-30s  %-13s  %-10s  %s", label, before, now, remark)
@@ -64,17 +83,38 @@ func (c *Rechecked) String() string {
 			row(before.Step.label(), before.counts(), "skipped", "passes with or without a fix")
 		}
 	}
-	if c.Answer == NotFoundAgain {
-		fmt.Fprintf(&text, "  Together, the runs rule out a failure at %d %% of its old rate or more (95 %% confidence).\n", c.percentRuledOut())
+	if percent := c.percentRuledOut(); c.Answer == NotFoundAgain || c.Found == nil && c.OutOfTime && percent < 100 {
+		fmt.Fprintf(&text, "  Together, the runs rule out a failure at %d %% of its old rate or more (95 %% confidence).\n", percent)
 	}
 	for _, f := range c.Others {
-		age := "also seen before the change"
-		if f.New {
-			age = "not seen before the change"
+		if !f.IsUrgent() {
+			fmt.Fprintln(&text, f)
 		}
-		fmt.Fprintf(&text, "a different failure, in %s, %s: %s\n", prose.Count(f.Runs, "run"), age, f.Identity)
 	}
 	return text.String()
+}
+
+// IsUrgent reports whether the failure is a safety failure that the old code did not show.
+func (f OtherFailure) IsUrgent() bool { return f.New && f.Safety }
+
+func (f OtherFailure) String() string {
+	what := "a different failure"
+	if f.IsUrgent() {
+		what = "a new safety failure"
+	} else if f.Related {
+		what = "a failure that may share its cause"
+	}
+	now := prose.Count(f.Runs, "run")
+	if f.Now.Failed > 0 {
+		now = fmt.Sprintf("%d of %s", f.Now.Failed, prose.Count(f.Now.Runs, "run"))
+	}
+	before := "also seen before the change"
+	if f.New {
+		before = "not seen before the change"
+	} else if f.Before.Failed > 0 {
+		before = fmt.Sprintf("and in %d of %d before the change", f.Before.Failed, f.Before.Runs)
+	}
+	return fmt.Sprintf("%s, in %s, %s: %s", what, now, before, f.Identity)
 }
 
 func (r Rate) counts() string {
@@ -109,4 +149,26 @@ func (c *Rechecked) percentRuledOut() int {
 		percent++
 	}
 	return percent
+}
+
+// MoreFaults returns a text for [Rechecked.NeedsMore] if one minimized run has many more faults than an earlier one, or much
+// longer ones. Otherwise it returns "".
+func MoreFaults(before, now sim.Schedule) string {
+	old, fresh := len(Outages(before)), len(Outages(now))
+	if fresh >= 2*old && (old == 0 && fresh > 0 || fresh >= old+2) {
+		return fmt.Sprintf("minimized, it now has %s instead of %d", prose.Count(fresh, "fault"), old)
+	}
+	const muchLonger = 3
+	if was, is := longestOutage(before), longestOutage(now); was > 0 && is >= muchLonger*was {
+		return fmt.Sprintf("minimized, its longest fault now lasts %v instead of %v", Briefly(is), Briefly(was))
+	}
+	return ""
+}
+
+// longestOutage ignores the faults that do not end.
+func longestOutage(faults sim.Schedule) (longest sim.Time) {
+	for _, outage := range Outages(faults) {
+		longest = max(longest, outage[len(outage)-1].Time-outage[0].Time)
+	}
+	return longest
 }

@@ -5,21 +5,33 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"lightcone/sim"
 )
 
 // Recurrence says how to recognize a failure, and how often it recurred. A repro stores it, to confirm a fix later.
 type Recurrence struct {
 	Failure string `yaml:"failure" json:"failure" jsonschema:"required"` // its identity
-	// Needs tells the failure from another one with the same identity, and is empty if none was seen. Effect does so too, and
-	// also ties the related symptoms to the failure.
-	Needs  Class  `yaml:"needs" json:"needs,omitempty"`
-	Effect string `yaml:"effect" json:"effect,omitempty"`
+	// These tell the failure from another one with the same identity, and are empty if none was seen.
+	Needs   Class    `yaml:"needs" json:"needs,omitempty"`
+	Effect  string   `yaml:"effect" json:"effect,omitempty"`
+	With    []string `yaml:"with" json:"with,omitempty"`       // see Distinction
+	Without []string `yaml:"without" json:"without,omitempty"` // see Distinction
 
 	Related   []string `yaml:"related" json:"related,omitempty"`     // other symptoms that seem to have the same cause
 	Others    []string `yaml:"others" json:"others,omitempty"`       // the other failures that the code had
 	Situation []string `yaml:"situation" json:"situation,omitempty"` // the milestones that all failing runs reached
 	Seeds     []uint64 `yaml:"seeds" json:"seeds,omitempty"`         // the first few that failed in the hunt
 	Rates     []Rate   `yaml:"rates" json:"rates,omitempty"`
+
+	OtherRates []OtherRate `yaml:"other_rates" json:"other_rates,omitempty"`
+}
+
+// OtherRate counts the runs of a step that had another failure.
+type OtherRate struct {
+	Step    StepKind `yaml:"step" json:"step" jsonschema:"required"`
+	Failure string   `yaml:"failure" json:"failure" jsonschema:"required"`
+	Failed  int      `yaml:"failed" json:"failed" jsonschema:"required,minimum=0"`
 }
 
 // Rate counts the runs of a step.
@@ -28,7 +40,7 @@ type Rate struct {
 	Runs    int      `yaml:"runs" json:"runs" jsonschema:"required"`
 	Failed  int      `yaml:"failed" json:"failed" jsonschema:"required"`
 	Reached int      `yaml:"reached" json:"reached,omitempty"` // the runs that reached the situation, if they were counted
-	Other   int      `yaml:"other" json:"other,omitempty"`     // the runs with a different failure; a hunt does not count them
+	Other   int      `yaml:"other" json:"other,omitempty"`     // the runs with only different failures; a hunt does not count them
 }
 
 // Validate reports every value that no measurement can give.
@@ -74,32 +86,40 @@ func (r *Recurrence) IsRare() bool {
 
 // Recurrence returns what a hunt with the given bugs and number of runs has shown about one of those bugs.
 func (b *Bug) Recurrence(all []*Bug, runs int) *Recurrence {
-	r := &Recurrence{Failure: b.Identity, Seeds: b.Seeds()[:min(len(b.Failures), listedSeeds)]}
-	failed := 0
+	r := &Recurrence{Failure: b.Identity, With: b.With, Without: b.Without}
+	r.Seeds = b.Seeds()[:min(len(b.Failures), listedSeeds)]
 	for _, other := range all {
-		if !b.isRelated(other) {
-			r.SetApart(b, other.Identity)
+		if other == b {
 			continue
 		}
-		failed += len(other.Failures)
-		if other.Identity != b.Identity {
+		r.SetApart(b, other.Identity, other.Needs, len(other.Failures))
+		if b.isRelated(other) {
 			r.Related = including(r.Related, other.Identity)
-			r.Effect = b.typicalEffect()
 		}
 	}
 	if runs > 1 { // a single seed is usually chosen because it fails
-		r.Rates = []Rate{{Step: WholeHunt, Runs: runs, Failed: failed}}
+		r.Rates = []Rate{{Step: WholeHunt, Runs: runs, Failed: len(b.Failures)}}
 	}
 	return r
 }
 
-// SetApart records that the code has another failure besides the bug that r describes.
-func (r *Recurrence) SetApart(b *Bug, identity string) {
-	r.Others = including(r.Others, identity)
-	if identity == b.Identity {
+// SetApart records that some runs of the hunt had another failure than the bug that r describes.
+func (r *Recurrence) SetApart(b *Bug, identity string, needs Class, runs int) {
+	r.addOther(WholeHunt, identity, runs)
+	if identity == b.Identity && needs != b.Needs {
 		r.Needs = b.Needs
 		r.Effect = b.typicalEffect()
 	}
+}
+
+func (r *Recurrence) addOther(step StepKind, identity string, runs int) {
+	r.Others = including(r.Others, identity)
+	i := slices.IndexFunc(r.OtherRates, func(o OtherRate) bool { return o.Step == step && o.Failure == identity })
+	if i < 0 {
+		i = len(r.OtherRates)
+		r.OtherRates = append(r.OtherRates, OtherRate{Step: step, Failure: identity})
+	}
+	r.OtherRates[i].Failed += runs
 }
 
 // typicalEffect returns the bug's first clue if that is an effect which nearly all its runs have, or "".
@@ -115,6 +135,7 @@ func (r *Recurrence) Clone() *Recurrence {
 	c := *r
 	c.Others = slices.Clone(r.Others)
 	c.Rates = slices.Clone(r.Rates)
+	c.OtherRates = slices.Clone(r.OtherRates)
 	return &c
 }
 
@@ -128,22 +149,46 @@ func including(list []string, item string) []string {
 // Recurs reports whether a run has the recorded failure. It may take another run to tell.
 func (s *Search) Recurs(ctx context.Context, r *Recurrence, run Run) (bool, error) {
 	o := run.Outcome
-	hasEffect := r.Effect == "" || o.Facts[Fact{Effect, r.Effect}]
-	if !o.hasIdentity(r.Failure) {
-		return hasEffect && slices.ContainsFunc(r.Related, o.hasIdentity), nil
+	symptom, found := r.find(o)
+	if !found || !(Distinction{r.With, r.Without}).Fits(o.Facts) {
+		return false, nil
 	}
-	f := FailureOf(0, run)
-	f.Identity = r.Failure
+	f := failureOf(0, run, symptom)
 	switch {
 	case r.Needs == "":
 		return true, nil
 	case r.Needs == NoFault:
 		return s.FailsWithout(ctx, f, Classes()...)
-	case !hasEffect:
+	case r.Effect != "" && !o.Facts[Fact{Effect, r.Effect}]:
 		return false, nil
 	}
 	fails, err := s.FailsWithout(ctx, f, r.Needs)
 	return !fails, err
+}
+
+// find returns the run's symptom that has the recorded identity. The repro may have been written when less was masked.
+func (r *Recurrence) find(o *Outcome) (Symptom, bool) { return o.Find(Identity(r.Failure)) }
+
+// othersIn returns the failures of a run other than the recorded one. recurs is the result of [Search.Recurs].
+func (r *Recurrence) othersIn(o *Outcome, recurs bool) []Symptom {
+	own, _ := r.find(o)
+	return slices.DeleteFunc(slices.Clone(o.Symptoms()), func(s Symptom) bool {
+		return s.Verdict == sim.Undecided || recurs && s == own // an undecided run says only what went unchecked
+	})
+}
+
+// count adds a run to a rate.
+func (r *Recurrence) count(rate *Rate, o *Outcome, recurs bool) {
+	rate.Runs++
+	others := r.othersIn(o, recurs)
+	for _, other := range others {
+		r.addOther(rate.Step, other.Identity(), 1)
+	}
+	if recurs {
+		rate.Failed++
+	} else if len(others) > 0 && rate.Step != WholeHunt {
+		rate.Other++
+	}
 }
 
 // reaches reports whether a run got as far as the failing runs did.
@@ -167,6 +212,8 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 	for i, step := range steps {
 		rate := &rates[i]
 		rate.Step = step.Kind
+		ctx, cancel := Share(ctx, 1/float64(len(steps)-i))
+		defer cancel()
 		for tried := range step.Runs(ctx, reruns) {
 			recurs, err := s.triedRecurs(ctx, r, tried)
 			if ctx.Err() != nil {
@@ -176,16 +223,12 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 				return nil, err
 			}
 			o := tried.Outcome
-			rate.Runs++
+			notice(ctx, tried.Run)
+			r.count(rate, o, recurs)
 			facts[i] = append(facts[i], o.Facts)
-			switch {
-			case recurs:
-				rate.Failed++
+			if recurs {
 				failing.Add(o.Facts)
-			case o.hasFailed():
-				rate.Other++
-				r.Others = including(r.Others, Identity(o.Symptom))
-			case o.Symptom == "":
+			} else if o.Symptom == "" {
 				passing.Add(o.Facts)
 			}
 			if rate.Failed >= enoughFailures && rate.Runs >= enoughRuns {
@@ -213,7 +256,7 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 			delete(failing.with, fact)
 		}
 	}
-	return Evidence(&failing, &passing), nil
+	return Evidence(r.Failure, &failing, &passing), nil
 }
 
 func (s *Search) triedRecurs(ctx context.Context, r *Recurrence, tried Tried) (bool, error) {

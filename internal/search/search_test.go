@@ -174,7 +174,7 @@ func TestTallyDoesNotDependOnHowSeedsAreSplit(t *testing.T) {
 	}
 	require.Equal(t, 40, whole.Failed())
 	require.Equal(t, []string{"never"}, whole.NotReached())
-	require.Len(t, whole.Groups[0].Seeds, 20)
+	require.Len(t, Group(whole.Failures)[0].Seeds(), 20)
 }
 
 func TestTheCriticalEventIsTheOneThatDecidesTheFailure(t *testing.T) {

@@ -78,7 +78,7 @@ func (s *Search) try(ctx context.Context, seeds Seeds, seed uint64) Tried {
 			return r
 		}
 	}
-	if r.Outcome, r.Err = s.System.Run(ctx, r.Trial); r.Err != nil {
+	if r.Outcome, r.Err = s.run(ctx, r.Trial); r.Err != nil {
 		return r
 	}
 	times := rerun.Sample(seed-seeds.First, s.cost(r.Run))
@@ -110,7 +110,7 @@ func (s *Search) repeat(ctx context.Context, r Run, times int) error {
 		return own.Repeat(ctx, r.Trial, r.Outcome, times)
 	}
 	for range times {
-		again, err := s.System.Run(ctx, r.Trial)
+		again, err := s.run(ctx, r.Trial)
 		if err != nil {
 			return err
 		}

@@ -150,7 +150,7 @@ func (s *Search) freshFailures(ctx context.Context, failures []Failure, without 
 		if r.Err != nil {
 			return 0, r.Err
 		}
-		if r.Outcome.hasIdentity(failures[0].Identity) {
+		if r.Outcome.hasIdentity(failures[0].Identity()) {
 			failed++
 		}
 	}

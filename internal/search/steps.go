@@ -100,7 +100,7 @@ func (s *Search) runs(most int, nthSeed func(int) uint64, trial func(seed uint64
 				r.Trial, r.Err = trial(r.Seed)
 			}
 			if r.Err == nil {
-				r.Outcome, r.Err = s.System.Run(ctx, r.Trial)
+				r.Outcome, r.Err = s.run(ctx, r.Trial)
 			}
 			return r
 		}

@@ -7,6 +7,7 @@ import "slices"
 func (r *Recurrence) ForAnotherRun() *Recurrence {
 	c := r.Clone()
 	c.Rates = slices.DeleteFunc(c.Rates, func(rate Rate) bool { return rate.Step != WholeHunt })
+	c.OtherRates = slices.DeleteFunc(c.OtherRates, func(rate OtherRate) bool { return rate.Step != WholeHunt })
 	return c
 }
 
@@ -14,15 +15,23 @@ func (r *Recurrence) ForAnotherRun() *Recurrence {
 // rates would let too few runs confirm the next edit.
 func (c *Rechecked) Successor(old *Recurrence) *Recurrence {
 	r := old.Clone()
-	var rates []Rate
+	if len(c.Steps) <= 1 { // the exact run has failed, and nothing suggests another rate
+		return r
+	}
+	r.Rates = nil
+	r.OtherRates = nil
 	for _, step := range c.Steps {
 		// The rate of the minimized faults holds only for a run that has those faults.
-		if kind := step.Now.Step; kind.isWide() || kind.isSample() && step.Now.Failed > 0 {
-			rates = append(rates, step.Now)
+		kind := step.Now.Step
+		if !kind.isWide() && (!kind.isSample() || step.Now.Failed == 0) {
+			continue
 		}
-	}
-	if len(c.Steps) > 1 { // otherwise the exact run has failed, and nothing suggests another rate
-		r.Rates = rates
+		r.Rates = append(r.Rates, step.Now)
+		for _, other := range c.Others {
+			if runs := other.byStep[kind]; runs > 0 {
+				r.addOther(kind, other.Identity, runs)
+			}
+		}
 	}
 	return r
 }

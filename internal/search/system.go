@@ -2,7 +2,6 @@ package search
 
 import (
 	"context"
-	"slices"
 
 	"lightcone/sim"
 )
@@ -92,15 +91,20 @@ const (
 
 // Outcome is the result of a trial.
 type Outcome struct {
+	// These describe the leading failure. A system whose runs can fail in several ways at once calls SetSymptoms instead.
 	Verdict sim.Verdict
-	Symptom string   // equal for runs that fail in the same way; "" if the run did not fail
-	Also    []string // the run's further symptoms
-	Digest  uint64
-	Events  uint64 // the cost of the run
+	Symptom string // equal for runs that fail in the same way; "" if the run did not fail
+	Message string // describes the failure in one line, with its numbers
 
-	Message  string // describes the failure in one line, with its numbers
-	Facts    Facts  // for comparing runs; may be nil
-	Untested bool   // the run did not fail, but its checks were undecided or had nothing to check
+	symptoms []Symptom
+	Aliases  []string // other texts by which an older repro may know the leading failure
+
+	Digest uint64
+	Events uint64 // the cost of the run
+
+	Facts    Facts // for comparing runs; may be nil
+	Untested bool  // the run did not fail, but its checks were undecided or had nothing to check
+	Complete bool  // the run failed, but all its other checks had their chance
 
 	End      sim.Time // when the run ended
 	FailedAt sim.Time // when the failure was evident
@@ -113,11 +117,6 @@ type Outcome struct {
 	Choices       []Choices
 
 	Detail any // for the system's adapter
-}
-
-// Shows reports whether the run failed with a symptom.
-func (o *Outcome) Shows(symptom string) bool {
-	return o.Symptom == symptom || slices.Contains(o.Also, symptom)
 }
 
 // MessageFault is a message that the network lost, corrupted, duplicated or delayed.

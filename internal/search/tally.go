@@ -10,23 +10,14 @@ import (
 	"lightcone/sim"
 )
 
-// Tally sums up the runs of consecutive seeds, and groups their failures by symptom. It can be stored as JSON, to resume a
-// hunt or to merge its shards.
+// Tally sums up the runs of consecutive seeds. It can be stored as JSON, to resume a hunt or to merge its shards.
 type Tally struct {
-	Runs    uint64
-	Events  uint64
-	Virtual sim.Time
-	Digest  uint64          // of a single run, its own; of several, a hash of theirs in order
-	Groups  []*Group        // in the order of their first failure
-	Reached map[string]bool // for each Sometimes property, whether it held in any run
-}
-
-// Group is the set of failures with one symptom.
-type Group struct {
-	Symptom string
-	Count   int
-	Seeds   []uint64 // in order; a Tally has all of them
-	Verdict sim.Verdict
+	Runs     uint64
+	Events   uint64
+	Virtual  sim.Time
+	Digest   uint64          // of a single run, its own; of several, a hash of theirs in order
+	Failures []Failure       // in seed order, with only their seeds and symptoms
+	Reached  map[string]bool // for each Sometimes property, whether it held in any run
 }
 
 // listedSeeds is the number of seeds that are shown for a group.
@@ -38,8 +29,8 @@ const digestFactor = 0x9e3779b97f4a7c15
 // Add adds the run of the next seed.
 func (t *Tally) Add(seed uint64, o *Outcome, reached map[string]bool) {
 	one := Tally{Runs: 1, Events: o.Events, Virtual: o.End, Digest: o.Digest, Reached: reached}
-	if o.Symptom != "" {
-		one.Groups = []*Group{{Symptom: o.Symptom, Count: 1, Seeds: []uint64{seed}, Verdict: o.Verdict}}
+	for _, s := range o.Symptoms() {
+		one.Failures = append(one.Failures, Failure{Seed: seed, Symptom: s})
 	}
 	t.Append(&one)
 }
@@ -59,24 +50,18 @@ func (t *Tally) Append(next *Tally) {
 		}
 		t.Reached[name] = t.Reached[name] || held
 	}
-	for _, g := range next.Groups {
-		i := slices.IndexFunc(t.Groups, func(own *Group) bool { return own.Symptom == g.Symptom })
-		if i < 0 {
-			t.Groups = append(t.Groups, g)
-			continue
-		}
-		own := t.Groups[i]
-		own.Count += g.Count
-		own.Seeds = append(own.Seeds, g.Seeds...)
-	}
+	t.Failures = append(t.Failures, next.Failures...)
 }
 
 // Failed returns the number of runs that failed.
-func (t *Tally) Failed() (n int) {
-	for _, g := range t.Groups {
-		n += g.Count
+func (t *Tally) Failed() int { return len(SeedsOf(t.Failures)) }
+
+// SeedsOf returns the seeds of failures that are in seed order, each once.
+func SeedsOf(failures []Failure) (seeds []uint64) {
+	for _, f := range failures {
+		seeds = append(seeds, f.Seed)
 	}
-	return n
+	return slices.Compact(seeds)
 }
 
 // NotReached returns the Sometimes properties that held in no run, sorted.
@@ -85,25 +70,18 @@ func (t *Tally) NotReached() []string {
 	return slices.DeleteFunc(names, func(name string) bool { return t.Reached[name] })
 }
 
-// Failures lists the failing seeds, by symptom if there are several. It returns "" for a single run.
-func (t *Tally) Failures() string {
-	if t.Runs == 1 {
+// FailedSeeds lists the failing seeds among a number of runs, in one line. It returns "" for a single run.
+func FailedSeeds(failures []Failure, runs uint64) string {
+	if runs == 1 {
 		return ""
 	}
-	text := fmt.Sprintf("%d of %d seeds failed:", t.Failed(), t.Runs)
-	if len(t.Groups) == 1 {
-		return text + " " + t.Groups[0].seeds()
-	}
-	for _, g := range t.Groups {
-		text += fmt.Sprintf("\n    %s (%d): %s", g.Symptom, g.Count, g.seeds())
-	}
-	return text
+	seeds := SeedsOf(failures)
+	return fmt.Sprintf("%d of %d seeds failed: %s", len(seeds), runs, seedList(seeds, listedSeeds))
 }
 
-func (g *Group) seeds() string {
-	listed := g.Seeds[:min(len(g.Seeds), listedSeeds)]
-	text := strings.Trim(fmt.Sprint(listed), "[]")
-	if g.Count > len(listed) {
+func seedList(seeds []uint64, most int) string {
+	text := strings.Trim(fmt.Sprint(seeds[:min(len(seeds), most)]), "[]")
+	if len(seeds) > most {
 		text += " ..."
 	}
 	return text

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -71,6 +73,9 @@ func (s store) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
 	if r.Bool(s.staleCache) {
 		o.Symptom = staleRead
 	}
+	if o.Symptom != "" {
+		o.Verdict = sim.Violation
+	}
 	return o, nil
 }
 
@@ -83,7 +88,7 @@ func (s store) hunt(t *testing.T) (bugs []*search.Bug, failures []search.Failure
 		if r.Outcome.Symptom == "" {
 			passing.Add(r.Outcome.Facts)
 		} else {
-			failures = append(failures, search.FailureOf(r.Seed, r.Run))
+			failures = append(failures, search.FailuresOf(r.Seed, r.Run)...)
 		}
 	}
 	bugs, err := searcher.Bugs(t.Context(), failures, &passing)
@@ -131,7 +136,7 @@ func knownAfter(t *testing.T, bugs []*search.Bug) *known.List {
 	file := filepath.Join(t.TempDir(), "known.txt")
 	require.NoError(t, os.WriteFile(file, []byte("# mine"), 0o600))
 	for _, want := range []int{len(bugs), 0} {
-		added, err := known.Append(file, "", bugs)
+		added, err := known.Append(file, "", bugs, huntedSeeds)
 		require.NoError(t, err)
 		require.Equal(t, want, added)
 	}
@@ -160,7 +165,7 @@ func TestKnownFailureDoesNotHideOneThatNeedsOtherFaults(t *testing.T) {
 	list := knownAfter(t, bugs)
 	require.Positive(t, store{lostWrite: 0.5, staleCache: 0.05}.newFailures(t, list))
 	require.Positive(t, store{lostWrite: 0.5, timeout: 9000}.newFailures(t, list))
-	require.Contains(t, list.Report(nil), "known.txt:3: matched nothing: stale read, which needs a crash")
+	require.Contains(t, new(known.Matches).Report(list), "known.txt:3: matched nothing: stale read, which needs a crash")
 }
 
 func TestKnownFailuresReportEveryProblem(t *testing.T) {
@@ -170,9 +175,11 @@ func TestKnownFailuresReportEveryProblem(t *testing.T) {
 
 func FuzzKnownFailures(f *testing.F) {
 	f.Add("\ufeff# c\r\nfailure: exit 1 at a.go:3, -1.5µs\r\ntest: TestA\r\nneeds: a crash\r\nreason: r")
+	f.Add("failure: got \x00\x1b on Mon Jan 2 15:04:05 MST 2006\nwith: log: torn\nwithout: effect: lost 1\nrate: 1 of 2\nreason: r")
 	f.Fuzz(func(t *testing.T, text string) {
 		identity := search.Identity(text)
 		require.Equal(t, identity, search.Identity(identity), "an entry would not match its own failure")
+		requireReadsBack(t, "failure "+text)
 		list, err := known.Parse("k", text)
 		if err != nil {
 			return
@@ -182,6 +189,25 @@ func FuzzKnownFailures(f *testing.F) {
 			require.NotEmpty(t, e.Reason)
 		}
 	})
+}
+
+// requireReadsBack checks that a failure with any message, and any log line as its clue, is known once it has been written.
+func requireReadsBack(t *testing.T, message string) {
+	f := search.Failure{Symptom: search.Symptom{Verdict: sim.Violation, Text: message}, Facts: search.Facts{}}
+	f.Facts.Add(search.Logged, message)
+	bugs := search.Group([]search.Failure{f})
+	for fact := range f.Facts {
+		bugs[0].With = []string{fact.String()}
+	}
+	entry, err := knownAfter(t, bugs).Match(t.Context(), &search.Search{}, f)
+	require.NoError(t, err)
+	require.NotNil(t, entry)
+}
+
+func TestAnyMessageCanBeKnown(t *testing.T) {
+	for _, message := range []string{"got pi\x00\x00", "a\rb\nreason: c", "\ufeff# \xff\u2028", strings.Repeat("é 1 key7 ", 200_000)} {
+		requireReadsBack(t, message)
+	}
 }
 
 func (s store) steps(faults sim.Schedule) (*search.Search, []search.Step) {
@@ -209,8 +235,8 @@ func TestRecheck(t *testing.T) {
 		"only minimized faults": {lossy, store{}, crash, 1, 0, "^undecided.*beyond the minimized"},
 		"too rare":              {store{lostWrite: 0.02}, store{}, crash, 3, 30, "^undecided.*too rare"},
 		"no more reads":         {lossy, store{idle: true}, crash, 3, 0, `^undecided.*no longer reach.*"a read"`},
-		"another symptom":       {lossy, store{lostWrite: 0.6, symptoms: []string{"exit"}}, crash, 3, 0, "(?s)^undecided.*not seen before the change: exit"},
-		"one of two bugs fixed": {twoBugs, store{staleCache: 0.05}, crash, 3, 0, "(?s)^not found again.*also seen before the change: stale read"},
+		"another symptom":       {lossy, store{lostWrite: 0.6, symptoms: []string{"exit"}}, crash, 3, 0, "^a new safety failure.*not seen before the change: exit\nundecided"},
+		"one of two bugs fixed": {twoBugs, store{staleCache: 0.05}, crash, 3, 0, `(?s)^not found again.*different failure, in \d+ of \d+ runs, and in \d+ of \d+ before the change: stale read`},
 		"a renamed file":        {twoBugs, store{lostWrite: 0.6, staleCache: 0.05, file: " of b"}, crash, 3, 0, "^undecided.*taken its place"},
 		"the other one fixed":   {twoBugs, lossy, crash, 3, 0, "^still failing"},
 		"a longer timeout":      {store{timeout: 1000}, store{timeout: 1200}, pause(1001), 1, 0, "^still failing"},
@@ -243,6 +269,26 @@ func TestMask(t *testing.T) {
 	} {
 		require.Equal(t, want, search.Mask(text))
 	}
+}
+
+func TestDatesDoNotChangeAnIdentity(t *testing.T) {
+	layouts := []string{
+		time.ANSIC, time.UnixDate, time.RubyDate, time.RFC822, time.RFC822Z, time.RFC850, time.RFC1123, time.RFC1123Z,
+		time.RFC3339, time.RFC3339Nano, time.Kitchen, time.Stamp, time.StampMicro, time.DateTime, time.DateOnly, time.TimeOnly,
+		"2006-01-02 15:04:05.999999999 -0700 MST", "02/Jan/2006:15:04:05 -0700", "January 2, 2006", "Monday, 2 January 2006",
+		"2006/01/02 15:04:05", "Jan 2, 2006 at 3:04 PM", "02 Jan 2006 15:04:05.000", "I0102 15:04:05.000000",
+	}
+	zones := []*time.Location{time.UTC, time.FixedZone("CEST", 2*3600), time.FixedZone("PST", -8*3600)}
+	for _, layout := range layouts {
+		identities := map[string]bool{}
+		r := sim.NewRand(1, sim.ForStudy)
+		for range 100 {
+			at := time.Unix(int64(r.IntN(2e9)), int64(r.IntN(1e9))).In(zones[r.IntN(len(zones))])
+			identities[search.Identity("lease ended "+at.Format(layout)+" on a")] = true
+		}
+		require.Len(t, identities, 1, layout)
+	}
+	require.Equal(t, "March may not start", search.Identity("March may not start"))
 }
 
 func TestLogMessage(t *testing.T) {

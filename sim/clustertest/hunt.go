@@ -130,7 +130,7 @@ func (s *suite) hunt(budget time.Duration) error {
 	defer stopMinimizing()
 	var report error
 	switch {
-	case len(h.Groups) > 0:
+	case len(h.Failures) > 0:
 		_, report = s.conclude(minimizing, h)
 	case !searchCut && h.Runs > 0:
 		_, report = s.conclude(ctx, h)
@@ -154,7 +154,7 @@ func (s *suite) toReport(h *hunted) int {
 	if h.triaged {
 		return s.triage.Identities()
 	}
-	return len(h.Groups)
+	return len(search.Group(h.Failures))
 }
 
 // resume returns the state that an interrupted hunt of the same code has saved in a file, or else that of a new hunt.
@@ -210,8 +210,7 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 			return fmt.Errorf("seed %d: %w", tried.Seed, o.Failure)
 		}
 		if tried.Mismatch != nil {
-			tried.Outcome.Symptom = sim.Nondeterminism.String()
-			tried.Outcome.Verdict = sim.Nondeterminism
+			tried.Outcome.SetSymptoms(search.Symptom{Verdict: sim.Nondeterminism, Text: sim.Nondeterminism.String()})
 			if h.Differ == nil {
 				h.Differ = tried.Mismatch
 			}
@@ -222,7 +221,7 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		isNew := tried.Outcome.Symptom != ""
 		if h.triaged && tried.Mismatch == nil {
 			var err error
-			if isNew, err = s.triage.Add(ctx, tried.Run); err != nil {
+			if isNew, err = s.triage.AddRun(ctx, tried.Run); err != nil {
 				return err
 			}
 		}
@@ -251,10 +250,10 @@ const passedLater = "another run of the seed passed, so the machine was short of
 // conclude minimizes one failure of each group, and returns the worst verdict and the reports.
 func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
 	s.t.Helper()
-	if len(h.Groups) == 0 && ctx.Err() != nil {
+	if len(h.Failures) == 0 && ctx.Err() != nil {
 		return sim.Undecided, nil
 	}
-	if len(h.Groups) > 0 && !h.triaged {
+	if len(h.Failures) > 0 && !h.triaged {
 		trial := func(seed uint64) search.Trial { return trialOf(huntJob(seed)) }
 		if err := s.triage.Rerun(ctx, &h.Tally, h.first, trial, h.Limits); err != nil {
 			return sim.Undecided, err

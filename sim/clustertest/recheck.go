@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/internal/harness"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -161,7 +161,7 @@ func (s *suite) recheck(ctx context.Context, f *finding) (*search.Rechecked, err
 	c, err := s.search().Recheck(ctx, f.recurrence, steps, search.Effort{
 		Time:     budget,
 		Runs:     s.request.Runs,
-		Progress: func(step string, runs int) { s.progress("trying %s (%s)", step, prose.Count(runs, "run")) },
+		Progress: s.rechecking(),
 	})
 	if err != nil || c.Found == nil {
 		return c, err
@@ -170,6 +170,17 @@ func (s *suite) recheck(ctx context.Context, f *finding) (*search.Rechecked, err
 	defer stop()
 	f.recurrence = c.Successor(f.recurrence)
 	return c, s.reportAgain(minimizing, f, c, e)
+}
+
+// rechecking returns a function that shows the progress of a recheck.
+func (s *suite) rechecking() func(search.Progress) {
+	shown := time.Now()
+	return func(p search.Progress) {
+		if p.Done == 0 || time.Since(shown) >= progressEvery {
+			shown = time.Now()
+			s.progress("%v", p)
+		}
+	}
 }
 
 // confirmFix returns nil if the failure of a repro is not found again. changed says what has changed since it was saved.

@@ -222,7 +222,7 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 		}
 		tally.Add(tried.Seed, tried.Outcome, o.Reached)
 		cpu += o.cpu
-		isNew, err := s.triage.Add(ctx, tried.Run)
+		isNew, err := s.triage.AddRun(ctx, tried.Run)
 		if err != nil {
 			return err
 		}

@@ -210,7 +210,7 @@ func (s *suite) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 		result.Untested = o.Untested
 		return result, nil
 	}
-	result.Also = []string{o.Failure.Symptom} // as older repros have it, without the site
+	result.Aliases = []string{o.Failure.Symptom} // as older repros have it, without the site
 	result.Message, _, _ = strings.Cut(o.Failure.Error(), "\n")
 	result.Verdict = o.Failure.Verdict
 	result.FailedAt = o.FailedAt

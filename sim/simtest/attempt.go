@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"lightcone/internal/search"
@@ -33,9 +32,8 @@ type attempt struct {
 func attemptOf(o *search.Outcome) *attempt { return o.Detail.(*attempt) }
 
 func (a *attempt) outcome() *search.Outcome {
-	return &search.Outcome{
-		Verdict:       a.res.Verdict,
-		Symptom:       a.symptom(),
+	o := &search.Outcome{
+		Complete:      a.res.Verdict <= sim.Liveness && a.res.Verdict != sim.LimitReached,
 		Digest:        a.res.Digest,
 		Events:        a.res.Events,
 		End:           a.end,
@@ -45,29 +43,46 @@ func (a *attempt) outcome() *search.Outcome {
 		MessageFaults: a.messageFaults,
 		Detail:        a,
 	}
+	o.SetSymptoms(a.symptoms()...)
+	return o
 }
 
 // cutShort reports whether a failure has ended the run before its faults had ended.
 func (a *attempt) cutShort() bool { return a.res.Verdict >= sim.Violation && a.res.Now == a.end }
 
-// symptom returns a key that is equal for runs that fail in the same way, or "" if the run passed.
-func (a *attempt) symptom() string {
-	switch {
-	case a.check != nil:
-		return "check"
-	case !a.res.Failed():
-		return ""
+func (a *attempt) failed() bool { return a.check != nil || a.res.Failed() }
+
+// symptoms returns the ways in which the run has failed.
+func (a *attempt) symptoms() (all []search.Symptom) {
+	add := func(verdict sim.Verdict, text, cause, message string) {
+		line, _, _ := strings.Cut(message, "\n")
+		all = append(all, search.Symptom{Verdict: verdict, Text: text, Cause: cause, Message: line})
 	}
+	if a.check != nil {
+		add(sim.Violation, "check", search.CauseOf(a.check.Error()), a.check.Error())
+	}
+	if !a.res.Failed() {
+		return all
+	}
+	verdict := a.res.Verdict
+	before := len(all)
 	for _, p := range a.res.Properties {
-		if p.Verdict == a.res.Verdict {
-			return fmt.Sprintf("%v of %s", p.Verdict, p.Name)
+		if p.Verdict == verdict {
+			add(verdict, fmt.Sprintf("%v of %s", verdict, p.Name), "", p.Detail)
 		}
 	}
-	if e, ok := a.res.Err.(*sim.Error); ok && a.res.Verdict == sim.Panicked {
+	e, _ := a.res.Err.(*sim.Error)
+	switch {
+	case len(all) > before:
+	case e == nil:
+		add(verdict, verdict.String(), "", verdict.String())
+	case verdict == sim.Panicked:
 		what, _, _ := strings.Cut(e.What, "\n")
-		return fmt.Sprintf("%v: %s", a.res.Verdict, search.Mask(what))
+		add(verdict, fmt.Sprintf("%v: %s", verdict, search.Mask(what)), "", what)
+	default:
+		add(verdict, verdict.String(), "", e.What)
 	}
-	return a.res.Verdict.String()
+	return all
 }
 
 // failure describes a failed run, without its faults.
@@ -79,18 +94,7 @@ func (a *attempt) failure() string {
 }
 
 // headline describes the failure of a run in one line.
-func (a *attempt) headline() string {
-	said := a.symptom()
-	if a.check != nil {
-		said = a.check.Error()
-	} else if i := slices.IndexFunc(a.res.Properties, func(p sim.PropertyResult) bool { return p.Verdict == a.res.Verdict }); i >= 0 {
-		said = fmt.Sprint(a.res.Properties[i].Detail)
-	} else if e, ok := a.res.Err.(*sim.Error); ok {
-		said = e.What
-	}
-	line, _, _ := strings.Cut(said, "\n")
-	return line
-}
+func (a *attempt) headline() string { return a.outcome().Message }
 
 // reached reports for each Sometimes property whether it held.
 func (a *attempt) reached() map[string]bool {

@@ -41,12 +41,12 @@ func each(t testing.TB, runs int, r harness.Request, f func(seed uint64, log []s
 		}
 		var o search.Outcome
 		if err := f(seed, log); err != nil {
-			o.Symptom = "error"
+			o.SetSymptoms(search.Symptom{Verdict: sim.Violation, Text: "error"})
 			first = cmp.Or(first, fmt.Sprintf("%v\n    replay: %s", err, harness.ReplayLine(t, seed)))
 		}
 		tally.Add(seed, &o, nil)
 	}
 	if first != "" {
-		t.Errorf("%s", strings.TrimSpace(first+"\n    "+tally.Failures()))
+		t.Errorf("%s", strings.TrimSpace(first+"\n    "+search.FailedSeeds(tally.Failures, tally.Runs)))
 	}
 }

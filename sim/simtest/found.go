@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -33,7 +34,7 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 	if err != nil {
 		return err
 	}
-	if search.Identity(o.Symptom) != f.recurrence.Failure {
+	if _, found := o.Find(f.recurrence.Failure); !found {
 		return &rerun.Mismatch{Seed: f.seed, One: "fails: " + f.recurrence.Failure, Other: "does not fail"}
 	}
 	return s.minimizeRun(ctx, f, search.Run{Trial: t, Outcome: o})
@@ -60,7 +61,8 @@ func (s *swarm) minimizeRun(ctx context.Context, f *finding, failed search.Run) 
 	} else {
 		t.Until = max(o.End, 1)
 	}
-	m, err := s.describedSearch().Minimize(ctx, t, o.Symptom, search.Limits{Budget: budget, Keep: f.recurrence})
+	symptom, _ := o.Find(f.recurrence.Failure)
+	m, err := s.describedSearch().Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), search.Limits{Budget: budget, Keep: f.recurrence})
 	switch {
 	case err == nil:
 		f.Minimized = m

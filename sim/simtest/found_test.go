@@ -156,7 +156,7 @@ func TestAFlakyFailure(t *testing.T) {
 		return nil
 	}}, harness.Request{})
 	require.Contains(t, told, "seed 1: nondeterminism")
-	require.Contains(t, told, "one run:   fails: check\n    the other: passes")
+	require.Contains(t, told, "one run:   fails: check: once\n    the other: passes")
 }
 
 // A run with no end is cut off, and the error says which setting to add.

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 )
 
 // reportBugs groups the failures that are not known, and explains the earliest group.
@@ -17,10 +18,9 @@ func (h *hunt) reportBugs(tally *search.Tally) error {
 	ctx, cancel := h.withinTimeout(reportShare)
 	defer cancel()
 	// The adversary reaches most bugs through several classes of faults, so those would split one bug into many groups.
-	bugs, err := h.triage.BugsBySymptom(ctx)
-	if err != nil {
-		return err
-	}
+	bugs := h.triage.BugsWithoutRuns()
+	ctx = h.triage.Watch(ctx)
+	h.triage.SaveSighting = h.saveSighting
 	earliest := harness.Earliest(bugs)
 	f, err := h.shortest(ctx, earliest, h.triage.Recurrence(earliest, bugs, tally.Runs))
 	if err != nil {
@@ -53,7 +53,19 @@ func (h *hunt) earlierRecurrence(f *finding) *search.Recurrence {
 	return c.Recurrence
 }
 
-func (h *hunt) reproName(f *finding) string { return h.outputName(f.Best.Trial.Seed) + ".json" }
+// reproName returns the file for the repro of a failure. After a fix, the same seed may have another failure, whose repro must
+// not replace the first.
+func (h *hunt) reproName(f *finding) string {
+	base := h.outputName(f.Best.Trial.Seed)
+	name := base + ".json"
+	for n := 2; ; n++ {
+		c, err := h.readCase(name)
+		if err != nil || c.Recurrence == nil || c.Recurrence.Failure == f.recurrence.Failure {
+			return name
+		}
+		name = fmt.Sprintf("%s-%d.json", base, n)
+	}
+}
 
 // Minimizing tries a few failures of a bug, until one has become small.
 const (
@@ -129,4 +141,16 @@ func (h *hunt) confirmLine(f *finding) string {
 		return fmt.Sprint("repro: not written: ", err)
 	}
 	return "confirm a fix: " + harness.ReplayFlags(h.t, harness.ShellWord("-sim.repro="+file))
+}
+
+// saveSighting writes the repro of a failure that only a variation had, and returns the flag that runs it, or "".
+func (h *hunt) saveSighting(s triage.Sighting) string {
+	f := &finding{seed: s.Run.Trial.Seed, Minimized: &search.Minimized{First: s.Run, Best: s.Run}}
+	f.recurrence = &search.Recurrence{Failure: s.Identity()}
+	file := h.reproName(f)
+	k, err := h.caseOf(f)
+	if err != nil || k.Write(file) != nil {
+		return ""
+	}
+	return harness.ShellWord("-sim.repro=" + file)
 }

@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )
@@ -120,6 +121,7 @@ func (h *hunt) searchSeeds() error {
 // isNew passes a run to the triage, and reports whether it has a failure that is not known.
 func (h *hunt) isNew(tried search.Tried) (bool, error) {
 	if tried.Outcome.Symptom == "" {
+		h.triage.Record(&triage.Run{Seed: tried.Seed})
 		return false, nil
 	}
 	ctx := context.Background()
@@ -133,7 +135,7 @@ func (h *hunt) isNew(tried search.Tried) (bool, error) {
 		return false, nondeterministic(tried.Seed, cmp.Or(located, error(m)))
 	}
 	tried.Trial.Until = o.End // the triage edits the faults, and must keep their end
-	return h.triage.Add(ctx, search.Run{Trial: tried.Trial, Outcome: o})
+	return h.triage.AddRun(ctx, search.Run{Trial: tried.Trial, Outcome: o})
 }
 
 // The shares of the time until go test -timeout, in tenths, by which the search and the report must have ended.

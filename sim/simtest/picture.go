@@ -24,7 +24,7 @@ func (s *swarm) picture(failed search.Run) string {
 // record repeats a failed run, and returns the trace of its last events.
 func (s *swarm) record(failed search.Run, events int) (*trace.Trace, error) {
 	a := attemptOf(failed.Outcome)
-	title := fmt.Sprintf("%s, seed %d: %s", s.t.Name(), a.res.Seed, a.symptom())
+	title := fmt.Sprintf("%s, seed %d: %s", s.t.Name(), a.res.Seed, a.outcome().Symptom)
 	rec := &trace.Recorder{
 		Header: trace.Header{Title: title, Seed: a.res.Seed, Nodes: a.nodes},
 		Keep:   trace.Keep{Last: events, Landmarks: events},

@@ -33,7 +33,7 @@ func (s *swarm) Repeat(_ context.Context, t search.Trial, first *search.Outcome,
 
 // repeat reruns the attempt a of a trial, and compares the results.
 func (s *swarm) repeat(t search.Trial, a *attempt, times int, w watch) error {
-	return rerun.Check(rerun.Run{Result: a.res, Failure: a.symptom()}, a.log, times, func(o sim.Observer) (rerun.Run, error) {
+	return rerun.Check(rerun.Run{Result: a.res, Failure: a.outcome().Symptom}, a.log, times, func(o sim.Observer) (rerun.Run, error) {
 		w.observers = nil
 		if o != nil {
 			w.observers = []sim.Observer{o}
@@ -42,7 +42,7 @@ func (s *swarm) repeat(t search.Trial, a *attempt, times int, w watch) error {
 		if err != nil {
 			return rerun.Run{}, err
 		}
-		return rerun.Run{Result: b.res, Failure: b.symptom()}, nil
+		return rerun.Run{Result: b.res, Failure: b.outcome().Symptom}, nil
 	})
 }
 

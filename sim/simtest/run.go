@@ -77,7 +77,7 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 			}
 			tally.Add(tried.Seed, tried.Outcome, nil)
 			const advice = "this run has no end: set Config.Until, or set Config.Limits.Events if the run does end by itself"
-			t.Errorf("%s", harness.Report(search.Summary{Failure: a.failure(), Details: advice, Next: []string{tally.Failures()}}))
+			t.Errorf("%s", harness.Report(search.Summary{Failure: a.failure(), Details: advice, Next: []string{search.FailedSeeds(tally.Failures, tally.Runs)}}))
 			return
 		}
 		tally.Add(tried.Seed, tried.Outcome, a.reached())
@@ -105,7 +105,7 @@ func (s *swarm) reportBugs(tally *search.Tally) error {
 	}
 	earliest := harness.Earliest(bugs)
 	f := &finding{seed: earliest.Example().Seed, recurrence: s.triage.Recurrence(earliest, bugs, tally.Runs)}
-	if err := s.minimize(context.Background(), f); err != nil {
+	if err := s.minimize(s.triage.Watch(context.Background()), f); err != nil {
 		return nondeterministic(f.seed, err)
 	}
 	summary := search.Summary{Evidence: search.EvidenceText(earliest.Evidence)}

@@ -112,12 +112,12 @@ func (s *swarm) Run(_ context.Context, t search.Trial) (*search.Outcome, error) 
 func (s *swarm) attempt(t search.Trial, w watch) (*attempt, error) {
 	w.strict = !s.lenient && (w.strict || s.isStrict(t))
 	a, err := s.execute(t, w)
-	if err != nil || s.lenient || w.strict || a.symptom() == "" {
+	if err != nil || s.lenient || w.strict || !a.failed() {
 		return a, err
 	}
 	w.strict = true
 	strict, err := s.execute(t, w)
-	if err == nil && strict.symptom() == "" { // the runs differ, which a rerun will report
+	if err == nil && !strict.failed() { // the runs differ, which a rerun will report
 		return a, nil
 	}
 	return strict, err
@@ -129,7 +129,7 @@ type described struct{ *swarm }
 // Run implements search.System.
 func (d described) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
 	facts := search.Facts{}
-	a, err := d.attempt(t, watch{describe: true, observers: []sim.Observer{lostWrites(facts)}})
+	a, err := d.attempt(t, watch{describe: true, observers: []sim.Observer{search.FactObserver(facts)}})
 	if err != nil {
 		return nil, err
 	}
@@ -147,9 +147,6 @@ func (d described) Run(_ context.Context, t search.Trial) (*search.Outcome, erro
 			facts.Add(search.Milestone, p.Name)
 		}
 	}
-	if o.Symptom != "" {
-		o.Message = a.headline()
-	}
 	return o, nil
 }
 
@@ -165,17 +162,6 @@ func oneOfEachType(faults sim.Schedule) sim.Schedule {
 		}
 	}
 	return first
-}
-
-// lostWrites is an observer that notes what crashes have destroyed.
-type lostWrites search.Facts
-
-func (lostWrites) Wants(k sim.Kind) bool { return k == sim.WriteLost }
-
-func (l lostWrites) Observe(e *sim.Event) {
-	if l.Wants(e.Kind) {
-		search.Facts(l).Add(search.Effect, fmt.Sprintf("a write of %s is %v", e.Text, e.Fate))
-	}
 }
 
 // group returns the bugs among the failures of a tally that are not known.

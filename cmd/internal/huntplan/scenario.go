@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
@@ -116,8 +118,9 @@ func (h *ScenarioHunt) hunt(seeds Seeds) *hunt.Hunt {
 type record struct {
 	Runs        map[sim.Verdict]int
 	Checks      []hunt.Tally
-	Failures    []hunt.Failure      `json:",omitempty"`
-	Drawn       map[uint64][]string `json:",omitempty"`
+	Failures    []hunt.Failure              `json:",omitempty"`
+	Further     map[uint64][]result.Verdict `json:",omitempty"` // see hunt.Shards
+	Drawn       map[uint64][]string         `json:",omitempty"`
 	Events      uint64
 	VirtualTime int64
 	Quiet       int
@@ -140,6 +143,7 @@ func (h *ScenarioHunt) Record(ctx context.Context, seeds Seeds) ([]byte, error) 
 		Runs:        found.Runs,
 		Checks:      found.Checks,
 		Failures:    found.Failures,
+		Further:     map[uint64][]result.Verdict{},
 		Drawn:       map[uint64][]string{},
 		Events:      found.Events,
 		VirtualTime: int64(found.VirtualTime),
@@ -148,6 +152,9 @@ func (h *ScenarioHunt) Record(ctx context.Context, seeds Seeds) ([]byte, error) 
 		Distinct:    found.Distinct,
 	}
 	for _, f := range found.Failures {
+		if all := found.AllOf(f); len(all) > 1 {
+			r.Further[f.Seed] = all[1:]
+		}
 		if block.Swarm {
 			r.Drawn[f.Seed] = found.Drawn(f)
 		}
@@ -167,6 +174,8 @@ type Merged struct {
 	Notes []string
 	// Drawn has the sampled settings of each failure, by seed.
 	Drawn map[uint64][]string
+
+	further map[uint64][]result.Verdict
 }
 
 // Merge adds up the records of all blocks.
@@ -175,7 +184,7 @@ func (h *ScenarioHunt) Merge(records [][]byte) (*Merged, error) {
 	if h.plan.Scenario.Swarm {
 		total.Novelty = &hunt.Novelty{}
 	}
-	m := &Merged{Total: total, Drawn: map[uint64][]string{}}
+	m := &Merged{Total: total, Drawn: map[uint64][]string{}, further: map[uint64][]result.Verdict{}}
 	for i, line := range records {
 		var r record
 		if err := json.Unmarshal(line, &r); err != nil {
@@ -205,9 +214,8 @@ func (m *Merged) add(r record) {
 			m.tally(check.Name)[verdict] += n
 		}
 	}
-	for seed, settings := range r.Drawn {
-		m.Drawn[seed] = settings
-	}
+	maps.Copy(m.Drawn, r.Drawn)
+	maps.Copy(m.further, r.Further)
 }
 
 // tally returns the counts of a check's verdicts, and adds the check if it is new.
@@ -220,34 +228,10 @@ func (m *Merged) tally(check string) map[sim.Verdict]int {
 	return m.Total.Checks[i].Runs
 }
 
-// Disqualify replaces the verdict of the first failure with v, which says that its run is not repeatable.
-func (m *Merged) Disqualify(v result.Verdict) {
-	first := &m.Total.Failures[0].First
-	if m.Total.Runs[first.Verdict] > 1 {
-		m.Total.Runs[first.Verdict]--
-	} else {
-		delete(m.Total.Runs, first.Verdict)
-	}
-	m.Total.Runs[v.Verdict]++
-	m.tally(v.Name)[v.Verdict]++
-	*first = v
-}
-
-// Summary returns the JSON form of the result, like [hunt.Hunted.Summary].
-func (m *Merged) Summary(shrunk *hunt.Shrunk, files []string) *hunt.Summary {
-	s := m.Total.Summary(shrunk, files)
-	s.Notes = m.Notes
-	s.Drawn = m.Drawn
-	s.Novelty = nil
-	return s
-}
-
-// Repeat finds the first failure again, and returns a hunt that a [hunt.Shrinker] can minimize. The hunt has no failure
-// if the run does not repeat.
-func (h *ScenarioHunt) Repeat(f hunt.Failure) (*hunt.Hunted, error) {
-	seeds := Seeds{f.Seed, f.Seed}
-	if h.plan.Scenario.Swarm { // a run of a swarm depends on the start of its block
-		seeds.First -= (f.Seed - h.plan.First) % h.plan.Block
-	}
-	return h.hunt(seeds).Run()
+// Sort returns the merged hunt in the form in which a hunt on one machine ends, so that its failures are matched, grouped and
+// minimized in the same way. list may be nil.
+func (h *ScenarioHunt) Sort(ctx context.Context, m *Merged, list *known.List) (*hunt.Hunted, error) {
+	whole := h.hunt(Seeds{h.plan.First, h.plan.Last})
+	whole.Known = list
+	return whole.Merged(ctx, hunt.Shards{Total: m.Total, Further: m.further, Block: h.plan.Block})
 }

@@ -19,4 +19,15 @@ type Hunt struct {
 	Liveness bool `yaml:"liveness" json:"liveness,omitempty" jsonschema_description:"the failure shows only in a run of full length, with its seed's own faults"`
 
 	Recurrence *search.Recurrence `yaml:"recurrence" json:"recurrence" jsonschema:"required" jsonschema_description:"how to recognize the failure, and how often it recurred"`
+
+	// Check is the check that has the failure, which need not be the run's leading one. A repro stores it as its property.
+	Check string `yaml:"-" json:"-"`
+}
+
+// CheckOr returns Check, or else the given name. h may be nil.
+func (h *Hunt) CheckOr(name string) string {
+	if h == nil || h.Check == "" {
+		return name
+	}
+	return h.Check
 }

@@ -1,20 +1,16 @@
 package known
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
-	"sort"
+	"strconv"
 	"strings"
-	"sync"
 	"unicode/utf8"
 
-	"lightcone/internal/atomicfile"
 	"lightcone/internal/search"
 )
 
@@ -48,7 +44,8 @@ func readText(file string) (string, error) {
 
 // Parse parses the text of a list.
 func Parse(file, text string) (*List, error) {
-	if !utf8.ValidString(text) || strings.ContainsRune(text, 0) {
+	// Older lists may have a NUL from a message. In UTF-16, one is among the first two bytes.
+	if !utf8.ValidString(text) || strings.ContainsRune(text[:min(len(text), 2)], 0) {
 		return nil, fmt.Errorf("%s: the file is not UTF-8 text; save it as UTF-8", file)
 	}
 	p := &parser{list: &List{File: file}}
@@ -79,6 +76,9 @@ func (p *parser) problem(line int, format string, args ...any) {
 	}
 }
 
+// entryKeys lists the keys that may follow "failure".
+var entryKeys = []string{"test", "needs", "with", "without", "rate", "reason"}
+
 func (p *parser) parseLine(number int, line string) {
 	key, value, _ := strings.Cut(line, ":")
 	key = strings.ToLower(strings.TrimSpace(key))
@@ -88,14 +88,20 @@ func (p *parser) parseLine(number int, line string) {
 		p.endEntry()
 		p.entry = &Entry{Failure: search.Identity(value), Line: number}
 		p.keys = nil
-	case key != "test" && key != "needs" && key != "reason":
-		p.problem(number, `got %.40q, want a line that starts with "failure:", "test:", "needs:", "reason:" or "#"`, line)
+	case !slices.Contains(entryKeys, key):
+		p.problem(number, `got %.40q, want a line that starts with "failure:", "%s:" or "#"`, line, strings.Join(entryKeys, `:", "`))
+	case p.entry != nil && key == "with":
+		p.entry.With = p.addFact(number, p.entry.With, value)
+	case p.entry != nil && key == "without":
+		p.entry.Without = p.addFact(number, p.entry.Without, value)
 	case p.entry == nil || slices.Contains(p.keys, key):
 		p.problem(number, `this %q belongs to no entry; start each entry with "failure:"`, key)
 	case key == "test":
 		p.entry.Test = value
 	case key == "reason":
 		p.entry.Reason = value
+	case key == "rate":
+		p.parseRate(number, value)
 	default:
 		p.entry.Needs = search.Class(value)
 		if valid := append(search.Classes(), search.NoFault); !slices.Contains(valid, p.entry.Needs) {
@@ -103,6 +109,28 @@ func (p *parser) parseLine(number int, line string) {
 		}
 	}
 	p.keys = append(p.keys, key)
+}
+
+// addFact adds a fact to the lines of Entry.With or Entry.Without.
+func (p *parser) addFact(line int, facts, value string) string {
+	kind, text, _ := strings.Cut(value, ":")
+	fact := search.Fact{Kind: search.FactKind(strings.ToLower(kind)), Text: search.Identity(text)}
+	if fact.Kind != search.Effect && fact.Kind != search.Logged || fact.Text == "" {
+		p.problem(line, `got %.40q, want "effect:" or "log:" and a text, as in the evidence of a group of failures`, value)
+	}
+	return strings.TrimSpace(facts + "\n" + fact.String())
+}
+
+func (p *parser) parseRate(line int, value string) {
+	const mostRuns = 1_000_000_000 // so that products of counts do not overflow
+	failedText, runsText, _ := strings.Cut(strings.Join(strings.Fields(strings.ToLower(value)), " "), " of ")
+	failed, failedErr := strconv.Atoi(failedText)
+	runs, runsErr := strconv.Atoi(runsText)
+	if failedErr != nil || runsErr != nil || failed < 1 || runs < failed || runs > mostRuns {
+		p.problem(line, `rate is %.40q, want the failing runs and all runs, as in "rate: 12 of 200"`, value)
+	}
+	p.entry.Rate = search.Count{Failed: failed, Runs: runs}
+	p.entry.rateLine = line
 }
 
 func (p *parser) endEntry() {
@@ -117,75 +145,4 @@ func (p *parser) endEntry() {
 		p.problem(e.Line, `the failure has no reason; add a line such as "reason: see issue 12"`)
 	}
 	p.list.Entries = append(p.list.Entries, e)
-}
-
-const heading = "# Failures that lightcone counts, but does not report as new. Give each a reason, and delete it once it is fixed.\n"
-
-// appending keeps parallel tests from losing each other's entries.
-var appending sync.Mutex
-
-// CanAppend returns the error that [Append] would give for a file's present state, so that no hunt is wasted.
-func CanAppend(file string) error {
-	_, _, err := readOrStart(file)
-	return err
-}
-
-func readOrStart(file string) (string, *List, error) {
-	text, err := readText(file)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return "", nil, err
-	}
-	l, err := Parse(file, text)
-	return cmp.Or(text, heading), l, err
-}
-
-// Append adds to a file the bugs that it does not list yet, and returns their number. It creates the file if there is none,
-// and keeps all of its text otherwise. test is the Go test that has the bugs, or "".
-func Append(file, test string, bugs []*search.Bug) (added int, err error) {
-	appending.Lock()
-	defer appending.Unlock()
-	text, l, err := readOrStart(file)
-	if err != nil {
-		return 0, err
-	}
-	bugs = slices.Clone(bugs)
-	sort.SliceStable(bugs, func(i, k int) bool { return bugs[i].Rank < bugs[k].Rank }) // Match depends on this order
-	more := ""
-	for _, b := range bugs {
-		covers := func(e *Entry) bool { return e.Failure == b.Identity && (e.Needs == "" || e.Needs == b.Needs) }
-		if !slices.ContainsFunc(l.For(test).Entries, covers) {
-			more += paragraph(test, b)
-			added++
-		}
-	}
-	if !strings.HasSuffix(text, "\n") {
-		more = "\n" + more
-	}
-	if strings.Contains(text, "\r\n") {
-		more = strings.ReplaceAll(more, "\n", "\r\n")
-	}
-	return added, replace(file, text+more)
-}
-
-func paragraph(test string, b *search.Bug) string {
-	text := "\nfailure: " + b.Identity + "\n"
-	if test != "" {
-		text += "test: " + test + "\n"
-	}
-	untried := slices.ContainsFunc(b.Failures, func(f search.Failure) bool { return f.Facts == nil })
-	if b.Needs != "" && !untried { // the entry must cover every run of the group
-		text += "needs: " + string(b.Needs) + "\n"
-	}
-	return text + fmt.Sprintf("reason: not yet investigated; first seen at seed %d\n", b.Failures[0].Seed)
-}
-
-// replace writes a file whole, or not at all.
-func replace(file, text string) error {
-	if target, err := filepath.EvalSymlinks(file); err == nil {
-		file = target
-	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return err
-	}
-	return atomicfile.Write(file, []byte(text), 0o644)
 }

@@ -2,6 +2,7 @@
 //
 //	failure: violation of linearizable
 //	needs: a crash
+//	rate: 12 of 200
 //	reason: save does not sync, see issue 12
 //
 // The format needs no library, so that the tests that use it need none either.
@@ -9,12 +10,11 @@ package known
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/sim"
 )
 
 // Entry is a known failure.
@@ -22,9 +22,31 @@ type Entry struct {
 	Failure string       `json:"failure"`         // its identity
 	Test    string       `json:"test,omitempty"`  // the only Go test in which it is known; may be empty
 	Needs   search.Class `json:"needs,omitempty"` // may be empty
+	// With and Without are as in search.Distinction, with a line for each fact.
+	With    string       `json:"with,omitempty"`
+	Without string       `json:"without,omitempty"`
+	Rate    search.Count `json:"rate,omitzero"` // how often it occurred when the entry was written; may be zero
 	Reason  string       `json:"reason"`
 	Line    int          `json:"line"`
+
+	rateLine int
 }
+
+// Distinction returns the facts that tell the entry from others with its identity.
+func (e *Entry) Distinction() search.Distinction {
+	isNewline := func(r rune) bool { return r == '\n' }
+	return search.Distinction{With: strings.FieldsFunc(e.With, isNewline), Without: strings.FieldsFunc(e.Without, isNewline)}
+}
+
+// names reports whether the entry has a symptom's identity. An entry without a rate may date from before symptoms had causes,
+// and then covers all causes, as it did.
+func (e *Entry) names(s search.Symptom) bool {
+	return e.Failure == s.Identity() || e.Rate.Runs == 0 && e.Failure == search.Identity(s.Text)
+}
+
+// IsOutgrown reports whether a failure has become much more frequent than its entry says. A rare flake then no longer explains
+// it, and the entry would hide a regression.
+func (e *Entry) IsOutgrown(now search.Count) bool { return now.FarExceeds(e.Rate) }
 
 // List is a list of known failures. It does not change once it has been read. A nil List is empty.
 type List struct {
@@ -41,31 +63,35 @@ func (l *List) For(test string) *List {
 	return &List{l.File, slices.DeleteFunc(slices.Clone(l.Entries), isForeign)}
 }
 
-// Has reports whether any entry has an identity.
-func (l *List) Has(identity string) bool {
-	return l != nil && slices.ContainsFunc(l.Entries, func(e *Entry) bool { return e.Failure == identity })
+// Has reports whether any entry has a symptom's identity.
+func (l *List) Has(s search.Symptom) bool {
+	return l != nil && slices.ContainsFunc(l.Entries, func(e *Entry) bool { return e.names(s) })
 }
 
 // Match returns the entry that covers a failure, or nil. An entry that needs a fault covers only a run that passes without
-// such faults, which takes a few reruns to tell. Any other entry covers every failure with its identity.
+// such faults, which takes a few reruns to tell. A run that is undecided, unfinished or nondeterministic has no result that an
+// entry could cover.
 func (l *List) Match(ctx context.Context, s *search.Search, f search.Failure) (*Entry, error) {
-	if l == nil {
+	if l == nil || !CanCover(f.Symptom) {
 		return nil, nil
 	}
 	var general *Entry
 	var specific []*Entry
 	for _, e := range l.Entries {
 		switch {
-		case e.Failure != f.Identity:
-		case e.Needs == "" || e.Needs == search.NoFault:
-			general = e
-		default:
+		case !e.names(f.Symptom):
+		case e.Needs != "" && e.Needs != search.NoFault:
 			specific = append(specific, e)
+		case e.Distinction().Fits(f.Facts):
+			general = e
 		}
 	}
 	var removed []search.Class // as in search.Bugs, what the earlier entries need stays removed
 	for _, e := range specific {
 		removed = append(removed, e.Needs)
+		if !e.Distinction().Fits(f.Facts) {
+			continue
+		}
 		fails, err := s.FailsWithout(ctx, f, removed...)
 		if err != nil {
 			return nil, err
@@ -77,25 +103,20 @@ func (l *List) Match(ctx context.Context, s *search.Search, f search.Failure) (*
 	return general, nil
 }
 
-// Report lists the entries with the numbers of runs that they have matched, and then those that matched nothing.
-func (l *List) Report(runs map[*Entry]int) string {
-	if l == nil {
-		return ""
-	}
-	var matched, unused strings.Builder
-	for _, e := range l.Entries {
-		if n := runs[e]; n > 0 {
-			fmt.Fprintf(&matched, "known, in %s: %v (%s)\n", prose.Count(n, "run"), e, e.Reason)
-		} else {
-			fmt.Fprintf(&unused, "%s:%d: matched nothing: %v\n", l.File, e.Line, e)
-		}
-	}
-	return matched.String() + unused.String()
-}
+// CanCover reports whether a list can cover a symptom at all.
+func CanCover(s search.Symptom) bool { return s.IsDecided() && s.Verdict != sim.Nondeterminism }
 
 func (e *Entry) String() string {
-	if e.Needs == "" {
-		return e.Failure
+	text := e.Failure
+	if e.Needs != "" {
+		text += ", which needs " + string(e.Needs)
 	}
-	return fmt.Sprintf("%s, which needs %s", e.Failure, e.Needs)
+	d := e.Distinction()
+	for _, fact := range d.With {
+		text += "; with " + fact
+	}
+	for _, fact := range d.Without {
+		text += "; without " + fact
+	}
+	return text
 }

@@ -1,0 +1,141 @@
+package search
+
+import (
+	"context"
+	"slices"
+	"sort"
+
+	"lightcone/sim"
+)
+
+// Symptom is one way in which a run has failed. A run can have several, such as a lost write and a server that never recovers.
+type Symptom struct {
+	Verdict sim.Verdict
+	Text    string // equal for runs that fail in the same way
+	// Cause tells apart failures with one Text, such as why a program quit or which assertion failed. It may be empty. Known
+	// failures and repros that were written without causes have only the Text, which must therefore stay as it is.
+	Cause   string `json:",omitempty"`
+	Message string `json:"-"` // describes the failure in one line, with its numbers
+}
+
+func (s Symptom) String() string {
+	if s.Cause == "" {
+		return s.Text
+	}
+	return s.Text + ": " + s.Cause
+}
+
+// Identity returns the stable form of the symptom with its cause.
+func (s Symptom) Identity() string { return Identity(s.String()) }
+
+// IsSafety reports whether something bad has happened, as opposed to something good not happening.
+func (s Symptom) IsSafety() bool { return s.Verdict >= sim.Violation }
+
+// IsDecided reports whether the symptom is a result. Otherwise it says only why the run has none.
+func (s Symptom) IsDecided() bool { return s.Verdict >= sim.Liveness }
+
+// isCalled reports whether a file that names an identity means this symptom.
+func (s Symptom) isCalled(identity string) bool {
+	return s.Identity() == identity || s.Cause != "" && Identity(s.Text) == identity
+}
+
+// SetSymptoms records the ways in which a run has failed. Safety failures come before liveness failures. A check that is
+// undecided counts only if nothing has failed, since a failure often ends the run before other checks can tell.
+func (o *Outcome) SetSymptoms(all ...Symptom) {
+	rank := func(s Symptom) sim.Verdict { return min(s.Verdict, sim.Violation) }
+	all = slices.Clone(all)
+	sort.SliceStable(all, func(i, k int) bool { return rank(all[i]) > rank(all[k]) })
+
+	var lead Symptom
+	o.symptoms = nil
+	for i, s := range all {
+		if i == 0 {
+			lead = s
+		}
+		isRepeated := func(earlier Symptom) bool { return earlier.Identity() == s.Identity() }
+		if i == 0 || s.IsDecided() && !slices.ContainsFunc(o.symptoms, isRepeated) {
+			o.symptoms = append(o.symptoms, s)
+		}
+	}
+	o.Verdict = lead.Verdict
+	o.Symptom = lead.String()
+	o.Message = lead.Message
+}
+
+// Symptoms returns the ways in which a run has failed, starting with the leading one.
+func (o *Outcome) Symptoms() []Symptom {
+	if o.symptoms == nil && o.Symptom != "" {
+		return []Symptom{{Verdict: o.Verdict, Text: o.Symptom, Message: o.Message}}
+	}
+	return o.symptoms
+}
+
+// Shows reports whether the run failed with a symptom.
+func (o *Outcome) Shows(symptom string) bool {
+	matches := func(s Symptom) bool { return s.String() == symptom || s.Text == symptom }
+	return slices.ContainsFunc(o.Symptoms(), matches) || slices.Contains(o.Aliases, symptom)
+}
+
+// Find returns the run's symptom with an identity, and false if it has none. An alias stands for the leading symptom.
+func (o *Outcome) Find(identity string) (Symptom, bool) {
+	all := o.Symptoms()
+	for _, s := range all {
+		if s.isCalled(identity) {
+			return s, true
+		}
+	}
+	for _, alias := range o.Aliases {
+		if len(all) > 0 && Identity(alias) == identity {
+			return all[0], true
+		}
+	}
+	return Symptom{}, false
+}
+
+func (o *Outcome) hasIdentity(identity string) bool {
+	_, found := o.Find(identity)
+	return found
+}
+
+// Failure is what grouping keeps of one symptom of a run.
+type Failure struct {
+	Seed uint64
+	Symptom
+
+	// A caller may leave these out to save memory. The failure then joins the first group with its identity.
+	Events uint64 `json:"-"`
+	Facts  Facts  `json:"-"`
+	Trial  Trial  `json:"-"` // lists its faults
+}
+
+// FailuresOf returns a record for each symptom of a run.
+func FailuresOf(seed uint64, r Run) (failures []Failure) {
+	for _, s := range r.Outcome.Symptoms() {
+		failures = append(failures, failureOf(seed, r, s))
+	}
+	return failures
+}
+
+func failureOf(seed uint64, r Run, s Symptom) Failure {
+	o := r.Outcome
+	if !r.Trial.Edited && r.Trial.Faults == nil {
+		r.Trial.Faults = o.Faults
+	}
+	return Failure{Seed: seed, Symptom: s, Events: o.Events, Facts: o.Facts, Trial: r.Trial}
+}
+
+// FailsWithout reports whether a failure still occurs without the faults of some classes. It takes at most one run.
+//
+// True proves that those faults are not needed. False is weaker, since removing a fault changes all that follows.
+func (s *Search) FailsWithout(ctx context.Context, f Failure, classes ...Class) (bool, error) {
+	if !slices.ContainsFunc(classes, f.Facts.hasClass) {
+		return true, nil
+	}
+	t := withoutClasses(f.Trial, classes...)
+	t.MaxEvents = max(t.MaxEvents, Room(f.Events))
+	o, err := s.run(ctx, t)
+	if err != nil {
+		return false, err
+	}
+	return o.hasIdentity(f.Identity()), nil
+}

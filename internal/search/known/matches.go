@@ -1,0 +1,57 @@
+package known
+
+import (
+	"fmt"
+	"strings"
+
+	"lightcone/internal/prose"
+	"lightcone/internal/search"
+)
+
+// Matches counts the runs that each entry of a list has covered. The zero Matches is ready to use.
+type Matches struct {
+	runs     map[*Entry]int
+	outgrown map[*Entry]search.Count // the count at which the entry stopped covering runs
+}
+
+// Add counts a run that an entry covers. now is the failure's count among the seeds so far, with this one. It is zero for a
+// run that is no sample, such as that of a kept case. Add reports whether the entry still excuses the failure.
+func (m *Matches) Add(e *Entry, now search.Count) (excused bool) {
+	if m.runs == nil {
+		m.runs = map[*Entry]int{}
+		m.outgrown = map[*Entry]search.Count{}
+	}
+	if _, was := m.outgrown[e]; was {
+		return false
+	}
+	if e.IsOutgrown(now) {
+		m.outgrown[e] = now
+		return false
+	}
+	m.runs[e]++
+	return true
+}
+
+// Runs returns the number of runs that an entry has excused.
+func (m *Matches) Runs(e *Entry) int { return m.runs[e] }
+
+// Report lists the entries with the numbers of runs that they have matched, and then those that matched nothing.
+func (m *Matches) Report(l *List) string {
+	if l == nil {
+		return ""
+	}
+	var matched, unused strings.Builder
+	for _, e := range l.Entries {
+		switch now, isOutgrown := m.outgrown[e]; {
+		case isOutgrown:
+			fmt.Fprintf(&matched, "%s:%d: counts as new, since it failed %d of the first %d runs, up from %d of %d: %v\n",
+				l.File, e.Line, now.Failed, now.Runs, e.Rate.Failed, e.Rate.Runs, e)
+			matched.WriteString("    if that is expected, raise the entry's rate\n")
+		case m.runs[e] > 0:
+			fmt.Fprintf(&matched, "known, in %s: %v (%s)\n", prose.Count(m.runs[e], "run"), e, e.Reason)
+		default:
+			fmt.Fprintf(&unused, "%s:%d: matched nothing: %v\n", l.File, e.Line, e)
+		}
+	}
+	return matched.String() + unused.String()
+}

@@ -1,0 +1,163 @@
+package known
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sort"
+	"strings"
+	"sync"
+
+	"lightcone/internal/atomicfile"
+	"lightcone/internal/search"
+)
+
+const heading = "# Failures that lightcone counts, but does not report as new. Give each a reason, and delete it once it is fixed.\n"
+
+// appending keeps parallel tests from losing each other's entries.
+var appending sync.Mutex
+
+// CanAppend returns the error that [Append] would give for a file's present state, so that no hunt is wasted.
+func CanAppend(file string) error {
+	_, _, err := readOrStart(file)
+	return err
+}
+
+func readOrStart(file string) (string, *List, error) {
+	text, err := readText(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", nil, err
+	}
+	l, err := Parse(file, text)
+	return cmp.Or(text, heading), l, err
+}
+
+// Append adds to a file the bugs that it does not list yet, and raises the rates that their failures have outgrown. It returns
+// the number of both. It creates the file if there is none, and keeps all other text otherwise. test is the Go test that has the
+// bugs, or "", and runs is the number of runs among which they were found.
+func Append(file, test string, bugs []*search.Bug, runs int) (changed int, err error) {
+	appending.Lock()
+	defer appending.Unlock()
+	text, l, err := readOrStart(file)
+	if err != nil {
+		return 0, err
+	}
+	more := ""
+	for _, found := range entriesFor(test, bugs, runs) {
+		listed := l.For(test).Entries
+		switch i := slices.IndexFunc(listed, found.isCoveredBy); {
+		case i < 0:
+			more += found.paragraph()
+			changed++
+		case listed[i].IsOutgrown(found.Rate):
+			text = replaceLine(text, listed[i].rateLine, found.rateText())
+			changed++
+		}
+	}
+	if !strings.HasSuffix(text, "\n") {
+		more = "\n" + more
+	}
+	if strings.Contains(text, "\r\n") {
+		more = strings.ReplaceAll(more, "\n", "\r\n")
+	}
+	if len(text)+len(more) > MaxSize {
+		return 0, fmt.Errorf("%s: with %d more failures, the list would exceed %d bytes; delete entries, or use a list for each package",
+			file, changed, MaxSize)
+	}
+	return changed, replace(file, text+more)
+}
+
+// newEntry is an entry that has yet to be written.
+type newEntry struct {
+	Entry
+	first search.Failure
+}
+
+// entriesFor returns the entries that cover the runs of some bugs, in the order on which Match depends.
+func entriesFor(test string, bugs []*search.Bug, runs int) (entries []*newEntry) {
+	bugs = slices.Clone(bugs)
+	sort.SliceStable(bugs, func(i, k int) bool { return bugs[i].Rank < bugs[k].Rank })
+	// A failure without facts may belong to any bug with its identity, so one entry must cover them all.
+	isUndescribed := map[string]bool{}
+	for _, b := range bugs {
+		if slices.ContainsFunc(b.Failures, func(f search.Failure) bool { return f.Facts == nil }) {
+			isUndescribed[b.Identity] = true
+		}
+	}
+	for _, b := range bugs {
+		if !CanCover(b.Failures[0].Symptom) {
+			continue
+		}
+		e := &newEntry{Entry: Entry{Failure: b.Identity, Test: test}, first: b.Failures[0]}
+		if !isUndescribed[b.Identity] {
+			e.Needs = b.Needs
+			e.With = strings.Join(b.With, "\n")
+			e.Without = strings.Join(b.Without, "\n")
+		}
+		if i := slices.IndexFunc(entries, func(other *newEntry) bool { return other.String() == e.String() }); i >= 0 {
+			e = entries[i]
+		} else {
+			entries = append(entries, e)
+		}
+		e.Rate.Failed += len(b.Failures)
+		e.Rate.Runs = max(runs, e.Rate.Failed)
+	}
+	return entries
+}
+
+func (e *newEntry) isCoveredBy(listed *Entry) bool {
+	sameNeeds := listed.Needs == "" || listed.Needs == e.Needs
+	sameFacts := listed.With+listed.Without == "" || listed.With == e.With && listed.Without == e.Without
+	return listed.names(e.first.Symptom) && sameNeeds && sameFacts
+}
+
+func (e *newEntry) rateText() string {
+	return fmt.Sprintf("rate: %d of %d", e.Rate.Failed, e.Rate.Runs)
+}
+
+func (e *newEntry) paragraph() string {
+	lines := []string{"failure: " + e.Failure}
+	if e.Test != "" {
+		lines = append(lines, "test: "+e.Test)
+	}
+	if e.Needs != "" {
+		lines = append(lines, "needs: "+string(e.Needs))
+	}
+	for _, fact := range e.Distinction().With {
+		lines = append(lines, "with: "+fact)
+	}
+	for _, fact := range e.Distinction().Without {
+		lines = append(lines, "without: "+fact)
+	}
+	lines = append(lines, e.rateText(), fmt.Sprint("reason: not yet investigated; first seen at seed ", e.first.Seed))
+	return "\n" + strings.Join(lines, "\n") + "\n"
+}
+
+// replaceLine replaces a line of a text, counted from 1, and keeps the line's ending.
+func replaceLine(text string, number int, line string) string {
+	start := 0
+	for range number - 1 {
+		start += strings.IndexAny(text[start:], "\r\n")
+		if strings.HasPrefix(text[start:], "\r\n") {
+			start++
+		}
+		start++
+	}
+	length := strings.IndexAny(text[start:]+"\n", "\r\n")
+	return text[:start] + line + text[start+length:]
+}
+
+// replace writes a file whole, or not at all.
+func replace(file, text string) error {
+	if target, err := filepath.EvalSymlinks(file); err == nil {
+		file = target
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
+	return atomicfile.Write(file, []byte(text), 0o644)
+}
