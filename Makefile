@@ -93,6 +93,8 @@ SINCE_0_3 := '^- \./experiments(/scenario)?\.Version: value changed from |^- \./
 # experiments/faults had only tests, so no program can have imported it.
 STUDY_TYPES := lightcone/experiments lightcone/experiments/availability-raft lightcone/experiments/detectors
 STUDY_MOVES := '^- \./experiments(/availability-raft|/detectors)?\.(Bench|NewBench|CompareAvailability|Comparison|Forced|GapTerm|Pair|Replicated|Way): changed from |^- package lightcone/experiments/faults: removed$$'
+# fault.Span is an alias of measure.Span, which cmd/moved checks too.
+SPAN_MOVES := '^- \./models/fault\.(Span|Spans|SpansOf): changed from '
 api: ## check that programs written against each released version still build (needs git, with the history) [sample]
 	@rm -rf bin/released bin/_written && mkdir -p bin/released bin/_written
 	go run $(APIDIFF) -m -w bin/released/current.api lightcone
@@ -100,8 +102,8 @@ api: ## check that programs written against each released version still build (n
 		echo "api: $$v"; mkdir bin/released/$$v; git archive $$v | tar -x -C bin/released/$$v; \
 		(cd bin/released/$$v && go run $(APIDIFF) -m -w ../$$v.api lightcone); \
 		go run $(APIDIFF) -m -incompatible bin/released/$$v.api bin/released/current.api > bin/released/$$v.all; \
-		grep -vE $(STUDY_MOVES) bin/released/$$v.all > bin/released/$$v.txt || true; \
-		[ $$v = $(firstword $(RELEASED)) ] || go run ./cmd/moved bin/released/$$v . $(STUDY_TYPES); \
+		grep -vE -e $(STUDY_MOVES) -e $(SPAN_MOVES) bin/released/$$v.all > bin/released/$$v.txt || true; \
+		[ $$v = $(firstword $(RELEASED)) ] || go run ./cmd/moved bin/released/$$v . $(STUDY_TYPES) lightcone/models/fault; \
 	done
 	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/83fac109.txt
 ifndef SAMPLING
