@@ -1,7 +1,6 @@
 package protocols_test
 
 import (
-	"math"
 	"reflect"
 	"regexp"
 	"testing"
@@ -69,8 +68,7 @@ func TestDefaultsRun(t *testing.T) {
 					require.NotEmpty(t, m.Name)
 					require.NotEmpty(t, m.Unit)
 					require.Positive(t, m.N, m.Name)
-					watched := in.Watch != nil && math.IsNaN(m.Value) // only an observed run has a value
-					if !e.Serves && !watched {                        // a service may count events that only faults cause
+					if !e.Serves { // a service may count events that only faults cause
 						require.Positive(t, m.Value, m.Name)
 					}
 				}

@@ -94,18 +94,18 @@ func measures(p *declare.Period[counted]) []declare.Measure {
 	calls := p.Count("calls", "calls", func(c *counted) int { return c.calls })
 	each := declare.Ratio("calls per client", "calls", calls.Value, float64(clients))
 	each.N = clients
-	wasted := declare.Ratio("calls in vain", "of calls", 0, 0)
+	done, wasted := declare.Count("completion time", "ms", 0), declare.Ratio("calls in vain", "of calls", 0, 0)
+	done.Value = math.NaN()
 	if p.End.done == clients {
+		// The clients know only their own clocks. In an observed run, completion replaces this value.
+		done.Value = float64(Sum(p.View).Ended) / float64(time.Millisecond)
 		wasted = declare.Ratio(wasted.Name, wasted.Unit, float64(p.End.calls-p.End.written), float64(p.End.calls))
 	}
 	wasted.N = max(p.End.calls, 1)
-	done := declare.Plain(completionName, "ms", math.NaN(), 1) // keeps the first place for completion
-	return []declare.Measure{done, calls, each, p.Whole(wasted)}
+	return []declare.Measure{p.Whole(done), calls, each, p.Whole(wasted)}
 }
 
-const completionName = "completion time"
-
-// completion measures the true time until every client has written.
+// completion measures the time until every client has written.
 type completion struct{ measure.Goal }
 
 func hasWritten(p sim.Process) bool {
@@ -115,5 +115,5 @@ func hasWritten(p sim.Process) bool {
 
 func (c *completion) Measures(end sim.View) []declare.Measure {
 	clients := end.Nodes() - 1
-	return []declare.Measure{declare.Duration(completionName, "ms", c.Until(clients, end.Now()).Observed())}
+	return []declare.Measure{declare.Duration("completion time", "ms", c.Until(clients, end.Now()).Observed())}
 }

@@ -81,9 +81,8 @@ func measures(c Config, p *declare.Period[Known]) []declare.Measure {
 	hops := mean(one("hops", "hops", s.Hops()), know)
 	hops.N = max(s.Know, 1)
 	measures := []declare.Measure{
-		// These two keep the first places for the metrics of roundWatch.
-		one(allKnowName, "rounds", math.NaN()),
-		one(halfKnowName, "rounds", math.NaN()),
+		p.Whole(one("rounds until all know", "rounds", s.Until(1))),
+		p.Whole(one("rounds until half know", "rounds", s.Until(0.5))),
 		declare.Count("messages", "messages", p.Sent()),
 		declare.Ratio("messages per node", "messages", float64(p.Sent()), nodes),
 		p.Whole(mean(one("rumour told per node", "messages", s.Told()), nodes)),

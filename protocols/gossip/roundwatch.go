@@ -6,12 +6,8 @@ import (
 	"lightcone/sim/measure"
 )
 
-const (
-	allKnowName  = "rounds until all know"
-	halfKnowName = "rounds until half know"
-)
-
-// roundWatch measures how many rounds of true time the rumor takes to spread.
+// roundWatch measures how many rounds of true time the rumor takes to spread. Its metrics replace those of [Known], which
+// has only the nodes' clocks.
 type roundWatch struct {
 	measure.Goal
 	cfg Config
@@ -29,8 +25,8 @@ func (w *roundWatch) Measures(end sim.View) []declare.Measure {
 	all := end.Nodes()
 	half := (all + 1) / 2
 	return []declare.Measure{
-		w.roundsUntil(allKnowName, all, end.Now()),
-		w.roundsUntil(halfKnowName, half, end.Now()),
+		w.roundsUntil("rounds until all know", all, end.Now()),
+		w.roundsUntil("rounds until half know", half, end.Now()),
 	}
 }
 

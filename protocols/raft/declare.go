@@ -153,5 +153,9 @@ func measures(c *declare.Period[counted], p Params, servers int) []declare.Measu
 		c.Count("elections won", "elections", func(s *counted) int { return s.Elections }),
 		c.Count("committed entries", "entries", func(s *counted) int { return int(s.committed) }),
 		each,
+		// from the proposal of a command to its commit, on the leader's clock; in an observed run, commitWatch replaces it
+		c.Mean("commit latency", "ms", func(s *counted) int { return s.Commits }, func(s *counted) (part, whole float64) {
+			return float64(s.Latency) / float64(time.Millisecond), float64(s.Commits)
+		}),
 	}
 }

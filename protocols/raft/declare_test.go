@@ -37,9 +37,12 @@ func raftServes(t *testing.T, change func(*raft.Params)) map[string]declare.Meas
 	})
 	require.NoError(t, err)
 	defer w.Close()
-	m := meter.New(i, w)
 	require.NoError(t, w.Run().Err)
-	return declaretest.ByName(m.Measures())
+	ms := map[string]declare.Measure{}
+	for _, m := range i.Measures(w.View()) {
+		ms[m.Name] = m
+	}
+	return ms
 }
 
 // An entry costs 2(n-1) messages and commits after one round trip. Messages take 1 ms and writes are instant.
