@@ -99,7 +99,7 @@ func TestFlakyReportsKeepTheirMessages(t *testing.T) {
 	p := newProject(t, "report-text")
 	p.replace("go.mod", "example.com/store", "example.com/store/v3")
 	out := p.run(1, "lightcone test")
-	require.Regexp(t, `fails differently: store_test.go:\d+: too (few|many) samples`, out)
+	require.Regexp(t, `(?s)fails in 2 ways.*1\. store_test.go:\d+: too (few|many) samples.*2\. store_test.go:\d+: too (few|many) samples`, out)
 	require.Regexp(t, `end of the log:\s+panic: the tree has no leaf`, out)
 	require.Contains(t, out, "panic_test.go:11 in store.descend")
 }

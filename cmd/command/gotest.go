@@ -86,7 +86,7 @@ With --repro after a change: 0 the failure is not found again; 1 it is still the
 // notWithRepro lists the flags that a repro has saved, and then those that apply only to a survey.
 var notWithRepro = []string{
 	"seed", "run", "skip", "race", "short", "tags", "parallel", "timeout", "scheduler", "leaks", "order",
-	"json", "plain", "failfast", "write-known", "budget", "since", "fail-on", "junit", "github",
+	"json", "plain", "failfast", "write-known", "since", "fail-on", "junit", "github",
 }
 
 // settleTestFlags checks the flags, and applies the defaults that depend on other flags.

@@ -89,7 +89,7 @@ func TestGoTestShrinksPlantedBugs(t *testing.T) {
 	}
 	out := test(exitFailed, args...)
 	t.Log(out)
-	shrunk := regexp.MustCompile(`Minimized: \d+ switch(?:es)? → (\d+)`).FindAllStringSubmatch(out, -1)
+	shrunk := regexp.MustCompile(`(?s)--- FLAKY.*?Minimized: \d+ switch(?:es)? → (\d+)`).FindAllStringSubmatch(out, -1) // the first of each test
 	require.Len(t, shrunk, bugs)
 	for _, m := range shrunk {
 		switches, _ := strconv.Atoi(m[1])

@@ -81,10 +81,10 @@ func (s *session) junitSuite(p *pkg) junitSuite {
 		c := junitCase{Package: p.importPath, Name: r.name, Seconds: fmt.Sprintf("%.3f", r.elapsed.Seconds())}
 		switch s.action(r) {
 		case "fail":
-			c.Failure = &junitProblem{r.finding(), r.report}
+			c.Failure = r.junitProblem()
 			suite.Failures++
 		case "skip":
-			c.Skipped = &junitProblem{r.finding(), r.report}
+			c.Skipped = r.junitProblem()
 			suite.Skipped++
 		}
 		suite.Cases = append(suite.Cases, c)
@@ -93,35 +93,69 @@ func (s *session) junitSuite(p *pkg) junitSuite {
 	return suite
 }
 
+// junitProblem has all failures of a test, since many readers show only one element for each case.
+func (r *record) junitProblem() *junitProblem {
+	message := r.finding()
+	if ways := r.ways(); len(ways) > 1 {
+		for _, d := range ways[:min(len(ways), mostExplained)] {
+			message += "; " + d.title()
+		}
+	}
+	return &junitProblem{message, r.report}
+}
+
 // The escapes of GitHub's workflow commands.
 var (
 	escapeMessage  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace
 	escapeProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C").Replace
 )
 
-// annotations obeys --github. An entry is an error if it fails the command, and a warning otherwise.
-func (s *session) annotations(entries []entry) string {
-	var b strings.Builder
+// annotations obeys --github. Each failure of an entry gets one, at its own line.
+func (s *session) annotations(entries []entry) (text string) {
+	if !s.GitHub {
+		return ""
+	}
 	for _, e := range entries {
 		r := e[0]
-		level := "error"
-		if s.verdictOf(r) == sim.Pass {
-			level = "warning"
-		}
-		if !s.GitHub || level == "warning" && r.class() == cannotBeSimulated {
+		ways := r.ways()
+		if len(ways) < 2 || !r.class().isFailure() {
+			text += s.annotation(r, r.class(), s.verdictOf(r), ways, s.lines(e)+r.report)
 			continue
 		}
-		title := escapeProperty(s.heading(r.class()) + ": " + r.name)
-		message := strings.TrimSpace(s.lines(e) + r.report)
-		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", level, s.annotatedLine(r), title, escapeMessage(message))
+		for _, d := range ways {
+			same := filter(r.diagnoses, func(other *diagnosis) bool { return other.bug == d.bug })
+			verdict := sim.Pass
+			for _, other := range same {
+				verdict = max(verdict, s.verdictOfClass(r, other.class))
+			}
+			text += s.annotation(r, d.class, verdict, same, fmt.Sprintf("%s: %s\n%s", s.title(r), r.findingOf(d), d.report))
+		}
 	}
-	return b.String()
+	return text
+}
+
+// annotation returns an error for a problem that fails the command, and otherwise a warning. It is at the line of the first
+// diagnosis, if there is any.
+func (s *session) annotation(r *record, c class, verdict sim.Verdict, diagnoses []*diagnosis, message string) string {
+	level := "error"
+	if verdict == sim.Pass {
+		level = "warning"
+	}
+	if level == "warning" && c == cannotBeSimulated {
+		return ""
+	}
+	symptom := ""
+	if len(diagnoses) > 0 {
+		symptom = diagnoses[0].failure.symptom
+	}
+	title := escapeProperty(s.heading(c) + ": " + r.name)
+	return fmt.Sprintf("::%s %stitle=%s::%s\n", level, s.annotatedLine(r, symptom), title, escapeMessage(strings.TrimSpace(message)))
 }
 
 var symptomPlace = regexp.MustCompile(` at (\S+\.go):(\d+)$`)
 
 // annotatedLine returns the properties that place an annotation at the failing line, or else at the test.
-func (s *session) annotatedLine(r *record) string {
+func (s *session) annotatedLine(r *record, symptom string) string {
 	properties := func(file, line string) string {
 		root, _ := filepath.Abs(cmp.Or(os.Getenv("GITHUB_WORKSPACE"), r.p.module))
 		if relative, err := filepath.Rel(root, file); err == nil {
@@ -129,12 +163,10 @@ func (s *session) annotatedLine(r *record) string {
 		}
 		return fmt.Sprintf("file=%s,line=%s,", escapeProperty(file), line)
 	}
-	if len(r.diagnoses) > 0 {
-		if m := symptomPlace.FindStringSubmatch(r.diagnoses[0].failure.symptom); m != nil {
-			file := filepath.Join(r.p.dir, m[1])
-			if _, err := os.Stat(file); err == nil {
-				return properties(file, m[2])
-			}
+	if m := symptomPlace.FindStringSubmatch(symptom); m != nil {
+		file := filepath.Join(r.p.dir, m[1])
+		if _, err := os.Stat(file); err == nil {
+			return properties(file, m[2])
 		}
 	}
 	for _, name := range r.p.testFiles {

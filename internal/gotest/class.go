@@ -111,16 +111,17 @@ func (s *session) failsOn(c class) bool {
 // verdictOf returns what a test contributes to the exit code. Each of its failures counts, and not only the one that ranks
 // first.
 func (s *session) verdictOf(r *record) sim.Verdict {
-	classes := []class{r.class()}
+	verdict := s.verdictOfClass(r, r.class())
 	for _, d := range r.diagnoses {
-		classes = append(classes, d.class)
-	}
-	verdict := sim.Pass
-	for _, c := range classes {
-		failsIfEdited := slices.Contains(s.FailOn, classWords[c].name+ifChanged)
-		if c.isProblem() && (s.failsOn(c) || failsIfEdited && r.p.changes.edits(r.name)) {
-			verdict = max(verdict, c.verdict())
-		}
+		verdict = max(verdict, s.verdictOfClass(r, d.class))
 	}
 	return verdict
+}
+
+func (s *session) verdictOfClass(r *record, c class) sim.Verdict {
+	failsIfEdited := slices.Contains(s.FailOn, classWords[c].name+ifChanged)
+	if c.isProblem() && (s.failsOn(c) || failsIfEdited && r.p.changes.edits(r.name)) {
+		return c.verdict()
+	}
+	return sim.Pass
 }

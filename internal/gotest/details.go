@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"lightcone/internal/prose"
@@ -25,7 +26,7 @@ func (s *session) details(ctx context.Context, entries []entry, room int, comple
 	var chosen []*record
 	for _, e := range entries {
 		for _, r := range e {
-			r.report = s.briefReport(r)
+			s.describeBriefly(r)
 		}
 		if s.getsDetails(e[0], entries) && len(chosen) < mostDetailed {
 			chosen = append(chosen, e[0])
@@ -35,7 +36,7 @@ func (s *session) details(ctx context.Context, entries []entry, room int, comple
 	firstMayOverflow := room >= screenLines/2 // a short summary alone would say too little
 	var held []string
 	for i, r := range chosen {
-		r.report = s.describe(ctx, r, s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil)
+		s.describe(ctx, r)
 		text := fmt.Sprintf("\n--- %s: %s\n%s", r.class().label(), s.title(r), indent(r.report))
 		room -= strings.Count(text, "\n")
 		switch {
@@ -46,6 +47,7 @@ func (s *session) details(ctx context.Context, entries []entry, room int, comple
 			held = append(held, text)
 		}
 	}
+	s.reportSightings(ctx, slices.Concat(entries...))
 	if len(chosen) > 0 && !s.JSON && s.Runs != 1 {
 		s.print("\n" + s.saveDetails(chosen[0].p, held) + s.totals(s.packages, complete) + "\n")
 	}
@@ -80,25 +82,44 @@ func (s *session) saveDetails(p *pkg, held []string) string {
 	return fmt.Sprintf("Further details, of %s: %s\n", prose.Count(len(held), "failure"), file)
 }
 
-// briefReport returns the message and the replay command of a test that has failed, or "".
-func (s *session) briefReport(r *record) string {
+// describeBriefly reports only the message and the replay command of each failure of a test.
+func (s *session) describeBriefly(r *record) {
 	if !r.class().isFailure() {
-		return ""
+		return
 	}
-	failure := r.diagnoses[0].failure
-	return firstLines(failure.message, messageLines) + "\nreplay: " + s.replayCommand(r.p, failure.in.job) + "\n"
+	for _, d := range r.ways() {
+		d.report = firstLines(d.failure.message, messageLines) + "\nreplay: " + s.replayCommand(r.p, d.failure.in.job) + "\n"
+	}
+	r.joinReports()
+}
+
+// joinReports makes the reports of a test's failures the report of the test.
+func (r *record) joinReports() {
+	ways := r.ways()
+	if len(ways) == 1 {
+		r.report = ways[0].report
+		return
+	}
+	r.report = ""
+	for i, d := range ways {
+		r.report += fmt.Sprintf("%d. %s\n%s", i+1, joinFindings(r.findingOf(d), d.distinction()), indent(d.report))
+	}
 }
 
 const whyNondeterministic = "The test depends on something that a seed does not fix, such as addresses, memory statistics or files that change.\n"
 
-// describe returns the details of a test that has failed or is nondeterministic.
-func (s *session) describe(ctx context.Context, r *record, thorough bool) string {
+// describe reports the details of a test that has failed or is nondeterministic.
+func (s *session) describe(ctx context.Context, r *record) {
 	if r.class() == nondeterministic {
-		return r.mismatch + "\n" + whyNondeterministic + "replay: " + s.replayCommand(r.p, r.mismatchJob) + "\n"
+		r.report = r.mismatch + "\n" + whyNondeterministic + "replay: " + s.replayCommand(r.p, r.mismatchJob) + "\n"
+		return
 	}
-	text := s.describeFailure(ctx, r, thorough)
+	for i, d := range r.ways() {
+		thorough := s.Shrink > 0 && len(r.excused.failures) == 0 && ctx.Err() == nil && i < mostExplained
+		d.report = s.describeFailure(ctx, r, d, thorough)
+	}
+	r.joinReports()
 	if r.class() == alwaysFails && !s.Plain && !s.fewSeeds() {
-		text += "--plain also runs the test outside the simulation, to tell whether the simulation is at fault\n"
+		r.report += "--plain also runs the test outside the simulation, to tell whether the simulation is at fault\n"
 	}
-	return text
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/host/schedule"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -16,13 +17,14 @@ import (
 
 // This file ranks a failure by what it needs.
 
-// diagnosis says what one symptom of a test needs.
+// diagnosis says what one group of failures needs.
 type diagnosis struct {
+	*group
 	class   class
 	needs   string   // continues the test's line in the summary; may be empty
 	cause   string   // equal for the failures of a package that share an entry
-	tally   *tally   // that has counted the symptom
 	failure *outcome // before its schedule was shrunk
+	report  string
 
 	// These are nil if the schedule was not shrunk. If that was tried, err says why.
 	shrinker *shrinker
@@ -41,8 +43,7 @@ func (s *session) diagnose(ctx context.Context) {
 	var failed []*record
 	for _, p := range s.packages {
 		for _, r := range p.sorted() {
-			r.forgetForeignExits()
-			if len(r.failing().failures) > 0 {
+			if r.hasFailed() {
 				failed = append(failed, r)
 			}
 		}
@@ -55,58 +56,87 @@ func (s *session) diagnose(ctx context.Context) {
 	}
 }
 
+// mostExplained is the number of a test's failures that get details.
+const mostExplained = 8
+
 func (s *session) diagnoseTest(ctx context.Context, r *record) {
-	var all []*diagnosis
-	tallies := r.tallies()
-	if r.failsWithEverySeed() {
-		all = []*diagnosis{s.diagnoseAlways(ctx, r)}
-		tallies = nil
-		if all[0].class == needsEarlier { // only there does it get far enough to fail in other ways
-			tallies = []*tally{&r.ordered}
+	groups := r.groups()
+	all := s.diagnoseAlways(ctx, r, groups)
+	for i, g := range groups {
+		explains := func(d *diagnosis) bool {
+			return d.bug == g.bug && (d.class == flaky || d.class == alwaysFails || d.class == needsEarlier)
 		}
-	}
-	for _, t := range tallies {
-		for _, failure := range t.failures {
-			explains := func(d *diagnosis) bool {
-				return d.failure.symptom == failure.symptom && (d.class == flaky || d.class == needsEarlier)
-			}
-			if !slices.ContainsFunc(all, explains) {
-				all = append(all, s.diagnoseSymptom(ctx, r, t, failure))
-			}
+		if slices.ContainsFunc(all, explains) {
+			continue
 		}
+		// One bug may trip dozens of assertions.
+		twin := slices.IndexFunc(all, func(d *diagnosis) bool { return d.hasRunsOf(g) })
+		if len(all) >= mostExplained && twin >= 0 {
+			all = append(all, all[twin].copyFor(g))
+			continue
+		}
+		own, cancel := share(ctx, 2/float64(len(groups)-i+1))
+		all = append(all, s.diagnoseGroup(own, r, g))
+		cancel()
 	}
-	slices.SortStableFunc(all, func(a, b *diagnosis) int { return cmp.Compare(a.class, b.class) })
+	// Within a class, the order stays that of the groups, in which safety comes before liveness.
+	position := func(d *diagnosis) int {
+		if d.class == alwaysFails { // the test is not flaky, whatever else it has
+			return -1
+		}
+		return int(d.class)
+	}
+	slices.SortStableFunc(all, func(a, b *diagnosis) int { return cmp.Compare(position(a), position(b)) })
 	r.diagnoses = all
 }
 
-// diagnoseAlways ranks a test that fails with every seed.
-func (s *session) diagnoseAlways(ctx context.Context, r *record) *diagnosis {
-	t := r.failing()
-	d := &diagnosis{class: alwaysFails, tally: t, failure: t.failures[0], cause: t.failures[0].signature()}
-	if earlier := s.neededTests(ctx, r); earlier != "" {
-		d.class = needsEarlier
-		d.needs = "fails on its own, and passes " + earlier
-		d.cause = d.needs
+// diagnoseAlways ranks the groups that make a test fail with every seed.
+func (s *session) diagnoseAlways(ctx context.Context, r *record, groups []*group) (all []*diagnosis) {
+	if !r.failsWithEverySeed() {
+		return nil
 	}
-	return d
+	t := r.failing()
+	groups = filter(groups, func(g *group) bool { return g.tally == t })
+	if constant := filter(groups, func(g *group) bool { return r.isEverySeed(t, g.seeds) }); len(constant) > 0 {
+		groups = constant // the others are flaky
+	}
+	earlier := s.neededTests(ctx, r)
+	for _, g := range groups {
+		d := &diagnosis{group: g, class: alwaysFails, failure: g.candidates[0], cause: g.candidates[0].signature()}
+		if earlier != "" {
+			d.class = needsEarlier
+			d.needs = "fails on its own, and passes " + earlier
+			d.cause = d.needs
+		}
+		all = append(all, d)
+	}
+	return all
 }
 
-// diagnoseSymptom shrinks a few failures like the given one, and returns the diagnosis that needs least.
-func (s *session) diagnoseSymptom(ctx context.Context, r *record, t *tally, failure *outcome) (best *diagnosis) {
-	defer func() { best.tally = t }()
-	if t == &r.ordered {
-		return s.diagnoseOrder(ctx, r, failure)
+func (s *session) diagnoseGroup(ctx context.Context, r *record, g *group) *diagnosis {
+	if g.tally == &r.ordered {
+		return s.diagnoseOrder(ctx, r, g)
 	}
+	failure := g.candidates[0]
 	if alike := r.diagnosedAlike(failure); len(alike) >= mostAlike {
-		other := slices.MinFunc(alike, compareDiagnoses)
-		return &diagnosis{class: other.class, needs: other.needs, cause: other.cause, failure: failure}
+		return slices.MinFunc(alike, compareDiagnoses).copyFor(g)
 	}
-	candidates := t.candidates[failure.symptom]
-	if narrowed := s.narrow(ctx, r, t, failure); narrowed != failure {
+	candidates := g.candidates
+	if narrowed := s.narrow(ctx, r, g, failure); narrowed != failure {
 		candidates = append([]*outcome{narrowed}, candidates...)
 	}
+	return s.rankBest(ctx, r.p, g, candidates)
+}
+
+// copyFor returns the same diagnosis for a group that is not worth shrinking.
+func (d *diagnosis) copyFor(g *group) *diagnosis {
+	return &diagnosis{group: g, class: d.class, needs: d.needs, cause: d.cause, failure: g.candidates[0]}
+}
+
+// rankBest shrinks a few failures of a group, and returns the diagnosis that needs least.
+func (s *session) rankBest(ctx context.Context, p *pkg, g *group, candidates []*outcome) (best *diagnosis) {
 	for _, candidate := range candidates {
-		if d := s.rank(ctx, r, candidate); best == nil || compareDiagnoses(d, best) < 0 {
+		if d := s.rank(ctx, p, g, candidate); best == nil || compareDiagnoses(d, best) < 0 {
 			best = d
 		}
 		if best.class.leads() {
@@ -114,6 +144,16 @@ func (s *session) diagnoseSymptom(ctx context.Context, r *record, t *tally, fail
 		}
 	}
 	return best
+}
+
+// ways returns the leading diagnosis of each bug of a test. The same bug has another one if it occurs in another kind of process.
+func (r *record) ways() (ways []*diagnosis) {
+	for _, d := range r.diagnoses {
+		if !slices.ContainsFunc(ways, func(other *diagnosis) bool { return other.bug == d.bug }) {
+			ways = append(ways, d)
+		}
+	}
+	return ways
 }
 
 // diagnosedAlike returns the diagnoses of the other subtests of a test's top-level test that have a failure's symptom.
@@ -132,21 +172,33 @@ func compareDiagnoses(a, b *diagnosis) int {
 	return cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(a.delay(), b.delay()))
 }
 
+// best returns the failure with the shortest schedule so far.
+func (d *diagnosis) best() *outcome {
+	if d.shrunk == nil {
+		return d.failure
+	}
+	return d.shrunk.outcome
+}
+
 // delay returns the sum of the delays that the shrunk schedule has.
-func (d *diagnosis) delay() (sum time.Duration) {
+func (d *diagnosis) delay() time.Duration {
 	if d.shrunk == nil {
 		return math.MaxInt64
 	}
-	for _, decision := range d.shrinker.Best {
+	return delayOf(d.shrinker.Best)
+}
+
+func delayOf(script schedule.Decisions) (sum time.Duration) {
+	for _, decision := range script {
 		sum += decision.Delay
 	}
 	return sum
 }
 
 // rank shrinks one failure, and takes its class from what is left.
-func (s *session) rank(ctx context.Context, r *record, failure *outcome) *diagnosis {
-	d := &diagnosis{failure: failure, cause: failure.signature()}
-	s.shrink(ctx, r.p, d)
+func (s *session) rank(ctx context.Context, p *pkg, g *group, failure *outcome) *diagnosis {
+	d := &diagnosis{group: g, failure: failure, cause: failure.signature()}
+	s.shrink(ctx, p, d)
 	ctx, cancel := s.withTimeLimit(ctx, shrinkingTime)
 	defer cancel()
 	k := d.shrinker
@@ -171,15 +223,15 @@ func (s *session) rank(ctx context.Context, r *record, failure *outcome) *diagno
 		d.class = needsShortRead
 		d.needs = "needs " + shortRead
 	default:
-		s.rankLeading(ctx, r, d)
+		s.rankLeading(ctx, d)
 	}
 	return d
 }
 
 // rankLeading completes the diagnosis of a failure that needs nothing unusual of the machine.
-func (s *session) rankLeading(ctx context.Context, r *record, d *diagnosis) {
+func (s *session) rankLeading(ctx context.Context, d *diagnosis) {
 	const calendarsTried = 3
-	if d.needs = d.shrinker.calendarNeeds(ctx, s.passingSeeds(r, calendarsTried)); d.needs != "" {
+	if d.needs = d.shrinker.calendarNeeds(ctx, s.passingSeeds(d.group, calendarsTried)); d.needs != "" {
 		d.class = dependsOnCalendar
 		d.cause = d.needs
 		return
@@ -201,10 +253,10 @@ func (s *session) rankLeading(ctx context.Context, r *record, d *diagnosis) {
 	}
 }
 
-// passingSeeds returns the first few seeds with which a test has not failed.
-func (s *session) passingSeeds(r *record, most int) (seeds []uint64) {
-	for n := 0; n < r.seeds() && len(seeds) < most; n++ {
-		if seed := s.FirstSeed + uint64(n); !slices.Contains(r.failing().failedSeeds, seed) {
+// passingSeeds returns the first few seeds with which a test has not had a group's failure.
+func (s *session) passingSeeds(g *group, most int) (seeds []uint64) {
+	for n := 0; n < g.runs && len(seeds) < most; n++ {
+		if seed := s.FirstSeed + uint64(n); !slices.Contains(g.seeds, seed) {
 			seeds = append(seeds, seed)
 		}
 	}
@@ -219,7 +271,7 @@ func (s *session) shrink(ctx context.Context, p *pkg, d *diagnosis) {
 	if d.shrunk != nil || d.err != nil || s.Shrink == 0 {
 		return
 	}
-	k, err := s.newShrinker(ctx, p, d.failure)
+	k, err := s.newShrinker(ctx, p, d.target, d.failure)
 	if err == nil {
 		limit := shrinkingTime
 		if s.Runs == 1 {
@@ -258,7 +310,7 @@ func (k *shrinker) outlastsOnlyWork(ctx context.Context) bool {
 
 // signature is equal for failures that happen at one place, with one message.
 func (o *outcome) signature() string {
-	text := o.symptom + " " + o.identity()
+	text := o.symptom + " " + o.text()
 	switch {
 	case o.ended && len(o.in.Goroutines) > 0:
 		text += " " + panicPlace(o.in.Goroutines[0])

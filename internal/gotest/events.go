@@ -132,9 +132,9 @@ func (s *session) streamOf(p *pkg) *stream {
 }
 
 // streamFailure announces a test's first failure. Its result waits for its class.
-func (s *session) streamFailure(r *record, seed uint64) {
+func (s *session) streamFailure(r *record, news string) {
 	if m := s.streamOf(r.p); m != nil {
-		m.output("", fmt.Sprintf("%s fails with seed %d\n", r.name, seed))
+		m.output("", r.name+" "+news+"\n")
 		m.flush()
 	}
 }
@@ -153,7 +153,7 @@ func (s *session) streamSettled(p *pkg) {
 		return
 	}
 	sharesMore := isPending(inParallel)
-	hasProblem := func(r *record) bool { return r.class().isProblem() }
+	hasProblem := func(r *record) bool { return r.class().isProblem() || r.hasOutgrownEntry() }
 	for _, e := range p.series {
 		if e.grouping != alone || !e.isDone() || e.parallel && sharesMore {
 			continue

@@ -196,7 +196,7 @@ func (o *outcome) recursIn(l *log, exit error, patch sleepPatch) bool {
 	switch {
 	case o.symptom == raceSymptom:
 		reports := strings.Split(text, "WARNING: DATA RACE")[1:]
-		return slices.ContainsFunc(reports, func(report string) bool { return raceIdentity(report) == o.identity() })
+		return slices.ContainsFunc(reports, func(report string) bool { return raceIdentity(report) == o.text() })
 	case o.symptom == hangSymptom, o.ended && o.in.Ending.Kind == host.TimedOut:
 		return strings.Contains(text, "panic: test timed out") && !patch.isAsleep(text)
 	case o.ended && o.in.Ending.Kind == host.Panic:

@@ -31,30 +31,25 @@ const (
 	logLines     = 8
 )
 
-// describeFailure returns the details of a test that has failed. Unless thorough is set, it runs nothing.
-func (s *session) describeFailure(ctx context.Context, r *record, thorough bool) string {
-	d := r.diagnoses[0]
+// describeFailure returns the details of one failure of a test. Unless thorough is set, it runs nothing.
+func (s *session) describeFailure(ctx context.Context, r *record, d *diagnosis, thorough bool) string {
 	if thorough && d.class == alwaysFails {
-		d.failure = s.narrow(ctx, r, d.tally, d.failure)
+		d.failure = s.narrow(ctx, r, d.group, d.failure)
 	}
 	job := d.failure.in.job
-	saved := s.newRepro(r, d)
-	files := s.filesOf(r.p, r.name, job.Seed)
+	saved := s.newRepro(r, d.group, d.failure)
+	files := s.claimFiles(r.p, s.filesOf(r.p, r.name, job.Seed), saved, d.best())
 	replay := []string{"replay: " + s.replayCommand(r.p, job)}
-	if !slices.Contains(d.tally.failedSeeds, job.Seed) {
+	if d.tally != &r.ordered && !slices.Contains(d.seeds, job.Seed) {
 		replay = append(replay, "    this runs fewer tests than the seeds above did, so it has other schedules, and another seed fails")
 	}
 	if s.Runs == 1 {
 		replay = append(replay, fmt.Sprintf("    the run of this seed has the digest %s; add -v to see its log, or --debug to use Delve", d.failure.in.digest()))
 		saved.keepSurvey(r.p, files+".json")
+		d.Distinction = saved.target().Distinction // one seed cannot tell its bug from another, but the survey could
 	}
 	summary := s.summarize(ctx, r.p, d, saved, files, thorough)
-	summary.Next = append(replay, summary.Next...)
-	for _, other := range d.tally.failures {
-		if other.symptom != d.failure.symptom {
-			summary.Next = append(summary.Next, fmt.Sprintf("seed %d fails differently: %s", other.in.job.Seed, spell.Shorten(gist(other.message), 120, "...")))
-		}
-	}
+	summary.Next = slices.Concat(replay, summary.Next, d.variantLines())
 	return summary.String()
 }
 
@@ -87,7 +82,7 @@ func (s *session) summarize(ctx context.Context, p *pkg, d *diagnosis, saved *re
 	}
 	saved.setRun(p, shown)
 	if thorough {
-		summary.Evidence = suspect{s, p, saved, shown.symptom}.measure(ctx)
+		summary.Evidence = suspect{s, p, saved}.measure(ctx)
 	}
 	summary.Failure = firstLines(shown.message, messageLines)
 	summary.Details = stacks(shown, c) + endOfLog(shown)
@@ -169,24 +164,24 @@ func firstLines(text string, most int) string {
 	return strings.Join(lines, "\n")
 }
 
-// logBeforeFailure returns the lines that a test wrote before its failure, or all of them if it passed.
+// logBeforeFailure returns the lines that a test wrote before its failure.
 func (o *outcome) logBeforeFailure() (lines []string) {
 	t := o.in.log.tests[o.test]
 	switch {
-	case o.symptom == raceSymptom, o.in.Ending.Kind == host.Leaked:
+	case o.symptom == raceSymptom, o.leaks():
 	case t == nil || o.ended && o.in.Ending.Kind == host.Exit:
 		lines = strings.Split(strings.TrimSpace(o.in.log.text()), "\n")
-	case o.ended, o.status == passed:
+	case o.ended:
 		lines = t.lines
-	case t.failedAt >= 0:
-		lines = t.lines[:max(0, t.failedAt-1-strings.Count(o.message, "\n"))]
+	default:
+		lines = t.lines[:o.linesBefore]
 	}
 	return lines
 }
 
 // endOfLog returns the last lines that a test wrote before its failure.
 func endOfLog(o *outcome) string {
-	lines := o.logBeforeFailure()
+	lines := withoutRaces(o.logBeforeFailure())
 	if i := printedPanic(lines); i >= 0 { // the end of its stack would say least
 		lines = append([]string{lines[i]}, printedFrames(lines[i:], o.in.job.Module)...)
 		lines = lines[:min(len(lines), logLines)]

@@ -15,9 +15,9 @@ func TestGinkgoFailureHasItsSpecAndMessage(t *testing.T) {
 			"Summarizing 1 Failure:\n  [FAIL] Cart [It] is empty\n  /src/cart_test.go:7\n",
 	} {
 		l := parseLog("\x16=== RUN   TestShop\n" + report + "\x16=== FAIL  TestShop\n")
-		message, place := l.tests["TestShop"].message()
-		require.Equal(t, "cart_test.go:7: Cart is empty\n    Expected 1\n    to be 0", message, version)
-		require.Equal(t, "cart_test.go:7", place, version)
+		entry := (&execution{log: l}).failingEntries(l.tests["TestShop"])[0]
+		require.Equal(t, "cart_test.go:7: Cart is empty\n    Expected 1\n    to be 0", entry.message, version)
+		require.Equal(t, "cart_test.go:7", entry.place, version)
 		require.NotContains(t, l.text(), "\x1b", version)
 	}
 }

@@ -52,7 +52,7 @@ type Options struct {
 
 	Known, WriteKnown string // files with known failures; may be empty
 	// Repro, if not empty, is the file to replay instead of a survey. It sets the packages and the flags of go test. Hunt
-	// then limits the time for confirming a fix, and Runs limits each of its steps.
+	// then limits the time after the build, and Runs limits each step of confirming a fix.
 	Repro string
 
 	Command        string // that starts this program, for the commands that replay a failure
@@ -79,6 +79,8 @@ type session struct {
 	packages   []*pkg
 	candidates int // the packages with tests, before Since has selected some
 	progress   *progress
+	sources    *sources
+	claimed    []string     // see claimFiles
 	cpuTime    atomic.Int64 // of the test processes that have ended, in nanoseconds
 
 	known   *known.List   // may be nil
@@ -108,7 +110,7 @@ func Run(ctx context.Context, o Options) (sim.Verdict, error) {
 	if err != nil {
 		return sim.Undecided, err
 	}
-	s := &session{Options: o, tools: tools, progress: startProgress(o)}
+	s := &session{Options: o, tools: tools, progress: startProgress(o), sources: newSources()}
 	defer s.progress.stop()
 	if err := s.readKnown(); err != nil {
 		return sim.Undecided, err

@@ -1,68 +1,14 @@
 package gotest
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
-	"lightcone/internal/host"
-	"lightcone/internal/host/guest"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
-	"lightcone/sim"
 )
-
-// identity names a failure in words that outlast an edit. Its symptom does not, since that has a line number.
-func (o *outcome) identity() string {
-	switch {
-	case o.symptom == raceSymptom:
-		return raceIdentity(o.message)
-	case !o.ended:
-		return messageIdentity(o.message)
-	case o.in.Ending.Kind != host.Panic:
-		return search.Identity(o.symptom)
-	}
-	identity := messageIdentity(o.message)
-	if len(o.in.Goroutines) > 0 {
-		if frames := programFrames(o.in.Goroutines[0].Frames); len(frames) > 0 {
-			identity += " in " + guest.ShortName(frames[0].Function)
-		}
-	}
-	return search.Identity(identity)
-}
-
-var (
-	// testify starts a message with the stack, and names the assertion on a later line.
-	assertion = regexp.MustCompile(`(?m)^\s+Error:\s+(.*)`)
-	// racingFunction matches the innermost function of an access in the race detector's report.
-	racingFunction = regexp.MustCompile(`(?i)(?:read|write) .*by .*goroutine.*:\n\s*(\S+)\(\)`)
-)
-
-// messageIdentity returns the first line of a message, without its values.
-func messageIdentity(message string) string {
-	line, rest, _ := strings.Cut(strings.TrimSpace(message), "\n")
-	if m := assertion.FindStringSubmatch(rest); m != nil {
-		line += " " + m[1]
-	}
-	return cmp.Or(search.CauseOf(line), "failure without a message")
-}
-
-func raceIdentity(report string) string {
-	var functions []string
-	for _, m := range racingFunction.FindAllStringSubmatch(report, 2) {
-		functions = append(functions, guest.ShortName(m[1]))
-	}
-	if functions == nil {
-		return raceSymptom
-	}
-	slices.Sort(functions) // either access may come first
-	return search.Identity(raceSymptom + " in " + prose.And(slices.Compact(functions)))
-}
 
 // readKnown reads the list of --known, and checks that of --write-known.
 func (s *session) readKnown() (err error) {
@@ -76,20 +22,41 @@ func (s *session) readKnown() (err error) {
 }
 
 // knownEntry returns the entry that covers a test's failure, or nil.
-func (s *session) knownEntry(test, identity string) *known.Entry {
+func (s *session) knownEntry(test string, f search.Failure) *known.Entry {
 	// A failure without faults takes no rerun to match, so nothing can go wrong.
-	entry, _ := s.known.For(test).Match(context.Background(), &search.Search{}, failureWith(0, identity))
+	entry, _ := s.known.For(test).Match(context.Background(), &search.Search{}, f)
 	return entry
 }
 
-// excuse marks and counts an outcome if it is a known failure.
-func (s *session) excuse(o *outcome) {
-	if s.known == nil || o.status != failed || o.inherited {
-		return
+// rateOf returns how often a test has failed as an entry says. It counts the runs in all kinds of processes, as the entry does.
+func (r *record) rateOf(e *known.Entry) search.Count {
+	return search.Count{Failed: r.matched[e], Runs: r.allRuns()}
+}
+
+// hasOutgrownEntry reports whether a known failure of a test has become so much more frequent that it is new.
+func (r *record) hasOutgrownEntry() bool {
+	for e := range r.matched {
+		if e.IsOutgrown(r.rateOf(e)) {
+			return true
+		}
 	}
-	if entry := s.knownEntry(o.test, o.identity()); entry != nil {
-		o.known = true
-		s.matched.Add(entry, search.Count{})
+	return false
+}
+
+// settleKnown withdraws the entries that a test has outgrown, and counts the others as matches. It waits for all of the test's
+// runs, since the order in which they end depends on the workers.
+func (s *session) settleKnown(r *record) {
+	for e, runs := range r.matched {
+		for range runs {
+			s.matched.Add(e, r.rateOf(e))
+		}
+	}
+	for _, t := range r.tallies() {
+		for _, f := range t.failures {
+			if f.entry != nil && f.entry.IsOutgrown(r.rateOf(f.entry)) {
+				f.entry = nil
+			}
+		}
 	}
 }
 
@@ -117,29 +84,11 @@ func (s *session) writeKnown(problems []*record) (string, error) {
 		return "", err
 	}
 	for _, r := range problems {
-		for _, t := range r.tallies() {
-			added, err := known.Append(s.WriteKnown, r.name, t.bugs(), t.runs)
-			if err != nil {
-				return "", err
-			}
-			total += added
+		added, err := known.Append(s.WriteKnown, r.name, r.bugs, r.allRuns())
+		if err != nil {
+			return "", err
 		}
+		total += added
 	}
 	return fmt.Sprintf("added %s to %s; give each a reason, and pass the file to --known\n", prose.Count(total, "known failure"), s.WriteKnown), nil
-}
-
-// bugs groups a test's failures by their identity.
-func (t *tally) bugs() (bugs []*search.Bug) {
-	for _, identity := range slices.Sorted(maps.Keys(t.byIdentity)) {
-		b := &search.Bug{Identity: identity}
-		for _, seed := range slices.Sorted(slices.Values(t.byIdentity[identity])) {
-			b.Failures = append(b.Failures, failureWith(seed, identity))
-		}
-		bugs = append(bugs, b)
-	}
-	return bugs
-}
-
-func failureWith(seed uint64, identity string) search.Failure {
-	return search.Failure{Seed: seed, Symptom: search.Symptom{Verdict: sim.Violation, Text: identity}}
 }

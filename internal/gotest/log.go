@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,7 +35,7 @@ type loggedTest struct {
 	parallel  bool
 	elapsed   time.Duration
 	lines     []string
-	failedAt  int    // the number of its lines when it was first marked as failed, or -1
+	marks     []int  // the number of its lines, each time that it was marked as failed
 	open      int    // how many have started and not ended
 	result    status // of those that have ended
 }
@@ -116,13 +115,13 @@ func (l *log) readFrame(frame, current string) (next string, ok bool) {
 		}
 	case kind == "=== RUN   " && t == nil:
 		l.names = append(l.names, name)
-		l.tests[name] = &loggedTest{failedAt: -1, open: 1, ancestors: l.ancestors(name)}
+		l.tests[name] = &loggedTest{open: 1, ancestors: l.ancestors(name)}
 	case kind == "=== RUN   ":
 		t.status = running
 		t.open++
 	case kind == guest.FailFrame:
-		if t != nil && t.failedAt < 0 {
-			t.failedAt = len(t.lines)
+		if t != nil {
+			t.marks = append(t.marks, len(t.lines))
 		}
 	case kind == "=== PAUSE " && t != nil:
 		t.status = paused
@@ -153,28 +152,6 @@ func (l *log) text() string {
 		b.WriteString(line + "\n")
 	}
 	return b.String()
-}
-
-// message returns the log entry with which a test first failed, and its place in the source. Without one, it returns all
-// of the test's output, which for an example has what it got and wanted.
-func (t *loggedTest) message() (text, place string) {
-	for i := t.failedAt - 1; i >= 0; i-- {
-		if m := logEntry.FindStringSubmatch(t.lines[i]); m != nil {
-			entry := []string{strings.TrimPrefix(t.lines[i], "    ")}
-			for _, next := range t.lines[i+1 : t.failedAt] {
-				if !strings.HasPrefix(next, "        ") {
-					break
-				}
-				entry = append(entry, next[4:])
-			}
-			return strings.Join(entry, "\n"), m[1]
-		}
-	}
-	if t.failedAt >= 0 {
-		text, place = printedFailure(t.lines)
-		return cmp.Or(text, "the test was marked as failed, without a message"), place
-	}
-	return strings.Join(t.lines, "\n"), ""
 }
 
 // innermost returns the tests with a status that have no subtest with that status.

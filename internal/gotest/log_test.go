@@ -37,9 +37,10 @@ var interleaved = marked(
 
 func TestFailureHasTheMessageThatCausedIt(t *testing.T) {
 	l := parseLog(interleaved)
-	message, place := l.tests["TestA/one"].message()
-	require.Equal(t, "a_test.go:9: got 1,\n    want 2", message)
-	require.Equal(t, "a_test.go:9", place)
+	entries := (&execution{log: l}).failingEntries(l.tests["TestA/one"])
+	require.Len(t, entries, 1)
+	require.Equal(t, "a_test.go:9: got 1,\n    want 2", entries[0].message)
+	require.Equal(t, "a_test.go:9", entries[0].place)
 	require.Equal(t, []string{"    a_test.go:5: harmless", "no line break"}, l.tests["TestA/two"].lines)
 }
 

@@ -18,7 +18,7 @@ const (
 
 // narrow returns a failure like the given one, in a run of fewer tests: of only the subtest that failed, or of only two
 // parallel tests. Such a run is another one, and may need another seed. If narrow finds none, it returns the failure.
-func (s *session) narrow(ctx context.Context, r *record, t *tally, failure *outcome) *outcome {
+func (s *session) narrow(ctx context.Context, r *record, g *group, failure *outcome) *outcome {
 	selectsSubtests := strings.Contains(s.Run, "/") // one pattern cannot say both that and the narrower selection
 	if s.Runs == 1 || s.Shrink == 0 || failure.in.job.Ordered || selectsSubtests || slices.Equal(failure.in.job.Only, []string{r.name}) {
 		return failure
@@ -32,13 +32,13 @@ func (s *session) narrow(ctx context.Context, r *record, t *tally, failure *outc
 		if err != nil {
 			return nil
 		}
-		return e.failure(r.name, failure.symptom)
+		return g.among(e.outcomes())
 	}
-	for o := range pool.InOrder(s.Workers, s.narrowerJobs(ctx, r, t, failure), try) {
+	for o := range pool.InOrder(s.Workers, s.narrowerJobs(ctx, r, g, failure), try) {
 		if o == nil {
 			continue
 		}
-		if s.lacksSetup(r, o, try) {
+		if s.lacksSetup(r, g, o, try) {
 			break
 		}
 		return o
@@ -48,17 +48,17 @@ func (s *session) narrow(ctx context.Context, r *record, t *tally, failure *outc
 
 // lacksSetup reports whether a narrower selection also fails with the seeds that passed. It then fails for another reason,
 // such as a subtest that needs an earlier one.
-func (s *session) lacksSetup(r *record, narrowed *outcome, try func(guest.Job) *outcome) bool {
+func (s *session) lacksSetup(r *record, g *group, narrowed *outcome, try func(guest.Job) *outcome) bool {
 	const enough = 5
-	seeds := s.passingSeeds(r, enough)
+	seeds := s.passingSeeds(g, enough)
 	passes := func(seed uint64) bool { return try(s.job(r.p, seed, narrowed.in.job.Only)) == nil }
 	return len(seeds) > 0 && !slices.ContainsFunc(seeds, passes)
 }
 
-func (s *session) narrowerJobs(ctx context.Context, r *record, t *tally, failure *outcome) iter.Seq[guest.Job] {
+func (s *session) narrowerJobs(ctx context.Context, r *record, g *group, failure *outcome) iter.Seq[guest.Job] {
 	selections := [][]string{{r.name}}
-	seeds := slices.Clone(t.failedSeeds)
-	if t == &r.together {
+	seeds := slices.Clone(g.seeds)
+	if g.tally == &r.together {
 		selections = nil
 		for _, other := range failure.in.job.Only {
 			if other != r.top() {
@@ -80,14 +80,4 @@ func (s *session) narrowerJobs(ctx context.Context, r *record, t *tally, failure
 			}
 		}
 	}
-}
-
-// failure returns the outcome of a test if it failed with a symptom, and otherwise nil.
-func (e *execution) failure(test, symptom string) *outcome {
-	for _, o := range e.outcomes() {
-		if o.test == test && o.failsWith(symptom) {
-			return o
-		}
-	}
-	return nil
 }

@@ -56,6 +56,19 @@ func (p *pkg) sequence(n, seed uint64, tests []string) []string {
 	return tests
 }
 
+// orderOf describes the order that sequence gives the nth seed.
+func orderOf(n uint64) string {
+	switch n {
+	case 0, withoutKnown:
+		return "in the order of the source"
+	case 1:
+		return "in reverse"
+	case firstRepeat:
+		return "as -count=2 does"
+	}
+	return "in a random order"
+}
+
 func isPlainTest(name string) bool { return strings.HasPrefix(name, "Test") }
 
 func filter[T any](all []T, keep func(T) bool) []T {
@@ -75,14 +88,17 @@ func (s *session) orderedJob(p *pkg, seed uint64, tests []string) guest.Job {
 }
 
 // addOrdered counts an outcome of a sequence, and reports whether it is the test's first failure.
-func (p *pkg) addOrdered(o *outcome, inSourceOrder bool) (news bool) {
+func (s *session) addOrdered(p *pkg, o *outcome, inSourceOrder bool) (news bool) {
 	r := p.records[o.test]
 	switch {
 	case o.inherited:
 	case o.status == failed, o.excused != nil, o.ended && o.in.Ending.Kind == host.Unsupported:
-		return p.record(p, o.test).add(o, inSequence, false)
-	case o.status == passed && inSourceOrder && r != nil && len(r.alone.failures) > 0:
-		r.passedInOrder = new(o.in.job)
+		return p.record(p, o.test).add(s, o, inSequence)
+	case o.status == passed && r != nil:
+		r.orderedPasses++
+		if inSourceOrder && len(r.alone.failedSeeds) > 0 {
+			r.passedInOrder = new(o.in.job)
+		}
 	}
 	return false
 }
@@ -100,19 +116,30 @@ func (o *outcome) outsideExit() (exit outsideExit, ok bool) {
 // forgetForeignExits drops the failures of a sequence that TestMain has ended, as after a check for leaks, if some test
 // causes that on its own. The last test of the sequence has only taken the blame.
 func (r *record) forgetForeignExits() {
-	r.ordered.failures = slices.DeleteFunc(r.ordered.failures, func(o *outcome) bool {
+	t := &r.ordered
+	var foreign []string // identities
+	for _, o := range outcomesOf(t.failures) {
 		exit, ok := o.outsideExit()
 		hasIt := func(other *record) bool { return slices.Contains(other.exits, exit) }
-		return ok && slices.ContainsFunc(r.p.order, hasIt)
+		if ok && slices.ContainsFunc(r.p.order, hasIt) {
+			foreign = append(foreign, o.identity)
+		}
+	}
+	if foreign == nil {
+		return
+	}
+	t.failures = slices.DeleteFunc(t.failures, func(f *failure) bool { return slices.Contains(foreign, f.identity) })
+	t.failedSeeds = filter(t.failedSeeds, func(seed uint64) bool {
+		return slices.ContainsFunc(t.failures, func(f *failure) bool { return f.Seed == seed && f.isNew() })
 	})
 }
 
 // orderSearch shrinks a sequence of tests in which one test has some result.
 type orderSearch struct {
-	s     *session
-	r     *record
-	seed  uint64
-	shows func(*outcome) bool // recognizes the result
+	s    *session
+	r    *record
+	seed uint64
+	find func(*outcome) *outcome // returns the result if an outcome of the test has it, or else nil
 
 	tests []string // the shortest sequence so far
 	shown *outcome // in that sequence; nil until it has shrunk
@@ -128,8 +155,8 @@ func (q *orderSearch) try(ctx context.Context, seed uint64, tests []string) *out
 		return nil
 	}
 	for _, o := range run.Detail.([]*outcome) {
-		if o.test == q.r.name && q.shows(o) {
-			return o
+		if o.test == q.r.name {
+			return q.find(o)
 		}
 	}
 	return nil
@@ -143,6 +170,30 @@ func (q *orderSearch) take(ctx context.Context, tests []string) {
 	if o := q.try(ctx, q.seed, tests); o != nil {
 		q.tests = tests
 		q.shown = o
+	}
+}
+
+// shortenWithOtherSeeds removes tests that only the seed has needed. A failure may need both an order and a schedule, and a
+// sequence without some test has another schedule.
+func (q *orderSearch) shortenWithOtherSeeds(ctx context.Context) {
+	const seeds = 40
+	const longest = 8 // each test costs that many runs
+	ctx, cancelShare := share(ctx, 0.5)
+	defer cancelShare()
+	ctx, cancel := q.s.withTimeLimit(ctx, shrinkingTime)
+	defer cancel()
+	// Whether the last other test matters is for isChance to say.
+	for i := len(q.tests) - 1; i >= 0 && 2 < len(q.tests) && len(q.tests) <= longest && ctx.Err() == nil; i-- {
+		tests := slices.Delete(slices.Clone(q.tests), i, i+1)
+		try := func(n int) *outcome { return q.try(ctx, q.s.FirstSeed+uint64(n), tests) }
+		for o := range pool.InOrder(q.s.Workers, pool.UpTo(seeds), try) {
+			if o != nil {
+				q.seed = o.in.job.Seed
+				q.tests = tests
+				q.shown = o
+				break
+			}
+		}
 	}
 }
 
@@ -219,26 +270,27 @@ func (q *orderSearch) company() string {
 }
 
 // diagnoseOrder ranks a failure in a sequence.
-func (s *session) diagnoseOrder(ctx context.Context, r *record, failure *outcome) *diagnosis {
-	q := &orderSearch{s: s, r: r, seed: failure.in.job.Seed, tests: failure.in.job.Only, shown: failure}
-	q.shows = func(o *outcome) bool { return o.failsWith(failure.symptom) }
+func (s *session) diagnoseOrder(ctx context.Context, r *record, g *group) *diagnosis {
+	failure := g.candidates[0]
+	q := &orderSearch{s: s, r: r, seed: failure.in.job.Seed, find: g.in, tests: failure.in.job.Only, shown: failure}
 	isChance := false
 	if s.Shrink > 0 {
 		q.shrink(ctx)
+		q.shortenWithOtherSeeds(ctx)
 		isChance = q.isChance(ctx)
 	}
 	if s.Shrink == 0 || ctx.Err() != nil { // only the survey can tell
-		isChance = r.alone.candidates[failure.symptom] != nil
+		isChance = r.alone.kept[g.identity] != nil
 	}
 	if isChance {
-		d := s.rank(ctx, r, q.shown)
+		d := s.rank(ctx, r.p, g, q.shown)
 		if len(q.tests) > 1 {
 			d.needs = joinFindings("seen "+q.company(), d.needs)
 		}
 		return d
 	}
 	needs := "fails " + q.company()
-	d := &diagnosis{class: dependsOnOrder, needs: needs, cause: needs, failure: q.shown}
+	d := &diagnosis{group: g, class: dependsOnOrder, needs: needs, cause: needs, failure: q.shown}
 	if slices.Equal(q.tests, []string{r.top(), r.top()}) { // each such test is its own polluter
 		d.cause = r.top()
 	}
@@ -252,7 +304,12 @@ func (s *session) neededTests(ctx context.Context, r *record) string {
 		return ""
 	}
 	q := &orderSearch{s: s, r: r, seed: job.Seed, tests: job.Only}
-	q.shows = func(o *outcome) bool { return o.status == passed }
+	q.find = func(o *outcome) *outcome {
+		if o.status != passed {
+			return nil
+		}
+		return o
+	}
 	q.shrink(ctx)
 	if q.isChance(ctx) {
 		return ""

@@ -14,20 +14,28 @@ import (
 
 // This file decides what became of each test in a process.
 
-// outcome is what became of one test with one seed.
+// outcome is what became of one test with one seed. If the test has failed in several ways, each has an outcome, and one of
+// those holds the others. That is the failure that ended the process, or else the first one.
 type outcome struct {
 	test      string
 	status    status
 	message   string // why it failed, or cannot be simulated
-	symptom   string // equal for failures of the test that are alike
 	inherited bool   // it has its status only because a subtest has
 	ended     bool   // it ended the process
-	known     bool   // it has failed as --known lists
 	elapsed   time.Duration
 	parallel  bool
 	ancestors []string
 	excused   *outcome // the failure that was put down to the simulation, if any
 	in        *execution
+
+	// These describe a failure.
+	symptom     string      // its kind, and its line if it has one
+	cause       string      // see search.Symptom
+	identity    string      // that of asSymptom
+	at          guest.Frame // where it ended the process; may be empty
+	goesOn      bool        // it has not kept the test from its other checks
+	linesBefore int         // in the test's log
+	others      []*outcome
 }
 
 const raceSymptom = "data race"
@@ -35,8 +43,41 @@ const raceSymptom = "data race"
 // failureAt starts the symptom of a test that has reported a failure. The place follows, if it is known.
 const failureAt = "failure at "
 
-func (o *outcome) failsWith(symptom string) bool {
-	return o.status == failed && !o.inherited && o.symptom == symptom
+// failures returns the ways in which the test itself has failed, in their order.
+func (o *outcome) failures() []*outcome {
+	switch {
+	case o.status != failed || o.inherited:
+		return nil
+	case o.ended:
+		return append(slices.Clip(o.others), o)
+	}
+	return append([]*outcome{o}, o.others...)
+}
+
+// mostMessages is the number of different messages from one line that count as failures of their own. A loop may report
+// thousands.
+const mostMessages = 100
+
+// combined returns the first of a test's failures, with the different ones among the rest as its others.
+func combined(failures []*outcome) *outcome {
+	first := failures[0]
+	seen := map[string]bool{}
+	messages := map[string]int{} // by symptom
+	for _, f := range failures {
+		if messages[f.symptom] == mostMessages {
+			continue
+		}
+		f.identity = f.asSymptom().Identity()
+		if seen[f.identity] {
+			continue
+		}
+		seen[f.identity] = true
+		messages[f.symptom]++
+		if f != first {
+			first.others = append(first.others, f)
+		}
+	}
+	return first
 }
 
 // outcomes returns those of the tests that finished in a process, or that ended it.
@@ -49,27 +90,28 @@ func (e *execution) outcomes() []*outcome {
 	}
 	if ending := e.ending(all); ending != nil {
 		for _, name := range e.culprits() {
-			o := *ending
-			o.test = name
-			if t := e.log.tests[name]; t != nil {
-				o.parallel = t.parallel
-				o.ancestors = t.ancestors
-			}
 			all = slices.DeleteFunc(all, func(other *outcome) bool { return other.test == name })
-			all = append(all, &o)
+			all = append(all, e.endedBy(name, *ending))
 		}
 	}
 	for _, o := range all {
 		original := *o
-		e.checkCollector(o)
-		checkSystemFiles(o)
-		checkCertificates(o)
-		if o.status != original.status {
+		if e.excuse(o) {
 			o.excused = &original
 		}
+		o.others = filter(o.others, func(other *outcome) bool { return !e.excuse(new(*other)) })
 		e.checkContacts(o)
 	}
 	return all
+}
+
+// excuse takes back a failure that is due to the simulation, and reports whether it has.
+func (e *execution) excuse(o *outcome) bool {
+	before := o.status
+	e.checkCollector(o)
+	checkSystemFiles(o)
+	checkCertificates(o)
+	return o.status != before
 }
 
 func (e *execution) finished(name string, t *loggedTest) *outcome {
@@ -77,16 +119,81 @@ func (e *execution) finished(name string, t *loggedTest) *outcome {
 	if t.status != failed {
 		return o
 	}
-	o.message, o.symptom = t.message()
-	o.symptom = failureAt + o.symptom
-	o.inherited = t.failedAt < 0 && slices.ContainsFunc(e.log.names, func(other string) bool {
+	o.inherited = len(t.marks) == 0 && slices.ContainsFunc(e.log.names, func(other string) bool {
 		return e.log.tests[other].status == failed && slices.Contains(e.log.tests[other].ancestors, name)
 	})
-	if strings.Contains(o.message, "race detected during execution of test") {
-		o.message = e.race()
-		o.symptom = raceSymptom
+	if o.inherited {
+		return o
 	}
-	return o
+	failures := e.reported(*o, t)
+	if len(t.marks) == 0 || failures == nil { // the output of an example has what it got and wanted
+		o.message = strings.Join(t.lines, "\n")
+		o.symptom = failureAt
+		failures = slices.Insert(failures, 0, o)
+	}
+	return combined(failures)
+}
+
+// endedBy returns the outcome of a test that has ended the process, with the failures that it had reported by then.
+func (e *execution) endedBy(name string, ending outcome) *outcome {
+	ending.test = name
+	var earlier []*outcome
+	if t := e.log.tests[name]; t != nil {
+		ending.parallel = t.parallel
+		ending.ancestors = t.ancestors
+		earlier = e.reported(outcome{test: name, parallel: t.parallel, ancestors: t.ancestors, in: e}, t)
+	}
+	if ending.status != failed {
+		return &ending
+	}
+	return combined(append(e.located(ending), earlier...))
+}
+
+// located returns a failure that has ended the process, with where it did. Each line at which goroutines leak is a failure.
+func (e *execution) located(ending outcome) (failures []*outcome) {
+	// A test that runs out of time may be at any line of its loop.
+	hasPlace := ending.symptom != raceSymptom && e.Ending.Kind != host.TimedOut
+	isBlocked := ending.hangs() || ending.leaks()
+	for _, g := range e.Goroutines {
+		if !hasPlace || isBlocked && g.Test != ending.test {
+			continue
+		}
+		f := ending
+		f.at, f.cause = e.whereIs(g)
+		if why := e.whyExited(g, f.at); why != "" {
+			f.message += ": " + why
+			f.cause = joinFindings(f.cause, search.CauseOf(why))
+		}
+		f.goesOn = f.leaks()
+		failures = append(failures, &f)
+		if !f.leaks() {
+			break
+		}
+	}
+	if failures == nil {
+		return []*outcome{&ending}
+	}
+	return failures
+}
+
+// whyExited returns the message of a goroutine that has printed one and then exited at a line, as log.Fatal does, or "".
+func (e *execution) whyExited(g guest.Goroutine, at guest.Frame) string {
+	isFatal := func(f guest.Frame) bool { return strings.Contains(strings.ToLower(f.Function), ".fatal") }
+	hasPrinted := slices.ContainsFunc(g.Frames, isFatal) || e.sources.at(at.File, at.Line).afterOutput
+	if e.Ending.Kind != host.Exit || !hasPrinted || len(e.log.lines) == 0 {
+		return ""
+	}
+	return search.LogMessage([]byte(e.log.lines[len(e.log.lines)-1]))
+}
+
+// panicsInRunnerOf reports whether the process has ended with a panic of the goroutine that runs a test's function.
+func (e *execution) panicsInRunnerOf(t *loggedTest) bool {
+	if e.Ending.Kind != host.Panic || len(e.Goroutines) == 0 || t.status != failed {
+		return false
+	}
+	g := e.Goroutines[0]
+	isRunner := func(f guest.Frame) bool { return strings.HasPrefix(f.Function, "testing.tRunner") }
+	return e.log.tests[g.Test] == t && slices.ContainsFunc(g.Frames, isRunner)
 }
 
 // race returns the first report of the race detector, or "".

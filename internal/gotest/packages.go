@@ -121,6 +121,9 @@ func (s *session) prepare(ctx context.Context) (err error) {
 	}
 	work := func(p *pkg) error {
 		s.progress.set("building %s; the first build takes a minute or two, and later ones are cached", p.importPath)
+		for _, name := range p.testFiles {
+			s.sources.keep(filepath.Join(p.dir, name))
+		}
 		binary, err := build.Build(ctx, s.test(p))
 		if err != nil {
 			p.buildError = err.Error()

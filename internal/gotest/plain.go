@@ -26,9 +26,9 @@ func (s *session) comparePlain(ctx context.Context, r *record) {
 	var failure *outcome
 	switch {
 	case r.class() == alwaysFails:
-		failure = r.failing().failures[0]
+		failure = r.failing().example()
 	case r.class() == cannotBeSimulated && len(r.excused.failures) > 0:
-		failure = r.excused.failures[0]
+		failure = r.excused.example()
 	default:
 		return
 	}
@@ -46,9 +46,7 @@ func (s *session) comparePlain(ctx context.Context, r *record) {
 		r.unsimulated = ""
 		r.alone.failures = r.excused.failures
 		r.alone.failedSeeds = r.excused.failedSeeds
-		r.alone.byIdentity = r.excused.byIdentity
-		r.alone.candidates = r.excused.candidates
-		r.alone.symptoms = r.excused.symptoms
+		r.alone.recount()
 		r.plain = finding
 	default:
 		r.plain = finding

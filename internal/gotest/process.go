@@ -23,6 +23,8 @@ type execution struct {
 	log  *log
 	died bool // the process ended without a result
 	cpu  time.Duration
+
+	sources *sources // may be nil
 }
 
 // The purposes of a seed's random streams.
@@ -93,7 +95,7 @@ func (s *session) execute(ctx context.Context, p *pkg, job guest.Job) (*executio
 }
 
 func (s *session) executeBinary(ctx context.Context, binary string, job guest.Job) (*execution, error) {
-	e := &execution{job: job}
+	e := &execution{job: job, sources: s.sources}
 	input, err := json.Marshal(job)
 	if err != nil {
 		return e, err

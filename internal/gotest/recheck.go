@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lightcone/internal/host/guest"
+	"lightcone/internal/host/schedule"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -22,8 +23,6 @@ type suspect struct {
 	s     *session
 	p     *pkg
 	repro *repro
-	// symptom is that of the repro's failure if the code is unchanged, and otherwise "". It is more exact than an identity.
-	symptom string
 }
 
 // jobSettings holds the whole job of a trial.
@@ -49,18 +48,26 @@ func (u suspect) Run(ctx context.Context, t search.Trial) (*search.Outcome, erro
 		return &search.Outcome{Untested: true}, nil
 	}
 	o := all[i]
-	result := &search.Outcome{Digest: o.in.Digest, Events: whole.Events, Facts: search.Facts{}, Detail: o}
-	for _, line := range o.logBeforeFailure() {
-		result.Facts.AddLog([]byte(line))
+	result := &search.Outcome{Digest: o.in.Digest, Events: whole.Events, Facts: o.in.factsOf(o.test), Detail: o}
+	var symptoms []search.Symptom
+	result.Complete = true
+	for _, f := range o.failures() {
+		symptoms = append(symptoms, f.asSymptom())
+		result.Complete = result.Complete && f.goesOn
 	}
-	if o.status == failed {
-		result.Verdict = sim.Violation
-		result.Symptom = o.identity()
-		if o.symptom == u.symptom {
-			result.Aliases = []string{u.repro.Recurrence.Failure}
-		}
-	}
+	result.SetSymptoms(symptoms...)
 	return result, nil
+}
+
+// failureIn returns the repro's failure if a run has it, and otherwise nil.
+func (u suspect) failureIn(run *search.Outcome) *outcome {
+	t := u.repro.target()
+	symptom, found := run.Find(t.identity)
+	if !found {
+		return nil
+	}
+	t.identity = symptom.Identity()
+	return t.in(run.Detail.(*outcome))
 }
 
 func (u suspect) search() *search.Search { return &search.Search{System: u, Workers: u.s.Workers} }
@@ -132,14 +139,16 @@ func (u suspect) allSteps() []search.Step {
 func (u suspect) measure(ctx context.Context) string {
 	ctx, cancel := u.s.withTimeLimit(ctx, measuringTime)
 	defer cancel()
+	ctx = search.WithNotice(ctx, func(r search.Run) { u.p.records[u.repro.Test].notice(r.Outcome.Detail.(*outcome)) })
 	clues, err := u.search().Measure(ctx, &u.repro.Recurrence, nil, u.freshSteps(), search.DefaultReruns)
 	if err != nil {
 		return "Not tried with fresh seeds: " + err.Error()
 	}
-	return search.EvidenceText(clues)
+	// The effects are blocked goroutines, whose stacks the report has.
+	return search.EvidenceText(filter(clues, func(c search.Clue) bool { return c.Kind != search.Effect }))
 }
 
-// recheckTime is the real time for confirming a fix, unless Options.Hunt sets it.
+// recheckTime is the real time for confirming a fix, unless Options.Hunt or Options.Budget sets it.
 const recheckTime = 10 * time.Minute
 
 // replay runs a repro and, if the build has changed, looks for its failure in widening steps.
@@ -151,6 +160,12 @@ func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
 	if top, _, _ := strings.Cut(r.Test, "/"); !p.hasTests() || top != startup && !slices.Contains(p.tests, top) {
 		return sim.Undecided, fmt.Errorf("%s: %s has no test %s; if it was renamed, edit the file", s.Repro, p.importPath, top)
 	}
+	if s.Hunt > 0 || s.Budget == 0 {
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, cmp.Or(s.Hunt, recheckTime))
+		defer cancel()
+	}
+	p.record(p, r.Test) // for the failures that turn up
 	u := suspect{s: s, p: p, repro: r}
 	if r.change(p) == "" {
 		return u.replayExactly(ctx)
@@ -162,58 +177,134 @@ func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
 // replayExactly runs a repro with the build that saved it.
 func (u suspect) replayExactly(ctx context.Context) (sim.Verdict, error) {
 	run, err := u.Run(ctx, search.Trial{Settings: jobSettings{u.withScript(u.repro.Run.Seed)}})
+	if ctx.Err() != nil {
+		u.s.print("undecided: the run did not end in time\n")
+		return sim.Undecided, nil
+	}
 	if err != nil {
 		return sim.Undecided, err
 	}
-	failure, _ := run.Detail.(*outcome)
-	if run.Symptom == "" || failure.in.digest() != u.repro.Run.Digest {
+	failure := u.failureIn(run)
+	if failure == nil || failure.in.digest() != u.repro.Run.Digest {
 		u.s.print("nondeterminism: the build is the same, but the run differs from the saved one\n" + whyNondeterministic)
 		return sim.Nondeterminism, nil
 	}
 	u.s.print("The build is the same, and so is the failure.\n")
-	u.report(ctx, failure)
+	seen := u.repro.identities()
+	u.report(ctx, &diagnosis{group: u.groupOf(failure), failure: failure})
+	u.reportSightings(ctx, seen)
 	return sim.Violation, nil
+}
+
+// groupOf returns a group for some runs with the repro's failure.
+func (u suspect) groupOf(failures ...*outcome) *group {
+	t := u.repro.target()
+	t.identity = failures[0].identity
+	failures = filter(failures, func(o *outcome) bool { return o.identity == t.identity })
+	slices.SortStableFunc(failures, compareFailures)
+	return &group{target: t, candidates: candidatesOf(failures)}
 }
 
 func (u suspect) recheck(ctx context.Context) (sim.Verdict, error) {
 	s := u.s
-	c, err := u.search().Recheck(ctx, &u.repro.Recurrence, u.allSteps(), search.Effort{
-		Time:     cmp.Or(s.Hunt, recheckTime),
+	var failures []*outcome // few, since the recheck ends soon after the first
+	steps := u.allSteps()
+	for i := range steps {
+		steps[i].Runs = steps[i].Runs.Each(func(run *search.Outcome) {
+			if f := u.failureIn(run); f != nil {
+				failures = append(failures, f)
+			}
+		})
+	}
+	c, err := u.search().Recheck(ctx, &u.repro.Recurrence, steps, search.Effort{
 		Runs:     int(min(s.Runs, math.MaxInt32)),
 		Progress: func(p search.Progress) { s.progress.set("%v", p) },
 	})
 	if err != nil {
 		return sim.Undecided, err
 	}
-	// An identity comes from the failure's message, which an edit or another schedule may have changed.
-	isNew := func(f search.OtherFailure) bool { return f.New && s.knownEntry(u.repro.Test, f.Identity) == nil }
-	if c.Answer == search.NotFoundAgain && slices.ContainsFunc(c.Others, isNew) {
+	seen := u.repro.identities()
+	for i, f := range c.Others {
+		run := f.First.Outcome
+		if s.knownEntry(u.repro.Test, search.Failure{Symptom: f.Symptom, Facts: run.Facts}) != nil {
+			c.Others[i].New = false
+		}
+		if c.Others[i].New {
+			u.p.records[u.repro.Test].notice(run.Detail.(*outcome))
+		}
+	}
+	if c.Answer == search.StillFailing {
+		u.stillFails(ctx, c, failures)
+		u.reportSightings(ctx, seen)
+		return sim.Violation, nil
+	}
+	if c.Answer == search.NotFoundAgain && slices.ContainsFunc(c.Others, u.mayBeReworded) {
 		c.Answer = search.Inconclusive
-		c.Reason = "the test has a new failure, which may be the same bug"
+		c.Reason = "a new failure has its message or its assertion, and may be the same bug"
 	}
 	s.progress.set("")
 	s.print(c.String())
-	switch c.Answer {
-	case search.NotFoundAgain:
+	u.reportSightings(ctx, seen)
+	if c.Answer == search.NotFoundAgain {
 		return sim.Pass, nil
-	case search.StillFailing:
-		u.repro.Recurrence = *c.Successor(&u.repro.Recurrence)
-		u.report(ctx, c.Found.Outcome.Detail.(*outcome))
-		return sim.Violation, nil
 	}
 	if c.OutOfTime {
-		s.print("To allow more runs, raise --hunt.\n")
+		s.print("To allow more runs, raise --hunt or --budget.\n")
 	}
 	return sim.Undecided, nil
 }
 
+// mayBeReworded reports whether a new failure shares half of its identity with the repro's. An edit may have changed the rest.
+func (u suspect) mayBeReworded(f search.OtherFailure) bool {
+	old := u.repro.target().identity
+	sameText := strings.HasPrefix(old, search.Identity(f.Symptom.Text)+": ")
+	sameCause := strings.HasSuffix(old, ": "+search.Identity(f.Symptom.Cause))
+	return f.New && (sameText || sameCause)
+}
+
+// stillFails reports a failure that has recurred in some runs. It shrinks them first, since the verdict says what they need.
+func (u suspect) stillFails(ctx context.Context, c *search.Rechecked, failures []*outcome) {
+	s := u.s
+	s.progress.set("shrinking the failure of %s, which is still there", u.repro.Test)
+	g := u.groupOf(failures...)
+	d := s.rankBest(ctx, u.p, g, g.candidates)
+	if before := u.repro.Run.Script; before != nil && d.shrunk != nil && ctx.Err() == nil { // a shrink that was cut short proves nothing
+		c.NeedsMore = needsMore(*before, d.shrinker.Best)
+	}
+	if c.NeedsMore != "" && !d.class.leads() {
+		c.NeedsMore += ", and its class is " + classWords[d.class].name
+	}
+	s.progress.set("")
+	s.print(c.String())
+	u.repro.Recurrence = *c.Successor(&u.repro.Recurrence)
+	u.report(ctx, d)
+}
+
+// needsMore returns a text for search.Rechecked.NeedsMore if a shrunk schedule has much longer delays than an earlier one, or
+// many more switches. Otherwise it returns "".
+func needsMore(before, now schedule.Decisions) string {
+	const factor = 3
+	const noise = 500 * time.Microsecond // a shorter delay may only outlast some new computation
+	was := delayOf(before)
+	is := delayOf(now)
+	switch {
+	case is >= noise && was == 0:
+		return fmt.Sprintf("it now needs a delay of %v instead of none", briefly(is))
+	case is >= noise && is >= factor*was:
+		return fmt.Sprintf("it now needs a delay of %v instead of %v", briefly(is), briefly(was))
+	case len(now) >= factor*max(len(before), 1):
+		return fmt.Sprintf("it now needs %d switches instead of %d", len(now), len(before))
+	}
+	return ""
+}
+
 // report prints a run that has the repro's failure, and saves it as a new repro.
-func (u suspect) report(ctx context.Context, failure *outcome) {
+func (u suspect) report(ctx context.Context, d *diagnosis) {
 	r := u.repro
 	r.Recurrence = *r.Recurrence.ForAnotherRun()
 	name := strings.TrimSuffix(filepath.Base(u.s.Repro), ".json") + "-again"
-	files := filepath.Join(u.s.outputDir(u.p, r.Test), name)
-	summary := u.s.summarize(ctx, u.p, &diagnosis{failure: failure}, r, files, u.s.Shrink > 0 && ctx.Err() == nil)
+	files := u.s.claimFiles(u.p, filepath.Join(u.s.outputDir(u.p, r.Test), name), r, d.failure)
+	summary := u.s.summarize(ctx, u.p, d, r, files, u.s.Shrink > 0 && ctx.Err() == nil)
 	u.s.print(fmt.Sprintf("\n--- FAIL: %s\n%s", r.Test, indent(summary.String())))
 }
 

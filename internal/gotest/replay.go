@@ -112,7 +112,7 @@ func (s *session) debugCommand(ctx context.Context, p *pkg, o *outcome, dir stri
 	if err != nil {
 		return "", err
 	}
-	if e.failure(o.test, o.symptom) == nil {
+	if (target{test: o.test, identity: o.identity}).among(e.outcomes()) == nil {
 		return "", fmt.Errorf("without optimizations, seed %d does not fail in this way; try another seed", o.in.job.Seed)
 	}
 	job, err := json.Marshal(o.in.job)

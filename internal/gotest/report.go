@@ -3,6 +3,7 @@ package gotest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,13 @@ func (s *session) examine(ctx context.Context) {
 			if e.grouping == alone && (!s.FailFast || s.Budget > 0) { // a test that had no time must not go unmentioned
 				p.record(p, e.tests[0])
 			}
+		}
+		for _, r := range p.sorted() {
+			s.settleKnown(r)
+			for _, t := range r.tallies() {
+				t.recount()
+			}
+			r.forgetForeignExits()
 		}
 	}
 	if s.Plain && s.Runs != 1 {
@@ -41,19 +49,28 @@ func (s *session) conclude(ctx context.Context, complete bool) (sim.Verdict, err
 	for _, p := range s.packages {
 		s.streamEnd(p, complete)
 	}
-	s.remark(s.annotations(entries))
-	if err := s.writeJUnit(); err != nil {
-		return sim.Undecided, fmt.Errorf("cannot write the JUnit report: %w", err)
+	s.remark(s.annotations(entries) + s.knownText() + s.staleReplays())
+	if err := s.save(problems); err != nil {
+		return sim.Undecided, err
 	}
-	written, err := s.writeKnown(problems)
-	if err != nil {
-		return sim.Undecided, fmt.Errorf("cannot write the known failures: %w", err)
-	}
-	s.remark(s.knownText() + written + s.staleReplays())
 	if slices.ContainsFunc(s.packages, func(p *pkg) bool { return p.buildError != "" }) {
 		return sim.Undecided, ErrBuild
 	}
 	return s.verdict(problems, complete), nil
+}
+
+// save writes the files that the flags ask for. It comes after all output, so that a full disk loses only files.
+func (s *session) save(problems []*record) error {
+	var errs []error
+	if err := s.writeJUnit(); err != nil {
+		errs = append(errs, fmt.Errorf("cannot write the JUnit report: %w", err))
+	}
+	written, err := s.writeKnown(problems)
+	if err != nil {
+		errs = append(errs, fmt.Errorf("cannot write the known failures: %w", err))
+	}
+	s.remark(written)
+	return errors.Join(errs...)
 }
 
 func (s *session) print(text string) { s.progress.print(s.Stdout, text) }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/atomicfile"
 	"lightcone/internal/host/build"
 	"lightcone/internal/host/guest"
 	"lightcone/internal/host/schedule"
@@ -69,11 +70,8 @@ type savedSurvey struct {
 	Only      []string `json:"only"`
 }
 
-// newRepro returns the repro of a failure that the survey has found, as yet without its run.
-func (s *session) newRepro(r *record, d *diagnosis) *repro {
-	failure := d.tally.candidates[d.failure.symptom][0] // as the survey has run it
-	bugs := d.tally.bugs()
-	own := slices.IndexFunc(bugs, func(b *search.Bug) bool { return b.Identity == failure.identity() })
+// newRepro returns the repro of a group, as yet without its run. shown is the failure that the report will explain.
+func (s *session) newRepro(r *record, g *group, shown *outcome) *repro {
 	saved := &repro{
 		Format:  ReproFormat,
 		Package: r.p.target,
@@ -91,20 +89,45 @@ func (s *session) newRepro(r *record, d *diagnosis) *repro {
 			Leaks:     s.Leaks,
 			Args:      s.Args,
 		},
-		Survey:     savedSurvey{FirstSeed: s.FirstSeed, Only: failure.in.job.Only},
-		Recurrence: *bugs[own].Recurrence(bugs, r.seeds()),
+		Survey:     savedSurvey{FirstSeed: s.FirstSeed, Only: g.candidates[0].in.job.Only},
+		Recurrence: *r.recurrence(g),
 	}
-	if d.tally == &r.ordered { // each seed had another sequence, so the survey has measured no rate
-		saved.Survey.Only = d.failure.in.job.Only
+	if g.tally == &r.ordered { // each seed had another sequence, so the survey has measured no rate
+		saved.Survey.Only = shown.in.job.Only
 		saved.Recurrence.Seeds = nil
 		saved.Recurrence.Rates = nil
-	}
-	for _, b := range bugs {
-		if d.tally.symptoms[b.Identity] == failure.symptom {
-			saved.relate(b.Identity)
-		}
+		saved.Recurrence.OtherRates = nil
 	}
 	return saved
+}
+
+// claimFiles returns a path for the files of a failure, without the extension. It adds a number to the given one rather than
+// replace the repro of another failure or another build, which the user may still need to confirm a fix.
+func (s *session) claimFiles(p *pkg, path string, r *repro, failure *outcome) string {
+	isFree := func(files string) bool {
+		if _, err := os.Lstat(files + ".json"); err != nil {
+			return true
+		}
+		old, err := readRepro(files + ".json")
+		return err == nil && old.change(p) == "" && old.Recurrence.Failure == r.Recurrence.Failure && old.target().fits(failure)
+	}
+	files := path
+	for n := 2; slices.Contains(s.claimed, files) || !isFree(files); n++ {
+		files = fmt.Sprint(path, "-", n)
+	}
+	s.claimed = append(s.claimed, files)
+	return files
+}
+
+// target recognizes the repro's failure. The identity in an older repro lacks the cause, and needs search.Outcome.Find.
+func (r *repro) target() target {
+	c := r.Recurrence
+	return target{r.Test, search.Identity(c.Failure), search.Distinction{With: c.With, Without: c.Without}}
+}
+
+// identities returns those of the failures that the test had when the repro was saved.
+func (r *repro) identities() []string {
+	return append(slices.Clone(r.Recurrence.Others), r.target().identity)
 }
 
 // keepSurvey takes what the survey has shown from the file that the replay of one seed is about to replace.
@@ -131,15 +154,6 @@ func (r *repro) setRun(p *pkg, failure *outcome) {
 		WakeTime: job.WakeTime,
 		Script:   job.Script,
 		Digest:   failure.in.digest(),
-	}
-	r.relate(failure.identity())
-}
-
-// relate records that the failure also has another identity. One line of a test can fail with several messages.
-func (r *repro) relate(identity string) {
-	c := &r.Recurrence
-	if identity != c.Failure && !slices.Contains(c.Related, identity) {
-		c.Related = append(c.Related, identity)
 	}
 }
 
@@ -225,7 +239,7 @@ func (r *repro) validate() error {
 // saveRepro writes a repro, and returns the line with its command.
 func (s *session) saveRepro(r *repro, file string) string {
 	data, _ := json.MarshalIndent(r, "", "  ") // every field can be encoded
-	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, append(data, '\n'), 0o644)); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), atomicfile.Write(file, append(data, '\n'), 0o644)); err != nil {
 		return "cannot save the repro: " + err.Error()
 	}
 	return s.confirmLine(file)

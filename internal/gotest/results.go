@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"lightcone/internal/host/guest"
+	"lightcone/internal/search"
+	"lightcone/internal/search/known"
 )
 
 // results holds what the seeds have shown about a package's tests.
@@ -24,7 +26,8 @@ type record struct {
 	ancestors []string
 
 	alone, together     tally
-	ordered             tally      // in sequences; it counts no passes
+	ordered             tally // in sequences; it counts no passes
+	orderedPasses       int
 	passedInOrder       *guest.Job // the sequence of go test, if it has passed there although it has failed alone
 	unsimulated         string     // the reason, if any seed had one
 	unsimulatedTogether string     // likewise, in a process with other tests
@@ -40,22 +43,34 @@ type record struct {
 	elapsed    time.Duration // with that seed
 	output     []string      // likewise; kept only if it is shown
 
-	diagnoses []*diagnosis // one for each symptom, by class
-	plain     string       // what plain go test says about it
-	report    string       // of its problem
+	passing search.Census        // the runs of the first seeds that have passed
+	matched map[*known.Entry]int // the runs in which each entry has covered a failure
+	sighted sightings
+
+	bugs      []*search.Bug // those that are not known
+	diagnoses []*diagnosis  // one for each group, the leading one first
+	plain     string        // what plain go test says about it
+	report    string        // of its problem
 }
 
 // tally counts the runs of a test in one kind of process.
 type tally struct {
 	runs, skips int
-	failedSeeds []uint64
-	failures    []*outcome // one for each symptom
-	inherited   int        // the runs in which only a subtest failed or could not be simulated
-	known       int        // the runs with a known failure, which is in no other field
+	failedSeeds []uint64 // those with a failure that is not known, sorted
+	inherited   int      // the runs in which only a subtest failed or could not be simulated
+	known       int      // the runs whose failures are all known
 
-	candidates map[string][]*outcome // the failures to shrink, by symptom
-	byIdentity map[string][]uint64   // the failed seeds
-	symptoms   map[string]string     // of the failures, by identity
+	failures []*failure            // known or not
+	kept     map[string][]*failure // those that have their outcome, by identity and in seed order
+	messages map[string]int        // the identities that are not known, by symptom
+}
+
+// failure is what a tally keeps of one failure of a run.
+type failure struct {
+	search.Failure
+	identity string
+	entry    *known.Entry // that covers it, or nil
+	outcome  *outcome     // nil, as are the facts, if there was no room
 }
 
 func (r *results) record(p *pkg, name string) *record {
@@ -77,7 +92,7 @@ func (r *record) tallies() []*tally {
 }
 
 // add counts an outcome, and reports whether it is the test's first failure.
-func (r *record) add(o *outcome, g grouping, keepOutput bool) (news bool) {
+func (r *record) add(s *session, o *outcome, g grouping) (news bool) {
 	t := r.tallies()[g]
 	together := g != alone
 	seed := o.in.job.Seed
@@ -88,20 +103,20 @@ func (r *record) add(o *outcome, g grouping, keepOutput bool) (news bool) {
 		r.exits = append(r.exits, exit)
 	}
 	if o.excused != nil && !together {
-		r.excused.fail(o.excused)
+		r.excused.fail(failuresOf(o.excused))
 	}
 	if !together && (t.runs == 1 || seed < r.sampleSeed) {
 		r.sampleSeed = seed
 		r.elapsed = o.elapsed
-		if logged := o.in.log.tests[o.test]; keepOutput && logged != nil {
+		if logged := o.in.log.tests[o.test]; (s.Verbose || s.JSON) && logged != nil {
 			r.output = logged.lines
 		}
 	}
 	switch {
 	case o.inherited:
 		t.inherited++
-	case o.known:
-		t.known++
+	case o.status == passed && seed-s.FirstSeed < search.CensusRuns:
+		r.passing.Add(o.in.factsOf(o.test))
 	case o.status == skipped:
 		t.skips++
 	case o.status == unsimulated && !together:
@@ -111,50 +126,112 @@ func (r *record) add(o *outcome, g grouping, keepOutput bool) (news bool) {
 	case o.status == unsimulated:
 		r.unsimulatedTogether = cmp.Or(r.unsimulatedTogether, "in one process with other tests, "+o.message)
 	case o.status == failed:
-		news = len(r.failing().failures) == 0
-		t.fail(o)
+		hadFailed := r.hasFailed()
+		t.fail(r.match(s, failuresOf(o)))
+		news = !hadFailed && r.hasFailed()
 	}
 	return news
 }
 
-// fail counts a failure. Of those with one symptom it keeps the most convincing.
-func (t *tally) fail(o *outcome) {
-	if t.byIdentity == nil {
-		t.byIdentity = map[string][]uint64{}
-		t.symptoms = map[string]string{}
-		t.candidates = map[string][]*outcome{}
+func failuresOf(run *outcome) (all []*failure) {
+	facts := run.in.factsOf(run.test)
+	for _, o := range run.failures() {
+		f := search.Failure{Seed: o.in.job.Seed, Symptom: o.asSymptom(), Facts: facts}
+		all = append(all, &failure{Failure: f, identity: o.identity, outcome: o})
 	}
-	identity := o.identity()
-	t.byIdentity[identity] = append(t.byIdentity[identity], o.in.job.Seed)
-	t.symptoms[identity] = o.symptom
-	i, _ := slices.BinarySearch(t.failedSeeds, o.in.job.Seed)
-	t.failedSeeds = slices.Insert(t.failedSeeds, i, o.in.job.Seed)
-	t.addCandidate(o)
-	t.failures = append(t.failures, o)
-	slices.SortFunc(t.failures, compareFailures)
-	seen := map[string]bool{}
-	t.failures = slices.DeleteFunc(t.failures, func(o *outcome) bool {
-		duplicate := seen[o.symptom]
-		seen[o.symptom] = true
-		return duplicate
-	})
-	t.failures = slices.Delete(t.failures, min(len(t.failures), mostSymptoms), len(t.failures))
+	return all
 }
 
-// mostSymptoms is the number of different failures that are kept for one test.
-const mostSymptoms = 4
-
-// addCandidate keeps the two failures with the shortest delays, and the one with the longest. A single long delay often
-// shrinks further than many short ones.
-func (t *tally) addCandidate(o *outcome) {
-	const mildest = 2
-	all := append(t.candidates[o.symptom], o)
-	slices.SortFunc(all, compareFailures)
-	if len(all) > mildest+1 {
-		all = slices.Delete(all, mildest, mildest+1)
+// match gives each failure of one run its entry in the list of known failures, and returns the failures.
+func (r *record) match(s *session, run []*failure) []*failure {
+	if r.matched == nil {
+		r.matched = map[*known.Entry]int{}
 	}
-	t.candidates[o.symptom] = all
+	for i, f := range run {
+		f.entry = s.knownEntry(r.name, f.Failure)
+		isCounted := slices.ContainsFunc(run[:i], func(earlier *failure) bool { return earlier.entry == f.entry })
+		if f.entry != nil && !isCounted {
+			r.matched[f.entry]++
+		}
+	}
+	return run
 }
+
+func (f *failure) isNew() bool { return f.entry == nil }
+
+// fail counts the failures of one run. The run is known only if they all are.
+func (t *tally) fail(run []*failure) {
+	if slices.ContainsFunc(run, (*failure).isNew) {
+		i, _ := slices.BinarySearch(t.failedSeeds, run[0].Seed)
+		t.failedSeeds = slices.Insert(t.failedSeeds, i, run[0].Seed)
+	} else {
+		t.known++
+	}
+	if t.kept == nil {
+		t.kept = map[string][]*failure{}
+		t.messages = map[string]int{}
+	}
+	for _, f := range run {
+		if t.kept[f.identity] == nil && f.isNew() {
+			if t.messages[f.outcome.symptom] == mostMessages {
+				continue
+			}
+			t.messages[f.outcome.symptom]++
+		}
+		t.failures = append(t.failures, f)
+		t.keep(f)
+	}
+}
+
+// keep bounds the memory for the failures with one identity. Those with the first seeds keep their outcomes, whichever run
+// ends first.
+func (t *tally) keep(f *failure) {
+	const fewest, most, mostLines = 5, 300, 50_000
+	kept := append(t.kept[f.identity], f)
+	slices.SortFunc(kept, compareSeeds)
+	n := 0
+	for lines := 0; n < min(len(kept), most) && (n < fewest || lines < mostLines); n++ {
+		lines += len(kept[n].outcome.in.log.lines)
+	}
+	for _, late := range kept[n:] {
+		// Each entry needs an example, in case it is outgrown, and so do the failures that no entry covers.
+		if !slices.ContainsFunc(kept[:n], func(other *failure) bool { return other.entry == late.entry }) {
+			kept[n] = late
+			n++
+			continue
+		}
+		late.outcome = nil
+		late.Facts = nil
+	}
+	t.kept[f.identity] = kept[:n]
+}
+
+func compareSeeds(a, b *failure) int { return cmp.Compare(a.Seed, b.Seed) }
+
+// recount sorts the failures, and counts the seeds of those that have lost their entries.
+func (t *tally) recount() {
+	slices.SortStableFunc(t.failures, compareSeeds)
+	for _, f := range t.failures {
+		if i, found := slices.BinarySearch(t.failedSeeds, f.Seed); !found && f.isNew() {
+			t.failedSeeds = slices.Insert(t.failedSeeds, i, f.Seed)
+			t.known--
+		}
+	}
+}
+
+// outcomesOf returns the outcomes that some failures still have, the most convincing first.
+func outcomesOf(failures []*failure) (all []*outcome) {
+	for _, f := range failures {
+		if f.outcome != nil {
+			all = append(all, f.outcome)
+		}
+	}
+	slices.SortStableFunc(all, compareFailures)
+	return all
+}
+
+// example returns the most convincing failure that is not known. The tally must have one.
+func (t *tally) example() *outcome { return outcomesOf(filter(t.failures, (*failure).isNew))[0] }
 
 // compareFailures puts first the failure that real machines are most likely to show.
 func compareFailures(a, b *outcome) int {
@@ -171,41 +248,52 @@ func (r *record) failing() *tally {
 		return r.diagnoses[0].tally
 	}
 	for _, t := range r.tallies() {
-		if len(t.failures) > 0 {
+		if len(t.failedSeeds) > 0 {
 			return t
 		}
 	}
 	return &r.alone
 }
 
+func (r *record) hasFailed() bool { return len(r.failing().failedSeeds) > 0 }
+
 func (r *record) failsWithEverySeed() bool {
-	t := r.failing()
-	return t != &r.ordered && len(t.failures) > 0 && len(t.failedSeeds) == r.seeds()-t.skips && r.unsimulated == ""
+	return r.isEverySeed(r.failing(), r.failing().failedSeeds)
+}
+
+// isEverySeed reports whether some seeds are all those in which the test could have failed in one kind of process.
+func (r *record) isEverySeed(t *tally, seeds []uint64) bool {
+	return t != &r.ordered && len(seeds) > 0 && len(seeds) == r.seedsIn(t)-t.skips && r.unsimulated == ""
 }
 
 func (r *record) knownRuns() int { return r.alone.known + r.together.known + r.ordered.known }
 
-// seeds returns the number of seeds in which the test could have failed. A subtest need not exist in all of them.
-func (r *record) seeds() int {
+func (r *record) allRuns() int {
+	return r.seedsIn(&r.alone) + r.seedsIn(&r.together) + r.ordered.runs + r.orderedPasses
+}
+
+// seedsIn returns the number of seeds in which the test could have failed in one kind of process. A subtest need not exist in
+// all of them.
+func (r *record) seedsIn(t *tally) int {
 	top := r.p.records[r.top()]
 	switch {
 	case top == nil:
-		return r.failing().runs
-	case r.failing() == &r.together:
+		return t.runs
+	case t == &r.together:
 		return top.together.runs
 	}
 	return top.alone.runs
 }
 
 func (r *record) class() class {
-	switch t := r.failing(); {
+	switch {
 	case r.mismatch != "":
 		return nondeterministic
 	case len(r.diagnoses) > 0:
 		return r.diagnoses[0].class
 	case r.failsWithEverySeed():
 		return alwaysFails
-	case len(t.failures) > 0:
+	case r.hasFailed():
 		return flaky
 	case r.whyUnsimulated() != "":
 		return cannotBeSimulated

@@ -15,6 +15,7 @@ type shrinker struct {
 	minimize.Shrinker
 	s       *session
 	p       *pkg
+	target  target
 	failure *outcome // the original
 	job     guest.Job
 
@@ -25,8 +26,8 @@ type shrinker struct {
 var errNotRecorded = errors.New("its schedule could not be recorded")
 
 // newShrinker records the decisions of a failure, and checks that they repeat it.
-func (s *session) newShrinker(ctx context.Context, p *pkg, failure *outcome) (*shrinker, error) {
-	k := &shrinker{s: s, p: p, failure: failure, job: failure.in.job}
+func (s *session) newShrinker(ctx context.Context, p *pkg, t target, failure *outcome) (*shrinker, error) {
+	k := &shrinker{s: s, p: p, target: t, failure: failure, job: failure.in.job}
 	if failure.symptom == hangSymptom {
 		// Timers that go on for the whole timeout would make every run slow.
 		k.job.Timeout = min(k.job.Timeout, 4*failure.in.Now.Sub(0)+shortestHang)
@@ -51,19 +52,31 @@ func (s *session) newShrinker(ctx context.Context, p *pkg, failure *outcome) (*s
 // shortestHang is for how long a test must be blocked while its schedule is shrunk.
 const shortestHang = 20 * time.Second
 
-// try runs a script, and returns the failure if it shows the symptom.
+// try runs a script, and returns the failure if it recurs. Any other failure of the test is noted.
 func (k *shrinker) try(ctx context.Context, script schedule.Decisions) *outcome {
-	return k.tryJob(ctx, k.job, script)
+	all := k.run(ctx, k.job, script)
+	isCutShort := k.job.Timeout != k.failure.in.job.Timeout
+	for _, o := range all {
+		if o.test == k.target.test && !(isCutShort && o.hangs()) {
+			k.p.records[o.test].notice(o)
+		}
+	}
+	return k.target.among(all)
 }
 
+// tryJob is like try, for a job that no seed may have. Its other failures therefore prove nothing.
 func (k *shrinker) tryJob(ctx context.Context, job guest.Job, script schedule.Decisions) *outcome {
+	return k.target.among(k.run(ctx, job, script))
+}
+
+func (k *shrinker) run(ctx context.Context, job guest.Job, script schedule.Decisions) []*outcome {
 	script = append(schedule.Decisions{}, script...)
 	job.Script = &script
 	e, err := k.s.execute(ctx, k.p, job)
 	if err != nil {
 		return nil
 	}
-	return e.failure(k.failure.test, k.failure.symptom)
+	return e.outcomes()
 }
 
 // repeats implements minimize.Shrinker.Fails.

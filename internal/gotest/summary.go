@@ -38,7 +38,11 @@ func (s *session) entries(problems []*record) (all []entry) {
 func (r *record) cause() string {
 	switch c := r.class(); {
 	case c.isFailure():
-		return fmt.Sprintln(r.p.importPath, r.diagnoses[0].cause, r.otherFindings())
+		text := r.p.importPath
+		for _, d := range r.ways() {
+			text += fmt.Sprintln("", d.cause, r.otherFindings(d))
+		}
+		return text
 	case c == nondeterministic:
 		return r.mismatch
 	}
@@ -95,7 +99,7 @@ func (s *session) overview(entries []entry, complete bool) string {
 
 // lines returns the lines of an entry.
 func (s *session) lines(e entry) string {
-	text := fmt.Sprintf("  %s: %s\n", s.title(e[0]), e[0].finding())
+	text := fmt.Sprintf("  %s: %s\n", s.title(e[0]), e[0].finding()) + e[0].listOfWays()
 	switch {
 	case len(e) == 1:
 		return text
@@ -146,36 +150,65 @@ func (r *record) finding() string {
 	case ofSubtests, skips, passes:
 		return ""
 	}
-	return joinFindings(r.frequency(), r.diagnoses[0].needs, r.otherFindings(), r.plain)
+	ways := r.ways()
+	if len(ways) == 1 {
+		return joinFindings(r.findingOf(ways[0]), r.plain)
+	}
+	text := fmt.Sprintf("fails in %d ways", len(ways))
+	if seeds := r.alone.failedSeeds; len(seeds) > 0 {
+		text += fmt.Sprintf(", in %d of %s", len(seeds), prose.Count(r.seedsIn(&r.alone), "seed"))
+	}
+	return joinFindings(text, r.plain)
 }
 
-// frequency says how often a test has failed, unless its seeds do not matter.
-func (r *record) frequency() string {
-	t := r.failing()
-	var text string
-	switch c := r.class(); {
-	case c == dependsOnOrder, c == needsEarlier:
+// listOfWays returns two lines for each failure of a test, or "" unless it has several.
+func (r *record) listOfWays() (text string) {
+	ways := r.ways()
+	if len(ways) < 2 || !r.class().isFailure() {
 		return ""
-	case t == &r.ordered:
-		return "fails in " + prose.Count(len(t.failedSeeds), "run") + " of all tests in one process"
-	case c != alwaysFails:
-		text = fmt.Sprintf("fails in %d of %d seeds (%s)", len(t.failedSeeds), r.seeds(), someSeeds(t.failedSeeds))
-	case len(t.failedSeeds) == 1:
-		text = fmt.Sprint("fails with seed ", t.failedSeeds[0])
-	default:
-		text = fmt.Sprintf("fails in all %d seeds", len(t.failedSeeds))
 	}
-	if t == &r.together {
+	for i, d := range ways {
+		if i == mostExplained {
+			return text + fmt.Sprintf("    and %d more\n", len(ways)-i)
+		}
+		text += fmt.Sprintf("    %d. %s\n       %s\n", i+1, d.title(), r.findingOf(d))
+	}
+	return text
+}
+
+// findingOf says in one line what the seeds have shown about one failure of a test.
+func (r *record) findingOf(d *diagnosis) string {
+	return joinFindings(r.frequency(d), d.needs, r.otherFindings(d))
+}
+
+// frequency says how often a test has had a failure, unless its seeds do not matter.
+func (r *record) frequency(d *diagnosis) string {
+	var text string
+	switch {
+	case d.class == dependsOnOrder, d.class == needsEarlier:
+		return ""
+	case d.tally == &r.ordered:
+		return "fails in " + prose.Count(len(d.seeds), "run") + " of all tests in one process"
+	case d.class != alwaysFails || !r.isEverySeed(d.tally, d.seeds):
+		text = fmt.Sprintf("fails in %d of %d seeds (%s)", len(d.seeds), d.runs, someSeeds(d.seeds))
+	case len(d.seeds) == 1:
+		text = fmt.Sprint("fails with seed ", d.seeds[0])
+	default:
+		text = fmt.Sprintf("fails in all %d seeds", len(d.seeds))
+	}
+	if d.tally == &r.together {
 		text += ", but only in parallel with other tests"
 	}
 	return text
 }
 
-// otherFindings describes a test's further failures, if they are of other classes.
-func (r *record) otherFindings() (text string) {
-	for i, d := range r.diagnoses {
-		if i > 0 && d.class != r.diagnoses[i-1].class {
+// otherFindings describes the same failure in other kinds of processes, if it is of other classes there.
+func (r *record) otherFindings(leading *diagnosis) (text string) {
+	last := leading.class
+	for _, d := range r.diagnoses {
+		if d.bug == leading.bug && d.class != last {
 			text = joinFindings(text, "in other runs: "+cmp.Or(d.needs, classWords[d.class].count))
+			last = d.class
 		}
 	}
 	return text

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/internal/prose"
@@ -198,15 +199,14 @@ const costlyWork = 100_000_000
 func (v *survey) count(t *task) {
 	p := t.p
 	for _, o := range t.tried.Outcome.Detail.([]*outcome) {
-		v.excuse(o)
 		var news bool
 		if t.grouping == inSequence {
-			news = p.addOrdered(o, t.n == 0)
+			news = v.addOrdered(p, o, t.n == 0)
 		} else {
-			news = p.record(p, o.test).add(o, t.grouping, v.Verbose || v.JSON)
+			news = p.record(p, o.test).add(v.session, o, t.grouping)
 		}
 		if news {
-			v.found(p.records[o.test], t.tried.Seed)
+			v.found(p.records[o.test], t)
 		}
 		overLimit := o.in.Ending.DependsOnMachine() && o.ended // it would take as long with every seed
 		if overLimit && t.grouping != inSequence {
@@ -243,12 +243,28 @@ func (t *task) learn(r *record) {
 	}
 }
 
-func (v *survey) found(r *record, seed uint64) {
+func (v *survey) found(r *record, t *task) {
 	const mostNoted = 5
 	v.failing++
-	v.streamFailure(r, seed)
+	news := fmt.Sprintf("fails with seed %d%s", t.tried.Seed, t.company())
+	v.streamFailure(r, news)
 	if v.Runs != 1 && v.failing <= mostNoted {
-		v.progress.note(fmt.Sprintf("%s fails with seed %d", v.title(r), seed))
+		v.progress.note(v.title(r) + " " + news)
+	}
+}
+
+// company names the tests that shared a task's process, without which its seed may pass. It continues a sentence.
+func (t *task) company() string {
+	const mostNamed = 6
+	switch tests := t.unit.tests; {
+	case t.grouping == inParallel:
+		return ", in parallel with other tests"
+	case t.grouping == alone:
+		return ""
+	case len(tests) <= mostNamed:
+		return " and --order " + strings.Join(tests, ",")
+	default:
+		return fmt.Sprintf(", in one process that runs %d tests %s", len(tests), orderOf(t.n))
 	}
 }
 
