@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/prose"
 	"lightcone/models/dist"
 )
 
@@ -112,16 +113,6 @@ func wanted(name string, columns []names) string {
 const most = 24
 
 func list(columns []names, which []int) string {
-	var b strings.Builder
-	for k, i := range which {
-		if k == most {
-			fmt.Fprintf(&b, "; and %d more", len(which)-k)
-			break
-		}
-		if k > 0 {
-			b.WriteString("; ")
-		}
-		b.WriteString(MetricLabel(columns[i][0]))
-	}
-	return b.String()
+	labels := prose.Strings(which, func(i int) string { return MetricLabel(columns[i][0]) })
+	return strings.Join(prose.Truncated(labels, most), "; ")
 }

@@ -34,6 +34,31 @@ func First(items []string, n int) string {
 	return fmt.Sprintf("%s and %d others", strings.Join(items[:n], ", "), len(items)-n)
 }
 
+// Few is like [And] for at most n items, and like [First] for more.
+func Few(items []string, n int) string {
+	if len(items) <= n {
+		return And(items)
+	}
+	return First(items, n-1)
+}
+
+// Truncated returns the first n items, followed by "and 5 more" if there are others.
+func Truncated(items []string, n int) []string {
+	if len(items) <= n {
+		return items
+	}
+	return append(items[:n:n], fmt.Sprintf("and %d more", len(items)-n))
+}
+
+// Strings returns the text of each item.
+func Strings[T any](items []T, text func(T) string) []string {
+	texts := make([]string, len(items))
+	for i, item := range items {
+		texts[i] = text(item)
+	}
+	return texts
+}
+
 // Wrap breaks text between words into the longest lines that fit. Every line but the first starts with indent. A word
 // that does not fit gets a line of its own. A text without words gives one empty line.
 func Wrap(text, indent string, fits func(line string) bool) []string {

@@ -1,9 +1,9 @@
 package raft
 
 import (
-	"fmt"
 	"strings"
 
+	"lightcone/internal/prose"
 	"lightcone/protocols/consensus"
 	"lightcone/sim"
 )
@@ -25,11 +25,7 @@ func (c Configuration) String() string {
 }
 
 func list(ids []sim.NodeID) string {
-	parts := make([]string, len(ids))
-	for i, id := range ids {
-		parts[i] = id.String()
-	}
-	return fmt.Sprintf("{%s}", strings.Join(parts, " "))
+	return "{" + strings.Join(prose.Strings(ids, sim.NodeID.String), " ") + "}"
 }
 
 // members is a cluster configuration as bit sets of servers, for counting quorums.

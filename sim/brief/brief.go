@@ -53,17 +53,10 @@ func List[T any](items []T) string {
 
 // Names lists nodes for a sentence: "no node", "n1", "n1 and n2", or "n1, n2, n3 and 5 others".
 func Names(ids []sim.NodeID) string {
-	var names []string
-	for _, id := range ids {
-		names = append(names, id.String())
-	}
-	switch {
-	case len(ids) == 0:
+	if len(ids) == 0 {
 		return "no node"
-	case len(ids) <= most:
-		return prose.And(names)
 	}
-	return prose.First(names, most-1)
+	return prose.Few(prose.Strings(ids, sim.NodeID.String), most)
 }
 
 // Nodes returns the members of a bit set of nodes, in order.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/prose"
 	"lightcone/sim"
 	"lightcone/sim/spell"
 )
@@ -245,15 +246,7 @@ func (names nodeNames) sides(c *sim.Cut) string {
 // set formats a list of nodes, truncating a long one.
 func (names nodeNames) set(ids []sim.NodeID) string {
 	const most = 8
-	var parts []string
-	for i, id := range ids {
-		if i == most {
-			parts = append(parts, fmt.Sprintf("and %d more", len(ids)-most))
-			break
-		}
-		parts = append(parts, names.of(id))
-	}
-	return "{" + strings.Join(parts, " ") + "}"
+	return "{" + strings.Join(prose.Truncated(prose.Strings(ids, names.of), most), " ") + "}"
 }
 
 func signed(d sim.Local) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/prose"
 	"lightcone/sim/check"
 )
 
@@ -39,9 +40,7 @@ func (a *analysis) inferInitialValues() {
 		m.version = none
 	})
 	const most = 3
-	if n := len(examples); n > most {
-		examples = append(examples[:most], fmt.Sprintf("and %d more", n-most))
-	}
+	examples = prose.Truncated(examples, most)
 	if len(examples) > 0 {
 		a.notes = append(a.notes,
 			"assuming that the database started with "+strings.Join(examples, ", ")+", which no transaction wrote")

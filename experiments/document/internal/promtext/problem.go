@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/prose"
 	"lightcone/sim/spell"
 )
 
@@ -32,12 +33,6 @@ func listed(names []string, like string) string {
 	if i := slices.IndexFunc(names, func(n string) bool { return like != "" && len(n)+len(like) < 400 && spell.Distance(n, like) <= 2 }); i > 0 {
 		names[0], names[i] = names[i], names[0]
 	}
-	var list []string
-	for _, name := range names[:min(len(names), most)] {
-		list = append(list, quoted(name))
-	}
-	if len(names) > most {
-		list = append(list, fmt.Sprintf("and %d more", len(names)-most))
-	}
+	list := prose.Truncated(prose.Strings(names, quoted), most)
 	return cmp.Or(strings.Join(list, ", "), "none")
 }
