@@ -37,7 +37,7 @@ func (m *Impairment) Ends() bool { return m != nil && m.Healed }
 func (w *World) startImpairment(node NodeID, a Action, name string) {
 	w.tally(Custom, node, 0)
 	if w.wants(Custom) { // a hunt starts many impairments, and formatting one costs as much as several handlers
-		m := &Impairment{Type: kindOf(a).impairs, Name: name}
+		m := &Impairment{Type: kindOf(a).Impairs, Name: name}
 		w.notify(Event{Kind: Custom, Node: node, Text: a.String(), Impairment: m, Injected: new(a)})
 	}
 }
@@ -46,7 +46,7 @@ func (w *World) startImpairment(node NodeID, a Action, name string) {
 func (w *World) endImpairment(node NodeID, a Action, name string) {
 	w.tally(Custom, node, 0)
 	if w.wants(Custom) {
-		m := &Impairment{Type: kindOf(a).impairs, Name: name, Healed: true}
+		m := &Impairment{Type: kindOf(a).Impairs, Name: name, Healed: true}
 		w.notify(Event{Kind: Custom, Node: node, Text: "heal " + name, Impairment: m, Injected: new(Action(Heal{name}))})
 	}
 }

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,7 +10,6 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/faultwords"
-	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -202,14 +202,6 @@ func clause(t *trace.Trace, i int) string {
 		return fmt.Sprintf("the message %s from %v to %v is lost", document.Shorten(e.Value.Text, shownRunes), e.From, e.To)
 	case e.Kind == sim.Note:
 		return fmt.Sprintf("an operation of the client %v ends (%s)", e.Node, document.Shorten(e.Value.Text, shownRunes))
-	case e.Kind == sim.Custom:
-		return faultwords.Teller{}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
-	case e.Kind == sim.CutMade && e.Cut.OneWay:
-		return fmt.Sprintf("a partition blocks messages from %s to %s", declare.NodeList(e.Cut.From), declare.NodeList(e.Cut.To))
-	case e.Kind == sim.CutMade:
-		return fmt.Sprintf("a partition separates %s from %s", declare.NodeList(e.Cut.From), declare.NodeList(e.Cut.To))
-	case e.Kind == sim.CutHealed:
-		return "the partition heals"
 	}
-	return t.Sentence(i)
+	return cmp.Or(faultwords.Teller{}.Event(liveEvent(&t.Events[i])), t.Sentence(i))
 }

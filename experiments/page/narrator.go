@@ -12,6 +12,7 @@ import (
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
+	"lightcone/sim/trace"
 )
 
 // interest ranks sentences by how much they tell a reader.
@@ -101,6 +102,13 @@ func newNarrator(p *scenario.Plan) narrator {
 	}
 }
 
+// liveEvent converts a fault or a role change in a trace to the event that an observer sees.
+func liveEvent(e *trace.Event) *sim.Event {
+	event := &sim.Event{Time: e.Time, Kind: e.Kind, Node: e.Node, Text: e.Text, Role: e.Role, Cut: e.Cut, Step: e.Step, Impairment: e.Impairment}
+	event.Injected = new(e.Action())
+	return event
+}
+
 // outline returns what the narrator says about the faults and role changes in a trace. A trace holds those even where it
 // omits other events, so an outline can point to a part of the run that has no scene yet.
 func outline(o *scenario.Outcome) []sentence {
@@ -110,8 +118,7 @@ func outline(o *scenario.Outcome) []sentence {
 		if e.Kind < sim.Crashed && e.Kind != sim.BadgeSet {
 			continue
 		}
-		event := &sim.Event{Time: e.Time, Kind: e.Kind, Node: e.Node, Text: e.Text, Role: e.Role, Cut: e.Cut, Step: e.Step, Impairment: e.Impairment}
-		event.Injected = new(e.Action())
+		event := liveEvent(e)
 		// The effect of a lost message or a slow disk often comes after the fault has ended, so the end must not cut the sequel short.
 		if clause := faultClause(event); clause != "" && !e.Impairment.Ends() {
 			n.faulted(e.Time, toldFault{e.Kind, e.Node, clause})

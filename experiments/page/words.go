@@ -17,43 +17,8 @@ import (
 // roughly formats a time with four digits, in the unit that the diagram uses.
 func roughly(t sim.Time) string { return overview.Roughly(t) }
 
-// nodeVerb says what a fault or a repair did to a node, or to several. It returns "" for other kinds of events.
-func nodeVerb(kind sim.Kind, nodes int) string {
-	switch {
-	case kind == sim.Crashed:
-		return "crashed"
-	case kind == sim.Recovered:
-		return "restarted"
-	case kind == sim.Paused && nodes > 1:
-		return "were paused"
-	case kind == sim.Paused:
-		return "was paused"
-	case kind == sim.Resumed:
-		return "resumed"
-	}
-	return ""
-}
-
 // faultClause describes a fault or a repair in the past tense. It returns "" for any other event.
-func faultClause(e *sim.Event) string {
-	if verb := nodeVerb(e.Kind, 1); verb != "" {
-		return e.Node.String() + " " + verb
-	}
-	switch e.Kind {
-	case sim.CutMade:
-		if e.Cut.OneWay {
-			return fmt.Sprintf("a partition blocked messages from %s to %s", declare.NodeList(e.Cut.From), declare.NodeList(e.Cut.To))
-		}
-		return fmt.Sprintf("a partition separated %s from %s", declare.NodeList(e.Cut.From), declare.NodeList(e.Cut.To))
-	case sim.CutHealed:
-		return "the partition healed"
-	case sim.WallStepped:
-		return fmt.Sprintf("the wall clock of %v jumped by %v", e.Node, roughly(sim.Time(e.Step)))
-	case sim.Custom:
-		return faultwords.Teller{Past: true}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
-	}
-	return ""
-}
+func faultClause(e *sim.Event) string { return faultwords.Teller{Past: true}.Event(e) }
 
 // toldFault is a fault or a repair, and its clause.
 type toldFault struct {
@@ -62,9 +27,14 @@ type toldFault struct {
 	clause string
 }
 
+// stopsOrStarts reports whether the fault or repair decides whether its node runs.
+func (f toldFault) stopsOrStarts() bool {
+	return f.kind == sim.Crashed || f.kind == sim.Recovered || f.kind == sim.Paused || f.kind == sim.Resumed
+}
+
 // undoes reports whether a fault or a repair makes an earlier one of the same instant not worth telling.
 func (f toldFault) undoes(earlier toldFault) bool {
-	sameNode := f.node == earlier.node && nodeVerb(f.kind, 1) != "" && nodeVerb(earlier.kind, 1) != ""
+	sameNode := f.node == earlier.node && f.stopsOrStarts() && earlier.stopsOrStarts()
 	return sameNode || f.clause == earlier.clause || f.kind == sim.CutMade && earlier.kind == sim.CutHealed
 }
 
@@ -78,10 +48,11 @@ func jointClause(faults []toldFault) string {
 	var clauses []string
 	for _, f := range faults {
 		switch all := nodes[f.kind]; {
-		case nodeVerb(f.kind, 1) == "":
+		case !f.stopsOrStarts() || len(all) == 1:
 			clauses = append(clauses, f.clause)
 		case f.node == all[0]:
-			clauses = append(clauses, declare.NodeList(all)+" "+nodeVerb(f.kind, len(all)))
+			together := faultwords.Teller{Past: true, Plural: true, Names: func(sim.NodeID) string { return declare.NodeList(all) }}
+			clauses = append(clauses, together.Event(&sim.Event{Kind: f.kind}))
 		}
 	}
 	if len(clauses) > most {

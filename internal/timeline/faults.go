@@ -13,6 +13,9 @@ import (
 	"lightcone/sim/trace"
 )
 
+// teller uses the present tense, as the whole timeline does.
+var teller faultwords.Teller
+
 // faultLines returns a line for each fault, with its repair.
 func (r *Run) faultLines() []search.Line {
 	var lines []search.Line
@@ -28,19 +31,15 @@ func (r *Run) outageLine(outage sim.Schedule) search.Line {
 	if len(outage) > 1 {
 		end = outage[len(outage)-1].Time
 	}
-	line := search.Line{At: start}
+	line := search.Line{At: start, Text: teller.Action(outage[0].Action)}
 	switch a := outage[0].Action.(type) {
 	case sim.Crash:
-		line.Text = fmt.Sprintf("%v crashes", a.Node) + ending(", and restarts at ", end)
+		line.Text += ending(", and restarts at ", end)
 	case sim.CrashDuring:
 		line = r.interruption(a, start)
 		line.Text += ending(", and restarts at ", end)
-	case sim.Pause:
-		line.Text = fmt.Sprintf("%v is paused", a.Node) + ending(" until ", end)
-	case sim.Cut:
-		line.Text = Partition(a) + ending(" until ", end)
-	case sim.StepClock:
-		line.Text = fmt.Sprintf("%v's clock jumps forward by %v", a.Node, search.Briefly(sim.Time(a.By)))
+	case sim.Pause, sim.Cut:
+		line.Text += ending(" until ", end)
 	case sim.Hold:
 		held := r.events(func(e *trace.Event) bool { return e.Kind == sim.Held && e.Text == a.Name })
 		line = affected(held, start, a.Type, a.From, a.To)
@@ -53,7 +52,7 @@ func (r *Run) outageLine(outage sim.Schedule) search.Line {
 			line.Text += ending(" until ", end)
 		}
 	default:
-		line.Text = faultwords.Teller{}.Clause(sim.Nobody, a, a.String(), nil) + ending(", until ", end)
+		line.Text += ending(", until ", end)
 	}
 	return line
 }
@@ -67,25 +66,16 @@ func ending(words string, end sim.Time) string {
 }
 
 // Partition describes the start of a partition.
-func Partition(c sim.Cut) string {
-	if c.OneWay {
-		return "messages from " + names(c.From) + " to " + names(c.To) + " are lost"
-	}
-	few, many := c.From, c.To
-	if len(few) > len(many) {
-		few, many = many, few
-	}
-	return "a partition separates " + names(few) + " from " + names(many)
-}
+func Partition(c sim.Cut) string { return teller.Action(c) }
 
 // interruption describes a crash inside a handler by the last effect that still happened.
 func (r *Run) interruption(a sim.CrashDuring, armed sim.Time) search.Line {
 	events := r.Trace.Events
 	crash := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == sim.Crashed && e.Node == a.Node && e.Time >= armed })
 	if crash < 0 {
-		return search.Line{At: armed, Text: fmt.Sprintf("%v crashes in its next handler", a.Node)}
+		return search.Line{At: armed, Text: teller.Action(a)}
 	}
-	line := search.Line{At: events[crash].Time, Text: fmt.Sprintf("%v crashes", a.Node)}
+	line := search.Line{At: events[crash].Time, Text: teller.Action(sim.Crash{Node: a.Node})}
 	var effects []*trace.Event // of the handler, the last first
 	for i := crash - 1; i >= 0 && events[i].Time == line.At && !events[i].Kind.Handler(); i-- {
 		if e := &events[i]; e.Kind == sim.Persist || e.Kind == sim.Send || e.Kind == sim.Note {
@@ -142,7 +132,7 @@ func affected(caught []*trace.Event, start sim.Time, messageType string, from, t
 	switch len(caught) {
 	case 0:
 		kind := strings.TrimSpace(messageType + " messages")
-		return search.Line{At: start, Text: fmt.Sprintf("%s from %s to %s are", kind, names(from), names(to))}
+		return search.Line{At: start, Text: fmt.Sprintf("%s from %s to %s are", kind, teller.Nodes(from), teller.Nodes(to))}
 	case 1:
 		return search.Line{At: caught[0].Time, Text: message(caught[0]) + " is"}
 	}
@@ -157,7 +147,7 @@ func affected(caught []*trace.Event, start sim.Time, messageType string, from, t
 		const mostTypes = 3
 		messageType = prose.First(distinct(types), mostTypes)
 	}
-	text := fmt.Sprintf("%d %s messages from %s to %s are", len(caught), messageType, names(distinct(senders)), names(distinct(receivers)))
+	text := fmt.Sprintf("%d %s messages from %s to %s are", len(caught), messageType, teller.Nodes(distinct(senders)), teller.Nodes(distinct(receivers)))
 	return search.Line{At: caught[0].Time, Text: text}
 }
 

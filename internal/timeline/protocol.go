@@ -184,7 +184,7 @@ func linesOf(steps []step) []search.Line {
 		for steps = steps[1:]; len(steps) > 0 && steps[0].repeats(first) && !slices.Contains(nodes, steps[0].Node); steps = steps[1:] {
 			nodes = append(nodes, steps[0].Node)
 		}
-		lines = append(lines, search.Line{At: first.Time, Text: names(nodes) + first.predicate(len(nodes) > 1)})
+		lines = append(lines, search.Line{At: first.Time, Text: teller.Nodes(nodes) + first.predicate(len(nodes) > 1)})
 	}
 	return lines
 }

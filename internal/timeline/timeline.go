@@ -66,19 +66,3 @@ func Format(l search.Line) string {
 func sortByTime(lines []search.Line) {
 	slices.SortStableFunc(lines, func(a, b search.Line) int { return cmp.Compare(a.At, b.At) })
 }
-
-// names lists some nodes, as in "n0, n1 and n2". Nil means all nodes.
-func names(ids []sim.NodeID) string {
-	const most = 5
-	if ids == nil {
-		return "any node"
-	}
-	var words []string
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		words = append(words, id.String())
-	}
-	if len(words) <= most {
-		return prose.And(words)
-	}
-	return prose.First(words, most-1)
-}

@@ -142,7 +142,7 @@ func (b *Books) worded(e *sim.Event, who string) string {
 	if b.Describe != nil {
 		return b.Describe(e)
 	}
-	return faultwords.Teller{Names: b.model.Name}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
+	return faultwords.Teller{Names: b.model.Name}.Event(e)
 }
 
 // slows reports whether an action slows a node or its disk.
