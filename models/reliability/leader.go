@@ -48,36 +48,13 @@ func (l Leader) Chain() (*Chain, error) {
 	if err != nil || l.Failover == 0 {
 		return c, err
 	}
-	led, spare, without := NewChain(l.Nodes+1+r.spare()+1), r.spare(), l.Nodes+1
-	for j := range l.Nodes + 1 {
-		led.Name(j, fmt.Sprintf("%d down", j))
-	}
-	for j := range l.Nodes {
-		if j >= spare { // the majority is lost now or was lost earlier
-			led.Rate(j, j+1, r.failing(j))
-		} else {
-			led.Rate(j, j+1, float64(l.Nodes-j-1)/l.MTTF)
-			led.Rate(j, without+j+1, 1/l.MTTF)
-		}
-		back := j
-		if j == spare {
-			back = without + j
-		}
-		led.Rate(j+1, back, r.mending(j+1))
-	}
-	for j := range spare + 1 {
-		led.Name(without+j, fmt.Sprintf("%d down, no leader", j))
-		led.Rate(without+j, j, 1/l.Failover)
-		if j == spare {
-			led.Rate(without+j, j+1, r.failing(j))
-		} else {
-			led.Rate(without+j, without+j+1, r.failing(j))
-		}
-		if j > 0 {
-			led.Rate(without+j, without+j-1, r.mending(j))
-		}
-	}
-	return led, nil
+	return r.interrupted(interruption{
+		name:        "no leader",
+		mean:        l.Failover,
+		afterOutage: true,
+		harmless:    func(down int) float64 { return float64(l.Nodes-down-1) / l.MTTF },
+		harmful:     func(int) float64 { return 1 / l.MTTF },
+	}), nil
 }
 
 // Serves reports whether the system serves in a state of Chain.
@@ -124,13 +101,7 @@ func (l Leader) FailoverTerm() float64 {
 }
 
 // Evaluate returns the system's steady-state metrics.
-func (l Leader) Evaluate() (Result, error) {
-	c, err := l.Chain()
-	if err != nil {
-		return Result{}, err
-	}
-	return c.Evaluate(l.Serves)
-}
+func (l Leader) Evaluate() (Result, error) { return steadyMetrics(l.Chain, l.Serves) }
 
 // MajorityFormula returns the unavailability by the textbook formula, which ignores the leader: the fraction of time
 // without a majority.

@@ -31,45 +31,64 @@ func (s Covered) Chain() (*Chain, error) {
 		return nil, err
 	}
 	r := s.Repairable
-	c, fallen := NewChain(r.Parts+1+r.spare()+1), r.Parts+1
+	return r.interrupted(interruption{
+		name:     "restarting",
+		mean:     s.Restart,
+		harmless: func(down int) float64 { return float64((1 - s.Uncovered) * r.failing(down)) },
+		harmful:  func(down int) float64 { return float64(s.Uncovered * r.failing(down)) },
+	}), nil
+}
+
+// An interruption stops a system for an exponential time, although enough components are up.
+type interruption struct {
+	name        string // of its states
+	mean        float64
+	afterOutage bool // it also follows the repair that makes enough components work again
+
+	harmless, harmful func(down int) float64 // the rates of the failures that do not start it, and of those that do
+}
+
+// interrupted returns the Markov chain of a system with interruptions. In state j, j components are down. In state
+// Parts+1+j, the system is also interrupted.
+func (r Repairable) interrupted(x interruption) *Chain {
+	spare, stopped := r.spare(), r.Parts+1
+	c := NewChain(stopped + spare + 1)
 	for j := range r.Parts + 1 {
 		c.Name(j, fmt.Sprintf("%d down", j))
 	}
 	for j := range r.Parts {
-		if j >= r.spare() {
+		if j >= spare { // too many components are down now, or were earlier
 			c.Rate(j, j+1, r.failing(j))
 		} else {
-			c.Rate(j, j+1, float64((1-s.Uncovered)*r.failing(j)))
-			c.Rate(j, fallen+j+1, float64(s.Uncovered*r.failing(j)))
+			c.Rate(j, j+1, x.harmless(j))
+			c.Rate(j, stopped+j+1, x.harmful(j))
 		}
-		c.Rate(j+1, j, r.mending(j+1))
+		back := j
+		if j == spare && x.afterOutage {
+			back = stopped + j
+		}
+		c.Rate(j+1, back, r.mending(j+1))
 	}
-	for j := range r.spare() + 1 {
-		c.Name(fallen+j, fmt.Sprintf("%d down, restarting", j))
-		c.Rate(fallen+j, j, 1/s.Restart)
-		if j < r.spare() {
-			c.Rate(fallen+j, fallen+j+1, r.failing(j))
+	for j := range spare + 1 {
+		c.Name(stopped+j, fmt.Sprintf("%d down, %s", j, x.name))
+		c.Rate(stopped+j, j, 1/x.mean)
+		if j < spare {
+			c.Rate(stopped+j, stopped+j+1, r.failing(j))
 		} else {
-			c.Rate(fallen+j, j+1, r.failing(j))
+			c.Rate(stopped+j, j+1, r.failing(j))
 		}
 		if j > 0 {
-			c.Rate(fallen+j, fallen+j-1, r.mending(j))
+			c.Rate(stopped+j, stopped+j-1, r.mending(j))
 		}
 	}
-	return c, nil
+	return c
 }
 
 // Works reports whether the system works in a state of Chain.
 func (s Covered) Works(state int) bool { return state <= s.Repairable.spare() }
 
 // Evaluate returns the system's steady-state metrics.
-func (s Covered) Evaluate() (Result, error) {
-	c, err := s.Chain()
-	if err != nil {
-		return Result{}, err
-	}
-	return c.Evaluate(s.Works)
-}
+func (s Covered) Evaluate() (Result, error) { return steadyMetrics(s.Chain, s.Works) }
 
 // FirstFailure returns the mean time to the first system failure, starting with all components up.
 func (s Covered) FirstFailure() (float64, error) { return firstFailure(s.Chain, s.Works) }
@@ -174,12 +193,15 @@ func (s Standby) Works(state int) bool { return state <= s.Spares }
 func (s Standby) FirstFailure() (float64, error) { return firstFailure(s.Chain, s.Works) }
 
 // Evaluate returns the system's steady-state metrics, which assume repair.
-func (s Standby) Evaluate() (Result, error) {
-	c, err := s.Chain()
+func (s Standby) Evaluate() (Result, error) { return steadyMetrics(s.Chain, s.Works) }
+
+// steadyMetrics builds a chain and evaluates its steady state.
+func steadyMetrics(chain func() (*Chain, error), works func(state int) bool) (Result, error) {
+	c, err := chain()
 	if err != nil {
 		return Result{}, err
 	}
-	return c.Evaluate(s.Works)
+	return c.Evaluate(works)
 }
 
 // firstFailure returns the mean time from state 0 of a chain to a state in which the system does not work.
