@@ -2,7 +2,6 @@ package command
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -271,40 +270,26 @@ func counterexampleFiles(all []checked) ([]result.File, error) {
 			}
 		}
 	}
-	data, err := summaryOf(all, nil)
-	files = append(files, result.File{Name: "check.json", Data: data})
-	if err != nil {
-		return nil, err
-	}
-	data, err = json.MarshalIndent(manifestOf(files), "", "  ")
-	return append(files, result.File{Name: "manifest.json", Data: append(data, '\n')}), err
+	files = append(files, result.File{Name: "check.json", Data: summaryOf(all, nil)})
+	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(manifestOf(files))}), nil
 }
 
 // manifestOf returns the manifest for files, which lets later results replace the directory.
 func manifestOf(files []result.File) result.Manifest {
-	m := result.Manifest{Format: "lightcone results 1", Version: scenario.Version, Scenario: "check", Set: []string{}}
+	m := result.Manifest{Format: result.ManifestFormat, Version: scenario.Version, Scenario: "check", Set: []string{}}
 	m.Files = result.Listing(files)
 	return m
 }
 
-func summaryOf(all []checked, files []string) ([]byte, error) {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	e.SetIndent("", "  ")
-	err := e.Encode(struct {
+func summaryOf(all []checked, files []string) []byte {
+	return result.Indented(struct {
 		Version   string    `json:"version"`
 		Histories []checked `json:"histories"`
 		Files     []string  `json:"files,omitempty"`
 	}{scenario.Version, all, files})
-	return b.Bytes(), err
 }
 
 func (c *command) printChecked(all []checked, files []string) error {
-	data, err := summaryOf(all, files)
-	if err != nil {
-		return err
-	}
-	_, err = c.out.Write(data)
+	_, err := c.out.Write(summaryOf(all, files))
 	return err
 }

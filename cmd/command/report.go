@@ -3,7 +3,6 @@ package command
 import (
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"slices"
 	"strings"
@@ -80,11 +79,7 @@ func (c *command) notes(list []string) {
 
 // where prints the names of the files that were written.
 func (c *command) where(dir string, files []result.File) {
-	names := make([]string, len(files))
-	for i, f := range files {
-		names[i] = f.Name
-	}
-	fmt.Fprintf(c.out, "files in %s: %s\n", dir, strings.Join(names, " "))
+	fmt.Fprintf(c.out, "files in %s: %s\n", dir, strings.Join(result.Names(files), " "))
 }
 
 // number formats a value with up to five significant digits. It returns "" for NaN.
@@ -99,12 +94,7 @@ func lowerBound(m result.Measure, value string) string {
 }
 
 // interval formats a metric's confidence interval. It returns "" if the interval is unknown or has no width.
-func interval(m result.Measure) string {
-	if math.IsNaN(m.Low) || math.IsNaN(m.High) || m.Low == m.High {
-		return ""
-	}
-	return number(m.Low) + " .. " + number(m.High)
-}
+func interval(m result.Measure) string { return report.Range(m.Low, m.High) }
 
 // table lays out text in columns. If a row's last cell has several lines, the rest are printed below the row.
 type table struct{ rows [][]string }

@@ -1,8 +1,6 @@
 package availability
 
 import (
-	"bytes"
-	"encoding/csv"
 	"fmt"
 	"math"
 	"strconv"
@@ -52,27 +50,21 @@ func csvNumber(f *float64) string {
 
 // partsTable returns a CSV table with a row for each component.
 func (r *Report) partsTable() []byte {
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write([]string{"part", "unavailability", "mttf_hours", "mttr_hours", "single_point", "birnbaum", "criticality", "fussell_vesely", "raw", "rrw"})
+	rows := [][]string{{"part", "unavailability", "mttf_hours", "mttr_hours", "single_point", "birnbaum", "criticality", "fussell_vesely", "raw", "rrw"}}
 	for _, p := range r.Parts {
-		w.Write([]string{p.Name, csvNumber(&p.Unavailability), csvNumber(p.MTTF), csvNumber(p.MTTR), strconv.FormatBool(p.SinglePoint), csvNumber(&p.Birnbaum),
+		rows = append(rows, []string{p.Name, csvNumber(&p.Unavailability), csvNumber(p.MTTF), csvNumber(p.MTTR), strconv.FormatBool(p.SinglePoint), csvNumber(&p.Birnbaum),
 			csvNumber(p.Criticality), csvNumber(p.FussellVesely), csvNumber(p.RAW), csvNumber(p.RRW)})
 	}
-	w.Flush() // writing to memory cannot fail
-	return b.Bytes()
+	return result.CSV(rows...)
 }
 
 // cutsTable returns a CSV table with a row for each listed cut set.
 func (r *Report) cutsTable() []byte {
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write([]string{"order", "probability", "parts"})
+	rows := [][]string{{"order", "probability", "parts"}}
 	for _, s := range r.CutSets.Sets {
-		w.Write([]string{strconv.Itoa(len(s.Parts)), csvNumber(&s.Probability), strings.Join(s.Parts, " ")})
+		rows = append(rows, []string{strconv.Itoa(len(s.Parts)), csvNumber(&s.Probability), strings.Join(s.Parts, " ")})
 	}
-	w.Flush()
-	return b.Bytes()
+	return result.CSV(rows...)
 }
 
 // ladderFigure plots the nines of the most important components and of the system, with the simulation's confidence

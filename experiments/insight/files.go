@@ -19,8 +19,7 @@ func (a Analysis) Files(figures []report.Figure) ([]result.File, error) {
 	for _, f := range figures {
 		files = append(files, result.File{Name: f.Name + ".svg", Data: f.SVG})
 	}
-	sheets, err := a.c.sheets()
-	return append(files, sheets...), err
+	return append(files, a.c.sheets()...), nil
 }
 
 // Figures returns a run's figures, each with the caption under its title. They are named system (the call graph at its

@@ -1,8 +1,6 @@
 package insight
 
 import (
-	"bytes"
-	"encoding/csv"
 	"fmt"
 	"strings"
 	"time"
@@ -51,18 +49,14 @@ func outcomeColumns() (columns string) {
 	return columns
 }
 
-func (r *run) sheets() (files []result.File, err error) {
+func (r *run) sheets() (files []result.File) {
 	for _, s := range []*sheet{r.usersSheet(), r.servicesSheet(), r.callsSheet(), r.marksSheet(), r.pathsSheet()} {
 		if len(s.rows) == 1 {
 			continue
 		}
-		var b bytes.Buffer
-		if err := csv.NewWriter(&b).WriteAll(s.rows); err != nil {
-			return nil, fmt.Errorf("insight: %s: %w", s.name, err)
-		}
-		files = append(files, result.File{Name: s.name, Data: b.Bytes()})
+		files = append(files, result.File{Name: s.name, Data: result.CSV(s.rows...)})
 	}
-	return files, nil
+	return files
 }
 
 // cell returns a service's name. The users get an empty cell, since a service may be called "users".

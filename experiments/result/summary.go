@@ -2,6 +2,7 @@ package result
 
 import (
 	"bytes"
+	"encoding/csv"
 	"encoding/json"
 	"math"
 
@@ -69,6 +70,13 @@ func Known(f float64) *float64 {
 
 // JSON returns the summary as an indented document.
 func (s *Summary) JSON() []byte { return Indented(s) }
+
+// CSV returns the text of a CSV file with the given rows.
+func CSV(rows ...[]string) []byte {
+	var b bytes.Buffer
+	_ = csv.NewWriter(&b).WriteAll(rows) // writing to memory cannot fail
+	return b.Bytes()
+}
 
 // Indented returns v as indented JSON. It panics if v cannot be marshaled, which does not happen for summaries and
 // manifests.

@@ -1,8 +1,6 @@
 package studies
 
 import (
-	"bytes"
-	"encoding/csv"
 	"fmt"
 	"strconv"
 	"time"
@@ -107,12 +105,8 @@ func (t Table) Row(cells ...any) {
 			texts = append(texts, fmt.Sprint(c))
 		}
 	}
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write(texts)
-	w.Flush() // writing to memory cannot fail
 	f := &t.r.Files[t.file]
-	f.Data = append(f.Data, b.Bytes()...)
+	f.Data = append(f.Data, result.CSV(texts)...)
 }
 
 // Agrees reports whether a metric agrees with its expected value.

@@ -1,8 +1,6 @@
 package stress
 
 import (
-	"bytes"
-	"encoding/csv"
 	"fmt"
 	"slices"
 	"strconv"
@@ -63,20 +61,18 @@ func (r *Results) report(figures []report.Figure) *report.Document {
 
 // csv returns one line for each case.
 func (r *Results) csv() []byte {
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
+	var lines [][]string
 	for i, row := range r.Rows() {
 		var names, cells []string
 		for _, field := range row.fields() {
 			names, cells = append(names, field[0]), append(cells, field[1])
 		}
 		if i == 0 {
-			_ = w.Write(names) // a buffer does not fail
+			lines = append(lines, names)
 		}
-		_ = w.Write(cells)
+		lines = append(lines, cells)
 	}
-	w.Flush()
-	return b.Bytes()
+	return result.CSV(lines...)
 }
 
 // fields returns the name and the text of each CSV column.

@@ -2,8 +2,6 @@
 package uptime
 
 import (
-	"bytes"
-	"encoding/csv"
 	"math"
 	"slices"
 	"strconv"
@@ -127,34 +125,28 @@ func (p *Run) probe(r *measure.Report, perSecond float64) measure.Probes {
 // time in which the service was up.
 func (p *Run) RequestsTable() []byte {
 	r := p.Report
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write([]string{"from_s", "to_s", "ok", "failed", "unknown", "by_requests", "by_time"})
+	rows := [][]string{{"from_s", "to_s", "ok", "failed", "unknown", "by_requests", "by_time"}}
 	span := r.Span
 	width := sim.Time(result.PieceOf(span))
 	for i, n := range measure.RequestsBy(p.Requests, span, time.Duration(width)) {
 		from := span.From + sim.Time(i)*width
 		piece := measure.Span{From: from, To: min(from+width, span.To)}
-		w.Write([]string{result.Nanoseconds(piece.From.Sub(0)), result.Nanoseconds(piece.To.Sub(0)), strconv.Itoa(n.OK), strconv.Itoa(n.Failed), strconv.Itoa(n.Unknown),
+		rows = append(rows, []string{result.Nanoseconds(piece.From.Sub(0)), result.Nanoseconds(piece.To.Sub(0)), strconv.Itoa(n.OK), strconv.Itoa(n.Failed), strconv.Itoa(n.Unknown),
 			result.Decimals(n.Availability()), result.Decimals(1 - result.Ratio(r.DownIn(piece), piece.Length()))})
 	}
-	w.Flush() // writing to memory cannot fail
-	return b.Bytes()
+	return result.CSV(rows...)
 }
 
 // OutagesTable returns outages.csv, which has one row per outage.
 func (p *Run) OutagesTable() []byte {
 	r := p.Report
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write([]string{"from_s", "to_s", "length_s", "begun_before", "open", "blame", "after", "terms", "excused_s"})
+	rows := [][]string{{"from_s", "to_s", "length_s", "begun_before", "open", "blame", "after", "terms", "excused_s"}}
 	for i := range r.Outages {
 		o := &r.Outages[i]
-		w.Write([]string{result.Nanoseconds(o.From.Sub(0)), result.Nanoseconds(o.To.Sub(0)), result.Nanoseconds(o.Length()), strconv.FormatBool(o.Begun), strconv.FormatBool(o.Open),
+		rows = append(rows, []string{result.Nanoseconds(o.From.Sub(0)), result.Nanoseconds(o.To.Sub(0)), result.Nanoseconds(o.Length()), strconv.FormatBool(o.Begun), strconv.FormatBool(o.Open),
 			result.BlameText(o), o.After, result.TermsText(o), result.Nanoseconds(result.ExcusedOf(o.Span, p.Excused))})
 	}
-	w.Flush() // writing to memory cannot fail
-	return b.Bytes()
+	return result.CSV(rows...)
 }
 
 // timeToFailure makes the estimate of the mean time to failure a lower bound if the service was up and never failed.
