@@ -90,6 +90,19 @@ func Encode(e sim.At) (Fault, error) {
 	return Fault{e.Time, fmt.Sprintf("%v %v", e.Time, e.Action), typeName(e.Action), of}, err
 }
 
+// EncodeAll returns the stored form of some faults. The result is not nil, which would mean the faults of the seed.
+func EncodeAll(faults sim.Schedule) ([]Fault, error) {
+	stored := []Fault{}
+	for _, e := range faults {
+		f, err := Encode(e)
+		if err != nil {
+			return nil, err
+		}
+		stored = append(stored, f)
+	}
+	return stored, nil
+}
+
 // Decode returns the faults from their stored form. Their actions may have the types of Actions and more.
 func Decode(stored []Fault, more ...sim.Action) (sim.Schedule, error) {
 	known := Actions(more...)
@@ -146,19 +159,6 @@ func nodeFields(t reflect.Type) (fields []reflect.StructField) {
 		}
 	}
 	return fields
-}
-
-// Keep writes a keepable failure of a test to testdata/kept and returns the file name. r may be nil.
-func Keep(test, symptom string, seed uint64, faults sim.Schedule, r *search.Recurrence) (string, error) {
-	k := Kept{Test: test, Symptom: symptom, Seed: seed, Faults: []Fault{}, Recurrence: r}
-	for _, e := range faults {
-		f, err := Encode(e)
-		if err != nil {
-			return "", err
-		}
-		k.Faults = append(k.Faults, f)
-	}
-	return k.Keep()
 }
 
 // Keep saves the case where its test finds it, and returns the file name. It never replaces a file. If the same case is

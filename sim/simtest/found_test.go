@@ -116,7 +116,9 @@ func TestKeptActions(t *testing.T) {
 	}
 	all = append(all, sim.At{Time: 8, Action: sim.Cut{Name: "c", From: []sim.NodeID{0, 1}, To: []sim.NodeID{4}, OneWay: true}},
 		sim.At{Time: 9, Action: sim.Slow{Name: "s", Node: 1, Factor: 1.1, Work: time.Second}})
-	name, err := harness.Keep("TestKept/a b", "", 3, all, nil)
+	stored, err := harness.EncodeAll(all)
+	require.NoError(t, err)
+	name, err := harness.Kept{Test: "TestKept/a b", Seed: 3, Faults: stored}.Keep()
 	require.NoError(t, err)
 	_, read, err := harness.ReadKept(name)
 	require.NoError(t, err)

@@ -38,16 +38,13 @@ type savedHunt struct {
 // caseOf returns the stored form of a minimized failure.
 func (s *swarm) caseOf(f *finding) (harness.Kept, error) {
 	t, o := f.Best.Trial, f.Best.Outcome
-	k := harness.Kept{Test: s.t.Name(), Call: s.call, Symptom: o.Symptom, Seed: t.Seed, Recurrence: f.recurrence, Faults: []harness.Fault{}}
+	k := harness.Kept{Test: s.t.Name(), Call: s.call, Symptom: o.Symptom, Seed: t.Seed, Recurrence: f.recurrence}
 	if err := harness.Keepable(o.Faults, s.actions...); err != nil {
 		return k, err
 	}
-	for _, e := range o.Faults {
-		stored, err := harness.Encode(e)
-		if err != nil {
-			return k, err
-		}
-		k.Faults = append(k.Faults, stored)
+	var err error
+	if k.Faults, err = harness.EncodeAll(o.Faults); err != nil {
+		return k, err
 	}
 
 	run := savedRun{Until: t.Until}
@@ -66,7 +63,6 @@ func (s *swarm) caseOf(f *finding) (harness.Kept, error) {
 	}
 	k.Version = release.Version
 	k.Digest = fmt.Sprintf("%016x", o.Digest)
-	var err error
 	k.Run, err = json.Marshal(run)
 	return k, err
 }
