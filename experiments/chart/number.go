@@ -2,6 +2,7 @@ package chart
 
 import (
 	"strconv"
+	"strings"
 
 	"lightcone/internal/readable"
 )
@@ -12,20 +13,10 @@ func Number(v float64) string { return Brief(readable.Significant(v, 12)) }
 // Brief formats a number exactly, with as few characters as possible: 0.001, 1e-5, 2.5e7.
 func Brief(v float64) string {
 	text := strconv.FormatFloat(v, 'g', -1, 64)
-	mantissa, exponent, found := cut(text)
+	mantissa, exponent, found := strings.Cut(text, "e")
 	if !found {
 		return text
 	}
-	return mantissa + "e" + exponent
-}
-
-// cut splits a number in scientific notation; the exponent loses its plus sign and zeros.
-func cut(text string) (mantissa, exponent string, found bool) {
-	for i := range text {
-		if text[i] == 'e' {
-			e, _ := strconv.Atoi(text[i+1:])
-			return text[:i], strconv.Itoa(e), true
-		}
-	}
-	return text, "", false
+	power, _ := strconv.Atoi(exponent) // drops its plus sign and zeros
+	return mantissa + "e" + strconv.Itoa(power)
 }

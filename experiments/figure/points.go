@@ -70,8 +70,10 @@ func (l line) draw(p *pane) {
 	}
 }
 
-func (l curve) extent(r *extents) {
-	for _, e := range l.Data {
+func (l curve) extent(r *extents) { extentOfXY(l.Data, r) }
+
+func extentOfXY(data []XY, r *extents) {
+	for _, e := range data {
 		r.x.addPositive(e.X, r.logX)
 		r.y.addPositive(e.Y, r.logY)
 	}
@@ -161,12 +163,7 @@ func (l rule) draw(p *pane) {
 	}
 }
 
-func (l dots) extent(r *extents) {
-	for _, e := range l.Data {
-		r.x.addPositive(e.X, r.logX)
-		r.y.addPositive(e.Y, r.logY)
-	}
-}
+func (l dots) extent(r *extents) { extentOfXY(l.Data, r) }
 
 func (l dots) keys(*Panel) []key { return []key{{text: l.Name, series: l.Name, thumb: glyphThumb}} }
 
@@ -214,10 +211,7 @@ func (l rug) draw(p *pane) {
 }
 
 func (l steps) extent(r *extents) {
-	for _, e := range l.Data {
-		r.x.addPositive(e.X, r.logX)
-		r.y.addPositive(e.Y, r.logY)
-	}
+	extentOfXY(l.Data, r)
 	r.wishX |= flush
 }
 

@@ -164,7 +164,7 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	o.best = p.merge(o.best, m.Versions)
 	enough := p.cfg.Quorums.Read(o.got)
 	if p.cfg.Bug == ReadQuorumShort {
-		enough = enough || p.cfg.Quorums.Read(o.got.With(p.missing(o)))
+		enough = enough || p.cfg.Quorums.Read(o.got.With(o.got.firstMissing(p.servers)))
 	}
 	if !enough {
 		return
@@ -178,16 +178,6 @@ func (p *ABD) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	default:
 		p.returns(env, o)
 	}
-}
-
-// missing returns the first server that has not responded to an operation.
-func (p *ABD) missing(o *operation) int {
-	for i := range p.servers {
-		if !o.got.Has(i) {
-			return i
-		}
-	}
-	return 0
 }
 
 // write gives the value a timestamp later than any that the query found or that this server has issued.
@@ -217,7 +207,7 @@ func (p *ABD) onWriteReply(env *sim.Env, from sim.NodeID, m WriteReply) {
 	o.got = o.got.With(int(from))
 	enough := p.cfg.Quorums.Write(o.got)
 	if p.cfg.Bug == AckEarly {
-		enough = enough || p.cfg.Quorums.Write(o.got.With(p.missing(o)))
+		enough = enough || p.cfg.Quorums.Write(o.got.With(o.got.firstMissing(p.servers)))
 	}
 	if enough {
 		p.returns(env, o)

@@ -89,7 +89,7 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	}
 	i := p.position(c.span, m.For)
 	if c.got.Has(i) && p.cfg.Bug == AnswerCountedTwice {
-		i = p.missing(c)
+		i = c.got.firstMissing(p.cfg.Quorums.Size())
 	}
 	if c.got.Has(i) {
 		return
@@ -99,7 +99,7 @@ func (p *Dynamo) onReadReply(env *sim.Env, from sim.NodeID, m ReadReply) {
 	c.answers = append(c.answers, answer{from, m.For, m.Versions})
 	enough := p.cfg.Quorums.Read(c.got)
 	if p.cfg.Bug == ReadQuorumShort {
-		enough = enough || p.cfg.Quorums.Read(c.got.With(p.missing(c)))
+		enough = enough || p.cfg.Quorums.Read(c.got.With(c.got.firstMissing(p.cfg.Quorums.Size())))
 	}
 	switch {
 	case !c.answered && enough:
@@ -145,7 +145,7 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	c.got = c.got.With(p.position(c.span, m.For))
 	enough := p.cfg.Quorums.Write(c.got)
 	if p.cfg.Bug == AckEarly {
-		enough = enough || p.cfg.Quorums.Write(c.got.With(p.missing(c)))
+		enough = enough || p.cfg.Quorums.Write(c.got.With(c.got.firstMissing(p.cfg.Quorums.Size())))
 	}
 	if !c.answered && enough {
 		p.Puts++
@@ -155,16 +155,6 @@ func (p *Dynamo) onWriteReply(env *sim.Env, m WriteReply) {
 	if c.answered && (p.cfg.HandOff == 0 || c.got == c.asked) {
 		p.end(env, c)
 	}
-}
-
-// missing returns the preference list position of the first replica that has not responded to c.
-func (p *Dynamo) missing(c *call) int {
-	for i := range p.cfg.Quorums.Size() {
-		if !c.got.Has(i) {
-			return i
-		}
-	}
-	return 0
 }
 
 // onExpire gives up on the replicas that have not responded. A write may have reached some of them or may still arrive.

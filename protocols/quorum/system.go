@@ -15,6 +15,16 @@ func (s Set) Has(i int) bool { return s>>i&1 != 0 }
 // With returns the set with position i added.
 func (s Set) With(i int) Set { return s | 1<<i }
 
+// firstMissing returns the first of n positions that is not in the set, or 0 if all are.
+func (s Set) firstMissing(n int) int {
+	for i := range n {
+		if !s.Has(i) {
+			return i
+		}
+	}
+	return 0
+}
+
 // Len returns the number of positions in the set.
 func (s Set) Len() int { return bits.OnesCount64(uint64(s)) }
 

@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -64,18 +65,11 @@ func (c Config) withDefaults() Config {
 			c.Voters = append(c.Voters, id)
 		}
 	}
-	c.MaxBatch = orDefault(c.MaxBatch, 64)
-	c.Window = orDefault(c.Window, 16)
-	c.SnapshotChunk = orDefault(c.SnapshotChunk, 4096)
-	c.CatchUpRounds = orDefault(c.CatchUpRounds, 10)
+	c.MaxBatch = cmp.Or(c.MaxBatch, 64)
+	c.Window = cmp.Or(c.Window, 16)
+	c.SnapshotChunk = cmp.Or(c.SnapshotChunk, 4096)
+	c.CatchUpRounds = cmp.Or(c.CatchUpRounds, 10)
 	return c
-}
-
-func orDefault(n, otherwise int) int {
-	if n == 0 {
-		return otherwise
-	}
-	return n
 }
 
 // Validate reports every problem with the configuration.
