@@ -24,7 +24,7 @@ func forbidden(from, to string) bool {
 		return false
 	case in(to, "internal/prose"), in(to, "internal/quote"), in(to, "internal/readable"), in(to, "internal/svg"): // they import only the standard library
 		return from == "lightcone/sim" || in(from, "models/reliability")
-	case in(to, "internal/stats"): // pure mathematics, with only the standard library
+	case in(to, "internal/stats"), in(to, "internal/fnv1a"): // pure mathematics, with only the standard library
 		return from == "lightcone/sim"
 	case in(to, "internal/actions") && in(from, "models") && !in(from, "models/reliability"):
 		return false // plans and traces share one parser

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"math"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/fnv1a"
 	"lightcone/internal/readable"
 	"lightcone/models/reliability"
 )
@@ -82,9 +82,7 @@ func (q Query) report(name string, d *reliability.Diagram, x reliability.Result)
 		Frequency:     result.Known(x.Frequency), FailuresYear: result.Known(x.Frequency * reliability.Year), MUT: result.Known(x.MUT), MDT: result.Known(x.MDT),
 		SinglePoints: []string{}, Verdicts: []result.SummaryVerdict{}, Measures: []result.SummaryMeasure{}, Files: []string{},
 	}
-	h := fnv.New64a()
-	h.Write([]byte(r.Diagram))
-	r.Digest = scenario.Hex(h.Sum64())
+	r.Digest = scenario.Hex(fnv1a.Sum(r.Diagram))
 	return r
 }
 

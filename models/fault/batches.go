@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -70,7 +71,7 @@ func (l Batches) often() float64 {
 	return l.Share / (l.Share + float64(mean*(1-l.Share)))
 }
 
-func (l Batches) label() string { return or(l.Name, "batch") }
+func (l Batches) label() string { return cmp.Or(l.Name, "batch") }
 
 // chosen samples n distinct nodes from a list, or all of them if there are fewer, and returns them sorted.
 func chosen(list []sim.NodeID, n int, r *sim.Rand) []sim.NodeID {
@@ -154,4 +155,4 @@ func (l Rolling) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-func (l Rolling) label() string { return or(l.Name, "rolling") }
+func (l Rolling) label() string { return cmp.Or(l.Name, "rolling") }

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 	"time"
 
@@ -45,4 +46,4 @@ func (l Bursts) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-func (l Bursts) label() string { return or(l.Name, "burst") }
+func (l Bursts) label() string { return cmp.Or(l.Name, "burst") }

@@ -1,12 +1,13 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
-	"hash/fnv"
 	"iter"
 	"strings"
 
 	"lightcone/internal/actions"
+	"lightcone/internal/fnv1a"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -89,7 +90,7 @@ func (l Tree) Outages(w Window) iter.Seq[Outage] {
 				continue
 			}
 			for _, d := range l.Domains(i) {
-				g := group{key: placeKey(d.Place), tag: d.Place, nodes: d.Nodes, up: v.Up, down: v.Down, hit: v.Hit, injection: injection{kind: v.Kind, degree: v.Degree}}
+				g := group{key: fnv1a.Sum(d.Place), tag: d.Place, nodes: d.Nodes, up: v.Up, down: v.Down, hit: v.Hit, injection: injection{kind: v.Kind, degree: v.Degree}}
 				if !g.outages(w, yield) {
 					return
 				}
@@ -124,14 +125,7 @@ func (l Tree) Domains(level int) []Domain {
 	return list
 }
 
-func (l Tree) label() string { return or(l.Name, "domains") }
-
-// placeKey returns the key of a domain's random streams.
-func placeKey(place string) uint64 {
-	h := fnv.New64a()
-	h.Write([]byte(place)) // never fails
-	return h.Sum64()
-}
+func (l Tree) label() string { return cmp.Or(l.Name, "domains") }
 
 // Spread returns places that spread nodes as widely as possible. counts gives the number of domains per parent at each
 // level, and each node in turn goes to the emptiest domain at each level. For example, Spread(5, 3, 2) has three zones

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 
 	"lightcone/models/dist"
@@ -22,7 +23,7 @@ func (l Lying) Validate(nodes int) error {
 	p := problems{law: "Lying"}
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
-	p.liar("How", l.How)
+	p.word("How", l.How, "a liar's")
 	p.dist("Up", l.Up)
 	p.dist("Down", l.Down)
 	return p.err()
@@ -33,4 +34,4 @@ func (l Lying) Outages(w Window) iter.Seq[Outage] {
 	return Renewal{Kind: Lie, Nodes: l.Nodes, Up: l.Up, Down: l.Down, Degree: Degree{How: l.How}}.Outages(w)
 }
 
-func (l Lying) label() string { return or(l.Name, "lie") }
+func (l Lying) label() string { return cmp.Or(l.Name, "lie") }

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 
@@ -155,4 +156,4 @@ func (s Share) weight() float64 {
 	return s.Weight
 }
 
-func (l Mix) label() string { return or(l.Name, "mix") }
+func (l Mix) label() string { return cmp.Or(l.Name, "mix") }

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 	"math"
 	"time"
@@ -35,7 +36,7 @@ func (l ClockSteps) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
-func (l ClockSteps) label() string { return or(l.Name, "clock-step") }
+func (l ClockSteps) label() string { return cmp.Or(l.Name, "clock-step") }
 
 // Rots corrupts nodes' stored values from time to time. Each node follows an independent renewal process.
 type Rots struct {
@@ -62,7 +63,7 @@ func (l Rots) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
-func (l Rots) label() string { return or(l.Name, "rot") }
+func (l Rots) label() string { return cmp.Or(l.Name, "rot") }
 
 // Asks sends operator requests to nodes from time to time (see sim.Ask). Each node follows an independent renewal
 // process.
@@ -80,7 +81,7 @@ func (l Asks) Validate(nodes int) error {
 	p.name(l.Name)
 	p.nodes("Nodes", l.Nodes, nodes)
 	p.dist("Every", l.Every)
-	p.operation("Operation", l.Operation)
+	p.word("Operation", l.Operation, "an operation's")
 	p.nodes("With", l.With, nodes)
 	return p.err()
 }
@@ -96,7 +97,7 @@ func (l Asks) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
-func (l Asks) label() string { return or(l.Name, l.Operation) }
+func (l Asks) label() string { return cmp.Or(l.Name, l.Operation) }
 
 // now yields instantaneous faults at the times of each node's renewal process.
 func now(w Window, nodes []sim.NodeID, every dist.Dist, action func(sim.NodeID, *sim.Rand) sim.Action) iter.Seq[Outage] {

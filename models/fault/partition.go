@@ -84,7 +84,7 @@ func (l Partitions) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-func (l Partitions) label() string { return or(l.Name, "partition") }
+func (l Partitions) label() string { return cmp.Or(l.Name, "partition") }
 
 func (l Partitions) shapes() []Shape {
 	if len(l.Shapes) == 0 {
@@ -165,4 +165,4 @@ func (l Flapping) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-func (l Flapping) label() string { return or(l.Name, "flapping") }
+func (l Flapping) label() string { return cmp.Or(l.Name, "flapping") }

@@ -79,15 +79,15 @@ func (p *problems) action(field string, a sim.Action, nodes int) {
 		}
 	case sim.Lie:
 		p.cutName(field, a.Name)
-		p.liar(field+".How", a.How)
+		p.word(field+".How", a.How, "a liar's")
 	case sim.Ask:
-		p.operation(field+".Operation", a.Operation)
+		p.word(field+".Operation", a.Operation, "an operation's")
 		p.nodes(field+".With", a.With, nodes)
 	case sim.Terminate:
 		p.grace(field+".Grace", a.Grace)
 	case sim.Upgrade:
 		p.grace(field+".Grace", a.Grace)
-		p.version(field+".Version", a.Version)
+		p.word(field+".Version", a.Version, "a version's")
 	case sim.StepClock:
 		if a.By <= 0 {
 			p.add("%s.By is %v, want more than 0: a monotonic clock does not step back", field, a.By)
@@ -124,27 +124,16 @@ func (p *problems) condition(field string, a sim.Condition, nodes int) {
 	}
 }
 
-func (p *problems) liar(field, name string) {
+// word checks a name that a plan writes as one word. whose is such as "a liar's".
+func (p *problems) word(field, name, whose string) {
 	if name == "" || !actions.IsPlainName(name) {
-		p.add("%s is %q, want a liar's name without spaces, braces or #", field, name)
-	}
-}
-
-func (p *problems) operation(field, name string) {
-	if name == "" || !actions.IsPlainName(name) {
-		p.add("%s is %q, want an operation's name without spaces, braces or #", field, name)
+		p.add("%s is %q, want %s name without spaces, braces or #", field, name, whose)
 	}
 }
 
 func (p *problems) grace(field string, d time.Duration) {
 	if d < 0 {
 		p.add("%s is %v, want 0 or more", field, d)
-	}
-}
-
-func (p *problems) version(field, name string) {
-	if name == "" || !actions.IsPlainName(name) {
-		p.add("%s is %q, want a version's name without spaces, braces or #", field, name)
 	}
 }
 

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 
 	"lightcone/models/dist"
@@ -95,7 +96,7 @@ func (l Renewal) backUp(w Window, node sim.NodeID, at sim.Time, yield func(Outag
 	return yield(Outage{From: at, To: at, Action: sim.Backup{Node: node}})
 }
 
-func (l Renewal) label() string { return or(l.Name, l.Kind.String()) }
+func (l Renewal) label() string { return cmp.Or(l.Name, l.Kind.String()) }
 
 // WallSteps permanently steps nodes' wall clocks forward or backward. Each node follows an independent renewal process.
 type WallSteps struct {
@@ -122,4 +123,4 @@ func (l WallSteps) Outages(w Window) iter.Seq[Outage] {
 	})
 }
 
-func (l WallSteps) label() string { return or(l.Name, "wall-step") }
+func (l WallSteps) label() string { return cmp.Or(l.Name, "wall-step") }

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 	"strconv"
 
@@ -60,7 +61,7 @@ func (l Shocks) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-func (l Shocks) label() string { return or(l.Name, "shocks") }
+func (l Shocks) label() string { return cmp.Or(l.Name, "shocks") }
 
 // BetaFactor returns the shocks of the beta-factor model (Fleming 1975). Each node's time to failure has the
 // distribution up. A fraction beta of its failures hit all nodes at once, and the rest hit it alone. To split the rate

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"iter"
 
 	"lightcone/sim"
@@ -43,4 +44,4 @@ func (l Trace) Outages(w Window) iter.Seq[Outage] {
 	}
 }
 
-func (l Trace) label() string { return or(l.Name, "trace") }
+func (l Trace) label() string { return cmp.Or(l.Name, "trace") }

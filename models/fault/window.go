@@ -2,11 +2,11 @@ package fault
 
 import (
 	"fmt"
-	"hash/fnv"
 	"iter"
 	"math"
 	"time"
 
+	"lightcone/internal/fnv1a"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -121,9 +121,7 @@ func windowFor(l Law, nth int, seed uint64, w Window) Window {
 	if nth > 1 {
 		w.Label = fmt.Sprintf("%s~%d", w.Label, nth)
 	}
-	h := fnv.New64a()
-	h.Write([]byte(w.Label)) // never fails
-	r := sim.NewRand(seed, h.Sum64())
+	r := sim.NewRand(seed, fnv1a.Sum(w.Label))
 	w.key = r.Uint64()
 	return w
 }
@@ -133,11 +131,4 @@ func labelOf(l Law) string {
 		return l.label()
 	}
 	return "law"
-}
-
-func or(name, otherwise string) string {
-	if name != "" {
-		return name
-	}
-	return otherwise
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"lightcone/internal/fnv1a"
 	"lightcone/models/dist"
 	"lightcone/sim"
 )
@@ -111,21 +112,12 @@ const (
 func (s System) keys() []uint64 {
 	var keys []uint64
 	for i, p := range s.Parts {
-		keys = append(keys, hash("part "+nameOf(p.Name, i)))
+		keys = append(keys, fnv1a.Sum("part "+nameOf(p.Name, i)))
 	}
 	for i, k := range s.Shocks {
-		keys = append(keys, hash("shock "+nameOf(k.Name, i)))
+		keys = append(keys, fnv1a.Sum("shock "+nameOf(k.Name, i)))
 	}
 	return keys
-}
-
-// hash is FNV-1a.
-func hash(s string) uint64 {
-	h := uint64(14695981039346656037)
-	for _, b := range []byte(s) {
-		h = (h ^ uint64(b)) * 1099511628211
-	}
-	return h
 }
 
 func stream(seed, key, of uint64) sim.Rand {

@@ -4,6 +4,7 @@ import (
 	etcd "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"lightcone/internal/fnv1a"
 	"lightcone/protocols/consensus"
 )
 
@@ -38,7 +39,7 @@ func (s *storage) append(es []*pb.Entry) {
 	s.entries = append(s.entries, es...)
 	s.shown = s.shown[:keep]
 	for _, e := range es {
-		s.shown = append(s.shown, consensus.Entry{Term: consensus.Term(e.GetTerm()), Hash: hash(e.GetData())})
+		s.shown = append(s.shown, consensus.Entry{Term: consensus.Term(e.GetTerm()), Hash: fnv1a.Sum(e.GetData())})
 	}
 }
 
@@ -58,15 +59,6 @@ func (s *storage) compact(to uint64) {
 	s.baseTerm = s.entries[gone-1].GetTerm()
 	s.base = to
 	s.entries, s.shown = s.entries[gone:], s.shown[gone:]
-}
-
-// hash is FNV-1a.
-func hash(b []byte) uint64 {
-	h := uint64(14695981039346656037)
-	for _, c := range b {
-		h = (h ^ uint64(c)) * 1099511628211
-	}
-	return h
 }
 
 // InitialState returns what was durable when the node started.

@@ -1,6 +1,9 @@
 package quorum
 
-import "lightcone/sim"
+import (
+	"lightcone/internal/fnv1a"
+	"lightcone/sim"
+)
 
 // ring maps keys to servers. It is Dynamo's ring with one evenly spaced token per server. A key's hash selects a range.
 // Range r has the preference list r, r+1, ...: the first servers in the list are its replicas, and the others stand in
@@ -36,19 +39,8 @@ func (r ring) hintPage(id sim.NodeID) int { return r.ranges*r.leaves + int(id) }
 // pages returns how many pages a server has.
 func (r ring) pages() int { return r.ranges*r.leaves + r.servers }
 
-const (
-	fnvOffset = 14695981039346656037
-	fnvPrime  = 1099511628211
-)
-
 // hashString is FNV-1a followed by a mixer, because FNV's low bits spread short keys poorly.
-func hashString(s string) uint64 {
-	h := uint64(fnvOffset)
-	for i := range len(s) {
-		h = (h ^ uint64(s[i])) * fnvPrime
-	}
-	return mix(h)
-}
+func hashString(s string) uint64 { return mix(fnv1a.Sum(s)) }
 
 // mix is the finalizer of SplitMix64 (Steele, Lea, Flood, OOPSLA 2014).
 func mix(z uint64) uint64 {

@@ -5,11 +5,12 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
-	"hash/fnv"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"lightcone/internal/fnv1a"
 )
 
 // Span is one timed operation of a trace, reduced to what a model of the system needs. It has no pointers, so that
@@ -120,7 +121,7 @@ func (s *Set) Intern(text string) Text {
 		return 0
 	}
 	if len(text) > maxText {
-		text = strings.ToValidUTF8(text[:maxText-16], "") + strconv.FormatUint(hash(text), 16)
+		text = strings.ToValidUTF8(text[:maxText-16], "") + strconv.FormatUint(fnv1a.Sum(text), 16)
 	}
 	t, ok := s.indexes[text]
 	if !ok {
@@ -182,17 +183,11 @@ func traceID(text string) TraceID {
 		copy(full[16-len(b):], b)
 		return TraceID{binary.BigEndian.Uint64(full[:8]), binary.BigEndian.Uint64(full[8:])}
 	}
-	return TraceID{0, hash(text)}
+	return TraceID{0, fnv1a.Sum(text)}
 }
 
 // spanID reads an id as traceID does. Some exports have span ids of more than 64 bits.
 func spanID(text string) uint64 {
 	id := traceID(text)
 	return id[0]*0x9e3779b97f4a7c15 + id[1]
-}
-
-func hash(text string) uint64 {
-	h := fnv.New64a()
-	h.Write([]byte(text))
-	return h.Sum64()
 }
