@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sort"
@@ -14,15 +15,19 @@ type Symptom struct {
 	Text    string // equal for runs that fail in the same way
 	// Cause tells apart failures with one Text, such as why a program quit or which assertion failed. It may be empty. Known
 	// failures and repros that were written without causes have only the Text, which must therefore stay as it is.
-	Cause   string `json:",omitempty"`
+	Cause string `json:",omitempty"`
+	// Stem, unless it is empty, replaces a Text that differs between the runs of one bug, as the names of nodes do. Only files
+	// without causes then still go by the Text.
+	Stem    string `json:",omitempty"`
 	Message string `json:"-"` // describes the failure in one line, with its numbers
 }
 
 func (s Symptom) String() string {
+	text := cmp.Or(s.Stem, s.Text)
 	if s.Cause == "" {
-		return s.Text
+		return text
 	}
-	return s.Text + ": " + s.Cause
+	return text + ": " + s.Cause
 }
 
 // Identity returns the stable form of the symptom with its cause.
@@ -36,7 +41,7 @@ func (s Symptom) IsDecided() bool { return s.Verdict >= sim.Liveness }
 
 // isCalled reports whether a file that names an identity means this symptom.
 func (s Symptom) isCalled(identity string) bool {
-	return s.Identity() == identity || s.Cause != "" && Identity(s.Text) == identity
+	return s.Identity() == identity || s.String() != s.Text && Identity(s.Text) == identity
 }
 
 // SetSymptoms records the ways in which a run has failed. Safety failures come before liveness failures. A check that is
