@@ -42,7 +42,7 @@ func (d *detail) facts(t search.Trial) search.Facts {
 	}
 	for _, f := range o.Files {
 		if strings.HasSuffix(f.Name, ".log") {
-			addLog(facts, f.Data)
+			addLog(facts, f.Data, o.Account.Peers)
 		}
 	}
 	addMilestones(facts, o)
@@ -82,13 +82,13 @@ func effectsOf(loss string) []string {
 }
 
 // addLog adds the lines that a program has logged, without its reports of operations and the simulator's own lines.
-func addLog(facts search.Facts, log []byte) {
+func addLog(facts search.Facts, log []byte, peers search.Peers) {
 	for line := range bytes.Lines(log) {
 		_, text, _ := bytes.Cut(line, []byte("s ")) // the time
 		isStackFrame := bytes.HasPrefix(text, []byte("    ")) || bytes.HasPrefix(text, []byte("\t"))
 		isOwn := bytes.HasPrefix(text, []byte("failpoint: ")) || bytes.Contains(text, []byte(`"lightcone":`))
 		if !isStackFrame && !isOwn {
-			facts.Add(search.Logged, search.LogMessage(line))
+			facts.Add(search.Logged, peers.Mask(search.LogMessage(line)))
 		}
 	}
 }
@@ -126,7 +126,7 @@ func addMilestones(facts search.Facts, o *scenario.Outcome) {
 // messageOf returns a failed check's message in one line.
 func messageOf(v result.Verdict) string {
 	lines := strings.Split(v.Detail, "\n")
-	if v.Symptom == "" || len(lines) == 1 {
+	if v.Name != "programs" || v.Symptom == "" || len(lines) == 1 {
 		return lines[0]
 	}
 	// The first line of a program's failure has only the symptom. Its detail may follow, and then its stack and its log.

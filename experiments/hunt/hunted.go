@@ -81,8 +81,10 @@ func (d *Hunted) add(r ran, matched *triage.Run) {
 		d.Silent++
 	}
 	d.reserved.Add(r.reserved)
-	for _, v := range r.verdicts {
-		d.tally(v)
+	for i, v := range r.verdicts {
+		if isFurtherFailure := i > 0 && v.Cause != "" && v.Name == r.verdicts[i-1].Name; !isFurtherFailure {
+			d.tally(v)
+		}
 	}
 	d.classify(r, matched)
 	worst := r.worst()

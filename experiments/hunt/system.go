@@ -137,6 +137,9 @@ func symptomOf(v result.Verdict) search.Symptom {
 		v.Symptom = search.Identity(what)
 	}
 	s.Text = fmt.Sprintf("%v of %s", v.Verdict, runs.CheckLabel(v.Name))
+	if v.Stem != "" {
+		s.Stem = s.Text + ": " + v.Stem
+	}
 	if v.Symptom != "" {
 		s.Text += ": " + v.Symptom
 	}

@@ -61,6 +61,7 @@ func (x *section) Bind(p *scenario.Plan, edits *scenario.Edits) (open func(*sim.
 		KeepLogs:        true,
 		Start:           x.start,
 		Assertions:      x.assertions,
+		Peers:           x.peers(),
 		VariedScheduler: x.options.Scheduler == "varied",
 		SchedulerOf04:   x.options.Scheduler == "v0.4",
 	}

@@ -8,9 +8,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario"
 	"lightcone/internal/host/build"
-	hosted "lightcone/internal/host/program"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
@@ -19,35 +17,6 @@ import (
 )
 
 // This file checks that a run without a failure has really tested a working cluster.
-
-// evidence is a finished run.
-type evidence struct {
-	*section
-	*hosted.Result
-	o *scenario.Outcome
-}
-
-func (e evidence) add(v result.Verdict) { e.o.Verdicts = append(e.o.Verdicts, v) }
-
-func (e evidence) end() sim.Time { return e.o.Result.Now }
-
-// cutShort reports whether minimizing has ended the run early. What is still missing at such an end proves nothing.
-func (e evidence) cutShort() bool {
-	p := e.o.Plan
-	return p.Config.Until < sim.Time(p.Scenario.Duration) && e.end() >= p.Config.Until
-}
-
-// endOfLog returns up to most of the last lines of a node's log, under a heading. Each line starts with a newline.
-func (e evidence) endOfLog(n *node, most int) string {
-	lines := e.LastLines(sim.NodeID(n.id))
-	if len(lines) == 0 {
-		return ""
-	}
-	return "\nThe end of " + n.name + ".log:\n  " + strings.Join(lines[max(len(lines)-most, 0):], "\n  ")
-}
-
-// shownLines is the number of lines that a verdict shows of a log.
-const shownLines = 5
 
 // checkReady reports whether the cluster has become ready, and adds the verdict.
 func (e evidence) checkReady() bool {
@@ -63,10 +32,8 @@ func (e evidence) checkReady() bool {
 		v.Verdict = sim.Liveness
 	}
 	v.Detail = fmt.Sprintf("the cluster was not ready by %v: %s", search.Briefly(e.end()), strings.Join(e.Obstacles, "; "))
-	for _, n := range e.nodes {
-		v.Detail += e.endOfLog(n, shownLines)
-	}
-	e.add(v)
+	v.Detail += e.endsOfLogs()
+	e.addEach(v, e.deadServersOr(e.obstacle()))
 	return false
 }
 
@@ -80,14 +47,20 @@ func (e evidence) checkServers() {
 	if !slices.ContainsFunc(e.programs, (*entry).isServer) {
 		return
 	}
-	worst := result.Verdict{Name: checkServers}
+	worst := []result.Verdict{{Name: checkServers}}
 	for _, n := range e.nodes {
-		if v := e.judgeExits(n); v.Verdict > worst.Verdict {
-			worst = v
-			worst.Detail += e.endOfLog(n, shownLines)
+		v := e.judgeExits(n)
+		isSame := func(other result.Verdict) bool { return other.Symptom == v.Symptom && other.Cause == v.Cause }
+		if v.Verdict == sim.Pass || v.Verdict < worst[0].Verdict || slices.ContainsFunc(worst, isSame) {
+			continue
 		}
+		if v.Verdict > worst[0].Verdict {
+			worst = nil
+		}
+		v.Detail += e.endOfLog(n, shownLines)
+		worst = append(worst, v)
 	}
-	e.add(worst)
+	e.o.Verdicts = append(e.o.Verdicts, worst...)
 }
 
 // judgeExits returns the verdict on the times that a node has exited by itself.
@@ -97,13 +70,17 @@ func (e evidence) judgeExits(n *node) result.Verdict {
 	if len(exits) == 0 {
 		return v
 	}
-	last := exits[len(exits)-1]
 	var times []sim.Time
 	for _, exit := range exits {
 		if !exit.Restarts {
 			v.Verdict = sim.Undecided
 			v.Symptom = n.program.name + ": quits"
-			v.Detail = fmt.Sprintf("%s quit at %v with %s; if it is meant to, set once: true or client: true", n.name, search.Briefly(exit.At), exit.Reason)
+			v.Cause = e.causeOfExit(exit)
+			v.Detail = quitText(n, exit) + "; "
+			if exit.Message != "" {
+				v.Detail += "if that is an error, fix it, and make the server exit with a nonzero status; "
+			}
+			v.Detail += "if it is meant to quit, set once: true or client: true"
 			return v
 		}
 		times = append(times, exit.At)
@@ -112,8 +89,8 @@ func (e evidence) judgeExits(n *node) result.Verdict {
 	if e.ordered { // a server may exit until the others are up
 		excused = append(excused, fault.Span{To: e.ReadyAt})
 	}
-	count := fmt.Sprintf("%s exited and was restarted %s, the last time at %v with %s",
-		n.name, prose.Count(len(exits), "time"), search.Briefly(last.At), last.Reason)
+	count := restartsText(n, exits)
+	v.Cause = e.causeOfExit(exits[len(exits)-1])
 	switch {
 	case isLooping(times, e.end(), excused) && !e.cutShort():
 		v.Verdict = sim.Liveness
@@ -153,14 +130,43 @@ func (e evidence) checkRecovery(p *entry) {
 		problem := e.LastMessage(sim.NodeID(reader.id))
 		detail := fmt.Sprintf("all faults had ended by %v, but the final requests had not succeeded by %v", e.workloadEnd, e.end())
 		e.o.Account.Fell = focusOn(sim.NodeID(reader.id), e.end(), detail)
-		detail += "\nThe last error: " + problem
+		detail += "\nThe last error: " + readable(problem)
 		for _, n := range e.nodes {
 			if strings.Contains(problem, " through "+n.name+":") {
 				detail += e.endOfLog(n, shownLines)
 			}
 		}
-		e.add(result.Verdict{Name: checkRecovery, Verdict: sim.Liveness, Detail: detail})
+		v := result.Verdict{Name: checkRecovery, Verdict: sim.Liveness, Detail: detail}
+		e.addEach(v, e.deadServersOr(cause{text: e.causeOfRequest(problem)}))
 	}
+}
+
+// checkClients checks that all clients have exited.
+func (e evidence) checkClients() {
+	hasClients := slices.ContainsFunc(e.nodes, func(n *node) bool { return n.endsRun() && n.program.Workload == nil })
+	if !hasClients || !e.o.Plan.Scenario.Enables(checkFinish) {
+		return
+	}
+	v := result.Verdict{Name: checkFinish}
+	if len(e.Unfinished) == 0 {
+		e.add(v)
+		return
+	}
+	var names []string
+	var causes []cause
+	for _, id := range e.Unfinished {
+		names = append(names, e.nodes[id].name)
+		if c := (cause{text: e.nodes[id].program.name + " did not exit"}); !slices.Contains(causes, c) {
+			causes = append(causes, c)
+		}
+	}
+	v.Verdict = sim.Liveness
+	v.Detail = fmt.Sprintf("%s had not exited by %v, the scenario's duration", prose.And(names), e.end())
+	e.o.Account.Fell = focusOn(e.Unfinished[0], e.end(), v.Detail)
+	if stack := e.Stacks[0]; stack != "" {
+		v.Detail += "\nThe main goroutine of " + names[0] + ":" + stack
+	}
+	e.addEach(v, e.deadServersOr(causes...))
 }
 
 // stillSucceeds reports whether one of the last requests of a built-in client has succeeded. Between two successes, the

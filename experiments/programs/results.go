@@ -12,7 +12,6 @@ import (
 	"lightcone/internal/host"
 	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
@@ -120,6 +119,7 @@ func (r *run) Close(o *scenario.Outcome) error {
 	a.Choices = r.result.Choices.Ranges()
 	a.ChoiceLines = r.result.Choices.Lines()
 	a.Servers = r.result.Servers
+	a.Peers = r.peers()
 	e := evidence{section: r.section, Result: r.result, o: o}
 	switch f := r.result.Failure; {
 	case f != nil:
@@ -141,7 +141,9 @@ func (r *run) Close(o *scenario.Outcome) error {
 		if i := slices.IndexFunc(r.programs, func(p *entry) bool { return p.Workload != nil }); i >= 0 {
 			e.checkRecovery(r.programs[i])
 		}
-		r.checkClients(o)
+		if !r.edited { // an edited run may be too short or too harsh for the clients
+			e.checkClients()
+		}
 		r.checkFaultTimes(o)
 	}
 	e.checkAssertions(r.sdks)
@@ -171,32 +173,16 @@ func (r *run) verdictOf(f *host.Failure) result.Verdict {
 		}
 	}
 	v := result.Verdict{Name: checkPrograms, Verdict: f.Verdict, Detail: strings.Join(lines, "\n"), Symptom: f.Symptom}
-	if f.Node != sim.Nobody { // a server's exit status 1 is not a client's
-		v.Symptom = r.nodes[f.Node].program.name + ": " + f.Signature()
+	v.Cause = f.Cause
+	if f.Node == sim.Nobody {
+		return v
+	}
+	program := r.nodes[f.Node].program.name // a server's exit status 1 is not a client's
+	v.Symptom = program + ": " + f.Signature()
+	if f.Stem != "" {
+		v.Stem = program + ": " + f.Stem
 	}
 	return v
-}
-
-// checkClients checks that all clients have exited. An edited run may be too short or too harsh for that.
-func (r *run) checkClients(o *scenario.Outcome) {
-	hasClients := slices.ContainsFunc(r.nodes, func(n *node) bool { return n.endsRun() && n.program.Workload == nil })
-	if !hasClients || r.edited || !r.plan.Scenario.Enables(checkFinish) {
-		return
-	}
-	v := result.Verdict{Name: checkFinish}
-	if unfinished := r.result.Unfinished; len(unfinished) > 0 {
-		var names []string
-		for _, id := range unfinished {
-			names = append(names, r.nodes[id].name)
-		}
-		v.Verdict = sim.Liveness
-		v.Detail = fmt.Sprintf("%s had not exited by %v, the scenario's duration", prose.And(names), o.Result.Now)
-		o.Account.Fell = focusOn(unfinished[0], o.Result.Now, v.Detail)
-		if stack := r.result.Stacks[0]; stack != "" {
-			v.Detail += "\nThe main goroutine of " + names[0] + ":" + stack
-		}
-	}
-	o.Verdicts = append(o.Verdicts, v)
 }
 
 // checkFaultTimes makes the run undecided if the clients exited before a scheduled fault, or if the

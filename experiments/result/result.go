@@ -44,6 +44,8 @@ type Verdict struct {
 	Symptom string
 	// Cause tells apart failures with one symptom, such as why a program quit. It may be empty.
 	Cause string `json:",omitempty"`
+	// Stem is the symptom without what differs between the runs of one bug, such as a node's name. It is empty if nothing does.
+	Stem string `json:",omitempty"`
 }
 
 // VerdictLabel returns the word that is printed for a verdict. JSON and CSV use the verdict's String method instead.

@@ -63,7 +63,8 @@ func (o *Outcome) judge(view sim.View) {
 			o.Verdicts = append(o.Verdicts, result.LeftModel(r)...)
 			continue
 		}
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: render.PropertyDetail(r)})
+		v := result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: render.PropertyDetail(r), Cause: o.Account.Causes[r.Name]}
+		o.Verdicts = append(o.Verdicts, v)
 	}
 	if v := o.Result.Verdict; v == sim.Panicked || v == sim.LimitReached || v == sim.Nondeterminism {
 		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: strings.TrimPrefix(render.ErrorText(o.Result.Err), v.String()+": ")})

@@ -151,6 +151,9 @@ type Account struct {
 	Choices      []search.Choices // the scheduling choices that differ from the default
 	ChoiceLines  []search.Line    // describe those, if there are only a few
 	Losses       []string         // what failpoints and power failures did, such as "1.5s a lost 48 unsynced bytes of /data/wal"
+
+	Peers  search.Peers      // the names that differ between the logs of one bug's runs
+	Causes map[string]string // the result.Verdict.Cause of each violated property that has one
 }
 
 // LastLosses returns as many of the last Losses as a failure summary has room for.

@@ -13,6 +13,10 @@ type Failure struct {
 	Detail  string
 	Site    string // tells apart panics and exits with one symptom, such as "in wal.Open"; may be empty
 
+	// These are as in search.Symptom, whose Text is the signature.
+	Cause string
+	Stem  string
+
 	Node      sim.NodeID
 	NodeName  string // empty if no node is at fault
 	At        sim.Time
@@ -87,7 +91,7 @@ func (f *Failure) Label() string {
 	return string(f.Kind)
 }
 
-// Signature returns the symptom with its site. Failures are grouped by their signatures.
+// Signature returns the symptom with its site. Released files know a failure by its signature.
 func (f *Failure) Signature() string {
 	if f.Site == "" {
 		return f.Symptom

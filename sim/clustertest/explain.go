@@ -27,6 +27,7 @@ type logLine struct {
 	node   sim.NodeID
 	text   []byte // ends with a newline once the line is complete
 	remark bool   // the simulator has written it
+	hit    bool   // the kernel has written it, to report a failpoint and its stack
 }
 
 const (
@@ -44,11 +45,12 @@ func (s *simulation) log(node sim.NodeID, now sim.Time, text []byte) {
 	} else if _, after, found := bytes.Cut(text, []byte(program.HandlerPanic)); found {
 		s.failOnNode(program.HandlerPanicked(node, after))
 	}
+	hit := bytes.HasPrefix(text, []byte(kernel.HitPrefix))
 	for line := range bytes.Lines(text) {
 		if n := len(l.lines) - 1; n >= 0 && l.lines[n].node == node && !bytes.HasSuffix(l.lines[n].text, []byte("\n")) {
 			l.lines[n].text = append(l.lines[n].text, line...)
 		} else {
-			l.lines = append(l.lines, logLine{time: now, node: node, text: slices.Clip(line)})
+			l.lines = append(l.lines, logLine{time: now, node: node, text: slices.Clip(line), hit: hit})
 		}
 		if s.job.Verbose && bytes.HasSuffix(line, []byte("\n")) {
 			s.send(message{Event: s.formatLog(l.lines[len(l.lines)-1])})

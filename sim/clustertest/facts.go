@@ -2,6 +2,7 @@ package clustertest
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 
@@ -45,8 +46,8 @@ func (s *simulation) facts() []search.Fact {
 		}
 	}
 	for _, l := range s.describedLog() {
-		if !l.remark {
-			facts.AddLog(l.text)
+		if l.isOwn() {
+			facts.Add(search.Logged, s.messageOf(l))
 		}
 	}
 	return slices.Collect(maps.Keys(facts))
@@ -56,15 +57,30 @@ func (s *simulation) describedLog() []logLine {
 	return s.logs.lines[max(len(s.logs.lines)-describedLines, 0):]
 }
 
-// lastWords returns a node's last log message, masked and after a colon, or "" if it has none.
-func (s *simulation) lastWords(node sim.NodeID) string {
-	for _, l := range slices.Backward(s.describedLog()) {
-		if l.node == node && !l.remark {
-			return ": " + program.LastWords(string(l.text))
+// isOwn reports whether a node's code has written the line, and not the simulator.
+func (l logLine) isOwn() bool { return !l.remark && !l.hit }
+
+// outputOf returns what a node has logged, starting with the latest line.
+func (s *simulation) outputOf(node sim.NodeID) iter.Seq[program.Output] {
+	return func(yield func(program.Output) bool) {
+		for _, l := range slices.Backward(s.describedLog()) {
+			if l.node == node && l.isOwn() && !yield(program.Output{At: l.time, Text: l.text}) {
+				return
+			}
 		}
+	}
+}
+
+// lastLine returns the last line that a node has logged, or "".
+func (s *simulation) lastLine(node sim.NodeID) string {
+	for out := range s.outputOf(node) {
+		return string(out.Text)
 	}
 	return ""
 }
+
+// messageOf returns the text of a line's fact.
+func (s *simulation) messageOf(l logLine) string { return s.peers.Mask(search.LogMessage(l.text)) }
 
 // untested reports whether the consistency checks had no successful operation to check.
 func (s *simulation) untested() bool {
@@ -126,7 +142,7 @@ func (s *simulation) lastSighting(c search.Clue) (logLine, bool) {
 		}
 	case search.Logged:
 		for _, l := range slices.Backward(s.describedLog()) {
-			if c.Describes(search.LogMessage(l.text)) {
+			if c.Describes(s.messageOf(l)) {
 				return l, true
 			}
 		}

@@ -23,6 +23,7 @@ import (
 	"lightcone/internal/huntshard"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )
@@ -109,11 +110,13 @@ func (s *suite) hunt(budget time.Duration) error {
 	defer stopSearching()
 	cutoff := time.AfterFunc(limit.searchLeft(s.toReport(h), h.slowest), stopSearching)
 	defer cutoff.Stop()
-	err = s.tally(searching, seeds, h, func(o *search.Outcome, isNew bool) {
+	err = s.tally(searching, seeds, h, func(fresh []search.Failure) {
 		cutoff.Reset(limit.searchLeft(s.toReport(h), h.slowest))
-		if isNew && !announced[o.Symptom] {
-			announced[o.Symptom] = true
-			s.progress("seed %d failed: %s", outcomeOf(o).Seed, o.Symptom)
+		for _, f := range fresh {
+			if !announced[f.Identity()] {
+				announced[f.Identity()] = true
+				s.progress("seed %d failed: %v", f.Seed, f.Symptom)
+			}
 		}
 		if time.Since(shown) >= progressEvery {
 			shown = time.Now()
@@ -121,7 +124,14 @@ func (s *suite) hunt(budget time.Duration) error {
 			_ = save() // only a hunt that is killed needs this
 		}
 	})
-	if err := errors.Join(err, save()); err != nil {
+	if err := save(); err != nil { // a full disk must not cost the report
+		s.progress("this hunt cannot be resumed: %v", err)
+	}
+	if err != nil && len(h.Failures) > 0 {
+		_, report := s.conclude(ctx, h)
+		return errors.Join(report, err)
+	}
+	if err != nil {
 		return err
 	}
 	seedsLeft := !h.Stopped && h.Runs <= seeds.Last-seeds.First
@@ -197,9 +207,8 @@ func replaceFile(name string, v any) error {
 	return atomicfile.Write(name, data, 0o644)
 }
 
-// tally runs seeds of a hunt and adds them to h. After each, it tells progress whether the run has a failure that is
-// not known.
-func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progress func(o *search.Outcome, isNew bool)) error {
+// tally runs seeds of a hunt and adds them to h. After each, it passes the run's failures that are not known to progress.
+func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progress func(fresh []search.Failure)) error {
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(huntJob(seed)), nil }
 	for tried := range s.search().Seeds(ctx, seeds) {
 		if tried.Err != nil {
@@ -218,10 +227,10 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 				s.progress("seed %d failed: %s", tried.Seed, tried.Outcome.Symptom)
 			}
 		}
-		isNew := tried.Outcome.Symptom != ""
+		fresh := search.FailuresOf(tried.Seed, tried.Run)
 		if h.triaged && tried.Mismatch == nil {
 			var err error
-			if isNew, err = s.triage.AddRun(ctx, tried.Run); err != nil {
+			if fresh, err = s.triage.Add(ctx, triage.RunOf(tried.Run)); err != nil {
 				return err
 			}
 		}
@@ -229,14 +238,14 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		if o.Failure != nil {
 			h.slowest = max(h.slowest, o.elapsed)
 			if s.shard != nil { // a shard reports nothing else until it is merged
-				s.progress("seed %d failed: %s", tried.Seed, o.Failure.Error())
+				s.announce(o)
 			}
 		}
 		if o.Failure.DependsOnMachine() && !slices.Contains(h.Limits, o.symptom()) {
 			h.Limits = append(h.Limits, o.symptom())
 		}
 		h.Stopped = o.Failure != nil && (o.Failure.Kind == host.Invalid || o.Failure.Kind == host.Unsupported)
-		progress(tried.Outcome, isNew)
+		progress(fresh)
 		if h.Stopped {
 			break
 		}
@@ -279,6 +288,7 @@ func (s *suite) reportBugs(ctx context.Context, h *hunted) (worst sim.Verdict, r
 	if err != nil || len(bugs) == 0 {
 		return sim.Undecided, err
 	}
+	ctx = s.watch(ctx)
 	repros := map[*search.Bug]string{}
 	for _, b := range bugs {
 		f := &finding{job: huntJob(harness.Simplest(b).Seed), evidence: b.Evidence, hunt: harness.Hunt{Varied: true}}
@@ -298,8 +308,9 @@ func (s *suite) reportBugs(ctx context.Context, h *hunted) (worst sim.Verdict, r
 // reportBug runs the job of a hunt's finding again, and reports it.
 func (s *suite) reportBug(ctx context.Context, h *hunted, f *finding) (sim.Verdict, error) {
 	identity := f.recurrence.Failure
+	f.job.Focus = identity
 	o := s.launch(context.WithoutCancel(ctx), f.job)
-	if o.Failure != nil {
+	if o.has(identity) || o.Failure.DependsOnMachine() {
 		f.outcome = o
 		return o.Failure.Verdict, s.report(ctx, f, thoroughly)
 	}

@@ -90,7 +90,7 @@ func (l launcher) launchOnce(ctx context.Context, j job) *outcome {
 	o.Trace = messages.trace
 	o.cpu = exit.CPU()
 	o.elapsed = time.Since(start)
-	o.addOutput(exit.Output)
+	o.addOutput(exit.Output, j.Focus)
 	return o
 }
 
@@ -138,23 +138,32 @@ func postMortem(exit launch.Exit, standard string) *outcome {
 	return o
 }
 
-var (
-	failedTest = regexp.MustCompile(`(?m)^ *--- FAIL: `)
-	testOutput = regexp.MustCompile(`(?m)^ +\w+\.go:\d+: .*(\n {8}.*)*`)
-)
+var failedTest = regexp.MustCompile(`(?m)^ *--- FAIL: `)
 
 // addOutput adds what a worker reported on its real standard output and error: a data race, or the messages of t.Error in
-// a check.
-func (o *outcome) addOutput(output string) {
+// a check. focus is that of the job.
+func (o *outcome) addOutput(output, focus string) {
 	o.output = output
-	if report := launch.Race(output); report != "" {
-		o.Failure = host.DataRace.Failure(string(host.DataRace), "")
-		o.Stacks = report
+	all := o.failures()
+	race := launch.Race(output)
+	if race != "" {
+		all = slices.DeleteFunc(all, func(f *host.Failure) bool { return f.Kind == host.DataRace || !symptomOf(f).IsDecided() })
+		all = slices.Insert(all, 0, host.DataRace.Failure(string(host.DataRace), ""))
 	}
-	if o.Failure == nil && failedTest.MatchString(output) { // in a cleanup function, or through a parent test
-		o.Failure = &host.Failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"}
+	if all == nil && failedTest.MatchString(output) { // in a cleanup function, or through a parent test
+		all = append(all, &host.Failure{Verdict: sim.Violation, Symptom: testFailed, Detail: "see the log"})
 	}
-	if o.symptom() == testFailed {
+	for _, f := range all {
+		if f.Symptom == testFailed && f.Cause == "" {
+			f.Cause = lastAssertion(output, o.Peers)
+		}
+	}
+	o.setFailures(all, focus)
+	switch {
+	case o.Failure == nil:
+	case o.Failure.Kind == host.DataRace && race != "":
+		o.Stacks = race
+	case o.Failure.Symptom == testFailed:
 		for _, text := range testOutput.FindAllString(output, lastLogs) {
 			o.Log = append(o.Log, strings.TrimSpace(text))
 		}

@@ -3,6 +3,7 @@ package clustertest
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"lightcone/internal/harness"
@@ -36,6 +37,7 @@ type job struct {
 
 	MaxEvents uint64 `json:",omitzero"` // give up once the run has more events; 0 means no limit
 
+	Focus         string    `json:",omitzero"` // the identity of the failure to explain, if the run has several
 	Files         string    `json:",omitzero"` // where to write the diagram, log and stacks, without the extension
 	ListChoices   bool      `json:",omitzero"` // report the scheduling choices
 	ListDecisions bool      `json:",omitzero"` // report the script that replays a run with a strategy
@@ -134,7 +136,10 @@ type outcome struct {
 	EventDigest uint64 // see kernel.Machine.EventDigest
 	Events      uint64
 	Now         sim.Time
-	Failure     *host.Failure
+	Failure     *host.Failure   // the one to report; see focused
+	Others      []*host.Failure `json:",omitzero"`
+	Peers       search.Peers    `json:",omitzero"`
+	Complete    bool            // see search.Outcome
 	Reached     map[string]bool // for each Sometimes property, whether it held
 	Facts       []search.Fact   // see factsOf
 	Untested    bool            // see search.Outcome
@@ -175,7 +180,7 @@ func (o *outcome) symptom() string {
 	if o.Failure == nil {
 		return ""
 	}
-	return o.Failure.Signature()
+	return symptomOf(o.Failure).String()
 }
 
 // whyNotStorable returns why the faults of a run cannot be stored in a file, or "" if they can.
@@ -195,7 +200,7 @@ func (o *outcome) where() string {
 
 // ending describes how a run ended, for comparison with a rerun.
 func (o *outcome) ending() string {
-	text := cmp.Or(o.symptom(), "passes")
+	text := cmp.Or(strings.Join(o.symptoms(), "; "), "passes")
 	if o.Events > 0 {
 		text += " (" + o.where() + ")"
 	}

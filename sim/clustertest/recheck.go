@@ -115,7 +115,10 @@ func savedFinding(j job, k harness.Kept, o *outcome) *finding {
 
 // successor returns the finding for another run with a saved finding's failure.
 func (f *finding) successor(j job, o *outcome) *finding {
-	return &finding{job: j, outcome: o, recurrence: f.recurrence.ForAnotherRun(), hunt: harness.Hunt{Varied: f.hunt.Varied}}
+	next := findingOf(j, o, search.Identity(f.recurrence.Failure))
+	next.recurrence = f.recurrence.ForAnotherRun()
+	next.hunt = harness.Hunt{Varied: f.hunt.Varied}
+	return next
 }
 
 // reportAgain reports the run in which a recheck has found a saved failure.
@@ -123,7 +126,36 @@ func (s *suite) reportAgain(ctx context.Context, saved *finding, c *search.Reche
 	f := saved.successor(jobOf(c.Found.Trial), outcomeOf(c.Found.Outcome))
 	f.job.File = ""
 	f.name = saved.stem() + "-again"
-	return fmt.Errorf("%v%w", c, s.report(ctx, f, e))
+	report := s.report(ctx, f, e)
+	c.NeedsMore = s.needsMore(ctx, saved, f, e)
+	return fmt.Errorf("%v%w", c, report)
+}
+
+// needsMore returns the text for search.Rechecked.NeedsMore. again is a finding with the failure of saved, after its report.
+func (s *suite) needsMore(ctx context.Context, saved, again *finding, e effort) string {
+	compare := func(j job, o *outcome) string {
+		if saved.job.Stall == 0 && j.Stall > 0 {
+			return fmt.Sprintf("minimized, it now needs delays of up to %v instead of none", j.Stall)
+		}
+		return search.MoreFaults(storedSchedule(saved.job.Faults), scheduleOf(o))
+	}
+	if saved.job.Faults == nil || e == describeOnly || again.outcome.whyNotStorable() != "" {
+		return ""
+	}
+	more := compare(again.job, again.outcome)
+	if more != "" && e != thoroughly { // the report has only removed faults, so a shorter one may do
+		f := *again
+		f.job.spellOutDisk(f.outcome)
+		m, err := s.search().Minimize(ctx, editable(&f), f.outcome.symptom(), search.Limits{Budget: quickBudget, Keep: f.recurrence})
+		if err != nil {
+			return ""
+		}
+		more = compare(jobOf(m.Best.Trial), outcomeOf(m.Best.Outcome))
+	}
+	if ctx.Err() != nil { // an unfinished search would overstate what the failure needs
+		return ""
+	}
+	return more
 }
 
 // stem returns the name of a saved finding's file, without its folder and extension.
@@ -205,13 +237,9 @@ func (s *suite) confirmFix(ctx context.Context, f *finding, k harness.Kept, chan
 // saveOthers writes a repro of each different failure that a recheck has found, and returns the lines that name them.
 func (s *suite) saveOthers(saved *finding, c *search.Rechecked) (text string) {
 	for i, other := range c.Others {
-		f := &finding{job: jobOf(other.First.Trial), outcome: outcomeOf(other.First.Outcome)}
+		f := findingOf(jobOf(other.First.Trial), outcomeOf(other.First.Outcome), other.Identity)
 		f.name = fmt.Sprintf("%s-other-%d", saved.stem(), i+1)
-		file := s.filesOf(f) + ".json"
-		if err := s.reproOf(f).Write(file); err != nil {
-			file = fmt.Sprint("cannot be written: ", err)
-		}
-		text += fmt.Sprintf("repro of %s: %s\n", other.Identity, file)
+		text += fmt.Sprintf("repro of %s: %s\n", other.Identity, s.saveAsItIs(f))
 	}
 	return text
 }

@@ -38,10 +38,10 @@ func (o *outcome) contradicts(other *outcome) bool {
 	switch {
 	case o.Failure.DependsOnMachine(), other.Failure.DependsOnMachine():
 		return false
-	case o.symptom() == race, other.symptom() == race: // the race detector may miss a race that it has reported before
+	case o.has(race), other.has(race): // the race detector may miss a race that it has reported before
 		return o.EventDigest != other.EventDigest
 	}
-	return o.Digest != other.Digest || o.symptom() != other.symptom()
+	return o.Digest != other.Digest || !slices.Equal(o.symptoms(), other.symptoms())
 }
 
 // locateTries is the number of reruns that look for the first differing event.

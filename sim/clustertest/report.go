@@ -15,8 +15,10 @@ import (
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/shrink"
+	"lightcone/sim/spell"
 )
 
 // effort says how much work a report puts into a failure.
@@ -57,9 +59,18 @@ func usualEffort() effort {
 	return removeFaults
 }
 
-// filesOf returns the path of a finding's files, without the extension.
+// filesOf returns the path of a finding's files, without the extension. One seed may have several failures, at once or after an
+// edit, and the repro of one must not replace that of another.
 func (s *suite) filesOf(f *finding) string {
-	return filepath.Join(s.outputDir(), cmp.Or(f.name, fmt.Sprint("seed-", f.job.Seed)))
+	base := filepath.Join(s.outputDir(), cmp.Or(f.name, fmt.Sprint("seed-", f.job.Seed)))
+	name := base
+	for n := 2; ; n++ {
+		k, err := harness.ReadKeptHeader(name + ".json")
+		if err != nil || isCalled(f.outcome.Failure, search.Identity(k.Symptom)) {
+			return name
+		}
+		name = fmt.Sprint(base, "-", n)
+	}
 }
 
 // report minimizes a failure, writes its files, and returns its summary as an error. If the context is canceled, it reports
@@ -165,6 +176,10 @@ func (f *finding) summary() search.Summary {
 	if o.Events > 0 {
 		summary.Failure += "\n" + o.where()
 	}
+	for _, other := range o.Others {
+		const longest = 200
+		summary.Failure += "\nalso in this run: " + spell.Line(symptomOf(other).Message, longest)
+	}
 	summary.Evidence = search.EvidenceText(f.evidence)
 	if len(o.Sightings) > 0 {
 		summary.Evidence += "In this run:\n" + strings.Join(o.Sightings, "\n")
@@ -221,17 +236,13 @@ func (s *suite) pointers(f *finding, files string, e effort) (lines []string) {
 	if j.File == "" || e == thoroughly {
 		j.File = files + ".json"
 		if err := repro.Write(j.File); err != nil {
-			return []string{fmt.Sprint("cannot write the repro: ", err)}
+			return []string{"replay: " + s.seedLine(f), fmt.Sprint("cannot write the repro: ", err)}
 		}
 	}
 	f.repro = j.File
 	replay := harness.ReplayFlags(s.t, "-sim.repro="+harness.ShellWord(j.File))
 	if j.plain() {
-		replay = harness.ReplayLine(s.t, j.Seed)
-		if j.Only != nil {
-			numbers := strings.Trim(strings.ReplaceAll(fmt.Sprint(j.Only), " ", ","), "[]")
-			replay += " -sim.faults=" + cmp.Or(numbers, "none")
-		}
+		replay = s.seedLine(f)
 	}
 	if raceEnabled {
 		replay = strings.Replace(replay, "go test", "go test -race", 1)
@@ -250,6 +261,36 @@ func (s *suite) pointers(f *finding, files string, e effort) (lines []string) {
 		lines = append(lines, "kept: "+keep(repro, o))
 	}
 	return lines
+}
+
+// seedLine returns the command that finds a failure again without a file.
+func (s *suite) seedLine(f *finding) string {
+	line := harness.ReplayLine(s.t, f.job.Seed)
+	switch {
+	case !f.job.plain() && f.hunt.Varied:
+		line += " -sim.hunt=1m"
+	case f.job.Only != nil:
+		numbers := strings.Trim(strings.ReplaceAll(fmt.Sprint(f.job.Only), " ", ","), "[]")
+		line += " -sim.faults=" + cmp.Or(numbers, "none")
+	}
+	return line
+}
+
+// saveAsItIs writes the repro of a finding without minimizing it, and returns the file, or the reason why there is none.
+func (s *suite) saveAsItIs(f *finding) string {
+	file := s.filesOf(f) + ".json"
+	if err := s.reproOf(f).Write(file); err != nil {
+		return fmt.Sprint("cannot be written: ", err)
+	}
+	return file
+}
+
+// watch returns a context under which the failures that turn up in variations of a run are collected for the report.
+func (s *suite) watch(ctx context.Context) context.Context {
+	s.triage.SaveSighting = func(seen triage.Sighting) string {
+		return s.saveAsItIs(findingOf(jobOf(seen.Run.Trial), outcomeOf(seen.Run.Outcome), seen.Identity()))
+	}
+	return s.triage.Watch(ctx)
 }
 
 // reproOf returns the file that replays a finding.

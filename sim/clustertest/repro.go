@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -14,12 +15,13 @@ import (
 	"lightcone/internal/huntshard"
 	"lightcone/internal/quote"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 )
 
 // readJob reads a repro or a kept case.
 func readJob(file string) (job, harness.Kept, error) {
 	k, err := harness.ReadKeptHeader(file)
-	j := job{Seed: k.Seed, Faults: k.Faults, File: file}
+	j := job{Seed: k.Seed, Faults: k.Faults, File: file, Focus: search.Identity(k.Symptom)}
 	j.LogsSwitch = k.Version == ""
 	if err != nil || k.Run == nil {
 		return j, k, err
@@ -97,7 +99,7 @@ func (s *suite) replayCase(j job, k harness.Kept) error {
 	if k.Kernel != kernel.Version && !run.Outcome.Shows(k.Symptom) {
 		changed = otherKernel(k) + "\n" + s.searchAgain(k) + "\nand then delete the old file"
 	}
-	if err := s.reportUnlessKnown(ctx, run); err != nil {
+	if err := s.reportUnlessKnown(ctx, run, nil); err != nil {
 		return fmt.Errorf("%w%s", err, indent(changed))
 	}
 	switch {
@@ -116,15 +118,15 @@ func (s *suite) runJob(ctx context.Context, j job) (search.Run, error) {
 	return search.Run{Trial: t, Outcome: o}, err
 }
 
-// reportUnlessKnown describes the failure of a saved run. It returns nil if there is none, or if it is known.
-func (s *suite) reportUnlessKnown(ctx context.Context, run search.Run) error {
-	if run.Outcome.Symptom == "" {
-		return nil
-	}
-	if excused, err := s.triage.Excuses(ctx, run); excused || err != nil {
+// reportUnlessKnown describes the first failure of a saved run that is not known, and is none of the expected identities. It
+// returns nil if there is none.
+func (s *suite) reportUnlessKnown(ctx context.Context, run search.Run, expected []string) error {
+	fresh, err := s.triage.Unknown(ctx, triage.RunOf(run))
+	fresh = slices.DeleteFunc(fresh, func(f search.Failure) bool { return slices.Contains(expected, f.Identity()) })
+	if len(fresh) == 0 {
 		return err
 	}
-	return s.report(ctx, &finding{job: jobOf(run.Trial), outcome: outcomeOf(run.Outcome)}, describeOnly)
+	return s.report(ctx, findingOf(jobOf(run.Trial), outcomeOf(run.Outcome), fresh[0].Identity()), describeOnly)
 }
 
 // otherKernel explains that another version of the kernel saved a case.
@@ -235,19 +237,21 @@ func (s *suite) replay(j job, k harness.Kept) error {
 	s.logTrace(o)
 	f := savedFinding(j, k, o)
 	changed := s.difference(k, o)
+	// A fix may leave the digest as it is, if the run has another failure too.
+	mayBeFixed := changed != "" || k.Recurrence != nil && !o.has(j.Focus)
 	recurs, err := s.search().Recurs(ctx, f.recurrence, run)
 	switch {
 	case err != nil:
 		return err
-	case o.Failure == nil, !recurs && changed != "" && !o.Failure.Fatal:
+	case o.Failure == nil, !recurs && mayBeFixed && !o.Failure.Fatal:
 		verdict := s.confirmFix(ctx, f, k, changed)
-		if other := s.reportUnlessKnown(ctx, run); other != nil {
+		if other := s.reportUnlessKnown(ctx, run, f.recurrence.Others); other != nil {
 			return errors.Join(verdict, fmt.Errorf("the exact run now has a different failure: %w", other))
 		}
 		return verdict
 	case *huntFlag > 0:
 		f = f.successor(j, o)
-		f.recurrence.Failure = search.Identity(o.symptom())
+		f.recurrence.Failure = search.Identity(f.outcome.symptom())
 		return s.minimizeRepro(ctx, f)
 	case recurs && changed != "":
 		return fmt.Errorf("%s: the exact run has the same failure\n%w%s", search.StillFailing, s.report(ctx, f, describeOnly), indent(changed))

@@ -237,7 +237,7 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 			break
 		}
 		if *surveyFlag {
-			s.progress("seed %d failed: %s", o.Seed, o.Failure.Error())
+			s.announce(o)
 		}
 	}
 	s.showKnown()
@@ -248,17 +248,37 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 	if err != nil {
 		return err
 	}
-	f := &finding{outcome: fatal}
-	if fatal == nil {
-		b := harness.Earliest(bugs)
-		f.outcome = failed[harness.Simplest(b).Seed]
-		f.evidence = b.Evidence
-		f.recurrence = s.triage.Recurrence(b, bugs, tally.Runs)
+	ctx = s.watch(ctx)
+	var summaries error
+	if fatal != nil {
+		summaries = s.report(ctx, &finding{job: s.job(fatal.Seed), outcome: fatal}, usualEffort())
+	} else {
+		for _, b := range s.toExplain(bugs) {
+			seed := harness.Simplest(b).Seed
+			f := findingOf(s.job(seed), failed[seed], b.Identity)
+			f.evidence = b.Evidence
+			f.recurrence = s.triage.Recurrence(b, bugs, tally.Runs)
+			summaries = errors.Join(summaries, s.report(ctx, f, usualEffort()))
+		}
 	}
-	f.job = s.job(f.outcome.Seed)
-	summary := s.report(ctx, f, usualEffort())
 	replay := func(b *search.Bug) string { return fmt.Sprint("-sim.seed=", harness.Simplest(b).Seed) }
-	return errors.New(s.triage.Conclude(bugs, tally.Runs, replay, summary.Error()))
+	return errors.New(s.triage.Conclude(bugs, tally.Runs, replay, summaries.Error()))
+}
+
+// toExplain returns the groups that get a summary and a repro outside a hunt. Usually that is only the earliest, and the report
+// gives the seed of each of the others. The replay of that seed must then explain all its failures.
+func (s *suite) toExplain(bugs []*search.Bug) []*search.Bug {
+	if s.request.OneSeed || s.request.Keep {
+		return bugs
+	}
+	return []*search.Bug{harness.Earliest(bugs)}
+}
+
+// announce prints the failures of a run at once.
+func (s *suite) announce(o *outcome) {
+	for _, f := range o.failures() {
+		s.progress("seed %d failed: %s", o.Seed, f.Error())
+	}
 }
 
 // showKnown prints the counts of the known failures, and the entries that matched nothing.

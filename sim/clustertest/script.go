@@ -37,7 +37,7 @@ func (s *suite) shrinkScript(ctx context.Context, f *finding) {
 		return t
 	}
 	recurs := func(o *search.Outcome) bool {
-		return o.Shows(best.Outcome.Symptom) && o.FailedAt == best.Outcome.FailedAt
+		return o.Shows(f.outcome.symptom()) && o.FailedAt == best.Outcome.FailedAt
 	}
 	k := minimize.Shrinker{Best: script, Runs: f.minimized.Runs, Budget: f.minimized.Budget}
 	k.Fails = func(ctx context.Context, shorter schedule.Decisions) (uint64, bool) {

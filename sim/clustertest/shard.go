@@ -70,7 +70,7 @@ func (s *suite) record(r *huntshard.Request) error {
 	}
 	h := &hunted{Test: s.name, Call: s.call}
 	seeds := search.Seeds{First: 1, Skip: r.First - 1, Last: r.Last}
-	if err := s.tally(context.Background(), seeds, h, func(*search.Outcome, bool) {}); err != nil {
+	if err := s.tally(context.Background(), seeds, h, func([]search.Failure) {}); err != nil {
 		return err
 	}
 	h.Code = s.builtCode()

@@ -12,6 +12,7 @@ import (
 	"lightcone/internal/host"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/program"
+	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/trace"
@@ -48,10 +49,16 @@ type simulation struct {
 	disk      diskVariation   // as the run has it
 	truncated bool            // job.Until ended the run
 	cutShort  bool            // a failure ended the run
-	witness   *check.Witness
-	failure   *host.Failure
-	prepared  atomic.Bool // setup has returned, and the machine exists
-	checking  atomic.Bool // the events are over, and the final checks are running
+	complete  bool            // all checks have had their chance
+	peers     search.Peers
+
+	failures  []*host.Failure // in the order in which they were detected
+	witnesses map[*host.Failure]*check.Witness
+	failure   *host.Failure  // the one to explain, once the run is over
+	witness   *check.Witness // of that failure
+
+	prepared atomic.Bool // setup has returned, and the machine exists
+	checking atomic.Bool // the events are over, and the final checks are running
 }
 
 // prepare calls the test's setup function and builds the machine.
@@ -63,6 +70,8 @@ func (s *simulation) prepare(setup func(*Cluster)) error {
 		return err
 	}
 	s.names = c.names()
+	s.peers = c.peers()
+	s.witnesses = map[*host.Failure]*check.Witness{}
 	if s.job.Node != nil {
 		s.serveParent()
 	}
@@ -181,7 +190,7 @@ func (s *simulation) mainFailed(id sim.NodeID, reason string) (restarts bool) {
 	case s.cluster.Restart > 0 && !s.cluster.nodes[id].client:
 		s.log(id, s.machine.World.Now(), []byte(reason+"\n"))
 	default:
-		s.fail(&host.Failure{Verdict: sim.Violation, Symptom: "main returned an error", Detail: reason}, id)
+		s.fail(&host.Failure{Verdict: sim.Violation, Symptom: "main returned an error", Detail: reason, Cause: reason}, id)
 		return false
 	}
 	return true
@@ -193,16 +202,21 @@ func (s *simulation) finished(c kernel.Caller) {
 	s.waiting--
 }
 
-// fail ends the run, unless it has already failed.
+// fail adds a failure, and ends the run. A further failure counts only if it is a result, and differs from the earlier ones.
 func (s *simulation) fail(f *host.Failure, node sim.NodeID) {
-	if s.failure != nil {
-		return
-	}
-	s.failure = f
 	f.Node = node
 	if node != sim.Nobody {
 		f.NodeName = s.names[node]
 	}
+	s.identify(f)
+	if len(s.failures) > 0 {
+		symptom := symptomOf(f)
+		isSame := func(earlier *host.Failure) bool { return isCalled(earlier, symptom.Identity()) }
+		if s.failures[0].Fatal || !symptom.IsDecided() || slices.ContainsFunc(s.failures, isSame) {
+			return
+		}
+	}
+	s.failures = append(s.failures, f)
 	s.machine.Fail(f)
 }
 
@@ -234,22 +248,22 @@ func (s *simulation) run() {
 	}
 	s.cutShort = s.machine.Failure != nil || w.Err() != nil
 	s.truncated = stop < end && (!clients || s.waiting > 0)
-	checks := []func(){s.checkTest, s.checkPrograms, s.checkWorld, s.checkProgress, s.checkFinals, s.checkHistory} // by precedence
-	if s.truncated {                                                                                               // the others would take the early end for a failure
-		checks = []func(){s.checkTest, s.checkPrograms, s.checkWorld, s.checkHistory}
-	}
-	for _, check := range checks {
-		if s.failure == nil {
-			check()
-		}
-	}
+	s.decide()
 }
 
 // outcome describes the finished run.
 func (s *simulation) outcome() *outcome {
 	r := s.machine.World.Result()
-	o := &outcome{Seed: s.job.Seed, Events: r.Events, Now: r.Now, Failure: s.failure, Reached: map[string]bool{}}
-	o.Digest = s.machine.Digest(s.failure)
+	o := &outcome{Seed: s.job.Seed, Events: r.Events, Now: r.Now, Reached: map[string]bool{}}
+	for _, f := range s.failures {
+		if f.Symptom == testFailed && s.cutShort {
+			s.identifyAssertion(f)
+		}
+	}
+	o.setFailures(s.failures, s.job.Focus)
+	s.failure = o.Failure
+	s.witness = s.witnesses[s.failure]
+	o.Digest = s.machine.Digest(cmp.Or(s.failures...)) // of the first, whichever is explained
 	o.EventDigest = s.machine.EventDigest()
 	for _, p := range r.Properties {
 		if p.Mode == sim.Sometimes {
@@ -262,6 +276,8 @@ func (s *simulation) outcome() *outcome {
 	o.Facts = s.facts()
 	o.Untested = s.untested()
 	o.CutShort = s.cutShort
+	o.Complete = s.complete
+	o.Peers = s.peers
 	o.Disk = s.disk
 	o.FailedSyncs = s.machine.FailedSyncs
 	o.PowerFailed = s.watcher.powerFailed

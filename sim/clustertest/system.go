@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/internal/harness"
@@ -201,8 +200,9 @@ func (s *suite) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 	}
 	if j.exceeds(o.Events) {
 		o.Failure = nil
+		o.Others = nil
 	}
-	result := &search.Outcome{Symptom: o.symptom(), Digest: o.Digest, Events: o.Events, End: o.Now, Detail: o}
+	result := &search.Outcome{Digest: o.Digest, Events: o.Events, End: o.Now, Detail: o}
 	if o.Failure == nil || !o.Failure.Fatal { // without facts, grouping does not repeat a run
 		result.Facts = factsOf(j, o)
 	}
@@ -210,9 +210,15 @@ func (s *suite) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 		result.Untested = o.Untested
 		return result, nil
 	}
-	result.Aliases = []string{o.Failure.Symptom} // as older repros have it, without the site
-	result.Message, _, _ = strings.Cut(o.Failure.Error(), "\n")
-	result.Verdict = o.Failure.Verdict
+	var symptoms []search.Symptom
+	for _, f := range o.failures() {
+		symptoms = append(symptoms, symptomOf(f))
+	}
+	result.SetSymptoms(symptoms...)
+	if o.Failure.Site != "" {
+		result.Aliases = []string{o.Failure.Symptom} // as older repros have it
+	}
+	result.Complete = o.Complete
 	result.FailedAt = o.FailedAt
 	result.CutShort = o.CutShort
 	result.Faults = numberedFaults(o)

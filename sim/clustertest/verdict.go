@@ -18,6 +18,30 @@ import (
 
 const testFailed = "the test failed"
 
+// decide runs the checks of a run whose events are over. Their order decides which failure the digest covers.
+func (s *simulation) decide() {
+	halted := s.machine.Failure != nil // a node may be in the middle of an update
+	s.checkTest()
+	s.checkPrograms()
+	if !halted {
+		s.checkWorld()
+	}
+	// What the history shows holds however the run has ended, even if a final check calls t.Fatal.
+	defer func() {
+		s.checkTest()
+		s.checkHistory()
+	}()
+	if s.cutShort || s.truncated { // the other checks would take the early end for a failure
+		return
+	}
+	s.checkProgress()
+	// A final check may assume that the clients have finished, and may need a lock that a blocked goroutine holds.
+	if len(s.failures) == 0 || len(s.cluster.finals) == 0 {
+		s.checkFinals()
+		s.complete = true
+	}
+}
+
 // checkTest fails the run if a node or a check has called t.Error or t.Fatal.
 func (s *simulation) checkTest() {
 	if s.t.Failed() {
@@ -28,7 +52,7 @@ func (s *simulation) checkTest() {
 // checkPrograms fails the run if the simulated kernel has reported a failure in one of the nodes' programs.
 func (s *simulation) checkPrograms() {
 	k := s.machine.Failure
-	if k == nil {
+	if k == nil || slices.Contains(s.failures, k) {
 		return
 	}
 	goroutines := allStacks()
@@ -41,9 +65,6 @@ func (s *simulation) checkPrograms() {
 	}) {
 		f.Symptom = "CloseIdleConnections was called on an http.Transport that nodes share"
 		f.Detail = "give the node its own, such as &http.Client{Transport: &http.Transport{}}"
-	}
-	if f.Kind == host.Exit && f.Logged {
-		f.Site += s.lastWords(f.Node)
 	}
 	if k.Kind == host.DataRace {
 		dump, _ := s.machine.Stacks(k.Node)
@@ -62,11 +83,13 @@ func (s *simulation) checkWorld() {
 	if !failed || s.truncated && r.Verdict == sim.Liveness {
 		return
 	}
-	f := &host.Failure{Verdict: r.Verdict, Symptom: e.What, Detail: e.Stack}
-	if i := slices.IndexFunc(r.Properties, func(p sim.PropertyResult) bool { return p.Verdict == r.Verdict }); i >= 0 {
-		f.Symptom, f.Detail = harness.PropertyFailure(r.Properties[i]), r.Properties[i].Detail
+	violated := slices.DeleteFunc(r.Properties, func(p sim.PropertyResult) bool { return p.Verdict != r.Verdict })
+	for _, p := range violated {
+		s.fail(&host.Failure{Verdict: r.Verdict, Symptom: harness.PropertyFailure(p), Detail: p.Detail}, sim.Nobody)
 	}
-	s.fail(f, sim.Nobody)
+	if len(violated) == 0 {
+		s.fail(&host.Failure{Verdict: r.Verdict, Symptom: e.What, Detail: e.Stack}, sim.Nobody)
+	}
 }
 
 // checkProgress reports clients that have not finished, and nodes that are blocked forever.
@@ -88,7 +111,7 @@ func (s *simulation) checkProgress() {
 		}
 		s.failOnNode(f.On(id, s.mains[i]))
 	}
-	if s.failure == nil && idle {
+	if s.waiting == 0 && idle {
 		s.checkDeadlock()
 	}
 }
@@ -113,30 +136,32 @@ func deadlocked() *host.Failure {
 func (s *simulation) checkFinals() {
 	for _, f := range s.cluster.finals {
 		if err := f.check(); err != nil {
-			s.fail(&host.Failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("final check %q failed", f.name), Detail: err.Error()}, sim.Nobody)
+			symptom := fmt.Sprintf("final check %q failed", f.name)
+			s.fail(&host.Failure{Verdict: sim.Violation, Symptom: symptom, Detail: err.Error(), Cause: err.Error()}, sim.Nobody)
 		}
 	}
-	s.checkTest()
 }
 
 func (s *simulation) checkHistory() {
-	if len(s.reports.History) == 0 && s.truncated {
+	if len(s.reports.History) == 0 {
+		if len(s.cluster.checks) > 0 && !s.truncated {
+			s.fail(host.Invalid.Failure("the history is empty", "record operations with clustertest.Invoke"), sim.Nobody)
+		}
 		return
-	}
-	if len(s.cluster.checks) > 0 && len(s.reports.History) == 0 {
-		s.fail(host.Invalid.Failure("the history is empty", "record operations with clustertest.Invoke"), sim.Nobody)
 	}
 	for _, run := range s.cluster.checks {
 		switch r := run(s.reports.History, check.Options{}); {
-		case s.failure != nil:
 		case r.Verdict == check.Violated:
 			detail := r.Detail
-			if s.witness = r.Witness; r.Witness != nil {
+			if r.Witness != nil {
 				detail = r.Witness.String()
 			}
 			detail = prose.ReplaceIDs(prose.ClientID, detail, s.names)
-			s.fail(&host.Failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}, sim.Nobody)
+			f := &host.Failure{Verdict: sim.Violation, Symptom: fmt.Sprintf("consistency check %q violated", r.Name), Detail: detail}
+			s.witnesses[f] = r.Witness
+			s.fail(f, sim.Nobody)
 		case r.Verdict == check.Undecided:
+			s.complete = false
 			s.fail(&host.Failure{Verdict: sim.Undecided, Symptom: fmt.Sprintf("consistency check %q is undecided", r.Name),
 				Detail: cmp.Or(r.Detail, "record fewer operations")}, sim.Nobody)
 		}

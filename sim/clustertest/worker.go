@@ -20,6 +20,7 @@ import (
 	"lightcone/internal/host"
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/host/launch"
+	"lightcone/internal/host/program"
 	"lightcone/internal/host/stack"
 	"lightcone/sim"
 )
@@ -56,11 +57,11 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 	s.prepared.Store(true)
 	defer func() { // also after t.Fatal in a check
 		done.Store(true)
-		if s.failure == nil {
-			s.checkTest()
-		}
+		s.checkTest()
 		if p := recover(); p != nil {
-			s.failure = &host.Failure{Verdict: sim.Panicked, Symptom: "a check panicked", Detail: fmt.Sprintf("%v\n%s", p, debug.Stack())}
+			f := &host.Failure{Verdict: sim.Panicked, Symptom: "a check panicked", Detail: fmt.Sprintf("%v\n%s", p, debug.Stack())}
+			f.Cause = program.CauseOf(fmt.Sprint(p), s.peers)
+			s.failures = slices.Insert(s.failures, 0, f)
 		}
 		s.send(message{Outcome: s.outcome()})
 		s.machine.Close()

@@ -99,6 +99,12 @@ func (p *process) supervise(e ending) bool {
 // log adds a line from the system to the node's log.
 func (p *process) log(line string) { p.m.cfg.Log(p.node.id, p.m.view.Now(), []byte(line+"\n")) }
 
+// remark matches the texts that are passed to process.log.
+var remark = host.LazyRegexp(`^(terminates: |exits: |exits after a failed sync: |is killed, since |fsync \S+ fails: |` + HitPrefix + `)`)
+
+// IsRemark reports whether the system has passed a text to Config.Log, and not the node's program.
+func IsRemark(text []byte) bool { return remark().Match(text) }
+
 // act applies an action after the current event.
 func (m *Machine) act(a sim.Action) { m.after = append(m.after, func() { m.World.Act(a) }) }
 

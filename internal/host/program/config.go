@@ -63,6 +63,7 @@ type Config struct {
 	KeepLogs   bool
 	Start      Start
 	Assertions Assertions
+	Peers      search.Peers
 
 	VariedScheduler bool             // the seed picks a strategy; see package swarm
 	Choices         []search.Choices // the scheduling choices that stand; nil means all

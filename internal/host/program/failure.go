@@ -15,7 +15,9 @@ const HandlerPanic = "http: panic serving "
 
 // HandlerPanicked returns the failure for the text that follows [HandlerPanic].
 func HandlerPanicked(node sim.NodeID, text []byte) *host.Failure {
-	return host.Panic.Failure("an HTTP handler panicked", "while serving "+string(text)).On(node, 0)
+	f := host.Panic.Failure("an HTTP handler panicked", "while serving "+string(text)).On(node, 0)
+	_, f.Cause, _ = strings.Cut(string(text), ": ") // after the client's address
+	return f
 }
 
 // MainGoroutine is the ID of the goroutine that runs a program's main function.

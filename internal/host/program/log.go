@@ -3,9 +3,11 @@ package program
 import (
 	"bytes"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
+	"lightcone/internal/host/kernel"
 	"lightcone/sim"
 )
 
@@ -20,14 +22,9 @@ const (
 // nodeLog holds the end of what a node has written to its standard output and error.
 type nodeLog struct {
 	whole   bool
-	writes  []write
+	writes  []Output
 	size    int
 	dropped int // bytes
-}
-
-type write struct {
-	at   sim.Time
-	text []byte
 }
 
 // add keeps text.
@@ -40,15 +37,15 @@ func (l *nodeLog) add(at sim.Time, text []byte) {
 		l.dropped += extra
 		text = bytes.Clone(text[extra:])
 	}
-	l.writes = append(l.writes, write{at, text})
+	l.writes = append(l.writes, Output{at, text})
 	l.size += len(text)
 	if l.size <= 2*limit {
 		return
 	}
 	old := 0
 	for ; l.size > limit; old++ {
-		l.size -= len(l.writes[old].text)
-		l.dropped += len(l.writes[old].text)
+		l.size -= len(l.writes[old].Text)
+		l.dropped += len(l.writes[old].Text)
 	}
 	l.writes = slices.Delete(l.writes, 0, old)
 }
@@ -59,9 +56,9 @@ func (l *nodeLog) bytes() (out []byte) {
 		out = fmt.Appendf(out, "(%d bytes are left out)\n", l.dropped)
 	}
 	for _, w := range l.writes {
-		for line := range bytes.Lines(w.text) {
+		for line := range bytes.Lines(w.Text) {
 			if len(out) == 0 || out[len(out)-1] == '\n' {
-				out = fmt.Appendf(out, "%11.6fs ", time.Duration(w.at).Seconds())
+				out = fmt.Appendf(out, "%11.6fs ", time.Duration(w.At).Seconds())
 			}
 			out = append(out, line...)
 		}
@@ -69,9 +66,22 @@ func (l *nodeLog) bytes() (out []byte) {
 	return out
 }
 
-// last returns the last lines.
+// since returns the output from a time on, starting with the latest.
+func (l *nodeLog) since(start sim.Time) iter.Seq[Output] {
+	return func(yield func(Output) bool) {
+		for _, w := range slices.Backward(l.writes) {
+			if w.At < start || !yield(w) {
+				return
+			}
+		}
+	}
+}
+
+// last returns the last lines, without the reports of failpoints, whose stacks would crowd out the program's own lines.
 func (l *nodeLog) last() (lines []string) {
-	all := slices.Collect(bytes.Lines(l.bytes()))
+	isHit := func(w Output) bool { return bytes.HasPrefix(w.Text, []byte(kernel.HitPrefix)) }
+	own := nodeLog{writes: slices.DeleteFunc(slices.Clone(l.writes), isHit), dropped: l.dropped}
+	all := slices.Collect(bytes.Lines(own.bytes()))
 	for _, line := range all[max(len(all)-lastLines, 0):] {
 		lines = append(lines, fmt.Sprintf("%.*s", longestShown, bytes.TrimRight(line, "\r\n")))
 	}

@@ -24,6 +24,7 @@ type Result struct {
 	ReadyAt   sim.Time        // when the cluster became ready, or sim.Never
 	Obstacles []string        // why it did not
 	Exits     [][]Exit        // by node
+	Up        []bool          // by node, at the end
 	LastStop  sim.Time        // when a fault last ended a process, or the end of the run if one is still terminating
 	Idle      bool            // there are clients, but no sign that any has done anything
 	Servers   map[int]string  // see Collector
@@ -41,6 +42,7 @@ type Result struct {
 type Exit struct {
 	At       sim.Time
 	Reason   string // such as "exit status 1"
+	Message  string // see [Reason]
 	Restarts bool
 }
 
@@ -50,7 +52,7 @@ func (r *Result) LastLines(id sim.NodeID) []string { return r.logs[id].last() }
 // LastMessage returns the last line of a node's log that is not a report, or "".
 func (r *Result) LastMessage(id sim.NodeID) string {
 	for _, w := range slices.Backward(r.logs[id].writes) {
-		for _, line := range slices.Backward(slices.Collect(bytes.Lines(w.text))) {
+		for _, line := range slices.Backward(slices.Collect(bytes.Lines(w.Text))) {
 			if !meantAsReport.Match(line) {
 				return string(bytes.TrimSpace(line))
 			}

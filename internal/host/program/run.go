@@ -149,6 +149,7 @@ func (r *Run) Close() *Result {
 		result.Stacks = append(result.Stacks, formatStack(Goroutines(r.machine, id), MainGoroutine))
 	}
 	for i := range r.logs {
+		result.Up = append(result.Up, r.machine.World.View().Up(sim.NodeID(i)))
 		if r.cfg.KeepLogs {
 			result.Logs = append(result.Logs, r.logs[i].bytes())
 		}
@@ -200,7 +201,13 @@ func (r *Run) idle() bool {
 }
 
 func (r *Run) exited(node sim.NodeID, reason string, restarts bool) {
-	r.exits[node] = append(r.exits[node], Exit{At: r.machine.World.Now(), Reason: reason, Restarts: restarts})
+	exit := Exit{At: r.machine.World.Now(), Reason: reason, Message: r.reason(node), Restarts: restarts}
+	r.exits[node] = append(r.exits[node], exit)
+}
+
+// reason returns the message with which a node's current process has explained its exit, or "".
+func (r *Run) reason(node sim.NodeID) string {
+	return Reason(r.logs[node].since(r.crashed[node]), r.machine.World.Now())
 }
 
 func (r *Run) log(node sim.NodeID, now sim.Time, text []byte) {
@@ -243,9 +250,11 @@ func (r *Run) describe() *host.Failure {
 	f.NodeName = r.cfg.Nodes[f.Node].Name
 	f.At = r.machine.World.Now()
 	f.Log = r.logs[f.Node].last()
-	if f.Kind == host.Exit && f.Logged && len(f.Log) > 0 {
-		f.Site += ": " + LastWords(f.Log[len(f.Log)-1])
+	var lastLine string
+	if len(f.Log) > 0 {
+		lastLine = f.Log[len(f.Log)-1]
 	}
+	Identify(f, lastLine, r.reason(f.Node), r.cfg.Peers)
 	r.failure = f
 	return f
 }

@@ -42,9 +42,9 @@ func functionName(f stack.Frame) string {
 	return closure.ReplaceAllString(path.Base(strings.TrimPrefix(f.Function, "created by ")), "")
 }
 
-// LastWords returns the start of the message that a process has logged as it exited. What follows a colon or a quote
+// lastWords returns the start of the message that a process has logged as it exited. What follows a colon or a quote
 // usually names a file or a peer.
-func LastWords(line string) string {
+func lastWords(line string) string {
 	message := search.Mask(search.LogMessage([]byte(line)))
 	const shortest = len("fatal error:") // such a prefix says nothing
 	if len(message) <= shortest {
