@@ -8,6 +8,8 @@ import (
 	"unicode"
 
 	"lightcone/experiments/maelstrom/internal/cluster"
+	hosted "lightcone/internal/host/program"
+	"lightcone/internal/search"
 	"lightcone/sim"
 )
 
@@ -22,6 +24,8 @@ var (
 	crashStart = regexp.MustCompile(`\bpanic(: |ked at )|^fatal error: |^Traceback \(most recent|^Exception in thread|^\w*Error\b.*: `)
 	// goCrash matches the reports that start with their message. The others end with it.
 	goCrash = regexp.MustCompile(`^(panic|fatal error): `)
+	// afterCrash matches the lines that follow the message in JavaScript, Java or Rust.
+	afterCrash = regexp.MustCompile(`^(\s|$|}|Node\.js v|note: run with)`)
 )
 
 // advice returns the lines that follow a node's failure: the likely cause, and the end of the node's standard error.
@@ -43,6 +47,32 @@ func advice(c *cluster.Cluster) string {
 		first = max(0, len(lines)-mostQuotedLines)
 	}
 	return text + fmt.Sprintf("\nFrom its standard error (%v.log):", f.Node) + quotation(lines[first:])
+}
+
+// causeOf says how a node has misbehaved and, if it has exited, why. It leaves out the messages that the failure quotes.
+func causeOf(c *cluster.Cluster) string {
+	f := c.Failure
+	what, _, _ := strings.Cut(f.Symptom, ", after it read ")
+	what, _, _ = strings.Cut(what, " (line ")
+	if strings.HasPrefix(what, "exited ") && int(f.Node) < len(c.Stderr) {
+		if reason := hosted.CauseOf(lastComplaint(stderrLines(c, f.Node)), nil); reason != "" {
+			return search.Identity(what) + ": " + reason
+		}
+	}
+	return search.CauseOf(what)
+}
+
+// lastComplaint returns the message of the panic or exception that ends a node's standard error, or else its last message.
+func lastComplaint(lines []string) string {
+	if first := slices.IndexFunc(lines, goCrash.MatchString); first >= 0 {
+		return lines[first]
+	}
+	for _, line := range slices.Backward(lines) {
+		if !afterCrash.MatchString(line) {
+			return search.LogMessage([]byte(line))
+		}
+	}
+	return ""
 }
 
 // clues returns the lines that follow a check that did not pass although no node broke the protocol. They quote the

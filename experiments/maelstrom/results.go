@@ -57,6 +57,7 @@ func (r *results) Close(o *scenario.Outcome) error {
 		for i := range o.Result.Properties {
 			o.Result.Properties[i].Detail += advice(r.Cluster)
 		}
+		a.Causes = map[string]string{cluster.Protocol: causeOf(r.Cluster)}
 		a.Slow = f.Fatal
 		a.Aborted = f.DependsOnMachine()
 	} else if o.Result.Err == nil {

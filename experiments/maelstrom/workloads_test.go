@@ -154,6 +154,17 @@ func TestMisbehavingNodes(t *testing.T) {
 	}
 }
 
+func TestCauseSaysWhyANodeHasExited(t *testing.T) {
+	for bug, want := range map[string]string{
+		"exit":  "exited with status N: about to misbehave",
+		"panic": "exited with status N: panic: out of cheese",
+		"print": "wrote a line that is not a message",
+	} {
+		o := outcomeOf(t, scenarioOf(t, ofGoNode("echo", "misbehave", bug)), 1)
+		require.Equal(t, want, scenario.FirstFailed(o.Verdicts, sim.Undecided).Cause)
+	}
+}
+
 func TestEndlessMessages(t *testing.T) {
 	o := outcomeOf(t, scenarioOf(t, ofGoNode("broadcast", "broadcast", "bounce")), 1)
 	require.Equal(t, sim.Pass, o.Overall())
