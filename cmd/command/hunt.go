@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -185,7 +186,7 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunting) error {
 	if len(found.Failures) == 0 {
 		c.ifInterrupted(nil)
-		c.writeKnown(f.writeKnown, nil, 0)
+		c.writeKnown(f.writeKnown, bySymptom(found))
 		return c.printHunt(found, explained{}, f)
 	}
 	failure := found.Failures[0]
@@ -223,7 +224,7 @@ func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
 	}
 	t := bySymptom(found)
 	if expired {
-		c.writeKnown(f.writeKnown, t.Bugs, found.Total())
+		c.writeKnown(f.writeKnown, t)
 	} else if f.writeKnown != "" {
 		c.note("%s is unchanged, since the failures were not grouped", f.writeKnown)
 	}
@@ -247,6 +248,8 @@ func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error
 func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 	e.dir = f.dir(found)
 	e.replay = c.again + " replay " + sweep.ShellQuoted(filepath.Join(e.dir, "repro.json"))
+	e.alsoFound = found.AlsoFound(e.dir)
+	e.groups.files = slices.Concat(e.groups.files, e.alsoFound.Files)
 	var filesErr error
 	e.files, filesErr = e.allFiles()
 	save := func() error {
@@ -276,7 +279,7 @@ func (e explained) allFiles() ([]result.File, error) {
 
 // printHunt prints the result of a hunt, and sets the exit code.
 func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
-	c.code = exitCode(max(found.Verdict(), e.groups.worstAlsoFound))
+	c.code = exitCode(max(found.Verdict(), e.alsoFound.Worst))
 	if !f.json {
 		c.hunted(found, e, f)
 		return nil
@@ -284,7 +287,7 @@ func (c *command) printHunt(found *hunt.Hunted, e explained, f hunting) error {
 	summary := found.Summary(e.shrunk, paths(e.dir, e.files))
 	summary.Why = e.why
 	summary.Groups = e.groups.summary
-	summary.AlsoFound = e.groups.alsoFound
+	summary.AlsoFound = e.alsoFound.Groups
 	if f.merged != nil {
 		summary.Notes = f.merged.Notes
 		summary.Drawn = f.merged.Drawn

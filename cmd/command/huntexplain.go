@@ -23,6 +23,8 @@ type explained struct {
 	dir     string
 	files   []result.File
 	groups  groups
+
+	alsoFound hunt.AlsoFound
 }
 
 // explain minimizes the first failure and finds its critical event. repro is the file name under which the caller will
@@ -39,7 +41,7 @@ func (c *command) explain(found *hunt.Hunted, f hunting, repro string, conclude 
 	}
 	defer c.stage("")
 	e, err = c.explainFirst(ctx, found, t, f, repro, conclude)
-	e.groups.alsoFoundText, _, _ = found.AlsoFound("")
+	e.alsoFound = found.AlsoFound("")
 	return e, err
 }
 

@@ -11,8 +11,6 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
-	"lightcone/internal/search/known"
-	"lightcone/sim"
 )
 
 // groups is what a hunt prints and saves about its groups of failures. It is a copy, so an interrupt can use it while the
@@ -22,10 +20,6 @@ type groups struct {
 	summary []hunt.GroupSummary
 	files   []result.File
 	first   *scenario.Repro // of the first failure, not minimized; nil if it would not replay
-
-	alsoFoundText  string
-	alsoFound      []hunt.GroupSummary
-	worstAlsoFound sim.Verdict
 }
 
 // groupsOf describes the groups as they are now.
@@ -36,7 +30,6 @@ func groupsOf(found *hunt.Hunted, t *hunt.Triage, f hunting) groups {
 	dir := f.dir(found)
 	others, _ := found.OtherRepros(scenario.Execution{}) // it runs nothing
 	g := groups{text: t.Text(dir), summary: t.Summary(dir), first: t.FirstRepro()}
-	g.alsoFoundText, g.alsoFound, g.worstAlsoFound = found.AlsoFound(dir)
 	g.files = slices.Concat(t.Files(), others)
 	return g
 }
@@ -78,7 +71,7 @@ func (c *command) triage(ctx context.Context, found *hunt.Hunted, f hunting) (ex
 	}
 	rough := unminimized(found, t, f)
 	writeKnown := func() error {
-		c.writeKnown(f.writeKnown, t.Bugs, found.Total())
+		c.writeKnown(f.writeKnown, t)
 		return nil
 	}
 	_ = c.saveAndThen(writeKnown, func() error { return c.concludeHunt(found, f, rough) })
@@ -97,7 +90,8 @@ func (c *command) triage(ctx context.Context, found *hunt.Hunted, f hunting) (ex
 		return unminimized(found, bySymptom(found), f), nil
 	}
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
-		return rough, err
+		e.groups = rough.groups
+		return e, err
 	}
 	keep := func() {
 		e.groups = groupsOf(found, t, f)
@@ -119,13 +113,13 @@ func (c *command) triage(ctx context.Context, found *hunt.Hunted, f hunting) (ex
 	return e, nil
 }
 
-// writeKnown adds bugs to a list of known failures, unless file is "". The hunt's results are worth reporting even if that fails.
-func (c *command) writeKnown(file string, bugs []*search.Bug, runs int) {
+// writeKnown adds the groups to a list of known failures, unless file is "". The hunt's results are worth reporting even if that fails.
+func (c *command) writeKnown(file string, t *hunt.Triage) {
 	if file == "" {
 		return
 	}
 	c.stage("")
-	switch added, err := known.Append(file, "", bugs, runs); {
+	switch added, err := t.WriteKnown(file, ""); {
 	case err != nil:
 		fmt.Fprintf(c.err, "%s: the known failures were not written: %v\n", c.name, err)
 	case added > 0:

@@ -79,7 +79,7 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 		summary.Next = append(summary.Next, "merged log: "+timeline+" (replay --at LINE shows the stacks and files at a line)")
 	}
 	summary.Next = append(summary.Next, e.rarity)
-	fmt.Fprint(c.out, summary, e.groups.alsoFoundText)
+	fmt.Fprint(c.out, summary, e.alsoFound.Text)
 }
 
 // failureDetails prints what follows the summary of the first failure: further repros, nondeterminism, the sampled settings and

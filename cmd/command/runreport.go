@@ -118,7 +118,7 @@ func (c *command) failure(r runReport) {
 		if r.verbose {
 			minimized = e.shrunk.Minimized()
 		}
-		fmt.Fprint(c.out, search.Summary{Minimized: minimized, Critical: e.critical(), Next: next}, e.groups.alsoFoundText)
+		fmt.Fprint(c.out, search.Summary{Minimized: minimized, Critical: e.critical(), Next: next}, e.alsoFound.Text)
 		open = cmp.Or(e.diagram, open)
 	} else {
 		c.faults(r.Outcome)

@@ -34,12 +34,10 @@ func (h *Hunt) Merged(ctx context.Context, s Shards) (*Hunted, error) {
 	d.adopt(s.Total)
 	recorded := map[uint64]ran{}
 	for _, f := range s.Total.Failures {
-		r := ran{seed: f.Seed, verdicts: append([]result.Verdict{f.First}, s.Further[f.Seed]...)}
-		recorded[f.Seed] = r
-		if d.Runs[r.worst()]--; d.Runs[r.worst()] <= 0 { // classify counts it again, unless it is known
-			delete(d.Runs, r.worst())
-		}
+		recorded[f.Seed] = ran{seed: f.Seed, verdicts: append([]result.Verdict{f.First}, s.Further[f.Seed]...)}
 	}
+	// classify counts the failing runs again, unless they are known.
+	maps.DeleteFunc(d.Runs, func(v sim.Verdict, _ int) bool { return v >= h.failing() })
 	repeated, err := h.repeat(ctx, d, h.worthRepeating(recorded), s.Block)
 	if err != nil {
 		return nil, err
@@ -51,7 +49,7 @@ func (h *Hunt) Merged(ctx context.Context, s Shards) (*Hunted, error) {
 	for _, seed := range slices.Compact(seeds) {
 		r := recorded[seed]
 		r.seed = seed
-		if again, ok := repeated[seed]; ok && h.leadOf(again) == h.leadOf(r) {
+		if again, ok := repeated[seed]; ok && h.repeats(again, r) {
 			r = again
 		}
 		described := d.failures.describe(r)
@@ -81,12 +79,15 @@ func (d *Hunted) adopt(total *Hunted) {
 	d.Distinct = total.Distinct
 }
 
-// leadOf returns the identity of a run's leading failure, or "".
-func (h *Hunt) leadOf(r ran) string {
-	if symptoms := symptomsOf(r.verdicts, h.failing()); len(symptoms) > 0 {
-		return symptoms[0].Identity()
+// repeats reports whether a run has ended as its shard has recorded. The shards of older versions have only one failure of a
+// run, which need not be the leading one, and lack its cause.
+func (h *Hunt) repeats(again, recorded ran) bool {
+	now := symptomsOf(again.verdicts, h.failing())
+	if len(recorded.verdicts) == 0 {
+		return len(now) == 0
 	}
-	return ""
+	want := search.Identity(symptomOf(recorded.verdicts[0]).Text)
+	return slices.ContainsFunc(now, func(s search.Symptom) bool { return search.Identity(s.Text) == want })
 }
 
 // worthRepeating returns the seeds whose facts matter, in order. A run of a guided swarm costs all the earlier ones of its

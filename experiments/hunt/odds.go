@@ -13,7 +13,6 @@ import (
 	"lightcone/internal/faultwords"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
-	"lightcone/internal/timeline"
 	"lightcone/models/reliability"
 	"lightcone/sim"
 	"lightcone/sim/spell"
@@ -93,7 +92,7 @@ func describeFault(o *scenario.Outcome, event int) string {
 	case e.Kind == sim.Custom:
 		return faultwords.Teller{}.Clause(e.Node, e.Action(), e.Text, e.Impairment)
 	case e.Kind == sim.CutMade && e.Cut != nil:
-		return timeline.Partition(*e.Cut)
+		return faultwords.Teller{}.Action(*e.Cut)
 	case e.Kind == sim.CutHealed:
 		return "a partition heals"
 	case e.Kind == sim.Recovered:

@@ -5,44 +5,46 @@ import (
 	"path/filepath"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
 	"lightcone/internal/search/triage"
 	"lightcone/sim"
 )
 
-// This file reports the failures that no seed had, but that have turned up while others were minimized or measured.
-
-func sightingFile(i int) string { return fmt.Sprintf("also-%d.json", i+1) }
-
-// sightingRepro returns the path of the i-th sighting's repro, or "" if there is no directory.
-func sightingRepro(dir string, i int) string {
-	if dir == "" {
-		return ""
-	}
-	return filepath.Join(dir, sightingFile(i))
+// AlsoFound describes the failures that no seed had, but that have turned up while others were minimized or measured.
+type AlsoFound struct {
+	Text   string // a line for each
+	Groups []GroupSummary
+	Files  []result.File // their repros
+	Worst  sim.Verdict
 }
 
-func (d *Hunted) sightingFiles() (files []result.File) {
-	for i, s := range d.failures.Sightings() {
-		run := detailOf(s.Run.Outcome)
-		found := d.origin
-		found.Recurrence = &search.Recurrence{Failure: s.Identity()}
-		repro := run.Repro()
-		repro.Property = verdictWith(run.Verdicts, s.Symptom).Name
-		repro.Hunt = &found
-		files = append(files, result.File{Name: sightingFile(i), Data: repro.JSON()})
+// AlsoFound returns those failures so far. It may be called while a [Triage] is at work. dir is where the repros will be, or "".
+func (d *Hunted) AlsoFound(dir string) (a AlsoFound) {
+	if d.failures.Triage == nil { // the caller has made d
+		return a
 	}
-	return files
-}
-
-// AlsoFound describes the failures that only minimizing or measuring has met: as lines of text, in JSON form, and by their
-// worst verdict. dir is where their repros will be, or "".
-func (d *Hunted) AlsoFound(dir string) (text string, groups []GroupSummary, worst sim.Verdict) {
 	all := d.failures.Sightings()
 	for i, s := range all {
-		seeds := []uint64{s.Run.Trial.Seed}
-		groups = append(groups, GroupSummary{Failure: s.Identity(), Message: s.Message, Seeds: seeds, Repro: sightingRepro(dir, i)})
-		worst = max(worst, s.Verdict)
+		file := result.File{Name: fmt.Sprintf("also-%d.json", i+1), Data: d.reproOf(s).JSON()}
+		group := GroupSummary{Failure: s.Identity(), Message: s.Message, Seeds: []uint64{s.Run.Trial.Seed}}
+		if dir != "" {
+			group.Repro = filepath.Join(dir, file.Name)
+		}
+		a.Files = append(a.Files, file)
+		a.Groups = append(a.Groups, group)
+		a.Worst = max(a.Worst, s.Verdict)
 	}
-	return triage.SightingsText(all, func(i int) string { return sightingRepro(dir, i) }), groups, worst
+	a.Text = triage.SightingsText(all, func(i int) string { return a.Groups[i].Repro })
+	return a
+}
+
+func (d *Hunted) reproOf(s triage.Sighting) *scenario.Repro {
+	run := detailOf(s.Run.Outcome)
+	found := d.origin
+	found.Recurrence = &search.Recurrence{Failure: s.Identity()}
+	repro := run.Repro()
+	repro.Property = verdictWith(run.Verdicts, s.Symptom).Name
+	repro.Hunt = &found
+	return repro
 }

@@ -13,10 +13,12 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/swarm"
 	"lightcone/internal/outdir"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
+	"lightcone/sim/abstract"
 	"lightcone/sim/rerun"
 )
 
@@ -242,7 +244,7 @@ func (e editing) Run(_ context.Context, t search.Trial) (*search.Outcome, error)
 	if stormy := d.Result.Verdict == sim.LimitReached && t.MaxEvents > 0 && d.Result.Events >= t.MaxEvents; stormy {
 		return outcomeOf(d, nil, sim.Undecided), nil
 	}
-	o := outcomeOf(d, d.Verdicts, sim.Undecided)
+	o := outcomeOf(d, applicable(d.Verdicts, settingsOf(t)), sim.Undecided)
 	if o.Symptom == "" {
 		return o, nil
 	}
@@ -310,3 +312,17 @@ func (s skipping) plan(t search.Trial) (*scenario.Plan, error) {
 	}
 	return p, p.Without(without...)
 }
+
+// applicable returns a run's verdicts without those that do not apply to its sampled settings.
+func applicable(verdicts []result.Verdict, s settings) []result.Verdict {
+	return slices.DeleteFunc(slices.Clone(verdicts), func(v result.Verdict) bool {
+		return v.Name == abstract.TrailName ||
+			v.Name == scenario.CheckFaults && s.changesFaults() ||
+			v.Name == scenario.CheckProgress && s.Strain() == swarm.Stalling ||
+			s.Attacked() && comparesReplicas(v.Name)
+	})
+}
+
+// comparesReplicas reports whether a check may inspect the replicas at the end of a run. Such a check takes replicas that
+// can reach each other to be up to date, although the adversary may have blocked or held their messages.
+func comparesReplicas(check string) bool { return check == "convergence" || check == "effects-once" }

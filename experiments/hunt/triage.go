@@ -82,6 +82,12 @@ func (t *Triage) Knowable() []*search.Bug {
 	return slices.DeleteFunc(slices.Clone(t.Bugs), func(b *search.Bug) bool { return !known.CanCover(b.Example().Symptom) })
 }
 
+// WriteKnown adds the groups to a file of known failures, and returns the number of entries that it has added or changed. test
+// is the Go test that has hunted, or "".
+func (t *Triage) WriteKnown(file, test string) (changed int, err error) {
+	return t.hunted.failures.WriteKnown(file, test, t.Bugs, t.hunted.Total())
+}
+
 // isFirst reports whether the hunt's first failure stands for a group.
 func (t *Triage) isFirst(b *search.Bug) bool { return t.isFirstFailure(b.Example()) }
 
@@ -198,13 +204,12 @@ func (t *Triage) measure(h Shrinker, b *search.Bug, s *Shrunk) error {
 	return nil
 }
 
-// Files returns the repros and summaries of the groups, other than those of the hunt's first failure, and the repros
-// of [Hunted.AlsoFound].
+// Files returns the repros and summaries of the groups, other than those of the hunt's first failure.
 func (t *Triage) Files() (files []result.File) {
 	for _, b := range t.Bugs {
 		files = append(files, t.files[b]...)
 	}
-	return append(files, t.hunted.sightingFiles()...)
+	return files
 }
 
 // Repro returns the path of a group's repro in the hunt's directory, or "" if there is no repro or no directory.

@@ -2,14 +2,11 @@ package hunt
 
 import (
 	"context"
-	"slices"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/abstract"
 )
 
 // varying is the system that runs variations of a hunt's runs, to group their failures and to look for one again. It checks a
@@ -57,20 +54,6 @@ func (v varying) plan(t search.Trial) (*scenario.Plan, error) {
 	}
 	return planOf(t)
 }
-
-// applicable returns a run's verdicts without those that do not apply to its sampled settings.
-func applicable(verdicts []result.Verdict, s settings) []result.Verdict {
-	return slices.DeleteFunc(slices.Clone(verdicts), func(v result.Verdict) bool {
-		return v.Name == abstract.TrailName ||
-			v.Name == scenario.CheckFaults && s.changesFaults() ||
-			v.Name == scenario.CheckProgress && s.Strain() == swarm.Stalling ||
-			s.Attacked() && comparesReplicas(v.Name)
-	})
-}
-
-// comparesReplicas reports whether a check may inspect the replicas at the end of a run. Such a check takes replicas that
-// can reach each other to be up to date, although the adversary may have blocked or held their messages.
-func comparesReplicas(check string) bool { return check == "convergence" || check == "effects-once" }
 
 // needsWholeRun reports whether a failure shows only in a run that is not edited, as that of a liveness property does.
 func needsWholeRun(t search.Trial, v result.Verdict) bool {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +16,6 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
-	"lightcone/internal/search/known"
 	"lightcone/sim"
 )
 
@@ -49,7 +49,7 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	if err != nil { // the first failure is still worth reporting
 		t.Logf("some groups have no minimized repro: %v", err)
 	}
-	shrunk.Outcome.Files = append(shrunk.Outcome.Files, triage.Files()...)
+	shrunk.Outcome.Files = slices.Concat(shrunk.Outcome.Files, triage.Files(), found.AlsoFound("").Files)
 	files, err := shrunk.ResultFiles()
 	must(t, err)
 	dir := save(t, name, files)
@@ -82,10 +82,9 @@ func report(t testing.TB, found *hunt.Hunted, how reporting) {
 	if len(triage.Bugs) > 1 {
 		summary.Next = append(summary.Next, triage.Text(dir))
 	}
-	alsoFound, _, _ := found.AlsoFound(dir)
-	summary.Next = append(summary.Next, strings.TrimSpace(alsoFound))
+	summary.Next = append(summary.Next, strings.TrimSpace(found.AlsoFound(dir).Text))
 	if how.writeKnown != "" {
-		added, err := known.Append(how.writeKnown, t.Name(), triage.Bugs, found.Total())
+		added, err := triage.WriteKnown(how.writeKnown, t.Name())
 		must(t, err)
 		summary.Next = append(summary.Next, fmt.Sprintf("added %s to %s", prose.Count(added, "known failure"), how.writeKnown))
 	}

@@ -150,7 +150,7 @@ func (t *Triage) frame(bugs []*search.Bug, runs uint64, repro func(*search.Bug) 
 }
 
 func (t *Triage) writeKnown(bugs []*search.Bug, runs uint64) string {
-	added, err := known.Append(t.output, t.test, bugs, int(runs))
+	added, err := t.WriteKnown(t.output, t.test, bugs, int(runs))
 	if err != nil {
 		return fmt.Sprint("cannot write the known failures: ", err)
 	}

@@ -49,6 +49,8 @@ type StepResult struct {
 	newFailures int // runs with a failure that the old code did not show
 	lookalikes  int // runs with a related failure, or with the same identity for another reason
 	planned     int
+
+	oldLookalikes int // such runs before the change; -1 if the repro does not say
 }
 
 // OtherFailure is a different failure that has turned up.
@@ -170,6 +172,7 @@ func (c *rechecker) runSteps(ctx context.Context, steps []Step) error {
 	var listed, samples []runningStep
 	for i, step := range steps {
 		c.Steps[i] = StepResult{Before: c.recorded.rate(step.Kind), Now: Rate{Step: step.Kind}, planned: c.plannedRuns(step.Kind)}
+		c.Steps[i].oldLookalikes = c.recorded.lookalikesIn(step.Kind)
 		most := c.Steps[i].planned
 		if i == len(steps)-1 && step.Kind.isSample() { // the last step may have to make up for the others
 			most = cmp.Or(c.effort.Runs, math.MaxInt32)

@@ -92,8 +92,12 @@ func (r StepResult) isReplaced() bool {
 	if r.newFailures > 1 && float64(r.newFailures) >= expected/4 {
 		return true
 	}
-	if now.Step == WholeHunt {
-		return false
+	if now.Step == WholeHunt { // a hunt meets many failures, so only those that resemble the old one are suspect
+		if r.oldLookalikes < 0 {
+			return false
+		}
+		before.Other = r.oldLookalikes
+		now.Other = r.lookalikes
 	}
 	// The old failure has hidden the others in its own runs, so their old rate is that in the runs which it spared. With too
 	// few of those, only a failure that resembles the old one is suspect.

@@ -166,8 +166,29 @@ func (s *Search) Recurs(ctx context.Context, r *Recurrence, run Run) (bool, erro
 	return !fails, err
 }
 
-// find returns the run's symptom that has the recorded identity. The repro may have been written when less was masked.
-func (r *Recurrence) find(o *Outcome) (Symptom, bool) { return o.Find(Identity(r.Failure)) }
+// find returns the run's symptom that has the recorded identity. The repro may have been written when less was masked, or
+// before symptoms had causes. It does not stand for a cause that it lists as another failure.
+func (r *Recurrence) find(o *Outcome) (Symptom, bool) {
+	s, found := o.Find(Identity(r.Failure))
+	if identity := s.Identity(); found && identity != r.Failure && slices.Contains(r.Others, identity) {
+		return Symptom{}, false
+	}
+	return s, found
+}
+
+// lookalikesIn counts the runs of a step that had a related failure, or the same identity for another reason. It returns -1 if
+// the repro lists other failures without their counts.
+func (r *Recurrence) lookalikesIn(step StepKind) (runs int) {
+	if len(r.Others) > 0 && len(r.OtherRates) == 0 {
+		return -1
+	}
+	for _, rate := range r.OtherRates {
+		if rate.Step == step && (rate.Failure == r.Failure || slices.Contains(r.Related, rate.Failure)) {
+			runs += rate.Failed
+		}
+	}
+	return min(runs, r.rate(step).Runs-r.rate(step).Failed) // a run may have had several
+}
 
 // othersIn returns the failures of a run other than the recorded one. recurs is the result of [Search.Recurs].
 func (r *Recurrence) othersIn(o *Outcome, recurs bool) []Symptom {

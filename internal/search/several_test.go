@@ -151,20 +151,45 @@ func TestRunIsKnownOnlyIfAllItsFailuresAre(t *testing.T) {
 }
 
 func TestKnownFailureThatBecomesFrequentIsNew(t *testing.T) {
-	_, old := severalBugs{{0.1, lostWrite, search.Fact{}}}.hunt(t, 1, nil)
+	_, old := severalBugs{{0.1, lostWrite, tornLog}}.hunt(t, 1, nil)
+	old[0].With = []string{tornLog.String()}
 	list := knownAfter(t, old)
-	sorted, fresh := severalBugs{{0.9, lostWrite, search.Fact{}}}.hunt(t, 1, list)
+	sorted, fresh := severalBugs{{0.9, lostWrite, tornLog}}.hunt(t, 1, list)
 	require.Len(t, fresh, 1)
 	require.Contains(t, sorted.KnownText(), "counts as new")
 
-	changed, err := known.Append(list.File, "", fresh, huntedSeeds)
+	require.Empty(t, sorted.Recurrence(fresh[0], fresh, huntedSeeds).Without, "the repro must not exclude its own failure")
+
+	changed, err := sorted.WriteKnown(list.File, "", fresh, huntedSeeds)
 	require.NoError(t, err)
 	require.Equal(t, 1, changed)
 	raised, err := known.Read(list.File)
 	require.NoError(t, err)
 	require.Len(t, raised.Entries, 1)
-	_, fresh = severalBugs{{0.9, lostWrite, search.Fact{}}}.hunt(t, 1, raised)
+	_, all := severalBugs{{0.9, lostWrite, tornLog}}.hunt(t, 1, nil)
+	require.Equal(t, len(all[0].Failures), raised.Entries[0].Rate.Failed)
+	_, fresh = severalBugs{{0.9, lostWrite, tornLog}}.hunt(t, 1, raised)
 	require.Empty(t, fresh)
+}
+
+func TestEntryForAnotherClassDoesNotClaimARun(t *testing.T) {
+	list, err := known.Parse("k", "failure: lost write\nneeds: a crash\nwith: log: never logged\nreason: r\n"+
+		"failure: lost write\nneeds: a pause\nreason: r\n")
+	require.NoError(t, err)
+	_, all := severalBugs{{0.5, lostWrite, tornLog}}.hunt(t, 1, nil)
+	_, fresh := severalBugs{{0.5, lostWrite, tornLog}}.hunt(t, 1, list)
+	require.Len(t, fresh, 1)
+	require.Equal(t, all[0].Seeds(), fresh[0].Seeds())
+}
+
+func TestRewordingAClueIsNoFix(t *testing.T) {
+	bugs := severalBugs{{0.4, lostWrite, tornLog}, {0.1, lostWrite, noIndex}}
+	sorted, groups := bugs.hunt(t, 1, nil)
+	bugs[0].clue.Text = "the log ends early"
+	s, steps := bugs.steps()
+	rechecked, err := s.Recheck(t.Context(), sorted.Recurrence(groups[0], groups, huntedSeeds), steps, search.Effort{})
+	require.NoError(t, err)
+	require.Equal(t, search.Inconclusive, rechecked.Answer, rechecked)
 }
 
 func TestEntryWithoutARateCoversEveryCause(t *testing.T) {

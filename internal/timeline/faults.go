@@ -65,9 +65,6 @@ func ending(words string, end sim.Time) string {
 	return words + search.Briefly(end).String()
 }
 
-// Partition describes the start of a partition.
-func Partition(c sim.Cut) string { return teller.Action(c) }
-
 // interruption describes a crash inside a handler by the last effect that still happened.
 func (r *Run) interruption(a sim.CrashDuring, armed sim.Time) search.Line {
 	events := r.Trace.Events

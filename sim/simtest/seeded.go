@@ -102,7 +102,8 @@ func (d *seeded) execute(t search.Trial, w watch) (*attempt, error) {
 	if t.Edited {
 		a.faults = t.Faults // with the repairs that come after the failure
 	}
-	if !a.res.Failed() && d.options.Check != nil && !w.withoutCheck {
+	ranToItsEnd := !a.res.Failed() || a.res.Verdict == sim.Liveness // a liveness failure must not hide what the check finds
+	if ranToItsEnd && d.options.Check != nil && !w.withoutCheck {
 		a.check = d.options.Check(world.View(), a.res)
 	}
 	return a, nil

@@ -89,16 +89,19 @@ func (l *List) Match(ctx context.Context, s *search.Search, f search.Failure) (*
 	var removed []search.Class // as in search.Bugs, what the earlier entries need stays removed
 	for _, e := range specific {
 		removed = append(removed, e.Needs)
-		if !e.Distinction().Fits(f.Facts) {
-			continue
-		}
 		fails, err := s.FailsWithout(ctx, f, removed...)
 		if err != nil {
 			return nil, err
 		}
-		if !fails {
-			return e, nil
+		if fails {
+			continue
 		}
+		// The failure needs this class. Entries for later classes would pass with it removed, and must not claim the run.
+		fits := func(other *Entry) bool { return other.Needs == e.Needs && other.Distinction().Fits(f.Facts) }
+		if i := slices.IndexFunc(specific, fits); i >= 0 {
+			return specific[i], nil
+		}
+		break
 	}
 	return general, nil
 }

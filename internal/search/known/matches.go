@@ -35,6 +35,16 @@ func (m *Matches) Add(e *Entry, now search.Count) (excused bool) {
 // Runs returns the number of runs that an entry has excused.
 func (m *Matches) Runs(e *Entry) int { return m.runs[e] }
 
+// beforeOutgrown returns the number of runs that an equal entry had excused when it was outgrown, and false if none was.
+func (m *Matches) beforeOutgrown(e *Entry) (excused int, was bool) {
+	for other := range m.outgrown {
+		if *other == *e {
+			return m.runs[other], true
+		}
+	}
+	return 0, false
+}
+
 // Report lists the entries with the numbers of runs that they have matched, and then those that matched nothing.
 func (m *Matches) Report(l *List) string {
 	if l == nil {

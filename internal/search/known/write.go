@@ -40,6 +40,12 @@ func readOrStart(file string) (string, *List, error) {
 // the number of both. It creates the file if there is none, and keeps all other text otherwise. test is the Go test that has the
 // bugs, or "", and runs is the number of runs among which they were found.
 func Append(file, test string, bugs []*search.Bug, runs int) (changed int, err error) {
+	return new(Matches).Append(file, test, bugs, runs)
+}
+
+// Append is like the function, for a hunt that has also used a list. An entry that was outgrown had first excused some runs,
+// which its new rate must count too.
+func (m *Matches) Append(file, test string, bugs []*search.Bug, runs int) (changed int, err error) {
 	appending.Lock()
 	defer appending.Unlock()
 	text, l, err := readOrStart(file)
@@ -49,11 +55,15 @@ func Append(file, test string, bugs []*search.Bug, runs int) (changed int, err e
 	more := ""
 	for _, found := range entriesFor(test, bugs, runs) {
 		listed := l.For(test).Entries
-		switch i := slices.IndexFunc(listed, found.isCoveredBy); {
-		case i < 0:
+		i := slices.IndexFunc(listed, found.isCoveredBy)
+		if i < 0 {
 			more += found.paragraph()
 			changed++
-		case listed[i].IsOutgrown(found.Rate):
+			continue
+		}
+		excused, wasOutgrown := m.beforeOutgrown(listed[i])
+		found.Rate.Failed = min(found.Rate.Failed+excused, found.Rate.Runs)
+		if wasOutgrown || listed[i].IsOutgrown(found.Rate) {
 			text = replaceLine(text, listed[i].rateLine, found.rateText())
 			changed++
 		}
@@ -74,7 +84,7 @@ func Append(file, test string, bugs []*search.Bug, runs int) (changed int, err e
 // newEntry is an entry that has yet to be written.
 type newEntry struct {
 	Entry
-	first search.Failure
+	failures []search.Failure
 }
 
 // entriesFor returns the entries that cover the runs of some bugs, in the order on which Match depends.
@@ -92,7 +102,7 @@ func entriesFor(test string, bugs []*search.Bug, runs int) (entries []*newEntry)
 		if !CanCover(b.Failures[0].Symptom) {
 			continue
 		}
-		e := &newEntry{Entry: Entry{Failure: b.Identity, Test: test}, first: b.Failures[0]}
+		e := &newEntry{Entry: Entry{Failure: b.Identity, Test: test}}
 		if !isUndescribed[b.Identity] {
 			e.Needs = b.Needs
 			e.With = strings.Join(b.With, "\n")
@@ -103,7 +113,8 @@ func entriesFor(test string, bugs []*search.Bug, runs int) (entries []*newEntry)
 		} else {
 			entries = append(entries, e)
 		}
-		e.Rate.Failed += len(b.Failures)
+		e.failures = append(e.failures, b.Failures...)
+		e.Rate.Failed = len(e.failures)
 		e.Rate.Runs = max(runs, e.Rate.Failed)
 	}
 	return entries
@@ -111,8 +122,9 @@ func entriesFor(test string, bugs []*search.Bug, runs int) (entries []*newEntry)
 
 func (e *newEntry) isCoveredBy(listed *Entry) bool {
 	sameNeeds := listed.Needs == "" || listed.Needs == e.Needs
-	sameFacts := listed.With+listed.Without == "" || listed.With == e.With && listed.Without == e.Without
-	return listed.names(e.first.Symptom) && sameNeeds && sameFacts
+	lacks := func(f search.Failure) bool { return !listed.Distinction().Fits(f.Facts) }
+	sameFacts := listed.With == e.With && listed.Without == e.Without || !slices.ContainsFunc(e.failures, lacks)
+	return listed.names(e.failures[0].Symptom) && sameNeeds && sameFacts
 }
 
 func (e *newEntry) rateText() string {
@@ -133,7 +145,7 @@ func (e *newEntry) paragraph() string {
 	for _, fact := range e.Distinction().Without {
 		lines = append(lines, "without: "+fact)
 	}
-	lines = append(lines, e.rateText(), fmt.Sprint("reason: not yet investigated; first seen at seed ", e.first.Seed))
+	lines = append(lines, e.rateText(), fmt.Sprint("reason: not yet investigated; first seen at seed ", e.failures[0].Seed))
 	return "\n" + strings.Join(lines, "\n") + "\n"
 }
 

@@ -169,8 +169,14 @@ func (t *Triage) Recurrence(b *search.Bug, all []*search.Bug, runs uint64) *sear
 			continue
 		}
 		r.SetApart(b, e.Failure, e.Needs, t.matches.Runs(e))
-		if with := e.Distinction().With; e.Failure == b.Identity && len(with) > 0 {
-			r.Without = append(slices.Clip(r.Without), with[len(with)-1])
+		with := e.Distinction().With
+		if e.Failure != b.Identity || len(with) == 0 {
+			continue
+		}
+		// The bug may be the entry's own failure, once that has outgrown its rate, or share the entry's clue.
+		own := search.Distinction{With: with[len(with)-1:]}
+		if !slices.ContainsFunc(b.Failures, func(f search.Failure) bool { return own.Fits(f.Facts) }) {
+			r.Without = slices.Concat(r.Without, own.With)
 		}
 	}
 	return r
@@ -178,3 +184,8 @@ func (t *Triage) Recurrence(b *search.Bug, all []*search.Bug, runs uint64) *sear
 
 // KnownText lists the known failures with their counts, and the entries that matched nothing. It may be "".
 func (t *Triage) KnownText() string { return t.matches.Report(t.known) }
+
+// WriteKnown adds bugs to a list of known failures. See known.Matches.Append.
+func (t *Triage) WriteKnown(file, test string, bugs []*search.Bug, runs int) (changed int, err error) {
+	return t.matches.Append(file, test, bugs, runs)
+}
