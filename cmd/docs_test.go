@@ -143,7 +143,10 @@ func buildCommand(t *testing.T) string {
 var testProgress = regexp.MustCompile(`(?m)^(building |seed \d+ of |shrinking |running \S+ under plain |\w+ fails with seed ).*\n`)
 
 // programProgress matches the lines in which a hunt of programs shows its progress.
-var programProgress = regexp.MustCompile(`(?m)^(building \S+ from |\S+: seed \d+: violation: |\S+: grouping |trying ).*\n`)
+var programProgress = regexp.MustCompile(`(?m)^(building \S+ from |\S+: seed \d+: violation: |trying ).*\n`)
+
+// stageProgress matches the lines that any hunt, run or replay prints if it takes more than ten seconds.
+var stageProgress = regexp.MustCompile(`(?m)^(\S+: (running seeds|grouping|minimizing|looking for|repeating)|minimizing the failure|saving the failures)\b.*\n`)
 
 var exitComment = regexp.MustCompile(`  # exit code (\d)$`)
 
@@ -352,7 +355,7 @@ func runWith(t *testing.T, code int, dir, name string, args ...string) string {
 	out, err := c.CombinedOutput()
 	require.NotNil(t, c.ProcessState, "%v", err)
 	require.Equal(t, code, c.ProcessState.ExitCode(), "%s %v in %s:\n%s", name, args, dir, out)
-	return string(out)
+	return stageProgress.ReplaceAllString(string(out), "")
 }
 
 func write(t *testing.T, name, text string) {

@@ -92,7 +92,7 @@ func (p *project) run(code int, line string) string {
 	cmd.Env = append(cmd.Environ(), p.env...)
 	out, _ := cmd.CombinedOutput()
 	require.Equal(p.t, code, cmd.ProcessState.ExitCode(), "%s\n%s", line, out)
-	return string(out)
+	return stageProgress.ReplaceAllString(string(out), "")
 }
 
 // group returns what the first group of a pattern matches.

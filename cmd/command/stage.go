@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"sync"
 	"time"
 
@@ -26,8 +27,12 @@ type stageLine struct {
 	stopped bool
 }
 
-// start shows the line at intervals, until stop is called.
+// start shows the line at intervals, until stop is called. It shows nothing unless the output is a file, a pipe or a
+// terminal, since another writer may not be safe for concurrent use.
 func (s *stageLine) start() (stop func()) {
+	if _, isFile := s.out.(*os.File); !isFile {
+		return func() {}
+	}
 	every := pipedEvery
 	if s.terminal {
 		every = shownEvery
