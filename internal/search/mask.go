@@ -87,6 +87,9 @@ func maskWord(word string) string {
 	const digits = "0123456789"
 	const shortestID = 8
 	firstDigit := strings.IndexAny(word, digits)
+	if firstDigit < 0 && strings.Count(word, "N") > 1 && strings.Trim(word, "abcdefN") == "" {
+		return "N" // hexadecimal bytes whose digits were masked one by one, as in the text of a program's panic
+	}
 	if firstDigit < 0 {
 		return word
 	}

@@ -265,6 +265,7 @@ func TestMask(t *testing.T) {
 		"dial 10.0.0.3:2380 from 0xc000123":         "dial N:N from N",
 		"a3959071884acd0c and fecf4b594409e830":     "N and N",
 		"undid the rename of snap/0000002a.snap.db": "undid the rename of snap/N.snap.db",
+		"Need key (hex)NfNeNbN":                     "Need key (hex)N",
 		"G1a on n2, key17 and group Zq8LkPw3":       "G1a on nN, keyN and group N",
 	} {
 		require.Equal(t, want, search.Mask(text))
