@@ -192,7 +192,7 @@ func (h hunting) run(t search.Trial, strict, describe bool) (*search.Outcome, er
 	}
 	own, _ := t.Settings.(settings)
 	var trail *abstract.Trail
-	if h.Swarm && !own.plain { // tracking states can double the cost of a run
+	if h.Swarm && own.guides() { // tracking states can double the cost of a run
 		trail = abstract.NewTrail(p.Scenario.NodeCount(), p.Instance.State)
 		p.Config.Properties = append(p.Config.Properties, trail.Property())
 	}
@@ -318,7 +318,7 @@ func (h *Hunt) swarm(ctx context.Context, s *sampler, seen *Novelty, status *Sta
 			made = 0
 			for x, err := range h.runs(ctx, seeds) {
 				made++
-				if err == nil && !settingsOf(*x.trial).plain {
+				if err == nil && settingsOf(*x.trial).guides() {
 					news := g.learn(*x.trial, x.visits, x.from, &r)
 					err = status.update(func() { seen.add(tracked, news, x.from > 0) })
 					tracked++

@@ -20,11 +20,7 @@ func near(t search.Trial, v abstract.Visit, r *sim.Rand) (search.Trial, error) {
 	}
 	at, seed := v.Time+1, r.Uint64()>>32
 	if d := sim.Time(s.Scenario.Duration); d > 0 {
-		further := d / 4
-		if s.Attacked() { // its runs are short, and its faults end with the earlier run
-			further = min(further, max(t.Until-at, d/30))
-		}
-		t.Until = min(d, at+further)
+		t.Until = min(d, at+d/4)
 	}
 	plan, err := s.Scenario.DrawFaults(seed)
 	if err != nil {

@@ -85,12 +85,10 @@ func (s *sampler) following(l *lead, seed uint64) (t search.Trial, err error) {
 	diverges := sim.Time(1)
 	if r.Bool(0.5) {
 		similar := earlier.Near(&r)
-		style := seed
 		if r.IntN(3) > 0 { // the earlier seed keeps the clocks and most of the faults
 			seed = l.trial.Seed
-			style = earlier.style
 		}
-		t, err = s.trial(similar, seed, style)
+		t, err = s.trial(similar, seed, seed)
 	} else if t, err = near(l.trial, l.visit, &r); err != nil {
 		err = fmt.Errorf("with %q: %w", earlier.Set(), err)
 	} else {

@@ -30,6 +30,10 @@ type settings struct {
 
 func settingsOf(t search.Trial) settings { return t.Settings.(settings) }
 
+// guides reports whether a swarm learns from the states of the run. The adversary reaches new states with ease, and its runs
+// would crowd out the rare states from which the hardest bugs are found.
+func (s settings) guides() bool { return !s.plain && !s.Attacked() }
+
 // Count implements search.Settings.
 func (s settings) Count() int { return s.Choices() }
 

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
 )
 
 // faultScales lists the factors by which to scale the time between faults (up) and their duration (down).
@@ -18,7 +21,9 @@ func (s written) faults() (all []choice) {
 		aimed.replaced = true
 		all = append(all, rates, aimed)
 	}
-	all = append(all, s.attacks(), s.operations())
+	late := s.lateLinks()
+	late.replaced = true
+	all = append(all, late, s.operations())
 	for i := range all {
 		all[i].planned = true
 	}
@@ -78,6 +83,38 @@ func (s written) aimed(i int) choice {
 		}
 	}
 	c.options = append(c.options, absent(1+len(c.options)/2))
+	return c
+}
+
+// lateLinks returns variations that temporarily delay all messages between one node and the other servers, in one
+// direction. They apply only if the network may already delay any message that long.
+//
+// The adversary's holds do not take their place: a leader that hears its followers late needs many such periods, among busy
+// clients, before it serves a stale read.
+func (s written) lateLinks() choice {
+	c, late := oneOf(), s.Network.Reorder
+	if late == nil || late.Share == 0 || !s.untimely() || s.Network.FIFO || s.NodeCount() < 2 {
+		return c
+	}
+	var long time.Duration
+	for i := range uint64(8) {
+		long = max(long, scenario.Drawn(&late.By, 0, i))
+	}
+	long = time.Duration(document.Rounded(float64(long), 2))
+	one, servers := "0", "0"
+	if roles := s.Declaration().Roles; len(roles) > 0 {
+		one = roles[0]
+	}
+	for id := 1; id < min(s.NodeCount(), 9); id++ {
+		servers += fmt.Sprint(", ", id)
+	}
+	for _, ends := range [][2]string{{servers, one}, {one, servers}} {
+		for _, delay := range []time.Duration{long / 4, long} {
+			c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: disturb, from: [%s], to: [%s], one-way: true, delay: %v, up: exponential(mean=%v), down: exponential(mean=%v)}",
+				ends[0], ends[1], delay, long, 2*long)))
+		}
+	}
+	c.options = append(c.options, absent(4))
 	return c
 }
 

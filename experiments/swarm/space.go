@@ -44,6 +44,7 @@ func New(s *scenario.Scenario) (*Space, error) {
 	w := writtenOf(s)
 	x := &Space{scenario: w, promises: in.Promises}
 	x.choices = slices.Concat([]choice{w.nodes(), w.length(in.Progress)}, w.environment(), w.clients(), w.faults(), w.programFaults(), w.features(), w.section(), w.machines())
+	x.choices = append(x.choices, w.attacks())
 	for _, c := range x.choices {
 		for i := range c.options {
 			if wrong := c.options[i].read(); len(wrong) > 0 && c.source == featured {
