@@ -68,7 +68,7 @@ func (c *command) within(budget time.Duration) (ctx context.Context, stop func()
 	if budget == 0 {
 		return ctx, func() {}
 	}
-	grace := max(budget/20, leastGrace)
+	grace := max(budget/50, leastGrace)
 	timer := time.AfterFunc(budget+grace, c.interruption.expire)
 	ctx, cancel := context.WithTimeout(ctx, budget-budget/20)
 	return ctx, func() {
