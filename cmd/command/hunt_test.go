@@ -81,7 +81,7 @@ func TestHunt(t *testing.T) {
 
 func TestSwarmHuntGroupsFailuresAndSavesReprosForThem(t *testing.T) {
 	inEmptyDir(t)
-	args := []string{"hunt", "raft-hunt", "--swarm", "--runs", "100", "--set", "params.bug=local-reads", "--set", "duration=2s",
+	args := []string{"hunt", "raft-hunt", "--swarm", "--runs", "300", "--set", "params.bug=local-reads", "--set", "duration=2s",
 		"--keep-going", "--shrink", "0", "--reruns", "0", "--why=false", "--out", "found"}
 	code, out, errs := lightcone(t, args...)
 	require.Equal(t, exitFailed, code, errs)
