@@ -15,6 +15,7 @@ type choice struct {
 
 	restarts bool // the options add a fault that restarts programs
 	replaced bool // in a run with the adversary, the adversary makes this choice
+	onRole   bool // the options add a fault that hits the protocol's first role
 }
 
 // source says where a randomized setting is defined.
@@ -35,6 +36,9 @@ type option struct {
 	absent    bool // it turns off a kind of fault
 	long      bool // it makes the run long enough for the liveness checks
 	attack    bool // it leaves faults to the adversary
+
+	// failoverWeight replaces weight in a failover run, if any option of the choice has one.
+	failoverWeight int
 }
 
 // Strain says how far settings exceed the conditions that a protocol is designed for. Invariants are checked under any

@@ -83,7 +83,7 @@ func (s written) length(progress *declare.Progress) choice {
 	if d == 0 || s.Pace().Paced {
 		return c
 	}
-	c.options = append(c.options, stalling(2, fmt.Sprint("duration=", d/10)), stalling(1, fmt.Sprint("duration=", d/5)))
+	c.options = append(c.options, stalling(2, fmt.Sprint("duration=", d/10)).inFailovers(1), stalling(1, fmt.Sprint("duration=", d/5)))
 	if progress != nil && s.Budget == nil {
 		budget := fmt.Sprintf("budget={f: %d, healed: %v}", min(s.NodeCount(), fewestNodes), d/5)
 		calm := harsh(4, fmt.Sprint("duration=", d/5+progress.Settles*9/4), budget)
@@ -98,7 +98,7 @@ func (s written) environment() (all []choice) {
 	messageFault := func(key, share string, p document.Probability, most float64) {
 		if p > 0 {
 			more := fmt.Sprintf("network.%s%s=%.3g", key, share, max(float64(p), min(6*float64(p), most)))
-			all = append(all, oneOf(absent(3, "network."+key+"=null"), mild(2), stalling(2, more)))
+			all = append(all, oneOf(absent(3, "network."+key+"=null").inFailovers(1), mild(2), stalling(2, more)))
 		}
 	}
 	n := &s.Network
@@ -128,7 +128,7 @@ func (s written) clients() []choice {
 		return nil
 	}
 	return []choice{
-		oneOf(mild(1), harsh(2, "clients.workload.keys={count: 1}")),
+		oneOf(mild(1), harsh(2, "clients.workload.keys={count: 1}").inFailovers(1)),
 		s.mixes(),
 		s.clientBehavior(),
 	}
@@ -148,10 +148,11 @@ func (s written) clientBehavior() choice {
 	}
 	aggressive := slices.Concat([]string{"clients.sticky=false"}, times(0.15, "workload.think", "timeout"))
 	c := oneOf(mild(2), harsh(1, fmt.Sprint("clients.sticky=", !s.Clients.Sticky)), stalling(2, times(5, "workload.think")...),
-		stalling(2, slices.Concat(aggressive, times(0.1, "retry.base", "retry.cap"))...))
+		stalling(2, slices.Concat(aggressive, times(0.1, "retry.base", "retry.cap"))...).inFailovers(1))
 	// A history with many unknown outcomes can be checked quickly only if it has just gets and puts.
 	if mix := s.Clients.Workload.Mix; mix == nil || mix.Get > 0 && mix.Put > 0 {
-		c.options = append(c.options, stalling(3, slices.Concat(aggressive, []string{"clients.retry=null", "clients.workload.mix={get: 2, put: 1}"})...))
+		impatient := stalling(3, slices.Concat(aggressive, []string{"clients.retry=null", "clients.workload.mix={get: 2, put: 1}"})...)
+		c.options = append(c.options, impatient.inFailovers(4))
 	}
 	return c
 }
@@ -172,7 +173,7 @@ func (s written) mixes() choice {
 // paces returns variations of the duration, or distribution of durations, at the scenario key: unchanged, or scaled by
 // one of the factors.
 func (s written) paces(key string, factors ...float64) choice {
-	c := oneOf(mild(len(factors)))
+	c := oneOf(mild(len(factors)).inFailovers(1))
 	if v := s.Document().Given(key); v != nil {
 		for _, f := range factors {
 			c.options = append(c.options, stalling(1, key+"="+scaled(v.Raw, f)))

@@ -19,10 +19,12 @@ func (s written) faults() (all []choice) {
 		rates.replaced = isReplaced(s.Faults[i])
 		aimed := s.aimed(i)
 		aimed.replaced = true
+		aimed.onRole = true
 		all = append(all, rates, aimed)
 	}
 	late := s.lateLinks()
 	late.replaced = true
+	late.onRole = len(s.Declaration().Roles) > 0
 	all = append(all, late, s.operations())
 	for i := range all {
 		all[i].planned = true
@@ -42,7 +44,7 @@ func (s written) rates(i int) choice {
 	if f.Up == nil && f.Every == nil {
 		return oneOf()
 	}
-	c := oneOf(absent(12, path+"=null"), mild(4))
+	c := oneOf(absent(12, path+"=null").inFailovers(1), mild(4))
 	if f.Up == nil {
 		return c
 	}
@@ -78,8 +80,14 @@ func (s written) aimed(i int) choice {
 	}
 	c := oneOf()
 	for _, kind := range kinds {
-		for _, r := range faultScales[:5] {
-			c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: %s, node: %s, up: %q, down: %q}", kind, roles[0], s.distribution(i, "up", r.up), s.distribution(i, "down", r.down))))
+		for k, r := range faultScales[:5] {
+			up := s.distribution(i, "up", r.up)
+			down := s.distribution(i, "down", r.down)
+			o := harsh(1, fmt.Sprintf("faults[]={kind: %s, node: %s, up: %q, down: %q}", kind, roles[0], up, down))
+			if k == 0 { // a shorter fault may end before another node takes over
+				o = o.inFailovers(failoverWeightOf(kind))
+			}
+			c.options = append(c.options, o)
 		}
 	}
 	c.options = append(c.options, absent(1+len(c.options)/2))
@@ -110,8 +118,9 @@ func (s written) lateLinks() choice {
 	}
 	for _, ends := range [][2]string{{servers, one}, {one, servers}} {
 		for _, delay := range []time.Duration{long / 4, long} {
-			c.options = append(c.options, harsh(1, fmt.Sprintf("faults[]={kind: disturb, from: [%s], to: [%s], one-way: true, delay: %v, up: exponential(mean=%v), down: exponential(mean=%v)}",
-				ends[0], ends[1], delay, long, 2*long)))
+			o := harsh(1, fmt.Sprintf("faults[]={kind: disturb, from: [%s], to: [%s], one-way: true, delay: %v, up: exponential(mean=%v), down: exponential(mean=%v)}",
+				ends[0], ends[1], delay, long, 2*long))
+			c.options = append(c.options, o.inFailovers(1))
 		}
 	}
 	c.options = append(c.options, absent(4))
@@ -130,16 +139,21 @@ func (s written) operations() choice {
 		whom = "node: " + p.Roles[0] + ", "
 	}
 	c := oneOf()
-	for _, times := range []time.Duration{30, 150} {
+	const seldom, often = 30, 150 // requests in the scenario's duration
+	for _, times := range []time.Duration{seldom, often} {
 		var all []string
 		for _, name := range p.Operations {
 			all = append(all, fmt.Sprintf("faults[]={kind: ask, %soperation: %s, up: exponential(mean=%v)}", whom, name, time.Duration(s.Duration)/times))
 		}
 		for i := range all {
-			c.options = append(c.options, harsh(1, all[i]), harsh(1, slices.Concat(all[:i], all[i+1:])...))
+			alone := harsh(1, all[i])
+			if times == often {
+				alone = alone.inFailovers(3)
+			}
+			c.options = append(c.options, alone, harsh(1, slices.Concat(all[:i], all[i+1:])...))
 		}
 		c.options = append(c.options, harsh(1, all...))
 	}
-	c.options = append(c.options, absent(len(c.options)))
+	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(p.Operations)))
 	return c
 }

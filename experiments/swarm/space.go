@@ -210,6 +210,9 @@ func (x *Space) picks(seed, n uint64, most Strain) []int {
 		r := sim.NewRand(seed, sim.ForStudy, forSettings, attempt, uint64(i))
 		picks[i] = x.choices[i].draw(&r, most, quiet)
 	}
+	if most == Stalling && all.Bool(failoverShare) {
+		x.narrowToFailover(picks, &all)
+	}
 	return picks
 }
 
