@@ -10,6 +10,6 @@ import (
 //go:embed *[^t].go *[^s]t.go
 var source embed.FS
 
-// Source returns the Go files of this package. It is plumbing for the command lightcone test, which compiles the engine
-// into other modules' tests without adding a dependency to them. Programs have no need to call it.
+// Source returns the Go files of this package. The command lightcone test compiles them into other modules' tests,
+// without adding a dependency to those modules. Programs have no need to call it.
 func Source() fs.FS { return source }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,7 +17,6 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
@@ -247,7 +245,7 @@ func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error
 // reportHunt prints the failures of a hunt, and saves their files.
 func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
 	e.dir = f.dir(found)
-	e.replay = c.again + " replay " + sweep.ShellQuoted(filepath.Join(e.dir, "repro.json"))
+	e.replay = c.replayCommand(e.dir, "repro.json")
 	e.alsoFound = found.AlsoFound(e.dir)
 	e.groups.files = slices.Concat(e.groups.files, e.alsoFound.Files)
 	var filesErr error

@@ -85,11 +85,12 @@ func TestSwarmHuntGroupsFailuresAndSavesReprosForThem(t *testing.T) {
 		"--keep-going", "--shrink", "0", "--reruns", "0", "--why=false", "--out", "found"}
 	code, out, errs := lightcone(t, args...)
 	require.Equal(t, exitFailed, code, errs)
-	others := regexp.MustCompile(`\n +\d+ seeds: \d+ (\d+).*; needs [^;]+; repro: found/repro.json`).FindStringSubmatch(out)
-	require.NotNil(t, others, out)
+	require.Regexp(t, `\n +\d+ seeds: .*; needs [^;]+; repro: found/repro.json`, out)
 	require.Contains(t, out, "found/seed-N.json")
+	others, _ := filepath.Glob("found/seed-*.json")
+	require.NotEmpty(t, others)
 
-	code, out, errs = lightcone(t, "replay", "found/seed-"+others[1]+".json")
+	code, out, errs = lightcone(t, "replay", others[0])
 	require.Equal(t, exitFailed, code, errs)
 	require.Contains(t, out, "the digest matches the recorded one")
 

@@ -52,10 +52,15 @@ func (f *hunting) shrinker(ctx context.Context) hunt.Shrinker {
 	return h.WithContext(ctx)
 }
 
+// replayCommand returns the command that replays a repro in a directory.
+func (c *command) replayCommand(dir, repro string) string {
+	return c.again + " replay " + sweep.ShellQuoted(filepath.Join(dir, repro))
+}
+
 // explainFirst is like explain, for failures that have been grouped.
 func (c *command) explainFirst(ctx context.Context, found *hunt.Hunted, t *hunt.Triage, f hunting, repro string, conclude func(*hunt.Shrunk) error) (e explained, err error) {
 	e.dir = f.dir(found)
-	e.replay = c.again + " replay " + sweep.ShellQuoted(filepath.Join(e.dir, repro))
+	e.replay = c.replayCommand(e.dir, repro)
 	h := f.shrinker(ctx)
 	h.Execution.Record = true
 	h.Execution.Replay = e.replay

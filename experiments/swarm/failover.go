@@ -23,13 +23,20 @@ func failoverWeightOf(kind string) int {
 	return 1
 }
 
-// narrowToFailover changes sampled options into those of a failover run, if the scenario has clients and a fault that can
-// hit a role.
-func (x *Space) narrowToFailover(picks []int, r *sim.Rand) {
-	if x.scenario.Clients == nil || x.scenario.IsExternal() {
+// forFailover identifies the random stream of narrowToFailover.
+const forFailover = 0x5d
+
+// narrowToFailover changes sampled options into those of a failover run, if the seed is one of those. It needs a scenario
+// with clients, and with a fault that can hit a role.
+func (x *Space) narrowToFailover(picks []int, seed uint64) {
+	if x.scenario.Clients == nil || x.scenario.IsExternal() || x.strainOf(seed) != Stalling {
 		return
 	}
-	cause, ok := x.drawCause(r)
+	r := sim.NewRand(seed, sim.ForStudy, forFailover)
+	if !r.Bool(failoverShare) {
+		return
+	}
+	cause, ok := x.drawCause(&r)
 	if !ok {
 		return
 	}

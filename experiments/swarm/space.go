@@ -141,7 +141,9 @@ func (x *Space) strainOf(seed uint64) Strain {
 // Draw samples the settings for a seed.
 func (x *Space) Draw(seed uint64) Settings {
 	for n := range uint64(tries) {
-		if s, err := x.at(x.picks(seed, n, x.strainOf(seed))); err == nil {
+		picks := x.picks(seed, n, x.strainOf(seed))
+		x.narrowToFailover(picks, seed)
+		if s, err := x.at(picks); err == nil {
 			return s
 		}
 	}
@@ -209,9 +211,6 @@ func (x *Space) picks(seed, n uint64, most Strain) []int {
 		}
 		r := sim.NewRand(seed, sim.ForStudy, forSettings, attempt, uint64(i))
 		picks[i] = x.choices[i].draw(&r, most, quiet)
-	}
-	if most == Stalling && all.Bool(failoverShare) {
-		x.narrowToFailover(picks, &all)
 	}
 	return picks
 }

@@ -118,3 +118,22 @@ func TestAimedCrashesKeepToTheTimesOfTheBudget(t *testing.T) {
 	}
 	require.Positive(t, crashes)
 }
+
+func TestFailoverRunsHaveOneFaultOnTheLeader(t *testing.T) {
+	const partitions = "- {kind: partition, up: exponential(mean=3s), down: exponential(mean=1s)}\n"
+	isolatedOnly := func(text string) (runs int) {
+		x, err := spaceOf(t, text)
+		require.NoError(t, err)
+		for seed := range uint64(300) {
+			s := x.Draw(seed).Scenario
+			faults := slices.DeleteFunc(slices.Clone(s.Faults), func(f scenario.Fault) bool { return f.Kind == "ask" })
+			if len(faults) == 1 && faults[0].Kind == "isolate" && s.Network.Loss == nil {
+				runs++
+			}
+		}
+		return runs
+	}
+	// Of 300 runs, about 114 are failover runs, and four in five of those isolate the leader.
+	require.InDelta(t, 91, isolatedOnly(crashing+partitions+"clients: {count: 3, timeout: 150ms}"), 35)
+	require.Less(t, isolatedOnly(crashing+partitions), 30, "without clients, nobody would see a stale read")
+}

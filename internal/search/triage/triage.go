@@ -67,6 +67,9 @@ func (t *Triage) MayBeKnown(r *Run) bool {
 
 // Match looks up the failures of a run in the known failures, which may take a few runs. It does not change the Triage.
 func (t *Triage) Match(ctx context.Context, r *Run) error {
+	if len(r.Failures) == 0 {
+		return nil
+	}
 	ctx = context.WithoutCancel(ctx) // an interrupt must not turn a known failure into a new one
 	r.entries = map[int]*known.Entry{}
 	for i, f := range r.Failures {
