@@ -84,7 +84,8 @@
 //
 // A crash discards the process, its timers and the messages that it has received but not handled. Messages that it has
 // already sent are still delivered. A persisted value survives once it is durable, which takes the latency of the
-// [Disk]. A write that is still in flight is lost, kept or torn.
+// [Disk]. A node's writes become durable in order. But a crash loses, keeps or tears each write that is still in flight
+// on its own, so it can keep a later write and lose an earlier one.
 //
 // Messages sent after a Persist in the same handler wait until the write is durable, so a node cannot announce a
 // promise before recording it. Messages sent before the Persist do not wait. [CrashDuring] injects a crash after the
@@ -105,7 +106,7 @@
 //
 // Computation takes no time, except on a node that is [Slow]. There is no concurrency within a node. Messages are
 // values, not bytes; a network model that needs their size calls [SizeOf]. Disks have no capacity, and are full only
-// while a [FullDisk] is active. Disks do not reorder one node's writes.
+// while a [FullDisk] is active.
 //
 // Events are executed sequentially. There is no parallel simulation with lookahead (Chandy and Misra) or rollback
 // (Jefferson), because worlds are small and many of them can run in parallel.

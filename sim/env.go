@@ -51,6 +51,7 @@ func (e *Env) Peers() []NodeID { return e.world().peersOf(e.id) }
 // Now returns the reading of the node's monotonic clock, which may drift but never steps. Timers run on this clock.
 func (e *Env) Now() Local {
 	if w := e.world(); e.now == 0 {
+		w.checks.clockReads++
 		e.now = w.local(e.id)
 	}
 	return e.now
@@ -66,7 +67,7 @@ func (e *Env) Elapsed() time.Duration {
 }
 
 // Wall returns the reading of the node's wall clock, which may be wrong and may step backward.
-func (e *Env) Wall() Local { return e.world().wall(e.id) }
+func (e *Env) Wall() Local { return View{e.world()}.Wall(e.id) }
 
 // StepWall moves the node's wall clock by the given amount, as a time synchronization daemon does.
 func (e *Env) StepWall(by time.Duration) {

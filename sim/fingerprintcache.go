@@ -7,6 +7,7 @@ import "reflect"
 type printCache struct {
 	names        []typeName // searched in order, which is faster than a map for the few message types of a protocol
 	declarations map[reflect.Type]uint64
+	fields       map[reflect.Type][]int // see stateFields
 
 	// immutables holds the hashes of structs in interfaces that contain no references. Go cannot modify such a struct,
 	// and the key keeps its memory from being reused.
@@ -55,6 +56,22 @@ func (c *printCache) declaration(t reflect.Type) uint64 {
 		c.declarations[t] = h
 	}
 	return h
+}
+
+// stateFields returns the function stateFields of a struct type.
+func (c *printCache) stateFields(t reflect.Type) []int {
+	if c == nil {
+		return stateFields(t)
+	}
+	indexes, ok := c.fields[t]
+	if !ok {
+		if c.fields == nil {
+			c.fields = map[reflect.Type][]int{}
+		}
+		indexes = stateFields(t)
+		c.fields[t] = indexes
+	}
+	return indexes
 }
 
 // immutable returns the hash that addImmutable stored for the contents of an interface.

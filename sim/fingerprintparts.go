@@ -30,6 +30,9 @@ func (f *printer) boxed(h uint64, v reflect.Value) uint64 {
 // boxedStruct returns the hash of the struct in the interface v. Such a struct is often a command in a log, which is
 // sent, persisted and recalled many times, so its hash is cached if it cannot change.
 func (f *printer) boxedStruct(v, contents reflect.Value) uint64 {
+	if f.node != nil { // the hash of a Timer in the struct can change
+		return f.separately(part{boxed: contents}, v)
+	}
 	if h, ok := f.cache.immutable(contents); ok {
 		return h
 	}

@@ -49,4 +49,5 @@ type LogEntry struct {
 //	}
 //
 // The model checker ignores such a struct when it compares states, so it adds none. Handlers must never act on its contents.
+// The tag `explore:"-"` has the same effect on a single field of a process, such as a statistic or a cache.
 type InspectOnly struct{}

@@ -11,7 +11,7 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	n := &w.nodes[id]
 	h := fold(0, uint64(n.incarnation)<<8|uint64(n.status))
 	h = fold(h, n.rand.n)
-	f := printer{node: &nodePrint{w: w, id: id}}
+	f := printer{node: &nodePrint{w: w, id: id}, cache: w.strict.cachingPrinter().cache}
 	h = fold(h, f.print(&n.proc))
 	if x := w.cold[id]; x != nil {
 		h = fold(h, uint64(x.step))
@@ -62,22 +62,26 @@ type nodePrint struct {
 	w      *World
 	id     NodeID
 	opaque bool
+
+	values     int  // see ProcessPrint
+	copiesRand bool // see ProcessPrint
 }
 
 // special hashes values that need special treatment in a node's fingerprint, such as Timer handles, and reports whether
 // v is such a value.
 func (p *nodePrint) special(f *printer, h uint64, v reflect.Value) (uint64, bool) {
+	p.values++
 	switch v.Kind() {
 	case reflect.Uint64:
 		if v.Type() == reflect.TypeFor[Timer]() && v.Uint() != 0 {
 			return p.timer(f.begin(h, markTimer), Timer(v.Uint())), true
 		}
 	case reflect.Struct:
-		if v.NumField() > 0 && v.Field(0).Type() == reflect.TypeFor[InspectOnly]() {
-			return f.begin(h, uint64(reflect.Struct)), true
-		}
+		return p.fields(f, f.begin(h, uint64(reflect.Struct)), v), true
 	case reflect.Pointer:
-		if v.Type() == reflect.TypeFor[*Env]() { // it leads to the whole world
+		// An Env leads to the whole world, and the node's own random stream is not a part of its process.
+		isOwnRand := v.Type() == reflect.TypeFor[*Rand]() && v.Pointer() == reflect.ValueOf(&p.w.nodes[p.id].rand).Pointer()
+		if isOwnRand || v.Type() == reflect.TypeFor[*Env]() {
 			return foldBool(f.begin(h, uint64(reflect.Pointer)), !v.IsNil()), true
 		}
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
@@ -86,17 +90,43 @@ func (p *nodePrint) special(f *printer, h uint64, v reflect.Value) (uint64, bool
 	return h, false
 }
 
+// fields hashes those fields of a struct that are a part of the state.
+func (p *nodePrint) fields(f *printer, h uint64, v reflect.Value) uint64 {
+	if v.Type() == reflect.TypeFor[Rand]() {
+		stream := Rand{n: v.Field(1).Uint()}
+		p.copiesRand = p.copiesRand || stream.isDictated()
+	}
+	for _, i := range f.cache.stateFields(v.Type()) {
+		h = f.value(h, v.Field(i))
+	}
+	return h
+}
+
+// stateFields returns the indexes of the fields of a struct that a model checker compares.
+func stateFields(t reflect.Type) (indexes []int) {
+	if t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[InspectOnly]() {
+		return nil
+	}
+	for i := range t.NumField() {
+		if t.Field(i).Tag.Get("explore") != "-" {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
 // timer hashes a timer by its tag and by the number of the node's timers with that tag that were armed before it.
 func (p *nodePrint) timer(h uint64, t Timer) uint64 {
 	s := p.w.pendingTimer(p.id, t)
 	if s == nil {
 		return fold(h, markNil)
 	}
-	tag := qualifiedPrint(s.value)
+	tags := p.w.strict.cachingPrinter()
+	tag := tags.print(&s.value)
 	var before uint64
 	for k := range p.w.queued {
 		o, ok := p.w.pendingAt(k)
-		if ok && o.Kind == Timeout && o.Node == p.id && o.Link < s.link && qualifiedPrint(o.Value) == tag {
+		if ok && o.Kind == Timeout && o.Node == p.id && o.Link < s.link && tags.print(&p.w.pending.slots[k.slot()].value) == tag {
 			before++
 		}
 	}

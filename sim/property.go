@@ -14,7 +14,8 @@ type Property struct {
 
 	// Fresh is an alternative to Check for a stateful property, such as one that remembers the value chosen at each log
 	// index. It creates a new check function for each world and for each fork. A fork's check knows nothing about
-	// events before the fork.
+	// events before the fork. A model checker cannot see the variables of a function, so prefer [Remembering], which
+	// sets Fresh.
 	Fresh func() func(View) error
 
 	// OnChange declares that the property depends only on processes that are [Versioned]. The property is then checked
@@ -36,7 +37,8 @@ type Property struct {
 	// blocked nodes restarted late. With CatchUp alone, it is Undecided if any node did.
 	CatchUp time.Duration
 
-	joint joint
+	joint  joint
+	memory memorySource
 }
 
 // ErrHoldsForNow is what the Check of an Eventually property returns when the property holds only because some nodes are

@@ -60,6 +60,9 @@ func (r *Rand) Uint64N(n uint64) uint64 {
 	if n == 0 {
 		panic("sim: Rand.Uint64N: n is 0, want at least 1")
 	}
+	if r.isDictated() {
+		return r.dictatedChoice(n)
+	}
 	hi, lo := bits.Mul64(r.Uint64(), n)
 	if lo < n {
 		for t := -n % n; lo < t; {
@@ -81,7 +84,12 @@ func (r *Rand) IntN(n int) int {
 func (r *Rand) Float64() float64 { return float64(float64(int64(r.Uint64()>>11)) * (1.0 / (1 << 53))) }
 
 // Bool returns true with probability p: never if p <= 0, and always if p >= 1. It always consumes exactly one draw.
-func (r *Rand) Bool(p float64) bool { return r.Float64() < p }
+func (r *Rand) Bool(p float64) bool {
+	if r.isDictated() {
+		return p >= 1 || p > 0 && r.dictatedChoice(2) == 1
+	}
+	return r.Float64() < p
+}
 
 // Duration returns a uniform duration in [lo, hi]. It panics if hi is less than lo.
 func (r *Rand) Duration(lo, hi time.Duration) time.Duration {

@@ -45,6 +45,15 @@ func (s Steering) Advance(t Time) { s.w.now = max(s.w.now, t) }
 // true time.
 func (s Steering) Looks() int { return s.w.checks.timeReads }
 
+// Dictate makes a node's next handler take the given random choices. Its later handlers need a call of their own.
+func (s Steering) Dictate(id NodeID, c Choices) { s.w.nodes[id].rand = c.stream() }
+
+// Interrupt is like [CrashDuring], but also applies to the Init of a node that is down.
+func (s Steering) Interrupt(id NodeID, effects int) {
+	s.w.nodes[id].status |= statusArmed
+	s.w.coldOf(id).armed = effects
+}
+
 // Take executes a pending event now, and returns the run's error if the run fails. A node's writes must be taken in
 // order, and messages that waited for a write are sent when it is taken. Set arrived for a message that already arrived
 // while its receiver was paused; cuts do not block such a message.

@@ -11,16 +11,16 @@ import (
 // It replaces a Go map to suit the access pattern of logs, which keep writing new keys and read them all back in the
 // same order after a restart. In a table, both operations access memory sequentially.
 type table struct {
-	items []item   // in insertion order
+	items []Stored // in insertion order
 	index []uint32 // a hash table with linear probing, at most half full; a cell is 0, or the hash with 1 + an index into items in its low bits
 	next  int      // the index after the item that was read last
 	seals []seal   // the seals of the first items; the other items have the zero seal, as all do outside strict mode
 }
 
-// item is a key with its value, which is nil once the key is removed.
-type item struct {
-	key   string
-	value any
+// Stored is a key on a node's disk, with its value. In a table, the value is nil once the key is removed.
+type Stored struct {
+	Key   string
+	Value any
 }
 
 // get returns the value under a key.
@@ -32,13 +32,13 @@ func (s *table) get(key string) (value any, ok bool) {
 // getSealed returns the value under a key, or nil, and its seal.
 func (s *table) getSealed(key string) (value any, sealed seal) {
 	at := s.next
-	if at >= len(s.items) || s.items[at].key != key {
+	if at >= len(s.items) || s.items[at].Key != key {
 		if at, _ = s.find(key, hashKey(key)); at < 0 {
 			return nil, seal{}
 		}
 	}
 	s.next = at + 1
-	return s.items[at].value, s.sealAt(at)
+	return s.items[at].Value, s.sealAt(at)
 }
 
 func (s *table) sealAt(at int) seal {
@@ -63,14 +63,14 @@ func (s *table) put(key string, value any, sealed seal) {
 	hash := hashKey(key)
 	switch at, cell := s.find(key, hash); {
 	case at >= 0:
-		s.items[at].value = value
+		s.items[at].Value = value
 		s.setSeal(at, sealed)
 	case value == nil:
 	case 2*len(s.items) == len(s.index):
 		s.rebuild()
 		s.put(key, value, sealed)
 	default:
-		s.items = append(s.items, item{key, value})
+		s.items = append(s.items, Stored{key, value})
 		s.index[cell] = hash&^uint32(len(s.index)-1) | uint32(len(s.items))
 		s.setSeal(len(s.items)-1, sealed)
 	}
@@ -78,12 +78,12 @@ func (s *table) put(key string, value any, sealed seal) {
 
 // find returns the index of a key in items. If the key is absent, it returns -1 and the free index cell for the key.
 func (s *table) find(key string, hash uint32) (at int, cell uint32) {
-	if len(s.index) == 0 {
-		return -1, 0
+	if len(s.index) == 0 { // the table is empty, or is a few items on a Stage
+		return slices.IndexFunc(s.items, func(x Stored) bool { return x.Key == key }), 0
 	}
 	low := uint32(len(s.index) - 1)
 	for cell = hash & low; s.index[cell] != 0; cell = (cell + 1) & low {
-		if x := s.index[cell]; x&^low == hash&^low && s.items[x&low-1].key == key {
+		if x := s.index[cell]; x&^low == hash&^low && s.items[x&low-1].Key == key {
 			return int(x&low - 1), cell
 		}
 	}
@@ -96,7 +96,7 @@ func (s *table) rebuild() {
 	old := *s
 	left := 0
 	for _, x := range old.items {
-		if x.value != nil {
+		if x.Value != nil {
 			left++
 		}
 	}
@@ -104,9 +104,9 @@ func (s *table) rebuild() {
 	if 256 <= room && room < 1024 {
 		room = 1024
 	}
-	*s = table{items: make([]item, 0, room), index: make([]uint32, 2*room)}
+	*s = table{items: make([]Stored, 0, room), index: make([]uint32, 2*room)}
 	for at, x := range old.items {
-		s.put(x.key, x.value, old.sealAt(at))
+		s.put(x.Key, x.Value, old.sealAt(at))
 	}
 }
 
@@ -115,8 +115,8 @@ func (s *table) rebuild() {
 func (s *table) contents() map[string]any {
 	m := make(map[string]any, len(s.items))
 	for _, x := range s.items {
-		if x.value != nil {
-			m[x.key] = x.value
+		if x.Value != nil {
+			m[x.Key] = x.Value
 		}
 	}
 	return m

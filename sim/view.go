@@ -44,14 +44,21 @@ func (v View) Paused(id NodeID) bool { return v.w.nodes[id].status&statusPaused 
 func (v View) Incarnation(id NodeID) int { return int(v.w.nodes[id].incarnation) }
 
 // Local returns the reading of the node's monotonic clock.
-func (v View) Local(id NodeID) Local { return v.w.local(id) }
+func (v View) Local(id NodeID) Local {
+	v.w.checks.clockReads++
+	return v.w.local(id)
+}
 
 // Wall returns the reading of the node's wall clock.
-func (v View) Wall(id NodeID) Local { return v.w.wall(id) }
+func (v View) Wall(id NodeID) Local {
+	v.w.checks.clockReads++
+	return v.w.wall(id)
+}
 
 // WallClock returns a snapshot of the node's wall clock. It gives the readings from now until the next step or clock
 // fault on that node, and is not affected by either.
 func (v View) WallClock(id NodeID) WallClock {
+	v.w.checks.clockReads++
 	snapshot := wallSnapshot{clock: PerfectClock{}}
 	if x := v.w.cold[id]; x != nil {
 		snapshot.step = x.step

@@ -14,17 +14,21 @@ import (
 // that. An entry is decided when a majority of the leader's configuration is in the leader's term and durably holds
 // that entry, which must be from the same term. All earlier entries are decided with it. These are the immediately
 // committed entries of the proof (Ongaro, appendix B.2).
-func leaderCompleteness(servers int) func(change) error {
-	j := &completeness{nodes: make([]*server, servers), led: make([]Term, servers), acked: make([]ack, servers)}
-	return j.see
+type leaderCompleteness struct {
+	decided decided
+	acked   []ack
 }
 
+func (h *leaderCompleteness) checker(servers int) func(change) error {
+	return (&completeness{leaderCompleteness: h, led: make([]Term, servers)}).see
+}
+
+// completeness checks leader completeness in one world.
 type completeness struct {
-	decided decided
-	nodes   []*server // nil if the server is down
-	led     []Term    // the term that each server led at the last check; 0 for none
-	acked   []ack
-	counts  []Index
+	*leaderCompleteness
+	nodes  []*server // nil if the server is down
+	led    []Term    // the term that each server led at the last check; 0 for none
+	counts []Index
 }
 
 // ack records that a server holds all of a term's entries up to an index, whether or not it has told the leader yet.
@@ -34,7 +38,7 @@ type ack struct {
 }
 
 func (j *completeness) see(c change) error {
-	j.nodes[c.id] = c.node
+	j.nodes = c.all
 	if c.node == nil {
 		j.led[c.id] = 0
 		return nil
@@ -127,8 +131,10 @@ func (j *completeness) complete(id sim.NodeID, from Index) error {
 // stateMachineSafety checks that if a server has applied a log entry at a given index to its state machine, no other
 // server will ever apply a different log entry for the same index (Raft, figure 3). The same holds for the server
 // itself after a restart. A server must also apply only entries that it knows to be committed.
-func stateMachineSafety(servers int) func(change) error {
-	var applied decided
+type stateMachineSafety struct{ applied decided }
+
+func (h *stateMachineSafety) checker(servers int) func(change) error {
+	applied := &h.applied
 	last := make([]Index, servers)
 	return func(c change) error {
 		if c.node == nil || c.started {
@@ -155,21 +161,25 @@ func stateMachineSafety(servers int) func(change) error {
 // quorumsHold checks that every quorum holds the committed prefix; otherwise a leader could be elected without it.
 // Quorums are taken from the configuration of the leader with the highest term. A server that is down is assumed to
 // hold the prefix until it is up again.
-func quorumsHold(servers int) func(change) error {
-	j := &prefix{nodes: make([]*server, servers), held: make([]Index, servers), conf: &Configuration{}}
-	return j.see
-}
-
-type prefix struct {
+type quorumsHold struct {
 	decided decided
-	nodes   []*server // nil if the server is down
-	held    []Index
 	term    Term           // the highest term that has had a leader; 0 before the first
 	conf    *Configuration // that leader's last known configuration
 }
 
+func (h *quorumsHold) checker(servers int) func(change) error {
+	return (&prefix{quorumsHold: h, held: make([]Index, servers)}).see
+}
+
+// prefix checks quorumsHold in one world.
+type prefix struct {
+	*quorumsHold
+	nodes []*server // nil if the server is down
+	held  []Index
+}
+
 func (j *prefix) see(c change) error {
-	j.nodes[c.id] = c.node
+	j.nodes = c.all
 	if c.node == nil {
 		return nil
 	}

@@ -93,16 +93,20 @@ func divide(cs []class, need []int, left int) bool {
 // in one term, or a leader could lack committed entries. A server's configuration is active if its log has all
 // committed entries; other servers cannot be elected and may be any number of configurations behind. This check catches
 // the bug in single-server changes (Ongaro, raft-dev mailing list, 10 July 2015) at its start, before any data is lost.
-func configurationsIntersect(servers int) func(change) error {
-	j := &configurations{servers: make([]configured, servers), verified: map[[2]int]bool{}}
-	return j.see
+type configurationsIntersect struct {
+	decided decided
+	known   []*Configuration // all configurations seen so far
 }
 
+func (h *configurationsIntersect) checker(servers int) func(change) error {
+	return (&configurations{configurationsIntersect: h, servers: make([]configured, servers)}).see
+}
+
+// configurations checks configurationsIntersect in one world.
 type configurations struct {
-	decided  decided
+	*configurationsIntersect
 	servers  []configured
-	known    []*Configuration // all configurations seen so far
-	verified map[[2]int]bool  // caches whether two known configurations intersect
+	verified map[[2]int]bool // caches whether two known configurations intersect
 }
 
 type configured struct {
@@ -155,6 +159,9 @@ func (j *configurations) intersect(a, b int) bool {
 	k := [2]int{min(a, b), max(a, b)}
 	ok, done := j.verified[k]
 	if !done {
+		if j.verified == nil {
+			j.verified = map[[2]int]bool{}
+		}
 		ok = j.known[a].Intersects(*j.known[b])
 		j.verified[k] = ok
 	}

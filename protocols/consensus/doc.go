@@ -29,7 +29,7 @@
 //
 // # How the properties are checked
 //
-// Each checker keeps its own state (sim.Property.Fresh): who led each term, which entries were ever at each log index,
+// Each invariant has its own memory (sim.Remembering): who led each term, which entries were ever at each log index,
 // and which entry was decided there. After a step, the node that the step touched is read once for all checkers, and
 // only if its Version changed. Only the new part of its log is read. A checker runs only if something relevant to its
 // property changed. A checker that starts in the middle of a run, as after a fork, knows nothing about entries that are

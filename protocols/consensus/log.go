@@ -47,59 +47,81 @@ func (m *mirror) update(n Node, first, last Index) (fresh, cut, end Index) {
 
 // leaderAppendOnly checks that a leader never overwrites or deletes entries in its log; it only appends new entries
 // (Raft, figure 3).
-func leaderAppendOnly(servers int) func(change) error {
-	led := make([]Term, servers) // the term that each server led at the last check; 0 for none
-	return func(c change) error {
-		if c.node == nil || !c.node.leader {
-			led[c.id] = 0
-			return nil
-		}
-		t := c.node.term
-		if led[c.id] != t {
-			led[c.id] = t
-			return nil
-		}
-		if cut, end := c.node.cut, c.node.end; cut < end {
-			return fmt.Errorf("%v, the leader of term %d, changed its log entries from index %d to %d", c.id, t, cut, end-1)
-		}
+type leaderAppendOnly struct{ ends []logEnd }
+
+// logEnd is the end of a leader's log at the last check. It is zero for any other server.
+type logEnd struct {
+	term  Term // that the server leads
+	index Index
+	entry Entry // zero if it was only in a snapshot
+}
+
+func (h *leaderAppendOnly) checker(int) func(change) error { return h.see }
+
+func (h *leaderAppendOnly) see(c change) error {
+	n := c.node
+	was := h.ends[c.id]
+	h.ends[c.id] = logEnd{}
+	if n == nil || !n.leader {
 		return nil
 	}
+	now := logEnd{term: n.term, index: n.last}
+	if n.last >= n.first {
+		now.entry = n.entry(n.last)
+	}
+	h.ends[c.id] = now
+	if was.term != n.term {
+		return nil
+	}
+	from := was.index
+	isComparable := was.entry != Entry{} && was.index >= n.first
+	switch {
+	case n.cut < n.end: // only a checker that has seen the whole earlier log can tell where the change begins
+		from = n.cut
+	case was.index > n.last:
+		from = n.last + 1
+	case !isComparable || n.entry(was.index) == was.entry:
+		return nil
+	}
+	return fmt.Errorf("%v, the leader of term %d, changed its log entries from index %d to %d", c.id, n.term, from, was.index)
 }
 
 // logMatching checks that if two logs contain an entry with the same index and term, then the logs are identical in all
 // entries up through the given index (Raft, figure 3). It checks this by induction: the same index and term must always
 // mean the same entry and the same preceding term. Logs that have since been lost are included.
-func logMatching() func(change) error {
-	seen := places{more: map[Index][]occupant{}}
-	return func(c change) error {
-		n := c.node
-		if n == nil {
-			return nil
-		}
-		if n.compacted {
-			if err := seen.linkToSnapshot(n); err != nil {
-				return fmt.Errorf("the entry of %v at index %d, of term %d, %w", c.id, n.first, n.entry(n.first).Term, err)
-			}
-		}
-		if n.fresh > n.last {
-			return nil
-		}
-		e := occupant{linked: n.fresh == 1}
-		if n.fresh > n.first {
-			e.before, e.linked = n.entry(n.fresh-1).Term, true
-		}
-		seen.reach(n.last)
-		for i := n.fresh; i <= n.last; i++ {
-			e.Entry = n.entry(i)
-			if seen.first[i] != e {
-				if err := seen.take(i, e); err != nil {
-					return fmt.Errorf("the entry of %v at index %d, of term %d, %w", c.id, i, e.Term, err)
-				}
-			}
-			e.before, e.linked = e.Term, true
-		}
+type logMatching struct{ seen places }
+
+func (h *logMatching) checker(int) func(change) error { return h.see }
+
+func (h *logMatching) see(c change) error {
+	seen := &h.seen
+	n := c.node
+	if n == nil {
 		return nil
 	}
+	if n.compacted {
+		if err := seen.linkToSnapshot(n); err != nil {
+			return fmt.Errorf("the entry of %v at index %d, of term %d, %w", c.id, n.first, n.entry(n.first).Term, err)
+		}
+	}
+	if n.fresh > n.last {
+		return nil
+	}
+	e := occupant{linked: n.fresh == 1}
+	if n.fresh > n.first {
+		e.before, e.linked = n.entry(n.fresh-1).Term, true
+	}
+	seen.reach(n.last)
+	for i := n.fresh; i <= n.last; i++ {
+		e.Entry = n.entry(i)
+		if seen.first[i] != e {
+			if err := seen.take(i, e); err != nil {
+				return fmt.Errorf("the entry of %v at index %d, of term %d, %w", c.id, i, e.Term, err)
+			}
+		}
+		e.before, e.linked = e.Term, true
+	}
+	return nil
 }
 
 // occupant is an entry that was at some index of some log.
@@ -118,7 +140,7 @@ type places struct {
 // reach grows the table to include index last.
 func (p *places) reach(last Index) {
 	if int(last) >= len(p.first) {
-		p.first = append(p.first, make([]occupant, last+1)...)
+		p.first = append(p.first, make([]occupant, int(last)+1-len(p.first))...)
 	}
 }
 

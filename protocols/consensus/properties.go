@@ -10,19 +10,34 @@ import (
 // Properties returns the invariants for a run whose nodes 0 to servers-1 each implement Node. It also requires that
 // some entry is committed, since otherwise the run tested nothing.
 func Properties(servers int) []sim.Property {
-	with := func(checker func(int) func(change) error) func() func(change) error {
-		return func() func(change) error { return checker(servers) }
-	}
 	return sim.Jointly(func() func(sim.View) bool { return (&panel{servers: servers}).agrees },
-		invariant("election safety", servers, itsTermState, electionSafety),
-		invariant("one vote per term", servers, itsTermState, oneVote),
-		invariant("no going back", servers, aRegression, noGoingBack),
-		invariant("leader append-only", servers, itsTermState|aCut, with(leaderAppendOnly)),
-		invariant("log matching", servers, itsLog, logMatching),
-		invariant("leader completeness", servers, anything, with(leaderCompleteness)),
-		invariant("state machine safety", servers, itsCommits|itsLog, with(stateMachineSafety)),
-		invariant("every quorum holds the committed prefix", servers, anything, with(quorumsHold)),
-		invariant("configurations intersect", servers, aConfiguration, with(configurationsIntersect)),
+		invariant("election safety", servers, itsTermState, func() history {
+			return &electionSafety{leaders: map[Term]elected{}}
+		}),
+		invariant("one vote per term", servers, itsTermState, func() history {
+			return &oneVote{votes: map[voteIn]sim.NodeID{}}
+		}),
+		invariant("no going back", servers, itsTermState|itsCommits, func() history {
+			return &noGoingBack{servers: make([]knowledge, servers)}
+		}),
+		invariant("leader append-only", servers, itsTermState|itsLog|aCut, func() history {
+			return &leaderAppendOnly{ends: make([]logEnd, servers)}
+		}),
+		invariant("log matching", servers, itsLog, func() history {
+			return &logMatching{seen: places{more: map[Index][]occupant{}}}
+		}),
+		invariant("leader completeness", servers, anything, func() history {
+			return &leaderCompleteness{acked: make([]ack, servers)}
+		}),
+		invariant("state machine safety", servers, itsCommits|itsLog, func() history {
+			return &stateMachineSafety{}
+		}),
+		invariant("every quorum holds the committed prefix", servers, anything, func() history {
+			return &quorumsHold{conf: &Configuration{}}
+		}),
+		invariant("configurations intersect", servers, aConfiguration, func() history {
+			return &configurationsIntersect{}
+		}),
 		reachable("an entry is committed", sim.Sometimes, servers, func() func(change) bool {
 			return func(c change) bool { return commits(c.node) }
 		}),

@@ -10,7 +10,6 @@ const (
 	itsTermState                       // term, vote or leadership
 	itsLog                             // entries were added or removed
 	aCut                               // existing entries changed
-	aRegression                        // the term, commit index or applied index decreased
 	aConfiguration                     // part of every change once more than one configuration has been seen
 	itsCommits                         // commit index or applied index
 
@@ -24,10 +23,8 @@ type server struct {
 	reported    Status
 	incarnation int
 	version     uint64
-	down        bool
 
 	termState
-	was                 knowledge // in the previous version
 	first, last, stable Index
 	committed, applied  Index
 	conf                *Configuration // a copy that is replaced but never modified
@@ -42,12 +39,6 @@ type termState struct {
 	term          Term
 	vote          sim.NodeID
 	voted, leader bool
-}
-
-// knowledge is the state that must not decrease within an incarnation.
-type knowledge struct {
-	term               Term
-	committed, applied Index
 }
 
 // newServer reads a Node that has just started. It reuses the memory of the previous incarnation, if any.
@@ -69,7 +60,6 @@ func newServer(n Node, incarnation int, before *server) *server {
 func (s *server) read() aspects {
 	n, changed := &s.reported, itsVersion
 	s.reporter.Report(n)
-	was := knowledge{s.term, s.committed, s.applied}
 	if o := (termState{n.Term, n.Vote, n.Voted, n.Leader}); o != s.termState {
 		s.termState = o
 		changed |= itsTermState
@@ -77,10 +67,6 @@ func (s *server) read() aspects {
 	if committed, applied := n.Committed, n.Applied; committed != s.committed || applied != s.applied {
 		s.committed, s.applied = committed, applied
 		changed |= itsCommits
-	}
-	s.was = was
-	if s.term < was.term || s.committed < was.committed || s.applied < was.applied {
-		changed |= aRegression
 	}
 	s.fresh, s.cut, s.end = s.log.update(s.node, n.First, n.Last)
 	if s.cut < s.end {

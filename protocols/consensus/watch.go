@@ -13,15 +13,35 @@ type change struct {
 	view    sim.View
 	node    *server // nil if the server is down
 	id      sim.NodeID
-	started bool // seen for the first time in this incarnation
+	started bool      // seen for the first time in this incarnation, in this world
+	all     []*server // by ID, after the step; nil for a server that is down
 }
 
-// invariant returns an Always property whose check function, created by fresh, is told about one server at a time. It
-// is called for every crash, every start, and every change in the parts of a server's state that about selects.
-func invariant(name string, servers int, about aspects, fresh func() func(change) error) sim.Property {
-	return sim.Property{Name: name, Mode: sim.Always, OnChange: true, Fresh: func() func(sim.View) error {
-		return (&checker{servers: servers, about: about, see: fresh()}).check
-	}}
+// history is a pointer to what one invariant remembers of a run. It is plain data, which a model checker can copy.
+type history interface {
+	// checker returns the function that updates the history in one world. The function may keep a cache, but a model
+	// checker creates a new one for each step, and tells it about every server.
+	checker(servers int) func(change) error
+}
+
+// invariant returns an Always property whose checker is told about one server at a time. The checker is called for every
+// crash, every start, and every change in the parts of a server's state that about selects.
+func invariant(name string, servers int, about aspects, fresh func() history) sim.Property {
+	p := sim.Remembering(name, func() sim.Memory { return &memory{servers: servers, about: about, history: fresh()} })
+	p.OnChange = true
+	return p
+}
+
+// memory is the sim.Memory of an invariant.
+type memory struct {
+	servers int
+	about   aspects
+	history history
+}
+
+func (m *memory) Check(v sim.View) error {
+	fresh := func() any { return &checker{servers: m.servers, about: m.about, see: m.history.checker(m.servers)} }
+	return v.Shared(m, fresh).(*checker).check(v)
 }
 
 // reachable returns a property for an event that must happen at least once. The checker reports when it has.
@@ -83,7 +103,7 @@ type watchOf struct {
 }
 
 func sharedWatch(v sim.View, servers int) *watch {
-	return v.Shared(watchOf{servers, v.Round()}, func() any { return &watch{servers: make([]*server, servers)} }).(*watch)
+	return v.Shared(watchOf{servers, v.Round()}, func() any { return newWatch(servers) }).(*watch)
 }
 
 // panel is the combined fast check (see sim.Jointly) for all invariant checkers that started at the same step.
@@ -116,6 +136,7 @@ func (j *checker) hear(w *watch) error {
 // watch determines which servers changed and how, once per step for all its checkers.
 type watch struct {
 	servers  []*server // nil if not seen yet
+	up       []*server // nil if down
 	checkers []*checker
 	about    []aspects // by checker, stored contiguously
 	step     uint64    // the last step inspected, by View.Round; 0 if none
@@ -126,6 +147,10 @@ type watch struct {
 
 	conf   *Configuration // the first configuration seen
 	always aspects        // aspects that are added to every change
+}
+
+func newWatch(servers int) *watch {
+	return &watch{servers: make([]*server, servers), up: make([]*server, servers)}
 }
 
 // attend delivers the last step's changes to the checkers, unless that was already done, and reports whether there was
@@ -159,23 +184,27 @@ func (w *watch) tell() bool {
 func (w *watch) look(v sim.View) {
 	primed := w.step != 0
 	w.step, w.changes, w.changed, w.err = v.Round(), w.changes[:0], 0, nil
-	if id := v.Touched(); primed && id != sim.Nobody {
-		if int(id) < len(w.servers) {
-			w.lookAt(v, id)
-		}
+	touched := v.Touched()
+	if touched != sim.Nobody && int(touched) < len(w.servers) {
+		w.lookAt(v, touched, primed) // first, since a history may already have seen the others
+	}
+	if touched != sim.Nobody && primed {
 		return
 	}
 	for id := sim.NodeID(0); int(id) < len(w.servers) && w.err == nil; id++ {
-		w.lookAt(v, id)
+		if id != touched {
+			w.lookAt(v, id, primed)
+		}
 	}
 }
 
-func (w *watch) lookAt(v sim.View, id sim.NodeID) {
+// lookAt notes how a server has changed. primed says whether the watch has seen an earlier step.
+func (w *watch) lookAt(v sim.View, id sim.NodeID, primed bool) {
 	s := w.servers[id]
 	switch up := v.Up(id); {
-	case !up && (s == nil || s.down):
+	case !up && primed && w.up[id] == nil:
 	case !up:
-		s.down = true
+		w.up[id] = nil
 		w.note(change{view: v, id: id}, anything)
 	case s == nil || v.Incarnation(id) != s.incarnation:
 		n, ok := v.Process(id).(Node)
@@ -183,17 +212,20 @@ func (w *watch) lookAt(v sim.View, id sim.NodeID) {
 			w.err = fmt.Errorf("%v runs a %T, want a consensus.Node", id, v.Process(id))
 			return
 		}
-		w.servers[id] = newServer(n, v.Incarnation(id), s)
-		w.note(change{v, w.servers[id], id, true}, anything)
+		s = newServer(n, v.Incarnation(id), s)
+		w.servers[id] = s
+		w.up[id] = s
+		w.note(change{view: v, node: s, id: id, started: true}, anything)
 	default:
 		if version := s.node.Version(); version != s.version {
 			s.version = version
-			w.note(change{v, s, id, false}, s.read())
+			w.note(change{view: v, node: s, id: id}, s.read())
 		}
 	}
 }
 
 func (w *watch) note(c change, in aspects) {
+	c.all = w.up
 	w.changes = append(w.changes, c)
 	if in&aConfiguration != 0 && c.node != nil {
 		w.conf = cmp.Or(w.conf, c.node.conf)

@@ -109,6 +109,14 @@ func (p *Process) upToDate(m RequestVote) bool {
 	return m.LastTerm > p.log.lastTerm() || m.LastTerm == p.log.lastTerm() && m.LastIndex >= p.log.last()
 }
 
+// hearLeader records the time of a message from the leader, if the configuration has a use for it.
+func (p *Process) hearLeader(env *sim.Env) {
+	if p.cfg.PreVote || p.cfg.CheckQuorum {
+		p.heard = env.Now()
+		p.hears = true
+	}
+}
+
 // hearsLeader reports whether this server is the leader or has heard from one within the minimum election timeout. A
 // server that has just restarted assumes that it has, because a leader's lease may depend on its not voting.
 func (p *Process) hearsLeader(env *sim.Env) bool {

@@ -55,7 +55,7 @@ type AppendEntriesReply struct {
 // restarted, become leader again, and be counting rounds from 1.
 type Contact struct {
 	Round uint64    // heartbeat round, counted by the leader
-	Sent  sim.Local // the leader's clock when it sent the message
+	Sent  sim.Local // with ReadLease, the leader's clock when it sent the message
 }
 
 // InstallSnapshot carries a chunk of the leader's snapshot to a follower that needs entries that the leader has

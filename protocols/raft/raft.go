@@ -57,20 +57,20 @@ type Process struct {
 	ballot uint64 // the write that holds the candidate's own vote
 
 	// Volatile state of leaders.
-	progress       []progress // by server; valid for peers and the leader itself
-	peers          set        // the servers to replicate to, excluding the leader
-	termStart      Index      // the first index of the leader's term
-	round          uint64     // heartbeat round
-	latest         latestAppend
-	active         set // servers that have responded since the election timer was last reset
+	progress       []progress   // by server; valid for peers and the leader itself
+	peers          set          // the servers to replicate to, excluding the leader
+	termStart      Index        // the first index of the leader's term
+	round          uint64       // heartbeat round
+	latest         latestAppend `explore:"-"`
+	active         set          // servers that have responded since the election timer was last reset
 	heartbeatTimer sim.Timer
 	reads          reads
 	change         change
 	handover       handover
 
 	disk    disk
-	version uint64
-	stats   Stats
+	version uint64 `explore:"-"`
+	stats   Stats  `explore:"-"`
 }
 
 // Stats holds a server's counters for the current incarnation.
@@ -143,7 +143,9 @@ func (p *Process) Init(env *sim.Env) {
 	p.id = env.ID()
 	p.vote, p.leader = sim.Nobody, sim.Nobody
 	p.recover(env)
-	p.heard, p.hears = env.Now(), env.Incarnation() > 0
+	if env.Incarnation() > 0 {
+		p.hearLeader(env)
+	}
 	p.resetElectionTimer(env)
 }
 

@@ -43,9 +43,18 @@ func (p *Process) replicateToAll(env *sim.Env) {
 	}
 }
 
+// contact returns the Contact for a message that is sent now. Only a lease needs the time, and a server that never reads
+// its clock can be model-checked without one.
+func (p *Process) contact(env *sim.Env) Contact {
+	if p.cfg.Reads != ReadLease {
+		return Contact{Round: p.round}
+	}
+	return Contact{Round: p.round, Sent: env.Now()}
+}
+
 // contactItself counts the leader itself as having acknowledged the latest heartbeat round.
 func (p *Process) contactItself(env *sim.Env) {
-	p.progress[p.id].contact(Contact{p.round, env.Now()})
+	p.progress[p.id].contact(p.contact(env))
 }
 
 // broadcast sends a heartbeat to every follower.
@@ -111,7 +120,7 @@ func (p *Process) batch(from Index) Index { return min(Index(p.cfg.MaxBatch), p.
 func (p *Process) sendAppend(env *sim.Env, to sim.NodeID, n Index) {
 	pr := &p.progress[to]
 	prev := pr.next - 1
-	c := Contact{p.round, env.Now()}
+	c := p.contact(env)
 	if l := &p.latest; l.prev != prev || l.n != n || l.commit != p.commit || l.contact != c || l.term != p.term {
 		prevTerm, _ := p.log.term(prev)
 		*l = latestAppend{p.term, prev, n, p.commit, c, AppendEntries{
@@ -170,7 +179,7 @@ func (p *Process) hear(env *sim.Env, leader sim.NodeID, term Term) {
 	if term > p.term || p.role != Follower || p.leader != leader {
 		p.follow(env, term, leader)
 	}
-	p.heard, p.hears = env.Now(), true
+	p.hearLeader(env)
 	p.resetElectionTimer(env)
 }
 

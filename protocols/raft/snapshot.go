@@ -106,7 +106,7 @@ func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
 	p.send(env, to, InstallSnapshot{
 		Term: p.term, Index: s.Index, At: s.Term, Config: s.Config,
 		Offset: pr.offset, Data: s.Data[pr.offset:end], Done: end == len(s.Data),
-		Contact: Contact{p.round, env.Now()},
+		Contact: p.contact(env),
 	})
 	return true
 }

@@ -9,17 +9,13 @@ import (
 // Properties returns the invariant that committed records survive. A record is committed once it is below any broker's
 // durable high watermark. Later leaders must have the record, and no broker may commit another one at its offset.
 func Properties() []sim.Property {
-	fresh := func() func(sim.View) error {
-		h := &history{checked: map[sim.NodeID]int{}}
-		return h.check
-	}
-	return []sim.Property{{Name: "committed records survive", Fresh: fresh}}
+	fresh := func() sim.Memory { return &history{} }
+	return []sim.Property{sim.Remembering("committed records survive", fresh)}
 }
 
 // history holds every record that any broker has committed.
 type history struct {
-	committed []committedRecord  // indexed by offset
-	checked   map[sim.NodeID]int // the offset below which each broker's log has been compared with committed
+	committed []committedRecord // indexed by offset
 }
 
 type committedRecord struct {
@@ -27,16 +23,18 @@ type committedRecord struct {
 	epoch  int // the epoch in which the record was first seen to be committed
 }
 
-func (h *history) check(v sim.View) error {
+func (h *history) Check(v sim.View) error {
+	checked := v.Shared(h, func() any { return make([]int, v.Nodes()) }).([]int)
 	for id := range sim.NodeID(v.Nodes()) {
 		b, up := v.Process(id).(*broker)
 		saved, ok := v.Durable(id, logKey)
 		if !up || !ok || b.partition.Epoch == 0 {
 			continue
 		}
-		if err := h.extend(b, saved.(log)); err != nil {
+		if err := h.extend(b, saved.(log), checked[id]); err != nil {
 			return err
 		}
+		checked[id] = saved.(log).hw
 		if err := h.checkLeader(b); err != nil {
 			return err
 		}
@@ -44,9 +42,10 @@ func (h *history) check(v sim.View) error {
 	return nil
 }
 
-// extend adds the records that b is the first to commit, and returns an error if b commits a conflicting record.
-func (h *history) extend(b *broker, durable log) error {
-	for offset := h.checked[b.id]; offset < durable.hw; offset++ {
+// extend adds the records that b is the first to commit, and returns an error if b commits a conflicting record. The
+// records below the offset from have been compared before.
+func (h *history) extend(b *broker, durable log, from int) error {
+	for offset := from; offset < durable.hw; offset++ {
 		record := durable.records[offset]
 		if offset == len(h.committed) {
 			h.committed = append(h.committed, committedRecord{record: record, epoch: b.partition.Epoch})
@@ -55,7 +54,6 @@ func (h *history) extend(b *broker, durable log) error {
 			return fmt.Errorf("logs diverge: %v has %v below its high watermark, but %v was committed", b.id, record, want)
 		}
 	}
-	h.checked[b.id] = durable.hw
 	return nil
 }
 

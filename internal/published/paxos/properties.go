@@ -9,12 +9,9 @@ import (
 // Properties returns the invariants for a world of the given size: only a single value is chosen (section 2.1), and all
 // proposers learn the same value.
 func (p Params) Properties(nodes int) []sim.Property {
-	freshTally := func() func(sim.View) error {
-		t := &tally{acceptors: nodes - p.Proposers, votes: map[Proposal]nodeSet{}}
-		return t.check
-	}
+	freshTally := func() sim.Memory { return &tally{acceptors: nodes - p.Proposers, votes: map[Proposal]nodeSet{}} }
 	return []sim.Property{
-		{Name: "one value chosen", Fresh: freshTally},
+		sim.Remembering("one value chosen", freshTally),
 		{Name: "learners agree", Check: learnersAgree},
 	}
 }
@@ -26,7 +23,7 @@ type tally struct {
 	chosen    Proposal
 }
 
-func (t *tally) check(v sim.View) error {
+func (t *tally) Check(v sim.View) error {
 	for id := range sim.NodeID(t.acceptors) {
 		saved, ok := v.Durable(id, acceptorKey)
 		if !ok {

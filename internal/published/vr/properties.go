@@ -13,10 +13,7 @@ const checkedOps = 5
 // Properties returns the paper's correctness condition: a committed operation survives into all later views, at the
 // same position.
 func Properties() []sim.Property {
-	return []sim.Property{{
-		Name:  "committed operations survive",
-		Fresh: func() func(sim.View) error { return new(history).check },
-	}}
+	return []sim.Property{sim.Remembering("committed operations survive", func() sim.Memory { return &history{} })}
 }
 
 // history holds every operation that any replica has committed, in log order.
@@ -27,7 +24,7 @@ type committedOp struct {
 	view int // the view in which the operation was first seen to be committed
 }
 
-func (h *history) check(v sim.View) error {
+func (h *history) Check(v sim.View) error {
 	for id := range sim.NodeID(v.Nodes()) {
 		r, up := v.Process(id).(*replica)
 		if !up || r.status != normal {

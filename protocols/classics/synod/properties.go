@@ -34,37 +34,50 @@ func (t *Tally) Add(id sim.NodeID, l Ledger, nodes int, chosen func(slot int, p 
 // OneValue returns the invariant that majorities only ever accept one value per slot, and that no node learns a value
 // before a majority has accepted it. The empty string means that nothing is learned.
 func OneValue[P any](learnt func(P) []string) sim.Property {
-	return sim.Property{Name: Agreement, Fresh: func() func(sim.View) error {
-		var tally Tally
-		settled := kit.Settled[string]{}
-		return func(v sim.View) (err error) {
-			id := v.Touched()
-			if id == sim.Nobody {
-				return nil
-			}
-			saved, _ := v.Durable(id, key)
-			ledger, _ := saved.(Ledger)
-			tally.Add(id, ledger, v.Nodes(), func(slot int, p Proposal) {
-				if wrong := settled.Decide(slot, p.V); wrong != nil {
-					err = fmt.Errorf("a majority in ballot %v %w", p.N, wrong)
-				}
-			})
-			p, up := v.Process(id).(P)
-			if err != nil || !up {
-				return err
-			}
-			for slot, value := range learnt(p) {
-				if value == "" {
-					continue
-				}
-				if _, chosen := settled[slot]; !chosen {
-					return fmt.Errorf("%v learned %s in slot %d, but no majority has accepted that value", id, value, slot+1)
-				}
-				if err := settled.Decide(slot, value); err != nil {
-					return fmt.Errorf("%v %w", id, err)
-				}
-			}
-			return nil
+	return sim.Remembering(Agreement, func() sim.Memory { return &oneValue[P]{learnt: learnt, settled: kit.Settled[string]{}} })
+}
+
+// oneValue is the memory of [OneValue].
+type oneValue[P any] struct {
+	learnt  func(P) []string `explore:"-"`
+	tally   Tally
+	settled kit.Settled[string]
+}
+
+func (m *oneValue[P]) Check(v sim.View) error {
+	id := v.Touched()
+	if id == sim.Nobody {
+		return nil
+	}
+	if err := m.count(v, id); err != nil {
+		return err
+	}
+	p, up := v.Process(id).(P)
+	if !up {
+		return nil
+	}
+	for slot, value := range m.learnt(p) {
+		if value == "" {
+			continue
 		}
-	}}
+		if _, chosen := m.settled[slot]; !chosen {
+			return fmt.Errorf("%v learned %s in slot %d, but no majority has accepted that value", id, value, slot+1)
+		}
+		if err := m.settled.Decide(slot, value); err != nil {
+			return fmt.Errorf("%v %w", id, err)
+		}
+	}
+	return nil
+}
+
+// count adds the votes on a node's disk, and returns an error if they choose a second value.
+func (m *oneValue[P]) count(v sim.View, id sim.NodeID) (err error) {
+	saved, _ := v.Durable(id, key)
+	ledger, _ := saved.(Ledger)
+	m.tally.Add(id, ledger, v.Nodes(), func(slot int, p Proposal) {
+		if wrong := m.settled.Decide(slot, p.V); wrong != nil {
+			err = fmt.Errorf("a majority in ballot %v %w", p.N, wrong)
+		}
+	})
+	return err
 }

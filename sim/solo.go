@@ -1,0 +1,201 @@
+package sim
+
+import (
+	"slices"
+	"time"
+)
+
+// Solo runs the handlers of one node outside any run, and returns their effects. It is for model checkers. Time stands
+// still, writes are durable at once, and messages go nowhere.
+type Solo struct {
+	w       *World
+	id      NodeID
+	handled Handled
+	printer printer
+	print   nodePrint
+}
+
+// Handled describes what one handler did. Its slices are valid until the next handler.
+type Handled struct {
+	Effects   []Effect        // in order; [CrashDuring] counts these
+	Timers    []time.Duration // the lengths of the timers that it set or reset
+	Chosen    Chosen
+	ReadClock bool
+	Err       error // the handler panicked or broke a rule; only Start may be called next
+}
+
+// Effect is one effect of a handler.
+type Effect struct {
+	Kind  Kind   // Send, Persist, Note or WallStepped
+	To    NodeID // for Send
+	Key   string // for Persist
+	Value any
+}
+
+// NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers and New are used.
+func NewSolo(cfg Config, id NodeID) (*Solo, error) {
+	w, err := New(Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, Naming: PerSender})
+	if err != nil {
+		return nil, err
+	}
+	s := &Solo{w: w, id: id}
+	s.print = nodePrint{w: w, id: id}
+	s.printer = printer{node: &s.print, cache: &printCache{}}
+	w.Observe(soloObserver{&s.handled})
+	return s, nil
+}
+
+type soloObserver struct{ handled *Handled }
+
+func (soloObserver) Wants(k Kind) bool {
+	return k == Send || k == Persist || k == Note || k == WallStepped || k == TimerSet
+}
+
+func (o soloObserver) Observe(e *Event) {
+	if e.Kind == TimerSet {
+		o.handled.Timers = append(o.handled.Timers, time.Duration(e.At))
+		return
+	}
+	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
+}
+
+// Quiet turns the recording of effects and timers off or on. A quiet Solo is faster.
+func (s *Solo) Quiet(quiet bool) {
+	s.w.observers.wanted = 0
+	if !quiet {
+		s.w.observers.wanted = s.w.observers.all[0].wants
+	}
+}
+
+// Start replaces the process with a new one, on a disk with the given contents, and runs its Init. The earlier process
+// is not changed, and may be kept.
+func (s *Solo) Start(incarnation int, disk []Stored, c Choices) Handled {
+	s.Close()
+	w := s.w
+	w.status = runStatus{}
+	s.discard(func(*slot) bool { return true })
+	w.nodes[s.id] = node{incarnation: uint32(incarnation)}
+	w.cold[s.id] = nil
+	for _, x := range disk {
+		w.coldOf(s.id).store.data.put(x.Key, x.Value, seal{})
+	}
+	return s.run(c, func() { w.start(s.id) })
+}
+
+// Receive passes a message to the process.
+func (s *Solo) Receive(from NodeID, m Message, c Choices) Handled {
+	return s.run(c, func() {
+		n := &s.w.nodes[s.id]
+		env := s.w.beginHandler(s.id)
+		if words, ok := m.(Words); ok && n.words != nil {
+			n.words.ReceiveWords(env, from, words)
+		} else {
+			n.proc.Receive(env, from, m)
+		}
+	})
+}
+
+// Timeout fires one of [Solo.Timers].
+func (s *Solo) Timeout(timer Pending, c Choices) Handled {
+	return s.run(c, func() {
+		for k := range s.w.queued {
+			if slot := &s.w.pending.slots[k.slot()]; slot.kind == slotTimer && slot.link == timer.Link {
+				s.w.fire(k.slot(), slot)
+				return
+			}
+		}
+	})
+}
+
+func (s *Solo) run(c Choices, handler func()) Handled {
+	w := s.w
+	h := &s.handled
+	*h = Handled{Effects: h.Effects[:0], Timers: h.Timers[:0]}
+	w.Steer().Dictate(s.id, c)
+	reads := w.checks.clockReads
+	h.Err = w.interfere(s.id, handler)
+	h.Chosen = w.nodes[s.id].rand.chosen()
+	h.ReadClock = w.checks.clockReads != reads
+	s.discard(func(x *slot) bool { return !x.isTimer() })
+	return *h
+}
+
+// discard removes some of the pending events.
+func (s *Solo) discard(which func(*slot) bool) {
+	for k := range s.w.queued {
+		if i := k.slot(); which(&s.w.pending.slots[i]) {
+			s.w.pending.slots[i].kind = slotDead
+			s.w.pending.queue.tree.remove(i)
+			s.w.release(i)
+		}
+	}
+}
+
+// Timers returns the pending timers, in the order in which they were last set or reset.
+func (s *Solo) Timers() []Pending { return s.w.Steer().Pending() }
+
+// Process returns the process, with its wrappers.
+func (s *Solo) Process() Process { return s.w.nodes[s.id].proc }
+
+// ProcessPrint describes the state of a process.
+type ProcessPrint struct {
+	Hash       uint64 // see Steering.Fingerprint
+	Whole      bool   // the hash covers all of the state
+	Values     int    // the number of values in the state, as a measure of its size
+	CopiesRand bool   // the process holds a copy of its random stream, whose choices cannot be counted
+}
+
+// Print returns a hash of the process alone.
+func (s *Solo) Print() ProcessPrint {
+	s.print = nodePrint{w: s.w, id: s.id}
+	hash := s.printer.print(&s.w.nodes[s.id].proc)
+	return ProcessPrint{Hash: hash, Whole: !s.print.opaque, Values: s.print.values, CopiesRand: s.print.copiesRand}
+}
+
+// Close releases the coroutine of a Script.
+func (s *Solo) Close() { stop(s.Process()) }
+
+// Stage shows properties any combination of the nodes' states. It is for model checkers.
+type Stage struct{ w *World }
+
+// NewStage returns a stage on which all nodes are down. Of cfg, only Seed, Nodes, Servers and New are used.
+func NewStage(cfg Config) (Stage, error) {
+	w, err := New(Config{Seed: cfg.Seed, Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New})
+	return Stage{w}, err
+}
+
+// Place sets the state of a node. p is nil for a node that is down.
+func (s Stage) Place(id NodeID, p Process, incarnation int, disk []Stored) {
+	n := &s.w.nodes[id]
+	n.proc = p
+	_, n.wrapped = p.(Wrapper)
+	n.incarnation = uint32(incarnation)
+	n.status = 0
+	if p != nil {
+		n.status = statusUp
+	}
+	s.w.coldOf(id).store.data = table{items: slices.Clip(disk)}
+}
+
+// View returns the view for one round of checks, after a step of the given node.
+func (s Stage) View(touched NodeID) View {
+	s.w.checks.touched = touched
+	s.w.checks.rounds++
+	return View{s.w}
+}
+
+// Forget discards the values of [View.Shared].
+func (s Stage) Forget() {
+	clear(s.w.checks.shared)
+	s.w.checks.shared = s.w.checks.shared[:0]
+}
+
+// ClockReads returns how often the views have read a clock, or true time.
+func (s Stage) ClockReads() int { return s.w.checks.clockReads + s.w.checks.timeReads }
+
+// Fingerprinter computes the [Fingerprint] of many values faster, since it remembers their types. The zero Fingerprinter
+// is ready to use.
+type Fingerprinter struct{ strict strictness }
+
+// Of returns Fingerprint(&v), which tells apart types that have the same name.
+func (f *Fingerprinter) Of(v any) uint64 { return f.strict.cachingPrinter().print(&v) }
