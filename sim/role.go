@@ -73,6 +73,7 @@ func (w *World) noteRole(id NodeID) {
 func (v View) Holders(role string) []NodeID {
 	var ids []NodeID
 	known := v.w.faults.roles.held
+	v.w.checks.read.Processes = everyNode
 	for id := range NodeID(v.Nodes()) {
 		has := known != nil && known[id].role == role
 		if b, ok := v.w.nodes[id].proc.(StatusReporter); ok {

@@ -12,6 +12,7 @@ type shared struct{ key, value any }
 // properties share work that each would otherwise repeat after every step. As with Property.Fresh, a fork starts
 // without the value. The key must be comparable and should have a type that the caller defines.
 func (v View) Shared(key any, fresh func() any) any {
+	v.w.checks.read = Reads{Processes: everyNode, Disks: everyNode} // another property may have filled the value
 	for _, s := range v.w.checks.shared {
 		if s.key == key {
 			return s.value

@@ -190,6 +190,18 @@ func (s Stage) Forget() {
 	s.w.checks.shared = s.w.checks.shared[:0]
 }
 
+// Reads holds two sets of nodes, with one bit for each of the first 64.
+type Reads struct{ Processes, Disks uint64 }
+
+const everyNode = ^uint64(0)
+
+// Reads returns what the views have read since the last call.
+func (s Stage) Reads() Reads {
+	reads := s.w.checks.read
+	s.w.checks.read = Reads{}
+	return reads
+}
+
 // ClockReads returns how often the views have read a clock, or true time.
 func (s Stage) ClockReads() int { return s.w.checks.clockReads + s.w.checks.timeReads }
 

@@ -76,6 +76,13 @@ type Wrapper interface{ Inner() Process }
 // whenever any state that a property checks has changed.
 type Versioned interface{ Version() uint64 }
 
+// Observable is a [Versioned] process that can say what its version stands for. The untimed model checker then checks a
+// property with OnChange only once for all states that look the same to it, which can make a search several times faster.
+type Observable interface {
+	// Observed returns a plain value with everything that such a property may read.
+	Observed() any
+}
+
 // StatusReporter is a process that reports its status: a one-word role ("leader") and a short text ("term 7").
 // Diagrams label the node with its status, and faults can target a node by its role.
 type StatusReporter interface{ Badge() (role, text string) }

@@ -21,6 +21,7 @@ func (v View) Process(id NodeID) Process {
 	if !v.Up(id) {
 		return nil
 	}
+	v.w.checks.read.Processes |= 1 << (id & 63)
 	p := v.w.nodes[id].proc
 	if !v.w.nodes[id].wrapped {
 		return p
@@ -78,7 +79,10 @@ func (v View) WallClock(id NodeID) WallClock {
 func (v View) Touched() NodeID { return v.w.checks.touched }
 
 // Durable returns the value that is durably stored on the node under key.
-func (v View) Durable(id NodeID, key string) (value any, ok bool) { return v.w.durable(id, key) }
+func (v View) Durable(id NodeID, key string) (value any, ok bool) {
+	v.w.checks.read.Disks |= 1 << (id & 63)
+	return v.w.durable(id, key)
+}
 
 // DiskFull reports whether a [FullDisk] is active on the node.
 func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].store.full }

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -38,10 +39,33 @@ func Properties(servers int) []sim.Property {
 		invariant("configurations intersect", servers, aConfiguration, func() history {
 			return &configurationsIntersect{}
 		}),
-		reachable("an entry is committed", sim.Sometimes, servers, func() func(change) bool {
-			return func(c change) bool { return commits(c.node) }
-		}),
+		someCommit(servers),
 	)
+}
+
+// someCommit returns the coverage property that a leader commits an entry of its own term.
+func someCommit(servers int) sim.Property {
+	p := sim.Remembering("an entry is committed", func() sim.Memory { return &commitSeen{servers} })
+	p.Mode = sim.Sometimes
+	p.OnChange = true
+	return p
+}
+
+type commitSeen struct{ servers int }
+
+var errNotReached = errors.New("not reached")
+
+func (m *commitSeen) Check(v sim.View) error {
+	for id := range sim.NodeID(m.servers) {
+		n, ok := v.Process(id).(Node)
+		if !ok || !n.Leader() {
+			continue
+		}
+		if i := n.Committed(); n.First() <= i && i <= n.Last() && n.Entry(i).Term == n.Term() {
+			return nil
+		}
+	}
+	return errNotReached
 }
 
 // Coverage returns the events that a swarm of runs with faults should reach at least once.

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 
 	"lightcone/sim"
@@ -46,7 +45,6 @@ func (m *memory) Check(v sim.View) error {
 
 // reachable returns a property for an event that must happen at least once. The checker reports when it has.
 func reachable(name string, mode sim.Mode, servers int, fresh func() func(change) bool) sim.Property {
-	missing := errors.New("not reached")
 	return sim.Property{Name: name, Mode: mode, OnChange: true, Fresh: func() func(sim.View) error {
 		j, met := &checker{servers: servers, about: anything}, fresh()
 		j.see = func(c change) error {
@@ -59,7 +57,7 @@ func reachable(name string, mode sim.Mode, servers int, fresh func() func(change
 			if err := j.check(v); err != nil || j.about == 0 {
 				return err
 			}
-			return missing
+			return errNotReached
 		}
 	}}
 }

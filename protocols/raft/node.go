@@ -17,6 +17,17 @@ var _ consensus.Node = (*Process)(nil)
 // Version changes whenever the result of another consensus.Node method changes.
 func (p *Process) Version() uint64 { return p.version }
 
+// Observed implements sim.Observable.
+func (p *Process) Observed() any {
+	var status consensus.Status
+	p.Report(&status)
+	var entries []consensus.Entry
+	for i := p.First(); i <= p.Last(); i++ {
+		entries = append(entries, p.Entry(i))
+	}
+	return []any{status, entries, p.CompactedTerm(), p.role}
+}
+
 // Term returns currentTerm.
 func (p *Process) Term() Term { return p.term }
 

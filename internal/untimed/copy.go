@@ -1,0 +1,111 @@
+package untimed
+
+import (
+	"reflect"
+
+	"lightcone/sim"
+)
+
+// copier makes a deep copy of plain data, including its unexported fields. The copy's slices have no spare capacity, so two
+// holders of one copy can both append to them.
+type copier struct {
+	rename permutation // applied to every sim.NodeID; may be nil
+
+	copies      map[reference]reflect.Value // of the pointers and maps so far, which keeps cycles and shared parts
+	hasFunction bool                        // the value holds a function or a channel, which the copy shares
+}
+
+type reference struct {
+	typ     reflect.Type
+	address uintptr //det:ok it only identifies a part
+}
+
+// deepCopy returns a copy of v.
+func deepCopy(v any) any { return new(copier).copy(v) }
+
+func (c *copier) copy(v any) any {
+	c.detach(reflect.ValueOf(&v).Elem())
+	return v
+}
+
+// detach turns the shallow copy v, which must be settable, into a deep one.
+func (c *copier) detach(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.Int32:
+		if v.Type() == reflect.TypeFor[sim.NodeID]() {
+			v.SetInt(int64(c.rename.of(sim.NodeID(v.Int()))))
+		}
+	case reflect.Struct:
+		c.detachFields(v)
+	case reflect.Array:
+		c.detachElements(v)
+	case reflect.Slice:
+		if !v.IsNil() {
+			elements := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
+			reflect.Copy(elements, v)
+			c.detachElements(elements)
+			v.Set(elements)
+		}
+	case reflect.Interface:
+		// An error is often compared by its address.
+		if !v.IsNil() && !v.Elem().Type().Implements(reflect.TypeFor[error]()) {
+			v.Set(c.copyOf(v.Elem()))
+		}
+	case reflect.Pointer, reflect.Map:
+		if !v.IsNil() {
+			v.Set(c.referent(v))
+		}
+	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
+		c.hasFunction = c.hasFunction || !v.IsNil()
+	}
+}
+
+func (c *copier) copyOf(v reflect.Value) reflect.Value {
+	result := reflect.New(v.Type()).Elem()
+	result.Set(v)
+	c.detach(result)
+	return result
+}
+
+func (c *copier) detachFields(v reflect.Value) {
+	for i := range v.NumField() {
+		field := v.Field(i)
+		if field.Kind() == reflect.Func && v.Type().Field(i).Tag.Get("explore") == "-" {
+			continue
+		}
+		if !field.CanSet() {
+			field = reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
+		}
+		c.detach(field)
+	}
+}
+
+func (c *copier) detachElements(v reflect.Value) {
+	for i := range v.Len() {
+		c.detach(v.Index(i))
+	}
+}
+
+// referent returns a pointer or map that refers to a copy of what v refers to.
+func (c *copier) referent(v reflect.Value) reflect.Value {
+	key := reference{v.Type(), v.Pointer()}
+	if known, ok := c.copies[key]; ok {
+		return known
+	}
+	if c.copies == nil {
+		c.copies = map[reference]reflect.Value{}
+	}
+	if v.Kind() == reflect.Pointer {
+		pointer := reflect.New(v.Type().Elem())
+		c.copies[key] = pointer
+		pointer.Elem().Set(v.Elem())
+		c.detach(pointer.Elem())
+		return pointer
+	}
+	entries := reflect.MakeMapWithSize(v.Type(), v.Len())
+	c.copies[key] = entries
+	for it := v.MapRange(); it.Next(); {
+		entries.SetMapIndex(c.copyOf(it.Key()), c.copyOf(it.Value()))
+	}
+	return entries
+}
