@@ -61,6 +61,7 @@ var examples = map[string]string{
 	"trace": `  lightcone trace raft-elections --to 1s
   lightcone trace raft-hunt --seed 7 --from 2s --to 3s --format svg --out raft.svg`,
 	"plot": `  lightcone plot out/pingpong-loss --x loss --y pings_per_round
+  lightcone plot out/load --x-metric throughput --y latency_p50 --by nodes
   lightcone plot out/shop --y latency_p99 --kind ccdf --by policy --where loss=0.1 --out tail.png`,
 	"list": `  lightcone list primary-backup
   lightcone list keys clients.workload

@@ -29,6 +29,9 @@ func (c *command) plot() *cobra.Command {
 		Long: `Plot a metric from the results of a sweep, as SVG, PNG or PDF. Plot either a statistic of the metric against one of the
 varied factors, with 95 % confidence intervals, or the metric's distribution over the runs. Expected values are drawn too.
 
+--x-metric puts the mean of a second metric on the horizontal axis, as in latency against throughput. Each level of the factor
+--x is then one point of the curve, with confidence intervals in both directions.
+
 --pooled plots the samples behind the metric in all runs, with one curve per point: request latencies for a percentile such as
 latency_p99, and outage lengths for mttr.
 
@@ -39,6 +42,7 @@ one panel per level. You can shorten a factor's name if it stays unambiguous: lo
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.spec.X, "x", "", "factor on the horizontal axis (default: the only factor not otherwise used)")
+	flags.StringVar(&f.spec.XMetric, "x-metric", "", "metric whose mean replaces the factor on the horizontal axis, such as throughput")
 	flags.StringVar(&f.spec.Y, "y", "", "metric to plot, by id or name")
 	flags.StringSliceVar(&f.by, "by", nil, "draw one series per level of this factor (repeatable); in a heat map, one row per level")
 	flags.StringVar(&f.spec.Kind, "kind", "", "lines, points, bars, cdf, ccdf, heat, box, violin or histogram (default: lines if x is numeric, else bars, or points for shares near 100 %)")

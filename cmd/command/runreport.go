@@ -234,7 +234,7 @@ func keyMetrics(o *scenario.Outcome) []result.Measure {
 		named = append(named, e.Measure)
 	}
 	for _, p := range s.Plot {
-		named = append(named, p.Y)
+		named = append(named, p.Metrics()...)
 	}
 	headlines := headlinesOf(o)
 	rank := func(m result.Measure) int {

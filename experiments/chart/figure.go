@@ -44,6 +44,13 @@ type XY struct{ X, Y float64 }
 // Y.
 type Estimate struct{ X, Y, Low, High float64 }
 
+// EstimateXY is an Estimate whose X is measured too. If X has no confidence interval, Left and Right are both NaN or
+// both equal to X.
+type EstimateXY struct {
+	Estimate
+	Left, Right float64
+}
+
 // Sample holds the values that were measured at X.
 type Sample struct {
 	X      float64

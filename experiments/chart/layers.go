@@ -12,6 +12,13 @@ type Line struct {
 	Data []Estimate // sorted by X
 }
 
+// Path draws points whose coordinates are both measured, with their confidence intervals as error bars in both
+// directions. A line joins the points in the order of Data, so it may turn back.
+type Path struct {
+	Name string
+	Data []EstimateXY
+}
+
 // Caveats marks the values of a series that rest on incomplete runs. The values must be on the vertical axis.
 type Caveats struct {
 	Name    string // the name of its series
@@ -109,6 +116,7 @@ type Cell struct {
 
 func (l Points) layer() Layer    { return l }
 func (l Line) layer() Layer      { return l }
+func (l Path) layer() Layer      { return l }
 func (l Caveats) layer() Layer   { return l }
 func (l Curve) layer() Layer     { return l }
 func (l Rule) layer() Layer      { return l }

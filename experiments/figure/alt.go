@@ -105,6 +105,8 @@ func (l points) words(p *Panel) string { return courseOf(p, l.Name, l.Data) }
 
 func (l line) words(p *Panel) string { return courseOf(p, l.Name, l.Data) }
 
+func (l path) words(p *Panel) string { return courseOf(p, l.Name, l.vertical()) }
+
 func (l curve) words(p *Panel) string {
 	return courseOfXY(p, strings.Trim(l.Name+", "+l.Form, ", "), l.Data)
 }

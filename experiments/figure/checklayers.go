@@ -131,6 +131,21 @@ func (l line) check(p *Panel) []error {
 	return c.estimates(l.Data, p.X, p.Y)
 }
 
+func (l path) check(p *Panel) []error {
+	c := about("path", l.Name)
+	if len(p.X.Categories) > 0 {
+		c.add("the horizontal axis has categories, want numbers")
+	}
+	for i, e := range l.Data {
+		absent := math.IsNaN(e.Left) && math.IsNaN(e.Right)
+		holdsX := e.Left <= e.X && e.X <= e.Right
+		if !absent && !holdsX {
+			c.add("the horizontal interval of point %d is [%g, %g], want one that holds %g", i, e.Left, e.Right, e.X)
+		}
+	}
+	return c.estimates(l.vertical(), p.X, p.Y)
+}
+
 func (l curve) check(p *Panel) []error {
 	if len(p.X.Categories) > 0 && len(p.Y.Categories) > 0 { // a border between cells
 		return about("curve", l.Name+l.Form).points(l.Data, Axis{}, Axis{})

@@ -19,6 +19,7 @@ type drawn interface {
 type (
 	points    chart.Points
 	line      chart.Line
+	path      chart.Path
 	caveats   chart.Caveats
 	curve     chart.Curve
 	rule      chart.Rule
@@ -45,6 +46,8 @@ func layersOf(p *Panel) []drawn {
 			list[i] = points(l)
 		case chart.Line:
 			list[i] = line(l)
+		case chart.Path:
+			list[i] = path(l)
 		case chart.Caveats:
 			list[i] = caveats(l)
 		case chart.Curve:

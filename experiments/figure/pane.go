@@ -121,6 +121,21 @@ func (p *pane) interval(s style, x float64, e Estimate) {
 	}
 }
 
+// horizontalInterval draws the confidence interval of a point's x as an error bar, clipped to the panel.
+func (p *pane) horizontalInterval(s style, e EstimateXY) {
+	if !(e.Left < e.Right) || !p.y.within(e.Y) {
+		return
+	}
+	line := draw.LineStyle{Color: s.color, Width: vg.Points(1)}
+	left := p.at(e.Left, e.Y)
+	right := p.at(e.Right, e.Y)
+	p.stroke(line, []vg.Point{left, right})
+	cap := vg.Point{Y: vg.Points(2.5)}
+	for _, end := range []vg.Point{left, right} {
+		p.stroke(line, []vg.Point{end.Sub(cap), end.Add(cap)})
+	}
+}
+
 // key is a legend entry. Entries with the same text are merged and show all their samples.
 type key struct {
 	text         string

@@ -70,6 +70,41 @@ func (l line) draw(p *pane) {
 	}
 }
 
+// vertical returns the points without their horizontal intervals.
+func (l path) vertical() []Estimate {
+	var data []Estimate
+	for _, e := range l.Data {
+		data = append(data, e.Estimate)
+	}
+	return data
+}
+
+func (l path) extent(r *extents) {
+	extentOf(l.vertical(), r)
+	for _, e := range l.Data {
+		r.x.addPositive(e.Left, r.logX)
+		r.x.addPositive(e.Right, r.logX)
+	}
+}
+
+func (l path) keys(p *Panel) []key {
+	if len(l.Data) == 1 {
+		return points{Name: l.Name}.keys(p)
+	}
+	return line{Name: l.Name}.keys(p)
+}
+
+func (l path) draw(p *pane) {
+	s := p.look.style(l.Name, "")
+	var joined []vg.Point
+	for _, e := range l.Data {
+		joined = append(joined, p.at(e.X, e.Y))
+		p.horizontalInterval(s, e)
+	}
+	p.stroke(draw.LineStyle{Color: s.color, Width: vg.Points(1.6), Dashes: s.dashes}, joined)
+	points{Name: l.Name, Data: l.vertical()}.draw(p)
+}
+
 func (l curve) extent(r *extents) { extentOfXY(l.Data, r) }
 
 func extentOfXY(data []XY, r *extents) {

@@ -14,11 +14,11 @@ import (
 // before the runs.
 func (p PlotSpec) Check(factors []runs.Factor, measures []string) error {
 	t := &runs.Table{Factors: factors}
+	if measures == nil {
+		measures = p.Metrics()
+	}
 	for _, m := range measures {
 		t.Measures = append(t.Measures, runs.Measure{Name: m})
-	}
-	if measures == nil {
-		t.Measures = []runs.Measure{{Name: p.Y}}
 	}
 	_, err := p.resolve(t)
 	return err
@@ -33,6 +33,10 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 	}
 	r.expected = expected
 	r.measure()
+	if r.across != nil {
+		r.across.expected = expected
+		r.across.measure()
+	}
 	if p.Log == "" {
 		r.chooseAxes()
 	}
@@ -55,7 +59,7 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 		}
 	}
 	if len(f.Panels) == 0 {
-		return nil, fmt.Errorf("experiments: %s: there is nothing to draw: %s", r.called(), strings.Join(r.left, "; "))
+		return nil, fmt.Errorf("experiments: %s: there is nothing to draw: %s", r.called(), strings.Join(r.omissions(), "; "))
 	}
 	if len(f.Panels) == 1 && len(r.facets) == 0 {
 		f.X, f.Y, f.Layers, f.Panels = f.Panels[0].X, f.Panels[0].Y, f.Panels[0].Layers, nil

@@ -171,8 +171,12 @@ func (r *plotting) curves(name string, setting []int) (layers []chart.Layer) {
 		var data []chart.XY
 		for _, level := range r.order() {
 			point, ok := r.at(setting, level)
-			if e := r.expectation(point, bound); ok && e != nil {
-				data = append(data, chart.XY{X: r.position(level), Y: e.Expected * r.unit[1].by})
+			e := r.expectation(point, bound)
+			if !ok || e == nil {
+				continue
+			}
+			if x, ok := r.expectedPosition(point, level); ok {
+				data = append(data, chart.XY{X: x, Y: e.Expected * r.unit[1].by})
 			}
 		}
 		if len(data) > 0 {
@@ -180,6 +184,23 @@ func (r *plotting) curves(name string, setting []int) (layers []chart.Layer) {
 		}
 	}
 	return layers
+}
+
+// expectedPosition returns the x coordinate of an expected value. A metric on the horizontal axis contributes its own
+// expected value, or else its measured one.
+func (r *plotting) expectedPosition(point, level int) (x float64, ok bool) {
+	across := r.across
+	if across == nil {
+		return r.position(level), true
+	}
+	if e := across.expectation(point, Exactly); e != nil {
+		return e.Expected * across.unit[1].by, true
+	}
+	x = r.t.Estimate(point, across.y, across.stat, runs.Confidence).Value
+	if math.IsNaN(x) || math.IsInf(x, 0) || r.log[0] && x <= 0 {
+		return 0, false
+	}
+	return x * across.unit[1].by, true
 }
 
 // expectation returns the expectation for the plotted statistic at a point, or nil if there is none that can be drawn.

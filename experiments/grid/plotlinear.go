@@ -18,7 +18,7 @@ func (r *plotting) chooseAxes() {
 	if r.samples() {
 		return
 	}
-	linear := !r.categories() && r.linearData()
+	linear := !r.categories() && r.across == nil && r.linearData()
 	if linear {
 		r.log[0] = false
 	}

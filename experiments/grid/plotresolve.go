@@ -29,6 +29,10 @@ type plotting struct {
 	expected []Expectation
 	points   map[string]int // the index of each point, by its levels
 
+	// across is nil unless the horizontal axis has a metric. It is then the plot of that metric against the same
+	// factors, and its values are the x coordinates.
+	across *plotting
+
 	annotated [2]bool  // heat map: whether any cell shows an expected value, or a confidence interval
 	banded    bool     // whether any distribution has a confidence band
 	low, high int      // the smallest and largest number of runs behind a drawn value
@@ -67,6 +71,9 @@ func (p PlotSpec) resolve(t *runs.Table) (*plotting, error) {
 		r.matchPanels(say)
 		r.matchLegend(say)
 	}
+	if len(errs) == 0 && p.XMetric != "" {
+		r.matchXMetric(say)
+	}
 	for i, err := range errs {
 		errs[i] = fmt.Errorf("experiments: %s: %w", p.called(), err)
 	}
@@ -95,6 +102,20 @@ func (r *plotting) matchMeasure(say func(error)) {
 	}
 }
 
+// matchXMetric sets up the metric on the horizontal axis. The rest of the spec must be resolved.
+func (r *plotting) matchXMetric(say func(error)) {
+	metric, err := r.t.Measure(r.spec.XMetric)
+	if err != nil {
+		say(within("x-metric", err))
+		return
+	}
+	across := *r
+	across.y = metric
+	across.stat = runs.Mean // the spec's statistic, such as p99, is meant for y
+	across.log[1] = r.log[0]
+	r.across = &across
+}
+
 // matchFactors looks up the named factors, and checks that none is used twice.
 func (r *plotting) matchFactors(say func(error)) {
 	used := map[int]string{}
@@ -104,6 +125,9 @@ func (r *plotting) matchFactors(say func(error)) {
 			if k, missing := r.t.Factor(other); err != nil && missing == nil {
 				i, err = k, nil
 			}
+		}
+		if err != nil && role == "x" && r.spec.XMetric == "" {
+			err = fmt.Errorf("%w; for a metric, use x-metric", err)
 		}
 		if err != nil {
 			say(within(role, err))
@@ -172,6 +196,9 @@ func (r *plotting) distribution() bool {
 
 // categories reports whether the levels of x are names rather than numbers.
 func (r *plotting) categories() bool {
+	if r.spec.XMetric != "" {
+		return false
+	}
 	return !r.distribution() && (r.x < 0 || r.kind != "lines" && r.kind != "points" || !r.t.Factors[r.x].Numeric)
 }
 
@@ -188,6 +215,10 @@ func (r *plotting) matchWords(say func(error)) {
 // matchKind determines the kind of plot. If x is not given and only one factor is unused, that factor becomes x.
 func (r *plotting) matchKind(say func(error)) {
 	r.kind = r.spec.Kind
+	if r.spec.XMetric != "" {
+		r.matchPath(say)
+		return
+	}
 	if r.spec.Pooled {
 		r.kind = cmp.Or(r.kind, "ccdf")
 		r.matchPooled(say)
@@ -206,10 +237,7 @@ func (r *plotting) matchKind(say func(error)) {
 		return
 	}
 	if r.x < 0 {
-		var names []string
-		for _, i := range r.facets {
-			names = append(names, r.t.Factors[i].Name)
-		}
+		names := r.unusedFactors()
 		if len(names) == 0 {
 			say(errors.New("x is missing, and no factor is left for it: want kind cdf, ccdf or histogram"))
 			return
@@ -228,6 +256,36 @@ func (r *plotting) matchKind(say func(error)) {
 	case r.kind == "heat" && len(r.by) != 1:
 		say(fmt.Errorf("by has %d factors, want one: the rows of the heat map", len(r.by)))
 	}
+}
+
+// matchPath is matchKind for a plot with a metric on the horizontal axis. The factor x orders the points of each curve.
+func (r *plotting) matchPath(say func(error)) {
+	r.kind = cmp.Or(r.kind, "lines")
+	if r.kind != "lines" && r.kind != "points" {
+		say(fmt.Errorf("kind is %s, want lines or points with x-metric", r.kind))
+	}
+	if r.spec.Pooled {
+		say(errors.New("pooled is set, want either pooled or x-metric"))
+	}
+	switch {
+	case r.x >= 0:
+	case len(r.facets) == 1:
+		r.x = r.facets[0]
+		r.facets = nil
+	case len(r.facets) == 0:
+		say(errors.New("no factor is left for the points of the curve, want one that by and where do not use, such as clients.count"))
+	default:
+		say(fmt.Errorf("x is missing, want the factor that changes along each curve: one of %s", document.List(r.unusedFactors())))
+	}
+}
+
+// unusedFactors returns the names of the factors that the spec does not mention.
+func (r *plotting) unusedFactors() []string {
+	var names []string
+	for _, i := range r.facets {
+		names = append(names, r.t.Factors[i].Name)
+	}
+	return names
 }
 
 // matchLegend checks that a legend gives each series a name of its own.
@@ -252,12 +310,12 @@ func (r *plotting) matchLog(say func(error)) {
 	switch {
 	case axes == "" && r.kind == "ccdf":
 		r.log[1] = true
-	case axes == "" && r.x >= 0:
+	case axes == "" && r.x >= 0 && r.spec.XMetric == "":
 		r.log[0] = !r.categories() && geometric(r.t.Factors[r.x].Levels)
 	case axes != "none":
 		r.log = [2]bool{strings.Contains(axes, "x"), strings.Contains(axes, "y")}
 	}
-	if r.distribution() || !r.log[0] {
+	if r.distribution() || r.spec.XMetric != "" || !r.log[0] {
 		return
 	}
 	if r.categories() {

@@ -44,7 +44,7 @@ func (r *plotting) sampled(name string, setting []int) []chart.Layer {
 		}
 		if values := r.values(point, r.unit[1], r.log[1]); len(values) > 0 {
 			data = append(data, chart.Sample{X: r.position(level), Values: values})
-			top := seriesPoint{Estimate: r.largest(point), x: r.position(level)}
+			top := seriesPoint{Estimate: r.largest(point), x: runs.Estimate{Value: r.position(level)}}
 			top.Value = slices.Max(values)
 			tops = append(tops, top)
 		}

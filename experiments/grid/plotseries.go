@@ -2,6 +2,7 @@ package grid
 
 import (
 	"math"
+	"slices"
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
@@ -11,20 +12,28 @@ import (
 // seriesPoint is a statistic at its position on the x axis.
 type seriesPoint struct {
 	runs.Estimate
-	x        float64
-	afterGap bool // no run has a value at the previous position
+	x        runs.Estimate // only Value is set, unless the horizontal axis has a metric
+	afterGap bool          // no run has a value at the previous position
 }
 
 func (p seriesPoint) point() chart.Estimate {
-	return chart.Estimate{X: p.x, Y: p.Value, Low: p.Low, High: p.High}
+	return chart.Estimate{X: p.x.Value, Y: p.Value, Low: p.Low, High: p.High}
 }
 
-// series returns the layers for one series of estimates.
-func (r *plotting) series(name string, data []seriesPoint) []chart.Layer {
+func pointsOf(data []seriesPoint) []chart.Estimate {
 	var points []chart.Estimate
 	for _, p := range data {
 		points = append(points, p.point())
 	}
+	return points
+}
+
+// series returns the layers for one series of estimates.
+func (r *plotting) series(name string, data []seriesPoint) []chart.Layer {
+	if r.across != nil {
+		return r.paths(name, data)
+	}
+	points := pointsOf(data)
 	switch r.kind {
 	case "bars":
 		return []chart.Layer{chart.Bars{Name: name, Data: points}}
@@ -34,27 +43,51 @@ func (r *plotting) series(name string, data []seriesPoint) []chart.Layer {
 	return brokenLine(name, data)
 }
 
-// brokenLine joins neighboring estimates. A slope suggests a trend, so an estimate that incomplete runs could move,
-// or that rests on too few events, stands alone.
-func brokenLine(name string, data []seriesPoint) []chart.Layer {
-	var segments [][]chart.Estimate
+// joinable splits a series into the segments that a line may join. A slope suggests a trend, so an estimate that
+// incomplete runs could move, or that rests on too few events, stands alone.
+func joinable(data []seriesPoint) [][]seriesPoint {
+	isFirm := func(e runs.Estimate) bool { return !e.Above && !e.Partial && !e.Rare }
+	var segments [][]seriesPoint
 	previousFirm := false
 	for _, p := range data {
-		firm := !p.Above && !p.Partial && !p.Rare
+		firm := isFirm(p.Estimate) && isFirm(p.x)
 		if !firm || !previousFirm || p.afterGap {
 			segments = append(segments, nil)
 		}
 		last := len(segments) - 1
-		segments[last] = append(segments[last], p.point())
+		segments[last] = append(segments[last], p)
 		previousFirm = firm
 	}
+	return segments
+}
+
+// paths returns the layers for a series that has a metric on both axes.
+func (r *plotting) paths(name string, data []seriesPoint) []chart.Layer {
+	segments := joinable(data)
+	if r.kind == "points" {
+		segments = slices.Collect(slices.Chunk(data, 1))
+	}
+	var layers []chart.Layer
+	for _, segment := range segments {
+		path := chart.Path{Name: name}
+		for _, p := range segment {
+			path.Data = append(path.Data, chart.EstimateXY{Estimate: p.point(), Left: p.x.Low, Right: p.x.High})
+		}
+		layers = append(layers, path)
+	}
+	return layers
+}
+
+// brokenLine joins neighboring estimates.
+func brokenLine(name string, data []seriesPoint) []chart.Layer {
+	segments := joinable(data)
 	var layers []chart.Layer
 	var alone []chart.Estimate
 	for _, segment := range segments {
 		if len(segment) == 1 && len(segments) > 1 {
-			alone = append(alone, segment[0])
+			alone = append(alone, segment[0].point())
 		} else {
-			layers = append(layers, chart.Line{Name: name, Data: segment})
+			layers = append(layers, chart.Line{Name: name, Data: pointsOf(segment)})
 		}
 	}
 	if len(alone) > 0 {
@@ -68,7 +101,7 @@ func brokenLine(name string, data []seriesPoint) []chart.Layer {
 func caveats(name string, data []seriesPoint, wantIntervals bool) []chart.Layer {
 	marks := chart.Caveats{Name: name}
 	for _, p := range data {
-		at := chart.XY{X: p.x, Y: p.Value}
+		at := chart.XY{X: p.x.Value, Y: p.Value}
 		if p.Above {
 			marks.Above = append(marks.Above, at)
 		}
@@ -132,10 +165,15 @@ func (r *plotting) estimates(setting []int) (data []seriesPoint) {
 			continue
 		}
 		e, ok := r.estimate(point)
-		if ok {
-			data = append(data, seriesPoint{Estimate: e, x: r.position(level), afterGap: afterGap})
+		x := runs.Estimate{Value: r.position(level)}
+		hasX := true
+		if r.across != nil {
+			x, hasX = r.across.estimate(point)
 		}
-		afterGap = e.N == 0
+		if ok && hasX {
+			data = append(data, seriesPoint{Estimate: e, x: x, afterGap: afterGap})
+		}
+		afterGap = e.N == 0 || !hasX
 	}
 	return data
 }

@@ -1,6 +1,7 @@
 package grid
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/invopop/jsonschema"
@@ -26,6 +27,16 @@ type PlotSpec struct {
 	Legend NameList `yaml:"legend" jsonschema_description:"names of the series, or of the rows of a heat map, in the order of their levels; default: the levels"`
 
 	Pooled bool `yaml:"pooled" jsonschema_description:"plot the distribution of the samples behind 'y' in all runs, as a ccdf or cdf: request latencies for a percentile such as latency_p99, or outage lengths for mttr"`
+
+	XMetric string `yaml:"x-metric" jsonschema_description:"metric whose mean replaces the factor 'x' on the horizontal axis, such as throughput; each level of 'x' is one point of the curve"`
+}
+
+// Metrics returns the ids or names of the metrics that the plot shows.
+func (p PlotSpec) Metrics() []string {
+	if p.XMetric == "" {
+		return []string{p.Y}
+	}
+	return []string{p.Y, p.XMetric}
 }
 
 // NameList is a list of names, written as one string or a list of strings.
@@ -110,6 +121,9 @@ func (p PlotSpec) FileName() string {
 	words := append([]string{p.Y, lastWord(p.X)}, p.By...)
 	for i := range p.By {
 		words[2+i] = lastWord(p.By[i])
+	}
+	if p.XMetric != "" {
+		words = slices.Insert(words, 1, p.XMetric)
 	}
 	if p.Pooled {
 		words = append(words, "pooled")

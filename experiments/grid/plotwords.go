@@ -2,6 +2,7 @@ package grid
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"lightcone/experiments/chart"
@@ -12,6 +13,9 @@ import (
 func (r *plotting) axisX() chart.Axis {
 	if r.distribution() {
 		return chart.Axis{Label: r.measureName(), Log: r.log[0]}
+	}
+	if r.across != nil {
+		return chart.Axis{Label: r.across.measureName(), Log: r.log[0]}
 	}
 	if r.x < 0 {
 		return chart.Axis{Categories: []string{"all runs"}}
@@ -72,6 +76,8 @@ func (r *plotting) title() string {
 	text := r.statisticName()
 	if r.distribution() {
 		text = "distribution of " + text
+	} else if r.across != nil {
+		text += " against " + r.across.statisticName()
 	} else if r.x >= 0 {
 		text += " against " + r.factorName(r.x)
 	}
@@ -87,21 +93,59 @@ func (r *plotting) caption() string {
 	if w := r.intervals(); w != "" {
 		parts = append(parts, w)
 	}
+	if r.across != nil {
+		parts = append(parts, r.pointOrder())
+	}
 	for i, level := range r.fixed {
 		if level >= 0 {
 			parts = append(parts, r.factorName(i)+" = "+r.t.Factors[i].Levels[level].Label)
 		}
 	}
 	parts = append(parts, r.incomplete()...)
+	if r.across != nil {
+		parts = append(parts, r.across.aboutMetric(r.across.incomplete())...)
+	}
 	const most = 3
-	for i, l := range r.left {
+	omissions := r.omissions()
+	for i, l := range omissions {
 		if i == most {
-			parts = append(parts, fmt.Sprintf("and %d more omitted", len(r.left)-most))
+			parts = append(parts, fmt.Sprintf("and %d more omitted", len(omissions)-most))
 			break
 		}
 		parts = append(parts, l)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// pointOrder lists the levels of the factor x, which no axis shows if the horizontal one has a metric.
+func (r *plotting) pointOrder() string {
+	names := levelNames(r.t.Factors[r.x])
+	var levels []string
+	for _, level := range r.order() {
+		levels = append(levels, names[level])
+	}
+	const mostLevels = 10
+	if n := len(levels); n > mostLevels {
+		levels = []string{levels[0], levels[1], "...", levels[n-1]}
+	}
+	return "points: " + r.factorName(r.x) + " = " + strings.Join(levels, ", ")
+}
+
+// omissions returns what could not be drawn on either axis, and why.
+func (r *plotting) omissions() []string {
+	if r.across == nil {
+		return r.left
+	}
+	return slices.Concat(r.left, r.across.aboutMetric(r.across.left))
+}
+
+// aboutMetric starts each remark with the metric's name, for a caption that covers two metrics.
+func (r *plotting) aboutMetric(remarks []string) []string {
+	var named []string
+	for _, remark := range remarks {
+		named = append(named, r.statisticName()+": "+remark)
+	}
+	return named
 }
 
 func (r *plotting) runs() string {
@@ -134,6 +178,9 @@ func (r *plotting) runs() string {
 func (r *plotting) intervals() string {
 	if r.spec.Pooled {
 		return r.pooledCaption()
+	}
+	if r.across != nil && len(r.methods)+len(r.across.methods) > 0 {
+		return fmt.Sprintf("bars: %g %% confidence intervals of each metric", 100*runs.Confidence)
 	}
 	method := ""
 	if len(r.methods) == 1 {

@@ -44,6 +44,7 @@ func (c *checker) sweep() {
 	}
 	for i := range c.Plot {
 		c.Plot[i].Y = meter.AlsoCalled(c.Plot[i].Y)
+		c.Plot[i].XMetric = meter.AlsoCalled(c.Plot[i].XMetric)
 		c.Plot[i].X = c.document.FactorName(c.Plot[i].X)
 	}
 	c.held(c.Baseline, c.document.Get("baseline"), "$.baseline")

@@ -149,6 +149,7 @@ func (s *Scenario) NamedMetrics() []string {
 	}
 	for _, p := range s.Plot {
 		add(p.Y)
+		add(p.XMetric)
 	}
 	if s.Seeds != nil {
 		add(s.Seeds.Of)

@@ -22,7 +22,7 @@ func namesCapacity(s *scenario.Scenario, system *model.System) bool {
 	return slices.ContainsFunc(new(insight.Capacity).Measures(system), func(m result.Measure) bool {
 		return runs.AnyRefersTo(s.Measure, m.Name) || s.Seeds != nil && runs.RefersTo(s.Seeds.Of, m.Name) ||
 			slices.ContainsFunc(s.Expect, func(e grid.Expect) bool { return runs.RefersTo(e.Measure, m.Name) }) ||
-			slices.ContainsFunc(s.Plot, func(p grid.PlotSpec) bool { return runs.RefersTo(p.Y, m.Name) })
+			slices.ContainsFunc(s.Plot, func(p grid.PlotSpec) bool { return runs.AnyRefersTo(p.Metrics(), m.Name) })
 	})
 }
 

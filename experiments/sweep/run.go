@@ -194,6 +194,7 @@ func (s *Sweep) missing(have []string) error {
 	}
 	for i, p := range s.Scenario.Plot {
 		need(p.Y, doc.Get("plot").Items[i].Get("y"), document.Element("$.plot", i)+".y")
+		need(p.XMetric, doc.Get("plot").Items[i].Get("x-metric"), document.Element("$.plot", i)+".x-metric")
 	}
 	if v := doc.Get("seeds"); v != nil {
 		need(s.Seeds().Of, v.Get("of"), "$.seeds.of")

@@ -139,7 +139,7 @@ func mentioned(s *scenario.Scenario) (names []string) {
 		names = append(names, e.Measure)
 	}
 	for _, p := range s.Plot {
-		names = append(names, p.Y)
+		names = append(names, p.Metrics()...)
 	}
 	if s.Seeds != nil && s.Seeds.Of != "" {
 		names = append(names, s.Seeds.Of)
