@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +25,7 @@ type exploring struct {
 	explore.Settings
 	bounds    explore.Bounds
 	megabytes int
+	symmetric []int
 	time      time.Duration
 	set       []string
 	out       string
@@ -53,28 +55,32 @@ func (c *command) explore() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "explore [SCENARIO]",
 		Short: "Model-check a small scenario by trying all of its runs",
-		Long: `Try every order of messages, timers and writes that the scenario's latencies and clocks allow, with a limited number of faults.
-The default is one fault of each kind that the scenario injects at random. The search is breadth-first and uses all cores.
+		Long: `With --untimed, any message may arrive next or never, and any timer may fire. The search deepens by the number of timeouts
+and faults in a run, until it has completed --timeouts or reaches a limit. Use it unless safety depends on time.
 
-If a check fails, a shortest failing run is written to a directory, with a repro, a failure summary and a space-time diagram.
-Start with 2 to 4 nodes and a short duration.
+Otherwise, try every order of messages, timers and writes that the scenario's latencies and clocks allow. That search is
+breadth-first and uses all cores.
 
-Exit codes: 0 the search was exhaustive and nothing failed; 1 a check failed; 3 nondeterminism; 4 a search limit was reached,
-a check is undecided, or the search omits a fault or a check of the scenario.`,
+The default budget is one fault of each kind that the scenario injects at random. If a check fails, the failing run is written
+to a directory, with a repro, a failure summary and a space-time diagram. Start with 2 to 4 nodes.
+
+Exit codes: 0 the search was exhaustive or completed --timeouts, and nothing failed; 1 a check failed; 3 nondeterminism; 4 a
+search limit was reached, a check is undecided, or the search has a blind spot or omits a fault or a check of the scenario.`,
 		Args: oneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error { return c.exploreScenario(cmd, theScenario(args), x) },
 	}
 	f := cmd.Flags()
 	f.SortFlags = false
 	f.StringArrayVar(&x.set, "set", nil, "override a scenario value: --set nodes=3 (repeatable)")
+	x.addUntimedFlags(cmd)
 	for _, b := range budgetFlags(&x.Budget) {
 		f.IntVar(b.count, b.name, 0, "maximum number of "+b.about+" in a run")
 	}
 	f.StringArrayVar(&x.One, "one", nil, "also check that no two nodes have this role at once: --one primary (repeatable)")
 	f.Uint64Var(&x.Seed, "seed", 1, "seed for the choices that are not explored, such as the random numbers of processes")
 	f.IntVar(&x.bounds.Depth, "depth", search.DefaultDepth, "stop when runs reach this many steps")
-	f.IntVar(&x.bounds.States, "states", search.DefaultStates, "stop after visiting this many states")
-	f.IntVar(&x.megabytes, "memory", search.DefaultMemory/1e6, "stop when the stored states take this many MB; the process uses two to three times as much")
+	f.IntVar(&x.bounds.States, "states", search.DefaultStates, "stop after visiting this many states; no default limit with --untimed")
+	f.IntVar(&x.megabytes, "memory", search.DefaultMemory/1e6, "stop when the stored states take this many MB (default with --untimed: 1000); the process uses two to three times as much")
 	f.DurationVar(&x.time, "time", 0, "stop after this much real time (the only limit that depends on the machine)")
 	f.BoolVar(&x.Strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
 	f.StringVarP(&x.out, "out", "o", "", "directory for the results (default out/SCENARIO-explored, if a run fails)")
@@ -96,6 +102,8 @@ func (x *exploring) validate(cmd *cobra.Command) error {
 	within("depth", x.bounds.Depth, 1)
 	within("states", x.bounds.States, 1)
 	within("memory", x.megabytes, 1)
+	within("timeouts", x.bounds.Timeouts, 1)
+	errs = append(errs, x.validateUntimed(cmd))
 	if cmd.Flags().Changed("time") && x.time <= 0 {
 		errs = append(errs, fmt.Errorf("lightcone: --time is %v, want more than 0s", x.time))
 	}
@@ -105,6 +113,9 @@ func (x *exploring) validate(cmd *cobra.Command) error {
 // world returns the model to explore. Fault limits that no flag sets come from the scenario.
 func (x *exploring) world(cmd *cobra.Command, s *scenario.Scenario) (*explore.World, error) {
 	usual := explore.SettingsOf(s).Budget
+	if x.Untimed && slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return f.Kind == "crash" }) {
+		usual.Crashes = 1 // also for a crash at a fixed time
+	}
 	for i, b := range budgetFlags(&x.Budget) {
 		if !cmd.Flags().Changed(b.name) {
 			*b.count = *budgetFlags(&usual)[i].count
@@ -120,6 +131,9 @@ func (c *command) exploreScenario(cmd *cobra.Command, arg string, x exploring) e
 	s, _, err := c.catalog.Open(arg, x.set...)
 	if err != nil {
 		return err
+	}
+	if x.Untimed {
+		x.applyUntimedDefaults(cmd)
 	}
 	dir := cmp.Or(x.out, filepath.Join("out", s.Name+"-explored"))
 	w, err := x.world(cmd, s)
@@ -162,6 +176,9 @@ func (c *command) exploreWorld(w *explore.World, x exploring) (*explore.Explored
 	}
 	x.bounds.Memory = int64(x.megabytes) * 1e6
 	collect(garbageUsual)
+	if x.Untimed {
+		return c.exploreUntimed(w, x)
+	}
 	return w.Explore(x.bounds, func(visits, depth int) bool {
 		if shows && time.Since(shown) >= 200*time.Millisecond {
 			shown = time.Now()
@@ -188,7 +205,11 @@ func (c *command) explored(e *explore.Explored) {
 		}
 		t.print(c.out)
 	}
-	fmt.Fprintf(c.out, "\nstates %d  visits %d  steps tried %d  depth %d\n", e.States, e.Visits, e.Steps, e.Depth)
+	if e.Untimed != nil {
+		c.printOrders(e)
+	} else {
+		fmt.Fprintf(c.out, "\nstates %d  visits %d  steps tried %d  depth %d\n", e.States, e.Visits, e.Steps, e.Depth)
+	}
 	if p := e.Pasts; p != nil {
 		fmt.Fprintf(c.out, "including histories, for properties that depend on the past: states %d  visits %d  depth %d\n", p.States, p.Visits, p.Depth)
 	}
@@ -201,13 +222,18 @@ func (c *command) explored(e *explore.Explored) {
 	for _, what := range e.World.LeftOut {
 		fmt.Fprintf(c.out, "not modeled: %s\n", what)
 	}
+	if e.Untimed != nil {
+		c.printUnchecked(e)
+	}
 }
 
 // howItEnded describes how an exploration ended: whether it was exhaustive, or what stopped it.
 func howItEnded(e *explore.Explored) string {
 	switch {
+	case e.Untimed != nil:
+		return howUntimedEnded(e)
 	case e.Run != nil:
-		return "in a shortest run of " + prose.Count(len(e.Run.Steps)-1, "step")
+		return "in a shortest run of " + prose.Count(e.Run.Length(), "step")
 	case e.Exhaustive:
 		return "exhaustive"
 	case e.Bound == "":

@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/prose"
+	search "lightcone/sim/explore"
 )
 
 // replaySteps replays the repro of an exploration.
@@ -24,7 +25,7 @@ func (c *command) replaySteps(name string, data []byte, asJSON, strict bool) err
 	s := &result.Summary{Scenario: r.Scenario, Seed: r.Seed, Version: scenario.Version, Measures: []result.SummaryMeasure{}, Files: []string{}}
 	var verdicts []result.Verdict
 	if run != nil {
-		s.Digest, s.Events, s.VirtualTime = scenario.Hex(run.Digest), uint64(len(run.Steps)-1), float64(run.Trace.Header.End)/1e9
+		s.Digest, s.Events, s.VirtualTime = scenario.Hex(run.Digest), uint64(run.Length()), float64(run.Trace.Header.End)/1e9
 		if f := run.Failure; f != nil {
 			verdicts = append(verdicts, result.Verdict{Name: f.Name, Verdict: f.Verdict, Detail: f.Detail})
 		}
@@ -40,7 +41,7 @@ func (c *command) replaySteps(name string, data []byte, asJSON, strict bool) err
 		_, err = c.out.Write(s.JSON())
 		return err
 	}
-	fmt.Fprintf(c.out, "%s  %s  %s\n\n", r.Scenario, prose.Count(len(r.Steps)-1, "step"), paint.verdict(worst))
+	fmt.Fprintf(c.out, "%s  %s  %s\n\n", r.Scenario, prose.Count((&search.Run{Steps: r.Steps}).Length(), "step"), paint.verdict(worst))
 	c.printSteps(run)
 	t.print(c.out)
 	if run != nil {

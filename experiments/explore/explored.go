@@ -70,7 +70,8 @@ type Summary struct {
 	Exhaustive bool         `json:"exhaustive"`
 	Bound      search.Bound `json:"bound"` // "" if none was reached
 	search.Counts
-	Pasts    *search.Counts          `json:"pasts,omitempty"` // the second search, for properties that depend on the past
+	Pasts    *search.Counts          `json:"pasts,omitempty"`  // the second search, for properties that depend on the past
+	Search   *search.Untimed         `json:"search,omitempty"` // how far an untimed search came, and what it missed
 	Verdicts []result.SummaryVerdict `json:"verdicts"`
 	Varied   []string                `json:"varied"`
 	Fixed    []string                `json:"fixed"`
@@ -88,6 +89,7 @@ func (e *Explored) Summary(files []string) *Summary {
 	s := &Summary{Scenario: e.World.Scenario.Name, Version: scenario.Version, Settings: e.World.Settings, Verdict: e.Verdict.String(),
 		Exhaustive: e.Exhaustive, Bound: e.Bound, Counts: e.Counts, Pasts: e.Pasts, Verdicts: []result.SummaryVerdict{},
 		Varied: list(e.World.Varied()), Fixed: list(e.Fixed), LeftOut: list(e.World.LeftOut), Files: list(files)}
+	s.Search = e.Result.Untimed
 	for _, c := range e.Claims {
 		s.Verdicts = append(s.Verdicts, result.SummaryVerdict{Name: c.Name, Verdict: c.Verdict.String(), Detail: c.Detail})
 	}
@@ -95,7 +97,7 @@ func (e *Explored) Summary(files []string) *Summary {
 		s.Failure = e.Failure.String()
 	}
 	if e.Run != nil {
-		s.Length, s.Digest, s.Story = len(e.Run.Steps)-1, scenario.Hex(e.Run.Digest), e.Run.Story()
+		s.Length, s.Digest, s.Story = e.Run.Length(), scenario.Hex(e.Run.Digest), e.Run.Story()
 	}
 	return s
 }

@@ -24,6 +24,12 @@ type Settings struct {
 	Budget Budget   `json:"budget"`
 	One    []string `json:"one,omitempty"` // roles that no two nodes may have at the same time
 	Strict bool     `json:"strict,omitempty"`
+
+	// These are the options of the same names in package sim/explore.
+	Untimed   bool           `json:"untimed,omitempty"`
+	Timers    map[string]int `json:"timers,omitempty"`
+	Symmetric []sim.NodeID   `json:"symmetric,omitempty"`
+	Unreduced bool           `json:"unreduced,omitempty"`
 }
 
 // SettingsOf returns the default settings: seed 1, and a budget of one fault of each kind that the scenario injects at
@@ -94,10 +100,20 @@ func New(s *scenario.Scenario, set Settings) (*World, error) {
 		Write: &write, Fates: fates(&s.Disk), Drift: drifts(&s.Clocks), Noted: ofClients,
 	}}
 	w.Config.Strict = set.Strict
+	w.Options.Untimed = set.Untimed
+	w.Options.Timers = set.Timers
+	w.Options.Symmetric = set.Symmetric
+	w.Options.Unreduced = set.Unreduced
+	w.Options.Roles = s.Declaration().Roles
 	for id := range sim.NodeID(s.NodeCount()) {
 		w.Options.Frail = append(w.Options.Frail, id)
 	}
-	w.takeFaults(p)
+	if set.Untimed {
+		w.ignoreTime(p)
+	} else {
+		w.takeFaults(p)
+	}
+	w.noteRandomFaults()
 	w.takeChecks(p)
 	w.noteTheRest()
 	return w, w.claimRoles()
@@ -128,6 +144,9 @@ func (w *World) takeFaults(p *scenario.Plan) {
 		}
 	}
 	w.Config.Faults = []sim.Fault{list}
+}
+
+func (w *World) noteRandomFaults() {
 	for _, f := range w.Scenario.Faults {
 		if f.At == nil {
 			w.leaveOut(share(&Budget{}, f.Kind) == nil, "faults of kind "+f.Kind)
@@ -155,9 +174,13 @@ func (w *World) noteTheRest() {
 	}
 	w.leaveOut(s.Domains != nil, "domains")
 	w.note(s.Budget != nil, "the scenario's own budget")
+	w.leaveOut(n.Corrupt != nil && n.Corrupt.Undetected > 0, "network.corrupt.undetected")
+	if w.Settings.Untimed { // it allows every delay, and names a handler that reads a clock
+		w.note(n.Timing != nil, "network.timing: a violation may need a delay that the timing model rules out")
+		return
+	}
 	w.leaveOut(len(s.Clocks.Steps) > 0, "clocks.steps")
 	w.leaveOut(n.Bandwidth != nil, "network.bandwidth")
-	w.leaveOut(n.Corrupt != nil && n.Corrupt.Undetected > 0, "network.corrupt.undetected")
 	w.note(n.Timing != nil && n.Timing.GST != nil, "the faster network after gst: any message may take gst + delta")
 }
 
@@ -182,6 +205,9 @@ func (w *World) claimRoles() error {
 
 // Varied describes what differs between the explored runs.
 func (w *World) Varied() (list []string) {
+	if w.Settings.Untimed {
+		return w.variedWithoutTime()
+	}
 	if n := w.Config.Nodes; n > 1 {
 		all := w.Options.Delay(0, 1)
 		for i := range n * n {
@@ -195,6 +221,11 @@ func (w *World) Varied() (list []string) {
 	if w.Options.Write.Max > 0 {
 		list = append(list, fmt.Sprintf("writes take %v", w.Options.Write))
 	}
+	return append(list, budgetWords(w.Settings.Budget)...)
+}
+
+// budgetWords describes the faults that a budget allows.
+func budgetWords(b Budget) (list []string) {
 	upTo := func(n int, one, many string) {
 		if n == 1 {
 			many = one
@@ -203,7 +234,6 @@ func (w *World) Varied() (list []string) {
 			list = append(list, fmt.Sprintf("up to %d %s", n, many))
 		}
 	}
-	b := w.Settings.Budget
 	upTo(b.Crashes, "crash", "crashes")
 	upTo(b.Pauses, "pause", "pauses")
 	upTo(b.Partitions, "server cut off", "servers cut off")

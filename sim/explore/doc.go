@@ -1,11 +1,23 @@
-// Package explore model-checks a small world by exploring every state. At each step, it tries every message, timer and
-// write that could be next, and every fault within a budget. The search is breadth first, so the first violation that
-// it finds has a shortest counterexample.
+// Package explore model-checks a small world by exploring every state. It has two searches over unmodified handlers.
 //
-//	r, err := explore.Search(cfg, explore.Options{Budget: explore.Budget{Crashes: 1, Losses: 2}})
+// The untimed search is for protocols whose safety does not depend on time. Any message may arrive next or never, any
+// timer may fire, every small random choice takes every value, and a crash may fall between any two writes. It deepens by
+// the number of timeouts and faults in a run, and visits a few hundred thousand states a second.
+//
+//	r, err := explore.Search(cfg, explore.Options{
+//		Untimed: true,
+//		Budget:  explore.Budget{Crashes: 1},
+//		Bounds:  explore.Bounds{Timeouts: 3},
+//	})
 //	if err == nil {
-//		err = r.Err() // a summary of the violation, or the bound that was reached
+//		err = r.Err() // a summary of the violation, or why the search is undecided
 //	}
+//
+// [Result.Untimed] says what that search did not reach or could not explore. docs/exploring.md explains how to read it.
+//
+// The timed search, which is the default, is for leases and timing models. At each step, it tries every message, timer and
+// write that could be next, and every fault within a budget. It is breadth first, so the first violation that it finds
+// has a shortest counterexample. The rest of this comment describes the timed search.
 //
 // # Time
 //
@@ -37,13 +49,14 @@
 // quiescent. It is undecided if a run can reach Config.Until while it does not hold, and is not checked for runs that go
 // on forever. The counters of a sim.View (Stats, Events) are not part of a state.
 //
-// The internal state of a stateful property (sim.Property.Fresh) cannot be compared. The search checks such a property
+// The memory of a property from sim.Remembering is a part of the state. That of any other stateful property
+// (sim.Property.Fresh) cannot be compared. The search checks such a property
 // along one complete run through each step, so any violation is real. If there is no violation, a second search
 // distinguishes states by everything that the property saw on the way. The property passes only if that search is
 // exhaustive too.
 //
 // # Not explored
 //
-// The search does not vary the random choices of processes (the seed fixes them), crashes inside a handler, clocks that
+// The timed search does not vary the random choices of processes (the seed fixes them), crashes inside a handler, clocks that
 // change rate, slow nodes, or disks that lose acknowledged writes. There is no symmetry or partial-order reduction.
 package explore

@@ -16,6 +16,10 @@ type Step struct {
 	Link    uint64     `json:"link,omitempty"`    // the record that caused the event (see sim.Pending); for Stated, the fault's index
 	Copy    uint8      `json:"copy,omitempty"`    // the message's copy number
 	Choices []int      `json:"choices,omitempty"` // the outcome chosen for each clock, message and write in the step that had several
+
+	// These are set only in an untimed run.
+	Random     sim.Choices `json:"random,omitzero"`       // the handler's random choices
+	CrashAfter int         `json:"crash_after,omitempty"` // if positive, the node crashes after this many of the handler's effects
 }
 
 // Deed is the type of a [Step].
@@ -48,6 +52,7 @@ type driver struct {
 	left      Budget
 	drifts    []int
 	liars     set
+	memories  []sim.Memory // of the properties that can fail or end a run
 	effects
 }
 
@@ -148,6 +153,7 @@ func (d *driver) fault(s Step) sim.Action {
 func (d *driver) start() error {
 	d.close()
 	d.left, d.drifts, d.liars = d.Budget, d.drifts[:0], 0
+	d.memories = nil
 	d.world, _ = sim.New(d.config()) // cannot fail: newModel has validated the configuration
 	for _, id := range d.Frail {
 		if d.spend(&d.left.Liars) {
@@ -187,7 +193,10 @@ func (d *driver) config() sim.Config {
 // whether the property held.
 func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 	check, counts, always := p.Check, decisive(p), p.Mode == sim.Always
-	if p.Fresh != nil {
+	if memory := p.NewMemory(); memory != nil && counts {
+		check = memory.Check
+		d.memories = append(d.memories, memory)
+	} else if p.Fresh != nil {
 		check = p.Fresh()
 	}
 	return func(v sim.View) error {

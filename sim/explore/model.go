@@ -39,6 +39,9 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 		return nil, err
 	}
 	m := &model{Options: o, cfg: cfg, forkable: true, dated: cfg.Until > 0}
+	if m.Untimed {
+		m.fillInUntimed()
+	}
 	m.fillIn()
 	m.sortProperties()
 	for id := range sim.NodeID(cfg.Nodes) {
@@ -47,7 +50,7 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 			m.Frail = append(m.Frail, id)
 		}
 	}
-	return m, errors.Join(m.validate(cfg.Nodes), m.takeFaults())
+	return m, errors.Join(m.validate(cfg.Nodes), m.takeFaults(), m.validateUntimed(o))
 }
 
 // fillIn applies the default options.
@@ -91,7 +94,7 @@ func (m *model) sortProperties() {
 		if p.Ends {
 			m.ending |= 1 << i
 		}
-		if p.Fresh != nil && decisive(p) {
+		if p.Fresh != nil && p.NewMemory() == nil && decisive(p) {
 			m.remembering |= 1 << i
 		}
 		m.forkable = m.forkable && p.Fresh == nil

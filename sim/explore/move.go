@@ -133,14 +133,14 @@ func (d *driver) failure(err error) *Failure {
 	case e.Verdict == sim.LimitReached:
 		return nil
 	case e.Verdict == sim.Violation:
-		return d.firstWith(sim.Violation)
+		return firstWith(d.world, sim.Violation)
 	}
 	return &Failure{e.Verdict, runItself, e.What}
 }
 
 // firstWith returns the world's first property with the given verdict.
-func (d *driver) firstWith(v sim.Verdict) *Failure {
-	for _, p := range d.world.Result().Properties {
+func firstWith(w *sim.World, v sim.Verdict) *Failure {
+	for _, p := range w.Result().Properties {
 		if p.Verdict == v {
 			return &Failure{v, p.Name, p.Detail}
 		}
@@ -161,6 +161,6 @@ func (d *driver) judge(o *outcome) {
 		}
 	}
 	if len(s.events) == 0 && s.down|s.paused == 0 && s.held&d.ending == 0 && d.eventually&^s.held != 0 {
-		o.failure = d.firstWith(sim.Liveness)
+		o.failure = firstWith(d.world, sim.Liveness)
 	}
 }

@@ -15,6 +15,22 @@ type Options struct {
 	Budget Budget
 	Bounds Bounds
 
+	// Untimed selects the untimed search: any message may arrive next or never, and any timer may fire. It ignores Delay,
+	// Drift, Each and the end of the run. Pauses, partitions and late messages need no budget, nor do losses without FIFO.
+	Untimed bool
+
+	// Timers limits how often each kind of timer fires in one untimed run. Those timeouts do not count toward
+	// Bounds.Timeouts. A timer's kind is its tag, if that is a string or has a String method, and otherwise the name of
+	// the tag's type.
+	Timers map[string]int
+	// Symmetric names 2 to 5 nodes that are interchangeable, which saves an untimed search most of its states. The search
+	// checks the claim, and returns an error if it is false.
+	Symmetric []sim.NodeID
+	// Roles lists the protocol's roles, so that an untimed search can say which it has not reached.
+	Roles []string
+	// Unreduced makes an untimed search keep every message, count every timeout, and try only any order.
+	Unreduced bool
+
 	Delay func(from, to sim.NodeID) Window // message delays; nil means the Config's sim.ConstantDelay if it has one, and otherwise any delay
 	FIFO  bool                             // no message overtakes another on its link
 	Write *Window                          // write latency; nil means that of the Config's sim.LatentDisk, or any latency for another Disk
@@ -28,13 +44,14 @@ type Options struct {
 	// Each calls do(0) to do(n-1), in any order or concurrently, and returns when all calls are done. If it is nil, the
 	// calls are sequential. It does not affect the result.
 	Each func(n int, do func(int))
-	// More is called periodically, and stops the search by returning false. If it is nil, there is no time limit.
+	// More is called periodically, and stops the search by returning false. If it is nil, there is no time limit. An
+	// untimed search passes the bound on timeouts that it has completed in place of the depth.
 	More func(visits, depth int) bool
 }
 
 // Budget is the maximum number of faults of each kind in one run.
 type Budget struct {
-	Crashes    int `json:"crashes"`    // between handlers; the node restarts at any time, or never
+	Crashes    int `json:"crashes"`    // the node restarts at any time, or never
 	Pauses     int `json:"pauses"`     // the node resumes at any time, or never
 	Partitions int `json:"partitions"` // one node is isolated from the other Frail nodes, for any length of time
 	Losses     int `json:"losses"`     // lost messages
@@ -52,8 +69,12 @@ func (b Budget) covers(c Budget) bool {
 // Bounds limits a search. A bounded search stops at the same point on every machine.
 type Bounds struct {
 	Depth  int   // steps per run; 0 means DefaultDepth
-	States int   // visits to states; 0 means DefaultStates
-	Memory int64 // estimated bytes used by visits; 0 means DefaultMemory
+	States int   // visits to states; 0 means DefaultStates, or no limit for an untimed search
+	Memory int64 // estimated bytes used by visits; 0 means DefaultMemory, or DefaultUntimedMemory
+
+	// Timeouts is the number of timeouts and faults in one run up to which an untimed search must come to pass. If it is
+	// 0, the search goes on until no state is left or it reaches a limit.
+	Timeouts int
 }
 
 // The default bounds, and the limits on a world's size.
@@ -61,8 +82,11 @@ const (
 	DefaultDepth  = 1000
 	DefaultStates = 100_000
 	DefaultMemory = 500_000_000
-	MaxNodes      = 64
-	MaxPending    = 128 // messages, timers and writes pending at once
+
+	DefaultUntimedMemory = 1_000_000_000
+
+	MaxNodes   = 64
+	MaxPending = 128 // messages, timers and writes pending at once
 )
 
 // Window is a range of durations from Min to Max, inclusive.

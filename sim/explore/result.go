@@ -11,7 +11,7 @@ import (
 // Result is the outcome of a search.
 type Result struct {
 	Counts
-	Verdict    sim.Verdict // sim.Pass only if the search was exhaustive and no claim is undecided
+	Verdict    sim.Verdict // sim.Pass only if the search was exhaustive or completed Bounds.Timeouts, and no claim is undecided
 	Exhaustive bool        // everything was tried, except for what Fixed lists
 	Bound      Bound       // the bound that stopped the search, or ""
 	Pasts      *Counts     // the counts of the second search, for stateful properties; nil if there was none
@@ -19,7 +19,8 @@ type Result struct {
 	Claims     []Claim     // the properties, then the judges
 	Fixed      []string    // descriptions of what the search did not vary
 	Failure    *Failure    // nil if nothing was violated
-	Run        *Run        // a shortest counterexample; nil if there is no repeatable one
+	Run        *Run        // a counterexample, a shortest one in a timed search; nil if there is no repeatable one
+	Untimed    *Untimed    // nil for a timed search
 }
 
 // Counts describes the size of a search.
@@ -67,6 +68,10 @@ func (r *Result) Err() error {
 		return fmt.Errorf("explore: %v: %v\n%s", r.Verdict, r.Failure, strings.Join(r.Run.Story(), "\n"))
 	case r.Failure != nil:
 		return fmt.Errorf("explore: %v: %s", r.Verdict, r.Failure.Detail)
+	case r.Bound != "" && r.Untimed != nil:
+		return fmt.Errorf("%w: no violation in %s, but the limit on %s was reached", ErrUndecided, r.Untimed.Orders[0].Runs(), r.Bound)
+	case r.Untimed != nil && len(r.Untimed.BlindSpots) > 0:
+		return fmt.Errorf("%w: no violation, but %s", ErrUndecided, strings.Join(r.Untimed.BlindSpots, "; "))
 	case r.Bound != "":
 		return fmt.Errorf("explore: no violation in %d states, but the bound on %s was reached", r.States, r.Bound)
 	case r.Verdict != sim.Pass:
@@ -138,7 +143,7 @@ func (s *search) claim(name string, mode sim.Mode, held bool) Claim {
 	case mode == sim.Sometimes:
 		return Claim{sim.Pass, name, "in some state"}
 	case !s.exhaustive() && s.byPast:
-		return Claim{sim.Undecided, name, fmt.Sprintf("stateful: holds in one run to each state, and in all runs up to step %d", s.Depth)}
+		return Claim{sim.Undecided, name, fmt.Sprintf("stateful: holds in one run to each state, and in all runs up to step %d; sim.Remembering needs no second search", s.Depth)}
 	case !s.exhaustive():
 		return Claim{sim.Undecided, name, "not violated so far"}
 	case mode == sim.Eventually && s.traits&goesOn != 0:

@@ -11,7 +11,7 @@ import (
 
 // Run is one run of an explored world.
 type Run struct {
-	Steps   []Step // the Start step, then the counted steps
+	Steps   []Step // the Start step, or one for each node in an untimed run; then the counted steps
 	Digest  uint64
 	Failure *Failure // nil if nothing was violated
 	Trace   *trace.Trace
@@ -19,6 +19,13 @@ type Run struct {
 	records []uint64 // the last record of each step
 	drifts  []int
 	delayed []sim.MessageName
+
+	isUntimed bool
+}
+
+// Length returns the number of steps after the start.
+func (r *Run) Length() int {
+	return len(slices.DeleteFunc(slices.Clone(r.Steps), func(s Step) bool { return s.Do == Start }))
 }
 
 // ErrDiverged reports that replayed steps behaved differently than before.
@@ -33,6 +40,9 @@ func Replay(cfg sim.Config, o Options, steps []Step) (*Run, error) {
 	}
 	if len(steps) == 0 {
 		return nil, errors.New("explore: Replay was given no steps, want at least the start")
+	}
+	if m.Untimed {
+		return m.replayUntimed(steps)
 	}
 	return m.replay(steps)
 }

@@ -13,6 +13,9 @@ func Search(cfg sim.Config, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if m.Untimed {
+		return m.searchUntimed()
+	}
 	first := run(*m)
 	last := first
 	if m.remembering != 0 && first.exhaustive() {

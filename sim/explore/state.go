@@ -19,6 +19,7 @@ type state struct {
 	down, paused, isolated set    // active faults from the budget
 	stated                 int    // the number of scheduled faults that have happened
 	held                   set    // the properties that have held
+	memory                 uint64 // a hash of the properties' sim.Memory values
 	past                   uint64 // a hash of the relevant history: clocks, liars, notes and what stateful properties saw
 }
 
@@ -77,7 +78,7 @@ func (s *state) visible() uint64 {
 
 // key returns a hash of a state, excluding its timing constraints and its remaining fault budget.
 func (m *model) key(s *state) uint64 {
-	h := hash(s.visible(), s.past, uint64(s.held&(m.eventually|m.ending)))
+	h := hash(s.visible(), s.past, s.memory, uint64(s.held&(m.eventually|m.ending)))
 	for i := range s.events {
 		h = hash(h, s.events[i].label)
 	}
@@ -95,6 +96,7 @@ func (d *driver) reached(from *state, mv move) *state {
 	}
 	d.noteFaults(&s, mv.Step)
 	d.noteNodes(&s, mv, instant)
+	s.memory = sim.Fingerprint(d.memories)
 	for _, e := range d.notes {
 		s.notes, s.past = append(slices.Clip(s.notes), e), hash(s.past, uint64(e.Node), fingerprint(e.Value))
 	}

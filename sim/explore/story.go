@@ -16,6 +16,9 @@ const shortRun = 5
 // Story summarizes the run in a few lines, with step numbers and times. It lists faults, lies, notes, role changes and
 // the last step. If there is nothing to list before the last step, it lists every step.
 func (r *Run) Story() []string {
+	if r.isUntimed {
+		return r.storyWithoutTime()
+	}
 	if lines := r.tell(false); len(r.Steps)-1 > shortRun && len(lines) > 1 {
 		return lines
 	}
@@ -23,7 +26,12 @@ func (r *Run) Story() []string {
 }
 
 // Transcript describes every step of the run.
-func (r *Run) Transcript() []string { return r.tell(true) }
+func (r *Run) Transcript() []string {
+	if r.isUntimed {
+		return r.tellWithoutTime(func(*trace.Event) bool { return true })
+	}
+	return r.tell(true)
+}
 
 func (r *Run) tell(all bool) (lines []string) {
 	width := 0
