@@ -19,13 +19,13 @@ HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repea
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network
-SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
+SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./internal/untimed ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published relations coverage calibration claims maelstrom study-commands studies tutorial corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
+.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published explore relations coverage calibration claims maelstrom study-commands studies tutorial corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
 
 help: ## list the main targets
 	@awk -F ': ## ' '/^[a-z-]+: ## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -124,6 +124,10 @@ fixes: ### check that replay confirms the fixes of ten planted bugs, and rejects
 published: ### measure simtest.Hunt on six published bugs, and hunt their fixed protocols for five minutes each (25 CPU minutes)
 	go test -count=1 -timeout 0 -v -run 'Published' ./sim/simtest -published
 
+explore: ### measure the untimed model checker on the published bugs and Raft, and against Spin if it is installed (ten CPU minutes)
+	LIGHTCONE_LONG=1 go test -count=1 -timeout 0 -v -run 'Published|Generated|TwoPhase' ./sim/explore -published
+	go test -run '^$$' -bench Spin -benchtime 1x ./sim/explore
+
 relations: ### check the relations between duration and availability metrics, for every protocol and fault (three CPU minutes)
 	go test -count=1 -timeout 60m -run Relations ./experiments -experiments.relations 1
 
@@ -174,7 +178,7 @@ rare-window: ### hunt a bug that needs a power failure between two system calls 
 
 # The long measurements of real systems are not checks; make harnesses lists them.
 CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
-          swarm alarms large fixes published relations coverage calibration claims study-commands real-services \
+          swarm alarms large fixes published explore relations coverage calibration claims study-commands real-services \
           maelstrom corpus debugger next-go rare-window \
           subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions real-alarms
 release-check: ## run all full checks, or those in CHECKS, and list the result of each (many CPU hours)

@@ -98,3 +98,44 @@ func TestExploredReprosThatWereChanged(t *testing.T) {
 		require.Equal(t, want, code, "%v: %s%s", change, out, errs)
 	}
 }
+
+func TestUntimedExploreFindsReplaysAndPasses(t *testing.T) {
+	inEmptyDir(t)
+	require.NoError(t, os.WriteFile("paxos.yaml", []byte("protocol: paxos\nnodes: 3\nduration: 1s\n"), 0o644))
+	code, out, errs := lightcone(t, "explore", "paxos.yaml", "--untimed", "--crashes", "1", "--set", "params.bug=ledger-forgotten", "--out", "found")
+	require.Equal(t, exitFailed, code, errs)
+	require.Contains(t, out, " crashes")
+	code, out, errs = lightcone(t, "replay", "found/repro.json", "--strict")
+	require.Equal(t, exitFailed, code, errs)
+	require.Contains(t, out, "the digest matches the recorded one")
+
+	code, out, errs = lightcone(t, "explore", "paxos.yaml", "--untimed", "--timeouts", "1", "--json")
+	require.Equal(t, exitPass, code, errs)
+	var s explore.Summary
+	require.NoError(t, json.Unmarshal([]byte(out), &s))
+	require.False(t, s.Exhaustive)
+	require.Equal(t, 1, s.Search.Orders[0].Completed)
+	require.Equal(t, []string{"all learn the value"}, s.Search.NotChecked)
+
+	code, out, _ = lightcone(t, "explore", "paxos.yaml", "--untimed", "--memory", "1")
+	require.Equal(t, exitUndecided, code)
+	require.Regexp(t, `undecided  no violation in all runs .*; then --memory stopped the search`, out)
+
+	code, _, errs = lightcone(t, "explore", "paxos.yaml", "--untimed", "--symmetric", "0,1,2")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "not interchangeable: paxos.Process.")
+	code, _, errs = lightcone(t, "explore", "paxos.yaml", "--timeouts", "2", "--symmetric", "0,1")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "--timeouts needs --untimed")
+	require.Contains(t, errs, "--symmetric needs --untimed")
+}
+
+func TestUntimedExploreChecksClientHistories(t *testing.T) {
+	catalog, err := experiments.With(store.Protocol())
+	require.NoError(t, err)
+	line := strings.Fields("explore testdata/own/store --untimed --set params.bug=hasty --set clients.count=1 " +
+		"--set clients.workload.keys.count=1 --set disk.latency=20ms --duplicates 0 --states 300000")
+	var out bytes.Buffer
+	require.Equal(t, exitFailed, Run(catalog, append(line, "--out", filepath.Join(t.TempDir(), "found")), &out, &out), "%s", &out)
+	require.Contains(t, out.String(), "\nlinearizable: ")
+}

@@ -148,7 +148,10 @@ func (m *model) describe(found *untimed.Result) *Untimed {
 		TimerKinds:        append([]string{}, found.Reached.TimerKinds...),
 		Bytes:             found.Bytes,
 	}
-	for _, o := range found.Orders {
+	for i, o := range found.Orders {
+		if i > 0 && o.Steps == 0 { // the search was over before its first turn
+			continue
+		}
 		u.Orders = append(u.Orders, Order{Name: string(o.Order), Completed: o.Completed, Exhausted: o.Exhausted, States: o.States})
 	}
 	hasInvariant := len(m.Judges) > 0

@@ -40,8 +40,13 @@ func (r *Run) tellWithoutTime(isListed func(*trace.Event) bool) (lines []string)
 				said = append(said, withoutDelay(t.Trace.Sentence(t.next)))
 			}
 		}
-		if s.Random.Index > 0 || s.Random.Probe != 0 {
-			said = append(said, fmt.Sprintf("%v makes a random choice that the failure needs", s.Node))
+		switch {
+		case s.Random.Probe > 0:
+			said = append(said, fmt.Sprintf("%v draws one of the lowest values of a random number", s.Node))
+		case s.Random.Probe < 0:
+			said = append(said, fmt.Sprintf("%v draws one of the highest values of a random number", s.Node))
+		case s.Random.Index > 0:
+			said = append(said, fmt.Sprintf("%v's random choices have outcome %d, counted from 0", s.Node, s.Random.Index))
 		}
 		margin := fmt.Sprintf("%3d  ", max(i+1-r.Trace.Header.Nodes, 0))
 		for _, sentence := range said {

@@ -16,6 +16,9 @@ type tick struct {
 func (a *axis) ticks(n int) []tick {
 	n = max(n, 4)
 	var ticks []tick
+	if a.isTimeless() {
+		return nil
+	}
 	if a.mapping == Rank || a.mapping == Compressed {
 		next, grain := 0.0, time.Duration(1)
 		for int64(grain) <= (a.hi-a.lo)/20_000 {
@@ -44,6 +47,9 @@ func (a *axis) ticks(n int) []tick {
 	return ticks
 }
 
+// isTimeless reports whether the axis orders events that all happen at the start, as those of an untimed run do.
+func (a *axis) isTimeless() bool { return a.mapping == Rank && a.hi == 0 }
+
 // roundStep returns the smallest of 1, 2, 5, 10, 20, 50, ... that is at least n.
 func roundStep(n int64) int64 {
 	step := int64(1)
@@ -60,6 +66,9 @@ func roundStep(n int64) int64 {
 
 // name returns the axis label.
 func (a *axis) name() string {
+	if a.isTimeless() {
+		return "event order; no time passes"
+	}
 	switch a.mapping {
 	case Rank:
 		return "event order, evenly spaced; labels are true time"
