@@ -132,6 +132,9 @@ func (c *command) printUnchecked(e *explore.Explored) {
 	if e.Failure != nil {
 		return
 	}
+	for _, process := range u.Opaque {
+		c.note("%s holds a function, so its states cannot be compared; if the function has no variables, tag its field `explore:\"-\"`", process)
+	}
 	for _, name := range u.NotChecked {
 		fmt.Fprintf(c.out, "not checked: the liveness property %q\n", runs.CheckLabel(name))
 	}

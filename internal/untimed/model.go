@@ -104,6 +104,8 @@ type Result struct {
 
 	// BlindSpots describes what the search has met and could not explore, such as a handler that reads a clock.
 	BlindSpots []string
+	// Opaque names the types of the processes that hold a function. No two of their histories count as one state.
+	Opaque []string
 
 	Held      uint64 // by index, the coverage properties that held in some state
 	Undecided uint64 // by index, the judges that could not decide

@@ -82,7 +82,7 @@ func Survey(cfg sim.Config) Reach {
 // wander takes one step of a random run, and reports whether there can be another.
 func wander(w *sim.World, r *sim.Rand, faultShare float64) bool {
 	pending := w.Steer().Pending()
-	if len(pending) > 4*MaxInFlight || len(pending) == 0 && !r.Bool(4*faultShare) {
+	if len(pending) > 4*MaxInFlight || len(pending) == 0 && !r.Bool(float64(4*faultShare)) {
 		return false
 	}
 	if len(pending) == 0 || r.Bool(faultShare/8) {

@@ -27,7 +27,8 @@ type table struct {
 
 	onlyVersions bool // every property has OnChange
 
-	hasHeartbeat bool // some timeout sends messages, and leaves its node as it was
+	hasHeartbeat bool     // some timeout sends messages, and leaves its node as it was
+	opaque       []string // see Result.Opaque
 	blindSpots   []string
 	err          error // the search cannot go on
 	bytes        int64 // an estimate

@@ -27,6 +27,10 @@ type Untimed struct {
 	UnreachedRoles    []string `json:"unreached_roles"`
 	UnreachedMessages []string `json:"unreached_messages"`
 
+	// Opaque names the types of the processes that hold a function or are scripts. Their states cannot be compared, so the
+	// search needs far more of them, and cannot tell that a random choice only sets a timer.
+	Opaque []string `json:"opaque,omitempty"`
+
 	TimerKinds []string `json:"timer_kinds"` // the names for Options.Timers, as far as they were seen
 	Bytes      int64    `json:"bytes"`       // the estimate of the memory that the search used
 }
@@ -146,6 +150,7 @@ func (m *model) describe(found *untimed.Result) *Untimed {
 		UnreachedRoles:    []string{},
 		UnreachedMessages: []string{},
 		TimerKinds:        append([]string{}, found.Reached.TimerKinds...),
+		Opaque:            found.Opaque,
 		Bytes:             found.Bytes,
 	}
 	for i, o := range found.Orders {
