@@ -2,7 +2,7 @@ package sim
 
 // Choices dictates the random choices of one handler, so that a model checker can try them all.
 //
-// A small choice is a call of Bool, or of IntN or a similar method with at most 16 values. The handler's small choices
+// A small choice is a call of Bool, or of IntN or a similar method with at most 32 values. The handler's small choices
 // are the digits of Index, the first one being the least significant. Any other call of those methods is a large choice,
 // and gets an arbitrary value.
 type Choices struct {
@@ -84,7 +84,7 @@ func (r *Rand) chosen() Chosen {
 
 // dictatedChoice returns the next choice of a dictated stream, from 0 to n-1.
 func (r *Rand) dictatedChoice(n uint64) uint64 {
-	small := uint64(16)
+	small := uint64(32)
 	if r.get(thoroughBits()) == 1 {
 		small = 1024
 	}

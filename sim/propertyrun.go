@@ -12,7 +12,7 @@ type checkState struct {
 	rounds      uint64   // see View.Round
 	shared      []shared // see View.Shared
 	timeReads   int      // see Steering.Looks
-	clockReads  int      // how often a process or a View has read a node's clock
+	clockReads  int      // how often a process or a View has read a clock, or a counter of the run
 	read        Reads    // see Stage.Reads
 	restartedAt []Time   // each node's last restart; nil before the first one, or if there are no properties
 }

@@ -202,7 +202,7 @@ func (s Stage) Reads() Reads {
 	return reads
 }
 
-// ClockReads returns how often the views have read a clock, or true time.
+// ClockReads returns how often the views have read a clock, true time or a counter of the run.
 func (s Stage) ClockReads() int { return s.w.checks.clockReads + s.w.checks.timeReads }
 
 // Fingerprinter computes the [Fingerprint] of many values faster, since it remembers their types. The zero Fingerprinter

@@ -92,13 +92,25 @@ func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[
 func (v View) Connected(from, to NodeID) bool { return !v.w.severed(from, to) }
 
 // Events returns the number of handlers and faults executed so far.
-func (v View) Events() uint64 { return v.w.totals.handlers }
+func (v View) Events() uint64 {
+	v.w.checks.clockReads++
+	return v.w.totals.handlers
+}
 
 // Records returns the number of records so far, which is the ID of the last Event.
-func (v View) Records() uint64 { return v.w.totals.records }
+func (v View) Records() uint64 {
+	v.w.checks.clockReads++
+	return v.w.totals.records
+}
 
 // Digest returns the digest so far.
-func (v View) Digest() uint64 { return v.w.Digest() }
+func (v View) Digest() uint64 {
+	v.w.checks.clockReads++
+	return v.w.Digest()
+}
 
 // Stats returns the counts so far.
-func (v View) Stats() Stats { return v.w.stats() }
+func (v View) Stats() Stats {
+	v.w.checks.clockReads++
+	return v.w.stats()
+}

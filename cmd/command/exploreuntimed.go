@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"os/signal"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -146,10 +144,5 @@ func (c *command) printUnchecked(e *explore.Explored) {
 	}
 	if len(u.TimerKinds) > 0 {
 		fmt.Fprintf(c.out, "kinds of timers: %s\n", strings.Join(u.TimerKinds, ", "))
-	}
-	for _, kind := range slices.Sorted(maps.Keys(e.World.Settings.Timers)) {
-		if !slices.Contains(u.TimerKinds, kind) {
-			c.note("--timers names %q, but no timer of that kind was set", kind)
-		}
 	}
 }

@@ -36,6 +36,7 @@ func Check(m Model, limits Limits) (*Result, error) {
 	first := x.all[0].search
 	r := &Result{Bytes: x.mostBytes, BlindSpots: t.blindSpots, Held: first.held, Undecided: c.undecided, Reached: first.reached}
 	r.Opaque = t.opaque
+	r.SamplesTimers = t.samplesTimers
 	for _, s := range x.all {
 		r.Orders = append(r.Orders, s.Progress)
 	}

@@ -1,6 +1,7 @@
 package untimed
 
 import (
+	"math"
 	"slices"
 
 	"lightcone/sim"
@@ -16,23 +17,41 @@ type trial struct {
 	keys map[uint64]bool
 
 	drawsRaw     bool // the handler asks for random bits, or for a Float64
+	hasLarge     bool // it makes a large choice
 	choosesLarge bool // it makes a large choice that does more than set the length of a timer
 }
+
+// thoroughTrials is the number of states in which a handler gets all values of a choice that seems to only set a timer.
+const thoroughTrials = 16
 
 // runsOf returns the different things that a handler can do.
 func (t *table) runsOf(l *local, in *input) []*run {
 	x := &trial{table: t, from: l, input: in}
 	x.tryAll(false)
-	// Most choices among hundreds of values set a timer. Trying them all is worth it only for the others.
-	if x.choosesLarge {
-		x.choosesLarge = false
-		x.tryAll(true)
+	// Most choices among hundreds of values only set a timer, and trying them all in every state would make the search
+	// a hundred times slower. So they are tried in a handler's first states, and from then on only if that has mattered.
+	if x.hasLarge {
+		handler := t.handlerName(in)
+		if x.choosesLarge || t.harmlessTrials[handler] < thoroughTrials {
+			sampled := len(x.runs)
+			x.choosesLarge = false
+			x.tryAll(true)
+			t.harmlessTrials[handler]++
+			if len(x.runs) > sampled {
+				t.harmlessTrials[handler] = math.MinInt
+			}
+		}
+		t.samplesTimers = true
 	}
 	if x.drawsRaw {
 		t.noteBlindSpot("%s draws a Uint64 or a Float64, of which one value was tried", t.handlerName(in))
 	}
 	if x.choosesLarge {
-		t.noteBlindSpot("%s makes a random choice with too many values to try", t.handlerName(in))
+		why := ""
+		if slices.Contains(t.opaque, t.processName(l.node)) {
+			why = ", which a function in the process may keep"
+		}
+		t.noteBlindSpot("%s makes a random choice with too many values to try%s", t.handlerName(in), why)
 	}
 	return x.runs
 }
@@ -53,6 +72,7 @@ func (x *trial) tryAll(thorough bool) {
 			r.choices.Salt = 0
 		}
 		x.add(r)
+		x.hasLarge = x.hasLarge || r.chosen.Large > 0
 		x.drawsRaw = x.drawsRaw || r.chosen.Raw > 0
 		for number := 1; number <= r.chosen.Large; number++ {
 			if !x.onlySetsTimer(r, number) {

@@ -11,8 +11,9 @@ import (
 type copier struct {
 	rename permutation // applied to every sim.NodeID; may be nil
 
-	copies      map[reference]reflect.Value // of the pointers and maps so far, which keeps cycles and shared parts
-	hasFunction bool                        // the value holds a function or a channel, which the copy shares
+	copies       map[reference]reflect.Value // of the pointers and maps so far, which keeps cycles and shared parts
+	hasContainer bool                        // the value holds a slice or a map
+	hasFunction  bool                        // the value holds a function or a channel, which the copy shares
 }
 
 type reference struct {
@@ -41,6 +42,7 @@ func (c *copier) detach(v reflect.Value) {
 		c.detachElements(v)
 	case reflect.Slice:
 		if !v.IsNil() {
+			c.hasContainer = true
 			elements := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 			reflect.Copy(elements, v)
 			c.detachElements(elements)
@@ -102,6 +104,7 @@ func (c *copier) referent(v reflect.Value) reflect.Value {
 		c.detach(pointer.Elem())
 		return pointer
 	}
+	c.hasContainer = true
 	entries := reflect.MakeMapWithSize(v.Type(), v.Len())
 	c.copies[key] = entries
 	for it := v.MapRange(); it.Next(); {

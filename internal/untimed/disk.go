@@ -25,7 +25,7 @@ func (t *table) write(key string, value any) *write {
 	h := hash(t.prints.Of(key), t.prints.Of(value))
 	w := t.writes[h]
 	if w == nil {
-		w = &write{h, sim.Stored{Key: key, Value: deepCopy(value)}}
+		w = &write{h, sim.Stored{Key: key, Value: t.immutable(value)}}
 		t.writes[h] = w
 		t.bytes += inputBytes
 	}

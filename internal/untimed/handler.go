@@ -109,7 +109,7 @@ func (t *table) finish(r *run, step *history) {
 	next.processHash = print.Hash
 	next.identity = print.Hash
 	if !print.Whole { // only the same inputs are sure to give the same state
-		next.identity = hash(print.Hash, l.identity, step.input.hash, t.prints.Of(step.choices))
+		next.identity = hash(print.Hash, l.identity, l.disk.hash, step.input.hash, t.prints.Of(step.choices))
 		addName(&t.opaque, t.processName(l.node))
 	}
 	next.history = step

@@ -104,6 +104,8 @@ type Result struct {
 
 	// BlindSpots describes what the search has met and could not explore, such as a handler that reads a clock.
 	BlindSpots []string
+	// SamplesTimers says that a large random choice seemed to only set a timer, and did not take every value.
+	SamplesTimers bool
 	// Opaque names the types of the processes that hold a function. No two of their histories count as one state.
 	Opaque []string
 

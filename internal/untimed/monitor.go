@@ -206,7 +206,7 @@ func (c *checker) record(result *checked, i int, check func(sim.View) error, vie
 	reads := c.stage.ClockReads()
 	holds, panicked := holdsIn(check, view)
 	if c.stage.ClockReads() != reads && isDecisive(*p) {
-		c.table.noteBlindSpot("the property %q reads a clock, which stood still", p.Name)
+		c.table.noteBlindSpot("the property %q reads a clock or a counter of the run, which stood still", p.Name)
 	}
 	switch {
 	case panicked, p.Mode == sim.Always && !holds:

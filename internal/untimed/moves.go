@@ -125,7 +125,7 @@ func (s *search) entry(l *local, in *input) entry {
 
 // give makes a move, with each of its outcomes. Only a crash can add to its cost.
 func (s *search) give(from *state, mv move) {
-	if mv.paid > s.price || mv.paid < s.price && !s.mayCrash(from) || s.failure != nil {
+	if mv.paid > s.price || mv.paid < s.price && !s.mayCrash(from) || s.hasEnded() {
 		return
 	}
 	in := mv.input

@@ -166,15 +166,15 @@ func (r *run) isInertAt(l *local) bool {
 
 // interruptions returns the outcomes in which the node crashes inside a run.
 //
-// A crash before the first effect is a crash between handlers. A crash before a send is a crash after it, with the
-// message lost, unless FIFO links rule that out.
+// A crash before the first effect is a crash between handlers, except in Init, which counts as an incarnation. A crash
+// before a send is a crash after it, with the message lost, unless FIFO links rule that out.
 func (t *table) interruptions(l *local, in *input, r *run) (outcomes []*outcome) {
 	for done := range len(r.effects) + 1 {
 		isComplete := done == len(r.effects)
 		switch {
-		case done == 0:
+		case done == 0 && (in.do != Start || isComplete):
 			continue
-		case isComplete, r.effects[done].isLasting(), t.FIFO && r.effects[done].send != nil:
+		case done == 0, isComplete, r.effects[done].isLasting(), t.FIFO && r.effects[done].send != nil:
 			interrupted, o := t.affected(l, in, r.effects[:done])
 			o.choices = r.choices
 			o.crashAfter = done

@@ -56,10 +56,9 @@ func (s *search) counterexample() (moves []Move) {
 // stepsBetween returns the steps from a stored state to one of its successors. To save memory they were not stored, so it
 // expands the parent again.
 func (s *search) stepsBetween(parent address, child *state) (steps []step) {
-	want := s.exactHash(child)
 	found := false
 	s.visit = func(st *state) {
-		if !found && s.exactHash(st) == want {
+		if !found && s.isSame(st, child) {
 			found = true
 			steps = slices.Clone(s.steps)
 		}
@@ -69,6 +68,21 @@ func (s *search) stepsBetween(parent address, child *state) (steps []step) {
 		s.failure = nil // a successor that was not needed before may fail too
 	}
 	return steps
+}
+
+// isSame reports whether a successor is the one that was stored. It may now keep a message that was discarded back then.
+func (s *search) isSame(successor, stored *state) bool {
+	if s.discards == nil {
+		return s.exactHash(successor) == s.exactHash(stored)
+	}
+	missing := stored.net
+	for _, m := range successor.net {
+		if len(missing) > 0 && missing[0] == m {
+			missing = missing[1:]
+		}
+	}
+	return len(missing) == 0 && successor.monitor == stored.monitor && successor.spent == stored.spent &&
+		slices.Equal(successor.nodes, stored.nodes)
 }
 
 func (x step) move() Move {

@@ -162,7 +162,7 @@ func (s *search) repair(starts []address) bool {
 
 // goesOn reports whether the search may continue. It waits for the next turn if this one is over.
 func (s *search) goesOn() bool {
-	if s.isOver || s.failure != nil || s.err != nil || s.Stopped != NotStopped {
+	if s.hasEnded() {
 		return false
 	}
 	if s.work >= s.turnEnd {
@@ -170,6 +170,10 @@ func (s *search) goesOn() bool {
 		s.turnEnd = s.work + turnWork
 	}
 	return !s.isOver
+}
+
+func (s *search) hasEnded() bool {
+	return s.isOver || s.failure != nil || s.err != nil || s.Stopped != NotStopped
 }
 
 // expand visits those successors of a stored state, or of the start, that have the given price. It returns the address of
@@ -211,6 +215,9 @@ func (s *search) pop() { s.depth-- }
 
 // add stores a successor, unless it has been visited.
 func (s *search) add(st *state) {
+	if !s.goesOn() { // one state can have millions of successors
+		return
+	}
 	if len(st.net) > MaxInFlight {
 		s.Stopped = TooManyInFlight
 		return

@@ -134,7 +134,7 @@ func (y *symmetry) compareOutcomes(l *local, in *input) {
 	}
 	for g := 1; g < len(y.group); g++ {
 		if !y.match(l, in, outcomes, g) {
-			y.refuse(t.handlerName(in)+" acts differently", g)
+			y.refuse(t.handlerName(in)+" acts differently", g, y.hint(in))
 			return
 		}
 	}
@@ -275,11 +275,11 @@ func (y *symmetry) compareChecks(st *state, o *outcome, result *checked) {
 		}
 		image := c.check(st.monitor.images[g], y.nodes, o.images[g])
 		if image.fails {
-			y.refuse(c.failed+" fails only", g)
+			y.refuse(c.failed+" fails only", g, "")
 			return
 		}
 		if image.ends != result.ends {
-			y.refuse("a property that ends the run has another verdict", g)
+			y.refuse("a property that ends the run has another verdict", g, "")
 			return
 		}
 		result.held |= image.held
@@ -291,12 +291,23 @@ func (y *symmetry) compareChecks(st *state, o *outcome, result *checked) {
 }
 
 // refuse ends the search, because something differs under one permutation.
-func (y *symmetry) refuse(what string, g int) {
+func (y *symmetry) refuse(what string, g int, hint string) {
 	var changes []string
 	for id, image := range y.group[g] {
 		if sim.NodeID(id) != image {
 			changes = append(changes, fmt.Sprintf("%v in place of %v", image, sim.NodeID(id)))
 		}
 	}
-	y.table.fail(fmt.Errorf("%w: %s with %s", ErrAsymmetric, what, prose.And(changes)))
+	y.table.fail(fmt.Errorf("%w: %s with %s%s", ErrAsymmetric, what, prose.And(changes), hint))
+}
+
+// hint returns a likely reason why a handler that looks symmetric is not.
+func (y *symmetry) hint(in *input) string {
+	switch {
+	case y.table.FIFO && y.table.Crashes > 0:
+		return "; with FIFO links, a crash inside a broadcast shows the order of its messages"
+	case in.do == Timeout && in.value != nil:
+		return "; if the tag names a peer, its type must be sim.NodeID"
+	}
+	return ""
 }

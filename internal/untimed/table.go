@@ -27,12 +27,14 @@ type table struct {
 
 	onlyVersions bool // every property has OnChange
 
-	hasHeartbeat bool     // some timeout sends messages, and leaves its node as it was
-	opaque       []string // see Result.Opaque
-	blindSpots   []string
-	err          error // the search cannot go on
-	bytes        int64 // an estimate
-	work         int   // in units of about one step of a search
+	harmlessTrials map[string]int // by handler: see runsOf
+	samplesTimers  bool           // see Result.SamplesTimers
+	hasHeartbeat   bool           // some timeout sends messages, and leaves its node as it was
+	opaque         []string       // see Result.Opaque
+	blindSpots     []string
+	err            error // the search cannot go on
+	bytes          int64 // an estimate
+	work           int   // in units of about one step of a search
 }
 
 // local is one state of one node.
@@ -114,12 +116,13 @@ const (
 
 func newTable(m *Model) (*table, error) {
 	t := &table{
-		Model:        m,
-		localsByHash: map[uint64]*local{},
-		inputsByHash: map[uint64]*input{},
-		disks:        map[uint64]*disk{},
-		writes:       map[uint64]*write{},
-		timerKinds:   slices.Sorted(maps.Keys(m.Timers)),
+		Model:          m,
+		localsByHash:   map[uint64]*local{},
+		inputsByHash:   map[uint64]*input{},
+		disks:          map[uint64]*disk{},
+		writes:         map[uint64]*write{},
+		harmlessTrials: map[string]int{},
+		timerKinds:     slices.Sorted(maps.Keys(m.Timers)),
 	}
 	t.onlyVersions = !slices.ContainsFunc(m.Config.Properties, func(p sim.Property) bool { return !p.OnChange })
 	for id := range sim.NodeID(m.Config.Nodes) {
@@ -187,7 +190,7 @@ func (t *table) input(in input) *input {
 
 	added := new(in)
 	added.id = uint32(len(t.inputs))
-	added.value = deepCopy(in.value) // many states of its receiver will keep the message
+	added.value = t.immutable(in.value) // many states of its receiver will keep the message
 	added.counter = noCounter
 	if in.do == Timeout {
 		if i := slices.Index(t.timerKinds, TimerKind(in.value)); i >= 0 {
@@ -198,6 +201,19 @@ func (t *table) input(in input) *input {
 	t.inputsByHash[added.hash] = added
 	t.bytes += inputBytes
 	return added
+}
+
+// immutable returns a message, a tag or a stored value in a form that many states can share.
+func (t *table) immutable(value any) any {
+	var c copier
+	copied := c.copy(value)
+	if c.hasFunction {
+		t.noteBlindSpot("a message, tag or stored value of type %T holds a function, which cannot be compared", value)
+	}
+	if !c.hasContainer { // a handler may compare such a pointer with a sentinel
+		return value
+	}
+	return copied
 }
 
 // find returns the index of an input's entry, or the index at which it belongs.

@@ -19,7 +19,7 @@ type Step struct {
 
 	// These are set only in an untimed run.
 	Random     sim.Choices `json:"random,omitzero"`       // the handler's random choices
-	CrashAfter int         `json:"crash_after,omitempty"` // if positive, the node crashes after this many of the handler's effects
+	CrashAfter *int        `json:"crash_after,omitempty"` // if not nil, the node crashes after this many of the handler's effects
 }
 
 // Deed is the type of a [Step].

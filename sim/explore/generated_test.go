@@ -344,6 +344,9 @@ func (o *obvious) handle(before snapshot, id, from sim.NodeID, input, cost int) 
 	for _, x := range o.rules[min(id, 1)][before.nodes[id].state][input] {
 		s := before
 		n := &s.nodes[id]
+		if input == initInput && len(x.effects) > 0 {
+			o.crash(s, id, cost)
+		}
 		n.state = x.next
 		n.hasTimer = n.hasTimer || x.rearms && input >= timerInput
 		for _, e := range x.effects {

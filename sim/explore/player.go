@@ -81,8 +81,8 @@ func (p *player) play(s Step) (*Failure, error) {
 	}
 	w := p.world
 	w.Steer().Dictate(s.Node, s.Random)
-	if s.CrashAfter > 0 {
-		w.Steer().Interrupt(s.Node, s.CrashAfter)
+	if s.CrashAfter != nil {
+		w.Steer().Interrupt(s.Node, *s.CrashAfter)
 	}
 	noted := len(p.notes)
 	var err error
@@ -104,7 +104,7 @@ func (p *player) play(s Step) (*Failure, error) {
 		return firstWith(w, sim.Violation), nil
 	case failed != nil:
 		return &Failure{failed.Verdict, runItself, failed.What}, nil
-	case err != nil, s.CrashAfter > 0 && w.View().Up(s.Node):
+	case err != nil, s.CrashAfter != nil && w.View().Up(s.Node):
 		return nil, errImpossible
 	}
 	p.dropOwnMessages(s.Node)
@@ -116,7 +116,7 @@ func (p *player) allows(s Step) bool {
 	v := p.world.View()
 	started := int(min(v.Events(), uint64(v.Nodes()))) // the first events are the starts
 	switch {
-	case s.Node < 0 || int(s.Node) >= v.Nodes() || s.CrashAfter < 0:
+	case s.Node < 0 || int(s.Node) >= v.Nodes() || s.CrashAfter != nil && *s.CrashAfter < 0:
 		return false
 	case started < v.Nodes():
 		return s.Do == Start && int(s.Node) == started

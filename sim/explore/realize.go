@@ -59,16 +59,24 @@ func (m *model) follow(moves []untimed.Move, planned []sentMessage) *follower {
 	defer f.world.Close()
 	for _, mv := range moves {
 		// With other moves left out, a handler may send itself a message that it did not send before.
-		mustHandleOwn := mv.Do == untimed.Deliver || mv.Do == untimed.Timeout || mv.Do == untimed.Complete
-		for n := 0; mustHandleOwn && n < MaxPending && f.make(untimed.Move{Do: untimed.Own, Node: mv.Node}); n++ {
+		if mv.Do == untimed.Deliver || mv.Do == untimed.Timeout || mv.Do == untimed.Complete {
+			f.handleOwnMessages(mv.Node)
 		}
-		f.make(mv)
+		f.try(mv)
 	}
 	return f
 }
 
-// make makes a move, and reports whether that was possible.
-func (f *follower) make(mv untimed.Move) bool {
+func (f *follower) handleOwnMessages(id sim.NodeID) {
+	for range MaxPending {
+		if !f.try(untimed.Move{Do: untimed.Own, Node: id, CrashAfter: untimed.NoCrash}) {
+			return
+		}
+	}
+}
+
+// try makes a move, and reports whether that was possible.
+func (f *follower) try(mv untimed.Move) bool {
 	if f.failure != nil {
 		return false
 	}
@@ -125,7 +133,10 @@ func (f *follower) send(p *sim.Packet) int {
 
 // stepOf returns the step for a move, if the move is possible. The step has no Choices yet.
 func (f *follower) stepOf(mv untimed.Move) (s Step, ok bool) {
-	s = Step{Do: Handle, Node: mv.Node, Random: mv.Choices, CrashAfter: max(mv.CrashAfter, 0)}
+	s = Step{Do: Handle, Node: mv.Node, Random: mv.Choices}
+	if mv.CrashAfter != untimed.NoCrash {
+		s.CrashAfter = &mv.CrashAfter
+	}
 	switch {
 	case mv.Do == untimed.Start && len(f.steps) < f.cfg.Nodes:
 		s.Do = Start

@@ -70,7 +70,7 @@ func (m *model) searchUntimed() (*Result, error) {
 		return nil, fmt.Errorf("explore: %w", err)
 	}
 
-	r := &Result{Untimed: m.describe(found), Fixed: m.fixedWithoutTime()}
+	r := &Result{Untimed: m.describe(found), Fixed: m.fixedWithoutTime(found)}
 	for _, o := range found.Orders {
 		r.States += o.States
 		r.Steps += o.Steps
@@ -81,7 +81,7 @@ func (m *model) searchUntimed() (*Result, error) {
 		m.confirm(found, r)
 	} else {
 		r.Bound = boundOf(first.Stopped)
-		r.Exhaustive = first.Exhausted && len(r.Untimed.BlindSpots) == 0
+		r.Exhaustive = first.Exhausted && len(r.Untimed.BlindSpots) == 0 && !slices.ContainsFunc(m.safetyProperties(), hidesMemory)
 		m.survey(found.Reached, r.Untimed)
 	}
 	m.addClaims(found, r)
@@ -203,6 +203,9 @@ func appendMissing(list, names, known []string) []string {
 	return list
 }
 
+// hidesMemory reports whether a property that can fail or end a run is checked along only one run to each state.
+func hidesMemory(p sim.Property) bool { return decisive(p) && !untimed.IsComparable(p) }
+
 // howToRemember is the advice for a property with Fresh.
 const howToRemember = "its memory is hidden in a function, so only one run to each state was checked; move the variables that " +
 	"Fresh captures into a struct with the method Check(sim.View) error, and use sim.Remembering(name, func() sim.Memory { return &thatStruct{} })"
@@ -222,12 +225,12 @@ func (m *model) addClaims(found *untimed.Result, r *Result) {
 	}
 	for i, p := range m.safetyProperties() {
 		switch {
+		case hidesMemory(p):
+			r.add(Claim{sim.Undecided, p.Name, howToRemember})
 		case p.Mode == sim.Sometimes && set(found.Held).has(i):
 			r.add(Claim{sim.Pass, p.Name, "in some state"})
 		case p.Mode == sim.Sometimes:
 			r.add(Claim{sim.Unseen, p.Name, "not reached in any visited state"})
-		case !untimed.IsComparable(p):
-			r.add(Claim{sim.Undecided, p.Name, howToRemember})
 		default:
 			r.add(invariant(p.Name))
 		}
@@ -242,16 +245,23 @@ func (m *model) addClaims(found *untimed.Result, r *Result) {
 }
 
 // fixedWithoutTime describes what an untimed search does not vary.
-func (m *model) fixedWithoutTime() []string {
+func (m *model) fixedWithoutTime(found *untimed.Result) []string {
 	list := []string{"a node handles its messages to itself before any other event"}
 	if m.Write.Max == 0 {
 		list = append(list, "a write is durable at once")
+	}
+	if found.SamplesTimers {
+		list = append(list, "a large random choice that seemed to only set a timer took three values")
 	}
 	if m.FIFO {
 		list = append(list, "links are FIFO, and lose "+atMost(m.Budget.Losses, "message")+" between nodes that are up")
 	}
 	for _, kind := range slices.Sorted(maps.Keys(m.Timers)) {
-		list = append(list, fmt.Sprintf("timers of kind %q fire %s", kind, atMost(m.Timers[kind], "time")))
+		limit := fmt.Sprintf("timers of kind %q fire %s", kind, atMost(m.Timers[kind], "time"))
+		if !slices.Contains(found.Reached.TimerKinds, kind) {
+			limit += ", but no such timer was set"
+		}
+		list = append(list, limit)
 	}
 	return list
 }

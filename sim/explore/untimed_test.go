@@ -72,6 +72,11 @@ func TestSmallChoicesTakeEveryValue(t *testing.T) {
 			r := env.Rand()
 			return r.IntN(3) == 2 && r.IntN(7) == 6 && r.Bool(0.5)
 		},
+		"timer slot": func(_ *actor, env *sim.Env) bool {
+			slot := env.Rand().IntN(150)
+			env.Cancel(env.After(time.Duration(slot), nil))
+			return slot == 7
+		},
 		"long timer": func(_ *actor, env *sim.Env) bool {
 			d := env.Rand().Duration(0, time.Second)
 			env.Cancel(env.After(d, nil))
@@ -93,6 +98,10 @@ func TestBlindSpotsPreventAPass(t *testing.T) {
 			env.Cancel(env.After(env.Rand().Duration(0, time.Second), nil))
 			return env.Rand().IntN(1e6) == 123456
 		},
+		"holds a function": func(_ *actor, env *sim.Env) bool {
+			env.Persist("callback", func() {})
+			return false
+		},
 		"keeps a copy": func(a *actor, env *sim.Env) bool {
 			a.copied = *env.Rand()
 			return a.copied.Bool(0.5)
@@ -102,7 +111,7 @@ func TestBlindSpotsPreventAPass(t *testing.T) {
 		require.Equal(t, sim.Undecided, r.Verdict, want)
 		require.False(t, r.Exhaustive)
 		require.ErrorContains(t, r.Err(), want)
-		require.ErrorContains(t, r.Err(), "explore_test.actor")
+		require.Regexp(t, `explore_test.actor|func\(\)`, r.Err())
 	}
 
 	cfg := onTimeout(func(*actor, *sim.Env) {})
@@ -113,6 +122,13 @@ func TestBlindSpotsPreventAPass(t *testing.T) {
 		return nil
 	}
 	require.ErrorContains(t, search(t, cfg, untimedSearch).Err(), `the property "whole" reads a clock`)
+	cfg.Properties[0].Check = func(v sim.View) error {
+		if v.Stats().Timeouts > 0 {
+			return errors.New("a timeout")
+		}
+		return nil
+	}
+	require.ErrorContains(t, search(t, cfg, untimedSearch).Err(), "or a counter of the run")
 }
 
 func TestRandomTimerIsNoBlindSpot(t *testing.T) {
@@ -385,4 +401,43 @@ func TestUntimedOptionsAreValidated(t *testing.T) {
 	}
 	_, err = explore.Search(heartbeats(1, 1), explore.Options{Bounds: explore.Bounds{Timeouts: 2}})
 	require.ErrorContains(t, err, "need Untimed")
+}
+
+// The message "early" is discarded at first, and turns out to matter after "go".
+func TestCounterexampleSurvivesAWrongDiscard(t *testing.T) {
+	cfg := actors(2, actor{
+		init: func(_ *actor, env *sim.Env) {
+			if env.ID() == 0 {
+				env.Send(1, "early")
+				env.Send(1, "go")
+			} else {
+				env.After(time.Second, nil)
+			}
+		},
+		receive: func(a *actor, _ *sim.Env, _ sim.NodeID, m sim.Message) {
+			if m == "go" || a.count > 0 {
+				a.count++
+			}
+		},
+		timeout: func(a *actor, _ *sim.Env, _ any) { a.isBroken = true },
+	})
+	require.Equal(t, sim.Violation, search(t, cfg, untimedSearch).Verdict)
+}
+
+func TestCrashFallsBeforeTheFirstWriteOfInit(t *testing.T) {
+	cfg := actors(1, actor{init: func(a *actor, env *sim.Env) {
+		if env.Incarnation() == 0 {
+			env.Persist("formatted", true)
+		}
+		_, isFormatted := env.Recall("formatted")
+		a.isBroken = !isFormatted
+	}})
+	require.Equal(t, sim.Violation, search(t, cfg, withCrashes(1)).Verdict)
+}
+
+func TestLimitStopsTheExpansionOfOneState(t *testing.T) {
+	cfg := actors(3, actor{init: func(a *actor, env *sim.Env) { a.count = env.Rand().IntN(500) }})
+	r := search(t, cfg, explore.Options{Untimed: true, Bounds: explore.Bounds{States: 1000}})
+	require.Equal(t, explore.StatesBound, r.Bound)
+	require.Less(t, r.States, 100_000)
 }

@@ -33,7 +33,7 @@ func (r *Run) tellWithoutTime(isListed func(*trace.Event) bool) (lines []string)
 			e := &events[t.next]
 			isStep := t.next == first && (isListed(e) || i == len(r.Steps)-1)
 			switch {
-			case e.Kind == sim.Crashed && s.CrashAfter > 0:
+			case e.Kind == sim.Crashed && s.CrashAfter != nil:
 				said = append(said, interruption(events[first:t.next], e.Node))
 			case e.Kind == sim.Drop && e.From == e.To: // a crash has ended the node's own work
 			case t.matters(e) || isStep:
@@ -69,7 +69,7 @@ func interruption(events []trace.Event, id sim.NodeID) string {
 			}
 		}
 	}
-	return fmt.Sprintf("%v crashes inside this handler", id)
+	return fmt.Sprintf("%v crashes inside this handler, before any write or send", id)
 }
 
 // withoutDelay removes the time between an event and its cause from a sentence. It is always zero.
