@@ -26,6 +26,9 @@ type Config struct {
 	FailStop *FailStop                      // a perfect failure detector; nil means none
 	Drop     []MessageName                  // messages to drop, whatever the network would have done with them
 
+	// Processor returns a node's processor. If the func or its result is nil, the node's computation takes no time.
+	Processor func(id NodeID) Processor
+
 	Until      Time       // when the run ends; 0 means when no events are left
 	Limits     Limits     // resource limits; reaching one ends the run with LimitReached
 	Properties []Property // checked after every step

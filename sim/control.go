@@ -100,11 +100,14 @@ func (c *Control) Resume(id NodeID) {
 	}
 	n.status &^= statusPaused
 	w.mark(Event{Kind: Resumed, Node: id})
-	if w.cold[id].server.work > 0 {
+	switch {
+	case n.hasProcessor():
+		w.resumeProcessor(id)
+	case w.cold[id].server.work > 0:
 		w.resumeWork(id)
-		return
+	default:
+		w.handleWaiting(id)
 	}
-	w.handleWaiting(id)
 }
 
 // handleWaiting schedules the messages and timers that piled up at a node, for example during a pause, to be handled

@@ -77,9 +77,11 @@ func (w *World) admit(i uint32, s *slot, reached stage) bool {
 		w.dropArriving(i, Partition)
 	case onNetwork && impaired && w.omitted(receiving, s):
 		w.dropArriving(i, Omission)
+	case status&statusProcessor != 0 && reached == arriving:
+		w.offer(i, s)
 	case status&statusPaused != 0:
 		w.holdBack(i, s.to)
-	case impaired && reached != workedOn && w.cold[s.to].server.work > 0:
+	case impaired && reached != workedOn && status&statusProcessor == 0 && w.cold[s.to].server.work > 0:
 		w.detach(i)
 		w.queueUp(s.to, job{slot: i})
 	default:

@@ -262,9 +262,7 @@ type stalled struct {
 
 // stall blocks the message in slot i until its sender's disk has space.
 func (w *World) stall(i uint32, id NodeID) {
-	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
-		w.pending.queue.tree.remove(i)
-	}
+	w.setAside(i)
 	st := &w.cold[id].store
 	st.stalled = append(st.stalled, stalled{slot: i})
 }

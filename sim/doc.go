@@ -91,6 +91,12 @@
 // promise before recording it. Messages sent before the Persist do not wait. [CrashDuring] injects a crash after the
 // k-th effect of a handler, which exposes many bugs. A pause stops a node as a crash does, but loses nothing.
 //
+// # Computation
+//
+// By default, computation takes no time. Config.Processor gives nodes a [Processor], which spends time on each received
+// message, timer, sent message and byte, and on the work that a handler declares with [Env.Charge]. Events then wait
+// in a queue, and a node can saturate. [View.Usage] reports how busy a node was. The fault [Slow] multiplies the costs.
+//
 // # Failures
 //
 // A run ends early when an invariant is violated, a handler panics, a process breaks one of the rules, or a limit is
@@ -104,9 +110,8 @@
 //
 // # What is not modeled
 //
-// Computation takes no time, except on a node that is [Slow]. There is no concurrency within a node. Messages are
-// values, not bytes; a network model that needs their size calls [SizeOf]. Disks have no capacity, and are full only
-// while a [FullDisk] is active.
+// There is no concurrency within a node, so a [Processor] has one core. Messages are values, not bytes; a model that
+// needs their size calls [SizeOf]. Disks have no capacity, and are full only while a [FullDisk] is active.
 //
 // Events are executed sequentially. There is no parallel simulation with lookahead (Chandy and Misra) or rollback
 // (Jefferson), because worlds are small and many of them can run in parallel.

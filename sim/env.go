@@ -14,7 +14,7 @@ type Env struct {
 	w  *World
 	id NodeID
 
-	barrier Time  // messages sent now wait for writes until this time; 0 if they need not wait
+	barrier Time  // messages sent now wait for writes until this time; 0 if they need not wait; or afterProcessor
 	now     Local // the cached result of Now in this handler; 0 until Now is called
 }
 
@@ -91,7 +91,8 @@ func (e *Env) Rand() *Rand { return e.world().nodeRand(e.id) }
 
 // Send sends m to a node. The network may lose, duplicate, delay or reorder the message, and the sender is not told. A
 // message that a node sends to itself arrives without delay and is never lost. After a Persist in the same handler, the
-// message leaves only once that write is durable, and never leaves if the node crashes first.
+// message leaves only once that write is durable, and never leaves if the node crashes first. The same holds
+// for a message that waits for the node's [Processor].
 func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
 	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
@@ -129,7 +130,7 @@ func (e *Env) SendWords(to NodeID, m Words) {
 // unboxed is a placeholder for a message that is stored as Words.
 type unboxed struct{}
 
-// sendSlowly is the slow path of Send. It handles invalid arguments, an armed crash and waiting for a write.
+// sendSlowly is the slow path of Send. It handles invalid arguments, an armed crash, and waiting for a write or a processor.
 func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	w := e.effect()
 	switch {
@@ -147,11 +148,14 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	} else {
 		s.kind, s.value = slotMessage, m
 	}
-	if e.barrier != 0 {
+	switch e.barrier {
+	case 0:
+		w.launch(i, e.id, to)
+	case afterProcessor:
+		w.queueSend(i, e.id, to)
+	default:
 		w.delaySend(i, e.id, to, e.barrier)
-		return
 	}
-	w.launch(i, e.id, to)
 }
 
 // BroadcastToServers sends m to all other servers, in the order of Peers. It sends nothing to clients.

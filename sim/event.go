@@ -1,5 +1,7 @@
 package sim
 
+import "time"
+
 // Event is a record of one thing that happened in a run. Records are numbered 1, 2, ... in order, whether or not they
 // are observed. An Event passed to an [Observer] is valid only during the call; copy the struct to keep it.
 type Event struct {
@@ -26,6 +28,10 @@ type Event struct {
 	Cut   *Cut      // CutMade: the partition
 	Step  Local     // WallStepped: the size of the step
 	Fate  WriteFate // WriteLost: whether the write was lost or torn
+
+	// On a node with a [Processor], a Deliver, Timeout, Send or [Charged] note ends a job. Worked is the time that the
+	// processor spent on the job, and Waited is the rest of the time since the job arrived.
+	Waited, Worked time.Duration
 
 	// Impairment is set on a Custom event that starts or ends a lasting fault. It is immutable.
 	Impairment *Impairment
@@ -55,7 +61,7 @@ const (
 	Init         Kind = 1 + iota // a process started or restarted
 	Deliver                      // a message arrived and was handled
 	Timeout                      // a timer fired and was handled
-	Send                         // a message left its sender, after any writes that it waited for
+	Send                         // a message left its sender, after any writes and work that it waited for
 	Drop                         // a copy of a message was lost
 	TimerSet                     // a timer was armed or re-armed
 	TimerStopped                 // a timer was canceled

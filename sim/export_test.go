@@ -74,6 +74,13 @@ func Audit(w *World) error {
 				held[j.slot]++
 			}
 		}
+		if x.processor != nil {
+			for _, j := range x.processor.outbox {
+				if j.slot != noSlot {
+					held[j.slot]++
+				}
+			}
+		}
 		for _, s := range x.store.stalled {
 			if s.write == 0 {
 				held[s.slot]++

@@ -133,6 +133,11 @@ func (w *World) cloneNode(id NodeID, x *cold) error {
 		w.cold[id] = &c
 		c.waiting = slices.Clone(x.waiting)
 		c.server.queue = slices.Clone(x.server.queue)
+		if x.processor != nil {
+			p := *x.processor
+			p.outbox = slices.Clone(p.outbox)
+			c.processor = &p
+		}
 		c.store.flight, c.store.cached = slices.Clone(x.store.flight), slices.Clone(x.store.cached)
 		c.store.stalled = slices.Clone(x.store.stalled)
 		c.store.data = x.store.data.clone()

@@ -50,9 +50,12 @@ func (w *World) crash(id NodeID) {
 	if n.status&statusUp == 0 {
 		return
 	}
+	if n.hasProcessor() {
+		w.crashProcessor(id)
+	}
 	stop(n.proc)
 	n.proc, n.words, n.spare = nil, nil, 0
-	n.status &= statusClock | statusImpaired
+	n.status &= statusClock | statusImpaired | statusProcessor
 	w.totals.stats.Crashes++
 	w.mark(Event{Kind: Crashed, Node: id})
 	if w.cfg.FailStop != nil {

@@ -31,10 +31,13 @@ type Packet struct {
 // Name returns the message's name.
 func (p *Packet) Name() MessageName { return MessageName{p.From, p.To, p.K} }
 
+// wordsSize is the size of [Words] in bytes.
+const wordsSize = 24
+
 // Size returns the message's size in bytes.
 func (p *Packet) Size() int {
 	if p.Words != nil {
-		return 24
+		return wordsSize
 	}
 	return SizeOf(p.Message)
 }

@@ -33,6 +33,9 @@ func New(cfg Config) (*World, error) {
 		w.nodes[i].rand = NewRand(cfg.Seed, forNode, uint64(i))
 		w.giveClock(NodeID(i))
 	}
+	if err := w.giveProcessors(); err != nil {
+		return nil, err
+	}
 	w.makeShortcuts()
 	for _, o := range cfg.Observers {
 		w.observers.all = append(w.observers.all, newWatcher(o))

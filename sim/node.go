@@ -23,12 +23,15 @@ func (n *node) inspect() {
 const (
 	statusUp uint8 = 1 << iota
 	statusPaused
-	statusArmed    // a CrashDuring is armed
-	statusClock    // the node has its own clock, stored in World.cold
-	statusImpaired // a condition affects arriving messages or expiring timers
+	statusArmed     // a CrashDuring is armed
+	statusClock     // the node has its own clock, stored in World.cold
+	statusImpaired  // a condition affects arriving messages or expiring timers
+	statusProcessor // the node has a processor, stored in World.cold
 )
 
-// isHealthy reports whether the node is up, and no fault affects how it handles events.
+func (n *node) hasProcessor() bool { return n.status&statusProcessor != 0 }
+
+// isHealthy reports whether the node is up, and neither a fault nor a processor affects how it handles events.
 func (n *node) isHealthy() bool { return n.status&^statusClock == statusUp }
 
 // cold is the per-node state that only some nodes need.
@@ -40,9 +43,10 @@ type cold struct {
 	waiting   []uint32 // slots of events held back while paused
 	armed     int      // statusArmed: the number of effects before the crash
 	server    server
-	slowness  float64 // the slowdown factor from Slow; 0 means 1
-	failing   float64 // the probability that a request fails, from FailRequests
-	failed    Time    // when the node last crashed, if Config.FailStop is set
+	processor *processor // nil unless statusProcessor is set
+	slowness  float64    // the slowdown factor from Slow; 0 means 1
+	failing   float64    // the probability that a request fails, from FailRequests
+	failed    Time       // when the node last crashed, if Config.FailStop is set
 }
 
 func (w *World) giveClock(id NodeID) {

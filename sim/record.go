@@ -79,6 +79,9 @@ func (w *World) notify(record Event) {
 	}
 	if e.Node >= 0 {
 		e.Local, e.Wall = w.local(e.Node), w.wall(e.Node)
+		if w.nodes[e.Node].hasProcessor() {
+			w.cold[e.Node].processor.addTimes(e)
+		}
 	}
 	for _, o := range w.observers.all {
 		if o.wants.has(e.Kind) {

@@ -29,12 +29,12 @@ type Stats struct {
 	Sent       uint64 // messages that left a node
 	Duplicated uint64 // extra copies that the network made
 	Delivered  uint64 // copies handled
-	InFlight   uint64 // copies in transit or waiting at a paused receiver
-	Unsent     uint64 // messages that were waiting for a write when their sender crashed
+	InFlight   uint64 // copies in transit or waiting at their receiver
+	Unsent     uint64 // messages that were waiting for a write or a processor when their sender crashed
 	Timeouts   uint64 // timers handled
 	Writes     uint64 // writes issued
 	Crashes    uint64
-	Tasks      uint64             // timers started with Env.Work
+	Tasks      uint64             // timers started with Env.Work, and jobs that a Processor gave a cost
 	Dropped    [Edited + 1]uint64 // copies lost, by Cause
 }
 

@@ -41,7 +41,7 @@ const (
 	slotDead    // a timer that was canceled or has fired, but still has queue entries
 	slotFault   // k is the fault's index
 	slotDurable // a write completes
-	slotSend    // a message that waited for a write leaves; k is the sender's incarnation
+	slotSend    // a message that waits for a write or a processor; k is the sender's incarnation
 	slotSendWords
 	slotHeld // a message that arrived while its receiver was paused
 	slotHeldWords
@@ -137,6 +137,13 @@ func (w *World) unalloc(i uint32) {
 		w.pending.queue.tree.remove(i)
 	}
 	w.release(i)
+}
+
+// setAside keeps a slot that alloc returned out of the queue. A reused slot still has the entry of its previous event.
+func (w *World) setAside(i uint32) {
+	if w.pending.queue.radix == nil && w.pending.queue.tree.leaves()[i] != never {
+		w.pending.queue.tree.remove(i)
+	}
 }
 
 // release puts a slot on the free list.

@@ -9,11 +9,14 @@ import "time"
 //
 // The Init after a restart is not delayed, and a timer that is canceled or reset while queued costs no work. A pause
 // suspends the work. If several Slow conditions are active, their factors multiply and the largest Work applies.
+//
+// On a node with a [Processor], Work is added to the cost of each message and timer, and Factor multiplies all costs.
+// When the condition is healed, the processor works off the queue at its normal speed.
 type Slow struct {
 	Name   string
 	Node   NodeID
 	Factor float64       // at least 1
-	Work   time.Duration // if 0, handlers take no time, and only the disk and Env.Work are slowed
+	Work   time.Duration // if 0, only the processor, the disk and Env.Work are slowed
 }
 
 func (a Slow) Apply(c *Control) { c.begin(a) }
@@ -57,15 +60,18 @@ func (l *load) handler() time.Duration {
 	return scaled(l.work, l.factor)
 }
 
-// scaled returns d times f, clamped to between 1 ns and about 146 years.
+// longest is the longest time that a job can take, about 146 years.
+const longest = 1 << 62
+
+// scaled returns d times f, clamped to between 1 ns and longest.
 func scaled(d time.Duration, f float64) time.Duration {
 	x := float64(float64(d) * f)
-	return time.Duration(max(1, min(x, 1<<62)))
+	return time.Duration(max(1, min(x, longest)))
 }
 
-// server is the FIFO queue of a slow node. The node works on the first job.
+// server is the FIFO queue of a node that is slow or has a processor. The node works on the first job.
 type server struct {
-	work  time.Duration // the time per handler; 0 if the node is not slow
+	work  time.Duration // the time per handler that Slow adds; 0 if the node is not slow
 	queue []job
 	busy  bool
 	due   Time          // if busy, when the first job finishes
@@ -74,10 +80,20 @@ type server struct {
 	ready uint64        // the TimerSet record of the timer whose work is done and that may now fire
 }
 
-// job is a message or timer that is waiting at a slow node. It is not in the global event queue while it waits.
+// job is a message, timer or charge that is waiting at a node. It is not in the global event queue while it waits.
 type job struct {
-	slot uint32
-	link uint64 // for a timer, its TimerSet record; 0 for a message
+	slot    uint32        // noSlot for a charge
+	link    uint64        // for a timer, its TimerSet record; otherwise 0
+	charge  time.Duration // the argument of Env.Charge
+	arrived Time
+}
+
+// withoutFirst removes the first job of a queue. A queue that becomes empty keeps its memory.
+func withoutFirst(queue []job) []job {
+	if len(queue) == 1 {
+		return queue[:0]
+	}
+	return queue[1:]
 }
 
 // onHold is a sentinel in a timer's slot (words.C) that marks the timer as waiting at a slow node.
@@ -88,7 +104,9 @@ func (w *World) load(id NodeID, work time.Duration) {
 	x := w.cold[id]
 	was := x.server.work
 	x.server.work = work
-	if was > 0 && work == 0 {
+	if x.processor != nil {
+		w.changeSpeed(id)
+	} else if was > 0 && work == 0 {
 		w.dismiss(id)
 	}
 }
@@ -97,23 +115,37 @@ func (w *World) load(id NodeID, work time.Duration) {
 // queue.
 func (w *World) queueUp(id NodeID, j job) {
 	v := &w.cold[id].server
+	j.arrived = w.now
 	v.queue = append(v.queue, j)
-	if !v.busy {
+	w.wake(id)
+}
+
+// wake starts the next job if the node is idle.
+func (w *World) wake(id NodeID) {
+	x := w.cold[id]
+	handling := x.processor != nil && x.processor.handling
+	if !x.server.busy && !handling && w.nodes[id].status&statusPaused == 0 {
 		w.work(id)
 	}
 }
 
-// work starts the first queued job.
+// work starts the next job, if there is one.
 func (w *World) work(id NodeID) {
 	v := &w.cold[id].server
+	p := w.cold[id].processor
 	for len(v.queue) > 0 && w.void(v.queue[0]) {
-		v.queue = v.queue[1:]
+		v.queue = withoutFirst(v.queue)
 	}
-	v.busy = len(v.queue) > 0
-	if v.busy {
-		v.due = min(w.now.Add(v.work), Never-1)
-		w.expect(id)
+	v.busy = len(v.queue) > 0 || p != nil && len(p.outbox) > 0
+	if !v.busy {
+		return
 	}
+	takes := v.work
+	if p != nil {
+		takes = w.beginJob(id)
+	}
+	v.due = min(w.now.Add(takes), Never-1)
+	w.expect(id)
 }
 
 // expect schedules the completion of a slow node's current job.
@@ -130,20 +162,29 @@ func (w *World) expect(id NodeID) {
 // next job starts only after that handler, which may cancel a queued timer.
 func (w *World) worked(id NodeID, turn uint64) {
 	v := &w.cold[id].server
+	p := w.cold[id].processor
 	switch {
 	case turn != v.turn:
 		return
-	case !v.busy:
-		if w.nodes[id].status&statusPaused == 0 {
-			w.work(id)
+	case !v.busy: // the handler has run
+		if p != nil {
+			p.handling = false
 		}
+		w.wake(id)
+		return
+	case p != nil && p.outgoing:
+		w.finishOutgoing(id)
+		w.work(id)
 		return
 	case w.void(v.queue[0]):
 		w.work(id)
 		return
 	}
 	j := v.queue[0]
-	v.queue = v.queue[1:]
+	v.queue = withoutFirst(v.queue)
+	if p != nil {
+		p.finishIncoming(j, w.now)
+	}
 	v.busy, v.due = false, w.now
 	k := key{uint64(w.now), w.rank(j.slot)}
 	s := &w.pending.slots[j.slot]
@@ -167,7 +208,7 @@ func (w *World) void(j job) bool {
 func (w *World) delayTimer(i uint32, s *slot) {
 	w.detach(i)
 	s.words.B, s.words.C = 0, onHold // the job counts as a queue entry of the timer; clearing B makes any other entry stale
-	w.queueUp(s.to, job{i, s.link})
+	w.queueUp(s.to, job{slot: i, link: s.link})
 }
 
 // pauseWork suspends a slow node's work.
@@ -175,6 +216,9 @@ func (w *World) pauseWork(id NodeID) {
 	v := &w.cold[id].server
 	v.left = v.due.Sub(w.now)
 	v.turn++
+	if p := w.cold[id].processor; p != nil {
+		p.countWork(w.now)
+	}
 }
 
 // resumeWork resumes a slow node's current job, and queues the events that arrived during the pause.

@@ -7,8 +7,8 @@ import (
 )
 
 // Steering executes a world's events in an order that the caller chooses, as package explore does. A steered world must
-// not be run or stepped after its nodes have started. It must have no Config.Faults, no active Condition, and a
-// Limits.Pending of at most 65,536.
+// not be run or stepped after its nodes have started. It must have no Config.Faults, no Config.Processor, no active
+// Condition, and a Limits.Pending of at most 65,536.
 type Steering struct{ w *World }
 
 // Steer returns a [Steering] for the world.

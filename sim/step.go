@@ -23,10 +23,15 @@ func (w *World) beginHandler(id NodeID) *Env {
 		w.step.strictEnv = env
 	}
 	env.reset(id)
-	if w.nodes[id].status&statusArmed != 0 {
+	status := w.nodes[id].status
+	switch {
+	case status&(statusArmed|statusProcessor) == 0:
+	case status&statusArmed != 0:
 		w.step.crashing = true
 		w.step.effectsLeft = w.cold[id].armed
 		w.step.hadEffect = false
+	default:
+		env.barrier = afterProcessor
 	}
 	return env
 }

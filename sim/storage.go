@@ -221,12 +221,7 @@ func (w *World) durable(id NodeID, key string) (any, bool) {
 
 // delaySend keeps the message in slot i until the write that it waits for is durable.
 func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
-	s := &w.pending.slots[i]
-	s.kind += slotSend - slotMessage
-	s.from, s.to, s.k = from, to, w.nodes[from].incarnation
-	if w.cfg.Strict {
-		w.pending.seals[i] = w.seal(s.message())
-	}
+	w.keepUnsent(i, from, to)
 	if until == whenThereIsRoom {
 		w.stall(i, from)
 		return
@@ -234,13 +229,29 @@ func (w *World) delaySend(i uint32, from, to NodeID, until Time) {
 	w.pending.queue.push(key{uint64(until), w.rank(i)})
 }
 
-// leaveDisk sends the message in slot i, which was waiting for a write, unless its sender has crashed since.
-func (w *World) leaveDisk(i uint32) {
-	m := w.pending.slots[i]
+// keepUnsent marks the message in slot i as waiting at its sender.
+func (w *World) keepUnsent(i uint32, from, to NodeID) {
+	s := &w.pending.slots[i]
+	s.kind += slotSend - slotMessage
+	s.from, s.to, s.k = from, to, w.nodes[from].incarnation
+	if w.cfg.Strict {
+		w.pending.seals[i] = w.seal(s.message())
+	}
+}
+
+// checkUnsent verifies, in strict mode, that the message in slot i was not modified while it waited at its sender.
+func (w *World) checkUnsent(i uint32) {
+	m := &w.pending.slots[i]
 	w.blame(m.from)
 	if w.cfg.Strict && w.broken(w.pending.seals[i]) {
 		panic(misuse{fmt.Sprintf("a message of %v to %v (%T) was changed after it was sent: messages are immutable", m.from, m.to, m.value)})
 	}
+}
+
+// leaveDisk sends the message in slot i, which was waiting for a write, unless its sender has crashed since.
+func (w *World) leaveDisk(i uint32) {
+	m := w.pending.slots[i]
+	w.checkUnsent(i)
 	w.take(i)
 	n := &w.nodes[m.from]
 	if n.status&statusUp == 0 || n.incarnation != m.k {
@@ -250,5 +261,9 @@ func (w *World) leaveDisk(i uint32) {
 	i = w.alloc()
 	m.kind -= slotSend - slotMessage
 	w.pending.slots[i] = m
+	if n.hasProcessor() {
+		w.queueSend(i, m.from, m.to)
+		return
+	}
 	w.launch(i, m.from, m.to)
 }

@@ -205,15 +205,19 @@ func (w *World) unqueue(i uint32, by key) {
 	}
 }
 
-// admitTimer reports whether a timer that expires on a paused or impaired node can be handled now. If not, it holds the
-// timer back.
+// admitTimer reports whether a timer that expires on a node that is paused, is impaired or has a processor can be
+// handled now. If not, it holds the timer back.
 func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
+	v := &w.cold[s.to].server
+	if n.hasProcessor() && v.ready != s.link {
+		w.delayTimer(i, s)
+		return false
+	}
 	if n.status&statusPaused != 0 {
 		s.kind = slotDead // the node's backlog now holds a reference to the slot, and queue entries for it are ignored
 		w.holdBack(i, s.to)
 		return false
 	}
-	v := &w.cold[s.to].server
 	if v.work > 0 && v.ready != s.link {
 		w.delayTimer(i, s)
 		return false
@@ -225,7 +229,7 @@ func (w *World) admitTimer(i uint32, s *slot, n *node) bool {
 func (w *World) fire(i uint32, s *slot) {
 	id := s.to
 	n := &w.nodes[id]
-	if n.status&(statusPaused|statusImpaired) != 0 && !w.admitTimer(i, s, n) {
+	if n.status&(statusPaused|statusImpaired|statusProcessor) != 0 && !w.admitTimer(i, s, n) {
 		return
 	}
 	s.keys--

@@ -175,6 +175,7 @@ func (s *search) fixed() (list []string) {
 	say(len(s.Drift) > 0, "each clock has a constant drift, one of %v ppm", s.Drift)
 	say(s.cfg.Clock != nil && len(s.Drift) == 0, "each clock keeps its initial rate")
 	say(s.cfg.Clock != nil, "clock offsets are those of seed %d", s.cfg.Seed)
+	say(s.cfg.Processor != nil, "computation takes no time: the search leaves out the processor")
 	say(len(s.stated) > 0, "scheduled faults happen at their scheduled times")
 	say(s.Budget.Crashes > 0, "nodes crash between handlers, not inside them")
 	say(lies, "for each message, a liar sends the original, its falsified form, both or neither")
