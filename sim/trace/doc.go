@@ -42,6 +42,8 @@
 // An event of the kind "custom" has a "phase": "instant", or "start" or "end" together with the "fault" type and the
 // "name" of a [sim.Impairment]. In traces from version 0.2.0 and earlier, the reader derives these from the text.
 //
+// An event that ends a job of a [sim.Processor] has "waited" and "worked", in nanoseconds.
+//
 // An event of the kind "held" or "released" names its message as a "drop" does, and its "text" is the name of the
 // [sim.Hold].
 //

@@ -110,6 +110,12 @@ func appendEvent[T string | []byte](dst []byte, e *Event, text T) []byte {
 	if e.Fate != 0 {
 		dst = appendString(appendKey(dst, "fate"), e.Fate.String())
 	}
+	if e.Waited != 0 {
+		dst = appendIntField(dst, fWaited, int64(e.Waited))
+	}
+	if e.Worked != 0 {
+		dst = appendIntField(dst, fWorked, int64(e.Worked))
+	}
 	if e.Kind == sim.Custom {
 		dst = appendTextField(dst, fPhase, phaseOf(e.Impairment))
 		if m := e.Impairment; m != nil {

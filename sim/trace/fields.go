@@ -30,11 +30,13 @@ const (
 	fPhase
 	fFault
 	fName
+	fWaited
+	fWorked
 	fieldCount
 )
 
 var fieldNames = [fieldCount]string{"id", "t", "kind", "node", "local", "wall", "from", "to", "k", "copy", "cause", "at", "link",
-	"type", "value", "json", "text", "role", "cut", "step", "fate", "phase", "fault", "name"}
+	"type", "value", "json", "text", "role", "cut", "step", "fate", "phase", "fault", "name", "waited", "worked"}
 
 // fieldOf returns the field for a key, or fieldCount if the key is unknown.
 func fieldOf(key []byte) field {

@@ -43,6 +43,8 @@ type pageData struct {
 	Late  []int       `json:"late"`  // indexes of the late deliveries
 	Ails  []pageFault `json:"ails"`  // lasting faults on nodes or the network
 
+	Jobs [][3]int64 `json:"jobs,omitempty"` // of a processor: the index of the event that ended it, Waited and Worked
+
 	Labels map[int]string `json:"labels"` // of Custom events, by index
 
 	Weight []int      `json:"weight"` // see routine
@@ -237,6 +239,9 @@ func (d *pageData) add(t *Trace, i int, before *Event, in *interner) {
 		}
 	}
 	d.Text = append(d.Text, in.text(text))
+	if e.arrival() < e.Time {
+		d.Jobs = append(d.Jobs, [3]int64{int64(i), int64(e.Waited), int64(e.Worked)})
+	}
 	if e.Message() {
 		d.Ends = append(d.Ends, [2]int32{int32(e.From), int32(e.To)})
 		d.K = append(d.K, e.K)

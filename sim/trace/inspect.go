@@ -36,6 +36,7 @@ func (in *inspector) inspect(e *Event) {
 	in.place(e)
 	in.message(e)
 	in.extras(e)
+	in.job(e)
 	in.link(e)
 }
 
@@ -118,6 +119,19 @@ func (in *inspector) message(e *Event) {
 		in.report(fNode, e.Node.String(), "the sender, "+e.From.String())
 	case e.Kind == sim.Deliver && e.Node != e.To:
 		in.report(fNode, e.Node.String(), "the receiver, "+e.To.String())
+	}
+}
+
+// job checks that only the end of a job has its times, and that the job arrived during the run.
+func (in *inspector) job(e *Event) {
+	endsJob := e.Kind == sim.Deliver || e.Kind == sim.Timeout || e.Kind == sim.Send || e.Kind == sim.Note
+	in.absent(fWaited, e.Waited != 0 && !endsJob, e.Kind)
+	in.absent(fWorked, e.Worked != 0 && !endsJob, e.Kind)
+	switch {
+	case e.Worked != 0 && (e.Worked < 0 || e.workStart() < 0):
+		in.report(fWorked, strconv.FormatInt(int64(e.Worked), 10), fmt.Sprintf("0 to the event's time, %d", e.Time))
+	case e.Waited != 0 && (e.Waited < 0 || e.arrival() < 0):
+		in.report(fWaited, strconv.FormatInt(int64(e.Waited), 10), fmt.Sprintf("0 to the start of the work, %d", e.workStart()))
 	}
 }
 

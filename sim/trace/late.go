@@ -48,8 +48,9 @@ func (o *Order) sender(send int) int {
 		return h
 	}
 	lane := o.lane[o.trace.Events[send].Node]
-	for at := int(o.index[send]) - 1; at >= 0 && o.trace.Events[lane[at]].Time == o.trace.Events[send].Time; at-- {
-		if e := int(lane[at]); o.trace.Events[e].Kind == sim.Durable {
+	ready := o.trace.Events[send].arrival()
+	for at := int(o.index[send]) - 1; at >= 0 && o.trace.Events[lane[at]].Time >= ready; at-- {
+		if e := int(lane[at]); o.trace.Events[e].Kind == sim.Durable && o.trace.Events[e].Time == ready {
 			if issued := o.trace.Cause(e); issued >= 0 {
 				return o.Handler(issued)
 			}

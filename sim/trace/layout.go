@@ -31,6 +31,7 @@ type layout struct {
 	bundles []bundle
 	filters []filter
 	waits   []*wait
+	jobs    [][]busySpan     // by lane; nil if no processor works in the window
 	waitOf  map[uint64]*wait // by the ID of a held message's Send
 	notes   []string         // notes about what the diagram omits
 }
@@ -40,6 +41,7 @@ type arrow struct {
 	send, end int // event indexes; send is -1 if it is not in the trace, end is -1 if the outcome is not visible
 	from, to  int // lanes
 	x0, x1    float64
+	served    float64 // where the receiver's processor starts to work on it; 0 without a processor
 	start     float64 // the fraction of the way already traveled when the window began; 0 if sent within the window
 	stop      float64 // the fraction of the way that it travels; 1 if it arrives
 	lost      bool
@@ -121,6 +123,7 @@ func layOut(t *Trace, o Options, limit int, calm bool) *layout {
 	l.addWaits()
 	l.addMessages()
 	l.addTimers()
+	l.addJobs()
 	l.addGlyphs()
 	if !l.sel.blind {
 		l.addStates()
@@ -260,6 +263,7 @@ func (l *layout) addArrow(i int) {
 			a.like = l.sel.like[a.send]
 		}
 	}
+	l.endAtQueue(&a, e)
 	a.wait = l.waitOf[e.Link]
 	_, a.altered = l.sel.trace.altered(i)
 	if e.Kind == sim.Drop {
@@ -271,6 +275,12 @@ func (l *layout) addArrow(i int) {
 // passed returns the fraction of a message's transit time that had elapsed when the window began.
 func (l *layout) passed(send int, end *Event) float64 {
 	sent, over := l.event(send).Time, end.At
+	if end.arrival() < end.Time {
+		over = end.arrival()
+		if over < l.sel.from {
+			return 1 // the message was in the processor's queue already
+		}
+	}
 	if sent >= l.sel.from || over <= l.sel.from {
 		return 0
 	}

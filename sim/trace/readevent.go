@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
 	"lightcone/sim"
 )
@@ -100,6 +101,10 @@ func (d *reader) field(f field, e *Event, lasting *impairmentKeys) (bad *mismatc
 		e.Wall, bad = wholeAs[sim.Local](s, math.MinInt64)
 	case fStep:
 		e.Step, bad = wholeAs[sim.Local](s, math.MinInt64)
+	case fWaited:
+		e.Waited, bad = wholeAs[time.Duration](s, 0)
+	case fWorked:
+		e.Worked, bad = wholeAs[time.Duration](s, 0)
 	case fNode:
 		e.Node, bad = d.nodeID()
 	case fFrom:

@@ -3,6 +3,7 @@ package trace
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"lightcone/internal/actions"
 	"lightcone/sim"
@@ -78,8 +79,16 @@ type Event struct {
 	Step  sim.Local     // WallStepped: the size of the step
 	Fate  sim.WriteFate // WriteLost: whether the write was lost or torn
 
+	Waited, Worked time.Duration // an event that ends a processor's job: how long the job waited and took
+
 	Impairment *sim.Impairment // Custom: the lasting fault that the event starts or ends; nil for other faults
 }
+
+// workStart returns when the processor began the job that the event ends, not counting pauses.
+func (e *Event) workStart() sim.Time { return e.Time.Add(-e.Worked) }
+
+// arrival returns when the job that the event ends reached the processor. Without a job, that is the event's time.
+func (e *Event) arrival() sim.Time { return e.workStart().Add(-e.Waited) }
 
 // Name returns the name of the message in an event about a message.
 func (e *Event) Name() sim.MessageName { return sim.MessageName{From: e.From, To: e.To, K: e.K} }

@@ -184,6 +184,7 @@ func recordOf(e *sim.Event) Event {
 		ID: e.ID, Time: e.Time, Kind: e.Kind, Node: e.Node, Local: e.Local, Wall: e.Wall,
 		From: e.From, To: e.To, K: e.K, Copy: e.Copy, Cause: e.Cause, At: e.At, Link: e.Link,
 		Text: tidyText(e.Text), Role: tidyText(e.Role), Step: e.Step, Fate: e.Fate, Impairment: e.Impairment,
+		Waited: e.Waited, Worked: e.Worked,
 	}
 	if e.Cut != nil {
 		c.Cut = cutOf(e.Cut)

@@ -23,7 +23,21 @@ type narrator struct {
 	names nodeNames
 }
 
-func (t narrator) sentence(i int) string {
+func (t narrator) sentence(i int) string { return t.event(i) + jobText(&t.Events[i]) }
+
+// jobText continues the sentence of an event that ends a processor's job.
+func jobText(e *Event) string {
+	switch {
+	case e.Waited > 0:
+		return fmt.Sprintf(", after waiting %v and %v of work", e.Waited, e.Worked)
+	case e.Worked > 0:
+		return fmt.Sprintf(", after %v of work", e.Worked)
+	}
+	return ""
+}
+
+// event describes event i without the job that it ends.
+func (t narrator) event(i int) string {
 	e := &t.Events[i]
 	switch e.Kind {
 	case sim.Init:

@@ -91,6 +91,7 @@ func writeSVG(w io.Writer, t *Trace, o Options) error {
 	p.take(0, p.axisY(), p.width, 8)
 	p.drawGrid()
 	p.drawBands()
+	p.drawJobs()
 	p.drawLanes()
 	p.drawBundles()
 	p.drawFilters()
@@ -225,6 +226,9 @@ func (p *picture) begin() {
 	}
 	if len(p.filters) > 0 || len(p.waits) > 0 {
 		style += scoped(holdStyle)
+	}
+	if p.jobs != nil {
+		style += scoped(jobStyle)
 	}
 	p.Begin("lightcone", p.width, p.height, p.title, p.describe(), svg.Markup(colored(style)))
 	p.Put(`<defs><pattern id="lightcone-hatch" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">` +

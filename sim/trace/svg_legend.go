@@ -109,6 +109,7 @@ func (p *picture) legend() []legendItem {
 	right := func(at point) point { return point{at.x + 28, at.y} }
 	p.legendArrows(add, right)
 	p.legendHolds(add)
+	p.legendJobs(add)
 	timers, stopped := false, false
 	for i := range p.hooks {
 		timers = timers || p.hooks[i].fired

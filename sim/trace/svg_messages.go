@@ -55,6 +55,9 @@ func (p *picture) ends(a *arrow) (from, to point) {
 	if a.from == a.to {
 		return from, to
 	}
+	if p.waitsVisibly(a) {
+		to = p.queueEntry(a)
+	}
 	way := to.y - from.y
 	from.y += mul(a.start, way)
 	if a.end < 0 || a.lost {
@@ -87,8 +90,11 @@ func (p *picture) drawArrows() {
 			p.loop(a, from, to)
 		case a.lost:
 			p.lostArrow(a, from, to)
-		default:
+		case a.start < 1:
 			p.delivered(a, from, to)
+		}
+		if p.waitsVisibly(a) {
+			p.drawQueued(a, to)
 		}
 		p.close()
 		if a.mark >= 0 && a.from != a.to {
@@ -213,7 +219,7 @@ func (p *picture) near(text string, at point, distance float64) bool {
 // labelArrow writes a message's type on its arrow. A small or full diagram has the whole text where that fits. Each type
 // is labeled once before any is labeled again.
 func (p *picture) labelArrow(a *arrow, from, to point) {
-	if a.from == a.to {
+	if a.from == a.to || a.start == 1 {
 		return
 	}
 	name, mid := shortName(p.event(max(a.send, a.end)).Value), from.toward(to, 0.5)

@@ -20,11 +20,18 @@ func (o *Order) findHandlers() {
 	}
 	for _, lane := range o.lane {
 		current := int32(-1)
+		latest := int32(-1) // the last handler, which may have left jobs for the processor
 		for _, i := range lane {
 			e := &o.trace.Events[i]
 			switch {
 			case e.Kind.Handler():
 				current = i
+				latest = i
+			case e.arrival() < e.Time:
+				current = -1
+				if latest >= 0 && o.trace.Events[latest].Time == e.arrival() {
+					current = latest
+				}
 			case o.outside(int(i)), current >= 0 && o.trace.Events[current].Time != e.Time:
 				current = -1
 			}

@@ -30,6 +30,7 @@ function legendEntries(v) {
     ['routine, most or all lost', bands.some((b) => 2 * b.lost > b.sent), band(t.lostBand, t.lost)],
     ['lost', some((m) => m.lost), (c) => { legendLine(c, t.lost, [], 26); c.lineWidth = 2; cross(c, 28, 11, 4.5); }],
     ...holdLegend(v),
+    ...jobLegend(v),
     ...[...r.looks.values()].map((l) => [l.role, v.full || l.role !== 'client', (c) => roleLane(c, t, l, 4, 36, 11)]),
     ['partition', has(CUT_MADE), (c) => { c.fillStyle = t.cut; c.globalAlpha = 2 * t.bandAlpha; c.fillRect(6, 2, 28, 18); c.globalAlpha = 1; c.strokeStyle = t.cutLine; c.setLineDash([4, 3]); c.beginPath(); c.moveTo(6, 2); c.lineTo(6, 20); c.moveTo(34, 2); c.lineTo(34, 20); c.stroke(); c.setLineDash([]); }],
     ['down', has(CRASHED), (c) => legendGap(c, t, false)],

@@ -43,7 +43,7 @@ function paintMessages(v) {
     const seenSend = m.send !== NONE && v.shown[m.send], seenEnd = m.end !== NONE && v.shown[m.end];
     if (!seenSend && !seenEnd) return;
     const s = segment(v, m);
-    if (Math.max(s.x0, s.x1) < v.gutter - 30 || Math.min(s.x0, s.x1) > v.w + 30) return;
+    if (Math.max(s.x0, s.x1, s.served?.[0] ?? s.x1) < v.gutter - 30 || Math.min(s.x0, s.x1) > v.w + 30) return;
     paintMessage(v, m, s, look);
     if (labelled) drawn.push([m, s]);
   });
@@ -84,6 +84,11 @@ function paintMessage(v, m, s, look) {
   const dash = !s.whole ? [2, 3] : m.copy ? [7, 4] : [];
   const strong = v.cls && cls !== CONCURRENT && v.visibleMessages.count <= ALL_HEADS;
   const thin = v.visibleMessages.count > ALL_HEADS ? 1 / v.dpr : 1; // one pixel is many times faster than 1.3
+  if (s.served) {
+    const wait = look(t.queued, alpha, [2, 2], thin);
+    wait.lines.moveTo(s.x1, s.y1);
+    wait.lines.lineTo(...s.served);
+  }
   const l = look(colour, alpha, dash, strong ? 2 : thin);
   if (v.r.from[one] === v.r.to[one] && s.whole && !m.lost) {
     l.lines.moveTo(s.x0, s.y0);

@@ -27,6 +27,7 @@ function paint(v) {
   c.clip();
   paintCuts(v);
   paintCone(v);
+  paintJobs(v);
   paintLanes(v);
   paintBands(v);
   paintWaits(v);

@@ -106,7 +106,7 @@ function segment(v, m) {
   if (!seen(m.end)) return stub(xOf(v, scale.u[m.send]), y0, y1);
   const x1 = xOf(v, scale.u[m.end]);
   if (!seen(m.send)) return { x0: x1 - 26, y0: y1 + (y0 - y1) * 0.3, x1, y1, whole: false };
-  return { x0: xOf(v, scale.u[m.send]), y0, x1, y1, whole: true };
+  return endAtQueue(v, m.end, { x0: xOf(v, scale.u[m.send]), y0, x1, y1, whole: true });
 }
 
 const stub = (x0, y0, y1) => ({ x0, y0, x1: x0 + 26, y1: y0 + (y1 - y0) * 0.3, whole: false });

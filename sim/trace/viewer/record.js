@@ -25,6 +25,7 @@ function readRecord(data) {
     from: new Int32Array(n).fill(NOBODY), to: new Int32Array(n).fill(NOBODY), k: new Float64Array(n),
     copy: new Uint8Array(n), cause: new Uint8Array(n), role: new Int32Array(n), fate: new Uint8Array(n),
     step: new Float64Array(n), cut: new Map(), late: new Set(data.late), ails: data.ails, labels: data.labels,
+    jobs: new Map((data.jobs ?? []).map(([i, waited, worked]) => [i, { waited, worked }])),
   };
   const next = reader();
   for (let i = 0; i < n; i++) {

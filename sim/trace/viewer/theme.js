@@ -5,7 +5,7 @@ function readTheme() {
   const probe = document.getElementById('probe'), style = getComputedStyle(document.documentElement);
   const colour = (name) => { probe.style.color = `var(--${name})`; return getComputedStyle(probe).color; };
   const theme = { font: style.getPropertyValue('--font').trim(), bandAlpha: Number(style.getPropertyValue('--band')) };
-  for (const name of ['bg', 'panel', 'ink', 'muted', 'line', 'grid', 'lane', 'past', 'future', 'lost', 'altered', 'crash', 'cut', 'mark', 'focus', 'leads', 'message', 'routine']) theme[name] = colour(name);
+  for (const name of ['bg', 'panel', 'ink', 'muted', 'line', 'grid', 'lane', 'past', 'future', 'lost', 'altered', 'crash', 'cut', 'mark', 'focus', 'leads', 'message', 'routine', 'busy', 'queued']) theme[name] = colour(name);
   theme.cutLine = colour('cut-line');
   theme.lostBand = colour('lost-band');
   theme.roles = [1, 2, 3, 4, 5, 6].map((k) => colour('role-' + k));

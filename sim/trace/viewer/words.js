@@ -46,6 +46,10 @@ const nodeSet = (ids) => '{' + ids.slice(0, 8).map(nodeName).join(' ') + (ids.le
 
 // sentence says what happened.
 function sentence(r, s, i) {
+  return eventSentence(r, s, i) + jobWords(r, i);
+}
+
+function eventSentence(r, s, i) {
   const who = nodeName(r.node[i]), text = textOf(r, i), value = valueOr(r, i, '');
   switch (r.kind[i]) {
     case INIT: return who + (s.before[i] !== NONE && r.kind[s.before[i]] === RECOVERED ? ' restarts' : ' starts');
