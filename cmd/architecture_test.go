@@ -92,6 +92,7 @@ var floors = [][]string{
 	{"assumed", "formula", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/latency", "scenario/internal/skew", "scenario/internal/uptime"},
 	{"scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render", "scenario/internal/saved"},
+	{"scenario/internal/hardware"},
 	{"scenario"},
 	{"maelstrom/internal/lockstep"},
 	{"maelstrom/internal/cluster"},

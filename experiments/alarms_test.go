@@ -22,10 +22,11 @@ import (
 )
 
 var (
-	randomSeeds    = flag.Int("experiments.random", 15, "how many random scenarios of each protocol are judged")
-	randomFirst    = flag.Uint64("experiments.random.first", 1, "the first of their seeds")
-	randomProtocol = flag.String("experiments.random.protocol", "", "the protocol; by default all")
-	randomBugs     = flag.Int("experiments.random.bugs", 0, "how many random scenarios are tried for each planted bug; by default a few for those of some protocols")
+	randomSeeds      = flag.Int("experiments.random", 15, "how many random scenarios of each protocol are judged")
+	randomFirst      = flag.Uint64("experiments.random.first", 1, "the first of their seeds")
+	randomProtocol   = flag.String("experiments.random.protocol", "", "the protocol; by default all")
+	randomProcessors = flag.Float64("experiments.random.processors", 0.25, "the share of the scenarios with clients that have a processor")
+	randomBugs       = flag.Int("experiments.random.bugs", 0, "how many random scenarios are tried for each planted bug; by default a few for those of some protocols")
 )
 
 // tried is a random scenario and the result of running it.

@@ -54,7 +54,26 @@ func anything(e declare.Protocol, seed uint64) *draft {
 			s.budget.set("healed", last+time.Duration(d.Int64N(int64(s.duration-last)))+1)
 		}
 	}
+	if e.Serves && d.chance(*randomProcessors) {
+		s.processor = d.processor()
+	}
 	return s
+}
+
+// processor returns costs from negligible to far more than the servers can bear.
+func (d draws) processor() (p section) {
+	p.set("receive", d.law(10*time.Microsecond, 20*time.Millisecond))
+	some := func(key string, value any) {
+		if d.chance(0.5) {
+			p.set(key, value)
+		}
+	}
+	some("send", d.law(10*time.Microsecond, 20*time.Millisecond))
+	some("timer", d.law(10*time.Microsecond, 20*time.Millisecond))
+	some("byte", d.span(time.Nanosecond, 10*time.Microsecond))
+	some("queue", d.from(1, 30))
+	some("exceptions", fmt.Sprintf("[{%s, receive: %s}]", d.one("nodes: [0]", "message: Request"), d.law(time.Millisecond, 100*time.Millisecond)))
+	return p
 }
 
 // asksWhatIsServed removes the client operations that every server rejects.

@@ -48,6 +48,8 @@ var listed = []struct {
 	{"raft-elections", "time to elect a leader versus the timeout range, with crashed servers and clock drift, compared with a model and a closed form", raftelections.New},
 	{"etcd-elections", "time to elect a leader in the built-in Raft and in etcd's, compared with a model", raftelections.New},
 	{"raft-cost", "messages, bytes and latency per committed Raft entry, for 3 to 9 servers in one region, one continent and worldwide", raftcost.New},
+	{"latency-throughput", "latency versus throughput for Raft with and without batching, primary-backup and a quorum store, compared with the busiest server's cost for a write", nil},
+	{"overloaded-leader", "the load at which a Raft leader misses its heartbeats, and whether the cluster recovers when the load drops", nil},
 	{"raft-wan", "latency and errors for Raft clients in five regions during partitions and crashes", raftwan.New},
 	{"availability-raft", "availability of 3, 5 and 7 servers by formula, Markov chain, renewal simulation and a run of Raft, and why the results differ", availabilityraft.New},
 	{"clock-drift", "when two clocks that tick at 990 and 1,015 per 1,000 are 5 s apart", nil},

@@ -85,20 +85,21 @@ func (p *section) String() string {
 
 // draft is a scenario under construction.
 type draft struct {
-	protocol string
-	nodes    int
-	duration time.Duration
-	regions  []string
-	params   section
-	network  section
-	clocks   section
-	disk     section
-	clients  section
-	workload section
-	domains  section
-	budget   section
-	faults   []section
-	checks   []string // nil: the scenario's default
+	protocol  string
+	nodes     int
+	duration  time.Duration
+	regions   []string
+	params    section
+	network   section
+	clocks    section
+	disk      section
+	clients   section
+	workload  section
+	domains   section
+	budget    section
+	processor section
+	faults    []section
+	checks    []string // nil: the scenario's default
 }
 
 // without removes the faults of the given kinds.
@@ -129,7 +130,8 @@ func (s *draft) String() string {
 	for _, p := range []struct {
 		name    string
 		section section
-	}{{"params", s.params}, {"network", s.network}, {"clocks", s.clocks}, {"disk", s.disk}, {"clients", s.clients}, {"domains", s.domains}, {"budget", s.budget}} {
+	}{{"params", s.params}, {"network", s.network}, {"clocks", s.clocks}, {"disk", s.disk}, {"processor", s.processor},
+		{"clients", s.clients}, {"domains", s.domains}, {"budget", s.budget}} {
 		if p.section.keys != nil {
 			fmt.Fprintf(&b, "%s: %v\n", p.name, &p.section)
 		}

@@ -113,7 +113,7 @@ func TestEveryMetricIsListed(t *testing.T) {
 		require.NoError(t, err)
 		for _, m := range o.Measures {
 			_, own, _ := strings.Cut(m.Name, ": ")
-			if !slices.Contains(names, "SERVICE: "+own) && m.Name != "time until "+s.Until {
+			if !slices.Contains(names, "SERVICE: "+own) && !slices.Contains(names, "NODE: "+own) && m.Name != "time until "+s.Until {
 				require.Contains(t, names, m.Name, study.Name())
 			}
 			require.Equal(t, runs.MetricID(m.Name), result.MetricIDs(o.Measures)[m.Name], "built-in ids need no suffix")

@@ -113,13 +113,15 @@ func (c *command) listProtocol(p describe.Protocol) {
 // printMetricsOf describes a protocol's own metrics, and only names the many that all services share.
 func (c *command) printMetricsOf(p describe.Protocol) {
 	var own table
-	var shared, clocks []string
+	var shared, clocks, processor []string
 	for _, m := range p.Metrics {
 		switch m.Group {
 		case topics.ClientMetrics, topics.AvailabilityMetrics:
 			shared = append(shared, m.ID)
 		case topics.ClockMetrics:
 			clocks = append(clocks, m.ID)
+		case topics.ProcessorMetrics:
+			processor = append(processor, m.ID)
 		default:
 			own.wrappedRow(m.About, m.ID)
 		}
@@ -131,6 +133,10 @@ func (c *command) printMetricsOf(p describe.Protocol) {
 	}
 	fmt.Fprintln(c.out, "\nMetrics from the section clocks:")
 	c.printNames(clocks)
+	if len(processor) > 0 {
+		fmt.Fprintln(c.out, "\nMetrics from the section processor:")
+		c.printNames(processor)
+	}
 }
 
 func (c *command) printSection(heading string, rows table) {

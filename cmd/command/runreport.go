@@ -196,7 +196,7 @@ func nameLine(label string, names []string) string {
 
 // headlineMetrics lists the general metrics that a brief report prefers, the most important first.
 var headlineMetrics = []string{meter.AvailabilityName, result.ByTimeName, insight.ThroughputName, meter.MedianName, meter.TailName,
-	insight.RecoveryName, insight.HeadroomName, meter.ServedName, result.OutagesName, result.MTTRName, meter.StaleName, meter.AskedName, meter.MessagesName}
+	result.BottleneckName, insight.RecoveryName, insight.HeadroomName, meter.ServedName, result.OutagesName, result.MTTRName, meter.StaleName, meter.AskedName, meter.MessagesName}
 
 // costMetrics lists the metrics that show what faults cost, the most important first. In a run with faults, they come
 // before the other headline metrics, unless the cost is nothing.

@@ -180,6 +180,7 @@ func (w *World) noteTheRest() {
 		return
 	}
 	w.leaveOut(len(s.Clocks.Steps) > 0, "clocks.steps")
+	w.leaveOut(s.Processor != nil, "processor")
 	w.leaveOut(n.Bandwidth != nil, "network.bandwidth")
 	w.note(n.Timing != nil && n.Timing.GST != nil, "the faster network after gst: any message may take gst + delta")
 }

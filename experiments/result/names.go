@@ -22,6 +22,7 @@ const (
 
 	ByOperationName = "availability by key and operation"
 	NodesDownName   = "mean nodes down"
+	BottleneckName  = "bottleneck utilization"
 
 	UnavailabilityName = "unavailability"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/models/clock"
-	"lightcone/models/dist"
 	"lightcone/sim"
 )
 
@@ -67,32 +67,10 @@ func (c *Sync) model() clock.Sync {
 	return clock.Sync{Method: method, Server: sim.NodeID(c.Server), Every: time.Duration(c.Every)}
 }
 
-// disk is durable storage with random write latency. A crash keeps, tears or loses each write in flight independently.
-type disk struct {
-	latency    dist.Dist
-	kept, torn float64
-}
-
 // disk returns the scenario's durable storage; nil if writes are durable at once.
 func (s *Scenario) disk() sim.Disk {
 	if s.Disk.Latency == nil {
 		return nil
 	}
-	return disk{s.Disk.Latency.Dist, float64(s.Disk.Kept), float64(s.Disk.Torn)}
-}
-
-// Latency samples the duration of a write.
-func (d disk) Latency(_ sim.Time, _ sim.NodeID, _ string, _ any, r *sim.Rand) time.Duration {
-	return dist.Duration(d.latency, r)
-}
-
-// Fate samples the effect of a crash on a write in flight.
-func (d disk) Fate(_ sim.NodeID, _ string, _ any, r *sim.Rand) sim.WriteFate {
-	switch u := r.Float64(); {
-	case u < d.torn:
-		return sim.WriteTorn
-	case u < d.torn+d.kept:
-		return sim.WriteKept
-	}
-	return sim.WriteGone
+	return hardware.Disk{Write: s.Disk.Latency.Dist, Kept: float64(s.Disk.Kept), Torn: float64(s.Disk.Torn)}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
@@ -14,13 +15,16 @@ import (
 )
 
 // watchCaveats adds the sources of caveats to a configuration, and returns them. None of them changes the run.
-func (p *Plan) watchCaveats(cfg *sim.Config) (sources []notes.Source) {
+func (p *Plan) watchCaveats(cfg *sim.Config, load *hardware.Watch) (sources []notes.Source) {
 	s := p.Scenario
 	add := func(source notes.Source) {
 		sources = append(sources, source)
 		if o, ok := source.(sim.Observer); ok {
 			cfg.Observers = append(slices.Clip(cfg.Observers), o)
 		}
+	}
+	if load != nil {
+		add(load)
 	}
 	if s.Network.Timing != nil {
 		timing := &notes.Timing{}
@@ -53,11 +57,11 @@ func (p *Plan) lacksTokens() bool {
 	return s.keepsHistory() && !s.Clients.Tokens && supported && len(p.Instance.Promises) > 0
 }
 
-// disturbed reports whether the run has faults, or a network that does more than add latency. Other runs are spared the
+// disturbed reports whether the run has faults, a processor, or a network that does more than add latency. Other runs are spared the
 // cost of following roles.
 func (p *Plan) disturbed() bool {
 	n := p.Scenario.Network
-	return len(p.Faults) > 0 || n != Network{Latency: n.Latency, Matrix: n.Matrix, Jitter: n.Jitter, FIFO: n.FIFO}
+	return len(p.Faults) > 0 || p.Scenario.Processor != nil || n != Network{Latency: n.Latency, Matrix: n.Matrix, Jitter: n.Jitter, FIFO: n.FIFO}
 }
 
 // collectCaveats records the damage that the run did, the caveats of the sources, and the parameters that were ignored.

@@ -35,7 +35,7 @@ type Fault struct {
 	Max        int                  `yaml:"max" jsonschema:"minimum=1" jsonschema_description:"omit-send, omit-receive, lose-writes, tear-writes: maximum number of messages or writes affected; default: no limit"`
 	Peers      []document.NodeRef   `yaml:"peers" jsonschema:"minItems=1,uniqueItems=true" jsonschema_description:"omit-send: only messages to these nodes; omit-receive: only messages from these nodes (default: all); ask: the nodes that the operation applies to (default: the protocol's choice or, with up or every, a random node)"`
 	Factor     float64              `yaml:"factor" jsonschema:"minimum=1,maximum=1000000000" jsonschema_description:"slow, disk-slow: slowdown factor"`
-	Work       document.Duration    `yaml:"work" jsonschema_description:"slow: time that a handler takes on a healthy node; default: 0s, so that only the disk is slow"`
+	Work       document.Duration    `yaml:"work" jsonschema_description:"slow: time that a handler takes on a healthy node; it is added to the costs of a processor; default: 0s, so that only the processor and the disk are slow"`
 	PPM        int                  `yaml:"ppm" jsonschema:"minimum=-500000,maximum=500000" jsonschema_description:"drift: clock rate error in parts per million; positive is fast, negative is slow"`
 	Key        string               `yaml:"key" jsonschema:"maxLength=1000" jsonschema_description:"rot: key of the value to corrupt; default: a random key"`
 	Undetected bool                 `yaml:"undetected" jsonschema_description:"rot: the corruption goes undetected, so readers accept the value"`

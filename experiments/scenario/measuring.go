@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/latency"
 	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/experiments/scenario/internal/uptime"
@@ -25,6 +26,7 @@ type measuring struct {
 	stats   Books             // nil without a System
 	clocks  *skew.Watch       // nil unless the clocks are measured
 	down    *uptime.NodesDown // nil unless the nodes that are down are counted
+	load    *hardware.Watch   // nil without a processor
 }
 
 // attach adds the observers to a configuration.
@@ -36,6 +38,9 @@ func (m *measuring) attach(p *Plan, cfg *sim.Config, x Execution) {
 	if s := p.Scenario; s.countsNodesDown(x.Sweep) {
 		m.down = &uptime.NodesDown{Level: p.level(s.availabilityFrom()), Servers: s.NodeCount()}
 		cfg.Observers = append(cfg.Observers, m.down)
+	}
+	if p.Scenario.Processor != nil {
+		m.load = hardware.NewWatch(p.Scenario.Processor)
 	}
 	if p.Scenario.keepsHistory() && p.open == nil {
 		m.traffic = meter.NewTraffic(p.Scenario.NodeCount(), p.Scenario.Clients.Count, sim.Time(p.Scenario.WarmUp))
@@ -52,6 +57,7 @@ func (m *measuring) begin(p *Plan, w *sim.World) {
 	if from := sim.Time(p.Scenario.WarmUp); from > 0 {
 		m.advance(w, from-1)
 		m.meter.Begin()
+		m.load.Begin(w.View(), from)
 		if m.stats != nil {
 			m.stats.Begin()
 		}

@@ -8,7 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
-	"lightcone/models/network"
+	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -38,7 +38,7 @@ func (s *Scenario) plan(seed uint64, edits *Edits) (*Plan, error) {
 	p := &Plan{Scenario: s, Seed: seed, Instance: instance, Lanes: s.Lanes(), edits: edits}
 	p.Config = sim.Config{
 		Seed: seed, Nodes: s.Population(), Servers: s.NodeCount(), Until: sim.Time(s.Duration), Disk: s.disk(),
-		Properties: s.selected(instance), Limits: s.limits(),
+		Properties: s.selected(instance), Limits: s.limits(), Processor: s.Processor.Of(s.NodeCount()),
 	}
 	if p.Config.Nodes > 1024 {
 		p.Config.Naming = sim.PerSender
@@ -74,7 +74,7 @@ func (p *Plan) bindNetwork() error {
 		p.Config.Drop = append(p.Config.Drop, m)
 	}
 	if claims && p.Scenario.Enables(CheckTiming) {
-		p.certifier = network.NewCertifier(claim)
+		p.certifier = hardware.NewCertifier(claim, &p.Config)
 		p.Config.Observers = append(p.Config.Observers, p.certifier)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/render"
 )
 
@@ -208,6 +209,7 @@ func (s *Scenario) check(given document.Problems) document.Problems {
 	c.network()
 	c.clocks()
 	c.disk()
+	s.Processor.Check(hardware.Checker{Section: s.document.Get("processor"), Bad: c.bad, InRange: c.inRange}, s.system != nil)
 	for i := range s.Faults {
 		c.fault(&s.Faults[i], document.Element("$.faults", i))
 	}

@@ -118,7 +118,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 		cfg.Network = n
 	}
 	if !x.Quick { // the progress checker's probes of the network must not count as messages
-		r.caveats = p.watchCaveats(cfg)
+		r.caveats = p.watchCaveats(cfg, r.measuring.load)
 	}
 	if p.Complete != nil {
 		p.Complete(cfg)
@@ -167,6 +167,10 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 		o.Measures = append(o.Measures, down.Mean(result.NodesDownName, "nodes", res.Now))
 	}
 	r.measuring.reportClocks(o, end, r.Execution)
+	if load := r.measuring.load; load != nil {
+		o.Measures = load.AddMetrics(o.Measures, end, o.History)
+		o.Files = append(o.Files, load.Table(end))
+	}
 	if !r.Quick {
 		o.collectCaveats(r.caveats, r.analysis, end)
 	}

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
@@ -40,6 +41,7 @@ type Scenario struct {
 	Network      Network           `yaml:"network" jsonschema_description:"network model; default: every message arrives after 1ms"`
 	Clocks       Clocks            `yaml:"clocks" jsonschema_description:"clock model; default: every clock shows true time"`
 	Disk         Disk              `yaml:"disk" jsonschema_description:"durable storage model; default: writes are durable at once"`
+	Processor    *Processor        `yaml:"processor" jsonschema_description:"processor model of the servers; default: computation takes no time"`
 	Faults       []Fault           `yaml:"faults" jsonschema_description:"faults to inject, at given or random times (lightcone list faults)"`
 	Domains      *Domains          `yaml:"domains" jsonschema_description:"failure domains, such as zones and racks, and how they fail; default: none"`
 	Budget       *FaultBudget      `yaml:"budget" jsonschema_description:"limit on simultaneous faults, and the time at which all faults end; default: no limit"`
@@ -262,6 +264,12 @@ type Disk struct {
 
 	FileSystem string `yaml:"file-system" jsonschema:"enum=ext4,enum=ordered,enum=writeback,enum=posix" jsonschema_description:"with programs: what a power failure can do to unsynced changes, from the strongest model to the weakest; default: ordered"`
 }
+
+// Processor is the model of computation, and a ProcessorException changes it for some nodes or messages.
+type (
+	Processor          = hardware.Processor
+	ProcessorException = hardware.ProcessorException
+)
 
 // Limits holds the limits that end a run.
 type Limits struct {

@@ -14,7 +14,7 @@ var faultItems = []entry{
 	{"heal", "End the named fault. Without a name, end all ongoing faults except crashes and pauses.", "{kind: heal, at: 3s}"},
 	{"omit-send", "Drop each message that a node sends with probability p (send omission).", "{kind: omit-send, node: 0, p: 0.3, at: 1s, for: 2s}"},
 	{"omit-receive", "Drop each message that reaches a node with probability p (receive omission).", "{kind: omit-receive, node: 0, p: 0.3, at: 1s, for: 2s}"},
-	{"slow", "Slow a node down by a factor (gray failure).", "{kind: slow, node: 0, factor: 10, work: 1ms, at: 1s, for: 2s}"},
+	{"slow", "Slow a node down by a factor (gray failure). It multiplies the costs of a processor.", "{kind: slow, node: 0, factor: 10, work: 1ms, at: 1s, for: 2s}"},
 	{"drift", "Make a node's clock run fast, or slow if ppm is negative.", "{kind: drift, node: 0, ppm: 500, at: 1s, for: 2s}"},
 	{"clock-step", "Make a node's monotonic clock jump forward.", "{kind: clock-step, node: 0, by: 200ms, at: 1s}"},
 	{"wall-step", "Make a node's wall clock jump forward or backward.", "{kind: wall-step, node: 0, by: -2s, at: 1s}"},

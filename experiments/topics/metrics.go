@@ -6,10 +6,11 @@ import (
 	"lightcone/experiments/runs"
 )
 
-// metricItems returns the built-in metrics. In a name, SERVICE stands for the name of a service and PROPERTY for that of a property.
+// metricItems returns the built-in metrics. In a name, SERVICE stands for the name of a service, NODE for that of a node, and
+// PROPERTY for that of a property.
 func metricItems() (list []Item) {
-	placeholders := strings.NewReplacer("service.", "SERVICE.", "_property", "_PROPERTY")
-	samples := strings.NewReplacer("SERVICE", "db", "PROPERTY", "a leader is elected")
+	placeholders := strings.NewReplacer("service.", "SERVICE.", "node.", "NODE.", "_property", "_PROPERTY")
+	samples := strings.NewReplacer("SERVICE", "db", "NODE", "n0", "PROPERTY", "a leader is elected")
 	for _, g := range metricGroups {
 		for _, m := range g.metrics {
 			list = append(list, Item{Name: m.name, About: m.about, Example: "metrics: [" + runs.MetricID(samples.Replace(m.name)) + "]",
@@ -23,6 +24,7 @@ func metricItems() (list []Item) {
 const (
 	ClientMetrics       = "Clients"
 	ClockMetrics        = "With the section clocks, or clock faults"
+	ProcessorMetrics    = "With the section processor"
 	AvailabilityMetrics = "With the section availability"
 )
 
@@ -71,6 +73,14 @@ var metricGroups = []struct {
 		{"time to skew limit", "s", "Time at which the skew first reached clocks.skew-limit."},
 		{"messages that the wall clock inverts", "of messages", "Share of delivered messages that, by wall clocks, arrived before they were sent."},
 	}},
+	{ProcessorMetrics, []metric{
+		{"bottleneck utilization", "of the time", "Share of time that the busiest processor was busy."},
+		{"bottleneck waiting time", "ms", "Mean time that a message or timer waited for the busiest processor."},
+		{"bottleneck throughput", "1/s", "Messages and timers that the busiest processor handled per second."},
+		{"queue overflows", "messages", "Messages lost because processor.queue was full."},
+		{"NODE: utilization", "of the time", "Share of time that the node's processor was busy. With more than 16 processors, see processors.csv."},
+		{"NODE: waiting time", "ms", "Mean time that a message or timer waited for the node's processor."},
+	}},
 	{AvailabilityMetrics, []metric{
 		{"availability by time", "of the time", "Share of time in which the service could serve requests."},
 		{"availability by key and operation", "of the time", "Share of time in which an operation could succeed, averaged over the clients' keys and mix (quorum and abd)."},
@@ -92,7 +102,7 @@ var metricGroups = []struct {
 		{"mean nodes down", "nodes", "Number of servers that have crashed and not restarted, averaged over time. Paused servers count as up. Every run with faults reports it."},
 	}},
 	{"Services", []metric{
-		{"throughput", "1/s", "Successful operations per second."},
+		{"throughput", "1/s", "Successful operations per second. A protocol with clients and a processor also reports it."},
 		{"degraded answers", "of operations", "Share of operations answered with a fallback."},
 		{"faults", "faults", "Number of faults in the run."},
 		{"recovered", "of runs", "Whether the system recovered after the last fault or surge. The overload protocol also reports it."},

@@ -88,11 +88,11 @@ func claimsOf(e declare.Protocol) []Item {
 	return items
 }
 
-// models returns the keys of the network, clock, disk and fault models, with descriptions from the schema.
+// models returns the keys of the network, clock, disk, processor and fault models, with descriptions from the schema.
 func models(c *scenario.Catalog) []Item {
 	var items []Item
 	defs := c.Describe().Definitions
-	for _, part := range []struct{ key, def string }{{"network", "Network"}, {"network.timing", "Timing"}, {"clocks", "Clocks"}, {"disk", "Disk"}} {
+	for _, part := range []struct{ key, def string }{{"network", "Network"}, {"network.timing", "Timing"}, {"clocks", "Clocks"}, {"disk", "Disk"}, {"processor", "Processor"}} {
 		for pair := defs[part.def].Properties.Oldest(); pair != nil; pair = pair.Next() {
 			items = append(items, item(part.key+"."+pair.Key, pair.Value.Description))
 		}

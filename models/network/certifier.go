@@ -21,7 +21,7 @@ import (
 // Process failures are not blamed on the network. A message is excused if its receiver was down or either end omitted
 // it. Time spent waiting at a paused receiver does not count. Once a node has been slow, no late delivery to it counts.
 // Partitions are blamed on the network, so a message lost to one violates the claim, as does a message removed by an
-// edit of the run.
+// edit of the run. For a node with a processor, see [Certifier.HasProcessor].
 //
 // Use a new certifier for each run. It takes 40 bytes per message.
 type Certifier struct {
@@ -49,15 +49,21 @@ type pause struct {
 	now   bool
 	until sim.Time // when the previous pause ended
 	slow  bool     // the node has been slow (sim.Slow)
+
+	processor bool // see HasProcessor
 }
 
-// waits reports whether the node is paused or slow, so that messages may wait at it.
-func (p *pause) waits() bool { return p.now || p.slow }
+// waits reports whether messages may wait at the node.
+func (p *pause) waits() bool { return p.now || p.slow || p.processor }
 
 // NewCertifier returns a certifier for one run.
 func NewCertifier(c Claim) *Certifier {
 	return &Certifier{claim: c, delivered: make(map[link]uint64)}
 }
+
+// HasProcessor says, before the run, that a node has a sim.Processor. A message to that node has arrived once it is in the
+// processor's queue, and is excused if the queue is full.
+func (c *Certifier) HasProcessor(node sim.NodeID) { c.pause(node).processor = true }
 
 // Property returns the claim as an invariant, so that a run ends at its first breach. Err must still be called after
 // the run.
@@ -96,9 +102,10 @@ func (c *Certifier) onDeliver(e *sim.Event) {
 		return
 	}
 	m.arrived = true
-	if due, p := c.claim.Due(m.at), c.pause(m.to); e.Time > due && p.until != e.Time && !p.slow {
-		c.breaks(m, e.Time, 0)
-		c.breach.arrived(m, e.Time)
+	arrived := e.Time.Add(-e.Waited - e.Worked)
+	if due, p := c.claim.Due(m.at), c.pause(m.to); arrived > due && p.until != arrived && !p.slow {
+		c.breaks(m, arrived, 0)
+		c.breach.arrived(m, arrived)
 	}
 	if c.claim.FIFO {
 		c.inOrder(m, e.Time)
@@ -119,7 +126,7 @@ func (c *Certifier) onDrop(e *sim.Event) {
 	m := c.find(e.Link)
 	switch {
 	case m == nil:
-	case e.Cause == sim.Dead || e.Cause == sim.Omission:
+	case e.Cause == sim.Dead, e.Cause == sim.Omission, e.Cause == sim.Overflow && c.pause(m.to).processor:
 		m.excused = true
 	case c.claim.EarlyLoss && m.at < c.claim.GST:
 		m.excused = true

@@ -13,13 +13,21 @@ import (
 // network or the disks and does not violate the progress guarantee.
 const mostLate = 0.25
 
-// excused returns the reason why the current stall is not the protocol's fault: the network or the disks are too slow
-// or lossy for the progress guarantee to apply. It returns "" if the guarantee applies.
+// hears returns the longest delay between servers that the protocol's timeouts allow for.
+func (p *Progress) hears() time.Duration {
+	if within := p.in.Progress.Hears; within > 0 {
+		return within
+	}
+	return p.in.Progress.Settles / polls
+}
+
+// excused returns the reason why the current stall is not the protocol's fault: the processors, the network or the disks
+// are too slow or lossy for the progress guarantee to apply. It returns "" if the guarantee applies.
 func (p *Progress) excused() string {
 	asked := p.in.Progress.Settles / polls
-	within := p.in.Progress.Hears
-	if within <= 0 {
-		within = asked
+	within := p.hears()
+	if p.overloadedAt > 0 && p.violatedAt.Sub(p.overloadedAt) < p.in.Progress.Settles {
+		return fmt.Sprintf("the processor of %v was overloaded at %v", p.overloaded, briefly(p.overloadedAt))
 	}
 	if share := p.late(&p.stall, p.with, within); share > mostLate {
 		return fmt.Sprintf("%.0f%% of the messages between servers are lost or take longer than %v, which is too slow for the protocol's timeouts", percent(share), within)

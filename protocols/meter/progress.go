@@ -43,6 +43,7 @@ type watched struct {
 	judged     bool     // the service was required to work at some point
 	asking
 	stall
+	overload
 }
 
 // NewProgress returns a progress check for an instance whose servers are nodes 0 to servers-1. It returns nil if the
@@ -119,6 +120,9 @@ func (p *Progress) poll(v sim.View) error {
 		return nil
 	}
 	p.next = now + sim.Time(p.in.Progress.Settles/polls)
+	if p.cfg.Processor != nil {
+		p.watchProcessors(v, p.servers, p.hears())
+	}
 	answered := p.ask(v)
 	if p.violatedAt > 0 {
 		if answered || serves && !p.unheard {

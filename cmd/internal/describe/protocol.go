@@ -114,12 +114,14 @@ func minimalScenario(p declare.Protocol, instance declare.Instance, nodes int) s
 	return text
 }
 
-// documentedMetrics returns the metrics that the reference lists under the protocol, and those of clocks. A run reports
-// some of them only with faults, or in some modes.
+// documentedMetrics returns the metrics that the reference lists under the protocol, and those of clocks and processors.
+// A run reports some of them only with faults, or in some modes.
 func documentedMetrics(p declare.Protocol, all []topics.Item) []topics.Item {
 	own := []topics.Item{}
 	for _, m := range all {
-		if m.Group == topics.ClockMetrics || slices.Contains(strings.Split(strings.ToLower(m.Group), ", "), p.Name) {
+		_, isSection := sectionScenarios[p.Name]
+		shared := m.Group == topics.ClockMetrics || m.Group == topics.ProcessorMetrics && !isSection
+		if shared || slices.Contains(strings.Split(strings.ToLower(m.Group), ", "), p.Name) {
 			own = append(own, m)
 		}
 	}

@@ -1,0 +1,51 @@
+# Each server has one core, which spends 100 µs on every message that it receives or sends. More and more clients write in
+# a closed loop, until the busiest server saturates.
+name: latency-throughput
+about: How does latency grow with throughput, and where does each protocol saturate?
+protocol: raft
+nodes: 3
+duration: 1s
+warm-up: 500ms
+network: {latency: 250us}
+processor: {receive: 100us, send: 100us}
+clients:
+  count: 8
+  timeout: 200ms
+  sticky: true
+  retry: {policy: fixed, base: 20ms}
+  workload: {think: exponential(mean=2ms), mix: {put: 1}, keys: {count: 1000}}
+checks: []
+
+seeds: 3
+full: {seeds: 20, duration: 5s}
+vary:
+  system:
+    cases:
+      Raft without batching: {params: {max-batch: 1, window: 1000}}
+      Raft with batching: {params: {max-batch: 64, window: 1}}
+      primary-backup: {protocol: primary-backup}
+      quorum store: {protocol: quorum, clients.sticky: false}
+  nodes: [3, 5, 9]
+  clients.count: [2, 4, 8, 16, 32]
+metrics: [throughput, latency_mean, bottleneck_utilization]
+expect:
+  # For each write, the leader exchanges two messages with the client and with each follower.
+  - metric: throughput
+    where: {system: Raft without batching, clients.count: 32}
+    value: 1 / (nodes * (processor.receive + processor.send))
+    within: 3%
+  # Node 0 is the view service, which takes no part in a write.
+  - metric: throughput
+    where: {system: primary-backup, clients.count: 32}
+    value: 1 / ((nodes - 1) * (processor.receive + processor.send))
+    within: 3%
+  # However large the batches are, the leader still pays for the client's two messages.
+  - metric: throughput
+    where: {system: Raft with batching, clients.count: 32}
+    at-most: 1 / (processor.receive + processor.send)
+  # Of the three replicas, 3 - 3/nodes are not the coordinator. Both ends pay for the exchange with each of those.
+  - metric: throughput
+    where: {system: quorum store, clients.count: 32}
+    at-most: nodes / ((1 + 2 * (3 - 3 / nodes)) * (processor.receive + processor.send))
+plot:
+  - {name: latency, title: Latency against throughput, x: clients.count, x-metric: throughput, y: latency_mean, by: nodes, log: none}

@@ -1,0 +1,40 @@
+package meter
+
+import (
+	"time"
+
+	"lightcone/sim"
+)
+
+// saturated is the utilization from which a processor counts as overloaded.
+const saturated = 0.95
+
+// overload tracks when a server's processor (sim.Processor) last failed to keep up. No protocol promises progress then.
+type overload struct {
+	usage    []sim.Usage // by server, at the last poll; nil before the first
+	polledAt sim.Time
+
+	overloaded   sim.NodeID
+	overloadedAt sim.Time // 0 if no server has been overloaded
+}
+
+// watchProcessors compares the servers' processors with the previous poll. A processor is overloaded if it was saturated,
+// dropped a message, or took longer than the given time for the average event.
+func (o *overload) watchProcessors(v sim.View, servers int, within time.Duration) {
+	if o.usage == nil {
+		o.usage = make([]sim.Usage, servers)
+	}
+	period := v.Now().Sub(o.polledAt)
+	o.polledAt = v.Now()
+	for id := range sim.NodeID(servers) {
+		now, _ := v.Usage(id)
+		before := o.usage[id]
+		o.usage[id] = now
+		busy := now.Busy - before.Busy
+		perEvent := (busy + now.Waited - before.Waited) / time.Duration(max(now.Handled-before.Handled, 1))
+		if float64(busy) > float64(saturated*float64(period)) || perEvent > within || now.Dropped > before.Dropped {
+			o.overloaded = id
+			o.overloadedAt = v.Now()
+		}
+	}
+}
