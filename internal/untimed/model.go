@@ -66,7 +66,7 @@ const (
 	// Quorums is like Rounds, but a round may leave out any nodes, or end early, for free.
 	Quorums Order = "quorums"
 	// IdleRounds is like Rounds, but a timeout that leaves its node as it was, such as a heartbeat, is free. So is such a
-	// timeout in AnyOrder, if no message is in flight. Free timeouts reach some bugs sooner, and others much later.
+	// timeout in AnyOrder, if nothing is in flight. Free timeouts reach some bugs sooner, and others much later.
 	IdleRounds Order = "rounds with free heartbeats"
 )
 

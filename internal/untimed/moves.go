@@ -88,7 +88,7 @@ func (s *search) lose(from *state, i, paid int, c counter) {
 
 func (s *search) fireTimers(st *state, l *local) {
 	hasFree := !s.PayEveryTimeout && (s.Order == AnyOrder || s.Order == IdleRounds)
-	mayBeFree := hasFree && len(st.net) == 0 && st.freeTimeouts < maxFreeTimeouts
+	mayBeFree := hasFree && st.isQuiet() && st.freeTimeouts < maxFreeTimeouts
 	for _, timer := range l.timers {
 		mv := plain(timer, 1)
 		if c := timer.counter; c != noCounter {

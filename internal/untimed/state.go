@@ -1,6 +1,9 @@
 package untimed
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"slices"
+)
 
 // state is a state of the whole world.
 type state struct {
@@ -25,6 +28,11 @@ func (s *state) set(other *state) {
 	*s = *other
 	s.nodes = nodes
 	s.net = net
+}
+
+// isQuiet reports whether no message and no write is in flight.
+func (s *state) isQuiet() bool {
+	return len(s.net) == 0 && !slices.ContainsFunc(s.nodes, func(l *local) bool { return len(l.flight) > 0 })
 }
 
 // counters holds, in one byte each, how much of each budget a run has used.
