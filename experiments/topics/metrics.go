@@ -78,7 +78,7 @@ var metricGroups = []struct {
 		{"bottleneck waiting time", "ms", "Mean time that a message or timer waited for the busiest processor."},
 		{"bottleneck throughput", "1/s", "Messages and timers that the busiest processor handled per second."},
 		{"queue overflows", "messages", "Messages lost because processor.queue was full."},
-		{"NODE: utilization", "of the time", "Share of time that the node's processor was busy. With more than 16 processors, see processors.csv."},
+		{"NODE: utilization", "of the time", "Share of time that the node's processor was busy. The first 16 processors have these metrics, and processors.csv lists all."},
 		{"NODE: waiting time", "ms", "Mean time that a message or timer waited for the node's processor."},
 	}},
 	{AvailabilityMetrics, []metric{

@@ -16,7 +16,7 @@ import (
 
 const (
 	saturated = 0.95 // the utilization from which a node is named as the bottleneck
-	mostNodes = 16   // with more processors, only the table lists each one
+	mostNodes = 16   // further processors have no metrics of their own, and only the table lists them
 )
 
 // Watch measures the processors of one run. It is a sim.Observer and a notes.Source.
@@ -129,10 +129,7 @@ func (w *Watch) metrics(end sim.View, h check.History) (list []declare.Measure) 
 		}
 		list = append(list, declare.Count("queue overflows", "messages", dropped))
 	}
-	if len(loads) > mostNodes {
-		return list
-	}
-	for _, l := range loads {
+	for _, l := range loads[:min(len(loads), mostNodes)] {
 		list = append(list, l.utilization(l.node.String()+": utilization"), l.waitingTime(l.node.String()+": waiting time"))
 	}
 	return list

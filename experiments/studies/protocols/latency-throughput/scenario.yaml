@@ -1,4 +1,4 @@
-# Each server has one core, which spends 100 µs on every message that it receives or sends. More and more clients write in
+# Each server has one core, which spends 150 µs on every message that it receives or sends. More and more clients write in
 # a closed loop, until the busiest server saturates.
 name: latency-throughput
 about: How does latency grow with throughput, and where does each protocol saturate?
@@ -7,7 +7,7 @@ nodes: 3
 duration: 1s
 warm-up: 500ms
 network: {latency: 250us}
-processor: {receive: 100us, send: 100us}
+processor: {receive: 150us, send: 150us}
 clients:
   count: 8
   timeout: 200ms
