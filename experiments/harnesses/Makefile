@@ -15,7 +15,7 @@ NATS        := systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
 ETCD_STUDY  := systems/etcd-availability
 
-.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions real-bugs rediscover search-gain newest real-alarms etcd-availability
+.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -87,6 +87,13 @@ reproductions: ## show bugs of etcd and NATS on real processes, without lightcon
 ifneq ($(SAMPLE),1)
 	cd reproductions && go test -vet=off -count=1 -v -timeout 30m .
 endif
+
+KILLS    ?= 200
+FAILOVER := $(abspath $(OUT))/etcd-failover
+etcd-failover: ## kill the leader of real etcd up to KILLS (200) times per case, and compare with the models (ten minutes; needs Linux)
+	mkdir -p "$(FAILOVER)"
+	cd reproductions && go test -vet=off -count=1 -timeout 30m -parallel 3 -run EtcdFailoverTimes . -kills $(KILLS) -failovers "$(FAILOVER)/real.csv"
+	go run $(ROOT)/cmd/internal/etcdfailover "$(FAILOVER)/real.csv" "$(FAILOVER)"
 
 real-bugs: rediscover search-gain newest real-alarms ## the next four: all measurements of hunts on real code (many CPU hours; needs Linux)
 

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// An etcdMember is the only member of an etcd cluster with the default settings.
+// An etcdMember is one server of an etcd cluster.
 type etcdMember struct {
 	process
 	dataDir   string
@@ -27,19 +27,27 @@ type etcdRequest struct {
 
 type etcdResponse struct {
 	Header struct {
-		Revision int64 `json:"revision,string"`
+		Revision int64  `json:"revision,string"`
+		MemberID uint64 `json:"member_id,string"`
 	} `json:"header"`
+	etcdStatus
 	Hash            uint32 `json:"hash"`
 	HashRevision    int64  `json:"hash_revision,string"`
 	CompactRevision int64  `json:"compact_revision,string"`
 }
 
-// startEtcd starts a member, and does not wait until it serves.
-func startEtcd(t *testing.T) *etcdMember {
+// etcdStatus is a member's view of the cluster.
+type etcdStatus struct {
+	Leader      uint64 `json:"leader,string"`
+	Term        int    `json:"raftTerm,string"`
+	CommitIndex int64  `json:"raftIndex,string"`
+}
+
+// newEtcdMember returns a member that still needs the arguments for its peers.
+func newEtcdMember(t *testing.T, name string) *etcdMember {
 	t.Helper()
-	peerURL := "http://" + freeAddress(t)
 	m := &etcdMember{
-		process:   process{name: "etcd", binary: etcdRelease.build(t)},
+		process:   process{name: name, binary: etcdRelease.build(t)},
 		dataDir:   t.TempDir(),
 		clientURL: "http://" + freeAddress(t),
 	}
@@ -47,10 +55,20 @@ func startEtcd(t *testing.T) *etcdMember {
 		"--data-dir", m.dataDir,
 		"--listen-client-urls", m.clientURL,
 		"--advertise-client-urls", m.clientURL,
+	}
+	return m
+}
+
+// startEtcd starts the only member of a cluster with the default settings, and does not wait until it serves.
+func startEtcd(t *testing.T) *etcdMember {
+	t.Helper()
+	peerURL := "http://" + freeAddress(t)
+	m := newEtcdMember(t, "etcd")
+	m.args = append(m.args,
 		"--listen-peer-urls", peerURL,
 		"--initial-advertise-peer-urls", peerURL,
-		"--initial-cluster", "default=" + peerURL,
-	}
+		"--initial-cluster", "default="+peerURL,
+	)
 	m.start(t)
 	return m
 }

@@ -1,0 +1,70 @@
+// Command etcdfailover compares the failover times of real etcd with those of the protocols etcdraft and raft. It
+// simulates each case of a measurement with the same settings, prints a table, and plots the distributions. It fails if
+// a real mean is far from that of etcdraft. make etcd-failover takes the measurement, and then runs:
+//
+//	go run ./cmd/internal/etcdfailover MEASUREMENTS.csv OUTPUT-FOLDER
+package main
+
+import (
+	"errors"
+	"fmt"
+	"log"
+	"math"
+	"os"
+	"path/filepath"
+
+	"gonum.org/v1/gonum/stat"
+
+	"lightcone/experiments/result"
+)
+
+func main() {
+	log.SetFlags(0)
+	if len(os.Args) != 3 {
+		log.Fatal("usage: etcdfailover MEASUREMENTS.csv OUTPUT-FOLDER")
+	}
+	if err := compare(os.Args[1], os.Args[2]); err != nil {
+		log.Fatal("etcdfailover: ", err)
+	}
+}
+
+func compare(measurements, folder string) error {
+	cases, err := readCases(measurements)
+	if err != nil {
+		return err
+	}
+	for _, c := range cases {
+		if err := c.simulate(); err != nil {
+			return err
+		}
+	}
+	fmt.Print(table(cases))
+
+	files, err := result.FigureFiles(plot(cases), "failover")
+	if err != nil {
+		return err
+	}
+	for _, file := range files {
+		if err := result.SaveFile(filepath.Join(folder, file.Name), file.Data); err != nil {
+			return err
+		}
+	}
+	var errs []error
+	for _, c := range cases {
+		errs = append(errs, c.check())
+	}
+	return errors.Join(errs...)
+}
+
+// check compares the real mean with that of etcdraft, which runs the same library. raft has no ticks, and may differ.
+func (c *comparison) check() error {
+	measured := c.measured.milliseconds()
+	predicted, deviation := stat.MeanStdDev(c.simulated[0].milliseconds(), nil)
+	// The model's deviation is used for both samples, because a few kills estimate theirs badly.
+	standardError := deviation * math.Sqrt(1/float64(len(measured))+1.0/seeds)
+	if mean := stat.Mean(measured, nil); math.Abs(mean-predicted) > 4*standardError {
+		return fmt.Errorf("%v: the real mean is %.0f ms, want %.0f ± %.0f ms (four standard errors); a busy machine or a slow disk can cause this",
+			c.settings, mean, predicted, 4*standardError)
+	}
+	return nil
+}
