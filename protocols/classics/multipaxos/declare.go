@@ -19,6 +19,9 @@ type Params struct {
 	Alpha    int           `yaml:"alpha" jsonschema:"minimum=1,maximum=1000,description=how many slots a leader may run ahead of the chosen prefix"`
 	Beat     time.Duration `yaml:"heartbeat" jsonschema:"description=heartbeat interval; a node tries to become leader after two to four intervals without a heartbeat"`
 	Bug      string        `yaml:"bug" jsonschema:"enum=,enum=own-ledger-only,enum=learns-own-vote,enum=gaps-stay,description=a bug to plant"`
+
+	Phase1 synod.Quorum `yaml:"phase-1-quorum" jsonschema:"minimum=0,description=number of promises that a proposer needs; 0 means a majority"`
+	Phase2 synod.Quorum `yaml:"phase-2-quorum" jsonschema:"minimum=0,description=number of acceptors that choose a value; 0 means a majority"`
 }
 
 // commands returns a node's commands: A1, A2 and so on for n0.
@@ -48,7 +51,8 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
-	if err := errors.Join(kit.Seats("multi-paxos", 2, nodes), kit.Lasts("heartbeat", p.Beat)); err != nil {
+	warnings, err := synod.CheckQuorums(p.Phase1, p.Phase2, nodes)
+	if err := errors.Join(kit.Seats("multi-paxos", 2, nodes), kit.Lasts("heartbeat", p.Beat), err); err != nil {
 		return declare.Instance{}, err
 	}
 	var all []string
@@ -60,7 +64,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process { return &Process{Params: p, own: p.commands(id)} },
 		Properties: []sim.Property{
-			synod.OneValue(func(p *Process) []string { return p.Log }),
+			synod.OneValueBy(p.Phase2, func(p *Process) []string { return p.Log }),
 			kit.OfEach(synod.Validity, func(_ sim.View, p *Process) error {
 				for slot, c := range p.Log {
 					if c != "" && c != NoOp && !slices.Contains(all, c) {
@@ -73,8 +77,9 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			synod.Learning("all learn all commands", kit.Retries*electionTimeout, learnt),
 			kit.Somebody("a gap is filled", func(p *Process) bool { return slices.Contains(p.Log, NoOp) }),
 		},
-		Watch:   kit.Cost(nil),
-		Assumes: declare.Benign(),
+		Watch:    kit.Cost(nil),
+		Assumes:  declare.Benign(),
+		Warnings: warnings,
 	}, nil
 }
 

@@ -9,6 +9,8 @@
 // heartbeat for a random time becomes one. A follower answers a heartbeat with the length of its known log and with its
 // own commands that are not yet in the log.
 //
+// The parameters phase-1-quorum and phase-2-quorum replace the two majorities, as in package paxos.
+//
 // Assumptions: nodes crash and recover with their ledgers. Messages may be lost, delayed and duplicated, and the
 // network may partition.
 //

@@ -24,7 +24,7 @@ func (p *Process) Inspect() sim.State {
 		s.Fields = append(s.Fields, brief.Fields("promises", brief.List(brief.Nodes(p.promises)))...)
 	}
 	if p.leads {
-		s.Summary = fmt.Sprintf("got a majority of promises for ballot %v, and can skip phase 1 for each new command", p.Promised)
+		s.Summary = fmt.Sprintf("got a %s of promises for ballot %v, and can skip phase 1 for each new command", p.Phase1.Noun(), p.Promised)
 	}
 	return s
 }

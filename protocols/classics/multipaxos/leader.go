@@ -27,7 +27,7 @@ func (p *Process) onPromise(env *sim.Env, from sim.NodeID, m Promise) {
 			p.proposals = p.proposals.With(slot, last)
 		}
 	}
-	p.leads = p.promises.Len() > env.Nodes()/2
+	p.leads = p.promises.Len() >= p.Phase1.Of(env.Nodes())
 	if p.leads {
 		env.Cancel(p.timer)
 		p.proposeOpen(env)
@@ -64,7 +64,7 @@ func (p *Process) propose(env *sim.Env, commands []string) {
 func (p *Process) onAccepted(env *sim.Env, from sim.NodeID, m Accepted) {
 	voters := p.accepts.At(m.Slot).With(from)
 	p.accepts = p.accepts.With(m.Slot, voters)
-	if p.leads && voters.Len() > env.Nodes()/2 && p.Log.At(m.Slot) == "" {
+	if p.leads && voters.Len() >= p.Phase2.Of(env.Nodes()) && p.Log.At(m.Slot) == "" {
 		kit.TellAll(env, p, Message{p.Promised, Chosen(m)})
 		p.propose(env, p.own)
 	}

@@ -64,7 +64,7 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, message sim.Message) {
 	case Accept:
 		p.Accepted = p.Accepted.With(body.Slot, synod.Proposal{N: m.N, V: body.V})
 		p.Save(env)
-		kit.Tell(env, p, from, Message{m.N, Accepted(body)})
+		p.Phase2.Acknowledge(env, p, from, Message{m.N, Accepted(body)})
 	case Heartbeat:
 		env.Send(from, Message{m.N, Status{p.known(), p.missing(p.own)}})
 	case Promise:

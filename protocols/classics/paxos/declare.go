@@ -19,6 +19,9 @@ type Params struct {
 	Patience  time.Duration `yaml:"timeout" jsonschema:"description=time after which a ballot is abandoned"`
 	Backoff   time.Duration `yaml:"backoff" jsonschema:"description=maximum random delay before the next ballot"`
 	Bug       string        `yaml:"bug" jsonschema:"enum=,enum=own-value,enum=last-promise-wins,enum=promise-broken,enum=ledger-forgotten,description=a bug to plant"`
+
+	Phase1 synod.Quorum `yaml:"phase-1-quorum" jsonschema:"minimum=0,description=number of promises that a proposer needs; 0 means a majority"`
+	Phase2 synod.Quorum `yaml:"phase-2-quorum" jsonschema:"minimum=0,description=number of acceptors that choose a value; 0 means a majority"`
 }
 
 // Protocol declares single-decree Paxos.
@@ -39,19 +42,21 @@ func Protocol() declare.Protocol {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
+	warnings, err := synod.CheckQuorums(p.Phase1, p.Phase2, nodes)
 	// A restarted proposer waits for its turn before it retries.
 	catchUp := time.Duration(p.Proposers)*p.Stagger + p.Backoff + kit.Retries*p.Patience
 	return declare.Instance{
 		New: func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{
-			synod.OneValue(func(p *Process) []string { return []string{p.Learnt} }),
+			synod.OneValueBy(p.Phase2, func(p *Process) []string { return []string{p.Learnt} }),
 			kit.OfEach(synod.Validity, proposed),
 			synod.Learning("all learn the value", catchUp, func(p *Process) bool { return p.Learnt != "" }),
 			kit.Somebody("a proposer adopts the value of another", func(p *Process) bool { return p.v != "" && p.v != synod.Letter(p.n.By) }),
 		},
-		Watch:   func() declare.Watcher { return &duel{Watcher: kit.Cost(nil)(), nodes: nodes} },
-		Assumes: declare.Benign(),
-	}, errors.Join(kit.Seats("paxos", 2, nodes), kit.Lasts("timeout", p.Patience))
+		Watch:    func() declare.Watcher { return &duel{Watcher: kit.Cost(nil)(), quorum: p.Phase2.Of(nodes)} },
+		Assumes:  declare.Benign(),
+		Warnings: warnings,
+	}, errors.Join(kit.Seats("paxos", 2, nodes), kit.Lasts("timeout", p.Patience), err)
 }
 
 func proposed(v sim.View, p *Process) error {
@@ -66,15 +71,16 @@ func proposed(v sim.View, p *Process) error {
 // duel measures the round in which a value is first chosen.
 type duel struct {
 	declare.Watcher
-	tally              synod.Tally
-	nodes, latest, won int
+	tally       synod.Tally
+	quorum      int // of phase 2
+	latest, won int
 }
 
 func (d *duel) Observe(e *sim.Event) {
 	d.Watcher.Observe(e)
 	if l, ok := e.Value.(synod.Ledger); ok && e.Kind == sim.Durable && d.won == 0 {
 		d.latest = max(d.latest, l.Promised.Round)
-		d.tally.Add(e.Node, l, d.nodes, func(_ int, p synod.Proposal) { d.won = p.N.Round })
+		d.tally.AddUpTo(e.Node, l, d.quorum, func(_ int, p synod.Proposal) { d.won = p.N.Round })
 	}
 }
 

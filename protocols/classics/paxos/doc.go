@@ -8,6 +8,10 @@
 // outbid each other forever (duel.yaml). The paper elects a leader; here a proposer backs off for a random time
 // (backoff.yaml).
 //
+// The parameters phase-1-quorum and phase-2-quorum replace the two majorities (H. Howard, D. Malkhi and A. Spiegelman,
+// Flexible Paxos, OPODIS 2016). The guarantees hold if their sum exceeds the number of nodes, and progress then needs
+// the larger quorum. A smaller sum is accepted with a note, and two values can be chosen.
+//
 // Assumptions: nodes crash and recover with their ledgers. Messages may be lost, delayed and duplicated, and the
 // network may partition.
 //

@@ -15,7 +15,7 @@ type history struct {
 	reporter sim.NodeID
 	ended    ballot       // the last ballot that ended
 	by       synod.Ballot // the ballot that preempted it, if any
-	won      bool         // a majority accepted it
+	won      bool         // a quorum accepted it
 }
 
 func (h *history) promised(from sim.NodeID, last synod.Proposal) {
@@ -74,7 +74,7 @@ func (p *Process) summary() string {
 	case p.Learnt != "" && h.by.Round > 0:
 		return preempted + ", and " + learned
 	case p.Learnt != "" && h.won:
-		return fmt.Sprintf("%s; %s accepted it, a majority, so %s is chosen", h.choice(b), brief.Names(brief.Nodes(b.accepts)), b.v)
+		return fmt.Sprintf("%s; %s accepted it, a %s, so %s is chosen", h.choice(b), brief.Names(brief.Nodes(b.accepts)), p.Phase2.Noun(), b.v)
 	case p.Learnt != "" && b.v != "":
 		return h.choice(b) + ", and " + learned
 	case p.Learnt != "":

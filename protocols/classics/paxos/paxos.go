@@ -71,12 +71,12 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 		if p.Bug == "promise-broken" || p.admits(env, m.N) {
 			p.Accepted = p.Accepted.With(0, synod.Proposal(m))
 			p.Save(env)
-			kit.Tell(env, p, from, Accepted{m.N})
+			p.Phase2.Acknowledge(env, p, from, Accepted{m.N})
 		}
 	case Accepted:
 		if m.N == p.n {
 			p.accepts = p.accepts.With(from)
-			if p.accepts.Len() > env.Nodes()/2 {
+			if p.accepts.Len() >= p.Phase2.Of(env.Nodes()) {
 				p.history.won = true
 				kit.TellAll(env, p, Chosen(p.v))
 			}
@@ -117,7 +117,7 @@ func (p *Process) onPromise(env *sim.Env, from sim.NodeID, m Promise) {
 	}
 	p.history.promised(from, m.Last)
 	p.promises = p.promises.With(from)
-	if p.promises.Len() > env.Nodes()/2 {
+	if p.promises.Len() >= p.Phase1.Of(env.Nodes()) {
 		p.v = cmp.Or(p.highest.V, synod.Letter(env.ID()))
 		kit.TellAll(env, p, Accept{p.n, p.v})
 	}

@@ -18,13 +18,18 @@ type Tally []map[Proposal]kit.Voters
 
 // Add counts a node's ledger, and calls chosen for each proposal that thereby reaches a majority of nodes.
 func (t *Tally) Add(id sim.NodeID, l Ledger, nodes int, chosen func(slot int, p Proposal)) {
+	t.AddUpTo(id, l, nodes/2+1, chosen)
+}
+
+// AddUpTo is like Add, for proposals that are chosen by the given number of votes.
+func (t *Tally) AddUpTo(id sim.NodeID, l Ledger, quorum int, chosen func(slot int, p Proposal)) {
 	for slot, p := range l.Accepted {
 		if slot == len(*t) {
 			*t = append(*t, map[Proposal]kit.Voters{})
 		}
 		if votes := (*t)[slot]; p.V != "" && !votes[p].Has(id) {
 			votes[p] = votes[p].With(id)
-			if votes[p].Len() == nodes/2+1 {
+			if votes[p].Len() == quorum {
 				chosen(slot, p)
 			}
 		}
@@ -34,12 +39,20 @@ func (t *Tally) Add(id sim.NodeID, l Ledger, nodes int, chosen func(slot int, p 
 // OneValue returns the invariant that majorities only ever accept one value per slot, and that no node learns a value
 // before a majority has accepted it. The empty string means that nothing is learned.
 func OneValue[P any](learnt func(P) []string) sim.Property {
-	return sim.Remembering(Agreement, func() sim.Memory { return &oneValue[P]{learnt: learnt, settled: kit.Settled[string]{}} })
+	return OneValueBy(0, learnt)
+}
+
+// OneValueBy is like [OneValue], but a value is chosen once the given quorum of phase 2 has accepted it.
+func OneValueBy[P any](phase2 Quorum, learnt func(P) []string) sim.Property {
+	return sim.Remembering(Agreement, func() sim.Memory {
+		return &oneValue[P]{learnt: learnt, phase2: phase2, settled: kit.Settled[string]{}}
+	})
 }
 
 // oneValue is the memory of [OneValue].
 type oneValue[P any] struct {
 	learnt  func(P) []string `explore:"-"`
+	phase2  Quorum           `explore:"-"`
 	tally   Tally
 	settled kit.Settled[string]
 }
@@ -61,7 +74,7 @@ func (m *oneValue[P]) Check(v sim.View) error {
 			continue
 		}
 		if _, chosen := m.settled[slot]; !chosen {
-			return fmt.Errorf("%v learned %s in slot %d, but no majority has accepted that value", id, value, slot+1)
+			return fmt.Errorf("%v learned %s in slot %d, but no %s has accepted that value", id, value, slot+1, m.phase2.Noun())
 		}
 		if err := m.settled.Decide(slot, value); err != nil {
 			return fmt.Errorf("%v %w", id, err)
@@ -74,9 +87,9 @@ func (m *oneValue[P]) Check(v sim.View) error {
 func (m *oneValue[P]) count(v sim.View, id sim.NodeID) (err error) {
 	saved, _ := v.Durable(id, key)
 	ledger, _ := saved.(Ledger)
-	m.tally.Add(id, ledger, v.Nodes(), func(slot int, p Proposal) {
+	m.tally.AddUpTo(id, ledger, m.phase2.Of(v.Nodes()), func(slot int, p Proposal) {
 		if wrong := m.settled.Decide(slot, p.V); wrong != nil {
-			err = fmt.Errorf("a majority in ballot %v %w", p.N, wrong)
+			err = fmt.Errorf("a %s in ballot %v %w", m.phase2.Noun(), p.N, wrong)
 		}
 	})
 	return err
