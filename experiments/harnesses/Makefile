@@ -90,7 +90,7 @@ endif
 
 KILLS    ?= 200
 FAILOVER := $(abspath $(OUT))/etcd-failover
-etcd-failover: ## kill the leader of real etcd up to KILLS (200) times per case, and compare with the models (ten minutes; needs Linux)
+etcd-failover: ## kill the leader of real etcd up to KILLS (200) times per case, and compare with the models (12 minutes; needs Linux)
 	mkdir -p "$(FAILOVER)"
 	cd reproductions && go test -vet=off -count=1 -timeout 30m -parallel 3 -run EtcdFailoverTimes . -kills $(KILLS) -failovers "$(FAILOVER)/real.csv"
 	go run $(ROOT)/cmd/internal/etcdfailover "$(FAILOVER)/real.csv" "$(FAILOVER)"

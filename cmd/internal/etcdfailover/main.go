@@ -1,6 +1,6 @@
 // Command etcdfailover compares the failover times of real etcd with those of the protocols etcdraft and raft. It
-// simulates each case of a measurement with the same settings, prints a table, and plots the distributions. It fails if
-// a real mean is far from that of etcdraft. make etcd-failover takes the measurement, and then runs:
+// simulates each case of a measurement with the same settings, prints a table, and plots the distributions.
+// make etcd-failover takes the measurement, and then runs:
 //
 //	go run ./cmd/internal/etcdfailover MEASUREMENTS.csv OUTPUT-FOLDER
 package main
@@ -44,6 +44,9 @@ func compare(measurements, folder string) error {
 	if err != nil {
 		return err
 	}
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return err
+	}
 	for _, file := range files {
 		if err := result.SaveFile(filepath.Join(folder, file.Name), file.Data); err != nil {
 			return err
@@ -56,15 +59,24 @@ func compare(measurements, folder string) error {
 	return errors.Join(errs...)
 }
 
-// check compares the real mean with that of etcdraft, which runs the same library. raft has no ticks, and may differ.
+// check prints a line if the real mean differs from that of etcdraft, which runs the same library, by more than four
+// standard errors. The models leave out disks and processors, so a difference alone is a result and not an error.
+//
+// It is an error if the means also differ by a quarter in a case with pre-vote. Without pre-vote, a few milliseconds
+// of fsync split many more votes, and no limit fits all machines.
 func (c *comparison) check() error {
 	measured := c.measured.milliseconds()
+	mean := stat.Mean(measured, nil)
 	predicted, deviation := stat.MeanStdDev(c.simulated[0].milliseconds(), nil)
 	// The model's deviation is used for both samples, because a few kills estimate theirs badly.
 	standardError := deviation * math.Sqrt(1/float64(len(measured))+1.0/seeds)
-	if mean := stat.Mean(measured, nil); math.Abs(mean-predicted) > 4*standardError {
-		return fmt.Errorf("%v: the real mean is %.0f ms, want %.0f ± %.0f ms (four standard errors); a busy machine or a slow disk can cause this",
-			c.settings, mean, predicted, 4*standardError)
+	difference := math.Abs(mean - predicted)
+	if difference <= 4*standardError {
+		return nil
+	}
+	fmt.Printf("%v: the means of real etcd and etcdraft differ by %.1f standard errors\n", c.settings, difference/standardError)
+	if c.settings.preVote && difference > predicted/4 {
+		return fmt.Errorf("%v: the real mean is %.0f ms, want %.0f ms within 25%%; if the machine was busy, measure again", c.settings, mean, predicted)
 	}
 	return nil
 }
