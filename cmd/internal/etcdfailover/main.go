@@ -63,7 +63,7 @@ func compare(measurements, folder string) error {
 // standard errors. The models leave out disks and processors, so a difference alone is a result and not an error.
 //
 // It is an error if the means also differ by a quarter in a case with pre-vote. Without pre-vote, a few milliseconds
-// of fsync split many more votes, and no limit fits all machines.
+// of fsync can split many more votes, and no limit fits all machines.
 func (c *comparison) check() error {
 	measured := c.measured.milliseconds()
 	mean := stat.Mean(measured, nil)
