@@ -116,3 +116,8 @@ func TestTheModelCheckerSaysThatItLeavesTheProcessorOut(t *testing.T) {
 	require.Contains(t, w.LeftOut, "processor")
 	require.Regexp(t, "the search leaves out the processor", explored.Fixed)
 }
+
+func TestHealingSlowDropsItsRemainingWork(t *testing.T) {
+	o := notedRun(t, busyRaft, "duration=3s", "faults=[{kind: slow, node: leader, factor: 1, work: 10s, at: 1s, for: 20ms}]")
+	require.Equal(t, 1.0, metricOf(o, "terms").Value, "the followers would have replaced a leader that stayed busy")
+}

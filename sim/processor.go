@@ -101,7 +101,7 @@ func (c Charged) String() string { return "work " + time.Duration(c).String() }
 type Usage struct {
 	Busy    time.Duration // time spent on jobs, including the current one
 	Handled uint64        // messages and timers whose work is done
-	Waited  time.Duration // the total time that those spent in the queue
+	Waited  float64       // the total time that those spent in the queue, in ns; under overload it would overflow a Duration
 	Dropped uint64        // messages that found the queue full
 	Queued  int           // messages that are waiting now
 }

@@ -81,7 +81,7 @@ func TestWaitingTimeFollowsPollaczekKhinchine(t *testing.T) {
 			requireMean(t, load*c.secondMoment/(2*(1-load)), func(seed uint64) float64 {
 				usage := poissonLoad(t, seed, c.processor, time.Duration(float64(unit)/load))
 				require.InEpsilon(t, load, float64(usage.Busy)/float64(queueRun()), 0.15)
-				return float64(usage.Waited) / float64(usage.Handled) / float64(unit)
+				return usage.Waited / float64(usage.Handled) / float64(unit)
 			})
 		})
 	}
@@ -120,7 +120,7 @@ func TestClosedLoopFollowsMeanValueAnalysis(t *testing.T) {
 			require.NoError(t, w.Run().Err)
 			usage := usageOfFirst(w)
 			require.InEpsilon(t, throughput, float64(usage.Handled)*float64(unit)/float64(queueRun()), 0.08)
-			return float64(usage.Waited+usage.Busy) / float64(usage.Handled) / float64(unit)
+			return (usage.Waited + float64(usage.Busy)) / float64(usage.Handled) / float64(unit)
 		})
 	}
 }

@@ -19,6 +19,7 @@ type processor struct {
 	handling bool  // a handler is due at this instant; no job may start before it, since its sends come first
 
 	factor float64       // the slowdown that the current job's remaining work includes; at least 1
+	added  time.Duration // the part of the current job that is Slow.Work
 	since  Time          // when work on the current job started or resumed
 	spent  time.Duration // the work on the current job up to since
 
@@ -108,6 +109,7 @@ func (w *World) beginJob(id NodeID) time.Duration {
 	p.factor = max(x.slowness, 1)
 	p.since = w.now
 	p.spent = 0
+	p.added = 0
 	if p.outgoing {
 		return p.slowed(w.costOf(id, p.outbox[0]))
 	}
@@ -115,7 +117,8 @@ func (w *World) beginJob(id NodeID) time.Duration {
 	if j.link == 0 {
 		p.usage.Queued--
 	}
-	return min(p.slowed(w.costOf(id, j)), longest-1) + x.server.work // the sum cannot overflow
+	p.added = x.server.work
+	return min(p.slowed(w.costOf(id, j)), longest-1) + p.added // the sum cannot overflow
 }
 
 // slowed returns how long work takes at the processor's current speed.
@@ -187,7 +190,7 @@ func (p *processor) finishIncoming(j job, now Time) {
 	}
 	p.finish(j, kind, now)
 	p.usage.Handled++
-	p.usage.Waited += p.finished.waited
+	p.usage.Waited += float64(p.finished.waited)
 	p.handling = true
 }
 
@@ -221,17 +224,24 @@ func (p *processor) addTimes(e *Event) {
 func (w *World) changeSpeed(id NodeID) {
 	x := w.cold[id]
 	v := &x.server
+	p := x.processor
 	factor := max(x.slowness, 1)
-	if !v.busy || factor == x.processor.factor {
+	healed := max(p.added-v.work, 0) // this work comes last, and is no longer needed
+	if !v.busy || factor == p.factor && healed == 0 {
 		return
 	}
-	ratio := factor / x.processor.factor
-	x.processor.factor = factor
+	left := v.left
+	if w.isWorking(id) {
+		left = v.due.Sub(w.now)
+	}
+	left = scaled(left-healed, factor/p.factor)
+	p.factor = factor
+	p.added -= healed
 	if !w.isWorking(id) {
-		v.left = scaled(v.left, ratio)
+		v.left = left
 		return
 	}
-	v.due = min(w.now.Add(scaled(v.due.Sub(w.now), ratio)), Never-1)
+	v.due = min(w.now.Add(left), Never-1)
 	w.expect(id)
 }
 

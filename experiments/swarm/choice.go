@@ -107,3 +107,26 @@ func (o *option) touches(root *document.Value, paths [][]document.Step) bool {
 		return slices.ContainsFunc(paths, func(p []document.Step) bool { return document.Overlaps(p, steps) })
 	})
 }
+
+// inFailovers returns the option with a weight for failover runs.
+func (o option) inFailovers(weight int) option {
+	o.failoverWeight = weight
+	return o
+}
+
+func (c *choice) failoverWeight() (total int) {
+	for _, o := range c.options {
+		total += o.failoverWeight
+	}
+	return total
+}
+
+// failoverOption returns the index of the option that a number below c.failoverWeight() stands for.
+func (c *choice) failoverOption(n int) int {
+	i := 0
+	for n >= c.options[i].failoverWeight {
+		n -= c.options[i].failoverWeight
+		i++
+	}
+	return i
+}

@@ -157,3 +157,12 @@ func (s written) operations() choice {
 	c.options = append(c.options, absent(len(c.options)).inFailovers(2*len(p.Operations)))
 	return c
 }
+
+// failoverWeightOf returns how often a kind of fault causes the failover. Only isolation both elects a successor and keeps
+// the news from a leader that still serves.
+func failoverWeightOf(kind string) int {
+	if kind == "isolate" {
+		return 4
+	}
+	return 1
+}

@@ -142,7 +142,9 @@ func (x *Space) strainOf(seed uint64) Strain {
 func (x *Space) Draw(seed uint64) Settings {
 	for n := range uint64(tries) {
 		picks := x.picks(seed, n, x.strainOf(seed))
-		x.narrowToFailover(picks, seed)
+		if x.strainOf(seed) == Stalling {
+			x.scenario.narrowToFailover(x.choices, picks, seed)
+		}
 		if s, err := x.at(picks); err == nil {
 			return s
 		}

@@ -62,7 +62,8 @@ func NewCertifier(c Claim) *Certifier {
 }
 
 // HasProcessor says, before the run, that a node has a sim.Processor. A message to that node has arrived once it is in the
-// processor's queue, and is excused if the queue is full.
+// processor's queue, and is excused if the queue is full. A message that the node has not handled by the end of the run
+// may be in that queue, so it is not checked.
 func (c *Certifier) HasProcessor(node sim.NodeID) { c.pause(node).processor = true }
 
 // Property returns the claim as an invariant, so that a run ends at its first breach. Err must still be called after
@@ -126,7 +127,7 @@ func (c *Certifier) onDrop(e *sim.Event) {
 	m := c.find(e.Link)
 	switch {
 	case m == nil:
-	case e.Cause == sim.Dead, e.Cause == sim.Omission, e.Cause == sim.Overflow && c.pause(m.to).processor:
+	case e.Cause == sim.Dead, e.Cause == sim.Omission, e.Cause == sim.Overflow && c.pause(m.to).processor && e.Time > m.at: // a link overflows at the send
 		m.excused = true
 	case c.claim.EarlyLoss && m.at < c.claim.GST:
 		m.excused = true

@@ -26,8 +26,13 @@ func (p *Progress) hears() time.Duration {
 func (p *Progress) excused() string {
 	asked := p.in.Progress.Settles / polls
 	within := p.hears()
-	if p.overloadedAt > 0 && p.violatedAt.Sub(p.overloadedAt) < p.in.Progress.Settles {
-		return fmt.Sprintf("the processor of %v was overloaded at %v", p.overloaded, briefly(p.overloadedAt))
+	for i, at := range p.overloadedAt {
+		// The guarantee already does without a server that a fault has paused or slowed, so its queue excuses nothing.
+		id := sim.NodeID(i)
+		isCountedOn := p.steady.For(id, id, p.violatedAt, p.in.Progress.Settles)
+		if at > 0 && p.violatedAt.Sub(at) < p.in.Progress.Settles && isCountedOn {
+			return fmt.Sprintf("the processor of %v was overloaded at %v", id, briefly(at))
+		}
 	}
 	if share := p.late(&p.stall, p.with, within); share > mostLate {
 		return fmt.Sprintf("%.0f%% of the messages between servers are lost or take longer than %v, which is too slow for the protocol's timeouts", percent(share), within)

@@ -14,8 +14,7 @@ type overload struct {
 	usage    []sim.Usage // by server, at the last poll; nil before the first
 	polledAt sim.Time
 
-	overloaded   sim.NodeID
-	overloadedAt sim.Time // 0 if no server has been overloaded
+	overloadedAt []sim.Time // by server; 0 if it has not been overloaded
 }
 
 // watchProcessors compares the servers' processors with the previous poll. A processor is overloaded if it was saturated,
@@ -23,6 +22,7 @@ type overload struct {
 func (o *overload) watchProcessors(v sim.View, servers int, within time.Duration) {
 	if o.usage == nil {
 		o.usage = make([]sim.Usage, servers)
+		o.overloadedAt = make([]sim.Time, servers)
 	}
 	period := v.Now().Sub(o.polledAt)
 	o.polledAt = v.Now()
@@ -31,10 +31,9 @@ func (o *overload) watchProcessors(v sim.View, servers int, within time.Duration
 		before := o.usage[id]
 		o.usage[id] = now
 		busy := now.Busy - before.Busy
-		perEvent := (busy + now.Waited - before.Waited) / time.Duration(max(now.Handled-before.Handled, 1))
-		if float64(busy) > float64(saturated*float64(period)) || perEvent > within || now.Dropped > before.Dropped {
-			o.overloaded = id
-			o.overloadedAt = v.Now()
+		perEvent := (float64(busy) + now.Waited - before.Waited) / float64(max(now.Handled-before.Handled, 1))
+		if float64(busy) > float64(saturated*float64(period)) || perEvent > float64(within) || now.Dropped > before.Dropped {
+			o.overloadedAt[id] = v.Now()
 		}
 	}
 }

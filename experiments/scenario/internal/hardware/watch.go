@@ -97,7 +97,7 @@ func (l load) utilization(name string) declare.Measure {
 }
 
 func (l load) waitingTime(name string) declare.Measure {
-	return declare.Share(name, "ms", float64(l.Waited)/float64(time.Millisecond), float64(l.Handled))
+	return declare.Share(name, "ms", l.Waited/float64(time.Millisecond), float64(l.Handled))
 }
 
 // AddMetrics appends the metrics of the finished run to list. A protocol's own metric of the same name takes precedence.
@@ -154,7 +154,7 @@ func (w *Watch) Table(end sim.View) result.File {
 	text := []byte("node,utilization,waiting_time_ms,events,overflows\n")
 	for _, l := range w.loads(end) {
 		utilization := float64(l.Busy) / float64(max(l.period, 1))
-		waited := float64(l.Waited) / float64(time.Millisecond) / float64(max(l.Handled, 1))
+		waited := l.Waited / float64(time.Millisecond) / float64(max(l.Handled, 1))
 		text = fmt.Appendf(text, "%v,%.6g,%.6g,%d,%d\n", l.node, utilization, waited, l.Handled, l.Dropped)
 	}
 	return result.File{Name: "processors.csv", Data: text}
@@ -189,7 +189,7 @@ func (l load) describe(end sim.View) string {
 	}
 	text := fmt.Sprintf("%s is the bottleneck: its processor was busy %.0f%% of the time", name, float64(100*l.utilization("").Value))
 	if l.Handled > 0 {
-		text += fmt.Sprintf(", and events waited %v on average", brief.Time(l.Waited/time.Duration(l.Handled)))
+		text += fmt.Sprintf(", and events waited %v on average", brief.Time(time.Duration(l.Waited/float64(l.Handled))))
 	}
 	return text
 }

@@ -36,9 +36,14 @@ vary:
 metrics: [terms, throughput]
 expect:
   # Below its capacity, the first leader stays.
+  - {metric: terms, statistic: median, where: {surge: 300}, at-most: 1}
   - {metric: terms, statistic: median, where: {surge: 400}, at-most: 1}
-  # The surge of 2 s leaves a backlog. Elections are due once it is longer than the longest election timeout, 0.3 s.
-  - {metric: terms, statistic: median, at-least: "2 * (surge * 0.002 - 1) > 0.3 ? 2 : 1"}
+  - {metric: terms, statistic: median, where: {surge: 500}, at-most: 1}
+  # The surge of 2 s leaves a backlog. Elections are due once it is longer than the longest election timeout, 0.3 s,
+  # which is from 575 a second.
+  - {metric: terms, statistic: median, where: {surge: 600}, at-least: 2}
+  - {metric: terms, statistic: median, where: {surge: 700}, at-least: 2}
+  - {metric: terms, statistic: median, where: {surge: 800}, at-least: 2}
   - {metric: throughput, where: {retries: three attempts}, value: 100, within: 5%}
   # A backlog that is longer than the clients' timeout renews itself.
   - {metric: throughput, statistic: median, where: {retries: no limit}, value: "2 * (surge * 0.002 - 1) > 0.5 ? 0 : 100", within: 5%}
