@@ -65,7 +65,7 @@ func TestSendsLeaveInTurnBeforeTheNextEvent(t *testing.T) {
 	second := onNode0(rec, sim.Deliver)[1]
 	require.Equal(t, 5*unit, second.Waited)
 	require.Equal(t, 2*unit, second.Worked)
-	require.Equal(t, sim.Usage{Busy: 10 * unit, Handled: 2, Waited: 5 * unit}, usageOfFirst(w))
+	require.Equal(t, sim.Usage{Busy: 10 * unit, Handled: 2, Waited: float64(5 * unit)}, usageOfFirst(w))
 	_, has := w.View().Usage(1)
 	require.False(t, has)
 }
