@@ -111,8 +111,8 @@ func TestSlowMultipliesTheCostsUntilItIsHealed(t *testing.T) {
 	require.NoError(t, w.RunUntil(at(70)))
 	require.NoError(t, w.Act(sim.Heal{}))
 	require.NoError(t, w.Run().Err)
-	require.Equal(t, instants(30, 72), times(onNode0(rec, sim.Deliver)), "a third of the second one was done at the heal")
-	require.Equal(t, instants(40, 50, 60, 73, 74, 75), times(onNode0(rec, sim.Send)))
+	require.Equal(t, instants(30, 71), times(onNode0(rec, sim.Deliver)), "half of the second cost was paid at the heal, which drops the added work")
+	require.Equal(t, instants(40, 50, 60, 72, 73, 74), times(onNode0(rec, sim.Send)))
 }
 
 func TestAPauseSuspendsABroadcastAndACrashEndsIt(t *testing.T) {
