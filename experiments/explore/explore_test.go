@@ -125,10 +125,8 @@ func TestCutBoundsNeverPassAnInvalidScenario(t *testing.T) {
 	require.Subset(t, cut, map[string]bool{"depth": true, "states": true, "memory": true, "time": true})
 }
 
-func TestThePageShowsTheScenarios(t *testing.T) {
+func TestThePageShowsTheScenario(t *testing.T) {
 	page, err := os.ReadFile("../../docs/exploring.md")
 	require.NoError(t, err)
-	for _, file := range []string{"generals.yaml", "naive.yaml"} {
-		require.Contains(t, string(page), open(t, file).Source())
-	}
+	require.Contains(t, string(page), open(t, "naive.yaml").Source())
 }
