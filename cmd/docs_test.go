@@ -301,7 +301,7 @@ func TestREADMEQuestions(t *testing.T) {
 	long.Only(t, "builds the command, and runs whole studies")
 	text, _ := readme(t, "README.md")
 	rows := regexp.MustCompile("(?m)\\? \\| `(lightcone .*)` \\|$").FindAllStringSubmatch(text, -1)
-	require.Len(t, rows, 7)
+	require.Len(t, rows, 8)
 	for _, row := range rows {
 		dir := t.TempDir()
 		runLine(t, dir, buildCommand(t), row[1])

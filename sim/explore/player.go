@@ -9,7 +9,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// player runs the steps of an untimed run in the engine, where time then stands still. It acts as the world's network and
+// player runs the steps of an untimed run in the engine, where time does not advance. It acts as the world's network and
 // disk. A step's Choices are the number of copies of each message that it sends, and the fate of each write that it
 // interrupts, in the order in which the engine asks for them.
 type player struct {

@@ -25,7 +25,7 @@ function paintJobs(v) {
 }
 
 // endAtQueue ends the segment s of delivery i where the message reached the processor's queue. If the wait is long enough to see, the
-// segment ends beside the lane, and its field served is the point at which the work starts.
+// segment ends next to the lane, and its field served is the point at which the work starts.
 function endAtQueue(v, i, s) {
   const job = v.r.jobs.get(i);
   if (!job || s.y0 === s.y1) return s;
