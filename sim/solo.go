@@ -181,7 +181,7 @@ func (s Stage) Place(id NodeID, p Process, incarnation int, disk []Stored) {
 func (s Stage) View(touched NodeID) View {
 	s.w.checks.touched = touched
 	s.w.checks.rounds++
-	return View{s.w}
+	return View(s)
 }
 
 // Forget discards the values of [View.Shared].
