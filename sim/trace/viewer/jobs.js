@@ -1,4 +1,7 @@
 // Jobs: when a node's processor is busy, and how long a message waits for it. See also svg_jobs.go.
+/* global NONE, xOf, laneY, eachVisible, visibleBlocks, duration, legendLine */
+// The other scripts of the viewer share this scope, and call these functions.
+/* eslint no-unused-vars: ["error", { "varsIgnorePattern": "^(paintJobs|endAtQueue|jobWords|jobLegend)$" }] */
 
 // In pixels: from the lane to the edge of a job and to the start of a wait, the narrowest job with a border, and the shortest wait.
 const JOB_REACH = 10, QUEUE_REACH = 30, NARROW_JOB = 4, VISIBLE_WAIT = 3;
