@@ -49,11 +49,22 @@ const (
 // Add adds a fact. It masks the numbers of faults, effects and log lines.
 func (f Facts) Add(kind FactKind, text string) {
 	if kind != Setting && kind != Milestone {
-		text = spell.Line(Identity(text), longestFact)
+		text = factText(text)
 	}
 	if text != "" && (kind != Logged || len(f) < mostFacts) {
 		f[Fact{kind, text}] = true
 	}
+}
+
+// factText returns the stable and short form of a text. It is its own identity, so a list of known failures reads it back unchanged.
+func factText(text string) string {
+	identity := Identity(text)
+	line := spell.Line(identity, longestFact)
+	if line == identity {
+		return line
+	}
+	// Line turns unprintable characters into spaces, and a word that it cuts may look like an ID.
+	return Identity(line)
 }
 
 // AddFaults adds the faults that were injected, and their classes.

@@ -205,7 +205,7 @@ func requireReadsBack(t *testing.T, message string) {
 }
 
 func TestAnyMessageCanBeKnown(t *testing.T) {
-	for _, message := range []string{"got pi\x00\x00", "a\rb\nreason: c", "\ufeff# \xff\u2028", strings.Repeat("é 1 key7 ", 200_000)} {
+	for _, message := range []string{"got \uf75d", "got pi\x00\x00", "a\rb\nreason: c", "\ufeff# \xff\u2028", strings.Repeat("é 1 key7 ", 200_000)} {
 		requireReadsBack(t, message)
 	}
 }
