@@ -55,6 +55,35 @@ func TestKeyThatWasNeverWrittenRaisesNoAlarm(t *testing.T) {
 	require.Contains(t, garbled.Detail, "garbage")
 }
 
+func TestUnwrittenKeyWithoutAResponseRaisesNoAlarm(t *testing.T) {
+	for _, behavior := range []string{"close", "hang"} {
+		missing := "programs.db.env.MISSING=" + behavior
+		const patience = "programs.load.request-timeout=50ms"
+		o := runIn(t, "replicas", missing, patience, pauseLeader)
+		require.Equal(t, sim.Pass, o.Overall(), "%s: %v", behavior, failure(o))
+		require.Contains(t, notesOf(o), "reads of keys that were never written count as failed")
+		require.NotContains(t, notesOf(o), "workload.missing", "a pattern needs a response")
+
+		lost := failure(runIn(t, "replicas", missing, patience, restartLeader))
+		require.Equal(t, "servers-recover", lost.Name, behavior)
+		require.Equal(t, sim.Liveness, lost.Verdict, behavior)
+	}
+	// The unwritten keys use up the time of the final reads.
+	slow := runIn(t, "replicas", "programs.db.env.MISSING=hang", pauseLeader)
+	require.Equal(t, sim.Undecided, slow.Overall(), failure(slow))
+
+	garbled := failure(runIn(t, "replicas", "programs.db.env={SELF: '{node}', MISSING: close, GARBLE: yes}"))
+	require.Equal(t, sim.Violation, garbled.Verdict)
+	require.Contains(t, garbled.Detail, "garbage")
+}
+
+func TestFollowersThatStopRespondingFailRecovery(t *testing.T) {
+	v := failure(runIn(t, "replicas", "programs.db.env.STALL=yes"))
+	require.Equal(t, "servers-recover", v.Name)
+	require.Equal(t, sim.Liveness, v.Verdict)
+	require.Contains(t, v.Detail, "deadline exceeded")
+}
+
 func TestConvergenceAllowsStaleReadsOnly(t *testing.T) {
 	const convergence = "checks=[convergence]"
 	require.Equal(t, "linearizable", failure(runIn(t, "replicas", "programs.db.env.LAG=200ms")).Name)

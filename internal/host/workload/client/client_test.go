@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -64,7 +63,7 @@ func TestFailedPutIsUnknownUnlessRejected(t *testing.T) {
 		s.transport = fixed{status: "500", body: body}
 		err := s.put("", "k", "1")
 		require.Error(t, err)
-		require.Equal(t, certain, errors.Is(err, errNoEffect))
+		require.Equal(t, certain, hasNoEffect(err))
 	}
 }
 
@@ -86,7 +85,7 @@ func TestPutSucceedsOnlyIfConfirmed(t *testing.T) {
 		s.transport = fixed{status: "200", body: body, ok: true}
 		err := s.put("", "k", "1")
 		require.Equal(t, confirmed, err == nil, body)
-		require.NotErrorIs(t, err, errNoEffect)
+		require.False(t, hasNoEffect(err), body)
 	}
 }
 
@@ -127,7 +126,7 @@ func TestRedirectToAnotherPageMayFollowTheWrite(t *testing.T) {
 		s := newStore(workload.Config{Put: "PUT /{key} {value}", Timeout: time.Hour})
 		err := s.put(server.Listener.Addr().String(), "k", "1")
 		require.ErrorContains(t, err, "refused")
-		require.Equal(t, certain, errors.Is(err, errNoEffect), path)
+		require.Equal(t, certain, hasNoEffect(err), path)
 	}
 }
 
@@ -140,10 +139,34 @@ func TestHostHeaderNamesTheVirtualHost(t *testing.T) {
 		io.WriteString(w, r.Host+" "+r.TLS.ServerName)
 	}))
 	defer server.Close()
-	s := newStore(workload.Config{TLS: true, Get: "GET /{key}", Headers: map[string]string{"host": "kv.invalid:8443"}, Timeout: time.Hour})
-	got, _, err := s.get(server.Listener.Addr().String(), "old")
+	address := server.Listener.Addr().String()
+	got, _, err := storeWithVirtualHost(address).get(address, "old")
 	require.NoError(t, err)
 	require.Equal(t, "kv.invalid:8443 kv.invalid", got)
+}
+
+func storeWithVirtualHost(servers ...string) *store {
+	headers := map[string]string{"host": "kv.invalid:8443"}
+	return newStore(workload.Config{Servers: servers, TLS: true, Get: "GET /{key}", Headers: headers, Timeout: time.Hour})
+}
+
+func TestRedirectKeepsTheVirtualHostOnlyAmongTheServers(t *testing.T) {
+	target := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		io.WriteString(w, r.Host+" "+r.TLS.ServerName)
+	}))
+	defer target.Close()
+	follower := httptest.NewTLSServer(http.RedirectHandler(target.URL, http.StatusTemporaryRedirect))
+	defer follower.Close()
+	from := follower.Listener.Addr().String()
+	to := target.Listener.Addr().String()
+
+	got, _, err := storeWithVirtualHost(from, to).get(from, "k")
+	require.NoError(t, err)
+	require.Equal(t, "kv.invalid:8443 kv.invalid", got)
+
+	got, _, err = storeWithVirtualHost(from).get(from, "k")
+	require.NoError(t, err)
+	require.Equal(t, to, got) // TLS has no server name for an IP address
 }
 
 // answer gives the replies for the commands on a connection. The words of a command are separated by spaces.

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -18,13 +20,14 @@ type httpTransport struct {
 	client  *http.Client
 	scheme  string
 	headers http.Header
+	servers []string // as host:port
 }
 
 func newHTTPTransport(cfg workload.Config) httpTransport {
 	// If a connection that was used before breaks, package http sends a request again that it takes for idempotent.
 	// A put could then take effect twice.
 	mayResendPut := strings.HasPrefix(cfg.Put, http.MethodGet)
-	t := httpTransport{scheme: "http", headers: http.Header{}}
+	t := httpTransport{scheme: "http", headers: http.Header{}, servers: cfg.Servers}
 	if cfg.TLS {
 		t.scheme = "https"
 	}
@@ -32,14 +35,33 @@ func newHTTPTransport(cfg workload.Config) httpTransport {
 		t.headers.Set(name, value)
 		mayResendPut = mayResendPut || strings.HasSuffix(strings.ToLower(name), "idempotency-key")
 	}
-	virtualHost := url.URL{Host: t.headers.Get("Host")}
 	connections := &http.Transport{
 		DialContext:       dial,
-		DialTLSContext:    dialTLS(virtualHost.Hostname()),
+		DialTLSContext:    t.dialTLS,
 		DisableKeepAlives: mayResendPut,
 	}
 	t.client = &http.Client{Transport: connections, CheckRedirect: keepRedirect}
 	return t
+}
+
+// virtualHostOf returns the user's Host header for a host:port, or "". A redirect may lead to a host other than the servers,
+// which must get its own name (RFC 9110, section 15.4).
+func (t httpTransport) virtualHostOf(address string) string {
+	if !slices.Contains(t.servers, address) {
+		return ""
+	}
+	return t.headers.Get("Host")
+}
+
+func (t httpTransport) dialTLS(ctx context.Context, network, address string) (net.Conn, error) {
+	virtual := url.URL{Host: t.virtualHostOf(address)}
+	return dialTLS(virtual.Hostname())(ctx, network, address)
+}
+
+var defaultPorts = map[string]string{"http": "80", "https": "443"}
+
+func addressOf(u *url.URL) string {
+	return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), defaultPorts[u.Scheme]))
 }
 
 // keepRedirect stops package http from following redirects, since it would turn some writes into GET requests.
@@ -56,8 +78,9 @@ func (t httpTransport) send(ctx context.Context, server, request string) (respon
 	mayHaveWritten := false
 	for range mostRedirects + 1 {
 		resp, err := t.do(ctx, method, target, body)
-		if mayHaveWritten && errors.Is(err, errNoEffect) { // that is true only of the last request
-			return response{}, errors.New(strings.TrimSuffix(err.Error(), " ("+errNoEffect.Error()+")"))
+		var last noEffectError
+		if mayHaveWritten && errors.As(err, &last) { // only the last request has no effect
+			return response{}, last.cause
 		}
 		if err != nil {
 			return response{}, err
@@ -93,6 +116,6 @@ func (t httpTransport) do(ctx context.Context, method, target, body string) (*ht
 		req.Header.Set("Content-Type", "application/json")
 	}
 	maps.Copy(req.Header, t.headers)
-	req.Host = t.headers.Get("Host") // package http ignores this header in req.Header
+	req.Host = t.virtualHostOf(addressOf(req.URL)) // package http ignores this header in req.Header
 	return t.client.Do(req)
 }

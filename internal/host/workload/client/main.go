@@ -32,7 +32,7 @@ func main() {
 	if err != nil {
 		log.Fatal(workload.StartVariable, ": ", err)
 	}
-	s := &session{store: newStore(cfg), end: time.Now().Add(cfg.Until - started)}
+	s := newSession(cfg, time.Now().Add(cfg.Until-started))
 	s.awaitCluster()
 	report(line{"lightcone": "ready"})
 	s.work()

@@ -81,7 +81,7 @@ func (t *redisTransport) connect(ctx context.Context, server string) (*redisConn
 		}
 		if err != nil {
 			c.Close()
-			return nil, fmt.Errorf("%s: %w (%w)", command, err, errNoEffect)
+			return nil, noEffectError{fmt.Errorf("%s: %w", command, err)}
 		}
 	}
 	t.connections[server] = c

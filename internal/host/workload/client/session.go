@@ -23,6 +23,12 @@ type session struct {
 	operations int
 	writer     string // the server that has accepted the last write, or ""
 	blank      string // the value that the servers give for unwrittenKey, once that is known
+
+	written map[string]bool // the keys that this client knows to have had a value
+}
+
+func newSession(cfg workload.Config, end time.Time) *session {
+	return &session{store: newStore(cfg), end: end, written: map[string]bool{}}
 }
 
 // throughAny returns a function that tries the servers in order until one succeeds.
@@ -170,8 +176,8 @@ func (s *session) readAllKeys(endOfRun time.Time) {
 	})
 }
 
-// readEverywhere reads a key through every server, and waits until each responds. It fails if a response is an error, or
-// if the values differ although they must converge.
+// readEverywhere reads a key through every server. It repeats a read that fails for lack of a server. It fails if a read
+// fails otherwise, or if the values differ although they must converge.
 func (s *session) readEverywhere(key string) (problem error) {
 	values := map[string]bool{}
 	read := func(server string) error {
@@ -184,7 +190,7 @@ func (s *session) readEverywhere(key string) (problem error) {
 	for _, attempt := range s.readers(read) {
 		retry(func() error {
 			err := attempt()
-			if errors.Is(err, errResponse) {
+			if s.mayBeDueTo(key, err) {
 				problem = cmp.Or(problem, err)
 				return nil
 			}
@@ -197,6 +203,15 @@ func (s *session) readEverywhere(key string) (problem error) {
 	return problem
 }
 
+// mayBeDueTo reports whether a key may have caused the error of a read. For a missing key, some servers respond with an
+// error, some close the connection, and some wait until the key exists.
+func (s *session) mayBeDueTo(key string, err error) bool {
+	if errors.Is(err, errResponse) {
+		return true
+	}
+	return err != nil && !hasNoEffect(err) && !s.written[key]
+}
+
 func (s *session) recordPut(server, key string) error {
 	s.operations++
 	value := strconv.Itoa(s.operations*s.Clients + s.Index) // no two puts have the same value
@@ -205,9 +220,10 @@ func (s *session) recordPut(server, key string) error {
 	switch {
 	case err == nil:
 		s.writer = server
+		s.written[key] = true
 		report(line{"lightcone": "ok", "id": s.operations})
 		return nil
-	case errors.Is(err, errNoEffect):
+	case hasNoEffect(err):
 		report(line{"lightcone": "fail", "id": s.operations, "message": err.Error()})
 	default:
 		if !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -232,6 +248,9 @@ func (s *session) recordGet(server, key string) (string, error) {
 		report(line{"lightcone": "fail", "id": s.operations, "message": err.Error()})
 		return "", err
 	}
+	if value != "" {
+		s.written[key] = true
+	}
 	report(line{"lightcone": "ok", "id": s.operations, "value": value, "found": value != ""})
 	return value, nil
 }
@@ -244,8 +263,8 @@ const unwrittenKey = "unwritten"
 func (s *session) unlessBlank(server, key, value string) (string, error) {
 	if s.blank == "" {
 		blank, _, err := s.get(server, unwrittenKey)
-		if errors.Is(err, errResponse) {
-			// Unless a fault has just begun, this error is the server's response for a missing key.
+		if s.mayBeDueTo(unwrittenKey, err) {
+			// Unless a fault has just begun, this is how the server treats a missing key.
 			_, _, err = s.get(server, key)
 			return value, err
 		}

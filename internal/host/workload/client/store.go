@@ -35,8 +35,13 @@ var errResponse = errors.New(workload.Responded)
 
 func (r response) asError() error { return fmt.Errorf("%w is %.200q", errResponse, r.text()) }
 
-// errNoEffect is wrapped by the error of a request that certainly has no effect. Any other error leaves that unknown.
-var errNoEffect = errors.New("no effect")
+// noEffectError is the error of a request that certainly has no effect. Any other error leaves that unknown.
+type noEffectError struct{ cause error }
+
+func (e noEffectError) Error() string { return e.cause.Error() + " " + workload.NoEffect }
+func (e noEffectError) Unwrap() error { return e.cause }
+
+func hasNoEffect(err error) bool { return errors.As(err, new(noEffectError)) }
 
 // errAccepted is wrapped by the error of a put that a server has taken, but not confirmed.
 var errAccepted = errors.New("accepted, but not confirmed")
@@ -97,7 +102,7 @@ func (s *store) send(server, request string) (response, error) {
 	case err != nil:
 		return r, err
 	case matches(s.rejected, r):
-		return r, fmt.Errorf("%w (%w)", r.asError(), errNoEffect)
+		return r, noEffectError{r.asError()}
 	}
 	return r, nil
 }
@@ -245,7 +250,7 @@ type dialer = func(ctx context.Context, network, address string) (net.Conn, erro
 func dial(ctx context.Context, network, address string) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, network, address)
 	if err != nil {
-		return nil, fmt.Errorf("%w (%w)", err, errNoEffect)
+		return nil, noEffectError{err}
 	}
 	return conn, nil
 }
@@ -257,7 +262,7 @@ func dialTLS(serverName string) dialer {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := d.DialContext(ctx, network, address)
 		if err != nil {
-			return nil, fmt.Errorf("%w (%w)", err, errNoEffect)
+			return nil, noEffectError{err}
 		}
 		return conn, nil
 	}
