@@ -299,3 +299,26 @@ func TestOldSnapshot(t *testing.T) {
 	c.elect(t, "a")
 	await(t, func() bool { return slices.Contains(c.fsm["n"].get(), "third") })
 }
+
+func TestCandidateKeepsLeader(t *testing.T) {
+	c := start(t, "abc", 0)
+	c.allow(among("ab"))
+	await(t, func() bool { return c.raft["c"].State() == raft.Candidate }) // pre-vote keeps its term
+	must(t, c.raft["a"].Apply([]byte("second"), 0).Error())
+	must(t, c.raft["a"].Snapshot().Error())
+
+	// The last message that c gets from a is the snapshot.
+	c.allow(func(link, kind string) bool { return among("ab")(link, kind) || kind == "snapshot" })
+	await(t, func() bool { return slices.Contains(c.fsm["c"].get(), "second") })
+	must(t, c.raft["a"].Apply([]byte("third"), 0).Error())
+
+	// Only b has the last entry, so only b can win.
+	c.allow(among("bc"))
+	c.candidate.Store("b")
+	for end := time.Now().Add(15 * time.Second); c.raft["b"].State() != raft.Leader; time.Sleep(time.Millisecond) {
+		if time.Now().After(end) {
+			_, leader := c.raft["c"].LeaderWithID()
+			t.Fatalf("BUG: b and c elect no leader; c is a %v, and takes %q for the leader", c.raft["c"].State(), leader)
+		}
+	}
+}
