@@ -140,6 +140,11 @@ func postMortem(exit launch.Exit, standard string) *outcome {
 
 var failedTest = regexp.MustCompile(`(?m)^ *--- FAIL: `)
 
+// repeatsRace reports whether a failure is the one that package testing adds to a test with a data race.
+func repeatsRace(f *host.Failure) bool {
+	return f.Symptom == testFailed && f.Cause == "testing.go: race detected during execution of test"
+}
+
 // addOutput adds what a worker reported on its real standard output and error: a data race, or the messages of t.Error in
 // a check. focus is that of the job.
 func (o *outcome) addOutput(output, focus string) {
@@ -157,6 +162,9 @@ func (o *outcome) addOutput(output, focus string) {
 		if f.Symptom == testFailed && f.Cause == "" {
 			f.Cause = lastAssertion(output, o.Peers)
 		}
+	}
+	if race != "" {
+		all = slices.DeleteFunc(all, repeatsRace)
 	}
 	o.setFailures(all, focus)
 	switch {
