@@ -4,6 +4,7 @@ import (
 	"math"
 	randv1 "math/rand"
 	randv2 "math/rand/v2"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -148,7 +149,7 @@ func TestFingerprintDistinguishes(t *testing.T) {
 		"nil function":           func() (a, b any) { return []func(){nil, func() {}}, []func(){func() {}, nil} },
 		"pointer to nil":         func() (a, b any) { return []**int{nil, new(*int)}, []**int{new(*int), nil} },
 		"nil interface":          func() (a, b any) { return tagged{nil, false}, tagged{false, false} },
-		"end of a long list":     func() (a, b any) { return newChain(20_000, &chain{value: 1}), newChain(20_000, &chain{value: 2}) },
+		"end of a long list":     func() (a, b any) { return newChain(deep(), &chain{value: 1}), newChain(deep(), &chain{value: 2}) },
 		"cycle and nil":          func() (a, b any) { return newLasso(1, 0), &chain{} },
 		"start of a cycle":       func() (a, b any) { return newLasso(3, 0), newLasso(3, 1) },
 		"start of a deep cycle":  func() (a, b any) { return newLasso(100, 50), newLasso(100, 51) },
@@ -168,6 +169,14 @@ func TestFingerprintDistinguishes(t *testing.T) {
 			require.Equal(t, sim.Fingerprint(a), sim.Fingerprint(again))
 		})
 	}
+}
+
+// deep returns the length of a long list. WebAssembly uses the stack of its host, which is 8 MB under Node.
+func deep() int {
+	if runtime.GOARCH == "wasm" {
+		return 2_000
+	}
+	return 20_000
 }
 
 func TestFingerprintIgnoresAddresses(t *testing.T) {
