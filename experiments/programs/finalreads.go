@@ -100,16 +100,6 @@ func (e evidence) hasResponse(op *check.Operation) bool {
 	return strings.HasPrefix(e.Errors[op.ID].Message, workload.Responded)
 }
 
-// mayBeDueToKey reports whether a read has failed in a way that its key may have caused. The client then goes on to other
-// keys. A key that was never written can cause any failure once the request has been sent.
-func (e evidence) mayBeDueToKey(f finalReads, op *check.Operation) bool {
-	if op.Op.Kind != check.Get || op.Outcome != check.Failed {
-		return false
-	}
-	wasSent := !strings.HasSuffix(e.Errors[op.ID].Message, workload.NoEffect)
-	return e.hasResponse(op) || wasSent && !f.written[op.Op.Key]
-}
-
 // problemOf describes a failed read in the words of the client's log.
 func (e evidence) problemOf(op *check.Operation) string {
 	return fmt.Sprintf("get %s through %s: %s", op.Op.Key, e.Servers[op.ID], e.Errors[op.ID].Message)
@@ -160,16 +150,16 @@ func (e evidence) checkRecovery(f finalReads) {
 // obstacleOf returns the error that keeps the final requests from succeeding, or "" if they only lack time.
 func (e evidence) obstacleOf(f finalReads) string {
 	own := slices.DeleteFunc(slices.Clone(e.History), func(op check.Operation) bool { return op.Client != f.reader.id })
-	// The client repeats a put, and a get that lacks a server, until it succeeds. Between two successes it may try each
-	// server, and its last request may be in flight.
+	// The client repeats a put until it succeeds. After a get without a response, it reads a written key until the server
+	// responds. Between two successes it may try each server, and its last request may be in flight.
 	recent := own[max(len(own)-len(f.Servers)-1, 0):]
 	isProgress := func(op check.Operation) bool {
-		return op.Outcome == check.OK || e.mayBeDueToKey(f, &op)
+		return op.Outcome == check.OK || op.Op.Kind == check.Get && e.hasResponse(&op)
 	}
 	if len(recent) > 0 && !slices.ContainsFunc(recent, isProgress) {
 		return e.LastMessage(sim.NodeID(f.reader.id))
 	}
-	// After any other failure of a get, it goes on to the other keys, so there may be successes in between.
+	// After a failure that a key may have caused, it goes on to the other keys, so there may be successes in between.
 	const fewestFailures = 3 // fewer may be bad luck
 	for _, key := range e.unread(f) {
 		_, failed := f.readsOf(key)
@@ -182,11 +172,11 @@ func (e evidence) obstacleOf(f finalReads) string {
 	return ""
 }
 
-// noteUnwritten tells of a server that fails the reads of a key that was never written.
+// noteUnwritten adds a note if the reads of a key that was never written have failed.
 func (e evidence) noteUnwritten(f finalReads) {
 	for _, key := range f.keys {
 		_, failed := f.readsOf(key)
-		if e.isRead(f, key) || len(failed) == 0 || !e.mayBeDueToKey(f, failed[0]) {
+		if e.isRead(f, key) || len(failed) == 0 {
 			continue
 		}
 		summary := "reads of keys that were never written count as failed"

@@ -78,10 +78,13 @@ func TestUnwrittenKeyWithoutAResponseRaisesNoAlarm(t *testing.T) {
 }
 
 func TestFollowersThatStopRespondingFailRecovery(t *testing.T) {
-	v := failure(runIn(t, "replicas", "programs.db.env.STALL=yes"))
-	require.Equal(t, "servers-recover", v.Name)
-	require.Equal(t, sim.Liveness, v.Verdict)
-	require.Contains(t, v.Detail, "deadline exceeded")
+	const pauseEarly = "faults=[{kind: pause, node: a, at: 50ms, for: 3900ms}]"
+	for _, faults := range []string{"faults=[]", pauseLeader, pauseEarly} {
+		v := failure(runIn(t, "replicas", "programs.db.env.STALL=yes", "programs.load.request-timeout=500ms", faults))
+		require.Equal(t, "servers-recover", v.Name, faults)
+		require.Equal(t, sim.Liveness, v.Verdict, "%s: %s", faults, v.Detail)
+		require.Regexp(t, `get k\d+ through b:80: .*deadline exceeded`, v.Detail)
+	}
 }
 
 func TestConvergenceAllowsStaleReadsOnly(t *testing.T) {

@@ -128,6 +128,9 @@ var (
 	testifyField = regexp.MustCompile(`(?m)^\s+(?:Error|Messages):\s+(.*)`)
 )
 
+// raceMessage is the error that package testing adds, once, to a test with a data race.
+const raceMessage = "race detected during execution of test"
+
 // lastAssertion returns the stable form of the last message that package testing has written, or "". An earlier message is
 // more likely to come from t.Log, which has the same format.
 func lastAssertion(output string, peers search.Peers) string {
@@ -136,6 +139,9 @@ func lastAssertion(output string, peers search.Peers) string {
 		return ""
 	}
 	last := all[len(all)-1]
+	if last[2] == raceMessage && len(all) > 1 { // it must not hide an assertion
+		last = all[len(all)-2]
+	}
 	file, message, rest := last[1], last[2], last[3]
 	for _, field := range testifyField.FindAllStringSubmatch(rest, -1) {
 		message += " " + field[1]

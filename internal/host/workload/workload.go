@@ -61,9 +61,6 @@ func Key(number int) string { return "k" + strconv.Itoa(number) }
 // Responded starts the message of a request that has failed although a server has responded.
 const Responded = "the response"
 
-// NoEffect ends the message of a request that certainly has no effect: it was not sent, or the server has rejected it.
-const NoEffect = "(no effect)"
-
 // Fill replaces the placeholders in a request.
 func Fill(template, key, value string) string {
 	return strings.NewReplacer(

@@ -19,10 +19,12 @@ var (
 	isLeader = os.Getenv("SELF") == "a"
 	// With a LAG, the followers serve reads from their own copies, which the leader updates that much later.
 	lag, _ = time.ParseDuration(os.Getenv("LAG"))
-	// MISSING is the status and the body for a key without a value, or close or hang for no response.
+	// MISSING is the status and the body for a key without a value, or "close" or "hang" for no response.
 	missingStatus, missingBody, _ = strings.Cut(cmp.Or(os.Getenv("MISSING"), "404"), " ")
 	// DOUBT is the status and the body for each put of an even value, which then takes effect late.
 	doubtStatus, doubtBody, _ = strings.Cut(os.Getenv("DOUBT"), " ")
+	// With STALL, the followers stop responding to reads before the final ones begin.
+	stalls = os.Getenv("STALL") != ""
 
 	data    sync.Map
 	started = time.Now()
@@ -108,7 +110,7 @@ func replicate(key string) {
 func get(w http.ResponseWriter, r *http.Request) {
 	value, found := data.Load(r.PathValue("key"))
 	switch {
-	case !isLeader && os.Getenv("STALL") != "" && time.Since(started) > 3*time.Second:
+	case !isLeader && stalls && time.Since(started) > 3*time.Second:
 		<-r.Context().Done()
 	case !isLeader && lag == 0:
 		redirect(w, r)

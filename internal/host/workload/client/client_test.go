@@ -107,7 +107,8 @@ func (r *inTurn) send(context.Context, string, string) (response, error) {
 func TestCorruptValueStandsIfMissingKeysAreErrors(t *testing.T) {
 	failure := response{status: "500"}
 	s := &session{store: newStore(workload.Config{})}
-	s.transport = &inTurn{failure, {status: "200", body: "7", ok: true}}
+	seven := response{status: "200", body: "7", ok: true}
+	s.transport = &inTurn{failure, seven, failure}
 	value, err := s.unlessBlank("", "k", "garbage")
 	require.NoError(t, err)
 	require.Equal(t, "garbage", value)
@@ -115,6 +116,11 @@ func TestCorruptValueStandsIfMissingKeysAreErrors(t *testing.T) {
 	s.transport = &inTurn{failure, failure}
 	_, err = s.unlessBlank("", "k", "null")
 	require.Error(t, err, "a fault may be the cause of the first error")
+
+	s.transport = &inTurn{failure, seven, {status: "200", body: "null", ok: true}}
+	value, err = s.unlessBlank("", "k", "null")
+	require.NoError(t, err)
+	require.Empty(t, value, "a fault has ended after the first error")
 }
 
 func TestRedirectToAnotherPageMayFollowTheWrite(t *testing.T) {
@@ -155,18 +161,21 @@ func TestRedirectKeepsTheVirtualHostOnlyAmongTheServers(t *testing.T) {
 		io.WriteString(w, r.Host+" "+r.TLS.ServerName)
 	}))
 	defer target.Close()
-	follower := httptest.NewTLSServer(http.RedirectHandler(target.URL, http.StatusTemporaryRedirect))
-	defer follower.Close()
-	from := follower.Listener.Addr().String()
-	to := target.Listener.Addr().String()
-
-	got, _, err := storeWithVirtualHost(from, to).get(from, "k")
-	require.NoError(t, err)
-	require.Equal(t, "kv.invalid:8443 kv.invalid", got)
-
-	got, _, err = storeWithVirtualHost(from).get(from, "k")
-	require.NoError(t, err)
-	require.Equal(t, to, got) // TLS has no server name for an IP address
+	byAddress := target.Listener.Addr().String()
+	byName := strings.Replace(byAddress, "127.0.0.1", "localhost", 1)
+	const virtual = "kv.invalid:8443 kv.invalid"
+	for name, c := range map[string]struct{ to, server, want string }{
+		"a server":      {byName, byName, virtual},
+		"an IP address": {byAddress, byName, virtual},
+		"another name":  {byName, "db:443", byName + " localhost"},
+	} {
+		follower := httptest.NewTLSServer(http.RedirectHandler("https://"+c.to, http.StatusTemporaryRedirect))
+		defer follower.Close()
+		from := follower.Listener.Addr().String()
+		got, _, err := storeWithVirtualHost(from, c.server).get(from, "k")
+		require.NoError(t, err, name)
+		require.Equal(t, c.want, got, name)
+	}
 }
 
 // answer gives the replies for the commands on a connection. The words of a command are separated by spaces.

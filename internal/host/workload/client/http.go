@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strconv"
@@ -44,10 +45,11 @@ func newHTTPTransport(cfg workload.Config) httpTransport {
 	return t
 }
 
-// virtualHostOf returns the user's Host header for a host:port, or "". A redirect may lead to a host other than the servers,
-// which must get its own name (RFC 9110, section 15.4).
+// virtualHostOf returns the user's Host header for a host:port, or "". After a redirect to a name that is not a server's,
+// the request carries that name (RFC 9110, section 15.4). An IP address most likely belongs to a server.
 func (t httpTransport) virtualHostOf(address string) string {
-	if !slices.Contains(t.servers, address) {
+	_, notIP := netip.ParseAddrPort(address)
+	if notIP != nil && !slices.Contains(t.servers, address) {
 		return ""
 	}
 	return t.headers.Get("Host")
@@ -97,7 +99,7 @@ func (t httpTransport) send(ctx context.Context, server, request string) (respon
 				absent:   resp.StatusCode == http.StatusNotFound,
 			}, err
 		}
-		if next.Host == t.headers.Get("Host") && next.Scheme == resp.Request.URL.Scheme {
+		if next.Host == resp.Request.Host && next.Scheme == resp.Request.URL.Scheme {
 			next.Host = resp.Request.URL.Host // the server means itself, and its virtual host may have no address
 		}
 		// Servers also use 302 in place of 303, to show a page after a write. A follower keeps the path.

@@ -144,6 +144,7 @@ func (s *session) work() {
 func (s *session) verify() {
 	last := workload.Key(s.Keys) // writing one of the other keys could hide a loss
 	retry(s.throughAny(func(server string) error { return about("put", server, s.recordPut(server, last)) }))
+	s.written[last] = true // even if the put was only accepted
 	endOfRun := s.end.Add(s.Duration - s.Until)
 	if !s.Converge {
 		s.readAllKeys(endOfRun)
@@ -176,8 +177,8 @@ func (s *session) readAllKeys(endOfRun time.Time) {
 	})
 }
 
-// readEverywhere reads a key through every server. It repeats a read that fails for lack of a server. It fails if a read
-// fails otherwise, or if the values differ although they must converge.
+// readEverywhere reads a key through every server, and waits until each responds. It fails if the key may have caused an
+// error, or if the values differ although they must converge.
 func (s *session) readEverywhere(key string) (problem error) {
 	values := map[string]bool{}
 	read := func(server string) error {
@@ -187,20 +188,34 @@ func (s *session) readEverywhere(key string) (problem error) {
 		}
 		return about("get "+key, server, err)
 	}
-	for _, attempt := range s.readers(read) {
+	controls := s.readers(s.readControl)
+	for i, attempt := range s.readers(read) {
 		retry(func() error {
 			err := attempt()
-			if s.mayBeDueTo(key, err) {
-				problem = cmp.Or(problem, err)
-				return nil
+			if !s.mayBeDueTo(key, err) {
+				return err
 			}
-			return err
+			if !errors.Is(err, errResponse) {
+				retry(controls[i])
+			}
+			problem = cmp.Or(problem, err)
+			return nil
 		})
 	}
 	if problem == nil && s.Converge && len(values) > 1 {
 		return fmt.Errorf("the servers differ in %s", key)
 	}
 	return problem
+}
+
+// readControl checks that a server responds at all. It reads the last key, which has been written.
+func (s *session) readControl(server string) error {
+	last := workload.Key(s.Keys)
+	_, err := s.recordGet(server, last)
+	if errors.Is(err, errResponse) {
+		return nil
+	}
+	return about("get "+last, server, err)
 }
 
 // mayBeDueTo reports whether a key may have caused the error of a read. For a missing key, some servers respond with an
@@ -264,9 +279,14 @@ func (s *session) unlessBlank(server, key, value string) (string, error) {
 	if s.blank == "" {
 		blank, _, err := s.get(server, unwrittenKey)
 		if s.mayBeDueTo(unwrittenKey, err) {
-			// Unless a fault has just begun, this is how the server treats a missing key.
-			_, _, err = s.get(server, key)
-			return value, err
+			// One fault cannot cause two failures with a success in between. If both fail, no missing key has a value.
+			if _, _, err := s.get(server, key); err != nil {
+				return "", err
+			}
+			blank, _, err = s.get(server, unwrittenKey)
+			if s.mayBeDueTo(unwrittenKey, err) {
+				return value, nil
+			}
 		}
 		if err != nil {
 			return "", err

@@ -38,7 +38,7 @@ func (r response) asError() error { return fmt.Errorf("%w is %.200q", errRespons
 // noEffectError is the error of a request that certainly has no effect. Any other error leaves that unknown.
 type noEffectError struct{ cause error }
 
-func (e noEffectError) Error() string { return e.cause.Error() + " " + workload.NoEffect }
+func (e noEffectError) Error() string { return e.cause.Error() + " (no effect)" }
 func (e noEffectError) Unwrap() error { return e.cause }
 
 func hasNoEffect(err error) bool { return errors.As(err, new(noEffectError)) }
