@@ -114,7 +114,8 @@ var harnesses = map[string]func(*testing.T, func(*sim.Env)) string{
 	},
 	"simtest.Hunt": func(t *testing.T, start func(*sim.Env)) string {
 		log, in := &errorLog{TB: t}, carelessInstance(start)
-		simtest.Hunt(log, sim.Config{Nodes: 3, New: in.New, Properties: in.Properties}, simtest.HuntOptions{Events: 2000, Serial: true})
+		// Under -short, a tenth of the budget must still cover the 20 runs that are repeated.
+		simtest.Hunt(log, sim.Config{Nodes: 3, New: in.New, Properties: in.Properties}, simtest.HuntOptions{Events: 20_000, Serial: true})
 		return log.text
 	},
 	"hunttest.Run": func(t *testing.T, start func(*sim.Env)) string {
