@@ -219,17 +219,21 @@ func TestDataRaces(t *testing.T) {
 		time.Sleep(time.Second) // the order is fixed, but nothing synchronizes the two writes
 		spins++
 	}), "^seed 1: data race", "failure_test.go")
+}
 
-	t.Run("and an assertion", func(t *testing.T) {
-		fails(t, 1, func(c *cluster) {
-			c.Client("solo", does(func() {
-				go func() { spins++ }()
-				time.Sleep(time.Second)
-				spins++
-				t.Error("wrong total")
-			}))
-		}, "data race", "the test failed: .*wrong total")
-	})
+func TestDataRaceDoesNotHideAnAssertion(t *testing.T) {
+	if !clustertest.RaceEnabled {
+		t.Skip("needs -race")
+	}
+	fails(t, 1, func(c *cluster) {
+		c.Client("solo", does(func() {}))
+		c.Finally("", does(func() {
+			t.Error("wrong total")
+			go func() { spins++ }()
+			runtime.Gosched()
+			spins++
+		}))
+	}, "data race", "the test failed: .*wrong total")
 }
 
 // A file or connection may be closed while another goroutine uses it, so the patch must add no race of its own there.
