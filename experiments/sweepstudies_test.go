@@ -60,18 +60,38 @@ func TestSweptStudiesCanFail(t *testing.T) {
 // All expectations are true, so none may differ, whether there are few seeds or many.
 func TestTrueSweepPassesWithAnyNumberOfSeeds(t *testing.T) {
 	long.Only(t, "a whole study, twice")
-	for _, seeds := range []string{"5", "40"} {
-		s, err := sweep.New(Catalog(), "raft-elections", sweep.Options{Seeds: seeds})
+	for _, seeds := range []int{5, 40} {
+		s, err := sweep.New(Catalog(), "raft-elections", sweep.Options{Seeds: strconv.Itoa(seeds)})
 		require.NoError(t, err)
 		w := swept(t, s)
-		const points = 2 * 2 * 3 * 6
-		// Each point has a mean and a percentile. It has its two shares only if the seeds are enough to test them.
-		require.GreaterOrEqual(t, len(w.Expectations), 2*points)
+		require.Len(t, w.Expectations, testableExpectations(t, seeds), "%d seeds", seeds)
 		for _, e := range w.Expectations {
-			require.NotEqual(t, grid.Contrary, e.Finding(), "%s seeds: %+v", seeds, e)
+			require.NotEqual(t, grid.Contrary, e.Finding(), "%d seeds: %+v", seeds, e)
 		}
 		require.True(t, w.AsExpected())
 	}
+}
+
+// testableExpectations counts the expectations of raft-elections. Each point has a mean, a percentile and two shares. A
+// share counts only if it predicts no event, or at least five, in the given number of seeds.
+func testableExpectations(t *testing.T, seeds int) int {
+	t.Helper()
+	// Up to 1,000 seeds, the study takes the same samples from its model, so the expected shares are the same.
+	s, err := sweep.New(Catalog(), "raft-elections", sweep.Options{Seeds: "1000"})
+	require.NoError(t, err)
+	const points = 2 * 2 * 3 * 6
+	count := 2 * points
+	for point := range points {
+		all, err := s.Study.(sweep.Study).Expect(s, s.Point(point))
+		require.NoError(t, err)
+		for _, e := range all {
+			events := e.Expected * float64(seeds)
+			if e.Statistic == "share" && (events == 0 || events >= 5) {
+				count++
+			}
+		}
+	}
+	return count
 }
 
 // At full size a study runs ten times as many simulations, and its metrics and caption reflect that.
