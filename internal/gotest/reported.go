@@ -121,7 +121,7 @@ func (e *execution) reported(o outcome, t *loggedTest) (failures []*outcome) {
 	}
 	hasRaces := len(races) > 0
 	for _, entry := range e.failingEntries(t) {
-		if strings.Contains(entry.message, "race detected during execution of test") {
+		if strings.Contains(entry.message, launch.RaceMessage) {
 			if !hasRaces { // the report is in the log of a test that ran in parallel
 				races = []string{e.race()}
 			}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/internal/host"
+	"lightcone/internal/host/launch"
 	"lightcone/internal/host/program"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -128,9 +129,6 @@ var (
 	testifyField = regexp.MustCompile(`(?m)^\s+(?:Error|Messages):\s+(.*)`)
 )
 
-// raceMessage is the error that package testing adds, once, to a test with a data race.
-const raceMessage = "race detected during execution of test"
-
 // lastAssertion returns the stable form of the last message that package testing has written, or "". An earlier message is
 // more likely to come from t.Log, which has the same format.
 func lastAssertion(output string, peers search.Peers) string {
@@ -139,7 +137,7 @@ func lastAssertion(output string, peers search.Peers) string {
 		return ""
 	}
 	last := all[len(all)-1]
-	if last[2] == raceMessage && len(all) > 1 { // it must not hide an assertion
+	if last[2] == launch.RaceMessage && len(all) > 1 { // it must not hide an assertion
 		last = all[len(all)-2]
 	}
 	file, message, rest := last[1], last[2], last[3]

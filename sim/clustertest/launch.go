@@ -142,7 +142,7 @@ var failedTest = regexp.MustCompile(`(?m)^ *--- FAIL: `)
 
 // repeatsRace reports whether a failure is the one that package testing adds to a test with a data race.
 func repeatsRace(f *host.Failure) bool {
-	return f.Symptom == testFailed && f.Cause == "testing.go: "+raceMessage
+	return f.Symptom == testFailed && f.Cause == "testing.go: "+launch.RaceMessage
 }
 
 // addOutput adds what a worker reported on its real standard output and error: a data race, or the messages of t.Error in

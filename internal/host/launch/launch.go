@@ -127,6 +127,9 @@ var (
 	fatalError = host.LazyRegexp(`(?m)^(?:panic: (.*)|(?:fatal error:|unexpected fault address) .*)`)
 )
 
+// RaceMessage is the error that package testing adds, once, to a test with a data race.
+const RaceMessage = "race detected during execution of test"
+
 // Race returns the first report of the race detector in a process's output, or "".
 func Race(output string) string {
 	if m := raceReport().FindStringSubmatch(output); m != nil {
