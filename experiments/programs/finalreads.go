@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,7 +21,7 @@ type finalReads struct {
 	*workload.Config
 	reader  *node
 	since   sim.Time                    // when the reader sent its last put, after which nothing is written
-	keys    []string                    // in the order in which they are read
+	keys    []string                    // from the oldest to the newest
 	written map[string]bool             // the keys that certainly have had a value
 	last    map[copyOf]*check.Operation // the last final read that has ended
 	stalled map[string]int              // by server: the failed reads of written keys since it last served a key that was still due
@@ -156,7 +157,7 @@ func (e evidence) obstacleOf(f finalReads) string {
 	isProgress := func(op check.Operation) bool {
 		return op.Outcome == check.OK || op.Op.Kind == check.Get && e.hasResponse(&op)
 	}
-	if len(recent) > 0 && !slices.ContainsFunc(recent, isProgress) {
+	if len(recent) > 0 && !slices.ContainsFunc(recent, isProgress) && !f.awaitsControl(recent) {
 		return e.LastMessage(sim.NodeID(f.reader.id))
 	}
 	// After a failure that a key may have caused, it goes on to the other keys, so there may be successes in between.
@@ -170,6 +171,19 @@ func (e evidence) obstacleOf(f finalReads) string {
 		}
 	}
 	return ""
+}
+
+// awaitsControl reports whether a series of failed requests ends with the read of an unwritten key, and then that of a written
+// key, which is still in flight. Only its result tells whether the key or the server has caused the failure.
+func (f finalReads) awaitsControl(failed []check.Operation) bool {
+	if len(failed) < 2 {
+		return false
+	}
+	suspect := failed[len(failed)-2]
+	control := failed[len(failed)-1]
+	readsUnwritten := suspect.Op.Kind == check.Get && !f.written[suspect.Op.Key]
+	readsWritten := control.Op.Kind == check.Get && f.written[control.Op.Key]
+	return readsUnwritten && readsWritten && control.Outcome == check.Unknown
 }
 
 // noteUnwritten adds a note if the reads of a key that was never written have failed.
@@ -188,8 +202,12 @@ func (e evidence) noteUnwritten(f finalReads) {
 	}
 }
 
-// leastSettling is the time after the last write before which a replica that lags proves nothing.
-const leastSettling = 500 * time.Millisecond
+// leastSettling returns the time after the last write before which a replica that lags proves nothing.
+func (f finalReads) leastSettling() time.Duration {
+	const shortest = 500 * time.Millisecond
+	available := sim.Time(f.Duration).Sub(f.since)
+	return max(shortest, workload.Settling(available))
+}
 
 // checkConvergence checks that the final reads of each key agree, and that they lack no acknowledged write.
 func (e evidence) checkConvergence(f finalReads) {
@@ -197,14 +215,18 @@ func (e evidence) checkConvergence(f finalReads) {
 		return
 	}
 	var failures []result.Verdict
-	isEarly := false
-	fail := func(cause, detail string, read *check.Operation) {
+	early := "" // the first finding whose reads came too early to fail the check
+	fail := func(cause, detail string, reads []*check.Operation) {
+		read := slices.MinFunc(reads, func(a, b *check.Operation) int { return cmp.Compare(a.Invoke, b.Invoke) })
 		settling := read.Invoke.Sub(f.since)
-		isEarly = isEarly || settling < leastSettling
-		if settling < leastSettling || slices.ContainsFunc(failures, func(v result.Verdict) bool { return v.Cause == cause }) {
+		detail = fmt.Sprintf("%v after the last write, %s", search.Briefly(sim.Time(settling)), detail)
+		if settling < f.leastSettling() {
+			early = cmp.Or(early, detail)
 			return
 		}
-		detail = fmt.Sprintf("%v after the last write, %s", search.Briefly(sim.Time(settling)), detail)
+		if slices.ContainsFunc(failures, func(v result.Verdict) bool { return v.Cause == cause }) {
+			return
+		}
 		failures = append(failures, result.Verdict{Name: checkConvergence, Verdict: sim.Violation, Cause: cause, Detail: detail})
 		if len(failures) == 1 && e.hasHealed() && e.o.Account.Fell == nil {
 			e.o.Account.Fell = focusOn(sim.NodeID(f.reader.id), read.Return, detail)
@@ -223,10 +245,10 @@ func (e evidence) checkConvergence(f finalReads) {
 		reads, _ := f.readsOf(key)
 		if r := check.Convergence(nil, check.Options{Replicas: e.replicasOf(reads)}); r.Verdict == check.Holds {
 			if loss := e.lossOf(reads[0], puts[key]); loss != "" {
-				fail("an acknowledged write is gone", loss, reads[0])
+				fail("an acknowledged write is gone", loss, reads)
 			}
 		} else if !e.cutShort() { // the client reads on until they agree
-			fail("the servers differ", "the servers differ in "+r.Witness.Story[0], reads[0])
+			fail("the servers differ", "the servers differ in "+r.Witness.Story[0], reads)
 		}
 	}
 	v := result.Verdict{Name: checkConvergence, Verdict: sim.Undecided}
@@ -238,8 +260,8 @@ func (e evidence) checkConvergence(f finalReads) {
 		return
 	case len(failures) > 0:
 		v.Detail = notHealed
-	case isEarly:
-		v.Detail = "the servers had too little time to agree; raise duration, or lower budget.healed"
+	case early != "":
+		v.Detail = early + "; the run ended before a later read, so raise duration, or lower budget.healed or the number of keys"
 	case len(e.unread(f)) > 0:
 		v.Detail = "the final reads did not complete"
 	default:

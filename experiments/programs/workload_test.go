@@ -1,12 +1,14 @@
 package programs_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/scenariotest"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 )
@@ -105,6 +107,59 @@ func TestConvergenceAllowsStaleReadsOnly(t *testing.T) {
 	}
 	hurried := runIn(t, "replicas", convergence, "programs.db.env.LAG=3s", "budget.healed=7600ms")
 	require.Equal(t, sim.Undecided, hurried.Overall(), failure(hurried))
+}
+
+// All servers are stale in the first round of final reads, which the unwritten keys keep from succeeding.
+func TestUnwrittenKeyDoesNotPreventTheLastRoundOfReads(t *testing.T) {
+	sets := []string{
+		"checks=[convergence]",
+		"faults=[{kind: pause, node: a, at: 500ms, for: 2s}]",
+		"programs.load.request-timeout=50ms",
+		"programs.db.env.BACKLOG=3s",
+	}
+	for _, behavior := range []string{"500", "close", "hang"} {
+		o := runIn(t, "replicas", append(sets, "programs.db.env.MISSING='"+behavior+"'")...)
+		require.Equal(t, sim.Pass, o.Overall(), "%s: %v", behavior, failure(o))
+		require.Contains(t, notesOf(o), "keys that were never written", behavior)
+	}
+}
+
+// On a slow network, the run ends before the final reads do.
+func TestStaleReadThatWasNotRepeatedRaisesNoAlarm(t *testing.T) {
+	const convergence = "checks=[convergence]"
+	lagging := runIn(t, "replicas", convergence, "network.latency=10ms", "programs.db.env.LAG=3500ms")
+	require.Equal(t, sim.Pass, lagging.Overall(), failure(lagging))
+
+	// All servers are stale in the first round, which ends too late for a second.
+	backlogged := runIn(t, "replicas", convergence, "network.latency=20ms", "programs.db.env.BACKLOG=2900ms")
+	require.Equal(t, sim.Undecided, backlogged.Overall(), failure(backlogged))
+	require.Regexp(t, `after the last write, .*k\d.*; the run ended before a later read`, scenariotest.VerdictNamed(t, backlogged, "convergence").Detail)
+}
+
+func TestLossOfOldKeysFailsConvergenceWhenReadsAreSlow(t *testing.T) {
+	const restartEarly = "faults=[{kind: kill, node: a, at: 1s, for: 100ms}]"
+	for _, slowness := range []string{"network.latency=10ms", "programs.load.workload.keys=200"} {
+		o := runIn(t, "replicas", "checks=[convergence]", restartEarly, slowness)
+		v := scenariotest.VerdictNamed(t, o, "convergence")
+		require.Equal(t, sim.Violation, v.Verdict, "%s: %s", slowness, v.Detail)
+		require.Equal(t, "an acknowledged write is gone", v.Cause)
+	}
+}
+
+// For some of these durations, the run ends while the client tests whether the server or the key has caused a timeout.
+func TestUnwrittenKeyOfASingleServerRaisesNoAlarm(t *testing.T) {
+	sets := []string{
+		pauseLeader,
+		"programs.db.nodes=[a]",
+		"programs.db.env.MISSING=hang",
+		"programs.load.request-timeout=200ms",
+		"network.latency=20ms",
+		"budget.healed=4s",
+	}
+	for end := 5000; end < 5300; end += 50 {
+		o := runIn(t, "replicas", append(sets, fmt.Sprintf("duration=%dms", end))...)
+		require.Equal(t, sim.Undecided, o.Overall(), "%dms: %v", end, failure(o))
+	}
 }
 
 func TestClientUsesTLS(t *testing.T) {

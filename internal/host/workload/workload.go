@@ -110,3 +110,6 @@ func unescape(escape string) string {
 	}
 	return escape[1:]
 }
+
+// Settling returns how much of the time after the last write the servers may take to converge.
+func Settling(available time.Duration) time.Duration { return available / 4 * 3 }

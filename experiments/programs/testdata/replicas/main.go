@@ -19,6 +19,8 @@ var (
 	isLeader = os.Getenv("SELF") == "a"
 	// With a LAG, the followers serve reads from their own copies, which the leader updates that much later.
 	lag, _ = time.ParseDuration(os.Getenv("LAG"))
+	// With a BACKLOG, the leader acknowledges an overwrite that long before it takes effect, so all servers are stale.
+	backlog, _ = time.ParseDuration(os.Getenv("BACKLOG"))
 	// MISSING is the status and the body for a key without a value, or "close" or "hang" for no response.
 	missingStatus, missingBody, _ = strings.Cut(cmp.Or(os.Getenv("MISSING"), "404"), " ")
 	// DOUBT is the status and the body for each put of an even value, which then takes effect late.
@@ -84,8 +86,13 @@ func put(w http.ResponseWriter, r *http.Request) {
 		respond(w, doubtStatus, doubtBody)
 		return
 	}
+	isSetup := strings.HasPrefix(key, "ready") // a long delay should not hold up the start
+	if _, exists := data.Load(key); exists && backlog > 0 && !isSetup {
+		time.AfterFunc(backlog, func() { data.Store(key, string(body)) })
+		return
+	}
 	data.Store(key, string(body))
-	if lag > 0 && strings.HasPrefix(key, "ready") { // a long lag should not delay the start
+	if lag > 0 && isSetup {
 		replicate(key)
 	} else if lag > 0 {
 		time.AfterFunc(lag, func() { replicate(key) })

@@ -142,27 +142,51 @@ func (s *session) work() {
 // verify checks that the cluster takes a write again, and reads every key through every server. It returns only once all of
 // that has succeeded.
 func (s *session) verify() {
-	last := workload.Key(s.Keys) // writing one of the other keys could hide a loss
+	last := s.lastKey()
 	retry(s.throughAny(func(server string) error { return about("put", server, s.recordPut(server, last)) }))
 	s.written[last] = true // even if the put was only accepted
 	endOfRun := s.end.Add(s.Duration - s.Until)
-	if !s.Converge {
-		s.readAllKeys(endOfRun)
-		return
+	var keys []string
+	for number := range s.Keys + 1 {
+		keys = append(keys, workload.Key(number))
 	}
-	// Servers that all lag agree, and look as if they had lost a write. The last reads count, so a second round comes late.
-	time.Sleep(time.Until(endOfRun) / 2)
-	s.readAllKeys(endOfRun)
-	time.Sleep(time.Until(endOfRun) * 3 / 4)
-	s.readAllKeys(endOfRun)
+	if s.Converge {
+		// Servers that all lag agree, and look as if they had lost a write. So a read can fail the check only once they have
+		// had time to settle. An earlier round leaves more time to show that they pass.
+		available := time.Until(endOfRun)
+		margin := available / 100 // this clock may run fast
+		settled := time.Now().Add(workload.Settling(available) + margin)
+		keys = s.likelyStaleFirst(keys)
+		time.Sleep(available / 2)
+		s.readKeys(keys, endOfRun, s.isWritten) // the reads of other keys may never succeed
+		time.Sleep(time.Until(settled))
+	}
+	everyKey := func(string) bool { return true }
+	s.readKeys(keys, endOfRun, everyKey)
 }
 
-// readAllKeys returns once it has read every key through every server.
-func (s *session) readAllKeys(endOfRun time.Time) {
-	var pending []string
-	for number := range s.Keys + 1 {
-		pending = append(pending, workload.Key(number))
+// lastKey returns the key that is written after the faults. Writing one of the other keys could hide a loss.
+func (s *session) lastKey() string { return workload.Key(s.Keys) }
+
+func (s *session) isWritten(key string) bool { return s.written[key] }
+
+// likelyStaleFirst orders the keys for reads that may run out of time: from the newest to the oldest, but those without a
+// known value last, because their reads may hang.
+func (s *session) likelyStaleFirst(keys []string) []string {
+	var written, others []string
+	for _, key := range slices.Backward(keys) {
+		if s.written[key] {
+			written = append(written, key)
+		} else {
+			others = append(others, key)
+		}
 	}
+	return append(written, others...)
+}
+
+// readKeys reads the keys through every server. It repeats those that fail, until all required keys have succeeded.
+func (s *session) readKeys(keys []string, endOfRun time.Time, isRequired func(key string) bool) {
+	pending := slices.Clone(keys)
 	// A key that keeps failing must not hold up the others: it may never have been written, which only the simulator knows.
 	retry(func() (problem error) {
 		pending = slices.DeleteFunc(pending, func(key string) bool {
@@ -170,6 +194,9 @@ func (s *session) readAllKeys(endOfRun time.Time) {
 			problem = cmp.Or(problem, err)
 			return err == nil
 		})
+		if !slices.ContainsFunc(pending, isRequired) {
+			return nil
+		}
 		if len(pending) > 1 { // with a delay for each key, these reads do not swamp the metrics
 			time.Sleep(min(time.Duration(len(pending)-1)*retryDelay, time.Until(endOfRun)/2))
 		}
@@ -210,7 +237,7 @@ func (s *session) readEverywhere(key string) (problem error) {
 
 // readControl checks that a server responds at all. It reads the last key, which has been written.
 func (s *session) readControl(server string) error {
-	last := workload.Key(s.Keys)
+	last := s.lastKey()
 	_, err := s.recordGet(server, last)
 	if errors.Is(err, errResponse) {
 		return nil
@@ -279,7 +306,8 @@ func (s *session) unlessBlank(server, key, value string) (string, error) {
 	if s.blank == "" {
 		blank, _, err := s.get(server, unwrittenKey)
 		if s.mayBeDueTo(unwrittenKey, err) {
-			// One fault cannot cause two failures with a success in between. If both fail, no missing key has a value.
+			// One fault cannot cause two failures with a success in between. So if a second read of unwrittenKey fails too,
+			// the server has no value for missing keys.
 			if _, _, err := s.get(server, key); err != nil {
 				return "", err
 			}
