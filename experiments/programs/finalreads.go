@@ -34,10 +34,8 @@ func (e evidence) finalReadsOf(p *entry) finalReads {
 	f := finalReads{Config: p.builtIn, reader: p.nodes[0], since: sim.Never}
 	f.last = map[copyOf]*check.Operation{}
 	f.stalled = map[string]int{}
-	for number := range f.Keys + 1 {
-		f.keys = append(f.keys, workload.Key(number))
-	}
-	lastKey := f.keys[f.Keys]
+	f.keys = f.AllKeys()
+	lastKey := f.LastKey()
 	f.written = map[string]bool{lastKey: true} // the reads begin only once a server has taken it
 	for i := range e.History {
 		op := &e.History[i]

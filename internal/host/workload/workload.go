@@ -55,8 +55,19 @@ type Probe struct {
 // StartVariable is the environment variable that holds the time of the run at which the client starts, such as 1.5s.
 const StartVariable = "LIGHTCONE_START"
 
-// Key returns the name of a key. The clients write the keys below Config.Keys until the faults end, and that key afterward.
+// Key returns the name of a key. The clients write the keys below Config.Keys until the faults end.
 func Key(number int) string { return "k" + strconv.Itoa(number) }
+
+// LastKey returns the key that is written after the faults. Writing one of the other keys could hide a loss.
+func (c Config) LastKey() string { return Key(c.Keys) }
+
+// AllKeys returns the keys of the final reads, from the oldest to the last key.
+func (c Config) AllKeys() (keys []string) {
+	for number := range c.Keys + 1 {
+		keys = append(keys, Key(number))
+	}
+	return keys
+}
 
 // Responded starts the message of a request that has failed although a server has responded.
 const Responded = "the response"

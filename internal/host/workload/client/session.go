@@ -142,14 +142,11 @@ func (s *session) work() {
 // verify checks that the cluster takes a write again, and reads every key through every server. It returns only once all of
 // that has succeeded.
 func (s *session) verify() {
-	last := s.lastKey()
+	last := s.LastKey()
 	retry(s.throughAny(func(server string) error { return about("put", server, s.recordPut(server, last)) }))
 	s.written[last] = true // even if the put was only accepted
 	endOfRun := s.end.Add(s.Duration - s.Until)
-	var keys []string
-	for number := range s.Keys + 1 {
-		keys = append(keys, workload.Key(number))
-	}
+	keys := s.AllKeys()
 	if s.Converge {
 		// Servers that all lag agree, and look as if they had lost a write. So a read can fail the check only once they have
 		// had time to settle. An earlier round leaves more time to show that they pass.
@@ -164,9 +161,6 @@ func (s *session) verify() {
 	everyKey := func(string) bool { return true }
 	s.readKeys(keys, endOfRun, everyKey)
 }
-
-// lastKey returns the key that is written after the faults. Writing one of the other keys could hide a loss.
-func (s *session) lastKey() string { return workload.Key(s.Keys) }
 
 func (s *session) isWritten(key string) bool { return s.written[key] }
 
@@ -237,7 +231,7 @@ func (s *session) readEverywhere(key string) (problem error) {
 
 // readControl checks that a server responds at all. It reads the last key, which has been written.
 func (s *session) readControl(server string) error {
-	last := s.lastKey()
+	last := s.LastKey()
 	_, err := s.recordGet(server, last)
 	if errors.Is(err, errResponse) {
 		return nil
