@@ -55,10 +55,8 @@ swarm: ### hunt every planted bug without hints, and check RUNS (10000) runs of 
 alarms: ### check that RUNS (10000) random scenarios of every protocol raise no false alarm
 	go test -count=1 -timeout 24h -v -run NoFalseAlarm ./experiments -experiments.random $(RUNS)
 
-# A test in cmd loads the compiled packages of experiments. Unless they are built first, it and go test both compile them.
 # make check runs vet.
 test: ## the quick tier of the tests (under two minutes on two cores)
-	go build ./experiments/...
 	.ci/test ./...
 
 long: ## the tests at full size, including those that make test skips [sample]

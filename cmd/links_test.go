@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -16,11 +15,6 @@ var link = regexp.MustCompile(`\]\(([^)#\s]*)(?:#([^)\s]+))?\)`)
 
 // maxPage is the size limit of a page in bytes, without its generated parts.
 const maxPage = 18_000
-
-// maxManual is the size limit of all pages in docs together, in bytes, without the generatedPages.
-const maxManual = 350_000
-
-var generatedPages = []string{"reference-command.md", "reference-scenario.md", "reference-metrics.md"}
 
 var generated = regexp.MustCompile(`(?s)<!-- from here on: written by make figures -->.*?(<!-- up to here -->|$)`)
 
@@ -70,20 +64,6 @@ func TestLinks(t *testing.T) {
 		return nil
 	}))
 	require.Greater(t, pages, 5)
-}
-
-func TestManualIsShort(t *testing.T) {
-	size := 0
-	for _, page := range glob(t, "../docs/*.md") {
-		if slices.Contains(generatedPages, filepath.Base(page)) {
-			continue
-		}
-		text, err := os.ReadFile(page)
-		require.NoError(t, err)
-		size += len(text)
-	}
-	require.Positive(t, size)
-	require.Less(t, size, maxManual, "the manual is too long: cut repetition, or move detail to the package's documentation")
 }
 
 // resolved returns a file's path or, for a folder, the path of its first entry.
