@@ -6,12 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"strings"
 	"testing"
 	"time"
 
 	"lightcone/internal/harness"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/internal/search/triage"
 	"lightcone/sim"
@@ -23,6 +21,8 @@ type hunt struct {
 	*swarm
 	hunter *hunter
 	budget uint64 // in events, for the search; the other steps get shares of it
+
+	coverage coverage // of the seeds that were searched
 }
 
 func newHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*hunt, error) {
@@ -98,6 +98,7 @@ func (h *hunt) searchSeeds() error {
 			return fmt.Errorf("%w\n    replay: %s", err, harness.ReplayLine(h.t, tried.Seed))
 		}
 		tally.Add(tried.Seed, tried.Outcome, attemptOf(tried.Outcome).reached())
+		h.coverage.add(attemptOf(tried.Outcome))
 		isNew, err := h.isNew(tried)
 		if err != nil {
 			return err
@@ -146,33 +147,4 @@ const (
 
 func (h *hunt) withinTimeout(tenths time.Duration) (context.Context, func()) {
 	return context.WithTimeout(context.Background(), harness.TimeLeft(h.t)/10*tenths)
-}
-
-// pass logs what a hunt without a new failure has covered. A hunt that could not use its default budget is undecided.
-func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
-	h.t.Helper()
-	failures := "no failure"
-	if tally.Failed() > 0 {
-		failures = "no new failure"
-	}
-	text := fmt.Sprintf("%s in %s (%d events)", failures, prose.Count(tally.Runs, "run"), tally.Events)
-	if timedOut {
-		text += ", but the hunt stopped early to end before go test -timeout; add -timeout 0"
-		if h.request.Hunt == 0 {
-			return errors.New("undecided: " + text)
-		}
-	} else if h.request.Hunt == 0 && !h.request.OneSeed {
-		text += "; -sim.hunt=5m searches for longer"
-	}
-	if len(h.hunter.cfg.Properties) == 0 {
-		text += "\nConfig.Properties is empty, so the runs were checked only for panics"
-	}
-	if names := tally.NotReached(); len(names) > 0 {
-		for i, name := range names {
-			names[i] = fmt.Sprintf("%q", name)
-		}
-		text += "\nnot reached in any run: " + strings.Join(names, ", ")
-	}
-	h.t.Logf("%s", text)
-	return nil
 }
