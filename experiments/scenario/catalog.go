@@ -12,10 +12,20 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/scenario/internal/saved"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 )
+
+// Catalog holds the protocols and studies that scenarios can refer to. A Catalog reads scenarios, repros and plans, and
+// each of them keeps a reference to it. There is no global registry, so a program links only the protocols that its
+// catalog lists.
+type Catalog struct {
+	protocols []declare.Protocol
+	studies   []Study
+	unlisted  []Study
+	schema    func() *document.Schema
+	program   string // Lightcone if empty
+}
 
 // NewCatalog returns a catalog of protocols and studies, which it lists in the given order. The error reports every
 // problem, such as two entries with the same name.
@@ -164,10 +174,10 @@ func (c *Catalog) OneStudy(got string) string {
 // editors. It accepts the same documents as Read, including the former names of keys.
 func (c *Catalog) Schema() []byte {
 	s := c.or().Describe()
-	saved.AllowFormerKey(s, "metrics", "measure")
-	saved.AllowFormerKey(s.Definitions["Expect"], "metric", "measure")
-	saved.AllowFormerKey(s.Definitions["Keys"], "distribution", "law")
-	saved.AllowFormerKey(s.Definitions["params-of-overload"], "distribution", "law")
+	allowFormerKey(s, "metrics", "measure")
+	allowFormerKey(s.Definitions["Expect"], "metric", "measure")
+	allowFormerKey(s.Definitions["Keys"], "distribution", "law")
+	allowFormerKey(s.Definitions["params-of-overload"], "distribution", "law")
 	document.CopyDescribedDefaults(s)
 	document.Typed(s)
 	return document.Compile(s).Text()
@@ -243,4 +253,23 @@ func (c *Catalog) described(root *document.Value) string {
 		}
 	}
 	return ""
+}
+
+// allowFormerKey makes the schema of a mapping accept the former name of a key as a deprecated alternative.
+func allowFormerKey(s *jsonschema.Schema, name, former string) {
+	if s == nil {
+		return
+	}
+	current, ok := s.Properties.Get(name)
+	if !ok {
+		return
+	}
+	old := *current
+	old.Description, old.Deprecated = "the former name of "+name, true
+	s.Properties.Set(former, &old)
+	s.Not = &jsonschema.Schema{Required: []string{name, former}}
+	if i := slices.Index(s.Required, name); i >= 0 {
+		s.Required = slices.Delete(s.Required, i, i+1)
+		s.AnyOf = []*jsonschema.Schema{{Required: []string{name}}, {Required: []string{former}}}
+	}
 }

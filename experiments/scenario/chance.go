@@ -4,7 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/experiments/document"
+	"lightcone/models/dist"
 	"lightcone/sim"
 )
 
@@ -12,13 +13,13 @@ import (
 // the next.
 func (s *Scenario) FailsByChance() bool {
 	byChance := func(f Fault) bool {
-		return uptime.Varies(f.Up) || uptime.Varies(f.Down) || f.Every != nil || uptime.Uncertain(&f.P) || uptime.Uncertain(&f.Loss)
+		return varies(f.Up) || varies(f.Down) || f.Every != nil || uncertain(&f.P) || uncertain(&f.Loss)
 	}
 	if s.Domains != nil || slices.ContainsFunc(s.Faults, byChance) {
 		return true
 	}
 	n := s.Network
-	return uptime.Uncertain(n.Loss) || uptime.Uncertain(n.Duplicate) || n.Bursts != nil || n.Reorder != nil || n.Corrupt != nil
+	return uncertain(n.Loss) || uncertain(n.Duplicate) || n.Bursts != nil || n.Reorder != nil || n.Corrupt != nil
 }
 
 // Spared reports whether the scenario has random faults, and no fault has struck in the run.
@@ -38,16 +39,43 @@ func (s *Scenario) faultsAreRandom() bool {
 // exponential times to failure, and repairs that are so short that the system soon forgets its state.
 func (s *Scenario) faultsAreMemoryless(length time.Duration) bool {
 	for _, f := range s.Faults {
-		if f.Crews > 0 || !uptime.Memoryless(f.Up, f.Down, length) { // a queue for repairs can take any time to build up
+		if f.Crews > 0 || !isMemoryless(f.Up, f.Down, length) { // a queue for repairs can take any time to build up
 			return false
 		}
 	}
 	if s.Domains != nil {
 		for _, level := range s.Domains.Levels {
-			if level.Up != nil && !uptime.Memoryless(level.Up, level.Down, length) {
+			if level.Up != nil && !isMemoryless(level.Up, level.Down, length) {
 				return false
 			}
 		}
 	}
 	return s.faultsAreRandom()
+}
+
+// uncertain reports whether a probability is set, and is neither 0 nor 1.
+func uncertain(p *document.Probability) bool { return p != nil && *p > 0 && *p < 1 }
+
+// varies reports whether a time is set, and is not constant.
+func varies(l *document.Law) bool {
+	if l == nil {
+		return false
+	}
+	_, variance := l.Dist.Moments()
+	return variance > 0
+}
+
+// repairsPerRun is how many times longer than a repair a run must be for its start, with every node up, not to matter.
+// That start lowers the number of outages by about the inverse of this factor.
+const repairsPerRun = 50
+
+// isMemoryless reports whether a fault strikes at a constant rate, and ends soon enough for a run of the given length.
+func isMemoryless(up, down *document.Law, length time.Duration) bool {
+	if up == nil || down == nil {
+		return false
+	}
+	_, exponential := up.Dist.(dist.Exponential)
+	mean, variance := down.Dist.Moments()
+	remaining := (variance + float64(mean*mean)) / (2 * mean) // what is left of a repair in progress, on average
+	return exponential && (mean == 0 || repairsPerRun*remaining <= float64(length))
 }

@@ -58,7 +58,7 @@ func (c *checker) requests() {
 		c.bad(path, "only operations that "+c.Protocol+" refuses", "some that it serves, such as get and put")
 		return
 	}
-	c.Clients.requests = datafile.Dealt(list, max(c.Clients.Count, 1))
+	c.Clients.requests = dealt(list, max(c.Clients.Count, 1))
 }
 
 // classify reports whether the text of the trace is a load curve. The keys of a curve settle an ambiguous table.
@@ -181,4 +181,22 @@ func (c *checker) keys(k *Keys) {
 	if n := k.Number(); k.Hot >= n && distribution == hotKeys {
 		c.bad("$.clients.workload.keys.hot", "", fmt.Sprintf("fewer than the number of keys, %d", n))
 	}
+}
+
+// dealt divides requests among clients. Requests with the same client name go to the same client, and unnamed ones go
+// round robin.
+func dealt(list []workload.Request, clients int) [][]workload.Request {
+	hands := make([][]workload.Request, clients)
+	named := map[string]int{}
+	next := 0
+	for _, r := range list {
+		i, known := named[r.Client]
+		if !known || r.Client == "" {
+			i = next % clients
+			named[r.Client] = i
+			next++
+		}
+		hands[i] = append(hands[i], r)
+	}
+	return hands
 }

@@ -6,9 +6,22 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/internal/search"
+	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"
 )
+
+// Edits describes how a run differs from the one that its scenario and seed define.
+type Edits struct {
+	Faults     fault.Plan        // replaces the seed's own faults
+	Until      sim.Time          // the end of the run; 0 means the scenario's duration
+	Branches   sim.Schedule      // sim.Reseed actions, after which other seeds are used
+	Choices    []search.Choices  // with programs, the only scheduling choices that stand; nil means all
+	Mishaps    []sim.MessageName // the only messages that the network may lose, corrupt, duplicate or delay; nil means all
+	Rough      sim.Time          // when the Mishaps restriction ends and any message may be faulty again; 0 means never
+	Operations [][]uint64        // for each client, the only operations that it starts (see kv.Some); nil means all
+}
 
 // Edited returns the plan for a seed with edits applied. Liveness properties are not checked, since the edited run may
 // be too short to satisfy them. The error lists the edits that the scenario does not support.

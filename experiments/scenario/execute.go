@@ -8,7 +8,6 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/experiments/scenario/internal/render"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -63,11 +62,11 @@ func (o *Outcome) judge(view sim.View) {
 			o.Verdicts = append(o.Verdicts, result.LeftModel(r)...)
 			continue
 		}
-		v := result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: render.PropertyDetail(r), Cause: o.Account.Causes[r.Name]}
+		v := result.Verdict{Name: r.Name, Verdict: r.Verdict, Detail: propertyDetail(r), Cause: o.Account.Causes[r.Name]}
 		o.Verdicts = append(o.Verdicts, v)
 	}
 	if v := o.Result.Verdict; v == sim.Panicked || v == sim.LimitReached || v == sim.Nondeterminism {
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: strings.TrimPrefix(render.ErrorText(o.Result.Err), v.String()+": ")})
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: strings.TrimPrefix(errorText(o.Result.Err), v.String()+": ")})
 	}
 	o.checkHistory(view)
 	o.markNothingToCheck()
@@ -176,4 +175,33 @@ func finished(r *trace.Recorder, result *sim.Result) *trace.Trace {
 	t := r.Trace()
 	t.Header.Digest = Hex(result.Digest)
 	return t
+}
+
+// propertyDetail says when and why a property got its verdict.
+func propertyDetail(r sim.PropertyResult) string {
+	switch {
+	case r.Verdict == sim.Violation:
+		return fmt.Sprintf("violated at %v, event %d: %s", r.Time, r.Event, r.Detail)
+	case r.Verdict != sim.Pass:
+		return r.Detail
+	case r.Mode != sim.Always:
+		return fmt.Sprintf("held at %v, event %d", r.Time, r.Event)
+	}
+	return ""
+}
+
+// errorText says what ended a run, where and when. It returns "" for nil.
+func errorText(err error) string {
+	var e *sim.Error
+	if errors.As(err, &e) {
+		text := e.What
+		if e.Node != sim.Nobody {
+			text += " on " + e.Node.String()
+		}
+		return fmt.Sprintf("%s, at %v, event %d", text, e.Time, e.Event)
+	}
+	if err == nil {
+		return ""
+	}
+	return err.Error()
 }

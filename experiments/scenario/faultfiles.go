@@ -6,15 +6,21 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/datafile"
-	"lightcone/experiments/scenario/internal/saved"
 	"lightcone/internal/repopath"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"
 )
+
+// Attachment is a data file that a scenario reads.
+type Attachment struct {
+	Name string `yaml:"name" json:"name" jsonschema:"required,pattern=^[A-Za-z0-9][A-Za-z0-9_.-]*[.](csv|txt|prom|om)$,maxLength=100" jsonschema_description:"the file's name"`
+	Text string `yaml:"text" json:"text" jsonschema:"required" jsonschema_description:"the file's contents"`
+}
 
 // MaxFiles is the maximum total size of a scenario's data files, in bytes. It allows a failure log with a million rows.
 const MaxFiles = datafile.MaxBytes
@@ -123,7 +129,18 @@ func (s *Scenario) Locate(key, name string, find func(string) (string, error)) (
 	}
 	s.located = append(s.located, key+"="+strconv.Quote(repopath.Of(path)))
 	if path != name {
-		s.set = saved.Overridden(s.set, key+"="+strconv.Quote(path))
+		s.set = overridden(s.set, key+"="+strconv.Quote(path))
 	}
 	return path, nil
+}
+
+// overridden returns a copy of the overrides in which each of the later ones replaces those with the same key.
+func overridden(sets []string, later ...string) []string {
+	sets = append([]string{}, sets...)
+	for _, set := range later {
+		key, _, _ := strings.Cut(set, "=")
+		sets = slices.DeleteFunc(sets, func(other string) bool { return strings.HasPrefix(other, key+"=") })
+		sets = append(sets, set)
+	}
+	return sets
 }

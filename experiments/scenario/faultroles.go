@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/scenario/internal/render"
 )
 
 // Role adds a role to those that the fault targets, and returns the NodeRef that stands for it. A [Hosted] system calls it.
@@ -24,7 +23,7 @@ func (c *checker) cast(f *Fault, n *document.NodeRef, path string) {
 	}
 	name := c.document.Follow(path).Raw
 	if entry, ok := c.entry(); ok && !slices.Contains(entry.Roles, name) {
-		c.bad(path, "", render.WantRole(name, entry.Name, entry.Roles))
+		c.bad(path, "", wantRole(name, entry.Name, entry.Roles))
 		return
 	}
 	*n = f.Role(name)
@@ -47,4 +46,12 @@ func (c *checker) casts(f *Fault, path string) {
 			c.cast(f, &list.nodes[i], document.Element(document.Member(path, list.key), i))
 		}
 	}
+}
+
+// wantRole describes the roles that a fault may name, for an error.
+func wantRole(name, protocol string, roles []string) string {
+	if len(roles) == 0 {
+		return "the number of a node, from 0: " + protocol + " has no roles"
+	}
+	return "the number of a node, from 0, or a role of " + protocol + ": " + document.OneOf(name, roles)
 }

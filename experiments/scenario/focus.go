@@ -61,7 +61,7 @@ func (o *Outcome) failed(progress *meter.Progress) *trace.Focus {
 	}
 	var e *sim.Error
 	if errors.As(o.Result.Err, &e) && e.Verdict == sim.Panicked {
-		return trace.At(e.Time, e.Event, render.ErrorText(e))
+		return trace.At(e.Time, e.Event, errorText(e))
 	}
 	if len(o.counterexamples) > 0 {
 		return o.seen(o.counterexamples[0])

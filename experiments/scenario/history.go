@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 
 	"lightcone/experiments/result"
@@ -84,5 +85,9 @@ func (o *Outcome) historyFiles() ([]result.File, error) {
 
 // WitnessFiles renders a counterexample as name.txt and name.svg.
 func WitnessFiles(name string, w *check.Witness) ([]result.File, error) {
-	return render.WitnessFiles(name, w)
+	var text, svg bytes.Buffer
+	if err := errors.Join(w.WriteText(&text), w.WriteSVG(&svg)); err != nil {
+		return nil, err
+	}
+	return []result.File{{Name: name + ".txt", Data: text.Bytes()}, {Name: name + ".svg", Data: svg.Bytes()}}, nil
 }

@@ -9,7 +9,6 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/hardware"
-	"lightcone/experiments/scenario/internal/latency"
 	"lightcone/experiments/scenario/internal/skew"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/protocols/kv"
@@ -97,7 +96,7 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 				list[i] = result.LatencyWithin(list[i], &s.Latencies, latencies)
 			}
 		}
-		list = append(list, latency.Successes(s)...)
+		list = append(list, successLatencies(s)...)
 		if p.Instance.Stale {
 			list = append(list, meter.StaleReads(h, from))
 		}
@@ -114,7 +113,7 @@ func (m *measuring) measures(p *Plan, h check.History, waits []kv.Wait, v sim.Vi
 		}
 	}
 	if len(p.Faults) == 0 { // with faults, latency autocorrelation mostly reflects outages and does not carry over to other metrics
-		latency.Widen(own, latencies)
+		widen(own, latencies)
 	}
 	list = append(list, own...)
 	for i := range list {
@@ -212,4 +211,30 @@ func (s *Scenario) watchClocks(series bool) *skew.Watch {
 func (s *Scenario) faultsRecur() bool {
 	once := func(f Fault) bool { return f.Every == nil && (f.Up == nil || f.Kind == "stop") }
 	return (len(s.Faults) > 0 || s.Domains != nil) && !slices.ContainsFunc(s.Faults, once)
+}
+
+// successLatencies returns the latency metrics of the successful operations, with their confidence intervals.
+func successLatencies(s *meter.Seen) []result.Measure {
+	latencies := s.Successes()
+	dependence := latencies.Dependence()
+	list := latencies.SuccessMeasures()
+	for i := range list {
+		if list[i].Samples != "" {
+			list[i] = result.LatencyWithin(list[i], &latencies, dependence)
+		}
+	}
+	return list
+}
+
+// widen inflates the batch-means standard errors of a protocol's metrics by the autocorrelation seen in client
+// latencies. The correction carries over because both depend on the same queues.
+func widen(list []result.Measure, latencies measure.Dependence) {
+	factor, ok := latencies.Widening(measure.NeededForMean)
+	for i := range list {
+		if m := &list[i]; m.Error > 0 && ok {
+			m.Error *= factor
+		} else if m.Error > 0 {
+			m.Error, m.Batches, m.TooShort = 0, 0, true
+		}
+	}
 }

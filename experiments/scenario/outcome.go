@@ -9,13 +9,54 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/experiments/scenario/internal/render"
 	"lightcone/internal/prose"
+	"lightcone/protocols/kv"
 	"lightcone/sim"
+	"lightcone/sim/check"
+	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
+
+// Outcome is the result of a run.
+type Outcome struct {
+	Plan     *Plan
+	Result   *sim.Result
+	Verdicts []result.Verdict // properties first, then the built-in checks, then the study's
+	Measures []result.Measure
+	Files    []result.File // further files, such as the study's
+	History  check.History // the clients' operations; nil if there are no clients
+	Picture  trace.Options // how to draw the trace
+	Trace    *trace.Trace  // nil unless recorded
+	Trail    trace.Trail
+	Served   *measure.Report // the availability of the service; nil unless the scenario measures it
+	Hunt     *origin.Hunt    // the hunt that found the run, for its repro; may be nil
+
+	Account Account // empty without a System
+
+	caveats []notes.Caveat // damage, broken assumptions and settings without effect; nil for a Quick run
+
+	plotClocks func() ([]result.File, error) // slow, so only ResultFiles calls it; nil without clock metrics
+
+	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
+	counterexamples []counterexample
+	waits           []kv.Wait // one per operation in History; nil for a Quick run
+	unscripted      int       // requests of clients.requests that were never sent
+	unsent          int       // requests of clients.trace that were due while their client was down
+}
+
+// counterexample is the counterexample of a failed check.
+type counterexample struct {
+	check string
+	*check.Witness
+}
+
+// Asked returns the number of operations that clients started.
+func (o *Outcome) Asked() int { return len(o.History) + o.Account.Asked }
 
 // ResultFiles returns the files of the run, in manifest order with the manifest last. The same inputs give the same
 // bytes.

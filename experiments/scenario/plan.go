@@ -9,10 +9,44 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/hardware"
+	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/models/fault"
+	"lightcone/models/network"
+	"lightcone/models/rare"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )
+
+// Plan is a run that is ready to execute: a scenario and a seed, bound to the engine and its models. A Plan can be
+// executed only once, because its observers have state.
+type Plan struct {
+	// Complete makes the last changes to a copy of Config, just before the run. A System may set it.
+	Complete func(*sim.Config)
+	// Present returns an event as traces show it, or nil to leave it out. A System may set it.
+	Present func(*sim.Event) *sim.Event
+
+	Scenario    *Scenario
+	Seed        uint64
+	Config      sim.Config       // without the caller's observers
+	Instance    declare.Instance // the protocol, with the scenario's parameters
+	Lanes       []string         // each node's region; nil if there are none
+	Faults      fault.Plan       // the faults, sampled in advance
+	ListChoices bool             // fill in Account.Choices, which takes time
+	Full        bool             // a study makes enough runs for publication instead of finishing in seconds
+
+	agenda         *fault.Agenda                 // the scenario's faults
+	hits           *fault.Hits                   // records which nodes were hit by faults that target a role
+	endings        *fault.Endings                // whether each repair found a fault to end
+	lost           *notes.Misdirected            // requests sent to the wrong server
+	edits          *Edits                        // nil for an unedited run
+	onMessageFault func(*sim.Packet, []sim.Copy) // see WatchMishaps
+	without        []string                      // lines of faults that were removed
+	certifier      *network.Certifier            // nil if there is no timing model to certify
+	window         *rare.Map                     // maps simulated to real time; nil without availability.window
+
+	open func(*sim.World, Execution) Books // nil without a System
+}
 
 // These are the default limits on the number of events in a run, for scenarios with and without a duration.
 const (

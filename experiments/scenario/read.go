@@ -10,7 +10,6 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
-	"lightcone/experiments/scenario/internal/render"
 )
 
 // Read parses a scenario from YAML or JSON. name is the file name used in errors. Each element of sets is an override
@@ -46,7 +45,7 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 	if len(problems) > 0 {
 		return nil, problems.Sorted()
 	}
-	s.plain.source, s.plain.set = render.Canonical(root, s.source, s.set)
+	s.plain.source, s.plain.set = canonicalSpelling(root, s.source, s.set)
 	return s, nil
 }
 
@@ -220,4 +219,33 @@ func (s *Scenario) check(given document.Problems) document.Problems {
 	c.availability()
 	c.sweep()
 	return c.problems
+}
+
+// canonicalSpelling returns a scenario's text and overrides with numbers and durations in canonical spelling. The levels of a
+// sweep keep their spelling, because it is also their label.
+func canonicalSpelling(root *document.Value, source string, overrides []string) (string, []string) {
+	sets := slices.Clone(overrides)
+	shift := map[spot]int{}
+	root.Each(func(v *document.Value) {
+		if v.Typed == nil {
+			return
+		}
+		at, longer := spot{v.Src, v.Line}, 0
+		if v.Src.File != document.SetFile {
+			longer = v.Retype(&source, v.Column+shift[at])
+		}
+		for i := range sets { // the same override may be given twice
+			if v.Src.File == document.SetFile && overrides[i] == v.Src.Lines[0] {
+				longer = v.Retype(&sets[i], v.Column+shift[at])
+			}
+		}
+		shift[at] += longer
+	})
+	return source, sets
+}
+
+// spot identifies a line of a source.
+type spot struct {
+	src  *document.Source
+	line int
 }

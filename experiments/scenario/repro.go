@@ -9,7 +9,6 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario/internal/saved"
 	"lightcone/internal/release"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -75,7 +74,7 @@ func (o *Outcome) Repro() *Repro {
 }
 
 // SavedSet returns the scenario's overrides as a repro stores them, with paths that also hold in another clone.
-func (s *Scenario) SavedSet() []string { return saved.Overridden(s.Set(), s.located...) }
+func (s *Scenario) SavedSet() []string { return overridden(s.Set(), s.located...) }
 
 // JSON returns the contents of the repro file.
 func (r *Repro) JSON() []byte { return result.Indented(r) }
@@ -106,7 +105,7 @@ func (r *Repro) check(root *document.Value) (problems document.Problems) {
 		v := root.Follow(path)
 		problems = append(problems, v.Problem(path, v.String(), want))
 	}
-	saved.MessageNames("$.drop", r.Drop, bad)
+	messageNames("$.drop", r.Drop, bad)
 	r.Edits.read(bad)
 	if r.Every&(r.Every-1) != 0 {
 		bad("$.every", "a power of two")

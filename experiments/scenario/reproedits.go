@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
-	"lightcone/experiments/scenario/internal/saved"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -107,7 +106,7 @@ func (s *SavedEdits) read(bad func(path, want string)) *Edits {
 	if e.Choices, valid = search.ParseChoicePairs(s.Choices); !valid {
 		bad("$.edits.choices", "ascending ranges, such as [[3, 3], [8, 20]]")
 	}
-	e.Mishaps = saved.MessageNames("$.edits.mishaps", s.Mishaps, bad)
+	e.Mishaps = messageNames("$.edits.mishaps", s.Mishaps, bad)
 	for c, numbers := range s.Operations {
 		for i, n := range numbers {
 			if n > mostSkipped || i > 0 && n <= numbers[i-1] {
@@ -116,4 +115,20 @@ func (s *SavedEdits) read(bad func(path, want string)) *Edits {
 		}
 	}
 	return e
+}
+
+// messageNames parses a list of message names. Nil stays nil.
+func messageNames(path string, texts []string, bad func(path, want string)) []sim.MessageName {
+	if texts == nil {
+		return nil
+	}
+	names := make([]sim.MessageName, len(texts))
+	for i, text := range texts {
+		var err error
+		names[i], err = sim.ParseMessageName(text)
+		if err != nil {
+			bad(document.Element(path, i), "a message, such as n0->n1#3")
+		}
+	}
+	return names
 }

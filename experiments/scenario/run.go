@@ -13,6 +13,34 @@ import (
 	"lightcone/sim/trace"
 )
 
+// Execution holds the options for executing a Plan.
+type Execution struct {
+	Study  Study    // the study that analyzes the run; may be nil
+	Strict bool     // check that processes follow the simulator's rules; the digest does not change
+	Record bool     // keep the trace
+	From   sim.Time // with Record, the start of the window to record
+	To     sim.Time // the end of that window; if both are 0, the start of the run or the failure is recorded
+	Quick  bool     // compute only verdicts: no metrics and no digest trail
+	Lean   bool     // compute only verdicts and metrics: no digest trail and no files
+	Replay string   // the command that replays the run, which a failure prints
+	Watch  Watch    // monitors the run in progress; may be nil
+
+	Recorder *trace.Recorder // with Record: if not nil, it is reset and used, so that an observer can steer it during the run
+	Preview  bool            // with services: leave out their files, and the load test, which takes several more simulations
+
+	Reports any // what a System reports during the run, such as spans; set by the System's own package
+
+	// Sweep is the scenario of the sweep that the run belongs to, or nil. With Lean, an expensive metric is computed only if that
+	// scenario names it.
+	Sweep *Scenario
+}
+
+// Watch monitors runs in progress, for example to show progress or to limit memory. Look is called periodically, and an
+// error ends the run with the verdict LimitReached. Concurrent runs may share a Watch.
+type Watch interface {
+	Look(p *Plan, now sim.Time, events uint64) error
+}
+
 // Execute builds the planned world and runs it to the end. An error means that the run could not be executed. A run
 // that fails its checks is an Outcome with failing verdicts.
 func (p *Plan) Execute(x Execution) (*Outcome, error) {

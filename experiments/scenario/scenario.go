@@ -5,17 +5,11 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
-	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/report"
-	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
-	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/search"
-	"lightcone/models/fault"
 	"lightcone/models/network"
-	"lightcone/models/rare"
-	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -300,141 +294,10 @@ func (s *Scenario) Set() []string { return s.plain.set }
 // Saved reports whether the scenario belongs to a saved run, which must stay readable under newer rules.
 func (s *Scenario) Saved() bool { return s.files.Saved }
 
-// Attachment is a data file that a scenario reads.
-type Attachment struct {
-	Name string `yaml:"name" json:"name" jsonschema:"required,pattern=^[A-Za-z0-9][A-Za-z0-9_.-]*[.](csv|txt|prom|om)$,maxLength=100" jsonschema_description:"the file's name"`
-	Text string `yaml:"text" json:"text" jsonschema:"required" jsonschema_description:"the file's contents"`
-}
-
 // spelling holds a scenario's text and overrides.
 type spelling struct {
 	source string
 	set    []string
-}
-
-// Availability configures the measurement of availability: by time, by client requests, and by probes at random times.
-type Availability struct {
-	Works  string              `yaml:"works" jsonschema_description:"reliability block diagram over the nodes that defines when the service is up, such as kofn(2, n0, n1, n2); default: whenever the protocol can serve"`
-	Probes *document.Frequency `yaml:"probes" jsonschema_description:"mean rate of randomly timed probes that test whether the service is up; default: 10/s"`
-	WarmUp document.Duration   `yaml:"warm-up" jsonschema_description:"initial period to exclude from the availability metrics only. Without 'works', the time before the service first comes up or has a fault is also excluded, unless the start is slow"`
-	Window document.Duration   `yaml:"window" jsonschema_description:"simulate only this long after each fault and each repair, and assume that nothing changes until the next one. Traces and other files show this compressed time; only outages.csv and the lanes plot show real time"`
-	Budget *int                `yaml:"budget" jsonschema:"minimum=0" jsonschema_description:"number of nodes that may be faulty at once; downtime with more faulty nodes than this is reported separately"`
-}
-
-// Catalog holds the protocols and studies that scenarios can refer to. A Catalog reads scenarios, repros and plans, and
-// each of them keeps a reference to it. There is no global registry, so a program links only the protocols that its
-// catalog lists.
-type Catalog struct {
-	protocols []declare.Protocol
-	studies   []Study
-	unlisted  []Study
-	schema    func() *document.Schema
-	program   string // Lightcone if empty
-}
-
-// Study is a built-in scenario, usually with its own analysis: further metrics, closed-form results and plots. It has
-// the same name as its scenario, so `lightcone run NAME` runs both.
-type Study interface {
-	Name() string     // the name used on the command line
-	About() string    // the question that it answers, in one sentence
-	Scenario() []byte // its scenario, in YAML
-	// Analyse prepares the analysis of one run. The user may have changed the scenario with --set. It is called once
-	// per run, before the world is built. The error lists the settings that the analysis does not support.
-	Analyse(p *Plan) (*Analysis, error)
-}
-
-// Analysis observes one run and reports on it.
-type Analysis struct {
-	// Observers receive the run's events, in addition to the built-in observers. The list may be empty.
-	Observers []sim.Observer
-	// Finish is called after the run, with the result, the trace (if recorded) and the protocol's verdicts and metrics
-	// in o. It may run further worlds. Like a run, it must be deterministic. A nil Finish adds nothing.
-	Finish func(v sim.View, o *Outcome) (*Report, error)
-	// TriesModes indicates that Finish also runs the protocol in other modes. A parameter that the scenario's own mode
-	// ignores then gets no note.
-	TriesModes bool
-}
-
-// Report holds the results of an Analysis.
-type Report struct {
-	Measures []result.Measure // a metric replaces the protocol's metric of the same name
-	Verdicts []result.Verdict // checks in addition to the protocol's properties
-	Files    []result.File    // plots and tables for the output directory
-	Picture  trace.Options
-}
-
-// Plan is a run that is ready to execute: a scenario and a seed, bound to the engine and its models. A Plan can be
-// executed only once, because its observers have state.
-type Plan struct {
-	// Complete makes the last changes to a copy of Config, just before the run. A System may set it.
-	Complete func(*sim.Config)
-	// Present returns an event as traces show it, or nil to leave it out. A System may set it.
-	Present func(*sim.Event) *sim.Event
-
-	Scenario    *Scenario
-	Seed        uint64
-	Config      sim.Config       // without the caller's observers
-	Instance    declare.Instance // the protocol, with the scenario's parameters
-	Lanes       []string         // each node's region; nil if there are none
-	Faults      fault.Plan       // the faults, sampled in advance
-	ListChoices bool             // fill in Account.Choices, which takes time
-	Full        bool             // a study makes enough runs for publication instead of finishing in seconds
-
-	agenda         *fault.Agenda                 // the scenario's faults
-	hits           *fault.Hits                   // records which nodes were hit by faults that target a role
-	endings        *fault.Endings                // whether each repair found a fault to end
-	lost           *notes.Misdirected            // requests sent to the wrong server
-	edits          *Edits                        // nil for an unedited run
-	onMessageFault func(*sim.Packet, []sim.Copy) // see WatchMishaps
-	without        []string                      // lines of faults that were removed
-	certifier      *network.Certifier            // nil if there is no timing model to certify
-	window         *rare.Map                     // maps simulated to real time; nil without availability.window
-
-	open func(*sim.World, Execution) Books // nil without a System
-}
-
-// Edits describes how a run differs from the one that its scenario and seed define.
-type Edits struct {
-	Faults     fault.Plan        // replaces the seed's own faults
-	Until      sim.Time          // the end of the run; 0 means the scenario's duration
-	Branches   sim.Schedule      // sim.Reseed actions, after which other seeds are used
-	Choices    []search.Choices  // with programs, the only scheduling choices that stand; nil means all
-	Mishaps    []sim.MessageName // the only messages that the network may lose, corrupt, duplicate or delay; nil means all
-	Rough      sim.Time          // when the Mishaps restriction ends and any message may be faulty again; 0 means never
-	Operations [][]uint64        // for each client, the only operations that it starts (see kv.Some); nil means all
-}
-
-// Outcome is the result of a run.
-type Outcome struct {
-	Plan     *Plan
-	Result   *sim.Result
-	Verdicts []result.Verdict // properties first, then the built-in checks, then the study's
-	Measures []result.Measure
-	Files    []result.File // further files, such as the study's
-	History  check.History // the clients' operations; nil if there are no clients
-	Picture  trace.Options // how to draw the trace
-	Trace    *trace.Trace  // nil unless recorded
-	Trail    trace.Trail
-	Served   *measure.Report // the availability of the service; nil unless the scenario measures it
-	Hunt     *origin.Hunt    // the hunt that found the run, for its repro; may be nil
-
-	Account Account // empty without a System
-
-	caveats []notes.Caveat // damage, broken assumptions and settings without effect; nil for a Quick run
-
-	plotClocks func() ([]result.File, error) // slow, so only ResultFiles calls it; nil without clock metrics
-
-	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
-	counterexamples []counterexample
-	waits           []kv.Wait // one per operation in History; nil for a Quick run
-	unscripted      int       // requests of clients.requests that were never sent
-	unsent          int       // requests of clients.trace that were due while their client was down
-}
-
-// counterexample is the counterexample of a failed check.
-type counterexample struct {
-	check string
-	*check.Witness
 }
 
 // Population returns the total number of nodes: those that run the protocol, plus the clients.
@@ -453,34 +316,6 @@ func (s *Scenario) NodeCount() int {
 	return s.Nodes
 }
 
-// Execution holds the options for executing a Plan.
-type Execution struct {
-	Study  Study    // the study that analyzes the run; may be nil
-	Strict bool     // check that processes follow the simulator's rules; the digest does not change
-	Record bool     // keep the trace
-	From   sim.Time // with Record, the start of the window to record
-	To     sim.Time // the end of that window; if both are 0, the start of the run or the failure is recorded
-	Quick  bool     // compute only verdicts: no metrics and no digest trail
-	Lean   bool     // compute only verdicts and metrics: no digest trail and no files
-	Replay string   // the command that replays the run, which a failure prints
-	Watch  Watch    // monitors the run in progress; may be nil
-
-	Recorder *trace.Recorder // with Record: if not nil, it is reset and used, so that an observer can steer it during the run
-	Preview  bool            // with services: leave out their files, and the load test, which takes several more simulations
-
-	Reports any // what a System reports during the run, such as spans; set by the System's own package
-
-	// Sweep is the scenario of the sweep that the run belongs to, or nil. With Lean, an expensive metric is computed only if that
-	// scenario names it.
-	Sweep *Scenario
-}
-
-// Watch monitors runs in progress, for example to show progress or to limit memory. Look is called periodically, and an
-// error ends the run with the verdict LimitReached. Concurrent runs may share a Watch.
-type Watch interface {
-	Look(p *Plan, now sim.Time, events uint64) error
-}
-
 // System returns the scenario's System, or nil if the scenario has an ordinary protocol and nodes.
 func (s *Scenario) System() System { return s.system }
 
@@ -488,9 +323,6 @@ func (s *Scenario) System() System { return s.system }
 func (s *Scenario) keepsHistory() bool {
 	return s.Clients != nil && (s.system == nil || s.Hosts() != nil)
 }
-
-// Asked returns the number of operations that clients started.
-func (o *Outcome) Asked() int { return len(o.History) + o.Account.Asked }
 
 // IsExternal reports whether the scenario's system is [External].
 func (s *Scenario) IsExternal() bool {

@@ -20,6 +20,15 @@ import (
 	"lightcone/sim/measure"
 )
 
+// Availability configures the measurement of availability: by time, by client requests, and by probes at random times.
+type Availability struct {
+	Works  string              `yaml:"works" jsonschema_description:"reliability block diagram over the nodes that defines when the service is up, such as kofn(2, n0, n1, n2); default: whenever the protocol can serve"`
+	Probes *document.Frequency `yaml:"probes" jsonschema_description:"mean rate of randomly timed probes that test whether the service is up; default: 10/s"`
+	WarmUp document.Duration   `yaml:"warm-up" jsonschema_description:"initial period to exclude from the availability metrics only. Without 'works', the time before the service first comes up or has a fault is also excluded, unless the start is slow"`
+	Window document.Duration   `yaml:"window" jsonschema_description:"simulate only this long after each fault and each repair, and assume that nothing changes until the next one. Traces and other files show this compressed time; only outages.csv and the lanes plot show real time"`
+	Budget *int                `yaml:"budget" jsonschema:"minimum=0" jsonschema_description:"number of nodes that may be faulty at once; downtime with more faulty nodes than this is reported separately"`
+}
+
 // Diagram parses the reliability block diagram in a.Works for the given number of nodes. value returns the parameters
 // of a node's component, such as a=0.99.
 func (a *Availability) Diagram(nodes int, value func(node int) string) (*reliability.Diagram, error) {
@@ -307,5 +316,11 @@ func (p *Plan) startedSlowly(r *measure.Report) bool {
 	if s.Network.Timing != nil && s.Network.Timing.GST != nil && from < sim.Time(Drawn(s.Network.Timing.GST, p.Seed, drawGST)) {
 		return true
 	}
-	return uptime.IsSlowStart(r.From.Sub(from), max(r.To, sim.Time(s.Duration)).Sub(from))
+	return isSlowStart(r.From.Sub(from), max(r.To, sim.Time(s.Duration)).Sub(from))
+}
+
+// isSlowStart reports whether the time that a service took to come up is much of a run of the given length.
+func isSlowStart(took, length time.Duration) bool {
+	const normalStart = time.Second
+	return took > normalStart && took > length/10
 }

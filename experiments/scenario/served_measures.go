@@ -15,7 +15,7 @@ func (o *Outcome) servedRun() *uptime.Run {
 	r := &uptime.Run{
 		Report:       o.Served,
 		Seed:         p.Seed,
-		Probes:       uptime.DefaultProbes,
+		Probes:       defaultProbes,
 		Exact:        p.exact(),
 		ByCause:      p.Instance.Majority > 0 && s.Availability.Works == "",
 		RandomFaults: s.faultsRecur(),
@@ -74,3 +74,6 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	o.Files = append(o.Files, files...)
 	return err
 }
+
+// defaultProbes is the default number of probes per second.
+const defaultProbes = 10

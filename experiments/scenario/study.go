@@ -11,8 +11,42 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/sim"
+	"lightcone/sim/trace"
 )
+
+// Study is a built-in scenario, usually with its own analysis: further metrics, closed-form results and plots. It has
+// the same name as its scenario, so `lightcone run NAME` runs both.
+type Study interface {
+	Name() string     // the name used on the command line
+	About() string    // the question that it answers, in one sentence
+	Scenario() []byte // its scenario, in YAML
+	// Analyse prepares the analysis of one run. The user may have changed the scenario with --set. It is called once
+	// per run, before the world is built. The error lists the settings that the analysis does not support.
+	Analyse(p *Plan) (*Analysis, error)
+}
+
+// Analysis observes one run and reports on it.
+type Analysis struct {
+	// Observers receive the run's events, in addition to the built-in observers. The list may be empty.
+	Observers []sim.Observer
+	// Finish is called after the run, with the result, the trace (if recorded) and the protocol's verdicts and metrics
+	// in o. It may run further worlds. Like a run, it must be deterministic. A nil Finish adds nothing.
+	Finish func(v sim.View, o *Outcome) (*Report, error)
+	// TriesModes indicates that Finish also runs the protocol in other modes. A parameter that the scenario's own mode
+	// ignores then gets no note.
+	TriesModes bool
+}
+
+// Report holds the results of an Analysis.
+type Report struct {
+	Measures []result.Measure // a metric replaces the protocol's metric of the same name
+	Verdicts []result.Verdict // checks in addition to the protocol's properties
+	Files    []result.File    // plots and tables for the output directory
+	Picture  trace.Options
+}
 
 // Refuse returns an error for each of the given paths that the scenario sets. A study uses it for settings that its
 // model does not cover.

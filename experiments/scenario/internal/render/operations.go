@@ -1,13 +1,10 @@
 package render
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
 	"slices"
 	"sort"
 
-	"lightcone/experiments/result"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/trace"
@@ -75,13 +72,4 @@ func Span(ops check.History) (from, to sim.Time) {
 		to = max(to, lastKnown(&ops[i]))
 	}
 	return from, to
-}
-
-// WitnessFiles renders a counterexample as name.txt and name.svg.
-func WitnessFiles(name string, w *check.Witness) ([]result.File, error) {
-	var text, svg bytes.Buffer
-	if err := errors.Join(w.WriteText(&text), w.WriteSVG(&svg)); err != nil {
-		return nil, err
-	}
-	return []result.File{{Name: name + ".txt", Data: text.Bytes()}, {Name: name + ".svg", Data: svg.Bytes()}}, nil
 }

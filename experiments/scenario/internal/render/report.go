@@ -1,4 +1,4 @@
-// Package render presents a run: its scenario, the details of verdicts, tables for the report, and marks for diagrams.
+// Package render presents a run: tables for its report, and the text and marks of its counterexamples.
 package render
 
 import (

@@ -203,12 +203,3 @@ func (p *Run) timeToRepair(estimate result.Measure) result.Measure {
 	m.Unbiased = true
 	return result.WithSums(m, sample.Seconds, sample.Ended)
 }
-
-// DefaultProbes is the default number of probes per second.
-const DefaultProbes = 10
-
-// IsSlowStart reports whether the time that a service took to come up is much of a run of the given length.
-func IsSlowStart(took, length time.Duration) bool {
-	const normalStart = time.Second
-	return took > normalStart && took > length/10
-}
