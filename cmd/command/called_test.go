@@ -21,11 +21,11 @@ func TestPrintedCommandsKeepAPathWhole(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"run", "--out=My Results"}, "lightcone replay 'My Results/repro.json'\n"},
+		{[]string{"run", "--out=My Results"}, "lightcone replay \"My Results/repro.json\"\n"},
 		{[]string{"run", "--out=-x"}, "lightcone replay ./-x/repro.json\n"},
 		{[]string{"hunt", "--out=$HOME", "--reruns=0", "--why=false"}, "lightcone replay '$HOME/"},
-		{[]string{"sweep", "--out=it's"}, `lightcone replay 'it'\''s/`},
-		{[]string{"plan", "--out=a;b"}, "lightcone merge 'a;b'\n"},
+		{[]string{"sweep", "--out=it's"}, `lightcone replay "it's/`},
+		{[]string{"plan", "--out=a;b"}, "lightcone merge \"a;b\"\n"},
 	} {
 		inEmptyDir(t)
 		require.NoError(t, os.WriteFile("s.yaml", []byte(duplicating), 0o644))

@@ -155,7 +155,7 @@ func (c *command) replayOfTest(name string, data []byte) string {
 	case header.Digest == "": // a kept case, which its test always runs
 		return goTest
 	}
-	return goTest + " -sim.repro=" + sweep.ShellQuoted(file)
+	return goTest + " --sim.repro=" + sweep.ShellQuoted(file)
 }
 
 // compared returns the verdict on whether a replay matches its repro.

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
+	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -23,6 +24,10 @@ import (
 func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	t.Helper()
 	s := open(t, file, protocols)
+	supervisor := supervise.Start(t)
+	defer supervisor.Finish()
+	defer supervisor.Recover()
+	superviseRuns(supervisor, s.Catalog(), s)
 	request, err := harness.ReadFlags()
 	must(t, err)
 	strict := scenario.Execution{Quick: true, Strict: true}
@@ -93,6 +98,10 @@ func Bugs(t testing.TB, file string, p declare.Protocol) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	supervisor := supervise.Start(t)
+	defer supervisor.Finish()
+	defer supervisor.Recover()
+	superviseRuns(supervisor, c, nil)
 	fates, err := (&hunt.BugHunt{Catalog: c, Tries: tries}).Run()
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/harness"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -23,7 +24,7 @@ func (scribbler) Receive(*sim.Env, sim.NodeID, sim.Message) {}
 func (scribbler) Timeout(*sim.Env, any)                     {}
 
 func TestKeptReproIsReplayedInStrictMode(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	t.Setenv("TMPDIR", t.TempDir())
 	t.Setenv("LIGHTCONE_KEEP", "true")
 	t.Setenv("LIGHTCONE_RUNS", "1")

@@ -6,6 +6,7 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
+	"lightcone/internal/harness/supervise"
 	"lightcone/protocols/declare"
 )
 
@@ -20,6 +21,10 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 		t.Fatalf("hunttest: runs is %d, want at least 1", runs)
 	}
 	s := open(t, file, protocols)
+	supervisor := supervise.Start(t)
+	defer supervisor.Finish()
+	defer supervisor.Recover()
+	superviseRuns(supervisor, s.Catalog(), nil)
 	if !keptPass(t, s, scenario.Execution{Quick: true}) {
 		return
 	}

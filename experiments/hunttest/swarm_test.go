@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/harness"
 	"lightcone/protocols/kv"
 )
 
@@ -21,7 +22,7 @@ type listening struct {
 func (l *listening) Errorf(format string, args ...any) { l.errors += fmt.Sprintf(format, args...) }
 
 func TestSwarmTellsAndKeeps(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	t.Setenv("TMPDIR", t.TempDir())
 	swarm := func(bug string) string {
 		text := "{protocol: kv, nodes: 1, duration: 5s, network: {latency: 'uniform(1ms, 20ms)', duplicate: 0.1}, params: {bug: '" + bug + "'}," +

@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
+	"lightcone/sim"
 )
 
 // Catalog holds the protocols and studies that scenarios can refer to. A Catalog reads scenarios, repros and plans, and
@@ -24,7 +25,8 @@ type Catalog struct {
 	studies   []Study
 	unlisted  []Study
 	schema    func() *document.Schema
-	program   string // Lightcone if empty
+	program   string                          // Lightcone if empty
+	intercept func(*Plan, func(sim.Observer)) // see Intercept; may be nil
 }
 
 // NewCatalog returns a catalog of protocols and studies, which it lists in the given order. The error reports every

@@ -46,6 +46,8 @@ type Plan struct {
 	window         *rare.Map                     // maps simulated to real time; nil without availability.window
 
 	open func(*sim.World, Execution) Books // nil without a System
+
+	probes []sim.Observer // from Catalog.Intercept
 }
 
 // These are the default limits on the number of events in a run, for scenarios with and without a duration.

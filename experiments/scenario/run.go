@@ -44,6 +44,13 @@ type Watch interface {
 // Execute builds the planned world and runs it to the end. An error means that the run could not be executed. A run
 // that fails its checks is an Outcome with failing verdicts.
 func (p *Plan) Execute(x Execution) (*Outcome, error) {
+	if c := p.Scenario.catalog; c != nil && c.intercept != nil && !p.Scenario.IsExternal() {
+		return p.executeIntercepted(x)
+	}
+	return p.execute(x)
+}
+
+func (p *Plan) execute(x Execution) (*Outcome, error) {
 	r, err := p.prepare(x)
 	if err != nil {
 		return nil, err
@@ -108,7 +115,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	cfg := &r.cfg
 	cfg.Strict, cfg.Replay = x.Strict, x.Replay
 	p.attend(cfg, x.Watch)
-	cfg.Observers = slices.Clone(cfg.Observers)
+	cfg.Observers = slices.Concat(cfg.Observers, p.probes)
 	var err error
 	if x.Study != nil {
 		r.analysis, err = x.Study.Analyse(p)

@@ -28,7 +28,7 @@ func (p *Plan) rerunWith(observer sim.Observer) bool {
 		return false
 	}
 	again.Config.New = p.Config.New
-	again.Config.Observers = []sim.Observer{observer}
+	again.Config.Observers = append([]sim.Observer{observer}, p.probes...)
 	w, err := sim.New(again.Config)
 	if err != nil {
 		return false

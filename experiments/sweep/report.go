@@ -147,7 +147,7 @@ func (s *Sweep) Command() string {
 	return strings.Join(words, " ")
 }
 
-// ShellQuoted quotes an argument for a POSIX shell, if it needs quotes.
+// ShellQuoted quotes an argument for a shell, if it needs quotes.
 func ShellQuoted(s string) string { return quote.ShellUnlessPlain(s, "_.-:/+=,%") }
 
 // StudyFile is the name of the scenario's copy in a sweep's results.

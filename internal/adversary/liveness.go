@@ -94,7 +94,7 @@ func (p *Profile) Patience(cfg sim.Config) time.Duration {
 		patience = max(patience, 2*property.CatchUp)
 	}
 	cfg.Faults = nil
-	cfg.Observers = nil
+	cfg.Observers = p.model.pilotObservers()
 	cfg.Limits.Events = 1_000_000
 	cfg.Network = NewGuard(&Model{}).Network(Noise{Latency: p.Short / 40}, cfg.Network) // the most that it is after the faults
 	w, err := sim.New(cfg)

@@ -5,6 +5,9 @@ import "lightcone/sim"
 // Model is what a protocol assumes. The zero Model assumes nothing: messages may be lost, delayed, reordered and
 // duplicated, clocks may jump forward, and any number of servers may crash and restart.
 type Model struct {
+	// Probe, if not nil, observes the runs that study the protocol before the first seed.
+	Probe sim.Observer
+
 	ReliableLinks bool // a message to a node that is up is never lost
 	FIFOLinks     bool // no message overtakes an earlier one on its link
 	NoDuplicates  bool

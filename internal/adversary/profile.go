@@ -53,7 +53,7 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 	cfg.Properties = nil
 	cfg.Faults = nil
 	calm := newCensus()
-	cfg.Observers = []sim.Observer{calm}
+	cfg.Observers = m.pilotObservers(calm)
 	var calmGap time.Duration // the mean time between events
 	for seed := range uint64(calmRuns) {
 		cfg.Seed = seed
@@ -76,7 +76,7 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 
 	// Much of a protocol runs only after a fault. Each pilot run can aim at what the earlier ones have shown.
 	rough := newCensus()
-	cfg.Observers = []sim.Observer{rough}
+	cfg.Observers = m.pilotObservers(rough)
 	base := cfg.Network
 	var events uint64
 	var elapsed sim.Time

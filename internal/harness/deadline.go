@@ -17,8 +17,14 @@ func Timeout() time.Duration {
 // noDeadline is the time left for a test without a timeout.
 const noDeadline = 100 * 365 * 24 * time.Hour
 
+// inBubble reports whether the caller runs under testing/synctest, whose clock starts in the year 2000.
+func inBubble() bool { return time.Now().Year() < processStart.Year()-1 }
+
 // TimeLeft returns the time until go test -timeout kills the process.
 func TimeLeft(t testing.TB) time.Duration {
+	if inBubble() { // t.Deadline would panic, and the real time is unknown
+		return noDeadline
+	}
 	if own, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
 		if deadline, ok := own.Deadline(); ok {
 			return time.Until(deadline)

@@ -78,6 +78,9 @@ func (r *Request) ReadHuntFlags() (err error) {
 	if err != nil || r.Hunt < 0 {
 		return fmt.Errorf("the time to hunt (-sim.hunt, LIGHTCONE_HUNT) is %q, want a positive duration such as 5m", text)
 	}
+	if r.Hunt > 0 && inBubble() {
+		return errors.New("a hunt for some time (-sim.hunt, LIGHTCONE_HUNT) would never end on the clock of synctest; use --sim.runs, or call Hunt outside synctest.Test")
+	}
 	return nil
 }
 

@@ -67,7 +67,7 @@ func TestKnownFailuresAreRead(t *testing.T) {
 	if err := os.WriteFile(file, []byte("failure: lost write\nreason: no sync\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	t.Chdir(t.TempDir())
+	MovePackage(t, t.TempDir())
 	r, err := ReadFlags()
 	if err != nil || len(r.Known.Entries) != 1 || r.WriteKnown != filepath.Join(PackageDir, "new.txt") {
 		t.Errorf("got %+v, %v", r, err)

@@ -169,7 +169,7 @@ func (k Kept) Keep() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join("testdata", "kept")
+	dir := PackageFolder(filepath.Join("testdata", "kept"))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}
@@ -233,7 +233,7 @@ func (k Kept) Write(name string) error {
 
 // KeptFiles returns the files that may hold a test's kept cases. Kept.Test tells which of them do.
 func KeptFiles(test string) ([]string, error) {
-	return filepath.Glob(filepath.Join("testdata", "kept", quote.FileName(test)+"-seed-*.json"))
+	return SavedFiles(filepath.Join("testdata", "kept"), quote.FileName(test)+"-seed-*.json"), nil
 }
 
 // Applies returns an error if the faults of a kept case do not fit a world with the given number of nodes.

@@ -16,19 +16,31 @@ import (
 // ReplayLine returns the command that reruns one seed of this test from the module root. The package must come before
 // -sim.seed, because go test stops looking for packages at the first unknown flag.
 func ReplayLine(t testing.TB, seed uint64) string {
-	return ReplayFlags(t, fmt.Sprint("-sim.seed=", seed))
+	return ReplayFlags(t, fmt.Sprint("--sim.seed=", seed))
 }
 
-// ReplayFlags is like ReplayLine, with other flags.
+// RepeatLine returns the command that runs this test again, with the same flags for the simulator.
+func RepeatLine(t testing.TB) string {
+	flags := "-count=1"
+	flag.Visit(func(f *flag.Flag) {
+		if value := f.Value.String(); value != "" && strings.HasPrefix(f.Name, "sim.") || f.Name == "test.short" {
+			flags += " " + ShellWord("--"+f.Name+"="+value)
+		}
+	})
+	return ReplayFlags(t, flags)
+}
+
+// ReplayFlags is like ReplayLine, with other flags. Give a flag such as --sim.keep two dashes: with one, PowerShell
+// splits it at the dot.
 func ReplayFlags(t testing.TB, flags string) string {
 	// Only this module's own tests have tiers; see package long.
 	if tier := flag.Lookup("lightcone.long"); tier != nil && tier.Value.String() == "true" {
-		flags += " -" + tier.Name
+		flags += " --" + tier.Name
 	}
 	if tags := buildTags(); tags != "" { // without them, the package may lack the test
 		flags += " " + ShellWord("-tags="+tags)
 	}
-	return fmt.Sprintf("go test -run '%s' %s %s", quote.RunPattern(t.Name()), ShellWord(packagePath()), flags)
+	return fmt.Sprintf("go test -run %s %s %s", quote.Shell(quote.RunPattern(t.Name())), ShellWord(packagePath()), flags)
 }
 
 // ownTags starts the build tags of a binary that package build has built. That package is in a higher layer.
@@ -48,17 +60,17 @@ func buildTags() string {
 	return ""
 }
 
-// ShellWord quotes a word for a POSIX shell, if it needs that.
-func ShellWord(w string) string { return quote.ShellUnlessPlain(w, "_@%+=:,./-") }
-
-// packagePath returns the path of the package under test, relative to its module root. It relies on tests running in
-// the package's directory.
-func packagePath() string {
-	here, err := os.Getwd()
-	if err != nil {
-		return "."
+// ShellWord quotes a word for a shell, if it needs that. A flag of the simulator gets a second dash, which saves its quotes.
+func ShellWord(w string) string {
+	if strings.HasPrefix(w, "-sim.") {
+		w = "-" + w
 	}
-	relative, err := filepath.Rel(ModuleDir(here), here)
+	return quote.ShellUnlessPlain(w, "_@%+=:,./-")
+}
+
+// packagePath returns the path of the package under test, relative to its module root.
+func packagePath() string {
+	relative, err := filepath.Rel(ModuleDir(PackageDir), PackageDir)
 	if err != nil || relative == "." {
 		return "."
 	}

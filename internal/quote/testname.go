@@ -1,6 +1,9 @@
 package quote
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // RunPattern returns the -run pattern that matches exactly the named test.
 func RunPattern(name string) string {
@@ -16,10 +19,13 @@ func quotePattern(s string) string {
 	var b strings.Builder
 	for _, r := range s {
 		switch {
-		case r == '\'':
-			b.WriteString(`\x27`) // an apostrophe cannot appear inside single quotes
+		case strings.ContainsRune("'\"`$%!\\", r): // no quotes protect these in every shell
+			fmt.Fprintf(&b, `\x%x`, r)
 			continue
-		case strings.ContainsRune(`\.+*?()|[]{}^$`, r):
+		case strings.ContainsRune("“”„", r): // quotes to PowerShell
+			fmt.Fprintf(&b, `\x{%x}`, r)
+			continue
+		case strings.ContainsRune(`.+*?()|[]{}^`, r):
 			b.WriteByte('\\')
 		}
 		b.WriteRune(r)

@@ -302,7 +302,7 @@ func TestMinimizeAndReplay(t *testing.T) {
 		require.FileExists(t, name+".log")
 	}
 
-	setFlag(t, "sim.seed", capture(t, report, `replay: go test (?:-race )?-run '\^TestMinimizeAndReplay\$' ./sim/clustertest -sim.seed=(\d+)`))
+	setFlag(t, "sim.seed", capture(t, report, `replay: go test (?:-race )?-run "\^TestMinimizeAndReplay\$" ./sim/clustertest --sim.seed=(\d+)`))
 	if strings.Contains(report, "-sim.faults") {
 		setFlag(t, "sim.faults", capture(t, report, `-sim.faults=(\S+)`))
 	}

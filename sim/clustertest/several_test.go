@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/harness"
 	"lightcone/internal/huntshard"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -123,7 +124,7 @@ func TestEachBugHasAReproThatConfirmsOnlyItsFix(t *testing.T) {
 }
 
 func TestEachFailureOfASeedIsKeptOnItsOwn(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	setFlag(t, "sim.keep", "true")
 	report := fails(t, 1, staleThen(waitForever), `seed 1: deadlock\n(.*\n)+.*waitForever`, `repro: \S+seed-1.json`, `repro: \S+seed-1-2.json`)
 	require.Len(t, must(filepath.Glob("testdata/kept/*.json")), 2, report)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/harness"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 	"lightcone/sim/simtest/long"
@@ -64,7 +65,7 @@ func TestReproConfirmsOnlyAFix(t *testing.T) {
 }
 
 func TestKeptCaseFindsABugThatItsExactRunMisses(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	run := edited(t, coin)
 	setFlag(t, "sim.keep", "true")
 	run("buggy", 10)

@@ -166,5 +166,5 @@ func (m *Mismatch) Error() string {
       - global randomness such as math/rand: use env.Rand()
       - the wall clock, time.Now: use env.Now()
       - a goroutine: do the work in the handler
-      - state that outlives a run, such as a package variable`, m.Seed, where, m.One, m.Other)
+      - state that outlives a run, such as a package variable: in a property, use sim.Remembering`, m.Seed, where, m.One, m.Other)
 }

@@ -17,6 +17,8 @@ type attempt struct {
 	strict bool
 	nodes  int
 
+	warnings string // lines for the report, each with its leading newline
+
 	// end is the value of search.Trial.Until that repeats the run. In a hunt, the run may go on without faults.
 	end sim.Time
 	// restarted names the nodes that are down at that time, and restart if the run goes on.
@@ -90,7 +92,7 @@ func (a *attempt) failure() string {
 	if a.check != nil {
 		return fmt.Sprintf("seed %d: check: %v\n%s", a.res.Seed, a.check, where(a.res))
 	}
-	return report(a.res)
+	return report(a.res) + a.warnings
 }
 
 // headline describes the failure of a run in one line.

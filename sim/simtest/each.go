@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -33,6 +34,15 @@ func each(t testing.TB, runs int, r harness.Request, f func(seed uint64, log []s
 	seeds := r.Seeds(runs)
 	var tally search.Tally
 	var first string
+	defer func() { // also if a later seed calls t.Fatal
+		t.Helper()
+		if first != "" {
+			t.Errorf("%s", strings.TrimSpace(first+"\n    "+search.FailedSeeds(tally.Failures, tally.Runs)))
+		}
+	}()
+	supervisor := supervise.Start(t)
+	defer supervisor.Finish()
+	defer supervisor.Recover()
 	for i := range seeds.Last - seeds.First + 1 {
 		seed := seeds.First + i
 		var log []sim.Observer
@@ -40,13 +50,17 @@ func each(t testing.TB, runs int, r harness.Request, f func(seed uint64, log []s
 			log = append(log, s.logger(seed))
 		}
 		var o search.Outcome
-		if err := f(seed, log); err != nil {
+		var err error
+		supervisor.Do(supervise.Run{
+			Seed:     seed,
+			Origin:   func() supervise.Origin { return supervise.OfSeed },
+			Execute:  func(sim.Observer) { err = f(seed, log) },
+			Unprobed: true,
+		})
+		if err != nil {
 			o.SetSymptoms(search.Symptom{Verdict: sim.Violation, Text: "error"})
 			first = cmp.Or(first, fmt.Sprintf("%v\n    replay: %s", err, harness.ReplayLine(t, seed)))
 		}
 		tally.Add(seed, &o, nil)
-	}
-	if first != "" {
-		t.Errorf("%s", strings.TrimSpace(first+"\n    "+search.FailedSeeds(tally.Failures, tally.Runs)))
 	}
 }

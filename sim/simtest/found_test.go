@@ -71,11 +71,11 @@ func stormy(starts int) sim.Config {
 // A failure shows the minimized faults, has a diagram and can be saved. A saved case is replayed before any seed for as
 // long as it fits the configuration.
 func TestAFailureIsTheAnswer(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	require.NoError(t, os.WriteFile("go.mod", nil, 0o644))
 	told := swarmFailures(stormy(1), Options{}, harness.Request{Keep: true})
 	require.Regexp(t, `Minimized: \d\d faults → 1, .*\n.*\n +[\d.]+ms +n2 crashes, and restarts at [\d.]+ms\n`, told)
-	require.Regexp(t, `replay: go test -run '\^TestDice\$' \. -sim.seed=\d+( -lightcone.long)?\n`, told)
+	require.Regexp(t, `replay: go test -run "\^TestDice\$" \. --sim.seed=\d+( --lightcone.long)?\n`, told)
 	page := regexp.MustCompile(`diagram: (.*)`).FindStringSubmatch(told)
 	require.NotNil(t, page, told)
 	html, err := os.ReadFile(page[1])
@@ -109,7 +109,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 
 // Every action in package sim that can appear in a plan is saved without loss.
 func TestKeptActions(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	var all sim.Schedule
 	for _, a := range harness.Actions() {
 		all = append(all, sim.At{Time: 7, Action: a})
@@ -136,7 +136,7 @@ func (a reboot) Apply(c *sim.Control) {
 
 // The keep command is not offered if the faults cannot be saved.
 func TestKeptActionsOfOnesOwn(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	cfg, o := stormy(1), Options{Actions: []sim.Action{reboot{}}}
 	cfg.Faults = []sim.Fault{sim.Schedule{{Time: 7, Action: reboot{2}}}}
 	told := swarmFailures(cfg, Options{}, harness.Request{})

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/internal/adversary"
 	"lightcone/internal/harness"
+	"lightcone/internal/harness/supervise"
 	"lightcone/sim"
 )
 
@@ -54,6 +55,8 @@ type HuntOptions struct {
 	Serial bool
 	// Actions is as for [Options], for the actions of Config.Faults.
 	Actions []sim.Action
+
+	pilotProbe sim.Observer // see adversary.Model.Probe
 }
 
 // DefaultHuntEvents is the default budget of a hunt. For a protocol such as Viewstamped Replication, it takes about five
@@ -93,7 +96,10 @@ func nextCall(t testing.TB) int { return int(callsOf(t).Add(1)) - 1 }
 
 func runHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) {
 	t.Helper()
-	h, err := newHunt(t, cfg, o, r)
+	supervisor := supervise.Start(t)
+	defer supervisor.Finish()
+	defer supervisor.Recover()
+	h, err := newSupervisedHunt(supervisor, t, cfg, o, r)
 	switch {
 	case err != nil:
 	case r.Repro != "":
@@ -144,5 +150,6 @@ func (o *HuntOptions) model() *adversary.Model {
 		MaxDown:       o.MaxDown,
 		Recovering:    o.Recovering,
 		BoundedClocks: o.BoundedClocks,
+		Probe:         o.pilotProbe,
 	}
 }

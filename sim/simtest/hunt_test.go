@@ -322,7 +322,7 @@ func TestHuntRefusesInvalidOptions(t *testing.T) {
 }
 
 func TestHuntKeepsACase(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	cfg := counters(inOrder())
 	report, _ := huntWith(cfg, HuntOptions{Events: smallBudget}, harness.Request{Keep: true})
 	file := capture(t, report, `kept: (\S+)`)

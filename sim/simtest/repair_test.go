@@ -36,7 +36,7 @@ func TestRunMinimizesMessageFaults(t *testing.T) {
 }
 
 func TestRunKeepsMinimizedMessageFaults(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	cfg := counters(eachLink(sim.Always, func(got []Number) bool { return len(got) < 8 || got[7].N == 8 }))
 	cfg.Network = network.Loss{Inner: network.LAN(), P: 0.2}
 	report := swarmFailures(cfg, Options{}, harness.Request{Keep: true})

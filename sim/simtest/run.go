@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -51,8 +52,13 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		t.Errorf("simtest: Options.Runs is %d, want 0 or more", o.Runs)
 		return
 	}
+	o.Parallel = o.Parallel && !keepsState(cfg.Properties)
 	seeds := r.Seeds(o.Runs)
 	s := newSwarm(t, &seeded{t, cfg, o}, r, settings{lenient: o.Lenient, parallel: o.Parallel, observed: len(cfg.Observers) > 0, actions: o.Actions})
+	supervisor := supervise.Start(t)
+	defer supervisor.Finish()
+	defer supervisor.Recover()
+	s.supervise(supervisor, cfg.Properties)
 	seeds.Trial = s.seedTrial
 	if !r.OneSeed {
 		if err := s.again(); err != nil {

@@ -109,7 +109,7 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 		fmt.Sprintf("seed %d: violation", bad[0]),
 		`invariant "none high" violated: it does not`,
 		"event 2, virtual time 0s, digest ",
-		fmt.Sprintf("replay: go test -run '^TestDice$' ./sim/simtest -sim.seed=%d", bad[0]),
+		fmt.Sprintf("replay: go test -run \"^TestDice$\" ./sim/simtest --sim.seed=%d", bad[0]),
 		fmt.Sprintf("%d of 20 seeds failed: %s", len(bad), strings.Trim(fmt.Sprint(bad), "[]")),
 	} {
 		if !strings.Contains(got, want) {

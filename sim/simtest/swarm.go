@@ -176,4 +176,4 @@ func (s *swarm) group(ctx context.Context, tally *search.Tally) ([]*search.Bug, 
 }
 
 // seedFlag returns the flag that repeats a bug.
-func seedFlag(b *search.Bug) string { return fmt.Sprint("-sim.seed=", b.Example().Seed) }
+func seedFlag(b *search.Bug) string { return fmt.Sprint("--sim.seed=", b.Example().Seed) }

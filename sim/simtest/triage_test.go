@@ -33,12 +33,12 @@ func TestEachGroupHasItsMessageAndSeed(t *testing.T) {
 	o := Options{Check: func(sim.View, *sim.Result) error { return errors.New("the sum is wrong") }}
 	report := swarmFailures(stormy(2), o, harness.Request{})
 	require.Regexp(t, `^20 failures in 2 groups`, report)
-	require.Regexp(t, `the sum is wrong\n.*needs no fault; repro: -sim.seed=\d`, report)
-	require.Regexp(t, `it did\n.*needs a crash; repro: -sim.seed=\d`, report)
+	require.Regexp(t, `the sum is wrong\n.*needs no fault; repro: --sim.seed=\d`, report)
+	require.Regexp(t, `it did\n.*needs a crash; repro: --sim.seed=\d`, report)
 }
 
 func TestKeptCaseFindsABugThatItsExactRunMisses(t *testing.T) {
-	t.Chdir(t.TempDir())
+	harness.MovePackage(t, t.TempDir())
 	failsOn := func(bad func(n int) bool) sim.Config {
 		return diceConfig(-1, eyes(sim.Always, "lucky", func(n int) bool { return !bad(n) }))
 	}

@@ -20,12 +20,21 @@ func Size(workers int) int {
 func Start[J any](workers int, work func(J)) (jobs chan<- J, stop func()) {
 	queue := make(chan J)
 	var busy sync.WaitGroup
-	for range Size(workers) {
-		busy.Go(func() {
-			for job := range queue {
-				work(job)
+	var worker func()
+	worker = func() {
+		drained := false
+		defer func() {
+			if !drained { // a job has ended this goroutine, and the sender must not block
+				busy.Go(worker)
 			}
-		})
+		}()
+		for job := range queue {
+			work(job)
+		}
+		drained = true
+	}
+	for range Size(workers) {
+		busy.Go(worker)
 	}
 	return queue, func() {
 		close(queue)
@@ -39,6 +48,9 @@ const ahead = 8
 // InOrder runs work on the jobs concurrently, and yields the results in the order of the jobs. A caller that stops early
 // sees the same results for any number of workers. With one worker, the jobs run on the caller's goroutine, and no job
 // starts before the previous result has been used.
+//
+// If a job calls runtime.Goexit, as t.Fatal does, or panics with [Abort], the caller does the same in place of using the
+// job's result.
 func InOrder[J, R any](workers int, jobs iter.Seq[J], work func(J) R) iter.Seq[R] {
 	workers = Size(workers)
 	return func(yield func(R) bool) {
@@ -52,11 +64,11 @@ func InOrder[J, R any](workers int, jobs iter.Seq[J], work func(J) R) iter.Seq[R
 		}
 		tasks, stop := Start(workers, func(task func()) { task() })
 		defer stop()
-		var due []chan R // the results that have not been yielded, oldest first
+		var due []chan result[R] // the results that have not been yielded, oldest first
 		for job := range jobs {
-			done := make(chan R, 1)
+			done := make(chan result[R], 1)
 			due = append(due, done)
-			for task := func() { done <- work(job) }; task != nil; {
+			for task := func() { deliver(done, work, job) }; task != nil; {
 				// A result that is ready goes first, since it may end the loop and make the task needless.
 				open := tasks
 				if len(due) > ahead*workers || len(due[0]) > 0 {
@@ -67,14 +79,14 @@ func InOrder[J, R any](workers int, jobs iter.Seq[J], work func(J) R) iter.Seq[R
 					task = nil
 				case r := <-due[0]:
 					due = due[1:]
-					if !yield(r) {
+					if !yield(r.get()) {
 						return
 					}
 				}
 			}
 		}
 		for _, done := range due {
-			if !yield(<-done) {
+			if !yield((<-done).get()) {
 				return
 			}
 		}
