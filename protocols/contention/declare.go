@@ -47,7 +47,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	return counting().Of(declare.Instance{
 		New:        New(cfg),
 		Properties: Properties(),
-		Assumes:    declare.Benign(declare.Crashes, declare.Duplicates),
+		Assumes:    declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates),
 		Warnings:   p.warnings(),
 		Watch:      func() declare.Watcher { return &completion{measure.Goal{Reached: hasWritten}} },
 	}), errors.Join(cfg.Validate(), declare.AtLeast("contention", 2, nodes))
