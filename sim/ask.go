@@ -18,6 +18,9 @@ type Operable interface {
 
 // Apply sends the request.
 func (a Ask) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	c.RecordAction(a.Node, a)
 	p, ok := c.Process(a.Node).(Operable)
 	if !ok {

@@ -25,6 +25,9 @@ type condition struct {
 
 // begin activates a condition.
 func (c *Control) begin(is Condition) {
+	if screened(c, is) {
+		return
+	}
 	w := c.w
 	if err := is.Validate(len(w.nodes)); err != nil {
 		panic(misuse{err.Error()})

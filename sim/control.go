@@ -11,6 +11,7 @@ type faultState struct {
 	runs       []faultRun  // one for each of Config.Faults
 	conditions []condition // the active conditions, in starting order
 	roles      roles
+	screener   screener // may be nil
 
 	triggers     []armed
 	triggerFired bool // in the current step
@@ -63,10 +64,18 @@ func (w *World) applyFault(i int) {
 type Control struct{ View }
 
 // Crash crashes a node.
-func (c *Control) Crash(id NodeID) { c.w.crash(id) }
+func (c *Control) Crash(id NodeID) {
+	if screened(c, Crash{id}) {
+		return
+	}
+	c.w.crash(id)
+}
 
 // CrashDuring makes a node crash inside its next handler that has an effect, after k effects.
 func (c *Control) CrashDuring(id NodeID, k int) {
+	if screened(c, CrashDuring{id, k}) {
+		return
+	}
 	n := c.w.node(id)
 	if k < 0 {
 		panic(misuse{fmt.Sprintf("a crash of %v after effect %d was planned, want 0 or more", id, k)})
@@ -78,10 +87,18 @@ func (c *Control) CrashDuring(id NodeID, k int) {
 }
 
 // Recover restarts a crashed node.
-func (c *Control) Recover(id NodeID) { c.w.recoverNode(id) }
+func (c *Control) Recover(id NodeID) {
+	if screened(c, Recover{id}) {
+		return
+	}
+	c.w.recoverNode(id)
+}
 
 // Pause suspends a node and keeps its state.
 func (c *Control) Pause(id NodeID) {
+	if screened(c, Pause{id}) {
+		return
+	}
 	n := c.w.node(id)
 	if n.status&(statusUp|statusPaused) == statusUp {
 		n.status |= statusPaused
@@ -94,6 +111,9 @@ func (c *Control) Pause(id NodeID) {
 
 // Resume resumes a paused node.
 func (c *Control) Resume(id NodeID) {
+	if screened(c, Resume{id}) {
+		return
+	}
 	w, n := c.w, c.w.node(id)
 	if n.status&statusPaused == 0 {
 		return
@@ -121,6 +141,9 @@ func (w *World) handleWaiting(id NodeID) {
 			s.kind, s.words = slotTimer, Words{A: k.time, B: k.rank, C: k.time}
 		} else {
 			s.kind += slotHeld - slotMessage
+			if w.net.order != nil {
+				w.net.order.backlog[id]++
+			}
 		}
 		w.pending.queue.push(k)
 	}
@@ -129,6 +152,9 @@ func (w *World) handleWaiting(id NodeID) {
 
 // Cut starts a partition.
 func (c *Control) Cut(cut Cut) {
+	if screened(c, cut) {
+		return
+	}
 	w := c.w
 	a := activeCut{cut: cut, from: w.setOf(cut.From), to: w.setOf(cut.To)}
 	w.net.cuts = append(w.net.cuts, a)
@@ -138,6 +164,9 @@ func (c *Control) Cut(cut Cut) {
 
 // Heal ends the cuts, lies and conditions with the given name. An empty name ends all of them.
 func (c *Control) Heal(name string) {
+	if screened(c, Heal{name}) {
+		return
+	}
 	w := c.w
 	ends := func(a activeCut) bool { return name == "" || a.cut.Name == name }
 	for _, a := range w.net.cuts {
@@ -153,6 +182,9 @@ func (c *Control) Heal(name string) {
 
 // StepWall steps a node's wall clock.
 func (c *Control) StepWall(id NodeID, by time.Duration) {
+	if screened(c, StepWall{id, by}) {
+		return
+	}
 	c.w.node(id)
 	c.w.stepWall(id, Local(by))
 }

@@ -13,6 +13,9 @@ const (
 
 // deliver passes the message in slot i to its receiver, unless a fault prevents that.
 func (w *World) deliver(i uint32, s *slot, reached stage) {
+	if w.net.order != nil && w.yieldsToBacklog(i, s.to, reached) {
+		return
+	}
 	n := &w.nodes[s.to]
 	mayBeStopped := !n.isHealthy() || len(w.net.cuts) > 0
 	if mayBeStopped && !w.admit(i, s, reached) {

@@ -110,6 +110,9 @@ func (a OldDisk) Apply(c *Control) {
 
 // Apply takes the backup.
 func (a Backup) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	c.w.node(a.Node)
 	st := &c.w.coldOf(a.Node).store
 	st.backup = st.data.clone()
@@ -117,6 +120,9 @@ func (a Backup) Apply(c *Control) {
 }
 
 func (c *Control) replaceDisk(id NodeID, a Action, data table) {
+	if screened(c, a) {
+		return
+	}
 	c.w.node(id)
 	c.RecordAction(id, a)
 	c.w.crash(id)
@@ -126,6 +132,9 @@ func (c *Control) replaceDisk(id NodeID, a Action, data table) {
 
 // Apply corrupts a value.
 func (a Rot) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	w := c.w
 	w.node(a.Node)
 	c.RecordAction(a.Node, a)

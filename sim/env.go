@@ -95,7 +95,7 @@ func (e *Env) Rand() *Rand { return e.world().nodeRand(e.id) }
 // for a message that waits for the node's [Processor].
 func (e *Env) Send(to NodeID, m Message) {
 	w := e.w
-	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
+	if m == nil || w == nil || w.step.crashing || e.barrier != 0 || w.net.order != nil || uint32(to) >= uint32(len(w.nodes)) {
 		e.sendSlowly(to, m, Words{})
 		return
 	}
@@ -113,7 +113,7 @@ func (e *Env) Send(to NodeID, m Message) {
 // add a call for every message.
 func (e *Env) SendWords(to NodeID, m Words) {
 	w := e.w
-	if w == nil || w.step.crashing || e.barrier != 0 || uint32(to) >= uint32(len(w.nodes)) {
+	if w == nil || w.step.crashing || e.barrier != 0 || w.net.order != nil || uint32(to) >= uint32(len(w.nodes)) {
 		e.sendSlowly(to, unboxed{}, m)
 		return
 	}
@@ -148,13 +148,17 @@ func (e *Env) sendSlowly(to NodeID, m Message, words Words) {
 	} else {
 		s.kind, s.value = slotMessage, m
 	}
-	switch e.barrier {
+	barrier := e.barrier
+	if w.net.order != nil {
+		barrier = w.orderedBarrier(e.id, to, barrier)
+	}
+	switch barrier {
 	case 0:
 		w.launch(i, e.id, to)
 	case afterProcessor:
 		w.queueSend(i, e.id, to)
 	default:
-		w.delaySend(i, e.id, to, e.barrier)
+		w.delaySend(i, e.id, to, barrier)
 	}
 }
 

@@ -68,6 +68,7 @@ func (n *networkState) unshare() {
 	n.sparseLinkCounts = maps.Clone(n.sparseLinkCounts)
 	n.cuts = slices.Clone(n.cuts)
 	n.held = slices.Clone(n.held)
+	n.order = n.order.clone()
 	n.lying = n.lying.clone()
 	n.packet = Packet{Seed: n.packet.Seed}
 }

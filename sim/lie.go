@@ -82,6 +82,9 @@ func validateLiars(liars map[string]Liar) error {
 }
 
 func (c *Control) lie(a Lie) {
+	if screened(c, a) {
+		return
+	}
 	w := c.w
 	w.node(a.Node)
 	if w.net.lying.liars[a.How] == nil {

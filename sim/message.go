@@ -19,6 +19,7 @@ type networkState struct {
 	cuts   []activeCut
 	held   []heldMessage // caught by a Hold and not released yet
 	lying  lying
+	order  *linkOrder // nil unless the world keeps links FIFO
 
 	// These are the arguments of Network.Route, which would otherwise be allocated for each message.
 	packet Packet
@@ -30,6 +31,7 @@ func newNetworkState(cfg *Config) networkState {
 		model:   cloneNetwork(cfg.Network),
 		randKey: NewRand(cfg.Seed, forNetwork).key,
 		lying:   newLying(cfg.Liars),
+		order:   newLinkOrder(cfg),
 		packet:  Packet{Seed: cfg.Seed},
 	}
 	n.undisturbed = n.model
@@ -114,7 +116,7 @@ func (w *World) messageRand(from, to NodeID, k uint32) Rand {
 }
 
 // inspectSend is the slow path of sending the message in slot i, which few runs need. It handles observers and strict mode,
-// and returns false if Config.Drop or a fault drops or holds the message.
+// and returns false if Config.Drop or a fault drops or holds the message, or if the message is already routed.
 func (w *World) inspectSend(i uint32, s *slot) bool {
 	if w.wants(Send) {
 		w.notify(Event{Kind: Send, Node: s.from, From: s.from, To: s.to, K: uint64(s.k), Value: s.message()})
@@ -132,7 +134,11 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 	} else if len(w.faults.conditions) > 0 && w.omitted(sending, s) {
 		w.drop(s, Omission, w.now)
 	} else if len(w.faults.conditions) == 0 || !w.intercepted(i) {
-		return true
+		if w.net.order == nil {
+			return true
+		}
+		w.route(i) // the fast paths of launch do not keep the order
+		return false
 	}
 	w.unalloc(i)
 	return false
@@ -185,6 +191,9 @@ func (w *World) scatter(i uint32, copies []Copy) {
 			if w.cfg.Strict {
 				w.pending.seals[i] = w.seal(c.Altered)
 			}
+		}
+		if w.net.order != nil {
+			c.Delay = w.net.order.delay(m.from, m.to, w.now, c.Delay)
 		}
 		w.schedule(i, s, c.Delay)
 	}

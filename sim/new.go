@@ -47,6 +47,7 @@ func New(cfg Config) (*World, error) {
 			w.noteRoles()
 		}
 	}
+	w.faults.screener = screenerOf(cfg.Faults)
 	w.choosePaths()
 	for i := range w.faults.runs {
 		if err := w.nextFault(i); err != nil {

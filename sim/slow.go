@@ -193,6 +193,9 @@ func (w *World) worked(id NodeID, turn uint64) {
 		s.words = Words{A: k.time, B: k.rank, C: k.time}
 	} else {
 		s.kind += slotWorkedOn - slotMessage
+		if w.net.order != nil {
+			w.net.order.backlog[id]++
+		}
 	}
 	w.pending.queue.push(k)
 	w.expect(id)

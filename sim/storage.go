@@ -258,6 +258,9 @@ func (w *World) leaveDisk(i uint32) {
 		w.totals.stats.Unsent++
 		return
 	}
+	if w.net.order != nil {
+		w.net.order.leftDisk(senderLink{m.from, m.to, n.incarnation})
+	}
 	i = w.alloc()
 	m.kind -= slotSend - slotMessage
 	w.pending.slots[i] = m

@@ -34,6 +34,9 @@ type Upgrade struct {
 }
 
 func (a Kill) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	if p, ok := c.w.node(a.Node).proc.(Supervised); ok {
 		c.Record(a.Node, "SIGKILL")
 		p.Kill()
@@ -42,6 +45,9 @@ func (a Kill) Apply(c *Control) {
 }
 
 func (a Terminate) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	p, ok := c.w.node(a.Node).proc.(Supervised)
 	if !ok {
 		c.Crash(a.Node)
@@ -53,6 +59,9 @@ func (a Terminate) Apply(c *Control) {
 
 // Apply records a [Custom] event such as "upgrade n0 to v2", from which the node's host learns the version.
 func (a Upgrade) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	c.RecordAction(a.Node, Upgrade{Node: a.Node, Version: a.Version})
 	Terminate{a.Node, a.Grace}.Apply(c)
 }

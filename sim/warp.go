@@ -44,6 +44,9 @@ func (a StepClock) Validate(nodes int) error { return validate(a, nodes) }
 
 // Apply steps the clock.
 func (a StepClock) Apply(c *Control) {
+	if screened(c, a) {
+		return
+	}
 	w := c.w
 	if err := a.Validate(len(w.nodes)); err != nil {
 		panic(misuse{err.Error()})

@@ -154,9 +154,9 @@ func (w *World) choosePaths() {
 	w.observers.subscribe(w.faults.triggers)
 
 	losesSends := len(w.net.toDrop) > 0 || len(w.net.cuts) > 0 || len(w.net.lying.now) > 0 || w.filtersSends()
-	w.slow.onSend = w.cfg.Strict || w.wants(Send) || losesSends
+	w.slow.onSend = w.cfg.Strict || w.wants(Send) || losesSends || w.net.order != nil
 	w.slow.onDelivery = w.cfg.Strict || w.wants(Deliver)
-	w.slow.everyDelivery = w.slow.onDelivery || len(w.net.cuts) > 0 || w.pending.queue.radix != nil
+	w.slow.everyDelivery = w.slow.onDelivery || len(w.net.cuts) > 0 || w.pending.queue.radix != nil || w.net.order != nil
 
 	checksSteps := len(w.checks.properties) > 0 || len(w.observers.steppers) > 0
 	followsNodes := w.wants(BadgeSet) || w.faults.roles.noted || len(w.faults.triggers) > 0

@@ -1,0 +1,26 @@
+package sim
+
+// screener is a Fault that has the last word on every fault and repair, also on those that another action applies,
+// schedules or triggers. simtest.Hunt uses it to keep the actions of a test within the protocol's assumptions.
+type screener interface {
+	// ScreenAction is called before an action takes effect. It returns true if it has dealt with the action, by applying
+	// it, replacing it or dropping it. It is also called for the actions that it applies itself.
+	ScreenAction(c *Control, a Action) bool
+}
+
+// screened reports whether a screener has dealt with an action. It is generic so that a world without a screener does not
+// allocate an Action.
+func screened[A Action](c *Control, a A) bool {
+	s := c.w.faults.screener
+	return s != nil && s.ScreenAction(c, a)
+}
+
+// screenerOf returns the first screener among some faults, or nil.
+func screenerOf(faults []Fault) screener {
+	for _, f := range faults {
+		if s, ok := f.(screener); ok {
+			return s
+		}
+	}
+	return nil
+}
