@@ -57,6 +57,10 @@ func (a *attack) begin(c *sim.Control) {
 	if s.moves == [moveCount]float64{} {
 		return
 	}
+	if c.Events() < s.warmUp && !a.isIdle(c.View) {
+		c.Later(c.Now().Add(about(&a.rand, a.Long)), step(a.begin))
+		return
+	}
 	for m, aim := range s.aims {
 		if aim.messageType != "" && s.moves[m] > 0 {
 			a.lastSent = append(a.lastSent, sent{aim.messageType, sim.Nobody, sim.Nobody})

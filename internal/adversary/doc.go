@@ -4,12 +4,13 @@
 // it sends. Each seed then gets a [Style], which turns some kinds of faults on and sets their rates. Rare bugs often need
 // common faults to be absent (Groce, Zhang, Eide, Chen and Regehr, Swarm Testing, ISSTA 2012).
 //
-// A run is short, and consists of phases about as long as the protocol's timers. A phase begins with a move: a new
+// Most runs are short. A run consists of phases about as long as the protocol's timers. A phase begins with a move: a new
 // partition, a crash or a clock jump. Most runs also block or hold a few message types on some links, anew in each phase.
 // Some runs react to a message type, for example by restarting its sender at once.
 //
 // Every fault is an ordinary sim.Action. It passes through a [Guard], which adapts it to the protocol's [Model] or skips
-// it, and records it. The record is a fixed schedule, which package search can minimize.
+// it, and records it. The record is a fixed schedule, which package search can minimize. The guard also sees each fault
+// that a test's own action causes, and decides by the class that the table of fault kinds gives it.
 //
 // A hunt of a scenario uses [LearnScoped] instead, and a [Scope] keeps its faults within what the scenario allows.
 //

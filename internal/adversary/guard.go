@@ -1,7 +1,7 @@
 package adversary
 
 import (
-	"slices"
+	"reflect"
 
 	"lightcone/sim"
 )
@@ -13,15 +13,27 @@ import (
 type Guard struct {
 	// Injected lists the actions that were applied, in order. As a sim.Schedule it repeats the run.
 	Injected sim.Schedule
+	// Given lists those of them that came from [Guard.Fault].
+	Given sim.Schedule
+	// Refused lists the faults that [Guard.Fault] would have caused, but that the model rules out in whole or in part.
+	Refused []Refusal
 
 	model *Model
 	armed map[sim.NodeID]int // for each node with a sim.CrashDuring: the incarnation that is to crash
 	ended bool               // no further action is applied
 
+	applying bool // an admitted action of the engine is taking effect, and must not be screened again
+
 	// These are used only within a Scope.
 	active  []string                // the names of the faults that have yet to be healed
 	release sim.Time                // when the current holds end at the latest
 	settled map[sim.NodeID]sim.Time // when each node that has restarted stops counting as down
+}
+
+// Refusal is an action and the assumption that rules it out.
+type Refusal struct {
+	Action     sim.Action
+	Assumption string // as a test spells it, such as "MaxDown"
 }
 
 // NewGuard returns a guard for one run.
@@ -43,7 +55,7 @@ func (f guardedFault) Next(now sim.Time, v sim.View, r *sim.Rand) (sim.Time, sim
 	if !ok || action == nil { // the world reports a missing action
 		return at, nil, ok
 	}
-	return at, guarded{action, f.guard}, true
+	return at, given{action, f.guard}, true
 }
 
 func (f guardedFault) CloneFault() sim.Fault {
@@ -58,91 +70,81 @@ func (f guardedFault) SeeksRoles() bool {
 	return ok && s.SeeksRoles()
 }
 
-// guarded is an action that has yet to pass its guard.
+// guarded is an action of the adversary that has yet to pass its guard.
 type guarded struct {
 	sim.Action
 	guard *Guard
 }
 
-func (a guarded) Apply(c *sim.Control) { a.guard.apply(c, a.Action) }
+func (a guarded) Apply(c *sim.Control) {
+	if admitted, _ := a.guard.admitNew(c, a.Action); admitted != nil {
+		a.guard.apply(c, admitted)
+	}
+}
 
-// apply applies an action, or its nearest equivalent within the model. It reports false if there is none.
-func (g *Guard) apply(c *sim.Control, a sim.Action) bool {
+// given is an action from [Guard.Fault] that has yet to pass its guard.
+type given guarded
+
+func (a given) Apply(c *sim.Control) {
+	g := a.guard
+	applied, assumption := g.admitNew(c, a.Action)
+	g.noteRefusal(a.Action, assumption)
+	if applied != nil {
+		g.Given = append(g.Given, sim.At{Time: c.Now(), Action: applied})
+		g.apply(c, applied)
+	}
+}
+
+// ScreenAction is called by the world for each fault that is about to take effect. It catches the faults that another action
+// causes, such as the crash of "crash leader". They are not recorded, since that action causes them again in a replay.
+func (f guardedFault) ScreenAction(c *sim.Control, a sim.Action) bool {
+	g := f.guard
+	if g.applying {
+		return false
+	}
+	admitted, assumption := g.admit(c.View, a)
+	g.noteRefusal(a, assumption)
+	if admitted != nil {
+		g.apply(c, admitted)
+	}
+	return true
+}
+
+func (g *Guard) noteRefusal(a sim.Action, assumption string) {
+	if assumption != "" {
+		g.Refused = append(g.Refused, Refusal{a, assumption})
+	}
+}
+
+// admitNew is like admit for an action that no other has caused, and records the result.
+func (g *Guard) admitNew(c *sim.Control, a sim.Action) (admitted sim.Action, assumption string) {
 	if g.ended {
-		return false
+		return nil, ""
 	}
-	if a = g.admit(c.View, a); a == nil {
-		return false
+	if engineActions[reflect.TypeOf(a)] {
+		a, assumption = g.admit(c.View, a)
 	}
-	if g.model.Scope != nil {
-		if a = g.withinScope(a); a == nil {
-			return false
-		}
+	if a != nil && g.model.Scope != nil {
+		a = g.withinScope(a)
 		g.track(c, a)
 	}
-	if during, ok := a.(sim.CrashDuring); ok {
+	if a != nil {
+		g.Injected = append(g.Injected, sim.At{Time: c.Now(), Action: a})
+	}
+	return a, assumption
+}
+
+// apply applies an action that has been admitted.
+func (g *Guard) apply(c *sim.Control, a sim.Action) {
+	if during, ok := a.(sim.CrashDuring); ok && exists(c.View, during.Node) {
 		if g.armed == nil {
 			g.armed = map[sim.NodeID]int{}
 		}
 		g.armed[during.Node] = c.Incarnation(during.Node)
 	}
-	g.Injected = append(g.Injected, sim.At{Time: c.Now(), Action: a})
+	g.applying = engineActions[reflect.TypeOf(a)]
 	a.Apply(c)
-	return true
-}
-
-// admit returns the action to apply in place of a, or nil.
-func (g *Guard) admit(v sim.View, a sim.Action) sim.Action {
-	switch a := a.(type) {
-	case sim.Crash:
-		return onlyIf(g.mayCrash(v, a.Node), a)
-	case sim.CrashDuring:
-		return onlyIf(g.mayCrash(v, a.Node) && !g.isArmed(v, a.Node), a)
-	case sim.Recover:
-		return onlyIf(!v.Up(a.Node) && !g.model.NoRestarts, a)
-	case sim.StepClock, sim.StepWall, sim.Drift:
-		return onlyIf(!g.model.BoundedClocks, a)
-	case sim.OmitSends, sim.OmitReceives:
-		return onlyIf(!g.model.ReliableLinks, a)
-	case sim.Disturb:
-		if g.model.ReliableLinks {
-			a.Loss = 0
-		}
-		if g.model.FIFOLinks {
-			a.Jitter = 0
-		}
-		return onlyIf(a.Loss != 0 || a.Delay != 0 || a.Jitter != 0, a)
-	case sim.Cut:
-		if g.model.ReliableLinks { // as TCP does, the link delivers everything once it is back
-			return sim.Hold{Name: a.Name, From: a.From, To: a.To, OneWay: a.OneWay}
-		}
-	case sim.Block:
-		if g.model.ReliableLinks {
-			return g.admit(v, sim.Hold{Name: a.Name, Type: a.Type, From: a.From, To: a.To, OneWay: a.OneWay})
-		}
-	case sim.Hold:
-		if g.model.FIFOLinks { // a held message holds up all that follow it
-			a.Type = ""
-			a.For = 0
-			return a
-		}
-	}
-	return a
-}
-
-func onlyIf(allowed bool, a sim.Action) sim.Action {
-	if !allowed {
-		return nil
-	}
-	return a
-}
-
-func (g *Guard) mayCrash(v sim.View, id sim.NodeID) bool {
-	m := g.model
-	if !v.Up(id) || m.NoCrashes || slices.Contains(m.NeverCrash, id) {
-		return false
-	}
-	return m.MaxDown == 0 || g.othersDown(v, id, m.Recovering) < m.MaxDown
+	g.applying = false
 }
 
 // othersDown counts the nodes besides id that are down, about to crash, or recovering. The predicate may be nil.
@@ -176,7 +178,7 @@ func (e ending) Apply(c *sim.Control) {
 	g.ended = true
 	for id := range sim.NodeID(c.Nodes()) {
 		if g.isArmed(c.View, id) { // the crash must not come later
-			c.Crash(id)
+			g.apply(c, sim.Crash{Node: id})
 		}
 		c.Resume(id)
 		if !g.model.NoRestarts {

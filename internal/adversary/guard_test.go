@@ -60,3 +60,24 @@ func TestEndLeavesNoFault(t *testing.T) {
 	}
 	require.Equal(t, 1, w.View().Incarnation(0), "the pending crash cannot come later")
 }
+
+func TestNoKindOfFaultCrashesAProtectedNode(t *testing.T) {
+	for _, kind := range sim.ActionKinds() {
+		if sim.Undo(kind.Zero) != (sim.Recover{}) {
+			continue
+		}
+		indirect := step(func(c *sim.Control) { c.Later(100, kind.Zero) })
+		for _, a := range []sim.Action{kind.Zero, indirect} {
+			g := NewGuard(&Model{NeverCrash: []sim.NodeID{0}})
+			w, _ := admitted(t, g, a)
+			require.NoError(t, w.Act(g.End()))
+			require.Zero(t, w.View().Stats().Crashes, "%T", kind.Zero)
+			require.Equal(t, []Refusal{{kind.Zero, "NeverCrash"}}, g.Refused)
+
+			g = NewGuard(&Model{NeverCrash: []sim.NodeID{1}})
+			w, _ = admitted(t, g, a)
+			require.NoError(t, w.Act(g.End()))
+			require.EqualValues(t, 1, w.View().Stats().Crashes, "%T", kind.Zero)
+		}
+	}
+}

@@ -41,7 +41,7 @@ func (h horizon) lengthened(s Style, seed uint64, r *sim.Rand) Style {
 		return s
 	}
 	if turn == first { // a restart resets a node's timers, so one run has no faults
-		s = Style{Noise: Noise{Latency: s.Noise.Latency, Delay: s.Noise.Delay}}
+		s = s.withoutFaults()
 	}
 	s.Events = mostLongEvents
 	s.Until = sim.Time(h.length)

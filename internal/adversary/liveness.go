@@ -14,6 +14,8 @@ type Liveness struct {
 	guard   *Guard
 	waiting bool // the faults have not ended yet
 	needed  bool // the run has such properties
+
+	heldEarly []string // the properties that have held while the faults went on
 }
 
 var errFaultsGoOn = errors.New("the faults have not ended")
@@ -43,9 +45,15 @@ func (l *Liveness) postpone(p *sim.Property) {
 		check = p.Fresh()
 	}
 	p.Fresh = nil
+	held := false
 	p.Check = func(v sim.View) error {
-		if err := check(v); !l.waiting {
+		err := check(v)
+		if !l.waiting {
 			return err
+		}
+		if !held && (err == nil || err == sim.ErrHoldsForNow) {
+			held = true
+			l.heldEarly = append(l.heldEarly, p.Name)
 		}
 		return errFaultsGoOn
 	}
@@ -65,6 +73,17 @@ func (l *Liveness) Settle(w *sim.World, patience time.Duration) {
 	const backoff = 10
 	deadline := w.Now().Add(patience).Add(backoff * time.Duration(w.Now()))
 	runUntilLive(w, deadline, max(patience/256, 1))
+}
+
+// Unchecked returns the liveness properties that had never held when another property ended the run.
+func (l *Liveness) Unchecked(r *sim.Result) []string {
+	var names []string
+	for _, p := range r.Properties {
+		if p.Mode == sim.Eventually && p.Verdict == sim.Unseen && !slices.Contains(l.heldEarly, p.Name) {
+			names = append(names, p.Name)
+		}
+	}
+	return names
 }
 
 // runUntilLive runs a world in growing steps, until its liveness properties hold or it has reached the deadline.

@@ -15,6 +15,7 @@ type Model struct {
 	NoCrashes  bool
 	NoRestarts bool
 	NeverCrash []sim.NodeID
+	Servers    int                             // the nodes from this one on are clients, which never crash; 0 means that there are none
 	MaxDown    int                             // 0 means no limit
 	Recovering func(sim.View, sim.NodeID) bool // whether a node that is up still counts as down; may be nil
 

@@ -3,7 +3,6 @@ package adversary
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -22,12 +21,15 @@ type Noise struct {
 	Delay     time.Duration `json:"delay"`               // the mean extra delay of a late message, and of a duplicate
 	LateTypes []string      `json:"late-types,omitzero"` // the message types that are always late, or lost
 	LongDelay time.Duration `json:"long-delay,omitzero"` // the mean extra delay of those
+
+	// Grid, if not 0, rounds each arrival up to a multiple of this time, so that many arrivals are simultaneous.
+	Grid time.Duration `json:"grid,omitzero"`
 }
 
 // Validate reports every value that no style has.
 func (n *Noise) Validate() error {
 	var errs []error
-	for _, d := range []time.Duration{n.Latency, n.Delay, n.LongDelay} {
+	for _, d := range []time.Duration{n.Latency, n.Delay, n.LongDelay, n.Grid} {
 		if d < 0 || d > 10*longestTimer {
 			errs = append(errs, fmt.Errorf("noise has a duration of %v, want 0 to %v", d, 10*longestTimer))
 		}
@@ -69,6 +71,12 @@ func (n *noisy) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	}
 	if m := n.guard.model; m.ReliableLinks || m.NoDuplicates {
 		dst = append(dst[:first], n.withinModel(dst[first:], r)...)
+	}
+	if n.Grid > 0 && !n.guard.ended {
+		for i := first; i < len(dst); i++ {
+			arrival := time.Duration(p.Now.Add(dst[i].Delay))
+			dst[i].Delay += (n.Grid - arrival%n.Grid) % n.Grid
+		}
 	}
 	return dst
 }
@@ -131,35 +139,15 @@ func (m *Model) Ordered(n sim.Network) sim.Network {
 	if !m.FIFOLinks {
 		return n
 	}
-	return &ordered{inner: n}
+	return ordered{n}
 }
 
-type ordered struct {
-	inner   sim.Network
-	arrival map[[2]sim.NodeID]sim.Time // of the last copy on each link
-}
+// ordered marks a network whose links the world keeps FIFO, whatever delays a message: the network, a fault or a disk.
+type ordered struct{ sim.Network }
 
-func (n *ordered) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
-	first := len(dst)
-	dst = n.inner.Route(dst, p, r)
-	link := [2]sim.NodeID{p.From, p.To}
-	for i := first; i < len(dst); i++ {
-		c := &dst[i]
-		if c.Cause != sim.Delivered {
-			continue
-		}
-		// Arrivals are a nanosecond apart, since Config.Shuffle reorders simultaneous ones.
-		c.Delay = max(c.Delay, n.arrival[link].Sub(p.Now)+1)
-		n.arrival[link] = p.Now.Add(c.Delay)
-	}
-	return dst
-}
+func (ordered) OrdersLinksEndToEnd() {}
 
-func (n *ordered) CloneNetwork() sim.Network {
-	c := &ordered{inner: Clone(n.inner), arrival: map[[2]sim.NodeID]sim.Time{}}
-	maps.Copy(c.arrival, n.arrival)
-	return c
-}
+func (n ordered) CloneNetwork() sim.Network { return ordered{Clone(n.Network)} }
 
 // Clone copies the state of a network, if it has any.
 func Clone(n sim.Network) sim.Network {

@@ -26,6 +26,8 @@ type Profile struct {
 	longest uint64          // the most events that a usual run should have
 	horizon horizon         // set only by Learn
 
+	mostEvents uint64 // of a long run; set only by Learn
+
 	eventGap time.Duration // the mean time between events; set only by LearnScoped
 
 	types      []string           // of all messages, sorted
@@ -81,7 +83,7 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 	var events uint64
 	var elapsed sim.Time
 	for seed := range uint64(pilotRuns) {
-		style := p.Style(seed)
+		style := p.BasicStyle(seed)
 		cfg.Seed = seed
 		guard := NewGuard(m)
 		cfg.Network = m.Ordered(guard.Network(style.Noise, base))
@@ -98,6 +100,10 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 	}
 	p.longest = longestRun(events, elapsed, p.Long)
 	p.horizon = p.horizonFor(calmGap, cfg.Until)
+	p.mostEvents = mostLongEvents
+	if limit := cfg.Limits.Events; limit > 0 { // reaching it is a failure, and the check of liveness needs events too
+		p.mostEvents = min(p.mostEvents, limit/2)
+	}
 	return p, nil
 }
 
@@ -168,6 +174,9 @@ func (p *Profile) withFollowers(types []string) []string {
 		return !slices.ContainsFunc(types, func(first string) bool { return first == name || p.follows[[2]string{first, name}] })
 	})
 }
+
+// IsSilent reports whether the protocol was never seen to start a timer or to send a message to another node.
+func (p *Profile) IsSilent() bool { return len(p.Timers) == 0 && len(p.types) == 0 }
 
 // longestTimer returns the length of the longest kind of timer.
 func (p *Profile) longestTimer() time.Duration {

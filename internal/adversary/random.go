@@ -15,6 +15,7 @@ import (
 const (
 	forStyle uint64 = 0x70 + iota
 	forAttack
+	forRound
 )
 
 // between returns a number from lo to hi whose logarithm is roughly uniform. Both must be positive. The bits of a float

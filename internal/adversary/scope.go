@@ -108,7 +108,7 @@ func (p *Profile) Within(m *Model, servers int) *Profile {
 // ScopedStyle returns the style of a seed for a run within a scope, and how long its faults last. Such a run cannot use the
 // style's noise, so the message types that would be late are held.
 func (p *Profile) ScopedStyle(seed uint64) (Style, time.Duration) {
-	s := p.Style(seed)
+	s := p.BasicStyle(seed)
 	for _, name := range s.Noise.LateTypes {
 		s.picked = append(s.picked, pickedType{name: name, hold: true})
 		s.linger = 0.5

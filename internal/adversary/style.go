@@ -13,7 +13,9 @@ type Style struct {
 	Noise  Noise
 	Events uint64   // the length of the run
 	Until  sim.Time // if not 0, the run ends by this time
+	Long   bool     // it is one of the long runs that begin a round
 
+	warmUp  uint64             // the events before the first phase
 	phase   time.Duration      // the mean length of a phase
 	moves   [moveCount]float64 // the weight of each move
 	aims    [moveCount]aim     // which node each move hits
@@ -48,8 +50,8 @@ type reaction struct {
 	effects int // for an interruption: those that still happen; 0 means a random number
 }
 
-// Style returns the style of a seed.
-func (p *Profile) Style(seed uint64) Style {
+// BasicStyle returns the style of a seed, without the special runs that [Profile.Style] adds.
+func (p *Profile) BasicStyle(seed uint64) Style {
 	r := sim.NewRand(seed, sim.ForStudy, forStyle)
 	return p.horizon.lengthened(p.usualStyle(&r), seed, &r)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"lightcone/internal/adversary"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
@@ -26,6 +27,14 @@ type attempt struct {
 	// endless says that the run failed only because it has no end time and no event limit of its own.
 	endless bool
 
+	// These are set only in a hunt.
+	idle      bool                // no message or timer was handled before the faults ended
+	endedBy   string              // the property with Ends that has stopped the run, or ""
+	unchecked []string            // the liveness properties that had never held by then
+	own       sim.Schedule        // the actions of Config.Faults that were applied, unless the trial is edited
+	refused   []adversary.Refusal // those that an assumption has ruled out
+	invalid   bool                // the run's failure does not count: see lacksNeededAction
+
 	// These are set only if the run was described.
 	faults        sim.Schedule
 	messageFaults []search.MessageFault
@@ -43,6 +52,7 @@ func (a *attempt) outcome() *search.Outcome {
 		CutShort:      a.cutShort(),
 		Faults:        a.faults,
 		MessageFaults: a.messageFaults,
+		Untested:      a.invalid,
 		Detail:        a,
 	}
 	o.SetSymptoms(a.symptoms()...)
@@ -52,7 +62,7 @@ func (a *attempt) outcome() *search.Outcome {
 // cutShort reports whether a failure has ended the run before its faults had ended.
 func (a *attempt) cutShort() bool { return a.res.Verdict >= sim.Violation && a.res.Now == a.end }
 
-func (a *attempt) failed() bool { return a.check != nil || a.res.Failed() }
+func (a *attempt) failed() bool { return a.check != nil || a.res.Failed() && !a.invalid }
 
 // symptoms returns the ways in which the run has failed.
 func (a *attempt) symptoms() (all []search.Symptom) {
@@ -63,7 +73,7 @@ func (a *attempt) symptoms() (all []search.Symptom) {
 	if a.check != nil {
 		add(sim.Violation, "check", search.CauseOf(a.check.Error()), a.check.Error())
 	}
-	if !a.res.Failed() {
+	if !a.res.Failed() || a.invalid {
 		return all
 	}
 	verdict := a.res.Verdict

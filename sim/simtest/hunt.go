@@ -20,7 +20,8 @@ import (
 type HuntOptions struct {
 	// ReliableLinks says that a message to a node that is up is never lost. It may still take any time to arrive.
 	ReliableLinks bool
-	// FIFOLinks says that no message overtakes an earlier one from the same sender to the same receiver.
+	// FIFOLinks says that no message overtakes an earlier one from the same sender to the same receiver. A message that
+	// waits for a write holds up the later ones on its link.
 	FIFOLinks bool
 	// NoDuplicates says that no message arrives twice. Neither of the options above implies it; TCP gives all three.
 	NoDuplicates bool
@@ -69,12 +70,18 @@ const DefaultHuntEvents = 16_000_000
 // Hunt learns how long the protocol's timers are and which types of messages it sends. It then makes many short runs with
 // partitions, crashes, clock jumps, and messages that are lost, duplicated, or held and released much later. If the
 // protocol has Eventually properties, each run then ends its faults and goes on, and those properties must hold at some
-// step from there on. A pass logs the number of runs, and the Sometimes properties that no run has reached.
+// step from there on. Some runs are much longer, with and without faults, and some have simultaneous arrivals.
 //
-// The runs have the seeds 1, 2 and so on, or those of another range if cfg.Seed is not 0. Hunt adds its faults to
-// cfg.Network and cfg.Faults, if those are set, and applies the assumptions to them too. It injects no fault after
+// A pass logs the number of runs, the longest run, and the Sometimes properties that no run has reached. A hunt that shows
+// too little fails the test as undecided, and says why: for example, nearly all runs were idle or left the protocol's model.
+//
+// Hunt adds its faults to cfg.Network and cfg.Faults, if those are set. It applies the assumptions to them too, and logs
+// the actions that it drops. Every run lasts until the end of each sim.Schedule in cfg.Faults, and minimizing keeps the
+// actions that the property needs.
+//
+// The runs have the seeds 1, 2 and so on, or those of another range if cfg.Seed is not 0. Hunt injects no fault after
 // cfg.Until, unless that is 0. A few runs last that long or, without it, twice as long as the longest timer, but for at
-// most a million events. Every run lasts until the end of each sim.Schedule in cfg.Faults. One run in 16, and every run that fails, is in strict mode.
+// most a million events. One run in 16, and every run that fails, is in strict mode.
 func Hunt(t testing.TB, cfg sim.Config, o HuntOptions) {
 	t.Helper()
 	r, err := harness.ReadFlags()
@@ -100,6 +107,9 @@ func runHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	h, err := newSupervisedHunt(supervisor, t, cfg, o, r)
+	if err == nil {
+		defer h.logDropped()
+	}
 	switch {
 	case err != nil:
 	case r.Repro != "":

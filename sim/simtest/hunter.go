@@ -20,11 +20,13 @@ type hunter struct {
 	profile  *adversary.Profile
 	patience time.Duration // see HuntOptions.Settle
 
-	scheduled sim.Time // when the last action of a sim.Schedule in cfg.Faults is due
+	scheduled sim.Time    // when the last action of a sim.Schedule in cfg.Faults is due
+	storm     *sim.Result // a run without faults whose messages keep multiplying, or nil
 }
 
 func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 	h := &hunter{cfg: cfg, model: o.model(), patience: o.Settle}
+	h.model.Servers = cfg.Servers
 	w, err := sim.New(cfg) // the adversary's own runs leave parts of cfg out
 	if err != nil {
 		return nil, err
@@ -33,14 +35,8 @@ func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 	if h.profile, err = adversary.Learn(cfg, h.model); err != nil {
 		return nil, err
 	}
-	for _, f := range cfg.Faults {
-		schedule, _ := f.(sim.Schedule)
-		for _, e := range schedule {
-			if cfg.Until == 0 || e.Time <= cfg.Until {
-				h.scheduled = max(h.scheduled, e.Time)
-			}
-		}
-	}
+	h.storm = h.profile.Storm(cfg)
+	h.scheduled = lastScheduled(cfg)
 	if h.patience == 0 {
 		h.patience = h.profile.Patience(cfg)
 	}
@@ -52,18 +48,23 @@ type styled struct {
 	adversary.Style
 	seed  uint64 // of the style
 	model *adversary.Model
+
+	savedSeed *uint64 // the seed of the repro or kept case that these settings were read from, or nil
 }
 
 func (*styled) Count() int                               { return 0 }
 func (*styled) Simpler(search.Trial, int) []search.Trial { return nil }
 
-func (h *hunter) styleOf(seed uint64) *styled { return &styled{h.profile.Style(seed), seed, h.model} }
+func (h *hunter) styleOf(seed uint64) *styled {
+	return &styled{Style: h.profile.Style(seed), seed: seed, model: h.model}
+}
 
 func (h *hunter) trialOf(seed uint64) search.Trial {
 	return search.Trial{Seed: seed, Settings: h.styleOf(seed)}
 }
 
-// Traits lets minimizing change anything, since the guard keeps every run within the protocol's assumptions.
+// Traits lets minimizing change anything, since the guard keeps every run within the protocol's assumptions, and
+// execute rejects a run that lacks an action which its property needs.
 func (h *hunter) Traits(t search.Trial) search.Traits {
 	traits := search.Traits{Shorten: true, Reseed: true, Timing: search.Free, Longest: h.cfg.Until}
 	for _, e := range t.Faults {
@@ -99,14 +100,18 @@ func (h *hunter) nodes(search.Trial) int { return h.cfg.Nodes }
 
 func (h *hunter) save(t search.Trial, run *savedRun) {
 	style := t.Settings.(*styled)
-	run.Hunt = &savedHunt{Style: style.seed, Noise: style.Noise, Timers: h.profile.Timers}
+	run.Hunt = &savedHunt{Style: style.seed, Long: style.Long, Noise: style.Noise, Timers: h.profile.Timers}
 }
 
-func (h *hunter) restore(_ uint64, run *savedRun) (search.Settings, bool) {
+func (h *hunter) restore(seed uint64, run *savedRun) (search.Settings, bool) {
 	if run.Hunt == nil {
 		return nil, false
 	}
 	style := h.styleOf(run.Hunt.Style)
+	if !run.Hunt.Long { // in an earlier release, no seed had a long style
+		style.Style = h.profile.BasicStyle(run.Hunt.Style)
+	}
+	style.savedSeed = &seed
 	style.Noise = run.Hunt.Noise
 	return style, true
 }
@@ -115,6 +120,20 @@ func (h *hunter) restore(_ uint64, run *savedRun) (search.Settings, bool) {
 const mostHuntEvents = 2_000_000
 
 func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
+	a, err := h.run(t, w)
+	if err != nil {
+		return nil, err
+	}
+	saved := t.Settings.(*styled).savedSeed
+	isSaved := saved != nil && *saved == t.Seed // a saved run stays valid when the test changes its actions
+	if t.Edited && !isSaved && len(h.cfg.Faults) > 0 && a.failed() {
+		a.invalid = h.lacksNeededAction(t, a, watch{strict: w.strict, observers: w.probes})
+	}
+	return a, nil
+}
+
+// run makes the run of a trial.
+func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	style := t.Settings.(*styled)
 	guard := adversary.NewGuard(style.model)
 	a := &attempt{strict: w.strict, nodes: h.cfg.Nodes}
@@ -124,6 +143,9 @@ func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
 	cfg.Strict = w.strict
 	cfg.Network = style.model.Ordered(a.repairing(guard.Network(style.Noise, cfg.Network), t, w))
 	cfg.Faults = h.faultsOf(t, guard)
+	if style.model.ReliableLinks {
+		cfg.Drop = nil
+	}
 	cfg.Limits.Events = cmp.Or(cfg.Limits.Events, mostHuntEvents)
 	limitEvents(&cfg, t)
 	if w.withoutOwnObservers {
@@ -139,6 +161,7 @@ func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
 	}
 	h.runWithFaults(world, t.Until, &style.Style)
 	a.end = world.Now()
+	a.idle = h.isIdle(world.View().Stats(), style.Noise)
 	for id := range sim.NodeID(cfg.Nodes) {
 		if !world.View().Up(id) && !style.model.NoRestarts {
 			a.restarted = append(a.restarted, id.String())
@@ -148,7 +171,19 @@ func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
 	world.Close()
 	a.res = world.Result()
 	a.faults = guard.Injected
+	a.own = guard.Given
+	a.refused = guard.Refused
+	a.endedBy = endingProperty(cfg.Properties, a.res)
+	a.unchecked = liveness.Unchecked(a.res)
 	return a, nil
+}
+
+// isIdle reports whether a run has handled no timer and no message. If Config.Until is too early for any message to cross
+// the network, the messages of nodes to themselves do not count.
+func (h *hunter) isIdle(s sim.Stats, noise adversary.Noise) bool {
+	until := time.Duration(h.cfg.Until)
+	tooEarly := until > 0 && until < noise.Latency/2 && h.cfg.Network == nil
+	return s.Timeouts == 0 && (s.Delivered == 0 || tooEarly)
 }
 
 func (h *hunter) faultsOf(t search.Trial, guard *adversary.Guard) []sim.Fault {

@@ -54,9 +54,12 @@ func TestHuntReachesARareTimer(t *testing.T) {
 
 func TestHuntReachesUntil(t *testing.T) {
 	cfg := compactors(invariant(func(v sim.View) bool { return v.Now() < sim.Time(70*time.Second) }))
-	require.Empty(t, quickHunt(cfg, HuntOptions{}), "that is later than twice the longest timer")
+	fewRuns := harness.Request{Runs: 10}
+	report, _ := huntWith(cfg, HuntOptions{}, fewRuns)
+	require.Empty(t, report, "that is later than twice the longest timer")
 	cfg.Until = sim.Time(71 * time.Second)
-	require.Contains(t, quickHunt(cfg, HuntOptions{}), "violation")
+	report, _ = huntWith(cfg, HuntOptions{}, fewRuns)
+	require.Contains(t, report, "violation")
 }
 
 func TestHuntWaitsForScheduledActions(t *testing.T) {

@@ -3,21 +3,18 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
+	"lightcone/internal/adversary"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/sim/brief"
 )
 
-// coverage sums up what the runs of a hunt have exercised.
-type coverage struct {
-	longest uint64 // the most events of any run
-}
-
-// add counts the run of one seed.
-func (c *coverage) add(a *attempt) { c.longest = max(c.longest, a.res.Events) }
-
-// pass logs what a hunt without a new failure has covered. A hunt that could not use its default budget is undecided.
+// pass logs what a hunt without a new failure has covered. If that is too little for a pass, the hunt is undecided, and
+// pass returns the reasons.
 func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	h.t.Helper()
 	failures := "no failure"
@@ -27,21 +24,94 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	text := fmt.Sprintf("%s in %s (%d events)", failures, prose.Count(tally.Runs, "run"), tally.Events)
 	if timedOut {
 		text += ", but the hunt stopped early to end before go test -timeout; add -timeout 0"
-		if h.request.Hunt == 0 {
+		if h.request.Hunt == 0 || tally.Runs < adversary.SeedsForLongRuns {
 			return errors.New("undecided: " + text)
 		}
-	} else if h.request.Hunt == 0 && !h.request.OneSeed {
+	}
+	if doubts := h.doubts(); doubts != nil {
+		return fmt.Errorf("undecided: %s\n    %s", strings.Join(doubts, "\n    "), text)
+	}
+	if h.request.Hunt == 0 && !h.request.OneSeed {
 		text += "; -sim.hunt=5m searches for longer"
 	}
-	if len(h.hunter.cfg.Properties) == 0 {
-		text += "\nConfig.Properties is empty, so the runs were checked only for panics"
-	}
-	if names := tally.NotReached(); len(names) > 0 {
-		for i, name := range names {
-			names[i] = fmt.Sprintf("%q", name)
-		}
-		text += "\nnot reached in any run: " + strings.Join(names, ", ")
-	}
-	h.t.Logf("%s", text)
+	h.t.Logf("%s\n%s", text, strings.Join(h.extent(tally), "\n"))
 	return nil
+}
+
+// doubts returns the reasons why the runs show too little for a pass, each with its fix.
+func (h *hunt) doubts() []string {
+	c := &h.coverage
+	switch {
+	case c.runs == 0:
+		return []string{"the time ended before the first run; raise -sim.hunt"}
+	case h.request.OneSeed: // a replay makes no claim about other runs
+		return nil
+	case c.isNearlyAll(c.outside):
+		return []string{c.outsideText() + "; state the assumption in HuntOptions, or choose the faults yourself with simtest.Run"}
+	case c.isNearlyAll(c.idle):
+		return []string{fmt.Sprintf("no message or timer was handled in %d of %s; %s", c.idle, prose.Count(c.runs, "run"), h.idleAdvice())}
+	}
+	var doubts []string
+	for _, p := range h.hunter.cfg.Properties {
+		if c.unchecked[p.Name] == c.runs {
+			doubts = append(doubts, fmt.Sprintf("liveness property %q never held, but a property with Ends stopped every run first; remove Ends", p.Name))
+		}
+	}
+	if c.isNearlyAll(c.ended) { // what the protocol would do after the end does not matter
+		return doubts
+	}
+	if storm := h.hunter.storm; storm != nil {
+		doubts = append(doubts, fmt.Sprintf("messages multiply even without faults: %d are in flight after %d events, at virtual time %v; "+
+			"look for a handler that answers each message with several", storm.Stats.InFlight, storm.Events, brief.Time(storm.Now)))
+	}
+	return doubts
+}
+
+// idleAdvice returns the likely fix for runs in which nothing happens.
+func (h *hunt) idleAdvice() string {
+	until := h.hunter.cfg.Until
+	switch {
+	case h.coverage.isNearlyAll(h.coverage.ended):
+		return "check the properties with Ends, since one holds from the start"
+	case until > 0 && !h.hunter.profile.IsSilent():
+		return fmt.Sprintf("Config.Until is only %v, so raise it or leave it out", until)
+	}
+	return "send a message or start a timer in Init, or add a client"
+}
+
+// extent returns the lines that say how far a pass reaches.
+func (h *hunt) extent(tally *search.Tally) []string {
+	c := &h.coverage
+	lines := []string{fmt.Sprintf("longest run: %s, %v of virtual time", prose.Count(c.longest.Events, "event"), brief.Time(c.longest.Now))}
+	if c.runs < adversary.SeedsForLongRuns && !h.request.OneSeed {
+		lines = append(lines, fmt.Sprintf("long runs and simultaneous arrivals need a budget of at least %d runs", adversary.SeedsForLongRuns))
+	}
+	if c.outside > 0 {
+		lines = append(lines, c.outsideText())
+	}
+	if len(h.hunter.cfg.Properties) == 0 {
+		lines = append(lines, "Config.Properties is empty, so the runs were checked only for panics")
+	}
+	if names := slices.DeleteFunc(tally.NotReached(), isOutside); len(names) > 0 {
+		for i, name := range names {
+			names[i] = strconv.Quote(name)
+		}
+		lines = append(lines, "not reached in any run: "+strings.Join(names, ", "))
+	}
+	return lines
+}
+
+// logDropped logs the test's own faults that an assumption has ruled out. They can explain a failure as well as a pass.
+func (h *hunt) logDropped() {
+	h.t.Helper()
+	for _, d := range h.coverage.dropped {
+		more := ""
+		if d.several {
+			more = " and other actions"
+		}
+		h.t.Logf("%s dropped %q%s of Config.Faults in %d of %s", d.Assumption, d.Action, more, d.runs, prose.Count(h.coverage.runs, "run"))
+	}
+	if h.hunter.model.ReliableLinks && len(h.hunter.cfg.Drop) > 0 {
+		h.t.Logf("ReliableLinks overrides Config.Drop, so those messages were delivered")
+	}
 }

@@ -30,8 +30,9 @@ type savedBranch struct {
 
 // savedHunt is what a run of Hunt adds.
 type savedHunt struct {
-	Style  uint64                   `json:"style"` // the seed that has chosen the kinds and rates of faults
-	Noise  adversary.Noise          `json:"noise"` // in full, so that the run repeats even if that seed changes its meaning
+	Style  uint64                   `json:"style"`         // the seed that has chosen the kinds and rates of faults
+	Noise  adversary.Noise          `json:"noise"`         // in full, so that the run repeats even if that seed changes its meaning
+	Long   bool                     `json:"long,omitzero"` // see adversary.Style
 	Timers map[string]time.Duration `json:"timers,omitzero"`
 }
 

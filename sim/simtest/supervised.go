@@ -52,6 +52,7 @@ func (s supervised) execute(t search.Trial, w watch) (*attempt, error) {
 		Execute: func(probe sim.Observer) {
 			probed := w
 			probed.observers = append(slices.Clip(w.observers), probe)
+			probed.probes = []sim.Observer{probe}
 			a, err = s.executor.execute(t, probed)
 		},
 	})

@@ -55,6 +55,7 @@ type watch struct {
 	strict    bool
 	describe  bool // list the faults and message faults
 	observers []sim.Observer
+	probes    []sim.Observer // those of the observers that must also see any control run
 
 	withoutOwnObservers bool // leave out Config.Observers
 	withoutCheck        bool // leave out Options.Check

@@ -1,0 +1,125 @@
+package adversary
+
+import (
+	"reflect"
+	"slices"
+
+	"lightcone/sim"
+)
+
+// engineActions has the types in the table of fault kinds. Any other action can affect a run only by applying these.
+var engineActions = func() map[reflect.Type]bool {
+	types := map[reflect.Type]bool{}
+	for _, kind := range sim.ActionKinds() {
+		types[reflect.TypeOf(kind.Zero)] = true
+	}
+	return types
+}()
+
+// admit returns the action to apply in place of an action of the engine, or nil. If the model rules out all or part of the
+// action, admit also names the assumption. It decides by the action's class, so it covers a new kind of fault too.
+func (g *Guard) admit(v sim.View, a sim.Action) (admitted sim.Action, assumption string) {
+	if restart, ok := a.(sim.Recover); ok {
+		return g.admitRestart(v, restart)
+	}
+	switch _, class := sim.Classify(a); class {
+	case sim.ClassCrash:
+		return g.admitCrash(v, a)
+	case sim.ClassNetwork:
+		return g.model.admitNetworkFault(a)
+	case sim.ClassClock:
+		if g.model.BoundedClocks {
+			return nil, "BoundedClocks"
+		}
+	}
+	return a, ""
+}
+
+func (g *Guard) admitRestart(v sim.View, a sim.Recover) (sim.Action, string) {
+	switch {
+	case !exists(v, a.Node): // the world reports it
+	case v.Up(a.Node):
+		return nil, ""
+	case g.model.NoRestarts:
+		return nil, "NoRestarts"
+	}
+	return a, ""
+}
+
+func (g *Guard) admitCrash(v sim.View, a sim.Action) (sim.Action, string) {
+	id, _ := sim.Subject(a)
+	_, isPlain := a.(sim.Crash)
+	_, waits := a.(sim.CrashDuring)
+	switch {
+	case !exists(v, id): // the world reports it
+		return a, ""
+	case !v.Up(id): // other kinds may still have an effect, such as losing the disk
+		return onlyIf(!isPlain && !waits, a), ""
+	case waits && g.isArmed(v, id):
+		return nil, ""
+	}
+	assumption := g.forbidsCrash(v, id)
+	return onlyIf(assumption == "", a), assumption
+}
+
+// forbidsCrash returns the assumption that keeps a node from crashing now, or "".
+func (g *Guard) forbidsCrash(v sim.View, id sim.NodeID) string {
+	switch m := g.model; {
+	case m.NoCrashes:
+		return "NoCrashes"
+	case slices.Contains(m.NeverCrash, id):
+		return "NeverCrash"
+	case m.Servers > 0 && int(id) >= m.Servers:
+		return "Config.Servers (clients never crash)"
+	case m.MaxDown > 0 && g.othersDown(v, id, m.Recovering) >= m.MaxDown:
+		return "MaxDown"
+	}
+	return ""
+}
+
+func (g *Guard) mayCrash(v sim.View, id sim.NodeID) bool {
+	return v.Up(id) && g.forbidsCrash(v, id) == ""
+}
+
+// admitNetworkFault takes a fault to lose messages unless it is known not to. Delays cannot reorder a FIFO link: see
+// [Model.Ordered].
+func (m *Model) admitNetworkFault(a sim.Action) (sim.Action, string) {
+	if hold, ok := a.(sim.Hold); ok {
+		return m.inOrder(hold), ""
+	}
+	if !m.ReliableLinks {
+		return a, ""
+	}
+	switch a := a.(type) {
+	case sim.Cut: // as TCP does, the link delivers everything once it is back
+		separates := len(a.From) > 0 && len(a.To) > 0 // in a Hold, an empty side would mean all nodes
+		return onlyIf(separates, sim.Hold{Name: a.Name, From: a.From, To: a.To, OneWay: a.OneWay}), ""
+	case sim.Block:
+		return m.inOrder(sim.Hold{Name: a.Name, Type: a.Type, From: a.From, To: a.To, OneWay: a.OneWay}), ""
+	case sim.Disturb:
+		if a.Loss == 0 {
+			return a, ""
+		}
+		a.Loss = 0
+		return onlyIf(a.Delay != 0 || a.Jitter != 0, a), "ReliableLinks"
+	}
+	return nil, "ReliableLinks"
+}
+
+// inOrder widens a hold on FIFO links, where a held message holds up all that follow it.
+func (m *Model) inOrder(a sim.Hold) sim.Hold {
+	if m.FIFOLinks {
+		a.Type = ""
+		a.For = 0
+	}
+	return a
+}
+
+func exists(v sim.View, id sim.NodeID) bool { return id >= 0 && int(id) < v.Nodes() }
+
+func onlyIf(allowed bool, a sim.Action) sim.Action {
+	if !allowed {
+		return nil
+	}
+	return a
+}

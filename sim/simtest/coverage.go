@@ -1,0 +1,101 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/internal/adversary"
+	"lightcone/internal/prose"
+	"lightcone/sim"
+)
+
+// coverage sums up what the runs of a hunt have exercised.
+type coverage struct {
+	runs    int
+	idle    int // the runs that handled no message and no timer before their faults ended
+	ended   int // the runs that a property with Ends has stopped
+	outside int // the runs that left the protocol's model
+
+	longest   *sim.Result    // the run with the most events
+	exits     []string       // the ways in which runs left the model
+	unchecked map[string]int // for each liveness property, the runs that were stopped before it was decided
+	dropped   []droppedActions
+}
+
+// droppedActions describes the actions of Config.Faults that one assumption has ruled out.
+type droppedActions struct {
+	adversary.Refusal      // the first
+	several           bool // there were different actions
+	runs              int
+	lastRun           int
+}
+
+// outsidePrefix begins the name of each property from declare.Outside, which is in a higher layer.
+const outsidePrefix = "outside the model: "
+
+func isOutside(property string) bool { return strings.HasPrefix(property, outsidePrefix) }
+
+// add counts the run of one seed.
+func (c *coverage) add(a *attempt) {
+	c.runs++
+	if a.idle && !a.failed() {
+		c.idle++
+	}
+	if c.longest == nil || a.res.Events > c.longest.Events {
+		c.longest = a.res
+	}
+	if a.endedBy != "" {
+		c.addEnded(a)
+	}
+	for _, r := range a.refused {
+		c.addRefusal(r)
+	}
+}
+
+func (c *coverage) addEnded(a *attempt) {
+	c.ended++
+	if exit, left := strings.CutPrefix(a.endedBy, outsidePrefix); left {
+		c.outside++
+		if !slices.Contains(c.exits, exit) {
+			c.exits = append(c.exits, exit)
+		}
+	}
+	if c.unchecked == nil {
+		c.unchecked = map[string]int{}
+	}
+	for _, name := range a.unchecked {
+		c.unchecked[name]++
+	}
+}
+
+func (c *coverage) addRefusal(r adversary.Refusal) {
+	i := slices.IndexFunc(c.dropped, func(d droppedActions) bool { return d.Assumption == r.Assumption })
+	if i < 0 {
+		i = len(c.dropped)
+		c.dropped = append(c.dropped, droppedActions{Refusal: r})
+	}
+	d := &c.dropped[i]
+	d.several = d.several || d.Action.String() != r.Action.String()
+	if d.lastRun != c.runs {
+		d.lastRun = c.runs
+		d.runs++
+	}
+}
+
+// isNearlyAll reports whether a number of runs is more than nine tenths of all.
+func (c *coverage) isNearlyAll(runs int) bool { return 10*runs > 9*c.runs }
+
+func (c *coverage) outsideText() string {
+	return fmt.Sprintf("%d of %s ended outside the model (%s)", c.outside, prose.Count(c.runs, "run"), strings.Join(c.exits, "; "))
+}
+
+// endingProperty returns the name of the property that has stopped a run, or "".
+func endingProperty(properties []sim.Property, r *sim.Result) string {
+	for i, p := range properties {
+		if p.Ends && r.Properties[i].Verdict == sim.Pass {
+			return p.Name
+		}
+	}
+	return ""
+}
