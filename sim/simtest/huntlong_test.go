@@ -1,11 +1,13 @@
 package simtest
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/harness"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
@@ -123,4 +125,19 @@ func TestHuntHasSimultaneousArrivals(t *testing.T) {
 		replayed, _ := huntWith(cfg, o, reproOf(t, quickHunt(cfg, o)))
 		require.Contains(t, replayed, "still failing")
 	}
+}
+
+// Release 946f2b96 wrote this repro, for a seed that now has a long run.
+func TestReleasedReproRepeatsItsRun(t *testing.T) {
+	h, err := newHunt(&fakeT{name: "TestHunt"}, counters(allArrive()), HuntOptions{FIFOLinks: true}, harness.Request{})
+	require.NoError(t, err)
+	c, err := h.readCase("testdata/released-hunt-repro.json")
+	require.NoError(t, err)
+	require.True(t, h.hunter.styleOf(c.trial.Seed).Long)
+	require.False(t, c.trial.Settings.(*styled).Long)
+
+	a, err := h.hunter.execute(c.trial, watch{})
+	require.NoError(t, err)
+	require.True(t, a.failed())
+	require.Equal(t, c.Digest, fmt.Sprintf("%016x", a.res.Digest))
 }
