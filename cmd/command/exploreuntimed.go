@@ -14,6 +14,7 @@ import (
 
 	"lightcone/experiments/explore"
 	"lightcone/experiments/runs"
+	"lightcone/internal/progress"
 	"lightcone/internal/prose"
 	"lightcone/sim"
 	search "lightcone/sim/explore"
@@ -67,11 +68,11 @@ func (c *command) exploreUntimed(w *explore.World, x exploring) (*explore.Explor
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second interrupt ends a search that is stuck in a handler
 
-	progress := &stageLine{out: c.err, terminal: terminal(c.err)}
-	defer progress.start()()
+	line := &progress.Line{Out: c.err, Terminal: terminal(c.err)}
+	defer line.Start()()
 	began := time.Now()
 	return w.Explore(x.bounds, func(states, completed int) bool {
-		progress.set(fmt.Sprintf("%s: %d states; no violation in %s", w.Scenario.Name, states, search.Order{Completed: completed}.Runs()))
+		line.Set(fmt.Sprintf("%s: %d states; no violation in %s", w.Scenario.Name, states, search.Order{Completed: completed}.Runs()))
 		return ctx.Err() == nil && (x.time == 0 || time.Since(began) < x.time)
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -17,8 +16,8 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/internal/search/known"
 	"lightcone/sim/amount"
 )
@@ -43,7 +42,7 @@ type hunting struct {
 	verbose    bool
 	workers    int
 
-	brief  bool             // see hunt.Shrinker.Brief
+	brief  bool             // explain only the first failure; see also hunt.Shrinker.Brief
 	merged *huntplan.Merged // nil unless the seeds have run in shards
 }
 
@@ -163,7 +162,7 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 	defer c.stage("")
 	h.Progress = func(d *hunt.Hunted) {
 		failed.Store(len(d.Failures) > 0)
-		c.stage("%s: running seeds: %s, %d failed", name, prose.Count(d.Total(), "run"), len(d.Failures))
+		d.Announce(c.line())
 	}
 	h.Status = &hunt.Status{}
 	c.ifInterrupted(func() error {
@@ -184,19 +183,10 @@ func (c *command) runSeeds(h *hunt.Hunt, f hunting) (*hunt.Hunted, error) {
 func (c *command) concludeSeeds(ctx context.Context, found *hunt.Hunted, f hunting) error {
 	if len(found.Failures) == 0 {
 		c.ifInterrupted(nil)
-		c.writeKnown(f.writeKnown, bySymptom(found))
-		return c.printHunt(found, explained{}, f)
+		return c.concludePass(found, f)
 	}
-	failure := found.Failures[0]
-	headline, _, _ := strings.Cut(failure.First.Detail, "\n")
-	if found.Scenario.IsExternal() { // the next steps can take minutes
-		fmt.Fprintf(c.err, "%s: seed %d: %v: %s: %s\n", found.Scenario.Name, failure.Seed, failure.First.Verdict, failure.First.Name, headline)
-	}
-	e, err := c.triage(ctx, found, f)
-	c.stage("")
-	if ctx.Err() != nil {
-		c.note("the budget has run out while the failures were explained; for a smaller repro and better rates, raise --budget")
-	}
+	c.ifInterrupted(func() error { return c.concludeSearch(found, f) })
+	e, err := c.explain(ctx, found, f, "repro.json", func(soFar explained) error { return c.concludeHunt(found, f, soFar) })
 	return errors.Join(err, c.saveAndThen(func() error { return c.reportHunt(found, f, e) }, nil))
 }
 
@@ -220,20 +210,27 @@ func (c *command) concludeSearch(found *hunt.Hunted, f hunting) error {
 	if found == nil || found.Total() == 0 && expired {
 		return c.undecided("no seed has finished")()
 	}
-	t := bySymptom(found)
-	if expired {
-		c.writeKnown(f.writeKnown, t)
-	} else if f.writeKnown != "" {
-		c.note("%s is unchanged, since the failures were not grouped", f.writeKnown)
+	if len(found.Failures) == 0 && expired {
+		return c.concludePass(found, f)
 	}
-	switch {
-	case len(found.Failures) > 0:
-		return c.concludeHunt(found, f, unminimized(found, t, f))
-	case expired:
-		return c.printHunt(found, explained{}, f)
+	if f.writeKnown != "" {
+		c.note("%s", driver.NotGrouped(f.writeKnown))
+	}
+	if len(found.Failures) > 0 {
+		return c.concludeHunt(found, f, unminimized(found, f))
 	}
 	c.code = exitUndecided
 	return nil
+}
+
+// concludePass reports a hunt without a new failure.
+func (c *command) concludePass(found *hunt.Hunted, f hunting) error {
+	if f.writeKnown != "" { // --known needs the file even if it is empty
+		if _, err := known.Append(f.writeKnown, "", nil, 0); err != nil {
+			c.note("the known failures were not written: %v", err)
+		}
+	}
+	return c.printHunt(found, explained{}, f)
 }
 
 // concludeHunt reports a hunt that was interrupted after it had found a failure.
@@ -244,6 +241,9 @@ func (c *command) concludeHunt(found *hunt.Hunted, f hunting, e explained) error
 
 // reportHunt prints the failures of a hunt, and saves their files.
 func (c *command) reportHunt(found *hunt.Hunted, f hunting, e explained) error {
+	if e.known != "" {
+		fmt.Fprintln(c.err, e.known)
+	}
 	e.dir = f.dir(found)
 	e.replay = c.replayCommand(e.dir, "repro.json")
 	e.alsoFound = found.AlsoFound(e.dir)
@@ -268,11 +268,15 @@ func (e explained) allFiles() ([]result.File, error) {
 	case e.groups.first == nil:
 		return nil, nil
 	}
-	r := e.groups.first
-	files := append([]result.File{{Name: "repro.json", Data: r.JSON()}}, e.groups.files...)
+	return reproFiles(e.groups.first, e.groups.files), nil
+}
+
+// reproFiles returns the files of a directory for a run that has only its repro.
+func reproFiles(r *scenario.Repro, others []result.File) []result.File {
+	files := append([]result.File{{Name: "repro.json", Data: r.JSON()}}, others...)
 	m := result.Manifest{Format: result.ManifestFormat, Version: r.Version, Scenario: r.Scenario, Seed: r.Seed, Set: r.Set, Digest: r.Digest}
 	m.Files = result.Listing(files)
-	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(m)}), nil
+	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(m)})
 }
 
 // printHunt prints the result of a hunt, and sets the exit code.

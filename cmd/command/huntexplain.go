@@ -10,6 +10,8 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 )
 
 // explained is the first failure of a hunt after it has been minimized.
@@ -22,63 +24,73 @@ type explained struct {
 	dir     string
 	files   []result.File
 	groups  groups
+	known   string // see driver.Explained.Known
 
 	alsoFound hunt.AlsoFound
 }
 
-// explain minimizes the first failure and finds its critical event. repro is the file name under which the caller will
-// save the repro. The result is empty if the runs turn out to be nondeterministic. An interrupt calls conclude with the
-// smallest failing run so far.
-func (c *command) explain(found *hunt.Hunted, f hunting, repro string, conclude func(*hunt.Shrunk) error) (e explained, err error) {
-	if _, ok := found.Nondeterministic(); ok {
-		return e, nil
-	}
-	ctx := c.counting(context.Background())
-	t, err := found.Triage(ctx)
-	if err != nil {
-		return e, err
+// explain groups and explains the failures of a hunt. repro is the file name under which the caller will save the first. An
+// interrupt calls conclude with the result so far. Even with an error, the result has all groups.
+func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, repro string, conclude func(explained) error) (explained, error) {
+	if _, differs := found.Nondeterministic(); differs {
+		return unminimized(found, f), nil
 	}
 	defer c.stage("")
-	e, err = c.explainFirst(ctx, found, t, f, repro, conclude)
+	e := explained{dir: f.dir(found)}
+	e.replay = c.replayCommand(e.dir, repro)
+	keep := func(soFar explained) { c.ifInterrupted(func() error { return conclude(soFar) }) }
+
+	h := hunt.Shrinker{Most: max(f.shrink, 1), Reruns: f.reruns, Brief: f.brief, Workers: f.workers}
+	h.Execution = scenario.Execution{Strict: f.strict, Watch: f.watch(), Record: true, Replay: e.replay}
+	h.Progress = onBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
+	t := found.BySymptom()
+	d, s := t.Driver(h, c.line(), func(ctx context.Context, first *driver.Finding) error {
+		return e.setFirst(first, h.WithContext(ctx), f)
+	})
+	s.WriteKnown = f.writeKnown
+	s.Checkpoint = func(soFar *driver.Explained) {
+		e.known = soFar.Known
+		e.groups = groupsOf(found, t, f)
+		keep(e)
+	}
+	if all := s.Choose; f.brief {
+		s.Choose = func(bugs []*search.Bug) []*driver.Finding { return all(bugs)[:1] }
+	}
+
+	result, err := d.Explain(ctx, s)
+	if _, differs := found.Nondeterministic(); differs || err != nil {
+		return unminimized(found, f), err
+	}
+	for _, other := range result.Findings[1:] {
+		if other.Err != nil {
+			c.note("%s was not minimized: %v", other.Name, other.Err)
+		}
+	}
+	if result.CutShort {
+		c.note("the budget has run out while the failures were explained; for a smaller repro and better rates, raise --budget")
+	}
 	e.alsoFound = found.AlsoFound("")
-	return e, err
+	return e, result.Findings[0].Err
 }
 
-// shrinker returns the Shrinker that the flags call for.
-func (f *hunting) shrinker(ctx context.Context) hunt.Shrinker {
-	h := hunt.Shrinker{Most: max(f.shrink, 1), Reruns: f.reruns, Brief: f.brief, Workers: f.workers}
-	h.Execution = scenario.Execution{Strict: f.strict, Watch: f.watch()}
-	return h.WithContext(ctx)
+// setFirst adds the first failure, if it has been minimized, and finds its critical event.
+func (e *explained) setFirst(first *driver.Finding, h hunt.Shrinker, f hunting) (err error) {
+	shrunk, isMinimized := first.Detail.(*hunt.Shrunk)
+	if !isMinimized {
+		return nil
+	}
+	e.shrunk = shrunk
+	e.diagram = filepath.Join(e.dir, "trace.html")
+	e.rarity = f.rarity(shrunk, first.CutShort)
+	if f.why {
+		e.why, err = h.Why(shrunk)
+	}
+	return err
 }
 
 // replayCommand returns the command that replays a repro in a directory.
 func (c *command) replayCommand(dir, repro string) string {
 	return c.commandOn("replay", filepath.Join(dir, repro))
-}
-
-// explainFirst is like explain, for failures that have been grouped.
-func (c *command) explainFirst(ctx context.Context, found *hunt.Hunted, t *hunt.Triage, f hunting, repro string, conclude func(*hunt.Shrunk) error) (e explained, err error) {
-	e.dir = f.dir(found)
-	e.replay = c.replayCommand(e.dir, repro)
-	h := f.shrinker(ctx)
-	h.Execution.Record = true
-	h.Execution.Replay = e.replay
-	h.Progress = minimizing{c, conclude}
-	c.stage("%s: minimizing and measuring seed %d", found.Scenario.Name, found.Failures[0].Seed)
-	e.shrunk, err = t.ShrinkFirst(h)
-	if _, ok := found.Nondeterministic(); ok {
-		return explained{}, nil
-	}
-	if err != nil {
-		return e, err
-	}
-	e.diagram = filepath.Join(e.dir, "trace.html")
-	e.rarity = f.rarity(e.shrunk, ctx.Err() != nil)
-	if f.why {
-		c.stage("%s: looking for the critical event", found.Scenario.Name)
-		e.why, err = h.Why(e.shrunk)
-	}
-	return e, err
 }
 
 // rarity returns a line that says how to measure a failure for longer, or "" if its rate is known.

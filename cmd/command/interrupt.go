@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lightcone/experiments/hunt"
+	"lightcone/internal/progress"
 )
 
 // interruption says what a command does if it gets INT or TERM, or if its budget runs out.
@@ -23,7 +24,7 @@ type interruption struct {
 
 	expire  func() // interrupts the work because of its budget
 	expired bool   // that is what has happened; only conclude may read it
-	stage   *stageLine
+	stage   *progress.Line
 }
 
 // interruptible calls work, and waits until it returns or the program is interrupted. After an interrupt it calls the
@@ -35,8 +36,8 @@ func (c *command) interruptible(work func() error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	c.interruption = &interruption{expire: func() { cancel(errOutOfTime) }}
-	c.interruption.stage = &stageLine{out: c.err, terminal: terminal(c.err)}
-	stopProgress := c.interruption.stage.start()
+	c.interruption.stage = &progress.Line{Out: c.err, Terminal: terminal(c.err)}
+	stopProgress := c.interruption.stage.Start()
 	defer stopProgress()
 	c.ifInterrupted(c.undecided("interrupted before there was a result"))
 	done := make(chan error, 1)
@@ -64,7 +65,7 @@ var errOutOfTime = errors.New("the budget has run out")
 // within bounds the rest of an interruptible command, unless budget is 0. The context ends a little early, so that the steps
 // which obey it leave time for the report. A run cannot be stopped halfway, so the command is interrupted soon after the budget.
 func (c *command) within(budget time.Duration) (ctx context.Context, stop func()) {
-	ctx = c.counting(context.Background())
+	ctx = context.Background()
 	if budget == 0 {
 		return ctx, func() {}
 	}
@@ -130,15 +131,12 @@ func uninterrupted(save func() error) error {
 	return save()
 }
 
-// minimizing follows a minimization, so that an interrupt can report its best result.
-type minimizing struct {
-	c        *command
-	conclude func(best *hunt.Shrunk) error
-}
+// onBest follows a minimization, so that an interrupt can report its best result.
+type onBest func(*hunt.Shrunk)
 
 // Shrinking implements hunt.ShrinkProgress.
-func (m minimizing) Shrinking(_ int, best *hunt.Shrunk) {
+func (keep onBest) Shrinking(_ int, best *hunt.Shrunk) {
 	if best != nil {
-		m.c.ifInterrupted(func() error { return m.conclude(best) })
+		keep(best)
 	}
 }

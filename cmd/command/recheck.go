@@ -1,8 +1,8 @@
 package command
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,7 +15,8 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
-	"lightcone/sim"
+	"lightcone/internal/search/driver"
+	"lightcone/internal/search/known"
 )
 
 // defaultRecheckBudget is the real time that replay may spend on looking for a failure in changed code.
@@ -46,6 +47,7 @@ type rechecking struct {
 	file   string // of the repro
 	change string
 	flags  replayFlags
+	known  *known.List // may be nil
 }
 
 // recheckSummary is the JSON form of a recheck. Its other fields describe the exact run, as for any replay.
@@ -61,84 +63,46 @@ func (c *command) recheck(ctx context.Context, r rechecking, written []string) e
 	if !r.flags.json {
 		fmt.Fprintf(c.out, "%s: %s\n", r.file, r.change)
 	}
-	// An interrupt reports the counts so far, even if a run is stuck.
-	reportIfInterrupted := func(soFar *search.Rechecked) {
-		c.ifInterrupted(func() error {
-			c.bestSoFar()
-			c.printAnswer(r, soFar)
-			return c.printFinds(r, soFar, written, nil)
-		})
-	}
-	r.Effort.Progress = func(p search.Progress) {
-		c.stage("%v", p)
-		reportIfInterrupted(p.SoFar())
-	}
-	rechecked, err := r.Execute(withoutCount(ctx))
+	dir := r.dirOfFinds()
+	d, saved, err := r.Driver(ctx, r.known, scenario.Execution{Record: true, Replay: c.replayCommand(dir, "repro.json")})
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.file, err)
 	}
-	final := *rechecked
-	reportIfInterrupted(rechecked)
-	c.stage("minimizing the failure that remains")
-	r.CompareNeeds(ctx, &final)
-	c.stage("")
-
-	// Saving repeats runs, and must not hold up the answer.
-	printAnswer := func() error {
-		c.printAnswer(r, &final)
-		return nil
+	d.Progress = c.line()
+	saved.Checkpoint = func(soFar func() *driver.Confirmation) {
+		c.ifInterrupted(func() error {
+			c.bestSoFar()
+			return c.reportRecheck(r, soFar(), dir, written)
+		})
 	}
-	_ = c.saveAndThen(printAnswer, func() error { return c.printFinds(r, &final, written, nil) })
-	c.stage("saving the failures")
-	files, repros, err := c.filesOfFinds(r, &final)
-	c.stage("")
-	return c.saveAndThen(func() error {
-		if err == nil && files != nil {
-			err = result.Save(filepath.Dir(repros[0]), files)
-		}
-		if err != nil { // the answer stands
-			c.note("no new repro was written: %v", err)
-			repros = nil
-		}
-		return c.printFinds(r, &final, written, repros)
-	}, nil)
+	confirmed, err := d.Confirm(ctx, saved)
+	if err != nil {
+		return fmt.Errorf("%s: %w", r.file, err)
+	}
+	return c.saveAndThen(func() error { return c.reportRecheck(r, confirmed, dir, written) }, nil)
 }
 
-// withoutCount returns a context for a step whose line of progress has a count of its own.
-func withoutCount(ctx context.Context) context.Context { return search.WithCount(ctx, func() {}) }
-
-func recheckVerdict(rechecked *search.Rechecked) sim.Verdict {
-	return map[search.Answer]sim.Verdict{search.StillFailing: sim.Violation, search.Inconclusive: sim.Undecided}[rechecked.Answer]
-}
-
-// printAnswer prints the answer of a recheck with its counts, and sets the exit code.
-func (c *command) printAnswer(r rechecking, rechecked *search.Rechecked) {
-	c.code = exitCode(recheckVerdict(rechecked))
-	if r.flags.json {
-		return
+// reportRecheck saves the failures of a recheck in dir, prints its answer, and sets the exit code. It runs nothing.
+func (c *command) reportRecheck(r rechecking, confirmed *driver.Confirmation, dir string, written []string) error {
+	rechecked := confirmed.Rechecked
+	c.code = exitCode(rechecked.Verdict())
+	repros, err := saveFinds(confirmed, dir)
+	if err != nil { // the answer stands
+		c.note("no new repro was written: %v", err)
 	}
-	fmt.Fprint(c.out, rechecked)
-	if found := rechecked.Found; found != nil {
-		s := rechecked.FoundSymptom
-		fmt.Fprintf(c.out, "seed %d: %s: %s\n", found.Seed, s.Identity(), s.Message)
-	}
-}
-
-// printFinds prints what follows the answer, or else the whole JSON form.
-func (c *command) printFinds(r rechecking, rechecked *search.Rechecked, written, repros []string) error {
 	if r.flags.json {
 		run := *r.Run
-		v := result.Verdict{Name: checkReplay, Verdict: recheckVerdict(rechecked), Detail: r.change + "; " + rechecked.Headline()}
+		v := result.Verdict{Name: checkReplay, Verdict: rechecked.Verdict(), Detail: r.change + "; " + rechecked.Headline()}
 		run.Verdicts = append(slices.Clip(run.Verdicts), v)
 		_, err := c.out.Write(result.Indented(recheckSummary{run.Summary(written), r.change, rechecked, repros}))
 		return err
 	}
-	for i, repro := range repros {
-		label := "repro of a different failure"
-		if i == 0 && rechecked.Found != nil {
-			label = "new repro"
+	fmt.Fprint(c.out, rechecked)
+	if found := rechecked.Found; found != nil {
+		fmt.Fprintf(c.out, "seed %d: %s\n", found.Seed, rechecked.FoundSymptom.Describe())
+		if repros != nil {
+			fmt.Fprintf(c.out, "new repro: %s\n", repros[0])
 		}
-		fmt.Fprintf(c.out, "%s: %s\n", label, repro)
 	}
 	if rechecked.Answer == search.Inconclusive {
 		fmt.Fprint(c.out, r.advice(rechecked))
@@ -161,56 +125,53 @@ func (r rechecking) advice(rechecked *search.Rechecked) string {
 	return ""
 }
 
-// filesOfFinds returns the files of the run that still fails and a repro of each different failure, and the paths that the
-// repros will have. They get a directory of their own, since the original repro is still the best one to check the next edit with.
-func (c *command) filesOfFinds(r rechecking, rechecked *search.Rechecked) (files []result.File, repros []string, err error) {
-	dir := r.dirOfFinds()
-	var first *scenario.Outcome
-	add := func(run search.Tried, inherit func(*scenario.Outcome)) error {
+// saveFinds writes the files of the leading failure and a repro of each other one. It returns the repro of the failure that
+// remains, and then those of the different ones.
+func saveFinds(c *driver.Confirmation, dir string) (repros []string, err error) {
+	finds := c.Different
+	if c.Found != nil {
+		finds = append([]*driver.Finding{c.Lead}, finds...)
+	}
+	if finds == nil {
+		return nil, nil
+	}
+	lead := cmp.Or(c.Lead, finds[0])
+	var others []result.File
+	for _, f := range finds {
 		name := "repro.json"
-		how := scenario.Execution{Record: true, Replay: c.commandOn("replay", filepath.Join(dir, name))}
-		if first != nil {
-			name = fmt.Sprintf("different-%d.json", len(repros))
-			how = scenario.Execution{}
+		if f != lead {
+			name = fmt.Sprintf("different-%d.json", len(others)+1)
+			others = append(others, result.File{Name: name, Data: f.Detail.(*scenario.Outcome).Repro().JSON()})
 		}
-		o, err := r.Rerun(run, how)
-		if err != nil {
-			return err
+		f.Repro = filepath.Join(dir, name)
+		repros = append(repros, f.Repro)
+	}
+	o := lead.Detail.(*scenario.Outcome)
+	files := reproFiles(o.Repro(), others)
+	if o.Trace != nil { // there was time to record it
+		o.Files = slices.Concat(o.Files, others)
+		if files, err = o.ResultFiles(); err != nil {
+			return nil, err
 		}
-		inherit(o)
-		repros = append(repros, filepath.Join(dir, name))
-		if first == nil {
-			first = o
-		} else {
-			first.Files = append(first.Files, result.File{Name: name, Data: o.Repro().JSON()})
-		}
-		return nil
 	}
-	if rechecked.Found != nil {
-		err = add(*rechecked.Found, func(o *scenario.Outcome) { r.Inherit(o, rechecked) })
+	if err := result.Save(dir, files); err != nil {
+		return nil, err
 	}
-	for _, other := range rechecked.Others {
-		err = errors.Join(err, add(other.First, func(o *scenario.Outcome) { r.InheritOther(o, other) }))
+	for i, f := range c.Different {
+		c.Others[i].Repro = f.Repro
 	}
-	if err != nil || first == nil {
-		return nil, nil, err
-	}
-	files, err = first.ResultFiles()
-	return files, repros, err
+	return repros, nil
 }
 
-// dirOfFinds returns a directory that does not exist yet, and is named after the repro's.
+// dirOfFinds returns a directory that does not exist yet, and is named after the repro's. The original repro stays, since it is
+// still the best one to check the next edit with.
 func (r rechecking) dirOfFinds() string {
 	name := strings.TrimSuffix(filepath.Base(r.file), filepath.Ext(r.file))
 	if file, err := filepath.Abs(r.file); err == nil {
 		name = strings.TrimSuffix(filepath.Base(filepath.Dir(file))+"-"+name, "-repro")
 	}
-	base := filepath.Join("out", name+"-again")
-	dir := base
-	for n := 2; ; n++ {
-		if _, err := os.Lstat(dir); err != nil {
-			return dir
-		}
-		dir = fmt.Sprint(base, "-", n)
-	}
+	return driver.FreePath(filepath.Join("out", name+"-again"), func(dir string) bool {
+		_, err := os.Lstat(dir)
+		return err != nil
+	})
 }

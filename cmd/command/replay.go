@@ -28,6 +28,7 @@ const checkReplay = "replay"
 type replayFlags struct {
 	inspectFlags
 	set     []string
+	known   string
 	budget  time.Duration
 	json    bool
 	strict  bool
@@ -46,7 +47,7 @@ with code 3.
 If the code, the simulator or a setting has changed, look for the repro's failure in widening steps: the exact run, the seeds
 that failed, fresh seeds with the minimized faults, fresh seeds with the same settings, and the hunt that found it. The last three
 take turns, so an interrupt still gives their counts. The exit code is then 0 if the failure was not found again, 1 if it still
-occurs, and 4 if the runs cannot tell. Other failures are listed, and do not change the exit code.`,
+occurs or the change has brought a new safety failure, and 4 if the runs cannot tell. Other failures are only listed.`,
 		Args: exactly(1, "1: a repro.json written by run, hunt or explore"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(cmd, args[0]); err != nil {
@@ -64,6 +65,7 @@ occurs, and 4 if the runs cannot tell. Other failures are listed, and do not cha
 	flags := cmd.Flags()
 	flags.StringArrayVar(&f.set, "set", nil, "override a value of the repro's scenario, to try a fix in the settings (repeatable)")
 	flags.DurationVar(&f.budget, "budget", defaultRecheckBudget, "real time for the whole replay of a failure after a change, without building")
+	flags.StringVar(&f.known, "known", "", "file of known failures, which do not count as new after a change")
 	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every check and every metric, with its id")
@@ -87,6 +89,10 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		return fmt.Errorf("lightcone: %s is the repro of a Go test; in its package, run %s", name, command)
 	}
 	r, err := c.catalog.ReadRepro(name, data)
+	if err != nil {
+		return err
+	}
+	list, err := (&hunting{known: f.known}).knownFailures()
 	if err != nil {
 		return err
 	}
@@ -125,7 +131,7 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		return err
 	}
 	if change != "" && recheck.Needed() {
-		return c.recheck(ctx, rechecking{Recheck: recheck, file: name, change: change, flags: f}, saved)
+		return c.recheck(ctx, rechecking{Recheck: recheck, file: name, change: change, flags: f, known: list}, saved)
 	}
 	c.ifInterrupted(nil)
 	o.Verdicts = append(o.Verdicts, compared(r, o, name, change))

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -59,8 +60,8 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 	if err == nil && len(found.Failures) > 0 {
 		flags := hunting{out: r.dir, strict: strict, shrink: f.shrink, reruns: min(f.shrink, runReruns), why: true}
 		flags.brief = true // continuing after a rare failure would take seconds
-		r.minimized, err = c.explain(found, flags, minimizedRepro, func(best *hunt.Shrunk) error {
-			return c.concludeRun(original, f, best)
+		r.minimized, err = c.explain(context.Background(), found, flags, minimizedRepro, func(soFar explained) error {
+			return c.concludeRun(original, f, soFar.shrunk)
 		})
 		if failure, ok := found.Nondeterministic(); ok {
 			o.Verdicts = append(slices.Clip(o.Verdicts), failure.First)

@@ -17,6 +17,7 @@ import (
 // failures adapts the runs of a scenario to package triage, and keeps what it takes to repeat the failing ones.
 type failures struct {
 	*triage.Triage
+	search  *search.Search
 	space   func() (*swarm.Space, error)
 	failing sim.Verdict // the least severe verdict that is a failure
 	known   *known.List
@@ -42,6 +43,7 @@ func newFailures(hunted *scenario.Scenario, s *search.Search, failing sim.Verdic
 	return failures{
 		Triage:  triage.New(s, list, matches, triage.Limits{Passes: search.CensusRuns, Failures: mostTrials}),
 		space:   sync.OnceValues(func() (*swarm.Space, error) { return swarm.New(hunted) }),
+		search:  s,
 		failing: failing,
 		known:   list,
 		matches: matches,

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -10,6 +11,9 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
+	"lightcone/internal/search/known"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -36,33 +40,69 @@ func (r Recheck) FailsAgain() bool {
 
 // Execute runs the steps of the recheck. If the context is canceled, the result is that of the runs so far.
 func (r Recheck) Execute(ctx context.Context) (*search.Rechecked, error) {
-	o := r.origin()
-	if err := o.Recurrence.Validate(); err != nil {
-		return nil, err
-	}
-	hunted := r.Run.Plan.Scenario
-	if r.Repro.Hunt != nil {
-		var err error
-		if hunted, err = hunted.Anew(o.Set...); err != nil {
-			return nil, err
-		}
-	}
-	w, err := newWidening(hunted, o, r.Run, r.Watch, r.Workers)
+	c, err := r.savedCase(ctx)
 	if err != nil {
 		return nil, err
 	}
-	steps := w.allSteps()
+	return c.Search.Recheck(ctx, c.Recurrence, append([]search.Step{search.ExactStep(c.Exact)}, c.Steps...), c.Effort)
+}
+
+func (r Recheck) savedCase(ctx context.Context) (c driver.Case, err error) {
+	o := r.origin()
+	if err := o.Recurrence.Validate(); err != nil {
+		return c, err
+	}
+	hunted := r.Run.Plan.Scenario
+	if r.Repro.Hunt != nil {
+		if hunted, err = hunted.Anew(o.Set...); err != nil {
+			return c, err
+		}
+	}
+	w, err := newWidening(hunted, o, r.Run, Shrinker{Execution: scenario.Execution{Watch: r.Watch}, Workers: r.Workers})
+	if err != nil {
+		return c, err
+	}
+	c = driver.Case{Search: w.search, Exact: w.exact, Recurrence: o.Recurrence, Steps: w.allSteps(), Effort: r.Effort}
 	if r.Repro.Hunt == nil {
-		steps = steps[:len(steps)-1]
+		c.Steps = c.Steps[:len(c.Steps)-1]
 	}
-	for i := range steps {
-		steps[i].Runs = steps[i].Runs.Each(r.applyCheck)
+	r.applyCheck(c.Exact.Outcome)
+	for i, step := range c.Steps {
+		c.Steps[i].Runs = step.Runs.Each(r.applyCheck)
 	}
-	effort := r.Effort
-	if effort.Usual == 0 && effort.Runs == 0 && !hunted.IsExternal() {
-		effort.Usual = search.UsualRuns(ctx, steps[len(steps)-1])
+	if c.Effort.Usual == 0 && c.Effort.Runs == 0 && !hunted.IsExternal() {
+		c.Effort.Usual = search.UsualRuns(ctx, c.Steps[len(c.Steps)-1])
 	}
-	return w.search.Recheck(ctx, o.Recurrence, steps, effort)
+	// A minimized run may be too short for the liveness checks that it was not saved for.
+	for _, v := range r.Run.Verdicts {
+		if v.Verdict >= sim.Violation || v.Name == r.Repro.Property && scenario.Failed(v.Verdict) {
+			c.Failures = append(c.Failures, symptomOf(v))
+		}
+	}
+	return c, nil
+}
+
+// Driver returns the steps with which the command and package hunttest confirm a fix or check a kept case. The list may be
+// nil. The Detail of a finding is a *scenario.Outcome for the caller to save. Reporting it executes it again, with x.
+func (r Recheck) Driver(ctx context.Context, list *known.List, x scenario.Execution) (*driver.Driver, driver.Case, error) {
+	c, err := r.savedCase(ctx)
+	c.NeedsMore = func(ctx context.Context, f *driver.Finding) string {
+		return r.needsMore(ctx, f.Run, f.Symptom)
+	}
+	d := &driver.Driver{Name: r.Repro.Scenario, Triage: triage.New(c.Search, list, &known.Matches{}, triage.Limits{})}
+	keep := func(f *driver.Finding, o scenario.Outcome) {
+		r.inherit(&o, verdictWith(o.Verdicts, f.Symptom).Name, f.Recurrence)
+		f.Detail = &o
+	}
+	d.Save = func(f *driver.Finding) { keep(f, *detailOf(f.Run.Outcome).Outcome) }
+	d.Report = func(_ context.Context, f *driver.Finding) error {
+		o, err := r.Rerun(search.Tried{Run: f.Run}, x)
+		if err == nil {
+			keep(f, *o)
+		}
+		return err
+	}
+	return d, c, err
 }
 
 // origin returns the repro's hunt. A repro of a single run or of an earlier release names only the check that failed.
@@ -70,7 +110,7 @@ func (r Recheck) origin() *origin.Hunt {
 	if r.Repro.Hunt != nil {
 		return r.Repro.Hunt
 	}
-	o := &origin.Hunt{Recurrence: &search.Recurrence{Failure: search.Identity(r.Repro.Property)}}
+	o := &origin.Hunt{Recurrence: &search.Recurrence{Failure: search.Identity(cmp.Or(r.Repro.Property, "none"))}}
 	if r.Repro.Edits != nil { // a swarm may have chosen the settings
 		o.Strain = int(swarm.Harsh)
 	}
@@ -115,37 +155,40 @@ func (r Recheck) Rerun(run search.Tried, x scenario.Execution) (*scenario.Outcom
 
 // Inherit gives a new run of the same failure the repro's hunt, so that its own repro can confirm a fix too.
 func (r Recheck) Inherit(o *scenario.Outcome, rechecked *search.Rechecked) {
-	if r.Repro.Hunt == nil {
-		return
-	}
-	inherited := *r.Repro.Hunt
-	inherited.Check = r.Repro.Property
-	inherited.Recurrence = rechecked.Successor(inherited.Recurrence)
-	o.Hunt = &inherited
+	r.inherit(o, r.Repro.Property, rechecked.Successor(r.origin().Recurrence))
 }
 
 // InheritOther gives the run of a different failure the repro's hunt, so that its own repro names that failure.
 func (r Recheck) InheritOther(o *scenario.Outcome, other search.OtherFailure) {
-	inherited := *r.origin()
-	inherited.Check = verdictWith(o.Verdicts, other.Symptom).Name
-	inherited.Recurrence = &search.Recurrence{Failure: other.Identity}
+	r.inherit(o, verdictWith(o.Verdicts, other.Symptom).Name, &search.Recurrence{Failure: other.Identity})
+}
+
+func (r Recheck) inherit(o *scenario.Outcome, check string, recurrence *search.Recurrence) {
 	if r.Repro.Hunt != nil {
-		o.Hunt = &inherited
+		o.Hunt = new(*r.Repro.Hunt)
+		o.Hunt.Check = check
+		o.Hunt.Recurrence = recurrence
 	}
 }
 
 // CompareNeeds minimizes the run with which a failure was found again, and sets rechecked.NeedsMore if that run still needs much
 // more than the repro's. An edit that only makes a bug harder to trigger then shows as such.
 func (r Recheck) CompareNeeds(ctx context.Context, rechecked *search.Rechecked) {
-	found := rechecked.Found
-	if found == nil || r.Repro.Hunt == nil || r.Repro.Hunt.Liveness || r.Repro.Edits == nil || r.FailsAgain() {
-		return
+	if rechecked.Found != nil {
+		rechecked.NeedsMore = r.needsMore(ctx, rechecked.Found.Run, rechecked.FoundSymptom)
+	}
+}
+
+func (r Recheck) needsMore(ctx context.Context, found search.Run, symptom search.Symptom) string {
+	if r.Repro.Hunt == nil || r.Repro.Hunt.Liveness || r.Repro.Edits == nil || r.FailsAgain() {
+		return ""
 	}
 	s := &search.Search{System: editing{runner{scenario.Execution{Watch: r.Watch}}}, Workers: r.Workers}
-	m, err := s.Minimize(ctx, found.Trial, rechecked.FoundSymptom.String(), search.Limits{Keep: r.Repro.Hunt.Recurrence})
-	if err == nil && ctx.Err() == nil { // an unfinished search would overstate what the failure needs
-		rechecked.NeedsMore = search.MoreFaults(r.Run.Plan.Faults.Schedule(), m.Best.Outcome.Faults)
+	m, err := s.Minimize(ctx, found.Trial, symptom.String(), search.Limits{Keep: r.Repro.Hunt.Recurrence})
+	if err != nil || ctx.Err() != nil { // an unfinished search would overstate what the failure needs
+		return ""
 	}
+	return search.MoreFaults(r.Run.Plan.Faults.Schedule(), m.Best.Outcome.Faults)
 }
 
 // Override adds overrides to a repro, for its own run and for all steps of a recheck.

@@ -10,7 +10,9 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/swarm"
+	"lightcone/internal/progress"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )
@@ -25,7 +27,7 @@ const ShrinkRuns = search.DefaultBudget
 // for that reason alone.
 type Shrinker struct {
 	Execution scenario.Execution // for the minimized run; Strict and Watch apply to all runs
-	Most      int                // the run budget, in which a long run counts as up to 20; 0 means ShrinkRuns
+	Most      int                // the run budget, in which a long run counts as several; 0 means ShrinkRuns
 	Workers   int                // the number of concurrent runs; 0 means one per core
 	Progress  ShrinkProgress     // may be nil
 	Reruns    int                // for a Triage: the most fresh seeds in each step that measures how often the failure recurs
@@ -38,6 +40,8 @@ type Shrinker struct {
 	// A Triage sets these.
 	origin *origin.Hunt
 	bug    *search.Bug
+	triage *triage.Triage
+	line   *progress.Line
 }
 
 // WithContext returns a Shrinker that ends with its best result so far once the context is canceled. If the context has a
@@ -48,6 +52,15 @@ func (h Shrinker) WithContext(ctx context.Context) Shrinker {
 }
 
 func (h Shrinker) context() context.Context { return cmp.Or(h.ctx, context.Background()) }
+
+// search returns a search that reports its runs to the Triage, if there is one.
+func (h Shrinker) search(system search.System) *search.Search {
+	s := &search.Search{System: system, Workers: h.Workers, Progress: h.line}
+	if h.triage != nil {
+		s.Notice = h.triage.Notice
+	}
+	return s
+}
 
 // Shrink shrinks the first failure of a hunt. It repeats the failing run before shrinking, and the shrunk run
 // afterward. If a rerun differs, it records that in d (see [Hunted.Nondeterministic]) and returns an error that wraps a
@@ -101,7 +114,7 @@ func (h Shrinker) shrink(t search.Trial, f Failure) (*Shrunk, error) {
 	sc := settingsOf(t).Scenario
 	symptom := symptomOf(f.First).String()
 	t.MaxEvents = 0
-	s := &search.Search{System: editing{run}, Workers: h.Workers}
+	s := h.search(editing{run})
 	plan := planOf
 	faultsOnly := needsWholeRun(t, f.First)
 	if faultsOnly {

@@ -29,11 +29,15 @@ func (d *Hunted) Triage(ctx context.Context) (*Triage, error) {
 	return &Triage{Bugs: bugs, hunted: d, files: map[*search.Bug][]result.File{}}, err
 }
 
+// BySymptom is like [Hunted.Triage], but runs nothing, and so does not tell which faults the failures need.
+func (d *Hunted) BySymptom() *Triage {
+	return &Triage{Bugs: d.failures.BugsWithoutRuns(), hunted: d, files: map[*search.Bug][]result.File{}}
+}
+
 // ShrinkFirst is like [Shrinker.Shrink]. It also measures how often the failure recurs, and what the failing runs have in
 // common.
 func (t *Triage) ShrinkFirst(h Shrinker) (*Shrunk, error) {
-	first := t.hunted.Failures[0]
-	return t.explain(h, t.firstBug(), first, func(h Shrinker) (*Shrunk, error) { return h.Shrink(t.hunted) })
+	return t.examine(h, t.firstFinding())
 }
 
 // firstBug returns the group of the hunt's first failure.
@@ -44,21 +48,6 @@ func (t *Triage) firstBug() *search.Bug {
 func (t *Triage) isFirstFailure(f search.Failure) bool {
 	first := t.hunted.Failures[0]
 	return f.Seed == first.Seed && f.Identity() == symptomOf(first.First).Identity()
-}
-
-// explain minimizes a failure of a group with the given function, and measures it.
-func (t *Triage) explain(h Shrinker, b *search.Bug, f Failure, shrink func(Shrinker) (*Shrunk, error)) (*Shrunk, error) {
-	const minimizingShare = 0.6 // of the time
-	h.ctx = t.hunted.failures.Watch(h.context())
-	h.origin = t.originOf(b, f)
-	h.bug = b
-	minimizing, cancel := search.Share(h.ctx, minimizingShare)
-	defer cancel()
-	shrunk, err := shrink(h.WithContext(minimizing))
-	if err != nil {
-		return nil, err
-	}
-	return shrunk, t.measure(h, b, shrunk)
 }
 
 // Each further group is minimized with a smaller budget than the first failure, and only a few are.
@@ -124,29 +113,8 @@ func (t *Triage) unminimized(b *search.Bug, f Failure) *scenario.Repro {
 
 // ShrinkOther replaces the repro of one of [Triage.Others] with a minimized one, and adds its failure summary.
 func (t *Triage) ShrinkOther(h Shrinker, b *search.Bug) error {
-	if h.Most == 0 || h.Most > otherShrinkRuns {
-		h.Most = otherShrinkRuns
-	}
-	if t.hunted.Scenario.System() == nil {
-		h.Execution.Record = true // the summary takes a protocol's steps from the trace
-	}
-	f := t.example(b)
-	shrunk, err := t.explain(h, b, f, func(h Shrinker) (*Shrunk, error) {
-		trial, err := t.hunted.trialOf(f)
-		if err != nil {
-			return nil, err
-		}
-		return h.shrink(trial, f)
-	})
-	if err != nil {
-		return err
-	}
-	shrunk.selectMessageFaults()
-	t.files[b] = []result.File{
-		{Name: t.fileName(b) + ".json", Data: shrunk.Outcome.Repro().JSON()},
-		{Name: t.fileName(b) + ".txt", Data: []byte(shrunk.Story())},
-	}
-	return nil
+	_, err := t.examine(h, t.otherFinding(b))
+	return err
 }
 
 func (t *Triage) fileName(b *search.Bug) string {
@@ -182,11 +150,11 @@ func (t *Triage) measure(h Shrinker, b *search.Bug, s *Shrunk) error {
 	// An interrupt may save an earlier result, which shares the origin.
 	measured := *h.origin
 	measured.Recurrence = h.origin.Recurrence.Clone()
-	w, err := newWidening(t.hunted.Scenario, &measured, s.Outcome, h.Execution.Watch, h.Workers)
+	w, err := newWidening(t.hunted.Scenario, &measured, s.Outcome, h)
 	if err != nil {
 		return err
 	}
-	evidence, err := w.search.Measure(h.ctx, measured.Recurrence, w.exact.Outcome.Facts, w.freshSteps(), h.Reruns)
+	evidence, err := w.search.Measure(h.ctx, measured.Recurrence, w.exact.Outcome.Facts, w.freshSteps(), search.Reruns(h.Reruns))
 	if err != nil {
 		return err
 	}
@@ -256,7 +224,7 @@ const workPerRerun search.Work = 40_000
 func (t *Triage) measureRare(h Shrinker, r *search.Recurrence, s *Shrunk) error {
 	continued := *h.origin
 	continued.First = t.hunted.Last + 1
-	w, err := newWidening(t.hunted.Scenario, &continued, s.Outcome, h.Execution.Watch, h.Workers)
+	w, err := newWidening(t.hunted.Scenario, &continued, s.Outcome, h)
 	if err != nil {
 		return err
 	}

@@ -24,8 +24,8 @@ type widening struct {
 }
 
 // newWidening returns the steps for the run of a repro. hunted is the scenario without sampled settings.
-func newWidening(hunted *scenario.Scenario, o *origin.Hunt, run *scenario.Outcome, watch scenario.Watch, workers int) (*widening, error) {
-	h := &Hunt{Scenario: hunted, First: o.First, Swarm: o.Swarm, Blind: o.Unguided, Strict: o.Strict, Watch: watch, Workers: workers}
+func newWidening(hunted *scenario.Scenario, o *origin.Hunt, run *scenario.Outcome, how Shrinker) (*widening, error) {
+	h := &Hunt{Scenario: hunted, First: o.First, Swarm: o.Swarm, Blind: o.Unguided, Strict: o.Strict, Watch: how.Execution.Watch, Workers: how.Workers}
 	space, err := swarm.New(hunted)
 	if err != nil {
 		return nil, err
@@ -39,7 +39,7 @@ func newWidening(hunted *scenario.Scenario, o *origin.Hunt, run *scenario.Outcom
 	}
 	system := h.variations()
 	w := &widening{origin: o, hunt: h, space: space, sampled: sampled}
-	w.search = &search.Search{System: system, Workers: workers}
+	w.search = how.search(system)
 	w.sampler = sync.OnceValue(func() *sampler { return h.newSampler(space) })
 	minimized := sampled
 	minimized.Scenario = run.Plan.Scenario
@@ -54,12 +54,8 @@ func newWidening(hunted *scenario.Scenario, o *origin.Hunt, run *scenario.Outcom
 	return w, nil
 }
 
-// allSteps returns the steps of a replay.
-func (w *widening) allSteps() []search.Step {
-	exact := func(context.Context, int) iter.Seq[search.Tried] {
-		return func(yield func(search.Tried) bool) { yield(search.Tried{Run: w.exact, Seed: w.exact.Trial.Seed}) }
-	}
-	steps := []search.Step{{Kind: search.ExactRun, Runs: exact}}
+// allSteps returns the steps of a replay that follow the exact run.
+func (w *widening) allSteps() (steps []search.Step) {
 	whole := search.Step{Kind: search.WholeHunt, Runs: w.search.From(w.hunt.First, w.trialOfHunt)}
 	if w.hunt.guided() { // a seed alone does not describe a run
 		whole.Runs = w.guidedRuns

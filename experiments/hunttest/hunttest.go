@@ -31,7 +31,7 @@ func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	request, err := harness.ReadFlags()
 	must(t, err)
 	strict := scenario.Execution{Quick: true, Strict: true}
-	if !request.OneSeed && !(keptPass(t, s, strict) && keptFaultsPass(t, s)) {
+	if !request.OneSeed && !(keptPass(t, s, strict, request) && keptFaultsPass(t, s)) {
 		return
 	}
 	seeds := request.Seeds(0)
@@ -40,8 +40,6 @@ func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	}
 	found := run(t, &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true}, request)
 	if len(found.Failures) > 0 {
-		seed := found.Failures[0].Seed
-		report(t, found, reporting{strict: true, keep: request.Keep, writeKnown: request.WriteKnown, replay: harness.ReplayLine(t, seed)})
 		return
 	}
 	requireChecked(t, found)

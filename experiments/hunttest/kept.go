@@ -2,9 +2,10 @@ package hunttest
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"lightcone/experiments/hunt"
@@ -13,6 +14,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
@@ -22,7 +24,7 @@ const kept = "testdata/repros"
 
 // keptPass replays a scenario's regression repros and reports whether they pass. It ignores their digests, since a
 // fixed protocol runs differently.
-func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution) bool {
+func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution, request harness.Request) bool {
 	t.Helper()
 	names, _ := filepath.Glob(filepath.Join(kept, "*.json")) // the pattern is valid
 	pass := true
@@ -40,7 +42,10 @@ func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution) bool {
 		}
 		o, err := p.Execute(x)
 		must(t, err)
-		pass = passes(t, name, o, r.Property) && staysFixed(t, name, r, o) && pass
+		if err := checkKept(t, r, o, request); err != nil {
+			t.Errorf("%s: %v", name, err)
+			pass = false
+		}
 	}
 	return pass
 }
@@ -48,48 +53,39 @@ func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution) bool {
 // keptRuns is the number of runs in each step that looks for the failure of a regression case.
 const keptRuns = 40
 
-// staysFixed looks for the failure of a regression case with other seeds too, since any edit can make its own run miss the
-// bug. If the failure is back, it fails the test.
-func staysFixed(t testing.TB, name string, r *scenario.Repro, o *scenario.Outcome) bool {
-	t.Helper()
-	if r.Hunt == nil { // the case does not say how to recognize its failure
-		return true
-	}
+// checkKept returns the failure of a regression case, whose run now has the outcome o.
+func checkKept(t testing.TB, r *scenario.Repro, o *scenario.Outcome, request harness.Request) error {
+	ctx := context.Background()
 	recheck := hunt.Recheck{Repro: r, Run: o, Effort: search.Effort{Runs: keptRuns}}
-	rechecked, err := recheck.Execute(context.Background())
+	d, saved, err := recheck.Driver(ctx, request.Known.For(t.Name()), scenario.Execution{Record: true})
 	if err != nil {
-		t.Fatalf("%s no longer applies: %v", name, err)
+		return fmt.Errorf("no longer applies: %w", err)
 	}
-	if rechecked.Answer == search.Inconclusive {
-		t.Logf("%s: %s", name, rechecked.Headline())
+	if r.Hunt == nil { // the case does not say how to recognize its failure
+		saved.Steps = nil
 	}
-	if rechecked.Found == nil || isKnown(t, rechecked.Found.Outcome) {
-		return true
+	record := d.Report
+	d.Report = func(ctx context.Context, f *driver.Finding) error {
+		f.Summary = f.Symptom.Describe()
+		if f.IsSaved {
+			return nil
+		}
+		if err := record(ctx, f); err != nil {
+			return err
+		}
+		dir := outputDir(t, r.Scenario)
+		f.Summary += "\nnew repro: " + filepath.Join(dir, "repro.json")
+		files, err := f.Detail.(*scenario.Outcome).ResultFiles()
+		return errors.Join(err, result.Save(dir, files))
 	}
-	again, err := recheck.Rerun(*rechecked.Found, scenario.Execution{Record: true})
-	must(t, err)
-	recheck.Inherit(again, rechecked)
-	files, err := again.ResultFiles()
-	must(t, err)
-	dir := save(t, r.Scenario, files)
-	t.Errorf("%s: %v%s\nnew repro: %s", name, rechecked, rechecked.Found.Outcome.Message, filepath.Join(dir, "repro.json"))
-	return false
+	return d.CheckKept(ctx, saved)
 }
 
-// isKnown reports whether the test knows all failures of a run by their symptoms.
-func isKnown(t testing.TB, o *search.Outcome) bool {
-	request, err := harness.ReadFlags()
-	must(t, err)
-	list := request.Known.For(t.Name())
-	return !slices.ContainsFunc(o.Symptoms(), func(s search.Symptom) bool { return !list.Has(s) })
-}
-
-// save writes the files of a scenario's run to a directory that outlives the test, and returns its path.
-func save(t testing.TB, name string, files []result.File) string {
+// outputDir creates a directory for the files of a scenario's run, which outlives the test.
+func outputDir(t testing.TB, name string) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "lightcone-"+name+"-")
 	must(t, err)
-	must(t, result.Save(dir, files))
 	return dir
 }
 

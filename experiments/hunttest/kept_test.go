@@ -38,5 +38,5 @@ func TestKeptReproIsReplayedInStrictMode(t *testing.T) {
 		return l.errors
 	}
 	require.Contains(t, run(), "kept: ")
-	require.Regexp(t, `^testdata.repros.notes-seed-1.json: panic: .*changed after it was sent`, run())
+	require.Regexp(t, `^testdata.repros.notes-seed-1.json: panic of run: .*changed after it was sent`, run())
 }

@@ -14,103 +14,106 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
-	"lightcone/internal/prose"
+	"lightcone/internal/progress"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/sim"
 )
 
-// reporting says how to report a failure.
-type reporting struct {
-	strict     bool
-	keep       bool   // save the repro as a regression case
-	writeKnown string // the file of known failures to add to, or ""
-	replay     string // the command that reruns the seed; "" if there is none
-}
-
-// report minimizes the first failure of a hunt as `lightcone hunt` does, and fails the test with its summary.
-func report(t testing.TB, found *hunt.Hunted, how reporting) {
-	t.Helper()
-	name := found.Scenario.Name
-	triage, err := found.Triage(context.Background())
-	must(t, err)
-	h := hunt.Shrinker{Reruns: search.DefaultReruns, Execution: scenario.Execution{Record: true, Strict: how.strict}}
-	shrunk, err := triage.ShrinkFirst(h)
-	if f, ok := found.Nondeterministic(); ok {
-		t.Errorf("%s, seed %d: %v\n    %s", name, f.Seed, f.First.Verdict, f.First.Detail)
-		return
-	}
-	must(t, err)
-	why, err := h.Why(shrunk)
-	must(t, err)
-	err = triage.AddRepros(h.Execution)
-	for _, b := range triage.Others() {
-		err = errors.Join(err, triage.ShrinkOther(h, b))
-	}
-	if err != nil { // the first failure is still worth reporting
-		t.Logf("some groups have no minimized repro: %v", err)
-	}
-	shrunk.Outcome.Files = slices.Concat(shrunk.Outcome.Files, triage.Files(), found.AlsoFound("").Files)
-	files, err := shrunk.ResultFiles()
-	must(t, err)
-	dir := save(t, name, files)
-
-	summary := search.Summary{Failure: shrunk.Story(), Critical: shrunk.Outcome.Plan.Named(why.Says)}
-	if e, ok := shrunk.Outcome.Result.Err.(*sim.Error); ok {
-		summary.Details = e.Stack
-	}
-	if how.replay != "" {
-		summary.Next = append(summary.Next, "replay: "+how.replay)
-	}
-	summary.Next = append(summary.Next, "open: "+filepath.Join(dir, "trace.html"))
-	if rarity := shrunk.Rarity(); rarity != "" {
-		summary.Next = append(summary.Next, rarity+"; lightcone hunt --reruns measures for longer")
-	}
-	if how.keep {
-		file := filepath.Join(kept, fmt.Sprintf("%s-seed-%d.json", name, found.Failures[0].Seed))
-		must(t, os.MkdirAll(kept, 0o755))
-		must(t, result.SaveFile(file, shrunk.Outcome.Repro().JSON()))
-		summary.Next = append(summary.Next, "kept: "+file)
-	} else if how.replay != "" {
-		summary.Next = append(summary.Next, "keep: "+how.replay+" -sim.keep")
-	} else {
-		repro := filepath.Join(dir, "repro.json")
-		summary.Next = append(summary.Next, fmt.Sprintf("to keep this failure as a regression test, copy %s into %s", repro, kept))
-	}
-	if how.replay != "" {
-		summary.Next = append(summary.Next, failingSeeds(found))
-	}
-	if len(triage.Bugs) > 1 {
-		summary.Next = append(summary.Next, triage.Text(dir))
-	}
-	summary.Next = append(summary.Next, strings.TrimSpace(found.AlsoFound(dir).Text))
-	if how.writeKnown != "" {
-		added, err := triage.WriteKnown(how.writeKnown, t.Name())
-		must(t, err)
-		summary.Next = append(summary.Next, fmt.Sprintf("added %s to %s", prose.Count(added, "known failure"), how.writeKnown))
-	}
-	t.Errorf("%s", summary)
-}
-
-// run runs a hunt with the known failures that the flags name, and logs how often each has occurred.
+// run runs a hunt with the known failures that the flags name, and logs how often each has occurred. If there are other
+// failures, it fails the test with their report.
 func run(t testing.TB, h *hunt.Hunt, request harness.Request) *hunt.Hunted {
 	t.Helper()
+	line := harness.NewProgress(t)
+	defer line.Start()()
 	h.Known = request.Known.For(t.Name())
 	h.KeepGoing = h.KeepGoing || request.WriteKnown != ""
+	h.Progress = func(d *hunt.Hunted) { d.Announce(line) }
 	found, err := h.Run()
 	must(t, err)
 	if text := found.KnownFailures(); text != "" {
 		t.Logf("%s", text)
 	}
+	if len(found.Failures) > 0 {
+		r := &reporter{t: t, request: request, found: found, swarm: h.Swarm, dir: outputDir(t, h.Scenario.Name)}
+		r.shrinker = hunt.Shrinker{Reruns: search.DefaultReruns, Execution: scenario.Execution{Record: true, Strict: h.Strict}}
+		t.Errorf("%v", r.explain(line))
+	}
 	return found
 }
 
-// failingSeeds lists the seeds of a hunt that failed.
-func failingSeeds(found *hunt.Hunted) string {
-	var failures []search.Failure
-	for _, f := range found.Failures {
-		failures = append(failures, search.Failure{Seed: f.Seed})
+// reporter explains the failures of a hunt as `lightcone hunt` does.
+type reporter struct {
+	t        testing.TB
+	request  harness.Request
+	found    *hunt.Hunted
+	swarm    bool // a seed alone does not repeat a run
+	dir      string
+	shrinker hunt.Shrinker
+}
+
+func (r *reporter) explain(line *progress.Line) error {
+	ctx, cancel := harness.WithinTimeout(context.Background(), r.t, harness.ReportShare)
+	defer cancel()
+	triage := r.found.BySymptom()
+	d, s := triage.Driver(r.shrinker, line, r.tell)
+	d.Save = func(f *driver.Finding) { f.Repro = filepath.Join(r.dir, f.Name+".json") } // AlsoFound has the file
+	s.Repro = func(b *search.Bug) string { return triage.Repro(b, r.dir) }
+	s.WriteKnown = r.request.WriteKnown
+	s.Test = r.t.Name()
+	e, err := d.Explain(ctx, s)
+	if f, differs := r.found.Nondeterministic(); differs {
+		return fmt.Errorf("%s, seed %d: %v\n    %s", r.found.Scenario.Name, f.Seed, f.First.Verdict, f.First.Detail)
 	}
-	return search.FailedSeeds(failures, uint64(found.Total()))
+	if err != nil {
+		return err
+	}
+	files := slices.Concat(triage.Files(), r.found.AlsoFound("").Files)
+	if shrunk, isMinimized := e.Findings[0].Detail.(*hunt.Shrunk); isMinimized {
+		shrunk.Outcome.Files = append(shrunk.Outcome.Files, files...)
+		files, err = shrunk.ResultFiles()
+	} else {
+		files = append(files, result.File{Name: "repro.json", Data: triage.FirstRepro().JSON()})
+	}
+	return errors.Join(harness.Failure(e, nil), err, result.Save(r.dir, files))
+}
+
+// tell writes the summary of the hunt's first failure.
+func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
+	repro := filepath.Join(r.dir, "repro.json")
+	shrunk, isMinimized := f.Detail.(*hunt.Shrunk)
+	if !isMinimized {
+		return fmt.Errorf("seed %d: %s\nrepro, not minimized: %s", f.Seed, f.Bug.Failures[0].Describe(), repro)
+	}
+	why, err := r.shrinker.WithContext(ctx).Why(shrunk)
+	if err != nil {
+		return err
+	}
+	summary := search.Summary{Failure: shrunk.Story(), Critical: shrunk.Outcome.Plan.Named(why.Says)}
+	if e, ok := shrunk.Outcome.Result.Err.(*sim.Error); ok {
+		summary.Details = e.Stack
+	}
+	replay := harness.ReplayLine(r.t, f.Seed)
+	if !r.swarm {
+		summary.Next = append(summary.Next, "replay: "+replay)
+	}
+	summary.Next = append(summary.Next, "open: "+filepath.Join(r.dir, "trace.html"))
+	if rarity := shrunk.Rarity(); rarity != "" {
+		summary.Next = append(summary.Next, rarity+"; lightcone hunt --reruns measures for longer")
+	}
+	switch {
+	case r.swarm:
+		summary.Next = append(summary.Next, fmt.Sprintf("to keep this failure as a regression test, copy %s into %s", repro, kept))
+	case r.request.Keep:
+		file := filepath.Join(kept, fmt.Sprintf("%s-seed-%d.json", r.found.Scenario.Name, f.Seed))
+		must(r.t, os.MkdirAll(kept, 0o755))
+		must(r.t, result.SaveFile(file, shrunk.Outcome.Repro().JSON()))
+		summary.Next = append(summary.Next, "kept: "+file)
+	default:
+		summary.Next = append(summary.Next, "keep: "+replay+" -sim.keep")
+	}
+	f.Summary = strings.TrimSpace(summary.String())
+	return nil
 }
 
 // requireChecked fails the test if a hunt without a failure has still not passed.

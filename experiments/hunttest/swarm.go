@@ -25,14 +25,13 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	superviseRuns(supervisor, s.Catalog(), nil)
-	if !keptPass(t, s, scenario.Execution{Quick: true}) {
-		return
-	}
 	request, err := harness.ReadFlags()
 	must(t, err)
+	if !keptPass(t, s, scenario.Execution{Quick: true}, request) {
+		return
+	}
 	found := run(t, &hunt.Hunt{Scenario: s, First: 1, Last: uint64(runs), Swarm: true}, request)
 	if len(found.Failures) > 0 {
-		report(t, found, reporting{writeKnown: request.WriteKnown})
 		return
 	}
 	requireChecked(t, found)

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,9 +34,7 @@ func (r *record) groups() (groups []*group) {
 			all = append(all, f.Failure)
 		}
 	}
-	withoutRuns, cancel := context.WithCancel(context.Background()) // a test has no faults to remove
-	cancel()
-	bugs, _ := (&search.Search{}).Bugs(withoutRuns, all, &r.passing) // only runs can fail
+	bugs := search.BugsWithoutRuns(all, &r.passing) // a test has no faults to remove
 
 	for _, t := range r.tallies() {
 		var own []*group

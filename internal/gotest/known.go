@@ -53,6 +53,7 @@ func (s *session) settleKnown(r *record) {
 	}
 	for _, t := range r.tallies() {
 		for _, f := range t.failures {
+			s.matched.SetExample(f.entry, f.Symptom)
 			if f.entry != nil && f.entry.IsOutgrown(r.rateOf(f.entry)) {
 				f.entry = nil
 			}

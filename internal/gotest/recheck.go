@@ -4,15 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"lightcone/internal/host/guest"
-	"lightcone/internal/host/schedule"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/sim"
 )
 
@@ -127,9 +125,8 @@ func (u suspect) freshSteps() (steps []search.Step) {
 	return append(steps, search.Step{Kind: search.SameSettings, Runs: u.search().Fresh(trials(u.withSettings))})
 }
 
-func (u suspect) allSteps() []search.Step {
+func (u suspect) steps() (steps []search.Step) {
 	r := u.repro
-	steps := []search.Step{{Kind: search.ExactRun, Runs: u.search().Listed([]uint64{r.Run.Seed}, trials(u.withScript))}}
 	if seeds := r.Recurrence.Seeds; len(seeds) > 0 {
 		steps = append(steps, search.Step{Kind: search.FailingSeeds, Runs: u.search().Listed(seeds, trials(u.inSurvey))})
 	}
@@ -141,8 +138,9 @@ func (u suspect) allSteps() []search.Step {
 func (u suspect) measure(ctx context.Context) string {
 	ctx, cancel := u.s.withTimeLimit(ctx, measuringTime)
 	defer cancel()
-	ctx = search.WithNotice(ctx, func(r search.Run) { u.p.records[u.repro.Test].notice(r.Outcome.Detail.(*outcome)) })
-	clues, err := u.search().Measure(ctx, &u.repro.Recurrence, nil, u.freshSteps(), search.DefaultReruns)
+	s := u.search()
+	s.Notice = func(r search.Run) { u.p.records[u.repro.Test].notice(r.Outcome.Detail.(*outcome)) }
+	clues, err := s.Measure(ctx, &u.repro.Recurrence, nil, u.freshSteps(), search.Reruns(search.DefaultReruns))
 	if err != nil {
 		return "Not tried with fresh seeds: " + err.Error()
 	}
@@ -169,23 +167,27 @@ func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
 	}
 	p.record(p, r.Test) // for the failures that turn up
 	u := suspect{s: s, p: p, repro: r}
-	if r.change(p) == "" {
-		return u.replayExactly(ctx)
+	if r.change(p) != "" {
+		s.print(r.change(p) + " since the repro was saved.\n")
 	}
-	s.print(r.change(p) + " since the repro was saved.\n")
-	return u.recheck(ctx)
+	exact := search.Trial{Seed: r.Run.Seed, Settings: jobSettings{u.withScript(r.Run.Seed)}}
+	run, err := u.Run(ctx, exact)
+	switch {
+	case ctx.Err() != nil:
+		s.print("undecided: the run did not end in time\n" + moreTime)
+		return sim.Undecided, nil
+	case err != nil:
+		return sim.Undecided, err
+	case r.change(p) == "":
+		return u.replayExactly(ctx, run)
+	}
+	return u.confirm(ctx, search.Run{Trial: exact, Outcome: run})
 }
 
-// replayExactly runs a repro with the build that saved it.
-func (u suspect) replayExactly(ctx context.Context) (sim.Verdict, error) {
-	run, err := u.Run(ctx, search.Trial{Settings: jobSettings{u.withScript(u.repro.Run.Seed)}})
-	if ctx.Err() != nil {
-		u.s.print("undecided: the run did not end in time\n")
-		return sim.Undecided, nil
-	}
-	if err != nil {
-		return sim.Undecided, err
-	}
+const moreTime = "To allow more runs, raise --hunt or --budget.\n"
+
+// replayExactly reports the run of a repro with the build that saved it.
+func (u suspect) replayExactly(ctx context.Context, run *search.Outcome) (sim.Verdict, error) {
 	failure := u.failureIn(run)
 	if failure == nil || failure.in.digest() != u.repro.Run.Digest {
 		u.s.print("nondeterminism: the build is the same, but the run differs from the saved one\n" + whyNondeterministic)
@@ -193,7 +195,8 @@ func (u suspect) replayExactly(ctx context.Context) (sim.Verdict, error) {
 	}
 	u.s.print("The build is the same, and so is the failure.\n")
 	seen := u.repro.identities()
-	u.report(ctx, &diagnosis{group: u.groupOf(failure), failure: failure})
+	again := u.again(&driver.Finding{Name: u.stem() + "-again", Recurrence: &u.repro.Recurrence}, failure)
+	u.s.print(again.report(ctx))
 	u.reportSightings(ctx, seen)
 	return sim.Violation, nil
 }
@@ -205,109 +208,6 @@ func (u suspect) groupOf(failures ...*outcome) *group {
 	failures = filter(failures, func(o *outcome) bool { return o.identity == t.identity })
 	slices.SortStableFunc(failures, compareFailures)
 	return &group{target: t, candidates: candidatesOf(failures)}
-}
-
-func (u suspect) recheck(ctx context.Context) (sim.Verdict, error) {
-	s := u.s
-	var failures []*outcome // few, since the recheck ends soon after the first
-	steps := u.allSteps()
-	for i := range steps {
-		steps[i].Runs = steps[i].Runs.Each(func(run *search.Outcome) {
-			if f := u.failureIn(run); f != nil {
-				failures = append(failures, f)
-			}
-		})
-	}
-	c, err := u.search().Recheck(ctx, &u.repro.Recurrence, steps, search.Effort{
-		Runs:     int(min(s.Runs, math.MaxInt32)),
-		Progress: func(p search.Progress) { s.progress.set("%v", p) },
-	})
-	if err != nil {
-		return sim.Undecided, err
-	}
-	seen := u.repro.identities()
-	for i, f := range c.Others {
-		run := f.First.Outcome
-		if s.knownEntry(u.repro.Test, search.Failure{Symptom: f.Symptom, Facts: run.Facts}) != nil {
-			c.Others[i].New = false
-		}
-		if c.Others[i].New {
-			u.p.records[u.repro.Test].notice(run.Detail.(*outcome))
-		}
-	}
-	if c.Answer == search.StillFailing {
-		u.stillFails(ctx, c, failures)
-		u.reportSightings(ctx, seen)
-		return sim.Violation, nil
-	}
-	if c.Answer == search.NotFoundAgain && slices.ContainsFunc(c.Others, u.mayBeReworded) {
-		c.Answer = search.Inconclusive
-		c.Reason = "a new failure has its message or its assertion, and may be the same bug"
-	}
-	s.progress.set("")
-	s.print(c.String())
-	u.reportSightings(ctx, seen)
-	if c.Answer == search.NotFoundAgain {
-		return sim.Pass, nil
-	}
-	if c.OutOfTime {
-		s.print("To allow more runs, raise --hunt or --budget.\n")
-	}
-	return sim.Undecided, nil
-}
-
-// mayBeReworded reports whether a new failure shares half of its identity with the repro's. An edit may have changed the rest.
-func (u suspect) mayBeReworded(f search.OtherFailure) bool {
-	old := u.repro.target().identity
-	sameText := strings.HasPrefix(old, search.Identity(f.Symptom.Text)+": ")
-	sameCause := strings.HasSuffix(old, ": "+search.Identity(f.Symptom.Cause))
-	return f.New && (sameText || sameCause)
-}
-
-// stillFails reports a failure that has recurred in some runs. It shrinks them first, since the verdict says what they need.
-func (u suspect) stillFails(ctx context.Context, c *search.Rechecked, failures []*outcome) {
-	s := u.s
-	s.progress.set("shrinking the failure of %s, which is still there", u.repro.Test)
-	g := u.groupOf(failures...)
-	d := s.rankBest(ctx, u.p, g, g.candidates)
-	if before := u.repro.Run.Script; before != nil && d.shrunk != nil && ctx.Err() == nil { // a shrink that was cut short proves nothing
-		c.NeedsMore = needsMore(*before, d.shrinker.Best)
-	}
-	if c.NeedsMore != "" && !d.class.leads() {
-		c.NeedsMore += ", and its class is " + classWords[d.class].name
-	}
-	s.progress.set("")
-	s.print(c.String())
-	u.repro.Recurrence = *c.Successor(&u.repro.Recurrence)
-	u.report(ctx, d)
-}
-
-// needsMore returns a text for search.Rechecked.NeedsMore if a shrunk schedule has much longer delays than an earlier one, or
-// many more switches. Otherwise it returns "".
-func needsMore(before, now schedule.Decisions) string {
-	const factor = 3
-	const noise = 500 * time.Microsecond // a shorter delay may only outlast some new computation
-	was := delayOf(before)
-	is := delayOf(now)
-	switch {
-	case is >= noise && was == 0:
-		return fmt.Sprintf("it now needs a delay of %v instead of none", briefly(is))
-	case is >= noise && is >= factor*was:
-		return fmt.Sprintf("it now needs a delay of %v instead of %v", briefly(is), briefly(was))
-	case len(now) >= factor*max(len(before), 1):
-		return fmt.Sprintf("it now needs %d switches instead of %d", len(now), len(before))
-	}
-	return ""
-}
-
-// report prints a run that has the repro's failure, and saves it as a new repro.
-func (u suspect) report(ctx context.Context, d *diagnosis) {
-	r := u.repro
-	r.Recurrence = *r.Recurrence.ForAnotherRun()
-	name := strings.TrimSuffix(filepath.Base(u.s.Repro), ".json") + "-again"
-	files := u.s.claimFiles(u.p, filepath.Join(u.s.outputDir(u.p, r.Test), name), r, d.failure)
-	summary := u.s.summarize(ctx, u.p, d, r, files, u.s.Shrink > 0 && ctx.Err() == nil)
-	u.s.print(fmt.Sprintf("\n--- FAIL: %s\n%s", r.Test, indent(summary.String())))
 }
 
 // staleReplays warns of each test that passes with the one seed, although another build has saved a failure of that seed.

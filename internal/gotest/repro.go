@@ -19,6 +19,7 @@ import (
 	"lightcone/internal/jsonfile"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 )
 
 // ReproFormat is the value of the field "format" in the JSON file that --repro takes.
@@ -111,16 +112,16 @@ func (s *session) newRepro(r *record, g *group, shown *outcome) *repro {
 // replace the repro of another failure or another build, which the user may still need to confirm a fix.
 func (s *session) claimFiles(p *pkg, path string, r *repro, failure *outcome) string {
 	isFree := func(files string) bool {
+		if slices.Contains(s.claimed, files) {
+			return false
+		}
 		if _, err := os.Lstat(files + ".json"); err != nil {
 			return true
 		}
 		old, err := readRepro(files + ".json")
 		return err == nil && old.change(p) == "" && old.Recurrence.Failure == r.Recurrence.Failure && old.target().fits(failure)
 	}
-	files := path
-	for n := 2; slices.Contains(s.claimed, files) || !isFree(files); n++ {
-		files = fmt.Sprint(path, "-", n)
-	}
+	files := driver.FreePath(path, isFree)
 	s.claimed = append(s.claimed, files)
 	return files
 }
@@ -258,6 +259,8 @@ func (s *session) saveRepro(r *repro, file string) string {
 	return s.confirmLine(file)
 }
 
+const confirmLabel = "confirm a fix: "
+
 func (s *session) confirmLine(file string) string {
 	words := []string{"test", "--repro", file}
 	if s.LDFlags != "" {
@@ -266,5 +269,5 @@ func (s *session) confirmLine(file string) string {
 	if s.Mod != "" {
 		words = append(words, "-mod="+s.Mod)
 	}
-	return "confirm a fix: " + variables(buildVariables()) + s.Command + " " + shellWords(words)
+	return confirmLabel + variables(buildVariables()) + s.Command + " " + shellWords(words)
 }

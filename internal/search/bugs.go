@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sort"
@@ -48,15 +49,30 @@ func Group(failures []Failure) (bugs []*Bug) {
 //
 // If the context is canceled, the remaining groups are divided by their clues alone.
 func (s *Search) Bugs(ctx context.Context, failures []Failure, passing *Census) ([]*Bug, error) {
-	var all []*Bug
-	for _, group := range Group(failures) {
+	var errs []error
+	bugs := divided(failures, passing, func(group *Bug) []*Bug {
 		byClass, err := s.split(ctx, group.Failures)
 		if ctx.Err() != nil {
-			byClass = []*Bug{group}
-		} else if err != nil {
-			return nil, err
+			return []*Bug{group}
 		}
-		bugs := separateAll(group.Identity, byClass, runsWithout(group, failures, passing))
+		if err != nil {
+			errs = append(errs, err)
+			return []*Bug{group}
+		}
+		return byClass
+	})
+	return bugs, cmp.Or(errs...)
+}
+
+// BugsWithoutRuns is like [Search.Bugs], but does not divide failures by the faults that they need, and so runs nothing.
+func BugsWithoutRuns(failures []Failure, passing *Census) []*Bug {
+	return divided(failures, passing, func(group *Bug) []*Bug { return []*Bug{group} })
+}
+
+func divided(failures []Failure, passing *Census, byClass func(group *Bug) []*Bug) []*Bug {
+	var all []*Bug
+	for _, group := range Group(failures) {
+		bugs := separateAll(group.Identity, byClass(group), runsWithout(group, failures, passing))
 		for rank, b := range bugs {
 			b.Identity = group.Identity
 			b.Rank = rank
@@ -70,7 +86,7 @@ func (s *Search) Bugs(ctx context.Context, failures []Failure, passing *Census) 
 		}
 		return len(all[i].Failures) > len(all[k].Failures)
 	})
-	return inFamilies(all, passing), nil
+	return inFamilies(all, passing)
 }
 
 // runsWithout returns a census of the runs that lack a group's failure. If a frequent bug leaves few passing runs, the runs
@@ -154,13 +170,29 @@ func (b *Bug) Example() Failure {
 	return b.Failures[0]
 }
 
+// Simplest returns the failure with the fewest faults among those that are as typical of the bug as its example.
+func (b *Bug) Simplest() Failure {
+	best := b.Example()
+	faults := func(f Failure) int { return len(Outages(f.Trial.Faults)) }
+	for _, f := range b.Failures {
+		typical := b.IsTypical(f)
+		if b.Needs == NoFault {
+			typical = f.Facts != nil && faults(f) == 0
+		}
+		if typical && faults(f) < faults(best) {
+			best = f
+		}
+	}
+	return best
+}
+
 // IsTypical reports whether one of the bug's failures is described, and has the bug's first clue.
 func (b *Bug) IsTypical(f Failure) bool {
 	switch {
 	case b.ownClue != (Fact{}):
-		return f.Facts[b.ownClue]
+		return f.Facts.Has(b.ownClue)
 	case len(b.Evidence) > 0:
-		return f.Facts[b.Evidence[0].fact()]
+		return f.Facts.Has(b.Evidence[0].fact())
 	}
 	return f.Facts != nil
 }
@@ -171,4 +203,17 @@ func (b *Bug) Seeds() []uint64 { return SeedsOf(b.Failures) }
 // isRelated reports whether two different bugs seem to share a cause.
 func (b *Bug) isRelated(other *Bug) bool {
 	return b.Parent == other || other.Parent == b || b.Parent != nil && b.Parent == other.Parent
+}
+
+// Earliest returns the bug with the lowest failing seed, among the safety failures if there are any. Running more seeds rarely
+// changes it.
+func Earliest(bugs []*Bug) *Bug {
+	earliest := bugs[0] // safety failures come first
+	for _, b := range bugs {
+		own, other := b.Failures[0], earliest.Failures[0]
+		if own.IsSafety() == other.IsSafety() && own.Seed < other.Seed {
+			earliest = b
+		}
+	}
+	return earliest
 }

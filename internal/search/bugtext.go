@@ -23,8 +23,8 @@ func BugsText(bugs []*Bug, repro func(*Bug) string) string {
 		if b.Parent != nil {
 			margin = "    "
 		}
-		fmt.Fprintf(&text, "%s%2d. %s\n", margin, i+1, spell.Line(b.Identity, longestLine))
-		lines := []string{spell.Line(b.Example().Message, longestLine), b.overview(repro(b)), b.distinction()}
+		fmt.Fprintf(&text, "%s%2d. %s\n", margin, i+1, spell.Line(b.Example().Title(), longestLine))
+		lines := []string{spell.Line(b.Example().Message, longestLine), b.overview(repro(b)), b.distinction(bugs)}
 		if b.Parent != nil {
 			lines = append(lines, fmt.Sprintf("may share the cause of group %d: %v", slices.Index(bugs, b.Parent)+1, b.Evidence[0]))
 		} else {
@@ -55,15 +55,15 @@ func (b *Bug) overview(repro string) string {
 
 // distinction returns a line that says what sets the bug apart from others with its identity, or "". If that is its first
 // clue, the line of that clue says enough.
-func (b *Bug) distinction() string {
+func (b *Bug) distinction(all []*Bug) string {
 	var parts []string
 	for _, fact := range b.With {
 		if len(b.Evidence) == 0 || b.Evidence[0].fact().String() != fact {
-			parts = append(parts, "with "+fact)
+			parts = append(parts, "with "+exampleOf(fact, all))
 		}
 	}
 	for _, fact := range b.Without {
-		parts = append(parts, "without "+fact)
+		parts = append(parts, "without "+exampleOf(fact, all))
 	}
 	if parts == nil {
 		return ""
@@ -80,4 +80,15 @@ func (b *Bug) leadingClues() (lines []string) {
 		}
 	}
 	return lines
+}
+
+// exampleOf returns a masked fact as a run of one of the bugs has logged it.
+func exampleOf(masked string, bugs []*Bug) string {
+	fact := parseFact(masked)
+	for _, b := range bugs {
+		if example := b.failing.examples[fact]; example != "" {
+			return Fact{fact.Kind, example}.String() + " (or similar)"
+		}
+	}
+	return masked
 }

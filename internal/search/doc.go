@@ -1,6 +1,7 @@
 // Package search finds, minimizes and explains failures, for every way to run code. It owns the pool of workers, the
-// reruns that check determinism, budgets, interruption and progress, the shrink passes, the critical event, and the order
-// of a failure summary. Packages simtest, clustertest and hunt are adapters, and hunttest and Maelstrom go through hunt.
+// reruns that check determinism, the shrink passes, the critical event, and the order of a failure summary. Package driver
+// arranges the steps after a failure. Packages simtest, clustertest and hunt are adapters, and hunttest and Maelstrom go
+// through hunt.
 //
 // # Adding a way to run code
 //
@@ -20,7 +21,7 @@
 //
 // # From a failure to a fix
 //
-// A system that fills in Outcome.Facts gets the following too.
+// A system that fills in Outcome.Facts gets the following too. Its adapter fills in a driver.Driver, which takes these steps.
 //
 //  1. [Search.Bugs] groups a hunt's failures by their [Identity], by the [Class] of faults that they need, and by their
 //     clues. It compares each group with a [Census] of the passing runs. Package triage feeds it, and sets aside the

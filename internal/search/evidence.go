@@ -13,8 +13,9 @@ import (
 
 // Census counts the runs that have each fact. The zero Census is ready to use.
 type Census struct {
-	Runs int
-	with map[Fact]int
+	Runs     int
+	with     map[Fact]int
+	examples Facts // from the first run with each fact
 
 	byClass map[Class]*Census // the runs with a fault of each class
 }
@@ -29,7 +30,7 @@ func (c *Census) Add(facts Facts) {
 	}
 	c.count(facts)
 	for _, class := range Classes() {
-		if facts.hasClass(class) {
+		if facts.HasClass(class) {
 			c.having(class).count(facts)
 		}
 	}
@@ -38,10 +39,14 @@ func (c *Census) Add(facts Facts) {
 func (c *Census) count(facts Facts) {
 	if c.with == nil {
 		c.with = map[Fact]int{}
+		c.examples = Facts{}
 	}
 	c.Runs++
-	for fact := range facts {
+	for fact, example := range facts {
 		c.with[fact]++
+		if example != "" && !c.examples.Has(fact) {
+			c.examples[fact] = example
+		}
 	}
 }
 
@@ -57,7 +62,7 @@ func (c *Census) having(class Class) *Census {
 }
 
 func (c *Census) clone() *Census {
-	copied := &Census{Runs: c.Runs, with: maps.Clone(c.with)}
+	copied := &Census{Runs: c.Runs, with: maps.Clone(c.with), examples: maps.Clone(c.examples)}
 	for class, part := range c.byClass {
 		*copied.having(class) = *part.clone()
 	}
@@ -72,23 +77,28 @@ type Clue struct {
 	OfFailing int      `json:"of_failing"`
 	Passing   int      `json:"passing"`
 	OfPassing int      `json:"of_passing"`
+	Example   string   `json:"example,omitempty"` // a real log line, if Text is masked
 }
 
 func clueOf(f Fact, failing, passing *Census) Clue {
-	return Clue{f.Kind, f.Text, failing.with[f], failing.Runs, passing.with[f], passing.Runs}
+	return Clue{f.Kind, f.Text, failing.with[f], failing.Runs, passing.with[f], passing.Runs, failing.examples[f]}
 }
 
 func (c Clue) fact() Fact { return Fact{c.Kind, c.Text} }
 
 func (c Clue) String() string {
-	return fmt.Sprintf("%s: %s (%d of %d failing runs, %d of %d passing)", c.Kind, c.Text, c.Failing, c.OfFailing, c.Passing, c.OfPassing)
+	counts := fmt.Sprintf("%d of %d failing runs, %d of %d passing", c.Failing, c.OfFailing, c.Passing, c.OfPassing)
+	if c.Example != "" {
+		return fmt.Sprintf("%s: %s (or similar, in %s)", c.Kind, c.Example, counts)
+	}
+	return fmt.Sprintf("%s: %s (%s)", c.Kind, c.Text, counts)
 }
 
 // Describes reports whether the clue is about an effect or a log message with the given text.
 func (c Clue) Describes(text string) bool {
 	facts := Facts{}
 	facts.Add(c.Kind, text)
-	return facts[c.fact()]
+	return facts.Has(c.fact())
 }
 
 // overlaps reports whether one of two clues only adds a detail to the other.
@@ -174,7 +184,7 @@ func rankedClues(failing, passing *Census) []Clue {
 		if strengths[a] != strengths[b] {
 			return strengths[a] > strengths[b]
 		}
-		return a.String() < b.String()
+		return a.fact().String() < b.fact().String()
 	})
 	return clues
 }

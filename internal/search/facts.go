@@ -37,8 +37,15 @@ const (
 	Milestone FactKind = "reached"
 )
 
-// Facts is the set of facts about a run.
-type Facts map[Fact]bool
+// Facts is the set of facts about a run. It maps a masked log line to the first such line as it was logged, and any other fact
+// to "".
+type Facts map[Fact]string
+
+// Has reports whether a fact is true of the run.
+func (f Facts) Has(fact Fact) bool {
+	_, has := f[fact]
+	return has
+}
 
 // These limits bound the memory for a program that logs random words.
 const (
@@ -48,11 +55,16 @@ const (
 
 // Add adds a fact. It masks the numbers of faults, effects and log lines.
 func (f Facts) Add(kind FactKind, text string) {
+	fact := Fact{kind, text}
 	if kind != Setting && kind != Milestone {
-		text = factText(text)
+		fact.Text = factText(text)
 	}
-	if text != "" && (kind != Logged || len(f) < mostFacts) {
-		f[Fact{kind, text}] = true
+	if fact.Text == "" || f.Has(fact) || kind == Logged && len(f) >= mostFacts {
+		return
+	}
+	f[fact] = ""
+	if kind == Logged && fact.Text != text {
+		f[fact] = spell.Line(text, longestFact)
 	}
 }
 
@@ -81,7 +93,8 @@ func (f Facts) AddFaults(faults sim.Schedule) {
 // AddClass records that the run had a fault of some class.
 func (f Facts) AddClass(c Class) { f.Add(Milestone, string(c)) }
 
-func (f Facts) hasClass(c Class) bool { return f[Fact{Milestone, string(c)}] }
+// HasClass reports whether the run had a fault of some class.
+func (f Facts) HasClass(c Class) bool { return f.Has(Fact{Milestone, string(c)}) }
 
 // AddLog adds the message of each line of a log. The lines may start with times.
 func (f Facts) AddLog(log []byte) {

@@ -5,8 +5,10 @@ import (
 	"context"
 	"slices"
 	"sort"
+	"strings"
 
 	"lightcone/sim"
+	"lightcone/sim/spell"
 )
 
 // Symptom is one way in which a run has failed. A run can have several, such as a lost write and a server that never recovers.
@@ -32,6 +34,26 @@ func (s Symptom) String() string {
 
 // Identity returns the stable form of the symptom with its cause.
 func (s Symptom) Identity() string { return Identity(s.String()) }
+
+// Title names the failure for people. It ends before the first part that has been masked.
+func (s Symptom) Title() string {
+	parts := strings.Split(s.String(), ": ")
+	if i := slices.IndexFunc(parts, isMasked); i >= 0 && s.Message != "" {
+		parts = parts[:i]
+	}
+	return cmp.Or(strings.Join(parts, ": "), s.Verdict.String())
+}
+
+// Describe returns the title and the real message, in one line.
+func (s Symptom) Describe() string {
+	const longest = 200
+	isRepeated := func(part string) bool { return strings.Contains(s.Message, part) }
+	parts := slices.DeleteFunc(strings.Split(s.Title(), ": "), isRepeated)
+	if s.Message != "" {
+		parts = append(parts, s.Message)
+	}
+	return spell.Line(strings.Join(parts, ": "), longest)
+}
 
 // IsSafety reports whether something bad has happened, as opposed to something good not happening.
 func (s Symptom) IsSafety() bool { return s.Verdict >= sim.Violation }
@@ -75,6 +97,20 @@ func (o *Outcome) Symptoms() []Symptom {
 	return o.symptoms
 }
 
+// keeping returns the outcome with only some of its failures.
+func (o *Outcome) keeping(some []Symptom) *Outcome {
+	if len(some) == len(o.Symptoms()) {
+		return o
+	}
+	rest := *o
+	rest.SetSymptoms(some...)
+	rest.Untested = o.Untested || !o.Complete // the other failures have ended the run
+	if rest.Symptom != o.Symptom {
+		rest.Aliases = nil
+	}
+	return &rest
+}
+
 // Shows reports whether the run failed with a symptom.
 func (o *Outcome) Shows(symptom string) bool {
 	matches := func(s Symptom) bool { return s.String() == symptom || s.Text == symptom }
@@ -116,12 +152,13 @@ type Failure struct {
 // FailuresOf returns a record for each symptom of a run.
 func FailuresOf(seed uint64, r Run) (failures []Failure) {
 	for _, s := range r.Outcome.Symptoms() {
-		failures = append(failures, failureOf(seed, r, s))
+		failures = append(failures, FailureOf(seed, r, s))
 	}
 	return failures
 }
 
-func failureOf(seed uint64, r Run, s Symptom) Failure {
+// FailureOf returns the record for one symptom of a run.
+func FailureOf(seed uint64, r Run, s Symptom) Failure {
 	o := r.Outcome
 	if !r.Trial.Edited && r.Trial.Faults == nil {
 		r.Trial.Faults = o.Faults
@@ -133,7 +170,7 @@ func failureOf(seed uint64, r Run, s Symptom) Failure {
 //
 // True proves that those faults are not needed. False is weaker, since removing a fault changes all that follows.
 func (s *Search) FailsWithout(ctx context.Context, f Failure, classes ...Class) (bool, error) {
-	if !slices.ContainsFunc(classes, f.Facts.hasClass) {
+	if !slices.ContainsFunc(classes, f.Facts.HasClass) {
 		return true, nil
 	}
 	t := withoutClasses(f.Trial, classes...)

@@ -9,8 +9,9 @@ import (
 	"lightcone/sim/spell"
 )
 
-// Mask removes from a text what differs between runs and between edits. Numbers, durations, dates, addresses and random IDs
-// become N, and the line numbers of Go files are dropped. Names such as G1a and Inv2 stay. Masking twice changes nothing more.
+// Mask removes from a text what differs between runs and between edits. Numbers, durations, dates, addresses, random IDs and
+// quoted characters become N, and the line numbers of Go files are dropped. Names such as G1a and Inv2 stay.
+// Masking twice changes nothing more.
 func Mask(text string) string {
 	masked := make([]byte, 0, len(text))
 	for text != "" {
@@ -33,8 +34,30 @@ func Mask(text string) string {
 			masked = append(masked, word...)
 		}
 	}
-	return maskDates(string(masked))
+	return maskCharacters(maskDates(string(masked)))
 }
+
+var (
+	// quotedCharacter matches a character as %q and %#U print it, once its digits have been masked.
+	quotedCharacter = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\B'(\\'|\\\w+|\\\\|[^'\\])'\B`) })
+	// parserState matches where encoding/json has met a wrong character, which depends on the garbage and not on the bug.
+	parserState = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(invalid character 'N') (looking for|after|in|at start of) [^:;,]*`)
+	})
+	// placeholder matches what masking leaves in place of a number or a value.
+	placeholder = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(^|[^A-Z])N\b|\b_\b`) })
+)
+
+// maskCharacters masks the characters that a parser quotes from damaged data.
+func maskCharacters(text string) string {
+	if !strings.Contains(text, "'") {
+		return text
+	}
+	text = quotedCharacter().ReplaceAllString(text, "'N'")
+	return parserState().ReplaceAllString(text, "$1")
+}
+
+func isMasked(text string) bool { return placeholder().MatchString(text) }
 
 // longestIdentity is in bytes. A message may hold a whole buffer, and a list of known failures must still have room for it.
 const longestIdentity = 1000
@@ -116,6 +139,6 @@ var values = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"
 func CauseOf(message string) string {
 	const longest = 160
 	line, _, _ := strings.Cut(strings.TrimSpace(message), "\n")
-	masked := Identity(values().ReplaceAllString(line, "_"))
+	masked := Identity(values().ReplaceAllString(maskCharacters(line), "_"))
 	return Identity(spell.Shorten(masked, longest, "..."))
 }

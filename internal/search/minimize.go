@@ -13,7 +13,7 @@ const DefaultBudget = 3000
 
 // Limits bounds and follows the work of [Search.Minimize].
 type Limits struct {
-	// Budget is the number of runs, in which a long run counts as up to 20. Zero means DefaultBudget.
+	// Budget is the number of runs, in which a long run counts as several. Zero means DefaultBudget.
 	Budget int
 	// Progress is called after each run, with the number of runs so far. If a smaller failing run has just been found,
 	// best is the result so far; otherwise best is nil. Calls are never concurrent. It may be nil.

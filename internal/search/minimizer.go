@@ -65,7 +65,7 @@ func (m *minimizer) try(n int, nth func(int) change) int {
 	for a := range pool.InOrder(m.Workers, pool.UpTo(min(n*m.luck, m.limit-m.spent)), work) {
 		if m.err = a.err; a.err == nil && a.Outcome != nil {
 			m.count(a.Outcome)
-			notice(ctx, a.Run)
+			m.notice(a.Run)
 			if a.fails {
 				found = &a.Run
 			} else {
@@ -116,11 +116,15 @@ func (m *minimizer) attempt(ctx context.Context, t Trial) (a attempt) {
 	return a
 }
 
+// mostEventsPerRun bounds the work of minimizing, however long a run is.
+const mostEventsPerRun = 25_000
+
 // count charges a run to the budget. Long runs are charged more, so that minimizing them does not take much longer than
-// minimizing short ones.
+// minimizing short ones. No unit of the budget buys more than mostEventsPerRun events.
 func (m *minimizer) count(o *Outcome) {
 	m.runs++
-	m.spent += 1 + int(min(o.Events/5000, 19))
+	usual := 1 + min(o.Events/5000, 19)
+	m.spent += int(max(usual, o.Events/mostEventsPerRun))
 	if m.report != nil {
 		m.report()
 	}

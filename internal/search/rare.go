@@ -37,7 +37,7 @@ func (s *Search) MeasureMore(ctx context.Context, r *Recurrence, step Step, work
 		if err != nil {
 			return err
 		}
-		notice(ctx, tried.Run)
+		s.notice(tried.Run)
 		r.count(&rate, tried.Outcome, recurs)
 		if rate.Step == WholeHunt && recurs && len(r.Seeds) < listedSeeds {
 			r.Seeds = append(slices.Clip(r.Seeds), tried.Seed) // a clone shares the seeds

@@ -64,11 +64,22 @@ type OtherFailure struct {
 	Before Count `json:"before,omitzero"`
 	Now    Count `json:"now,omitzero"`
 
+	// These describe the first run that has it.
+	Seed    uint64 `json:"seed"`
+	Message string `json:"message"`
+
+	// The caller fills these in.
+	Regression bool   `json:"regression,omitempty"` // it is new, and keeps the code from passing
+	Repro      string `json:"-"`
+
 	First   Tried   `json:"-"`
 	Symptom Symptom `json:"-"` // in that run
 
 	byStep map[StepKind]int
 }
+
+// InExactRun reports whether the saved run itself now has the failure.
+func (f OtherFailure) InExactRun() bool { return f.byStep[ExactRun] > 0 }
 
 // Count is the number of failures in some runs.
 type Count struct {
@@ -84,6 +95,8 @@ type Effort struct {
 	Usual int
 	// Progress is called before each run. It may be nil.
 	Progress func(Progress)
+	// Unknown returns the failures of a run that are not known. Only those count. If it is nil, all do.
+	Unknown func(context.Context, Run) ([]Symptom, error)
 }
 
 // Progress says how far a recheck has come.
@@ -232,6 +245,13 @@ func (c *rechecker) turn(ctx context.Context, step runningStep, runs int) error 
 			step.planned = step.Now.Runs
 			return ctx.Err()
 		}
+		if tried.Err == nil && c.effort.Unknown != nil {
+			unknown, err := c.effort.Unknown(ctx, tried.Run)
+			if err != nil {
+				return err
+			}
+			tried.Outcome = tried.Outcome.keeping(unknown)
+		}
 		recurs, err := c.triedRecurs(ctx, c.recorded, tried)
 		if err != nil {
 			return err
@@ -288,12 +308,12 @@ func (c *rechecker) count(result *StepResult, tried Tried, recurs bool) {
 		result.Now.Failed++
 		if result.Now.Failed == 1 {
 			c.Found = &tried
-			c.FoundSymptom, _ = c.recorded.find(o)
+			c.FoundSymptom, _ = c.recorded.Find(o)
 		}
 		return
 	}
 
-	_, hasIdentity := c.recorded.find(o)
+	_, hasIdentity := c.recorded.Find(o)
 	if len(others) > 0 {
 		result.Now.Other++
 	} else if result.Before.Reached > 0 {
@@ -318,6 +338,8 @@ func (c *rechecker) addOther(step StepKind, tried Tried, s Symptom) OtherFailure
 		i = len(c.Others)
 		names := func(recorded string) bool { return s.isCalled(Identity(recorded)) }
 		f := OtherFailure{Identity: identity, Safety: s.IsSafety(), First: tried, Symptom: s, byStep: map[StepKind]int{}}
+		f.Seed = tried.Seed
+		f.Message = s.Message
 		f.Related = slices.ContainsFunc(c.recorded.Related, names)
 		f.New = !f.Related && !slices.ContainsFunc(c.recorded.Others, names)
 		c.Others = append(c.Others, f)

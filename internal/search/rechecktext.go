@@ -64,6 +64,9 @@ func (c *Rechecked) totals() (before, now Rate) {
 // all that, since the edit may have caused it.
 func (c *Rechecked) String() string {
 	var text strings.Builder
+	if c.Answer == NotFoundAgain && c.hasRegression() {
+		text.WriteString("the old failure is gone, but there is a new one\n")
+	}
 	for _, f := range c.Others {
 		if f.IsUrgent() {
 			fmt.Fprintln(&text, f)
@@ -114,7 +117,11 @@ func (f OtherFailure) String() string {
 	} else if f.Before.Failed > 0 {
 		before = fmt.Sprintf("and in %d of %d before the change", f.Before.Failed, f.Before.Runs)
 	}
-	return fmt.Sprintf("%s, in %s, %s: %s", what, now, before, f.Identity)
+	text := fmt.Sprintf("%s, in %s, %s: %s\n  first with seed %d", what, now, before, f.Symptom.Describe(), f.Seed)
+	if f.Repro != "" {
+		text += "; repro: " + f.Repro
+	}
+	return text
 }
 
 func (r Rate) counts() string {

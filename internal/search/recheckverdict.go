@@ -7,7 +7,23 @@ import (
 	"strconv"
 
 	"lightcone/internal/prose"
+	"lightcone/sim"
 )
+
+// Verdict returns the verdict on the changed code. It passes only if the failure is gone, and the edit has brought no other.
+func (c *Rechecked) Verdict() sim.Verdict {
+	switch {
+	case c.Answer == Inconclusive:
+		return sim.Undecided
+	case c.Answer == StillFailing || c.hasRegression():
+		return sim.Violation
+	}
+	return sim.Pass
+}
+
+func (c *Rechecked) hasRegression() bool {
+	return slices.ContainsFunc(c.Others, func(f OtherFailure) bool { return f.Regression })
+}
 
 // result returns a copy of the counts so far, with the answer that they give.
 func (c *rechecker) result() *Rechecked {

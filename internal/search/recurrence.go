@@ -149,26 +149,26 @@ func including(list []string, item string) []string {
 // Recurs reports whether a run has the recorded failure. It may take another run to tell.
 func (s *Search) Recurs(ctx context.Context, r *Recurrence, run Run) (bool, error) {
 	o := run.Outcome
-	symptom, found := r.find(o)
+	symptom, found := r.Find(o)
 	if !found || !(Distinction{r.With, r.Without}).Fits(o.Facts) {
 		return false, nil
 	}
-	f := failureOf(0, run, symptom)
+	f := FailureOf(0, run, symptom)
 	switch {
 	case r.Needs == "":
 		return true, nil
 	case r.Needs == NoFault:
 		return s.FailsWithout(ctx, f, Classes()...)
-	case r.Effect != "" && !o.Facts[Fact{Effect, r.Effect}]:
+	case r.Effect != "" && !o.Facts.Has(Fact{Effect, r.Effect}):
 		return false, nil
 	}
 	fails, err := s.FailsWithout(ctx, f, r.Needs)
 	return !fails, err
 }
 
-// find returns the run's symptom that has the recorded identity. The repro may have been written when less was masked, or
+// Find returns the run's symptom that has the recorded identity. The repro may have been written when less was masked, or
 // before symptoms had causes. It does not stand for a cause that it lists as another failure.
-func (r *Recurrence) find(o *Outcome) (Symptom, bool) {
+func (r *Recurrence) Find(o *Outcome) (Symptom, bool) {
 	s, found := o.Find(Identity(r.Failure))
 	if identity := s.Identity(); found && identity != r.Failure && slices.Contains(r.Others, identity) {
 		return Symptom{}, false
@@ -192,7 +192,7 @@ func (r *Recurrence) lookalikesIn(step StepKind) (runs int) {
 
 // othersIn returns the failures of a run other than the recorded one. recurs is the result of [Search.Recurs].
 func (r *Recurrence) othersIn(o *Outcome, recurs bool) []Symptom {
-	own, _ := r.find(o)
+	own, _ := r.Find(o)
 	return slices.DeleteFunc(slices.Clone(o.Symptoms()), func(s Symptom) bool {
 		return s.Verdict == sim.Undecided || recurs && s == own // an undecided run says only what went unchecked
 	})
@@ -214,17 +214,29 @@ func (r *Recurrence) count(rate *Rate, o *Outcome, recurs bool) {
 
 // reaches reports whether a run got as far as the failing runs did.
 func (r *Recurrence) reaches(facts Facts) bool {
-	return !slices.ContainsFunc(r.Situation, func(milestone string) bool { return !facts[Fact{Milestone, milestone}] })
+	return !slices.ContainsFunc(r.Situation, func(milestone string) bool { return !facts.Has(Fact{Milestone, milestone}) })
 }
 
 // DefaultReruns is the usual limit on the runs of each step of [Search.Measure].
 const DefaultReruns = 60
 
-// Measure runs steps with fresh seeds, each at most reruns times, and adds their rates to r. example describes the minimized
-// run. The result compares the failing and the passing runs of those steps.
+// Budget limits each step of [Search.Measure].
+type Budget struct {
+	Runs int
+	Work Work
+}
+
+// Reruns returns the usual budget for a number of runs. Only very long runs reach its limit on work.
+func Reruns(runs int) Budget {
+	const workPerRun = 250_000
+	return Budget{Runs: runs, Work: Work(runs) * workPerRun}
+}
+
+// Measure runs steps with fresh seeds, and records their rates in r. example describes the minimized run.
+// The result compares the failing and the passing runs of those steps.
 //
 // If the context is canceled, the rates are those of the runs so far.
-func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, steps []Step, reruns int) ([]Clue, error) {
+func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, steps []Step, b Budget) ([]Clue, error) {
 	// So many failures give a rate to within about a half, and nearly always leave passing runs to compare.
 	const enoughFailures, enoughRuns = 15, 30
 	var failing, passing Census
@@ -235,7 +247,8 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 		rate.Step = step.Kind
 		ctx, cancel := Share(ctx, 1/float64(len(steps)-i))
 		defer cancel()
-		for tried := range step.Runs(ctx, reruns) {
+		var done Work
+		for tried := range step.Runs(ctx, b.Runs) {
 			recurs, err := s.triedRecurs(ctx, r, tried)
 			if ctx.Err() != nil {
 				break
@@ -244,7 +257,7 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 				return nil, err
 			}
 			o := tried.Outcome
-			notice(ctx, tried.Run)
+			s.notice(tried.Run)
 			r.count(rate, o, recurs)
 			facts[i] = append(facts[i], o.Facts)
 			if recurs {
@@ -252,7 +265,8 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 			} else if o.Symptom == "" {
 				passing.Add(o.Facts)
 			}
-			if rate.Failed >= enoughFailures && rate.Runs >= enoughRuns {
+			done += WorkOf(o)
+			if done >= b.Work || rate.Failed >= enoughFailures && rate.Runs >= enoughRuns {
 				break
 			}
 		}

@@ -17,7 +17,7 @@ type Distinction struct {
 
 // Fits reports whether a run with some facts belongs to the bug.
 func (d Distinction) Fits(facts Facts) bool {
-	has := func(text string) bool { return facts[parseFact(text)] }
+	has := func(text string) bool { return facts.Has(parseFact(text)) }
 	lacks := func(text string) bool { return !has(text) }
 	return !slices.ContainsFunc(d.With, lacks) && !slices.ContainsFunc(d.Without, has)
 }
@@ -112,7 +112,7 @@ func (b *Bug) dividedBy(clue Fact) (with, without *Bug) {
 	without = &Bug{Needs: b.Needs, Distinction: b.Distinction}
 	without.Without = append(slices.Clip(b.Without), clue.String())
 	for _, f := range b.Failures {
-		if f.Facts[clue] {
+		if f.Facts.Has(clue) {
 			with.Failures = append(with.Failures, f)
 		} else {
 			without.Failures = append(without.Failures, f)

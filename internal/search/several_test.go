@@ -127,7 +127,7 @@ func confirmsOnlyItsFix(t *testing.T, bugs severalBugs, i int, sorted *triage.Tr
 	require.NotEqual(t, -1, own, "no group has only runs with bug %d", i)
 	recorded := sorted.Recurrence(groups[own], groups, huntedSeeds)
 	s, steps := bugs.steps()
-	_, err := s.Measure(t.Context(), recorded, nil, steps[:1], search.DefaultReruns)
+	_, err := s.Measure(t.Context(), recorded, nil, steps[:1], search.Reruns(search.DefaultReruns))
 	require.NoError(t, err)
 	for fix := range bugs {
 		s, steps := bugs.fixed(fix).steps()
@@ -233,7 +233,7 @@ func TestInterruptedRecheckHasTriedEveryStep(t *testing.T) {
 	sorted, groups := bugs.hunt(t, 1, nil)
 	recorded := sorted.Recurrence(groups[0], groups, huntedSeeds)
 	s, steps := bugs.steps()
-	_, err := s.Measure(t.Context(), recorded, nil, steps[:1], search.DefaultReruns)
+	_, err := s.Measure(t.Context(), recorded, nil, steps[:1], search.Reruns(search.DefaultReruns))
 	require.NoError(t, err)
 
 	for runs, want := range map[int]search.Answer{24: search.Inconclusive, 60: search.NotFoundAgain} {
@@ -284,7 +284,8 @@ func TestFailureThatOnlyMeasuringMeetsIsSighted(t *testing.T) {
 	common := severalBugs{{0.5, neverBack, search.Fact{}}}
 	sorted, groups := common.hunt(t, 1, nil)
 	s, steps := append(common, plantedBug{0.3, lostWrite, search.Fact{}}).steps()
-	_, err := s.Measure(sorted.Watch(t.Context()), sorted.Recurrence(groups[0], groups, huntedSeeds), nil, steps[:1], search.DefaultReruns)
+	s.Notice = sorted.Notice
+	_, err := s.Measure(t.Context(), sorted.Recurrence(groups[0], groups, huntedSeeds), nil, steps[:1], search.Reruns(search.DefaultReruns))
 	require.NoError(t, err)
 	sightings := sorted.Sightings()
 	require.Len(t, sightings, 1)

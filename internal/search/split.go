@@ -79,7 +79,7 @@ func (s *Search) mostNeeded(ctx context.Context, failures []Failure, removed []C
 	var best []Class // several if they are tied
 	most := 0.0
 	for _, class := range Classes() {
-		having := slices.DeleteFunc(slices.Clone(failures), func(f Failure) bool { return !f.Facts.hasClass(class) })
+		having := slices.DeleteFunc(slices.Clone(failures), func(f Failure) bool { return !f.Facts.HasClass(class) })
 		if len(having) == 0 || float64(len(having)) < most || slices.Contains(removed, class) {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 	"math"
+	"slices"
 
 	"lightcone/internal/search/pool"
 	"lightcone/sim"
@@ -13,6 +14,12 @@ import (
 type Step struct {
 	Kind StepKind
 	Runs Runs
+}
+
+// ExactStep returns the step for a saved run that has already been repeated.
+func ExactStep(r Run) Step {
+	only := []Tried{{Run: r, Seed: r.Trial.Seed}}
+	return Step{ExactRun, func(context.Context, int) iter.Seq[Tried] { return slices.Values(only) }}
 }
 
 // Runs yields up to n runs, always the same ones in the same order. It ends early if the context is canceled.

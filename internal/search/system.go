@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 
+	"lightcone/internal/progress"
 	"lightcone/sim"
 )
 
@@ -152,6 +153,12 @@ type Search struct {
 	System  System
 	Workers int     // the number of concurrent runs; 0 means one per core
 	Status  *Status // tracks the runs of Seeds; may be nil
+
+	// Progress counts the runs. It may be nil.
+	Progress *progress.Line
+	// Notice gets the failing runs of minimizing and measuring, since such a run may have a failure that no seed has shown. The
+	// calls do not depend on the number of workers. It may be nil.
+	Notice func(Run)
 }
 
 // Branched returns the trial with its random choices drawn anew from a time on. The faults do not change.

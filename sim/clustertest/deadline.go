@@ -2,7 +2,6 @@ package clustertest
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
@@ -15,9 +14,6 @@ const (
 	leastReserve  = 3 * time.Second // for the reports
 	runsPerReport = 4               // a report takes two runs, and the second one also draws diagrams
 )
-
-// errMinimizingCut follows the report of a failure that could have been smaller.
-var errMinimizingCut = errors.New("minimizing stopped early, to report before the test times out; add -timeout 0 to let it finish")
 
 // timeLimit divides the time until a test's deadline among searching, minimizing and reporting.
 type timeLimit struct {

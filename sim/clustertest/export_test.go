@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"lightcone/internal/harness"
 	"lightcone/internal/host/kernel"
 )
 
@@ -22,4 +23,4 @@ func InWorker() bool { return kernel.Patched != nil }
 const RaceEnabled = raceEnabled
 
 // ForgetInterrupt lets hunts start again after one was interrupted, as they would in a new process.
-func ForgetInterrupt() { interrupted.Store(false) }
+func ForgetInterrupt() { harness.Interrupted.Store(false) }

@@ -3,7 +3,6 @@ package clustertest
 import (
 	"fmt"
 	"iter"
-	"maps"
 	"slices"
 
 	"lightcone/internal/host/program"
@@ -26,7 +25,7 @@ type effect struct {
 const describedLines = 20_000
 
 // facts returns the facts that only the worker knows, in any order.
-func (s *simulation) facts() []search.Fact {
+func (s *simulation) facts() []fact {
 	facts := search.Facts{}
 	for _, e := range s.effects {
 		facts.Add(search.Effect, e.text)
@@ -50,7 +49,17 @@ func (s *simulation) facts() []search.Fact {
 			facts.Add(search.Logged, s.messageOf(l))
 		}
 	}
-	return slices.Collect(maps.Keys(facts))
+	var all []fact
+	for f, example := range facts {
+		all = append(all, fact{f, example})
+	}
+	return all
+}
+
+// fact is an entry of search.Facts.
+type fact struct {
+	search.Fact
+	Example string `json:",omitempty"`
 }
 
 func (s *simulation) describedLog() []logLine {
@@ -92,7 +101,7 @@ func (s *simulation) untested() bool {
 func factsOf(j job, o *outcome) search.Facts {
 	facts := search.Facts{}
 	for _, f := range o.Facts {
-		facts[f] = true
+		facts[f.Fact] = f.Example
 	}
 	for _, setting := range addedSettings(j, o) {
 		facts.Add(search.Setting, setting)

@@ -11,6 +11,7 @@ import (
 	"lightcone/internal/host/launch"
 	"lightcone/internal/host/program"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/sim"
 )
 
@@ -71,12 +72,19 @@ func (o *outcome) symptoms() (keys []string) {
 	return keys
 }
 
-// findingOf returns the finding for one of the failures of a job's run.
-func findingOf(j job, o *outcome, identity string) *finding {
+// findingOf adds to a finding of the driver the run of a job, and the identity of the failure that is meant.
+func findingOf(shared *driver.Finding, j job, o *outcome, identity string) *finding {
 	j.Focus = identity
+	j.Verbose = false
 	own := *o // other findings may share the run
 	own.setFailures(o.failures(), identity)
-	return &finding{job: j, outcome: &own}
+	f := &finding{Finding: shared, job: j, first: &own, outcome: &own}
+	if shared.Bug != nil {
+		f.evidence = shared.Bug.Evidence
+	}
+	shared.Seed = j.Seed
+	shared.Detail = f
+	return f
 }
 
 // peers returns the names of the nodes that share their code with another.

@@ -7,12 +7,9 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
-	"syscall"
 	"time"
 
 	"lightcone/internal/atomicfile"
@@ -23,16 +20,14 @@ import (
 	"lightcone/internal/huntshard"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
 )
 
-// progressEvery is the real time between two lines of progress, and between two saves of a hunt's state.
-const progressEvery = 10 * time.Second
-
-// interrupted is set once a hunt has been interrupted, so that the hunts of later tests do not start.
-var interrupted atomic.Bool
+// saveEvery is the real time between two saves of a hunt's state.
+const saveEvery = 10 * time.Second
 
 // huntJob returns the job of a hunt's seed. One seed in eight runs the cluster as written. The others take a
 // scheduling strategy from the portfolio here, and sample their mix of faults in the worker.
@@ -81,7 +76,7 @@ func (s *suite) hunt(budget time.Duration) error {
 		}
 		s.progress("%v", err) // the seeds may run out in time
 	}
-	ctx, stop, err := interruptible()
+	ctx, stop, err := harness.Interruptible()
 	if err != nil {
 		return err
 	}
@@ -103,8 +98,7 @@ func (s *suite) hunt(budget time.Duration) error {
 	}
 	seeds.Skip = h.Runs
 	seeds.More = func() bool { return time.Since(began) < budget }
-	shown := time.Now()
-	announced := map[string]bool{}
+	saved := time.Now()
 	limit := newTimeLimit(s.t)
 	searching, stopSearching := context.WithCancel(ctx)
 	defer stopSearching()
@@ -112,15 +106,10 @@ func (s *suite) hunt(budget time.Duration) error {
 	defer cutoff.Stop()
 	err = s.tally(searching, seeds, h, func(fresh []search.Failure) {
 		cutoff.Reset(limit.searchLeft(s.toReport(h), h.slowest))
-		for _, f := range fresh {
-			if !announced[f.Identity()] {
-				announced[f.Identity()] = true
-				s.progress("seed %d failed: %v", f.Seed, f.Symptom)
-			}
-		}
-		if time.Since(shown) >= progressEvery {
-			shown = time.Now()
-			s.progress("%v of %v: %d runs, %d failed", time.Since(began).Round(time.Second), budget, h.Runs, h.Failed())
+		s.driver.Announce(fresh...)
+		s.driver.Step("%v of %v: %d runs, %d failed", time.Since(began).Round(time.Second), budget, h.Runs, h.Failed())
+		if time.Since(saved) >= saveEvery {
+			saved = time.Now()
 			_ = save() // only a hunt that is killed needs this
 		}
 	})
@@ -146,11 +135,7 @@ func (s *suite) hunt(budget time.Duration) error {
 		_, report = s.conclude(ctx, h)
 	}
 	if ctx.Err() != nil {
-		interrupted.Store(true)
 		return errors.Join(report, fmt.Errorf("the hunt was interrupted after %d runs; run the same command to resume it", h.Runs))
-	}
-	if s.triage.Failed() > 0 && minimizing.Err() != nil {
-		report = errors.Join(report, errMinimizingCut)
 	}
 	if searchCut || h.Runs == 0 {
 		return errors.Join(report, fmt.Errorf("the hunt stopped after %d runs, to report before the test times out; "+
@@ -162,7 +147,7 @@ func (s *suite) hunt(budget time.Duration) error {
 // toReport estimates the number of failures that a hunt will report.
 func (s *suite) toReport(h *hunted) int {
 	if h.triaged {
-		return s.triage.Identities()
+		return s.driver.Triage.Identities()
 	}
 	return len(search.Group(h.Failures))
 }
@@ -179,15 +164,6 @@ func (s *suite) resume(file string) *hunted {
 	}
 	s.progress("resuming after %d runs and %v", h.Runs, h.Spent.Round(time.Second))
 	return h
-}
-
-// interruptible returns a context that INT and TERM cancel.
-func interruptible() (context.Context, func(), error) {
-	if interrupted.Load() {
-		return nil, nil, errors.New("not hunted, since an earlier hunt was interrupted")
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	return ctx, stop, nil
 }
 
 // fitsTimeout returns an error if go test would time out before a hunt has used its budget.
@@ -210,7 +186,7 @@ func replaceFile(name string, v any) error {
 // tally runs seeds of a hunt and adds them to h. After each, it passes the run's failures that are not known to progress.
 func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progress func(fresh []search.Failure)) error {
 	seeds.Trial = func(seed uint64) (search.Trial, error) { return trialOf(huntJob(seed)), nil }
-	for tried := range s.search().Seeds(ctx, seeds) {
+	for tried := range s.search.Seeds(ctx, seeds) {
 		if tried.Err != nil {
 			return tried.Err
 		}
@@ -230,7 +206,7 @@ func (s *suite) tally(ctx context.Context, seeds search.Seeds, h *hunted, progre
 		fresh := search.FailuresOf(tried.Seed, tried.Run)
 		if h.triaged && tried.Mismatch == nil {
 			var err error
-			if fresh, err = s.triage.Add(ctx, triage.RunOf(tried.Run)); err != nil {
+			if fresh, err = s.driver.Triage.Add(ctx, triage.RunOf(tried.Run)); err != nil {
 				return err
 			}
 		}
@@ -264,7 +240,7 @@ func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
 	}
 	if len(h.Failures) > 0 && !h.triaged {
 		trial := func(seed uint64) search.Trial { return trialOf(huntJob(seed)) }
-		if err := s.triage.Rerun(ctx, &h.Tally, h.first, trial, h.Limits); err != nil {
+		if err := s.driver.Triage.Rerun(ctx, &h.Tally, h.first, trial, h.Limits); err != nil {
 			return sim.Undecided, err
 		}
 	}
@@ -284,41 +260,43 @@ func (s *suite) conclude(ctx context.Context, h *hunted) (sim.Verdict, error) {
 
 // reportBugs groups the failures of a hunt that are not known, and reports each group. It returns nil if there are none.
 func (s *suite) reportBugs(ctx context.Context, h *hunted) (worst sim.Verdict, report error) {
-	bugs, err := s.triage.Bugs(ctx)
-	if err != nil || len(bugs) == 0 {
+	if s.driver.Triage.Failed() == 0 {
+		return sim.Undecided, nil
+	}
+	e, err := s.explain(ctx, s.driving(thoroughly, true), h.Runs, func(bugs []*search.Bug) (chosen []*driver.Finding) {
+		for _, b := range bugs {
+			f := &driver.Finding{Bug: b}
+			var verdict sim.Verdict
+			verdict, f.Err = s.repeatBug(ctx, h, f)
+			worst = max(worst, verdict)
+			chosen = append(chosen, f)
+		}
+		return chosen
+	})
+	if err != nil {
 		return sim.Undecided, err
 	}
-	ctx = s.watch(ctx)
-	repros := map[*search.Bug]string{}
-	for _, b := range bugs {
-		f := &finding{job: huntJob(harness.Simplest(b).Seed), evidence: b.Evidence, hunt: harness.Hunt{Varied: true}}
-		f.recurrence = s.triage.Recurrence(b, bugs, h.Runs)
-		verdict, summary := s.reportBug(ctx, h, f)
-		worst = max(worst, verdict)
-		report = errors.Join(report, summary)
-		repros[b] = f.repro
-	}
-	if errors.Is(report, errNondeterminism) {
+	if slices.ContainsFunc(e.Findings, func(f *driver.Finding) bool { return errors.Is(f.Err, errNondeterminism) }) {
 		worst = sim.Nondeterminism
 	}
-	repro := func(b *search.Bug) string { return repros[b] }
-	return worst, errors.New(s.triage.Conclude(bugs, h.Runs, repro, report.Error()))
+	return worst, harness.Failure(e, nil)
 }
 
-// reportBug runs the job of a hunt's finding again, and reports it.
-func (s *suite) reportBug(ctx context.Context, h *hunted, f *finding) (sim.Verdict, error) {
-	identity := f.recurrence.Failure
-	f.job.Focus = identity
-	o := s.launch(context.WithoutCancel(ctx), f.job)
+// repeatBug gives a hunt's finding the run of its simplest failure.
+func (s *suite) repeatBug(ctx context.Context, h *hunted, f *driver.Finding) (sim.Verdict, error) {
+	identity := f.Bug.Identity
+	j := huntJob(f.Bug.Simplest().Seed)
+	j.Focus = identity
+	o := s.launch(context.WithoutCancel(ctx), j)
 	if o.has(identity) || o.Failure.DependsOnMachine() {
-		f.outcome = o
-		return o.Failure.Verdict, s.report(ctx, f, thoroughly)
+		findingOf(f, j, o, identity)
+		return o.Failure.Verdict, nil
 	}
 	if slices.ContainsFunc(h.Limits, func(symptom string) bool { return search.Identity(symptom) == identity }) {
 		return sim.Undecided, fmt.Errorf("seed %d: %v%s", o.Seed, sim.Undecided, indent(identity+"\n"+passedLater))
 	}
 	earlier := &outcome{Failure: &host.Failure{Symptom: identity}} // it may have run on another machine
-	return sim.Nondeterminism, nondeterministic(s.locate(ctx, f.job, earlier, o))
+	return sim.Nondeterminism, nondeterministic(s.locate(ctx, j, earlier, o))
 }
 
 // passed logs the totals of runs without a new failure. It returns an error for each Sometimes property that none reached.
@@ -344,19 +322,4 @@ func (s *suite) passed(t *search.Tally, cost string) error {
 func (s *suite) progress(format string, args ...any) {
 	line, _, _ := strings.Cut(fmt.Sprintf(format, args...), "\n")
 	fmt.Printf("%s: %s\n", s.name, line)
-}
-
-// minimizing returns a function that shows the progress of minimizing a failure.
-func (s *suite) minimizing(symptom string) func(int, *search.Minimized) {
-	shown := time.Now()
-	var size search.Size
-	return func(runs int, best *search.Minimized) {
-		if best != nil {
-			size = best.Reduction().After
-		}
-		if time.Since(shown) >= progressEvery {
-			shown = time.Now()
-			s.progress("minimizing %s: %d runs, faults left: %d", symptom, runs, size.Faults)
-		}
-	}
 }

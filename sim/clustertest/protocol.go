@@ -141,7 +141,7 @@ type outcome struct {
 	Peers       search.Peers    `json:",omitzero"`
 	Complete    bool            // see search.Outcome
 	Reached     map[string]bool // for each Sometimes property, whether it held
-	Facts       []search.Fact   // see factsOf
+	Facts       []fact          // see factsOf
 	Untested    bool            // see search.Outcome
 
 	FailedAt  sim.Time // when the failure was evident

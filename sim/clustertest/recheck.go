@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/sim"
 )
 
@@ -40,8 +39,8 @@ func (s *suite) freshSteps(f *finding, timing search.Timing) []search.Step {
 		return t, nil
 	}
 	return []search.Step{
-		s.search().WithFaultsOf(minimized),
-		{Kind: search.SameSettings, Runs: s.search().Fresh(sameSettings)},
+		s.search.WithFaultsOf(minimized),
+		{Kind: search.SameSettings, Runs: s.search.Fresh(sameSettings)},
 	}
 }
 
@@ -59,14 +58,15 @@ func (f *finding) huntTrial(seed uint64) (search.Trial, error) {
 }
 
 func (s *suite) failingSeeds(f *finding) []search.Step {
-	if len(f.recurrence.Seeds) == 0 {
+	if len(f.Recurrence.Seeds) == 0 {
 		return nil
 	}
-	return []search.Step{{Kind: search.FailingSeeds, Runs: s.search().Listed(f.recurrence.Seeds, f.huntTrial)}}
+	return []search.Step{{Kind: search.FailingSeeds, Runs: s.search.Listed(f.Recurrence.Seeds, f.huntTrial)}}
 }
 
-// measure records how often a minimized finding recurs. first is its run before minimizing.
-func (s *suite) measure(ctx context.Context, f *finding, first *outcome, e effort) error {
+// measure records how often a minimized finding recurs.
+func (s *suite) measure(ctx context.Context, f *finding, e effort) error {
+	first := f.first
 	if f.outcome.CutShort {
 		f.hunt.Until = f.outcome.Now
 	}
@@ -74,7 +74,7 @@ func (s *suite) measure(ctx context.Context, f *finding, first *outcome, e effor
 		f.hunt.LastFault = first.Faults[n-1].Stored.At
 	}
 	if saved := s.savedRecurrence(f); saved != nil {
-		f.recurrence = saved
+		f.Recurrence = saved
 		return nil
 	}
 	reruns := search.DefaultReruns
@@ -82,7 +82,7 @@ func (s *suite) measure(ctx context.Context, f *finding, first *outcome, e effor
 		reruns = min(reruns, cmp.Or(s.request.Runs, s.runs))
 	}
 	steps := s.freshSteps(f, f.stretching())
-	clues, err := s.search().Measure(ctx, f.recurrence, factsOf(f.job, f.outcome), steps, reruns)
+	clues, err := s.search.Measure(ctx, f.Recurrence, factsOf(f.job, f.outcome), steps, search.Reruns(reruns))
 	if len(f.evidence) == 0 {
 		f.evidence = clues
 	}
@@ -105,33 +105,30 @@ func (s *suite) savedRecurrence(f *finding) *search.Recurrence {
 // savedFinding returns the finding of a repro or a kept case, whose job now has the outcome o.
 func savedFinding(j job, k harness.Kept, o *outcome) *finding {
 	j.Verbose = false
-	f := &finding{job: j, outcome: o, recurrence: k.Recurrence, hunt: k.Hunt}
+	f := &finding{job: j, first: o, outcome: o, hunt: k.Hunt}
+	f.Finding = &driver.Finding{Seed: j.Seed, Recurrence: k.Recurrence, IsSaved: true, Detail: f}
 	if k.Recurrence == nil {
-		f.recurrence = &search.Recurrence{Failure: search.Identity(k.Symptom), Seeds: []uint64{k.Seed}}
+		f.Recurrence = &search.Recurrence{Failure: search.Identity(k.Symptom), Seeds: []uint64{k.Seed}}
 		f.hunt.Varied = j.Swarm || j.Strategy != nil
 	}
 	return f
 }
 
-// successor returns the finding for another run with a saved finding's failure.
-func (f *finding) successor(j job, o *outcome) *finding {
-	next := findingOf(j, o, search.Identity(f.recurrence.Failure))
-	next.recurrence = f.recurrence.ForAnotherRun()
-	next.hunt = harness.Hunt{Varied: f.hunt.Varied}
-	return next
+// caseOf returns a saved finding as the driver takes it, without its steps.
+func (s *suite) caseOf(saved *finding, exact search.Run, e effort) driver.Case {
+	return driver.Case{
+		Name:       harness.Stem(saved.job.File),
+		Search:     s.search,
+		Exact:      exact,
+		Failures:   exact.Outcome.Symptoms(),
+		Recurrence: saved.Recurrence,
+		NeedsMore: func(ctx context.Context, again *driver.Finding) string {
+			return s.needsMore(ctx, saved, again.Detail.(*finding), e)
+		},
+	}
 }
 
-// reportAgain reports the run in which a recheck has found a saved failure.
-func (s *suite) reportAgain(ctx context.Context, saved *finding, c *search.Rechecked, e effort) error {
-	f := saved.successor(jobOf(c.Found.Trial), outcomeOf(c.Found.Outcome))
-	f.job.File = ""
-	f.name = saved.stem() + "-again"
-	report := s.report(ctx, f, e)
-	c.NeedsMore = s.needsMore(ctx, saved, f, e)
-	return fmt.Errorf("%v%w", c, report)
-}
-
-// needsMore returns the text for search.Rechecked.NeedsMore. again is a finding with the failure of saved, after its report.
+// needsMore returns the text for search.Rechecked.NeedsMore. again is a finding with the failure of saved, once minimized.
 func (s *suite) needsMore(ctx context.Context, saved, again *finding, e effort) string {
 	compare := func(j job, o *outcome) string {
 		if saved.job.Stall == 0 && j.Stall > 0 {
@@ -146,7 +143,7 @@ func (s *suite) needsMore(ctx context.Context, saved, again *finding, e effort) 
 	if more != "" && e != thoroughly { // the report has only removed faults, so a shorter one may do
 		f := *again
 		f.job.spellOutDisk(f.outcome)
-		m, err := s.search().Minimize(ctx, editable(&f), f.outcome.symptom(), search.Limits{Budget: quickBudget, Keep: f.recurrence})
+		m, err := s.search.Minimize(ctx, editable(&f), f.outcome.symptom(), search.Limits{Budget: quickBudget, Keep: f.Recurrence})
 		if err != nil {
 			return ""
 		}
@@ -158,71 +155,26 @@ func (s *suite) needsMore(ctx context.Context, saved, again *finding, e effort) 
 	return more
 }
 
-// stem returns the name of a saved finding's file, without its folder and extension.
-func (f *finding) stem() string { return strings.TrimSuffix(filepath.Base(f.job.File), ".json") }
-
-// recheckKept looks for the failure of a kept case whose exact run passes. The test's own seeds take the place of the hunt.
-func (s *suite) recheckKept(ctx context.Context, f *finding) error {
-	s.t.Helper()
-	// Stretched faults may exceed what correct code tolerates, and would then fail every go test.
-	steps := slices.Concat(s.failingSeeds(f), s.freshSteps(f, search.Rigid))
-	c, err := s.triage.RecheckKept(ctx, f.recurrence, steps)
-	if c == nil {
-		return err
-	}
-	return s.reportAgain(ctx, f, c, usualEffort())
-}
-
-// recheck looks in widening steps for the failure of a repro whose exact run no longer has it. It returns an error if the
-// failure is still there.
-func (s *suite) recheck(ctx context.Context, f *finding) (*search.Rechecked, error) {
-	exact := func(uint64) (search.Trial, error) { return trialOf(f.job), nil }
-	steps := slices.Concat(
-		[]search.Step{{Kind: search.ExactRun, Runs: s.search().Listed([]uint64{f.job.Seed}, exact)}},
-		s.failingSeeds(f),
-		s.freshSteps(f, f.stretching()),
-		[]search.Step{{Kind: search.WholeHunt, Runs: s.search().From(1, f.huntTrial)}},
-	)
-	limit := newTimeLimit(s.t)
-	budget := max(limit.searchLeft(1, f.outcome.elapsed), 1) // 0 would mean no limit
+// confirmFix returns nil if the failure of a repro is not found again. changed says what has changed since it was saved.
+func (s *suite) confirmFix(ctx context.Context, f *finding, exact search.Run, k harness.Kept, changed string) error {
+	budget := max(newTimeLimit(s.t).searchLeft(1, f.outcome.elapsed), 1) // 0 would mean no limit
 	e := usualEffort()
 	if *huntFlag > 0 {
 		budget = min(budget, *huntFlag)
 		e = thoroughly
 	}
-	c, err := s.search().Recheck(ctx, f.recurrence, steps, search.Effort{
-		Time:     budget,
-		Runs:     s.request.Runs,
-		Progress: s.rechecking(),
-	})
-	if err != nil || c.Found == nil {
-		return c, err
-	}
-	minimizing, stop := limit.minimizing(ctx, 1, outcomeOf(c.Found.Outcome).elapsed)
-	defer stop()
-	f.recurrence = c.Successor(f.recurrence)
-	return c, s.reportAgain(minimizing, f, c, e)
-}
-
-// rechecking returns a function that shows the progress of a recheck.
-func (s *suite) rechecking() func(search.Progress) {
-	shown := time.Now()
-	return func(p search.Progress) {
-		if p.Done == 0 || time.Since(shown) >= progressEvery {
-			shown = time.Now()
-			s.progress("%v", p)
-		}
-	}
-}
-
-// confirmFix returns nil if the failure of a repro is not found again. changed says what has changed since it was saved.
-func (s *suite) confirmFix(ctx context.Context, f *finding, k harness.Kept, changed string) error {
-	c, err := s.recheck(ctx, f)
+	saved := s.caseOf(f, exact, e)
+	saved.Effort = search.Effort{Time: budget, Runs: s.request.Runs}
+	saved.Steps = slices.Concat(s.failingSeeds(f), s.freshSteps(f, f.stretching()))
+	saved.Steps = append(saved.Steps, search.Step{Kind: search.WholeHunt, Runs: s.search.From(1, f.huntTrial)})
+	c, err := s.driving(e, f.hunt.Varied).Confirm(ctx, saved)
 	if err != nil {
 		return fmt.Errorf("%w%s", err, indent(changed))
 	}
-	text := c.String() + s.saveOthers(f, c) + changed
+	text := strings.TrimSpace(c.String() + "\n" + changed)
 	switch {
+	case c.Lead != nil:
+		return errors.New(text)
 	case k.Recurrence == nil: // no number of runs could decide, and such a repro has always passed
 		text += "\n" + s.searchAgain(k)
 	case c.Answer == search.Inconclusive && (c.OutOfTime || s.request.Runs > 0):
@@ -232,16 +184,6 @@ func (s *suite) confirmFix(ctx context.Context, f *finding, k harness.Kept, chan
 	}
 	s.notice(text)
 	return nil
-}
-
-// saveOthers writes a repro of each different failure that a recheck has found, and returns the lines that name them.
-func (s *suite) saveOthers(saved *finding, c *search.Rechecked) (text string) {
-	for i, other := range c.Others {
-		f := findingOf(jobOf(other.First.Trial), outcomeOf(other.First.Outcome), other.Identity)
-		f.name = fmt.Sprintf("%s-other-%d", saved.stem(), i+1)
-		text += fmt.Sprintf("repro of %s: %s\n", other.Identity, s.saveAsItIs(f))
-	}
-	return text
 }
 
 // storedSchedule is like scheduleOf, for the faults of a file.

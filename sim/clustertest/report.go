@@ -15,7 +15,7 @@ import (
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/release"
 	"lightcone/internal/search"
-	"lightcone/internal/search/triage"
+	"lightcone/internal/search/driver"
 	"lightcone/sim"
 	"lightcone/sim/shrink"
 	"lightcone/sim/spell"
@@ -38,17 +38,15 @@ const (
 
 // finding is a failure on its way to a report.
 type finding struct {
+	*driver.Finding
 	job       job // of the run to show
 	outcome   *outcome
+	first     *outcome          // before minimizing
 	minimized *search.Minimized // may be nil
 	curve     *search.Curve     // may be nil
 	models    modelResults      // may be nil
-	name      string            // of its files, if that is not seed-N
-	repro     string            // the file, once it is written
-
-	evidence   []search.Clue
-	recurrence *search.Recurrence // may be nil if the effort is describeOnly, or the failure is fatal
-	hunt       harness.Hunt
+	evidence  []search.Clue
+	hunt      harness.Hunt
 }
 
 // usualEffort returns the effort outside a hunt.
@@ -59,35 +57,66 @@ func usualEffort() effort {
 	return removeFaults
 }
 
-// filesOf returns the path of a finding's files, without the extension. One seed may have several failures, at once or after an
-// edit, and the repro of one must not replace that of another.
-func (s *suite) filesOf(f *finding) string {
-	base := filepath.Join(s.outputDir(), cmp.Or(f.name, fmt.Sprint("seed-", f.job.Seed)))
-	name := base
-	for n := 2; ; n++ {
-		k, err := harness.ReadKeptHeader(name + ".json")
-		if err != nil || isCalled(f.outcome.Failure, search.Identity(k.Symptom)) {
-			return name
+// driving returns the driver with its steps, for the failures of a search. varied is as in harness.Hunt.
+func (s *suite) driving(e effort, varied bool) *driver.Driver {
+	open := func(shared *driver.Finding) *finding {
+		if shared.Detail == nil {
+			findingOf(shared, jobOf(shared.Run.Trial), outcomeOf(shared.Run.Outcome), search.Identity(shared.Recurrence.Failure))
 		}
-		name = fmt.Sprint(base, "-", n)
+		f := shared.Detail.(*finding)
+		f.hunt.Varied = varied
+		return f
 	}
+	optional := func(step func(context.Context, *finding, effort) error) func(context.Context, *driver.Finding) error {
+		return func(ctx context.Context, shared *driver.Finding) error {
+			f := open(shared)
+			if failure := f.first.Failure; e == describeOnly || f.IsSaved || failure.Fatal || failure.Kind == host.Invalid {
+				return nil
+			}
+			return step(ctx, f, e)
+		}
+	}
+	d := *s.driver
+	d.Minimize = optional(s.minimize)
+	d.Measure = optional(s.measure)
+	d.Report = func(ctx context.Context, f *driver.Finding) error { return s.report(ctx, open(f)) }
+	d.Save = func(f *driver.Finding) { s.saveAsItIs(open(f)) }
+	return &d
 }
 
-// report minimizes a failure, writes its files, and returns its summary as an error. If the context is canceled, it reports
-// the best result so far.
-func (s *suite) report(ctx context.Context, f *finding, e effort) error {
-	first := f.outcome
+// explain reports the failures of a search that are not known. choose is as in driver.Search.
+func (s *suite) explain(ctx context.Context, d *driver.Driver, runs uint64, choose func([]*search.Bug) []*driver.Finding) (*driver.Explained, error) {
+	return d.Explain(ctx, driver.Search{
+		Runs:   runs,
+		Group:  d.Triage.Bugs,
+		Choose: choose,
+		Repro: func(b *search.Bug) string {
+			if *huntFlag > 0 || s.shard != nil {
+				return "" // a seed alone would run the cluster as written
+			}
+			return fmt.Sprint("-sim.seed=", b.Simplest().Seed)
+		},
+		WriteKnown: s.request.WriteKnown,
+		Test:       s.name,
+	})
+}
+
+// filesOf returns the path of a finding's files, without the extension.
+func (s *suite) filesOf(f *finding) string {
+	return driver.FreePath(filepath.Join(s.outputDir(), f.Stem()), func(path string) bool {
+		k, err := harness.ReadKeptHeader(path + ".json")
+		return err != nil || isCalled(f.outcome.Failure, search.Identity(k.Symptom))
+	})
+}
+
+// report writes the files and the summary of a finding.
+func (s *suite) report(ctx context.Context, f *finding) error {
+	first := f.first
 	if first.Failure.Kind == host.Invalid {
 		return errors.New(strings.TrimSpace("clustertest: " + first.Failure.Error() + indent(first.Stacks)))
 	}
-	f.job.Verbose = false
-	if !first.Failure.Fatal && e != describeOnly {
-		if err := s.minimize(ctx, f, e); err != nil {
-			return nondeterministic(err)
-		}
-		if err := s.measure(ctx, f, first, e); err != nil {
-			return err
-		}
+	if !f.IsSaved {
+		f.job.File = ""
 	}
 	if f.outcome.PowerFailed && !first.Failure.Fatal && !*surveyFlag {
 		f.models = s.tryModels(ctx, f)
@@ -107,8 +136,9 @@ func (s *suite) report(ctx context.Context, f *finding, e effort) error {
 		f.outcome = shown
 	}
 	summary := f.summary()
-	summary.Next = s.pointers(f, j.Files, e)
-	return errors.New(harness.Report(summary))
+	summary.Next = s.pointers(f, j.Files)
+	f.Summary = harness.Report(summary)
+	return nil
 }
 
 // minimize shrinks a finding and, if the effort is thorough, finds its critical event.
@@ -120,20 +150,20 @@ func (s *suite) minimize(ctx context.Context, f *finding, e effort) error {
 	var m *search.Minimized
 	err := search.ErrNotReproduced
 	if e == thoroughly && f.outcome.whyNotStorable() == "" {
-		limits := search.Limits{Budget: thoroughBudget, Progress: s.minimizing(symptom), Keep: f.recurrence}
-		m, err = s.search().Minimize(ctx, editable(f), symptom, limits)
+		limits := search.Limits{Budget: thoroughBudget, Keep: f.Recurrence}
+		m, err = s.search.Minimize(ctx, editable(f), symptom, limits)
 	}
 	if errors.Is(err, search.ErrNotReproduced) {
 		t := search.Trial{Seed: f.job.Seed, Settings: settings{base: f.job, timing: search.Fixed}}
 		if t.Faults = numberedFaults(f.outcome); len(t.Faults) > 0 {
-			m, err = s.search().Minimize(ctx, t, symptom, search.Limits{Budget: quickBudget, Keep: f.recurrence})
+			m, err = s.search.Minimize(ctx, t, symptom, search.Limits{Budget: quickBudget, Keep: f.Recurrence})
 		}
 	}
 	if errors.Is(err, search.ErrNotReproduced) || m == nil && ctx.Err() != nil {
 		return nil
 	}
 	if err != nil {
-		return err
+		return nondeterministic(err)
 	}
 	f.minimized = m
 	f.outcome = outcomeOf(m.Best.Outcome)
@@ -146,7 +176,7 @@ func (s *suite) minimize(ctx context.Context, f *finding, e effort) error {
 	}
 	timeline := f.job
 	timeline.ListTimes = true
-	f.curve, _ = s.search().Critical(ctx, m.Best, symptom, s.launch(ctx, timeline).Times) // the only error is the context's
+	f.curve, _ = s.search.Critical(ctx, m.Best, symptom, s.launch(ctx, timeline).Times) // the only error is the context's
 	s.shrinkScript(ctx, f)
 	return nil
 }
@@ -230,16 +260,16 @@ func faultLines(o *outcome) (lines []search.Line) {
 
 // pointers saves the repro of a finding, and returns the lines that say how to replay it and where its files are. files is
 // their name without the extension.
-func (s *suite) pointers(f *finding, files string, e effort) (lines []string) {
+func (s *suite) pointers(f *finding, files string) (lines []string) {
 	j, o := f.job, f.outcome
 	repro := s.reproOf(f)
-	if j.File == "" || e == thoroughly {
+	if !f.IsSaved {
 		j.File = files + ".json"
 		if err := repro.Write(j.File); err != nil {
 			return []string{"replay: " + s.seedLine(f), fmt.Sprint("cannot write the repro: ", err)}
 		}
 	}
-	f.repro = j.File
+	f.Repro = j.File
 	replay := harness.ReplayFlags(s.t, "-sim.repro="+harness.ShellWord(j.File))
 	if j.plain() {
 		replay = s.seedLine(f)
@@ -257,7 +287,7 @@ func (s *suite) pointers(f *finding, files string, e effort) (lines []string) {
 			fmt.Sprintf("diagram: %s.html, or %s-full.html with every message", files, base),
 			fmt.Sprintf("log and stacks: %s.log, %s-stacks.txt", files, base))
 	}
-	if s.request.Keep && !o.Failure.Fatal && (f.job.File == "" || e == thoroughly) {
+	if s.request.Keep && !o.Failure.Fatal && !f.IsSaved {
 		lines = append(lines, "kept: "+keep(repro, o))
 	}
 	return lines
@@ -276,21 +306,15 @@ func (s *suite) seedLine(f *finding) string {
 	return line
 }
 
-// saveAsItIs writes the repro of a finding without minimizing it, and returns the file, or the reason why there is none.
-func (s *suite) saveAsItIs(f *finding) string {
-	file := s.filesOf(f) + ".json"
-	if err := s.reproOf(f).Write(file); err != nil {
-		return fmt.Sprint("cannot be written: ", err)
+// saveAsItIs writes the repro of a finding without minimizing it.
+func (s *suite) saveAsItIs(f *finding) {
+	if f.IsSaved {
+		return
 	}
-	return file
-}
-
-// watch returns a context under which the failures that turn up in variations of a run are collected for the report.
-func (s *suite) watch(ctx context.Context) context.Context {
-	s.triage.SaveSighting = func(seen triage.Sighting) string {
-		return s.saveAsItIs(findingOf(jobOf(seen.Run.Trial), outcomeOf(seen.Run.Outcome), seen.Identity()))
+	f.Repro = s.filesOf(f) + ".json"
+	if err := s.reproOf(f).Write(f.Repro); err != nil {
+		f.Repro = fmt.Sprint("cannot be written: ", err)
 	}
-	return s.triage.Watch(ctx)
 }
 
 // reproOf returns the file that replays a finding.
@@ -301,7 +325,7 @@ func (s *suite) reproOf(f *finding) harness.Kept {
 		j.Only = nil
 	}
 	k := harness.Kept{Test: s.name, Call: s.call, Symptom: f.outcome.symptom(), Seed: j.Seed, Faults: j.Faults}
-	k.Recurrence = f.recurrence
+	k.Recurrence = f.Recurrence
 	k.Hunt = f.hunt
 	k.Kernel = kernel.Version
 	k.Version = release.Version

@@ -15,7 +15,7 @@ import (
 	"lightcone/internal/huntshard"
 	"lightcone/internal/quote"
 	"lightcone/internal/search"
-	"lightcone/internal/search/triage"
+	"lightcone/internal/search/driver"
 )
 
 // readJob reads a repro or a kept case.
@@ -99,14 +99,15 @@ func (s *suite) replayCase(j job, k harness.Kept) error {
 	if k.Kernel != kernel.Version && !run.Outcome.Shows(k.Symptom) {
 		changed = otherKernel(k) + "\n" + s.searchAgain(k) + "\nand then delete the old file"
 	}
-	if err := s.reportUnlessKnown(ctx, run, nil); err != nil {
+	saved := s.caseOf(f, run, usualEffort())
+	if k.Recurrence != nil && k.Call == s.call {
+		// Stretched faults may exceed what correct code tolerates, and would then fail every go test.
+		saved.Steps = slices.Concat(s.failingSeeds(f), s.freshSteps(f, search.Rigid))
+	}
+	if err := s.driving(usualEffort(), f.hunt.Varied).CheckKept(ctx, saved); err != nil {
 		return fmt.Errorf("%w%s", err, indent(changed))
 	}
-	switch {
-	case run.Outcome.Shows(k.Symptom): // it is known
-	case k.Recurrence != nil && k.Call == s.call:
-		return s.recheckKept(ctx, f)
-	case changed != "":
+	if saved.Steps == nil && changed != "" {
 		s.notice(fmt.Sprintf("kept case %s passes, but %s", j.File, changed))
 	}
 	return nil
@@ -116,17 +117,6 @@ func (s *suite) runJob(ctx context.Context, j job) (search.Run, error) {
 	t := trialOf(j)
 	o, err := s.Run(ctx, t)
 	return search.Run{Trial: t, Outcome: o}, err
-}
-
-// reportUnlessKnown describes the first failure of a saved run that is not known, and is none of the expected identities. It
-// returns nil if there is none.
-func (s *suite) reportUnlessKnown(ctx context.Context, run search.Run, expected []string) error {
-	fresh, err := s.triage.Unknown(ctx, triage.RunOf(run))
-	fresh = slices.DeleteFunc(fresh, func(f search.Failure) bool { return slices.Contains(expected, f.Identity()) })
-	if len(fresh) == 0 {
-		return err
-	}
-	return s.report(ctx, findingOf(jobOf(run.Trial), outcomeOf(run.Outcome), fresh[0].Identity()), describeOnly)
 }
 
 // otherKernel explains that another version of the kernel saved a case.
@@ -224,7 +214,7 @@ func (s *suite) replayRepro(file string) error {
 // replay reports the failure of a repro. If the run no longer has it, replay tries to confirm the fix.
 func (s *suite) replay(j job, k harness.Kept) error {
 	s.t.Helper()
-	ctx, stop, err := interruptible()
+	ctx, stop, err := harness.Interruptible()
 	if err != nil {
 		return err
 	}
@@ -239,33 +229,23 @@ func (s *suite) replay(j job, k harness.Kept) error {
 	changed := s.difference(k, o)
 	// A fix may leave the digest as it is, if the run has another failure too.
 	mayBeFixed := changed != "" || k.Recurrence != nil && !o.has(j.Focus)
-	recurs, err := s.search().Recurs(ctx, f.recurrence, run)
-	switch {
-	case err != nil:
+	recurs, err := s.search.Recurs(ctx, f.Recurrence, run)
+	if err != nil {
 		return err
-	case o.Failure == nil, !recurs && mayBeFixed && !o.Failure.Fatal:
-		verdict := s.confirmFix(ctx, f, k, changed)
-		if other := s.reportUnlessKnown(ctx, run, f.recurrence.Others); other != nil {
-			return errors.Join(verdict, fmt.Errorf("the exact run now has a different failure: %w", other))
-		}
-		return verdict
-	case *huntFlag > 0:
-		f = f.successor(j, o)
-		f.recurrence.Failure = search.Identity(f.outcome.symptom())
-		return s.minimizeRepro(ctx, f)
-	case recurs && changed != "":
-		return fmt.Errorf("%s: the exact run has the same failure\n%w%s", search.StillFailing, s.report(ctx, f, describeOnly), indent(changed))
 	}
-	return fmt.Errorf("%w%s", s.report(ctx, f, describeOnly), indent(changed))
-}
-
-// minimizeRepro reports the failure of a repro as a hunt would.
-func (s *suite) minimizeRepro(ctx context.Context, f *finding) error {
-	minimizing, stop := newTimeLimit(s.t).minimizing(ctx, 1, f.outcome.elapsed)
-	defer stop()
-	report := s.report(minimizing, f, thoroughly)
-	if ctx.Err() == nil && minimizing.Err() != nil {
-		return errors.Join(report, errMinimizingCut)
+	ctx, cancel := newTimeLimit(s.t).minimizing(ctx, 1, o.elapsed)
+	defer cancel()
+	if o.Failure == nil || mayBeFixed && !o.Failure.Fatal && (!recurs || *huntFlag == 0) {
+		return s.confirmFix(ctx, f, run, k, changed)
 	}
-	return report
+	varied := f.hunt.Varied
+	if *huntFlag > 0 { // the run is minimized as in a hunt
+		f = findingOf(&driver.Finding{Recurrence: f.Recurrence.ForAnotherRun()}, j, o, j.Focus)
+		f.Recurrence.Failure = search.Identity(f.outcome.symptom())
+	}
+	s.driving(thoroughly, varied).Examine(ctx, f.Finding)
+	if f.CutShort && !f.IsSaved {
+		return fmt.Errorf("%s\n%w", f.Text(), harness.ErrCutShort)
+	}
+	return errors.New(f.Text() + indent(changed))
 }

@@ -1,6 +1,7 @@
 package clustertest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -19,6 +21,8 @@ import (
 	"lightcone/internal/host/kernel"
 	"lightcone/internal/huntshard"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
+	"lightcone/internal/search/triage"
 )
 
 var (
@@ -66,10 +70,9 @@ type suite struct {
 	only    []int              // from -sim.faults
 	shard   *huntshard.Request // may be nil
 	runs    int                // that the test asks for
-	triage  *harness.Triage
+	search  *search.Search
+	driver  *driver.Driver // without its steps; see driving
 }
-
-func (s *suite) search() *search.Search { return &search.Search{System: s} }
 
 // outputDir returns the folder for the files of failures.
 func (s *suite) outputDir() string {
@@ -178,7 +181,9 @@ func parseFaults(text string) ([]int, error) {
 func (s *suite) test(runs int) error {
 	s.t.Helper()
 	s.runs = runs
-	s.triage = harness.NewTriage(s.search(), s.name, s.request)
+	s.search = &search.Search{System: s}
+	s.driver = harness.NewDriver(s.t, s.search, s.request)
+	defer s.driver.Progress.Start()()
 	switch {
 	case s.shard != nil:
 		return s.runShard(s.shard)
@@ -211,7 +216,8 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 	var cpu time.Duration
 	var fatal *outcome
 	failed := map[uint64]*outcome{}
-	for tried := range s.search().Seeds(ctx, seeds) {
+	s.driver.Step("running seeds")
+	for tried := range s.search.Seeds(ctx, seeds) {
 		if tried.Err != nil {
 			return tried.Err
 		}
@@ -222,56 +228,50 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 		}
 		tally.Add(tried.Seed, tried.Outcome, o.Reached)
 		cpu += o.cpu
-		isNew, err := s.triage.AddRun(ctx, tried.Run)
+		fresh, err := s.driver.Triage.Add(ctx, triage.RunOf(tried.Run))
 		if err != nil {
 			return err
 		}
-		if !isNew {
+		if len(fresh) == 0 {
 			continue
 		}
 		o.Trace = nil // these are large, and have been used
 		o.Facts = nil
 		failed[o.Seed] = o
+		s.driver.Announce(fresh...)
+		if *surveyFlag && len(failed) > 1 {
+			s.announce(o)
+		}
 		if o.Failure.Fatal {
 			fatal = o
 			break
-		}
-		if *surveyFlag {
-			s.announce(o)
 		}
 	}
 	s.showKnown()
 	if len(failed) == 0 {
 		return s.passed(&tally, fmt.Sprintf(" in %v of CPU time", cpu.Round(time.Millisecond)))
 	}
-	bugs, err := s.triage.Bugs(ctx)
-	if err != nil {
-		return err
-	}
-	ctx = s.watch(ctx)
-	var summaries error
-	if fatal != nil {
-		summaries = s.report(ctx, &finding{job: s.job(fatal.Seed), outcome: fatal}, usualEffort())
-	} else {
-		for _, b := range s.toExplain(bugs) {
-			seed := harness.Simplest(b).Seed
-			f := findingOf(s.job(seed), failed[seed], b.Identity)
-			f.evidence = b.Evidence
-			f.recurrence = s.triage.Recurrence(b, bugs, tally.Runs)
-			summaries = errors.Join(summaries, s.report(ctx, f, usualEffort()))
+	ctx, cancel := harness.WithinTimeout(ctx, s.t, harness.ReportShare)
+	defer cancel()
+	return harness.Failure(s.explain(ctx, s.driving(usualEffort(), false), tally.Runs, func(bugs []*search.Bug) (chosen []*driver.Finding) {
+		for _, b := range s.toExplain(bugs, fatal) {
+			o := cmp.Or(fatal, failed[b.Simplest().Seed])
+			chosen = append(chosen, findingOf(&driver.Finding{Bug: b}, s.job(o.Seed), o, b.Identity).Finding)
 		}
-	}
-	replay := func(b *search.Bug) string { return fmt.Sprint("-sim.seed=", harness.Simplest(b).Seed) }
-	return errors.New(s.triage.Conclude(bugs, tally.Runs, replay, summaries.Error()))
+		return chosen
+	}))
 }
 
 // toExplain returns the groups that get a summary and a repro outside a hunt. Usually that is only the earliest, and the report
 // gives the seed of each of the others. The replay of that seed must then explain all its failures.
-func (s *suite) toExplain(bugs []*search.Bug) []*search.Bug {
+func (s *suite) toExplain(bugs []*search.Bug, fatal *outcome) []*search.Bug {
+	if fatal != nil { // it has ended the search
+		return slices.DeleteFunc(slices.Clone(bugs), func(b *search.Bug) bool { return !slices.Contains(b.Seeds(), fatal.Seed) })[:1]
+	}
 	if s.request.OneSeed || s.request.Keep {
 		return bugs
 	}
-	return []*search.Bug{harness.Earliest(bugs)}
+	return []*search.Bug{search.Earliest(bugs)}
 }
 
 // announce prints the failures of a run at once.
@@ -283,7 +283,7 @@ func (s *suite) announce(o *outcome) {
 
 // showKnown prints the counts of the known failures, and the entries that matched nothing.
 func (s *suite) showKnown() {
-	for line := range strings.Lines(s.triage.KnownText()) {
+	for line := range strings.Lines(s.driver.Triage.KnownText()) {
 		s.progress("%s", line)
 	}
 }

@@ -4,18 +4,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/internal/quote"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
+	"lightcone/sim"
 )
 
 // replayRepro reports the failure of a repro. If its run no longer has that failure, replayRepro tries to confirm the fix.
-func (h *hunt) replayRepro(file string) error {
+func (h *hunt) replayRepro(ctx context.Context, file string) error {
 	h.t.Helper()
-	ctx, cancel := h.withinTimeout(searchShare)
+	ctx, cancel := harness.WithinTimeout(ctx, h.t, harness.ReportShare)
 	defer cancel()
 	c, err := h.readCase(file)
 	if errors.Is(err, errForeign) {
@@ -27,22 +28,14 @@ func (h *hunt) replayRepro(file string) error {
 	if err == nil && c.Recurrence == nil {
 		err = errors.New("recurrence is missing, want how often the failure recurred; hunt again for a new repro")
 	}
-	var exact search.Run
+	var saved driver.Case
 	if err == nil {
-		exact, err = h.runCase(ctx, c)
+		saved, err = h.runCase(ctx, file, c)
 	}
 	if err != nil {
 		return fmt.Errorf("-sim.repro: %s: %w", file, err)
 	}
-
-	recurs, err := h.describedSearch().Recurs(ctx, c.Recurrence, exact)
-	if err != nil {
-		return err
-	}
-	if !recurs {
-		return h.confirmFix(ctx, c)
-	}
-	return fmt.Errorf("%s: the exact run has the same failure\n%w", search.StillFailing, h.describeSaved(ctx, exact))
+	return h.confirmFix(ctx, c, saved)
 }
 
 // leaveToOwner logs that a repro belongs to another call of Hunt. It returns an error if that call cannot come.
@@ -70,39 +63,32 @@ func (h *hunt) leaveToOwner(c *savedCase) error {
 // mostWithSameFaults limits the step with the minimized faults, whose runs are in strict mode.
 const mostWithSameFaults = 2000
 
-// confirmFix looks in widening steps for the failure of a repro whose exact run no longer has it. It returns nil only if
-// the runs rule the failure out, and have no new failure.
-func (h *hunt) confirmFix(ctx context.Context, c *savedCase) error {
-	h.t.Helper()
-	s := h.describedSearch()
-	sameTrial := func(uint64) (search.Trial, error) { return c.trial, nil }
-	steps := []search.Step{{Kind: search.ExactRun, Runs: s.Listed([]uint64{c.Seed}, sameTrial)}, h.failingSeeds(c)}
-	steps = append(steps, h.cheapFreshSteps(c.trial, mostWithSameFaults)...)
-	steps = append(steps, search.Step{Kind: search.WholeHunt, Runs: s.From(h.skipped+1, h.seedTrial)})
-	effort, err := h.effort(ctx)
-	if err != nil {
+// confirmFix returns nil only if the runs rule out the failure of a repro, and have no new failure.
+func (h *hunt) confirmFix(ctx context.Context, c *savedCase, saved driver.Case) (err error) {
+	saved.Steps = append([]search.Step{h.failingSeeds(c)}, h.cheapFreshSteps(c.trial, mostWithSameFaults)...)
+	saved.Steps = append(saved.Steps, search.Step{Kind: search.WholeHunt, Runs: h.describing.From(h.skipped+1, h.seedTrial)})
+	saved.CountsLiveness = true
+	if saved.Effort, err = h.effort(ctx); err != nil {
 		return err
 	}
-	rechecked, err := s.Recheck(ctx, c.Recurrence, steps, effort)
-	if err != nil {
-		return err
-	}
-	if rechecked.Found != nil {
-		return h.reportAgain(rechecked.String(), rechecked.Successor(c.Recurrence), rechecked.Found.Run)
-	}
+	advice := "to allow more runs, raise -sim.hunt, as in -sim.hunt=5m"
 	// Every fault is timed by the protocol's timers, so the old rates say nothing about a protocol with other timers.
 	if longer := h.hunter.profile.LongerTimers(c.run.Hunt.Timers); longer != nil {
-		rechecked.Answer = search.Inconclusive
-		rechecked.Reason = "a longer timeout may only have made it rarer: " + prose.And(longer)
-		return errors.New(rechecked.String() + "confirm the fix with the old timeouts or, if the timeout is the fix, hunt without -sim.repro")
+		saved.Doubt = func(*search.Rechecked) string {
+			return "a longer timeout may only have made it rarer: " + prose.And(longer)
+		}
+		advice = "confirm the fix with the old timeouts or, if the timeout is the fix, hunt without -sim.repro"
 	}
-	if err := h.reportOthers(ctx, rechecked); err != nil {
+	result, err := h.driver.Confirm(ctx, saved)
+	switch {
+	case err != nil:
 		return err
+	case result.Lead != nil:
+		return errors.New(result.String())
+	case result.Verdict() != sim.Pass:
+		return fmt.Errorf("%v\n%s", result, advice)
 	}
-	if rechecked.Answer == search.Inconclusive {
-		return errors.New(rechecked.String() + "to allow more runs, raise -sim.hunt, as in -sim.hunt=5m")
-	}
-	fmt.Printf("%s: %v", h.t.Name(), rechecked) // without -v, go test would not show the log of a test that passes
+	fmt.Printf("%s: %v\n", h.t.Name(), result) // without -v, go test would not show the log of a test that passes
 	return nil
 }
 
@@ -121,30 +107,4 @@ func (h *hunt) effort(ctx context.Context) (search.Effort, error) {
 		e.Runs = e.Usual
 	}
 	return e, nil
-}
-
-// reportOthers returns the report of the first other failure that a confirmation has met, unless all are known.
-func (h *hunt) reportOthers(ctx context.Context, rechecked *search.Rechecked) error {
-	for _, other := range rechecked.Others {
-		excused, err := h.triage.Excuses(context.WithoutCancel(ctx), other.First.Run)
-		if err != nil {
-			return err
-		}
-		if !excused && other.New {
-			return h.reportAgain(rechecked.String(), &search.Recurrence{Failure: other.Identity}, other.First.Run)
-		}
-	}
-	return nil
-}
-
-// reportAgain returns the result of a confirmation, followed by the summary of a failing run that it has found.
-func (h *hunt) reportAgain(result string, r *search.Recurrence, failed search.Run) error {
-	ctx, cancel := h.withinTimeout(reportShare)
-	defer cancel()
-	f := &finding{seed: failed.Trial.Seed, recurrence: r}
-	if err := h.minimizeRun(ctx, f, failed); err != nil {
-		return nondeterministic(f.seed, err)
-	}
-	summary := search.Summary{Details: h.assumptions(ctx, f), Next: []string{h.picture(f.Best)}}
-	return errors.New(strings.TrimSpace(result) + "\n" + h.explain(f, summary, 0))
 }

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/internal/timeline"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
@@ -16,39 +18,81 @@ import (
 
 // finding is a failure that a test reports.
 type finding struct {
-	seed       uint64
-	recurrence *search.Recurrence
-
-	// These are set by minimize.
-	original *attempt
+	*driver.Finding
 	*search.Minimized
 
 	reordered bool // the minimized run passes with FIFO links
 }
 
-// minimize repeats the failure of a seed, and minimizes it. It returns a *rerun.Mismatch if the original or the minimized
-// run is not repeatable.
-func (s *swarm) minimize(ctx context.Context, f *finding) error {
-	t := s.trialOf(f.seed)
+func findingOf(f *driver.Finding) *finding {
+	if f.Detail == nil {
+		f.Detail = &finding{Finding: f, Minimized: &search.Minimized{First: f.Run, Best: f.Run}}
+	}
+	return f.Detail.(*finding)
+}
+
+// step adapts a function to the driver.
+func step(do func(context.Context, *finding) error) func(context.Context, *driver.Finding) error {
+	return func(ctx context.Context, f *driver.Finding) error {
+		err := do(ctx, findingOf(f))
+		if _, differs := errors.AsType[*rerun.Mismatch](err); differs {
+			return nondeterministic(f.Seed, err)
+		}
+		return err
+	}
+}
+
+// reportBugs logs the known failures of a search, and explains the earliest group of the others. It returns nil if there are none.
+func (s *swarm) reportBugs(ctx context.Context, runs uint64, group func(context.Context) ([]*search.Bug, error)) error {
+	s.t.Helper()
+	if text := s.driver.Triage.KnownText(); text != "" {
+		s.t.Logf("%s", strings.TrimSpace(text))
+	}
+	if s.driver.Triage.Failed() == 0 {
+		return nil
+	}
+	ctx, cancel := harness.WithinTimeout(ctx, s.t, harness.ReportShare)
+	defer cancel()
+	return harness.Failure(s.driver.Explain(ctx, driver.Search{
+		Runs:  runs,
+		Group: group,
+		Choose: func(bugs []*search.Bug) []*driver.Finding {
+			b := search.Earliest(bugs)
+			return []*driver.Finding{{Bug: b, Seed: b.Example().Seed}}
+		},
+		Repro:      func(b *search.Bug) string { return fmt.Sprint("--sim.seed=", b.Example().Seed) },
+		WriteKnown: s.request.WriteKnown,
+		Test:       s.t.Name(),
+	}))
+}
+
+// repeatSeed sets the run of a finding that has only a seed.
+func (s *swarm) repeatSeed(ctx context.Context, f *finding) error {
+	t := s.trialOf(f.Seed)
 	o, err := described{s}.Run(ctx, t)
 	if err != nil {
 		return err
 	}
-	if _, found := o.Find(f.recurrence.Failure); !found {
-		return &rerun.Mismatch{Seed: f.seed, One: "fails: " + f.recurrence.Failure, Other: "does not fail"}
+	if _, found := o.Find(f.Recurrence.Failure); !found {
+		return &rerun.Mismatch{Seed: f.Seed, One: "fails: " + f.Bug.Example().Describe(), Other: "does not fail"}
 	}
-	return s.minimizeRun(ctx, f, search.Run{Trial: t, Outcome: o})
+	f.Run = search.Run{Trial: t, Outcome: o}
+	return nil
 }
 
-// minimizeRun minimizes a described run.
-func (s *swarm) minimizeRun(ctx context.Context, f *finding, failed search.Run) error {
-	if err := s.search().Confirm(ctx, failed); err != nil {
+// minimize returns a *rerun.Mismatch if the original or the minimized run is not repeatable.
+func (s *swarm) minimize(ctx context.Context, f *finding) error {
+	if f.Bug != nil {
+		if err := s.repeatSeed(ctx, f); err != nil {
+			return err
+		}
+	}
+	t, o := f.Run.Trial, f.Run.Outcome
+	budget := shrinkBudget(o.Events)
+	f.Minimized = &search.Minimized{First: f.Run, Best: f.Run, Budget: budget}
+	if err := s.search().Confirm(ctx, f.Run); err != nil {
 		return err
 	}
-	t, o := failed.Trial, failed.Outcome
-	f.original = attemptOf(o)
-	budget := shrinkBudget(o.Events)
-	f.Minimized = &search.Minimized{First: failed, Best: failed, Budget: budget}
 	if len(o.Faults) == 0 && len(o.MessageFaults) == 0 {
 		return nil
 	}
@@ -61,8 +105,8 @@ func (s *swarm) minimizeRun(ctx context.Context, f *finding, failed search.Run) 
 	} else {
 		t.Until = max(o.End, 1)
 	}
-	symptom, _ := o.Find(f.recurrence.Failure)
-	m, err := s.describedSearch().Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), search.Limits{Budget: budget, Keep: f.recurrence})
+	symptom, _ := o.Find(f.Recurrence.Failure)
+	m, err := s.describing.Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), search.Limits{Budget: budget, Keep: f.Recurrence})
 	switch {
 	case err == nil:
 		f.Minimized = m
@@ -91,15 +135,19 @@ const (
 	fewestSteps = 12
 )
 
-// explain completes the summary of a minimized failure, and returns it as text. The caller will add some further lines.
-func (s *swarm) explain(f *finding, summary search.Summary, further int) string {
-	summary.Failure = f.original.failure()
-	r := f.Reduction()
-	if r.Before != (search.Size{}) {
+// explain completes the summary of a failure, and stores it as text.
+func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary) error {
+	summary.Failure = attemptOf(f.Run.Outcome).failure()
+	if f.IsSaved { // minimizing has confirmed any other run
+		if err := s.search().Confirm(ctx, f.Run); err != nil {
+			return err
+		}
+	} else if r := f.Reduction(); r.Before != (search.Size{}) {
 		summary.Minimized = r.String()
 	}
-	summary.Minimized += s.timeline(f.Best, roomIn(summary, further), f.reordered)
-	return harness.Report(summary)
+	summary.Minimized += s.timeline(f.Best, roomIn(summary, f.Framing), f.reordered)
+	f.Summary = harness.Report(summary)
+	return nil
 }
 
 // roomIn returns the number of lines that a summary and some further lines leave for the timeline.

@@ -109,17 +109,7 @@ func runHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) {
 	h, err := newSupervisedHunt(supervisor, t, cfg, o, r)
 	if err == nil {
 		defer h.logDropped()
-	}
-	switch {
-	case err != nil:
-	case r.Repro != "":
-		err = h.replayRepro(r.Repro)
-	case r.OneSeed:
-		err = h.searchSeeds()
-	default:
-		if err = h.again(); err == nil {
-			err = h.searchSeeds()
-		}
+		err = h.run()
 	}
 	if err != nil {
 		t.Errorf("%v", err)

@@ -2,69 +2,58 @@ package simtest
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
-	"strings"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
-	"lightcone/internal/search/triage"
+	"lightcone/internal/search/driver"
 )
 
-// reportBugs groups the failures that are not known, and explains the earliest group.
-func (h *hunt) reportBugs(tally *search.Tally) error {
-	ctx, cancel := h.withinTimeout(reportShare)
-	defer cancel()
-	// The adversary reaches most bugs through several classes of faults, so those would split one bug into many groups.
-	bugs := h.triage.BugsWithoutRuns()
-	ctx = h.triage.Watch(ctx)
-	h.triage.SaveSighting = h.saveSighting
-	earliest := harness.Earliest(bugs)
-	f, err := h.shortest(ctx, earliest, h.triage.Recurrence(earliest, bugs, tally.Runs))
-	if err != nil {
-		return err
+// report writes the summary and the files of a failure.
+func (h *hunt) report(ctx context.Context, f *finding) error {
+	summary := search.Summary{Next: []string{h.picture(f.Best)}}
+	if f.IsSaved {
+		return h.explain(ctx, f, summary)
 	}
-	if earlier := h.earlierRecurrence(f); earlier != nil {
-		f.recurrence = earlier
-	} else if err := h.measure(ctx, f, runsIn(h.budget/4, tally)); err != nil {
-		return err
+	summary.Details = h.assumptions(ctx, f)
+	if err := h.saveRepro(f); err != nil {
+		summary.Next = append(summary.Next, fmt.Sprint("repro: not written: ", err))
+	} else {
+		summary.Next = append(summary.Next, "confirm a fix: "+harness.ReplayFlags(h.t, f.Repro))
 	}
-	summary := search.Summary{Details: h.assumptions(ctx, f)}
-	summary.Next = []string{"replay: " + harness.ReplayLine(h.t, f.seed), h.picture(f.Best), h.confirmLine(f), h.keep(f)}
-	advice := h.measureAdvice(f.recurrence)
-
-	// What surrounds the summary takes lines from its timeline.
-	around := h.triage.AddedLines(bugs, tally.Runs, seedFlag) + strings.Count(advice, "\n")
-	return errors.New(h.triage.Conclude(bugs, tally.Runs, seedFlag, h.explain(f, summary, around)) + advice)
+	if f.Bug != nil { // the run is that of a seed
+		summary.Next = slices.Insert(summary.Next, 0, "replay: "+harness.ReplayLine(h.t, f.Seed))
+		summary.Next = append(summary.Next, h.keep(f))
+	}
+	if f.Bug != nil && f.Recurrence.IsRare() && !h.request.OneSeed {
+		summary.Next = append(summary.Next, "too few failures to confirm a fix; to measure for longer, raise -sim.hunt, as in -sim.hunt=5m")
+	}
+	return h.explain(ctx, f, summary)
 }
 
-// earlierRecurrence returns what the hunt that found a replayed seed has measured, or nil. The replay writes the same
-// repro again, and one seed cannot tell how often the failure recurs.
-func (h *hunt) earlierRecurrence(f *finding) *search.Recurrence {
-	if !h.request.OneSeed {
-		return nil
+// saveRepro writes the repro of a failure, unless it has one, and sets f.Repro to the flag that runs it.
+func (h *hunt) saveRepro(f *finding) error {
+	k, err := h.caseOf(f)
+	if err != nil || f.IsSaved {
+		return err
 	}
-	c, err := h.readCase(h.reproName(f))
-	if err != nil || c.Recurrence == nil || c.Recurrence.Failure != f.recurrence.Failure {
-		return nil
+	file := h.reproName(f)
+	if err := k.Write(file); err != nil {
+		return err
 	}
-	return c.Recurrence
+	f.Repro = harness.ShellWord("-sim.repro=" + file)
+	return nil
 }
 
-// reproName returns the file for the repro of a failure. After a fix, the same seed may have another failure, whose repro must
-// not replace the first.
 func (h *hunt) reproName(f *finding) string {
-	base := h.outputName(f.Best.Trial.Seed)
-	name := base + ".json"
-	for n := 2; ; n++ {
-		c, err := h.readCase(name)
-		if err != nil || c.Recurrence == nil || c.Recurrence.Failure == f.recurrence.Failure {
-			return name
-		}
-		name = fmt.Sprintf("%s-%d.json", base, n)
+	isFree := func(path string) bool {
+		c, err := h.readCase(path + ".json")
+		return err != nil || c.Recurrence == nil || c.Recurrence.Failure == f.Recurrence.Failure
 	}
+	return driver.FreePath(h.outputName(f.Stem()), isFree) + ".json"
 }
 
 // Minimizing tries a few failures of a bug, until one has become small.
@@ -73,40 +62,49 @@ const (
 	smallFailure  = 5 // faults and message faults
 )
 
-// shortest returns the failure of a bug that minimizes best. It starts with the shortest run.
-func (h *hunt) shortest(ctx context.Context, b *search.Bug, r *search.Recurrence) (*finding, error) {
-	failures := slices.Clone(b.Failures)
+// shortest makes a finding the failure of its bug that minimizes best. It starts with the shortest run.
+func (h *hunt) shortest(ctx context.Context, f *finding) error {
+	if f.Bug == nil {
+		return h.minimize(ctx, f)
+	}
+	failures := slices.Clone(f.Bug.Failures)
 	sort.SliceStable(failures, func(i, k int) bool { return failures[i].Events < failures[k].Events })
-	var best *finding
+	var best *search.Minimized
 	for _, failure := range failures[:min(len(failures), mostMinimized)] {
-		f := &finding{seed: failure.Seed, recurrence: r}
+		f.Seed = failure.Seed
 		if err := h.minimize(ctx, f); err != nil {
-			return nil, nondeterministic(f.seed, err)
+			return err
 		}
-		if best == nil || f.size() < best.size() {
-			best = f
+		if best == nil || faultsLeft(f.Minimized) < faultsLeft(best) {
+			best = f.Minimized
 		}
-		if best.size() <= smallFailure {
+		if faultsLeft(best) <= smallFailure || ctx.Err() != nil {
 			break
 		}
 	}
-	if minimized := attemptOf(best.Best.Outcome); minimized.res.Seed == best.seed {
-		best.original = minimized // the heading is then about the same run as the timeline, the diagram and the repro
-	}
-	return best, nil
+	f.Minimized = best
+	f.Seed = best.First.Trial.Seed
+	f.Run = best.Best // the heading is then about the same run as the timeline, the diagram and the repro
+	return nil
 }
 
-// size returns the number of faults and message faults that remain.
-func (f *finding) size() int {
-	s := search.SizeOf(f.Best.Outcome)
+// faultsLeft returns the number of faults and message faults that remain.
+func faultsLeft(m *search.Minimized) int {
+	s := search.SizeOf(m.Best.Outcome)
 	return s.Faults + s.MessageFaults
 }
 
 // measure records how often a failure recurs with fresh seeds. The style of a failing run often exposes its bug far more
-// often than the whole hunt does, so that step gets up to the given number of runs.
-func (h *hunt) measure(ctx context.Context, f *finding, runs int) error {
+// often than the whole hunt does, so only its work limits that step.
+func (h *hunt) measure(ctx context.Context, f *finding) error {
+	// The replay of a seed writes the same repro again, and one seed cannot tell how often the failure recurs.
+	if earlier, err := h.readCase(h.reproName(f)); h.request.OneSeed && err == nil && earlier.Recurrence != nil {
+		f.Recurrence = earlier.Recurrence
+		return nil
+	}
 	steps := h.cheapFreshSteps(f.Best.Trial, search.DefaultReruns)
-	_, err := h.describedSearch().Measure(ctx, f.recurrence, f.Best.Outcome.Facts, steps, runs)
+	budget := search.Budget{Runs: math.MaxInt32, Work: search.Work(h.budget / 3)}
+	_, err := h.describing.Measure(ctx, f.Recurrence, f.Best.Outcome.Facts, steps, budget)
 	return err
 }
 
@@ -120,37 +118,4 @@ func (h *hunt) cheapFreshSteps(minimized search.Trial, most int) []search.Step {
 		}
 	}
 	return steps
-}
-
-// measureAdvice returns a line, with its leading newline, if a failure is too rare for a fix to be confirmed soon.
-func (h *hunt) measureAdvice(r *search.Recurrence) string {
-	if !r.IsRare() || h.request.OneSeed {
-		return ""
-	}
-	return "\n    too few failures to confirm a fix; to measure for longer, raise -sim.hunt, as in -sim.hunt=5m"
-}
-
-// confirmLine writes the repro of a failure, and returns the line with the command that uses it.
-func (h *hunt) confirmLine(f *finding) string {
-	file := h.reproName(f)
-	k, err := h.caseOf(f)
-	if err == nil {
-		err = k.Write(file)
-	}
-	if err != nil {
-		return fmt.Sprint("repro: not written: ", err)
-	}
-	return "confirm a fix: " + harness.ReplayFlags(h.t, harness.ShellWord("-sim.repro="+file))
-}
-
-// saveSighting writes the repro of a failure that only a variation had, and returns the flag that runs it, or "".
-func (h *hunt) saveSighting(s triage.Sighting) string {
-	f := &finding{seed: s.Run.Trial.Seed, Minimized: &search.Minimized{First: s.Run, Best: s.Run}}
-	f.recurrence = &search.Recurrence{Failure: s.Identity()}
-	file := h.reproName(f)
-	k, err := h.caseOf(f)
-	if err != nil || k.Write(file) != nil {
-		return ""
-	}
-	return harness.ShellWord("-sim.repro=" + file)
 }

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 	"lightcone/internal/search/triage"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
@@ -45,7 +47,35 @@ func newHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*h
 	if r.Short {
 		h.budget /= 10
 	}
+	h.driver.Minimize = step(h.shortest)
+	h.driver.Measure = step(h.measure)
+	h.driver.Report = step(h.report)
+	h.driver.Save = func(f *driver.Finding) { _ = h.saveRepro(findingOf(f)) } // the failure still has its seed
 	return h, nil
+}
+
+// run does what the flags ask for, and returns the report of a failure.
+func (h *hunt) run() error {
+	h.t.Helper()
+	defer h.driver.Progress.Start()()
+	ctx := context.Background()
+	if h.request.Hunt > 0 || h.request.Repro != "" { // an interrupt should end an ordinary go test at once
+		interruptible, stop, err := harness.Interruptible()
+		if err != nil {
+			return err
+		}
+		defer stop()
+		ctx = interruptible
+	}
+	if h.request.Repro != "" {
+		return h.replayRepro(ctx, h.request.Repro)
+	}
+	if !h.request.OneSeed {
+		if err := h.again(); err != nil {
+			return err
+		}
+	}
+	return h.searchSeeds(ctx)
 }
 
 // setupEvents is the cost of creating a world, in events.
@@ -78,16 +108,17 @@ const enoughFailures = 20
 
 // searchSeeds runs seeds until the budget is used up, and returns the report of a failure. After the first failure it goes
 // on briefly, since a fix can be confirmed only against a rate.
-func (h *hunt) searchSeeds() error {
+func (h *hunt) searchSeeds(ctx context.Context) error {
 	h.t.Helper()
-	ctx, cancel := h.withinTimeout(searchShare)
+	h.driver.Step("running seeds")
+	searching, cancel := harness.WithinTimeout(ctx, h.t, harness.SearchShare)
 	defer cancel()
 	budget := h.budget
 	if h.request.Hunt > 0 || h.request.Runs > 0 {
 		budget = math.MaxUint64
 	}
 	var tally search.Tally
-	for tried := range h.search().Seeds(ctx, h.seeds()) {
+	for tried := range h.search().Seeds(searching, h.seeds()) {
 		if tried.Err != nil {
 			return tried.Err
 		}
@@ -103,26 +134,28 @@ func (h *hunt) searchSeeds() error {
 		if err != nil {
 			return err
 		}
-		if isNew && h.triage.Failed() == 1 {
+		if isNew && h.driver.Triage.Failed() == 1 {
 			budget = max(budget, work(&tally)+h.budget/2)
 		}
-		if work(&tally) >= budget || h.triage.Failed() >= enoughFailures {
+		if work(&tally) >= budget || h.driver.Triage.Failed() >= enoughFailures {
 			break
 		}
 	}
-	if text := h.triage.KnownText(); text != "" {
-		h.t.Logf("%s", text)
+	// The adversary reaches most bugs through several classes of faults, so those would split one bug into many groups.
+	bySymptom := func(context.Context) ([]*search.Bug, error) { return h.driver.Triage.BugsWithoutRuns(), nil }
+	if err := h.reportBugs(ctx, tally.Runs, bySymptom); err != nil {
+		return err
 	}
-	if h.triage.Failed() > 0 {
-		return h.reportBugs(&tally)
+	if ctx.Err() != nil {
+		return fmt.Errorf("undecided: the hunt was interrupted after %s without a new failure", prose.Count(tally.Runs, "run"))
 	}
-	return h.pass(&tally, ctx.Err() != nil)
+	return h.pass(&tally, searching.Err() != nil)
 }
 
 // isNew passes a run to the triage, and reports whether it has a failure that is not known.
 func (h *hunt) isNew(tried search.Tried) (bool, error) {
 	if tried.Outcome.Symptom == "" {
-		h.triage.Record(&triage.Run{Seed: tried.Seed})
+		h.driver.Triage.Record(&triage.Run{Seed: tried.Seed})
 		return false, nil
 	}
 	ctx := context.Background()
@@ -136,15 +169,7 @@ func (h *hunt) isNew(tried search.Tried) (bool, error) {
 		return false, nondeterministic(tried.Seed, cmp.Or(located, error(m)))
 	}
 	tried.Trial.Until = o.End // the triage edits the faults, and must keep their end
-	return h.triage.AddRun(ctx, search.Run{Trial: tried.Trial, Outcome: o})
-}
-
-// The shares of the time until go test -timeout, in tenths, by which the search and the report must have ended.
-const (
-	searchShare = 8
-	reportShare = 9
-)
-
-func (h *hunt) withinTimeout(tenths time.Duration) (context.Context, func()) {
-	return context.WithTimeout(context.Background(), harness.TimeLeft(h.t)/10*tenths)
+	fresh, err := h.driver.Triage.Add(ctx, triage.RunOf(search.Run{Trial: tried.Trial, Outcome: o}))
+	h.driver.Announce(fresh...)
+	return len(fresh) > 0, err
 }

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
 )
 
 // keep saves a failure as a regression case if the user asked for that, and returns the line that says so, or how to.
@@ -17,7 +18,7 @@ func (s *swarm) keep(f *finding) string {
 		return fmt.Sprint("kept: no: ", err)
 	}
 	if !s.request.Keep {
-		return "keep: " + harness.ReplayLine(s.t, f.seed) + " -sim.keep"
+		return "keep: " + harness.ReplayLine(s.t, f.Seed) + " -sim.keep"
 	}
 	name, err := k.Keep()
 	if err != nil {
@@ -45,43 +46,38 @@ func (s *swarm) replayKept(name string) error {
 	if err != nil {
 		return err
 	}
-	exact, err := s.runCase(ctx, c)
+	saved, err := s.runCase(ctx, name, c)
 	if err != nil {
 		return err
 	}
-	if exact.Outcome.Symptom != "" {
-		excused, err := s.triage.Excuses(ctx, exact)
-		if err != nil {
-			return err
-		}
-		if !excused {
-			return s.describeSaved(ctx, exact)
-		}
+	if c.Recurrence != nil {
+		saved.Steps = append([]search.Step{s.failingSeeds(c)}, s.freshSteps(c.trial)...)
 	}
-	if c.Recurrence == nil || exact.Outcome.Symptom == c.Symptom {
-		return nil
-	}
-	steps := append([]search.Step{s.failingSeeds(c)}, s.freshSteps(c.trial)...)
-	rechecked, err := s.triage.RecheckKept(ctx, c.Recurrence, steps)
-	if rechecked == nil {
-		return err
-	}
-	return fmt.Errorf("%v%w", rechecked, s.describeSaved(ctx, rechecked.Found.Run))
+	saved.Failures = saved.Exact.Outcome.Symptoms()
+	return s.driver.CheckKept(ctx, saved)
 }
 
-// runCase runs the exact run of a saved case. A case that no longer fits the test's configuration is an error, because it
-// tests nothing.
-func (s *swarm) runCase(ctx context.Context, c *savedCase) (search.Run, error) {
+// runCase runs the exact run of a saved case, and returns the case without its steps. A case that no longer fits the test's
+// configuration is an error, because it tests nothing.
+func (s *swarm) runCase(ctx context.Context, file string, c *savedCase) (driver.Case, error) {
 	if err := harness.Applies(c.trial.Faults, s.nodes(c.trial)); err != nil {
-		return search.Run{}, err
+		return driver.Case{}, err
 	}
 	o, err := described{s}.Run(ctx, c.trial)
-	return search.Run{Trial: c.trial, Outcome: o}, err
+	return driver.Case{
+		Name:       harness.Stem(file),
+		Search:     s.describing,
+		Exact:      search.Run{Trial: c.trial, Outcome: o},
+		Recurrence: c.Recurrence,
+		NeedsMore: func(_ context.Context, f *driver.Finding) string {
+			return search.MoreFaults(c.trial.Faults, findingOf(f).Best.Outcome.Faults)
+		},
+	}, err
 }
 
 // failingSeeds returns the step that runs the seeds that had the failure of a saved case.
 func (s *swarm) failingSeeds(c *savedCase) search.Step {
-	return search.Step{Kind: search.FailingSeeds, Runs: s.describedSearch().Listed(c.Recurrence.Seeds, s.seedTrial)}
+	return search.Step{Kind: search.FailingSeeds, Runs: s.describing.Listed(c.Recurrence.Seeds, s.seedTrial)}
 }
 
 // freshSteps returns the steps that keep the settings of a minimized trial: with its faults, and with random ones.
@@ -94,17 +90,7 @@ func (s *swarm) freshSteps(minimized search.Trial) []search.Step {
 		return search.Trial{Seed: fresh, Settings: minimized.Settings}, nil
 	}
 	return []search.Step{
-		s.describedSearch().WithFaultsOf(minimized),
-		{Kind: search.SameSettings, Runs: s.describedSearch().Fresh(sameSettings)},
+		s.describing.WithFaultsOf(minimized),
+		{Kind: search.SameSettings, Runs: s.describing.Fresh(sameSettings)},
 	}
-}
-
-// describeSaved returns the summary of a saved case's failing run. It has no replay command, since the test repeats the run.
-func (s *swarm) describeSaved(ctx context.Context, failed search.Run) error {
-	if err := s.search().Confirm(ctx, failed); err != nil {
-		return nondeterministic(failed.Trial.Seed, err)
-	}
-	summary := search.Summary{Failure: attemptOf(failed.Outcome).failure(), Next: []string{s.picture(failed)}}
-	summary.Details = s.timeline(failed, roomIn(summary, 0), false)
-	return errors.New(harness.Report(summary))
 }

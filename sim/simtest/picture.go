@@ -24,7 +24,7 @@ func (s *swarm) picture(failed search.Run) string {
 // record repeats a failed run, and returns the trace of its last events.
 func (s *swarm) record(failed search.Run, events int) (*trace.Trace, error) {
 	a := attemptOf(failed.Outcome)
-	title := fmt.Sprintf("%s, seed %d: %s", s.t.Name(), a.res.Seed, a.outcome().Symptom)
+	title := fmt.Sprintf("%s, seed %d: %s", s.t.Name(), a.res.Seed, a.symptoms()[0].Title())
 	rec := &trace.Recorder{
 		Header: trace.Header{Title: title, Seed: a.res.Seed, Nodes: a.nodes},
 		Keep:   trace.Keep{Last: events, Landmarks: events},
@@ -43,7 +43,7 @@ func (s *swarm) draw(failed search.Run) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	name := s.outputName(a.res.Seed)
+	name := s.outputName(fmt.Sprint("seed-", a.res.Seed))
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return "", err
 	}
@@ -61,9 +61,8 @@ func (s *swarm) draw(failed search.Run) (string, error) {
 	return name + ".html", os.WriteFile(name+".txt", []byte(plan.String()), 0o644)
 }
 
-// outputName returns the path of a seed's files, without an extension.
-func (s *swarm) outputName(seed uint64) string {
-	name := fmt.Sprint("seed-", seed)
+// outputName returns the path of a failure's files, without an extension.
+func (s *swarm) outputName(name string) string {
 	if s.call > 0 {
 		name += fmt.Sprint("-call-", s.call)
 	}

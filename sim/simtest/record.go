@@ -18,11 +18,11 @@ import (
 // Messages that the process sends are never delivered, and its timers never fire. The test calls Receive and Timeout
 // itself. If the process panics, the test fails. Clocks read true time, and writes are durable immediately.
 type Recorder struct {
-	t      testing.TB
-	world  *sim.World
-	driver *driver
-	id     sim.NodeID
-	did    Effects
+	t       testing.TB
+	world   *sim.World
+	invoker *invoker
+	id      sim.NodeID
+	did     Effects
 }
 
 // Effects lists what one handler did. Each list is in call order.
@@ -68,12 +68,12 @@ func newRecorder(p sim.Process, id sim.NodeID, nodes int) (*Recorder, error) {
 	if id < 0 || int(id) >= nodes {
 		return nil, fmt.Errorf("simtest: Record was given node %v of %d, want n0 to n%d", id, nodes, nodes-1)
 	}
-	r := &Recorder{driver: &driver{process: p}, id: id}
+	r := &Recorder{invoker: &invoker{process: p}, id: id}
 	w, err := sim.New(sim.Config{
 		Nodes: nodes,
 		New: func(n sim.NodeID) sim.Process {
 			if n == id {
-				return r.driver
+				return r.invoker
 			}
 			return idle{}
 		},
@@ -152,12 +152,12 @@ type input struct {
 	value any
 }
 
-// driver passes inputs to the process and discards all other events.
-type driver struct{ process sim.Process }
+// invoker passes inputs to the process and discards all other events.
+type invoker struct{ process sim.Process }
 
-func (d *driver) Init(*sim.Env)         {}
-func (d *driver) Timeout(*sim.Env, any) {}
-func (d *driver) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
+func (d *invoker) Init(*sim.Env)         {}
+func (d *invoker) Timeout(*sim.Env, any) {}
+func (d *invoker) Receive(env *sim.Env, _ sim.NodeID, m sim.Message) {
 	in, ok := m.(input)
 	if !ok {
 		return

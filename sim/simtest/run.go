@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
+	"lightcone/internal/search/triage"
 	"lightcone/sim"
 )
 
@@ -59,6 +59,11 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	s.supervise(supervisor, cfg.Properties)
+	s.driver.Report = step(s.reportSeed)
+	if r.Keep { // only a kept case has a use for the rates
+		s.driver.Measure = step(s.measureSeed)
+	}
+	defer s.driver.Progress.Start()()
 	seeds.Trial = s.seedTrial
 	if !r.OneSeed {
 		if err := s.again(); err != nil {
@@ -67,6 +72,7 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		}
 	}
 	var tally search.Tally
+	s.driver.Step("running seeds")
 	for tried := range s.search().Seeds(context.Background(), seeds) {
 		switch {
 		case tried.Err != nil:
@@ -78,7 +84,7 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		}
 		a := attemptOf(tried.Outcome)
 		if a.endless { // the other seeds would take just as long
-			if err := s.reportBugs(&tally); err != nil {
+			if err := s.reportTally(&tally); err != nil {
 				t.Errorf("%v", err)
 			}
 			tally.Add(tried.Seed, tried.Outcome, nil)
@@ -87,12 +93,11 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 			return
 		}
 		tally.Add(tried.Seed, tried.Outcome, a.reached())
+		if run := triage.RunOf(tried.Run); !s.driver.Triage.MayBeKnown(run) {
+			s.driver.Announce(run.Failures...)
+		}
 	}
-	err := s.reportBugs(&tally)
-	if text := s.triage.KnownText(); text != "" {
-		t.Logf("%s", text)
-	}
-	if err != nil {
+	if err := s.reportTally(&tally); err != nil {
 		t.Errorf("%v", err)
 		return
 	}
@@ -103,32 +108,32 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 	}
 }
 
-// reportBugs groups the failures that are not known, and minimizes one of the earliest group. It returns nil if there are none.
-func (s *swarm) reportBugs(tally *search.Tally) error {
-	bugs, err := s.group(context.Background(), tally)
-	if err != nil || len(bugs) == 0 {
-		return err
-	}
-	earliest := harness.Earliest(bugs)
-	f := &finding{seed: earliest.Example().Seed, recurrence: s.triage.Recurrence(earliest, bugs, tally.Runs)}
-	if err := s.minimize(s.triage.Watch(context.Background()), f); err != nil {
-		return nondeterministic(f.seed, err)
-	}
-	summary := search.Summary{Evidence: search.EvidenceText(earliest.Evidence)}
-	summary.Next = []string{"replay: " + harness.ReplayLine(s.t, f.seed), s.picture(f.Best), s.keepSeed(f)}
-	around := s.triage.AddedLines(bugs, tally.Runs, seedFlag)
-	return errors.New(s.triage.Conclude(bugs, tally.Runs, seedFlag, s.explain(f, summary, around)))
-}
-
-// keepSeed is like keep, and first measures how often the failure recurs.
-func (s *swarm) keepSeed(f *finding) string {
-	if s.request.Keep {
-		_, err := s.describedSearch().Measure(context.Background(), f.recurrence, f.Best.Outcome.Facts, s.freshSteps(f.Best.Trial), search.DefaultReruns)
-		if err != nil {
-			return fmt.Sprint("kept: no: ", err)
+// reportTally is reportBugs for Run, whose seeds are described only once one has failed.
+func (s *swarm) reportTally(tally *search.Tally) error {
+	s.t.Helper()
+	ctx := context.Background()
+	if tally.Failed() > 0 {
+		if err := s.driver.Triage.Rerun(ctx, tally, s.firstSeed(), s.trialOf, nil); err != nil {
+			return err
 		}
 	}
-	return s.keep(f)
+	return s.reportBugs(ctx, tally.Runs, s.driver.Triage.Bugs)
+}
+
+func (s *swarm) measureSeed(ctx context.Context, f *finding) error {
+	_, err := s.describing.Measure(ctx, f.Recurrence, f.Best.Outcome.Facts, s.freshSteps(f.Best.Trial), search.Reruns(search.DefaultReruns))
+	return err
+}
+
+// reportSeed gives no replay command for the failure of a kept case, since the test itself repeats it.
+func (s *swarm) reportSeed(ctx context.Context, f *finding) error {
+	diagram := s.picture(f.Best)
+	summary := search.Summary{Next: []string{diagram}}
+	if f.Bug != nil {
+		summary.Evidence = search.EvidenceText(f.Bug.Evidence)
+		summary.Next = []string{"replay: " + harness.ReplayLine(s.t, f.Seed), diagram, s.keep(f)}
+	}
+	return s.explain(ctx, f, summary)
 }
 
 func (s *swarm) logger(seed uint64) sim.Observer {

@@ -39,7 +39,7 @@ type savedHunt struct {
 // caseOf returns the stored form of a minimized failure.
 func (s *swarm) caseOf(f *finding) (harness.Kept, error) {
 	t, o := f.Best.Trial, f.Best.Outcome
-	k := harness.Kept{Test: s.t.Name(), Call: s.call, Symptom: o.Symptom, Seed: t.Seed, Recurrence: f.recurrence}
+	k := harness.Kept{Test: s.t.Name(), Call: s.call, Symptom: o.Symptom, Seed: t.Seed, Recurrence: f.Recurrence}
 	if err := harness.Keepable(o.Faults, s.actions...); err != nil {
 		return k, err
 	}
@@ -49,6 +49,9 @@ func (s *swarm) caseOf(f *finding) (harness.Kept, error) {
 	}
 
 	run := savedRun{Until: t.Until}
+	if _, isRun := t.Settings.(variedBy); !isRun && t.Until == 0 { // a list of faults does not say when they end
+		run.Until = max(o.End, 1)
+	}
 	for _, b := range t.Branches {
 		run.Branches = append(run.Branches, savedBranch{b.Time, b.Action.(sim.Reseed).Seed})
 	}

@@ -2,9 +2,10 @@ package simtest
 
 import (
 	"context"
-	"fmt"
 	"reflect"
 	"testing"
+
+	"lightcone/internal/search/driver"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
@@ -16,9 +17,10 @@ import (
 type swarm struct {
 	executor
 	settings
-	t       testing.TB
-	request harness.Request
-	triage  *harness.Triage
+	t          testing.TB
+	request    harness.Request
+	driver     *driver.Driver
+	describing *search.Search // see described
 }
 
 // settings has the options that Run and Hunt share.
@@ -63,19 +65,17 @@ type watch struct {
 
 func newSwarm(t testing.TB, d executor, r harness.Request, o settings) *swarm {
 	s := &swarm{executor: d, settings: o, t: t, request: r}
-	s.triage = harness.NewTriage(s.describedSearch(), t.Name(), r)
+	s.describing = &search.Search{System: described{s}, Workers: 1}
+	if s.parallel && !r.Verbose {
+		s.describing.Workers = 0
+	}
+	s.driver = harness.NewDriver(t, s.describing, r)
+	s.driver.Minimize = step(s.minimize)
 	return s
 }
 
 func (s *swarm) search() *search.Search {
-	if s.parallel && !s.request.Verbose {
-		return &search.Search{System: s}
-	}
-	return &search.Search{System: s, Workers: 1}
-}
-
-func (s *swarm) describedSearch() *search.Search {
-	return &search.Search{System: described{s}, Workers: s.search().Workers}
+	return &search.Search{System: s, Workers: s.describing.Workers, Progress: s.driver.Progress}
 }
 
 // seedTrial is trialOf in the form that package search takes.
@@ -164,17 +164,3 @@ func oneOfEachType(faults sim.Schedule) sim.Schedule {
 	}
 	return first
 }
-
-// group returns the bugs among the failures of a tally that are not known.
-func (s *swarm) group(ctx context.Context, tally *search.Tally) ([]*search.Bug, error) {
-	if tally.Failed() == 0 {
-		return nil, nil
-	}
-	if err := s.triage.Rerun(ctx, tally, s.firstSeed(), s.trialOf, nil); err != nil {
-		return nil, err
-	}
-	return s.triage.Bugs(ctx)
-}
-
-// seedFlag returns the flag that repeats a bug.
-func seedFlag(b *search.Bug) string { return fmt.Sprint("--sim.seed=", b.Example().Seed) }

@@ -142,7 +142,6 @@ func (k *Shrinker) Remove(ctx context.Context) {
 		return
 	}
 	system := scripted{k, k.Best}
-	ctx = search.WithNotice(ctx, func(search.Run) {}) // these trials and their symptom mean nothing to the caller's system
 	minimizer := search.Search{System: system, Workers: k.Workers}
 	m, err := minimizer.Minimize(ctx, search.Trial{}, symptom, search.Limits{Budget: k.left()})
 	if err == nil {

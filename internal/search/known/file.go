@@ -139,10 +139,17 @@ func (p *parser) endEntry() {
 		return
 	}
 	if e.Failure == "" {
-		p.problem(e.Line, "the failure is empty, want the first line of a group of failures")
+		p.problem(e.Line, "the failure is empty, want a symptom, as --write-known writes it")
 	}
 	if e.Reason == "" {
 		p.problem(e.Line, `the failure has no reason; add a line such as "reason: see issue 12"`)
+	}
+	// An older version masked less, and so may have written several entries for what is now one failure.
+	for _, earlier := range p.list.Entries {
+		if earlier.Failure == e.Failure && earlier.String() == e.String() && earlier.Test == e.Test && earlier.Rate.Runs == e.Rate.Runs {
+			earlier.Rate.Failed = min(earlier.Rate.Failed+e.Rate.Failed, e.Rate.Runs)
+			return
+		}
 	}
 	p.list.Entries = append(p.list.Entries, e)
 }

@@ -12,6 +12,7 @@ import (
 type Matches struct {
 	runs     map[*Entry]int
 	outgrown map[*Entry]search.Count // the count at which the entry stopped covering runs
+	examples map[*Entry]search.Symptom
 }
 
 // Add counts a run that an entry covers. now is the failure's count among the seeds so far, with this one. It is zero for a
@@ -30,6 +31,25 @@ func (m *Matches) Add(e *Entry, now search.Count) (excused bool) {
 	}
 	m.runs[e]++
 	return true
+}
+
+// SetExample records a failure that an entry has matched, unless the entry has one.
+func (m *Matches) SetExample(e *Entry, s search.Symptom) {
+	if m.examples == nil {
+		m.examples = map[*Entry]search.Symptom{}
+	}
+	if _, has := m.examples[e]; !has {
+		m.examples[e] = s
+	}
+}
+
+// shown returns an entry with a real message in place of a masked one.
+func (m *Matches) shown(e *Entry) *Entry {
+	shown := *e
+	if s, has := m.examples[e]; has && s.Title() != s.Identity() {
+		shown.Failure = s.Describe()
+	}
+	return &shown
 }
 
 // Runs returns the number of runs that an entry has excused.
@@ -55,10 +75,10 @@ func (m *Matches) Report(l *List) string {
 		switch now, isOutgrown := m.outgrown[e]; {
 		case isOutgrown:
 			fmt.Fprintf(&matched, "%s:%d: counts as new, since it failed %d of the first %d runs, up from %d of %d: %v\n",
-				l.File, e.Line, now.Failed, now.Runs, e.Rate.Failed, e.Rate.Runs, e)
+				l.File, e.Line, now.Failed, now.Runs, e.Rate.Failed, e.Rate.Runs, m.shown(e))
 			matched.WriteString("    if that is expected, raise the entry's rate\n")
 		case m.runs[e] > 0:
-			fmt.Fprintf(&matched, "known, in %s: %v (%s)\n", prose.Count(m.runs[e], "run"), e, e.Reason)
+			fmt.Fprintf(&matched, "known, in %s: %v (%s)\n", prose.Count(m.runs[e], "run"), m.shown(e), e.Reason)
 		default:
 			fmt.Fprintf(&unused, "%s:%d: matched nothing: %v\n", l.File, e.Line, e)
 		}

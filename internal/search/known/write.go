@@ -91,23 +91,22 @@ type newEntry struct {
 func entriesFor(test string, bugs []*search.Bug, runs int) (entries []*newEntry) {
 	bugs = slices.Clone(bugs)
 	sort.SliceStable(bugs, func(i, k int) bool { return bugs[i].Rank < bugs[k].Rank })
-	// A failure without facts may belong to any bug with its identity, so one entry must cover them all.
-	isUndescribed := map[string]bool{}
+	// A search keeps the facts of only the first failures with an identity. They stand for the others, so that an entry does
+	// not cover more because a faster machine has made more runs.
+	all := map[string]int{}
+	described := map[string]int{}
 	for _, b := range bugs {
-		if slices.ContainsFunc(b.Failures, func(f search.Failure) bool { return f.Facts == nil }) {
-			isUndescribed[b.Identity] = true
-		}
+		all[b.Identity] += len(b.Failures)
+		described[b.Identity] += len(withFacts(b.Failures))
 	}
 	for _, b := range bugs {
 		if !CanCover(b.Failures[0].Symptom) {
 			continue
 		}
 		e := &newEntry{Entry: Entry{Failure: b.Identity, Test: test}}
-		if !isUndescribed[b.Identity] {
-			e.Needs = b.Needs
-			e.With = strings.Join(b.With, "\n")
-			e.Without = strings.Join(b.Without, "\n")
-		}
+		e.Needs = b.Needs
+		e.With = strings.Join(b.With, "\n")
+		e.Without = strings.Join(b.Without, "\n")
 		if i := slices.IndexFunc(entries, func(other *newEntry) bool { return other.String() == e.String() }); i >= 0 {
 			e = entries[i]
 		} else {
@@ -115,9 +114,16 @@ func entriesFor(test string, bugs []*search.Bug, runs int) (entries []*newEntry)
 		}
 		e.failures = append(e.failures, b.Failures...)
 		e.Rate.Failed = len(e.failures)
+		if own := len(withFacts(e.failures)); own > 0 {
+			e.Rate.Failed = own * all[b.Identity] / described[b.Identity]
+		}
 		e.Rate.Runs = max(runs, e.Rate.Failed)
 	}
 	return entries
+}
+
+func withFacts(failures []search.Failure) []search.Failure {
+	return slices.DeleteFunc(slices.Clone(failures), func(f search.Failure) bool { return f.Facts == nil })
 }
 
 func (e *newEntry) isCoveredBy(listed *Entry) bool {

@@ -1,14 +1,12 @@
 package triage
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
 
 	"lightcone/internal/search"
-	"lightcone/sim/spell"
 )
 
 // Sighting is a failure that no seed of the hunt had, but that has turned up while another was minimized or measured.
@@ -26,10 +24,8 @@ type sightings struct {
 // mostSightings limits the report on a program that fails with another message each time.
 const mostSightings = 5
 
-// Watch returns a context under which minimizing and measuring add to [Triage.Sightings]. No run may be added meanwhile.
-func (t *Triage) Watch(ctx context.Context) context.Context { return search.WithNotice(ctx, t.notice) }
-
-func (t *Triage) notice(r search.Run) {
+// Notice adds to [Triage.Sightings], as search.Search.Notice. No run may be added meanwhile.
+func (t *Triage) Notice(r search.Run) {
 	t.sightings.mu.Lock()
 	defer t.sightings.mu.Unlock()
 	for _, s := range r.Outcome.Symptoms() {
@@ -52,10 +48,9 @@ func (t *Triage) Sightings() []Sighting {
 
 // SightingsText returns a line for each sighting. repro returns the file or the flag that repeats the i-th one, or "".
 func SightingsText(all []Sighting, repro func(i int) string) string {
-	const longest = 200
 	var text strings.Builder
 	for i, s := range all {
-		fmt.Fprintf(&text, "also found, in a variation of seed %d: %s", s.Run.Trial.Seed, spell.Line(s.Identity(), longest))
+		fmt.Fprintf(&text, "also found, in a variation of seed %d: %s", s.Run.Trial.Seed, s.Describe())
 		if file := repro(i); file != "" {
 			text.WriteString("; repro: " + file)
 		}

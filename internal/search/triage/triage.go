@@ -95,6 +95,7 @@ func (t *Triage) Record(r *Run) (fresh []search.Failure) {
 	for i, f := range r.Failures {
 		if entry := r.entries[i]; entry != nil {
 			t.covered[entry]++
+			t.matches.SetExample(entry, f.Symptom)
 			if t.matches.Add(entry, search.Count{Failed: t.covered[entry], Runs: t.Runs()}) {
 				continue
 			}
@@ -120,16 +121,22 @@ func (t *Triage) Add(ctx context.Context, r *Run) (fresh []search.Failure, err e
 	return t.Record(r), nil
 }
 
-// Unknown returns the failures that are not known of a run outside the hunt, such as that of a kept case. It counts the others
-// as matches.
-func (t *Triage) Unknown(ctx context.Context, r *Run) (fresh []search.Failure, err error) {
-	if err := t.Match(ctx, r); err != nil {
-		return nil, err
-	}
-	for i, f := range r.Failures {
-		if entry := r.entries[i]; entry == nil || !t.matches.Add(entry, search.Count{}) {
-			fresh = append(fresh, f)
+// Applies reports whether an entry that matches a failure may excuse it.
+type Applies func(search.Run, search.Symptom, *known.Entry) bool
+
+// Unknown returns those of some failures that are not known, for a run outside the hunt, such as that of a kept case. It
+// counts the others as matches.
+func (t *Triage) Unknown(ctx context.Context, run search.Run, failures []search.Symptom, applies Applies) (fresh []search.Symptom, err error) {
+	for _, s := range failures {
+		entry, err := t.known.Match(ctx, t.search, search.FailureOf(run.Trial.Seed, run, s))
+		if err != nil {
+			return nil, err
 		}
+		if entry == nil || !applies(run, s, entry) || !t.matches.Add(entry, search.Count{}) {
+			fresh = append(fresh, s)
+			continue
+		}
+		t.matches.SetExample(entry, s)
 	}
 	return fresh, nil
 }
@@ -145,6 +152,9 @@ func (t *Triage) Runs() int {
 // Failures returns the failures that are not known, in seed order. The caller may replace one.
 func (t *Triage) Failures() []search.Failure { return t.failures }
 
+// Failed returns the number of runs with a failure that is not known.
+func (t *Triage) Failed() int { return len(search.SeedsOf(t.Failures())) }
+
 // Identities returns the number of identities among those failures.
 func (t *Triage) Identities() int { return len(t.counts) }
 
@@ -155,10 +165,7 @@ func (t *Triage) Bugs(ctx context.Context) ([]*search.Bug, error) {
 
 // BugsWithoutRuns is like Bugs, but does not divide failures by the faults that they need, and so runs nothing.
 func (t *Triage) BugsWithoutRuns() []*search.Bug {
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	bugs, _ := t.Bugs(ctx) // only runs can fail
-	return bugs
+	return search.BugsWithoutRuns(t.failures, &t.passing)
 }
 
 // Recurrence is like the method of search.Bug, and also tells the bug from the known failures.

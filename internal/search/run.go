@@ -5,28 +5,13 @@ import (
 	"time"
 )
 
-// A context carries what applies to all steps of a piece of work, whichever Search executes them: its deadline, the hooks
-// that follow it, and its limit on concurrent runs.
-type (
-	countKey   struct{}
-	noticeKey  struct{}
-	workersKey struct{}
-)
+// workersKey is the context key for a limit on concurrent runs. Like a deadline, the limit applies to all steps of a piece of
+// work, whichever Search executes them.
+type workersKey struct{}
 
-// WithCount returns a context under which ran is called after each run. Calls may be concurrent.
-func WithCount(ctx context.Context, ran func()) context.Context {
-	return context.WithValue(ctx, countKey{}, ran)
-}
-
-// WithNotice returns a context under which minimizing and measuring pass their failing runs to notice, since such a run may
-// have a failure that no seed has shown. The calls do not depend on the number of workers.
-func WithNotice(ctx context.Context, notice func(Run)) context.Context {
-	return context.WithValue(ctx, noticeKey{}, notice)
-}
-
-func notice(ctx context.Context, r Run) {
-	if f, ok := ctx.Value(noticeKey{}).(func(Run)); ok && r.Outcome.Symptom != "" {
-		f(r)
+func (s *Search) notice(r Run) {
+	if s.Notice != nil && r.Outcome.Symptom != "" {
+		s.Notice(r)
 	}
 }
 
@@ -44,9 +29,7 @@ func (s *Search) run(ctx context.Context, t Trial) (*Outcome, error) {
 			return nil, err
 		}
 	}
-	if ran, ok := ctx.Value(countKey{}).(func()); ok {
-		defer ran()
-	}
+	defer s.Progress.CountRun()
 	return s.System.Run(ctx, t)
 }
 

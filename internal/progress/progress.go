@@ -1,0 +1,127 @@
+// Package progress shows which step a long piece of work is at, in a command or under go test.
+package progress
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"sync"
+	"time"
+
+	"lightcone/internal/prose"
+)
+
+// The time between two updates.
+const (
+	terminalEvery = 200 * time.Millisecond
+	pipedEvery    = 10 * time.Second
+)
+
+// Line is a line of progress. It has a timer of its own, since a single run may take long. It is safe for concurrent use,
+// and a nil Line shows nothing.
+type Line struct {
+	Out      io.Writer
+	Terminal bool // each update replaces the last
+
+	mu      sync.Mutex
+	text    string // "" while there is nothing to show
+	runs    int    // since the text was set
+	onTop   bool   // the terminal's last line is this one
+	printed bool
+	stopped bool
+}
+
+// Start shows the line at intervals, until stop is called. It shows nothing unless the output is a file, a pipe or a
+// terminal, since another writer may not be safe for concurrent use.
+func (l *Line) Start() (stop func()) {
+	if l == nil {
+		return func() {}
+	}
+	if _, isFile := l.Out.(*os.File); !isFile {
+		return func() {}
+	}
+	every := pipedEvery
+	if l.Terminal {
+		every = terminalEvery
+	}
+	ticker := time.NewTicker(every)
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-ticker.C:
+				l.locked(l.show)
+			case <-done:
+				return
+			}
+		}
+	}()
+	return sync.OnceFunc(func() {
+		ticker.Stop()
+		close(done)
+		l.locked(func() {
+			l.erase()
+			l.stopped = true
+		})
+	})
+}
+
+// Set begins a step. An empty text clears the line, to make room for other output.
+func (l *Line) Set(text string) {
+	l.locked(func() {
+		l.text = text
+		l.runs = 0
+		if text == "" {
+			l.erase()
+		}
+	})
+}
+
+// CountRun adds a run to the count of the current step.
+func (l *Line) CountRun() { l.locked(func() { l.runs++ }) }
+
+// PrintOnce prints a line at once, which updates leave in place. Later calls print nothing.
+func (l *Line) PrintOnce(text string) {
+	l.locked(func() {
+		if !l.printed {
+			l.printed = true
+			l.erase()
+			fmt.Fprintln(l.Out, text)
+		}
+	})
+}
+
+// locked calls f with the lock held. Work that was abandoned may still use a Line that has stopped, which has no effect.
+func (l *Line) locked(f func()) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.stopped {
+		f()
+	}
+}
+
+func (l *Line) erase() {
+	if l.onTop {
+		fmt.Fprint(l.Out, "\r\x1b[K")
+		l.onTop = false
+	}
+}
+
+func (l *Line) show() {
+	if l.text == "" {
+		return
+	}
+	line := l.text
+	if l.runs > 1 { // a text that is set before every run has a count of its own
+		line += ": " + prose.Count(l.runs, "run")
+	}
+	if l.Terminal {
+		fmt.Fprint(l.Out, "\r\x1b[K", line)
+		l.onTop = true
+	} else {
+		fmt.Fprintln(l.Out, line)
+	}
+}
