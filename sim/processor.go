@@ -108,6 +108,7 @@ type Usage struct {
 
 // Usage returns the usage of a node's processor, and whether the node has one.
 func (v View) Usage(id NodeID) (Usage, bool) {
+	v.w.checks.read.Usage = true
 	if !v.w.nodes[id].hasProcessor() {
 		return Usage{}, false
 	}

@@ -6,7 +6,10 @@ import "slices"
 // are active, and counts only those that stop everything. Degradations lists the others.
 
 // Works reports whether a node is up and not paused.
-func (v View) Works(id NodeID) bool { return v.w.nodes[id].status&(statusUp|statusPaused) == statusUp }
+func (v View) Works(id NodeID) bool {
+	v.w.checks.read.Faults = true
+	return v.w.nodes[id].status&(statusUp|statusPaused) == statusUp
+}
 
 // CanWrite reports whether a node works and its disk accepts writes.
 func (v View) CanWrite(id NodeID) bool { return v.Works(id) && !v.DiskFull(id) }
@@ -21,6 +24,7 @@ func (v View) CanRespond(id NodeID) bool {
 // cannot if a fault drops every message: a cut, total omission at either end, total loss, a
 // [Hold] or [Block] of all messages, or a [Silencer].
 func (v View) Delivers(from, to NodeID) bool {
+	v.w.checks.read.Faults = true
 	if from == to {
 		return true
 	}
@@ -94,6 +98,7 @@ func (x *condition) always(p float64) bool { return p >= 1 && x.left < 0 }
 // Degradations names the kinds of active faults that may or may not stop a service, such as "partial message loss".
 // Their effect depends on chance and on timeouts, so the state of the world does not show it.
 func (v View) Degradations() []string {
+	v.w.checks.read.Faults = true
 	var names []string
 	add := func(name string) {
 		if name != "" && !slices.Contains(names, name) {

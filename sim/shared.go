@@ -12,7 +12,10 @@ type shared struct{ key, value any }
 // properties share work that each would otherwise repeat after every step. As with Property.Fresh, a fork starts
 // without the value. The key must be comparable and should have a type that the caller defines.
 func (v View) Shared(key any, fresh func() any) any {
-	v.w.checks.read = Reads{Processes: everyNode, Disks: everyNode} // another property may have filled the value
+	v.w.checks.read.Shared = true
+	// Another property may have filled the value, from any node.
+	v.w.checks.read.Processes = everyNode
+	v.w.checks.read.Disks = everyNode
 	for _, s := range v.w.checks.shared {
 		if s.key == key {
 			return s.value
@@ -25,7 +28,10 @@ func (v View) Shared(key any, fresh func() any) any {
 
 // Round returns a positive number that increases each time the world starts checking its properties. All checks after
 // the same step see the same number.
-func (v View) Round() uint64 { return v.w.checks.rounds + 1 }
+func (v View) Round() uint64 {
+	v.w.checks.read.Shared = true
+	return v.w.checks.rounds + 1
+}
 
 // Jointly returns the given properties with a shared fast path: a single check that reports whether all of them hold.
 // fresh creates that check for each world, as Property.Fresh does. If the check returns true after a step, the

@@ -11,6 +11,7 @@ type Solo struct {
 	w       *World
 	id      NodeID
 	handled Handled
+	seals   []seal // of the values in handled.Effects
 	printer printer
 	print   nodePrint
 }
@@ -30,6 +31,8 @@ type Effect struct {
 	To    NodeID // for Send
 	Key   string // for Persist
 	Value any
+
+	Changed bool // the handler modified Value after it had sent or persisted it
 }
 
 // NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers and New are used.
@@ -41,11 +44,11 @@ func NewSolo(cfg Config, id NodeID) (*Solo, error) {
 	s := &Solo{w: w, id: id}
 	s.print = nodePrint{w: w, id: id}
 	s.printer = printer{node: &s.print, cache: &printCache{}}
-	w.Observe(soloObserver{&s.handled})
+	w.Observe(soloObserver{s})
 	return s, nil
 }
 
-type soloObserver struct{ handled *Handled }
+type soloObserver struct{ *Solo }
 
 func (soloObserver) Wants(k Kind) bool {
 	return k == Send || k == Persist || k == Note || k == WallStepped || k == TimerSet
@@ -57,6 +60,11 @@ func (o soloObserver) Observe(e *Event) {
 		return
 	}
 	o.handled.Effects = append(o.handled.Effects, Effect{Kind: e.Kind, To: e.To, Key: e.Text, Value: e.Value})
+	var sealed seal
+	if e.Kind == Send || e.Kind == Persist {
+		sealed = o.w.strict.seal(e.Value)
+	}
+	o.seals = append(o.seals, sealed)
 }
 
 // Quiet turns the recording of effects and timers off or on. A quiet Solo is faster.
@@ -111,9 +119,13 @@ func (s *Solo) run(c Choices, handler func()) Handled {
 	w := s.w
 	h := &s.handled
 	*h = Handled{Effects: h.Effects[:0], Timers: h.Timers[:0]}
+	s.seals = s.seals[:0]
 	w.Steer().Dictate(s.id, c)
 	reads := w.checks.clockReads
 	h.Err = w.interfere(s.id, handler)
+	for i, sealed := range s.seals {
+		h.Effects[i].Changed = w.broken(sealed)
+	}
 	h.Chosen = w.nodes[s.id].rand.chosen()
 	h.ReadClock = w.checks.clockReads != reads
 	s.discard(func(x *slot) bool { return !x.isTimer() })
@@ -190,8 +202,16 @@ func (s Stage) Forget() {
 	s.w.checks.shared = s.w.checks.shared[:0]
 }
 
-// Reads holds two sets of nodes, with one bit for each of the first 64.
-type Reads struct{ Processes, Disks uint64 }
+// Reads describes what properties have read from a [View].
+type Reads struct {
+	Processes, Disks uint64 // sets of nodes, with one bit for each of the first 64
+
+	Faults   bool // whether a node is paused, or a link is cut or degraded
+	Shared   bool // View.Shared or View.Round
+	Touched  bool // View.Touched
+	Unsynced bool // View.Unsynced
+	Usage    bool // View.Usage
+}
 
 const everyNode = ^uint64(0)
 

@@ -33,6 +33,7 @@ func (c *Control) Arm(t Trigger) {
 
 // Unsynced returns how many writes of a node are issued but not yet durable.
 func (v View) Unsynced(id NodeID) int {
+	v.w.checks.read.Unsynced = true
 	if x := v.w.cold[id]; x != nil {
 		return len(x.store.flight)
 	}

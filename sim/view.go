@@ -39,7 +39,10 @@ func (v View) Process(id NodeID) Process {
 func (v View) Up(id NodeID) bool { return v.w.nodes[id].status&statusUp != 0 }
 
 // Paused reports whether a node is paused.
-func (v View) Paused(id NodeID) bool { return v.w.nodes[id].status&statusPaused != 0 }
+func (v View) Paused(id NodeID) bool {
+	v.w.checks.read.Faults = true
+	return v.w.nodes[id].status&statusPaused != 0
+}
 
 // Incarnation returns how many times the node has restarted.
 func (v View) Incarnation(id NodeID) int { return int(v.w.nodes[id].incarnation) }
@@ -76,7 +79,10 @@ func (v View) WallClock(id NodeID) WallClock {
 //
 // There is one exception. If an Action changes some nodes and then restarts another, Touched returns only the restarted
 // node in the check after that node's Init. The other changes are covered by the check at the end of the action.
-func (v View) Touched() NodeID { return v.w.checks.touched }
+func (v View) Touched() NodeID {
+	v.w.checks.read.Touched = true
+	return v.w.checks.touched
+}
 
 // Durable returns the value that is durably stored on the node under key.
 func (v View) Durable(id NodeID, key string) (value any, ok bool) {
@@ -89,7 +95,10 @@ func (v View) DiskFull(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[
 
 // Connected reports whether messages can travel from one node to another, in that direction, without crossing a cut.
 // [View.Delivers] also considers the other faults that drop every message.
-func (v View) Connected(from, to NodeID) bool { return !v.w.severed(from, to) }
+func (v View) Connected(from, to NodeID) bool {
+	v.w.checks.read.Faults = true
+	return !v.w.severed(from, to)
+}
 
 // Events returns the number of handlers and faults executed so far.
 func (v View) Events() uint64 {
