@@ -131,6 +131,9 @@ func (c *command) printUnchecked(e *explore.Explored) {
 	if e.Failure != nil {
 		return
 	}
+	if u.BeyondBounds != "" {
+		fmt.Fprintf(c.out, "beyond the bounds: %s\n", u.BeyondBounds)
+	}
 	for _, process := range u.Opaque {
 		c.note("%s holds a function, so its states cannot be compared; if the function has no variables, tag its field `explore:\"-\"`", process)
 	}

@@ -29,12 +29,18 @@ func Check(m Model, limits Limits) (*Result, error) {
 		x.add(Quorums)
 	}
 	failed := x.run()
+	first := x.all[0].search
+	if failed == nil && first.Stopped == NotStopped && len(t.blindSpots) == 0 {
+		t.checkDeterminism()
+	}
 	if t.err != nil {
 		return nil, t.err
 	}
 
-	first := x.all[0].search
 	r := &Result{Bytes: x.mostBytes, BlindSpots: t.blindSpots, Held: first.held, Undecided: c.undecided, Reached: first.reached}
+	r.Work = t.work
+	r.ChangesValues = t.changesValues
+	r.SendsToSelf = t.sendsToSelf
 	r.Opaque = t.opaque
 	r.SamplesTimers = t.samplesTimers
 	for _, s := range x.all {
@@ -142,6 +148,8 @@ func (x *turns) enforceLimits() {
 		x.stopAll(OutOfStates)
 	case l.More != nil && !l.More(states, x.all[0].Completed):
 		x.stopAll(OutOfTime)
+	case l.Work > 0 && x.checker.table.work >= l.Work:
+		x.stopAll(OutOfWork)
 	case l.Memory > 0 && x.bytes() > l.Memory:
 		// The others may still find a bug with the memory that the largest search gives up.
 		largest := x.running[0]

@@ -68,9 +68,6 @@ func (x *trial) tryAll(thorough bool) {
 		if index >= r.chosen.Ways { // the handler has ignored the highest digits, so a lower index gave the same run
 			continue
 		}
-		if r.chosen.Large+r.chosen.Raw == 0 {
-			r.choices.Salt = 0
-		}
 		x.add(r)
 		x.hasLarge = x.hasLarge || r.chosen.Large > 0
 		x.drawsRaw = x.drawsRaw || r.chosen.Raw > 0

@@ -75,11 +75,16 @@ func (c *copier) detachFields(v reflect.Value) {
 		if field.Kind() == reflect.Func && v.Type().Field(i).Tag.Get("explore") == "-" {
 			continue
 		}
-		if !field.CanSet() {
-			field = reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
-		}
-		c.detach(field)
+		c.detach(settable(field))
 	}
+}
+
+// settable lifts the restrictions on an unexported field, which must be addressable.
+func settable(field reflect.Value) reflect.Value {
+	if field.CanSet() {
+		return field
+	}
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
 }
 
 func (c *copier) detachElements(v reflect.Value) {

@@ -16,16 +16,18 @@ type disk struct {
 
 // write is a call of Env.Persist.
 type write struct {
-	hash uint64
+	hash      uint64
+	valueHash uint64
 	sim.Stored
 }
 
 // write returns the table's write of a value.
 func (t *table) write(key string, value any) *write {
-	h := hash(t.prints.Of(key), t.prints.Of(value))
+	valueHash := t.prints.Of(value)
+	h := hash(t.prints.Of(key), valueHash)
 	w := t.writes[h]
 	if w == nil {
-		w = &write{h, sim.Stored{Key: key, Value: t.immutable(value)}}
+		w = &write{h, valueHash, sim.Stored{Key: key, Value: t.immutable(value)}}
 		t.writes[h] = w
 		t.bytes += inputBytes
 	}

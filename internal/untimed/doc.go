@@ -19,8 +19,13 @@
 //	check.go                the entry point, and the turns of the searches
 //	table.go, disk.go       the states of a node, and its inputs
 //	handler.go, choices.go  running a handler, with every random choice
+//	loan.go, sharing.go     memory that a process shares with messages, with its disk, or among its fields
+//	region.go               finding the memory that a value refers to
+//	determinism.go          running handlers again, to see that they do the same
+//	ties.go                 what can overtake a node's message to itself
 //	outcome.go              what a handler or a crash does to a node
 //	monitor.go, trail.go    properties with a memory that can be compared, and those without
+//	reads.go                what a property reads that is not in a state
 //	search.go, state.go     the levels of cost, and the stored states
 //	moves.go, rounds.go     the successors of a state in each order
 //	discard.go, symmetry.go the reductions, each of which checks that it hid nothing

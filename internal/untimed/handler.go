@@ -28,7 +28,8 @@ type history struct {
 	before  *history // nil for the start
 	input   *input
 	choices sim.Choices
-	from    *local // the state before the input
+	from    *local  // the state before the input
+	loans   []*loan // that the process can still reach after the input
 }
 
 // run is one execution of a handler.
@@ -70,6 +71,7 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 		version = versionOf(n.solo.Process())
 	}
 	n.live = nil
+	due := t.dueTimers(l)
 	step := &history{input: in, choices: c, from: l}
 	if in.do != Start {
 		step.before = l.history
@@ -78,6 +80,9 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 	t.work += handlerWork
 
 	r := &run{choices: c, chosen: handled.Chosen, timers: slices.Clone(handled.Timers), failed: handled.Err != nil}
+	if r.chosen.Large+r.chosen.Raw == 0 { // the salt had no effect
+		r.choices.Salt = 0
+	}
 	if handled.ReadClock {
 		t.noteBlindSpot("%s reads a clock, which stood still", t.handlerName(in))
 	}
@@ -91,12 +96,13 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 	for _, e := range handled.Effects {
 		r.effects = append(r.effects, t.effect(l.node, e))
 	}
-	t.finish(r, step)
+	step.loans = t.checkLoans(step, handled.Effects, r.effects)
+	t.finish(r, step, due)
 	return r
 }
 
-// finish sets the state of the node after a run.
-func (t *table) finish(r *run, step *history) {
+// finish sets the state of the node after a run. due is the result of dueTimers before the run.
+func (t *table) finish(r *run, step *history, due []uint64) {
 	l := step.from
 	n := &t.nodes[l.node]
 	print := n.solo.Print()
@@ -107,13 +113,17 @@ func (t *table) finish(r *run, step *history) {
 	next, _ := t.affected(l, step.input, r.effects)
 	next.process = n.solo.Process()
 	next.processHash = print.Hash
-	next.identity = print.Hash
-	if !print.Whole { // only the same inputs are sure to give the same state
-		next.identity = hash(print.Hash, l.identity, l.disk.hash, step.input.hash, t.prints.Of(step.choices))
+	next.timers = t.timersOf(l.node)
+	if len(next.own) > 0 {
+		next.later.timers = t.deferredTimers(&next, due)
+	}
+	if print.Whole {
+		next.identity = print.Hash + t.sharing(&next, step)
+	} else { // only the same inputs are sure to give the same state
+		next.identity = hash(print.Hash, l.identity, l.disk.hash, step.input.hash, t.prints.Of(r.choices))
 		addName(&t.opaque, t.processName(l.node))
 	}
 	next.history = step
-	next.timers = t.timersOf(l.node)
 	next.observed = next.identity
 	if p, ok := unwrapped(next.process).(sim.Observable); ok {
 		next.observed = t.prints.Of(p.Observed())
@@ -122,7 +132,7 @@ func (t *table) finish(r *run, step *history) {
 	r.to = t.intern(next)
 	if r.to.history == step { // the state is new, and keeps the process
 		t.bytes += valueBytes * int64(print.Values)
-	} else {
+	} else if slices.Equal(step.loans, r.to.history.loans) { // other loans would refer to another process's memory
 		n.live = r.to
 	}
 }
@@ -133,8 +143,7 @@ func (t *table) rebuild(l *local) {
 	if n.live == l {
 		return
 	}
-	n.solo.Quiet(true)
-	repeats := t.repeat(l.history)
+	repeats := t.repeat(l.history, l.history.loans)
 	n.solo.Quiet(false)
 	if !repeats || n.solo.Print().Hash != l.processHash {
 		t.fail(fmt.Errorf("%w: the same inputs left %v (%s) in two different states; a process must be deterministic, and must not change a message or a recalled value",
@@ -142,13 +151,26 @@ func (t *table) rebuild(l *local) {
 	}
 }
 
-// repeat runs the handlers of a history again, and reports whether they all returned.
-func (t *table) repeat(h *history) bool {
-	if h.before != nil && !t.repeat(h.before) {
+// repeat runs the handlers of a history again, and reports whether they all returned. It points the loans to the
+// values that the new process has sent and persisted.
+func (t *table) repeat(h *history, loans []*loan) bool {
+	if h.before != nil && !t.repeat(h.before, loans) {
 		return false
 	}
 	t.work += repeatWork
-	return t.execute(h).Err == nil
+	lends := slices.ContainsFunc(loans, func(x *loan) bool { return x.lentIn == h })
+	t.nodes[h.input.node].solo.Quiet(!lends)
+	handled := t.execute(h)
+	for _, x := range loans {
+		if x.lentIn != h {
+			continue
+		}
+		if x.effect >= len(handled.Effects) {
+			return false
+		}
+		x.value = handled.Effects[x.effect].Value
+	}
+	return handled.Err == nil
 }
 
 // execute runs the last handler of a history.

@@ -25,6 +25,9 @@ type Model struct {
 
 	Symmetric []sim.NodeID // nodes that are claimed to be interchangeable
 
+	// Ties lets an event that is due at the same instant overtake a node's message to itself. It needs OnlyAnyOrder.
+	Ties bool
+
 	// These turn off what the search does for speed.
 	KeepMessages    bool // do not discard the messages that can no longer matter
 	OnlyAnyOrder    bool
@@ -39,6 +42,7 @@ type Limits struct {
 	Cost   int   // timeouts and faults in a run
 	States int   // in all orders
 	Memory int64 // estimated bytes
+	Work   int   // see Result.Work
 
 	// More is called every few milliseconds, with the number of states and the cost that is complete in any order. It
 	// stops the search by returning false.
@@ -80,6 +84,7 @@ const (
 	OutOfStates
 	OutOfMemory
 	TooManyInFlight // MaxInFlight
+	OutOfWork
 )
 
 // Progress says how far the search in one order has come.
@@ -96,6 +101,7 @@ type Progress struct {
 type Result struct {
 	Orders []Progress // AnyOrder first
 	Bytes  int64      // the highest estimate of the memory in use
+	Work   int        // a measure of CPU time that is the same on every machine, in units of about one step
 
 	// Counterexample is nil if nothing failed. The caller must confirm it in the engine.
 	Counterexample []Move
@@ -104,6 +110,10 @@ type Result struct {
 
 	// BlindSpots describes what the search has met and could not explore, such as a handler that reads a clock.
 	BlindSpots []string
+	// ChangesValues says that one of the blind spots is a handler that modifies a value after it was sent or persisted.
+	ChangesValues bool
+	// SendsToSelf says that some node sends a message to itself, so that Model.Ties would add runs.
+	SendsToSelf bool
 	// SamplesTimers says that a large random choice seemed to only set a timer, and did not take every value.
 	SamplesTimers bool
 	// Opaque names the types of the processes that hold a function. No two of their histories count as one state.

@@ -175,12 +175,16 @@ func (c *checker) check(m *monitor, nodes []*local, o *outcome) (result checked)
 			}
 			continue
 		}
-		if next := c.advance(&result, i, m.memories[i], nodes, view); next != m.memories[i] {
+		if next := c.advance(&result, i, m.memories[i], nodes, view, o.touched()); next != m.memories[i] {
 			if &memories[0] == &m.memories[0] {
 				memories = slices.Clone(memories)
 			}
 			memories[i] = next
 		}
+	}
+
+	if !result.fails && !result.ends {
+		c.checkIdleSteps(memories, nodes)
 	}
 
 	notes := m.notes
@@ -205,9 +209,7 @@ func (c *checker) record(result *checked, i int, check func(sim.View) error, vie
 	c.table.work += propertyWork
 	reads := c.stage.ClockReads()
 	holds, panicked := holdsIn(check, view)
-	if c.stage.ClockReads() != reads && isDecisive(*p) {
-		c.table.noteBlindSpot("the property %q reads a clock or a counter of the run, which stood still", p.Name)
-	}
+	c.noteReads(i, c.stage.Reads(), c.stage.ClockReads() != reads)
 	switch {
 	case panicked, p.Mode == sim.Always && !holds:
 		result.fails = true
@@ -231,21 +233,17 @@ type advance struct {
 }
 
 // advance checks the i-th property with one value of its memory, and returns the next value.
-func (c *checker) advance(result *checked, i int, m *memory, nodes []*local, view sim.View) *memory {
-	a, ok := c.advances.get(c.memoryKey(i, m, nodes, view.Touched()))
+func (c *checker) advance(result *checked, i int, m *memory, nodes []*local, view sim.View, touched sim.NodeID) *memory {
+	a, ok := c.advances.get(c.memoryKey(i, m, nodes, touched))
 	if !ok {
 		var own checked
-		c.stage.Reads()
 		a.next = c.checkMemory(&own, i, m, view)
 		if own.fails {
 			result.fails = true
 			return m
 		}
 		a.holds = own.held != 0
-		reads := c.stage.Reads()
-		c.reads[i].Processes |= reads.Processes
-		c.reads[i].Disks |= reads.Disks
-		c.advances.put(c.memoryKey(i, m, nodes, view.Touched()), a)
+		c.advances.put(c.memoryKey(i, m, nodes, touched), a)
 	}
 	if a.holds {
 		result.held |= 1 << i

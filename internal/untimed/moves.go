@@ -29,6 +29,7 @@ type step struct {
 	outcome     *outcome // nil if the input was inert or lost
 	isLost      bool
 	isDuplicate bool // the message stays in flight
+	overtakes   bool // see Move.Overtakes
 }
 
 // maxFreeTimeouts limits the free timeouts between two moves that have a price. A node that counts heartbeats would
@@ -40,6 +41,10 @@ const maxSteps = 256
 
 // moveInAnyOrder makes every move from a stored state. A loss needs no move, because a message need never be delivered.
 func (s *search) moveInAnyOrder(st *state) {
+	if s.Ties && st.isAtStartup() {
+		s.moveAtStartup(st)
+		return
+	}
 	for i, m := range st.net {
 		isBehind := i > 0 && (st.net[i-1] == m || s.FIFO && sameLink(st.net[i-1], m))
 		if isBehind {
@@ -58,6 +63,9 @@ func (s *search) moveInAnyOrder(st *state) {
 		if !l.isUp() {
 			s.give(st, plain(s.nodes[l.node].start, 0))
 			continue
+		}
+		if len(l.own) > 0 { // only with ties
+			s.give(st, plain(l.own[0], 0))
 		}
 		if len(l.flight) > 0 {
 			s.give(st, plain(s.nodes[l.node].complete, 0))
@@ -90,6 +98,9 @@ func (s *search) fireTimers(st *state, l *local) {
 	hasFree := !s.PayEveryTimeout && (s.Order == AnyOrder || s.Order == IdleRounds)
 	mayBeFree := hasFree && st.isQuiet() && st.freeTimeouts < maxFreeTimeouts
 	for _, timer := range l.timers {
+		if slices.Contains(l.later.timers, timer) {
+			continue
+		}
 		mv := plain(timer, 1)
 		if c := timer.counter; c != noCounter {
 			if st.spent.get(c) == s.Timers[s.timerKinds[c-firstTimerCounter]] {
@@ -175,6 +186,7 @@ func (s *search) canCostMore(from *state, l *local) bool {
 // begin returns the state after a move has used its message and its budget. The caller must call end.
 func (s *search) begin(from *state, mv move, what step) *state {
 	st := s.push(from)
+	what.overtakes = len(from.nodes[mv.input.node].own) > 0 && mv.input.do.CanOvertake()
 	s.steps = append(s.steps, what)
 	s.Steps++
 	s.work++
@@ -274,7 +286,7 @@ func (s *search) precedes(a, b *input) bool {
 // urgent returns the input that a node must get before anything else happens, or nil.
 func (s *search) urgent(l *local) *input {
 	switch {
-	case len(l.own) > 0:
+	case len(l.own) > 0 && !s.Ties:
 		return l.own[0]
 	case s.Order == AnyOrder:
 		return nil

@@ -69,6 +69,7 @@ func (e effect) isLasting() bool { return e.write != nil || e.note != nil }
 func (t *table) effect(node sim.NodeID, e sim.Effect) effect {
 	switch {
 	case e.Kind == sim.Send && e.To == node:
+		t.sendsToSelf = true
 		return effect{send: t.input(input{do: Own, node: node, from: node, value: e.Value})}
 	case e.Kind == sim.Send:
 		return effect{send: t.input(input{do: Deliver, node: e.To, from: node, value: e.Value})}
@@ -90,6 +91,7 @@ func (t *table) affected(l *local, in *input, effects []effect) (local, outcome)
 	switch in.do {
 	case Start:
 		next.incarnation++
+		next.later.atStartup = t.Ties && next.incarnation == 0
 	case Own:
 		next.own = next.own[1:]
 	}
@@ -110,6 +112,7 @@ func (t *table) affected(l *local, in *input, effects []effect) (local, outcome)
 			release(e.send, &next, &o)
 		}
 	}
+	t.deferSends(&next, &o)
 	return next, o
 }
 
@@ -214,6 +217,7 @@ func (t *table) crashes(l *local, o outcome) []*outcome {
 		results = longer
 	}
 
+	o.sends = slices.Concat(l.later.sends, o.sends) // they have left the node
 	var outcomes []*outcome
 	for _, r := range results {
 		down := t.intern(local{node: l.node, incarnation: l.incarnation, disk: r.disk})
@@ -249,6 +253,7 @@ func (t *table) completed(l *local) *outcome {
 		release(next.flight[0].send, &next, o)
 		next.flight = next.flight[1:]
 	}
+	t.deferSends(&next, o)
 	o.to = t.intern(next)
 	return o
 }

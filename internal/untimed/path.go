@@ -20,6 +20,9 @@ const (
 	Lose                 // a message is lost; so is any other that never arrives
 )
 
+// CanOvertake reports whether such a move competes with a node's messages to itself.
+func (d Deed) CanOvertake() bool { return d == Deliver || d == Timeout || d == Complete }
+
 // Move is one step of a counterexample. It identifies a message or a timer by its contents, so it keeps its meaning when
 // other moves are left out.
 type Move struct {
@@ -30,6 +33,7 @@ type Move struct {
 	Value     uint64 // the hash of the message or of the timer's tag, from a sim.Fingerprinter
 	Rank      int    // see FindTimer
 	Duplicate bool   // the message also stays in flight
+	Overtakes bool   // the move comes before a message that the node has sent to itself
 
 	Choices    sim.Choices
 	CrashAfter int             // the number of the handler's effects after which the node crashes, or NoCrash
@@ -88,6 +92,7 @@ func (s *search) isSame(successor, stored *state) bool {
 func (x step) move() Move {
 	in := x.input
 	mv := Move{Do: in.do, Node: in.node, From: in.from, Value: in.valueHash, Rank: in.rank, Duplicate: x.isDuplicate, CrashAfter: NoCrash}
+	mv.Overtakes = x.overtakes
 	if x.isLost {
 		mv.Do = Lose
 	}

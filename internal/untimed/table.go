@@ -12,7 +12,8 @@ import (
 // equal inputs exist once, so they are compared by their addresses.
 type table struct {
 	*Model
-	prints sim.Fingerprinter
+	prints  sim.Fingerprinter
+	scanner scanner
 
 	locals       []*local // by id
 	localsByHash map[uint64]*local
@@ -30,6 +31,8 @@ type table struct {
 	harmlessTrials map[string]int // by handler: see runsOf
 	samplesTimers  bool           // see Result.SamplesTimers
 	hasHeartbeat   bool           // some timeout sends messages, and leaves its node as it was
+	sendsToSelf    bool           // some handler sends a message to its own node
+	changesValues  bool           // see Result.ChangesValues
 	opaque         []string       // see Result.Opaque
 	blindSpots     []string
 	err            error // the search cannot go on
@@ -49,7 +52,7 @@ type local struct {
 
 	process     sim.Process // nil while the node is down; it never handles another input
 	processHash uint64
-	identity    uint64   // processHash, with the history mixed in if the process cannot be hashed as a whole
+	identity    uint64   // processHash with the shared memory, or with the history if the process cannot be hashed as a whole
 	observed    uint64   // the hash of sim.Observable.Observed, or else identity
 	history     *history // one way to reach the process's state
 
@@ -57,6 +60,7 @@ type local struct {
 	flight []effect // the writes in flight, and the messages that wait for them
 	own    []*input // the node's messages to itself, oldest first
 	timers []*input
+	later  deferred // empty unless own has a message
 
 	links  *links   // nil until a reduction needs them
 	images []*local // see symmetry
@@ -64,8 +68,8 @@ type local struct {
 
 func (l *local) isUp() bool { return l.process != nil }
 
-// isReceptive reports whether the node can handle a message from the network or a timer. Its own messages come first.
-func (l *local) isReceptive() bool { return l.isUp() && len(l.own) == 0 }
+// isReceptive reports whether a node can handle a message from the network. Without ties, its own messages come first.
+func (t *table) isReceptive(l *local) bool { return l.isUp() && (t.Ties || len(l.own) == 0) }
 
 // input is something that can happen to a node.
 type input struct {
@@ -160,7 +164,7 @@ func (t *table) intern(l local) *local {
 	for _, timer := range l.timers {
 		timers += timer.hash
 	}
-	l.hash = hash(l.hash, timers)
+	l.hash = hash(l.hash, timers+l.later.hash())
 	if known := t.localsByHash[l.hash]; known != nil {
 		return known
 	}
@@ -242,7 +246,7 @@ func (t *table) lookup(l *local, in *input) entry {
 		outcomes = t.crashes(l, outcome{crashAfter: betweenHandlers})
 	case in.do == Complete:
 		outcomes = []*outcome{t.completed(l)}
-	case in.do != Deliver || l.isReceptive():
+	case in.do != Deliver || t.isReceptive(l):
 		outcomes, e.flags = t.handled(l, in)
 	}
 	e.first = uint32(len(t.outcomes))

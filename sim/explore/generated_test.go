@@ -436,16 +436,20 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 			require.Equal(t, want, got, "seed %d, with symmetry", seed)
 		}
 
-		// Free timeouts may find a violation beyond the bound. The engine confirms each one.
+		// Free timeouts and ties may find a violation that the searches above lack. The engine confirms each one.
 		o.Bounds.States = 100_000
 		r := search(t, a.config(), o)
 		if r.Bound == explore.StatesBound && want > bound {
 			continue
 		}
 		require.Contains(t, []sim.Verdict{sim.Pass, sim.Violation}, r.Verdict, "seed %d: %v", seed, r.Err())
+		if r.Untimed.FoundIn == inSample { // only a tie that the search says it has not tried is an excuse
+			require.Contains(t, r.Fixed[0], "messages to itself", "seed %d: the search missed %v", seed, r.Err())
+			continue
+		}
 		if want <= bound {
 			require.Equal(t, sim.Violation, r.Verdict, "seed %d", seed)
-		} else if r.Run != nil {
+		} else if r.Run != nil && r.Untimed.FoundIn != withTies {
 			require.Greater(t, timeoutsAndFaults(r.Run), bound, "seed %d", seed)
 		}
 	}

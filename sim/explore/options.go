@@ -28,7 +28,8 @@ type Options struct {
 	Symmetric []sim.NodeID
 	// Roles lists the protocol's roles, so that an untimed search can say which it has not reached.
 	Roles []string
-	// Unreduced makes an untimed search keep every message, count every timeout, and try only any order.
+	// Unreduced makes an untimed search keep every message, count every timeout, and try only any order. It also
+	// tries every tie with a node's message to itself, however long that takes.
 	Unreduced bool
 
 	Delay func(from, to sim.NodeID) Window // message delays; nil means the Config's sim.ConstantDelay if it has one, and otherwise any delay

@@ -45,6 +45,22 @@ func (m *model) newPlayer(observers ...sim.Observer) *player {
 
 // replayUntimed is replay for the steps of an untimed search.
 func (m *model) replayUntimed(steps []Step) (*Run, error) {
+	r, err := m.playAll(steps)
+	if err == nil && r.Failure == nil && !m.cfg.Strict { // the steps may come from the sample, which is always strict
+		return m.strict().playAll(steps)
+	}
+	return r, err
+}
+
+// strict returns a copy of the model in strict mode.
+func (m *model) strict() *model {
+	strict := *m
+	strict.cfg.Strict = true
+	return &strict
+}
+
+// playAll takes the steps up to the first failure.
+func (m *model) playAll(steps []Step) (*Run, error) {
 	recorder := &trace.Recorder{Header: trace.Header{Seed: m.cfg.Seed, Nodes: m.cfg.Nodes}}
 	p := m.newPlayer(recorder)
 	defer p.world.Close()
@@ -59,6 +75,7 @@ func (m *model) replayUntimed(steps []Step) (*Run, error) {
 			choices = choices[1:]
 			return next
 		}
+		r.overtakes = append(r.overtakes, p.overtakes(steps[i]))
 		var err error
 		if r.Failure, err = p.play(steps[i]); err != nil {
 			return nil, fmt.Errorf("%w: step %d (%.20q on %v) cannot happen", ErrDiverged, i, steps[i].Do, steps[i].Node)
@@ -98,17 +115,26 @@ func (p *player) play(s Step) (*Failure, error) {
 		err = w.Steer().Take(s.Link, s.Copy, false)
 	}
 
-	var failed *sim.Error
-	switch {
-	case errors.As(err, &failed) && failed.Verdict == sim.Violation:
-		return firstWith(w, sim.Violation), nil
-	case failed != nil:
-		return &Failure{failed.Verdict, runItself, failed.What}, nil
-	case err != nil, s.CrashAfter != nil && w.View().Up(s.Node):
+	if failure := failureOf(w); failure != nil {
+		return failure, nil
+	}
+	if err != nil || s.CrashAfter != nil && w.View().Up(s.Node) {
 		return nil, errImpossible
 	}
 	p.dropOwnMessages(s.Node)
 	return p.judge(noted), nil
+}
+
+// failureOf returns what has failed a world's run, or nil.
+func failureOf(w *sim.World) *Failure {
+	var failed *sim.Error
+	switch {
+	case !errors.As(w.Err(), &failed):
+		return nil
+	case failed.Verdict == sim.Violation:
+		return firstWith(w, sim.Violation)
+	}
+	return &Failure{failed.Verdict, runItself, failed.What}
 }
 
 // allows reports whether a step can be next.
@@ -136,6 +162,16 @@ func (p *player) dropOwnMessages(id sim.NodeID) {
 			_ = p.world.Steer().Take(e.Link, e.Copy, false) // no handler runs
 		}
 	}
+}
+
+// overtakes reports whether a step comes before a message that its node has sent to itself.
+func (p *player) overtakes(s Step) bool {
+	for _, e := range p.world.Steer().Pending() {
+		if isOwnMessage(e, s.Node) {
+			return s.Do == Handle && s.Link != e.Link
+		}
+	}
+	return false
 }
 
 func isOwnMessage(e sim.Pending, id sim.NodeID) bool {

@@ -10,19 +10,28 @@ import (
 // realizeMoves turns the counterexample of an untimed search into a run of the engine, without the moves that it does not
 // need.
 func (m *model) realizeMoves(moves []untimed.Move) (*Run, error) {
+	return m.replayUntimed(m.minimize(moves).steps)
+}
+
+// minimize follows the moves that a failure needs.
+func (m *model) minimize(moves []untimed.Move) *follower {
 	best := m.follow(moves, nil)
+	hasTie := slices.ContainsFunc(moves, func(mv untimed.Move) bool { return mv.Overtakes })
 	for shrinks := best.failure != nil; shrinks; {
 		shrinks = false
 		for i := len(best.moves) - 1; i >= m.cfg.Nodes; i = min(i, len(best.moves)) - 1 { // the first moves start the nodes
+			if hasTie && best.moves[i].Do == untimed.Own { // without it, a much later event could overtake the message
+				continue
+			}
 			shorter := m.follow(slices.Delete(slices.Clone(best.moves), i, i+1), nil)
-			if shorter.failure != nil && shorter.failure.Name == best.failure.Name && len(shorter.moves) < len(best.moves) {
+			if shorter.failsLike(best) && len(shorter.moves) < len(best.moves) {
 				best = shorter
 				shrinks = true
 			}
 		}
 	}
 	// Only now is it known how many copies of each message the run needs.
-	return m.replayUntimed(m.follow(best.moves, best.sent).steps)
+	return m.follow(best.moves, best.sent)
 }
 
 // follower makes the moves of an untimed search in the engine, as far as they are possible.
@@ -34,7 +43,13 @@ type follower struct {
 	moves   []untimed.Move // that were made
 	steps   []Step
 	sent    []sentMessage
+	spent   spending
 	failure *Failure
+}
+
+// failsLike reports whether the run has the failure of another run.
+func (f *follower) failsLike(other *follower) bool {
+	return f.failure != nil && other.failure != nil && f.failure.Name == other.failure.Name
 }
 
 // sentMessage is a message from one node to another.
@@ -54,12 +69,18 @@ func (s sentMessage) copies() int {
 	return max(s.delivered, 1)
 }
 
+func (m *model) newFollower(planned []sentMessage) *follower {
+	f := &follower{planned: planned}
+	f.player = m.newPlayer(&f.spent)
+	return f
+}
+
 func (m *model) follow(moves []untimed.Move, planned []sentMessage) *follower {
-	f := &follower{player: m.newPlayer(), planned: planned}
+	f := m.newFollower(planned)
 	defer f.world.Close()
 	for _, mv := range moves {
 		// With other moves left out, a handler may send itself a message that it did not send before.
-		if mv.Do == untimed.Deliver || mv.Do == untimed.Timeout || mv.Do == untimed.Complete {
+		if mv.Do.CanOvertake() && !mv.Overtakes {
 			f.handleOwnMessages(mv.Node)
 		}
 		f.try(mv)
@@ -84,6 +105,9 @@ func (f *follower) try(mv untimed.Move) bool {
 		message := f.find(mv)
 		if message != nil {
 			message.isGone = true
+			if f.FIFO && f.world.View().Up(mv.Node) {
+				f.spent.losses++
+			}
 			f.moves = append(f.moves, mv)
 		}
 		return message != nil

@@ -66,6 +66,8 @@ func (r *Result) Err() error {
 	switch {
 	case r.Run != nil:
 		return fmt.Errorf("explore: %v: %v\n%s", r.Verdict, r.Failure, strings.Join(r.Run.Story(), "\n"))
+	case r.Failure != nil && r.Failure.Name != runItself:
+		return fmt.Errorf("explore: %v: %v", r.Verdict, r.Failure)
 	case r.Failure != nil:
 		return fmt.Errorf("explore: %v: %s", r.Verdict, r.Failure.Detail)
 	case r.Bound != "" && r.Untimed != nil:
@@ -154,6 +156,8 @@ func (s *search) claim(name string, mode sim.Mode, held bool) Claim {
 	return Claim{sim.Pass, name, "in every state"}
 }
 
+const withoutProcessor = "computation takes no time: the search leaves out the processor"
+
 // fixed describes what the search did not vary.
 func (s *search) fixed() (list []string) {
 	say := func(so bool, format string, args ...any) {
@@ -175,7 +179,7 @@ func (s *search) fixed() (list []string) {
 	say(len(s.Drift) > 0, "each clock has a constant drift, one of %v ppm", s.Drift)
 	say(s.cfg.Clock != nil && len(s.Drift) == 0, "each clock keeps its initial rate")
 	say(s.cfg.Clock != nil, "clock offsets are those of seed %d", s.cfg.Seed)
-	say(s.cfg.Processor != nil, "computation takes no time: the search leaves out the processor")
+	say(s.cfg.Processor != nil, withoutProcessor)
 	say(len(s.stated) > 0, "scheduled faults happen at their scheduled times")
 	say(s.Budget.Crashes > 0, "nodes crash between handlers, not inside them")
 	say(lies, "for each message, a liar sends the original, its falsified form, both or neither")

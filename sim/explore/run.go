@@ -21,6 +21,7 @@ type Run struct {
 	delayed []sim.MessageName
 
 	isUntimed bool
+	overtakes []bool // by step of an untimed run: see player.overtakes
 }
 
 // Length returns the number of steps after the start.

@@ -20,6 +20,9 @@ type Untimed struct {
 	// BlindSpots names what the search met and could not explore, such as a handler that reads a clock. With any, the
 	// verdict is at best undecided.
 	BlindSpots []string `json:"blind_spots"`
+	// BeyondBounds describes a failure of a random run that needed more timeouts or faults than the bounds allow. It does not
+	// prevent a pass, but a search with higher bounds would not pass.
+	BeyondBounds string `json:"beyond_bounds,omitempty"`
 	// NotChecked names the liveness properties. No run has to deliver a message, so none of them would hold.
 	NotChecked []string `json:"not_checked"`
 
@@ -62,6 +65,9 @@ func (o Order) Runs() string {
 func (m *model) searchUntimed() (*Result, error) {
 	limits := untimed.Limits{Cost: m.Bounds.Timeouts, States: m.Bounds.States, Memory: m.Bounds.Memory, More: m.More}
 	found, err := untimed.Check(m.untimedModel(), limits)
+	if err == nil {
+		err = m.searchTies(found, limits)
+	}
 	if errors.Is(err, untimed.ErrNotRepeatable) {
 		failure := &Failure{sim.Nondeterminism, runItself, err.Error()}
 		return &Result{Verdict: failure.Verdict, Failure: failure, Untimed: &Untimed{}}, nil
@@ -78,11 +84,17 @@ func (m *model) searchUntimed() (*Result, error) {
 	r.Visits = r.States
 	first := found.Orders[0]
 	if found.Counterexample != nil {
-		m.confirm(found, r)
+		run, err := m.realizeMoves(found.Counterexample)
+		r.confirm(run, err, found.Failed+" failed in the search")
 	} else {
 		r.Bound = boundOf(first.Stopped)
 		r.Exhaustive = first.Exhausted && len(r.Untimed.BlindSpots) == 0 && !slices.ContainsFunc(m.safetyProperties(), hidesMemory)
 		m.survey(found.Reached, r.Untimed)
+		// A strict run can also turn a changed value from a blind spot into a counterexample.
+		if mayPass := r.Bound == "" && len(r.Untimed.BlindSpots) == 0; mayPass || found.ChangesValues {
+			m.sample(found, r)
+		}
+		r.Exhaustive = r.Exhaustive && r.Failure == nil
 	}
 	m.addClaims(found, r)
 
@@ -172,16 +184,15 @@ func (m *model) describe(found *untimed.Result) *Untimed {
 	return u
 }
 
-// confirm repeats a counterexample in the engine, and adds the run to the result.
-func (m *model) confirm(found *untimed.Result, r *Result) {
-	run, err := m.realizeMoves(found.Counterexample)
+// confirm adds the engine's replay of a counterexample to the result. original says what had failed, and where.
+func (r *Result) confirm(run *Run, err error, original string) {
 	if err == nil && run.Failure != nil {
 		r.Run = run
 		r.Failure = run.Failure
 		return
 	}
-	detail := fmt.Sprintf("%v: %s failed in the search, but not when the engine repeated the run; "+
-		"a process or a property may keep state where the search cannot see it", ErrDiverged, found.Failed)
+	detail := fmt.Sprintf("%v: %s, but not when the engine repeated the run; "+
+		"a process or a property may depend on the order of a map, or keep state where the search cannot see it", ErrDiverged, original)
 	r.Failure = &Failure{sim.Nondeterminism, runItself, detail}
 }
 
@@ -246,7 +257,10 @@ func (m *model) addClaims(found *untimed.Result, r *Result) {
 
 // fixedWithoutTime describes what an untimed search does not vary.
 func (m *model) fixedWithoutTime(found *untimed.Result) []string {
-	list := []string{"a node handles its messages to itself before any other event"}
+	list := untriedTies(found)
+	if m.cfg.Processor != nil {
+		list = append(list, withoutProcessor)
+	}
 	if m.Write.Max == 0 {
 		list = append(list, "a write is durable at once")
 	}

@@ -31,7 +31,7 @@ func (r *Run) tellWithoutTime(isListed func(*trace.Event) bool) (lines []string)
 		var said []string
 		for first := t.next; t.next < len(events) && events[t.next].ID <= r.records[i]; t.next++ {
 			e := &events[t.next]
-			isStep := t.next == first && (isListed(e) || i == len(r.Steps)-1)
+			isStep := t.next == first && (isListed(e) || r.overtakes[i] || i == len(r.Steps)-1)
 			switch {
 			case e.Kind == sim.Crashed && s.CrashAfter != nil:
 				said = append(said, interruption(events[first:t.next], e.Node))
@@ -39,6 +39,9 @@ func (r *Run) tellWithoutTime(isListed func(*trace.Event) bool) (lines []string)
 			case t.matters(e) || isStep:
 				said = append(said, withoutDelay(t.Trace.Sentence(t.next)))
 			}
+		}
+		if r.overtakes[i] {
+			said = append(said, fmt.Sprintf("%v has not yet handled its message to itself", s.Node))
 		}
 		switch {
 		case s.Random.Probe > 0:

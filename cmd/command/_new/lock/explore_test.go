@@ -26,11 +26,22 @@ func TestModelCheck(t *testing.T) {
 		Delay: func(_, _ sim.NodeID) explore.Window {
 			return explore.Window{Min: time.Millisecond, Max: 10 * time.Millisecond}
 		},
+		More: func(_, _ int) bool { return !t.Failed() }, // stop after a t.Error in a handler or a property
 	})
 	if err == nil {
 		err = r.Err()
 	}
 	if err != nil {
 		t.Fatal(err)
+	}
+
+	// An invariant holds trivially if the search ends before the protocol has done its work.
+	for _, claim := range r.Claims {
+		if claim.Verdict == sim.Unseen {
+			t.Errorf("the search never reached %q; raise its bounds, or fix the protocol", claim.Name)
+		}
+	}
+	if r.Untimed != nil && r.Untimed.BeyondBounds != "" {
+		t.Log("beyond the bounds:", r.Untimed.BeyondBounds)
 	}
 }
