@@ -94,6 +94,15 @@ func TestNew(t *testing.T) {
 	require.Equal(t, 8, ran)
 }
 
+func TestNewModelCheckNeedsCoverage(t *testing.T) {
+	longer(t)
+	dir := newModule(t)
+	const check = "go test -run TestModelCheck ./lock"
+	succeeds(t, dir, check)
+	edit(t, filepath.Join(dir, "lock/explore_test.go"), "290 * time.Millisecond", "time.Millisecond")
+	require.Contains(t, fails(t, dir, check), `never reached "the lock is granted"`)
+}
+
 // A new module requires exactly the modules that its packages are built from, on any platform.
 func TestNewRequiresOnlyWhatItNeeds(t *testing.T) {
 	longer(t)

@@ -13,6 +13,7 @@
 //		err = r.Err() // a summary of the violation, or why the search is undecided
 //	}
 //
+// Before that search passes, the engine makes a sample of strict random runs, and none may fail within the bounds.
 // [Result.Untimed] says what that search did not reach or could not explore. docs/exploring.md explains how to read it.
 //
 // The timed search, which is the default, is for leases and timing models. At each step, it tries every message, timer and

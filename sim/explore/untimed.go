@@ -94,7 +94,7 @@ func (m *model) searchUntimed() (*Result, error) {
 		if mayPass := r.Bound == "" && len(r.Untimed.BlindSpots) == 0; mayPass || found.ChangesValues {
 			m.sample(found, r)
 		}
-		r.Exhaustive = r.Exhaustive && r.Failure == nil
+		r.Exhaustive = r.Exhaustive && r.Failure == nil && len(untriedTies(found)) == 0
 	}
 	m.addClaims(found, r)
 
