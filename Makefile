@@ -7,7 +7,7 @@ RUNS        ?= 10000
 FUZZTIME    ?= 30s
 PYTHON      ?= python3
 AXE         ?= bin/axe/node_modules/axe-core/axe.min.js
-RELEASED    := 8c0da1c 665d89b c2029b7b b7dd208c 83fac109
+RELEASED    := 8c0da1c 665d89b c2029b7b b7dd208c 83fac109 946f2b96
 APIDIFF     ?= golang.org/x/exp/cmd/apidiff@v0.0.0-20261113113407-e3970619a1a4
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 DELVE       ?= github.com/go-delve/delve/cmd/dlv@v1.27.2
@@ -103,8 +103,9 @@ api: ## check that programs written against each released version still build (n
 		grep -vE -e $(STUDY_MOVES) -e $(SPAN_MOVES) bin/released/$$v.all > bin/released/$$v.txt || true; \
 		[ $$v = $(firstword $(RELEASED)) ] || go run ./cmd/moved bin/released/$$v . $(STUDY_TYPES) lightcone/models/fault; \
 	done
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/83fac109.txt
+	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/946f2b96.txt
 ifndef SAMPLING
+	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/83fac109.txt
 	@! grep -vE $(SINCE_0_3) bin/released/b7dd208c.txt
 	go run ./cmd/moved bin/released/b7dd208c . $(addprefix lightcone/sim/clustertest/,nodebuild programhost testcommand)
 	@! grep -vE '^- \./cmd/lightcone\.Main: removed$$|^- \./(experiments|experiments/figure|experiments/table|models/fault|protocols)\.[^:]+: (value )?changed from ' bin/released/8c0da1c.txt

@@ -63,7 +63,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -72,6 +72,14 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 			require.Contains(t, out, "the digest matches the recorded one")
 		})
 	}
+}
+
+func TestReleasedUntimedReproReplays(t *testing.T) {
+	inRelease(t, "0.6.0")
+	code, out, errs := lightcone(t, "replay", "untimed.json")
+	require.Equal(t, exitFailed, code, "%s%s", out, errs)
+	require.Contains(t, out, "violation")
+	require.Contains(t, out, "the digest matches the recorded one")
 }
 
 // Sweeps from 0.2.0 have no histograms, so their percentiles are always labeled as means of per-run percentiles.
