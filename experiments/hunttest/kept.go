@@ -26,7 +26,7 @@ const kept = "testdata/repros"
 // fixed protocol runs differently.
 func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution, request harness.Request) bool {
 	t.Helper()
-	names, _ := filepath.Glob(filepath.Join(kept, "*.json")) // the pattern is valid
+	names := harness.SavedFiles(kept, "*.json")
 	pass := true
 	for _, name := range names {
 		data, err := os.ReadFile(name)

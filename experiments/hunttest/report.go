@@ -105,12 +105,12 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	case r.swarm:
 		summary.Next = append(summary.Next, fmt.Sprintf("to keep this failure as a regression test, copy %s into %s", repro, kept))
 	case r.request.Keep:
-		file := filepath.Join(kept, fmt.Sprintf("%s-seed-%d.json", r.found.Scenario.Name, f.Seed))
-		must(r.t, os.MkdirAll(kept, 0o755))
+		file := filepath.Join(harness.PackageFolder(kept), fmt.Sprintf("%s-seed-%d.json", r.found.Scenario.Name, f.Seed))
+		must(r.t, os.MkdirAll(filepath.Dir(file), 0o755))
 		must(r.t, result.SaveFile(file, shrunk.Outcome.Repro().JSON()))
 		summary.Next = append(summary.Next, "kept: "+file)
 	default:
-		summary.Next = append(summary.Next, "keep: "+replay+" -sim.keep")
+		summary.Next = append(summary.Next, "keep: "+replay+" --sim.keep")
 	}
 	f.Summary = strings.TrimSpace(summary.String())
 	return nil

@@ -60,13 +60,8 @@ func buildTags() string {
 	return ""
 }
 
-// ShellWord quotes a word for a shell, if it needs that. A flag of the simulator gets a second dash, which saves its quotes.
-func ShellWord(w string) string {
-	if strings.HasPrefix(w, "-sim.") {
-		w = "-" + w
-	}
-	return quote.ShellUnlessPlain(w, "_@%+=:,./-")
-}
+// ShellWord quotes a word for a shell, if it needs that.
+func ShellWord(w string) string { return quote.ShellUnlessPlain(w, "_@%+=:,./-") }
 
 // packagePath returns the path of the package under test, relative to its module root.
 func packagePath() string {

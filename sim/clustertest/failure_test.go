@@ -329,7 +329,7 @@ func TestOldKeptCaseThatPassesSaysThatItsRunHasChanged(t *testing.T) {
 	require.Regexp(t, `seed-10.json passes, but its run has changed.*\n`+searchAgain, output)
 }
 
-const searchAgain = `.*main returned an error.*\n +go test .*-sim.hunt=5m -sim.keep`
+const searchAgain = `.*main returned an error.*\n +go test .*-sim.hunt=5m --sim.keep`
 
 // printed returns what f writes to standard output, which plain go test shows even if the test passes.
 func printed(t *testing.T, f func()) string {

@@ -94,7 +94,7 @@ func (s *suite) explain(ctx context.Context, d *driver.Driver, runs uint64, choo
 			if *huntFlag > 0 || s.shard != nil {
 				return "" // a seed alone would run the cluster as written
 			}
-			return fmt.Sprint("-sim.seed=", b.Simplest().Seed)
+			return fmt.Sprint("--sim.seed=", b.Simplest().Seed)
 		},
 		WriteKnown: s.request.WriteKnown,
 		Test:       s.name,
@@ -270,16 +270,16 @@ func (s *suite) pointers(f *finding, files string) (lines []string) {
 		}
 	}
 	f.Repro = j.File
-	replay := harness.ReplayFlags(s.t, "-sim.repro="+harness.ShellWord(j.File))
+	replay := harness.ReplayFlags(s.t, "--sim.repro="+harness.ShellWord(j.File))
 	if j.plain() {
 		replay = s.seedLine(f)
 	}
 	if raceEnabled {
 		replay = strings.Replace(replay, "go test", "go test -race", 1)
 	}
-	lines = append(lines, "replay: "+replay, "    add -sim.v to see every event, or -sim.debug to use a debugger")
+	lines = append(lines, "replay: "+replay, "    add --sim.v to see every event, or --sim.debug to use a debugger")
 	if j.plain() && !o.Failure.Fatal {
-		lines = append(lines, "repro: "+j.File, "    -sim.repro=FILE replays it, or confirms a fix; with -sim.hunt=1m, it is shrunk further and gets a critical event")
+		lines = append(lines, "repro: "+j.File, "    --sim.repro=FILE replays it, or confirms a fix; with --sim.hunt=1m, it is shrunk further and gets a critical event")
 	}
 	if o.Written {
 		base := filepath.Base(files)
@@ -298,10 +298,10 @@ func (s *suite) seedLine(f *finding) string {
 	line := harness.ReplayLine(s.t, f.job.Seed)
 	switch {
 	case !f.job.plain() && f.hunt.Varied:
-		line += " -sim.hunt=1m"
+		line += " --sim.hunt=1m"
 	case f.job.Only != nil:
 		numbers := strings.Trim(strings.ReplaceAll(fmt.Sprint(f.job.Only), " ", ","), "[]")
-		line += " -sim.faults=" + cmp.Or(numbers, "none")
+		line += " --sim.faults=" + cmp.Or(numbers, "none")
 	}
 	return line
 }

@@ -155,7 +155,7 @@ func (s *suite) whatChanged(k harness.Kept) string {
 // searchAgain says how to find the failure of a case whose run has changed.
 func (s *suite) searchAgain(k harness.Kept) string {
 	return fmt.Sprintf("the bug may still be there (%s); to find it again and keep it, run\n    %s",
-		k.Symptom, harness.ReplayFlags(s.t, "-sim.hunt=5m -sim.keep"))
+		k.Symptom, harness.ReplayFlags(s.t, "--sim.hunt=5m --sim.keep"))
 }
 
 // notice prints a warning. Without -v, go test would not show the log of a test that passes.
@@ -179,7 +179,7 @@ func (s *suite) checkOwner(k harness.Kept) error {
 			`run it in its own package or, if the test has changed, edit "test" and "call" in the file`, k.Call, k.Test)
 	}
 	if !harness.Selected(k.Test) {
-		return fmt.Errorf("the repro belongs to %s, which -run or -skip leaves out; use -run '%s'", k.Test, quote.RunPattern(k.Test))
+		return fmt.Errorf("the repro belongs to %s, which -run or -skip leaves out; use -run %s", k.Test, quote.Shell(quote.RunPattern(k.Test)))
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func (h *hunt) leaveToOwner(c *savedCase) error {
 	case c.Test == h.t.Name() && c.Call == h.call:
 		return errors.New("run.hunt is missing, want a repro of Hunt; Run replays its own cases from testdata/kept")
 	case !harness.Selected(c.Test):
-		return fmt.Errorf("the repro belongs to %s, which -run or -skip leaves out; use -run '%s'", c.Test, quote.RunPattern(c.Test))
+		return fmt.Errorf("the repro belongs to %s, which -run or -skip leaves out; use -run %s", c.Test, quote.Shell(quote.RunPattern(c.Test)))
 	}
 	if c.Test != h.t.Name() { // without -v, go test would not show the log
 		fmt.Printf("%s: not hunted, and no fix confirmed, since the repro belongs to %s\n", h.t.Name(), c.Test)
@@ -71,7 +71,7 @@ func (h *hunt) confirmFix(ctx context.Context, c *savedCase, saved driver.Case) 
 	if saved.Effort, err = h.effort(ctx); err != nil {
 		return err
 	}
-	advice := "to allow more runs, raise -sim.hunt, as in -sim.hunt=5m"
+	advice := "to allow more runs, raise --sim.hunt, as in --sim.hunt=5m"
 	// Every fault is timed by the protocol's timers, so the old rates say nothing about a protocol with other timers.
 	if longer := h.hunter.profile.LongerTimers(c.run.Hunt.Timers); longer != nil {
 		saved.Doubt = func(*search.Rechecked) string {

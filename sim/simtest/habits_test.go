@@ -118,6 +118,18 @@ func TestEarlierFailureIsKeptAndBlamedOnNoSeed(t *testing.T) {
 	require.Regexp(t, `earlier\n.*still failed: true\n.*seed 7 fails`, out)
 }
 
+func TestReportOfTheHarnessIsBlamedOnNoRunInFlight(t *testing.T) {
+	out := inChild(t, func() {
+		simtest.Run(t, inHandler(runtime.Gosched), simtest.Options{Parallel: true, Vary: func(seed uint64, cfg *sim.Config) {
+			if seed == 1 {
+				cfg.Nodes = -1
+			}
+		}})
+	})
+	require.Contains(t, out, "Config.Nodes")
+	require.NotContains(t, out, "replay:")
+}
+
 func TestSkipInPropertySkipsTheTest(t *testing.T) {
 	out := inChild(t, func() { harnesses["Hunt"](t, inPropertyOfSeed7(t.SkipNow)) })
 	require.Contains(t, out, "--- SKIP")

@@ -29,7 +29,7 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 		summary.Next = append(summary.Next, h.keep(f))
 	}
 	if f.Bug != nil && f.Recurrence.IsRare() && !h.request.OneSeed {
-		summary.Next = append(summary.Next, "too few failures to confirm a fix; to measure for longer, raise -sim.hunt, as in -sim.hunt=5m")
+		summary.Next = append(summary.Next, "too few failures to confirm a fix; to measure for longer, raise --sim.hunt, as in --sim.hunt=5m")
 	}
 	return h.explain(ctx, f, summary)
 }
@@ -44,7 +44,7 @@ func (h *hunt) saveRepro(f *finding) error {
 	if err := k.Write(file); err != nil {
 		return err
 	}
-	f.Repro = harness.ShellWord("-sim.repro=" + file)
+	f.Repro = harness.ShellWord("--sim.repro=" + file)
 	return nil
 }
 

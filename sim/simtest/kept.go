@@ -18,7 +18,7 @@ func (s *swarm) keep(f *finding) string {
 		return fmt.Sprint("kept: no: ", err)
 	}
 	if !s.request.Keep {
-		return "keep: " + harness.ReplayLine(s.t, f.Seed) + " -sim.keep"
+		return "keep: " + harness.ReplayLine(s.t, f.Seed) + " --sim.keep"
 	}
 	name, err := k.Keep()
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // culprit returns the suspect with the lowest seed that fails the test by itself, or nil. No run may be in flight.
 func (s *Supervisor) culprit() *task {
 	sort.SliceStable(s.suspects, func(i, k int) bool { return s.suspects[i].Seed < s.suspects[k].Seed })
-	if len(s.suspects) == 1 {
+	if len(s.suspects) == 1 && s.unwound {
 		return s.suspects[0]
 	}
 	if s.mark.swap(false) {

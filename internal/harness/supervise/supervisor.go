@@ -40,6 +40,7 @@ type Supervisor struct {
 	t            testing.TB
 	mark         failureMark
 	failedBefore bool
+	unwound      bool // the halt has cut the harness short, and not only runs whose results it no longer needed
 
 	tasks    chan *task    // to idle goroutines
 	finished chan struct{} // closed by Finish
@@ -120,7 +121,9 @@ func (s *Supervisor) Recover() {
 	if !s.halted.Load() {
 		return
 	}
-	if p := recover(); p != nil && p != (pool.Abort{}) {
+	p := recover()
+	s.unwound = p == pool.Abort{}
+	if p != nil && !s.unwound {
 		panic(p)
 	}
 }
@@ -140,6 +143,9 @@ func (s *Supervisor) Finish() {
 		s.t.SkipNow()
 	}
 	culprit := s.culprit()
+	if culprit == nil && !s.unwound { // the harness itself has failed the test, with runs in flight
+		return
+	}
 	s.t.Errorf("%s", s.report(culprit))
 	if culprit != nil && culprit.ending == panicked {
 		panic(culprit.panicValue)
