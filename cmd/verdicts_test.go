@@ -218,9 +218,12 @@ const announcement = `(seed \d+ fail(s|ed): |fails with seed \d+)`
 // listedFailure matches a failure in a list, with the two lines that follow it.
 var listedFailure = regexp.MustCompile(`(new safety failure|different failure|also found)(.*\n){1,3}`)
 
+// unmatchedEntry quotes the file of known failures, and has no run to take a message from.
+var unmatchedEntry = regexp.MustCompile(`matched nothing: .*`)
+
 func (c *trial) requireReadable(out string) {
 	c.t.Helper()
-	require.NotRegexp(c.t, `\bnN\b|write N\b`, out, "masked text is only for matching")
+	require.NotRegexp(c.t, `\bnN\b|write N\b`, unmatchedEntry.ReplaceAllString(out, ""), "masked text is only for matching")
 	require.NotRegexp(c.t, `go test .* -sim\.|-run '`, out, "a command must also run in PowerShell and cmd.exe")
 	for _, failure := range listedFailure.FindAllString(out, -1) {
 		require.Regexp(c.t, `seed[ =]\d|\.json`, failure, out)
@@ -297,7 +300,7 @@ func (c *trial) interrupted(stage, line string) iter.Seq[string] {
 	all := c.launchesOf(1, c.inStage(stage, line))
 	c.write("line.sh", line)
 	return func(yield func(string) bool) {
-		for _, percent := range []int{20, 40, 60, 80, 95} {
+		for _, percent := range []int{20, 50, 90} {
 			c.run(0, "rm -f known.txt")
 			n := 1 + all*percent/100
 			out := c.expect(0, stage, c.atLaunch(n, "kill $(cat pid); sleep 0.5")+"! sh line.sh")

@@ -70,3 +70,10 @@ func TestInstalledShellsReadArgumentsBack(t *testing.T) {
 		})
 	}
 }
+
+func TestOverrideLosesItsDoubleQuotesOnlyIfThatKeepsItsMeaning(t *testing.T) {
+	require.Equal(t, `faults=[{'a': 'b, c', d: ['e', '']}]`, SingleQuoted(`faults=[{"a": "b, c", d: ["e", ""]}]`))
+	for _, override := range []string{`a=["it's"]`, `a=["b\n"]`, `a=[b"c"]`, `about=says: "b"`} {
+		require.Equal(t, override, SingleQuoted(override))
+	}
+}

@@ -32,7 +32,7 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 		return fmt.Errorf("undecided: %s\n    %s", strings.Join(doubts, "\n    "), text)
 	}
 	if h.request.Hunt == 0 && !h.request.OneSeed {
-		text += "; -sim.hunt=5m searches for longer"
+		text += "; --sim.hunt=5m searches for longer"
 	}
 	h.t.Logf("%s\n%s", text, strings.Join(h.extent(tally), "\n"))
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/quote"
 	model "lightcone/protocols/services"
 )
 
@@ -170,7 +171,7 @@ func (t *Test) reproduce(row *Row, run string) {
 	}
 	words := []string{run, "--seed", fmt.Sprint(t.FirstSeed + uint64(i))}
 	for _, set := range sets {
-		words = append(words, "--set", sweep.ShellQuoted(set))
+		words = append(words, "--set", sweep.ShellQuoted(quote.SingleQuoted(set)))
 	}
 	row.Command, row.Digest, row.Violated, row.Stuck = strings.Join(words, " "), chosen.Digest, chosen.Violated, chosen.Stuck
 }

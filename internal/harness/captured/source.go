@@ -1,5 +1,7 @@
 package captured
 
+//lint:file-ignore SA1019 The parser resolves names well enough for a hint, and needs no imports.
+
 import (
 	"go/ast"
 	"go/parser"
