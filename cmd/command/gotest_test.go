@@ -367,7 +367,7 @@ func TestGoTestGoesFromFailureToFix(t *testing.T) {
 
 	waitWith("time.Sleep(5 * time.Millisecond)")
 	out := test(exitFailed, "--runs", "60", "--write-known", "known.txt")
-	require.Contains(t, out, "log: job_test.go: giving up (")
+	require.Regexp(t, `log: job_test.go:\d+: giving up \(or similar`, out)
 	repro := group(t, `--repro (\S+)`, out)
 	seed := group(t, `--seed (\d+)`, out)
 	require.Contains(t, test(exitFailed, "--repro", repro), "The build is the same")

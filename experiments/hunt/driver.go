@@ -116,6 +116,8 @@ func (t *Triage) addFiles(f *driver.Finding) {
 // Announce shows the progress of a hunt, and its first failure at once. It is for [Hunt.Progress].
 func (d *Hunted) Announce(line *progress.Line) {
 	steps := driver.Driver{Name: d.Scenario.Name, Progress: line}
-	steps.Announce(d.failures.Failures()...)
+	if all := d.failures.Failures(); len(d.Failures) == 1 && all[0].Seed == d.Last {
+		steps.Announce(all[0])
+	}
 	steps.Step("running seeds: %s, %d failed", prose.Count(d.Total(), "run"), len(d.Failures))
 }

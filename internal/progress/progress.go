@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,7 +28,7 @@ type Line struct {
 	text    string // "" while there is nothing to show
 	runs    int    // since the text was set
 	onTop   bool   // the terminal's last line is this one
-	printed bool
+	topics  []string
 	stopped bool
 }
 
@@ -80,11 +81,12 @@ func (l *Line) Set(text string) {
 // CountRun adds a run to the count of the current step.
 func (l *Line) CountRun() { l.locked(func() { l.runs++ }) }
 
-// PrintOnce prints a line at once, which updates leave in place. Later calls print nothing.
-func (l *Line) PrintOnce(text string) {
+// PrintOnce prints a line at once, which updates leave in place. It prints only the first line about each topic.
+func (l *Line) PrintOnce(topic, text string) {
+	const mostTopics = 20
 	l.locked(func() {
-		if !l.printed {
-			l.printed = true
+		if len(l.topics) < mostTopics && !slices.Contains(l.topics, topic) {
+			l.topics = append(l.topics, topic)
 			l.erase()
 			fmt.Fprintln(l.Out, text)
 		}

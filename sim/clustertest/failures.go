@@ -127,7 +127,7 @@ func (s *simulation) identifyAssertion(f *host.Failure) {
 			output = append(output, l.text...)
 		}
 	}
-	f.Cause = lastAssertion(string(output), s.peers)
+	setAssertion(f, string(output), s.peers)
 }
 
 var (
@@ -137,12 +137,12 @@ var (
 	testifyField = regexp.MustCompile(`(?m)^\s+(?:Error|Messages):\s+(.*)`)
 )
 
-// lastAssertion returns the stable form of the last message that package testing has written, or "". An earlier message is
+// setAssertion gives a failure the last message that package testing has written, if there is one. An earlier message is
 // more likely to come from t.Log, which has the same format.
-func lastAssertion(output string, peers search.Peers) string {
+func setAssertion(f *host.Failure, output string, peers search.Peers) {
 	all := testOutput.FindAllStringSubmatch(output, -1)
 	if all == nil {
-		return ""
+		return
 	}
 	last := all[len(all)-1]
 	if last[2] == launch.RaceMessage && len(all) > 1 { // it must not hide an assertion
@@ -152,5 +152,6 @@ func lastAssertion(output string, peers search.Peers) string {
 	for _, field := range testifyField.FindAllStringSubmatch(rest, -1) {
 		message += " " + field[1]
 	}
-	return file + ": " + program.CauseOf(message, peers)
+	f.Cause = file + ": " + program.CauseOf(message, peers)
+	f.Detail = file + ": " + strings.Join(strings.Fields(message), " ")
 }

@@ -160,7 +160,7 @@ func (o *outcome) addOutput(output, focus string) {
 	}
 	for _, f := range all {
 		if f.Symptom == testFailed && f.Cause == "" {
-			f.Cause = lastAssertion(output, o.Peers)
+			setAssertion(f, output, o.Peers)
 		}
 	}
 	if race != "" {

@@ -238,9 +238,10 @@ func (s *suite) runSeeds(seeds search.Seeds) error {
 		o.Trace = nil // these are large, and have been used
 		o.Facts = nil
 		failed[o.Seed] = o
-		s.driver.Announce(fresh...)
-		if *surveyFlag && len(failed) > 1 {
+		if *surveyFlag {
 			s.announce(o)
+		} else {
+			s.driver.Announce(fresh...)
 		}
 		if o.Failure.Fatal {
 			fatal = o

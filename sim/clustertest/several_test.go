@@ -52,7 +52,7 @@ func TestOneFailureHidesNoOther(t *testing.T) {
 			staleThen(func() {})(c)
 			c.Finally("sum", func() error { return errors.New("it is 3") })
 			c.Finally("count", does(func() { t.Fatal("too few") }))
-		}, `\d. final check "sum" failed: it is N\n`, `\d. the test failed: several_test.go: too few\n`, `\d. `+stale)
+		}, `\d. final check "sum" failed\n.*: it is 3\n`, `\d. the test failed: several_test.go: too few\n`, `\d. `+stale)
 	})
 }
 
@@ -76,8 +76,8 @@ func TestCausesTellErrorsAndAssertionsApart(t *testing.T) {
 				return nil
 			})
 		}
-	}, `^8 failures in 4 groups`, `error: N has no quorum\n`, `error: the log is torn\n`,
-		`failed: several_test.go: the sum is N\n`, `failed: several_test.go: Not equal: the count\n`)
+	}, `^8 failures in 4 groups`, `error on west: west has no quorum\n +2 seeds`, `error: the log is torn\n`,
+		`failed: several_test.go: the sum is 2\n +2 seeds`, `failed: several_test.go: Not equal: the count\n`)
 }
 
 // threeBugs has independent bugs, which often hit the same run. The version names the one that is fixed.
@@ -119,7 +119,7 @@ func TestEachBugHasAReproThatConfirmsOnlyItsFix(t *testing.T) {
 		again, output := run(fixed, 1)
 		require.Empty(t, again)
 		require.Contains(t, output, "not found again")
-		require.Len(t, regexp.MustCompile(`repro of `).FindAllString(output, -1), 2, output)
+		require.Len(t, regexp.MustCompile(`first with seed \d+; repro: `).FindAllString(output, -1), 2, output)
 	}
 }
 

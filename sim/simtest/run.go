@@ -116,6 +116,7 @@ func (s *swarm) reportTally(tally *search.Tally) error {
 		if err := s.driver.Triage.Rerun(ctx, tally, s.firstSeed(), s.trialOf, nil); err != nil {
 			return err
 		}
+		s.driver.Announce(s.driver.Triage.Failures()...) // those that might have been known
 	}
 	return s.reportBugs(ctx, tally.Runs, s.driver.Triage.Bugs)
 }

@@ -78,11 +78,10 @@ func FreePath(path string, isFree func(path string) bool) string {
 	return free
 }
 
-// Announce prints the first failure of a search at once, since the report may take minutes or be cut off. Later calls print
-// nothing.
+// Announce prints the first failure with each identity at once, since the report may take minutes or be cut off.
 func (d *Driver) Announce(fresh ...search.Failure) {
-	if len(fresh) > 0 {
-		d.Progress.PrintOnce(fmt.Sprintf("%s: seed %d failed: %s", d.Name, fresh[0].Seed, fresh[0].Describe()))
+	for _, f := range fresh {
+		d.Progress.PrintOnce(f.Identity(), fmt.Sprintf("%s: seed %d failed: %s", d.Name, f.Seed, f.Describe()))
 	}
 }
 

@@ -48,7 +48,6 @@ const (
 // Explain groups the failures of a search that are not known, of which there must be one, and examines some of the groups.
 func (d *Driver) Explain(ctx context.Context, s Search) (*Explained, error) {
 	e := &Explained{search: s, triage: d.Triage}
-	d.Announce(d.Triage.Failures()...)
 	if err := d.group(ctx, e); err != nil {
 		return nil, err
 	}
