@@ -442,6 +442,11 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 		if r.Bound == explore.StatesBound && want > bound {
 			continue
 		}
+		triedTies := r.Untimed.Orders[len(r.Untimed.Orders)-1].Name == withTies
+		if triedTies && r.Verdict == sim.Undecided && want > bound { // ties reach states that the searches above lack
+			require.ErrorContains(t, r.Err(), "writes in flight", "seed %d", seed)
+			continue
+		}
 		require.Contains(t, []sim.Verdict{sim.Pass, sim.Violation}, r.Verdict, "seed %d: %v", seed, r.Err())
 		if r.Untimed.FoundIn == inSample { // only a tie that the search says it has not tried is an excuse
 			require.Contains(t, r.Fixed[0], "messages to itself", "seed %d: the search missed %v", seed, r.Err())
