@@ -23,7 +23,7 @@ func (s *Supervisor) culprit() *task {
 	defer s.halted.Store(true) // for an abandoned run that goes on after all
 	for _, k := range s.suspects {
 		if k.ending == interrupted {
-			k = s.execute(k.Run, 1)
+			k = s.execute(k.Run, 1, s.mark.isSet())
 		}
 		if k.ending != returned {
 			return k

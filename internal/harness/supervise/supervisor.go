@@ -45,6 +45,7 @@ type Supervisor struct {
 	tasks    chan *task    // to idle goroutines
 	finished chan struct{} // closed by Finish
 	halted   atomic.Bool
+	heeding  atomic.Int64 // the runs in flight that will halt the search if the test fails
 
 	mu       sync.Mutex
 	running  map[*task]bool
@@ -68,7 +69,13 @@ func Start(t testing.TB) *Supervisor {
 // Do makes a run, and is safe for concurrent use. Once a run has failed the test, Do does not return: it unwinds the
 // stack, through any worker pool, up to Recover.
 func (s *Supervisor) Do(r Run) {
-	k := s.execute(r, pollEvery)
+	// If the test has failed and no run is about to notice, the harness itself has reported something, and goes on.
+	ignoresMark := s.mark.isSet() && s.heeding.Load() == 0
+	if !ignoresMark {
+		s.heeding.Add(1)
+		defer s.heeding.Add(-1)
+	}
+	k := s.execute(r, pollEvery, ignoresMark)
 	if k.ending == returned {
 		return
 	}
@@ -80,8 +87,8 @@ func (s *Supervisor) Do(r Run) {
 }
 
 // execute makes a run on another goroutine, which t.Fatal can end and which can be abandoned.
-func (s *Supervisor) execute(r Run, poll uint64) *task {
-	k := &task{Run: r, supervisor: s, poll: poll, ignoresMark: s.mark.isSet(), ended: make(chan struct{})}
+func (s *Supervisor) execute(r Run, poll uint64, ignoresMark bool) *task {
+	k := &task{Run: r, supervisor: s, poll: poll, ignoresMark: ignoresMark, ended: make(chan struct{})}
 	if s.halted.Load() {
 		k.end(interrupted, "")
 		return k
