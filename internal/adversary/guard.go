@@ -20,7 +20,7 @@ type Guard struct {
 
 	model *Model
 	armed map[sim.NodeID]int // for each node with a sim.CrashDuring: the incarnation that is to crash
-	ended bool               // no further action is applied
+	ended bool               // no further fault is applied
 
 	applying bool // an admitted action of the engine is taking effect, and must not be screened again
 
@@ -102,12 +102,23 @@ func (f guardedFault) ScreenAction(c *sim.Control, a sim.Action) bool {
 	if g.applying {
 		return false
 	}
+	if g.ended && isFault(a) { // an earlier action has scheduled it, or has armed its trigger
+		return true
+	}
 	admitted, assumption := g.admit(c.View, a)
 	g.noteRefusal(a, assumption)
 	if admitted != nil {
 		g.apply(c, admitted)
 	}
 	return true
+}
+
+// isFault reports whether an action of the engine can hinder progress. A repair cannot, and a liveness property may be
+// waiting for an operator's request.
+func isFault(a sim.Action) bool {
+	_, class := sim.Classify(a)
+	_, isRequest := a.(sim.Ask)
+	return class != "" && !isRequest
 }
 
 func (g *Guard) noteRefusal(a sim.Action, assumption string) {

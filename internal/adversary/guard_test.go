@@ -81,3 +81,29 @@ func TestNoKindOfFaultCrashesAProtectedNode(t *testing.T) {
 		}
 	}
 }
+
+// onInit is a trigger that fires when a node starts.
+type onInit struct{ action sim.Action }
+
+func (onInit) Wants(k sim.Kind) bool                  { return k == sim.Init }
+func (t onInit) Fire(sim.View, *sim.Event) sim.Action { return t.action }
+func (t onInit) CloneTrigger() sim.Trigger            { return t }
+
+func TestPlannedFaultsEndWithTheOthers(t *testing.T) {
+	const late = sim.Time(2 * time.Second)
+	g := NewGuard(&Model{})
+	w, _ := admitted(t, g, sim.Crash{Node: 0}, step(func(c *sim.Control) {
+		c.Arm(onInit{sim.Crash{Node: 1}})
+		c.Later(late, sim.Pause{Node: 2})
+		c.Later(late, sim.Cut{From: []sim.NodeID{0}, To: []sim.NodeID{1, 2}})
+		c.Later(late+1, sim.Ask{Node: 0, Operation: "transfer"})
+	}))
+	require.NoError(t, w.Act(g.End()))
+	require.NoError(t, w.RunUntil(late))
+	require.Equal(t, 3, w.View().Reached(0, 3))
+	require.Empty(t, g.Refused, "no assumption has dropped them")
+
+	before := w.Result().Records
+	require.NoError(t, w.RunUntil(late+1))
+	require.Equal(t, before+1, w.Result().Records, "a request is no fault")
+}
