@@ -2,6 +2,7 @@ package adversary
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -59,10 +60,21 @@ func (l *Liveness) postpone(p *sim.Property) {
 	}
 }
 
+// Patience is how long the liveness properties may take once the faults have ended.
+type Patience struct {
+	Usual time.Duration
+	// Busy, if not 0, is a shorter time that applies after busyEvents. Ticks make waiting expensive, and minimizing a
+	// liveness failure waits in hundreds of runs.
+	Busy time.Duration
+}
+
+// busyEvents is the work after which Settle waits only for Patience.Busy.
+const busyEvents = 20_000
+
 // Settle ends the faults, and runs the world until its liveness properties hold. It gives up after the given time plus a
 // multiple of the time that the faults have lasted, because a protocol with backoff may wait about that long. It does
 // nothing if there are no such properties.
-func (l *Liveness) Settle(w *sim.World, patience time.Duration) {
+func (l *Liveness) Settle(w *sim.World, patience Patience) {
 	if !l.needed || w.Act(l.guard.End()) != nil {
 		return
 	}
@@ -70,9 +82,17 @@ func (l *Liveness) Settle(w *sim.World, patience time.Duration) {
 	l.waiting = false
 	w.Act(step(func(*sim.Control) {}))
 
-	const backoff = 10
-	deadline := w.Now().Add(patience).Add(backoff * time.Duration(w.Now()))
-	runUntilLive(w, deadline, max(patience/256, 1))
+	const backoff, busyBackoff = 10, 3
+	faulty := time.Duration(w.Now())
+	deadline := w.Now().Add(patience.Usual).Add(backoff * faulty)
+	stride := max(patience.Usual/256, 1)
+	if patience.Busy == 0 {
+		runUntilLive(w, deadline, stride, math.MaxUint64)
+		return
+	}
+	busyDeadline := w.Now().Add(patience.Busy).Add(busyBackoff * faulty)
+	runUntilLive(w, deadline, stride, w.View().Events()+busyEvents)
+	runUntilLive(w, busyDeadline, stride, math.MaxUint64)
 }
 
 // Unchecked returns the liveness properties that had never held when another property ended the run.
@@ -86,9 +106,10 @@ func (l *Liveness) Unchecked(r *sim.Result) []string {
 	return names
 }
 
-// runUntilLive runs a world in growing steps, until its liveness properties hold or it has reached the deadline.
-func runUntilLive(w *sim.World, deadline sim.Time, stride time.Duration) {
-	for ; w.Now() < deadline && w.Err() == nil; stride += stride/2 + 1 {
+// runUntilLive runs a world in growing steps, until its liveness properties hold or it has reached the deadline. It
+// begins no step after lastEvent.
+func runUntilLive(w *sim.World, deadline sim.Time, stride time.Duration, lastEvent uint64) {
+	for ; w.Now() < deadline && w.View().Events() < lastEvent && w.Err() == nil; stride += stride/2 + 1 {
 		if !slices.ContainsFunc(w.Result().Properties, isPending) {
 			return
 		}
@@ -103,9 +124,19 @@ func isPending(p sim.PropertyResult) bool {
 
 // Patience returns how long the liveness properties of a protocol may take once the faults have ended: many timeouts, and
 // many times as long as they take without faults.
-func (p *Profile) Patience(cfg sim.Config) time.Duration {
-	const timeouts, slowdown = 100, 10
-	patience := timeouts*p.Long + 4*p.longestTimer()
+func (p *Profile) Patience(cfg sim.Config) Patience {
+	const timeouts, busyTimeouts = 100, 20
+	least := p.leastPatience(cfg)
+	patience := Patience{Usual: max(least, timeouts*p.Long+4*p.longestTimer())}
+	if p.isRescaled() {
+		patience.Busy = max(least, busyTimeouts*p.Long+4*p.longestTimer())
+	}
+	return patience
+}
+
+// leastPatience returns the time that the configuration and its properties call for, whatever the timeouts are.
+func (p *Profile) leastPatience(cfg sim.Config) (patience time.Duration) {
+	const slowdown = 10
 	if !slices.ContainsFunc(cfg.Properties, isLiveness) {
 		return patience
 	}
@@ -121,7 +152,7 @@ func (p *Profile) Patience(cfg sim.Config) time.Duration {
 		return patience // the runs report it
 	}
 	defer w.Close()
-	runUntilLive(w, sim.Time(longestTimer), p.Short)
+	runUntilLive(w, sim.Time(longestTimer), p.Short, math.MaxUint64)
 	for _, result := range w.Result().Properties {
 		if result.Mode == sim.Eventually {
 			patience = max(patience, slowdown*time.Duration(result.Time))

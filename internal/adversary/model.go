@@ -1,6 +1,10 @@
 package adversary
 
-import "lightcone/sim"
+import (
+	"time"
+
+	"lightcone/sim"
+)
 
 // Model is what a protocol assumes. The zero Model assumes nothing: messages may be lost, delayed, reordered and
 // duplicated, clocks may jump forward, and any number of servers may crash and restart.
@@ -21,5 +25,10 @@ type Model struct {
 
 	BoundedClocks bool
 
+	TimeScale time.Duration // replaces Profile.Long if IsTimeScale accepts it
+
 	Scope *Scope // further limits; may be nil
 }
+
+// IsTimeScale reports whether faults can be timed by a length: it is from a microsecond to 30 days.
+func IsTimeScale(d time.Duration) bool { return d >= shortestTimer && d <= longestTimer }

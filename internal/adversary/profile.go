@@ -18,7 +18,10 @@ type Profile struct {
 	Short, Long time.Duration
 	// Timers has the median length of each kind of timer, by the name of its tag.
 	Timers map[string]time.Duration
+	// CountsTicks says that the protocol's timeouts were measured, and are longer than its timers.
+	CountsTicks bool
 
+	scale   timeScale // set only by Learn
 	model   *Model
 	nodes   []sim.NodeID
 	servers []sim.NodeID    // the nodes that may crash
@@ -54,20 +57,9 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 	cfg.Strict = false
 	cfg.Properties = nil
 	cfg.Faults = nil
-	calm := newCensus()
-	cfg.Observers = m.pilotObservers(calm)
-	var calmGap time.Duration // the mean time between events
-	for seed := range uint64(calmRuns) {
-		cfg.Seed = seed
-		r, err := runFor(cfg, calmEvents)
-		if err != nil {
-			return nil, err
-		}
-		if r.Events >= calmEvents {
-			calmGap += time.Duration(r.Now) / calmEvents / calmRuns
-		} else { // the protocol has stopped, so the usual runs see all of it
-			calmGap += longestTimer / calmRuns
-		}
+	calm, calmGap, err := runCalm(cfg, m, calmEvents)
+	if err != nil {
+		return nil, err
 	}
 	p := &Profile{model: m, usualRoles: calm.roles, longest: usualRun}
 	for id := range sim.NodeID(cfg.Nodes) {
@@ -75,6 +67,23 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 	}
 	p.servers = p.nodes[:cmp.Or(cfg.Servers, cfg.Nodes)]
 	p.describe(calm, calm, calmRuns)
+
+	p.scale = p.learnTicks(cfg)
+	p.CountsTicks = p.isRescaled()
+	if IsTimeScale(m.TimeScale) {
+		p.scale.short = min(cmp.Or(p.scale.short, p.Short), m.TimeScale)
+		p.scale.long = m.TimeScale
+	}
+	stretch := stretchFor(p.scale.long, calmGap)
+	if stretch > 1 {
+		if calm, calmGap, err = runCalm(cfg, m, stretch*calmEvents); err != nil {
+			return nil, err
+		}
+		p.usualRoles = calm.roles
+	}
+	if p.isRescaled() {
+		p.describe(calm, calm, calmRuns)
+	}
 
 	// Much of a protocol runs only after a fault. Each pilot run can aim at what the earlier ones have shown.
 	rough := newCensus()
@@ -88,7 +97,7 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 		guard := NewGuard(m)
 		cfg.Network = m.Ordered(guard.Network(style.Noise, base))
 		cfg.Faults = []sim.Fault{p.Attack(&style, seed, guard)}
-		r, err := runFor(cfg, pilotEvents)
+		r, err := runFor(cfg, stretch*pilotEvents)
 		if err != nil {
 			return nil, err
 		}
@@ -105,6 +114,35 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 		p.mostEvents = min(p.mostEvents, limit/2)
 	}
 	return p, nil
+}
+
+// runCalm makes runs without faults. It returns what they show, and the mean time between their events.
+func runCalm(cfg sim.Config, m *Model, events uint64) (calm *census, gap time.Duration, err error) {
+	calm = newCensus()
+	cfg.Observers = m.pilotObservers(calm)
+	for seed := range uint64(calmRuns) {
+		cfg.Seed = seed
+		r, err := runFor(cfg, events)
+		if err != nil {
+			return nil, 0, err
+		}
+		if r.Events >= events {
+			gap += time.Duration(r.Now) / time.Duration(events) / calmRuns
+		} else { // the protocol has stopped, so the usual runs see all of it
+			gap += longestTimer / calmRuns
+		}
+	}
+	return calm, gap, nil
+}
+
+// stretchFor returns how many times their usual events the runs of Learn need, to last for several long timeouts.
+func stretchFor(long, eventGap time.Duration) uint64 {
+	const (
+		timeouts    = 6
+		mostStretch = 10
+	)
+	events := uint64(timeouts * long / max(eventGap, 1))
+	return min(max(events/pilotEvents, 1), mostStretch)
 }
 
 func runFor(cfg sim.Config, events uint64) (*sim.Result, error) {
@@ -154,6 +192,7 @@ func (p *Profile) describe(calm, rough *census, calmRuns int) {
 	slices.Sort(all)
 	p.Short = stats.UpperQuantile(all, 0.1)
 	p.Long = stats.UpperQuantile(all, 0.9)
+	p.applyScale()
 
 	mostRare := 30 * calmRuns
 	p.types = slices.Sorted(maps.Keys(calm.sent))

@@ -84,7 +84,7 @@ func (p *Profile) usualPhase(r *sim.Rand) time.Duration {
 		timer := pick(r, p.lengths)
 		return durationBetween(r, timer/2, 2*timer)
 	}
-	return durationBetween(r, p.Short*3/10, p.Long*9/10)
+	return durationBetween(r, p.shortPhase()*3/10, p.Long*9/10)
 }
 
 // plainStyle has only the faults of single messages. Some bugs need a few of those, and nothing else to go wrong.
@@ -177,9 +177,12 @@ func (p *Profile) amnesicStyle(r *sim.Rand) Style {
 // quietStyle has long phases and no crashes, since the bugs that a reaction exposes need a long chain of events. Its faults
 // are there to cause rare messages: clock jumps with the given probability, and otherwise partitions.
 func (p *Profile) quietStyle(r *sim.Rand, jumps float64) Style {
-	s := p.newStyle(r, durationBetween(r, 2*p.Short, 2*p.Long))
+	s := p.newStyle(r, durationBetween(r, 2*p.shortPhase(), 2*p.Long))
 	s.polite = true
 	s.enable(r, heal)
+	if p.CountsTicks { // a jump fires only one tick, so it matters only if that tick reads the clock
+		jumps /= 4
+	}
 	if r.Bool(jumps) && !p.model.BoundedClocks {
 		s.enable(r, jump)
 	} else {

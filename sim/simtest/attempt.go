@@ -29,6 +29,7 @@ type attempt struct {
 
 	// These are set only in a hunt.
 	idle      bool                // no message or timer was handled before the faults ended
+	stopped   bool                // no event was pending at the end
 	endedBy   string              // the property with Ends that has stopped the run, or ""
 	unchecked []string            // the liveness properties that had never held by then
 	own       sim.Schedule        // the actions of Config.Faults that were applied, unless the trial is edited

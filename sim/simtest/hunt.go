@@ -41,9 +41,14 @@ type HuntOptions struct {
 	// BoundedClocks says that clocks never jump, as a lease requires. They drift only as Config.Clock says.
 	BoundedClocks bool
 
+	// TimeScale is the protocol's main timeout, such as its election timeout. The lengths of faults and of runs follow it.
+	// Zero means that Hunt learns it from the timers or, if the protocol counts ticks, from how long its nodes take to react
+	// to a partition. A pass logs the result.
+	TimeScale time.Duration
 	// Settle is how long the Eventually properties may take to hold once the faults have ended. Zero means the longest of
 	// Config.Until, about 100 of the protocol's timeouts, and 10 times as long as the properties take without faults. A
-	// run also gets 10 times as long as its faults have lasted.
+	// run also gets 10 times as long as its faults have lasted. With ticks or a TimeScale, the default shrinks after 20,000
+	// events of waiting, to about 20 timeouts and 3 times as long as the faults.
 	Settle time.Duration
 
 	// Events is the budget: the number of events in all runs together. Zero means DefaultHuntEvents. With go test -short,
@@ -133,6 +138,9 @@ func (o *HuntOptions) validate(nodes int) error {
 	if o.Recovering != nil && o.MaxDown == 0 {
 		bad("Recovering is set but MaxDown is 0, want the most nodes that may be down or recovering at once")
 	}
+	if o.TimeScale != 0 && !adversary.IsTimeScale(o.TimeScale) {
+		bad("TimeScale is %v, want a time from 1µs to 30 days (not a number of ticks), or 0 to learn it", o.TimeScale)
+	}
 	if o.Settle < 0 {
 		bad("Settle is %v, want more than 0, or 0 for the default", o.Settle)
 	}
@@ -150,6 +158,7 @@ func (o *HuntOptions) model() *adversary.Model {
 		MaxDown:       o.MaxDown,
 		Recovering:    o.Recovering,
 		BoundedClocks: o.BoundedClocks,
+		TimeScale:     o.TimeScale,
 		Probe:         o.pilotProbe,
 	}
 }

@@ -18,14 +18,14 @@ type hunter struct {
 	cfg      sim.Config
 	model    *adversary.Model
 	profile  *adversary.Profile
-	patience time.Duration // see HuntOptions.Settle
+	patience adversary.Patience // see HuntOptions.Settle
 
 	scheduled sim.Time    // when the last action of a sim.Schedule in cfg.Faults is due
 	storm     *sim.Result // a run without faults whose messages keep multiplying, or nil
 }
 
 func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
-	h := &hunter{cfg: cfg, model: o.model(), patience: o.Settle}
+	h := &hunter{cfg: cfg, model: o.model(), patience: adversary.Patience{Usual: o.Settle}}
 	h.model.Servers = cfg.Servers
 	w, err := sim.New(cfg) // the adversary's own runs leave parts of cfg out
 	if err != nil {
@@ -37,7 +37,7 @@ func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 	}
 	h.storm = h.profile.Storm(cfg)
 	h.scheduled = lastScheduled(cfg)
-	if h.patience == 0 {
+	if o.Settle == 0 {
 		h.patience = h.profile.Patience(cfg)
 	}
 	return h, nil
@@ -49,7 +49,8 @@ type styled struct {
 	seed  uint64 // of the style
 	model *adversary.Model
 
-	savedSeed *uint64 // the seed of the repro or kept case that these settings were read from, or nil
+	settle    time.Duration // if not 0, it replaces HuntOptions.Settle
+	savedSeed *uint64       // the seed of the repro or kept case that these settings were read from, or nil
 }
 
 func (*styled) Count() int                               { return 0 }
@@ -167,7 +168,8 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 			a.restarted = append(a.restarted, id.String())
 		}
 	}
-	liveness.Settle(world, h.patience)
+	liveness.Settle(world, cmp.Or(adversary.Patience{Usual: style.settle}, h.patience))
+	a.stopped = world.Err() == nil && world.NextTime() == sim.Never
 	world.Close()
 	a.res = world.Result()
 	a.faults = guard.Injected

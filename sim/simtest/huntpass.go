@@ -83,6 +83,7 @@ func (h *hunt) idleAdvice() string {
 func (h *hunt) extent(tally *search.Tally) []string {
 	c := &h.coverage
 	lines := []string{fmt.Sprintf("longest run: %s, %v of virtual time", prose.Count(c.longest.Events, "event"), brief.Time(c.longest.Now))}
+	lines = append(lines, h.timeScale())
 	if c.runs < adversary.SeedsForLongRuns && !h.request.OneSeed {
 		lines = append(lines, fmt.Sprintf("long runs and simultaneous arrivals need a budget of at least %d runs", adversary.SeedsForLongRuns))
 	}

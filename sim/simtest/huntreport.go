@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strings"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
@@ -15,10 +16,11 @@ import (
 // report writes the summary and the files of a failure.
 func (h *hunt) report(ctx context.Context, f *finding) error {
 	summary := search.Summary{Next: []string{h.picture(f.Best)}}
+	summary.Details = h.settleAdvice(ctx, f.Best)
 	if f.IsSaved {
 		return h.explain(ctx, f, summary)
 	}
-	summary.Details = h.assumptions(ctx, f)
+	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.assumptions(ctx, f))
 	if err := h.saveRepro(f); err != nil {
 		summary.Next = append(summary.Next, fmt.Sprint("repro: not written: ", err))
 	} else {

@@ -1,0 +1,75 @@
+package simtest
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"lightcone/internal/search"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+)
+
+// timeScale returns the line of a pass that says how the faults were timed.
+func (h *hunt) timeScale() string {
+	p := h.hunter.profile
+	scale := fmt.Sprintf("time scale: %v", brief.Time(p.Long))
+	const advice = "if the main timeout is much longer, set HuntOptions.TimeScale"
+	switch {
+	case h.hunter.model.TimeScale > 0:
+		return scale + ", from HuntOptions.TimeScale"
+	case p.CountsTicks:
+		return scale + ", counted in ticks; " + advice
+	case len(p.Timers) == 0:
+		return scale + ", the default without timers"
+	}
+	return scale + ", from the timers; " + advice
+}
+
+// settleAdvice returns a line that says whether more time would cure a liveness failure. It returns "" for any other
+// failure, and if the protocol has stopped for good.
+func (h *hunt) settleAdvice(ctx context.Context, failed search.Run) string {
+	a := attemptOf(failed.Outcome)
+	if a.res.Verdict != sim.Liveness && a.res.Verdict != sim.Undecided || a.stopped {
+		return ""
+	}
+	res := a.res
+	if ctx.Err() == nil {
+		if longer, err := h.attempt(withLongerSettle(failed), watch{}); err == nil {
+			res = longer.res
+		}
+	}
+	var heldAt sim.Time
+	for _, p := range res.Properties {
+		if p.Mode != sim.Eventually {
+			continue
+		}
+		if p.Verdict != sim.Pass {
+			return fmt.Sprintf("still violated %v after the faults ended; if the protocol needs longer, raise HuntOptions.Settle",
+				brief.Time(res.Now.Sub(a.end)))
+		}
+		heldAt = max(heldAt, p.Time)
+	}
+	if heldAt < a.res.Now { // the run was waiting for Property.EachNode, whose time is not recorded
+		heldAt = res.Now
+	}
+	return fmt.Sprintf("the run passes if it gets %v after the faults; if the protocol may take that long, raise HuntOptions.Settle",
+		brief.Time(heldAt.Sub(a.end)))
+}
+
+// withLongerSettle returns the trial of a run with much more time for its liveness properties, but with limited work.
+func withLongerSettle(failed search.Run) search.Trial {
+	const (
+		timeFactor  = 100
+		mostTime    = 365 * 24 * time.Hour // keeps the product within the range of sim.Time
+		eventFactor = 4
+		leastEvents = 50_000
+	)
+	a := attemptOf(failed.Outcome)
+	t := failed.Trial
+	style := *t.Settings.(*styled)
+	style.settle = timeFactor * min(a.res.Now.Sub(a.end), mostTime)
+	t.Settings = &style
+	t.MaxEvents = max(eventFactor*a.res.Events, leastEvents)
+	return t
+}
