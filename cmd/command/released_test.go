@@ -47,7 +47,8 @@ func TestReleasedFilesOpen(t *testing.T) {
 
 			code, out, errs = lightcone(t, "sweep", "half.yaml", "--out", "half")
 			require.Zero(t, code, "%s%s", out, errs)
-			require.Contains(t, errs, "its runs are repeated")
+			// No metric has changed since 0.6.0, so its sweep is resumed.
+			require.Equal(t, filepath.Base(dir) != "0.6.0", strings.Contains(errs, "its runs are repeated"), errs)
 			code, anew, _ := lightcone(t, "sweep", "half.yaml", "--out", "anew")
 			require.Zero(t, code)
 			require.Equal(t, strings.ReplaceAll(anew, "in anew", "in half"), out)
