@@ -66,6 +66,7 @@ func (r Recheck) savedCase(ctx context.Context) (c driver.Case, err error) {
 	if r.Repro.Hunt == nil {
 		c.Steps = c.Steps[:len(c.Steps)-1]
 	}
+	c.Faults = r.Run.Plan.Faults.Schedule()
 	r.applyCheck(c.Exact.Outcome)
 	for i, step := range c.Steps {
 		c.Steps[i].Runs = step.Runs.Each(r.applyCheck)

@@ -61,6 +61,9 @@ func checkKept(t testing.TB, r *scenario.Repro, o *scenario.Outcome, request har
 	if err != nil {
 		return fmt.Errorf("no longer applies: %w", err)
 	}
+	if saved.Exact.Outcome.Untested {
+		t.Logf("undecided: the kept run of seed %d no longer checks %q", r.Seed, r.Property)
+	}
 	if r.Hunt == nil { // the case does not say how to recognize its failure
 		saved.Steps = nil
 	}

@@ -72,8 +72,8 @@ func (r *reporter) explain(line *progress.Line) error {
 	if shrunk, isMinimized := e.Findings[0].Detail.(*hunt.Shrunk); isMinimized {
 		shrunk.Outcome.Files = append(shrunk.Outcome.Files, files...)
 		files, err = shrunk.ResultFiles()
-	} else {
-		files = append(files, result.File{Name: "repro.json", Data: triage.FirstRepro().JSON()})
+	} else if repro := triage.FirstRepro(); repro != nil {
+		files = append(files, result.File{Name: "repro.json", Data: repro.JSON()})
 	}
 	return errors.Join(harness.Failure(e, nil), err, result.Save(r.dir, files))
 }

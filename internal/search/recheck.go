@@ -68,9 +68,8 @@ type OtherFailure struct {
 	Seed    uint64 `json:"seed"`
 	Message string `json:"message"`
 
-	// The caller fills these in.
 	Regression bool   `json:"regression,omitempty"` // it is new, and keeps the code from passing
-	Repro      string `json:"-"`
+	Repro      string `json:"-"`                    // the caller fills it in
 
 	First   Tried   `json:"-"`
 	Symptom Symptom `json:"-"` // in that run
@@ -342,6 +341,7 @@ func (c *rechecker) addOther(step StepKind, tried Tried, s Symptom) OtherFailure
 		f.Message = s.Message
 		f.Related = slices.ContainsFunc(c.recorded.Related, names)
 		f.New = !f.Related && !slices.ContainsFunc(c.recorded.Others, names)
+		f.Regression = f.IsUrgent()
 		c.Others = append(c.Others, f)
 	}
 	c.Others[i].Runs++

@@ -68,7 +68,7 @@ func (h *hunt) confirmFix(ctx context.Context, c *savedCase, saved driver.Case) 
 	saved.Steps = append([]search.Step{h.failingSeeds(c)}, h.cheapFreshSteps(c.trial, mostWithSameFaults)...)
 	saved.Steps = append(saved.Steps, search.Step{Kind: search.WholeHunt, Runs: h.describing.From(h.skipped+1, h.seedTrial)})
 	saved.CountsLiveness = true
-	if saved.Effort, err = h.effort(ctx); err != nil {
+	if saved.Effort, err = h.effort(ctx, saved); err != nil {
 		return err
 	}
 	advice := "to allow more runs, raise --sim.hunt, as in --sim.hunt=5m"
@@ -93,14 +93,20 @@ func (h *hunt) confirmFix(ctx context.Context, c *savedCase, saved driver.Case) 
 }
 
 // effort returns the limits of a confirmation. By default, each of its two wide steps may take half of the budget.
-func (h *hunt) effort(ctx context.Context) (search.Effort, error) {
+func (h *hunt) effort(ctx context.Context, saved driver.Case) (search.Effort, error) {
+	if recurs, err := h.describing.Recurs(ctx, saved.Recurrence, saved.Exact); recurs || err != nil {
+		return search.Effort{}, err // no other step will run
+	}
 	const sample = 100
 	var tally search.Tally
-	for tried := range h.search().From(1, h.seedTrial)(context.WithoutCancel(ctx), sample) {
+	for tried := range h.search().From(1, h.seedTrial)(ctx, sample) {
 		if tried.Err != nil {
 			return search.Effort{}, tried.Err
 		}
 		tally.Add(tried.Seed, tried.Outcome, nil)
+	}
+	if tally.Runs == 0 { // the time has ended
+		return search.Effort{}, nil
 	}
 	e := search.Effort{Time: h.request.Hunt, Runs: h.request.Runs, Usual: runsIn(h.budget/2, &tally)}
 	if e.Time == 0 && e.Runs == 0 {

@@ -104,6 +104,9 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 		t.Settings = own
 	} else {
 		t.Until = max(o.End, 1)
+		style := *t.Settings.(*styled)
+		style.savedSeed = nil // an edit of a saved run must keep the actions that the property needs
+		t.Settings = &style
 	}
 	symptom, _ := o.Find(f.Recurrence.Failure)
 	m, err := s.describing.Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), search.Limits{Budget: budget, Keep: f.Recurrence})

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/adversary"
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
@@ -140,19 +141,28 @@ func (h *hunt) searchSeeds(ctx context.Context) error {
 		if isNew && h.driver.Triage.Failed() == 1 {
 			budget = max(budget, work(&tally)+h.budget/2)
 		}
-		if work(&tally) >= budget || h.driver.Triage.Failed() >= enoughFailures {
+		isSpent := work(&tally) >= budget && tally.Runs >= adversary.SeedsForLongRuns
+		hasRate := h.driver.Triage.Failed() >= enoughFailures && h.request.WriteKnown == "" // the entries must cover all seeds
+		if isSpent || hasRate {
 			break
 		}
 	}
-	// The adversary reaches most bugs through several classes of faults, so those would split one bug into many groups.
-	bySymptom := func(context.Context) ([]*search.Bug, error) { return h.driver.Triage.BugsWithoutRuns(), nil }
-	if err := h.reportBugs(ctx, tally.Runs, bySymptom); err != nil {
+	if err := h.reportBugs(ctx, tally.Runs, h.group); err != nil {
 		return err
 	}
 	if ctx.Err() != nil {
 		return fmt.Errorf("undecided: the hunt was interrupted after %s without a new failure", prose.Count(tally.Runs, "run"))
 	}
 	return h.pass(&tally, searching.Err() != nil)
+}
+
+// group sorts the failures into bugs. The adversary reaches most bugs through several classes of faults, which would split one
+// bug into many groups. Only a known entry needs its class, so that it excuses no other bug.
+func (h *hunt) group(ctx context.Context) ([]*search.Bug, error) {
+	if h.request.WriteKnown != "" {
+		return h.driver.Triage.Bugs(ctx)
+	}
+	return h.driver.Triage.BugsWithoutRuns(), nil
 }
 
 // isNew passes a run to the triage, and reports whether it has a failure that is not known.

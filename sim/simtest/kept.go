@@ -68,6 +68,7 @@ func (s *swarm) runCase(ctx context.Context, file string, c *savedCase) (driver.
 		Name:       harness.Stem(file),
 		Search:     s.describing,
 		Exact:      search.Run{Trial: c.trial, Outcome: o},
+		Faults:     c.trial.Faults,
 		Recurrence: c.Recurrence,
 		NeedsMore: func(_ context.Context, f *driver.Finding) string {
 			return search.MoreFaults(c.trial.Faults, findingOf(f).Best.Outcome.Faults)

@@ -11,6 +11,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/search/known"
 	"lightcone/internal/search/triage"
+	"lightcone/sim"
 )
 
 // Case is the failure of a repro or a kept case, in code that may have changed.
@@ -18,6 +19,7 @@ type Case struct {
 	Name       string // starts the names of new files
 	Search     *search.Search
 	Exact      search.Run       // the saved run, as it is now
+	Faults     sim.Schedule     // as they were saved
 	Failures   []search.Symptom // those of Exact that count against a kept case
 	Recurrence *search.Recurrence
 	Steps      []search.Step // those after the exact run, from the narrowest to the widest
@@ -97,8 +99,16 @@ func (c Case) isAnotherBug(run search.Run, s search.Symptom, e *known.Entry) boo
 	if own, found := c.Recurrence.Find(run.Outcome); !found || own != s {
 		return true
 	}
-	facts := c.Exact.Outcome.Facts
-	return e.Needs != "" && e.Needs != search.NoFault && facts != nil && !facts.HasClass(e.Needs)
+	if e.Needs == "" || e.Needs == search.NoFault || e.Needs == c.Recurrence.Needs {
+		return false
+	}
+	// After an edit, the run may end before a saved fault, or no longer send a message that was lost.
+	saved := search.Facts{}
+	saved.AddFaults(c.Faults)
+	if only := c.Exact.Trial.MessageFaults; only == nil || len(only) > 0 {
+		saved.AddClass(search.NetworkFaults)
+	}
+	return !saved.HasClass(e.Needs) && !c.Exact.Outcome.Facts.HasClass(e.Needs)
 }
 
 // recheck runs some steps, and leaves out the known failures. Each run is matched on its own, since two runs with one symptom
@@ -149,8 +159,9 @@ func (d *Driver) conclude(c Case, r search.Rechecked) *Confirmation {
 		f := d.save(findingOf(other.First.Run, other.Symptom, fmt.Sprint(c.Name, "-other-", i+1)))
 		result.Different = append(result.Different, f)
 		other.Repro = f.Repro
-		livenessCounts := other.Symptom.IsDecided() && (c.CountsLiveness || other.InExactRun())
-		other.Regression = other.New && (other.Safety || livenessCounts)
+		if other.New && (c.CountsLiveness || other.InExactRun()) {
+			other.Regression = true
+		}
 		if other.Regression && result.Lead == nil {
 			result.Lead = f
 		}
