@@ -1,9 +1,12 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"lightcone/internal/faultwords"
 	"lightcone/internal/prose"
@@ -42,11 +45,11 @@ func (r *Run) outageLine(outage sim.Schedule) search.Line {
 		line.Text += ending(" until ", end)
 	case sim.Hold:
 		held := r.events(func(e *trace.Event) bool { return e.Kind == sim.Held && e.Text == a.Name })
-		line = affected(held, start, a.Type, a.From, a.To)
+		line = r.affected(held, start, a.Type, a.From, a.To)
 		line.Text += " held" + ending(" until ", end)
 	case sim.Block:
-		lost := r.events(func(e *trace.Event) bool { return e.Time >= start && e.Time <= end && isBlocked(e, a) })
-		line = affected(lost, start, a.Type, a.From, a.To)
+		lost := r.events(func(e *trace.Event) bool { return e.Time >= start && e.Time <= end && r.isBlocked(e, a) })
+		line = r.affected(lost, start, a.Type, a.From, a.To)
 		line.Text += " lost"
 		if len(lost) != 1 {
 			line.Text += ending(" until ", end)
@@ -105,16 +108,23 @@ func (r *Run) events(matches func(*trace.Event) bool) []*trace.Event {
 	return found
 }
 
-// isBlocked reports whether an event is the loss of a message that a Block selects. A trace knows only Go types, so
-// the messages of a sim.Typed protocol never match.
-func isBlocked(e *trace.Event, b sim.Block) bool {
+// isBlocked reports whether an event is the loss of a message that a Block selects.
+func (r *Run) isBlocked(e *trace.Event, b sim.Block) bool {
 	within := func(ids []sim.NodeID, id sim.NodeID) bool { return ids == nil || slices.Contains(ids, id) }
 	onLink := within(b.From, e.From) && within(b.To, e.To) || !b.OneWay && within(b.From, e.To) && within(b.To, e.From)
-	hasType := b.Type == "" || typeName(e) == b.Type
+	hasType := b.Type == "" || r.typeOf(e) == b.Type
 	return e.Kind == sim.Drop && e.Cause == sim.Omission && onLink && hasType
 }
 
-// typeName returns the type of a message without its package.
+// typeOf returns the type of a message. A trace has only Go types, so that of a sim.Typed message needs a Watcher.
+func (r *Run) typeOf(e *trace.Event) string {
+	if r.Watcher == nil {
+		return typeName(e)
+	}
+	return cmp.Or(r.Watcher.types[e.Name()], typeName(e))
+}
+
+// typeName returns the Go type of a message without its package.
 func typeName(e *trace.Event) string {
 	name := strings.TrimPrefix(e.Value.Type, "*")
 	if _, unqualified, found := strings.Cut(name, "."); found {
@@ -125,7 +135,7 @@ func typeName(e *trace.Event) string {
 
 // affected returns the start of a line about the messages that a fault has caught, such as "3 Prepare messages from n0 to
 // n1 are". It names only the links that those messages took. If none is known, it names those of the fault.
-func affected(caught []*trace.Event, start sim.Time, messageType string, from, to []sim.NodeID) search.Line {
+func (r *Run) affected(caught []*trace.Event, start sim.Time, messageType string, from, to []sim.NodeID) search.Line {
 	switch len(caught) {
 	case 0:
 		kind := strings.TrimSpace(messageType + " messages")
@@ -133,19 +143,25 @@ func affected(caught []*trace.Event, start sim.Time, messageType string, from, t
 	case 1:
 		return search.Line{At: caught[0].Time, Text: message(caught[0]) + " is"}
 	}
-	var senders, receivers []sim.NodeID
-	var types []string
-	for _, e := range caught {
-		senders = append(senders, e.From)
-		receivers = append(receivers, e.To)
-		types = append(types, typeName(e))
-	}
 	if messageType == "" {
-		const mostTypes = 3
+		const mostTypes = 4
+		var types []string
+		for _, e := range caught {
+			types = append(types, r.typeOf(e))
+		}
 		messageType = prose.First(distinct(types), mostTypes)
 	}
-	text := fmt.Sprintf("%d %s messages from %s to %s are", len(caught), messageType, teller.Nodes(distinct(senders)), teller.Nodes(distinct(receivers)))
-	return search.Line{At: caught[0].Time, Text: text}
+	return search.Line{At: caught[0].Time, Text: fmt.Sprintf("%d %s messages %s are", len(caught), messageType, linksOf(caught))}
+}
+
+// linksOf names the senders and the receivers of some messages.
+func linksOf(messages []*trace.Event) string {
+	var senders, receivers []sim.NodeID
+	for _, e := range messages {
+		senders = append(senders, e.From)
+		receivers = append(receivers, e.To)
+	}
+	return fmt.Sprintf("from %s to %s", teller.Nodes(distinct(senders)), teller.Nodes(distinct(receivers)))
 }
 
 func distinct[T sim.NodeID | string](items []T) []T {
@@ -157,12 +173,21 @@ func distinct[T sim.NodeID | string](items []T) []T {
 func message(e *trace.Event) string { return fmt.Sprintf("%s from %v to %v", content(e), e.From, e.To) }
 
 func content(e *trace.Event) string {
-	const longest = 70
+	const longest = 90
 	if e.Value.Text == "" {
 		return typeName(e)
 	}
-	return spell.Line(e.Value.Text, longest)
+	text := e.Value.Text
+	if len(text) > longest {
+		text = strings.ReplaceAll(emptyField().ReplaceAllString(text, "$1"), " }", "}")
+	}
+	return spell.Line(text, longest)
 }
+
+// emptyField matches a field with a zero value. A library's one type for all messages has many.
+var emptyField = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\b\w+:(?:0|false|nil|<nil>|\[\]|""|\{\})(?: |(\})|$)`)
+})
 
 // messageLines returns a line for each fault of a single message.
 func (r *Run) messageLines() []search.Line {

@@ -33,7 +33,7 @@ const (
 // protocolLines returns the protocol's steps in at most the given number of lines, and how many essential ones it skips.
 // It shows the most detailed selection that fits.
 func (r *Run) protocolLines(faults []search.Line, most int) (lines []search.Line, skipped int) {
-	all := r.steps(faults)
+	all := r.stepsWithin(faults, r.past())
 	selected := func(d detail, concurrent bool) []step {
 		return slices.DeleteFunc(slices.Clone(all), func(s step) bool { return s.detail > d || s.concurrent && !concurrent })
 	}
@@ -59,16 +59,16 @@ func (r *Run) protocolLines(faults []search.Line, most int) (lines []search.Line
 	return linesOf(shown), len(essentials) - len(shown)
 }
 
-// steps returns the role changes and notes of the nodes that can have influenced the failure, and all writes that change a
-// value. A property may read any node's disk, so a write matters even if no message has told of it.
-func (r *Run) steps(faults []search.Line) []step {
+// stepsWithin returns the role changes and notes of the nodes that can have influenced the failure, and all writes that change a
+// value. A property may read any node's disk, so a write matters even if no message has told of it. lastKnown is as
+// [Run.past] returns it.
+func (r *Run) stepsWithin(faults []search.Line, lastKnown []int) []step {
 	type record struct {
 		node sim.NodeID
 		key  string
 	}
 	written := map[record]trace.Value{}
 	roles := map[sim.NodeID]string{}
-	lastKnown := r.past()
 	var steps []step
 	period := 0
 	for i := range r.Trace.Events {
@@ -106,7 +106,7 @@ func (r *Run) past() []int {
 	t := r.Trace
 	involved := r.involved()
 	if involved == nil {
-		return slices.Repeat([]int{len(t.Events)}, t.Header.Nodes)
+		return r.everything()
 	}
 	order := trace.NewOrder(t)
 	known := make([]int32, t.Header.Nodes) // for each node, how many of its events are in the past
@@ -134,6 +134,11 @@ func (r *Run) past() []int {
 		}
 	}
 	return last
+}
+
+// everything is like past, with all events.
+func (r *Run) everything() []int {
+	return slices.Repeat([]int{len(r.Trace.Events)}, r.Trace.Header.Nodes)
 }
 
 // involved returns the node at which the failure shows, and those that its message names, since a property sees several

@@ -2,6 +2,9 @@
 //
 // The protocol's part consists of the role changes and notes in the causal past of the failure. If there is room, it also
 // has the later ones of the same nodes, and the writes. Messages appear only if a fault has affected them.
+//
+// A run with a [Watcher] is told handler by handler instead: each with its message, and with what it has changed. That also
+// explains a protocol without notes or badges. weights.go says which handlers are shown.
 package timeline
 
 import (
@@ -19,6 +22,7 @@ import (
 // Run is a failing run.
 type Run struct {
 	Trace         *trace.Trace
+	Watcher       *Watcher // may be nil
 	Faults        sim.Schedule
 	MessageFaults []sim.MessageName
 	More          []search.Line // further faults that the caller has described
@@ -28,18 +32,38 @@ type Run struct {
 }
 
 // Lines returns the faults and the protocol's steps in time order, in at most the given number of lines. The faults may
-// take two thirds of them. If something is left out, the first line says what.
+// take two thirds of them, or less with a Watcher. If something is left out, the first line says what.
 func (r *Run) Lines(most int) []string {
-	faults := slices.Concat(r.faultLines(), r.messageLines(), r.More)
+	limit := most * 2 / 3
+	if r.Watcher != nil {
+		limit = most * 2 / 5
+	}
+	// A crash or a partition explains more than the fault of one message.
+	outages := slices.Concat(r.faultLines(), r.More)
+	messages := r.messageLines()
+	faults := latest(outages, limit)
+	faults = slices.Concat(faults, latest(messages, limit-len(faults)))
 	sortByTime(faults)
 	var omitted []string
-	if limit := most * 2 / 3; len(faults) > limit {
-		omitted = append(omitted, prose.Count(len(faults)-limit, "earlier fault"))
-		faults = faults[len(faults)-limit:]
+	if left := len(outages) + len(messages) - len(faults); left > 0 {
+		omitted = append(omitted, prose.Count(left, "other fault"))
 	}
-	steps, skipped := r.protocolLines(faults, most-len(faults)-1)
+	var steps []search.Line
+	var skipped int
+	var ending []string
+	what := "role changes and notes"
+	if r.Watcher == nil {
+		steps, skipped = r.protocolLines(faults, most-len(faults)-1)
+	} else {
+		what = "changes of state"
+		ending = r.Watcher.lastBadges(r.Trace.Header.Nodes)
+		if traffic := r.traffic(); r.Last == 0 && traffic != "" {
+			ending = append(ending, traffic)
+		}
+		steps, skipped = r.handlerLines(max(most-len(faults)-len(ending)-1, 1))
+	}
 	if skipped > 0 {
-		omitted = append(omitted, fmt.Sprintf("%d of the role changes and notes", skipped))
+		omitted = append(omitted, fmt.Sprintf("%d of the %s", skipped, what))
 	}
 
 	var texts []string
@@ -52,11 +76,11 @@ func (r *Run) Lines(most int) []string {
 	for _, l := range lines {
 		texts = append(texts, Format(l))
 	}
-	return texts
+	return append(texts, ending...)
 }
 
 // longestLine is the length at which a line is cut, since a note or a message may hold a whole log.
-const longestLine = 150
+const longestLine = 220
 
 // Format returns a line with its time in a column.
 func Format(l search.Line) string {
@@ -65,4 +89,9 @@ func Format(l search.Line) string {
 
 func sortByTime(lines []search.Line) {
 	slices.SortStableFunc(lines, func(a, b search.Line) int { return cmp.Compare(a.At, b.At) })
+}
+
+func latest(lines []search.Line, most int) []search.Line {
+	sortByTime(lines)
+	return lines[max(0, len(lines)-most):]
 }

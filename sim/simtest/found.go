@@ -134,13 +134,13 @@ func shrinkBudget(events uint64) int {
 
 // mostLines is the length of a report, and fewestSteps is the room that its timeline has in any case.
 const (
-	mostLines   = 30
+	mostLines   = 40
 	fewestSteps = 12
 )
 
 // explain completes the summary of a failure, and stores it as text.
 func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary) error {
-	summary.Failure = attemptOf(f.Run.Outcome).failure()
+	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
 	if f.IsSaved { // minimizing has confirmed any other run
 		if err := s.search().Confirm(ctx, f.Run); err != nil {
 			return err
@@ -162,11 +162,12 @@ func roomIn(summary search.Summary, further int) int {
 // order of messages is known to matter.
 func (s *swarm) timeline(failed search.Run, most int, reordered bool) string {
 	a := attemptOf(failed.Outcome)
-	recorded, err := s.record(failed, timelineEvents)
+	watcher := timeline.NewWatcher(a.res.Records - min(a.res.Records, timelineEvents))
+	recorded, err := s.record(failed, timelineEvents, watch{observers: []sim.Observer{watcher}, properties: []sim.Property{watcher.Property()}})
 	if err != nil {
 		return "" // the line about the diagram has the error
 	}
-	run := timeline.Run{Trace: recorded, Faults: a.faults, Failure: a.headline()}
+	run := timeline.Run{Trace: recorded, Watcher: watcher, Faults: a.faults, Failure: a.headline()}
 	for _, m := range a.messageFaults {
 		run.MessageFaults = append(run.MessageFaults, m.Name)
 	}

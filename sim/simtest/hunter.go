@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -153,6 +152,9 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 		cfg.Observers = nil
 	}
 	cfg.Observers = slices.Concat(cfg.Observers, w.observers)
+	if w.properties != nil {
+		cfg.Properties = slices.Concat(w.properties, cfg.Properties)
+	}
 	var liveness *adversary.Liveness
 	liveness, cfg.Properties = adversary.NewLiveness(guard, cfg.Properties)
 
@@ -215,15 +217,4 @@ func (h *hunter) runWithFaults(w *sim.World, until sim.Time, style *adversary.St
 		}
 	}
 	w.RunUntil(max(w.Now(), 1)) // a replay cannot stop in the middle of an instant, and 0 is no end
-}
-
-// overran returns an error if a run has stopped at mostHuntEvents. That need not be a bug, and such a run is too long to
-// minimize.
-func (h *hunter) overran(a *attempt) error {
-	if h.cfg.Limits.Events > 0 || a.res.Verdict != sim.LimitReached || a.res.Events < mostHuntEvents {
-		return nil
-	}
-	return fmt.Errorf("undecided: seed %d has executed %d events by virtual time %v, and has not finished\n"+
-		"    if the protocol is that busy, raise Config.Limits.Events; otherwise look for messages that multiply or go in circles",
-		a.res.Seed, a.res.Events, a.res.Now)
 }

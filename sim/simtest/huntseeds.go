@@ -126,11 +126,11 @@ func (h *hunt) searchSeeds(ctx context.Context) error {
 		if tried.Mismatch != nil {
 			return nondeterministic(tried.Seed, tried.Mismatch) // other failures may not replay, so they are not reported
 		}
-		if err := h.hunter.overran(attemptOf(tried.Outcome)); err != nil {
+		if h.hunter.overran(attemptOf(tried.Outcome)) {
 			if h.driver.Triage.Failed() > 0 { // the earlier failure may be the cause
 				break
 			}
-			return fmt.Errorf("%w\n    replay: %s", err, harness.ReplayLine(h.t, tried.Seed))
+			return h.reportStorm(ctx, tried)
 		}
 		tally.Add(tried.Seed, tried.Outcome, attemptOf(tried.Outcome).reached())
 		h.coverage.add(attemptOf(tried.Outcome))

@@ -8,7 +8,6 @@ import (
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
-	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
@@ -22,14 +21,17 @@ func (s *swarm) picture(failed search.Run) string {
 }
 
 // record repeats a failed run, and returns the trace of its last events.
-func (s *swarm) record(failed search.Run, events int) (*trace.Trace, error) {
+func (s *swarm) record(failed search.Run, events int, w watch) (*trace.Trace, error) {
 	a := attemptOf(failed.Outcome)
 	title := fmt.Sprintf("%s, seed %d: %s", s.t.Name(), a.res.Seed, a.symptoms()[0].Title())
 	rec := &trace.Recorder{
 		Header: trace.Header{Title: title, Seed: a.res.Seed, Nodes: a.nodes},
 		Keep:   trace.Keep{Last: events, Landmarks: events},
 	}
-	if _, err := s.execute(failed.Trial, watch{strict: a.strict, observers: []sim.Observer{rec}, withoutCheck: true}); err != nil {
+	w.strict = a.strict
+	w.observers = append(w.observers, rec)
+	w.withoutCheck = true
+	if _, err := s.execute(failed.Trial, w); err != nil {
 		return nil, err
 	}
 	return rec.Trace(), nil
@@ -39,7 +41,7 @@ func (s *swarm) record(failed search.Run, events int) (*trace.Trace, error) {
 // the HTML file.
 func (s *swarm) draw(failed search.Run) (string, error) {
 	a := attemptOf(failed.Outcome)
-	t, err := s.record(failed, harness.DiagramEvents)
+	t, err := s.record(failed, harness.DiagramEvents, watch{})
 	if err != nil {
 		return "", err
 	}

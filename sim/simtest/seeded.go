@@ -78,6 +78,9 @@ func (d *seeded) execute(t search.Trial, w watch) (*attempt, error) {
 	}
 	a := &attempt{strict: w.strict, nodes: cfg.Nodes}
 	cfg.Observers = slices.Concat(cfg.Observers, w.observers)
+	if w.properties != nil {
+		cfg.Properties = slices.Concat(w.properties, cfg.Properties)
+	}
 	cfg.Network = a.repairing(cfg.Network, t, w)
 	var sampled sim.Schedule
 	switch {

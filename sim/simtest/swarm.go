@@ -54,10 +54,11 @@ type executor interface {
 
 // watch says how closely to look at a run. None of its settings changes the run's events.
 type watch struct {
-	strict    bool
-	describe  bool // list the faults and message faults
-	observers []sim.Observer
-	probes    []sim.Observer // those of the observers that must also see any control run
+	strict     bool
+	describe   bool // list the faults and message faults
+	observers  []sim.Observer
+	properties []sim.Property // are checked first, and always hold
+	probes     []sim.Observer // those of the observers that must also see any control run
 
 	withoutOwnObservers bool // leave out Config.Observers
 	withoutCheck        bool // leave out Options.Check

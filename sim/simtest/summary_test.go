@@ -1,0 +1,148 @@
+package simtest
+
+import (
+	"errors"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/harness"
+	"lightcone/sim"
+	"lightcone/sim/simtest/long"
+)
+
+// claimer has no Badge, notes or writes, like a freshly wrapped library. Its bug is that it grants every claim.
+type claimer struct{ granted, owns bool }
+
+type (
+	Claim struct{}
+	Grant struct{}
+)
+
+func (p *claimer) Init(env *sim.Env) {
+	env.After(time.Duration(env.ID()+1)*50*time.Millisecond, "claim")
+}
+
+func (p *claimer) Timeout(env *sim.Env, _ any) {
+	if !p.granted {
+		env.Broadcast(Claim{})
+	}
+}
+
+func (p *claimer) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	if m == (Claim{}) {
+		p.granted = true
+		env.Send(from, Grant{})
+	} else {
+		p.owns = true
+	}
+}
+
+func TestSummaryShowsTheMessagesThatChangedState(t *testing.T) {
+	report, _ := huntWith(sim.Config{
+		Nodes: 3,
+		New:   func(sim.NodeID) sim.Process { return &claimer{} },
+		Properties: []sim.Property{{Name: "one owner", Check: func(v sim.View) error {
+			owners := 0
+			for id := range sim.NodeID(3) {
+				if p, ok := v.Process(id).(*claimer); ok && p.owns {
+					owners++
+				}
+			}
+			if owners > 1 {
+				return errors.New("two owners")
+			}
+			return nil
+		}}},
+	}, HuntOptions{NoCrashes: true}, harness.Request{})
+	t.Log(report)
+	require.Len(t, regexp.MustCompile(`gets Grant.* owns false→true`).FindAllString(report, -1), 2)
+	require.Regexp(t, `gets Claim.* from n\d: granted false→true; sends Grant`, report)
+}
+
+// After a restart, a follower rejects every Append, and the leader repeats it at once. Each tick adds another such loop.
+type rejecter struct{ accepted bool }
+
+type (
+	Append struct{}
+	Reject struct{}
+)
+
+func (p *rejecter) Init(env *sim.Env) { p.Timeout(env, nil) }
+
+func (p *rejecter) Timeout(env *sim.Env, _ any) {
+	if env.ID() == 0 {
+		env.Send(1, Append{})
+		env.After(10*time.Millisecond, "tick")
+	}
+}
+
+func (p *rejecter) Receive(env *sim.Env, from sim.NodeID, _ sim.Message) {
+	switch {
+	case env.ID() == 0:
+		env.Send(from, Append{})
+	case env.Incarnation() > 0:
+		env.Send(from, Reject{})
+	default:
+		p.accepted = true
+	}
+}
+
+func TestStormIsReportedWithItsMessagesAndFaults(t *testing.T) {
+	long.Only(t, "runs millions of events")
+	report, _ := huntWith(sim.Config{
+		Nodes: 2,
+		New:   func(sim.NodeID) sim.Process { return &rejecter{} },
+		Properties: []sim.Property{{Name: "accepted", Mode: sim.Eventually, Check: func(v sim.View) error {
+			if p, ok := v.Process(1).(*rejecter); ok && p.accepted {
+				return nil
+			}
+			return errors.New("n1 accepts nothing")
+		}}},
+	}, HuntOptions{Settle: time.Minute}, harness.Request{})
+	t.Log(report)
+	require.Regexp(t, `^undecided`, report)
+	require.Equal(t, 1, remaining(t, report))
+	for _, want := range []string{"Append from n0 to n1", "Reject from n1 to n0", "n1 restarts", "diagram: "} {
+		require.Contains(t, report, want)
+	}
+}
+
+// envelope is one Go type for all kinds of messages.
+type envelope struct{ Kind string }
+
+func (e envelope) MessageType() string { return e.Kind }
+
+// listener fails if node 1 hears nothing for eight ticks.
+type listener struct{ silent int }
+
+func (p *listener) Init(env *sim.Env)                         { p.Timeout(env, nil) }
+func (p *listener) Receive(*sim.Env, sim.NodeID, sim.Message) { p.silent = 0 }
+
+func (p *listener) Timeout(env *sim.Env, _ any) {
+	env.After(10*time.Millisecond, "tick")
+	p.silent++
+	if env.ID() == 0 {
+		for _, kind := range []string{"Beat", "Data", "Gossip", "Status"} {
+			env.Send(1, envelope{kind})
+		}
+	}
+}
+
+func TestSummaryNamesTypedMessages(t *testing.T) {
+	report, _ := huntWith(sim.Config{
+		Nodes: 2,
+		New:   func(sim.NodeID) sim.Process { return &listener{} },
+		Properties: []sim.Property{{Name: "heard", Check: func(v sim.View) error {
+			if p, ok := v.Process(1).(*listener); ok && p.silent > 8 {
+				return errors.New("n1 heard nothing")
+			}
+			return nil
+		}}},
+	}, HuntOptions{NoCrashes: true, ReliableLinks: true, BoundedClocks: true}, harness.Request{})
+	t.Log(report)
+	require.NotContains(t, report, "envelope messages")
+	require.Regexp(t, `Beat, Data, Gossip(,| and) Status messages`, report)
+}
