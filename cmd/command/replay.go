@@ -47,7 +47,7 @@ with code 3.
 If the code, the simulator or a setting has changed, look for the repro's failure in widening steps: the exact run, the seeds
 that failed, fresh seeds with the minimized faults, fresh seeds with the same settings, and the hunt that found it. The last three
 take turns, so an interrupt still gives their counts. The exit code is then 0 if the failure was not found again, 1 if it still
-occurs or is gone at the cost of a new safety failure, and 4 if the runs cannot tell. Other failures are only listed.`,
+occurs or the change has brought a new safety failure, and 4 if the runs cannot tell. Other failures are only listed.`,
 		Args: exactly(1, "1: a repro.json written by run, hunt or explore"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.check(cmd, args[0]); err != nil {

@@ -64,8 +64,8 @@ func (c *Rechecked) totals() (before, now Rate) {
 // all that, since the edit may have caused it.
 func (c *Rechecked) String() string {
 	var text strings.Builder
-	if c.Answer == NotFoundAgain && c.hasRegression() {
-		text.WriteString("the old failure is gone, but there is a new one\n")
+	if c.Found == nil && c.hasRegression() {
+		text.WriteString(c.regressionText() + "\n")
 	}
 	for _, f := range c.Others {
 		if f.IsUrgent() {
@@ -95,6 +95,18 @@ func (c *Rechecked) String() string {
 		}
 	}
 	return text.String()
+}
+
+// regressionText says what has become of the old failure, if the runs had only a new one.
+func (c *Rechecked) regressionText() string {
+	const gone = "the old failure is gone, but there is a new one"
+	switch {
+	case c.Answer == NotFoundAgain:
+		return gone
+	case c.missChance(leastRuledOut) <= significance:
+		return gone + ", which may have the same cause"
+	}
+	return "there is a new failure, and too few runs to tell whether the old one has been fixed"
 }
 
 // IsUrgent reports whether the failure is a safety failure that the old code did not show.

@@ -13,10 +13,10 @@ import (
 // Verdict returns the verdict on the changed code. It passes only if the failure is gone, and the edit has brought no other.
 func (c *Rechecked) Verdict() sim.Verdict {
 	switch {
-	case c.Answer == Inconclusive:
-		return sim.Undecided
 	case c.Answer == StillFailing || c.hasRegression():
 		return sim.Violation
+	case c.Answer == Inconclusive:
+		return sim.Undecided
 	}
 	return sim.Pass
 }

@@ -235,7 +235,7 @@ func TestRecheck(t *testing.T) {
 		"only minimized faults": {lossy, store{}, crash, 1, 0, "^undecided.*beyond the minimized"},
 		"too rare":              {store{lostWrite: 0.02}, store{}, crash, 3, 30, "^undecided.*too rare"},
 		"no more reads":         {lossy, store{idle: true}, crash, 3, 0, `^undecided.*no longer reach.*"a read"`},
-		"another symptom":       {lossy, store{lostWrite: 0.6, symptoms: []string{"exit"}}, crash, 3, 0, "^a new safety failure.*not seen before the change: exit\n  first with seed [0-9]+\nundecided"},
+		"another symptom":       {lossy, store{lostWrite: 0.6, symptoms: []string{"exit"}}, crash, 3, 0, "^the old failure is gone.*same cause\na new safety failure.*not seen before the change: exit\n  first with seed [0-9]+\nundecided"},
 		"one of two bugs fixed": {twoBugs, store{staleCache: 0.05}, crash, 3, 0, `(?s)^not found again.*different failure, in \d+ of \d+ runs, and in \d+ of \d+ before the change: stale read`},
 		"a renamed file":        {twoBugs, store{lostWrite: 0.6, staleCache: 0.05, file: " of b"}, crash, 3, 0, "^undecided.*taken its place"},
 		"the other one fixed":   {twoBugs, lossy, crash, 3, 0, "^still failing"},

@@ -116,12 +116,11 @@ func savedFinding(j job, k harness.Kept, o *outcome) *finding {
 
 // caseOf returns a saved finding as the driver takes it, without its steps.
 func (s *suite) caseOf(saved *finding, exact search.Run, e effort) driver.Case {
-	faults, _ := harness.Decode(saved.job.Faults, ownActions...) // only a worker knows the other types
 	return driver.Case{
 		Name:       harness.Stem(saved.job.File),
 		Search:     s.search,
 		Exact:      exact,
-		Faults:     faults,
+		Faults:     storedSchedule(saved.job.Faults),
 		Failures:   exact.Outcome.Symptoms(),
 		Recurrence: saved.Recurrence,
 		NeedsMore: func(ctx context.Context, again *driver.Finding) string {

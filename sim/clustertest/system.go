@@ -95,6 +95,9 @@ func scheduleOf(o *outcome) sim.Schedule {
 			faults[i] = known[0]
 		} else if err == nil {
 			r.undo = sim.Undo(known[0].Action)
+			if r.Name == "" { // it comes from a file
+				r.Name, r.Class = sim.Classify(known[0].Action)
+			}
 			faults[i].Action = r
 		}
 	}

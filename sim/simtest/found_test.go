@@ -74,7 +74,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	harness.MovePackage(t, t.TempDir())
 	require.NoError(t, os.WriteFile("go.mod", nil, 0o644))
 	told := swarmFailures(stormy(1), Options{}, harness.Request{Keep: true})
-	require.Regexp(t, `Minimized: \d\d faults → 1, .*\n.*\n +[\d.]+ms +n2 crashes, and restarts at [\d.]+ms\n`, told)
+	require.Regexp(t, `Minimized: \d\d faults → 1, .*\n +[\d.]+ms +n2 crashes, and restarts at [\d.]+ms\n`, told)
 	require.Regexp(t, `replay: go test -run "\^TestDice\$" \. --sim.seed=\d+( --lightcone.long)?\n`, told)
 	page := regexp.MustCompile(`diagram: (.*)`).FindStringSubmatch(told)
 	require.NotNil(t, page, told)

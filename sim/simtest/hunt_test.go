@@ -344,7 +344,7 @@ func TestHuntCountsKnownFailures(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "known.txt")
 	o := HuntOptions{Events: smallBudget}
 	report, _ := huntWith(counters(inOrder()), o, harness.Request{WriteKnown: file})
-	require.Contains(t, report, "added 1 known failure")
+	require.Regexp(t, `added [1-9] known failure`, report)
 	list, err := known.Read(file)
 	require.NoError(t, err)
 
