@@ -24,7 +24,7 @@ var forUsers = expand(map[string]string{
 	"experiments": "hunttest scenario",
 	"models":      "clock dist fault network reliability workload",
 	"protocols":   "classics declare",
-	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore measure simtest trace",
+	"sim":         ". brief check check/bank check/jepsen check/txn clustertest explore measure property simtest trace",
 	// The labs are copied into students' modules.
 	"notebooks": ". checks/judge checks/judge/raftlog checks/judge/wire solutions/election solutions/replication solutions/threads",
 })

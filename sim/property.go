@@ -8,9 +8,12 @@ import (
 
 // Property is an assertion about a run. It is checked from outside the processes after every handler and every fault.
 type Property struct {
-	Name  string
-	Mode  Mode
-	Check func(View) error // returns nil if the property holds now
+	Name string
+	Mode Mode
+
+	// Check returns nil if the property holds now. The check of an invariant can give up by returning an error whose method
+	// Undecided() bool returns true. The run then goes on without that check, and its verdict is at best Undecided.
+	Check func(View) error
 
 	// Fresh is an alternative to Check for a stateful property, such as one that remembers the value chosen at each log
 	// index. It creates a new check function for each world and for each fork. A fork's check knows nothing about

@@ -1,6 +1,9 @@
 package sim
 
-import "fmt"
+import (
+	"errors"
+	"fmt"
+)
 
 // checkState is the state of the properties during a run.
 type checkState struct {
@@ -34,7 +37,7 @@ func newCheckState(cfg *Config) checkState {
 // propertyRun is the state of one Property during a run.
 type propertyRun struct {
 	Property
-	held  bool  // Sometimes, Eventually: it has held; Always: it was violated
+	held  bool  // Sometimes, Eventually: it has held; Always: it was violated, or its check gave up
 	why   error // the last result of Check, formatted only on demand
 	event uint64
 	at    Time
@@ -97,7 +100,7 @@ func (w *World) settle(p *propertyRun, err error) (violated bool) {
 		return false
 	}
 	p.held, p.event, p.at = true, w.totals.records, w.now
-	if p.Mode == Always {
+	if p.Mode == Always && !gaveUp(err) {
 		w.status.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
 		w.status.err.Cause, w.status.ended = err, true
 		return true
@@ -105,6 +108,12 @@ func (w *World) settle(p *propertyRun, err error) (violated bool) {
 	p.noteAwaited(View{w})
 	w.status.ended = w.status.ended || p.Ends
 	return false
+}
+
+// gaveUp reports whether the error of an invariant's check means that it cannot decide.
+func gaveUp(err error) bool {
+	var e interface{ Undecided() bool }
+	return errors.As(err, &e) && e.Undecided()
 }
 
 // version identifies the state of a Versioned process: its version number and its incarnation, counted from 1. The zero
@@ -152,6 +161,8 @@ func (p *propertyRun) result(w *World) PropertyResult {
 		r.Detail = p.why.Error()
 	}
 	switch {
+	case p.Mode == Always && p.held && gaveUp(p.why):
+		r.Verdict = Undecided
 	case p.Mode == Always && p.held:
 		r.Verdict = Violation
 	case p.Mode == Sometimes && !p.held:

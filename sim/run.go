@@ -252,10 +252,13 @@ func (w *World) Result() *Result {
 	return r
 }
 
-// liveness returns the error for the liveness properties with the given verdict, which is Liveness or Undecided.
+// liveness returns the error for the properties with the given verdict, which is Liveness or Undecided.
 func (w *World) liveness(verdict Verdict, ps []PropertyResult) error {
 	var names []string
 	for _, p := range ps {
+		if p.Verdict == verdict && p.Mode == Always {
+			return w.newError(verdict, fmt.Sprintf("invariant %q undecided: %s", p.Name, p.Detail), Nobody)
+		}
 		if p.Verdict == verdict {
 			names = append(names, fmt.Sprintf("%q (%s)", p.Name, p.Detail))
 		}

@@ -15,6 +15,7 @@ type Liveness struct {
 	guard   *Guard
 	waiting bool // the faults have not ended yet
 	needed  bool // the run has such properties
+	shared  bool // PhaseOf can find this Liveness
 
 	heldEarly []string // the properties that have held while the faults went on
 }
@@ -48,6 +49,10 @@ func (l *Liveness) postpone(p *sim.Property) {
 	p.Fresh = nil
 	held := false
 	p.Check = func(v sim.View) error {
+		if !l.shared {
+			l.shared = true
+			*livenessOf(v) = l
+		}
 		err := check(v)
 		if !l.waiting {
 			return err

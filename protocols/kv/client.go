@@ -139,6 +139,9 @@ type Client struct {
 	tokens    int64      // level of the Budget, in billionths of a token
 	preferred sim.NodeID // for Sticky: the server that responded last, or Nobody
 	seen      map[string]string
+
+	keepsNotes bool  // set by WithClients, whose invariant reads them
+	notes      []any // each is an Invoked or a Returned
 }
 
 // task is an operation that is in flight or queued.
@@ -272,10 +275,18 @@ func (c *Client) arrive(env *sim.Env) {
 	if late := t.asked.Sub(c.due); late >= heldUp {
 		note.Late = late
 	}
-	env.Note(note)
+	c.note(env, note)
 	c.draw()
 	c.think(env)
 	c.start(env, t)
+}
+
+// note records the start or the end of an operation.
+func (c *Client) note(env *sim.Env, note any) {
+	if c.keepsNotes {
+		c.notes = append(c.notes, note)
+	}
+	env.Note(note)
 }
 
 // start begins an operation, or queues it if the client is at its concurrency limit.
@@ -323,7 +334,7 @@ func (c *Client) finish(env *sim.Env, l *lane, outcome check.Outcome, result Res
 	l.stop(env)
 	t := l.task
 	l.busy, l.task, l.call = false, task{}, call{}
-	env.Note(Returned{t.id, outcome, result})
+	c.note(env, Returned{t.id, outcome, result})
 	switch outcome {
 	case check.OK:
 		c.Counts.OK++

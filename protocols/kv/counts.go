@@ -74,6 +74,7 @@ func (c *Client) Clone() sim.Process {
 	d.contacts = slices.Clone(c.contacts)
 	d.lanes = slices.Clone(c.lanes)
 	d.queue = slices.Clone(c.queue)
+	d.notes = slices.Clone(c.notes)
 	d.seen = maps.Clone(c.seen)
 	return &d
 }

@@ -21,6 +21,8 @@
 //		Observers: []sim.Observer{history}, // a Recorder
 //	}
 //
+// In a test, [WithClients] adds the clients and checks their history in one call.
+//
 // # Store
 //
 // A Store executes Commands: get, put, append, compare-and-swap and delete. A command with a Token takes effect only

@@ -37,7 +37,7 @@ func (c *Client) issueScripted(env *sim.Env, s Scripted) {
 		t.op.Value = s.Op.Value
 	}
 	c.Counts.Asked++
-	env.Note(Invoked{ID: t.id, Op: t.op})
+	c.note(env, Invoked{ID: t.id, Op: t.op})
 	c.start(env, t)
 }
 

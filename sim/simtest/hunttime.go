@@ -41,6 +41,9 @@ func (h *hunt) settleAdvice(ctx context.Context, failed search.Run) string {
 	}
 	var heldAt sim.Time
 	for _, p := range res.Properties {
+		if p.Mode == sim.Always && p.Verdict == sim.Undecided { // more time does not help a checker that gave up
+			return ""
+		}
 		if p.Mode != sim.Eventually {
 			continue
 		}

@@ -1,0 +1,153 @@
+package kv
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/brief"
+	"lightcone/sim/check"
+)
+
+// historyCheck is the invariant of WithClients in one run. It builds the history from the notes that the clients keep.
+type historyCheck struct {
+	model       check.Check
+	firstClient sim.NodeID
+	clients     []watchedClient
+
+	history   check.History
+	open      waiting
+	latest    sim.Time // the time given to the latest note
+	registers map[string]*register
+	doubtful  bool // some key may not be linearizable
+}
+
+// watchedClient is the latest incarnation of a client. It outlives a crash, because the interrupted handler may have sent
+// a request.
+type watchedClient struct {
+	client *Client
+	read   int // how many of its notes are in the history
+}
+
+func newHistoryCheck(model check.Check, firstClient sim.NodeID, clients int) *historyCheck {
+	return &historyCheck{
+		model:       model,
+		firstClient: firstClient,
+		clients:     make([]watchedClient, clients),
+		latest:      -1,
+		registers:   map[string]*register{},
+	}
+}
+
+func (h *historyCheck) check(v sim.View) error {
+	if id := v.Touched(); id != sim.Nobody && id < h.firstClient && h.history != nil {
+		return nil
+	}
+	for i := range h.clients {
+		w := &h.clients[i]
+		for ; w.client != nil && w.read < len(w.client.notes); w.read++ {
+			if err := h.add(v, w.client, w.client.notes[w.read]); err != nil {
+				return err
+			}
+		}
+		if c, ok := v.Process(h.firstClient + sim.NodeID(i)).(*Client); ok && c != w.client {
+			if len(c.notes) > 0 {
+				return undecided("the check began in the middle of the run, as in a fork, and lacks the earlier operations")
+			}
+			*w = watchedClient{client: c}
+		}
+	}
+	return nil
+}
+
+// add adds a client's note to the history, and checks the history if the note is a response.
+func (h *historyCheck) add(v sim.View, c *Client, note any) error {
+	// Distinct times keep the order of simultaneous steps, without which a checker may be unable to decide.
+	h.latest = max(v.Now(), h.latest+1)
+	switch note := note.(type) {
+	case Invoked:
+		h.open.add(name{c.self, note.ID}, len(h.history))
+		session := int(c.self) + int(c.life)*v.Nodes() // as in Recorder.History
+		h.history = append(h.history, check.Operation{ID: len(h.history), Client: session, Op: note.Op, Invoke: h.latest, Return: sim.Never})
+		if h.registers[note.Op.Key] == nil {
+			h.registers[note.Op.Key] = newRegister()
+		}
+		h.registers[note.Op.Key].invoked(note.Op, h.latest)
+	case Returned:
+		i, ok := h.open.take(name{c.self, note.ID})
+		if !ok || note.Outcome == check.Unknown {
+			return nil
+		}
+		op := &h.history[i]
+		op.Outcome = note.Outcome
+		op.Result = note.Result
+		op.Return = h.latest
+		return h.checkResponse(op, v.Nodes())
+	}
+	return nil
+}
+
+// mostRechecked limits a history that is checked anew at each response, which takes quadratic time.
+const mostRechecked = 1000
+
+// checkResponse checks the history, in which op has just returned.
+func (h *historyCheck) checkResponse(op *check.Operation, nodes int) error {
+	r := h.registers[op.Op.Key]
+	r.returned(op)
+	h.doubtful = h.doubtful || r.doubtful
+
+	history := h.history
+	switch {
+	case !h.doubtful: // linearizability implies every other model
+		return nil
+	case h.model.Name == linearizable && !r.doubtful:
+		return nil
+	case h.model.Name == linearizable: // each key is linearizable or not by itself
+		history = h.historyOf(op.Op.Key)
+	}
+	switch report := h.model.Run(history, check.Options{}); {
+	case report.Verdict == check.Violated:
+		return errors.New(forSummary(report.Detail, nodes))
+	case report.Verdict == check.Undecided:
+		return undecided(report.Detail + "; use fewer operations, or only gets and puts")
+	case len(history) > mostRechecked:
+		return undecided(fmt.Sprintf("the history has over %d operations, too many to check at each response; "+
+			"limit the workload, as with Plain.Ops", mostRechecked))
+	}
+	return nil
+}
+
+func (h *historyCheck) historyOf(key string) (history check.History) {
+	for _, op := range h.history {
+		if op.Op.Key == key {
+			op.ID = len(history)
+			history = append(history, op)
+		}
+	}
+	return history
+}
+
+// undecided says why a history could not be checked. See sim.Property.Check.
+type undecided string
+
+func (u undecided) Error() string { return string(u) }
+func (undecided) Undecided() bool { return true }
+
+// reportWord matches a quoted value, a client or a time in a checker's report.
+var reportWord = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bc\d+\b|\b(?:\d+[hm])*\d+(?:\.\d+)?[mµn]?s\b`)
+
+// forSummary names clients and times as a failure summary does, which then shows the handlers that a report mentions.
+func forSummary(detail string, nodes int) string {
+	return reportWord.ReplaceAllStringFunc(detail, func(word string) string {
+		if t, err := time.ParseDuration(word); err == nil {
+			return brief.Time(t).String()
+		}
+		if session, err := strconv.Atoi(word[1:]); err == nil {
+			return sim.NodeID(session % nodes).String()
+		}
+		return word
+	})
+}

@@ -1,0 +1,113 @@
+package kv
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/sim"
+	"lightcone/sim/check"
+)
+
+// Clients configures [WithClients]. The zero value gives three clients whose history must be linearizable.
+type Clients struct {
+	// Count is the number of clients. Zero means 3.
+	Count int
+	// Model names a check of [check.All], such as "sequential", "causal" or "read-your-writes". "" means "linearizable".
+	Model string
+	// Config configures each client. Servers defaults to all servers, and Timeout to 100 ms. The default Workload gets or
+	// puts one of two keys about every 20 ms; for "effects-once" it appends instead. With any model but "linearizable", it
+	// ends after about 120 operations of all clients.
+	Config ClientConfig
+}
+
+// WithClients returns cfg with clients after its nodes, and with the invariant that their history meets a consistency
+// model. The invariant fails at the response that breaks it. It needs no observer, so a hunt uses all cores.
+//
+//	simtest.Hunt(t, kv.WithClients(cfg, kv.Clients{}), simtest.HuntOptions{NoDuplicates: true})
+//
+// The servers must answer a [Request] with a [Reply], and use Env.Servers and Env.BroadcastToServers to leave the clients
+// out. If messages can be duplicated, set ClientConfig.Tokens, so that a [Store] executes each write only once.
+//
+// A linearizable history of gets and puts is checked incrementally, and may have any length. Any other history is checked
+// anew at each response, up to 1,000 operations; for linearizability, that limit is for each key. Beyond that, in a fork,
+// or if the checker gives up, the run is undecided.
+//
+// WithClients panics if c is invalid.
+func WithClients(cfg sim.Config, c Clients) sim.Config {
+	cfg.Servers = cmp.Or(cfg.Servers, cfg.Nodes)
+	c.setDefaults(cfg.Servers)
+	if err := c.validate(); err != nil {
+		panic(err)
+	}
+	firstClient := sim.NodeID(cfg.Nodes)
+	cfg.Nodes += c.Count
+	if newServer := cfg.New; newServer != nil { // sim.New reports a missing one
+		cfg.New = func(id sim.NodeID) sim.Process {
+			if id < firstClient {
+				return newServer(id)
+			}
+			client := NewClient(c.Config)
+			client.keepsNotes = true
+			return client
+		}
+	}
+	model, _ := check.Find(c.Model)
+	fresh := func() func(sim.View) error { return newHistoryCheck(model, firstClient, c.Count).check }
+	cfg.Properties = append(slices.Clip(cfg.Properties),
+		sim.Property{Name: c.Model, Fresh: fresh},
+		sim.Property{Name: "an operation succeeds", Mode: sim.Sometimes, Check: someSuccess})
+	return cfg
+}
+
+const linearizable = "linearizable"
+
+func (c *Clients) setDefaults(servers int) {
+	c.Count = cmp.Or(c.Count, 3)
+	c.Model = cmp.Or(c.Model, linearizable)
+	c.Config.Servers = cmp.Or(c.Config.Servers, servers)
+	c.Config.Timeout = cmp.Or(c.Config.Timeout, 100*time.Millisecond)
+	if c.Config.Workload != nil {
+		return
+	}
+	workload := Plain{Keys: 2, Think: 20 * time.Millisecond, Gets: 1, Puts: 1}
+	if c.Model != linearizable {
+		workload.Ops = max(120/c.Count, 2)
+	}
+	if c.Model == "effects-once" {
+		workload.Puts = 0
+		workload.Appends = 1
+	}
+	c.Config.Workload = workload
+}
+
+func (c *Clients) validate() error {
+	errs := []error{c.Config.Validate()}
+	if c.Count < 0 {
+		errs = append(errs, fmt.Errorf("kv: Clients.Count is %d, want at least 1, or 0 for the default", c.Count))
+	}
+	var models []string
+	for _, model := range check.All() {
+		if model.Name != "convergence" { // it needs the replicas, not the history
+			models = append(models, model.Name)
+		}
+	}
+	if !slices.Contains(models, c.Model) {
+		errs = append(errs, fmt.Errorf("kv: Clients.Model is %q, want one of %s", c.Model, strings.Join(models, ", ")))
+	}
+	return errors.Join(errs...)
+}
+
+var errNoSuccess = errors.New("no operation has succeeded")
+
+func someSuccess(v sim.View) error {
+	if id := v.Touched(); id != sim.Nobody {
+		if c, ok := v.Process(id).(*Client); ok && c.Counts.OK > 0 {
+			return nil
+		}
+	}
+	return errNoSuccess
+}

@@ -1,0 +1,141 @@
+package property
+
+import (
+	"fmt"
+
+	"lightcone/sim"
+	"lightcone/sim/brief"
+)
+
+// LogsAgree returns the invariant that no two nodes ever apply different entries at one index, and that no node does so
+// across a restart (state machine safety: Ongaro and Ousterhout 2014, figure 3).
+//
+// applied returns consecutive entries that a process has applied, and the index of the first. It may leave out the entries
+// that a snapshot covers, and may start over after a restart. To check snapshots too, return the last applied index and
+// one entry, which is a hash of the state machine.
+//
+// Pointers are compared by what they point to, which must never change. While applied keeps returning the same array, only
+// the new entries and the 32 before them are read, so a step costs the same however long the log is.
+func LogsAgree[P any, E comparable](applied func(P) (first uint64, entries []E)) sim.Property {
+	return sim.Remembering("the logs agree", func() sim.Memory {
+		return &agreement[P, E]{applied: applied, chosen: map[uint64]E{}}
+	})
+}
+
+// DecisionsAgree returns the invariant that no two nodes ever decide different values, and that no node changes its
+// decision (uniform agreement). A decision counts even if its node crashes and forgets it.
+func DecisionsAgree[P any, V comparable](decision func(P) (value V, decided bool)) sim.Property {
+	asLog := func(p P) (uint64, []V) {
+		if value, decided := decision(p); decided {
+			return 0, []V{value}
+		}
+		return 0, nil
+	}
+	return sim.Remembering("the decisions agree", func() sim.Memory {
+		return &agreement[P, V]{applied: asLog, chosen: map[uint64]V{}, isDecision: true}
+	})
+}
+
+// agreement is the memory of both invariants. A model checker compares it, so it holds no times and no nodes.
+type agreement[P any, E comparable] struct {
+	applied    func(P) (uint64, []E) `explore:"-"`
+	chosen     map[uint64]E          // the first entry that was applied at each index
+	isDecision bool
+}
+
+// agreementCache holds what only speeds up the check, or improves its message.
+type agreementCache[P any, E comparable] struct {
+	changes changes[P]
+	logs    []checkedLog[E] // by node
+	origins []origin        // of the chosen entries
+}
+
+// origin says which node first applied an index.
+type origin struct {
+	index uint64
+	node  sim.NodeID
+	at    sim.Time // sim.Never if unknown
+}
+
+func (a *agreement[P, E]) Check(v sim.View) error {
+	fresh := func() any { return &agreementCache[P, E]{logs: make([]checkedLog[E], v.Nodes())} }
+	cache := v.Shared(a, fresh).(*agreementCache[P, E])
+
+	// A new cache, as in a fork or a model checker, finds entries that were applied at some earlier time.
+	knowsTime := cache.changes.started
+	for id, end := cache.changes.next(v); id < end; id++ {
+		p, ok := v.Process(id).(P)
+		if !ok {
+			continue
+		}
+		first, entries := a.applied(p)
+		for i := cache.logs[id].update(first, entries); i < len(entries); i++ {
+			here := origin{index: first + uint64(i), node: id, at: sim.Never}
+			if chosen, ok := a.chosen[here.index]; ok {
+				if chosen != entries[i] && !equal(chosen, entries[i]) {
+					return a.conflict(here, entries[i], cache.origins)
+				}
+				continue
+			}
+			if knowsTime {
+				here.at = v.Now()
+			}
+			a.chosen[here.index] = entries[i]
+			cache.origins = append(cache.origins, here)
+		}
+	}
+	return nil
+}
+
+// conflict describes an entry that differs from the chosen one. It names the node and the time of the earlier event,
+// which makes a failure summary show that handler.
+func (a *agreement[P, E]) conflict(here origin, entry E, origins []origin) error {
+	who, when := "a node", "earlier"
+	for _, o := range origins {
+		if o.index != here.index {
+			continue
+		}
+		who = o.node.String()
+		if o.at != sim.Never {
+			when = fmt.Sprintf("at %v", brief.Time(o.at))
+		}
+	}
+	got, chosen := contrast(entry, a.chosen[here.index])
+	if a.isDecision {
+		return fmt.Errorf("%v decided %s, but %s decided %s %s", here.node, got, who, chosen, when)
+	}
+	return fmt.Errorf("%v applied %s at index %d, but %s applied %s there %s", here.node, got, here.index, who, chosen, when)
+}
+
+// checkedLog is a copy of one node's entries at its previous check.
+type checkedLog[E comparable] struct {
+	first   uint64
+	entries []E
+	array   *E // the address of the original's first entry
+}
+
+// recheckedEntries is how far back an entry that is overwritten in place is noticed at once.
+const recheckedEntries = 32
+
+// update replaces the copy, and returns how many of the leading entries it had already.
+func (l *checkedLog[E]) update(first uint64, entries []E) (known int) {
+	if len(entries) == 0 {
+		l.array = nil
+		return 0
+	}
+	switch {
+	case first < l.first || first-l.first > uint64(len(l.entries)):
+		l.entries = l.entries[:0]
+	case first > l.first:
+		l.entries = l.entries[first-l.first:]
+	case l.array == &entries[0]:
+		known = max(min(len(l.entries), len(entries))-recheckedEntries, 0)
+	}
+	for known < min(len(l.entries), len(entries)) && l.entries[known] == entries[known] {
+		known++
+	}
+	l.first = first
+	l.entries = append(l.entries[:known], entries[known:]...)
+	l.array = &entries[0]
+	return known
+}

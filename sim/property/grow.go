@@ -1,0 +1,99 @@
+package property
+
+import (
+	"errors"
+	"fmt"
+
+	"lightcone/internal/adversary"
+	"lightcone/sim"
+)
+
+// LogGrows returns the liveness property that, after the last fault, every node that is up applies an index that no node
+// had applied before. applied is as for [LogsAgree]; without entries, first is the next index to apply.
+//
+// The nodes or their clients must keep proposing entries, and no node may leave the cluster for good. simtest.Hunt ends its
+// faults by itself. In any other run, end them well before Config.Until.
+func LogGrows[P, E any](applied func(P) (first uint64, entries []E)) sim.Property {
+	return sim.Property{Name: "the log grows", Mode: sim.Eventually, Fresh: func() func(sim.View) error {
+		return (&growth[P, E]{applied: applied}).check
+	}}
+}
+
+var (
+	errFaultsGoOn = errors.New("the faults have not ended")
+	errAllDown    = errors.New("all nodes are down")
+)
+
+// growth checks LogGrows in one run.
+type growth[P, E any] struct {
+	applied func(P) (uint64, []E)
+	changes changes[P]
+	logs    []logEnd // by node
+	next    uint64   // the index after the highest that any node has ever applied
+	goal    uint64   // next at the last fault
+}
+
+type logEnd struct {
+	up   bool
+	next uint64
+}
+
+func (g *growth[P, E]) check(v sim.View) error {
+	if g.logs == nil {
+		g.logs = make([]logEnd, v.Nodes())
+	}
+	restarted := false
+	for id, end := g.changes.next(v); id < end; id++ {
+		p, up := v.Process(id).(P)
+		restarted = restarted || up && !g.logs[id].up
+		g.logs[id].up = up
+		if up {
+			first, entries := g.applied(p)
+			g.logs[id].next = first + uint64(len(entries))
+			g.next = max(g.next, g.logs[id].next)
+		}
+	}
+
+	phase := adversary.PhaseOf(v)
+	switch {
+	case phase == adversary.Faulty:
+		g.goal = g.next
+		return errFaultsGoOn
+	case phase == adversary.NoHunt && (restarted || v.Touched() == sim.Nobody):
+		g.goal = g.next // this fault may be the last
+	}
+
+	result := errAllDown
+	for id, log := range g.logs {
+		if !log.up {
+			continue
+		}
+		if log.next <= g.goal {
+			return stalled{node: sim.NodeID(id), next: log.next, highest: g.next, grew: g.next > g.goal}
+		}
+		result = holds(phase)
+	}
+	return result
+}
+
+// holds returns the result of a liveness property that holds now. Outside a hunt, a later fault may still undo that.
+func holds(phase adversary.Phase) error {
+	if phase == adversary.Settling {
+		return nil
+	}
+	return sim.ErrHoldsForNow
+}
+
+// stalled describes a node that has not made progress. It is formatted only if the run ends that way.
+type stalled struct {
+	node          sim.NodeID
+	next, highest uint64 // the indexes after the node's log and after the longest log
+	grew          bool   // some other node has made progress
+}
+
+func (s stalled) Error() string {
+	if !s.grew {
+		return fmt.Sprintf("no node has applied a new entry since the faults ended; the next index is %d", s.highest)
+	}
+	return fmt.Sprintf("%v has not applied index %d, while another node has reached index %d", s.node, s.next, s.highest-1)
+}

@@ -1,0 +1,152 @@
+package property_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/sim"
+	"lightcone/sim/explore"
+	"lightcone/sim/property"
+	"lightcone/sim/simtest"
+	"lightcone/sim/simtest/long"
+)
+
+// recordingT keeps the failure of a hunt.
+type recordingT struct {
+	*testing.T
+	failure string
+}
+
+func (t *recordingT) Errorf(format string, args ...any) { t.failure += fmt.Sprintf(format, args...) }
+
+func TestHuntFindsOnlyPlantedBugs(t *testing.T) {
+	long.Only(t, "minimizes five failures")
+	for _, c := range []struct {
+		property       sim.Property
+		correct, buggy replica
+	}{
+		{property.LogsAgree((*replica).Applied), replica{}, replica{forgets: true}},
+		{property.DecisionsAgree((*replica).FirstEntry), replica{}, replica{forgets: true}},
+		{property.LogGrows((*replica).Applied), replica{}, replica{needsAll: true}},
+		{property.LogGrows((*replica).Applied), replica{}, replica{limit: 3}},
+		{property.Converges((*replica).Length), replica{}, replica{needsAll: true, limit: 5}},
+	} {
+		t.Run(c.property.Name, func(t *testing.T) {
+			t.Setenv("TMPDIR", t.TempDir())
+			options := simtest.HuntOptions{Events: 20_000, Lenient: true}
+			simtest.Hunt(t, cluster(c.correct, c.property), options)
+			recorder := &recordingT{T: t}
+			simtest.Hunt(recorder, cluster(c.buggy, c.property), options)
+			require.Contains(t, recorder.failure, c.property.Name)
+		})
+	}
+}
+
+// change sets the log of a node. Each letter is an entry.
+type change struct {
+	node    sim.NodeID
+	first   uint64
+	letters string
+}
+
+// scripted makes one change each millisecond. It reuses the array of its log.
+type scripted struct {
+	script []change
+	first  uint64
+	log    []string
+}
+
+func (s *scripted) Init(env *sim.Env) {
+	for i, c := range s.script {
+		if c.node == env.ID() {
+			env.After(time.Duration(i+1)*time.Millisecond, c)
+		}
+	}
+}
+
+func (s *scripted) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+func (s *scripted) Applied() (uint64, []string)               { return s.first, s.log }
+
+func (s *scripted) Timeout(_ *sim.Env, tag any) {
+	s.first = tag.(change).first
+	s.log = append(s.log[:0], strings.Split(tag.(change).letters, "")...)
+}
+
+func play(p sim.Property, script ...change) *sim.Result {
+	return run(sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process { return &scripted{script: script} }, Properties: []sim.Property{p}})
+}
+
+func TestLogsAgreeFailsAtTheConflict(t *testing.T) {
+	many := strings.Repeat("z", 100)
+	for name, c := range map[string]struct {
+		script []change
+		want   string
+	}{
+		"snapshot":          {[]change{{0, 1, "abc"}, {1, 3, "cd"}, {0, 4, ""}, {0, 4, "d"}, {0, 1 << 60, "e"}}, ""},
+		"applied again":     {[]change{{0, 2, "bc"}, {0, 1, "a"}, {0, 1, "abc"}}, ""},
+		"after compaction":  {[]change{{0, 1, "ab"}, {0, 3, ""}, {1, 2, "x"}}, `n1 applied "x" at index 2, but n0 applied "b" there at 1ms`},
+		"below a snapshot":  {[]change{{0, 5, "e"}, {1, 1, "a"}, {0, 1, "e"}}, `n0 applied "e" at index 1, but n1 applied "a" there at 2ms`},
+		"shifted":           {[]change{{0, 1, "ab"}, {0, 2, "ab"}}, `n0 applied "a" at index 2, but n0 applied "b" there at 1ms`},
+		"changed in place":  {[]change{{0, 0, "abc"}, {0, 0, "axc"}}, `n0 applied "x" at index 1, but n0 applied "b" there at 1ms`},
+		"long log replaced": {[]change{{0, 1, "a" + many}, {0, 1, "x" + many + many}}, `n0 applied "x" at index 1, but n0 applied "a" there at 1ms`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := play(property.LogsAgree((*scripted).Applied), c.script...)
+			require.Equal(t, c.want, r.Properties[0].Detail)
+			require.Equal(t, c.want != "", r.Failed())
+			require.Equal(t, sim.Time(len(c.script))*ms, r.Now)
+		})
+	}
+}
+
+func TestValuesAreComparedByContent(t *testing.T) {
+	pointers := property.DecisionsAgree(func(s *scripted) (*uint64, bool) { return new(s.first), s.first > 0 })
+	require.NoError(t, play(pointers, change{0, 7, ""}, change{1, 7, ""}).Err)
+	require.ErrorContains(t, play(pointers, change{0, 7, ""}, change{1, 8, ""}).Err, "n1 decided 8, but n0 decided 7")
+
+	logs := property.Converges(func(s *scripted) []string { return s.log })
+	require.NoError(t, play(logs, change{0, 1, "a"}, change{0, 1, ""}).Err)
+	many := strings.Repeat("z", 100)
+	r := play(logs, change{0, 1, many + "a"}, change{2, 1, many + "b"}, change{1, 1, many + "a"})
+	require.Regexp(t, `^n0 has …[z ]+a\], but n2 has …[z ]+b\]$`, r.Properties[0].Detail)
+}
+
+func TestWrongProcessTypeFails(t *testing.T) {
+	require.ErrorContains(t, play(property.LogsAgree((*replica).Applied)).Err, "no node runs one")
+}
+
+func TestUntimedSearchChecksLogs(t *testing.T) {
+	for _, forgets := range []bool{false, true} {
+		r, err := explore.Search(cluster(replica{forgets: forgets}, property.LogsAgree((*replica).Applied)),
+			explore.Options{Untimed: true, Budget: explore.Budget{Crashes: 1}, Bounds: explore.Bounds{Timeouts: 3}})
+		require.NoError(t, err)
+		if forgets {
+			require.ErrorContains(t, r.Err(), `applied "b1" at index 1`)
+		} else {
+			require.NoError(t, r.Err())
+		}
+	}
+}
+
+func BenchmarkProperties(b *testing.B) {
+	for _, p := range []sim.Property{
+		{Name: "empty", Check: func(sim.View) error { return nil }},
+		property.LogsAgree((*replica).Applied),
+		property.LogGrows((*replica).Applied),
+		property.Converges((*replica).Length),
+	} {
+		b.Run(p.Name, func(b *testing.B) {
+			cfg := cluster(replica{}, p)
+			cfg.Until = 100_000 * ms
+			var events uint64
+			for b.Loop() {
+				events += run(cfg).Events
+			}
+			b.ReportMetric(float64(b.Elapsed())/float64(events), "ns/event")
+		})
+	}
+}
