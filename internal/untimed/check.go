@@ -41,6 +41,7 @@ func Check(m Model, limits Limits) (*Result, error) {
 	r.Work = t.work
 	r.ChangesValues = t.changesValues
 	r.SendsToSelf = t.sendsToSelf
+	r.Ticks = t.longestTicks(max(first.Completed, 1))
 	r.Opaque = t.opaque
 	r.SamplesTimers = t.samplesTimers
 	for _, s := range x.all {

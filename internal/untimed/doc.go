@@ -30,6 +30,7 @@
 //	moves.go, rounds.go     the successors of a state in each order
 //	discard.go, symmetry.go the reductions, each of which checks that it hid nothing
 //	path.go                 the moves to a failure
+//	ticks.go                timeouts that only count
 //	survey.go               what longer runs reach
 //
 // The search is sequential, so its result does not depend on the number of cores.

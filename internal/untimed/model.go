@@ -118,6 +118,8 @@ type Result struct {
 	SamplesTimers bool
 	// Opaque names the types of the processes that hold a function. No two of their histories count as one state.
 	Opaque []string
+	// Ticks describes the timeouts that have only counted, up to the cost that AnyOrder has completed.
+	Ticks Ticks
 
 	Held      uint64 // by index, the coverage properties that held in some state
 	Undecided uint64 // by index, the judges that could not decide

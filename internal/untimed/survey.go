@@ -14,10 +14,7 @@ type Reach struct {
 }
 
 func (r *Reach) add(o *outcome) {
-	if p, ok := o.to.process.(sim.StatusReporter); ok {
-		role, _ := p.Badge()
-		addName(&r.Roles, role)
-	}
+	addName(&r.Roles, roleOf(o.to))
 	for _, m := range o.sends {
 		addName(&r.MessageTypes, messageType(m.value))
 	}

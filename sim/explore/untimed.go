@@ -96,6 +96,7 @@ func (m *model) searchUntimed() (*Result, error) {
 		}
 		r.Exhaustive = r.Exhaustive && r.Failure == nil && len(untriedTies(found)) == 0
 	}
+	r.noteTicks(found)
 	m.addClaims(found, r)
 
 	switch {
