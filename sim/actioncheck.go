@@ -49,6 +49,24 @@ func validate(a Action, nodes int) error {
 	return errors.Join(p.errs...)
 }
 
+// arePlainLinks recognizes the usual valid form of the fields From and To. It saves the reflection in validate, which is slow
+// for the many holds and blocks of a hunt.
+func arePlainLinks(from, to []NodeID, nodes int) bool {
+	return (from == nil || areAscendingNodes(from, nodes)) && areAscendingNodes(to, nodes)
+}
+
+// areAscendingNodes reports whether a list has one or more nodes that exist, in ascending order.
+func areAscendingNodes(ids []NodeID, nodes int) bool {
+	last := NodeID(-1)
+	for _, id := range ids {
+		if id <= last {
+			return false
+		}
+		last = id
+	}
+	return last >= 0 && int(last) < nodes
+}
+
 // problems collects the validation errors of an action.
 type problems struct {
 	of   reflect.Type

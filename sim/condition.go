@@ -15,6 +15,7 @@ type Condition interface {
 // condition is the run-time state of a lasting fault (a Condition) that has not been healed yet.
 type condition struct {
 	is   Condition
+	name string  // is.Label()
 	key  uint64  // identifies its random streams
 	left int     // how many more times it can fire; negative means unlimited
 	from nodeSet // Disturb, Hold, Block: one side; nil means all nodes
@@ -33,7 +34,8 @@ func (c *Control) begin(is Condition) {
 		panic(misuse{err.Error()})
 	}
 	id := is.subject()
-	x := condition{is: is, key: hashName(is.Label()), left: -1, began: w.now}
+	name := is.Label()
+	x := condition{is: is, name: name, key: hashName(name), left: -1, began: w.now}
 	switch a := is.(type) {
 	case OmitSends:
 		x.limit(a.Max)
@@ -52,7 +54,7 @@ func (c *Control) begin(is Condition) {
 	case Block:
 		x.from, x.to = w.someOf(a.From), w.someOf(a.To)
 	}
-	w.startImpairment(id, is, is.Label())
+	w.startImpairment(id, is, name)
 	w.faults.conditions = append(w.faults.conditions, x)
 	w.reconsider(id)
 }
@@ -77,16 +79,19 @@ func (x *condition) fires(p float64, r Rand) bool {
 
 // healConditions ends the conditions with the given name, or all conditions if the name is empty.
 func (w *World) healConditions(name string) {
-	ends := func(x condition) bool { return name == "" || x.is.Label() == name }
+	ends := func(x condition) bool { return name == "" || x.name == name }
 	over := make([]condition, 0, 2) // usually on the stack
 	for _, x := range w.faults.conditions {
 		if ends(x) {
 			over = append(over, x)
 		}
 	}
+	if len(over) == 0 { // so no held message has that name either
+		return
+	}
 	w.faults.conditions = slices.DeleteFunc(w.faults.conditions, ends)
 	for _, x := range over {
-		w.endImpairment(x.is.subject(), x.is, x.is.Label())
+		w.endImpairment(x.is.subject(), x.is, x.name)
 		w.reconsider(x.is.subject())
 	}
 	w.releaseMessages(name)

@@ -42,13 +42,19 @@ func (w *World) nextFault(i int) error {
 	return nil
 }
 
+// planner is an Action that only schedules other actions or arms triggers, as the adversary of a hunt does. It changes nothing
+// that a property could see, and a replay of the faults lacks it, so no check follows it.
+type planner interface{ OnlyPlans() }
+
 // apply executes an action as one step.
 func (w *World) apply(a Action) {
 	w.blame(Nobody)
 	w.totals.handlers++
 	w.step.control.w = w // a new Control would be allocated for each action
 	a.Apply(&w.step.control)
-	w.check(Nobody)
+	if _, onlyPlans := a.(planner); !onlyPlans {
+		w.check(Nobody)
+	}
 	w.blame(Nobody)
 }
 
@@ -156,7 +162,7 @@ func (c *Control) Cut(cut Cut) {
 		return
 	}
 	w := c.w
-	a := activeCut{cut: cut, from: w.setOf(cut.From), to: w.setOf(cut.To)}
+	a := &activeCut{cut: cut, from: w.setOf(cut.From), to: w.setOf(cut.To)}
 	w.net.cuts = append(w.net.cuts, a)
 	w.choosePaths()
 	w.mark(Event{Kind: CutMade, Node: Nobody, Text: cut.Name, Cut: &a.cut})
@@ -168,14 +174,17 @@ func (c *Control) Heal(name string) {
 		return
 	}
 	w := c.w
-	ends := func(a activeCut) bool { return name == "" || a.cut.Name == name }
+	ends := func(a *activeCut) bool { return name == "" || a.cut.Name == name }
 	for _, a := range w.net.cuts {
 		if ends(a) {
 			w.mark(Event{Kind: CutHealed, Node: Nobody, Text: a.cut.Name})
 		}
 	}
+	before := len(w.net.cuts)
 	w.net.cuts = slices.DeleteFunc(w.net.cuts, ends)
-	w.choosePaths()
+	if len(w.net.cuts) < before {
+		w.choosePaths()
+	}
 	c.honest(name)
 	w.healConditions(name)
 }
@@ -213,7 +222,7 @@ func (w *World) node(id NodeID) *node {
 	return &w.nodes[id]
 }
 
-// activeCut is an active Cut, with its sides as sets.
+// activeCut is an active Cut, with its sides as sets. It is immutable, so forks share it.
 type activeCut struct {
 	cut      Cut
 	from, to nodeSet

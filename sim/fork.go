@@ -67,6 +67,7 @@ func (n *networkState) unshare() {
 	n.linkCounts = slices.Clone(n.linkCounts)
 	n.sparseLinkCounts = maps.Clone(n.sparseLinkCounts)
 	n.cuts = slices.Clone(n.cuts)
+	n.released = nil
 	n.held = slices.Clone(n.held)
 	n.order = n.order.clone()
 	n.lying = n.lying.clone()

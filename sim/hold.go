@@ -74,10 +74,20 @@ func (a Hold) String() string  { return format(a) }
 func (a Block) String() string { return format(a) }
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Hold) Validate(nodes int) error { return validate(a, nodes) }
+func (a Hold) Validate(nodes int) error {
+	if a.For >= 0 && arePlainLinks(a.From, a.To, nodes) {
+		return nil
+	}
+	return validate(a, nodes)
+}
 
 // Validate reports every problem with the action, for a world with the given number of nodes.
-func (a Block) Validate(nodes int) error { return validate(a, nodes) }
+func (a Block) Validate(nodes int) error {
+	if arePlainLinks(a.From, a.To, nodes) {
+		return nil
+	}
+	return validate(a, nodes)
+}
 
 // heldMessage is a message that a Hold has caught. It has no slot and no entry in the event queue.
 type heldMessage struct {
@@ -151,7 +161,7 @@ func (w *World) intercepted(i uint32) bool {
 
 // releaseMessages releases the messages of the holds with the given name, or of all holds if the name is empty.
 func (w *World) releaseMessages(name string) {
-	var released []heldMessage
+	released := w.net.released
 	w.net.held = slices.DeleteFunc(w.net.held, func(m heldMessage) bool {
 		ends := name == "" || m.hold == name
 		if ends {
@@ -175,6 +185,8 @@ func (w *World) releaseMessages(name string) {
 			w.route(i)
 		}
 	}
+	clear(released)
+	w.net.released = released[:0]
 }
 
 // markHold records that a message was held or released.

@@ -15,11 +15,12 @@ type networkState struct {
 	linkCounts       []uint32          // with few nodes, indexed by from*nodes+to
 	sparseLinkCounts map[uint64]uint32 // with many nodes, keyed by from<<32|to
 
-	toDrop map[MessageName]struct{} // Config.Drop
-	cuts   []activeCut
-	held   []heldMessage // caught by a Hold and not released yet
-	lying  lying
-	order  *linkOrder // nil unless the world keeps links FIFO
+	toDrop   map[MessageName]struct{} // Config.Drop
+	cuts     []*activeCut
+	held     []heldMessage // caught by a Hold and not released yet
+	released []heldMessage // empty; releaseMessages reuses its memory
+	lying    lying
+	order    *linkOrder // nil unless the world keeps links FIFO
 
 	// These are the arguments of Network.Route, which would otherwise be allocated for each message.
 	packet Packet
@@ -127,7 +128,7 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 	if s.from == s.to {
 		return true
 	}
-	if _, ok := w.net.toDrop[MessageName{s.from, s.to, uint64(s.k)}]; ok {
+	if len(w.net.toDrop) > 0 && w.net.isToDrop(s) {
 		w.drop(s, Edited, w.now)
 	} else if len(w.net.cuts) > 0 && w.severed(s.from, s.to) {
 		w.drop(s, Partition, w.now)
@@ -142,6 +143,12 @@ func (w *World) inspectSend(i uint32, s *slot) bool {
 	}
 	w.unalloc(i)
 	return false
+}
+
+// isToDrop reports whether Config.Drop lists the message in s.
+func (n *networkState) isToDrop(s *slot) bool {
+	_, listed := n.toDrop[MessageName{s.from, s.to, uint64(s.k)}]
+	return listed
 }
 
 // A message's random stream starts at an offset that is a linear combination of its sender, receiver and sequence
@@ -252,8 +259,7 @@ func (w *World) dropArriving(i uint32, c Cause) {
 
 // severed reports whether a cut blocks messages from a to b.
 func (w *World) severed(a, b NodeID) bool {
-	for i := range w.net.cuts {
-		c := &w.net.cuts[i]
+	for _, c := range w.net.cuts {
 		if c.from.has(a) && c.to.has(b) || !c.cut.OneWay && c.from.has(b) && c.to.has(a) {
 			return true
 		}

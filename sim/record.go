@@ -67,6 +67,11 @@ func (w *World) tally(k Kind, id NodeID, detail uint64) {
 // reused for every call.
 func (w *World) notify(record Event) {
 	w.observers.event = record
+	w.publishEvent()
+}
+
+// publishEvent is separate so that notify is inlined, which saves a copy of the event.
+func (w *World) publishEvent() {
 	e := &w.observers.event
 	e.ID, e.Time = w.totals.records, w.now
 	if !e.Kind.message() {

@@ -33,12 +33,29 @@ func (s *table) get(key string) (value any, ok bool) {
 func (s *table) getSealed(key string) (value any, sealed seal) {
 	at := s.next
 	if at >= len(s.items) || s.items[at].Key != key {
-		if at, _ = s.find(key, hashKey(key)); at < 0 {
+		if at = s.indexOf(key); at < 0 {
 			return nil, seal{}
 		}
 	}
 	s.next = at + 1
 	return s.items[at].Value, s.sealAt(at)
+}
+
+// fewItems is the size up to which comparing all keys is faster than hashing one. Properties read such tables at every step.
+const fewItems = 4
+
+// indexOf returns the index of a key in items, or -1.
+func (s *table) indexOf(key string) int {
+	if len(s.items) > fewItems {
+		at, _ := s.find(key, hashKey(key))
+		return at
+	}
+	for at := range s.items {
+		if s.items[at].Key == key {
+			return at
+		}
+	}
+	return -1
 }
 
 func (s *table) sealAt(at int) seal {
@@ -129,7 +146,11 @@ func (s *table) clone() table {
 // hashKey hashes eight bytes at a time. The last eight bytes may overlap the previous ones.
 func hashKey(key string) uint32 {
 	if len(key) < 8 {
-		return uint32(hashName(key))
+		var packed uint64
+		for i := range len(key) {
+			packed = packed<<8 | uint64(key[i])
+		}
+		return uint32(mix(packed))
 	}
 	h := uint64(len(key))
 	for rest := key; len(rest) > 8; rest = rest[8:] {

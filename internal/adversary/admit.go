@@ -16,11 +16,24 @@ var engineActions = func() map[reflect.Type]bool {
 	return types
 }()
 
+func isEngineAction(a sim.Action) bool {
+	switch a.(type) {
+	case sim.Heal, sim.Cut, sim.Hold, sim.Block, sim.Crash, sim.Recover: // most actions of a hunt; this saves the lookup
+		return true
+	}
+	return engineActions[reflect.TypeOf(a)]
+}
+
 // admit returns the action to apply in place of an action of the engine, or nil. If the model rules out all or part of the
 // action, admit also names the assumption. It decides by the action's class, so it covers a new kind of fault too.
 func (g *Guard) admit(v sim.View, a sim.Action) (admitted sim.Action, assumption string) {
-	if restart, ok := a.(sim.Recover); ok {
-		return g.admitRestart(v, restart)
+	switch known := a.(type) {
+	case sim.Recover:
+		return g.admitRestart(v, known)
+	case sim.Heal: // this case and the next only save the search in Classify
+		return a, ""
+	case sim.Cut, sim.Hold, sim.Block:
+		return g.model.admitNetworkFault(a)
 	}
 	switch _, class := sim.Classify(a); class {
 	case sim.ClassCrash:
@@ -85,7 +98,10 @@ func (g *Guard) mayCrash(v sim.View, id sim.NodeID) bool {
 // [Model.Ordered].
 func (m *Model) admitNetworkFault(a sim.Action) (sim.Action, string) {
 	if hold, ok := a.(sim.Hold); ok {
-		return m.inOrder(hold), ""
+		if m.FIFOLinks {
+			a = m.inOrder(hold)
+		}
+		return a, ""
 	}
 	if !m.ReliableLinks {
 		return a, ""

@@ -14,6 +14,7 @@ import (
 // an instant of its own, so that the record repeats the run without depending on how ties are broken.
 func (p *Profile) Attack(s *Style, seed uint64, g *Guard) sim.Fault {
 	a := &attack{Profile: p, style: s, guard: g, rand: sim.NewRand(seed, sim.ForStudy, forAttack)}
+	a.phaseStep = a.nextPhase
 	var start sim.Time
 	if scope := g.model.Scope; scope != nil {
 		start = scope.From
@@ -27,6 +28,9 @@ type attack struct {
 	style *Style
 	guard *Guard
 	rand  sim.Rand
+
+	phaseStep step      // nextPhase, allocated once
+	cuts      []sim.Cut // the memory for the result of appendCuts
 
 	latest    sim.Time // of the last action that was planned to happen at once
 	names     int      // the faults named so far
@@ -49,6 +53,7 @@ type sent struct {
 type step func(*sim.Control)
 
 func (s step) Apply(c *sim.Control) { s(c) }
+func (s step) OnlyPlans()           {}
 func (s step) String() string       { return "plan faults" }
 
 // begin starts the first phase, and the watch for messages.
@@ -93,7 +98,7 @@ func (a *attack) planPhase(c *sim.Control) {
 	for i, picked := range a.style.picked {
 		a.interfere(c, picked, &a.interferences[i])
 	}
-	c.Later(a.soon(c).Add(length), step(a.nextPhase))
+	c.Later(a.soon(c).Add(length), a.phaseStep)
 }
 
 // isIdle reports whether the protocol has stopped for good, as far as can be told.
@@ -135,7 +140,7 @@ func (a *attack) Fire(_ sim.View, e *sim.Event) sim.Action {
 	if e.From == e.To || int(max(e.From, e.To)) >= len(a.nodes) { // a scope excludes the clients
 		return nil
 	}
-	messageType := sim.MessageType(e.Value)
+	messageType := a.guard.typeNames.of(e.Value)
 	for i := range a.lastSent {
 		if last := &a.lastSent[i]; last.messageType == messageType {
 			last.from = e.From
@@ -147,7 +152,8 @@ func (a *attack) Fire(_ sim.View, e *sim.Event) sim.Action {
 			a.interferences[i].unused = false
 		}
 	}
-	for _, r := range a.style.reactions {
+	for i := range a.style.reactions {
+		r := &a.style.reactions[i]
 		if r.messageType != messageType || !a.rand.Bool(r.chance) {
 			continue
 		}
@@ -155,14 +161,20 @@ func (a *attack) Fire(_ sim.View, e *sim.Event) sim.Action {
 		if r.receiver {
 			target = e.To
 		}
-		return step(func(c *sim.Control) {
-			if !a.guard.ended {
-				a.react(c, r, target)
-				c.Arm(a) // a trigger fires only once
-			}
-		})
+		return a.reacting(r, target)
 	}
 	return nil
+}
+
+// reacting returns the step that carries out a reaction. Inside the loop of Fire, its closure would cost an allocation for
+// each reaction and each message.
+func (a *attack) reacting(r *reaction, target sim.NodeID) step {
+	return func(c *sim.Control) {
+		if !a.guard.ended {
+			a.react(c, *r, target)
+			c.Arm(a) // a trigger fires only once
+		}
+	}
 }
 
 // soon returns a moment just after now, and after the other actions that are planned to happen at once. It is random, so
@@ -189,5 +201,18 @@ func (a *attack) injectFor(c *sim.Control, action sim.Action, d time.Duration) {
 // newName returns a name for a fault that must be healed. The letter differs from those of a scenario's own faults.
 func (a *attack) newName() string {
 	a.names++
-	return "x" + strconv.Itoa(a.names)
+	if a.names < len(firstNames) {
+		return firstNames[a.names]
+	}
+	return faultName(a.names)
 }
+
+func faultName(number int) string { return "x" + strconv.Itoa(number) }
+
+// firstNames has the names that nearly every run would otherwise format again.
+var firstNames = func() (names [512]string) {
+	for i := range names {
+		names[i] = faultName(i)
+	}
+	return names
+}()

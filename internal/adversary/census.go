@@ -20,6 +20,7 @@ type window struct {
 // census is an observer that collects the timers, message types, roles and windows of some runs.
 type census struct {
 	timers  map[string][]time.Duration
+	names   timerNames
 	sent    map[string]int
 	roles   map[string]bool
 	windows map[window]bool
@@ -31,7 +32,7 @@ type census struct {
 }
 
 func newCensus() *census {
-	return &census{timers: map[string][]time.Duration{}, sent: map[string]int{}, roles: map[string]bool{}, windows: map[window]bool{}, follows: map[[2]string]bool{}}
+	return &census{names: timerNames{}, timers: map[string][]time.Duration{}, sent: map[string]int{}, roles: map[string]bool{}, windows: map[window]bool{}, follows: map[[2]string]bool{}}
 }
 
 // Timers outside this range stand for "at once" and "never", and say nothing about the time scale.
@@ -44,7 +45,7 @@ func (c *census) Observe(e *sim.Event) {
 	switch e.Kind {
 	case sim.TimerSet:
 		if length := e.At.Sub(e.Time); length >= shortestTimer && length <= longestTimer {
-			name := timerName(e.Value)
+			name := c.names.of(e.Value)
 			c.timers[name] = append(c.timers[name], length)
 		}
 	case sim.Send:

@@ -1,10 +1,6 @@
 package adversary
 
-import (
-	"reflect"
-
-	"lightcone/sim"
-)
+import "lightcone/sim"
 
 // Guard keeps the faults of one run within a Model, and records those that it lets through.
 //
@@ -21,6 +17,8 @@ type Guard struct {
 	model *Model
 	armed map[sim.NodeID]int // for each node with a sim.CrashDuring: the incarnation that is to crash
 	ended bool               // no further fault is applied
+
+	typeNames typeNames // shared by the attack and the network
 
 	applying bool // an admitted action of the engine is taking effect, and must not be screened again
 
@@ -132,7 +130,7 @@ func (g *Guard) admitNew(c *sim.Control, a sim.Action) (admitted sim.Action, ass
 	if g.ended {
 		return nil, ""
 	}
-	if engineActions[reflect.TypeOf(a)] {
+	if isEngineAction(a) {
 		a, assumption = g.admit(c.View, a)
 	}
 	if a != nil && g.model.Scope != nil {
@@ -140,6 +138,10 @@ func (g *Guard) admitNew(c *sim.Control, a sim.Action) (admitted sim.Action, ass
 		g.track(c, a)
 	}
 	if a != nil {
+		if g.Injected == nil {
+			const usualActions = 64
+			g.Injected = make(sim.Schedule, 0, usualActions)
+		}
 		g.Injected = append(g.Injected, sim.At{Time: c.Now(), Action: a})
 	}
 	return a, assumption
@@ -153,7 +155,7 @@ func (g *Guard) apply(c *sim.Control, a sim.Action) {
 		}
 		g.armed[during.Node] = c.Incarnation(during.Node)
 	}
-	g.applying = engineActions[reflect.TypeOf(a)]
+	g.applying = isEngineAction(a)
 	a.Apply(c)
 	g.applying = false
 }

@@ -107,3 +107,20 @@ func TestPlannedFaultsEndWithTheOthers(t *testing.T) {
 	require.NoError(t, w.RunUntil(late+1))
 	require.Equal(t, before+1, w.Result().Records, "a request is no fault")
 }
+
+func TestPlanningChecksNoProperty(t *testing.T) {
+	var checked []sim.Time
+	plan := step(func(c *sim.Control) { c.Later(2, sim.Hold{}) })
+	w, err := sim.New(sim.Config{
+		Nodes:  1,
+		New:    func(sim.NodeID) sim.Process { return idle{} },
+		Faults: []sim.Fault{sim.Schedule{{Time: 1, Action: plan}}},
+		Properties: []sim.Property{{Name: "any", Check: func(v sim.View) error {
+			checked = append(checked, v.Now())
+			return nil
+		}}},
+	})
+	require.NoError(t, err)
+	require.NoError(t, w.Run().Err)
+	require.Equal(t, []sim.Time{0, 2}, checked, "after Init and after the fault")
+}

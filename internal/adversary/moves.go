@@ -30,7 +30,8 @@ func (m move) isPartition() bool { return m <= scramble }
 func (a *attack) makeMove(c *sim.Control, m move, target sim.NodeID) {
 	r, s := &a.rand, a.style
 	if m.isPartition() {
-		a.repartition(c, a.cutsOf(m, target))
+		a.cuts = a.appendCuts(a.cuts[:0], m, target)
+		a.repartition(c, a.cuts)
 		return
 	}
 	switch m {
@@ -61,8 +62,8 @@ func (a *attack) interrupt(c *sim.Control, target sim.NodeID, effects int) {
 	a.crashFor(c, sim.CrashDuring{Node: target, After: effects}, 2*latency+durationBetween(&a.rand, latency, 2*a.style.phase))
 }
 
-// cutsOf returns the cuts that make up a new partition. They have no names yet, and a side may be empty.
-func (a *attack) cutsOf(m move, target sim.NodeID) []sim.Cut {
+// appendCuts appends the cuts that make up a new partition. They have no names yet, and a side may be empty.
+func (a *attack) appendCuts(cuts []sim.Cut, m move, target sim.NodeID) []sim.Cut {
 	r := &a.rand
 	separate := func(side []sim.NodeID) sim.Cut { return sim.Cut{From: side, To: a.besides(side...)} }
 	oneWay := func(from sim.NodeID, p float64) sim.Cut {
@@ -74,36 +75,40 @@ func (a *attack) cutsOf(m move, target sim.NodeID) []sim.Cut {
 		if other := pick(r, a.nodes); r.Bool(0.5) && other != target {
 			side = []sim.NodeID{min(target, other), max(target, other)}
 		}
-		return []sim.Cut{separate(side)}
+		return append(cuts, separate(side))
 	case mute:
-		return []sim.Cut{oneWay(target, 0.7)}
+		return append(cuts, oneWay(target, 0.7))
 	case split:
-		cuts := []sim.Cut{separate(sample(r, a.nodes, 0.5))}
+		cuts = append(cuts, separate(sample(r, a.nodes, 0.5)))
 		if r.Bool(0.25) {
 			cuts = append(cuts, separate(sample(r, a.nodes, 0.3)))
 		}
 		return cuts
 	case scramble:
 		const mostSenders = 8 // in a large cluster, more cuts would only slow the run down
-		var cuts []sim.Cut
 		share := between(r, 0.15, 0.6)
 		for _, from := range sample(r, a.nodes, mostSenders/float64(len(a.nodes))) {
 			cuts = append(cuts, oneWay(from, share))
 		}
 		return cuts
 	}
-	return nil
+	return cuts
 }
 
 // besides returns all nodes except some.
 func (a *attack) besides(ids ...sim.NodeID) []sim.NodeID {
-	return slices.DeleteFunc(slices.Clone(a.nodes), func(id sim.NodeID) bool { return slices.Contains(ids, id) })
+	others := make([]sim.NodeID, 0, len(a.nodes))
+	for _, id := range a.nodes {
+		if !slices.Contains(ids, id) {
+			others = append(others, id)
+		}
+	}
+	return others
 }
 
 // repartition replaces the current partition. The new one starts first, so that no held message slips through the gap.
 func (a *attack) repartition(c *sim.Control, cuts []sim.Cut) {
-	old := a.partition
-	a.partition = nil
+	old := len(a.partition)
 	holds := a.rand.Bool(a.style.hold)
 	for _, cut := range cuts {
 		if len(cut.From) == 0 || len(cut.To) == 0 {
@@ -117,9 +122,10 @@ func (a *attack) repartition(c *sim.Control, cuts []sim.Cut) {
 			a.inject(c, cut)
 		}
 	}
-	for _, name := range old {
+	for _, name := range a.partition[:old] {
 		a.inject(c, sim.Heal{Name: name})
 	}
+	a.partition = slices.Delete(a.partition, 0, old)
 }
 
 // interference is what the adversary does to a message type in the current phase.

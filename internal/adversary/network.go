@@ -100,7 +100,7 @@ const lateTypeLoss = 0.3
 func (n *noisy) disturb(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	c := &dst[len(dst)-1]
 	switch {
-	case n.LateTypes != nil && slices.Contains(n.LateTypes, sim.MessageType(p.Message)):
+	case n.LateTypes != nil && slices.Contains(n.LateTypes, n.guard.typeNames.of(p.Message)):
 		if r.Bool(lateTypeLoss) {
 			c.Cause = sim.Loss
 		} else {

@@ -219,7 +219,10 @@ func (p *Profile) IsSilent() bool { return len(p.Timers) == 0 && len(p.types) ==
 
 // longestTimer returns the length of the longest kind of timer.
 func (p *Profile) longestTimer() time.Duration {
-	return slices.Max(append([]time.Duration{p.Long}, p.lengths...))
+	if len(p.lengths) == 0 {
+		return p.Long
+	}
+	return max(p.Long, slices.Max(p.lengths))
 }
 
 // LongerTimers returns the kinds of timers that are clearly longer now than they were before, sorted. It describes

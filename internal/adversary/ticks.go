@@ -24,7 +24,7 @@ type timeScale struct {
 const (
 	silenceRuns     = 8
 	warmUpSends     = 30     // timeouts that send; by then a leader has usually been elected
-	mostSilentSends = 4000   // timeouts that send, until a reaction to silence is given up on
+	mostSilentSends = 1000   // timeouts that send, until a reaction to silence is given up on
 	mostStageEvents = 30_000 // in the warm-up, and in the silence
 	stageStride     = 50     // events
 )
@@ -38,6 +38,7 @@ const countedTimer = "the timeout counted in ticks"
 // silences is the result of some runs in which all nodes are cut off from each other.
 type silences struct {
 	countsTicks bool
+	awaited     int             // the number of servers whose reactions the next run waits for
 	gaps        []time.Duration // see timeoutLog; from before the cut
 	quiet       map[string]bool // see timeoutLog
 	reactions   []time.Duration // from the cut until a server did something that it otherwise does not do
@@ -47,10 +48,12 @@ type silences struct {
 // describe the protocol's timers.
 func (p *Profile) learnTicks(cfg sim.Config) timeScale {
 	s := silences{quiet: map[string]bool{}}
+	s.awaited = max(len(p.servers)-1, 1) // a leader may never react
 	for seed := range uint64(silenceRuns) {
 		cfg.Seed = seed
 		s.addRun(cfg, p.model)
-		if !s.countsTicks {
+		timersShowScale := s.long() <= p.Long+p.Long/2
+		if !s.countsTicks || timersShowScale {
 			return timeScale{}
 		}
 		if s.reactions == nil { // further runs would wait in vain too
@@ -58,11 +61,7 @@ func (p *Profile) learnTicks(cfg sim.Config) timeScale {
 		}
 	}
 
-	scale := timeScale{short: cmp.Or(quantile(s.gaps, 0.5), p.Short)}
-	scale.long = min(max(scale.short, quantile(s.reactions, 0.75)), longestTimer)
-	if scale.long <= p.Long+p.Long/2 { // the timers already show the scale
-		return timeScale{}
-	}
+	scale := timeScale{short: cmp.Or(quantile(s.gaps, 0.5), p.Short), long: s.long()}
 	// Latencies follow the short time, and must stay well below every real timeout.
 	if s.reactions != nil {
 		scale.short = min(scale.short, max(quantile(s.reactions, 0.5), p.Short))
@@ -76,6 +75,11 @@ func (p *Profile) learnTicks(cfg sim.Config) timeScale {
 		scale.timeout += reaction / time.Duration(len(s.reactions))
 	}
 	return scale
+}
+
+// long returns the time that most reactions take, but at least the usual gap between sends.
+func (s *silences) long() time.Duration {
+	return min(max(quantile(s.gaps, 0.5), quantile(s.reactions, 0.75)), longestTimer)
 }
 
 // addRun runs one seed twice, and cuts all links in one of the two worlds. Whatever only that world does is a reaction to
@@ -106,9 +110,9 @@ func (s *silences) addRun(cfg sim.Config, m *Model) {
 			return log.firstBeyond(usual) != nil && connected.Now() < until && connected.View().Events() < lastEvent
 		})
 		reactions = log.firstBeyond(usual)
-		followers := max(len(log.servers)-1, 1) // a leader may never react
-		return len(reactions) < followers && log.sending < mostSilentSends
+		return len(reactions) < s.awaited && log.sending < mostSilentSends
 	})
+	s.awaited = min(s.awaited, max(len(reactions), 1))
 	for _, r := range reactions {
 		s.reactions = append(s.reactions, r.at.Sub(start))
 		s.countsTicks = s.countsTicks || r.ticks >= leastTicks

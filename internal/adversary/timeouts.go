@@ -10,6 +10,7 @@ import (
 // timeoutLog is an observer that records what the timeout handlers of the servers do.
 type timeoutLog struct {
 	servers  []serverLog
+	names    timerNames
 	timeouts int
 	sending  int             // the timeouts that have sent a message to another node
 	gaps     []time.Duration // between two such timeouts of one server
@@ -40,7 +41,7 @@ type firstEffect struct {
 }
 
 func newTimeoutLog(servers int) *timeoutLog {
-	l := &timeoutLog{servers: make([]serverLog, servers), quiet: map[string]bool{}}
+	l := &timeoutLog{names: timerNames{}, servers: make([]serverLog, servers), quiet: map[string]bool{}}
 	l.forgetEffects()
 	return l
 }
@@ -82,7 +83,7 @@ func (l *timeoutLog) beginHandler(e *sim.Event) {
 	l.hasSent = false
 	if e.Kind == sim.Timeout && int(e.Node) < len(l.servers) {
 		l.timeouts++
-		l.timer = timerName(e.Value)
+		l.timer = l.names.of(e.Value)
 		l.current = &l.servers[e.Node]
 		l.current.fired[l.timer]++
 	}

@@ -2,6 +2,7 @@ package rerun
 
 import (
 	"fmt"
+	"slices"
 
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -33,6 +34,9 @@ func (l *Log) Observe(e *sim.Event) {
 		return
 	}
 	if len(l.hashes) < described {
+		if len(l.events) == cap(l.events) { // events are large, and append would grow by only a quarter
+			l.events = slices.Grow(l.events, len(l.events)+1)
+		}
 		l.events = append(l.events, *e)
 	}
 	l.hashes = append(l.hashes, hash(e))

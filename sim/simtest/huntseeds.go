@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"testing"
 	"time"
 
@@ -58,6 +59,7 @@ func newHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*h
 // run does what the flags ask for, and returns the report of a failure.
 func (h *hunt) run() error {
 	h.t.Helper()
+	defer runtime.KeepAlive(ballast())
 	defer h.driver.Progress.Start()()
 	ctx := context.Background()
 	if h.request.Hunt > 0 || h.request.Repro != "" { // an interrupt should end an ordinary go test at once

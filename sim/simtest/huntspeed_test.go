@@ -3,6 +3,7 @@
 package simtest
 
 import (
+	"runtime"
 	"testing"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 // many handlers, but no faults and no strict mode. It counts only handlers, since the adversary's own events test nothing.
 func BenchmarkHuntSpeed(b *testing.B) {
 	const runs = 1000
+	defer runtime.KeepAlive(ballast()) // as in Hunt
 	for _, bug := range published.Bugs() {
 		if bug.Name != "paxos" && bug.Name != "vr-transfer" && bug.Name != "kip-279" { // one for each protocol
 			continue
