@@ -32,6 +32,9 @@ func forbidden(from, to string) bool {
 		return true // used only by tests
 	case from == "lightcone/sim":
 		return true
+	case hostLayer(to) >= 0 && (in(from, "sim/simtest") || in(from, "protocols/consensus/consensustest")):
+		// simtest.Main rebuilds a test, but simulates no kernel.
+		return !slices.Contains([]string{"host", "launch", "patch", "build", "retest"}, path.Base(to))
 	case hostLayer(to) >= 0 && !in(from, "experiments") && !in(from, "cmd") && !in(from, "notebooks"):
 		return hostLayer(to) >= hostLayer(from)
 	case in(from, "sim"), in(from, "internal"):
@@ -64,7 +67,7 @@ var hostLayers = [][]string{
 	{"internal/host/kernel", "internal/host/launch/group"},
 	{"internal/host/patch", "internal/host/guest"},
 	{"internal/host/build"},
-	{"internal/host/minimize", "internal/host/swarm", "internal/host/workload"},
+	{"internal/host/minimize", "internal/host/retest", "internal/host/swarm", "internal/host/workload"},
 	{"internal/host/program", "internal/host/workload/client"},
 	{"internal/gotest", "internal/huntshard"},
 	{"sim/clustertest", "sim/clustertest/nodebuild", "sim/clustertest/programhost", "sim/clustertest/testcommand"},
@@ -182,7 +185,7 @@ func TestTheForbiddenEdgesAreForbidden(t *testing.T) {
 	for _, e := range [][2]string{
 		{"lightcone/sim", "lightcone/models/dist"},
 		{"lightcone/sim", "lightcone/sim/trace"},
-		{"lightcone/sim/simtest", "lightcone/internal/host"},
+		{"lightcone/sim/simtest", "lightcone/internal/host/kernel"},
 		{"lightcone/internal/host/kernel", "lightcone/internal/host/build"},
 		{"lightcone/internal/host/program", "lightcone/sim/clustertest"},
 		{"lightcone/sim/trace", "lightcone/models/dist"},

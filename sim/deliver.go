@@ -34,6 +34,7 @@ func (w *World) deliver(i uint32, s *slot, reached stage) {
 	} else {
 		n.proc.Receive(env, m.from, m.message())
 	}
+	w.step.ambient.leave()
 	if w.slow.afterHandler || w.step.crashing {
 		w.finishHandler(env)
 	}
@@ -51,12 +52,14 @@ func (w *World) deliverDirectly(i uint32, s *slot) {
 	w.pending.vacated = i
 	env := &w.step.env
 	env.reset(s.to)
+	w.step.ambient.enter(s.to)
 	n := &w.nodes[s.to]
 	if s.kind == slotWords && n.words != nil {
 		n.words.ReceiveWords(env, s.from, s.words)
 	} else {
 		n.proc.Receive(env, s.from, s.message())
 	}
+	w.step.ambient.leave()
 	if w.slow.afterHandler {
 		w.finishHandler(env)
 	}

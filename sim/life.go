@@ -12,6 +12,8 @@ func (w *World) boot(id NodeID) {
 func (w *World) start(id NodeID) {
 	n := &w.nodes[id]
 	w.blame(id)
+	n.generators = sharedGenerators{}
+	w.step.ambient.enter(id)
 	n.proc = w.cfg.New(id)
 	if n.proc == nil {
 		panic(misuse{fmt.Sprintf("Config.New(%v) returned nil, want a Process", id)})
@@ -22,6 +24,7 @@ func (w *World) start(id NodeID) {
 	w.mark(Event{Kind: Init, Node: id})
 	env := w.beginHandler(id)
 	n.proc.Init(env)
+	w.step.ambient.leave()
 	if w.slow.afterHandler || w.step.crashing {
 		w.finishHandler(env)
 	}

@@ -24,7 +24,10 @@ func (w *World) checkLimits() {
 	if w.totals.handlers >= w.cfg.Limits.Events {
 		panic(limitHit{text: fmt.Sprintf("%d events", w.cfg.Limits.Events)})
 	}
-	if err := w.cfg.Meanwhile(w.now, w.totals.handlers); err != nil {
+	w.step.ambient.suspend()
+	err := w.cfg.Meanwhile(w.now, w.totals.handlers)
+	w.step.ambient.resume()
+	if err != nil {
 		panic(limitHit{err.Error(), err})
 	}
 	w.scheduleLimitCheck()

@@ -63,9 +63,11 @@ func (w *World) check(touched NodeID) {
 	}
 	w.blame(Nobody)
 	w.checks.touched = touched
+	w.step.ambient.suspend()
 	for _, s := range w.observers.steppers {
 		s.Stepped(View{w})
 	}
+	w.step.ambient.leave() // not resume: what a Badge has drawn must not reach the properties
 	w.checks.rounds++
 	changed := w.checks.versions == nil || w.changed(touched)
 	i := 0

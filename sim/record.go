@@ -88,11 +88,13 @@ func (w *World) publishEvent() {
 			w.cold[e.Node].processor.addTimes(e)
 		}
 	}
+	w.step.ambient.suspend()
 	for _, o := range w.observers.all {
 		if o.wants.has(e.Kind) {
 			o.Observe(e)
 		}
 	}
+	w.step.ambient.resume()
 	if len(w.faults.triggers) > 0 {
 		w.showTriggers(e)
 	}

@@ -280,6 +280,7 @@ func (w *World) enterLoop() {
 	}
 	w.status.running = true
 	w.step.env.w = w
+	w.step.ambient.attach(w)
 	if w.pending.queue.radix != nil {
 		w.pending.queue.radix.back(uint64(w.now))
 	}
@@ -291,6 +292,7 @@ func (w *World) blame(id NodeID) { w.step.env.id, w.step.strictEnv = id, nil }
 // leaveLoop turns a panic into the run's error.
 func (w *World) leaveLoop() {
 	w.status.running = false
+	w.step.ambient.detach()
 	p := recover()
 	if p == nil {
 		return

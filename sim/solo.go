@@ -23,6 +23,10 @@ type Handled struct {
 	Chosen    Chosen
 	ReadClock bool
 	Err       error // the handler panicked or broke a rule; only Start may be called next
+
+	// BlindSpots describes the choices that the handler made through the standard library, which [Choices] cannot vary.
+	// They are seen only under simtest.Main.
+	BlindSpots []string
 }
 
 // Effect is one effect of a handler.
@@ -127,6 +131,7 @@ func (s *Solo) run(c Choices, handler func()) Handled {
 		h.Effects[i].Changed = w.broken(sealed)
 	}
 	h.Chosen = w.nodes[s.id].rand.chosen()
+	h.BlindSpots = w.step.ambient.blindSpots()
 	h.ReadClock = w.checks.clockReads != reads
 	s.discard(func(x *slot) bool { return !x.isTimer() })
 	return *h

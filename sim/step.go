@@ -3,6 +3,7 @@ package sim
 // stepState is the working memory of the step that is being executed: a handler or an action. The values are kept here
 // because each step would otherwise allocate them.
 type stepState struct {
+	ambient   ambient
 	env       Env
 	strictEnv *Env // in strict mode, which never reuses an Env: that of the last handler
 	control   Control
@@ -23,6 +24,7 @@ func (w *World) beginHandler(id NodeID) *Env {
 		w.step.strictEnv = env
 	}
 	env.reset(id)
+	w.step.ambient.enter(id)
 	status := w.nodes[id].status
 	switch {
 	case status&(statusArmed|statusProcessor) == 0:

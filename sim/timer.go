@@ -250,6 +250,7 @@ func (w *World) fire(i uint32, s *slot) {
 	}
 	env := w.beginHandler(id)
 	n.proc.Timeout(env, tag)
+	w.step.ambient.leave()
 	if w.slow.afterHandler || w.step.crashing {
 		w.finishHandler(env)
 	}

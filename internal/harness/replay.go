@@ -43,18 +43,30 @@ func ReplayFlags(t testing.TB, flags string) string {
 	return fmt.Sprintf("go test -run %s %s %s", quote.Shell(quote.RunPattern(t.Name())), ShellWord(packagePath()), flags)
 }
 
-// ownTags starts the build tags of a binary that package build has built. That package is in a higher layer.
-const ownTags = "lightcone_overlay,netgo,osusergo"
+// One of these starts the build tags of a binary that package build has built. That package is in a higher layer.
+const (
+	kernelTags  = "lightcone_overlay,netgo,osusergo"
+	handlersTag = "lightcone_handlers"
+)
+
+// HasKernel reports whether the running test was built for the simulated kernel.
+func HasKernel() bool { return strings.HasPrefix(allTags(), kernelTags) }
 
 // buildTags returns the user's build tags of the running test, separated by commas.
 func buildTags() string {
+	tags := strings.TrimPrefix(allTags(), kernelTags)
+	tags = strings.TrimPrefix(tags, handlersTag)
+	return strings.TrimPrefix(tags, ",")
+}
+
+func allTags() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return ""
 	}
 	for _, setting := range info.Settings {
 		if setting.Key == "-tags" {
-			return strings.TrimPrefix(strings.TrimPrefix(setting.Value, ownTags), ",")
+			return setting.Value
 		}
 	}
 	return ""

@@ -9,6 +9,7 @@
 //	workload          the built-in client
 //	swarm             the schedulers and file systems that a hunt tries
 //	minimize          shrinks a schedule of goroutines
+//	retest            restarts a test with the small patch of simtest.Main
 //	build             compiles code with the patch, identifies the code, and caches the binary
 //	patch, guest      the changes to Go's standard library; the simulator's entry point in a patched binary
 //	kernel            Linux, as a sim.Process for each node
@@ -17,7 +18,7 @@
 //	stack, host       stack traces; this package
 //
 // They have four users: sim/clustertest, internal/gotest (the command lightcone test), experiments/programs and
-// experiments/maelstrom.
+// experiments/maelstrom. Package sim/simtest uses only retest and build.
 //
 // # The path of a system call
 //

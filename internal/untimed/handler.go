@@ -83,6 +83,9 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 	if r.chosen.Large+r.chosen.Raw == 0 { // the salt had no effect
 		r.choices.Salt = 0
 	}
+	for _, what := range handled.BlindSpots {
+		t.noteBlindSpot("%s %s", t.handlerName(in), what)
+	}
 	if handled.ReadClock {
 		t.noteBlindSpot("%s reads a clock, which stood still", t.handlerName(in))
 	}

@@ -2,15 +2,11 @@ package clustertest
 
 import (
 	"context"
-	"debug/buildinfo"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
-	"strings"
 	"sync"
 
 	"lightcone/internal/harness"
@@ -30,52 +26,14 @@ var (
 
 // buildWorker builds the running test again, with the same settings.
 func buildWorker(forDebugger bool) (*build.Binary, error) {
-	self, ok := debug.ReadBuildInfo()
-	if !ok {
-		return nil, errors.New("the test binary has no build information: build it with go test")
-	}
-	r := build.Request{
-		Kind:    build.Worker,
-		Dir:     packageDir,
-		Package: []string{"."},
-		Name:    filepath.Base(packageDir) + ".test",
-		Flags:   []string{"-tags=", "-race=false"}, // the command line may have overridden GOFLAGS
-		Debug:   forDebugger,
+	return build.RunningTest(context.Background(), build.Request{
+		Kind:  build.Worker,
+		Dir:   packageDir,
+		Debug: forDebugger,
 		Slow: func() {
 			fmt.Fprintln(os.Stderr, "clustertest: building this test with the simulated runtime; the first build takes a minute or two, and later ones are cached")
 		},
-	}
-	for _, s := range self.Settings {
-		switch {
-		case s.Key == "-tags", s.Key == "-ldflags", s.Key == "-race":
-			r.Flags = append(r.Flags, s.Key+"="+s.Value)
-		case strings.HasPrefix(s.Key, "GO"), s.Key == "CGO_ENABLED":
-			r.Env = append(r.Env, s.Key+"="+s.Value)
-		}
-	}
-	binary, err := build.Build(context.Background(), r)
-	if err != nil {
-		return nil, fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
-	}
-	return binary, sameModules(self, binary.Path)
-}
-
-// sameModules returns an error if the patched binary has other dependencies than the running one.
-func sameModules(self *debug.BuildInfo, binary string) error {
-	built, err := buildinfo.ReadFile(binary)
-	if err != nil {
-		return err
-	}
-	versions := map[string]string{}
-	for _, m := range built.Deps {
-		versions[m.Path] = m.Version
-	}
-	for _, m := range self.Deps {
-		if v, ok := versions[m.Path]; ok && v != m.Version {
-			return fmt.Errorf("the test uses %s %s, but a plain build selects %s: pass flags such as -modfile in GOFLAGS", m.Path, m.Version, v)
-		}
-	}
-	return nil
+	})
 }
 
 // builtProgram is a program that has been built. Its source is relative to packageDir.

@@ -140,6 +140,7 @@ const (
 
 // explain completes the summary of a failure, and stores it as text.
 func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary) error {
+	summary.Next = append(s.saveLog(f.Best), summary.Next...)
 	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
 	if f.IsSaved { // minimizing has confirmed any other run
 		if err := s.search().Confirm(ctx, f.Run); err != nil {

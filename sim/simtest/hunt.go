@@ -108,11 +108,22 @@ func nextCall(t testing.TB) int { return int(callsOf(t).Add(1)) - 1 }
 
 func runHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) {
 	t.Helper()
+	id, job := identifyCall(t)
+	if job != nil && job.Call != id {
+		nextCall(t) // the later calls keep their numbers
+		return
+	}
 	supervisor := supervise.Start(t)
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	h, err := newSupervisedHunt(supervisor, t, cfg, o, r)
+	if err == nil && job != nil {
+		h.serve(job)
+		return
+	}
 	if err == nil {
+		h.id = id
+		defer h.hazards.log(t)
 		defer h.logDropped()
 		err = h.run()
 	}

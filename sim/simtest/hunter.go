@@ -158,6 +158,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	var liveness *adversary.Liveness
 	liveness, cfg.Properties = adversary.NewLiveness(guard, cfg.Properties)
 
+	defer w.output.record(&cfg)()
 	world, err := sim.New(cfg)
 	if err != nil {
 		return nil, err

@@ -15,6 +15,9 @@ import (
 
 // report writes the summary and the files of a failure.
 func (h *hunt) report(ctx context.Context, f *finding) error {
+	if err := h.checkInNewProcess(f); err != nil {
+		return err
+	}
 	summary := search.Summary{Next: []string{h.picture(f.Best)}}
 	summary.Details = h.settleAdvice(ctx, f.Best)
 	if f.IsSaved {

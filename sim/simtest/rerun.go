@@ -2,7 +2,6 @@ package simtest
 
 import (
 	"context"
-	"fmt"
 
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -44,9 +43,4 @@ func (s *swarm) repeat(t search.Trial, a *attempt, times int, w watch) error {
 		}
 		return rerun.Run{Result: b.res, Failure: b.outcome().Symptom}, nil
 	})
-}
-
-// nondeterministic converts an error from a rerun into a test failure.
-func nondeterministic(seed uint64, err error) error {
-	return fmt.Errorf("seed %d: %v\n    %w", seed, sim.Nondeterminism, err)
 }

@@ -52,6 +52,10 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		t.Errorf("simtest: Options.Runs is %d, want 0 or more", o.Runs)
 		return
 	}
+	id, job := identifyCall(t)
+	if job != nil && job.Call != id {
+		return
+	}
 	o.Parallel = o.Parallel && !keepsState(cfg.Properties)
 	seeds := r.Seeds(o.Runs)
 	s := newSwarm(t, &seeded{t, cfg, o}, r, settings{lenient: o.Lenient, parallel: o.Parallel, observed: len(cfg.Observers) > 0, actions: o.Actions})
@@ -59,6 +63,12 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	s.supervise(supervisor, cfg.Properties)
+	if job != nil {
+		s.serve(job)
+		return
+	}
+	s.id = id
+	defer s.hazards.log(t)
 	s.driver.Report = step(s.reportSeed)
 	if r.Keep { // only a kept case has a use for the rates
 		s.driver.Measure = step(s.measureSeed)
@@ -128,6 +138,9 @@ func (s *swarm) measureSeed(ctx context.Context, f *finding) error {
 
 // reportSeed gives no replay command for the failure of a kept case, since the test itself repeats it.
 func (s *swarm) reportSeed(ctx context.Context, f *finding) error {
+	if err := s.checkInNewProcess(f); err != nil {
+		return err
+	}
 	diagram := s.picture(f.Best)
 	summary := search.Summary{Next: []string{diagram}}
 	if f.Bug != nil {

@@ -94,6 +94,7 @@ func (d *seeded) execute(t search.Trial, w watch) (*attempt, error) {
 	}
 	limitEvents(&cfg, t)
 
+	defer w.output.record(&cfg)()
 	world, err := sim.New(cfg)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/harness/captured"
 	"lightcone/internal/harness/supervise"
+	"lightcone/internal/host/retest"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -18,6 +19,7 @@ type supervised struct {
 	executor
 	supervisor *supervise.Supervisor
 	warnings   map[string]string // for the properties that keep state between runs, by name
+	hazards    *hazards
 }
 
 // supervise puts all further runs under a supervisor.
@@ -34,7 +36,7 @@ func (s *swarm) supervise(supervisor *supervise.Supervisor, properties []sim.Pro
 			s.t.Logf("%s", warnings[p.Name])
 		}
 	}
-	s.executor = supervised{s.executor, supervisor, warnings}
+	s.executor = supervised{s.executor, supervisor, warnings, &s.hazards}
 }
 
 // keepsState reports whether a property keeps state between runs. Its runs must not overlap, since concurrent writes to a
@@ -50,6 +52,8 @@ func (s supervised) execute(t search.Trial, w watch) (*attempt, error) {
 		Seed:   t.Seed,
 		Origin: func() supervise.Origin { return s.originOf(t) },
 		Execute: func(probe sim.Observer) {
+			retest.OnWarning(s.hazards.note)
+			defer retest.OnWarning(nil)
 			probed := w
 			probed.observers = append(slices.Clip(w.observers), probe)
 			probed.probes = []sim.Observer{probe}

@@ -21,6 +21,8 @@ type swarm struct {
 	request    harness.Request
 	driver     *driver.Driver
 	describing *search.Search // see described
+	id         callID
+	hazards    hazards
 }
 
 // settings has the options that Run and Hunt share.
@@ -59,6 +61,7 @@ type watch struct {
 	observers  []sim.Observer
 	properties []sim.Property // are checked first, and always hold
 	probes     []sim.Observer // those of the observers that must also see any control run
+	output     *runLog        // receives what the run writes to Log; may be nil
 
 	withoutOwnObservers bool // leave out Config.Observers
 	withoutCheck        bool // leave out Options.Check

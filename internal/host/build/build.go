@@ -26,9 +26,10 @@ const (
 	Lockstep             // a main package that runs as a Maelstrom node, with GOMAXPROCS=1
 	Test                 // a package's tests, simulated as one process
 	Worker               // a package's tests, which simulate clusters with package clustertest
+	Handlers             // a package's tests, which call simtest.Main
 )
 
-func (k Kind) isTest() bool { return k == Test || k == Worker }
+func (k Kind) isTest() bool { return k == Test || k == Worker || k == Handlers }
 
 // Request describes a build.
 type Request struct {

@@ -121,8 +121,9 @@ func (s stage) discard() {
 func (s stage) install(name, family string) (entry string, err error) {
 	err = withCache(func(cache string) error {
 		entry = filepath.Join(cache, name)
+		release(s.dir) // Windows cannot rename a folder that has an open file
 		err := os.Rename(s.dir, entry)
-		if errors.Is(err, os.ErrExist) {
+		if _, missing := os.Stat(entry); err != nil && missing == nil {
 			err = s.restore(entry)
 		}
 		if err != nil {

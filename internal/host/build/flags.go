@@ -72,6 +72,10 @@ func (f flags) linkerFlags(needed string) []string {
 // selection returns the flags that decide which files are compiled.
 func (b *builder) selection() []string {
 	tags := b.flags.tags
+	if b.Kind == Handlers {
+		tags = append([]string{patch.HandlersTag}, tags...)
+		return append(slices.Clone(b.Flags), "-tags="+strings.Join(tags, ","), "-buildvcs=false")
+	}
 	if b.Kind != Lockstep {
 		tags = append([]string{patch.Tag, "netgo", "osusergo"}, tags...)
 	}
@@ -93,6 +97,9 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 	}
 	args = append(args, b.selection()...)
 	args = append(args, "-o="+binary, "-overlay="+overlay)
+	if b.Kind == Handlers { // this patch needs nothing of the compiler or the linker
+		return append(args, b.Package...), nil
+	}
 	args = append(args, "-trimpath=false") // the runtime tells the standard library from the program by their paths
 
 	linker, err := b.Kind.patch().LinkerFlags(b.tools.Root)

@@ -18,6 +18,8 @@ type overlay struct {
 
 func (k Kind) patch() patch.Patch {
 	switch k {
+	case Handlers:
+		return patch.Handlers
 	case Worker:
 		return patch.Cluster
 	case Lockstep:

@@ -61,6 +61,8 @@ func FindToolchain(kind Kind, dir string, env []string) (*Toolchain, error) {
 func supportedPlatform(kind Kind, goos, goarch string) error {
 	knownProcessor := goarch == "amd64" || goarch == "arm64"
 	switch {
+	case kind == Handlers:
+		return nil
 	case knownProcessor && (goos == "linux" || goos == "darwin" && kind == Lockstep):
 		return nil
 	case kind == Lockstep:

@@ -1,7 +1,7 @@
 // Package patch holds the changes to Go's standard library that let the simulator run unmodified code.
 //
 // The patch is applied to copies of the affected files, which the go command's -overlay flag substitutes during one
-// build. The installed toolchain is never modified. The patch is in patch.go and in the folder std.
+// build. The installed toolchain is never modified. The patch is in patch.go, handlers.go and the folder std.
 package patch
 
 import (
@@ -24,7 +24,7 @@ import (
 
 // source has the new files, and the code that decides what a patch does.
 //
-//go:embed std edit.go files.go guest.go patch.go
+//go:embed std edit.go files.go guest.go handlers.go patch.go
 var source embed.FS
 
 // Hash returns a value that changes whenever the result of Files for the same toolchain may.

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// This file and the folder std are the whole patch. README.md explains how to port it to a new Go release.
+// This file, handlers.go and the folder std are the whole patch. README.md explains how to port it to a new Go release.
 
 // Versions lists the Go releases that the patch supports.
 var Versions = []string{"go1.26", "go1.27"}

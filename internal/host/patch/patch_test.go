@@ -29,6 +29,7 @@ func TestPatchAppliesAndMovesNoLine(t *testing.T) {
 	}
 	t.Run("lockstep", func(t *testing.T) { appliesAndMovesNoLine(t, Lockstep) })
 	t.Run("test", func(t *testing.T) { appliesAndMovesNoLine(t, Process) })
+	t.Run("handlers", func(t *testing.T) { appliesAndMovesNoLine(t, Handlers) })
 	t.Run("cluster", func(t *testing.T) { appliesAndMovesNoLine(t, Cluster) })
 }
 

@@ -1,0 +1,72 @@
+package build
+
+import (
+	"context"
+	"debug/buildinfo"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"lightcone/internal/host/patch"
+)
+
+// RunningTest builds the running test again, with the same settings. r.Dir is the directory of its package, and r.Package
+// and r.Name are ignored.
+func RunningTest(ctx context.Context, r Request) (*Binary, error) {
+	self, ok := debug.ReadBuildInfo()
+	if !ok {
+		return nil, errors.New("the test binary has no build information: build it with go test")
+	}
+	r.Package = []string{"."}
+	r.Name = filepath.Base(r.Dir) + ".test"
+	if runtime.GOOS == "windows" {
+		r.Name += ".exe"
+	}
+	r.Flags = append([]string{"-tags=", "-race=false"}, r.Flags...) // the command line may have overridden GOFLAGS
+	for _, s := range self.Settings {
+		switch {
+		case s.Key == "-tags":
+			r.Flags = append(r.Flags, "-tags="+strings.TrimPrefix(s.Value, patch.HandlersTag))
+		case s.Key == "-ldflags", s.Key == "-race", r.Kind == Handlers && (s.Key == "-gcflags" || s.Key == "-trimpath"):
+			r.Flags = append(r.Flags, s.Key+"="+s.Value)
+		case strings.HasPrefix(s.Key, "GO"), s.Key == "CGO_ENABLED":
+			r.Env = append(r.Env, s.Key+"="+s.Value)
+		}
+	}
+	binary, err := Build(ctx, r)
+	if err != nil {
+		return nil, fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
+	}
+	return binary, sameCode(self, binary.Path)
+}
+
+// sameCode returns an error if the patched binary has another package or other dependencies than the running one.
+func sameCode(self *debug.BuildInfo, binary string) error {
+	built, err := buildinfo.ReadFile(binary)
+	if err != nil {
+		return err
+	}
+	if built.Path != self.Path && !strings.HasPrefix(self.Path, "command-line-arguments") {
+		return fmt.Errorf("the test is %s, but the working directory has %s: run the test in its package's directory", self.Path, built.Path)
+	}
+	versions := map[string]string{}
+	for _, m := range built.Deps {
+		versions[m.Path] = m.Version
+	}
+	for _, m := range self.Deps {
+		if v, ok := versions[m.Path]; ok && v != m.Version {
+			return fmt.Errorf("the test uses %s %s, but a plain build selects %s: pass flags such as -modfile in GOFLAGS", m.Path, m.Version, v)
+		}
+	}
+	return nil
+}
+
+// Retain keeps a binary of the cache for as long as this process runs. It does nothing for any other file.
+func Retain(binary string) {
+	if entry := filepath.Dir(binary); filepath.Dir(entry) == cacheDir() {
+		_ = withCache(func(string) error { return use(entry) }) // a later use of the binary reports that it is gone
+	}
+}

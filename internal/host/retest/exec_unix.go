@@ -1,0 +1,14 @@
+//go:build unix
+
+package retest
+
+import (
+	"os"
+	"syscall"
+)
+
+// replaceProcess keeps the process ID, so signals and the timeout of go test reach the new binary.
+func replaceProcess(binary string) error {
+	err := syscall.Exec(binary, append([]string{binary}, arguments...), environment)
+	return &os.PathError{Op: "exec", Path: binary, Err: err}
+}

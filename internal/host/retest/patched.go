@@ -1,0 +1,11 @@
+//go:build lightcone_handlers
+
+package retest
+
+import "runtime"
+
+// Patched says whether this binary has the patch Handlers.
+const Patched = true
+
+// OnWarning sets the function that is called when a handler on this goroutine does something that no seed controls.
+func OnWarning(warn func(what string)) { runtime.SimOnWarning(warn) }

@@ -1,0 +1,93 @@
+// Package retest starts the running test again: with the patch Handlers for simtest.Main, and in a new process to replay
+// a failure.
+package retest
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"lightcone/internal/harness"
+	"lightcone/internal/host/build"
+	"lightcone/internal/quote"
+)
+
+// These are saved before a test can change them.
+var (
+	arguments   = slices.Clone(os.Args[1:])
+	environment = os.Environ()
+)
+
+// WithPatch replaces this process with a patched build of the test. It returns nil if there is no need to. The flags must
+// have been parsed.
+func WithPatch() error {
+	if Patched {
+		self, err := os.Executable()
+		build.Retain(self) // for Command
+		return err
+	}
+	if harness.HasKernel() || testFlag("list") != "" {
+		return nil
+	}
+	binary, err := build.RunningTest(context.Background(), build.Request{
+		Kind:  build.Handlers,
+		Dir:   harness.PackageDir,
+		Flags: coverFlags(),
+		Slow: func() {
+			fmt.Fprintln(os.Stderr, "simtest: building this test with a seeded runtime; the first build takes about a minute, and later ones are cached")
+		},
+	})
+	if err != nil {
+		return err
+	}
+	if err := os.Chdir(harness.PackageDir); err != nil {
+		return err
+	}
+	return replaceProcess(binary.Path)
+}
+
+func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
+
+// coverFlags returns the coverage flags of the running test, which its build information lacks.
+func coverFlags() []string {
+	if testing.CoverMode() == "" {
+		return []string{"-cover=false"}
+	}
+	flags := []string{"-covermode=" + testing.CoverMode()}
+	// With -coverpkg, the go command lists the packages in this file.
+	data, err := os.ReadFile(filepath.Join(testFlag("gocoverdir"), "metafiles.txt"))
+	var covered struct{ ImportPaths []string }
+	if err == nil && json.Unmarshal(data, &covered) == nil && len(covered.ImportPaths) > 0 {
+		flags = append(flags, "-coverpkg="+strings.Join(covered.ImportPaths, ","))
+	}
+	return flags
+}
+
+// Command returns a command that runs one test of this binary once, with the same flags.
+func Command(ctx context.Context, test string) (*exec.Cmd, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	overrides := []string{"-test.run=" + quote.RunPattern(test), "-test.count=1", "-test.artifacts=false"}
+	// The new process must run nothing else, and must not overwrite this one's files.
+	for _, name := range strings.Fields("bench fuzz cpu testlogfile gocoverdir coverprofile cpuprofile memprofile blockprofile mutexprofile trace") {
+		overrides = append(overrides, "-test."+name+"=")
+	}
+	flagsEnd := max(len(arguments)-flag.NArg(), 0)
+	if flagsEnd > 0 && arguments[flagsEnd-1] == "--" {
+		flagsEnd--
+	}
+	cmd := exec.CommandContext(ctx, self, slices.Concat(arguments[:flagsEnd], overrides, arguments[flagsEnd:])...)
+	cmd.Dir = harness.PackageDir
+	cmd.Env = slices.Clone(environment)
+	build.Supervise(cmd)
+	return cmd, nil
+}

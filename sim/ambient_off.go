@@ -1,0 +1,17 @@
+//go:build !lightcone_handlers
+
+package sim
+
+// Without the runtime patch of simtest.Main, the hooks of ambient_on.go compile to nothing.
+type (
+	ambient          struct{}
+	sharedGenerators struct{}
+)
+
+func (*ambient) attach(*World)        {}
+func (*ambient) detach()              {}
+func (*ambient) enter(NodeID)         {}
+func (*ambient) leave()               {}
+func (*ambient) suspend()             {}
+func (*ambient) resume()              {}
+func (*ambient) blindSpots() []string { return nil }

@@ -1,0 +1,177 @@
+//go:build lightcone_handlers
+
+package sim
+
+import "runtime"
+
+// ambient supplies what code takes from the standard library instead of from its Env: map order, random numbers and the
+// time. It implements runtime.SimWorld, which the patch of simtest.Main adds. It draws nothing by itself, so a protocol
+// that uses only its Env has the same digests with and without the patch.
+type ambient struct {
+	w    *World
+	node NodeID // whose handler is running, or Nobody
+
+	outer     runtime.SimContext // of the code that drives the world
+	suspended runtime.SimContext
+
+	orderKey uint64
+	orders   [32]orderCount // an array, so that a fork shares nothing
+	used     int            // entries of orders
+
+	// These serve properties and other code between handlers, which must not advance a node's stream.
+	draws      uint64
+	generators sharedGenerators
+
+	// These say what handlers have done since attach.
+	ranged, selected, drew bool
+}
+
+// orderCount counts a handler's ranges over similar maps. With one count for all maps, a cache that only the first run
+// fills, as in an encoder, would shift the later orders of that run.
+type orderCount struct {
+	mapType uintptr
+	size    int
+	count   uint64
+}
+
+// sharedGenerators holds a node's own state for the package-level generators that it has seeded last.
+type sharedGenerators [4]struct {
+	generator any
+	rand      Rand
+}
+
+// attach connects the calling goroutine to the world, until detach.
+func (a *ambient) attach(w *World) {
+	a.w = w
+	a.ranged = false
+	a.selected = false
+	a.drew = false
+	a.outer = runtime.SimSwap(runtime.SimContext{})
+	a.leave()
+}
+
+func (a *ambient) detach() { runtime.SimSwap(a.outer) }
+
+// enter starts a handler, or Config.New. A node's New and Init count as one handler.
+func (a *ambient) enter(id NodeID) {
+	if a.node == id {
+		return
+	}
+	a.node = id
+	a.used = 0
+	r := &a.w.nodes[id].rand
+	a.orderKey = mix(r.key + uint64(a.w.now))
+	if r.isDictated() { // a model checker needs a handler to depend on nothing but its state
+		a.orderKey = mix(uint64(id))
+	}
+	runtime.SimSwap(runtime.SimContext{World: a, MapSeed: a.orderKey, InHandler: true})
+}
+
+// leave starts the code between handlers. Its map order is fixed, so a property words a failure alike in all runs.
+func (a *ambient) leave() {
+	a.node = Nobody
+	a.draws = 0
+	runtime.SimSwap(runtime.SimContext{World: a})
+}
+
+// suspend gives observers the real clock and real random numbers until resume, since they must not change a run.
+func (a *ambient) suspend() { a.suspended = runtime.SimSwap(runtime.SimContext{}) }
+func (a *ambient) resume()  { runtime.SimSwap(a.suspended) }
+
+func (a *ambient) seeded() *sharedGenerators {
+	if a.node == Nobody {
+		return &a.generators
+	}
+	return &a.w.nodes[a.node].generators
+}
+
+func (a *ambient) Seed(generator any, seed uint64) {
+	all := a.seeded()
+	replaced := 0
+	for replaced < len(all)-1 && all[replaced].generator != generator {
+		replaced++
+	}
+	copy(all[1:], all[:replaced])
+	all[0].generator = generator
+	all[0].rand = NewRand(seed)
+}
+
+func (a *ambient) Draw(generator any) uint64 {
+	a.drew = a.drew || a.node != Nobody
+	all := a.seeded()
+	for i := range all {
+		if generator != nil && all[i].generator == generator {
+			return all[i].rand.Uint64()
+		}
+	}
+	if a.node != Nobody {
+		return a.w.nodes[a.node].rand.Uint64()
+	}
+	a.draws++
+	r := NewRand(a.w.cfg.Seed, uint64(a.w.now), a.draws)
+	return r.Uint64()
+}
+
+func (a *ambient) Now() (wall, monotonic int64) {
+	v := View{a.w}
+	if a.node == Nobody {
+		return int64(v.Now()), int64(v.Now())
+	}
+	return int64(v.Wall(a.node)) + a.clockOffset(), int64(v.Local(a.node))
+}
+
+// clockOffset returns some nanoseconds, which differ among the nodes. Libraries take seeds and identifiers from the clock,
+// and rightly assume that two machines do not start in the same nanosecond.
+func (a *ambient) clockOffset() int64 {
+	const limit = 1000
+	if a.w.nodes[a.node].rand.isDictated() {
+		return int64(a.node)
+	}
+	nodes := len(a.w.nodes)
+	r := NewRand(a.w.seed, uint64(a.node))
+	return int64(a.node) + int64(nodes*r.IntN(max(limit/nodes, 1)))
+}
+
+func (a *ambient) Order(mapType uintptr, size int) uint64 {
+	switch {
+	case a.node == Nobody:
+		return 0
+	case mapType == 0:
+		a.selected = true
+	default:
+		a.ranged = true
+	}
+	const large = 16
+	c := a.counter(mapType, min(size, large))
+	c.count++
+	r := NewRand(a.orderKey, uint64(size), c.count)
+	return r.Uint64()
+}
+
+func (a *ambient) counter(mapType uintptr, size int) *orderCount {
+	for i := range a.used {
+		if c := &a.orders[i]; c.mapType == mapType && c.size == size {
+			return c
+		}
+	}
+	if a.used < len(a.orders) { // otherwise the remaining maps share the last count
+		a.orders[a.used] = orderCount{mapType: mapType, size: size}
+		a.used++
+	}
+	return &a.orders[a.used-1]
+}
+
+// blindSpots returns the value of Handled.BlindSpots.
+func (a *ambient) blindSpots() []string {
+	var all []string
+	if a.ranged {
+		all = append(all, "ranges over a map, of which one order was tried")
+	}
+	if a.selected {
+		all = append(all, "has a select statement, of which one order was tried")
+	}
+	if a.drew {
+		all = append(all, "draws from math/rand or crypto/rand, of which one value was tried")
+	}
+	return all
+}
