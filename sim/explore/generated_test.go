@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -440,6 +441,10 @@ func TestReductionsAgreeOnGeneratedProtocols(t *testing.T) {
 		o.Bounds.States = 100_000
 		r := search(t, a.config(), o)
 		if r.Bound == explore.StatesBound && want > bound {
+			continue
+		}
+		if spots := r.Untimed.BlindSpots; len(spots) == 1 && strings.Contains(spots[0], "the bound went to ticks") {
+			require.Greater(t, want, bound, "seed %d: ticks must not hide a violation within the bound", seed)
 			continue
 		}
 		triedTies := r.Untimed.Orders[len(r.Untimed.Orders)-1].Name == withTies
