@@ -151,7 +151,7 @@ studies: ### check the committed tables and plots of every study (part of make l
 	$(LONG) go test -count=1 -timeout 30m -run Figures ./experiments
 
 tutorial: ### follow the pages that build Go modules: the testing tutorial, lightcone new and the labs in Go (needs git)
-	go test -count=1 -vet=off -timeout 30m -v -run 'TestingTutorial|WaysToInstall|EtcdReproduction|GradingCommand' ./cmd -modules
+	go test -count=1 -vet=off -timeout 30m -v -run 'TestingTutorial|LibraryPage|WaysToInstall|EtcdReproduction|GradingCommand' ./cmd -modules
 	go test -count=1 -vet=off -timeout 30m -v -run 'New|Answer|OnesOwn' ./cmd/command -modules
 	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election ./notebooks/solutions/replication -modules
 

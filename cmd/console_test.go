@@ -18,6 +18,7 @@ const (
 	teachingTutorial = "docs/tutorial-teaching.md"
 	coursePage       = "docs/course.md"
 	maelstromPage    = "docs/maelstrom.md"
+	libraryPage      = "docs/test-a-library.md"
 	etcdReport       = "docs/etcd-raft-async-storage.md"
 )
 
@@ -38,6 +39,7 @@ var consoleBlocks = map[string][]consoleUse{
 	etcdReport:            {{test: "TestEtcdReproduction"}},
 	"docs/flaky-tests.md": {{test: "TestTestingTutorial"}, {reason: "it needs a student's solution"}, {reason: "it needs Docker, and downloads an image"}},
 	maelstromPage:         {{test: "TestMaelstromPage"}},
+	libraryPage:           {{test: "TestLibraryPage"}, {test: "TestLibraryPage"}},
 	coursePage: {
 		{test: "TestGradingCommandForAClass"},
 		{test: "TestGradingCommandForAClass"},

@@ -43,7 +43,8 @@ var examples = map[string]string{
 	"check": `  lightcone check out/kv-hunt-1/history.jsonl
   lightcone check history.edn --checks linearizable --out out/counterexample`,
 	"new": `  lightcone new mylock
-  lightcone new mypaxos --from paxos --module example.com/mypaxos`,
+  lightcone new mypaxos --from paxos --module example.com/mypaxos
+  lightcone new --library hunt`,
 	"sweep": `  lightcone sweep pingpong-loss
   lightcone sweep three-tier --vary services.db.queue=4,12,28 --metric latency_p99 --metric error_rate
   lightcone sweep shop.yaml --seeds 100 --out out/after`,

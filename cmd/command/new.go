@@ -25,14 +25,24 @@ const exampleModule = "example.org/mine"
 
 func (c *command) new() *cobra.Command {
 	var module, from, classic string
+	var library bool
 	cmd := &cobra.Command{
 		Use:   "new PATH",
 		Short: "Create a Go module for a protocol of your own",
 		Long: `Create a small Go module in a new or empty directory. It has a protocol, an invariant, a bug to plant, a test, a scenario,
-and a copy of this command that knows the protocol. Its tests pass, and its README says what to try next.`,
+and a copy of this command that knows the protocol. Its tests pass, and its README says what to try next.
+
+With --library, create a test module inside your own module instead, with an adapter for a library that has Step and Tick
+methods. It pins your dependencies, and changes none of your files. Run it again to update the pins; your code is kept.`,
 		Args: exactly(1, "1: a new or empty directory"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			dir := filepath.Clean(args[0])
+			if library && classic != "" {
+				return errors.New("lightcone: --from copies a classic algorithm, but --library tests your own code; use only one")
+			}
+			if library {
+				return c.newLibrary(dir, module, from)
+			}
 			whole, err := filepath.Abs(dir)
 			if err != nil {
 				return fmt.Errorf("lightcone: %s: %w", dir, err)
@@ -58,6 +68,7 @@ and a copy of this command that knows the protocol. Its tests pass, and its READ
 	cmd.Flags().StringVar(&module, "module", "", "the module's path (default "+path.Dir(exampleModule)+"/ and the directory's name)")
 	cmd.Flags().StringVar(&from, "lightcone", "", "the directory with lightcone's source (default: the source of this program)")
 	cmd.Flags().StringVar(&classic, "from", "", "start from a copy of this classic algorithm (see lightcone list classics) instead of a small lock")
+	cmd.Flags().BoolVar(&library, "library", false, "create or update a test module for the module that encloses PATH")
 	return cmd
 }
 

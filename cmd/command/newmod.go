@@ -8,11 +8,12 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
-	"strings"
 
 	"golang.org/x/mod/modfile"
 	modpath "golang.org/x/mod/module"
 	"golang.org/x/mod/sumdb/dirhash"
+
+	"lightcone/cmd/internal/nested"
 )
 
 // testOnly lists the modules that only lightcone's own tests need. A new module does not require them.
@@ -55,7 +56,7 @@ func requirements(module, from, dir string) (mod, sum string, err error) {
 	err = errors.Join(f.AddModuleStmt(module), f.AddGoStmt(theirs.Go.Version))
 	f.SetRequireSeparateIndirect(require)
 	if version.Path == "" {
-		version.Path = localPath(dir, source)
+		version.Path = nested.LocalPath(dir, source)
 	} else {
 		lines, sumErr := sumsOf(source, version)
 		sums, err = append(sums, lines...), errors.Join(err, sumErr)
@@ -69,19 +70,6 @@ func requirements(module, from, dir string) (mod, sum string, err error) {
 	}
 	text, err := f.Format()
 	return string(text), string(sums), err
-}
-
-// localPath returns the path of source for a replace directive in dir. Go treats a path as a directory only if it is
-// absolute or starts with a dot.
-func localPath(dir, source string) string {
-	near, err := filepath.Rel(dir, source)
-	switch {
-	case err != nil:
-		return filepath.ToSlash(source)
-	case strings.HasPrefix(near, ".."):
-		return filepath.ToSlash(near)
-	}
-	return "./" + filepath.ToSlash(near)
 }
 
 // sumsOf returns the lines of go.sum for a module that was downloaded to a directory.

@@ -165,7 +165,7 @@ func report(r *sim.Result) string {
 			fmt.Fprintf(&b, "\n%s: %v", harness.PropertyFailure(p), p.Detail)
 		}
 	}
-	if e, ok := r.Err.(*sim.Error); ok && r.Verdict != sim.Violation && r.Verdict != sim.Liveness {
+	if e, ok := r.Err.(*sim.Error); ok && r.Verdict != sim.Violation && r.Verdict != sim.Liveness && r.Verdict != sim.Undecided {
 		fmt.Fprintf(&b, "\n%s", e.What)
 		if e.Node != sim.Nobody {
 			fmt.Fprintf(&b, " on %v", e.Node)
