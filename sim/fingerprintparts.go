@@ -48,7 +48,7 @@ func (f *printer) boxedStruct(v, contents reflect.Value) uint64 {
 
 // reference hashes a pointer, slice or map after its kind. Every cycle passes through one of these.
 func (f *printer) reference(h uint64, v reflect.Value) uint64 {
-	if v.IsNil() {
+	if v.IsNil() || isProtobufCache(v) {
 		return fold(h, markNil)
 	}
 	at := address{typ: v.Type(), pointer: v.Pointer()}
@@ -76,6 +76,16 @@ func (f *printer) reference(h uint64, v reflect.Value) uint64 {
 		f.sealed = &mutablePart{reference: v, nesting: f.nesting, before: before, after: h, next: f.sealed}
 	}
 	return h
+}
+
+// isProtobufCache reports whether v is the hidden pointer that a protobuf message gets when it is first printed or encoded.
+// That does not change the message, and the pointer leads to a global graph with too many cycles to hash.
+func isProtobufCache(v reflect.Value) bool {
+	if v.Kind() != reflect.Pointer || v.CanInterface() {
+		return false
+	}
+	t := v.Type().Elem()
+	return t.PkgPath() == "google.golang.org/protobuf/internal/impl" && t.Name() == "MessageInfo"
 }
 
 // inline adds the words of the part that v refers to.

@@ -141,6 +141,7 @@ func isInfrastructure(t reflect.Type) bool {
 		return true
 	}
 	packages := []string{"lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2"}
+	packages = append(packages, "google.golang.org/protobuf/internal/impl")
 	return t.Kind() == reflect.Struct && slices.Contains(packages, t.PkgPath()) || strings.HasSuffix(t.Name(), "Logger")
 }
 
