@@ -148,6 +148,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	}
 	cfg.Limits.Events = cmp.Or(cfg.Limits.Events, mostHuntEvents)
 	limitEvents(&cfg, t)
+	storm := h.watchForStorm(&cfg)
 	if w.withoutOwnObservers {
 		cfg.Observers = nil
 	}
@@ -171,6 +172,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 			a.restarted = append(a.restarted, id.String())
 		}
 	}
+	storm.world = world
 	liveness.Settle(world, cmp.Or(adversary.Patience{Usual: style.settle}, h.patience))
 	a.stopped = world.Err() == nil && world.NextTime() == sim.Never
 	world.Close()

@@ -12,9 +12,9 @@ import (
 	"lightcone/sim/brief"
 )
 
-// overran reports whether a run has stopped at mostHuntEvents. That need not be a bug, so the hunt is undecided.
+// overran reports whether a run has stopped at mostHuntEvents or in a storm. That need not be a bug, so the hunt is undecided.
 func (h *hunter) overran(a *attempt) bool {
-	return h.cfg.Limits.Events == 0 && a.res.Verdict == sim.LimitReached && a.res.Events >= mostHuntEvents
+	return h.cfg.Limits.Events == 0 && a.res.Verdict == sim.LimitReached && (a.res.Events >= mostHuntEvents || errors.Is(a.res.Err, errStorm))
 }
 
 // reportStorm explains a run that has overrun.
