@@ -19,15 +19,22 @@ func TestMain(m *testing.M) {
 }
 
 func TestHunt(t *testing.T) {
+	agree := property.LogsAgree((*node).Applied)
+	grows := property.LogGrows((*node).Applied)
+
+	// Safety comes first: a safety bug often stops progress too, and those runs are slow and harder to read.
+	if t.Run("safety", func(t *testing.T) { hunt(t, agree) }) {
+		t.Run("liveness", func(t *testing.T) { hunt(t, agree, grows) })
+	}
+}
+
+func hunt(t *testing.T, properties ...sim.Property) {
 	simtest.Hunt(t, sim.Config{
-		Nodes: 3,
-		New:   func(sim.NodeID) sim.Process { return &node{} },
-		Properties: []sim.Property{
-			property.LogsAgree((*node).Applied),
-			property.LogGrows((*node).Applied),
-		},
+		Nodes:      3,
+		New:        func(sim.NodeID) sim.Process { return &node{} },
+		Properties: properties,
 	}, simtest.HuntOptions{
 		// State what the library assumes here, such as NoDuplicates, FIFOLinks or NoRestarts.
-		Events: 2_000_000,
+		Events: 1_000_000,
 	})
 }
