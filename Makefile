@@ -15,7 +15,7 @@ NEXT_GO     ?= go1.27.0
 LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
 WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$$GOFLAGS -trimpath"
-HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
+HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network
@@ -167,6 +167,7 @@ next-go: ### apply the runtime patch to NEXT_GO (go1.27.0), and run a sample of 
 	GOTOOLCHAIN=$(NEXT_GO) go test -count=1 -vet=off ./internal/host/patch
 	GOTOOLCHAIN=$(NEXT_GO) $(LONG) go test -count=1 -vet=off -timeout 30m ./sim/clustertest/conformance
 	GOTOOLCHAIN=$(NEXT_GO) $(LONG) go test -count=1 -vet=off -timeout 30m -run '^TestGo' ./experiments/maelstrom/internal/lockstep
+	GOTOOLCHAIN=$(NEXT_GO) $(LONG) go test -count=1 -vet=off -timeout 30m -run '^TestMain' ./sim/simtest
 	GOTOOLCHAIN=$(NEXT_GO) bin/lightcone hunt experiments/programs/testdata/kv --runs 5 --out out/next-go
 	cd internal/gotest/testdata/corpus && export GOTOOLCHAIN=$(NEXT_GO) && \
 		"$(CURDIR)/bin/lightcone" test ./process ./correct --runs 5 && \
@@ -179,7 +180,7 @@ rare-window: ### hunt a bug that needs a power failure between two system calls 
 CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
           swarm alarms large fixes published explore relations coverage calibration claims study-commands real-services \
           maelstrom corpus debugger next-go rare-window \
-          subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions etcd-failover real-alarms
+          subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-alarms
 release-check: ## run all full checks, or those in CHECKS, and list the result of each (many CPU hours)
 	@.ci/release $(CHECKS)
 
@@ -200,6 +201,7 @@ ifdef SAMPLING
 	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m ./internal/search/...
 else
 	CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m $(CONCURRENT)
+	CGO_ENABLED=1 go test -vet=off -race -timeout 30m -run Probe ./sim/simtest/testdata/libraries
 	$(LONG) CGO_ENABLED=1 go test -vet=off -race -short -timeout 30m -run '^Test(Figures|BugsAreCaught|SweepKilled)$$' ./experiments ./cmd/command
 endif
 
@@ -232,6 +234,7 @@ ifdef SAMPLING
 	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -short -exec qemu-aarch64 $(SAMPLED)
 else
 	CGO_ENABLED=0 GOOS=darwin go build ./... && CGO_ENABLED=0 GOOS=windows go build ./...
+	go test -count=1 -vet=off -timeout 30m -run HandlersCompile ./internal/host/build -cross
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off $(PINNED)
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off -run Digests ./experiments

@@ -4,8 +4,8 @@ package sim
 
 // Without the runtime patch of simtest.Main, the hooks of ambient_on.go compile to nothing.
 type (
-	ambient          struct{}
-	sharedGenerators struct{}
+	ambient     struct{}
+	ambientNode struct{}
 )
 
 func (*ambient) attach(*World)        {}
@@ -15,3 +15,5 @@ func (*ambient) leave()               {}
 func (*ambient) suspend()             {}
 func (*ambient) resume()              {}
 func (*ambient) blindSpots() []string { return nil }
+
+func (*ambientNode) hasChosenOrder() bool { return false }

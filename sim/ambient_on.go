@@ -34,6 +34,14 @@ type orderCount struct {
 	count   uint64
 }
 
+// ambientNode is the part of the state that belongs to one incarnation of a node.
+type ambientNode struct {
+	generators sharedGenerators
+	choseOrder bool // of a map or a select statement
+}
+
+func (n *ambientNode) hasChosenOrder() bool { return n.choseOrder }
+
 // sharedGenerators holds a node's own state for the package-level generators that it has seeded last.
 type sharedGenerators [4]struct {
 	generator any
@@ -82,7 +90,7 @@ func (a *ambient) seeded() *sharedGenerators {
 	if a.node == Nobody {
 		return &a.generators
 	}
-	return &a.w.nodes[a.node].generators
+	return &a.w.nodes[a.node].ambient.generators
 }
 
 func (a *ambient) Seed(generator any, seed uint64) {
@@ -141,7 +149,12 @@ func (a *ambient) Order(mapType uintptr, size int) uint64 {
 	default:
 		a.ranged = true
 	}
-	const large = 16
+	n := &a.w.nodes[a.node]
+	n.ambient.choseOrder = true
+	if !n.rand.isDictated() {
+		View{a.w}.Local(a.node) // tells the timed search that orderKey depends on the time
+	}
+	const large = 16 // a map that grows in a loop must not use up the counts
 	c := a.counter(mapType, min(size, large))
 	c.count++
 	r := NewRand(a.orderKey, uint64(size), c.count)

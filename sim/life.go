@@ -12,7 +12,7 @@ func (w *World) boot(id NodeID) {
 func (w *World) start(id NodeID) {
 	n := &w.nodes[id]
 	w.blame(id)
-	n.generators = sharedGenerators{}
+	n.ambient = ambientNode{}
 	w.step.ambient.enter(id)
 	n.proc = w.cfg.New(id)
 	if n.proc == nil {

@@ -2,7 +2,7 @@ package sim
 
 // node is the per-node state that every event touches. It fits in one cache line.
 type node struct {
-	generators sharedGenerators // takes no space without simtest.Main
+	ambient ambientNode // takes no space without simtest.Main
 
 	proc        Process
 	words       WordReceiver // proc, if it implements WordReceiver

@@ -24,8 +24,11 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	return mix(h), !f.node.opaque
 }
 
-// Drew reports whether a node has drawn a random number.
-func (s Steering) Drew(id NodeID) bool { return s.w.nodes[id].rand.n != 0 }
+// Drew reports whether a node has drawn a random number or, under simtest.Main, the order of a map.
+func (s Steering) Drew(id NodeID) bool {
+	n := &s.w.nodes[id]
+	return n.rand.n != 0 || n.ambient.hasChosenOrder()
+}
 
 // foldDisk hashes a node's durable values, and the writes and messages that wait for its disk. Each item starts with a
 // mark, because any of them may be absent.

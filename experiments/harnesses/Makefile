@@ -15,7 +15,7 @@ NATS        := systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
 ETCD_STUDY  := systems/etcd-availability
 
-.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
+.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -81,6 +81,16 @@ programs-repeat: ## check that 50 runs of one seed of each of those give one dig
 
 etcd-upgrade: ## a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds (needs Linux)
 	go run $(ROOT)/cmd/lightcone hunt $(ETCD)/upgrade.yaml --runs 100 --out $(OUT)/etcd-upgrade
+
+# The repro is the last word of the line that says how to confirm a fix.
+RAFT_TEST := go test -C etcd-raft -count=1 -v -timeout 0
+RAFT_LOG  := $(OUT)/etcd-raft.txt
+etcd-raft: ## find the stale ReadIndex of etcd's Raft library 3.1.0 with simtest.Hunt, and confirm that 3.2.0 has fixed it
+	mkdir -p $(OUT)
+	$(RAFT_TEST) | tee $(RAFT_LOG)
+	grep -q 'invariant "linearizable" violated' $(RAFT_LOG)
+	GOFLAGS=-modfile=fixed.mod $(RAFT_TEST) "$$(awk '/confirm a fix: / { print $$NF }' $(RAFT_LOG))"
+	GOFLAGS=-modfile=fixed.mod $(RAFT_TEST)
 
 reproductions: ## show bugs of etcd and NATS on real processes, without lightcone, each with a control (needs Linux) [sample]
 	cd reproductions && go vet . && GOGC=400 go run $(STATICCHECK) .

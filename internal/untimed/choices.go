@@ -70,7 +70,7 @@ func (x *trial) tryAll(thorough bool) {
 		}
 		x.add(r)
 		x.hasLarge = x.hasLarge || r.chosen.Large > 0
-		x.drawsRaw = x.drawsRaw || r.chosen.Raw > 0
+		x.drawsRaw = x.drawsRaw || r.chosen.Raw > 0 && !r.hasBlindSpot
 		for number := 1; number <= r.chosen.Large; number++ {
 			if !x.onlySetsTimer(r, number) {
 				x.choosesLarge = true

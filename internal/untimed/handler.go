@@ -34,6 +34,8 @@ type history struct {
 
 // run is one execution of a handler.
 type run struct {
+	hasBlindSpot bool // sim.Handled.BlindSpots has named one, which a raw draw need not repeat
+
 	to      *local
 	effects []effect
 	choices sim.Choices
@@ -83,6 +85,7 @@ func (t *table) run(l *local, in *input, c sim.Choices) *run {
 	if r.chosen.Large+r.chosen.Raw == 0 { // the salt had no effect
 		r.choices.Salt = 0
 	}
+	r.hasBlindSpot = len(handled.BlindSpots) > 0
 	for _, what := range handled.BlindSpots {
 		t.noteBlindSpot("%s %s", t.handlerName(in), what)
 	}

@@ -68,6 +68,9 @@ func (r *Result) Err() error {
 		return fmt.Errorf("explore: %v: %v\n%s", r.Verdict, r.Failure, strings.Join(r.Run.Story(), "\n"))
 	case r.Failure != nil && r.Failure.Name != runItself:
 		return fmt.Errorf("explore: %v: %v", r.Verdict, r.Failure)
+	case r.Failure != nil && r.Verdict == sim.Nondeterminism:
+		const advice = "in a test, this line makes map order, math/rand and time.Now repeat: func TestMain(m *testing.M) { simtest.Main(m) }"
+		return fmt.Errorf("explore: %v: %s\n%s", r.Verdict, r.Failure.Detail, advice)
 	case r.Failure != nil:
 		return fmt.Errorf("explore: %v: %s", r.Verdict, r.Failure.Detail)
 	case r.Bound != "" && r.Untimed != nil:

@@ -30,6 +30,8 @@
 //
 // Before it reports a failure, a test repeats the seed. It also repeats a sample of the seeds that pass. If two runs of a
 // seed differ, the test fails with the verdict nondeterminism, the first differing event and the likely causes.
+// [Main] makes code repeat that ranges over maps, or calls math/rand or time.Now. [Log] keeps a library's output for the
+// failing run.
 //
 // Failures are grouped by their symptom. Run also groups them by the faults that they need, and shows what the failing
 // runs have in common. -sim.write-known=FILE (LIGHTCONE_WRITE_KNOWN) lists the groups in a file. With -sim.known=FILE

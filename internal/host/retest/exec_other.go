@@ -9,8 +9,8 @@ import (
 )
 
 // replaceProcess runs a binary as a child, and exits with its status.
-func replaceProcess(binary string) error {
-	cmd := exec.Command(binary, arguments...)
+func replaceProcess(binary string, args []string) error {
+	cmd := exec.Command(binary, args...)
 	cmd.Env = environment
 	cmd.Stdin = os.Stdin
 	cmd.Stdout = os.Stdout

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/host/build"
@@ -36,6 +37,7 @@ func WithPatch() error {
 	if harness.HasKernel() || testFlag("list") != "" {
 		return nil
 	}
+	start := time.Now()
 	binary, err := build.RunningTest(context.Background(), build.Request{
 		Kind:  build.Handlers,
 		Dir:   harness.PackageDir,
@@ -50,7 +52,28 @@ func WithPatch() error {
 	if err := os.Chdir(harness.PackageDir); err != nil {
 		return err
 	}
-	return replaceProcess(binary.Path)
+	timeout, _ := time.ParseDuration(testFlag("timeout")) // package flag has formatted it
+	timeout = timeoutAfter(time.Since(start), timeout)
+	return replaceProcess(binary.Path, argumentsWith("-test.timeout="+timeout.String()))
+}
+
+// timeoutAfter returns the timeout that a build leaves. The go command kills a test a minute after its timeout, counted from
+// the start of the first binary, and a hunt must have reported by then.
+func timeoutAfter(building, timeout time.Duration) time.Duration {
+	const grace = 50 * time.Second
+	if timeout <= 0 || building <= grace {
+		return timeout
+	}
+	return max(timeout+grace-building, time.Second)
+}
+
+// argumentsWith returns this process's arguments with more flags, which override the others.
+func argumentsWith(flags ...string) []string {
+	end := max(len(arguments)-flag.NArg(), 0)
+	if end > 0 && arguments[end-1] == "--" {
+		end--
+	}
+	return slices.Concat(arguments[:end], flags, arguments[end:])
 }
 
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
@@ -81,11 +104,7 @@ func Command(ctx context.Context, test string) (*exec.Cmd, error) {
 	for _, name := range strings.Fields("bench fuzz cpu testlogfile gocoverdir coverprofile cpuprofile memprofile blockprofile mutexprofile trace") {
 		overrides = append(overrides, "-test."+name+"=")
 	}
-	flagsEnd := max(len(arguments)-flag.NArg(), 0)
-	if flagsEnd > 0 && arguments[flagsEnd-1] == "--" {
-		flagsEnd--
-	}
-	cmd := exec.CommandContext(ctx, self, slices.Concat(arguments[:flagsEnd], overrides, arguments[flagsEnd:])...)
+	cmd := exec.CommandContext(ctx, self, argumentsWith(overrides...)...)
 	cmd.Dir = harness.PackageDir
 	cmd.Env = slices.Clone(environment)
 	build.Supervise(cmd)
