@@ -4,15 +4,12 @@ package retest
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"lightcone/internal/harness"
@@ -34,14 +31,18 @@ func WithPatch() error {
 		build.Retain(self) // for Command
 		return err
 	}
-	if harness.HasKernel() || testFlag("list") != "" {
+	if harness.HasKernel() || testFlag("list") != "" || testFlag("run") == noTests {
 		return nil
 	}
 	start := time.Now()
+	flags, err := coverFlags()
+	if err != nil {
+		return err
+	}
 	binary, err := build.RunningTest(context.Background(), build.Request{
 		Kind:  build.Handlers,
 		Dir:   harness.PackageDir,
-		Flags: coverFlags(),
+		Flags: flags,
 		Slow: func() {
 			fmt.Fprintln(os.Stderr, "simtest: building this test with a seeded runtime; the first build takes about a minute, and later ones are cached")
 		},
@@ -77,21 +78,6 @@ func argumentsWith(flags ...string) []string {
 }
 
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
-
-// coverFlags returns the coverage flags of the running test, which its build information lacks.
-func coverFlags() []string {
-	if testing.CoverMode() == "" {
-		return []string{"-cover=false"}
-	}
-	flags := []string{"-covermode=" + testing.CoverMode()}
-	// With -coverpkg, the go command lists the packages in this file.
-	data, err := os.ReadFile(filepath.Join(testFlag("gocoverdir"), "metafiles.txt"))
-	var covered struct{ ImportPaths []string }
-	if err == nil && json.Unmarshal(data, &covered) == nil && len(covered.ImportPaths) > 0 {
-		flags = append(flags, "-coverpkg="+strings.Join(covered.ImportPaths, ","))
-	}
-	return flags
-}
 
 // Command returns a command that runs one test of this binary once, with the same flags.
 func Command(ctx context.Context, test string) (*exec.Cmd, error) {
