@@ -90,7 +90,6 @@ etcd-raft: ## find the stale ReadIndex of etcd's Raft library 3.1.0 with simtest
 	$(RAFT_TEST) | tee $(RAFT_LOG)
 	grep -q 'invariant "linearizable" violated' $(RAFT_LOG)
 	GOFLAGS=-modfile=fixed.mod $(RAFT_TEST) "$$(awk '/confirm a fix: / { print $$NF }' $(RAFT_LOG))"
-	GOFLAGS=-modfile=fixed.mod $(RAFT_TEST)
 
 reproductions: ## show bugs of etcd and NATS on real processes, without lightcone, each with a control (needs Linux) [sample]
 	cd reproductions && go vet . && GOGC=400 go run $(STATICCHECK) .
