@@ -12,6 +12,10 @@ import (
 // Liveness checks the Eventually properties of one run after its faults have ended. No protocol need make progress before
 // that, and progress before that shows nothing about recovery.
 type Liveness struct {
+	// StopsStorms makes Settle give up once messages far outnumber timeouts, and set Stormed. That is how a leader and a
+	// follower with conflicting logs often fail, and a library's handlers would take minutes to reach a limit on events.
+	StopsStorms, Stormed bool
+
 	guard   *Guard
 	waiting bool // the faults have not ended yet
 	needed  bool // the run has such properties
@@ -91,13 +95,44 @@ func (l *Liveness) Settle(w *sim.World, patience Patience) {
 	faulty := time.Duration(w.Now())
 	deadline := w.Now().Add(patience.Usual).Add(backoff * faulty)
 	stride := max(patience.Usual/256, 1)
+	advance := w.RunUntil
+	if l.StopsStorms {
+		advance = l.untilStorm(w)
+	}
 	if patience.Busy == 0 {
-		runUntilLive(w, deadline, stride, math.MaxUint64)
+		runUntilLive(w, advance, deadline, stride, math.MaxUint64)
 		return
 	}
 	busyDeadline := w.Now().Add(patience.Busy).Add(busyBackoff * faulty)
-	runUntilLive(w, deadline, stride, w.View().Events()+busyEvents)
-	runUntilLive(w, busyDeadline, stride, math.MaxUint64)
+	runUntilLive(w, advance, deadline, stride, w.View().Events()+busyEvents)
+	runUntilLive(w, advance, busyDeadline, stride, math.MaxUint64)
+}
+
+var errStorm = errors.New("messages far outnumber timeouts")
+
+// untilStorm returns a function like w.RunUntil that stops at a storm.
+func (l *Liveness) untilStorm(w *sim.World) func(sim.Time) error {
+	const shortestWindow, mostBroadcastsPerTick = 10_000, 50
+	v := w.View()
+	window := max(shortestWindow, 2*v.Events()) // longer than the burst in which a node catches up
+	end := v.Events() + window
+	before := v.Stats()
+	return func(until sim.Time) error {
+		for !l.Stormed && w.NextTime() <= until && w.Step() {
+			if v.Events() < end {
+				continue
+			}
+			now := v.Stats()
+			broadcasts := (now.Delivered - before.Delivered) / uint64(v.Nodes())
+			l.Stormed = broadcasts > mostBroadcastsPerTick*(now.Timeouts-before.Timeouts)
+			before = now
+			end += window
+		}
+		if l.Stormed {
+			return errStorm
+		}
+		return w.RunUntil(until)
+	}
 }
 
 // Unchecked returns the liveness properties that had never held when another property ended the run.
@@ -113,12 +148,14 @@ func (l *Liveness) Unchecked(r *sim.Result) []string {
 
 // runUntilLive runs a world in growing steps, until its liveness properties hold or it has reached the deadline. It
 // begins no step after lastEvent.
-func runUntilLive(w *sim.World, deadline sim.Time, stride time.Duration, lastEvent uint64) {
+func runUntilLive(w *sim.World, advance func(sim.Time) error, deadline sim.Time, stride time.Duration, lastEvent uint64) {
 	for ; w.Now() < deadline && w.View().Events() < lastEvent && w.Err() == nil; stride += stride/2 + 1 {
 		if !slices.ContainsFunc(w.Result().Properties, isPending) {
 			return
 		}
-		w.RunUntil(min(w.Now().Add(stride), deadline))
+		if advance(min(w.Now().Add(stride), deadline)) != nil {
+			return
+		}
 	}
 }
 
@@ -157,7 +194,7 @@ func (p *Profile) leastPatience(cfg sim.Config) (patience time.Duration) {
 		return patience // the runs report it
 	}
 	defer w.Close()
-	runUntilLive(w, sim.Time(longestTimer), p.Short, math.MaxUint64)
+	runUntilLive(w, w.RunUntil, sim.Time(longestTimer), p.Short, math.MaxUint64)
 	for _, result := range w.Result().Properties {
 		if result.Mode == sim.Eventually {
 			patience = max(patience, slowdown*time.Duration(result.Time))

@@ -37,7 +37,7 @@ func (s Symptom) Identity() string { return Identity(s.String()) }
 
 // Title names the failure for people. It ends before the first part that has been masked.
 func (s Symptom) Title() string {
-	parts := strings.Split(s.String(), ": ")
+	parts := slices.Compact(strings.Split(s.String(), ": "))
 	if i := slices.IndexFunc(parts, isMasked); i >= 0 && s.Message != "" {
 		parts = parts[:i]
 	}

@@ -173,7 +173,7 @@ func distinct[T sim.NodeID | string](items []T) []T {
 func message(e *trace.Event) string { return fmt.Sprintf("%s from %v to %v", content(e), e.From, e.To) }
 
 func content(e *trace.Event) string {
-	const longest = 90
+	const longest = 120
 	if e.Value.Text == "" {
 		return typeName(e)
 	}

@@ -65,7 +65,7 @@ func (r *Run) handlers() (all []*handler) {
 
 // dropCounters removes the changes of variables that only count ticks. A heartbeat that resets one changes no state.
 func dropCounters(all []*handler) {
-	const often = 5
+	const often = 3
 	ticks := map[string]int{}
 	for _, h := range all {
 		for _, c := range h.changes {
@@ -132,8 +132,8 @@ func (r *Run) result(h *handler, counts map[string]int) string {
 	}
 	changes := slices.Clone(h.changes)
 	sort.SliceStable(changes, func(i, k int) bool { return changes[i].rank(counts) < changes[k].rank(counts) })
-	for _, c := range changes {
-		if !slices.Contains(changed, c.String()) { // a library may keep several copies
+	for i, c := range changes {
+		if !slices.ContainsFunc(changes[:i], c.repeats) {
 			changed = append(changed, c.String())
 		}
 	}

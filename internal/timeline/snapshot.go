@@ -33,6 +33,9 @@ const (
 	mostElements = 32 // of a list, counted from its end, and of a map
 )
 
+// hugeNumber is where timestamps, hashes and the states of generators begin. They tell a reader nothing.
+const hugeNumber = 1e15
+
 // snapshotOf reads a process with its unexported fields.
 func snapshotOf(process any) snapshot {
 	r := reader{state: snapshot{}, open: map[uintptr]bool{}}
@@ -75,13 +78,18 @@ func (r *reader) read(v reflect.Value, path string, at variable) {
 		} else if v.CanUint() {
 			at.size = int64(v.Uint())
 		}
-		r.state[path] = at
+		if max(at.size, -at.size) < hugeNumber {
+			r.state[path] = at
+		}
 	}
 }
 
 func (r *reader) readStruct(v reflect.Value, path string, at variable) {
 	for i := range v.NumField() {
 		field := v.Type().Field(i)
+		if field.Tag.Get("summary") == "-" {
+			continue
+		}
 		inner := at
 		inner.field = at.owner + field.Name
 		if !field.Anonymous {
@@ -190,4 +198,10 @@ func (c change) String() string {
 		return name + " changes"
 	}
 	return fmt.Sprintf("%s %s→%s", name, c.before.text, cmp.Or(strings.TrimPrefix(c.after.text, "len "), `""`))
+}
+
+// repeats reports whether two changes seem to be of copies of one variable, such as Term and hardState.Term.
+func (c change) repeats(other change) bool {
+	name := func(c change) string { return c.field()[strings.LastIndex(c.field(), ".")+1:] + c.after.key }
+	return strings.EqualFold(name(c), name(other)) && c.before.text == other.before.text && c.after.text == other.after.text
 }

@@ -51,11 +51,11 @@ func (r *Run) Lines(most int) []string {
 	var steps []search.Line
 	var skipped int
 	var ending []string
-	what := "role changes and notes"
+	what := "of the role changes and notes"
 	if r.Watcher == nil {
 		steps, skipped = r.protocolLines(faults, most-len(faults)-1)
 	} else {
-		what = "changes of state"
+		what = "more state changes"
 		ending = r.Watcher.lastBadges(r.Trace.Header.Nodes)
 		if traffic := r.traffic(); r.Last == 0 && traffic != "" {
 			ending = append(ending, traffic)
@@ -63,7 +63,7 @@ func (r *Run) Lines(most int) []string {
 		steps, skipped = r.handlerLines(max(most-len(faults)-len(ending)-1, 1))
 	}
 	if skipped > 0 {
-		omitted = append(omitted, fmt.Sprintf("%d of the %s", skipped, what))
+		omitted = append(omitted, fmt.Sprintf("%d %s", skipped, what))
 	}
 
 	var texts []string
@@ -80,7 +80,7 @@ func (r *Run) Lines(most int) []string {
 }
 
 // longestLine is the length at which a line is cut, since a note or a message may hold a whole log.
-const longestLine = 220
+const longestLine = 250
 
 // Format returns a line with its time in a column.
 func Format(l search.Line) string {

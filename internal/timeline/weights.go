@@ -43,7 +43,7 @@ func (r *Run) weigh(all []*handler, counts map[string]int) {
 		case h.changesState():
 			h.weight = h.ownWeight(counts)
 			later[h.Node]++
-			if involved == nil || slices.Contains(involved, h.Node) {
+			if slices.Contains(involved, h.Node) { // a liveness failure involves none, since its cause is long past
 				h.weight += recent / math.Sqrt(later[h.Node])
 			}
 		case isDelivery && r.Last == 0 && !seen[h.pattern]: // without progress, a message that has no effect is suspect

@@ -148,7 +148,6 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	}
 	cfg.Limits.Events = cmp.Or(cfg.Limits.Events, mostHuntEvents)
 	limitEvents(&cfg, t)
-	storm := h.watchForStorm(&cfg)
 	if w.withoutOwnObservers {
 		cfg.Observers = nil
 	}
@@ -172,11 +171,16 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 			a.restarted = append(a.restarted, id.String())
 		}
 	}
-	storm.world = world
+	// Only ticks give a pace to compare with, and a test with its own limit may be that busy.
+	liveness.StopsStorms = (h.profile.CountsTicks || h.model.TimeScale > 0) && h.cfg.Limits.Events == 0
 	liveness.Settle(world, cmp.Or(adversary.Patience{Usual: style.settle}, h.patience))
 	a.stopped = world.Err() == nil && world.NextTime() == sim.Never
 	world.Close()
 	a.res = world.Result()
+	if liveness.Stormed && a.res.Verdict == sim.Liveness { // the properties might still have held
+		a.res.Verdict = sim.LimitReached
+		a.res.Err = errStorm
+	}
 	a.faults = guard.Injected
 	a.own = guard.Given
 	a.refused = guard.Refused

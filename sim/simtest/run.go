@@ -1,8 +1,10 @@
 package simtest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -171,11 +173,24 @@ func report(r *sim.Result) string {
 			fmt.Fprintf(&b, " on %v", e.Node)
 		}
 		if e.Stack != "" {
-			fmt.Fprintf(&b, "\n%s", e.Stack)
+			fmt.Fprintf(&b, "\n%s", briefStack(e.Stack))
 		}
 	}
 	fmt.Fprintf(&b, "\n%s", where(r))
 	return b.String()
+}
+
+// stackFrame matches the two lines of a call in a stack trace.
+var stackFrame = regexp.MustCompile(`(?m)^(?:\S*/)?(\S+)\(.*\)\n\t(.*:\d+)`)
+
+// briefStack returns the innermost calls of a stack trace, one on each line, so that they leave room for the timeline.
+func briefStack(stack string) string {
+	const mostCalls = 7
+	var calls []string
+	for _, frame := range stackFrame.FindAllStringSubmatch(stack, mostCalls) {
+		calls = append(calls, fmt.Sprintf("  %s at %s", frame[1], frame[2]))
+	}
+	return cmp.Or(strings.Join(calls, "\n"), stack)
 }
 
 // where describes the point at which a run ended.

@@ -12,6 +12,8 @@ import (
 	"lightcone/sim/brief"
 )
 
+var errStorm = &sim.Error{What: "the messages do not stop", Node: sim.Nobody}
+
 // overran reports whether a run has stopped at mostHuntEvents or in a storm. That need not be a bug, so the hunt is undecided.
 func (h *hunter) overran(a *attempt) bool {
 	return h.cfg.Limits.Events == 0 && a.res.Verdict == sim.LimitReached && (a.res.Events >= mostHuntEvents || errors.Is(a.res.Err, errStorm))
@@ -79,7 +81,7 @@ func (h *hunt) minimizeStorm(ctx context.Context, f *finding) error {
 	t.Faults = f.Run.Outcome.Faults
 	t.Until = max(f.Run.Outcome.End, 1)
 	load := min(loadOf(attemptOf(f.Run.Outcome))/2, clearLoad)
-	for events := uint64(shortestStart); events < mostHuntEvents; events *= 4 {
+	for events := uint64(shortestStart); events < 2*f.Run.Outcome.Events && events < mostHuntEvents; events *= 4 {
 		s := h.search()
 		s.System = storming{h.swarm, events, load}
 		m, err := s.Minimize(ctx, t, stormSymptom, search.Limits{Budget: search.DefaultBudget / 2})
@@ -95,7 +97,7 @@ func (h *hunt) minimizeStorm(ctx context.Context, f *finding) error {
 		}
 		if h.hunter.overran(whole) {
 			m.Best.Trial.MaxEvents = events // the summary and the diagram show how it begins
-			attemptOf(m.Best.Outcome).res.Err = &sim.Error{What: "the messages go on like this"}
+			attemptOf(m.Best.Outcome).res.Err = errStorm
 			f.Minimized = m
 			return nil
 		}

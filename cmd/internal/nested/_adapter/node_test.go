@@ -17,14 +17,17 @@ const (
 type node struct {
 	library
 
-	ticks   int
-	records int      // how many are on disk
-	first   uint64   // the index of applied[0]
+	env *sim.Env // of the current handler, for a library that sends or stores through callbacks
+
+	ticks   int      `summary:"-"`
+	records int      `summary:"-"` // how many are on disk
+	first   uint64   `summary:"-"` // the index of applied[0]
 	applied []string // since the start or the latest snapshot
 }
 
 // Init runs at the start, and after each crash.
 func (n *node) Init(env *sim.Env) {
+	n.env = env
 	var saved []record
 	for {
 		r, ok := env.Recall(recordKey(n.records))
@@ -40,6 +43,7 @@ func (n *node) Init(env *sim.Env) {
 }
 
 func (n *node) Timeout(env *sim.Env, _ any) {
+	n.env = env
 	n.tick()
 	n.flush(env)
 	n.ticks++
@@ -52,6 +56,7 @@ func (n *node) Timeout(env *sim.Env, _ any) {
 }
 
 func (n *node) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	n.env = env
 	n.step(from, clone(m.(message).payload))
 	n.flush(env)
 }

@@ -40,6 +40,6 @@ func TestOnlyAStormEndsTheWaitForLivenessEarly(t *testing.T) {
 		a, err := h.run(h.trialOf(1), watch{})
 		require.NoError(t, err)
 		require.Equal(t, answers, h.overran(a))
-		require.Less(t, a.res.Events, uint64(mostHuntEvents/4))
+		require.Less(t, a.res.Events, uint64(mostHuntEvents/10))
 	}
 }
