@@ -82,7 +82,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(html), "violation of n2 starts seldom")
 	require.FileExists(t, strings.TrimSuffix(page[1], ".html")+".svg")
-	require.Regexp(t, `n2 writes starts = 2\n +[\d.]+ms +fails: it did\n`, told)
+	require.Regexp(t, `n2 restarts: starts 1→2\n +[\d.]+ms +fails: it did\n`, told)
 	plan, err := os.ReadFile(strings.TrimSuffix(page[1], ".html") + ".txt")
 	require.NoError(t, err)
 	require.Regexp(t, `^[\d.]+ms crash n2\n[\d.]+ms recover n2\n$`, string(plan))
