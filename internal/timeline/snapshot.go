@@ -36,10 +36,16 @@ const (
 // hugeNumber is where timestamps, hashes and the states of generators begin. They tell a reader nothing.
 const hugeNumber = 1e15
 
+// truncated is a path that only a snapshot has which lacks some variables.
+const truncated = "..."
+
 // snapshotOf reads a process with its unexported fields.
 func snapshotOf(process any) snapshot {
 	r := reader{state: snapshot{}, open: map[uintptr]bool{}}
 	r.read(reflect.ValueOf(process), "", variable{field: "state"})
+	if r.values > mostValues {
+		r.state[truncated] = variable{}
+	}
 	return r.state
 }
 
@@ -133,7 +139,9 @@ func (r *reader) readList(v reflect.Value, path string, at variable) {
 		at.hash += sim.Fingerprint(inner+"="+part.text) ^ part.hash
 	}
 	r.state = outer
-	r.state[path] = at
+	if r.values <= mostValues { // otherwise the hash is incomplete
+		r.state[path] = at
+	}
 }
 
 func (v variable) withLength(n int) variable {
@@ -146,6 +154,9 @@ func (v variable) withLength(n int) variable {
 func isInfrastructure(t reflect.Type) bool {
 	switch t {
 	case reflect.TypeFor[sim.Timer](), reflect.TypeFor[time.Time]():
+		return true
+	}
+	if t.PkgPath() == "lightcone/protocols/kv" && t.Name() == "Client" { // its notes say all that matters
 		return true
 	}
 	packages := []string{"lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2"}
@@ -161,13 +172,15 @@ type change struct {
 
 // changesFrom returns the differences from an earlier snapshot, the outermost first.
 func (s snapshot) changesFrom(earlier snapshot) (changes []change) {
+	_, wasPartial := earlier[truncated]
+	_, isPartial := s[truncated]
 	for path, v := range s {
-		if old, existed := earlier[path]; v != old && (existed || !v.isZero()) {
+		if old, existed := earlier[path]; v != old && (existed || !v.isZero() && !wasPartial) {
 			changes = append(changes, change{path, old, v})
 		}
 	}
 	for path, old := range earlier {
-		if _, remains := s[path]; !remains && !old.isZero() {
+		if _, remains := s[path]; !remains && !old.isZero() && !isPartial {
 			changes = append(changes, change{path: path, before: old})
 		}
 	}

@@ -1,6 +1,7 @@
 package untimed
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -208,9 +209,12 @@ func (c *checker) record(result *checked, i int, check func(sim.View) error, vie
 	p := &c.properties[i]
 	c.table.work += propertyWork
 	reads := c.stage.ClockReads()
-	holds, panicked := holdsIn(check, view)
+	panicked, err := call(check, view)
+	holds := err == nil
 	c.noteReads(i, c.stage.Reads(), c.stage.ClockReads() != reads)
 	switch {
+	case p.Mode == sim.Always && GivesUp(err):
+		c.table.noteBlindSpot("the check of %q gave up", p.Name)
 	case panicked, p.Mode == sim.Always && !holds:
 		result.fails = true
 		c.failed = fmt.Sprintf("%q", p.Name)
@@ -220,10 +224,19 @@ func (c *checker) record(result *checked, i int, check func(sim.View) error, vie
 	}
 }
 
-// holdsIn calls a check. The engine reports a panic when it repeats the run.
-func holdsIn(check func(sim.View) error, view sim.View) (holds, panicked bool) {
+// call calls a check. The engine reports a panic when it repeats the run.
+func call(check func(sim.View) error, view sim.View) (panicked bool, err error) {
 	defer func() { panicked = recover() != nil }()
-	return check(view) == nil, false
+	return false, check(view)
+}
+
+// GivesUp reports whether the error of an invariant says that it could not be checked. See sim.Property.Check.
+func GivesUp(err error) bool {
+	if err == nil {
+		return false
+	}
+	var e interface{ Undecided() bool }
+	return errors.As(err, &e) && e.Undecided()
 }
 
 // advance is the result of a check that has not failed, for one memory.

@@ -51,7 +51,8 @@ func (s *scanner) canRefer(v any) bool { return v != nil && s.refers(reflect.Typ
 func (s *scanner) refers(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Pointer:
-		return t != reflect.TypeFor[*sim.Env]() // an Env leads to the whole world
+		// An Env leads to the whole world, and the type cache of a protobuf message to every descriptor.
+		return t != reflect.TypeFor[*sim.Env]() && t.Elem().PkgPath() != "google.golang.org/protobuf/internal/impl"
 	case reflect.Slice, reflect.Map, reflect.Interface:
 		return true
 	case reflect.Array:

@@ -59,7 +59,7 @@ func WithClients(cfg sim.Config, c Clients) sim.Config {
 	fresh := func() func(sim.View) error { return newHistoryCheck(model, firstClient, c.Count).check }
 	cfg.Properties = append(slices.Clip(cfg.Properties),
 		sim.Property{Name: c.Model, Fresh: fresh},
-		sim.Property{Name: "an operation succeeds", Mode: sim.Sometimes, Check: someSuccess})
+		sim.Property{Name: "a client's operation succeeds", Mode: sim.Sometimes, Check: someSuccess})
 	return cfg
 }
 

@@ -135,3 +135,14 @@ func TestInvalidClientsAreAllReported(t *testing.T) {
 	defer func() { require.Regexp(t, `Count is -1.*\n.*Model is "casual", want .*causal`, recover()) }()
 	kv.WithClients(sim.Config{Nodes: 1, New: newDurable}, kv.Clients{Count: -1, Model: "casual"})
 }
+
+type mute struct{ forgetful }
+
+func (*mute) Receive(*sim.Env, sim.NodeID, sim.Message) {}
+
+func TestStoreThatNeverRepliesDoesNotPass(t *testing.T) {
+	cfg := sim.Config{Nodes: 1, New: func(sim.NodeID) sim.Process { return &mute{} }}
+	recorder := &recordingT{T: t}
+	simtest.Hunt(recorder, kv.WithClients(cfg, kv.Clients{}), simtest.HuntOptions{Events: 1000})
+	require.Contains(t, recorder.failure, "undecided: no operation of a client has succeeded")
+}

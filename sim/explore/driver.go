@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/untimed"
 	"lightcone/sim"
 )
 
@@ -54,6 +55,8 @@ type driver struct {
 	liars     set
 	memories  []sim.Memory // of the properties that can fail or end a run
 	effects
+
+	gaveUp bool // the check of an invariant could not decide
 }
 
 // effects records what happened during the latest step.
@@ -210,6 +213,9 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 		}
 		if err == nil && !always {
 			d.held |= 1 << i
+		}
+		if always && untimed.GivesUp(err) {
+			d.gaveUp = true
 		}
 		d.shown = d.shown || d.remembering.has(i)
 		return err

@@ -56,12 +56,18 @@ const (
 	draws
 	goesOn // some event lies beyond the end of the run
 	replayed
+	givesUp // the check of an invariant could not decide
 )
 
 // expand tries every move from a visit, with every combination of choices.
 func (m *model) expand(v *visit) (x expansion) {
 	d, path := &driver{model: m}, v.path()
 	defer d.close()
+	defer func() {
+		if d.gaveUp {
+			x.traits |= givesUp
+		}
+	}()
 	x.err = d.follow(path)
 	if x.err != nil {
 		return x

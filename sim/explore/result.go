@@ -147,6 +147,8 @@ func (s *search) claim(name string, mode sim.Mode, held bool) Claim {
 		return Claim{sim.Unseen, name, "not reached in any visited state"}
 	case mode == sim.Sometimes:
 		return Claim{sim.Pass, name, "in some state"}
+	case mode == sim.Always && s.traits&givesUp != 0:
+		return Claim{sim.Undecided, name, "not violated, but the check of an invariant gave up"}
 	case !s.exhaustive() && s.byPast:
 		return Claim{sim.Undecided, name, fmt.Sprintf("stateful: holds in one run to each state, and in all runs up to step %d; sim.Remembering needs no second search", s.Depth)}
 	case !s.exhaustive():

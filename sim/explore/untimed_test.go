@@ -441,3 +441,23 @@ func TestLimitStopsTheExpansionOfOneState(t *testing.T) {
 	require.Equal(t, explore.StatesBound, r.Bound)
 	require.Less(t, r.States, 100_000)
 }
+
+type tooHard struct{}
+
+func (tooHard) Error() string   { return "too hard" }
+func (tooHard) Undecided() bool { return true }
+
+func TestInvariantThatGivesUpIsUndecided(t *testing.T) {
+	cfg := onTimeout(func(a *actor, _ *sim.Env) { a.isBroken = true })
+	cfg.Properties[0].Check = func(v sim.View) error {
+		if isWhole(v) != nil {
+			return tooHard{}
+		}
+		return nil
+	}
+	for _, o := range []explore.Options{{}, untimedSearch} {
+		r, err := explore.Search(cfg, o)
+		require.NoError(t, err)
+		require.Equal(t, sim.Undecided, r.Verdict, "untimed: %v", o.Untimed)
+	}
+}

@@ -72,7 +72,7 @@ func (a *agreement[P, E]) Check(v sim.View) error {
 		for i := cache.logs[id].update(first, entries); i < len(entries); i++ {
 			here := origin{index: first + uint64(i), node: id, at: sim.Never}
 			if chosen, ok := a.chosen[here.index]; ok {
-				if chosen != entries[i] && !equal(chosen, entries[i]) {
+				if commonPrefix([]E{chosen}, entries[i:]) == 0 && !equal(chosen, entries[i]) {
 					return a.conflict(here, entries[i], cache.origins)
 				}
 				continue
@@ -131,11 +131,19 @@ func (l *checkedLog[E]) update(first uint64, entries []E) (known int) {
 	case l.array == &entries[0]:
 		known = max(min(len(l.entries), len(entries))-recheckedEntries, 0)
 	}
-	for known < min(len(l.entries), len(entries)) && l.entries[known] == entries[known] {
-		known++
-	}
+	known += commonPrefix(l.entries[known:], entries[known:])
 	l.first = first
 	l.entries = append(l.entries[:known], entries[known:]...)
 	l.array = &entries[0]
 	return known
+}
+
+// commonPrefix returns how many leading entries are equal by ==. That operator panics on a slice or a map in an interface,
+// so such an entry ends the prefix.
+func commonPrefix[E comparable](a, b []E) (n int) {
+	defer func() { _ = recover() }()
+	for n < min(len(a), len(b)) && a[n] == b[n] {
+		n++
+	}
+	return n
 }

@@ -95,5 +95,8 @@ func (s stalled) Error() string {
 	if !s.grew {
 		return fmt.Sprintf("no node has applied a new entry since the faults ended; the next index is %d", s.highest)
 	}
+	if s.next == 0 {
+		return fmt.Sprintf("%v has applied nothing, while another node has reached index %d", s.node, s.highest-1)
+	}
 	return fmt.Sprintf("%v has not applied index %d, while another node has reached index %d", s.node, s.next, s.highest-1)
 }

@@ -28,7 +28,7 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 			return errors.New("undecided: " + text)
 		}
 	}
-	if doubts := h.doubts(); doubts != nil {
+	if doubts := h.doubts(tally); doubts != nil {
 		return fmt.Errorf("undecided: %s\n    %s", strings.Join(doubts, "\n    "), text)
 	}
 	if h.request.Hunt == 0 && !h.request.OneSeed {
@@ -38,8 +38,11 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	return nil
 }
 
+// clientSuccess names a Sometimes property of kv.WithClients, which is in a higher layer.
+const clientSuccess = "a client's operation succeeds"
+
 // doubts returns the reasons why the runs show too little for a pass, each with its fix.
-func (h *hunt) doubts() []string {
+func (h *hunt) doubts(tally *search.Tally) []string {
 	c := &h.coverage
 	switch {
 	case c.runs == 0:
@@ -52,6 +55,9 @@ func (h *hunt) doubts() []string {
 		return []string{fmt.Sprintf("no message or timer was handled in %d of %s; %s", c.idle, prose.Count(c.runs, "run"), h.idleAdvice())}
 	}
 	var doubts []string
+	if slices.Contains(tally.NotReached(), clientSuccess) {
+		doubts = append(doubts, "no operation of a client has succeeded in any run; check that the servers reply, within the clients' timeout")
+	}
 	for _, p := range h.hunter.cfg.Properties {
 		if c.unchecked[p.Name] == c.runs {
 			doubts = append(doubts, fmt.Sprintf("liveness property %q never held, but a property with Ends stopped every run first; remove Ends", p.Name))

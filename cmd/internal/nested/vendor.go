@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"golang.org/x/mod/module"
@@ -13,6 +14,9 @@ import (
 
 // vendorCopy is the nested module's directory for vendored modules. Patterns such as ./... skip it.
 const vendorCopy = "_vendor"
+
+// ownVendored matches a replace directive for a vendored copy, from which the user has removed the mark of a pin.
+var ownVendored = regexp.MustCompile(`(?m)=> \./` + vendorCopy + `/\S+\s*$`)
 
 // copyVendored copies a vendor directory into the nested module, and returns pins to the copies. Versions would not do,
 // since vendored code may be patched or private. Nor would the originals, which have no go.mod.
@@ -22,6 +26,9 @@ func copyVendored(vendor, nested string) (pins []Pin, err error) {
 		return nil, err
 	}
 	root := filepath.Join(nested, vendorCopy)
+	if goMod, _ := os.ReadFile(filepath.Join(nested, "go.mod")); ownVendored.Match(goMod) {
+		return nil, fmt.Errorf("%s is replaced by each update, but your own replace directive points into it; move that copy elsewhere", root)
+	}
 	if err := errors.Join(os.RemoveAll(root), os.CopyFS(root, os.DirFS(vendor))); err != nil {
 		return nil, err
 	}

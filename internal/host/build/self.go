@@ -54,14 +54,22 @@ func sameCode(self *debug.BuildInfo, binary string) error {
 	}
 	versions := map[string]string{}
 	for _, m := range built.Deps {
-		versions[m.Path] = m.Version
+		versions[m.Path] = versionOf(m)
 	}
 	for _, m := range self.Deps {
-		if v, ok := versions[m.Path]; ok && v != m.Version {
-			return fmt.Errorf("the test uses %s %s, but a plain build selects %s: pass flags such as -modfile in GOFLAGS", m.Path, m.Version, v)
+		if v, ok := versions[m.Path]; ok && v != versionOf(m) {
+			return fmt.Errorf("the test uses %s %s, but a plain build selects %s: pass flags such as -modfile in GOFLAGS", m.Path, versionOf(m), v)
 		}
 	}
 	return nil
+}
+
+// versionOf includes the release that replaces a module. The path of a directory depends on where the go command runs.
+func versionOf(m *debug.Module) string {
+	if r := m.Replace; r != nil && strings.HasPrefix(r.Version, "v") {
+		return fmt.Sprintf("%s => %s %s", m.Version, r.Path, r.Version)
+	}
+	return m.Version
 }
 
 // Retain keeps a binary of the cache for as long as this process runs. It does nothing for any other file.

@@ -44,7 +44,8 @@ func describe(v reflect.Value) string {
 	case reflect.Struct:
 		var fields []string
 		for field, value := range v.Fields() {
-			if value.IsZero() || slices.Contains(hiddenFields, field.Name) {
+			isNumber := reflect.Indirect(value).CanInt() || reflect.Indirect(value).CanUint()
+			if value.IsZero() || isNumber && slices.Contains(hiddenFields, field.Name) {
 				continue
 			}
 			if text := describe(value); text != "" {
