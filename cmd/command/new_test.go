@@ -255,6 +255,6 @@ func TestReplayLinesNameNoBuildCache(t *testing.T) {
 	require.Equal(t, "./mine", again)
 	if filepath.Separator == '/' {
 		_, again = called("./my tools/mine")
-		require.Equal(t, "'./my tools/mine'", again)
+		require.Equal(t, `"./my tools/mine"`, again)
 	}
 }

@@ -167,7 +167,7 @@ func TestNoReproReplacesThatOfAnotherFailure(t *testing.T) {
 
 	for _, dir := range []string{"found-again", "found-again-2"} {
 		_, out, _ := run("replay", filepath.Join("found", "repro.json"), "--set", "params.fixed=stuck silent")
-		require.Regexp(t, `^.*\na new safety failure, `, out)
+		require.Regexp(t, `^.*\nthe old failure is gone.*\na new safety failure, `, out)
 		require.FileExists(t, filepath.Join("out", dir, "repro.json"))
 	}
 }

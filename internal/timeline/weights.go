@@ -16,6 +16,7 @@ const (
 	failing     = 1000 // the failure shows at this handler, or its message gives the handler's time
 	conflicting = 16   // it seems to be the other half of the violation
 	leadingUp   = 12   // it has sent the message of such a handler; halves with each further hop
+	needed      = 10   // minimizing has left the fault of its message, and few others
 	unusual     = 8    // its rarest outcome, divided by how often that occurs
 	disturbed   = 5    // its message was delayed or duplicated, or a crash has ended it
 	undoing     = 5    // it takes back what usually only grows, such as a log
@@ -30,6 +31,7 @@ func (r *Run) weigh(all []*handler, counts map[string]int) {
 	if all == nil {
 		return
 	}
+	const fewFaults = 10
 	isDisturbed := r.disturbedMessages()
 	involved := r.involved()
 	later := map[sim.NodeID]float64{} // the node's changes after the handler
@@ -52,6 +54,9 @@ func (r *Run) weigh(all []*handler, counts map[string]int) {
 		if (h.interrupted || isDelivery && isDisturbed[h.Name()]) && (h.changesState() || h.sends != nil) {
 			h.weight += disturbed
 		}
+		if isDelivery && h.changesState() && len(r.MessageFaults) <= fewFaults && slices.Contains(r.MessageFaults, h.Name()) {
+			h.weight += needed
+		}
 		if h.concurrent {
 			h.weight /= 2
 		}
@@ -62,10 +67,10 @@ func (r *Run) weigh(all []*handler, counts map[string]int) {
 			h.cause.weight = max(h.cause.weight, h.weight/2)
 		}
 	}
-	r.weighMentions(all)
-	if r.Last == 0 {
+	if r.Last == 0 { // the message of a liveness failure describes only the last state
 		return
 	}
+	r.weighMentions(all)
 	last := all[len(all)-1]
 	last.stress(failing)
 	if other := counterpart(all, last); other != nil {

@@ -182,7 +182,7 @@ func (s *swarm) timeline(failed search.Run, most int, reordered bool) string {
 		}
 		run.More = []search.Line{{At: a.end, Text: text}}
 	}
-	if reordered {
+	if reordered && run.Last > 0 { // the last ones before a liveness failure are long after its cause
 		run.More = append(run.More, run.Overtakings()...)
 	}
 	lines := run.Lines(most - 1)

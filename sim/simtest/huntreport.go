@@ -70,7 +70,9 @@ const (
 // shortest makes a finding the failure of its bug that minimizes best. It starts with the shortest run.
 func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	if f.Bug == nil {
-		return h.minimize(ctx, f)
+		err := h.minimize(ctx, f)
+		f.Run = f.Best
+		return err
 	}
 	failures := slices.Clone(f.Bug.Failures)
 	sort.SliceStable(failures, func(i, k int) bool { return failures[i].Events < failures[k].Events })
