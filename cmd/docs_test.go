@@ -143,10 +143,10 @@ func buildCommand(t *testing.T) string {
 var testProgress = regexp.MustCompile(`(?m)^(building |seed \d+ of |shrinking |running \S+ under plain |\w+ fails with seed ).*\n`)
 
 // programProgress matches the lines in which a hunt of programs shows its progress.
-var programProgress = regexp.MustCompile(`(?m)^(building \S+ from |\S+: seed \d+: violation: |trying ).*\n`)
+var programProgress = regexp.MustCompile(`(?m)^building \S+ from .*\n`)
 
-// stageProgress matches the lines that any hunt, run or replay prints if it takes more than ten seconds.
-var stageProgress = regexp.MustCompile(`(?m)^(\S+: (running seeds|grouping|minimizing|looking for|repeating)|minimizing the failure|saving the failures)\b.*\n`)
+// stageProgress matches what any hunt, run or replay prints on standard error while it works.
+var stageProgress = regexp.MustCompile(`(?m)^\S+: (running seeds|seed \d+ failed|grouping|minimizing|measuring|explaining|comparing|trying|repeating)\b.*\n`)
 
 var exitComment = regexp.MustCompile(`  # exit code (\d)$`)
 
