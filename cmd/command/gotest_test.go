@@ -118,7 +118,7 @@ func group(t *testing.T, pattern, text string) string {
 
 // replayArguments returns the arguments of the first replay command in a report.
 func replayArguments(t *testing.T, report string) []string {
-	return strings.Fields(strings.ReplaceAll(group(t, `replay: lightcone test (.*)`, report), "'", ""))
+	return strings.Fields(strings.ReplaceAll(group(t, `replay: lightcone test (.*)`, report), `"`, ""))
 }
 
 func TestGoTestDrawsWhoHoldsEachLock(t *testing.T) {
