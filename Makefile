@@ -19,7 +19,7 @@ HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repea
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network
-SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./internal/untimed ./sim/measure ./sim/notation ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
+SIMULATED   := ./sim ./sim/abstract ./sim/amount ./sim/brief ./sim/check ./sim/explore ./internal/untimed ./sim/measure ./sim/notation ./sim/property ./sim/rerun ./sim/shrink ./sim/spell ./sim/trace ./models/... ./protocols/...
 # The packages that use concurrency. Files behind a build tag or in testdata do not count.
 CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .TestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{{range .XTestGoFiles}}{{$$.ImportPath}}/{{.}} {{end}}' ./... | \
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
