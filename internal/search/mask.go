@@ -42,7 +42,7 @@ var (
 	quotedCharacter = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\B'(\\'|\\\w+|\\\\|[^'\\])'\B`) })
 	// parserState matches where encoding/json has met a wrong character, which depends on the garbage and not on the bug.
 	parserState = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(invalid character 'N') (looking for|after|in|at start of) [^:;,]*`)
+		return regexp.MustCompile(`(invalid character 'N') (looking for|after|in|at start of) (object key:value pair|[^:;,]*)`)
 	})
 	// placeholder matches what masking leaves in place of a number or a value.
 	placeholder = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(^|[^A-Z])N\b|\b_\b`) })
