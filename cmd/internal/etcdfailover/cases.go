@@ -35,7 +35,8 @@ func (s settings) String() string {
 // A failover lasts from the crash of a leader until another server wins an election.
 type failover struct {
 	took  time.Duration
-	terms int // more than 1 if an election failed
+	terms int           // more than 1 if an election failed
+	sync  time.Duration // the mean time of a sync of the log; only measured for real etcd
 }
 
 // A sample is the failovers of real etcd, or of a model.
@@ -52,7 +53,7 @@ type comparison struct {
 }
 
 // header is the first line of the file that TestEtcdFailoverTimes writes.
-const header = "servers,heartbeat,election,pre-vote,delay,failover,terms"
+const header = "servers,heartbeat,election,pre-vote,delay,failover,terms,sync"
 
 // readCases groups the measured failovers by their settings. Long timeouts and small clusters come first.
 func readCases(path string) ([]*comparison, error) {
@@ -89,7 +90,7 @@ func readCases(path string) ([]*comparison, error) {
 }
 
 func parseRow(row []string) (s settings, f failover, err error) {
-	var errs [7]error
+	var errs [8]error
 	s.servers, errs[0] = strconv.Atoi(row[0])
 	s.heartbeat, errs[1] = time.ParseDuration(row[1])
 	s.election, errs[2] = time.ParseDuration(row[2])
@@ -97,5 +98,6 @@ func parseRow(row []string) (s settings, f failover, err error) {
 	s.delay, errs[4] = time.ParseDuration(row[4])
 	f.took, errs[5] = time.ParseDuration(row[5])
 	f.terms, errs[6] = strconv.Atoi(row[6])
+	f.sync, errs[7] = time.ParseDuration(row[7])
 	return s, f, errors.Join(errs[:]...)
 }

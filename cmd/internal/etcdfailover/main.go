@@ -61,24 +61,21 @@ func compare(measurements, folder string) error {
 	return errors.Join(errs...)
 }
 
-// check prints a line if the real mean differs from that of a model by more than four
-// standard errors. The models leave out disks and processors, so a difference alone is a result and not an error.
-//
-// It is an error if the means also differ by a quarter in a case with pre-vote. Without pre-vote, a few milliseconds
-// of fsync can split many more votes, and no limit fits all machines.
+// tolerance is the share of the real mean by which a model may differ, since the models leave out processors.
+const tolerance = 0.1
+
+// check returns an error if the mean of a model differs from the real one by more than the tolerance plus two standard
+// errors.
 func (c *comparison) check(model sample) error {
 	measured := c.measured.milliseconds()
 	mean := stat.Mean(measured, nil)
 	predicted, deviation := stat.MeanStdDev(model.milliseconds(), nil)
 	// The model's deviation is used for both samples, because a few kills estimate theirs badly.
 	standardError := deviation * math.Sqrt(1/float64(len(measured))+1.0/seeds)
-	difference := math.Abs(mean - predicted)
-	if difference <= 4*standardError {
-		return nil
-	}
-	fmt.Printf("%v: the means of real etcd and %s differ by %.1f standard errors\n", c.settings, model.source, difference/standardError)
-	if c.settings.preVote && difference > predicted/4 {
-		return fmt.Errorf("%v: the real mean is %.0f ms, want the %.0f ms of %s within 25%%; if the machine was busy, measure again", c.settings, mean, predicted, model.source)
+	allowed := tolerance*mean + 2*standardError
+	if math.Abs(mean-predicted) > allowed {
+		return fmt.Errorf("%v: the mean of %s is %.0f ms, want the real %.0f ms within %.0f ms; if the machine was busy, measure again",
+			c.settings, model.source, predicted, mean, allowed)
 	}
 	return nil
 }

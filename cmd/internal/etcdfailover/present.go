@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"gonum.org/v1/gonum/stat"
 
@@ -32,6 +33,15 @@ func (s sample) retriedShare() float64 {
 	return float64(retried) / float64(len(s.failovers))
 }
 
+// meanSync returns the mean of the failovers' sync times, in milliseconds.
+func (s sample) meanSync() float64 {
+	var total time.Duration
+	for _, f := range s.failovers {
+		total += f.sync
+	}
+	return 1000 * total.Seconds() / float64(len(s.failovers))
+}
+
 // table returns the statistics of all samples, in Markdown.
 func table(cases []*comparison) string {
 	var b strings.Builder
@@ -47,6 +57,10 @@ func table(cases []*comparison) string {
 			fmt.Fprintf(&b, "| %v | %s | %d | %.0f | %.0f ± %.0f | %.0f | %.0f%% |\n",
 				c.settings, s.source, len(times), median, mean, standardError, p95, 100*s.retriedShare())
 		}
+	}
+	b.WriteString("\n")
+	for _, c := range cases {
+		fmt.Fprintf(&b, "%v: a sync took %.2f ms on average\n", c.settings, c.measured.meanSync())
 	}
 	return b.String()
 }

@@ -48,6 +48,16 @@ func models(s settings) ([]model, error) {
 	return []model{{"etcdraft", newEtcdraft}, {"raft", newRaft}}, nil
 }
 
+// A measuredDisk samples the time of each write from the sync times of the real failovers.
+type measuredDisk []failover
+
+func (d measuredDisk) Latency(_ sim.Time, _ sim.NodeID, _ string, _ any, r *sim.Rand) time.Duration {
+	return d[r.IntN(len(d))].sync
+}
+
+// Fate does not matter, since the crashed leader never restarts.
+func (measuredDisk) Fate(sim.NodeID, string, any, *sim.Rand) sim.WriteFate { return sim.WriteGone }
+
 // simulate adds a sample of each model to the comparison.
 func (c *comparison) simulate() error {
 	all, err := models(c.settings)
@@ -55,7 +65,7 @@ func (c *comparison) simulate() error {
 		return err
 	}
 	for _, m := range all {
-		simulated, err := m.sample(c.settings)
+		simulated, err := m.sample(c.settings, measuredDisk(c.measured.failovers))
 		if err != nil {
 			return err
 		}
@@ -65,10 +75,10 @@ func (c *comparison) simulate() error {
 }
 
 // sample simulates one failover for each seed.
-func (m model) sample(s settings) (sample, error) {
+func (m model) sample(s settings, disk sim.Disk) (sample, error) {
 	simulated := sample{source: m.name}
 	for seed := range uint64(seeds) {
-		f, err := m.failOver(s, seed)
+		f, err := m.failOver(s, disk, seed)
 		if err != nil {
 			return sample{}, fmt.Errorf("%s with %v, seed %d: %w", m.name, s, seed, err)
 		}
@@ -77,9 +87,15 @@ func (m model) sample(s settings) (sample, error) {
 	return simulated, nil
 }
 
-// failOver crashes the leader of a healthy cluster. Disks and handlers take no time, and messages only the added delay.
-func (m model) failOver(s settings, seed uint64) (failover, error) {
-	w, err := sim.New(sim.Config{Seed: seed, Nodes: s.servers, New: m.newServer, Network: sim.ConstantDelay(s.delay)})
+// failOver crashes the leader of a healthy cluster. Handlers take no time, and messages only the added delay.
+func (m model) failOver(s settings, disk sim.Disk, seed uint64) (failover, error) {
+	w, err := sim.New(sim.Config{
+		Seed:    seed,
+		Nodes:   s.servers,
+		New:     m.newServer,
+		Network: sim.ConstantDelay(s.delay),
+		Disk:    disk,
+	})
 	if err != nil {
 		return failover{}, err
 	}

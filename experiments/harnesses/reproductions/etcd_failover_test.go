@@ -6,8 +6,11 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -46,7 +49,7 @@ func TestEtcdFailoverTimes(t *testing.T) {
 	file, err := os.Create(*failoverFile)
 	check(t, err)
 	t.Cleanup(func() { check(t, file.Close()) })
-	_, err = fmt.Fprintln(file, "servers,heartbeat,election,pre-vote,delay,failover,terms")
+	_, err = fmt.Fprintln(file, "servers,heartbeat,election,pre-vote,delay,failover,terms,sync")
 	check(t, err)
 
 	for _, c := range failoverCases {
@@ -54,8 +57,9 @@ func TestEtcdFailoverTimes(t *testing.T) {
 			cluster := startEtcdCluster(t, c)
 			t.Parallel() // only now, because builds and the choice of ports must not overlap
 			for range min(c.kills, *maxKills) {
-				failover, terms := cluster.failOver(t)
-				_, err := fmt.Fprintf(file, "%d,%v,%v,%t,%v,%v,%d\n", c.servers, c.heartbeat, c.election, c.preVote, c.delay, failover, terms)
+				f := cluster.failOver(t)
+				settings := fmt.Sprintf("%d,%v,%v,%t,%v", c.servers, c.heartbeat, c.election, c.preVote, c.delay)
+				_, err := fmt.Fprintf(file, "%s,%v,%d,%v\n", settings, f.took, f.terms, f.sync)
 				check(t, err)
 			}
 		})
@@ -93,9 +97,15 @@ func startEtcdCluster(t *testing.T, c failoverCase) etcdCluster {
 	return cluster
 }
 
+// A failover lasts from the kill of a leader until its successor wins.
+type failover struct {
+	took  time.Duration
+	terms int
+	sync  time.Duration // the mean time that the other members took to sync their logs meanwhile
+}
+
 // failOver kills the leader of a healthy cluster, and restarts it once it has a successor.
-// It returns the time from the kill until the successor won, and the number of terms that this took.
-func (c etcdCluster) failOver(t *testing.T) (failover time.Duration, terms int) {
+func (c etcdCluster) failOver(t *testing.T) failover {
 	t.Helper()
 	for _, m := range c {
 		await(t, m.name+" to serve", m.serves)
@@ -110,6 +120,8 @@ func (c etcdCluster) failOver(t *testing.T) (failover time.Duration, terms int) 
 		leader, term = c.agreedLeader()
 		return leader != nil
 	})
+	survivors := slices.DeleteFunc(slices.Clone(c), func(m *etcdMember) bool { return m == leader })
+	before := survivors.logSyncs(t)
 	killed := time.Now()
 	leader.stop(t, syscall.SIGKILL)
 
@@ -118,8 +130,58 @@ func (c etcdCluster) failOver(t *testing.T) (failover time.Duration, terms int) 
 		next = c.firstVictoryAfter(t, term)
 		return next.term > 0
 	})
+	after := survivors.logSyncs(t)
 	leader.start(t)
-	return next.at.Sub(killed), next.term - term
+
+	// The winner and its voters have synced their votes, so the count has grown.
+	seconds := (after.seconds - before.seconds) / (after.count - before.count)
+	return failover{
+		took:  next.at.Sub(killed),
+		terms: next.term - term,
+		sync:  time.Duration(seconds * float64(time.Second)),
+	}
+}
+
+// syncTotals are the number of syncs, and the time that they took together.
+type syncTotals struct {
+	count   float64
+	seconds float64
+}
+
+// logSyncs adds up the syncs of the members' write-ahead logs, from etcd's own metrics.
+func (c etcdCluster) logSyncs(t *testing.T) syncTotals {
+	t.Helper()
+	var totals syncTotals
+	for _, m := range c {
+		metrics := m.metrics(t)
+		totals.count += metricValue(t, metrics, "etcd_disk_wal_fsync_duration_seconds_count")
+		totals.seconds += metricValue(t, metrics, "etcd_disk_wal_fsync_duration_seconds_sum")
+	}
+	return totals
+}
+
+// metrics returns the member's metrics, in Prometheus's text format.
+func (m *etcdMember) metrics(t *testing.T) string {
+	t.Helper()
+	client := http.Client{Timeout: 10 * time.Second}
+	response, err := client.Get(m.clientURL + "/metrics")
+	check(t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	check(t, err)
+	return string(text)
+}
+
+func metricValue(t *testing.T, metrics, name string) float64 {
+	t.Helper()
+	_, rest, found := strings.Cut(metrics, "\n"+name+" ")
+	if !found {
+		t.Fatalf("etcd has no metric %s", name)
+	}
+	text, _, _ := strings.Cut(rest, "\n")
+	value, err := strconv.ParseFloat(text, 64)
+	check(t, err)
+	return value
 }
 
 // agreedLeader returns nil unless all members have the same leader, term and commit index.
