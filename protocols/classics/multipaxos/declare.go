@@ -55,11 +55,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 	if err := errors.Join(kit.Seats("multi-paxos", 2, nodes), kit.Lasts("heartbeat", p.Beat), err); err != nil {
 		return declare.Instance{}, err
 	}
-	var bySource [][]string
-	for id := range sim.NodeID(nodes) {
-		bySource = append(bySource, p.commands(id))
-	}
-	all := slices.Concat(bySource...)
+	all := commandSet{sources: min(p.Sources, nodes), each: p.Commands}
 	electionTimeout := 3 * p.Beat // on average
 	return declare.Instance{
 		New: func(id sim.NodeID) sim.Process { return &Process{Params: p, own: p.commands(id)} },
@@ -67,14 +63,14 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			synod.OneValueBy(p.Phase2, func(p *Process) []string { return p.Log }),
 			kit.OfEach(synod.Validity, func(_ sim.View, p *Process) error {
 				for slot, c := range p.Log {
-					if c != "" && c != NoOp && !slices.Contains(all, c) {
+					if c != "" && c != NoOp && all.index(c) < 0 {
 						return fmt.Errorf("has %s in slot %d", c, slot+1)
 					}
 				}
 				return nil
 			}),
 			kit.OfEach(noGap, gap),
-			learning(bySource, kit.Retries*electionTimeout),
+			learning(all, kit.Retries*electionTimeout),
 			kit.Somebody("a gap is filled", func(p *Process) bool { return slices.Contains(p.Log, NoOp) }),
 		},
 		Watch:    kit.Cost(nil),
@@ -85,11 +81,11 @@ func build(p Params, nodes int) (declare.Instance, error) {
 
 // learning returns the property that every node that is up executes all commands. A command that no such node has executed
 // is not due while its source is down, since it may never have left that node.
-func learning(bySource [][]string, catchUp time.Duration) sim.Property {
-	all := slices.Concat(bySource...)
-	hasAll := func(p *Process) bool { return len(p.missing(all)) == 0 }
-	isDue := func(v sim.View, source sim.NodeID, command string) bool {
-		hasExecuted := func(p *Process) bool { return slices.Contains(p.Log[:p.known()], command) }
+func learning(all commandSet, catchUp time.Duration) sim.Property {
+	hasAll := func(p *Process) bool { return !slices.Contains(all.executedBy(p), false) }
+	isDue := func(v sim.View, command int) bool {
+		source := all.sourceOf(command)
+		hasExecuted := func(p *Process) bool { return all.executedBy(p)[command] }
 		return v.Up(source) && !v.Excused(source) || len(kit.Where(v, hasExecuted)) > 0
 	}
 	blocked := func(v sim.View, id sim.NodeID) bool {
@@ -97,12 +93,9 @@ func learning(bySource [][]string, catchUp time.Duration) sim.Property {
 		if !ok {
 			return false
 		}
-		executed := p.Log[:p.known()]
-		for source, commands := range bySource {
-			for _, command := range commands {
-				if !slices.Contains(executed, command) && isDue(v, sim.NodeID(source), command) {
-					return true
-				}
+		for command, executed := range all.executedBy(p) {
+			if !executed && isDue(v, command) {
+				return true
 			}
 		}
 		return false

@@ -70,7 +70,7 @@ func (m *oneValue[P]) Check(v sim.View) error {
 		return nil
 	}
 	for slot, value := range m.learnt(p) {
-		if value == "" {
+		if value == "" || value == m.settled[slot] {
 			continue
 		}
 		if _, chosen := m.settled[slot]; !chosen {
