@@ -34,6 +34,17 @@ type Message struct {
 
 func (m Message) String() string { return fmt.Sprint(m.Body) }
 
+// Falsify changes what the message says. If a higher layer has wrapped that, it passes the message off as its sender's next one.
+func (m Message) Falsify(sim.NodeID, *sim.Rand) sim.Message {
+	if body, ok := m.Body.(post); ok {
+		body.Seq++
+		m.Body = body
+	} else {
+		m.Seq++
+	}
+	return m
+}
+
 // Bag holds messages until they can be delivered.
 type Bag []Message
 

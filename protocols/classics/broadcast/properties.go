@@ -22,6 +22,7 @@ const (
 )
 
 // Instance runs the application on a layer. It checks the properties in the order listed above, up to strongest.
+// They promise nothing to a node that has lied.
 func Instance(load kit.Load, layer func() Layer, strongest string) declare.Instance {
 	all := []sim.Property{
 		ofDeliveries(Integrity, integrity),
@@ -51,6 +52,9 @@ func Chatter() kit.Load { return kit.Load{Each: 3, Within: 100 * time.Millisecon
 
 func ofDeliveries(name string, wrong func(v sim.View, m post, before []ID) error) sim.Property {
 	return kit.OfEach(name, func(v sim.View, p *Process) error {
+		if v.Lied(p.id) {
+			return nil
+		}
 		for i, m := range p.latest {
 			if err := wrong(v, m, p.Delivered[:len(p.Delivered)-len(p.latest)+i]); err != nil {
 				return fmt.Errorf("delivers %v %w", m, err)
@@ -61,7 +65,7 @@ func ofDeliveries(name string, wrong func(v sim.View, m post, before []ID) error
 }
 
 func integrity(v sim.View, m post, before []ID) error {
-	if sender, up := v.Process(m.Sender).(*Process); up && m.Seq > sender.Sent {
+	if sender, up := v.Process(m.Sender).(*Process); up && m.Seq > sender.Sent && !v.Lied(m.Sender) {
 		return errors.New("which was never broadcast")
 	}
 	if slices.Contains(before, m.ID) {
@@ -84,7 +88,10 @@ func causalOrder(_ sim.View, m post, before []ID) error {
 	return nil
 }
 
-func agreement(_ sim.View, p, q *Process) error {
+func agreement(v sim.View, p, q *Process) error {
+	if v.Lied(p.id) || v.Lied(q.id) {
+		return nil
+	}
 	if id, ok := missing(p.Delivered, q.Delivered); ok {
 		return fmt.Errorf("only %v delivered %v, and no message is in flight", p.id, id)
 	}
@@ -93,6 +100,9 @@ func agreement(_ sim.View, p, q *Process) error {
 
 func validity(v sim.View) error {
 	for id, p := range kit.Up[*Process](v) {
+		if v.Lied(id) {
+			continue
+		}
 		for seq := range p.Sent {
 			if own := (ID{id, seq + 1}); !slices.Contains(p.Delivered, own) {
 				return fmt.Errorf("%v has not delivered its own %v, and no message is in flight", id, own)
@@ -104,7 +114,7 @@ func validity(v sim.View) error {
 
 func totalOrder(v sim.View, m post, before []ID) error {
 	for id, q := range kit.Up[*Process](v) {
-		if i := slices.Index(q.Delivered, m.ID); i >= 0 {
+		if i := slices.Index(q.Delivered, m.ID); i >= 0 && !v.Lied(id) {
 			for _, later := range q.Delivered[i+1:] {
 				if slices.Contains(before, later) {
 					return fmt.Errorf("after %v, but %v delivers them in the opposite order", later, id)

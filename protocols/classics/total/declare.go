@@ -20,6 +20,7 @@ func Protocol() declare.Protocol {
 		About: "A message is held until a sequencer has assigned its position",
 		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "causal, and one order for all", Timing: "asynchronous", Failures: "crash-stop of any node except the sequencer"},
 		Roles: broadcast.Roles(),
+		Lies:  true,
 		Bugs: []declare.Bug{
 			{Name: "only-causal", Property: broadcast.TotalOrder, About: "causal broadcast is assumed to order concurrent messages"},
 			{Name: "own-at-once", Property: broadcast.TotalOrder, About: "a sender delivers its own message without waiting for the sequencer"},
