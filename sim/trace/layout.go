@@ -102,6 +102,7 @@ type band struct {
 	label  string
 	apart  []bool // per lane: it is on the smaller side
 	event  int
+	healed int // the event that ends it, or -1
 }
 
 // maxLanes is the maximum number of lanes. If there are more nodes, only active ones are drawn.
@@ -130,6 +131,7 @@ func layOut(t *Trace, o Options, limit int, calm bool) *layout {
 		l.addFaultSpans()
 		l.addBands()
 	}
+	l.placeCrosses()
 	l.notes = l.sel.remarks(o, len(slices.DeleteFunc(slices.Clone(l.row), func(row int) bool { return row < 0 })))
 	return l
 }

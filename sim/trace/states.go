@@ -191,7 +191,7 @@ func (l *layout) addBands() {
 // window.
 func (l *layout) addBand(made, healed int) {
 	e := l.event(made)
-	b := band{label: partition(e.Text), event: made, apart: make([]bool, len(l.lanes))}
+	b := band{label: partition(e.Text), event: made, healed: healed, apart: make([]bool, len(l.lanes))}
 	b.label += " " + l.names.sides(e.Cut)
 	for _, id := range l.lanes {
 		x0, x1 := 0.0, 1.0
