@@ -38,6 +38,7 @@ type Step struct {
 	Caption, Try string
 	Settings     []string  `json:",omitempty"` // the paths of the settings that the step offers to change
 	Source       string    // the scenario, with the overrides of this step and all earlier ones
+	Table        *table    `json:",omitempty"` // of runs whose verdicts the reader predicts
 	At           *sim.Time `json:",omitempty"` // if nil, the page picks the moment
 	From         *sim.Time `json:",omitempty"` // where the diagram starts; if nil, the page picks its window
 
@@ -60,6 +61,7 @@ type stepFile struct {
 	From     *document.Duration `yaml:"from" jsonschema_description:"the time at which the diagram starts; needs at"`
 	Set      []string           `yaml:"set" jsonschema_description:"overrides, as after --set, for this step and all later ones"`
 	Settings []string           `yaml:"settings" jsonschema:"maxItems=4,uniqueItems=true" jsonschema_description:"settings of the scenario that the reader can change next to the text, such as params.heartbeat"`
+	Table    *tableFile         `yaml:"table" jsonschema_description:"a table of runs whose verdicts the reader predicts"`
 	Expect   []string           `yaml:"expect" jsonschema_description:"texts that the narration or the headline must contain"`
 }
 
@@ -95,8 +97,19 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 		}
 		if valid {
 			problems = append(problems, t.settingProblems(i, s, step.Settings)...)
+			cells, bad := t.readTable(i, s, step.Table)
+			problems = append(problems, bad...)
 			t.Files = s.files
-			t.Steps = append(t.Steps, Step{Caption: step.Caption, Try: step.Try, Settings: step.Settings, Source: s.source, At: (*sim.Time)(step.At), From: (*sim.Time)(step.From), expect: step.Expect})
+			t.Steps = append(t.Steps, Step{
+				Caption:  step.Caption,
+				Try:      step.Try,
+				Settings: step.Settings,
+				Source:   s.source,
+				Table:    cells,
+				At:       (*sim.Time)(step.At),
+				From:     (*sim.Time)(step.From),
+				expect:   step.Expect,
+			})
 		}
 	}
 	return t, problems

@@ -144,6 +144,23 @@ var tries = map[string][]experiment{
 		}},
 	},
 	"failure-models": {
+		{"Predict whether the promise holds", func(r reader) {
+			// By rows: once, flood and vote. The outcomes follow from Hadzilacos and Toueg, and from Lamport, Shostak and Pease.
+			outcomes := []string{"fails holds holds", "fails fails fails", "fails fails holds", "fails fails holds", "holds holds fails"}
+			for row, line := range outcomes {
+				for column, outcome := range strings.Fields(line) {
+					cell := fmt.Sprintf("#tour-table tbody tr:nth-child(%d) td:nth-of-type(%d) button", row+1, column+1)
+					if !strings.Contains(ask[string](r.tab, `document.querySelector(%q).textContent`, cell), "(") {
+						require.Equal(r, 2, ask[int](r.tab, `document.querySelectorAll(%q).length`, cell), "the outcome is hidden")
+					}
+					r.press(cell) // the first button predicts that the promise holds
+					want := map[string]string{"holds": "holds (right)", "fails": "fails (wrong)"}[outcome]
+					require.Equal(r, want, ask[string](r.tab, `document.querySelector(%q).textContent`, cell), cell)
+					require.Equal(r, outcome == "holds", strings.Contains(r.text("headline"), "No check fails"), cell)
+				}
+			}
+			require.True(r, ask[bool](r.tab, `$('tour-changed').hidden && document.documentElement.scrollWidth <= innerWidth`))
+		}},
 		{"Set m to 1", func(r reader) {
 			r.set("params.m", "1").sees("headline", "No check fails").drag(70e6)
 			r.sees("node-1", "retreat").sees("node-2", "retreat").sees("node-3", "retreat")

@@ -4,6 +4,7 @@ import { $ } from './dom.js';
 import { contents } from './engine.js';
 import { session } from './session.js';
 import { offerSettings } from './toursettings.js';
+import { offerTable, showsCell } from './tourtable.js';
 
 let current = null; // the tour and the index of its step
 
@@ -60,6 +61,7 @@ function showStep() {
   $('tour-try').textContent = step.Try;
   $('tour-try').parentElement.hidden = !step.Try;
   offerSettings(step.Settings ?? []);
+  offerTable(step.Table, stateOf(current));
   markButtons(step.Try);
   $('tour-changed').hidden = true;
   $('tour-back').ariaDisabled = index === 0;
@@ -67,7 +69,7 @@ function showStep() {
 }
 
 // showTourChange says when the caption no longer describes the run.
-export function showTourChange() { $('tour-changed').hidden = !current || unchanged(); }
+export function showTourChange() { $('tour-changed').hidden = !current || unchanged() || showsCell(); }
 
 function go(by) {
   const { tour } = current, index = current.index + by;
