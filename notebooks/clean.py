@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Bring notebooks into the form in which they are committed: no outputs, no counts, the same bytes from every editor.
+"""Bring notebooks into the form in which they are committed: no outputs but the opening diagram, no counts, the same bytes
+from every editor.
 
     python3 notebooks/clean.py [NOTEBOOK ...]
 """
@@ -8,6 +9,7 @@ import json
 import pathlib
 import sys
 
+import opening
 from test_notebooks import canonical, notebooks
 
 
@@ -20,6 +22,8 @@ def main(arguments):
                 cell["source"] = cell["source"].splitlines(True)
             if cell["cell_type"] == "code":
                 cell["outputs"], cell["execution_count"] = [], None
+            if cell.get("id") == opening.CELL:
+                cell["outputs"] = opening.outputs("".join(cell["source"]))
         kept = {key: notebook["metadata"][key] for key in ("kernelspec", "lightcone") if key in notebook["metadata"]}
         notebook["metadata"] = kept | {"language_info": {"name": "python"}}
         file.write_text(canonical(notebook))

@@ -140,13 +140,33 @@ class Report:
         display({CHECKED: self.data(), "text/html": page, "text/plain": text}, raw=True)
 
 
+class Hint(str):
+    """A hint for some parts of an exercise. A part is given by words from the names of its requirements."""
+
+    def __new__(cls, text, *parts):
+        hint = super().__new__(cls, text)
+        hint.parts = parts
+        return hint
+
+
+def _useful(hints, report):
+    """Return the hints for a wrong answer, without those for the parts that are right."""
+    def is_needless(hint):
+        parts = getattr(hint, "parts", ())
+        lines = [line for line in report.lines.values() if any(words in line.property for words in parts)]
+        return bool(lines) and all(line.held for line in lines)
+    useful = [hint for hint in hints if not is_needless(hint)]
+    return [str(hint) for hint in useful or hints]
+
+
 def exercise(about, points, hints=(), levels=None, task="", prediction=False):
     """Marks a function of checks/labNN.py as an exercise: exercise_1, exercise_2, ...
 
-    hints go from a nudge to the method, and never state the answer. levels is a list of variants.LEVELS dicts, of which each student
-    gets one as keyword arguments; names that start with an underscore are not shown. Without levels, all students have the same
-    exercise. task is Markdown that states the parameters: a format string, or a function that takes them. prediction says that the
-    answer can be read off the run that checks it, so a wrong answer gets no command to replay that run, only that of an Example.
+    hints go from a nudge to the method, and never state the answer. A Hint is left out if its part of the answer is right. levels is a
+    list of variants.LEVELS dicts, of which each student gets one as keyword arguments; names that start with an underscore are not
+    shown. Without levels, all students have the same exercise. task is Markdown that states the parameters: a format string, or a
+    function that takes them. prediction says that the answer can be read off the run that checks it, so a wrong answer gets no command
+    to replay that run, only that of an Example.
     """
     def mark(function):
         function.about, function.points, function.hints, function.levels, function.task = about, points, list(hints), levels, task
@@ -204,7 +224,7 @@ def grade(module, number, answer, seeds=PUBLIC):
         for line in report.lines.values():
             if not isinstance(report._evidence.get(line.property, [None])[0], Example):
                 line.replay = ""
-    report.hints, report._evidence = [] if report.passed else function.hints, {}
+    report.hints, report._evidence = [] if report.passed else _useful(function.hints, report), {}
     return report
 
 

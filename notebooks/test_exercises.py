@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Test the exercises of one lab, without executing its notebook. test_notebooks.py runs this file for each lab.
 
-    python3 notebooks/test_exercises.py LAB [--sample] [--only EXERCISE] [form] [references] [wrong] [discreet] [copied] [released]
+    python3 notebooks/test_exercises.py LAB [--sample] [--only EXERCISE] [form] [references] [wrong] [hints] [discreet] [copied] [released]
 
 --sample tries one level of each exercise, the first wrong answer to it, and two students, and runs discreet for two labs.
 """
@@ -115,6 +115,26 @@ def wrong(options):
             yield f"exercise {n}: no wrong answer gets a diagram"
 
 
+def hints(options):
+    """Each part that a hint names is a requirement, and a wrong answer gets no hint for a part that it has right."""
+    for n in exercises(options):
+        level = (5 * n + options.lab) % variants.LEVELS
+        checks = labs.assigned(options.lab, level)
+        tied = [hint for hint in function(options.lab, level, n).hints if isinstance(hint, labs.Hint)]
+        if not tied:
+            continue
+        requirements = labs.grade(checks, n, evaluated(solutions.reference(options.lab, level, n), n), HIDDEN).lines
+        for part in (part for hint in tied for part in hint.parts):
+            if not any(part in name for name in requirements):
+                yield f"exercise {n}: a hint is for {part!r}, but the requirements are {list(requirements)}"
+        for mistake in solutions.module(options.lab).WRONG[n][:1 if options.sample else None]:
+            cell = solutions.source(n, mistake.answer(solutions.given(options.lab, level, n)))
+            report = labs.grade(checks, n, evaluated(cell, n), HIDDEN)
+            helps = [hint for hint in tied if any(part in name for part in hint.parts for name in report.failed())]
+            if not set(helps) <= set(report.hints) or helps and report.hints[0] in set(tied) - set(helps):
+                yield f"exercise {n}: {cell} fails {report.failed()}, but gets the hints {report.hints}"
+
+
 class Commands(labs.Report):
     """Collects the commands of the runs that a check looks at."""
 
@@ -193,7 +213,7 @@ def released(options):
                 yield f"version 1, exercise {n}: a wrong answer passes ({why})"
 
 
-TESTS = {test.__name__: test for test in (form, references, wrong, discreet, copied, released)}
+TESTS = {test.__name__: test for test in (form, references, wrong, hints, discreet, copied, released)}
 
 
 def main():

@@ -28,6 +28,7 @@ sys.path.insert(0, str(HERE))
 import grade
 import labs
 import lightcone
+import opening
 import solutions
 from labkit import variants
 
@@ -58,7 +59,10 @@ def clean(file):
         if key not in front:
             yield f"its front matter lacks {key}"
     for cell in notebook["cells"]:
-        if cell.get("outputs") or cell.get("execution_count"):
+        if cell["id"] == opening.CELL:
+            if cell["outputs"] != opening.outputs("".join(cell["source"])):
+                yield "its opening diagram is missing or out of date: run notebooks/clean.py"
+        elif cell.get("outputs") or cell.get("execution_count"):
             yield f"cell {cell['id']} has outputs: run notebooks/clean.py"
         if len(cell["source"]) > LINES:
             yield f"cell {cell['id']} has {len(cell['source'])} lines, want at most {LINES}"
@@ -255,7 +259,8 @@ def main(arguments):
     def run(job):
         began = time.monotonic()
         test, number = job
-        if test in EXECUTED:  # these measure the CPU time of their process's children, so each needs a process of its own
+        # These measure the CPU time of their process's children, or patch a module, so each needs a process of its own.
+        if test in EXECUTED or test is tidy:
             done = subprocess.run([sys.executable, __file__, test.__name__, str(number), *SAMPLE], capture_output=True, text=True)
             problems = [done.stdout + done.stderr] if done.returncode else []
         else:

@@ -4,7 +4,7 @@ import random
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import Undisclosed, exercise, want, want_pair, want_settings
+from labs import Hint, Undisclosed, exercise, want, want_pair, want_settings
 from support.lab01 import QUIET, one_payment
 
 TO, BACK = {"from": [1], "to": [0]}, {"from": [0], "to": [1]}
@@ -42,9 +42,11 @@ def happened(run):
 
 
 @exercise("match each diagram to its cause, and say whether the payment was made", points=3, hints=[
-    "Follow the request first: does it reach n0, and is n0 running when it does?",
-    "A payment is made once its record is durable, whatever happens to the reply. Look for that event in the text version.",
-    "A slow server writes late and replies at once. With a slow reply, the write is on time and only the arrow back is long.",
+    Hint("Follow the request first: does it reach n0, and is n0 running when it does?", "causes"),
+    Hint("A payment is made once its record is durable, whatever happens to the reply. Look for that event in the text version.",
+         "outcome"),
+    Hint("A slow server writes late and replies at once. With a slow reply, the write is on time and only the arrow back is long.",
+         "causes"),
 ], levels=[{"failures": {letter: CAUSES[cause] for letter, cause in cases(order).items()}} for order in range(2, 2 + LEVELS)],
     prediction=True)
 def exercise_1(answer, report, seeds, failures=None):
@@ -79,8 +81,9 @@ def around(run, event):
 
 
 @exercise("find the last repeated execution of a payment, and the event that caused it", points=2, hints=[
-    "The server executes a payment when its request is delivered. Which payments are delivered to node 0 more than once?",
-    "A retry whose earlier requests were all lost is a first execution: those requests have a send, but no deliver.",
+    Hint("The server executes a payment when its request is delivered. Which payments are delivered to node 0 more than once?",
+         "first number"),
+    Hint("A retry whose earlier requests were all lost is a first execution: those requests have a send, but no deliver.", "first number"),
     "The link of a deliver event is the number of its send event.",
 ], levels=[{"seed": seed} for seed in (4, 5, 7, 10, 12, 13, 14, 15, 17, 19, 20, 23, 27, 28, 32, 34, 38)], task="Your run has seed **{seed}**.",
     prediction=True)
@@ -112,7 +115,8 @@ LATE_RETRY = {"faults": None, "network.loss": 0, "network.latency": "10ms", "net
 
 
 @exercise("make retries safe, and keep the table of requests no longer than needed", points=4, hints=[
-    "Three things must hold: a retry carries the number of its first attempt, a restart keeps the table, and the entry is still there.",
+    Hint("Three things must hold: a retry carries the number of its first attempt, a restart keeps the table, and the entry is still there.",
+         "recognizes"),
     "In the worst case, the server executes the first attempt, and hears nothing more until the last attempt.",
     "Add up the time between those two attempts. Each failed attempt costs a timeout and then a wait.",
 ], levels=[{"wait": 10 * round(6 * 1.17**level)} for level in range(LEVELS)],

@@ -4,7 +4,7 @@ import itertools
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import Example, exercise, too, want, want_number, want_set
+from labs import Example, Hint, exercise, too, want, want_number, want_set
 from support.lab02 import QUICK, UNSYNCHRONIZED, apart, errors, read_back, skew, vanished  # noqa: F401 (version 1 uses errors)
 
 
@@ -35,9 +35,9 @@ def _setups(houses):
 
 
 @exercise("compute how far apart two synchronized clocks can be", points=3, hints=[
-    "The skew is largest just before a synchronization. How far has each clock drifted by then, and in which direction?",
-    "A drift of 1 ppm is 1 µs per second. Compare the fast clock with the slow one, not with true time.",
-    "With the detour, compare the time that the response really takes with the half round trip that n1 adds to it.",
+    Hint("The skew is largest just before a synchronization. How far has each clock drifted by then, and in which direction?", "quartz"),
+    Hint("A drift of 1 ppm is 1 µs per second. Compare the fast clock with the slow one, not with true time.", "quartz"),
+    Hint("With the detour, compare the time that the response really takes with the half round trip that n1 adds to it.", "detour"),
 ], levels=[{"houses": {"cheap quartz": ((110, 140, 180, 230, 300)[level % 5], 12, 0), "good quartz": (25, (30, 40, 55, 75)[level // 5], 0),
                        "a detour": (150, 10, 6 + level)}, "_runs": 1} for level in range(LEVELS)], task=_setups, prediction=True)
 def exercise_1(answer, report, seeds, houses=HOUSES, _runs=8):

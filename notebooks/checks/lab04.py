@@ -4,7 +4,7 @@ import functools
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import Example, exercise, want, want_number, want_set, want_settings, whole
+from labs import Example, Hint, exercise, want, want_number, want_set, want_settings, whole
 from support.lab04 import MODELS, PREY, timeout
 
 CRASH = {"kind": "crash", "node": 1, "up": "uniform(30s, 30100ms)", "down": "constant(1h)"}
@@ -72,8 +72,10 @@ SENDERS = {"a heartbeat every 100 ms": ({}, 0.6), "a heartbeat a second": ({"par
 
 @exercise("choose a detector that makes a few mistakes, and then none", points=2, hints=[
     "A constant timeout must exceed the slow sender's interval, and still detect the fast sender's crash in time. Can it?",
-    "With the slow sender, the timeout must grow beyond the longest silence in at most 12 steps. That bounds the step from below.",
-    "With the fast sender, each mistake before GST makes the detection slower for good. That bounds the step from above.",
+    Hint("With the slow sender, the timeout must grow beyond the longest silence in at most 12 steps. That bounds the step from below.",
+         "a heartbeat a second"),
+    Hint("With the fast sender, each mistake before GST makes the detection slower for good. That bounds the step from above.",
+         "every 100 ms"),
 ])
 def exercise_3(answer, report, seeds, runs=4):
     want_settings(answer, ["params.algorithm", "params.timeout", "params.step"])
@@ -127,9 +129,10 @@ def _bounded(level):
 
 
 @exercise("compute the shortest timeout that is never wrong in the synchronous model", points=3, hints=[
-    "The timeout restarts at each arrival. Which delays of two consecutive heartbeats give the longest silence?",
-    "A delay that all heartbeats share does not lengthen any silence.",
-    "The interval is measured by n1's clock, the delays in true time, and the timeout by n0's clock. Convert one step at a time.",
+    Hint("The timeout restarts at each arrival. Which delays of two consecutive heartbeats give the longest silence?", "perfect clocks"),
+    Hint("A delay that all heartbeats share does not lengthen any silence.", "perfect clocks"),
+    Hint("The interval is measured by n1's clock, the delays in true time, and the timeout by n0's clock. Convert one step at a time.",
+         "clocks off"),
 ], levels=[_bounded(level) for level in range(LEVELS)],
     task="Your n1 sends a heartbeat every **{interval} ms**, and each takes between **{fastest} ms** and **{slowest} ms**.",
     prediction=True)

@@ -8,7 +8,7 @@ import types
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import exercise, too, want, want_number, want_set, whole
+from labs import Hint, exercise, too, want, want_number, want_set, whole
 from support.lab05 import YEAR, crashes, downtime, failing, rack  # noqa: F401 (version 1 uses downtime)
 
 LANES = {"file": "lanes.svg"}
@@ -52,9 +52,11 @@ def _availabilities(answer, report, diagrams, examples):
 
 
 @exercise("compute the availability of four systems", points=3, hints=[
-    "A series works if all of its servers are up. A parallel system fails if all of its servers are down.",
-    "Three of four works in five disjoint cases: all are up, or one particular server is down.",
-    "Treat the rack as one more component, with unavailability βu, in series with the pair. Each server's own unavailability is the rest of u.",
+    Hint("A series works if all of its servers are up. A parallel system fails if all of its servers are down.",
+         "five in series", "three in parallel"),
+    Hint("Three of four works in five disjoint cases: all are up, or one particular server is down.", "three of four"),
+    Hint("Treat the rack as one more component, with unavailability βu, in series with the pair. Each server's own unavailability is the rest of u.",
+         "one rack"),
 ], levels=[{"percent": round(98.5 - 0.2 * level, 1), "beta": (0.15, 0.2, 0.25)[level % 3]} for level in range(LEVELS)],
     task="Each of your servers is up **{percent} %** of the time. In the rack, **β = {beta}**.")
 def exercise_1(answer, report, seeds, percent, beta):

@@ -2,7 +2,7 @@
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import Example, exercise, too, want, want_number, want_pair, want_settings
+from labs import Example, Hint, exercise, too, want, want_number, want_pair, want_settings
 from support.lab06 import LOST, SILENT, TWICE, idle_crash, partitioned
 
 LOOK = {"trace.level": "messages"}, 1  # run zero
@@ -23,8 +23,8 @@ def _between(first, last):
 
 
 @exercise("find the event that creates a second primary, and the old primary's next reply", points=2, hints=[
-    "A server is not yet the primary when its timer fires. It must first write the new view to disk.",
-    "Both servers reply to clients. Look at the column node, and at the column to: messages to n1 are not replies.",
+    Hint("A server is not yet the primary when its timer fires. It must first write the new view to disk.", "the first is"),
+    Hint("Both servers reply to clients. Look at the column node, and at the column to: messages to n1 are not replies.", "the second is"),
 ], levels=[{"start": 300 + 100 * level, "seed": 2 + level} for level in range(LEVELS)],
     task="Your run has seed **{seed}**, and its partition begins at **{start} ms**.", prediction=True)
 def exercise_1(answer, report, seeds, start=None, seed=None):
@@ -48,7 +48,7 @@ def takeover(timeout):
 @exercise("compute the mean and the longest time until the backup takes over", points=2, hints=[
     "Draw a time line: the last ping is sent, it arrives, the timeout expires, the write is durable. Where on it can the crash be?",
     "The backup's timer starts when the last ping arrives, not when the primary crashes.",
-    "The crash is equally likely at any time between two pings. Which of those times leaves the longest wait?",
+    Hint("The crash is equally likely at any time between two pings. Which of those times leaves the longest wait?", "longest"),
 ], levels=[{"timeout": 260 + 30 * level, "ping": 60 + 10 * (level % 5), "delay": 8 + level % 7, "disk": 3 + level % 4}
            for level in range(LEVELS)],
     task="Your primary sends a ping every **{ping} ms**, and a message takes **{delay} ms**. The timeout is **{timeout} ms**, "

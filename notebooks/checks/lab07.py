@@ -4,7 +4,7 @@ import math
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import exercise, too, want, want_number, want_pair, want_settings, whole
+from labs import Hint, exercise, too, want, want_number, want_pair, want_settings, whole
 from support.lab07 import CHECKS, quorum, short_run, stale, store  # noqa: F401 (version 1 of the notebook uses stale)
 
 FIVE = {"nodes": 5, "params.replicas": 5, "regions": ["a", "a", "a", "a", "b"], "clients.regions": ["a"], "clients.near": True}  # clients ask n0 to n3
@@ -32,9 +32,10 @@ _PERIODS = [(4, 200, 250), (8, 200, 250), (9, 260, 300), (15, 290, 330), (17, 21
 
 
 @exercise("find when the client learned of the write that a stale read missed, and when the read's server did", points=2, hints=[
-    "Follow the client, node 3. A value such as c3.18 is written by its request #18. Which response returns an older value than it should?",
+    Hint("Follow the client, node 3. A value such as c3.18 is written by its request #18. Which response returns an older value than it should?",
+         "the first is"),
     "The response to a request has the request's number. The column from tells you which server answered the stale read.",
-    "Look for the Write message that brings the missed value to that server.",
+    Hint("Look for the Write message that brings the missed value to that server.", "the second is"),
 ], levels=[{"seed": seed, "first": first, "last": last} for seed, first, last in _PERIODS],
     task="Your run has seed **{seed}**. Its first stale read happens between **{first} ms** and **{last} ms**.", prediction=True)
 def exercise_1(answer, report, seeds, seed=None, first=170, last=206):

@@ -4,7 +4,7 @@ import statistics
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import exercise, too, want, want_number, want_set, want_settings, whole
+from labs import Hint, exercise, too, want, want_number, want_set, want_settings, whole
 from support.lab08 import ELECTED, election, quantile, timeouts, waits
 
 RANGE = ["params.election-min", "params.election-max", "params.heartbeat"]
@@ -17,9 +17,10 @@ def many(seeds, times):
 
 
 @exercise("work out who wins the election, with whose votes, and when", points=2, hints=[
-    "A candidate has voted for itself. Which servers are not candidates in each term, and whose request reaches them first?",
-    "All messages take the same time, so the requests arrive in the order in which they were sent.",
-    "A candidate becomes the leader when the votes arrive, not when they are cast.",
+    Hint("A candidate has voted for itself. Which servers are not candidates in each term, and whose request reaches them first?",
+         "leader is", "voters"),
+    Hint("All messages take the same time, so the requests arrive in the order in which they were sent.", "leader is", "voters"),
+    Hint("A candidate becomes the leader when the votes arrive, not when they are cast.", "the time"),
 ], levels=[{"seed": seed} for seed in (10, 11, 12, 13, 18, 24, 29, 32, 41, 59, 63, 92, 98, 107, 138, 145, 151)], task="Your run has seed **{seed}**.",
     prediction=True)
 def exercise_1(answer, report, seeds, seed):
@@ -98,9 +99,11 @@ def _network(heartbeat):
 
 
 @exercise("choose timeouts that give fast elections, and few needless ones", points=4, hints=[
-    "The shortest timeout decides how many heartbeats in a row a follower may miss. It misses k in a row with probability 0.03 to the k.",
-    "The width of the range decides how often a vote is split. Compare it with the message delay, as in exercise 2.",
-    "Without a split vote, an election takes about min + width/6 and a round trip. The 99th percentile may have to allow for one split.",
+    Hint("The shortest timeout decides how many heartbeats in a row a follower may miss. It misses k in a row with probability 0.03 to the k.",
+         "unnecessary"),
+    Hint("The width of the range decides how often a vote is split. Compare it with the message delay, as in exercise 2.", "finish within"),
+    Hint("Without a split vote, an election takes about min + width/6 and a round trip. The 99th percentile may have to allow for one split.",
+         "finish within"),
 ], levels=[_network(4 * round(4 * 1.2**level)) for level in range(LEVELS)],
     task="A message takes **{delay:g} ms**. Heartbeats must be at least **{heartbeat} ms** apart. "
          "The median may be at most **{median} ms**, and the 99th percentile at most **{tail} ms**.")
@@ -155,9 +158,11 @@ def _attack(answer):
 
 
 @exercise("drive the cluster's term up to 16 with one fault, and choose settings that prevent it", points=3, hints=[
-    "Which faults keep a follower running, but stop it from hearing the leader? What does it do each time its timer fires?",
-    "Each candidacy adds one to the term, and takes one timeout. What is the mean timeout?",
-    "The cluster adopts the follower's term when it returns. A defense must stop the follower from raising its term at all.",
+    Hint("Which faults keep a follower running, but stop it from hearing the leader? What does it do each time its timer fires?",
+         "final term"),
+    Hint("Each candidacy adds one to the term, and takes one timeout. What is the mean timeout?", "final term"),
+    Hint("The cluster adopts the follower's term when it returns. A defense must stop the follower from raising its term at all.",
+         "defense"),
 ], levels=[{"low": 20 * round(5 * 1.25**level)} for level in range(LEVELS)],
     task=lambda low: f"Your timeouts are uniform from **{low} ms** to **{2 * low} ms**. The fault must begin at **{5 * low} ms** or later, "
                      f"and end by **{45 * low} ms**.")

@@ -8,7 +8,7 @@ from typing import Any
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import Example, Report, Undisclosed, exercise, too, want, want_number, want_pair
+from labs import Example, Hint, Report, Undisclosed, exercise, too, want, want_number, want_pair
 from support.lab11 import CALL
 
 TIMELINE = {"file": "course.svg"}
@@ -71,9 +71,11 @@ def _breaker(level: int) -> dict[str, int]:
 
 
 @exercise("predict when a circuit breaker first opens, and when it closes", points=3, hints=[
-    "The window is full of successes when the fault begins. How many failures open the breaker, and when does the last of them end?",
+    Hint("The window is full of successes when the fault begins. How many failures open the breaker, and when does the last of them end?",
+         "breaker opens"),
     "A call counts as a failure only when its timeout expires. That is also true of a probe.",
-    "Each failed probe adds the open time plus a timeout. Find the first probe that begins after reviews has recovered.",
+    Hint("Each failed probe adds the open time plus a timeout. Find the first probe that begins after reviews has recovered.",
+         "breaker closes"),
 ], levels=[_breaker(level) for level in range(LEVELS)],
     task="Your breaker has a window of **{window}** calls, and stays open for **{wait} ms**.", prediction=True)
 def exercise_3(answer: Any, report: Report, seeds: Sequence[int], window: int, wait: int) -> None:

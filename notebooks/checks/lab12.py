@@ -6,7 +6,7 @@ from typing import Any
 
 import lightcone as lc
 from labkit.variants import LEVELS
-from labs import Example, Report, exercise, too, want, want_set, whole
+from labs import Example, Hint, Report, exercise, too, want, want_set, whole
 from support.lab12 import decisions, lie, scripted
 
 
@@ -30,8 +30,9 @@ def _two_traitors(level: int) -> dict[str, Any]:
 
 
 @exercise("work out what a lieutenant concludes in OM(2), and what it decides", points=2, hints=[
-    "Each row is one run of OM(1), in which the lieutenant of that row is the commander. What does n1 decide in that run?",
-    "A lieutenant's own word counts as only one of the five entries in its row. Nothing counts as retreat.",
+    Hint("Each row is one run of OM(1), in which the lieutenant of that row is the commander. What does n1 decide in that run?",
+         "rows that result"),
+    Hint("A lieutenant's own word counts as only one of the five entries in its row. Nothing counts as retreat.", "rows that result"),
     "The final vote has six values: the five rows' results, and the commander's message. An attack needs more than half.",
 ], levels=[{"settings": _two_traitors(level)} for level in range(LEVELS)], prediction=True)
 def exercise_1(answer: Any, report: Report, seeds: range, settings: dict[str, Any]) -> None:
@@ -75,9 +76,10 @@ def exercise_2(answer: Any, report: Report, seeds: range, attackers: list[int]) 
 
 
 @exercise("compute how many traitors a group tolerates, its smallest quorum, and the cost of OM(2)", points=3, hints=[
-    "The sweep shows the condition on n and f. Take care when n is a multiple of three.",
-    "Two sets of q out of n generals share at least 2q − n. How many must they share, so that one of those is surely loyal?",
-    "Count the messages round by round. A message is relayed to every general that is not yet on its path.",
+    Hint("The sweep shows the condition on n and f. Take care when n is a multiple of three.", "number of traitors"),
+    Hint("Two sets of q out of n generals share at least 2q − n. How many must they share, so that one of those is surely loyal?",
+         "smallest that is safe"),
+    Hint("Count the messages round by round. A message is relayed to every general that is not yet on its path.", "number of messages"),
 ], levels=[{"generals": 8 + level} for level in range(LEVELS)], task="You have n = **{generals}** generals, including the commander.",
     prediction=True)
 def exercise_3(answer: Any, report: Report, seeds: range, generals: int) -> None:
