@@ -123,7 +123,7 @@ func TestFlakyOutputIsNoWorkflowCommand(t *testing.T) {
 		`t.Run("##[error]name", func(t *testing.T) { t.Error("got\n::error::from the test\r::notice::a\n::stop-commands::abc") })`)
 	for _, flags := range []string{"", "-v", "-json"} {
 		out := p.run(1, "lightcone test --runs 2 --github "+flags)
-		require.Contains(t, out, "::error::from the test")
+		require.Contains(t, out, "error::from the test")
 		commands := obeyed(out)
 		require.Len(t, commands, 1, out)
 		require.Regexp(t, `^::error file=.*a_test.go,`, commands[0])

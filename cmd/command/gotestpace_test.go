@@ -18,8 +18,8 @@ func loggedNumber(t *testing.T, report, unit string) int {
 
 func TestGoTestSlowsDownALoopUntilADeadline(t *testing.T) {
 	test := inCorpus(t)
-	// The manual gives a burst of 1,000 switch points, and then 20 µs for each. A request has at least four.
-	const most = (1000 + 25_000/20) / 4
+	// The manual gives a burst of 1,000 switch points, and then 60 µs for each. A request has at least four.
+	const most = (1000 + 25_000/60) / 4
 	for _, name := range []string{"TestLoopUntilClock", "TestLoopUntilContext"} {
 		for seed := 1; seed <= 4; seed++ {
 			report := test(exitPass, "./busy", "-v", "-run", name, "--seed", fmt.Sprint(seed))
@@ -30,9 +30,19 @@ func TestGoTestSlowsDownALoopUntilADeadline(t *testing.T) {
 
 func TestGoTestKeepsSoundTimingAssertions(t *testing.T) {
 	test := inCorpus(t)
-	require.Contains(t, test(exitPass, "./busy", "-run", "Sound", "--runs", "4", "--fail-on", "flaky,always,order"), "6 tests")
+	require.Contains(t, test(exitPass, "./busy", "-run", "Sound", "--runs", "4", "--fail-on", "flaky,always,order"), "7 tests")
 	report := test(exitPass, "./busy", "-v", "-run", "BesideSpinner", "--seed", "4")
 	require.Less(t, loggedNumber(t, report, "ms"), 1200, "100 sleeps of 10 ms")
+}
+
+func TestGoTestDoesNotCountAFailureThatOnlyTheSlowdownCauses(t *testing.T) {
+	test := inCorpus(t)
+	require.Contains(t, test(exitPass, "./busy", "-run", "SoundBatchAfterLoop", "--fail-on", "flaky,always"), "1 pass")
+}
+
+func TestGoTestFindsFailuresInSlowedRuns(t *testing.T) {
+	test := inCorpus(t)
+	require.Contains(t, test(exitFailed, "./busy", "-run", "AfterLoopFails", "--fail-on", "flaky"), "0 pass, 2 flaky")
 }
 
 func TestGoTestRunsFixedWorkAtFullSpeed(t *testing.T) {

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"cmp"
-	"crypto/rand"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -143,17 +142,7 @@ var (
 // GitHub's runner obeys a line of the log that starts with "::", even after spaces, or that has "##[" anywhere.
 var workflowCommand = regexp.MustCompile(`(^|[\r\n])[\s\v\x{85}\pZ]*::|##\[`)
 
-// withoutCommands wraps lines so that the runner obeys none of them. Their author cannot guess the token that ends this.
-func withoutCommands(lines string) string {
-	if !workflowCommand.MatchString(lines) {
-		return lines
-	}
-	token := rand.Text()
-	return fmt.Sprintf("::stop-commands::%s\n%s\n::%[1]s::\n", token, strings.TrimSuffix(lines, "\n"))
-}
-
-// defused breaks up the workflow commands in a text for standard error. The runner reads its two streams in any order, so
-// only one of them can use withoutCommands.
+// defused breaks up the workflow commands in a text, so that the runner obeys none of them.
 func defused(text string) string {
 	return workflowCommand.ReplaceAllStringFunc(text, strings.NewReplacer("::", ": :", "##[", "## [").Replace)
 }
@@ -166,20 +155,27 @@ func (d defusingWriter) Write(p []byte) (int, error) {
 	return len(p), err
 }
 
-// annotate prints the annotations. Under -json they go to standard error, since the runner would not find them in an event.
-func (s *session) annotate(entries []entry) {
-	w := s.Stdout
-	if s.JSON {
-		w = s.Stderr
+// guardOutput defuses all that the session prints, and returns the stream for annotations, which must reach the runner as
+// they are. Under -json that is standard error, since the runner would not find them in an event.
+func (o *Options) guardOutput() (annotations io.Writer) {
+	annotations = o.Stdout
+	if o.JSON {
+		annotations = o.Stderr
 	}
-	s.progress.Print(w, s.annotations(entries))
+	o.Stdout = defusingWriter{o.Stdout}
+	o.Stderr = defusingWriter{o.Stderr}
+	return annotations
 }
 
-// annotations obeys --github. Each failure of an entry gets one, at its own line.
-func (s *session) annotations(entries []entry) (text string) {
-	if !s.GitHub {
-		return ""
+// annotate obeys --github.
+func (s *session) annotate(entries []entry) {
+	if s.GitHub {
+		s.progress.Print(s.toRunner, s.annotations(entries))
 	}
+}
+
+// annotations returns an annotation for each failure of the entries, at its own line.
+func (s *session) annotations(entries []entry) (text string) {
 	for _, e := range entries {
 		r := e[0]
 		ways := r.ways()

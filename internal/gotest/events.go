@@ -128,8 +128,7 @@ func (m *stream) flush() {
 		encoder.Encode(e) // every field can be encoded
 	}
 	m.events = nil
-	// The escape means the same to a reader of JSON, and hides a workflow command from GitHub's runner.
-	m.s.progress.Print(m.s.Stdout, strings.ReplaceAll(b.String(), "##[", `##\u005b`))
+	m.s.print(b.String())
 }
 
 // streamOf returns the stream of a package, or nil if that takes no events.

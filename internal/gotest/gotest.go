@@ -84,6 +84,7 @@ type session struct {
 	packages   []*pkg
 	candidates int // the packages with tests, before Since has selected some
 	progress   *progress.Line
+	toRunner   io.Writer // for annotations; nil without GitHub
 	sources    *sources
 	remarks    string       // under JSON, the text that waits for the end
 	claimed    []string     // see claimFiles
@@ -148,13 +149,13 @@ func run(ctx context.Context, o Options) (sim.Verdict, error) {
 		return sim.Undecided, err
 	}
 	s := &session{Options: o, tools: tools, sources: newSources()}
-	if o.GitHub { // the progress names tests, but annotations need the real stream
-		o.Stderr = defusingWriter{o.Stderr}
+	if s.GitHub {
+		s.toRunner = s.guardOutput()
 	}
-	if o.JSON && !o.Terminal { // gotestsum takes anything on standard error for a failure
-		o.Stderr = io.Discard
+	s.progress = &progress.Line{Out: s.Stderr, Terminal: s.Terminal}
+	if s.JSON && !s.Terminal { // gotestsum takes anything on standard error for a failure
+		s.progress.Out = io.Discard
 	}
-	s.progress = &progress.Line{Out: o.Stderr, Terminal: o.Terminal}
 	defer s.progress.Start()()
 	if s.known, err = known.Open(s.Known, s.WriteKnown); err != nil {
 		return sim.Undecided, err

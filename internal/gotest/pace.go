@@ -14,7 +14,8 @@ import (
 //
 // A test that loops until a deadline needs the slowdown, or it does far more work than on a real machine. A test that must
 // finish much work before a deadline would fail because of it. The two look alike until the deadline has passed, so probes
-// tell them apart. A test gets a pace only if it passes on a machine that is several times slower, and does less work there.
+// tell them apart. A test gets a pace only if it passes at that pace, and if its work depends on the pace. The probes see only
+// one seed, so a failure of another seed is checked too: see withoutFailureDueToPace.
 //
 // The probes do not depend on the seed that asks for them, so a seed gives the same run in a survey and in a replay.
 
@@ -26,15 +27,15 @@ type pace struct {
 
 // paces starts with the slowest.
 var paces = []pace{
-	{busyTime: 20 * time.Microsecond, seed: 1},
-	{busyTime: 5 * time.Microsecond, seed: 3},
+	{busyTime: 60 * time.Microsecond, seed: 1},
+	{busyTime: 15 * time.Microsecond, seed: 3},
 }
 
-// slower returns the pace at which a test must pass to get this one.
-func (p pace) slower() pace {
-	const margin = 3
-	return pace{busyTime: margin * p.busyTime, seed: p.seed}
-}
+// paceRatio is the factor between a pace and those with which it is compared.
+const paceRatio = 3
+
+func (p pace) slower() pace { return pace{busyTime: p.busyTime * paceRatio, seed: p.seed} }
+func (p pace) faster() pace { return pace{busyTime: p.busyTime / paceRatio, seed: p.seed} }
 
 // probeKey names a run of some tests at a pace.
 type probeKey struct {
@@ -97,9 +98,52 @@ func (c *pacer) runSequence(ctx context.Context) (*execution, error) {
 	return c.executeAt(ctx, 0)
 }
 
-// runAlone runs a job at the pace that the probes of its tests decide on.
+// runAlone runs a job at the pace of its probes, or faster if that pace makes it fail.
 func (c *pacer) runAlone(ctx context.Context) (*execution, error) {
-	first := paces[0].slower()
+	e, err := c.runAtProbedPace(ctx)
+	// A script comes from a failure that has been checked already.
+	if err != nil || !e.Slowed || e.passed() || c.job.Script != nil {
+		return e, err
+	}
+	return c.withoutFailureDueToPace(ctx, e)
+}
+
+// withoutFailureDueToPace returns a run that passes if the slowdown has caused the failure of the given run, and otherwise the
+// given run.
+//
+// Any change of the pace gives another schedule, which seldom has the same race. So the slowdown is the cause only if the
+// tests also fail at a slower pace, and pass at a faster one. The slower run comes first, since it costs least.
+func (c *pacer) withoutFailureDueToPace(ctx context.Context, failing *execution) (*execution, error) {
+	used := failing.job.BusyTime
+	slower, err := c.executeAt(ctx, used*paceRatio)
+	if err != nil || slower.passed() {
+		return failing, err
+	}
+	for _, busyTime := range fasterThan(used) {
+		faster, err := c.executeAt(ctx, busyTime)
+		if err != nil || faster.passed() {
+			return faster, err
+		}
+		if !faster.Slowed {
+			break
+		}
+	}
+	return failing, nil
+}
+
+// fasterThan returns the values of BusyTime to try after the given one. The last is 0.
+func fasterThan(busyTime time.Duration) (faster []time.Duration) {
+	for _, p := range paces {
+		if p.busyTime < busyTime {
+			faster = append(faster, p.busyTime)
+		}
+	}
+	return append(faster, 0)
+}
+
+// runAtProbedPace runs a job at the pace that the probes of its tests decide on.
+func (c *pacer) runAtProbedPace(ctx context.Context) (*execution, error) {
+	first := paces[0]
 	if c.job.BusyTime == 0 {
 		return c.execute(ctx, c.job)
 	}
@@ -135,24 +179,39 @@ func (c *pacer) runAlone(ctx context.Context) (*execution, error) {
 // choose returns the BusyTime for the job's tests, or 0.
 func (c *pacer) choose(ctx context.Context) (time.Duration, error) {
 	for _, candidate := range paces {
-		slow, err := c.probe(ctx, candidate.slower())
+		result, err := c.probe(ctx, candidate)
 		if err != nil {
 			return 0, err
 		}
-		if !slow.passed {
+		if !result.passed {
 			continue
 		}
-		if !slow.slowed {
+		if !result.slowed {
 			return 0, nil
 		}
-		usual, err := c.probe(ctx, candidate)
 		// The slowdown saves nothing if the work is fixed, and it would hide failures that need a fast machine.
-		if hasFixedWork := usual.passed && usual.work <= slow.work+slow.work/10; hasFixedWork {
+		if fixed, err := c.hasFixedWork(ctx, candidate, result.work); fixed || err != nil {
 			return 0, err
 		}
-		return candidate.busyTime, err
+		return candidate.busyTime, nil
 	}
 	return 0, nil
+}
+
+// hasFixedWork reports whether the tests, which do the given work at a pace, do about as much at another.
+func (c *pacer) hasFixedWork(ctx context.Context, p pace, work uint64) (bool, error) {
+	// A slower probe costs less, but one that fails may have left work undone.
+	for _, other := range []pace{p.slower(), p.faster()} {
+		result, err := c.probe(ctx, other)
+		if err != nil {
+			return false, err
+		}
+		if result.passed {
+			least := min(work, result.work)
+			return max(work, result.work) <= least+least/10, nil
+		}
+	}
+	return false, nil
 }
 
 func (c *pacer) key(p pace) probeKey {

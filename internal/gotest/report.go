@@ -85,12 +85,7 @@ func (s *session) concludeEarly(why string) (sim.Verdict, error) {
 // note prints a line of progress that stays.
 func (s *session) note(text string) { s.progress.Print(s.progress.Out, text+"\n") }
 
-func (s *session) print(text string) {
-	if s.GitHub {
-		text = withoutCommands(text)
-	}
-	s.progress.Print(s.Stdout, text)
-}
+func (s *session) print(text string) { s.progress.Print(s.Stdout, text) }
 
 // remark prints text that belongs to no package. Under -json it becomes output of the last one, since gotestsum counts
 // anything on standard error as an error.

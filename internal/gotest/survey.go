@@ -20,7 +20,7 @@ type survey struct {
 	try      func(context.Context, *task) // runs a task, and sets its results
 	open     []*series                    // those that may still have seeds
 	inFlight []*task                      // oldest first
-	failing  int
+	failing  []string                     // the titles of the tests that have failed, in that order
 
 	// These are zero without a budget.
 	deadline time.Time
@@ -84,7 +84,7 @@ func (v *survey) run(ctx context.Context) (err error) {
 		case <-shareEnds:
 			shareEnds = nil
 		}
-		if err != nil || v.FailFast && v.failing > 0 || ownShare.Err() != nil && v.needsTimeAfterward() {
+		if err != nil || v.FailFast && len(v.failing) > 0 || ownShare.Err() != nil && v.needsTimeAfterward() {
 			cancel()
 		}
 	}
@@ -106,7 +106,7 @@ func (v *survey) divideBudget(ctx context.Context) {
 // needsTimeAfterward reports whether there is a failure to shrink, or to try outside the simulation.
 func (v *survey) needsTimeAfterward() bool {
 	needsTime := func(r *record) bool { return r.hasOutgrownEntry() || v.Plain && len(r.excused.failures) > 0 }
-	return v.failing > 0 || slices.ContainsFunc(v.packages, func(p *pkg) bool { return slices.ContainsFunc(p.order, needsTime) })
+	return len(v.failing) > 0 || slices.ContainsFunc(v.packages, func(p *pkg) bool { return slices.ContainsFunc(p.order, needsTime) })
 }
 
 // fill starts tasks until all workers are busy, or no series is ready.
@@ -228,7 +228,11 @@ func (v *survey) showProgress() {
 	if v.Runs > 0 {
 		seeds += fmt.Sprint(" of ", t.wanted)
 	}
-	v.progress.Set("running %s, %s; %s so far", v.seriesTitle(t.series), seeds, prose.Count(v.failing, "failing test"))
+	failing := "no test has failed"
+	if len(v.failing) > 0 {
+		failing = "failing: " + prose.Few(v.failing, 2)
+	}
+	v.progress.Set("running %s, %s; %s", v.seriesTitle(t.series), seeds, failing)
 }
 
 // finish accounts for a task that has returned.
@@ -314,10 +318,10 @@ func (t *task) learn(r *record) {
 
 func (v *survey) found(r *record, t *task) {
 	const mostNoted = 5
-	v.failing++
+	v.failing = append(v.failing, v.title(r))
 	news := fmt.Sprintf("fails with seed %d%s", t.tried.Seed, t.company())
 	v.streamFailure(r, news)
-	if v.Runs != 1 && v.failing <= mostNoted {
+	if v.Runs != 1 && len(v.failing) <= mostNoted {
 		v.note(v.title(r) + " " + news)
 	}
 }

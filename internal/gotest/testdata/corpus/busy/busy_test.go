@@ -159,6 +159,48 @@ func TestSoundRandomWork(t *testing.T) {
 	}
 }
 
+// The probes see only one of the sizes. A real machine needs a millisecond at most.
+func TestSoundBatchAfterLoop(t *testing.T) {
+	loopFor(100 * time.Millisecond)
+	start := time.Now()
+	lockOften([]int{10, 100, 1000, 50_000}[rand.IntN(4)])
+	if time.Since(start) > time.Second {
+		t.Fatal("too slow")
+	}
+}
+
+func loopFor(d time.Duration) {
+	for start := time.Now(); time.Since(start) < d; {
+		lockOften(1)
+	}
+}
+
+// The next two tests are slowed, and have failures that do not depend on the speed.
+
+func TestRandomChoiceAfterLoopFails(t *testing.T) {
+	loopFor(20 * time.Millisecond)
+	if rand.IntN(4) == 3 {
+		t.Fatal("bad luck")
+	}
+}
+
+func TestLostUpdateAfterLoopFails(t *testing.T) {
+	loopFor(20 * time.Millisecond)
+	var total atomic.Int64
+	var adders sync.WaitGroup
+	for range 4 {
+		adders.Go(func() {
+			for range 20 {
+				total.Store(total.Load() + 1)
+			}
+		})
+	}
+	adders.Wait()
+	if total.Load() < 60 {
+		t.Fatal("lost many updates")
+	}
+}
+
 // This fails on any real machine.
 func TestTimestampsDiffer(t *testing.T) {
 	lockOften(2000)
