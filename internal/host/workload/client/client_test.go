@@ -291,6 +291,17 @@ func TestRedisClientFollowsRedirects(t *testing.T) {
 	require.ErrorContains(t, err, "unknown command")
 }
 
+func TestNullReplyConfirmsAnUnconditionalPut(t *testing.T) {
+	for put, confirmed := range map[string]bool{"SET a 1 GET": true, "GETSET a 1": true, "SET a 1 nx": false, "SET a 1 XX GET": false} {
+		for _, null := range []string{"$-1", "_"} {
+			server := redisServer(t, nil, map[string]string{put: null})
+			err := newStore(workload.Config{Redis: true, Put: put, Timeout: time.Hour}).put(server, "a", "1")
+			require.Equal(t, confirmed, err == nil, "%s: %v", put, err)
+			require.False(t, hasNoEffect(err), put)
+		}
+	}
+}
+
 func FuzzReply(f *testing.F) {
 	for _, seed := range []string{"+OK\r\n", "$-1\r\n", "*2\r\n$1\r\na\r\n:7\r\n", "-ERR\r\n", "%1\r\n_\r\n=5\r\ntxt:a\r\n", "\n"} {
 		f.Add(seed)

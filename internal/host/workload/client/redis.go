@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -99,7 +100,17 @@ func (c *redisConnection) exchange(ctx context.Context, command string) (respons
 	if _, err := c.Write(request); err != nil {
 		return response{}, err
 	}
-	return readReply(c.replies)
+	r, err := readReply(c.replies)
+	// SET with GET returns the old value, and a script may return nothing.
+	if r.absent && !slices.ContainsFunc(words, isCondition) {
+		r.ok = true
+	}
+	return r, err
+}
+
+// isCondition reports whether a word is an option with which a null reply may mean that SET has not written.
+func isCondition(word string) bool {
+	return slices.Contains([]string{"NX", "XX", "IFEQ", "IFNE", "IFDEQ", "IFDNE"}, strings.ToUpper(word))
 }
 
 // readReply reads one reply. It skips pushes, which answer no command, and attributes, which only describe the next reply.
