@@ -236,6 +236,22 @@ func TestDataRaceDoesNotHideAnAssertion(t *testing.T) {
 	}, "data race", "the test failed: .*wrong total")
 }
 
+func TestLogBesideADataRaceIsNoFailure(t *testing.T) {
+	if !clustertest.RaceEnabled {
+		t.Skip("needs -race")
+	}
+	report := fails(t, 1, func(c *cluster) {
+		c.Client("solo", does(func() {}))
+		c.Finally("", does(func() {
+			t.Log("the total is right")
+			go func() { spins++ }()
+			runtime.Gosched()
+			spins++
+		}))
+	}, "data race")
+	require.NotContains(t, report, "the test failed")
+}
+
 // A file or connection may be closed while another goroutine uses it, so the patch must add no race of its own there.
 func TestUseAfterAConcurrentCloseIsNoDataRace(t *testing.T) {
 	if !clustertest.RaceEnabled {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lightcone/internal/host"
-	"lightcone/internal/host/launch"
 	"lightcone/internal/host/program"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
@@ -145,9 +144,6 @@ func setAssertion(f *host.Failure, output string, peers search.Peers) {
 		return
 	}
 	last := all[len(all)-1]
-	if last[2] == launch.RaceMessage && len(all) > 1 { // it must not hide an assertion
-		last = all[len(all)-2]
-	}
 	file, message, rest := last[1], last[2], last[3]
 	for _, field := range testifyField.FindAllStringSubmatch(rest, -1) {
 		message += " " + field[1]

@@ -140,11 +140,6 @@ func postMortem(exit launch.Exit, standard string) *outcome {
 
 var failedTest = regexp.MustCompile(`(?m)^ *--- FAIL: `)
 
-// repeatsRace reports whether a failure is the one that package testing adds to a test with a data race.
-func repeatsRace(f *host.Failure) bool {
-	return f.Symptom == testFailed && f.Cause == "testing.go: "+launch.RaceMessage
-}
-
 // addOutput adds what a worker reported on its real standard output and error: a data race, or the messages of t.Error in
 // a check. focus is that of the job.
 func (o *outcome) addOutput(output, focus string) {
@@ -162,9 +157,6 @@ func (o *outcome) addOutput(output, focus string) {
 		if f.Symptom == testFailed && f.Cause == "" {
 			setAssertion(f, output, o.Peers)
 		}
-	}
-	if race != "" {
-		all = slices.DeleteFunc(all, repeatsRace)
 	}
 	o.setFailures(all, focus)
 	switch {

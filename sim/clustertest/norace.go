@@ -2,4 +2,8 @@
 
 package clustertest
 
+import "testing"
+
 const raceEnabled = false
+
+func keepRacesFromFailing(testing.TB) {}

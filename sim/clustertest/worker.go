@@ -33,6 +33,7 @@ func work(t testing.TB, j job, setup func(*Cluster)) {
 		t.SkipNow()
 	}
 	current = s
+	keepRacesFromFailing(t)
 	s.send(message{Standard: kernel.StandardFolder})
 	var done atomic.Bool
 	if !j.Manual && j.Node == nil {
