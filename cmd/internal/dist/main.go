@@ -2,12 +2,13 @@
 //
 //	go run ./cmd/internal/dist -o bin/dist [-targets linux/amd64,darwin/arm64]
 //
-// Each archive holds one directory with the command, the compiled web page (page) and the source (source). With these, the
-// commands page and serve need no Go, and the command new needs no checkout.
+// Each archive holds one directory with a README, the command, the compiled web page (page) and the source (source). With
+// these, the commands page and serve need no Go, and the command new needs no checkout.
 package main
 
 import (
 	"crypto/sha256"
+	_ "embed"
 	"errors"
 	"flag"
 	"fmt"
@@ -23,6 +24,11 @@ import (
 )
 
 const allTargets = "linux/amd64,linux/arm64,darwin/amd64,darwin/arm64,windows/amd64,windows/arm64"
+
+// readme tells whoever has unpacked an archive how to start.
+//
+//go:embed archive.md
+var readme []byte
 
 func main() {
 	out := flag.String("o", "bin/dist", "the directory for the archives")
@@ -70,9 +76,9 @@ func build(out string, targets []string) error {
 	return os.WriteFile(filepath.Join(out, "SHA256SUMS"), []byte(sums.String()), 0o644)
 }
 
-// sharedFiles returns the files that are the same for all platforms: the source and the page.
+// sharedFiles returns the files that are the same for all platforms: the README, the source and the page.
 func sharedFiles(temp string) (map[string]file, error) {
-	files := map[string]file{}
+	files := map[string]file{"README.md": {readme, 0o644}}
 	tracked, err := output(nil, "git", "ls-files", "-z")
 	if err != nil {
 		return nil, err
