@@ -158,7 +158,7 @@ func (w *World) noteRandomFaults() {
 func (w *World) takeChecks(p *scenario.Plan) {
 	options := check.Options{RealTime: slices.Contains(p.Instance.Promises, "linearizable")}
 	for _, c := range p.HistoryChecks() {
-		if c.Name == "convergence" || c.Name == "effects-once" {
+		if c.InspectsReplicas() {
 			w.leaveOut(true, "the check "+c.Name+", which needs replicas that have converged")
 		} else {
 			w.Options.Judges = append(w.Options.Judges, judge(c, options, w.Config.Nodes))

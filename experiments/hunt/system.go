@@ -19,6 +19,7 @@ import (
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/abstract"
+	"lightcone/sim/check"
 	"lightcone/sim/rerun"
 )
 
@@ -325,4 +326,7 @@ func applicable(verdicts []result.Verdict, s settings) []result.Verdict {
 
 // comparesReplicas reports whether a check may inspect the replicas at the end of a run. Such a check takes replicas that
 // can reach each other to be up to date, although the adversary may have blocked or held their messages.
-func comparesReplicas(check string) bool { return check == "convergence" || check == "effects-once" }
+func comparesReplicas(name string) bool {
+	c, _ := check.Find(name)
+	return c.InspectsReplicas()
+}

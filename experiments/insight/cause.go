@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"lightcone/internal/stats"
 	"lightcone/protocols/services"
 	"lightcone/sim"
 )
-
-// saturated is the utilization at which a service has no worker to spare.
-const saturated = 0.97
 
 // awaited returns the mean number of calls in flight on each edge of the call graph during an interval. It samples the
 // number at the end of each recording period, and excludes calls that no request waits for.
@@ -152,7 +150,7 @@ func (r *run) origin(s int, p *period) int {
 // slowestConsumer returns the consumer with the most waiting messages, if s is a message queue that was full during p.
 func (r *run) slowestConsumer(s int, p *period) (consumer int, full bool) {
 	c, out, tried := &p.Services[s], r.out[s], along(p, r.in[s]).Tried
-	if r.System.Services[s].Messages == nil || 2*c.Ended[services.Full] <= errorsOf(&tried) || c.Busy > saturated*c.Capacity {
+	if r.System.Services[s].Messages == nil || 2*c.Ended[services.Full] <= errorsOf(&tried) || c.Busy > stats.Saturated*c.Capacity {
 		return 0, false
 	}
 	sofar := r.sum(r.Periods[:over(r.Periods, p.To)])
@@ -215,7 +213,7 @@ func (r *run) short(s int, p *period) bool {
 // full reports whether a service has no worker to spare during p, or rejects requests for lack of one.
 func (r *run) full(s int, p *period) bool {
 	n := &p.Services[s]
-	return per(n.Busy, n.Capacity) >= saturated && n.Arrived+n.Longest > 1 || exceeds(refused(n)-n.Limited, n.Ended.All(), 0)
+	return per(n.Busy, n.Capacity) >= stats.Saturated && n.Arrived+n.Longest > 1 || exceeds(refused(n)-n.Limited, n.Ended.All(), 0)
 }
 
 // refused returns the number of requests that a service rejected, for lack of a worker or by its rate limit.

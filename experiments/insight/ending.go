@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/stats"
 	"lightcone/protocols/services"
 )
 
@@ -90,7 +91,7 @@ func (c *analysis) stuck() string {
 		switch now := &p.Services[s]; {
 		case c.retryStorm(s, p) && pile(last, s) > pile(first, s):
 			return "The system never recovers, though the last fault ended at " + c.clock(c.lastFault()) + ": " + c.stormAt(s, p) + "."
-		case now.Served == 0 && per(now.Busy, now.Capacity) >= saturated:
+		case now.Served == 0 && per(now.Busy, now.Capacity) >= stats.Saturated:
 			other := c.culprit(s, p)
 			return lead + "all workers of " + c.name(s) + " are held" + when(other != s, " waiting for "+c.name(other)) + ", and it serves nothing."
 		case c.piled(last, s):

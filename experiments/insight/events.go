@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/prose"
+	"lightcone/internal/stats"
 	"lightcone/protocols/services"
 	"lightcone/sim"
 )
@@ -170,7 +171,7 @@ func (r *run) repeats(kind services.MarkKind, later int) string {
 
 func (c *analysis) crowded(s int, p *period) string {
 	now, usual := &p.Services[s], &c.usual.Services[s]
-	full := per(now.Busy, now.Capacity) >= saturated
+	full := per(now.Busy, now.Capacity) >= stats.Saturated
 	refuses := exceeds(refused(now), now.Ended.All(), per(refused(usual), usual.Ended.All()))
 	if !refuses && !c.piled(p, s) && (!full || c.calm > 0 && per(usual.Busy, usual.Capacity) > 0.75 || c.total.Services[s].Arrived < enough) {
 		return ""

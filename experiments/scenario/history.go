@@ -18,7 +18,7 @@ func isHistoryCheck(name string) bool {
 }
 
 // HistoryChecks returns the checks to run on the client history: those that the scenario names or, if it names none,
-// the strongest ones that the protocol promises. A [System] checks convergence itself, since only it knows its replicas.
+// the strongest ones that the protocol promises. Only a [System] knows its replicas, so it makes the checks that inspect them.
 func (p *Plan) HistoryChecks() []check.Check {
 	if !p.Scenario.keepsHistory() {
 		return nil
@@ -28,7 +28,7 @@ func (p *Plan) HistoryChecks() []check.Check {
 		wanted = check.Strongest(p.Instance.Promises)
 	}
 	return slices.DeleteFunc(check.All(), func(c check.Check) bool {
-		return !slices.Contains(wanted, c.Name) || p.open != nil && c.Name == "convergence"
+		return !slices.Contains(wanted, c.Name) || p.open != nil && c.InspectsReplicas()
 	})
 }
 

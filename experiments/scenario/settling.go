@@ -70,7 +70,7 @@ func (o *Outcome) checkWith(c check.Check, options check.Options, v sim.View) ch
 		return check.Report{Name: c.Name, Detail: "only " + options.Replicas[0].Name + " is up, so there is nothing to compare" + afterRepair}
 	}
 	// If the protocol promises effects-once, every replica has all acknowledged writes at all times.
-	if slices.Contains(o.Plan.Instance.Promises, "effects-once") || c.Name != "effects-once" && c.Name != "convergence" {
+	if slices.Contains(o.Plan.Instance.Promises, "effects-once") || !c.InspectsReplicas() {
 		return c.Run(o.History, options)
 	}
 	options.Unsettled = o.unsettled(v)

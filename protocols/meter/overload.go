@@ -3,11 +3,9 @@ package meter
 import (
 	"time"
 
+	"lightcone/internal/stats"
 	"lightcone/sim"
 )
-
-// saturated is the utilization from which a processor counts as overloaded.
-const saturated = 0.95
 
 // overload tracks when a server's processor (sim.Processor) last failed to keep up. No protocol promises progress then.
 type overload struct {
@@ -32,7 +30,7 @@ func (o *overload) watchProcessors(v sim.View, servers int, within time.Duration
 		o.usage[id] = now
 		busy := now.Busy - before.Busy
 		perEvent := (float64(busy) + now.Waited - before.Waited) / float64(max(now.Handled-before.Handled, 1))
-		if float64(busy) > float64(saturated*float64(period)) || perEvent > float64(within) || now.Dropped > before.Dropped {
+		if float64(busy) > float64(stats.Saturated*float64(period)) || perEvent > float64(within) || now.Dropped > before.Dropped {
 			o.overloadedAt[id] = v.Now()
 		}
 	}

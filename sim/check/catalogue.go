@@ -9,6 +9,9 @@ type Check struct {
 	Run   func(History, Options) Report
 }
 
+// InspectsReplicas reports whether the check looks at the replicas at the end of a run, and not only at the history.
+func (c Check) InspectsReplicas() bool { return c.Name == "convergence" || c.Name == "effects-once" }
+
 // All returns all checks, strongest first.
 func All() []Check {
 	return []Check{

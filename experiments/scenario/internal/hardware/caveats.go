@@ -7,12 +7,12 @@ import (
 
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/prose"
+	"lightcone/internal/stats"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
 
 const (
-	saturated     = 0.95 // the utilization from which a processor is saturated
 	saturatedKind = "a processor is saturated"
 
 	// windowSlices is the length of the windows in which saturation is looked for. In a single slice, a processor with
@@ -87,7 +87,7 @@ func (w *Watch) windows() (list []load) {
 	return list
 }
 
-func (l load) isSaturated() bool { return l.share() >= saturated }
+func (l load) isSaturated() bool { return l.share() >= stats.Saturated }
 
 // share returns the utilization, or 0 for an empty period.
 func (l load) share() float64 { return float64(l.Busy) / float64(max(l.period, 1)) }

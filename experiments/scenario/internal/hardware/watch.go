@@ -25,6 +25,7 @@ type Watch struct {
 	leader  sim.NodeID // the last node to take the leading role, or sim.Nobody
 	changes []snapshot // whenever another node took that role after the warm-up
 	samples []reading  // at regular times, in order; see Advance
+	totals  []load     // see loads
 
 	faulted bool // a fault came before the first leader
 	swamped bool // see swampedNow
@@ -119,8 +120,13 @@ type load struct {
 	period time.Duration
 }
 
-// loads returns the load of every processor after the warm-up. There is at least one.
-func (w *Watch) loads() []load { return w.loadsBetween(w.before, w.snapshot()) }
+// loads returns the load of every processor after the warm-up. There is at least one. The run must have ended.
+func (w *Watch) loads() []load {
+	if w.totals == nil {
+		w.totals = w.loadsBetween(w.before, w.snapshot())
+	}
+	return w.totals
+}
 
 func (w *Watch) loadsBetween(from, to snapshot) (list []load) {
 	period := max(to.at.Sub(from.at), 0)
