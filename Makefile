@@ -25,7 +25,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published explore relations coverage calibration claims maelstrom study-commands studies tutorial mutants corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-simpy figures clean harnesses debugger next-go $(HARNESSES)
+.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published explore relations coverage calibration claims maelstrom study-commands studies tutorial mutants corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-programs bench-simpy rename figures clean harnesses debugger next-go $(HARNESSES)
 
 help: ## list the main targets
 	@awk -F ': ## ' '/^[a-z-]+: ## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -271,6 +271,9 @@ endif
 dist: ## build release archives for Linux, macOS and Windows, with checksums, in bin/dist (needs git)
 	go run ./cmd/internal/dist -o bin/dist
 
+rename: ## change the path of the module to MODULE, to publish it
+	go run ./cmd/internal/rename "$(MODULE)"
+
 install-check: ### install from an archive, from a git URL and by version, and use each installation (needs git)
 	go test -count=1 -timeout 60m -v -run 'Installation|WaysToInstall' ./cmd -installation -modules
 
@@ -279,6 +282,10 @@ bench: ## run the benchmarks; those of the engine include a minimal reference lo
 
 bench-hunt: ## measure the virtual time that one core simulates per second in a hunt
 	go test -run '^$$' -bench Hunt ./experiments
+
+bench-programs: ### measure how whole programs scale, and the cost of a Go node in lockstep (needs Linux)
+	go test -count=1 -v ./internal/host/program -scale
+	go test -run '^$$' -bench 'Go$$' ./experiments/maelstrom/internal/lockstep
 
 bench-simpy: ## compare the speed of service models with SimPy (needs a PYTHON that has SimPy)
 	@$(PYTHON) -c "import simpy" 2>/dev/null || { echo "make bench-simpy: $(PYTHON) has no SimPy: install it, or set PYTHON"; exit 1; }

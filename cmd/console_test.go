@@ -106,7 +106,7 @@ func TestEtcdReproduction(t *testing.T) {
 		t.Skip("a longer check: -modules")
 	}
 	dir := t.TempDir()
-	source, err := os.ReadFile("../protocols/etcdraft/internal/divergence/divergence_test.go")
+	source, err := os.ReadFile("../protocols/etcdraft/divergence/divergence_test.go")
 	require.NoError(t, err)
 	write(t, filepath.Join(dir, "divergence_test.go"), string(source))
 	proxies := downloadCache(t) + "," + strings.TrimSpace(sh(t, dir, "go env GOPROXY"))

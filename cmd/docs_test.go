@@ -82,14 +82,15 @@ func TestTestingTutorial(t *testing.T) {
 		t.Skip("a longer check: -modules")
 	}
 	if runtime.GOOS != "linux" {
-		t.Skip("the first step needs Linux")
+		t.Skip("the last step needs Linux")
 	}
-	module := testCommands(t, buildCommand(t), testingTutorial)
+	shop := testCommands(t, buildCommand(t), testingTutorial)
+	module := filepath.Join(shop, "..", "mine")
 	text, blocks := readme(t, testingTutorial)
-	testFlakyExample(t, filepath.Join(module, "..", "shop"), find(t, blocks, "text", 0).text)
+	testFlakyExample(t, shop, find(t, blocks, "text", 0).text)
 	fix := regexp.MustCompile("replace `(.+?)` with `(.+?)`").FindStringSubmatch(text)
 	require.NotNil(t, fix)
-	write(t, filepath.Join(module, "bank", "bank_test.go"), strings.Replace(find(t, blocks, "go", 1).text, fix[1], fix[2], 1))
+	write(t, filepath.Join(module, "bank", "bank_test.go"), strings.Replace(find(t, blocks, "go", 0).text, fix[1], fix[2], 1))
 	run(t, module, "go", "test", "./bank")
 }
 

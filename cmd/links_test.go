@@ -66,6 +66,17 @@ func TestLinks(t *testing.T) {
 	require.Greater(t, pages, 5)
 }
 
+// Users cannot import an internal package, and its files move without notice.
+func TestManualDoesNotReferToInternalFolders(t *testing.T) {
+	// grpc-go has a package internal/transport, which the manual may name.
+	ours := regexp.MustCompile(`\S*(\./|lightcone/|cmd/)(\w+/)*internal/\S*`)
+	for _, page := range glob(t, "../README.md", "../docs/*.md", "../notebooks/*.md") {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		require.Empty(t, ours.FindAllString(string(text), -1), page)
+	}
+}
+
 // resolved returns a file's path or, for a folder, the path of its first entry.
 func resolved(t *testing.T, name string) string {
 	t.Helper()

@@ -1,3 +1,5 @@
+// Package divergence holds a test that reproduces a bug in go.etcd.io/raft without the simulator. It is separate
+// because package etcdraft takes over the library's source of randomness.
 package divergence
 
 // This file imports only go.etcd.io/raft and the standard library, so that it runs when copied to an empty module.
