@@ -25,6 +25,39 @@
 //   - [Property] is an assertion about the whole world that is checked after every step: an invariant (Always), a
 //     coverage goal (Sometimes) or a liveness property (Eventually).
 //
+// # Which types you need
+//
+// The author of a protocol needs a dozen types. Write a [Process], whose handlers get an [Env], a [NodeID] and a
+// [Message]. Its clock shows [Local] time, [Timer] cancels a timer, and [Rand] gives random numbers. State what must
+// hold as a [Property], which reads a [View] in true [Time]. Put both into a [Config], and pass that to simtest.Hunt, or
+// run it as a [World].
+//
+// All other types serve one of these users:
+//
+//   - A protocol with more needs. Optional methods of a process: [Cloner], [StatusReporter], [Monitor], [Operable],
+//     [Versioned], [Observable], [Wrapper], [Reseeder], [WordReceiver] and [Supervised]. Of a message: [Typed] and
+//     [Sizer]. Values that a handler gets: [Torn], [Down] and [Words]. Straight-line code: [Line]. Properties: [Mode] and
+//     [Memory]. The web page: [Inspector], [InspectOnly], [State], [Field], [Log] and [LogEntry].
+//   - A test that injects faults of its own choice. A [Schedule] lists an [Action] for each time, in an [At]. Nodes:
+//     [Crash], [CrashDuring], [Recover], [Pause], [Resume], [Slow], [Lie], [Ask] and [FailRequests]. The network: [Cut],
+//     [Disturb], [Block], [Hold], [OmitSends], [OmitReceives] and [Heal]. Clocks: [Drift], [StepClock] and [StepWall].
+//     Disks: [SlowDisk], [FullDisk], [LoseWrites], [TearWrites], [LoseDisk], [Backup], [OldDisk] and [Rot]. Real code:
+//     [Kill], [Terminate], [Upgrade] and [Failpoints]. [Reseed] changes the random choices.
+//   - Code that configures a run and reads its outcome: [Limits], [FailStop], [Naming], [MessageName], [Result],
+//     [Verdict], [PropertyResult], [Error], [Stats], [Usage] and [Stored].
+//   - A model of the environment; the folder models has many. Networks: [Network], [Packet], [Copy] and [ConstantDelay].
+//     Clocks: [Clock], [WallClock] and [PerfectClock]. Disks: [Disk], [SyncingDisk], [SyncMode], [WriteFate] and
+//     [LatentDisk]. Processors: [Processor], [Job] and [FixedCosts]. Byzantine nodes: [Liar], [Silencer] and [Told]. A
+//     model with state is also a [NetworkCloner], [ClockCloner], [DiskCloner], [LiarCloner] or [FaultCloner].
+//   - A new source or kind of faults: [Fault], [Trigger], [RoleSeeker], [Control], [Condition], [Undoer], [Picked],
+//     [Classifier], [FaultClass], [ActionKind] and [ActionFormat].
+//   - A tool that records or measures runs: [Observer], [ObserverFunc], [Chooser], [StepObserver], [Event], [Kind],
+//     [Cause], [Charged], [Impairment] and [ImpairmentType].
+//   - A model checker, or a test of one handler: [Solo], [Handled], [Effect], [Choices], [Chosen], [Stage], [Reads],
+//     [Steering], [Pending], [Fingerprinter] and [ProcessPrint].
+//
+// [Badger] and [Waller] are former names.
+//
 // # A minimal example
 //
 // One node sends a greeting and the other replies:

@@ -220,3 +220,63 @@ func ExampleNewRand() {
 	// Output:
 	// true true
 }
+
+// After Detach, the reply still arrives, but the observer no longer sees it.
+func ExampleWorld_Detach() {
+	deliveries := 0
+	count := sim.ObserverFunc(func(e *sim.Event) {
+		if e.Kind == sim.Deliver {
+			deliveries++
+		}
+	})
+	w, err := sim.New(sim.Config{Nodes: 2, New: greeters, Observers: []sim.Observer{count}})
+	if err != nil {
+		panic(err)
+	}
+	if err := w.RunUntil(sim.Time(time.Millisecond)); err != nil {
+		panic(err)
+	}
+	w.Detach()
+	w.Run()
+	fmt.Println(deliveries, "observed,", w.View().Stats().Delivered, "delivered")
+	// Output: 1 observed, 2 delivered
+}
+
+// serialDisk syncs one write at a time.
+type serialDisk struct{ sim.LatentDisk }
+
+func (serialDisk) Syncs() sim.SyncMode { return sim.SyncSerial }
+
+// saver writes three keys at the same instant, in separate handlers. Each message to itself waits for its write.
+type saver struct{}
+
+func (saver) Init(env *sim.Env) {
+	for _, key := range []string{"a", "b", "c"} {
+		env.After(0, key)
+	}
+}
+
+func (saver) Timeout(env *sim.Env, key any) {
+	env.Persist(key.(string), true)
+	env.Send(env.ID(), key)
+}
+
+func (saver) Receive(env *sim.Env, _ sim.NodeID, key sim.Message) {
+	fmt.Println(key, "is durable at", env.Now())
+}
+
+func ExampleSyncingDisk() {
+	w, err := sim.New(sim.Config{
+		Nodes: 1,
+		New:   func(sim.NodeID) sim.Process { return saver{} },
+		Disk:  serialDisk{sim.LatentDisk{Min: 4 * time.Millisecond}},
+	})
+	if err != nil {
+		panic(err)
+	}
+	w.Run()
+	// Output:
+	// a is durable at 4ms
+	// b is durable at 8ms
+	// c is durable at 12ms
+}
