@@ -51,10 +51,10 @@ export function offerTable(table, state) {
   shown = table ? { table, state } : null;
   $('tour-table').hidden = !table;
   if (!table) return $('tour-table').replaceChildren();
-  const head = element('tr', {}, element('td'), ...table.Columns.map((name) => element('th', { scope: 'col' }, name)));
+  const head = element('tr', {}, element('td', {}), ...table.Columns.map((name) => element('th', { scope: 'col' }, name)));
   const rows = table.Rows.map((row) => {
     const cells = row.Sources.map((source, k) => {
-      const td = element('td');
+      const td = element('td', {});
       td.dataset.name = `${table.Columns[k]} under ${row.Name}`;
       fill(td, source);
       return td;
