@@ -41,22 +41,21 @@ func chooseLabs(values []string, packed course.Labs) (labChoice, error) {
 
 func (l labChoice) all() course.Labs { return l.builtIn.With(l.own) }
 
-// add selects a lab or the labs in a folder. A folder of hand-ins often has the name of their lab, so numbers and the
-// names of built-in labs never mean a folder. The instructor's folder does come before its older copy in the course.
+// add selects a lab or the labs in a folder.
 func (l *labChoice) add(value string) error {
 	name := strings.TrimLeft(value, "0")
 	known := l.all().Names()
 	isKnown := slices.Contains(known, name)
-	isOnlyName := isKnown && (!course.IsGo(name) || !slices.Contains(l.own.Names(), name))
-	if info, err := os.Stat(value); err == nil && info.IsDir() && !isOnlyName {
+	// A folder of hand-ins often has the name of their lab, so a known name means a folder only if that is the instructor's
+	// own. It then comes before its older copy in the course.
+	isOwnFolder := slices.Contains(l.own.Names(), name) && course.HasGoSolution(value, name)
+	if info, err := os.Stat(value); err == nil && info.IsDir() && (!isKnown || isOwnFolder) {
 		folder, err := course.ReadFolder(filepath.Clean(value), modulePath())
 		if err == nil {
 			l.folders = append(l.folders, folder)
 			l.names = append(l.names, folder.Labs.Names()...)
 		}
-		if !isKnown || !errors.Is(err, course.ErrNoLab) {
-			return err
-		}
+		return err
 	}
 	if !isKnown {
 		return fmt.Errorf("lightcone: --lab is %q, want a folder with a lab of your own, or one of %s", value, strings.Join(known, ", "))

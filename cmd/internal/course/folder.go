@@ -20,8 +20,8 @@ import (
 // maxFolderBytes limits the files of a folder's labs, since course.json holds them.
 const maxFolderBytes = 16 << 20
 
-// ErrNoLab is the error for a folder in which nothing looks like a lab.
-var ErrNoLab = errors.New("the folder holds no lab, want a notebook such as 13-title.ipynb or a folder with a go.mod; lightcone lab new writes one")
+// errNoLab is the error for a folder in which nothing looks like a lab.
+var errNoLab = errors.New("the folder holds no lab, want a notebook such as 13-title.ipynb or a folder with a go.mod; lightcone lab new writes one")
 
 // Folder is an instructor's folder with one or more labs.
 type Folder struct {
@@ -51,7 +51,7 @@ func ReadFolder(dir, module string) (Folder, error) {
 		if _, err := fs.Stat(source, "go.mod"); err == nil {
 			return f, fmt.Errorf("%s is a Go module, want the folder that holds the module and its folder solutions", dir)
 		}
-		return f, fmt.Errorf("%s: %w", dir, ErrNoLab)
+		return f, fmt.Errorf("%s: %w", dir, errNoLab)
 	}
 	var problems []error
 	for _, pattern := range []string{"checks/*.py", "solutions/*.py", "scenarios", "support"} {

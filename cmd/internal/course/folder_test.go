@@ -35,7 +35,7 @@ func TestReadFolderReportsAllMistakes(t *testing.T) {
 		require.Contains(t, filepath.ToSlash(err.Error()), want)
 	}
 	_, err = ReadFolder(written(t, Files{"ada.go": ""}), "lightcone")
-	require.ErrorIs(t, err, ErrNoLab)
+	require.ErrorIs(t, err, errNoLab)
 }
 
 func TestAGoLabLeavesTheInstructorsComputer(t *testing.T) {

@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -70,6 +72,12 @@ func inGoModule(name string) bool {
 }
 
 func goSolution(lab string) string { return path.Join("solutions", lab, lab+".go") }
+
+// HasGoSolution reports whether a folder has the solution of a Go lab.
+func HasGoSolution(folder, lab string) bool {
+	_, err := os.Stat(filepath.Join(folder, filepath.FromSlash(goSolution(lab))))
+	return err == nil
+}
 
 // Names returns the names of the labs: the notebooks by number, and then the Go labs.
 func (l Labs) Names() []string {
