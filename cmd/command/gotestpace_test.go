@@ -42,7 +42,7 @@ func TestGoTestDoesNotCountAFailureThatOnlyTheSlowdownCauses(t *testing.T) {
 
 func TestGoTestFindsFailuresInSlowedRuns(t *testing.T) {
 	test := inCorpus(t)
-	require.Contains(t, test(exitFailed, "./busy", "-run", "AfterLoopFails", "--fail-on", "flaky"), "0 pass, 2 flaky")
+	require.Contains(t, test(exitFailed, "./busy", "-run", "AfterLoopFails", "--fail-on", "flaky"), "0 pass, 3 flaky")
 }
 
 func TestGoTestRunsFixedWorkAtFullSpeed(t *testing.T) {

@@ -125,6 +125,9 @@ func (m *stream) flush() {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
 	for _, e := range m.events {
+		if m.s.GitHub { // a reader such as gotestsum prints the output as it is
+			e.Output = defused(e.Output)
+		}
 		encoder.Encode(e) // every field can be encoded
 	}
 	m.events = nil

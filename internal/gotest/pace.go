@@ -101,8 +101,7 @@ func (c *pacer) runSequence(ctx context.Context) (*execution, error) {
 // runAlone runs a job at the pace of its probes, or faster if that pace makes it fail.
 func (c *pacer) runAlone(ctx context.Context) (*execution, error) {
 	e, err := c.runAtProbedPace(ctx)
-	// A script comes from a failure that has been checked already.
-	if err != nil || !e.Slowed || e.passed() || c.job.Script != nil {
+	if err != nil || !e.Slowed || e.passed() {
 		return e, err
 	}
 	return c.withoutFailureDueToPace(ctx, e)
@@ -112,11 +111,16 @@ func (c *pacer) runAlone(ctx context.Context) (*execution, error) {
 // given run.
 //
 // Any change of the pace gives another schedule, which seldom has the same race. So the slowdown is the cause only if the
-// tests also fail at a slower pace, and pass at a faster one. The slower run comes first, since it costs least.
+// same failures recur at a slower pace, and the tests pass at a faster one. The slower run comes first, since it costs least.
 func (c *pacer) withoutFailureDueToPace(ctx context.Context, failing *execution) (*execution, error) {
+	failures := failing.ownFailures()
+	if slices.ContainsFunc(failures, func(f *outcome) bool { return f.symptom == raceSymptom }) {
+		return failing, nil
+	}
+	// A much slower run could miss an earlier deadline, and never get to the same failure.
 	used := failing.job.BusyTime
-	slower, err := c.executeAt(ctx, used*paceRatio)
-	if err != nil || slower.passed() {
+	slower, err := c.executeAt(ctx, 2*used)
+	if err != nil || !allRecur(failures, slower.ownFailures()) {
 		return failing, err
 	}
 	for _, busyTime := range fasterThan(used) {
@@ -129,6 +133,25 @@ func (c *pacer) withoutFailureDueToPace(ctx context.Context, failing *execution)
 		}
 	}
 	return failing, nil
+}
+
+// ownFailures returns every way in which a test of the process has failed by itself.
+func (e *execution) ownFailures() (failures []*outcome) {
+	for _, o := range e.outcomes() {
+		failures = append(failures, o.failures()...)
+	}
+	return failures
+}
+
+// allRecur reports whether there are failures, and each is also among the later ones.
+func allRecur(failures, later []*outcome) bool {
+	for _, f := range failures {
+		isSame := func(g *outcome) bool { return g.test == f.test && g.asSymptom().Identity() == f.asSymptom().Identity() }
+		if !slices.ContainsFunc(later, isSame) {
+			return false
+		}
+	}
+	return len(failures) > 0
 }
 
 // fasterThan returns the values of BusyTime to try after the given one. The last is 0.

@@ -24,7 +24,10 @@ type suspect struct {
 }
 
 // jobSettings holds the whole job of a trial.
-type jobSettings struct{ guest.Job }
+type jobSettings struct {
+	guest.Job
+	exact bool // it is the repro's own run
+}
 
 func (jobSettings) Count() int                               { return 0 }
 func (jobSettings) Simpler(search.Trial, int) []search.Trial { return nil }
@@ -33,8 +36,20 @@ func (suspect) Traits(search.Trial) search.Traits { return search.Traits{Startup
 
 // Run runs a trial's job. The detail of the result is the test's outcome, if it has passed or failed.
 func (u suspect) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
-	job := t.Settings.(jobSettings).Job
-	whole, err := unit{s: u.s, p: u.p}.runJob(ctx, job)
+	settings := t.Settings.(jobSettings)
+	// Today's probes may choose another pace than those that saved the repro. But if its failure is gone, the code may have
+	// changed, and may no longer tolerate the saved pace.
+	if settings.exact && settings.BusyTime > 0 {
+		result, err := u.runIn(ctx, unit{s: u.s, p: u.p, asSaved: true}, settings.Job)
+		if err != nil || u.failureIn(result) != nil {
+			return result, err
+		}
+	}
+	return u.runIn(ctx, unit{s: u.s, p: u.p}, settings.Job)
+}
+
+func (u suspect) runIn(ctx context.Context, tests unit, job guest.Job) (*search.Outcome, error) {
+	whole, err := tests.runJob(ctx, job)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +88,7 @@ func (u suspect) search() *search.Search { return &search.Search{System: u, Work
 // trials adapts a function that returns the job of a seed.
 func trials(job func(seed uint64) guest.Job) func(uint64) (search.Trial, error) {
 	return func(seed uint64) (search.Trial, error) {
-		return search.Trial{Seed: seed, Settings: jobSettings{job(seed)}}, nil
+		return search.Trial{Seed: seed, Settings: jobSettings{Job: job(seed)}}, nil
 	}
 }
 
@@ -161,7 +176,7 @@ func (s *session) replay(ctx context.Context, r *repro) (sim.Verdict, error) {
 	if r.change(p) != "" {
 		s.print(r.change(p) + " since the repro was saved.\n")
 	}
-	exact := search.Trial{Seed: r.Run.Seed, Settings: jobSettings{u.withScript(r.Run.Seed)}}
+	exact := search.Trial{Seed: r.Run.Seed, Settings: jobSettings{Job: u.withScript(r.Run.Seed), exact: true}}
 	run, err := u.Run(ctx, exact)
 	switch {
 	case ctx.Err() != nil:

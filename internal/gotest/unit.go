@@ -19,6 +19,7 @@ type unit struct {
 	p       *pkg
 	tests   []string
 	ordered bool           // the tests run in the given order
+	asSaved bool           // the job keeps its BusyTime, without probes
 	cpu     *time.Duration // if not nil, the CPU time of each process is added
 }
 
@@ -46,8 +47,12 @@ func (u unit) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) 
 func (u unit) runJob(ctx context.Context, job guest.Job) (*search.Outcome, error) {
 	result := &search.Outcome{}
 	var all outcomes
+	execute := u.s.executePaced
+	if u.asSaved {
+		execute = u.s.execute
+	}
 	for process := 1; ; process++ {
-		e, err := u.s.executePaced(ctx, u.p, job)
+		e, err := execute(ctx, u.p, job)
 		if u.cpu != nil {
 			*u.cpu += e.cpu
 		}

@@ -175,7 +175,7 @@ func loopFor(d time.Duration) {
 	}
 }
 
-// The next two tests are slowed, and have failures that do not depend on the speed.
+// The next three tests are slowed, and have failures that do not depend on the speed.
 
 func TestRandomChoiceAfterLoopFails(t *testing.T) {
 	loopFor(20 * time.Millisecond)
@@ -186,6 +186,10 @@ func TestRandomChoiceAfterLoopFails(t *testing.T) {
 
 func TestLostUpdateAfterLoopFails(t *testing.T) {
 	loopFor(20 * time.Millisecond)
+	loseUpdates(t)
+}
+
+func loseUpdates(t *testing.T) {
 	var total atomic.Int64
 	var adders sync.WaitGroup
 	for range 4 {
@@ -199,6 +203,17 @@ func TestLostUpdateAfterLoopFails(t *testing.T) {
 	if total.Load() < 60 {
 		t.Fatal("lost many updates")
 	}
+}
+
+// The guard holds at the usual pace, and fails at half of it. That is another failure than the lost update.
+func TestLostUpdateAfterGuardAfterLoopFails(t *testing.T) {
+	loopFor(300 * time.Millisecond)
+	start := time.Now()
+	lockOften(2000)
+	if time.Since(start) > 400*time.Millisecond {
+		t.Fatal("too slow")
+	}
+	loseUpdates(t)
 }
 
 // This fails on any real machine.
