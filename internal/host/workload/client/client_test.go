@@ -292,7 +292,13 @@ func TestRedisClientFollowsRedirects(t *testing.T) {
 }
 
 func TestNullReplyConfirmsAnUnconditionalPut(t *testing.T) {
-	for put, confirmed := range map[string]bool{"SET a 1 GET": true, "GETSET a 1": true, "SET a 1 nx": false, "SET a 1 XX GET": false} {
+	for put, confirmed := range map[string]bool{
+		"SET a 1 GET":     true,
+		"GETSET a 1":      true,
+		"SET a 1 nx":      false,
+		"SET a 1 XX GET":  false,
+		"EVAL script 1 a": false,
+	} {
 		for _, null := range []string{"$-1", "_"} {
 			server := redisServer(t, nil, map[string]string{put: null})
 			err := newStore(workload.Config{Redis: true, Put: put, Timeout: time.Hour}).put(server, "a", "1")
@@ -300,6 +306,12 @@ func TestNullReplyConfirmsAnUnconditionalPut(t *testing.T) {
 			require.False(t, hasNoEffect(err), put)
 		}
 	}
+}
+
+func TestNullReplyIsNoValueIfMissingKeysLookDifferent(t *testing.T) {
+	server := redisServer(t, nil, map[string]string{"GET a": "$-1"})
+	_, _, err := newStore(workload.Config{Redis: true, Get: "GET {key}", Missing: "no such key", Timeout: time.Hour}).get(server, "a")
+	require.Error(t, err)
 }
 
 func FuzzReply(f *testing.F) {

@@ -101,16 +101,29 @@ func (c *redisConnection) exchange(ctx context.Context, command string) (respons
 		return response{}, err
 	}
 	r, err := readReply(c.replies)
-	// SET with GET returns the old value, and a script may return nothing.
-	if r.absent && !slices.ContainsFunc(words, isCondition) {
+	if r.absent && returnsOldValue(words) {
 		r.ok = true
 	}
 	return r, err
 }
 
-// isCondition reports whether a word is an option with which a null reply may mean that SET has not written.
-func isCondition(word string) bool {
-	return slices.Contains([]string{"NX", "XX", "IFEQ", "IFNE", "IFDEQ", "IFDNE"}, strings.ToUpper(word))
+// returnsOldValue reports whether a command always writes, and replies with the key's old value. Its null reply then means
+// that the key was new. The null reply of any other write, such as SET with NX or a script, may mean that nothing was written.
+func returnsOldValue(words []string) bool {
+	const firstOption = 3 // after the command, the key and the value
+	if len(words) < firstOption {
+		return false
+	}
+	hasOption := func(names ...string) bool {
+		return slices.ContainsFunc(words[firstOption:], func(word string) bool { return slices.Contains(names, strings.ToUpper(word)) })
+	}
+	switch strings.ToUpper(words[0]) {
+	case "GETSET":
+		return true
+	case "SET":
+		return hasOption("GET") && !hasOption("NX", "XX", "IFEQ", "IFNE", "IFDEQ", "IFDNE")
+	}
+	return false
 }
 
 // readReply reads one reply. It skips pushes, which answer no command, and attributes, which only describe the next reply.
