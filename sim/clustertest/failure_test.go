@@ -225,15 +225,17 @@ func TestDataRaceDoesNotHideAnAssertion(t *testing.T) {
 	if !clustertest.RaceEnabled {
 		t.Skip("needs -race")
 	}
-	fails(t, 1, func(c *cluster) {
-		c.Client("solo", does(func() {}))
-		c.Finally("", does(func() {
-			t.Error("wrong total")
-			go func() { spins++ }()
-			runtime.Gosched()
-			spins++
-		}))
-	}, "data race", "the test failed: .*wrong total")
+	t.Run("in a subtest", func(t *testing.T) {
+		fails(t, 1, func(c *cluster) {
+			c.Client("solo", does(func() {}))
+			c.Finally("", does(func() {
+				t.Error("wrong total")
+				go func() { spins++ }()
+				runtime.Gosched()
+				spins++
+			}))
+		}, "data race", "the test failed: .*wrong total")
+	})
 }
 
 func TestLogBesideADataRaceIsNoFailure(t *testing.T) {

@@ -16,10 +16,15 @@ const raceEnabled = true
 //
 // Package testing fails a test if the number of races exceeds lastRaceErrors, and has no option for that.
 func keepRacesFromFailing(t testing.TB) {
-	fields := reflect.Indirect(reflect.ValueOf(t))
-	if reported := fields.FieldByName("lastRaceErrors"); reported.IsValid() {
-		(*atomic.Int64)(reported.Addr().UnsafePointer()).Store(math.MaxInt64)
-	} else if wrapped := fields.FieldByName("TB"); wrapped.IsValid() {
+	test := reflect.Indirect(reflect.ValueOf(t))
+	if wrapped := test.FieldByName("TB"); wrapped.IsValid() {
 		keepRacesFromFailing(wrapped.Interface().(testing.TB))
+		return
+	}
+	// Each enclosing test would report the race when it ends.
+	for test.IsValid() && test.FieldByName("lastRaceErrors").IsValid() {
+		reported := test.FieldByName("lastRaceErrors").Addr().UnsafePointer()
+		(*atomic.Int64)(reported).Store(math.MaxInt64)
+		test = test.FieldByName("parent").Elem()
 	}
 }
