@@ -145,7 +145,7 @@ var tries = map[string][]experiment{
 	},
 	"failure-models": {
 		{"Predict whether the promise holds", func(r reader) {
-			// By rows: once, flood and vote. The outcomes follow from Hadzilacos and Toueg, and from Lamport, Shostak and Pease.
+			// By rows: once, flood and vote. The outcomes follow from the promise in the caption.
 			outcomes := []string{"fails holds holds", "fails fails fails", "fails fails holds", "fails fails holds", "holds holds fails"}
 			for row, line := range outcomes {
 				for column, outcome := range strings.Fields(line) {

@@ -60,8 +60,9 @@ def exercise_2(answer: Any, report: Report, seeds: range, sender: int, receiver:
     took = times[0] - lab13.START if times else None
     detail = "it never does" if took is None else f"it takes {took:g} ms"
     report.always("your node gets the message at your time", took == delays * lab13.DELAY, run, detail)
-    # Each message delay but the last needs a crash of the node that has just learned the message.
-    report.always("no fewer crashes would do", len(answer) < delays, run, f"you list {len(answer)}")
+    if not report.failed():
+        # Each message delay but the last needs a crash of the node that has just learned the message.
+        report.always("no fewer crashes would do", len(answer) < delays, run, f"you list {len(answer)}")
     report.sometimes("flood keeps its promise all the same", not lab13.violation(run), run)
 
 
@@ -73,7 +74,7 @@ def _clique(level: int) -> dict[str, Any]:
 @exercise("keep flood among a few nodes, with the fewest omissions", points=3, hints=[
     Hint("Every node that gets the message sends it to all others. Which of those messages must be lost?", "reaches"),
     Hint("A node that never gets the message sends nothing, so it has nothing to omit.", "no fewer"),
-    Hint("One of your nodes may get the message from the sender or from the other. Need you omit either?", "no fewer"),
+    Hint("Does a message between two nodes that already have it do any harm?", "no fewer"),
 ], levels=[_clique(level) for level in range(LEVELS)],
     task=lambda sender, receivers: f"The sender is **n{sender}**. Make the message reach **{_names(receivers)}**, and no other node.")
 def exercise_3(answer: Any, report: Report, seeds: range, sender: int, receivers: list[int]) -> None:
@@ -86,7 +87,8 @@ def exercise_3(answer: Any, report: Report, seeds: range, sender: int, receivers
     informed = len(receivers) + 1
     count = sum(map(len, omitted.values()))
     report.always("the message reaches your nodes, and no other", reached == receivers, run, f"it reaches {_names(reached)}")
-    report.always("no fewer omissions would do", count <= informed * (NODES - informed), run, f"you list {count}")
+    if not report.failed():
+        report.always("no fewer omissions would do", count <= informed * (NODES - informed), run, f"you list {count}")
     report.sometimes("agreement is violated", lab13.violation(run).startswith("agreement"), run)
 
 
@@ -131,5 +133,6 @@ def exercise_5(answer: Any, report: Report, seeds: range, retreating: list[int])
     retreated = [node for node in decided if decided[node] == "retreat"]
     fewest = 2 + len(retreating)
     report.always("your nodes retreat, and the others attack", retreated == retreating, run, f"these retreat: {_names(retreated)}")
-    report.always("no fewer late messages would do", len(links) <= fewest, run, too(len(links), fewest))
+    if not report.failed():
+        report.always("no fewer late messages would do", len(links) <= fewest, run, too(len(links), fewest))
     report.sometimes("the nodes disagree, although none is faulty", len(set(decided.values())) > 1, run)

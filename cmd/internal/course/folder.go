@@ -21,7 +21,7 @@ import (
 const maxFolderBytes = 16 << 20
 
 // errNoLab is the error for a folder in which nothing looks like a lab.
-var errNoLab = errors.New("the folder holds no lab, want a notebook such as 13-title.ipynb or a folder with a go.mod; lightcone lab new writes one")
+var errNoLab = errors.New("the folder holds no lab, want a notebook such as 20-title.ipynb or a folder with a go.mod; lightcone lab new writes one")
 
 // Folder is an instructor's folder with one or more labs.
 type Folder struct {
@@ -102,7 +102,7 @@ func (f Folder) checkSize() error {
 func (f Folder) readNotebookLab(source fs.FS, name string) error {
 	lab := labOf(name)
 	if lab == "" || lab == "0" {
-		return fmt.Errorf("%s: the name does not start with a lab's number from 01 to 99; rename it as in 13-title.ipynb, or move it out of the folder",
+		return fmt.Errorf("%s: the name does not start with a lab's number from 01 to 99; rename it as in 20-title.ipynb, or move it out of the folder",
 			f.path(name))
 	}
 	if slices.Contains(f.Labs.Names(), lab) {

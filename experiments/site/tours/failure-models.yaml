@@ -9,19 +9,19 @@ scenario:
 steps:
   - at: 35ms
     from: 0s
-    caption: "n0 broadcasts, and the nodes that are up must end with the same message. With once, only n0 sends. With flood, each node relays what is new to it. With vote, the nodes compare what they heard within 30 ms, and take the majority; a node that has crashed is promised nothing. In each row one node is faulty, except in the last, where n0's messages are 40 ms late."
-    try: Predict whether the promise holds in each cell. The page then shows that run. The next steps explain the rows.
+    caption: "n0 broadcasts. The promise: all honest nodes that are up end with the same message, which is n0's if n0 is one of them. With once, only n0 sends. With flood, each node relays what is new to it. With vote, the nodes compare what they heard within 30 ms, and take the majority. Only vote excuses a node that has restarted."
+    try: Predict whether the promise holds in each cell. The page then shows that run. The next steps explain the faults.
     table:
       columns:
         - {name: once, set: [protocol=reliable-broadcast, "params={bug: best-effort, load: {script: [{node: 0, at: 5ms}]}}"]}
         - {name: flood, set: [protocol=reliable-broadcast, "params={load: {script: [{node: 0, at: 5ms}]}}"]}
         - {name: vote, set: [params.m=1]}
       rows:
-        - {name: n0 stops, set: ["faults=[{kind: crash, node: 0, at: 4ms, effect: 1}]"]}
-        - {name: n0 omits, set: ["faults=[{kind: omit-send, node: 0, p: 1, at: 0s}]"]}
-        - {name: n3 restarts, set: ["faults=[{kind: crash, node: 3, at: 12ms, for: 18ms}]"]}
-        - {name: n0 lies, set: ["faults=[{kind: lie, node: 0, how: twofaced, at: 0s}]"]}
-        - {name: late, set: ["faults=[{kind: disturb, from: [0], one-way: true, delay: 40ms, at: 0s}]"]}
+        - {name: n0 stops after one send, set: ["faults=[{kind: crash, node: 0, at: 4ms, effect: 1}]"]}
+        - {name: n0 omits all sends, set: ["faults=[{kind: omit-send, node: 0, p: 1, at: 0s}]"]}
+        - {name: n3 is down meanwhile, set: ["faults=[{kind: crash, node: 3, at: 12ms, for: 18ms}]"]}
+        - {name: n0 is two-faced, set: ["faults=[{kind: lie, node: 0, how: twofaced, at: 0s}]"]}
+        - {name: n0 is 40 ms late, set: ["faults=[{kind: disturb, from: [0], one-way: true, delay: 40ms, at: 0s}]"]}
   - at: 35ms
     from: 0s
     set: ["faults=[{kind: crash, node: 0, at: 4ms, effect: 1}]"]
