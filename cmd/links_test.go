@@ -68,8 +68,7 @@ func TestLinks(t *testing.T) {
 
 // Users cannot import an internal package, and its files move without notice.
 func TestManualDoesNotReferToInternalFolders(t *testing.T) {
-	// grpc-go has a package internal/transport, which the manual may name.
-	ours := regexp.MustCompile(`\S*(\./|lightcone/|cmd/)(\w+/)*internal/\S*`)
+	ours := regexp.MustCompile(`\S*\binternal/\S*`)
 	for _, page := range glob(t, "../README.md", "../docs/*.md", "../notebooks/*.md") {
 		text, err := os.ReadFile(page)
 		require.NoError(t, err)
