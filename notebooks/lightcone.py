@@ -252,6 +252,8 @@ class Row:
     replay, drawn = Run.replay, Run.drawn
 
     def value(self, name):
+        if name not in self._row:
+            raise KeyError(f"metric is {name!r}, want one of {list(self._row)}")
         return self._row[name]
 
     def above(self, name: str) -> bool:

@@ -106,7 +106,9 @@ def exercise_4(answer: Any, report: Report, seeds: range, node: int, start: int)
     # The node relays the message whenever it delivers it.
     deliveries = run.events("send", node=node)["t"].nunique()
     window = {"from_": f"{start - 5}ms"}
-    report.always("the node delivers the message twice", deliveries == 2, run, "only once" if deliveries else "never", window)
+    copies = len(lab13.arrivals(run).get(node, []))
+    detail = f"{copies} of the 3 copies reach it while it is up, and it delivers {'once' if deliveries else 'nothing'}"
+    report.always("the node delivers the message twice", deliveries == 2, run, detail, window)
     report.sometimes("the node restarts", not run.events("recover", node=node).empty, run, window=window)
 
 

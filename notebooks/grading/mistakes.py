@@ -4,6 +4,7 @@ import dataclasses
 import os
 import pathlib
 import traceback
+import types
 
 import lightcone
 
@@ -33,6 +34,8 @@ class Mistakes:
         if isinstance(problem, SyntaxError):
             places.append((problem.filename or "", problem.lineno))
             text = f"{problem.msg}; correct the syntax"
+        elif isinstance(problem, AttributeError) and isinstance(problem.obj, types.SimpleNamespace):  # a student's parameters
+            text = f"there is no parameter {problem.name!r}; use one of {', '.join(vars(problem.obj)) or 'the levels that you add'}"
         elif isinstance(problem, lightcone.Refused):
             refusal = str(problem).replace("notebooks/scenarios/", self.path("scenarios/"))
             text = f"the command refuses this run; correct the scenario or the settings:\n{indented(refusal)}"

@@ -135,9 +135,15 @@ class NotebookTrial:
         sources = {}
         for n, answer in answers.items():
             try:
-                sources[n] = solutions.source(n, answer(solutions.given(self.lab, variant, n)))
+                value = answer(solutions.given(self.lab, variant, n))
             except Exception as problem:
                 self.mistakes.add_exception(self.solution_file, problem)
+                continue
+            if callable(value):
+                fix = f'return its source, as in solutions.Code("def answer_{n}(x): ...")'
+                self.mistakes.add(self.solution_file, f"answer_{n} returns a function; {fix}")
+            else:
+                sources[n] = solutions.source(n, value)
         return sources
 
     def _solutions(self) -> dict[int, Callable[[Any], Any]]:

@@ -43,7 +43,7 @@ def violation(run: lc.Run) -> str:
 def show(fault: str, algorithm: str) -> None:
     """Draw the run behind a cell of the table."""
     run = example(fault, algorithm)
-    outcome = f"This violates {violation(run)}." if violation(run) else f"The algorithm {algorithm} keeps its promise."
+    outcome = f"The promise is broken. {violation(run)}." if violation(run) else f"The algorithm {algorithm} keeps its promise."
     run.picture(f"{EXAMPLES[fault][1]} {outcome}")
 
 
@@ -74,6 +74,8 @@ def reveal(lab: Any) -> None:
 
     table = {algorithm: [cell(fault, algorithm) for fault in EXAMPLES] for algorithm in ALGORITHMS}
     print(pandas.DataFrame(table, index=list(EXAMPLES)).to_string())
+    cells = [text for column in table.values() for text in column]
+    print(f"You predicted {sum(text in ('ok', 'FAILS') for text in cells)} of {len(cells)} cells.")
 
 
 def _broadcast(nodes: int, sender: int, faults: list[Settings], start: int = START, last_fault: float = 0) -> Settings:

@@ -21,7 +21,7 @@ import (
 const maxFolderBytes = 16 << 20
 
 // errNoLab is the error for a folder in which nothing looks like a lab.
-var errNoLab = errors.New("the folder holds no lab, want a notebook such as 20-title.ipynb or a folder with a go.mod; lightcone lab new writes one")
+var errNoLab = errors.New("the folder holds no lab, want a notebook such as 20-title.ipynb or a folder with a go.mod; lightcone lab new writes one, and a lab that is already packed needs --course")
 
 // Folder is an instructor's folder with one or more labs.
 type Folder struct {

@@ -33,7 +33,7 @@ func (c Course) Pack(goSource Files, program []byte) (Files, error) {
 		files[name] = string(description) + "\n"
 	}
 	files[student+"course.json"] = string(studentFile) + "\n"
-	files[student+"syllabus.md"] = builtIn["syllabus.md"] + c.ownSyllabus()
+	files[student+"syllabus.md"] = c.syllabus(builtIn["syllabus.md"])
 	files["student/README.md"] = builtIn["handout/student.txt"]
 	files["teacher/README.md"] = builtIn["handout/teacher.txt"]
 	maps.Copy(files, goSource.Arranged("student/"))
@@ -55,17 +55,21 @@ func isForStudents(name string) bool {
 
 func isForTeachers(name string) bool { return path.Dir(name) != "handout" && name != "syllabus.md" }
 
-// ownSyllabus returns a section that lists the instructor's labs, or "" if none is handed out.
-func (c Course) ownSyllabus() string {
+// syllabus adds the instructor's labs to the built-in syllabus. If no built-in lab is handed out, it lists only those.
+func (c Course) syllabus(builtIn string) string {
+	own := c.Own.only(c.Labs).Names()
 	var list strings.Builder
-	for _, lab := range c.Own.only(c.Labs).Names() {
+	for _, lab := range own {
 		page := c.Own.page(lab)
 		fmt.Fprintf(&list, "* [%s](%s)\n", page, (&url.URL{Path: page}).EscapedPath())
 	}
-	if list.Len() == 0 {
-		return ""
+	switch len(own) {
+	case 0:
+		return builtIn
+	case len(c.Labs):
+		return "# Syllabus\n\n" + list.String()
 	}
-	return "\n## This course's own labs\n\nA lab in this list replaces any lab above with the same number or name.\n\n" + list.String()
+	return builtIn + "\n## This course's own labs\n\nA lab in this list replaces any lab above with the same number or name.\n\n" + list.String()
 }
 
 // Arranged returns the result of [GoSource] as students get it: the labs in the folder notebooks, and lightcone's
