@@ -76,6 +76,7 @@ func TestInstallationFromAnArchive(t *testing.T) {
 	require.NoError(t, os.RemoveAll(source))
 	unpack := strings.ReplaceAll(documented(t, install, 0), "linux-amd64", runtime.GOOS+"-"+runtime.GOARCH)
 	require.Contains(t, sh(t, home, unpack+"command -v lightcone"), home)
+	sh(t, home, "test -s lightcone-*/README.md")
 	sh(t, home, "ln -s lightcone-*/lightcone linked")
 	program := filepath.Join(home, "linked")
 	requireUsable(t, program, "PATH=") // without Go

@@ -27,7 +27,7 @@ const allTargets = "linux/amd64,linux/arm64,darwin/amd64,darwin/arm64,windows/am
 
 // readme tells whoever has unpacked an archive how to start.
 //
-//go:embed archive.md
+//go:embed archive.txt
 var readme []byte
 
 func main() {
