@@ -137,12 +137,12 @@ for extra in (40, 80):
         self.broken([
             ("solutions", "100 + 80", "100 + 30", r"solutions/.* the solution of exercise 1 fails.*\n.*\n +NOT MET +n1 is never suspected"),
             ("solutions", "100 + 80", "given.period", r"solutions/lab\d+.py:10: there is no parameter 'period'; use one of"),
-            ("solutions", "100 + 80", "lambda: 1", r"solutions/.* answer_1 returns a function; .*solutions.Code"),
             ("solutions", "100 + 40", "100 + 81", r"solutions/.* the wrong answer 'adds the mean delay, not the longest' does not violate"),
             ("checks", 'value("mistakes") == 0', 'value("errors") == 0', r"checks/lab\d+.py:\d+: KeyError: .*'errors', .*'mistakes'"),
             ("scenarios", "duration:", "durration:", r"checks/lab\d+.py:\d+: the command refuses this run.*\n.*l25/scenarios/lab25.yaml:5"),
             ("notebook", "answer_1 = ...", "answer_1 = 180", r".*ipynb: exercise 1 passes as it is handed out"),
             ("notebook", "run.value(", "run.valu(", r".*ipynb: cell 2 .*AttributeError"),
+            ("solutions", "100 + 80", "lambda: 1", r"solutions/.* answer_1 returns a function; .*solutions.Code"),
         ])
 
 
