@@ -158,7 +158,7 @@ func TestFlakyConfirmationEndsWithItsCounts(t *testing.T) {
 	// The first line of progress is the cue for the interrupt.
 	p.replace("x_test.go", "sha256.Sum256", "for range 50 { sha256.Sum256")
 	p.replace("x_test.go", "// some real work", "}")
-	out := p.run(4, "mkfifo progress; "+confirm+` -p 1 2>progress & exec <progress; grep -m 1 'of .* runs' && kill $! && wait $!`)
+	out := p.runWithProgress(4, "mkfifo progress; "+confirm+` -p 1 2>progress & exec <progress; grep -m 1 'of .* runs' && kill $! && wait $!`)
 	require.Regexp(t, `trying .*: \d+ of \d+ runs\n`, out)
 	require.Regexp(t, `undecided: failed .* now, but `, out)
 }

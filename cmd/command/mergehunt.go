@@ -81,7 +81,7 @@ func (c *command) mergeTestHunt(p *huntplan.Plan, dir string, f mergeFlags) erro
 	}
 	fmt.Fprintln(c.out, describeHunt(p))
 	var report bytes.Buffer
-	verdict, err := h.Merge(ctx, records, out, io.MultiWriter(&report, c.out))
+	verdict, err := h.Merge(ctx, records, out, io.MultiWriter(&report, c.out), c.err)
 	if err == nil {
 		err = output.SaveReport(report.Bytes())
 	}

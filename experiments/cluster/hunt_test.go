@@ -45,6 +45,9 @@ func planCounter(dir, pattern string, more ...string) *exec.Cmd {
 // findings matches the lines of a report that give the failing seeds, their symptoms and the minimized runs.
 var findings = regexp.MustCompile(`(?m)(seed \d+: |invariant .* violated on|event \d+, |Minimized: |Critical event |\d+ of \d+ seeds failed|violated \(\d+\): ).*$`)
 
+// progress matches the lines that a test prints while it hunts. The saved report must have none.
+var progress = regexp.MustCompile(`(?m)^TestCounter: .*\n`)
+
 // requireSameAsOneMachine compares the merged hunt of the counter with a hunt under go test.
 func requireSameAsOneMachine(t *testing.T, merged string) {
 	t.Helper()
@@ -55,8 +58,9 @@ func requireSameAsOneMachine(t *testing.T, merged string) {
 	require.NoError(t, err)
 	require.Contains(t, want, "the counter never decreases")
 	require.Contains(t, want, "Minimized: ")
+	require.NotRegexp(t, progress, string(got))
 	require.Regexp(t, `of `+huntedSeeds+` seeds failed:`, want)
-	require.Equal(t, findings.FindAllString(want, -1), findings.FindAllString(string(got), -1))
+	require.Equal(t, findings.FindAllString(progress.ReplaceAllString(want, ""), -1), findings.FindAllString(string(got), -1))
 
 	repros := regexp.MustCompile(`-sim\.repro=(\S+)`).FindAllStringSubmatch(want, -1)
 	require.NotEmpty(t, repros)

@@ -183,6 +183,9 @@ func (s *suite) test(runs int) error {
 	s.runs = runs
 	s.search = &search.Search{System: s}
 	s.driver = harness.NewDriver(s.t, s.search, s.request)
+	if s.shard != nil && s.driver.Progress != nil {
+		s.driver.Progress.Out = os.Stderr // standard output becomes the saved report
+	}
 	defer s.driver.Progress.Start()()
 	switch {
 	case s.shard != nil:

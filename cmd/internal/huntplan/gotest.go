@@ -179,9 +179,9 @@ func tempFile(data []byte) (string, error) {
 	return f.Name(), nil
 }
 
-// Merge has the test minimize the failures in the records of all blocks. The test prints its report to w, and writes the
-// files of the failures to the folder out. An error means that there is no complete report.
-func (h *TestHunt) Merge(ctx context.Context, records [][]byte, out string, w io.Writer) (verdict sim.Verdict, err error) {
+// Merge has the test minimize the failures in the records of all blocks. The test prints its report and its progress, and
+// writes the files of the failures to the folder out. An error means that there is no complete report.
+func (h *TestHunt) Merge(ctx context.Context, records [][]byte, out string, report, progress io.Writer) (verdict sim.Verdict, err error) {
 	var all bytes.Buffer
 	calls := 0 // of clustertest.Run, in each block
 	for i, record := range records {
@@ -210,8 +210,8 @@ func (h *TestHunt) Merge(ctx context.Context, records [][]byte, out string, w io
 	}
 	defer os.Remove(merged)
 	cmd := h.command(ctx, huntshard.Request{Merge: file, Merged: merged, Out: out})
-	cmd.Stdout = w
-	cmd.Stderr = w
+	cmd.Stdout = report
+	cmd.Stderr = progress
 	err = cmd.Run()
 	const testFailed = 1 // the exit code of package testing; a panic gives 2
 	if err != nil && cmd.ProcessState.ExitCode() != testFailed {

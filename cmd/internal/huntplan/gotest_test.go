@@ -26,7 +26,7 @@ func merge(t *testing.T, script string, records ...string) (sim.Verdict, error) 
 		blocks = append(blocks, []byte(r))
 	}
 	h := &TestHunt{test: &Test{}, dir: dir}
-	return h.Merge(t.Context(), blocks, dir, io.Discard)
+	return h.Merge(t.Context(), blocks, dir, io.Discard, io.Discard)
 }
 
 func TestMergePassesOnlyIfNoTestWasSkipped(t *testing.T) {
