@@ -170,8 +170,7 @@ func TestAFailingTestIsTheAnswer(t *testing.T) {
 
 	edit(t, filepath.Join(dir, "lock/lock.go"), "		env.Send(0, Request{env.Now()})\n", "		env.Note(\"asks\")\n		env.Send(0, Request{env.Now()})\n")
 	out = fails(t, dir, "go test -run TestLock ./lock")
-	require.Contains(t, out, "testdata/repros/")
-	require.Contains(t, out, fell)
+	require.Regexp(t, `testdata/repros/\S+: violation of one holder: violated at `, out)
 	edit(t, declared, bad, good)
 	succeeds(t, dir, "go test ./lock")
 	kept, err := filepath.Glob(filepath.Join(dir, "lock/testdata/repros/*.json"))
