@@ -42,8 +42,8 @@ func newFixture(t *testing.T) fixture {
 	}
 	f.write("tool/go.mod", "module tool\n\ngo 1.26.0\n\nrequire example.org/dep v1.2.0\n")
 	f.write("tool/protocols/kv/kv.go", "package kv\n")
-	f.write("work/host/go.mod", hostMod)
-	f.write("work/host/internal/core/core.go", "package core\n\nimport _ \"example.org/dep\"\n")
+	f.write("repos/host/go.mod", hostMod)
+	f.write("repos/host/internal/core/core.go", "package core\n\nimport _ \"example.org/dep\"\n")
 	return f
 }
 
@@ -80,16 +80,16 @@ func (f fixture) create(dir string) (*Result, error) {
 // variant writes the nested module, and returns the variant of the dependency that it builds the host with.
 func (f fixture) variant() string {
 	before := f.hostFiles()
-	_, err := f.create("work/host/hunt")
+	_, err := f.create("repos/host/hunt")
 	require.NoError(f, err)
 	require.Equal(f, before, f.hostFiles())
-	f.write("work/host/hunt/use.go", "package hunt\n\nimport _ \"example.org/host/v2/internal/core\"\nimport _ \"tool/protocols/kv\"\n")
-	return f.run("work/host/hunt", "list", "-deps", "-f", "{{.Doc}}")
+	f.write("repos/host/hunt/use.go", "package hunt\n\nimport _ \"example.org/host/v2/internal/core\"\nimport _ \"tool/protocols/kv\"\n")
+	return f.run("repos/host/hunt", "list", "-deps", "-f", "{{.Doc}}")
 }
 
 func (f fixture) hostFiles() map[string]string {
 	files := map[string]string{}
-	require.NoError(f, fs.WalkDir(os.DirFS(f.root), "work", func(name string, d fs.DirEntry, err error) error {
+	require.NoError(f, fs.WalkDir(os.DirFS(f.root), "repos", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() && !strings.Contains(name, "/hunt/") {
 			files[name] = f.read(name)
 		}
@@ -103,30 +103,30 @@ func TestNestedModuleBuildsTheHostsCode(t *testing.T) {
 	for want, prepare := range map[string]func(fixture){
 		"v1.0.0": func(fixture) {},
 		"v1.1.0": func(f fixture) {
-			f.write("work/host/go.mod", hostMod+"replace example.org/dep v1.0.0 => example.org/dep v1.1.0\n")
+			f.write("repos/host/go.mod", hostMod+"replace example.org/dep v1.0.0 => example.org/dep v1.1.0\n")
 		},
 		"my fork": func(f fixture) {
 			f.writeDependency("my fork")
-			f.write("work/host/go.mod", hostMod+"replace example.org/dep => \"../../my fork\"\n")
+			f.write("repos/host/go.mod", hostMod+"replace example.org/dep => \"../../my fork\"\n")
 		},
 		"member": func(f fixture) {
 			f.writeDependency("member")
-			f.run("work", "work", "init", "host", "../member")
+			f.run("repos", "repos", "init", "host", "../member")
 		},
 		"replaced": func(f fixture) {
 			f.writeDependency("replaced")
-			f.write("work/go.work", "go 1.22\nuse ./host\nreplace example.org/dep => ../replaced\n")
+			f.write("repos/go.work", "go 1.22\nuse ./host\nreplace example.org/dep => ../replaced\n")
 		},
 		"vendored": func(f fixture) {
-			f.run("work/host", "mod", "tidy")
-			f.run("work/host", "mod", "vendor")
-			f.write("work/host/vendor/example.org/dep/dep.go", "// vendored\npackage dep\n")
+			f.run("repos/host", "mod", "tidy")
+			f.run("repos/host", "mod", "vendor")
+			f.write("repos/host/vendor/example.org/dep/dep.go", "// vendored\npackage dep\n")
 			f.Setenv("GOPROXY", "off")
 		},
 		"workspace vendor": func(f fixture) {
-			f.run("work", "work", "init", "host")
-			f.run("work", "work", "vendor")
-			f.write("work/vendor/example.org/dep/dep.go", "// workspace vendor\npackage dep\n")
+			f.run("repos", "repos", "init", "host")
+			f.run("repos", "repos", "vendor")
+			f.write("repos/vendor/example.org/dep/dep.go", "// workspace vendor\npackage dep\n")
 		},
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -140,23 +140,23 @@ func TestNestedModuleBuildsTheHostsCode(t *testing.T) {
 
 func TestUpdateFollowsTheHostAndKeepsTheUsersWork(t *testing.T) {
 	long.Only(t, "runs the go command many times")
-	const goMod, code = "work/host/hunt/go.mod", "work/host/hunt/library_test.go"
+	const goMod, code = "repos/host/hunt/go.mod", "repos/host/hunt/library_test.go"
 	f := newFixture(t)
 	require.Equal(t, "v1.0.0", f.variant())
 	f.write(code, "package hunt // mine\n")
-	require.NoError(t, os.Remove(f.path("work/host/hunt/node_test.go")))
+	require.NoError(t, os.Remove(f.path("repos/host/hunt/node_test.go")))
 
-	f.write("work/host/go.mod", strings.Replace(hostMod, "v1.0.0", "v1.1.0", 1))
+	f.write("repos/host/go.mod", strings.Replace(hostMod, "v1.0.0", "v1.1.0", 1))
 	require.Equal(t, "v1.1.0", f.variant())
 	require.Equal(t, "package hunt // mine\n", f.read(code))
-	require.NoFileExists(t, f.path("work/host/hunt/node_test.go"))
+	require.NoFileExists(t, f.path("repos/host/hunt/node_test.go"))
 
 	f.write(goMod, strings.Replace(f.read(goMod), "v1.1.0 "+pinMark, "v1.0.0", 1))
 	require.Equal(t, "v1.0.0", f.variant())
 
 	before := f.read(goMod)
 	f.write("tool/go.mod", "module (")
-	_, err := f.create("work/host/hunt")
+	_, err := f.create("repos/host/hunt")
 	require.Error(t, err)
 	require.Equal(t, before, f.read(goMod))
 }
@@ -164,14 +164,14 @@ func TestUpdateFollowsTheHostAndKeepsTheUsersWork(t *testing.T) {
 func TestBadPlacesAreRefused(t *testing.T) {
 	f := newFixture(t)
 	f.write("broken/go.mod", hostMod+"replace example.org/dep => ../gone\n")
-	f.write("other/go.work", "go 1.22\nuse ../work/host\n")
+	f.write("other/go.work", "go 1.22\nuse ../repos/host\n")
 	f.write("other/unlisted/go.mod", "module unlisted\n")
 	for dir, want := range map[string]string{
-		"work/hunt":           "is not inside a Go module",
-		"work/host":           "holds the module example.org/host/v2",
-		"work/host/internal":  "holds core",
-		"work/host/go.mod":    "want a new or empty directory",
-		"work/host/my hunt":   "set --module",
+		"repos/hunt":          "is not inside a Go module",
+		"repos/host":          "holds the module example.org/host/v2",
+		"repos/host/internal": "holds core",
+		"repos/host/go.mod":   "want a new or empty directory",
+		"repos/host/my hunt":  "set --module",
 		"broken/hunt":         "../gone",
 		"other/unlisted/hunt": "go work use",
 	} {
