@@ -142,9 +142,11 @@ var (
 // GitHub's runner obeys a line of the log that starts with "::", even after spaces, or that has "##[" anywhere.
 var workflowCommand = regexp.MustCompile(`(^|[\r\n])[\s\v\x{85}\pZ]*::|##\[`)
 
+var insertSpace = strings.NewReplacer("::", ": :", "##[", "## [").Replace
+
 // defused breaks up the workflow commands in a text, so that the runner obeys none of them.
 func defused(text string) string {
-	return workflowCommand.ReplaceAllStringFunc(text, strings.NewReplacer("::", ": :", "##[", "## [").Replace)
+	return workflowCommand.ReplaceAllStringFunc(text, insertSpace)
 }
 
 // defusingWriter applies defused to each write.

@@ -1,6 +1,6 @@
 // The table of a tour's step. The reader predicts the verdict of a cell, and the page then shows the cell's run and its verdict.
 
-import { $, element } from './dom.js';
+import { $, button, element } from './dom.js';
 import { change, session } from './session.js';
 
 const HOLDS = 'holds';
@@ -29,19 +29,18 @@ async function runCell(Source, predicted, td) {
   td.querySelector('button').focus({ preventScroll: true });
 }
 
-function button(text, td, source) {
-  const b = element('button', {}, text);
+function cellButton(text, td, source) {
+  const b = button(text, () => runCell(source, text, td));
   b.ariaLabel = `${td.dataset.name}: ${text}`;
-  b.onclick = () => runCell(source, text, td);
   return b;
 }
 
 // fill gives a cell a button for each prediction or, once it has run, one button that shows the run again.
 function fill(td, source) {
   const answer = answers.get(source);
-  if (!answer) return td.replaceChildren(button(HOLDS, td, source), ' ', button(FAILS, td, source));
+  if (!answer) return td.replaceChildren(cellButton(HOLDS, td, source), ' ', cellButton(FAILS, td, source));
   const { predicted, outcome } = answer;
-  const result = button(`${outcome} (${predicted === outcome ? 'right' : 'wrong'})`, td, source);
+  const result = cellButton(`${outcome} (${predicted === outcome ? 'right' : 'wrong'})`, td, source);
   result.className = outcome === HOLDS ? 'held' : 'failed';
   td.replaceChildren(result);
 }
