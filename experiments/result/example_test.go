@@ -2,6 +2,7 @@ package result_test
 
 import (
 	"fmt"
+	"math"
 
 	"lightcone/experiments/result"
 )
@@ -15,4 +16,12 @@ func Example() {
 	fmt.Println(v.Verdict, v.Name+":", v.Detail)
 	// Output:
 	// pass attempts are as expected: 1.4, expected 1.43
+}
+
+// A table shows only the digits that the confidence interval supports.
+func ExampleCells() {
+	m := result.Measure{Name: "latency", Unit: "ms", Value: 3.1686, Low: 2.0062, High: 4.9703, Expected: math.NaN()}
+	value, interval, _ := result.Cells(m)
+	fmt.Printf("%s (%s)\n", value, interval)
+	// Output: 3.2 (2.0 .. 5.0)
 }

@@ -2,11 +2,13 @@ package scenario_test
 
 import (
 	"fmt"
+	"log"
 
 	"lightcone/experiments"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
+	"lightcone/sim"
 )
 
 // This example reads a scenario through a catalog, binds it to a seed, and runs it.
@@ -60,4 +62,37 @@ network: {los: 0.1}
 	// hello.yaml:4:11: $.network.los: got the unknown key los, want one of bandwidth, bursts, corrupt, drop, duplicate, fifo, jitter, latency, loss, matrix, queue, reorder, timing; nearest is loss
 	//     network: {los: 0.1}
 	//               ^
+}
+
+// This example adds an observer to every run of a catalog.
+func ExampleCatalog_Intercept() {
+	catalog, err := scenario.NewCatalog([]declare.Protocol{raft.Protocol()}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	catalog.Intercept(func(p *scenario.Plan, execute func(sim.Observer)) {
+		execute(sim.ObserverFunc(func(e *sim.Event) {
+			if e.Kind == sim.Crashed {
+				fmt.Printf("seed %d: %v crashed at %v\n", p.Seed, e.Node, e.Time)
+			}
+		}))
+	})
+
+	s, err := catalog.Read("crash.yaml", []byte(`
+protocol: raft
+nodes: 3
+duration: 2s
+faults: [{kind: crash, node: 2, at: 1s}]
+`))
+	if err != nil {
+		log.Fatal(err)
+	}
+	p, err := s.Plan(7)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if _, err := p.Execute(scenario.Execution{}); err != nil {
+		log.Fatal(err)
+	}
+	// Output: seed 7: n2 crashed at 1s
 }
