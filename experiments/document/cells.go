@@ -105,5 +105,10 @@ func WhyNoInterval(e runs.SummaryEstimate) string {
 	if why, ok := strings.CutPrefix(e.Method, runs.PooledMethod+", no interval: "); ok {
 		return why
 	}
+	// Without a reason, a value on which the runs disagree would look exact.
+	runsDiffer := e.Error != nil && *e.Error > 0
+	if runsDiffer && e.Low == nil && e.High == nil {
+		return "too few runs"
+	}
 	return ""
 }

@@ -63,3 +63,21 @@ func TestTableSaysWhyThereIsNoInterval(t *testing.T) {
 		require.Equal(t, want, Unit{Scale: 1}.Interval(e))
 	}
 }
+
+func TestShareWithEventsInOneRunDoesNotLookExact(t *testing.T) {
+	interval := func(staleReads ...float64) string {
+		table := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "stale reads", Unit: "of reads"}}}
+		for seed, stale := range staleReads {
+			table.Rows = append(table.Rows, runs.Row{
+				Seed:   uint64(seed),
+				Values: []float64{stale / 100},
+				Parts:  []float64{stale},
+				Wholes: []float64{100},
+			})
+		}
+		return Unit{Scale: 1}.Interval(table.Estimate(0, 0, runs.Mean, runs.Confidence).JSON())
+	}
+	require.Equal(t, "none: too few runs", interval(0, 0, 3, 0, 0))
+	require.Empty(t, interval(3, 3, 3, 3, 3))
+	require.Contains(t, interval(2, 3, 4, 3, 2), " .. ")
+}
