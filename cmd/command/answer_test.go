@@ -98,9 +98,29 @@ func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
 		"network.latency=1ms,5ms": "Latency (median)",
 		"network.loss=0,0.3":      "Availability",
 		"params.read=1,2":         "Stale reads",
+		"disk.sync=serial,group":  "Throughput",
 	} {
 		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--vary", vary), " runs\n\n"+want, vary)
 	}
+}
+
+func TestShedRequestsDoNotMakeOverloadLookFast(t *testing.T) {
+	inEmptyDir(t)
+	const service = `
+services: {api: {time: 10ms, queue: {limit: 20}}}
+clients: {count: 1, timeout: 1s, workload: {loop: open, rate: 25/s}}
+duration: 4s
+warm-up: 1s
+seeds: 3
+vary: {clients.workload.rate: [25/s, 300/s]}
+`
+	require.NoError(t, os.WriteFile("api.yaml", []byte(service), 0o644))
+	// An accepted request waits for about 20 others, while two thirds of the requests are rejected at once.
+	require.Regexp(t, `\nSuccess latency \(median\) rises from 12\S* ms to 2[01]\d\S* ms`, printed(t, "sweep", "api.yaml"))
+
+	// With a long queue, requests time out instead, and the successes alone would hide that.
+	out := printed(t, "sweep", "api.yaml", "--fresh", "--set", "services.api.queue.limit=10000")
+	require.Contains(t, out, "\nLatency (median) rises")
 }
 
 func TestOnlySharesKeepTheirNines(t *testing.T) {

@@ -32,7 +32,7 @@ var questions = []struct {
 	keys    []string
 	metrics []string
 }{
-	{[]string{"processor", "clients.count", "clients.rate", "clients.workload.rate", "clients.workload.think"}, aboutLoad},
+	{[]string{"processor", "disk.sync", "clients.count", "clients.rate", "clients.workload.rate", "clients.workload.think"}, aboutLoad},
 	{[]string{"network.loss", "network.bursts"}, aboutLoss},
 	{[]string{"network", "regions", "disk"}, aboutDelay},
 	{[]string{"clocks"}, aboutClocks},
@@ -83,6 +83,7 @@ func (w *Swept) suggested(first []string) []int {
 	}
 	chosen := w.measured(first)
 	add := func(m int) {
+		m = w.withoutQuickFailures(m)
 		if len(chosen) < mostSuggested && !slices.Contains(chosen, m) {
 			chosen = append(chosen, m)
 		}
@@ -100,6 +101,36 @@ func (w *Swept) suggested(first []string) []int {
 		return general[:min(len(general), mostSuggested)]
 	}
 	return chosen
+}
+
+// successLatency maps each latency of all operations to the same statistic of the successful ones.
+var successLatency = map[string]string{
+	meter.MeanName:   meter.OKMeanName,
+	meter.MedianName: meter.OKMedianName,
+	meter.P95Name:    meter.OKP95Name,
+	meter.TailName:   meter.OKTailName,
+	meter.P999Name:   meter.OKP999Name,
+}
+
+// withoutQuickFailures replaces a latency with that of the successful operations if failures lower it by over a tenth at
+// some point. Otherwise a service that sheds load would seem to get faster under overload.
+func (w *Swept) withoutQuickFailures(metric int) int {
+	name, isLatency := successLatency[w.Table.Measures[metric].Name]
+	if !isLatency {
+		return metric
+	}
+	found := w.measured([]string{name})
+	if len(found) == 0 {
+		return metric
+	}
+	for p := range w.Table.Points {
+		all := w.Table.Estimate(p, metric, runs.Mean, runs.Confidence)
+		successes := w.Table.Estimate(p, found[0], runs.Mean, runs.Confidence)
+		if !all.Above && all.Value < 0.9*successes.Value {
+			return found[0]
+		}
+	}
+	return metric
 }
 
 // measured returns the metrics of exactly the given names that have a value in some run.

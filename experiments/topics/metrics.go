@@ -52,7 +52,7 @@ var metricGroups = []struct {
 		{"latency, 99th percentile", "ms", "99th percentile of latency."},
 		{"latency, p99.9", "ms", "99.9th percentile of latency."},
 		{"latency, maximum", "ms", "Highest latency."},
-		{"latency of good answers, mean", "ms", "Mean latency of successful operations. The other latencies also include the waits of operations that got no response."},
+		{"latency of good answers, mean", "ms", "Mean latency of successful operations. The other latencies also include the waits of operations that got no response, and the error responses of services."},
 		{"latency of good answers, median", "ms", "Median latency of successful operations."},
 		{"latency of good answers, p95", "ms", "95th percentile of the latency of successful operations."},
 		{"latency of good answers, 99th percentile", "ms", "99th percentile of the latency of successful operations."},
