@@ -92,7 +92,7 @@ func TestUntilStatesTheQuestion(t *testing.T) {
 
 func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
 	inEmptyDir(t)
-	const store = "{protocol: quorum, nodes: 3, duration: 1s, seeds: 3, clients: {count: 1, timeout: 100ms, workload: {think: 20ms}}}"
+	const store = "{protocol: quorum, nodes: 3, duration: 1s, seeds: 3, disk: {latency: 1ms}, clients: {count: 1, timeout: 100ms, workload: {think: 20ms}}}"
 	require.NoError(t, os.WriteFile("store.yaml", []byte(store), 0o644))
 	for vary, want := range map[string]string{
 		"network.latency=1ms,5ms": "Latency (median)",
