@@ -43,6 +43,12 @@ A scenario supplies its protocol, parameters, nodes, clients and checks, but not
 The exit code is that of the row without faults.`,
 		Example: `  lightcone tolerates two-phase-commit three-phase-commit
   lightcone tolerates raft --set params.reads=lease`,
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 || declares(".") {
+				return nil
+			}
+			return exactly(1, "a protocol such as raft, or a scenario; none if there is a "+scenario.Declared+" here")(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				args = []string{theScenario(args)}

@@ -37,6 +37,13 @@ func TestToleratesWritesItsResults(t *testing.T) {
 	require.NoFileExists(t, "table/mine-crash-stop-liveness.html")
 }
 
+func TestToleratesWithoutAScenarioAsksForAProtocol(t *testing.T) {
+	inEmptyDir(t)
+	code, _, errs := lightcone(t, "tolerates")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "tolerates has 0 arguments, want a protocol")
+}
+
 func TestToleratesReportsAllBadArguments(t *testing.T) {
 	inEmptyDir(t)
 	code, _, errs := lightcone(t, "tolerates", "rafft", "three-tier", "kv", "--events", "0", "--max-faulty", "9")
