@@ -239,9 +239,9 @@ else
 	CGO_ENABLED=0 GOOS=darwin go build ./... && CGO_ENABLED=0 GOOS=windows go build ./...
 	go test -count=1 -vet=off -timeout 30m -run HandlersCompile ./internal/host/build -cross
 	$(LONG) GOMAXPROCS=1 go test -count=1 -run Digests ./experiments
-	$(LONG) GOAMD64=v3 go test -count=1 -vet=off $(PINNED)
+	$(LONG) GOAMD64=v3 go test -count=1 -vet=off -timeout 30m $(PINNED)
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off -run Digests ./experiments
-	$(LONG) GODEBUG=cpu.fma=off go test -count=1 $(PINNED)
+	$(LONG) GODEBUG=cpu.fma=off go test -count=1 -timeout 30m $(PINNED)
 	$(LONG) GODEBUG=cpu.fma=off go test -count=1 -run Digests ./experiments
 	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -short $(PINNED)
 	$(LONG) CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -timeout 30m -run Digests ./experiments
