@@ -119,7 +119,7 @@ vary: {clients.workload.rate: [25/s, 300/s]}
 	require.Regexp(t, `\nSuccess latency \(median\) rises from 12\S* ms to 2[01]\d\S* ms`, printed(t, "sweep", "api.yaml"))
 
 	// With a long queue, requests time out instead, and the successes alone would hide that.
-	out := printed(t, "sweep", "api.yaml", "--fresh", "--set", "services.api.queue.limit=10000")
+	out := printed(t, "sweep", "api.yaml", "--fresh", "--vary", "clients.workload.rate=300/s", "--vary", "services.api.queue.limit=20,10000")
 	require.Contains(t, out, "\nLatency (median) rises")
 }
 

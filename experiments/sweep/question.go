@@ -83,17 +83,20 @@ func (w *Swept) suggested(first []string) []int {
 	}
 	chosen := w.measured(first)
 	add := func(m int) {
-		m = w.withoutQuickFailures(m)
 		if len(chosen) < mostSuggested && !slices.Contains(chosen, m) {
 			chosen = append(chosen, m)
 		}
 	}
 	for _, metrics := range topics { // "it makes no difference" answers a question too
-		add(metrics[0])
+		add(w.withoutQuickFailures(metrics[0]))
 	}
 	general := w.measured(w.names(result.InOrder(w.Table, result.Leading(w.Table))))
 	for _, m := range append(slices.Concat(topics...), general...) {
-		if len(chosen) < mostSuggested && w.changes(m) {
+		if len(chosen) >= mostSuggested {
+			break
+		}
+		m = w.withoutQuickFailures(m)
+		if w.changes(m) {
 			add(m)
 		}
 	}
@@ -113,7 +116,7 @@ var successLatency = map[string]string{
 }
 
 // withoutQuickFailures replaces a latency with that of the successful operations if failures lower it by over a tenth at
-// some point. Otherwise a service that sheds load would seem to get faster under overload.
+// some point, and raise it at none. A service that sheds load would otherwise seem to get faster under overload.
 func (w *Swept) withoutQuickFailures(metric int) int {
 	name, isLatency := successLatency[w.Table.Measures[metric].Name]
 	if !isLatency {
@@ -123,14 +126,19 @@ func (w *Swept) withoutQuickFailures(metric int) int {
 	if len(found) == 0 {
 		return metric
 	}
+	const margin = 0.9
+	chosen := metric
 	for p := range w.Table.Points {
 		all := w.Table.Estimate(p, metric, runs.Mean, runs.Confidence)
 		successes := w.Table.Estimate(p, found[0], runs.Mean, runs.Confidence)
-		if !all.Above && all.Value < 0.9*successes.Value {
-			return found[0]
+		switch {
+		case all.Above, successes.Value < margin*all.Value:
+			return metric // the successes alone would hide the timeouts and slow failures at this point
+		case all.Value < margin*successes.Value:
+			chosen = found[0]
 		}
 	}
-	return metric
+	return chosen
 }
 
 // measured returns the metrics of exactly the given names that have a value in some run.
