@@ -243,9 +243,9 @@ else
 	$(LONG) GOAMD64=v3 go test -count=1 -vet=off -run Digests ./experiments
 	$(LONG) GODEBUG=cpu.fma=off go test -count=1 -timeout 30m $(PINNED)
 	$(LONG) GODEBUG=cpu.fma=off go test -count=1 -run Digests ./experiments
-	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -short $(PINNED)
+	CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -timeout 30m -short $(PINNED)
 	$(LONG) CGO_ENABLED=0 GOARCH=arm64 go test -count=1 -vet=off -exec qemu-aarch64 -timeout 30m -run Digests ./experiments
-	$(WASM) go test -count=1 -vet=off -short $(PINNED)
+	$(WASM) go test -count=1 -vet=off -timeout 30m -short $(PINNED)
 	$(LONG) $(WASM) go test -count=1 -vet=off -timeout 30m -run Digests ./experiments
 	go test -count=1 -vet=off -timeout 30m -v -run AProgramForAPage ./cmd -small
 endif

@@ -34,7 +34,7 @@ confirm-fixes: ## hunt replstore's ten bugs, and replay each with its fix and wi
 	cd $(SUBJECTS)/replstore && go test -vet=off -timeout 0 -v -run TestOnlyFixesAreConfirmed -fixes 500
 
 subjects-portability: ## the same digests of the subjects in repeated runs, under the race detector and on arm64 (needs qemu-user)
-	LIGHTCONE_LONG=1 go test -count=1 -race -timeout 30m $(ROOT)/sim/clustertest
+	LIGHTCONE_LONG=1 go test -count=1 -race -timeout 60m $(ROOT)/sim/clustertest
 	cd $(SUBJECTS) && go test -count=1 -timeout 0 -v ./portability -portability
 	$(BUILD)
 	@digest() { env "$$@" $(LIGHTCONE) run ../programs/testdata/kv --out $(OUT)/portability | grep '^digest'; }; \
