@@ -111,7 +111,7 @@ func TestNestedModuleBuildsTheHostsCode(t *testing.T) {
 		},
 		"member": func(f fixture) {
 			f.writeDependency("member")
-			f.run("repos", "repos", "init", "host", "../member")
+			f.run("repos", "work", "init", "host", "../member")
 		},
 		"replaced": func(f fixture) {
 			f.writeDependency("replaced")
@@ -124,8 +124,8 @@ func TestNestedModuleBuildsTheHostsCode(t *testing.T) {
 			f.Setenv("GOPROXY", "off")
 		},
 		"workspace vendor": func(f fixture) {
-			f.run("repos", "repos", "init", "host")
-			f.run("repos", "repos", "vendor")
+			f.run("repos", "work", "init", "host")
+			f.run("repos", "work", "vendor")
 			f.write("repos/vendor/example.org/dep/dep.go", "// workspace vendor\npackage dep\n")
 		},
 	} {
