@@ -65,20 +65,35 @@ func (t *Table) Contradicts(point, metric int, expected Range) bool {
 }
 
 // unseenRange returns the true values that runs with few events, or none, leave plausible. Under random faults,
-// exceptions come in clusters, so each run is one trial. Otherwise each operation is.
+// exceptions come in clusters, so each run is one trial. Otherwise the exceptions of a run count as one burst, as from
+// a full queue, and a trial is as many operations as the largest burst.
 func (t *Table) unseenRange(point, metric int, value float64, share bool) (low, high float64) {
 	events, runs := t.eventRuns(point, metric)
 	trials := float64(runs)
 	if t.Ratio(point, metric) && !t.Random(point) && t.Kind(metric) != measure.KindTimeShare {
-		_, operations := t.sums(point, metric).total()
-		trials = max(trials, operations)
-		events = max(events, int(math.Round(min(value, 1-value)*operations)))
+		s := t.sums(point, metric)
+		_, operations := s.total()
+		burst := max(1, s.mostExceptions())
+		trials = max(trials, operations/burst)
 	}
 	most := reliability.Rate(events, trials, Confidence).High
 	if share && value > 0.5 {
 		return 1 - most, 1
 	}
 	return 0, most
+}
+
+// mostExceptions returns the largest number of operations in one run that had the rarer outcome of a share.
+func (s sums) mostExceptions() float64 {
+	isNearOne := s.Share && s.Value() > 0.5
+	most := 0.0
+	for i, exceptions := range s.Part {
+		if isNearOne {
+			exceptions = s.Whole[i] - s.Part[i]
+		}
+		most = max(most, exceptions)
+	}
+	return most
 }
 
 // widened extends a range by the factor within which it counts as confirmed. For a share, that applies to the odds.

@@ -88,10 +88,10 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	return e
 }
 
-// isTooWide reports whether the interval of a ratio is wider than [reliability.Sums.Estimate] allows, which is a factor
-// of 1000 on each side. For a share, it compares the odds. Such an interval says nothing, and flattens a plot.
+// isTooWide reports whether the ends of a ratio's interval differ by a factor of over a million. For a share, it
+// compares their odds. Such an interval says nothing, and flattens a plot.
 func (s sums) isTooWide(e Estimate) bool {
-	const widest = 1000 * 1000
+	const widest = 1e6 // reliability.Sums.Estimate allows the same width, but before the extension for skew
 	if s.Nines {
 		return false // these are logarithms, whose interval stays readable
 	}
