@@ -64,29 +64,20 @@ func TestTableSaysWhyThereIsNoInterval(t *testing.T) {
 	}
 }
 
-// shareInterval returns the confidence interval that a table shows for runs of 100 reads each.
-func shareInterval(staleReads ...float64) string {
-	table := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "stale reads", Unit: "of reads"}}}
-	for seed, stale := range staleReads {
-		table.Rows = append(table.Rows, runs.Row{
-			Seed:   uint64(seed),
-			Values: []float64{stale / 100},
-			Parts:  []float64{stale},
-			Wholes: []float64{100},
-		})
-	}
-	return Unit{Scale: 1}.Interval(table.Estimate(0, 0, runs.Mean, runs.Confidence).JSON())
-}
-
 func TestShareWithEventsInOneRunDoesNotLookExact(t *testing.T) {
-	require.Equal(t, "none: too few runs", shareInterval(0, 0, 3, 0, 0))
-	require.Empty(t, shareInterval(3, 3, 3, 3, 3))
-	require.Contains(t, shareInterval(2, 3, 4, 3, 2), " .. ")
-}
-
-func TestShareWithFewEventsKeepsOnlyAUsefulInterval(t *testing.T) {
-	require.Equal(t, "none: only 2 events", shareInterval(1, 1, 0, 0, 0, 0, 0, 0))
-	require.Equal(t, "none: only 2 events", shareInterval(99, 99, 100, 100, 100, 100, 100, 100))
-	require.Equal(t, "none: only 3 events", shareInterval(1, 1, 20, 0, 0, 0, 0, 0, 0, 0), "one run has nearly all")
-	require.Contains(t, shareInterval(1, 1, 2, 0, 0, 0, 0, 0, 0, 0), " .. ")
+	interval := func(staleReads ...float64) string {
+		table := &runs.Table{Points: [][]int{{}}, Measures: []runs.Measure{{Name: "stale reads", Unit: "of reads"}}}
+		for seed, stale := range staleReads {
+			table.Rows = append(table.Rows, runs.Row{
+				Seed:   uint64(seed),
+				Values: []float64{stale / 100},
+				Parts:  []float64{stale},
+				Wholes: []float64{100},
+			})
+		}
+		return Unit{Scale: 1}.Interval(table.Estimate(0, 0, runs.Mean, runs.Confidence).JSON())
+	}
+	require.Equal(t, "none: too few runs", interval(0, 0, 3, 0, 0))
+	require.Empty(t, interval(3, 3, 3, 3, 3))
+	require.Contains(t, interval(2, 3, 4, 3, 2), " .. ")
 }

@@ -60,7 +60,6 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	e.Events = events
 	values := t.Values(point, metric)
 	ratio := t.Ratio(point, metric)
-	hasFewEvents := events < fewestEvents && events < all
 	switch {
 	case !ratio && t.Suited(point, metric, Mean) == Nonzero && t.coin(metric):
 		return e // the binomial interval is exact
@@ -73,32 +72,14 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	case events == 0:
 		e.Rare = true
 		e.dropInterval(noEventMethod)
-	case hasFewEvents && t.Random(point):
+	case events < fewestEvents && events < all && t.Random(point):
 		e.Rare = true
 		e.dropInterval(fewEventsMethod)
 	case ratio && e.Low < e.High:
-		s := t.sums(point, metric)
-		skewed := s.Skewed(events, e.Level)
+		skewed := t.sums(point, metric).Skewed(events, e.Level)
 		e.widen(skewed.Low, skewed.High, ", longer for skew, conservative")
-		if hasFewEvents && s.isTooWide(e) {
-			e.Rare = true
-			e.dropInterval(fewEventsMethod)
-		}
 	}
 	return e
-}
-
-// isTooWide reports whether the ends of a ratio's interval differ by a factor of over a million. For a share, it
-// compares their odds. Such an interval says nothing, and flattens a plot.
-func (s sums) isTooWide(e Estimate) bool {
-	const widest = 1e6 // reliability.Sums.Estimate allows the same width, but before the extension for skew
-	if s.Nines {
-		return false // these are logarithms, whose interval stays readable
-	}
-	if s.Share {
-		e = e.mapped(func(p float64) float64 { return p / (1 - p) })
-	}
-	return e.Low > 0 && e.High > widest*e.Low
 }
 
 // isCount reports whether a metric counts events in each run.
