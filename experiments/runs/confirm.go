@@ -34,12 +34,12 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		if expected.Never(share) || !share && !t.isCount(metric) {
 			return true
 		}
-		low, high := t.unseenRange(point, metric, e.Value, share)
+		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
 	case !t.Random(point) && e.Events == 0:
 		return true
 	case !e.Known() && share:
-		low, high := t.unseenRange(point, metric, e.Value, share)
+		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
 	case !e.Known():
 		return false
@@ -65,16 +65,13 @@ func (t *Table) Contradicts(point, metric int, expected Range) bool {
 }
 
 // unseenRange returns the true values that runs with few events, or none, leave plausible. Under random faults,
-// exceptions come in clusters, so each run is one trial. Otherwise the exceptions of a run count as one burst, as from
-// a full queue, and a trial is as many operations as the largest burst.
-func (t *Table) unseenRange(point, metric int, value float64, share bool) (low, high float64) {
+// exceptions come in clusters, so each run is one trial. Otherwise a share of operations is counted in bursts.
+func (t *Table) unseenRange(point, metric int, s Statistic, value float64, share bool) (low, high float64) {
 	events, runs := t.eventRuns(point, metric)
 	trials := float64(runs)
-	if t.Ratio(point, metric) && !t.Random(point) && t.Kind(metric) != measure.KindTimeShare {
-		s := t.sums(point, metric)
-		_, operations := s.total()
-		burst := max(1, s.mostExceptions())
-		trials = max(trials, operations/burst)
+	ofOperations := s == Mean && t.Ratio(point, metric) && t.Kind(metric) != measure.KindTimeShare
+	if ofOperations && !t.Random(point) {
+		events, trials = t.sums(point, metric).inBursts()
 	}
 	most := reliability.Rate(events, trials, Confidence).High
 	if share && value > 0.5 {
@@ -83,17 +80,22 @@ func (t *Table) unseenRange(point, metric int, value float64, share bool) (low, 
 	return 0, most
 }
 
-// mostExceptions returns the largest number of operations in one run that had the rarer outcome of a share.
-func (s sums) mostExceptions() float64 {
+// inBursts counts the exceptions to a share's usual outcome, and all operations, in units of the most exceptions in one
+// run. Those of one run may have a single cause, such as a full queue, so they are not independent.
+func (s sums) inBursts() (events int, trials float64) {
 	isNearOne := s.Share && s.Value() > 0.5
-	most := 0.0
+	burst := 1.0
+	total := 0.0
 	for i, exceptions := range s.Part {
 		if isNearOne {
 			exceptions = s.Whole[i] - s.Part[i]
 		}
-		most = max(most, exceptions)
+		burst = max(burst, exceptions)
+		total += exceptions
 	}
-	return most
+	_, operations := s.total()
+	operations = max(operations, float64(len(s.Part))) // each run is at least one trial
+	return int(math.Ceil(total/burst - rounding)), operations / burst
 }
 
 // widened extends a range by the factor within which it counts as confirmed. For a share, that applies to the odds.

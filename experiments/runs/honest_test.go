@@ -78,34 +78,3 @@ func TestNinesAreThoseOfAllRunsTogether(t *testing.T) {
 	require.InDelta(t, -math.Log10(0.002), e.Value, 1e-12)
 	require.True(t, e.Low < e.Value && e.Value < e.High, "%+v", e)
 }
-
-// Few runs with many errors each say less about the error rate than as many independent errors would.
-func TestBurstsOfErrorsDoNotConfirmATightBound(t *testing.T) {
-	const operations = 400 // in each of 25 runs, which makes 10,000
-	confirms := func(bound float64, errors ...float64) bool {
-		failures := rowsOf("of operations", make([]float64, 25)...)
-		successes := rowsOf("of operations", make([]float64, 25)...)
-		set := func(r *Row, part float64) {
-			r.Values = []float64{part / operations}
-			r.Parts = []float64{part}
-			r.Wholes = []float64{operations}
-		}
-		byRun := make([]float64, 25)
-		copy(byRun, errors)
-		for i, n := range byRun {
-			set(&failures.Rows[i], n)
-			set(&successes.Rows[i], operations-n)
-		}
-		got := failures.Confirms(0, 0, Mean, Range{Low: math.Inf(-1), High: bound})
-		require.Equal(t, got, successes.Confirms(0, 0, Mean, Range{Low: 1 - bound, High: math.Inf(1)}))
-		return got
-	}
-
-	// The upper limits of a Poisson mean are 3.69 for no event, 5.57 for one, and 7.22 for two.
-	require.False(t, confirms(0.00036))
-	require.True(t, confirms(0.00037))
-	require.False(t, confirms(0.0055, 10))
-	require.True(t, confirms(0.0056, 10))
-	require.False(t, confirms(0.0072, 10, 8))
-	require.True(t, confirms(0.0073, 10, 8))
-}

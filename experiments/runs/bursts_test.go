@@ -1,0 +1,82 @@
+package runs
+
+import (
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The upper 95% confidence limits of a Poisson mean: half the 97.5% quantile of chi-squared with 2, 4 and 6
+// degrees of freedom.
+const (
+	limitOfNone = 3.689
+	limitOfOne  = 5.572
+	limitOfTwo  = 7.225
+)
+
+// errorTables returns the shares of failed and of successful operations. The runs beyond errors have no error.
+func errorTables(operations, errors []float64) (failures, successes *Table) {
+	failures = rowsOf("of operations", operations...)
+	successes = rowsOf("of operations", operations...)
+	set := func(r *Row, part, whole float64) {
+		r.Values = []float64{part / whole}
+		r.Parts = []float64{part}
+		r.Wholes = []float64{whole}
+	}
+	failed := make([]float64, len(operations))
+	copy(failed, errors)
+	for i, whole := range operations {
+		set(&failures.Rows[i], failed[i], whole)
+		set(&successes.Rows[i], whole-failed[i], whole)
+	}
+	return failures, successes
+}
+
+func noMoreThan(bound float64) Range { return Range{Low: math.Inf(-1), High: bound} }
+
+func noLessThan(bound float64) Range { return Range{Low: bound, High: math.Inf(1)} }
+
+// Few runs with many errors each say less about the error rate than as many independent errors would.
+func TestBurstsOfErrorsDoNotConfirmATightBound(t *testing.T) {
+	times := func(n int, x float64) []float64 { return slices.Repeat([]float64{x}, n) }
+	for _, c := range []struct {
+		name               string
+		operations, errors []float64
+		tightest           float64
+	}{
+		{"no error", times(25, 400), nil, limitOfNone / 10_000},
+		{"one error", times(25, 400), []float64{1}, limitOfOne / 10_000},
+		{"one burst", times(25, 400), []float64{10}, 10 * limitOfOne / 10_000},
+		{"a burst longer than the mean run", append(times(1, 1000), times(24, 10)...), []float64{100}, 100 * limitOfOne / 1240},
+		{"a burst among single errors", times(100, 10_000), append(times(29, 1), 5000), 5000 * limitOfTwo / 1e6},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			failures, successes := errorTables(c.operations, c.errors)
+			tight := 0.99 * c.tightest
+			loose := 1.01 * c.tightest
+			require.False(t, failures.Confirms(0, 0, Mean, noMoreThan(tight)))
+			require.True(t, failures.Confirms(0, 0, Mean, noMoreThan(loose)))
+			require.False(t, successes.Confirms(0, 0, Mean, noLessThan(1-tight)))
+			require.True(t, successes.Confirms(0, 0, Mean, noLessThan(1-loose)))
+		})
+	}
+}
+
+func TestBoundOnAShareOfRunsCountsRuns(t *testing.T) {
+	failures, _ := errorTables(slices.Repeat([]float64{400}, 25), nil)
+	require.False(t, failures.Confirms(0, 0, Nonzero, noMoreThan(0.99*limitOfNone/25)))
+	require.True(t, failures.Confirms(0, 0, Nonzero, noMoreThan(1.01*limitOfNone/25)))
+}
+
+// A confidence interval may be too wide to plot well, and still decide an expectation.
+func TestWideIntervalStillDecidesExpectations(t *testing.T) {
+	operations := slices.Repeat([]float64{400}, 25)
+
+	large, _ := errorTables(operations, []float64{200, 200, 200, 200})
+	require.Equal(t, Refuted, large.Judge(0, 0, Mean, noMoreThan(0.00001), 0.001))
+
+	small, _ := errorTables(operations, []float64{2, 2})
+	require.False(t, small.Confirms(0, 0, Mean, noMoreThan(0.002)))
+}
