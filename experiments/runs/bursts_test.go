@@ -51,6 +51,8 @@ func TestBurstsOfErrorsDoNotConfirmATightBound(t *testing.T) {
 		{"one burst", times(25, 400), []float64{10}, 10 * limitOfOne / 10_000},
 		{"a burst longer than the mean run", append(times(1, 1000), times(24, 10)...), []float64{100}, 100 * limitOfOne / 1240},
 		{"a burst among single errors", times(100, 10_000), append(times(29, 1), 5000), 5000 * limitOfTwo / 1e6},
+		{"a burst, and errors in most runs", times(100, 10_000), append(times(60, 1), 5000), 5000 * limitOfTwo / 1e6},
+		{"a burst in one of three runs", times(3, 400), []float64{10}, 10 * limitOfOne / 1200},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			failures, successes := errorTables(c.operations, c.errors)
@@ -70,8 +72,31 @@ func TestBoundOnAShareOfRunsCountsRuns(t *testing.T) {
 	require.True(t, failures.Confirms(0, 0, Nonzero, noMoreThan(1.01*limitOfNone/25)))
 }
 
-// A confidence interval may be too wide to plot well, and still decide an expectation.
-func TestWideIntervalStillDecidesExpectations(t *testing.T) {
+func TestRunWithAnErrorDoesNotHelpToConfirmABound(t *testing.T) {
+	// The Clopper-Pearson interval of 1 in 25 ends at 20.4 %.
+	failures, _ := errorTables(slices.Repeat([]float64{400}, 25), []float64{1})
+	require.False(t, failures.Confirms(0, 0, Nonzero, noMoreThan(0.01)))
+	require.False(t, failures.Confirms(0, 0, Nonzero, noMoreThan(0.15)))
+	require.True(t, failures.Confirms(0, 0, Nonzero, noMoreThan(0.21)))
+}
+
+func TestSteadyErrorsNeedNoAllowanceForBursts(t *testing.T) {
+	for name, errors := range map[string][]float64{
+		"one run":        {12},
+		"two equal runs": {12, 12},
+		"similar runs":   {12, 10, 14},
+	} {
+		failures, _ := errorTables(slices.Repeat([]float64{400}, len(errors)), errors)
+		require.True(t, failures.Confirms(0, 0, Mean, noMoreThan(0.04)), name)
+	}
+
+	half, _ := errorTables(slices.Repeat([]float64{400}, 6), []float64{1, 1, 1})
+	require.True(t, half.Confirms(0, 0, Nonzero, Range{Low: 0.5, High: 0.5}))
+}
+
+// A confidence interval that is too wide to plot well still refutes a bound, or keeps it from agreeing. Two small bursts
+// say little about the size of the next one.
+func TestWideIntervalStillAppliesToExpectations(t *testing.T) {
 	operations := slices.Repeat([]float64{400}, 25)
 
 	large, _ := errorTables(operations, []float64{200, 200, 200, 200})

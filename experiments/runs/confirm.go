@@ -36,7 +36,7 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		}
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
-	case !t.Random(point) && e.Events == 0:
+	case !t.Random(point) && !t.restsOnFewRuns(point, metric, s, e):
 		return true
 	case !e.Known() && share:
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
@@ -46,6 +46,21 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	}
 	wide := expected.widened(t.Kind(metric), share)
 	return wide.Low <= e.Low && e.High <= wide.High
+}
+
+// restsOnFewRuns reports whether the events of a minority of the runs decide an estimate.
+func (t *Table) restsOnFewRuns(point, metric int, s Statistic, e Estimate) bool {
+	if s == Nonzero {
+		rarer := min(e.Value, 1-e.Value)
+		return 3*rarer < 1 // the threshold of allowForRareEvents, which covers only means
+	}
+	if e.Events > 0 {
+		return true
+	}
+	// Runs that differ give a share no confidence interval only if a few of them have most of its exceptions.
+	values := t.Values(point, metric)
+	differ := slices.ContainsFunc(values, func(x float64) bool { return x != values[0] })
+	return t.Kind(metric).IsShare() && differ && !e.Known()
 }
 
 // Never reports whether a range says that an event never happens: it allows nothing above 0 or, for a share, nothing
@@ -80,8 +95,8 @@ func (t *Table) unseenRange(point, metric int, s Statistic, value float64, share
 	return 0, most
 }
 
-// inBursts counts the exceptions to a share's usual outcome, and all operations, in units of the most exceptions in one
-// run. Those of one run may have a single cause, such as a full queue, so they are not independent.
+// inBursts returns the exceptions to a share's usual outcome and all its operations, each divided by the largest burst.
+// A burst is the exceptions of one run. They may have a single cause, such as a full queue, so they are not independent.
 func (s sums) inBursts() (events int, trials float64) {
 	isNearOne := s.Share && s.Value() > 0.5
 	burst := 1.0
@@ -91,7 +106,7 @@ func (s sums) inBursts() (events int, trials float64) {
 			exceptions = s.Whole[i] - s.Part[i]
 		}
 		burst = max(burst, exceptions)
-		total += exceptions
+		total += max(0, exceptions) // a user's metric may have any values
 	}
 	_, operations := s.total()
 	operations = max(operations, float64(len(s.Part))) // each run is at least one trial
