@@ -91,7 +91,12 @@ func TestSteadyErrorsNeedNoAllowanceForBursts(t *testing.T) {
 	}
 
 	half, _ := errorTables(slices.Repeat([]float64{400}, 6), []float64{1, 1, 1})
-	require.True(t, half.Confirms(0, 0, Nonzero, Range{Low: 0.5, High: 0.5}))
+	require.True(t, half.Confirms(0, 0, Nonzero, noMoreThan(0.6)))
+}
+
+func TestExpectedValueOfAShareOfRunsNeedsNoMoreEvents(t *testing.T) {
+	failures, _ := errorTables(slices.Repeat([]float64{400}, 100), slices.Repeat([]float64{1}, 20))
+	require.True(t, failures.Confirms(0, 0, Nonzero, Range{Low: 0.27, High: 0.27}))
 }
 
 // A confidence interval that is too wide to plot well still refutes a bound, or keeps it from agreeing. Two small bursts

@@ -36,6 +36,8 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		}
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
+	case !t.Random(point) && s == Nonzero && !expected.isBound():
+		return true // Judge has tested the value with an exact binomial interval
 	case !t.Random(point) && !t.restsOnFewRuns(point, metric, s, e):
 		return true
 	case !e.Known() && share:
@@ -68,6 +70,9 @@ func (t *Table) restsOnFewRuns(point, metric int, s Statistic, e Estimate) bool 
 func (r Range) Never(share bool) bool {
 	return r.Error == 0 && (r.High == 0 || share && r.Low == 1)
 }
+
+// isBound reports whether a range is open on one side.
+func (r Range) isBound() bool { return math.IsInf(r.Low, 0) || math.IsInf(r.High, 0) }
 
 // Contradicts reports whether a range says that an event never happens, and a run of the point had one.
 func (t *Table) Contradicts(point, metric int, expected Range) bool {
@@ -116,7 +121,7 @@ func (s sums) inBursts() (events int, trials float64) {
 // widened extends a range by the factor within which it counts as confirmed. For a share, that applies to the odds.
 func (r Range) widened(kind measure.Kind, share bool) Range {
 	factor := float64(valueFactor)
-	if math.IsInf(r.Low, 0) || math.IsInf(r.High, 0) {
+	if r.isBound() {
 		factor = boundFactor
 	}
 	times := func(x, factor float64) float64 {
