@@ -36,9 +36,7 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		}
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
-	case !t.Random(point) && s == Nonzero && !expected.isBound():
-		return true // Judge has tested the value with an exact binomial interval
-	case !t.Random(point) && !t.restsOnFewRuns(point, metric, s, e):
+	case !t.Random(point) && !t.needsMoreEvents(point, metric, s, e, expected):
 		return true
 	case !e.Known() && share:
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
@@ -50,11 +48,13 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 	return wide.Low <= e.Low && e.High <= wide.High
 }
 
-// restsOnFewRuns reports whether the events of a minority of the runs decide an estimate.
-func (t *Table) restsOnFewRuns(point, metric int, s Statistic, e Estimate) bool {
+// needsMoreEvents reports whether an expected range needs enough events although the point has no random faults. It does
+// if the events of a few runs decide the estimate. A share of runs has an exact binomial interval, so only a bound on it
+// does.
+func (t *Table) needsMoreEvents(point, metric int, s Statistic, e Estimate, expected Range) bool {
 	if s == Nonzero {
 		rarer := min(e.Value, 1-e.Value)
-		return 3*rarer < 1 // the threshold of allowForRareEvents, which covers only means
+		return expected.isBound() && isFewRuns(rarer)
 	}
 	if e.Events > 0 {
 		return true
@@ -87,11 +87,15 @@ func (t *Table) Contradicts(point, metric int, expected Range) bool {
 // unseenRange returns the true values that runs with few events, or none, leave plausible. Under random faults,
 // exceptions come in clusters, so each run is one trial. Otherwise a share of operations is counted in bursts.
 func (t *Table) unseenRange(point, metric int, s Statistic, value float64, share bool) (low, high float64) {
-	events, runs := t.eventRuns(point, metric)
-	trials := float64(runs)
+	var events int
+	var trials float64
 	ofOperations := s == Mean && t.Ratio(point, metric) && t.Kind(metric) != measure.KindTimeShare
 	if ofOperations && !t.Random(point) {
 		events, trials = t.sums(point, metric).inBursts()
+	} else {
+		var runs int
+		events, runs = t.eventRuns(point, metric)
+		trials = float64(runs)
 	}
 	most := reliability.Rate(events, trials, Confidence).High
 	if share && value > 0.5 {

@@ -50,10 +50,13 @@ func (t *Table) Eventless(point, metric int) bool {
 	return events == 0 && all > 0 && len(t.lowerBounds(point, metric)) == 0
 }
 
+// isFewRuns reports whether a share of the runs is so small that their events count as rare, even without random faults.
+func isFewRuns(share float64) bool { return 3*share < 1 }
+
 // allowForRareEvents widens or drops the confidence interval of a mean that rests on events that most runs may lack.
 func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	events, all := t.eventRuns(point, metric)
-	mostLackOne := events > 0 && 3*events < all
+	mostLackOne := events > 0 && isFewRuns(float64(events)/float64(all))
 	if math.IsNaN(e.Value) || t.Certain(point) || !t.Random(point) && !mostLackOne {
 		return e
 	}
