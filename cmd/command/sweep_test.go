@@ -115,6 +115,23 @@ func TestSweep(t *testing.T) {
 	require.Contains(t, out, "\n18 runs: 18 pass\n")
 }
 
+func TestSweepSaysHowACopyDiffersFromTheBuiltInStudy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, text, errs := lightcone(t, "show", "write-quorum")
+	require.Equal(t, exitPass, code, errs)
+	require.NoError(t, os.WriteFile("mine.yaml", []byte(text), 0o644))
+	sweepBriefly := func(name string) (code int, out, errs string) {
+		return lightcone(t, "sweep", name, "--seeds", "2", "--set", "duration=20s")
+	}
+	_, _, errs = sweepBriefly("write-quorum")
+	require.FileExists(t, "out/write-quorum/manifest.json", errs)
+
+	code, _, errs = sweepBriefly("mine.yaml")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "there:  scenario write-quorum, run as the built-in study write-quorum\n")
+	require.Contains(t, errs, "wanted: scenario write-quorum\n")
+}
+
 // The document equals the summary on disk, except for the output directory.
 func TestSweepJSON(t *testing.T) {
 	inSweptDir(t)

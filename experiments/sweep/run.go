@@ -44,7 +44,11 @@ func (s *Sweep) Key() string {
 // about describes the inputs of Key in readable form.
 func (s *Sweep) about() []string {
 	sum := sha256.Sum256([]byte(s.Scenario.Source()))
-	lines := []string{"version " + scenario.Version, "scenario " + s.Scenario.Name, "its text " + hex.EncodeToString(sum[:8])}
+	name := s.Scenario.Name
+	if s.Study != nil {
+		name += ", run as the built-in study " + s.Study.Name() // a copy of a study's file differs in nothing else
+	}
+	lines := []string{"version " + scenario.Version, "scenario " + name, "its text " + hex.EncodeToString(sum[:8])}
 	for _, c := range s.code() {
 		lines = append(lines, c.String())
 	}
