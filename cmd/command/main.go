@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -146,7 +147,14 @@ func flagError(err error) error {
 
 // unknownCommand returns the error for an unknown command, with a suggestion if one is close.
 func unknownCommand(root *cobra.Command, name string) error {
-	text := fmt.Sprintf("lightcone: command is %q, want one of test, run, sweep, plan, merge, compare, import, stress, plot, trace, replay, hunt, tolerates, explore, bugs, classics, check, list, schema, availability, new, page, serve, lab, help, completion", name)
+	var names []string
+	for _, command := range root.Commands() {
+		if !command.Hidden {
+			names = append(names, command.Name())
+		}
+	}
+	text := fmt.Sprintf("lightcone: command is %q, want one of %s", name, strings.Join(names, ", "))
+	root.SuggestionsMinimumDistance = 2 // otherwise only a prefix of a command is close
 	if near := root.SuggestionsFor(name); len(near) > 0 {
 		text += "; nearest is " + near[0]
 	}
