@@ -154,7 +154,6 @@ func unknownCommand(root *cobra.Command, name string) error {
 		}
 	}
 	text := fmt.Sprintf("lightcone: command is %q, want one of %s", name, strings.Join(names, ", "))
-	root.SuggestionsMinimumDistance = 2 // otherwise only a prefix of a command is close
 	if near := root.SuggestionsFor(name); len(near) > 0 {
 		text += "; nearest is " + near[0]
 	}

@@ -152,7 +152,7 @@ func TestExitCodes(t *testing.T) {
 		{"version", []string{"--version"}, exitPass, ""},
 		{"completion", []string{"completion", "bash"}, exitPass, ""},
 		{"unknown command", []string{"rum"}, exitUsage, `command is "rum", want one of run, hunt, tolerates, `},
-		{"unknown command, with the last of the list", []string{"rum"}, exitUsage, `list, show, schema, help, completion; nearest is run`},
+		{"the beginning of a command", []string{"plo"}, exitUsage, `list, show, schema, help, completion; nearest is plot`},
 		{"unknown flag", []string{"run", "small.yaml", "--sed", "1"}, exitUsage, "lightcone: unknown flag: --sed"},
 		{"bad seed", []string{"run", "small.yaml", "--seed", "-1"}, exitUsage, `lightcone: --seed is "-1", want a whole number from 0`},
 		{"bad time", []string{"trace", "small.yaml", "--from", "1"}, exitUsage, `lightcone: --from is "1", want a duration such as 150ms`},
