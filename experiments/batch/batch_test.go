@@ -333,6 +333,10 @@ func TestOtherKey(t *testing.T) {
 	require.Equal(t, before, snapshot(t, dir))
 }
 
+func TestMismatchAnnouncesNoEmptyList(t *testing.T) {
+	require.EqualError(t, &MismatchError{Name: "out"}, "batch: out holds the runs of a different sweep and was left unchanged")
+}
+
 func TestDifferences(t *testing.T) {
 	long := strings.Repeat("x", 500)
 	for _, c := range []struct {

@@ -18,7 +18,10 @@ type Difference struct{ There, Wanted string }
 
 func (e *MismatchError) Error() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "batch: %s holds the runs of a different sweep and was left unchanged; what differs:", e.Name)
+	fmt.Fprintf(&b, "batch: %s holds the runs of a different sweep and was left unchanged", e.Name)
+	if len(e.Differences) > 0 { // Task.About may abbreviate the part of the key that differs
+		b.WriteString("; what differs:")
+	}
 	for _, d := range e.Differences {
 		there, wanted := d.short()
 		fmt.Fprintf(&b, "\n  there:  %s\n  wanted: %s", there, wanted)
