@@ -7,7 +7,7 @@ RUNS        ?= 10000
 FUZZTIME    ?= 30s
 PYTHON      ?= python3
 AXE         ?= bin/axe/node_modules/axe-core/axe.min.js
-RELEASED    := 8c0da1c 665d89b c2029b7b b7dd208c 83fac109 946f2b96
+RELEASED    := 8c0da1c 665d89b c2029b7b b7dd208c 83fac109 946f2b96 c5f72838
 APIDIFF     ?= golang.org/x/exp/cmd/apidiff@v0.0.0-20261113113407-e3970619a1a4
 STATICCHECK ?= honnef.co/go/tools/cmd/staticcheck@v0.8.2
 DELVE       ?= github.com/go-delve/delve/cmd/dlv@v1.27.2
@@ -86,6 +86,7 @@ lint: ## flake8, mypy and ESLint on Python and JavaScript (needs flake8, mypy an
 # Nobody can import cmd/lightcone, and the version constant changes with each release.
 # The source of each released command is a program written against the released packages, so it must build with the current ones.
 MOVED := lightcone/experiments lightcone/experiments/figure lightcone/experiments/table lightcone/models/fault lightcone/protocols
+NEW_VERSION := '^- \./experiments(/scenario)?\.Version: value changed from '
 SINCE_0_3 := '^- \./experiments(/scenario)?\.Version: value changed from |^- \./sim/clustertest/(nodebuild|programhost|testcommand)\.[^:]+: changed from '
 # These packages have aliases for types in experiments/internal/studies. The first release has only the first of them.
 # experiments/faults had only tests, so no program can have imported it.
@@ -93,6 +94,9 @@ STUDY_TYPES := lightcone/experiments lightcone/experiments/availability-raft lig
 STUDY_MOVES := '^- \./experiments(/availability-raft|/detectors)?\.(Bench|NewBench|CompareAvailability|Comparison|Forced|GapTerm|Pair|Replicated|Way): changed from |^- package lightcone/experiments/faults: removed$$'
 # fault.Span is an alias of measure.Span, which cmd/moved checks too.
 SPAN_MOVES := '^- \./models/fault\.(Span|Spans|SpansOf): changed from '
+# COMPATIBLE prints the incompatible changes since release $(1) that do not match $(2), and fails if there is one.
+# grep exits with 1 if it prints nothing, and with 2 if the file is missing.
+COMPATIBLE = grep -vE $(2) bin/released/$(1).txt; [ $$? = 1 ]
 api: ## check that programs written against each released version still build (needs git, with the history) [sample]
 	@rm -rf bin/released bin/_written && mkdir -p bin/released bin/_written
 	go run $(APIDIFF) -m -w bin/released/current.api lightcone
@@ -103,14 +107,15 @@ api: ## check that programs written against each released version still build (n
 		grep -vE -e $(STUDY_MOVES) -e $(SPAN_MOVES) bin/released/$$v.all > bin/released/$$v.txt || true; \
 		[ $$v = $(firstword $(RELEASED)) ] || go run ./cmd/moved bin/released/$$v . $(STUDY_TYPES) lightcone/models/fault; \
 	done
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/946f2b96.txt
+	@$(call COMPATIBLE,c5f72838,$(NEW_VERSION))
 ifndef SAMPLING
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from ' bin/released/83fac109.txt
-	@! grep -vE $(SINCE_0_3) bin/released/b7dd208c.txt
+	@$(call COMPATIBLE,946f2b96,$(NEW_VERSION))
+	@$(call COMPATIBLE,83fac109,$(NEW_VERSION))
+	@$(call COMPATIBLE,b7dd208c,$(SINCE_0_3))
 	go run ./cmd/moved bin/released/b7dd208c . $(addprefix lightcone/sim/clustertest/,nodebuild programhost testcommand)
-	@! grep -vE '^- \./cmd/lightcone\.Main: removed$$|^- \./(experiments|experiments/figure|experiments/table|models/fault|protocols)\.[^:]+: (value )?changed from ' bin/released/8c0da1c.txt
-	@! grep -vE '^- \./experiments(/scenario)?\.Version: value changed from |^- \./protocols/services\.[^:]+: changed from ' bin/released/665d89b.txt
-	@! grep -vE $(SINCE_0_3) bin/released/c2029b7b.txt
+	@$(call COMPATIBLE,8c0da1c,'^- \./cmd/lightcone\.Main: removed$$|^- \./(experiments|experiments/figure|experiments/table|models/fault|protocols)\.[^:]+: (value )?changed from ')
+	@$(call COMPATIBLE,665d89b,'^- \./experiments(/scenario)?\.Version: value changed from |^- \./protocols/services\.[^:]+: changed from ')
+	@$(call COMPATIBLE,c2029b7b,$(SINCE_0_3))
 	go run ./cmd/moved bin/released/8c0da1c . $(MOVED)
 	go run ./cmd/moved bin/released/665d89b . lightcone/protocols/services
 	@cp -r bin/released/8c0da1c/cmd/lightcone bin/released/665d89b/cmd/command bin/_written
