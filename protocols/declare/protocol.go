@@ -111,6 +111,11 @@ type Instance struct {
 	// Covers is for a store that can serve some keys or kinds of operations while it cannot serve others. If it is not
 	// nil, availability by time is based on it, and not on Serving and ServesAt. demand is empty if there are no clients.
 	Covers func(demand []Demand) Coverage
+	// Lacks says what keeps the service down until a fault ends, for the warning about a dead service. It is called at the
+	// end of a run in which the service cannot serve. cause is a few fixed words by which a sweep groups its runs, such
+	// as "no backup", and detail is a clause about this run, such as "the primary n1 is down". cause is "" if the service
+	// may recover by itself, as in a failover. Lacks may be nil; a lost Majority is recognized without it.
+	Lacks func(sim.View) (cause, detail string)
 
 	// Majority is the quorum size if decisions need a majority of all nodes, and 0 otherwise. It lets measure.Track
 	// attribute downtime to its cause.
