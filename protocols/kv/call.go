@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -113,6 +114,7 @@ func (c *Client) send(env *sim.Env, l *lane, to sim.NodeID) {
 	if c.cfg.Propagate {
 		k.request.Within = within
 	}
+	k.request.Window = k.request.ID - c.oldestPending()
 	k.sent++
 	c.Counts.Attempts++
 	env.Send(to, k.request)
@@ -120,6 +122,17 @@ func (c *Client) send(env *sim.Env, l *lane, to sim.NodeID) {
 	if c.cfg.Hedge > 0 && c.cfg.Hedge < within && len(c.contacts) > 1 && (k.request.Op.Kind == Get || c.cfg.Tokens) {
 		k.hedge = env.After(c.cfg.Hedge, newAlarm(hedgeDue, l.number))
 	}
+}
+
+// oldestPending returns the lowest ID of the operations in flight. Queued operations have higher IDs.
+func (c *Client) oldestPending() uint64 {
+	oldest := uint64(math.MaxUint64)
+	for i := range c.lanes {
+		if l := &c.lanes[i]; l.busy {
+			oldest = min(oldest, l.task.id)
+		}
+	}
+	return oldest
 }
 
 // choose picks a server to contact. The parameter not is a server to avoid because it has just failed.

@@ -252,7 +252,7 @@ func TestSessionsOfAClient(t *testing.T) {
 	h := start(t, cfg)
 	h.fire()
 	_, q := h.sent()
-	require.Equal(t, kv.Request{ID: 2, Register: true}, q)
+	require.Equal(t, kv.Request{ID: 2, Register: true, Window: 2 - 1}, q)
 	h.fire() // no response, so the client retries after the backoff
 	h.fire()
 	_, again := h.sent()
@@ -270,7 +270,7 @@ func TestSessionsOfAClient(t *testing.T) {
 	require.Equal(t, kv.Returned{ID: 3, Outcome: check.Unknown}, h.returned())
 	h.fire()
 	_, q = h.sent()
-	require.Equal(t, kv.Request{ID: 5, Register: true}, q)
+	require.Equal(t, kv.Request{ID: 5, Register: true, Window: 5 - 4}, q)
 	require.Equal(t, 1, h.client.Counts.Expired)
 	require.Equal(t, 2, h.client.Counts.Registrations)
 }
@@ -366,7 +366,7 @@ func TestOpenLoop(t *testing.T) {
 	h.did.Timers = []simtest.Armed{arrive}
 	h.fire()
 	_, q := h.sent()
-	require.Equal(t, kv.Request{ID: 4, Register: true}, q)
+	require.Equal(t, kv.Request{ID: 4, Register: true, Window: 4 - 1}, q)
 	h.reply(0, kv.Reply{ID: 4, Session: 2})
 	_, q = h.sent()
 	require.Equal(t, kv.Token{Session: 2, Serial: 1}, q.Token)
@@ -430,4 +430,21 @@ func TestPropagatedDeadlines(t *testing.T) {
 	require.Equal(t, []time.Duration{50 * ms}, within())
 	h.fire()
 	require.Equal(t, []time.Duration{35 * ms}, within())
+}
+
+func TestWindowReachesBackToTheOldestPendingOperation(t *testing.T) {
+	open := kv.Ask{Kind: kv.Put, Key: "k", Open: true}
+	h := start(t, plainClient(open, open, open, open))
+	arrival := h.did.Timers[0].Tag
+	window := func() uint64 {
+		h.did = h.r.Timeout(arrival)
+		_, q := h.sent()
+		return q.Window
+	}
+	require.EqualValues(t, 0, window())
+	require.EqualValues(t, 2-1, window())
+	h.reply(0, kv.Reply{ID: 2})
+	require.EqualValues(t, 3-1, window())
+	h.reply(0, kv.Reply{ID: 1})
+	require.EqualValues(t, 4-3, window())
 }

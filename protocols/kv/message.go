@@ -53,6 +53,10 @@ type Request struct {
 	// Within is how long the client waits for the reply to this attempt, or 0 if the client does not say (see
 	// ClientConfig.Propagate). A server may skip a request that the client has abandoned.
 	Within time.Duration
+
+	// Window is ID minus the ID of the client's oldest pending operation, so it is 0 if no earlier operation is pending.
+	// The client waits for no request below ID-Window, and a server that deduplicates by ID need not remember those.
+	Window uint64
 }
 
 // Reply answers a Request.

@@ -121,7 +121,7 @@ func (p *ABD) inFlight(client sim.NodeID, request uint64) bool {
 }
 
 func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
-	o := &operation{id: p.calls.next(), client: client, request: m.ID, op: m.Op}
+	o := &operation{id: p.calls.next(), client: client, request: m.ID, window: m.Window, op: m.Op}
 	o.timer = env.After(p.cfg.Timeout, expire{o.id})
 	if p.cfg.Resend > 0 {
 		o.again = env.After(p.cfg.Resend, resend{o.id})
@@ -187,7 +187,7 @@ func (p *ABD) write(env *sim.Env, o *operation) {
 		latest = max(latest, o.best[0].Stamp.Count)
 	}
 	p.issue.stamp = Stamp{Count: latest + 1, Writer: p.id}
-	p.issue.begun = p.issue.begun.with(o.client, o.request)
+	p.issue.begun = p.issue.begun.with(o.client, o.request, o.window)
 	p.issue.dirty = true
 	o.best = []Version{{Value: o.op.Value, Stamp: p.issue.stamp}}
 	p.storePhase(env, o)

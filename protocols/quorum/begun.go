@@ -8,7 +8,10 @@ import (
 )
 
 // begun records, by client, which writes a coordinator has started, so that a retried or duplicated request is not
-// executed again. It remembers each client's latest requests and treats all older ones as started. It is immutable.
+// executed again. It is immutable.
+//
+// Each request says which earlier operations its client has ended (kv.Request.Window). Only those are forgotten, and a
+// forgotten request counts as started. So the record grows with a client's window, and not with the length of the run.
 type begun []begunOf
 
 // begunOf holds one client's started writes: the request numbers in Requests, and every number below Floor.
@@ -18,8 +21,8 @@ type begunOf struct {
 	Requests []uint64 // ascending
 }
 
-// remembered is the number of a client's writes that are remembered individually. A client with more writes than that
-// in flight may see a request ignored.
+// remembered is the least number of a client's writes that are remembered individually. A delayed write can therefore
+// still take effect after its client has given up on it, as in a real store.
 const remembered = 32
 
 // has reports whether a request is considered started.
@@ -32,8 +35,8 @@ func (b begun) has(client sim.NodeID, request uint64) bool {
 	return found || request < b[i].Floor
 }
 
-// with returns a copy of b with one more request.
-func (b begun) with(client sim.NodeID, request uint64) begun {
+// with returns a copy of b with one more request. The client has ended all operations below request-window.
+func (b begun) with(client sim.NodeID, request, window uint64) begun {
 	i, ok := b.find(client)
 	b = slices.Clone(b)
 	if !ok {
@@ -42,8 +45,10 @@ func (b begun) with(client sim.NodeID, request uint64) begun {
 	of := b[i]
 	at, _ := slices.BinarySearch(of.Requests, request)
 	of.Requests = slices.Insert(slices.Clone(of.Requests), at, request)
-	if len(of.Requests) > remembered {
-		of.Floor, of.Requests = of.Requests[0]+1, of.Requests[1:]
+	oldestPending := request - window
+	for len(of.Requests) > remembered && of.Requests[0] < oldestPending {
+		of.Floor = max(of.Floor, of.Requests[0]+1) // the floor can pass an ABD write during its query
+		of.Requests = of.Requests[1:]
 	}
 	b[i] = of
 	return b

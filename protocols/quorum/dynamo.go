@@ -127,7 +127,7 @@ func (p *Dynamo) onRequest(env *sim.Env, client sim.NodeID, m kv.Request) {
 		if p.begun.has(client, m.ID) {
 			return
 		}
-		p.begun = p.begun.with(client, m.ID)
+		p.begun = p.begun.with(client, m.ID, m.Window)
 	}
 	c := p.newCall(env, client, m)
 	if m.Op.Kind == kv.Put {

@@ -10,6 +10,7 @@ type operation struct {
 	id      uint64
 	client  sim.NodeID
 	request uint64
+	window  uint64 // the request's Window
 	op      kv.Op
 	timer   sim.Timer
 	again   sim.Timer
