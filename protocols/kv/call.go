@@ -135,10 +135,20 @@ func (c *Client) oldestPending() uint64 {
 	return oldest
 }
 
-// choose picks a server to contact. The parameter not is a server to avoid because it has just failed.
-func (c *Client) choose(env *sim.Env, not sim.NodeID) sim.NodeID {
-	if c.cfg.Sticky && c.preferred != sim.Nobody && c.preferred != not {
-		return c.preferred
+// preference returns the field that holds the server to which a sticky client sends requests like l's.
+func (c *Client) preference(l *lane) *sim.NodeID {
+	q := &l.call.request
+	isUpdate := q.Register || q.Op.Kind != Get
+	if c.relayed && isUpdate {
+		return &c.head
+	}
+	return &c.preferred
+}
+
+// choose picks a server for l's request. The parameter not is a server to avoid because it has just failed.
+func (c *Client) choose(env *sim.Env, l *lane, not sim.NodeID) sim.NodeID {
+	if preferred := *c.preference(l); c.cfg.Sticky && preferred != sim.Nobody && preferred != not {
+		return preferred
 	}
 	i := slices.Index(c.contacts, not)
 	if i < 0 || len(c.contacts) == 1 {
@@ -182,7 +192,13 @@ func (c *Client) onReply(env *sim.Env, from sim.NodeID, m Reply) {
 
 // onOK finishes the operation or, after a registration, sends the operation in the new session.
 func (c *Client) onOK(env *sim.Env, from sim.NodeID, l *lane, m Reply) {
-	c.preferred = from
+	if m.Relayed {
+		c.relayed = true
+		c.head = l.call.target
+		c.preferred = from
+	} else {
+		*c.preference(l) = from
+	}
 	c.tokens = c.cfg.Budget.Success(c.tokens)
 	if !l.call.request.Register {
 		c.finish(env, l, check.OK, m.Result)
@@ -213,7 +229,7 @@ func (c *Client) onRefusal(env *sim.Env, from sim.NodeID, l *lane, leader sim.No
 		l.stop(env)
 		k.hops++
 		c.Counts.Redirects++
-		c.preferred = leader
+		*c.preference(l) = leader
 		c.send(env, l, leader)
 		return
 	}
@@ -224,7 +240,7 @@ func (c *Client) onRefusal(env *sim.Env, from sim.NodeID, l *lane, leader sim.No
 func (c *Client) onAttemptOver(env *sim.Env, l *lane) {
 	l.call.timer = 0
 	if l.call.waiting {
-		c.send(env, l, c.choose(env, l.call.target))
+		c.send(env, l, c.choose(env, l, l.call.target))
 		return
 	}
 	c.retry(env, l)
@@ -233,8 +249,8 @@ func (c *Client) onAttemptOver(env *sim.Env, l *lane) {
 // retry backs off before the next attempt, or gives up if no retry is allowed.
 func (c *Client) retry(env *sim.Env, l *lane) {
 	l.stop(env)
-	if c.preferred == l.call.target {
-		c.preferred = sim.Nobody
+	if preferred := c.preference(l); *preferred == l.call.target {
+		*preferred = sim.Nobody
 	}
 	c.tokens = c.cfg.Budget.Failure(c.tokens)
 	k := &l.call
@@ -293,7 +309,7 @@ func (c *Client) onHedgeDue(env *sim.Env, l *lane) {
 	if c.cfg.Propagate {
 		q.Within -= c.cfg.Hedge
 	}
-	env.Send(c.choose(env, l.call.target), q)
+	env.Send(c.choose(env, l, l.call.target), q)
 }
 
 // giveUp ends an operation without a response. The outcome is Failed if the operation was never sent or every attempt

@@ -146,6 +146,8 @@ type Client struct {
 	queue     []task     // operations waiting for a lane
 	tokens    int64      // level of the Budget, in billionths of a token
 	preferred sim.NodeID // for Sticky: the server that responded last, or Nobody
+	relayed   bool       // a Reply was Relayed, so updates go to head and only gets go to preferred
+	head      sim.NodeID // if relayed: the server that took the last update, or Nobody
 	seen      map[string]string
 
 	keepsNotes bool  // set by WithClients, whose invariant reads them

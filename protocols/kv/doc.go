@@ -46,7 +46,9 @@
 //
 // A Client issues one operation at a time (closed loop) or issues operations on a schedule (open loop). Each attempt
 // has a timeout on the client's own clock. Between attempts the client backs off according to its Retrier, within its
-// Budget. It follows redirects to a leader and can hedge requests.
+// Budget. It follows redirects to a leader and can hedge requests. A sticky client keeps using the server that responded
+// last. If a reply is Relayed, the client keeps two servers: the one that took the update, and the one that responded,
+// for gets.
 //
 // An operation ends as OK if a server confirmed it. It ends as Failed if no attempt can have taken effect: either none
 // was sent, or each was rejected and the network does not duplicate messages. Otherwise the outcome is Unknown and

@@ -63,6 +63,7 @@ type Request struct {
 type Reply struct {
 	ID      uint64 // ID of the Request
 	Status  Status
+	Relayed bool       // with OK: updates enter at another server than this one, as in chain replication
 	Result  Result     // set if Status is OK
 	Session uint64     // the new session, after a successful registration
 	Leader  sim.NodeID // with NotLeader, the server to try instead; sim.Nobody if unknown

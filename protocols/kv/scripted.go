@@ -46,5 +46,5 @@ func (c *Client) firstServer(env *sim.Env, l *lane) sim.NodeID {
 	if l.task.directed {
 		return l.task.to
 	}
-	return c.choose(env, sim.Nobody)
+	return c.choose(env, l, sim.Nobody)
 }

@@ -85,6 +85,7 @@ func (s *Server) apply(env *sim.Env, u Update) {
 	reply, successor := s.store.Apply(u.Command), s.neighbour(+1)
 	s.Hist = append(s.Hist, s.store.Hash())
 	s.history.add(u.Command)
+	reply.Relayed = s.ID != s.Chain[0]
 	if successor == sim.Nobody || s.Bug == "head-replies" && s.ID == s.Chain[0] {
 		env.Send(u.Command.Client, reply)
 	}

@@ -1,0 +1,71 @@
+package chain
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+)
+
+const hop = 10 * time.Millisecond
+
+// cycle is a closed loop that repeats its kinds of operation.
+type cycle []kv.Kind
+
+func (c cycle) Next(n uint64, _ *sim.Rand) (kv.Ask, bool) {
+	return kv.Ask{Kind: c[int(n)%len(c)], Key: "x"}, true
+}
+
+// With t servers an update takes t+1 message delays, and a query takes two.
+func TestStickyClientGoesStraightToHeadAndTail(t *testing.T) {
+	const nodes = 4 // with the master
+	crash := func(id sim.NodeID) []sim.Fault {
+		return []sim.Fault{sim.Schedule{{Time: sim.Time(time.Second), Action: sim.Crash{Node: id}}}}
+	}
+	mixed := cycle{kv.Put, kv.Get, kv.Get, kv.Put}
+	for name, c := range map[string]struct {
+		kinds   cycle
+		faults  []sim.Fault
+		servers time.Duration // at the end
+	}{
+		"puts":     {cycle{kv.Put}, nil, 3},
+		"gets":     {cycle{kv.Get}, nil, 3},
+		"mixed":    {mixed, nil, 3},
+		"new head": {mixed, crash(0), 2},
+		"new tail": {mixed, crash(2), 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			service, err := build(Params{Beat: 5 * hop}, nodes)
+			require.NoError(t, err)
+			client := kv.NewClient(kv.ClientConfig{
+				Servers: nodes, Workload: c.kinds, Timeout: 10 * hop, Retry: kv.Fixed{Wait: hop}, Tokens: true, Sticky: true,
+			})
+			w, err := sim.New(sim.Config{
+				Nodes: nodes + 1,
+				New: func(id sim.NodeID) sim.Process {
+					if id == nodes {
+						return client
+					}
+					return service.New(id)
+				},
+				Network: sim.ConstantDelay(hop),
+				Faults:  c.faults,
+				Until:   sim.Time(3 * time.Second),
+			})
+			require.NoError(t, err)
+			require.NoError(t, w.Run().Err)
+
+			require.Greater(t, len(client.Latencies), 50)
+			for n := len(client.Latencies) - 20; n < len(client.Latencies); n++ {
+				want := 2 * hop
+				if c.kinds[n%len(c.kinds)] == kv.Put {
+					want = (c.servers + 1) * hop
+				}
+				require.Equal(t, want, client.Latencies[n], "operation %d", n)
+			}
+		})
+	}
+}
