@@ -4,6 +4,8 @@
 SAMPLE      :=
 SAMPLING    := $(filter 1,$(SAMPLE))
 RUNS        ?= 10000
+SETTINGS    ?= 100
+FIRST       ?= 0
 FUZZTIME    ?= 30s
 PYTHON      ?= python3
 AXE         ?= bin/axe/node_modules/axe-core/axe.min.js
@@ -25,7 +27,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published explore relations coverage calibration claims maelstrom study-commands studies tutorial mutants corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-programs bench-simpy rename figures clean harnesses debugger next-go $(HARNESSES)
+.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published explore relations recovery coverage calibration claims maelstrom study-commands studies tutorial mutants corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-programs bench-simpy rename figures clean harnesses debugger next-go $(HARNESSES)
 
 help: ## list the main targets
 	@awk -F ': ## ' '/^[a-z-]+: ## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -135,6 +137,9 @@ explore: ### measure the untimed model checker on the published bugs and Raft, a
 relations: ### check the relations between duration and availability metrics, for every protocol and fault (three CPU minutes)
 	go test -count=1 -timeout 60m -run Relations ./experiments -experiments.relations 1
 
+recovery: ### check that the stores carry their load and recover, in SETTINGS (100) random settings each, from number FIRST (0) on (ten CPU minutes)
+	go test -count=1 -timeout 0 -v ./experiments/internal/recovery -settings $(SETTINGS) -first $(FIRST) | awk '!/^ *(=== RUN|--- PASS)/; /^ok/ { ok = 1 } END { exit !ok }'
+
 coverage: ### measure how often confidence intervals contain the true value (several minutes)
 	go test -count=1 -timeout 60m -v -run TestIntervalsCoverAtEveryLoad ./experiments -coverage
 
@@ -186,7 +191,7 @@ rare-window: ### hunt a bug that needs a power failure between two system calls 
 
 # The long measurements of real systems are not checks; make harnesses lists them.
 CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
-          swarm alarms large fixes published explore relations coverage calibration claims study-commands real-services \
+          swarm alarms large fixes published explore relations recovery coverage calibration claims study-commands real-services \
           maelstrom mutants corpus debugger next-go rare-window \
           subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-alarms
 release-check: ## run all full checks, or those in CHECKS, and list the result of each (many CPU hours)

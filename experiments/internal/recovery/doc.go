@@ -1,0 +1,6 @@
+// Package recovery holds the test that the built-in protocols carry an ordinary load at the textbook's cost, and recover
+// from the faults that they tolerate. "make recovery" runs it in full.
+//
+// The test draws settings at random, and needs no expected numbers. It compares a run with the textbook's counts of
+// message delays and messages, with the same run without the fault, with a lighter load, and with etcd's Raft.
+package recovery

@@ -1,0 +1,41 @@
+package recovery
+
+import "strings"
+
+// An exception is a property of a protocol that explains an anomaly. Each bounds the figure that it excuses.
+type exception struct {
+	name     string
+	explains func(setting, anomaly) bool
+}
+
+func exceptions() []exception {
+	return []exception{
+		{"reads wait for the next round of heartbeats", func(s setting, a anomaly) bool {
+			// A read waits for the round in flight, and then for its own: at most one more round trip, after two.
+			return s.protocol == "raft" && s.mode["reads"] == "read-index" && a.figure == readLatencyFigure && a.below(1.5)
+		}},
+		{"an entry that overtakes another is sent again", func(s setting, a anomaly) bool {
+			return s.streamsLog() && s.reorders() && a.rule == textbookRule && a.isLatency() && a.below(1.3)
+		}},
+		{"entries wait while the window is full", func(s setting, a anomaly) bool {
+			const window = 16
+			inFlight := s.rate * (s.roundTrip + s.disk).Seconds()
+			return s.isRaft() && !s.has("window") && inFlight > window && a.rule == textbookRule && a.isLatency() && a.below(1.3)
+		}},
+		{"disk writes are committed in groups", func(s setting, a anomaly) bool {
+			return (s.protocol == "quorum" || s.protocol == "abd") && s.disk > 0 && a.rule == textbookRule && a.isLatency() && a.below(2)
+		}},
+	}
+}
+
+func (s setting) isRaft() bool { return strings.HasSuffix(s.protocol, "raft") }
+
+// streamsLog reports whether the protocol sends log entries without waiting for acknowledgments.
+func (s setting) streamsLog() bool { return s.isRaft() || s.protocol == "primary-backup" }
+
+func (a anomaly) isLatency() bool {
+	return a.figure == readLatencyFigure || a.figure == writeLatencyFigure
+}
+
+// below reports whether the figure is less than the given multiple of the wanted value.
+func (a anomaly) below(factor float64) bool { return a.got < factor*a.want }
