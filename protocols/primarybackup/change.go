@@ -2,6 +2,7 @@ package primarybackup
 
 import (
 	"slices"
+	"time"
 
 	"lightcone/sim"
 )
@@ -17,6 +18,7 @@ type change struct {
 	view    View // the new view, once the primary is chosen
 	ticks   int  // ticks since the primary was chosen
 	ready   bool // the primary has prepared
+	stalls  int  // earlier attempts that were given up although all of their servers were alive
 
 	switchover
 }
@@ -25,6 +27,7 @@ type answer struct {
 	from        sim.NodeID
 	incarnation int
 	last        Position
+	heard       sim.Local // when this incarnation last answered or pinged
 }
 
 // replace starts a view change to replace a failed primary.
@@ -33,6 +36,7 @@ func (s *Service) replace(env *sim.Env) {
 	s.change = change{
 		number:     s.issued,
 		asked:      append([]sim.NodeID{s.view.Primary}, s.view.Backups...),
+		stalls:     s.change.stalls,
 		switchover: s.change.switchover, // a switchover that starts over keeps its successor
 	}
 	if s.change.planned {
@@ -72,7 +76,7 @@ func (s *Service) onSealed(env *sim.Env, from sim.NodeID, m Sealed) {
 	if m.Number != c.number || c.view.Number != 0 || c.answer(from) != nil {
 		return
 	}
-	c.answers = append(c.answers, answer{from, m.Incarnation, m.Last})
+	c.answers = append(c.answers, answer{from, m.Incarnation, m.Last, env.Now()})
 	if c.planned && from == s.view.Primary {
 		s.granted = false // the primary has promised never to use its lease again
 	}
@@ -154,9 +158,31 @@ func (s *Service) onAgain(env *sim.Env, n Number) {
 		return
 	}
 	c.ticks++
-	if int64(c.ticks)*int64(s.cfg.Ping) > int64(s.cfg.Timeout) {
+	waited := time.Duration(c.ticks) * s.cfg.Ping
+	switch {
+	case waited > s.cfg.Timeout && s.lostMember(env):
 		s.replace(env)
-		return
+	case waited > s.patience():
+		c.stalls++
+		s.replace(env)
+	default:
+		env.Send(c.view.Primary, Lead{c.view})
 	}
-	env.Send(c.view.Primary, Lead{c.view})
+}
+
+// lostMember reports whether a server of the new view has gone silent or restarted since it sealed the old one.
+func (s *Service) lostMember(env *sim.Env) bool {
+	return slices.ContainsFunc(s.change.answers, func(a answer) bool {
+		return env.Now().Sub(a.heard) > s.cfg.Timeout
+	})
+}
+
+// patience returns how long the chosen primary may prepare while all servers of its view are alive. They can still be
+// stuck, for example on a full disk. But the view service cannot tell that from a long catch-up, so it doubles the wait
+// with each attempt, as PBFT does (Castro and Liskov, OSDI 1999, section 4.5.2).
+func (s *Service) patience() time.Duration {
+	// Lead and Ready, a probe and its rejection, the missing entries and their confirmation, and two disk writes: eight
+	// steps, each of which may take half a timeout.
+	first := 4 * s.cfg.Timeout
+	return first << s.change.stalls
 }

@@ -30,8 +30,8 @@
 // view before the new number, and reports where its log ends. The view service waits until the respondents must include
 // a server with every acknowledged write: the old primary, or all but Acks-1 of the backups (any one, with synchronous
 // replication). The respondent with the longest log then becomes primary, as soon as its backups have that log and the
-// old lease has expired. Until then the old view stays in effect. If any step fails, the view service starts again with
-// a higher number.
+// old lease has expired. Until then the old view stays in effect. The view service starts again with a higher number if
+// a server of the new view goes silent, or if the preparation takes four timeouts, a limit that doubles each time.
 //
 // While the view service is down, no view changes. It is a single point of failure for failover but not for service: a
 // primary continues as long as its backups respond and its lease, if any, holds. For a replicated service of that kind,

@@ -104,6 +104,9 @@ func (s *Service) changing() bool { return s.change.number != 0 || s.next.Number
 // But if the primary has stepped down, or has restarted and so forgotten what it did in its view, onPing starts a view
 // change instead.
 func (s *Service) onPing(env *sim.Env, from sim.NodeID, m Ping) {
+	if a := s.change.answer(from); a != nil && a.incarnation == m.Incarnation {
+		a.heard = env.Now()
+	}
 	leased := false
 	if from == s.view.Primary && !s.changing() {
 		switch {
