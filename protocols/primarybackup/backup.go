@@ -15,6 +15,7 @@ func (p *Replica) accepts(env *sim.Env, from sim.NodeID, v View) bool {
 	}
 	if s := (source{from, v.Number}); s != p.source {
 		p.source, p.matched, p.restart = s, 0, false
+		p.reordering.early = nil
 	}
 	return true
 }
@@ -35,22 +36,45 @@ func (p *Replica) onAppend(env *sim.Env, from sim.NodeID, m Append) {
 	if !p.accepts(env, from, m.View) {
 		return
 	}
-	if want, ok := p.fits(m); !ok {
+	p.reordering.learn(m, env.Now(), p.cfg.Ping)
+	want, ok := p.fits(m)
+	switch {
+	case ok:
+		p.accept(env, m)
+	case m.Prev.Index > p.log.last():
+		p.restart = false
+		p.onEarly(env, m)
+	case m.end() < p.log.base.Index && m.end() <= p.matched && !p.restart: // a late copy of compacted entries
+		p.confirm(env)
+	default:
 		p.restart = want == 0
-		env.Send(from, Missing{m.View.Number, want})
-		return
+		env.Send(from, Missing{Number: m.View.Number, Want: want})
 	}
-	fresh := p.unknown(env, m)
-	if len(fresh) > 0 {
-		p.extend(env, fresh...)
+}
+
+// accept adds the entries of m to the log, and then the buffered entries that were waiting for them.
+func (p *Replica) accept(env *sim.Env, m Append) {
+	grew := false
+	commit := uint64(0)
+	for more := true; more; m, more = p.reordering.next(p.log.last()) {
+		if _, ok := p.fits(m); !ok {
+			continue
+		}
+		fresh := p.unknown(env, m)
+		p.write(env, fresh...)
+		grew = grew || len(fresh) > 0
+		end := m.end()
+		if p.cfg.Bug == NoPreviousCheck {
+			end = p.log.last()
+		}
+		p.matched = max(p.matched, end)
+		commit = max(commit, min(m.Commit, end))
 	}
-	end := m.Prev.Index + uint64(len(m.Entries))
-	if p.cfg.Bug == NoPreviousCheck {
-		end = p.log.last()
+	if grew {
+		p.awaitDisk(env)
 	}
-	p.matched = max(p.matched, end)
-	p.advanceTo(env, min(m.Commit, end))
-	if len(fresh) == 0 || p.cfg.Bug == AckBeforeDurable {
+	p.advanceTo(env, min(commit, p.log.last())) // an unfenced primary's later message can shorten the log
+	if !grew || p.cfg.Bug == AckBeforeDurable {
 		p.confirm(env)
 	}
 }

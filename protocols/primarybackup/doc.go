@@ -37,6 +37,13 @@
 // primary continues as long as its backups respond and its lease, if any, holds. For a replicated service of that kind,
 // see package raft.
 //
+// # Replication
+//
+// The primary sends each entry as it appends it, without waiting for earlier ones to be confirmed. A backup keeps
+// entries that arrive out of order, and asks for a gap once it is older than the reordering that the backup has seen.
+// The primary resends only the gap. For a server that lacks more than Batch entries, it goes back in the log and sends
+// one batch for each confirmation and one more on each tick, so the number of batches in flight grows steadily.
+//
 // # Strict mode
 //
 // By default a primary drops unresponsive backups and continues, alone if need be. With Config.Strict it refuses writes

@@ -46,13 +46,17 @@ func (p *Replica) keepPromise(env *sim.Env) {
 	env.Persist(ringKey("promise ", p.promises, ring), promise{p.promises, p.promised, p.view})
 }
 
-// extend appends entries to the log and sends itself a message to learn when they are durable.
-func (p *Replica) extend(env *sim.Env, entries ...Entry) {
+// write appends entries to the log and starts to write them to disk.
+func (p *Replica) write(env *sim.Env, entries ...Entry) {
 	for _, e := range entries {
 		prev := p.log.end().View
 		p.log.append(e)
 		env.Persist(logKey(p.log.last()), record{e, prev})
 	}
+}
+
+// awaitDisk sends the replica a message that arrives when the entries that this handler wrote are durable.
+func (p *Replica) awaitDisk(env *sim.Env) {
 	env.Send(env.ID(), logged{p.log.end()})
 }
 

@@ -53,6 +53,8 @@ type (
 		Prev    Position
 		Entries []Entry
 		Commit  uint64
+
+		original bool // the entry was sent as soon as it could be, and so for the first time
 	}
 	// Appended confirms that the log agrees with the primary's, and is durable, up to Match.
 	Appended struct {
@@ -64,6 +66,8 @@ type (
 	Missing struct {
 		Number Number
 		Want   uint64
+
+		upTo uint64 // the last entry of a gap; 0 if the log conflicts with the primary's
 	}
 	// Refused says that a view is outdated. The sender has promised Number, and View is the latest view that it knows.
 	Refused struct {

@@ -13,7 +13,7 @@ type peer struct {
 	match            uint64           // the peer's log matches this one, and is durable, up to here
 	sure             bool             // the peer has confirmed next, so entries are sent as they are appended
 	beyond           bool             // the peer's snapshot extends beyond this log; an unfenced primary can cause that
-	moved            bool             // match grew since the last tick
+	moved            bool             // match grew, or a gap was filled, since the last tick
 	heard            sim.Local        // when the peer last responded
 	snapshotTransfer snapshotTransfer // the snapshot transfer in progress
 }
@@ -93,10 +93,11 @@ func (p *Replica) order(env *sim.Env, e Entry) {
 	for id := range p.peers {
 		if q := &p.peers[id]; q.sure && q.next == prev.Index+1 {
 			q.next++
-			env.Send(sim.NodeID(id), Append{p.view, prev, []Entry{e}, p.commit})
+			env.Send(sim.NodeID(id), Append{View: p.view, Prev: prev, Entries: []Entry{e}, Commit: p.commit, original: true})
 		}
 	}
-	p.extend(env, e)
+	p.write(env, e)
+	p.awaitDisk(env)
 }
 
 // answer replies to the client of an entry that this primary created.
@@ -121,7 +122,10 @@ func (p *Replica) tend(env *sim.Env) {
 			continue
 		}
 		q := &p.peers[id]
-		if q.sure && !q.moved && q.match < p.log.last() { // a message was lost, or the peer is down
+		stalled := q.sure && !q.moved && q.match < p.log.last() // a message was lost, or the peer is down
+		// A peer that is catching up may just be more than a tick away. Skipping to the end would make it start over.
+		catchingUp := q.next <= p.log.last() && p.answers(env, to)
+		if stalled && !catchingUp {
 			q.sure, q.next = false, p.log.last()+1
 		}
 		q.moved = false
@@ -141,11 +145,17 @@ func (p *Replica) send(env *sim.Env, to sim.NodeID) {
 		p.sendPiece(env, to)
 		return
 	}
-	entries := p.log.part(q.next, p.cfg.Batch)
-	env.Send(to, Append{p.view, p.log.position(q.next - 1), entries, p.commit})
+	sent := p.sendEntries(env, to, q.next, p.cfg.Batch)
 	if q.sure {
-		q.next += uint64(len(entries))
+		q.next += sent
 	}
+}
+
+// sendEntries sends at most n entries from index first on, and returns their number.
+func (p *Replica) sendEntries(env *sim.Env, to sim.NodeID, first uint64, n int) uint64 {
+	entries := p.log.part(first, n)
+	env.Send(to, Append{View: p.view, Prev: p.log.position(first - 1), Entries: entries, Commit: p.commit})
+	return uint64(len(entries))
 }
 
 // heard returns the state of a reply's sender, or nil if the reply is not for this primary and view.
@@ -175,9 +185,21 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 	}
 }
 
+// onMissing fills a gap that fits in one message, and otherwise goes back in the log.
 func (p *Replica) onMissing(env *sim.Env, from sim.NodeID, m Missing) {
 	q := p.heard(env, from, m.Number)
 	if q == nil {
+		return
+	}
+	if m.upTo >= q.next {
+		// The primary has already gone back for this gap. Each message that was in flight then is rejected too, and
+		// going back for each would send the log many times over (compare MaybeDecrTo in etcd's Raft).
+		return
+	}
+	if gap := int(m.upTo) - int(m.Want) + 1; m.upTo > 0 && gap <= p.cfg.Batch && q.sure && m.Want > p.log.base.Index {
+		q.match = min(q.match, m.Want-1)
+		q.moved = true // the stream is intact, although match waits for the gap
+		p.sendEntries(env, from, m.Want, gap)
 		return
 	}
 	q.beyond = m.Want > p.log.last()+1

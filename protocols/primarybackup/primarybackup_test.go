@@ -47,7 +47,7 @@ func TestGolden(t *testing.T) {
 	require.NoError(t, err)
 	r := w.Run()
 	require.NoError(t, r.Err)
-	require.Equal(t, "e6724e0946432322 after 14324 events", fmt.Sprintf("%016x after %d events", r.Digest, r.Events))
+	require.Equal(t, "593e4c5dfca89841 after 13720 events", fmt.Sprintf("%016x after %d events", r.Digest, r.Events))
 }
 
 func TestConfigReportsEverything(t *testing.T) {
@@ -121,7 +121,9 @@ func TestBackup(t *testing.T) {
 	require.Equal(t, []simtest.Sent{{To: 1, Message: pb.Appended{Number: 1, Match: 1}}}, r.Receive(2, did.Sends[0].Message).Sends)
 
 	did = r.Receive(1, pb.Append{View: view, Prev: pb.Position{View: 1, Index: 3}})
-	require.Equal(t, []simtest.Sent{{To: 1, Message: pb.Missing{Number: 1, Want: 2}}}, did.Sends)
+	require.Len(t, did.Sends, 1)
+	require.Equal(t, sim.NodeID(1), did.Sends[0].To)
+	require.Equal(t, "Missing{view 1, from 2 to 3}", fmt.Sprint(did.Sends[0].Message))
 
 	sealed := r.Receive(0, pb.Seal{Number: 7})
 	require.Equal(t, []string{"promise 1"}, keys(sealed), "the promise is durable before it is given")

@@ -63,6 +63,8 @@ type Replica struct {
 	restart bool      // the snapshot conflicts with the source's log, so a new one is needed
 	silence sim.Timer // with naive failover: the timer for self-promotion
 
+	reordering reordering
+
 	peers    []peer       // by node, while candidate or primary
 	took     uint64       // the end of the log when the replica became candidate or primary
 	target   []sim.NodeID // the backups that the primary wants instead of the view's; nil for no change
@@ -136,6 +138,7 @@ func (p *Replica) Timeout(env *sim.Env, tag any) {
 func (p *Replica) onTick(env *sim.Env) {
 	env.After(p.cfg.Ping, tick{})
 	p.ping(env)
+	p.reordering.askAgain()
 	if p.role == Primary || p.role == Candidate && p.cfg.Failover == ViewService {
 		p.tend(env)
 	}
@@ -235,6 +238,7 @@ func (p *Replica) Clone() sim.Process {
 		c.store = p.store.Clone()
 	}
 	c.peers = slices.Clone(p.peers)
+	c.reordering.early = slices.Clone(p.reordering.early)
 	return &c
 }
 

@@ -50,6 +50,9 @@ func (m Missing) String() string {
 	if m.Want == 0 {
 		return fmt.Sprintf("Missing{view %d, all}", m.Number)
 	}
+	if m.upTo > 0 {
+		return fmt.Sprintf("Missing{view %d, from %d to %d}", m.Number, m.Want, m.upTo)
+	}
 	return fmt.Sprintf("Missing{view %d, from %d}", m.Number, m.Want)
 }
 

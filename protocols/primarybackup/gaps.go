@@ -1,0 +1,121 @@
+package primarybackup
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/sim"
+)
+
+// reordering is a backup's buffer for entries that arrive before earlier ones. As with TCP's selective acknowledgments
+// (RFC 2018), the backup keeps them and asks only for the gaps, so that one late or lost message costs one more.
+type reordering struct {
+	early []early // from the current source, in log order
+	// window is the longest time, up to Ping, by which a message has been overtaken. A younger gap will probably fill
+	// by itself. It is 0 on a network that keeps the order, so a loss is reported at once (compare RACK, RFC 8985).
+	window time.Duration
+}
+
+// early is an Append that does not connect to the log yet.
+type early struct {
+	message Append
+	arrived sim.Local
+	asked   bool // the gap before it has been reported since the last tick
+}
+
+// end returns the index of the last entry that the message carries or follows.
+func (m Append) end() uint64 { return m.Prev.Index + uint64(len(m.Entries)) }
+
+// onEarly handles an Append that begins beyond the end of the log.
+func (p *Replica) onEarly(env *sim.Env, m Append) {
+	heartbeat := len(m.Entries) == 0
+	if !heartbeat {
+		p.reordering.keep(m, env.Now())
+	}
+	have, asked := p.askForGaps(env, m.Prev.Index)
+	switch {
+	case have < m.Prev.Index: // no entry has followed this gap, and perhaps none will
+		p.askFor(env, have+1, m.Prev.Index)
+	case heartbeat && !asked:
+		p.confirm(env) // the primary takes silence for a failure
+	}
+}
+
+// askForGaps reports the overdue gaps up to an index. It returns the last index that the log or the buffer has there,
+// and whether it reported a gap.
+func (p *Replica) askForGaps(env *sim.Env, upTo uint64) (have uint64, asked bool) {
+	r := &p.reordering
+	have = p.log.last()
+	for i := range r.early {
+		e := &r.early[i]
+		prev := e.message.Prev.Index
+		if prev > upTo {
+			break
+		}
+		if have < prev && !e.asked && r.overtaken(i, env.Now()) >= r.window {
+			p.askFor(env, have+1, prev)
+			e.asked = true
+			asked = true
+		}
+		have = max(have, e.message.end())
+	}
+	return have, asked
+}
+
+func (p *Replica) askFor(env *sim.Env, first, last uint64) {
+	env.Send(p.source.node, Missing{Number: p.source.number, Want: first, upTo: last})
+}
+
+// keep buffers a message. Of two messages that begin at the same index, it keeps the longer.
+func (r *reordering) keep(m Append, now sim.Local) {
+	i := r.find(m.Prev.Index)
+	switch {
+	case i == len(r.early) || r.early[i].message.Prev.Index != m.Prev.Index:
+		r.early = slices.Insert(r.early, i, early{message: m, arrived: now})
+	case m.end() > r.early[i].message.end():
+		r.early[i].message = m
+	}
+}
+
+// find returns the place of the first buffered message that follows the given index or a later one.
+func (r *reordering) find(prev uint64) int {
+	i := len(r.early)
+	for i > 0 && r.early[i-1].message.Prev.Index >= prev {
+		i--
+	}
+	return i
+}
+
+// overtaken returns for how long the buffer has had any of the messages from place i on.
+func (r *reordering) overtaken(i int, now sim.Local) time.Duration {
+	var longest time.Duration
+	for _, e := range r.early[i:] {
+		longest = max(longest, now.Sub(e.arrived))
+	}
+	return longest
+}
+
+// learn widens the window if later entries have overtaken a message. A resent entry says nothing about the network.
+func (r *reordering) learn(m Append, now sim.Local, limit time.Duration) {
+	if m.original {
+		late := r.overtaken(r.find(m.end()), now)
+		r.window = max(r.window, min(late, limit))
+	}
+}
+
+// next removes and returns the first buffered message, if it connects to a log that ends at last.
+func (r *reordering) next(last uint64) (Append, bool) {
+	if len(r.early) == 0 || r.early[0].message.Prev.Index > last {
+		return Append{}, false
+	}
+	m := r.early[0].message
+	r.early = r.early[1:]
+	return m, true
+}
+
+// askAgain lets every gap be reported once more, since the report or the resent entries may be lost too.
+func (r *reordering) askAgain() {
+	for i := range r.early {
+		r.early[i].asked = false
+	}
+}
