@@ -28,12 +28,25 @@ func (p *Replica) wanted(env *sim.Env) []sim.NodeID {
 		}
 	}
 	for id := sim.NodeID(p.cfg.first()); int(id) < p.cfg.Servers; id++ {
-		if !p.view.has(id) && p.answers(env, id) && p.peers[id].sure && p.peers[id].match >= p.mark {
+		if q := &p.peers[id]; !p.view.has(id) && p.answers(env, id) && q.current && q.match >= q.mark {
 			want = append(want, id)
 		}
 	}
-	p.mark = p.commit
 	return want
+}
+
+// moveMarks raises the marks of the servers that are behind. A mark stays put once its server gets each entry as it is
+// appended. Under load, confirmations trail the log by a round trip, and might never reach a mark that kept moving.
+func (p *Replica) moveMarks(env *sim.Env) {
+	for id := range p.peers {
+		q := &p.peers[id]
+		if !p.answers(env, sim.NodeID(id)) {
+			q.current = false
+		}
+		if !q.current {
+			q.mark = p.commit
+		}
+	}
 }
 
 func (p *Replica) answers(env *sim.Env, id sim.NodeID) bool {

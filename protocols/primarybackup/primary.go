@@ -16,6 +16,9 @@ type peer struct {
 	moved            bool             // match grew, or a gap was filled, since the last tick
 	heard            sim.Local        // when the peer last responded
 	snapshotTransfer snapshotTransfer // the snapshot transfer in progress
+
+	current bool   // since it last fell behind or went silent, the peer has been sent the whole log
+	mark    uint64 // commit as of the last tick on which the peer was not current; a spare that reaches it has caught up
 }
 
 // prepare makes this replica the primary-elect (Candidate) of view v, starting from its current log.
@@ -134,6 +137,7 @@ func (p *Replica) tend(env *sim.Env) {
 	if p.role == Primary {
 		p.abandonSlowSwitchover(env)
 		p.chooseBackups(env)
+		p.moveMarks(env)
 	}
 	p.advance(env)
 }
@@ -160,11 +164,16 @@ func (p *Replica) sendEntries(env *sim.Env, to sim.NodeID, first uint64, n int) 
 
 // heard returns the state of a reply's sender, or nil if the reply is not for this primary and view.
 func (p *Replica) heard(env *sim.Env, from sim.NodeID, n Number) *peer {
-	if p.role == Backup || n != p.view.Number {
+	if p.role == Backup || n > p.view.Number {
 		return nil
 	}
+	// For a round trip after each change of backups, replies name the previous view. They still show that the sender is
+	// alive, and ignoring them would drop it again.
 	q := &p.peers[from]
 	q.heard = env.Now()
+	if n < p.view.Number {
+		return nil
+	}
 	return q
 }
 
@@ -182,6 +191,9 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 	}
 	if p.role != Backup && q.next <= p.log.last() {
 		p.send(env, from)
+	}
+	if q.next > p.log.last() {
+		q.current = true
 	}
 }
 
@@ -206,6 +218,7 @@ func (p *Replica) onMissing(env *sim.Env, from sim.NodeID, m Missing) {
 	if q.beyond {
 		m.Want = 0
 	}
+	q.current = false
 	q.sure, q.next = m.Want > 0, m.Want
 	q.match = min(q.match, max(q.next, 1)-1)
 	p.send(env, from)
@@ -216,6 +229,7 @@ func (p *Replica) retract(i uint64) {
 	for id := range p.peers {
 		q := &p.peers[id]
 		q.match, q.next = min(q.match, i-1), min(q.next, i)
+		q.mark = min(q.mark, i-1)
 	}
 }
 

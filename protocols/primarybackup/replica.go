@@ -69,7 +69,6 @@ type Replica struct {
 	took     uint64       // the end of the log when the replica became candidate or primary
 	target   []sim.NodeID // the backups that the primary wants instead of the view's; nil for no change
 	proposed bool         // the view service may have heard of target
-	mark     uint64       // commit as of the previous tick
 	granted  bool         // a lease has been granted, and may have expired
 	lease    sim.Local    // when the lease expires, on the local clock
 	over     sim.Timer    // fires when the lease expires

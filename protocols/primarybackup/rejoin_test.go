@@ -1,0 +1,41 @@
+package primarybackup_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/protocols/kv"
+	pb "lightcone/protocols/primarybackup"
+	"lightcone/sim"
+)
+
+// outage crashes a node and restarts it.
+func outage(node sim.NodeID, from, to time.Duration) []sim.Fault {
+	return []sim.Fault{sim.Schedule{
+		{Time: sim.Time(from), Action: sim.Crash{Node: node}},
+		{Time: sim.Time(to), Action: sim.Recover{Node: node}},
+	}}
+}
+
+// A restarted server becomes a backup again while writes continue, also when a round trip spans several ticks.
+func TestRestartedServerRejoinsUnderLoad(t *testing.T) {
+	loads := map[string]kv.Workload{
+		"10/s":   steady{kind: kv.Put, every: 100 * time.Millisecond},
+		"1000/s": poisson{rate: 1000, keys: 10},
+	}
+	for _, mode := range []pb.Replication{pb.Sync, pb.Async} {
+		for _, roundTrip := range []time.Duration{time.Millisecond, 80 * time.Millisecond, 180 * time.Millisecond} {
+			for name, work := range loads {
+				t.Run(fmt.Sprint(mode, " ", roundTrip, " ", name), func(t *testing.T) {
+					cfg := loaded(pb.Config{Servers: 3, Replication: mode}, work, link(roundTrip, 0), 3500*time.Millisecond)
+					cfg.Faults = outage(2, 500*time.Millisecond, 1500*time.Millisecond)
+					want := pb.View{Number: 3, Primary: 1, Backups: []sim.NodeID{2}} // dropped once, and added once
+					require.Equal(t, want, replica(run(t, cfg), 1).View())
+				})
+			}
+		}
+	}
+}
