@@ -44,6 +44,9 @@
 // The primary resends only the gap. For a server that lacks more than Batch entries, it goes back in the log and sends
 // one batch for each confirmation and one more on each tick, so the number of batches in flight grows steadily.
 //
+// A server that needs compacted entries gets a snapshot, one chunk per round trip. While a server responds, the primary
+// keeps in memory every entry that the server still needs, so one snapshot is enough.
+//
 // # Strict mode
 //
 // By default a primary drops unresponsive backups and continues, alone if need be. With Config.Strict it refuses writes

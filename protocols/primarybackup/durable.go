@@ -91,7 +91,7 @@ func (p *Replica) compact(env *sim.Env) {
 		return
 	}
 	s := p.log.snapshot(p.applied, p.store.Clone())
-	p.log.compact(s)
+	p.log.compact(s, p.needless(env))
 	p.keepSnapshot(env, s)
 }
 

@@ -27,16 +27,29 @@ type log struct {
 	entries []Entry  // never modified in place, because messages share parts of it
 	sums    []uint64 // hash of the whole log up to each entry
 	spans   []Span   // starting from the very first entry
+
+	// kept holds the last entries that the snapshot covers, for as long as a primary may have to send them. They end at
+	// base, and exist only in memory.
+	kept []Entry
 }
+
+// floor returns the index after which the log can send every entry.
+func (l *log) floor() uint64 { return l.base.Index - uint64(len(l.kept)) }
 
 func (l *log) last() uint64 { return l.base.Index + uint64(len(l.entries)) }
 
 func (l *log) end() Position { return l.position(l.last()) }
 
-// position returns the Position of the entry at index i, which must be between base.Index and last.
+// position returns the Position of the entry at index i, which must be at most last.
 func (l *log) position(i uint64) Position {
-	if i == l.base.Index {
+	switch {
+	case i == 0:
+		return Position{}
+	case i == l.base.Index:
 		return l.base
+	case i < l.base.Index:
+		k := slices.IndexFunc(l.spans, func(s Span) bool { return i <= s.Last })
+		return Position{l.spans[k].View, i}
 	}
 	return Position{l.entries[i-l.base.Index-1].View, i}
 }
@@ -57,8 +70,15 @@ func (l *log) sum(i uint64) uint64 {
 	return l.sums[i-l.base.Index-1]
 }
 
-// part returns at most n entries from index i.
+// part returns at most n entries from index i, which must be above floor.
 func (l *log) part(i uint64, n int) []Entry {
+	if i <= l.base.Index {
+		kept := l.kept[i-l.floor()-1:]
+		if len(kept) >= n {
+			return kept[:n:n]
+		}
+		return slices.Concat(kept, l.part(l.base.Index+1, n-len(kept)))
+	}
 	from := int(i - l.base.Index - 1)
 	to := min(len(l.entries), from+n)
 	return l.entries[from:to:to]
@@ -93,9 +113,15 @@ func cut(spans []Span, last uint64) []Span {
 	return c
 }
 
-// compact removes the entries up to the end of a snapshot.
-func (l *log) compact(s *Snapshot) {
+// compact removes the entries up to the end of a snapshot. Those after the index needless can still be sent.
+func (l *log) compact(s *Snapshot, needless uint64) {
 	n := int(s.At.Index - l.base.Index)
+	if needless < s.At.Index {
+		drop := max(needless, l.floor()) - l.floor()
+		l.kept = append(l.kept, l.entries[:n]...)[drop:]
+	} else {
+		l.kept = nil
+	}
 	l.entries, l.sums = slices.Clone(l.entries[n:]), slices.Clone(l.sums[n:])
 	l.base, l.baseSum = s.At, s.Sum
 }
@@ -110,6 +136,7 @@ func after(s *Snapshot) log { return log{base: s.At, baseSum: s.Sum, spans: slic
 
 func (l log) clone() log {
 	l.entries, l.sums, l.spans = slices.Clone(l.entries), slices.Clone(l.sums), slices.Clone(l.spans)
+	l.kept = slices.Clone(l.kept)
 	return l
 }
 

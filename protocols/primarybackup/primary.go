@@ -15,6 +15,7 @@ type peer struct {
 	beyond           bool             // the peer's snapshot extends beyond this log; an unfenced primary can cause that
 	moved            bool             // match grew, or a gap was filled, since the last tick
 	heard            sim.Local        // when the peer last responded
+	confirmed        sim.Local        // when match last grew
 	snapshotTransfer snapshotTransfer // the snapshot transfer in progress
 
 	current bool   // since it last fell behind or went silent, the peer has been sent the whole log
@@ -145,7 +146,7 @@ func (p *Replica) tend(env *sim.Env) {
 // send sends a server whatever it needs next: entries, a heartbeat, or a snapshot chunk.
 func (p *Replica) send(env *sim.Env, to sim.NodeID) {
 	q := &p.peers[to]
-	if q.next <= p.log.base.Index {
+	if q.next <= p.log.floor() {
 		p.sendPiece(env, to)
 		return
 	}
@@ -187,6 +188,7 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 	q.next = max(q.next, match+1)
 	if match > q.match {
 		q.match, q.moved = match, true
+		q.confirmed = env.Now()
 		p.advance(env)
 	}
 	if p.role != Backup && q.next <= p.log.last() {
@@ -208,7 +210,12 @@ func (p *Replica) onMissing(env *sim.Env, from sim.NodeID, m Missing) {
 		// going back for each would send the log many times over (compare MaybeDecrTo in etcd's Raft).
 		return
 	}
-	if gap := int(m.upTo) - int(m.Want) + 1; m.upTo > 0 && gap <= p.cfg.Batch && q.sure && m.Want > p.log.base.Index {
+	if m.upTo > 0 && m.Want <= q.match && env.Now().Sub(q.confirmed) <= p.cfg.Timeout {
+		// A confirmation has overtaken this report, and the entries may be compacted by now. If the peer has really
+		// lost them, it confirms nothing more and keeps asking.
+		return
+	}
+	if gap := int(m.upTo) - int(m.Want) + 1; m.upTo > 0 && gap <= p.cfg.Batch && q.sure && m.Want > p.log.floor() {
 		q.match = min(q.match, m.Want-1)
 		q.moved = true // the stream is intact, although match waits for the gap
 		p.sendEntries(env, from, m.Want, gap)

@@ -47,7 +47,7 @@ func TestGolden(t *testing.T) {
 	require.NoError(t, err)
 	r := w.Run()
 	require.NoError(t, r.Err)
-	require.Equal(t, "be078bd569e8c5be after 13841 events", fmt.Sprintf("%016x after %d events", r.Digest, r.Events))
+	require.Equal(t, "fcc6a9c163046ecd after 13640 events", fmt.Sprintf("%016x after %d events", r.Digest, r.Events))
 }
 
 func TestConfigReportsEverything(t *testing.T) {

@@ -39,3 +39,20 @@ func TestRestartedServerRejoinsUnderLoad(t *testing.T) {
 		}
 	}
 }
+
+// The primary takes many snapshots while it sends one. The receiver needs only that one, and the entries after it.
+func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
+	c := pb.Config{Servers: 3, Compact: 100, Chunk: 4 << 10}
+	cfg := loaded(c, poisson{rate: 1000, keys: 20_000}, link(100*time.Millisecond, 0), 6*time.Second)
+	cfg.Faults = outage(2, time.Second, 2*time.Second)
+	v := run(t, cfg)
+	require.Equal(t, 1, replica(v, 2).Counts().Transfers)
+	require.Equal(t, []sim.NodeID{2}, replica(v, 1).View().Backups)
+}
+
+// An asynchronous primary compacts entries that are still in flight. Losing one of them does not cost a snapshot.
+func TestLossCostsNoSnapshot(t *testing.T) {
+	c := pb.Config{Servers: 3, Replication: pb.Async, Compact: 20}
+	v := run(t, loaded(c, poisson{rate: 1000, keys: 100}, link(100*time.Millisecond, 0.01), 2*time.Second))
+	require.Zero(t, replica(v, 2).Counts().Transfers)
+}

@@ -15,10 +15,30 @@ type partial struct {
 	offset int // bytes received
 }
 
-// sendPiece sends the next snapshot chunk, starting a transfer if none is in progress.
+// needless returns the index up to which no server that responds needs the log. If compaction took the entries after a
+// snapshot in transit, its receiver would need another snapshot, and under load would never catch up. Likewise, etcd
+// does not compact its log while it sends a snapshot.
+func (p *Replica) needless(env *sim.Env) uint64 {
+	index := p.log.last()
+	for id := p.cfg.first(); id < len(p.peers); id++ {
+		if to := sim.NodeID(id); to == p.id || !p.answers(env, to) {
+			continue
+		}
+		q := &p.peers[id]
+		if s := q.snapshotTransfer.snapshot; s != nil {
+			index = min(index, s.At.Index)
+		} else {
+			index = min(index, q.match)
+		}
+	}
+	return index
+}
+
+// sendPiece sends the next snapshot chunk. It starts a transfer if none is in progress, or if the entries after the
+// snapshot were compacted while the receiver was silent.
 func (p *Replica) sendPiece(env *sim.Env, to sim.NodeID) {
 	w := &p.peers[to].snapshotTransfer
-	if w.snapshot == nil {
+	if w.snapshot == nil || w.snapshot.At.Index < p.log.floor() {
 		*w = snapshotTransfer{snapshot: p.outgoing()}
 		w.size = w.snapshot.Store.Size()
 	}
