@@ -33,7 +33,7 @@ type Config struct {
 
 	Sloppy      bool          // sloppy quorums: stand-ins count, so a quorum comes from the first N servers that respond
 	HandOff     time.Duration // time without a response after which the next server stores the write as a hint; 0 means never
-	HintEvery   time.Duration // how often hints are offered to their replicas; required with HandOff
+	HintEvery   time.Duration // how often a silent replica is offered its first hints; required with HandOff
 	SyncEvery   time.Duration // how often a server compares its Merkle trees with another's; 0 means never
 	Leaves      int           // leaves per Merkle tree, a power of 2; default 16
 	Grace       time.Duration // age at which a tombstone is collected; 0 means never. All older versions must be gone by then

@@ -21,7 +21,7 @@ type Params struct {
 	Repair     bool          `yaml:"repair" jsonschema:"description=read repair: reads update the stale replicas that they find"`
 	Sloppy     bool          `yaml:"sloppy" jsonschema:"description=sloppy quorums: the next servers on the ring stand in for unresponsive replicas and count toward the quorum"`
 	HandOff    time.Duration `yaml:"hand-off" jsonschema:"description=how long a replica may be unresponsive before its write is stored as a hint; 0s means never"`
-	HintEvery  time.Duration `yaml:"hint-every" jsonschema:"description=how often hints are offered to their replicas"`
+	HintEvery  time.Duration `yaml:"hint-every" jsonschema_description:"how often a replica is offered its first 16 hints; once it responds, the rest follow as fast as it acknowledges them"`
 	SyncEvery  time.Duration `yaml:"sync-every" jsonschema:"description=how often a server compares its Merkle trees with another server's; 0s means never"`
 	Grace      time.Duration `yaml:"grace" jsonschema:"description=age at which a tombstone may be deleted; 0s means never"`
 	Timeout    time.Duration `yaml:"timeout" jsonschema:"description=how long a coordinator waits for the replicas"`

@@ -36,6 +36,12 @@
 // same server replaces them all. The server keeps that context because the client cannot. A put through a server from
 // which the client has not read replaces nothing.
 //
+// # Catching up
+//
+// Every HintEvery, a server offers each replica its first 16 hints. Once the replica acknowledges one, the other hints
+// follow in a sliding window. The window grows until hints queue for a quarter of HandOff, so a replay uses a fast link
+// fully and leaves room for requests on a slow one.
+//
 // # Supported operations
 //
 // Dynamo serves get, put and delete. A delete reads the key, to report whether it existed, and then writes a tombstone;

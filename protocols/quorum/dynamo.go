@@ -19,6 +19,8 @@ type Dynamo struct {
 	calls calls[*call]
 	begun begun              // write requests that must not be executed again
 	seen  map[reader]Context // for version vectors: what each client has read of a key through this server
+
+	replays []replay // by server
 }
 
 // reader is a client and a key that it reads.
@@ -43,6 +45,7 @@ func NewDynamo(c Config) *Dynamo {
 		replica: newReplica(c.ring(), rule{c.Versions == Vector, c.Bug}, c.SyncEvery > 0),
 		cfg:     c,
 		seen:    map[reader]Context{},
+		replays: make([]replay, c.Servers),
 	}
 }
 
@@ -81,7 +84,7 @@ func (p *Dynamo) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case Handoff:
 		p.onHandoff(env, from, m)
 	case HandoffReply:
-		p.onHandoffReply(from, m)
+		p.onHandoffReply(env, from, m)
 	case Compare:
 		p.onCompare(env, from, m)
 	case Fill:
@@ -147,6 +150,10 @@ func (p *Dynamo) Clone() sim.Process {
 	c.replica = p.replica.clone()
 	c.calls = p.calls.clone()
 	c.seen = maps.Clone(p.seen)
+	c.replays = slices.Clone(p.replays)
+	for i := range c.replays {
+		c.replays[i].inFlight = slices.Clone(p.replays[i].inFlight)
+	}
 	return &c
 }
 

@@ -49,23 +49,6 @@ func (p *Dynamo) standIn(env *sim.Env, c *call, replica sim.NodeID) {
 	}
 }
 
-// offerHints offers stored hints to their servers.
-func (p *Dynamo) offerHints(env *sim.Env) {
-	for i := range p.servers {
-		to := sim.NodeID(i)
-		for n, e := range p.pages[p.hintPage(to)].entries {
-			if n == offered {
-				break
-			}
-			env.Send(to, Handoff(e))
-		}
-	}
-	env.After(p.cfg.HintEvery, offer{})
-}
-
-// offered is the maximum number of hints offered to a server at a time.
-const offered = 16
-
 // onHandoff stores a delivered hint.
 func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.see(m.Versions)
@@ -74,8 +57,9 @@ func (p *Dynamo) onHandoff(env *sim.Env, from sim.NodeID, m Handoff) {
 	p.send(env, page, from, HandoffReply(m))
 }
 
-// onHandoffReply drops a hint, unless a newer one has replaced it.
-func (p *Dynamo) onHandoffReply(from sim.NodeID, m HandoffReply) {
+// onHandoffReply drops a hint, unless a newer one has replaced it, and continues the replay.
+func (p *Dynamo) onHandoffReply(env *sim.Env, from sim.NodeID, m HandoffReply) {
+	p.continueReplay(env, from, m.Key)
 	have := p.hinted(m.Key, from)
 	if len(have) == 0 || !p.atLeast(m.Versions, have) {
 		return
