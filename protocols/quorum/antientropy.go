@@ -38,17 +38,16 @@ func (p *Dynamo) sendNodes(env *sim.Env, to sim.NodeID, nodes []Node) {
 	}
 }
 
-// onCompare descends one level where the trees differ. At the leaves it sends the entries.
+// onCompare descends one level where the trees differ. Where a node is small enough, it sends the entries.
 func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 	var children, leaves []Node
 	for _, n := range m.Nodes {
-		t := p.trees[n.Range]
 		switch {
-		case t[n.Index] == n.Hash:
-		case t.isLeaf(n.Index):
+		case p.node(n.Range, n.Index) == n:
+		case p.sentWhole(n):
 			leaves = append(leaves, n)
 		default:
-			children = append(children, Node{n.Range, 2 * n.Index, t[2*n.Index]}, Node{n.Range, 2*n.Index + 1, t[2*n.Index+1]})
+			children = append(children, p.node(n.Range, 2*n.Index), p.node(n.Range, 2*n.Index+1))
 		}
 	}
 	p.sendNodes(env, from, children)
@@ -57,14 +56,25 @@ func (p *Dynamo) onCompare(env *sim.Env, from sim.NodeID, m Compare) {
 	}
 }
 
+// smallLeaf is the most entries that a leaf may have and still be sent whole.
+const smallLeaf = 16
+
+// sentWhole reports whether the descent ends at a node that differs. A large leaf is split until the keys that differ
+// stand alone. Otherwise every write in flight would cost a fixed share of the store.
+func (p *Dynamo) sentWhole(n Node) bool {
+	switch depth := p.belowLeaf(n.Index); {
+	case depth < 0:
+		return false
+	case depth == 0:
+		return len(p.entriesUnder(n.Range, n.Index)) <= smallLeaf
+	}
+	return len(p.entriesUnder(n.Range, n.Index)) <= 1
+}
+
 func (p *Dynamo) entriesOf(leaves []Node) []Entry {
 	var entries []Entry
 	for _, n := range leaves {
-		for _, e := range p.pages[n.Range*p.leaves+n.Index-p.leaves].entries {
-			if len(e.Versions) > 0 {
-				entries = append(entries, Entry{Key: e.Key, Versions: e.Versions})
-			}
-		}
+		entries = append(entries, p.entriesUnder(n.Range, n.Index)...)
 	}
 	return entries
 }

@@ -42,6 +42,9 @@
 // follow in a sliding window. The window grows until hints queue for a quarter of HandOff, so a replay uses a fast link
 // fully and leaves room for requests on a slow one.
 //
+// Anti-entropy descends two servers' Merkle trees where they differ, and sends a leaf of up to 16 entries whole. It
+// splits a larger leaf down to single keys, so its traffic follows the differences and not the size of the store.
+//
 // # Supported operations
 //
 // Dynamo serves get, put and delete. A delete reads the key, to report whether it existed, and then writes a tombstone;

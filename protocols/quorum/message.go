@@ -45,7 +45,7 @@ type (
 )
 
 // Compare carries the sender's hashes for some Merkle tree nodes. For nodes that differ, the receiver replies with the
-// hashes of their children or, for leaves, with a Fill.
+// hashes of their children or, for those with few entries, with a Fill.
 type Compare struct{ Nodes []Node }
 
 // Node is a node of the Merkle tree of a range: Index is 1 for the root, 2i and 2i+1 for the children of i.
@@ -54,7 +54,8 @@ type Node struct {
 	Hash         uint64
 }
 
-// Fill carries the entries of leaves that differ. If Answer is set, the receiver sends back any newer entries.
+// Fill carries the entries of leaves, or parts of leaves, that differ. If Answer is set, the receiver sends back any
+// newer entries.
 type Fill struct {
 	Leaves  []Node
 	Entries []Entry

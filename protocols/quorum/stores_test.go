@@ -139,6 +139,26 @@ func TestAntiEntropySendsWhatDiffers(t *testing.T) {
 	require.Equal(t, 2*n.Syncs+2*6, n.Compared, "two roots a comparison, and two children at each level of one of them")
 }
 
+// A leaf holds about 250 keys here, and n1 misses every 100th write. The descent ends at a node with at most one entry,
+// so a missing key costs at most that entry and itself.
+func TestAntiEntropySplitsLargeLeaves(t *testing.T) {
+	const keys, missed = 1000, 10
+	newServer, _ := dynamo(quorum.Config{Servers: 2, Quorums: quorum.Threshold{N: 2, R: 1, W: 1}, SyncEvery: time.Minute, Leaves: 2})
+	cfg := world(2, 1, newServer, nil, kv.ClientConfig{Contacts: []sim.NodeID{0}, Workload: puts{keys, time.Microsecond}})
+	cfg.Network = near{2}
+	cfg.Until = sim.Time(2 * time.Minute)
+	for i := range uint64(missed) {
+		cfg.Drop = append(cfg.Drop, sim.MessageName{From: 0, To: 1, K: 50 + i*keys/missed})
+	}
+	w, err := sim.New(cfg)
+	require.NoError(t, err)
+	require.NoError(t, w.Run().Err)
+	require.NoError(t, quorum.Converged(w.View()))
+	n := quorum.CountsOf(w.View())
+	require.Equal(t, missed, n.Mended)
+	require.LessOrEqual(t, n.Exchanged, 2*missed)
+}
+
 func TestDynamoContract(t *testing.T) {
 	for _, versions := range []quorum.Versions{quorum.Vector, quorum.Wall, quorum.Hybrid} {
 		t.Run(string(versions), func(t *testing.T) {
