@@ -15,6 +15,7 @@ type proposer struct {
 	leads     bool
 	proposals synod.Slots[synod.Proposal] // in phase 1, the highest proposals reported
 	accepts   synod.Slots[kit.Voters]
+	forwarded synod.Slots[[]string] // by node: its commands that wait for a slot within alpha
 }
 
 func (p *Process) onPromise(env *sim.Env, from sim.NodeID, m Promise) {
@@ -47,18 +48,32 @@ func (p *Process) proposeOpen(env *sim.Env) {
 			kit.TellAll(env, p, Message{p.Promised, Accept{slot, cmp.Or(last.V, NoOp)}})
 		}
 	}
-	p.propose(env, p.own)
+	p.proposeWaiting(env)
 }
 
-// propose assigns the next slots to new commands.
-func (p *Process) propose(env *sim.Env, commands []string) {
-	for _, c := range commands {
+// proposeWaiting proposes the leader's own commands, and then those of the other nodes.
+func (p *Process) proposeWaiting(env *sim.Env) {
+	p.propose(env, p.own)
+	for node, commands := range p.forwarded {
+		if rest := p.propose(env, commands); len(rest) < len(commands) {
+			p.forwarded = p.forwarded.With(node, rest)
+		}
+	}
+}
+
+// propose assigns the next slots to new commands, and returns the commands for which alpha leaves no room.
+func (p *Process) propose(env *sim.Env, commands []string) (rest []string) {
+	for i, c := range commands {
 		slot := len(p.proposals)
-		if slot < p.known()+p.Alpha && !slices.ContainsFunc(p.proposals, func(q synod.Proposal) bool { return q.V == c }) {
+		if slot >= p.known()+p.Alpha {
+			return commands[i:]
+		}
+		if !slices.ContainsFunc(p.proposals, func(q synod.Proposal) bool { return q.V == c }) {
 			p.proposals = p.proposals.With(slot, synod.Proposal{N: p.Promised, V: c})
 			kit.TellAll(env, p, Message{p.Promised, Accept{slot, c}})
 		}
 	}
+	return nil
 }
 
 func (p *Process) onAccepted(env *sim.Env, from sim.NodeID, m Accepted) {
@@ -66,7 +81,7 @@ func (p *Process) onAccepted(env *sim.Env, from sim.NodeID, m Accepted) {
 	p.accepts = p.accepts.With(m.Slot, voters)
 	if p.leads && voters.Len() >= p.Phase2.Of(env.Nodes()) && p.Log.At(m.Slot) == "" {
 		kit.TellAll(env, p, Message{p.Promised, Chosen(m)})
-		p.propose(env, p.own)
+		p.proposeWaiting(env)
 	}
 }
 
@@ -75,6 +90,7 @@ func (p *Process) onStatus(env *sim.Env, from sim.NodeID, m Status) {
 		env.Send(from, Message{p.Promised, Chosen{slot, p.Log[slot]}})
 	}
 	if p.leads {
-		p.propose(env, m.Pending)
+		rest := p.propose(env, m.Pending)
+		p.forwarded = p.forwarded.With(int(from), rest)
 	}
 }
