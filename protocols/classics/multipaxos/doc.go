@@ -7,7 +7,8 @@
 //
 // The paper leaves leader election and catch-up open. Here n0 is the first candidate, and later any node that hears no
 // heartbeat for a random time becomes one. A follower answers a heartbeat with the length of its known log and with its
-// own commands that are not yet in the log. The leader queues those commands until slots are free.
+// own commands that are not yet in the log. The leader queues those commands until slots are free. It resends a
+// message only when such an answer shows that the message is more than one heartbeat late.
 //
 // The parameters phase-1-quorum and phase-2-quorum replace the two majorities, as in package paxos.
 //

@@ -16,6 +16,7 @@ type proposer struct {
 	proposals synod.Slots[synod.Proposal] // in phase 1, the highest proposals reported
 	accepts   synod.Slots[kit.Voters]
 	forwarded synod.Slots[[]string] // by node: its commands that wait for a slot within alpha
+	lastBeat  progress              // at the latest heartbeat, or at the end of phase 1
 }
 
 func (p *Process) onPromise(env *sim.Env, from sim.NodeID, m Promise) {
@@ -31,24 +32,37 @@ func (p *Process) onPromise(env *sim.Env, from sim.NodeID, m Promise) {
 	p.leads = p.promises.Len() >= p.Phase1.Of(env.Nodes())
 	if p.leads {
 		env.Cancel(p.timer)
-		p.proposeOpen(env)
+		p.lead(env)
 	}
 }
 
-func (p *Process) beat(env *sim.Env) {
-	env.Broadcast(Message{p.Promised, Heartbeat{}})
-	p.proposeOpen(env)
-}
-
-// proposeOpen runs phase 2 for all slots not known to be chosen, and sets the heartbeat timer to do so again.
-func (p *Process) proposeOpen(env *sim.Env) {
+// lead runs phase 2 for all slots not known to be chosen.
+func (p *Process) lead(env *sim.Env) {
 	p.timer = env.After(p.Beat, "heartbeat")
-	for slot, last := range p.proposals {
-		if p.Log.At(slot) == "" && (last.V != "" || p.Bug != "gaps-stay") {
-			kit.TellAll(env, p, Message{p.Promised, Accept{slot, cmp.Or(last.V, NoOp)}})
+	for slot := range p.proposals {
+		if accept, ok := p.open(slot); ok {
+			kit.TellAll(env, p, Message{p.Promised, accept})
 		}
 	}
 	p.proposeWaiting(env)
+	p.lastBeat = p.progress()
+}
+
+// open returns the Accept for a slot, and reports whether the slot still needs votes.
+func (p *Process) open(slot int) (Accept, bool) {
+	v := p.proposals.At(slot).V
+	return Accept{slot, cmp.Or(v, NoOp)}, p.Log.At(slot) == "" && (v != "" || p.Bug != "gaps-stay")
+}
+
+func (p *Process) beat(env *sim.Env) {
+	env.Broadcast(Message{p.Promised, Heartbeat{due: p.lastBeat}})
+	p.timer = env.After(p.Beat, "heartbeat")
+	p.proposeWaiting(env)
+	p.lastBeat = p.progress()
+}
+
+func (p *Process) progress() progress {
+	return progress{proposed: len(p.proposals), chosen: p.known()}
 }
 
 // proposeWaiting proposes the leader's own commands, and then those of the other nodes.
@@ -85,12 +99,20 @@ func (p *Process) onAccepted(env *sim.Env, from sim.NodeID, m Accepted) {
 	}
 }
 
+// onStatus resends what the follower should have had by the heartbeat that it answers. Anything later may still be in
+// flight, however long the round trip is.
 func (p *Process) onStatus(env *sim.Env, from sim.NodeID, m Status) {
-	for slot := m.Known; p.Log.At(slot) != ""; slot++ {
+	for slot := m.Known; slot < m.due.chosen && p.Log.At(slot) != ""; slot++ {
 		env.Send(from, Message{p.Promised, Chosen{slot, p.Log[slot]}})
 	}
-	if p.leads {
-		rest := p.propose(env, m.Pending)
-		p.forwarded = p.forwarded.With(int(from), rest)
+	if !p.leads {
+		return
 	}
+	for slot := m.due.chosen; slot < m.due.proposed; slot++ {
+		if accept, ok := p.open(slot); ok && !p.accepts.At(slot).Has(from) {
+			env.Send(from, Message{p.Promised, accept})
+		}
+	}
+	rest := p.propose(env, m.Pending)
+	p.forwarded = p.forwarded.With(int(from), rest)
 }

@@ -47,3 +47,38 @@ func TestNewLeaderKeepsThePace(t *testing.T) {
 	require.False(t, w.View().Process(0).(*Process).leads)
 	require.Equal(t, (commands/3-1)*2*hop, last.Sub(first))
 }
+
+// tally is a network that counts the messages of phase 2. Their delays vary by a fifth, so they overtake each other.
+type tally struct {
+	hop  time.Duration
+	loss float64
+	sent int
+}
+
+func (n *tally) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
+	switch p.Message.(Message).Body.(type) {
+	case Accept, Accepted, Chosen:
+		n.sent++
+		if r.Bool(n.loss) {
+			return dst
+		}
+	}
+	return append(dst, sim.Copy{Delay: r.Duration(n.hop*4/5, n.hop)})
+}
+
+func TestCommandCostsThreeMessagesPerFollowerAtAnyRoundTrip(t *testing.T) {
+	for _, hop := range []time.Duration{beat / 100, beat / 5, beat / 2, beat * 9 / 10} {
+		network := &tally{hop: hop}
+		w := cluster(t, network)
+		end := runUntilKnown(t, w, commands)
+		require.NoError(t, w.RunUntil(end.Add(10*beat)))
+		require.Equal(t, 3*(nodes-1)*commands, network.sent, "one-way delay %v", hop)
+	}
+}
+
+// Heartbeats arrive, so no election repairs the log for the leader.
+func TestLostMessagesAreSentAgain(t *testing.T) {
+	w := cluster(t, &tally{hop: beat / 5, loss: 0.5})
+	runUntilKnown(t, w, commands)
+	require.Equal(t, 1, w.View().Process(0).(*Process).Promised.Round)
+}

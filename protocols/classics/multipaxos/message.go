@@ -32,13 +32,21 @@ type (
 	// Chosen announces a chosen value to the learners.
 	Chosen Accept
 	// Heartbeat says that the leader is alive.
-	Heartbeat struct{}
+	Heartbeat struct {
+		// due is the leader's progress one heartbeat earlier. The messages for those slots have had a whole interval's
+		// head start, so a follower that lacks one has most likely lost it.
+		due progress
+	}
 	// Status answers a Heartbeat.
 	Status struct {
 		Known   int // length of the log's prefix without gaps
 		Pending []string
+		due     progress // copied from the Heartbeat
 	}
 )
+
+// progress counts the slots that a leader has proposed, and the prefix of them that it knows to be chosen.
+type progress struct{ proposed, chosen int }
 
 func (Prepare) String() string   { return "prepare" }
 func (m Accept) String() string  { return fmt.Sprintf("%d: %s?", m.Slot+1, m.V) }

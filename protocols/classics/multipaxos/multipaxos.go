@@ -66,7 +66,7 @@ func (p *Process) Receive(env *sim.Env, from sim.NodeID, message sim.Message) {
 		p.Save(env)
 		p.Phase2.Acknowledge(env, p, from, Message{m.N, Accepted(body)})
 	case Heartbeat:
-		env.Send(from, Message{m.N, Status{p.known(), p.missing(p.own)}})
+		env.Send(from, Message{m.N, Status{p.known(), p.missing(p.own), body.due}})
 	case Promise:
 		p.onPromise(env, from, body)
 	case Accepted:
