@@ -32,6 +32,7 @@ type progress struct {
 	waits bool // when probing or snapshotting: a message is in flight
 
 	inflight []Index // when replicating: the last index of each non-empty AppendEntries in flight
+	resent   uint64  // the round in which the leader last stopped replicating to go back in the log; 0 if it never did
 
 	round uint64    // the latest round that the server answered; 0 if none in this term
 	sent  sim.Local // the leader's clock when it sent the latest answered message
@@ -43,7 +44,13 @@ type progress struct {
 
 // probe restarts the search for the point where the logs agree.
 func (pr *progress) probe(next Index) {
-	*pr = progress{match: pr.match, next: max(next, pr.match+1), inflight: pr.inflight[:0], round: pr.round, sent: pr.sent}
+	pr.flow = probing
+	pr.next = max(next, pr.match+1)
+	pr.waits = false
+	pr.inflight = pr.inflight[:0]
+	pr.snapshot = snapshot{}
+	pr.offset = 0
+	pr.repeated = 0
 }
 
 // acknowledge records that the server has all entries up to index i.

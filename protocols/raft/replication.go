@@ -290,6 +290,9 @@ func (p *Process) answered(env *sim.Env, from sim.NodeID, term Term, c Contact) 
 }
 
 func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
+	if i < pr.match {
+		return // a stale reply must not end a probe, or the leader would send the whole window again
+	}
 	grew := i > pr.match
 	pr.acknowledge(i)
 	switch {
@@ -309,8 +312,12 @@ func (p *Process) onRejected(pr *progress, m AppendEntriesReply) {
 	switch {
 	case pr.flow == snapshotting || m.Index <= pr.match:
 		return
+	case pr.flow == replicating && m.Round < pr.resent:
+		return // the follower rejects every message that follows a gap, and the leader has already gone back for this gap
 	case pr.flow == replicating:
 		pr.probe(pr.match + 1)
+		p.round++ // tells the replies to the next messages from those to the earlier ones
+		pr.resent = p.round
 	case m.Index == pr.next-1 && p.cfg.Bug == NeverLooksBack:
 		pr.probe(pr.next)
 	case m.Index == pr.next-1:
