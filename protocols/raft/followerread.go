@@ -71,6 +71,11 @@ func (p *Process) onReadIndexReply(env *sim.Env, m ReadIndexReply) {
 		return
 	}
 	list[i].index, list[i].known = m.Index, true
+	// A read index is a commit index. If this log has the same entry there, the read need not wait for a heartbeat to
+	// say so.
+	if term, ok := p.log.term(m.Index); ok && term == m.At {
+		p.learnCommit(env, m.Index)
+	}
 	p.serveFollowerReads(env)
 }
 

@@ -75,3 +75,15 @@ func TestLeaderGoesBackOnceForAGap(t *testing.T) {
 	next := s.stream(1)[0]
 	require.NotEmpty(t, sentTo[raft.AppendEntries](s.settle(1, rejected(next)), 1), "the resent entries were lost too")
 }
+
+// With a lease, no round of heartbeats tells the follower the commit index before the reply does.
+func TestFollowerLearnsTheCommitFromTheReadIndex(t *testing.T) {
+	served := func(at raft.Term) bool {
+		s := start(t, raft.Config{Reads: raft.ReadLease, CheckQuorum: true, FollowerReads: true}, 1, 1)
+		request := sentTo[raft.ReadIndexRequest](s.settle(3, kv.Request{ID: 1, Op: kv.Op{Kind: check.Get, Key: "x"}}), 1)[0]
+		did := s.settle(1, raft.ReadIndexReply{ID: request.ID, OK: true, Index: 2, At: at})
+		return len(sentTo[kv.Reply](did, 3)) > 0
+	}
+	require.True(t, served(1))
+	require.False(t, served(2), "another entry was committed at that index")
+}

@@ -89,6 +89,7 @@ type ReadIndexReply struct {
 	ID    uint64
 	OK    bool
 	Index Index
+	At    Term // the term of the entry at Index; 0 if the leader has compacted it
 }
 
 // TimeoutNow tells a server to start an election immediately (§3.10).
@@ -119,7 +120,7 @@ func (RequestVoteReply) Size() int     { return header + 2 }
 func (AppendEntriesReply) Size() int   { return header + 41 }
 func (InstallSnapshotReply) Size() int { return header + 33 }
 func (ReadIndexRequest) Size() int     { return header + 8 }
-func (ReadIndexReply) Size() int       { return header + 17 }
+func (ReadIndexReply) Size() int       { return header + 25 }
 func (TimeoutNow) Size() int           { return header }
 func (written) Size() int              { return 0 }
 

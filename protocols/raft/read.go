@@ -105,7 +105,8 @@ func (p *Process) confirmReads(env *sim.Env) {
 
 func (p *Process) answer(env *sim.Env, q query, index Index) {
 	if q.follower {
-		p.send(env, q.from, ReadIndexReply{ID: q.id, OK: true, Index: index})
+		at, _ := p.log.term(index)
+		p.send(env, q.from, ReadIndexReply{ID: q.id, OK: true, Index: index, At: at})
 		return
 	}
 	env.Send(q.from, kv.Reply{ID: q.id, Result: p.store.Get(q.key)})
