@@ -18,14 +18,14 @@ type Params struct {
 	PreVote            bool          `yaml:"pre-vote" jsonschema:"description=check that an election could be won before starting it (section 9.6)"`
 	CheckQuorum        bool          `yaml:"check-quorum" jsonschema_description:"make a leader step down when it loses its majority, and make voters reject candidates while they hear from a leader (sections 6.2 and 4.2.3)"`
 	MaxBatch           int           `yaml:"max-batch" jsonschema:"minimum=1,description=maximum entries per AppendEntries"`
-	Window             int           `yaml:"window" jsonschema:"minimum=1,description=maximum non-empty AppendEntries in flight per follower; 1 disables pipelining"`
+	Window             int           `yaml:"window" jsonschema:"minimum=1,description=maximum non-empty AppendEntries or snapshot chunks in flight per follower; 1 disables pipelining"`
 	NoEntryAtTermStart bool          `yaml:"no-entry-at-term-start" jsonschema:"description=skip the empty entry that a new leader normally appends"`
 	Reads              string        `yaml:"reads" jsonschema:"enum=log,enum=read-index,enum=lease,enum=local,description=how a get is served; local is unsafe"`
 	FollowerReads      bool          `yaml:"follower-reads" jsonschema:"description=followers serve gets at a read index obtained from the leader"`
 	DriftBound         int           `yaml:"drift-bound" jsonschema:"minimum=0,maximum=999999" jsonschema_description:"for leases: maximum drift of any clock from true time, in parts per million"`
 	LeaseMargin        time.Duration `yaml:"lease-margin" jsonschema:"description=for leases: the lease ends this much sooner than the drift bound requires"`
 	SnapshotEvery      int           `yaml:"snapshot-every" jsonschema:"minimum=0,description=applied entries between snapshots; 0 means no snapshots"`
-	SnapshotKeep       int           `yaml:"snapshot-keep" jsonschema:"minimum=0,description=number of entries that stay in the log after a snapshot covers them"`
+	SnapshotKeep       int           `yaml:"snapshot-keep" jsonschema:"minimum=0,description=number of entries that stay in the log after a snapshot covers them; a leader also keeps those that a follower lacks which it has sent a snapshot"`
 	SnapshotChunk      int           `yaml:"snapshot-chunk" jsonschema:"minimum=1,description=bytes per InstallSnapshot"`
 	CatchUpRounds      int           `yaml:"catch-up-rounds" jsonschema:"minimum=1,description=number of rounds that a new server gets to catch up"`
 	SessionExpiry      time.Duration `yaml:"session-expiry" jsonschema:"description=idle time after which a session expires; 0s means never"`

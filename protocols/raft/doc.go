@@ -17,7 +17,7 @@
 //	3.8              persistent state and restarts                storage.go
 //	3.10             leadership transfer                          transfer.go
 //	4                membership: one at a time, joint, learners   membership.go, configuration.go
-//	5                snapshots and log compaction                 snapshot.go
+//	5                snapshots and log compaction                 snapshot.go, installsnapshot.go
 //	6.1-6.3          clients and their sessions                   client.go, and the store of package kv
 //	6.4              reads without the log, leases                read.go, followerread.go
 //	9.6, 6.2         Pre-Vote and CheckQuorum                     election.go

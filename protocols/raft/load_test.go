@@ -1,6 +1,7 @@
 package raft_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -86,4 +87,78 @@ func TestFollowerLearnsTheCommitFromTheReadIndex(t *testing.T) {
 	}
 	require.True(t, served(1))
 	require.False(t, served(2), "another entry was committed at that index")
+}
+
+// behind starts a leader that has compacted its log, and returns the chunks that it sends to n2, which lacks that part.
+func behind(t *testing.T, cfg raft.Config) (*solo, []raft.InstallSnapshot) {
+	cfg.SnapshotEvery = 4
+	s := leading(t, cfg)
+	s.commit(3)
+	did := s.settle(2, raft.AppendEntriesReply{Term: 1, Index: 4, ConflictIndex: 2})
+	return s, sentTo[raft.InstallSnapshot](did, 2)
+}
+
+// commit makes the leader append entries, and n1 acknowledge them.
+func (s *solo) commit(count int) {
+	for range count {
+		s.settle(1, accepted(s.stream(1)[0]))
+	}
+}
+
+// heartbeats lets the leader's heartbeat timer expire, and returns what n2 is sent of its snapshot.
+func (s *solo) heartbeats(count int) (sent []raft.InstallSnapshot) {
+	for range count {
+		sent = append(sent, sentTo[raft.InstallSnapshot](s.Timeout(raft.HeartbeatTimeout), 2)...)
+	}
+	return sent
+}
+
+func received(m raft.InstallSnapshot, next int) raft.InstallSnapshotReply {
+	return raft.InstallSnapshotReply{Term: m.Term, Index: m.Index, Next: next, Contact: m.Contact}
+}
+
+func TestSnapshotChunksFillTheWindow(t *testing.T) {
+	s, chunks := behind(t, raft.Config{SnapshotChunk: 2, Window: 3})
+	require.Len(t, chunks, 3)
+	require.Empty(t, sentTo[raft.InstallSnapshot](s.settle(2, received(chunks[1], 0)), 2), "the first chunk may be late")
+	require.Len(t, sentTo[raft.InstallSnapshot](s.settle(2, received(chunks[0], 4)), 2), 2)
+
+	heartbeat := s.heartbeats(1)[0]
+	require.Empty(t, heartbeat.Data)
+	again := sentTo[raft.InstallSnapshot](s.settle(2, received(heartbeat, 4)), 2)
+	require.Equal(t, 4, again[0].Offset, "the third chunk was lost")
+	require.Empty(t, sentTo[raft.InstallSnapshot](s.settle(2, received(heartbeat, 4)), 2), "a duplicate of that reply")
+}
+
+func TestSnapshotChunksMayArriveInAnyOrder(t *testing.T) {
+	leader, chunks := behind(t, raft.Config{SnapshotChunk: 4})
+	require.True(t, chunks[len(chunks)-1].Done)
+	follower := start(t, raft.Config{})
+	for _, chunk := range slices.Backward(chunks) {
+		follower.settle(1, chunk)
+		follower.settle(1, chunk)
+	}
+	require.Equal(t, leader.p.Store().Dump(), follower.p.Store().Dump())
+}
+
+func TestLeaderKeepsTheLogThatFollowsASnapshotInFlight(t *testing.T) {
+	s, chunks := behind(t, raft.Config{})
+	s.commit(8)
+	did := s.settle(2, raft.InstallSnapshotReply{Term: 1, Index: chunks[0].Index, Done: true})
+	rest := sentTo[raft.AppendEntries](did, 2)
+	require.Len(t, rest, 1)
+	require.Equal(t, chunks[0].Index, rest[0].PrevIndex)
+
+	s.settle(2, accepted(rest[0]))
+	s.commit(4)
+	require.Equal(t, accepted(rest[0]).Index+1, s.p.First(), "the leader discards what n2 has")
+}
+
+func TestSilentFollowerDoesNotHoldUpCompaction(t *testing.T) {
+	s, _ := behind(t, raft.Config{ElectionMax: 300 * ms, Heartbeat: 100 * ms})
+	heartbeats := s.heartbeats(4)
+	s.commit(4)
+	require.Equal(t, s.p.Last()+1, s.p.First())
+	chunks := sentTo[raft.InstallSnapshot](s.settle(2, received(heartbeats[3], 0)), 2)
+	require.Equal(t, s.p.Last(), chunks[0].Index, "n2 is back, and gets the latest snapshot")
 }

@@ -12,7 +12,7 @@ type flow uint8
 const (
 	probing      flow = iota // one AppendEntries at a time, until one is accepted
 	replicating              // optimistically, as many as the window allows (§10.2.2)
-	snapshotting             // chunk by chunk
+	snapshotting             // the chunks of a snapshot, as many as the window allows
 )
 
 var flowNames = [...]string{"probe", "replicate", "snapshot"}
@@ -29,7 +29,7 @@ type progress struct {
 	match Index // matchIndex: the server's log matches the leader's and is durable up to here
 	next  Index // nextIndex: the next entry to send
 	flow  flow
-	waits bool // when probing or snapshotting: a message is in flight
+	waits bool // when probing: a message is in flight
 
 	inflight []Index // when replicating: the last index of each non-empty AppendEntries in flight
 	resent   uint64  // the round in which the leader last stopped replicating to go back in the log; 0 if it never did
@@ -37,9 +37,10 @@ type progress struct {
 	round uint64    // the latest round that the server answered; 0 if none in this term
 	sent  sim.Local // the leader's clock when it sent the latest answered message
 
-	snapshot snapshot // when snapshotting: the snapshot being sent
-	offset   int      // offset of the next chunk
-	repeated int      // chunks that were resent immediately
+	transfer outgoing // when snapshotting: the snapshot being sent
+	// holdsLog is the number of further heartbeats for which the leader keeps the entries that the server lacks. It is 0
+	// unless the server has been sent a snapshot, and has kept responding since.
+	holdsLog int
 }
 
 // probe restarts the search for the point where the logs agree.
@@ -48,9 +49,7 @@ func (pr *progress) probe(next Index) {
 	pr.next = max(next, pr.match+1)
 	pr.waits = false
 	pr.inflight = pr.inflight[:0]
-	pr.snapshot = snapshot{}
-	pr.offset = 0
-	pr.repeated = 0
+	pr.transfer = outgoing{}
 }
 
 // acknowledge records that the server has all entries up to index i.

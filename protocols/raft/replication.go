@@ -68,19 +68,26 @@ func (p *Process) broadcast(env *sim.Env) {
 
 func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 	p.heartbeatTimer = env.After(p.cfg.Heartbeat, heartbeatTimeout)
+	for id := range p.progress {
+		if pr := &p.progress[id]; pr.holdsLog > 0 {
+			pr.holdsLog--
+		}
+	}
 	p.broadcast(env)
 	p.confirmReads(env)
 }
 
-// heartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. If the follower needs a
-// snapshot, it resends the current chunk instead.
+// heartbeat sends a follower an empty AppendEntries, whose reply reveals any lost entries. A follower that is being sent
+// a snapshot gets an empty chunk instead.
 func (p *Process) heartbeat(env *sim.Env, to sim.NodeID) {
-	if pr := &p.progress[to]; pr.next <= p.log.offset {
-		pr.waits = false
+	switch pr := &p.progress[to]; {
+	case pr.flow == snapshotting:
+		p.sendChunk(env, to, 0)
+	case pr.next <= p.log.offset:
 		p.sendSnapshot(env, to)
-		return
+	default:
+		p.sendAppend(env, to, 0)
 	}
-	p.sendAppend(env, to, 0)
 }
 
 // replicate sends a follower the entries that it lacks, as far as flow control allows, and reports whether it sent
@@ -285,7 +292,11 @@ func (p *Process) answered(env *sim.Env, from sim.NodeID, term Term, c Contact) 
 		return false
 	}
 	p.active = p.active.with(from)
-	p.progress[from].contact(c)
+	pr := &p.progress[from]
+	pr.contact(c)
+	if pr.holdsLog > 0 {
+		p.holdLog(pr)
+	}
 	return true
 }
 
@@ -298,7 +309,7 @@ func (p *Process) onAccepted(env *sim.Env, pr *progress, i Index) {
 	switch {
 	case pr.flow == probing:
 		pr.flow, pr.waits, pr.next = replicating, false, pr.match+1
-	case pr.flow == snapshotting && pr.match >= min(pr.snapshot.Index, p.log.offset): // the follower has the snapshot or no longer needs it
+	case pr.flow == snapshotting && pr.match >= min(pr.transfer.Index, p.log.offset): // the follower has the snapshot or no longer needs it
 		pr.probe(pr.match + 1)
 	}
 	if grew {

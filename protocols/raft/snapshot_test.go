@@ -65,13 +65,13 @@ func TestLateSnapshotUndoesNothing(t *testing.T) {
 	})
 }
 
-// A snapshot is sent in chunks, each of which is acknowledged. A lost chunk is resent with the next heartbeat, and a
+// A snapshot is sent in chunks, each of which is acknowledged. The next heartbeat reveals a lost chunk, and a
 // follower that crashes midway starts over (§5.1, figure 5.3).
 func TestSnapshotInChunks(t *testing.T) {
-	s := play(t, raft.Config{Servers: 3, SnapshotEvery: 3, SnapshotChunk: 100})
+	s := play(t, raft.Config{Servers: 3, SnapshotEvery: 3, SnapshotChunk: 100, Window: 1})
 	chunks := 0
 	s.w.Observe(sim.ObserverFunc(func(e *sim.Event) {
-		if m, ok := e.Value.(raft.InstallSnapshot); ok && e.Kind == sim.Send {
+		if m, ok := e.Value.(raft.InstallSnapshot); ok && e.Kind == sim.Send && m.Data != "" {
 			chunks++
 			require.LessOrEqual(t, len(m.Data), 100)
 		}

@@ -48,6 +48,9 @@ func (m AppendEntriesReply) String() string {
 }
 
 func (m InstallSnapshot) String() string {
+	if m.Data == "" {
+		return fmt.Sprintf("InstallSnapshot{term %d, of %d@%d: heartbeat after %d bytes}", m.Term, m.Index, m.At, m.Offset)
+	}
 	more := "and more"
 	if m.Done {
 		more = "the end"

@@ -1,0 +1,4 @@
+package raft
+
+// HeartbeatTimeout is the tag of a leader's heartbeat timer.
+const HeartbeatTimeout = heartbeatTimeout

@@ -1,0 +1,150 @@
+package raft
+
+import (
+	"slices"
+
+	"lightcone/sim"
+)
+
+// InstallSnapshot (figure 5.3), for followers that need entries that the leader has discarded.
+//
+// The leader sends a window of chunks at a time. Its heartbeat is an empty chunk, whose reply reveals any lost ones.
+// Meanwhile the log grows, and the leader takes further snapshots. If it compacted the log too, the follower would need
+// the next snapshot as soon as it had this one. So the leader keeps what that follower lacks, as etcd's server does,
+// until the follower falls silent.
+
+// outgoing is a snapshot that the leader is sending to a follower. Invariant: received <= sent <= len(Data).
+type outgoing struct {
+	snapshot
+	received  int    // the bytes that the follower has, without a gap
+	sent      int    // the offset of the next chunk
+	lastRound uint64 // the round in which the latest chunk was sent
+}
+
+// beginTransfer makes the latest snapshot the one that a follower gets.
+func (p *Process) beginTransfer(pr *progress) {
+	pr.probe(pr.next)
+	pr.flow = snapshotting
+	pr.transfer = outgoing{snapshot: p.disk.snapshot}
+	p.holdLog(pr)
+}
+
+// holdLog keeps the entries that a follower lacks from compaction, for the longest election timeout. That time is
+// counted in heartbeats, so that a server without leases need not read its clock.
+func (p *Process) holdLog(pr *progress) {
+	pr.holdsLog = 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
+}
+
+// sendSnapshot sends a follower chunks until the window is full, and reports whether it sent any.
+func (p *Process) sendSnapshot(env *sim.Env, to sim.NodeID) (sent bool) {
+	pr := &p.progress[to]
+	if pr.flow != snapshotting {
+		p.beginTransfer(pr)
+	}
+	out := &pr.transfer
+	for out.sent < len(out.Data) && (out.sent-out.received)/p.cfg.SnapshotChunk < p.cfg.Window {
+		p.sendChunk(env, to, min(p.cfg.SnapshotChunk, len(out.Data)-out.sent))
+		out.lastRound = p.round
+		sent = true
+	}
+	return sent
+}
+
+// sendChunk sends a follower the next bytes of its snapshot. A chunk of size 0 is a heartbeat.
+func (p *Process) sendChunk(env *sim.Env, to sim.NodeID, size int) {
+	out := &p.progress[to].transfer
+	end := out.sent + size
+	p.send(env, to, InstallSnapshot{
+		Term:    p.term,
+		Index:   out.Index,
+		At:      out.Term,
+		Config:  out.Config,
+		Offset:  out.sent,
+		Data:    out.Data[out.sent:end],
+		Done:    size > 0 && end == len(out.Data),
+		Contact: p.contact(env),
+	})
+	out.sent = end
+}
+
+// onInstallSnapshotReply sends further chunks, or resumes log replication.
+func (p *Process) onInstallSnapshotReply(env *sim.Env, from sim.NodeID, m InstallSnapshotReply) {
+	if !p.answered(env, from, m.Term, m.Contact) {
+		return
+	}
+	pr := &p.progress[from]
+	p.holdLog(pr)
+	out := &pr.transfer
+	switch {
+	case m.Done:
+		p.onAccepted(env, pr, m.Index)
+	case pr.flow != snapshotting || m.Index != out.Index || m.Next > len(out.Data):
+		// The reply belongs to an earlier transfer.
+	case out.Index < p.log.offset:
+		// The follower was silent for so long that the log no longer continues this snapshot.
+		p.beginTransfer(pr)
+	case m.Round > out.lastRound:
+		// The follower answers a heartbeat that followed all chunks, so any chunk that it lacks was lost.
+		out.received = m.Next
+		out.sent = m.Next
+	default:
+		out.received = max(out.received, m.Next)
+		out.sent = max(out.sent, m.Next)
+	}
+	if p.role != Leader {
+		return
+	}
+	p.replicate(env, from)
+	p.confirmReads(env)
+	p.pursueTransfer(env, from)
+}
+
+// incoming is a snapshot that arrives in chunks.
+type incoming struct {
+	term     Term // term of the sending leader
+	index    Index
+	data     string            // the chunks received so far, up to the first gap
+	early    []InstallSnapshot // the chunks beyond that gap, by offset
+	complete bool              // data ends with the last chunk
+}
+
+// add stores a chunk at its offset (figure 5.3, step 3).
+func (in *incoming) add(chunk InstallSnapshot) {
+	i := slices.IndexFunc(in.early, func(c InstallSnapshot) bool { return c.Offset >= chunk.Offset })
+	if i < 0 {
+		i = len(in.early)
+	}
+	in.early = slices.Insert(in.early, i, chunk)
+	for len(in.early) > 0 && in.early[0].Offset <= len(in.data) {
+		if next := in.early[0]; next.Offset == len(in.data) { // otherwise it is a duplicate
+			in.data += next.Data
+			in.complete = next.Done
+		}
+		in.early = in.early[1:]
+	}
+}
+
+// onInstallSnapshot collects the chunks of a snapshot, and installs it.
+func (p *Process) onInstallSnapshot(env *sim.Env, from sim.NodeID, m InstallSnapshot) {
+	if m.Term < p.term {
+		p.promise(from, InstallSnapshotReply{Term: p.term, Index: m.Index})
+		return
+	}
+	p.hear(env, from, m.Term)
+	in := &p.incoming
+	if in.term != m.Term || in.index != m.Index {
+		*in = incoming{term: m.Term, index: m.Index}
+	}
+	reply := InstallSnapshotReply{Term: p.term, Index: m.Index, Contact: m.Contact}
+	reply.Done = m.Index <= p.commit && p.cfg.Bug != OldSnapshotInstalled
+	if !reply.Done && m.Data != "" {
+		in.add(m)
+	}
+	// The previous checkpoint must be durable first. Otherwise the next heartbeat installs the snapshot.
+	if !reply.Done && in.complete && !p.disk.checking {
+		p.install(env, snapshot{m.Index, m.At, m.Config, in.data})
+		reply.Done = true
+	}
+	reply.Next = len(in.data)
+	p.acknowledge(env, from, reply)
+}
