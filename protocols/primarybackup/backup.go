@@ -173,5 +173,6 @@ func (p *Replica) stepDown(env *sim.Env) {
 	}
 	p.role, p.peers, p.target, p.proposed = Backup, nil, nil, false
 	p.draining = draining{}
+	p.withheld = 0
 	p.source.node = sim.Nobody
 }

@@ -41,6 +41,7 @@ type PPM int64
 type Config struct {
 	Servers     int           // the servers are nodes 0 to Servers-1; node 0 is the view service, if there is one
 	Replication Replication   // default Sync
+	Lag         time.Duration // for Async: how long the primary holds each entry back from the backups; other modes ignore it
 	Acks        int           // for SemiSync: how many backups must have a write; for Strict: how many must be left; default 1
 	Strict      bool          // refuse writes while the view has fewer than Acks backups; not with Async
 	Failover    Failover      // default ViewService
@@ -125,6 +126,9 @@ func (c Config) validateTimes(bad func(string, ...any)) {
 	}
 	if d.Timeout <= d.Ping {
 		bad("Timeout is %v, want more than Ping, which is %v", d.Timeout, d.Ping)
+	}
+	if c.Lag < 0 {
+		bad("Lag is %v, want 0 or more", c.Lag)
 	}
 	if c.Drift < 0 || c.Drift >= million {
 		bad("Drift is %d ppm, want 0 to 999999", c.Drift)

@@ -12,6 +12,7 @@ import (
 // Params are the parameters of "primary-backup".
 type Params struct {
 	Replication   string        `yaml:"replication" jsonschema:"enum=sync,enum=semi-sync,enum=async" jsonschema_description:"how many backups must have a write on disk before it is acknowledged: all in the view (sync), the number given by acks (semi-sync), or none (async)"`
+	Lag           time.Duration `yaml:"lag" jsonschema_description:"for async: how long the primary holds each write back from the backups, so that its crash loses the writes of that time; the other modes ignore it"`
 	Acks          int           `yaml:"acks" jsonschema:"minimum=1,description=for semi-sync: how many backups must have a write; with strict: how many backups must be left"`
 	Strict        bool          `yaml:"strict" jsonschema_description:"for sync and semi-sync: refuse writes, and reads that go through the log, while the view has fewer backups than acks; by default the primary continues with those that are left"`
 	Failover      string        `yaml:"failover" jsonschema:"enum=view-service,enum=naive,description=how the primary is replaced: view-service (node 0 decides) or naive (each backup decides after a timeout; unsafe)"`
@@ -30,7 +31,7 @@ type Params struct {
 
 func (p Params) config(servers int) Config {
 	return Config{
-		Servers: servers, Replication: Replication(p.Replication), Acks: p.Acks, Strict: p.Strict,
+		Servers: servers, Replication: Replication(p.Replication), Acks: p.Acks, Strict: p.Strict, Lag: p.Lag,
 		Failover: Failover(p.Failover), Unfenced: !p.Fencing,
 		Lease: p.Lease, Drift: PPM(p.DriftBound), Reads: Reads(p.Reads),
 		Ping: p.Ping, Timeout: p.Timeout, Compact: p.SnapshotEvery, Chunk: p.SnapshotChunk, Batch: p.MaxBatch,

@@ -47,6 +47,11 @@
 // A server that needs compacted entries gets a snapshot, one chunk per round trip. While a server responds, the primary
 // keeps in memory every entry that the server still needs, so one snapshot is enough.
 //
+// With Config.Lag, an asynchronous primary acknowledges a write at once but sends it only after the lag, so its crash
+// loses the writes of that last stretch: rate times Lag on average. No resent entry or snapshot leaves earlier. A
+// switchover sends what is held back at once, and so does a server that prepares to lead a new view. The other modes
+// ignore the lag.
+//
 // # Strict mode
 //
 // By default a primary drops unresponsive backups and continues, alone if need be. With Config.Strict it refuses writes

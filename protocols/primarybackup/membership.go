@@ -44,7 +44,7 @@ func (p *Replica) moveMarks(env *sim.Env) {
 			q.current = false
 		}
 		if !q.current {
-			q.mark = p.commit
+			q.mark = min(p.commit, p.shipped())
 		}
 	}
 }

@@ -91,17 +91,25 @@ func (p *Replica) read(env *sim.Env, from sim.NodeID, m kv.Request) {
 	env.Send(from, kv.Reply{ID: m.ID, Result: p.store.Get(m.Op.Key)})
 }
 
-// order appends an entry to the log. It is sent to the backups while it is being written locally.
+// order appends an entry to the log. Without a lag, it is sent to the backups while it is being written locally.
 func (p *Replica) order(env *sim.Env, e Entry) {
-	prev := p.log.end()
+	if p.cfg.lags() {
+		p.withhold(env, Position{e.View, p.log.last() + 1})
+	} else {
+		p.stream(env, p.log.end(), e)
+	}
+	p.write(env, e)
+	p.awaitDisk(env)
+}
+
+// stream sends an entry to the servers that have been sent all entries before it.
+func (p *Replica) stream(env *sim.Env, prev Position, e Entry) {
 	for id := range p.peers {
 		if q := &p.peers[id]; q.sure && q.next == prev.Index+1 {
 			q.next++
 			env.Send(sim.NodeID(id), Append{View: p.view, Prev: prev, Entries: []Entry{e}, Commit: p.commit, original: true})
 		}
 	}
-	p.write(env, e)
-	p.awaitDisk(env)
 }
 
 // answer replies to the client of an entry that this primary created.
@@ -126,11 +134,11 @@ func (p *Replica) tend(env *sim.Env) {
 			continue
 		}
 		q := &p.peers[id]
-		stalled := q.sure && !q.moved && q.match < p.log.last() // a message was lost, or the peer is down
+		stalled := q.sure && !q.moved && q.match < p.shipped() // a message was lost, or the peer is down
 		// A peer that is catching up may just be more than a tick away. Skipping to the end would make it start over.
-		catchingUp := q.next <= p.log.last() && p.answers(env, to)
+		catchingUp := q.next <= p.shipped() && p.answers(env, to)
 		if stalled && !catchingUp {
-			q.sure, q.next = false, p.log.last()+1
+			q.sure, q.next = false, p.shipped()+1
 		}
 		q.moved = false
 		p.send(env, to)
@@ -158,7 +166,8 @@ func (p *Replica) send(env *sim.Env, to sim.NodeID) {
 
 // sendEntries sends at most n entries from index first on, and returns their number.
 func (p *Replica) sendEntries(env *sim.Env, to sim.NodeID, first uint64, n int) uint64 {
-	entries := p.log.part(first, n)
+	available := max(0, int(p.shipped()+1)-int(first))
+	entries := p.log.part(first, min(n, available))
 	env.Send(to, Append{View: p.view, Prev: p.log.position(first - 1), Entries: entries, Commit: p.commit})
 	return uint64(len(entries))
 }
@@ -191,10 +200,10 @@ func (p *Replica) onAppended(env *sim.Env, from sim.NodeID, m Appended) {
 		q.confirmed = env.Now()
 		p.advance(env)
 	}
-	if p.role != Backup && q.next <= p.log.last() {
+	if p.role != Backup && q.next <= p.shipped() {
 		p.send(env, from)
 	}
-	if q.next > p.log.last() {
+	if q.next > p.shipped() {
 		q.current = true
 	}
 }
@@ -233,6 +242,7 @@ func (p *Replica) onMissing(env *sim.Env, from sim.NodeID, m Missing) {
 
 // retract forgets that peers have the entries from index i on. Only an unfenced primary ever loses entries.
 func (p *Replica) retract(i uint64) {
+	p.withheld = 0 // the log is now another primary's
 	for id := range p.peers {
 		q := &p.peers[id]
 		q.match, q.next = min(q.match, i-1), min(q.next, i)

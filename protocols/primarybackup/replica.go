@@ -74,6 +74,7 @@ type Replica struct {
 	over     sim.Timer    // fires when the lease expires
 	serving  bool         // the last note recorded was Serving
 	draining draining     // the switchover in progress
+	withheld uint64       // the first entry whose lag has not passed; 0 if there is none
 	counts   Counts
 
 	history history
@@ -121,13 +122,15 @@ func (p *Replica) Init(env *sim.Env) {
 
 // Timeout handles a timer.
 func (p *Replica) Timeout(env *sim.Env, tag any) {
-	switch tag.(type) {
+	switch tag := tag.(type) {
 	case tick:
 		p.onTick(env)
 	case silent:
 		p.onSilence(env)
 	case expired:
 		p.onExpired(env)
+	case ship:
+		p.onShip(env, tag.at)
 	default:
 		panic(fmt.Sprintf("primarybackup: unknown timer %T", tag))
 	}

@@ -42,6 +42,7 @@ func (p *Replica) onTransferRequest(env *sim.Env, m TransferRequest) {
 	}
 	p.draining = draining{active: true, successor: p.view.Backups[i], since: env.Now()}
 	p.stopServing(env)
+	p.release(env, p.log.last()) // the lag may be longer than a switchover may take
 	p.handOver(env)
 }
 

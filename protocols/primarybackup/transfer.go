@@ -19,7 +19,7 @@ type partial struct {
 // snapshot in transit, its receiver would need another snapshot, and under load would never catch up. Likewise, etcd
 // does not compact its log while it sends a snapshot.
 func (p *Replica) needless(env *sim.Env) uint64 {
-	index := p.log.last()
+	index := p.shipped()
 	for id := p.cfg.first(); id < len(p.peers); id++ {
 		if to := sim.NodeID(id); to == p.id || !p.answers(env, to) {
 			continue
@@ -43,7 +43,9 @@ func (p *Replica) sendPiece(env *sim.Env, to sim.NodeID) {
 		w.size = w.snapshot.Store.Size()
 	}
 	c := Chunk{View: p.view, At: w.snapshot.At, Offset: w.offset, Length: min(p.cfg.Chunk, w.size-w.offset), Replaces: p.peers[to].beyond}
-	if c.Offset+c.Length == w.size {
+	if c.At.Index > p.shipped() {
+		c.Length = 0 // only a heartbeat, since the snapshot covers entries whose lag has not passed
+	} else if c.Offset+c.Length == w.size {
 		c.Snapshot = w.snapshot
 	}
 	env.Send(to, c)

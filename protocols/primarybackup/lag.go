@@ -1,0 +1,44 @@
+package primarybackup
+
+import "lightcone/sim"
+
+// ship is the tag of the timer that ends an entry's lag.
+type ship struct{ at Position }
+
+// lags reports whether the primary holds new entries back.
+func (c *Config) lags() bool { return c.Replication == Async && c.Lag > 0 }
+
+// shipped returns the last index that may be sent to other servers, in an entry or in a snapshot.
+func (p *Replica) shipped() uint64 {
+	if p.withheld == 0 {
+		return p.log.last()
+	}
+	return p.withheld - 1
+}
+
+// withhold keeps the entry that is about to be appended from the other servers, until the lag has passed.
+func (p *Replica) withhold(env *sim.Env, at Position) {
+	if p.withheld == 0 {
+		p.withheld = at.Index
+	}
+	env.After(p.cfg.Lag, ship{at})
+}
+
+// onShip sends the entries up to one whose lag has passed. The timer may be left over from an earlier time as primary.
+func (p *Replica) onShip(env *sim.Env, at Position) {
+	if p.shipped() < at.Index && at.Index <= p.log.last() && p.log.position(at.Index) == at {
+		p.release(env, at.Index)
+	}
+}
+
+// release sends the withheld entries up to an index.
+func (p *Replica) release(env *sim.Env, upTo uint64) {
+	for p.shipped() < upTo {
+		i := p.withheld
+		p.stream(env, p.log.position(i-1), p.log.part(i, 1)[0])
+		p.withheld++
+	}
+	if p.withheld > p.log.last() {
+		p.withheld = 0
+	}
+}
