@@ -44,7 +44,7 @@ func (p *Replica) onAppend(env *sim.Env, from sim.NodeID, m Append) {
 	case m.Prev.Index > p.log.last():
 		p.restart = false
 		p.onEarly(env, m)
-	case m.end() < p.log.base.Index && m.end() <= p.matched && !p.restart: // a late copy of compacted entries
+	case m.end() < p.log.base.Index && p.matched >= p.log.base.Index && !p.restart: // a late copy of compacted entries
 		p.confirm(env)
 	default:
 		p.restart = want == 0

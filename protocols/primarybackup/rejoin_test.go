@@ -10,6 +10,7 @@ import (
 	"lightcone/protocols/kv"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
+	"lightcone/sim/simtest"
 )
 
 // outage crashes a node and restarts it.
@@ -55,4 +56,14 @@ func TestLossCostsNoSnapshot(t *testing.T) {
 	c := pb.Config{Servers: 3, Replication: pb.Async, Compact: 20}
 	v := run(t, loaded(c, poisson{rate: 1000, keys: 100}, link(100*time.Millisecond, 0.01), 2*time.Second))
 	require.Zero(t, replica(v, 2).Counts().Transfers)
+}
+
+// A snapshot from an earlier view may hold writes that the new primary never got, even if that primary's log is empty.
+func TestSnapshotBeyondThePrimaryIsNotConfirmed(t *testing.T) {
+	r := simtest.Record(t, pb.New(pb.Config{Servers: 4, Replication: pb.Async, Compact: 1}, 3), 3, 4)
+	r.Init()
+	old := pb.View{Number: 1, Primary: 1, Backups: []sim.NodeID{2, 3}}
+	r.Receive(1, pb.Append{View: old, Entries: []pb.Entry{{View: 1, Command: kv.Command{Op: put(1, "a").Op}}}, Commit: 1})
+	did := r.Receive(2, pb.Append{View: pb.View{Number: 2, Primary: 2}})
+	require.Equal(t, []simtest.Sent{{To: 2, Message: pb.Missing{Number: 2, Want: 2}}}, did.Sends)
 }
