@@ -67,3 +67,15 @@ func TestViewChangeStartsOverWithoutASilentServer(t *testing.T) {
 	require.NoError(t, w.Run().Err)
 	require.True(t, c.Serving(w.View()))
 }
+
+// With naive failover, a new primary starts with backups that it has never heard from. It drops those that are down.
+func TestNaivePrimaryDropsABackupThatNeverResponded(t *testing.T) {
+	c := pb.Config{Servers: 3, Failover: pb.Naive}
+	cfg := world(c, usual)
+	cfg.Faults = []sim.Fault{sim.Schedule{
+		{Time: sim.Time(500 * time.Millisecond), Action: sim.Crash{Node: 0}},
+		{Time: sim.Time(500 * time.Millisecond), Action: sim.Crash{Node: 2}},
+	}}
+	cfg.Until = sim.Time(2 * time.Second)
+	require.True(t, c.Serving(run(t, cfg)))
+}

@@ -288,8 +288,9 @@ func (p *Replica) advance(env *sim.Env) {
 	}
 	lacking := p.lacksBackups() // in the view that q is for; with naive failover, propose changes the view
 	if p.target != nil && (!p.proposed || p.cfg.Bug != ProposedNotAwaited) {
-		q = min(q, p.acknowledged(p.target))
-		if q >= p.commit {
+		onTarget := p.acknowledged(p.target)
+		q = min(q, onTarget)
+		if onTarget >= p.commit { // a backup that is being dropped may never have confirmed anything
 			p.propose(env)
 		}
 	}
