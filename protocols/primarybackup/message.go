@@ -130,12 +130,15 @@ func (logged) primarybackup()      {}
 func (snapshotted) primarybackup() {}
 func (decided) primarybackup()     {}
 
+// entryOverhead is the size of an entry on the wire without its key and values, in bytes.
+const entryOverhead = 64
+
 // Size is the size on the wire, in bytes.
 func (m Append) Size() int {
 	size := 64 + 4*len(m.View.Backups)
 	for i := range m.Entries {
 		op := &m.Entries[i].Command.Op
-		size += 64 + len(op.Key) + len(op.Value) + len(op.Expect)
+		size += entryOverhead + len(op.Key) + len(op.Value) + len(op.Expect)
 	}
 	return size
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/models/network"
 	"lightcone/protocols/kv"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
@@ -66,4 +67,17 @@ func TestSnapshotBeyondThePrimaryIsNotConfirmed(t *testing.T) {
 	r.Receive(1, pb.Append{View: old, Entries: []pb.Entry{{View: 1, Command: kv.Command{Op: put(1, "a").Op}}}, Commit: 1})
 	did := r.Receive(2, pb.Append{View: pb.View{Number: 2, Primary: 2}})
 	require.Equal(t, []simtest.Sent{{To: 2, Message: pb.Missing{Number: 2, Want: 2}}}, did.Sends)
+}
+
+// A chunk on every tick would be more than a link of 2 Mbit/s carries. The snapshot crosses it once.
+func TestSnapshotDoesNotFloodASlowLink(t *testing.T) {
+	c := pb.Config{Servers: 3, Compact: 500, Timeout: 400 * time.Millisecond}
+	slow := &network.Bandwidth{Inner: sim.ConstantDelay(40 * time.Millisecond), Rate: 2_000_000}
+	cfg := loaded(c, poisson{rate: 500, keys: 20_000}, slow, 8*time.Second)
+	cfg.Faults = outage(2, 2*time.Second, 5*time.Second)
+	sent := &replication{}
+	cfg.Observers = []sim.Observer{sent}
+	v := run(t, cfg)
+	require.Equal(t, []sim.NodeID{2}, replica(v, 1).View().Backups)
+	require.Less(t, sent.chunks, replica(v, 1).Store().Size())
 }

@@ -7,6 +7,9 @@ type snapshotTransfer struct {
 	snapshot *Snapshot // nil if no transfer is in progress
 	size     int
 	offset   int // offset of the chunk sent last
+
+	inFlight bool      // that chunk has been sent, and may still be on its way
+	sent     sim.Local // when it was sent
 }
 
 // partial is a partly received snapshot.
@@ -39,16 +42,35 @@ func (p *Replica) needless(env *sim.Env) uint64 {
 func (p *Replica) sendPiece(env *sim.Env, to sim.NodeID) {
 	w := &p.peers[to].snapshotTransfer
 	if w.snapshot == nil || w.snapshot.At.Index < p.log.floor() {
-		*w = snapshotTransfer{snapshot: p.outgoing()}
+		w.snapshot = p.outgoing()
 		w.size = w.snapshot.Store.Size()
+		w.offset = 0
 	}
-	c := Chunk{View: p.view, At: w.snapshot.At, Offset: w.offset, Length: min(p.cfg.Chunk, w.size-w.offset), Replaces: p.peers[to].beyond}
-	if c.At.Index > p.shipped() {
-		c.Length = 0 // only a heartbeat, since the snapshot covers entries whose lag has not passed
-	} else if c.Offset+c.Length == w.size {
+	c := Chunk{View: p.view, At: w.snapshot.At, Offset: w.offset, Replaces: p.peers[to].beyond}
+	length := min(p.cfg.Chunk, w.size-w.offset)
+	lagging := c.At.Index > p.shipped()
+	if lagging || !p.maySendChunk(env, to, length) {
+		env.Send(to, c) // without data, the chunk is a heartbeat
+		return
+	}
+	w.inFlight = true
+	w.sent = env.Now()
+	c.Length = length
+	if c.Offset+c.Length == w.size {
 		c.Snapshot = w.snapshot
 	}
 	env.Send(to, c)
+}
+
+// maySendChunk reports whether a chunk of the given length may be sent now. A copy on every tick can be more than the link
+// carries, so a chunk that is larger than a batch of entries goes only to a server that responds, and is repeated only
+// after the timeout.
+func (p *Replica) maySendChunk(env *sim.Env, to sim.NodeID, length int) bool {
+	w := &p.peers[to].snapshotTransfer
+	if length <= p.cfg.Batch*entryOverhead {
+		return true
+	}
+	return p.answers(env, to) && (!w.inFlight || env.Now().Sub(w.sent) > p.cfg.Timeout)
 }
 
 // outgoing returns the snapshot to send to other servers.
@@ -69,6 +91,7 @@ func (p *Replica) onChunked(env *sim.Env, from sim.NodeID, m Chunked) {
 	q.moved = true
 	if m.Offset != q.snapshotTransfer.offset {
 		q.snapshotTransfer.offset = m.Offset
+		q.snapshotTransfer.inFlight = false
 		p.sendPiece(env, from)
 	}
 }
