@@ -48,7 +48,11 @@ func (p *Replica) onAppend(env *sim.Env, from sim.NodeID, m Append) {
 		p.confirm(env)
 	default:
 		p.restart = want == 0
-		env.Send(from, Missing{Number: m.View.Number, Want: want})
+		missing := Missing{Number: m.View.Number, Want: want}
+		if m.Prev.Index > p.log.base.Index {
+			missing.conflict = p.log.position(m.Prev.Index)
+		}
+		env.Send(from, missing)
 	}
 }
 

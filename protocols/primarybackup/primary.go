@@ -230,6 +230,13 @@ func (p *Replica) onMissing(env *sim.Env, from sim.NodeID, m Missing) {
 		p.sendEntries(env, from, m.Want, gap)
 		return
 	}
+	// The peer doubts all of its entries from one view. Those that this log has too need not be sent (as in Kafka's
+	// KIP-101), or a former primary would be sent every entry that it ever created.
+	for _, s := range p.log.spans {
+		if s.View == m.conflict.View && s.Last < m.conflict.Index {
+			m.Want = max(m.Want, s.Last+1)
+		}
+	}
 	q.beyond = m.Want > p.log.last()+1
 	if q.beyond {
 		m.Want = 0

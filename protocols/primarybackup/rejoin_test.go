@@ -2,6 +2,7 @@ package primarybackup_test
 
 import (
 	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -80,4 +81,28 @@ func TestSnapshotDoesNotFloodASlowLink(t *testing.T) {
 	v := run(t, cfg)
 	require.Equal(t, []sim.NodeID{2}, replica(v, 1).View().Backups)
 	require.Less(t, sent.chunks, replica(v, 1).Store().Size())
+}
+
+// A former primary that has entries which its successor lacks is sent the new entries, and not the whole log.
+func TestFormerPrimaryIsSentOnlyWhatItLacks(t *testing.T) {
+	const crash, restart = 2 * time.Second, 3 * time.Second
+	c := pb.Config{Servers: 3, Replication: pb.Async, Lag: 20 * time.Millisecond}
+	cfg := world(c, usual)
+	cfg.Network = sim.ConstantDelay(time.Millisecond)
+	cfg.Faults = outage(1, crash, restart)
+	cfg.Until = sim.Time(restart + 500*time.Millisecond)
+	lowest := uint64(math.MaxUint64)
+	shared := uint64(0) // the last entry that the first primary sent
+	cfg.Observers = []sim.Observer{sim.ObserverFunc(func(e *sim.Event) {
+		m, ok := e.Value.(pb.Append)
+		switch {
+		case !ok || e.Kind != sim.Send:
+		case e.From == 1:
+			shared = m.Prev.Index + uint64(len(m.Entries))
+		case len(m.Entries) > 0:
+			lowest = min(lowest, m.Prev.Index)
+		}
+	})}
+	require.Equal(t, []sim.NodeID{1}, replica(run(t, cfg), 2).View().Backups)
+	require.Equal(t, shared, lowest)
 }
