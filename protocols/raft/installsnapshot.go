@@ -26,13 +26,26 @@ func (p *Process) beginTransfer(pr *progress) {
 	pr.probe(pr.next)
 	pr.flow = snapshotting
 	pr.transfer = outgoing{snapshot: p.disk.snapshot}
-	p.holdLog(pr)
 }
 
 // holdLog keeps the entries that a follower lacks from compaction, for the longest election timeout. That time is
 // counted in heartbeats, so that a server without leases need not read its clock.
 func (p *Process) holdLog(pr *progress) {
 	pr.holdsLog = 1 + int(p.cfg.ElectionMax/p.cfg.Heartbeat)
+}
+
+// releaseLog counts a heartbeat, and discards the entries that were kept only for followers that have fallen silent.
+func (p *Process) releaseLog() {
+	for id := range p.progress {
+		pr := &p.progress[id]
+		if pr.holdsLog == 0 {
+			continue
+		}
+		pr.holdsLog--
+		if pr.holdsLog == 0 {
+			p.compact(p.disk.snapshot)
+		}
+	}
 }
 
 // sendSnapshot sends a follower chunks until the window is full, and reports whether it sent any.

@@ -68,11 +68,7 @@ func (p *Process) broadcast(env *sim.Env) {
 
 func (p *Process) onHeartbeatTimeout(env *sim.Env) {
 	p.heartbeatTimer = env.After(p.cfg.Heartbeat, heartbeatTimeout)
-	for id := range p.progress {
-		if pr := &p.progress[id]; pr.holdsLog > 0 {
-			pr.holdsLog--
-		}
-	}
+	p.releaseLog()
 	p.broadcast(env)
 	p.confirmReads(env)
 }
@@ -278,6 +274,9 @@ func (p *Process) onAppendEntriesReply(env *sim.Env, from sim.NodeID, m AppendEn
 	if p.role != Leader {
 		return // the leader committed its own removal
 	}
+	if pr.holdsLog > 0 || pr.next <= p.log.offset {
+		p.holdLog(pr)
+	}
 	p.replicate(env, from)
 	p.confirmReads(env)
 	p.pursueTransfer(env, from)
@@ -292,11 +291,7 @@ func (p *Process) answered(env *sim.Env, from sim.NodeID, term Term, c Contact) 
 		return false
 	}
 	p.active = p.active.with(from)
-	pr := &p.progress[from]
-	pr.contact(c)
-	if pr.holdsLog > 0 {
-		p.holdLog(pr)
-	}
+	p.progress[from].contact(c)
 	return true
 }
 

@@ -68,6 +68,7 @@ func (p *Process) compact(s snapshot) {
 	term, _ := p.log.term(to)
 	base := p.configAt(to)
 	p.log.compact(to, term)
+	p.version++
 	p.configureFrom(base)
 }
 

@@ -81,8 +81,7 @@ func TestSnapshotInChunks(t *testing.T) {
 	s.put(0, "1")
 	s.put(0, "2")
 	s.together()
-	s.run(1060 * ms)
-	require.Positive(t, chunks)
+	s.until(func() bool { return chunks > 0 })
 	s.together(0, 1) // one chunk is lost
 	s.run(50 * ms)
 	s.together()

@@ -88,14 +88,18 @@ func (c *Cluster) work(name string, n int) {
 	c.Agree(fmt.Sprint(name, n), c.servers/2+1)
 }
 
-// logsShort requires that no reachable server keeps much more of its log than necessary.
+// logsShort requires that no reachable server keeps much more of its log than necessary. A leader may keep entries for a
+// follower until it notices that the follower is gone.
 func (c *Cluster) logsShort() {
 	const most = 5 * snapshotEvery
 	for _, id := range c.reachable() {
 		s := c.Server(id)
-		if n := s.Last() - s.First() + 1; s.Applied() == s.Last() {
-			c.Require(n <= most, "%v has a log of %d entries, want at most %d", id, n, most)
+		length := func() consensus.Index { return s.Last() - s.First() + 1 }
+		if s.Applied() < s.Last() || length() <= most {
+			continue
 		}
+		short := c.Until(2*ElectionMax, func() bool { return length() <= most })
+		c.Require(short, "%v has a log of %d entries, want at most %d", id, length(), most)
 	}
 }
 
