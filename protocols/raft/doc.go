@@ -21,7 +21,7 @@
 //	6.1-6.3          clients and their sessions                   client.go, and the store of package kv
 //	6.4              reads without the log, leases                read.go, followerread.go
 //	9.6, 6.2         Pre-Vote and CheckQuorum                     election.go
-//	10.2             pipelining, batching, parallel writes        replication.go, storage.go
+//	10.2             pipelining, batching, parallel writes        replication.go, early.go, storage.go
 //
 // The scripts in testdata are worked examples. Each has a few commands and a transcript of what the servers then do.
 //

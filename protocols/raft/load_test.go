@@ -162,3 +162,19 @@ func TestSilentFollowerDoesNotHoldUpCompaction(t *testing.T) {
 	chunks := sentTo[raft.InstallSnapshot](s.settle(2, received(heartbeats[3], 0)), 2)
 	require.Equal(t, s.p.Last(), chunks[0].Index, "n2 is back, and gets the latest snapshot")
 }
+
+func TestFollowerKeepsFullBatchesThatArriveEarly(t *testing.T) {
+	batch := func(term raft.Term, prev raft.Index) raft.AppendEntries {
+		return raft.AppendEntries{Term: term, PrevIndex: prev, PrevTerm: 1, Entries: entries(1, 1)}
+	}
+	s := start(t, raft.Config{MaxBatch: 2}, 1)
+	for _, prev := range []raft.Index{5, 3} {
+		require.False(t, sentTo[raft.AppendEntriesReply](s.settle(1, batch(1, prev)), 1)[0].Success)
+	}
+	s.settle(1, batch(1, 1))
+	require.Equal(t, raft.Index(7), s.p.Last())
+
+	s.settle(1, batch(1, 9))
+	s.settle(2, batch(2, 7))
+	require.Equal(t, raft.Index(9), s.p.Last(), "a batch of an earlier leader is dropped")
+}

@@ -190,6 +190,7 @@ func (p *Process) Clone() sim.Process {
 	c := *p
 	c.log = p.log.clone()
 	c.configs = slices.Clone(p.configs)
+	c.early = slices.Clone(p.early)
 	c.incoming.early = slices.Clone(p.incoming.early)
 	c.followerReads = p.followerReads.clone()
 	c.reads = p.reads.clone()

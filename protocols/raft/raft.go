@@ -50,7 +50,8 @@ type Process struct {
 	heard         sim.Local // when this server last heard from a leader
 	hears         bool      // heard is valid
 	followerReads followerReads
-	incoming      incoming // the snapshot being received
+	incoming      incoming        // the snapshot being received
+	early         []AppendEntries // batches that arrived before their predecessors, at most Window; the oldest comes first
 
 	// Volatile state of candidates.
 	votes  set

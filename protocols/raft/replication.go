@@ -154,8 +154,15 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 	p.hear(env, from, m.Term)
 	if !p.fits(m) {
 		p.promise(from, p.conflict(m))
+		p.keepEarly(m)
 		return
 	}
+	p.appendEntries(env, from, m)
+	p.appendEarly(env, from)
+}
+
+// appendEntries handles a message from the current leader that has passed the consistency check.
+func (p *Process) appendEntries(env *sim.Env, from sim.NodeID, m AppendEntries) {
 	if len(m.Entries) > 0 {
 		p.stats.Replication++
 	}
