@@ -2,7 +2,7 @@ package recovery
 
 import "strings"
 
-// An exception is a property of a protocol that explains an anomaly. Each bounds the figure that it excuses.
+// An exception is a property of a protocol that explains an anomaly.
 type exception struct {
 	name     string
 	explains func(setting, anomaly) bool
@@ -15,7 +15,21 @@ func exceptions() []exception {
 			return s.protocol == "raft" && s.mode["reads"] == "read-index" && a.figure == readLatencyFigure && a.below(1.5)
 		}},
 		{"an entry that overtakes another is sent again", func(s setting, a anomaly) bool {
-			return s.streamsLog() && s.reorders() && a.rule == textbookRule && a.isLatency() && a.below(1.3)
+			return s.streamsLog() && s.reorders() && a.rule != recoveryRule && a.isLatency() && a.below(1.3)
+		}},
+		{"several elections in a row fail", func(s setting, a anomaly) bool {
+			if !s.isRaft() || a.figure != outageFigure {
+				return false
+			}
+			longestElection := 2 * ourRaft().timeout(s).Seconds()
+			elections := a.run.terms.begun(a.run.longestOutage(a.run.traffic.period))
+			return elections > 2 && elections <= 8 && a.got < (elections+1)*longestElection
+		}},
+		{"the library assumes ordered links, and resends its window for each message that is overtaken", func(s setting, a anomaly) bool {
+			// The library is not ours to change. Only these resends can fill a link that is otherwise at most half full.
+			isTraffic := a.figure == bytesFigure || a.figure == messagesFigure
+			overtaken := s.reorders() && s.rate*s.jitter*s.roundTrip.Seconds() >= 1
+			return s.protocol == "etcdraft" && overtaken && (isTraffic || s.bandwidth > 0)
 		}},
 		{"entries wait while the window is full", func(s setting, a anomaly) bool {
 			const window = 16

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/classics"
 	"lightcone/experiments/scenario"
 	"lightcone/protocols"
+	"lightcone/protocols/consensus"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"
 	"lightcone/sim"
@@ -25,6 +26,7 @@ type run struct {
 	scenario keys
 	traffic  *traffic
 	replicas *replicas
+	terms    *terms
 }
 
 // period is a part of a run, from its start up to, but excluding, its end.
@@ -46,9 +48,13 @@ func simulate(t *testing.T, s keys, seed uint64, measured period) *run {
 		scenario: s,
 		traffic:  &traffic{period: measured, servers: sim.NodeID(read.NodeCount()), linkBytes: map[link]float64{}},
 		replicas: &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
+		terms:    &terms{},
 	}
 	plan.Config.Observers = append(plan.Config.Observers, r.traffic)
-	plan.Config.Properties = append(plan.Config.Properties, sim.Property{Name: "replicas", Check: r.replicas.look})
+	plan.Config.Properties = append(plan.Config.Properties,
+		sim.Property{Name: "replicas", Check: r.replicas.look},
+		sim.Property{Name: "terms", Check: r.terms.look},
+	)
 	r.Outcome, err = plan.Execute(scenario.Execution{Quick: true})
 	require.NoError(t, err, "%s", text(s))
 	return r
@@ -135,6 +141,28 @@ func appliedAt(v sim.View, id sim.NodeID) (uint64, bool) {
 		return 0, false
 	}
 	return p.Store().Applied(), true
+}
+
+// terms records the highest term of a Raft cluster, once in each heartbeat interval.
+type terms struct{ highest []consensus.Term }
+
+// look is called after every step of the run. It never fails.
+func (t *terms) look(v sim.View) error {
+	for int(v.Now().Sub(0)/heartbeat) >= len(t.highest) {
+		var highest consensus.Term
+		for id := range sim.NodeID(v.Nodes()) {
+			if server, ok := v.Process(id).(consensus.Node); ok {
+				highest = max(highest, server.Term())
+			}
+		}
+		t.highest = append(t.highest, highest)
+	}
+	return nil
+}
+
+// begun returns the number of terms that began in a period.
+func (t *terms) begun(p period) float64 {
+	return float64(t.highest[p.end/heartbeat]) - float64(t.highest[p.start/heartbeat])
 }
 
 // operations returns the operations that clients started in a period.

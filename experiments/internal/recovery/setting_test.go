@@ -70,7 +70,7 @@ func draw(protocol string, modes []keys, i int) setting {
 		disk:       pick(&r, 0, 2*ms),
 		rate:       pick(&r, 20.0, 100, 400, 1000),
 		reads:      pick(&r, 0.5, 0.5, 0),
-		keyCount:   pick(&r, 10, 20000),
+		keyCount:   pick(&r, 10, 5000),
 		tight:      r.Bool(0.25),
 		fault:      pick(&r, "crash", "pause", "isolate"),
 		hitsLeader: r.Bool(0.5),

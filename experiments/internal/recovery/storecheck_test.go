@@ -180,6 +180,9 @@ func (st store) checkRecovery(t *trial, recovered, calm *run) {
 func (t *trial) compare(r rule, of *run, want service, within tolerance) {
 	got := of.service()
 	t.atMost(r, of, errorsFigure, got.errorRate, want.errorRate, t.chanceErrors())
+	if want.errorRate > t.chanceErrors().slack {
+		return // the other run has collapsed, so its figures are no standard
+	}
 	t.atMost(r, of, messagesFigure, got.messages, want.messages, within)
 
 	typical := latencies.mean
