@@ -14,9 +14,11 @@ import (
 // keeps it until the gap is filled. That is as safe as a copy of the message that the network has delayed.
 
 // keepEarly keeps a rejected message if it is a full batch beyond the end of the log. A smaller message means that the
-// leader has no backlog, so its next probe carries those entries anyway.
+// leader has no backlog, so its next probe carries those entries anyway. Without batching, a follower keeps to the rules of
+// figure 3.1.
 func (p *Process) keepEarly(m AppendEntries) {
-	if len(m.Entries) < p.cfg.MaxBatch || m.PrevIndex <= p.log.last() {
+	isFullBatch := p.cfg.MaxBatch > 1 && len(m.Entries) == p.cfg.MaxBatch
+	if !isFullBatch || m.PrevIndex <= p.log.last() {
 		return
 	}
 	if len(p.early) == p.cfg.Window {
