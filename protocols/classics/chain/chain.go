@@ -52,6 +52,9 @@ func (s *Server) Timeout(env *sim.Env, tag any) {
 // Receive handles messages from clients, neighbors and the master.
 func (s *Server) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	if s.Chain == nil {
+		if r, ok := m.(kv.Request); ok { // silence would cost the client a timeout
+			env.Send(from, kv.Reply{ID: r.ID, Status: kv.NotLeader, Leader: s.master})
+		}
 		return
 	}
 	switch m := m.(type) {

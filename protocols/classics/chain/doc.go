@@ -16,5 +16,5 @@
 // Differences from the paper: every server executes an update, whereas the paper's head forwards its result. A new
 // successor gets all of Sent and skips duplicates, whereas the paper first asks for its last sequence number. Clients
 // find the head and tail through redirects, and sticky clients remember both. The chain is never extended: a server that
-// recovers stays out.
+// recovers stays out, and redirects clients to the master.
 package chain
