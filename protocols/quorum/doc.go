@@ -36,6 +36,9 @@
 // same server replaces them all. The server keeps that context because the client cannot. A put through a server from
 // which the client has not read replaces nothing.
 //
+// Version vectors assume that a client reads a key before it writes. Siblings and contexts grow with the number of
+// concurrent writes, and if several clients write a key that none of them reads, they grow without bound.
+//
 // # Catching up
 //
 // Every HintEvery, a server offers each replica its first 16 hints. Once the replica acknowledges one, the other hints
