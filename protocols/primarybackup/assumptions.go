@@ -15,14 +15,6 @@ func (c Config) assumptions() declare.Assumptions {
 	return declare.Benign()
 }
 
-// progress returns the guarantee of progress, or nil if even a complete view has too few backups.
-func (c Config) progress() *declare.Progress {
-	if c.tooFew(len(c.firstView().Backups)) {
-		return nil
-	}
-	return declare.EverybodySteady(c.Servers, declare.Elections*c.Timeout, c.Timeout/2)
-}
-
 // warnings lists the parameters that are ignored or cannot be met.
 func (c Config) warnings() []declare.Warning {
 	return slices.Concat(

@@ -82,6 +82,12 @@
 // tail of the log undoes writes that they have seen. A [Watch] measures that cost, and also the effects of naive
 // failover and unfenced servers.
 //
+// The check "progress" requires service once the view service and some replicas have been up and connected for 40
+// timeouts (or two leases, if longer), while the other servers are down, paused or cut off. The replicas must include
+// the primary, or enough backups to replace it; in strict mode there must be more than Acks of them. A spare that kept
+// up with the primary for 40 timeouts counts as a backup. With naive failover any replica will do. Messages and disk
+// writes may take up to Timeout/2, and with leases up to (Lease-Ping)/2.
+//
 // # Assumptions
 //
 // Crash-recovery failures with durable state, lossy links that duplicate and reorder messages, and drifting clocks.

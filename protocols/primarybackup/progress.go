@@ -1,0 +1,149 @@
+package primarybackup
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+)
+
+// steadiness reports whether two nodes have long been working and connected (see declare.Progress).
+type steadiness = func(a, b sim.NodeID) bool
+
+// progress returns the guarantee of progress, or nil if even a complete view has too few backups.
+func (c Config) progress() *declare.Progress {
+	if c.tooFew(len(c.firstView().Backups)) {
+		return nil
+	}
+	settles := max(declare.Elections*c.Timeout, 2*c.Grant()) // a failover waits for the old lease
+	hears := c.Timeout / 2
+	if c.Lease > 0 {
+		hears = min(hears, (c.Lease-c.Ping)/2) // a lease must last until the next ping is answered
+	}
+	enough := c.enoughWithViewService
+	if c.Failover == Naive {
+		enough = c.enoughWithNaiveFailover
+	}
+	return &declare.Progress{Settles: settles, Hears: hears, Enough: enough}
+}
+
+// enoughWithNaiveFailover requires only a working server, since any server promotes itself, whatever its log lacks.
+func (c Config) enoughWithNaiveFailover(v sim.View, steady steadiness) bool {
+	for id := range sim.NodeID(c.Servers) {
+		if steady(id, id) {
+			return c.canForm(v, steady, c.around(id, steady))
+		}
+	}
+	return false
+}
+
+// enoughWithViewService requires the view service, and servers that are known to have the acknowledged writes.
+func (c Config) enoughWithViewService(v sim.View, steady steadiness) bool {
+	service, ok := v.Process(0).(*Service)
+	if !ok {
+		return false
+	}
+	view := service.view
+	overdue := c.overdue(v, steady, view)
+	group := c.around(0, steady)
+	if !steady(0, 0) || !c.canForm(v, steady, group) {
+		return false
+	}
+	if slices.Contains(group, view.Primary) {
+		return true
+	}
+	for id := range sim.NodeID(c.Servers) {
+		if v.LostData(id) { // the view no longer says who has the writes
+			return false
+		}
+	}
+	// The primary should have made the overdue spares backups, so leaving them out does not excuse a failed takeover.
+	return c.decides(view.Backups, group) || c.decides(slices.Concat(view.Backups, overdue), group)
+}
+
+// decides reports whether a group has enough of the backups to replace their primary.
+func (c Config) decides(backups, group []sim.NodeID) bool {
+	present := 0
+	for _, id := range backups {
+		if slices.Contains(group, id) {
+			present++
+		}
+	}
+	return present > 0 && present >= c.decisive(len(backups))
+}
+
+// around returns the servers that are steadily connected to one server, including itself.
+func (c Config) around(center sim.NodeID, steady steadiness) (group []sim.NodeID) {
+	for id := range sim.NodeID(c.Servers) {
+		if steady(center, id) {
+			group = append(group, id)
+		}
+	}
+	return group
+}
+
+// canForm reports whether a group of servers can form a view that serves. They must all reach each other, and no other
+// server may take part. A server that answers the view service but not the new primary can block every view change.
+func (c Config) canForm(v sim.View, steady steadiness, group []sim.NodeID) bool {
+	for _, member := range group {
+		for id := range sim.NodeID(c.Servers) {
+			if slices.Contains(group, id) {
+				if !steady(member, id) {
+					return false
+				}
+			} else if v.Works(id) && (v.Delivers(id, member) || v.Delivers(member, id)) {
+				return false
+			}
+		}
+	}
+	replicas := len(group) - c.first()
+	return replicas > 0 && !c.tooFew(replicas-1)
+}
+
+// spares is what the guarantee remembers between polls about the servers outside one view.
+type spares struct {
+	view    Number
+	shipped uint64     // what the primary had shipped at the previous poll
+	since   []sim.Time // by node: since when it has kept up with the primary; sim.Never if it is behind
+	overdue []sim.NodeID
+}
+
+// overdue returns the spares that have kept up with the view's primary for so long that they should be backups. Once
+// the primary stops working, the result stays as it is. A spare that is still catching up is never overdue, since no
+// bound holds for that: the link may be slower than the writes.
+func (c Config) overdue(v sim.View, steady steadiness, view View) []sim.NodeID {
+	type key struct{}
+	s := v.Shared(key{}, func() any { return &spares{} }).(*spares)
+	if s.view != view.Number {
+		*s = spares{view: view.Number, since: slices.Repeat([]sim.Time{sim.Never}, c.Servers)}
+	}
+	primary, ok := v.Process(view.Primary).(*Replica)
+	if !ok || primary.role != Primary || !v.Reaches(0, view.Primary) {
+		return s.overdue
+	}
+	s.overdue = nil
+	for id := range sim.NodeID(c.Servers) {
+		if view.has(id) || !primary.keptUpWith(v, id, s.shipped) {
+			s.since[id] = sim.Never
+			continue
+		}
+		s.since[id] = min(s.since[id], v.Now())
+		long := v.Now().Sub(s.since[id]) >= c.rejoins()
+		if long && steady(0, view.Primary) && steady(view.Primary, id) {
+			s.overdue = append(s.overdue, id)
+		}
+	}
+	s.shipped = primary.shipped()
+	return s.overdue
+}
+
+// rejoins returns how long a spare that keeps up may stay outside the view.
+func (c Config) rejoins() time.Duration { return declare.Elections * c.Timeout }
+
+// keptUpWith reports whether a replica responds to this primary, and has confirmed its log up to an index.
+func (p *Replica) keptUpWith(v sim.View, id sim.NodeID, index uint64) bool {
+	q := &p.peers[id]
+	responds := v.Local(p.id).Sub(q.heard) <= p.cfg.Timeout
+	return int(id) >= p.cfg.first() && responds && q.match >= index
+}
