@@ -103,6 +103,9 @@ func (p *Progress) Observe(e *sim.Event) {
 // polls is the number of times that the service is polled within the duration declare.Progress.Settles.
 const polls = 16
 
+// period returns the time between two polls.
+func (p *Progress) period() time.Duration { return p.in.Progress.Settles / polls }
+
 // poll records the state after a step.
 func (p *Progress) poll(v sim.View) error {
 	if p.again != sim.Never {
@@ -119,7 +122,7 @@ func (p *Progress) poll(v sim.View) error {
 	if now < p.next {
 		return nil
 	}
-	p.next = now + sim.Time(p.in.Progress.Settles/polls)
+	p.next = now.Add(p.period())
 	if p.cfg.Processor != nil {
 		p.watchProcessors(v, p.servers, p.hears())
 	}
@@ -207,7 +210,7 @@ func (p *Progress) Verdict(end sim.Time, h check.History) (sim.Verdict, string) 
 		return sim.Liveness, p.account(end, h)
 	case !p.judged:
 		return sim.Unseen, fmt.Sprintf("there were never enough servers working and connected for %v without interruption", settles)
-	case p.waiting && end.Sub(p.owed) >= settles:
+	case p.waiter != nil && isWaiting(p.waiter) && end.Sub(p.owed) >= settles:
 		return sim.Unseen, fmt.Sprintf("no client got a response from about %v to the end of the run at %v, and they retried too rarely to tell why; shorten clients.timeout to make them retry sooner",
 			briefly(p.lastAnswer(h, end)), briefly(end))
 	}

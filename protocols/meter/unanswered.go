@@ -1,6 +1,9 @@
 package meter
 
-import "lightcone/sim"
+import (
+	"lightcone/protocols/kv"
+	"lightcone/sim"
+)
 
 // maxUnanswered is the number of consecutive unanswered client attempts after which the service counts as down. Even if
 // a third of the messages in each direction are lost, that many attempts fail by chance only once in 100 million times.
@@ -18,9 +21,10 @@ const (
 type asking struct {
 	clients            []clientCounts // at the last poll
 	answer             sim.Time       // time of the last response
-	owed               sim.Time       // since when a response has been due: the later of answer and the last time that none was required
+	owed               sim.Time       // since when a response has been due: the latest of answer and the last times that none was required or requested
 	unansweredAttempts int            // attempts since then by clients that can reach the servers
-	waiting            bool           // a client that could be served is waiting for a response
+	manySince          sim.Time       // when unansweredAttempts reached maxUnanswered
+	waiter             *kv.Client     // a client that could be served and was waiting at the last poll; nil if there was none
 	rounds             int            // polls that saw such attempts, long after the last fault
 }
 
@@ -37,7 +41,8 @@ func (p *Progress) ask(v sim.View) (answered bool) {
 		p.clients = make([]clientCounts, clients)
 	}
 	tried := 0
-	p.waiting = false
+	wasIdle := p.waiter == nil
+	p.waiter = nil
 	for i := range clients {
 		c, ok := clientOf(v, sim.NodeID(p.servers+i))
 		if !ok {
@@ -47,10 +52,12 @@ func (p *Progress) ask(v sim.View) (answered bool) {
 		now, before := clientCounts{c.Counts.Attempts, c.Counts.OK + c.Counts.TooLate}, p.clients[i]
 		p.clients[i] = now
 		answered = answered || now.answers > before.answers
-		asks := c.Counts.Asked > c.Counts.OK+c.Counts.Failed+c.Counts.Unknown
-		if (now.attempts > before.attempts || asks && !p.waiting) && p.lucky(v, i) > 0 {
+		asks := isWaiting(c)
+		if (now.attempts > before.attempts || asks && p.waiter == nil) && p.lucky(v, i) > 0 {
 			tried += max(0, now.attempts-before.attempts)
-			p.waiting = p.waiting || asks
+			if asks && p.waiter == nil {
+				p.waiter = c
+			}
 		}
 	}
 	if answered {
@@ -58,11 +65,24 @@ func (p *Progress) ask(v sim.View) (answered bool) {
 		p.excuse(p.answer)
 		return true
 	}
+	// Idle clients are owed nothing, so the clock starts with their first attempt, at most one poll ago. Once an attempt
+	// is unanswered, the clock keeps running: clients that give up and pause have still not been served.
+	if wasIdle && p.unansweredAttempts == 0 {
+		p.owed = max(p.owed, v.Now().Add(-p.period()))
+	}
+	if p.unansweredAttempts < maxUnanswered {
+		p.manySince = v.Now()
+	}
 	p.unansweredAttempts += tried
 	if tried > 0 && p.steady.Quiet(v.Now(), p.in.Progress.Settles) {
 		p.rounds++
 	}
 	return false
+}
+
+// isWaiting reports whether a client has a pending operation.
+func isWaiting(c *kv.Client) bool {
+	return c.Counts.Asked > c.Counts.OK+c.Counts.Failed+c.Counts.Unknown
 }
 
 // lucky returns the probability that a server which the client contacts is working. It returns 0 if the client cannot reach
@@ -89,8 +109,10 @@ func (p *Progress) lucky(v sim.View, client int) float64 {
 
 // tooManyUnanswered reports whether too many attempts have gone unanswered to be explained by chance.
 func (p *Progress) tooManyUnanswered(v sim.View) bool {
+	// After a pause, a burst can make that many attempts before the first response is back.
+	roundTrip := 2 * p.period()
 	switch {
-	case p.unansweredAttempts >= maxUnanswered:
+	case p.unansweredAttempts >= maxUnanswered && v.Now().Sub(p.manySince) >= roundTrip:
 		return true
 	case p.rounds <= 1: // the last attempt may still be answered
 		return false
