@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/deadservice"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -78,12 +79,29 @@ func (c *command) notes(list []string) {
 	}
 }
 
-// shownNotes returns all notes with verbose, and otherwise the few that change how the results read.
-func shownNotes(notes []string, verbose bool) []string {
-	if verbose {
-		return notes
+// warnings prints the notes about a dead service.
+func (c *command) warnings(list []string) {
+	for _, warning := range list {
+		fmt.Fprintln(c.out, wrapped("warning: "+warning))
 	}
-	return caveats.Brief(notes, lineWidth-len("note: "))
+}
+
+// shownNotes holds the notes of a run or a sweep, by where they are printed.
+type shownNotes struct {
+	warnings []string // about a dead service; they come first
+	others   []string // they follow the results
+	hidden   int      // the number that only --verbose prints
+}
+
+// chooseNotes shows all notes with verbose, and otherwise the few that change how the results read.
+func chooseNotes(notes []string, verbose bool) shownNotes {
+	const mostWarnings = 3
+	warnings, others := deadservice.Split(notes)
+	if !verbose {
+		warnings = warnings[:min(len(warnings), mostWarnings)]
+		others = caveats.Brief(others, lineWidth-len("note: "))
+	}
+	return shownNotes{warnings: warnings, others: others, hidden: len(notes) - len(warnings) - len(others)}
 }
 
 // where prints the names of the files that were written.

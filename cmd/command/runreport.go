@@ -52,7 +52,7 @@ func (c *command) report(r runReport) {
 		c.checks(r, paint)
 		c.givenExecution(answer.Of(r.Trace, r.Plan.Scenario.Params))
 	})
-	notes := c.captured(func(c *command) { c.notes(shownNotes(r.Notes(), r.verbose)) })
+	notes := c.captured(func(c *command) { c.notes(chooseNotes(r.Notes(), r.verbose).others) })
 	unprinted := strings.TrimPrefix(head, r.announced) // all of it, if minimizing changed the verdict
 	if r.verbose {
 		fmt.Fprint(c.out, unprinted, notes)
@@ -92,9 +92,15 @@ func (c *command) announce(r runReport) string {
 	return text
 }
 
-// headline prints the verdict of a run, and the checks that failed.
+// headline prints the verdict of a run, any warning about a dead service, and the checks that failed.
 func (c *command) headline(r runReport, paint painter) {
-	fmt.Fprintf(c.out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.verdict), reserved(shownNotes(r.Reservations(), r.verbose)))
+	notes := chooseNotes(r.Reservations(), r.verbose)
+	suffix := reserved(notes.others)
+	if len(notes.warnings) > 0 {
+		suffix = ", with a warning"
+	}
+	fmt.Fprintf(c.out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.verdict), suffix)
+	c.warnings(notes.warnings)
 	if exitCode(r.Overall()) == exitPass {
 		return
 	}
@@ -352,7 +358,7 @@ func briefFindings(a *scenario.Account, lines int) (list []string) {
 // footer prints what identifies the run, and where to find the rest of its results.
 func (c *command) footer(r runReport) {
 	fmt.Fprintf(c.out, "\ndigest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
-	hidden := len(r.Notes()) - len(shownNotes(r.Notes(), r.verbose))
+	hidden := chooseNotes(r.Notes(), r.verbose).hidden
 	switch {
 	case r.verbose:
 		c.recorded(r.Trace)

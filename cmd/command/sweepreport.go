@@ -23,7 +23,7 @@ const (
 	shortGrid     = 15 // the lines of a grid that may precede the sentences
 )
 
-// swept prints the results of a sweep: its findings, as many tables as fit on a screen, and the runs that failed.
+// swept prints the results of a sweep: any warnings, its findings, as many tables as fit on a screen, and the runs that failed.
 func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	paint := painter(colors(c.out))
 	sentences := s.Findings
@@ -34,6 +34,8 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	overview := c.captured(func(c *command) { c.overview(s.Overview) })
 	failures := c.captured(func(c *command) { c.sweptFailures(paint, out, s) })
 	foot := c.captured(func(c *command) { c.sweptFooter(paint, out, s, verbose) })
+	warnings := c.captured(func(c *command) { c.warnings(chooseNotes(s.Notes, verbose).warnings) })
+	fmt.Fprint(c.out, warnings)
 	if verbose {
 		fmt.Fprint(c.out, findings, overview)
 		for _, st := range statisticsOf(s) {
@@ -45,7 +47,7 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 
 	const headLines = 2 // the name of the sweep, and the line that says that it was not run again
 	const restLines = 2 // the list of the other metrics
-	room := screenLines - headLines - restLines - lineCount(findings+overview+failures+foot)
+	room := screenLines - headLines - restLines - lineCount(warnings+findings+overview+failures+foot)
 	brief := c.briefTables(paint, s, room)
 	if brief.isGrid && lineCount(brief.first) <= shortGrid { // it shows the curves in fewer lines than sentences can
 		fmt.Fprint(c.out, brief.first, findings, overview, brief.others)
@@ -81,15 +83,15 @@ func (c *command) sweptFooter(paint painter, out string, s *sweep.Summary, verbo
 		fmt.Fprintf(c.out, "  %d of %d as expected", s.AsExpected, n)
 	}
 	fmt.Fprintf(c.out, "\ndigest %s  events %d  virtual time %v\n", s.Digest, s.Events, virtual(s.VirtualTime))
-	notes := shownNotes(s.Notes, verbose)
-	for _, note := range notes {
+	notes := chooseNotes(s.Notes, verbose)
+	for _, note := range notes.others {
 		fmt.Fprintf(c.out, "note: %s\n", note)
 	}
 	if verbose {
 		c.sweptFiles(out, s.Files)
 		return
 	}
-	fmt.Fprintf(c.out, "open: %s  (--verbose prints all tables and files%s)\n", filepath.Join(out, "report.html"), andNotes(len(s.Notes)-len(notes)))
+	fmt.Fprintf(c.out, "open: %s  (--verbose prints all tables and files%s)\n", filepath.Join(out, "report.html"), andNotes(notes.hidden))
 }
 
 // overview prints several metrics side by side, if the sweep has such a table.

@@ -14,6 +14,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/experiments/scenario/internal/render"
+	"lightcone/internal/deadservice"
 	"lightcone/internal/given/answer"
 	"lightcone/internal/prose"
 	"lightcone/protocols/kv"
@@ -191,10 +192,12 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 			d.Sections = append(d.Sections, section)
 		}
 	}
+	warnings, others := deadservice.Split(o.Notes())
+	add(report.Section{Heading: "Warning", Text: result.Sentences(warnings)}, len(warnings) > 0)
 	given := answer.Of(o.Trace, s.Params)
 	add(render.Answer(given), len(given.Sentences) > 0)
-	add(report.Section{Heading: "Verdicts", Text: result.Sentences(o.Notes()), Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
-	add(report.Section{Heading: "Notes", Text: result.Sentences(o.Notes())}, len(o.ShownVerdicts()) == 0 && len(o.Verdicts) > 0 && len(o.Notes()) > 0)
+	add(report.Section{Heading: "Verdicts", Text: result.Sentences(others), Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
+	add(report.Section{Heading: "Notes", Text: result.Sentences(others)}, len(o.ShownVerdicts()) == 0 && len(o.Verdicts) > 0 && len(others) > 0)
 	add(report.Section{Heading: "Metrics", Text: result.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
 	figures := slices.Concat(o.Account.Figures, slices.DeleteFunc(result.RunFigures(files), func(f report.Figure) bool {

@@ -117,6 +117,7 @@ type running struct {
 	clients   *kv.Recorder
 	scripted  scriptCounter
 	caveats   []notes.Source
+	links     *notes.Links
 	trail     *trace.TrailObserver
 	measuring *measuring
 	progress  *meter.Progress
@@ -171,6 +172,7 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 	}
 	if !x.Quick { // the progress checker's probes of the network must not count as messages
 		r.caveats = p.watchCaveats(cfg, r.measuring.load)
+		r.links = p.watchLinks(cfg)
 	}
 	if p.Complete != nil {
 		p.Complete(cfg)
@@ -228,6 +230,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	r.measuring.reportLoad(o, r.Execution)
 	if !r.Quick {
 		o.collectCaveats(r.caveats, r.analysis, end)
+		o.caveats = append(o.caveats, o.deadService(r.links, end)...)
 	}
 	if err := o.analyse(r.analysis, end); err != nil {
 		return nil, err

@@ -42,7 +42,7 @@ clients: {count: 1, timeout: 5m, workload: {think: 10ms, mix: {get: 1}}}
 	require.Equal(t, answered/(answered+1), measureNamed(t, dead, meter.AvailabilityName).Value)
 	dead = executed(t, planned(t, text, "faults=[{kind: crash, node: 0, at: 10s}]", "warm-up=20s"))
 	require.Zero(t, measureNamed(t, dead, meter.ServedName).Value)
-	require.Contains(t, dead.Notes()[1], "1 operation from the warm-up got no response")
+	require.Contains(t, dead.Notes()[2], "1 operation from the warm-up got no response")
 	well := executed(t, planned(t, text))
 	require.Equal(t, 1.0, measureNamed(t, well, meter.ServedName).Value)
 	require.Empty(t, well.Notes())

@@ -136,6 +136,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	if b.how.Quick {
 		return nil
 	}
+	warnIfDead(o, r)
 	b.follow()
 	analysis := insight.Analyze(r)
 	measures := analysis.Measures

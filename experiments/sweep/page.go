@@ -5,7 +5,7 @@ import (
 	"lightcone/experiments/result"
 )
 
-// document returns the sweep's report: the question, the findings, the notes, the plots, a section for each metric, the failed
+// document returns the sweep's report: the question, any warning, the findings, the notes, the plots, a section for each metric, the failed
 // runs, the scenario, and how to repeat the sweep.
 func (w *Swept) document(figures []illustration, notes []string) *report.Document {
 	s := w.Sweep.Scenario
@@ -15,6 +15,7 @@ func (w *Swept) document(figures []illustration, notes []string) *report.Documen
 			d.Sections = append(d.Sections, section)
 		}
 	}
+	add(w.deadSection(), len(w.dead) > 0)
 	add(report.Section{Heading: "Result", Text: w.result(), Table: w.overview()}, true)
 	add(report.Section{Heading: "Notes", Text: notes}, len(notes) > 0)
 	pictures := report.Section{Heading: "Plots"}

@@ -48,7 +48,7 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 				w.older++
 			}
 			poolable = poolable && rec.Revision > 0
-			w.reserved.Add(rec.Reserved)
+			w.reserved.Add(w.noteDead(point, rec))
 			if slices.Contains(rec.Reserved, scenario.NoAnswer) || slices.Contains(rec.Reserved, scenario.NoOperation) {
 				w.silent++
 				w.Table.Rows[len(w.Table.Rows)-1].Silent = true

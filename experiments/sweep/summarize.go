@@ -14,7 +14,7 @@ func (w *Swept) Summary(files []string) *Summary {
 	s := w.Sweep
 	sum := &Summary{Scenario: s.Scenario.Name, Question: s.Scenario.About, Version: scenario.Version, Key: s.Key(), Set: append([]string{}, s.Scenario.Set()...),
 		Seeds: s.Seeds().String(), Digest: w.Digest(), Verdicts: w.verdicts(), Baseline: s.Scenario.Baseline.String(), Expectations: []SummaryExpectation{}, Differences: []SummaryDifference{},
-		Failures: []SummaryFailure{}, Summary: w.Table.Summary(), Files: append([]string{}, files...), Notes: w.notes, Findings: w.findings()}
+		Failures: []SummaryFailure{}, Summary: w.Table.Summary(), Files: append([]string{}, files...), Notes: slices.Concat(w.deadWarnings(), w.notes), Findings: w.findings()}
 	sum.Overview = texts(w.overview())
 	leading := w.leading()
 	sum.Leading = w.names(leading)

@@ -210,6 +210,7 @@ type Swept struct {
 	older      int                // runs that an earlier version made
 	startups   map[int][]*startup // by point
 	stuck      []stuckPoint
+	dead       []deadRuns
 	reserved   result.Tallied
 	notes      []string // caveats on the metrics and, once they are drawn, the plots
 }

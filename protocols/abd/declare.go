@@ -77,6 +77,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		New:         func(sim.NodeID) sim.Process { return quorum.NewABD(c) },
 		Properties:  c.Properties(),
 		Serving:     c.Serving,
+		Lacks:       lacks(c),
 		Progress:    declare.EverybodySteady(nodes, declare.Leaderless, p.Timeout/4),
 		Replication: c.Replication(),
 		Promises:    c.Promises(),

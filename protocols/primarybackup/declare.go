@@ -67,6 +67,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Serving:     cfg.Serving,
 		Progress:    cfg.resolved().progress(),
 		ServesAt:    servesAt,
+		Lacks:       cfg.resolved().lacks,
 		Promises:    promises(cfg),
 		Assumes:     cfg.assumptions(),
 		Warnings:    cfg.warnings(),

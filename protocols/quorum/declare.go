@@ -73,6 +73,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Warnings:    p.warnings(),
 		ServesAt:    c.ServesAt,
 		Covers:      c.Covers,
+		Lacks:       lacks,
 	}), nil
 }
 

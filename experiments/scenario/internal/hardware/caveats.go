@@ -12,9 +12,10 @@ import (
 	"lightcone/sim/brief"
 )
 
-const (
-	saturatedKind = "a processor is saturated"
+// SaturatedKind is the kind of the caveat on a saturated processor.
+const SaturatedKind = "a processor is saturated"
 
+const (
 	// windowSlices is the length of the windows in which saturation is looked for. In a single slice, a processor with
 	// spare capacity is often busy throughout by chance.
 	windowSlices = 5
@@ -54,7 +55,7 @@ func (w *Watch) swampedElection() []notes.Caveat {
 // saturation returns a caveat if one processor was saturated on average, or if some processor was for much of the time.
 func (w *Watch) saturation() []notes.Caveat {
 	if l := busiest(w.loads()); l.isSaturated() {
-		return []notes.Caveat{{Kind: saturatedKind, Text: l.describe(w.view)}}
+		return []notes.Caveat{{Kind: SaturatedKind, Text: l.describe(w.view)}}
 	}
 	var nodes []string
 	var full, all time.Duration
@@ -73,7 +74,7 @@ func (w *Watch) saturation() []notes.Caveat {
 	if len(nodes) > 1 {
 		text = fmt.Sprintf("the bottleneck moves between %s: a processor was saturated for %.0f%% of the time", prose.Few(nodes, 3), float64(100*share))
 	}
-	return []notes.Caveat{{Kind: saturatedKind, Text: text}}
+	return []notes.Caveat{{Kind: SaturatedKind, Text: text}}
 }
 
 // windows returns the load of the busiest processor in each window of the measured time.

@@ -1,0 +1,70 @@
+package scenario
+
+import (
+	"slices"
+
+	"lightcone/experiments/scenario/internal/hardware"
+	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/sim"
+)
+
+// watchLinks returns the links of a network with limited bandwidth, or nil.
+func (p *Plan) watchLinks(cfg *sim.Config) *notes.Links {
+	if p.Scenario.Network.Bandwidth == nil || p.Scenario.system != nil {
+		return nil
+	}
+	links := &notes.Links{Network: cfg.Network}
+	cfg.Network = links
+	return links
+}
+
+// deadService returns a warning if the clients got almost nothing, or the service is down at the end. It needs the
+// run's other caveats. A system of services keeps no history, and adds its own warning.
+func (o *Outcome) deadService(links *notes.Links, end sim.View) []notes.Caveat {
+	p, s := o.Plan, o.Plan.Scenario
+	isCutShort := o.Result.Err != nil && o.Result.Now < p.Config.Until
+	if isCutShort || o.Result.Now <= sim.Time(s.WarmUp) || !s.hasServiceToWatch() {
+		return nil
+	}
+	service := notes.Service{
+		Clients:   o.clients(),
+		Instance:  &p.Instance,
+		Servers:   s.NodeCount(),
+		Network:   p.unthrottled(),
+		Links:     links,
+		Limit:     "clients.timeout",
+		Saturated: slices.ContainsFunc(o.caveats, func(c notes.Caveat) bool { return c.Kind == hardware.SaturatedKind }),
+	}
+	if !s.IsExternal() {
+		service.View = &end
+	}
+	if s.Clients != nil && s.Clients.Deadline > 0 && s.Clients.Deadline < s.Clients.Timeout {
+		service.Limit = "clients.deadline"
+	}
+	for _, f := range p.Happened() {
+		if f.Time <= o.Result.Now {
+			service.LastFault = max(service.LastFault, f.Time)
+		}
+	}
+	return service.Dead()
+}
+
+// unthrottled returns the run's network with unlimited bandwidth, which tells a long round trip from a narrow link.
+func (p *Plan) unthrottled() sim.Network {
+	if p.Scenario.Network.Bandwidth == nil {
+		return p.Config.Network
+	}
+	s := *p.Scenario
+	s.Network.Bandwidth = nil
+	n, _, _, _ := s.network(p.Seed) // the plan was built from the same settings
+	return n
+}
+
+// hasServiceToWatch reports whether the scenario has clients with a history, or a protocol that could serve some. Without
+// clients, random faults are there to measure outages, and whether a run ends in one is a matter of chance.
+func (s *Scenario) hasServiceToWatch() bool {
+	if s.Clients != nil {
+		return s.keepsHistory()
+	}
+	return s.system == nil && s.Declaration().Serves && !s.FailsByChance()
+}

@@ -1,0 +1,102 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+
+	"lightcone/experiments/report"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/deadservice"
+	"lightcone/internal/prose"
+)
+
+// deadRevision is the first recordRevision whose runs warn about a dead service.
+const deadRevision = 6
+
+// mostDead is the number of points that one warning names. The report has a table of all.
+const mostDead = 4
+
+// deadRuns holds the runs that had one kind of warning about a dead service.
+type deadRuns struct {
+	kind   string
+	points []int       // in order
+	runs   map[int]int // by point
+	total  int
+}
+
+// noteDead counts a run's warning about a dead service, and returns its other caveats. Runs must be passed in point order.
+func (w *Swept) noteDead(point int, rec record) (others []string) {
+	kinds, others := deadservice.Split(rec.Reserved)
+	if rec.Revision < deadRevision && slices.Contains(others, scenario.NoAnswer) {
+		kinds = []string{string(deadservice.AlmostNothing)}
+	}
+	for _, kind := range kinds {
+		i := slices.IndexFunc(w.dead, func(d deadRuns) bool { return d.kind == kind })
+		if i < 0 {
+			i = len(w.dead)
+			w.dead = append(w.dead, deadRuns{kind: kind, runs: map[int]int{}})
+		}
+		d := &w.dead[i]
+		if d.runs[point] == 0 {
+			d.points = append(d.points, point)
+		}
+		d.runs[point]++
+		d.total++
+	}
+	return others
+}
+
+// deadWarnings returns a sentence for each kind of dead service, the most frequent first.
+func (w *Swept) deadWarnings() (sentences []string) {
+	kinds := slices.Clone(w.dead)
+	sort.SliceStable(kinds, func(i, j int) bool { return kinds[i].total > kinds[j].total })
+	for _, d := range kinds {
+		sentences = append(sentences, strings.ToUpper(d.kind[:1])+d.kind[1:]+" "+w.deadPlaces(d)+".")
+	}
+	return sentences
+}
+
+// deadPlaces says at which points, and in how many of their runs, the service was dead. It does not repeat a count.
+func (w *Swept) deadPlaces(d deadRuns) string {
+	if all := len(w.Table.Points); all > 1 && d.total == len(w.Table.Rows) {
+		return fmt.Sprintf("in every run at all %d points", all)
+	}
+	var places []string
+	previous := ""
+	for _, point := range d.points[:min(len(d.points), mostDead)] {
+		runs := fmt.Sprintf("in %d of %s", d.runs[point], prose.Count(len(w.Table.At(point)), "run"))
+		place := w.at(point)
+		if runs != previous {
+			place = strings.TrimSpace(runs + " " + place)
+		}
+		places = append(places, place)
+		previous = runs
+	}
+	if more := len(d.points) - mostDead; more > 0 {
+		places = append(places, "and in some or all runs at "+prose.Count(more, "more point"))
+	}
+	return strings.Join(places, "; ")
+}
+
+// deadSection returns the report's warnings, with a table of all points if the sentences leave some out.
+func (w *Swept) deadSection() report.Section {
+	section := report.Section{Heading: "Warning", Text: w.deadWarnings()}
+	if !slices.ContainsFunc(w.dead, func(d deadRuns) bool { return len(d.points) > mostDead }) {
+		return section
+	}
+	g := &report.Grid{Columns: append(w.factorColumns(), report.Column{Name: "runs", Numeric: true}, report.Column{Name: "warning"})}
+	for _, d := range w.dead {
+		for _, point := range d.points {
+			runs := fmt.Sprintf("%d of %d", d.runs[point], len(w.Table.At(point)))
+			g.Rows = append(g.Rows, append(w.factorCells(point), report.Cell{Text: runs}, report.Cell{Text: d.kind}))
+		}
+	}
+	if len(g.Rows) > mostRows {
+		g.Caption = fmt.Sprintf("The first %d of %d rows.", mostRows, len(g.Rows))
+		g.Rows = g.Rows[:mostRows]
+	}
+	section.Table = g
+	return section
+}

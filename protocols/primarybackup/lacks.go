@@ -1,0 +1,34 @@
+package primarybackup
+
+import (
+	"fmt"
+
+	"lightcone/sim"
+)
+
+// lacks implements declare.Instance.Lacks. With naive failover any running server takes over, so nothing is lacking.
+func (c Config) lacks(v sim.View) (cause, detail string) {
+	if c.first() == 0 {
+		return "", ""
+	}
+	const viewService = sim.NodeID(0)
+	service, ok := v.Process(viewService).(*Service)
+	if !ok || !v.Works(viewService) {
+		return "no view service", fmt.Sprintf("%v is not running, so the view cannot change", viewService)
+	}
+	view := service.View()
+	if v.Reaches(viewService, view.Primary) {
+		// A spare counts too, since it will become a backup.
+		others := v.Reached(view.Primary, c.Servers) - 2
+		if c.tooFew(others) {
+			return "no backup", fmt.Sprintf("params.strict needs %d for a write, and the primary %v reaches %d", c.Acks, view.Primary, others)
+		}
+		return "", ""
+	}
+	for _, id := range view.Backups {
+		if v.Reaches(viewService, id) {
+			return "", ""
+		}
+	}
+	return "no backup", fmt.Sprintf("the primary %v is down or cut off, and its view has no backup left to take over", view.Primary)
+}
