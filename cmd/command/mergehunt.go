@@ -14,6 +14,7 @@ import (
 
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/hunt"
+	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
 )
 
@@ -55,6 +56,14 @@ func (c *command) mergeScenarioHunt(p *huntplan.Plan, dir string, f mergeFlags) 
 	c.stage("")
 	if err != nil {
 		return err
+	}
+	_, differsHere := found.Nondeterministic()
+	_, differedInShards := merged.Total.Nondeterministic()
+	if differsHere && !differedInShards && p.Version != scenario.Version {
+		c.note("version %s planned this hunt, and seed %d runs differently in %s; plan the hunt again to get repros",
+			p.Version, found.Failures[0].Seed, scenario.Version)
+		c.ifInterrupted(nil)
+		return c.printHunt(merged.Total, explained{}, options)
 	}
 	return c.concludeSeeds(ctx, found, options)
 }

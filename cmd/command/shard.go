@@ -12,6 +12,7 @@ import (
 
 	"lightcone/cmd/internal/huntplan"
 	"lightcone/experiments/batch"
+	"lightcone/experiments/scenario"
 	"lightcone/internal/prose"
 )
 
@@ -84,7 +85,7 @@ func (c *command) runPart(arg string, f partFlags) error {
 	s.Watch = monitorMany(cores(f.workers))
 	var last batch.Progress
 	name := fmt.Sprintf("%s, shard %d of %d", s.Scenario.Name, part.Index, part.Count)
-	ok, err := c.work(batchJob{name, dir, "run the same command to resume", s, "run"}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) error {
+	ok, err := c.work(batchJob{name: name, dir: dir, again: "run the same command to resume", sweep: s, unit: "run"}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) error {
 		show := o.Progress
 		o.Progress = func(p batch.Progress) { last = p; show(p) }
 		return batch.RunShard(ctx, dir, s.Task(), part, o)
@@ -107,6 +108,8 @@ func (c *command) runHuntPart(p *huntplan.Plan, dir string, part batch.Shard, wo
 		dir:   dir,
 		again: "run the same command to resume",
 		unit:  "block",
+
+		olderPlan: p.Version != scenario.Version,
 	}
 	var last batch.Progress
 	ok, err := c.work(job, workers, nil, func(ctx context.Context, o batch.Options) error {

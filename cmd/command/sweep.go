@@ -116,7 +116,7 @@ func (c *command) sweepScenario(arg string, f sweeping) error {
 	if f.fresh {
 		again = "run the same command without --fresh to resume"
 	}
-	ok, err := c.work(batchJob{s.Scenario.Name, work, again, s, "run"}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) (err error) {
+	ok, err := c.work(batchJob{name: s.Scenario.Name, dir: work, again: again, sweep: s, unit: "run"}, f.workers, s.Failed, func(ctx context.Context, o batch.Options) (err error) {
 		o.Progress = once(func() { c.sweepHead(dest) }, o.Progress)
 		records, err = batch.Run(ctx, work, s.Task(), o)
 		return err

@@ -26,6 +26,9 @@ type batchJob struct {
 	again string       // instructions for resuming after an interrupt
 	sweep *sweep.Sweep // nil for a stress test or a hunt
 	unit  string       // what one job of the batch is: a run, or a block of seeds
+
+	// olderPlan is set for a hunt that an earlier version planned. Its records do not name the version that made them.
+	olderPlan bool
 }
 
 // working is a batch in progress. It shows a progress bar and handles interrupts: after the first interrupt it waits
@@ -51,9 +54,9 @@ func (c *command) work(u batchJob, workers int, failed func([]byte) bool, do fun
 	options := batch.Options{Workers: workers, Failed: failed, Progress: w.progress, Interrupted: w.interrupted}
 	err = do(ctx, options)
 	var changed *batch.ChangedError
-	if errors.As(err, &changed) && sweep.Remeasured(changed.Recorded, changed.Got) {
+	if errors.As(err, &changed) && (u.olderPlan || sweep.Remeasured(changed.Recorded, changed.Got)) {
 		if err = os.Remove(changed.Name); err == nil {
-			fmt.Fprintf(w.out, "%s: another version started this and computed different metrics, so its runs are repeated\n", u.name)
+			fmt.Fprintf(w.out, "%s: another version started this and got different results, so its runs are repeated\n", u.name)
 			err = do(ctx, options)
 		}
 	}

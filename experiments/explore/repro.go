@@ -84,6 +84,7 @@ func (r *Repro) Replay(c *scenario.Catalog) (*search.Run, result.Verdict, error)
 		v.Verdict, v.Detail = sim.Pass, "the digest matches the recorded one"
 	}
 	if v.Verdict != sim.Pass && r.Version != scenario.Version {
+		v.Verdict = sim.Undecided // a corrected protocol runs differently
 		v.Detail += fmt.Sprintf(" (recorded by version %s, this is %s)", r.Version, scenario.Version)
 	}
 	return run, v, nil

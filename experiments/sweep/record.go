@@ -12,7 +12,7 @@ import (
 )
 
 // recordRevision changes when a release corrects a metric or a verdict. Records of 0.1.0 and 0.2.0 have none.
-const recordRevision = 5
+const recordRevision = 6
 
 // record is the part of a run's outcome that a sweep stores.
 type record struct {
