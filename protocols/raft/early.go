@@ -6,19 +6,21 @@ import (
 	"lightcone/sim"
 )
 
-// Batches that arrive out of order.
+// AppendEntries that arrive out of order.
 //
-// A leader with a backlog sends a window of full batches at once, and any jitter reorders them. A follower that dropped
-// every batch behind a gap would gain only one or two in each round trip, and under load it might never catch up.
-// Production systems leave this to TCP. Here the follower still rejects such a batch, since the gap may be a loss, but
-// keeps it until the gap is filled. That is as safe as a copy of the message that the network has delayed.
+// A busy leader sends messages so close together that any jitter reorders them. A follower that dropped every message
+// behind a gap would gain only one or two in each round trip, and under load it might never catch up. Production
+// systems leave this to TCP. Here the follower still rejects such a message, since the gap may be a loss, but keeps it
+// until the gap is filled. That is as safe as a copy of the message that the network has delayed.
 
-// keepEarly keeps a rejected message if it is a full batch beyond the end of the log. A smaller message means that the
-// leader has no backlog, so its next probe carries those entries anyway. Without batching, a follower keeps to the rules of
-// figure 3.1.
+// busyBacklog is the number of entries beyond its commit index from which a follower keeps early messages. With fewer,
+// one probe makes up for the dropped ones, so the follower keeps to the plain rules of figure 3.1.
+const busyBacklog = 16
+
+// keepEarly keeps a rejected message if it lies beyond the end of the log.
 func (p *Process) keepEarly(m AppendEntries) {
-	isFullBatch := p.cfg.MaxBatch > 1 && len(m.Entries) == p.cfg.MaxBatch
-	if !isFullBatch || m.PrevIndex <= p.log.last() {
+	isEarly := len(m.Entries) > 0 && m.PrevIndex > p.log.last()
+	if !isEarly || m.last() < p.commit+busyBacklog {
 		return
 	}
 	if len(p.early) == p.cfg.Window {
@@ -27,7 +29,7 @@ func (p *Process) keepEarly(m AppendEntries) {
 	p.early = append(p.early, m)
 }
 
-// appendEarly appends the kept batches that the log has now reached.
+// appendEarly appends the entries of the kept messages that the log has now reached.
 func (p *Process) appendEarly(env *sim.Env, leader sim.NodeID) {
 	for {
 		i := slices.IndexFunc(p.early, func(m AppendEntries) bool { return m.PrevIndex <= p.log.last() })
@@ -36,9 +38,11 @@ func (p *Process) appendEarly(env *sim.Env, leader sim.NodeID) {
 		}
 		m := p.early[i]
 		p.early = slices.Delete(p.early, i, i+1)
-		end := m.PrevIndex + Index(len(m.Entries))
-		if m.Term == p.term && end > p.log.last() && p.fits(m) {
+		if m.Term == p.term && m.last() > p.log.last() && p.fits(m) {
 			p.appendEntries(env, leader, m)
 		}
 	}
 }
+
+// last returns the index of the message's last entry.
+func (m AppendEntries) last() Index { return m.PrevIndex + Index(len(m.Entries)) }

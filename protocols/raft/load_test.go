@@ -163,18 +163,19 @@ func TestSilentFollowerDoesNotHoldUpCompaction(t *testing.T) {
 	require.Equal(t, s.p.Last(), chunks[0].Index, "n2 is back, and gets the latest snapshot")
 }
 
-func TestFollowerKeepsFullBatchesThatArriveEarly(t *testing.T) {
+func TestBusyFollowerKeepsEntriesThatArriveEarly(t *testing.T) {
+	const size = 10
 	batch := func(term raft.Term, prev raft.Index) raft.AppendEntries {
-		return raft.AppendEntries{Term: term, PrevIndex: prev, PrevTerm: 1, Entries: entries(1, 1)}
+		return raft.AppendEntries{Term: term, PrevIndex: prev, PrevTerm: 1, Entries: entries(slices.Repeat([]raft.Term{1}, size)...)}
 	}
-	s := start(t, raft.Config{MaxBatch: 2}, 1)
-	for _, prev := range []raft.Index{5, 3} {
+	s := start(t, raft.Config{}, 1)
+	for _, prev := range []raft.Index{21, 11} {
 		require.False(t, sentTo[raft.AppendEntriesReply](s.settle(1, batch(1, prev)), 1)[0].Success)
 	}
 	s.settle(1, batch(1, 1))
-	require.Equal(t, raft.Index(7), s.p.Last())
+	require.Equal(t, raft.Index(31), s.p.Last())
 
-	s.settle(1, batch(1, 9))
-	s.settle(2, batch(2, 7))
-	require.Equal(t, raft.Index(9), s.p.Last(), "a batch of an earlier leader is dropped")
+	s.settle(1, batch(1, 41))
+	s.settle(2, batch(2, 31))
+	require.Equal(t, raft.Index(41), s.p.Last(), "the entries of an earlier leader are dropped")
 }

@@ -51,7 +51,7 @@ type Process struct {
 	hears         bool      // heard is valid
 	followerReads followerReads
 	incoming      incoming        // the snapshot being received
-	early         []AppendEntries // batches that arrived before their predecessors, at most Window; the oldest comes first
+	early         []AppendEntries // messages that arrived before their predecessors, at most Window; the oldest comes first
 
 	// Volatile state of candidates.
 	votes  set

@@ -166,13 +166,13 @@ func (p *Process) appendEntries(env *sim.Env, from sim.NodeID, m AppendEntries) 
 	if len(m.Entries) > 0 {
 		p.stats.Replication++
 	}
-	last := m.PrevIndex + Index(len(m.Entries)) // the last new entry
+	last := m.last()
 	p.accept(env, m)
 	if p.cfg.Bug == CommitNotClamped {
 		last = max(last, p.log.last())
 	}
 	p.learnCommit(env, min(m.Commit, last))
-	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: m.PrevIndex + Index(len(m.Entries)), Contact: m.Contact})
+	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: m.last(), Contact: m.Contact})
 }
 
 // acknowledge sends a reply that the leader will rely on, once the state behind it is durable.
