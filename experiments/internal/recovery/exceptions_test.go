@@ -36,6 +36,9 @@ func exceptions() []exception {
 			inFlight := s.rate * (s.roundTrip + s.disk).Seconds()
 			return s.isRaft() && !s.has("window") && inFlight > window && a.rule == textbookRule && a.isLatency() && a.below(1.3)
 		}},
+		{"concurrent writes are kept as siblings", func(s setting, a anomaly) bool {
+			return s.mode["versions"] == "vector" && a.rule == loadRule && a.below(2)
+		}},
 		{"disk writes are committed in groups", func(s setting, a anomaly) bool {
 			return (s.protocol == "quorum" || s.protocol == "abd") && s.disk > 0 && a.rule == textbookRule && a.isLatency() && a.below(2)
 		}},

@@ -147,6 +147,9 @@ func (s setting) transmission() float64 {
 func (st store) checkLoad(t *trial, calm *run) {
 	light := t.setting
 	light.rate /= 10
+	if light.keyCount > 10 {
+		light.keyCount /= 10 // the same share of the keys has a value, so reads cost the same
+	}
 	if light.rate < 10 {
 		return // too few operations for a mean
 	}

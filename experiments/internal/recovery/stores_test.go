@@ -215,6 +215,11 @@ func dynamo() store {
 			{"narrow": true},
 			{"hand-off": "300ms", "sloppy": true},
 		},
+		restrict: func(s *setting) {
+			if s.mode["versions"] == "vector" {
+				s.reads = 0.5 // only a read resolves siblings
+			}
+		},
 		params:   func(s setting, _ time.Duration) keys { return s.mode },
 		leader:   0,
 		follower: 1,
