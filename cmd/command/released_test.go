@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 )
 
@@ -63,7 +65,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -75,11 +77,60 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	inRelease(t, "0.6.0")
-	code, out, errs := lightcone(t, "replay", "untimed.json")
+	for _, version := range []string{"0.6.0", "0.7.0"} {
+		t.Run(version, func(t *testing.T) {
+			inRelease(t, version)
+			code, out, errs := lightcone(t, "replay", "untimed.json")
+			require.Equal(t, exitFailed, code, "%s%s", out, errs)
+			require.Contains(t, out, "violation")
+			require.Contains(t, out, "the digest matches the recorded one")
+		})
+	}
+}
+
+// The files in 0.7.0/changed are of Raft runs that a later correction of the protocol has changed.
+func TestReleasedReproOfAChangedRunStillFails(t *testing.T) {
+	long.Only(t, "it searches for the failure")
+	inRelease(t, "0.7.0")
+	repros, err := filepath.Glob("changed/*.json")
+	require.NoError(t, err)
+	require.NotEmpty(t, repros)
+	for _, repro := range repros {
+		code, out, errs := lightcone(t, "replay", repro)
+		require.Equal(t, exitFailed, code, "%s%s", out, errs)
+		require.Contains(t, out, "still failing")
+	}
+}
+
+func TestReleasedHuntOfChangedRunsIsNotNondeterminism(t *testing.T) {
+	inRelease(t, "0.7.0")
+	code, out, errs := lightcone(t, "merge", "changed/hunt")
 	require.Equal(t, exitFailed, code, "%s%s", out, errs)
-	require.Contains(t, out, "violation")
-	require.Contains(t, out, "the digest matches the recorded one")
+	require.Contains(t, out, "2 pass, 2 violation")
+	require.Contains(t, errs, "version 0.7.0 planned this hunt, and seed 1 runs differently")
+
+	// Without its last line, the shard is one that was interrupted.
+	const shard = "changed/hunt/part-0-of-1"
+	lines, err := os.ReadFile(shard)
+	require.NoError(t, err)
+	lastLine := bytes.LastIndexByte(lines[:len(lines)-1], '\n') + 1
+	require.NoError(t, os.Remove(shard))
+	require.NoError(t, os.Mkdir(shard+".partial", 0o755))
+	require.NoError(t, os.WriteFile(shard+".partial/journal", lines[:lastLine], 0o644))
+	code, out, errs = lightcone(t, "run", "changed/hunt", "--shard", "0/1")
+	require.Zero(t, code, "%s%s", out, errs)
+	require.Contains(t, errs, "its runs are repeated")
+}
+
+func TestReleasedExplorationThatRunsDifferentlyIsUndecided(t *testing.T) {
+	inRelease(t, "0.7.0")
+	repro, err := os.ReadFile("explored.json")
+	require.NoError(t, err)
+	changed := bytes.Replace(repro, []byte("timeout: 120ms"), []byte("timeout: 130ms"), 1)
+	require.NoError(t, os.WriteFile("explored.json", changed, 0o644))
+	code, out, errs := lightcone(t, "replay", "explored.json")
+	require.Equal(t, exitUndecided, code, "%s%s", out, errs)
+	require.Contains(t, out, "recorded by version 0.7.0")
 }
 
 // Sweeps from 0.2.0 have no histograms, so their percentiles are always labeled as means of per-run percentiles.
