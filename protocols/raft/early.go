@@ -29,17 +29,19 @@ func (p *Process) keepEarly(m AppendEntries) {
 	p.early = append(p.early, m)
 }
 
-// appendEarly appends the entries of the kept messages that the log has now reached.
-func (p *Process) appendEarly(env *sim.Env, leader sim.NodeID) {
+// appendEarly appends the entries of the kept messages that the log has now reached. It returns the index of the last
+// one, or 0 if there is none.
+func (p *Process) appendEarly(env *sim.Env) (last Index) {
 	for {
 		i := slices.IndexFunc(p.early, func(m AppendEntries) bool { return m.PrevIndex <= p.log.last() })
 		if i < 0 {
-			return
+			return last
 		}
 		m := p.early[i]
 		p.early = slices.Delete(p.early, i, i+1)
 		if m.Term == p.term && m.last() > p.log.last() && p.fits(m) {
-			p.appendEntries(env, leader, m)
+			p.appendEntries(env, m)
+			last = m.last()
 		}
 	}
 }

@@ -172,8 +172,8 @@ func TestBusyFollowerKeepsEntriesThatArriveEarly(t *testing.T) {
 	for _, prev := range []raft.Index{21, 11} {
 		require.False(t, sentTo[raft.AppendEntriesReply](s.settle(1, batch(1, prev)), 1)[0].Success)
 	}
-	s.settle(1, batch(1, 1))
-	require.Equal(t, raft.Index(31), s.p.Last())
+	replies := sentTo[raft.AppendEntriesReply](s.settle(1, batch(1, 1)), 1)
+	require.Equal(t, []raft.AppendEntriesReply{{Term: 1, Success: true, Index: 31}}, replies)
 
 	s.settle(1, batch(1, 41))
 	s.settle(2, batch(2, 31))

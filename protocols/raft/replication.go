@@ -157,12 +157,13 @@ func (p *Process) onAppendEntries(env *sim.Env, from sim.NodeID, m AppendEntries
 		p.keepEarly(m)
 		return
 	}
-	p.appendEntries(env, from, m)
-	p.appendEarly(env, from)
+	p.appendEntries(env, m)
+	matched := max(m.last(), p.appendEarly(env))
+	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: matched, Contact: m.Contact})
 }
 
-// appendEntries handles a message from the current leader that has passed the consistency check.
-func (p *Process) appendEntries(env *sim.Env, from sim.NodeID, m AppendEntries) {
+// appendEntries stores a message from the current leader that has passed the consistency check.
+func (p *Process) appendEntries(env *sim.Env, m AppendEntries) {
 	if len(m.Entries) > 0 {
 		p.stats.Replication++
 	}
@@ -172,7 +173,6 @@ func (p *Process) appendEntries(env *sim.Env, from sim.NodeID, m AppendEntries) 
 		last = max(last, p.log.last())
 	}
 	p.learnCommit(env, min(m.Commit, last))
-	p.acknowledge(env, from, AppendEntriesReply{Term: p.term, Success: true, Index: m.last(), Contact: m.Contact})
 }
 
 // acknowledge sends a reply that the leader will rely on, once the state behind it is durable.
