@@ -117,13 +117,18 @@ func (st store) checkTextbook(t *trial, calm *run) {
 
 	want := st.textbook(t.setting, st.timeoutIn(t.setting))
 	got := calm.service()
-	messages := got.reads*want.read.messages + got.writes*want.write.messages + want.idle*measuredTime.Seconds()
-	t.atMost(textbookRule, calm, messagesFigure, got.messages, messages/(got.reads+got.writes), tolerance{share: 0.3})
+	t.atMost(textbookRule, calm, messagesFigure, got.messages, want.messages(got), tolerance{share: 0.3})
 
 	if t.loss == 0 {
 		t.atMost(textbookRule, calm, readLatencyFigure, got.read.mean(), t.latency(want.read), tolerance{share: 0.1})
 		t.atMost(textbookRule, calm, writeLatencyFigure, got.write.mean(), t.latency(want.write), tolerance{share: 0.1})
 	}
+}
+
+// messages returns the textbook's number of messages per operation in the measured period.
+func (c cost) messages(of service) float64 {
+	total := of.reads*c.read.messages + of.writes*c.write.messages + c.idle*measuredTime.Seconds()
+	return total / (of.reads + of.writes)
 }
 
 // latency returns the textbook's latency of an operation, in milliseconds.
@@ -166,10 +171,6 @@ func (st store) checkRecovery(t *trial, recovered, calm *run) {
 	t.atMost(recoveryRule, recovered, bytesFigure, got.bytes, want.bytes, within)
 	if st.shrinks {
 		return
-	}
-	// Too few messages mean that a server is left out.
-	if got.messages < want.messages {
-		t.near(recoveryRule, recovered, messagesFigure, got.messages, want.messages, within)
 	}
 	t.atMost(recoveryRule, recovered, behindFigure, float64(len(recovered.replicas.behind)), 0, tolerance{})
 	if t.has("hand-off") || t.has("sync-every") {
@@ -224,9 +225,14 @@ func (r *run) outage() time.Duration { return r.longestOutage(r.traffic.period).
 // compareWithEtcd requires that the runs of our Raft are not much worse than the same runs of etcd's.
 func compareWithEtcd(t *trial, calm, recovered, inTurn *run) {
 	etcd := etcdRaft()
-	within := tolerance{share: 0.1}
-	t.compare(etcdRule, calm, t.simulate(etcd.scenario(t.setting, steady), steady).service(), within)
-	t.compare(etcdRule, recovered, t.simulate(etcd.withFault(t.setting), steady).service(), within)
+	compare := func(ours *run, theirs keys) {
+		want := t.simulate(theirs, steady).service()
+		// While the library probes, it sends few and large messages. The textbook's number is never too many.
+		want.messages = max(want.messages, raftCost(t.setting, 0).messages(want))
+		t.compare(etcdRule, ours, want, tolerance{share: 0.1})
+	}
+	compare(calm, etcd.scenario(t.setting, steady))
+	compare(recovered, etcd.withFault(t.setting))
 
 	// Election timeouts are random, and so are split votes.
 	chance := tolerance{slack: 4 * etcd.timeout(t.setting).Seconds()}

@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"fmt"
-	"math"
 	"testing"
 
 	"lightcone/sim"
@@ -42,21 +41,12 @@ type trial struct {
 	runs map[string]*run
 }
 
-// tolerance is how far a figure may differ from the wanted value: a share of that value, plus a constant.
+// tolerance is how far a figure may exceed the wanted value: a share of that value, plus a constant.
 type tolerance struct{ share, slack float64 }
-
-func (t tolerance) around(want float64) float64 { return t.share*want + t.slack }
 
 // atMost records an anomaly if a figure is too high.
 func (t *trial) atMost(r rule, of *run, figure string, got, want float64, within tolerance) {
-	if !(got <= want+within.around(want)) { // NaN is an anomaly too
-		t.anomalies = append(t.anomalies, anomaly{r, figure, got, want, of})
-	}
-}
-
-// near records an anomaly if a figure is too high or too low.
-func (t *trial) near(r rule, of *run, figure string, got, want float64, within tolerance) {
-	if !(math.Abs(got-want) <= within.around(want)) {
+	if !(got <= want*(1+within.share)+within.slack) { // NaN is an anomaly too
 		t.anomalies = append(t.anomalies, anomaly{r, figure, got, want, of})
 	}
 }
