@@ -13,6 +13,7 @@ import (
 	"lightcone/protocols/kv"
 	pb "lightcone/protocols/primarybackup"
 	"lightcone/sim"
+	"lightcone/sim/simtest"
 )
 
 // poisson is an open loop of puts, spread over some keys.
@@ -106,4 +107,25 @@ func TestCostOfAWriteDoesNotGrowWithTheLoad(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A backup rejects every message that was in flight when a gap opened. The primary goes back for the first only.
+func TestOneGapStartsOneStream(t *testing.T) {
+	const entries = 200
+	view := pb.View{Number: 1, Primary: 1, Backups: []sim.NodeID{2}}
+	primary := simtest.Record(t, pb.New(pb.Config{Servers: 3}, 1), 1, 4)
+	primary.Init()
+	primary.Receive(2, pb.Appended{Number: 1})
+	for id := range uint64(entries) {
+		primary.Receive(3, put(id, "a"))
+	}
+	backup := simtest.Record(t, pb.New(pb.Config{Servers: 3}, 2), 2, 4)
+	backup.Init()
+	batches := 0
+	for range 3 {
+		heartbeat := pb.Append{View: view, Prev: pb.Position{View: 1, Index: entries}}
+		rejection := backup.Receive(1, heartbeat).Sends[0].Message
+		batches += len(primary.Receive(2, rejection).Sends)
+	}
+	require.Equal(t, 1, batches)
 }

@@ -83,13 +83,14 @@ func TestSnapshotDoesNotFloodASlowLink(t *testing.T) {
 	require.Less(t, sent.chunks, replica(v, 1).Store().Size())
 }
 
-// A former primary that has entries which its successor lacks is sent the new entries, and not the whole log.
+// A former primary has entries that its successors lack. It is sent the new entries, and not the whole log. After a
+// second failover, the primary learns only from a rejection where the logs diverge.
 func TestFormerPrimaryIsSentOnlyWhatItLacks(t *testing.T) {
-	const crash, restart = 2 * time.Second, 3 * time.Second
-	c := pb.Config{Servers: 3, Replication: pb.Async, Lag: 20 * time.Millisecond}
+	const crash, restart = time.Second, 3 * time.Second
+	c := pb.Config{Servers: 4, Replication: pb.Async, Lag: 20 * time.Millisecond}
 	cfg := world(c, usual)
 	cfg.Network = sim.ConstantDelay(time.Millisecond)
-	cfg.Faults = outage(1, crash, restart)
+	cfg.Faults = append(outage(1, crash, restart), sim.Schedule{{Time: sim.Time(2 * crash), Action: sim.Crash{Node: 2}}})
 	cfg.Until = sim.Time(restart + 500*time.Millisecond)
 	lowest := uint64(math.MaxUint64)
 	shared := uint64(0) // the last entry that the first primary sent
@@ -99,10 +100,10 @@ func TestFormerPrimaryIsSentOnlyWhatItLacks(t *testing.T) {
 		case !ok || e.Kind != sim.Send:
 		case e.From == 1:
 			shared = m.Prev.Index + uint64(len(m.Entries))
-		case len(m.Entries) > 0:
+		case e.From == 3 && e.To == 1 && len(m.Entries) > 0:
 			lowest = min(lowest, m.Prev.Index)
 		}
 	})}
-	require.Equal(t, []sim.NodeID{1}, replica(run(t, cfg), 2).View().Backups)
+	require.Equal(t, []sim.NodeID{1}, replica(run(t, cfg), 3).View().Backups)
 	require.Equal(t, shared, lowest)
 }
