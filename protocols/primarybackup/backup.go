@@ -36,7 +36,7 @@ func (p *Replica) onAppend(env *sim.Env, from sim.NodeID, m Append) {
 	if !p.accepts(env, from, m.View) {
 		return
 	}
-	p.reordering.learn(m, env.Now(), p.cfg.Ping)
+	p.reordering.learn(env, m, p.cfg.Ping)
 	want, ok := p.fits(m)
 	switch {
 	case ok:

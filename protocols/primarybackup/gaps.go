@@ -96,11 +96,12 @@ func (r *reordering) overtaken(i int, now sim.Local) time.Duration {
 }
 
 // learn widens the window if later entries have overtaken a message. A resent entry says nothing about the network.
-func (r *reordering) learn(m Append, now sim.Local, limit time.Duration) {
-	if m.original {
-		late := r.overtaken(r.find(m.end()), now)
-		r.window = max(r.window, min(late, limit))
+func (r *reordering) learn(env *sim.Env, m Append, limit time.Duration) {
+	if !m.original || len(r.early) == 0 {
+		return // without reading the clock, which would make an exhaustive search branch on every Append
 	}
+	late := r.overtaken(r.find(m.end()), env.Now())
+	r.window = max(r.window, min(late, limit))
 }
 
 // next removes and returns the first buffered message, if it connects to a log that ends at last.
