@@ -31,6 +31,11 @@ func exceptions() []exception {
 			overtaken := s.reorders() && s.rate*s.jitter*s.roundTrip.Seconds() >= 1
 			return s.protocol == "etcdraft" && overtaken && (isTraffic || s.bandwidth > 0)
 		}},
+		{"the library sends its backlog again for each response to a heartbeat", func(s setting, a anomaly) bool {
+			// A paused server responds to all of its heartbeats at once, and a slow link takes long to carry the copies.
+			isCatchingUp := a.figure == behindFigure || a.figure == bytesFigure
+			return s.protocol == "etcdraft" && s.fault == "pause" && s.bandwidth > 0 && a.rule == recoveryRule && isCatchingUp
+		}},
 		{"entries wait while the window is full", func(s setting, a anomaly) bool {
 			const window = 16
 			inFlight := s.rate * (s.roundTrip + s.disk).Seconds()
