@@ -6,7 +6,8 @@ type Points struct {
 	Data []Estimate
 }
 
-// Line draws measured points joined by a line, with their confidence intervals as a band.
+// Line draws measured points joined by a line, with their confidence intervals as a band. Where a line oscillates faster
+// than the pixels can show, it becomes a band from its troughs to its peaks. So do a Curve and Steps.
 type Line struct {
 	Name string
 	Data []Estimate // sorted by X

@@ -67,9 +67,15 @@ func (p *pane) place(series string, x float64) float64 {
 	return x + offset
 }
 
-// stroke draws a line through points, clipped to the panel.
+// stroke draws a line through points, clipped to the panel. Where the line is denser than the pixels, it draws a band.
 func (p *pane) stroke(s draw.LineStyle, points []vg.Point) {
-	p.StrokeLines(s, p.ClipLinesXY(thinned(points))...)
+	for _, part := range stretchesOf(points) {
+		if part.dense {
+			p.band(s, part)
+			continue
+		}
+		p.StrokeLines(s, p.ClipLinesXY(thinned(part.upper))...)
+	}
 }
 
 // thinned drops points that are too close to the previous one to be visible, which keeps files with thousands of values

@@ -2,6 +2,7 @@ package figure
 
 import (
 	"math"
+	"slices"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -44,6 +45,24 @@ func (l line) keys(*Panel) []key {
 // mostGlyphs is the maximum number of points that are marked on a line.
 const mostGlyphs = 25
 
+// mostMarkedByIndex is the length of the longest line on which every nth point is marked. Longer lines are time series,
+// whose points may crowd in one place.
+const mostMarkedByIndex = 200
+
+// markEvenly draws glyphs at even distances along a line, and along the upper edge of its bands.
+func (p *pane) markEvenly(s style, line []vg.Point) {
+	gap := (p.Max.X - p.Min.X) / mostGlyphs
+	next := p.Min.X
+	for _, part := range stretchesOf(line) {
+		for _, at := range part.upper {
+			if at.X >= next && p.Contains(at) {
+				p.DrawGlyphNoClip(glyph(s, 2.8), at)
+				next = at.X + gap
+			}
+		}
+	}
+}
+
 func (l line) draw(p *pane) {
 	s := p.look.style(l.Name, "")
 	var line, edge, back []vg.Point
@@ -55,13 +74,15 @@ func (l line) draw(p *pane) {
 		}
 		edge, back = append(edge, p.at(e.X, high)), append(back, p.at(e.X, low))
 	}
-	for i := len(back) - 1; i >= 0; i-- {
-		edge = append(edge, back[i])
-	}
-	if inside := p.ClipPolygonXY(edge); len(inside) > 2 {
-		p.FillPolygon(translucent(s.color), inside)
+	if !slices.Equal(edge, back) { // some point has a confidence interval
+		upper, lower := envelope(edge, back)
+		p.fillBetween(s.color, upper, lower)
 	}
 	p.stroke(draw.LineStyle{Color: s.color, Width: vg.Points(1.6), Dashes: s.dashes}, line)
+	if len(line) > mostMarkedByIndex {
+		p.markEvenly(s, line)
+		return
+	}
 	every := (len(l.Data) + mostGlyphs - 1) / mostGlyphs
 	for i := 0; i < len(l.Data); i += every {
 		if e := l.Data[i]; p.x.within(e.X) && p.y.within(e.Y) {
