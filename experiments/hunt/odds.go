@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/internal/faultwords"
 	"lightcone/internal/prose"
+	"lightcone/internal/readable"
 	"lightcone/internal/search"
 	"lightcone/models/reliability"
 	"lightcone/sim"
@@ -39,20 +40,25 @@ func moments(t *trace.Trace) (times []sim.Time, firsts []int) {
 
 // oddsFigure plots the probability of failure over time. If step is positive, it labels odds[step] with the critical event.
 func oddsFigure(check string, odds []Odds, step int, event string) *chart.Figure {
+	var end float64
+	for _, o := range odds {
+		end = max(end, o.Seconds)
+	}
+	unit := readable.AxisUnitFor("s", end)
 	line := chart.Line{Name: "reruns that fail"}
 	for _, o := range odds {
 		e := reliability.ClopperPearson(o.Failed, o.Branches, 0.95)
-		line.Data = append(line.Data, chart.Estimate{X: o.Seconds, Y: e.Value, Low: e.Low, High: e.High})
+		line.Data = append(line.Data, chart.Estimate{X: unit.Scale * o.Seconds, Y: e.Value, Low: e.Low, High: e.High})
 	}
 	f := &chart.Figure{
 		Title:   fmt.Sprintf("Probability over time that %q fails", runs.CheckLabel(check)),
 		Caption: fmt.Sprintf("%d reruns from each point, with new random faults, delays and timeouts from there on; 95 %% Clopper-Pearson confidence intervals", search.Branches),
-		X:       chart.Axis{Label: "start of the rerun (s)"},
+		X:       chart.Axis{Label: unit.Label("start of the rerun")},
 		Y:       chart.Axis{Label: "share of reruns that fail", Max: 1},
 		Layers:  []chart.Layer{line},
 	}
 	if step > 0 {
-		f.Layers = append(f.Layers, chart.Notes{Marks: []chart.Note{{At: odds[step].Seconds, Text: spell.Line(event, 60)}}})
+		f.Layers = append(f.Layers, chart.Notes{Marks: []chart.Note{{At: unit.Scale * odds[step].Seconds, Text: spell.Line(event, 60)}}})
 	}
 	return f
 }

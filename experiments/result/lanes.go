@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
+	"lightcone/internal/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/measure"
@@ -50,27 +50,16 @@ func (l *Lanes) shown(s measure.Span) []int {
 	return slices.Sorted(slices.Values(nodes[:min(len(nodes), shownNodes)]))
 }
 
-// unit returns the unit of the time axis for a span of the given length.
-func unit(d time.Duration) (each float64, name string) {
-	switch {
-	case d > 10*24*time.Hour:
-		return 24 * 3600e9, "days"
-	case d > 10*time.Hour:
-		return 3600e9, "h"
-	}
-	return 1e9, "s"
-}
-
 // Files renders the figure as name.svg and name.png.
 func (l *Lanes) Files(name string) ([]File, error) {
 	s := l.span()
-	each, unitName := unit(s.Length())
-	in := func(t sim.Time) float64 { return float64(t) / each }
+	unit := readable.AxisUnitFor("s", Seconds(s.To))
+	in := func(t sim.Time) float64 { return unit.Scale * Seconds(t) }
 	caption := l.Caption + "; each outage is labeled with the faults active at its start, and its duration"
 	if s.To < l.Report.To {
 		caption += fmt.Sprintf("; the first %d of %d outages", shownOutages, len(l.Report.Outages))
 	}
-	x := chart.Axis{Label: "time (" + unitName + ")", Min: in(s.From), Max: in(s.To)}
+	x := chart.Axis{Label: unit.Label("time"), Min: in(s.From), Max: in(s.To)}
 	if x.Max <= x.Min {
 		x.Max = x.Min + 1
 	}

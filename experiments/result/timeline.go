@@ -1,10 +1,12 @@
 package result
 
 import (
+	"math"
 	"slices"
 	"time"
 
 	"lightcone/experiments/chart"
+	"lightcone/internal/readable"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -26,22 +28,46 @@ type Timeline struct {
 
 // Files renders the figure as name.svg and name.png.
 func (l *Timeline) Files(name string) ([]File, error) {
-	axis := chart.Axis{Max: Seconds(l.End)}
+	axis := chart.Axis{Max: l.at(l.End)}
 	below := axis
-	below.Label = "time (s)"
+	below.Label = l.timeUnit().Label("time")
+	latency := l.latencyUnit()
 	return FigureFiles(&chart.Figure{Title: l.Title, Caption: l.Caption, Panels: []chart.Panel{
-		{X: axis, Y: chart.Axis{Label: "latency (ms)", Log: true}, Layers: l.operations()},
+		{X: axis, Y: chart.Axis{Label: latency.Label("latency"), Log: true}, Layers: l.operations(latency)},
 		{X: below, Y: chart.Axis{Categories: l.Servers}, Layers: []chart.Layer{l.shade(), l.lanes()}},
 	}}, name)
 }
 
+func (l *Timeline) timeUnit() readable.AxisUnit { return readable.AxisUnitFor("s", Seconds(l.End)) }
+
+// at returns the position of a time on the horizontal axis.
+func (l *Timeline) at(t sim.Time) float64 { return l.timeUnit().Scale * Seconds(t) }
+
+// latencyUnit returns the unit that suits the middle of the logarithmic axis.
+func (l *Timeline) latencyUnit() readable.AxisUnit {
+	least := math.Inf(1)
+	most := 0.0
+	for i := range l.History {
+		if o := &l.History[i]; o.Outcome == check.OK {
+			least = min(least, plottedLatency(o))
+			most = max(most, plottedLatency(o))
+		}
+	}
+	return readable.AxisUnitFor("ms", math.Sqrt(least*most))
+}
+
+// plottedLatency returns an operation's latency in milliseconds, raised so that a logarithmic axis can show it.
+func plottedLatency(o *check.Operation) float64 {
+	return max(float64(o.Return.Sub(o.Invoke))/float64(time.Millisecond), 0.001)
+}
+
 // operations plots latency over time. Operations without a response are marked at the top.
-func (l *Timeline) operations() []chart.Layer {
+func (l *Timeline) operations(latency readable.AxisUnit) []chart.Layer {
 	ok := make([]chart.Dots, len(l.Groups))
 	unknown := chart.Rug{Name: "no response"}
 	for i := range l.History {
 		o := &l.History[i]
-		at := Seconds(o.Invoke)
+		at := l.at(o.Invoke)
 		if o.Outcome != check.OK {
 			unknown.At = append(unknown.At, at)
 			continue
@@ -50,8 +76,7 @@ func (l *Timeline) operations() []chart.Layer {
 		if l.Group != nil {
 			g = l.Group(o)
 		}
-		ms := max(float64(o.Return.Sub(o.Invoke))/float64(time.Millisecond), 0.001)
-		ok[g].Data = append(ok[g].Data, chart.XY{X: at, Y: ms})
+		ok[g].Data = append(ok[g].Data, chart.XY{X: at, Y: latency.Scale * plottedLatency(o)})
 	}
 	layers := []chart.Layer{l.shade()}
 	for g, dots := range ok {
@@ -68,14 +93,14 @@ func (l *Timeline) operations() []chart.Layer {
 
 // shade shades the periods in which the network is partitioned.
 func (l *Timeline) shade() chart.Bands {
-	return chart.Bands{Name: "partition", Spans: l.Bands()}
+	return chart.Bands{Name: "partition", Spans: divisions(l.Faults, 0, l.End, l.at)}
 }
 
 // lanes draws a lane for each server that shows when it is up, down or leading.
 func (l *Timeline) lanes() chart.Lanes {
 	lanes := chart.Lanes{Role: l.Role}
 	add := func(lane int, from, to sim.Time, state chart.State) {
-		lanes.Spans = append(lanes.Spans, chart.Span{Lane: lane, From: Seconds(from), To: Seconds(to), State: state})
+		lanes.Spans = append(lanes.Spans, chart.Span{Lane: lane, From: l.at(from), To: l.at(to), State: state})
 	}
 	for i := range l.Servers {
 		add(i, 0, l.End, chart.Up)

@@ -72,3 +72,40 @@ func typical(values []float64) float64 {
 	}
 	return max(math.Sqrt(smallest*largest), largest/30)
 }
+
+// AxisUnit is the unit of time in which an axis shows its values.
+type AxisUnit struct {
+	Name  string
+	Scale float64 // converts the values to this unit
+}
+
+// axisUnits change to days sooner than timeUnits do, because a reader places an event in a month by its day.
+var axisUnits = []timeUnit{
+	{"µs", 1e-6, 1e-3},
+	{"ms", 1e-3, 2},
+	{"s", 1, 10 * minute},
+	{"min", minute, 3 * hour},
+	{"h", hour, 5 * day},
+	{"days", day, 2 * year},
+	{"years", year, math.Inf(1)},
+}
+
+// AxisUnitFor returns the unit for an axis whose values, in "s" or "ms", reach the given size. It keeps their unit if
+// they are easy to read in it.
+func AxisUnitFor(unit string, size float64) AxisUnit {
+	own := axisUnits[slices.IndexFunc(axisUnits, func(u timeUnit) bool { return u.name == unit })]
+	seconds := size * own.seconds
+	if !(size > 0) || size >= 0.1 && seconds < own.below {
+		return AxisUnit{Name: unit, Scale: 1}
+	}
+	best := axisUnits[0]
+	for _, longer := range axisUnits[1:] {
+		if seconds >= best.below {
+			best = longer
+		}
+	}
+	return AxisUnit{Name: best.name, Scale: own.seconds / best.seconds}
+}
+
+// Label returns the label of an axis that shows a quantity in this unit, such as "time (h)".
+func (u AxisUnit) Label(quantity string) string { return quantity + " (" + u.Name + ")" }

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
+	"lightcone/internal/readable"
 	"lightcone/internal/stats"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -129,16 +130,18 @@ func (c *Course) Plot() ([]result.File, error) {
 		f.Panels = append(f.Panels, c.panel(chart.Axis{Label: "throughput (1/s)"}, c.line("throughput", (*period).throughput)))
 	}
 	if slices.ContainsFunc(c.periods, func(p period) bool { return p.responses > 0 }) {
-		median := c.line("median", func(p *period) float64 { return p.median })
-		p99 := c.line("p99", func(p *period) float64 { return p.p99 })
-		f.Panels = append(f.Panels, c.panel(c.latencyAxis(), median, p99))
+		axis, scale := c.latencyAxis()
+		median := c.line("median", func(p *period) float64 { return scale * p.median })
+		p99 := c.line("p99", func(p *period) float64 { return scale * p.p99 })
+		f.Panels = append(f.Panels, c.panel(axis, median, p99))
 	}
 	f.Panels = append(f.Panels, c.panel(chart.Axis{Label: "utilization (%)", Max: 105}, c.utilizationLines()...))
 	return result.FigureFiles(f, fileName)
 }
 
-// latencyAxis is logarithmic if a spike, such as an election's, would flatten the usual latency.
-func (c *Course) latencyAxis() chart.Axis {
+// latencyAxis is logarithmic if a spike, such as an election's, would flatten the usual latency. The scale converts
+// milliseconds to its unit.
+func (c *Course) latencyAxis() (axis chart.Axis, scale float64) {
 	const spike = 10
 	least, most := math.Inf(1), 0.0
 	for _, p := range c.periods {
@@ -147,8 +150,24 @@ func (c *Course) latencyAxis() chart.Axis {
 			most = max(most, p.p99)
 		}
 	}
-	return chart.Axis{Label: "latency (ms)", Log: least > 0 && most > spike*least}
+	axis.Log = least > 0 && most > spike*least
+	size := most
+	if axis.Log {
+		size = math.Sqrt(least * most) // the middle of the axis
+	}
+	unit := readable.AxisUnitFor("ms", size)
+	axis.Label = unit.Label("latency")
+	return axis, unit.Scale
 }
+
+func (c *Course) end() sim.Time { return c.periods[len(c.periods)-1].to }
+
+func (c *Course) timeUnit() readable.AxisUnit {
+	return readable.AxisUnitFor("s", result.Seconds(c.end()))
+}
+
+// at returns the position of a time on the horizontal axis.
+func (c *Course) at(t sim.Time) float64 { return c.timeUnit().Scale * result.Seconds(t) }
 
 func (c *Course) utilizationLines() (lines []chart.Layer) {
 	if len(c.nodes) > maxLines {
@@ -161,10 +180,10 @@ func (c *Course) utilizationLines() (lines []chart.Layer) {
 }
 
 func (c *Course) panel(y chart.Axis, lines ...chart.Layer) chart.Panel {
-	end := c.periods[len(c.periods)-1].to
-	panel := chart.Panel{X: chart.Axis{Label: "time (s)", Max: result.Seconds(end)}, Y: y}
+	end := c.end()
+	panel := chart.Panel{X: chart.Axis{Label: c.timeUnit().Label("time"), Max: c.at(end)}, Y: y}
 	if c.warmUp > 0 {
-		warmUp := chart.Band{To: result.Seconds(min(c.warmUp, end))}
+		warmUp := chart.Band{To: c.at(min(c.warmUp, end))}
 		panel.Layers = append(panel.Layers, chart.Bands{Name: "warm-up", Spans: []chart.Band{warmUp}})
 	}
 	panel.Layers = append(panel.Layers, lines...)
@@ -177,7 +196,7 @@ func (c *Course) line(name string, value func(*period) float64) chart.Line {
 	for i := range c.periods {
 		p := &c.periods[i]
 		if y := value(p); !math.IsNaN(y) {
-			middle := result.Seconds(p.from + (p.to-p.from)/2)
+			middle := c.at(p.from + (p.to-p.from)/2)
 			line.Data = append(line.Data, chart.Estimate{X: middle, Y: y, Low: math.NaN(), High: math.NaN()})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
+	"lightcone/internal/readable"
 	"lightcone/sim"
 )
 
@@ -40,23 +41,49 @@ func (w *Watch) Plot() ([]result.File, error) {
 	if w.at == 0 {
 		return nil, nil
 	}
-	x := chart.Axis{Label: "true time (s)", Max: result.Seconds(w.at)}
+	u := w.plotUnits()
+	x := chart.Axis{Label: u.time.Label("true time"), Max: u.at(w.at)}
 	f := &chart.Figure{
 		Title:   "Clock skew and error",
 		Caption: "error: wall clock minus true time; skew: highest error minus lowest",
 		Panels: []chart.Panel{
-			{X: x, Y: chart.Axis{Label: "clock skew (ms)"}, Layers: w.skewLayers()},
-			{X: x, Y: chart.Axis{Label: "clock error (ms)"}, Layers: w.errorLayers()},
+			{X: x, Y: chart.Axis{Label: u.skew.Label("clock skew")}, Layers: w.skewLayers(u)},
+			{X: x, Y: chart.Axis{Label: u.error.Label("clock error")}, Layers: w.errorLayers(u)},
 		},
 	}
 	if skipped := w.series.rows[:w.firstPlotted()]; len(skipped) > 0 {
-		f.Caption += fmt.Sprintf("; not shown: a skew of up to %.4g ms in the first %v, until all clocks were corrected",
-			milliseconds(largestSkew(skipped)), result.Brief(w.synced.Sub(0)))
+		skew := milliseconds(largestSkew(skipped))
+		unit := readable.AxisUnitFor("ms", skew)
+		f.Caption += fmt.Sprintf("; not shown: a skew of up to %.4g %s in the first %v, until all clocks were corrected",
+			unit.Scale*skew, unit.Name, result.Brief(w.synced.Sub(0)))
 	}
 	if w.series.thinned {
 		f.Caption += "; thinned to the extremes of the skew"
 	}
 	return result.FigureFiles(f, fileName)
+}
+
+// plotUnits holds the units of the plot's axes. They convert from seconds for time, and otherwise from milliseconds.
+type plotUnits struct{ time, skew, error readable.AxisUnit }
+
+// at returns the position of a time on the horizontal axis.
+func (u plotUnits) at(t sim.Time) float64 { return u.time.Scale * result.Seconds(t) }
+
+func (w *Watch) plotUnits() plotUnits {
+	rows := w.series.rows[w.firstPlotted():]
+	skew := largestSkew(rows)
+	if w.cfg.Limit > 0 {
+		skew = max(skew, w.totals.limit)
+	}
+	var largestError float64
+	for _, r := range rows {
+		largestError = max(largestError, -r.lowest, r.highest)
+	}
+	return plotUnits{
+		time:  readable.AxisUnitFor("s", result.Seconds(w.at)),
+		skew:  readable.AxisUnitFor("ms", milliseconds(skew)),
+		error: readable.AxisUnitFor("ms", milliseconds(largestError)),
+	}
 }
 
 // firstPlotted returns the index of the first row to plot. It skips the time before synchronization if the initial
@@ -85,40 +112,42 @@ func largestSkew(rows []row) (ns float64) {
 	return ns
 }
 
-func (w *Watch) errorLayers() (layers []chart.Layer) {
+func (w *Watch) errorLayers(u plotUnits) (layers []chart.Layer) {
 	if len(w.clocks) > maxLines {
 		return []chart.Layer{
-			w.line("highest error", func(r row) float64 { return r.highest }),
-			w.line("lowest error", func(r row) float64 { return r.lowest }),
+			w.line("highest error", u, u.error, func(r row) float64 { return r.highest }),
+			w.line("lowest error", u, u.error, func(r row) float64 { return r.lowest }),
 		}
 	}
 	for id := range sim.NodeID(len(w.clocks)) {
-		layers = append(layers, w.line(id.String(), func(r row) float64 { return r.errors[id] }))
+		layers = append(layers, w.line(id.String(), u, u.error, func(r row) float64 { return r.errors[id] }))
 	}
 	return layers
 }
 
-func (w *Watch) skewLayers() (layers []chart.Layer) {
+func (w *Watch) skewLayers(u plotUnits) (layers []chart.Layer) {
 	if w.cfg.WarmUp > 0 {
-		warmUp := chart.Band{To: result.Seconds(min(w.cfg.WarmUp, w.at))}
+		warmUp := chart.Band{To: u.at(min(w.cfg.WarmUp, w.at))}
 		layers = append(layers, chart.Bands{Name: "warm-up", Spans: []chart.Band{warmUp}})
 	}
-	layers = append(layers, w.line("skew", row.skew))
+	layers = append(layers, w.line("skew", u, u.skew, row.skew))
 	if w.cfg.Limit > 0 {
-		layers = append(layers, chart.Rule{Form: "skew limit", At: milliseconds(w.totals.limit)})
+		layers = append(layers, chart.Rule{Form: "skew limit", At: u.skew.Scale * milliseconds(w.totals.limit)})
 	}
 	if w.totals.reached != sim.Never {
-		at := result.Seconds(w.totals.reached)
-		note := chart.Note{At: at, Text: fmt.Sprintf("%v apart at %.6gs", w.cfg.Limit, at)}
+		seconds := result.Seconds(w.totals.reached)
+		own := readable.AxisUnitFor("s", seconds) // the limit may be reached within hours of a month
+		text := fmt.Sprintf("%v apart at %.4g %s", w.cfg.Limit, own.Scale*seconds, own.Name)
+		note := chart.Note{At: u.at(w.totals.reached), Text: text}
 		layers = append(layers, chart.Notes{Marks: []chart.Note{note}})
 	}
 	return layers
 }
 
-func (w *Watch) line(name string, value func(row) float64) chart.Line {
+func (w *Watch) line(name string, u plotUnits, y readable.AxisUnit, value func(row) float64) chart.Line {
 	line := chart.Line{Name: name}
 	for _, r := range w.series.rows[w.firstPlotted():] {
-		p := chart.Estimate{X: result.Seconds(r.at), Y: milliseconds(value(r)), Low: math.NaN(), High: math.NaN()}
+		p := chart.Estimate{X: u.at(r.at), Y: y.Scale * milliseconds(value(r)), Low: math.NaN(), High: math.NaN()}
 		line.Data = append(line.Data, p)
 	}
 	return line
