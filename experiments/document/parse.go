@@ -8,7 +8,6 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 )
 
@@ -37,14 +36,14 @@ func ParseWithin(file string, data []byte, size int) (root *Value, problems Prob
 			root, problems = nil, Problems{src.at(1, 1, "$", "text that the YAML parser cannot handle", "plain YAML")}
 		}
 	}()
-	tokens := lexer.Tokenize(string(data))
+	tokens := tokenize(string(data))
 	problems = screen(src, tokens)
 	if len(problems) > 0 {
 		return nil, problems
 	}
 	doc, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if plain := maskPaths(data); err != nil && plain != nil {
-		if again, wrong := parser.Parse(lexer.Tokenize(string(plain)), 0, parser.AllowDuplicateMapKey()); wrong == nil {
+		if again, wrong := parser.Parse(tokenize(string(plain)), 0, parser.AllowDuplicateMapKey()); wrong == nil {
 			doc, err = again, nil
 			defer func() { root.unmaskPaths() }()
 		}

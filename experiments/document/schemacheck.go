@@ -46,9 +46,8 @@ func (c *schemaCheck) check(s *jsonschema.Schema, v *Value, path string) {
 		return
 	}
 	switch { // skip further checks after a wrong type or value
-	case s.Type != "" && !v.isOf(s.Type):
-		got, want := gotWantType(s.Type, v)
-		c.bad(v, path, got, want)
+	case s.Type != "" && !v.isOf(s.Type) && !listsChoices(s, v):
+		c.wrongType(s, v, path, s.Description)
 		return
 	case s.Const != nil && !v.is(s.Const):
 		c.beyond(v, path, "const")
@@ -78,12 +77,28 @@ func (c *schemaCheck) check(s *jsonschema.Schema, v *Value, path string) {
 			c.bad(v, path, fmt.Sprintf("%d characters", n), fmt.Sprintf("at most %d", *s.MaxLength))
 		}
 		if s.Pattern != "" && !c.schema.patterns[s.Pattern].MatchString(v.Raw) {
-			c.bad(v, path, v.String(), "a string that matches "+s.Pattern)
+			c.bad(v, path, v.String(), wantMatch(c.schema.patterns[s.Pattern], v.Raw))
 		}
 	case Number:
 		c.number(s, v, path)
 	}
 	c.choices(s, v, path)
+}
+
+// listsChoices reports whether a value of the wrong type is better answered with the schema's choices, because it would
+// not be one of them in quotes either.
+func listsChoices(s *jsonschema.Schema, v *Value) bool {
+	return s.Type == "string" && s.Enum != nil && !slices.Contains(s.Enum, any(v.Raw))
+}
+
+// wrongType reports a value of the wrong type. Quotes cannot turn a list or a mapping into the string that is wanted,
+// so the error then describes that string.
+func (c *schemaCheck) wrongType(s *jsonschema.Schema, v *Value, path, description string) {
+	got, want := gotWantType(s.Type, v)
+	if s.Type == "string" && (v.Shape == Sequence || v.Shape == Mapping) && description != "" {
+		want += ": " + description
+	}
+	c.bad(v, path, got, want)
 }
 
 func (c *schemaCheck) mapping(s *jsonschema.Schema, v *Value, path string) {
@@ -163,6 +178,10 @@ func (c *schemaCheck) sequence(s *jsonschema.Schema, v *Value, path string) {
 		}
 	}
 	for i, item := range v.Items {
+		if s.Items != nil && s.Items.Type == "string" && s.Items.Enum == nil && item.Shape != Text {
+			c.wrongType(s.Items, item, Element(path, i), cmp.Or(s.Items.Description, s.Description))
+			continue
+		}
 		c.check(s.Items, item, Element(path, i))
 	}
 }

@@ -78,6 +78,8 @@ func parseDuration(v *Value) (time.Duration, *Complaint) {
 		return d, nil
 	case comma != "":
 		return 0, Wrong("", "a duration"+comma)
+	case errors.As(err, &e) && strings.HasPrefix(e.Want, "a duration of less than"): // its syntax is right
+		return 0, Wrong("", e.Want)
 	case errors.As(err, &e) && e.Offset > 0:
 		return 0, &Complaint{offset: e.Offset, want: wantDuration}
 	}

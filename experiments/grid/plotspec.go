@@ -31,7 +31,7 @@ type PlotSpec struct {
 	XMetric string `yaml:"x-metric" jsonschema_description:"metric whose mean replaces the factor 'x' on the horizontal axis, such as throughput; each level of 'x' is one point of the curve"`
 
 	XRange    string `yaml:"x-range" jsonschema_description:"range of the horizontal axis in the unit of its label, such as 0..500; leave out an end, as in '0..', to fit it to the data"`
-	YRange    string `yaml:"y-range" jsonschema_description:"range of the vertical axis, written like 'x-range'"`
+	YRange    string `yaml:"y-range" jsonschema_description:"range of the vertical axis, written like 'x-range', such as 0..500"`
 	Width     string `yaml:"width" jsonschema_description:"width in cm, mm, in or pt, such as 8.5cm; text keeps its size; default: 14cm"`
 	Height    string `yaml:"height" jsonschema_description:"height, written like 'width'; default: as high as the contents need"`
 	NoCaption bool   `yaml:"no-caption" jsonschema_description:"leave out the caption, which gives the number of runs and explains the confidence intervals"`

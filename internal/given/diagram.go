@@ -59,7 +59,7 @@ func (c *compiler) lane(node sim.NodeID, text string, timed bool) {
 // message connects the two events that a text such as "a -> e" names.
 func (c *compiler) message(key, text string, timed bool) {
 	names := strings.Split(strings.ReplaceAll(text, "→", "->"), "->")
-	if len(names) != 2 {
+	if len(names) != 2 || c.isMalformed(names[0]) || c.isMalformed(names[1]) {
 		c.bad(key, strconv.Quote(text), "a send event and a receive event, such as a -> e")
 		return
 	}
@@ -77,6 +77,16 @@ func (c *compiler) message(key, text string, timed bool) {
 		receive.From = send
 		send.Sends = append(send.Sends, receive)
 	}
+}
+
+// isMalformed reports whether one side of a message's arrow is not even an attempt at a name. It may be empty, list
+// several events, or hold the rest of another kind of arrow, such as --> or <->.
+func (c *compiler) isMalformed(side string) bool {
+	side = strings.TrimSpace(side)
+	if c.named[side] != nil {
+		return false
+	}
+	return side == "" || strings.ContainsAny(side, " \t,<>=") || strings.HasSuffix(side, "-")
 }
 
 // event returns the event that a message names, or reports that there is none.

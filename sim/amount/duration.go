@@ -1,12 +1,17 @@
 package amount
 
 import (
+	"math"
+	"strconv"
 	"strings"
 	"time"
 )
 
 // Units lists the units of time, for error messages.
 const Units = "ns, us, ms, s, min, h or d"
+
+// wantShorter is the limit of time.Duration.
+const wantShorter = "a duration of less than 292 years"
 
 // units maps each unit name, in lowercase and singular, to Go's name for it and its length. A year has 365 days.
 var units = map[string]struct {
@@ -47,7 +52,7 @@ func Duration(s string) (time.Duration, error) {
 	}
 	d, wrong := time.ParseDuration(plain)
 	if wrong != nil {
-		return 0, &Error{s, 0, "a duration of less than 292 years"}
+		return 0, &Error{s, 0, wantShorter}
 	}
 	return d, nil
 }
@@ -70,6 +75,9 @@ func PlainDuration(s string) (string, error) {
 			end++
 		}
 		text, ok := piece(number, s[unit:end])
+		if _, _, isUnit := Unit(s[unit:end]); !ok && isUnit && isLarge(number) {
+			return "", &Error{s, at, wantShorter}
+		}
 		if !ok {
 			want := "a unit of time, one of " + Units
 			if hint := Comma(strings.TrimRight(s[at:], lettersAndSpaces)); hint != "" {
@@ -81,6 +89,12 @@ func PlainDuration(s string) (string, error) {
 		at = skip(s, end)
 	}
 	return plain.String(), nil
+}
+
+// isLarge reports whether a plain number is 1 or more in size, and so can overflow a duration.
+func isLarge(number string) bool {
+	f, _ := strconv.ParseFloat(number, 64) // infinite if it is out of range
+	return math.Abs(f) >= 1
 }
 
 const lettersAndSpaces = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZµμ" + spaces
