@@ -251,6 +251,12 @@ var metricGroups = []struct {
 		{"of one mind", "generals", "Size of the largest group of loyal lieutenants that obey the same order."},
 	}},
 	{"lamport, vector, hlc, clocks", []metric{
+		{"concurrent pairs", "pairs", "Pairs of events of which neither happened before the other. A long run counts them among its first events, at most 100,000, and says so."},
+		{"concurrent pairs that the clock orders", "of concurrent pairs", "Share of the concurrent pairs in which one timestamp is less than the other. Node IDs do not break ties."},
+		{"concurrent pairs that Lamport clocks order", "of concurrent pairs", "For clocks, the share of the concurrent pairs whose Lamport times differ."},
+		{"concurrent pairs that vector clocks order", "of concurrent pairs", "For clocks, the share of the concurrent pairs in which one vector is less than the other. It is 0 unless a node loses its clock in a crash."},
+		{"concurrent pairs that hybrid clocks order", "of concurrent pairs", "For clocks, the share of the concurrent pairs whose hybrid timestamps differ."},
+		{"concurrent pairs that wall clocks order", "of concurrent pairs", "For clocks, the share of the concurrent pairs whose wall times differ."},
 		{"local events", "events", "Events that are neither a send nor a receive."},
 		{"messages sent", "events", "Send events."},
 		{"messages received", "events", "Receive events."},

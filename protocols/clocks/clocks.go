@@ -70,6 +70,16 @@ func (c *fourClocks) Receive(env *sim.Env, m Stamp) Stamp {
 	}
 }
 
+// Orders gives each of the clocks its own share of the concurrent pairs.
+func (*fourClocks) Orders() (names []string, before []func(a, b Stamp) bool) {
+	return []string{"Lamport clocks", "vector clocks", "hybrid clocks", "wall clocks"}, []func(a, b Stamp) bool{
+		func(a, b Stamp) bool { return a.Lamport.Time < b.Lamport.Time },
+		func(a, b Stamp) bool { return a.Vector.Before(b.Vector) },
+		func(a, b Stamp) bool { return a.HLC.Before(b.HLC) },
+		func(a, b Stamp) bool { return a.Wall < b.Wall },
+	}
+}
+
 func (c *fourClocks) Restore(last Stamp) {
 	c.lamport.Restore(last.Lamport.Time)
 	c.vector.Restore(last.Vector)

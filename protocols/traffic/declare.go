@@ -26,7 +26,7 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 	build := func(p ScenarioParams, nodes int) (declare.Instance, error) {
 		tp := Params{Interval: p.Interval, LocalShare: p.LocalShare, Durable: p.Durable}
 		execution, err := given.Compile(given.KeysOf(p), nodes)
-		return counting[S]().Of(declare.Instance{
+		return measured[S](declare.Instance{
 			New: func(id sim.NodeID) sim.Process {
 				process := newProcess(id, nodes, tp)
 				process.given = execution
