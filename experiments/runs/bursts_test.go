@@ -50,8 +50,6 @@ func TestBurstsOfErrorsDoNotConfirmATightBound(t *testing.T) {
 		{"one error", times(25, 400), []float64{1}, limitOfOne / 10_000},
 		{"one burst", times(25, 400), []float64{10}, 10 * limitOfOne / 10_000},
 		{"a burst longer than the mean run", append(times(1, 1000), times(24, 10)...), []float64{100}, 100 * limitOfOne / 1240},
-		{"a burst among single errors", times(100, 10_000), append(times(29, 1), 5000), 5000 * limitOfTwo / 1e6},
-		{"a burst, and errors in most runs", times(100, 10_000), append(times(60, 1), 5000), 5000 * limitOfTwo / 1e6},
 		{"a burst in one of three runs", times(3, 400), []float64{10}, 10 * limitOfOne / 1200},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -63,6 +61,18 @@ func TestBurstsOfErrorsDoNotConfirmATightBound(t *testing.T) {
 			require.False(t, successes.Confirms(0, 0, Mean, noLessThan(1-tight)))
 			require.True(t, successes.Confirms(0, 0, Mean, noLessThan(1-loose)))
 		})
+	}
+}
+
+// Single errors add next to nothing to a large burst, so the upper limit is that of one Poisson event.
+func TestBurstAmongSingleErrorsCountsAsOneEvent(t *testing.T) {
+	const limit = 5000 * limitOfOne / 1e6
+	for _, singles := range []int{29, 60, 99} {
+		failures, successes := errorTables(slices.Repeat([]float64{10_000}, 100), append(slices.Repeat([]float64{1}, singles), 5000))
+		require.InEpsilon(t, limit, failures.Estimate(0, 0, Mean, Confidence).High, 0.02)
+		require.InEpsilon(t, limit, 1-successes.Estimate(0, 0, Mean, Confidence).Low, 0.02)
+		require.False(t, failures.Confirms(0, 0, Mean, noMoreThan(0.75*limit)))
+		require.True(t, failures.Confirms(0, 0, Mean, noMoreThan(limit)))
 	}
 }
 
@@ -99,8 +109,7 @@ func TestExpectedValueOfAShareOfRunsNeedsNoMoreEvents(t *testing.T) {
 	require.True(t, failures.Confirms(0, 0, Nonzero, Range{Low: 0.27, High: 0.27}))
 }
 
-// A confidence interval that is too wide to plot well still refutes a bound, or keeps it from agreeing. Two small bursts
-// say little about the size of the next one.
+// A wide confidence interval still refutes a bound, or keeps it from agreeing. Two bursts of two errors are two events.
 func TestWideIntervalStillAppliesToExpectations(t *testing.T) {
 	operations := slices.Repeat([]float64{400}, 25)
 
@@ -108,5 +117,7 @@ func TestWideIntervalStillAppliesToExpectations(t *testing.T) {
 	require.Equal(t, Refuted, large.Judge(0, 0, Mean, noMoreThan(0.00001), 0.001))
 
 	small, _ := errorTables(operations, []float64{2, 2})
-	require.False(t, small.Confirms(0, 0, Mean, noMoreThan(0.002)))
+	const limit = 2 * limitOfTwo / 10_000
+	require.False(t, small.Confirms(0, 0, Mean, noMoreThan(0.75*limit)))
+	require.True(t, small.Confirms(0, 0, Mean, noMoreThan(limit)))
 }

@@ -9,12 +9,6 @@ import (
 	"lightcone/internal/prose"
 )
 
-// The values of Estimate.Method when incomplete runs rule out a confidence interval.
-const (
-	boundMethod   = "none: some values are lower bounds"
-	partialMethod = "none: some runs have no value"
-)
-
 // lowerBounds returns the values of a metric at a point that are lower bounds.
 func (t *Table) lowerBounds(point, metric int) []float64 {
 	var bounds []float64
@@ -47,9 +41,9 @@ func (t *Table) censor(e Estimate, point, metric int, s Statistic) Estimate {
 	e.Above = e.Bounds > 0 && t.dependsOnBounds(point, metric, s, e.Value)
 	switch {
 	case e.Partial:
-		e.dropInterval(partialMethod)
+		e.dropInterval(ReasonMissingValues)
 	case e.Above:
-		e.dropInterval(boundMethod)
+		e.dropInterval(ReasonLowerBounds)
 	case s.kind == "quantile" && t.reachesBound(point, metric, e.High):
 		e.High = math.Inf(1)
 	case s == SD && e.Bounds > 0:
@@ -73,16 +67,6 @@ func (t *Table) dependsOnBounds(point, metric int, s Statistic, value float64) b
 	return t.reachesBound(point, metric, value)
 }
 
-func (e *Estimate) dropInterval(method string) {
-	e.Low = math.NaN()
-	e.High = math.NaN()
-	e.Error = math.NaN()
-	if strings.HasPrefix(e.Method, UnpooledMethod) {
-		method = UnpooledMethod + "; " + method
-	}
-	e.Method = method
-}
-
 // perEvent reports whether a metric describes events, such as takeovers, and not runs. A run without a value then had
 // no such event, so leaving it out biases nothing.
 func (t *Table) perEvent(point, metric int) bool {
@@ -102,7 +86,8 @@ func (e *Estimate) inheritCensoring(whole Estimate) {
 	e.Partial = whole.Partial
 	e.Above = e.Above || whole.Above
 	if whole.Partial || whole.Above {
-		e.dropInterval(whole.Method)
+		e.dropInterval(whole.Reason)
+		e.Method = whole.Method
 	}
 }
 

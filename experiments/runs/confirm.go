@@ -38,14 +38,34 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		return expected.Low <= low && high <= expected.High
 	case !t.Random(point) && !t.needsMoreEvents(point, metric, s, e, expected):
 		return true
-	case !e.Known() && share:
+	case e.restsOnFewEvents() && e.Events >= fewestEvents && t.allowsLongerOutages(metric, e, expected):
+		return true
+	case (!e.Known() || e.restsOnFewEvents()) && share:
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
-	case !e.Known():
+	case !e.Known() || e.restsOnFewEvents():
 		return false
 	}
 	wide := expected.widened(t.Kind(metric), share)
 	return wide.Low <= e.Low && e.High <= wide.High
+}
+
+// outageMargin is the factor by which the exceptions of a share may exceed their upper confidence limit, if a few
+// outages are all that the runs saw.
+const outageMargin = 10
+
+// allowsLongerOutages reports whether a range still contains the interval of a share, or of a number of nines, if its
+// exceptions grow by outageMargin.
+func (t *Table) allowsLongerOutages(metric int, e Estimate, expected Range) bool {
+	switch {
+	case t.isNines(metric):
+		e.Low -= math.Log10(outageMargin)
+	case t.exceptionsLower(metric, e.Value):
+		e.Low = 1 - float64(outageMargin*(1-e.Low))
+	default:
+		e.High *= outageMargin
+	}
+	return expected.Low <= e.Low && e.High <= expected.High
 }
 
 // needsMoreEvents reports whether an expected range needs enough events although the point has no random faults. It does
@@ -59,7 +79,7 @@ func (t *Table) needsMoreEvents(point, metric int, s Statistic, e Estimate, expe
 	if e.Events > 0 {
 		return true
 	}
-	// Runs that differ give a share no confidence interval only if a few of them have most of its exceptions.
+	// Runs that differ give a share no confidence interval only if one of them has all of its exceptions.
 	values := t.Values(point, metric)
 	differ := slices.ContainsFunc(values, func(x float64) bool { return x != values[0] })
 	return t.Kind(metric).IsShare() && differ && !e.Known()
@@ -107,13 +127,9 @@ func (t *Table) unseenRange(point, metric int, s Statistic, value float64, share
 // inBursts returns the exceptions to a share's usual outcome and all its operations, each divided by the largest burst.
 // A burst is the exceptions of one run. They may have a single cause, such as a full queue, so they are not independent.
 func (s sums) inBursts() (events int, trials float64) {
-	isNearOne := s.Share && s.Value() > 0.5
 	burst := 1.0
 	total := 0.0
-	for i, exceptions := range s.Part {
-		if isNearOne {
-			exceptions = s.Whole[i] - s.Part[i]
-		}
+	for _, exceptions := range s.exceptions() {
 		burst = max(burst, exceptions)
 		total += max(0, exceptions) // a user's metric may have any values
 	}

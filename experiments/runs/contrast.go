@@ -12,7 +12,8 @@ import (
 
 const (
 	// eventsToCompare is the number of runs that must have an event before two means that depend on the events' sizes
-	// are compared. With fewer, many short outages look worse than rare long ones in most sweeps.
+	// are compared, unless the means are far apart. With fewer, many short outages look worse than rare long ones in
+	// most sweeps.
 	eventsToCompare = 10
 	// fewPairs is the number of pairs below which no skewness correction is applied. Differences are less skewed than
 	// the runs themselves.
@@ -32,6 +33,7 @@ func contrast(a, b sample) Difference {
 		d.testIntervals(a, b)
 	case a.size < 2 || b.size < 2:
 		d.Method = "none: fewer than two runs, or too few samples"
+		d.Reason = ReasonFewRuns
 	default:
 		d.testTerms(a, b)
 	}
@@ -214,6 +216,10 @@ func (s *sample) showsEvents(other sample) bool {
 	if !s.guarded || events >= min(eventsToCompare, len(s.runs)) {
 		return true
 	}
+	// Fewer events leave the mean uncertain, but its interval allows for that.
+	if events >= fewestEvents && disjoint(s.mean, other.mean) {
+		return true
+	}
 	// The events that a share has missed can at most fill whole runs, which a wide enough gap survives.
 	atMost := reliability.ClopperPearson(events, len(s.runs), Confidence).High
 	others := other.mean.Value
@@ -223,6 +229,9 @@ func (s *sample) showsEvents(other sample) bool {
 	return s.kind.IsShare() && others > atMost
 }
 
+// disjoint reports whether two estimates have confidence intervals that do not overlap.
+func disjoint(a, b Estimate) bool { return a.High < b.Low || b.High < a.Low }
+
 // withholdForFewEvents drops the interval of a difference whose events are too few to show their size.
 func (d *Difference) withholdForFewEvents() {
 	identical := d.Value == 0 && d.Error == 0
@@ -231,13 +240,13 @@ func (d *Difference) withholdForFewEvents() {
 		return
 	}
 	d.Rare = true
-	d.withhold(fewEventsMethod)
+	d.withhold(ReasonFewEvents)
 }
 
 // withholdIfEventless drops the interval if neither side had an event, which does not make two settings equal.
 func (d *Difference) withholdIfEventless() {
 	if d.Rare && d.Known() {
-		d.withhold(noEventMethod)
+		d.withhold(ReasonNoEvent)
 	}
 }
 

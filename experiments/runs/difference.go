@@ -190,10 +190,10 @@ func (d *Difference) censor() {
 	d.Ratio = unknown()
 	d.Skewed = false
 	d.Gain = math.NaN()
-	method := boundMethod
+	reason := ReasonLowerBounds
 	switch {
 	case d.Partial:
-		method = partialMethod
+		reason = ReasonMissingValues
 	case d.First.Above && d.Second.Above:
 		d.Value = math.NaN()
 	case d.Second.Above:
@@ -210,13 +210,13 @@ func (d *Difference) censor() {
 	default:
 		d.untested = true
 		d.observedP = d.P
-		d.withhold(method)
+		d.withhold(reason)
 	}
 }
 
 // withhold drops the interval, the ratio and the p-values of the means. The order of the seeds stands.
-func (d *Difference) withhold(method string) {
-	d.dropInterval(method)
+func (d *Difference) withhold(reason Reason) {
+	d.dropInterval(reason)
 	d.Ratio = unknown()
 	d.Skewed = false
 	d.P = math.NaN()

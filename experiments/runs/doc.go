@@ -23,19 +23,22 @@
 //   - A percentile metric, such as p99 latency, is computed from the merged histograms of all runs, with Woodruff's
 //     interval.
 //   - A mean duration under random faults is the restricted mean of the Kaplan-Meier curve, or a lower confidence bound
-//     if the runs are too short. A mean that rests on few events has a wider interval, or none.
+//     if the runs are too short.
+//   - A share whose exceptions are rare has a gamma interval, once two runs have one. It covers less if a much larger
+//     kind of burst occurred in no run. Any other mean that rests on few events has a wider interval, or none.
 //
 // With a dozen runs or more, the interval of a mean either covers the true value in 93 to 97 of 100 sweeps or is labeled
 // conservative. Expected values are tested against a wider bound; see Table.Judge. A single run has no interval, and
 // neither does a statistic that the sample cannot bound.
 //
 // Runs that have only a lower bound, or no value, are counted. An estimate or difference that such runs could overturn
-// has no interval; see [Estimate].
+// has no interval. Estimate.Reason says why an interval is absent or in doubt; see [Reason].
 //
 // Runs with different seeds are treated as independent. Observations within one run are not.
 //
 // # References
 //
 // Clopper and Pearson 1934; Welch 1947; Miller 1974 (jackknife); Hall 1992 (skewness); David and Nagaraja 2003 (order
-// statistics). Package reliability has the full citations. Holm 1979, Scandinavian Journal of Statistics 6.
+// statistics). Fay and Feuer 1997 (gamma interval). Package reliability has the full citations. Holm 1979,
+// Scandinavian Journal of Statistics 6.
 package runs

@@ -66,8 +66,16 @@ func (t *Table) meanLength(point, metric int, level float64, interval survival.I
 	}
 	// If the longest interval takes half of a run, the runs had no room for much longer ones.
 	e.LightTail = e.High > e.Low && 2*m.Longest > t.At(point)[0].VirtualTime
-	if m.TooShort {
+	switch {
+	case m.TooShort:
+		e.Reason = ReasonShortRuns
 		e.Settles = t.settlingDuration(point, m.Guess)
+	case m.Rare:
+		e.Reason = ReasonFewEvents
+	case e.LightTail:
+		e.Reason = ReasonLightTail
+	case m.N > 0 && !e.Known():
+		e.Reason = ReasonFewRuns
 	}
 	return e, m.Influence
 }

@@ -146,8 +146,11 @@ func averagedMean(samples []sample, terms []float64) Estimate {
 		e.Partial = e.Partial || s.mean.Partial
 	}
 	e.Value = average(values)
-	if e.Above || e.Partial {
-		e.dropInterval(boundMethod)
+	switch {
+	case e.Partial:
+		e.dropInterval(ReasonMissingValues)
+	case e.Above:
+		e.dropInterval(ReasonLowerBounds)
 	}
 	return e
 }

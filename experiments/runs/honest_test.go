@@ -47,12 +47,16 @@ func TestMeansOfWhatIsNeverNegativeStayAboveZero(t *testing.T) {
 }
 
 // One of three runs has nearly all of the downtime. On the log-odds scale, the interval would begin at 1e-20.
-func TestRunsThatDifferByTooMuchHaveNoInterval(t *testing.T) {
+func TestShareThatOneRunDominatesHasAWideInterval(t *testing.T) {
 	table := rowsOf("of the time", 1, 1, 1)
 	for i, down := range []float64{1e-8, 1e-7, 10} {
 		table.Rows[i].Parts, table.Rows[i].Wholes = []float64{100 - down}, []float64{100}
 	}
-	require.False(t, table.Estimate(0, 0, Mean, Confidence).Known())
+	e := table.Estimate(0, 0, Mean, Confidence)
+	const downtime = 10.0 / 300
+	require.Greater(t, 1-e.Low, limitOfOne*downtime, "one outage of known length already allows this much")
+	require.Less(t, 1-e.Low, 20*downtime)
+	require.InEpsilon(t, 0.025*downtime, 1-e.High, 1e-6, "Markov's inequality")
 }
 
 func TestStatisticsOfLowerBoundsAreLowerBounds(t *testing.T) {

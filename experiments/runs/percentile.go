@@ -109,8 +109,10 @@ func (o *pool) woodruff(level float64) Estimate {
 		e.Low, e.High, e.Error, e.Method = o.value, o.value, 0, PooledMethod+", all the same"
 	case n < minPooledRuns:
 		e.Method = PooledMethod + ", no interval: too few runs"
+		e.Reason = ReasonFewRuns
 	case o.tail() < minPooledTail:
 		e.Method = PooledMethod + ", no interval: too few samples beyond the percentile"
+		e.Reason = ReasonFewSamples
 	default:
 		shareError := o.shareError() * o.fewClusters()
 		if o.p > 0.5 { // a rare backlog hardly moves a median
@@ -153,6 +155,7 @@ func (o *pool) estimate(level float64) Estimate {
 	}
 	if float64(o.censored) > material*o.tail() {
 		e.Above, e.Low, e.High, e.Error, e.Method = true, math.NaN(), math.NaN(), math.NaN(), PooledMethod+", no interval: a lower bound"
+		e.Reason = ReasonLowerBounds
 	}
 	return e
 }

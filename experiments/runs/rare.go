@@ -8,12 +8,6 @@ import (
 	"lightcone/sim/measure"
 )
 
-// The values of Estimate.Method if Rare is set.
-const (
-	noEventMethod   = "none: no event"
-	fewEventsMethod = "none: too few events"
-)
-
 // eventRuns counts the runs that a metric's mean rests on, and all runs that have the metric. For a share, an event is
 // an exception to the usual outcome. For another ratio, both of its sums must be nonzero. Otherwise the value must be.
 func (t *Table) eventRuns(point, metric int) (events, all int) {
@@ -53,11 +47,18 @@ func (t *Table) Eventless(point, metric int) bool {
 // isFewRuns reports whether a share of the runs is so small that their events count as rare, even without random faults.
 func isFewRuns(share float64) bool { return 3*share < 1 }
 
-// allowForRareEvents widens or drops the confidence interval of a mean that rests on events that most runs may lack.
+// allowForRareEvents replaces, widens or drops the confidence interval of a mean that rests on the events of a few runs,
+// or on random events.
 func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
+	if math.IsNaN(e.Value) || t.Certain(point) {
+		return e
+	}
 	events, all := t.eventRuns(point, metric)
+	shares, isShare := t.shareSums(point, metric)
+	hasGamma := isShare && events >= 2 && e.Error > 0
 	mostLackOne := events > 0 && isFewRuns(float64(events)/float64(all))
-	if math.IsNaN(e.Value) || t.Certain(point) || !t.Random(point) && !mostLackOne {
+	isRareShare := hasGamma && (3*events <= all || !e.Known() || shares.isConcentrated())
+	if !t.Random(point) && !mostLackOne && !isRareShare {
 		return e
 	}
 	e.Events = events
@@ -74,15 +75,87 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 		return e // it averages many short periods of work
 	case events == 0:
 		e.Rare = true
-		e.dropInterval(noEventMethod)
+		e.dropInterval(ReasonNoEvent)
+	case hasGamma && events == all && e.Known() && !shares.isConcentrated():
+		e.allowForSkew(shares, events) // events in every run are not rare, so the usual interval counts too
+	case hasGamma:
+		gamma := shares.Skewed(events, e.Level)
+		e.Low = gamma.Low
+		e.High = gamma.High
+		e.Method = gamma.Method
+		if t.Random(point) && mayMissLongOutages(events, all) {
+			e.Reason = ReasonFewEvents
+		}
 	case events < fewestEvents && events < all && t.Random(point):
 		e.Rare = true
-		e.dropInterval(fewEventsMethod)
+		e.dropInterval(ReasonFewEvents)
 	case ratio && e.Low < e.High:
-		skewed := t.sums(point, metric).Skewed(events, e.Level)
-		e.widen(skewed.Low, skewed.High, ", longer for skew, conservative")
+		e.allowForSkew(t.sums(point, metric), events)
+	case events == 1 && all > 1 && !e.Known():
+		e.Reason = ReasonFewEvents
 	}
 	return e
+}
+
+// allowForSkew widens the usual interval of a ratio to include the gamma interval.
+func (e *Estimate) allowForSkew(s sums, events int) {
+	level := e.Level
+	if e.N < fewestEvents {
+		// So few runs cannot show their skew. Without this, three Weibull lifetimes of shape 0.7 fail the calibration.
+		level = (1 + level) / 2
+	}
+	gamma := s.Skewed(events, level)
+	e.widen(gamma.Low, gamma.High, ", longer for skew, conservative")
+}
+
+// mayMissLongOutages reports whether random faults caused an event in so few runs that a rarer and much larger kind of
+// event, such as the loss of a quorum among failovers, could well decide the mean.
+func mayMissLongOutages(events, all int) bool {
+	return events < min(fewestEvents, all) || events < eventsToCompare && 2*events <= all
+}
+
+// restsOnFewEvents reports whether an estimate has a confidence interval that a much larger event would overturn.
+func (e Estimate) restsOnFewEvents() bool { return e.Reason == ReasonFewEvents && e.Known() }
+
+// shareSums returns the sums of a share whose exceptions are events, or of a number of nines. If the table lacks the
+// sums of a share, all runs weigh the same.
+func (t *Table) shareSums(point, metric int) (s sums, ok bool) {
+	kind := t.Kind(metric)
+	if kind == measure.KindUtilization || !kind.IsShare() && kind != measure.KindNines {
+		return s, false
+	}
+	if t.Ratio(point, metric) {
+		s = t.sums(point, metric)
+		return s, s.shares()
+	}
+	s.Part = t.Values(point, metric)
+	s.Whole = slices.Repeat([]float64{1}, len(s.Part))
+	s.Share = true
+	return s, kind.IsShare() && s.shares() && !t.coin(metric)
+}
+
+// exceptions returns, for each run, the exceptions to a share's usual outcome.
+func (s sums) exceptions() []float64 {
+	if !s.Share || s.Nines || !(s.Value() > 0.5) {
+		return s.Part
+	}
+	rest := make([]float64, len(s.Part))
+	for i := range rest {
+		rest[i] = s.Whole[i] - s.Part[i]
+	}
+	return rest
+}
+
+// isConcentrated reports whether one or two of many runs have nearly all exceptions of a share. Leaving out such a run
+// changes the log odds so much that the jackknife's interval is useless.
+func (s sums) isConcentrated() bool {
+	var total, squares float64
+	for _, x := range s.exceptions() {
+		total += x
+		squares += float64(x * x)
+	}
+	effectiveRuns := total * total / squares // Kish's effective sample size
+	return effectiveRuns < 3 && isFewRuns(effectiveRuns/float64(len(s.Part)))
 }
 
 // isCount reports whether a metric counts events in each run.
@@ -129,6 +202,7 @@ func (t *Table) withoutEvent(point, metric int, level float64) (e Estimate, ok b
 	e.Level = level
 	e.N = len(s.seeds)
 	e.Method = "constant rate, no interval: no event"
+	e.Reason = ReasonNoEvent
 	e.Above = true
 	e.Rare = true
 	e.Bounds = len(t.lowerBounds(point, metric))
@@ -157,6 +231,11 @@ func (t *Table) rareBounds(point, metric int, value, level float64) (low, high f
 		return 1 - most, 1
 	}
 	return 0, most
+}
+
+// exceptionsLower reports whether more exceptions would lower a share, or a number of nines, that has the given value.
+func (t *Table) exceptionsLower(metric int, value float64) bool {
+	return t.isNines(metric) || value > 0.5
 }
 
 // rare returns the interval for a mean of counts in which events may be so rare that few runs or none have one. It

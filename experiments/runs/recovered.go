@@ -20,7 +20,7 @@ func (d *Difference) testIntervals(a, b sample) {
 		d.Method = "paired by seed, all differ by the same"
 	case first.Rare || second.Rare:
 		d.Rare = true
-		d.Method = fewEventsMethod
+		d.dropInterval(ReasonFewEvents)
 	case first.TooShort && second.TooShort:
 		if d.Value != 0 {
 			d.P = 0 // what was observed differs, but censor leaves it open whether the means do
@@ -81,7 +81,8 @@ func geometricMean(samples []sample) Estimate {
 	all.Error = math.NaN()
 	if all.TooShort {
 		all.Value = all.Low
-		all.dropInterval(boundMethod)
+		all.dropInterval(ReasonLowerBounds)
+		all.Reason = ReasonShortRuns
 	}
 	return all
 }

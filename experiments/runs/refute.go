@@ -127,8 +127,22 @@ func (r Range) judge(low, high float64) Judgement {
 
 // bounds returns a statistic's confidence interval at a level close to 1.
 func (t *Table) bounds(point, measure int, s Statistic, level float64) (low, high float64) {
-	xs := t.Values(point, measure)
 	shown := t.Estimate(point, measure, s, level)
+	low, high = t.cautiousInterval(point, measure, s, shown, level)
+	if !shown.restsOnFewEvents() {
+		return low, high
+	}
+	// A few outages can refute a claim of fewer exceptions. They cannot rule out a much longer outage.
+	least, most := t.rareBounds(point, measure, shown.Value, level)
+	if t.exceptionsLower(measure, shown.Value) {
+		return min(low, least), high
+	}
+	return low, max(high, most)
+}
+
+// cautiousInterval is like bounds, but trusts the events that the runs had. The estimate shown has the same level.
+func (t *Table) cautiousInterval(point, measure int, s Statistic, shown Estimate, level float64) (low, high float64) {
+	xs := t.Values(point, measure)
 	switch {
 	case s == Mean && t.sampled(point, measure):
 		e, _ := t.meanLength(point, measure, level, reliability.CautiousMean)

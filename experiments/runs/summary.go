@@ -31,7 +31,8 @@ type Cell struct {
 // of the samples of all runs (see Pooled); if the table lacks the samples, Method starts with UnpooledMethod.
 //
 // Under random faults, a mean duration comes from survival analysis of all intervals, and is a lower confidence bound if
-// the runs are TooShort. A mean that rests on too few events is Rare, and has no interval.
+// the runs are TooShort. A mean that rests on too few events is Rare, and has no interval. A rare share has the gamma
+// interval of [reliability.Sums.Skewed] once two runs have an event.
 //
 // Fewer than FewEqual runs with the same value give no interval, because the next run may well differ, unless all runs
 // have the same digest and so involve no randomness. If a metric is never negative in the table, the interval of its
@@ -50,6 +51,7 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 		e.Low, e.High, e.Error, e.Method = math.NaN(), math.NaN(), math.NaN(), "none: too few runs that are all the same"
 		if pooled {
 			e.Method = PooledMethod + ", no interval: too few runs"
+			e.Reason = ReasonFewRuns
 		}
 	}
 	if pooled {
@@ -57,6 +59,9 @@ func (t *Table) Estimate(point, measure int, s Statistic, level float64) Estimat
 	}
 	if s == Mean {
 		e = t.allowForRareEvents(e, point, measure)
+	}
+	if s == Mean && e.Reason == "" && !e.Known() && finite(e.Value) != nil {
+		e.Reason = ReasonFewRuns
 	}
 	if s == Mean && e.N > 0 && t.isPercentile(measure) {
 		e.Method = UnpooledMethod + "; " + e.Method
@@ -278,6 +283,8 @@ type SummaryEstimate struct {
 	Above  bool     `json:"above,omitempty"` // the value is a lower bound
 	Below  bool     `json:"below,omitempty"` // the value is an upper bound
 
+	Reason Reason `json:"reason,omitempty"` // why there is no interval, or why it may be too narrow
+
 	Bounds  int  `json:"lower_bounds,omitempty"` // runs, among n, whose value is a lower bound
 	Missing int  `json:"missing,omitempty"`      // runs, besides n, that have no value
 	Partial bool `json:"partial,omitempty"`      // those runs could change the value by any amount
@@ -302,6 +309,7 @@ func (e Estimate) JSON() SummaryEstimate {
 		Method:  e.Method,
 		Above:   e.Above,
 		Below:   e.Below,
+		Reason:  e.Reason,
 		Bounds:  e.Bounds,
 		Missing: e.Missing,
 		Partial: e.Partial,

@@ -98,6 +98,9 @@ type Estimate struct {
 	Above            bool    // Value is a lower bound
 	Below            bool    // Value is an upper bound, as when a lower bound is subtracted
 
+	// Reason says why there is no interval, or why the interval may be too narrow. The fields below give the details.
+	Reason Reason
+
 	Bounds  int  // the number of runs, among N, whose value is a lower bound
 	Missing int  // the number of runs, besides N, that have no value
 	Partial bool // the runs without a value could change Value by any amount

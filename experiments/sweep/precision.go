@@ -93,7 +93,7 @@ func shortfall(seeds *grid.Seeds, t *runs.Table, point, metric int) string {
 		return "no run had an event"
 	case e.Above:
 		return "the mean is only a lower bound"
-	case e.Rare || e.Events > 0 && e.Events < min(fewestToStop, seeds.AtLeast):
+	case e.Rare || e.Reason == runs.ReasonFewEvents || e.Events > 0 && e.Events < min(fewestToStop, seeds.AtLeast):
 		return "the runs had only " + document.Counting(e.Events, "event")
 	case !e.Known():
 		return "the mean has no confidence interval"

@@ -62,7 +62,7 @@ func (w *Swept) tails(metric int, means []runs.Estimate) []string {
 		sentences = append(sentences, w.uptimePerOutage(metric, short)...)
 		sentences = append(sentences, "The runs are too short to show the mean"+w.where(short)+"; "+longerRuns(settles, ended)+".")
 	}
-	if unseen := w.pointsWhere(func(p int) bool { return means[p].Above && means[p].Rare }); len(unseen) > 0 {
+	if unseen := w.pointsWhere(func(p int) bool { return means[p].Above && means[p].Reason == runs.ReasonNoEvent }); len(unseen) > 0 {
 		sentences = append(sentences, "No event occurred"+w.where(unseen)+", so the bound there assumes that events come at a constant rate.")
 	}
 	if assumed := w.pointsWhere(func(p int) bool { return means[p].LightTail }); len(assumed) > 0 && len(w.Table.Points) == 1 {
@@ -111,6 +111,10 @@ func (w *Swept) metricNotes() []string {
 		}
 		if few := t.where(func(p int) bool { return t.means[p].Rare && t.means[p].Events > 0 }); len(few) > 0 {
 			notes = append(notes, name+" "+t.verb("have")+" too few events for a confidence interval"+w.where(few)+"; use more seeds or longer runs.")
+		}
+		if few := t.where(func(p int) bool { return t.means[p].Reason == runs.ReasonFewEvents && t.means[p].Known() }); len(few) > 0 {
+			notes = append(notes, "The confidence interval of "+t.name+" rests on the events of a few runs"+w.where(few)+
+				", and does not allow for a rare, much larger one; use more seeds or longer runs.")
 		}
 		if assumed := t.where(func(p int) bool { return t.means[p].LightTail }); len(assumed) > 0 && len(all) > 1 {
 			notes = append(notes, "The upper limit of "+t.name+" assumes a light tail"+w.where(assumed)+".")

@@ -133,29 +133,6 @@ func (s Sums) Cautious(level float64) Estimate {
 	return s.interval(level, CautiousMean)
 }
 
-// unseenSkew widens the interval of runs that are too few to show their skew. With it, three Weibull lifetimes of shape
-// 0.7 have a coverage above 0.92.
-const unseenSkew = 1.5
-
-// Skewed returns the ratio with an interval for sums that a few large events may dominate, such as the downtime of rare
-// outages. The parameter events is the number of runs that have one, at least 2. It sets the degrees of freedom, and the
-// interval is extended for skew as in [SkewedMean].
-func (s Sums) Skewed(events int, level float64) Estimate {
-	if s.Nines {
-		return s.unavailability().Skewed(events, level).seen()
-	}
-	return s.interval(level, func(values []float64, level float64) Estimate {
-		e := SkewedMean(values, level)
-		factor := studentQuantile(level, max(1, events-1)) / studentQuantile(level, e.N-1)
-		if e.N < leastForSkew {
-			factor = float64(factor * unseenSkew)
-		}
-		e.Low = e.Value - float64(factor*(e.Value-e.Low))
-		e.High = e.Value + float64(factor*(e.High-e.Value))
-		return e
-	})
-}
-
 func (s Sums) interval(level float64, mean func([]float64, float64) Estimate) Estimate {
 	checkLevel("Sums", level)
 	value, n := s.Value(), len(s.Part)
