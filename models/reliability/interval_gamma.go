@@ -79,7 +79,7 @@ func (s Sums) gammaInterval(level float64) Estimate {
 
 	// With two or three runs, the variance can be so large that both quantiles collapse toward 0. Markov's inequality
 	// gives a lower limit for any distribution, and the upper limit must at least be Student's.
-	low = max(low, tail*part)
+	low = max(low, float64(tail*part))
 	high = max(high, part+float64(z*math.Sqrt(variance)))
 	if s.Share {
 		high = min(high, whole)
