@@ -59,6 +59,7 @@ func Protocol() declare.Protocol {
 	}, build, declare.Protocol{
 		Name:     "abd",
 		About:    "Atomic registers over quorums, without consensus (Attiya, Bar-Noy and Dolev; multiple writers after Lynch and Shvartsman)",
+		Starter:  declare.Starter{Timers: []string{"resend", "timeout"}},
 		Features: []declare.Feature{declare.OneOf("params.writers", "multi", "single"), declare.OneOf("params.quorums", "majority", "read-one-write-all")},
 		Roles:    []string{"replica", "reader", "writer"},
 		Serves:   true,

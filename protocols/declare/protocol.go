@@ -46,6 +46,8 @@ type Protocol struct {
 	Features []Feature
 	// Terms summarizes the protocol for the table that compares protocols.
 	Terms Terms
+	// Starter adjusts the scenario that runs the protocol by its name.
+	Starter Starter
 }
 
 // LeadingRole returns Leader or its default, or "" if no role leads.
@@ -116,6 +118,9 @@ type Instance struct {
 	// as "no backup", and detail is a clause about this run, such as "the primary n1 is down". cause is "" if the service
 	// may recover by itself, as in a failover. Lacks may be nil; a lost Majority is recognized without it.
 	Lacks func(sim.View) (cause, detail string)
+
+	// Helpers lists the nodes that are not replicas, so that the output can name them.
+	Helpers []Helper
 
 	// Majority is the quorum size if decisions need a majority of all nodes, and 0 otherwise. It lets measure.Track
 	// attribute downtime to its cause.

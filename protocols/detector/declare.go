@@ -99,9 +99,10 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Algorithm: "timeout", Pairs: "all", Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond,
 		Step: 50 * time.Millisecond, Delta: 200 * time.Millisecond, Alpha: 200 * time.Millisecond, Threshold: 3, Window: DefaultWindow,
 		MinSD: 10 * time.Millisecond, Helpers: 1}, build, declare.Protocol{
-		Name:  "detector",
-		About: "Failure detectors: heartbeats with a timeout, NFD-S and NFD-E (Chen, Toueg and Aguilera, 2002), phi-accrual (Hayashibara et al., 2004), SWIM without gossip",
-		Roles: []string{"trusting", "suspecting"},
+		Name:    "detector",
+		About:   "Failure detectors: heartbeats with a timeout, NFD-S and NFD-E (Chen, Toueg and Aguilera, 2002), phi-accrual (Hayashibara et al., 2004), SWIM without gossip",
+		Starter: declare.Starter{Set: []string{"duration=1m", "faults=[{crash: 1}]"}},
+		Roles:   []string{"trusting", "suspecting"},
 	})
 }
 

@@ -45,6 +45,7 @@ func Protocol() declare.Protocol {
 		MaxMessage: 64 << 10, Window: 16, Reads: "log"}, build, declare.Protocol{
 		Name:     "etcdraft",
 		About:    "etcd's Raft library, go.etcd.io/raft, unmodified, with a key-value store on top",
+		Starter:  declare.Starter{Timers: []string{"election-min", "heartbeat", "tick"}},
 		Features: features(),
 		Roles:    []string{"leader", "follower", "candidate", "precandidate"},
 		Serves:   true,

@@ -12,7 +12,11 @@ type Params struct{}
 
 // Protocol declares "idle" for use in scenarios.
 func Protocol() declare.Protocol {
-	return declare.Of(Params{}, build, declare.Protocol{Name: "idle", About: "Nodes that only crash and recover, for availability studies"})
+	return declare.Of(Params{}, build, declare.Protocol{
+		Name:    "idle",
+		About:   "Nodes that only crash and recover, for studies of availability or of clocks alone",
+		Starter: declare.Starter{Set: []string{"duration=1h", "clocks.drift=-50ppm..50ppm"}},
+	})
 }
 
 func build(_ Params, nodes int) (declare.Instance, error) {

@@ -18,8 +18,12 @@ type Params struct {
 // Protocol declares "kv" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Expiry: time.Hour, Snapshot: 100}, build, declare.Protocol{
-		Name:     "kv",
-		About:    "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",
+		Name:  "kv",
+		About: "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",
+		Starter: declare.Starter{
+			Set:      []string{"nodes=1"},
+			Replicas: func(int) []string { return nil }, // it has one server
+		},
 		Features: []declare.Feature{declare.OneOf("params.snapshot", "0", "20", "3")},
 		Roles:    []string{"server", "referrer"},
 		Serves:   true,
@@ -51,10 +55,20 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties: Properties(),
 		Serving:    func(v sim.View) bool { return v.CanWrite(0) },
 		ServesAt:   ServesAtFirst,
+		Helpers:    Referrers(nodes),
 		Progress:   firstSteady(),
 		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
 		Assumes:    declare.Benign(),
 	}), errors.Join(cfg.Validate(), declare.AtLeast("kv", 1, nodes))
+}
+
+// Referrers is declare.Instance.Helpers for a store that node 0 holds alone.
+func Referrers(nodes int) []declare.Helper {
+	var others []declare.Helper
+	for id := 1; id < nodes; id++ {
+		others = append(others, declare.Helper{Node: id, Name: "referrer"})
+	}
+	return others
 }
 
 // ServesAtFirst is declare.Instance.ServesAt for a store that node 0 holds alone.

@@ -43,6 +43,10 @@ func Protocol() declare.Protocol {
 		Discipline: string(FIFO), Good: 2 * time.Second}, build, declare.Protocol{
 		Name:  "overload",
 		About: "A key-value server with finite capacity and a queue; other nodes redirect clients to it",
+		Starter: declare.Starter{
+			Set:      []string{"nodes=1", "clients=5"},  // half of the capacity, which retries can exceed
+			Replicas: func(int) []string { return nil }, // it has one server
+		},
 		Features: []declare.Feature{
 			declare.OneOf("params.queue", "0", "30", "2"), declare.OneOf("params.workers", "1", "3"),
 			declare.OneOf("params.discipline", "fifo", "lifo"), declare.OneOf("clients.propagate", "false", "true"),
@@ -74,6 +78,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Watch:      func() declare.Watcher { return outageWatch{NewWatch(p.Good)} },
 		Serving:    func(v sim.View) bool { return v.CanWrite(0) },
 		ServesAt:   kv.ServesAtFirst,
+		Helpers:    kv.Referrers(nodes),
 		Promises:   []string{"linearizable", "sequential", "causal", "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "effects-once"},
 		Assumes:    declare.Benign(),
 	}), errors.Join(p.validate(), declare.AtLeast("overload", 1, nodes))

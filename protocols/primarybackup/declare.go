@@ -2,6 +2,7 @@ package primarybackup
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"lightcone/protocols/declare"
@@ -43,8 +44,13 @@ func (p Params) config(servers int) Config {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Replication: "sync", Acks: 1, Failover: "view-service", Fencing: true, DriftBound: 200, Reads: "replicated",
 		Ping: 50 * time.Millisecond, Timeout: 200 * time.Millisecond, SnapshotChunk: 16384, MaxBatch: 64}, build, declare.Protocol{
-		Name:     "primary-backup",
-		About:    "A key-value store with a primary, backups and a view service (Alsberg and Day, 1976; Budhiraja et al., 1993)",
+		Name:  "primary-backup",
+		About: "A key-value store with a primary, backups and a view service (Alsberg and Day, 1976; Budhiraja et al., 1993)",
+		Starter: declare.Starter{
+			Set:      []string{"params.lag=500ms"}, // only asynchronous replication lags, and then a crash loses writes
+			Timers:   []string{"ping", "timeout"},
+			Replicas: func(n int) []string { return []string{fmt.Sprint("nodes=", n+1)} },
+		},
 		Features: features(),
 		Roles:    []string{"primary", "backup", "candidate", "unleased", "spare", "views"},
 		Serves:   true,
@@ -52,6 +58,13 @@ func Protocol() declare.Protocol {
 
 		Operations: []string{Transfer},
 	})
+}
+
+func (c Config) helpers() []declare.Helper {
+	if c.Failover != ViewService {
+		return nil
+	}
+	return []declare.Helper{{Node: 0, Name: "view service"}}
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
@@ -68,6 +81,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Progress:    cfg.resolved().progress(),
 		ServesAt:    servesAt,
 		Lacks:       cfg.resolved().lacks,
+		Helpers:     cfg.resolved().helpers(),
 		Promises:    promises(cfg),
 		Assumes:     cfg.assumptions(),
 		Warnings:    cfg.warnings(),

@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"lightcone/protocols/declare"
@@ -48,6 +49,7 @@ func Protocol() declare.Protocol {
 	}, build, declare.Protocol{
 		Name:     "quorum",
 		About:    "A Dynamo-style key-value store: any R of N replicas to read, any W to write",
+		Starter:  declare.Starter{Timers: []string{"timeout"}, Replicas: majorities},
 		Features: features(),
 		Roles:    []string{"replica", "coordinator"},
 		Serves:   true,
@@ -55,6 +57,16 @@ func Protocol() declare.Protocol {
 		Lies:     true,
 		Bugs:     bugs(),
 	})
+}
+
+// majorities returns the settings for n servers that each store every key.
+func majorities(n int) []string {
+	return []string{
+		fmt.Sprint("nodes=", n),
+		fmt.Sprint("params.replicas=", n),
+		fmt.Sprint("params.read=", n/2+1),
+		fmt.Sprint("params.write=", n/2+1),
+	}
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {

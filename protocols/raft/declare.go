@@ -57,6 +57,7 @@ func Protocol() declare.Protocol {
 	return declare.Of(defaults(), build, declare.Protocol{
 		Name:       "raft",
 		About:      "A leader-based replicated log with a key-value store on top (Ongaro and Ousterhout, 2014)",
+		Starter:    declare.Starter{Timers: []string{"election-min", "election-max", "heartbeat"}},
 		Features:   features(),
 		Operations: []string{AddServer, RemoveServer, AddLearner, ReplaceServer, Transfer},
 		Roles:      []string{"leader", "follower", "candidate", "precandidate"},

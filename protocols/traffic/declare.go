@@ -39,6 +39,8 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 	}
 	return declare.Of(ScenarioParams{Interval: 20 * time.Millisecond, LocalShare: 0.2}, build, declare.Protocol{
 		Name: name, About: about, Roles: []string{"traffic"},
+		// Few events fit in one diagram, and these delays make many of them concurrent.
+		Starter: declare.Starter{Set: []string{"duration=200ms", "network=1ms..20ms"}},
 	})
 }
 

@@ -27,8 +27,13 @@ const (
 // Protocol declares the service.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Beat: 50 * time.Millisecond}, build, declare.Protocol{
-		Name:   "chain-replication",
-		About:  "Updates pass down a chain of servers, and the tail responds to updates and queries",
+		Name:  "chain-replication",
+		About: "Updates pass down a chain of servers, and the tail responds to updates and queries",
+		Starter: declare.Starter{
+			Set:      []string{"nodes=4"},
+			Timers:   []string{"beat"},
+			Replicas: func(n int) []string { return []string{fmt.Sprint("nodes=", n+1)} },
+		},
 		Terms:  declare.Terms{Source: "van Renesse and Schneider 2004", Guarantees: "a linearizable store", Timing: "synchronous, to detect failures; FIFO links", Failures: "fail-stop of all but one server; the master must stay up"},
 		Roles:  []string{"head", "inner", "tail", "master", "out"},
 		Leader: "head",
@@ -65,6 +70,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Replication: replication(p, master),
 		Promises:    []string{linearizable},
 		ServesAt:    servesAt,
+		Helpers:     []declare.Helper{{Node: int(master), Name: "master"}},
 		Progress: &declare.Progress{Settles: time.Duration(2*nodes) * p.Beat, Hears: p.Beat / 2, Enough: func(v sim.View, steady func(a, b sim.NodeID) bool) bool {
 			return slices.ContainsFunc(whole, func(id sim.NodeID) bool { return v.Incarnation(id) == 0 && steady(id, master) })
 		}},

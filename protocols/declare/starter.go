@@ -1,0 +1,22 @@
+package declare
+
+// Starter adjusts the scenario that a protocol's name stands for, as in "lightcone run raft". With the zero Starter, that
+// scenario has the smallest usual number of nodes that Build accepts, a LAN, and three clients if the protocol serves any.
+type Starter struct {
+	// Set changes that scenario so that it shows what the protocol is for. Each element is a key=value, as for --set.
+	Set []string
+	// Timers names the parameters that must grow with the network's delays, such as election timeouts. Each is a
+	// time.Duration whose default suits one-way delays of up to 20 ms. The key "timers: auto" scales them.
+	Timers []string
+	// Replicas returns the settings, as key=value, for a cluster with n copies of the data. A comparison of protocols
+	// uses it. If it is nil, every node is a replica.
+	Replicas func(n int) []string
+	// Needs says what the user must supply before the scenario can run, such as "your own program"; "" if nothing.
+	Needs string
+}
+
+// Helper is a node that holds no data, such as a view service.
+type Helper struct {
+	Node int
+	Name string // a noun without an article
+}
