@@ -96,7 +96,7 @@ var floors = [][]string{
 	{"document", "figure", "table"},
 	{"assumed", "formula", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},
-	{"scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render"},
+	{"scenario/internal/advice", "scenario/internal/datafile", "scenario/internal/notes", "scenario/internal/render", "scenario/internal/short"},
 	{"scenario/internal/hardware"},
 	{"scenario"},
 	{"maelstrom/internal/lockstep"},

@@ -30,6 +30,9 @@ func FuzzScenario(f *testing.F) {
 	f.Add([]byte("protocol: raft\nnodes: 3\nduration: 9s\nuntil: a leader is elected\nwarm-up: 1s\nseeds: {precision: 5%, of: terms, at-least: 20, at-most: 100}\n" +
 		"vary: {params.heartbeat: {from: 10ms, to: 90ms, count: 3, scale: log}, nodes: {from: 1, to: 9, step: 4, whole: true}, faults: [null, [{kind: heal, at: 1s}]]}\n" +
 		"full: {vary.nodes: [3], seeds: 1..9}\n"))
+	for _, form := range shortForms {
+		f.Add([]byte(form.short))
+	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s, err := Catalog().Read("f.yaml", data)
 		if err == nil {

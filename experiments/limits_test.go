@@ -71,13 +71,9 @@ func TestLargeFileIsNotRead(t *testing.T) {
 }
 
 func TestOpenUnknown(t *testing.T) {
-	var names []string
-	for _, s := range Catalog().Studies() {
-		names = append(names, s.Name())
-	}
 	_, _, err := Catalog().Open("clock-wan")
-	require.ErrorContains(t, err, `experiments: scenario is "clock-wan", want a file or a built-in name: one of `+strings.Join(names[:10], ", "))
-	require.ErrorContains(t, err, `; nearest is clocks-wan`)
+	require.ErrorContains(t, err, `experiments: scenario is "clock-wan", want a file, a protocol or a built-in scenario (lightcone list)`)
+	require.ErrorContains(t, err, `; did you mean clocks-wan?`)
 	_, _, err = Catalog().Open(t.TempDir())
 	require.ErrorContains(t, err, "is a directory, want a file")
 }

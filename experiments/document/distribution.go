@@ -2,7 +2,9 @@ package document
 
 import (
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/invopop/jsonschema"
@@ -22,7 +24,7 @@ const wantDistribution = "a duration or a distribution of durations, such as 25m
 // JSONSchema returns the schema of the type's text form.
 func (Law) JSONSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{{Type: "string"}, histogramSchema()},
-		Description: "a distribution of durations: 25ms, exponential(mean=10ms), uniform(5ms, 15ms), from measured quantiles: quantiles(p50=2ms, p99=20ms, max=150ms), or from a histogram: {prometheus: metrics.txt, metric: NAME}",
+		Description: "a distribution of durations: 25ms, 5ms..15ms, exponential(mean=10ms), uniform(5ms, 15ms), from measured quantiles: quantiles(p50=2ms, p99=20ms, max=150ms), or from a histogram: {prometheus: metrics.txt, metric: NAME}",
 		Examples:    []any{"25ms", "exponential(mean=10ms)", "uniform(5ms, 15ms)", "quantiles(p50=2ms, p99=20ms, max=150ms)"}}
 }
 
@@ -81,13 +83,49 @@ type DriftLaw struct {
 
 // JSONSchema returns the schema of the type's text form.
 func (DriftLaw) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "string", Description: "a distribution of clock rate errors in ppm: 20ppm, uniform(-50ppm, 50ppm)",
-		Examples: []any{"20ppm", "uniform(-50ppm, 50ppm)"}}
+	text := &jsonschema.Schema{Type: "string"}
+	return &jsonschema.Schema{
+		AnyOf:       []*jsonschema.Schema{text, {Type: "array", Items: text}},
+		Description: "a distribution of clock rate errors in ppm: 20ppm, -50ppm..50ppm, normal(mean=0ppm, sd=20ppm)",
+		Examples:    []any{"20ppm", "-50ppm..50ppm"},
+	}
 }
 
-// Set parses a distribution of clock rate errors.
+// Set parses a distribution of clock rate errors, or a list with the error of each node.
 func (l *DriftLaw) Set(v *Value) *Complaint {
-	return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or uniform(-50ppm, 50ppm)")
+	if v.Shape != Sequence {
+		return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or -50ppm..50ppm")
+	}
+	const want = "a rate error in ppm for each node, such as [50ppm, -50ppm]"
+	var drifts []float64
+	for _, item := range v.Items {
+		d, c := Distribution(item, dist.PPM, want)
+		constant, ok := d.(dist.Constant)
+		if c != nil || !ok {
+			return Wrong(item.String(), want)
+		}
+		drifts = append(drifts, constant.Value)
+	}
+	all, err := dist.NewEmpirical(drifts)
+	if err != nil {
+		return Wrong("", want)
+	}
+	*l = DriftLaw{v.Typable(), &driftList{all, drifts}}
+	return nil
+}
+
+// driftList is the distribution of the values in a list of drifts.
+type driftList struct {
+	dist.Empirical
+	byNode []float64
+}
+
+// ByNode returns the rate error of each node in ppm if they were written as a list, and otherwise nil.
+func (l *DriftLaw) ByNode() []float64 {
+	if list, ok := l.Dist.(*driftList); ok {
+		return list.byNode
+	}
+	return nil
 }
 
 // set parses a distribution in the given unit. It allows negative values.
@@ -112,7 +150,22 @@ func Distribution(v *Value, unit dist.Unit, want string) (dist.Dist, *Complaint)
 	if err == nil {
 		return d, nil
 	}
+	if low, high, isRange := strings.Cut(v.Raw, ".."); isRange && !strings.Contains(v.Raw, "(") {
+		return uniform(v, strings.TrimSpace(low), strings.TrimSpace(high), unit)
+	}
 	return nil, complaints(err, want)
+}
+
+// uniform parses a range such as 10ms..50ms, and gives v the text of that uniform distribution.
+func uniform(v *Value, low, high string, unit dist.Unit) (dist.Dist, *Complaint) {
+	text := dist.Plain(fmt.Sprintf("uniform(%s, %s)", low, high))
+	d, err := dist.Parse(text, unit)
+	if err != nil {
+		example := map[dist.Unit]string{dist.Durations: "10ms..50ms", dist.PPM: "-50ppm..50ppm", dist.Numbers: "1..5"}[unit]
+		return nil, Wrong("", "a range from a lower to a higher value, each written in full, such as "+example)
+	}
+	v.Raw = text // the source keeps the range, since a comma would need quotes in a flow mapping
+	return d, nil
 }
 
 // complaints converts the errors from dist.Parse, single or joined, to a linked list of Complaints.

@@ -17,7 +17,7 @@ import (
 	"lightcone/sim/amount"
 )
 
-// Formula is a number, or an expression over the factors of a sweep and the values of its scenario, such as
+// Formula is a number, a percentage, a duration, or an expression over the factors of a sweep and the values of its scenario, such as
 // 1/(1-loss)^2.
 //
 // A formula refers to a factor by the last word of its key or by the whole key: loss or network_loss. It refers to a
@@ -74,19 +74,43 @@ func (f *Formula) Set(v *Value) *Complaint {
 		return Wrong("", WantFormula)
 	}
 	read := Formula{Text: v.Raw}
+	if _, isQuantity := read.quantity(); isQuantity {
+		*f = read
+		return nil
+	}
 	at, err := read.parse(v.Raw)
 	if err == nil {
 		*f = read
 		return nil
-	}
-	if _, is := amount.Duration(v.Raw); is == nil {
-		return Wrong("", "a plain number in the metric's unit, which its table shows")
 	}
 	if at < 0 {
 		return Wrong("", WantFormula+": "+Shorten(err.Error(), 120))
 	}
 	offset := len(string([]rune(v.Raw)[:min(at, len([]rune(v.Raw)))]))
 	return &Complaint{offset: offset, want: WantFormula + " (" + Shorten(err.Error(), 120) + ")"}
+}
+
+// quantity returns the value of a formula that is a percentage or a duration, such as 5% or 100ms.
+func (f Formula) quantity() (q Quantity, ok bool) {
+	q, ok = QuantityOf(&Value{Shape: Text, Raw: f.Text})
+	return q, ok && (q.Written == "%" || q.Unit == "s" && q.Written != "")
+}
+
+// Scale returns the factor that converts the formula's value to the unit of a metric, such as ms. It is 1 unless the
+// formula is a duration. The error says why a duration or a percentage does not fit the unit.
+func (f Formula) Scale(unit string) (float64, error) {
+	q, ok := f.quantity()
+	_, length, isTime := amount.Unit(unit)
+	isShare := unit == "" || strings.HasPrefix(unit, "of ")
+	switch {
+	case !ok, q.Written == "%" && isShare:
+		return 1, nil
+	case q.Unit == "s" && isTime:
+		return 1 / length.Seconds(), nil
+	case isShare:
+		return 0, fmt.Errorf("got %s for a share or a plain number, want a number or a percentage", f.Text)
+	}
+	return 0, fmt.Errorf("got %s for a metric in %s, want a number in that unit", f.Text, unit)
 }
 
 // parse records the variables that a text uses.
@@ -156,8 +180,11 @@ func numberOf(x any) (float64, error) {
 	return 0, fmt.Errorf("%v is not a number", x)
 }
 
-// Evaluate computes the formula with the given variables.
+// Evaluate computes the formula with the given variables. A duration is in seconds.
 func (f Formula) Evaluate(names map[string]any) (float64, error) {
+	if q, ok := f.quantity(); ok {
+		return q.Value, nil
+	}
 	if language.Compute == nil {
 		return 0, errors.New("this program cannot evaluate formulas, want it to import lightcone/experiments/formula")
 	}

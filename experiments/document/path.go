@@ -228,7 +228,7 @@ func thereAre(n int) string {
 }
 
 // called returns the indexes of the list items whose "name" key matches or, failing that, whose "kind" or "to" key
-// matches. A string item is its own name.
+// matches, or that have the name as a key. A string item is its own name.
 func (v *Value) called(name string) []int {
 	for _, key := range []string{"name", "kind", "to"} {
 		var found []int
@@ -241,7 +241,13 @@ func (v *Value) called(name string) []int {
 			return found
 		}
 	}
-	return nil
+	var found []int
+	for i, item := range v.Items {
+		if item.Key(name) != nil && item.Key("kind") == nil { // a fault such as {crash: leader}
+			found = append(found, i)
+		}
+	}
+	return found
 }
 
 // names returns the names by which a list's items can be selected.

@@ -34,6 +34,18 @@ var synonyms = [][]string{
 	{"by", "offset", "skew", "amount"},
 	{"up", "mttf", "mtbf", "uptime"},
 	{"down", "mttr", "repair"},
+	{"read", "r", "read-quorum"},
+	{"write", "w", "write-quorum"},
+}
+
+// Synonyms returns the other names that people use for a key, the likeliest first.
+func Synonyms(key string) (names []string) {
+	for _, group := range synonyms {
+		if slices.Contains(group, key) {
+			names = append(names, group...)
+		}
+	}
+	return names
 }
 
 // maxSuggestions is the maximum number of unknown keys per document for which replacements are tried.
@@ -137,11 +149,7 @@ func (u *unknownKey) suggestion(keys []string) string {
 	if near != "" && spell.Distance(got, near) <= 1 {
 		likely = append(likely, near)
 	}
-	for _, group := range synonyms {
-		if slices.Contains(group, got) {
-			likely = append(likely, group...)
-		}
-	}
+	likely = append(likely, Synonyms(got)...)
 	for _, name := range free {
 		if slices.ContainsFunc(u.problems, func(p Problem) bool { return p.Path == Member(u.parentPath, name) && p.Got == "nothing" }) {
 			if slices.Contains(likely, name) { // the best guess, since it also supplies a missing key

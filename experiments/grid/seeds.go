@@ -171,12 +171,24 @@ const wantPercent = "a share in percent, such as 5%"
 
 // JSONSchema describes the text form.
 func (Percent) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + document.FigurePattern + ` *% *$`, Description: "a share in percent: 5%", Examples: []any{"5%"}}
+	return &jsonschema.Schema{
+		AnyOf: []*jsonschema.Schema{
+			{Type: "string", Pattern: `^ *` + document.FigurePattern + ` *% *$`},
+			{Type: "number", Minimum: "0", ExclusiveMaximum: "1"},
+		},
+		Description: "a share in percent, or as a fraction: 5% or 0.05",
+		Examples:    []any{"5%"},
+	}
 }
 
-// Set reads a share with its percent sign.
+// Set reads a share with its percent sign, or as a fraction below 1.
 func (p *Percent) Set(v *document.Value) *document.Complaint {
 	if v.Shape == document.Number {
+		// Like a probability, it may be a fraction. But 5 is more likely meant as 5% than as 500%.
+		if q, _ := document.QuantityOf(v); q.Value >= 0 && q.Value < 1 {
+			*p = Percent(q.Value)
+			return nil
+		}
 		return document.Wrong(v.String()+", a number without a percent sign", wantPercent)
 	}
 	figure, unit, _ := amount.Split(v.Raw)

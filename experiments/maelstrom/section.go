@@ -106,6 +106,10 @@ func Protocol() declare.Protocol {
 	return declare.Of(section{}, func(section, int) (declare.Instance, error) { return declare.Instance{}, nil }, declare.Protocol{
 		Name:  Name,
 		About: "Your own program in any language, which speaks Maelstrom's protocol, as described in a scenario's maelstrom section",
+		Starter: declare.Starter{
+			Set:   []string{"nodes=1", "maelstrom={workload: echo, bin: ./node.py}"},
+			Needs: "a program of yours that speaks Maelstrom's protocol",
+		},
 	})
 }
 

@@ -77,14 +77,21 @@ type File struct {
 // mostNodes is the maximum number of nodes that the page draws.
 const mostNodes = 2000
 
-// read returns the scenario of a request, with the overrides written into its source.
-func (e Engine) read(q *Question) (s *scenario.Scenario, err error) {
-	name, dir := scenario.NameOf(q.Name+".yaml")+".yaml", fstest.MapFS{}
-	for _, f := range q.Files {
+// folderOf returns a folder with the given data files.
+func folderOf(files []scenario.Attachment) fstest.MapFS {
+	dir := fstest.MapFS{}
+	for _, f := range files {
 		dir[f.Name] = &fstest.MapFile{Data: []byte(f.Text)}
 	}
+	return dir
+}
+
+// read returns the scenario of a request, with the overrides written into its source.
+func (e Engine) read(q *Question) (s *scenario.Scenario, err error) {
+	name := scenario.NameOf(q.Name+".yaml") + ".yaml"
+	dir := folderOf(q.Files)
 	if len(q.Set) > 0 {
-		q.Source, err = document.Rewritten(name, q.Source, q.Set)
+		q.Source, err = e.Catalog.Rewritten(dir, name, q.Source, q.Set, false)
 		if err != nil {
 			return nil, err
 		}

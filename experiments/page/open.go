@@ -96,7 +96,7 @@ func (e Engine) openRepro(f File) (*Opened, error) {
 		r.Set = append(r.Set, fmt.Sprintf("network.drop[]=%q", m))
 	}
 	if len(r.Set) > 0 { // overrides survive later edits if they are written into the text
-		r.Source, err = document.Rewritten(r.Scenario+".yaml", r.Source, r.Set)
+		r.Source, err = e.Catalog.Rewritten(folderOf(r.Files), r.Scenario+".yaml", r.Source, r.Set, false)
 	}
 	return &Opened{Question{Name: r.Scenario, Source: r.Source, Files: r.Files, Seed: r.Seed, Changes: changes}, r.Version, r.Digest}, err
 }

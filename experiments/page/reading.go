@@ -42,6 +42,7 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 	}
 	root, _ := document.Parse(s.Name, []byte(source)) // the source as typed, which is known to parse
 	r.note("", root)
+	r.noteExpansions(root, s.Document())
 	if faults := root.Get("faults"); faults != nil {
 		for _, f := range faults.Items {
 			r.Faults = append(r.Faults, f.Typable())
@@ -55,6 +56,19 @@ func readingOf(s *scenario.Scenario, source string) *Reading {
 		}
 	}
 	return r
+}
+
+// noteExpansions adds the values that the short forms of the source stand for, so that their controls are not empty.
+func (r *Reading) noteExpansions(source, expanded *document.Value) {
+	for path, value := range Values(expanded) {
+		section, _, _ := strings.Cut(path, ".")
+		typed := source.Get(section)
+		isShort := typed != nil && typed.Shape != document.Mapping && typed.Shape != document.Sequence
+		isTimer := section == "params" && source.Get("timers") != nil
+		if _, given := r.Values[path]; !given && (isShort || isTimer || path == "duration") {
+			r.Values[path] = value
+		}
+	}
 }
 
 // Values returns the settings that a scenario gives, keyed by path as in --set.

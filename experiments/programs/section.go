@@ -121,6 +121,10 @@ func Protocol() declare.Protocol {
 	return declare.Of(section{}, build, declare.Protocol{
 		Name:  Name,
 		About: "Ordinary Go programs, each in its own process on a simulated Linux, as described in a scenario's programs section",
+		Starter: declare.Starter{
+			Set:   []string{"programs={server: {package: ./server, nodes: [a, b, c]}}"},
+			Needs: "a Go program of yours",
+		},
 	})
 }
 

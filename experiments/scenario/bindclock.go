@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/models/clock"
+	"lightcone/models/dist"
 	"lightcone/sim"
 )
 
@@ -33,8 +34,19 @@ func (s *Scenario) clock() (func(sim.NodeID, *sim.Rand) sim.Clock, error) {
 	return func(id sim.NodeID, r *sim.Rand) sim.Clock {
 		own := spec
 		own.Steps = c.stepsOf(id)
+		if c.Drift != nil && c.Drift.ByNode() != nil {
+			own.Drift = driftOf(c.Drift.ByNode(), id)
+		}
 		return own.Clock(id, r)
 	}, nil
+}
+
+// driftOf returns a node's drift from a list. Clients that the list leaves out have none.
+func driftOf(byNode []float64, id sim.NodeID) dist.Dist {
+	if int(id) >= len(byNode) {
+		return nil
+	}
+	return dist.Constant{Value: byNode[id]}
 }
 
 // stepsOf returns the steps of one node's wall clock, in order of time.

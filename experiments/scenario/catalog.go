@@ -12,6 +12,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/short"
 	"lightcone/models/fault"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -27,6 +28,8 @@ type Catalog struct {
 	schema    func() *document.Schema
 	program   string                          // Lightcone if empty
 	intercept func(*Plan, func(sim.Observer)) // see Intercept; may be nil
+
+	startersFirst bool
 }
 
 // NewCatalog returns a catalog of protocols and studies, which it lists in the given order. The error reports every
@@ -55,6 +58,9 @@ func NewCatalog(protocols []declare.Protocol, studies []Study) (*Catalog, error)
 		if params == nil || params.Kind() != reflect.Pointer || params.Elem().Kind() != reflect.Struct {
 			errs = append(errs, fmt.Errorf("scenario: Params of protocols[%d] (%q) returns a %v, want a pointer to a struct", i, p.Name, params))
 			continue
+		}
+		if name := unknownTimer(p); name != "" {
+			errs = append(errs, fmt.Errorf("scenario: Starter.Timers of protocols[%d] (%q) has %q, want the YAML name of a parameter that is a time.Duration", i, p.Name, name))
 		}
 		take("protocol", p.Name, from(p.About, params.Elem()))
 	}
@@ -173,7 +179,7 @@ func (c *Catalog) OneStudy(got string) string {
 }
 
 // Schema returns the JSON Schema (draft 2020-12) of a Scenario as indented text, for completion and validation in
-// editors. It accepts the same documents as Read, including the former names of keys.
+// editors. It accepts the same documents as Read, including short forms and the former names of keys.
 func (c *Catalog) Schema() []byte {
 	s := c.or().Describe()
 	allowFormerKey(s, "metrics", "measure")
@@ -181,6 +187,7 @@ func (c *Catalog) Schema() []byte {
 	allowFormerKey(s.Definitions["Keys"], "distribution", "law")
 	allowFormerKey(s.Definitions["params-of-overload"], "distribution", "law")
 	document.CopyDescribedDefaults(s)
+	short.Allow(s)
 	document.Typed(s)
 	return document.Compile(s).Text()
 }

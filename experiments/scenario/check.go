@@ -129,6 +129,12 @@ func (c *checker) clocks() {
 	if c.has("clocks", "skew-limit") && c.Clocks.SkewLimit == 0 {
 		c.bad("$.clocks.skew-limit", "", "more than 0s")
 	}
+	if d := c.Clocks.Drift; d != nil && d.ByNode() != nil && len(d.ByNode()) < c.nodes {
+		c.bad("$.clocks.drift", document.Counting(len(d.ByNode()), "value"), fmt.Sprintf("one for each of the %d nodes", c.nodes))
+	}
+	if w := c.Clocks.Walk; w != nil && w.Step.ByNode() != nil {
+		c.bad("$.clocks.walk.step", "", "a distribution, such as -5ppm..5ppm")
+	}
 	for i, s := range c.Clocks.Steps {
 		c.inRange(s.Nodes, document.Member(document.Element("$.clocks.steps", i), "nodes"))
 	}

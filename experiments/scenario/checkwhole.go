@@ -191,6 +191,7 @@ func (c *checker) regionAt(i int) (*document.Value, string) {
 // withoutSystem reports an error for each key that is valid only in a scenario with services.
 func (c *checker) withoutSystem() {
 	if c.system != nil {
+		c.refuseKeys("$", "without a protocol of event handlers", "no such key: write each timeout", "timers")
 		return
 	}
 	if section := c.catalog.described(c.document); section != "" {

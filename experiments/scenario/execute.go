@@ -66,7 +66,11 @@ func (o *Outcome) judge(view sim.View) {
 		o.Verdicts = append(o.Verdicts, v)
 	}
 	if v := o.Result.Verdict; v == sim.Panicked || v == sim.LimitReached || v == sim.Nondeterminism {
-		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: strings.TrimPrefix(errorText(o.Result.Err), v.String()+": ")})
+		detail := strings.TrimPrefix(errorText(o.Result.Err), v.String()+": ")
+		if v == sim.LimitReached && o.Plan.Scenario.Duration == 0 && o.Result.Events >= o.Plan.Config.Limits.Events {
+			detail = "the scenario has no duration, and the protocol never stops; add one, as in duration: 10s (" + detail + ")"
+		}
+		o.Verdicts = append(o.Verdicts, result.Verdict{Name: "run", Verdict: v, Detail: detail})
 	}
 	o.checkHistory(view)
 	o.markNothingToCheck()

@@ -142,7 +142,7 @@ func TestRoleErrors(t *testing.T) {
 		_, err := known.Read("r.yaml", []byte(elected+text+"\n"))
 		require.ErrorContains(t, err, want, text)
 	}
-	_, err := known.Read("r.yaml", []byte("protocol: idle\nnodes: 2\nfaults: [{kind: crash, node: leader, at: 1s}]\n"))
+	_, err := known.Read("r.yaml", []byte("protocol: idle\nnodes: 2\nfaults: [{kind: crash, node: follower, at: 1s}]\n"))
 	require.ErrorContains(t, err, "from 0: idle has no roles")
 }
 

@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"cmp"
 	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
@@ -35,12 +37,13 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 	if root == nil {
 		return nil, problems.Sorted()
 	}
-	problems = append(problems, document.Apply(root, sets)...)
+	overrides, wrong := parseOverrides(sets)
+	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), files: files, catalog: c.or()}
+	problems = slices.Concat(problems, wrong, s.expand(root, overrides, nil, 0))
+	root = s.document
 	if files.Saved {
 		root.AsSaved()
 	}
-	root.Prune()
-	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), document: root, files: files, catalog: c.or()}
 	problems = append(problems, s.interpret(root)...)
 	if len(problems) > 0 {
 		return nil, problems.Sorted()
@@ -65,11 +68,12 @@ func (s *Scenario) Anew(sets ...string) (*Scenario, error) {
 // interpret fills s from a document and validates it. Before suggesting a replacement for an unknown key, it tries the
 // replacement to see whether it would be accepted.
 func (s *Scenario) interpret(root *document.Value) document.Problems {
-	return document.SuggestKeys(root, document.Merge(s.fill(root)), func(edited *document.Value) document.Problems {
+	problems := document.SuggestKeys(root, document.Merge(s.fill(root)), func(edited *document.Value) document.Problems {
 		trial := &Scenario{Name: s.Name, source: s.source, set: s.set, document: edited, files: s.files.Clone(), catalog: s.catalog}
 		ofValues, ofWhole := trial.fill(edited)
 		return append(ofValues, ofWhole...) // not merged, so that a wrong value does not hide that its key is invalid
 	})
+	return s.advised(problems)
 }
 
 // fill fills s from a document. It returns the problems with single values, and those with how the values fit together.
@@ -131,13 +135,12 @@ func NameOf(file string) string {
 
 // At returns the scenario at one point of its sweep. The error lists the problems at that point.
 func (s *Scenario) At(p grid.Point) (*Scenario, error) {
-	root := s.ofOneRun()
 	var all document.Overrides
 	for f, l := range p.Levels {
 		all = append(all, s.Vary[f].Levels[l].Overrides...)
 	}
-	problems := s.Vary.Clashes(root, p)
-	at, more := s.grafted(root, all, p.Set)
+	problems := s.Vary.Clashes(s.document, p)
+	at, more := s.grafted(all, p.Set, s.expansion.SweepDelay)
 	problems = append(problems, more...)
 	for i := range problems {
 		problems[i].Point = p.Label
@@ -148,34 +151,20 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 // Overridden is like With, but faster, for overrides that are already parsed. sets holds the same overrides as
 // key=value text.
 func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
-	with, problems := s.grafted(s.ofOneRun(), overrides, sets)
+	with, problems := s.grafted(overrides, sets, 0)
 	return with, problems.Sorted()
 }
 
-// ofOneRun returns a copy of the document without the sections for sweeps and hunts.
-func (s *Scenario) ofOneRun() *document.Value {
-	root := s.document.Clone()
-	root.Keys = slices.DeleteFunc(root.Keys, func(k *document.Key) bool {
+// grafted returns the scenario of one run with further overrides. It lacks the sections for sweeps and hunts.
+func (s *Scenario) grafted(overrides document.Overrides, sets []string, sweepDelay time.Duration) (*Scenario, document.Problems) {
+	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, sets), files: s.files.Clone(), catalog: s.catalog}
+	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, sets)}
+	// What a short form stands for can depend on the new values, so it is expanded again.
+	problems := at.expand(cmp.Or(s.written, s.document), s.overrides, overrides, sweepDelay)
+	at.document.Keys = slices.DeleteFunc(at.document.Keys, func(k *document.Key) bool {
 		return slices.Contains(document.Sections(), k.Name) && k.Name != "name" && k.Name != "about"
 	})
-	return root
-}
-
-// grafted applies overrides to root, a copy of the document, and returns the resulting scenario.
-func (s *Scenario) grafted(root *document.Value, overrides document.Overrides, sets []string) (at *Scenario, problems document.Problems) {
-	for _, o := range overrides {
-		v := o.Value.Clone()
-		if v.Shape == document.Null {
-			v = v.Removal()
-		}
-		if bad := document.Graft(root, o.Steps, v); bad != nil {
-			problems = append(problems, o.Value.Problem(bad.Path, bad.Got, bad.Want))
-		}
-	}
-	root.Prune()
-	at = &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, sets), document: root, files: s.files.Clone(), catalog: s.catalog}
-	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, sets)}
-	return at, append(problems, at.interpret(root)...)
+	return at, append(problems, at.interpret(at.document)...)
 }
 
 // Names returns the variables that formulas can use: the scenario's settings, as nested maps.

@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
+	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/search"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
@@ -28,15 +29,16 @@ type Scenario struct {
 	Params       any               `yaml:"params" jsonschema_description:"the protocol's parameters; omitted ones have the protocol's defaults"`
 	Nodes        int               `yaml:"nodes" jsonschema:"minimum=1,maximum=1000000" jsonschema_description:"number of nodes that run the protocol, numbered from 0; default: one per region"`
 	Regions      []string          `yaml:"regions" jsonschema:"minItems=1" jsonschema_description:"regions of the nodes, from network.matrix, assigned round robin"`
-	Clients      *Clients          `yaml:"clients" jsonschema_description:"clients that send requests to the nodes, if the protocol serves clients"`
+	Clients      *Clients          `yaml:"clients" jsonschema_description:"clients that send requests to the nodes, if the protocol serves clients. A number, such as 3, gives that many clients that send a steady load and retry, with timeouts that suit the network"`
 	Duration     document.Duration `yaml:"duration" jsonschema_description:"virtual time to simulate; default: until no events remain"`
 	Until        string            `yaml:"until" jsonschema:"minLength=1,maxLength=100" jsonschema_description:"end the run when this coverage or liveness property first holds, such as 'a leader is elected' (lightcone list checks); the time is reported as the metric 'time until PROPERTY'"`
 	WarmUp       document.Duration `yaml:"warm-up" jsonschema_description:"initial period to exclude from the metrics; any metric that still includes it is marked"`
-	Network      Network           `yaml:"network" jsonschema_description:"network model; default: every message arrives after 1ms"`
+	Network      Network           `yaml:"network" jsonschema_description:"network model, or one of lan, wan, sync(delta=10ms), partial(gst=20s), async, and a latency such as 5ms..20ms; default: every message arrives after 1ms"`
+	Timers       string            `yaml:"timers" jsonschema:"enum=auto" jsonschema_description:"auto: multiply the protocol's timers that params does not set, so that they suit the network's delays"`
 	Clocks       Clocks            `yaml:"clocks" jsonschema_description:"clock model; default: every clock shows true time"`
 	Disk         Disk              `yaml:"disk" jsonschema_description:"durable storage model; default: writes are durable at once"`
 	Processor    *Processor        `yaml:"processor" jsonschema_description:"processor model of the servers; default: computation takes no time"`
-	Faults       []Fault           `yaml:"faults" jsonschema_description:"faults to inject, at given or random times (lightcone list faults)"`
+	Faults       []Fault           `yaml:"faults" jsonschema_description:"faults to inject, at given or random times (lightcone list faults), such as {crash: leader, at: 10s} or {kind: crash, mtbf: 1h, mttr: 1m}"`
 	Domains      *Domains          `yaml:"domains" jsonschema_description:"failure domains, such as zones and racks, and how they fail; default: none"`
 	Budget       *FaultBudget      `yaml:"budget" jsonschema_description:"limit on simultaneous faults, and the time at which all faults end; default: no limit"`
 	Limits       Limits            `yaml:"limits" jsonschema_description:"limits that end the run with the verdict 'limit reached'"`
@@ -58,7 +60,11 @@ type Scenario struct {
 	set      []string        // the overrides, key=value
 	located  []string        // the overrides that name the files of Locate in a repro
 	plain    spelling        // source and set in canonical spelling
-	document *document.Value // the parsed file, with positions
+	document *document.Value // the parsed file, with positions; its overrides are applied and its short forms expanded
+
+	expansion short.Expansion
+	written   *document.Value    // the file as parsed; nil unless the expansion was used
+	overrides document.Overrides // those in set; nil unless the expansion was used
 
 	catalog *Catalog        // the protocols and studies that it may refer to
 	files   *datafile.Set   // its data files
@@ -222,7 +228,7 @@ type Corrupt struct {
 // Clocks is the model of the nodes' clocks.
 type Clocks struct {
 	Offset *document.SignedLaw `yaml:"offset" jsonschema_description:"initial error of the wall clock, sampled for each node"`
-	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, sampled for each node"`
+	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
 	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network"`
@@ -286,7 +292,7 @@ type Tracing struct {
 // Source returns the scenario's text in canonical spelling, such as 10m for 10 minutes.
 func (s *Scenario) Source() string { return s.plain.source }
 
-// Document returns the parsed scenario with its overrides applied. Every value has its position.
+// Document returns the parsed scenario with its overrides applied and its short forms expanded. Every value has its position.
 func (s *Scenario) Document() *document.Value { return s.document }
 
 // Set returns the overrides that apply to the source, as key=value.

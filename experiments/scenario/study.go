@@ -63,9 +63,19 @@ func Refuse(s *Scenario, why string, paths ...string) (errs []error) {
 const Declared = "scenario.yaml"
 
 // Open reads a scenario by the name of a built-in study, or by the path of a file or of a folder with a scenario.yaml.
+// Failing those, it reads the starter of the protocol with that name.
 // The Study is the one that the key study names. Without that key, it is nil unless the scenario is built in.
 func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
-	if study, ok := c.Study(arg); ok && !c.hidden(arg) {
+	study, isStudy := c.Study(arg)
+	if p, ok := c.protocol(arg); ok && (c.or().startersFirst || !isStudy && !isOnDisk(arg)) {
+		s, err := c.openStarter(p, sets)
+		if err != nil {
+			return nil, nil, err
+		}
+		study, err = s.study(nil)
+		return s, study, err
+	}
+	if isStudy && !c.hidden(arg) {
 		s, err := c.read(filesOf(study), arg+".yaml", study.Scenario(), sets)
 		if err != nil {
 			return nil, study, err
@@ -78,7 +88,7 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 	}
 	data, err := document.ReadFile(arg, document.MaxSize)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("experiments: scenario is %q, want a file or a built-in name: %s", document.Shorten(arg, 80), c.OneStudy(arg))
+		return nil, nil, fmt.Errorf("experiments: scenario is %q, want %s", document.Shorten(arg, 80), c.oneScenario(arg))
 	}
 	if err != nil {
 		return nil, nil, err
@@ -86,13 +96,15 @@ func (c *Catalog) Open(arg string, sets ...string) (*Scenario, Study, error) {
 	if bytes.HasPrefix(bytes.TrimLeft(data, "{ \t\r\n"), []byte(`"format": "lightcone `)) {
 		return nil, nil, fmt.Errorf("experiments: %s is a repro, want a scenario; use the replay command to run a repro", arg)
 	}
-	s, err := c.ReadIn(folder{os.DirFS(filepath.Dir(arg)).(fs.StatFS), filepath.Dir(arg)}, arg, data, sets...)
+	s, err := c.ReadIn(folderOf(filepath.Dir(arg)), arg, data, sets...)
 	if err != nil {
 		return nil, nil, err
 	}
-	study, err := s.study(nil)
+	study, err = s.study(nil)
 	return s, study, err
 }
+
+func folderOf(path string) folder { return folder{os.DirFS(path).(fs.StatFS), path} }
 
 // study returns the study that the scenario names. Otherwise it returns builtIn, the study that the scenario came from,
 // unless an override removed the key. Reading a scenario does not check the key, since the web page has no studies.
@@ -115,9 +127,11 @@ func setsStudy(override string) bool { return strings.HasPrefix(override, "study
 
 // hidden reports whether a user's file or folder shadows the unlisted scenario of the same name.
 func (c *Catalog) hidden(name string) bool {
-	if !slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name }) {
-		return false
-	}
+	return slices.ContainsFunc(c.or().unlisted, func(s Study) bool { return s.Name() == name }) && isOnDisk(name)
+}
+
+// isOnDisk reports whether a name is that of a file, or of a folder with a scenario.
+func isOnDisk(name string) bool {
 	info, err := os.Stat(name)
 	if err == nil && info.IsDir() {
 		_, err = os.Stat(filepath.Join(name, Declared))

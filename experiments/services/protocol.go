@@ -16,6 +16,11 @@ func Protocol() declare.Protocol {
 		Name:   key,
 		About:  "Services that queue requests, process them and call each other, as described in a scenario's services section",
 		Serves: true, ReturnsErrors: true,
+		Starter: declare.Starter{Set: []string{
+			"duration=5s",
+			"services={api: {time: 2ms, calls: [{to: db, timeout: 50ms}]}, db: {time: 5ms}}",
+			"clients={timeout: 100ms, workload: {loop: open, rate: 50/s}}",
+		}},
 		Bugs: []declare.Bug{
 			bug(model.LostRequest, model.LittlesLaw, "shedding a request also loses the next one"),
 			bug(model.IdleWorker, model.WorkConserved, "a worker stays idle after it sheds a request"),

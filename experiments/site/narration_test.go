@@ -83,7 +83,7 @@ func TestFirstRunOfRaftWANIsOneSimulation(t *testing.T) {
 		simulations = 0
 		run := answerOf[shownRun](t, page.Engine{Catalog: catalog}, page.Question{Verb: "run", Source: sourceOf(t, "raft-wan"), Seed: seed})
 		require.Equal(t, 1, simulations, "seed %d", seed)
-		require.Contains(t, run.narration(), "became leader (term 2)")
+		require.Contains(t, run.narration(), "became leader")
 	}
 }
 

@@ -221,3 +221,15 @@ faults: [{kind: crash, nodes: [0, 1, 2], at: 2s}]
 `})
 	require.Regexp(t, `None succeeded for at least (2\.[89]|3)\d*s, starting at (1\.9\d*|2)s`, r.Headline)
 }
+
+// A control changes one key of a short form, and the others keep their values.
+func TestControlsWorkOnShortForms(t *testing.T) {
+	const source = "protocol: raft\nnodes: 3\nduration: 2s\nnetwork: lan\nclients: 2\n"
+	plain := show(t, page.Question{Source: source})
+	require.Equal(t, "250ms", plain.Reading.Values["clients.timeout"])
+
+	lossy := show(t, page.Question{Source: source, Set: []string{"network.loss=0.1"}})
+	require.NotEqual(t, plain.Digest, lossy.Digest)
+	require.Equal(t, plain.Reading.Values["network.latency"], lossy.Reading.Values["network.latency"])
+	require.Contains(t, lossy.Reading.Source, "clients: 2")
+}

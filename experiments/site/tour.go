@@ -128,7 +128,7 @@ type tourScenario struct {
 func (s tourScenario) with(sets []string) (*tourScenario, error) {
 	var err error
 	if len(sets) > 0 {
-		if s.source, err = document.Rewritten(s.name, s.source, sets); err != nil {
+		if s.source, err = s.catalog.Rewritten(s.dir, s.name, s.source, sets, false); err != nil {
 			return nil, err
 		}
 	}
@@ -153,6 +153,10 @@ func (s tourScenario) with(sets []string) (*tourScenario, error) {
 func (t *Tour) openScenario(catalog *scenario.Catalog, dir fs.FS) (*tourScenario, document.Problems) {
 	v, s := t.root.Get("scenario"), tourScenario{catalog: catalog, dir: dir, name: t.Name + ".yaml"}
 	_, builtIn := catalog.Study(v.Raw)
+	if _, err := catalog.Starter(v.Raw); err == nil && !builtIn {
+		_, err = fs.Stat(dir, v.Raw)
+		builtIn = err != nil // a file of that name takes precedence
+	}
 	switch {
 	case v.Shape == document.Mapping:
 		for _, k := range v.Keys {

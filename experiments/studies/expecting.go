@@ -3,6 +3,7 @@ package studies
 import (
 	"slices"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
@@ -34,7 +35,11 @@ func Beside(expected []grid.Expectation) *scenario.Analysis {
 			i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return runs.RefersTo(e.Measure, m.Name) })
 			if i >= 0 && e.Bound == grid.Exactly && e.Because == "" && (e.Statistic == "" || e.Statistic == runs.Mean.String()) {
 				m := o.Measures[i]
-				m.Expected = e.Expected
+				scale, err := document.Formula{Text: e.Source}.Scale(m.Unit)
+				if err != nil {
+					continue // a sweep reports it
+				}
+				m.Expected = e.Expected * scale
 				r.Measures = append(r.Measures, m)
 			}
 		}

@@ -9,7 +9,9 @@ import (
 	"lightcone/experiments/document"
 	_ "lightcone/experiments/formula" // evaluates the formulas of expectations
 	"lightcone/experiments/grid"
+	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
 )
 
 // judge checks all expectations of the scenario and the study, and sorts them by metric, statistic and point.
@@ -105,7 +107,39 @@ func (w *Swept) compare(e *grid.Expectation, chance float64) error {
 		return fmt.Errorf("experiments: expect: %w", err)
 	}
 	e.Measure = w.Table.Measures[m].Name // the scenario may have given its id
+	scale, err := scaleOf(e.Source, w.Table.Measures[m].Unit, e.Statistic)
+	if err != nil {
+		return fmt.Errorf("experiments: expect %s: %w", e.Measure, err)
+	}
+	e.Expected *= scale
 	e.Value = w.Table.Estimate(e.Point, m, statistic, runs.Confidence)
 	e.Agrees = grid.AgreementOf(w.Table, m, statistic, *e, chance)
 	return nil
+}
+
+// scaleOf returns the factor that converts an expected value to the unit of a statistic of a metric.
+func scaleOf(expected, metricUnit, statistic string) (float64, error) {
+	if statistic == runs.Nonzero.String() {
+		metricUnit = "of runs"
+	}
+	return document.Formula{Text: expected}.Scale(metricUnit)
+}
+
+// checkUnits reports the expected values whose unit does not fit their metric in a run.
+func (s *Sweep) checkUnits(o *scenario.Outcome) error {
+	var problems document.Problems
+	for i, e := range s.Scenario.Expect {
+		m := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return runs.RefersTo(e.Measure, m.Name) })
+		if m < 0 {
+			continue
+		}
+		for _, f := range e.Formulas() {
+			if _, err := scaleOf(f.Formula.Text, o.Measures[m].Unit, e.Statistic); err != nil {
+				got, want, _ := strings.Cut(strings.TrimPrefix(err.Error(), "got "), ", want ")
+				path := document.Member(document.Element("$.expect", i), f.Key)
+				problems = append(problems, s.Scenario.Document().Follow(path).Problem(path, got, want))
+			}
+		}
+	}
+	return problems.Sorted()
 }

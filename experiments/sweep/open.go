@@ -14,6 +14,11 @@ func New(c *scenario.Catalog, arg string, o Options) (*Sweep, error) {
 	if err != nil {
 		return nil, err
 	}
+	return From(s, study, o)
+}
+
+// From is like New, for a scenario that has been read with the overrides in o.Set. study may be nil.
+func From(s *scenario.Scenario, study scenario.Study, o Options) (*Sweep, error) {
 	sets, err := o.overrides(s)
 	if err != nil {
 		return nil, err

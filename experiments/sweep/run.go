@@ -108,6 +108,9 @@ func (s *Sweep) firstRun() ([]byte, error) {
 	if err := s.checkMeasures(o); err != nil {
 		return nil, err
 	}
+	if err := s.checkUnits(o); err != nil {
+		return nil, err
+	}
 	return s.record(0, o)
 }
 

@@ -3,8 +3,10 @@ package dist
 import (
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
+	"lightcone/sim/amount"
 	"lightcone/sim/spell"
 )
 
@@ -15,6 +17,8 @@ type token struct {
 	digits string // for a number, the text without its suffix
 	suffix string // for a number, its unit
 	offset int    // the offset of its first byte
+
+	compound string // for a duration of several parts: its plain spelling; digits then holds the nanoseconds
 }
 
 type tokenKind uint8
@@ -79,11 +83,41 @@ func scanNumber(s string, i int) (t token, end int) {
 	if name, after := unitBehind(s, j); name != "" {
 		t.text, t.suffix, end = s[i:after], name, after
 	}
+	if plain, after := compound(s, i, j); plain != "" {
+		d, _ := time.ParseDuration(plain) // compound has checked it
+		t.text = s[i:after]
+		t.digits = strconv.FormatInt(int64(d), 10)
+		t.suffix = "ns"
+		t.compound = plain
+		end = after
+	}
 	if count == 0 {
 		t.kind, end = strangeToken, max(end, i+1)
 		t.text = s[i:end]
 	}
 	return t, end
+}
+
+// compound returns the duration of several parts, such as 1h30m or 1 min 30 s, that starts at offset i, and where it ends.
+// Its first number ends at offset j. The result has the syntax of time.ParseDuration, or is "" if there is no such duration.
+func compound(s string, i, j int) (plain string, end int) {
+	const longest = 100
+	for end = j; end < len(s) && end-i < longest; {
+		n := isLetter(s, end)
+		if n == 0 && !isDigit(s[end]) && s[end] != '.' && s[end] != ' ' {
+			break
+		}
+		end += max(n, 1)
+	}
+	text := strings.TrimRight(s[i:end], " ")
+	if !strings.ContainsAny(s[j:end], "0123456789") {
+		return "", i
+	}
+	if _, err := amount.Duration(text); err != nil {
+		return "", i
+	}
+	plain, _ = amount.PlainDuration(text) // Duration has checked it
+	return plain, i + len(text)
 }
 
 // unitBehind returns a unit that is separated from its number by spaces, and where the unit ends. It returns "" if

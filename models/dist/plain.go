@@ -24,6 +24,9 @@ func Plain(text string) string {
 
 // plain returns a token as Format spells it.
 func (t token) plain() string {
+	if t.compound != "" {
+		return t.compound
+	}
 	if t.kind != numberToken || t.digits+t.suffix == t.text && (t.suffix == "" || t.named()) {
 		return t.text
 	}

@@ -1,0 +1,96 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/advice"
+	"lightcone/internal/prose"
+	"lightcone/protocols/declare"
+)
+
+// mostAdvised is the number of problems that get advice, which may have to read the scenario again.
+const mostAdvised = 10
+
+// advised adds the line that works to those problems that have an obvious fix.
+func (s *Scenario) advised(problems document.Problems) document.Problems {
+	if len(problems) == 0 || s.document.Shape != document.Mapping {
+		return problems
+	}
+	a := advice.Advisor{Root: s.document, Keys: s.catalog.keysFor(s.Protocol), Accepts: s.accepts}
+	for i := range problems[:min(len(problems), mostAdvised)] {
+		p := &problems[i]
+		switch {
+		case p.Path != "$.protocol":
+			a.Improve(p)
+		case s.document.Get("protocol") == nil:
+			p.Want = "a protocol, as in protocol: raft (lightcone list protocols)"
+			if s.document.Get("clocks") != nil && s.document.Get("clients") == nil {
+				p.Want = "a protocol; for clocks alone, write protocol: idle"
+			}
+		case s.system == nil && !s.catalog.hasSection(s.document):
+			p.Want = s.catalog.oneProtocol(s.Protocol)
+		}
+	}
+	return problems
+}
+
+// accepts reports whether a value is valid under a key that the scenario does not have yet.
+func (s *Scenario) accepts(key string, v *document.Value) bool {
+	o, wrong := document.ParseOverride(key + "=" + v.Flow())
+	if len(wrong) > 0 {
+		return false
+	}
+	trial := &Scenario{Name: s.Name, files: s.files.Clone(), catalog: s.catalog}
+	problems := trial.expand(s.document, document.Overrides{o}, nil, 0)
+	ofValues, ofWhole := trial.fill(trial.document)
+	return !concerns(slices.Concat(problems, ofValues, ofWhole), "$."+key)
+}
+
+// keysFor returns the paths of the keys that a scenario of a protocol can have outside of lists, shallow ones first.
+func (c *Catalog) keysFor(protocol string) []string { return advice.Paths(c.or().Describe(), protocol) }
+
+// KeysLike returns the paths of the keys that a word may mean in a scenario of a protocol, the likeliest first. For
+// timeout, these may be params.timeout and clients.timeout. protocol may be "".
+func (c *Catalog) KeysLike(word, protocol string) []string {
+	return advice.Like(word, c.keysFor(protocol))
+}
+
+// oneProtocol returns the "want" part of the error for an unknown protocol.
+func (c *Catalog) oneProtocol(got string) string {
+	names := prose.Strings(c.Protocols(), func(p declare.Protocol) string { return p.Name })
+	if near := c.nearestProtocol(got); near != "" {
+		return fmt.Sprintf("a protocol (lightcone list protocols); did you mean %s?", near)
+	}
+	return document.OneOf(got, names)
+}
+
+// nearestProtocol returns the protocol that an unknown name may mean, or "".
+func (c *Catalog) nearestProtocol(got string) string {
+	var known []advice.Named
+	for _, p := range c.Protocols() {
+		known = append(known, advice.Named{Name: p.Name, About: p.About})
+	}
+	return advice.Nearest(got, known)
+}
+
+// oneScenario returns the "want" part of the error for a name that is neither a file, a study nor a protocol.
+func (c *Catalog) oneScenario(got string) string {
+	const want = "a file, a protocol or a built-in scenario (lightcone list)"
+	var studies []advice.Named
+	for _, s := range slices.Concat(c.Studies(), c.Unlisted()) {
+		studies = append(studies, advice.Named{Name: s.Name()})
+	}
+	var near []string
+	for _, name := range []string{c.nearestProtocol(got), advice.Nearest(got, studies)} {
+		if name != "" && !slices.Contains(near, name) {
+			near = append(near, name)
+		}
+	}
+	if len(near) == 0 || strings.ContainsAny(got, `/\`) {
+		return want
+	}
+	return want + "; did you mean " + strings.Join(near, " or ") + "?"
+}

@@ -1,0 +1,117 @@
+package short
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
+)
+
+// shortClients returns the value of "clients: N", or nil if the document has no such clients. Services and
+// programs have clients of their own.
+func (x *expander) shortClients() *document.Value {
+	if v := x.root.Get("clients"); v != nil && v.Shape == document.Number && !x.HasSection(x.root) {
+		return v
+	}
+	return nil
+}
+
+// clientCount returns the number of clients, or 0 if the document has no valid one.
+func (x *expander) clientCount() int {
+	v := x.root.Get("clients")
+	if v != nil && v.Shape == document.Mapping {
+		v = v.Get("count")
+	}
+	for _, o := range x.ofClients {
+		if o.Path == "clients.count" {
+			v = o.Value
+		}
+	}
+	if v == nil {
+		return 0
+	}
+	count, _ := v.Whole()
+	return int(count)
+}
+
+// duration gives a scenario with "clients: N" the duration of its protocol's starter, since those clients never stop.
+func (x *expander) duration() {
+	count := x.shortClients()
+	if count == nil || x.root.Key("duration") != nil {
+		return
+	}
+	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
+	duration := x.Duration(p)
+	add(x.root, "duration", generated(duration, count))
+	x.Derived = append(x.Derived, fmt.Sprintf("duration is %s, the default with clients: %s", duration, count.Raw))
+	if len(x.ofClients) > 0 {
+		x.open("duration") // clients that are written in full have no default
+	}
+}
+
+// clients expands "clients: N" into clients that behave like those of a production store. They send a steady load, stay with
+// a server that responds, and retry until a deadline.
+func (x *expander) clients() {
+	v := x.shortClients()
+	if v == nil {
+		return
+	}
+	x.Used = true
+	count := *v
+	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
+
+	start := x.scaled(time.Second) // the first election is over by then
+	if duration := durationOf(x.root.Get("duration")); duration > 0 {
+		start = min(start, rounded(duration/2))
+	}
+	keys := fmt.Sprintf("{start: %s, timeout: %s, deadline: %s, sticky: true, retry: {policy: fixed, base: %s}, %s workload: {loop: open, rate: 10/s}}",
+		amount.Short(start),
+		amount.Short(x.scaled(250*time.Millisecond)),
+		amount.Short(x.scaled(time.Second)),
+		amount.Short(x.scaled(20*time.Millisecond)),
+		retriesOfWrites(p))
+	*v = *generated(keys, &count)
+	v.Keys = slices.Insert(v.Keys, 0, keyAt("count", &count, &count))
+
+	for _, o := range x.ofClients {
+		x.graft(o)
+		x.open("clients")
+	}
+	x.root.Prune()
+	var timeouts []string
+	for _, name := range []string{"timeout", "deadline"} {
+		isSet := slices.ContainsFunc(x.ofClients, func(o override) bool { return strings.HasPrefix(o.Path, "clients."+name) })
+		if !isSet {
+			timeouts = append(timeouts, fmt.Sprintf("clients.%s %s", name, v.Get(name).Raw))
+		}
+	}
+	x.derive(timeouts)
+}
+
+// retriesOfWrites returns the key that lets clients retry a write, followed by a comma, or "" if that would break a
+// promise of the protocol.
+func retriesOfWrites(p declare.Protocol) string {
+	if !slices.Contains(p.Refuses, "tokens") {
+		return "tokens: true,"
+	}
+	// Without a token, a retried write may take effect twice.
+	if instance, _ := Smallest(p); len(instance.Promises) == 0 {
+		return "repeat: true,"
+	}
+	return ""
+}
+
+// Smallest builds a protocol with its default parameters and the first of the usual sizes that it accepts.
+func Smallest(p declare.Protocol) (instance declare.Instance, nodes int) {
+	sizes := []int{3, 4, 5, 2, 1, 6, 7}
+	for _, nodes := range sizes {
+		if instance, err := p.Build(p.Params(), nodes); err == nil {
+			return instance, nodes
+		}
+	}
+	return declare.Instance{}, sizes[0]
+}

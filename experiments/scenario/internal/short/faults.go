@@ -1,0 +1,166 @@
+package short
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/sim/amount"
+)
+
+// FaultKinds are the kinds of fault that can be a key whose value is the target, as in {crash: leader}.
+func FaultKinds() []string { return []string{"crash", "stop", "pause", "isolate", "partition"} }
+
+// meanTimes maps the keys for the mean times of a random fault to the keys of their distributions.
+var meanTimes = [][2]string{{"mtbf", "up"}, {"mttr", "down"}}
+
+// targetKeys are the keys of a fault that name nodes.
+var targetKeys = []string{"node", "nodes", "from", "to", "peers"}
+
+func isShortFault(fault *document.Value) bool {
+	return kindKey(fault) != nil || fault.Key("mtbf") != nil || fault.Key("mttr") != nil
+}
+
+// kindKey returns the key of a fault that is the name of its kind, or nil.
+func kindKey(fault *document.Value) *document.Key {
+	i := slices.IndexFunc(fault.Keys, func(k *document.Key) bool { return slices.Contains(FaultKinds(), k.Name) })
+	if i < 0 || fault.Key("kind") != nil && !fault.Key("kind").Grafted() {
+		return nil
+	}
+	return fault.Keys[i]
+}
+
+func (x *expander) faults() {
+	faults := x.root.Get("faults")
+	if faults == nil {
+		return
+	}
+	for i, fault := range faults.Items {
+		path := document.Element("$.faults", i)
+		for _, keys := range meanTimes {
+			x.meanTime(fault, path, keys[0], keys[1])
+		}
+		if k := kindKey(fault); k != nil {
+			x.Used = true
+			remove(fault, k.Name)
+			x.target(fault, k)
+			x.start(fault, path, k)
+		}
+		x.leader(fault)
+	}
+}
+
+// meanTime replaces a mean, such as mtbf, by an exponential distribution under the long key.
+func (x *expander) meanTime(fault *document.Value, path, key, long string) {
+	mean := fault.Get(key)
+	if mean == nil {
+		return
+	}
+	x.Used = true
+	remove(fault, key)
+	if other := fault.Key(long); other != nil && !other.Grafted() {
+		x.Problems = append(x.Problems, mean.Problem(document.Member(path, key), "both "+key+" and "+long, "only one of them"))
+	}
+	d := durationOf(mean)
+	if d == 0 {
+		x.bad(mean, document.Member(path, key), "a duration of more than 0s, such as 1h; for another distribution than the exponential, use "+long)
+		d = time.Hour // one error is enough
+	}
+	add(fault, long, generated(fmt.Sprintf("exponential(mean=%s)", amount.Short(d)), mean))
+}
+
+// target gives a fault the kind and the nodes that the key k names.
+func (x *expander) target(fault *document.Value, k *document.Key) {
+	nodes := k.Value
+	isOverridden := slices.ContainsFunc(fault.Keys, func(other *document.Key) bool {
+		return other.Grafted() && other.Name != "peers" && slices.Contains(targetKeys, other.Name)
+	})
+	kind := k.Name
+	hasSides := len(nodes.Items) == 2 && nodes.Items[0].Shape == document.Sequence
+	switch {
+	case isOverridden:
+	case kind == "partition" && hasSides:
+		x.setTarget(fault, "from", nodes.Items[0])
+		x.setTarget(fault, "to", nodes.Items[1])
+	case nodes.Shape == document.Sequence:
+		x.setTarget(fault, "nodes", nodes)
+	case kind == "partition" && x.loneServersClients() != "":
+		x.setTarget(fault, "from", &document.Value{Shape: document.Sequence, Items: []*document.Value{nodes}, Src: nodes.Src, Line: nodes.Line, Column: nodes.Column})
+		x.setTarget(fault, "to", generated(x.loneServersClients(), nodes))
+	case kind == "partition":
+		kind = "isolate"
+		x.setTarget(fault, "node", nodes)
+	default:
+		x.setTarget(fault, "node", nodes)
+	}
+	if fault.Key("kind") == nil {
+		at := &document.Value{Src: k.Src, Line: k.Line, Column: k.Column}
+		fault.Keys = slices.Insert(fault.Keys, 0, keyAt("kind", generated(kind, at), at))
+	}
+}
+
+// setTarget adds a key that names nodes. A second target that the user wrote is kept, so that validation reports it.
+func (x *expander) setTarget(fault *document.Value, key string, nodes *document.Value) {
+	if other := fault.Get(key); other != nil {
+		x.Problems = append(x.Problems, other.Problem("$.faults", "a second target under "+key, "one target"))
+	}
+	add(fault, key, nodes)
+}
+
+// loneServersClients returns the list of clients as YAML if the scenario has one server, which can be cut off only from
+// them. Otherwise it returns "".
+func (x *expander) loneServersClients() string {
+	nodes := x.root.Get("nodes")
+	count := x.clientCount()
+	const mostListed = 1000
+	if nodes == nil || nodes.Raw != "1" || count < 1 || count > mostListed {
+		return ""
+	}
+	var ids []string
+	for id := 1; id <= count; id++ {
+		ids = append(ids, strconv.Itoa(id))
+	}
+	return "[" + strings.Join(ids, ", ") + "]"
+}
+
+// start gives a fault without a time the first third of the run to show normal operation.
+func (x *expander) start(fault *document.Value, path string, k *document.Key) {
+	duration := durationOf(x.root.Get("duration"))
+	hasTime := slices.ContainsFunc([]string{"at", "up", "every", "trace"}, func(key string) bool { return fault.Key(key) != nil })
+	if hasTime || duration == 0 {
+		return
+	}
+	at := amount.Short(rounded(duration / 3))
+	add(fault, "at", generated(at, k.Value))
+	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s, a third of the run", strings.TrimPrefix(path, "$."), at))
+}
+
+// leader replaces the target "leader" if the protocol has no role of that name.
+func (x *expander) leader(fault *document.Value) {
+	p, ok := x.Protocol(x.root)
+	if !ok || slices.Contains(p.Roles, "leader") {
+		return
+	}
+	replace := func(v *document.Value) {
+		if v.Shape != document.Text || v.Raw != "leader" {
+			return
+		}
+		x.Used = true
+		if role := p.LeadingRole(); role != "" {
+			*v = *generated(document.Quoted(role), v)
+			return
+		}
+		*v = *generated("0", v)
+		if note := p.Name + " has no leader, so the fault takes n0"; !slices.Contains(x.Derived, note) {
+			x.Derived = append(x.Derived, note)
+		}
+	}
+	for _, key := range targetKeys {
+		if nodes := fault.Get(key); nodes != nil {
+			nodes.Each(replace)
+		}
+	}
+}

@@ -1,0 +1,40 @@
+package short
+
+import (
+	"github.com/invopop/jsonschema"
+
+	"lightcone/experiments/document"
+)
+
+// Allow makes the schema of a scenario accept the short forms, for editors. The scenario's own validation sees only their
+// expansions.
+func Allow(root *jsonschema.Schema) {
+	orElse(root, "network", &jsonschema.Schema{Type: "string", Description: Networks, Examples: []any{"lan", "wan", "async", "5ms..20ms"}})
+	orElse(root, "clients", &jsonschema.Schema{Type: "integer", Minimum: "1", Description: "a number of clients that send a steady load and retry"})
+
+	fault := root.Definitions["Fault"]
+	node := &jsonschema.Schema{Ref: "#/$defs/NodeRef"}
+	list := &jsonschema.Schema{Type: "array", Items: node}
+	alternatives := []*jsonschema.Schema{{Required: fault.Required}}
+	for _, kind := range FaultKinds() {
+		target := &jsonschema.Schema{AnyOf: []*jsonschema.Schema{node, list}, Description: "short for kind: " + kind + ", with this target"}
+		if kind == "partition" {
+			target.AnyOf = append(target.AnyOf, &jsonschema.Schema{Type: "array", Items: list})
+		}
+		fault.Properties.Set(kind, target)
+		alternatives = append(alternatives, &jsonschema.Schema{Required: []string{kind}})
+	}
+	fault.Required = nil
+	fault.AnyOf = alternatives
+	for _, keys := range meanTimes {
+		mean := document.Duration(0).JSONSchema()
+		mean.Description = "short for " + keys[1] + ": exponential(mean=...)"
+		fault.Properties.Set(keys[0], mean)
+	}
+}
+
+// orElse makes a key of a mapping accept a second form.
+func orElse(mapping *jsonschema.Schema, key string, form *jsonschema.Schema) {
+	long := mapping.Properties.Value(key)
+	mapping.Properties.Set(key, &jsonschema.Schema{AnyOf: []*jsonschema.Schema{long, form}, Description: long.Description})
+}

@@ -1,0 +1,186 @@
+// Package short expands the short forms of a scenario, such as "clients: 3", into the keys that they stand for.
+//
+// The expansion works on the parsed document, before anything else reads it. Every value that it adds has the position of
+// the short form, so errors point to the user's line. Each form is text that the long syntax refuses, so no other scenario
+// changes its meaning.
+//
+// Ranges such as 10ms..50ms and lists of drifts need no context, and package document reads them like any other
+// distribution.
+package short
+
+import (
+	"slices"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/protocols/declare"
+)
+
+// A section is a top-level key that has short forms.
+type section struct {
+	key    string
+	expand func(*expander)
+}
+
+// sections is the table of short forms. An expansion may depend on the sections before it.
+var sections = []section{
+	{"network", (*expander).network},
+	{"duration", (*expander).duration},
+	{"faults", (*expander).faults},
+	{"timers", (*expander).timers},
+	{"clients", (*expander).clients},
+}
+
+// Context is what an expansion needs to know beyond the document.
+type Context struct {
+	// Protocol returns the declaration of the protocol that a document names. ok is false if the protocol is unknown, or
+	// has a section of its own, like services.
+	Protocol func(root *document.Value) (p declare.Protocol, ok bool)
+	// HasSection reports whether a document has such a section.
+	HasSection func(root *document.Value) bool
+	// Duration returns the duration of a protocol's starter, or the usual one for the zero Protocol.
+	Duration func(declare.Protocol) string
+	// Delay returns a one-way delay, including a disk write, that nearly all of a document's messages stay below. It must
+	// not change the document.
+	Delay func(root *document.Value) time.Duration
+	// SweepDelay is Expansion.SweepDelay if the document is a point of a sweep, and that is already known. Otherwise it is 0.
+	SweepDelay time.Duration
+}
+
+// Expansion describes what Expand has done.
+type Expansion struct {
+	// Used is set if the document had a short form.
+	Used bool
+	// Opened lists the sections whose short forms an override has changed, which can then only be written in full.
+	Opened []string
+	// Derived has a sentence for each value that the user did not write, and that depends on other keys.
+	Derived []string
+	// SweepDelay is the longest delay at any point of the document's sweep. It is 0 unless a timeout depends on it.
+	SweepDelay time.Duration
+	Problems   document.Problems
+}
+
+// expander is an expansion in progress.
+type expander struct {
+	Expansion
+	Context
+	root    *document.Value
+	written *document.Value    // root before the overrides
+	applied document.Overrides // all overrides, in order
+
+	// ofClients holds the overrides of keys inside "clients: N". They wait until that is expanded, which needs the network.
+	ofClients []override
+	// shortLatency is the latency that a short form of the network has added, if any.
+	shortLatency *document.Value
+	pace         pace
+}
+
+// override is a change to the document.
+type override struct {
+	document.Override
+	isLevel bool // it comes from a section such as vary, and not from --set
+}
+
+// Expand returns a copy of a document, with the overrides applied and the short forms expanded. An override may name any
+// key of an expansion. levels are further overrides, from a point of a sweep.
+func Expand(written *document.Value, sets, levels document.Overrides, c Context) (*document.Value, Expansion) {
+	x := &expander{Context: c, root: written.Clone(), written: written, applied: slices.Concat(sets, levels)}
+	for i, o := range x.applied {
+		x.apply(override{o, i >= len(sets)})
+	}
+	x.root.Prune()
+	if x.root.Shape == document.Mapping {
+		for _, s := range sections {
+			s.expand(x)
+		}
+	}
+	return x.root, x.Expansion
+}
+
+// apply makes one change. If the change is inside a short form, that is expanded first.
+func (x *expander) apply(o override) {
+	key := o.Steps[0].Name
+	isInside := len(o.Steps) > 1
+	current := x.root.Get(key)
+	switch {
+	case key == "clients" && !isInside:
+		x.ofClients = nil
+	case !isInside || current == nil:
+	case key == "clients" && x.shortClients() != nil:
+		x.ofClients = append(x.ofClients, o)
+		return
+	case key == "network" && x.expandNetwork(current):
+		x.open(key)
+	case key == "faults" && o.Steps[1].More == document.Nothing && slices.ContainsFunc(current.Items, isShortFault):
+		x.open(key) // the expansion of a fault lets the override win
+	}
+	x.graft(o)
+}
+
+func (x *expander) graft(o override) {
+	v := o.Value.Clone()
+	if o.isLevel && v.Shape == document.Null {
+		v = v.Removal()
+	}
+	bad := document.Graft(x.root, o.Steps, v)
+	switch {
+	case bad == nil:
+	case o.isLevel:
+		x.Problems = append(x.Problems, o.Value.Problem(bad.Path, bad.Got, bad.Want))
+	default:
+		x.Problems = append(x.Problems, *bad)
+	}
+}
+
+func (x *expander) open(key string) {
+	if !slices.Contains(x.Opened, key) {
+		x.Opened = append(x.Opened, key)
+	}
+}
+
+// bad reports a problem with a value.
+func (x *expander) bad(v *document.Value, path, want string) {
+	x.Problems = append(x.Problems, v.Problem(path, v.String(), want))
+}
+
+// generated parses YAML that this package wrote, and gives all of it the position of the short form at.
+func generated(text string, at *document.Value) *document.Value {
+	v, problems := document.Parse("", []byte(text))
+	if len(problems) > 0 {
+		panic("short: " + problems.Error())
+	}
+	v.Each(func(part *document.Value) {
+		part.Src = at.Src
+		part.Line = at.Line
+		part.Column = at.Column
+		for _, k := range part.Keys {
+			*k = *keyAt(k.Name, k.Value, at)
+		}
+	})
+	return v
+}
+
+// keyAt returns a key at the position of the short form at.
+func keyAt(name string, value, at *document.Value) *document.Key {
+	return &document.Key{Name: name, Value: value, Src: at.Src, Line: at.Line, Column: at.Column}
+}
+
+// add gives a mapping a key, unless it has one of that name. The key gets the position of its value.
+func add(mapping *document.Value, name string, value *document.Value) {
+	if mapping.Key(name) == nil {
+		mapping.Keys = append(mapping.Keys, keyAt(name, value, value))
+	}
+}
+
+func remove(mapping *document.Value, names ...string) {
+	mapping.Keys = slices.DeleteFunc(mapping.Keys, func(k *document.Key) bool { return slices.Contains(names, k.Name) })
+}
+
+// durationOf returns the value of a valid duration, and otherwise 0. v may be nil.
+func durationOf(v *document.Value) time.Duration {
+	var d document.Duration
+	if v == nil || d.Set(v.Clone()) != nil {
+		return 0
+	}
+	return time.Duration(d)
+}

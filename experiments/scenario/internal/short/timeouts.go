@@ -1,0 +1,157 @@
+package short
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/grid"
+	"lightcone/internal/readable"
+	"lightcone/sim/amount"
+)
+
+// usualDelay is the longest one-way delay that the protocols' default timers suit.
+const usualDelay = 20 * time.Millisecond
+
+// pace is how much slower a network is than the defaults assume.
+type pace struct {
+	delay  time.Duration
+	factor int64 // at least 1; 0 until it is computed
+}
+
+// mostFactor keeps scaled timeouts far from overflowing.
+const mostFactor = 1_000_000
+
+// scaled returns a default timeout as the network needs it.
+func (x *expander) scaled(d time.Duration) time.Duration {
+	if x.pace.factor == 0 {
+		x.pace.delay = x.longestDelay()
+		factor := math.Ceil(float64(x.pace.delay) / float64(usualDelay))
+		x.pace.factor = int64(min(max(factor, 1), mostFactor))
+	}
+	return d * time.Duration(x.pace.factor)
+}
+
+// derive records timeouts that the expansion has chosen. Each is a key and its value.
+func (x *expander) derive(timeouts []string) {
+	if len(timeouts) > 0 {
+		delay := amount.Short(usualDelay * time.Duration(x.pace.factor))
+		x.Derived = append(x.Derived, fmt.Sprintf("for delays of up to %s: %s", delay, strings.Join(timeouts, ", ")))
+	}
+}
+
+// longestDelay returns the delay that timeouts must allow for. If a sweep varies the delay, that is the delay of its
+// slowest point, since the sweep would otherwise vary the timeouts too.
+func (x *expander) longestDelay() time.Duration {
+	own := x.delayOf(x.root, x.ofClients)
+	factors := delayFactors(x.root)
+	if len(factors) == 0 {
+		return own
+	}
+	// The repro of a point has its levels among the overrides. They must not count, or the points could differ.
+	levels := map[string]bool{}
+	for _, f := range factors {
+		for _, l := range f.Levels {
+			for _, o := range l.Overrides {
+				levels[o.String()] = true
+			}
+		}
+	}
+	common := slices.DeleteFunc(slices.Clone(x.applied), func(o document.Override) bool { return levels[o.String()] })
+	x.Expansion.SweepDelay = x.Context.SweepDelay
+	if x.Expansion.SweepDelay == 0 {
+		x.Expansion.SweepDelay = x.slowestPoint(common, factors)
+	}
+	if isPoint := len(common) < len(x.applied); isPoint {
+		return x.Expansion.SweepDelay
+	}
+	return max(own, x.Expansion.SweepDelay)
+}
+
+// delayFactors returns the factors of a document's sweep that can change a delay.
+func delayFactors(root *document.Value) grid.Vary {
+	var all grid.Vary
+	if v := root.Get("vary"); v != nil {
+		all.Fill(&document.Decoder{}, v.Clone(), "$.vary") // the scenario reports any problem
+	}
+	changesDelay := func(o document.Override) bool {
+		return slices.Contains([]string{"network", "disk", "regions"}, o.Steps[0].Name) || strings.HasPrefix(o.Path, "clients.regions")
+	}
+	return slices.DeleteFunc(all, func(f grid.Variable) bool { return !slices.ContainsFunc(f.Paths(), changesDelay) })
+}
+
+// slowestPoint returns the longest delay of a sweep. It takes the slowest level of one factor after the other.
+func (x *expander) slowestPoint(common document.Overrides, factors grid.Vary) time.Duration {
+	written := x.written.Clone()
+	remove(written, "vary") // it may be long, and is copied for each level
+	var longest time.Duration
+	for _, f := range factors {
+		var slowest document.Overrides
+		longest = -1
+		for _, l := range f.Levels {
+			trial := &expander{Context: x.Context, root: written.Clone()}
+			for _, o := range slices.Concat(common, l.Overrides) {
+				if o.Steps[0].Name != "vary" {
+					trial.apply(override{o, true})
+				}
+			}
+			trial.root.Prune()
+			trial.network()
+			if delay := x.delayOf(trial.root, trial.ofClients); delay > longest {
+				longest = delay
+				slowest = l.Overrides
+			}
+		}
+		common = slices.Concat(common, slowest)
+	}
+	return max(longest, 0)
+}
+
+// delayOf returns the delay of a document whose clients may not be expanded yet. They can be in regions of their own.
+func (x *expander) delayOf(root *document.Value, ofClients []override) time.Duration {
+	if len(ofClients) == 0 {
+		return x.Delay(root)
+	}
+	trial := &expander{root: root.Clone()}
+	remove(trial.root, "clients")
+	for _, o := range ofClients {
+		trial.graft(o)
+	}
+	return x.Delay(trial.root)
+}
+
+// timers expands "timers: auto", which scales the protocol's timers that params does not set.
+func (x *expander) timers() {
+	auto := x.root.Get("timers")
+	p, ok := x.Protocol(x.root)
+	if auto == nil || auto.Raw != "auto" || !ok {
+		return
+	}
+	x.Used = true
+	remove(x.root, "timers")
+	if len(p.Starter.Timers) == 0 {
+		x.Derived = append(x.Derived, "timers: auto changes nothing, since "+p.Name+" declares no timers")
+	}
+	defaults := document.ParamsFormulaic(p.Params())
+	var timeouts []string
+	for _, name := range p.Starter.Timers {
+		seconds, _ := defaults[document.Identifier(name)].(float64) // the catalog has checked that it is a duration
+		standard := time.Duration(math.Round(seconds * 1e9))
+		value := x.scaled(standard)
+		if value == standard {
+			continue
+		}
+		add(x.root, "params", generated("{}", auto))
+		if params := x.root.Get("params"); params.Shape == document.Mapping && params.Key(name) == nil {
+			add(params, name, generated(amount.Short(value), auto))
+			timeouts = append(timeouts, fmt.Sprintf("params.%s %s", name, amount.Short(value)))
+		}
+	}
+	x.derive(timeouts)
+}
+
+// rounded returns a duration with three significant digits.
+func rounded(d time.Duration) time.Duration { return time.Duration(readable.Round(float64(d), 3)) }

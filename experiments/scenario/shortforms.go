@@ -1,0 +1,149 @@
+package scenario
+
+import (
+	"io/fs"
+	"slices"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/datafile"
+	"lightcone/experiments/scenario/internal/short"
+	"lightcone/protocols/declare"
+)
+
+// parseOverrides parses each key=value, and leaves out those with a problem.
+func parseOverrides(sets []string) (overrides document.Overrides, problems document.Problems) {
+	for _, set := range sets {
+		o, wrong := document.ParseOverride(set)
+		problems = append(problems, wrong...)
+		if o.Value != nil {
+			overrides = append(overrides, o)
+		}
+	}
+	return overrides, problems
+}
+
+// expand sets the scenario's document, from the parsed file and the overrides.
+func (s *Scenario) expand(written *document.Value, sets, levels document.Overrides, sweepDelay time.Duration) document.Problems {
+	s.document, s.expansion = short.Expand(written, sets, levels, short.Context{
+		Protocol:   s.catalog.handlersOf,
+		HasSection: s.catalog.hasSection,
+		Duration:   s.catalog.starterDuration,
+		Delay:      s.delayOf,
+		SweepDelay: sweepDelay,
+	})
+	if s.expansion.Used {
+		s.written = written
+		s.overrides = slices.Concat(sets, levels)
+	}
+	return s.expansion.Problems
+}
+
+// handlersOf returns the protocol that a document names, unless it is unknown or a System.
+func (c *Catalog) handlersOf(root *document.Value) (declare.Protocol, bool) {
+	name := root.Get("protocol")
+	if name == nil {
+		return declare.Protocol{}, false
+	}
+	p, ok := c.protocol(name.Raw)
+	if !ok || isSystem(p) {
+		return declare.Protocol{}, false
+	}
+	return p, true
+}
+
+func (c *Catalog) hasSection(root *document.Value) bool { return c.described(root) != "" }
+
+func isSystem(p declare.Protocol) bool {
+	_, ok := p.Params().(System)
+	return ok
+}
+
+// delayOf returns the 99th percentile of a document's message delay between its most distant nodes, plus that of a disk
+// write. A timing model's bound replaces the message delay. Invalid values count as 0, since validation reports them.
+func (s *Scenario) delayOf(root *document.Value) time.Duration {
+	t := &Scenario{document: &document.Value{Shape: document.Mapping, Src: root.Src}, files: s.files.Clone(), catalog: s.catalog}
+	for _, key := range []string{"network", "disk", "regions", "clients"} {
+		if k := root.Key(key); k != nil {
+			t.document.Keys = append(t.document.Keys, k)
+		}
+	}
+	t.document = t.document.Clone() // decoding changes the spelling of values
+	t.document.LoadMetrics(t.files.Metrics)
+	new(document.Decoder).Into(t.document, t, "$")
+
+	n := &t.Network
+	delay := slowEnd(n.Latency)
+	if n.Matrix != "" && (&checker{Scenario: t}).latencies() {
+		delay = t.longestRoundTrip()/2 + slowEnd(n.Jitter)
+	}
+	if n.Timing != nil && n.Timing.Delta != nil {
+		delay = slowEnd(n.Timing.Delta)
+	}
+	return delay + slowEnd(t.Disk.Latency)
+}
+
+// slowEnd returns the 99th percentile of a distribution, which may be nil.
+func slowEnd(l *document.Law) time.Duration {
+	if l == nil || l.Dist == nil {
+		return 0
+	}
+	const longest = 24 * time.Hour // keeps sums from overflowing
+	return time.Duration(min(max(l.Dist.Quantile(0.99), 0), float64(longest)))
+}
+
+// longestRoundTrip returns the longest round trip between the regions of the nodes and the clients.
+func (s *Scenario) longestRoundTrip() (longest time.Duration) {
+	regions := slices.Clone(s.Regions)
+	if s.Clients != nil {
+		regions = append(regions, s.Clients.Regions...)
+	}
+	slices.Sort(regions)
+	regions = slices.Compact(regions)
+	m := s.Matrix()
+	for _, from := range regions {
+		for _, to := range regions {
+			roundTrip, _ := m.RTT(from, to) // 0 for an unknown region
+			longest = max(longest, roundTrip)
+		}
+	}
+	return longest
+}
+
+// Derived has a sentence for each value that a short form has chosen from other keys, such as the timeouts that suit the
+// network.
+func (s *Scenario) Derived() []string { return s.expansion.Derived }
+
+// Rewritten returns the text of a scenario with overrides applied, which gives the same runs as the two together. Keys that
+// the overrides do not change keep their form and their comments. With expanded, short forms are written in full. dir
+// holds the scenario's data files, and may be nil. The result is not validated.
+func (c *Catalog) Rewritten(dir fs.FS, name, text string, sets []string, expanded bool) (string, error) {
+	root, problems := document.Parse(name, []byte(text))
+	overrides, wrong := parseOverrides(sets)
+	if root == nil || len(problems)+len(wrong) > 0 {
+		return "", slices.Concat(problems, wrong).Sorted()
+	}
+	s := &Scenario{files: &datafile.Set{Dir: dir}, catalog: c.or()}
+	if err := s.expand(root, overrides, nil, 0).Sorted(); err != nil {
+		return "", err
+	}
+	inFull := s.expansion.Opened
+	if expanded {
+		s.interpret(s.document) // it turns ranges into distributions
+		inFull = []string{"params", "duration", "network", "timers", "clocks", "disk", "clients", "faults"}
+	}
+	var edits []string
+	for i, o := range overrides {
+		if !slices.Contains(inFull, o.Steps[0].Name) {
+			edits = append(edits, sets[i])
+		}
+	}
+	for _, key := range inFull {
+		value := "null"
+		if v := s.document.Get(key); v != nil {
+			value = v.Typable()
+		}
+		edits = append(edits, key+"="+value)
+	}
+	return document.Rewritten(name, text, edits)
+}

@@ -1,0 +1,83 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/short"
+	"lightcone/protocols/declare"
+)
+
+// Starter returns the scenario that a protocol's name stands for, as YAML. See declare.Starter.
+func (c *Catalog) Starter(protocol string) (string, error) {
+	p, ok := c.protocol(protocol)
+	if !ok {
+		return "", fmt.Errorf("experiments: protocol is %q, want %s", document.Shorten(protocol, 80), c.oneProtocol(protocol))
+	}
+	text := "duration: " + usualDuration(p) + "\n"
+	if !isSystem(p) {
+		_, nodes := short.Smallest(p)
+		text = fmt.Sprintf("protocol: %s\nnodes: %d\n%snetwork: lan\n", p.Name, nodes, text)
+		if len(p.Starter.Timers) > 0 {
+			text += "timers: auto\n"
+		}
+		if p.Serves {
+			text += "clients: 3\n"
+		}
+	}
+	text, err := c.Rewritten(nil, p.Name+".yaml", text, p.Starter.Set, false)
+	if err != nil {
+		return "", fmt.Errorf("experiments: Starter.Set of %s is invalid:\n%w", p.Name, err)
+	}
+	return text, nil
+}
+
+// usualDuration is long enough for a store to show a failover and a recovery, also on a slow network.
+func usualDuration(p declare.Protocol) string {
+	if p.Serves || p.Name == "" {
+		return "1m"
+	}
+	return "10s"
+}
+
+// starterDuration returns the duration of a protocol's starter. It does not build the starter, which may need it.
+func (c *Catalog) starterDuration(p declare.Protocol) string {
+	for _, set := range p.Starter.Set {
+		if value, ok := strings.CutPrefix(set, "duration="); ok {
+			return value
+		}
+	}
+	return usualDuration(p)
+}
+
+// StartersFirst returns a copy of the catalog whose Open takes the name of a protocol for its starter, even if a built-in
+// scenario or a file has that name too.
+func (c *Catalog) StartersFirst() *Catalog {
+	own := *c.or()
+	own.startersFirst = true
+	return &own
+}
+
+// openStarter reads the starter of a protocol.
+func (c *Catalog) openStarter(p declare.Protocol, sets []string) (*Scenario, error) {
+	text, err := c.Starter(p.Name)
+	if err != nil {
+		return nil, err
+	}
+	if p.Starter.Needs != "" {
+		return nil, fmt.Errorf("experiments: %s needs %s. Put its path into a file such as this, and run that file:\n\n%s", p.Name, p.Starter.Needs, text)
+	}
+	return c.ReadIn(folderOf("."), p.Name+".yaml", []byte(text), sets...)
+}
+
+// unknownTimer returns a name in a protocol's Starter.Timers that is not a parameter with a duration, or "".
+func unknownTimer(p declare.Protocol) string {
+	defaults := document.ParamsFormulaic(p.Params())
+	for _, name := range p.Starter.Timers {
+		if _, ok := defaults[document.Identifier(name)].(float64); !ok {
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,190 @@
+package experiments
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/stretchr/testify/require"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+)
+
+const (
+	shortRaft  = "protocol: raft\nnodes: 3\nduration: 3s\n"
+	longClient = "sticky: true, workload: {loop: open, rate: 10/s}"
+)
+
+// shortForms pairs scenarios with what the manual says that they stand for.
+var shortForms = []struct{ name, short, long string }{
+	{"range", shortRaft + "network: {latency: 10ms..50ms}", shortRaft + `network: {latency: "uniform(10ms, 50ms)"}`},
+	{"latency", shortRaft + "network: 5ms", shortRaft + "network: {latency: 5ms}"},
+	{"lan", shortRaft + "network: lan", shortRaft + `network: {latency: "uniform(0.5ms, 1.5ms)", fifo: true}`},
+	{"sync", shortRaft + "network: sync(delta=30ms)", shortRaft + `network: {latency: "uniform(0s, 30ms)", timing: {model: synchronous, delta: 30ms}}`},
+	{"partial", shortRaft + "network: partial(gst=1s)", shortRaft + `network: {latency: "uniform(0s, 2s)", timing: {model: partially-synchronous, delta: 10ms, gst: 1s}}`},
+	{"async", shortRaft + "network: async", shortRaft + `network: {latency: "uniform(1ms, 10ms)", timing: {model: asynchronous, held: 0.2}}`},
+	{"crash", shortRaft + "faults: [{crash: leader, at: 2s}]", shortRaft + "faults: [{kind: crash, node: leader, at: 2s}]"},
+	{"crash without a time", shortRaft + "faults: [{crash: [0, 1], for: 1s}]", shortRaft + "faults: [{kind: crash, nodes: [0, 1], at: 1s, for: 1s}]"},
+	{"two sides", shortRaft + "faults: [{partition: [[0], [1, 2]], at: 1s}]", shortRaft + "faults: [{kind: partition, from: [0], to: [1, 2], at: 1s}]"},
+	{"one node cut off", shortRaft + "faults: [{partition: leader, at: 1s}]", shortRaft + "faults: [{kind: isolate, node: leader, at: 1s}]"},
+	{"mean times", shortRaft + "faults: [{kind: crash, mtbf: 1s, mttr: 100ms}]",
+		shortRaft + "faults: [{kind: crash, up: exponential(mean=1s), down: exponential(mean=100ms)}]"},
+	{"leader as primary", "{protocol: primary-backup, nodes: 3, duration: 3s, faults: [{crash: leader}]}",
+		"{protocol: primary-backup, nodes: 3, duration: 3s, faults: [{kind: crash, node: primary, at: 1s}]}"},
+	{"clients", shortRaft + "clients: 2",
+		shortRaft + "clients: {count: 2, start: 1s, timeout: 250ms, deadline: 1s, tokens: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
+	{"slow network", "{protocol: raft, nodes: 3, duration: 12s, network: wan, timers: auto, params: {heartbeat: 60ms}, clients: 2}",
+		`{protocol: raft, nodes: 3, duration: 12s, network: {latency: "uniform(50ms, 100ms)", fifo: true}, ` +
+			"params: {heartbeat: 60ms, election-min: 750ms, election-max: 1500ms}, " +
+			"clients: {count: 2, start: 5s, timeout: 1250ms, deadline: 5s, tokens: true, retry: {policy: fixed, base: 100ms}, " + longClient + "}}"},
+}
+
+func digestOfText(t *testing.T, text string, sets ...string) uint64 {
+	t.Helper()
+	o, err := notedPlan(t, text, sets...).Execute(scenario.Execution{Quick: true})
+	require.NoError(t, err)
+	return o.Result.Digest
+}
+
+// publishedSchema compiles the schema for editors with an independent validator.
+func publishedSchema(t *testing.T) *jsonschema.Schema {
+	t.Helper()
+	parsed, err := jsonschema.UnmarshalJSON(bytes.NewReader(Catalog().Schema()))
+	require.NoError(t, err)
+	compiler := jsonschema.NewCompiler()
+	require.NoError(t, compiler.AddResource("mem:///schema.json", parsed))
+	schema, err := compiler.Compile("mem:///schema.json")
+	require.NoError(t, err)
+	return schema
+}
+
+func TestShortFormsGiveTheRunsOfTheirLongForms(t *testing.T) {
+	schema := publishedSchema(t)
+	plain := digestOfText(t, shortRaft)
+	for _, form := range shortForms {
+		t.Run(form.name, func(t *testing.T) {
+			want := digestOfText(t, form.long)
+			require.NotEqual(t, plain, want, "the form changes the run")
+			require.Equal(t, want, digestOfText(t, form.short))
+
+			expanded, err := Catalog().Rewritten(nil, "s.yaml", form.short, nil, true)
+			require.NoError(t, err)
+			require.Equal(t, want, digestOfText(t, expanded), expanded)
+
+			root, _ := document.Parse("s.yaml", []byte(form.short))
+			require.NoError(t, schema.Validate(root.Plain()))
+		})
+	}
+}
+
+func TestOverridesTakeShortFormsAndReachTheirExpansions(t *testing.T) {
+	for _, c := range []struct {
+		text string
+		sets []string
+		same string
+	}{
+		{shortRaft, []string{"network=lan", "faults[]={crash: leader}"}, shortRaft + "network: lan\nfaults: [{crash: leader}]"},
+		{shortRaft + "network: lan", []string{"network.loss=5%"}, shortRaft + "network: {latency: 0.5ms..1.5ms, fifo: true, loss: 0.05}"},
+		{shortRaft + "faults: [{crash: 1}]", []string{"faults[0].at=2s", "faults[0].node=2"}, shortRaft + "faults: [{crash: 2, at: 2s}]"},
+		{shortRaft + "clients: 2", []string{"clients.timeout=3ms"},
+			shortRaft + "clients: {count: 2, start: 1s, timeout: 3ms, deadline: 1s, tokens: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
+	} {
+		want := digestOfText(t, c.same)
+		require.Equal(t, want, digestOfText(t, c.text, c.sets...), c.sets)
+		written, err := Catalog().Rewritten(nil, "s.yaml", c.text, c.sets, false)
+		require.NoError(t, err)
+		require.Equal(t, want, digestOfText(t, written), written)
+	}
+}
+
+// Two clocks that drift by +50 and -50 ppm are 100 µs apart after each second.
+func TestDriftForEachNode(t *testing.T) {
+	o := notedRun(t, "{protocol: idle, nodes: 2, duration: 1h, clocks: {drift: [50ppm, -50ppm]}}")
+	require.InDelta(t, 3600*100e-6, secondsOf(metricByRef(t, o, "max clock skew")), 1e-6)
+}
+
+func TestDerivedTimeoutsAreTheSameAtAllPointsOfASweep(t *testing.T) {
+	s, _, err := Catalog().Open("raft", "vary={network: [lan, wan, 200ms], clients: [1, 2]}")
+	require.NoError(t, err)
+	w, err := sweep.Of(s, nil)
+	require.NoError(t, err)
+	const factor = 200 / 20
+	for i := range w.Extent().Points {
+		point := w.Point(i)
+		at, err := w.At(point)
+		require.NoError(t, err)
+		require.EqualValues(t, factor*250*time.Millisecond, at.Clients.Timeout, point.Label)
+
+		replayed, err := s.With(point.Set...) // as the point's repro reads it
+		require.NoError(t, err)
+		require.Equal(t, at.Params, replayed.Params, point.Label)
+		require.Equal(t, at.Clients.Timeout, replayed.Clients.Timeout, point.Label)
+	}
+}
+
+func TestErrorsInShortFormsPointToTheirLines(t *testing.T) {
+	for line, want := range map[string]string{
+		"network: wam":                     `did you mean "wan"?`,
+		"network: sync(100ms)":             "as in sync(delta=10ms)",
+		"network: 50ms..10ms":              "50ms",
+		"clients: 0":                       "$.clients.count",
+		"faults: [{crash: 7}]":             "got node 7",
+		"faults: [{crash: 1, mtbf: many}]": "a duration of more than 0s",
+		"clocks: {drift: [1ppm, 2ppm]}":    "3",
+		"latency: 5ms":                     "network: {latency: 5ms}",
+		"network: {model: partial}":        "write network: partial",
+	} {
+		_, err := Catalog().Read("s.yaml", []byte(shortRaft+line))
+		require.Error(t, err, line)
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		require.True(t, strings.HasPrefix(first, "s.yaml:4:"), first)
+		require.Contains(t, first, want)
+	}
+}
+
+func TestDurationsAndPercentagesHaveOneSyntax(t *testing.T) {
+	keys := map[string][]string{
+		"duration=%s":                              {"1h30m", "90min", "1.5 hours", "5400s"},
+		"params.election-max=%s":                   {"1h30m", "90min", "1.5 hours", "5400s"},
+		"network.latency=%s":                       {"1h30m", "90min", "1.5 hours", "5400s"},
+		"network.latency=exponential(mean=%s)":     {"1h30m", "90min", "1.5 hours", "5400s"},
+		"network=1s..%s":                           {"1h30m", "90min", "1.5 hours", "5400s"},
+		"faults=[{kind: crash, up: 1s, down: %s}]": {"1h30m", "90min", "1.5 hours", "5400s"},
+		"network.loss=%s":                          {"5%", "5 %", "0.05"},
+	}
+	for set, spellings := range keys {
+		var digests []uint64
+		for _, spelling := range spellings {
+			digests = append(digests, digestOfText(t, shortRaft+"until: a leader is elected", fmt.Sprintf(set, spelling)))
+			require.Equal(t, digests[0], digests[len(digests)-1], set, spelling)
+		}
+	}
+	for _, within := range []string{"5%", "5 %", "0.05"} {
+		s, err := Catalog().Read("s.yaml", []byte(shortRaft+"expect: [{measure: terms, value: 1, within: "+within+"}]"))
+		require.NoError(t, err)
+		require.InDelta(t, 0.05, float64(*s.Expect[0].Within), 1e-12)
+	}
+	s, err := Catalog().Read("s.yaml", []byte(shortRaft+"faults: [{kind: crash, up: 9h, down: 1h}]\nvary: {\"faults[0].down\": {from: 1h, to: 4h, step: 1h}}"))
+	require.NoError(t, err)
+	w, err := sweep.Of(s, nil)
+	require.NoError(t, err)
+	require.EqualValues(t, 4, w.Extent().Points)
+}
+
+func TestARunWithoutADurationSaysSo(t *testing.T) {
+	p := notedPlan(t, "{protocol: raft, nodes: 3}")
+	p.Config.Limits.Events = 1000
+	o, err := p.Execute(scenario.Execution{Quick: true})
+	require.NoError(t, err)
+	require.Contains(t, fmt.Sprint(o.Verdicts), "the scenario has no duration")
+
+	s, err := Catalog().Read("s.yaml", []byte("{protocol: raft, nodes: 3, clients: 3}"))
+	require.NoError(t, err)
+	require.EqualValues(t, time.Minute, s.Duration)
+	require.Contains(t, s.Derived()[0], "duration is 1m")
+}
