@@ -129,15 +129,15 @@ func TestDerivedTimeoutsAreTheSameAtAllPointsOfASweep(t *testing.T) {
 
 func TestErrorsInShortFormsPointToTheirLines(t *testing.T) {
 	for line, want := range map[string]string{
-		"network: wam":                     `did you mean "wan"?`,
-		"network: sync(100ms)":             "as in sync(delta=10ms)",
-		"network: 50ms..10ms":              "50ms",
-		"clients: 0":                       "$.clients.count",
-		"faults: [{crash: 7}]":             "got node 7",
-		"faults: [{crash: 1, mtbf: many}]": "a duration of more than 0s",
-		"clocks: {drift: [1ppm, 2ppm]}":    "3",
-		"latency: 5ms":                     "network: {latency: 5ms}",
-		"network: {model: partial}":        "write network: partial",
+		"network: wam":                               `did you mean "wan"?`,
+		"network: sync(100ms)":                       "as in sync(delta=10ms)",
+		"network: 50ms..10ms":                        "50ms",
+		"clients: 0":                                 "$.clients.count",
+		"faults: [{crash: 7}]":                       "got node 7",
+		"faults: [{crash: 1, mtbf: many, mttr: 1s}]": "a duration of more than 0s",
+		"clocks: {drift: [1ppm, 2ppm]}":              "3",
+		"latency: 5ms":                               "network: {latency: 5ms}",
+		"network: {model: partial}":                  "write network: partial",
 	} {
 		_, err := Catalog().Read("s.yaml", []byte(shortRaft+line))
 		require.Error(t, err, line)

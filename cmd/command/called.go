@@ -41,6 +41,9 @@ func called(typed string) (name, again string) {
 
 // commandOn returns a subcommand with a file, a directory or a study as its argument, ready to be pasted into a shell.
 func (c *command) commandOn(subcommand, name string) string {
+	if name == c.protocol && name != "" {
+		return c.again + " " + subcommand + " --protocol " + name
+	}
 	return c.again + " " + subcommand + " " + pathArgument(name)
 }
 

@@ -18,17 +18,20 @@ import (
 
 // comparing holds the flags of compare.
 type comparing struct {
-	measures []string
-	only     bool
-	json     bool
+	sweeping
+	only bool
 }
 
 func (c *command) compare() *cobra.Command {
 	var f comparing
 	cmd := &cobra.Command{
-		Use:   "compare FIRST SECOND",
-		Short: "Compare the results of two runs or two sweeps",
-		Long: `Compare two result directories, both from sweeps or both from runs. Print the settings that differ, the difference in each
+		Use:   "compare PROTOCOL PROTOCOL... | compare FOLDER FOLDER",
+		Short: "Compare protocols, or the results of two runs or two sweeps",
+		Long: `Compare protocols by a sweep over their starter scenarios, with the same network, load, faults and seeds. Here --nodes counts
+replicas; a view service or a master is extra. A parameter in --set applies to the protocols that have it. The flags, files and
+exit codes are those of sweep.
+
+Or compare two result directories, both from sweeps or both from runs. Print the settings that differ, the difference in each
 metric at each point that both have, and the runs whose verdict changed.
 
 To compare sweeps, runs with the same point and seed are paired, which cancels the noise that they share. If fewer than
@@ -38,14 +41,26 @@ Among many comparisons, some show a difference by chance: one in twenty 95 % con
 differs. A difference is marked "differs" only if it is significant after Holm's correction, and "perhaps" otherwise.
 Means that are very uncertain, such as the time between rare events, are compared by the ratio of the second to the first.
 
-Exit codes: 0 if nothing differs beyond chance; 1 if a metric differs or a verdict changed; 2 if the results cannot be compared;
+Exit codes for folders: 0 if nothing differs beyond chance; 1 if a metric differs or a verdict changed; 2 if the results cannot be compared;
 4 if the only values that differ are lower bounds, come from some of the runs, or have no confidence interval.`,
-		Args: exactly(2, "2: directories written by run or sweep"),
-		RunE: func(_ *cobra.Command, args []string) error { return c.compareResults(args[0], args[1], f) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if c.namesProtocols(args) {
+				return c.compareProtocols(cmd, args, f)
+			}
+			if err := exactly(2, "protocols, or 2 directories written by run or sweep")(cmd, args); err != nil {
+				return err
+			}
+			if err := refuseSweepFlags(cmd); err != nil {
+				return err
+			}
+			return c.compareResults(args[0], args[1], f)
+		},
 	}
-	cmd.Flags().StringArrayVar(&f.measures, "metric", nil, "compare only this metric, by id or name (repeatable; default: all)")
-	cmd.Flags().BoolVar(&f.only, "only-differences", false, "print only the rows marked differs or perhaps")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
+	f.flags(cmd)
+	cmd.Flags().Lookup("metric").Usage = "compare only this metric, by id or name (repeatable)"
+	cmd.Flags().Lookup("json").Usage = "print the result as JSON"
+	cmd.Flags().Lookup("full").Hidden = true // a starter has no such section
+	cmd.Flags().BoolVar(&f.only, "only-differences", false, "with folders: print only the rows marked differs or perhaps")
 	return cmd
 }
 
@@ -58,7 +73,7 @@ func (c *command) compareResults(first, second string, f comparing) error {
 	if err != nil {
 		return err
 	}
-	r, err := comparison.Compare(a, b, f.measures)
+	r, err := comparison.Compare(a, b, f.options.Measure)
 	if err != nil {
 		return err
 	}

@@ -184,5 +184,5 @@ func TestCompareRefuses(t *testing.T) {
 	require.Contains(t, errs, "nearest is pings per round")
 	code, _, errs = lightcone(t, "compare", "a")
 	require.Equal(t, exitUsage, code)
-	require.Contains(t, errs, "compare has 1 arguments, want 2")
+	require.Contains(t, errs, "compare has 1 arguments, want protocols, or 2")
 }

@@ -19,18 +19,15 @@ func addGroup(root *cobra.Command, id, title string, commands ...*cobra.Command)
 	}
 }
 
-// examples holds the examples in each command's help, by command name. The root command's examples are stored under the
-// empty name.
+// examples holds the examples in each command's help, by command name.
 var examples = map[string]string{
-	"": `  lightcone run raft-wan --seed 7
-  lightcone hunt raft-hunt --runs 1000
-  lightcone sweep write-quorum
-  lightcone list quorum
-  lightcone serve`,
 	"test": `  lightcone test ./... --runs 100
   lightcone test ./store --race --hunt 10m
   lightcone test ./store --run TestFlush --seed 7`,
-	"run": `  lightcone run three-tier
+	"run": `  lightcone run raft --nodes 5 --network wan --crash leader@10s+5s
+  lightcone run quorum --network async --set params.read=1 --set params.write=1
+  lightcone run idle --nodes 2 --drift 50ppm,-50ppm
+  lightcone run three-tier
   lightcone run raft-hunt --seed 7 --set network.loss=0.1
   lightcone run shop.yaml --verbose --out out/shop`,
 	"hunt": `  lightcone hunt raft-hunt --runs 1000
@@ -45,10 +42,13 @@ var examples = map[string]string{
 	"new": `  lightcone new mylock
   lightcone new mypaxos --from paxos --module example.com/mypaxos
   lightcone new --library hunt`,
-	"sweep": `  lightcone sweep pingpong-loss
+	"sweep": `  lightcone sweep raft --crash leader --vary network.latency=1ms,20ms,100ms
+  lightcone sweep pingpong-loss
   lightcone sweep three-tier --vary services.db.queue=4,12,28 --metric latency_p99 --metric error_rate
   lightcone sweep shop.yaml --seeds 100 --out out/after`,
-	"compare": `  lightcone compare out/before out/after
+	"compare": `  lightcone compare primary-backup quorum raft --crash leader
+  lightcone compare raft etcdraft --nodes 5 --network wan --partition leader@20s+10s
+  lightcone compare out/before out/after
   lightcone compare out/before out/after --metric latency_p99 --only-differences`,
 	"import": `  lightcone import traces.json
   lightcone import exports/ --out shop.yaml --workers 16 --workers db=4 --sampling 1%`,

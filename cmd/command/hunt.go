@@ -103,6 +103,7 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err != nil {
 		return err
 	}
+	fmt.Fprint(c.err, derivedLines(s.Derived()))
 	given := cmd.Flags().Changed
 	if !given("swarm") {
 		f.swarm = s.Swarm != nil

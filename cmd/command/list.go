@@ -29,8 +29,8 @@ func (c *command) list() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list [TOPIC | PROTOCOL | keys [SECTION]]",
 		Short: "List protocols and their parameters, studies, scenario keys, faults, metrics and more",
-		Long: `Without an argument, print an index. For a PROTOCOL, print its parameters with their defaults, its checks, metrics and
-planted bugs, and a minimal scenario. With keys, print the keys of a scenario or of one of its sections.
+		Long: `Without an argument, print an index. For a PROTOCOL, print its starter scenario, its parameters with their defaults, and its
+checks, metrics and planted bugs. With keys, print the keys of a scenario or of one of its sections.
 
 The topics are ` + prose.And(topics.Names()) + ".",
 		ValidArgs: names,

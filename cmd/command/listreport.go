@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/cmd/internal/describe"
+	"lightcone/experiments/scenario"
 	"lightcone/experiments/topics"
 	"lightcone/internal/prose"
 )
@@ -19,8 +20,26 @@ func (c *command) listIndex(byTopic map[string][]topics.Item) {
 		}
 		return list
 	}
-	fmt.Fprintf(c.out, "Protocols (%s list NAME prints parameters, checks, metrics, bugs and a minimal scenario):\n", c.name)
-	c.printNames(names("protocols"))
+	var stores, textbook, others []string
+	for _, p := range c.catalog.Protocols() {
+		_, isClassic := c.catalog.Study(p.Name)
+		_, hasSection := p.Params().(scenario.System)
+		switch {
+		case p.Serves && !hasSection:
+			stores = append(stores, p.Name)
+		case isClassic:
+			textbook = append(textbook, p.Name)
+		default:
+			others = append(others, p.Name)
+		}
+	}
+	fmt.Fprintf(c.out, "Run a protocol by its name, as in %[1]s run raft --crash leader. %[1]s list NAME describes one.\n", c.name)
+	fmt.Fprintln(c.out, "\nKey-value stores, which take clients:")
+	c.printNames(stores)
+	fmt.Fprintln(c.out, "\nClocks, failure detectors and other protocols:")
+	c.printNames(others)
+	fmt.Fprintln(c.out, "\nTextbook algorithms:")
+	c.printNames(textbook)
 	fmt.Fprintf(c.out, "\nStudies (run or sweep one by name; %s show NAME prints its scenario to copy):\n", c.name)
 	c.printNames(names("studies"))
 	fmt.Fprintf(c.out, "\nTopics (%s list TOPIC):\n", c.name)
@@ -84,6 +103,14 @@ func (t *table) wrappedRow(text string, cells ...string) {
 // listProtocol prints all that a scenario can say about a protocol.
 func (c *command) listProtocol(p describe.Protocol) {
 	fmt.Fprintln(c.out, wrapped(p.Name+": "+p.About))
+	name := p.Name
+	if _, isTaken := c.catalog.Study(name); isTaken {
+		name = "--protocol " + name
+	}
+	fmt.Fprintf(c.out, "\nIts starter, which %[1]s run %[2]s runs (%[1]s list keys shows what else a scenario can have):\n", c.name, name)
+	for line := range strings.Lines(p.Scenario) {
+		fmt.Fprint(c.out, "  ", line)
+	}
 	var params, checks, bugs table
 	for _, k := range p.Params {
 		params.wrappedRow(keyMeaning(k), k.Name, k.DefaultText())
@@ -103,10 +130,6 @@ func (c *command) listProtocol(p describe.Protocol) {
 	}
 	if len(p.Operations) > 0 {
 		fmt.Fprintln(c.out, "Operations of the fault ask:", strings.Join(p.Operations, ", "))
-	}
-	fmt.Fprintf(c.out, "\nA minimal scenario (%s list keys shows what else it can have):\n", c.name)
-	for line := range strings.Lines(p.Scenario) {
-		fmt.Fprint(c.out, "  ", line)
 	}
 }
 

@@ -53,6 +53,7 @@ func Run(catalog *scenario.Catalog, args []string, stdout, stderr io.Writer) int
 }
 
 func (c *command) execute(args []string) int {
+	c.args = args
 	root := c.root()
 	if len(args) > 0 && args[0] == "test" {
 		test, _, _ := root.Find(args[:1])
@@ -60,7 +61,7 @@ func (c *command) execute(args []string) int {
 	}
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
-		fmt.Fprintln(c.err, c.ours(err.Error()))
+		fmt.Fprintln(c.err, c.ours(strings.NewReplacer(c.typedAs...).Replace(err.Error())))
 		var hint usageError
 		if errors.As(err, &hint) {
 			fmt.Fprintf(c.err, "see %s --help\n", hint.command)
@@ -79,6 +80,10 @@ type command struct {
 	out, err io.Writer
 	code     int
 
+	args     []string // the command line, without the program
+	protocol string   // the value of --protocol
+	typedAs  []string // pairs of the place of an override in an error, and of the flag that the user typed for it
+
 	interruption *interruption // nil unless the command is interruptible
 }
 
@@ -94,33 +99,38 @@ func (c *command) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   c.name,
 		Short: "A deterministic simulator for distributed protocols",
-		Long: `Lightcone is a deterministic discrete-event simulator for distributed protocols. It simulates drifting clocks,
-synchronous, partially synchronous and asynchronous networks, and faults. It runs logical clocks, primary-backup, quorums,
-Raft or your own protocol, and measures availability. The same scenario and seed always produce the same run.
+		Long: `Lightcone is a deterministic simulator for distributed protocols. Start with one of these:
 
-Protocols also run under plain go test, where a failing seed replays and shrinks. The command new sets that up.
+  lightcone run raft --crash leader                            run a protocol, here with a fault
+  lightcone compare primary-backup quorum raft --crash leader  compare protocols
+  lightcone sweep raft --vary nodes=3,5,7                      vary a setting
+  lightcone show raft > raft.yaml                              get the scenario, to edit and run
+  lightcone list                                               see the protocols, and what else there is
+
+It simulates drifting clocks, synchronous, partially synchronous and asynchronous networks, and faults. The same scenario
+and seed always produce the same run. Protocols also run under plain go test; the command new sets that up.
 
 Exit codes: 0 pass; 1 a check failed; 2 invalid command line or scenario; 3 nondeterminism; 4 limit reached or undecided.`,
-		Example:       examples[""],
 		Version:       scenario.Version,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return usage(cmd, unknownCommand(cmd, args[0]))
+				return usage(cmd, c.unknownCommand(cmd, args))
 			}
 			return cmd.Help()
 		},
 	}
 	root.SetOut(c.out)
 	root.SetErr(c.err)
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return usage(cmd, flagError(err)) })
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return usage(cmd, c.flagError(cmd, err)) })
 	addGroup(root, "test", "Test a protocol:", c.run(), c.hunt(), c.tolerates(), c.replay(), c.new(), c.explore(), c.check(), c.maelstrom())
 	addGroup(root, "measure", "Run an experiment:", c.sweep(), c.availability(), c.compare(), c.importTraces(), c.stress(), c.plan(), c.merge())
 	addGroup(root, "teach", "Teach and learn:", c.serve(), c.page(), c.classics(), c.bugs(), c.lab())
 	addGroup(root, "go", "Test existing Go code:", c.goTest())
-	addGroup(root, "view", "View results and references:", c.trace(), c.plot(), c.list(), c.show(), c.schema())
+	addGroup(root, "view", "View results and references:", c.trace(), c.plot(), c.list(), c.show(), c.schema(), c.version())
+	c.addScenarioFlags(root)
 	takeTyped(root)
 	acceptFormerFlags(root)
 	c.rename(root)
@@ -136,7 +146,11 @@ var flagValues = map[string]string{
 }
 
 // flagError rewrites a flag parsing error in the form "got X, want Y".
-func flagError(err error) error {
+func (c *command) flagError(cmd *cobra.Command, err error) error {
+	var unknown *pflag.NotExistError
+	if errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() == "" {
+		return c.unknownFlag(cmd, unknown.GetSpecifiedName())
+	}
 	var value *pflag.InvalidValueError
 	if errors.As(err, &value) {
 		f := value.GetFlag()
@@ -145,19 +159,14 @@ func flagError(err error) error {
 	return fmt.Errorf("lightcone: %w", err)
 }
 
-// unknownCommand returns the error for an unknown command, with a suggestion if one is close.
-func unknownCommand(root *cobra.Command, name string) error {
-	var names []string
-	for _, command := range root.Commands() {
-		if !command.Hidden {
-			names = append(names, command.Name())
-		}
+func (c *command) version() *cobra.Command {
+	return &cobra.Command{
+		Use:     "version",
+		Short:   "Print the version",
+		Example: "  lightcone version",
+		Args:    exactly(0, "none"),
+		Run:     func(*cobra.Command, []string) { fmt.Fprintf(c.out, "%s version %s\n", c.name, scenario.Version) },
 	}
-	text := fmt.Sprintf("lightcone: command is %q, want one of %s", name, strings.Join(names, ", "))
-	if near := root.SuggestionsFor(name); len(near) > 0 {
-		text += "; nearest is " + near[0]
-	}
-	return errors.New(text)
 }
 
 // exactly requires n arguments. The parameter what describes them in the error.

@@ -91,7 +91,7 @@ func TestNew(t *testing.T) {
 		}
 		ran++
 	}
-	require.Equal(t, 8, ran)
+	require.Equal(t, 9, ran)
 }
 
 func TestNewModelCheckNeedsCoverage(t *testing.T) {

@@ -80,6 +80,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	if err := c.checkPlanDir(dir, s.Key(), s.Task().About); err != nil {
 		return err
 	}
+	fmt.Fprint(c.out, derivedLines(derivedInSweep(s)))
 	e := s.Extent()
 	cost, err := estimate(s.Task(), e)
 	if err == nil && !g.yes {

@@ -111,6 +111,7 @@ func (c *command) planHunt(cmd *cobra.Command, arg string, g gridFlags, h huntPl
 	if err != nil {
 		return err
 	}
+	fmt.Fprint(c.out, derivedLines(s.Derived()))
 	if !cmd.Flags().Changed("swarm") {
 		h.search.Swarm = s.Swarm != nil
 	}

@@ -33,7 +33,7 @@ func oneScenario(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 && declares(".") {
 		return nil
 	}
-	return exactly(1, "1: a scenario file, a folder or a built-in name; none if there is a "+scenario.Declared+" here")(cmd, args)
+	return exactly(1, "1: a protocol such as raft, a scenario file, a folder or a built-in name; none if there is a "+scenario.Declared+" here")(cmd, args)
 }
 
 // declares reports whether a folder has a scenario file.
@@ -81,7 +81,7 @@ func (c *command) run() *cobra.Command {
 		Use:   "run [SCENARIO] | run DIR --shard INDEX/COUNT",
 		Short: "Run a scenario once and report its verdict and metrics",
 		Long: `Run a scenario with one seed, print the verdict and the main metrics, and write the full results to a directory. SCENARIO is a
-file, a folder with a scenario.yaml (by default the current one), or a built-in name (lightcone list studies).
+protocol such as raft, a file, a folder with a scenario.yaml (by default the current one), or a built-in name (lightcone list).
 
 If a property is violated, run also minimizes the failure and saves it as minimized.json and minimized.html. For a run of more
 than 100,000 events, it prints the hunt command that does so instead.
@@ -90,7 +90,7 @@ With --shard, run one shard of a sweep that was planned in DIR. See lightcone he
 		Args: oneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			arg := theScenario(args)
-			planned, err := part.given(cmd, arg)
+			planned, err := part.given(cmd, arg, c.isProtocol(arg))
 			switch {
 			case err != nil:
 				return usage(cmd, err)

@@ -101,6 +101,7 @@ func (c *command) headline(r runReport, paint painter) {
 	}
 	fmt.Fprintf(c.out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.verdict), suffix)
 	c.warnings(notes.warnings)
+	fmt.Fprint(c.out, derivedLines(r.Plan.Scenario.Derived()))
 	if exitCode(r.Overall()) == exitPass {
 		return
 	}

@@ -28,9 +28,9 @@ func (p *partFlags) flags(cmd *cobra.Command) {
 }
 
 // given reports whether the command line asks for a shard. It returns an error for flags that cannot be combined.
-func (p *partFlags) given(cmd *cobra.Command, arg string) (bool, error) {
+func (p *partFlags) given(cmd *cobra.Command, arg string, isProtocol bool) (bool, error) {
 	if !cmd.Flags().Changed("shard") {
-		if info, err := os.Stat(arg); err == nil && info.IsDir() && !declares(arg) {
+		if info, err := os.Stat(arg); err == nil && info.IsDir() && !declares(arg) && !isProtocol {
 			if _, err := os.Stat(filepath.Join(arg, planFile)); err != nil {
 				return false, fmt.Errorf("lightcone: %s is a directory, want a scenario file or the name of a study", arg)
 			}

@@ -4,48 +4,83 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"testing/fstest"
 
 	"github.com/spf13/cobra"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 )
 
+// showing holds the flags of show.
+type showing struct {
+	out    string
+	set    []string
+	expand bool
+}
+
 func (c *command) show() *cobra.Command {
-	var out string
+	var f showing
 	cmd := &cobra.Command{
-		Use:   "show NAME",
-		Short: "Print a built-in scenario, as a starting point for your own",
-		Long: `Print the YAML of a built-in scenario (lightcone list studies). A copy has the same metrics as the original, whatever you
-name it. If the scenario has the key study, keep it: it selects the study's own metrics, checks and plots.
+		Use:   "show SCENARIO",
+		Short: "Print the scenario of a protocol or a study, as a starting point for your own",
+		Long: `Print the YAML of a protocol's starter, of a built-in scenario (lightcone list) or of a file. The flags that change the scenario
+are written into it, so the result gives the same run as they do.
+
+A copy of a study has the same metrics as the original, whatever you name it. If the scenario has the key study, keep it: it
+selects the study's own metrics, checks and plots.
 
 With --out, write the scenario and its data files to a folder. Existing files are never replaced.`,
-		Example: "  lightcone show clocks-wan > mine.yaml\n  lightcone show trace-replay --out mine",
-		Args:    exactly(1, "1: the name of a built-in scenario"),
-		RunE:    func(_ *cobra.Command, args []string) error { return c.showScenario(args[0], out) },
+		Example: `  lightcone show raft --nodes 5 --crash leader > mine.yaml
+  lightcone show raft --network wan --expand
+  lightcone show trace-replay --out mine`,
+		Args: exactly(1, "1: a protocol, a built-in scenario or a file"),
+		RunE: func(_ *cobra.Command, args []string) error { return c.showScenario(args[0], f) },
 	}
-	cmd.Flags().StringVarP(&out, "out", "o", "", "folder for scenario.yaml and its data files (default: print the scenario)")
+	cmd.Flags().StringVarP(&f.out, "out", "o", "", "folder for scenario.yaml and its data files (default: print the scenario)")
+	cmd.Flags().StringArrayVar(&f.set, "set", nil, "override a scenario value: --set network.loss=0.1 (repeatable)")
+	cmd.Flags().BoolVar(&f.expand, "expand", false, "write the short forms, such as clients: 3, in full")
 	return cmd
 }
 
-func (c *command) showScenario(name, out string) error {
-	study, ok := c.catalog.Study(name)
-	if !ok {
-		return fmt.Errorf("lightcone: scenario is %q, want a built-in name: %s", document.Shorten(name, 80), c.catalog.OneStudy(name))
-	}
-	data, err := c.dataFilesOf(study)
+func (c *command) showScenario(name string, f showing) error {
+	text, data, err := c.shown(name, f)
 	if err != nil {
 		return err
 	}
-	if out != "" {
-		source := scenario.Attachment{Name: scenario.Declared, Text: string(study.Scenario())}
-		return c.writeCopy(out, append([]scenario.Attachment{source}, data...))
+	if f.out != "" {
+		source := scenario.Attachment{Name: scenario.Declared, Text: text}
+		return c.writeCopy(f.out, append([]scenario.Attachment{source}, data...))
 	}
-	for _, f := range data {
-		fmt.Fprintf(c.err, "note: %s is built in; to get a copy, run %s --out FOLDER\n", f.Name, c.commandOn("show", name))
+	for _, file := range data {
+		fmt.Fprintf(c.err, "note: the scenario reads %s; to get a copy of both, run %s --out FOLDER\n", file.Name, c.commandOn("show", name))
 	}
-	_, err = c.out.Write(study.Scenario())
+	_, err = fmt.Fprint(c.out, text)
 	return err
+}
+
+// shown returns the text of a scenario with the flags written in, and the data files that it reads.
+func (c *command) shown(name string, f showing) (text string, data []scenario.Attachment, err error) {
+	isUnchanged := len(f.set) == 0 && !f.expand
+	if study, ok := c.catalog.Study(name); ok && isUnchanged && c.protocol == "" {
+		data, err = c.dataFilesOf(study)
+		return string(study.Scenario()), data, err
+	}
+	s, _, err := c.catalog.Open(name, f.set...)
+	if err != nil {
+		if starter, missing := c.catalog.Starter(name); missing == nil && isUnchanged && !declares(name) {
+			return starter, nil, nil // it needs the user's files
+		}
+		return "", nil, err
+	}
+	if isUnchanged {
+		return s.Source(), s.Files(), nil
+	}
+	dir := fstest.MapFS{}
+	for _, file := range s.Files() {
+		dir[file.Name] = &fstest.MapFile{Data: []byte(file.Text)}
+	}
+	text, err = c.catalog.Rewritten(dir, s.Name+".yaml", s.Source(), s.Set(), f.expand)
+	return text, s.Files(), err
 }
 
 // dataFilesOf returns the data files that a study's scenario reads.

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -54,6 +55,17 @@ type sweeping struct {
 	fresh   bool
 	json    bool
 	verbose bool
+
+	anyFolder bool // without --out, results of other settings are kept, and these go to a folder of their own
+}
+
+func (f *sweeping) flags(cmd *cobra.Command) {
+	f.gridFlags.flags(cmd)
+	cmd.Flags().StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO)")
+	cmd.Flags().IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
+	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "start over, discarding existing results or an interrupted sweep")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print summary.json, with the paths of the files")
+	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print every table in full, every note, and the names of the files")
 }
 
 func (c *command) sweep() *cobra.Command {
@@ -62,7 +74,7 @@ func (c *command) sweep() *cobra.Command {
 		Use:   "sweep [SCENARIO]",
 		Short: "Run a grid of settings with many seeds, and tabulate and plot the metrics",
 		Long: `Run a scenario at every point of a parameter grid with many seeds, on all cores, and write tables, plots and a report to a
-directory. SCENARIO is a file or a built-in name (lightcone list studies). The scenario or the flags say what to vary, which
+directory. SCENARIO is a protocol, a file or a built-in name (lightcone list). The scenario or the flags say what to vary, which
 metrics to keep, what to plot and which values to expect. The output is the same, byte for byte, for any number of cores.
 
 The first interrupt waits for the runs in flight, and a second one stops at once. Finished runs are kept next to the output
@@ -77,25 +89,29 @@ columns by metric id. Each plot is written as SVG, PNG and PDF.`,
 		Args: oneScenario,
 		RunE: func(_ *cobra.Command, args []string) error { return c.sweepScenario(theScenario(args), f) },
 	}
-	f.gridFlags.flags(cmd)
-	cmd.Flags().StringVarP(&f.out, "out", "o", "", "directory for the results (default out/SCENARIO)")
-	cmd.Flags().IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
-	cmd.Flags().BoolVar(&f.fresh, "fresh", false, "start over, discarding existing results or an interrupted sweep")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print summary.json, with the paths of the files")
-	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print every table in full, every note, and the names of the files")
+	f.flags(cmd)
 	return cmd
 }
 
 func (c *command) sweepScenario(arg string, f sweeping) error {
-	if f.workers < 0 {
-		return fmt.Errorf("lightcone: --workers is %d, want 0 or more", f.workers)
-	}
 	s, err := f.open(c.catalog, arg)
 	if err != nil {
 		return err
 	}
+	f.anyFolder = isStarter(s.Scenario) // each question about a protocol has the same name
+	return c.runSweep(s, f)
+}
+
+// runSweep runs, resumes or reprints a sweep.
+func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
+	if f.workers < 0 {
+		return fmt.Errorf("lightcone: --workers is %d, want 0 or more", f.workers)
+	}
 	s.Watch = monitorMany(cores(f.workers))
 	dest := destination{sweep: s, out: orDefault(f.out, s), json: f.json, verbose: f.verbose}
+	if f.anyFolder && f.out == "" {
+		dest.out += "-" + s.Key()[:6]
+	}
 	work := dest.work()
 	if done, err := dest.prepare(f.fresh || begun(work)); done || err != nil { // a sweep that has started may replace existing results
 		return errors.Join(err, c.printFinished(dest, done))
@@ -139,7 +155,25 @@ func (c *command) sweepScenario(arg string, f sweeping) error {
 func (c *command) sweepHead(d destination) {
 	if !d.json {
 		fmt.Fprintf(c.out, "%s  %s\n", d.sweep.Scenario.Name, extent(d.sweep.Extent()))
+		fmt.Fprint(c.out, derivedLines(derivedInSweep(d.sweep)))
 	}
+}
+
+// derivedInSweep returns what the short forms have chosen at the first points of a sweep, without repetitions.
+func derivedInSweep(s *sweep.Sweep) (derived []string) {
+	const points = 30
+	for i := range min(s.Extent().Points, points) {
+		at, err := s.At(s.Point(i))
+		if err != nil {
+			continue // the sweep reports it
+		}
+		for _, sentence := range at.Derived() {
+			if !slices.Contains(derived, sentence) {
+				derived = append(derived, sentence)
+			}
+		}
+	}
+	return derived
 }
 
 // once wraps progress so that the function first runs once, before the first progress report.
@@ -240,6 +274,7 @@ func (c *command) printFinished(d destination, done bool) error {
 		note = c.err
 	}
 	fmt.Fprintf(note, "%s  %s\n%s already has these results, so nothing was run (--fresh runs it again)\n", sum.Scenario, extent(d.sweep.Extent()), d.out)
+	fmt.Fprint(note, derivedLines(derivedInSweep(d.sweep)))
 	if sum.Version != scenario.Version {
 		fmt.Fprintf(note, "version %s wrote these results, and this version may measure differently\n", sum.Version)
 	}

@@ -275,7 +275,7 @@ func TestSweepRefuses(t *testing.T) {
 		args []string
 		says string
 	}{
-		{"no scenario", []string{"sweep"}, "sweep has 0 arguments, want 1: a scenario"},
+		{"no scenario", []string{"sweep"}, "sweep has 0 arguments, want 1: a protocol such as raft, a scenario"},
 		{"no levels", []string{"sweep", "swept.yaml", "--vary", "network.loss="}, `--vary is "network.loss=", want key=a,b,c`},
 		{"no key", []string{"sweep", "swept.yaml", "--vary", "0.1,0.2"}, `--vary is "0.1,0.2", want key=a,b,c`},
 		{"no such key", []string{"sweep", "swept.yaml", "--vary", "network.los=1"}, "network.los"},

@@ -42,7 +42,7 @@ func (c *command) trace() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace [SCENARIO | REPRO]",
 		Short: "Draw the space-time diagram of a run",
-		Long:  "Run a scenario (a file or a built-in name) or a repro, and print its trace as a space-time diagram, a transcript or a data file.",
+		Long:  "Run a scenario (a protocol, a file or a built-in name) or a repro, and print its trace as a space-time diagram, a transcript or a data file.",
 		Args:  oneScenario,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			run, err := c.openTraced(cmd, theScenario(args), ch)
@@ -75,6 +75,7 @@ func (c *command) traceRun(run tracedRun, strict bool, d drawing) error {
 	for _, problem := range d.unsupported() {
 		fmt.Fprintf(c.err, "note: %s\n", problem)
 	}
+	fmt.Fprint(c.err, derivedLines(p.Scenario.Derived()))
 	watch := c.monitorOne()
 	o, err := p.Execute(scenario.Execution{Study: run.study, Strict: strict, Record: true, From: sim.Time(d.from), To: sim.Time(d.to), Watch: watch})
 	watch.end()

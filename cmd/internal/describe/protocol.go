@@ -1,7 +1,6 @@
 package describe
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -23,19 +22,13 @@ type Protocol struct {
 	Checks     []topics.Item `json:"checks"`
 	Metrics    []topics.Item `json:"metrics"`
 	Bugs       []topics.Item `json:"bugs"`
-	Scenario   string        `json:"scenario"` // a minimal scenario, as YAML
+	Scenario   string        `json:"scenario"` // its starter, as YAML
 }
 
-// sectionScenarios holds a minimal scenario for each section that replaces a protocol.
-var sectionScenarios = map[string]string{
-	"services": `services:
-  api: {time: 2ms, calls: [{to: db, timeout: 50ms}]}
-  db: {time: 5ms}
-clients: {timeout: 100ms, workload: {loop: open, rate: 50/s}}
-duration: 5s
-`,
-	"programs":  "programs:\n  server: {package: ./server, nodes: [a, b, c]}\nduration: 10s\n",
-	"maelstrom": "maelstrom: {workload: echo, bin: ./node.py}\nnodes: 1\nduration: 10s\n",
+// hasSection reports whether a protocol has a section of its own in place of params.
+func hasSection(p declare.Protocol) bool {
+	_, ok := p.Params().(scenario.System)
+	return ok
 }
 
 // ProtocolOf describes a protocol of the catalog, with its default parameters.
@@ -47,10 +40,10 @@ func ProtocolOf(c *scenario.Catalog, p declare.Protocol) Protocol {
 	d := Protocol{Name: p.Name, About: p.About, Roles: p.Roles, Operations: p.Operations}
 	d.Checks = itemsOf(p, all["checks"])
 	d.Bugs = itemsOf(p, all["bugs"])
-	if text, isSection := sectionScenarios[p.Name]; isSection {
+	d.Scenario, _ = c.Starter(p.Name) // running the starter reports a mistake in it
+	if hasSection(p) {
 		d.Section = p.Name
 		d.Params, _ = Keys(c, p.Name) // the section exists
-		d.Scenario = text
 		d.Metrics = documentedMetrics(p, all["metrics"])
 		return d
 	}
@@ -58,8 +51,11 @@ func ProtocolOf(c *scenario.Catalog, p declare.Protocol) Protocol {
 	d.Section = "params"
 	d.Params = keysOf(schema, schema.Definitions["params-of-"+p.Name])
 
-	instance, nodes := smallInstance(p)
-	d.Scenario = minimalScenario(p, instance, nodes)
+	plan := starterPlan(c, d.Scenario)
+	var instance declare.Instance
+	if plan != nil {
+		instance = plan.Instance
+	}
 	for _, check := range all["checks"] {
 		promised := slices.Contains(instance.Promises, check.Name)
 		progress := check.Name == scenario.CheckProgress && instance.Progress != nil && instance.Serving != nil
@@ -68,7 +64,7 @@ func ProtocolOf(c *scenario.Catalog, p declare.Protocol) Protocol {
 		}
 	}
 	d.Metrics = documentedMetrics(p, all["metrics"])
-	for _, m := range reportedMetrics(c, d.Scenario, all["metrics"]) {
+	for _, m := range reportedMetrics(plan, all["metrics"]) {
 		if !hasItem(d.Metrics, m.Name) {
 			d.Metrics = append(d.Metrics, m)
 		}
@@ -92,26 +88,21 @@ func itemsOf(p declare.Protocol, all []topics.Item) []topics.Item {
 	return own
 }
 
-// smallInstance builds a protocol with the first of the usual sizes that it accepts.
-func smallInstance(p declare.Protocol) (declare.Instance, int) {
-	sizes := []int{3, 4, 5, 2, 1, 6, 7}
-	for _, nodes := range sizes {
-		if instance, err := p.Build(p.Params(), nodes); err == nil {
-			return instance, nodes
+// starterPlan returns a brief run of a starter that measures all that it can. It returns nil if the starter cannot run, as
+// when a parameter has no usable default.
+func starterPlan(c *scenario.Catalog, text string) *scenario.Plan {
+	const brief = "limits.events=20000"
+	for _, sets := range [][]string{{brief, "availability={}"}, {brief}} { // only a service has an availability
+		s, err := c.Read("scenario.yaml", []byte(text), sets...)
+		if err != nil {
+			continue
+		}
+		plan, err := s.Plan(1)
+		if err == nil && (len(sets) == 1 || plan.Instance.Serving != nil || plan.Instance.ServesAt != nil) {
+			return plan
 		}
 	}
-	return declare.Instance{}, sizes[0]
-}
-
-func minimalScenario(p declare.Protocol, instance declare.Instance, nodes int) string {
-	text := fmt.Sprintf("protocol: %s\nnodes: %d\nduration: 5s\n", p.Name, nodes)
-	if p.Serves {
-		text += "clients: {count: 1, timeout: 100ms, sticky: true, retry: {policy: fixed, base: 10ms}, workload: {think: 10ms}}\n"
-	}
-	if instance.Serving != nil || instance.ServesAt != nil {
-		text += "availability: {}\n"
-	}
-	return text
+	return nil
 }
 
 // documentedMetrics returns the metrics that the reference lists under the protocol, and those of clocks and processors.
@@ -119,8 +110,7 @@ func minimalScenario(p declare.Protocol, instance declare.Instance, nodes int) s
 func documentedMetrics(p declare.Protocol, all []topics.Item) []topics.Item {
 	own := []topics.Item{}
 	for _, m := range all {
-		_, isSection := sectionScenarios[p.Name]
-		shared := m.Group == topics.ClockMetrics || m.Group == topics.ProcessorMetrics && !isSection
+		shared := m.Group == topics.ClockMetrics || m.Group == topics.ProcessorMetrics && !hasSection(p)
 		if shared || slices.Contains(strings.Split(strings.ToLower(m.Group), ", "), p.Name) {
 			own = append(own, m)
 		}
@@ -128,15 +118,9 @@ func documentedMetrics(p declare.Protocol, all []topics.Item) []topics.Item {
 	return own
 }
 
-// reportedMetrics runs a scenario briefly and returns its metrics, since a protocol does not declare them. It returns none
-// if the scenario cannot run, as when a parameter has no usable default.
-func reportedMetrics(c *scenario.Catalog, text string, documented []topics.Item) []topics.Item {
-	s, err := c.Read("scenario.yaml", []byte(text), "limits.events=20000")
-	if err != nil {
-		return nil
-	}
-	plan, err := s.Plan(1)
-	if err != nil {
+// reportedMetrics executes a plan and returns its metrics, since a protocol does not declare them. plan may be nil.
+func reportedMetrics(plan *scenario.Plan, documented []topics.Item) []topics.Item {
+	if plan == nil {
 		return nil
 	}
 	o, err := plan.Execute(scenario.Execution{Lean: true})

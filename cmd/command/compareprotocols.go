@@ -1,0 +1,70 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"lightcone/cmd/internal/lineup"
+	"lightcone/experiments/result"
+	"lightcone/experiments/sweep"
+	"lightcone/protocols/declare"
+)
+
+// namesProtocols reports whether the arguments of compare are protocols. A folder of results takes precedence over a
+// protocol of its name.
+func (c *command) namesProtocols(args []string) bool {
+	return slices.ContainsFunc(args, func(arg string) bool {
+		_, err := os.Stat(filepath.Join(arg, result.ManifestName))
+		return c.isProtocol(arg) && err != nil
+	})
+}
+
+func (c *command) isProtocol(name string) bool {
+	return slices.ContainsFunc(c.catalog.Protocols(), func(p declare.Protocol) bool { return p.Name == name })
+}
+
+// compareProtocols sweeps the starters of protocols side by side.
+func (c *command) compareProtocols(cmd *cobra.Command, names []string, f comparing) error {
+	if f.only {
+		return usage(cmd, errors.New("lightcone: --only-differences is for folders of results, and cannot be used with protocols"))
+	}
+	request := lineup.Request{Protocols: names, Set: f.options.Set}
+	if given, _ := cmd.Flags().GetStringArray("nodes"); len(given) > 0 { // the flag is a string array
+		replicas, err := strconv.Atoi(given[0])
+		if err != nil || replicas < 1 {
+			return usage(cmd, fmt.Errorf("lightcone: --nodes is %q, want the number of replicas, from 1", given[0]))
+		}
+		request.Replicas = replicas
+		request.Set = request.Set[1:] // --nodes comes first
+	}
+	s, err := lineup.Scenario(c.catalog, request)
+	if err != nil {
+		return err
+	}
+	f.options.Set = s.Set()
+	w, err := sweep.From(s, nil, f.options)
+	if err != nil {
+		return err
+	}
+	if err := possible(s.Name, w.Extent()); err != nil {
+		return err
+	}
+	f.anyFolder = true
+	return c.runSweep(w, f.sweeping)
+}
+
+// refuseSweepFlags returns an error if a comparison of folders has a flag that only a comparison of protocols takes.
+func refuseSweepFlags(cmd *cobra.Command) error {
+	for _, name := range []string{"set", "vary", "seeds", "yes", "out", "workers", "fresh", "verbose"} {
+		if cmd.Flags().Changed(name) {
+			return usage(cmd, errors.New("lightcone: the folders have been run already, so only --metric, --only-differences and --json apply"))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+package command
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"lightcone/experiments/scenario"
+)
+
+// A settingFlag is a flag that stands for --set with a common key.
+type settingFlag struct {
+	name, usage string
+	repeatable  bool
+	// override returns the key=value for a value of the flag. The error is the "want" part of a message.
+	override func(value string) (string, error)
+}
+
+// settingFlags apply in this order, and before --set, so that --latency changes the network that --network selects.
+var settingFlags = []settingFlag{
+	{name: "nodes", usage: "`number` of nodes", override: setsKey("nodes")},
+	{name: "duration", usage: "virtual `time` to simulate, such as 30s", override: setsKey("duration")},
+	{name: "network", usage: "`network`: lan, wan, 'sync(delta=10ms)', 'partial(gst=20s)' or async", override: setsKey("network")},
+	{name: "latency", usage: "one-way `delay` of messages, such as 5ms or 10ms..50ms", override: setsKey("network.latency")},
+	{name: "loss", usage: "`share` of messages that are lost, such as 1%", override: setsKey("network.loss")},
+	{name: "drift", usage: "`drift` of the clocks: a range such as -50ppm..50ppm, or one for each node, such as 50ppm,-50ppm", override: setsDrift},
+	{name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, 2@10s or 0,1@10s+5s; by default at a third of the run, for good", repeatable: true, override: addsFault("crash")},
+	{name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 names both sides", repeatable: true, override: addsFault("partition")},
+}
+
+func setsKey(key string) func(string) (string, error) {
+	return func(value string) (string, error) { return key + "=" + value, nil }
+}
+
+func setsDrift(value string) (string, error) {
+	if strings.Contains(value, ",") && !strings.ContainsAny(value, "([") {
+		value = "[" + value + "]"
+	}
+	return "clocks.drift=" + value, nil
+}
+
+// faultFlag matches NODES[@AT[+FOR]], where NODES may have two sides.
+var faultFlag = regexp.MustCompile(`^([\w-]+(?:,[\w-]+)*)(?:/([\w-]+(?:,[\w-]+)*))?(?:@([\w.µ ]+)(?:\+([\w.µ ]+))?)?$`)
+
+func addsFault(kind string) func(string) (string, error) {
+	return func(value string) (string, error) {
+		parts := faultFlag.FindStringSubmatch(value)
+		if parts == nil || parts[2] != "" && kind != "partition" {
+			return "", fmt.Errorf("a role or node numbers, and perhaps a time and a length, as in --%[1]s leader or --%[1]s 0,1@10s+5s", kind)
+		}
+		nodes, otherSide, at, length := parts[1], parts[2], parts[3], parts[4]
+		switch {
+		case otherSide != "":
+			nodes = fmt.Sprintf("[[%s], [%s]]", nodes, otherSide)
+		case strings.Contains(nodes, ","):
+			nodes = "[" + nodes + "]"
+		}
+		keys := kind + ": " + strings.ReplaceAll(strings.ReplaceAll(nodes, ", ", ","), ",", ", ")
+		if at != "" {
+			keys += ", at: " + at
+		}
+		if length != "" {
+			keys += ", for: " + length
+		}
+		return "faults[]={" + keys + "}", nil
+	}
+}
+
+// addSettingFlags gives a command the settingFlags. Before the command runs, their overrides are put in front of those of
+// its flag --set.
+func (c *command) addSettingFlags(cmd *cobra.Command) {
+	values := make([][]string, len(settingFlags))
+	for i, f := range settingFlags {
+		cmd.Flags().StringArrayVar(&values[i], f.name, nil, f.usage)
+	}
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		var overrides []string
+		for i, f := range settingFlags {
+			if len(values[i]) > 1 && !f.repeatable {
+				return usage(cmd, fmt.Errorf("lightcone: got --%s %d times, want it once; a sweep can compare values with --vary", f.name, len(values[i])))
+			}
+			for _, value := range values[i] {
+				override, err := f.override(value)
+				if err != nil {
+					return usage(cmd, fmt.Errorf("lightcone: --%s is %q, want %w", f.name, value, err))
+				}
+				overrides = append(overrides, override)
+				c.typedAs = append(c.typedAs, "--set "+override+": ", "--"+f.name+" "+value+": ")
+			}
+		}
+		if overrides == nil {
+			return nil
+		}
+		set := cmd.Flags().Lookup("set")
+		set.Changed = true
+		list := set.Value.(pflag.SliceValue)
+		return list.Replace(slices.Concat(overrides, list.GetSlice()))
+	}
+}
+
+// addProtocolFlag lets --protocol NAME take the place of a command's scenario argument.
+func (c *command) addProtocolFlag(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&c.protocol, "protocol", "", "use the starter scenario of the protocol with this `name`, even if a built-in scenario or a file has that name")
+	checkArgs, run := cmd.Args, cmd.RunE
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		switch {
+		case c.protocol != "" && len(args) > 0:
+			return usage(cmd, fmt.Errorf("lightcone: got both %s and --protocol, want one of them; to change a scenario's protocol, use --set protocol=%s", args[0], c.protocol))
+		case c.protocol != "" || checkArgs == nil:
+			return nil
+		}
+		return checkArgs(cmd, args)
+	}
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if c.protocol == "" {
+			return run(cmd, args)
+		}
+		if _, err := c.catalog.Starter(c.protocol); err != nil {
+			return err
+		}
+		c.catalog = c.catalog.StartersFirst()
+		return run(cmd, []string{c.protocol})
+	}
+}
+
+// addScenarioFlags adds the flags of this file to the commands that take a scenario.
+func (c *command) addScenarioFlags(root *cobra.Command) {
+	for _, cmd := range root.Commands() {
+		name := cmd.Name()
+		takesSettings := slices.Contains([]string{"run", "sweep", "hunt", "trace", "plan", "show"}, name)
+		if takesSettings || name == "compare" {
+			c.addSettingFlags(cmd)
+		}
+		if takesSettings || name == "explore" {
+			c.addProtocolFlag(cmd)
+		}
+	}
+}
+
+// derivedLines returns the values that the short forms of a scenario have chosen, as lines of output.
+func derivedLines(derived []string) string {
+	if len(derived) == 0 {
+		return ""
+	}
+	return wrapped("derived: "+strings.Join(derived, "; ")) + "\n"
+}
+
+// isStarter reports whether a scenario is the starter of its protocol, perhaps with overrides.
+func isStarter(s *scenario.Scenario) bool {
+	text, err := s.Catalog().Starter(s.Name)
+	return err == nil && text == s.Source()
+}

@@ -1,0 +1,177 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+	"lightcone/sim/spell"
+)
+
+// The errors in this file end with a command line that works, if there is an obvious one.
+
+// unknownCommand returns the error for an unknown command. args starts with its name.
+func (c *command) unknownCommand(root *cobra.Command, args []string) error {
+	name := args[0]
+	var names []string
+	for _, command := range root.Commands() {
+		if !command.Hidden {
+			names = append(names, command.Name())
+		}
+	}
+	text := fmt.Sprintf("lightcone: command is %q, want one of %s", name, strings.Join(names, ", "))
+	rest := c.args[slices.Index(c.args, name)+1:]
+	if _, _, err := c.catalog.Open(name); err == nil {
+		return errors.New(text + c.try(slices.Concat([]string{"run", name}, rest)))
+	}
+	near := nearestWord(name, names)
+	if meant, ok := commandSynonyms[name]; ok {
+		near = meant
+	}
+	if near == "" {
+		return errors.New(text)
+	}
+	return errors.New(text + "; nearest is " + near + c.try(slices.Concat([]string{near}, rest)))
+}
+
+// commandSynonyms maps other words for a command to its name.
+var commandSynonyms = map[string]string{"simulate": "run", "sim": "run", "start": "run", "ls": "list", "diff": "compare", "fuzz": "hunt", "init": "new", "draw": "trace"}
+
+// nearestWord returns the name that a word begins, or that differs from it by a slip. It returns "" if there is none.
+func nearestWord(word string, names []string) string {
+	const shortestPrefix = 2
+	if i := slices.IndexFunc(names, func(name string) bool { return len(word) >= shortestPrefix && strings.HasPrefix(name, word) }); i >= 0 {
+		return names[i]
+	}
+	i := slices.IndexFunc(names, func(name string) bool { return len(word) < 40 && spell.Distance(word, name) <= max(1, len(name)/4) })
+	if i < 0 {
+		return ""
+	}
+	return names[i]
+}
+
+// try returns a further line of an error, with a command to try.
+func (c *command) try(args []string) string {
+	words := []string{c.again}
+	for _, arg := range args {
+		words = append(words, sweep.ShellQuoted(arg))
+	}
+	return "\ntry: " + strings.Join(words, " ")
+}
+
+// unknownFlag returns the error for a flag that a command lacks.
+func (c *command) unknownFlag(cmd *cobra.Command, name string) error {
+	if !cmd.HasParent() && len(c.args) > 0 && !strings.HasPrefix(c.args[0], "-") {
+		return c.unknownCommand(cmd, c.args)
+	}
+	text := "lightcone: unknown flag: --" + name
+	if fixed := c.withKnownFlags(cmd); fixed != nil {
+		return errors.New(text + c.try(fixed))
+	}
+	if cmd.Example != "" {
+		const shown = 3
+		lines := strings.Split(cmd.Example, "\n")
+		text += "\nfor example:\n" + strings.Join(lines[:min(len(lines), shown)], "\n")
+	}
+	return errors.New(text)
+}
+
+// withKnownFlags returns the command line with each unknown flag replaced, either by --set with the key of that name or by
+// the flag that it misspells. It returns nil if a flag has no replacement.
+func (c *command) withKnownFlags(cmd *cobra.Command) []string {
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, f.Name)
+		}
+	})
+	var fixed []string
+	for i := 0; i < len(c.args); i++ {
+		flag, isFlag := strings.CutPrefix(c.args[i], "--")
+		name, value, hasValue := strings.Cut(flag, "=")
+		if !isFlag || name == "" || cmd.Flags().Lookup(name) != nil {
+			fixed = append(fixed, c.args[i])
+			continue
+		}
+		takesNext := !hasValue && i+1 < len(c.args) && !strings.HasPrefix(c.args[i+1], "--")
+		switch {
+		case takesNext:
+			value = c.args[i+1]
+		case !hasValue:
+			value = "true"
+		}
+		key, isExact := c.keyFor(cmd, name, value)
+		near := nearestWord(name, names)
+		switch {
+		case key != "" && (isExact || near == ""):
+			fixed = append(fixed, asFlag(cmd, key, value)...)
+			if takesNext {
+				i++
+			}
+		case near != "":
+			fixed = append(fixed, "--"+near+strings.TrimPrefix(flag, name))
+		default:
+			return nil
+		}
+	}
+	return fixed
+}
+
+// asFlag returns the arguments that set a key: its own flag if it has one, and otherwise --set.
+func asFlag(cmd *cobra.Command, key, value string) []string {
+	for _, f := range settingFlags {
+		if override, _ := f.override(value); override == key+"="+value && cmd.Flags().Lookup(f.name) != nil {
+			return []string{"--" + f.name, value}
+		}
+	}
+	return []string{"--set", key + "=" + value}
+}
+
+// keyFor returns the key that an unknown flag may mean, and that accepts its value in one of the command line's scenarios.
+// isExact is false if the flag is a synonym of the key. key is "" if there is none.
+func (c *command) keyFor(cmd *cobra.Command, name, value string) (key string, isExact bool) {
+	if cmd.Flags().Lookup("set") == nil {
+		return "", false
+	}
+	for _, s := range c.namedScenarios() {
+		for _, key := range c.catalog.KeysLike(name, s.Protocol) {
+			if _, err := s.With(key + "=" + value); err == nil {
+				return key, strings.HasSuffix("."+key, "."+name)
+			}
+		}
+	}
+	// The value may need other settings, or be wrong. Its error will then say so.
+	for _, s := range c.namedScenarios() {
+		if keys := c.catalog.KeysLike(name, s.Protocol); len(keys) > 0 && strings.HasSuffix("."+keys[0], "."+name) {
+			return keys[0], true
+		}
+	}
+	return "", false
+}
+
+// namedScenarios returns the scenarios that the arguments before the first flag name, or that --protocol names.
+func (c *command) namedScenarios() (all []*scenario.Scenario) {
+	for i, arg := range c.args[1:] {
+		catalog := c.catalog
+		if c.args[i] == "--protocol" {
+			catalog = catalog.StartersFirst()
+		} else if strings.HasPrefix(c.args[i], "-") || strings.HasPrefix(arg, "-") {
+			continue
+		}
+		if s, _, err := catalog.Open(arg); err == nil {
+			all = append(all, s)
+		}
+	}
+	if all == nil && declares(".") {
+		if s, _, err := c.catalog.Open("."); err == nil {
+			all = append(all, s)
+		}
+	}
+	return all
+}
