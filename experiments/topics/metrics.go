@@ -25,7 +25,7 @@ const (
 	ClientMetrics       = "Clients"
 	ClockMetrics        = "With the section clocks, or clock faults"
 	ProcessorMetrics    = "With the section processor"
-	AvailabilityMetrics = "With the section availability"
+	AvailabilityMetrics = "With a service that has faults, or the section availability"
 )
 
 // metric is the documentation of one metric, by its released name and unit.
@@ -43,6 +43,8 @@ var metricGroups = []struct {
 		{"operations of unknown outcome", "operations", "Operations that the client gave up on, and that may still have taken effect."},
 		{"operations under way at the end", "operations", "Operations still pending when the run ended."},
 		{"availability", "of operations", "Share of operations that succeeded. Operations pending at the end are followed until they end."},
+		{"read availability", "of reads", "Share of reads that succeeded."},
+		{"write availability", "of writes", "Share of the other operations that succeeded."},
 		{"availability, of those that ended", "of operations", "Share of completed operations that succeeded, ignoring pending ones."},
 		{"time in which clients were served", "of the time", "Share of time in which clients got responses within their timeout."},
 		{"error rate", "of operations", "Share of operations that did not succeed."},

@@ -15,6 +15,8 @@ type Coverage struct {
 	Unserved func(v sim.View, server sim.NodeID) float64
 	// Note says which keys were assumed, if there are no clients and the choice matters. It has no final period.
 	Note string
+	// Passive says that Unserved depends only on faults and not on the processes, so it need not be called after each step.
+	Passive bool
 }
 
 // Share returns the largest share of the operations that a server which some client can reach would serve now. The

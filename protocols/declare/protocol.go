@@ -121,6 +121,11 @@ type Instance struct {
 
 	// Helpers lists the nodes that are not replicas, so that the output can name them.
 	Helpers []Helper
+	// Mode names the parameters that decide the results, in a few words such as "N=3, R=2, W=2". It may be empty.
+	Mode string
+	// Unshown returns a clause for a warning if the parameters allow damage that the run did not do, with what would cause
+	// it. Otherwise it returns "". value returns one of the run's metrics, or NaN. Unshown may be nil.
+	Unshown func(value func(metric string) float64) string
 
 	// Majority is the quorum size if decisions need a majority of all nodes, and 0 otherwise. It lets measure.Track
 	// attribute downtime to its cause.

@@ -101,7 +101,7 @@ func Protocol() declare.Protocol {
 		MinSD: 10 * time.Millisecond, Helpers: 1}, build, declare.Protocol{
 		Name:    "detector",
 		About:   "Failure detectors: heartbeats with a timeout, NFD-S and NFD-E (Chen, Toueg and Aguilera, 2002), phi-accrual (Hayashibara et al., 2004), SWIM without gossip",
-		Starter: declare.Starter{Set: []string{"duration=1m", "faults=[{crash: 1}]"}},
+		Starter: declare.Starter{Set: []string{"duration=1m", "faults=[{kind: stop, node: 1, up: 5s..6s}]"}}, // at any phase of the heartbeats
 		Roles:   []string{"trusting", "suspecting"},
 	})
 }

@@ -109,6 +109,33 @@ func (s *Seen) InFlight(i int) bool {
 	return s.waits[i].UnderWay && !s.backlog && s.waits[i].Length() < s.longest
 }
 
+// The names of the metrics of [Seen.ReadsAndWrites].
+const (
+	ReadsName  = "read availability"
+	WritesName = "write availability"
+)
+
+// ReadsAndWrites splits the availability into that of reads and that of writes. It leaves out a kind without operations.
+func (s *Seen) ReadsAndWrites() (list []declare.Measure) {
+	add := func(name, unit string, writes bool) {
+		var due, succeeded float64
+		for i := s.first; i < len(s.history); i++ {
+			if op := &s.history[i]; op.Op.Kind.Writes() == writes && !s.InFlight(i) {
+				due++
+				if op.Outcome == check.OK {
+					succeeded++
+				}
+			}
+		}
+		if due > 0 {
+			list = append(list, declare.Share(name, unit, succeeded, due).As(measure.KindShare))
+		}
+	}
+	add(ReadsName, "of reads", false)
+	add(WritesName, "of writes", true)
+	return list
+}
+
 // Measures returns the client-side metrics.
 func (s *Seen) Measures() []declare.Measure {
 	count := func(name string, n int) declare.Measure { return declare.Count(name, "operations", n) }

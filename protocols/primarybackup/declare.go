@@ -67,6 +67,15 @@ func (c Config) helpers() []declare.Helper {
 	return []declare.Helper{{Node: 0, Name: "view service"}}
 }
 
+// unshown implements declare.Instance.Unshown.
+func (p Params) unshown(value func(string) float64) string {
+	failedOver := value("promotions") > 0 && value("mean nodes down") > 0 // a switchover loses nothing
+	if p.Replication != "async" || p.Lag > 0 || !failedOver || value(declare.WritesLost) != 0 {
+		return ""
+	}
+	return "no write was lost, since each leaves for the backups with its acknowledgment; to delay them, set params.lag: 500ms"
+}
+
 func build(p Params, nodes int) (declare.Instance, error) {
 	cfg := p.config(nodes)
 	if err := errors.Join(declare.AtLeast("primary-backup", 1, nodes), cfg.Validate()); err != nil {
@@ -77,6 +86,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		Properties:  append(cfg.Properties(), cfg.Coverage()...),
 		Watch:       func() declare.Watcher { return &failoverWatch{NewWatch()} },
 		Unreachable: cfg.unreachable(),
+		Mode:        p.Replication + " replication",
+		Unshown:     p.unshown,
 		Serving:     cfg.Serving,
 		Progress:    cfg.resolved().progress(),
 		ServesAt:    servesAt,

@@ -67,7 +67,7 @@ func (c Config) Covers(demand []declare.Demand) declare.Coverage {
 		}
 		return share
 	}
-	return declare.Coverage{Unserved: unserved, Note: note}
+	return declare.Coverage{Unserved: unserved, Note: note, Passive: true}
 }
 
 // spread adds each part of the demand to the range of its key.
@@ -99,7 +99,7 @@ func (c ABDConfig) Covers(demand []declare.Demand) declare.Coverage {
 		m.add(d.Operation, d.Share)
 	}
 	writesBack := c.WriteBack && m.puts > 0 // a read of a key that was never written has nothing to write back
-	return declare.Coverage{Unserved: func(v sim.View, id sim.NodeID) float64 {
+	return declare.Coverage{Passive: true, Unserved: func(v sim.View, id sim.NodeID) float64 {
 		reads, writes := c.quorumsOf(v, id)
 		return m.unserved(reads && (writes || !writesBack), c.putsAt(v, id))
 	}}

@@ -69,6 +69,21 @@ func majorities(n int) []string {
 	}
 }
 
+// unshown implements declare.Instance.Unshown.
+func (p Params) unshown(value func(string) float64) string {
+	votes := p.Replicas
+	if len(p.Votes) > 0 {
+		votes = 0
+		for _, v := range p.Votes {
+			votes += v
+		}
+	}
+	if p.Read+p.Write > votes || value("stale reads") != 0 {
+		return ""
+	}
+	return "R + W <= N allows stale reads, but they need a replica that lags; try --network async"
+}
+
 func build(p Params, nodes int) (declare.Instance, error) {
 	c := p.config(nodes)
 	if err := errors.Join(declare.AtLeast("quorum", 1, nodes), c.Validate()); err != nil {
@@ -86,6 +101,8 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		ServesAt:    c.ServesAt,
 		Covers:      c.Covers,
 		Lacks:       lacks,
+		Mode:        fmt.Sprintf("N=%d, R=%d, W=%d", p.Replicas, p.Read, p.Write),
+		Unshown:     p.unshown,
 	}), nil
 }
 

@@ -14,6 +14,7 @@ type Track struct {
 	From     sim.Time            // skip the time before this
 	Settled  bool                // also skip the time until the service next serves with all servers up
 	Begins   bool                // also skip the time before the service first serves or has a fault, so that startup is not an outage
+	Passive  bool                // treat every process as [Passive]
 
 	// Leadership returns the term of the latest leader that is up, or 0, and whether a majority still hears that leader,
 	// so that no election is due. If it is nil, no downtime is attributed to Impaired.
@@ -168,10 +169,13 @@ func (t *Track) changed(v sim.View) bool {
 		return false
 	}
 	now := version{incarnation: v.Incarnation(id), known: true}
-	switch p := v.Process(id).(type) {
-	case Passive:
-	case sim.Versioned:
-		now.number = p.Version()
+	process := v.Process(id)
+	_, isPassive := process.(Passive)
+	versioned, hasVersion := process.(sim.Versioned)
+	switch {
+	case isPassive || t.Passive && process != nil:
+	case hasVersion:
+		now.number = versioned.Version()
 	default: // it is down, or has no version
 		t.versions[id] = version{}
 		return true
