@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"html"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -106,7 +107,8 @@ func slug(s string) string {
 const fewest = 3
 
 func (w *page) contents(sections []Section, ids []string) {
-	if len(sections) < fewest {
+	isFolded := func(s Section) bool { return s.Folded } // folded sections are their own table of contents
+	if len(sections) < fewest || slices.ContainsFunc(sections, isFolded) {
 		return
 	}
 	w.put("<nav aria-label=\"Contents\">\n<ul class=\"contents\">\n")
@@ -119,10 +121,21 @@ func (w *page) contents(sections []Section, ids []string) {
 }
 
 func (w *page) section(s *Section, id string) {
-	if s.Heading == "" {
+	heading := `<h2 id="` + text(id) + `">` + text(s.Heading) + "</h2>"
+	end := "</section>\n"
+	switch {
+	case s.Heading == "":
 		w.put("<div>\n")
-	} else {
-		w.put("<section>\n<h2 id=\"", text(id), `">`, text(s.Heading), "</h2>\n")
+		end = "</div>\n"
+	case s.Folded:
+		w.put("<details>\n<summary>", heading, "</summary>\n")
+		end = "</details>\n"
+	default:
+		w.put("<section>\n", heading, "\n")
+	}
+	isBeside := s.Beside && len(s.Figures) > 0
+	if isBeside {
+		w.put(`<div class="beside">`, "\n<div>\n")
 	}
 	for _, p := range s.Text {
 		w.put("<p>", text(p), "</p>\n")
@@ -133,17 +146,19 @@ func (w *page) section(s *Section, id string) {
 	for _, g := range s.More {
 		w.grid(g, s.Heading)
 	}
+	if isBeside {
+		w.put("</div>\n")
+	}
 	for i := range s.Figures {
 		w.figure(&s.Figures[i])
+	}
+	if isBeside {
+		w.put("</div>\n")
 	}
 	if s.Code != "" {
 		w.put(`<div class="scroll" role="group" tabindex="0" aria-label="`, text(label(s.Heading, "text")), `"><pre>`, text(s.Code), "</pre></div>\n")
 	}
-	if s.Heading == "" {
-		w.put("</div>\n")
-		return
-	}
-	w.put("</section>\n")
+	w.put(end)
 }
 
 // label returns the accessible name of a scrolling region, based on the heading above it.

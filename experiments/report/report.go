@@ -15,6 +15,9 @@ type Section struct {
 	More    []*Grid // additional tables, each with a caption
 	Figures []Figure
 	Code    string // preformatted text, such as a scenario or a command
+
+	Folded bool // a page shows only the heading until the reader opens it
+	Beside bool // a wide page shows the figures next to the rest, and no higher than the screen
 }
 
 // Grid is a table.
