@@ -8,11 +8,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"lightcone/cmd/internal/caveats"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
-	"lightcone/internal/deadservice"
+	"lightcone/internal/caveats"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -79,16 +78,20 @@ func (c *command) notes(list []string) {
 	}
 }
 
-// warnings prints the notes about a dead service.
-func (c *command) warnings(list []string) {
-	for _, warning := range list {
+// warnings prints the notes that come before the figures.
+func (c *command) warnings(notes shownNotes) {
+	for _, damage := range notes.damage {
+		fmt.Fprintln(c.out, wrapped("damage: "+damage))
+	}
+	for _, warning := range notes.warnings {
 		fmt.Fprintln(c.out, wrapped("warning: "+warning))
 	}
 }
 
 // shownNotes holds the notes of a run or a sweep, by where they are printed.
 type shownNotes struct {
-	warnings []string // about a dead service; they come first
+	damage   []string // they come first
+	warnings []string // they follow the damage
 	others   []string // they follow the results
 	hidden   int      // the number that only --verbose prints
 }
@@ -96,12 +99,14 @@ type shownNotes struct {
 // chooseNotes shows all notes with verbose, and otherwise the few that change how the results read.
 func chooseNotes(notes []string, verbose bool) shownNotes {
 	const mostWarnings = 3
-	warnings, others := deadservice.Split(notes)
+	sorted := caveats.Sort(notes)
+	shown := shownNotes{damage: sorted.Damage, warnings: sorted.Warnings, others: sorted.Others}
 	if !verbose {
-		warnings = warnings[:min(len(warnings), mostWarnings)]
-		others = caveats.Brief(others, lineWidth-len("note: "))
+		shown.warnings = shown.warnings[:min(len(shown.warnings), mostWarnings)]
+		shown.others = caveats.Brief(shown.others, lineWidth-len("note: "))
 	}
-	return shownNotes{warnings: warnings, others: others, hidden: len(notes) - len(warnings) - len(others)}
+	shown.hidden = len(notes) - len(shown.damage) - len(shown.warnings) - len(shown.others)
+	return shown
 }
 
 // where prints the names of the files that were written.

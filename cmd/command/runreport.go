@@ -4,29 +4,26 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"lightcone/experiments/insight"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	"lightcone/internal/given/answer"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/models/fault"
-	"lightcone/protocols/meter"
 	"lightcone/sim"
 )
 
 // The limits of the default report of a run. Failed checks and the chosen notes are never left out to meet them.
 const (
-	briefLines   = 20
-	briefMetrics = 6
-	briefFaults  = 4
+	briefLines  = 24
+	briefFaults = 4
 )
 
 // runReport holds what the run and replay commands print.
@@ -43,36 +40,45 @@ type runReport struct {
 	replay, hunt string // commands to copy; hunt is "" if a hunt cannot minimize the failure
 }
 
-// report prints the result of a run: the verdict, the failure if there is one, the checks, the metrics and where to find more.
+// report prints the result of a run: the verdict, what was simulated, any failure, damage or warning, the figures, the
+// checks, and where to find more.
 func (c *command) report(r runReport) {
 	paint := painter(colors(c.out))
+	overview := r.Overview()
 	head := c.captured(func(c *command) {
 		c.headline(r, paint)
 		c.failure(r)
-		c.checks(r, paint)
 		c.givenExecution(answer.Of(r.Trace, r.Plan.Scenario.Params))
+		c.overview(overview.Requests)
 	})
-	notes := c.captured(func(c *command) { c.notes(chooseNotes(r.Notes(), r.verbose).others) })
+	tail := c.captured(func(c *command) {
+		c.notes(chooseNotes(r.Notes(), r.verbose).others)
+		c.checks(r, paint)
+		fmt.Fprint(c.out, derivedLines(r.Plan.Scenario.Derived()))
+	})
 	unprinted := strings.TrimPrefix(head, r.announced) // all of it, if minimizing changed the verdict
 	if r.verbose {
-		fmt.Fprint(c.out, unprinted, notes)
+		fmt.Fprint(c.out, unprinted, tail)
 		c.findings(r.Account.Findings)
-		c.metricTable(r, r.Listed(), paint)
+		c.metricTable(r, r.Listed(), nil, paint)
 		c.account(&r.Account)
+		fmt.Fprintln(c.out)
 		c.footer(r)
 		return
 	}
 	foot := c.captured(func(c *command) { c.footer(r) })
-	room := briefLines - strings.Count(head+notes+foot, "\n")
+	room := briefLines - lineCount(head+tail+foot)
+	const fewestMetrics = 3 // a run that passed has nothing more important to say
 	var metrics string
-	for key := keyMetrics(r.Outcome); len(key) > 0 && metrics == ""; key = key[:len(key)-1] {
-		if text := c.captured(func(c *command) { c.metricTable(r, key, paint) }); strings.Count(text, "\n") <= room {
+	for key := overview.Metrics; len(key) > 0 && metrics == ""; key = key[:len(key)-1] {
+		text := c.captured(func(c *command) { c.metricTable(r, key, overview.Details, paint) })
+		if lineCount(text) <= room || len(key) <= fewestMetrics && r.Overall() == sim.Pass {
 			metrics = text
 		}
 	}
 	fmt.Fprint(c.out, unprinted, metrics)
-	c.findings(briefFindings(&r.Account, room-strings.Count(metrics, "\n")-1))
-	fmt.Fprint(c.out, notes, foot)
+	c.findings(briefFindings(&r.Account, room-lineCount(metrics)-1))
+	fmt.Fprint(c.out, tail, foot)
 }
 
 // captured returns what print writes to standard output.
@@ -92,16 +98,21 @@ func (c *command) announce(r runReport) string {
 	return text
 }
 
-// headline prints the verdict of a run, any warning about a dead service, and the checks that failed.
+// headline prints the verdict of a run, what was simulated, any damage or warning, and the checks that failed.
 func (c *command) headline(r runReport, paint painter) {
 	notes := chooseNotes(r.Reservations(), r.verbose)
 	suffix := reserved(notes.others)
-	if len(notes.warnings) > 0 {
+	switch {
+	case len(notes.damage) > 0 && r.Overall() == sim.Pass:
+		suffix = ", with damage"
+	case len(notes.warnings) > 0:
 		suffix = ", with a warning"
 	}
 	fmt.Fprintf(c.out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.verdict), suffix)
-	c.warnings(notes.warnings)
-	fmt.Fprint(c.out, derivedLines(r.Plan.Scenario.Derived()))
+	for _, line := range scenario.SetupLines(r.Plan.Scenario.Setup()) {
+		fmt.Fprintln(c.out, wrapped(line))
+	}
+	c.warnings(notes)
 	if exitCode(r.Overall()) == exitPass {
 		return
 	}
@@ -166,7 +177,10 @@ func (c *command) checks(r runReport, paint painter) {
 	var t table
 	names := map[sim.Verdict][]string{}
 	for _, v := range r.ShownVerdicts() {
-		names[v.Verdict] = append(names[v.Verdict], v.Label())
+		lacksAppends := v.Verdict == sim.Unseen && v.Name == "effects-once" // as most workloads do
+		if !lacksAppends || slices.Contains(r.Plan.Scenario.Checks, v.Name) {
+			names[v.Verdict] = append(names[v.Verdict], v.Label())
+		}
 		if r.verbose && !scenario.Failed(v.Verdict) {
 			t.row(paint.verdict(v.Verdict), v.Label(), v.Detail)
 		}
@@ -176,8 +190,9 @@ func (c *command) checks(r runReport, paint painter) {
 		t.print(c.out)
 		return
 	}
+	fmt.Fprintln(c.out)
 	if passed := names[sim.Pass]; len(passed) > 0 {
-		fmt.Fprintln(c.out, nameLine(prose.Count(len(passed), "check")+" passed: ", passed))
+		fmt.Fprintln(c.out, passedLine(r.Outcome, passed))
 	}
 	for _, v := range r.Verdicts {
 		if v.Name == checkReplay && v.Verdict == sim.Pass {
@@ -187,6 +202,23 @@ func (c *command) checks(r runReport, paint painter) {
 	if unreached := names[sim.Unseen]; len(unreached) > 0 {
 		fmt.Fprintln(c.out, nameLine(result.VerdictLabel(sim.Unseen)+": ", unreached))
 	}
+}
+
+// passedLine counts the checks that passed, and names the consistency that was checked, or else the first. After damage, a
+// name could seem to deny it.
+func passedLine(o *scenario.Outcome, passed []string) string {
+	line := prose.Count(len(passed), "check") + " passed"
+	if len(caveats.Sort(o.Reservations()).Damage) > 0 {
+		return line
+	}
+	name := passed[0]
+	if consistency := o.Consistency(); len(consistency) > 0 {
+		name = runs.CheckLabel(consistency[0])
+	}
+	if len(passed) == 1 {
+		return line + ": " + name
+	}
+	return fmt.Sprintf("%s: %s; and %d more", line, name, len(passed)-1)
 }
 
 // givenExecution prints the timestamps and the concurrent pairs of a given execution, or the snapshot of given transfers.
@@ -221,78 +253,9 @@ func nameLine(label string, names []string) string {
 	return line
 }
 
-// headlineMetrics lists the general metrics that a brief report prefers, the most important first.
-var headlineMetrics = []string{meter.AvailabilityName, result.ByTimeName, insight.ThroughputName, meter.MedianName, meter.TailName,
-	result.BottleneckName, insight.RecoveryName, insight.HeadroomName, meter.ServedName, result.OutagesName, result.MTTRName, meter.StaleName, meter.AskedName, meter.MessagesName}
-
-// costMetrics lists the metrics that show what faults cost, the most important first. In a run with faults, they come
-// before the other headline metrics, unless the cost is nothing.
-var costMetrics = []string{"takeover", "downtime", result.LongestName, "writes lost", "detection time", "overall query accuracy"}
-
-// headlinesOf returns the general metrics that a run's brief report prefers, the most important first.
-func headlinesOf(o *scenario.Outcome) []string {
-	if len(o.Plan.Faults) == 0 {
-		return headlineMetrics
-	}
-	value := map[string]float64{}
-	for _, m := range o.Measures {
-		value[m.Name] = m.Value
-	}
-	first := []string{meter.AvailabilityName, result.ByTimeName}
-	const rounding = 1e-9
-	if value[result.ByOperationName] > value[result.ByTimeName]+rounding {
-		first = append(first, result.ByOperationName)
-	}
-	first = append(first, meter.ServedName)
-	for _, name := range costMetrics {
-		if value[name] > 0 {
-			first = append(first, name)
-		}
-	}
-	return append(first, headlineMetrics...)
-}
-
-// keyMetrics returns the few metrics of a run that matter most, in this order: those that differ from their expected value, those
-// that the scenario names, those that have an expected value, the headline metrics, and the protocol's own.
-func keyMetrics(o *scenario.Outcome) []result.Measure {
-	s := o.Plan.Scenario
-	named := slices.Clone(s.Measure)
-	if s.Until != "" {
-		named = append(named, "time until "+s.Until)
-	}
-	for _, e := range s.Expect {
-		named = append(named, e.Measure)
-	}
-	for _, p := range s.Plot {
-		named = append(named, p.Metrics()...)
-	}
-	headlines := headlinesOf(o)
-	rank := func(m result.Measure) int {
-		switch {
-		case result.Agree(m) == result.Differs:
-			return -3
-		case runs.AnyRefersTo(named, m.Name):
-			return -2
-		case !math.IsNaN(m.Expected) && m.Name != result.ByProbesName:
-			return -1
-		case m.Name == insight.ThroughputName && s.Processor == nil && s.Disk.Sync == "" && len(o.History) > 0:
-			// Nothing limits the throughput, so it only repeats the clients' load.
-		case slices.Contains(headlines, m.Name) || !slices.Contains(result.ClientsSee, m.Name) && !o.Account.Tabled[m.Name]:
-			return result.Rank(headlines, m.Name)
-		}
-		return len(headlines) + 1
-	}
-	list := slices.DeleteFunc(slices.Clone(o.Measures), func(m result.Measure) bool {
-		noCrash := m.Name == result.NodesDownName && m.Value == 0 && rank(m) >= 0
-		return math.IsNaN(m.Value) || noCrash
-	})
-	slices.SortStableFunc(list, func(a, b result.Measure) int { return cmp.Compare(rank(a), rank(b)) })
-	return list[:min(len(list), briefMetrics)]
-}
-
 // metricTable prints metrics with their confidence intervals and expected values. With verbose it adds their ids,
 // and explains lower bounds and missing intervals.
-func (c *command) metricTable(r runReport, metrics []result.Measure, paint painter) {
+func (c *command) metricTable(r runReport, metrics []result.Measure, details map[string]string, paint painter) {
 	if len(metrics) == 0 {
 		return
 	}
@@ -304,13 +267,19 @@ func (c *command) metricTable(r runReport, metrics []result.Measure, paint paint
 	t.row("metric", "value", "unit", result.HeadingConfidence, result.HeadingErrors, "expected", "", "id")
 	for _, m := range metrics {
 		agreement := paint.agreement(result.Agree(m))
+		id := ids[m.Name]
+		detail := details[m.Name]
 		m = r.Covered(result.InReadableUnit(m))
 		value, within, expected := result.Cells(m)
 		over := ""
 		if m.Level == 0 {
 			within, over = over, within
 		}
-		t.row(runs.MetricLabel(m.Name), value, afterValue(m.Unit), within, over, expected, agreement, ids[m.Name])
+		unit := afterValue(m.Unit)
+		if detail != "" {
+			unit += " (" + detail + ")"
+		}
+		t.row(runs.MetricLabel(m.Name), value, unit, within, over, expected, agreement, id)
 	}
 	t.trim()
 	fmt.Fprintln(c.out)
@@ -358,7 +327,7 @@ func briefFindings(a *scenario.Account, lines int) (list []string) {
 
 // footer prints what identifies the run, and where to find the rest of its results.
 func (c *command) footer(r runReport) {
-	fmt.Fprintf(c.out, "\ndigest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
+	fmt.Fprintf(c.out, "digest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
 	hidden := chooseNotes(r.Notes(), r.verbose).hidden
 	switch {
 	case r.verbose:

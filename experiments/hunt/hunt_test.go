@@ -189,10 +189,10 @@ faults:
 - {kind: pause, up: 8s, down: 1s}
 `
 	run := scenariotest.Executed(t, scenariotest.Planned(t, text))
-	require.Len(t, run.Reservations(), 3) // a hunt does not look for the second, a dead service
+	reservations := run.Reservations() // a hunt does not look for those that need metrics
 	found, err := (&Hunt{Scenario: scenariotest.ScenarioOf(t, text), First: 1, Last: 3}).Run()
 	require.NoError(t, err)
-	want := []string{"in 3 of 3 runs: no operation both started and completed during a fault, so the client history tests only the time before and after", run.Reservations()[2]}
+	want := []string{"in 3 of 3 runs: no operation both started and completed during a fault, so the client history tests only the time before and after", reservations[len(reservations)-1]}
 	require.Equal(t, want, found.Notes())
 	require.Contains(t, want[1], "pause at the same instant")
 }

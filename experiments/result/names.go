@@ -31,10 +31,20 @@ const (
 const SyncedSkewName = "max clock skew once synchronized"
 
 // OfOutages lists the metrics that show nothing but success until there is an outage.
-var OfOutages = []string{ByTimeName, ByProbesName, ByRequestName, UnavailabilityName, OutagesName, LongestName, meter.AvailabilityName, meter.ServedName}
+var OfOutages = []string{ByTimeName, ByProbesName, ByRequestName, UnavailabilityName, OutagesName, LongestName, meter.AvailabilityName, meter.ServedName,
+	meter.ReadsName, meter.WritesName}
+
+// OfAvailability lists the metrics for which a run must follow its service's outages.
+var OfAvailability = []string{ByTimeName, ByProbesName, ByRequestName, ByOperationName, UnavailabilityName, NinesName, OutagesName, LongestName, MTTFName, MTTRName}
+
+// Tallies lists the metrics that count a run's activity, and say nothing about its outcome.
+var Tallies = []string{
+	"nodes that were up", NodesDownName, "local events", "messages sent", "messages received", "heartbeats sent", "heartbeats received",
+	"commands", "terms", "views", meter.AskedName, meter.OKName, meter.FailedName, meter.UnknownName, meter.UnderWayName,
+}
 
 // ClientsSee lists the metrics that describe the clients' experience, the most important first.
-var ClientsSee = []string{meter.AvailabilityName, meter.ServedName, ByTimeName, meter.MedianName, meter.TailName, meter.MeanName, meter.P95Name, meter.P999Name, meter.MaximumName, meter.ErrorRateName, meter.StaleName, meter.EndedName, ByRequestName,
+var ClientsSee = []string{meter.AvailabilityName, meter.ServedName, ByTimeName, meter.MedianName, meter.TailName, meter.ReadsName, meter.WritesName, meter.MeanName, meter.P95Name, meter.P999Name, meter.MaximumName, meter.ErrorRateName, meter.StaleName, meter.EndedName, ByRequestName,
 	LongestName, OutagesName, MTTFName, MTTRName, NinesName, UnavailabilityName, ByProbesName, ExcusedName, ByOperationName,
 	meter.AskedName, meter.OKName, meter.FailedName, meter.UnknownName, meter.UnderWayName, meter.AttemptsPerName, meter.MessagesName, meter.BetweenName,
 	meter.OKMeanName, meter.OKMedianName, meter.OKP95Name, meter.OKTailName, meter.OKP999Name}

@@ -1,6 +1,8 @@
 package result
 
 import (
+	"math"
+	"slices"
 	"strings"
 
 	"lightcone/experiments/report"
@@ -16,13 +18,22 @@ func Sentences(notes []string) []string {
 	return list
 }
 
-// measuresAbout explains the columns of the table of metrics.
-const measuresAbout = "The 95 % confidence intervals come from the variation between successive parts of this run, and do not account for one-off events such as " +
-	"an outage. Counts, extremes and lower bounds have none. A metric agrees with its expected value if the two are within 4 standard errors."
+// The explanations of the columns of the table of metrics.
+const (
+	intervalsAbout = "The 95 % confidence intervals come from the variation between successive parts of this run, and do not account for one-off events such as " +
+		"an outage. Counts, extremes and lower bounds have none."
+	agreementAbout = "A metric agrees with its expected value if the two are within 4 standard errors."
+)
 
-// MeasuresText explains the columns of a report's table of metrics.
+// MeasuresText explains those columns that a report's table of metrics has.
 func MeasuresText(measures []Measure) []string {
-	list := []string{measuresAbout}
+	var list []string
+	if slices.ContainsFunc(measures, func(m Measure) bool { return m.Low < m.High }) {
+		list = append(list, intervalsAbout)
+	}
+	if slices.ContainsFunc(measures, func(m Measure) bool { return !math.IsNaN(m.Expected) }) {
+		list = append(list, agreementAbout)
+	}
 	if text := Bounded(measures); text != "" {
 		list = append(list, text+".")
 	}

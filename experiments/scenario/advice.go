@@ -29,6 +29,9 @@ func (s *Scenario) advised(problems document.Problems) document.Problems {
 			p.Want = "a protocol, as in protocol: raft (lightcone list protocols)"
 			if s.document.Get("clocks") != nil && s.document.Get("clients") == nil {
 				p.Want = "a protocol; for clocks alone, write protocol: idle"
+				for _, c := range s.equalClocks() { // the run would only lead to another attempt
+					p.Want += "; also, " + c.Text
+				}
 			}
 		case s.system == nil && !s.catalog.hasSection(s.document):
 			p.Want = s.catalog.oneProtocol(s.Protocol)

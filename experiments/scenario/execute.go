@@ -10,7 +10,6 @@ import (
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
-	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
 
@@ -55,9 +54,6 @@ func Hex(digest uint64) string { return fmt.Sprintf("%016x", digest) }
 // judge collects the verdicts on the properties, on how the run ended, and on the built-in checks.
 func (o *Outcome) judge(view sim.View) {
 	for _, r := range o.Result.Properties {
-		if r.Name == measure.PropertyName {
-			continue // it only measures, and cannot fail
-		}
 		if declare.IsOutside(r.Name) {
 			o.Verdicts = append(o.Verdicts, result.LeftModel(r)...)
 			continue
@@ -117,6 +113,7 @@ func (o *Outcome) analyse(a *Analysis, v sim.View) error {
 		}
 		o.Measures = append(o.Measures, m)
 	}
+	o.labels = r.Labels
 	o.Verdicts = append(o.Verdicts, r.Verdicts...)
 	o.Files, o.Picture = append(o.Files, r.Files...), r.Picture
 	return nil

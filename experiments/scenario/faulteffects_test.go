@@ -46,9 +46,10 @@ func TestFaultsThatDoNothing(t *testing.T) {
 func TestClientsThatAskInTheWrongPlace(t *testing.T) {
 	const dead = "protocol: raft\nnodes: 3\nduration: 20s\nnetwork: {latency: 5ms}\nfaults: [{kind: crash, node: follower, at: 1s}]\n"
 	o := executed(t, planned(t, dead+"clients: {count: 3, timeout: 500ms, retry: {policy: fixed, base: 50ms}}\n"))
-	require.Len(t, o.Notes(), 2)
-	require.Contains(t, o.Notes()[0], "clients were served for")
-	require.Contains(t, o.Notes()[1], "clients.sticky")
+	require.Len(t, o.Notes(), 3)
+	require.Contains(t, o.Notes()[0], "clients do not retry writes")
+	require.Contains(t, o.Notes()[1], "clients were served for")
+	require.Contains(t, o.Notes()[2], "clients.sticky")
 	asked, wrong := 0, 0 // counts only requests whose server the client chose itself
 	leader := sim.Nobody
 	for i := range o.Trace.Events {

@@ -157,6 +157,20 @@ func (o *Outcome) throughput() result.Measure {
 
 const throughputName = "throughput"
 
+// addReadsAndWrites adds the availability of reads and that of writes, unless the protocol has metrics of those names.
+func (o *Outcome) addReadsAndWrites() {
+	if o.seenAtEnd == nil {
+		return
+	}
+	for _, m := range o.seenAtEnd.ReadsAndWrites() {
+		if o.Has(m.Name) {
+			o.studied = append(o.studied, m.Name)
+		} else {
+			o.Measures = append(o.Measures, m)
+		}
+	}
+}
+
 // LoadVaries reports whether a load curve changes the rate after the warm-up, so that the run has no steady state.
 func (s *Scenario) LoadVaries() bool {
 	return s.Clients != nil && s.Clients.curve != nil && s.Clients.curve.Varies(time.Duration(s.WarmUp), time.Duration(s.Duration))

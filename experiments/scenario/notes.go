@@ -72,8 +72,10 @@ func (o *Outcome) markNothingToCheck() {
 	}
 }
 
-// Covered adds "in the whole run" to the unit of a metric that includes the warm-up, if the scenario has one.
+// Covered returns a metric as a table shows it. It adds "in the whole run" to the unit of a metric that includes the warm-up,
+// if the scenario has one, and replaces the name with the study's label for it.
 func (o *Outcome) Covered(m result.Measure) result.Measure {
+	m.Name = cmp.Or(o.labels[m.Name], m.Name)
 	if m.WholeRun && o.Plan.Scenario.WarmUp > 0 {
 		m.Unit = strings.TrimSpace(m.Unit + " in the whole run")
 	}
@@ -88,10 +90,13 @@ func (o *Outcome) metricCaveats() (list []notes.Caveat) {
 		}
 	}
 	s := o.Plan.Scenario
-	if o.Served == nil || s.Availability.Works != "" { // a block diagram means just what it says
+	if o.Served == nil || s.availability().Works != "" { // a block diagram means just what it says
 		return list
 	}
 	list = append(list, notes.LateStart(o.Served, s.availabilityFrom())...)
+	if s.Clients != nil && s.Availability == nil { // clientCaveats compares the two figures that such a run shows
+		return list
+	}
 	if s.Clients != nil {
 		list = append(list, notes.PartialOutages(o.Served, o.Measures)...)
 	}

@@ -7,15 +7,10 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"lightcone/experiments/internal/origin"
-	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
-	"lightcone/experiments/scenario/internal/render"
-	"lightcone/internal/deadservice"
-	"lightcone/internal/given/answer"
 	"lightcone/internal/prose"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
@@ -36,7 +31,7 @@ type Outcome struct {
 	Picture  trace.Options // how to draw the trace
 	Trace    *trace.Trace  // nil unless recorded
 	Trail    trace.Trail
-	Served   *measure.Report // the availability of the service; nil unless the scenario measures it
+	Served   *measure.Report // the availability of the service; nil unless it is measured
 	Hunt     *origin.Hunt    // the hunt that found the run, for its repro; may be nil
 
 	Account Account // empty without a System
@@ -47,11 +42,13 @@ type Outcome struct {
 
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample
-	waits           []kv.Wait   // one per operation in History, followed past the end if possible; nil for a Quick run
-	seenAtEnd       *meter.Seen // set only while the run is being concluded; nil without clients
-	studied         []string    // the metrics that the study returned
-	unscripted      int         // requests of clients.requests that were never sent
-	unsent          int         // requests of clients.trace that were due while their client was down
+	waits           []kv.Wait         // one per operation in History, followed past the end if possible; nil for a Quick run
+	seenAtEnd       *meter.Seen       // set only while the run is being concluded; nil without clients
+	studied         []string          // the metrics that the study returned, or whose names the protocol has taken
+	labels          map[string]string // the study's Report.Labels
+	listed          []int             // the indexes in History of the requests of clients.requests
+	unscripted      int               // requests of clients.requests that were never sent
+	unsent          int               // requests of clients.trace that were due while their client was down
 }
 
 // counterexample is the counterexample of a failed check.
@@ -182,34 +179,6 @@ func (o *Outcome) ShownVerdicts() []result.Verdict {
 	})
 }
 
-// Report returns the run's report: the scenario's question, the verdicts, the metrics with their expected values, the
-// plots and diagrams found in files, the scenario, and how to replay the run.
-func (o *Outcome) Report(files []result.File) *report.Document {
-	s := o.Plan.Scenario
-	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, o.Headline(sim.Verdict.String)), Lead: s.About}
-	add := func(section report.Section, there bool) {
-		if there {
-			d.Sections = append(d.Sections, section)
-		}
-	}
-	warnings, others := deadservice.Split(o.Notes())
-	add(report.Section{Heading: "Warning", Text: result.Sentences(warnings)}, len(warnings) > 0)
-	given := answer.Of(o.Trace, s.Params)
-	add(render.Answer(given), len(given.Sentences) > 0)
-	add(report.Section{Heading: "Verdicts", Text: result.Sentences(others), Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
-	add(report.Section{Heading: "Notes", Text: result.Sentences(others)}, len(o.ShownVerdicts()) == 0 && len(o.Verdicts) > 0 && len(others) > 0)
-	add(report.Section{Heading: "Metrics", Text: result.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
-	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
-	figures := slices.Concat(o.Account.Figures, slices.DeleteFunc(result.RunFigures(files), func(f report.Figure) bool {
-		return slices.ContainsFunc(o.Account.Figures, func(own report.Figure) bool { return own.Name == f.Name })
-	}))
-	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
-	add(render.Faults(o.Plan.hits.Text(o.Plan.Faults), o.Account.Losses, o.Plan.Named), len(o.Plan.Faults) > 0)
-	add(report.Section{Heading: "Scenario", Text: result.OverridesText(s.Set()), Code: s.Source()}, true)
-	add(o.runSection(), true)
-	return d
-}
-
 // InAll returns the verdict that a sweep records for the run. If the run stopped early because the scenario's "until"
 // property became true, other properties that it did not reach are ignored.
 func (o *Outcome) InAll() sim.Verdict {
@@ -237,20 +206,4 @@ func (o *Outcome) faultText() string {
 		text += "# " + loss + "\n"
 	}
 	return text
-}
-
-// runSection returns the report section that identifies the run and says how to replay it.
-func (o *Outcome) runSection() report.Section {
-	g := &report.Grid{Columns: []report.Column{{Name: "run"}, {Name: "value"}}}
-	for _, row := range [][2]string{
-		{"seed", fmt.Sprint(o.Plan.Seed)}, {"digest", Hex(o.Result.Digest)}, {"events", fmt.Sprint(o.Result.Events)},
-		{"virtual time", time.Duration(o.Result.Now).String()}, {"version of lightcone", Version},
-	} {
-		g.Rows = append(g.Rows, []report.Cell{{Text: row[0]}, {Text: row[1]}})
-	}
-	text := []string{"The same scenario, seed and version give the same events; real code also needs the same source and toolchain. Replay checks the digest."}
-	if o.Plan.Full {
-		text = append(text, "The study's additional runs were made at full size (--full); a replay makes them at the default size.")
-	}
-	return report.Section{Heading: "Replaying this run", Text: text, Table: g, Code: o.Plan.Scenario.catalog.Program() + " replay repro.json"}
 }

@@ -20,10 +20,14 @@ func (o *Outcome) reservations() []notes.Caveat {
 	list := slices.Concat(
 		o.unanswered(),
 		o.caveats,
+		o.setupCaveats(),
 		o.metricCaveats(),
 		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),
 		notes.Unsent(o.unscripted, "clients.requests", "the client was down, or the run had ended"),
 	)
+	if text := o.clients().Backlog(); text != "" {
+		list = append(list, notes.Plain(text))
+	}
 	if o.Plan.window == nil {
 		list = append(list, notes.MissedRoles(o.Plan.Faults, o.Plan.hits, o.Result.Now)...)
 		for _, text := range o.Plan.endings.Notes(o.Result.Now) {
@@ -32,17 +36,6 @@ func (o *Outcome) reservations() []notes.Caveat {
 		}
 	}
 	return list
-}
-
-// scriptCounter counts the requests of clients.requests that were sent.
-type scriptCounter int
-
-func (*scriptCounter) Wants(k sim.Kind) bool { return k == sim.Timeout }
-
-func (n *scriptCounter) Observe(e *sim.Event) {
-	if _, ok := e.Value.(kv.ScriptTimer); ok {
-		*n++
-	}
 }
 
 // unsent returns the number of requests in clients.trace that were due while their client was down, given how many
@@ -152,7 +145,7 @@ func (o *Outcome) Reservations() []string {
 // scenario probably does not do what its author meant. Each is a sentence without a final period. Most runs have none.
 func (o *Outcome) Notes() []string {
 	all := o.Reservations()
-	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.Account.BusyLoop, o.clients().Backlog(), o.clients().SlowAnswers(o.Measures), o.astray()} {
+	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.Account.BusyLoop, o.clients().SlowAnswers(o.Measures), o.astray()} {
 		if advice != "" {
 			all = append(all, advice)
 		}

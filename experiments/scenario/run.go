@@ -10,6 +10,7 @@ import (
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
+	"lightcone/sim/measure"
 	"lightcone/sim/trace"
 )
 
@@ -115,7 +116,7 @@ type running struct {
 	analysis  *Analysis
 	recorder  *trace.Recorder
 	clients   *kv.Recorder
-	scripted  scriptCounter
+	scripted  scriptWatch
 	caveats   []notes.Source
 	links     *notes.Links
 	trail     *trace.TrailObserver
@@ -185,7 +186,9 @@ func (p *Plan) prepare(x Execution) (*running, error) {
 func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	p := r.plan
 	o := &Outcome{Plan: p, Result: res}
-	o.Result.Properties = slices.DeleteFunc(o.Result.Properties, func(r sim.PropertyResult) bool { return r.Name == meter.ProgressName })
+	o.Result.Properties = slices.DeleteFunc(o.Result.Properties, func(r sim.PropertyResult) bool {
+		return r.Name == meter.ProgressName || r.Name == measure.PropertyName // they only observe, and cannot fail
+	})
 	if d, ok := r.measuring.stats.(Driver); ok {
 		o.History, o.waits = d.Finish(res)
 	}
@@ -195,8 +198,9 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 	}
 	if r.clients != nil {
 		o.History = r.clients.History(o.Result.Now + 1)
-		o.unsent = p.unsent(end, len(o.History)-int(r.scripted))
-		o.unscripted = len(p.Scenario.Clients.Script) - int(r.scripted)
+		o.unsent = p.unsent(end, len(o.History)-len(r.scripted.times))
+		o.unscripted = len(p.Scenario.Clients.Script) - len(r.scripted.times)
+		o.listed = r.scripted.in(o.History, p.Config.Nodes)
 	}
 	if !r.Quick {
 		if r.clients != nil {
@@ -228,9 +232,11 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 		o.Measures = append(o.Measures, o.throughput())
 	}
 	r.measuring.reportLoad(o, r.Execution)
+	o.addReadsAndWrites()
 	if !r.Quick {
 		o.collectCaveats(r.caveats, r.analysis, end)
 		o.caveats = append(o.caveats, o.deadService(r.links, end)...)
+		o.withholdLostWrites()
 	}
 	if err := o.analyse(r.analysis, end); err != nil {
 		return nil, err

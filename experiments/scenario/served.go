@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -10,12 +11,15 @@ import (
 	"unicode/utf8"
 
 	"lightcone/experiments/document"
+	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/internal/prose"
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/rare"
 	"lightcone/models/reliability"
+	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 )
@@ -178,6 +182,7 @@ func (t *tracker) covering(p *Plan) (func(sim.View) bool, error) {
 	covered := p.level(t.From)
 	t.covered = &covered
 	t.note = coverage.Note
+	t.Passive = coverage.Passive
 	return func(v sim.View) bool {
 		share := coverage.Share(v, t.Servers)
 		covered.Set(v.Now(), share)
@@ -231,7 +236,7 @@ func (p *Plan) track(a *Availability) (*tracker, error) {
 // unless the only faults are random crashes, with at most one crash process per node.
 func (p *Plan) exact() float64 {
 	s := p.Scenario
-	if s.Availability.Works == "" || s.Domains != nil || s.Budget != nil {
+	if s.availability().Works == "" || s.Domains != nil || s.Budget != nil {
 		return math.NaN()
 	}
 	down := make([]float64, s.NodeCount())
@@ -258,22 +263,53 @@ func (p *Plan) exact() float64 {
 	return document.Available(diagram)
 }
 
-// serve attaches the availability tracker, if the scenario measures availability and the run is not Quick. A recorded
-// run of a service with faults is tracked in any case, so that its report can say what the faults cost.
+// serve attaches the availability tracker, if the run measures availability.
 func (p *Plan) serve(cfg *sim.Config, x Execution) (*tracker, error) {
-	a := p.Scenario.Availability
-	isService := p.Scenario.system == nil && (p.Instance.Serving != nil || p.Instance.ServesAt != nil)
-	if a == nil && x.Record && isService && len(p.Faults) > 0 {
-		a = &Availability{}
-	}
-	if x.Quick || a == nil {
+	if x.Quick || p.Scenario.Availability == nil && !p.needsAvailability(x) {
 		return nil, nil
 	}
-	t, err := p.track(a)
+	t, err := p.track(p.Scenario.availability())
 	if t != nil {
 		t.Attach(cfg)
 	}
 	return t, err
+}
+
+// availability returns the scenario's section, or else its defaults.
+func (s *Scenario) availability() *Availability { return cmp.Or(s.Availability, &Availability{}) }
+
+// needsAvailability reports whether a run measures availability although its scenario has no such section.
+func (p *Plan) needsAvailability(x Execution) bool {
+	s := p.Scenario
+	isService := s.system == nil && (p.Instance.Serving != nil || p.Instance.ServesAt != nil)
+	switch {
+	case !isService:
+		return false
+	case x.Sweep == nil:
+		return s.mayHaveOutages() || len(p.Faults) > 0 || x.Record && s.Clients != nil
+	case slices.ContainsFunc(result.OfAvailability, func(name string) bool { return runs.AnyRefersTo(x.Sweep.NamedMetrics(), name) }):
+		return true
+	case x.Sweep.Measure != nil: // the sweep would discard the metrics
+		return false
+	}
+	return s.mayHaveOutages() || x.Sweep.variesOutages()
+}
+
+func (s *Scenario) mayHaveOutages() bool {
+	return len(s.Faults) > 0 || s.Domains != nil || s.Network.Timing != nil
+}
+
+// variesOutages reports whether a sweep compares protocols, or may have outages at only some points. The other points
+// then need the same metrics.
+func (s *Scenario) variesOutages() bool {
+	for _, f := range s.Vary {
+		for _, o := range f.Paths() {
+			if slices.Contains([]string{"protocol", "faults", "domains"}, o.Steps[0].Name) || o.Path == "network" || o.Path == "network.timing" {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // nodeNames returns the names of the nodes that run the protocol, with their regions.
@@ -309,12 +345,16 @@ func (p *Plan) Named(text string) string {
 
 // startedSlowly reports whether the time that a report skips before the service first came up should count as an outage.
 // A normal start, such as the first election, says nothing about the faults under study. A start before the network has
-// stabilized, or one that takes much of the run, is itself the result.
+// stabilized, or one that takes several elections and much of the run, is itself the result.
 func (p *Plan) startedSlowly(r *measure.Report) bool {
 	s := p.Scenario
 	from := s.availabilityFrom()
 	if s.Network.Timing != nil && s.Network.Timing.GST != nil && from < sim.Time(Drawn(s.Network.Timing.GST, p.Seed, drawGST)) {
 		return true
+	}
+	const firstElections = 3 // the first one may end in split votes
+	if progress := p.Instance.Progress; progress != nil && r.From < r.To && r.From.Sub(0) <= progress.Settles/declare.Elections*firstElections {
+		return false
 	}
 	return isSlowStart(r.From.Sub(from), max(r.To, sim.Time(s.Duration)).Sub(from))
 }

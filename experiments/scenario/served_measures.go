@@ -17,7 +17,7 @@ func (o *Outcome) servedRun() *uptime.Run {
 		Seed:         p.Seed,
 		Probes:       defaultProbes,
 		Exact:        p.exact(),
-		ByCause:      p.Instance.Majority > 0 && s.Availability.Works == "",
+		ByCause:      p.Instance.Majority > 0 && s.availability().Works == "",
 		RandomFaults: s.faultsRecur(),
 		Sampled:      s.faultsAreRandom(),
 		Memoryless:   s.faultsAreMemoryless(o.Served.Length()),
@@ -26,10 +26,10 @@ func (o *Outcome) servedRun() *uptime.Run {
 	if len(o.History) > 0 {
 		r.Requests = uptime.Requests(o.History, o.seenAtEnd)
 	}
-	if f := s.Availability.Probes; f != nil {
+	if f := s.availability().Probes; f != nil {
 		r.Probes = float64(*f)
 	}
-	if b := s.Availability.Budget; b != nil {
+	if b := s.availability().Budget; b != nil {
 		r.HasBudget = true
 		r.Excused = fault.Excused(p.RealFaults(), s.NodeCount(), *b, o.Served.To)
 	}
@@ -41,13 +41,8 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	if t == nil {
 		return nil
 	}
-	served := t.conclude(o.Plan, o.Result.Now)
-	if o.Plan.Scenario.Availability == nil {
-		o.Account.Findings = append(o.Account.Findings, uptime.Cost(served)...)
-		return nil
-	}
-	o.Served = served
-	if d, ok := stats.(Driver); ok && o.Plan.Scenario.Availability.Works == "" {
+	o.Served = t.conclude(o.Plan, o.Result.Now)
+	if d, ok := stats.(Driver); ok && o.Plan.Scenario.availability().Works == "" {
 		d.Outages(o.Served)
 	}
 	o.Simulated = o.Served
@@ -56,7 +51,11 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 		o.Served = m.Report(o.Served)
 	}
 	run := o.servedRun()
-	o.Measures = append(o.Measures, run.Measures()...)
+	for _, m := range run.Measures() {
+		if !o.Has(m.Name) { // a user's protocol may have a metric of the same name
+			o.Measures = append(o.Measures, m)
+		}
+	}
 	if t.covered != nil {
 		m := t.covered.Mean(result.ByOperationName, "of the time", o.Result.Now)
 		m.Note = t.note
@@ -70,7 +69,14 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 		return nil
 	}
 	p := o.Plan
-	files, err := run.Figures(fmt.Sprintf("%s, seed %d", p.Scenario.Name, p.Seed), p.RealFaults(), p.nodeNames())
+	draw := func() ([]result.File, error) {
+		return run.Figures(fmt.Sprintf("%s, seed %d", p.Scenario.Name, p.Seed), p.RealFaults(), p.nodeNames())
+	}
+	if p.Scenario.Availability == nil { // only the report needs plots that the scenario did not ask for
+		o.plots = append(o.plots, draw)
+		return nil
+	}
+	files, err := draw()
 	o.Files = append(o.Files, files...)
 	return err
 }

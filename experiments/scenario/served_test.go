@@ -154,10 +154,15 @@ func TestDowntimeByTerm(t *testing.T) {
 
 // Measuring availability does not change the run.
 func TestMeasuringChangesNothing(t *testing.T) {
-	with, without := runServed(t, 3, raftUnderFaults), runServed(t, 3, raftUnderFaults, "availability=null")
+	with := runServed(t, 3, raftUnderFaults)
+	plan, err := with.Plan.Scenario.Plan(3)
+	require.NoError(t, err)
+	without, err := plan.Execute(Execution{Quick: true})
+	require.NoError(t, err)
 	require.Equal(t, without.Result.Digest, with.Result.Digest)
 	require.Nil(t, without.Served)
 	require.NotEmpty(t, with.Served.Outages)
+	require.Equal(t, with.Served, runServed(t, 3, raftUnderFaults, "availability=null").Served, "faults are enough to have it measured")
 }
 
 // For idle nodes, windows do not change any measured value.

@@ -46,6 +46,7 @@ type Report struct {
 	Verdicts []result.Verdict // checks in addition to the protocol's properties
 	Files    []result.File    // plots and tables for the output directory
 	Picture  trace.Options
+	Labels   map[string]string // by metric: a longer name for tables, such as one with the settings
 }
 
 // Refuse returns an error for each of the given paths that the scenario sets. A study uses it for settings that its

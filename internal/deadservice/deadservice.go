@@ -67,9 +67,14 @@ func Split(notes []string) (warnings, others []string) {
 
 func isWarning(note string) bool {
 	for _, symptom := range []Symptom{Down, DownForWrites, AlmostNothing, NothingAtEnd} {
-		if len(note) >= len(symptom) && strings.EqualFold(note[:len(symptom)], string(symptom)) {
+		if Has(note, symptom) {
 			return true
 		}
 	}
 	return false
+}
+
+// Has reports whether a note is a warning with the given symptom.
+func Has(note string, symptom Symptom) bool {
+	return len(note) >= len(symptom) && strings.EqualFold(note[:len(symptom)], string(symptom))
 }

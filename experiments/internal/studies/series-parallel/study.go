@@ -45,6 +45,22 @@ var course = []system{
 	{"3 dependent", "parallel(common(beta=0.1, 3 * 0.95))", (1 - .1*.05) * (1 - math.Pow(.9*.05, 3))},
 }
 
+// labels names the components behind each metric.
+func labels() map[string]string {
+	return map[string]string{
+		"4 in series":                       "4 in series, each 99 % up",
+		"5 in series":                       "5 in series, each 99 % up",
+		"2 in parallel":                     "2 in parallel, each 95 % up",
+		"3 in parallel":                     "3 in parallel, each 95 % up",
+		"2 of 3":                            "2 of 3, each 99 % up",
+		"mixed":                             "1 of 3 at 95 %, 1 of 2 at 99 %, 2 of 3 at 90 %",
+		"shared front":                      "1 at 99 %, then 2 in parallel at 95 %",
+		"3 dependent":                       "3 in parallel at 95 %, with a common cause",
+		"3 tries, a minute apart":           "3 tries a minute apart, on 1 at 99 %",
+		"3 tries, if they were independent": "3 independent tries, on 1 at 99 %",
+	}
+}
+
 const (
 	independent, dependent = 3, 7 // the indices in course of the systems with three replicas
 
@@ -55,6 +71,7 @@ const (
 )
 
 func report(outages int, r *studies.Report, all []studies.DiagramWays) {
+	r.Labels = labels()
 	same := 0
 	for i, w := range all {
 		if math.Abs(w.Exact.Availability-course[i].formula) < 1e-12 {

@@ -85,7 +85,7 @@ func Attach(p *scenario.Plan) *Recorder {
 // Finish returns the overview of the finished run.
 func (r *Recorder) Finish(o *scenario.Outcome) *Overview {
 	v := &Overview{End: o.Result.Now}
-	if o.Served != nil && o.Served.Length() > 0 && o.Plan.Scenario.System() == nil {
+	if o.Plan.Scenario.Availability != nil && o.Served != nil && o.Served.Length() > 0 && o.Plan.Scenario.System() == nil {
 		v.Availability = availabilityOf(o)
 	}
 	if r.timing != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
@@ -11,8 +12,6 @@ import (
 	"lightcone/sim/brief"
 	"lightcone/sim/check"
 )
-
-const lostKind = "acknowledged writes were lost"
 
 // Damage returns a caveat for each metric that shows lost writes, two primaries or stale reads.
 func Damage(metrics ...declare.Measure) (list []Caveat) {
@@ -22,12 +21,12 @@ func Damage(metrics ...declare.Measure) (list []Caveat) {
 		}
 		switch m.Name {
 		case declare.WritesLost:
-			list = append(list, detailed(lostKind, "the latest primary lacks %s", prose.Count(int(m.Value), "write")))
+			list = append(list, detailed(caveats.LostWrites, "the latest primary lacks %s", prose.Count(int(m.Value), "write")))
 		case declare.TwoPrimaries:
 			overlap := time.Duration(m.Value * float64(time.Second))
-			list = append(list, detailed("there were two primaries at once", "both claimed the role for %v", brief.Time(overlap)))
+			list = append(list, detailed(caveats.TwoPrimaries, "both claimed the role for %v", brief.Time(overlap)))
 		case meter.StaleName:
-			list = append(list, detailed("clients read stale data", "%.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
+			list = append(list, detailed(caveats.StaleReads, "%.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
 		}
 	}
 	return list
@@ -51,7 +50,7 @@ func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []Cavea
 	if keys == 0 {
 		return nil
 	}
-	return []Caveat{detailed(lostKind, "for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
+	return []Caveat{detailed(caveats.LostWrites, "for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
 }
 
 // staleEverywhere reports whether a read of a key after the run would be stale at every replica.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/models/network"
 	"lightcone/sim"
@@ -99,10 +100,12 @@ func (t *Timing) Caveats(r Run) (list []Caveat) {
 		list = append(list, detailed("network.timing prevented message loss",
 			"%d of %s would have been lost, but the model's links are reliable", t.rescued, all))
 	}
-	if list != nil || t.adversary || t.messages == 0 {
+	// Delays that come close to the bound test it, although the model never has to shorten one.
+	reachesBound := t.claim.Delta > 0 && t.claim.GST == 0 && t.longest >= t.claim.Delta/10*9
+	if list != nil || t.adversary || reachesBound || t.messages == 0 {
 		return list
 	}
-	return []Caveat{detailed("network.timing had no effect", "%s", t.whyIdle(r.End.Now()))}
+	return []Caveat{detailed(caveats.IdleTiming, "%s", t.whyIdle(r.End.Now()))}
 }
 
 func (t *Timing) whyIdle(end sim.Time) string {

@@ -32,6 +32,45 @@ func Metrics(metrics []result.Measure, covered func(result.Measure) result.Measu
 		g.Rows = append(g.Rows, []report.Cell{{Text: runs.MetricLabel(m.Name)}, {Text: value}, {Text: m.Unit}, {Text: within}, {Text: over},
 			{Text: fmt.Sprint(m.N)}, {Text: expected}, agreement})
 	}
+	return withoutEmptyColumns(g)
+}
+
+// Leading returns the short table of a run's most important metrics. details has a few more words for some of them.
+func Leading(metrics []result.Measure, details map[string]string, covered func(result.Measure) result.Measure) *report.Grid {
+	g := &report.Grid{Columns: []report.Column{{Name: "metric"}, {Name: "value", Numeric: true}, {Name: "unit"}, {Name: "expected", Numeric: true}, {Name: "detail"}}}
+	for _, m := range metrics {
+		detail := report.Cell{Text: details[m.Name]}
+		isOff := result.Agree(m) == result.Differs
+		m = covered(result.InReadableUnit(m))
+		value, within, expected := result.Cells(m)
+		switch {
+		case isOff:
+			detail = report.Cell{Text: "differs", Mark: report.Bad}
+		case detail.Text == "" && within != "" && m.Level > 0:
+			detail.Text = fmt.Sprintf("%s (%s)", within, result.HeadingConfidence)
+		}
+		g.Rows = append(g.Rows, []report.Cell{{Text: runs.MetricLabel(m.Name)}, {Text: value}, {Text: m.Unit}, {Text: expected}, detail})
+	}
+	return withoutEmptyColumns(g)
+}
+
+// Texts returns a table whose first row holds the headings.
+func Texts(rows [][]string) *report.Grid {
+	g := &report.Grid{}
+	for _, name := range rows[0] {
+		g.Columns = append(g.Columns, report.Column{Name: name})
+	}
+	for _, texts := range rows[1:] {
+		var row []report.Cell
+		for _, text := range texts {
+			row = append(row, report.Cell{Text: text})
+		}
+		g.Rows = append(g.Rows, row)
+	}
+	return g
+}
+
+func withoutEmptyColumns(g *report.Grid) *report.Grid {
 	for i := len(g.Columns) - 1; i >= 0; i-- {
 		if !slices.ContainsFunc(g.Rows, func(row []report.Cell) bool { return row[i].Text != "" }) {
 			g.Columns = slices.Delete(g.Columns, i, i+1)

@@ -128,14 +128,36 @@ func (x *expander) loneServersClients() string {
 
 // start gives a fault without a time the first third of the run to show normal operation.
 func (x *expander) start(fault *document.Value, path string, k *document.Key) {
-	duration := durationOf(x.root.Get("duration"))
 	hasTime := slices.ContainsFunc([]string{"at", "up", "every", "trace"}, func(key string) bool { return fault.Key(key) != nil })
-	if hasTime || duration == 0 {
+	if hasTime {
+		return
+	}
+	duration := x.shortestDuration()
+	if duration == 0 {
 		return
 	}
 	at := amount.Short(rounded(duration / 3))
 	add(fault, "at", generated(at, k.Value))
-	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s, a third of the run", strings.TrimPrefix(path, "$."), at))
+	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s, a third of %s", strings.TrimPrefix(path, "$."), at, amount.Short(duration)))
+}
+
+// shortestDuration returns the duration of the run or, if a sweep varies that, of its shortest run. A fault would otherwise
+// move along with the duration.
+func (x *expander) shortestDuration() time.Duration {
+	var durations []time.Duration
+	for _, f := range factors(x.root) {
+		for _, l := range f.Levels {
+			for _, o := range l.Overrides {
+				if d := durationOf(o.Value); o.Path == "duration" && d > 0 {
+					durations = append(durations, d)
+				}
+			}
+		}
+	}
+	if len(durations) == 0 {
+		return durationOf(x.root.Get("duration"))
+	}
+	return slices.Min(durations)
 }
 
 // leader replaces the target "leader" if the protocol has no role of that name.

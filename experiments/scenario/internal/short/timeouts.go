@@ -39,7 +39,7 @@ func (x *expander) scaled(d time.Duration) time.Duration {
 func (x *expander) derive(timeouts []string) {
 	if len(timeouts) > 0 {
 		delay := amount.Short(usualDelay * time.Duration(x.pace.factor))
-		x.Derived = append(x.Derived, fmt.Sprintf("for delays of up to %s: %s", delay, strings.Join(timeouts, ", ")))
+		x.Derived = append(x.Derived, fmt.Sprintf("timeouts that allow for delays of %s: %s", delay, strings.Join(timeouts, ", ")))
 	}
 }
 
@@ -71,16 +71,21 @@ func (x *expander) longestDelay() time.Duration {
 	return max(own, x.Expansion.SweepDelay)
 }
 
-// delayFactors returns the factors of a document's sweep that can change a delay.
-func delayFactors(root *document.Value) grid.Vary {
+// factors returns the factors of a document's sweep.
+func factors(root *document.Value) grid.Vary {
 	var all grid.Vary
 	if v := root.Get("vary"); v != nil {
 		all.Fill(&document.Decoder{}, v.Clone(), "$.vary") // the scenario reports any problem
 	}
+	return all
+}
+
+// delayFactors returns the factors of a document's sweep that can change a delay.
+func delayFactors(root *document.Value) grid.Vary {
 	changesDelay := func(o document.Override) bool {
 		return slices.Contains([]string{"network", "disk", "regions"}, o.Steps[0].Name) || strings.HasPrefix(o.Path, "clients.regions")
 	}
-	return slices.DeleteFunc(all, func(f grid.Variable) bool { return !slices.ContainsFunc(f.Paths(), changesDelay) })
+	return slices.DeleteFunc(factors(root), func(f grid.Variable) bool { return !slices.ContainsFunc(f.Paths(), changesDelay) })
 }
 
 // slowestPoint returns the longest delay of a sweep. It takes the slowest level of one factor after the other.

@@ -1,4 +1,4 @@
-// Package caveats chooses the few notes that a run or a sweep prints by default.
+// Package caveats says where the notes of a run or a sweep appear, and chooses the few that it prints by default.
 //
 // It ranks notes by their text, because that is all that the saved results of any version have. A note that it does not
 // know is taken to change how the results read.
@@ -16,8 +16,9 @@ const Lines = 3
 // The ranks of notes, the most important first.
 const (
 	untested = iota // the runs show nothing, or not what their author meant
+	gap             // the two figures of availability differ
 	overload        // the numbers describe an overloaded system
-	damage          // the runs passed, but did harm
+	doubtful        // the runs passed, but perhaps by luck
 	ordinary
 	routine // the output already shows it, or the scenario asked for it
 )
@@ -28,9 +29,12 @@ var phrases = []struct {
 }{
 	{untested, regexp.MustCompile(`got a response, so|no client had an answer|nothing was tested`)},
 	{untested, regexp.MustCompile(`ha[sd] no effect|never happened|was not injected|has no time within`)},
-	{overload, regexp.MustCompile(`saturated|bottleneck|swamped|ends with a backlog`)},
-	{damage, regexp.MustCompile(`writes were lost|stale data|two primaries at once|claimed to be|outside the assumptions`)},
+	{gap, regexp.MustCompile(ClientsGotLess + "|" + ClientsGotMore)},
+	{overload, regexp.MustCompile(`saturated|bottleneck|swamped|ends with a backlog|backlog keeps growing`)},
+	{doubtful, regexp.MustCompile(`claimed to be|outside the assumptions`)},
 	{routine, regexp.MustCompile(`timing (shortened delays|prevented message loss)|so some values are too low|study's own trials|which had no (such event|outage)`)},
+	// These relate metrics that only --verbose prints.
+	{routine, regexp.MustCompile(`the uptime seen by clients|but clients were served for|for a random operation, see`)},
 	{routine, regexp.MustCompile(`^Nothing to check in any run: effects-once\.$`)}, // most workloads have no appends
 }
 
@@ -75,6 +79,9 @@ func height(notes []string, width int) int {
 	return lines
 }
 
+// runCount matches the start of a sweep's note, which says in which runs it applies.
+var runCount = regexp.MustCompile(`^In \d+ of \d+ runs?.*?: `)
+
 var clauseEnd = regexp.MustCompile(`[:;.] |, so `)
 
 // shortened returns as many clauses of a note as fit in width, or the whole note if not even the first fits.
@@ -87,8 +94,9 @@ func shortened(note string, width int) string {
 		shortest = 30 // "In 10 of 100 runs" says nothing by itself
 	)
 	short := note
+	count := len(runCount.FindString(note))
 	for _, at := range clauseEnd.FindAllStringIndex(note, -1) {
-		if n := utf8.RuneCountInString(note[:at[0]]); n >= shortest && n+len(ellipsis) <= width {
+		if n := utf8.RuneCountInString(note[:at[0]]); at[0] > count && n >= shortest && n+len(ellipsis) <= width {
 			short = note[:at[0]] + ellipsis
 		}
 	}

@@ -1,0 +1,132 @@
+package notes
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"lightcone/internal/caveats"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+	"lightcone/sim/check"
+	"lightcone/sim/measure"
+)
+
+// Gap holds what explains a difference between the share of time in which a service could serve, and the share of its
+// clients' operations that succeeded.
+type Gap struct {
+	Clients
+	Report            *measure.Report // nil if the outages are unknown
+	ByTime, Succeeded float64
+	Served            float64 // the uptime seen by clients, which in a closed loop shows more of the failures
+
+	Retries       bool // the clients retry after a timeout
+	RetriesWrites bool // they may also retry a write
+	Disturbed     bool // the run has faults or message loss
+	Queues        bool // a limited capacity can delay the responses
+}
+
+// largeGap is the least difference between the two shares that gets an explanation.
+const largeGap = 0.05
+
+// Caveats returns the reason for a large difference, or nothing.
+func (g Gap) Caveats() []Caveat {
+	if typical := g.medianSuccess(); typical > g.Timeout && !g.Queues && g.Succeeded < 1-largeGap && !g.Disturbed {
+		return []Caveat{detailed(caveats.ShortTimeout, "an operation takes %v, and they wait for %v; raise clients.timeout", brief.Time(typical), g.Timeout)}
+	}
+	switch {
+	case g.Report == nil:
+		return nil
+	case g.Succeeded < g.ByTime-largeGap, g.Served < g.ByTime-largeGap && g.Disturbed && !g.Retries:
+		return g.whyLess()
+	case g.Succeeded > g.ByTime+largeGap:
+		return []Caveat{Plain(caveats.ClientsGotMore + ": " + g.whyMore())}
+	}
+	return nil
+}
+
+// medianSuccess returns the median latency of the successful operations, or 0 if there are none.
+func (c Clients) medianSuccess() time.Duration {
+	var latencies []time.Duration
+	for i, w := range c.Waits {
+		if op := &c.History[i]; op.Outcome == check.OK && op.Invoke >= c.From {
+			latencies = append(latencies, w.Length())
+		}
+	}
+	if len(latencies) == 0 {
+		return 0
+	}
+	slices.Sort(latencies)
+	return latencies[len(latencies)/2]
+}
+
+// outageAt returns the outage in which a time lies, or nil.
+func (g Gap) outageAt(t sim.Time) *measure.Outage {
+	outages := g.Report.Outages
+	i := sort.Search(len(outages), func(i int) bool { return outages[i].To > t })
+	if i == len(outages) || outages[i].From > t {
+		return nil
+	}
+	return &outages[i]
+}
+
+// whyLess names the cause of most failures outside of the outages, if there are any.
+func (g Gap) whyLess() []Caveat {
+	var failed, early, writes int
+	for i, w := range g.Waits {
+		op := &g.History[i]
+		if op.Outcome == check.OK || w.Until > g.End || op.Invoke < g.From || g.outageAt(op.Invoke) != nil {
+			continue
+		}
+		failed++
+		if op.Invoke < g.Report.From {
+			early++
+		}
+		if op.Op.Kind.Writes() {
+			writes++
+		}
+	}
+	var text string
+	switch {
+	case failed == 0 && g.Succeeded >= g.ByTime-largeGap:
+		return nil
+	case failed == 0:
+		text = caveats.ClientsGotLess + ": they were still pending at the end"
+	case g.Disturbed && !g.Retries && failed > early:
+		text = caveats.NoRetry + ", so operations failed even while the service could serve; set clients.retry, or write clients: 3"
+	case 2*early > failed:
+		text = caveats.ClientsGotLess + ": the clients began before it first came up; clients.start delays them"
+	case g.Disturbed && !g.RetriesWrites && 10*writes >= 9*failed:
+		text = caveats.NoWriteRetry + ": without clients.tokens or clients.repeat, one lost message fails a write"
+	case g.Disturbed:
+		text = caveats.ClientsGotLess + ": messages were lost or slow, or went to servers that were down or cut off"
+	default:
+		text = caveats.ClientsGotLess + ": responses came too late, or requests were rejected"
+	}
+	return []Caveat{Plain(text)}
+}
+
+// whyMore says why few operations failed in the outages.
+func (g Gap) whyMore() string {
+	var all, during, servedDuring float64
+	for i := range g.History {
+		op := &g.History[i]
+		if op.Invoke < g.Report.From {
+			continue
+		}
+		all++
+		if outage := g.outageAt(op.Invoke); outage != nil {
+			during++
+			if op.Outcome == check.OK && op.Return < outage.To {
+				servedDuring++
+			}
+		}
+	}
+	switch {
+	case servedDuring > during/4:
+		return "an outage counts as soon as one kind of operation or one key is unavailable"
+	case during < all*g.Report.Unavailability()/2:
+		return "clients sent few requests meanwhile, as in a closed loop"
+	}
+	return "clients waited or retried until they were over"
+}

@@ -1,0 +1,123 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/experiments/report"
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/render"
+	"lightcone/internal/caveats"
+	"lightcone/internal/given/answer"
+	"lightcone/sim"
+)
+
+// Report returns the run's report. It opens with the answer and one of the pictures found in files. The checks that
+// passed, the other metrics, the scenario and how to replay the run are folded.
+func (o *Outcome) Report(files []result.File) *report.Document {
+	s := o.Plan.Scenario
+	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, o.Headline(sim.Verdict.String)), Lead: s.About}
+	add := func(section report.Section, there bool) {
+		if there {
+			d.Sections = append(d.Sections, section)
+		}
+	}
+	fold := func(section report.Section, there bool) {
+		section.Folded = true
+		add(section, there)
+	}
+	notes := caveats.Sort(o.Notes())
+	figures := o.figures(files)
+	opening := o.opening(notes)
+	if len(figures) > 0 {
+		opening.Figures = figures[:1]
+		figures = figures[1:]
+	}
+	add(opening, true)
+	given := answer.Of(o.Trace, s.Params)
+	add(render.Answer(given), len(given.Sentences) > 0)
+	add(report.Section{Heading: "Notes", Text: result.Sentences(notes.Others)}, len(notes.Others) > 0)
+	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
+	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
+	fold(report.Section{Heading: "Verdicts", Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
+	fold(report.Section{Heading: "Metrics", Text: result.MeasuresText(o.Listed()), Table: render.Metrics(o.Listed(), o.Covered)}, len(o.Measures) > 0)
+	fold(render.Faults(o.Plan.hits.Text(o.Plan.Faults), o.Account.Losses, o.Plan.Named), len(o.Plan.Faults) > 0)
+	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(s.Derived())), Code: s.Source()}, true)
+	fold(o.runSection(), true)
+	return d
+}
+
+// opening returns the first section of the report, without its picture.
+func (o *Outcome) opening(notes caveats.Sorted) report.Section {
+	v := o.Overview()
+	section := report.Section{Beside: true}
+	section.Text = result.Sentences(slices.Concat(v.Setup, labeled("damage", notes.Damage), labeled("warning", notes.Warnings)))
+	failed := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return !Failed(v.Verdict) })
+	if len(failed) > 0 {
+		section.More = append(section.More, result.VerdictGrid(failed))
+	}
+	if v.Requests != nil {
+		section.More = append(section.More, render.Texts(v.Requests))
+	}
+	if len(v.Metrics) > 0 {
+		section.More = append(section.More, render.Leading(v.Metrics, v.Details, o.Covered))
+	}
+	return section
+}
+
+func labeled(label string, notes []string) (list []string) {
+	for _, note := range notes {
+		list = append(list, label+": "+note)
+	}
+	return list
+}
+
+// figures returns the pictures among the files, starting with the one that best shows the answer.
+func (o *Outcome) figures(files []result.File) []report.Figure {
+	figures := slices.Concat(o.Account.Figures, slices.DeleteFunc(result.RunFigures(files), func(f report.Figure) bool {
+		return slices.ContainsFunc(o.Account.Figures, func(own report.Figure) bool { return own.Name == f.Name })
+	}))
+	// Any other picture is a study's or a system's own, and comes before these.
+	general := []string{"clock-skew", "load", "lanes", "trace", "outages"}
+	const shortRun = 300 // events
+	switch s := o.Plan.Scenario; {
+	case o.Result.Events <= shortRun && s.availability().Works == "":
+		general = []string{"clock-skew", "trace", "load", "lanes", "outages"}
+	case o.Served != nil:
+		general = []string{"load", "lanes", "clock-skew", "trace", "outages"}
+	}
+	showsFailure := Failed(o.Overall()) && o.Plan.Scenario.system == nil
+	rank := func(f report.Figure) int {
+		if f.Name == "trace" && showsFailure {
+			return -2
+		}
+		return slices.Index(general, f.Name)
+	}
+	const fewestOutages = 3 // for a distribution
+	if o.Served != nil && len(o.Served.Outages) < fewestOutages {
+		figures = slices.DeleteFunc(figures, func(f report.Figure) bool { return f.Name == "outages" })
+	}
+	if len(figures) == 0 {
+		return nil
+	}
+	best := slices.MinFunc(figures, func(a, b report.Figure) int { return rank(a) - rank(b) })
+	others := slices.DeleteFunc(figures, func(f report.Figure) bool { return f.Name == best.Name })
+	return append([]report.Figure{best}, others...)
+}
+
+// runSection returns the report section that identifies the run and says how to replay it.
+func (o *Outcome) runSection() report.Section {
+	g := &report.Grid{Columns: []report.Column{{Name: "run"}, {Name: "value"}}}
+	for _, row := range [][2]string{
+		{"seed", fmt.Sprint(o.Plan.Seed)}, {"digest", Hex(o.Result.Digest)}, {"events", fmt.Sprint(o.Result.Events)},
+		{"virtual time", time.Duration(o.Result.Now).String()}, {"version of lightcone", Version},
+	} {
+		g.Rows = append(g.Rows, []report.Cell{{Text: row[0]}, {Text: row[1]}})
+	}
+	text := []string{"The same scenario, seed and version give the same events; real code also needs the same source and toolchain. Replay checks the digest."}
+	if o.Plan.Full {
+		text = append(text, "The study's additional runs were made at full size (--full); a replay makes them at the default size.")
+	}
+	return report.Section{Heading: "Replaying this run", Text: text, Table: g, Code: o.Plan.Scenario.catalog.Program() + " replay repro.json"}
+}

@@ -1,0 +1,267 @@
+package scenario
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/internal/prose"
+	"lightcone/internal/readable"
+	"lightcone/models/dist"
+	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
+)
+
+// Fact is one part of what a run simulates.
+type Fact struct {
+	Topic string // nodes, mode, service, clients, network, clocks, duration or faults
+	Text  string // a few words; "" if the scenario has nothing of the kind
+}
+
+// Setup says what the scenario simulates, with a Fact for each topic. It returns nil for a System, whose results describe it.
+func (s *Scenario) Setup() []Fact {
+	if s.system != nil {
+		return nil
+	}
+	in, err := s.Declaration().Build(s.Params, s.NodeCount())
+	if err != nil { // the scenario was built in code, and cannot run
+		return nil
+	}
+	duration := ""
+	if s.Duration > 0 {
+		duration = spelled(s.Duration)
+	}
+	return []Fact{
+		{"nodes", s.nodesText(in.Helpers)},
+		{"mode", in.Mode},
+		{"service", s.availability().text()},
+		{"clients", s.Clients.text()},
+		{"network", s.networkText()},
+		{"clocks", s.Clocks.text()},
+		{"duration", duration},
+		{"faults", s.faultsText(in.Helpers)},
+	}
+}
+
+// SetupLines joins facts into a line, followed by one for the faults if there are any.
+func SetupLines(facts []Fact) (lines []string) {
+	var parts []string
+	for _, f := range facts {
+		switch {
+		case f.Text == "":
+		case f.Topic == "faults":
+			lines = append(lines, "faults: "+f.Text)
+		default:
+			parts = append(parts, f.Text)
+		}
+	}
+	if len(parts) == 0 {
+		return lines
+	}
+	return slices.Insert(lines, 0, strings.Join(parts, "; "))
+}
+
+// spelled returns a duration as a scenario would have it.
+func spelled(d document.Duration) string { return amount.Short(time.Duration(d)) }
+
+func (s *Scenario) nodesText(helpers []declare.Helper) string {
+	noun := "node"
+	switch {
+	case len(helpers) > 0:
+		noun = "replica"
+	case s.Declaration().Serves:
+		noun = "server"
+	}
+	text := prose.Count(s.NodeCount()-len(helpers), noun)
+	if len(helpers) > 0 {
+		text += " and " + helpersText(helpers)
+	}
+	return text
+}
+
+// helpersText names a single helper, and counts several.
+func helpersText(helpers []declare.Helper) string {
+	first := helpers[0]
+	switch {
+	case len(helpers) == 1:
+		return "the " + first.Name
+	case slices.ContainsFunc(helpers, func(h declare.Helper) bool { return h.Name != first.Name }):
+		return prose.Count(len(helpers), "other node")
+	}
+	return prose.Count(len(helpers), first.Name)
+}
+
+func (a *Availability) text() string {
+	if a.Works == "" {
+		return ""
+	}
+	return "up while " + document.Shorten(strings.Join(strings.Fields(a.Works), " "), 60)
+}
+
+func (c *Clients) text() string {
+	if c == nil {
+		return ""
+	}
+	text := prose.Count(c.Count, "client")
+	switch w := c.Workload; {
+	case c.Trace != "":
+		return text + " with a recorded load"
+	case w.Loop == "none":
+		return text + " with " + prose.Count(len(c.Script), "listed request")
+	case w.Loop != "open":
+		return text + " in a closed loop"
+	case w.Rate == nil || w.Bursts != nil:
+		return text + " in an open loop"
+	}
+	rate := float64(*c.Workload.Rate) * float64(c.Count)
+	return fmt.Sprintf("%s, %v operations/s", text, readable.Round(rate, 4))
+}
+
+func (s *Scenario) networkText() string {
+	n := s.Network
+	if n == (Network{}) && s.availability().Works != "" { // the diagram decides, whatever the messages do
+		return ""
+	}
+	text := "delays of 1ms" // the default
+	switch {
+	case n.Matrix != "":
+		regions := slices.Compact(slices.Sorted(slices.Values(s.Regions)))
+		text = "delays between " + prose.Count(len(regions), "region")
+	case n.Latency != nil:
+		text = "delays of " + durationsText(n.Latency)
+	}
+	if t := n.Timing; t != nil {
+		text += ", " + t.Model
+		if t.Delta != nil {
+			text += ", delta " + durationsText(t.Delta)
+		}
+		if t.GST != nil {
+			text += ", gst " + durationsText(t.GST)
+		}
+	}
+	if n.Loss != nil && *n.Loss > 0 {
+		text += fmt.Sprintf(", %v %% loss", readable.Round(100*float64(*n.Loss), 4))
+	}
+	if n.Bursts != nil {
+		text += ", loss in bursts"
+	}
+	return text
+}
+
+// durationsText returns a distribution as the user wrote it, except that a uniform one becomes a range.
+func durationsText(l *document.Law) string {
+	const longest = 40 // a histogram can fill many lines
+	if u, ok := l.Dist.(dist.Uniform); ok {
+		return spelled(document.Duration(u.Lo)) + ".." + spelled(document.Duration(u.Hi))
+	}
+	return document.Shorten(l.Text, longest)
+}
+
+func (c *Clocks) text() string {
+	var parts []string
+	if c.Drift != nil {
+		text := document.Shorten(c.Drift.Text, 40)
+		if u, ok := c.Drift.Dist.(dist.Uniform); ok {
+			text = fmt.Sprintf("%vppm..%vppm", u.Lo, u.Hi)
+		}
+		parts = append(parts, "clock drift of "+text)
+	}
+	if c.Offset != nil {
+		parts = append(parts, "clock offsets of "+durationsText(&document.Law{Text: c.Offset.Text, Dist: c.Offset.Dist}))
+	}
+	if c.Sync != nil && c.Sync.Every > 0 {
+		parts = append(parts, "synchronized every "+spelled(c.Sync.Every))
+	} else if c.Sync != nil {
+		parts = append(parts, "synchronized")
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (s *Scenario) faultsText(helpers []declare.Helper) string {
+	const mostNamed = 2
+	var list []string
+	for i := range s.Faults {
+		list = append(list, s.Faults[i].what(helpers)+s.Faults[i].when())
+	}
+	if s.Domains != nil {
+		list = append(list, "failures of domains")
+	}
+	return strings.Join(prose.Truncated(list, mostNamed), "; ")
+}
+
+// what returns the kind of a fault with its targets, as in "crash of the leader".
+func (f *Fault) what(helpers []declare.Helper) string {
+	names := func(nodes ...document.NodeRef) string {
+		const mostNamed = 5
+		all := prose.Strings(nodes, func(n document.NodeRef) string { return f.nameOf(n, helpers) })
+		return strings.Join(prose.Truncated(all, mostNamed), ", ")
+	}
+	kind := f.Kind
+	if kind == "isolate" {
+		kind = "isolation"
+	}
+	switch {
+	case f.PPM != 0:
+		kind = fmt.Sprintf("%+dppm %s", f.PPM, kind)
+	case f.Delay > 0 && f.Loss == 0:
+		kind = spelled(f.Delay) + " delay"
+	case f.Loss > 0 && f.Delay == 0:
+		kind = fmt.Sprintf("%v %% loss", readable.Round(100*float64(f.Loss), 4))
+	}
+	switch {
+	case f.Node != nil:
+		return kind + " of " + names(*f.Node)
+	case len(f.Nodes) > 0:
+		return kind + " of " + names(f.Nodes...)
+	case len(f.From) > 0 && len(f.To) > 0 && f.OneWay:
+		return fmt.Sprintf("%s from {%s} to {%s}", kind, names(f.From...), names(f.To...))
+	case len(f.From) > 0 && len(f.To) > 0:
+		return fmt.Sprintf("%s between {%s} and {%s}", kind, names(f.From...), names(f.To...))
+	}
+	return kind
+}
+
+func (f *Fault) nameOf(n document.NodeRef, helpers []declare.Helper) string {
+	if role := int(-1 - n); 0 <= role && role < len(f.roles) { // see Fault.Role
+		return "the " + f.roles[role]
+	}
+	if i := slices.IndexFunc(helpers, func(h declare.Helper) bool { return h.Node == int(n) }); i >= 0 {
+		return fmt.Sprintf("%v (%s)", n.ID(), helpers[i].Name)
+	}
+	return n.ID().String()
+}
+
+// when returns the time and the length of a fault, as they follow its kind and targets.
+func (f *Fault) when() string {
+	text := ""
+	switch {
+	case f.Trace != "":
+		return " from a failure log"
+	case f.Up != nil && f.Kind == "stop":
+		text = " after " + meanText(f.Up)
+	case f.Up != nil:
+		text = ", repeatedly after " + meanText(f.Up)
+	case f.Every != nil:
+		text = " every " + spelled(*f.Every)
+	case f.At != nil:
+		text = " at " + spelled(*f.At)
+	}
+	switch {
+	case f.For != nil:
+		return text + " for " + spelled(*f.For)
+	case f.Down != nil:
+		return text + " for " + meanText(f.Down)
+	}
+	return text
+}
+
+func meanText(l *document.Law) string {
+	mean := dist.Mean(l.Dist)
+	if l.Constant() || !(mean < math.MaxInt64) {
+		return durationsText(l)
+	}
+	return "a mean of " + spelled(document.Duration(readable.Round(mean, 4)))
+}

@@ -1,0 +1,122 @@
+package scenario
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
+	"lightcone/internal/deadservice"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/meter"
+	"lightcone/sim"
+)
+
+// setupCaveats says where the setup, and not the protocol, decides the result. It also explains a large difference
+// between what the service could serve and what its clients got.
+func (o *Outcome) setupCaveats() []notes.Caveat {
+	if o.Plan.Scenario.system != nil || len(o.Measures) == 0 {
+		return nil
+	}
+	list := slices.Concat(o.Plan.Scenario.equalClocks(), o.Plan.loneReplica(), o.mixedPhases())
+	if unshown := o.Plan.Instance.Unshown; unshown != nil {
+		if text := unshown(o.value); text != "" {
+			list = append(list, notes.Plain(caveats.HiddenRisk+": "+text))
+		}
+	}
+	return append(list, o.clientCaveats()...)
+}
+
+// value returns the value of a metric, or NaN if the run has none.
+func (o *Outcome) value(name string) float64 {
+	if i := slices.IndexFunc(o.Measures, func(m result.Measure) bool { return m.Name == name }); i >= 0 {
+		return o.Measures[i].Value
+	}
+	return math.NaN()
+}
+
+// equalClocks warns about a constant drift or offset, which textbooks use for a bound.
+func (s *Scenario) equalClocks() (list []notes.Caveat) {
+	c := s.Clocks
+	if s.Population() < 2 || c.Walk != nil || slices.ContainsFunc(s.Faults, isClockFault) {
+		return nil
+	}
+	if d := c.Drift; d != nil && d.Dist != nil && d.ByNode() == nil && d.Dist.Quantile(0) == d.Dist.Quantile(1) && d.Dist.Quantile(0) != 0 {
+		text := fmt.Sprintf("%s, so they never drift apart; for a bound, write drift: -%[2]vppm..%[2]vppm", caveats.SameDrift, math.Abs(d.Dist.Quantile(0)))
+		list = append(list, notes.Plain(text))
+	}
+	if c.Offset != nil && c.Offset.Dist != nil && c.Offset.Constant() && c.Offset.Duration() != 0 {
+		text := fmt.Sprintf("%s, so they start out equal; for a bound, write offset: -%[2]v..%[2]v", caveats.SameOffset, c.Offset.Duration().Abs())
+		list = append(list, notes.Plain(text))
+	}
+	return list
+}
+
+// loneReplica warns if helpers leave one replica to face the faults, since the number of nodes suggests a backup.
+func (p *Plan) loneReplica() []notes.Caveat {
+	helpers := p.Instance.Helpers
+	if len(helpers) == 0 || p.Scenario.NodeCount()-len(helpers) != 1 || len(p.Faults) == 0 {
+		return nil
+	}
+	return []notes.Caveat{notes.Plain(fmt.Sprintf("%s, so nothing can take over: nodes: %d includes %s", caveats.NoBackup, p.Scenario.NodeCount(), helpersText(helpers)))}
+}
+
+// mixedPhases warns if the metrics average over the time before and after the network stabilizes. The outages of a service
+// have their own times, and an expectation shows that the author has thought about the figures.
+func (o *Outcome) mixedPhases() []notes.Caveat {
+	s := o.Plan.Scenario
+	if s.Network.Timing == nil || s.Network.Timing.GST == nil || !s.Network.Timing.GST.Constant() || o.Served != nil || s.Until != "" {
+		return nil
+	}
+	gst := sim.Time(Drawn(s.Network.Timing.GST, o.Plan.Seed, drawGST))
+	if gst <= sim.Time(s.WarmUp) || gst >= o.Result.Now || s.Duration == 0 || len(s.Expect) > 0 {
+		return nil
+	}
+	return []notes.Caveat{notes.Plain(caveats.BeforeGST + "; to measure only the stable period, set warm-up a little beyond gst")}
+}
+
+// clientCaveats returns at most one caveat on what the clients got. The warning about a dead service has its own cause.
+func (o *Outcome) clientCaveats() []notes.Caveat {
+	s := o.Plan.Scenario
+	if s.Clients == nil || len(o.waits) == 0 || o.isDead(deadservice.AlmostNothing) {
+		return nil
+	}
+	c := s.Clients
+	g := notes.Gap{
+		Clients:       o.clients(),
+		ByTime:        o.value(result.ByTimeName),
+		Succeeded:     o.value(meter.AvailabilityName),
+		Served:        o.value(meter.ServedName),
+		Retries:       c.Retry != nil && c.Retry.Policy != "none" && c.Retry.Attempts != 1,
+		RetriesWrites: c.Tokens || c.Repeat,
+		Disturbed:     len(o.Plan.Faults) > 0 || s.Network.Loss != nil || s.Network.Bursts != nil,
+		Queues:        s.Processor != nil || s.Network.Bandwidth != nil || s.Disk.Sync != "",
+	}
+	if s.availability().Works == "" { // a block diagram means just what it says
+		g.Report = o.Served
+	}
+	return g.Caveats()
+}
+
+// isDead reports whether the run has a warning about a dead service with the given symptom.
+func (o *Outcome) isDead(symptom deadservice.Symptom) bool {
+	return slices.ContainsFunc(o.caveats, func(c notes.Caveat) bool { return deadservice.Has(c.Kind, symptom) })
+}
+
+// withholdLostWrites removes a count of 0 lost writes if no primary is left to be compared with, since a failover could
+// still lose some. Under random faults, the run has merely ended in one of many outages.
+func (o *Outcome) withholdLostWrites() {
+	p := o.Plan
+	mayLose := p.Instance.MeasuresDamage && len(p.Instance.Promises) == 0
+	if !mayLose || !o.isDead(deadservice.Down) || p.Scenario.FailsByChance() {
+		return
+	}
+	for i := range o.Measures {
+		if m := &o.Measures[i]; m.Name == declare.WritesLost && m.Value == 0 {
+			m.Value = math.NaN()
+			m.Note = "the number of lost writes is unknown, since no backup took over"
+		}
+	}
+}
