@@ -93,8 +93,7 @@ func TestTimeoutBelowRoundTripIsNamed(t *testing.T) {
 	require.Regexp(t, `\(a timeout below the round trip\).* takes 300ms, .* allow 150ms`, warningsOf(o))
 	require.Contains(t, o.Summary(nil).Notes, warningsOf(o))
 	first := o.Report(nil).Sections[0]
-	require.Equal(t, "Warning", first.Heading)
-	require.Contains(t, first.Text[0], "takes 300ms")
+	require.Regexp(t, "^Warning: .* takes 300ms", first.Text[1])
 }
 
 func TestDeadServiceIsNamedWithItsCause(t *testing.T) {
@@ -204,6 +203,6 @@ func TestSweepNamesThePointsWithADeadService(t *testing.T) {
 	require.NoError(t, json.Unmarshal(saved["summary.json"], &summary))
 	require.Equal(t, want, summary.Notes[0])
 	require.NotContains(t, strings.Join(summary.Notes[1:], "\n"), "down at the end")
-	top, _, _ := strings.Cut(string(saved["report.html"]), ">Result</h2>")
+	top, _, _ := strings.Cut(string(saved["report.html"]), "<figure>")
 	require.Contains(t, top, want)
 }

@@ -127,7 +127,8 @@ var networkFaults = []string{"isolate", "mute", "deafen", "partition", "disturb"
 func (s *draft) judged(in declare.Instance) {
 	s.checks = []string{scenario.CheckRecord, scenario.CheckProgress}
 	unkept := slices.ContainsFunc(s.faults, func(f section) bool { return slices.Contains(networkFaults, f.get("kind")) })
-	if s.network.get("timing") != "" && !unkept && s.domains.keys == nil {
+	dropsMessages := s.processor.get("queue") != "" // when the queue is full
+	if s.network.get("timing") != "" && !unkept && !dropsMessages && s.domains.keys == nil {
 		s.checks = append(s.checks, scenario.CheckTiming)
 	}
 	for _, p := range in.Properties {

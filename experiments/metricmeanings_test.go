@@ -99,7 +99,11 @@ func TestSlowStartIsAnOutage(t *testing.T) {
 	}
 
 	o := notedRun(t, raft, "params={election-min: 5s, election-max: 6s}")
-	require.InDelta(t, 1-5.5/20, metricOf(o, result.ByTimeName).Value, 0.51/20)
+	require.Equal(t, 1.0, metricOf(o, result.ByTimeName).Value, "the first election is no outage, however long its timeout")
+	require.Contains(t, allNotes(o), "leaves out the time until the service first came up")
+
+	o = notedRun(t, raft, "network.latency=400ms")
+	require.Zero(t, metricOf(o, result.ByTimeName).Value, "no election ever ends")
 
 	require.Equal(t, 1.0, metricOf(notedRun(t, raft), result.ByTimeName).Value, "a normal start is no outage")
 }

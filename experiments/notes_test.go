@@ -112,7 +112,7 @@ func TestNotesAppearOnlyWithTheirCause(t *testing.T) {
 		// Ten rounds take a Ping and a Pong each.
 		{"20 of 20 messages would have taken up to 100ms", bounded + "latency: 100ms}", "network.latency=10ms"},
 		{"20 of 20 messages would have been lost", bounded + "loss: 1, fifo: true}", "network.loss=0"},
-		{"timing had no effect", bounded + "latency: 10ms}", "network.latency=11ms"},
+		{"timing had no effect", bounded + "latency: 8ms}", "network.latency=10ms"},
 		{"timing had no effect", "pingpong, network: {timing: {model: asynchronous}}", "network.timing.held=0.5"},
 		{"faults at 0s: 1 message had", "pingpong, faults: [{kind: omit-send, node: 0, p: 1, at: 0s}]", "faults[0].node=1"},
 	} {

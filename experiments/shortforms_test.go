@@ -129,7 +129,7 @@ func TestDerivedTimeoutsAreTheSameAtAllPointsOfASweep(t *testing.T) {
 
 func TestErrorsInShortFormsPointToTheirLines(t *testing.T) {
 	for line, want := range map[string]string{
-		"network: wam":                               `did you mean "wan"?`,
+		"network: wam":                               "nearest is wan",
 		"network: sync(100ms)":                       "as in sync(delta=10ms)",
 		"network: 50ms..10ms":                        "50ms",
 		"clients: 0":                                 "$.clients.count",
@@ -187,4 +187,16 @@ func TestARunWithoutADurationSaysSo(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, time.Minute, s.Duration)
 	require.Contains(t, s.Derived()[0], "duration is 1m")
+}
+
+func TestAFaultWithoutATimeDoesNotMoveInASweep(t *testing.T) {
+	s, err := Catalog().Read("s.yaml", []byte(shortRaft+"faults: [{crash: 1}]\nvary: {duration: [30s, 6s]}"))
+	require.NoError(t, err)
+	w, err := sweep.Of(s, nil)
+	require.NoError(t, err)
+	for i := range w.Extent().Points {
+		at, err := w.At(w.Point(i))
+		require.NoError(t, err)
+		require.EqualValues(t, 2*time.Second, *at.Faults[0].At)
+	}
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"lightcone/cmd/internal/caveats"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
@@ -96,11 +96,11 @@ func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
 	require.NoError(t, os.WriteFile("store.yaml", []byte(store), 0o644))
 	for vary, want := range map[string]string{
 		"network.latency=1ms,5ms": "Latency (median)",
-		"network.loss=0,0.3":      "Availability",
+		"network.loss=0,0.3":      "Read availability",
 		"params.read=1,2":         "Stale reads",
 		"disk.sync=serial,group":  "Throughput",
 	} {
-		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--vary", vary), " runs\n\n"+want, vary)
+		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--vary", vary), "; 1s\n\n"+want, vary)
 	}
 }
 
@@ -207,7 +207,7 @@ func TestReportPutsUndecidedRunsAndNotesFirst(t *testing.T) {
 	require.NoError(t, os.WriteFile("deaf.yaml", []byte(deaf), 0o644))
 	_, out, _ := lightcone(t, "sweep", "deaf.yaml", "--out", "a")
 	require.Contains(t, out, "3 undecided")
-	require.Regexp(t, `digest .*\nnote: In 3 of 6 runs: no client`, out, "the first note")
+	require.Regexp(t, `digest .*\nnote: In 3 of 6 runs, at network.loss=1: no client`, out, "the first note")
 	require.Regexp(t, `(?s)## Result\n.*In 3 runs, no client got a response \(undecided\).*## Notes\n.*In 3 of 6 runs.*## Plots\n`, contents(t, "a")["report.md"])
 }
 

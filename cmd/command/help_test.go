@@ -26,7 +26,7 @@ func TestEveryCommandHasAGroupAndExamples(t *testing.T) {
 	root := fresh().root()
 	for _, cmd := range append(root.Commands(), root) {
 		require.True(t, cmd == root || root.ContainsGroup(cmd.GroupID), cmd.Name())
-		require.Contains(t, cmd.Example, cmd.CommandPath(), cmd.Name())
+		require.Contains(t, cmd.Example+cmd.Long, "  "+cmd.CommandPath(), cmd.Name())
 		for line := range strings.Lines(cmd.Example) {
 			line, _, _ = strings.Cut(line, " > ")
 			args := word.FindAllString(line, -1)

@@ -80,7 +80,7 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	if err := c.checkPlanDir(dir, s.Key(), s.Task().About); err != nil {
 		return err
 	}
-	fmt.Fprint(c.out, derivedLines(derivedInSweep(s)))
+	fmt.Fprint(c.out, derivedLines(s.Derived()))
 	e := s.Extent()
 	cost, err := estimate(s.Task(), e)
 	if err == nil && !g.yes {

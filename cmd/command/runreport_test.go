@@ -18,10 +18,9 @@ clients: {count: 1, timeout: 100ms, tokens: true, retry: {policy: fixed, base: 2
 faults: [{kind: crash, node: primary, at: 1s, for: 1s}]`), 0o644))
 	code, out, errs := lightcone(t, "run", "failover.yaml")
 	require.Equal(t, exitPass, code, errs)
-	require.Contains(t, out, "\n  takeover time ")
-	require.Contains(t, out, "\n  downtime ")
+	require.Contains(t, out, "% of the time (1 outage of ")
 	require.NotContains(t, out, "snapshot")
-	require.Less(t, strings.Index(out, "takeover time"), strings.Index(out, "note:"), "notes follow the table")
+	require.Less(t, strings.Index(out, "write availability"), strings.Index(out, "note:"), "notes follow the table")
 
 	_, out, _ = lightcone(t, "run", "failover.yaml", "--set", "params.snapshot-every=100000")
 	require.Contains(t, out, "not reached: a snapshot is transferred")
@@ -33,5 +32,5 @@ func TestBriefReportGivesDowntimeWithoutAvailabilitySection(t *testing.T) {
 	require.NoError(t, os.WriteFile("paused.yaml", []byte(paused), 0o644))
 	code, out, errs := lightcone(t, "run", "paused.yaml")
 	require.Equal(t, exitPass, code, errs)
-	require.Contains(t, out, "Downtime: 5s, in 2 outages.")
+	require.Contains(t, out, "44.44  % of the time (2 outages, the longest 3s)")
 }

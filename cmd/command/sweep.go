@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -155,25 +154,7 @@ func (c *command) runSweep(s *sweep.Sweep, f sweeping) error {
 func (c *command) sweepHead(d destination) {
 	if !d.json {
 		fmt.Fprintf(c.out, "%s  %s\n", d.sweep.Scenario.Name, extent(d.sweep.Extent()))
-		fmt.Fprint(c.out, derivedLines(derivedInSweep(d.sweep)))
 	}
-}
-
-// derivedInSweep returns what the short forms have chosen at the first points of a sweep, without repetitions.
-func derivedInSweep(s *sweep.Sweep) (derived []string) {
-	const points = 30
-	for i := range min(s.Extent().Points, points) {
-		at, err := s.At(s.Point(i))
-		if err != nil {
-			continue // the sweep reports it
-		}
-		for _, sentence := range at.Derived() {
-			if !slices.Contains(derived, sentence) {
-				derived = append(derived, sentence)
-			}
-		}
-	}
-	return derived
 }
 
 // once wraps progress so that the function first runs once, before the first progress report.
@@ -274,7 +255,6 @@ func (c *command) printFinished(d destination, done bool) error {
 		note = c.err
 	}
 	fmt.Fprintf(note, "%s  %s\n%s already has these results, so nothing was run (--fresh runs it again)\n", sum.Scenario, extent(d.sweep.Extent()), d.out)
-	fmt.Fprint(note, derivedLines(derivedInSweep(d.sweep)))
 	if sum.Version != scenario.Version {
 		fmt.Fprintf(note, "version %s wrote these results, and this version may measure differently\n", sum.Version)
 	}

@@ -34,8 +34,21 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	overview := c.captured(func(c *command) { c.overview(s.Overview) })
 	failures := c.captured(func(c *command) { c.sweptFailures(paint, out, s) })
 	foot := c.captured(func(c *command) { c.sweptFooter(paint, out, s, verbose) })
-	warnings := c.captured(func(c *command) { c.warnings(chooseNotes(s.Notes, verbose).warnings) })
-	fmt.Fprint(c.out, warnings)
+	opening := c.captured(func(c *command) {
+		for _, line := range s.Setup {
+			fmt.Fprintln(c.out, wrapped(line))
+		}
+		c.warnings(chooseNotes(s.Notes, verbose))
+	})
+	fmt.Fprint(c.out, opening)
+	if s.Comparison != nil {
+		c.overview(narrowed(s.Comparison.Table))
+		c.findings(s.Comparison.Conclusions)
+	}
+	if s.Comparison != nil && !verbose {
+		fmt.Fprint(c.out, failures, foot)
+		return
+	}
 	if verbose {
 		fmt.Fprint(c.out, findings, overview)
 		for _, st := range statisticsOf(s) {
@@ -47,7 +60,7 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 
 	const headLines = 2 // the name of the sweep, and the line that says that it was not run again
 	const restLines = 2 // the list of the other metrics
-	room := screenLines - headLines - restLines - lineCount(warnings+findings+overview+failures+foot)
+	room := screenLines - headLines - restLines - lineCount(opening+findings+overview+failures+foot)
 	brief := c.briefTables(paint, s, room)
 	if brief.isGrid && lineCount(brief.first) <= shortGrid { // it shows the curves in fewer lines than sentences can
 		fmt.Fprint(c.out, brief.first, findings, overview, brief.others)
@@ -56,6 +69,37 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	}
 	c.otherMetrics(s, brief.shown)
 	fmt.Fprint(c.out, failures, foot)
+}
+
+// narrowed wraps the cells of a table that is too wide for the screen, except those of its first column.
+func narrowed(rows [][]string) (wrappedRows [][]string) {
+	const gap, narrowest = 2, 16
+	widths := make([]int, len(rows[0]))
+	total := 0
+	for column := range widths {
+		for _, row := range rows {
+			widths[column] = max(widths[column], width(row[column]))
+		}
+		total += gap + widths[column]
+	}
+	if total <= lineWidth {
+		return rows
+	}
+	limit := max(narrowest, (lineWidth-gap-widths[0])/(len(widths)-1)-gap)
+	for _, row := range rows {
+		lines := [][]string{make([]string, len(row))}
+		lines[0][0] = row[0]
+		for column := 1; column < len(row); column++ {
+			for i, text := range prose.Wrap(row[column], "", prose.AtMost(limit)) {
+				if i == len(lines) {
+					lines = append(lines, make([]string, len(row)))
+				}
+				lines[i][column] = text
+			}
+		}
+		wrappedRows = append(wrappedRows, lines...)
+	}
+	return wrappedRows
 }
 
 // lineCount returns the number of lines of a text.
@@ -87,6 +131,7 @@ func (c *command) sweptFooter(paint painter, out string, s *sweep.Summary, verbo
 	for _, note := range notes.others {
 		fmt.Fprintf(c.out, "note: %s\n", note)
 	}
+	fmt.Fprint(c.out, derivedLines(s.Derived))
 	if verbose {
 		c.sweptFiles(out, s.Files)
 		return
@@ -94,7 +139,7 @@ func (c *command) sweptFooter(paint painter, out string, s *sweep.Summary, verbo
 	fmt.Fprintf(c.out, "open: %s  (--verbose prints all tables and files%s)\n", filepath.Join(out, "report.html"), andNotes(notes.hidden))
 }
 
-// overview prints several metrics side by side, if the sweep has such a table.
+// overview prints a table whose first row holds the headings, if there is one.
 func (c *command) overview(rows [][]string) {
 	if len(rows) == 0 {
 		return

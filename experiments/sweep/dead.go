@@ -3,7 +3,6 @@ package sweep
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 
 	"lightcone/experiments/report"
@@ -18,48 +17,26 @@ const deadRevision = 6
 // mostDead is the number of points that one warning names. The report has a table of all.
 const mostDead = 4
 
-// deadRuns holds the runs that had one kind of warning about a dead service.
-type deadRuns struct {
-	kind   string
-	points []int       // in order
-	runs   map[int]int // by point
-	total  int
-}
-
 // noteDead counts a run's warning about a dead service, and returns its other caveats. Runs must be passed in point order.
 func (w *Swept) noteDead(point int, rec record) (others []string) {
 	kinds, others := deadservice.Split(rec.Reserved)
 	if rec.Revision < deadRevision && slices.Contains(others, scenario.NoAnswer) {
 		kinds = []string{string(deadservice.AlmostNothing)}
 	}
-	for _, kind := range kinds {
-		i := slices.IndexFunc(w.dead, func(d deadRuns) bool { return d.kind == kind })
-		if i < 0 {
-			i = len(w.dead)
-			w.dead = append(w.dead, deadRuns{kind: kind, runs: map[int]int{}})
-		}
-		d := &w.dead[i]
-		if d.runs[point] == 0 {
-			d.points = append(d.points, point)
-		}
-		d.runs[point]++
-		d.total++
-	}
+	w.dead.add(point, kinds)
 	return others
 }
 
 // deadWarnings returns a sentence for each kind of dead service, the most frequent first.
 func (w *Swept) deadWarnings() (sentences []string) {
-	kinds := slices.Clone(w.dead)
-	sort.SliceStable(kinds, func(i, j int) bool { return kinds[i].total > kinds[j].total })
-	for _, d := range kinds {
+	for _, d := range w.dead.mostFrequentFirst() {
 		sentences = append(sentences, strings.ToUpper(d.kind[:1])+d.kind[1:]+" "+w.deadPlaces(d)+".")
 	}
 	return sentences
 }
 
 // deadPlaces says at which points, and in how many of their runs, the service was dead. It does not repeat a count.
-func (w *Swept) deadPlaces(d deadRuns) string {
+func (w *Swept) deadPlaces(d tally) string {
 	if all := len(w.Table.Points); all > 1 && d.total == len(w.Table.Rows) {
 		return fmt.Sprintf("in every run at all %d points", all)
 	}
@@ -80,10 +57,10 @@ func (w *Swept) deadPlaces(d deadRuns) string {
 	return strings.Join(places, "; ")
 }
 
-// deadSection returns the report's warnings, with a table of all points if the sentences leave some out.
+// deadSection returns a section that has a table of all points with a dead service, if the warnings leave some out.
 func (w *Swept) deadSection() report.Section {
-	section := report.Section{Heading: "Warning", Text: w.deadWarnings()}
-	if !slices.ContainsFunc(w.dead, func(d deadRuns) bool { return len(d.points) > mostDead }) {
+	section := report.Section{Heading: "Points with a warning"}
+	if !slices.ContainsFunc(w.dead, func(d tally) bool { return len(d.points) > mostDead }) {
 		return section
 	}
 	g := &report.Grid{Columns: append(w.factorColumns(), report.Column{Name: "runs", Numeric: true}, report.Column{Name: "warning"})}

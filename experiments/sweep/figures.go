@@ -35,6 +35,13 @@ func (w *Swept) figures() (drawn []illustration, undrawn []string) {
 	if len(plots) == 0 && len(own) == 0 {
 		plots = grid.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
 	}
+	if f, ok := w.timelineFigure(); ok && len(own) == 0 {
+		if i, err := illustrated(f); err != nil {
+			failed("The plot "+f.Name, err)
+		} else {
+			drawn = append(drawn, i)
+		}
+	}
 	for _, p := range plots {
 		f, err := p.Figure(w.Table, w.Expectations)
 		var i illustration

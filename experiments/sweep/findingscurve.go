@@ -151,7 +151,7 @@ func (s curveTelling) turn(extreme string, i int) []string {
 	case change.Claim == effect.Means:
 		return []string{text}
 	case c.Main().Claim != effect.Nothing && !c.Same(i, end):
-		return []string{text + " (perhaps by chance)"}
+		return []string{fmt.Sprintf("%s (perhaps by chance; compared with %s, it is %s)", text, s.level(end), seedOrder(change.Difference))}
 	}
 	return nil
 }

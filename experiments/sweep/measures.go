@@ -18,6 +18,7 @@ import (
 func (w *Swept) measureSections() (sections []report.Section) {
 	differences := w.Differences()
 	told := map[string]bool{}
+	about := w.measuredAbout()
 	for _, m := range w.order() {
 		measure := w.Table.Measures[m]
 		unit := document.UnitIn(w.Table, m)
@@ -33,7 +34,7 @@ func (w *Swept) measureSections() (sections []report.Section) {
 		}
 		measured := w.measuredGrid(m, unit)
 		measured.Caption = "Measured"
-		add(bounded(measured, "summary.csv"), measuredAbout)
+		add(bounded(measured, "summary.csv"), about)
 		if of := slices.DeleteFunc(slices.Clone(differences), func(d Difference) bool { return d.Measure != m }); len(of) > 0 {
 			g := w.differenceGrid(of, unit)
 			g.Caption = "Differences from " + w.Sweep.Scenario.Baseline.String()
@@ -120,12 +121,23 @@ func statisticName(measure, statistic string) string {
 	return statistic + " of " + measure
 }
 
-const measuredAbout = "Each row estimates the mean at a point from all its runs, with a 95 % confidence interval that allows for skew and for rare events. " +
-	"A ratio is the sum of its numerators over the sum of its denominators, and a pooled percentile comes from the samples of all runs. " +
-	"Under random faults, a mean duration such as MTTF or MTTR comes from survival analysis, which also uses the intervals that are still open when a run ends. " +
-	"The columns after the interval describe the runs' own values, whose average can be far from such an estimate. " +
-	"Runs without a value are left out of n and counted as missing. A value marked > is a lower bound. " +
-	"If there is no interval, the table gives the reason. With too few events, add seeds or raise the duration; if the runs are too short, only a longer duration helps."
+// measuredAbout explains the tables of measured values, as far as the explanations apply to the sweep.
+func (w *Swept) measuredAbout() string {
+	text := "Each row estimates the mean at a point from all its runs, with a 95 % confidence interval that allows for skew and for rare events. " +
+		"A ratio is the sum of its numerators over the sum of its denominators, and a pooled percentile comes from the samples of all runs. " +
+		"The columns after the interval describe the runs' own values, whose average can be far from such an estimate."
+	if slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool { return r.Random }) {
+		text += " Under random faults, a mean duration such as MTTF or MTTR comes from survival analysis, which also uses the intervals that are still open when a run ends." +
+			" With too few events, add seeds or raise the duration; if the runs are too short, only a longer duration helps."
+	}
+	if slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool { return slices.ContainsFunc(r.Values, math.IsNaN) }) {
+		text += " Runs without a value are left out of n and counted as missing."
+	}
+	if slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool { return slices.Contains(r.Above, true) }) {
+		text += " A value marked > is a lower bound."
+	}
+	return text
+}
 
 // MeanHeading returns the heading for a column of means, given the methods by which they were estimated.
 func MeanHeading(metric string, methods ...string) string {

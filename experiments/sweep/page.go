@@ -1,12 +1,16 @@
 package sweep
 
 import (
+	"slices"
+	"strings"
+
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/caveats"
 )
 
-// document returns the sweep's report: the question, any warning, the findings, the notes, the plots, a section for each metric, the failed
-// runs, the scenario, and how to repeat the sweep.
+// document returns the sweep's report. It opens with the answer and the first plot. The tables of the metrics, the
+// scenario and how to repeat the sweep are folded.
 func (w *Swept) document(figures []illustration, notes []string) *report.Document {
 	s := w.Sweep.Scenario
 	d := &report.Document{Title: s.Name, Lead: s.About}
@@ -15,17 +19,51 @@ func (w *Swept) document(figures []illustration, notes []string) *report.Documen
 			d.Sections = append(d.Sections, section)
 		}
 	}
-	add(w.deadSection(), len(w.dead) > 0)
-	add(report.Section{Heading: "Result", Text: w.result(), Table: w.overview()}, true)
-	add(report.Section{Heading: "Notes", Text: notes}, len(notes) > 0)
-	pictures := report.Section{Heading: "Plots"}
-	for _, f := range figures {
-		pictures.Figures = append(pictures.Figures, f.Figure)
+	fold := func(sections ...report.Section) {
+		for _, section := range sections {
+			section.Folded = true
+			add(section, true)
+		}
 	}
-	add(pictures, len(figures) > 0)
-	d.Sections = append(d.Sections, w.measureSections()...)
+	sorted := caveats.Sort(slices.Concat(w.deadWarnings(), notes))
+	opening := w.opening(sorted)
+	pictures := report.Section{Heading: "Plots"}
+	for i, f := range figures {
+		if i == 0 {
+			opening.Figures = []report.Figure{f.Figure}
+		} else {
+			pictures.Figures = append(pictures.Figures, f.Figure)
+		}
+	}
+	add(opening, true)
+	dead := w.deadSection()
+	add(dead, dead.Table != nil)
 	add(w.failureSection(), len(w.Failures) > 0)
-	add(report.Section{Heading: "Scenario", Text: result.OverridesText(s.Set()), Code: s.Source()}, true)
-	add(w.againSection(), true)
+	add(report.Section{Heading: "Notes", Text: sorted.Others}, len(sorted.Others) > 0)
+	add(pictures, len(pictures.Figures) > 0)
+	fold(w.measureSections()...)
+	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(w.Sweep.Derived())), Code: s.Source()})
+	fold(w.againSection())
 	return d
+}
+
+// opening returns the first section of the report, without its plot.
+func (w *Swept) opening(notes caveats.Sorted) report.Section {
+	section := report.Section{Heading: "Result", Beside: true}
+	c := w.comparison()
+	section.Text = result.Sentences(w.Sweep.setupLines())
+	for _, damage := range notes.Damage {
+		section.Text = append(section.Text, "Damage: "+damage)
+	}
+	for _, warning := range notes.Warnings {
+		section.Text = append(section.Text, "Warning: "+warning)
+	}
+	if c == nil {
+		section.Text = slices.Concat(section.Text, w.findings(), w.result())
+		section.Table = w.overview()
+		return section
+	}
+	section.Text = append(section.Text, strings.Join(slices.Concat(c.Conclusions, w.result()), " "))
+	section.Table = c.grid()
+	return section
 }

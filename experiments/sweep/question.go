@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/insight"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 )
 
@@ -21,11 +22,18 @@ var (
 	aboutLoss   = []string{meter.AvailabilityName, meter.TailName, meter.MedianName}
 	aboutClocks = []string{meter.StaleName, "messages that the wall clock inverts", result.SyncedSkewName, "max clock skew"}
 	aboutFaults = []string{
-		result.ByTimeName, meter.AvailabilityName, "downtime", "takeover", "writes lost", "detection time", insight.RecoveryName,
-		meter.ServedName, result.OutagesName, result.MTTRName, meter.TailName, "time without a leader",
+		result.ByTimeName, result.LongestName, declare.WritesLost, "promotions", meter.AvailabilityName, "detection time", insight.RecoveryName,
+		result.OutagesName, result.MTTRName, meter.TailName, "time without a leader",
 	}
+	aboutOrder   = []string{"concurrent pairs that the clock orders", "concurrent pairs that Lamport clocks order", "concurrent pairs"}
 	aboutQuorums = []string{meter.StaleName, meter.MedianName, meter.AvailabilityName}
 )
+
+// secondary lists the further figures of availability that lead only if a scenario names them.
+var secondary = []string{
+	meter.ServedName, meter.EndedName, meter.ErrorRateName, meter.ReadsName, meter.WritesName, "downtime",
+	result.ByProbesName, result.ByRequestName, result.ByOperationName, result.UnavailabilityName, result.NinesName,
+}
 
 // questions says what a sweep asks by varying a key, or a key below it. The first match counts.
 var questions = []struct {
@@ -58,7 +66,7 @@ func (w *Swept) topics() [][]string {
 			}
 		}
 	}
-	return topics
+	return append(topics, aboutOrder) // only logical clocks have these metrics
 }
 
 // askedByKey returns the metrics that a key of the scenario is known to affect, or nil.
@@ -95,6 +103,9 @@ func (w *Swept) suggested(first []string) []int {
 		if len(chosen) >= mostSuggested {
 			break
 		}
+		if !w.addsTo(chosen, m) {
+			continue
+		}
 		m = w.withoutQuickFailures(m)
 		if w.changes(m) {
 			add(m)
@@ -102,6 +113,49 @@ func (w *Swept) suggested(first []string) []int {
 	}
 	if len(chosen) == 0 { // nothing changes
 		return general[:min(len(general), mostSuggested)]
+	}
+	return w.withWhatClientsGot(chosen)
+}
+
+// addsTo reports whether a metric would tell the reader more than the chosen ones.
+func (w *Swept) addsTo(chosen []int, metric int) bool {
+	name := w.Table.Measures[metric].Name
+	if slices.Contains(secondary, name) || slices.Contains(result.Tallies, name) && len(chosen) > 0 {
+		return false
+	}
+	lacksValues := func(p int) bool { return len(w.Table.Values(p, metric)) == 0 }
+	if w.Sweep.isComparison() && len(w.pointsWhere(lacksValues)) > 0 { // only some of the protocols have it
+		return false
+	}
+	return !slices.ContainsFunc(chosen, func(other int) bool { // with one outage, the longest is also the mean
+		differs := func(r runs.Row) bool { return !(math.Abs(r.Values[metric]-r.Values[other]) < 1e-9) }
+		return w.Table.Measures[other].Unit == w.Table.Measures[metric].Unit && !slices.ContainsFunc(w.Table.Rows, differs)
+	})
+}
+
+// withWhatClientsGot follows availability by time with the clients' figure. That is split into reads and writes if they
+// differ much at some point.
+func (w *Swept) withWhatClientsGot(chosen []int) []int {
+	all := w.measured([]string{meter.AvailabilityName})
+	if len(all) == 0 {
+		return chosen
+	}
+	if slices.Contains(w.names(chosen), result.ByTimeName) && !slices.Contains(chosen, all[0]) {
+		chosen = append(chosen, all[0])
+	}
+	at := slices.Index(chosen, all[0])
+	kinds := w.measured([]string{meter.ReadsName, meter.WritesName})
+	if at < 0 || len(kinds) < 2 {
+		return chosen
+	}
+	const much = 0.05
+	mean := func(point, metric int) float64 {
+		return w.Table.Estimate(point, metric, runs.Mean, runs.Confidence).Value
+	}
+	if len(w.pointsWhere(func(p int) bool { return math.Abs(mean(p, kinds[0])-mean(p, kinds[1])) > much })) > 0 {
+		chosen = slices.DeleteFunc(chosen, func(m int) bool { return slices.Contains(kinds, m) })
+		at = slices.Index(chosen, all[0])
+		return slices.Replace(chosen, at, at+1, kinds...)
 	}
 	return chosen
 }

@@ -36,6 +36,10 @@ type record struct {
 	Histograms []runs.Histogram `json:"histograms,omitempty"` // the samples behind the values that are percentiles
 	Startup    *startup         `json:"startup,omitempty"`
 	Unchecked  []string         `json:"unchecked,omitempty"` // the history checks that had nothing to check
+
+	// Only the runs of a comparison have these.
+	Consistency []string  `json:"consistency,omitempty"` // the history checks that passed
+	Timeline    *timeline `json:"timeline,omitempty"`    // only with the first seed
 }
 
 // rowOf returns the run as a row of a table with one metric.

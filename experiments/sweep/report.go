@@ -16,7 +16,7 @@ import (
 	"lightcone/sim"
 )
 
-// result summarizes the sweep in a few sentences.
+// result summarizes the verdicts of the sweep.
 func (w *Swept) result() []string {
 	all, failed := w.Runs()
 	points := len(w.Table.Points)
@@ -46,7 +46,7 @@ func (w *Swept) result() []string {
 	if w.onlySilent > 0 {
 		text += fmt.Sprintf(" In %s, no client got a response (undecided).", document.Counting(w.onlySilent, "run"))
 	}
-	texts := append(w.findings(), text)
+	texts := []string{text}
 	if n := len(w.Expectations); n > 0 {
 		texts = append(texts, w.verdict())
 	}

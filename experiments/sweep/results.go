@@ -48,7 +48,11 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 				w.older++
 			}
 			poolable = poolable && rec.Revision > 0
-			w.reserved.Add(w.noteDead(point, rec))
+			w.caveats.add(point, w.noteDead(point, rec))
+			w.consistency.add(point, rec.Consistency)
+			if rec.Timeline != nil {
+				w.timelines = append(w.timelines, rec.Timeline)
+			}
 			if slices.Contains(rec.Reserved, scenario.NoAnswer) || slices.Contains(rec.Reserved, scenario.NoOperation) {
 				w.silent++
 				w.Table.Rows[len(w.Table.Rows)-1].Silent = true
@@ -194,7 +198,7 @@ func (w *Swept) Runs() (all, failed int) {
 // reservations returns the caveats on the runs' verdicts. It includes the scenario's caveats only if they apply at
 // every point.
 func (w *Swept) reservations() []string {
-	notes := slices.Concat(w.reserved.Notes(len(w.Table.Rows)), w.ofEveryPoint(), w.Sweep.Scenario.SetInVain())
+	notes := slices.Concat(w.caveatNotes(), w.ofEveryPoint(), w.Sweep.Scenario.SetInVain())
 	if len(w.unchecked) > 0 { // a reader would take "pass" to cover these checks
 		notes = append(notes, "nothing to check in any run: "+strings.Join(runs.CheckLabels(w.unchecked), "; "))
 	}

@@ -299,6 +299,12 @@ func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	if slices.ContainsFunc(r.Values, isLatency) {
 		r.Startup = startupOf(o)
 	}
+	if s.isComparison() {
+		r.Consistency = o.Consistency()
+		if r.Seed == s.Seeds().First {
+			r.Timeline = timelineOf(o)
+		}
+	}
 	for _, v := range o.Verdicts {
 		if !scenario.HadToJudge(v.Name, v.Verdict.String()) {
 			r.Unchecked = append(r.Unchecked, v.Name)

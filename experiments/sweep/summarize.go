@@ -16,6 +16,9 @@ func (w *Swept) Summary(files []string) *Summary {
 		Seeds: s.Seeds().String(), Digest: w.Digest(), Verdicts: w.verdicts(), Baseline: s.Scenario.Baseline.String(), Expectations: []SummaryExpectation{}, Differences: []SummaryDifference{},
 		Failures: []SummaryFailure{}, Summary: w.Table.Summary(), Files: append([]string{}, files...), Notes: slices.Concat(w.deadWarnings(), w.notes), Findings: w.findings()}
 	sum.Overview = texts(w.overview())
+	sum.Setup = s.setupLines()
+	sum.Comparison = w.comparison()
+	sum.Derived = s.Derived()
 	leading := w.leading()
 	sum.Leading = w.names(leading)
 	if len(leading) < len(w.important()) {

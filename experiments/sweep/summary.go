@@ -41,6 +41,10 @@ type Summary struct {
 	Leading []string `json:"leading,omitempty"` // the names of the metrics that answer the question, the most important first
 	// BriefFindings is Findings for only the Leading metrics. It is nil if that leaves nothing out.
 	BriefFindings []string `json:"brief_findings,omitempty"`
+
+	Setup      []string    `json:"setup,omitempty"`      // what all points simulate, in a line or two
+	Comparison *Comparison `json:"comparison,omitempty"` // set if the sweep compares a few protocols or cases
+	Derived    []string    `json:"derived,omitempty"`    // the values that short forms have chosen
 }
 
 // SummaryExpectation is one expectation of a Summary.

@@ -205,14 +205,16 @@ type Swept struct {
 	ended  []int // the rows of runs without overdue operations; see copyEnded
 	silent int   // runs in which clients sent requests and got no response
 
-	onlySilent int                // the silent runs in which no check failed
-	unchecked  []string           // the history checks that had nothing to check in any run
-	older      int                // runs that an earlier version made
-	startups   map[int][]*startup // by point
-	stuck      []stuckPoint
-	dead       []deadRuns
-	reserved   result.Tallied
-	notes      []string // caveats on the metrics and, once they are drawn, the plots
+	onlySilent  int                // the silent runs in which no check failed
+	unchecked   []string           // the history checks that had nothing to check in any run
+	older       int                // runs that an earlier version made
+	startups    map[int][]*startup // by point
+	stuck       []stuckPoint
+	dead        tallies     // the warnings about a dead service
+	caveats     tallies     // the other notes
+	consistency tallies     // the checks of the clients' history that passed
+	timelines   []*timeline // of a comparison, by point
+	notes       []string    // caveats on the metrics and, once they are drawn, the plots
 }
 
 // Failure is a run of a sweep that failed.

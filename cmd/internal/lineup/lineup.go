@@ -15,7 +15,7 @@ import (
 // Request says what to compare.
 type Request struct {
 	Protocols []string
-	Replicas  int      // 0 keeps each starter's number
+	Replicas  int      // 0 for the usual number
 	Set       []string // overrides; a parameter applies to the protocols that have it
 }
 
@@ -106,7 +106,10 @@ func topKey(set string) string {
 
 // sized returns the overrides that give a protocol a number of replicas.
 func sized(p declare.Protocol, replicas int) []string {
+	const usual = 3 // as most starters have; with fewer, a store would seem to be cheaper
 	switch {
+	case replicas == 0 && p.Starter.Replicas != nil:
+		return p.Starter.Replicas(usual)
 	case replicas == 0:
 		return nil
 	case p.Starter.Replicas == nil:

@@ -1,0 +1,64 @@
+package sweep
+
+import (
+	"slices"
+
+	"lightcone/experiments/scenario"
+)
+
+// setupLines says what all points of the sweep simulate, in a line or two.
+func (s *Sweep) setupLines() []string {
+	setups := s.setups()
+	if setups == nil {
+		return nil
+	}
+	var shared []scenario.Fact
+	for i, fact := range setups[0] {
+		if isShared(setups, i) {
+			shared = append(shared, fact)
+		}
+	}
+	return scenario.SetupLines(shared)
+}
+
+// setups returns the facts of the first point, and of those that differ from it in one factor. It returns nil if a point has
+// none, or if there are too many points to be sure of what they share.
+func (s *Sweep) setups() (setups [][]scenario.Fact) {
+	points := s.levelPoints()
+	if len(points) > mostAsked || s.Scenario.System() != nil {
+		return nil
+	}
+	for _, point := range points {
+		at, err := s.cache.get(s, point)
+		if err != nil {
+			return nil
+		}
+		facts := at.Setup()
+		if facts == nil {
+			return nil
+		}
+		setups = append(setups, facts)
+	}
+	return setups
+}
+
+// isShared reports whether all setups agree on the fact with the given index.
+func isShared(setups [][]scenario.Fact, fact int) bool {
+	return !slices.ContainsFunc(setups, func(setup []scenario.Fact) bool { return setup[fact] != setups[0][fact] })
+}
+
+// Derived returns what the short forms have chosen at the first points of the sweep, without repetitions.
+func (s *Sweep) Derived() (derived []string) {
+	for point := range min(s.Extent().Points, mostAsked) {
+		at, err := s.cache.get(s, point)
+		if err != nil { // the run of that point reports it
+			continue
+		}
+		for _, text := range at.Derived() {
+			if !slices.Contains(derived, text) {
+				derived = append(derived, text)
+			}
+		}
+	}
+	return derived
+}

@@ -1,0 +1,107 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+	"strings"
+
+	"lightcone/internal/caveats"
+	"lightcone/internal/prose"
+)
+
+// tally counts the runs that had something, such as one kind of note.
+type tally struct {
+	kind   string
+	points []int       // in order
+	runs   map[int]int // by point
+	total  int
+}
+
+// tallies holds a tally for each kind, in order of first appearance.
+type tallies []tally
+
+// add counts one run. Runs must be passed in point order.
+func (list *tallies) add(point int, kinds []string) {
+	for _, kind := range kinds {
+		i := slices.IndexFunc(*list, func(t tally) bool { return t.kind == kind })
+		if i < 0 {
+			i = len(*list)
+			*list = append(*list, tally{kind: kind, runs: map[int]int{}})
+		}
+		t := &(*list)[i]
+		if t.runs[point] == 0 {
+			t.points = append(t.points, point)
+		}
+		t.runs[point]++
+		t.total++
+	}
+}
+
+// at returns the number of a point's runs that had a kind.
+func (list tallies) at(kind string, point int) int {
+	if i := slices.IndexFunc(list, func(t tally) bool { return t.kind == kind }); i >= 0 {
+		return list[i].runs[point]
+	}
+	return 0
+}
+
+func (list tallies) mostFrequentFirst() tallies {
+	sorted := slices.Clone(list)
+	sort.SliceStable(sorted, func(i, j int) bool { return sorted[i].total > sorted[j].total })
+	return sorted
+}
+
+// caveatNotes returns the runs' caveats, each with the runs and the points that had it.
+func (w *Swept) caveatNotes() (notes []string) {
+	const mostOthers = 8
+	others := 0
+	for _, t := range w.caveats.mostFrequentFirst() {
+		if strings.HasPrefix(t.kind, caveats.HiddenRisk) {
+			t = w.ofWholePoints(t) // the other points do show the damage
+		}
+		if len(caveats.Sort([]string{t.kind}).Others) > 0 {
+			others++
+			if others > mostOthers {
+				continue
+			}
+		}
+		if t.total > 0 {
+			notes = append(notes, fmt.Sprintf("in %d of %s%s: %s", t.total, prose.Count(len(w.Table.Rows), "run"), w.places(t.points), t.kind))
+		}
+	}
+	if others > mostOthers {
+		notes = append(notes, fmt.Sprintf("and %s that apply to fewer runs: lightcone run --seed shows the notes of one run", prose.Count(others-mostOthers, "note")))
+	}
+	return notes
+}
+
+// ofWholePoints returns a tally without the points at which some runs lack its kind.
+func (w *Swept) ofWholePoints(t tally) tally {
+	whole := tally{kind: t.kind, runs: t.runs}
+	for _, p := range t.points {
+		if t.runs[p] == len(w.Table.At(p)) {
+			whole.points = append(whole.points, p)
+			whole.total += t.runs[p]
+		}
+	}
+	return whole
+}
+
+// places names some points after a number of runs. It is empty if they are all the points.
+func (w *Swept) places(points []int) string {
+	const mostNamed = 6
+	switch {
+	case len(points) == len(w.Table.Points):
+		return ""
+	case len(w.Table.Factors) == 1 && len(points) <= mostNamed:
+		return fmt.Sprintf(", at %s=%s", w.Table.Factors[0].Name, prose.And(prose.Strings(points, w.caseName)))
+	}
+	for f, factor := range w.Table.Factors {
+		level := w.Table.Points[points[0]][f]
+		if slices.Equal(points, w.pointsWhere(func(p int) bool { return w.Table.Points[p][f] == level })) {
+			return fmt.Sprintf(", at %s=%s", factor.Name, factor.Levels[level].Label)
+		}
+	}
+	return "," + w.where(points)
+}

@@ -1,0 +1,279 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"lightcone/experiments/insight"
+	"lightcone/experiments/report"
+	"lightcone/experiments/result"
+	"lightcone/experiments/runs"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
+	"lightcone/internal/prose"
+	"lightcone/protocols/declare"
+	"lightcone/protocols/meter"
+)
+
+// Comparison is the answer of a sweep that compares a few protocols or cases.
+type Comparison struct {
+	Table       [][]string `json:"table"` // as text, with a column for each, and a row of headings
+	Conclusions []string   `json:"conclusions"`
+}
+
+// mostCompared is the number of columns that fit on a screen.
+const mostCompared = 7
+
+// isComparison reports whether the sweep varies only the protocol or a few cases. A scenario with plots, expectations or a
+// baseline has chosen its own presentation, and a system of services has an overview.
+func (s *Sweep) isComparison() bool {
+	c := s.Scenario
+	if len(c.Vary) != 1 || len(c.Plot)+len(c.Expect)+len(c.Baseline) > 0 || c.System() != nil {
+		return false
+	}
+	f := c.Vary[0]
+	return (f.Cases || f.Name == "protocol") && len(f.Levels) >= 2 && len(f.Levels) <= mostCompared
+}
+
+// caseName returns the name of a comparison's column.
+func (w *Swept) caseName(point int) string { return w.factorCells(point)[0].Text }
+
+// comparison returns nil unless the sweep is one. The records of earlier versions lack what it needs.
+func (w *Swept) comparison() *Comparison {
+	if !w.Sweep.isComparison() || w.older > 0 {
+		return nil
+	}
+	c := &Comparison{Table: [][]string{w.tableRow("mean (95 % CI)", w.caseName)}}
+	differences, areStores := w.differingFacts()
+	if areStores {
+		c.Table = append(c.Table, w.tableRow("consistency checked", w.consistencyAt))
+	}
+	if _, failed := w.Runs(); failed > 0 {
+		c.Table = append(c.Table, w.tableRow("runs that failed a check", w.failedAt))
+	}
+	metrics := w.comparedMetrics(areStores)
+	for _, m := range metrics {
+		c.Table = append(c.Table, w.metricRow(m))
+		if areStores && w.Sweep.Scenario.Measure == nil && w.Table.Measures[m].Name == meter.MedianName {
+			c.Table = slices.Insert(c.Table, len(c.Table)-1,
+				w.damageRow("lost writes", declare.WritesLost, caveats.LostWrites),
+				w.damageRow("stale reads", meter.StaleName, caveats.StaleReads))
+		}
+	}
+	c.Table = append(c.Table, differences...)
+	c.Conclusions = slices.Concat(w.conclusions(metrics), w.promises(), w.noOutage(), w.untried(), w.missedPrecision())
+	return c
+}
+
+func (w *Swept) tableRow(heading string, cell func(point int) string) []string {
+	row := []string{heading}
+	for p := range w.Table.Points {
+		row = append(row, cell(p))
+	}
+	return row
+}
+
+// differingFacts returns a row for each fact in which the cases differ, and whether all of them have clients.
+func (w *Swept) differingFacts() (rows [][]string, haveClients bool) {
+	setups := w.Sweep.setups() // with one factor, that is one for each point
+	if setups == nil {
+		return nil, false
+	}
+	for i, fact := range setups[0] {
+		if !isShared(setups, i) {
+			rows = append(rows, w.tableRow(fact.Topic, func(p int) string { return cmp.Or(setups[p][i].Text, "-") }))
+		}
+	}
+	lacksClients := func(setup []scenario.Fact) bool { return slices.Contains(setup, scenario.Fact{Topic: "clients"}) }
+	return rows, !slices.ContainsFunc(setups, lacksClients)
+}
+
+// promises says which cases are linearizable if some are not, since better figures may come from a weaker promise.
+func (w *Swept) promises() []string {
+	const strongest = "linearizable"
+	shown := w.pointsWhere(func(p int) bool { return w.consistency.at(strongest, p) == len(w.Table.At(p)) })
+	if len(shown) == 0 || len(shown) == len(w.Table.Points) {
+		return nil
+	}
+	return []string{fmt.Sprintf("Linearizability was shown only with %s.", prose.And(prose.Strings(shown, w.caseName)))}
+}
+
+// consistencyAt names the checks of the clients' history that passed at a point.
+func (w *Swept) consistencyAt(point int) string {
+	var passed []string
+	for _, t := range w.consistency {
+		switch n, all := t.runs[point], len(w.Table.At(point)); n {
+		case 0:
+		case all:
+			passed = append(passed, runs.CheckLabel(t.kind))
+		default:
+			passed = append(passed, fmt.Sprintf("%s in %d of %d runs", runs.CheckLabel(t.kind), n, all))
+		}
+	}
+	return orNone(strings.Join(passed, ", "))
+}
+
+func (w *Swept) failedAt(point int) string {
+	rows := w.Table.At(point)
+	passed := slices.DeleteFunc(slices.Clone(rows), func(r runs.Row) bool { return r.Failed != "" })
+	return fmt.Sprintf("%d of %d", len(rows)-len(passed), len(rows))
+}
+
+// comparedMetrics returns the metrics that get a row.
+func (w *Swept) comparedMetrics(areStores bool) []int {
+	s := w.Sweep.Scenario
+	if s.Measure != nil {
+		return w.important()
+	}
+	if !areStores {
+		return slices.DeleteFunc(w.important(), func(m int) bool { return len(w.telling(m).points) < 2 })
+	}
+	names := []string{result.ByTimeName, result.LongestName, meter.ReadsName, meter.WritesName, meter.MedianName, meter.TailName}
+	if s.Processor != nil || s.Disk.Sync != "" {
+		names = append(names, insight.ThroughputName)
+	}
+	return w.measured(append(names, meter.MessagesName))
+}
+
+// metricRow returns a metric's mean at each point, with its confidence interval.
+func (w *Swept) metricRow(metric int) []string {
+	t := w.telling(metric)
+	return w.tableRow(runs.MetricLabel(w.Table.Measures[metric].Name), t.cell)
+}
+
+// cell formats the mean at a point. It leaves out an interval that only adds digits.
+func (t *telling) cell(point int) string {
+	e := t.means[point]
+	if math.IsNaN(e.Value) {
+		return "-"
+	}
+	margin := math.Abs(e.Value) / 100
+	if t.w.Table.Kind(t.metric).IsShare() {
+		margin = min(e.Value, 1-e.Value) / 100
+	}
+	isNarrow := e.Value-margin <= e.Low && e.High <= e.Value+margin
+	if isNarrow && e.Low < e.High { // the value gets the digits that such an interval supports
+		e.Low = e.Value - margin
+		e.High = e.Value + margin
+	}
+	text := t.Value(e)
+	if e.Above {
+		text = "> " + text
+	}
+	if _, ok := t.Places(e); ok && !isNarrow {
+		text += " (" + strings.Replace(t.Interval(e), " to ", "..", 1) + ")"
+	}
+	if e.Missing > 0 {
+		text += fmt.Sprintf(" in %d of %d runs", e.N, e.N+e.Missing)
+	}
+	return text
+}
+
+// damageRow returns a kind of damage at each point. Only some protocols have a metric for it. For the others, it counts
+// the runs with the note.
+func (w *Swept) damageRow(heading, metric, kind string) []string {
+	var t *telling
+	if found := w.measured([]string{metric}); len(found) > 0 {
+		t = w.telling(found[0])
+	}
+	return w.tableRow(heading, func(p int) string {
+		damaged := w.caveats.at(kind, p)
+		switch {
+		case damaged > 0 && t != nil && slices.Contains(t.points, p):
+			return t.cell(p)
+		case damaged > 0:
+			return fmt.Sprintf("in %d of %d runs", damaged, len(w.Table.At(p)))
+		case slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
+			return "unknown"
+		}
+		return "none seen"
+	})
+}
+
+// conclusions says which cases come first and last in each metric, as far as the runs show that.
+func (w *Swept) conclusions(metrics []int) (sentences []string) {
+	var unsettled []string
+	var mostAvailable []int
+	for _, m := range metrics {
+		t := w.telling(m)
+		lowest, highest := t.ends()
+		if len(t.where(func(p int) bool { return t.means[p].Value != t.means[t.points[0]].Value })) == 0 {
+			continue // the table says it all
+		}
+		if len(lowest) == 0 {
+			unsettled = append(unsettled, t.name)
+			continue
+		}
+		switch w.Table.Measures[m].Name {
+		case result.ByTimeName:
+			mostAvailable = highest
+		case result.LongestName:
+			if slices.Equal(lowest, mostAvailable) {
+				continue // it would say the same again
+			}
+		}
+		sentences = append(sentences, t.ranked(lowest, highest))
+	}
+	if len(unsettled) > 0 {
+		sentences = append(sentences, "The runs show no significant difference in "+prose.And(unsettled)+".")
+	}
+	return sentences
+}
+
+// ends returns the points with the lowest and with the highest means. Each of the first is significantly below each of the
+// second, and the points within either list do not differ from its extreme. Both are nil if the extremes do not differ.
+func (t *telling) ends() (lowest, highest []int) {
+	if len(t.points) < 2 {
+		return nil, nil
+	}
+	pairs := len(t.points) * (len(t.points) - 1) / 2
+	alpha := (1 - runs.Confidence) / float64(pairs)
+	isBelow := func(a, b int) bool {
+		if t.means[a].Value >= t.means[b].Value {
+			return false
+		}
+		d := t.w.Table.Groups(t.metric, [][]int{{a}, {b}}).Difference(0, 1)
+		if !d.Known() { // as with lower bounds; the seeds may still all agree
+			return d.Ordered(alpha) && d.Lower == 0
+		}
+		return d.Significant() && d.P < alpha && d.Value > 0
+	}
+	byMean := func(a, b int) int { return cmp.Compare(t.means[a].Value, t.means[b].Value) }
+	low, high := slices.MinFunc(t.points, byMean), slices.MaxFunc(t.points, byMean)
+	if !isBelow(low, high) {
+		return nil, nil
+	}
+	lowest = t.where(func(p int) bool { return !isBelow(low, p) && isBelow(p, high) })
+	highest = t.where(func(p int) bool {
+		return !isBelow(p, high) && !slices.ContainsFunc(lowest, func(q int) bool { return !isBelow(q, p) })
+	})
+	return lowest, highest
+}
+
+// ranked words the result of ends.
+func (t *telling) ranked(lowest, highest []int) string {
+	names := func(points []int) string { return prose.And(prose.Strings(points, t.w.caseName)) }
+	subject := strings.ToUpper(t.name[:1]) + t.name[1:] + " " + t.verb("are")
+	if t.w.Table.Measures[t.metric].Name == meter.MessagesName { // under a light load, they are most of the messages
+		subject = "Messages per operation, heartbeats included, are"
+	}
+	if len(lowest)+len(highest) < len(t.points) {
+		return fmt.Sprintf("%s highest with %s, and lowest with %s.", subject, names(highest), names(lowest))
+	}
+	return fmt.Sprintf("%s higher with %s than with %s.", subject, names(highest), names(lowest))
+}
+
+// grid returns the table for a report.
+func (c *Comparison) grid() *report.Grid {
+	g := &report.Grid{Caption: "Means over the runs, with their 95 % confidence intervals unless those are within 1 %"}
+	for _, name := range c.Table[0] {
+		g.Columns = append(g.Columns, report.Column{Name: name})
+	}
+	for _, row := range c.Table[1:] {
+		g.Rows = append(g.Rows, textCells(row...))
+	}
+	return g
+}
