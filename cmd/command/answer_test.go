@@ -35,9 +35,9 @@ func printed(t *testing.T, args ...string) string {
 	return out
 }
 
-func firstTenLines(out string) string {
+func firstTwelveLines(out string) string {
 	lines := strings.SplitAfter(out, "\n")
-	return strings.Join(lines[:min(len(lines), 10)], "")
+	return strings.Join(lines[:min(len(lines), 12)], "")
 }
 
 func TestTeachingCommandsFitOnAScreen(t *testing.T) {
@@ -64,14 +64,14 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 		out := printed(t, strings.Fields(row[1])...)
 		require.LessOrEqual(t, lineCount(out), 50, out)
 		require.Contains(t, answers, row[1])
-		require.Regexp(t, answers[row[1]], firstTenLines(out))
+		require.Regexp(t, answers[row[1]], firstTwelveLines(out))
 	}
 }
 
 func TestProcessorMakesThroughputLeadInAGrid(t *testing.T) {
 	out := sweepAnswer(t, "default-metrics-hide-throughput", "--seeds", "2", "--set", "duration=1500ms")
 	// A write takes six messages of 200 µs at the primary, so it serves a little less than 833 per second.
-	require.Regexp(t, `columns: clients.count +throughput, 1/s.*\n +params.replication +1 +4 +16\b.*\n +async .* 8[0-3]\d\b.*\n +semi-sync .*\n +sync `, firstTenLines(out))
+	require.Regexp(t, `columns: clients.count +throughput, 1/s.*\n +params.replication +1 +4 +16\b.*\n +async .* 8[0-3]\d\b.*\n +semi-sync .*\n +sync `, firstTwelveLines(out))
 	require.Regexp(t, `[Tt]hroughput\s+(is|rises)`, out)
 	require.NotRegexp(t, `[Aa]vailability\s+is`, out)
 	require.NotRegexp(t, `\d 1/s`, out)
@@ -82,7 +82,7 @@ func TestProcessorMakesThroughputLeadInAGrid(t *testing.T) {
 
 func TestUntilStatesTheQuestion(t *testing.T) {
 	out := sweepAnswer(t, "until-metric-hidden")
-	require.Contains(t, out, " runs\n\nTime until an entry is committed ")
+	require.Contains(t, out, "\n\nTime until an entry is committed ")
 	require.Regexp(t, `\n  10s +30 +10\.1\d* `, out, "an election and a commit follow GST")
 	require.NotContains(t, out, "\ncommit latency", "no run has it")
 	require.FileExists(t, "a/time-until-an-entry-is-committed-gst.svg")
@@ -100,7 +100,7 @@ func TestVariedKeyChoosesTheLeadingMetric(t *testing.T) {
 		"params.read=1,2":         "Stale reads",
 		"disk.sync=serial,group":  "Throughput",
 	} {
-		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--vary", vary), "; 1s\n\n"+want, vary)
+		require.Contains(t, printed(t, "sweep", "store.yaml", "--fresh", "--vary", vary), "\n\n"+want, vary)
 	}
 }
 

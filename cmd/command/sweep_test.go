@@ -66,7 +66,7 @@ func TestSweep(t *testing.T) {
 	require.Equal(t, exitPass, code, errs)
 	require.Empty(t, errs, "silent off a terminal")
 	require.NoDirExists(t, "out/swept.partial")
-	require.Regexp(t, `^swept  6 points x 20 seeds = 120 runs\n\n  columns: network.loss +pings per round, messages.*\n  params.retry +0 +0.1 +0.2\n`, out)
+	require.Regexp(t, `^swept  6 points x 20 seeds = 120 runs\n3 nodes; 2s\n\n  columns: network.loss +pings per round, messages.*\n  params.retry +0 +0.1 +0.2\n`, out)
 	require.Contains(t, out, "\n\nPings per round ")
 	require.Contains(t, out, "\n120 runs: 120 pass\ndigest ")
 	require.Contains(t, out, "\nopen: out/swept/report.html ")

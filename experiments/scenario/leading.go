@@ -55,7 +55,13 @@ func (o *Outcome) preferredMetrics() []string {
 	if s.Processor != nil || s.Disk.Sync != "" { // otherwise the throughput only repeats the clients' load
 		first = append(first, throughputName)
 	}
-	first = append(first, meter.MedianName, meter.TailName, result.BottleneckName, "mistakes")
+	const mostSucceed = 0.9
+	if o.value(meter.AvailabilityName) < mostSucceed && o.value(meter.OKMedianName) > 0 { // quick failures would look like quick responses
+		first = append(first, meter.OKMedianName, meter.OKTailName)
+	} else {
+		first = append(first, meter.MedianName, meter.TailName)
+	}
+	first = append(first, result.BottleneckName, "mistakes")
 	if s.faultsRecur() {
 		first = append(first, result.MTTFName, result.MTTRName)
 	}

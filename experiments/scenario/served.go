@@ -296,7 +296,8 @@ func (p *Plan) needsAvailability(x Execution) bool {
 }
 
 func (s *Scenario) mayHaveOutages() bool {
-	return len(s.Faults) > 0 || s.Domains != nil || s.Network.Timing != nil
+	waitsForGST := s.Network.Timing != nil && s.Until == "" // with until, the run may end as soon as the service is up
+	return len(s.Faults) > 0 || s.Domains != nil || waitsForGST
 }
 
 // variesOutages reports whether a sweep compares protocols, or may have outages at only some points. The other points

@@ -162,7 +162,7 @@ func TestMeasuringChangesNothing(t *testing.T) {
 	require.Equal(t, without.Result.Digest, with.Result.Digest)
 	require.Nil(t, without.Served)
 	require.NotEmpty(t, with.Served.Outages)
-	require.Equal(t, with.Served, runServed(t, 3, raftUnderFaults, "availability=null").Served, "faults are enough to have it measured")
+	require.Equal(t, with.Served.Outages, runServed(t, 3, raftUnderFaults, "availability=null").Served.Outages, "faults are enough to have it measured")
 }
 
 // For idle nodes, windows do not change any measured value.

@@ -134,6 +134,9 @@ func (s *Scenario) networkText() string {
 		text = "delays of " + durationsText(n.Latency)
 	}
 	if t := n.Timing; t != nil {
+		if t.GST != nil {
+			text += " before gst"
+		}
 		text += ", " + t.Model
 		if t.Delta != nil {
 			text += ", delta " + durationsText(t.Delta)

@@ -92,6 +92,7 @@ func (o *Outcome) clientCaveats() []notes.Caveat {
 		Retries:       c.Retry != nil && c.Retry.Policy != "none" && c.Retry.Attempts != 1,
 		RetriesWrites: c.Tokens || c.Repeat,
 		Disturbed:     len(o.Plan.Faults) > 0 || s.Network.Loss != nil || s.Network.Bursts != nil,
+		Closed:        c.Workload.Loop != "open" && c.Trace == "",
 		Queues:        s.Processor != nil || s.Network.Bandwidth != nil || s.Disk.Sync != "",
 	}
 	if s.availability().Works == "" { // a block diagram means just what it says

@@ -144,16 +144,21 @@ func (w *Swept) metricRow(metric int) []string {
 	return w.tableRow(runs.MetricLabel(w.Table.Measures[metric].Name), t.cell)
 }
 
+// negligible returns 1 % of a value. For a share, that is 1 % of the distance to the nearer of 0 and 1.
+func (t *telling) negligible(value float64) float64 {
+	if t.w.Table.Kind(t.metric).IsShare() {
+		return min(value, 1-value) / 100
+	}
+	return math.Abs(value) / 100
+}
+
 // cell formats the mean at a point. It leaves out an interval that only adds digits.
 func (t *telling) cell(point int) string {
 	e := t.means[point]
 	if math.IsNaN(e.Value) {
 		return "-"
 	}
-	margin := math.Abs(e.Value) / 100
-	if t.w.Table.Kind(t.metric).IsShare() {
-		margin = min(e.Value, 1-e.Value) / 100
-	}
+	margin := t.negligible(e.Value)
 	isNarrow := e.Value-margin <= e.Low && e.High <= e.Value+margin
 	if isNarrow && e.Low < e.High { // the value gets the digits that such an interval supports
 		e.Low = e.Value - margin
@@ -218,7 +223,7 @@ func (w *Swept) conclusions(metrics []int) (sentences []string) {
 		sentences = append(sentences, t.ranked(lowest, highest))
 	}
 	if len(unsettled) > 0 {
-		sentences = append(sentences, "The runs show no significant difference in "+prose.And(unsettled)+".")
+		sentences = append(sentences, "The runs show no clear difference in "+prose.And(unsettled)+".")
 	}
 	return sentences
 }
@@ -232,7 +237,8 @@ func (t *telling) ends() (lowest, highest []int) {
 	pairs := len(t.points) * (len(t.points) - 1) / 2
 	alpha := (1 - runs.Confidence) / float64(pairs)
 	isBelow := func(a, b int) bool {
-		if t.means[a].Value >= t.means[b].Value {
+		// Paired seeds can prove a difference that is too small to see in the table.
+		if t.means[b].Value-t.means[a].Value <= t.negligible(t.means[a].Value) {
 			return false
 		}
 		d := t.w.Table.Groups(t.metric, [][]int{{a}, {b}}).Difference(0, 1)

@@ -13,11 +13,12 @@ const (
 	StaleReads   = "clients read stale data"
 )
 
-// The words with which a note starts if the setup decides the result.
+// The words of a note that says that the setup decides the result.
 const (
 	SameDrift    = "every clock has the same drift"
 	SameOffset   = "every clock has the same offset"
 	IdleTiming   = "network.timing had no effect"
+	MissedRole   = "had no effect: no node had the role"
 	NoBackup     = "there is only one replica"
 	ShortTimeout = "the clients' timeout is too short"
 	NoRetry      = "clients never retry"
@@ -47,7 +48,7 @@ func Sort(notes []string) Sorted {
 		switch {
 		case mentions(note, LostWrites, TwoPrimaries, StaleReads):
 			s.Damage = append(s.Damage, note)
-		case mentions(note, SameDrift, SameOffset, IdleTiming, NoBackup, ShortTimeout, NoRetry, NoWriteRetry, HiddenRisk, BeforeGST):
+		case mentions(note, SameDrift, SameOffset, IdleTiming, MissedRole, NoBackup, ShortTimeout, NoRetry, NoWriteRetry, HiddenRisk, BeforeGST):
 			s.Warnings = append(s.Warnings, note)
 		default:
 			s.Others = append(s.Others, note)

@@ -23,6 +23,7 @@ type Gap struct {
 	Retries       bool // the clients retry after a timeout
 	RetriesWrites bool // they may also retry a write
 	Disturbed     bool // the run has faults or message loss
+	Closed        bool // each client waits for a response before it sends again
 	Queues        bool // a limited capacity can delay the responses
 }
 
@@ -125,8 +126,11 @@ func (g Gap) whyMore() string {
 	switch {
 	case servedDuring > during/4:
 		return "an outage counts as soon as one kind of operation or one key is unavailable"
-	case during < all*g.Report.Unavailability()/2:
+	case g.Closed && during < all*g.Report.Unavailability()/2:
 		return "clients sent few requests meanwhile, as in a closed loop"
+	}
+	if during == 0 {
+		return "no operation began during one"
 	}
 	return "clients waited or retried until they were over"
 }
