@@ -46,7 +46,7 @@ func testReference(t *testing.T, bin string) {
 func commandReference(t *testing.T, ask func(...string) string) string {
 	help := ask("--help")
 	text := "\n```\n" + help + "```\n"
-	_, listed, _ := strings.Cut(help, "Examples:")
+	_, listed, _ := strings.Cut(help, "Usage:")
 	_, listed, _ = strings.Cut(listed, "\n\n")
 	listed, _, _ = strings.Cut(listed, "Additional Commands:")
 	commands := regexp.MustCompile(`(?m)^  ([a-z]+) `).FindAllStringSubmatch(listed, -1)

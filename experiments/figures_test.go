@@ -60,6 +60,12 @@ func TestFigures(t *testing.T) {
 			if slices.Contains(systems, study.Name()) {
 				files = abridge(o, files)
 			}
+			if s.Availability == nil { // every service with faults has these, and they are not the study's subject
+				files = slices.DeleteFunc(files, func(f result.File) bool {
+					base := strings.TrimSuffix(f.Name, filepath.Ext(f.Name))
+					return o.Served != nil && slices.Contains([]string{"lanes", "outages", "requests"}, base)
+				})
+			}
 			text := foundByRun(o, keepCommitted(t, study.Name(), files))
 			if len(s.Vary) > 0 {
 				w := sweepAsDeclared(t, study.Name())

@@ -13,6 +13,7 @@ import (
 	"lightcone/cmd/internal/lineup"
 	"lightcone/experiments/result"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 )
 
@@ -20,8 +21,12 @@ import (
 // protocol of its name.
 func (c *command) namesProtocols(args []string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool {
-		_, err := os.Stat(filepath.Join(arg, result.ManifestName))
-		return c.isProtocol(arg) && err != nil
+		if _, err := os.Stat(filepath.Join(arg, result.ManifestName)); err == nil {
+			return false
+		}
+		names := prose.Strings(c.catalog.Protocols(), func(p declare.Protocol) string { return p.Name })
+		_, missing := os.Stat(arg)
+		return c.isProtocol(arg) || missing != nil && len(arg) > 3 && nearestWord(arg, names) != "" // a misspelled protocol
 	})
 }
 

@@ -208,3 +208,30 @@ func TestAReportOpensWithTheAnswerAndAPicture(t *testing.T) {
 		require.True(t, strings.Contains(rest, "<details>"), line)
 	}
 }
+
+func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
+	inEmptyDir(t)
+	for line, want := range map[string]string{
+		"raft --duration 3s --crash leader@500ms":                                                     "a fault begins before the clients start at 1s",
+		"primary-backup --duration 3s --crash 0":                                                      "n0 is the view service",
+		"--protocol paxos --crash leader":                                                             "the faults come too late to matter",
+		"raft --duration 3s --network sync --latency 200ms":                                           "network.timing shortened most delays",
+		"raft --duration 4s --crash leader --set clients.timeout=5s":                                  "clients.deadline is no longer than clients.timeout",
+		"quorum --duration 20s --network async --set clients.repeat=true --set clients.timeout=100ms": "clients repeat writes",
+	} {
+		require.Regexp(t, "warning: .*"+want, unwrapped(passes(t, "run "+line)))
+	}
+	for _, line := range []string{"raft --network wan --duration 10s --crash leader", "primary-backup --duration 3s --partition leader"} {
+		out := passes(t, "run "+line)
+		require.Contains(t, out, "(1 outage of ")
+		require.NotRegexp(t, "warning|damage", out)
+	}
+	require.NotContains(t, passes(t, "run raft --duration 100ms --set clients=null"), "outage")
+}
+
+// Quorums that overlap return the latest write, however late the messages are.
+func TestOverlappingQuorumsReadNothingStaleOnAnAsynchronousNetwork(t *testing.T) {
+	inEmptyDir(t)
+	out := passes(t, "sweep quorum --network async --duration 20s --seeds 5 --set params.read=1 --vary params.write=1,3")
+	require.Regexp(t, `Stale reads fall from \S+ % to 0 %`, out)
+}

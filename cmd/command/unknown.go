@@ -136,7 +136,7 @@ func asFlag(cmd *cobra.Command, key, value string) []string {
 // keyFor returns the key that an unknown flag may mean, and that accepts its value in one of the command line's scenarios.
 // isExact is false if the flag is a synonym of the key. key is "" if there is none.
 func (c *command) keyFor(cmd *cobra.Command, name, value string) (key string, isExact bool) {
-	if cmd.Flags().Lookup("set") == nil {
+	if cmd.Flags().Lookup("set") == nil || cmd.Name() == "compare" && name == "protocol" {
 		return "", false
 	}
 	for _, s := range c.namedScenarios() {

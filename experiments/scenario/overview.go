@@ -43,6 +43,11 @@ func (o *Outcome) Overview() Overview {
 			return m.Name != result.ByTimeName && slices.Contains(result.ClientsSee, m.Name)
 		})
 	}
+	if o.Silent() { // any success came after the end of the run
+		v.Metrics = slices.DeleteFunc(v.Metrics, func(m result.Measure) bool {
+			return (m.Name == meter.ReadsName || m.Name == meter.WritesName) && m.Value > 0
+		})
+	}
 	return v
 }
 

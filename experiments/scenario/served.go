@@ -353,11 +353,19 @@ func (p *Plan) startedSlowly(r *measure.Report) bool {
 	if s.Network.Timing != nil && s.Network.Timing.GST != nil && from < sim.Time(Drawn(s.Network.Timing.GST, p.Seed, drawGST)) {
 		return true
 	}
-	const firstElections = 3 // the first one may end in split votes
-	if progress := p.Instance.Progress; progress != nil && r.From < r.To && r.From.Sub(0) <= progress.Settles/declare.Elections*firstElections {
+	if r.From < r.To && r.From.Sub(0) <= p.firstElections() {
 		return false
 	}
 	return isSlowStart(r.From.Sub(from), max(r.To, sim.Time(s.Duration)).Sub(from))
+}
+
+// firstElections returns the time that a service may ordinarily take to come up, or 0 if the protocol does not say.
+func (p *Plan) firstElections() time.Duration {
+	const elections = 3 // the first one may end in split votes
+	if p.Instance.Progress == nil {
+		return 0
+	}
+	return p.Instance.Progress.Settles / declare.Elections * elections
 }
 
 // isSlowStart reports whether the time that a service took to come up is much of a run of the given length.

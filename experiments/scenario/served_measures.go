@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"lightcone/experiments/result"
+	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/experiments/scenario/internal/uptime"
 	"lightcone/models/fault"
 )
@@ -41,7 +42,13 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	if t == nil {
 		return nil
 	}
-	o.Served = t.conclude(o.Plan, o.Result.Now)
+	served := t.conclude(o.Plan, o.Result.Now)
+	endedWhileStarting := served.Up() == 0 && len(o.Plan.Faults) == 0 && o.Result.Now.Sub(0) <= o.Plan.firstElections()
+	if endedWhileStarting && o.Plan.Scenario.Availability == nil {
+		o.caveats = append(o.caveats, notes.Plain("the run ended before the service first came up, so it is too short to measure availability by time"))
+		return nil
+	}
+	o.Served = served
 	if d, ok := stats.(Driver); ok && o.Plan.Scenario.availability().Works == "" {
 		d.Outages(o.Served)
 	}

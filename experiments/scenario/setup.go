@@ -217,6 +217,8 @@ func (f *Fault) what(helpers []declare.Helper) string {
 	switch {
 	case f.Node != nil:
 		return kind + " of " + names(*f.Node)
+	case len(f.Nodes) > 0 && f.Kind == "partition":
+		return fmt.Sprintf("partition of {%s} from the rest", names(f.Nodes...))
 	case len(f.Nodes) > 0:
 		return kind + " of " + names(f.Nodes...)
 	case len(f.From) > 0 && len(f.To) > 0 && f.OneWay:

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/caveats"
 	"lightcone/internal/deadservice"
 	"lightcone/protocols/declare"
+	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 )
@@ -20,7 +22,7 @@ func (o *Outcome) setupCaveats() []notes.Caveat {
 	if o.Plan.Scenario.system != nil || len(o.Measures) == 0 {
 		return nil
 	}
-	list := slices.Concat(o.Plan.Scenario.equalClocks(), o.Plan.loneReplica(), o.mixedPhases())
+	list := slices.Concat(o.Plan.Scenario.equalClocks(), o.Plan.loneReplica(), o.Plan.misplacedFaults(), o.mixedPhases(), o.repeatedWrites())
 	if unshown := o.Plan.Instance.Unshown; unshown != nil {
 		if text := unshown(o.value); text != "" {
 			list = append(list, notes.Plain(caveats.HiddenRisk+": "+text))
@@ -63,6 +65,36 @@ func (p *Plan) loneReplica() []notes.Caveat {
 	return []notes.Caveat{notes.Plain(fmt.Sprintf("%s, so nothing can take over: nodes: %d includes %s", caveats.NoBackup, p.Scenario.NodeCount(), helpersText(helpers)))}
 }
 
+// misplacedFaults warns about faults that miss what a user of short forms is likely to mean. A scenario that is written in
+// full has spelled out its warm-up and its nodes.
+func (p *Plan) misplacedFaults() (list []notes.Caveat) {
+	s := p.Scenario
+	if !s.expansion.Used {
+		return nil
+	}
+	isEarly := func(f Fault) bool { return f.At != nil && *f.At > 0 && s.Clients != nil && *f.At < s.Clients.Start }
+	if slices.ContainsFunc(s.Faults, isEarly) {
+		list = append(list, notes.Plain(fmt.Sprintf("%s at %s, so the figures miss its effect; give it a later time", caveats.EarlyFault, spelled(s.Clients.Start))))
+	}
+	for _, h := range p.Instance.Helpers {
+		if slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(f.targets(), sim.NodeID(h.Node)) }) {
+			return append(list, notes.Plain(fmt.Sprintf("%s: n%d is the %s; for a replica, name another node, or leader", caveats.HelperFault, h.Node, h.Name)))
+		}
+	}
+	return list
+}
+
+// repeatedWrites warns if the clients may be the cause of the damage.
+func (o *Outcome) repeatedWrites() []notes.Caveat {
+	c := o.Plan.Scenario.Clients
+	isDamage := func(c notes.Caveat) bool { return c.Kind == caveats.StaleReads || c.Kind == caveats.LostWrites }
+	repeated := func(w kv.Wait) bool { return w.Length() > time.Duration(c.Timeout) }
+	if c == nil || !c.Repeat || !slices.ContainsFunc(o.caveats, isDamage) || !slices.ContainsFunc(o.waits, repeated) {
+		return nil
+	}
+	return []notes.Caveat{notes.Plain(caveats.RepeatedWrites + ", and a second copy can overwrite a newer value; to rule that out, set clients.repeat=false")}
+}
+
 // mixedPhases warns if the metrics average over the time before and after the network stabilizes. The outages of a service
 // have their own times, and an expectation shows that the author has thought about the figures.
 func (o *Outcome) mixedPhases() []notes.Caveat {
@@ -80,7 +112,7 @@ func (o *Outcome) mixedPhases() []notes.Caveat {
 // clientCaveats returns at most one caveat on what the clients got. The warning about a dead service has its own cause.
 func (o *Outcome) clientCaveats() []notes.Caveat {
 	s := o.Plan.Scenario
-	if s.Clients == nil || len(o.waits) == 0 || o.isDead(deadservice.AlmostNothing) {
+	if s.Clients == nil || len(o.waits) == 0 || o.Silent() || o.isDead(deadservice.AlmostNothing) {
 		return nil
 	}
 	c := s.Clients
@@ -90,6 +122,7 @@ func (o *Outcome) clientCaveats() []notes.Caveat {
 		Succeeded:     o.value(meter.AvailabilityName),
 		Served:        o.value(meter.ServedName),
 		Retries:       c.Retry != nil && c.Retry.Policy != "none" && c.Retry.Attempts != 1,
+		Outlasted:     c.Deadline > 0 && c.Deadline <= c.Timeout,
 		RetriesWrites: c.Tokens || c.Repeat,
 		Disturbed:     len(o.Plan.Faults) > 0 || s.Network.Loss != nil || s.Network.Bursts != nil,
 		Closed:        c.Workload.Loop != "open" && c.Trace == "",

@@ -38,7 +38,7 @@ func (w *Swept) deadWarnings() (sentences []string) {
 // deadPlaces says at which points, and in how many of their runs, the service was dead. It does not repeat a count.
 func (w *Swept) deadPlaces(d tally) string {
 	if all := len(w.Table.Points); all > 1 && d.total == len(w.Table.Rows) {
-		return fmt.Sprintf("in every run at all %d points", all)
+		return fmt.Sprintf("in every run at each of the %d points", all)
 	}
 	var places []string
 	previous := ""

@@ -57,13 +57,18 @@ func (w *Swept) comparison() *Comparison {
 	metrics := w.comparedMetrics(areStores)
 	for _, m := range metrics {
 		c.Table = append(c.Table, w.metricRow(m))
-		if areStores && w.Sweep.Scenario.Measure == nil && w.Table.Measures[m].Name == meter.MedianName {
+		name := w.Table.Measures[m].Name
+		if areStores && w.Sweep.Scenario.Measure == nil && (name == meter.MedianName || name == meter.OKMedianName) {
 			c.Table = slices.Insert(c.Table, len(c.Table)-1,
-				w.damageRow("lost writes", declare.WritesLost, caveats.LostWrites),
-				w.damageRow("stale reads", meter.StaleName, caveats.StaleReads))
+				w.damageRow("lost writes", declare.WritesLost, caveats.LostWrites, meter.WritesName),
+				w.damageRow("stale reads", meter.StaleName, caveats.StaleReads, meter.ReadsName))
 		}
 	}
 	c.Table = append(c.Table, differences...)
+	if len(metrics) == 0 {
+		c.Conclusions = []string{"They have no metric in common; --verbose prints those of each."}
+		return c
+	}
 	c.Conclusions = slices.Concat(w.conclusions(metrics), w.promises(), w.noOutage(), w.untried(), w.missedPrecision())
 	return c
 }
@@ -113,7 +118,16 @@ func (w *Swept) consistencyAt(point int) string {
 			passed = append(passed, fmt.Sprintf("%s in %d of %d runs", runs.CheckLabel(t.kind), n, all))
 		}
 	}
+	if at, err := w.Sweep.cache.get(w.Sweep, point); passed == nil && err == nil && promisesConsistency(at) {
+		return "not shown"
+	}
 	return orNone(strings.Join(passed, ", "))
+}
+
+// promisesConsistency reports whether the protocol of a point promises its clients any consistency.
+func promisesConsistency(at *scenario.Scenario) bool {
+	instance, err := at.Declaration().Build(at.Params, at.NodeCount())
+	return err == nil && len(instance.Promises) > 0
 }
 
 func (w *Swept) failedAt(point int) string {
@@ -131,11 +145,26 @@ func (w *Swept) comparedMetrics(areStores bool) []int {
 	if !areStores {
 		return slices.DeleteFunc(w.important(), func(m int) bool { return len(w.telling(m).points) < 2 })
 	}
-	names := []string{result.ByTimeName, result.LongestName, meter.ReadsName, meter.WritesName, meter.MedianName, meter.TailName}
+	names := []string{result.ByTimeName, result.LongestName, meter.ReadsName, meter.WritesName}
+	if w.failsOften() { // a quick failure and a timeout would pass for latencies
+		names = append(names, meter.OKMedianName, meter.OKTailName)
+	} else {
+		names = append(names, meter.MedianName, meter.TailName)
+	}
 	if s.Processor != nil || s.Disk.Sync != "" {
 		names = append(names, insight.ThroughputName)
 	}
 	return w.measured(append(names, meter.MessagesName))
+}
+
+// failsOften reports whether over a tenth of the operations fail at some point, and some succeed.
+func (w *Swept) failsOften() bool {
+	found := w.measured([]string{meter.AvailabilityName, meter.OKMedianName})
+	if len(found) < 2 {
+		return false
+	}
+	const mostSucceed = 0.9
+	return slices.ContainsFunc(w.telling(found[0]).means, func(e runs.Estimate) bool { return e.Value < mostSucceed })
 }
 
 // metricRow returns a metric's mean at each point, with its confidence interval.
@@ -171,6 +200,10 @@ func (t *telling) cell(point int) string {
 	if _, ok := t.Places(e); ok && !isNarrow {
 		text += " (" + strings.Replace(t.Interval(e), " to ", "..", 1) + ")"
 	}
+	values := t.w.Table.Values(point, t.metric)
+	if !e.Known() && !e.Above && len(values) > 0 && slices.Min(values) < slices.Max(values) {
+		text += " (no CI)"
+	}
 	if e.Missing > 0 {
 		text += fmt.Sprintf(" in %d of %d runs", e.N, e.N+e.Missing)
 	}
@@ -178,8 +211,11 @@ func (t *telling) cell(point int) string {
 }
 
 // damageRow returns a kind of damage at each point. Only some protocols have a metric for it. For the others, it counts
-// the runs with the note.
-func (w *Swept) damageRow(heading, metric, kind string) []string {
+// the runs with the note. needs is a metric that only runs with the operations in question have.
+func (w *Swept) damageRow(heading, metric, kind, needs string) []string {
+	if len(w.measured([]string{needs})) == 0 {
+		return w.tableRow(heading, func(int) string { return "-" })
+	}
 	var t *telling
 	if found := w.measured([]string{metric}); len(found) > 0 {
 		t = w.telling(found[0])
@@ -191,8 +227,8 @@ func (w *Swept) damageRow(heading, metric, kind string) []string {
 			return t.cell(p)
 		case damaged > 0:
 			return fmt.Sprintf("in %d of %d runs", damaged, len(w.Table.At(p)))
-		case slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
-			return "unknown"
+		case kind == caveats.LostWrites && slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
+			return "unknown" // only a working service shows what has survived
 		}
 		return "none seen"
 	})
@@ -222,7 +258,12 @@ func (w *Swept) conclusions(metrics []int) (sentences []string) {
 		}
 		sentences = append(sentences, t.ranked(lowest, highest))
 	}
-	if len(unsettled) > 0 {
+	const fewestRuns = 2
+	switch {
+	case len(unsettled) == 0:
+	case len(w.Table.At(0)) < fewestRuns:
+		sentences = append(sentences, "One run of each cannot rule out chance; use more seeds.")
+	case len(w.dead) == 0: // the clients of a dead service may have sent too little to show it
 		sentences = append(sentences, "The runs show no clear difference in "+prose.And(unsettled)+".")
 	}
 	return sentences

@@ -15,17 +15,27 @@ const (
 
 // The words of a note that says that the setup decides the result.
 const (
-	SameDrift    = "every clock has the same drift"
-	SameOffset   = "every clock has the same offset"
-	IdleTiming   = "network.timing had no effect"
-	MissedRole   = "had no effect: no node had the role"
-	NoBackup     = "there is only one replica"
-	ShortTimeout = "the clients' timeout is too short"
-	NoRetry      = "clients never retry"
-	NoWriteRetry = "clients do not retry writes"
-	HiddenRisk   = "the setup hides a risk"
-	BeforeGST    = "the figures include the time before gst"
+	SameDrift      = "every clock has the same drift"
+	SameOffset     = "every clock has the same offset"
+	IdleTiming     = "network.timing had no effect"
+	MissedRole     = "no node had the role"
+	Overridden     = "network.timing shortened most delays"
+	EarlyFault     = "a fault begins before the clients start"
+	LateFault      = "the faults come too late to matter"
+	HelperFault    = "a fault hits a node that is no replica"
+	RepeatedWrites = "clients repeat writes"
+	NoBackup       = "there is only one replica"
+	ShortTimeout   = "the clients' timeout is too short"
+	NoRetry        = "clients never retry"
+	NoWriteRetry   = "clients do not retry writes"
+	HiddenRisk     = "the setup hides a risk"
+	BeforeGST      = "the figures include the time before gst"
 )
+
+var setupWarnings = []string{
+	SameDrift, SameOffset, IdleTiming, MissedRole, Overridden, EarlyFault, LateFault, HelperFault, RepeatedWrites,
+	NoBackup, ShortTimeout, NoRetry, NoWriteRetry, HiddenRisk, BeforeGST,
+}
 
 // The words with which a note starts if it explains a difference between the two figures of availability.
 const (
@@ -48,7 +58,7 @@ func Sort(notes []string) Sorted {
 		switch {
 		case mentions(note, LostWrites, TwoPrimaries, StaleReads):
 			s.Damage = append(s.Damage, note)
-		case mentions(note, SameDrift, SameOffset, IdleTiming, MissedRole, NoBackup, ShortTimeout, NoRetry, NoWriteRetry, HiddenRisk, BeforeGST):
+		case mentions(note, setupWarnings...):
 			s.Warnings = append(s.Warnings, note)
 		default:
 			s.Others = append(s.Others, note)

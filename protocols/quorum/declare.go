@@ -3,6 +3,7 @@ package quorum
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"lightcone/protocols/declare"
@@ -85,6 +86,10 @@ func (p Params) unshown(value func(string) float64) string {
 }
 
 func build(p Params, nodes int) (declare.Instance, error) {
+	if len(p.Votes) == 0 && p.Replicas > nodes && nodes > 0 {
+		fix := strings.Join(majorities(nodes)[1:], " --set ")
+		return declare.Instance{}, fmt.Errorf("quorum: %d replicas on %d nodes, want at most one on each, as with --set %s", p.Replicas, nodes, fix)
+	}
 	c := p.config(nodes)
 	if err := errors.Join(declare.AtLeast("quorum", 1, nodes), c.Validate()); err != nil {
 		return declare.Instance{}, err

@@ -33,6 +33,9 @@ func Scenario(c *scenario.Catalog, r Request) (*scenario.Scenario, error) {
 	}
 	var shared, own []string
 	for _, set := range r.Set {
+		if topKey(set) == "protocol" {
+			return nil, fmt.Errorf("lightcone: got --set %s, want the protocols of a comparison as its arguments", set)
+		}
 		if slices.Contains(ownKeys, topKey(set)) {
 			own = append(own, set)
 		} else {

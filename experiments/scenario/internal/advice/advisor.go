@@ -57,7 +57,7 @@ func (a Advisor) onlyCount() bool {
 // line returns a key with its value as the user must write it: in an override, or in the mapping that the problem is in.
 func line(p *document.Problem, key, value string) string {
 	if p.File == document.SetFile {
-		return fmt.Sprintf("--set %s", shellQuoted(key+"="+value))
+		return fmt.Sprintf("%s, as in --set %s", key, shellQuoted(key+"="+value)) // the override may come from --vary
 	}
 	return key[strings.LastIndexByte(key, '.')+1:] + ": " + value
 }

@@ -24,12 +24,23 @@ func Damage(metrics ...declare.Measure) (list []Caveat) {
 			list = append(list, detailed(caveats.LostWrites, "the latest primary lacks %s", prose.Count(int(m.Value), "write")))
 		case declare.TwoPrimaries:
 			overlap := time.Duration(m.Value * float64(time.Second))
-			list = append(list, detailed(caveats.TwoPrimaries, "both claimed the role for %v", brief.Time(overlap)))
+			if isHarmless(metrics) {
+				list = append(list, detailed("two nodes claimed to be primary at once", "the old one acknowledged no write in those %v", brief.Time(overlap)))
+			} else {
+				list = append(list, detailed(caveats.TwoPrimaries, "both claimed the role for %v", brief.Time(overlap)))
+			}
 		case meter.StaleName:
 			list = append(list, detailed(caveats.StaleReads, "%.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
 		}
 	}
 	return list
+}
+
+// isHarmless reports whether a replaced primary is known to have acknowledged no write. Any stale read has its own caveat.
+func isHarmless(metrics []declare.Measure) bool {
+	return slices.ContainsFunc(metrics, func(m declare.Measure) bool {
+		return m.Name == "writes acknowledged by a stale primary" && m.Value == 0
+	})
 }
 
 // LostWrites returns a caveat if, for some key, every replica ends with an older value than an acknowledged write gave

@@ -21,6 +21,7 @@ type Gap struct {
 	Served            float64 // the uptime seen by clients, which in a closed loop shows more of the failures
 
 	Retries       bool // the clients retry after a timeout
+	Outlasted     bool // but their deadline comes first
 	RetriesWrites bool // they may also retry a write
 	Disturbed     bool // the run has faults or message loss
 	Closed        bool // each client waits for a response before it sends again
@@ -95,6 +96,8 @@ func (g Gap) whyLess() []Caveat {
 		text = caveats.ClientsGotLess + ": they were still pending at the end"
 	case g.Disturbed && !g.Retries && failed > early:
 		text = caveats.NoRetry + ", so operations failed even while the service could serve; set clients.retry, or write clients: 3"
+	case g.Disturbed && g.Outlasted && failed > early:
+		text = caveats.NoRetry + ", since clients.deadline is no longer than clients.timeout"
 	case 2*early > failed:
 		text = caveats.ClientsGotLess + ": the clients began before it first came up; clients.start delays them"
 	case g.Disturbed && !g.RetriesWrites && 10*writes >= 9*failed:
@@ -124,13 +127,16 @@ func (g Gap) whyMore() string {
 		}
 	}
 	switch {
-	case servedDuring > during/4:
-		return "an outage counts as soon as one kind of operation or one key is unavailable"
 	case g.Closed && during < all*g.Report.Unavailability()/2:
 		return "clients sent few requests meanwhile, as in a closed loop"
+	case servedDuring > during/4:
+		return "an outage counts as soon as one kind of operation or one key is unavailable"
 	}
 	if during == 0 {
 		return "no operation began during one"
+	}
+	if last := g.Report.Outages[len(g.Report.Outages)-1]; last.Open {
+		return "the run ends in an outage, and the pending operations could succeed after it"
 	}
 	return "clients waited or retried until they were over"
 }

@@ -93,7 +93,11 @@ func (t *Timing) count(p *sim.Packet, copies []sim.Copy) {
 func (t *Timing) Caveats(r Run) (list []Caveat) {
 	all := prose.Count(t.messages, "message")
 	if t.hastened > 0 {
-		list = append(list, detailed("network.timing shortened delays",
+		kind := "network.timing shortened delays"
+		if 2*t.hastened > t.messages && t.claim.GST == 0 { // with a gst, long delays are there for the time before it
+			kind = caveats.Overridden
+		}
+		list = append(list, detailed(kind,
 			"%d of %s would have taken up to %v, but delta is %v", t.hastened, all, brief.Time(t.longest), brief.Time(t.claim.Delta)))
 	}
 	if t.rescued > 0 {

@@ -64,16 +64,26 @@ func (x *expander) clients() {
 	count := *v
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
 
-	start := x.scaled(time.Second) // the first election is over by then
-	if duration := durationOf(x.root.Get("duration")); duration > 0 {
-		start = min(start, rounded(duration/2))
+	timeout, deadline := 250*time.Millisecond, time.Second
+	retries := "tokens: true,"
+	switch {
+	case !slices.Contains(p.Refuses, "tokens"):
+	case x.hasUnboundedDelays():
+		// A late copy of a repeated write would overwrite newer values, so a write gets one long attempt.
+		retries = ""
+		timeout = 2 * time.Second
+		deadline = 4 * time.Second
+	case promisesNothing(p):
+		retries = "repeat: true,"
+	default: // a repeated write may take effect twice, which breaks the store's promise
+		retries = ""
 	}
 	keys := fmt.Sprintf("{start: %s, timeout: %s, deadline: %s, sticky: true, retry: {policy: fixed, base: %s}, %s workload: {loop: open, rate: 10/s}}",
-		amount.Short(start),
-		amount.Short(x.scaled(250*time.Millisecond)),
-		amount.Short(x.scaled(time.Second)),
+		amount.Short(x.clientsStart()),
+		amount.Short(x.scaled(timeout)),
+		amount.Short(x.scaled(deadline)),
 		amount.Short(x.scaled(20*time.Millisecond)),
-		retriesOfWrites(p))
+		retries)
 	*v = *generated(keys, &count)
 	v.Keys = slices.Insert(v.Keys, 0, keyAt("count", &count, &count))
 
@@ -83,7 +93,7 @@ func (x *expander) clients() {
 	}
 	x.root.Prune()
 	var timeouts []string
-	for _, name := range []string{"timeout", "deadline"} {
+	for _, name := range []string{"start", "timeout", "deadline"} {
 		isSet := slices.ContainsFunc(x.ofClients, func(o override) bool { return strings.HasPrefix(o.Path, "clients."+name) })
 		if !isSet {
 			timeouts = append(timeouts, fmt.Sprintf("clients.%s %s", name, v.Get(name).Raw))
@@ -92,17 +102,38 @@ func (x *expander) clients() {
 	x.derive(timeouts)
 }
 
-// retriesOfWrites returns the key that lets clients retry a write, followed by a comma, or "" if that would break a
-// promise of the protocol.
-func retriesOfWrites(p declare.Protocol) string {
-	if !slices.Contains(p.Refuses, "tokens") {
-		return "tokens: true,"
+// clientsStart returns when the clients of "clients: N" start, and with them the measurement. The first election is over by
+// then.
+func (x *expander) clientsStart() time.Duration {
+	start := x.scaled(time.Second)
+	if duration := x.shortestDuration(); duration > 0 {
+		start = min(start, rounded(duration/2))
 	}
-	// Without a token, a retried write may take effect twice.
-	if instance, _ := Smallest(p); len(instance.Promises) == 0 {
-		return "repeat: true,"
+	return start
+}
+
+// hasUnboundedDelays reports whether the network, at any point of a sweep, can hold a message for longer than any timeout.
+func (x *expander) hasUnboundedDelays() bool {
+	networks := []*document.Value{x.root.Get("network")}
+	for _, f := range delayFactors(x.root) {
+		for _, l := range f.Levels {
+			for _, o := range l.Overrides {
+				networks = append(networks, o.Value)
+			}
+		}
 	}
-	return ""
+	isUnbounded := false
+	for _, network := range slices.DeleteFunc(networks, func(v *document.Value) bool { return v == nil }) {
+		network.Each(func(v *document.Value) {
+			isUnbounded = isUnbounded || strings.HasPrefix(v.Raw, "async") || strings.HasPrefix(v.Raw, "partial")
+		})
+	}
+	return isUnbounded
+}
+
+func promisesNothing(p declare.Protocol) bool {
+	instance, _ := Smallest(p)
+	return len(instance.Promises) == 0
 }
 
 // Smallest builds a protocol with its default parameters and the first of the usual sizes that it accepts.

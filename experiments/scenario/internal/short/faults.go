@@ -136,9 +136,13 @@ func (x *expander) start(fault *document.Value, path string, k *document.Key) {
 	if duration == 0 {
 		return
 	}
-	at := amount.Short(rounded(duration / 3))
+	var from time.Duration // the figures leave out what comes before
+	if x.shortClients() != nil && x.clientsStart() >= duration/3 {
+		from = x.clientsStart()
+	}
+	at := amount.Short(rounded(from + (duration-from)/3))
 	add(fault, "at", generated(at, k.Value))
-	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s, a third of %s", strings.TrimPrefix(path, "$."), at, amount.Short(duration)))
+	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s", strings.TrimPrefix(path, "$."), at))
 }
 
 // shortestDuration returns the duration of the run or, if a sweep varies that, of its shortest run. A fault would otherwise

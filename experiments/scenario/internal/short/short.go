@@ -73,6 +73,7 @@ type expander struct {
 	// shortLatency is the latency that a short form of the network has added, if any.
 	shortLatency *document.Value
 	pace         pace
+	timeouts     []string // those that were chosen, each as a key and its value
 }
 
 // override is a change to the document.
@@ -93,6 +94,7 @@ func Expand(written *document.Value, sets, levels document.Overrides, c Context)
 		for _, s := range sections {
 			s.expand(x)
 		}
+		x.reportTimeouts()
 	}
 	return x.root, x.Expansion
 }

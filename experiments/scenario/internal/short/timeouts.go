@@ -35,12 +35,17 @@ func (x *expander) scaled(d time.Duration) time.Duration {
 	return d * time.Duration(x.pace.factor)
 }
 
+// reportTimeouts adds a sentence with all the timeouts that the expansion has chosen.
+func (x *expander) reportTimeouts() {
+	if len(x.timeouts) > 0 {
+		delay := amount.Short(usualDelay * time.Duration(x.pace.factor))
+		x.Derived = append(x.Derived, fmt.Sprintf("to allow for delays of %s, %s", delay, strings.Join(x.timeouts, ", ")))
+	}
+}
+
 // derive records timeouts that the expansion has chosen. Each is a key and its value.
 func (x *expander) derive(timeouts []string) {
-	if len(timeouts) > 0 {
-		delay := amount.Short(usualDelay * time.Duration(x.pace.factor))
-		x.Derived = append(x.Derived, fmt.Sprintf("timeouts that allow for delays of %s: %s", delay, strings.Join(timeouts, ", ")))
-	}
+	x.timeouts = append(x.timeouts, timeouts...)
 }
 
 // longestDelay returns the delay that timeouts must allow for. If a sweep varies the delay, that is the delay of its
