@@ -88,7 +88,8 @@ func (p Params) unshown(value func(string) float64) string {
 func build(p Params, nodes int) (declare.Instance, error) {
 	if len(p.Votes) == 0 && p.Replicas > nodes && nodes > 0 {
 		fix := strings.Join(majorities(nodes)[1:], " --set ")
-		return declare.Instance{}, fmt.Errorf("quorum: %d replicas on %d nodes, want at most one on each, as with --set %s", p.Replicas, nodes, fix)
+		tooFew := fmt.Errorf("quorum: %d replicas on %d nodes, want at most one on each, as with --set %s", p.Replicas, nodes, fix)
+		return declare.Instance{}, errors.Join(tooFew, p.config(p.Replicas).Validate())
 	}
 	c := p.config(nodes)
 	if err := errors.Join(declare.AtLeast("quorum", 1, nodes), c.Validate()); err != nil {

@@ -27,7 +27,7 @@ func TestQuorumBuildReportsEverything(t *testing.T) {
 		nodes  int
 		want   []string
 	}{
-		{&quorum.Params{Replicas: 5, Read: 1, Write: 1}, 3, []string{"5 replicas, want at most Servers, which is 3"}},
+		{&quorum.Params{Replicas: 5, Read: 1, Write: 1}, 3, []string{"5 replicas on 3 nodes", "--set params.replicas=3"}},
 		{&quorum.Params{Replicas: 3, Read: 6, Write: 1, Sloppy: true, Versions: "newest", Bug: "x"}, 3,
 			[]string{"Threshold.R is 6", "HandOff is 0", `Versions is "newest"`, `Bug is "x"`}},
 		{&quorum.Params{Votes: []int{1, 1, 1}, Read: 1, Write: 2}, 3, []string{"R + W is 3, want more than the total, which is 3"}},
