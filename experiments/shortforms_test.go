@@ -89,6 +89,7 @@ func TestOverridesTakeShortFormsAndReachTheirExpansions(t *testing.T) {
 		same string
 	}{
 		{shortRaft, []string{"network=lan", "faults[]={crash: leader}"}, shortRaft + "network: lan\nfaults: [{crash: leader}]"},
+		{shortRaft, []string{`clients="2"`}, shortRaft + "clients: 2"},
 		{shortRaft + "network: lan", []string{"network.loss=5%"}, shortRaft + "network: {latency: 0.5ms..1.5ms, fifo: true, loss: 0.05}"},
 		{shortRaft + "faults: [{crash: 1}]", []string{"faults[0].at=2s", "faults[0].node=2"}, shortRaft + "faults: [{crash: 2, at: 2s}]"},
 		{shortRaft + "clients: 2", []string{"clients.timeout=3ms"},

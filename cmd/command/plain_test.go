@@ -47,7 +47,7 @@ func TestAStarterIsAScenarioForEveryCommand(t *testing.T) {
 	const starter = " raft --duration 2s --nodes 5 --crash leader"
 	digest := printedDigest.FindString(passes(t, "run"+starter+" --out ran"))
 	require.Contains(t, passes(t, "replay ran/repro.json"), digest)
-	require.Contains(t, passes(t, "trace"+starter+" --from 660ms --to 670ms"), "crash")
+	require.Contains(t, passes(t, "trace"+starter+" --from 1325ms --to 1335ms"), "crash")
 	passes(t, "hunt"+starter+" --seeds 2")
 
 	const grid = " --vary network=lan,5ms..30ms --seeds 2"

@@ -11,7 +11,7 @@ import (
 // The leader sends a window of chunks at a time. Its heartbeat is an empty chunk, whose reply reveals any lost ones.
 // Meanwhile the log grows, and the leader takes further snapshots. If it compacted the log too, the follower would need
 // the next snapshot as soon as it had this one. So the leader keeps what that follower lacks, as etcd's server does,
-// until the follower falls silent.
+// until the follower stops responding.
 
 // outgoing is a snapshot that the leader is sending to a follower. Invariant: received <= sent <= len(Data).
 type outgoing struct {

@@ -3,6 +3,7 @@ package short
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -14,7 +15,11 @@ import (
 // shortClients returns the value of "clients: N", or nil if the document has no such clients. Services and
 // programs have clients of their own.
 func (x *expander) shortClients() *document.Value {
-	if v := x.root.Get("clients"); v != nil && v.Shape == document.Number && !x.HasSection(x.root) {
+	v := x.root.Get("clients")
+	if v == nil || x.HasSection(x.root) {
+		return nil
+	}
+	if _, err := strconv.Atoi(v.Raw); v.Shape == document.Number || v.Shape == document.Text && err == nil { // a number may be quoted
 		return v
 	}
 	return nil
