@@ -25,7 +25,7 @@ const (
 	ClientMetrics       = "Clients"
 	ClockMetrics        = "With the section clocks, or clock faults"
 	ProcessorMetrics    = "With the section processor"
-	AvailabilityMetrics = "With a service that has faults, or the section availability"
+	AvailabilityMetrics = "With the section availability"
 )
 
 // metric is the documentation of one metric, by its released name and unit.
@@ -84,7 +84,7 @@ var metricGroups = []struct {
 		{"NODE: waiting time", "ms", "Mean time that a message or timer waited for the node's processor."},
 	}},
 	{AvailabilityMetrics, []metric{
-		{"availability by time", "of the time", "Share of time in which the service could serve requests."},
+		{"availability by time", "of the time", "Share of time in which the service could serve requests. A service with faults has this group of metrics without the section, too."},
 		{"availability by key and operation", "of the time", "Share of time in which an operation could succeed, averaged over the clients' keys and mix (quorum and abd)."},
 		{"availability by probes", "of probes", "Share of randomly timed probes that found the service up. Its confidence interval allows for both the probes and the outages being random."},
 		{"availability by requests", "of operations", "Share of client requests that succeeded."},

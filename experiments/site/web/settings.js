@@ -7,7 +7,8 @@ import { change, session } from './session.js';
 const loaded = fetched('schema.json').then((r) => r.json());
 let schema, fields = [], shape;
 
-const resolved = (s) => s.$ref ? { ...schema.$defs[s.$ref.split('/').pop()], ...s } : s;
+const longForm = (s) => s.anyOf?.[0].$ref ? s.anyOf[0] : s; // a section that also has a short form
+const resolved = (s) => longForm(s).$ref ? { ...schema.$defs[longForm(s).$ref.split('/').pop()], ...s } : s;
 const reading = () => session.runs[0].Reading;
 const choicesOf = (s) => s.type === 'boolean' ? ['true', 'false'] : s.enum?.filter(Boolean);
 export const changeSetting = (key, value) => change({}, { Set: [`${key}=${value.trim() || 'null'}`], At: session.now, keepsView: true, says: value.trim() ? `${key} is now ${value}.` : `${key} was removed.` });
