@@ -30,7 +30,7 @@ func TestBrowserRaftWAN(t *testing.T) {
 		if f.Name == "report.html" {
 			page = f.Data
 		}
-		if strings.HasSuffix(f.Name, ".svg") {
+		if strings.HasSuffix(f.Name, ".svg") && f.Name != "outages.svg" { // one outage is no distribution
 			pictures++
 		}
 	}

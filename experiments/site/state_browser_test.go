@@ -118,10 +118,16 @@ func (s served) released(t *testing.T) {
 	require.Contains(t, string(link), "digest="+p.digest())
 	require.Contains(t, p.text("notice"), "The run is the same.")
 	require.Contains(t, p.text("narration"), "still believes it is leader")
-	for _, file := range []string{"testdata/0.2.0/minimized.json", "../../cmd/command/testdata/released/0.2.0/repro.json"} {
+	open := func(file string) string {
 		repro, err := os.ReadFile(file)
 		require.NoError(t, err)
 		p.choose("repro.json", string(repro))
-		require.Contains(t, string(repro), `"digest": "`+p.digest(), "%s: %s", file, p.text("notice"))
+		return string(repro)
 	}
+	unchanged := open("../../cmd/command/testdata/released/0.2.0/repro.json")
+	require.Contains(t, unchanged, `"digest": "`+p.digest(), p.text("notice"))
+
+	// This run of Raft loses messages, and so reaches a correction of 0.8.0.
+	open("testdata/0.2.0/minimized.json")
+	require.Contains(t, p.text("notice"), "they run differently here")
 }
