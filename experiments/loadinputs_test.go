@@ -102,3 +102,20 @@ func TestLoadOnAQuorumIsAlwaysCommittedInGroups(t *testing.T) {
 	require.InDelta(t, alone, means[2], 0.1)
 	require.InDelta(t, alone, means[4], 0.1)
 }
+
+// The links are half full, so the backlog of a pause of 3 s is gone long before the measurement begins.
+func TestLoadDoesNotKeepABDResending(t *testing.T) {
+	long.Only(t, "a run under load")
+	o := notedRun(t, `
+protocol: abd
+params: {home: true}
+nodes: 3
+duration: 18s
+warm-up: 13s
+network: {latency: 250us, bandwidth: 250kB/s}
+disk: {latency: 2ms}
+clients: {count: 2, start: 2s, timeout: 250ms, deadline: 2s, sticky: true, retry: {policy: full-jitter, base: 20ms, cap: 500ms},
+  workload: {loop: open, rate: 440/s, keys: {count: 5000}}}
+faults: [{kind: pause, node: 0, at: 4s, for: 3s}]`)
+	require.Zero(t, metricValue(t, o, "error rate"))
+}

@@ -2,6 +2,7 @@ package quorum
 
 import (
 	"fmt"
+	"math/bits"
 	"slices"
 
 	"lightcone/protocols/kv"
@@ -24,6 +25,7 @@ type ABD struct {
 	replica
 	cfg   ABDConfig
 	calls calls[*operation]
+	links []link // by server; nil until there is a backlog
 }
 
 // resend is the timer for retrying the servers that have not responded.
@@ -51,10 +53,12 @@ func (p *ABD) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	case Read:
 		p.onRead(env, from, m)
 	case ReadReply:
+		p.noteResponse(env, from, m.Call, false)
 		p.onReadReply(env, from, m)
 	case Write:
 		p.onWrite(env, from, m)
 	case WriteReply:
+		p.noteResponse(env, from, m.Call, true)
 		p.onWriteReply(env, from, m)
 	case flushed:
 		p.onFlushed(env, m)
@@ -138,12 +142,18 @@ func (p *ABD) start(env *sim.Env, client sim.NodeID, m kv.Request) {
 	p.ask(env, o)
 }
 
-// ask sends the current phase's request to all servers that have not responded.
+// ask begins a phase.
 func (p *ABD) ask(env *sim.Env, o *operation) {
+	p.noteAsked(env, o, false)
+	p.askExcept(env, o, o.got)
+}
+
+// askExcept sends the current phase's request to all but some servers.
+func (p *ABD) askExcept(env *sim.Env, o *operation, skipped Set) {
 	for i := range p.servers {
 		to := sim.NodeID(i)
 		switch {
-		case o.got.Has(i):
+		case skipped.Has(i):
 		case o.storing && o.writes():
 			p.send(env, issuePage, to, Write{o.id, o.op.Key, o.best, to})
 		case o.storing:
@@ -258,9 +268,15 @@ func (p *ABD) end(env *sim.Env, o *operation, reply kv.Reply) {
 
 // onResend retries the servers that have not responded.
 func (p *ABD) onResend(env *sim.Env, id uint64) {
-	if o := p.calls.find(id); o != nil {
-		o.again = env.After(p.cfg.Resend, resend{id})
-		p.ask(env, o)
+	o := p.calls.find(id)
+	if o == nil {
+		return
+	}
+	o.again = env.After(p.cfg.Resend, resend{id})
+	skipped := o.got | p.stillQueued(env, o, p.cfg.Resend)
+	if bits.OnesCount64(uint64(skipped)) < p.servers {
+		p.noteAsked(env, o, true)
+		p.askExcept(env, o, skipped)
 	}
 }
 
@@ -273,6 +289,7 @@ func (p *ABD) Clone() sim.Process {
 	c := *p
 	c.replica = p.replica.clone()
 	c.calls = p.calls.clone()
+	c.links = slices.Clone(p.links)
 	return &c
 }
 

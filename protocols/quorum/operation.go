@@ -15,6 +15,9 @@ type operation struct {
 	timer   sim.Timer
 	again   sim.Timer
 
+	asked  sim.Local // with a backlog: when its requests were last sent
+	resent bool      // with a backlog: they were copies
+
 	storing bool // in the second phase
 	got     Set  // the servers that have responded in this phase
 	best    []Version

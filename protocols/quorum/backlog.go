@@ -1,0 +1,59 @@
+package quorum
+
+import (
+	"time"
+
+	"lightcone/sim"
+)
+
+// A coordinator with many open operations, as after a pause, has queued more requests than its links carry in one resend
+// interval. Resending them by the timer would keep the links full for good. It therefore resends only what seems lost.
+
+// backlogSize is the number of open operations above which a late response is no sign of a loss.
+const backlogSize = 16
+
+// link is what a coordinator with a backlog knows about one server.
+type link struct {
+	heard    sim.Local // when its latest response arrived
+	answered sim.Local // when the latest of the requests that it has responded to was sent
+}
+
+func (p *ABD) hasBacklog() bool { return len(p.calls.open) > backlogSize }
+
+// noteAsked records that an operation's requests are being sent. Without a backlog, the server keeps no times, so that a
+// model check sees no more states.
+func (p *ABD) noteAsked(env *sim.Env, o *operation, again bool) {
+	if p.hasBacklog() {
+		o.asked = env.Now()
+		o.resent = again
+	}
+}
+
+// noteResponse records a response to a call's first or second phase.
+func (p *ABD) noteResponse(env *sim.Env, from sim.NodeID, call uint64, storing bool) {
+	if !p.hasBacklog() {
+		return
+	}
+	if p.links == nil {
+		p.links = make([]link, p.servers)
+	}
+	l := &p.links[from]
+	l.heard = env.Now()
+	// The response to a resent request may be that to either copy.
+	if o := p.calls.find(call); o != nil && o.storing == storing && !o.resent {
+		l.answered = max(l.answered, o.asked)
+	}
+}
+
+// stillQueued returns the servers that are working through requests from before an operation's.
+func (p *ABD) stillQueued(env *sim.Env, o *operation, interval time.Duration) (servers Set) {
+	if !p.hasBacklog() {
+		return 0
+	}
+	for i, l := range p.links {
+		if env.Now().Sub(l.heard) < interval && l.answered <= o.asked {
+			servers = servers.With(i)
+		}
+	}
+	return servers
+}
