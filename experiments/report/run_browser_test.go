@@ -43,7 +43,8 @@ func TestBrowserRaftWAN(t *testing.T) {
 		require.Greater(t, b[1], 200.0, "figure %d", i)
 	}
 	require.Equal(t, []string{}, ask[[]string](p, `[...document.querySelectorAll('figure svg')].map(s => s.querySelector('desc').textContent).filter(d => d.length < 40)`), "each says what is to be seen")
-	text := ask[string](p, `document.body.innerText`)
+	require.NotContains(t, ask[string](p, `document.body.innerText`), "protocol: raft", "it is folded")
+	text := ask[string](p, `(document.querySelectorAll('details').forEach(d => { d.open = true }), document.body.innerText)`)
 	for _, want := range []string{"What do Raft's clients in five regions experience", "linearizable", "commit latency", scenario.Hex(o.Result.Digest), "lightcone replay repro.json", "protocol: raft"} {
 		require.Contains(t, text, want)
 	}

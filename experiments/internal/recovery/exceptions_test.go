@@ -11,11 +11,14 @@ type exception struct {
 func exceptions() []exception {
 	return []exception{
 		{"reads wait for the next round of heartbeats", func(s setting, a anomaly) bool {
-			// A read waits for the round in flight, and then for its own: at most one more round trip, after two.
-			return s.protocol == "raft" && s.mode["reads"] == "read-index" && a.figure == readLatencyFigure && a.below(1.5)
+			// A read waits for the round in flight, and then for its own: at most one more round trip, after two. A round that
+			// carries entries also waits for the followers' disks.
+			isWithinARound := a.below(1.5) || a.got < a.want+milliseconds(s.roundTrip+s.disk)
+			return s.protocol == "raft" && s.mode["reads"] == "read-index" && a.figure == readLatencyFigure && isWithinARound
 		}},
 		{"an entry that overtakes another is sent again", func(s setting, a anomaly) bool {
-			return s.streamsLog() && s.reorders() && a.rule != recoveryRule && a.isLatency() && a.below(1.3)
+			isBounded := a.isLatency() && a.below(1.3) || a.figure == bytesFigure && a.below(1.5)
+			return s.streamsLog() && s.reorders() && a.rule != recoveryRule && isBounded
 		}},
 		{"several elections in a row fail", func(s setting, a anomaly) bool {
 			if !s.isRaft() || a.figure != outageFigure {
@@ -36,6 +39,11 @@ func exceptions() []exception {
 			isCatchingUp := a.figure == behindFigure || a.figure == bytesFigure
 			return s.protocol == "etcdraft" && s.fault == "pause" && s.bandwidth > 0 && a.rule == recoveryRule && isCatchingUp
 		}},
+		{"the library announces each commit in a message of its own", func(s setting, a anomaly) bool {
+			// Each follower acknowledges that too.
+			extra := 2 * float64(s.nodes-1) * (1 - s.reads)
+			return s.protocol == "etcdraft" && a.rule == textbookRule && a.figure == messagesFigure && a.got <= a.want+extra
+		}},
 		{"entries wait while the window is full", func(s setting, a anomaly) bool {
 			const window = 16
 			inFlight := s.rate * (s.roundTrip + s.disk).Seconds()
@@ -46,6 +54,15 @@ func exceptions() []exception {
 		}},
 		{"disk writes are committed in groups", func(s setting, a anomaly) bool {
 			return (s.protocol == "quorum" || s.protocol == "abd") && s.disk > 0 && a.rule == textbookRule && a.isLatency() && a.below(2)
+		}},
+		{"the coordinator makes its timestamp durable first", func(s setting, a anomaly) bool {
+			// That is a second disk write, and each of the two may wait for a group commit.
+			return s.protocol == "abd" && a.rule == textbookRule && a.figure == writeLatencyFigure && a.got < a.want+milliseconds(3*s.disk)
+		}},
+		{"the new leader is in another region", func(s setting, a anomaly) bool {
+			// A full window batches the entries, so the messages per entry depend on the leader's round trips.
+			isTraffic := a.figure == bytesFigure || a.figure == messagesFigure
+			return s.isRaft() && s.regions && a.rule == recoveryRule && isTraffic && a.below(1.5)
 		}},
 	}
 }
