@@ -137,7 +137,7 @@ explore: ### measure the untimed model checker on the published bugs and Raft, a
 relations: ### check the relations between duration and availability metrics, for every protocol and fault (three CPU minutes)
 	go test -count=1 -timeout 60m -run Relations ./experiments -experiments.relations 1
 
-recovery: ### check that the stores carry their load and recover, in SETTINGS (100) random settings each, from number FIRST (0) on (ten CPU minutes)
+recovery: ### check that the stores carry their load and recover, in SETTINGS (100) random settings each, from number FIRST (0) on (six CPU minutes)
 	go test -count=1 -timeout 0 -v ./experiments/internal/recovery -settings $(SETTINGS) -first $(FIRST) | awk '!/^ *(=== RUN|--- PASS)/; /^ok/ { ok = 1 } END { exit !ok }'
 
 coverage: ### measure how often confidence intervals contain the true value (several minutes)
