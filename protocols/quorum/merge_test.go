@@ -101,6 +101,36 @@ func TestContext(t *testing.T) {
 	require.Equal(t, "{n0<=1 n1<=1 n0:3}", c.String(), "the old one is as it was")
 }
 
+func TestContextDoesNotGrowAfterALostWrite(t *testing.T) {
+	c := Context{}.With(Dot{0, 1})
+	for n := uint64(3); n <= 100; n++ {
+		c = c.With(Dot{0, n})
+	}
+	require.Equal(t, "{n0<=1 n0:3..100}", c.String())
+	require.Equal(t, 3, c.encodedDots())
+}
+
+func TestContextMatchesASet(t *testing.T) {
+	const nodes, writes = 3, 12
+	r := sim.NewRand(1)
+	for range 200 {
+		var halves [2]Context
+		set := map[Dot]bool{}
+		for i := range r.IntN(40) {
+			d := Dot{sim.NodeID(r.IntN(nodes)), 1 + r.Uint64N(writes)}
+			halves[i%2] = halves[i%2].With(d)
+			set[d] = true
+		}
+		joined := halves[0].Join(halves[1])
+		require.Equal(t, joined, halves[1].Join(halves[0]))
+		for node := range sim.NodeID(nodes) {
+			for n := range uint64(writes + 2) {
+				require.Equal(t, set[Dot{node, n}], joined.Covers(Dot{node, n}))
+			}
+		}
+	}
+}
+
 // Two writes through one server are siblings if neither saw the other. A per-server counter alone would imply that the
 // second saw the first.
 func TestWritesByOneServerCanBeSiblings(t *testing.T) {

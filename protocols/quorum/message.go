@@ -115,7 +115,7 @@ func (m Fill) Size() int {
 func sizeOf(versions []Version) int {
 	n := 0
 	for _, v := range versions {
-		n += versionSize + len(v.Value) + nodeSize*(len(v.Context.vector)+len(v.Context.beyond))
+		n += versionSize + len(v.Value) + nodeSize*v.Context.encodedDots()
 	}
 	return n
 }

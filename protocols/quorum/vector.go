@@ -29,77 +29,82 @@ func (d Dot) String() string { return fmt.Sprintf("%v:%d", d.Node, d.N) }
 // Versions with a dot and a context are the dotted version vectors of Preguiça, Baquero, Almeida, Fonte and Gonçalves
 // (2010). The vector and the dots together are the causal context of delta-CRDTs (Almeida, Shoker, Baquero, 2015).
 type Context struct {
-	vector []Dot // by node: all of its writes up to N
-	beyond []Dot // individual writes that are not contiguous with the vector
+	// ranges is sorted by node and number, and no two of one node overlap or touch. A write that reached no replica leaves
+	// a gap for good, so a list of the single dots beyond it would grow with every later write.
+	ranges []dotRange
 }
+
+// dotRange is consecutive writes of one node.
+type dotRange struct {
+	first Dot
+	last  uint64
+}
+
+// isPrefix reports whether the range is an entry of the version vector.
+func (r dotRange) isPrefix() bool { return r.first.N == 1 }
+
+func (r dotRange) isSingle() bool { return r.first.N == r.last }
 
 // Covers reports whether the write is in the set.
 func (c Context) Covers(d Dot) bool {
-	if d.N == 0 {
-		return false
-	}
-	for _, v := range c.vector {
-		if v.Node == d.Node && d.N <= v.N {
+	for _, r := range c.ranges {
+		if r.first.Node == d.Node && r.first.N <= d.N && d.N <= r.last {
 			return true
 		}
 	}
-	return slices.Contains(c.beyond, d)
+	return false
 }
 
 // With returns the set with d added.
-func (c Context) With(d Dot) Context { return c.Join(Context{beyond: []Dot{d}}) }
+func (c Context) With(d Dot) Context {
+	if d.N == 0 {
+		return c
+	}
+	return c.Join(Context{ranges: []dotRange{{first: d, last: d.N}}})
+}
 
 // Join returns the union of two sets.
 func (c Context) Join(e Context) Context {
-	var j Context
-	for _, v := range [2][]Dot{c.vector, e.vector} {
-		for _, d := range v {
-			j.vector = raise(j.vector, d)
+	all := slices.Concat(c.ranges, e.ranges)
+	slices.SortStableFunc(all, func(a, b dotRange) int { return a.first.compare(b.first) })
+	joined := all[:0]
+	for _, r := range all {
+		if len(joined) > 0 {
+			previous := &joined[len(joined)-1]
+			if previous.first.Node == r.first.Node && r.first.N <= previous.last+1 {
+				previous.last = max(previous.last, r.last)
+				continue
+			}
 		}
+		joined = append(joined, r)
 	}
-	beyond := slices.Concat(c.beyond, e.beyond)
-	slices.SortStableFunc(beyond, Dot.compare)
-	for _, d := range beyond {
-		switch upTo := j.upTo(d.Node); {
-		case d.N <= upTo || slices.Contains(j.beyond, d):
-		case d.N == upTo+1:
-			j.vector = raise(j.vector, d)
-		default:
-			j.beyond = append(j.beyond, d)
-		}
-	}
-	return j
+	return Context{ranges: joined}
 }
 
-// upTo returns the number of a node's writes that are in the set contiguously from the first.
-func (c Context) upTo(node sim.NodeID) uint64 {
-	for _, v := range c.vector {
-		if v.Node == node {
-			return v.N
+// encodedDots returns the number of dots that stand for the set on the wire.
+func (c Context) encodedDots() int {
+	dots := len(c.ranges)
+	for _, r := range c.ranges {
+		if !r.isPrefix() && !r.isSingle() { // it needs both of its ends
+			dots++
 		}
 	}
-	return 0
-}
-
-// raise extends a vector, sorted by node, to cover all writes up to d. It modifies the vector in place.
-func raise(vector []Dot, d Dot) []Dot {
-	i, found := slices.BinarySearchFunc(vector, d, func(v, d Dot) int { return cmp.Compare(v.Node, d.Node) })
-	if !found {
-		return slices.Insert(vector, i, d)
-	}
-	vector[i].N = max(vector[i].N, d.N)
-	return vector
+	return dots
 }
 
 func (c Context) String() string {
-	var parts []string
-	for _, d := range c.vector {
-		parts = append(parts, fmt.Sprintf("%v<=%d", d.Node, d.N))
+	var vector, beyond []string
+	for _, r := range c.ranges {
+		switch {
+		case r.isPrefix():
+			vector = append(vector, fmt.Sprintf("%v<=%d", r.first.Node, r.last))
+		case r.isSingle():
+			beyond = append(beyond, r.first.String())
+		default:
+			beyond = append(beyond, fmt.Sprintf("%v..%d", r.first, r.last))
+		}
 	}
-	for _, d := range c.beyond {
-		parts = append(parts, d.String())
-	}
-	return "{" + strings.Join(parts, " ") + "}"
+	return "{" + strings.Join(append(vector, beyond...), " ") + "}"
 }
 
 // contextOf returns the writes that a reader of these versions has seen.
