@@ -236,3 +236,38 @@ func TestOthersKeepTheirRandomness(t *testing.T) {
 	require.NotEqual(t, a, b)
 	require.NotEqual(t, make([]byte, 16), a)
 }
+
+// slowSnapshots is a network in which a snapshot takes as long as many writes.
+type slowSnapshots struct{}
+
+func (slowSnapshots) Route(dst []sim.Copy, p *sim.Packet, _ *sim.Rand) []sim.Copy {
+	if isSnapshot(p.Message) {
+		return append(dst, sim.Copy{Delay: 250 * ms})
+	}
+	return append(dst, sim.Copy{Delay: ms})
+}
+
+func isSnapshot(m any) bool {
+	message, ok := m.(etcdraft.Message)
+	return ok && message.Snapshot != nil
+}
+
+func TestFollowerNeedsOneSnapshotUnderLoad(t *testing.T) {
+	c := cluster(t, etcdraft.Config{Servers: 3, SnapshotEvery: 10}, 10)
+	c.Network = slowSnapshots{}
+	c.Until = sim.Time(4 * time.Second)
+	c.Faults = []sim.Fault{sim.Schedule{
+		{Time: sim.Time(ms), Action: sim.Crash{Node: 2}},
+		{Time: sim.Time(2 * time.Second), Action: sim.Recover{Node: 2}},
+	}}
+	snapshots := 0
+	c.Observers = []sim.Observer{sim.ObserverFunc(func(e *sim.Event) {
+		if e.Kind == sim.Deliver && isSnapshot(e.Value) {
+			snapshots++
+		}
+	})}
+	w, err := sim.New(c)
+	require.NoError(t, err)
+	require.NoError(t, w.Run().Err)
+	require.Equal(t, 1, snapshots)
+}

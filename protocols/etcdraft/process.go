@@ -5,6 +5,7 @@ import (
 
 	etcd "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+	"go.etcd.io/raft/v3/tracker"
 
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/kv"
@@ -231,8 +232,20 @@ func (p *Process) snap() {
 	}
 	p.log.snapshot = &Snapshot{p.applied, term, p.store.Clone()}
 	if p.applied > kept {
-		p.log.compact(p.applied - kept)
+		p.log.compact(p.compactable())
 	}
+}
+
+// compactable returns the last index that the log can do without. Like etcd's server, a leader keeps the entries after a
+// snapshot in flight. Otherwise a follower under load would need one snapshot after another.
+func (p *Process) compactable() uint64 {
+	index := p.applied - kept
+	p.raft.WithProgress(func(_ uint64, _ etcd.ProgressType, follower tracker.Progress) {
+		if follower.State == tracker.StateSnapshot {
+			index = min(index, follower.PendingSnapshot)
+		}
+	})
+	return index
 }
 
 // install replaces the log and the state machine with a snapshot.
