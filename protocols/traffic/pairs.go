@@ -50,12 +50,12 @@ type pairs[S any] struct {
 	before func(a, b S) bool // Process.Before
 	orders []order[S]
 
-	lanes []lane[S] // by node
-	sends []send    // in the order of their records
+	lanes []lane[S]     // by node
+	sends chunked[send] // in the order of their records
 
 	// pasts holds vectors of len(lanes) entries, each of which counts the events of a node that happened before some
 	// event. The entry of that event's own node is not used. Only a receipt needs a new vector; the first is all 0.
-	pasts []int32
+	pasts chunked[int32]
 
 	concurrent    int
 	ordered       []int // by order
@@ -65,7 +65,7 @@ type pairs[S any] struct {
 
 // lane holds the events of one node.
 type lane[S any] struct {
-	events []event[S]
+	events chunked[event[S]]
 	past   int // the offset in pasts for the next event
 
 	// Random traffic sends a message before it notes the event, and a crash can come between the two.
@@ -96,7 +96,9 @@ func newPairs[S any](v sim.View, sample *Process[S]) *pairs[S] {
 func (w *pairs[S]) Begin(now sim.View) {
 	*w = pairs[S]{view: w.view, before: w.before, orders: w.orders}
 	w.lanes = make([]lane[S], now.Nodes())
-	w.pasts = make([]int32, now.Nodes())
+	for range w.lanes {
+		w.pasts.add(0)
+	}
 	w.ordered = make([]int, len(w.orders))
 }
 
@@ -143,13 +145,13 @@ func (w *pairs[S]) onSend(e *sim.Event) {
 		l.added = true
 	}
 	// The sender may have had more events while the message waited for a write or for the processor.
-	k := len(l.events) - 1
-	for k >= 0 && w.before(stamp, l.events[k].stamp) {
+	k := l.events.length - 1
+	for k >= 0 && w.before(stamp, l.events.at(k).stamp) {
 		k--
 		w.steps++
 	}
 	if k >= 0 {
-		w.sends = append(w.sends, send{record: e.ID, event: k})
+		w.sends.add(send{record: e.ID, event: k})
 	}
 }
 
@@ -159,27 +161,27 @@ func (w *pairs[S]) onDeliver(e *sim.Event) {
 		return
 	}
 	receiver := &w.lanes[e.To]
-	merged := len(w.pasts)
-	sent := w.lanes[e.From].events[k].past
+	merged := w.pasts.length
+	sent := w.lanes[e.From].events.at(k).past
 	for node := range w.lanes {
-		w.pasts = append(w.pasts, max(w.pasts[receiver.past+node], w.pasts[sent+node]))
+		w.pasts.add(max(*w.pasts.at(receiver.past + node), *w.pasts.at(sent + node)))
 	}
-	from := &w.pasts[merged+int(e.From)]
+	from := w.pasts.at(merged + int(e.From))
 	*from = max(*from, int32(k+1))
 	receiver.past = merged
 }
 
 // sender returns the event behind the record of a send. It searches backward, since most messages are recent.
 func (w *pairs[S]) sender(record uint64) (event int, ok bool) {
-	i := len(w.sends) - 1
-	for i >= 0 && w.sends[i].record > record {
+	i := w.sends.length - 1
+	for i >= 0 && w.sends.at(i).record > record {
 		i--
 		w.steps++
 	}
-	if i < 0 || w.sends[i].record != record {
+	if i < 0 || w.sends.at(i).record != record {
 		return 0, false
 	}
-	return w.sends[i].event, true
+	return w.sends.at(i).event, true
 }
 
 func (w *pairs[S]) onNote(e *sim.Event) {
@@ -210,21 +212,22 @@ func (w *pairs[S]) add(node sim.NodeID, stamp S) {
 		if other == int(node) {
 			continue
 		}
-		concurrent := w.lanes[other].events[w.pasts[own.past+other]:]
-		w.compare(stamp, concurrent)
-		w.steps += 1 + stepsPerPair*len(concurrent)
+		events := &w.lanes[other].events
+		firstConcurrent := int(*w.pasts.at(own.past + other))
+		w.compare(stamp, events, firstConcurrent)
+		w.steps += 1 + stepsPerPair*(events.length-firstConcurrent)
 	}
-	own.events = append(own.events, event[S]{stamp: stamp, past: own.past})
+	own.events.add(event[S]{stamp: stamp, past: own.past})
 	own.initiating = false
 	w.events++
 }
 
-// compare counts the pairs of a stamp with events that are concurrent with its own.
-func (w *pairs[S]) compare(stamp S, concurrent []event[S]) {
-	w.concurrent += len(concurrent)
+// compare counts the pairs of a stamp with the events of a lane from first on, which are concurrent with its own.
+func (w *pairs[S]) compare(stamp S, events *chunked[event[S]], first int) {
+	w.concurrent += events.length - first
 	for i, o := range w.orders {
-		for k := range concurrent {
-			if other := concurrent[k].stamp; o.before(other, stamp) || o.before(stamp, other) {
+		for k := first; k < events.length; k++ {
+			if other := events.at(k).stamp; o.before(other, stamp) || o.before(stamp, other) {
 				w.ordered[i]++
 			}
 		}
