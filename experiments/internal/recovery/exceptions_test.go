@@ -34,6 +34,21 @@ func exceptions() []exception {
 			overtaken := s.reorders() && s.rate*s.jitter*s.roundTrip.Seconds() >= 1
 			return s.protocol == "etcdraft" && overtaken && (isTraffic || s.bandwidth > 0)
 		}},
+		{"the library sends its window many times after a lost message", func(s setting, a anomaly) bool {
+			// A few losses then decide the bytes of a period. Without the copies, the figure must be within its tolerance.
+			if s.protocol != "etcdraft" || s.loss == 0 || a.figure != bytesFigure {
+				return false
+			}
+			a.got *= 1 - a.run.etcd.resent/a.run.traffic.bytes
+			return a.below(1.2)
+		}},
+		{"one message fills the link for longer than an election timeout", func(s setting, a anomaly) bool {
+			// The heartbeats wait behind a snapshot or a batch of max-message bytes, so the follower starts an election.
+			if s.protocol != "etcdraft" || s.bandwidth == 0 || a.rule != recoveryRule && a.rule != inTurnRule {
+				return false
+			}
+			return a.run.etcd.largest/s.bandwidth > etcdRaft().timeout(s).Seconds()
+		}},
 		{"the library sends its backlog again for each response to a heartbeat", func(s setting, a anomaly) bool {
 			// A paused server responds to all of its heartbeats at once, and a slow link takes long to carry the copies.
 			isCatchingUp := a.figure == behindFigure || a.figure == bytesFigure
@@ -50,7 +65,9 @@ func exceptions() []exception {
 			return s.isRaft() && !s.has("window") && inFlight > window && a.rule == textbookRule && a.isLatency() && a.below(1.3)
 		}},
 		{"concurrent writes are kept as siblings", func(s setting, a anomaly) bool {
-			return s.mode["versions"] == "vector" && a.rule == loadRule && a.below(2)
+			// Their number also varies over time, since a sticky client moves to another coordinator after each timeout.
+			hasVaried := a.rule == recoveryRule && a.figure == bytesFigure && a.below(1.3)
+			return s.mode["versions"] == "vector" && (hasVaried || a.rule == loadRule && a.below(2))
 		}},
 		{"disk writes are committed in groups", func(s setting, a anomaly) bool {
 			return (s.protocol == "quorum" || s.protocol == "abd") && s.disk > 0 && a.rule == textbookRule && a.isLatency() && a.below(2)

@@ -27,6 +27,7 @@ type run struct {
 	traffic  *traffic
 	replicas *replicas
 	terms    *terms
+	etcd     *etcdTraffic
 }
 
 // period is a part of a run, from its start up to, but excluding, its end.
@@ -49,8 +50,9 @@ func simulate(t *testing.T, s keys, seed uint64, measured period) *run {
 		traffic:  &traffic{period: measured, servers: sim.NodeID(read.NodeCount()), linkBytes: map[link]float64{}},
 		replicas: &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
 		terms:    &terms{},
+		etcd:     &etcdTraffic{period: measured, highest: map[link]uint64{}},
 	}
-	plan.Config.Observers = append(plan.Config.Observers, r.traffic)
+	plan.Config.Observers = append(plan.Config.Observers, r.traffic, r.etcd)
 	plan.Config.Properties = append(plan.Config.Properties,
 		sim.Property{Name: "replicas", Check: r.replicas.look},
 		sim.Property{Name: "terms", Check: r.terms.look},

@@ -1,0 +1,33 @@
+package recovery
+
+import (
+	"lightcone/protocols/etcdraft"
+	"lightcone/sim"
+)
+
+// etcdTraffic is an observer that collects the evidence for the exceptions of etcd's library.
+type etcdTraffic struct {
+	period
+	largest float64         // the bytes of the largest message in the whole run
+	resent  float64         // the bytes of the period's messages that begin with an entry which their link has had
+	highest map[link]uint64 // the last index that was sent
+}
+
+func (c *etcdTraffic) Wants(k sim.Kind) bool { return k == sim.Send }
+
+func (c *etcdTraffic) Observe(e *sim.Event) {
+	m, ok := e.Value.(etcdraft.Message)
+	if !ok {
+		return
+	}
+	size := float64(m.Size())
+	c.largest = max(c.largest, size)
+	if len(m.Entries) == 0 || m.Entries[0].Index == 0 { // a read has an entry without an index
+		return
+	}
+	l := link{e.From, e.To}
+	if m.Entries[0].Index <= c.highest[l] && c.contains(e.Time) {
+		c.resent += size
+	}
+	c.highest[l] = max(c.highest[l], m.Entries[len(m.Entries)-1].Index)
+}
