@@ -1,6 +1,8 @@
 package recovery
 
 import (
+	"time"
+
 	"lightcone/protocols/etcdraft"
 	"lightcone/sim"
 )
@@ -11,6 +13,25 @@ type etcdTraffic struct {
 	largest float64         // the bytes of the largest message in the whole run
 	resent  float64         // the bytes of the period's messages that begin with an entry which their link has had
 	highest map[link]uint64 // the last index that was sent
+
+	resentIn map[linkSecond]float64 // like resent, for the whole run
+}
+
+type linkSecond struct {
+	link
+	second time.Duration
+}
+
+func newEtcdTraffic(measured period) *etcdTraffic {
+	return &etcdTraffic{period: measured, highest: map[link]uint64{}, resentIn: map[linkSecond]float64{}}
+}
+
+// mostResent returns the most bytes that were sent again on one link in one second.
+func (c *etcdTraffic) mostResent() (most float64) {
+	for _, bytes := range c.resentIn {
+		most = max(most, bytes)
+	}
+	return most
 }
 
 func (c *etcdTraffic) Wants(k sim.Kind) bool { return k == sim.Send }
@@ -26,8 +47,11 @@ func (c *etcdTraffic) Observe(e *sim.Event) {
 		return
 	}
 	l := link{e.From, e.To}
-	if m.Entries[0].Index <= c.highest[l] && c.contains(e.Time) {
-		c.resent += size
+	if m.Entries[0].Index <= c.highest[l] {
+		c.resentIn[linkSecond{l, e.Time.Sub(0).Truncate(time.Second)}] += size
+		if c.contains(e.Time) {
+			c.resent += size
+		}
 	}
 	c.highest[l] = max(c.highest[l], m.Entries[len(m.Entries)-1].Index)
 }

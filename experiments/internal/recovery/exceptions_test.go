@@ -26,7 +26,10 @@ func exceptions() []exception {
 			}
 			longestElection := 2 * ourRaft().timeout(s).Seconds()
 			elections := a.run.terms.begun(a.run.longestOutage(a.run.traffic.period))
-			return elections > 2 && elections <= 8 && a.got < (elections+1)*longestElection
+			// In etcd's library, a candidate with a shorter log restarts the timer of the server that rejects it. With two
+			// servers left, most elections then fail, so a long series is no surprise.
+			isPlausible := elections <= 8 || s.protocol == "etcdraft"
+			return elections > 2 && isPlausible && a.got < (elections+1)*longestElection
 		}},
 		{"the library assumes ordered links, and resends its window for each message that is overtaken", func(s setting, a anomaly) bool {
 			// The library is not ours to change. Only these resends can fill a link that is otherwise at most half full.
@@ -35,12 +38,15 @@ func exceptions() []exception {
 			return s.protocol == "etcdraft" && overtaken && (isTraffic || s.bandwidth > 0)
 		}},
 		{"the library sends its window many times after a lost message", func(s setting, a anomaly) bool {
-			// A few losses then decide the bytes of a period. Without the copies, the figure must be within its tolerance.
-			if s.protocol != "etcdraft" || s.loss == 0 || a.figure != bytesFigure {
+			if s.protocol != "etcdraft" || s.loss == 0 {
 				return false
 			}
+			if s.bandwidth > 0 && a.run.etcd.mostResent() > s.bandwidth/2 { // the load may need the other half
+				return true
+			}
+			// A few losses decide the bytes of a period. Without the copies, the figure must be within its tolerance.
 			a.got *= 1 - a.run.etcd.resent/a.run.traffic.bytes
-			return a.below(1.2)
+			return a.figure == bytesFigure && a.below(1.2)
 		}},
 		{"one message fills the link for longer than an election timeout", func(s setting, a anomaly) bool {
 			// The heartbeats wait behind a snapshot or a batch of max-message bytes, so the follower starts an election.

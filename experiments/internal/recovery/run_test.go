@@ -50,7 +50,7 @@ func simulate(t *testing.T, s keys, seed uint64, measured period) *run {
 		traffic:  &traffic{period: measured, servers: sim.NodeID(read.NodeCount()), linkBytes: map[link]float64{}},
 		replicas: &replicas{at: sim.Time(measured.end), servers: sim.NodeID(read.NodeCount())},
 		terms:    &terms{},
-		etcd:     &etcdTraffic{period: measured, highest: map[link]uint64{}},
+		etcd:     newEtcdTraffic(measured),
 	}
 	plan.Config.Observers = append(plan.Config.Observers, r.traffic, r.etcd)
 	plan.Config.Properties = append(plan.Config.Properties,
