@@ -201,7 +201,9 @@ func (e *Env) Cancel(t Timer) bool { return e.world().cancelTimer(e.id, t) }
 func (e *Env) Persist(key string, value any) {
 	if w := e.effect(); w != nil {
 		w.persist(e, key, value)
+		return
 	}
+	e.w.step.unwritten = append(e.w.step.unwritten, write{key: key, value: value})
 }
 
 // Recall returns the value that the node last wrote under key, even if it is not durable yet, as a page cache would.

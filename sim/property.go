@@ -23,7 +23,7 @@ type Property struct {
 
 	// OnChange declares that the property depends only on processes that are [Versioned]. The property is then checked
 	// only after a step that changed a process's version or that was not specific to one node. Most steps change no
-	// version.
+	// version. If no process is Versioned, the property is checked after every message and timeout.
 	OnChange bool
 
 	// Ends stops the run, without failing it, at the first step at which the property holds. It is valid only for

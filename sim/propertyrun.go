@@ -10,6 +10,7 @@ type checkState struct {
 	properties   []propertyRun
 	firstUngated int       // the index of the first property without OnChange
 	versions     []version // by node, at the last check; nil unless a property sets OnChange
+	hasVersioned bool      // some process has been Versioned
 
 	touched     NodeID   // see View.Touched
 	rounds      uint64   // see View.Round
@@ -144,8 +145,10 @@ func (w *World) changed(touched NodeID) bool {
 		v.incarnation = n.incarnation + 1
 	}
 	if v.of == nil {
-		return false
+		// Without any version, skipping the check would pass every run. During startup, a later node may still have one.
+		return !w.checks.hasVersioned && !started
 	}
+	w.checks.hasVersioned = true
 	was := v.number
 	v.number = v.of.Version()
 	return started || v.number != was

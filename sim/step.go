@@ -11,8 +11,9 @@ type stepState struct {
 
 	// These describe a handler that a CrashDuring interrupts.
 	crashing    bool
-	effectsLeft int  // before the crash
-	hadEffect   bool // a handler without effects leaves the crash armed
+	effectsLeft int     // before the crash
+	hadEffect   bool    // a handler without effects leaves the crash armed
+	unwritten   []write // the writes after the crash; the handler goes on without effects, and may read them back
 }
 
 // beginHandler returns the Env for a handler of a node.
@@ -53,6 +54,7 @@ func (w *World) finishHandler(env *Env) {
 	}
 	if w.step.crashing {
 		w.step.crashing = false
+		w.step.unwritten = nil
 		if w.step.hadEffect {
 			w.nodes[id].status &^= statusArmed
 			w.crash(id)

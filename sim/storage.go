@@ -215,9 +215,11 @@ func (w *World) recall(id NodeID, key string) (any, bool) {
 	if x == nil {
 		return nil, false
 	}
-	for i := len(x.store.flight) - 1; i >= 0; i-- {
-		if f := x.store.flight[i]; f.key == key {
-			return f.value, f.value != nil
+	for _, writes := range [...][]write{w.step.unwritten, x.store.flight} {
+		for i := len(writes) - 1; i >= 0; i-- {
+			if f := &writes[i]; f.key == key {
+				return f.value, f.value != nil
+			}
 		}
 	}
 	if v, ok := x.store.cachedValue(key); ok {
