@@ -38,6 +38,7 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 	if _, err := sim.New(cfg); err != nil {
 		return nil, err
 	}
+	cfg.Properties = withoutIdleOnChange(cfg)
 	m := &model{Options: o, cfg: cfg, forkable: true, dated: cfg.Until > 0}
 	if m.Untimed {
 		m.fillInUntimed()
@@ -51,6 +52,29 @@ func newModel(cfg sim.Config, o Options) (*model, error) {
 		}
 	}
 	return m, errors.Join(m.validate(cfg.Nodes), m.takeFaults(), m.validateUntimed(o))
+}
+
+// withoutIdleOnChange returns the properties, with OnChange turned off if no process has a version that could change.
+func withoutIdleOnChange(cfg sim.Config) []sim.Property {
+	if !slices.ContainsFunc(cfg.Properties, func(p sim.Property) bool { return p.OnChange }) {
+		return cfg.Properties
+	}
+	w, err := sim.New(sim.Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New})
+	if err != nil {
+		return cfg.Properties // the search reports it
+	}
+	defer w.Close()
+	w.Steps(uint64(cfg.Nodes)) // a wrapper may create its inner process in Init
+	for id := range sim.NodeID(cfg.Nodes) {
+		if _, ok := w.View().Process(id).(sim.Versioned); ok {
+			return cfg.Properties
+		}
+	}
+	properties := slices.Clone(cfg.Properties)
+	for i := range properties {
+		properties[i].OnChange = false
+	}
+	return properties
 }
 
 // fillIn applies the default options.

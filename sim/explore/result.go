@@ -21,6 +21,8 @@ type Result struct {
 	Failure    *Failure    // nil if nothing was violated
 	Run        *Run        // a counterexample, a shortest one in a timed search; nil if there is no repeatable one
 	Untimed    *Untimed    // nil for a timed search
+
+	hint string // why Failure may be a mistake of the test, or ""
 }
 
 // Counts describes the size of a search.
@@ -63,6 +65,13 @@ func (f *Failure) String() string { return f.Name + ": " + f.Detail }
 // Err returns nil if the search passed. Otherwise it returns a summary of the failure, or the reason why the search was
 // inconclusive.
 func (r *Result) Err() error {
+	if r.hint != "" {
+		return fmt.Errorf("%w\n%s", r.err(), r.hint)
+	}
+	return r.err()
+}
+
+func (r *Result) err() error {
 	switch {
 	case r.Run != nil:
 		return fmt.Errorf("explore: %v: %v\n%s", r.Verdict, r.Failure, strings.Join(r.Run.Story(), "\n"))

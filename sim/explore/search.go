@@ -13,6 +13,18 @@ func Search(cfg sim.Config, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	r, err := m.explore()
+	if err == nil && r.Failure != nil {
+		for _, p := range cfg.Properties {
+			if p.Name == r.Failure.Name {
+				r.hint = hintFor(p)
+			}
+		}
+	}
+	return r, err
+}
+
+func (m *model) explore() (*Result, error) {
 	if m.Untimed {
 		return m.searchUntimed()
 	}

@@ -5,8 +5,10 @@
 package captured
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
+	"slices"
 	"strings"
 )
 
@@ -18,8 +20,8 @@ func Variable(function any) string {
 	if root == nil {
 		return ""
 	}
-	u := &usage{source: source, visited: map[ast.Node]bool{}, read: map[string]bool{}, reset: map[string]bool{}}
-	u.scan(root, true)
+	u := &usage{source: source, visited: map[visit]bool{}, read: map[string]bool{}, reset: map[string]bool{}}
+	u.scan(root, true, nil)
 	for _, name := range u.changed {
 		if u.read[name] && !u.reset[name] {
 			return name
@@ -28,27 +30,46 @@ func Variable(function any) string {
 	return ""
 }
 
+// Warning returns the hint for a property whose check keeps state between runs, or "".
+func Warning(property string, check any) string {
+	variable := Variable(check)
+	if variable == "" {
+		return ""
+	}
+	return fmt.Sprintf("%q may keep state between runs in the variable %s, and so give a wrong verdict; use sim.Remembering", property, variable)
+}
+
 // usage is what a function and its callees do with outer variables.
 type usage struct {
 	source  *source
-	visited map[ast.Node]bool
+	visited map[visit]bool
 	changed []string
 	read    map[string]bool
 	reset   map[string]bool // overwritten in every call, before any read
 }
 
-// scan adds the usage of a function. sharedReceiver says that its receiver, if any, outlives a run.
-func (u *usage) scan(function ast.Node, sharedReceiver bool) {
-	if function == nil || u.visited[function] {
+// visit is a function with the outer variables that were passed to it.
+type visit struct {
+	function  ast.Node
+	arguments string
+}
+
+// scan adds the usage of a function. sharedReceiver says that its receiver, if any, outlives a run. arguments has the
+// outer variable that the call passes in each position, or "".
+func (u *usage) scan(function ast.Node, sharedReceiver bool, arguments []string) {
+	call := visit{function, strings.Join(arguments, ",")}
+	if function == nil || u.visited[call] {
 		return
 	}
-	u.visited[function] = true
-	s := &scope{usage: u, start: function.Pos(), end: function.End()}
+	u.visited[call] = true
+	s := &scope{usage: u, start: function.Pos(), end: function.End(), aliases: map[token.Pos]string{}}
 	switch f := function.(type) {
 	case *ast.FuncLit:
 		s.body = f.Body
+		s.bind(f.Type, arguments)
 	case *ast.FuncDecl:
 		s.body = f.Body
+		s.bind(f.Type, arguments)
 		if sharedReceiver {
 			s.start = f.Name.Pos()
 		}
@@ -69,6 +90,22 @@ type scope struct {
 	*usage
 	body       *ast.BlockStmt
 	start, end token.Pos
+	aliases    map[token.Pos]string // the outer variable that a parameter refers to, by the parameter's position
+}
+
+// bind records the parameters through which a function can change an outer variable.
+func (s *scope) bind(signature *ast.FuncType, arguments []string) {
+	for _, field := range signature.Params.List {
+		for _, name := range field.Names {
+			if len(arguments) == 0 {
+				return
+			}
+			if isReference(field.Type) {
+				s.aliases[name.Pos()] = arguments[0]
+			}
+			arguments = arguments[1:]
+		}
+	}
 }
 
 // outer returns the outer variable or field that an expression is a part of, such as "c.seen" for c.seen[k].term, or "".
@@ -78,9 +115,14 @@ func (s *scope) outer(e ast.Expr) string {
 		if s.source.isDeclaredOutside(e, s.start, s.end) {
 			return e.Name
 		}
+		return s.aliases[declaredAt(e)]
+	case *ast.UnaryExpr:
+		if e.Op == token.AND {
+			return s.outer(e.X)
+		}
 	case *ast.SelectorExpr:
 		name := s.outer(e.X)
-		if _, isDirect := e.X.(*ast.Ident); isDirect && name != "" {
+		if _, isDirect := e.X.(*ast.Ident); isDirect && name != "" && !strings.Contains(name, ".") {
 			return name + "." + e.Sel.Name
 		}
 		return name
@@ -104,6 +146,7 @@ func (s *scope) visit(n ast.Node) bool {
 		return false
 	case *ast.CallExpr:
 		s.call(n)
+		return false
 	case *ast.SelectorExpr:
 		s.read[s.outer(n)] = true
 	case *ast.Ident:
@@ -115,6 +158,9 @@ func (s *scope) visit(n ast.Node) bool {
 func (s *scope) assign(targets, values []ast.Expr) {
 	var unread []string
 	for _, target := range targets {
+		if parameter, ok := target.(*ast.Ident); ok && s.aliases[declaredAt(parameter)] != "" {
+			continue // this changes only the function's copy of the reference
+		}
 		if name := s.outer(target); name != "" {
 			s.changed = append(s.changed, name)
 			if !s.read[name] {
@@ -131,16 +177,35 @@ func (s *scope) assign(targets, values []ast.Expr) {
 	}
 }
 
+// call scans the callee if its source is known.
 func (s *scope) call(call *ast.CallExpr) {
+	var arguments []string
+	for _, argument := range call.Args {
+		arguments = append(arguments, s.outer(argument))
+	}
+	var function ast.Node
+	sharedReceiver := false
 	switch callee := call.Fun.(type) {
 	case *ast.Ident:
 		// A closure within this function has been scanned with it.
 		if f := s.source.function(callee); f != nil && (f.Pos() < s.start || f.Pos() >= s.end) {
-			s.scan(f, false)
+			function = f
 		}
 	case *ast.SelectorExpr:
-		if s.outer(callee.X) != "" {
-			s.scan(s.source.method("", callee.Sel.Name), true)
+		sharedReceiver = s.outer(callee.X) != ""
+		if sharedReceiver || strings.Join(arguments, "") != "" {
+			function = s.source.method("", callee.Sel.Name)
+		}
+	}
+	changes := len(s.changed)
+	s.scan(function, sharedReceiver, arguments)
+
+	// If the callee changes an argument, its scan has shown whether it also reads it. Passing a counter is no read.
+	changed := s.changed[changes:]
+	ast.Inspect(call.Fun, s.visit)
+	for i, argument := range call.Args {
+		if !slices.Contains(changed, arguments[i]) {
+			ast.Inspect(argument, s.visit)
 		}
 	}
 }

@@ -80,3 +80,32 @@ func TestHarmlessVariablesAreNotFound(t *testing.T) {
 		require.Empty(t, Variable(check), name)
 	}
 }
+
+type numbers map[int]bool
+
+func record(set numbers, n int) error {
+	set[n] = true
+	return failIf(len(set) > 1)
+}
+
+func lift(most *int, n int) error {
+	*most = max(*most, n)
+	return failIf(n < *most)
+}
+
+func count(counts map[int]int, limits []int, n int) error {
+	counts[n]++
+	limits = limits[1:]
+	return failIf(n > limits[0])
+}
+
+func TestStateThatIsPassedToAFunction(t *testing.T) {
+	seen := numbers{}
+	counts := map[int]int{}
+	var limits []int
+	var top int
+	require.Equal(t, "seen", Variable(func(n int) error { return record(seen, n) }))
+	require.Equal(t, "top", Variable(func(n int) error { return lift(&top, n) }))
+	require.Empty(t, Variable(func(n int) error { return record(numbers{}, n+top) }))
+	require.Empty(t, Variable(func(n int) error { return count(counts, limits, n) }))
+}

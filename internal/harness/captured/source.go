@@ -12,8 +12,6 @@ import (
 	"runtime"
 	"strings"
 	"sync"
-
-	"lightcone/internal/harness"
 )
 
 // source is the parsed Go files of a directory. Names are resolved by the parser alone, since checking types would need
@@ -25,6 +23,9 @@ type source struct {
 	functions []*ast.FuncDecl
 	variables map[string]bool // of the package
 }
+
+// packageDir is as in package harness, which the model checker cannot import, since that package defines flags.
+var packageDir, _ = os.Getwd()
 
 // sources caches the *source of each directory.
 var sources sync.Map
@@ -74,13 +75,13 @@ func locate(function any) (*source, ast.Node) {
 	// A method value has no position, only a name such as store.(*checker).check-fm.
 	if name, isMethod := strings.CutSuffix(f.Name(), "-fm"); isMethod {
 		parts := strings.Split(strings.ReplaceAll(name, "[...]", ""), ".")
-		s := sourceIn(harness.PackageDir)
+		s := sourceIn(packageDir)
 		return s, s.method(strings.Trim(parts[len(parts)-2], "(*)"), parts[len(parts)-1])
 	}
 	file, line := f.FileLine(f.Entry())
 	dir := filepath.Dir(file)
 	if !filepath.IsAbs(dir) { // built with -trimpath
-		dir = harness.PackageDir
+		dir = packageDir
 	}
 	s := sourceIn(dir)
 	return s, s.functionAt(filepath.Base(file), line)
@@ -156,4 +157,28 @@ func (s *source) isDeclaredOutside(name *ast.Ident, start, end token.Pos) bool {
 func (s *source) text(n ast.Node) string {
 	file := s.positions.File(n.Pos())
 	return string(s.texts[file.Name()][file.Offset(n.Pos()):file.Offset(n.End())])
+}
+
+// declaredAt returns where a name is declared, or token.NoPos if that is in another file.
+func declaredAt(name *ast.Ident) token.Pos {
+	if name.Obj == nil {
+		return token.NoPos
+	}
+	return name.Obj.Pos()
+}
+
+// isReference reports whether a type is a map, a slice or a pointer, or a name that its file gives to one.
+func isReference(t ast.Expr) bool {
+	switch t := t.(type) {
+	case *ast.MapType, *ast.StarExpr:
+		return true
+	case *ast.ArrayType:
+		return t.Len == nil
+	case *ast.Ident:
+		if t.Obj != nil {
+			definition, ok := t.Obj.Decl.(*ast.TypeSpec)
+			return ok && isReference(definition.Type)
+		}
+	}
+	return false
 }
