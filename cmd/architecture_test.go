@@ -28,6 +28,8 @@ func forbidden(from, to string) bool {
 		return from == "lightcone/sim"
 	case in(to, "internal/actions") && in(from, "models") && !in(from, "models/reliability"):
 		return false // plans and traces share one parser
+	case in(to, "internal/hunted") && in(from, "protocols"): // it imports only the engine
+		return false
 	case in(to, "sim/simtest/long"):
 		return true // used only by tests
 	case from == "lightcone/sim":

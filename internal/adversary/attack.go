@@ -1,6 +1,7 @@
 package adversary
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"time"
@@ -13,7 +14,7 @@ import (
 // The fault itself changes nothing. It schedules ordinary actions, which the guard applies and records. Each action has
 // an instant of its own, so that the record repeats the run without depending on how ties are broken.
 func (p *Profile) Attack(s *Style, seed uint64, g *Guard) sim.Fault {
-	a := &attack{Profile: p, style: s, guard: g, rand: sim.NewRand(seed, sim.ForStudy, forAttack)}
+	a := &attack{Profile: cmp.Or(s.profile, p), style: s, guard: g, rand: sim.NewRand(seed, sim.ForStudy, forAttack)}
 	a.phaseStep = a.nextPhase
 	var start sim.Time
 	if scope := g.model.Scope; scope != nil {

@@ -39,6 +39,9 @@ func (g *Guard) Prepare(cfg *sim.Config, c Conditions) {
 		cfg.Network = bounded{cfg.Network, g}
 	}
 	cfg.Network = g.model.Ordered(cfg.Network)
+	if g.model.ReliableLinks || g.model.Stabilizes {
+		cfg.Drop = nil
+	}
 	if c.Disk.Latency > 0 || cfg.Disk != nil {
 		cfg.Disk = faultyDisk{c.Disk, cfg.Disk, g}
 	}

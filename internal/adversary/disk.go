@@ -54,7 +54,16 @@ func (d faultyDisk) Fate(node sim.NodeID, key string, value any, r *sim.Rand) si
 	if fate == sim.WriteTorn {
 		d.guard.Seen |= TornWrites
 	}
+	d.guard.LostWrite = d.guard.LostWrite || fate == sim.WriteGone
 	return fate
+}
+
+// Syncs keeps the limited throughput of the test's own disk.
+func (d faultyDisk) Syncs() sim.SyncMode {
+	if disk, ok := d.base.(sim.SyncingDisk); ok {
+		return disk.Syncs()
+	}
+	return sim.SyncParallel
 }
 
 func (d faultyDisk) CloneDisk() sim.Disk {

@@ -21,6 +21,8 @@ type Guard struct {
 
 	// Seen has the faults that have happened, whatever their source.
 	Seen Faults
+	// LostWrite says that a crash has lost a write in flight.
+	LostWrite bool
 	// Lasting lists the faults that [Guard.End] has left in place.
 	Lasting []sim.Action
 
@@ -34,7 +36,8 @@ type Guard struct {
 	armed map[sim.NodeID]int // for each node with a sim.CrashDuring: the incarnation that is to crash
 	ended bool               // no further fault is applied
 
-	typeNames typeNames // shared by the attack and the network
+	typeNames   typeNames // shared by the attack and the network
+	lastArrival sim.Time  // of the messages that have been sent
 
 	applying bool // an admitted action of the engine is taking effect, and must not be screened again
 

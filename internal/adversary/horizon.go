@@ -10,6 +10,7 @@ import (
 // run before its rare timers fire, such as those of snapshots and sessions.
 type horizon struct {
 	length time.Duration // 0 if the usual runs are long enough
+	events uint64        // of such a run, without faults
 	every  uint64        // one seed in this many gets a long run
 }
 
@@ -30,7 +31,7 @@ func (p *Profile) horizonFor(gap time.Duration, until sim.Time) horizon {
 	if events <= p.longest {
 		return horizon{}
 	}
-	return horizon{length: length, every: usualPerLong * events / usual}
+	return horizon{length: length, events: events, every: usualPerLong * events / usual}
 }
 
 // lengthened returns the style of a seed, stretched to the horizon if it is that seed's turn.
@@ -47,4 +48,12 @@ func (h horizon) lengthened(s Style, seed uint64, r *sim.Rand) Style {
 	s.Until = sim.Time(h.length)
 	s.phase = durationBetween(r, h.length/100, h.length/2)
 	return s
+}
+
+// ExpectedEvents returns about how many events a style's run has before its faults end.
+func (s *Style) ExpectedEvents() uint64 {
+	if s.Until > 0 && !s.Long { // it ends at the horizon
+		return s.profile.horizon.events
+	}
+	return s.Events
 }

@@ -6,29 +6,37 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 )
 
 // Liveness checks the Eventually properties of one run after its faults have ended. No protocol need make progress before
 // that, and progress before that shows nothing about recovery.
 type Liveness struct {
-	// StopsStorms makes Settle give up once messages far outnumber timeouts, and set Stormed. That is how a leader and a
-	// follower with conflicting logs often fail, and a library's handlers would take minutes to reach a limit on events.
+	// StopsStorms makes Settle give up once messages multiply, and set Stormed. That is how a leader and a follower with
+	// conflicting logs often fail, and a library's handlers would take minutes to reach a limit on events.
 	StopsStorms, Stormed bool
 
-	guard   *Guard
-	waiting bool // the faults have not ended yet
-	needed  bool // the run has such properties
-	shared  bool // PhaseOf can find this Liveness
+	guard  *Guard
+	run    *hunted.Run
+	needed bool // the run has such properties
 
-	heldEarly []string // the properties that have held while the faults went on
+	postponed      []*postponed
+	updatesStopped bool
+}
+
+// postponed is a liveness property that cannot hold until the faults have ended.
+type postponed struct {
+	name         string
+	heldEarly    bool // it has held while the faults went on
+	stopsUpdates bool // it is checked only in runs whose updates are stopped, and any other property only in the rest
 }
 
 var errFaultsGoOn = errors.New("the faults have not ended")
 
-// NewLiveness returns the check for one run, and the properties that the run must use.
+// NewLiveness returns the check for one run, and the properties that the run must use. Call Begin before its first step.
 func NewLiveness(g *Guard, properties []sim.Property) (*Liveness, []sim.Property) {
-	l := &Liveness{guard: g, waiting: true, needed: slices.ContainsFunc(properties, isLiveness)}
+	l := &Liveness{guard: g, needed: slices.ContainsFunc(properties, isLiveness)}
 	if !l.needed {
 		return l, properties
 	}
@@ -42,6 +50,13 @@ func NewLiveness(g *Guard, properties []sim.Property) (*Liveness, []sim.Property
 	return l, properties
 }
 
+// Begin tells the properties of a world that they are in a hunt, and returns what they share with it.
+func (l *Liveness) Begin(v sim.View) *hunted.Run {
+	l.run = hunted.Of(v)
+	l.run.Phase = hunted.Faulty
+	return l.run
+}
+
 func isLiveness(p sim.Property) bool { return p.Mode == sim.Eventually }
 
 // postpone makes a property fail until the faults have ended. Its check still sees every step, since it may keep state.
@@ -51,21 +66,44 @@ func (l *Liveness) postpone(p *sim.Property) {
 		check = p.Fresh()
 	}
 	p.Fresh = nil
-	held := false
+	state := &postponed{name: p.Name}
+	l.postponed = append(l.postponed, state)
+	isLeftOut := func() bool { return l.run.Phase == hunted.Settling && state.stopsUpdates != l.updatesStopped }
 	p.Check = func(v sim.View) error {
-		if !l.shared {
-			l.shared = true
-			*livenessOf(v) = l
+		if isLeftOut() {
+			return nil
 		}
+		stops := len(l.run.Stops)
 		err := check(v)
-		if !l.waiting {
+		state.stopsUpdates = state.stopsUpdates || len(l.run.Stops) > stops
+		if l.run.Phase == hunted.Settling {
 			return err
 		}
-		if !held && (err == nil || err == sim.ErrHoldsForNow) {
-			held = true
-			l.heldEarly = append(l.heldEarly, p.Name)
-		}
+		state.heldEarly = state.heldEarly || err == nil || err == sim.ErrHoldsForNow
 		return errFaultsGoOn
+	}
+	if eachNode := p.EachNode; eachNode != nil {
+		p.EachNode = func(v sim.View, id sim.NodeID) error {
+			if isLeftOut() {
+				return nil
+			}
+			return eachNode(v, id)
+		}
+	}
+}
+
+// shouldStopUpdates reports whether a run checks the properties that stop the workload. Other properties may need the
+// workload, and waiting for them first would let it overwrite the damage of the faults. So the runs take turns.
+func (l *Liveness) shouldStopUpdates(seed uint64) bool {
+	hasOthers := slices.ContainsFunc(l.postponed, func(p *postponed) bool { return !p.stopsUpdates })
+	r := sim.NewRand(seed, sim.ForStudy, forStop)
+	return l.run.Stops != nil && (!hasOthers || r.Bool(0.5))
+}
+
+func (l *Liveness) stopUpdates(c *sim.Control) {
+	l.updatesStopped = true
+	for _, stop := range l.run.Stops {
+		stop(c.View)
 	}
 }
 
@@ -95,12 +133,16 @@ func (l *Liveness) Settle(w *sim.World, patience Patience) {
 	if l.StopsStorms {
 		advance = l.untilStorm(w)
 	}
-	if l.guard.Lasting != nil {
+	if l.shouldStopUpdates(w.View().Seed()) {
+		w.Act(step(l.stopUpdates))
+		advance(l.guard.lastArrival) // until then, replicas may be equal only because an update is still in flight
+	}
+	if l.guard.Lasting != nil || l.updatesStopped {
 		advance(w.Now().Add(patience.Notice))
 	}
 	// Each restart has checked the properties while other faults were still active. Only now may they hold.
-	l.waiting = false
-	w.Act(step(func(*sim.Control) {}))
+	l.run.Phase = hunted.Settling
+	Check(w)
 
 	const backoff, busyBackoff = 10, 3
 	deadline := w.Now().Add(patience.Usual).Add(backoff * faulty)
@@ -114,25 +156,17 @@ func (l *Liveness) Settle(w *sim.World, patience Patience) {
 	runUntilLive(w, advance, busyDeadline, stride, math.MaxUint64)
 }
 
-var errStorm = errors.New("messages far outnumber timeouts")
+// Check makes a world check its properties now.
+func Check(w *sim.World) { w.Act(step(func(*sim.Control) {})) }
+
+var errStorm = errors.New("the messages multiply")
 
 // untilStorm returns a function like w.RunUntil that stops at a storm.
 func (l *Liveness) untilStorm(w *sim.World) func(sim.Time) error {
-	const shortestWindow, mostBroadcastsPerTick = 10_000, 50
-	v := w.View()
-	window := max(shortestWindow, 2*v.Events()) // longer than the burst in which a node catches up
-	end := v.Events() + window
-	before := v.Stats()
+	gauge := newStormGauge(w.View())
 	return func(until sim.Time) error {
 		for !l.Stormed && w.NextTime() <= until && w.Step() {
-			if v.Events() < end {
-				continue
-			}
-			now := v.Stats()
-			broadcasts := (now.Delivered - before.Delivered) / uint64(v.Nodes())
-			l.Stormed = broadcasts > mostBroadcastsPerTick*(now.Timeouts-before.Timeouts)
-			before = now
-			end += window
+			l.Stormed = gauge.isStorm()
 		}
 		if l.Stormed {
 			return errStorm
@@ -145,7 +179,8 @@ func (l *Liveness) untilStorm(w *sim.World) func(sim.Time) error {
 func (l *Liveness) Unchecked(r *sim.Result) []string {
 	var names []string
 	for _, p := range r.Properties {
-		if p.Mode == sim.Eventually && p.Verdict == sim.Unseen && !slices.Contains(l.heldEarly, p.Name) {
+		heldEarly := func(state *postponed) bool { return state.name == p.Name && state.heldEarly }
+		if p.Mode == sim.Eventually && p.Verdict == sim.Unseen && !slices.ContainsFunc(l.postponed, heldEarly) {
 			names = append(names, p.Name)
 		}
 	}
@@ -200,7 +235,7 @@ func (p *Profile) leastPatience(cfg sim.Config) (patience time.Duration) {
 	cfg.Faults = nil
 	cfg.Observers = p.model.pilotObservers()
 	cfg.Limits.Events = 1_000_000
-	cfg.Network = NewGuard(&Model{}).Network(Noise{Latency: p.Short / 40}, cfg.Network) // the most that it is after the faults
+	cfg = p.model.calm(cfg, p.settledLatency())
 	w, err := sim.New(cfg)
 	if err != nil {
 		return patience // the runs report it

@@ -95,6 +95,9 @@ func (n *noisy) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 			dst[i].Delay += (n.Grid - arrival%n.Grid) % n.Grid
 		}
 	}
+	for i := first; i < len(dst); i++ {
+		n.guard.lastArrival = max(n.guard.lastArrival, p.Now.Add(dst[i].Delay))
+	}
 	return dst
 }
 

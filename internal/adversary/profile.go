@@ -39,6 +39,9 @@ type Profile struct {
 	longest uint64          // the most events that a usual run should have
 	horizon horizon         // set only by Learn
 
+	variants   []*Profile    // one for each magnitude of the timers, or nil if there is only one; set only by Learn
+	leastPhase time.Duration // set only in a variant
+
 	mostEvents uint64 // of a long run; set only by Learn
 
 	eventGap time.Duration // the mean time between events; set only by LearnScoped
@@ -50,130 +53,8 @@ type Profile struct {
 	windows    []window           // sorted
 }
 
-// The work of Learn.
-const (
-	calmRuns    = 8
-	calmEvents  = 1000
-	pilotRuns   = 64
-	pilotEvents = 600
-)
-
 // defaultScale is the time scale of a protocol without timers.
 const defaultScale = 10 * time.Millisecond
-
-// Learn runs a protocol without faults, and then with some, and returns its profile. It ignores the properties and the
-// observers of cfg, and any failure. It returns an error only if cfg is invalid.
-func Learn(cfg sim.Config, m *Model) (*Profile, error) {
-	hasLiveness := slices.ContainsFunc(cfg.Properties, isLiveness)
-	cfg.Strict = false
-	cfg.Properties = nil
-	cfg.Faults = nil
-	calm, calmGap, err := runCalm(cfg, m, calmEvents)
-	if err != nil {
-		return nil, err
-	}
-	p := &Profile{model: m, usualRoles: calm.roles, longest: usualRun, hasLiveness: hasLiveness, until: cfg.Until}
-	p.liars = slices.Sorted(maps.Keys(m.liars(cfg.Liars)))
-	for id := range sim.NodeID(cfg.Nodes) {
-		p.nodes = append(p.nodes, id)
-	}
-	p.servers = p.nodes[:cmp.Or(cfg.Servers, cfg.Nodes)]
-	p.describe(calm, calm, calmRuns)
-
-	p.scale = p.learnTicks(cfg)
-	p.CountsTicks = p.isRescaled()
-	if IsTimeScale(m.TimeScale) {
-		p.scale.short = min(cmp.Or(p.scale.short, p.Short), m.TimeScale)
-		p.scale.long = m.TimeScale
-	}
-	stretch := stretchFor(p.scale.long, calmGap)
-	if stretch > 1 {
-		if calm, calmGap, err = runCalm(cfg, m, stretch*calmEvents); err != nil {
-			return nil, err
-		}
-		p.usualRoles = calm.roles
-	}
-	if p.isRescaled() {
-		p.describe(calm, calm, calmRuns)
-	}
-
-	// Much of a protocol runs only after a fault. Each pilot run can aim at what the earlier ones have shown.
-	rough := newCensus()
-	cfg.Observers = m.pilotObservers(rough)
-	var events uint64
-	var elapsed sim.Time
-	for seed := range uint64(pilotRuns) {
-		style := p.BasicStyle(seed)
-		guard := NewGuard(m)
-		pilot := cfg
-		pilot.Seed = seed
-		pilot.Network = guard.Network(style.Noise, cfg.Network)
-		pilot.Faults = []sim.Fault{p.Attack(&style, seed, guard)}
-		guard.Prepare(&pilot, style.Conditions)
-		r, err := runFor(pilot, stretch*pilotEvents)
-		if err != nil {
-			return nil, err
-		}
-		p.ReadsWall = p.ReadsWall || r.wallRead
-		events += r.Events
-		elapsed += r.Now
-		if seed%(pilotRuns/4) == pilotRuns/4-1 {
-			p.describe(calm, rough, calmRuns)
-		}
-	}
-	p.longest = longestRun(events, elapsed, p.Long)
-	p.horizon = p.horizonFor(calmGap, cfg.Until)
-	p.mostEvents = mostLongEvents
-	if limit := cfg.Limits.Events; limit > 0 { // reaching it is a failure, and the check of liveness needs events too
-		p.mostEvents = min(p.mostEvents, limit/2)
-	}
-	return p, nil
-}
-
-// runCalm makes runs without faults. It returns what they show, and the mean time between their events.
-func runCalm(cfg sim.Config, m *Model, events uint64) (calm *census, gap time.Duration, err error) {
-	calm = newCensus()
-	cfg.Observers = m.pilotObservers(calm)
-	for seed := range uint64(calmRuns) {
-		cfg.Seed = seed
-		r, err := runFor(cfg, events)
-		if err != nil {
-			return nil, 0, err
-		}
-		if r.Events >= events {
-			gap += time.Duration(r.Now) / time.Duration(events) / calmRuns
-		} else { // the protocol has stopped, so the usual runs see all of it
-			gap += longestTimer / calmRuns
-		}
-	}
-	return calm, gap, nil
-}
-
-// stretchFor returns how many times their usual events the runs of Learn need, to last for several long timeouts.
-func stretchFor(long, eventGap time.Duration) uint64 {
-	const (
-		timeouts    = 6
-		mostStretch = 10
-	)
-	events := uint64(timeouts * long / max(eventGap, 1))
-	return min(max(events/pilotEvents, 1), mostStretch)
-}
-
-// trialRun is the result of a run that studies the protocol.
-type trialRun struct {
-	*sim.Result
-	wallRead bool
-}
-
-func runFor(cfg sim.Config, events uint64) (*trialRun, error) {
-	w, err := sim.New(cfg)
-	if err != nil {
-		return nil, err
-	}
-	w.Steps(events)
-	w.Close()
-	return &trialRun{w.Result(), w.WallRead()}, nil
-}
 
 // The length of the longer runs, in events.
 const (
@@ -261,3 +142,6 @@ func (p *Profile) LongerTimers(before map[string]time.Duration) []string {
 	}
 	return longer
 }
+
+// UsualEvents returns the most events of a run that is not one of the long ones.
+func (p *Profile) UsualEvents() uint64 { return p.longest }

@@ -19,6 +19,8 @@ const (
 	forModel
 	forEdge
 	forLiar
+	forScale
+	forStop
 )
 
 // between returns a number from lo to hi whose logarithm is roughly uniform. Both must be positive. The bits of a float

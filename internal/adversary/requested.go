@@ -20,6 +20,7 @@ func (p *Profile) forModel(s Style, seed uint64) Style {
 		}
 	}
 	p.addTiming(&s, &r)
+	s.profile = p
 	return s
 }
 

@@ -16,6 +16,7 @@ type Style struct {
 	Until  sim.Time // if not 0, the run ends by this time
 	Long   bool     // it is one of the long runs that begin a round
 
+	profile *Profile           // the variant that times the faults; may be nil
 	warmUp  uint64             // the events before the first phase
 	phase   time.Duration      // the mean length of a phase
 	moves   [moveCount]float64 // the weight of each move
@@ -58,7 +59,10 @@ type reaction struct {
 }
 
 // BasicStyle returns the style of a seed, without the special runs that [Profile.Style] adds.
-func (p *Profile) BasicStyle(seed uint64) Style { return p.forModel(p.commonStyle(seed), seed) }
+func (p *Profile) BasicStyle(seed uint64) Style {
+	p = p.forSeed(seed)
+	return p.forModel(p.commonStyle(seed), seed)
+}
 
 // commonStyle returns the part of a seed's style that all models share.
 func (p *Profile) commonStyle(seed uint64) Style {

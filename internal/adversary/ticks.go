@@ -46,13 +46,13 @@ type silences struct {
 
 // learnTicks returns the time scale of a protocol that counts ticks, and the zero timeScale for any other. The profile must
 // describe the protocol's timers.
-func (p *Profile) learnTicks(cfg sim.Config) timeScale {
+func (p *Profile) learnTicks(cfg sim.Config, magnitudes []magnitude) timeScale {
 	s := silences{quiet: map[string]bool{}}
 	s.awaited = max(len(p.servers)-1, 1) // a leader may never react
 	for seed := range uint64(silenceRuns) {
 		cfg.Seed = seed
 		s.addRun(cfg, p.model)
-		timersShowScale := s.long() <= p.Long+p.Long/2
+		timersShowScale := s.long() <= p.longNear(magnitudes, s.long())*3/2
 		if !s.countsTicks || timersShowScale {
 			return timeScale{}
 		}
@@ -100,7 +100,7 @@ func (s *silences) addRun(cfg sim.Config, m *Model) {
 	maps.Copy(s.quiet, log.quiet)
 
 	start := isolated.Now()
-	isolated.Act(step(cutAllLinks))
+	isolated.Act(m.silence(log.lastSender))
 	lastEvent := connected.View().Events() + mostStageEvents
 	var reactions []firstEffect
 	runWhile(isolated, func() bool {
@@ -130,6 +130,14 @@ func warmedUp(cfg sim.Config, m *Model) (*sim.World, *timeoutLog, error) {
 	runWhile(w, func() bool { return log.sending < warmUpSends })
 	log.forgetEffects()
 	return w, log, nil
+}
+
+// silence returns the action that keeps the servers from hearing from a sender, as far as the model allows that.
+func (m *Model) silence(sender sim.NodeID) sim.Action {
+	if m.allows(isolate) {
+		return step(cutAllLinks)
+	}
+	return guarded{sim.Crash{Node: sender}, NewGuard(m)}
 }
 
 // cutAllLinks makes one cut for each bit of a node's ID, since any two nodes differ in some bit.
@@ -185,5 +193,5 @@ func (p *Profile) shortPhase() time.Duration {
 	if p.isRescaled() {
 		return max(p.Short, p.Long/10)
 	}
-	return p.Short
+	return max(p.Short, p.leastPhase)
 }

@@ -16,6 +16,8 @@ type timeoutLog struct {
 	gaps     []time.Duration // between two such timeouts of one server
 	quiet    map[string]bool // the timers that have fired without sending
 
+	lastSender sim.NodeID // of the latest timeout that has sent; usually the leader
+
 	current *serverLog // the server whose timeout is being handled, or nil
 	timer   string     // the name of that timeout's timer
 	hasSent bool       // that timeout has sent a message
@@ -65,6 +67,7 @@ func (l *timeoutLog) Observe(e *sim.Event) {
 		l.addEffect(e, sim.MessageType(e.Value))
 		if e.From != e.To && !l.hasSent {
 			l.addSend(e.Time)
+			l.lastSender = e.From
 		}
 	case sim.Note:
 		l.addEffect(e, sim.MessageType(e.Value))

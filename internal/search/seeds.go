@@ -18,6 +18,8 @@ type Seeds struct {
 	Skip uint64
 	// More is asked before each seed but the first whether to go on, for a time budget. It may be nil.
 	More func() bool
+	// Omit reports whether to leave a seed out. It may be nil.
+	Omit func(seed uint64) bool
 	// Trial returns the trial of a seed, and is called on a worker. If it is nil, the trial has only that seed.
 	Trial func(seed uint64) (Trial, error)
 }
@@ -63,7 +65,8 @@ func (r Seeds) all(ctx context.Context) iter.Seq[uint64] {
 			if r.More != nil && seed != r.First && !r.More() {
 				return
 			}
-			if !yield(seed) || seed == r.Last {
+			isOmitted := r.Omit != nil && r.Omit(seed)
+			if !isOmitted && !yield(seed) || seed == r.Last {
 				return
 			}
 		}

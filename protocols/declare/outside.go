@@ -4,11 +4,9 @@ import (
 	"errors"
 	"strings"
 
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 )
-
-// outsidePrefix begins the name of each property that Outside returns.
-const outsidePrefix = "outside the model: "
 
 // Outside returns a property for an assumption that a scenario's faults can break, such as "a live member times out".
 // The protocol promises nothing after that, so the run ends at the first step at which happened returns true. In a
@@ -17,7 +15,7 @@ const outsidePrefix = "outside the model: "
 // Invariants are still checked in that last step, and must excuse it themselves.
 func Outside(event string, happened func(sim.View) bool) sim.Property {
 	within := errors.New("the run stayed within this assumption")
-	return sim.Property{Name: outsidePrefix + event, Mode: sim.Sometimes, Ends: true, Check: func(v sim.View) error {
+	return sim.Property{Name: hunted.OutsidePrefix + event, Mode: sim.Sometimes, Ends: true, Check: func(v sim.View) error {
 		if happened(v) {
 			return nil
 		}
@@ -26,4 +24,4 @@ func Outside(event string, happened func(sim.View) bool) sim.Property {
 }
 
 // IsOutside reports whether the named property was made by Outside.
-func IsOutside(name string) bool { return strings.HasPrefix(name, outsidePrefix) }
+func IsOutside(name string) bool { return strings.HasPrefix(name, hunted.OutsidePrefix) }

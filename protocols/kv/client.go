@@ -194,6 +194,9 @@ func (c *Client) Init(env *sim.Env) {
 // due in a Timetable before it restarted.
 func (c *Client) Position() uint64 { return max(c.drawn, 1) - 1 }
 
+// Stop ends the workload. Operations in flight go on, and so does the Script. It is for property.ConvergesAfter.
+func (c *Client) Stop() { c.more = false }
+
 // Receive handles a server's reply.
 func (c *Client) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
@@ -281,6 +284,9 @@ func (c *Client) inFlight() int {
 // arrive issues the workload's next operation.
 func (c *Client) arrive(env *sim.Env) {
 	c.thinking = false
+	if !c.more { // the client was stopped while it waited
+		return
+	}
 	t := task{id: c.number(), asked: env.Now()}
 	t.op = c.operation(c.next, t.id)
 	c.Counts.Asked++

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/check"
@@ -23,13 +24,17 @@ type historyCheck struct {
 	latest    sim.Time // the time given to the latest note
 	registers map[string]*register
 	doubtful  bool // some key may not be linearizable
+
+	run *hunted.Run // nil before the first check
+	huntedHistory
 }
 
 // watchedClient is the latest incarnation of a client. It outlives a crash, because the interrupted handler may have sent
 // a request.
 type watchedClient struct {
 	client *Client
-	read   int // how many of its notes are in the history
+	read   int          // how many of its notes are in the history
+	phase  hunted.Phase // for which its workload was last set
 }
 
 func newHistoryCheck(model check.Check, firstClient sim.NodeID, clients int) *historyCheck {
@@ -46,6 +51,9 @@ func (h *historyCheck) check(v sim.View) error {
 	if id := v.Touched(); id != sim.Nobody && id < h.firstClient && h.history != nil {
 		return nil
 	}
+	if h.run == nil {
+		h.run = hunted.Of(v)
+	}
 	for i := range h.clients {
 		w := &h.clients[i]
 		for ; w.client != nil && w.read < len(w.client.notes); w.read++ {
@@ -59,6 +67,10 @@ func (h *historyCheck) check(v sim.View) error {
 			}
 			*w = watchedClient{client: c}
 		}
+		h.extendWorkload(w)
+	}
+	if h.run.IsLastCheck {
+		return h.checkPending(v.Nodes())
 	}
 	return nil
 }
@@ -76,6 +88,7 @@ func (h *historyCheck) add(v sim.View, c *Client, note any) error {
 			h.registers[note.Op.Key] = newRegister()
 		}
 		h.registers[note.Op.Key].invoked(note.Op, h.latest)
+		h.noteInvoked(note.Op.Kind)
 	case Returned:
 		i, ok := h.open.take(name{c.self, note.ID})
 		if !ok || note.Outcome == check.Unknown {
@@ -85,6 +98,9 @@ func (h *historyCheck) add(v sim.View, c *Client, note any) error {
 		op.Outcome = note.Outcome
 		op.Result = note.Result
 		op.Return = h.latest
+		if op.Outcome == check.OK {
+			h.succeeds[op.Op.Kind].Reached = true
+		}
 		return h.checkResponse(op, v.Nodes())
 	}
 	return nil
@@ -99,28 +115,38 @@ func (h *historyCheck) checkResponse(op *check.Operation, nodes int) error {
 	r.returned(op)
 	h.doubtful = h.doubtful || r.doubtful
 
-	history := h.history
 	switch {
 	case !h.doubtful: // linearizability implies every other model
 		return nil
 	case h.model.Name == linearizable && !r.doubtful:
 		return nil
-	case h.model.Name == linearizable: // each key is linearizable or not by itself
-		history = h.historyOf(op.Op.Key)
+	case h.run.Phase != hunted.NoHunt:
+		return h.checkWhenDue(op.Op.Key, nodes)
 	}
-	switch report := h.model.Run(history, check.Options{}); {
-	case report.Verdict == check.Violated:
+	history := h.partWith(op.Op.Key)
+	if err := h.checkPart(history, nodes); err != nil || len(history) <= mostRechecked {
+		return err
+	}
+	return undecided(fmt.Sprintf("the history has over %d operations, too many to check at each response; "+
+		"limit the workload, as with Plain.Ops", mostRechecked))
+}
+
+func (h *historyCheck) checkPart(history check.History, nodes int) error {
+	switch report := h.model.Run(history, check.Options{}); report.Verdict {
+	case check.Violated:
 		return errors.New(forSummary(report.Detail, nodes))
-	case report.Verdict == check.Undecided:
+	case check.Undecided:
 		return undecided(report.Detail + "; use fewer operations, or only gets and puts")
-	case len(history) > mostRechecked:
-		return undecided(fmt.Sprintf("the history has over %d operations, too many to check at each response; "+
-			"limit the workload, as with Plain.Ops", mostRechecked))
 	}
 	return nil
 }
 
-func (h *historyCheck) historyOf(key string) (history check.History) {
+// partWith returns the operations that must be checked together with those of a key. Only linearizability holds or fails for
+// each key by itself.
+func (h *historyCheck) partWith(key string) (history check.History) {
+	if h.model.Name != linearizable {
+		return h.history
+	}
 	for _, op := range h.history {
 		if op.Op.Key == key {
 			op.ID = len(history)

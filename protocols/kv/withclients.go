@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -20,7 +21,7 @@ type Clients struct {
 	Model string
 	// Config configures each client. Servers defaults to all servers, and Timeout to 100 ms. The default Workload gets or
 	// puts one of two keys about every 20 ms; for "effects-once" it appends instead. With any model but "linearizable", it
-	// ends after about 120 operations of all clients.
+	// ends after about 120 operations of all clients. In simtest.Hunt, those count from the end of the faults.
 	Config ClientConfig
 }
 
@@ -34,11 +35,15 @@ type Clients struct {
 //
 // A linearizable history of gets and puts is checked incrementally, and may have any length. Any other history is checked
 // anew at each response, up to 1,000 operations; for linearizability, that limit is for each key. Beyond that, in a fork,
-// or if the checker gives up, the run is undecided.
+// or if the checker gives up, the run is undecided. simtest.Hunt makes long runs of its own accord, so it checks such a
+// history at growing intervals and at its end, up to 5,000 operations, and a pass says how many runs had more.
+//
+// A hunt is undecided if some kind of operation never succeeds.
 //
 // WithClients panics if c is invalid.
 func WithClients(cfg sim.Config, c Clients) sim.Config {
 	cfg.Servers = cmp.Or(cfg.Servers, cfg.Nodes)
+	hasDefaultWorkload := c.Config.Workload == nil
 	c.setDefaults(cfg.Servers)
 	if err := c.validate(); err != nil {
 		panic(err)
@@ -56,10 +61,16 @@ func WithClients(cfg sim.Config, c Clients) sim.Config {
 		}
 	}
 	model, _ := check.Find(c.Model)
-	fresh := func() func(sim.View) error { return newHistoryCheck(model, firstClient, c.Count).check }
+	fresh := func() func(sim.View) error {
+		h := newHistoryCheck(model, firstClient, c.Count)
+		if hasDefaultWorkload {
+			h.defaultWorkload = c.Config.Workload.(Plain)
+		}
+		return h.check
+	}
 	cfg.Properties = append(slices.Clip(cfg.Properties),
 		sim.Property{Name: c.Model, Fresh: fresh},
-		sim.Property{Name: "a client's operation succeeds", Mode: sim.Sometimes, Check: someSuccess})
+		sim.Property{Name: "a client's operation succeeds", Mode: sim.Sometimes, Fresh: someSuccess})
 	return cfg
 }
 
@@ -103,11 +114,18 @@ func (c *Clients) validate() error {
 
 var errNoSuccess = errors.New("no operation has succeeded")
 
-func someSuccess(v sim.View) error {
-	if id := v.Touched(); id != sim.Nobody {
-		if c, ok := v.Process(id).(*Client); ok && c.Counts.OK > 0 {
-			return nil
+func someSuccess() func(sim.View) error {
+	var goal *hunted.Goal
+	return func(v sim.View) error {
+		if goal == nil {
+			goal = hunted.Of(v).Goal("no operation of a client has succeeded in any run; check that the servers reply, within the clients' timeout")
 		}
+		if id := v.Touched(); id != sim.Nobody {
+			if c, ok := v.Process(id).(*Client); ok && c.Counts.OK > 0 {
+				goal.Reached = true
+				return nil
+			}
+		}
+		return errNoSuccess
 	}
-	return errNoSuccess
 }

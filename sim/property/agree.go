@@ -3,6 +3,7 @@ package property
 import (
 	"fmt"
 
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
@@ -48,6 +49,15 @@ type agreementCache[P any, E comparable] struct {
 	changes changes[P]
 	logs    []checkedLog[E] // by node
 	origins []origin        // of the chosen entries
+	applied *hunted.Goal
+}
+
+func (a *agreement[P, E]) newCache(v sim.View) *agreementCache[P, E] {
+	missing := `"the logs agree" checked nothing, since no node applied an entry in any run; check that entries are proposed and committed`
+	if a.isDecision {
+		missing = `"the decisions agree" checked nothing, since no node decided in any run; check that a value is proposed`
+	}
+	return &agreementCache[P, E]{logs: make([]checkedLog[E], v.Nodes()), applied: hunted.Of(v).Goal(missing)}
 }
 
 // origin says which node first applied an index.
@@ -58,8 +68,7 @@ type origin struct {
 }
 
 func (a *agreement[P, E]) Check(v sim.View) error {
-	fresh := func() any { return &agreementCache[P, E]{logs: make([]checkedLog[E], v.Nodes())} }
-	cache := v.Shared(a, fresh).(*agreementCache[P, E])
+	cache := v.Shared(a, func() any { return a.newCache(v) }).(*agreementCache[P, E])
 
 	// A new cache, as in a fork or a model checker, finds entries that were applied at some earlier time.
 	knowsTime := cache.changes.started
@@ -81,6 +90,7 @@ func (a *agreement[P, E]) Check(v sim.View) error {
 				here.at = v.Now()
 			}
 			a.chosen[here.index] = entries[i]
+			cache.applied.Reached = true
 			cache.origins = append(cache.origins, here)
 		}
 	}

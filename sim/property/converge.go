@@ -3,32 +3,95 @@ package property
 import (
 	"fmt"
 
-	"lightcone/internal/adversary"
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 )
 
 // Converges returns the liveness property that all nodes that are up reach the same state. In simtest.Hunt, that must
 // happen at some step after the faults have ended. In any other run, it must be so at the end. Either way, the updates must
-// stop or pause for long enough.
+// stop or pause for long enough. A later update can overwrite a divergence, so in a hunt, prefer [ConvergesAfter].
 //
 // States are compared with reflect.DeepEqual, except that a state that is a nil map or slice equals an empty one. A step
 // usually costs at most one comparison, and none while a hunt injects faults.
-func Converges[P, S any](state func(P) S) sim.Property {
+func Converges[P, S any](state func(P) S) sim.Property { return converges(state, nil) }
+
+// ConvergesAfter is like [Converges] for a workload that can be stopped. When simtest.Hunt ends its faults, it calls stop for
+// each process of type W, which must begin no update from then on, but must go on replicating. The states are compared once
+// the messages in flight have arrived.
+//
+//	property.ConvergesAfter((*replica).StopWriting, (*replica).State)
+//	property.ConvergesAfter((*kv.Client).Stop, (*server).Data)
+//
+// Other liveness properties may need updates. If the hunt has any, half of its runs check those, and the others check
+// convergence. Outside a hunt, stop is never called, and the updates must end by themselves.
+func ConvergesAfter[W, P, S any](stop func(W), state func(P) S) sim.Property {
+	return converges(state, func(v sim.View) {
+		if !hasProcess[W](v) {
+			return
+		}
+		for id := range sim.NodeID(v.Nodes()) {
+			if writer, ok := v.Process(id).(W); ok {
+				stop(writer)
+			}
+		}
+	})
+}
+
+func converges[P, S any](state func(P) S, stop func(sim.View)) sim.Property {
 	return sim.Property{Name: "the replicas converge", Mode: sim.Eventually, Fresh: func() func(sim.View) error {
-		return (&convergence[P, S]{state: state}).check
+		return (&convergence[P, S]{state: state, stop: stop}).check
 	}}
 }
 
 // convergence checks Converges in one run.
 type convergence[P, S any] struct {
 	state      func(P) S
+	stop       func(sim.View) // nil if the workload cannot be stopped
 	changes    changes[P]
 	difference *difference // nil if the states were equal at the previous check
+
+	run        *hunted.Run // nil before the first check
+	updated    *hunted.Goal
+	firstState *uint64 // the fingerprint of the first state that was seen, or nil
+}
+
+// begin tells the hunt what the property needs.
+func (c *convergence[P, S]) begin(v sim.View) {
+	c.run = hunted.Of(v)
+	c.updated = c.run.Goal(`"the replicas converge" checked nothing, since no state changed in any run; check that the nodes get updates`)
+	if c.stop != nil {
+		c.run.Stops = append(c.run.Stops, c.stop)
+		return
+	}
+	c.run.Caveat(`"the replicas converge" cannot see a divergence that later writes hide; stop the updates with property.ConvergesAfter`)
+}
+
+// lookForUpdate notes whether the run has had two different states. It keeps a fingerprint, since a map changes in place.
+func (c *convergence[P, S]) lookForUpdate(v sim.View) {
+	id := v.Touched()
+	if id == sim.Nobody {
+		return
+	}
+	p, ok := v.Process(id).(P)
+	if !ok {
+		return
+	}
+	state := sim.Fingerprint(c.state(p))
+	if c.firstState == nil {
+		c.firstState = new(state)
+	}
+	c.updated.Reached = state != *c.firstState
 }
 
 func (c *convergence[P, S]) check(v sim.View) error {
-	phase := adversary.PhaseOf(v)
-	if phase == adversary.Faulty {
+	if c.run == nil {
+		c.begin(v)
+	}
+	phase := c.run.Phase
+	if phase != hunted.NoHunt && !c.updated.Reached {
+		c.lookForUpdate(v)
+	}
+	if phase == hunted.Faulty {
 		return errFaultsGoOn
 	}
 	from, to := c.changes.next(v)

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"lightcone/internal/adversary"
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 )
 
@@ -41,6 +41,7 @@ type logEnd struct {
 func (g *growth[P, E]) check(v sim.View) error {
 	if g.logs == nil {
 		g.logs = make([]logEnd, v.Nodes())
+		hunted.Of(v).NeedsUpdates = true
 	}
 	restarted := false
 	for id, end := g.changes.next(v); id < end; id++ {
@@ -54,12 +55,12 @@ func (g *growth[P, E]) check(v sim.View) error {
 		}
 	}
 
-	phase := adversary.PhaseOf(v)
+	phase := hunted.Of(v).Phase
 	switch {
-	case phase == adversary.Faulty:
+	case phase == hunted.Faulty:
 		g.goal = g.next
 		return errFaultsGoOn
-	case phase == adversary.NoHunt && (restarted || v.Touched() == sim.Nobody):
+	case phase == hunted.NoHunt && (restarted || v.Touched() == sim.Nobody):
 		g.goal = g.next // this fault may be the last
 	}
 
@@ -77,8 +78,8 @@ func (g *growth[P, E]) check(v sim.View) error {
 }
 
 // holds returns the result of a liveness property that holds now. Outside a hunt, a later fault may still undo that.
-func holds(phase adversary.Phase) error {
-	if phase == adversary.Settling {
+func holds(phase hunted.Phase) error {
+	if phase == hunted.Settling {
 		return nil
 	}
 	return sim.ErrHoldsForNow

@@ -19,6 +19,7 @@ import (
 type recordingT struct {
 	*testing.T
 	failure string
+	log     string
 }
 
 func (t *recordingT) Errorf(format string, args ...any) { t.failure += fmt.Sprintf(format, args...) }
@@ -149,4 +150,39 @@ func BenchmarkProperties(b *testing.B) {
 			b.ReportMetric(float64(b.Elapsed())/float64(events), "ns/event")
 		})
 	}
+}
+
+// decider decides at its first timeout. It may wait until the decision is durable.
+type decider struct {
+	waits bool
+	value any
+}
+
+func (d *decider) Init(env *sim.Env) {
+	if d.value, _ = env.Recall("decision"); d.value == nil {
+		env.After(10*time.Millisecond, nil)
+	}
+}
+
+func (d *decider) Timeout(env *sim.Env, _ any) {
+	value := env.Rand().IntN(1000)
+	env.Persist("decision", value)
+	env.Send(env.ID(), value)
+	if !d.waits {
+		d.value = value
+	}
+}
+
+func (d *decider) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) { d.value = m }
+
+func TestAdviceForADecisionThatWasNotDurableWorks(t *testing.T) {
+	failure := func(waits bool) string {
+		return hunted(t, sim.Config{
+			Nodes:      1,
+			New:        func(sim.NodeID) sim.Process { return &decider{waits: waits} },
+			Properties: []sim.Property{property.DecisionsAgree(func(d *decider) (any, bool) { return d.value, d.value != nil })},
+		}, simtest.Everyday).failure
+	}
+	require.Regexp(t, `SlowWrites.*env.Send\(env.ID\(\), m\)`, failure(false))
+	require.Empty(t, failure(true))
 }

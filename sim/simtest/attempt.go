@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/hunted"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
@@ -36,7 +37,10 @@ type attempt struct {
 	refused   []adversary.Refusal // those that an assumption has ruled out
 	lasting   []sim.Action        // the faults that have not ended with the others
 	seen      adversary.Faults    // see adversary.Guard.Seen
+	told      *hunted.Run         // what the ready-made properties have told the hunt
+	thinned   []string            // the properties that were not checked after every step
 	wallRead  bool
+	lostWrite bool
 	invalid   bool // the run's failure does not count: see lacksNeededAction
 
 	// These are set only if the run was described.

@@ -119,3 +119,14 @@ func lastingAdvice(a *attempt) string {
 	}
 	return "LastingFaults requires progress without that minority; a property that waits for every node must skip those that View.Excused reports"
 }
+
+// slowWriteAdvice returns a line for a failure in which a crash loses a slow write, or "". Minimizing has already turned off
+// a slow disk that the failure does not need.
+func (h *hunt) slowWriteAdvice(failed search.Run) string {
+	a := attemptOf(failed.Outcome)
+	if !hasSlowDisk(failed.Trial) || !h.hunter.model.Also.Has(adversary.SlowWrites) || !a.lostWrite {
+		return ""
+	}
+	return "with SlowWrites, a crash lost a write that was not durable yet; to wait for a write, " +
+		"call env.Send(env.ID(), m) after Persist, and act when m arrives"
+}

@@ -2,10 +2,12 @@ package simtest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/hunted"
 	"lightcone/internal/prose"
 	"lightcone/sim"
 )
@@ -24,6 +26,9 @@ type coverage struct {
 	exits     []string       // the ways in which runs left the model
 	unchecked map[string]int // for each liveness property, the runs that were stopped before it was decided
 	dropped   []droppedActions
+
+	goals   map[string]bool // by hunted.Goal.Missing: whether some run has reached it
+	caveats map[string]int  // the number of runs to which each applies
 }
 
 // droppedActions describes the actions of Config.Faults that one assumption has ruled out.
@@ -34,10 +39,7 @@ type droppedActions struct {
 	lastRun           int
 }
 
-// outsidePrefix begins the name of each property from declare.Outside, which is in a higher layer.
-const outsidePrefix = "outside the model: "
-
-func isOutside(property string) bool { return strings.HasPrefix(property, outsidePrefix) }
+func isOutside(property string) bool { return strings.HasPrefix(property, hunted.OutsidePrefix) }
 
 // add counts the run of one seed.
 func (c *coverage) add(a *attempt) {
@@ -57,11 +59,56 @@ func (c *coverage) add(a *attempt) {
 	for _, r := range a.refused {
 		c.addRefusal(r)
 	}
+	c.addChecked(a)
+}
+
+// addChecked counts what the properties of a run have checked.
+func (c *coverage) addChecked(a *attempt) {
+	if c.goals == nil {
+		c.goals = map[string]bool{}
+		c.caveats = map[string]int{}
+	}
+	for _, g := range a.told.Goals {
+		c.goals[g.Missing] = c.goals[g.Missing] || g.Reached
+	}
+	var texts []string
+	for _, caveat := range a.told.Caveats {
+		if caveat.Applies && !slices.Contains(texts, caveat.Text) {
+			texts = append(texts, caveat.Text)
+		}
+	}
+	for _, name := range a.thinned {
+		texts = append(texts, fmt.Sprintf("%q gets slower as a run goes on, so it was not checked after every step", name))
+	}
+	for _, text := range texts {
+		c.caveats[text]++
+	}
+}
+
+// missedGoals returns a line for each property that has had nothing to check.
+func (c *coverage) missedGoals() (lines []string) {
+	for _, missing := range slices.Sorted(maps.Keys(c.goals)) {
+		if !c.goals[missing] {
+			lines = append(lines, missing)
+		}
+	}
+	return lines
+}
+
+// caveatLines returns what the properties could not see.
+func (c *coverage) caveatLines() []string {
+	lines := slices.Sorted(maps.Keys(c.caveats))
+	for i, text := range lines {
+		if runs := c.caveats[text]; runs < c.runs {
+			lines[i] = fmt.Sprintf("in %s, %s", prose.Count(runs, "run"), text)
+		}
+	}
+	return lines
 }
 
 func (c *coverage) addEnded(a *attempt) {
 	c.ended++
-	if exit, left := strings.CutPrefix(a.endedBy, outsidePrefix); left {
+	if exit, left := strings.CutPrefix(a.endedBy, hunted.OutsidePrefix); left {
 		c.outside++
 		if !slices.Contains(c.exits, exit) {
 			c.exits = append(c.exits, exit)

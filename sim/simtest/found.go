@@ -68,7 +68,7 @@ func (s *swarm) reportBugs(ctx context.Context, runs uint64, group func(context.
 // repeatSeed sets the run of a finding that has only a seed.
 func (s *swarm) repeatSeed(ctx context.Context, f *finding) error {
 	t := s.trialOf(f.Seed)
-	o, err := described{s}.Run(ctx, t)
+	o, err := described{s}.Run(context.WithoutCancel(ctx), t) // no report can do without it
 	if err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 	summary.Next = append(s.saveLog(f.Best), summary.Next...)
 	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
 	if f.IsSaved { // minimizing has confirmed any other run
-		if err := s.search().Confirm(ctx, f.Run); err != nil {
+		if err := s.search().Confirm(ctx, f.Run); err != nil && !errors.Is(err, ctx.Err()) {
 			return err
 		}
 	} else if r := f.Reduction(); r.Before != (search.Size{}) {

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"errors"
+	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,6 +19,11 @@ import (
 
 // TestMain redirects the diagrams of deliberately failing tests to a temporary directory, and removes it afterward.
 func TestMain(m *testing.M) {
+	flag.Parse()
+	if *underMainFlag {
+		Main(m)
+		return
+	}
 	dir, err := os.MkdirTemp("", "simtest")
 	if err != nil {
 		panic(err)

@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"slices"
+	"sync"
 	"time"
 
 	"lightcone/internal/adversary"
@@ -21,10 +22,15 @@ type hunter struct {
 
 	scheduled sim.Time    // when the last action of a sim.Schedule in cfg.Faults is due
 	storm     *sim.Result // a run without faults whose messages keep multiplying, or nil
+
+	// failedSeeds has the seeds whose long runs have failed, since a rerun must not skip the check that saw the failure.
+	// Each value says whether a check had become slow by then.
+	failedSeeds sync.Map
+	clock       func() time.Duration // times the checks
 }
 
 func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
-	h := &hunter{cfg: cfg, model: o.model(), patience: adversary.Patience{Usual: o.Settle}}
+	h := &hunter{cfg: cfg, model: o.model(), patience: adversary.Patience{Usual: o.Settle}, clock: realTime}
 	h.model.Servers = cfg.Servers
 	w, err := sim.New(cfg) // the adversary's own runs leave parts of cfg out
 	if err != nil {
@@ -37,6 +43,9 @@ func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 	h.storm = h.profile.Storm(cfg)
 	h.scheduled = lastScheduled(cfg)
 	if o.Settle == 0 {
+		thin := h.newThinning(mostHuntEvents) // the run is long if a liveness property never holds
+		thin.isSettling = true
+		cfg.Properties = thin.apply(cfg.Properties, cfg.Seed)
 		h.patience = h.profile.Patience(cfg)
 	}
 	return h, nil
@@ -118,6 +127,11 @@ func (h *hunter) restore(seed uint64, run *savedRun) (search.Settings, bool) {
 const mostHuntEvents = 2_000_000
 
 func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
+	if w.mayThin && !t.Edited && t.Settings.(*styled).Events > thinnedRun {
+		if _, hasFailed := h.failedSeeds.Load(t.Seed); !hasFailed {
+			return h.runThinned(t, w)
+		}
+	}
 	a, err := h.run(t, w)
 	if err != nil {
 		return nil, err
@@ -128,6 +142,22 @@ func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
 		a.invalid = h.lacksNeededAction(t, a, watch{strict: w.strict, observers: w.probes})
 	}
 	return a, nil
+}
+
+// runThinned makes a long run of a search. The result has a failure only if no check was skipped before it.
+func (h *hunter) runThinned(t search.Trial, w watch) (*attempt, error) {
+	w.thin = h.newThinning(t.Settings.(*styled).ExpectedEvents())
+	for {
+		a, err := h.run(t, w)
+		if err != nil || !a.failed() {
+			return a, err
+		}
+		if a.thinned == nil {
+			h.failedSeeds.Store(t.Seed, w.thin.isSlow())
+			return a, nil
+		}
+		w.thin = w.thin.forRerun(a.res)
+	}
 }
 
 // run makes the run of a trial.
@@ -142,15 +172,16 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	cfg.Network = a.repairing(guard.Network(style.Noise, cfg.Network), t, w)
 	cfg.Faults = h.faultsOf(t, guard)
 	guard.Prepare(&cfg, style.Conditions)
-	if style.model.ReliableLinks || style.model.Stabilizes {
-		cfg.Drop = nil
-	}
 	cfg.Limits.Events = cmp.Or(cfg.Limits.Events, mostHuntEvents)
 	limitEvents(&cfg, t)
 	if w.withoutOwnObservers {
 		cfg.Observers = nil
 	}
 	cfg.Observers = slices.Concat(cfg.Observers, w.observers)
+	thin := cmp.Or(w.thin, &thinning{})
+	if w.thin != nil {
+		cfg.Properties = thin.apply(cfg.Properties, t.Seed)
+	}
 	if w.properties != nil {
 		cfg.Properties = slices.Concat(w.properties, cfg.Properties)
 	}
@@ -163,6 +194,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 		return nil, err
 	}
 	guard.Share(world.View())
+	a.told = liveness.Begin(world.View())
 	h.runWithFaults(world, t.Until, &style.Style)
 	a.end = world.Now()
 	a.idle = h.isIdle(world.View().Stats(), style.Noise)
@@ -175,14 +207,24 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	liveness.StopsStorms = (h.profile.CountsTicks || h.model.TimeScale > 0) && h.cfg.Limits.Events == 0
 	patience := cmp.Or(adversary.Patience{Usual: style.settle}, h.patience)
 	patience.Notice = h.profile.Notice()
+	thin.isSettling = true
 	liveness.Settle(world, patience)
+	events := world.View().Events()
+	a.thinned = thin.skipped()
+	if a.thinned != nil || a.told.WantsLastCheck {
+		thin.isOver = true
+		a.told.IsLastCheck = true
+		adversary.Check(world)
+	}
 	a.restarted = slices.DeleteFunc(a.restarted, guard.StaysDown)
 	a.lasting = guard.Lasting
 	a.seen = guard.Seen
+	a.lostWrite = guard.LostWrite
 	a.wallRead = world.WallRead()
 	a.stopped = world.Err() == nil && world.NextTime() == sim.Never
 	world.Close()
 	a.res = world.Result()
+	a.res.Events = events                                  // the budget must not depend on whether this machine needed a last check
 	if liveness.Stormed && a.res.Verdict == sim.Liveness { // the properties might still have held
 		a.res.Verdict = sim.LimitReached
 		a.res.Err = errStorm

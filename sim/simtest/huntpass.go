@@ -23,12 +23,12 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	}
 	text := fmt.Sprintf("%s in %s (%d events)", failures, prose.Count(tally.Runs, "run"), tally.Events)
 	if timedOut {
-		text += ", but the hunt stopped early to end before go test -timeout; add -timeout 0"
+		text += ", but " + stoppedEarly
 		if h.request.Hunt == 0 || tally.Runs < adversary.SeedsForLongRuns {
 			return errors.New("undecided: " + text)
 		}
 	}
-	if doubts := h.doubts(tally); doubts != nil {
+	if doubts := h.doubts(); doubts != nil {
 		return fmt.Errorf("undecided: %s\n    %s", strings.Join(doubts, "\n    "), text)
 	}
 	if h.request.Hunt == 0 && !h.request.OneSeed {
@@ -38,11 +38,10 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	return nil
 }
 
-// clientSuccess names a Sometimes property of kv.WithClients, which is in a higher layer.
-const clientSuccess = "a client's operation succeeds"
+const stoppedEarly = "the hunt stopped early to end before go test -timeout; add -timeout 0"
 
 // doubts returns the reasons why the runs show too little for a pass, each with its fix.
-func (h *hunt) doubts(tally *search.Tally) []string {
+func (h *hunt) doubts() []string {
 	c := &h.coverage
 	switch {
 	case c.runs == 0:
@@ -54,10 +53,7 @@ func (h *hunt) doubts(tally *search.Tally) []string {
 	case c.isNearlyAll(c.idle):
 		return []string{fmt.Sprintf("no message or timer was handled in %d of %s; %s", c.idle, prose.Count(c.runs, "run"), h.idleAdvice())}
 	}
-	var doubts []string
-	if slices.Contains(tally.NotReached(), clientSuccess) {
-		doubts = append(doubts, "no operation of a client has succeeded in any run; check that the servers reply, within the clients' timeout")
-	}
+	doubts := c.missedGoals()
 	for _, p := range h.hunter.cfg.Properties {
 		if c.unchecked[p.Name] == c.runs {
 			doubts = append(doubts, fmt.Sprintf("liveness property %q never held, but a property with Ends stopped every run first; remove Ends", p.Name))
@@ -96,6 +92,7 @@ func (h *hunt) extent(tally *search.Tally) []string {
 	if c.runs < adversary.SeedsForLongRuns && !h.request.OneSeed {
 		lines = append(lines, fmt.Sprintf("long runs and simultaneous arrivals need a budget of at least %d runs", adversary.SeedsForLongRuns))
 	}
+	lines = append(lines, c.caveatLines()...)
 	if c.outside > 0 {
 		lines = append(lines, c.outsideText())
 	}

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -20,6 +21,7 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 	}
 	summary := search.Summary{Next: []string{h.picture(f.Best)}}
 	summary.Details = strings.TrimSpace(h.settleAdvice(ctx, f.Best) + "\n" + lastingAdvice(attemptOf(f.Best.Outcome)))
+	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.slowWriteAdvice(f.Best))
 	if f.IsSaved {
 		return h.explain(ctx, f, summary)
 	}
@@ -79,13 +81,15 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	var best *search.Minimized
 	for _, failure := range failures[:min(len(failures), mostMinimized)] {
 		f.Seed = failure.Seed
-		if err := h.minimize(ctx, f); err != nil {
+		limited, cancel := h.affordable(ctx, f.Seed)
+		defer cancel()
+		if err := h.minimize(limited, f); err != nil && !errors.Is(err, limited.Err()) {
 			return err
 		}
 		if best == nil || faultsLeft(f.Minimized) < faultsLeft(best) {
 			best = f.Minimized
 		}
-		if faultsLeft(best) <= smallFailure || ctx.Err() != nil {
+		if faultsLeft(best) <= smallFailure || limited.Err() != nil {
 			break
 		}
 	}
@@ -111,7 +115,12 @@ func (h *hunt) measure(ctx context.Context, f *finding) error {
 	}
 	steps := h.cheapFreshSteps(f.Best.Trial, search.DefaultReruns)
 	budget := search.Budget{Runs: math.MaxInt32, Work: search.Work(h.budget / 3)}
+	ctx, cancel := h.affordable(ctx, f.Seed)
+	defer cancel()
 	_, err := h.describing.Measure(ctx, f.Recurrence, f.Best.Outcome.Facts, steps, budget)
+	if errors.Is(err, ctx.Err()) {
+		return nil
+	}
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/brief"
@@ -13,11 +14,13 @@ import (
 // timeScale returns the line of a pass that says how the faults were timed.
 func (h *hunt) timeScale() string {
 	p := h.hunter.profile
-	scale := fmt.Sprintf("time scale: %v", brief.Time(p.Long))
+	scale := "time scale: " + prose.And(prose.Strings(p.Scales(), func(d time.Duration) string { return brief.Time(d).String() }))
 	const advice = "if the main timeout is much longer, set HuntOptions.TimeScale"
 	switch {
 	case h.hunter.model.TimeScale > 0:
 		return scale + ", from HuntOptions.TimeScale"
+	case len(p.Scales()) > 1:
+		return scale + ", which share the budget; to spend it all on the main timeout, set HuntOptions.TimeScale"
 	case p.CountsTicks:
 		return scale + ", counted in ticks; " + advice
 	case len(p.Timers) == 0:
@@ -35,7 +38,7 @@ func (h *hunt) settleAdvice(ctx context.Context, failed search.Run) string {
 	}
 	res := a.res
 	if ctx.Err() == nil {
-		if longer, err := h.attempt(withLongerSettle(failed), watch{}); err == nil {
+		if longer, err := h.attempt(withLongerSettle(failed), watch{ctx: ctx}); err == nil {
 			res = longer.res
 		}
 	}

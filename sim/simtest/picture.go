@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -33,6 +34,10 @@ func (s *swarm) record(failed search.Run, events int, w watch) (*trace.Trace, er
 		Header: trace.Header{Title: title, Seed: a.res.Seed, Nodes: a.nodes},
 		Keep:   trace.Keep{Last: events, Landmarks: events},
 	}
+	const share = 4 // the report needs two such runs, and can do without them
+	ctx, cancel := harness.WithinTimeout(context.Background(), s.t, share)
+	defer cancel()
+	w.ctx = ctx
 	w.strict = a.strict
 	w.observers = append(w.observers, rec)
 	w.withoutCheck = true

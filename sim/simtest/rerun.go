@@ -9,12 +9,12 @@ import (
 )
 
 // Repeat implements search.Repeater.
-func (s *swarm) Repeat(_ context.Context, t search.Trial, first *search.Outcome, times int) error {
+func (s *swarm) Repeat(ctx context.Context, t search.Trial, first *search.Outcome, times int) error {
 	a := attemptOf(first)
 	// Options.Check is called again only if it caused the failure.
-	w := watch{strict: a.strict, withoutCheck: a.check == nil}
+	w := watch{ctx: ctx, strict: a.strict, withoutCheck: a.check == nil}
 	switch {
-	case a.endless:
+	case a.endless, a.thinned != nil:
 		return nil // too slow to repeat
 	case first.Symptom != "":
 		return s.repeat(t, a, times, w)

@@ -54,9 +54,9 @@ const stormSymptom = "message storm"
 func loadOf(a *attempt) uint64 { return a.res.Stats.Delivered / (a.res.Stats.Timeouts + 1) }
 
 // Run implements search.System.
-func (s storming) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
+func (s storming) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	t.MaxEvents = s.events
-	a, err := s.execute(t, watch{describe: true})
+	a, err := s.execute(t, watch{ctx: ctx, describe: true})
 	if err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func (h *hunt) minimizeStorm(ctx context.Context, f *finding) error {
 		if err != nil {
 			return err
 		}
-		whole, err := h.execute(m.Best.Trial, watch{})
+		whole, err := h.execute(m.Best.Trial, watch{ctx: ctx})
 		if err != nil {
 			return err
 		}

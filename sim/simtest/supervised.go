@@ -1,7 +1,8 @@
 package simtest
 
 import (
-	"fmt"
+	"context"
+	"errors"
 	"reflect"
 	"slices"
 	"testing"
@@ -27,12 +28,8 @@ func (s *swarm) supervise(supervisor *supervise.Supervisor, properties []sim.Pro
 	s.t.Helper()
 	warnings := map[string]string{}
 	for _, p := range properties {
-		variable := captured.Variable(p.Check)
-		if variable == "" {
-			continue
-		}
-		warnings[p.Name] = fmt.Sprintf("%q may keep state between runs in the variable %s, and so give a wrong verdict; use sim.Remembering", p.Name, variable)
-		if p.Mode != sim.Always { // its mistake is a false pass, which has no report
+		warnings[p.Name] = captured.Warning(p.Name, p.Check)
+		if warnings[p.Name] != "" && p.Mode != sim.Always { // its mistake is a false pass, which has no report
 			s.t.Logf("%s", warnings[p.Name])
 		}
 	}
@@ -54,10 +51,7 @@ func (s supervised) execute(t search.Trial, w watch) (*attempt, error) {
 		Execute: func(probe sim.Observer) {
 			retest.OnWarning(s.hazards.note)
 			defer retest.OnWarning(nil)
-			probed := w
-			probed.observers = append(slices.Clip(w.observers), probe)
-			probed.probes = []sim.Observer{probe}
-			a, err = s.executor.execute(t, probed)
+			a, err = s.executor.execute(t, w.probedBy(probe))
 		},
 	})
 	if err != nil {
@@ -82,18 +76,26 @@ func (s supervised) originOf(t search.Trial) supervise.Origin {
 func newSupervisedHunt(supervisor *supervise.Supervisor, t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*hunt, error) {
 	t.Helper()
 	o.Serial = o.Serial || keepsState(cfg.Properties)
+	ctx, cancel := harness.WithinTimeout(context.Background(), t, harness.SearchShare)
+	defer cancel()
+	deadline := &canceler{ctx: ctx}
+	defer deadline.isOff.Store(true)
 	var h *hunt
 	var err error
 	supervisor.Do(supervise.Run{
 		Seed:   r.Seeds(0).First,
 		Origin: func() supervise.Origin { return supervise.Pilot },
 		Execute: func(probe sim.Observer) {
-			o.pilotProbe = probe
+			deadline.next = probe.(sim.StepObserver)
+			o.pilotProbe = deadline
 			h, err = newHunt(t, cfg, o, r)
 		},
 	})
 	if err != nil {
 		return nil, err
+	}
+	if deadline.canceled {
+		return nil, errors.New("undecided: no seed has run, since " + stoppedEarly)
 	}
 	h.supervise(supervisor, cfg.Properties)
 	return h, nil

@@ -65,6 +65,10 @@ type watch struct {
 	probes     []sim.Observer // those of the observers that must also see any control run
 	output     *runLog        // receives what the run writes to Log; may be nil
 
+	ctx     context.Context // ends the run early; may be nil
+	thin    *thinning       // may be nil
+	mayThin bool            // the run is one of many in a search, and its observers may see it twice
+
 	withoutOwnObservers bool // leave out Config.Observers
 	withoutCheck        bool // leave out Options.Check
 }
@@ -95,8 +99,8 @@ func (s *swarm) firstSeed() uint64 {
 }
 
 // Run implements search.System.
-func (s *swarm) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
-	var w watch
+func (s *swarm) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	w := watch{ctx: ctx}
 	var log *rerun.Log
 	if !t.Edited && t.Seed == s.firstSeed() { // state that outlives a run may make only the very first run differ
 		log = rerun.NewLog()
@@ -106,6 +110,7 @@ func (s *swarm) Run(_ context.Context, t search.Trial) (*search.Outcome, error) 
 		w.observers = append(w.observers, s.logger(t.Seed))
 	}
 	w.strict = w.observers != nil // they must not see a run twice
+	w.mayThin = w.observers == nil
 	a, err := s.attempt(t, w)
 	if err != nil {
 		return nil, err
@@ -134,9 +139,9 @@ func (s *swarm) attempt(t search.Trial, w watch) (*attempt, error) {
 type described struct{ *swarm }
 
 // Run implements search.System.
-func (d described) Run(_ context.Context, t search.Trial) (*search.Outcome, error) {
+func (d described) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	facts := search.Facts{}
-	a, err := d.attempt(t, watch{describe: true, observers: []sim.Observer{search.FactObserver(facts)}})
+	a, err := d.attempt(t, watch{ctx: ctx, mayThin: !d.request.OneSeed, describe: true, observers: []sim.Observer{search.FactObserver(facts)}})
 	if err != nil {
 		return nil, err
 	}

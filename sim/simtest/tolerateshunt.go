@@ -94,7 +94,7 @@ func (r *rowHunt) giveUp(mode sim.Mode, runs uint64, why string) {
 
 func (r *rowHunt) cellWithoutFailure(h *hunt, tally *search.Tally) ToleranceCell {
 	cell := ToleranceCell{Verdict: cellUndecided, Runs: tally.Runs}
-	switch doubts := h.doubts(tally); {
+	switch doubts := h.doubts(); {
 	case h.coverage.outside > 0: // those may be the very runs in which the fault mattered
 		cell.Reason = h.coverage.outsideText()
 	case doubts != nil:

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario"
-	"lightcone/internal/adversary"
+	"lightcone/internal/hunted"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
@@ -104,7 +104,7 @@ func progress(load workload, nodes int) sim.Property {
 	return sim.Property{Name: scenario.CheckProgress, Mode: sim.Eventually, Fresh: func() func(sim.View) error {
 		clients := make([]clientProgress, nodes)
 		return func(v sim.View) (err error) {
-			hasSettled := adversary.PhaseOf(v) == adversary.Settling
+			hasSettled := hunted.Of(v).Phase == hunted.Settling
 			for id := range clients {
 				if c, ok := v.Process(sim.NodeID(id)).(*kv.Client); ok {
 					clients[id].update(&c.Counts, hasSettled)

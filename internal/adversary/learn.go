@@ -1,0 +1,176 @@
+package adversary
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"lightcone/sim"
+)
+
+// The work of Learn.
+const (
+	calmRuns    = 8
+	calmEvents  = 1000
+	pilotRuns   = 64
+	pilotEvents = 600
+)
+
+// Learn runs a protocol without faults, and then with some, and returns its profile. It ignores the properties and the
+// observers of cfg, and any failure. It returns an error only if cfg is invalid.
+func Learn(cfg sim.Config, m *Model) (*Profile, error) {
+	hasLiveness := slices.ContainsFunc(cfg.Properties, isLiveness)
+	cfg.Strict = false
+	cfg.Properties = nil
+	cfg.Faults = nil
+	calmConfig := withCalmNetwork(cfg, m, usualCalmLatency)
+	calm, calmGap, err := runCalm(calmConfig, m, calmEvents)
+	if err != nil {
+		return nil, err
+	}
+	if latency := calmLatency(calm); latency != usualCalmLatency && cfg.Network == nil {
+		calmConfig = withCalmNetwork(cfg, m, latency)
+		if calm, calmGap, err = runCalm(calmConfig, m, calmEvents); err != nil {
+			return nil, err
+		}
+	}
+	p := &Profile{model: m, usualRoles: calm.roles, longest: usualRun, hasLiveness: hasLiveness, until: cfg.Until}
+	p.liars = slices.Sorted(maps.Keys(m.liars(cfg.Liars)))
+	for id := range sim.NodeID(cfg.Nodes) {
+		p.nodes = append(p.nodes, id)
+	}
+	p.servers = p.nodes[:cmp.Or(cfg.Servers, cfg.Nodes)]
+	p.describe(calm, calm, calmRuns)
+
+	magnitudes := calm.magnitudes()
+	p.scale = p.learnTicks(calmConfig, magnitudes)
+	p.CountsTicks = p.isRescaled()
+	if IsTimeScale(m.TimeScale) {
+		p.scale.short = min(cmp.Or(p.scale.short, p.Short), m.TimeScale)
+		p.scale.long = m.TimeScale
+		magnitudes = nil
+	}
+	stretch := stretchFor(p.scale.long, calmGap)
+	if stretch > 1 {
+		if calm, calmGap, err = runCalm(calmConfig, m, stretch*calmEvents); err != nil {
+			return nil, err
+		}
+		p.usualRoles = calm.roles
+	}
+	if p.isRescaled() { // the measured scale replaces those of the ticks and the heartbeats
+		p.describe(calm, calm, calmRuns)
+		magnitudes = slices.DeleteFunc(magnitudes, func(m magnitude) bool { return m.short <= 2*p.Long })
+		magnitudes = slices.Insert(magnitudes, 0, magnitude{short: p.Short, long: p.Long})
+	}
+
+	events, elapsed, err := p.runPilots(cfg, calm, magnitudes, stretch*pilotEvents)
+	if err != nil {
+		return nil, err
+	}
+	p.longest = longestRun(events, elapsed, p.timedBy(magnitudes, 0).Long)
+	p.horizon = p.horizonFor(calmGap, cfg.Until)
+	p.mostEvents = mostLongEvents
+	if limit := cfg.Limits.Events; limit > 0 { // reaching it is a failure, and the check of liveness needs events too
+		p.mostEvents = min(p.mostEvents, limit/2)
+	}
+	if len(magnitudes) > 1 {
+		for i := range magnitudes {
+			variant := p.timedBy(magnitudes, i)
+			variant.longest = max(p.longest, min(longestRun(events, elapsed, variant.Long), p.mostEvents))
+			p.variants = append(p.variants, variant)
+		}
+	}
+	return p, nil
+}
+
+// runPilots makes short runs with faults, since much of a protocol runs only after one. Each run can aim at what the earlier
+// ones have shown. It returns the events and the virtual time of all runs.
+func (p *Profile) runPilots(cfg sim.Config, calm *census, magnitudes []magnitude, length uint64) (events uint64, elapsed sim.Time, err error) {
+	rough := newCensus()
+	cfg.Observers = p.model.pilotObservers(rough)
+	for seed := range uint64(pilotRuns) {
+		style := p.timedBy(magnitudes, 0).BasicStyle(seed) // a pilot run is too short for the other magnitudes
+		guard := NewGuard(p.model)
+		pilot := cfg
+		pilot.Seed = seed
+		pilot.Network = guard.Network(style.Noise, cfg.Network)
+		pilot.Faults = []sim.Fault{p.Attack(&style, seed, guard)}
+		guard.Prepare(&pilot, style.Conditions)
+		r, err := runFor(pilot, length)
+		if err != nil {
+			return 0, 0, err
+		}
+		p.ReadsWall = p.ReadsWall || r.wallRead
+		events += r.Events
+		elapsed += r.Now
+		if seed%(pilotRuns/4) == pilotRuns/4-1 {
+			p.describe(calm, rough, calmRuns)
+		}
+	}
+	return events, elapsed, nil
+}
+
+// usualCalmLatency is that of a world without a network.
+const usualCalmLatency = time.Millisecond
+
+// calmLatency returns a latency under which a protocol is calm. The usual one is a fault if the timers are about as short.
+func calmLatency(c *census) time.Duration {
+	if short := quantile(c.allTimers(), 0.1); short > 0 && short < usualCalmLatency {
+		return short / 40
+	}
+	return usualCalmLatency
+}
+
+// withCalmNetwork is like Model.calm with a constant latency.
+func withCalmNetwork(cfg sim.Config, m *Model, latency time.Duration) sim.Config {
+	if cfg.Network == nil {
+		cfg.Network = sim.ConstantDelay(latency)
+	}
+	return m.calm(cfg, latency)
+}
+
+// runCalm makes runs without faults. It returns what they show, and the mean time between their events.
+func runCalm(cfg sim.Config, m *Model, events uint64) (calm *census, gap time.Duration, err error) {
+	calm = newCensus()
+	cfg.Observers = m.pilotObservers(calm)
+	for seed := range uint64(calmRuns) {
+		cfg.Seed = seed
+		r, err := runFor(cfg, events)
+		if err != nil {
+			return nil, 0, err
+		}
+		if r.Events >= events {
+			gap += time.Duration(r.Now) / time.Duration(events) / calmRuns
+		} else { // the protocol has stopped, so the usual runs see all of it
+			gap += longestTimer / calmRuns
+		}
+	}
+	return calm, gap, nil
+}
+
+// stretchFor returns how many times their usual events the runs of Learn need, to last for several long timeouts.
+func stretchFor(long, eventGap time.Duration) uint64 {
+	const (
+		timeouts    = 6
+		mostStretch = 10
+	)
+	events := uint64(timeouts * long / max(eventGap, 1))
+	return min(max(events/pilotEvents, 1), mostStretch)
+}
+
+// trialRun is the result of a run that studies the protocol.
+type trialRun struct {
+	*sim.Result
+	wallRead bool
+}
+
+func runFor(cfg sim.Config, events uint64) (*trialRun, error) {
+	w, err := sim.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	w.Steps(events)
+	w.Close()
+	return &trialRun{w.Result(), w.WallRead()}, nil
+}

@@ -1,0 +1,65 @@
+// Package hunted connects the ready-made properties to the hunt that runs them. A property learns the phase of its run, and
+// tells the hunt what it has checked, what it could not see, and what it needs of the workload.
+package hunted
+
+import "lightcone/sim"
+
+// OutsidePrefix begins the name of a property that ends a run once the run has left the protocol's model. Results and repros
+// have only the names of properties, so the name must carry this mark.
+const OutsidePrefix = "outside the model: "
+
+// Phase tells a property whether the faults of its run have ended.
+type Phase uint8
+
+// The phases of a run.
+const (
+	NoHunt   Phase = iota // nothing is known about later faults
+	Faulty                // faults go on, and the result of a liveness property is ignored
+	Settling              // the faults have ended
+)
+
+// Run is what the properties of one run share with the hunt.
+type Run struct {
+	// The hunt sets these.
+	Phase       Phase
+	IsLastCheck bool // the run is over; see WantsLastCheck
+
+	// The properties set these.
+	WantsLastCheck bool             // some property has put off a part of its work
+	NeedsUpdates   bool             // some liveness property needs the workload to go on after the faults
+	Stops          []func(sim.View) // end the workload, for a liveness property that adds one in its first check
+
+	Goals   []*Goal
+	Caveats []*Caveat
+}
+
+// A Goal is something that must happen before a property has anything to check. A hunt is undecided if it happens in no run.
+type Goal struct {
+	Missing string // says that it never happened, and what to do; it also identifies the goal across runs
+	Reached bool
+}
+
+// A Caveat limits what a pass shows. A hunt logs it if it applies at the end of some run.
+type Caveat struct {
+	Text    string
+	Applies bool
+}
+
+type key struct{}
+
+// Of returns the Run of a world. Outside a hunt, its phase is NoHunt, and nothing reads it.
+func Of(v sim.View) *Run { return v.Shared(key{}, func() any { return &Run{} }).(*Run) }
+
+// Goal adds a goal that has not been reached yet.
+func (r *Run) Goal(missing string) *Goal {
+	g := &Goal{Missing: missing}
+	r.Goals = append(r.Goals, g)
+	return g
+}
+
+// Caveat adds a caveat that applies.
+func (r *Run) Caveat(text string) *Caveat {
+	c := &Caveat{Text: text, Applies: true}
+	r.Caveats = append(r.Caveats, c)
+	return c
+}

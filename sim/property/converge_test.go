@@ -1,0 +1,112 @@
+package property_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/sim"
+	"lightcone/sim/property"
+	"lightcone/sim/simtest"
+	"lightcone/sim/simtest/long"
+)
+
+type stamped struct{ Stamp, Value int }
+
+// register broadcasts each write, and repairs the lost ones by gossip.
+type register struct {
+	noTieBreak, noGossip bool
+	limit                int // of writes; 0 means none
+
+	value   stamped
+	writes  int
+	stopped bool
+}
+
+func (r *register) Stop()          { r.stopped = true }
+func (r *register) Value() stamped { return r.value }
+
+func (r *register) Init(env *sim.Env) {
+	env.After(env.Rand().Duration(50*time.Millisecond, 150*time.Millisecond), nil)
+}
+
+func (r *register) Timeout(env *sim.Env, _ any) {
+	r.Init(env)
+	writes := !r.stopped && (r.limit == 0 || r.writes < r.limit)
+	if writes {
+		r.writes++
+		r.value = stamped{r.value.Stamp + 1, env.Rand().IntN(1e9)}
+	}
+	if writes || !r.noGossip {
+		env.Broadcast(r.value)
+	}
+}
+
+func (r *register) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
+	theirs := m.(stamped)
+	winsTie := theirs.Stamp == r.value.Stamp && theirs.Value > r.value.Value && !r.noTieBreak
+	if theirs.Stamp > r.value.Stamp || winsTie {
+		r.value = theirs
+	}
+}
+
+func registers(model register, properties ...sim.Property) sim.Config {
+	return sim.Config{Nodes: 3, New: func(sim.NodeID) sim.Process { return new(model) }, Properties: properties}
+}
+
+func (t *recordingT) Logf(format string, args ...any) { t.log += fmt.Sprintf(format, args...) }
+
+func hunted(t *testing.T, cfg sim.Config, also simtest.FaultSet) *recordingT {
+	t.Setenv("TMPDIR", t.TempDir())
+	recorder := &recordingT{T: t}
+	simtest.Hunt(recorder, cfg, simtest.HuntOptions{Also: also, Events: long.Size[uint64](20_000, 300_000)})
+	return recorder
+}
+
+func TestConvergenceDoesNotDependOnTheWorkload(t *testing.T) {
+	converges := property.ConvergesAfter((*register).Stop, (*register).Value)
+	for _, limit := range long.Size([]int{0}, []int{0, 3, 100}) {
+		correct := hunted(t, registers(register{limit: limit}, converges), simtest.Everyday)
+		require.Empty(t, correct.failure)
+		require.NotContains(t, correct.log, "cannot see")
+		for _, wrong := range []register{{limit: limit, noTieBreak: true}, {limit: limit, noGossip: true}} {
+			require.Contains(t, hunted(t, registers(wrong, converges), 0).failure, `"the replicas converge" violated`)
+		}
+	}
+}
+
+func TestConvergesSaysWhatItCannotSee(t *testing.T) {
+	recorder := hunted(t, registers(register{noGossip: true}, property.Converges((*register).Value)), 0)
+	require.Empty(t, recorder.failure)
+	require.Contains(t, recorder.log, "later writes hide")
+}
+
+func TestConvergenceSharesAHuntWithOtherLiveness(t *testing.T) {
+	converges := property.ConvergesAfter((*register).Stop, (*register).Value)
+	grows := property.LogGrows(func(r *register) (uint64, []int) { return uint64(r.value.Stamp), nil })
+	require.Empty(t, hunted(t, registers(register{}, converges, grows), 0).failure)
+	require.Contains(t, hunted(t, registers(register{noGossip: true}, converges, grows), 0).failure, `"the replicas converge" violated`)
+
+	never := sim.Property{Name: "never", Mode: sim.Eventually, Check: func(sim.View) error { return errors.ErrUnsupported }}
+	require.Contains(t, hunted(t, registers(register{}, converges, never), 0).failure, `"never" violated`)
+}
+
+func TestConvergenceExcusesAFaultyMinority(t *testing.T) {
+	converges := property.ConvergesAfter((*register).Stop, (*register).Value)
+	require.Empty(t, hunted(t, registers(register{}, converges), simtest.LastingFaults).failure)
+}
+
+func TestHuntThatComparedNothingIsUndecided(t *testing.T) {
+	for _, p := range []sim.Property{
+		property.LogsAgree(func(*register) (uint64, []int) { return 1, nil }),
+		property.DecisionsAgree(func(*register) (int, bool) { return 0, false }),
+		property.Converges((*register).Value),
+	} {
+		want := fmt.Sprintf("undecided: %q checked nothing", p.Name)
+		p.Name = "renamed"
+		require.Contains(t, hunted(t, registers(register{stopped: true}, p), 0).failure, want)
+	}
+}
