@@ -30,20 +30,31 @@ var (
 	writeKnownFlag = flag.String("sim.write-known", "", "add the failures to this `file`, for -sim.known (LIGHTCONE_WRITE_KNOWN)")
 )
 
-// These flags are for simtest.Hunt and clustertest.
+// These flags are for simtest.Hunt, hunttest and clustertest.
 var (
-	HuntFlag  = flag.Duration("sim.hunt", 0, "search for this long with varied faults (for simtest.Hunt also LIGHTCONE_HUNT)")
+	HuntFlag  = flag.Duration("sim.hunt", 0, "search for this long with varied faults (for simtest.Hunt and hunttest also LIGHTCONE_HUNT)")
 	ReproFlag = flag.String("sim.repro", "", "replay the run in this `file` or, if it no longer fails, confirm the fix")
 )
 
 // bare defines a flag whose value is optional.
 func bare(name, usage string) *string {
 	said := new(string)
-	flag.BoolFunc(name, usage, func(s string) error {
-		*said = s
-		return nil
-	})
+	flag.Var((*bareValue)(said), name, usage)
 	return said
+}
+
+// bareValue is the text of such a flag.
+type bareValue string
+
+func (v *bareValue) String() string { return string(*v) }
+
+// IsBoolFlag reports that the flag needs no value.
+func (v *bareValue) IsBoolFlag() bool { return true }
+
+// Set implements flag.Value.
+func (v *bareValue) Set(text string) error {
+	*v = bareValue(text)
+	return nil
 }
 
 // Request holds the settings from the command line and the environment.
@@ -57,14 +68,14 @@ type Request struct {
 	Known      *known.List // of all tests; nil if not set
 	WriteKnown string      // an absolute path, or ""
 
-	// These are set by ReadHuntFlags.
+	// These are set by readHuntFlags.
 	Hunt  time.Duration // 0 if not set
 	Repro string        // an absolute path, or ""
 	Short bool          // go test -short
 }
 
-// ReadHuntFlags adds the settings that only simtest.Hunt reads.
-func (r *Request) ReadHuntFlags() (err error) {
+// readHuntFlags adds the settings that only a hunt reads.
+func (r *Request) readHuntFlags() (err error) {
 	r.Short = testFlag("test.short") == "true"
 	if *ReproFlag != "" {
 		r.Repro = inPackage(*ReproFlag)
@@ -79,7 +90,7 @@ func (r *Request) ReadHuntFlags() (err error) {
 		return fmt.Errorf("the time to hunt (-sim.hunt, LIGHTCONE_HUNT) is %q, want a positive duration such as 5m", text)
 	}
 	if r.Hunt > 0 && inBubble() {
-		return errors.New("a hunt for some time (-sim.hunt, LIGHTCONE_HUNT) would never end on the clock of synctest; use --sim.runs, or call Hunt outside synctest.Test")
+		return errors.New("a hunt for some time (-sim.hunt, LIGHTCONE_HUNT) would never end on the clock of synctest; use --sim.runs, or hunt outside synctest.Test")
 	}
 	return nil
 }

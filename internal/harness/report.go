@@ -46,3 +46,15 @@ func PropertyFailure(p sim.PropertyResult) string {
 func NotReached(name string, runs uint64) error {
 	return fmt.Errorf("sometimes property %q was not reached in any of %d runs, so the test does not cover it", name, runs)
 }
+
+// RequireReached returns an error for each of the Sometimes properties that held in no run. A single seed need reach none.
+func (r Request) RequireReached(missed []string, runs uint64) error {
+	if r.OneSeed {
+		return nil
+	}
+	var errs []error
+	for _, name := range missed {
+		errs = append(errs, NotReached(name, runs))
+	}
+	return errors.Join(errs...)
+}

@@ -10,14 +10,14 @@ import (
 	"lightcone/internal/quote"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
-	"lightcone/sim"
 )
 
 // replayRepro reports the failure of a repro. If its run no longer has that failure, replayRepro tries to confirm the fix.
 func (h *hunt) replayRepro(ctx context.Context, file string) error {
 	h.t.Helper()
-	ctx, cancel := harness.WithinTimeout(ctx, h.t, harness.ReportShare)
-	defer cancel()
+	if harness.IsForeignRepro(h.t, file, harness.ReproOfTest) {
+		return nil
+	}
 	c, err := h.readCase(file)
 	if errors.Is(err, errForeign) {
 		err = h.leaveToOwner(c)
@@ -47,8 +47,8 @@ func (h *hunt) leaveToOwner(c *savedCase) error {
 	case !harness.Selected(c.Test):
 		return fmt.Errorf("the repro belongs to %s, which -run or -skip leaves out; use -run %s", c.Test, quote.Shell(quote.RunPattern(c.Test)))
 	}
-	if c.Test != h.t.Name() { // without -v, go test would not show the log
-		fmt.Printf("%s: not hunted, and no fix confirmed, since the repro belongs to %s\n", h.t.Name(), c.Test)
+	if c.Test != h.t.Name() {
+		harness.LeaveRepro(h.t, c.Test)
 		return nil
 	}
 	h.t.Logf("not hunted, since the repro belongs to call %d of Hunt in %s", c.Call, c.Test)
@@ -79,17 +79,7 @@ func (h *hunt) confirmFix(ctx context.Context, c *savedCase, saved driver.Case) 
 		}
 		advice = "confirm the fix with the old timeouts or, if the timeout is the fix, hunt without -sim.repro"
 	}
-	result, err := h.driver.Confirm(ctx, saved)
-	switch {
-	case err != nil:
-		return err
-	case result.Lead != nil:
-		return errors.New(result.String())
-	case result.Verdict() != sim.Pass:
-		return fmt.Errorf("%v\n%s", result, advice)
-	}
-	fmt.Printf("%s: %v\n", h.t.Name(), result) // without -v, go test would not show the log of a test that passes
-	return nil
+	return harness.ConfirmFix(ctx, h.t, h.driver, saved, advice)
 }
 
 // effort returns the limits of a confirmation. By default, each of its two wide steps may take half of the budget.

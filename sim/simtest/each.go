@@ -17,11 +17,7 @@ import (
 // its configuration's observers, so that -sim.v logs every event.
 func Each(t testing.TB, runs int, f func(seed uint64, log []sim.Observer) error) {
 	t.Helper()
-	r, err := harness.ReadFlags()
-	if err != nil {
-		t.Fatal(err)
-	}
-	each(t, runs, r, f)
+	each(t, runs, harness.SimtestEach.Read(t), f)
 }
 
 func each(t testing.TB, runs int, r harness.Request, f func(seed uint64, log []sim.Observer) error) {

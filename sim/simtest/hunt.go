@@ -1,7 +1,6 @@
 package simtest
 
 import (
-	"errors"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -37,11 +36,7 @@ const DefaultHuntEvents = 16_000_000
 // most a million events. One run in 16, and every run that fails, is in strict mode.
 func Hunt(t testing.TB, cfg sim.Config, o HuntOptions) {
 	t.Helper()
-	r, err := harness.ReadFlags()
-	if err = errors.Join(err, r.ReadHuntFlags()); err != nil {
-		t.Fatal(err)
-	}
-	runHunt(t, cfg, o, r)
+	runHunt(t, cfg, o, harness.SimtestHunt.Read(t))
 }
 
 // calls counts each test's calls to Hunt, so that a saved case finds its own.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"math"
-	"runtime"
 	"testing"
 	"time"
 
@@ -58,31 +57,6 @@ func newHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*h
 	h.driver.Report = step(h.report)
 	h.driver.Save = func(f *driver.Finding) { _ = h.saveRepro(findingOf(f)) } // the failure still has its seed
 	return h, nil
-}
-
-// run does what the flags ask for, and returns the report of a failure.
-func (h *hunt) run() error {
-	h.t.Helper()
-	defer runtime.KeepAlive(ballast())
-	defer h.driver.Progress.Start()()
-	ctx := context.Background()
-	if h.request.Hunt > 0 || h.request.Repro != "" { // an interrupt should end an ordinary go test at once
-		interruptible, stop, err := harness.Interruptible()
-		if err != nil {
-			return err
-		}
-		defer stop()
-		ctx = interruptible
-	}
-	if h.request.Repro != "" {
-		return h.replayRepro(ctx, h.request.Repro)
-	}
-	if !h.request.OneSeed {
-		if err := h.again(); err != nil {
-			return err
-		}
-	}
-	return h.searchSeeds(ctx)
 }
 
 // setupEvents is the cost of creating a world, in events.

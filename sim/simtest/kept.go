@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
@@ -27,22 +26,17 @@ func (s *swarm) keep(f *finding) string {
 	return "kept: " + name
 }
 
-// again replays the test's saved regression cases (see -sim.keep) and returns their failures.
-func (s *swarm) again() error {
-	names, err := harness.KeptFiles(s.t.Name())
-	errs := []error{err}
-	for _, name := range names {
-		if err := s.replayKept(name); err != nil && !errors.Is(err, errForeign) {
-			errs = append(errs, fmt.Errorf("kept case %s: %w", filepath.ToSlash(name), err))
-		}
-	}
-	return errors.Join(errs...)
+// keptCases returns the test's saved regression cases (see -sim.keep).
+func (s *swarm) keptCases() []harness.Cases {
+	return []harness.Cases{harness.KeptCases(s.t, s.replayKept)}
 }
 
 // replayKept runs one saved case and, if it passes, a few similar runs.
-func (s *swarm) replayKept(name string) error {
-	ctx := context.Background()
+func (s *swarm) replayKept(ctx context.Context, name string) error {
 	c, err := s.readCase(name)
+	if errors.Is(err, errForeign) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package simtest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -41,11 +42,7 @@ type Options struct {
 // first differing event. Options.Vary and Config.New are therefore called more than once for some seeds.
 func Run(t testing.TB, cfg sim.Config, o Options) {
 	t.Helper()
-	r, err := harness.ReadFlags()
-	if err != nil {
-		t.Fatal(err)
-	}
-	runSwarm(t, cfg, o, r)
+	runSwarm(t, cfg, o, harness.SimtestRun.Read(t))
 }
 
 func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
@@ -77,32 +74,35 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 	}
 	defer s.driver.Progress.Start()()
 	seeds.Trial = s.seedTrial
-	if !r.OneSeed {
-		if err := s.again(); err != nil {
-			t.Errorf("%v", err)
-			return
-		}
+	front := harness.Front{Kept: s.keptCases()}
+	front.Search = func(ctx context.Context) error {
+		t.Helper()
+		return s.runRange(ctx, seeds)
 	}
+	if err := front.Run(t, r); err != nil {
+		t.Errorf("%v", err)
+	}
+}
+
+// runRange runs all seeds of Run, and returns the report of their failures.
+func (s *swarm) runRange(ctx context.Context, seeds search.Seeds) error {
+	s.t.Helper()
 	var tally search.Tally
 	s.driver.Step("running seeds")
-	for tried := range s.search().Seeds(context.Background(), seeds) {
+	for tried := range s.search().Seeds(ctx, seeds) {
 		switch {
 		case tried.Err != nil:
-			t.Errorf("%v", tried.Err)
-			return
+			return tried.Err
 		case tried.Mismatch != nil:
-			t.Errorf("%v", nondeterministic(tried.Seed, tried.Mismatch)) // other failures may not replay, so they are not reported
-			return
+			return nondeterministic(tried.Seed, tried.Mismatch) // other failures may not replay, so they are not reported
 		}
 		a := attemptOf(tried.Outcome)
 		if a.endless { // the other seeds would take just as long
-			if err := s.reportTally(&tally); err != nil {
-				t.Errorf("%v", err)
-			}
+			earlier := s.reportTally(&tally)
 			tally.Add(tried.Seed, tried.Outcome, nil)
 			const advice = "this run has no end: set Config.Until, or set Config.Limits.Events if the run does end by itself"
-			t.Errorf("%s", harness.Report(search.Summary{Failure: a.failure(), Details: advice, Next: []string{search.FailedSeeds(tally.Failures, tally.Runs)}}))
-			return
+			summary := search.Summary{Failure: a.failure(), Details: advice, Next: []string{search.FailedSeeds(tally.Failures, tally.Runs)}}
+			return errors.Join(earlier, errors.New(harness.Report(summary)))
 		}
 		tally.Add(tried.Seed, tried.Outcome, a.reached())
 		if run := triage.RunOf(tried.Run); !s.driver.Triage.MayBeKnown(run) {
@@ -110,14 +110,9 @@ func runSwarm(t testing.TB, cfg sim.Config, o Options, r harness.Request) {
 		}
 	}
 	if err := s.reportTally(&tally); err != nil {
-		t.Errorf("%v", err)
-		return
+		return err
 	}
-	for _, name := range tally.NotReached() {
-		if !r.OneSeed {
-			t.Errorf("%v", harness.NotReached(name, tally.Runs))
-		}
-	}
+	return s.request.RequireReached(tally.NotReached(), tally.Runs)
 }
 
 // reportTally is reportBugs for Run, whose seeds are described only once one has failed.

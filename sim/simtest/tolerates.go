@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/sim"
 )
@@ -27,8 +28,9 @@ import (
 //   - Events, the budget of each row, is 300,000. Combined faults get three times as much.
 //
 // progress, if not nil, is called with the name of each step. Tolerates returns an error if cfg or o is invalid, or if a run
-// does not repeat. It reads no flags and writes no files. Handlers and properties must not call t.Fatal.
+// does not repeat. It obeys no flags and writes no files. Handlers and properties must not call t.Fatal.
 func Tolerates(cfg sim.Config, o HuntOptions, progress func(step string)) (*Tolerance, error) {
+	harness.SimtestTolerates.ReportUnused()
 	defer runtime.KeepAlive(ballast())
 	s, err := newSurvey(cfg, o)
 	if err != nil {
