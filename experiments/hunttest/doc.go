@@ -7,6 +7,9 @@
 //		hunttest.Swarm(t, "scenario.yaml", 500, lock.Protocol()) // 500 runs with random settings pass
 //	}
 //
-// The test flags of [Run] are those of package simtest; -sim.keep saves the repro in testdata/repros. The command uses the
-// same seeds and the same search, so a failure here is minimized to the same result by `lightcone hunt`.
+// [Run] has the test flags of simtest.Hunt: -sim.hunt searches for some time, -sim.repro replays a failure or confirms its
+// fix, and -sim.keep saves the repro in testdata/repros. [Swarm] has them too, except -sim.seed and -sim.v. Each function
+// names the flags that it does not use. A test that would exceed go test -timeout fails as undecided.
+//
+// The command uses the same seeds and the same search, so a failure here is minimized to the same result by `lightcone hunt`.
 package hunttest

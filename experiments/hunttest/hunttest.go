@@ -1,6 +1,8 @@
 package hunttest
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,41 +30,58 @@ func Run(t testing.TB, file string, protocols ...declare.Protocol) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	superviseRuns(supervisor, s.Catalog(), s)
-	request, err := harness.ReadFlags()
-	must(t, err)
-	strict := scenario.Execution{Quick: true, Strict: true}
-	if !request.OneSeed && !(keptPass(t, s, strict, request) && keptFaultsPass(t, s)) {
-		return
-	}
-	seeds := request.Seeds(0)
-	if request.Verbose {
-		logEvents(t, s, seeds)
-	}
-	found := run(t, &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true}, request)
-	if len(found.Failures) > 0 {
-		return
-	}
-	requireChecked(t, found)
-	p, err := s.Plan(seeds.First)
-	must(t, err)
-	for _, property := range p.Config.Properties {
-		if property.Mode == sim.Sometimes && !request.OneSeed && slices.Contains(found.Unseen(), property.Name) {
-			t.Errorf("%v", harness.NotReached(property.Name, uint64(found.Total())))
+	c := &call{t: t, request: harness.HunttestRun.Read(t), scenario: s, strict: true}
+	cases := []harness.Cases{c.keptRepros(), harness.KeptCases(t, c.checkKeptFaults)}
+	run(t, c.request, harness.Front{Replay: c.replayRepro, Kept: cases, Search: c.searchSeeds})
+}
+
+// searchSeeds runs the scenario as it is written, and returns the report of a failure.
+func (c *call) searchSeeds(ctx context.Context) error {
+	c.t.Helper()
+	seeds := c.request.Seeds(0)
+	if c.request.Verbose {
+		if err := c.logEvents(ctx, seeds); err != nil {
+			return err
 		}
 	}
+	found, err := c.hunt(ctx, &hunt.Hunt{Scenario: c.scenario, First: seeds.First, Last: seeds.Last, Strict: true, KeepGoing: true})
+	if err != nil {
+		return err
+	}
+	p, err := c.scenario.Plan(seeds.First)
+	if err != nil {
+		return err
+	}
+	var missed []string
+	for _, property := range p.Config.Properties {
+		if property.Mode == sim.Sometimes && slices.Contains(found.Unseen(), property.Name) {
+			missed = append(missed, property.Name)
+		}
+	}
+	if err := c.request.RequireReached(missed, uint64(found.Total())); err != nil {
+		return err
+	}
+	c.logPass(found)
+	return nil
 }
 
 // logEvents runs the seeds, and logs every event.
-func logEvents(t testing.TB, s *scenario.Scenario, seeds search.Seeds) {
+func (c *call) logEvents(ctx context.Context, seeds search.Seeds) error {
+	ctx, cancel := harness.WithinTimeout(ctx, c.t, harness.SearchShare)
+	defer cancel()
 	for i := range seeds.Last - seeds.First + 1 {
-		p, err := s.Plan(seeds.First + i)
-		must(t, err)
+		p, err := c.scenario.Plan(seeds.First + i)
+		if err != nil {
+			return err
+		}
 		p.Config.Observers = append(p.Config.Observers, sim.ObserverFunc(func(e *sim.Event) {
-			t.Logf("seed %d  %6d  %12v  %s", p.Seed, e.ID, e.Time, simtest.Describe(e))
+			c.t.Logf("seed %d  %6d  %12v  %s", p.Seed, e.ID, e.Time, simtest.Describe(e))
 		}))
-		_, err = p.Execute(scenario.Execution{Quick: true})
-		must(t, err)
+		if _, err := execute(ctx, p, false); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
 func open(t testing.TB, file string, protocols []declare.Protocol) *scenario.Scenario {
@@ -85,12 +104,9 @@ const tries = 100
 // test fails if the expected check does not catch the bug within 100 seeds, or if a different check fails first.
 func Bugs(t testing.TB, file string, p declare.Protocol) {
 	t.Helper()
+	request := harness.HunttestBugs.Read(t)
 	if len(p.Bugs) == 0 {
 		t.Fatalf("hunttest: %s declares no bugs, want at least one", p.Name)
-	}
-	p.Bugs = slices.Clone(p.Bugs)
-	for i := range p.Bugs {
-		p.Bugs[i].Scenario = file
 	}
 	c, err := scenario.NewCatalog([]declare.Protocol{p}, nil)
 	if err != nil {
@@ -100,20 +116,48 @@ func Bugs(t testing.TB, file string, p declare.Protocol) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	superviseRuns(supervisor, c, nil)
-	fates, err := (&hunt.BugHunt{Catalog: c, Tries: tries}).Run()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range fates {
-		switch {
-		case f.AsExpected():
-		case f.Fell.Verdict == sim.Nondeterminism:
-			t.Errorf("%s: bug %s: seed %d: %v\n    %s", p.Name, f.Bug.Name, f.Seed, f.Fell.Verdict, f.Fell.Detail)
-		case f.Bug.Name == "":
-		case !f.Caught:
-			t.Errorf("%s: bug %s: no check failed in %d seeds, want %s", p.Name, f.Bug.Name, f.Tried, strings.Join(f.Expected(), " or "))
-		default:
-			t.Errorf("%s: bug %s: seed %d: %s failed, want %s", p.Name, f.Bug.Name, f.Seed, fmt.Sprintf("%s (%s)", f.Fell.Name, f.Fell.Detail), strings.Join(f.Expected(), " or "))
+	search := func(ctx context.Context) error {
+		t.Helper()
+		ctx, cancel := harness.WithinTimeout(ctx, t, harness.SearchShare)
+		defer cancel()
+		var missed []error
+		for _, bug := range p.Bugs {
+			found, err := huntBug(ctx, c, file, bug)
+			if err != nil {
+				return fmt.Errorf("hunttest: bug %q of %s: %w", bug.Name, p.Name, err)
+			}
+			if err := requireCaught(bug, found); err != nil {
+				missed = append(missed, fmt.Errorf("%s: bug %s: %w", p.Name, bug.Name, err))
+			}
 		}
+		return errors.Join(missed...)
 	}
+	run(t, request, harness.Front{Search: search})
+}
+
+// huntBug runs a scenario with a planted bug until a check fails. An undecided check does not catch the bug.
+func huntBug(ctx context.Context, c *scenario.Catalog, file string, bug declare.Bug) (*hunt.Hunted, error) {
+	s, _, err := c.Open(file, append(slices.Clone(bug.Set), "params.bug="+bug.Name)...)
+	if err != nil {
+		return nil, err
+	}
+	return runWithin(ctx, &hunt.Hunt{Scenario: s, First: 1, Last: tries, From: sim.Liveness})
+}
+
+// requireCaught returns an error unless the expected check has failed first.
+func requireCaught(bug declare.Bug, found *hunt.Hunted) error {
+	fate := hunt.BugFate{Bug: bug, Caught: len(found.Failures) > 0}
+	want := strings.Join(fate.Expected(), " or ")
+	if !fate.Caught {
+		return fmt.Errorf("no check failed in %d seeds, want %s", found.Total(), want)
+	}
+	f := found.Failures[0]
+	fate.Fell = f.First
+	switch {
+	case fate.AsExpected():
+		return nil
+	case f.First.Verdict == sim.Nondeterminism:
+		return fmt.Errorf("seed %d: %v\n    %s", f.Seed, f.First.Verdict, f.First.Detail)
+	}
+	return fmt.Errorf("seed %d: %s (%s) failed, want %s", f.Seed, f.First.Name, f.First.Detail, want)
 }

@@ -22,66 +22,78 @@ import (
 // kept is the directory for a package's regression repros.
 const kept = "testdata/repros"
 
-// keptPass replays a scenario's regression repros and reports whether they pass. It ignores their digests, since a
-// fixed protocol runs differently.
-func keptPass(t testing.TB, s *scenario.Scenario, x scenario.Execution, request harness.Request) bool {
-	t.Helper()
-	names := harness.SavedFiles(kept, "*.json")
-	pass := true
-	for _, name := range names {
-		data, err := os.ReadFile(name)
-		must(t, err)
-		r, err := s.Catalog().ReadRepro(name, data)
-		must(t, err)
-		if r.Scenario != s.Name {
-			continue
-		}
-		p, err := r.Plan()
-		if err != nil {
-			t.Fatalf("%s no longer applies: %v", name, err)
-		}
-		o, err := p.Execute(x)
-		must(t, err)
-		if err := checkKept(t, r, o, request); err != nil {
-			t.Errorf("%s: %v", name, err)
-			pass = false
-		}
+// keptRepros returns the package's regression repros.
+func (c *call) keptRepros() harness.Cases {
+	return harness.Cases{Files: harness.SavedFiles(kept, "*.json"), Check: c.checkKeptRepro}
+}
+
+func (c *call) readRepro(file string) (*scenario.Repro, error) {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
 	}
-	return pass
+	return c.scenario.Catalog().ReadRepro(file, data)
 }
 
 // keptRuns is the number of runs in each step that looks for the failure of a regression case.
 const keptRuns = 40
 
-// checkKept returns the failure of a regression case, whose run now has the outcome o.
-func checkKept(t testing.TB, r *scenario.Repro, o *scenario.Outcome, request harness.Request) error {
-	ctx := context.Background()
-	recheck := hunt.Recheck{Repro: r, Run: o, Effort: search.Effort{Runs: keptRuns}}
-	d, saved, err := recheck.Driver(ctx, request.Known.For(t.Name()), scenario.Execution{Record: true})
+// checkKeptRepro returns the failure of a regression case, if the case belongs to the scenario.
+func (c *call) checkKeptRepro(ctx context.Context, file string) error {
+	r, err := c.readRepro(file)
+	if err != nil || r.Scenario != c.scenario.Name {
+		return err
+	}
+	d, saved, err := c.recheck(ctx, r, search.Effort{Runs: keptRuns})
 	if err != nil {
 		return fmt.Errorf("no longer applies: %w", err)
 	}
 	if saved.Exact.Outcome.Untested {
-		t.Logf("undecided: the kept run of seed %d no longer checks %q", r.Seed, r.Property)
+		c.t.Logf("undecided: the kept run of seed %d no longer checks %q", r.Seed, r.Property)
 	}
 	if r.Hunt == nil { // the case does not say how to recognize its failure
 		saved.Fresh = nil
 	}
+	return d.CheckKept(ctx, saved)
+}
+
+// recheck repeats the run of a repro, and returns the steps that look for its failure. It ignores the digest, since a fixed
+// protocol runs differently.
+func (c *call) recheck(ctx context.Context, r *scenario.Repro, effort search.Effort) (*driver.Driver, driver.Case, error) {
+	p, err := r.Plan()
+	if err != nil {
+		return nil, driver.Case{}, err
+	}
+	strict := c.strict || r.Hunt != nil && r.Hunt.Strict // Swarm may get a failure that only strict mode detects
+	o, err := execute(ctx, p, strict)
+	if err != nil {
+		return nil, driver.Case{}, err
+	}
+	recheck := hunt.Recheck{Repro: r, Run: o, Effort: effort, Watch: &stopper{ctx}}
+	d, saved, err := recheck.Driver(ctx, c.request.Known.For(c.t.Name()), scenario.Execution{Record: true, Strict: strict})
 	record := d.Report
 	d.Report = func(ctx context.Context, f *driver.Finding) error {
 		f.Summary = f.Symptom.Describe()
-		if f.IsSaved {
+		if f.IsSaved && c.request.Repro == "" { // a failing kept case would leave new files at every go test
 			return nil
 		}
 		if err := record(ctx, f); err != nil {
 			return err
 		}
-		dir := outputDir(t, r.Scenario)
-		f.Summary += "\nnew repro: " + filepath.Join(dir, "repro.json")
-		files, err := f.Detail.(*scenario.Outcome).ResultFiles()
-		return errors.Join(err, result.Save(dir, files))
+		return c.saveRun(f)
 	}
-	return d.CheckKept(ctx, saved)
+	return d, saved, err
+}
+
+// saveRun writes the files of a recorded finding, and names them in its summary.
+func (c *call) saveRun(f *driver.Finding) error {
+	dir := outputDir(c.t, c.scenario.Name)
+	f.Summary += "\nopen: " + filepath.Join(dir, "trace.html")
+	if !f.IsSaved {
+		f.Summary += "\nnew repro: " + filepath.Join(dir, "repro.json")
+	}
+	files, err := f.Detail.(*scenario.Outcome).ResultFiles()
+	return errors.Join(err, result.Save(dir, files))
 }
 
 // outputDir creates a directory for the files of a scenario's run, which outlives the test.
@@ -92,35 +104,29 @@ func outputDir(t testing.TB, name string) string {
 	return dir
 }
 
-// keptFaultsPass replays the test's cases in testdata/kept, which versions before 0.4.0 wrote, and reports whether they
-// pass. No trial describes such a run, so the driver could neither vary it nor match it with a known failure.
-func keptFaultsPass(t testing.TB, s *scenario.Scenario) bool {
-	t.Helper()
-	names, err := harness.KeptFiles(t.Name())
-	must(t, err)
-	pass := true
-	for _, name := range names {
-		k, faults, err := harness.ReadKept(name, fault.ByRole{})
-		if err == nil && k.Test != t.Name() {
-			continue
-		}
-		if err == nil {
-			err = harness.Applies(faults, s.Population())
-		}
-		if err != nil {
-			t.Fatalf("kept case %s: %v", name, err)
-		}
-		p, err := s.Plan(k.Seed)
-		must(t, err)
-		p.Config.Faults = []sim.Fault{faults}
-		o, err := p.Execute(scenario.Execution{Quick: true, Strict: true})
-		must(t, err)
-		if v := scenario.FirstFailed(o.Verdicts, sim.LimitReached); v.Name != "" {
-			t.Errorf("kept case %s: %v: %s: %s", name, v.Verdict, runs.CheckLabel(v.Name), v.Detail)
-			pass = false
-		}
+// checkKeptFaults returns the failure of a case in testdata/kept, which versions before 0.4.0 wrote. No trial describes such
+// a run, so the driver could neither vary it nor match it with a known failure.
+func (c *call) checkKeptFaults(ctx context.Context, file string) error {
+	k, faults, err := harness.ReadKept(file, fault.ByRole{})
+	if err != nil || k.Test != c.t.Name() {
+		return err
 	}
-	return pass
+	if err := harness.Applies(faults, c.scenario.Population()); err != nil {
+		return err
+	}
+	p, err := c.scenario.Plan(k.Seed)
+	if err != nil {
+		return err
+	}
+	p.Config.Faults = []sim.Fault{faults}
+	o, err := execute(ctx, p, c.strict)
+	if err != nil {
+		return err
+	}
+	if v := scenario.FirstFailed(o.Verdicts, sim.LimitReached); v.Name != "" {
+		return fmt.Errorf("%v: %s: %s", v.Verdict, runs.CheckLabel(v.Name), v.Detail)
+	}
+	return nil
 }
 
 func must(t testing.TB, err error) {

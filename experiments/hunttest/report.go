@@ -20,28 +20,6 @@ import (
 	"lightcone/sim"
 )
 
-// run runs a hunt with the known failures that the flags name, and logs how often each has occurred. If there are other
-// failures, it fails the test with their report.
-func run(t testing.TB, h *hunt.Hunt, request harness.Request) *hunt.Hunted {
-	t.Helper()
-	line := harness.NewProgress(t)
-	defer line.Start()()
-	h.Known = request.Known.For(t.Name())
-	h.KeepGoing = h.KeepGoing || request.WriteKnown != ""
-	h.Progress = func(d *hunt.Hunted) { d.Announce(line) }
-	found, err := h.Run()
-	must(t, err)
-	if text := found.KnownFailures(); text != "" {
-		t.Logf("%s", text)
-	}
-	if len(found.Failures) > 0 {
-		r := &reporter{t: t, request: request, found: found, swarm: h.Swarm, dir: outputDir(t, h.Scenario.Name)}
-		r.shrinker = hunt.Shrinker{Reruns: search.DefaultReruns, Execution: scenario.Execution{Record: true, Strict: h.Strict}}
-		t.Errorf("%v", r.explain(line))
-	}
-	return found
-}
-
 // reporter explains the failures of a hunt as `lightcone hunt` does.
 type reporter struct {
 	t        testing.TB
@@ -52,8 +30,14 @@ type reporter struct {
 	shrinker hunt.Shrinker
 }
 
-func (r *reporter) explain(line *progress.Line) error {
-	ctx, cancel := harness.WithinTimeout(context.Background(), r.t, harness.ReportShare)
+func (c *call) newReporter(h *hunt.Hunt, found *hunt.Hunted) *reporter {
+	r := &reporter{t: c.t, request: c.request, found: found, swarm: h.Swarm, dir: outputDir(c.t, h.Scenario.Name)}
+	r.shrinker = hunt.Shrinker{Reruns: search.DefaultReruns, Execution: scenario.Execution{Record: true, Strict: h.Strict}}
+	return r
+}
+
+func (r *reporter) explain(ctx context.Context, line *progress.Line) error {
+	ctx, cancel := harness.WithinTimeout(ctx, r.t, harness.ReportShare)
 	defer cancel()
 	triage := r.found.Ungrouped()
 	d, s := triage.Driver(r.shrinker, line, r.tell)
@@ -65,8 +49,9 @@ func (r *reporter) explain(line *progress.Line) error {
 	if f, differs := r.found.Nondeterministic(); differs {
 		return fmt.Errorf("%s, seed %d: %v\n    %s", r.found.Scenario.Name, f.Seed, f.First.Verdict, f.First.Detail)
 	}
-	if err != nil {
-		return err
+	if err != nil { // not wrapped, since a lack of time must not make a failure undecided
+		first := r.found.Failures[0]
+		return fmt.Errorf("seed %d: %s: %s\nnot explained: %v", first.Seed, first.First.Name, first.First.Detail, err)
 	}
 	others := slices.Concat(triage.Files(), r.found.AlsoFound("").Files)
 	shrunk, _ := e.Findings[0].Detail.(*hunt.Shrunk)
@@ -79,7 +64,7 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	repro := filepath.Join(r.dir, "repro.json")
 	shrunk, isMinimized := f.Detail.(*hunt.Shrunk)
 	if !isMinimized {
-		return fmt.Errorf("seed %d: %s\nrepro, not minimized: %s", f.Seed, f.Bug.Failures[0].Describe(), repro)
+		return fmt.Errorf("seed %d: %s\nrepro, not minimized: %s\n%s", f.Seed, f.Bug.Failures[0].Describe(), repro, confirmLine(r.t, repro))
 	}
 	why, err := r.shrinker.WithContext(ctx).Why(shrunk)
 	if err != nil {
@@ -98,24 +83,29 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 		summary.Next = append(summary.Next, rarity+"; lightcone hunt --reruns measures for longer")
 	}
 	switch {
-	case r.swarm:
+	case r.swarm && !r.request.Keep:
 		summary.Next = append(summary.Next, fmt.Sprintf("to keep this failure as a regression test, copy %s into %s", repro, kept))
 	case r.request.Keep:
-		file := filepath.Join(harness.PackageFolder(kept), fmt.Sprintf("%s-seed-%d.json", r.found.Scenario.Name, f.Seed))
+		name := r.found.Scenario.Name
+		if r.swarm { // Run may keep another failure with the same seed
+			name += "-swarm"
+		}
+		file := filepath.Join(harness.PackageFolder(kept), fmt.Sprintf("%s-seed-%d.json", name, f.Seed))
 		must(r.t, os.MkdirAll(filepath.Dir(file), 0o755))
 		must(r.t, result.SaveFile(file, shrunk.Outcome.Repro().JSON()))
 		summary.Next = append(summary.Next, "kept: "+file)
 	default:
 		summary.Next = append(summary.Next, "keep: "+replay+" --sim.keep")
 	}
+	summary.Next = append(summary.Next, confirmLine(r.t, repro))
 	f.Summary = strings.TrimSpace(summary.String())
 	return nil
 }
 
-// requireChecked fails the test if a hunt without a failure has still not passed.
-func requireChecked(t testing.TB, found *hunt.Hunted) {
-	t.Helper()
+// requireChecked returns an error if a hunt without a failure has still not passed.
+func requireChecked(found *hunt.Hunted) error {
 	if scenario.Failed(found.Verdict()) {
-		t.Errorf("%s: %v, want runs that can be checked: %q", found.Scenario.Name, found.Verdict(), found.Notes())
+		return fmt.Errorf("%s: %v, want runs that can be checked: %q", found.Scenario.Name, found.Verdict(), found.Notes())
 	}
+	return nil
 }

@@ -1,10 +1,10 @@
 package hunttest
 
 import (
+	"context"
 	"testing"
 
 	"lightcone/experiments/hunt"
-	"lightcone/experiments/scenario"
 	"lightcone/internal/harness"
 	"lightcone/internal/harness/supervise"
 	"lightcone/protocols/declare"
@@ -14,7 +14,8 @@ import (
 // random settings, and fails the test with a summary of the first failure, minimized. The repro and the diagrams are
 // saved in a directory that outlives the test.
 //
-// Swarm first replays the scenario's repros in testdata/repros, which must pass.
+// Swarm first replays the scenario's repros in testdata/repros, which must pass. The flags -sim.runs and -sim.hunt
+// override runs.
 func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 	t.Helper()
 	if runs < 1 {
@@ -25,15 +26,15 @@ func Swarm(t testing.TB, file string, runs int, protocols ...declare.Protocol) {
 	defer supervisor.Finish()
 	defer supervisor.Recover()
 	superviseRuns(supervisor, s.Catalog(), nil)
-	request, err := harness.ReadFlags()
-	must(t, err)
-	if !keptPass(t, s, scenario.Execution{Quick: true}, request) {
-		return
+	c := &call{t: t, request: harness.HunttestSwarm.Read(t), scenario: s}
+	search := func(ctx context.Context) error {
+		t.Helper()
+		seeds := c.request.Seeds(runs)
+		found, err := c.hunt(ctx, &hunt.Hunt{Scenario: s, First: seeds.First, Last: seeds.Last, Swarm: true})
+		if err == nil {
+			c.logPass(found)
+		}
+		return err
 	}
-	found := run(t, &hunt.Hunt{Scenario: s, First: 1, Last: uint64(runs), Swarm: true}, request)
-	if len(found.Failures) > 0 {
-		return
-	}
-	requireChecked(t, found)
-	t.Logf("%v\n%s", found.Novelty, found.Worth())
+	run(t, c.request, harness.Front{Replay: c.replayRepro, Kept: []harness.Cases{c.keptRepros()}, Search: search})
 }
