@@ -72,7 +72,18 @@ func (a *ambient) enter(id NodeID) {
 	if r.isDictated() { // a model checker needs a handler to depend on nothing but its state
 		a.orderKey = mix(uint64(id))
 	}
-	runtime.SimSwap(runtime.SimContext{World: a, MapSeed: a.orderKey, InHandler: true})
+	runtime.SimSwap(runtime.SimContext{World: a, MapSeed: a.orderKey, InHandler: true, Clock: a.clock()})
+}
+
+// clock identifies the running node's monotonic clock. Each incarnation has its own, so a time that was persisted before
+// a restart counts as encoded, like one from another node.
+func (a *ambient) clock() uint16 {
+	n := &a.w.nodes[a.node]
+	if n.rand.isDictated() { // the untimed search copies and renames states, so a time must not refer to its node
+		return 0
+	}
+	number := uint64(a.node) + uint64(n.incarnation)*uint64(len(a.w.nodes))
+	return uint16(1 + number%runtime.SimClocks)
 }
 
 // leave starts the code between handlers. Its map order is fixed, so a property words a failure alike in all runs.

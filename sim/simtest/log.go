@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"lightcone/internal/host/retest"
 	"lightcone/internal/search"
 	"lightcone/sim"
 )
@@ -37,6 +38,7 @@ func (r *logRouter) Write(p []byte) (int, error) {
 	if !r.used.Load() { // a store for each line would make the cores contend
 		r.used.Store(true)
 	}
+	retest.Logged(p)
 	if r.recording.Load() > 0 {
 		if run, ok := r.runs.Load(goroutineID()); ok {
 			run.(*runLog).write(p)

@@ -84,3 +84,24 @@ func TestMainReplaysInANewProcess(t *testing.T) {
 	require.NotContains(t, out, "nondeterminism")
 	require.Equal(t, 4, strings.Count(out, "replay:"), out)
 }
+
+func TestMainReportsExitWithSeedAndMessage(t *testing.T) {
+	reports := strings.Split(testLibraries(t, false, "-run=TestExit$"), "=== RUN   TestExit/")[1:]
+	require.Len(t, reports, 8)
+	for _, report := range reports {
+		require.Contains(t, report, "--sim.seed=")
+		if strings.HasPrefix(report, "silent") {
+			require.Contains(t, report, "os.Exit(0) on n1")
+		} else {
+			require.Contains(t, report, "os.Exit(1) after logging: cannot happen")
+		}
+	}
+	require.NotContains(t, testLibraries(t, false, "-run=TestExitAfterRuns"), "panic")
+}
+
+func TestMainNamesTheSeedOfOtherFailures(t *testing.T) {
+	for name, message := range map[string]string{"unlock": "unlocked mutex", "overflow": "stack overflow", "outer": "cannot happen"} {
+		out := testLibraries(t, false, "-run=TestSeed7/"+name)
+		require.Regexp(t, `(?s)`+message+`.*seed 7 fails.*replay: go test`, out)
+	}
+}

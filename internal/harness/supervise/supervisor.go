@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"lightcone/internal/harness"
 	"lightcone/internal/search/pool"
 	"lightcone/sim"
 )
@@ -39,6 +40,7 @@ const (
 type Supervisor struct {
 	t            testing.TB
 	mark         failureMark
+	repeatLine   func() string // for a fatal error, after which no code can ask for the run's Origin
 	failedBefore bool
 	unwound      bool // the halt has cut the harness short, and not only runs whose results it no longer needed
 
@@ -61,6 +63,7 @@ func Start(t testing.TB) *Supervisor {
 		finished: make(chan struct{}),
 		running:  map[*task]bool{},
 	}
+	s.repeatLine = sync.OnceValue(func() string { return harness.RepeatLine(t) })
 	s.failedBefore = s.mark.swap(false)
 	go s.watch(time.NewTicker(tick))
 	return s

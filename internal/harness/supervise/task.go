@@ -31,6 +31,7 @@ type task struct {
 	poll        uint64 // see pollEvery
 	ignoresMark bool   // the test had failed before the run
 	goroutine   string
+	label       label
 	isStopping  bool // the probe has ended the goroutine
 
 	steps atomic.Uint64
@@ -45,6 +46,8 @@ type task struct {
 }
 
 func (k *task) run() {
+	k.label.attach(k.Seed, k.supervisor.repeatLine)
+	defer k.label.detach()
 	hasReturned := false
 	defer func() {
 		k.panicValue = recover()
@@ -74,7 +77,7 @@ func (k *task) end(how ending, stack string) {
 }
 
 func (k *task) shouldStop() bool {
-	return k.supervisor.halted.Load() || !k.ignoresMark && k.supervisor.mark.isSet()
+	return k.supervisor.halted.Load() || k.label.hasFailed() || !k.ignoresMark && k.supervisor.mark.isSet()
 }
 
 // Wants declines all events, which keeps the engine on its fast paths.

@@ -8,7 +8,11 @@ const HandlersTag = "lightcone_handlers"
 var Handlers = Patch{
 	name:  "handlers",
 	edits: handlerEdits,
-	added: map[string]string{"runtime/sim_handler.go": "runtime_handler.go.txt"},
+	added: map[string]string{
+		"runtime/sim_handler.go": "runtime_handler.go.txt",
+		"runtime/sim_failure.go": "runtime_failure.go.txt",
+		"time/sim_handler.go":    "time_handler.go.txt",
+	},
 }
 
 const (
@@ -19,10 +23,11 @@ const (
 
 var handlerEdits = []edit{
 	// The context belongs to a goroutine, and moves to a coroutine such as that of a sim.Script.
-	field("runtime/runtime2.go", "g", "sim SimContext; simWarn func(string)"),
-	first("runtime/proc.go", "gdestroy", "gp.sim = SimContext{}; gp.simWarn = nil"),
-	replace("runtime/coro.go", "coroswitch_m", "bubble := gp.bubble", "sim, simWarn := gp.sim, gp.simWarn; $0"),
-	replace("runtime/coro.go", "coroswitch_m", "setGNoWB(&mp.curg, gnext)", "gnext.sim, gnext.simWarn = sim, simWarn; $0"),
+	field("runtime/runtime2.go", "g", "sim SimContext; simWarn func(string); simRun *SimRun; simLog []byte"),
+	first("runtime/proc.go", "gdestroy", "gp.sim = SimContext{}; gp.simWarn = nil; gp.simRun = nil; gp.simLog = nil"),
+	replace("runtime/coro.go", "coroswitch_m", "bubble := gp.bubble", "sim, simWarn, simRun, simLog := gp.sim, gp.simWarn, gp.simRun, gp.simLog; $0"),
+	replace("runtime/coro.go", "coroswitch_m", "setGNoWB(&mp.curg, gnext)",
+		"gnext.sim, gnext.simWarn, gnext.simRun, gnext.simLog = sim, simWarn, simRun, simLog; $0"),
 
 	// Maps and select. Compiled code calls rand for a map's hash seed, so its other callers must move elsewhere.
 	first("runtime/rand.go", "rand", "return getg().sim.MapSeed }; func simRealRand() uint64 {"),
@@ -73,15 +78,41 @@ var handlerEdits = []edit{
 	replace("sync/oncefunc.go", "", "f: f,", "$0 once: Once{shared: runtime.SimShared()},").times(3),
 	first("sync/once.go", "Once.doSlow", "if runtime.SimActive() && (o.shared || runtime.SimIsStatic(&o.shared)) { defer runtime.SimSwap(runtime.SimDetach()) }"),
 
-	// The clock. The time is in UTC, so that a run does not depend on the machine's zone.
-	first("time/time.go", "Now", "if runtime.SimActive() { wall, mono := runtime.SimNow(); t := Unix(runtime.SimEpoch, wall).UTC(); t.setMono(mono); return t }"),
+	// The clock.
+	first("time/time.go", "Now", "if runtime.SimActive() { return simNow() }"),
 	first("time/time.go", "Since", "if runtime.SimActive() { return Now().Sub(t) }"),
 	first("time/time.go", "Until", "if runtime.SimActive() { return t.Sub(Now()) }"),
+	field("time/zoneinfo.go", "Location", "simClock int"),
+	replace("time/time.go", "", "t.wall&u.wall&hasMonotonic != 0", "$0 && simSameClock(t, u)").times(5),
+	first("time/time.go", "Time.stripMono", "if simClockOf(*t) != 0 { t.loc = nil }"),
+	replace("time/time.go", "", "func (t Time) Location() *Location {", "$0 if simClockOf(t) != 0 { return UTC };"),
+
+	// Failures that would name no seed.
+	first("os/proc.go", "Exit", "if runtime.SimInRun() { panic(runtime.SimExit(code)) }"),
+	first("runtime/panic.go", "gorecover", "if !simMayRecover(sys.GetCallerPC()) { return nil }"),
+	declare("runtime/panic.go", `const simModule = "`+modulePath+`"`),
+	first("runtime/panic.go", "dopanic_m", "simPrintRun()"),
+	first("testing/testing.go", "common.Fail", "if c.parent != nil { runtime.SimNoteFailure() }"),
+
+	// The reason for an os.Exit. A logger that discards its output formats nothing, so each Fatal needs an edit too.
+	replace("log/log.go", "Logger.output", "*buf = appendOutput(*buf)", "simHeader := len(*buf); $0"),
+	replace("log/log.go", "Logger.output", "l.out.Write(*buf)", "$0; runtime.SimLogged((*buf)[simHeader:])"),
+	keepMessage("Fatal", "Append(nil, v...)"),
+	keepMessage("Fatalf", "Appendf(nil, format, v...)"),
+	keepMessage("Fatalln", "Appendln(nil, v...)"),
+	keepMessage("Logger.Fatal", "Append(nil, v...)"),
+	keepMessage("Logger.Fatalf", "Appendf(nil, format, v...)"),
+	keepMessage("Logger.Fatalln", "Appendln(nil, v...)"),
 
 	// What cannot repeat is reported.
 	first("runtime/proc.go", "newproc", "simWarnOfGoroutine(fn)"),
 	first("runtime/time.go", "newTimer", `simWarn("sets a timer on the real clock")`),
 	first("runtime/time.go", "timeSleep", `simWarn("sleeps on the real clock")`),
+}
+
+// keepMessage makes a function of package log pass its message to os.Exit. format is a call to package fmt.
+func keepMessage(function, format string) edit {
+	return replace("log/log.go", function, "os.Exit(1)", "runtime.SimLogged(fmt."+format+"); $0")
 }
 
 // ifShared returns a statement that applies if a run uses a shared generator.

@@ -7,3 +7,6 @@ const Patched = false
 
 // OnWarning does nothing without the patch.
 func OnWarning(func(what string)) {}
+
+// Logged does nothing without the patch.
+func Logged([]byte) {}

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"lightcone/sim"
 )
@@ -90,6 +91,9 @@ func unshare(v reflect.Value) {
 		}
 		v.Set(m)
 	case reflect.Struct:
+		if t, ok := reflect.TypeAssert[time.Time](v); ok {
+			v.Set(reflect.ValueOf(t.Round(0))) // every encoding drops the monotonic reading
+		}
 		for i := range v.NumField() {
 			unshare(v.Field(i))
 		}
