@@ -19,6 +19,8 @@ import (
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
+
+	"lightcone/internal/host/build"
 )
 
 //go:embed _adapter/*
@@ -84,17 +86,13 @@ func Write(c Config) (_ *Result, err error) {
 	return r, os.CopyFS(c.Dir, files)
 }
 
-// checker is the only third-party module that lightcone's test packages need. It is not code under test, and they do not
-// compile with its older versions.
-const checker = "github.com/anishathalye/porcupine"
-
 // writeModule writes go.mod, go.sum and, inside a workspace, go.work.
 func writeModule(c Config, h *host, mod *modfile.File, r *Result) error {
 	pins, err := h.pins(c.Dir)
 	if err != nil {
 		return err
 	}
-	unpinned := []string{c.Lightcone.Path, checker, mod.Module.Mod.Path}
+	unpinned := []string{c.Lightcone.Path, build.Checker, mod.Module.Mod.Path}
 	pins = slices.DeleteFunc(pins, func(p Pin) bool { return slices.Contains(unpinned, p.Path) })
 	r.Pinned = len(pins) - 1 // the host is no dependency
 	overridden, err := setPins(mod, append(pins, c.Lightcone))

@@ -8,6 +8,8 @@ import (
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
+
+	"lightcone/internal/host/build"
 )
 
 // Pin fixes the code of one module, whichever version of it Go selects.
@@ -18,7 +20,7 @@ type Pin struct {
 }
 
 // pinMark tells our replace directives from the user's.
-const pinMark = "// pinned by lightcone"
+const pinMark = build.PinMark
 
 func isPin(r *modfile.Replace) bool {
 	return slices.ContainsFunc(r.Syntax.Suffix, func(c modfile.Comment) bool { return strings.TrimSpace(c.Token) == pinMark })

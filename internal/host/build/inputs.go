@@ -30,6 +30,8 @@ type Inputs struct {
 	Files    []string
 	Settings []string // as name=value
 	SDK      SDK
+	// HasPins says that a build for [Handlers] has compared its dependencies with those of an enclosing module.
+	HasPins bool
 
 	// stamps covers Files, and the other paths whose change could select different files: folders, go.mod files, and the
 	// files that build constraints exclude.
@@ -83,23 +85,39 @@ type listedPackage struct {
 	EmbedFiles, IgnoredGoFiles, Imports                                            []string
 }
 
+// files returns the names of the files that a build reads.
+func (p *listedPackage) files() []string {
+	return slices.Concat(p.GoFiles, p.CgoFiles, p.CFiles, p.CXXFiles, p.MFiles, p.HFiles, p.FFiles, p.SFiles, p.SysoFiles, p.EmbedFiles)
+}
+
 type listedModule struct {
-	Path, Version, GoMod, GoVersion string
-	Replace                         *listedModule
+	Path, Version, Dir, GoMod, GoVersion string
+	Main                                 bool
+	Replace                              *listedModule
 }
 
 // list returns a command that lists the package and its dependencies. It leaves their errors for the build to report.
 func (b *builder) list(ctx context.Context, format string) *exec.Cmd {
 	args := []string{"list", "-e", "-deps", format, fmt.Sprint("-test=", b.Kind.isTest())}
-	return b.tools.Go(ctx, slices.Concat(args, b.selection(), b.Package)...)
+	flags := slices.DeleteFunc(b.selection(), func(f string) bool { return f == FuzzFlag }) // only go test has it
+	return b.tools.Go(ctx, slices.Concat(args, flags, b.Package)...)
 }
 
 func (b *builder) listPackages(ctx context.Context) ([]listedPackage, error) {
+	return decodePackages(b.list(ctx, listFormat()))
+}
+
+// listFormat returns the flag with which go list prints a listedPackage.
+func listFormat() string {
 	var fields []string
 	for f := range reflect.TypeFor[listedPackage]().Fields() {
 		fields = append(fields, f.Name)
 	}
-	out, err := Output(b.list(ctx, "-json="+strings.Join(fields, ",")))
+	return "-json=" + strings.Join(fields, ",")
+}
+
+func decodePackages(list *exec.Cmd) ([]listedPackage, error) {
+	out, err := Output(list)
 	if err != nil {
 		return nil, err
 	}
@@ -132,6 +150,11 @@ func (b *builder) readInputs(ctx context.Context) (*Inputs, error) {
 		return b.readInputs(ctx)
 	}
 	in.SDK = sdk
+	if b.Kind == Handlers {
+		if in.HasPins, err = b.checkPins(ctx, packages); err != nil {
+			return nil, err
+		}
+	}
 	parts := map[string]string{} // the hash or the version of each input, by a name that is the same on every machine
 	for _, p := range packages {
 		switch module := cmp.Or(p.Module.Replace, &p.Module); {
@@ -156,8 +179,7 @@ func (b *builder) readPackage(p *listedPackage, in *Inputs, parts map[string]str
 	for _, name := range p.IgnoredGoFiles {
 		in.watch(filepath.Join(p.Dir, name))
 	}
-	names := slices.Concat(p.GoFiles, p.CgoFiles, p.CFiles, p.CXXFiles, p.MFiles, p.HFiles, p.FFiles, p.SFiles, p.SysoFiles, p.EmbedFiles)
-	for _, name := range names {
+	for _, name := range p.files() {
 		if filepath.IsAbs(name) { // the go command has generated it, as the main file of a test
 			continue
 		}

@@ -13,34 +13,43 @@ import (
 	"lightcone/internal/host/patch"
 )
 
-// RunningTest builds the running test again, with the same settings. r.Dir is the directory of its package, and r.Package
-// and r.Name are ignored.
+// RunningTest builds the running test again, with the same settings. r.Package has the directory of its package, or is
+// nil if that is r.Dir. r.Name is ignored.
 func RunningTest(ctx context.Context, r Request) (*Binary, error) {
 	self, ok := debug.ReadBuildInfo()
 	if !ok {
-		return nil, errors.New("the test binary has no build information: build it with go test")
+		return nil, errNoBuildInfo
 	}
-	r.Package = []string{"."}
-	r.Name = filepath.Base(r.Dir) + ".test"
+	if r.Package == nil {
+		r.Package = []string{"."}
+	}
+	r.Name = filepath.Base(absolute(r.Dir, r.Package[0])) + ".test"
 	if runtime.GOOS == "windows" {
 		r.Name += ".exe"
 	}
+	binary, err := Build(ctx, r.like(self))
+	if err != nil {
+		return nil, fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
+	}
+	return binary, sameCode(self, binary.Path)
+}
+
+var errNoBuildInfo = errors.New("the test binary has no build information: build it with go test")
+
+// like returns the request with the settings that a binary has recorded.
+func (r Request) like(self *debug.BuildInfo) Request {
 	r.Flags = append([]string{"-tags=", "-race=false"}, r.Flags...) // the command line may have overridden GOFLAGS
 	for _, s := range self.Settings {
 		switch {
 		case s.Key == "-tags":
 			r.Flags = append(r.Flags, "-tags="+strings.TrimPrefix(s.Value, patch.HandlersTag))
-		case s.Key == "-ldflags", s.Key == "-race", r.Kind == Handlers && (s.Key == "-gcflags" || s.Key == "-trimpath"):
+		case s.Key == "-ldflags", s.Key == "-race", r.Kind == Handlers && (s.Key == "-gcflags" || s.Key == "-asmflags" || s.Key == "-trimpath"):
 			r.Flags = append(r.Flags, s.Key+"="+s.Value)
-		case strings.HasPrefix(s.Key, "GO"), s.Key == "CGO_ENABLED":
+		case strings.HasPrefix(s.Key, "GO"), strings.HasPrefix(s.Key, "CGO_"):
 			r.Env = append(r.Env, s.Key+"="+s.Value)
 		}
 	}
-	binary, err := Build(ctx, r)
-	if err != nil {
-		return nil, fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
-	}
-	return binary, sameCode(self, binary.Path)
+	return r
 }
 
 // sameCode returns an error if the patched binary has another package or other dependencies than the running one.

@@ -5,7 +5,6 @@ package retest
 import (
 	"context"
 	"flag"
-	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -35,27 +34,24 @@ func WithPatch() error {
 		return nil
 	}
 	start := time.Now()
-	flags, err := coverFlags()
+	binary, err := rebuild(context.Background())
 	if err != nil {
 		return err
 	}
-	binary, err := build.RunningTest(context.Background(), build.Request{
-		Kind:  build.Handlers,
-		Dir:   harness.PackageDir,
-		Flags: flags,
-		Slow: func() {
-			fmt.Fprintln(os.Stderr, "simtest: building this test with a seeded runtime; the first build takes about a minute, and later ones are cached")
-		},
-	})
-	if err != nil {
-		return err
+	if isDebugged() {
+		return debuggerError(binary.Path)
 	}
 	if err := os.Chdir(harness.PackageDir); err != nil {
 		return err
 	}
 	timeout, _ := time.ParseDuration(testFlag("timeout")) // package flag has formatted it
 	timeout = timeoutAfter(time.Since(start), timeout)
-	return replaceProcess(binary.Path, argumentsWith("-test.timeout="+timeout.String()))
+	flags := []string{"-test.timeout=" + timeout.String()}
+	if binary.HasPins {
+		// Go's test cache ignores files outside the module, so a cached pass would hide stale pins. It needs this log.
+		flags = append(flags, "-test.testlogfile=")
+	}
+	return replaceProcess(binary.Path, argumentsWith(flags...))
 }
 
 // timeoutAfter returns the timeout that a build leaves. The go command kills a test a minute after its timeout, counted from
