@@ -27,7 +27,7 @@ CONCURRENT   = $$(go list -f '{{range .GoFiles}}{{$$.ImportPath}}/{{.}} {{end}}{
                tr ' ' '\n' | sed "s,^$$(go list -m)/,./," | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published explore relations recovery coverage calibration claims maelstrom study-commands studies tutorial mutants corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-programs bench-simpy rename figures clean harnesses debugger next-go $(HARNESSES)
+.PHONY: help checks release-check run hunt bugs swarm alarms test long large check lint api fixes published disguises explore relations recovery coverage calibration claims maelstrom study-commands studies tutorial mutants corpus rare-window real-services race browser axe cluster portability notebooks fuzz dist install-check bench bench-hunt bench-programs bench-simpy rename figures clean harnesses debugger next-go $(HARNESSES)
 
 help: ## list the main targets
 	@awk -F ': ## ' '/^[a-z-]+: ## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -130,6 +130,10 @@ fixes: ### check that replay confirms the fixes of ten planted bugs, and rejects
 published: ### measure simtest.Hunt on ten published bugs, and hunt their fixed protocols for two to five minutes each (35 CPU minutes)
 	go test -count=1 -timeout 0 -v -run 'Published' ./sim/simtest -published
 
+disguises: ### hunt the published protocols with unrelated timers and other changes that must not affect the verdict (20 CPU minutes)
+	go test -count=1 -timeout 0 -v -run Disguised ./sim/simtest -disguises
+	go test -count=1 -timeout 0 -v -run 'Disguised/.*/plain' ./sim/simtest -disguises -under-main
+
 explore: ### measure the untimed model checker on the published bugs and Raft, and against Spin if it is installed (ten CPU minutes)
 	LIGHTCONE_LONG=1 go test -count=1 -timeout 0 -v -run 'Published|Generated|TwoPhase' ./sim/explore -published
 	go test -run '^$$' -bench Spin -benchtime 1x ./sim/explore
@@ -191,7 +195,7 @@ rare-window: ### hunt a bug that needs a power failure between two system calls 
 
 # The long measurements of real systems are not checks; make harnesses lists them.
 CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
-          swarm alarms large fixes published explore relations recovery coverage calibration claims study-commands real-services \
+          swarm alarms large fixes published disguises explore relations recovery coverage calibration claims study-commands real-services \
           maelstrom mutants corpus debugger next-go rare-window \
           subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-alarms
 release-check: ## run all full checks, or those in CHECKS, and list the result of each (many CPU hours)

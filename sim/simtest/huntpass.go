@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim/brief"
@@ -34,7 +35,7 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	if h.request.Hunt == 0 && !h.request.OneSeed {
 		text += "; --sim.hunt=5m searches for longer"
 	}
-	h.t.Logf("%s\n%s", text, strings.Join(h.extent(tally), "\n"))
+	harness.LogPass(h.t, text, h.extent(tally))
 	return nil
 }
 
