@@ -34,7 +34,7 @@
 //
 // All other types serve one of these users:
 //
-//   - A protocol with more needs. Optional methods of a process: [Cloner], [StatusReporter], [Monitor], [Operable],
+//   - A protocol with more needs. Optional methods of a process: [Cloner], [StatusReporter], [Monitor], [Operable], [Reconfigurable],
 //     [Versioned], [Observable], [Wrapper], [Reseeder], [WordReceiver] and [Supervised]. Of a message: [Typed] and
 //     [Sizer]. Values that a handler gets: [Torn], [Down] and [Words]. Straight-line code: [Line]. Properties: [Mode] and
 //     [Memory]. The web page: [Inspector], [InspectOnly], [State], [Field], [Log] and [LogEntry].

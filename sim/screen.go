@@ -11,10 +11,11 @@ type screener interface {
 }
 
 // Excused reports whether a node need not reach the goal of a liveness property, because simtest.Hunt keeps it down, lying
-// or cut off for the rest of the run (see simtest.LastingFaults). A property that waits for every node should skip such nodes.
+// or cut off for the rest of the run (see simtest.LastingFaults), or because it is not a member (see [Reconfigurable]).
+// A property that waits for every node should skip such nodes.
 func (v View) Excused(id NodeID) bool {
 	s := v.w.faults.screener
-	return s != nil && s.Excuses(id)
+	return s != nil && s.Excuses(id) || v.isOutsider(id)
 }
 
 // screened reports whether a screener has dealt with an action. It is generic so that a world without a screener does not

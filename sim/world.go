@@ -138,6 +138,8 @@ type World struct {
 	status    runStatus     // run.go
 	strict    strictness    // strict.go
 	slow      slowPaths
+
+	settings []setting // see OneOf
 }
 
 // slowPaths says which optional work the run needs, so that a run without any pays for one test instead of several.

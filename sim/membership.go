@@ -1,0 +1,31 @@
+package sim
+
+import "slices"
+
+// Reconfigurable is a process of a cluster that nodes can join and leave. [View.Excused] reports the nodes that are not
+// members, so that liveness properties do not wait for them.
+type Reconfigurable interface {
+	// Membership returns the members as this node knows them, or nil if it knows none. A later membership has a higher
+	// version, such as the index of the last applied entry. It must not change the process.
+	Membership() (version uint64, members []NodeID)
+}
+
+// isOutsider reports whether the latest membership lacks a node. A node that has been removed may never learn of it.
+func (v View) isOutsider(id NodeID) bool {
+	if _, ok := v.Process(id).(Reconfigurable); !ok {
+		return false
+	}
+	var latest []NodeID
+	var highest uint64
+	for other := range NodeID(v.Nodes()) {
+		p, ok := v.Process(other).(Reconfigurable)
+		if !ok {
+			continue
+		}
+		if version, members := p.Membership(); members != nil && (latest == nil || version > highest) {
+			latest = members
+			highest = version
+		}
+	}
+	return latest != nil && !slices.Contains(latest, id)
+}
