@@ -38,15 +38,26 @@ func (r *Run) handlers() (all []*handler) {
 	lastKnown := r.past()
 	latest := map[sim.NodeID]*handler{}
 	senders := map[uint64]*handler{}
+	writers := map[uint64]*handler{}
+	synced := map[sim.NodeID]*trace.Event{} // the latest write that has become durable
 	for i := range r.Trace.Events {
 		e := &r.Trace.Events[i]
 		h := latest[e.Node]
+		switch write := synced[e.Node]; {
+		case e.Kind == sim.Persist:
+			writers[e.ID] = h
+		case e.Kind == sim.Durable:
+			synced[e.Node] = e
+		case e.Kind == sim.Send && h != nil && h.Time < e.Time && write != nil && write.Time == e.Time:
+			h = writers[write.Link] // the message has waited for that write, while other handlers ran
+		}
 		switch s, isEffect := effects[e]; {
 		case e.Kind.Handler():
 			h = &handler{Event: e, cause: senders[e.Link], concurrent: i > lastKnown[e.Node], changes: r.Watcher.changes[e.ID]}
 			latest[e.Node] = h
 			all = append(all, h)
 		case h == nil:
+		case e.Kind == sim.Send && followsRequest(r.Trace.Events, i):
 		case e.Kind == sim.Send:
 			h.sends = append(h.sends, e)
 			senders[e.ID] = h
@@ -61,6 +72,17 @@ func (r *Run) handlers() (all []*handler) {
 		h.pattern = r.patternOf(h)
 	}
 	return all
+}
+
+// followsRequest reports whether the i-th event is the message with which an operator's request reaches its node. No handler
+// has sent that message.
+func followsRequest(events []trace.Event, i int) bool {
+	e := &events[i]
+	if i == 0 || e.From != e.To {
+		return false
+	}
+	previous := &events[i-1]
+	return previous.Kind == sim.Custom && previous.Node == e.From && previous.Time == e.Time
 }
 
 // dropCounters removes the changes of variables that only count ticks. A heartbeat that resets one changes no state.
