@@ -40,6 +40,9 @@ type attack struct {
 
 	interferences []interference // for each of Style.picked
 
+	holders       []sim.NodeID // of Style.Chased
+	awaitsLasting bool         // see operator.timesLasting
+
 	outage sim.Action // see Style.outageAt; nil until it begins
 
 	// These have an entry for each node, if the run needs them.
@@ -91,11 +94,15 @@ func (a *attack) start(c *sim.Control) {
 		}
 		a.makeMove(c, m, target)
 	}
-	if s.Minority != nil {
+	a.awaitsLasting = s.operator.timesLasting
+	if s.Minority != nil && !a.awaitsLasting {
 		c.Later(s.lastingAt, step(a.beginLasting))
 	}
 	if s.outageAt > 0 {
 		c.Later(s.outageAt, step(a.beginOutage))
+	}
+	if s.operator.operations != nil {
+		a.planOperation(c)
 	}
 	a.begin(c)
 }
@@ -121,6 +128,9 @@ func (a *attack) begin(c *sim.Control) {
 	a.interferences = make([]interference, len(s.picked))
 	if a.lastSent != nil || s.reactions != nil || s.picked != nil || a.Wants(sim.Persist) {
 		c.Arm(a)
+	}
+	if s.Chased != "" {
+		a.chase(c)
 	}
 	if s.opening {
 		a.nextPhase(c)

@@ -26,6 +26,14 @@ type census struct {
 	windows map[window]bool
 	follows map[[2]string]bool // a handler has sent the first type, and later the second
 
+	held         map[sim.NodeID]string // the roles in the current run
+	soleRoles    map[string]bool       // see endRun
+	firstHolders map[string]sim.NodeID
+	sharedRoles  map[string]bool // those that different nodes have held
+
+	panics    int
+	lastPanic string
+
 	writes      bool
 	falsifiable bool
 	initKeys    map[string]bool // the keys that are written at time 0
@@ -44,6 +52,11 @@ func newCensus() *census {
 		windows:  map[window]bool{},
 		follows:  map[[2]string]bool{},
 		initKeys: map[string]bool{},
+
+		firstHolders: map[string]sim.NodeID{},
+		sharedRoles:  map[string]bool{},
+		held:         map[sim.NodeID]string{},
+		soleRoles:    map[string]bool{},
 	}
 }
 
@@ -91,7 +104,32 @@ func (c *census) Observe(e *sim.Event) {
 		}
 	case sim.BadgeSet:
 		c.roles[e.Role] = true
+		c.held[e.Node] = e.Role
+		first, isKnown := c.firstHolders[e.Role]
+		if !isKnown {
+			c.firstHolders[e.Role] = e.Node
+		} else if first != e.Node {
+			c.sharedRoles[e.Role] = true
+		}
 	}
+}
+
+// endRun records how a run has ended, and the roles that only one node holds by then.
+func (c *census) endRun(r *sim.Result) {
+	if e, ok := r.Err.(*sim.Error); ok && r.Verdict == sim.Panicked {
+		c.panics++
+		c.lastPanic = e.What
+	}
+	holders := map[string]int{}
+	for _, role := range c.held { //det:ok the order does not change a count
+		holders[role]++
+	}
+	for role, count := range holders { //det:ok each role has its own entry
+		if count == 1 && role != "" {
+			c.soleRoles[role] = true
+		}
+	}
+	clear(c.held)
 }
 
 func (c *census) allTimers() []time.Duration {

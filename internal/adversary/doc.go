@@ -6,7 +6,8 @@
 //
 // Most runs are short. A run consists of phases about as long as the protocol's timers. A phase begins with a move: a new
 // partition, a crash or a clock jump. Most runs also block or hold a few message types on some links, anew in each phase.
-// Some runs react to a message type, for example by restarting its sender at once.
+// Some runs react to a message type, for example by restarting its sender at once, and some cut off each new leader.
+// A run also has its own values for the protocol's settings, and requests some of its operations.
 //
 // A model can request further [Faults], such as pauses and lies, and can bound delays and drift. Runs then go to the edges of
 // those bounds. What is no action, such as the speed of the disks, is in a style's [Noise] and [Conditions].

@@ -26,6 +26,9 @@ func (m *Model) largestMinority(servers int) int {
 func (p *Profile) addLasting(s *Style, r *sim.Rand) {
 	candidates := slices.DeleteFunc(slices.Clone(p.servers), func(id sim.NodeID) bool { return slices.Contains(p.model.NeverCrash, id) })
 	size := min(p.model.largestMinority(len(p.servers)), len(candidates))
+	if p.reconfigures { // a change of membership may leave as few as three voters
+		size = min(size, 1)
+	}
 	if size == 0 {
 		return
 	}
@@ -129,7 +132,11 @@ func (g *Guard) chooseLasting(v sim.View) {
 			impaired++
 		}
 	}
-	if lasting != nil && impaired <= g.model.largestMinority(servers) {
+	most := g.model.largestMinority(servers)
+	if hasMembership(v) { // as in addLasting
+		most = min(most, 1)
+	}
+	if lasting != nil && impaired <= most {
 		g.Lasting = lasting
 		g.excused = excused
 		g.Seen |= LastingFaults
@@ -147,4 +154,16 @@ func (g *Guard) willBeHealthy(v sim.View, id sim.NodeID) bool {
 		return !m.NoRestarts && m.Recovering == nil
 	}
 	return m.Recovering == nil || !m.Recovering(v, id)
+}
+
+// hasMembership reports whether nodes can join and leave the cluster.
+func hasMembership(v sim.View) bool {
+	for id := range sim.NodeID(v.Nodes()) {
+		if p, ok := v.Process(id).(sim.Reconfigurable); ok {
+			if _, members := p.Membership(); members != nil {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -15,6 +15,8 @@ const (
 	calmEvents  = 1000
 	pilotRuns   = 64
 	pilotEvents = 600
+
+	scheduledPilots = 8 // the pilot runs that outlast the test's own schedules, which may be long
 )
 
 // Learn runs a protocol without faults, and then with some, and returns its profile. It ignores the properties and the
@@ -23,7 +25,6 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 	hasLiveness := slices.ContainsFunc(cfg.Properties, isLiveness)
 	cfg.Strict = false
 	cfg.Properties = nil
-	cfg.Faults = nil
 	calmConfig := withCalmNetwork(cfg, m, usualCalmLatency)
 	calm, calmGap, err := runCalm(calmConfig, m, calmEvents)
 	if err != nil {
@@ -69,6 +70,9 @@ func Learn(cfg sim.Config, m *Model) (*Profile, error) {
 		return nil, err
 	}
 	p.longest = longestRun(events, elapsed, p.timedBy(magnitudes, 0).Long)
+	if calm.panics == calmRuns {
+		p.Panic = calm.lastPanic
+	}
 	p.horizon = p.horizonFor(calmGap, cfg.Until)
 	p.mostEvents = mostLongEvents
 	if limit := cfg.Limits.Events; limit > 0 { // reaching it is a failure, and the check of liveness needs events too
@@ -92,22 +96,31 @@ func (p *Profile) runPilots(cfg sim.Config, calm *census, magnitudes []magnitude
 	for seed := range uint64(pilotRuns) {
 		style := p.timedBy(magnitudes, 0).BasicStyle(seed) // a pilot run is too short for the other magnitudes
 		guard := NewGuard(p.model)
-		pilot := cfg
-		pilot.Seed = seed
+		pilot := seeded(cfg, seed)
 		pilot.Network = guard.Network(style.Noise, cfg.Network)
 		pilot.Faults = []sim.Fault{p.Attack(&style, seed, guard)}
+		for _, own := range cfg.Faults { // a request may cause messages and writes that nothing else does
+			pilot.Faults = append(pilot.Faults, guard.Fault(own))
+		}
 		guard.Prepare(&pilot, style.Conditions)
-		r, err := runFor(pilot, length)
+		var scheduled sim.Time
+		if seed < scheduledPilots {
+			scheduled = LastScheduled(cfg)
+		}
+		r, err := runFor(pilot, scheduled, length)
 		if err != nil {
 			return 0, 0, err
 		}
 		p.ReadsWall = p.ReadsWall || r.wallRead
+		p.reconfigures = p.reconfigures || r.reconfigures
 		events += r.Events
 		elapsed += r.Now
 		if seed%(pilotRuns/4) == pilotRuns/4-1 {
 			p.describe(calm, rough, calmRuns)
 		}
 	}
+	// A role that never moves, such as that of a fixed coordinator, has no successor to chase.
+	p.soleRoles = slices.DeleteFunc(slices.Sorted(maps.Keys(calm.soleRoles)), func(role string) bool { return !rough.sharedRoles[role] })
 	return events, elapsed, nil
 }
 
@@ -135,11 +148,11 @@ func runCalm(cfg sim.Config, m *Model, events uint64) (calm *census, gap time.Du
 	calm = newCensus()
 	cfg.Observers = m.pilotObservers(calm)
 	for seed := range uint64(calmRuns) {
-		cfg.Seed = seed
-		r, err := runFor(cfg, events)
+		r, err := runFor(seeded(cfg, seed), 0, events)
 		if err != nil {
 			return nil, 0, err
 		}
+		calm.endRun(r.Result)
 		if r.Events >= events {
 			gap += time.Duration(r.Now) / time.Duration(events) / calmRuns
 		} else { // the protocol has stopped, so the usual runs see all of it
@@ -162,15 +175,34 @@ func stretchFor(long, eventGap time.Duration) uint64 {
 // trialRun is the result of a run that studies the protocol.
 type trialRun struct {
 	*sim.Result
-	wallRead bool
+	wallRead     bool
+	reconfigures bool
 }
 
-func runFor(cfg sim.Config, events uint64) (*trialRun, error) {
+// runFor runs a world until a time, which may be 0, and then for some events.
+func runFor(cfg sim.Config, until sim.Time, events uint64) (*trialRun, error) {
 	w, err := sim.New(cfg)
 	if err != nil {
 		return nil, err
 	}
+	for until > 0 && w.NextTime() <= until && w.View().Events() < mostLongEvents && w.Step() {
+	}
 	w.Steps(events)
+	reconfigures := w.Err() == nil && hasMembership(w.View()) // a panic may have left a process unusable
 	w.Close()
-	return &trialRun{w.Result(), w.WallRead()}, nil
+	return &trialRun{w.Result(), w.WallRead(), reconfigures}, nil
+}
+
+// LastScheduled returns when the last action of a sim.Schedule in cfg.Faults is due.
+func LastScheduled(cfg sim.Config) sim.Time {
+	var last sim.Time
+	for _, f := range cfg.Faults {
+		schedule, _ := f.(sim.Schedule)
+		for _, e := range schedule {
+			if cfg.Until == 0 || e.Time <= cfg.Until {
+				last = max(last, e.Time)
+			}
+		}
+	}
+	return last
 }

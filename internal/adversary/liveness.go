@@ -42,8 +42,8 @@ func NewLiveness(g *Guard, properties []sim.Property) (*Liveness, []sim.Property
 	}
 	properties = slices.Clone(properties)
 	for i := range properties {
-		// A property that ends the run means to do so as soon as it holds. An invalid one is left for the world to report.
-		if p := &properties[i]; isLiveness(*p) && !p.Ends && (p.Check == nil) != (p.Fresh == nil) {
+		// An invalid property is left for the world to report.
+		if p := &properties[i]; isLiveness(*p) && (p.Check == nil) != (p.Fresh == nil) {
 			l.postpone(p)
 		}
 	}
@@ -71,24 +71,16 @@ func (l *Liveness) postpone(p *sim.Property) {
 	isLeftOut := func() bool { return l.run.Phase == hunted.Settling && state.stopsUpdates != l.updatesStopped }
 	p.Check = func(v sim.View) error {
 		if isLeftOut() {
-			return nil
+			return sim.ErrHoldsForNow // unlike nil, this neither ends the run nor waits for EachNode
 		}
 		stops := len(l.run.Stops)
 		err := check(v)
 		state.stopsUpdates = state.stopsUpdates || len(l.run.Stops) > stops
-		if l.run.Phase == hunted.Settling {
+		if l.run.Phase == hunted.Settling || p.Ends { // a property that ends the run does so as soon as it holds
 			return err
 		}
 		state.heldEarly = state.heldEarly || err == nil || err == sim.ErrHoldsForNow
 		return errFaultsGoOn
-	}
-	if eachNode := p.EachNode; eachNode != nil {
-		p.EachNode = func(v sim.View, id sim.NodeID) error {
-			if isLeftOut() {
-				return nil
-			}
-			return eachNode(v, id)
-		}
 	}
 }
 
@@ -135,10 +127,11 @@ func (l *Liveness) Settle(w *sim.World, patience Patience) {
 	}
 	if l.shouldStopUpdates(w.View().Seed()) {
 		w.Act(step(l.stopUpdates))
-		advance(l.guard.lastArrival) // until then, replicas may be equal only because an update is still in flight
+		advance(l.guard.lastArrival)       // until then, replicas may be equal only because an update is still in flight
+		wait(w, patience.Notice, usualRun) // or because a node has yet to retry it
 	}
-	if l.guard.Lasting != nil || l.updatesStopped {
-		advance(w.Now().Add(patience.Notice))
+	if l.guard.Lasting != nil {
+		wait(w, patience.Notice, busyEvents)
 	}
 	// Each restart has checked the properties while other faults were still active. Only now may they hold.
 	l.run.Phase = hunted.Settling
@@ -154,6 +147,17 @@ func (l *Liveness) Settle(w *sim.World, patience Patience) {
 	busyDeadline := w.Now().Add(patience.Busy).Add(busyBackoff * faulty)
 	runUntilLive(w, advance, deadline, stride, w.View().Events()+busyEvents)
 	runUntilLive(w, advance, busyDeadline, stride, math.MaxUint64)
+}
+
+// wait runs a world for some time, but for at most some events, since the time may follow an unrelated timer of an hour.
+func wait(w *sim.World, d time.Duration, events uint64) {
+	until := w.Now().Add(d)
+	for last := w.View().Events() + events; w.NextTime() <= until; {
+		if w.View().Events() >= last || !w.Step() {
+			return
+		}
+	}
+	w.RunUntil(until)
 }
 
 // Check makes a world check its properties now.
@@ -232,7 +236,6 @@ func (p *Profile) leastPatience(cfg sim.Config) (patience time.Duration) {
 	for _, property := range cfg.Properties {
 		patience = max(patience, 2*property.CatchUp)
 	}
-	cfg.Faults = nil
 	cfg.Observers = p.model.pilotObservers()
 	cfg.Limits.Events = 1_000_000
 	cfg = p.model.calm(cfg, p.settledLatency())

@@ -63,6 +63,8 @@ func (p *Profile) styleInRound(seed uint64) Style {
 		// The grid divides the short timer, so that messages also tie with timers.
 		s.Noise.Grid = p.Short / pick(&r, []time.Duration{5, 10, 20, 50})
 		s.Noise.Latency = s.Noise.Grid
+	case s.Until == 0 && p.chases(seed): // the few runs to the horizon stay
+		s = p.chaseStyle(&r)
 	}
 	return s
 }

@@ -38,6 +38,8 @@ type Model struct {
 	// Focused says that the model allows few kinds of faults, so nearly every run should have them.
 	Focused bool
 
+	Operations []string // that the adversary requests, with sim.Ask
+
 	TimeScale time.Duration // replaces Profile.Long if IsTimeScale accepts it
 
 	Scope *Scope // further limits; may be nil

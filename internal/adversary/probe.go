@@ -17,6 +17,7 @@ func (m *Model) pilotObservers(own ...sim.Observer) []sim.Observer {
 // calm returns the configuration of a run that studies the protocol without faults. Such a run must keep the model too, since
 // a handler may fail the test. The latency applies if the test has no network.
 func (m *Model) calm(cfg sim.Config, latency time.Duration) sim.Config {
+	cfg.Faults = nil
 	guard := NewGuard(m)
 	cfg.Network = guard.Network(Noise{Latency: latency, Delay: latency}, cfg.Network)
 	guard.Prepare(&cfg, Conditions{})

@@ -20,16 +20,19 @@ type Profile struct {
 	Timers map[string]time.Duration
 	// CountsTicks says that the protocol's timeouts were measured, and are longer than its timers.
 	CountsTicks bool
+	// Panic is not "" if every run without faults has ended in a panic, so that the profile may show little.
+	Panic string
 
 	// These say which faults can affect the protocol, as far as the trial runs show.
 	Writes      bool
 	ReadsWall   bool
 	Falsifiable bool // some message says how a liar changes it
 
-	hasLiveness bool
-	until       sim.Time // Config.Until
-	liars       []string // sorted
-	initKeys    []string // see census; sorted
+	hasLiveness  bool
+	reconfigures bool     // see hasMembership
+	until        sim.Time // Config.Until
+	liars        []string // sorted
+	initKeys     []string // see census; sorted
 
 	scale   timeScale // set only by Learn
 	model   *Model
@@ -49,6 +52,7 @@ type Profile struct {
 	types      []string           // of all messages, sorted
 	rareTypes  []string           // those that are rare or absent without faults
 	usualRoles map[string]bool    // the roles that nodes have without faults
+	soleRoles  []string           // those that a single node holds at a time, sorted; set only by Learn
 	follows    map[[2]string]bool // see census
 	windows    []window           // sorted
 }

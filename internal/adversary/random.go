@@ -21,6 +21,9 @@ const (
 	forLiar
 	forScale
 	forStop
+	forSetting
+	forOperations
+	forChase
 )
 
 // between returns a number from lo to hi whose logarithm is roughly uniform. Both must be positive. The bits of a float

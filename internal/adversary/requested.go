@@ -20,6 +20,7 @@ func (p *Profile) forModel(s Style, seed uint64) Style {
 		}
 	}
 	p.addTiming(&s, &r)
+	p.addOperator(&s, seed)
 	s.profile = p
 	return s
 }

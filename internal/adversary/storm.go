@@ -19,7 +19,6 @@ func (p *Profile) Storm(cfg sim.Config) *sim.Result {
 	cfg.Strict = false
 	cfg.Properties = nil
 	cfg.Observers = p.model.pilotObservers()
-	cfg.Faults = nil
 	cfg = p.model.calm(cfg, p.settledLatency())
 	w, err := sim.New(cfg)
 	if err != nil {

@@ -29,6 +29,10 @@ type Style struct {
 	linger float64      // the probability that held messages stay beyond their phase
 
 	reactions []reaction
+	operator  operator
+
+	Chased string  // if not "", each node that takes this role is cut off
+	tenure float64 // the mean time until then, in latencies
 
 	calm         bool     // the run has no faults at all
 	firstMoves   []move   // are made at the start

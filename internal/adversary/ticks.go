@@ -50,8 +50,7 @@ func (p *Profile) learnTicks(cfg sim.Config, magnitudes []magnitude) timeScale {
 	s := silences{quiet: map[string]bool{}}
 	s.awaited = max(len(p.servers)-1, 1) // a leader may never react
 	for seed := range uint64(silenceRuns) {
-		cfg.Seed = seed
-		s.addRun(cfg, p.model)
+		s.addRun(seeded(cfg, seed), p.model)
 		timersShowScale := s.long() <= p.longNear(magnitudes, s.long())*3/2
 		if !s.countsTicks || timersShowScale {
 			return timeScale{}

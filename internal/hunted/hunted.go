@@ -22,6 +22,7 @@ const (
 type Run struct {
 	// The hunt sets these.
 	Phase       Phase
+	IsLong      bool // the run is meant for bugs that need a long history
 	IsLastCheck bool // the run is over; see WantsLastCheck
 
 	// The properties set these.

@@ -29,18 +29,16 @@ const (
 	longestHistory = 5000
 )
 
-// extendWorkload lifts the limit of the default workload while faults go on. The limit then starts anew, since replicas may
-// need the updates to end before they converge.
+// extendWorkload lifts the limit of the default workload during the faults of a long run, and for a property that needs updates.
+// Otherwise the limit stays, since later writes would hide replicas that do not converge.
 func (h *historyCheck) extendWorkload(w *watchedClient) {
 	workload := h.defaultWorkload
 	if workload.Ops == 0 || w.client == nil || w.phase == h.run.Phase {
 		return
 	}
 	w.phase = h.run.Phase
-	if w.phase == hunted.Faulty || h.run.NeedsUpdates {
+	if w.phase == hunted.Faulty && h.run.IsLong || h.run.NeedsUpdates {
 		workload.Ops = 0
-	} else {
-		workload.Ops += int(w.client.drawn)
 	}
 	w.client.cfg.Workload = workload
 }

@@ -21,7 +21,7 @@ type Clients struct {
 	Model string
 	// Config configures each client. Servers defaults to all servers, and Timeout to 100 ms. The default Workload gets or
 	// puts one of two keys about every 20 ms; for "effects-once" it appends instead. With any model but "linearizable", it
-	// ends after about 120 operations of all clients. In simtest.Hunt, those count from the end of the faults.
+	// ends after about 120 operations of all clients, except in the long runs of simtest.Hunt, and in a hunt with LogGrows.
 	Config ClientConfig
 }
 
@@ -36,7 +36,7 @@ type Clients struct {
 // A linearizable history of gets and puts is checked incrementally, and may have any length. Any other history is checked
 // anew at each response, up to 1,000 operations; for linearizability, that limit is for each key. Beyond that, in a fork,
 // or if the checker gives up, the run is undecided. simtest.Hunt makes long runs of its own accord, so it checks such a
-// history at growing intervals and at its end, up to 5,000 operations, and a pass says how many runs had more.
+// history at growing intervals and at its end, until a check has covered 5,000 operations. A pass says how many runs had more.
 //
 // A hunt is undecided if some kind of operation never succeeds.
 //

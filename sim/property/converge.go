@@ -17,7 +17,7 @@ func Converges[P, S any](state func(P) S) sim.Property { return converges(state,
 
 // ConvergesAfter is like [Converges] for a workload that can be stopped. When simtest.Hunt ends its faults, it calls stop for
 // each process of type W, which must begin no update from then on, but must go on replicating. The states are compared once
-// the messages in flight have arrived.
+// the messages in flight have arrived, and a few timeouts have passed.
 //
 //	property.ConvergesAfter((*replica).StopWriting, (*replica).State)
 //	property.ConvergesAfter((*kv.Client).Stop, (*server).Data)
@@ -96,7 +96,7 @@ func (c *convergence[P, S]) check(v sim.View) error {
 	}
 	from, to := c.changes.next(v)
 	if d := c.difference; d != nil {
-		if to-from == 1 && from != d.a && from != d.b {
+		if to-from == 1 && from != d.a && from != d.b && !v.Excused(d.a) && !v.Excused(d.b) {
 			return d
 		}
 		from, to = 0, sim.NodeID(v.Nodes())

@@ -90,6 +90,14 @@ func TestConvergenceSharesAHuntWithOtherLiveness(t *testing.T) {
 	require.Empty(t, hunted(t, registers(register{}, converges, grows), 0).failure)
 	require.Contains(t, hunted(t, registers(register{noGossip: true}, converges, grows), 0).failure, `"the replicas converge" violated`)
 
+	ends := sim.Property{Name: "many writes", Mode: sim.Eventually, Ends: true, Check: func(v sim.View) error {
+		if r, up := v.Process(0).(*register); up && r.value.Stamp >= 100 {
+			return nil
+		}
+		return errors.ErrUnsupported
+	}}
+	require.Empty(t, hunted(t, registers(register{}, converges, ends), 0).failure)
+
 	never := sim.Property{Name: "never", Mode: sim.Eventually, Check: func(sim.View) error { return errors.ErrUnsupported }}
 	require.Contains(t, hunted(t, registers(register{}, converges, never), 0).failure, `"never" violated`)
 }
@@ -109,4 +117,10 @@ func TestHuntThatComparedNothingIsUndecided(t *testing.T) {
 		p.Name = "renamed"
 		require.Contains(t, hunted(t, registers(register{stopped: true}, p), 0).failure, want)
 	}
+}
+
+func TestEachPropertyOfAKindMustCompareSomething(t *testing.T) {
+	always := property.DecisionsAgree(func(*register) (int, bool) { return 1, true })
+	never := property.DecisionsAgree(func(*register) (int, bool) { return 0, false })
+	require.Contains(t, hunted(t, registers(register{}, always, never), 0).failure, "property 2 of this kind")
 }

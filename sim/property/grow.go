@@ -11,8 +11,8 @@ import (
 // LogGrows returns the liveness property that, after the last fault, every node that is up applies an index that no node
 // had applied before. applied is as for [LogsAgree]; without entries, first is the next index to apply.
 //
-// The nodes or their clients must keep proposing entries, and no node may leave the cluster for good. simtest.Hunt ends its
-// faults by itself. In any other run, end them well before Config.Until.
+// The nodes or their clients must keep proposing entries. If nodes join or leave, implement sim.Reconfigurable.
+// simtest.Hunt ends its faults by itself. In any other run, end them well before Config.Until.
 func LogGrows[P, E any](applied func(P) (first uint64, entries []E)) sim.Property {
 	return sim.Property{Name: "the log grows", Mode: sim.Eventually, Fresh: func() func(sim.View) error {
 		return (&growth[P, E]{applied: applied}).check
@@ -65,16 +65,35 @@ func (g *growth[P, E]) check(v sim.View) error {
 	}
 
 	result := errAllDown
+	hasGrown := false
 	for id, log := range g.logs {
 		if !log.up || v.Excused(sim.NodeID(id)) {
 			continue
 		}
-		if log.next <= g.goal {
-			return stalled{node: sim.NodeID(id), next: log.next, highest: g.next, grew: g.next > g.goal}
+		if log.next > g.goal {
+			hasGrown = true
+			continue
 		}
-		result = holds(phase)
+		result = stalled{node: sim.NodeID(id), next: log.next, highest: g.next, grew: g.next > g.goal}
+		if !g.isCutOffFromProgress(v, sim.NodeID(id)) {
+			return result
+		}
+	}
+	if hasGrown {
+		return holds(phase)
 	}
 	return result
+}
+
+// isCutOffFromProgress reports whether a lasting fault separates a node from an excused one whose log grows. That may be the
+// leader of a majority, and either end of their link could be called the faulty one.
+func (g *growth[P, E]) isCutOffFromProgress(v sim.View, id sim.NodeID) bool {
+	for other := range sim.NodeID(len(g.logs)) {
+		if g.logs[other].next > g.goal && !(v.Connected(id, other) && v.Connected(other, id)) && v.Excused(other) {
+			return true
+		}
+	}
+	return false
 }
 
 // holds returns the result of a liveness property that holds now. Outside a hunt, a later fault may still undo that.

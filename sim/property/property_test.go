@@ -167,8 +167,9 @@ func (d *decider) Init(env *sim.Env) {
 func (d *decider) Timeout(env *sim.Env, _ any) {
 	value := env.Rand().IntN(1000)
 	env.Persist("decision", value)
-	env.Send(env.ID(), value)
-	if !d.waits {
+	if d.waits {
+		env.Send(env.ID(), value)
+	} else {
 		d.value = value
 	}
 }

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,12 +36,19 @@ func turnOff[T comparable](setting *T) (wasOn bool) {
 }
 
 // Count implements search.Settings.
-func (*styled) Count() int { return len(simplifications) }
+func (s *styled) Count() int { return len(simplifications) + len(s.settings) }
 
 // Simpler implements search.Settings.
 func (s *styled) Simpler(t search.Trial, i int) []search.Trial {
 	simpler := *s
-	if !simplifications[i](&simpler.Conditions) {
+	var wasOn bool
+	if k := i - len(simplifications); k >= 0 {
+		simpler.settings = slices.Clone(s.settings)
+		wasOn = turnOff(&simpler.settings[k]) // an empty entry keeps the numbers of the others
+	} else {
+		wasOn = simplifications[i](&simpler.Conditions)
+	}
+	if !wasOn {
 		return nil
 	}
 	t.Settings = &simpler
@@ -122,10 +130,15 @@ func lastingAdvice(a *attempt) string {
 
 // slowWriteAdvice returns a line for a failure in which a crash loses a slow write, or "". Minimizing has already turned off
 // a slow disk that the failure does not need.
-func (h *hunt) slowWriteAdvice(failed search.Run) string {
+func (h *hunt) slowWriteAdvice(ctx context.Context, failed search.Run) string {
 	a := attemptOf(failed.Outcome)
 	if !hasSlowDisk(failed.Trial) || !h.hunter.model.Also.Has(adversary.SlowWrites) || !a.lostWrite {
 		return ""
+	}
+	waits := false // the protocol follows the advice already
+	observer := sim.ObserverFunc(func(e *sim.Event) { waits = waits || e.Kind == sim.Send && e.From == e.To })
+	if _, err := h.execute(failed.Trial, watch{ctx: ctx, observers: []sim.Observer{observer}}); err == nil && waits {
+		return "with SlowWrites, a crash lost a write that was not durable yet"
 	}
 	return "with SlowWrites, a crash lost a write that was not durable yet; to wait for a write, " +
 		"call env.Send(env.ID(), m) after Persist, and act when m arrives"

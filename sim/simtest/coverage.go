@@ -22,10 +22,12 @@ type coverage struct {
 	seen            adversary.Faults // the faults that some run has had
 	wrote, wallRead bool
 
-	longest   *sim.Result    // the run with the most events
-	exits     []string       // the ways in which runs left the model
-	unchecked map[string]int // for each liveness property, the runs that were stopped before it was decided
-	dropped   []droppedActions
+	longest    *sim.Result    // the run with the most events
+	exits      []string       // the ways in which runs left the model
+	unchecked  map[string]int // for each liveness property, the runs that were stopped before it was decided
+	dropped    []droppedActions
+	unfinished []uint64 // the seeds whose long runs -sim.hunt has cut off
+	exercised  exercised
 
 	goals   map[string]bool // by hunted.Goal.Missing: whether some run has reached it
 	caveats map[string]int  // the number of runs to which each applies
@@ -60,6 +62,7 @@ func (c *coverage) add(a *attempt) {
 		c.addRefusal(r)
 	}
 	c.addChecked(a)
+	c.exercised.add(a)
 }
 
 // addChecked counts what the properties of a run have checked.
@@ -68,8 +71,14 @@ func (c *coverage) addChecked(a *attempt) {
 		c.goals = map[string]bool{}
 		c.caveats = map[string]int{}
 	}
+	counts := map[string]int{}
 	for _, g := range a.told.Goals {
-		c.goals[g.Missing] = c.goals[g.Missing] || g.Reached
+		missing := g.Missing
+		counts[missing]++
+		if number := counts[missing]; number > 1 { // one property must not vouch for another of its kind
+			missing += fmt.Sprintf(" (property %d of this kind)", number)
+		}
+		c.goals[missing] = c.goals[missing] || g.Reached
 	}
 	var texts []string
 	for _, caveat := range a.told.Caveats {
@@ -77,9 +86,7 @@ func (c *coverage) addChecked(a *attempt) {
 			texts = append(texts, caveat.Text)
 		}
 	}
-	for _, name := range a.thinned {
-		texts = append(texts, fmt.Sprintf("%q gets slower as a run goes on, so it was not checked after every step", name))
-	}
+	texts = append(texts, a.thinned...)
 	for _, text := range texts {
 		c.caveats[text]++
 	}

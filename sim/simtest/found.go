@@ -95,7 +95,8 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 	if err := s.search().Confirm(ctx, f.Run); err != nil {
 		return err
 	}
-	if len(o.Faults) == 0 && len(o.MessageFaults) == 0 && !hasSlowDisk(t) {
+	settings := unusual(attemptOf(o).settings)
+	if len(o.Faults) == 0 && len(o.MessageFaults) == 0 && !hasSlowDisk(t) && len(settings) == 0 {
 		return nil
 	}
 	t.Faults = o.Faults
@@ -108,6 +109,7 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 		t.Until = max(o.End, 1)
 		style := *t.Settings.(*styled)
 		style.savedSeed = nil // an edit of a saved run must keep the actions that the property needs
+		style.settings = settings
 		t.Settings = &style
 	}
 	symptom, _ := o.Find(f.Recurrence.Failure)
@@ -144,6 +146,7 @@ const (
 func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary) error {
 	summary.Next = append(s.saveLog(f.Best), summary.Next...)
 	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
+	summary.Failure += settingsLine(attemptOf(f.Best.Outcome))
 	if f.IsSaved { // minimizing has confirmed any other run
 		if err := s.search().Confirm(ctx, f.Run); err != nil && !errors.Is(err, ctx.Err()) {
 			return err

@@ -21,7 +21,8 @@ const DefaultHuntEvents = 16_000_000
 // partitions, crashes, clock jumps, and messages that are lost, duplicated, or held and released much later. If the
 // protocol has Eventually properties, each run then ends its faults and goes on, and those properties must hold at some
 // step from there on. Some runs are much longer, with and without faults, and some have simultaneous arrivals.
-// HuntOptions.Also adds further faults.
+// If one node at a time shows a role such as "leader" (sim.StatusReporter), some runs cut off each new holder. Each run has
+// its own values for sim.OneOf. HuntOptions.Also adds further faults, and HuntOptions.Operations adds requests.
 //
 // A pass logs the number of runs, the longest run, the faults that it has left out, and the Sometimes properties that no run
 // has reached. A hunt that shows too little fails the test as undecided, and says why: for example,

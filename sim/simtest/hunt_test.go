@@ -248,7 +248,7 @@ func TestHuntPassReportsRunsAndCoverage(t *testing.T) {
 	cfg := counters(restarted, impossible)
 	report, log := huntWith(cfg, HuntOptions{}, harness.Request{Runs: 200})
 	require.Empty(t, report)
-	require.Regexp(t, `^no failure in 200 runs .*\nlongest run: .*\ntime scale: .*\nnot tested: .*\n.*Pauses\nnot reached in any run: "a miracle"$`, log)
+	require.Regexp(t, `^no failure in 200 runs .*\nlongest run: .*\ntime scale: .*\nnot tested: .*\n.*Pauses\nnot reached in any run: "a miracle"\nmessages in 13 sampled runs: Number$`, log)
 
 	runs := func(o HuntOptions, r harness.Request) (n int) {
 		_, log := huntWith(cfg, o, r)

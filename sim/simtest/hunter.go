@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -24,7 +25,6 @@ type hunter struct {
 	storm     *sim.Result // a run without faults whose messages keep multiplying, or nil
 
 	// failedSeeds has the seeds whose long runs have failed, since a rerun must not skip the check that saw the failure.
-	// Each value says whether a check had become slow by then.
 	failedSeeds sync.Map
 	clock       func() time.Duration // times the checks
 }
@@ -41,7 +41,7 @@ func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 		return nil, err
 	}
 	h.storm = h.profile.Storm(cfg)
-	h.scheduled = lastScheduled(cfg)
+	h.scheduled = adversary.LastScheduled(cfg)
 	if o.Settle == 0 {
 		thin := h.newThinning(mostHuntEvents) // the run is long if a liveness property never holds
 		thin.isSettling = true
@@ -56,6 +56,9 @@ type styled struct {
 	adversary.Style
 	seed  uint64 // of the style
 	model *adversary.Model
+
+	// settings lists the settings that do not have their first value. If it is nil, the seed of the style chooses them.
+	settings []adversary.Setting
 
 	settle    time.Duration // if not 0, it replaces HuntOptions.Settle
 	savedSeed *uint64       // the seed of the repro or kept case that these settings were read from, or nil
@@ -104,9 +107,17 @@ func (h *hunter) isStrict(t search.Trial) bool { return t.Edited || t.Seed%stric
 
 func (h *hunter) nodes(search.Trial) int { return h.cfg.Nodes }
 
-func (h *hunter) save(t search.Trial, run *savedRun) {
-	style := t.Settings.(*styled)
-	run.Hunt = &savedHunt{Style: style.seed, Long: style.Long, Noise: style.Noise, Conditions: style.Conditions, Timers: h.profile.Timers}
+func (h *hunter) save(r search.Run, run *savedRun) {
+	style := r.Trial.Settings.(*styled)
+	run.Hunt = &savedHunt{
+		Style:      style.seed,
+		Long:       style.Long,
+		Chase:      style.Chased != "",
+		Noise:      style.Noise,
+		Conditions: style.Conditions,
+		Settings:   unusual(attemptOf(r.Outcome).settings),
+		Timers:     h.profile.Timers,
+	}
 }
 
 func (h *hunter) restore(seed uint64, run *savedRun) (search.Settings, bool) {
@@ -114,12 +125,13 @@ func (h *hunter) restore(seed uint64, run *savedRun) (search.Settings, bool) {
 		return nil, false
 	}
 	style := h.styleOf(run.Hunt.Style)
-	if !run.Hunt.Long { // in an earlier release, no seed had a long style
+	if !run.Hunt.Long && !run.Hunt.Chase { // in an earlier release, the seed may have had neither style
 		style.Style = h.profile.BasicStyle(run.Hunt.Style)
 	}
 	style.savedSeed = &seed
 	style.Noise = run.Hunt.Noise
 	style.Conditions = run.Hunt.Conditions
+	style.settings = unusual(run.Hunt.Settings)
 	return style, true
 }
 
@@ -153,7 +165,7 @@ func (h *hunter) runThinned(t search.Trial, w watch) (*attempt, error) {
 			return a, err
 		}
 		if a.thinned == nil {
-			h.failedSeeds.Store(t.Seed, w.thin.isSlow())
+			h.failedSeeds.Store(t.Seed, longFailure{isSlow: w.thin.isSlow()})
 			return a, nil
 		}
 		w.thin = w.thin.forRerun(a.res)
@@ -170,6 +182,9 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	cfg.Seed = t.Seed
 	cfg.Strict = w.strict
 	cfg.Network = a.repairing(guard.Network(style.Noise, cfg.Network), t, w)
+	if cfg.Choose == nil {
+		cfg.Choose = a.choosing(style)
+	}
 	cfg.Faults = h.faultsOf(t, guard)
 	guard.Prepare(&cfg, style.Conditions)
 	cfg.Limits.Events = cmp.Or(cfg.Limits.Events, mostHuntEvents)
@@ -178,6 +193,10 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 		cfg.Observers = nil
 	}
 	cfg.Observers = slices.Concat(cfg.Observers, w.observers)
+	if !t.Edited && h.isStrict(t) { // in every run, this observer would slow the hunt down
+		a.activity = newActivity()
+		cfg.Observers = append(cfg.Observers, a.activity)
+	}
 	thin := cmp.Or(w.thin, &thinning{})
 	if w.thin != nil {
 		cfg.Properties = thin.apply(cfg.Properties, t.Seed)
@@ -195,6 +214,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	}
 	guard.Share(world.View())
 	a.told = liveness.Begin(world.View())
+	a.told.IsLong = style.Long
 	h.runWithFaults(world, t.Until, &style.Style)
 	a.end = world.Now()
 	a.idle = h.isIdle(world.View().Stats(), style.Noise)
@@ -210,7 +230,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	thin.isSettling = true
 	liveness.Settle(world, patience)
 	events := world.View().Events()
-	a.thinned = thin.skipped()
+	a.thinned = thin.caveats()
 	if a.thinned != nil || a.told.WantsLastCheck {
 		thin.isOver = true
 		a.told.IsLastCheck = true
@@ -222,6 +242,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	a.lostWrite = guard.LostWrite
 	a.wallRead = world.WallRead()
 	a.stopped = world.Err() == nil && world.NextTime() == sim.Never
+	a.process = reflect.TypeOf(world.View().Process(0))
 	world.Close()
 	a.res = world.Result()
 	a.res.Events = events                                  // the budget must not depend on whether this machine needed a last check

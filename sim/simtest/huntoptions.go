@@ -3,7 +3,9 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
+	"unicode"
 
 	"lightcone/internal/adversary"
 	"lightcone/sim"
@@ -18,6 +20,11 @@ type HuntOptions struct {
 	// MaxFaulty is the most nodes that lose durable data or lie in one run. sim.View.LostData and sim.View.Lied tell a
 	// property which they are. Zero means one for the faults of Also, and no limit for Config.Faults.
 	MaxFaulty int
+
+	// Operations lists requests that the servers accept (sim.Operable), each a single word such as "compact" or "transfer".
+	// Most runs make some of them at random times, and aim faults at what they cause. Hunt offers each to the servers, with
+	// no other node and with one, until Request returns a message. The properties must hold with and without any request.
+	Operations []string
 
 	// ReliableLinks says that a message to a node that is up is never lost. It may still take any time to arrive.
 	ReliableLinks bool
@@ -90,6 +97,11 @@ func (o *HuntOptions) validate(nodes int) error {
 			bad("NeverCrash[%d] is %v, want n0 to n%d", i, id, nodes-1)
 		}
 	}
+	for i, name := range o.Operations {
+		if name == "" || strings.ContainsFunc(name, unicode.IsSpace) {
+			bad("Operations[%d] is %q, want one word, such as \"add-learner\"", i, name)
+		}
+	}
 	if o.MaxDown < 0 {
 		bad("MaxDown is %d, want at least 1, or 0 for no limit", o.MaxDown)
 	}
@@ -142,6 +154,7 @@ func (o *HuntOptions) model() *adversary.Model {
 		MaxDelay:      o.MaxDelay,
 		Stabilizes:    o.Stabilizes,
 		TimeScale:     o.TimeScale,
+		Operations:    o.Operations,
 		Probe:         o.pilotProbe,
 	}
 }

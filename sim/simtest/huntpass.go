@@ -54,7 +54,7 @@ func (h *hunt) doubts() []string {
 	case c.isNearlyAll(c.idle):
 		return []string{fmt.Sprintf("no message or timer was handled in %d of %s; %s", c.idle, prose.Count(c.runs, "run"), h.idleAdvice())}
 	}
-	doubts := c.missedGoals()
+	doubts := append(c.missedGoals(), h.unusedOperations()...)
 	for _, p := range h.hunter.cfg.Properties {
 		if c.unchecked[p.Name] == c.runs {
 			doubts = append(doubts, fmt.Sprintf("liveness property %q never held, but a property with Ends stopped every run first; remove Ends", p.Name))
@@ -94,6 +94,9 @@ func (h *hunt) extent(tally *search.Tally) []string {
 		lines = append(lines, fmt.Sprintf("long runs and simultaneous arrivals need a budget of at least %d runs", adversary.SeedsForLongRuns))
 	}
 	lines = append(lines, c.caveatLines()...)
+	for _, seed := range c.unfinished {
+		lines = append(lines, fmt.Sprintf("the time ended during the long run of seed %d, which does not count", seed))
+	}
 	if c.outside > 0 {
 		lines = append(lines, c.outsideText())
 	}
@@ -106,7 +109,10 @@ func (h *hunt) extent(tally *search.Tally) []string {
 		}
 		lines = append(lines, "not reached in any run: "+strings.Join(names, ", "))
 	}
-	return lines
+	if what := h.hunter.profile.Panic; what != "" {
+		lines = append(lines, "the time scale may be wrong: the runs that learn it have no properties or observers, and failed with "+what)
+	}
+	return append(lines, h.exercisedLines()...)
 }
 
 // logDropped logs the test's own faults that an assumption has ruled out. They can explain a failure as well as a pass.

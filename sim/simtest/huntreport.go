@@ -21,7 +21,7 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 	}
 	summary := search.Summary{Next: []string{h.picture(f.Best)}}
 	summary.Details = strings.TrimSpace(h.settleAdvice(ctx, f.Best) + "\n" + lastingAdvice(attemptOf(f.Best.Outcome)))
-	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.slowWriteAdvice(f.Best))
+	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.slowWriteAdvice(ctx, f.Best))
 	if f.IsSaved {
 		return h.explain(ctx, f, summary)
 	}

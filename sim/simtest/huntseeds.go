@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"math"
 	"testing"
 	"time"
@@ -119,6 +118,10 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 	}
 	tally = &search.Tally{}
 	for tried := range h.tried(ctx) {
+		if errors.Is(tried.Err, errOutOfTime) {
+			h.coverage.unfinished = append(h.coverage.unfinished, tried.Seed)
+			continue
+		}
 		if tried.Err != nil {
 			return nil, nil, tried.Err
 		}
@@ -147,35 +150,6 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 		}
 	}
 	return tally, nil, nil
-}
-
-// tried yields the runs of the seeds in order. Once the triage has a failure, further runs only measure its rate. It then ends
-// the runs in flight, and leaves out the seeds whose runs would be much longer than the one that failed.
-func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
-	return func(yield func(search.Tried) bool) {
-		seeds := h.seeds()
-		if h.request.Hunt > 0 { // the runs in flight get a moment to finish
-			var cancel func()
-			ctx, cancel = context.WithTimeout(ctx, h.request.Hunt+time.Second)
-			defer cancel()
-		}
-		for tried := range h.search().Seeds(ctx, seeds) {
-			if !yield(tried) {
-				return
-			}
-			if h.driver.Triage.Failed() > 0 && h.request.WriteKnown == "" { // the entries must cover all seeds
-				longest := 2 * max(h.hunter.profile.UsualEvents(), h.hunter.styleOf(tried.Seed).ExpectedEvents())
-				seeds.Skip = tried.Seed - seeds.First + 1
-				seeds.Omit = func(seed uint64) bool { return h.hunter.styleOf(seed).ExpectedEvents() > longest }
-				break
-			}
-		}
-		if seeds.Omit != nil {
-			ctx, cancel := h.affordable(ctx, h.driver.Triage.Failures()[0].Seed)
-			defer cancel()
-			h.search().Seeds(ctx, seeds)(yield)
-		}
-	}
 }
 
 // group sorts the failures into bugs. The adversary reaches most bugs through several classes of faults, which would split one

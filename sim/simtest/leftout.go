@@ -60,7 +60,12 @@ func (h *hunt) leftOut() []string {
 		lines = append(lines, "no message implements fault.Falsifiable, so only a liar of your own can change one")
 	}
 	if missing != 0 {
-		lines = append(lines, "not tested: "+strings.Join(texts, "; "), fmt.Sprintf("to test that, add to HuntOptions.Also: %v", missing))
+		lines = append(lines, "not tested: "+strings.Join(texts, "; "))
+	}
+	// Few protocols claim to survive these, and nothing in a run shows whether this one does.
+	const dataLoss = LostDisks | CorruptDisks
+	if advised := missing &^ dataLoss; advised != 0 {
+		lines = append(lines, fmt.Sprintf("to test that, add to HuntOptions.Also: %v", advised))
 	}
 	return lines
 }

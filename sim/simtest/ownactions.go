@@ -9,20 +9,6 @@ import (
 	"lightcone/sim"
 )
 
-// lastScheduled returns when the last action of a sim.Schedule in cfg.Faults is due.
-func lastScheduled(cfg sim.Config) sim.Time {
-	var last sim.Time
-	for _, f := range cfg.Faults {
-		schedule, _ := f.(sim.Schedule)
-		for _, e := range schedule {
-			if cfg.Until == 0 || e.Time <= cfg.Until {
-				last = max(last, e.Time)
-			}
-		}
-	}
-	return last
-}
-
 // lacksNeededAction reports whether an edited trial may fail only because an action of Config.Faults was removed or moved.
 // "The transfer completes" fails for any protocol once nobody asks for the transfer, so such a trial shows no bug.
 //
@@ -45,8 +31,10 @@ func (h *hunter) lacksNeededAction(t search.Trial, failed *attempt, w watch) boo
 		return true // the protocol may need the time between two actions
 	case failed.cutShort() && missing[0].Time > failed.end:
 		return false
-	case lacksRequest && failed.res.Verdict < sim.Violation:
-		return true // progress may need a request only after a fault, such as a retry, which no control run shows
+	case lacksRequest && failed.res.Verdict < sim.Violation && h.scheduled > 0:
+		// Progress may need a request only after a fault, such as a retry, which no control run shows. Only a schedule can
+		// promise that retry, since the hunt cuts any other source of requests off at a random time.
+		return true
 	}
 
 	remaining := entriesWhere(t.Faults, func(e sim.At) bool { return hasAction(own, e.Action) })

@@ -33,9 +33,11 @@ type savedHunt struct {
 	Style  uint64                   `json:"style"`         // the seed that has chosen the kinds and rates of faults
 	Noise  adversary.Noise          `json:"noise"`         // in full, so that the run repeats even if that seed changes its meaning
 	Long   bool                     `json:"long,omitzero"` // see adversary.Style
+	Chase  bool                     `json:"chase,omitzero"`
 	Timers map[string]time.Duration `json:"timers,omitzero"`
 
 	Conditions adversary.Conditions `json:"conditions,omitzero"`
+	Settings   []adversary.Setting  `json:"settings,omitempty"`
 }
 
 // caseOf returns the stored form of a minimized failure.
@@ -63,7 +65,7 @@ func (s *swarm) caseOf(f *finding) (harness.Kept, error) {
 			run.MessageFaults = append(run.MessageFaults, m.Name.String())
 		}
 	}
-	s.save(t, &run)
+	s.save(f.Best, &run)
 	if run.Until == 0 && run.Branches == nil && run.MessageFaults == nil && run.Hunt == nil {
 		return k, nil
 	}
@@ -133,6 +135,11 @@ func (r *savedRun) apply(t *search.Trial, nodes int) error {
 		t.MessageFaults = append(t.MessageFaults, name)
 	}
 	if r.Hunt != nil {
+		for i, s := range r.Hunt.Settings {
+			if s.Name == "" || s.Index < 1 {
+				errs = append(errs, fmt.Errorf("run.hunt.settings[%d] is incomplete, want a name and an index of at least 1", i))
+			}
+		}
 		if err := errors.Join(r.Hunt.Noise.Validate(), r.Hunt.Conditions.Validate(nodes)); err != nil {
 			errs = append(errs, fmt.Errorf("run.hunt: %w", err))
 		}

@@ -41,7 +41,7 @@ func (d *seeded) isStrict(search.Trial) bool { return true }
 
 func (d *seeded) nodes(t search.Trial) int { return d.config(t, watch{}).Nodes }
 
-func (d *seeded) save(search.Trial, *savedRun) {}
+func (d *seeded) save(search.Run, *savedRun) {}
 
 func (d *seeded) restore(seed uint64, run *savedRun) (search.Settings, bool) {
 	return variedBy{seed: seed}, run.Hunt == nil

@@ -51,7 +51,7 @@ type executor interface {
 	execute(t search.Trial, w watch) (*attempt, error)
 
 	// save completes the stored form of a trial with its settings.
-	save(t search.Trial, run *savedRun)
+	save(r search.Run, run *savedRun)
 	// restore returns the settings of a stored trial, and false if another kind of executor has stored it.
 	restore(seed uint64, run *savedRun) (search.Settings, bool)
 }

@@ -1,7 +1,7 @@
 package simtest
 
 import (
-	"context"
+	"fmt"
 	"slices"
 	"syscall"
 	"time"
@@ -13,7 +13,7 @@ import (
 // and calls one that has become slow only after a sample of the steps, and at the end. Any other check sees every step.
 //
 // Timing decides only which checks are skipped. It changes no event, and a failure counts only in a run that has skipped no
-// check before it. So only a short-lived violation, late in a long run, can be found on one machine and missed on another.
+// check before it. Machines can differ only in whether they notice a violation of a slow check, late in a long run.
 
 // thinning skips checks in one run.
 type thinning struct {
@@ -74,28 +74,22 @@ func (t *thinning) apply(properties []sim.Property, seed uint64) []sim.Property 
 	return properties
 }
 
-// skipped returns the names of the properties that have missed a step.
-func (t *thinning) skipped() (names []string) {
+// caveats returns a line for each property that has missed a step.
+func (t *thinning) caveats() (lines []string) {
 	for _, c := range t.checks {
-		if c.skipped {
-			names = append(names, c.property.Name)
+		switch name := c.property.Name; {
+		case !c.skipped:
+		case slices.Contains(t.confused, c.index):
+			lines = append(lines, fmt.Sprintf("%q gets slower as a run goes on, and needs every step, so it checked only the start", name))
+		default:
+			lines = append(lines, fmt.Sprintf("%q gets slower as a run goes on, so it was not checked after every step", name))
 		}
 	}
-	return names
+	return lines
 }
 
 func (t *thinning) isSlow() bool {
 	return slices.ContainsFunc(t.checks, func(c *thinnedCheck) bool { return c.cost.excess > 0 })
-}
-
-// affordable returns the context for a step that repeats a failing seed many times. The budgets of those steps count events,
-// and would allow hours if each run takes seconds to check.
-func (h *hunt) affordable(ctx context.Context, seed uint64) (context.Context, func()) {
-	const slowStep = 10 * time.Second
-	if isSlow, _ := h.hunter.failedSeeds.Load(seed); isSlow == true {
-		return context.WithTimeout(ctx, max(slowStep, h.request.Hunt))
-	}
-	return ctx, func() {}
 }
 
 // thinnedCheck is the check of one property under a thinning.

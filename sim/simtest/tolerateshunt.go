@@ -148,7 +148,7 @@ func (r *rowHunt) recordFailure(h *hunt, runs uint64) error {
 		return err
 	}
 	a := attemptOf(f.Best.Outcome)
-	summary := search.Summary{Failure: a.failure()}
+	summary := search.Summary{Failure: a.failure() + settingsLine(a)}
 	if reduction := f.Reduction(); reduction.Before != (search.Size{}) {
 		summary.Minimized = reduction.String()
 	}

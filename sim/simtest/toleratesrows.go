@@ -167,6 +167,7 @@ func (o *HuntOptions) source() string {
 	spared := prose.Strings(o.NeverCrash, func(id sim.NodeID) string { return fmt.Sprint(int(id)) })
 	add("Also", o.Also != 0, "simtest."+strings.ReplaceAll(o.Also.String(), "| ", "| simtest."))
 	add("MaxFaulty", o.MaxFaulty > 0, o.MaxFaulty)
+	add("Operations", len(o.Operations) > 0, fmt.Sprintf("%#v", o.Operations))
 	add("ReliableLinks", o.ReliableLinks, true)
 	add("FIFOLinks", o.FIFOLinks, true)
 	add("NoDuplicates", o.NoDuplicates, true)

@@ -217,7 +217,7 @@ func TestOnlyChecksThatSlowDownAreSkipped(t *testing.T) {
 
 	slow := &pricedCheck{price: growing}
 	a := slow.run(t)
-	require.Equal(t, []string{"priced"}, a.thinned)
+	require.Contains(t, fmt.Sprint(a.thinned), "not checked after every step")
 	require.Less(t, slow.calls, constant.calls/2)
 	require.Equal(t, whole.res.Digest, a.res.Digest)
 	require.Equal(t, whole.res.Events, a.res.Events)
@@ -229,5 +229,6 @@ func TestOnlyChecksThatSlowDownAreSkipped(t *testing.T) {
 
 	a = (&pricedCheck{price: growing, needsEveryStep: true}).run(t)
 	require.False(t, a.failed(), "skipping must not cause a failure")
+	require.Contains(t, fmt.Sprint(a.thinned), "checked only the start")
 	require.Equal(t, whole.res.Digest, a.res.Digest)
 }

@@ -1,0 +1,85 @@
+package simtest
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"lightcone/internal/search"
+)
+
+// This file keeps the long runs of a hunt from holding up its end or its report.
+
+// tried yields the runs of the seeds in order. Once the triage has a failure, further runs only measure its rate. It then ends
+// the runs in flight, and leaves out the seeds whose runs would be much longer than the one that failed.
+func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
+	return func(yield func(search.Tried) bool) {
+		s := h.search()
+		if h.request.Hunt > 0 && !h.request.OneSeed {
+			const grace = time.Second
+			s.System = timed{h, time.Now().Add(h.request.Hunt + grace)}
+		}
+		seeds := h.seeds()
+		var failed *search.Tried
+		for tried := range s.Seeds(ctx, seeds) {
+			if !yield(tried) {
+				return
+			}
+			if h.driver.Triage.Failed() > 0 && h.request.WriteKnown == "" { // the entries must cover all seeds
+				failed = new(tried)
+				break
+			}
+		}
+		if failed == nil {
+			return
+		}
+		longest := max(h.hunter.longRun(), 2*h.hunter.styleOf(failed.Seed).ExpectedEvents())
+		seeds.Skip = failed.Seed - seeds.First + 1
+		seeds.Omit = func(seed uint64) bool { return h.hunter.styleOf(seed).ExpectedEvents() > longest }
+		ctx, cancel := h.affordable(ctx, failed.Seed)
+		defer cancel()
+		s.Seeds(ctx, seeds)(yield)
+	}
+}
+
+// longRun returns the number of events above which a run counts as long.
+func (h *hunter) longRun() uint64 { return 2 * h.profile.UsualEvents() }
+
+// timed is a system whose long runs end with the time of -sim.hunt. Any other run may be slow because of a bug, and so must
+// reach its verdict.
+type timed struct {
+	*hunt
+	end time.Time
+}
+
+var errOutOfTime = errors.New("the time of the hunt has ended")
+
+// Run implements search.System.
+func (s timed) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
+	if t.Settings.(*styled).ExpectedEvents() <= s.hunter.longRun() {
+		return s.swarm.Run(ctx, t)
+	}
+	limited, cancel := context.WithDeadlineCause(ctx, s.end, errOutOfTime)
+	defer cancel()
+	o, err := s.swarm.Run(limited, t)
+	if err != nil && errors.Is(err, limited.Err()) {
+		err = context.Cause(limited)
+	}
+	return o, err
+}
+
+// longFailure is the value of hunter.failedSeeds.
+type longFailure struct {
+	isSlow bool // some check had become slow
+}
+
+// affordable returns the context for a step that repeats a failing seed many times. The budgets of those steps count events,
+// and would allow hours if each run takes seconds to check.
+func (h *hunt) affordable(ctx context.Context, seed uint64) (context.Context, func()) {
+	const slowStep = 10 * time.Second
+	if failure, ok := h.hunter.failedSeeds.Load(seed); ok && failure.(longFailure).isSlow {
+		return context.WithTimeout(ctx, max(slowStep, h.request.Hunt))
+	}
+	return ctx, func() {}
+}
