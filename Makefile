@@ -17,7 +17,7 @@ NEXT_GO     ?= go1.27.0
 LONG        := LIGHTCONE_LONG=1
 # The web page is built with -trimpath. Using it for all WebAssembly lets the builds share the compiled standard library.
 WASM        := PATH="$$PATH:$$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$$GOFLAGS -trimpath"
-HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
+HARNESSES   := subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft etcd-library reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
 REAL        := cmd/internal/realservices
 PINNED      := ./sim/... ./models/... ./protocols/... ./experiments/explore
 SAMPLED     := -run 'Golden|Digest|Bits' ./sim ./models/workload ./models/network
@@ -197,7 +197,7 @@ rare-window: ### hunt a bug that needs a power failure between two system calls 
 CHECKS := test long check lint api axe browser notebooks cluster fuzz tutorial race portability install-check \
           swarm alarms large fixes published disguises explore relations recovery coverage calibration claims study-commands real-services \
           maelstrom mutants corpus debugger next-go rare-window \
-          subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-alarms
+          subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft etcd-library reproductions etcd-failover real-alarms
 release-check: ## run all full checks, or those in CHECKS, and list the result of each (many CPU hours)
 	@.ci/release $(CHECKS)
 

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestLibraryPage follows the page in a module that requires etcd's Raft, from the empty adapter to the fix.
+// TestLibraryPage follows the page in a module that requires etcd's Raft, from the empty adapter to its last feature.
 func TestLibraryPage(t *testing.T) {
 	if !*modules {
 		t.Skip("a longer check: -modules")
@@ -38,7 +38,41 @@ func TestLibraryPage(t *testing.T) {
 
 	fix := regexp.MustCompile("replace `(.+?)` with `(.+?)`").FindStringSubmatch(text)
 	require.NotNil(t, fix)
-	write(t, file, strings.Replace(adapter, fix[1], fix[2], 1))
+	adapter = strings.Replace(adapter, fix[1], fix[2], 1)
+	write(t, file, adapter)
 	require.Contains(t, sh(t, filepath.Join(host, "hunt"), "lightcone new --library ."), "Updated")
 	sh(t, host, hunt)
+
+	// The pass recommends LastingFaults, and the page says what that needs.
+	code := func(i int) string { return find(t, blocks, "go", i).text + "\n" }
+	adapter = regexp.MustCompile(`.*MaxSizePerMsg.*\n`).ReplaceAllLiteralString(adapter, code(1)+"CheckQuorum: true, PreVote: true,\n")
+	adapter = strings.Replace(adapter, "n.raw.Advance", code(4)+"n.raw.Advance", 1)
+	write(t, file, adapter+code(2)+code(3)+code(5))
+	test := filepath.Join(host, "hunt", "hunt_test.go")
+	source, err := os.ReadFile(test)
+	require.NoError(t, err)
+	write(t, test, strings.Replace(string(source), "simtest.TornWrites", "simtest.TornWrites | simtest.LastingFaults", 1))
+	log := sh(t, filepath.Join(host, "hunt"), "go test -v")
+	for _, want := range []string{"MsgReadIndexResp", "MsgTimeoutNow", "StateLeader", "MaxSizePerMsg (1024, 1)", "--coverpkg=go.etcd.io/raft/v3"} {
+		require.Contains(t, log, want)
+	}
+	require.NotContains(t, log, "add to HuntOptions.Also")
+}
+
+// The complete example shows what a user writes, so its other files must be those that the command generates.
+func TestLibraryExampleHasTheGeneratedFiles(t *testing.T) {
+	generated, err := filepath.Glob("internal/nested/_adapter/*.go")
+	require.NoError(t, err)
+	require.NotEmpty(t, generated)
+	for _, file := range generated {
+		name := filepath.Base(file)
+		if name == "library_test.go" || name == "hunt_test.go" {
+			continue
+		}
+		want, err := os.ReadFile(file)
+		require.NoError(t, err)
+		got, err := os.ReadFile(filepath.Join("..", "experiments", "harnesses", "etcd-library", name))
+		require.NoError(t, err)
+		require.Equal(t, string(want), string(got), "copy %s to the example", name)
+	}
 }

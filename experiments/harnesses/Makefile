@@ -15,7 +15,7 @@ NATS        := systems/nats-programs
 ETCD_3_6    := --set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5
 ETCD_STUDY  := systems/etcd-availability
 
-.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
+.PHONY: help subjects subjects-portability confirm-fixes systems systems-repeat programs programs-repeat etcd-upgrade etcd-raft etcd-library reproductions etcd-failover real-bugs rediscover search-gain newest real-alarms etcd-availability
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-20s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -90,6 +90,10 @@ etcd-raft: ## find the stale ReadIndex of etcd's Raft library 3.1.0 with simtest
 	$(RAFT_TEST) | tee $(RAFT_LOG)
 	grep -q 'invariant "linearizable" violated' $(RAFT_LOG)
 	GOFLAGS=-modfile=fixed.mod $(RAFT_TEST) "$$(awk '/confirm a fix: / { print $$NF }' $(RAFT_LOG))"
+
+etcd-library: ## hunt etcd's Raft library 3.7 with settings, snapshots, reads and changes of membership (a CPU minute) [sample]
+	cd etcd-library && go vet . && GOGC=400 go run $(STATICCHECK) .
+	go test -C etcd-library -vet=off -count=1 $(if $(filter 1,$(SAMPLE)),-short)
 
 reproductions: ## show bugs of etcd and NATS on real processes, without lightcone, each with a control (needs Linux) [sample]
 	cd reproductions && go vet . && GOGC=400 go run $(STATICCHECK) .

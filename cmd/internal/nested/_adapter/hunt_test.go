@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"log"
+	"slices"
 	"testing"
 
 	"lightcone/sim"
@@ -19,25 +20,30 @@ func TestMain(m *testing.M) {
 }
 
 func TestHunt(t *testing.T) {
-	agree := property.LogsAgree((*node).Applied)
-	grows := property.LogGrows((*node).Applied)
+	safety := invariants(t)
+	liveness := append(slices.Clip(safety), property.LogGrows((*node).Applied))
 
 	// Safety comes first: a safety bug often stops progress too, and those runs are slow and harder to read.
-	if t.Run("safety", func(t *testing.T) { hunt(t, agree) }) {
-		t.Run("liveness", func(t *testing.T) { hunt(t, agree, grows) })
+	if !t.Run("safety", func(t *testing.T) { hunt(t, 3, safety) }) {
+		return
 	}
+	// With three nodes, a leader and any one follower are a majority, which hides some mistakes in counting.
+	if !t.Run("safety of five", func(t *testing.T) { hunt(t, 5, safety) }) {
+		return
+	}
+	t.Run("liveness", func(t *testing.T) { hunt(t, 3, liveness) })
 }
 
-func hunt(t *testing.T, properties ...sim.Property) {
+func hunt(t *testing.T, nodes int, properties []sim.Property) {
 	simtest.Hunt(t, sim.Config{
-		Nodes:      3,
+		Nodes:      nodes,
 		New:        func(sim.NodeID) sim.Process { return &node{} },
 		Properties: properties,
 	}, simtest.HuntOptions{
-		// The adapter tells the library that a write is durable as soon as save returns, so writes must be instant.
-		Also: simtest.Everyday &^ simtest.SlowWrites,
+		Also:       simtest.Everyday | simtest.TornWrites,
+		Operations: operationNames(),
 
 		// State what the library assumes here, such as NoDuplicates, FIFOLinks or NoRestarts.
-		Events: 1_000_000,
+		Events: 2_000_000,
 	})
 }

@@ -1,6 +1,7 @@
 package hunt
 
 // Fill in this file. lightcone's docs/test-a-library.md has it filled in for etcd's Raft.
+// Once the test passes, optional_test.go lists the methods that make it more thorough.
 
 import "lightcone/sim"
 
@@ -19,6 +20,7 @@ type record struct {
 
 // start creates the library's node. After a crash, saved has every record that this node has saved, oldest first.
 // The nodes are 0 to env.Servers()-1, and this one is env.ID(). Many libraries count from 1 instead.
+// To let the hunt vary a setting, write sim.OneOf(env, "batch size", 64, 1) in place of its value.
 func (n *node) start(env *sim.Env, saved []record) {
 	panic("the adapter has no library yet: fill in library_test.go")
 }
@@ -45,7 +47,7 @@ func (n *node) flush(env *sim.Env) {
 	// TODO: n.skipTo(index) for a snapshot, and n.apply(index, entry) for each committed entry, even an empty one
 }
 
-// Badge labels the node in summaries and diagrams, for example "leader", "term 3".
+// Badge returns the node's role and a short text, such as "leader" and "term 3". The hunt needs the role to aim at leaders.
 func (n *node) Badge() (role, text string) {
 	return "node", "" // TODO
 }

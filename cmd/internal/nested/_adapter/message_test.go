@@ -25,84 +25,81 @@ func send(env *sim.Env, to sim.NodeID, kind string, m payload) {
 func (m message) MessageType() string { return m.kind }
 
 // String is what a summary shows, such as "Append{Term:2 Entries:[len 3]}".
-func (m message) String() string { return m.kind + describe(reflect.ValueOf(m.payload)) }
+func (m message) String() string {
+	text := describe(reflect.ValueOf(m.payload), 0)
+	if text != "" && !strings.HasPrefix(text, "{") {
+		text = "{" + text + "}"
+	}
+	return m.kind + text
+}
 
 // hiddenFields repeat what a summary says anyway.
 var hiddenFields = []string{"From", "To", "Type", "MsgType"}
 
+// protobuf matches the generated types, whose own text is long and varies from build to build.
+var protobuf = reflect.TypeFor[interface{ ProtoMessage() }]()
+
 // describe formats a value briefly, without its zero fields.
-func describe(v reflect.Value) string {
-	switch v.Kind() {
-	case reflect.Invalid:
+func describe(v reflect.Value, depth int) string {
+	const mostDepth = 4
+	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	if !v.IsValid() {
 		return ""
-	case reflect.Pointer, reflect.Interface:
-		return describe(v.Elem())
+	}
+	v = accessible(v)
+	isProtobuf := v.Addr().Type().Implements(protobuf)
+	switch own := v.Addr().Interface().(type) {
+	case *time.Time:
+		return own.Format(time.RFC3339Nano)
+	case fmt.Stringer, error:
+		if !isProtobuf {
+			return fmt.Sprint(own)
+		}
+	}
+	switch v.Kind() {
+	case reflect.Func, reflect.Chan, reflect.UnsafePointer: // an address differs from run to run
+		return ""
 	case reflect.Slice, reflect.Map:
 		if v.Len() == 0 {
 			return ""
 		}
 		return fmt.Sprintf("[len %d]", v.Len())
 	case reflect.Struct:
-		var fields []string
-		for field, value := range v.Fields() {
-			isNumber := reflect.Indirect(value).CanInt() || reflect.Indirect(value).CanUint()
-			if value.IsZero() || isNumber && slices.Contains(hiddenFields, field.Name) {
-				continue
-			}
-			if text := describe(value); text != "" {
-				fields = append(fields, field.Name+":"+text)
-			}
+		if depth == mostDepth {
+			return "{…}"
 		}
-		return "{" + strings.Join(fields, " ") + "}"
+		return describeFields(v, isProtobuf, depth+1)
 	}
 	return fmt.Sprint(v)
 }
 
-// clone copies a value as a network or a disk would, since libraries reuse their buffers. It follows only exported fields.
-// If a hunt reports that a value was changed after it was sent or persisted, use the library's own encoding instead.
-func clone[T any](value T) T {
-	unshare(reflect.ValueOf(&value).Elem())
-	return value
-}
-
-// unshare replaces everything that v refers to with a copy.
-func unshare(v reflect.Value) {
-	if !v.CanSet() || v.IsZero() {
-		return
-	}
-	switch v.Kind() {
-	case reflect.Pointer:
-		v.Set(copyOf(v.Elem()).Addr())
-	case reflect.Interface:
-		v.Set(copyOf(v.Elem()))
-	case reflect.Slice:
-		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
-		fallthrough
-	case reflect.Array:
-		if v.Type().Elem().Kind() != reflect.Uint8 {
-			for i := range v.Len() {
-				unshare(v.Index(i))
-			}
+func describeFields(v reflect.Value, isProtobuf bool, depth int) string {
+	var fields []string
+	for field, value := range v.Fields() {
+		isCache := isProtobuf && field.Tag.Get("protobuf")+field.Tag.Get("protobuf_oneof") == ""
+		if isCache || value.IsZero() {
+			continue
 		}
-	case reflect.Map:
-		m := reflect.MakeMap(v.Type())
-		for pairs := v.MapRange(); pairs.Next(); {
-			m.SetMapIndex(pairs.Key(), copyOf(pairs.Value()))
+		target := reflect.Indirect(value)
+		isNumber := target.CanInt() || target.CanUint()
+		if isNumber && (target.IsZero() || slices.Contains(hiddenFields, field.Name)) {
+			continue
 		}
-		v.Set(m)
-	case reflect.Struct:
-		if t, ok := reflect.TypeAssert[time.Time](v); ok {
-			v.Set(reflect.ValueOf(t.Round(0))) // every encoding drops the monotonic reading
-		}
-		for i := range v.NumField() {
-			unshare(v.Field(i))
+		if text := describe(accessible(value), depth); text != "" {
+			fields = append(fields, field.Name+":"+text)
 		}
 	}
+	return "{" + strings.Join(fields, " ") + "}"
 }
 
-func copyOf(v reflect.Value) reflect.Value {
+// accessible returns an equal value whose methods can be called, even those of a pointer or of an unexported field.
+func accessible(v reflect.Value) reflect.Value {
+	if v.CanAddr() {
+		return reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
+	}
 	c := reflect.New(v.Type()).Elem()
 	c.Set(v)
-	unshare(c)
 	return c
 }

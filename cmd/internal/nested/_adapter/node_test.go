@@ -2,7 +2,7 @@ package hunt
 
 import (
 	"fmt"
-	"strconv"
+	"slices"
 	"time"
 
 	"lightcone/sim"
@@ -20,54 +20,89 @@ type node struct {
 	env *sim.Env // of the current handler, for a library that sends or stores through callbacks
 
 	ticks   int      `summary:"-"`
-	records int      `summary:"-"` // how many are on disk
 	first   uint64   `summary:"-"` // the index of applied[0]
 	applied []string // since the start or the latest snapshot
+
+	disk    `summary:"-"`
+	inbox   []input     `summary:"-"` // what has arrived while the node waits for its disk
+	reads   readLog     `summary:"-"`
+	offered []operation `summary:"-"` // see allOperations
+
+	// The properties see an entry only once the writes before it are durable, as a client would.
+	shownFirst uint64   `summary:"-"`
+	shown      []string `summary:"-"`
+}
+
+// input is a message, an operator's request, or nil for a tick.
+type input struct {
+	from    sim.NodeID
+	message sim.Message
 }
 
 // Init runs at the start, and after each crash.
 func (n *node) Init(env *sim.Env) {
 	n.env = env
-	var saved []record
-	for {
-		r, ok := env.Recall(recordKey(n.records))
-		if !ok {
-			break
-		}
-		saved = append(saved, clone(r.(record)))
-		n.records++
-	}
-	n.start(env, saved)
+	n.start(env, n.load(env))
 	n.flush(env)
+	n.finishStep(env)
 	env.After(tickInterval, "tick")
 }
 
-func (n *node) Timeout(env *sim.Env, _ any) {
-	n.env = env
-	n.tick()
-	n.flush(env)
-	n.ticks++
-	if n.ticks%ticksPerProposal == 0 {
-		// The value "n1.0.7" is n1's seventh after no restart.
-		n.propose(fmt.Sprintf("%v.%d.%d", env.ID(), env.Incarnation(), n.ticks/ticksPerProposal))
-		n.flush(env)
-	}
-	env.After(tickInterval, "tick")
-}
+func (n *node) Timeout(env *sim.Env, _ any) { n.Receive(env, env.ID(), nil) }
 
+// Receive hands nothing to the library while a write is in flight, as if save had blocked in fsync.
 func (n *node) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	n.env = env
-	n.step(from, clone(m.(message).payload))
+	if done, ok := m.(writesDone); !ok {
+		n.inbox = append(n.inbox, input{from, m})
+	} else if done.incarnation == env.Incarnation() {
+		n.awaitsDisk = false
+		n.finishStep(env)
+	}
+	for len(n.inbox) > 0 && !n.awaitsDisk {
+		n.handle(env, n.inbox[0])
+		n.inbox = slices.Delete(n.inbox, 0, 1)
+		n.finishStep(env)
+	}
+}
+
+func (n *node) handle(env *sim.Env, in input) {
+	switch m := in.message.(type) {
+	case message:
+		n.step(in.from, clone(m.payload))
+	case request:
+		n.perform(m)
+	case nil:
+		n.onTick(env)
+	default:
+		panic(fmt.Sprintf("got a %T, want a message from the function send", m))
+	}
 	n.flush(env)
 }
 
-// save appends a record to the node's write-ahead log. A crash can come between any two calls to save or send.
-func (n *node) save(env *sim.Env, r record) {
-	env.Persist(recordKey(n.records), clone(r))
-	n.records++
+func (n *node) onTick(env *sim.Env) {
+	env.After(tickInterval, "tick")
+	n.tick()
+	n.ticks++
+	if n.ticks%ticksPerProposal == 0 {
+		n.flush(env)
+		n.propose(uniqueName(env, n.ticks/ticksPerProposal))
+	}
+	n.maybeRead(env)
 }
 
-func recordKey(i int) string { return "record " + strconv.Itoa(i) }
+// uniqueName returns a name such as "n1.0.7", which is n1's seventh after no restart.
+func uniqueName(env *sim.Env, number int) string {
+	return fmt.Sprintf("%v.%d.%d", env.ID(), env.Incarnation(), number)
+}
+
+func (n *node) finishStep(env *sim.Env) {
+	n.sync(env)
+	if !n.awaitsDisk {
+		n.shownFirst = n.first
+		n.shown = n.applied
+	}
+}
 
 // apply records a committed entry. The first one after a start may have any index.
 func (n *node) apply(index uint64, entry string) {
@@ -87,4 +122,4 @@ func (n *node) skipTo(index uint64) {
 }
 
 // Applied shows the properties what the node has applied.
-func (n *node) Applied() (first uint64, entries []string) { return n.first, n.applied }
+func (n *node) Applied() (first uint64, entries []string) { return n.shownFirst, n.shown }
