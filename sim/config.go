@@ -29,9 +29,9 @@ type Config struct {
 	// Processor returns a node's processor. If the func or its result is nil, the node's computation takes no time.
 	Processor func(id NodeID) Processor
 
-	// Choose returns the index of the value that [OneOf] gives for a setting. It is called once for each name, with the values
-	// as text. If it is nil, simtest.Hunt varies the settings, and any other run has the first value of each.
-	Choose func(name string, values []string) int
+	// ChooseSetting returns the index of the value that [OneOf] gives for a setting. It is called once for each name, with the
+	// values as text. If it is nil or returns -1, simtest.Hunt varies the setting, and any other run has its first value.
+	ChooseSetting func(name string, values []string) int
 
 	Until      Time       // when the run ends; 0 means when no events are left
 	Limits     Limits     // resource limits; reaching one ends the run with LimitReached

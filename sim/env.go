@@ -208,7 +208,10 @@ func (e *Env) Persist(key string, value any) {
 
 // Syncing reports whether a write of this handler may not be durable yet. To wait for it, as fsync does, send a message to
 // this node, and go on when that arrives. A model checker decides later how long a write takes, so there it is always true.
-func (e *Env) Syncing() bool { return e.barrier != 0 || e.world().nodes[e.id].rand.isDictated() }
+func (e *Env) Syncing() bool {
+	w := e.world()
+	return e.barrier != 0 && View{w}.Unsynced(e.id) > 0 || w.nodes[e.id].rand.isDictated()
+}
 
 // Recall returns the value that the node last wrote under key, even if it is not durable yet, as a page cache would.
 // After a crash it returns the value that survived, which may be a [Torn].

@@ -1,6 +1,9 @@
 package sim
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 // Reconfigurable is a process of a cluster that nodes can join and leave. [View.Excused] reports the nodes that are not
 // members, so that liveness properties do not wait for them.
@@ -22,9 +25,14 @@ func (v View) isOutsider(id NodeID) bool {
 		if !ok {
 			continue
 		}
-		if version, members := p.Membership(); members != nil && (latest == nil || version > highest) {
+		if version, members := p.Membership(); len(members) > 0 && (latest == nil || version > highest) {
 			latest = members
 			highest = version
+		}
+	}
+	for _, member := range latest {
+		if member < 0 || int(member) >= v.Nodes() { // IDs that count from 1 would excuse n0 for good
+			panic(misuse{fmt.Sprintf("the membership is %v, want only nodes from n0 to n%d", latest, v.Nodes()-1)})
 		}
 	}
 	return latest != nil && !slices.Contains(latest, id)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 )
 
@@ -11,15 +12,15 @@ import (
 //
 //	batch := sim.OneOf(env, "batch size", 64, 1)
 //
-// List the usual value first. It is the result outside a hunt (see Config.Choose), and minimizing prefers it. The protocol
+// List the usual value first. It is the result outside a hunt (see Config.ChooseSetting), and minimizing prefers it. The protocol
 // must keep its guarantees with every combination of settings. Package declare has OneOf for the settings of a scenario.
 func OneOf[T any](env *Env, name string, first T, others ...T) T {
 	w := env.world()
 	i := slices.IndexFunc(w.settings, func(s setting) bool { return s.name == name })
 	if i < 0 {
-		texts := []string{fmt.Sprint(first)}
+		texts := []string{settingText(first, 0)}
 		for _, value := range others {
-			texts = append(texts, fmt.Sprint(value))
+			texts = append(texts, settingText(value, len(texts)))
 		}
 		i = len(w.settings)
 		w.settings = append(slices.Clip(w.settings), w.choose(name, texts)) // a fork may share the array
@@ -28,10 +29,19 @@ func OneOf[T any](env *Env, name string, first T, others ...T) T {
 	if s.values != 1+len(others) {
 		panic(misuse{fmt.Sprintf("OneOf got %d values for %q, and %d before; give each setting its own name", 1+len(others), name, s.values)})
 	}
-	if s.chosen == 0 {
+	if s.chosen <= 0 {
 		return first
 	}
 	return others[s.chosen-1]
+}
+
+// settingText returns the text of a setting's value. An address would differ from run to run.
+func settingText(value any, index int) string {
+	_, hasText := value.(fmt.Stringer)
+	if kind := reflect.ValueOf(value).Kind(); !hasText && (kind == reflect.Pointer || kind == reflect.Func || kind == reflect.Chan) {
+		return fmt.Sprint("value ", index)
+	}
+	return fmt.Sprint(value)
 }
 
 // setting is a choice that OneOf has made.
@@ -45,11 +55,11 @@ func (w *World) choose(name string, values []string) setting {
 		panic(misuse{"OneOf got an empty name, want one for the report and the repro"})
 	}
 	s := setting{name: name, values: len(values)}
-	if w.cfg.Choose != nil {
-		s.chosen = w.cfg.Choose(name, values)
+	if w.cfg.ChooseSetting != nil {
+		s.chosen = w.cfg.ChooseSetting(name, values)
 	}
-	if s.chosen < 0 || s.chosen >= s.values {
-		panic(misuse{fmt.Sprintf("Config.Choose returned %d for %q, want 0 to %d", s.chosen, name, s.values-1)})
+	if s.chosen < -1 || s.chosen >= s.values {
+		panic(misuse{fmt.Sprintf("Config.ChooseSetting returned %d for %q, want -1 to %d", s.chosen, name, s.values-1)})
 	}
 	return s
 }

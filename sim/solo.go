@@ -39,9 +39,9 @@ type Effect struct {
 	Changed bool // the handler modified Value after it had sent or persisted it
 }
 
-// NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers, New and Choose are used.
+// NewSolo returns a node of the world that cfg describes, before its start. Only Nodes, Servers, New and ChooseSetting are used.
 func NewSolo(cfg Config, id NodeID) (*Solo, error) {
-	w, err := New(Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, Choose: cfg.Choose, Naming: PerSender})
+	w, err := New(Config{Nodes: cfg.Nodes, Servers: cfg.Servers, New: cfg.New, ChooseSetting: cfg.ChooseSetting, Naming: PerSender})
 	if err != nil {
 		return nil, err
 	}

@@ -160,7 +160,7 @@ func (g *Guard) willBeHealthy(v sim.View, id sim.NodeID) bool {
 func hasMembership(v sim.View) bool {
 	for id := range sim.NodeID(v.Nodes()) {
 		if p, ok := v.Process(id).(sim.Reconfigurable); ok {
-			if _, members := p.Membership(); members != nil {
+			if _, members := p.Membership(); len(members) > 0 {
 				return true
 			}
 		}

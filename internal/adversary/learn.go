@@ -97,6 +97,11 @@ func (p *Profile) runPilots(cfg sim.Config, calm *census, magnitudes []magnitude
 		style := p.timedBy(magnitudes, 0).BasicStyle(seed) // a pilot run is too short for the other magnitudes
 		guard := NewGuard(p.model)
 		pilot := seeded(cfg, seed)
+		choose := pilot.ChooseSetting
+		pilot.ChooseSetting = func(name string, values []string) int {
+			p.hasSettings = true
+			return choose(name, values)
+		}
 		pilot.Network = guard.Network(style.Noise, cfg.Network)
 		pilot.Faults = []sim.Fault{p.Attack(&style, seed, guard)}
 		for _, own := range cfg.Faults { // a request may cause messages and writes that nothing else does

@@ -214,6 +214,11 @@ func isPending(p sim.PropertyResult) bool {
 func (p *Profile) Patience(cfg sim.Config) Patience {
 	const timeouts, busyTimeouts = 100, 20
 	least := p.leastPatience(cfg)
+	if p.hasSettings { // the first values may be the fastest
+		for seed := range uint64(calmRuns) {
+			least = max(least, p.leastPatience(seeded(cfg, seed)))
+		}
+	}
 	if p.model.becomesSynchronous() { // every message may go on taking that long
 		least += timeouts * p.model.MaxDelay
 	}

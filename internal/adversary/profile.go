@@ -28,6 +28,7 @@ type Profile struct {
 	ReadsWall   bool
 	Falsifiable bool // some message says how a liar changes it
 
+	hasSettings  bool
 	hasLiveness  bool
 	reconfigures bool     // see hasMembership
 	until        sim.Time // Config.Until

@@ -11,10 +11,10 @@ import (
 type Setting struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
-	Index int    `json:"index"` // applies if no value has that text, as with a pointer
+	Index int    `json:"index"` // applies if no value has that text
 }
 
-// A Chooser is a value for sim.Config.Choose.
+// A Chooser is a value for sim.Config.ChooseSetting.
 type Chooser = func(name string, values []string) int
 
 // RandomSettings returns the settings of a seed. Each depends only on its name, so a new setting changes no other.
@@ -44,11 +44,22 @@ func ListedSettings(list []Setting) Chooser {
 	}
 }
 
+// Overridden returns a hunt's settings, except where the test's own chooser has a preference. That chooser may be nil.
+func Overridden(ofHunt, own Chooser) Chooser {
+	if own == nil {
+		return ofHunt
+	}
+	return func(name string, values []string) int {
+		if i := own(name, values); i != -1 {
+			return i
+		}
+		return ofHunt(name, values)
+	}
+}
+
 // seeded returns the configuration of a run that studies the protocol.
 func seeded(cfg sim.Config, seed uint64) sim.Config {
 	cfg.Seed = seed
-	if cfg.Choose == nil {
-		cfg.Choose = RandomSettings(seed)
-	}
+	cfg.ChooseSetting = Overridden(RandomSettings(seed), cfg.ChooseSetting)
 	return cfg
 }

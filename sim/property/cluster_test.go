@@ -99,6 +99,7 @@ func TestLogGrowsWaitsOnlyForNodesThatCanKeepUp(t *testing.T) {
 	}{
 		"a node has left":           {follower{reached: nodes{1}, members: nodes{0, 1}}, nil, sim.Pass},
 		"a member is left out":      {follower{reached: nodes{1}, members: nodes{0, 1, 2}}, nil, sim.Liveness},
+		"IDs count from 1":          {follower{reached: nodes{1, 2}, members: nodes{1, 2, 3}}, nil, sim.Panicked},
 		"one link stays cut":        {follower{reached: nodes{1, 2}}, nodes{2}, sim.Pass},
 		"only the leader has grown": {follower{reached: nodes{1, 2}}, nodes{1, 2}, sim.Liveness},
 		"another link is unused":    {follower{reached: nodes{2}}, nodes{2}, sim.Liveness},

@@ -13,7 +13,7 @@ import (
 // that the node has made none. A forgotten vote seldom makes two logs differ, so this finds it far sooner than [LogsAgree].
 //
 // A promise counts once the node has no write in flight. promised must not show one that the node has yet to pass to Persist
-// in a later handler.
+// in a later handler. A node that has lost durable data is not checked.
 func PromisesKept[P any, V comparable](promised func(P) (round uint64, choice V)) sim.Property {
 	return sim.Remembering("promises are kept", func() sim.Memory {
 		return &promises[P, V]{promised: promised, made: map[sim.NodeID]promise[V]{}}
@@ -47,7 +47,7 @@ func (m *promises[P, V]) Check(v sim.View) error {
 	knowsTime := cache.changes.started // as in agreement.Check
 	for id, end := cache.changes.next(v); id < end; id++ {
 		p, ok := v.Process(id).(P)
-		if !ok {
+		if !ok || v.LostData(id) {
 			continue
 		}
 		var now promise[V]
@@ -59,6 +59,9 @@ func (m *promises[P, V]) Check(v sim.View) error {
 			when := "earlier"
 			if at, ok := cache.madeAt[id]; ok {
 				when = fmt.Sprint("at ", brief.Time(at))
+			}
+			if now.round < old.round {
+				return fmt.Errorf("%v went back to round %d, but %v was in round %d %s", id, now.round, id, old.round, when)
 			}
 			return fmt.Errorf("%v has %v, but %v had %v %s", id, now, id, old, when)
 		case v.Unsynced(id) == 0:

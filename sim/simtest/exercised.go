@@ -108,10 +108,11 @@ func (h *hunt) exercisedLines() []string {
 		lines = append(lines, "Badge shows no leader, so no run could cut off each new one")
 	}
 	if packages := librariesOf(x.process); packages != nil && retest.Patched {
+		wholeTest, _, _ := strings.Cut(h.t.Name(), "/") // another subtest may reach what this one does not
 		flags := harness.ShellWord("--coverpkg="+strings.Join(packages, ",")) + " --coverprofile=cover.out"
 		lines = append(lines,
 			"to list the library's functions that never ran, look for 0.0% after:",
-			"  "+harness.ReplayFlags(h.t, flags),
+			"  "+harness.ReplayFlags(noTest{name: wholeTest}, flags),
 			"  go tool cover --func=cover.out")
 	}
 	return lines
@@ -121,7 +122,7 @@ func (h *hunt) exercisedLines() []string {
 func (h *hunt) unusedOperations() (doubts []string) {
 	for _, name := range h.hunter.model.Operations {
 		if h.coverage.exercised.operations[name] == 0 {
-			doubts = append(doubts, fmt.Sprintf("no server accepted the operation %q in any run; check the method Request of sim.Operable", name))
+			doubts = append(doubts, fmt.Sprintf("no server accepted the operation %q in any run; check its condition in sim.Operable, or leave it out", name))
 		}
 	}
 	return doubts
@@ -142,7 +143,9 @@ func librariesOf(process reflect.Type) []string {
 		seen[t] = true
 		switch kind := t.Kind(); {
 		case isLibrary(t.PkgPath(), process.PkgPath()):
-			found[t.PkgPath()] = true
+			if !reflect.PointerTo(t).Implements(reflect.TypeFor[interface{ ProtoMessage() }]()) { // generated code would crowd the list
+				found[t.PkgPath()] = true
+			}
 		case kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Array || kind == reflect.Map:
 			visit(t.Elem())
 		case kind == reflect.Struct:

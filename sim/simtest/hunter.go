@@ -182,9 +182,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	cfg.Seed = t.Seed
 	cfg.Strict = w.strict
 	cfg.Network = a.repairing(guard.Network(style.Noise, cfg.Network), t, w)
-	if cfg.Choose == nil {
-		cfg.Choose = a.choosing(style)
-	}
+	cfg.ChooseSetting = a.choosing(style, cfg.ChooseSetting)
 	cfg.Faults = h.faultsOf(t, guard)
 	guard.Prepare(&cfg, style.Conditions)
 	cfg.Limits.Events = cmp.Or(cfg.Limits.Events, mostHuntEvents)

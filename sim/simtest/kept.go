@@ -58,6 +58,9 @@ func (s *swarm) runCase(ctx context.Context, file string, c *savedCase) (driver.
 		return driver.Case{}, err
 	}
 	o, err := described{s}.Run(ctx, c.trial)
+	if err == nil && c.run.Hunt != nil {
+		s.noteLostSettings(file, c.run.Hunt, attemptOf(o))
+	}
 	return driver.Case{
 		Name:       harness.Stem(file),
 		Search:     s.describing,

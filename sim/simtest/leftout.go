@@ -67,5 +67,8 @@ func (h *hunt) leftOut() []string {
 	if advised := missing &^ dataLoss; advised != 0 {
 		lines = append(lines, fmt.Sprintf("to test that, add to HuntOptions.Also: %v", advised))
 	}
+	if missing&LastingFaults != 0 {
+		lines = append(lines, "for LastingFaults, any leader must step down once it has lost its majority, as with CheckQuorum in Raft")
+	}
 	return lines
 }

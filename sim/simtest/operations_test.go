@@ -87,6 +87,10 @@ func TestPassSaysWhatItExercised(t *testing.T) {
 	require.Empty(t, report)
 	require.Regexp(t, `sampled runs: Number\noperations requested: transfer \d+\nsettings: batch \(64, 8\), color \(red, green, blue\)`, log)
 
+	cfg.ChooseSetting = func(_ string, values []string) int { return slices.Index(values, "red") }
+	_, log = huntWith(cfg, HuntOptions{}, harness.Request{Runs: 20})
+	require.Contains(t, log, "batch (64, 8), color (red)")
+
 	report, _ = huntWith(cfg, HuntOptions{Operations: []string{"misspelled"}}, harness.Request{Runs: 5})
 	require.Contains(t, report, `undecided: no server accepted the operation "misspelled"`)
 	require.Contains(t, quickHunt(cfg, HuntOptions{Operations: []string{"two words"}}), "Operations[0]")
@@ -95,7 +99,7 @@ func TestPassSaysWhatItExercised(t *testing.T) {
 func TestSettingsOutsideAHunt(t *testing.T) {
 	batch := func(choose adversary.Chooser) int {
 		cfg := appenders(64, 8)
-		cfg.Choose = choose
+		cfg.ChooseSetting = choose
 		w, err := sim.New(cfg)
 		require.NoError(t, err)
 		defer w.Close()

@@ -59,7 +59,7 @@ func TestPublishedCost(t *testing.T) {
 	for _, b := range published.Bugs() {
 		t.Run(b.Name, func(t *testing.T) {
 			usual := meanCost(t, b.Broken, HuntOptions{})
-			ratios = append(ratios, meanCost(t, b.Broken, HuntOptions{Also: Everyday})/usual)
+			ratios = append(ratios, meanCost(t, b.Broken, HuntOptions{Also: toleratedBy(b)})/usual)
 		})
 	}
 	ratio := stat.GeometricMean(ratios, nil)

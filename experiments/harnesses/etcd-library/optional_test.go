@@ -1,6 +1,7 @@
 package hunt
 
 // The test uses each of the methods below if library_test.go gives it to *node. Add them one at a time.
+// A line such as "var _ promiser = (*node)(nil)" makes the compiler check the signature.
 
 import (
 	"fmt"
@@ -12,13 +13,13 @@ import (
 )
 
 type promiser interface {
-	// promise returns the node's term or ballot, and its vote in that, or 0 for none.
+	// promise returns the node's term or ballot, and its vote in that, or 0 for none. Count the nodes from 1 here.
 	promise() (round, vote uint64)
 }
 
 type operator interface {
 	// operations lists what an operator may ask of the node, such as a snapshot, a transfer or a change of membership.
-	// It is called once for a node, and may be called before start.
+	// It is called before start.
 	operations() []operation
 }
 
@@ -48,7 +49,7 @@ func invariants(t *testing.T) []sim.Property {
 		all = append(all, property.PromisesKept(promiser.promise))
 	}
 	if has[reader](t, "read") {
-		all = append(all, readProperties()...)
+		all = append(all, readsAreFresh(t))
 	}
 	has[operator](t, "operations")
 	has[member](t, "members")
@@ -66,10 +67,10 @@ func has[Interface any](t *testing.T, method string) bool {
 }
 
 func (n *node) allOperations() []operation {
-	if o, ok := any(n).(operator); ok && n.offered == nil {
-		n.offered = o.operations()
+	if o, ok := any(n).(operator); ok {
+		return o.operations()
 	}
-	return n.offered
+	return nil
 }
 
 func operationNames() (names []string) {
@@ -81,7 +82,7 @@ func operationNames() (names []string) {
 
 // accepted returns an operation, and whether the node accepts it now.
 func (n *node) accepted(name string) (operation, bool) {
-	all := n.allOperations()
+	all := n.offered
 	i := slices.IndexFunc(all, func(o operation) bool { return o.name == name })
 	if i < 0 {
 		return operation{}, false

@@ -1,8 +1,9 @@
 package hunt
 
 import (
-	"errors"
 	"fmt"
+	"sync/atomic"
+	"testing"
 
 	"lightcone/sim"
 	"lightcone/sim/brief"
@@ -36,26 +37,29 @@ func (n *node) readAt(id string, index uint64) {
 	n.reads.finished = append(n.reads.finished, finishedRead{id, index})
 }
 
-func readProperties() []sim.Property {
-	errNoRead := errors.New("no read has finished")
-	return []sim.Property{
-		sim.Remembering("reads are not stale", func() sim.Memory {
-			return &freshness{required: map[string]appliedEntry{}, checked: map[nodeStart]int{}}
-		}),
-		{Name: "a read finishes", Mode: sim.Sometimes, Check: func(v sim.View) error {
-			if n := touchedNode(v); n != nil && len(n.reads.finished) > 0 {
-				return nil
-			}
-			return errNoRead
-		}},
-	}
+// readsAreFresh returns the invariant of reads. It also fails the test at its end if that invariant had nothing to check.
+func readsAreFresh(t *testing.T) sim.Property {
+	const manyReads = 5000 // more than the replay of one seed has
+	counts := &readCounts{}
+	t.Cleanup(func() {
+		if counts.begun.Load() > manyReads && counts.finished.Load() == 0 && !t.Failed() {
+			t.Error("undecided: no read has finished in any run; report each result with n.readAt")
+		}
+	})
+	return sim.Remembering("reads are not stale", func() sim.Memory {
+		return &freshness{required: map[string]appliedEntry{}, checked: map[nodeStart]int{}, counts: counts}
+	})
 }
+
+// readCounts is shared by all runs.
+type readCounts struct{ begun, finished atomic.Int64 }
 
 // freshness checks that a read sees every entry that any node had applied when the read began.
 type freshness struct {
 	latest   appliedEntry
 	required map[string]appliedEntry // by the ID of a read
 	checked  map[nodeStart]int       // the number of finished reads
+	counts   *readCounts
 }
 
 type appliedEntry struct {
@@ -78,6 +82,7 @@ func (f *freshness) Check(v sim.View) error {
 	if begun := n.reads.begun; len(begun) > 0 { // a step begins at most one read
 		if _, isKnown := f.required[begun[len(begun)-1]]; !isKnown {
 			f.required[begun[len(begun)-1]] = f.latest
+			f.counts.begun.Add(1)
 		}
 	}
 	if first, entries := n.Applied(); len(entries) > 0 {
@@ -88,7 +93,12 @@ func (f *freshness) Check(v sim.View) error {
 	self := nodeStart{id, v.Incarnation(id)}
 	for _, r := range n.reads.finished[f.checked[self]:] {
 		f.checked[self]++
-		if want := f.required[r.id]; r.index < want.index {
+		f.counts.finished.Add(1)
+		want, isKnown := f.required[r.id]
+		if !isKnown && self.incarnation == 0 { // a crash can hide the start of a read from this property
+			return fmt.Errorf("%v called readAt with %q, want the ID that its method read got", id, r.id)
+		}
+		if r.index < want.index {
 			return fmt.Errorf("%v read at index %d, but %v applied index %d at %v, before that read began",
 				id, r.index, want.node, want.index, brief.Time(want.at))
 		}

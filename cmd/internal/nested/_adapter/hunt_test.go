@@ -23,15 +23,20 @@ func TestHunt(t *testing.T) {
 	safety := invariants(t)
 	liveness := append(slices.Clip(safety), property.LogGrows((*node).Applied))
 
+	nodes := 3
+	if _, ok := any(&node{}).(member); ok { // a change of membership needs spare nodes
+		nodes = 5
+	}
+
 	// Safety comes first: a safety bug often stops progress too, and those runs are slow and harder to read.
-	if !t.Run("safety", func(t *testing.T) { hunt(t, 3, safety) }) {
+	if !t.Run("safety", func(t *testing.T) { hunt(t, nodes, safety) }) {
 		return
 	}
 	// With three nodes, a leader and any one follower are a majority, which hides some mistakes in counting.
-	if !t.Run("safety of five", func(t *testing.T) { hunt(t, 5, safety) }) {
+	if nodes < 5 && !t.Run("safety of five", func(t *testing.T) { hunt(t, 5, safety) }) {
 		return
 	}
-	t.Run("liveness", func(t *testing.T) { hunt(t, 3, liveness) })
+	t.Run("liveness", func(t *testing.T) { hunt(t, nodes, liveness) })
 }
 
 func hunt(t *testing.T, nodes int, properties []sim.Property) {

@@ -26,7 +26,7 @@ type node struct {
 	disk    `summary:"-"`
 	inbox   []input     `summary:"-"` // what has arrived while the node waits for its disk
 	reads   readLog     `summary:"-"`
-	offered []operation `summary:"-"` // see allOperations
+	offered []operation `summary:"-"`
 
 	// The properties see an entry only once the writes before it are durable, as a client would.
 	shownFirst uint64   `summary:"-"`
@@ -42,6 +42,7 @@ type input struct {
 // Init runs at the start, and after each crash.
 func (n *node) Init(env *sim.Env) {
 	n.env = env
+	n.offered = n.allOperations()
 	n.start(env, n.load(env))
 	n.flush(env)
 	n.finishStep(env)
