@@ -126,7 +126,9 @@ func TestRunIsBrief(t *testing.T) {
 	for _, name := range []string{"kv-hunt", "three-tier", "two-phase-commit-blocked", "lease-lock-unfenced"} {
 		_, out, errs := lightcone(t, "run", name, "--set", "trace.events=100")
 		require.Empty(t, errs)
-		require.LessOrEqual(t, strings.Count(out, "\n"), briefLines, out)
+		timeline := regexp.MustCompile(`\n  needs:(\n  .*)+`).FindString(out)
+		require.LessOrEqual(t, strings.Count(timeline, "\n"), briefLines, out)
+		require.LessOrEqual(t, strings.Count(out, "\n")-strings.Count(timeline, "\n"), briefLines, out)
 		require.Regexp(t, `(?s)^`+name+`  seed 1  .*\n  metric +value`, out)
 	}
 }
@@ -160,11 +162,15 @@ func TestFailureReadsTopDown(t *testing.T) {
 	for _, command := range []string{"run", "hunt"} {
 		code, out, errs := lightcone(t, command, "lease-lock-unfenced", "--out", command)
 		require.Equal(t, exitFailed, code, errs)
-		require.Regexp(t, `(?s)violation: .*\nMinimized: 1 fault \(none removed\), .*ritical event.*\nreplay: .*\nopen: `, out)
+		require.Regexp(t, `(?s)violation: .*\n  needs:\n[^\n]*\n  steps:\n.*\n  > .*\nreplay: .*\nopen: `, out)
+		require.NotRegexp(t, "Minimized:|No critical event", out)
+		_, verbose, _ := lightcone(t, command, "lease-lock-unfenced", "--out", command, "-v")
+		require.Regexp(t, `(?s)\nMinimized: 1 fault \(none removed\), .*ritical event`, verbose)
 		require.FileExists(t, regexp.MustCompile(`\nopen: (\S+)`).FindStringSubmatch(out)[1])
 		for _, replay := range regexp.MustCompile(`lightcone replay (\S+)`).FindAllStringSubmatch(out, -1) {
 			code, again, _ := lightcone(t, "replay", replay[1])
 			require.Equal(t, exitFailed, code, again)
+			require.Contains(t, again, "\n  > ")
 		}
 	}
 	_, out, _ := lightcone(t, "run", "lease-lock-unfenced", "--shrink", "0")

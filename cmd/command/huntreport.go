@@ -67,7 +67,7 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	var summary search.Summary
 	if e.shrunk != nil {
 		fmt.Fprintln(c.out)
-		summary = search.Summary{Failure: e.shrunk.Story(), Critical: e.critical(), Next: []string{"replay: " + e.replay}}
+		summary = search.Summary{Failure: e.shrunk.Story(), Next: []string{e.rarity, "replay: " + e.replay}}
 	} else if e.groups.first != nil {
 		summary.Next = []string{"replay, not minimized: " + e.replay}
 	}
@@ -78,13 +78,16 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 		timeline := filepath.Join(e.dir, programs.TimelineFile)
 		summary.Next = append(summary.Next, "merged log: "+timeline+" (replay --at LINE shows the stacks and files at a line)")
 	}
-	summary.Next = append(summary.Next, e.rarity)
 	fmt.Fprint(c.out, summary, e.alsoFound.Text)
 }
 
-// failureDetails prints what follows the summary of the first failure: further repros, nondeterminism, the sampled settings and
-// the known failures.
+// failureDetails prints what follows the summary of the first failure: the work of minimizing, further repros,
+// nondeterminism, the sampled settings and the known failures.
 func (c *command) failureDetails(d *hunt.Hunted, e explained, verbose bool) {
+	if verbose && e.shrunk != nil {
+		counts, _, _ := strings.Cut(e.shrunk.Minimized(), "\n")
+		fmt.Fprint(c.out, "\n", search.Summary{Minimized: counts, Critical: e.critical()})
+	}
 	if slices.ContainsFunc(e.files, func(f result.File) bool { return strings.HasPrefix(f.Name, "seed-") }) {
 		fmt.Fprintf(c.out, "more repros for each symptom, not minimized: %s\n", filepath.Join(e.dir, "seed-N.json"))
 	}

@@ -42,7 +42,7 @@ faults:
 	code, out, errs := lightcone(t, "hunt", "store.yaml", "--runs", "20", "--keep-going", "--strict", "--out", "hunted")
 	require.Equal(t, exitFailed, code, errs)
 
-	summary := regexp.MustCompile(`(?s)store, seed .*\nMinimized: \d+ faults → .*ritical event.*\nreplay:`)
+	summary := regexp.MustCompile(`(?s)store, seed .*\n  needs:\n.*\n  > [^\n]*\n(Critical event[^\n]*)?`)
 	require.Regexp(t, summary, out)
 	require.Equal(t, summary.FindString(out), summary.FindString(test.errors))
 

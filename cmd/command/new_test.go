@@ -155,7 +155,7 @@ func TestAFailingTestIsTheAnswer(t *testing.T) {
 	const fell = "violation: one holder"
 	out := fails(t, dir, "go test -run TestLock ./lock")
 	require.Contains(t, out, fell)
-	require.Regexp(t, `Minimized: \d+ faults? .*\n +with nodes=\d\n(.*\n)* +\d\S+ +n\d (crashes|is paused)`, out)
+	require.Regexp(t, `\n +with nodes=\d\n +needs:\n(.*\n)* +\d\S+ +n\d (crashes|is paused)`, out)
 	says := func(what string) string {
 		found := regexp.MustCompile(what + `: (.*)\n`).FindStringSubmatch(out)
 		require.NotNil(t, found, "%s in %s", what, out)
@@ -213,7 +213,7 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 		}
 		require.Contains(t, errs, "\nthe repro was written by mine, with protocols that lightcone may lack: use mine replay\n")
 		unhinted := fails(t, dir, "./mine hunt "+scenario+" --swarm --set params.bug="+bug+" --out out/"+protocol)
-		require.Regexp(t, `(?s)\nMinimized: .*\n(No c|C)ritical event.*\nopen: \S+trace.html\n.* states; `, unhinted)
+		require.Regexp(t, `(?s)\n  steps:\n.*\nopen: \S+trace.html\n.* states; `, unhinted)
 		require.Contains(t, fails(t, dir, replay[1]), "the digest matches the recorded one")
 		require.Contains(t, succeeds(t, dir, "./mine bugs --swarm --runs 300 "+protocol), "\n1 of 1 caught")
 		swept := succeeds(t, dir, "./mine sweep "+scenario+" --vary network.loss=0,0.1 --seeds 4 --out out/"+protocol+"-swept")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/experiments/hunt"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
@@ -16,11 +17,12 @@ import (
 	"lightcone/internal/given/answer"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
+	"lightcone/internal/timeline"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
 
-// The limits of the default report of a run. Failed checks and the chosen notes are never left out to meet them.
+// The limits of the default report of a run. A failure summary and the chosen notes are never left out to meet them.
 const (
 	briefLines  = 24
 	briefFaults = 4
@@ -45,9 +47,10 @@ type runReport struct {
 func (c *command) report(r runReport) {
 	paint := painter(colors(c.out))
 	overview := r.Overview()
+	failure := c.captured(func(c *command) { c.failure(r) })
 	head := c.captured(func(c *command) {
 		c.headline(r, paint)
-		c.failure(r)
+		fmt.Fprint(c.out, failure)
 		c.givenExecution(answer.Of(r.Trace, r.Plan.Scenario.Params))
 		c.overview(overview.Requests)
 	})
@@ -68,6 +71,9 @@ func (c *command) report(r runReport) {
 	}
 	foot := c.captured(func(c *command) { c.footer(r) })
 	room := briefLines - lineCount(head+tail+foot)
+	if r.Plan.Scenario.System() == nil { // the steps of a failure must not crowd out the metrics
+		room += strings.Count(failure, "\n  ")
+	}
 	const fewestMetrics = 3 // a run that passed has nothing more important to say
 	var metrics string
 	for key := overview.Metrics; len(key) > 0 && metrics == ""; key = key[:len(key)-1] {
@@ -120,27 +126,32 @@ func (c *command) headline(r runReport, paint painter) {
 	for _, v := range r.Verdicts {
 		if scenario.Failed(v.Verdict) {
 			detail := strings.ReplaceAll(strings.TrimRight(v.Detail, "\n"), "\n", "\n    ")
-			fmt.Fprintf(c.out, "%s: %s: %s\n", paint.verdict(v.Verdict), v.Label(), detail)
+			claim := fmt.Sprintf("%s: %s: %s", paint.verdict(v.Verdict), v.Label(), detail)
+			if r.Plan.Scenario.System() == nil && v.Verdict == sim.Violation { // a counterexample can take several sentences
+				claim = timeline.Wrap(claim)
+			}
+			fmt.Fprintln(c.out, claim)
 		}
 	}
 }
 
-// failure prints the faults of a failed run, its critical event, and how to replay and inspect it.
+// failure prints the faults and the steps of a failed run, and how to replay and inspect it.
 func (c *command) failure(r runReport) {
 	if exitCode(r.Overall()) == exitPass {
 		return
 	}
 	open := filepath.Join(r.dir, "report.html")
 	if e := r.minimized; e.shrunk != nil {
-		next := []string{"replay minimized: " + e.replay}
-		minimized := e.shrunk.MinimizedBriefly()
+		summary := search.Summary{Failure: minimizedClaim(r), Minimized: e.shrunk.MinimizedBriefly()}
 		if r.verbose {
-			minimized = e.shrunk.Minimized()
+			summary.Minimized = e.shrunk.Minimized()
+			summary.Critical = e.critical()
 		}
-		fmt.Fprint(c.out, search.Summary{Minimized: minimized, Critical: e.critical(), Next: next}, e.alsoFound.Text)
+		summary.Next = []string{"replay minimized: " + e.replay}
+		fmt.Fprint(c.out, summary, e.alsoFound.Text)
 		open = cmp.Or(e.diagram, open)
 	} else {
-		c.faults(r.Outcome)
+		c.steps(r)
 		if r.hunt != "" {
 			fmt.Fprintf(c.out, "minimize: %s\n", r.hunt)
 		}
@@ -150,6 +161,32 @@ func (c *command) failure(r runReport) {
 	}
 	if r.dir != "" && !r.undrawn {
 		fmt.Fprintf(c.out, "open: %s\n", open)
+	}
+}
+
+// minimizedClaim says how the minimized run of a protocol fails, since the steps are its own. It returns "" if the original
+// run fails in the same words.
+func minimizedClaim(r runReport) string {
+	small := scenario.FirstFailed(r.minimized.shrunk.Outcome.Verdicts, sim.Liveness)
+	if r.Plan.Scenario.System() != nil || small.Detail == scenario.FirstFailed(r.Verdicts, sim.Liveness).Detail {
+		return ""
+	}
+	return timeline.Wrap("once minimized: " + small.Detail)
+}
+
+// steps tells a failed run that was not minimized. That takes another run, so a long or interrupted one gets only its faults.
+// So does the failure of a study's own check, which is about no step.
+func (c *command) steps(r runReport) {
+	var lines []string
+	hasSteps := minimizable(r.Outcome) || r.Result.Verdict == sim.Panicked
+	if hasSteps && r.Result.Events <= maxMinimizedEvents && !r.undrawn {
+		lines = hunt.Timeline(r.Outcome)
+	}
+	for _, line := range lines {
+		fmt.Fprintf(c.out, "  %s\n", line)
+	}
+	if len(lines) == 0 {
+		c.faults(r.Outcome)
 	}
 }
 

@@ -118,7 +118,7 @@ func TestShrink(t *testing.T) {
 		require.NoError(t, err)
 		require.Nil(t, r.Compare(scenariotest.Executed(t, again)), "the repro repeats it")
 		require.Contains(t, shrunk.Story(), fmt.Sprintf("seed %d: ", f.Seed))
-		require.Regexp(t, fmt.Sprintf(`\nMinimized: %d faults? → %d, `, shrunk.Of, shrunk.Left), shrunk.Story())
+		require.Regexp(t, fmt.Sprintf(`^Minimized: %d faults? → %d, `, shrunk.Of, shrunk.Left), shrunk.Minimized())
 
 		var doc Summary
 		require.NoError(t, json.Unmarshal(found.Summary(shrunk, nil).JSON(), &doc))

@@ -118,9 +118,9 @@ func (p *counter) Receive(_ *sim.Env, _ sim.NodeID, m sim.Message) {
 func TestSummaryNamesTheLastOfManyMessageFaults(t *testing.T) {
 	s := shrunkOf(t, Hunt{Scenario: custom(t, func() sim.Process { return &counter{} }, "nodes: 2\nduration: 200ms\nnetwork: {latency: 100us, loss: 0.5}"), Last: 1})
 	lines := s.Lines()
-	require.Len(t, lines, fewMessageFaults+2)
-	require.Regexp(t, `Numbered\{N:\d+\} from n0 to n1 is lost`, lines[0])
-	require.Contains(t, lines[fewMessageFaults+1], fmt.Sprintf("not listed: %d message faults", 30-fewMessageFaults))
+	require.Equal(t, "steps:", lines[fewMessageFaults+2])
+	require.Regexp(t, `Numbered\{N:\d+\} from n0 to n1 is lost`, lines[1])
+	require.Contains(t, lines[fewMessageFaults+1], fmt.Sprintf("the repro has %d other faults", 30-fewMessageFaults))
 }
 
 // veteran breaks if it restarts after it has stored a mark, which it does 700 ms into the run.

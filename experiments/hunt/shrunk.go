@@ -2,7 +2,9 @@ package hunt
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
@@ -11,7 +13,6 @@ import (
 	"lightcone/internal/timeline"
 	"lightcone/models/fault"
 	"lightcone/sim"
-	"lightcone/sim/trace"
 )
 
 // Shrunk is a minimized failing run.
@@ -53,6 +54,9 @@ type rest struct {
 	// These are set only if the run was recorded.
 	recent      []messageFault // the last few message faults in the causal past of the failure
 	overtakings []overtaking   // the reorderings that the failure depends on
+	critical    string         // the line about a critical event that explains something; see Shrinker.Why
+
+	timeline func() []string // repeats the run at its first call
 }
 
 // Size measures the size of a run.
@@ -73,6 +77,7 @@ func newShrunk(o *scenario.Outcome, m *search.Minimized, f Failure, faultsOnly b
 	r := m.Reduction()
 	s := &Shrunk{Outcome: o, Check: f.First.Name, Of: r.Before.Faults, Left: r.After.Faults, Runs: m.Runs, Most: m.Budget}
 	s.rest = &rest{seed: f.Seed, verdict: f.First}
+	s.rest.timeline = sync.OnceValue(s.timeline)
 	if faultsOnly {
 		if m.Best.Trial.Settings != nil {
 			s.rest.settings = settingsOf(m.Best.Trial).Set()
@@ -164,8 +169,7 @@ func (s *Shrunk) Settings() []string {
 // Lines tells the run in time order: a line for each fault with its repair, for each message fault, and for each reordering
 // of messages that the failure depends on. If there are many message faults, it lists only the last few in the causal past.
 //
-// For a protocol, the faults are in English. If its run was recorded, the role changes and notes in the causal past of the
-// failure come between them.
+// For a protocol, the faults are in English, under a heading. If its run was recorded, the steps that lead to the failure follow.
 func (s *Shrunk) Lines() []string {
 	switch {
 	case s.rest == nil:
@@ -173,7 +177,7 @@ func (s *Shrunk) Lines() []string {
 	case s.Outcome.Plan.Scenario.System() != nil:
 		return append(s.systemLines(), s.unlisted()...)
 	}
-	return append(s.timeline(), s.unlisted()...)
+	return append([]string{}, s.rest.timeline()...)
 }
 
 // systemLines tells a run of programs or services. Its faults are in the syntax of a plan.
@@ -222,41 +226,52 @@ func (s *Shrunk) evidence() []search.Clue {
 	return s.rest.evidence
 }
 
-// Story returns the failure summary: the checks that failed, the evidence, and the settings and [Shrunk.Lines] of the
-// minimized run.
-func (s *Shrunk) Story() string { return s.summaryWith(s.Minimized()) }
-
-// summaryWith returns the failure summary, given its part about the minimized run.
-func (s *Shrunk) summaryWith(minimized string) string {
-	var b strings.Builder
+// Story returns the failure summary: the check that failed, the settings and [Shrunk.Lines] of the minimized run, and the
+// evidence. After [Shrinker.Why], it also names a critical event that explains the failure.
+func (s *Shrunk) Story() string {
 	p := s.Outcome.Plan
 	seed := p.Seed
 	if s.rest != nil {
 		seed = s.rest.seed
 	}
-	fmt.Fprintf(&b, "%s, seed %d: ", p.Scenario.Name, seed)
+	claim := fmt.Sprintf("%s, seed %d: ", p.Scenario.Name, seed)
+	evidence := search.EvidenceText(s.evidence())
+	if s.hasSteps() {
+		claim = timeline.Wrap(claim + claimOf(verdictOf(s.Outcome, s.Check)))
+		return claim + s.MinimizedBriefly() + timeline.Wrap(evidence)
+	}
 	for _, v := range s.Outcome.Verdicts {
 		if scenario.Failed(v.Verdict) {
-			fmt.Fprintf(&b, "%v: %s: %s\n", v.Verdict, runs.CheckLabel(v.Name), v.Detail)
+			claim += claimOf(v)
 		}
 	}
-	return search.Summary{Failure: b.String(), Evidence: search.EvidenceText(s.evidence()), Minimized: minimized}.String()
+	return search.Summary{Failure: claim, Evidence: evidence, Minimized: s.MinimizedBriefly()}.String()
 }
+
+func claimOf(v result.Verdict) string {
+	return fmt.Sprintf("%v: %s: %s\n", v.Verdict, runs.CheckLabel(v.Name), strings.TrimRight(v.Detail, "\n"))
+}
+
+// hasSteps reports whether the run is that of a protocol. Programs and services have no handlers to show.
+func (s *Shrunk) hasSteps() bool { return s.rest != nil && s.Outcome.Plan.Scenario.System() == nil }
 
 // Minimized returns the part of the failure summary that describes the minimized run: how much was removed, and the settings and
 // faults that remain.
-func (s *Shrunk) Minimized() string { return s.reduction(s.Lines()) }
+func (s *Shrunk) Minimized() string { return s.reduction().String() }
 
-// MinimizedBriefly is like Minimized, but lists only the faults, in the syntax of a plan.
+// MinimizedBriefly is like Minimized, but for a protocol it does not say how much was removed. After [Shrinker.Why], it also
+// names a critical event that explains the failure.
 func (s *Shrunk) MinimizedBriefly() string {
-	if s.rest == nil {
+	switch {
+	case s.rest == nil:
 		return s.Minimized()
+	case s.hasSteps():
+		return s.reduction().Remainder() + s.rest.critical
 	}
-	return s.reduction(append(s.systemLines(), s.unlisted()...))
+	return s.Minimized() + s.rest.critical
 }
 
-// reduction is like Minimized, with the given lines about the run.
-func (s *Shrunk) reduction(lines []string) string {
+func (s *Shrunk) reduction() search.Reduction {
 	p := s.Outcome.Plan
 	r := search.Reduction{
 		Before:   search.Size{Faults: s.Of, MessageFaults: s.Before.Mishaps, Operations: s.Before.Operations},
@@ -269,14 +284,14 @@ func (s *Shrunk) reduction(lines []string) string {
 		r.Before.Choices = s.rest.choicesBefore
 		r.After.Choices = s.rest.choicesAfter
 	}
-	for _, line := range lines {
+	for _, line := range s.Lines() {
 		r.Lines = append(r.Lines, p.Named(line))
 	}
 	r.Lines = append(r.Lines, lossesThatMatter(s.Outcome.Account.Losses, s.evidence())...)
 	if lost := s.Outcome.Result.Stats.Dropped[sim.Loss]; lost > 0 && s.Before.Mishaps == 0 && p.Scenario.Network.Loss != nil {
 		r.Lines = append(r.Lines, fmt.Sprint("messages lost at random throughout the run: ", lost))
 	}
-	return r.String()
+	return r
 }
 
 // ResultFiles returns the files of the minimized run, including the failure summary in story.txt.
@@ -285,19 +300,12 @@ func (s *Shrunk) ResultFiles() ([]result.File, error) {
 	return s.Outcome.ResultFiles()
 }
 
-// timeline tells the minimized run of a protocol: its faults in English, what the protocol did, and the failure. A run without
-// a trace has only its faults.
+// timeline tells the minimized run of a protocol.
 func (s *Shrunk) timeline() []string {
-	o := s.Outcome
-	run := timeline.Run{Trace: &trace.Trace{}, Faults: happened(o), More: s.overtakingLines()}
-	if o.Trace != nil {
-		marked := markedEvents(o)
-		run.Trace = withoutRoutineOperations(o, marked)
-		run.Failure = failureText(o, s.Check, marked)
-		if event := culprit(o); event >= 0 {
-			run.Last = o.Trace.Events[event].ID
-		}
-	}
+	run := timelineOf(s.Outcome, s.Check)
+	run.Minimized = s.Most > 1
+	run.More = s.overtakingLines()
+	run.Unlisted = len(s.rest.messageFaults) - len(s.listedMessageFaults())
 	for _, m := range s.listedMessageFaults() {
 		if events := run.Trace.Events; len(events) > 0 && m.at >= events[0].Time {
 			run.MessageFaults = append(run.MessageFaults, m.name)
@@ -305,22 +313,7 @@ func (s *Shrunk) timeline() []string {
 			run.More = append(run.More, m.line())
 		}
 	}
-
-	lines := run.Lines(s.room() - 1)
-	if len(lines) == 0 {
-		return []string{}
-	}
-	lines = append(lines, timeline.Format(search.Line{At: o.Result.Now, Text: "fails: " + runs.CheckLabel(s.Check)}))
-	for i, line := range lines {
-		lines[i] = namingClients(o.Plan.Scenario, line)
-	}
-	return lines
-}
-
-// room returns the number of lines that the rest of the failure summary leaves for the timeline.
-func (s *Shrunk) room() int {
-	rest := s.summaryWith(s.reduction(s.unlisted()))
-	return max(mostLines-closing-strings.Count(rest, "\n"), fewestSteps)
+	return slices.Concat(stackLines(s.Outcome), run.Lines())
 }
 
 // Rarity returns a line that says how seldom the failure has recurred, if that is too seldom to confirm a fix soon.

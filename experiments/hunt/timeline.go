@@ -1,20 +1,104 @@
 package hunt
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/timeline"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
-// The length of a failure summary, in lines.
-const (
-	mostLines   = 30
-	closing     = 5  // what callers add: the critical event, and how to replay, open and confirm the run
-	fewestSteps = 12 // the room that the timeline has in any case
-)
+// Timeline tells the failed run of a protocol as a failure summary does: its faults, and the steps that lead to the failure.
+// It executes the run once more. It returns nil for programs and services, and if the run has not failed or has no trace.
+func Timeline(o *scenario.Outcome) []string {
+	failed := scenario.FirstFailed(o.Verdicts, sim.Liveness)
+	if o.Trace == nil || o.Plan.Scenario.System() != nil || failed.Verdict < sim.Liveness || failed.Verdict == sim.Nondeterminism {
+		return nil
+	}
+	run := timelineOf(o, failed.Name)
+	if edits := o.Plan.Edits(); edits != nil {
+		run.MessageFaults = edits.Mishaps
+	}
+	return append(stackLines(o), run.Lines()...)
+}
+
+// stackLines returns the calls that have led to a panic, if there was one.
+func stackLines(o *scenario.Outcome) []string {
+	if e, ok := o.Result.Err.(*sim.Error); ok && e.Stack != "" {
+		return strings.Split(timeline.Stack(e.Stack), "\n")
+	}
+	return nil
+}
+
+// timelineOf describes a run that fails a check, except for its message faults. A run without a trace has no steps.
+func timelineOf(o *scenario.Outcome, check string) *timeline.Run {
+	run := &timeline.Run{
+		Trace:    &trace.Trace{},
+		Faults:   happened(o),
+		Panicked: o.Result.Verdict == sim.Panicked,
+		Stalled:  verdictOf(o, check).Verdict == sim.Liveness,
+		Rename:   func(text string) string { return namingClients(o.Plan.Scenario, text) },
+	}
+	if o.Trace == nil {
+		return run
+	}
+	run.Marked = markedEvents(o)
+	run.Failure = failureText(o, check, run.Marked)
+	run.End = o.Result.Now
+	if event := culprit(o); event >= 0 && !run.Stalled {
+		run.Last = o.Trace.Events[event].ID
+	}
+	run.Trace, run.Watcher = watch(o, cmp.Or(run.Last, o.Result.Records))
+	run.Trace = withoutRoutineOperations(o.Plan.Scenario, run.Trace, run.Marked)
+	return run
+}
+
+// watch repeats a run, and records the events and the variables on the way to an event. If the run cannot be repeated, watch
+// returns its own trace.
+func watch(o *scenario.Outcome, last uint64) (*trace.Trace, *timeline.Watcher) {
+	const (
+		before = 100_000
+		after  = 1000 // for the other effects of the last handler
+	)
+	p, err := o.Plan.Again()
+	if err != nil || o.Stopped() != nil {
+		return o.Trace, nil
+	}
+	watcher := timeline.NewWatcher(last - min(last, before))
+	recorder := &trace.Recorder{Header: trace.Header{Nodes: p.Config.Nodes}, Keep: trace.Keep{Last: before, Landmarks: before}}
+	p.Config.Observers = append(slices.Clip(p.Config.Observers), sim.ObserverFunc(func(e *sim.Event) {
+		if e.ID <= last+after {
+			recorder.Observe(e)
+			watcher.Observe(e)
+		}
+	}))
+	p.Config.Properties = slices.Concat([]sim.Property{watcher.Property()}, p.Config.Properties)
+	// Only strict mode ends a run that breaks the simulator's rules.
+	again, err := p.Execute(scenario.Execution{Quick: true, Strict: o.Result.Verdict > sim.Violation})
+	if err != nil || again.Result.Digest != o.Result.Digest {
+		return o.Trace, nil
+	}
+	return recorder.Trace(), watcher
+}
+
+// verdictOf returns the verdict of a check. An invariant's detail lacks the time and the event, which the steps show.
+func verdictOf(o *scenario.Outcome, check string) (found result.Verdict) {
+	for _, v := range o.Verdicts {
+		if v.Name == check {
+			found = v
+		}
+	}
+	for _, p := range o.Result.Properties {
+		if p.Name == check && p.Verdict == sim.Violation {
+			found.Detail = p.Detail
+		}
+	}
+	return found
+}
 
 // markedEvents returns the IDs of the events that show a failure, such as the operations of a counterexample.
 func markedEvents(o *scenario.Outcome) (ids []uint64) {
@@ -26,25 +110,20 @@ func markedEvents(o *scenario.Outcome) (ids []uint64) {
 
 // withoutRoutineOperations returns a run's trace without what its clients report, except for the marked events. Clients
 // report every request and response, which would crowd out the protocol's steps.
-func withoutRoutineOperations(o *scenario.Outcome, marked []uint64) *trace.Trace {
+func withoutRoutineOperations(s *scenario.Scenario, t *trace.Trace, marked []uint64) *trace.Trace {
 	isRoutine := func(e trace.Event) bool {
-		if !isClient(o.Plan.Scenario, e.Node) {
+		if !isClient(s, e.Node) {
 			return false
 		}
 		return e.Kind == sim.BadgeSet || e.Kind == sim.Note && !slices.Contains(marked, e.ID)
 	}
-	return &trace.Trace{Header: o.Trace.Header, Events: slices.DeleteFunc(slices.Clone(o.Trace.Events), isRoutine)}
+	return &trace.Trace{Header: t.Header, Events: slices.DeleteFunc(slices.Clone(t.Events), isRoutine)}
 }
 
 // failureText returns a text that names every node that a failure involves. A stale read, for example, cannot know of the
 // write that it has missed, so the writer's causal past matters too.
 func failureText(o *scenario.Outcome, check string, marked []uint64) string {
-	var parts []string
-	for _, v := range o.Verdicts {
-		if v.Name == check {
-			parts = append(parts, v.Detail)
-		}
-	}
+	parts := []string{verdictOf(o, check).Detail}
 	for _, id := range marked {
 		if i, found := o.Trace.Index(id); found {
 			parts = append(parts, o.Trace.Events[i].Node.String())

@@ -5,6 +5,8 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/internal/search"
+	"lightcone/internal/timeline"
+	"lightcone/sim"
 )
 
 // Why describes the critical event of a failure: the event after which reruns fail much more often.
@@ -50,7 +52,11 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 		w.Odds = append(w.Odds, Odds{Seconds: float64(odds.Time) / 1e9, Failed: odds.Failed, Branches: search.Branches})
 	}
 	if curve.Step > 0 {
-		w.Event = describeMoment(o, firsts[curve.Odds[curve.Step].Moment])
+		event := firsts[curve.Odds[curve.Step].Moment]
+		w.Event = describeMoment(o, event)
+		if o.Trace.Events[event].Kind != sim.Timeout { // a timer is critical only for the random numbers that follow it
+			s.rest.critical = timeline.Wrap(o.Plan.Named(curve.Decisive(w.Event, o.FellAt())))
+		}
 	}
 	w.Says = curve.Says(w.Event)
 	if len(w.Odds) == 0 {

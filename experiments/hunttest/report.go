@@ -70,18 +70,22 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	if err != nil {
 		return err
 	}
-	summary := search.Summary{Failure: shrunk.Story(), Critical: shrunk.Outcome.Plan.Named(why.Says)}
-	if e, ok := shrunk.Outcome.Result.Err.(*sim.Error); ok {
+	summary := search.Summary{Failure: shrunk.Story(), Next: []string{f.Rate}}
+	if r.request.Verbose {
+		summary.Minimized, _, _ = strings.Cut(shrunk.Minimized(), "\n")
+		summary.Critical = shrunk.Outcome.Plan.Named(why.Says)
+	}
+	if e, ok := shrunk.Outcome.Result.Err.(*sim.Error); ok && (r.request.Verbose || r.found.Scenario.System() != nil) {
 		summary.Details = e.Stack
+	}
+	if rarity := shrunk.Rarity(); rarity != "" {
+		summary.Next = append(summary.Next, rarity+"; lightcone hunt --reruns measures for longer")
 	}
 	replay := harness.ReplayLine(r.t, f.Seed)
 	if !r.swarm {
 		summary.Next = append(summary.Next, "replay: "+replay)
 	}
 	summary.Next = append(summary.Next, "open: "+filepath.Join(r.dir, "trace.html"))
-	if rarity := shrunk.Rarity(); rarity != "" {
-		summary.Next = append(summary.Next, rarity+"; lightcone hunt --reruns measures for longer")
-	}
 	switch {
 	case r.swarm && !r.request.Keep:
 		summary.Next = append(summary.Next, fmt.Sprintf("to keep this failure as a regression test, copy %s into %s", repro, kept))

@@ -76,6 +76,20 @@ func (c *Curve) Says(event string) string {
 	return text
 }
 
+// Decisive is like Says, in one line with its newline. It returns "" for an event that explains nothing: one that decides fewer
+// than half of the reruns, or is the start of the run or the failure itself.
+func (c *Curve) Decisive(event string, failedAt sim.Time) string {
+	if c.Step == 0 {
+		return ""
+	}
+	at, before := c.Odds[c.Step], c.Odds[c.Step-1]
+	if 2*(at.Failed-before.Failed) < Branches || at.Time == 0 || at.Time >= failedAt {
+		return ""
+	}
+	return fmt.Sprintf("Critical event at %v: %s; reruns from here fail %d times in %d, up from %d\n",
+		Briefly(at.Time), event, at.Failed, Branches, before.Failed)
+}
+
 // likely returns the index of the earliest estimate such that at least half of the reruns fail there and at every later
 // estimate. If there is none, it returns the last index.
 func (c *Curve) likely() int {

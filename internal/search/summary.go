@@ -13,7 +13,7 @@ import (
 
 // Summary is a failure summary. Its fields are printed in this order, and any of them may be empty.
 type Summary struct {
-	Failure   string   // what failed, and where
+	Failure   string   // what failed, and where; for a protocol, also its timeline
 	Evidence  string   // from EvidenceText
 	Minimized string   // from Reduction.String
 	Critical  string   // from Curve.Says
@@ -64,6 +64,12 @@ func (r Reduction) String() string {
 	optional(r.Before.Operations, r.After.Operations, "operation")
 	optional(r.Before.Choices, r.After.Choices, "scheduling choice")
 	fmt.Fprintf(&b, ", in %s of at most %s runs\n", thousands(r.Runs), thousands(r.Budget))
+	return b.String() + r.Remainder()
+}
+
+// Remainder is like String, without the first line.
+func (r Reduction) Remainder() string {
+	var b strings.Builder
 	if len(r.Settings) > 0 {
 		b.WriteString(spell.Filled("  with ", r.Settings))
 	}

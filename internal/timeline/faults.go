@@ -119,9 +119,6 @@ func (r *Run) isBlocked(e *trace.Event, b sim.Block) bool {
 
 // typeOf returns the type of a message. A trace has only Go types, so that of a sim.Typed message needs a Watcher.
 func (r *Run) typeOf(e *trace.Event) string {
-	if r.Watcher == nil {
-		return typeName(e)
-	}
 	return cmp.Or(r.Watcher.types[e.Name()], typeName(e))
 }
 
@@ -174,16 +171,22 @@ func distinct[T sim.NodeID | string](items []T) []T {
 func message(e *trace.Event) string { return fmt.Sprintf("%s from %v to %v", content(e), e.From, e.To) }
 
 func content(e *trace.Event) string {
-	const longest = 120
+	const longest = 68
 	if e.Value.Text == "" {
 		return typeName(e)
 	}
 	text := e.Value.Text
 	if len(text) > longest {
+		text = earlierEntries().ReplaceAllString(text, "[... ")
+	}
+	if len(text) > longest {
 		text = strings.ReplaceAll(emptyField().ReplaceAllString(text, "$1"), " }", "}")
 	}
 	return spell.Line(text, longest)
 }
+
+// earlierEntries matches a list of structs up to its last, which tells most about a log.
+var earlierEntries = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[(?:\{[^{}]*\} )+`) })
 
 // emptyField matches a field with a zero value. A library's one type for all messages has many.
 var emptyField = sync.OnceValue(func() *regexp.Regexp {
@@ -226,7 +229,7 @@ const isLost = "is lost"
 // lossLines describes the lost messages of one sender, given their Send events in order. Many losses share a line: minimizing
 // cannot remove them if a link stays broken, and then the link is the cause.
 func (r *Run) lossLines(lost []*trace.Event) []search.Line {
-	const mostLines = 10
+	const mostLines = 4
 	if len(lost) > mostLines {
 		line := r.affected(lost, lost[0].Time, "", nil, nil)
 		line.Text += " lost, the last at " + search.Briefly(lost[len(lost)-1].Time).String()

@@ -23,7 +23,7 @@ func told(t *testing.T, cfg sim.Config, faults sim.Schedule, messageFaults ...si
 	w, err := sim.New(cfg)
 	require.NoError(t, err)
 	r := &Run{Last: w.Run().Records, Trace: recorder.Trace(), Faults: faults, MessageFaults: messageFaults}
-	return strings.Join(r.Lines(20), "\n")
+	return strings.Join(r.Lines(), "\n")
 }
 
 // writer writes two keys when it starts.

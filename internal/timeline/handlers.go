@@ -2,15 +2,11 @@ package timeline
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"sort"
 	"strings"
 
-	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 	"lightcone/sim/trace"
 )
 
@@ -18,24 +14,28 @@ import (
 type handler struct {
 	*trace.Event
 	cause       *handler // has sent the message; may be nil
-	concurrent  bool     // see step
+	concurrent  bool     // it is outside the causal past of the failure, though a property may remember it
+	disturbed   bool     // a fault has delayed or duplicated its message
 	interrupted bool     // its node has crashed at the same instant
 
 	effects []step // its notes, its new badge, and the writes that change a value
 	sends   []*trace.Event
 	changes []change
+	ticks   []change // of the variables that only count ticks
 
-	pattern string // equal for handlers that differ only in their numbers
-	weight  float64
+	outcomes []string // the ways in which it has changed its node, without their values
+	pattern  string   // equal for handlers that differ only in their numbers
+	weight   float64
+	marked   bool     // it is a part of the violation, or the last progress of a node that is stuck
+	quoted   bool     // it has set a value that the failure's message recalls
+	decisive []string // the paths of the changes for which it is shown
 }
 
 // handlers returns the handlers of the run, in order.
 func (r *Run) handlers() (all []*handler) {
-	effects := map[*trace.Event]step{}
-	for _, s := range r.stepsWithin(nil, r.everything()) {
-		effects[s.Event] = s
-	}
+	effects := r.effects()
 	lastKnown := r.past()
+	isDisturbed := r.disturbedMessages()
 	latest := map[sim.NodeID]*handler{}
 	senders := map[uint64]*handler{}
 	writers := map[uint64]*handler{}
@@ -52,8 +52,11 @@ func (r *Run) handlers() (all []*handler) {
 			h = writers[write.Link] // the message has waited for that write, while other handlers ran
 		}
 		switch s, isEffect := effects[e]; {
+		case e.Kind.Handler() && r.Last > 0 && e.ID > r.Last: // a history is checked only after the run
+			delete(latest, e.Node)
 		case e.Kind.Handler():
 			h = &handler{Event: e, cause: senders[e.Link], concurrent: i > lastKnown[e.Node], changes: r.Watcher.changes[e.ID]}
+			h.disturbed = e.Kind == sim.Deliver && isDisturbed[e.Name()]
 			latest[e.Node] = h
 			all = append(all, h)
 		case h == nil:
@@ -67,8 +70,10 @@ func (r *Run) handlers() (all []*handler) {
 			h.effects = append(h.effects, s)
 		}
 	}
-	dropCounters(all)
+	separateTicks(all)
+	tellApart(all)
 	for _, h := range all {
+		h.outcomes = outcomesOf(h)
 		h.pattern = r.patternOf(h)
 	}
 	return all
@@ -85,37 +90,71 @@ func followsRequest(events []trace.Event, i int) bool {
 	return previous.Kind == sim.Custom && previous.Node == e.From && previous.Time == e.Time
 }
 
-// dropCounters removes the changes of variables that only count ticks. A heartbeat that resets one changes no state.
-func dropCounters(all []*handler) {
-	const often = 3
-	ticks := map[string]int{}
+// nodeVariable is one node's copy of a variable.
+type nodeVariable struct {
+	node sim.NodeID
+	path string
+}
+
+// separateTicks sets aside the variables that one node's timer keeps raising without any other effect. A heartbeat that resets
+// such a counter changes no state.
+func separateTicks(all []*handler) {
+	const often = 5
+	ticks := map[nodeVariable]int{}
+	isCounter := map[string]bool{}
 	for _, h := range all {
+		if h.Kind != sim.Timeout || h.sends != nil || h.effects != nil {
+			continue
+		}
 		for _, c := range h.changes {
-			if h.Kind == sim.Timeout && h.sends == nil && h.effects == nil {
-				ticks[c.path]++
+			if isNumber := strings.Trim(c.value, "0123456789") == "" && !c.isList; isNumber {
+				v := nodeVariable{h.Node, c.path}
+				ticks[v]++
+				isCounter[c.field] = isCounter[c.field] || ticks[v] >= often
 			}
 		}
 	}
-	for _, h := range all[:max(0, len(all)-1)] { // the property may be about such a counter
-		h.changes = slices.DeleteFunc(slices.Clone(h.changes), func(c change) bool { return ticks[c.path] >= often })
+	for _, h := range all {
+		h.ticks = slices.DeleteFunc(slices.Clone(h.changes), func(c change) bool { return !isCounter[c.field] })
+		h.changes = slices.DeleteFunc(slices.Clone(h.changes), func(c change) bool { return isCounter[c.field] })
+	}
+}
+
+// tellApart gives their whole paths to the variables that would otherwise have the same name.
+func tellApart(all []*handler) {
+	paths := map[string]string{}
+	isShared := map[string]bool{}
+	for _, h := range all {
+		for _, c := range h.changes {
+			if path, isKnown := paths[c.name()]; isKnown && path != c.path {
+				isShared[c.name()] = true
+			}
+			paths[c.name()] = c.path
+		}
+	}
+	for _, h := range all {
+		for i, c := range h.changes {
+			if isShared[c.name()] {
+				h.changes[i].owner = 0
+			}
+		}
 	}
 }
 
 func (h *handler) changesState() bool { return len(h.effects)+len(h.changes) > 0 }
 
 func (r *Run) patternOf(h *handler) string {
-	parts := h.outcomes()
+	parts := slices.Clone(h.outcomes)
 	for _, e := range h.sends {
 		parts = append(parts, r.typeOf(e))
 	}
 	return fmt.Sprint(h.Kind, r.typeOf(h.Event), distinct(parts))
 }
 
-// outcomes names the ways in which a handler has changed its node, without their values.
-func (h *handler) outcomes() (names []string) {
+func outcomesOf(h *handler) (names []string) {
 	for _, s := range h.effects {
 		if s.detail == essential {
-			names = append(names, s.Role+search.CauseOf(s.Value.Text))
+			names = append(names, s.outcome())
 		}
 	}
 	for _, c := range h.changes {
@@ -124,112 +163,42 @@ func (h *handler) outcomes() (names []string) {
 	return distinct(names)
 }
 
-func (c change) outcome() string { return fmt.Sprint(c.field(), c.undoes()) }
+func (s step) outcome() string { return s.Role + search.CauseOf(s.Value.Text) }
 
-// trigger returns what follows the node's name in the line of a handler.
-func (h *handler) trigger() string {
-	switch {
-	case h.Kind == sim.Init && h.Time == 0:
-		return "starts"
-	case h.Kind == sim.Init:
-		return "restarts"
-	case h.Kind == sim.Timeout:
-		return strings.TrimSpace("has timeout " + spell.Line(h.Value.Text, 30))
+func (c change) outcome() string {
+	if c.undoes {
+		return "-" + c.field
 	}
-	return fmt.Sprintf("gets %s from %v", content(h.Event), h.From)
+	return c.field
 }
 
-// result says what a handler has done. The protocol's own words come before its variables, of which the rarest changes come
-// first. counts has the number of handlers with each outcome.
-func (r *Run) result(h *handler, counts map[string]int) string {
-	const mostNotes, mostChanges, mostTypes = 3, 4, 2
-	var said, written, changed, sent []string
-	for _, s := range h.effects {
-		text := strings.TrimLeft(s.predicate(false), ": ")
-		if s.detail == write {
-			written = append(written, spell.Line(text, 60))
-		} else {
-			said = append(said, text)
-		}
-	}
-	changes := slices.Clone(h.changes)
-	sort.SliceStable(changes, func(i, k int) bool { return changes[i].rank(counts) < changes[k].rank(counts) })
-	for i, c := range changes {
-		if !slices.ContainsFunc(changes[:i], c.repeats) {
-			changed = append(changed, c.String())
-		}
-	}
-	if changed == nil {
-		changed = written
-	}
-	for _, e := range h.sends {
-		sent = append(sent, r.typeOf(e))
-	}
-
-	parts := said[max(0, len(said)-mostNotes):]
-	if changed != nil {
-		parts = append(parts, strings.Join(changed[:min(len(changed), mostChanges)], ", "))
-	}
-	if len(h.sends) == 1 {
-		parts = append(parts, "sends "+content(h.sends[0]))
-	} else if sent != nil {
-		parts = append(parts, "sends "+prose.First(distinct(sent), mostTypes))
-	}
-	return strings.Join(parts, "; ")
+// habits says what is usual in a run, so that the unusual can be shown.
+type habits struct {
+	counts   map[string]int // the handlers with each outcome
+	changing int            // the handlers that change any state
 }
 
-// rank orders the changes in a line. The entries of maps, such as a leader's view of each follower, come last.
-func (c change) rank(counts map[string]int) int {
-	const last = 1 << 30
-	if c.after.key != "" || c.after.field == "" {
-		return last + counts[c.outcome()]
-	}
-	return counts[c.outcome()]
-}
-
-// handlerLines returns at most some number of lines for the handlers that best explain the failure, and how many others
-// have changed a node's state.
-func (r *Run) handlerLines(most int) (lines []search.Line, skipped int) {
-	all := r.handlers()
-	counts := map[string]int{}
+func habitsOf(all []*handler) habits {
+	usual := habits{counts: map[string]int{}}
 	for _, h := range all {
-		for _, name := range h.outcomes() {
-			counts[name]++
-		}
-	}
-	r.weigh(all, counts)
-	chosen := choose(all, most)
-	for _, h := range all {
-		if !chosen[h] {
-			if h.changesState() && h.weight > 0 {
-				skipped++
-			}
+		if h.Kind == sim.Init || !h.changesState() { // a restart resets every variable
 			continue
 		}
-		text := fmt.Sprintf("%v %s: %s", h.Node, h.trigger(), r.result(h, counts))
-		lines = append(lines, search.Line{At: h.Time, Text: strings.TrimSuffix(text, ": ")})
+		usual.changing++
+		for _, name := range h.outcomes {
+			usual.counts[name]++
+		}
 	}
-	return lines, skipped
+	return usual
 }
 
-// traffic names the messages that fill the end of a run, such as "500 Append from n0 to n1". It returns "" if there are few.
-func (r *Run) traffic() string {
-	const window, mostKinds = 1000, 4
-	delivered := r.events(func(e *trace.Event) bool { return e.Kind == sim.Deliver })
-	if len(delivered) < window {
-		return ""
-	}
-	delivered = delivered[len(delivered)-window:]
-	byType := map[string][]*trace.Event{}
-	for _, e := range delivered {
-		byType[r.typeOf(e)] = append(byType[r.typeOf(e)], e)
-	}
-	types := slices.Sorted(maps.Keys(byType))
-	sort.SliceStable(types, func(i, k int) bool { return len(byType[types[i]]) > len(byType[types[k]]) })
-	var parts []string
-	for _, name := range types[:min(len(types), mostKinds)] {
-		parts = append(parts, fmt.Sprintf("%d %s %s", len(byType[name]), name, linksOf(byType[name])))
-	}
-	took := search.Briefly(delivered[window-1].Time - delivered[0].Time)
-	return fmt.Sprintf("the last %d messages, within %v: %s", window, took, strings.Join(parts, "; "))
+// grows reports whether a variable seldom goes back, as a term or a log. Others are scratch space, such as a set of votes.
+func (usual habits) grows(c change) bool {
+	return 3*usual.counts["-"+c.field] <= usual.counts[c.field]
+}
+
+// isSetback reports whether a change takes back what usually only grows.
+func (usual habits) isSetback(c change) bool {
+	isReset := c.value == "-1" || !strings.ContainsAny(c.value, "123456789")
+	return c.undoes && usual.grows(c) && !c.isInEntry() && (c.isList || !isReset && c.path == c.field)
 }

@@ -1,15 +1,17 @@
 package timeline
 
 import (
+	"fmt"
 	"strings"
 
+	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
 // reads pairs the notes of the clients of package kv. The note of a response does not know its operation, so it reads "#2 is
 // ok" both for a write and for a read that has found nothing. A trace has only the text of each note.
-type reads map[operation]bool
+type reads map[operation]*trace.Event
 
 // operation is a client's request, with its number as the notes print it.
 type operation struct {
@@ -17,16 +19,24 @@ type operation struct {
 	number string
 }
 
-// foundNothing reports whether an event ends a read of a missing key. It must see all events of a run, in order.
-func (pending reads) foundNothing(e *trace.Event) bool {
+// requestOf returns the note of the request that an event responds to, or nil. It must see all events of a run, in order.
+func (pending reads) requestOf(e *trace.Event) *trace.Event {
+	number, _, _ := strings.Cut(strings.TrimPrefix(e.Value.Text, "asks "), " ")
 	switch e.Value.Type {
 	case "kv.Invoked":
-		if number, _, isRead := strings.Cut(strings.TrimPrefix(e.Value.Text, "asks "), " get "); isRead {
-			pending[operation{e.Node, number}] = true
-		}
+		pending[operation{e.Node, number}] = e
 	case "kv.Returned":
-		number, isBare := strings.CutSuffix(e.Value.Text, " is ok")
-		return isBare && pending[operation{e.Node, number}]
+		return pending[operation{e.Node, number}]
 	}
-	return false
+	return nil
+}
+
+// responseText describes a whole operation, so that its request needs no line.
+func responseText(request, response *trace.Event) string {
+	_, asked, _ := strings.Cut(strings.TrimPrefix(request.Value.Text, "asks "), " ")
+	_, result, _ := strings.Cut(response.Value.Text, " ")
+	if strings.HasPrefix(asked, "get ") && result == "is ok" {
+		result += ", not found"
+	}
+	return fmt.Sprintf("%s, begun at %v, %s", asked, search.Briefly(request.Time), result)
 }

@@ -27,7 +27,7 @@ func (*user) Init(env *sim.Env) {
 
 func TestReadOfAMissingKeySaysSo(t *testing.T) {
 	text := told(t, sim.Config{New: func(sim.NodeID) sim.Process { return &user{} }}, nil)
-	require.Regexp(t, `(?m)#1 is ok, not found$`, text)
-	require.Regexp(t, `(?m)#2 is ok$`, text)
-	require.Regexp(t, `(?m)#3 is ok, v$`, text)
+	require.Regexp(t, `(?m)get k, begun at 0s, is ok, not found;`, text)
+	require.Regexp(t, `(?m)put k v, begun at 0s, is ok;`, text)
+	require.Regexp(t, `(?m)get k, begun at 0s, is ok, v$`, text)
 }

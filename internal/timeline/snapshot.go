@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -10,22 +9,30 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/internal/search"
 	"lightcone/sim"
-	"lightcone/sim/spell"
 )
 
-// snapshot is the state of a process, by the path of each variable.
-type snapshot map[string]variable
-
-// variable is a scalar, or a whole list or large map.
+// variable is a copy of a process, or of a part of one.
 type variable struct {
-	field string // the innermost field that holds it, after its owner
-	owner string // such as "best.", for the fields of a struct that is not behind a pointer
-	key   string // such as "[2]" if it is below a map
-	text  string
-	size  int64  // a number's value, or a length
-	hash  uint64 // of a list's contents
+	label string // within its owner, such as ".term" or "[2]"; empty for an embedded field
+	shape shape
+	text  string // of a scalar that is not huge, or of a small struct with a String method
+	size  int64  // a number's value, 1 for true, or a length
+	isSet bool   // it, or one of its parts, is not zero
+	parts []variable
 }
+
+type shape uint8
+
+const (
+	absent shape = iota // nil, or not in its map
+	hidden              // it would tell a reader nothing, or was not read
+	scalar
+	record // a struct
+	table  // a map
+	list   // has only its last elements; a large map is a list without any
+)
 
 // These bound the cost of a snapshot.
 const (
@@ -33,188 +40,207 @@ const (
 	mostElements = 32 // of a list, counted from its end, and of a map
 )
 
-// hugeNumber is where timestamps, hashes and the states of generators begin. They tell a reader nothing.
+// A small struct, such as a ballot, is shown as one value.
+const (
+	smallStruct = 3  // fields
+	smallText   = 20 // bytes; a longer text would hide which field has changed
+)
+
+// hugeNumber is where timestamps, hashes and the states of generators begin.
 const hugeNumber = 1e15
 
-// truncated is a path that only a snapshot has which lacks some variables.
-const truncated = "..."
-
 // snapshotOf reads a process with its unexported fields.
-func snapshotOf(process any) snapshot {
-	r := reader{state: snapshot{}, open: map[uintptr]bool{}}
-	r.read(reflect.ValueOf(process), "", variable{field: "state"})
-	if r.values > mostValues {
-		r.state[truncated] = variable{}
+func snapshotOf(process any) variable {
+	r := reader{open: map[uintptr]bool{}}
+	state := r.read(reflect.ValueOf(process))
+	if state.shape == record { // the text of a whole process would hide the names of its variables
+		state.text = ""
 	}
-	return r.state
+	return state
 }
 
 type reader struct {
-	state  snapshot
 	open   map[uintptr]bool // the pointers that are being followed
 	values int
+	isKey  bool // it reads the key of a map, and follows no pointer
 }
 
-func (r *reader) read(v reflect.Value, path string, at variable) {
+func (r *reader) read(v reflect.Value) variable {
 	r.values++
-	if !v.IsValid() || r.values > mostValues || isInfrastructure(v.Type()) {
-		return
+	if !v.IsValid() {
+		return variable{}
+	}
+	if r.values > mostValues || isInfrastructure(v.Type()) {
+		return variable{shape: hidden}
 	}
 	switch v.Kind() {
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer, reflect.Uintptr:
+		return variable{shape: hidden}
 	case reflect.Interface:
-		r.read(v.Elem(), path, at)
+		return r.read(v.Elem())
 	case reflect.Pointer:
-		if address := v.Pointer(); !r.open[address] {
-			r.open[address] = true
-			at.owner = ""
-			r.read(v.Elem(), path, at)
-			delete(r.open, address)
+		address := v.Pointer()
+		if r.isKey || r.open[address] {
+			return variable{shape: hidden}
 		}
+		r.open[address] = true
+		defer delete(r.open, address)
+		return r.read(v.Elem())
 	case reflect.Struct:
-		r.readStruct(v, path, at)
+		return r.readStruct(v)
 	case reflect.Map:
-		r.readMap(v, path, at)
+		return r.readMap(v)
 	case reflect.Slice, reflect.Array:
-		r.readList(v, path, at)
-	default:
-		at.text = spell.Line(fmt.Sprint(v), 24)
-		if v.CanInt() {
-			at.size = v.Int()
-		} else if v.CanUint() {
-			at.size = int64(v.Uint())
-		}
-		if max(at.size, -at.size) < hugeNumber {
-			r.state[path] = at
-		}
+		return r.readList(v)
 	}
+	return readScalar(v)
 }
 
-func (r *reader) readStruct(v reflect.Value, path string, at variable) {
+func readScalar(v reflect.Value) variable {
+	s := variable{shape: scalar, text: fmt.Sprint(v), isSet: !v.IsZero()}
+	switch {
+	case v.Type() == reflect.TypeFor[string]() || s.text == "":
+		s.text = strconv.Quote(s.text)
+	case v.Type() == reflect.TypeFor[sim.Local]() || v.Type() == reflect.TypeFor[time.Duration]():
+		s.size = v.Int()
+		s.text = search.Briefly(sim.Time(s.size)).String()
+	case v.CanInt():
+		s.size = v.Int()
+	case v.CanUint():
+		s.size = int64(min(v.Uint(), hugeNumber))
+	case v.Kind() == reflect.Bool && v.Bool():
+		s.size = 1
+	}
+	if s.size >= hugeNumber || s.size <= -hugeNumber {
+		return variable{shape: scalar}
+	}
+	return s
+}
+
+func (v *variable) add(label string, part variable) {
+	part.label = label
+	v.parts = append(v.parts, part)
+	v.isSet = v.isSet || part.isSet
+}
+
+func (r *reader) readStruct(v reflect.Value) variable {
+	if !v.CanAddr() {
+		copied := reflect.New(v.Type()).Elem()
+		copied.Set(v)
+		v = copied
+	}
+	s := variable{shape: record, parts: make([]variable, 0, v.NumField())}
+	isProtobuf := v.NumField() > 0 && v.Type().Field(0).Type.PkgPath() == protobufInternals // its other fields are caches
+	isPlain := v.NumField() <= smallStruct
 	for i := range v.NumField() {
 		field := v.Type().Field(i)
-		if field.Tag.Get("summary") == "-" {
-			continue
+		part := variable{shape: hidden}
+		if field.Tag.Get("summary") != "-" && (field.IsExported() || !isProtobuf) {
+			// Only through its address can the String method of an unexported field be called.
+			part = r.read(reflect.NewAt(field.Type, v.Field(i).Addr().UnsafePointer()).Elem())
 		}
-		inner := at
-		inner.field = at.owner + field.Name
-		if !field.Anonymous {
-			inner.owner = field.Name + "."
+		label := "." + field.Name
+		if field.Anonymous && (part.shape == record && part.text == "" || part.shape == absent) {
+			label = ""
 		}
-		r.read(v.Field(i), path+"."+field.Name, inner)
+		s.add(label, part)
+		isPlain = isPlain && part.text != ""
 	}
+	// A method with a pointer receiver might change the process, and so the run.
+	if isPlain && v.Type().Implements(reflect.TypeFor[fmt.Stringer]()) {
+		if text := fmt.Sprint(v); len(text) <= smallText {
+			s.text = text
+		}
+	}
+	return s
 }
 
-func (r *reader) readMap(v reflect.Value, path string, at variable) {
-	key := reflect.Zero(v.Type().Key())
-	hasPlainKeys := key.CanInt() || key.CanUint() || key.Kind() == reflect.String
-	if !hasPlainKeys || v.Len() > mostElements || v.Type().Elem().Size() == 0 {
-		r.state[path] = at.withLength(v.Len())
-		return
+func (r *reader) readMap(v reflect.Value) variable {
+	onlyLength := variable{shape: list, size: int64(v.Len()), isSet: v.Len() > 0}
+	if v.Len() > mostElements {
+		return onlyLength
 	}
-	keys := v.MapKeys()
-	sort.SliceStable(keys, func(i, k int) bool { return fmt.Sprint(keys[i]) < fmt.Sprint(keys[k]) })
+	entries := map[string]reflect.Value{}
+	var keys []string
+	for pair := v.MapRange(); pair.Next(); {
+		keyReader := reader{isKey: true} // the order of a map must not decide which values are read
+		key := keyReader.read(pair.Key()).String()
+		entries[key] = pair.Value()
+		keys = append(keys, key)
+	}
+	if len(entries) < len(keys) || entries[""].IsValid() { // such as hashes
+		return onlyLength
+	}
+	sort.Strings(keys)
+	m := onlyLength
+	m.shape = table
 	for _, key := range keys {
-		at.key = fmt.Sprintf("[%v]", key)
-		r.read(v.MapIndex(key), path+at.key, at)
+		value := entries[key]
+		if value.Type().Size() == 0 { // the map is a set
+			value = reflect.ValueOf(true)
+		}
+		m.add("["+key+"]", r.read(value))
 	}
+	return m
 }
 
-func (r *reader) readList(v reflect.Value, path string, at variable) {
-	const shortList = 7 // such as one number for each node
-	element := reflect.Zero(v.Type().Elem())
-	at = at.withLength(v.Len())
-	if isInfrastructure(element.Type()) {
-		return
+func (r *reader) readList(v reflect.Value) variable {
+	const shortestHash = 16
+	element := v.Type().Elem()
+	hasBytes := element == reflect.TypeFor[byte]()
+	isSlice := v.Kind() == reflect.Slice
+	if isInfrastructure(element) || hasBytes && !isSlice && v.Len() >= shortestHash {
+		return variable{shape: hidden}
 	}
-	if v.Len() <= shortList && (element.CanInt() || element.CanUint() || element.Kind() == reflect.Bool) {
-		at.text = fmt.Sprint(v)
+	l := variable{shape: list, size: int64(v.Len()), isSet: isSlice && v.Len() > 0}
+	if hasBytes && isSlice {
+		if v.Len() <= mostElements && !slices.ContainsFunc(v.Bytes(), func(b byte) bool { return b < ' ' || b > '~' }) {
+			return readScalar(reflect.ValueOf(string(v.Bytes())))
+		}
+		if v.Len() >= shortestHash {
+			return l
+		}
 	}
-	outer := r.state
-	r.state = snapshot{}
 	for i := max(0, v.Len()-mostElements); i < v.Len(); i++ {
-		r.read(v.Index(i), strconv.Itoa(i), at)
+		l.add("["+strconv.Itoa(i)+"]", r.read(v.Index(i)))
 	}
-	for inner, part := range r.state { // a sum does not depend on the order
-		at.hash += sim.Fingerprint(inner+"="+part.text) ^ part.hash
-	}
-	r.state = outer
-	if r.values <= mostValues { // otherwise the hash is incomplete
-		r.state[path] = at
-	}
+	return l
 }
 
-func (v variable) withLength(n int) variable {
-	v.size = int64(n)
-	v.text = fmt.Sprint("len ", n)
-	return v
+// String returns the value, or "" if it cannot be shown. A large struct lacks its zero fields.
+func (v variable) String() string {
+	if v.text != "" || v.shape <= scalar {
+		return v.text
+	}
+	if v.shape != record {
+		return fmt.Sprintf("[len %d]", v.size)
+	}
+	var fields []string
+	for _, part := range v.parts {
+		if part.isSet || part.text != "" && len(v.parts) <= smallStruct {
+			fields = append(fields, strings.TrimLeft(part.label+":", ".:")+part.String())
+		}
+	}
+	return "{" + strings.Join(fields, " ") + "}"
 }
+
+const protobufInternals = "google.golang.org/protobuf/internal/impl"
 
 // isInfrastructure reports whether a type holds no state of a protocol. Such values may also be shared with other goroutines.
 func isInfrastructure(t reflect.Type) bool {
-	switch t {
-	case reflect.TypeFor[sim.Timer](), reflect.TypeFor[time.Time]():
+	if t == reflect.TypeFor[sim.Timer]() || t == reflect.TypeFor[time.Time]() || strings.HasSuffix(t.Name(), "Logger") {
 		return true
 	}
-	if t.PkgPath() == "lightcone/protocols/kv" && t.Name() == "Client" { // its notes say all that matters
+	if t.Kind() != reflect.Struct {
+		return false
+	}
+	switch t.PkgPath() {
+	case "lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2", protobufInternals:
 		return true
-	}
-	packages := []string{"lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2"}
-	packages = append(packages, "google.golang.org/protobuf/internal/impl")
-	return t.Kind() == reflect.Struct && slices.Contains(packages, t.PkgPath()) || strings.HasSuffix(t.Name(), "Logger")
-}
-
-// change is what a handler has done to a variable. A variable that does not exist has no field.
-type change struct {
-	path          string
-	before, after variable
-}
-
-// changesFrom returns the differences from an earlier snapshot, the outermost first.
-func (s snapshot) changesFrom(earlier snapshot) (changes []change) {
-	_, wasPartial := earlier[truncated]
-	_, isPartial := s[truncated]
-	for path, v := range s {
-		if old, existed := earlier[path]; v != old && (existed || !v.isZero() && !wasPartial) {
-			changes = append(changes, change{path, old, v})
+	case "lightcone/protocols/kv":
+		if t.Name() == "Client" { // its notes say all that matters
+			return true
 		}
 	}
-	for path, old := range earlier {
-		if _, remains := s[path]; !remains && !old.isZero() && !isPartial {
-			changes = append(changes, change{path: path, before: old})
-		}
-	}
-	sort.SliceStable(changes, func(i, k int) bool {
-		a, b := changes[i].path, changes[k].path
-		return cmp.Or(strings.Count(a, ".")-strings.Count(b, "."), strings.Compare(a, b)) < 0
-	})
-	return changes
-}
-
-func (v variable) isZero() bool {
-	return slices.Contains([]string{"", "0", "false", "[]", "len 0"}, v.text)
-}
-
-func (c change) field() string { return cmp.Or(c.after.field, c.before.field) }
-
-// undoes reports whether a number has fallen, or a list has lost or replaced elements.
-func (c change) undoes() bool { return c.after.size < c.before.size || c.after.text == c.before.text }
-
-func (c change) String() string {
-	name := c.field() + cmp.Or(c.after.key, c.before.key)
-	switch {
-	case c.after.field == "":
-		return name + " is cleared"
-	case c.before.text == "":
-		return name + "=" + c.after.text
-	case c.before.text == c.after.text:
-		return name + " changes"
-	}
-	return fmt.Sprintf("%s %s→%s", name, c.before.text, cmp.Or(strings.TrimPrefix(c.after.text, "len "), `""`))
-}
-
-// repeats reports whether two changes seem to be of copies of one variable, such as Term and hardState.Term.
-func (c change) repeats(other change) bool {
-	name := func(c change) string { return c.field()[strings.LastIndex(c.field(), ".")+1:] + c.after.key }
-	return strings.EqualFold(name(c), name(other)) && c.before.text == other.before.text && c.after.text == other.after.text
+	return t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[sim.InspectOnly]()
 }

@@ -1,16 +1,15 @@
-// Package timeline tells a minimized run in a few lines: its faults, and what the protocol did about them.
+// Package timeline tells a failing run in a few lines: the faults that it needs, and the steps that lead to the failure.
 //
-// The protocol's part consists of the role changes and notes in the causal past of the failure. If there is room, it also
-// has the later ones of the same nodes, and the writes. Messages appear only if a fault has affected them.
-//
-// A run with a [Watcher] is told handler by handler instead: each with its message, and with what it has changed. That also
-// explains a protocol without notes or badges. weights.go says which handlers are shown.
+// A step is one handler, with its message and the variables that it has changed. conflict.go marks the steps that violate an
+// invariant, and loop.go finds what a run without progress keeps doing. weights.go chooses the other steps. All of them go by
+// what is unusual in the run, and know nothing of any protocol.
 package timeline
 
 import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
@@ -22,72 +21,160 @@ import (
 // Run is a failing run.
 type Run struct {
 	Trace         *trace.Trace
-	Watcher       *Watcher // may be nil
+	Watcher       *Watcher // if it is nil, the steps have no variables
 	Faults        sim.Schedule
 	MessageFaults []sim.MessageName
 	More          []search.Line // further faults that the caller has described
+	Unlisted      int           // the number of faults that the caller has left out
+	Minimized     bool          // so the failure needs its faults
 
-	Failure string // its message; the nodes that it names count as involved
-	Last    uint64 // the ID of the event at which the failure shows; 0 if it has none, as for liveness
+	Failure  string   // its message; the nodes that it names count as involved
+	Last     uint64   // the ID of the event at which the failure shows; 0 if it has none, as for liveness
+	Marked   []uint64 // the IDs of the notes in a counterexample
+	Panicked bool
+	Stalled  bool // a liveness property is violated
+	End      sim.Time
+
+	Rename func(text string) string // replaces the IDs of nodes; may be nil
 }
 
-// Lines returns the faults and the protocol's steps in time order, in at most the given number of lines. The faults may
-// take two thirds of them, or less with a Watcher. If something is left out, the first line says what.
-func (r *Run) Lines(most int) []string {
-	limit := most * 2 / 3
-	if r.Watcher != nil {
-		limit = most * 2 / 5
-	}
+// Width is the length of a summary's lines. With the margins of a subtest's log, they have 140 characters.
+const Width = 124
+
+const (
+	timeWidth         = len("> 1.234ms  ")
+	textWidth         = Width - timeWidth
+	mostFaults        = 8
+	mostMessageFaults = 4
+	mostSteps         = 18
+	mostStepLines     = 21 // with their heading
+)
+
+// Lines returns the faults and then the steps, each under a heading and in time order.
+func (r *Run) Lines() []string {
+	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0))
+	return append(r.needs(), r.steps()...)
+}
+
+func (r *Run) needs() []string {
 	// A crash or a partition explains more than the fault of one message.
 	outages := slices.Concat(r.faultLines(), r.More)
 	messages := r.messageLines()
-	faults := latest(outages, limit)
-	faults = slices.Concat(faults, latest(messages, limit-len(faults)))
+	faults := latest(outages, mostFaults)
+	faults = slices.Concat(faults, latest(messages, min(mostFaults-len(faults), mostMessageFaults)))
 	// Minimizing cannot remove a single lie, so lies get only the room that is left.
 	lies := r.lies()
-	faults = slices.Concat(faults, latest(lieLines(lies), max(limit-len(faults), fewestLies)))
+	faults = slices.Concat(faults, latest(lieLines(lies), max(mostFaults-len(faults), fewestLies)))
 	sortByTime(faults)
-	var omitted []string
-	if left := len(outages) + len(messages) + len(lies) - len(faults); left > 0 {
-		omitted = append(omitted, prose.Count(left, "other fault"))
-	}
-	var steps []search.Line
-	var skipped int
-	var ending []string
-	what := "of the role changes and notes"
-	if r.Watcher == nil {
-		steps, skipped = r.protocolLines(faults, most-len(faults)-1)
-	} else {
-		what = "more state changes"
-		ending = r.Watcher.lastBadges(r.Trace.Header.Nodes)
-		if traffic := r.traffic(); r.Last == 0 && traffic != "" {
-			ending = append(ending, traffic)
-		}
-		steps, skipped = r.handlerLines(max(most-len(faults)-len(ending)-1, 1))
-	}
-	if skipped > 0 {
-		omitted = append(omitted, fmt.Sprintf("%d %s", skipped, what))
-	}
 
-	var texts []string
-	if omitted != nil {
-		texts = append(texts, "(the diagram also has "+prose.And(omitted)+")")
+	var lines []string
+	for _, l := range faults {
+		l.Text = r.rename(l.Text)
+		lines = append(lines, format(l, false)...)
 	}
-	// A fault comes before the steps that it causes at the same instant.
-	lines := slices.Concat(faults, steps)
-	sortByTime(lines)
-	for _, l := range lines {
-		texts = append(texts, Format(l))
+	if left := r.Unlisted + len(outages) + len(messages) + len(lies) - len(faults); left > 0 {
+		lines = append(lines, "  (the repro has "+prose.Count(left, "other fault")+")")
 	}
-	return append(texts, ending...)
+	switch {
+	case lines == nil:
+		return nil
+	case r.Minimized:
+		return slices.Insert(lines, 0, "needs:")
+	}
+	return slices.Insert(lines, 0, "faults:")
 }
 
-// longestLine is the length at which a line is cut, since a note or a message may hold a whole log.
-const longestLine = 250
+func (r *Run) steps() []string {
+	all := r.handlers()
+	if all == nil {
+		return nil
+	}
+	usual := habitsOf(all)
+	if r.Last > 0 {
+		r.markConflict(all)
+		r.weigh(all, usual)
+		return r.stepLines(all, mostSteps, usual)
+	}
+	l := r.loopOf(all)
+	progress := l.progress(all)
+	r.markStuck(progress, l)
+	r.weigh(progress, usual)
+	lines := append(r.stepLines(progress, mostSteps/2, usual), r.loopLines(l, usual)...)
+	return append(lines, r.lastState(all[len(all)-1], l)...)
+}
 
-// Format returns a line with its time in a column.
-func Format(l search.Line) string {
-	return fmt.Sprintf("%-8v %s", search.Briefly(l.At), spell.Line(l.Text, longestLine))
+// stepLines tells at most some number of the handlers, or fewer if many take two lines.
+func (r *Run) stepLines(all []*handler, most int, usual habits) []string {
+	chosen := choose(all, most)
+	if len(chosen) == 0 {
+		return nil
+	}
+	lines := []string{"steps:"}
+	for _, h := range chosen {
+		text := r.stepText(h, usual)
+		if h.marked && r.Panicked {
+			text += ", and panics"
+		}
+		lines = append(lines, format(search.Line{At: h.Time, Text: text}, h.marked)...)
+	}
+	if len(lines) > mostStepLines {
+		return r.stepLines(all, len(chosen)-1, usual)
+	}
+	return lines
+}
+
+// lastState says how a run has ended whose failure has no event.
+func (r *Run) lastState(last *handler, l loop) []string {
+	const mostLines = 3
+	text := r.rename(r.Watcher.lastBadges(r.Trace.Header.Nodes))
+	heading := "finally: "
+	if r.Stalled {
+		heading = "stuck: "
+		if l.starts == nil && !last.isIdle() {
+			text = strings.TrimPrefix(fmt.Sprintf("%s; the last step is at %v", text, search.Briefly(last.Time)), "; ")
+		}
+	}
+	if text == "" {
+		return nil
+	}
+	return prose.Wrap(spell.Line(heading+text, mostLines*textWidth), "  ", prose.AtMost(Width))
+}
+
+func (r *Run) rename(text string) string {
+	if r.Rename == nil {
+		return text
+	}
+	return r.Rename(text)
+}
+
+// format returns a line with its mark and its time in columns. A long text gets a second line, and is cut there, since a note
+// may hold a whole log.
+func format(l search.Line, marked bool) []string {
+	mark := " "
+	if marked {
+		mark = ">"
+	}
+	parts := prose.Wrap(l.Text, "", prose.AtMost(textWidth))
+	if clause := strings.LastIndex(parts[0], "; "); len(parts) > 1 && clause > textWidth/2 {
+		parts = slices.Replace(parts, 0, 1, parts[0][:clause+1], parts[0][clause+2:])
+	}
+	lines := []string{fmt.Sprintf("%s %-8v %s", mark, search.Briefly(l.At), spell.Line(parts[0], textWidth))}
+	if len(parts) > 1 {
+		lines = append(lines, strings.Repeat(" ", timeWidth)+spell.Line(strings.Join(parts[1:], " "), textWidth))
+	}
+	return lines
+}
+
+// Wrap breaks the lines of a text that are longer than Width, and indents their continuations.
+func Wrap(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if !prose.AtMost(Width)(line) {
+			margin := line[:len(line)-len(strings.TrimLeft(line, " "))]
+			lines[i] = margin + strings.Join(prose.Wrap(line, "    ", prose.AtMost(Width-len(margin))), "\n"+margin)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 func sortByTime(lines []search.Line) {

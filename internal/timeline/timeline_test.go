@@ -1,13 +1,13 @@
 package timeline
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -61,34 +61,46 @@ func TestFaultsNameTheMessagesThatTheyCatch(t *testing.T) {
 		{Time: ms(35), Action: sim.Heal{Name: "h"}},
 	})
 	require.Equal(t, []string{
-		"10ms     Ping{N:1} from n0 to n1 is lost",
-		"20ms     2 Ping messages from n0 to n1 are held until 35ms",
-		"36ms     n1: got ping 2",
-		"36ms     n1: got ping 3",
-		"41ms     n1: got ping 4",
-		"51ms     n1: got ping 5",
-	}, r.Lines(20))
+		"faults:",
+		"  10ms     Ping{N:1} from n0 to n1 is lost",
+		"  20ms     2 Ping messages from n0 to n1 are held until 35ms",
+		"steps:",
+	}, r.Lines()[:4])
+	require.Contains(t, r.Lines(), "  36ms     n1 gets Ping{N:3} from n0, sent at 30ms: got ping 3")
 }
 
 func TestOnlyTheCausalPastIsTold(t *testing.T) {
 	r := runOf(t, ms(31), nil)
-	require.NotContains(t, strings.Join(r.Lines(20), "\n"), "is alone")
+	require.NotContains(t, strings.Join(r.Lines(), "\n"), "is alone")
 	r.Failure = "n1 and n2 disagree"
-	require.Contains(t, r.Lines(20), "10ms     n2: is alone")
+	require.Contains(t, strings.Join(r.Lines(), "\n"), "10ms     n2's timer fires: is alone")
 }
 
 func TestLongRunKeepsItsFaultsAndDropsRoutine(t *testing.T) {
 	const pings = 100
 	r := runOf(t, ms(10*pings+1), sim.Schedule{{Time: ms(1), Action: sim.Crash{Node: 2}}})
 	require.Equal(t, []string{
-		fmt.Sprintf("(the diagram also has %d of the role changes and notes)", pings-2),
-		"1ms      n2 crashes",
-		"991ms    n1: got ping 99",
-		"1.001s   n1: got ping 100",
-	}, r.Lines(10))
+		"faults:",
+		"  1ms      n2 crashes",
+		"steps:",
+		"  990ms    n0's timer fires: sends Ping{N:99}",
+		"> 991ms    n1 gets Ping{N:99} from n0: got ping 99",
+		"  1s       n0's timer fires: sends Ping{N:100}",
+		"> 1.001s   n1 gets Ping{N:100} from n0: got ping 100",
+	}, r.Lines())
 }
 
 func TestOtherFaultsAreInEnglish(t *testing.T) {
 	r := runOf(t, ms(5), sim.Schedule{{Time: ms(1), Action: sim.Slow{Node: 1, Factor: 3}}, {Time: ms(2), Action: sim.Heal{}}})
-	require.Equal(t, []string{"1ms      n1 begins to run 3 times slower, until 2ms"}, r.Lines(10))
+	require.Contains(t, r.Lines(), "  1ms      n1 begins to run 3 times slower, until 2ms")
+}
+
+func TestLongTextKeepsToTheWidth(t *testing.T) {
+	for _, text := range []string{strings.Repeat("é→ ", 500), strings.Repeat("x", 500), strings.Repeat("a b; ", 30)} {
+		lines := format(search.Line{At: ms(1), Text: text}, true)
+		require.LessOrEqual(t, len(lines), 2)
+		for _, line := range lines {
+			require.LessOrEqual(t, len([]rune(line)), Width)
+		}
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"lightcone/sim"
-	"lightcone/sim/spell"
 	"lightcone/sim/trace"
 )
 
@@ -13,7 +12,7 @@ import (
 type Watcher struct {
 	from      uint64
 	processes map[sim.NodeID]sim.Process // the world drops one that crashes in its handler
-	states    map[sim.NodeID]snapshot
+	states    map[sim.NodeID]variable
 	changes   map[uint64][]change // by the ID of the handler's event
 	types     map[sim.MessageName]string
 	badges    map[sim.NodeID]trace.Event
@@ -26,7 +25,7 @@ func NewWatcher(from uint64) *Watcher {
 	return &Watcher{
 		from:      from,
 		processes: map[sim.NodeID]sim.Process{},
-		states:    map[sim.NodeID]snapshot{},
+		states:    map[sim.NodeID]variable{},
 		changes:   map[uint64][]change{},
 		types:     map[sim.MessageName]string{},
 		badges:    map[sim.NodeID]trace.Event{},
@@ -61,7 +60,7 @@ func (w *Watcher) Property() sim.Property {
 				w.processes[e.Node] = v.Process(e.Node)
 			}
 			state := snapshotOf(w.processes[e.Node])
-			if earlier := w.states[e.Node]; earlier != nil {
+			if earlier, isKnown := w.states[e.Node]; isKnown {
 				w.changes[e.ID] = state.changesFrom(earlier)
 			}
 			w.states[e.Node] = state
@@ -71,33 +70,26 @@ func (w *Watcher) Property() sim.Property {
 	}}
 }
 
-// lastBadges returns the lines that give the last badge of each node. Nodes with the same badge are listed together.
-func (w *Watcher) lastBadges(nodes int) []string {
-	const mostLines, width = 3, 150
+// lastBadges gives the last badge of each node, or returns "". Nodes with the same badge are listed together.
+func (w *Watcher) lastBadges(nodes int) string {
 	var texts []string
 	holders := map[string][]sim.NodeID{}
 	for id := range sim.NodeID(nodes) {
 		badge := w.badges[id]
 		text := strings.TrimSpace(badge.Role + " " + badge.Text)
+		if w.down[id] {
+			text = "down"
+		}
 		if text == "" {
 			continue
-		}
-		if w.down[id] {
-			text = "down, was " + text
 		}
 		if holders[text] == nil {
 			texts = append(texts, text)
 		}
 		holders[text] = append(holders[text], id)
 	}
-	var lines []string
-	for _, text := range texts {
-		part := teller.Nodes(holders[text]) + ": " + text
-		if last := len(lines) - 1; last >= 0 && (len(lines[last]+part) < width || len(lines) == mostLines) {
-			lines[last] = spell.Line(lines[last]+"; "+part, longestLine)
-		} else {
-			lines = append(lines, spell.Line("finally  "+part, longestLine))
-		}
+	for i, text := range texts {
+		texts[i] = teller.Nodes(holders[text]) + ": " + text
 	}
-	return lines
+	return strings.Join(texts, "; ")
 }

@@ -3,106 +3,143 @@ package timeline
 import (
 	"math"
 	"slices"
-	"strings"
-	"unicode"
 
-	"lightcone/internal/search"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
 
-// The weights of the reasons to show a handler. They add up.
+// The weights of the reasons to show a handler. They add up, and a handler is shown if they are enough.
 const (
-	failing     = 1000 // the failure shows at this handler, or its message gives the handler's time
-	conflicting = 16   // it seems to be the other half of the violation
-	leadingUp   = 12   // it has sent the message of such a handler; halves with each further hop
-	needed      = 10   // minimizing has left the fault of its message, and few others
-	unusual     = 8    // its rarest outcome, divided by how often that occurs
+	enough = 6
+
+	conflicting = 1000 // it is marked
+	leadingUp   = 12   // it has sent the message of a marked handler; halves with each further hop
+	restarting  = 12   // minimizing has left the crash
+	quoted      = 12   // the failure's message recalls a value that it has set
+	needed      = 8    // minimizing has left its crash, or its message's fault and few others
+	empowering  = 6    // it gives a node the role in which that takes a marked step, or causes one
+	undoing     = 8    // it takes back what usually only grows, such as a log
+	overwritten = 8    // such a handler or a restart replaces what it has set
 	disturbed   = 5    // its message was delayed or duplicated, or a crash has ended it
-	undoing     = 5    // it takes back what usually only grows, such as a log
-	mentioned   = 4    // its words are in the failure's message
-	announced   = 3    // it makes a note or takes a new role
+	announced   = 10   // it makes a note or takes a new role, divided by the root of how often that occurs
+	unusual     = 4    // its rarest outcome, divided by how often that occurs
 	recent      = 4    // it is the last change of a node that the failure involves; less for the earlier ones
-	ordinary    = 1    // it changes its node's state
 )
 
-// weigh sets the weight of each handler. counts has the number of handlers with each outcome.
-func (r *Run) weigh(all []*handler, counts map[string]int) {
-	if all == nil {
-		return
-	}
-	const fewFaults = 10
-	isDisturbed := r.disturbedMessages()
+// weigh sets the weight of each handler, once some are marked.
+func (r *Run) weigh(all []*handler, usual habits) {
 	involved := r.involved()
 	later := map[sim.NodeID]float64{} // the node's changes after the handler
-	seen := map[string]bool{}
-	for _, h := range slices.Backward(all) {
-		isDelivery := h.Kind == sim.Deliver
+	for i, h := range slices.Backward(all) {
 		switch {
 		case h.Kind == sim.Init && h.Time == 0:
-		case h.Kind == sim.Init: // it resets every variable, which is not unusual
-			h.weight = ordinary + undoing
+		case h.Kind == sim.Init:
+			h.weight = restarting
 		case h.changesState():
-			h.weight = h.ownWeight(counts)
-			later[h.Node]++
-			if slices.Contains(involved, h.Node) { // a liveness failure involves none, since its cause is long past
-				h.weight += recent / math.Sqrt(later[h.Node])
+			h.weight = h.ownWeight(usual)
+			if slices.Contains(involved, h.Node) && !h.marked { // a liveness failure involves none, since its cause is long past
+				later[h.Node]++
+				h.weight += recent / later[h.Node]
 			}
-		case isDelivery && r.Last == 0 && !seen[h.pattern]: // without progress, a message that has no effect is suspect
-			h.weight = recent
 		}
-		if (h.interrupted || isDelivery && isDisturbed[h.Name()]) && (h.changesState() || h.sends != nil) {
+		if h.interrupted && h.changesState() {
+			h.weight += needed
+		}
+		if r.Last > 0 { // all is new at the start of a run
+			h.weight = h.weight * float64(len(all)+i) / float64(2*len(all))
+		}
+		if (h.interrupted || h.disturbed) && (h.changesState() || h.sends != nil) {
 			h.weight += disturbed
 		}
-		if isDelivery && h.changesState() && len(r.MessageFaults) <= fewFaults && slices.Contains(r.MessageFaults, h.Name()) {
+		if h.disturbed && h.changesState() && len(r.MessageFaults) <= mostMessageFaults && slices.Contains(r.MessageFaults, h.Name()) {
 			h.weight += needed
 		}
 		if h.concurrent {
 			h.weight /= 2
 		}
-		seen[h.pattern] = true
-	}
-	for _, h := range slices.Backward(all) { // a wrong reply often changes nothing at its sender
-		if h.cause != nil {
-			h.cause.weight = max(h.cause.weight, h.weight/2)
+		if h.quoted {
+			h.weight += quoted
 		}
 	}
-	if r.Last == 0 { // the message of a liveness failure describes only the last state
-		return
+	weighOverwritten(all, usual)
+	weighRoles(all)
+	for _, h := range slices.Backward(all) {
+		if h.cause != nil && h.cause.changesState() && h.cause.Time > 0 {
+			h.cause.weight = max(h.cause.weight, h.weight*2/3)
+		}
 	}
-	r.weighMentions(all)
-	last := all[len(all)-1]
-	last.stress(failing)
-	if other := counterpart(all, last); other != nil {
-		other.stress(conflicting)
+	for _, h := range all {
+		if h.marked {
+			h.stress(usual)
+		}
 	}
 }
 
-func (h *handler) ownWeight(counts map[string]int) float64 {
+func (h *handler) ownWeight(usual habits) float64 {
 	rarity := 0.0
-	for _, name := range h.outcomes() {
-		rarity = max(rarity, 1/float64(counts[name]))
+	for _, name := range h.outcomes {
+		rarity = max(rarity, unusual/float64(usual.counts[name]))
 	}
-	weight := ordinary + float64(unusual*rarity)
-	if slices.ContainsFunc(h.effects, func(s step) bool { return s.detail == essential }) {
-		weight += announced
+	news := 0.0
+	for _, s := range h.effects {
+		if s.detail == essential {
+			news = max(news, announced/math.Sqrt(float64(usual.counts[s.outcome()])))
+		}
 	}
-	isRareUndo := func(c change) bool {
-		growth := change{after: variable{field: c.field(), text: "more"}}
-		return c.undoes() && c.before.key == "" && 3*counts[c.outcome()] <= counts[growth.outcome()]
+	if slices.ContainsFunc(h.changes, usual.isSetback) {
+		return rarity + news + undoing
 	}
-	if slices.ContainsFunc(h.changes, isRareUndo) {
-		weight += undoing
-	}
-	return weight
+	return rarity + news
 }
 
-// stress adds to the weight of a handler, and of the chain of messages that has led to it.
-func (h *handler) stress(weight float64) {
-	h.weight += weight
+// weighOverwritten adds to the weight of the handlers whose work is lost. A loss means little without what was lost.
+func weighOverwritten(all []*handler, usual habits) {
+	setters := map[nodeVariable]*handler{}
+	for _, h := range all {
+		var newest *handler
+		for _, c := range h.changes {
+			v := nodeVariable{h.Node, c.path}
+			isLoss := usual.isSetback(c) || c.undoes && h.Kind == sim.Init && usual.grows(c)
+			if setter := setters[v]; setter != nil && isLoss && (newest == nil || setter.ID >= newest.ID) {
+				newest = setter
+				setter.decisive = append(setter.decisive, c.path)
+			}
+			setters[v] = h
+		}
+		if newest != nil {
+			newest.weight += overwritten
+		}
+	}
+}
+
+// weighRoles adds to the weight of the handlers that explain why a node could act, such as the election of a leader.
+func weighRoles(all []*handler) {
+	isDecisive := map[*handler]bool{}
+	acts := map[sim.NodeID]bool{} // later on, in its current role
+	for _, h := range slices.Backward(all) {
+		if h.marked {
+			isDecisive[h.cause] = true
+		}
+		acts[h.Node] = acts[h.Node] || h.marked || isDecisive[h]
+		takesRole := slices.ContainsFunc(h.effects, func(s step) bool { return s.detail == essential && s.Role != "" })
+		if takesRole && acts[h.Node] && h.Time > 0 {
+			h.weight += empowering
+			acts[h.Node] = false
+		}
+	}
+}
+
+// stress adds to the weight of a marked handler, and of the chain of messages that has led to it.
+func (h *handler) stress(usual habits) {
+	h.weight += conflicting
 	share := float64(leadingUp)
-	for cause := h.cause; cause != nil && share >= ordinary; cause = cause.cause {
-		cause.weight += share
+	for cause := h.cause; cause != nil; cause = cause.cause {
+		if slices.ContainsFunc(cause.outcomes, func(name string) bool { return usual.counts[name] == 1 }) {
+			cause.weight = max(cause.weight, enough) // what happens only once matters at any distance
+		}
+		if cause.changesState() || cause.Kind == sim.Deliver || cause == h.cause { // the next line has a mere timer's message
+			cause.weight += share
+		}
 		share /= 2
 	}
 }
@@ -118,99 +155,20 @@ func (r *Run) disturbedMessages() map[sim.MessageName]bool {
 	return names
 }
 
-// counterpart returns the latest handler of another node that is most like the last one, as the election of the other leader
-// is. It returns nil if none has half of its outcomes.
-func counterpart(all []*handler, last *handler) (best *handler) {
-	own := last.outcomes()
-	most := max((len(own)+1)/2, 1)
-	for _, h := range all {
-		shared := slices.DeleteFunc(h.outcomes(), func(name string) bool { return !slices.Contains(own, name) })
-		if h.Node != last.Node && len(shared) >= most {
-			best = h
-			most = len(shared)
-		}
-	}
-	return best
-}
-
-// weighMentions adds to the weight of the handlers that the failure's message refers to, by their time or by their words. A
-// property that remembers a commit names it, however long ago and however routine it was.
-func (r *Run) weighMentions(all []*handler) {
-	failure := wordsOf(r.Failure)
-	shared := make([][]string, len(all))
-	users := map[string]float64{}
-	for i, h := range all {
-		if !h.changesState() {
-			continue
-		}
-		atNamedTime := slices.Contains(failure, search.Briefly(h.Time).String()) || slices.Contains(failure, h.Time.String())
-		if atNamedTime && h.Time > 0 && slices.Contains(failure, h.Node.String()) {
-			h.stress(failing)
-		}
-		shared[i] = slices.DeleteFunc(h.words(), func(word string) bool { return !slices.Contains(failure, word) })
-		for _, word := range shared[i] {
-			users[word]++
-		}
-	}
-	var best *handler
-	bestScore := 0.0
-	for i, h := range all[:len(all)-1] {
-		score := 0.0
-		for _, word := range shared[i] {
-			score += 1 / users[word]
-		}
-		h.weight += float64(mentioned * min(score, 1))
-		if score > bestScore && len(shared[i]) > 1 {
-			best = h
-			bestScore = score
-		}
-	}
-	if best != nil {
-		best.stress(conflicting)
-	}
-}
-
-// words returns the words in a handler's notes, badge and new values.
-func (h *handler) words() []string {
-	var texts []string
-	for _, s := range h.effects {
-		if s.detail != write {
-			texts = append(texts, s.Role, s.Text, s.Value.Text)
-		}
-	}
-	for _, c := range h.changes {
-		texts = append(texts, c.after.field, c.after.text)
-	}
-	return wordsOf(strings.Join(texts, " "))
-}
-
-// wordsOf returns the numbers of a text and the stems of its words, so that "committed" matches "commits".
-func wordsOf(text string) (words []string) {
-	const shortest, stem = 4, 5
-	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' }
-	text = strings.ReplaceAll(strings.ToLower(text), "..", " ")
-	for _, word := range strings.FieldsFunc(text, isSeparator) {
-		word = strings.Trim(word, ".")
-		if strings.ContainsFunc(word, unicode.IsDigit) {
-			words = append(words, word)
-		} else if len(word) >= shortest {
-			words = append(words, word[:min(len(word), stem)])
-		}
-	}
-	return distinct(words)
-}
-
-// choose returns up to some number of handlers, the weightiest first. A handler counts for less once another with its pattern
-// has been chosen, so repetition is left out first.
-func choose(all []*handler, most int) map[*handler]bool {
-	const negligible = 0.5
+// choose returns the handlers with enough weight, in order, but at most some number. A handler counts for less once another
+// with its pattern has been chosen, so repetition is left out first.
+func choose(all []*handler, most int) []*handler {
 	chosen := map[*handler]bool{}
 	repeats := map[string]float64{}
 	for len(chosen) < most {
 		var best *handler
-		greatest := negligible
+		greatest := float64(enough)
 		for _, h := range all {
-			if weight := h.weight / (1 + repeats[h.pattern]/2); weight >= greatest && !chosen[h] {
+			weight := h.weight / (1 + repeats[h.pattern]/4)
+			if h.decisive != nil { // its values matter, and not its pattern
+				weight = max(weight, min(h.weight, enough))
+			}
+			if weight >= greatest && !chosen[h] {
 				best = h
 				greatest = weight
 			}
@@ -221,5 +179,5 @@ func choose(all []*handler, most int) map[*handler]bool {
 		chosen[best] = true
 		repeats[best.pattern]++
 	}
-	return chosen
+	return slices.DeleteFunc(slices.Clone(all), func(h *handler) bool { return !chosen[h] })
 }

@@ -22,7 +22,7 @@ type assumption struct {
 // sets f.reordered.
 //
 // It tries each one, since the kinds of faults do not tell. Reliable links, for example, rule out a lost message, but the
-// same message may still come too late.
+// same message may still come too late. For the same reason, the line claims nothing about other runs.
 func (h *hunt) assumptions(ctx context.Context, f *finding) string {
 	failed := f.Best
 	candidates := candidateAssumptions(h.hunter.model, failed.Outcome.Faults)
@@ -36,7 +36,7 @@ func (h *hunt) assumptions(ctx context.Context, f *finding) string {
 	}
 	f.reordered = slices.Contains(names, "FIFOLinks")
 	if names != nil {
-		return "excluded by any of these HuntOptions, if the protocol assumes one: " + strings.Join(names, "; ")
+		return "this run passes with any of these HuntOptions (other runs may fail): " + strings.Join(names, "; ")
 	}
 	if !excludes(candidates...) {
 		return ""
@@ -49,7 +49,7 @@ func (h *hunt) assumptions(ctx context.Context, f *finding) string {
 	for _, a := range candidates {
 		names = append(names, a.name)
 	}
-	return "excluded by these HuntOptions together, if the protocol assumes them: " + prose.And(names)
+	return "this run passes with these HuntOptions together (other runs may fail): " + prose.And(names)
 }
 
 // passesWith reports whether a failing run passes under further assumptions.

@@ -36,6 +36,7 @@ type attempt struct {
 	unchecked []string            // the liveness properties that had never held by then
 	own       sim.Schedule        // the actions of Config.Faults that were applied, unless the trial is edited
 	refused   []adversary.Refusal // those that an assumption has ruled out
+	down      []sim.NodeID        // the nodes that are down at the end of the run
 	lasting   []sim.Action        // the faults that have not ended with the others
 	seen      adversary.Faults    // see adversary.Guard.Seen
 	told      *hunted.Run         // what the ready-made properties have told the hunt
@@ -112,7 +113,7 @@ func (a *attempt) symptoms() (all []search.Symptom) {
 // failure describes a failed run, without its faults.
 func (a *attempt) failure() string {
 	if a.check != nil {
-		return fmt.Sprintf("seed %d: check: %v\n%s", a.res.Seed, a.check, where(a.res))
+		return fmt.Sprintf("seed %d: check: %v", a.res.Seed, a.check)
 	}
 	return report(a.res) + a.warnings
 }

@@ -83,12 +83,21 @@ func conditionLines(failed search.Run) []search.Line {
 }
 
 func endOfFaults(a *attempt) string {
-	text := "all faults end"
-	if a.lasting != nil {
-		var lasting []string
-		for _, action := range a.lasting {
+	var lasting []string
+	switch len(a.down) {
+	case 0:
+	case 1:
+		lasting = append(lasting, nodeList(a.down)+" stays down")
+	default:
+		lasting = append(lasting, nodeList(a.down)+" stay down")
+	}
+	for _, action := range a.lasting {
+		if _, isCrash := action.(sim.Crash); !isCrash {
 			lasting = append(lasting, lastingText(action))
 		}
+	}
+	text := "all faults end"
+	if lasting != nil {
 		text = strings.Join(slices.Compact(lasting), "; ") + "; all other faults end"
 	}
 	if len(a.restarted) > 0 {
@@ -99,8 +108,6 @@ func endOfFaults(a *attempt) string {
 
 func lastingText(a sim.Action) string {
 	switch a := a.(type) {
-	case sim.Crash:
-		return a.Node.String() + " stays down"
 	case sim.Lie:
 		return a.Node.String() + " keeps lying"
 	case sim.Cut:
@@ -125,7 +132,7 @@ func lastingAdvice(a *attempt) string {
 	if a.lasting == nil || a.res.Verdict != sim.Liveness {
 		return ""
 	}
-	return "LastingFaults requires progress without that minority; a property that waits for every node must skip those that View.Excused reports"
+	return "LastingFaults requires progress without that minority;\n  a property that waits for every node must skip those that View.Excused reports"
 }
 
 // slowWriteAdvice returns a line for a failure in which a crash loses a slow write, or "". Minimizing has already turned off
@@ -140,6 +147,6 @@ func (h *hunt) slowWriteAdvice(ctx context.Context, failed search.Run) string {
 	if _, err := h.execute(failed.Trial, watch{ctx: ctx, observers: []sim.Observer{observer}}); err == nil && waits {
 		return "with SlowWrites, a crash lost a write that was not durable yet"
 	}
-	return "with SlowWrites, a crash lost a write that was not durable yet; to wait for a write, " +
+	return "with SlowWrites, a crash lost a write that was not durable yet;\n  to wait for a write, " +
 		"call env.Send(env.ID(), m) after Persist, and act when m arrives"
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lightcone/internal/harness"
@@ -20,7 +21,8 @@ type finding struct {
 	*driver.Finding
 	*search.Minimized
 
-	reordered bool // the minimized run passes with FIFO links
+	reordered bool   // the minimized run passes with FIFO links
+	whyChosen string // why this seed is shown, if another has failed first; see otherSeedLine
 }
 
 func findingOf(f *driver.Finding) *finding {
@@ -136,44 +138,74 @@ func shrinkBudget(events uint64) int {
 	return 500
 }
 
-// mostLines is the length of a report, and fewestSteps is the room that its timeline has in any case.
-const (
-	mostLines   = 40
-	fewestSteps = 12
-)
-
 // explain completes the summary of a failure, and stores it as text.
 func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary) error {
-	summary.Next = append(s.saveLog(f.Best), summary.Next...)
-	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
-	summary.Failure += settingsLine(attemptOf(f.Best.Outcome))
 	if f.IsSaved { // minimizing has confirmed any other run
 		if err := s.search().Confirm(ctx, f.Run); err != nil && !errors.Is(err, ctx.Err()) {
 			return err
 		}
-	} else if r := f.Reduction(); r.Before != (search.Size{}) {
-		summary.Minimized = r.String()
 	}
-	summary.Minimized += s.timeline(f.Best, roomIn(summary, f.Framing), f.reordered)
+	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
+	best := attemptOf(f.Best.Outcome)
+	if best.headline() != attemptOf(f.Run.Outcome).headline() { // the steps are those of the minimized run
+		summary.Failure += "\nonce minimized: " + best.headline()
+	}
+	summary.Failure += settingsLine(best) + "\n" + s.timeline(f)
+	if s.request.Verbose {
+		summary.Minimized = f.particulars()
+	}
+	summary.Evidence = timeline.Wrap(summary.Evidence)
+	summary.Details = timeline.Wrap(summary.Details)
+	summary.Next = slices.Concat([]string{f.Rate, s.otherSeedLine(f)}, s.saveLog(f.Best), summary.Next)
 	f.Summary = harness.Report(summary)
 	return nil
 }
 
-// roomIn returns the number of lines that a summary and some further lines leave for the timeline.
-func roomIn(summary search.Summary, further int) int {
-	return max(mostLines-further-strings.Count(summary.String(), "\n"), fewestSteps)
+// particulars returns the lines that a summary does without: the work of minimizing, and the end of the minimized run.
+func (f *finding) particulars() string {
+	res := attemptOf(f.Best.Outcome).res
+	text := fmt.Sprintf("event %d, virtual time %v, digest %016x\n", res.Records, res.Now, res.Digest)
+	if r := f.Reduction(); !f.IsSaved && r.Before != (search.Size{}) {
+		return r.String() + text
+	}
+	return text
 }
 
-// timeline tells a failing run in at most the given number of lines, which are indented. If reordered is set, the
-// order of messages is known to matter.
-func (s *swarm) timeline(failed search.Run, most int, reordered bool) string {
+// otherSeedLine says why a summary is not about the first seed that has failed. It returns "" if it is.
+func (s *swarm) otherSeedLine(f *finding) string {
+	if f.Bug == nil {
+		return ""
+	}
+	first := s.driver.Triage.Failures()[0].Seed
+	if first == f.Seed {
+		return ""
+	}
+	why := cmp.Or(f.whyChosen, "it is more typical of the failures")
+	if !slices.Contains(f.Bug.Seeds(), first) {
+		why = "safety failures come first"
+	}
+	return fmt.Sprintf("seed %d failed first; seed %d is shown because %s", first, f.Seed, why)
+}
+
+// timeline tells the minimized run of a finding.
+func (s *swarm) timeline(f *finding) string {
+	failed := f.Best
 	a := attemptOf(failed.Outcome)
 	watcher := timeline.NewWatcher(a.res.Records - min(a.res.Records, timelineEvents))
 	recorded, err := s.record(failed, timelineEvents, watch{observers: []sim.Observer{watcher}, properties: []sim.Property{watcher.Property()}})
 	if err != nil {
 		return "" // the line about the diagram has the error
 	}
-	run := timeline.Run{Trace: recorded, Watcher: watcher, Faults: a.faults, Failure: a.headline()}
+	run := timeline.Run{
+		Trace:     recorded,
+		Watcher:   watcher,
+		Faults:    a.faults,
+		Minimized: f.IsSaved || f.Runs > 0 && !f.CutShort,
+		Failure:   a.headline(),
+		Panicked:  a.res.Verdict == sim.Panicked,
+		Stalled:   a.res.Verdict == sim.Liveness,
+		End:       a.res.Now,
+	}
 	for _, m := range a.messageFaults {
 		run.MessageFaults = append(run.MessageFaults, m.Name)
 	}
@@ -181,12 +213,10 @@ func (s *swarm) timeline(failed search.Run, most int, reordered bool) string {
 		run.Last = a.res.Records
 	}
 	run.More = conditionLines(failed)
-	if reordered && run.Last > 0 { // the last ones before a liveness failure are long after its cause
+	if f.reordered && run.Last > 0 { // the last ones before a liveness failure are long after its cause
 		run.More = append(run.More, run.Overtakings()...)
 	}
-	lines := run.Lines(most - 1)
-	lines = append(lines, timeline.Format(search.Line{At: a.res.Now, Text: "fails: " + a.headline()}))
-	return "  " + strings.Join(lines, "\n  ")
+	return strings.Join(run.Lines(), "\n")
 }
 
 // timelineEvents is the number of events before a failure that its timeline covers.

@@ -92,7 +92,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	harness.MovePackage(t, t.TempDir())
 	require.NoError(t, os.WriteFile("go.mod", nil, 0o644))
 	told := swarmFailures(stormy(1), Options{}, harness.Request{Keep: true})
-	require.Regexp(t, `Minimized: \d\d faults → 1, .*\n +[\d.]+ms +n2 crashes, and restarts at [\d.]+ms\n`, told)
+	require.Regexp(t, `needs:\n +[\d.]+ms +n2 crashes, and restarts at [\d.]+ms\n`, told)
 	require.Regexp(t, `replay: go test -run "\^TestDice\$" \. --sim.seed=\d+( --lightcone.long)?\n`, told)
 	page := regexp.MustCompile(`diagram: (.*)`).FindStringSubmatch(told)
 	require.NotNil(t, page, told)
@@ -100,10 +100,10 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(html), "violation of n2 starts seldom")
 	require.FileExists(t, strings.TrimSuffix(page[1], ".html")+".svg")
-	require.Regexp(t, `n2 restarts: starts 1→2\n +[\d.]+ms +fails: it did\n`, told)
+	require.Regexp(t, `> [\d.]+ms +n2 restarts: starts 1→2\n`, told)
 	plan, err := os.ReadFile(strings.TrimSuffix(page[1], ".html") + ".txt")
 	require.NoError(t, err)
-	require.Regexp(t, `^[\d.]+ms crash n2\n[\d.]+ms recover n2\n$`, string(plan))
+	require.Regexp(t, `^# Minimized: \d\d faults → 1, .*\n# event .*\n[\d.]+ms crash n2\n[\d.]+ms recover n2\n$`, string(plan))
 	files, err := filepath.Glob("testdata/kept/TestDice-seed-*.json")
 	require.NoError(t, err)
 	require.Len(t, files, 1)
@@ -112,7 +112,7 @@ func TestAFailureIsTheAnswer(t *testing.T) {
 	calm := stormy(1) // the seeds no longer fail, but the saved faults still do
 	calm.Faults = nil
 	require.Contains(t, swarmFailures(calm, Options{}, harness.Request{}), "kept case "+files[0]+": seed ")
-	require.Regexp(t, `(?s)n2 crashes.*fails: it did\n +diagram: `, swarmFailures(calm, Options{}, harness.Request{}))
+	require.Regexp(t, `(?s)it did.*n2 crashes.*starts 1→2\n +diagram: `, swarmFailures(calm, Options{}, harness.Request{}))
 	require.Empty(t, swarmFailures(calm, Options{}, harness.Request{OneSeed: true, Seed: 1}), "who asks for a seed has that one")
 	mended := calm
 	mended.Properties = stormy(2).Properties

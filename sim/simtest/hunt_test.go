@@ -179,7 +179,7 @@ func TestHuntRespectsEachAssumption(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			report := quickHunt(counters(c.property), c.without)
-			require.Contains(t, capture(t, report, `excluded by (.*)`), c.name)
+			require.Contains(t, capture(t, report, `this run passes with (?s:(.*))replay:`), c.name)
 			require.Empty(t, quickHunt(counters(c.property), c.with))
 		})
 	}
@@ -198,7 +198,7 @@ func TestHuntNamesAssumptionsThatAreNeededTogether(t *testing.T) {
 	o, err := described{h.swarm}.Run(t.Context(), trial)
 	require.NoError(t, err)
 	f := &finding{Minimized: &search.Minimized{Best: search.Run{Trial: trial, Outcome: o}}}
-	require.Contains(t, h.assumptions(t.Context(), f), "together, if the protocol assumes them: ReliableLinks and FIFOLinks")
+	require.Contains(t, h.assumptions(t.Context(), f), "together (other runs may fail): ReliableLinks and FIFOLinks")
 }
 
 // With such a wide range of latencies, messages overtake each other without any fault.
@@ -221,7 +221,7 @@ func TestHuntChecksLivenessAfterTheFaults(t *testing.T) {
 	heard := eachLink(sim.Eventually, func(got []Number) bool { return len(got) > 0 })
 	report := quickHunt(counters(heard), HuntOptions{ReliableLinks: true})
 	require.Contains(t, report, `liveness property "links" violated`)
-	require.Regexp(t, `(?s)n\d crashes.*(all faults end, which restarts n\d|n\d restarts).*fails: n\d has \[\]`, report, "a node that restarts late hears nothing")
+	require.Regexp(t, `(?s)n\d has \[\].*n\d crashes.*n\d restarts`, report, "a node that restarts late hears nothing")
 
 	tireless := counters(heard)
 	tireless.New = func(sim.NodeID) sim.Process { return &counter{tick: 10 * time.Millisecond, last: 1 << 30} }
@@ -274,7 +274,7 @@ func TestHuntSeedSelectsOtherRuns(t *testing.T) {
 	r.OneSeed = true
 	fmt.Sscan(seed, &r.Seed)
 	replayed, _ := huntWith(counters(inOrder()), HuntOptions{Events: smallBudget}, r)
-	const timeline = `(?s)^(.*fails: [^\n]*)`
+	const timeline = `(?s)^(.*\n +> [^\n]*)`
 	require.Equal(t, capture(t, report, timeline), capture(t, replayed, timeline))
 }
 
@@ -329,7 +329,7 @@ func TestHuntKeepsACase(t *testing.T) {
 
 	again, _ := huntWith(cfg, HuntOptions{Events: 1}, harness.Request{})
 	require.Contains(t, again, "kept case "+file)
-	require.Equal(t, capture(t, report, `fails: (.*)`), capture(t, again, `fails: (.*)`))
+	require.Equal(t, capture(t, report, `violated: (.*)`), capture(t, again, `violated: (.*)`))
 	require.Empty(t, quickHunt(cfg, HuntOptions{FIFOLinks: true}), "the case follows the assumptions too")
 	require.Empty(t, failures("TestHunt", func(t testing.TB) { runSwarm(t, cfg, Options{}, harness.Request{}) }), "Run leaves the case alone")
 
@@ -388,7 +388,7 @@ func TestHuntReplaysOnlyItsOwnRepro(t *testing.T) {
 	require.Len(t, found.errors, 2)
 	replayed := both(reproOf(t, found.errors[1]))
 	require.Len(t, replayed.errors, 1)
-	require.Equal(t, capture(t, found.errors[1], `fails: (.*)`), capture(t, replayed.errors[0], `fails: (.*)`))
+	require.Equal(t, capture(t, found.errors[1], `violated: (.*)`), capture(t, replayed.errors[0], `violated: (.*)`))
 
 	// Without its second hunt, the test must not seem to confirm a fix.
 	shortened := &fakeT{name: t.Name()}

@@ -235,6 +235,11 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 		adversary.Check(world)
 	}
 	a.restarted = slices.DeleteFunc(a.restarted, guard.StaysDown)
+	for id := range sim.NodeID(cfg.Nodes) {
+		if !world.View().Up(id) {
+			a.down = append(a.down, id)
+		}
+	}
 	a.lasting = guard.Lasting
 	a.seen = guard.Seen
 	a.lostWrite = guard.LostWrite

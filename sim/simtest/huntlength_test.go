@@ -49,7 +49,7 @@ func TestHuntReachesARareTimer(t *testing.T) {
 		c, up := v.Process(0).(*compactor)
 		return !up || !c.compacted
 	})), HuntOptions{})
-	require.Regexp(t, `30s +fails`, report)
+	require.Regexp(t, `> 30s +n0's timer compact`, report)
 }
 
 func TestHuntReachesUntil(t *testing.T) {

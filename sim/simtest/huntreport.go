@@ -19,7 +19,7 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 	if err := h.checkInNewProcess(f); err != nil {
 		return err
 	}
-	summary := search.Summary{Next: []string{h.picture(f.Best)}}
+	summary := search.Summary{Next: []string{h.picture(f)}}
 	summary.Details = strings.TrimSpace(h.settleAdvice(ctx, f.Best) + "\n" + lastingAdvice(attemptOf(f.Best.Outcome)))
 	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.slowWriteAdvice(ctx, f.Best))
 	if f.IsSaved {
@@ -36,7 +36,7 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 		summary.Next = append(summary.Next, h.keep(f))
 	}
 	if f.Bug != nil && f.Recurrence.IsRare() && !h.request.OneSeed {
-		summary.Next = append(summary.Next, "too few failures to confirm a fix; to measure for longer, raise --sim.hunt, as in --sim.hunt=5m")
+		summary.Next = slices.Insert(summary.Next, 0, "too few failures to confirm a fix; to measure for longer, raise --sim.hunt, as in --sim.hunt=5m")
 	}
 	return h.explain(ctx, f, summary)
 }
@@ -95,6 +95,10 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	}
 	f.Minimized = best
 	f.Seed = best.First.Trial.Seed
+	f.whyChosen = "it minimizes to fewer faults"
+	if f.Seed == failures[0].Seed || best.First.Outcome.Events < f.Bug.Failures[0].Events {
+		f.whyChosen = "its run is shorter"
+	}
 	f.Run = best.Best // the heading is then about the same run as the timeline, the diagram and the repro
 	return nil
 }

@@ -33,9 +33,11 @@ func TestMainFindsTheBugOfAnUneditedLibrary(t *testing.T) {
 	repro := regexp.MustCompile(`(--sim.repro=\S+) -tags=mine\n`).FindStringSubmatch(out)
 	require.NotNil(t, repro, out)
 
-	digest := regexp.MustCompile(`digest \w{16}`).FindString(out)
+	particulars, err := os.ReadFile(regexp.MustCompile(`diagram: (.*)\.html`).FindStringSubmatch(out)[1] + ".txt")
+	require.NoError(t, err)
+	digest := regexp.MustCompile(`digest \w{16}`).FindString(string(particulars))
 	require.NotEmpty(t, digest)
-	require.Contains(t, testLibraries(t, false, "-run=TestLibrary", "-tags=mine", repro[1]), digest)
+	require.Contains(t, testLibraries(t, false, "-run=TestLibrary", "-tags=mine", repro[1], "--sim.v"), digest)
 }
 
 func TestMainIsSuggestedForNondeterminism(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 )
 
 // picture draws a failed run and returns the output line that names the file.
-func (s *swarm) picture(failed search.Run) string {
-	page, err := s.draw(failed)
+func (s *swarm) picture(f *finding) string {
+	page, err := s.draw(f)
 	if err != nil {
 		return fmt.Sprintf("diagram: not written: %v", err)
 	}
@@ -49,7 +49,8 @@ func (s *swarm) record(failed search.Run, events int, w watch) (*trace.Trace, er
 
 // draw writes the diagram and the faults of a failed run to a directory that outlives the test. It returns the name of
 // the HTML file.
-func (s *swarm) draw(failed search.Run) (string, error) {
+func (s *swarm) draw(f *finding) (string, error) {
+	failed := f.Best
 	a := attemptOf(failed.Outcome)
 	t, err := s.record(failed, harness.DiagramEvents, watch{})
 	if err != nil {
@@ -60,6 +61,9 @@ func (s *swarm) draw(failed search.Run) (string, error) {
 		return "", err
 	}
 	var plan strings.Builder
+	for line := range strings.Lines(f.particulars()) {
+		plan.WriteString("# " + line)
+	}
 	for _, e := range a.faults {
 		fmt.Fprintf(&plan, "%v %v\n", e.Time, e.Action)
 	}

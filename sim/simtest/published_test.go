@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,9 +17,10 @@ import (
 )
 
 // remaining returns the faults and message faults that a report has left after minimizing.
+// It reads the counts from the file beside the diagram.
 func remaining(t *testing.T, report string) int {
 	total := 0
-	for part := range strings.SplitSeq(capture(t, report, `Minimized: (.*), in `), ", ") {
+	for part := range strings.SplitSeq(capture(t, particulars(t, report), `Minimized: (.*), in `), ", ") {
 		words := strings.Fields(strings.TrimSuffix(part, " (none removed)"))
 		count := words[0]
 		if strings.Contains(part, "→") {
@@ -30,10 +32,21 @@ func remaining(t *testing.T, report string) int {
 	return total
 }
 
+// particulars returns the file with the counts of minimizing, the digest and the faults of a report's run.
+func particulars(t *testing.T, report string) string {
+	t.Helper()
+	data, err := os.ReadFile(capture(t, report, `diagram: (.*)\.html`) + ".txt")
+	require.NoError(t, err)
+	return string(data)
+}
+
 // requireShort checks the size of a report.
 func requireShort(t *testing.T, report string) {
 	t.Helper()
-	require.LessOrEqual(t, strings.Count(report, "\n")+1, mostLines, report)
+	require.LessOrEqual(t, strings.Count(report, "\n")+1, 40, report)
+	for line := range strings.Lines(capture(t, report, `(?s)(.*)replay: `)) { // a command is as long as its paths
+		require.LessOrEqual(t, len([]rune(line)), 140, report)
+	}
 	require.LessOrEqual(t, remaining(t, report), 12, report)
 }
 

@@ -28,7 +28,7 @@ func TestRunMinimizesMessageFaults(t *testing.T) {
 			cfg := counters(c.property)
 			cfg.Network = c.network
 			report := swarmFailures(cfg, Options{}, harness.Request{})
-			require.Regexp(t, `Minimized: no faults, (\d+ message faults → 1|1 message fault \(none removed\)),`, report)
+			require.Regexp(t, `Minimized: no faults, (\d+ message faults → 1|1 message fault \(none removed\)),`, particulars(t, report))
 			require.Regexp(t, `Number{Incarnation:0 N:\d} from n\d to n\d (`+c.want+")", report)
 			require.Contains(t, report, "needs a network fault")
 		})
@@ -42,7 +42,7 @@ func TestRunKeepsMinimizedMessageFaults(t *testing.T) {
 	report := swarmFailures(cfg, Options{}, harness.Request{Keep: true})
 	again := swarmFailures(cfg, Options{}, harness.Request{})
 	require.Contains(t, again, "kept case ")
-	const timeline = `(?s)(\S+ +Number.*fails: [^\n]*)`
+	const timeline = `(?s)(needs:.*\n +> [^\n]*)`
 	require.Equal(t, capture(t, report, timeline), capture(t, again, timeline))
 }
 

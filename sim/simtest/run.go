@@ -1,11 +1,9 @@
 package simtest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -13,6 +11,7 @@ import (
 	"lightcone/internal/harness/supervise"
 	"lightcone/internal/search"
 	"lightcone/internal/search/triage"
+	"lightcone/internal/timeline"
 	"lightcone/sim"
 )
 
@@ -138,7 +137,7 @@ func (s *swarm) reportSeed(ctx context.Context, f *finding) error {
 	if err := s.checkInNewProcess(f); err != nil {
 		return err
 	}
-	diagram := s.picture(f.Best)
+	diagram := s.picture(f)
 	summary := search.Summary{Next: []string{diagram}}
 	if f.Bug != nil {
 		summary.Evidence = search.EvidenceText(f.Bug.Evidence)
@@ -168,27 +167,8 @@ func report(r *sim.Result) string {
 			fmt.Fprintf(&b, " on %v", e.Node)
 		}
 		if e.Stack != "" {
-			fmt.Fprintf(&b, "\n%s", briefStack(e.Stack))
+			fmt.Fprintf(&b, "\n%s", timeline.Stack(e.Stack))
 		}
 	}
-	fmt.Fprintf(&b, "\n%s", where(r))
 	return b.String()
-}
-
-// stackFrame matches the two lines of a call in a stack trace.
-var stackFrame = regexp.MustCompile(`(?m)^(?:\S*/)?(\S+)\(.*\)\n\t(.*:\d+)`)
-
-// briefStack returns the innermost calls of a stack trace, one on each line, so that they leave room for the timeline.
-func briefStack(stack string) string {
-	const mostCalls = 7
-	var calls []string
-	for _, frame := range stackFrame.FindAllStringSubmatch(stack, mostCalls) {
-		calls = append(calls, fmt.Sprintf("  %s at %s", frame[1], frame[2]))
-	}
-	return cmp.Or(strings.Join(calls, "\n"), stack)
-}
-
-// where describes the point at which a run ended.
-func where(r *sim.Result) string {
-	return fmt.Sprintf("event %d, virtual time %v, digest %016x", r.Records, r.Now, r.Digest)
 }

@@ -105,10 +105,12 @@ func TestRunReportsTheFirstFailure(t *testing.T) {
 		t.Fatalf("%d of %d seeds throw high: this test wants some and not all", len(bad), runs)
 	}
 	got := swarmFailures(diceConfig(-1, eyes(sim.Always, "none high", func(n int) bool { return !high(n) })), Options{Runs: runs}, harness.Request{})
+	if text := particulars(t, got); !strings.Contains(text, "event 2, virtual time 0s, digest ") {
+		t.Errorf("got %q beside the diagram, want the end of the run", text)
+	}
 	for _, want := range []string{
 		fmt.Sprintf("seed %d: violation", bad[0]),
 		`invariant "none high" violated: it does not`,
-		"event 2, virtual time 0s, digest ",
 		fmt.Sprintf("replay: go test -run \"^TestDice$\" ./sim/simtest --sim.seed=%d", bad[0]),
 		fmt.Sprintf("%d of 20 seeds failed: %s", len(bad), strings.Trim(fmt.Sprint(bad), "[]")),
 	} {
@@ -132,7 +134,7 @@ func TestRunReportsPanicsAndChecks(t *testing.T) {
 		}
 		return nil
 	}}, harness.Request{})
-	for _, want := range []string{"seed 3: check: I do not like it", "event 2, virtual time 0s", "-sim.seed=3", "1 of 20 seeds failed"} {
+	for _, want := range []string{"seed 3: check: I do not like it", "-sim.seed=3", "1 of 20 seeds failed"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got:\n%s\nwant it to contain %q", got, want)
 		}

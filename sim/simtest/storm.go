@@ -30,7 +30,7 @@ func (h *hunt) reportStorm(ctx context.Context, tried search.Tried) error {
 	d.Minimize = step(h.minimizeStorm)
 	d.Measure = nil
 	d.Report = step(func(ctx context.Context, f *finding) error {
-		summary.Next = []string{"replay: " + harness.ReplayLine(h.t, f.Seed), h.picture(f.Best)}
+		summary.Next = []string{"replay: " + harness.ReplayLine(h.t, f.Seed), h.picture(f)}
 		return h.explain(ctx, f, summary)
 	})
 	d.Announce(search.FailuresOf(tried.Seed, tried.Run)...)

@@ -105,7 +105,7 @@ func TestStormIsReportedWithItsMessagesAndFaults(t *testing.T) {
 	t.Log(report)
 	require.Regexp(t, `^undecided`, report)
 	require.Equal(t, 1, remaining(t, report))
-	for _, want := range []string{"Append from n0 to n1", "Reject from n1 to n0", "n1 restarts", "diagram: "} {
+	for _, want := range []string{"loop, ", "n1 gets Append from n0", "n0 gets Reject from n1", "n1 restarts", "diagram: "} {
 		require.Contains(t, report, want)
 	}
 }

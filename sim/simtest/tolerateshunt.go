@@ -148,11 +148,8 @@ func (r *rowHunt) recordFailure(h *hunt, runs uint64) error {
 		return err
 	}
 	a := attemptOf(f.Best.Outcome)
-	summary := search.Summary{Failure: a.failure() + settingsLine(a)}
-	if reduction := f.Reduction(); reduction.Before != (search.Size{}) {
-		summary.Minimized = reduction.String()
-	}
-	summary.Minimized += h.timeline(f.Best, roomIn(summary, 0), r.Fault == reorderedMessages)
+	f.reordered = r.Fault == reorderedMessages
+	summary := search.Summary{Failure: a.failure() + settingsLine(a) + "\n" + h.timeline(f)}
 	property := failedProperty(a.res)
 	*r.cellOf(property.Mode) = ToleranceCell{
 		Verdict:  cellFails,

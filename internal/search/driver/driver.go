@@ -41,7 +41,7 @@ type Finding struct {
 	Recurrence *search.Recurrence
 	Name       string // of its files; see Stem
 	IsSaved    bool   // the run is that of a repro or a kept case, and needs no new file
-	Framing    int    // the number of lines that the report adds around the summary
+	Rate       string // says which seeds have failed; it follows the summary, unless the summary includes it
 
 	// The way to run code sets these.
 	Summary string

@@ -62,7 +62,7 @@ func (d *Driver) Explain(ctx context.Context, s Search) (*Explained, error) {
 		f.Recurrence = d.Triage.Recurrence(f.Bug, e.Bugs, s.Runs)
 		d.reduce(own, f)
 		d.saveSightings(e)
-		f.Framing = strings.Count(e.frame(""), "\n")
+		f.Rate = e.rate()
 		d.report(own, f)
 		cancel()
 		e.CutShort = e.CutShort || f.CutShort
@@ -150,14 +150,23 @@ func (e *Explained) frame(summaries string) string {
 	for line := range strings.Lines(triage.SightingsText(saved, func(i int) string { return e.sightings[i].Repro })) {
 		text += newLine + strings.TrimSpace(line)
 	}
-	if e.search.Runs > 1 {
-		text += newLine + search.FailedSeeds(e.triage.Failures(), e.search.Runs)
-		if len(e.Bugs) == 1 && e.Bugs[0].Needs != "" {
-			text += "; needs " + string(e.Bugs[0].Needs)
-		}
+	if rate := e.rate(); !strings.Contains(summaries, rate) {
+		text += newLine + rate
 	}
 	if e.Known != "" {
 		text += newLine + e.Known
+	}
+	return text
+}
+
+// rate returns the line about the failing seeds, or "" after a single run.
+func (e *Explained) rate() string {
+	if e.search.Runs <= 1 {
+		return ""
+	}
+	text := search.FailedSeeds(e.triage.Failures(), e.search.Runs)
+	if len(e.Bugs) == 1 && e.Bugs[0].Needs != "" {
+		text += "; needs " + string(e.Bugs[0].Needs)
 	}
 	return text
 }

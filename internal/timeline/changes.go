@@ -1,0 +1,157 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/sim/spell"
+)
+
+// change is what a handler has done to a variable.
+type change struct {
+	place
+	how    string // follows the name, such as " 1→2" or ` gains "b"`
+	value  string // the new value, or the new element of a list
+	undoes bool   // a number has fallen, or a list has lost or replaced elements
+	isList bool   // a list has gained or lost content, and not just been allocated
+}
+
+// place names a variable.
+type place struct {
+	path  string // from the process down, such as ".raft.votes[1].Round"
+	field string // the path without its keys, so that all entries of a map or a list share it
+	owner int    // where the last field but one begins in path
+	own   int    // where the last field begins
+}
+
+func (p place) inner(label string) place {
+	if strings.HasPrefix(label, ".") {
+		p.field += label
+		p.owner = p.own
+		p.own = len(p.path)
+	}
+	p.path += label
+	return p
+}
+
+// name returns the variable with its owner, such as "votes[1].Round".
+func (p place) name() string { return cmp.Or(strings.TrimPrefix(p.path[p.owner:], "."), "state") }
+
+func (p place) lastField() string { return p.field[strings.LastIndex(p.field, ".")+1:] }
+
+// isInEntry reports whether the variable is a field of an entry, such as a part of a leader's view of one follower.
+func (p place) isInEntry() bool { return strings.Contains(p.path[:p.own], "[") }
+
+func (c change) String() string { return c.name() + c.how }
+
+// changesFrom returns the differences from an earlier snapshot, in the order of the fields.
+func (v variable) changesFrom(earlier variable) []change { return compare(place{}, earlier, v) }
+
+func (v variable) equals(other variable) bool {
+	return v.label == other.label && v.text == other.text && v.size == other.size && slices.EqualFunc(v.parts, other.parts, variable.equals)
+}
+
+func compare(at place, before, after variable) []change {
+	switch {
+	case before.shape == hidden || after.shape == hidden || before.equals(after):
+		return nil
+	case before.shape == list || after.shape == list:
+		return compareLists(at, before, after)
+	case after.shape == absent:
+		if !before.isSet {
+			return nil
+		}
+		return []change{{place: at, how: " is cleared", undoes: true}}
+	case after.text == "" || after.text == before.text:
+		return compareParts(at, before, after)
+	case before.text == "":
+		if !after.isSet {
+			return nil
+		}
+		return []change{{place: at, how: "=" + short(after.text), value: after.text}}
+	}
+	return []change{replacement(at, before, after)}
+}
+
+func replacement(at place, before, after variable) change {
+	from, to := []rune(before.String()), []rune(after.String())
+	for len(from) > longestValue && len(to) > longestValue && short(string(from)) == short(string(to)) {
+		from = append([]rune("..."), from[longestValue/2:]...) // long values must still differ once they are cut
+		to = append([]rune("..."), to[longestValue/2:]...)
+	}
+	how := fmt.Sprintf(" %s→%s", short(string(from)), short(string(to)))
+	return change{place: at, how: how, value: after.String(), undoes: after.order(before) < 0 || before.isSet && !after.isSet}
+}
+
+// order compares numbers, and structs by their first number that differs, as ballots and versions are compared.
+func (v variable) order(other variable) int {
+	return cmp.Or(cmp.Compare(v.size, other.size), slices.CompareFunc(v.parts, other.parts, variable.order))
+}
+
+const longestValue = 40
+
+func short(value string) string { return spell.Line(value, longestValue) }
+
+// part returns the part with a label, which is usually the i-th.
+func (v variable) part(label string, i int) variable {
+	if i >= len(v.parts) || v.parts[i].label != label {
+		i = slices.IndexFunc(v.parts, func(p variable) bool { return p.label == label })
+	}
+	if i < 0 {
+		return variable{}
+	}
+	return v.parts[i]
+}
+
+func compareParts(at place, before, after variable) (changes []change) {
+	for i, part := range after.parts {
+		changes = append(changes, compare(at.inner(part.label), before.part(part.label, i), part)...)
+	}
+	for i, part := range before.parts {
+		if before.shape == table && after.part(part.label, i).label == "" {
+			changes = append(changes, compare(at.inner(part.label), part, variable{})...)
+		}
+	}
+	return changes
+}
+
+func compareLists(at place, before, after variable) []change {
+	if before.size == after.size {
+		return compareParts(at, before, after)
+	}
+	c := change{place: at, how: fmt.Sprintf(" len %d→%d", before.size, after.size), undoes: after.size < before.size}
+	c.isList = slices.ContainsFunc(slices.Concat(before.parts, after.parts), func(v variable) bool { return v.isSet })
+	if c.undoes || len(after.parts) == 0 {
+		return []change{c}
+	}
+	if last := after.parts[len(after.parts)-1]; last.isSet {
+		c.value = last.String()
+		if after.size == before.size+1 {
+			c.how = " gains " + short(c.value)
+		}
+	}
+	// A log that grows may also have had its end replaced.
+	for i, part := range after.parts {
+		if old := before.part(part.label, i); old.isSet && part.isSet && old.String() != part.String() {
+			replaced := replacement(at.inner(part.label), old, part)
+			replaced.undoes = true
+			replaced.isList = true
+			c.how = fmt.Sprintf(" len %d→%d", before.size, after.size)
+			return []change{replaced, c}
+		}
+	}
+	return []change{c}
+}
+
+// repeats reports whether two changes seem to be of copies of one variable, such as Commit and log.committed.
+func (c change) repeats(other change) bool {
+	const stem = 4
+	a, b := c.lastField(), other.lastField()
+	isSame := c.how == other.how || c.value == other.value && strings.HasPrefix(c.how, "=")
+	if c.field == other.field || !isSame {
+		return false
+	}
+	return strings.EqualFold(a[:min(len(a), stem)], b[:min(len(b), stem)])
+}
