@@ -163,7 +163,7 @@ func TestFailureReadsTopDown(t *testing.T) {
 		code, out, errs := lightcone(t, command, "lease-lock-unfenced", "--out", command)
 		require.Equal(t, exitFailed, code, errs)
 		require.Regexp(t, `(?s)violation: .*\n  needs:\n[^\n]*\n  steps:\n.*\n  > .*\nreplay: .*\nopen: `, out)
-		require.NotRegexp(t, "Minimized:|No critical event", out)
+		require.NotRegexp(t, "undecided:|Minimized:|No critical event", out)
 		_, verbose, _ := lightcone(t, command, "lease-lock-unfenced", "--out", command, "-v")
 		require.Regexp(t, `(?s)\nMinimized: 1 fault \(none removed\), .*ritical event`, verbose)
 		require.FileExists(t, regexp.MustCompile(`\nopen: (\S+)`).FindStringSubmatch(out)[1])

@@ -123,7 +123,12 @@ func (c *command) headline(r runReport, paint painter) {
 		return
 	}
 	fmt.Fprintln(c.out)
+	// A protocol's run ends at a violation, which is why its liveness properties are undecided.
+	isCutShort := r.Result.Verdict == sim.Violation && r.Plan.Scenario.System() == nil
 	for _, v := range r.Verdicts {
+		if v.Verdict == sim.Undecided && v.Name != checkReplay && isCutShort && !r.verbose {
+			continue
+		}
 		if scenario.Failed(v.Verdict) {
 			detail := strings.ReplaceAll(strings.TrimRight(v.Detail, "\n"), "\n", "\n    ")
 			claim := fmt.Sprintf("%s: %s: %s", paint.verdict(v.Verdict), v.Label(), detail)

@@ -70,8 +70,8 @@ func TestHuntShowsTheReadThatBreaksTheHistory(t *testing.T) {
 	read := regexp.MustCompile(`(n\d) (?:read|found) .*?\.\.([\d.]+m?s)`).FindStringSubmatch(recorder.failure)
 	require.NotNil(t, read)
 	client, returned := read[1], read[2]
-	require.Regexp(t, `\n +`+returned+` .*`+client+`.* ok`, recorder.failure)
-	require.Regexp(t, `\n +`+returned+` .*fails`, recorder.failure)
+	require.Regexp(t, `\n +> `+returned+` .*`+client+`.* ok`, recorder.failure)
+	require.Regexp(t, `\n +> `+returned+` .*\n +this run passes`, recorder.failure, "the run ends at that read")
 }
 
 func TestHuntPassesACorrectStore(t *testing.T) {
