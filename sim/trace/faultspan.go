@@ -1,6 +1,8 @@
 package trace
 
 import (
+	"strings"
+
 	"lightcone/internal/actions"
 	"lightcone/sim"
 )
@@ -43,10 +45,27 @@ func faultLabel(e *Event, names nodeNames) string {
 		if e.Impairment != nil {
 			text = actions.WithoutName(text)
 		}
+	case sim.Rot:
+		return brief(strings.TrimSuffix("disk corrupted: "+a.Key, ": "))
 	case sim.Picked:
 		text = actions.WithoutName(a.By.String())
 	default:
 		return brief(sim.ActionFormat{Names: names.of, NoName: e.Impairment.Starts(), NoNode: e.Node != sim.Nobody}.Text(a))
 	}
 	return brief(names.inText(text))
+}
+
+// crashDamage returns the end of the label of event i, a crash, if that replaces the node's disk. The event that announces such
+// a crash is folded away, and the crash must not look like a plain one.
+func (t *Trace) crashDamage(i int) string {
+	if i == 0 || t.Events[i-1].Node != t.Events[i].Node {
+		return ""
+	}
+	switch t.Events[i-1].Action().(type) {
+	case sim.LoseDisk:
+		return ", disk lost"
+	case sim.OldDisk:
+		return ", backup restored"
+	}
+	return ""
 }

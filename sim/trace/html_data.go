@@ -45,7 +45,7 @@ type pageData struct {
 
 	Jobs [][3]int64 `json:"jobs,omitempty"` // of a processor: the index of the event that ended it, Waited and Worked
 
-	Labels map[int]string `json:"labels"` // of Custom events, by index
+	Labels map[int]string `json:"labels"` // by index: of Custom events, and the end of that of a crash that replaces a disk
 
 	Weight []int      `json:"weight"` // see routine
 	Band   [][2]int32 `json:"band"`   // Send: hub, period
@@ -237,6 +237,9 @@ func (d *pageData) add(t *Trace, i int, before *Event, in *interner) {
 		if !e.Impairment.Ends() { // the end of the fault's span shows a heal
 			d.Labels[i] = faultLabel(e, in.names)
 		}
+	}
+	if e.Kind == sim.Crashed && t.crashDamage(i) != "" {
+		d.Labels[i] = t.crashDamage(i)
 	}
 	d.Text = append(d.Text, in.text(text))
 	if e.arrival() < e.Time {

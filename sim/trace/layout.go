@@ -354,7 +354,7 @@ func (l *layout) addGlyphs() {
 		if e.Impairment.Ends() && l.markOf(i) < 0 {
 			continue // the end of the fault's span shows it
 		}
-		g := glyph{event: i, row: -1, x: l.axis.at(i), label: l.glyphLabel(e), mark: l.markOf(i)}
+		g := glyph{event: i, row: -1, x: l.axis.at(i), label: l.glyphLabel(i), mark: l.markOf(i)}
 		if e.Node != sim.Nobody {
 			g.row = l.row[e.Node]
 			if g.row < 0 {
@@ -366,8 +366,8 @@ func (l *layout) addGlyphs() {
 }
 
 // glyphLabel returns the label next to an event's symbol, or "".
-func (l *layout) glyphLabel(e *Event) string {
-	switch e.Kind {
+func (l *layout) glyphLabel(i int) string {
+	switch e := l.event(i); e.Kind {
 	case sim.Note, sim.Timeout:
 		return brief(e.Value.Text)
 	case sim.Persist, sim.WriteLost:
@@ -377,10 +377,11 @@ func (l *layout) glyphLabel(e *Event) string {
 	case sim.WallStepped:
 		return "wall " + signed(e.Step)
 	case sim.Crashed:
+		label := "crash"
 		if l.sharing[e.Node] {
-			return l.names.of(e.Node) + " crashes"
+			label = l.names.of(e.Node) + " crashes"
 		}
-		return "crash"
+		return label + l.sel.trace.crashDamage(i)
 	case sim.Recovered:
 		return "recovers"
 	}

@@ -38,4 +38,8 @@ func TestSVGShowsNoSurvivingStateAfterALostDisk(t *testing.T) {
 	require.Contains(t, picture(crash), survives)
 	require.NotContains(t, picture(loss), survives)
 	require.NotContains(t, picture(crash, loss), survives)
+
+	require.Contains(t, picture(loss), ">crash, disk lost<")
+	require.NotContains(t, picture(crash), "disk lost")
+	require.Contains(t, picture(sim.At{Time: 10e6, Action: sim.Rot{Key: "vote"}}, crash), ">disk corrupted: vote<")
 }

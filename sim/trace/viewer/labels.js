@@ -140,7 +140,7 @@ function labelEvent(v, i, x, y) {
 // crash may hold a third fault.
 function labelCrash(v, i, x, y, alpha) {
   const node = v.r.node[i];
-  const text = shared(v, node) ? nodeName(node) + ' crashes' : 'crash';
+  const text = (shared(v, node) ? nodeName(node) + ' crashes' : 'crash') + (v.r.labels[i] ?? '');
   const look = { align: 'left', weight: 600, colour: v.theme.crash, priority: 9.2, alpha, must: true };
   const restart = v.scene.gaps.find((gap) => gap.start === i)?.end;
   if (v.stacked.get(restart)) {
