@@ -3,6 +3,7 @@ package declare
 import (
 	"time"
 
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 )
 
@@ -28,17 +29,17 @@ type Failures uint
 
 // The failure types that a protocol can exclude.
 const (
-	Crashes       Failures = 1 << iota // a node crashes
-	Restarts                           // a crashed node starts again
-	Pauses                             // a node is paused
-	Lies                               // a node is Byzantine
-	DiskDamage                         // a disk loses or changes data that was durable
-	ClockFaults                        // a fault steps a monotonic clock, or changes its rate by more than MaxDrift
-	Drift                              // a clock's rate is off by more than MaxDrift, for any reason
-	Loss                               // a message to a node that is up is lost
-	Duplicates                         // a message arrives twice
-	Reordering                         // a message overtakes an earlier one on its link
-	TooManyFaulty                      // more than MaxFaulty nodes crash or lie
+	Crashes       Failures = hunted.Crashes       // a node crashes
+	Restarts      Failures = hunted.Restarts      // a crashed node starts again
+	Pauses        Failures = hunted.Pauses        // a node is paused
+	Lies          Failures = hunted.Lies          // a node is Byzantine
+	DiskDamage    Failures = hunted.DiskDamage    // a disk loses or changes data that was durable
+	ClockFaults   Failures = hunted.ClockFaults   // a fault steps a monotonic clock, or changes its rate by more than MaxDrift
+	Drift         Failures = hunted.Drift         // a clock's rate is off by more than MaxDrift, for any reason
+	Loss          Failures = hunted.Loss          // a message to a node that is up is lost
+	Duplicates    Failures = hunted.Duplicates    // a message arrives twice
+	Reordering    Failures = hunted.Reordering    // a message overtakes an earlier one on its link
+	TooManyFaulty Failures = hunted.TooManyFaulty // more than MaxFaulty nodes crash or lie
 )
 
 // Benign returns the usual assumptions: no node lies, and disks keep durable data. It also excludes the

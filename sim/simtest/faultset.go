@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
 )
 
 // FaultSet is a set of the faults that [Hunt] injects only on request. Their rates and lengths follow the protocol's timers.
@@ -44,10 +45,13 @@ func (f FaultSet) String() string {
 		names = append(names, "Everyday")
 		f &^= Everyday
 	}
-	for i, name := range []string{"Pauses", "WallSteps", "SlowWrites", "TornWrites", "LostDisks", "CorruptDisks", "Lies", "LastingFaults"} {
-		if f&(1<<i) != 0 {
-			names = append(names, name)
+	for _, k := range kinds.All() {
+		if row := k.Row(); row.Request != "" && f&FaultSet(row.Also) != 0 {
+			names = append(names, row.Request)
 		}
+	}
+	if f&LastingFaults != 0 {
+		names = append(names, "LastingFaults")
 	}
 	if unknown := f &^ allFaults; unknown != 0 || names == nil {
 		names = append(names, fmt.Sprint(uint(unknown)))

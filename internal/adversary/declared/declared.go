@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -12,16 +13,14 @@ import (
 // Model returns a model in which no run breaks the assumptions. It requests the faults that a declaration can exclude, unless
 // this one does. A declaration says nothing of wall clocks, writes in flight or lasting faults.
 func Model(a declare.Assumptions) *adversary.Model {
-	excludes := func(f declare.Failures) bool { return a.Excludes&f != 0 }
-	m := &adversary.Model{
-		ReliableLinks: excludes(declare.Loss),
-		FIFOLinks:     excludes(declare.Reordering),
-		NoDuplicates:  excludes(declare.Duplicates),
-		NoCrashes:     excludes(declare.Crashes),
-		NoRestarts:    excludes(declare.Restarts),
-		NeverCrash:    slices.Clone(a.StayUp),
-		BoundedClocks: excludes(declare.ClockFaults | declare.Drift),
-		MaxDelay:      a.MaxDelay,
+	m := &adversary.Model{NeverCrash: slices.Clone(a.StayUp), MaxDelay: a.MaxDelay}
+	for _, k := range kinds.All() {
+		switch row := k.Row(); {
+		case row.Assumption != nil:
+			*row.Assumption(m) = Names(a, k)
+		case row.ExcludedBy != 0 && !Names(a, k):
+			m.Also |= row.Also
+		}
 	}
 	if m.BoundedClocks {
 		m.MaxDrift = min(a.MaxDrift, sim.MaxDrift)
@@ -31,16 +30,7 @@ func Model(a declare.Assumptions) *adversary.Model {
 		m.StableBy = a.StableFrom
 		m.ReliableLinks = false // the declaration excludes loss only from that time on
 	}
-	if !excludes(declare.Pauses) {
-		m.Also |= adversary.Pauses
-	}
-	if !excludes(declare.DiskDamage) {
-		m.Also |= adversary.LostDisks | adversary.CorruptDisks
-	}
-	if !excludes(declare.Lies) {
-		m.Also |= adversary.Lies
-	}
-	if excludes(declare.TooManyFaulty) {
+	if a.Excludes&declare.TooManyFaulty != 0 {
 		m.MaxFaulty = a.MaxFaulty
 		m.CrashesAreFaulty = true
 		if a.MaxFaulty == 0 {
@@ -54,4 +44,26 @@ func Model(a declare.Assumptions) *adversary.Model {
 		m.Also = 0
 	}
 	return m
+}
+
+// Names reports whether Assumptions.Excludes has a failure type that covers a kind of fault.
+func Names(a declare.Assumptions, k kinds.Kind) bool { return uint(a.Excludes)&k.Row().ExcludedBy != 0 }
+
+// Excluded returns the kinds of faults that can break the assumptions, even if they keep to StayUp, MaxFaulty and MaxDrift.
+func Excluded(a declare.Assumptions) kinds.List {
+	m := Model(a)
+	return kinds.All().Where(func(k kinds.Kind) bool {
+		switch row := k.Row(); {
+		case k == kinds.Late:
+			return m.MaxDelay > 0
+		case k == kinds.Drift:
+			return Names(a, k) && m.MaxDrift == 0
+		case Names(a, k), k == kinds.CrashRecovery && m.NoCrashes:
+			return true
+		case row.Assumption != nil:
+			return *row.Assumption(m)
+		default:
+			return row.ExcludedBy != 0 && !m.Also.Has(row.Also)
+		}
+	})
 }

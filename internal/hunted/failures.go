@@ -1,0 +1,17 @@
+package hunted
+
+// The values of declare.Failures, which documents them. They are here so that the table in package kinds can name them, since
+// a hunt may not import a protocol's package.
+const (
+	Crashes = 1 << iota
+	Restarts
+	Pauses
+	Lies
+	DiskDamage
+	ClockFaults
+	Drift
+	Loss
+	Duplicates
+	Reordering
+	TooManyFaulty
+)
