@@ -40,6 +40,10 @@ type Property struct {
 	// blocked nodes restarted late. With CatchUp alone, it is Undecided if any node did.
 	CatchUp time.Duration
 
+	// Liveness marks an invariant that stands for a liveness property, which it checks at a deadline or once no message is in
+	// flight. It changes no run and no verdict, but simtest.Tolerates reports the property under liveness.
+	Liveness bool
+
 	joint  joint
 	memory memorySource
 }

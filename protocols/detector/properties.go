@@ -57,7 +57,7 @@ func (c Config) heard(v sim.View) error {
 func silence(v sim.View, unmet string) error {
 	var up []sim.NodeID
 	for id := range sim.NodeID(v.Nodes()) {
-		if v.Up(id) {
+		if v.Up(id) && !v.Excused(id) {
 			up = append(up, id)
 		}
 	}
@@ -94,7 +94,7 @@ func StrongAccuracy(from sim.Time, grace time.Duration) sim.Property {
 // suspected by every node that monitors it (Chandra and Toueg 1996, section 2.2, whose definition has no bound).
 // Monitoring nodes that are paused, or have been up for less than bound, are exempt.
 func StrongCompleteness(bound time.Duration) sim.Property {
-	return sim.Property{Name: "strong completeness", Mode: sim.Always, Fresh: func() func(sim.View) error {
+	return sim.Property{Name: "strong completeness", Mode: sim.Always, Liveness: true, Fresh: func() func(sim.View) error {
 		l := &lives{}
 		return func(v sim.View) error {
 			l.look(v)
@@ -121,7 +121,7 @@ func EventualAccuracy(from sim.Time, mistakes int, grace time.Duration) sim.Prop
 		pair
 		life int
 	}
-	return sim.Property{Name: "eventual strong accuracy", Mode: sim.Always, Fresh: func() func(sim.View) error {
+	return sim.Property{Name: "eventual strong accuracy", Mode: sim.Always, Liveness: true, Fresh: func() func(sim.View) error {
 		l, made, was := &lives{}, map[opinion]int{}, map[opinion]bool{}
 		return func(v sim.View) error {
 			l.look(v)

@@ -163,7 +163,8 @@ func (c *census) count(v sim.View) {
 	}
 	_ = changed(v, first, func(id sim.NodeID) error {
 		p := process(v, id)
-		c.up.put(id, v.Up(id))
+		isAwaited := v.Up(id) && (p != nil && p.Knows() || !v.Excused(id))
+		c.up.put(id, isAwaited)
 		if v.Up(id) {
 			c.started.put(id, true)
 		}

@@ -39,8 +39,8 @@ func asked(v sim.View) error {
 func finished(v sim.View) error {
 	p, ok := v.Process(0).(*Process)
 	switch {
-	case !ok:
-		return sim.ErrHoldsForNow // n0 is down
+	case !ok, v.Excused(0):
+		return sim.ErrHoldsForNow // n0 is down, or stays faulty
 	case p.Round < p.Rounds:
 		return fmt.Errorf("n0 finished %d of %d rounds", p.Round, p.Rounds)
 	}

@@ -41,7 +41,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		New: func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{
 			kit.OfPairs(agreement, agree),
-			{Name: settles, Fresh: p.settled},
+			{Name: settles, Liveness: true, Fresh: p.settled},
 			kit.Somebody("a lower node stands in", func(p *Process) bool { return p.Normal() && int(p.C) < nodes-1 }),
 		},
 		Watch:   kit.CostOf("the messages of elections", func(m sim.Message) bool { return m != AreYouNormal && m != No }),

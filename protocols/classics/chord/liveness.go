@@ -40,7 +40,7 @@ func atTheEnd(name string, p Params, check func(sim.View) error) sim.Property {
 func checkAllJoined(v sim.View) error {
 	var waiting []sim.NodeID
 	for node := range sim.NodeID(v.Nodes()) {
-		if p, ok := v.Process(node).(*Process); ok && !p.Member() {
+		if p, ok := v.Process(node).(*Process); ok && !p.Member() && !v.Excused(node) {
 			waiting = append(waiting, node)
 		}
 	}

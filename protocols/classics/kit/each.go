@@ -41,7 +41,7 @@ func OfPairs[P any](name string, wrong func(v sim.View, p, q P) error) sim.Prope
 // AtRest checks a property only while no message is in flight. In a protocol that is driven only by messages, this
 // checks liveness: anything that has not happened by then never will.
 func AtRest(p sim.Property) sim.Property {
-	return sim.Property{Name: p.Name, Check: func(v sim.View) error {
+	return sim.Property{Name: p.Name, Liveness: true, Check: func(v sim.View) error {
 		if v.Stats().InFlight > 0 {
 			return nil
 		}

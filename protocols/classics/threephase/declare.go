@@ -34,13 +34,15 @@ func Protocol() declare.Protocol {
 
 func build(p Params, nodes int) (declare.Instance, error) {
 	in, err := commit.Instance("three-phase-commit", nodes, p.Against, p.Patience, func(sim.NodeID) sim.Process { return &Process{Params: p} })
+	nonBlocking := kit.OfEach("the living do not block", func(_ sim.View, p *Process) error {
+		if p.ticks >= 3*nodes && !p.State.Decided() {
+			return fmt.Errorf("is still %s after every site has had its turn", p.State)
+		}
+		return nil
+	})
+	nonBlocking.Liveness = true
 	in.Properties = append(in.Properties,
-		kit.OfEach("the living do not block", func(_ sim.View, p *Process) error {
-			if p.ticks >= 3*nodes && !p.State.Decided() {
-				return fmt.Errorf("is still %s after every site has had its turn", p.State)
-			}
-			return nil
-		}),
+		nonBlocking,
 		kit.Somebody("a new coordinator precommits", func(p *Process) bool { return p.ticks > 3 && p.asked == PreCommit }))
 	in.Assumes = in.Assumes.WithMaxDelay(p.Patience / 2)
 	return in, err
