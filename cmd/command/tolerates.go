@@ -17,7 +17,6 @@ import (
 	"lightcone/internal/adversary"
 	"lightcone/sim"
 	"lightcone/sim/rerun"
-	"lightcone/sim/simtest"
 )
 
 // toleratesFlags holds the flags of tolerates.
@@ -36,8 +35,9 @@ func (c *command) tolerates() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tolerates [PROTOCOL|SCENARIO...]",
 		Short: "Find out which faults a protocol tolerates",
-		Long: `Hunt with one kind of fault at a time, and then with all that passed. Print a table of safety and liveness, and the
-simtest.HuntOptions that say the same. The report has a minimized run and a diagram for each failure.
+		Long: `Hunt with one kind of fault at a time, and then with all that passed. Print a table of safety, of liveness after the
+faults, and of liveness while a minority stays faulty. Then print simtest.HuntOptions that have passed a hunt.
+The report has a minimized run and a diagram for each failure.
 
 A scenario supplies its protocol, parameters, nodes, clients and checks, but not its network, faults or workload.
 The exit code is that of the row without faults.`,
@@ -121,8 +121,7 @@ func (c *command) tabulate(r *tolerates.Results, f toleratesFlags) error {
 		return err
 	}
 	for _, s := range r.Subjects {
-		var err error
-		s.Tolerance, err = simtest.Tolerates(s.Config, s.Limits, func(step string) { c.stage("%s: %s", s.Name, step) })
+		err := s.Tabulate(func(step string) { c.stage("%s: %s", s.Name, step) })
 		c.stage("")
 		if _, differs := errors.AsType[*rerun.Mismatch](err); differs {
 			fmt.Fprintf(c.err, "%s, %v\n", s.Name, err)
@@ -167,6 +166,9 @@ func exitCodeWithoutFaults(r *tolerates.Results) int {
 func (c *command) printTolerance(r *tolerates.Results, verbose bool) {
 	fmt.Fprintf(c.out, "%s  one kind of fault at a time\n", strings.Join(r.Names(), ", "))
 	c.account(&scenario.Account{Table: r.Table()})
+	if len(r.Subjects) > 1 {
+		c.findings([]string{tolerates.Legend})
+	}
 	for _, s := range r.Subjects {
 		if verbose {
 			for _, cell := range s.Cells(tolerates.Fails) {

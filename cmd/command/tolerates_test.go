@@ -11,6 +11,7 @@ import (
 
 	"lightcone/cmd/internal/tolerates"
 	"lightcone/experiments/report"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/sim/simtest/long"
 )
 
@@ -35,6 +36,24 @@ func TestToleratesWritesItsResults(t *testing.T) {
 	require.Equal(t, exitUndecided, code, errs)
 	require.Regexp(t, `fault +idle +idle-2`, out)
 	require.NoFileExists(t, "table/mine-crash-stop-liveness.html")
+}
+
+func TestToleratesKeepsRecoveryInTheFieldLiveness(t *testing.T) {
+	inEmptyDir(t)
+	s := toleranceOf(t, "pingpong --events 5000").Subjects[0]
+	require.Equal(t, tolerates.OK, s.Rows[kinds.Partitions].Liveness.Verdict)
+	require.Equal(t, tolerates.Fails, s.Rows[kinds.Partitions].Lasting.Verdict)
+	requireHierarchy(t, s)
+}
+
+func TestToleratesPutsPropertiesInTheirTextbookColumns(t *testing.T) {
+	long.Only(t, "makes two tables")
+	inEmptyDir(t)
+	r := toleranceOf(t, "reliable-broadcast bully --events 20000")
+	broadcast := r.Subjects[0].Rows[kinds.Lost]
+	require.Equal(t, tolerates.OK, broadcast.Safety.Verdict)
+	require.Contains(t, []string{"agreement", "validity"}, broadcast.Liveness.Property)
+	require.Equal(t, "the highest live node leads once stable", r.Subjects[1].Rows[kinds.Lost].Liveness.Property)
 }
 
 func TestToleratesWithoutAScenarioAsksForAProtocol(t *testing.T) {
@@ -74,7 +93,7 @@ var publishedTolerance = []struct {
 	{args: "abd", tolerated: asynchronous + ", crash-stop", unsafe: "lies"},
 	// Skeen 1981: two-phase commit blocks. Three-phase commit does not, but needs a network that never fails and exact timeouts.
 	{args: "two-phase-commit", tolerated: asynchronous + ", crash-recovery, all that passed", blocks: "crash-stop", unsafe: "lost disks"},
-	{args: "three-phase-commit", tolerated: "crash-stop, crash-recovery", unsafe: "partitions, late messages, lost messages"},
+	{args: "three-phase-commit", tolerated: "crash-stop, crash-recovery", unsafe: "partitions, late messages, lost messages, pauses"},
 	// Castro and Liskov 1999: safe with f faulty replicas; live if messages are retransmitted, which package pbft omits.
 	{args: "pbft", tolerated: "late messages, duplicated messages, reordered messages, crash-stop, pauses, lies", blocks: "lost messages, partitions"},
 	// Lamport 2001: asynchronous and non-Byzantine; acceptors must remember their promises.
@@ -96,6 +115,7 @@ func TestTablesAgreeWithThePapers(t *testing.T) {
 		t.Run(want.args, func(t *testing.T) {
 			s := toleranceOf(t, want.args).Subjects[0]
 			tables[want.args] = s
+			requireHierarchy(t, s)
 			got := map[string]string{}
 			for _, row := range s.Rows {
 				got[row.Fault] = row.Safety.Verdict + " " + row.Liveness.Verdict
@@ -109,9 +129,32 @@ func TestTablesAgreeWithThePapers(t *testing.T) {
 			}
 		})
 	}
+	if s := tables["three-phase-commit"]; s != nil {
+		require.Contains(t, s.Source, "simtest.SlowWrites | simtest.TornWrites", "only pauses are to blame")
+		require.NotContains(t, s.Source, "CorruptDisks", "the declaration excludes them")
+	}
+	if s := tables["paxos"]; s != nil {
+		require.Equal(t, tolerates.OK, s.Rows[kinds.Partitions].Lasting.Verdict)
+	}
+	if tables["raft"] != nil {
+		page, err := os.ReadFile("out/raft-tolerates/report.html")
+		require.NoError(t, err)
+		for _, want := range []string{"liveness after the faults", "crash, disk lost", "disk corrupted"} {
+			require.True(t, strings.Contains(string(page), want), "the report lacks %q", want)
+		}
+	}
 	shown := tolerates.Results{Subjects: []*tolerates.Subject{tables["two-phase-commit"], tables["three-phase-commit"], tables["raft"]}}
 	if !slices.Contains(shown.Subjects, nil) { // -run may have left one out
 		requireExcerpt(t, string(readme), shown.Table())
+	}
+}
+
+// requireHierarchy checks that no failure model passes where a weaker one fails.
+func requireHierarchy(t *testing.T, s *tolerates.Subject) {
+	for _, kind := range (kinds.List{kinds.Omissions, kinds.Lies}) {
+		weaker, stronger := s.Rows[kind.Row().Includes], s.Rows[kind]
+		require.False(t, weaker.Safety.Verdict == tolerates.Fails && stronger.Safety.Verdict == tolerates.OK, kind)
+		require.False(t, weaker.Lasting.Verdict == tolerates.Fails && stronger.Lasting.Verdict == tolerates.OK, kind)
 	}
 }
 

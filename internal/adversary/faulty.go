@@ -74,7 +74,7 @@ func (a *attack) makeFaulty(c *sim.Control, m move, target sim.NodeID) {
 	case lie:
 		a.replaceBehavior(c, id, sim.Lie{Name: a.newName(), Node: id, How: pick(r, a.liars)})
 	case omit:
-		a.replaceBehavior(c, id, a.omission(id))
+		a.replaceBehavior(c, id, a.omission(id, a.besides(id)))
 	}
 }
 
@@ -91,9 +91,9 @@ func (a *attack) replaceBehavior(c *sim.Control, id sim.NodeID, action sim.Actio
 	a.inject(c, action)
 }
 
-func (a *attack) omission(id sim.NodeID) sim.Action {
+func (a *attack) omission(id sim.NodeID, others []sim.NodeID) sim.Action {
 	r := &a.rand
-	peers := sample(r, a.besides(id), 0.5) // none means all
+	peers := sample(r, others, 0.5) // none means all
 	share := pick(r, []float64{0.3, 1})
 	if r.Bool(0.5) {
 		return sim.OmitSends{Name: a.newName(), Node: id, P: share, Peers: peers}

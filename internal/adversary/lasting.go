@@ -12,6 +12,9 @@ import (
 
 // largestMinority returns how many of some servers may stay faulty.
 func (m *Model) largestMinority(servers int) int {
+	if m.Minority > 0 {
+		return m.Minority
+	}
 	most := (servers - 1) / 2
 	if m.MaxDown > 0 {
 		most = min(most, m.MaxDown)
@@ -53,7 +56,9 @@ func (a *attack) beginLasting(c *sim.Control) {
 	m := a.model
 	for _, id := range a.style.Minority {
 		switch {
-		case m.Also.Has(Lies) && r.Bool(0.5):
+		case m.Also.Has(Omissions):
+			a.inject(c, a.omission(id, a.besides(id)[:len(a.servers)-1]))
+		case m.Also.Has(Lies) && (m.Minority > 0 || r.Bool(0.5)):
 			a.inject(c, sim.Lie{Name: a.newName(), Node: id, How: pick(r, a.liars)})
 		case !m.allowsLastingCuts(), !m.NoCrashes && r.Bool(0.4):
 			a.inject(c, sim.Crash{Node: id})
@@ -79,7 +84,7 @@ func (a *attack) lastingCut(id sim.NodeID) sim.Cut {
 	return cut
 }
 
-// confinedTo returns the nodes of the minority that a lie or a cut impairs, or nil if the action must not last.
+// confinedTo returns the nodes of the minority that a lie, an omission or a cut impairs, or nil if the action must not last.
 func (g *Guard) confinedTo(a sim.Action) []sim.NodeID {
 	minority := g.conditions.Minority
 	if minority == nil {
@@ -87,11 +92,21 @@ func (g *Guard) confinedTo(a sim.Action) []sim.NodeID {
 	}
 	inMajority := func(id sim.NodeID) bool { return !slices.Contains(minority, id) }
 	isClient := func(id sim.NodeID) bool { return g.model.Servers > 0 && int(id) >= g.model.Servers }
+	omitting := func(id sim.NodeID, peers []sim.NodeID) []sim.NodeID {
+		if !g.model.Also.Has(Omissions) || inMajority(id) || slices.ContainsFunc(peers, isClient) { // as for a cut
+			return nil
+		}
+		return []sim.NodeID{id}
+	}
 	switch a := a.(type) {
 	case sim.Lie:
 		if !inMajority(a.Node) {
 			return []sim.NodeID{a.Node}
 		}
+	case sim.OmitSends:
+		return omitting(a.Node, a.Peers)
+	case sim.OmitReceives:
+		return omitting(a.Node, a.Peers)
 	case sim.Cut:
 		switch {
 		case !g.model.allowsLastingCuts():

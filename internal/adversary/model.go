@@ -37,6 +37,8 @@ type Model struct {
 	Also Faults // the faults that the adversary injects only on request
 	// Focused says that the model allows few kinds of faults, so nearly every run should have them.
 	Focused bool
+	// Minority, if not 0, is how many servers stay faulty under LastingFaults, which every run with faults then has.
+	Minority int
 
 	Operations []string // that the adversary requests, with sim.Ask
 

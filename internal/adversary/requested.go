@@ -123,6 +123,8 @@ func (p *Profile) shareOf(f Faults) float64 {
 	switch {
 	case f.Has(Losses | Partitions): // the usual faults do that
 		return 0
+	case f == LastingFaults && p.model.Minority > 0:
+		return 1
 	case f == LastingFaults && !p.hasLiveness:
 		return 0
 	case f == WallSteps && !p.ReadsWall, f.Has(SlowWrites|TornWrites|LostDisks|CorruptDisks) && !p.Writes:

@@ -47,12 +47,18 @@ def show(fault: str, algorithm: str) -> None:
     run.picture(f"{EXAMPLES[fault][1]} {outcome}")
 
 
+def _verdict(row: Settings) -> str:
+    """Return whether the promise holds in a row. Agreement is a liveness property of a broadcast, and an invariant of a vote."""
+    verdicts = (row["safety"]["verdict"], row["liveness"]["verdict"])
+    return next(verdict for verdict in ("fails", "undecided", "ok", "n/a") if verdict in verdicts)
+
+
 def tolerated() -> dict[str, dict[str, str]]:
     """Return the verdict of a hunt for each algorithm and each kind of fault."""
     files = [lc.SCENARIOS / f"broadcast-{algorithm}.yaml" for algorithm in ALGORITHMS]
     with tempfile.TemporaryDirectory() as folder:
         summary = json.loads(lc.call("tolerates", *files, "--events", 20_000, "--json", "--out", f"{folder}/table"))
-    return {algorithm: {row["fault"]: row["safety"]["verdict"] for row in protocol["rows"]}
+    return {algorithm: {row["fault"]: _verdict(row) for row in protocol["rows"]}
             for algorithm, protocol in zip(ALGORITHMS, summary["protocols"])}
 
 

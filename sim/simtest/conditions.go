@@ -115,6 +115,10 @@ func lastingText(a sim.Action) string {
 			return fmt.Sprintf("messages from %s to %s stay blocked", nodeList(a.From), nodeList(a.To))
 		}
 		return fmt.Sprintf("the partition of %s from %s stays", nodeList(a.From), nodeList(a.To))
+	case sim.OmitSends:
+		return a.Node.String() + " keeps losing its messages"
+	case sim.OmitReceives:
+		return a.Node.String() + " keeps losing its incoming messages"
 	}
 	return a.String()
 }

@@ -3,11 +3,13 @@ package simtest
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/sim"
 )
 
@@ -82,6 +84,10 @@ type HuntOptions struct {
 	// Actions is as for [Options], for the actions of Config.Faults.
 	Actions []sim.Action
 
+	// Unclaimed names the rows of [Tolerates] that the protocol does not claim to tolerate, such as "pauses". If such a row
+	// passes, it gets a longer hunt, and the options still leave it out. Hunt does not use it.
+	Unclaimed []string
+
 	pilotProbe sim.Observer     // see adversary.Model.Probe
 	assumed    *adversary.Model // if not nil, it replaces the assumptions above
 }
@@ -100,6 +106,11 @@ func (o *HuntOptions) validate(nodes int) error {
 	for i, name := range o.Operations {
 		if name == "" || strings.ContainsFunc(name, unicode.IsSpace) {
 			bad("Operations[%d] is %q, want one word, such as \"add-learner\"", i, name)
+		}
+	}
+	for i, name := range o.Unclaimed {
+		if rows := kinds.All().Without(kinds.None).Names(); !slices.Contains(rows, name) {
+			bad("Unclaimed[%d] is %q, want one of %q", i, name, rows)
 		}
 	}
 	if o.MaxDown < 0 {

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"lightcone/internal/prose"
+	"lightcone/internal/search"
 	"lightcone/sim/trace"
 )
 
@@ -22,7 +23,9 @@ type Tolerance struct {
 	Options *HuntOptions `json:"-"`
 	// Source is Options as a Go expression, or "". It calls the function of HuntOptions.Recovering "recovering".
 	Source string `json:"options,omitempty"`
-	// Notes says which faults Options leaves out although their rows have passed, and why.
+	// Runs is the number of runs in which Options has passed. A longer hunt may still fail.
+	Runs uint64 `json:"options_runs,omitempty"`
+	// Notes qualifies the cells, and says which faults Options leaves out although their rows have passed.
 	Notes []string `json:"notes,omitempty"`
 }
 
@@ -30,7 +33,12 @@ type Tolerance struct {
 type ToleranceRow struct {
 	Fault    string        `json:"fault"`    // such as "crash-stop"
 	Safety   ToleranceCell `json:"safety"`   // the invariants; a panic counts as a violation
-	Liveness ToleranceCell `json:"liveness"` // the Eventually properties, once the faults have ended
+	Liveness ToleranceCell `json:"liveness"` // the liveness properties; see below
+
+	// Without LastingFaults, Liveness says whether the protocol recovers once the faults have ended, and these cells are
+	// zero. With it, Liveness is the worse of the two, as in Hunt.
+	Recovery ToleranceCell `json:"recovery,omitzero"` // once the faults have ended; only the crashes of crash-stop last
+	Lasting  ToleranceCell `json:"lasting,omitzero"`  // even if a minority stays faulty; zero if the fault cannot last
 }
 
 // ToleranceCell is the result for safety or for liveness.
@@ -41,6 +49,7 @@ type ToleranceCell struct {
 	Property string `json:"property,omitempty"` // the property that fails, or "panic"
 	Summary  string `json:"summary,omitempty"`  // the failure, with the timeline of a minimized run
 
+	run     search.Run // the minimized failure
 	trace   *trace.Trace
 	diagram trace.Options
 }
@@ -64,6 +73,8 @@ func (c ToleranceCell) WriteDiagram(w io.Writer, format string) error {
 // String returns the verdict, with the runs that passed, the property that fails, or the reason.
 func (c ToleranceCell) String() string {
 	switch c.Verdict {
+	case "":
+		return "-"
 	case cellOK:
 		return "ok in " + prose.Count(c.Runs, "run")
 	case cellFails:
@@ -76,19 +87,31 @@ func (c ToleranceCell) String() string {
 func (t *Tolerance) String() string {
 	var b strings.Builder
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "fault\tsafety\tliveness")
+	heading := "fault\tsafety\tliveness after the faults"
+	hasLasting := len(t.Rows) > 0 && !t.Rows[0].Recovery.isOpen()
+	if hasLasting {
+		heading += "\twhile a minority stays faulty"
+	}
+	fmt.Fprintln(table, heading)
 	for _, row := range t.Rows {
-		fmt.Fprintf(table, "%s\t%v\t%v\n", row.Fault, row.Safety, row.Liveness)
+		if hasLasting {
+			fmt.Fprintf(table, "%s\t%v\t%v\t%v\n", row.Fault, row.Safety, row.Recovery, row.Lasting)
+		} else {
+			fmt.Fprintf(table, "%s\t%v\t%v\n", row.Fault, row.Safety, row.Liveness)
+		}
 	}
 	_ = table.Flush() // a Builder does not fail
 	fmt.Fprintln(&b, t.Bounds)
 	for _, note := range t.Notes {
 		fmt.Fprintln(&b, note)
 	}
+	if t.Source != "" {
+		fmt.Fprintf(&b, "These options passed %s:\n", prose.Count(t.Runs, "run"))
+	}
 	return b.String() + t.Source
 }
 
-// passed reports whether something was checked in a row, and all of it has passed.
+// passed reports whether something was checked in a row, and all of it has passed. It ignores lasting faults.
 func (r *ToleranceRow) passed() bool {
 	return r.has(cellOK) && !r.has(cellFails) && !r.has(cellUndecided)
 }
@@ -99,6 +122,8 @@ func (r *ToleranceRow) has(verdict string) bool {
 
 // isOpen reports whether a cell has yet to get a verdict.
 func (c *ToleranceCell) isOpen() bool { return c.Verdict == "" }
+
+func (c *ToleranceCell) fails() bool { return c.Verdict == cellFails }
 
 // fill sets the cells that are open.
 func (r *ToleranceRow) fill(c ToleranceCell) {

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strconv"
 	"time"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/internal/harness"
 	"lightcone/internal/prose"
 	"lightcone/sim"
@@ -19,13 +21,18 @@ import (
 // [Hunt] for each kind of fault. A last hunt combines the faults that have passed. Safety and liveness get separate
 // verdicts. The result is the same on any number of cores. A pass is evidence, not proof.
 //
-// Tolerates ignores the options that turn kinds of faults on or off, such as Also and ReliableLinks. The others apply as in
+// Liveness is checked once the faults have ended. If o.Also has [LastingFaults], it is also checked while a minority stays
+// faulty; see [ToleranceRow]. Lies include omissions, which include crash-stop, so a failure in one of those rows is tried in
+// the later ones too.
+//
+// Tolerates ignores the other options that turn kinds of faults on or off, such as ReliableLinks. The rest apply as in
 // Hunt, with these defaults:
 //   - MaxDelay, the bound in all rows without late messages, is at most a tenth of the protocol's short timers.
 //   - MaxDown is a minority, but at least one, for crash-stop. For crash-recovery there is no limit.
 //   - MaxFaulty is one. If it is set, it also counts the nodes that crash, as Byzantine protocols do.
 //   - MaxDrift, which only the row of clock drift uses, is 10 %.
-//   - Events, the budget of each row, is 300,000. Combined faults get three times as much.
+//   - Events, the budget of each row, is 300,000. Combined faults get three times as much. A row that is in Unclaimed,
+//     or that a failure of combined faults points to, gets five times as much.
 //
 // progress, if not nil, is called with the name of each step. Tolerates returns an error if cfg or o is invalid, or if a run
 // does not repeat. It obeys no flags and writes no files. Handlers and properties must not call t.Fatal.
@@ -39,21 +46,21 @@ func Tolerates(cfg sim.Config, o HuntOptions, progress func(step string)) (*Tole
 	if progress == nil {
 		progress = func(string) {}
 	}
-	var passed faultKinds
-	for i, kind := range toleranceRows {
-		progress(fmt.Sprintf("%s (%d of %d)", kind.name, i+1, len(toleranceRows)+1))
-		row, err := s.tryAlone(cfg, kind)
-		if err != nil {
-			return nil, err
-		}
-		s.table.Rows = append(s.table.Rows, row)
-		if row.passed() {
-			passed = append(passed, kind)
-		}
+	if err := s.fillRows(progress); err != nil {
+		return nil, err
 	}
 	progress(allThatPassed)
-	if err := s.combine(passed.withoutOrphans()); err != nil {
+	if err := s.combine(); err != nil {
 		return nil, err
+	}
+	s.noteInversions()
+	s.noteDeadlines()
+	if s.checksLasting() {
+		for i := range s.table.Rows {
+			row := &s.table.Rows[i]
+			row.Recovery = row.Liveness
+			row.Liveness = worse(row.Recovery, row.Lasting)
+		}
 	}
 	return s.table, nil
 }
@@ -61,6 +68,7 @@ func Tolerates(cfg sim.Config, o HuntOptions, progress func(step string)) (*Tole
 const (
 	defaultRowEvents = 300_000
 	combinedFactor   = 3 // failures that need several kinds of faults are rarer
+	longerFactor     = 5 // for a row whose pass is in doubt
 	defaultDrift     = 100_000
 
 	allThatPassed = "all that passed"
@@ -71,7 +79,10 @@ type survey struct {
 	cfg     sim.Config
 	options HuntOptions        // with the defaults of MaxDelay, MaxDrift and Events
 	profile *adversary.Profile // under all usual faults, so that it covers the code for recovery
-	table   *Tolerance
+	table   *Tolerance         // until the end, Liveness is about recovery alone
+
+	unclaimed kinds.List
+	prolonged kinds.List // the rows that have had their longer hunt
 }
 
 func newSurvey(cfg sim.Config, o HuntOptions) (*survey, error) {
@@ -86,6 +97,8 @@ func newSurvey(cfg sim.Config, o HuntOptions) (*survey, error) {
 	o.Events = cmp.Or(o.Events, defaultRowEvents)
 	o.Serial = o.Serial || keepsState(cfg.Properties)
 	s := &survey{cfg: cfg, options: o, profile: h.profile}
+	s.unclaimed = kinds.All().Where(func(k kinds.Kind) bool { return slices.Contains(o.Unclaimed, k.String()) })
+	s.options.Unclaimed = nil
 	s.table = &Tolerance{Bounds: s.bounds()}
 	return s, nil
 }
@@ -98,6 +111,8 @@ func roundedDown(d time.Duration) time.Duration {
 	}
 	return max(d.Truncate(unit), unit)
 }
+
+func (s *survey) checksLasting() bool { return s.options.Also&LastingFaults != 0 }
 
 func (s *survey) servers() int { return cmp.Or(s.cfg.Servers, s.cfg.Nodes) }
 
@@ -113,6 +128,9 @@ func (s *survey) bounds() string {
 	} else {
 		text += fmt.Sprintf("%d may crash for good, %d may be down and then recover, and 1 may omit messages, lose data or lie.",
 			s.mostStopped(), cmp.Or(o.MaxDown, s.mayFail()))
+	}
+	if s.checksLasting() && s.servers() > 1 {
+		text += fmt.Sprintf(" A lasting partition cuts off %s.", prose.Count(s.mostCutOff(), "node"))
 	}
 	if len(o.NeverCrash) > 0 {
 		text += fmt.Sprintf(" Those faults spare %s.", nodeList(o.NeverCrash))
@@ -133,7 +151,7 @@ func (s *survey) mayFail() (count int) {
 // newRow returns a row in which only the cells that need a hunt are open.
 func (s *survey) newRow(name string) ToleranceRow {
 	row := ToleranceRow{Fault: name}
-	if !hasMode(s.cfg.Properties, sim.Eventually) {
+	if !slices.ContainsFunc(s.cfg.Properties, countsAsLiveness) {
 		row.Liveness = ToleranceCell{Verdict: cellNotApplicable, Reason: "no liveness property"}
 	}
 	if len(s.table.Rows) == 0 {
@@ -154,48 +172,142 @@ func hasMode(properties []sim.Property, mode sim.Mode) bool {
 	return slices.ContainsFunc(properties, func(p sim.Property) bool { return p.Mode == mode })
 }
 
+func countsAsLiveness(p sim.Property) bool {
+	return p.Mode == sim.Eventually || p.Mode == sim.Always && p.Liveness
+}
+
+func countsAsSafety(p sim.Property) bool { return p.Mode == sim.Always && !p.Liveness }
+
+// noteDeadlines names the properties for which the heading of their column is not the whole truth.
+func (s *survey) noteDeadlines() {
+	var names []string
+	for _, p := range s.cfg.Properties {
+		if p.Mode == sim.Always && p.Liveness {
+			names = append(names, strconv.Quote(p.Name))
+		}
+	}
+	if names != nil {
+		note := fmt.Sprintf("Liveness includes %s, which the protocol checks during the faults too.", prose.And(names))
+		s.table.Notes = append(s.table.Notes, note)
+	}
+}
+
+// fillRows adds the row of each kind of fault.
+func (s *survey) fillRows(progress func(step string)) error {
+	all := kinds.All()
+	for i, kind := range all {
+		progress(fmt.Sprintf("%v (%d of %d)", kind, i+1, len(all)+1))
+		row, err := s.tryAlone(kind)
+		if err != nil {
+			return err
+		}
+		s.table.Rows = append(s.table.Rows, row)
+		if s.checksLasting() && kind.Row().CanLast {
+			if err := s.tryLasting(kind); err != nil {
+				return err
+			}
+		}
+	}
+	if err := s.carryOver(); err != nil {
+		return err
+	}
+	for _, kind := range s.passed().Where(s.unclaimed.Has) {
+		progress(fmt.Sprintf("%v, for longer", kind))
+		if err := s.prolong(kind); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// passed returns the kinds of faults whose rows have passed so far.
+func (s *survey) passed() kinds.List {
+	return kinds.All().Where(func(k kinds.Kind) bool { return s.table.Rows[k].passed() })
+}
+
+func (s *survey) newRowHunt(kind kinds.Kind) *rowHunt {
+	required := kind.Row().Also &^ (adversary.Losses | adversary.Partitions) // a run does not record these two
+	return &rowHunt{ToleranceRow: s.newRow(kind.String()), kind: kind, required: required}
+}
+
 // tryAlone returns the row of one kind of fault.
-func (s *survey) tryAlone(cfg sim.Config, kind faultKind) (ToleranceRow, error) {
+func (s *survey) tryAlone(kind kinds.Kind) (ToleranceRow, error) {
 	if why := s.whyNotApplicable(kind); why != "" {
-		row := ToleranceRow{Fault: kind.name}
+		row := ToleranceRow{Fault: kind.String()}
 		row.fill(ToleranceCell{Verdict: cellNotApplicable, Reason: why})
 		return row, nil
 	}
 	o := s.options
-	o.assumed = s.modelOf(faultKinds{kind})
-	r := &rowHunt{ToleranceRow: s.newRow(kind.name), required: kind.also &^ (adversary.Losses | adversary.Partitions)}
-	err := r.run(cfg, o)
+	o.assumed = s.modelOf(kinds.List{kind})
+	r := s.newRowHunt(kind)
+	err := r.run(s.cfg, o)
 	return r.ToleranceRow, err
 }
 
-// combine adds the last row and the options.
-func (s *survey) combine(passed faultKinds) error {
-	r := &rowHunt{ToleranceRow: s.newRow(allThatPassed)}
-	if !s.table.Rows[0].passed() {
-		r.fill(ToleranceCell{Verdict: cellNotApplicable, Reason: "no pass without faults"})
-		s.table.Rows = append(s.table.Rows, r.ToleranceRow)
+// prolong gives a row that has passed a longer hunt, unless it has had one.
+func (s *survey) prolong(kind kinds.Kind) error {
+	row := &s.table.Rows[kind]
+	if s.prolonged.Has(kind) || !row.passed() {
+		return nil
+	}
+	s.prolonged = append(s.prolonged, kind)
+	o := s.options
+	o.Events *= longerFactor
+	o.assumed = s.modelOf(kinds.List{kind})
+	r := s.newRowHunt(kind)
+	if err := r.huntOnce(s.cfg, o); err != nil {
+		return err
+	}
+	// One failure settles the doubt, so the other cell keeps the verdict of its first hunt.
+	for _, c := range []column{safetyColumn, livenessColumn} {
+		if longer := r.cell(c); !longer.isOpen() {
+			*row.cell(c) = *longer
+		}
+	}
+	return s.carryOver()
+}
+
+// errRowChanged says that a combination had a kind of fault that does not pass alone after all.
+var errRowChanged = errors.New("simtest: a longer hunt has changed a row")
+
+// combine adds the last row and the options. It starts over if a row changes, which each row does at most once.
+func (s *survey) combine() error {
+	for {
+		s.table.Notes = nil
+		last := &rowHunt{ToleranceRow: s.newRow(allThatPassed)}
+		if err := s.tryTogether(last); !errors.Is(err, errRowChanged) {
+			s.table.Rows = append(s.table.Rows, last.ToleranceRow)
+			return err
+		}
+	}
+}
+
+func (s *survey) tryTogether(last *rowHunt) (err error) {
+	passed := withoutOrphans(s.passed())
+	if !passed.Has(kinds.None) {
+		last.fill(ToleranceCell{Verdict: cellNotApplicable, Reason: "no pass without faults"})
 		return nil
 	}
 	o := s.optionsOf(passed)
 	o.assumed = s.modelOf(passed)
-	if err := r.run(s.cfg, o); err != nil {
+	if err := last.run(s.cfg, o); err != nil {
 		return err
 	}
-	s.table.Rows = append(s.table.Rows, r.ToleranceRow)
-	if r.has(cellFails) {
-		var err error
-		if passed, err = s.withoutCulprits(passed, r); err != nil {
+	if last.has(cellFails) {
+		if passed, err = s.withoutCulprits(passed, last); err != nil {
 			return err
 		}
 	}
-	return s.findOptions(passed)
+	claimed := withoutOrphans(passed.Without(s.unclaimed...))
+	s.noteLeftOut(passed, claimed, "no run failed, but the protocol does not claim to tolerate that")
+	return s.findOptions(claimed, &last.ToleranceRow)
 }
 
 // findOptions leaves out kinds of faults until Hunt passes. The rows do not show that, since their seeds give other runs.
-func (s *survey) findOptions(kinds faultKinds) error {
-	for len(kinds) > 0 {
-		kinds = s.expressible(kinds)
-		o := s.optionsOf(kinds)
+func (s *survey) findOptions(list kinds.List, last *ToleranceRow) (err error) {
+	for len(list) > 0 {
+		list = s.expressible(list)
+		o := s.optionsOf(list)
 		r := &rowHunt{ToleranceRow: s.newRow(allThatPassed)}
 		if err := r.huntOnce(s.cfg, o); err != nil {
 			return err
@@ -203,13 +315,13 @@ func (s *survey) findOptions(kinds faultKinds) error {
 		if r.passed() {
 			s.table.Options = &o
 			s.table.Source = o.source()
+			s.table.Runs = max(r.Safety.Runs, r.Liveness.Runs)
 			return nil
 		}
 		if o.MaxFaulty == 0 || o.NoCrashes { // the last row then allows these runs too
-			s.table.Rows[len(s.table.Rows)-1].worsen(&r.ToleranceRow)
+			last.worsen(&r.ToleranceRow)
 		}
-		var err error
-		if kinds, err = s.withoutCulprits(kinds, r); err != nil {
+		if list, err = s.withoutCulprits(list, r); err != nil {
 			return err
 		}
 	}
@@ -232,52 +344,45 @@ func worse(a, b ToleranceCell) ToleranceCell {
 }
 
 // withoutCulprits removes the kinds of faults that are to blame for a hunt that has not passed. Each may fail alone too, but
-// too rarely for its first hunt, so its row gets a second one.
-func (s *survey) withoutCulprits(kinds faultKinds, r *rowHunt) (faultKinds, error) {
-	otherSeeds := s.cfg
-	otherSeeds.Seed++
-	rest := kinds
-	for _, culprit := range s.culprits(kinds, r) {
-		rest = rest.without(culprit.name)
-		again, err := s.tryAlone(otherSeeds, culprit)
-		if err != nil {
+// too rarely for its first hunt. If a longer one shows that, the others are not to blame, and the error is errRowChanged.
+func (s *survey) withoutCulprits(list kinds.List, r *rowHunt) (kinds.List, error) {
+	culprits := s.culprits(list, r)
+	for _, culprit := range culprits {
+		if err := s.prolong(culprit); err != nil {
 			return nil, err
 		}
-		s.table.Rows[slices.Index(toleranceRows, culprit)].worsen(&again)
+		if !s.table.Rows[culprit].passed() {
+			return nil, errRowChanged
+		}
 	}
-	s.noteLeftOut(kinds, rest, "the combination with the other faults does not pass")
+	rest := withoutOrphans(list.Without(culprits...))
+	s.noteLeftOut(list, rest, "the combination with the other faults does not pass")
 	return rest, nil
 }
 
 // culprits returns kinds of faults without which the minimized failure of a hunt cannot happen. If others were removed, the
 // next hunt could pass by luck. If the hunt shows no such kind, the result is the last of all.
-func (s *survey) culprits(kinds faultKinds, r *rowHunt) faultKinds {
-	last := kinds[len(kinds)-1:]
+func (s *survey) culprits(list kinds.List, r *rowHunt) kinds.List {
+	last := list[len(list)-1:]
 	if r.failedHunt == nil {
 		return last
 	}
 	// A stricter model does not remove requested faults from a replay, so it cannot tell which of them matter.
 	seen := attemptOf(r.failure.Outcome).seen
-	if kinds.also().Has(seen) {
-		return slices.DeleteFunc(slices.Clone(kinds), func(k faultKind) bool { return !k.also.Has(seen) })
+	if list.Also().Has(seen) {
+		return list.Where(func(k kinds.Kind) bool { return k.Row().Also.Has(seen) })
 	}
-	for _, kind := range slices.Backward(kinds) {
-		stricter := assumption{add: func(m *adversary.Model) { *m = *s.modelOf(kinds.without(kind.name)) }}
+	for _, kind := range slices.Backward(list) {
+		stricter := assumption{add: func(m *adversary.Model) { *m = *s.modelOf(withoutOrphans(list.Without(kind))) }}
 		if r.failedHunt.passesWith(context.Background(), r.failure, []assumption{stricter}) {
-			return faultKinds{kind}
+			return kinds.List{kind}
 		}
 	}
 	return last
 }
 
-func (s *survey) noteLeftOut(before, after faultKinds, why string) {
-	var names []string
-	for _, kind := range before {
-		if !after.has(kind.name) {
-			names = append(names, kind.name)
-		}
-	}
-	if names != nil {
-		s.table.Notes = append(s.table.Notes, fmt.Sprintf("The options leave out %s: %s.", prose.And(names), why))
+func (s *survey) noteLeftOut(before, after kinds.List, why string) {
+	if missing := before.Without(after...); len(missing) > 0 {
+		s.table.Notes = append(s.table.Notes, fmt.Sprintf("The options leave out %v: %s.", missing, why))
 	}
 }

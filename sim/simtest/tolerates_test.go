@@ -77,7 +77,7 @@ func TestToleratesKeepsFaultsAndColumnsApart(t *testing.T) {
 	table := tableOf(t, streamConfig(noGap, complete), false)
 	unsafe, stalled := rowsWith(table, cellFails)
 	isPartition := func(name string) bool { return name == "partitions" } // it may come too late to matter
-	require.Equal(t, []string{"lost messages", reorderedMessages}, slices.DeleteFunc(unsafe, isPartition))
+	require.Equal(t, []string{"lost messages", "reordered messages"}, slices.DeleteFunc(unsafe, isPartition))
 	require.Equal(t, []string{"lost messages"}, slices.DeleteFunc(stalled, isPartition))
 	require.Regexp(t, `lost messages +FAILS: always +FAILS: eventually`, table.String())
 	require.True(t, table.Options.ReliableLinks && table.Options.FIFOLinks && !table.Options.NoDuplicates)
@@ -119,7 +119,7 @@ func TestToleratesPassesNothingThatItHasNotChecked(t *testing.T) {
 	outside := declare.Outside("a duplicate", func(v sim.View) bool { return v.Stats().Duplicated > 0 })
 	table := tableOf(t, streamConfig(holds, outside), false)
 	undecided, _ := rowsWith(table, cellUndecided)
-	require.Equal(t, []string{duplicatedMessages}, undecided)
+	require.Equal(t, []string{"duplicated messages"}, undecided)
 	require.True(t, table.Options.NoDuplicates)
 }
 

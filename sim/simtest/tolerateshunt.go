@@ -7,16 +7,20 @@ import (
 	"testing"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/faultwords"
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
 	"lightcone/sim"
+	"lightcone/sim/brief"
 	"lightcone/sim/trace"
 )
 
 // rowHunt fills in one row of Tolerates.
 type rowHunt struct {
 	ToleranceRow
+	kind     kinds.Kind       // None in the last row too
 	required adversary.Faults // if not 0, a pass needs a run with one of these
 
 	failedHunt *hunt      // the latest hunt that has found a failure, or nil
@@ -42,18 +46,23 @@ func (t noTest) Name() string { return t.name }
 // a failure in one cell the other gets a hunt of its own.
 func (r *rowHunt) run(cfg sim.Config, o HuntOptions) error {
 	for r.Safety.isOpen() || r.Liveness.isOpen() {
-		cfg.Properties = slices.DeleteFunc(slices.Clone(cfg.Properties), func(p sim.Property) bool {
-			return p.Mode != sim.Sometimes && !r.cellOf(p.Mode).isOpen()
-		})
 		if err := r.huntOnce(cfg, o); err != nil {
-			return fmt.Errorf("%s: %w", r.Fault, err)
+			return err
 		}
 	}
 	return nil
 }
 
-func (r *rowHunt) cellOf(mode sim.Mode) *ToleranceCell {
-	if mode == sim.Eventually {
+// forOpenCells removes the properties whose cell has a verdict.
+func (r *rowHunt) forOpenCells(cfg sim.Config) sim.Config {
+	cfg.Properties = slices.DeleteFunc(slices.Clone(cfg.Properties), func(p sim.Property) bool {
+		return p.Mode != sim.Sometimes && !r.cellOf(p).isOpen()
+	})
+	return cfg
+}
+
+func (r *rowHunt) cellOf(p sim.Property) *ToleranceCell {
+	if countsAsLiveness(p) {
 		return &r.Liveness
 	}
 	return &r.Safety
@@ -61,20 +70,31 @@ func (r *rowHunt) cellOf(mode sim.Mode) *ToleranceCell {
 
 // huntOnce gives a verdict to at least one open cell.
 func (r *rowHunt) huntOnce(cfg sim.Config, o HuntOptions) error {
+	if err := r.search(r.forOpenCells(cfg), o); err != nil {
+		return fmt.Errorf("%s: %w", r.Fault, err)
+	}
+	return nil
+}
+
+func (r *rowHunt) search(cfg sim.Config, o HuntOptions) error {
 	h, err := newHunt(noTest{name: r.Fault}, cfg, o, harness.Request{})
 	if err != nil {
 		return err
 	}
-	tally, storm, err := h.runSeeds(context.Background(), rowFailures)
+	failures := rowFailures
+	if h.hunter.model.Minority > 0 { // a run that stalls costs as much as dozens of others, and a long one as thousands
+		failures = 1
+	}
+	tally, storm, err := h.runSeeds(context.Background(), failures)
 	switch {
 	case err != nil:
 		return err
 	case storm != nil:
-		r.giveUp(sim.Eventually, tally.Runs+1, fmt.Sprintf("the messages of seed %d do not stop", storm.Seed))
+		r.giveUp(&r.Liveness, tally.Runs+1, fmt.Sprintf("the messages of seed %d do not stop", storm.Seed))
 	case h.driver.Triage.Failed() > 0:
 		return r.recordFailure(h, tally.Runs)
 	default:
-		if r.Safety.isOpen() && !hasMode(cfg.Properties, sim.Always) {
+		if r.Safety.isOpen() && !slices.ContainsFunc(cfg.Properties, countsAsSafety) {
 			r.Safety = ToleranceCell{Verdict: cellNotApplicable, Runs: tally.Runs, Reason: "no invariant"}
 		}
 		r.fill(r.cellWithoutFailure(h, tally))
@@ -82,10 +102,10 @@ func (r *rowHunt) huntOnce(cfg sim.Config, o HuntOptions) error {
 	return nil
 }
 
-// giveUp makes the cell of a mode undecided or, if that has a verdict, the other cell.
-func (r *rowHunt) giveUp(mode sim.Mode, runs uint64, why string) {
+// giveUp makes a cell undecided or, if that has a verdict, the other cell.
+func (r *rowHunt) giveUp(cell *ToleranceCell, runs uint64, why string) {
 	undecided := ToleranceCell{Verdict: cellUndecided, Runs: runs, Reason: why}
-	if cell := r.cellOf(mode); cell.isOpen() {
+	if cell.isOpen() {
 		*cell = undecided
 	} else {
 		r.fill(undecided)
@@ -107,9 +127,10 @@ func (r *rowHunt) cellWithoutFailure(h *hunt, tally *search.Tally) ToleranceCell
 	return cell
 }
 
-// isConclusive reports whether a run with some verdict makes an open cell fail.
+// isConclusive reports whether a run with some verdict makes an open cell fail. Only those cells have properties, but
+// any run can panic.
 func (r *rowHunt) isConclusive(v sim.Verdict) bool {
-	return v == sim.Liveness || v >= sim.Violation && r.Safety.isOpen()
+	return v == sim.Liveness || v == sim.Violation || v > sim.Violation && r.Safety.isOpen()
 }
 
 // shortestFailure returns the conclusive failure with the fewest events, or nil.
@@ -135,29 +156,35 @@ func (r *rowHunt) recordFailure(h *hunt, runs uint64) error {
 		if err != nil {
 			return err
 		}
-		r.giveUp(failedProperty(a.res).Mode, runs, fmt.Sprintf("seed %d: %v: %s", first.Seed, first.Verdict, first.Message))
+		r.giveUp(r.cellOf(h.failedProperty(a.res)), runs, fmt.Sprintf("seed %d: %v: %s", first.Seed, first.Verdict, first.Message))
 		return nil
 	}
 	h.mostShrinkRuns = int(min(max(h.budget/(events+setupEvents), fewestShrinkRuns), mostShrinkRuns))
 	if err := step(h.minimize)(context.Background(), found); err != nil {
 		return err
 	}
+	return r.recordFinding(h, found, runs)
+}
+
+// recordFinding makes a cell fail with a minimized run.
+func (r *rowHunt) recordFinding(h *hunt, found *driver.Finding, runs uint64) error {
 	f := findingOf(found)
-	recorded, diagram, err := h.cellDiagram(f.Best)
+	recorded, diagram, err := h.cellDiagram(f.Best, r.kind)
 	if err != nil {
 		return err
 	}
 	a := attemptOf(f.Best.Outcome)
-	f.reordered = r.Fault == reorderedMessages
+	f.reordered = r.kind == kinds.Reordered
 	summary := search.Summary{Failure: a.failure() + settingsLine(a) + "\n" + h.timeline(f)}
-	property := failedProperty(a.res)
-	*r.cellOf(property.Mode) = ToleranceCell{
+	property := h.failedProperty(a.res)
+	*r.cellOf(property) = ToleranceCell{
 		Verdict:  cellFails,
 		Runs:     runs,
 		Property: property.Name,
 		Summary:  summary.String(),
 		trace:    recorded,
 		diagram:  diagram,
+		run:      f.Best,
 	}
 	r.failedHunt = h
 	r.failure = f.Best
@@ -166,7 +193,7 @@ func (r *rowHunt) recordFailure(h *hunt, runs uint64) error {
 
 // cellDiagram returns the diagram of a failure. For liveness it shows the end of the faults, since the end of the run has
 // only retries.
-func (h *hunt) cellDiagram(failed search.Run) (*trace.Trace, trace.Options, error) {
+func (h *hunt) cellDiagram(failed search.Run, kind kinds.Kind) (*trace.Trace, trace.Options, error) {
 	const recordsAfterFaults = 60
 	a := attemptOf(failed.Outcome)
 	isStalled := a.res.Verdict == sim.Liveness
@@ -186,17 +213,60 @@ func (h *hunt) cellDiagram(failed search.Run) (*trace.Trace, trace.Options, erro
 		focus.After = recordsAfterFaults
 		focus.Show(recorded, &o)
 	}
+	pointOutFault(recorded, &o, kind)
 	return recorded, o, nil
+}
+
+// pointOutFault marks the fault of a row in its diagram. The fault may be long before the failure, or lose its label among
+// others, and a lost disk would then look like a plain crash.
+func pointOutFault(t *trace.Trace, o *trace.Options, kind kinds.Kind) {
+	const mostRecords = 300 // that fit on a page
+	i := slices.IndexFunc(t.Events, func(e trace.Event) bool { return faultText(&e, kind) != "" })
+	if i < 0 {
+		return // the title names the row, and a faulty message has its own symbol
+	}
+	e := &t.Events[i]
+	text := faultText(e, kind)
+	isNear := i+mostRecords >= len(t.Events) || t.Events[i+mostRecords].Time >= o.To
+	if isNear {
+		o.From = min(o.From, t.Events[max(i-1, 0)].Time)
+	}
+	if e.Time < o.From {
+		o.Title = fmt.Sprintf("%s (earlier, at %v, %s)", t.Header.Title, brief.Time(e.Time), text)
+		return
+	}
+	o.Marks = slices.Insert(o.Marks, 0, trace.Mark{Events: []uint64{e.ID}, Caption: text})
+}
+
+// faultText describes an event if it begins a fault of some kind, and otherwise returns "". A row has only its own faults,
+// except that those of disks come with crashes.
+func faultText(e *trace.Event, kind kinds.Kind) string {
+	var teller faultwords.Teller
+	switch {
+	case kind == kinds.None, e.Impairment.Ends():
+	case kind == kinds.SlowWrites, kind == kinds.TornWrites:
+		if e.Kind == sim.WriteLost {
+			return fmt.Sprintf("the crash of %v hits a write in flight", e.Node)
+		}
+	case e.Kind == sim.Custom && e.Action() != nil:
+		if _, class := sim.Classify(e.Action()); class != "" {
+			return teller.Action(e.Action())
+		}
+	case e.Kind == sim.CutMade, e.Kind == sim.Paused, e.Kind == sim.WallStepped,
+		e.Kind == sim.Crashed && !kind.Row().Also.Has(diskFaults):
+		return teller.Event(&sim.Event{Kind: e.Kind, Node: e.Node, Cut: e.Cut, Step: e.Step})
+	}
+	return ""
 }
 
 // failedProperty returns the property that has given a run its verdict. A panic counts as an invariant, and a limit as a
 // liveness property.
-func failedProperty(res *sim.Result) sim.PropertyResult {
+func (h *hunt) failedProperty(res *sim.Result) sim.Property {
 	switch i := slices.IndexFunc(res.Properties, func(p sim.PropertyResult) bool { return p.Verdict == res.Verdict }); {
 	case res.Verdict > sim.Violation:
-		return sim.PropertyResult{Name: res.Verdict.String(), Mode: sim.Always}
+		return sim.Property{Name: res.Verdict.String(), Mode: sim.Always}
 	case i >= 0:
-		return res.Properties[i]
+		return h.hunter.cfg.Properties[i] // the results are in the same order
 	}
-	return sim.PropertyResult{Name: res.Verdict.String(), Mode: sim.Eventually}
+	return sim.Property{Name: res.Verdict.String(), Mode: sim.Eventually}
 }

@@ -2,53 +2,14 @@ package simtest
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/internal/prose"
 	"lightcone/sim"
 )
-
-// A faultKind is a row of Tolerates.
-type faultKind struct {
-	name string
-	also adversary.Faults // 0 if the row lifts an assumption instead: see survey.modelOf
-}
-
-// The rows that lift an assumption.
-const (
-	lateMessages       = "late messages"
-	duplicatedMessages = "duplicated messages"
-	reorderedMessages  = "reordered messages"
-	crashStop          = "crash-stop"
-	crashRecovery      = "crash-recovery"
-	clockDrift         = "clock drift"
-	clockJumps         = "clock jumps"
-)
-
-// toleranceRows has the more common faults first. If two do not pass together, the options keep the earlier one.
-var toleranceRows = faultKinds{
-	{name: "no faults"},
-	{name: lateMessages},
-	{name: "lost messages", also: adversary.Losses},
-	{name: duplicatedMessages},
-	{name: reorderedMessages},
-	{name: "partitions", also: adversary.Partitions},
-	{name: crashStop},
-	{name: crashRecovery},
-	{name: "omissions", also: adversary.Omissions},
-	{name: "pauses", also: adversary.Pauses},
-	{name: clockDrift},
-	{name: clockJumps},
-	{name: "wall-clock steps", also: adversary.WallSteps},
-	{name: "slow writes", also: adversary.SlowWrites},
-	{name: "torn writes", also: adversary.TornWrites},
-	{name: "lost disks", also: adversary.LostDisks},
-	{name: "corrupt disks", also: adversary.CorruptDisks},
-	{name: "lies", also: adversary.Lies},
-}
 
 const (
 	// diskFaults come with crash-recovery, since most protocols read their disk only when they restart.
@@ -56,45 +17,27 @@ const (
 	lossFaults = adversary.Losses | adversary.Partitions | adversary.Omissions
 )
 
-type faultKinds []faultKind
-
-func (kinds faultKinds) has(name string) bool {
-	return slices.ContainsFunc(kinds, func(k faultKind) bool { return k.name == name })
-}
-
-func (kinds faultKinds) also() (all adversary.Faults) {
-	for _, k := range kinds {
-		all |= k.also
-	}
-	return all
-}
-
-// without removes a kind, and those that include it.
-func (kinds faultKinds) without(name string) faultKinds {
-	return slices.DeleteFunc(slices.Clone(kinds), func(k faultKind) bool { return k.name == name }).withoutOrphans()
-}
-
-func (kinds faultKinds) withoutAny(faults adversary.Faults) faultKinds {
-	return slices.DeleteFunc(slices.Clone(kinds), func(k faultKind) bool { return k.also.Has(faults) })
+func withoutAny(list kinds.List, faults adversary.Faults) kinds.List {
+	return list.Where(func(k kinds.Kind) bool { return !k.Row().Also.Has(faults) })
 }
 
 // withoutOrphans removes the disk faults if crash-recovery is missing.
-func (kinds faultKinds) withoutOrphans() faultKinds {
-	if kinds.has(crashRecovery) {
-		return kinds
+func withoutOrphans(list kinds.List) kinds.List {
+	if list.Has(kinds.CrashRecovery) {
+		return list
 	}
-	return kinds.withoutAny(diskFaults)
+	return withoutAny(list, diskFaults)
 }
 
 // whyNotApplicable returns the reason why a kind of fault cannot be tried, or "".
-func (s *survey) whyNotApplicable(k faultKind) string {
-	hitsServer := k.name == crashStop || k.name == crashRecovery || k.also.Has(diskFaults|adversary.Omissions|adversary.Lies)
+func (s *survey) whyNotApplicable(k kinds.Kind) string {
+	hitsServer := k == kinds.CrashStop || k == kinds.CrashRecovery || k.Row().Also.Has(diskFaults|adversary.Omissions|adversary.Lies)
 	switch {
-	case k.also.Has(diskFaults) && !s.profile.Writes:
+	case k.Row().Also.Has(diskFaults) && !s.profile.Writes:
 		return "writes nothing"
-	case k.also.Has(adversary.WallSteps) && !s.profile.ReadsWall:
+	case k == kinds.WallSteps && !s.profile.ReadsWall:
 		return "reads no wall clock"
-	case k.also.Has(adversary.Lies) && !s.profile.Falsifiable && len(s.cfg.Liars) == 0:
+	case k == kinds.Lies && !s.profile.Falsifiable && len(s.cfg.Liars) == 0:
 		return "no Falsifiable message"
 	case hitsServer && s.mayFail() == 0:
 		return "no node may fail"
@@ -103,11 +46,11 @@ func (s *survey) whyNotApplicable(k faultKind) string {
 }
 
 // modelOf returns the model that allows only some kinds of faults.
-func (s *survey) modelOf(kinds faultKinds) *adversary.Model {
-	o := s.optionsOf(kinds)
+func (s *survey) modelOf(list kinds.List) *adversary.Model {
+	o := s.optionsOf(list)
 	m := o.model()
 	m.ReliableLinks = true
-	m.Also = kinds.also()
+	m.Also = list.Also()
 	m.Servers = s.cfg.Servers
 	m.CrashesAreFaulty = o.MaxFaulty > 0
 	m.Focused = true
@@ -116,43 +59,43 @@ func (s *survey) modelOf(kinds faultKinds) *adversary.Model {
 
 // optionsOf returns the options that allow only some kinds of faults, except that any way of losing messages allows all.
 // Crash-recovery takes the place of crash-stop, and clock jumps take that of drift, since no model has both.
-func (s *survey) optionsOf(kinds faultKinds) HuntOptions {
+func (s *survey) optionsOf(list kinds.List) HuntOptions {
 	o := s.options
 	o.Events *= combinedFactor
-	o.Also = FaultSet(kinds.also()) & allFaults
-	o.ReliableLinks = !kinds.also().Has(lossFaults)
-	o.FIFOLinks = !kinds.has(reorderedMessages)
-	o.NoDuplicates = !kinds.has(duplicatedMessages)
-	if kinds.has(lateMessages) {
+	o.Also = FaultSet(list.Also()) & allFaults
+	o.ReliableLinks = !list.Also().Has(lossFaults)
+	o.FIFOLinks = !list.Has(kinds.Reordered)
+	o.NoDuplicates = !list.Has(kinds.Duplicated)
+	if list.Has(kinds.Late) {
 		o.MaxDelay = 0
 	}
 
-	restarts := kinds.has(crashRecovery) || kinds.also().Has(diskFaults)
-	o.NoCrashes = !restarts && !kinds.has(crashStop)
-	o.NoRestarts = !restarts && kinds.has(crashStop)
+	restarts := list.Has(kinds.CrashRecovery) || list.Also().Has(diskFaults)
+	o.NoCrashes = !restarts && !list.Has(kinds.CrashStop)
+	o.NoRestarts = !restarts && list.Has(kinds.CrashStop)
 	if o.NoRestarts {
 		o.MaxDown = s.mostStopped()
 	}
 
-	o.BoundedClocks = !kinds.has(clockJumps)
-	if !o.BoundedClocks || !kinds.has(clockDrift) {
+	o.BoundedClocks = !list.Has(kinds.Jumps)
+	if !o.BoundedClocks || !list.Has(kinds.Drift) {
 		o.MaxDrift = 0
 	}
 	return o
 }
 
 // expressible removes the kinds of faults that HuntOptions cannot allow without one that is missing.
-func (s *survey) expressible(kinds faultKinds) faultKinds {
-	if s.options.MaxFaulty > 0 && kinds.also().Has(adversary.Lies) {
-		rest := kinds.without(crashStop).without(crashRecovery)
-		s.noteLeftOut(kinds, rest, "Hunt would crash nodes in addition to the liars")
-		kinds = rest
+func (s *survey) expressible(list kinds.List) kinds.List {
+	if s.options.MaxFaulty > 0 && list.Also().Has(adversary.Lies) {
+		rest := withoutOrphans(list.Without(kinds.CrashStop, kinds.CrashRecovery))
+		s.noteLeftOut(list, rest, "Hunt would crash nodes in addition to the liars")
+		list = rest
 	}
-	if kinds.also().Has(adversary.Losses) && kinds.also().Has(adversary.Partitions) {
-		return kinds
+	if list.Also().Has(adversary.Losses) && list.Also().Has(adversary.Partitions) {
+		return list
 	}
-	rest := kinds.withoutAny(lossFaults)
-	s.noteLeftOut(kinds, rest, "ReliableLinks covers all ways of losing messages")
+	rest := withoutAny(list, lossFaults)
+	s.noteLeftOut(list, rest, "ReliableLinks covers all ways of losing messages")
 	return rest
 }
 

@@ -11,7 +11,6 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/prose"
-	"lightcone/protocols/declare"
 	"lightcone/sim/simtest"
 )
 
@@ -56,19 +55,37 @@ type Cell struct {
 }
 
 func cellsOf(row simtest.ToleranceRow) []Cell {
-	return []Cell{{row.Safety, row.Fault, "safety"}, {row.Liveness, row.Fault, "liveness"}}
+	return []Cell{{row.Safety, row.Fault, "safety"}, {row.Liveness, row.Fault, "liveness"}, {row.Lasting, row.Fault, lastingColumn}}
 }
 
-// Cells returns the cells with some verdict.
+// Cells returns the cells with some verdict. It omits a cell for lasting faults that only repeats its neighbor.
 func (s *Subject) Cells(verdict string) (cells []Cell) {
 	for _, row := range s.Rows {
+		if row.Lasting.String() == row.Liveness.String() && row.Lasting.Summary == row.Liveness.Summary {
+			row.Lasting = simtest.ToleranceCell{}
+		}
 		cells = append(cells, cellsOf(row)...)
 	}
 	return slices.DeleteFunc(cells, func(c Cell) bool { return c.Verdict != verdict })
 }
 
 // Heading names a cell of the subject.
-func (s *Subject) Heading(c Cell) string { return fmt.Sprintf("%s, %s: %s", s.Name, c.Fault, c.Column) }
+func (s *Subject) Heading(c Cell) string {
+	column := c.Column
+	if column == lastingColumn {
+		column = "liveness " + lastingHeading
+	}
+	return fmt.Sprintf("%s, %s: %s", s.Name, c.Fault, column)
+}
+
+const (
+	lastingColumn  = "lasting"
+	lastingHeading = "while a minority stays faulty"
+)
+
+// Legend explains the words of a table with several subjects.
+const Legend = "live: makes progress after the faults, and while a minority stays cut off, down, omitting or lying. " +
+	"ONLY RECOVERS: makes progress after the faults, but not while they last."
 
 // Table returns the table of a single subject, or the verdicts of several side by side.
 func (r *Results) Table() *report.Grid {
@@ -91,12 +108,17 @@ func (r *Results) Table() *report.Grid {
 var (
 	safetyWords   = map[string]string{OK: "safe", Fails: "UNSAFE", Undecided: "safety undecided"}
 	livenessWords = map[string]string{OK: "live", Fails: "NOT LIVE", Undecided: "liveness undecided"}
+	lastingWords  = map[string]string{Fails: "ONLY RECOVERS", Undecided: "recovers"}
 )
 
 func bothVerdicts(row simtest.ToleranceRow) report.Cell {
-	text := strings.Trim(safetyWords[row.Safety.Verdict]+", "+livenessWords[row.Liveness.Verdict], ", ")
+	liveness := livenessWords[row.Liveness.Verdict]
+	if word, ok := lastingWords[row.Lasting.Verdict]; ok && row.Liveness.Verdict == OK {
+		liveness = word
+	}
+	text := strings.Trim(safetyWords[row.Safety.Verdict]+", "+liveness, ", ")
 	for _, verdict := range []string{Fails, Undecided, OK} {
-		if row.Safety.Verdict == verdict || row.Liveness.Verdict == verdict {
+		if row.Safety.Verdict == verdict || row.Liveness.Verdict == verdict || row.Lasting.Verdict == verdict {
 			return report.Cell{Text: text, Mark: marks[verdict]}
 		}
 	}
@@ -104,7 +126,7 @@ func bothVerdicts(row simtest.ToleranceRow) report.Cell {
 }
 
 func (s *Subject) table() *report.Grid {
-	g := &report.Grid{Columns: []report.Column{{Name: "fault"}, {Name: "safety"}, {Name: "liveness"}}}
+	g := &report.Grid{Columns: []report.Column{{Name: "fault"}, {Name: "safety"}, {Name: "liveness after the faults"}, {Name: lastingHeading}}}
 	for _, row := range s.Rows {
 		cells := []report.Cell{{Text: row.Fault}}
 		for _, c := range cellsOf(row) {
@@ -133,47 +155,11 @@ func (s *Subject) Remarks() []string {
 	for _, reason := range reasons {
 		remarks = append(remarks, fmt.Sprintf("Undecided with %s: %s.", prose.Few(slices.Compact(faults[reason]), 4), reason))
 	}
-	if faults := s.passedButExcluded(); faults != nil {
-		remarks = append(remarks, fmt.Sprintf("The protocol's declaration excludes %s, so a longer search may find a failure there.", prose.And(faults)))
-	}
 	remarks = append(remarks, s.Notes...)
 	if s.Options == nil {
 		return append(remarks, fmt.Sprintf("No options were found with which %s passes a hunt.", s.Name))
 	}
-	return append(remarks, fmt.Sprintf("%s passes a hunt with these options; raise Events to search for longer:", s.Name))
-}
-
-// excludedBy has the declared assumptions that rule out each row.
-var excludedBy = map[string]declare.Failures{
-	"lost messages":       declare.Loss,
-	"duplicated messages": declare.Duplicates,
-	"reordered messages":  declare.Reordering,
-	"partitions":          declare.Loss,
-	"crash-stop":          declare.Crashes,
-	"crash-recovery":      declare.Crashes | declare.Restarts,
-	"omissions":           declare.Loss,
-	"pauses":              declare.Pauses,
-	"clock jumps":         declare.ClockFaults,
-	"lost disks":          declare.DiskDamage,
-	"corrupt disks":       declare.DiskDamage,
-	"lies":                declare.Lies,
-}
-
-// passedButExcluded returns the rows that have passed although the protocol does not claim to tolerate them.
-func (s *Subject) passedButExcluded() (faults []string) {
-	for _, row := range s.Rows {
-		isExcluded := s.assumes.Excludes&excludedBy[row.Fault] != 0
-		switch row.Fault {
-		case "late messages":
-			isExcluded = s.assumes.MaxDelay > 0
-		case "clock drift":
-			isExcluded = s.assumes.Excludes&(declare.ClockFaults|declare.Drift) != 0 && s.assumes.MaxDrift == 0
-		}
-		if isExcluded && bothVerdicts(row).Mark == report.Good {
-			faults = append(faults, row.Fault)
-		}
-	}
-	return faults
+	return append(remarks, fmt.Sprintf("%s passed %s with these options; a hunt with more Events may still fail:", s.Name, prose.Count(s.Runs, "run")))
 }
 
 // ResultFiles returns the report, the summary, a diagram of each failure, and the manifest.
@@ -181,8 +167,11 @@ func (r *Results) ResultFiles() ([]result.File, error) {
 	d := &report.Document{
 		Title: "Fault tolerance of " + prose.And(r.Names()),
 		Lead: "Each row adds one kind of fault to a timely, reliable network. Safety is checked after every event, " +
-			"and liveness once the faults have ended. A pass is evidence, not proof.",
+			"and liveness both after the faults and while a minority stays faulty. A pass is evidence, not proof.",
 		Sections: []report.Section{{Heading: "Verdicts", Table: r.Table()}},
+	}
+	if len(r.Subjects) > 1 {
+		d.Sections[0].Text = []string{Legend}
 	}
 	var files []result.File
 	for _, s := range r.Subjects {

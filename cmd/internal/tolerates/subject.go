@@ -4,7 +4,6 @@ package tolerates
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/adversary/declared"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
@@ -26,8 +26,6 @@ type Subject struct {
 
 	Config sim.Config          `json:"-"`
 	Limits simtest.HuntOptions `json:"-"` // the bounds that the protocol declares, and the budget
-
-	assumes declare.Assumptions
 }
 
 // storeEvents is the budget of a row for a full key-value store, which has more states than a textbook algorithm.
@@ -53,11 +51,10 @@ func Open(c *scenario.Catalog, arg string, sets []string) (*Subject, error) {
 		return nil, err
 	}
 	subject := &Subject{
-		Name:    s.Name,
-		Setup:   fmt.Sprintf("%s runs on %s.", s.Protocol, prose.Count(s.NodeCount(), "node")),
-		Config:  sim.Config{Nodes: s.NodeCount(), New: plan.Instance.New},
-		Limits:  limitsOf(plan.Instance.Assumes),
-		assumes: plan.Instance.Assumes,
+		Name:   s.Name,
+		Setup:  fmt.Sprintf("%s runs on %s.", s.Protocol, prose.Count(s.NodeCount(), "node")),
+		Config: sim.Config{Nodes: s.NodeCount(), New: plan.Instance.New},
+		Limits: limitsOf(plan.Instance.Assumes),
 	}
 	for _, p := range plan.Config.Properties {
 		p.Ends = declare.IsOutside(p.Name) // the scenario's key until would end runs before the check of liveness
@@ -80,6 +77,18 @@ func Open(c *scenario.Catalog, arg string, sets []string) (*Subject, error) {
 	return subject, nil
 }
 
+// Tabulate makes the table. progress is as for simtest.Tolerates.
+func (s *Subject) Tabulate(progress func(step string)) (err error) {
+	if s.Tolerance, err = simtest.Tolerates(s.Config, s.Limits, progress); err != nil {
+		return err
+	}
+	for i := range s.Rows { // in summary.json, liveness means recovery
+		s.Rows[i].Liveness = s.Rows[i].Recovery
+		s.Rows[i].Recovery = simtest.ToleranceCell{}
+	}
+	return nil
+}
+
 func notHandlers(arg, section string) error {
 	return fmt.Errorf("lightcone: %s runs %s, want a protocol of event handlers; use the command hunt or, for services, stress", arg, section)
 }
@@ -88,7 +97,9 @@ func notHandlers(arg, section string) error {
 func limitsOf(a declare.Assumptions) simtest.HuntOptions {
 	m := declared.Model(a)
 	o := simtest.HuntOptions{NeverCrash: m.NeverCrash, MaxFaulty: m.MaxFaulty, MaxDrift: m.MaxDrift}
-	if a.Excludes&declare.Loss != 0 { // otherwise the bound is the lifetime of a message, which may exceed all timeouts
+	o.Also = simtest.LastingFaults
+	o.Unclaimed = declared.Excluded(a).Names()
+	if declared.Names(a, kinds.Lost) { // otherwise the bound is the lifetime of a message, which may exceed all timeouts
 		o.MaxDelay = m.MaxDelay
 	}
 	return o
@@ -132,11 +143,16 @@ func defaultScenario(c *scenario.Catalog, p declare.Protocol, sets []string) (*s
 	return c.Read(p.Name+".yaml", []byte(text+defaultCluster(c, p)), sets...)
 }
 
-// In the scenario of a classic, each of these keys is on one line.
-var (
-	nodesKey  = regexp.MustCompile(`(?m)^nodes: .*\n`)
-	paramsKey = regexp.MustCompile(`(?m)^params: .*\n`)
-)
+// keysOf returns some top-level keys of a built-in scenario, as YAML.
+func keysOf(text string, names ...string) (keys string) {
+	root, _ := document.Parse("", []byte(text))
+	for _, name := range names {
+		if v := root.Get(name); v != nil {
+			keys += name + ": " + v.Typable() + "\n"
+		}
+	}
+	return keys
+}
 
 // threeSuffice lists classics whose own hunts have more nodes than they need. In a smaller cluster, one faulty node matters
 // more often.
@@ -156,14 +172,15 @@ func classicHunt(c *scenario.Catalog, protocol string) string {
 func defaultCluster(c *scenario.Catalog, p declare.Protocol) string {
 	if hunt := classicHunt(c, p.Name); hunt != "" { // the defaults of a classic are for a simple diagram, and lack contention
 		if slices.Contains(threeSuffice, p.Name) {
-			return paramsKey.FindString(hunt) + "nodes: 3\n"
+			return keysOf(hunt, "params") + "nodes: 3\n"
 		}
-		return paramsKey.FindString(hunt) + nodesKey.FindString(hunt)
+		return keysOf(hunt, "params", "nodes")
 	}
 	sizes := []int{3, 4, 5, 6, 7, 2, 1}
 	i := slices.IndexFunc(sizes, func(nodes int) bool {
 		in, err := p.Build(p.Params(), nodes)
-		isTooSmall := in.Assumes.Excludes&declare.TooManyFaulty != 0 && in.Assumes.MaxFaulty == 0
+		m := declared.Model(in.Assumes)
+		isTooSmall := m.CrashesAreFaulty && m.MaxFaulty == 0
 		return err == nil && !isTooSmall
 	})
 	return fmt.Sprintf("nodes: %d\n", sizes[max(i, 0)]) // if no size fits, reading the scenario says why

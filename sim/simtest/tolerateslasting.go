@@ -1,0 +1,255 @@
+package simtest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/harness"
+	"lightcone/internal/search"
+	"lightcone/internal/search/driver"
+	"lightcone/sim"
+)
+
+// This file checks liveness while a minority stays faulty, and carries failures from weaker failure models to stronger ones.
+
+// mostFaulty returns how many servers may omit messages or lie.
+func (s *survey) mostFaulty() int { return cmp.Or(s.options.MaxFaulty, 1) }
+
+// mostCutOff returns how many servers a partition may cut off for good.
+func (s *survey) mostCutOff() int { return min(s.mostStopped(), max((s.servers()-1)/2, 1)) }
+
+// keepFaulty makes a model keep some number of servers faulty.
+func keepFaulty(m *adversary.Model, servers int) {
+	m.Also |= adversary.LastingFaults
+	m.Minority = servers
+}
+
+// tryLasting fills in the cell Lasting of a row.
+func (s *survey) tryLasting(kind kinds.Kind) error {
+	row := &s.table.Rows[kind]
+	switch {
+	case kind == kinds.CrashStop, row.Liveness.Verdict != cellOK:
+		row.Lasting = row.Liveness // those crashes last anyway, and to stay live is more than to recover
+		return nil
+	case kind == kinds.Partitions && (s.servers() < 2 || s.mayFail() == 0):
+		row.Lasting = ToleranceCell{Verdict: cellNotApplicable, Reason: "no node may stay cut off"}
+		return nil
+	}
+	minority := s.mostFaulty()
+	if kind == kinds.Partitions {
+		minority = s.mostCutOff()
+	}
+	o := s.options
+	o.assumed = s.modelOf(kinds.List{kind})
+	keepFaulty(o.assumed, minority)
+
+	r := s.newRowHunt(kind)
+	if hasMode(s.cfg.Properties, sim.Eventually) { // otherwise no fault ever ends
+		r.required = adversary.LastingFaults
+	}
+	if row.Safety.Verdict != cellOK {
+		r.Safety = row.Safety
+	}
+	for r.Liveness.isOpen() {
+		if err := r.huntOnce(s.cfg, o); err != nil {
+			return err
+		}
+	}
+	row.Lasting = r.Liveness
+	if r.Safety.fails() {
+		row.Safety = r.Safety
+	}
+	if r.Liveness.fails() && attemptOf(r.Liveness.run.Outcome).lasting == nil { // the row's first hunt has missed this run
+		row.Liveness = r.Liveness
+	}
+	return nil
+}
+
+// A column selects a cell of a row.
+type column int
+
+const (
+	safetyColumn column = iota
+	livenessColumn
+	lastingColumn
+	columnCount
+)
+
+func (r *ToleranceRow) cell(c column) *ToleranceCell {
+	return [columnCount]*ToleranceCell{&r.Safety, &r.Liveness, &r.Lasting}[c]
+}
+
+// An inversion is a cell that has not failed, although that of a weaker failure model has.
+type inversion struct {
+	weaker, stronger kinds.Kind
+	column           column
+}
+
+// inversions yields the inversions of the table, the weakest first. The caller may remove them on the way.
+func (s *survey) inversions(yield func(inversion) bool) {
+	for _, stronger := range kinds.All() {
+		for weaker := stronger.Row().Includes; weaker != kinds.None; weaker = weaker.Row().Includes {
+			for c := range columnCount {
+				if v := (inversion{weaker, stronger, c}); s.isInverted(v) && !yield(v) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (s *survey) isInverted(v inversion) bool {
+	failed := s.table.Rows[v.weaker].cell(v.column)
+	verdict := s.table.Rows[v.stronger].cell(v.column).Verdict
+	if !failed.fails() || verdict != cellOK && verdict != cellUndecided {
+		return false
+	}
+	// A protocol that blocks while a node stays down may still recover from omissions that end.
+	blocks := v.weaker == kinds.CrashStop && attemptOf(failed.run.Outcome).res.Verdict == sim.Liveness
+	if blocks && v.column == livenessColumn {
+		return false
+	}
+	return len(faultyNodes(failed.run.Outcome.Faults)) <= s.mostFaulty()
+}
+
+// carryOver makes the cells fail whose faults can imitate the failure of another cell.
+func (s *survey) carryOver() error {
+	for v := range s.inversions {
+		if err := s.imitate(v); err != nil {
+			return fmt.Errorf("%v: %w", v.stronger, err)
+		}
+	}
+	for i := range s.table.Rows {
+		if row := &s.table.Rows[i]; row.Liveness.fails() && !row.Lasting.isOpen() {
+			row.Lasting = worse(row.Lasting, row.Liveness)
+		}
+	}
+	return nil
+}
+
+// imitate repeats a minimized failure in a stronger failure model, and records the run if it fails too.
+func (s *survey) imitate(v inversion) error {
+	failed := s.table.Rows[v.weaker].cell(v.column).run
+	faults := failed.Outcome.Faults
+	style := *failed.Trial.Settings.(*styled)
+	o := s.options
+	o.assumed = s.modelOf(kinds.List{kinds.CrashStop, kinds.Omissions, v.stronger})
+	if v.column == lastingColumn {
+		keepFaulty(o.assumed, s.mostFaulty())
+		style.Minority = faultyNodes(faults)
+	}
+
+	r := s.newRowHunt(v.stronger)
+	r.fill(ToleranceCell{Verdict: cellNotApplicable})
+	result := r.cell(min(v.column, livenessColumn)) // a single hunt has only one cell for liveness
+	*result = ToleranceCell{}
+	cfg := r.forOpenCells(s.cfg)
+	cfg.Liars = map[string]sim.Liar{silentLiar: benignLiar{isSilent: true}, omittingLiar: benignLiar{}}
+	h, err := newHunt(noTest{name: r.Fault}, cfg, o, harness.Request{})
+	if err != nil {
+		return err
+	}
+	style.model = h.hunter.model
+
+	t := failed.Trial
+	t.Settings = &style
+	t.Edited = true
+	t.Until = max(failed.Outcome.End, 1)
+	for _, t.Faults = range []sim.Schedule{silenced(faults, v.stronger), included(faults, v.stronger)} {
+		outcome, err := described{h.swarm}.Run(context.Background(), t)
+		if err != nil {
+			return err
+		}
+		if outcome.Untested || !r.isConclusive(attemptOf(outcome).res.Verdict) {
+			continue
+		}
+		cell := s.table.Rows[v.stronger].cell(v.column)
+		found := &driver.Finding{Seed: t.Seed, Run: search.Run{Trial: t, Outcome: outcome}}
+		err = r.recordFinding(h, found, cell.Runs+1)
+		*cell = *result
+		return err
+	}
+	return nil
+}
+
+// noteInversions explains the failures that could not be carried over.
+func (s *survey) noteInversions() {
+	for v := range s.inversions {
+		property := s.table.Rows[v.weaker].cell(v.column).Property
+		note := fmt.Sprintf("The run that violates %q under %v passes under %v; the property may excuse a faulty node only there.",
+			property, v.weaker, v.stronger)
+		if !slices.Contains(s.table.Notes, note) {
+			s.table.Notes = append(s.table.Notes, note)
+		}
+	}
+}
+
+// faultyNode returns the node that an action crashes or makes omit messages.
+func faultyNode(a sim.Action) (sim.NodeID, bool) {
+	switch a.(type) {
+	case sim.Crash, sim.CrashDuring, sim.OmitSends, sim.OmitReceives:
+		return sim.Subject(a)
+	}
+	return sim.Nobody, false
+}
+
+func faultyNodes(faults sim.Schedule) (nodes []sim.NodeID) {
+	for _, e := range faults {
+		if id, ok := faultyNode(e.Action); ok && !slices.Contains(nodes, id) {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
+// silenced returns faults in which each faulty node falls silent instead, by omissions or as a liar.
+func silenced(faults sim.Schedule, by kinds.Kind) (edited sim.Schedule) {
+	var silent []sim.NodeID
+	for _, e := range faults {
+		id, isFaulty := faultyNode(e.Action)
+		name := "silence-" + id.String()
+		switch {
+		case !isFaulty:
+		case slices.Contains(silent, id):
+			continue
+		case by == kinds.Lies:
+			e.Action = sim.Lie{Name: name, Node: id, How: silentLiar}
+		default:
+			e.Action = sim.OmitSends{Name: name, Node: id, P: 1}
+		}
+		silent = append(silent, id)
+		edited = append(edited, e)
+	}
+	return edited
+}
+
+// included returns the same faults as a run of a stronger model, in which a faulty node may also crash or omit messages. Under
+// lies, the properties must know that those nodes are the Byzantine ones.
+func included(faults sim.Schedule, in kinds.Kind) (edited sim.Schedule) {
+	if in == kinds.Lies {
+		for _, id := range faultyNodes(faults) {
+			edited = append(edited, sim.At{Action: sim.Lie{Name: "liar-" + id.String(), Node: id, How: omittingLiar}})
+		}
+	}
+	return append(edited, faults...)
+}
+
+// The names of the liars that imitate weaker faults.
+const (
+	silentLiar   = "silent"
+	omittingLiar = "omitting"
+)
+
+// benignLiar changes no message.
+type benignLiar struct{ isSilent bool }
+
+func (l benignLiar) Tell(dst []sim.Told, p *sim.Packet, _ *sim.Rand) []sim.Told {
+	if l.isSilent {
+		return dst
+	}
+	return append(dst, sim.Told{Message: p.Message})
+}
