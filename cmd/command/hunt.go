@@ -24,6 +24,7 @@ import (
 // hunting holds the flags of hunt.
 type hunting struct {
 	set        []string
+	also       []string
 	runs       int
 	seeds      string
 	budget     time.Duration
@@ -60,6 +61,9 @@ repro, and is compared with the passing runs. After an edit, lightcone replay sa
 With --swarm, each seed also samples its settings from the ranges that the scenario and the protocol declare, and half of the
 runs continue from rarely reached states. Values given with --set are not sampled.
 
+For a protocol's starter, the hunt is a swarm with the faults that the protocol's declaration allows, unless you give faults
+of your own. --also adds lies or damaged disks. lightcone show PROTOCOL --hunt prints that scenario.
+
 Every failing seed and a sample of the others are run twice. If the two runs differ, the verdict is nondeterminism (exit code 3).
 An interrupted hunt prints which seeds finished and which were running. If none has failed, the exit code is 4. Otherwise the
 hunt reports its failures, and saves the first, minimized as far as it got.
@@ -73,7 +77,7 @@ The exit code is that of the worst run, and 0 if none failed. Known failures do 
 	f := cmd.Flags()
 	f.StringArrayVar(&h.set, "set", nil, "override a scenario value: --set network.loss=0.1 (repeatable)")
 	f.IntVar(&h.runs, "runs", 100, "number of seeds to run, starting at 1; with --swarm the default is "+strconv.Itoa(swarmRuns))
-	f.BoolVar(&h.swarm, "swarm", false, "also sample each run's settings, guided by earlier runs (default if the scenario has a swarm section)")
+	f.BoolVar(&h.swarm, "swarm", false, "also sample each run's settings, guided by earlier runs (default for a starter, or if the scenario has a swarm section)")
 	f.BoolVar(&h.blind, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
 	f.IntVar(&h.shrink, "shrink", hunt.ShrinkRuns, "maximum number of runs to spend on minimizing; a long run counts as several")
 	f.IntVar(&h.reruns, "reruns", search.DefaultReruns, "maximum number of fresh seeds for each of the two rates that a repro records to confirm a fix; a rare failure of a protocol gets more runs, in proportion")
@@ -88,6 +92,7 @@ The exit code is that of the worst run, and 0 if none failed. Known failures do 
 	f.StringVarP(&h.out, "out", "o", "", "directory for a failing run (default out/SCENARIO-SEED)")
 	f.BoolVarP(&h.verbose, "verbose", "v", false, "also print every check, the sampled settings and all files")
 	f.BoolVar(&h.json, "json", false, "print the result as JSON")
+	addAlsoFlag(cmd, &h.also)
 	return cmd
 }
 
@@ -99,15 +104,13 @@ func (c *command) huntScenario(cmd *cobra.Command, arg string, f hunting) error 
 	if err != nil {
 		return err
 	}
-	s, _, err := c.catalog.Open(arg, f.set...)
+	s, isSwarm, err := c.openHunt(cmd, arg, f.set, f.also)
 	if err != nil {
 		return err
 	}
 	fmt.Fprint(c.err, derivedLines(s.Derived()))
 	given := cmd.Flags().Changed
-	if !given("swarm") {
-		f.swarm = s.Swarm != nil
-	}
+	f.swarm = isSwarm
 	switch {
 	case f.shrink < 0:
 		return usage(cmd, fmt.Errorf("lightcone: --shrink is %d, want 0 or more", f.shrink))

@@ -30,7 +30,7 @@ func (h *huntPlanFlags) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.BoolVar(&h.hunt, "hunt", false, "plan a hunt instead of a sweep")
 	f.Uint64Var(&h.runs, "runs", 0, "with --hunt: number of seeds to run, starting at 1")
-	f.BoolVar(&h.search.Swarm, "swarm", false, "with --hunt: also sample each run's settings (default if the scenario has a swarm section)")
+	f.BoolVar(&h.search.Swarm, "swarm", false, "with --hunt: also sample each run's settings (default for a starter, or if the scenario has a swarm section)")
 	f.BoolVar(&h.search.Unguided, "unguided", false, "with --swarm: do not use earlier runs for guidance, so that every seed is independent")
 	f.BoolVar(&h.search.Strict, "strict", false, "with --hunt: check that processes follow the simulator's rules")
 	f.StringVar(&h.test.Run, "run", "", "with --hunt: hunt the tests of a Go package that match this pattern, as in go test -run")
@@ -107,14 +107,12 @@ func (c *command) planHunt(cmd *cobra.Command, arg string, g gridFlags, h huntPl
 	if hasGoTests(arg) && !declares(arg) {
 		return usage(cmd, fmt.Errorf("lightcone: %s is a Go package, so --hunt needs --run with the name of a test", arg))
 	}
-	s, _, err := c.catalog.Open(arg, g.options.Set...)
+	s, isSwarm, err := c.openHunt(cmd, arg, g.options.Set, nil)
 	if err != nil {
 		return err
 	}
 	fmt.Fprint(c.out, derivedLines(s.Derived()))
-	if !cmd.Flags().Changed("swarm") {
-		h.search.Swarm = s.Swarm != nil
-	}
+	h.search.Swarm = isSwarm
 	if h.search.Unguided && !h.search.Swarm {
 		return usage(cmd, errors.New("lightcone: --unguided needs --swarm"))
 	}

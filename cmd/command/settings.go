@@ -151,6 +151,9 @@ func derivedLines(derived []string) string {
 
 // isStarter reports whether a scenario is the starter of its protocol, perhaps with overrides.
 func isStarter(s *scenario.Scenario) bool {
-	text, err := s.Catalog().Starter(s.Name)
-	return err == nil && text == s.Source()
+	if _, err := s.Catalog().Starter(s.Name); err != nil {
+		return false
+	}
+	starter, _, err := s.Catalog().StartersFirst().Open(s.Name) // reading respells values such as 10%
+	return err == nil && starter.Source() == s.Source()
 }

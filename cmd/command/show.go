@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
 )
 
@@ -16,6 +17,8 @@ type showing struct {
 	out    string
 	set    []string
 	expand bool
+	hunt   bool
+	also   []string
 }
 
 func (c *command) show() *cobra.Command {
@@ -39,6 +42,8 @@ With --out, write the scenario and its data files to a folder. Existing files ar
 	cmd.Flags().StringVarP(&f.out, "out", "o", "", "folder for scenario.yaml and its data files (default: print the scenario)")
 	cmd.Flags().StringArrayVar(&f.set, "set", nil, "override a scenario value: --set network.loss=0.1 (repeatable)")
 	cmd.Flags().BoolVar(&f.expand, "expand", false, "write the short forms, such as clients: 3, in full")
+	cmd.Flags().BoolVar(&f.hunt, "hunt", false, "print a starter with the faults that lightcone hunt adds to it; --also implies it")
+	addAlsoFlag(cmd, &f.also)
 	return cmd
 }
 
@@ -60,7 +65,8 @@ func (c *command) showScenario(name string, f showing) error {
 
 // shown returns the text of a scenario with the flags written in, and the data files that it reads.
 func (c *command) shown(name string, f showing) (text string, data []scenario.Attachment, err error) {
-	isUnchanged := len(f.set) == 0 && !f.expand
+	isHunt := f.hunt || f.also != nil
+	isUnchanged := len(f.set) == 0 && !f.expand && !isHunt
 	if study, ok := c.catalog.Study(name); ok && isUnchanged && c.protocol == "" {
 		data, err = c.dataFilesOf(study)
 		return string(study.Scenario()), data, err
@@ -74,6 +80,14 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 	}
 	if isUnchanged {
 		return s.Source(), s.Files(), nil
+	}
+	if isHunt {
+		if !c.getsFaults(name, s) {
+			return "", nil, fmt.Errorf("lightcone: a hunt adds no faults to %s, want a starter without faults of your own; use --protocol NAME, or omit --hunt", name)
+		}
+		if s, _, err = starterhunt.Of(s, f.also); err != nil {
+			return "", nil, err
+		}
 	}
 	dir := fstest.MapFS{}
 	for _, file := range s.Files() {

@@ -1,0 +1,55 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"lightcone/cmd/internal/starterhunt"
+	"lightcone/experiments/scenario"
+)
+
+func addAlsoFlag(cmd *cobra.Command, also *[]string) {
+	cmd.Flags().StringSliceVar(also, "also", nil, "in the hunt of a protocol's starter, add these `faults`: "+strings.Join(starterhunt.Requests(), ", "))
+}
+
+// getsFaults reports whether a hunt chooses the faults for an argument. A file never gets any, even if it is a copy of a starter.
+func (c *command) getsFaults(arg string, s *scenario.Scenario) bool {
+	isName := arg == s.Name && (!declares(arg) || c.protocol != "")
+	return isName && isStarter(s) && starterhunt.Applies(s)
+}
+
+// openHunt returns the scenario to hunt, and whether the hunt is a swarm. cmd must have the flag --swarm.
+func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) (s *scenario.Scenario, isSwarm bool, err error) {
+	s, _, err = c.catalog.Open(arg, sets...)
+	if err != nil {
+		return nil, false, err
+	}
+	getsFaults := c.getsFaults(arg, s)
+	isSwarm = s.Swarm != nil || getsFaults
+	if cmd.Flags().Changed("swarm") {
+		isSwarm, _ = cmd.Flags().GetBool("swarm")
+	}
+	if !getsFaults || !isSwarm {
+		if also != nil {
+			return nil, false, usage(cmd, errors.New("lightcone: --also needs the swarm hunt of a starter without faults of your own; use --protocol NAME, or add to the key faults"))
+		}
+		return s, isSwarm, nil
+	}
+	s, faults, err := starterhunt.Of(s, also)
+	if err != nil {
+		return nil, false, err
+	}
+	show := c.commandOn("show", arg) + " --hunt"
+	if also != nil {
+		show += " --also " + strings.Join(also, ",")
+	}
+	for _, set := range sets {
+		show += " --set " + pathArgument(set)
+	}
+	fmt.Fprintln(c.err, wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
+	fmt.Fprintf(c.err, "as a file: %s > hunt.yaml; %s --swarm\n", show, c.commandOn("hunt", "hunt.yaml"))
+	return s, true, nil
+}

@@ -1,0 +1,251 @@
+// Package starterhunt writes the scenario that hunts a protocol: its starter, with the faults that its declaration allows.
+package starterhunt
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"lightcone/experiments/scenario"
+	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/declared"
+	"lightcone/internal/adversary/kinds"
+	"lightcone/internal/prose"
+	"lightcone/protocols/declare"
+	"lightcone/sim"
+	"lightcone/sim/amount"
+)
+
+// onRequest has the faults that a hunt leaves out by default. A protocol that declares nothing would allow them, and few
+// protocols survive them.
+var onRequest = kinds.List{kinds.TornWrites, kinds.LostDisks, kinds.CorruptDisks, kinds.Lies}
+
+// Requests returns the names of the faults that are added only on request, each as one word.
+func Requests() []string {
+	return prose.Strings(onRequest, func(k kinds.Kind) string { return strings.ReplaceAll(k.String(), " ", "-") })
+}
+
+// Applies reports whether a starter runs event handlers, and leaves the choice of faults to the hunt. Further faults could
+// take a run with the user's own outside the protocol's assumptions.
+func Applies(starter *scenario.Scenario) bool {
+	choosesFaults := func(set string) bool { return strings.HasPrefix(set, "faults") || strings.HasPrefix(set, "domains") }
+	return starter.System() == nil && starter.Duration > 0 && !slices.ContainsFunc(starter.Set(), choosesFaults)
+}
+
+// Of returns the hunt of a starter, and its kinds of faults. also has some of [Requests]. The starter's overrides still apply.
+func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.List, error) {
+	in, err := starter.Declaration().Build(starter.Params, starter.NodeCount())
+	if err != nil {
+		return nil, nil, err
+	}
+	w := &writer{starter: starter, model: declared.Model(in.Assumes)}
+	w.allowed = kinds.All().Without(declared.Excluded(in.Assumes)...).Without(onRequest...)
+	for _, name := range also {
+		i := slices.Index(Requests(), name)
+		if i < 0 {
+			return nil, nil, fmt.Errorf("lightcone: --also has %q, want some of %s", name, prose.And(Requests()))
+		}
+		w.allowed = append(w.allowed, onRequest[i])
+	}
+
+	// An override of the whole network would remove the message faults, so it comes before them. The others come last, and win.
+	var later []string
+	for _, set := range starter.Set() {
+		if strings.HasPrefix(set, "network=") {
+			w.sets = append(w.sets, set)
+		} else {
+			later = append(later, set)
+		}
+	}
+	w.set("faults=null") // a starter's own fault is a demonstration at a fixed time
+	w.addMessageFaults()
+	w.addNodeFaults()
+	w.addClockFaults()
+	w.addDiskFaults()
+	w.addBudget(in)
+	w.addClients()
+
+	name := starter.Name + ".yaml"
+	text, err := starter.Catalog().Rewritten(os.DirFS("."), name, starter.Source(), w.sets, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := starter.Catalog().ReadIn(os.DirFS("."), name, []byte(text), later...)
+	return s, kinds.All().Where(w.added.Has), err
+}
+
+// writer collects the overrides that turn a starter into a hunt. Its rates are rough, since a swarm varies them widely.
+type writer struct {
+	starter *scenario.Scenario
+	model   *adversary.Model
+	allowed kinds.List
+
+	sets      []string
+	added     kinds.List
+	hasFaults bool // the key faults is not empty
+}
+
+func (w *writer) set(format string, args ...any) {
+	w.sets = append(w.sets, fmt.Sprintf(format, args...))
+}
+
+// part returns a part of the starter's duration, which is the only time scale that every protocol has.
+func (w *writer) part(parts time.Duration) string {
+	return amount.Short(max((time.Duration(w.starter.Duration) / parts).Round(time.Microsecond), time.Microsecond))
+}
+
+// wants reports whether to add a fault, given its key or its kind in a scenario. A swarm skips the features whose guarantees a
+// fault voids, and a lease hides more bugs than a clock jump finds.
+func (w *writer) wants(k kinds.Kind, written string) bool {
+	voids := func(f declare.Feature) bool {
+		return slices.ContainsFunc(f.Cases, func(c declare.Case) bool { return slices.Contains(c.Unless, written) })
+	}
+	return w.allowed.Has(k) && (onRequest.Has(k) || !slices.ContainsFunc(w.starter.Declaration().Features, voids))
+}
+
+// addKey adds a fault that is a key of the scenario, unless that key has a value.
+func (w *writer) addKey(k kinds.Kind, key, value string) {
+	if w.wants(k, key) && w.starter.Document().Given(key) == nil {
+		w.set("%s=%s", key, value)
+		w.added = append(w.added, k)
+	}
+}
+
+// addFault adds an element of the key faults, which recurs some number of times in a run.
+func (w *writer) addFault(k kinds.Kind, written string, times time.Duration, keys ...string) {
+	if !w.wants(k, written) {
+		return
+	}
+	keys = append([]string{"kind: " + written, fmt.Sprintf(`up: "exponential(mean=%s)"`, w.part(times))}, keys...)
+	w.set("faults[]={%s}", strings.Join(slices.DeleteFunc(keys, func(key string) bool { return key == "" }), ", "))
+	w.added = append(w.added, k)
+	w.hasFaults = true
+}
+
+func (w *writer) down(parts time.Duration) string {
+	return fmt.Sprintf(`down: "exponential(mean=%s)"`, w.part(parts))
+}
+
+func (w *writer) addMessageFaults() {
+	if w.starter.Network.Timing != nil { // the timing model decides the fate of each message
+		return
+	}
+	w.addKey(kinds.Lost, "network.loss", "4%")
+	if w.starter.Clients == nil || w.hasTokens() || w.starter.NodeCount() > 1 { // a lone server would just execute both copies
+		w.addKey(kinds.Duplicated, "network.duplicate", "4%")
+	}
+	w.addKey(kinds.Late, "network.reorder", fmt.Sprintf(`{share: 4%%, by: "uniform(%s, %s)"}`, w.part(2500), w.part(200)))
+	if w.wants(kinds.Reordered, "network.fifo") {
+		w.set("network.fifo=false")
+		w.added = append(w.added, kinds.Reordered)
+	} else {
+		w.set("network.fifo=true")
+	}
+	if w.starter.NodeCount() > 1 {
+		w.addFault(kinds.Partitions, "partition", 25, w.down(50), w.shapes())
+	}
+}
+
+func (w *writer) shapes() string {
+	if w.starter.NodeCount() < 3 {
+		return "shapes: [one, one-way]"
+	}
+	return "shapes: [halves, split, one, one-way, bridge]"
+}
+
+// targets returns the key that confines a fault to the first few nodes that may fail, or "" if those are all nodes. ok is false
+// if there are none.
+func (w *writer) targets(most int) (key string, ok bool) {
+	var ids []string
+	for id := range w.starter.NodeCount() {
+		if len(ids) < most && !slices.Contains(w.model.NeverCrash, sim.NodeID(id)) {
+			ids = append(ids, fmt.Sprint(id))
+		}
+	}
+	if len(ids) == w.starter.NodeCount() {
+		return "", true
+	}
+	return "nodes: [" + strings.Join(ids, ", ") + "]", ids != nil
+}
+
+func (w *writer) addNodeFaults() {
+	w.addFault(kinds.Pauses, "pause", 5, w.down(200))
+
+	// A budget limits only the nodes that are faulty at once, but MaxFaulty counts those of the whole run.
+	faulty, ok := w.targets(max(w.model.MaxFaulty, 1))
+	if !ok {
+		return
+	}
+	crashing, _ := w.targets(w.starter.NodeCount())
+	if w.model.CrashesAreFaulty {
+		crashing = faulty
+	}
+	if w.allowed.Has(kinds.CrashRecovery) {
+		w.addFault(kinds.CrashRecovery, "crash", 12, w.down(100), crashing)
+	} else {
+		w.addFault(kinds.CrashStop, "stop", 10, crashing)
+	}
+	w.addFault(kinds.LostDisks, "disk-lost", 10, w.down(100), faulty)
+	w.addFault(kinds.CorruptDisks, "rot", 20, faulty)
+	w.addFault(kinds.Lies, "lie", 1000, w.down(10), "how: random", faulty) // a protocol may be done within milliseconds
+}
+
+func (w *writer) addClockFaults() {
+	ppm := 100 // a poor quartz
+	if w.model.BoundedClocks {
+		ppm = min(ppm, w.model.MaxDrift)
+	}
+	w.addKey(kinds.Drift, "clocks.drift", fmt.Sprintf("-%[1]dppm..%[1]dppm", ppm))
+	w.addFault(kinds.Jumps, "clock-step", 5, fmt.Sprintf(`by: "uniform(%s, %s)"`, w.part(2500), w.part(200)))
+	w.addFault(kinds.WallSteps, "wall-step", 10, fmt.Sprintf(`by: "uniform(-%[1]s, %[1]s)"`, w.part(500)))
+}
+
+func (w *writer) addDiskFaults() {
+	if w.model.MaxDelay == 0 { // a message waits for the writes before it, and would be late
+		w.addKey(kinds.SlowWrites, "disk.latency", "200us..4ms")
+	} else {
+		w.addKey(kinds.TornWrites, "disk.latency", "10us") // only a write in flight can tear
+	}
+	w.addKey(kinds.TornWrites, "disk.kept", "30%")
+	w.addKey(kinds.TornWrites, "disk.torn", "30%")
+}
+
+// addBudget leaves a majority running if crashes last, and leaves time for the liveness properties.
+func (w *writer) addBudget(in declare.Instance) {
+	if w.added.Has(kinds.CrashStop) && !w.model.CrashesAreFaulty {
+		w.set("budget={f: %d, of: stopped}", max((w.starter.NodeCount()-1)/2, 1))
+	}
+	if w.hasFaults && slices.ContainsFunc(in.Properties, func(p sim.Property) bool { return p.Mode == sim.Eventually }) {
+		w.set("budget.healed=%s", w.part(4))
+	}
+}
+
+func (w *writer) hasTokens() bool { return w.starter.Clients.Tokens }
+
+// addClients replaces clients that measure a store with ones that contend for a few keys.
+func (w *writer) addClients() {
+	p := w.starter.Declaration()
+	setsClients := func(set string) bool { return strings.HasPrefix(set, "clients") }
+	if w.starter.Clients == nil || slices.ContainsFunc(p.Starter.Set, setsClients) {
+		return
+	}
+	timeout := time.Duration(w.starter.Clients.Timeout)
+	keys := "count: 4, timeout: " + amount.Short(timeout)
+	mix := []string{"get: 4", "put: 4"}
+	if w.hasTokens() { // without them, a retry would take effect twice
+		keys += fmt.Sprintf(", deadline: %s, tokens: true, sticky: true, retry: {policy: full-jitter, base: %s, cap: %s}",
+			amount.Short(16*timeout), amount.Short(timeout/50), amount.Short(timeout))
+		mix = append(mix, "append: 1", "cas: 1")
+	}
+	mix = slices.DeleteFunc(mix, func(entry string) bool {
+		operation, _, _ := strings.Cut(entry, ":")
+		return slices.Contains(p.Refuses, operation)
+	})
+	workload := fmt.Sprintf(`{think: "exponential(mean=%s)", keys: {count: 3}, mix: {%s}}`, amount.Short(timeout/5), strings.Join(mix, ", "))
+	if slices.ContainsFunc(w.starter.Set(), func(set string) bool { return strings.HasPrefix(set, "clients.workload") }) {
+		workload = w.starter.Document().Given("clients.workload").Typable() // the override may fit only the starter's open loop
+	}
+	w.set("clients={%s, workload: %s}", keys, workload)
+}
