@@ -227,6 +227,9 @@ func pointOutFault(t *trace.Trace, o *trace.Options, kind kinds.Kind) {
 	}
 	e := &t.Events[i]
 	text := faultText(e, kind)
+	if next := &t.Events[min(i+1, len(t.Events)-1)]; kind == kinds.LostDisks && next.Kind == sim.Crashed && next.Node == e.Node {
+		e = next // its label already has the loss
+	}
 	isNear := i+mostRecords >= len(t.Events) || t.Events[i+mostRecords].Time >= o.To
 	if isNear {
 		o.From = min(o.From, t.Events[max(i-1, 0)].Time)
