@@ -55,6 +55,12 @@ func (n *node) replace(old sim.NodeID) {
 }
 
 func (n *node) proposeChange(change pb.ConfChangeI) {
+	unseatsLeader := func(c *pb.ConfChangeSingle) bool {
+		return c.GetNodeId() == raftID(n.env.ID()) && c.GetType() != pb.ConfChangeAddNode
+	}
+	if n.mustProgress && slices.ContainsFunc(change.AsV2().GetChanges(), unseatsLeader) {
+		return // it can block all later elections; see README.md
+	}
 	// A leader drops a change while another is pending, so its state machine is the one that this change will meet.
 	if n.machine.allows(change.AsV2()) {
 		_ = n.raw.ProposeConfChange(change)
