@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/adversary/kinds"
 	"lightcone/internal/prose"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -71,22 +72,20 @@ func (h *hunt) passesWith(ctx context.Context, failed search.Run, list []assumpt
 // candidateAssumptions returns the assumptions that a model lacks, and that a run with the given faults may break.
 func candidateAssumptions(m *adversary.Model, faults sim.Schedule) []assumption {
 	var all []assumption
-	flag := func(name string, field func(*adversary.Model) *bool) {
-		if !*field(m) {
-			all = append(all, assumption{name, func(m *adversary.Model) { *field(m) = true }})
+	ruleOut := func(some ...kinds.Kind) {
+		for _, kind := range some {
+			if a := kind.Row().Assumption; !*a.In(m) {
+				all = append(all, assumption{a.Option, func(m *adversary.Model) { *a.In(m) = true }})
+			}
 		}
 	}
-	flag("ReliableLinks", func(m *adversary.Model) *bool { return &m.ReliableLinks })
-	flag("FIFOLinks", func(m *adversary.Model) *bool { return &m.FIFOLinks })
-	flag("NoDuplicates", func(m *adversary.Model) *bool { return &m.NoDuplicates })
-	flag("BoundedClocks", func(m *adversary.Model) *bool { return &m.BoundedClocks })
+	ruleOut(kinds.Lost, kinds.Reordered, kinds.Duplicated, kinds.Jumps)
 
 	crashed, mostDown := crashesOf(faults)
 	if crashed == nil {
 		return all
 	}
-	flag("NoCrashes", func(m *adversary.Model) *bool { return &m.NoCrashes })
-	flag("NoRestarts", func(m *adversary.Model) *bool { return &m.NoRestarts })
+	ruleOut(kinds.CrashStop, kinds.CrashRecovery)
 	if mostDown > 1 {
 		all = append(all, assumption{fmt.Sprint("MaxDown: ", mostDown-1), func(m *adversary.Model) { m.MaxDown = mostDown - 1 }})
 	}

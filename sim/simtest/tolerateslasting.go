@@ -22,6 +22,14 @@ func (s *survey) mostFaulty() int { return cmp.Or(s.options.MaxFaulty, 1) }
 // mostCutOff returns how many servers a partition may cut off for good.
 func (s *survey) mostCutOff() int { return min(s.mostStopped(), max((s.servers()-1)/2, 1)) }
 
+// minority returns how many servers may keep a fault other than a crash.
+func (s *survey) minority(kind kinds.Kind) int {
+	if kind == kinds.Partitions {
+		return s.mostCutOff()
+	}
+	return s.mostFaulty()
+}
+
 // keepFaulty makes a model keep some number of servers faulty.
 func keepFaulty(m *adversary.Model, servers int) {
 	m.Also |= adversary.LastingFaults
@@ -39,13 +47,9 @@ func (s *survey) tryLasting(kind kinds.Kind) error {
 		row.Lasting = ToleranceCell{Verdict: cellNotApplicable, Reason: "no node may stay cut off"}
 		return nil
 	}
-	minority := s.mostFaulty()
-	if kind == kinds.Partitions {
-		minority = s.mostCutOff()
-	}
 	o := s.options
 	o.assumed = s.modelOf(kinds.List{kind})
-	keepFaulty(o.assumed, minority)
+	keepFaulty(o.assumed, s.minority(kind))
 
 	r := s.newRowHunt(kind)
 	if hasMode(s.cfg.Properties, sim.Eventually) { // otherwise no fault ever ends
@@ -113,12 +117,18 @@ func (s *survey) isInverted(v inversion) bool {
 	if blocks && v.column == livenessColumn {
 		return false
 	}
-	return len(faultyNodes(failed.run.Outcome.Faults)) <= s.mostFaulty()
+	return len(faultyNodes(failed.run.Outcome.Faults)) <= s.minority(v.stronger)
 }
 
 // carryOver makes the cells fail whose faults can imitate the failure of another cell.
 func (s *survey) carryOver() error {
 	for v := range s.inversions {
+		if err := s.imitate(v); err != nil {
+			return fmt.Errorf("%v: %w", v.stronger, err)
+		}
+	}
+	// To the others, a node that stays cut off looks like one that stays down.
+	if v := (inversion{kinds.CrashStop, kinds.Partitions, lastingColumn}); s.isInverted(v) {
 		if err := s.imitate(v); err != nil {
 			return fmt.Errorf("%v: %w", v.stronger, err)
 		}
@@ -139,7 +149,7 @@ func (s *survey) imitate(v inversion) error {
 	o := s.options
 	o.assumed = s.modelOf(kinds.List{kinds.CrashStop, kinds.Omissions, v.stronger})
 	if v.column == lastingColumn {
-		keepFaulty(o.assumed, s.mostFaulty())
+		keepFaulty(o.assumed, s.minority(v.stronger))
 		style.Minority = faultyNodes(faults)
 	}
 
@@ -159,7 +169,12 @@ func (s *survey) imitate(v inversion) error {
 	t.Settings = &style
 	t.Edited = true
 	t.Until = max(failed.Outcome.End, 1)
-	for _, t.Faults = range []sim.Schedule{silenced(faults, v.stronger), included(faults, v.stronger)} {
+	imitations := []sim.Schedule{s.silenced(faults, v.stronger)}
+	if v.stronger.Row().Includes != kinds.None {
+		imitations = append(imitations, included(faults, v.stronger))
+	}
+	for i := range imitations {
+		t.Faults = imitations[i]
 		outcome, err := described{h.swarm}.Run(context.Background(), t)
 		if err != nil {
 			return err
@@ -171,6 +186,9 @@ func (s *survey) imitate(v inversion) error {
 		found := &driver.Finding{Seed: t.Seed, Run: search.Run{Trial: t, Outcome: outcome}}
 		err = r.recordFinding(h, found, cell.Runs+1)
 		*cell = *result
+		if i > 0 {
+			cell.Summary += fmt.Sprintf("this run counts because %v include %v\n", v.stronger, v.weaker)
+		}
 		return err
 	}
 	return nil
@@ -180,7 +198,8 @@ func (s *survey) imitate(v inversion) error {
 func (s *survey) noteInversions() {
 	for v := range s.inversions {
 		property := s.table.Rows[v.weaker].cell(v.column).Property
-		note := fmt.Sprintf("The run that violates %q under %v passes under %v; the property may excuse a faulty node only there.",
+		note := fmt.Sprintf("The run that violates %q under %v was not reproduced under %v; "+
+			"the property may excuse a faulty node only there.",
 			property, v.weaker, v.stronger)
 		if !slices.Contains(s.table.Notes, note) {
 			s.table.Notes = append(s.table.Notes, note)
@@ -206,8 +225,8 @@ func faultyNodes(faults sim.Schedule) (nodes []sim.NodeID) {
 	return nodes
 }
 
-// silenced returns faults in which each faulty node falls silent instead, by omissions or as a liar.
-func silenced(faults sim.Schedule, by kinds.Kind) (edited sim.Schedule) {
+// silenced returns faults in which each faulty node falls silent instead: by omissions, behind a partition, or as a liar.
+func (s *survey) silenced(faults sim.Schedule, by kinds.Kind) (edited sim.Schedule) {
 	var silent []sim.NodeID
 	for _, e := range faults {
 		id, isFaulty := faultyNode(e.Action)
@@ -216,6 +235,8 @@ func silenced(faults sim.Schedule, by kinds.Kind) (edited sim.Schedule) {
 		case !isFaulty:
 		case slices.Contains(silent, id):
 			continue
+		case by == kinds.Partitions:
+			e.Action = sim.Cut{Name: name, From: []sim.NodeID{id}, To: s.nodesExcept(id)}
 		case by == kinds.Lies:
 			e.Action = sim.Lie{Name: name, Node: id, How: silentLiar}
 		default:
@@ -225,6 +246,15 @@ func silenced(faults sim.Schedule, by kinds.Kind) (edited sim.Schedule) {
 		edited = append(edited, e)
 	}
 	return edited
+}
+
+func (s *survey) nodesExcept(id sim.NodeID) (others []sim.NodeID) {
+	for other := range sim.NodeID(s.cfg.Nodes) {
+		if other != id {
+			others = append(others, other)
+		}
+	}
+	return others
 }
 
 // included returns the same faults as a run of a stronger model, in which a faulty node may also crash or omit messages. Under

@@ -90,7 +90,11 @@ func afterCrashStop(t *testing.T, cfg sim.Config, maxDown int) *survey {
 
 func TestToleratesCarriesAFailureToStrongerModels(t *testing.T) {
 	s := afterCrashStop(t, needyConfig(3), 1)
-	for kind, fault := range map[kinds.Kind]string{kinds.Omissions: "begins to lose its messages", kinds.Lies: "begins to lie"} {
+	for kind, fault := range map[kinds.Kind]string{
+		kinds.Partitions: "partition",
+		kinds.Omissions:  "begins to lose its messages",
+		kinds.Lies:       "begins to lie",
+	} {
 		row := s.table.Rows[kind]
 		require.Equal(t, cellOK, row.Liveness.Verdict, "it still recovers")
 		require.Equal(t, cellFails, row.Lasting.Verdict)
@@ -115,8 +119,9 @@ func TestToleratesSaysWhenAPropertyExcusesOnlyLiars(t *testing.T) {
 	}}}
 	s := afterCrashStop(t, cfg, 1)
 	require.Equal(t, cellFails, s.table.Rows[kinds.Omissions].Safety.Verdict, "a node that may omit messages may crash too")
+	require.Contains(t, s.table.Rows[kinds.Omissions].Safety.Summary, "omissions include crash-stop")
 	require.Equal(t, cellOK, s.table.Rows[kinds.Lies].Safety.Verdict)
-	require.Contains(t, strings.Join(s.table.Notes, " "), `"n0 is up" under omissions passes under lies`)
+	require.Contains(t, strings.Join(s.table.Notes, " "), `"n0 is up" under omissions was not reproduced under lies`)
 }
 
 func TestToleratesDoubtsWhatIsNotClaimed(t *testing.T) {

@@ -84,8 +84,8 @@ const (
 )
 
 // Legend explains the words of a table with several subjects.
-const Legend = "live: makes progress after the faults, and while a minority stays cut off, down, omitting or lying. " +
-	"ONLY RECOVERS: makes progress after the faults, but not while they last."
+const Legend = "live: makes progress after the faults; under partitions, crash-stop, omissions and lies, also while a minority stays faulty. " +
+	"ONLY RECOVERS: makes progress after the faults, but not while they last. recovers: progress while they last is undecided."
 
 // Table returns the table of a single subject, or the verdicts of several side by side.
 func (r *Results) Table() *report.Grid {

@@ -17,7 +17,7 @@ func Model(a declare.Assumptions) *adversary.Model {
 	for _, k := range kinds.All() {
 		switch row := k.Row(); {
 		case row.Assumption != nil:
-			*row.Assumption(m) = Names(a, k)
+			*row.Assumption.In(m) = Names(a, k)
 		case row.ExcludedBy != 0 && !Names(a, k):
 			m.Also |= row.Also
 		}
@@ -61,7 +61,7 @@ func Excluded(a declare.Assumptions) kinds.List {
 		case Names(a, k), k == kinds.CrashRecovery && m.NoCrashes:
 			return true
 		case row.Assumption != nil:
-			return *row.Assumption(m)
+			return *row.Assumption.In(m)
 		default:
 			return row.ExcludedBy != 0 && !m.Also.Has(row.Also)
 		}

@@ -42,7 +42,7 @@ type Row struct {
 	ExcludedBy uint // any of these declare.Failures; a declared bound can exclude a kind too
 
 	// A hunt either has the fault unless an assumption is set, or has it on request. Bounds govern Late and Drift.
-	Assumption func(*adversary.Model) *bool
+	Assumption *Assumption
 	Request    string           // the name of the constant for HuntOptions.Also
 	Also       adversary.Faults // its value, or the exception to Model.ReliableLinks
 
@@ -72,12 +72,20 @@ var table = [count]Row{
 	Lies:         {Name: "lies", ExcludedBy: hunted.Lies, Request: "Lies", Also: adversary.Lies, Includes: Omissions, CanLast: true},
 }
 
-func reliableLinks(m *adversary.Model) *bool { return &m.ReliableLinks }
-func noDuplicates(m *adversary.Model) *bool  { return &m.NoDuplicates }
-func fifoLinks(m *adversary.Model) *bool     { return &m.FIFOLinks }
-func noCrashes(m *adversary.Model) *bool     { return &m.NoCrashes }
-func noRestarts(m *adversary.Model) *bool    { return &m.NoRestarts }
-func boundedClocks(m *adversary.Model) *bool { return &m.BoundedClocks }
+// An Assumption is a Boolean field of simtest.HuntOptions that rules out a fault.
+type Assumption struct {
+	Option string
+	In     func(*adversary.Model) *bool
+}
+
+var (
+	reliableLinks = &Assumption{"ReliableLinks", func(m *adversary.Model) *bool { return &m.ReliableLinks }}
+	noDuplicates  = &Assumption{"NoDuplicates", func(m *adversary.Model) *bool { return &m.NoDuplicates }}
+	fifoLinks     = &Assumption{"FIFOLinks", func(m *adversary.Model) *bool { return &m.FIFOLinks }}
+	noCrashes     = &Assumption{"NoCrashes", func(m *adversary.Model) *bool { return &m.NoCrashes }}
+	noRestarts    = &Assumption{"NoRestarts", func(m *adversary.Model) *bool { return &m.NoRestarts }}
+	boundedClocks = &Assumption{"BoundedClocks", func(m *adversary.Model) *bool { return &m.BoundedClocks }}
+)
 
 // Row returns the kind's row of the table.
 func (k Kind) Row() Row { return table[k] }
