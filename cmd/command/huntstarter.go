@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,7 +18,9 @@ func addAlsoFlag(cmd *cobra.Command, also *[]string) {
 
 // getsFaults reports whether a hunt chooses the faults for an argument. A file never gets any, even if it is a copy of a starter.
 func (c *command) getsFaults(arg string, s *scenario.Scenario) bool {
-	isName := arg == s.Name && (!declares(arg) || c.protocol != "")
+	info, err := os.Stat(arg)
+	isFile := declares(arg) || err == nil && info.Mode().IsRegular()
+	isName := arg == s.Name && (!isFile || c.protocol != "")
 	return isName && isStarter(s) && starterhunt.Applies(s)
 }
 

@@ -138,9 +138,8 @@ func (w *writer) addMessageFaults() {
 	}
 	w.addKey(kinds.Late, "network.reorder", fmt.Sprintf(`{share: 4%%, by: "uniform(%s, %s)"}`, w.part(2500), w.part(200)))
 	if w.wants(kinds.Reordered, "network.fifo") {
-		w.set("network.fifo=false")
-		w.added = append(w.added, kinds.Reordered)
-	} else {
+		w.addKey(kinds.Reordered, "network.fifo", "false")
+	} else if w.starter.Document().Given("network.fifo") == nil {
 		w.set("network.fifo=true")
 	}
 	if w.starter.NodeCount() > 1 {
