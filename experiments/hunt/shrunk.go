@@ -41,6 +41,7 @@ type rest struct {
 	seed          uint64 // the seed under which the hunt reported the run
 	settings      []string
 	edited        *search.Run // nil if only faults were shrunk
+	isFinished    bool        // see search.Minimized
 	verdict       result.Verdict
 	messageFaults []messageFault
 	evidence      []search.Clue
@@ -76,7 +77,7 @@ func (s Size) Lines() int { return s.Faults + s.Mishaps }
 func newShrunk(o *scenario.Outcome, m *search.Minimized, f Failure, faultsOnly bool) *Shrunk {
 	r := m.Reduction()
 	s := &Shrunk{Outcome: o, Check: f.First.Name, Of: r.Before.Faults, Left: r.After.Faults, Runs: m.Runs, Most: m.Budget}
-	s.rest = &rest{seed: f.Seed, verdict: f.First}
+	s.rest = &rest{seed: f.Seed, verdict: f.First, isFinished: m.IsFinished}
 	s.rest.timeline = sync.OnceValue(s.timeline)
 	if faultsOnly {
 		if m.Best.Trial.Settings != nil {
@@ -303,7 +304,7 @@ func (s *Shrunk) ResultFiles() ([]result.File, error) {
 // timeline tells the minimized run of a protocol.
 func (s *Shrunk) timeline() []string {
 	run := timelineOf(s.Outcome, s.Check)
-	run.Minimized = s.Most > 1
+	run.Minimized = s.rest.isFinished
 	run.More = s.overtakingLines()
 	run.Unlisted = len(s.rest.messageFaults) - len(s.listedMessageFaults())
 	for _, m := range s.listedMessageFaults() {

@@ -54,7 +54,8 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	if curve.Step > 0 {
 		event := firsts[curve.Odds[curve.Step].Moment]
 		w.Event = describeMoment(o, event)
-		if o.Trace.Events[event].Kind != sim.Timeout { // a timer is critical only for the random numbers that follow it
+		// A protocol's timer is critical only for the random numbers that follow it.
+		if !s.hasSteps() || o.Trace.Events[event].Kind != sim.Timeout {
 			s.rest.critical = timeline.Wrap(o.Plan.Named(curve.Decisive(w.Event, o.FellAt())))
 		}
 	}

@@ -26,6 +26,7 @@ type Limits struct {
 type Minimized struct {
 	First, Best  Run // the run before and after
 	Runs, Budget int
+	IsFinished   bool // neither the context nor the budget has ended minimizing
 }
 
 // ErrNotReproduced means that a failure does not occur once its faults are a fixed list. A fault that reacts to the run
@@ -44,7 +45,9 @@ func (s *Search) Minimize(ctx context.Context, t Trial, symptom string, l Limits
 	}
 	first := Run{t, m.outcome}
 	m.keep = l.Keep
-	result := func() *Minimized { return &Minimized{first, Run{m.best, m.outcome}, m.runs, budget} }
+	result := func() *Minimized {
+		return &Minimized{First: first, Best: Run{m.best, m.outcome}, Runs: m.runs, Budget: budget}
+	}
 	if l.Progress != nil {
 		reported := 0
 		m.report = func() {
@@ -69,10 +72,12 @@ func (s *Search) Minimize(ctx context.Context, t Trial, symptom string, l Limits
 	if m.err != nil {
 		return nil, m.err
 	}
-	if err := s.Confirm(ctx, result().Best); err != nil && ctx.Err() == nil {
+	final := result()
+	final.IsFinished = m.spent < budget
+	if err := s.Confirm(ctx, final.Best); err != nil && ctx.Err() == nil {
 		return nil, err
 	}
-	return result(), nil
+	return final, nil
 }
 
 // shortSummary is the length, in lines, at which a failure summary is short enough that minimizing stops retrying with

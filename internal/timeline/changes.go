@@ -57,6 +57,8 @@ func compare(at place, before, after variable) []change {
 	switch {
 	case before.shape == hidden || after.shape == hidden || before.equals(after):
 		return nil
+	case before.isSet && after.isSet && (before.shape == list) != (after.shape == list):
+		return []change{{place: at, how: "=" + short(after.String())}} // bytes are a scalar only while they are printable
 	case before.shape == list || after.shape == list:
 		return compareLists(at, before, after)
 	case after.shape == absent:

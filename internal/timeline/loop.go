@@ -117,7 +117,7 @@ func (r *Run) loopLines(l loop, usual habits) []string {
 	for _, h := range kinds[:min(len(kinds), mostKinds)] {
 		text := r.stepText(h, usual)
 		if h.sends == nil && !h.changesState() && len(h.ticks) == 0 {
-			text += ", and does nothing"
+			text += ": no visible change" // snapshots leave some variables out
 		}
 		if count := alike[h.pattern]; count > 1 {
 			text += fmt.Sprintf(" (×%d)", count)

@@ -112,7 +112,7 @@ func (r *Run) stepLines(all []*handler, most int, usual habits) []string {
 	lines := []string{"steps:"}
 	for _, h := range chosen {
 		text := r.stepText(h, usual)
-		if h.marked && r.Panicked {
+		if r.Panicked && h == r.failing(all) {
 			text += ", and panics"
 		}
 		lines = append(lines, format(search.Line{At: h.Time, Text: text}, h.marked)...)

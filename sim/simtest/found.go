@@ -200,7 +200,7 @@ func (s *swarm) timeline(f *finding) string {
 		Trace:     recorded,
 		Watcher:   watcher,
 		Faults:    a.faults,
-		Minimized: f.IsSaved || f.Runs > 0 && !f.CutShort,
+		Minimized: f.IsSaved || f.IsFinished,
 		Failure:   a.headline(),
 		Panicked:  a.res.Verdict == sim.Panicked,
 		Stalled:   a.res.Verdict == sim.Liveness,

@@ -179,7 +179,7 @@ func TestHuntRespectsEachAssumption(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			report := quickHunt(counters(c.property), c.without)
-			require.Contains(t, capture(t, report, `this run passes with (?s:(.*))replay:`), c.name)
+			require.Contains(t, capture(t, report, `this run passes with (.*(?:\n {6,}.*)*)`), c.name)
 			require.Empty(t, quickHunt(counters(c.property), c.with))
 		})
 	}
