@@ -37,7 +37,7 @@ func (n *account) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
 	switch m := m.(type) {
 	case Deposit:
 		n.Balance++ // the bug: a retry is applied again
-		env.Send(from, Ack{m.ID})
+		env.Send(from, Ack(m))
 	case Ack:
 		n.Acked = true
 	}

@@ -63,8 +63,9 @@ func (b *builder) checkPins(ctx context.Context, packages []listedPackage) (hasP
 		}
 	}
 	if len(stale) > 0 {
-		return true, fmt.Errorf("the pins are stale: %s now builds with other code for %s\n    to update them, run this in %s: lightcone new --library .",
-			host, strings.Join(slices.Sorted(maps.Keys(stale)), ", "), own.Dir)
+		const update = "lightcone new --library ."
+		return true, fmt.Errorf("the pins are stale: %s now builds with other code for %s\n    to update them, run this in %s: %s",
+			host, strings.Join(slices.Sorted(maps.Keys(stale)), ", "), own.Dir, update)
 	}
 	return true, nil
 }
