@@ -168,13 +168,9 @@ func (s *survey) imitate(v inversion) error {
 	t := failed.Trial
 	t.Settings = &style
 	t.Edited = true
-	t.Until = max(failed.Outcome.End, 1)
-	imitations := []sim.Schedule{s.silenced(faults, v.stronger)}
-	if v.stronger.Row().Includes != kinds.None {
-		imitations = append(imitations, included(faults, v.stronger))
-	}
-	for i := range imitations {
-		t.Faults = imitations[i]
+	for _, imitation := range s.imitations(v, faults) {
+		t.Faults = imitation.faults
+		t.Until = max(failed.Outcome.End, lastTime(t.Faults)+1)
 		outcome, err := described{h.swarm}.Run(context.Background(), t)
 		if err != nil {
 			return err
@@ -186,9 +182,7 @@ func (s *survey) imitate(v inversion) error {
 		found := &driver.Finding{Seed: t.Seed, Run: search.Run{Trial: t, Outcome: outcome}}
 		err = r.recordFinding(h, found, cell.Runs+1)
 		*cell = *result
-		if i > 0 {
-			cell.Summary += fmt.Sprintf("this run counts because %v include %v\n", v.stronger, v.weaker)
-		}
+		cell.Summary += imitation.remark
 		return err
 	}
 	return nil
@@ -225,24 +219,61 @@ func faultyNodes(faults sim.Schedule) (nodes []sim.NodeID) {
 	return nodes
 }
 
-// silenced returns faults in which each faulty node falls silent instead: by omissions, behind a partition, or as a liar.
-func (s *survey) silenced(faults sim.Schedule, by kinds.Kind) (edited sim.Schedule) {
-	var silent []sim.NodeID
-	for _, e := range faults {
-		id, isFaulty := faultyNode(e.Action)
-		name := "silence-" + id.String()
-		switch {
-		case !isFaulty:
-		case slices.Contains(silent, id):
-			continue
-		case by == kinds.Partitions:
-			e.Action = sim.Cut{Name: name, From: []sim.NodeID{id}, To: s.nodesExcept(id)}
-		case by == kinds.Lies:
-			e.Action = sim.Lie{Name: name, Node: id, How: silentLiar}
-		default:
-			e.Action = sim.OmitSends{Name: name, Node: id, P: 1}
+// An imitation is the faults of a failing run, in the terms of a stronger failure model.
+type imitation struct {
+	faults sim.Schedule
+	remark string // a line for the summary, or ""
+}
+
+// imitations returns the imitations of some faults, in the order in which to try them.
+func (s *survey) imitations(v inversion, faults sim.Schedule) []imitation {
+	if v.stronger == kinds.Partitions {
+		return []imitation{{faults: s.cutOff(faults)}}
+	}
+	silenced := replaced(faults, func(name string, id sim.NodeID) sim.Action {
+		if v.stronger == kinds.Lies {
+			return sim.Lie{Name: name, Node: id, How: silentLiar}
 		}
-		silent = append(silent, id)
+		return sim.OmitSends{Name: name, Node: id, P: 1}
+	})
+	return []imitation{
+		{faults: silenced},
+		{faults: included(faults, v.stronger), remark: fmt.Sprintf("this run counts because %v include %v\n", v.stronger, v.weaker)},
+	}
+}
+
+// cutOff returns faults in which a partition cuts off each faulty node. The node first only stops receiving, since a crash
+// spares the messages that it has already sent.
+func (s *survey) cutOff(faults sim.Schedule) sim.Schedule {
+	edited := replaced(faults, func(name string, id sim.NodeID) sim.Action {
+		return sim.Cut{Name: name, From: s.nodesExcept(id), To: []sim.NodeID{id}, OneWay: true}
+	})
+	delivered := lastTime(faults) + sim.Time(s.options.MaxDelay)
+	for _, id := range faultyNodes(faults) {
+		cut := sim.Cut{Name: "cut-" + id.String(), From: []sim.NodeID{id}, To: s.nodesExcept(id)}
+		edited = append(edited, sim.At{Time: delivered, Action: cut})
+	}
+	return edited
+}
+
+func lastTime(faults sim.Schedule) (last sim.Time) {
+	for _, e := range faults {
+		last = max(last, e.Time)
+	}
+	return last
+}
+
+// replaced returns faults in which one other action replaces the crashes and omissions of each faulty node.
+func replaced(faults sim.Schedule, other func(name string, id sim.NodeID) sim.Action) (edited sim.Schedule) {
+	var done []sim.NodeID
+	for _, e := range faults {
+		if id, isFaulty := faultyNode(e.Action); isFaulty {
+			if slices.Contains(done, id) {
+				continue
+			}
+			done = append(done, id)
+			e.Action = other("silence-"+id.String(), id)
+		}
 		edited = append(edited, e)
 	}
 	return edited
