@@ -71,7 +71,8 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 // rare lists the packages in which a run spends little time. They are compiled without inlining to make the engines
 // smaller.
 var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net", "regexp", "github.com/goccy", "github.com/invopop", "google.golang.org/protobuf",
-	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/models/sheet"}
+	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/models/sheet",
+	"lightcone/internal/caveats", "lightcone/internal/prose", "lightcone/internal/search", "lightcone/internal/timeline"}
 
 func compile(dir, out string, args []string) ([]byte, error) {
 	build := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", out}
