@@ -57,20 +57,28 @@ func validateProbabilities(field string, all ...float64) error {
 
 // Network returns a network that adds noise to a base network, within the guard's model and until its faults end. If
 // base is nil, latencies are uniform around n.Latency. [Guard.Prepare] bounds the delays, and makes the links FIFO.
-func (g *Guard) Network(n Noise, base sim.Network) sim.Network { return &noisy{n, base, g} }
+func (g *Guard) Network(n Noise, base sim.Network) sim.Network {
+	return &noisy{Noise: n, base: base, guard: g}
+}
 
 type noisy struct {
 	Noise
-	base  sim.Network
-	guard *Guard
+	base    sim.Network
+	guard   *Guard
+	isProbe bool // its messages are not part of the run
 }
 
-func (n *noisy) CloneNetwork() sim.Network { return &noisy{n.Noise, Clone(n.base), n.guard} }
+func (n *noisy) CloneNetwork() sim.Network {
+	c := *n
+	c.base = Clone(n.base)
+	return &c
+}
 
-// WithoutNoise returns a network from [Guard.Network] without its noise, and any other network as it is.
+// WithoutNoise returns a network from [Guard.Network] without its noise, and any other network as it is. Routing a
+// message through the result does not affect the guard.
 func WithoutNoise(n sim.Network) sim.Network {
 	if own, ok := n.(*noisy); ok {
-		return own.guard.Network(Noise{Latency: own.Latency, Delay: own.Delay}, own.base)
+		return &noisy{Noise: Noise{Latency: own.Latency, Delay: own.Delay}, base: own.base, guard: own.guard, isProbe: true}
 	}
 	return n
 }
@@ -94,6 +102,9 @@ func (n *noisy) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 			arrival := time.Duration(p.Now.Add(dst[i].Delay))
 			dst[i].Delay += (n.Grid - arrival%n.Grid) % n.Grid
 		}
+	}
+	if n.isProbe {
+		return dst
 	}
 	for i := first; i < len(dst); i++ {
 		n.guard.lastArrival = max(n.guard.lastArrival, p.Now.Add(dst[i].Delay))
