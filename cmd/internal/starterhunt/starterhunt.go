@@ -30,8 +30,12 @@ func Requests() []string {
 // Applies reports whether a starter runs event handlers, and leaves the choice of faults to the hunt. Further faults could
 // take a run with the user's own outside the protocol's assumptions.
 func Applies(starter *scenario.Scenario) bool {
-	choosesFaults := func(set string) bool { return strings.HasPrefix(set, "faults") || strings.HasPrefix(set, "domains") }
-	return starter.System() == nil && starter.Duration > 0 && !slices.ContainsFunc(starter.Set(), choosesFaults)
+	return starter.System() == nil && starter.Duration > 0 && !overrides(starter.Set(), "faults") && !overrides(starter.Set(), "domains")
+}
+
+// overrides reports whether one of some overrides begins with a key.
+func overrides(sets []string, key string) bool {
+	return slices.ContainsFunc(sets, func(set string) bool { return strings.HasPrefix(set, key) })
 }
 
 // Of returns the hunt of a starter, and its kinds of faults. also has some of [Requests]. The starter's overrides still apply.
@@ -226,8 +230,7 @@ func (w *writer) hasTokens() bool { return w.starter.Clients.Tokens }
 // addClients replaces clients that measure a store with ones that contend for a few keys.
 func (w *writer) addClients() {
 	p := w.starter.Declaration()
-	setsClients := func(set string) bool { return strings.HasPrefix(set, "clients") }
-	if w.starter.Clients == nil || slices.ContainsFunc(p.Starter.Set, setsClients) {
+	if w.starter.Clients == nil || overrides(p.Starter.Set, "clients") {
 		return
 	}
 	timeout := time.Duration(w.starter.Clients.Timeout)
@@ -243,7 +246,7 @@ func (w *writer) addClients() {
 		return slices.Contains(p.Refuses, operation)
 	})
 	workload := fmt.Sprintf(`{think: "exponential(mean=%s)", keys: {count: 3}, mix: {%s}}`, amount.Short(timeout/5), strings.Join(mix, ", "))
-	if slices.ContainsFunc(w.starter.Set(), func(set string) bool { return strings.HasPrefix(set, "clients.workload") }) {
+	if overrides(w.starter.Set(), "clients.workload") {
 		workload = w.starter.Document().Given("clients.workload").Typable() // the override may fit only the starter's open loop
 	}
 	w.set("clients={%s, workload: %s}", keys, workload)
