@@ -90,7 +90,9 @@ type (
 )
 
 func (v *voter) Init(env *sim.Env) {
-	v.promised, v.accepted, v.log = &ballot{1}, &ballot{2}, make([]int, 7)
+	v.promised = &ballot{1}
+	v.accepted = &ballot{2}
+	v.log = make([]int, 7)
 	env.Send(0, 0)
 }
 func (v *voter) Timeout(*sim.Env, any) {}
