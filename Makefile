@@ -170,7 +170,7 @@ tutorial: ### follow the pages that build Go modules: the testing tutorial, ligh
 	go test -count=1 -vet=off -timeout 30m ./notebooks/solutions/election ./notebooks/solutions/replication -modules
 
 mutants: ### grade every mutant of the Raft labs' solutions, and four correct answers to each lab with 1,000 seeds (eight CPU minutes)
-	go test -count=1 -vet=off -timeout 60m -run 'Mutants|OtherDesigns' ./notebooks/solutions/election ./notebooks/solutions/replication -modules -mutants . -seeds 1000
+	go test -count=1 -vet=off -timeout 60m -run 'Mutants|OtherDesigns|Plausible' ./notebooks/solutions/election ./notebooks/solutions/replication ./notebooks/solutions/once -modules -mutants . -ranges 10
 
 corpus: ### lightcone test on twenty correct tests and twenty planted bugs with thousands of seeds, and with -race (needs Linux and a C compiler)
 	go test -count=1 -timeout 60m -run GoTest ./cmd/command -corpus

@@ -13,7 +13,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 SOLUTIONS = HERE / "solutions" / "once"
 SOLVED = (SOLUTIONS / "once.go").read_text()
 README = (HERE / "once" / "README.md").read_text()
-CORRECT = {"solved": SOLVED} | {file.name.removesuffix(".go.txt"): file.read_text() for file in SOLUTIONS.glob("testdata/*.go.txt")}
+CORRECT = {"solved": SOLVED} | {file.name.removesuffix(".go.txt"): file.read_text()
+                                for file in SOLUTIONS.glob("testdata/correct/*.go.txt")}
 
 
 def edit(text, *pairs):
@@ -27,6 +28,8 @@ PERSIST, RESPOND = 'env.Persist("state", s.state)', "env.Send(from, s.state.Late
 RECALL, IS_NEW = "s.state = saved.(state)", "r.Number > s.state.Latest[from].Number"
 TWICE, FOREIGN, STUCK = "no request takes effect twice", "a response belongs to its request", "every request gets a response"
 IN_MEMORY = edit(SOLVED, (PERSIST, ""))
+FORGET = """id, number := sim.NodeID(tag.([2]int)[0]), tag.([2]int)[1]
+if s.state.Latest[id].Number == number { s.state.Latest = maps.Clone(s.state.Latest); delete(s.state.Latest, id) }"""
 FIELD = "\twaiting bool\n"
 
 # Each wrong answer has the number of stages that it passes, and what the first stage that it fails must say.
@@ -37,7 +40,7 @@ WRONG = {
     "global": (edit(IN_MEMORY, ("\tstate state\n", "\t*shared\n"), ("s.state.Latest = map[sim.NodeID]response{}",
                     "s.shared = &disk; if env.Incarnation() == 0 { s.state = state{Latest: map[sim.NodeID]response{}} }"))
                + "type shared struct{ state state }\nvar disk shared\n", 0, "package variable disk"),
-    "waits-out-the-faults": (edit(SOLVED, ("\tc.send(env)\n}\n\nfunc", '\tenv.After(41*time.Second, "start")\n}\n\nfunc')), 0,
+    "waits-out-the-faults": (edit(SOLVED, ("\tc.send(env)\n}\n\nfunc", '\tenv.After(56*time.Second, "start")\n}\n\nfunc')), 0,
                              "before the faults end"),
     "never-retries": ((SOLUTIONS / "_wrong" / "never-retries.go").read_text(), 1, STUCK),
     "gives-up": (edit(SOLVED, (FIELD, FIELD + "tries int\n"), ("c.waiting = true", "c.waiting = true; c.tries = 0"),
@@ -48,6 +51,8 @@ WRONG = {
     "any-other-number": (edit(SOLVED, (IS_NEW, IS_NEW.replace(">", "!="))), 2, TWICE),
     "any-response": (edit(SOLVED, (" || r.Number != c.latest.Number", "")), 2, FOREIGN),
     "done-twice": (edit(SOLVED, ("!c.waiting || ", "")), 2, "one response per request"),
+    "forgets": (edit(SOLVED, (PERSIST, f"{PERSIST}; env.After(5*time.Second, [2]int{{int(from), r.Number}})"),
+                     ("tag any) {}", f"tag any) {{ {FORGET} }}")), 2, TWICE),
     "in-memory": (IN_MEMORY, 3, f"{FOREIGN}|only grows"),
     "table-in-memory": (edit(SOLVED, (RECALL, "s.state.Ledger = saved.(state).Ledger")), 3, TWICE),
     "responds-first": (edit(SOLVED, (RESPOND, ""), (PERSIST + "\n\t}", f"{RESPOND}; {PERSIST} }} else {{ {RESPOND} }}")), 3,
@@ -71,8 +76,8 @@ class Once(Instructor):
         self.assertIn("the solution earns 100 points", self.shell("lightcone lab pack course --lab copy --no-gradescope"))
 
     def test_correct_designs(self):
-        self.assertEqual(len(CORRECT), 3)
-        for name, exercises in self.grade(CORRECT, "--seeds 1..1000").items():
+        self.assertEqual(len(CORRECT), 4)
+        for name, exercises in self.grade(CORRECT, "--seeds 1..100").items():
             self.assertEqual([e["points"] for e in exercises], [10, 30, 30, 30], f"{name}: {[e['lines'] for e in exercises]}")
 
     def test_wrong_answers(self):
@@ -81,6 +86,7 @@ class Once(Instructor):
                 _, passes, says = WRONG[name]
                 self.assertEqual([e["passed"] for e in exercises], [stage < passes for stage in range(4)])
                 self.assertRegex(exercises[passes]["lines"][0]["detail"], says)
+        self.assertRegex(self.read("grades/scores.csv"), '"global",.*no exercise passes.*package variable disk')
 
     def test_the_readme(self):
         self.shell("lightcone lab pack course --lab once --no-gradescope")
@@ -89,6 +95,7 @@ class Once(Instructor):
         output = self.shell(go_test + "go test -run Loss", status=1)
         for line in re.search(r"(?s)```text\n(.*?)\n```", README)[1].splitlines():
             self.assertIn(line.strip(), output + "...")
+        self.assertNotRegex(output, r"started \d|responses (gains|len)")  # the test's own variables
         self.write("course/student/notebooks/once/once.go", SOLVED)
         for command in re.findall(r"(?m)^go test.*", README):
             self.assertIn("PASS", self.shell(go_test + command))

@@ -186,6 +186,17 @@ class GoLabs(Instructor):
         self.shell("cd auto && chmod +x source/lightcone && cp source/run_autograder . && bash run_autograder")
         self.assertEqual(json.loads(self.read("auto/results/results.json"))["score"], 100)
 
+    def test_a_hunt_keeps_its_budget(self):
+        """The hand-in fails only in a long run, and those begin at seed 40."""
+        self.shell("lightcone lab new ids --go && rm -r ids/solutions/ids/_wrong")
+        places = {"ids_test": "ids/ids/ids_test.go", "blank": "ids/ids/ids.go", "solution": "ids/solutions/ids/ids.go", "handin": "in/a.go"}
+        for name, place in places.items():
+            self.write(place, (HERE / f"testdata/hunt-in-own-lab/{name}.go.txt").read_text())
+        self.shell("lightcone lab pack course --lab ./ids --no-gradescope")
+        for seeds in "1..20", "1..30":
+            self.shell(f"lightcone lab grade in --course course/teacher/course.json --out grades --seeds {seeds}")
+            self.assertEqual(self.scores("grades"), {"a": "40"})
+
     def test_a_test_without_points(self):
         self.edit("flood/flood/flood_test.go", "// TestLoss is", "// TestLost is")
         self.refused("flood", ["flood/flood/flood_test.go: TestLoss needs its points", "flood/flood/flood_test.go: .* TestLost, but"])

@@ -90,7 +90,8 @@ class Threads(unittest.TestCase):
         self.assertEqual(found, {name: points for name, (_, points) in handins.items()})
         self.assertEqual((rows["untouched"]["points"], rows["solved"]["points"]), ("0", "100"))
         # A wrong answer must fail its tests, and not just fail to compile.
-        self.assertEqual({name for name, row in rows.items() if row["notes"]}, {"norace", "misspelled"} & set(handins))
+        self.assertEqual({name for name, row in rows.items() if row["notes"]},
+                         {name for name, row in rows.items() if row["points"] == "0"})
         self.assertRegex(rows["norace"]["notes"], "^the file is refused: it has a //go:norace directive")
 
         page = (self.root / "grades" / rows["untouched"]["feedback"]).read_text()

@@ -31,11 +31,11 @@ const (
 // obeyed lists the flags that each entry point uses, without their prefix. Every other flag gets a notice, so a new flag
 // cannot be ignored in silence.
 var obeyed = map[Entry][]string{
-	SimtestRun:    {"seed", "runs", "v", "keep", "known", "write-known", "stall"},
-	SimtestHunt:   {"seed", "runs", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
-	SimtestEach:   {"seed", "runs", "v"},
-	HunttestRun:   {"seed", "runs", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
-	HunttestSwarm: {"runs", "keep", "known", "write-known", "stall", "hunt", "repro"},
+	SimtestRun:    {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall"},
+	SimtestHunt:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
+	SimtestEach:   {"seed", "runs", "range", "v"},
+	HunttestRun:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
+	HunttestSwarm: {"runs", "range", "keep", "known", "write-known", "stall", "hunt", "repro"},
 	HunttestBugs:  {"stall"},
 }
 
@@ -92,7 +92,7 @@ func (e Entry) unused(r Request) (texts []string) {
 			texts = append(texts, fmt.Sprintf("%s does not use %s", e, given))
 		case r.Repro != "" && slices.Contains([]string{"seed", "v", "keep", "write-known"}, name):
 			texts = append(texts, fmt.Sprintf("%s does not use %s with a repro", e, given))
-		case r.OneSeed && (name == "runs" || name == "hunt"):
+		case r.OneSeed && (name == "runs" || name == "range" || name == "hunt"):
 			texts = append(texts, fmt.Sprintf("%s does not use %s with a single seed", e, given))
 		}
 	})

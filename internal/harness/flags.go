@@ -23,6 +23,7 @@ const DefaultRuns = 20
 var (
 	seedFlag    = flag.String("sim.seed", "", "run this seed only (LIGHTCONE_SEED)")
 	runsFlag    = flag.String("sim.runs", "", "run seeds 1 to N (LIGHTCONE_RUNS)")
+	rangeFlag   = flag.String("sim.range", "", "use other seeds, from N<<32 + 1 on (LIGHTCONE_RANGE)")
 	verboseFlag = bare("sim.v", "log every event (LIGHTCONE_V)")
 	keepFlag    = bare("sim.keep", "save the first failure in testdata/kept as a regression test (LIGHTCONE_KEEP)")
 
@@ -61,7 +62,8 @@ func (v *bareValue) Set(text string) error {
 type Request struct {
 	Seed    uint64
 	OneSeed bool
-	Runs    int // 0 if not set
+	Runs    int    // 0 if not set
+	Skipped uint64 // the seeds before the first; see -sim.range
 	Verbose bool
 	Keep    bool
 
@@ -100,7 +102,7 @@ func (r Request) Seeds(runs int) search.Seeds {
 	if r.OneSeed {
 		return search.Seeds{First: r.Seed, Last: r.Seed}
 	}
-	return search.Seeds{First: 1, Last: uint64(cmp.Or(r.Runs, runs, DefaultRuns))}
+	return search.Seeds{First: r.Skipped + 1, Last: r.Skipped + uint64(cmp.Or(r.Runs, runs, DefaultRuns))}
 }
 
 // ReadFlags reads the flags and the environment.
@@ -120,7 +122,20 @@ func ReadFlags() (Request, error) {
 	}
 	list, knownErr := known.Open(knownFile, r.WriteKnown)
 	r.Known = list
-	return r, errors.Join(err, knownErr)
+	skipped, rangeErr := parseRange(cmp.Or(*rangeFlag, os.Getenv("LIGHTCONE_RANGE"), "0"))
+	r.Skipped = skipped
+	return r, errors.Join(err, knownErr, rangeErr)
+}
+
+// parseRange returns the number of seeds before a range. A hunt takes a run's place in its rounds from the lower half of the
+// seed, so every range has the same mix of runs.
+func parseRange(text string) (skipped uint64, err error) {
+	const lastRange = 1_000_000 // its seeds are still exact in JavaScript
+	number, err := strconv.ParseUint(text, 10, 64)
+	if err != nil || number > lastRange {
+		return 0, fmt.Errorf("the range of seeds (-sim.range, LIGHTCONE_RANGE) is %q, want an integer from 0 to %d", text, lastRange)
+	}
+	return number << 32, nil
 }
 
 // inPackage resolves a path against the package under test, since a test may change the working directory.

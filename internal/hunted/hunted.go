@@ -22,8 +22,9 @@ const (
 type Run struct {
 	// The hunt sets these.
 	Phase       Phase
-	IsLong      bool // the run is meant for bugs that need a long history
-	IsLastCheck bool // the run is over; see WantsLastCheck
+	IsLong      bool         // the run is meant for bugs that need a long history
+	IsLastCheck bool         // the run is over; see WantsLastCheck
+	Observer    sim.Observer // from a FreshObserver, or nil
 
 	// The properties set these.
 	WantsLastCheck bool             // some property has put off a part of its work
@@ -33,6 +34,13 @@ type Run struct {
 	Goals   []*Goal
 	Caveats []*Caveat
 }
+
+// A FreshObserver in Config.Observers creates an observer on which the properties depend. Each run of a hunt gets its own, so
+// runs can be parallel. The runs that measure liveness without faults have none, so HuntOptions.Settle must be set.
+type FreshObserver func() sim.Observer
+
+// Observe implements sim.Observer. Outside a hunt, a FreshObserver does nothing.
+func (FreshObserver) Observe(*sim.Event) {}
 
 // A Goal is something that must happen before a property has anything to check. A hunt is undecided if it happens in no run.
 type Goal struct {

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 import labs
 
 from . import machine, simulator
-from .checker import printable
+from .checker import BUDGET, printable
 from .identity import Identity
 from .outputs import Result
 from .session import OUTPUT_BYTES, Limits
@@ -173,7 +173,13 @@ class GoLab:
 
     def _test(self, work: pathlib.Path, stage: Stage, seconds: float) -> tuple[int, str]:
         """Run a stage, and return what _run does."""
-        return self._run(work, ["./lab.test", f"-test.run=^{stage.test}$"], seconds, runs=self.runs)
+        command = ["./lab.test", f"-test.run=^{stage.test}$"]
+        # A number of seeds replaces the test's own budget, which may be larger. So the stage first runs as under plain go test.
+        whole_exercise = self.limits.seconds * BUDGET
+        code, output = self._run(work, command, whole_exercise)
+        if code or self.runs == self.FEWEST_RUNS:
+            return code, output
+        return self._run(work, command, max(seconds, whole_exercise), runs=self.runs)
 
     def _check(self, work: pathlib.Path, number: int, stage: Stage) -> labs.Report:
         try:
@@ -186,7 +192,7 @@ class GoLab:
         elif "out of memory" in output or "cannot allocate memory" in output:
             output = f"the test exceeded the memory limit of {self.limits.megabytes} MB"
         lines = [printable(line) for line in output.splitlines() if not LEFT_OUT.match(line)]
-        report.always(f"{stage.test} must pass with {self.runs} seeds", code == 0, detail="\n".join(lines)[:SHOWN])
+        report.always(f"{stage.test} must pass with {self.runs} seeds or more", code == 0, detail="\n".join(lines)[:SHOWN])
         if code == 0:
             report.sometimes(self.REACHED, True)
         elif image := next(work.glob(f"tmp/**/{stage.test}/*.svg"), None):

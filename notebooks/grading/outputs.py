@@ -67,8 +67,18 @@ def scores(results: list[Result]) -> str:
         points = [None if r["points"] is None else e["points"] for e in r["exercises"]]
         points += [None] * (len(exercises) - len(points))
         rows.append([r["student"]["name"], r["student"]["id"], r["points"], r["of"], *points,
-                     r["notebook"], r["feedback"], "; ".join(r["notes"]), r["checked_as"]])
+                     r["notebook"], r["feedback"], "; ".join(r["notes"] + _why_zero(r)), r["checked_as"]])
     return _table(rows)
+
+
+def _why_zero(result: Result) -> list[str]:
+    """Return a note with the first failure of a hand-in that was tested, and has no points."""
+    failures = (line for entry in result["exercises"] for line in entry["lines"] if not line["held"])
+    first = next(failures, None)
+    if result["points"] != 0 or first is None:
+        return []
+    detail = next((row.strip() for row in first["detail"].splitlines() if not row.startswith("--- FAIL")), "")
+    return [f"no exercise passes; not met: {first['property']}" + (f" ({detail[:300]})" if detail else "")]
 
 
 def rescaled(results: list[Result]) -> list[Result]:

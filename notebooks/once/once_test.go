@@ -1,15 +1,13 @@
 package once_test
 
 import (
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"testing"
 	"time"
 
 	"lightcone/models/dist"
 	"lightcone/models/fault"
 	"lightcone/models/network"
+	"lightcone/notebooks/checks/judge"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
 )
@@ -27,6 +25,7 @@ func TestLoss(t *testing.T) {
 // TestDuplicates is worth 30 points: old and duplicated messages do no harm.
 func TestDuplicates(t *testing.T) {
 	run(t, lossy(disorderly()), partitions())
+	hunt(t, simtest.HuntOptions{NoCrashes: true})
 }
 
 // TestRestarts is worth 30 points: the server may crash at any step.
@@ -35,11 +34,13 @@ func TestRestarts(t *testing.T) {
 	betweenHandlers := fault.Renewal{Kind: fault.Crash, Nodes: onlyServer, Up: millis(500, 3000), Down: millis(10, 200)}
 	inAHandler := fault.Renewal{Kind: fault.Midway, Nodes: onlyServer, Up: millis(50, 400), Down: millis(100, 400), Effects: 4}
 	run(t, lossy(disorderly()), partitions(), betweenHandlers, inAHandler)
+	hunt(t, simtest.HuntOptions{})
 }
 
 const (
-	healed   = sim.Time(40 * time.Second) // when faults end
-	deadline = sim.Time(10 * time.Minute) // leaves time for a client that has backed off for long
+	longPause = 15 * time.Second           // lets the oldest duplicates reach a server that has no newer request
+	healed    = sim.Time(55 * time.Second) // when faults end
+	deadline  = sim.Time(10 * time.Minute) // leaves time for a client that has backed off for long
 )
 
 func millis(from, to float64) dist.Dist { return dist.Uniform{Lo: from * 1e6, Hi: to * 1e6} }
@@ -70,44 +71,44 @@ func (n star) Route(dst []sim.Copy, p *sim.Packet, r *sim.Rand) []sim.Copy {
 	return n.faulty.Route(dst, p, r)
 }
 
-// run runs the server and the clients with many seeds.
-func run(t *testing.T, net sim.Network, faults ...fault.Law) {
-	t.Helper()
-	refuseGlobals(t)
-	cfg := sim.Config{
+// config returns the server and the clients. Each user pauses before its last request.
+func config(net sim.Network, pause time.Duration) sim.Config {
+	return sim.Config{
 		Nodes:      1 + clients,
 		Servers:    1,
-		New:        newNode,
+		New:        func(id sim.NodeID) sim.Process { return newNode(id, pause) },
 		Network:    star{net},
 		Until:      deadline,
 		Limits:     sim.Limits{Events: 200_000}, // stops a solution that floods the network
 		Properties: properties(),
 	}
+}
+
+// run runs the server and the clients with many seeds.
+func run(t *testing.T, net sim.Network, faults ...fault.Law) {
+	t.Helper()
+	judge.RefuseSharedVariables(t, "once.go")
+	cfg := config(net, longPause)
 	if len(faults) > 0 {
 		cfg.Faults = []sim.Fault{fault.Model{Laws: faults, Until: healed}}
 	}
 	simtest.Run(t, cfg, simtest.Options{})
 }
 
-// refuseGlobals fails the test if once.go has a package variable. All nodes would share it, and it would survive a crash.
-func refuseGlobals(t *testing.T) {
+// hunt lets the simulator choose the faults, if the seeds of run have passed.
+func hunt(t *testing.T, o simtest.HuntOptions) {
 	t.Helper()
-	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, "once.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
+	if t.Failed() {
+		return
 	}
-	for _, declaration := range file.Decls {
-		d, ok := declaration.(*ast.GenDecl)
-		if !ok || d.Tok != token.VAR {
-			continue
-		}
-		for _, spec := range d.Specs {
-			for _, name := range spec.(*ast.ValueSpec).Names {
-				if name.Name != "_" {
-					t.Fatalf("%v: all nodes would share the package variable %s; make it a constant or a field", files.Position(name.Pos()), name)
-				}
-			}
-		}
-	}
+	cfg := config(network.Latency{Law: millis(5, 60)}, 0)
+	cfg.Until = sim.Time(10 * time.Second)
+	o.BoundedClocks = true
+	// The network becomes timely within 20 times the time scale, so no message is more than ten seconds late.
+	o.Stabilizes = true
+	o.MaxDelay = 60 * time.Millisecond
+	o.TimeScale = 490 * time.Millisecond
+	o.Settle = time.Duration(deadline)
+	o.Events = 300_000
+	simtest.Hunt(t, cfg, o)
 }

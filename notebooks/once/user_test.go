@@ -22,21 +22,26 @@ const (
 // user makes requests through a Client, one at a time. All of a user's items are equal, as two payments may be, so an
 // item does not identify its request.
 type user struct {
+	client   once.Client
+	progress `summary:"-"` // a failure summary shows only the student's variables
+}
+
+type progress struct {
 	id        sim.NodeID
 	item      string
-	client    once.Client
-	started   int      // requests
-	responses []string // ledgers
+	pause     time.Duration // before the last request
+	started   int           // requests
+	responses []string      // ledgers
 }
 
 // nextRequest is the tag of the user's own timer.
 type nextRequest struct{}
 
-func newNode(id sim.NodeID) sim.Process {
+func newNode(id sim.NodeID, pause time.Duration) sim.Process {
 	if id == server {
 		return &once.Server{}
 	}
-	return &user{id: id, item: string(rune('a' + id - 1))}
+	return &user{progress: progress{id: id, item: string(rune('a' + id - 1)), pause: pause}}
 }
 
 func (u *user) Init(env *sim.Env) {
@@ -45,7 +50,11 @@ func (u *user) Init(env *sim.Env) {
 }
 
 func (u *user) think(env *sim.Env) {
-	env.After(env.Rand().Duration(0, 300*time.Millisecond), nextRequest{})
+	wait := env.Rand().Duration(0, 300*time.Millisecond)
+	if u.started == requests-1 {
+		wait += u.pause
+	}
+	env.After(wait, nextRequest{})
 }
 
 func (u *user) done(env *sim.Env, ledger string) {

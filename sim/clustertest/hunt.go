@@ -66,7 +66,7 @@ type hunted struct {
 // hunt searches for failures for some time, and reports one of each group.
 func (s *suite) hunt(budget time.Duration) error {
 	s.t.Helper()
-	seeds := search.Seeds{First: 1, Last: math.MaxUint64}
+	seeds := search.Seeds{First: s.request.Skipped + 1, Last: math.MaxUint64}
 	if s.request.OneSeed || s.request.Runs > 0 {
 		seeds = s.request.Seeds(0)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/internal/adversary"
+	"lightcone/internal/hunted"
 	"lightcone/internal/search"
 	"lightcone/internal/timeline"
 	"lightcone/sim"
@@ -21,6 +22,8 @@ type hunter struct {
 	profile  *adversary.Profile
 	patience adversary.Patience // see HuntOptions.Settle
 
+	freshObserver hunted.FreshObserver // taken out of cfg.Observers, or nil
+
 	scheduled sim.Time    // when the last action of a sim.Schedule in cfg.Faults is due
 	storm     *sim.Result // a run without faults whose messages keep multiplying, or nil
 
@@ -32,6 +35,14 @@ type hunter struct {
 func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 	h := &hunter{cfg: cfg, model: o.model(), patience: adversary.Patience{Usual: o.Settle}, clock: realTime}
 	h.model.Servers = cfg.Servers
+	h.cfg.Observers = nil
+	for _, observer := range cfg.Observers {
+		if fresh, ok := observer.(hunted.FreshObserver); ok {
+			h.freshObserver = fresh
+		} else {
+			h.cfg.Observers = append(h.cfg.Observers, observer)
+		}
+	}
 	w, err := sim.New(cfg) // the adversary's own runs leave parts of cfg out
 	if err != nil {
 		return nil, err
@@ -191,6 +202,11 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 		cfg.Observers = nil
 	}
 	cfg.Observers = slices.Concat(cfg.Observers, w.observers)
+	var fresh sim.Observer
+	if h.freshObserver != nil {
+		fresh = h.freshObserver()
+		cfg.Observers = append(cfg.Observers, fresh)
+	}
 	if !t.Edited && h.isStrict(t) { // in every run, this observer would slow the hunt down
 		a.activity = newActivity()
 		cfg.Observers = append(cfg.Observers, a.activity)
@@ -213,6 +229,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	guard.Share(world.View())
 	a.told = liveness.Begin(world.View())
 	a.told.IsLong = style.Long
+	a.told.Observer = fresh
 	h.runWithFaults(world, t.Until, &style.Style)
 	a.end = world.Now()
 	a.idle = h.isIdle(world.View().Stats(), style.Noise)

@@ -38,7 +38,7 @@ func newHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) (*h
 	if err := errors.Join(err, invalid); err != nil {
 		return nil, err
 	}
-	observed := len(cfg.Observers) > 0
+	observed := len(executor.cfg.Observers) > 0
 	shared := settings{
 		lenient:  o.Lenient,
 		parallel: !o.Serial && !observed,

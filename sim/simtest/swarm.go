@@ -32,7 +32,7 @@ type settings struct {
 	observed bool         // the test has observers of its own
 	actions  []sim.Action // see Options.Actions
 	call     int          // which of the test's calls to Hunt this is, counting from 0
-	skipped  uint64       // the seeds before the first
+	skipped  uint64       // the seeds that Config.Seed skips
 
 	mostShrinkRuns int // if not 0, it limits the budget for minimizing
 }
@@ -95,7 +95,7 @@ func (s *swarm) firstSeed() uint64 {
 	if s.request.OneSeed {
 		return s.request.Seed
 	}
-	return s.skipped + 1
+	return s.request.Skipped + s.skipped + 1
 }
 
 // Run implements search.System.

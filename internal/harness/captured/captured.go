@@ -2,6 +2,7 @@
 //
 // Reruns cannot show that mistake: the state has settled by then, so the false violation repeats exactly. The package
 // therefore reads the function's source, which is at hand under go test. It follows calls within the package, by name.
+// In the same way, it finds a package variable through which the nodes of a lab would share state.
 package captured
 
 import (

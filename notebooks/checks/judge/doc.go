@@ -4,7 +4,8 @@
 // [Calm], [Partitions] and [Crashes] each run the servers with many seeds, using the flags and failure reports of
 // package simtest. Faults end at a known time. Two seconds later the servers must have one leader, and must keep that
 // leader for one second. In Partitions and Crashes, two servers then fail for the rest of the run, and the other three
-// must elect a leader and keep it. The two are the leader and a follower, or each of the ten pairs in turn.
+// must elect a leader and keep it. The two are the leader and a follower, or each of the ten pairs in turn. If these
+// seeds pass, simtest.Hunt chooses further faults of the same kinds, and checks the same properties without the deadlines.
 //
 // The checks use only messages and durable writes. A message is recognized by its type's name and its Term field: a
 // RequestVote is its sender's vote for itself, a Vote is a vote for its receiver, and a Heartbeat is a claim to lead.
@@ -12,7 +13,7 @@
 // checks that each vote is in the ballot when it is sent. For any layout on disk, it also checks that a server that
 // restarted at that moment would refuse the term's other candidates.
 //
-// Clocks are perfect, and persisted state is durable immediately. No crash separates two writes of one handler.
+// Clocks are perfect, and persisted state is durable immediately. In the hunt, a crash may interrupt a handler.
 //
 // A solution runs in the same process as its checks, so this package is no sandbox: code that exits or prints can
 // imitate the output of a test.

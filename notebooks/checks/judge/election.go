@@ -51,6 +51,14 @@ type candidacy struct {
 	term int
 }
 
+func newElection(f *monitor.Findings, server func() Server, due sim.Time, crashes bool) *election {
+	m := &election{Elections: monitor.NewElections(f), found: f, due: due}
+	if crashes {
+		m.disks = newDisks(f, server)
+	}
+	return m
+}
+
 // Observe implements sim.Observer.
 func (m *election) Observe(e *sim.Event) {
 	switch e.Kind {
@@ -58,6 +66,8 @@ func (m *election) Observe(e *sim.Event) {
 		m.onSend(e)
 	case sim.Deliver:
 		m.onDeliver(e)
+	case sim.Crashed:
+		m.Crashed(e.Node, e.Time)
 	}
 	if m.disks != nil {
 		m.checkDisk(e)
@@ -119,7 +129,7 @@ func (m *election) onDeliver(e *sim.Event) {
 	case "Vote":
 		m.GotVote(e.To, e.From, term)
 	case "Heartbeat":
-		m.HeardLeader(e.To, term)
+		m.HeardLeader(e.To, term, e.Time)
 		if term >= m.heard[e.To].term {
 			m.heard[e.To] = heartbeat{e.From, term, e.Time}
 		}
@@ -157,6 +167,18 @@ func (m *election) Lose(now sim.Time, servers []sim.NodeID) {
 	m.candidacies = nil
 	m.granted = 0
 }
+
+// Settle implements monitor.HuntMonitor. Only later heartbeats show that there is a leader.
+func (m *election) Settle(_ sim.View, lost []sim.NodeID) {
+	m.lost = lost
+	m.candidacies = nil
+	m.granted = 0
+	clear(m.sent[:])
+	clear(m.heard[:])
+}
+
+// Recovered implements monitor.HuntMonitor.
+func (m *election) Recovered(v sim.View) error { return m.checkLeader(v.Now()) }
 
 // Finish implements monitor.Monitor.
 func (m *election) Finish(end sim.Time) error {

@@ -20,9 +20,10 @@ type Server interface {
 }
 
 const (
-	healed = sim.Time(3 * time.Second) // when faults end
-	grace  = 2 * time.Second           // the time after that within which a leader must be elected
-	reign  = time.Second               // how long that leader must last
+	randomEnd = sim.Time(3 * time.Second) // when the random faults end
+	healed    = sim.Time(7 * time.Second) // when all faults end
+	grace     = 2 * time.Second           // the time after that within which a leader must be elected
+	reign     = time.Second               // how long that leader must last
 
 	// graceForThree replaces grace during the outage. It is longer because any two candidates split three votes.
 	graceForThree = 3 * time.Second
@@ -59,24 +60,34 @@ func faulty(test string, server func() Server, crashes bool) monitor.Stage {
 		laws = append(laws, fault.Renewal{Kind: fault.Crash, Up: millis(100, 1000), Down: millis(5, 50)})
 	}
 	s := stage(test, server, healed, crashes)
-	s.Config.Network = network.Duplicate{Inner: network.Latency{Law: millis(5, 30)}, P: 0.2, Lag: millis(0, 400)}
-	s.Faults = func(*sim.Rand) []sim.Fault { return []sim.Fault{fault.Model{Laws: laws, Until: healed}} }
+	latency := network.Latency{Law: millis(5, 30)}
+	s.Config.Network = network.Duplicate{Inner: latency, P: 0.2, Lag: millis(0, 400)}
+	s.Faults = func(r *sim.Rand) []sim.Fault {
+		return []sim.Fault{fault.Model{Laws: laws, Until: randomEnd}, longAbsence(r)}
+	}
 	s.Outage = &monitor.Outage{From: s.Config.Until, Crash: crashes}
 	s.Config.Until = s.Outage.From.Add(monitor.OutageWindow + monitor.Blackout + graceForThree + reign)
 	s.Goals = []string{leaderReplaced}
+	s.Hunt = &monitor.Hunt{
+		Config:   sim.Config{Nodes: monitor.Servers, New: s.Config.New, Network: latency, Limits: s.Config.Limits},
+		Crashes:  crashes,
+		Events:   1_000_000,
+		Monitor:  func(f *monitor.Findings) monitor.HuntMonitor { return newElection(f, server, sim.Never, crashes) },
+		Recovery: oneLeader,
+	}
 	return s
+}
+
+// longAbsence cuts off one server after the random faults. It returns with the latest term, after many lost elections.
+func longAbsence(r *sim.Rand) sim.Schedule {
+	absent := []sim.NodeID{sim.NodeID(r.IntN(monitor.Servers))}
+	cut := sim.Cut{Name: "absence", From: absent, To: monitor.Survivors(absent)}
+	return sim.Schedule{{Time: randomEnd, Action: cut}, {Time: healed, Action: sim.Heal{Name: cut.Name}}}
 }
 
 // stage returns a stage whose random faults end at the time calm.
 func stage(test string, server func() Server, calm sim.Time, crashes bool) monitor.Stage {
 	due := calm.Add(grace)
-	newMonitor := func(f *monitor.Findings) monitor.Monitor {
-		m := &election{Elections: monitor.NewElections(f), found: f, due: due}
-		if crashes {
-			m.disks = newDisks(f, server)
-		}
-		return m
-	}
 	return monitor.Stage{
 		Lab:  Election().Name,
 		Test: test,
@@ -86,7 +97,7 @@ func stage(test string, server func() Server, calm sim.Time, crashes bool) monit
 			Until:  due.Add(reign),
 			Limits: sim.Limits{Events: 120_000}, // stops solutions that flood the network
 		},
-		Monitor:    newMonitor,
+		Monitor:    func(f *monitor.Findings) monitor.Monitor { return newElection(f, server, due, crashes) },
 		Invariants: append(monitor.ElectionInvariants(), durableVotes, leaderStays, oneLeader),
 	}
 }

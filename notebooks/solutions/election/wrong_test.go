@@ -134,6 +134,8 @@ func TestOtherDesigns(t *testing.T) {
 	labtest.Copy(t, lab).AcceptsDesigns(t, func(text string) string { return text })
 }
 
+func TestPlausibleMistakes(t *testing.T) { labtest.Copy(t, lab).RejectsMistakes(t) }
+
 func TestMutants(t *testing.T) { labtest.CheckMutants(t, lab) }
 
 // The skeleton fails every seed, and the solution passes every command on the page.

@@ -27,6 +27,7 @@ var wrong = []struct{ name, right, wrong, test, property string }{
 	{"an old duplicate is executed", "c.ID > p.sessions", "c.ID != p.sessions", "TestStore", "linearizability"},
 	{"old entries are committed by counting", "return p.Log.TermAt(index) == p.Term", "return true", "TestCommitRule", "the commit rule"},
 	{"the leader does not count itself", "copies := 1", "copies := 0", "TestRepair", "three servers are enough"},
+	{"a vote needs a later term and a longer log", "m.LastTerm > term || m.LastTerm == term &&", "m.LastTerm >= term &&", "TestRepair", "three servers are enough"},
 	{"an election needs four", "len(p.votes) <= env.Servers()/2", "len(p.votes) < 4", "TestRestarts", "three servers are enough"},
 	{"a vote leaves first", "p.VotedFor = from\n\t\tp.save(env)", "p.VotedFor = from\n\t\tdefer p.save(env)", "TestAgreement", "messages match the disk"},
 	{"the last entry is not committed", "index <= p.Log.Last(); index++", "index < p.Log.Last(); index++", "TestAgreement", "a majority is enough to commit"},
@@ -102,6 +103,8 @@ func TestAFollowerCommitsOnlyWhatItHasChecked(t *testing.T) {
 	)
 	labtest.Copy(t, lab).Loses(t, answer, "TestStore", "linearizability")
 }
+
+func TestPlausibleMistakes(t *testing.T) { labtest.Copy(t, lab).RejectsMistakes(t) }
 
 func TestMutants(t *testing.T) { labtest.CheckMutants(t, lab) }
 

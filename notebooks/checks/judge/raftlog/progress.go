@@ -25,6 +25,9 @@ type deadline struct{ begun, done sim.Time }
 // Lose implements monitor.OutageMonitor.
 func (c *cluster) Lose(_ sim.Time, servers []sim.NodeID) { c.lost = servers }
 
+// LeaderHasCommitted implements monitor.LogMonitor.
+func (c *cluster) LeaderHasCommitted() bool { return last(c.committed).term == c.latestLed }
+
 // checkProgress checks the next deadline, whose time has come.
 func (c *cluster) checkProgress() error {
 	d := c.deadlines[0]
@@ -34,13 +37,21 @@ func (c *cluster) checkProgress() error {
 			return c.missed(answered, "%v has retried its %v of %s from %v to %v without success", sim.NodeID(op.Client), op.Op.Kind, op.Op.Key, invoked, d.done)
 		}
 	}
+	if err := c.checkFollowers(); err != nil {
+		return c.missed(caughtUp, "at %v, %v by %v", d.done, err, d.begun)
+	}
+	return nil
+}
+
+// checkFollowers checks that the entries that are due have reached every server that is not lost.
+func (c *cluster) checkFollowers() error {
 	for _, id := range monitor.Survivors(c.lost) {
 		s := &c.servers[id]
 		if n := common(s.disk.Log, c.committed); n < c.due {
-			return c.missed(caughtUp, "%v has at %v only %d of the %d entries that were committed by %v", id, d.done, n, c.due, d.begun)
+			return fmt.Errorf("%v has only %d of the %d entries that were committed", id, n, c.due)
 		}
 		if s.told < c.due {
-			return c.missed(caughtUp, "%v has seen no commit index above %d at %v, although %d entries were committed by %v", id, s.told, d.done, c.due, d.begun)
+			return fmt.Errorf("%v has seen no commit index above %d, although %d entries were committed", id, s.told, c.due)
 		}
 	}
 	return nil

@@ -9,6 +9,9 @@
 // [Restarts] and [Store], two servers then fail for the rest of the run, and the other three must do the same again.
 // Each stage also has coverage goals that at least one seed must reach.
 //
+// [CommitRule] and [Store] end with a hunt, which has no deadlines. The earlier stages do not, since a hunt would find what a
+// student has yet to write.
+//
 // Clocks are perfect, and a write is atomic and durable immediately. Snapshots and membership changes are not covered.
 package raftlog
 
@@ -61,7 +64,7 @@ func Agreement(t testing.TB, server func() sim.Process) {
 func Repair(t testing.TB, server func() sim.Process) {
 	t.Helper()
 	s := stage("TestRepair", server, rules{}, withOutage(), goalLag, goalConflict, goalLearned)
-	s.Outage = &monitor.Outage{From: settled}
+	s.Outage = &monitor.Outage{From: settled, LogsDiffer: true}
 	s.Faults = func(r *sim.Rand) []sim.Fault { return []sim.Fault{loss(), partitions(r, 1200*ms)} }
 	s.Run(t)
 }
@@ -71,7 +74,7 @@ func Repair(t testing.TB, server func() sim.Process) {
 func Restarts(t testing.TB, server func() sim.Process) {
 	t.Helper()
 	s := stage("TestRestarts", server, rules{}, withOutage(), goalOutage)
-	s.Outage = &monitor.Outage{From: settled, Crash: true}
+	s.Outage = &monitor.Outage{From: settled, Crash: true, LogsDiffer: true}
 	s.Faults = func(r *sim.Rand) []sim.Fault { return []sim.Fault{loss(), crashes(r)} }
 	s.Run(t)
 }
@@ -83,6 +86,7 @@ func CommitRule(t testing.TB, server func() sim.Process) {
 	blocks, calm := divergence()
 	s := stage("TestCommitRule", server, rules{acrossTerms: true}, []deadline{deadlineAfter(calm)}, goalInherit, goalStaleCandidate)
 	s.Faults = func(r *sim.Rand) []sim.Fault { return []sim.Fault{loss(), partitions(r, 600*ms), crashes(r), blocks} }
+	s.Hunt = hunt(server, rules{acrossTerms: true})
 	s.Run(t)
 }
 
@@ -91,14 +95,20 @@ func CommitRule(t testing.TB, server func() sim.Process) {
 func Store(t testing.TB, server func() sim.Process) {
 	t.Helper()
 	s := stage("TestStore", server, rules{acrossTerms: true, linearizable: true}, withOutage(), goalRetry, goalStaleLeader, goalRead)
-	s.Outage = &monitor.Outage{From: settled}
+	s.Runs = 60 // the seeds are divided among four mixes of faults
+	s.Outage = &monitor.Outage{From: settled, LogsDiffer: true}
 	s.Faults = func(r *sim.Rand) []sim.Fault {
-		faults := []sim.Fault{loss(), partitions(r, 1200*ms)}
+		splits := partitions(r, 1200*ms)
+		if r.Bool(0.5) {
+			splits = lateReplies(r)
+		}
+		faults := []sim.Fault{loss(), splits}
 		if r.Bool(0.5) { // a restart rebuilds the data from the log, which hides a wrong entry that was executed
 			faults = append(faults, crashes(r))
 		}
 		return faults
 	}
+	s.Hunt = hunt(server, rules{acrossTerms: true, linearizable: true})
 	s.Run(t)
 }
 
@@ -128,7 +138,7 @@ func stage(test string, server func() sim.Process, r rules, deadlines []deadline
 				}
 				return kv.NewClient(clientConfig(id, r))
 			},
-			Network: network.Duplicate{Inner: network.Latency{Law: millis(2, 25)}, P: 0.1, Lag: millis(0, 400)},
+			Network: network.Duplicate{Inner: latency(), P: 0.1, Lag: millis(0, 400)},
 			Until:   deadlines[len(deadlines)-1].done,
 			Limits:  sim.Limits{Events: 85_000}, // stops solutions that flood the network
 		},
@@ -175,6 +185,8 @@ func isServer(id sim.NodeID) bool { return id >= 0 && id < monitor.Servers }
 
 func millis(from, to float64) dist.Dist { return dist.Uniform{Lo: from * 1e6, Hi: to * 1e6} }
 
+func latency() sim.Network { return network.Latency{Law: millis(2, 25)} }
+
 func loss() sim.Schedule {
 	return sim.Schedule{{Action: sim.Disturb{Name: "loss", Loss: 0.05}}, {Time: healed, Action: sim.Heal{Name: "loss"}}}
 }
@@ -183,14 +195,37 @@ func loss() sim.Schedule {
 // deposed leader still gets requests.
 func partitions(r *sim.Rand, longest time.Duration) (s sim.Schedule) {
 	for at := sim.Time(400 * ms); at < healed; at = at.Add(r.Duration(0, 200*ms)) {
-		ids := network.Nodes(monitor.Servers)
-		r.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
-		cut := sim.Cut{Name: fmt.Sprint("partition.", len(s)/2+1), From: ids[:2], To: ids[2:]}
-		slices.Sort(cut.From)
-		slices.Sort(cut.To)
+		two, three := split(r)
+		cut := sim.Cut{Name: fmt.Sprint("partition.", len(s)/2+1), From: two, To: three}
 		s = append(s, sim.At{Time: at, Action: cut})
 		at = min(at.Add(r.Duration(longest/2, longest)), healed)
 		s = append(s, sim.At{Time: at, Action: sim.Heal{Name: cut.Name}})
+	}
+	return s
+}
+
+// split divides the servers at random.
+func split(r *sim.Rand) (two, three []sim.NodeID) {
+	ids := network.Nodes(monitor.Servers)
+	r.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	slices.Sort(ids[:2])
+	slices.Sort(ids[2:])
+	return ids[:2], ids[2:]
+}
+
+// lateReplies repeatedly slows the messages to two servers, and then loses those from them. A leader among the two still gets
+// acknowledgments after it has been replaced, so they must not convince it that it leads.
+func lateReplies(r *sim.Rand) (s sim.Schedule) {
+	const period, delay = 1200 * ms, 900 * ms
+	for at := sim.Time(400 * ms); at.Add(period) <= healed; at = at.Add(period) {
+		two, three := split(r)
+		slow := sim.Disturb{Name: fmt.Sprint("slow.", len(s)/4+1), From: three, To: two, OneWay: true, Delay: delay}
+		cut := sim.Cut{Name: fmt.Sprint("partition.", len(s)/4+1), From: two, To: three, OneWay: true}
+		s = append(s,
+			sim.At{Time: at, Action: slow},
+			sim.At{Time: at.Add(period - delay), Action: cut},
+			sim.At{Time: at.Add(period), Action: sim.Heal{Name: slow.Name}},
+			sim.At{Time: at.Add(period), Action: sim.Heal{Name: cut.Name}})
 	}
 	return s
 }

@@ -18,7 +18,7 @@ import (
 
 var modules = flag.Bool("modules", false, "hand in answers in copies of the lab's module")
 
-var seeds = flag.Int("seeds", 20, "the number of seeds on which correct answers must earn full marks")
+var ranges = flag.Int("ranges", 1, "the number of ranges of seeds in which correct answers must earn full marks")
 
 // Handout returns a file of the folder that students get. Tests run in the folder of the lab's solution.
 func Handout(t *testing.T, lab judge.Lab, name string) string {
@@ -131,21 +131,6 @@ func (m Module) Scores(t *testing.T, answer string, points int, flags ...string)
 	out := m.Shell(t, code, "go test "+strings.Join(flags, " "))
 	require.Contains(t, out, fmt.Sprintf("\nTotal: %d of %d points\n", points, m.lab.Points()))
 	return out
-}
-
-// AcceptsDesigns checks that the solution and each answer in testdata/correct earn full marks on the number of seeds that
-// -seeds gives. complete turns the text of such a file into a hand-in.
-func (m Module) AcceptsDesigns(t *testing.T, complete func(text string) string) {
-	files, err := filepath.Glob("testdata/correct/*.go.txt")
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	runs := fmt.Sprint("-sim.runs=", *seeds)
-	t.Run("solution", func(t *testing.T) { m.Scores(t, Read(t, m.lab.File), m.lab.Points(), runs) })
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".go.txt"), func(t *testing.T) {
-			m.Scores(t, complete(Read(t, file)), m.lab.Points(), runs)
-		})
-	}
 }
 
 // FollowPage checks that the solution passes every command in the README.

@@ -40,7 +40,7 @@ func CheckMutants(t *testing.T, lab judge.Lab) {
 	require.NoError(t, err)
 	m.Write(t, lab.File, combined)
 	m.Write(t, "switch.go", "package "+lab.Name+mutate.Switch)
-	m.Shell(t, 0, "go test -c -o mutants.test")
+	m.Shell(t, 0, "go test -c -o lab.test")
 	require.Empty(t, m.firstLoss(t, ""), "the solution itself")
 
 	harmless := harmlessMutants(t)
@@ -96,13 +96,13 @@ func (m Module) importer(t *testing.T) types.Importer {
 	})
 }
 
-// firstLoss returns the first failure of a mutant, or "" if it passes every stage.
-func (m Module) firstLoss(t *testing.T, mutant string) string {
+// firstLoss returns the first failure of the compiled tests with a mutant or with none, or "" if every stage passes.
+func (m Module) firstLoss(t *testing.T, mutant string, flags ...string) string {
 	// The first stage is the cheapest, and the last has the most checks.
 	stages := slices.Clone(m.lab.Stages)
 	slices.Reverse(stages[1:])
 	for _, s := range stages {
-		if failure := m.firstFailure(t, mutant, s.Test); failure != "" {
+		if failure := m.firstFailure(t, mutant, s.Test, flags); failure != "" {
 			return failure
 		}
 	}
@@ -110,8 +110,9 @@ func (m Module) firstLoss(t *testing.T, mutant string) string {
 }
 
 // firstFailure runs one stage. It stops at the first failing seed, since minimizing would take most of the time.
-func (m Module) firstFailure(t *testing.T, mutant, test string) string {
-	c := exec.Command(filepath.Join(m.dir, "mutants.test"), "-test.run=^"+test+"$", "-sim.stall=2s") // some mutants loop forever
+func (m Module) firstFailure(t *testing.T, mutant, test string, flags []string) string {
+	c := exec.Command(filepath.Join(m.dir, "lab.test"), "-test.run=^"+test+"$", "-sim.stall=2s") // some mutants loop forever
+	c.Args = append(c.Args, flags...)
 	c.Dir = m.dir
 	c.Env = append(os.Environ(), mutate.Variable+"="+mutant, "GOGC=400", "GOMAXPROCS=1", "TMPDIR="+m.dir)
 	out, err := c.StdoutPipe()

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"strings"
 	"testing"
 
@@ -42,6 +43,9 @@ func parse(t *testing.T, source string) *ast.File {
 // firstName returns the first name that a declaration declares, or "" for imports.
 func firstName(d ast.Decl) string {
 	if f, ok := d.(*ast.FuncDecl); ok {
+		if f.Recv != nil {
+			return types.ExprString(f.Recv.List[0].Type) + "." + f.Name.Name
+		}
 		return f.Name.Name
 	}
 	switch spec := d.(*ast.GenDecl).Specs[0].(type) {

@@ -31,10 +31,17 @@ type member struct {
 	term int
 }
 
+// heardTerm is the term of a leader whose message has arrived at some time.
+type heardTerm struct {
+	term int
+	at   sim.Time
+}
+
 // Elections checks Raft's elections, given the messages that servers send and receive.
 type Elections struct {
 	found    *Findings
-	terms    [Servers]int            // the latest term that each server is known to have been in
+	terms    [Servers]int            // the latest term that each server is known to have been in, apart from heard
+	heard    [Servers]heardTerm      // the latest arrival at each server, which a crash may still undo
 	votes    map[member]sim.NodeID   // by voter
 	requests map[member][]sim.NodeID // by voter: the candidates whose requests have arrived
 	backers  map[member][]sim.NodeID // by candidate: itself, and the voters whose votes have arrived
@@ -47,21 +54,31 @@ func NewElections(f *Findings) *Elections {
 }
 
 // Term returns the latest term that a server is known to have been in.
-func (e *Elections) Term(id sim.NodeID) int { return e.terms[id] }
+func (e *Elections) Term(id sim.NodeID) int { return max(e.terms[id], e.heard[id].term) }
 
 // Leader returns the leader of the latest term that had one, or n0 if no term had.
 func (e *Elections) Leader() sim.NodeID { return e.leader.id }
 
 // InTerm records that a server has acted in a term.
 func (e *Elections) InTerm(id sim.NodeID, term int) {
-	if term < e.terms[id] {
-		e.found.Violate(TermsGrow, "%v was in term %d, and is in term %d", id, e.terms[id], term)
+	if term < e.Term(id) {
+		e.found.Violate(TermsGrow, "%v was in term %d, and is in term %d", id, e.Term(id), term)
 	}
 	e.terms[id] = term
 }
 
 // HeardLeader records that a leader's message has arrived, which moves its receiver to the leader's term if that is later.
-func (e *Elections) HeardLeader(id sim.NodeID, term int) { e.terms[id] = max(e.terms[id], term) }
+func (e *Elections) HeardLeader(id sim.NodeID, term int, now sim.Time) {
+	e.terms[id] = e.Term(id)
+	e.heard[id] = heardTerm{term, now}
+}
+
+// Crashed records a crash. One in the middle of a handler may come before the server could persist the term that it has heard.
+func (e *Elections) Crashed(id sim.NodeID, now sim.Time) {
+	if e.heard[id].at == now {
+		e.heard[id] = heardTerm{}
+	}
+}
 
 // Stood records that a server has requested votes, which implies a vote for itself.
 func (e *Elections) Stood(id sim.NodeID, term int) {
@@ -119,8 +136,8 @@ func (e *Elections) Led(id sim.NodeID, term int) {
 
 // Keeps checks that a durable ballot includes the server's latest term and the vote that it has sent in that term.
 func (e *Elections) Keeps(id sim.NodeID, b Ballot) {
-	if b.Term < e.terms[id] {
-		e.found.Violate(TermsGrow, "%v was in term %d, but has term %d on its disk", id, e.terms[id], b.Term)
+	if b.Term < e.Term(id) {
+		e.found.Violate(TermsGrow, "%v was in term %d, but has term %d on its disk", id, e.Term(id), b.Term)
 	}
 	if whom, voted := e.votes[member{id, b.Term}]; voted && whom != b.VotedFor {
 		e.found.Violate(OneVote, "%v has forgotten that it voted for %v in term %d", id, whom, b.Term)

@@ -37,6 +37,14 @@ func (f *Findings) Violate(invariant, format string, args ...any) {
 	}
 }
 
+// check returns the violation if it is of the given invariant.
+func (f *Findings) check(invariant string) error {
+	if f.invariant == invariant {
+		return f.violation
+	}
+	return nil
+}
+
 // Reach reports that a coverage goal was reached.
 func (f *Findings) Reach(goal string) {
 	if !slices.Contains(f.reached, goal) {
@@ -48,11 +56,13 @@ func (f *Findings) Reach(goal string) {
 type Stage struct {
 	Lab, Test  string
 	Config     sim.Config
+	Runs       int                           // the number of seeds; 0 means the default
 	Faults     func(r *sim.Rand) []sim.Fault // the faults of one seed; nil means Config.Faults
 	Outage     *Outage                       // nil means none; with one, Faults must be set, and the monitor must be an OutageMonitor
 	Monitor    func(*Findings) Monitor       // creates the monitor of one run
 	Invariants []string                      // every invariant that the monitor can report
 	Goals      []string                      // the coverage goals that some seed must reach
+	Hunt       *Hunt                         // follows the seeds if they pass; nil means none
 }
 
 type key struct{}
@@ -62,7 +72,7 @@ func Of(v sim.View) Monitor { return v.Shared(key{}, nil).(Monitor) }
 
 var errNotReached = errors.New("not reached")
 
-// Run runs the stage with many seeds, one at a time, and records its outcome.
+// Run runs the stage with many seeds, one at a time, then hunts, and records its outcome.
 func (s Stage) Run(t testing.TB) {
 	t.Helper()
 	var (
@@ -88,12 +98,7 @@ func (s Stage) Run(t testing.TB) {
 		cfg.Network = singleCopies{inner: cfg.Network, from: s.Outage.From}
 	}
 	for _, name := range s.Invariants {
-		cfg.Properties = append(cfg.Properties, sim.Property{Name: name, Check: func(sim.View) error {
-			if found.invariant == name {
-				return found.violation
-			}
-			return nil
-		}})
+		cfg.Properties = append(cfg.Properties, sim.Property{Name: name, Check: func(sim.View) error { return found.check(name) }})
 	}
 	for _, name := range s.Goals {
 		cfg.Properties = append(cfg.Properties, sim.Property{Name: name, Mode: sim.Sometimes, Check: func(sim.View) error {
@@ -104,7 +109,8 @@ func (s Stage) Run(t testing.TB) {
 		}})
 	}
 	simtest.Run(t, cfg, simtest.Options{
-		Actions: []sim.Action{loseLeader{}, losePair{}},
+		Runs:    s.Runs,
+		Actions: []sim.Action{loseLeader{}, losePair{}, loseSuccessor{}},
 		Vary: func(seed uint64, cfg *sim.Config) {
 			seeds[seed] = true
 			// Reruns omit the observers of the original Config, so the monitor is added here.
@@ -124,6 +130,9 @@ func (s Stage) Run(t testing.TB) {
 			return current.Finish(r.Now)
 		},
 	})
+	if s.Hunt != nil && !t.Failed() {
+		s.Hunt.run(t, s.Invariants)
+	}
 	done = true
 }
 

@@ -20,6 +20,9 @@ const ThreeAreEnough = "three servers are enough"
 type Outage struct {
 	From  sim.Time // the outage starts within OutageWindow after this time
 	Crash bool     // the two servers crash; otherwise they are cut off from the other servers
+	// LogsDiffer makes every other odd seed first replace the leader, so that the three servers have conflicting logs. The
+	// monitor must then be a LogMonitor.
+	LogsDiffer bool
 }
 
 const (
@@ -38,6 +41,13 @@ type OutageMonitor interface {
 	Lose(now sim.Time, servers []sim.NodeID)
 }
 
+// LogMonitor is the monitor of a stage with Outage.LogsDiffer.
+type LogMonitor interface {
+	OutageMonitor
+	// LeaderHasCommitted reports whether an entry of the leader's own term is committed.
+	LeaderHasCommitted() bool
+}
+
 // Survivors returns the servers that are not lost.
 func Survivors(lost []sim.NodeID) []sim.NodeID {
 	return slices.DeleteFunc(network.Nodes(Servers), func(id sim.NodeID) bool { return slices.Contains(lost, id) })
@@ -49,6 +59,9 @@ var pairs = [][2]sim.NodeID{{0, 1}, {0, 2}, {0, 3}, {0, 4}, {1, 2}, {1, 3}, {1, 
 func (o Outage) schedule(seed uint64, r *sim.Rand) sim.Schedule {
 	start := o.From.Add(r.Duration(0, OutageWindow))
 	turn := seed / 2
+	if o.LogsDiffer && seed%4 == 3 {
+		return sim.Schedule{{Time: start, Action: loseSuccessor{Crash: o.Crash}}}
+	}
 	if seed%2 == 1 {
 		offset := 1 + sim.NodeID(turn%(Servers-1))
 		return sim.Schedule{{Time: start, Action: loseLeader{Offset: offset, Crash: o.Crash}}}
@@ -88,6 +101,46 @@ func (a loseLeader) String() string {
 func (a loseLeader) Apply(c *sim.Control) {
 	leader := Of(c.View).(OutageMonitor).Leader()
 	follower := (leader + a.Offset) % Servers
+	lose(c, []sim.NodeID{min(leader, follower), max(leader, follower)}, a.Crash)
+}
+
+// loseSuccessor is the action that cuts off the leader, and fails the next one and a follower right after their first commit.
+// The old leader has meanwhile accepted requests, so it often has the longest log, while another survivor has the latest term.
+type loseSuccessor struct{ Crash bool }
+
+func (a loseSuccessor) String() string {
+	if a.Crash {
+		return "replace the leader, and crash the new leader and one follower"
+	}
+	return "replace the leader, and cut off the new leader and one follower"
+}
+
+const oldLeaderCut = "old-leader"
+
+func (a loseSuccessor) Apply(c *sim.Control) {
+	old := Of(c.View).(OutageMonitor).Leader()
+	c.Cut(sim.Cut{Name: oldLeaderCut, From: []sim.NodeID{old}, To: Survivors([]sim.NodeID{old})})
+	awaitSuccessor{a, old, c.Now().Add(Blackout)}.Apply(c)
+}
+
+// awaitSuccessor is the second half of a loseSuccessor. It waits no longer than the stage's deadline allows for.
+type awaitSuccessor struct {
+	loseSuccessor
+	old   sim.NodeID
+	until sim.Time
+}
+
+func (a awaitSuccessor) Apply(c *sim.Control) {
+	const poll = 2 * time.Millisecond
+	m := Of(c.View).(LogMonitor)
+	leader := m.Leader()
+	isReplaced := leader != a.old && m.LeaderHasCommitted()
+	if !isReplaced && c.Now() < a.until {
+		c.Later(c.Now().Add(poll), a)
+		return
+	}
+	follower := Survivors([]sim.NodeID{a.old, leader})[0]
+	c.Heal(oldLeaderCut)
 	lose(c, []sim.NodeID{min(leader, follower), max(leader, follower)}, a.Crash)
 }
 

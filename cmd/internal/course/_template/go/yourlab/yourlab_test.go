@@ -3,13 +3,11 @@ package yourlab_test
 
 import (
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"testing"
 	"time"
 
 	"lightcone/models/network"
+	"lightcone/notebooks/checks/judge"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
 
@@ -24,64 +22,50 @@ func TestReliable(t *testing.T) {
 // TestLoss is worth 60 points: every node learns the value although messages are lost.
 func TestLoss(t *testing.T) {
 	run(t, network.Loss{Inner: sim.ConstantDelay(10 * time.Millisecond), P: 0.5})
+	if !t.Failed() {
+		// A hunt finds the mistakes that you have not foreseen. Its options must match the failure model in the README.
+		simtest.Hunt(t, config(42), simtest.HuntOptions{NoCrashes: true, NoDuplicates: true, BoundedClocks: true, Events: 200_000})
+	}
 }
 
 // run runs three nodes on a network, with many seeds.
 func run(t *testing.T, net sim.Network) {
 	t.Helper()
-	refuseGlobals(t)
-	cfg := sim.Config{
-		Nodes:      3,
-		New:        nodes(0),
-		Network:    net,
-		Until:      sim.Time(time.Minute),
-		Limits:     sim.Limits{Events: 100_000}, // stops a solution that floods the network
-		Properties: []sim.Property{{Name: "every node learns the value", Mode: sim.Eventually, Check: allKnow, Ends: true}},
-	}
-	simtest.Run(t, cfg, simtest.Options{Vary: func(seed uint64, cfg *sim.Config) { cfg.New = nodes(seed) }})
+	judge.RefuseSharedVariables(t, "yourlab.go")
+	cfg := config(1)
+	cfg.Network = net
+	// The value differs between seeds, so that a constant is no solution.
+	simtest.Run(t, cfg, simtest.Options{Vary: func(seed uint64, cfg *sim.Config) {
+		varied := config(1000 + int(seed))
+		cfg.New = varied.New
+		cfg.Properties = varied.Properties
+	}})
 }
 
-// value differs between seeds, so that a constant is no solution.
-func value(seed uint64) int { return 1000 + int(seed) }
-
-func nodes(seed uint64) func(sim.NodeID) sim.Process {
-	return func(id sim.NodeID) sim.Process {
+// config returns three nodes, of which the first knows a value.
+func config(value int) sim.Config {
+	newNode := func(id sim.NodeID) sim.Process {
 		if id == 0 {
-			return &lab.Process{Value: value(seed)}
+			return &lab.Process{Value: value}
 		}
 		return &lab.Process{}
 	}
+	check := func(v sim.View) error { return allKnow(v, value) }
+	return sim.Config{
+		Nodes:      3,
+		New:        newNode,
+		Until:      sim.Time(time.Minute),
+		Limits:     sim.Limits{Events: 100_000}, // stops a solution that floods the network
+		Properties: []sim.Property{{Name: "every node learns the value", Mode: sim.Eventually, Check: check, Ends: true}},
+	}
 }
 
-func allKnow(v sim.View) error {
+func allKnow(v sim.View, value int) error {
 	for id := range sim.NodeID(v.Nodes()) {
 		p, hasStarted := v.Process(id).(*lab.Process)
-		if !hasStarted || p.Value != value(v.Seed()) {
-			return fmt.Errorf("%v does not know the value %d", id, value(v.Seed()))
+		if !hasStarted || p.Value != value {
+			return fmt.Errorf("%v does not know the value %d", id, value)
 		}
 	}
 	return nil
-}
-
-// refuseGlobals fails the test if yourlab.go has a package variable. All nodes would share it without any message.
-func refuseGlobals(t *testing.T) {
-	t.Helper()
-	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, "yourlab.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, declaration := range file.Decls {
-		d, ok := declaration.(*ast.GenDecl)
-		if !ok || d.Tok != token.VAR {
-			continue
-		}
-		for _, spec := range d.Specs {
-			for _, name := range spec.(*ast.ValueSpec).Names {
-				if name.Name != "_" {
-					t.Fatalf("%v: all nodes would share the package variable %s; make it a constant or a field", files.Position(name.Pos()), name)
-				}
-			}
-		}
-	}
 }

@@ -1,0 +1,258 @@
+package captured
+
+//lint:file-ignore SA1019 A lab's tests run without the Go toolchain, so only the parser can resolve names.
+
+import (
+	"cmp"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"regexp"
+)
+
+// Change is a place that changes a package variable, or the memory that one refers to.
+type Change struct {
+	Variable string
+	At       token.Position
+}
+
+// PackageChange returns the first place in a file, outside init, that changes one of its package variables, or nil.
+func PackageChange(name string) (*Change, error) {
+	positions := token.NewFileSet()
+	file, err := parser.ParseFile(positions, name, nil, 0)
+	if err != nil {
+		return nil, err
+	}
+	s := &sharing{positions: positions, file: file, refers: map[holder]string{}}
+	// A reference may be stored below the code that writes through it.
+	for known := -1; known < len(s.refers) && s.change == nil; {
+		known = len(s.refers)
+		for _, declaration := range file.Decls {
+			s.function, _ = declaration.(*ast.FuncDecl)
+			ast.Inspect(declaration, s.visit)
+		}
+	}
+	return s.change, nil
+}
+
+// holder is something that can hold a reference: a variable, or the name of a field or of a function that returns one.
+type holder struct {
+	variable *ast.Object
+	name     string
+}
+
+// sharing follows references to package variables through a file, regardless of the order of its statements.
+type sharing struct {
+	positions *token.FileSet
+	file      *ast.File
+	function  *ast.FuncDecl     // the one being visited, or nil
+	refers    map[holder]string // the package variable whose memory each holder may refer to
+	change    *Change
+}
+
+func (s *sharing) visit(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.ValueSpec:
+		for i, value := range n.Values {
+			s.store(n.Names[i], value)
+		}
+	case *ast.AssignStmt:
+		for i, value := range n.Rhs {
+			s.store(n.Lhs[i], value)
+		}
+		for _, target := range n.Lhs {
+			s.report(s.owner(target), n)
+		}
+	case *ast.IncDecStmt:
+		s.report(s.owner(n.X), n)
+	case *ast.RangeStmt:
+		s.report(cmp.Or(s.owner(n.Key), s.owner(n.Value)), n)
+	case *ast.SendStmt:
+		s.report(s.target(n.Chan), n)
+	case *ast.KeyValueExpr:
+		if field, ok := n.Key.(*ast.Ident); ok {
+			s.hold(holder{name: field.Name}, s.target(n.Value))
+		}
+	case *ast.ReturnStmt:
+		if s.function != nil && n.Results != nil {
+			s.hold(holder{name: s.function.Name.Name}, s.target(n.Results[0]))
+		}
+	case *ast.CallExpr:
+		s.call(n)
+	}
+	return true
+}
+
+func (s *sharing) report(variable string, at ast.Node) {
+	inInit := s.function != nil && s.function.Recv == nil && s.function.Name.Name == "init"
+	if variable != "" && !inInit && s.change == nil {
+		s.change = &Change{variable, s.positions.Position(at.Pos())}
+	}
+}
+
+func (s *sharing) hold(h holder, variable string) {
+	if variable != "" {
+		s.refers[h] = variable
+	}
+}
+
+// store records what a variable or a field refers to once it has a value.
+func (s *sharing) store(place, value ast.Expr) {
+	variable := s.target(value)
+	if variable == "" && allocates(value) {
+		variable = s.owner(place)
+	}
+	switch place := place.(type) {
+	case *ast.Ident:
+		if place.Obj != nil {
+			s.hold(holder{variable: place.Obj}, variable)
+		}
+	case *ast.SelectorExpr:
+		s.hold(holder{name: place.Sel.Name}, variable)
+	}
+}
+
+// allocates reports whether a value has memory that its copies share, such as that of a map.
+func allocates(value ast.Expr) (found bool) {
+	ast.Inspect(value, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.CompositeLit:
+			found = found || isReference(n.Type)
+		case *ast.UnaryExpr:
+			found = found || n.Op == token.AND
+		case *ast.CallExpr:
+			name, isLocal := n.Fun.(*ast.Ident)
+			found = found || isLocal && (name.Name == "make" || name.Name == "new")
+		}
+		return !found
+	})
+	return found
+}
+
+// owner returns the package variable that an assignment to an expression would change, or "".
+func (s *sharing) owner(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		if e.Obj != nil && e.Obj.Kind == ast.Var && s.file.Scope.Lookup(e.Name) == e.Obj {
+			return e.Name
+		}
+	case *ast.SelectorExpr:
+		return cmp.Or(s.reached(e.X), s.promoted(e.Sel.Name))
+	case *ast.IndexExpr:
+		return s.reached(e.X)
+	case *ast.StarExpr:
+		return s.reached(e.X)
+	case *ast.ParenExpr:
+		return s.owner(e.X)
+	}
+	return ""
+}
+
+// reached returns the package variable that an expression is a part of or refers to, or "".
+func (s *sharing) reached(e ast.Expr) string { return cmp.Or(s.owner(e), s.target(e)) }
+
+// target returns the package variable whose memory the value of an expression may refer to, or "".
+func (s *sharing) target(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.Ident:
+		return s.refers[holder{variable: e.Obj}]
+	case *ast.SelectorExpr:
+		return cmp.Or(s.refers[holder{name: e.Sel.Name}], s.target(e.X))
+	case *ast.UnaryExpr:
+		if e.Op == token.AND {
+			return s.owner(e.X)
+		}
+	case *ast.SliceExpr:
+		return s.reached(e.X)
+	case *ast.ParenExpr:
+		return s.target(e.X)
+	case *ast.CallExpr:
+		name, _ := callee(e)
+		return s.refers[holder{name: name}]
+	}
+	return ""
+}
+
+// promoted returns the package variable that has a field, if some struct embeds a pointer to that variable.
+func (s *sharing) promoted(field string) (variable string) {
+	ast.Inspect(s.file, func(n ast.Node) bool {
+		embedded, isType := n.(*ast.TypeSpec)
+		if isType && hasField(embedded.Type, field) {
+			variable = cmp.Or(variable, s.refers[holder{name: embedded.Name.Name}])
+		}
+		_, isFunction := n.(*ast.FuncDecl)
+		return !isType && !isFunction
+	})
+	return variable
+}
+
+func hasField(t ast.Expr, name string) bool {
+	if record, ok := t.(*ast.StructType); ok {
+		for _, field := range names(record.Fields) {
+			if field.Name == name {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// mutating matches the functions and methods of the standard library that change their first argument or their receiver.
+var mutating = regexp.MustCompile(`^(clear|copy|delete|Do|Put|Sort(Func|StableFunc)?|Reverse|` +
+	`(Add|CompareAnd|Copy|Delete|Insert|LoadOr|LoadAnd|Push|Store|Swap|Write).*)$`)
+
+// call passes references to a function of the file, and reports a known change by any other.
+func (s *sharing) call(call *ast.CallExpr) {
+	name, receiver := callee(call)
+	isOwn := false
+	for _, declaration := range s.file.Decls {
+		if f, ok := declaration.(*ast.FuncDecl); ok && f.Name.Name == name && (f.Recv == nil) == (receiver == nil) {
+			isOwn = true
+			s.pass(f, receiver, call.Args)
+		}
+	}
+	if isOwn || !mutating.MatchString(name) {
+		return
+	}
+	qualifier, isName := receiver.(*ast.Ident)
+	isFunction := receiver == nil || isName && qualifier.Obj == nil // the parser does not resolve the names of packages
+	switch {
+	case !isFunction:
+		s.report(s.reached(receiver), call)
+	case call.Args != nil:
+		s.report(s.reached(call.Args[0]), call)
+	}
+}
+
+func (s *sharing) pass(f *ast.FuncDecl, receiver ast.Expr, arguments []ast.Expr) {
+	for _, name := range names(f.Recv) {
+		s.store(name, receiver)
+		if isReference(f.Recv.List[0].Type) { // the call may take the address
+			s.hold(holder{variable: name.Obj}, s.owner(receiver))
+		}
+	}
+	parameters := names(f.Type.Params)
+	for i := range min(len(parameters), len(arguments)) {
+		s.store(parameters[i], arguments[i])
+	}
+}
+
+// callee returns the name of the function that a call calls, and its receiver or package, if any.
+func callee(call *ast.CallExpr) (name string, receiver ast.Expr) {
+	switch f := call.Fun.(type) {
+	case *ast.Ident:
+		return f.Name, nil
+	case *ast.SelectorExpr:
+		return f.Sel.Name, f.X
+	}
+	return "", nil
+}
+
+func names(fields *ast.FieldList) (all []*ast.Ident) {
+	if fields != nil {
+		for _, field := range fields.List {
+			all = append(all, field.Names...)
+		}
+	}
+	return all
+}
