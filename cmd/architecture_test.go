@@ -30,8 +30,8 @@ func forbidden(from, to string) bool {
 		return false // plans and traces share one parser
 	case in(to, "internal/hunted") && in(from, "protocols"): // it imports only the engine
 		return false
-	case in(to, "sim/simtest/long"):
-		return true // used only by tests
+	case in(to, "sim/simtest/long"), in(to, "internal/tier"):
+		return !in(from, "internal/tier") && !in(from, "notebooks/solutions/internal/labtest") // used only by tests
 	case from == "lightcone/sim":
 		return true
 	case hostLayer(to) >= 0 && (in(from, "sim/simtest") || in(from, "protocols/consensus/consensustest")):

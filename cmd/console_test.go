@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
 )
 
 const (
@@ -102,9 +104,7 @@ func documented(t *testing.T, page string, n int) string {
 // TestEtcdReproduction follows the bug report. Modules come from the download cache if they are there. go mod tidy also
 // needs those that etcd's own tests import, which no build of lightcone downloads.
 func TestEtcdReproduction(t *testing.T) {
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 	dir := t.TempDir()
 	source, err := os.ReadFile("../protocols/etcdraft/divergence/divergence_test.go")
 	require.NoError(t, err)
@@ -119,9 +119,7 @@ func TestEtcdReproduction(t *testing.T) {
 
 // TestGradingCommand grades a notebook whose exercises are unsolved.
 func TestGradingCommand(t *testing.T) {
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 	const python = "/usr/bin/python3" // this interpreter has Debian's packages; make notebooks uses it too
 	if exec.Command(python, "-c", "import matplotlib, pandas").Run() != nil {
 		t.Skip("needs python3 with matplotlib and pandas")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim/simtest/long"
 )
 
@@ -74,13 +75,9 @@ func TestDocumentedCommands(t *testing.T) {
 	t.Run("reference", func(t *testing.T) { testReference(t, bin) })
 }
 
-var modules = flag.Bool("modules", false, "run the tests that build Go modules of their own")
-
 // TestTestingTutorial follows the tutorial that creates a module, including the fix that it describes.
 func TestTestingTutorial(t *testing.T) {
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 	if runtime.GOOS != "linux" {
 		t.Skip("the last step needs Linux")
 	}
@@ -224,7 +221,7 @@ func words(line string) (list []string) {
 	return list
 }
 
-// TestStudyCommands runs the commands on the pages of the studies, without --full. Unless -studies is set, it only checks that
+// TestStudyCommands runs the commands on the pages of the studies, without --full. Below the full tier, it only checks that
 // each page has commands.
 func TestStudyCommands(t *testing.T) {
 	var pages []string
@@ -238,7 +235,7 @@ func TestStudyCommands(t *testing.T) {
 		t.Run(study, func(t *testing.T) {
 			_, blocks := readme(t, page[len("../"):])
 			commands := find(t, blocks, "sh", 0).text
-			if !*studyCommands {
+			if !tier.IsFull() {
 				return
 			}
 			for line := range strings.Lines(commands) {
@@ -249,8 +246,6 @@ func TestStudyCommands(t *testing.T) {
 		})
 	}
 }
-
-var studyCommands = flag.Bool("studies", false, "run the commands on the pages of the studies")
 
 // TestREADMEDiagram keeps the diagram in the README equal to what its scenario draws.
 func TestREADMEDiagram(t *testing.T) {

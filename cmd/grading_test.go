@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
 )
 
 // TestGradingCommandForAClass follows docs/course.md outside the checkout, with two hand-ins named as Canvas names them.
 func TestGradingCommandForAClass(t *testing.T) {
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 	if exec.Command("/usr/bin/python3", "-c", "import matplotlib, pandas").Run() != nil {
 		t.Skip("needs python3 with matplotlib and pandas")
 	}

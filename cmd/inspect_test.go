@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
 )
 
 // loggingRegister returns the project register with a failure in found, and its replay with a new log line in look.
@@ -132,14 +134,12 @@ func TestEveryKindOfLineCanBeInspected(t *testing.T) {
 }
 
 func TestDelveStopsAtALineOfTheMergedLog(t *testing.T) {
-	if *delve == "" {
-		t.Skip("builds the standard library without optimizations; use make debugger")
-	}
+	tier.OnlyFull(t, "needs Delve, and builds the standard library without optimizations")
 	p := loggingRegister(t)
 	p.env = append(p.env, "XDG_CONFIG_HOME="+t.TempDir())
 	debug := func(line, commands string) string {
 		command := group(t, `debug: (.*)`, p.run(1, "lightcone replay found/repro.json --out 'a b' --debug --at "+line))
-		command = strings.Replace(command, "dlv exec", *delve+"/dlv exec --allow-non-terminal-interactive", 1)
+		command = strings.Replace(command, "dlv exec", "dlv exec --allow-non-terminal-interactive", 1)
 		p.write("commands", commands+"\ncontinue\nexit\n")
 		return p.run(0, command+" <commands")
 	}

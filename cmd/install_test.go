@@ -11,14 +11,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
+
+	"lightcone/internal/tier"
 )
 
 // This test covers each way to use lightcone from another module that docs/install.md lists. It uses the dependencies
 // that the test was built with, and downloads nothing.
 func TestREADMEWaysToInstall(t *testing.T) {
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 	require.NoError(t, sources())
 	home := t.TempDir()
 	source := filepath.Join(home, "lightcone")
@@ -37,9 +37,6 @@ func TestREADMEWaysToInstall(t *testing.T) {
 			"go tool lightcone new ../next && cd ../next && go test ./lock && go list -m lightcone", "=> example.org/lightcone v0.1.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if name == "served" && !*installation {
-				t.Skip("compiles every dependency again: -installation")
-			}
 			dir := filepath.Join(home, name)
 			require.NoError(t, os.Mkdir(dir, 0o755))
 			said := run(t, dir, "go", "mod", "init", "example.org/mine")

@@ -2,7 +2,6 @@ package cmd_test
 
 import (
 	"bufio"
-	"flag"
 	"io"
 	"net/http"
 	"os"
@@ -17,9 +16,8 @@ import (
 	"golang.org/x/mod/module"
 
 	"lightcone/internal/release"
+	"lightcone/internal/tier"
 )
-
-var installation = flag.Bool("installation", false, "test the three ways to install; each compiles lightcone from scratch")
 
 // sh runs shell commands in dir with additional environment variables, and stops at the first that fails.
 func sh(t *testing.T, dir, line string, env ...string) string {
@@ -33,9 +31,7 @@ func sh(t *testing.T, dir, line string, env ...string) string {
 
 // cloned returns a fresh clone of the repository, made from a git URL.
 func cloned(t *testing.T) string {
-	if !*installation {
-		t.Skip("a longer check: -installation")
-	}
+	tier.OnlyFull(t, "compiles lightcone from scratch")
 	dir := filepath.Join(t.TempDir(), "lightcone")
 	run(t, "..", "git", "clone", "--quiet", "file://"+filepath.ToSlash(absolute(t, "..")), dir)
 	return dir

@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
 )
 
 // TestLibraryPage follows the page in a module that requires etcd's Raft, from the empty adapter to its last feature.
 func TestLibraryPage(t *testing.T) {
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 	t.Setenv("PATH", filepath.Dir(buildCommand(t))+string(os.PathListSeparator)+os.Getenv("PATH"))
 	t.Setenv("TMPDIR", t.TempDir())
 	host := t.TempDir()

@@ -3,7 +3,6 @@
 package cmd_test
 
 import (
-	"flag"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -11,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
 )
 
 const goTest = "go test -vet=off "
@@ -212,15 +213,11 @@ func TestCommandChangesNoRealFile(t *testing.T) {
 	p.run(1, "cd module && "+group(t, `replay: (.*)`, out))
 }
 
-var delve = flag.String("delve", "", "the folder of the program dlv, for the test that starts it")
-
 func TestDelveStartsWithThePrintedCommand(t *testing.T) {
-	if *delve == "" {
-		t.Skip("builds the standard library without optimizations; use make debugger")
-	}
+	tier.OnlyFull(t, "needs Delve, and builds the standard library without optimizations")
 	debug := func(p *project, command, function string) {
 		p.write("commands", "break "+function+"\ncontinue\nexit\n")
-		command = strings.Replace(command, "dlv exec", *delve+"/dlv exec --allow-non-terminal-interactive", 1)
+		command = strings.Replace(command, "dlv exec", "dlv exec --allow-non-terminal-interactive", 1)
 		p.env = append(p.env, "XDG_CONFIG_HOME="+t.TempDir())
 		require.Regexp(t, regexp.QuoteMeta(function)+`\(\) .*hits goroutine`, p.run(0, command+" <commands"))
 	}

@@ -3,7 +3,6 @@ package cmd_test
 import (
 	"bytes"
 	"compress/gzip"
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-)
 
-var small = flag.Bool("small", false, "build and run the program that reads a scenario and runs it for a browser (needs Node)")
+	"lightcone/internal/tier"
+)
 
 // smaller holds the build flags for browser programs. Code outside the engine, the protocols and the standard library
 // runs only once, so it is compiled without inlining to save space. Paths are trimmed so that the size does not depend
@@ -23,9 +22,7 @@ var smaller = []string{"-trimpath", "-ldflags=-s -w", "-gcflags=lightcone/experi
 // A program that reads and runs a scenario is small enough for a web page, and prints the same output as WebAssembly
 // and natively.
 func TestAProgramForAPageIsSmall(t *testing.T) {
-	if !*small {
-		t.Skip("a longer check: -small")
-	}
+	tier.OnlyFull(t, "builds for a browser, and needs Node")
 	require.NoError(t, sources())
 	dir := t.TempDir()
 	page, here := filepath.Join(dir, "small.wasm"), filepath.Join(dir, "small")

@@ -1,7 +1,6 @@
 package experiments
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,19 +13,12 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/protocols"
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
-)
-
-var (
-	randomSeeds      = flag.Int("experiments.random", 15, "how many random scenarios of each protocol are judged")
-	randomFirst      = flag.Uint64("experiments.random.first", 1, "the first of their seeds")
-	randomProtocol   = flag.String("experiments.random.protocol", "", "the protocol; by default all")
-	randomProcessors = flag.Float64("experiments.random.processors", 0.25, "the share of the scenarios with clients that have a processor")
-	randomBugs       = flag.Int("experiments.random.bugs", 0, "how many random scenarios are tried for each planted bug; by default a few for those of some protocols")
 )
 
 // tried is a random scenario and the result of running it.
@@ -112,15 +104,12 @@ func tryEach(e declare.Protocol, first uint64, n int, sets []string, done func(*
 
 // A correct protocol fails no check as long as its assumptions hold, whatever the faults and whenever the run ends.
 func TestNoFalseAlarm(t *testing.T) {
-	seeds := long.Size(2, *randomSeeds)
+	seeds := tier.Size(2, 15, 10_000)
 	// Unlike the other classics, Chord checks its own assumptions, so it can be given any faults.
 	for _, e := range append(protocols.Catalog(), chord.Protocol()) {
-		if *randomProtocol != "" && *randomProtocol != e.Name {
-			continue
-		}
 		t.Run(e.Name, func(t *testing.T) {
 			refused, alarms, undecided := 0, 0, map[string]int{}
-			tryEach(e, *randomFirst, seeds, nil, func(r *tried, err error) bool {
+			tryEach(e, uint64(tier.Offset()+1), seeds, nil, func(r *tried, err error) bool {
 				if err != nil {
 					refused++
 					return true
@@ -145,19 +134,16 @@ func TestNoFalseAlarm(t *testing.T) {
 // The same scenarios find most planted bugs, although none of them was designed for a bug.
 func TestRandomScenariosFindBugs(t *testing.T) {
 	long.Only(t, "up to sixty scenarios a bug")
-	tries, only := *randomBugs, *randomProtocol
-	if tries == 0 {
-		tries, only = 60, "quorum"
-	}
+	const tries = 60
 	for _, e := range protocols.Catalog() {
-		if len(e.Bugs) == 0 || only != "" && only != e.Name {
+		if len(e.Bugs) == 0 || e.Name != "quorum" && !tier.IsFull() {
 			continue
 		}
 		t.Run(e.Name, func(t *testing.T) {
 			found := 0
 			for _, b := range e.Bugs {
 				by, runs := "nothing", 0
-				tryEach(e, *randomFirst, tries, []string{"params.bug=" + b.Name}, func(r *tried, err error) bool {
+				tryEach(e, uint64(tier.Offset()+1), tries, []string{"params.bug=" + b.Name}, func(r *tried, err error) bool {
 					runs++
 					if err != nil {
 						return true

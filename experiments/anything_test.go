@@ -54,7 +54,7 @@ func anything(e declare.Protocol, seed uint64) *draft {
 			s.budget.set("healed", last+time.Duration(d.Int64N(int64(s.duration-last)))+1)
 		}
 	}
-	if e.Serves && d.chance(*randomProcessors) {
+	if e.Serves && d.chance(0.25) {
 		s.processor = d.processor()
 	}
 	return s

@@ -2,26 +2,24 @@ package experiments
 
 import (
 	"encoding/json"
-	"flag"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/protocols"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
 
-var allBugs = flag.Bool("all-bugs", false, "hunt every planted bug of every protocol, not only those of kv")
-
 // Every planted bug is caught by one of its expected checks, and no check fails without the bug.
 func TestBugsAreCaught(t *testing.T) {
 	long.Only(t, "hunts twice what the tests of the command hunt")
 	h := &hunt.BugHunt{Catalog: Catalog(), Protocol: "kv", Tries: 20, Runs: 5}
-	if *allBugs {
+	if tier.IsFull() {
 		h.Protocol = ""
 	}
 	fates, err := h.Run()

@@ -2,7 +2,6 @@ package experiments
 
 import (
 	"encoding/json"
-	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,8 +17,6 @@ import (
 	"lightcone/experiments/sweep"
 	"lightcone/sim/simtest/long"
 )
-
-var allCopies = flag.Bool("experiments.copies", false, "in TestFigures, also compare the copies of slow studies with their originals")
 
 // slowCopies lists the studies whose copies take seconds each to measure.
 var slowCopies = []string{

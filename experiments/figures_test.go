@@ -17,6 +17,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/tier"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 	"lightcone/sim/trace/svgtest"
@@ -52,7 +53,7 @@ func TestFigures(t *testing.T) {
 			require.NoError(t, err)
 			require.False(t, scenario.Failed(o.Verdict()), "%v", o.Verdicts)
 			requireCalm(t, o)
-			if *allCopies || !slices.Contains(slowCopies, study.Name()) {
+			if tier.IsFull() || !slices.Contains(slowCopies, study.Name()) {
 				requireSweptCopyMatches(t, study.Name(), o)
 			}
 			files, err := o.ResultFiles()

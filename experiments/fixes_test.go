@@ -1,7 +1,6 @@
 package experiments
 
 import (
-	"flag"
 	"reflect"
 	"testing"
 
@@ -10,11 +9,10 @@ import (
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/search"
+	"lightcone/internal/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim/simtest/long"
 )
-
-var allFixes = flag.Bool("experiments.fixes", false, "confirm the fixes of all ten planted bugs, instead of one")
 
 // edit stands for a change to a protocol's code. It changes the parameters after a scenario or a swarm has set them.
 type edit struct {
@@ -59,7 +57,7 @@ func (e edit) recheck(t *testing.T, found *scenario.Outcome) search.Answer {
 	o, err := p.Execute(scenario.Execution{Quick: true})
 	require.NoError(t, err)
 	effort := search.Effort{Runs: 200}
-	if *allFixes {
+	if tier.IsFull() {
 		effort.Runs = 0
 	}
 	rechecked, err := hunt.Recheck{Repro: r, Run: o, Effort: effort}.Execute(t.Context())
@@ -95,7 +93,7 @@ func TestOnlyRealFixesAreConfirmed(t *testing.T) {
 		{"raft-hunt", "stale-votes-counted"},
 		{"raft-hunt", "truncate-always"},
 	}
-	if !*allFixes {
+	if !tier.IsFull() {
 		bugs = bugs[:1]
 	}
 	fix := edit{name: "the fix", params: func(params reflect.Value) { params.FieldByName("Bug").SetString("") }}
@@ -112,7 +110,7 @@ func TestOnlyRealFixesAreConfirmed(t *testing.T) {
 					t.Errorf("%s were called a fix", e.name)
 				}
 			}
-			if !*allFixes {
+			if !tier.IsFull() {
 				require.NotEqual(t, search.NotFoundAgain, edit{name: "no checks", set: []string{"checks=[]"}}.recheck(t, found))
 			}
 			require.Equal(t, search.NotFoundAgain, fix.recheck(t, found))

@@ -1,7 +1,6 @@
 package experiments
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/tier"
 	"lightcone/sim/simtest/long"
 )
 
@@ -78,12 +78,10 @@ func TestOpenUnknown(t *testing.T) {
 	require.ErrorContains(t, err, "is a directory, want a file")
 }
 
-var mistakes = flag.Int("experiments.mistakes", 5000, "the number of mistakes in each scenario of TestVeryWrong")
-
 // Parsing time is not quadratic in the number of errors.
 func TestVeryWrong(t *testing.T) {
 	var keys, nodes strings.Builder
-	for i := range long.Size(2000, *mistakes) {
+	for i := range tier.Size(2000, 5000, 20_000) {
 		fmt.Fprintf(&keys, "k%d: 1, ", i)
 		fmt.Fprintf(&nodes, "%d,", i)
 	}

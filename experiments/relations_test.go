@@ -1,7 +1,6 @@
 package experiments
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"slices"
@@ -14,13 +13,12 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/simtest/long"
 )
-
-var relationSeeds = flag.Int("experiments.relations", 0, "check the relations between metrics for every fault and placement, with this many seeds")
 
 // TestMetricRelations checks relations between runs that need no expected value. It finds the duration metrics by their
 // units, so it covers a new metric or protocol without an edit.
@@ -28,8 +26,8 @@ func TestMetricRelations(t *testing.T) {
 	for _, s := range measuredSystems(t) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			cases := s.cases(max(1, *relationSeeds))
-			if *relationSeeds == 0 {
+			cases := s.cases(1)
+			if !tier.IsFull() {
 				cases = cases[:long.Size(2, 10)]
 			}
 			for _, c := range cases {

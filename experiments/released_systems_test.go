@@ -13,7 +13,7 @@ import (
 	"lightcone/sim"
 )
 
-// These scenarios download and build their servers, so only make systems-programs and make etcd-availability run them.
+// These scenarios download and build their servers, so only make programs and make etcd-availability run them.
 const releasedSystems = "../experiments/harnesses/systems/"
 
 func TestScenariosOfReleasedSystemsAreValidAndShort(t *testing.T) {

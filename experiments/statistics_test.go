@@ -1,7 +1,6 @@
 package experiments
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"strings"
@@ -15,11 +14,10 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/tier"
 	"lightcone/protocols/meter"
 	"lightcone/sim/simtest/long"
 )
-
-var fullCoverage = flag.Bool("coverage", false, "check the coverage of confidence intervals on simulated M/M/1 queues at full size")
 
 // statisticsRun runs a scenario of testdata/statistics.
 func statisticsRun(t *testing.T, name string, seed uint64, sets ...string) *scenario.Outcome {
@@ -146,9 +144,7 @@ func TestANoteExplainsTheTimeServed(t *testing.T) {
 // form, both within a run and over a sweep. If very few intervals are printed, one may miss. The longest runs and all
 // sweeps must print intervals.
 func TestIntervalsCoverAtEveryLoad(t *testing.T) {
-	if !*fullCoverage {
-		t.Skip("simulates 120 million requests; run with -coverage")
-	}
+	tier.OnlyFull(t, "simulates 120 million requests")
 	const trials = 100
 	for rate, durations := range map[int][]int{60: {20, 60, 200}, 90: {60, 600, 2000}, 95: {60, 600, 6000}} {
 		load := fmt.Sprintf("clients.workload.rate=%d/s", rate)

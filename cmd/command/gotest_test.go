@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/xml"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -19,11 +18,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments"
+	"lightcone/internal/tier"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var wholeCorpus = flag.Bool("corpus", false, "run lightcone test on its whole corpus, with thousands of seeds and with -race")
 
 const corpus = "../../internal/gotest/testdata/corpus"
 
@@ -72,7 +70,7 @@ func TestGoTestSimulatesWholeProcess(t *testing.T) {
 func TestGoTestPassesCorrectTests(t *testing.T) {
 	test := inCorpus(t)
 	runs := "20"
-	if *wholeCorpus {
+	if tier.IsFull() {
 		runs = "1000"
 		test(exitPass, "./correct", "./process", "-race", "--runs", "50")
 	}
@@ -83,7 +81,7 @@ func TestGoTestShrinksPlantedBugs(t *testing.T) {
 	test := inCorpus(t)
 	args := []string{"./planted", "--runs", "100", "-run", "LastItem|Mailbox|Replica|Scan"}
 	bugs := 4
-	if *wholeCorpus {
+	if tier.IsFull() {
 		args = []string{"./planted", "--runs", "3000", "-run", "Test", "-timeout", "1m"}
 		bugs = 20
 	}
@@ -173,7 +171,7 @@ func TestGoTestExplainsAndReplays(t *testing.T) {
 	require.Equal(t, first, test(exitFailed, append(replay, "-p", "1")...))
 	digest := group(t, `digest (\w+)`, first)
 	require.Contains(t, test(exitFailed, append(replay, "-v", "--shrink", "0")...), digest)
-	if *wholeCorpus {
+	if tier.IsFull() {
 		require.Contains(t, test(exitFailed, append(replay, "--debug")...), " dlv exec ")
 	}
 }
@@ -328,8 +326,9 @@ func TestGoTestPrintsEvents(t *testing.T) {
 
 func TestGoTestWithC(t *testing.T) {
 	test := inCorpus(t)
-	if _, err := exec.LookPath("gcc"); err != nil || !*wholeCorpus {
-		t.Skip("needs -corpus and a C compiler")
+	tier.OnlyFull(t, "builds the standard library with cgo")
+	if _, err := exec.LookPath("gcc"); err != nil {
+		t.Skip("needs a C compiler")
 	}
 	t.Setenv("CGO_ENABLED", "1")
 	require.Regexp(t, `1 pass, 1 cannot be simulated\s+Cannot be simulated:\s+TestCallsC: cgo`, test(exitUndecided, "./native"))

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,15 +13,12 @@ import (
 	"golang.org/x/mod/modfile"
 
 	_ "lightcone/experiments/hunttest" // the generated modules import it
+	"lightcone/internal/tier"
 )
-
-var modules = flag.Bool("modules", false, "build modules with protocols of their own, and use all that they have")
 
 func longer(t *testing.T) {
 	t.Helper()
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
+	tier.OnlyFull(t, "builds a module")
 }
 
 // shell runs a command line in a directory, as a user would type it, and reports whether it succeeded.

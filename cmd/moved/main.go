@@ -50,7 +50,7 @@ func run(args []string, out, errs io.Writer) int {
 
 // load loads the packages with the given paths from the tree at dir, in the same order.
 func load(dir string, paths []string) ([]*types.Package, error) {
-	mode := packages.NeedName | packages.NeedImports | packages.NeedTypes | packages.NeedExportFile
+	mode := packages.LoadAllSyntax &^ packages.NeedTypesInfo // reading the source is much faster than compiling an old tree
 	pkgs, err := packages.Load(&packages.Config{Mode: mode, Dir: dir}, paths...)
 	if err != nil {
 		return nil, fmt.Errorf("moved: %s: %w", dir, err)

@@ -16,14 +16,13 @@ import (
 	"lightcone/experiments/hunttest"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/sim/simtest/long"
 	"lightcone/sim/trace"
 	"lightcone/sim/trace/svgtest"
 )
 
 var update = flag.Bool("update", false, "write the pictures and the page anew")
-
-var seeds = flag.Int("seeds", 300, "the number of seeds of each scenario in TestExam; lightcone classics runs 1000")
 
 const folders = "../../protocols/classics/"
 
@@ -38,7 +37,7 @@ func each(t *testing.T, test func(*testing.T, *scenario.Catalog, classics.Classi
 func TestExam(t *testing.T) {
 	long.Only(t, "thousands of runs")
 	each(t, func(t *testing.T, catalog *scenario.Catalog, c classics.Classic) {
-		r, err := Of(catalog, c, *seeds)
+		r, err := Of(catalog, c, tier.Size(300, 300, 1000))
 		require.NoError(t, err)
 		t.Logf("%d unjudged; %v", r.Unjudged, r.Mistakes)
 		require.True(t, r.Passed(), "%+v", r)

@@ -1,7 +1,6 @@
 package exam
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/bits"
@@ -14,13 +13,12 @@ import (
 	"lightcone/experiments/explore"
 	"lightcone/experiments/hunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/protocols/classics/chord"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var chordFull = flag.Bool("chord.full", false, "test Chord with rings of 10,000 nodes, and with 3,000 runs under unlimited churn")
 
 func chordScenario(t *testing.T, yaml string) *scenario.Scenario {
 	t.Helper()
@@ -89,7 +87,7 @@ func expectedHops(nodes int) float64 {
 func TestChordHopsAgreeWithTheory(t *testing.T) {
 	const rings = 12
 	sizes := long.Size([]int{100}, []int{100, 1000})
-	if *chordFull {
+	if tier.IsFull() {
 		sizes = append(sizes, 10000)
 	}
 	for _, nodes := range sizes {
@@ -206,7 +204,7 @@ func TestChordHuntHashesEveryIdentifier(t *testing.T) {
 // go up to the edge of the model and beyond. Each run must either leave the model or end in an ideal ring.
 func TestChordUnderUnlimitedChurn(t *testing.T) {
 	runs := long.Size(20, 100)
-	if *chordFull {
+	if tier.IsFull() {
 		runs = 3000
 	}
 	s := chordScenario(t, `nodes: 9

@@ -1,7 +1,6 @@
 package insight_test
 
 import (
-	"flag"
 	"math"
 	"testing"
 
@@ -9,16 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/insight"
+	"lightcone/internal/tier"
 	"lightcone/models/dist"
 	"lightcone/models/queueing"
 	"lightcone/protocols/meter"
 	"lightcone/protocols/services"
 	"lightcone/sim/simtest/long"
-)
-
-var (
-	firstSeed = flag.Uint64("first", 1, "the first seed by which intervals are judged")
-	seeds     = flag.Uint64("seeds", 100, "by how many seeds intervals are judged")
 )
 
 // One request arrives per millisecond. A run without a confidence interval counts as a miss.
@@ -43,8 +38,9 @@ func TestIntervalsCoverTheClosedForms(t *testing.T) {
 			c.queue.Name = "q"
 			tr := system(exponential(ms), c.queue)
 			tr.warmUp, tr.until, tr.quick = 200*ms, 10200*ms, true
-			inside, width, n := map[string]float64{}, map[string]float64{}, float64(*seeds)
-			for tr.seed = *firstSeed; tr.seed < *firstSeed+*seeds; tr.seed++ {
+			inside, width, n := map[string]float64{}, map[string]float64{}, float64(seedCount())
+			first := uint64(tier.Offset() + 1)
+			for tr.seed = first; tr.seed < first+seedCount(); tr.seed++ {
 				list := insight.Measures(tr.run())
 				for name, want := range c.want {
 					if m := named(t, list, name); m.Low <= want && want <= m.High {
@@ -81,3 +77,6 @@ func TestAShortRunNearSaturationHasNoIntervals(t *testing.T) {
 		require.True(t, m.TooShort && math.IsNaN(m.Low), name)
 	}
 }
+
+// seedCount returns the number of seeds on which a rate is measured.
+func seedCount() uint64 { return tier.Size[uint64](100, 100, 400) }

@@ -70,15 +70,15 @@ func TestNoiseIsNoTrouble(t *testing.T) {
 	tr := system(exponential(10*ms), services.Service{Name: "db", Time: exponential(7 * ms), Errors: 0.02}).slow(0, 1.0001)
 	tr.quick = true
 	atOnce := 0
-	for tr.seed = range *seeds / 2 {
+	for tr.seed = range seedCount() / 2 {
 		list := insight.Measures(tr.run())
 		require.Equal(t, 1.0, named(t, list, insight.RecoveredName).Value, "seed %d", tr.seed)
 		if named(t, list, insight.RecoveryName).Value == 0 {
 			atOnce++
 		}
 	}
-	t.Logf("%d of %d recover at once", atOnce, *seeds/2)
-	require.GreaterOrEqual(t, float64(atOnce), 0.9*float64(*seeds/2))
+	t.Logf("%d of %d recover at once", atOnce, seedCount()/2)
+	require.GreaterOrEqual(t, float64(atOnce), 0.9*float64(seedCount()/2))
 }
 
 func TestWhichMeasuresExistDependsOnTheSystemAlone(t *testing.T) {

@@ -1,17 +1,15 @@
 package maelstrom_test
 
 import (
-	"flag"
 	"os/exec"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/sim"
 )
-
-var scriptRuns = flag.Int("script-runs", 2, "runs of one seed that must give one digest, for each Python and JavaScript node")
 
 func TestScriptNodes(t *testing.T) {
 	for _, c := range []struct {
@@ -29,13 +27,13 @@ func TestScriptNodes(t *testing.T) {
 			}
 			test := ofGoNode(c.workload)
 			test.Bin, test.Nemesis = "testdata/"+c.file, []string{"partition", "pause", "clock-skew"}
-			if *workloadSeeds > 2 { // by default, the one seed below must do, since interpreters start slowly
-				require.Empty(t, firstFailure(t, test, *workloadSeeds))
+			if tier.IsFull() { // by default, the one seed below must do, since interpreters start slowly
+				require.Empty(t, firstFailure(t, test, workloadSeeds()))
 			}
 			s := scenarioOf(t, test)
 			first := outcomeOf(t, s, 7)
 			require.Empty(t, scenario.FirstFailed(first.Verdicts, sim.Undecided).Name)
-			for range *scriptRuns - 1 {
+			for range tier.Size(2, 2, 100) - 1 {
 				require.Equal(t, first.Result.Digest, outcomeOf(t, s, 7).Result.Digest)
 			}
 			for _, bug := range c.bugs {

@@ -1,7 +1,6 @@
 package maelstrom_test
 
 import (
-	"flag"
 	"strings"
 	"testing"
 	"time"
@@ -12,12 +11,11 @@ import (
 	"lightcone/experiments/maelstrom"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var workloadSeeds = flag.Uint64("seeds", 2, "seeds with which each correct node must pass")
 
 // ofGoNode returns a short test of testdata/node, with Maelstrom's defaults.
 func ofGoNode(workload string, args ...string) maelstrom.Test {
@@ -84,7 +82,7 @@ func TestWorkloads(t *testing.T) {
 			t.Parallel()
 			test := ofGoNode(workload, workload)
 			test.Nemesis = strings.Split(cases[workload].nemesis, ",")
-			require.Empty(t, firstFailure(t, test, *workloadSeeds))
+			require.Empty(t, firstFailure(t, test, workloadSeeds()))
 			require.Len(t, cases[workload].bugs, 2)
 			for bug, reason := range cases[workload].bugs {
 				test.Args = []string{workload, bug}
@@ -222,3 +220,6 @@ func TestProgressAndPooledSamples(t *testing.T) {
 		require.Equal(t, runs.Measure{Name: m.Name}.IsPercentile(), m.Samples != "", m.Name)
 	}
 }
+
+// workloadSeeds returns the number of seeds with which each correct node must pass.
+func workloadSeeds() uint64 { return tier.Size[uint64](2, 2, 100) }

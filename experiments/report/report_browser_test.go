@@ -153,7 +153,7 @@ func stylesApart(t *testing.T, browser context.Context) {
 func TestBrowserAxe(t *testing.T) {
 	file := os.Getenv("LIGHTCONE_AXE")
 	if file == "" {
-		t.Skip("LIGHTCONE_AXE is not set, want the path of axe.min.js of the npm package axe-core: make axe")
+		t.Skip("LIGHTCONE_AXE is not set, want the path of axe.min.js of the npm package axe-core: make browser")
 	}
 	axe, err := os.ReadFile(file)
 	require.NoError(t, err)

@@ -1,7 +1,6 @@
 package result
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -10,13 +9,12 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"lightcone/experiments/runs"
+	"lightcone/internal/tier"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 	"lightcone/sim/simtest/long"
 )
-
-var coverageTrials = flag.Int("trials", 0, "check the coverage of confidence intervals with so many trials, at every load and length")
 
 // coverage counts the reported confidence intervals, and how many of them contain the true value.
 type coverage struct {
@@ -51,8 +49,9 @@ func memory(load float64) float64 { return math.Pow((1+load)/(1-load), 2) }
 // percentile, or is omitted. Long runs have intervals, and short runs do not.
 func TestIntervalsWithinARunCover(t *testing.T) {
 	trials, loads, lengths := long.Size(100, 400), []float64{0.6}, []float64{3, 50, 600}
-	if *coverageTrials > 0 {
-		trials, loads, lengths = *coverageTrials, []float64{0.6, 0.9, 0.95}, []float64{3, 6, 12, 25, 50, 100, 200, 600}
+	if tier.IsFull() {
+		loads = []float64{0.6, 0.9, 0.95}
+		lengths = []float64{3, 6, 12, 25, 50, 100, 200, 600}
 	}
 	for _, load := range loads {
 		for _, length := range lengths {
@@ -87,8 +86,10 @@ func TestIntervalsWithinARunCover(t *testing.T) {
 // run is far too short for its own interval.
 func TestIntervalsOverASweepCover(t *testing.T) {
 	trials, loads, lengths, seeds := long.Size(100, 400), []float64{0.6}, []float64{4}, []int{100}
-	if *coverageTrials > 0 {
-		trials, loads, lengths, seeds = *coverageTrials, []float64{0.6, 0.9, 0.95}, []float64{3, 30}, []int{3, 5, 10, 20, 100}
+	if tier.IsFull() {
+		loads = []float64{0.6, 0.9, 0.95}
+		lengths = []float64{3, 30}
+		seeds = []int{3, 5, 10, 20, 100}
 	}
 	for _, load := range loads {
 		for _, length := range lengths {

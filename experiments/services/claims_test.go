@@ -1,7 +1,6 @@
 package services_test
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"math"
@@ -17,30 +16,23 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/services"
+	"lightcone/internal/tier"
 	model "lightcone/protocols/services"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
-)
-
-var (
-	graphs     = flag.Int("graphs", 0, "the number of random service graphs whose claims are checked; 0 for a sample")
-	firstGraph = flag.Int("first-graph", 0, "the number of the first of them")
 )
 
 // TestClaimsOnRandomGraphs checks a run's findings against its JSON summary, its timeline, and experiments with other
 // seeds.
 func TestClaimsOnRandomGraphs(t *testing.T) {
-	n := long.Size(3, 25)
-	if *graphs > 0 {
-		n = *graphs
-	} else if testing.Short() {
+	n := tier.Size(3, 25, 500)
+	if testing.Short() {
 		n = 1
 	}
 	var numbers []int
 	for i := range n {
-		numbers = append(numbers, *firstGraph+i)
+		numbers = append(numbers, tier.Offset()+i)
 	}
-	complete := n >= 25 && *firstGraph == 0
+	complete := n >= 25 && tier.Offset() == 0
 	// Rare cases: a period of degraded responses, a final backlog, retries that overload a service between the users
 	// and the cause, and a baseline of only a few operations.
 	for _, i := range []int{26, 33, 1011, 1044} {

@@ -1,24 +1,22 @@
 package fault
 
 import (
-	"flag"
 	"math"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var samples = flag.Int("fault.samples", 1, "sample sizes of the tests beside exact values, as a multiple")
 
 // size returns the number of samples that a test should take.
 func size(n int) int {
 	if long.Brief() {
 		n /= 10
 	}
-	return n * *samples
+	return n * tier.Size(1, 1, 4)
 }
 
 // tally is a mean with its standard error.

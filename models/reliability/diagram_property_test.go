@@ -1,7 +1,6 @@
 package reliability_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
 )
@@ -62,8 +62,6 @@ func randomDiagram(r *rand.Rand, n int) string {
 	return b.String()
 }
 
-var diagrams = flag.Int("reliability.diagrams", 200, "random diagrams to compare with all states of their parts")
-
 // enumerated holds a diagram's results, computed by enumerating all states of its components.
 type enumerated struct {
 	down, up  float64
@@ -109,7 +107,7 @@ func enumerate(d *reliability.Diagram) enumerated {
 // TestDecisionDiagramEqualsEnumeration checks every result for random diagrams of 12 shared components against an
 // enumeration of all 2^12 states. The expected frequency comes from the Markov chain over these states.
 func TestDecisionDiagramEqualsEnumeration(t *testing.T) {
-	seeds, parts := *diagrams, 12
+	seeds, parts := tier.Size(200, 200, 2000), 12
 	if long.Brief() {
 		seeds = min(seeds, 30)
 	}

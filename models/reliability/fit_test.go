@@ -1,7 +1,6 @@
 package reliability_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -9,11 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	rel "lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
 )
-
-var fits = flag.Int("reliability.fits", 6, "samples of each law to fit")
 
 // draw samples n lifetimes from a distribution, censoring those that last beyond end.
 func draw(r *rand.Rand, l rel.Law, n int, end float64) rel.Sample {
@@ -43,7 +41,7 @@ func TestFitsRecoverTheTruth(t *testing.T) {
 	} {
 		for _, seen := range []float64{1, .6} {
 			t.Run(fmt.Sprintf("%T%v seen %v", c.law, c.law, seen), func(t *testing.T) {
-				within, runs := 0, *fits
+				within, runs := 0, tier.Size(6, 6, 60)
 				if long.Brief() {
 					runs = min(runs, 2)
 				}

@@ -1,7 +1,6 @@
 package reliability_test
 
 import (
-	"flag"
 	"math"
 	"math/rand/v2"
 	"testing"
@@ -9,11 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"gonum.org/v1/gonum/stat/distuv"
 
+	"lightcone/internal/tier"
 	"lightcone/models/reliability"
 	"lightcone/sim/simtest/long"
 )
-
-var replications = flag.Int("reliability.replications", 2000, "how often each interval is made to measure how often it covers")
 
 const level = .95
 
@@ -37,7 +35,7 @@ func coverageOf(c covering, n int) float64 {
 }
 
 func testCoverage(t *testing.T, cases []covering) {
-	n := *replications
+	n := tier.Size(2000, 2000, 10_000)
 	slack := 0.0
 	if long.Brief() {
 		n = min(n, 200)

@@ -2,13 +2,13 @@ package renewal_test
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"math"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/dist"
 	"lightcone/models/reliability"
 	"lightcone/models/renewal"
@@ -192,15 +192,13 @@ func TestForcedIsSeeded(t *testing.T) {
 	require.NotEqual(t, sum(1), sum(2))
 }
 
-var replications = flag.Int("renewal.replications", 100, "how often the interval of forced cycles is made")
-
 // The confidence interval from forced cycles has nearly its nominal coverage. Over 2,000 replications, the coverage is
 // .945, or .933 with aging components.
 func TestCoverageOfForcing(t *testing.T) {
 	if long.Brief() {
 		t.Skip("a second")
 	}
-	n := *replications
+	n := tier.Size(100, 100, 400)
 	for name, s := range map[string]renewal.System{
 		"1e-8":              replicas(2, 1, exponential(9999), exponential(1)),
 		"1e-8, with memory": replicas(2, 1, dist.Weibull{Scale: 9999 / math.Gamma(1+1/.7), Shape: .7}, exponential(1)),

@@ -1,20 +1,18 @@
 package workload_test
 
 import (
-	"flag"
 	"math"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/dist"
 	"lightcone/models/workload"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var queueCustomers = flag.Int("workload.customers", 200_000, "how many customers the queues of TestQueues serve")
 
 // queue is a station with several servers and one FIFO queue. It generates its own customers from a workload. The
 // constant unit is the mean service time.
@@ -150,7 +148,7 @@ func TestQueues(t *testing.T) {
 		"M/D/1": {0.8, 1, fixed, 0.8 / (2 * (1 - 0.8))},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n := *queueCustomers
+			n := queueCustomers()
 			if long.Brief() {
 				n /= 8
 			}
@@ -183,7 +181,7 @@ func little(t *testing.T, q *queue, p *present) {
 // The time in an M/M/1 system is exponential with mean 1/(1-rho), so one customer in a hundred stays longer than
 // ln(100)/(1-rho) = 23.026 (Kleinrock, section 5.7).
 func TestTailOfAQueue(t *testing.T) {
-	n := *queueCustomers
+	n := queueCustomers()
 	if long.Brief() {
 		n /= 8
 	}
@@ -208,7 +206,7 @@ func TestTailOfAQueue(t *testing.T) {
 // the system is n/X - z.
 func TestClosedLoop(t *testing.T) {
 	const clients, think = 10, 12.0
-	n := *queueCustomers
+	n := queueCustomers()
 	if long.Brief() {
 		n /= 8
 	}
@@ -240,7 +238,7 @@ func TestBurstsMakeQueues(t *testing.T) {
 	want := sigma / (1 - sigma)
 	require.Greater(t, want, 2*4.0, "twice that of Poisson arrivals")
 
-	n := *queueCustomers
+	n := queueCustomers()
 	if long.Brief() {
 		n /= 8
 	}
@@ -252,3 +250,6 @@ func TestBurstsMakeQueues(t *testing.T) {
 	require.Less(t, se, 0.1*want)
 	little(t, q, present)
 }
+
+// queueCustomers returns how many customers a queue serves.
+func queueCustomers() int { return tier.Size(200_000, 200_000, 1_000_000) }

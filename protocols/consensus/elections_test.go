@@ -1,7 +1,6 @@
 package consensus_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"slices"
@@ -10,14 +9,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/etcdraft"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var full = flag.Bool("consensus.full", false, "validate with the sample sizes at which the standard error is far below the tolerance (minutes)")
 
 const ms = time.Millisecond
 
@@ -155,7 +153,7 @@ func (s summary) String() string {
 
 // Election times over a WAN match three references: the dissertation's figure (430.0 and 468.6 ms), an independent
 // Monte Carlo simulation of 50,000 elections (428.9 and 467.4, with quantiles), and this package's model. Our Raft and
-// etcd's also agree. With -consensus.full, means and medians must be within 1 %, 90th percentiles within 2 %, and the
+// etcd's also agree. In the full tier, means and medians must be within 1 %, 90th percentiles within 2 %, and the
 // two implementations' means within 1 % of each other. Otherwise all must be within 4 standard errors.
 func TestElectionTimeOverAWAN(t *testing.T) {
 	cited := []struct {
@@ -164,7 +162,7 @@ func TestElectionTimeOverAWAN(t *testing.T) {
 	}{{0, 428.9, 408.8, 489.8}, {1, 467.4, 422.6, 561.1}}
 	n := 500
 	switch {
-	case *full:
+	case tier.IsFull():
 		n = 50_000
 	case long.Brief():
 		n = 40
@@ -190,7 +188,7 @@ func TestElectionTimeOverAWAN(t *testing.T) {
 				lo, hi := s.band(q)
 				require.True(t, lo*.995 <= m.quantile(q) && m.quantile(q) <= hi*1.005, "%s: p%g of the model is %.1f, want between %.1f and %.1f", im.name, 100*q, m.quantile(q), lo, hi)
 			}
-			if *full {
+			if tier.IsFull() {
 				require.Less(t, s.se, .005*s.mean)
 				require.InEpsilon(t, c.mean, s.mean, .01, im.name)
 				require.InEpsilon(t, c.p50, s.p50, .01, im.name)
@@ -199,7 +197,7 @@ func TestElectionTimeOverAWAN(t *testing.T) {
 		}
 		a, b := means[0], means[1]
 		tolerance := 4 * math.Hypot(a.se, b.se)
-		if *full {
+		if tier.IsFull() {
 			tolerance = .01 * a.mean
 		}
 		require.InDelta(t, a.mean, b.mean, tolerance, "ours and etcd's")
@@ -233,7 +231,7 @@ func TestSplitVotes(t *testing.T) {
 	}
 	runs := 300
 	switch {
-	case *full:
+	case tier.IsFull():
 		runs = 20_000
 	case long.Brief():
 		runs = 15

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
@@ -87,7 +88,7 @@ func TestElectionTimeOnALAN(t *testing.T) {
 	}
 	n := 200
 	switch {
-	case *full:
+	case tier.IsFull():
 		n = 2000
 	case long.Brief():
 		n = 10

@@ -1,7 +1,6 @@
 package contention_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"testing"
@@ -9,14 +8,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/dist"
 	"lightcone/protocols/contention"
 	"lightcone/sim"
 	"lightcone/sim/simtest"
 	"lightcone/sim/simtest/long"
 )
-
-var runsFlag = flag.Int("contention.runs", 0, "how many runs TestBrooker makes of each case; 0: as many as take a second")
 
 const ms = time.Millisecond
 
@@ -73,10 +71,7 @@ func Example() {
 func TestBrooker(t *testing.T) {
 	for _, c := range contention.Brooker() {
 		t.Run(fmt.Sprintf("%d clients, %s", c.Clients, c.Policy), func(t *testing.T) {
-			runs := *runsFlag
-			if runs == 0 {
-				runs = 2000 / c.Clients
-			}
+			runs := tier.Size(2000, 2000, 10_000) / c.Clients
 			if long.Brief() {
 				runs /= 4
 			}

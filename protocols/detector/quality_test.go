@@ -1,7 +1,6 @@
 package detector_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"slices"
@@ -10,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/clock"
 	"lightcone/models/dist"
 	"lightcone/models/network"
@@ -20,14 +20,12 @@ import (
 
 const sampled = 1500
 
-var mistakes = flag.Int("detector.mistakes", sampled, "how many mistakes each comparison of a detector with its closed form takes")
-
 // sample is the number of mistakes that a test collects.
 func sample() int {
 	if long.Brief() {
-		return *mistakes / 10
+		return sampled / 10
 	}
-	return *mistakes
+	return tier.Size(sampled, sampled, 4*sampled)
 }
 
 const ms = time.Millisecond
@@ -114,7 +112,7 @@ func TestNFDSHasTheQualityOfItsClosedForm(t *testing.T) {
 			near := 4 / math.Sqrt(float64(r.Mistakes))
 			require.InEpsilon(t, want.Recurrence, r.Recurrence().Value, near)
 			require.InEpsilon(t, want.Accuracy, r.Accuracy().Value, near)
-			if *mistakes == sampled { // mistake durations vary more than the gaps; this holds for one sample in two, including this one
+			if !tier.IsFull() { // mistake durations vary more than the gaps; this holds for one sample in two, including this one
 				require.InEpsilon(t, want.Mistake, r.Mistake().Value, near)
 				require.InEpsilon(t, 1-want.Accuracy, 1-r.Accuracy().Value, near)
 			}

@@ -1,13 +1,13 @@
 package generals_test
 
 import (
-	"flag"
 	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/protocols/generals"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
@@ -84,8 +84,6 @@ func TestThreeGenerals(t *testing.T) {
 	require.Equal(t, generals.Tally{Cases: 30, Broken: 4, IC1: 0, IC2: 4}, got)
 }
 
-var sampled = flag.Int("generals.sampled", 60, "how many behaviours are drawn of seven generals with two liars")
-
 // Whatever the traitors say, the generals reach the same result as the paper's recursion. No condition is violated
 // where theorem 1 applies.
 func TestOralIsThePapersRecursion(t *testing.T) {
@@ -116,7 +114,7 @@ func TestOralIsThePapersRecursion(t *testing.T) {
 		}
 	}
 	r := sim.NewRand(1, sim.ForStudy)
-	for range *sampled {
+	for range tier.Size(60, 60, 600) {
 		for _, g := range []generals.Config{{Generals: 4, M: 2}, {Generals: 5, M: 2}, {Generals: 6, M: 2}, {Generals: 7, M: 2}} {
 			g.Order = generals.Order(r.IntN(2))
 			who := r.Perm(g.Generals)[:2]

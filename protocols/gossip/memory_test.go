@@ -1,26 +1,24 @@
 package gossip_test
 
 import (
-	"flag"
 	"runtime"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/protocols/gossip"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
-
-var million = flag.Bool("gossip.million", false, "measure the memory of a million nodes, not of fifty thousand")
 
 // A run takes little memory per node, even with its properties checked to the end. The test measures the live heap at
 // the end and the total allocation, neither of which depends on the timing of garbage collection.
 func TestMemory(t *testing.T) {
 	long.Only(t, "fifty thousand nodes")
 	nodes := 50_000
-	if *million {
+	if tier.IsFull() {
 		nodes = 1_000_000
 	}
 	for _, m := range modes {

@@ -1,7 +1,6 @@
 package overload_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"testing"
@@ -9,14 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/workload"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/overload"
 	"lightcone/sim"
-	"lightcone/sim/simtest/long"
 )
-
-var customers = flag.Int("overload.customers", 2000, "how many customers come in each of the 50 batches of TestQueues")
 
 const ms = time.Millisecond
 
@@ -95,7 +92,7 @@ func TestQueues(t *testing.T) {
 			require.NoError(t, err)
 			server := func() overload.Counts { return w.View().Process(0).(*overload.Server).Counts }
 			client := func() *kv.Client { return w.View().Process(1).(*kv.Client) }
-			stretch := time.Duration(float64(long.Size(*customers/4, *customers)) / c.rate * float64(service))
+			stretch := time.Duration(float64(tier.Size(500, 2000, 10_000)) / c.rate * float64(service))
 			var wait, length, utilisation, tail batches
 			last, latencies := overload.Counts{}, 0
 			for i := range 51 {

@@ -1,7 +1,6 @@
 package quorum_test
 
 import (
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/dist"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/quorum"
@@ -19,13 +19,12 @@ import (
 )
 
 // trials is the number of write-read pairs in the comparisons with WARS. More trials make the comparisons more precise.
-var trials = flag.Int("quorum.trials", 3_000, "writes and reads in the comparisons with WARS")
 
 func samples(t *testing.T) int {
 	if long.Brief() {
 		return 200
 	}
-	return *trials
+	return tier.Size(3000, 3000, 30_000)
 }
 
 // wars holds the delay distributions of the four messages in Bailis et al. (PVLDB 5(8), 2012, section 5.1), in

@@ -1,7 +1,6 @@
 package services_test
 
 import (
-	"flag"
 	"fmt"
 	"slices"
 	"testing"
@@ -9,13 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/network"
 	"lightcone/protocols/kv"
 	sv "lightcone/protocols/services"
 	"lightcone/sim"
 )
-
-var roughRuns = flag.Uint64("services.runs", 20, "how many systems are drawn") //det:ok sets only the number of runs
 
 func anyOf[T any](r *sim.Rand, of ...T) T { return of[r.IntN(len(of))] }
 
@@ -102,7 +100,7 @@ func anySystem(seed uint64) *rig {
 func TestAllThatBeginsEnds(t *testing.T) {
 	var seen sv.Tally
 	canceled := 0
-	for seed := range 2 * *roughRuns {
+	for seed := range tier.Size[uint64](40, 40, 400) {
 		r := anySystem(seed).run(t)
 		require.Equal(t, r.Users.Asked, r.Users.Ended.All(), seed)
 		for i, s := range r.Services {

@@ -22,7 +22,7 @@ func TestCutBudgetNeverPassesAnInvalidHistory(t *testing.T) {
 	}
 	inRealTime := func(a, b *Operation) bool { return a.Return < b.Invoke }
 	inSession := func(a, b *Operation) bool { return a.Client == b.Client && a.Return < b.Invoke }
-	for n := range trials(t, 6000) {
+	for n := range trials(6000) {
 		r := rand.New(rand.NewPCG(uint64(n), 36))
 		h := shape{ops: 6 + r.IntN(3), clients: 2 + r.IntN(2), keys: 1, kinds: mixes[n%len(mixes)],
 			unknown: 6, repeated: n%3 > 0, mutations: 3 + r.IntN(4)}.random(r)

@@ -11,7 +11,7 @@ import (
 // history.
 func TestCausalWitnessesReadWhatIsThere(t *testing.T) {
 	violated := 0
-	for n := range trials(t, 1000) {
+	for n := range trials(1000) {
 		r := rand.New(rand.NewPCG(uint64(n), 11))
 		h := shape{ops: 4 + r.IntN(20), clients: 2 + r.IntN(3), keys: 1 + r.IntN(3), kinds: mixes[n%2], unknown: 20, mutations: 3 + r.IntN(8)}.random(r)
 		if newDataflow(h).thin() != noOp {

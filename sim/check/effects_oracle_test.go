@@ -14,7 +14,7 @@ import (
 // history may have either verdict.
 func TestLinearizableEffectsAreOnce(t *testing.T) {
 	violated := 0
-	for n := range trials(t, 2000) {
+	for n := range trials(2000) {
 		r := rand.New(rand.NewPCG(uint64(n), 4))
 		h := shape{ops: 2 + r.IntN(40), clients: 1 + r.IntN(5), keys: 1 + r.IntN(2), kinds: mixes[2+n%4], unknown: 4 + r.IntN(8), mutations: r.IntN(3)}.random(r)
 		once := EffectsOnce(h, Options{})

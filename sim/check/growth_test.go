@@ -30,7 +30,7 @@ func grown(r *rand.Rand, ops int, unknown float64, spoil float64) []objectOp {
 // Brute force confirms every history that growth accepts, and growth accepts most linearizable histories.
 func TestGrowthIsSure(t *testing.T) {
 	found, missed := 0, 0
-	for n := range trials(t, 4000) {
+	for n := range trials(4000) {
 		objectOps := grown(rand.New(rand.NewPCG(uint64(n), 21)), 7, 0.2, 0.2)
 		g, grows := newGrowth(objectOps)
 		require.True(t, grows)
@@ -44,7 +44,7 @@ func TestGrowthIsSure(t *testing.T) {
 		}
 	}
 	t.Log(found, "found,", missed, "missed")
-	require.Greater(t, found, trials(t, 500))
+	require.Greater(t, found, trials(500))
 	require.Less(t, missed, found/50)
 }
 

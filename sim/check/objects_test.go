@@ -58,7 +58,7 @@ func randomQueue(r *rand.Rand, n int, unknown, empties float64) []objectOp {
 func TestQueuesAgainstTheSearch(t *testing.T) {
 	got := map[Verdict]int{}
 	unsure := 0
-	for n := range trials(t, 8000) {
+	for n := range trials(8000) {
 		r := rand.New(rand.NewPCG(uint64(n), 11))
 		objectOps := randomQueue(r, 3+r.IntN(8), []float64{0, 0.2}[n%2], []float64{0, 0.5}[n/2%2])
 		slices.SortStableFunc(objectOps, byTime)
@@ -82,8 +82,8 @@ func TestQueuesAgainstTheSearch(t *testing.T) {
 		}
 	}
 	t.Logf("%v, %d left to the search", got, unsure)
-	require.Greater(t, got[Holds], trials(t, 500))
-	require.Greater(t, got[Violated], trials(t, 500))
+	require.Greater(t, got[Holds], trials(500))
+	require.Greater(t, got[Violated], trials(500))
 }
 
 func labels(objectOps []objectOp) []string {
@@ -112,7 +112,7 @@ func requireShown[S any](t *testing.T, r Report, objectOps []objectOp, m Machine
 // The verdicts for locks, sets and counters match those of a brute-force search.
 func TestObjectsAgainstEveryOrder(t *testing.T) {
 	got := map[string]map[Verdict]int{"lock": {}, "set": {}, "counter": {}, "queue": {}}
-	for n := range trials(t, 4000) {
+	for n := range trials(4000) {
 		r := rand.New(rand.NewPCG(uint64(n), 12))
 		for model, objectOps := range map[string][]objectOp{"lock": randomLock(r), "set": randomSet(r, n%2 == 0), "counter": randomCounter(r), "queue": twice(randomQueue(r, 6, 0.2, 0.5))} {
 			slices.SortStableFunc(objectOps, byTime)
@@ -124,8 +124,8 @@ func TestObjectsAgainstEveryOrder(t *testing.T) {
 	}
 	t.Log(got)
 	for model, verdicts := range got {
-		require.Greater(t, verdicts[Holds], trials(t, 50), model)
-		require.Greater(t, verdicts[Violated], trials(t, 50), model)
+		require.Greater(t, verdicts[Holds], trials(50), model)
+		require.Greater(t, verdicts[Violated], trials(50), model)
 	}
 }
 

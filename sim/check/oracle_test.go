@@ -54,7 +54,7 @@ func (b *textBuffer) Write(p []byte) (int, error) {
 func TestZonesAgreeWithPorcupine(t *testing.T) {
 	var a agreement
 	seen := map[string]int32{}
-	for n := range trials(t, 4000) {
+	for n := range trials(4000) {
 		r := rand.New(rand.NewPCG(uint64(n), 1))
 		h := shape{ops: 2 + r.IntN(12), clients: 1 + r.IntN(5), keys: 1, kinds: mixes[0], unknown: 8, mutations: r.IntN(6)}.random(r)
 		p := partition(h)
@@ -105,7 +105,7 @@ func requireOrder(t *testing.T, h History, s *search) {
 // Our search and porcupine agree on all kinds of operations, with unique or repeated values, on one or two keys.
 func TestSearchAgreesWithPorcupine(t *testing.T) {
 	var a agreement
-	for n := range trials(t, 5000) {
+	for n := range trials(5000) {
 		r := rand.New(rand.NewPCG(uint64(n), 2))
 		h := shape{ops: 2 + r.IntN(12), clients: 1 + r.IntN(5), keys: 1 + r.IntN(2), kinds: mixes[n%len(mixes)], unknown: 3 + r.IntN(8),
 			repeated: r.IntN(3) == 0, mutations: r.IntN(6)}.random(r)
@@ -159,7 +159,7 @@ func requireListWitness(t *testing.T, h History, w *Witness) {
 // For tiny histories, trying every order gives a third opinion that is independent of both other algorithms.
 func TestAllAgreeWithEveryOrder(t *testing.T) {
 	var a agreement
-	for n := range trials(t, 3000) {
+	for n := range trials(3000) {
 		r := rand.New(rand.NewPCG(uint64(n), 3))
 		h := shape{ops: 2 + r.IntN(4), clients: 1 + r.IntN(4), keys: 1 + r.IntN(2), kinds: mixes[n%len(mixes)], unknown: 6,
 			repeated: r.IntN(3) == 0, mutations: r.IntN(4)}.random(r)
@@ -178,7 +178,7 @@ func TestAllAgreeWithEveryOrder(t *testing.T) {
 // No window reports a violation in a linearizable history, whichever operations cross its edges.
 func TestWindowsAccuseOnlyTheGuilty(t *testing.T) {
 	innocent, guilty := 0, 0
-	for n := range trials(t, 4000) {
+	for n := range trials(4000) {
 		r := rand.New(rand.NewPCG(uint64(n), 10))
 		h, _ := untie(shape{ops: 2 + r.IntN(6), clients: 1 + r.IntN(4), keys: 1, kinds: mixes[n%len(mixes)], unknown: 3, repeated: n%3 != 0, mutations: r.IntN(3)}.random(r))
 		p := partition(h)

@@ -2,27 +2,20 @@ package check
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strconv"
-	"testing"
 
+	"lightcone/internal/tier"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
 )
 
-var runsFlag = flag.String("sim.runs", "", "random histories in thousands; 100 are what the zone check is held to")
-
 // trials returns the number of random histories that a test should try.
-func trials(t *testing.T, usual int) int {
-	if *runsFlag != "" {
-		n, err := strconv.Atoi(*runsFlag)
-		if err != nil || n < 1 {
-			t.Fatalf("-sim.runs is %q, want an integer of at least 1", *runsFlag)
-		}
-		return n * 1000
+func trials(usual int) int {
+	if tier.IsFull() {
+		return 100_000
 	}
 	if long.Brief() {
 		return usual / 10

@@ -4,7 +4,6 @@ package clustertest_test
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -18,11 +17,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )
-
-var storeSeeds = flag.Int("store-seeds", 1, "the number of seeds for each store and model")
 
 // models lists the file-system models, the strongest first.
 var models = []clustertest.FileSystem{clustertest.Ext4, clustertest.Ordered, clustertest.Writeback, clustertest.POSIX}
@@ -92,7 +90,7 @@ func survives(c *cluster, s store, outages int, with hardship) {
 func TestStoresBreakUnderExactlyTheModelsThatAllowTheirBugs(t *testing.T) {
 	try := func(t *testing.T, s store, model clustertest.FileSystem, with hardship, breaks bool) {
 		t.Run(fmt.Sprint(s.name, "/", model, "/", with), func(t *testing.T) {
-			passes(t, *storeSeeds, func(c *cluster) {
+			passes(t, tier.Size(1, 1, 10), func(c *cluster) {
 				if breaks {
 					catches(c, s, 1000, with)
 				} else {

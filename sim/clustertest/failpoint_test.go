@@ -4,7 +4,6 @@ package clustertest_test
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"net"
 	"os"
@@ -16,12 +15,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/clustertest"
 )
-
-var chaos = flag.Bool("chaos", false, "hunt the rare compaction under fault.Chaos, which takes more seeds than one long outage")
 
 func createSynced(name, text string) {
 	f := must(os.Create(name))
@@ -61,7 +59,7 @@ func compacting(careless bool) func(*cluster) {
 		c.Duration = 101 * time.Second
 		c.FileSystem = clustertest.Ordered
 		c.Faults = schedule(at(time.Second, sim.Crash{Node: db}), at(99*time.Second, sim.Recover{Node: db}))
-		if *chaos {
+		if tier.IsFull() {
 			c.Faults = []sim.Fault{fault.Chaos(100*time.Second, []sim.NodeID{db})}
 		}
 	}
@@ -70,7 +68,7 @@ func compacting(careless bool) func(*cluster) {
 func TestHuntCutsThePowerBetweenTwoRareCalls(t *testing.T) {
 	t.Run("careless", func(t *testing.T) {
 		seeds := 500 // about one in a hundred fails
-		if *chaos {
+		if tier.IsFull() {
 			seeds = 1500
 		}
 		report := hunt(t, seeds, compacting(true)).errors

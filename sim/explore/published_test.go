@@ -3,7 +3,6 @@
 package explore_test
 
 import (
-	"flag"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -12,13 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/published"
+	"lightcone/internal/tier"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
 	"lightcone/sim/explore"
 )
-
-var measure = flag.Bool("published", false, "measure the untimed search on the published bugs and on Raft")
 
 func raftWith(t *testing.T, bug raft.Bug) sim.Config {
 	servers, err := raft.Factory(raft.Config{Servers: 3, Bug: bug})
@@ -67,9 +65,7 @@ func searchWithin(t *testing.T, cfg sim.Config, o explore.Options, limit time.Du
 }
 
 func TestUntimedFindsPublishedBugs(t *testing.T) {
-	if !*measure {
-		t.Skip("needs -published")
-	}
+	tier.OnlyFull(t, "searches for minutes")
 	const limit = 90 * time.Second
 	found := 0
 	for _, b := range published.Bugs() {
@@ -94,9 +90,7 @@ func TestUntimedFindsPublishedBugs(t *testing.T) {
 }
 
 func TestUntimedPassesPublishedFixes(t *testing.T) {
-	if !*measure {
-		t.Skip("needs -published")
-	}
+	tier.OnlyFull(t, "searches for minutes")
 	const limit = 5 * time.Minute
 	t.Run("paxos", func(t *testing.T) {
 		o := explore.Options{Bounds: explore.Bounds{Timeouts: 2}}

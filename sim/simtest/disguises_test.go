@@ -11,6 +11,7 @@ import (
 
 	"lightcone/internal/harness"
 	"lightcone/internal/published"
+	"lightcone/internal/tier"
 	"lightcone/models/network"
 	"lightcone/sim"
 	"lightcone/sim/simtest/long"
@@ -19,10 +20,7 @@ import (
 // A disguise changes a test in a way that cannot affect its bug, so it must not change the verdict of a hunt.
 // make disguises runs all of them.
 
-var (
-	disguisesFlag = flag.Bool("disguises", false, "hunt every published protocol in every disguise")
-	underMainFlag = flag.Bool("under-main", false, "run the tests under Main")
-)
+var underMainFlag = flag.Bool("under-main", false, "run the tests under Main")
 
 type (
 	chore       struct{}
@@ -214,7 +212,7 @@ func eachDisguise(t *testing.T, test func(*testing.T, disguisedBug, disguise)) {
 	for _, b := range disguisedBugs() {
 		for _, d := range disguises() {
 			isSampled := b.name == "kip-101" || b.name == "wal" || b.name == "paxos" && d.name == "idle-timeout-30s"
-			if *disguisesFlag || isSampled {
+			if tier.IsFull() || isSampled {
 				t.Run(b.name+"/"+d.name, func(t *testing.T) { test(t, b, d) })
 			}
 		}
@@ -254,7 +252,7 @@ func TestDisguisedFixesPass(t *testing.T) {
 		}
 		d.apply(&b.fixed)
 		b.options.Events = smallBudget
-		if *disguisesFlag {
+		if tier.IsFull() {
 			b.options.Events = DefaultHuntEvents / 4
 		}
 		h, _ := huntForOne(t, b.fixed, b.options)

@@ -3,7 +3,6 @@
 package simtest
 
 import (
-	"flag"
 	"syscall"
 	"testing"
 	"time"
@@ -13,17 +12,14 @@ import (
 
 	"lightcone/internal/harness"
 	"lightcone/internal/published"
+	"lightcone/internal/tier"
 	"lightcone/sim"
 )
 
 // This file measures the figures of docs/validation.md. make published runs it.
 
-var publishedFlag = flag.Bool("published", false, "measure the hunts of the published bugs (35 CPU minutes)")
-
-func needsPublishedFlag(t *testing.T) {
-	if !*publishedFlag {
-		t.Skip("runs with -published")
-	}
+func needsFullTier(t *testing.T) {
+	tier.OnlyFull(t, "hunts for minutes")
 }
 
 func cpuTime(t testing.TB) time.Duration {
@@ -54,7 +50,7 @@ func untilFailure(t *testing.T, cfg sim.Config, o HuntOptions, limit time.Durati
 }
 
 func TestPublishedCost(t *testing.T) {
-	needsPublishedFlag(t)
+	needsFullTier(t)
 	var ratios []float64
 	for _, b := range published.Bugs() {
 		t.Run(b.Name, func(t *testing.T) {
@@ -87,7 +83,7 @@ func meanCost(t *testing.T, cfg sim.Config, o HuntOptions) float64 {
 
 // The two bugs that the default budget may miss get as many runs as take about a CPU minute.
 func TestPublishedRareBugs(t *testing.T) {
-	needsPublishedFlag(t)
+	needsFullTier(t)
 	for _, b := range published.Bugs() {
 		if b.Name != "vr-recovery" && b.Name != "kafka-7128" {
 			continue
@@ -102,7 +98,7 @@ func TestPublishedRareBugs(t *testing.T) {
 }
 
 func TestPublishedFixesRaiseNoAlarm(t *testing.T) {
-	needsPublishedFlag(t)
+	needsFullTier(t)
 	for _, b := range published.Bugs() {
 		// The other bugs have the same fixed protocols, with as many nodes or fewer.
 		if b.Name != "paxos" && b.Name != "vr-recovery" && b.Name != "kafka-7128" {
@@ -117,7 +113,7 @@ func TestPublishedFixesRaiseNoAlarm(t *testing.T) {
 }
 
 func TestPublishedFaultBugsCost(t *testing.T) {
-	needsPublishedFlag(t)
+	needsFullTier(t)
 	for _, b := range faultBugs() {
 		t.Run(b.name, func(t *testing.T) {
 			meanCost(t, b.config(false), b.options())
@@ -131,7 +127,7 @@ func TestPublishedFaultBugsCost(t *testing.T) {
 }
 
 func TestPublishedFaultBugsFixesRaiseNoAlarm(t *testing.T) {
-	needsPublishedFlag(t)
+	needsFullTier(t)
 	for _, b := range faultBugs() {
 		t.Run(b.name, func(t *testing.T) {
 			failure, runs, _ := untilFailure(t, b.config(true), b.options(), 2*time.Minute)

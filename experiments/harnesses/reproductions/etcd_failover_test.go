@@ -18,10 +18,7 @@ import (
 	"time"
 )
 
-var (
-	failoverFile = flag.String("failovers", "", "measure etcd's failover times, and write them to this CSV file")
-	maxKills     = flag.Int("kills", 200, "with -failovers: the largest number of kills per case")
-)
+var failoverFile = flag.String("failovers", "", "measure etcd's failover times, and write them to this CSV file")
 
 // A failoverCase is the configuration of a cluster whose leader is killed again and again.
 type failoverCase struct {
@@ -56,7 +53,7 @@ func TestEtcdFailoverTimes(t *testing.T) {
 		t.Run(fmt.Sprintf("%d servers, timeout %v", c.servers, c.election), func(t *testing.T) {
 			cluster := startEtcdCluster(t, c)
 			t.Parallel() // only now, because builds and the choice of ports must not overlap
-			for range min(c.kills, *maxKills) {
+			for range c.kills {
 				f := cluster.failOver(t)
 				settings := fmt.Sprintf("%d,%v,%v,%t,%v", c.servers, c.heartbeat, c.election, c.preVote, c.delay)
 				_, err := fmt.Fprintf(file, "%s,%v,%d,%v\n", settings, f.took, f.terms, f.sync)

@@ -1,7 +1,6 @@
 package calibration
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"math"
@@ -18,10 +17,9 @@ import (
 	"lightcone/experiments/batch"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/tier"
 	"lightcone/models/dist"
 )
-
-var everyCell = flag.Int("sweeps", 0, "run every cell with this many sweeps")
 
 // The mean times of every family, in seconds.
 const (
@@ -261,7 +259,7 @@ func (c cell) calibrate(t *testing.T, sweeps int) tally {
 		records := make(batch.Records, task.Points)
 		for point := range records {
 			for seed := range c.seeds {
-				record, err := task.Run(batch.Job{Point: point, Replication: i*c.seeds + seed})
+				record, err := task.Run(batch.Job{Point: point, Replication: tier.Offset() + i*c.seeds + seed})
 				require.NoError(t, err)
 				records[point] = append(records[point], record)
 			}
@@ -282,12 +280,10 @@ func TestClaimsHoldAtTheirLevel(t *testing.T) {
 		"weibull-2/repair/30-events-in-10-short-runs",
 		"lognormal/repair/300-events-in-30-long-runs",
 	}
-	sweeps, allowed := *everyCell, *everyCell/10
-	if sweeps == 0 {
-		sweeps, allowed = 15, 3 // so few sweeps need room for chance
-	}
+	sweeps := tier.Size(15, 15, 200)
+	allowed := tier.Size(3, 3, 20) // few sweeps need more room for chance
 	for _, c := range cells(t) {
-		if *everyCell == 0 && !slices.Contains(sample, c.name) {
+		if !tier.IsFull() && !slices.Contains(sample, c.name) {
 			continue
 		}
 		t.Run(c.name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"lightcone/experiments/internal/effect"
 	"lightcone/experiments/runs"
+	"lightcone/internal/tier"
 	"lightcone/sim/measure"
 )
 
@@ -311,12 +312,11 @@ func powers() []group {
 
 // sweepsOf returns the number of sweeps for each number of seeds, and how far a rate may miss its limit by chance.
 func (d design) sweepsOf(limit float64) (sweeps int, slack float64) {
-	sweeps = 5 * *everyCell
-	if len(d.levels) > 1 { // such a sweep costs thirty times as much
-		sweeps /= 2
-	}
-	if sweeps > 0 {
-		return sweeps, 0
+	switch {
+	case tier.IsFull() && len(d.levels) > 1: // such a sweep costs thirty times as much
+		return 500, 0
+	case tier.IsFull():
+		return 1000, 0
 	}
 	sweeps = 40
 	if slices.Max(d.levels) > 3 {
@@ -334,7 +334,7 @@ func TestComparisonsKeepTheirRates(t *testing.T) {
 			for i, seeds := range seedCounts {
 				sweeps, slack := d.sweepsOf(g.limit[i])
 				key := fmt.Sprintf("%s, %d seeds", d.name, seeds)
-				r := rand.New(rand.NewPCG(uint64(len(sampled)), 1))
+				r := rand.New(rand.NewPCG(uint64(len(sampled)), uint64(tier.Offset()+1)))
 				for len(sampled[key]) < sweeps {
 					sampled[key] = append(sampled[key], claimsOf(effect.Of(d.table(r, seeds), 0)))
 				}

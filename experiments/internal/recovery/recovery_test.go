@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"flag"
 	"maps"
 	"slices"
 	"strconv"
@@ -9,12 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"lightcone/internal/tier"
 	"lightcone/sim/simtest/long"
-)
-
-var (
-	settings = flag.Int("settings", 4, "the number of settings for each protocol")
-	first    = flag.Int("first", 0, "the number of the first setting")
 )
 
 // A subject is a protocol with the rules that apply to it.
@@ -39,7 +34,8 @@ func TestRecovery(t *testing.T) {
 	long.Only(t, "it simulates minutes of load for each setting")
 	counts := &tally{byException: map[string]int{}}
 	// The settings run one at a time, because all runs of etcdraft share a lock.
-	for i := *first; i < *first+*settings; i++ {
+	first := tier.Offset()
+	for i := first; i < first+tier.Size(0, 4, 100); i++ {
 		runs := map[string]*run{}
 		for _, sub := range subjects() {
 			t.Run(sub.name+"/"+strconv.Itoa(i), func(t *testing.T) {

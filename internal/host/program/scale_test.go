@@ -3,7 +3,6 @@
 package program
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -19,16 +18,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/host/build"
+	"lightcone/internal/tier"
 	"lightcone/sim"
 )
 
-var scale = flag.Bool("scale", false, "measure how the cost of programs grows with the nodes and with the length of a run")
-
 // chatter starts nodes that each send 50 messages a second to the others. mode is "chat" for HTTP, or "gossip" for UDP.
 func chatter(t *testing.T, mode string, nodes int) *Run {
-	if !*scale {
-		t.Skip("it measures the machine; use -scale")
-	}
+	tier.OnlyFull(t, "measures the machine")
 	binary, err := build.Once(t.Context(), build.Source{Package: "../../../sim/clustertest/testdata/actor"}, nil)
 	require.NoError(t, err)
 	var names []string

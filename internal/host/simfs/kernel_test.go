@@ -4,7 +4,6 @@ package simfs
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -12,15 +11,14 @@ import (
 	"syscall"
 	"testing"
 
+	"lightcone/internal/tier"
 	"lightcone/sim"
 )
-
-var seeds = flag.Int("kernel-seeds", 10, "number of seeds that TestAgainstKernel runs")
 
 // TestAgainstKernel runs the same random system calls on an FS and in a real temporary directory.
 func TestAgainstKernel(t *testing.T) {
 	seen := map[error]bool{}
-	for seed := range uint64(*seeds) {
+	for seed := range tier.Size[uint64](10, 10, 100) {
 		d := &differ{t: t, seed: seed, r: sim.NewRand(seed), fs: New(), root: t.TempDir(), seen: seen}
 		check(syscall.Chmod(d.root, 0o755))
 		for range 500 {

@@ -1,7 +1,6 @@
 package txn_test
 
 import (
-	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -11,14 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"
-	"lightcone/sim/simtest/long"
 )
-
-var histories = flag.Int("histories", 0, "number of random histories of each kind to compare with brute force")
 
 // store holds every value that was written to each key, in order. A register's value is the last one.
 type store map[any][]any
@@ -252,10 +249,7 @@ func blindHistory(r *rand.Rand) (h jepsen.History) {
 }
 
 func TestAgreesWithBruteForce(t *testing.T) {
-	n := long.Size(200, 3000)
-	if *histories > 0 {
-		n = *histories
-	}
+	n := tier.Size(200, 3000, 10_000)
 	models := []struct {
 		name txn.Model
 		oracle

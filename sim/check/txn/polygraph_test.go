@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"
@@ -56,7 +57,7 @@ func parallelSnapshot(h jepsen.History, order []int, sees [6]uint) bool {
 }
 
 func TestParallelSnapshotIsolationAgreesWithBruteForce(t *testing.T) {
-	n, invalid := max(*histories, long.Size(200, 3000)), 0
+	n, invalid := tier.Size(200, 3000, 10_000), 0
 	for seed := range n {
 		h := blindHistory(rand.New(rand.NewPCG(uint64(seed), 2)))
 		r := txn.Register(h, txn.Options{Models: []txn.Model{"parallel-snapshot-isolation"}})

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim/check"
 	"lightcone/sim/check/jepsen"
 	"lightcone/sim/check/txn"
-	"lightcone/sim/simtest/long"
 )
 
 // visibilityOracle decides a model by trying every commit order, and for each transaction every set of earlier ones that
@@ -171,7 +171,7 @@ func weakHistory(seed int) (h jepsen.History, lists bool) {
 }
 
 func TestWeakModelsAgreeWithBruteForce(t *testing.T) {
-	n := max(*histories, long.Size(100, 3000))
+	n := tier.Size(100, 3000, 10_000)
 	for _, model := range []txn.Model{
 		"monotonic-atomic-view", "cursor-stability", txn.ReadAtomic, "causal-cerone", "prefix", "update-atomic",
 	} {

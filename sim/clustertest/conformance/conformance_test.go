@@ -22,10 +22,12 @@ import (
 	"lightcone/sim/simtest/long"
 )
 
+// sequences is the number of random sequences of each kind.
+const sequences = 100
+
 var (
-	only      = flag.String("probes", "", "run only the probes whose names match this regular expression")
-	sequences = flag.Int("sequences", 100, "the number of random sequences of each kind")
-	realFile  = flag.String("real", "", "the file with the real kernel's results; the test sets this for its workers")
+	only     = flag.String("probes", "", "run only the probes whose names match this regular expression")
+	realFile = flag.String("real", "", "the file with the real kernel's results; the test sets this for its workers")
 )
 
 // probe is one comparison.

@@ -15,7 +15,7 @@ import (
 
 func TestRandomFileCalls(t *testing.T) {
 	var probes []probe
-	for seed := range uint64(*sequences) {
+	for seed := range uint64(sequences) {
 		probes = append(probes, probe{name: fmt.Sprint("file sequence ", seed), run: func(string) string {
 			s := fileSequence{r: rand.New(rand.NewPCG(seed, 0))}
 			return s.run(300)

@@ -13,7 +13,7 @@ import (
 
 func TestRandomSocketCalls(t *testing.T) {
 	var probes []probe
-	for seed := range uint64(*sequences) {
+	for seed := range uint64(sequences) {
 		probes = append(probes,
 			onSockets(fmt.Sprint("Unix sequence ", seed), func(l *lab) string {
 				return unixSequence(l, rand.New(rand.NewPCG(seed, 1)))

@@ -2,19 +2,13 @@
 package portability
 
 import (
-	"flag"
 	"os"
 	"os/exec"
 	"regexp"
 	"slices"
 	"testing"
-)
 
-var (
-	enabled = flag.Bool("portability", false, "compare digests across settings and platforms (needs qemu-user and a C compiler)")
-	seeds   = flag.String("seeds", "100", "the number of seeds to compare")
-	repeats = flag.String("repeats", "200", "how often to repeat seed 1")
-	slow    = flag.String("slow-seeds", "10", "the number of seeds to compare under the race detector and on arm64")
+	"lightcone/internal/tier"
 )
 
 var subjects = map[string]string{"../raft": "^TestRaft$", "../memberlist": "^TestCluster$", "../kvhttp": "^TestCluster$"}
@@ -45,22 +39,20 @@ func digests(t *testing.T, env []string, args ...string) []string {
 }
 
 func TestSameDigests(t *testing.T) {
-	if !*enabled {
-		t.Skip("needs -portability")
-	}
+	tier.OnlyFull(t, "needs qemu-user and a C compiler")
 	for dir, test := range subjects {
 		t.Run(dir[len("../"):], func(t *testing.T) {
 			run := func(t *testing.T, env []string, flags ...string) []string {
 				return digests(t, env, append([]string{dir, "-run", test}, flags...)...)
 			}
-			one, all := run(t, nil, "-count=1", "-sim.seed=1"), run(t, nil, "-count=1", "-sim.runs="+*seeds)
-			few := run(t, nil, "-count=1", "-sim.runs="+*slow)
+			one, all := run(t, nil, "-count=1", "-sim.seed=1"), run(t, nil, "-count=1", "-sim.runs=100")
+			few := run(t, nil, "-count=1", "-sim.runs=10")
 			for name, v := range map[string]struct{ want, env, flags []string }{
-				"repeated/1": {one, []string{"GOMAXPROCS=1"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
-				"repeated/4": {one, []string{"GOMAXPROCS=4"}, []string{"-count=" + *repeats, "-sim.seed=1"}},
-				"seeds":      {all, []string{"GOMAXPROCS=4"}, []string{"-count=1", "-sim.runs=" + *seeds}},
-				"race":       {few, nil, []string{"-race", "-count=1", "-sim.runs=" + *slow}},
-				"arm64":      {few, emulated, []string{"-exec=qemu-aarch64", "-count=1", "-sim.runs=" + *slow}},
+				"repeated/1": {one, []string{"GOMAXPROCS=1"}, []string{"-count=200", "-sim.seed=1"}},
+				"repeated/4": {one, []string{"GOMAXPROCS=4"}, []string{"-count=200", "-sim.seed=1"}},
+				"seeds":      {all, []string{"GOMAXPROCS=4"}, []string{"-count=1", "-sim.runs=100"}},
+				"race":       {few, nil, []string{"-race", "-count=1", "-sim.runs=10"}},
+				"arm64":      {few, emulated, []string{"-exec=qemu-aarch64", "-count=1", "-sim.runs=10"}},
 			} {
 				t.Run(name, func(t *testing.T) {
 					if got := run(t, v.env, v.flags...); !slices.Equal(got, v.want) {

@@ -15,12 +15,13 @@ import (
 	"time"
 
 	"lightcone/experiments/harnesses/subjects/replstore"
+	"lightcone/internal/tier"
 )
 
-var (
-	editFlag  = flag.String("edit", "", "apply this edit, which fixes no bug, in TestCluster")
-	fixesFlag = flag.Int("fixes", 0, "run TestOnlyFixesAreConfirmed, with this many seeds in each hunt and each step")
-)
+// fixSeeds is the number of seeds in each hunt and in each step of confirming a fix.
+const fixSeeds = 500
+
+var editFlag = flag.String("edit", "", "apply this edit, which fixes no bug, in TestCluster")
 
 // edits change the runs of the store, and leave every bug in.
 var edits = map[string]func(*replstore.Config){
@@ -58,9 +59,7 @@ var (
 
 // TestOnlyFixesAreConfirmed hunts each planted bug. It replays the first repro without the bug, and with each edit.
 func TestOnlyFixesAreConfirmed(t *testing.T) {
-	if *fixesFlag == 0 {
-		t.Skip("takes many minutes; run make confirm-fixes")
-	}
+	tier.OnlyFull(t, "hunts ten bugs, and replays each four times")
 	var tried, confirmed int
 	for _, bug := range replstore.Bugs() {
 		t.Run(string(bug), func(t *testing.T) {
@@ -69,7 +68,7 @@ func TestOnlyFixesAreConfirmed(t *testing.T) {
 			report, _ := runCluster(t, "hunt", withBug, "-sim.hunt=1h")
 			if !reproFlag.MatchString(report) {
 				const longer = 6
-				report, _ = runCluster(t, "longer-hunt", withBug, "-sim.hunt=1h", fmt.Sprint("-sim.runs=", *fixesFlag*longer))
+				report, _ = runCluster(t, "longer-hunt", withBug, "-sim.hunt=1h", fmt.Sprint("-sim.runs=", fixSeeds*longer))
 			}
 			repro := reproFlag.FindString(report)
 			if repro == "" {
@@ -100,7 +99,7 @@ func TestOnlyFixesAreConfirmed(t *testing.T) {
 // runCluster runs TestCluster in a new process, and logs its CPU time and its verdict. With -artifacts, its output is kept.
 func runCluster(t *testing.T, name string, flags ...string) (output string, passed bool) {
 	t.Helper()
-	common := []string{"-test.run=^TestCluster$", "-test.artifacts", "-test.outputdir=" + t.ArtifactDir(), fmt.Sprint("-sim.runs=", *fixesFlag)}
+	common := []string{"-test.run=^TestCluster$", "-test.artifacts", "-test.outputdir=" + t.ArtifactDir(), fmt.Sprint("-sim.runs=", fixSeeds)}
 	cmd := exec.Command(os.Args[0], append(common, flags...)...)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {

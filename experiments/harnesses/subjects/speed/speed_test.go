@@ -4,7 +4,6 @@
 package speed
 
 import (
-	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -17,10 +16,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"lightcone/internal/tier"
 	"lightcone/sim/clustertest"
 )
-
-var enabled = flag.Bool("speed", false, "compare the speed of clustertest with that of synctest")
 
 const (
 	rounds   = 7
@@ -130,9 +128,7 @@ func bubble(t *testing.T) {
 // processes and its reruns. The two take turns, so that changes in the machine's speed affect both. The ratio still depends
 // on the machine, so the test only reports it.
 func TestSpeed(t *testing.T) {
-	if !*enabled {
-		t.Skip("needs -speed")
-	}
+	tier.OnlyFull(t, "measures the machine")
 	t.Run("build", func(t *testing.T) { clustertest.RunN(t, 1, cluster(t)) })
 	var ratios []float64
 	for i := range rounds {

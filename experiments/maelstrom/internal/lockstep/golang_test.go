@@ -2,7 +2,6 @@ package lockstep
 
 import (
 	"cmp"
-	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,10 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/sim/simtest/long"
 )
-
-var goRuns = flag.Int("go-runs", 10, "runs of each seed in TestGoIsDeterministic")
 
 const goEpoch = 1_700_000_000_000_000_000
 
@@ -78,7 +76,7 @@ func TestGoIsDeterministic(t *testing.T) {
 		seen := map[string]bool{}
 		for seed := range uint64(4) {
 			want := probeGo(t, seed, command)
-			for range *goRuns - 1 {
+			for range tier.Size(10, 10, 100) - 1 {
 				require.Equal(t, want, probeGo(t, seed, command))
 			}
 			for part := range strings.FieldsSeq(want) {

@@ -7,13 +7,15 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/tier"
 )
 
 // AcceptsDesigns checks that the solution and each answer in testdata/correct earn full marks, in several ranges of seeds.
 // complete turns the text of such a file into a hand-in.
 func (m Module) AcceptsDesigns(t *testing.T, complete func(text string) string) {
 	accepts := func(t *testing.T, answer string) {
-		for _, loss := range m.losses(t, answer, *ranges) {
+		for _, loss := range m.losses(t, answer, tier.Size(0, 1, 10)) {
 			require.Empty(t, loss)
 		}
 	}
@@ -26,7 +28,7 @@ func (m Module) AcceptsDesigns(t *testing.T, complete func(text string) string) 
 func (m Module) RejectsMistakes(t *testing.T) {
 	eachAnswer(t, "testdata/wrong", func(t *testing.T, text string) {
 		answer := Overlay(t, Read(t, m.lab.File), text)
-		for i, loss := range m.losses(t, answer, min(*ranges, 5)) {
+		for i, loss := range m.losses(t, answer, tier.Size(0, 1, 5)) {
 			require.Regexp(t, "failed: (violation of|liveness of|check:) ", loss, "range %d", i)
 			require.NotContains(t, loss, "panic", "the answer is broken, not just wrong")
 			t.Log(loss)

@@ -2,7 +2,6 @@
 package labtest
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -14,11 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/notebooks/checks/judge"
+	"lightcone/sim/simtest/long"
 )
-
-var modules = flag.Bool("modules", false, "hand in answers in copies of the lab's module")
-
-var ranges = flag.Int("ranges", 1, "the number of ranges of seeds in which correct answers must earn full marks")
 
 // Handout returns a file of the folder that students get. Tests run in the folder of the lab's solution.
 func Handout(t *testing.T, lab judge.Lab, name string) string {
@@ -73,17 +69,10 @@ type Module struct {
 	dir string
 }
 
-// Copy copies a lab's module. It skips the test unless -modules is set.
+// Copy copies a lab's module. It skips the test in the quick tier.
 func Copy(t *testing.T, lab judge.Lab) Module {
 	t.Helper()
-	if !*modules {
-		t.Skip("a longer check: -modules")
-	}
-	return copyModule(t, lab)
-}
-
-func copyModule(t *testing.T, lab judge.Lab) Module {
-	t.Helper()
+	long.Only(t, "builds the lab's module")
 	m := Module{lab, t.TempDir()}
 	require.NoError(t, os.CopyFS(m.dir, os.DirFS(filepath.Join("../..", lab.Name))))
 	root, err := filepath.Abs("../../..")

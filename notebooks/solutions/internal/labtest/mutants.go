@@ -2,7 +2,6 @@ package labtest
 
 import (
 	"bufio"
-	"flag"
 	"go/ast"
 	"go/importer"
 	"go/token"
@@ -11,31 +10,24 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/tier"
 	"lightcone/notebooks/checks/judge"
 	"lightcone/notebooks/solutions/internal/mutate"
 )
 
-var mutants = flag.String("mutants", "", "grade the mutants of the solution whose names match this `regexp`")
-
 // harmlessFile lists the mutants that keep full marks, one on each line. Lines that start with # give the reasons.
 const harmlessFile = "testdata/harmless.txt"
 
-// CheckMutants grades the mutants of the solution's gaps, and checks that exactly the harmless ones keep full marks. It
-// skips the test unless -mutants is set.
+// CheckMutants grades the mutants of the solution's gaps, and checks that exactly the harmless ones keep full marks. Below
+// the full tier, it grades a sample.
 func CheckMutants(t *testing.T, lab judge.Lab) {
-	if *mutants == "" {
-		t.Skip("a longer check: -mutants .")
-	}
-	selected, err := regexp.Compile(*mutants)
-	require.NoError(t, err)
-	m := copyModule(t, lab)
+	m := Copy(t, lab)
 	combined, names, err := mutate.All(Read(t, lab.File), gaps(t, lab), m.importer(t))
 	require.NoError(t, err)
 	m.Write(t, lab.File, combined)
@@ -50,8 +42,8 @@ func CheckMutants(t *testing.T, lab judge.Lab) {
 		}
 	}
 	graded, survivors := 0, 0
-	for _, name := range names {
-		if !selected.MatchString(name) {
+	for i, name := range names {
+		if i%tier.Size(25, 25, 1) != 0 {
 			continue
 		}
 		graded++

@@ -1,0 +1,67 @@
+# The releases whose Go API must keep working, oldest first. make api compares each with the working tree.
+#
+# moved     packages whose names have since become aliases; apidiff cannot follow those, so cmd/moved checks these packages
+# accepted  patterns for the other reports of apidiff that break no program
+# programs  folders that were written against the release, and must build with the current packages
+
+releases:
+  - commit: 8c0da1c
+    moved: [experiments, experiments/figure, experiments/table, models/fault, protocols]
+    accepted: ['^\./cmd/lightcone\.Main: removed$'] # nobody can import a command
+    programs: [cmd/lightcone]
+  - commit: 665d89b
+    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault, protocols/services]
+    programs: [cmd/command]
+  - commit: c2029b7b
+    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault]
+    accepted: ['^\./sim/clustertest/(nodebuild|programhost|testcommand)\.[^:]+: changed from '] # checked for the next release
+  - commit: b7dd208c
+    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault,
+            sim/clustertest/nodebuild, sim/clustertest/programhost, sim/clustertest/testcommand]
+  - commit: 83fac109
+    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault]
+  - commit: 946f2b96
+    moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault]
+  - commit: c5f72838
+
+# These are accepted for every release.
+accepted:
+  - '^\./experiments(/scenario)?\.Version: value changed from '
+  - '^package .*/experiments/faults: removed$' # it had only tests
+
+# A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
+# release. Each is permanent, so prefer a package under internal.
+added:
+  - experiments/classics.Classic.Starter
+  - experiments/document.DriftLaw.ByNode
+  - experiments/document.Formula.Scale
+  - experiments/document.Synonyms
+  - experiments/hunt.Timeline
+  - experiments/report.Section.Beside
+  - experiments/report.Section.Folded
+  - experiments/result.OfAvailability
+  - experiments/result.Tallies
+  - experiments/runs.Compared.Reason
+  - experiments/runs.Difference.Reason
+  - experiments/runs.Estimate.Reason
+  - experiments/runs.Reason
+  - experiments/runs.ReasonFewEvents
+  - experiments/runs.ReasonFewRuns
+  - experiments/runs.ReasonFewSamples
+  - experiments/runs.ReasonLightTail
+  - experiments/runs.ReasonLowerBounds
+  - experiments/runs.ReasonMissingValues
+  - experiments/runs.ReasonNoEvent
+  - experiments/runs.ReasonShortRuns
+  - experiments/runs.SummaryEstimate.Reason
+  - experiments/studies.Report.Labels
+  - experiments/sweep.Comparison
+  - experiments/sweep.Difference.Reason
+  - experiments/sweep.From
+  - experiments/sweep.Summary.Comparison
+  - experiments/sweep.Summary.Derived
+  - experiments/sweep.Summary.Setup
+  - experiments/sweep.Sweep.Derived
+  - protocols/meter.ReadsName
+  - protocols/meter.Seen.ReadsAndWrites
+  - protocols/meter.WritesName

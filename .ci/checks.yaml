@@ -1,0 +1,631 @@
+# All checks. make NAME runs one, or a group such as long. cmd/internal/checks is the runner.
+#
+# level    quick (make test), release (make release-check) or soak (make soak); without one, a check runs only by its name
+# needs    programs besides Go and bash; the checks of real code also need Linux
+# minutes  a guess at the duration on two cores, until make soak has measured it
+# seeded   make soak and RANGE=N give the check other seeds, as LIGHTCONE_RANGE and as a number to add, OFFSET
+#
+# A step has one of two forms. Either may have a dir and an env, and can use $ROOT.
+#   test, run, tier, flags   packages for go test; each pattern in run must match a test that passes; tier is long or full
+#   sh, prints               a script, and a pattern that its output must have
+
+programs:
+  chromium: {debian: chromium}
+  flake8: {debian: flake8, probe: "PATH=/usr/bin command -v flake8"}
+  gcc: {debian: gcc libc6-dev}
+  git: {debian: git}
+  jupyter:
+    debian: jupyter-nbconvert jupyter-client jupyter-core python3-ipykernel python3-matplotlib python3-pandas
+    probe: test -x /usr/bin/jupyter-nbconvert && /usr/bin/python3 -c 'import ipykernel, matplotlib, pandas'
+  mypy: {debian: mypy, probe: "PATH=/usr/bin command -v mypy"}
+  node: {debian: nodejs}
+  npm: {debian: npm}
+  parallel: {debian: parallel}
+  python3: {debian: python3}
+  qemu-aarch64: {debian: qemu-user}
+  slurm: {debian: slurmctld slurmd slurm-client munge, probe: type slurmctld slurmd sbatch munged}
+
+checks:
+  - name: test
+    about: the quick tier of all tests
+    level: quick
+    steps: [{test: ./...}]
+
+  # The release level. The long tier has a sample of each statistical check of the soak level.
+
+  - name: long/cmd
+    about: the long tier of the command, with the manual's commands and the files of released versions
+    level: release
+    steps: [{test: ./cmd/..., tier: long}]
+  - name: long/experiments
+    about: the long tier of scenarios, sweeps, hunts and studies
+    level: release
+    steps: [{test: ./experiments/..., tier: long}]
+  - name: long/sim
+    about: the long tier of the engine, the search and real code
+    level: release
+    steps: [{test: ./sim/... ./internal/..., tier: long}]
+  - name: long/protocols
+    about: the long tier of the protocols and the models
+    level: release
+    steps: [{test: ./protocols/... ./models/..., tier: long}]
+  - name: long/labs
+    about: right and wrong answers to the labs in Go
+    level: release
+    steps: [{test: ./notebooks/..., tier: long}]
+  - name: check
+    about: formatting, vet, staticcheck, and the rules of determinism
+    level: release
+    steps:
+      - sh: if gofmt -l . | grep .; then echo "run gofmt on these files"; exit 1; fi
+      - sh: .ci/vet .
+      - sh: go vet -tags norafts ./cmd/engines/... ./experiments/page
+        # The web page is built with -trimpath too, so all WebAssembly shares one compiled standard library.
+        env: &wasm PATH="$PATH:$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$(go env GOFLAGS) -trimpath"
+      - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/untimed ./models/... ./protocols/...
+          ./sim/{abstract,amount,brief,check,explore,measure,notation,property,rerun,shrink,spell,trace}
+  - name: lint
+    about: the linters for Python and JavaScript
+    level: release
+    needs: [git, flake8, mypy, npm]
+    steps: [{sh: .ci/lint}]
+  - name: api/latest
+    about: the Go API against the latest release in .ci/api.yaml, including new exports
+    level: release
+    needs: [git]
+    steps: [{sh: go run ./cmd/internal/apicheck}]
+  - name: api/earlier
+    about: the Go API against the other releases
+    level: release
+    needs: [git]
+    steps: [{sh: go run ./cmd/internal/apicheck -earlier}]
+  - name: notebooks/all
+    about: every notebook, unsolved and solved, and the grader
+    level: release
+    needs: [jupyter]
+    steps: [{sh: /usr/bin/python3 notebooks/test_notebooks.py, prints: "^ok +01-"}]
+  - name: notebooks/go
+    about: the grades of the labs threads and once
+    level: release
+    needs: [jupyter, gcc]
+    steps:
+      - {sh: /usr/bin/python3 notebooks/test_threads.py, prints: "^Ran [1-9]"}
+      - {sh: /usr/bin/python3 notebooks/test_once.py, prints: "^Ran [1-9]"}
+  - name: browser
+    about: diagrams, reports and the web page in a real browser, including accessibility
+    level: release
+    needs: [chromium, npm]
+    steps:
+      - &axe {sh: npm install --silent --no-audit --no-fund --prefix bin/axe axe-core@4}
+      - test: ./sim/trace ./experiments/report ./experiments/site
+        run: Browser
+        flags: -p 1 -tags browser
+        env: &withAxe LIGHTCONE_AXE="$ROOT/bin/axe/node_modules/axe-core/axe.min.js"
+  - name: tutorial
+    about: the pages that build Go modules, and lightcone new
+    level: release
+    needs: [git, jupyter]
+    steps:
+      - {test: ./cmd, tier: full, run: TestingTutorial LibraryPage EtcdReproduction GradingCommand}
+      - {test: ./cmd/command, tier: full, run: ^TestNew FailingTestIsTheAnswer OnesOwn NoBuildCache}
+  - name: install-check
+    about: installing from an archive, from a git URL and by version
+    level: release
+    needs: [git]
+    steps: [{test: ./cmd, tier: full, run: Installation WaysToInstall}]
+  - name: race
+    about: the packages that run simulations in parallel, under the race detector
+    level: release
+    needs: [gcc]
+    steps:
+      - test: ./internal/search/... ./internal/harness/... ./internal/progress ./sim/simtest ./sim/explore
+          ./experiments/batch ./experiments/hunttest
+        flags: -race -short
+        env: CGO_ENABLED=1
+      - {test: ./sim/simtest/testdata/libraries, run: Probe, flags: -race, env: CGO_ENABLED=1}
+  - name: portability
+    about: the pinned digests on arm64, on wasm and without FMA
+    level: release
+    needs: [qemu-aarch64, node]
+    steps:
+      - test: &digests $(grep -rlE --include='*_test.go' '^func Test\w*(Golden|Digest|Bits)' ./sim ./models ./protocols |
+          grep -vE 'clustertest|testdata' | xargs -n 1 dirname | sort -u)
+        run: &pinned Golden Digest Bits
+        env: GODEBUG=cpu.fma=off
+      - {test: *digests, run: *pinned, flags: -short -exec qemu-aarch64, env: &arm64 CGO_ENABLED=0 GOARCH=arm64}
+      - {test: *digests, run: *pinned, flags: -short, env: *wasm}
+      - {test: ./cmd, tier: full, run: AProgramForAPage}
+
+  # The samples that .ci/run adds to test, check, lint and api/latest.
+
+  - name: sample/long
+    about: the studies' digests, the manual's commands, and a few long tests of each way to run code
+    needs: [python3, node, gcc]
+    steps:
+      - test: ./experiments
+        tier: long
+        run: ^TestDigests$
+      - test: ./experiments/internal/recovery
+        tier: long
+        run: ^TestRecovery$
+      - test: ./cmd
+        tier: long
+        run: ^TestDocumentedCommands$ ^TestREADMEDiagram$ ^TestREADMEQuestions$ ^TestFlakySeedsAreSkippedOnlyWithoutVariation$
+          ^TestFlakyRunHasSeveralFailures$ ^TestDeadProgramsDoNotPass$ ^TestKnownLivenessFailureHidesNoLostWrite$
+          ^TestFilesOfRealCodeFromVersion04Open$
+      - test: ./cmd/command
+        tier: long
+        run: ^TestGoTestAndHuntShrinkToTheSameResult$ ^TestGoTestSimulatesWholeProcess$ ^TestGoTestExplainsAndReplays$
+      - test: ./cmd/detvet
+        tier: long
+        run: ^TestAnalyzerFindsEachPlantedBug$
+      - test: ./sim/simtest
+        tier: long
+        run: ^TestDisguisedBugsAreFound$ ^TestDisguisedFixesPass$
+      - test: ./sim/clustertest
+        tier: long
+        run: ^TestDeterminism$ ^TestMinimizeAndReplay$ ^TestKeptCase$ ^TestKeptCaseOfVersion03$ ^TestTCPIsAnOrderedByteStream$
+          ^TestNetworkModelRunsOnTheHost$ ^TestOwnProcessHasFreshPackageVariables$
+          ^TestBytesCrossProcessesIntactOnABadNetwork$ ^TestCrashLosesOrTearsUnsyncedData$ ^TestEveryFailpointHasItsEffect$
+          ^TestGarbageCollectorCannotChangeARun$
+      - test: ./experiments/programs
+        tier: long
+        run: ^TestCorrectServerPassesAHunt$ ^TestPlantedBugsAreFoundAndMinimized$
+      - test: ./experiments/maelstrom/internal/lockstep
+        tier: long
+        run: ^TestGoIsDeterministic$ ^TestPythonSeeds$ ^TestJavaScriptSeeds$
+      - test: ./experiments/maelstrom
+        tier: long
+        run: ^TestALostBroadcastShrinks$
+  - name: sample/harnesses
+    about: the linters on the harnesses for other projects, and the two examples of the manual
+    level: release
+    steps:
+      - {sh: ".ci/vet experiments/harnesses/{subjects,reproductions,etcd-library}"}
+      - {test: ./example, dir: experiments/harnesses/subjects}
+      - {test: ., dir: experiments/harnesses/etcd-library, flags: -short}
+  - name: sample/browser
+    about: a few tests of the diagram viewer and of the web page
+    needs: [chromium, npm]
+    steps:
+      - *axe
+      - {test: ./sim/trace, run: Browser$/^(keys|hostile|every_mapping), flags: -short -tags browser, env: *withAxe}
+      - {test: ./experiments/site, run: Browser$/^(size|a_crash|links_and|a_tour), flags: -short -tags browser, env: *withAxe}
+  - name: sample/notebooks
+    about: lab 7
+    needs: [jupyter]
+    steps: [{sh: /usr/bin/python3 notebooks/test_notebooks.py --sample 7, prints: "^ok +07-"}]
+  - name: sample/fuzz
+    about: 200 inputs for each fuzz target, without coverage guidance
+    level: release
+    steps: [{sh: .ci/fuzz 200x, prints: ^PASS}]
+
+  # The soak level. Checks that have never run are taken in this order.
+
+  - name: calibration
+    about: how often a sweep's intervals, bounds and sentences are wrong, or miss an effect
+    level: soak
+    minutes: 8
+    seeded: true
+    steps: [{test: ./experiments/internal/calibration, tier: full}]
+  - name: recovery
+    about: the stores carry their load and recover, in 100 random settings each
+    level: soak
+    minutes: 6
+    seeded: true
+    steps: [{test: ./experiments/internal/recovery, tier: full, run: Recovery}]
+  - name: alarms
+    about: 10,000 random scenarios of each protocol raise no false alarm
+    level: soak
+    minutes: 15
+    seeded: true
+    steps: [{test: ./experiments, tier: full, run: NoFalseAlarm}]
+  - name: fuzz
+    about: each fuzz target for FUZZTIME (30s)
+    level: soak
+    minutes: 30
+    steps: [{sh: '.ci/fuzz "${FUZZTIME:-30s}" -fuzz .', prints: ^PASS}]
+  - name: etcd-library
+    about: etcd's Raft library 3.7 with settings, snapshots, reads and changes of membership
+    level: soak
+    minutes: 2
+    seeded: true
+    steps: [{test: ., dir: experiments/harnesses/etcd-library}]
+  - name: claims
+    about: the statements about services, by experiment on 500 random graphs
+    level: soak
+    minutes: 6
+    seeded: true
+    steps: [{test: ./experiments/services, tier: full, run: RandomGraphs}]
+  - name: swarm
+    about: every planted bug is found without hints, and 10,000 runs of each correct protocol pass
+    level: soak
+    minutes: 18
+    steps:
+      - &build {sh: go build -o bin/lightcone ./cmd/lightcone}
+      # etcd's Raft has a real bug (docs/etcd-raft-async-storage.md), so the command exits with 1. Only that failure is accepted.
+      - sh: |
+          bin/lightcone bugs --swarm --runs 10000 --out out/bugs | tee out/bugs.txt || [ $? = 1 ]
+          grep -Eq '^([0-9]+) of \1 caught' out/bugs.txt
+          ! awk '/^[a-z]/ { protocol = $1 } $1 == "(none)" && $4 != "nothing" { print protocol ":" $0 }' out/bugs.txt |
+            grep -v '^etcdraft:.* election safety at seed [0-9]*$'
+  - name: relations
+    about: the relations between metrics of duration and of availability, for every protocol and fault
+    level: soak
+    minutes: 2
+    steps: [{test: ./experiments, tier: full, run: Relations}]
+  - name: coverage
+    about: how often the confidence intervals of a queue contain the true value
+    level: soak
+    minutes: 8
+    steps: [{test: ./experiments, tier: full, run: IntervalsCoverAtEveryLoad}]
+  - name: checkers
+    about: the checkers of transactions against brute force, on 10,000 histories of each kind
+    level: soak
+    minutes: 2
+    steps: [{test: ./sim/check/txn, tier: full, run: BruteForce}]
+  - name: large
+    about: the classics with 1,000 seeds, Chord with 10,000 nodes, and scenarios with very many mistakes
+    level: soak
+    minutes: 8
+    steps:
+      - {test: ./experiments/exam, tier: full, run: ^TestExam$ ^TestChord}
+      - {test: ./experiments, tier: full, run: ^TestVeryWrong$}
+  - name: fixes
+    about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
+    level: soak
+    minutes: 10
+    steps: [{test: ./experiments, tier: full, run: RealFixes}]
+  - name: published
+    about: simtest.Hunt on ten published bugs, and on their fixed protocols
+    level: soak
+    minutes: 20
+    steps: [{test: ./sim/simtest, tier: full, run: Published}]
+  - name: disguises
+    about: the published protocols with unrelated timers, and other changes that must not affect the verdict
+    level: soak
+    minutes: 12
+    steps:
+      - {test: ./sim/simtest, tier: full, run: Disguised}
+      - {test: ./sim/simtest, tier: full, run: Disguised/.*/plain, flags: -under-main}
+  - name: explore
+    about: the untimed model checker on the published bugs and Raft, and against Spin if that is installed
+    level: soak
+    minutes: 8
+    steps:
+      - {test: ./sim/explore, tier: full, run: Published Generated TwoPhase}
+      - {sh: go test -run '^$' -bench Spin -benchtime 1x ./sim/explore}
+  - name: mutants
+    about: every mutant of the Raft labs' solutions, wrong answers in five ranges of seeds, and correct ones in ten
+    level: soak
+    minutes: 15
+    steps: [{test: ./notebooks/solutions/..., tier: full, run: Mutants OtherDesigns PlausibleMistakes}]
+  - name: maelstrom
+    about: Maelstrom nodes in Go, Python and JavaScript, with 100 seeds
+    level: soak
+    needs: [python3, node]
+    minutes: 12
+    steps: [{test: ./experiments/maelstrom ./experiments/maelstrom/internal/lockstep, tier: full}]
+  - name: corpus
+    about: lightcone test on twenty correct tests and twenty planted bugs, with thousands of seeds and with -race
+    level: soak
+    needs: [gcc]
+    minutes: 12
+    steps: [{test: ./cmd/command, tier: full, run: GoTest}]
+  - name: rare-window
+    about: a bug that needs a power failure between two system calls of a rare compaction
+    level: soak
+    minutes: 4
+    steps: [{test: ./sim/clustertest, tier: full, run: CutsThePower}]
+  - name: study-commands
+    about: the commands on the pages of the studies
+    level: soak
+    minutes: 8
+    steps: [{test: ./cmd, tier: full, run: StudyCommands}]
+  - name: race-all
+    about: every package with concurrent code or tests, and the studies, under the race detector
+    level: soak
+    needs: [gcc]
+    minutes: 30
+    steps:
+      - test: $(go list -f '{{range .GoFiles}}{{$.Dir}}/{{.}} {{end}}{{range .TestGoFiles}}{{$.Dir}}/{{.}}
+          {{end}}{{range .XTestGoFiles}}{{$.Dir}}/{{.}} {{end}}' ./... | xargs grep -lE '^\s*go |sync\.|\.Go\(' | xargs -n 1 dirname | sort -u)
+        flags: -race -short
+        env: CGO_ENABLED=1
+      - test: ./experiments ./cmd/command
+        tier: long
+        run: ^TestFigures$ ^TestBugsAreCaught$ ^TestSweepKilled$
+        flags: -race -short
+        env: CGO_ENABLED=1
+  - name: platforms/amd64
+    about: all simulations and the studies' digests on amd64 v3, without FMA and on one core
+    level: soak
+    minutes: 30
+    steps:
+      - {test: &simulations ./sim/... ./models/... ./protocols/... ./experiments/explore, tier: long, env: GOAMD64=v3}
+      - {test: *simulations, tier: long, env: GODEBUG=cpu.fma=off}
+      - {test: ./experiments, tier: long, run: Digests, env: GOAMD64=v3}
+      - {test: ./experiments, tier: long, run: Digests, env: GODEBUG=cpu.fma=off}
+      - {test: ./experiments, tier: long, run: Digests, env: GOMAXPROCS=1}
+  - name: platforms/others
+    about: the same on arm64 and wasm, and the builds for macOS and Windows
+    level: soak
+    needs: [qemu-aarch64, node]
+    minutes: 35
+    steps:
+      - {sh: GOOS=darwin go build ./... && GOOS=windows go build ./..., env: CGO_ENABLED=0}
+      - {test: ./internal/host/build, tier: full, run: HandlersCompile}
+      - {test: *simulations, flags: -short -exec qemu-aarch64, env: *arm64}
+      - {test: *simulations, flags: -short, env: *wasm}
+      - {test: ./experiments, tier: long, run: Digests, flags: -exec qemu-aarch64, env: *arm64}
+      - {test: ./experiments, tier: long, run: Digests, env: *wasm}
+  - name: cluster
+    about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine
+    level: soak
+    needs: [slurm, parallel]
+    minutes: 4
+    steps: [{test: ./experiments/cluster, tier: long, flags: -tags slurm}]
+  - name: debugger
+    about: Delve starts with the commands that --debug and -sim.debug print
+    level: soak
+    minutes: 4
+    steps:
+      - {sh: GOBIN="$ROOT/bin" go install github.com/go-delve/delve/cmd/dlv@v1.27.2}
+      - {test: ./cmd, tier: full, run: Delve, env: PATH="$ROOT/bin:$PATH"}
+  - name: next-go
+    about: the runtime patch, and a sample of each kind of real code, on the next version of Go
+    level: soak
+    minutes: 10
+    steps:
+      - *build
+      - {test: ./internal/host/patch, env: &nextGo GOTOOLCHAIN=go1.27.0}
+      - {test: ./sim/clustertest/conformance, tier: long, env: *nextGo}
+      - {test: ./experiments/maelstrom/internal/lockstep, tier: long, run: ^TestGo, env: *nextGo}
+      - {test: ./sim/simtest, tier: long, run: ^TestMain, env: *nextGo}
+      - {sh: bin/lightcone hunt experiments/programs/testdata/kv --runs 5 --out out/next-go, env: *nextGo}
+      - sh: |
+          "$ROOT/bin/lightcone" test ./process ./correct --runs 5
+          "$ROOT/bin/lightcone" test ./planted -run LastItem || [ $? = 1 ]
+        prints: '^--- FLAKY(.*\n){0,3}.*_test.go:\d+: .'
+        dir: internal/gotest/testdata/corpus
+        env: *nextGo
+  - name: real-services
+    about: predictions from imported traces, compared with three real HTTP services
+    level: soak
+    minutes: 4
+    steps:
+      - *build
+      - sh: .ci/vet cmd/internal/realservices
+      - sh: go build -C cmd/internal/realservices -o "$ROOT/bin/realservices" . && bin/realservices -lightcone bin/lightcone
+  - name: subjects
+    about: hashicorp/raft, memberlist, an HTTP service and a replicated store, unmodified
+    level: soak
+    minutes: 6
+    steps:
+      - {test: ./..., dir: &subjects experiments/harnesses/subjects}
+      - {test: ./kvhttp, dir: *subjects, flags: -sim.hunt=5m -sim.runs=40}
+  - name: confirm-fixes
+    about: each of the replicated store's ten bugs, with its fix and with three edits that leave it in
+    level: soak
+    minutes: 12
+    steps: [{test: ./replstore, dir: *subjects, tier: full, run: OnlyFixesAreConfirmed}]
+  - name: subjects-portability
+    about: the same digests of real code in repeated runs, under the race detector and on arm64
+    level: soak
+    needs: [gcc, qemu-aarch64]
+    minutes: 35
+    steps:
+      - {test: ./sim/clustertest, tier: long, flags: -race}
+      - {test: ./portability, dir: *subjects, tier: full}
+      - *build
+      - sh: |
+          digest() { env "$@" bin/lightcone run experiments/programs/testdata/kv --out out/portability | grep '^digest'; }
+          here=$(digest)
+          there=$(digest GOARCH=arm64 LIGHTCONE_EXEC=qemu-aarch64)
+          echo "$here; on arm64: $there"
+          [ "$here" = "$there" ]
+  - name: systems/bbolt
+    about: bbolt, unmodified, with 100 seeds
+    level: soak
+    minutes: 2
+    seeded: true
+    steps:
+      - test: .
+        dir: experiments/harnesses/systems/bbolt
+        env: CGO_ENABLED=0
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100
+  - name: systems/pebble
+    about: Pebble, unmodified, with 100 seeds
+    level: soak
+    minutes: 5
+    seeded: true
+    steps:
+      - test: .
+        dir: experiments/harnesses/systems/pebble
+        env: CGO_ENABLED=0
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100
+  - name: systems/grpc
+    about: gRPC, unmodified, with 100 seeds
+    level: soak
+    minutes: 3
+    seeded: true
+    steps:
+      - test: .
+        dir: experiments/harnesses/systems/grpc
+        env: CGO_ENABLED=0
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100
+  - name: systems/serf
+    about: serf, unmodified, with 100 seeds
+    level: soak
+    minutes: 5
+    steps:
+      - test: .
+        dir: experiments/harnesses/systems/serf
+        env: CGO_ENABLED=0
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100 -sim.known=known.txt
+  - name: systems/etcd
+    about: etcd, unmodified, with 100 seeds
+    level: soak
+    minutes: 10
+    steps:
+      - test: .
+        dir: experiments/harnesses/systems/etcd
+        env: CGO_ENABLED=0
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100
+  - name: systems/nats
+    about: NATS JetStream, unmodified, with 100 seeds
+    level: soak
+    minutes: 10
+    steps:
+      - test: .
+        dir: experiments/harnesses/systems/nats
+        env: CGO_ENABLED=0
+        flags: -skip 'WithoutFaults|Speed' -sim.runs=100
+  - name: systems-repeat
+    about: 100 runs of one seed of each system give one digest, with frequent and with rare garbage collection
+    level: soak
+    minutes: 20
+    steps:
+      # Each test runs its seed twice, and fails if the runs differ.
+      - dir: &systems experiments/harnesses/systems
+        sh: |
+          for system in bbolt pebble grpc serf etcd nats; do
+            for gc in 20 400; do
+              CGO_ENABLED=0 go test -C $system -v -timeout 0 -count=25 -exec "env GOGC=$gc" -run 'Survive|Calls|Cluster' -sim.seed=1
+            done | grep -Eo 'digest [0-9a-f]{16}|nondeterminism' | sort | uniq -c |
+              awk -v name=$system '{ print name ":", $0; n = $1 } END { exit NR != 1 || n != 50 }'
+          done
+  - name: programs
+    about: the released etcd 3.7, etcd 3.6 and nats-server as programs, with 20 seeds each
+    level: soak
+    minutes: 10
+    steps:
+      - *build
+      - {sh: ".ci/vet experiments/harnesses/systems/{bbolt,etcd-programs/client,nats-programs/client}"}
+      - dir: *systems
+        env: &programs PATH="$ROOT/bin:$PATH" OLD_ETCD="--set programs.etcd.package=go.etcd.io/etcd/server/v3@v3.6.5"
+        sh: |
+          lightcone hunt etcd-programs/scenario.yaml --runs 20 --out "$ROOT/out/etcd"
+          lightcone hunt etcd-programs/scenario.yaml --runs 20 --out "$ROOT/out/etcd-3.6" $OLD_ETCD
+          lightcone hunt nats-programs/scenario.yaml --runs 20 --out "$ROOT/out/nats"
+  - name: programs-repeat
+    about: 50 runs of one seed of each of those give one digest, at GOMAXPROCS 1 and 4
+    level: soak
+    minutes: 10
+    steps:
+      - *build
+      # request-timeout changes only the metrics, so a sweep over it repeats one run.
+      - dir: *systems
+        env: *programs
+        sh: |
+          for scenario in etcd-programs/scenario.yaml "etcd-programs/scenario.yaml $OLD_ETCD" nats-programs/scenario.yaml; do
+            for procs in 1 4; do
+              GOMAXPROCS=$procs lightcone sweep $scenario --set 'programs.client.args[1]=-duration=10s' --seeds 1 \
+                --vary programs.client.request-timeout=$(seq -s, -f %gs 25) --fresh --out "$ROOT/out/repeat/$procs" >/dev/null
+            done
+            tail -q -n +2 "$ROOT"/out/repeat/[14]/runs.csv | grep -Eo ',[0-9a-f]{16},' | sort | uniq -c |
+              awk -v name="$scenario" '{ print name ":", $0; n = $1 } END { exit NR != 1 || n != 50 }'
+          done
+  - name: etcd-upgrade
+    about: a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds
+    level: soak
+    minutes: 8
+    seeded: true
+    steps:
+      - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml
+          --seeds $((OFFSET + 1))..$((OFFSET + 100)) --out out/etcd-upgrade
+  - name: etcd-raft
+    about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
+    level: soak
+    minutes: 3
+    steps:
+      - dir: experiments/harnesses/etcd-raft
+        prints: invariant "linearizable" violated
+        sh: |
+          go test -count=1 -v -timeout 0 | tee "$ROOT/out/etcd-raft.txt" || true
+          repro=$(awk '/confirm a fix: / { print $NF }' "$ROOT/out/etcd-raft.txt")
+          GOFLAGS=-modfile=fixed.mod go test -count=1 -v -timeout 0 "$repro"
+  - name: reproductions
+    about: bugs of etcd and NATS on real processes, without lightcone, each with a control
+    level: soak
+    minutes: 10
+    steps: [{test: ., dir: experiments/harnesses/reproductions, tier: full}]
+  - name: etcd-failover
+    about: the failover times of real etcd, compared with the models
+    level: soak
+    minutes: 14
+    steps:
+      - sh: mkdir -p out/etcd-failover
+      - test: .
+        dir: experiments/harnesses/reproductions
+        run: EtcdFailoverTimes
+        flags: -parallel 3 -failovers "$ROOT/out/etcd-failover/real.csv"
+      - sh: go run ./cmd/internal/etcdfailover out/etcd-failover/real.csv out/etcd-failover
+  - name: real-alarms
+    about: ten CPU minutes of hunting each of three correct systems raise no false alarm
+    level: soak
+    minutes: 20
+    seeded: true
+    steps: [{sh: go run ./cmd/internal/rediscover -bugs '^false-alarm-' -limit 10m -first $((OFFSET + 1))}]
+
+  # Measurements, and parts of other checks.
+
+  - name: studies
+    about: the committed tables and plots of every study, which long/experiments also checks
+    steps: [{test: ./experiments, tier: long, run: Figures}]
+  - name: bench
+    about: the benchmarks; those of the engine include a minimal reference loop
+    steps: [{sh: go test -run '^$' -bench . ./sim ./models/... ./protocols/... ./experiments, prints: ^Benchmark}]
+  - name: bench-hunt
+    about: the virtual time that one core simulates per second in a hunt
+    steps: [{sh: go test -run '^$' -bench Hunt ./experiments, prints: ^Benchmark}]
+  - name: bench-clustertest
+    about: the speed of clustertest, compared with synctest
+    steps: [{test: ./speed, dir: *subjects, tier: full, env: GOMAXPROCS=1}]
+  - name: bench-programs
+    about: how whole programs scale, and the cost of a Go node in lockstep
+    steps:
+      - {test: ./internal/host/program, tier: full}
+      - {sh: go test -run '^$' -bench 'Go$' ./experiments/maelstrom/internal/lockstep, prints: ^Benchmark}
+  - name: bench-simpy
+    about: the speed of service models, compared with SimPy, which PYTHON (python3) must have
+    steps:
+      - env: PYTHON="${PYTHON:-python3}"
+        sh: $PYTHON -c 'import simpy' && go test -run '^$' -bench SimPy -benchtime 3x -timeout 30m ./experiments/services
+        prints: ^Benchmark
+  - name: rediscover
+    about: hunt old releases for the known bugs that match BUGS, and check that their fixes pass (CPU hours)
+    steps: [{sh: 'go run ./cmd/internal/rediscover -bugs "${BUGS:-^(etcd|nats|serf)-}" -fixed'}]
+  - name: search-gain
+    about: a hunt compared with independent random seeds, and with a hunt that lacks one technique (CPU hours)
+    steps:
+      # The hunt was tuned on the first seeds, so the cheap bugs are measured on others.
+      - sh: |
+          rediscover="go run ./cmd/internal/rediscover"
+          gain="$rediscover -first 50000001 -repeat 5"
+          $gain -bugs '^planted-' -limit 30s -without nothing,variations
+          $gain -bugs '^hashicorp-' -limit 15s -without nothing,variations
+          $gain -bugs '^serf-' -limit 1m -without nothing,variations
+          $gain -bugs '^planted-' -limit 30s -without nothing,failpoints,late-crashes,connections,rates,bursts,schedulers
+          $rediscover -bugs 'etcd-(14370|14685|17780|15271|20221)' -count v3.5.4 -without nothing,variations
+          $rediscover -bugs nats-6888 -count v2.10.22 -limit 8m -without nothing,variations
+          $rediscover -bugs '^(etcd|nats)-' -without nothing,failpoints
+  - name: newest
+    about: hunt the newest etcd and NATS for about one CPU hour each, and group the failures
+    steps:
+      - *build
+      # Both releases have bugs, so only an error of lightcone itself fails the check.
+      - dir: *systems
+        env: *programs
+        sh: |
+          hunt() { lightcone hunt "$@" --keep-going --shrink 0 --reruns 0 --why=false || [ $? = 1 ]; }
+          hunt etcd-programs/hunt.yaml --runs 3400 --out "$ROOT/out/newest-etcd"
+          hunt nats-programs/hunt.yaml --runs 1600 --out "$ROOT/out/newest-nats"
+  - name: etcd-availability
+    about: regenerate the study of real etcd's availability
+    steps:
+      - sh: |
+          study=experiments/harnesses/systems/etcd-availability
+          go run ./cmd/lightcone sweep $study/model.yaml --fresh --out out/etcd-availability/model
+          go run ./cmd/lightcone sweep $study/etcd.yaml --fresh --yes --out out/etcd-availability/etcd
+          go run ./cmd/internal/etcdstudy $study out/etcd-availability/model out/etcd-availability/etcd
