@@ -95,7 +95,7 @@ func detectorGround(s *draft) {
 }
 
 // generalsGround enforces the paper's assumptions. Every message arrives within its round, and all generals start
-// together. At most m of them lie or crash, and there are more than 3m unless they sign their messages.
+// together. At most m of them are faulty, and there are more than 3m unless they sign their messages.
 func generalsGround(s *draft) {
 	s.network, s.clocks, s.regions, s.domains = section{}, section{}, nil, section{}
 	s.network.set("latency", `"uniform(0ms, `+(s.param("round", 100*time.Millisecond)*9/10).String()+`)"`)
@@ -109,7 +109,7 @@ func generalsGround(s *draft) {
 	var traitors []string
 	s.faults = slices.DeleteFunc(s.faults, func(f section) bool {
 		node, kind := f.get("node"), f.get("kind")
-		if node == "" || kind != "lie" && kind != "crash" && kind != "stop" {
+		if node == "" || !slices.Contains([]string{"lie", "crash", "stop", "omit-send", "omit-receive"}, kind) {
 			return true
 		}
 		if !slices.Contains(traitors, node) && len(traitors) < m {

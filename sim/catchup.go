@@ -72,6 +72,10 @@ func (p *propertyRun) livenessResult(w *World) PropertyResult {
 	switch late := p.lateRestart(w); {
 	case w.status.err != nil:
 		r.Verdict = Undecided
+		if w.status.err.Verdict == Violation {
+			// The last error may predate the step that violated the invariant, and contradict its message.
+			r.Detail = "the run ended early, at a violation"
+		}
 	case w.status.ended:
 		r.Verdict = Unseen
 	case late != Nobody:

@@ -49,6 +49,7 @@ type cold struct {
 	slowness  float64    // the slowdown factor from Slow; 0 means 1
 	failing   float64    // the probability that a request fails, from FailRequests
 	failed    Time       // when the node last crashed, if Config.FailStop is set
+	omitted   bool       // see View.Omitted
 }
 
 func (w *World) giveClock(id NodeID) {

@@ -16,6 +16,9 @@ func (s Steering) Fingerprint(id NodeID) (print uint64, whole bool) {
 	if x := w.cold[id]; x != nil {
 		h = fold(h, uint64(x.step))
 		h = fold(h, uint64(x.armed))
+		if x.omitted { // a property may excuse the node
+			h = foldBool(h, true)
+		}
 		if n.status&statusUp == 0 && w.cfg.FailStop != nil && w.cfg.FailStop.Within > 0 {
 			h = fold(h, uint64(x.failed))
 		}

@@ -40,6 +40,10 @@ func (a OmitSends) Validate(nodes int) error { return validate(a, nodes) }
 // Validate reports every problem with the action, for a world with the given number of nodes.
 func (a OmitReceives) Validate(nodes int) error { return validate(a, nodes) }
 
+// Omitted reports whether [OmitSends] or [OmitReceives] has ever made the node lose a message. Such a node is faulty, like
+// one that has lied. A message that the network loses makes no node faulty.
+func (v View) Omitted(id NodeID) bool { return v.w.cold[id] != nil && v.w.cold[id].omitted }
+
 // These constants identify the kinds of random decisions that a condition makes. Each kind has its own random stream.
 const (
 	sending uint64 = iota
@@ -79,6 +83,7 @@ func (w *World) omitted(side uint64, s *slot) bool {
 			}
 		}
 		if p > 0 && x.fires(p, w.caseOf(s, x.key, side)) {
+			w.coldOf(x.is.subject()).omitted = true
 			return true
 		}
 	}

@@ -95,7 +95,9 @@ var publishedTolerance = []struct {
 	{args: "two-phase-commit", tolerated: asynchronous + ", crash-recovery, all that passed", blocks: "crash-stop", unsafe: "lost disks"},
 	{args: "three-phase-commit", tolerated: "crash-stop, crash-recovery", unsafe: "partitions, late messages, lost messages, pauses"},
 	// Castro and Liskov 1999: safe with f faulty replicas; live if messages are retransmitted, which package pbft omits.
-	{args: "pbft", tolerated: "late messages, duplicated messages, reordered messages, crash-stop, pauses, lies", blocks: "lost messages, partitions"},
+	{args: "pbft", tolerated: "late messages, duplicated messages, reordered messages, crash-stop, omissions, pauses, lies", blocks: "lost messages, partitions"},
+	// Lamport, Shostak and Pease 1982: a traitor may do anything, but every message between loyal generals arrives in its round.
+	{args: "generals", tolerated: "crash-stop, crash-recovery, omissions, lies", unsafe: "late messages, lost messages, partitions"},
 	// Lamport 2001: asynchronous and non-Byzantine; acceptors must remember their promises.
 	{args: "paxos", tolerated: asynchronous + ", crash-stop, crash-recovery", unsafe: "lost disks"},
 	{args: "multi-paxos", tolerated: asynchronous + ", crash-stop, crash-recovery"},
@@ -106,7 +108,7 @@ var publishedTolerance = []struct {
 }
 
 func TestTablesAgreeWithThePapers(t *testing.T) {
-	long.Only(t, "hunts eleven protocols under every fault")
+	long.Only(t, "hunts twelve protocols under every fault")
 	readme, err := os.ReadFile("../../README.md")
 	require.NoError(t, err)
 	inEmptyDir(t)

@@ -67,7 +67,8 @@ func (a Assumptions) WithMaxDelay(d time.Duration) Assumptions {
 	return a
 }
 
-// WithMaxFaulty adds the assumption that at most n nodes crash or lie.
+// WithMaxFaulty adds the assumption that at most n nodes crash or lie. If the protocol tolerates lies, a node that omits
+// messages counts as one of those, and its omissions do not count as Loss.
 func (a Assumptions) WithMaxFaulty(n int) Assumptions {
 	a.Excludes |= TooManyFaulty
 	a.MaxFaulty = n

@@ -56,7 +56,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 // counted holds the generals' decisions.
 type counted struct {
 	obeyed  int
-	loyal   int    // lieutenants that decided and never lied
+	loyal   int    // lieutenants that decided, and neither lied nor omitted a message
 	obeying [2]int // those lieutenants, by the order that they obey
 }
 
@@ -68,7 +68,7 @@ func counting(c Config) declare.Counting[counted] {
 				return
 			}
 			sum.obeyed++
-			if l.Node > 0 && !l.Lied(l.Node) {
+			if l.Node > 0 && !l.Lied(l.Node) && !l.Omitted(l.Node) {
 				sum.loyal++
 				sum.obeying[p.Obeys]++
 			}
@@ -83,16 +83,16 @@ func counting(c Config) declare.Counting[counted] {
 func measures(c Config, p *declare.Period[counted]) []declare.Measure {
 	messages := declare.Count("messages", "messages", int(p.Stats().Sent))
 	messages.Low, messages.High = messages.Value, messages.Value
-	lies := false
+	hasTraitor := false
 	for id := range sim.NodeID(c.Generals) {
-		lies = lies || p.Lied(id)
+		hasTraitor = hasTraitor || p.Lied(id) || p.Omitted(id)
 	}
 	switch {
 	case p.End.obeyed < c.Generals || p.Stats().Crashes > 0: // the run was cut short, or a general crashed
 		messages.Expected = math.NaN()
 	case !c.Signed:
 		messages.Expected = float64(OralMessages(c.Generals, c.M))
-	case !lies:
+	case !hasTraitor:
 		messages.Expected = float64(SignedMessages(c.Generals, c.M))
 	}
 	return []declare.Measure{

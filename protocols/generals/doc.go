@@ -35,7 +35,8 @@
 // cannot create or alter another general's signed message (A4): only a [Key] can create a [Signed] message, and a
 // traitor has only the traitors' keys. Signatures are modeled by this rule alone, without cryptography.
 //
-// A general that crashes sends nothing from then on, and so counts as a traitor.
+// A general that crashes, or omits to send or receive a message, counts as a traitor. A message that the network loses
+// breaks A1 instead, and excuses no general.
 //
 // # Not modeled
 //

@@ -8,7 +8,7 @@ import (
 )
 
 // Properties returns the paper's conditions IC1 and IC2, and that every loyal general eventually decides. A general is
-// loyal if it has never lied and never crashed.
+// loyal if it has never crashed, omitted a message or lied, since a traitor can do all three.
 func (c Config) Properties() []sim.Property {
 	return []sim.Property{
 		{Name: "IC1: loyal lieutenants obey the same order", Mode: sim.Always, Check: func(v sim.View) error { return c.ic1(v, loyal(v)) }},
@@ -18,7 +18,10 @@ func (c Config) Properties() []sim.Property {
 }
 
 func loyal(v sim.View) func(sim.NodeID) bool {
-	return func(id sim.NodeID) bool { return !v.Lied(id) && v.Up(id) && v.Incarnation(id) == 0 }
+	return func(id sim.NodeID) bool {
+		hasCrashed := !v.Up(id) || v.Incarnation(id) > 0
+		return !hasCrashed && !v.Omitted(id) && !v.Lied(id)
+	}
 }
 
 // obeying yields the loyal lieutenants that have decided.

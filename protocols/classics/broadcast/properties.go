@@ -22,7 +22,7 @@ const (
 )
 
 // Instance runs the application on a layer. It checks the properties in the order listed above, up to strongest.
-// They promise nothing to a node that has lied.
+// They promise nothing to a faulty node: one that has crashed, omitted a message or lied.
 func Instance(load kit.Load, layer func() Layer, strongest string) declare.Instance {
 	all := []sim.Property{
 		ofDeliveries(Integrity, integrity),
@@ -50,9 +50,14 @@ func Instance(load kit.Load, layer func() Layer, strongest string) declare.Insta
 // depend on others.
 func Chatter() kit.Load { return kit.Load{Each: 3, Within: 100 * time.Millisecond} }
 
+// isFaulty reports whether a node that is up is not correct in the paper's sense.
+func isFaulty(v sim.View, id sim.NodeID) bool {
+	return v.Incarnation(id) > 0 || v.Omitted(id) || v.Lied(id)
+}
+
 func ofDeliveries(name string, wrong func(v sim.View, m post, before []ID) error) sim.Property {
 	return kit.OfEach(name, func(v sim.View, p *Process) error {
-		if v.Lied(p.id) {
+		if isFaulty(v, p.id) {
 			return nil
 		}
 		for i, m := range p.latest {
@@ -65,7 +70,9 @@ func ofDeliveries(name string, wrong func(v sim.View, m post, before []ID) error
 }
 
 func integrity(v sim.View, m post, before []ID) error {
-	if sender, up := v.Process(m.Sender).(*Process); up && m.Seq > sender.Sent && !v.Lied(m.Sender) {
+	sender, up := v.Process(m.Sender).(*Process)
+	knowsItsBroadcasts := up && v.Incarnation(m.Sender) == 0 && !v.Lied(m.Sender)
+	if knowsItsBroadcasts && m.Seq > sender.Sent {
 		return errors.New("which was never broadcast")
 	}
 	if slices.Contains(before, m.ID) {
@@ -89,7 +96,7 @@ func causalOrder(_ sim.View, m post, before []ID) error {
 }
 
 func agreement(v sim.View, p, q *Process) error {
-	if v.Lied(p.id) || v.Lied(q.id) {
+	if isFaulty(v, p.id) || isFaulty(v, q.id) {
 		return nil
 	}
 	if id, ok := missing(p.Delivered, q.Delivered); ok {
@@ -100,7 +107,7 @@ func agreement(v sim.View, p, q *Process) error {
 
 func validity(v sim.View) error {
 	for id, p := range kit.Up[*Process](v) {
-		if v.Lied(id) {
+		if isFaulty(v, id) {
 			continue
 		}
 		for seq := range p.Sent {
@@ -114,7 +121,7 @@ func validity(v sim.View) error {
 
 func totalOrder(v sim.View, m post, before []ID) error {
 	for id, q := range kit.Up[*Process](v) {
-		if i := slices.Index(q.Delivered, m.ID); i >= 0 && !v.Lied(id) {
+		if i := slices.Index(q.Delivered, m.ID); i >= 0 && !isFaulty(v, id) {
 			for _, later := range q.Delivered[i+1:] {
 				if slices.Contains(before, later) {
 					return fmt.Errorf("after %v, but %v delivers them in the opposite order", later, id)

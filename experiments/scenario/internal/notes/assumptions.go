@@ -24,13 +24,20 @@ type Assumptions struct {
 
 	broken []Caveat            // the first breach of each assumption
 	seen   map[string]bool     // the assumptions in broken
-	faulty map[sim.NodeID]bool // the nodes that have crashed or lied
+	faulty map[sim.NodeID]bool // the nodes that count toward MaxFaulty
+	omits  map[omitter]bool    // the omission faults and lies that have begun
 	clocks map[sim.NodeID]reading
 	sent   map[uint64]sim.Time // the messages in flight, by the ID of their Send event
 	latest map[link]uint64     // the highest message number delivered
 }
 
 type link struct{ from, to sim.NodeID }
+
+// omitter is a node that may omit the messages that it sends, or those that it receives.
+type omitter struct {
+	node  sim.NodeID
+	sends bool
+}
 
 // reading is a monotonic clock's value at a true time.
 type reading struct {
@@ -46,6 +53,7 @@ func NewAssumptions(protocol string, servers int, a declare.Assumptions) *Assump
 		servers:     servers,
 		seen:        map[string]bool{},
 		faulty:      map[sim.NodeID]bool{},
+		omits:       map[omitter]bool{},
 		clocks:      map[sim.NodeID]reading{},
 		sent:        map[uint64]sim.Time{},
 		latest:      map[link]uint64{},
@@ -106,7 +114,7 @@ func (a *Assumptions) onNode(e *sim.Event) {
 	case e.Kind == sim.Crashed && slices.Contains(a.StayUp, e.Node):
 		a.breach(e.Node.String()+" stays up", e.Time, "%v crashed", e.Node)
 	case e.Kind == sim.Crashed:
-		a.countFaulty(e)
+		a.countFaulty(e.Node, e.Time)
 	case e.Kind == sim.Recovered && a.excludes(declare.Restarts):
 		a.breach("a crashed node stays down", e.Time, "%v restarted", e.Node)
 	case e.Kind == sim.Paused && a.excludes(declare.Pauses):
@@ -115,18 +123,37 @@ func (a *Assumptions) onNode(e *sim.Event) {
 		if a.excludes(declare.Lies) {
 			a.breach("no node is Byzantine", e.Time, "%v began to lie", e.Node)
 		}
-		a.countFaulty(e)
+		a.countFaulty(e.Node, e.Time)
+		a.omits[omitter{node: e.Node, sends: true}] = true
+	case e.Impairment.Starts() && e.Impairment.Type == sim.Omitting:
+		_, sends := e.Action().(sim.OmitSends)
+		a.omits[omitter{node: e.Node, sends: sends}] = true
 	}
 }
 
-func (a *Assumptions) countFaulty(e *sim.Event) {
+// culprits returns the nodes that a Byzantine failure model blames for a dropped message. Without any, the drop is a loss.
+// The event does not say which end omitted the message, so each end that may have done so is blamed.
+func (a *Assumptions) culprits(drop *sim.Event) (nodes []sim.NodeID) {
+	isByzantine := a.excludes(declare.TooManyFaulty) && !a.excludes(declare.Lies)
+	if !isByzantine || drop.Cause != sim.Omission {
+		return nil
+	}
+	for _, end := range []omitter{{node: drop.From, sends: true}, {node: drop.To}} {
+		if a.omits[end] && !slices.Contains(a.StayUp, end.node) {
+			nodes = append(nodes, end.node)
+		}
+	}
+	return nodes
+}
+
+func (a *Assumptions) countFaulty(id sim.NodeID, at sim.Time) {
 	if !a.excludes(declare.TooManyFaulty) {
 		return
 	}
-	a.faulty[e.Node] = true
+	a.faulty[id] = true
 	if len(a.faulty) > a.MaxFaulty {
 		assumption := "at most " + prose.Count(a.MaxFaulty, "faulty node")
-		a.breach(assumption, e.Time, "%s had crashed or lied", prose.Count(len(a.faulty), "node"))
+		a.breach(assumption, at, "%s had failed", prose.Count(len(a.faulty), "node"))
 	}
 }
 
@@ -139,7 +166,11 @@ func (a *Assumptions) onMessage(e *sim.Event) {
 		a.onDeliver(e)
 	case e.Kind == sim.Drop:
 		delete(a.sent, e.Link)
-		if stable && e.Cause != sim.Dead && a.excludes(declare.Loss) {
+		culprits := a.culprits(e)
+		for _, id := range culprits {
+			a.countFaulty(id, e.Time)
+		}
+		if culprits == nil && stable && e.Cause != sim.Dead && a.excludes(declare.Loss) {
 			a.breach("no message is lost", e.Time, "%v was dropped (%v)", e.Name(), e.Cause)
 		}
 	}
