@@ -2,6 +2,7 @@
 """Test what a student folder gives away, and whose parameters a hand-in gets. test_notebooks.py runs this file.
 
 testdata/lab9.ipynb has the right answers for zmueller under the secret s3. Version 0.3.0 packed testdata/0.3.0 from moodle.csv.
+Version 0.8.0 packed testdata/0.8.0, and solved its lab 13 for ada.
 """
 
 import csv
@@ -83,6 +84,16 @@ class Matching(unittest.TestCase):
         self.assertEqual([rows[number]["points"] for number in "134"], ["14", "", "14"])
         self.assertEqual(released.place(rows["2"]["checked as"]), released.place("sobrien"))
         self.assertLess(int(rows["2"]["points"]), 0.4 * 14)
+
+    def test_released_answers_on_failure_models_keep_their_marks(self) -> None:
+        released = DATA / "0.8.0"
+        self.write("in/ada.ipynb", (released / "lab13.ipynb").read_text().replace("*(your words)*", "Mine."))
+        self.execute(lightcone.command(), "lab", "grade", "in", "--course", released / "course.json", "--out", "g")
+        (row,) = csv.DictReader((self.dir / "g/scores.csv").read_text(encoding="utf-8").splitlines())
+        self.assertEqual(row["points"], "15")
+        written = json.loads((self.dir / "g/results/ada.json").read_text())["written"]
+        self.assertEqual([entry["answer"] for entry in written], ["Mine."] * 3)
+        self.assertIn("survives lies, and not omissions", written[0]["question"])
 
     def test_a_notebook_of_another_course_is_held(self):
         self.pack("--roster", DATA / "canvas.csv")

@@ -89,7 +89,8 @@ def exercise_3(answer: Any, report: Report, seeds: range, sender: int, receivers
     report.always("the message reaches your nodes, and no other", reached == receivers, run, f"it reaches {_names(reached)}")
     if not report.failed():
         report.always("no fewer omissions would do", count <= informed * (NODES - informed), run, f"you list {count}")
-    report.sometimes("agreement is violated", lab13.violation(run).startswith("agreement"), run)
+    # A node without the message sends nothing, so it omits nothing and is correct.
+    report.sometimes("uniform agreement is violated", len(reached) < NODES - 1, run)
 
 
 @exercise("make a node of flood deliver the message twice, with one restart", points=3, hints=[

@@ -18,6 +18,13 @@ HARMLESS = {3: {"vector_less"}, 8: {"many"}}  # allowed, although the notebook d
 GIVEAWAYS = {(3, 1): {"past"}, (3, 2): {"stamps"}, (3, 3): {"stamps"}, (6, 2): {"takeover"}}  # these return the answer to (lab, exercise)
 REMOTE = {1: {"case"}}  # these return a run and their source holds an answer key, so the grader calls them for the student
 
+# Explain questions of released notebooks, by lab, whose successors have other answers. A teacher must see the one that was asked.
+FORMER_QUESTIONS = {
+    13: ['1. A liar can do all that an omitting node can. Yet `vote` survives lies, and not omissions. It also survives crash-'
+         'recovery without writing to a disk. Use the column "who gets the promise" to explain both. What is that promise worth to'
+         ' a user of the node that restarts?'],
+}
+
 
 @functools.cache
 def notebooks(version_1: bool = False) -> dict[int, dict[str, Any]]:

@@ -97,6 +97,9 @@ def written(handin: HandIn, lab: int, version_1: bool = False) -> list[dict[str,
     """Return the free-text answers: the text under each Explain question, and then any other text that the student added."""
     given = course.sources(lab, "markdown", version_1)
     questions = [q for text in given if text.startswith("## Explain") for q in re.findall(r"(?m)^\d\. .*", text)]
+    for former in course.FORMER_QUESTIONS.get(lab, []):
+        if any(former in cell.source for cell in handin.cells):
+            questions = [former if q[:3] == former[:3] else q for q in questions]
     ids = {cell.get("id") for cell in course.notebooks(version_1)[lab]["cells"]}
     answers: dict[str, list[str]] = {question: [] for question in [*questions, OTHER]}
     current = OTHER

@@ -8,8 +8,8 @@ NODES = 7
 
 PREDICT = """lab.predict(
     once=["crash-stop", "omissions", "crash-recovery", "lies"],
-    flood=["omissions", "crash-recovery", "lies"],
-    vote=["omissions", "late messages"],
+    flood=["lies"],
+    vote=["late messages"],
 )"""
 
 

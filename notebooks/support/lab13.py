@@ -18,8 +18,10 @@ DELAY = 10  # of a message, in ms
 # Each row of the table, by its name in lightcone tolerates: a fault of that kind, and what the fault does.
 EXAMPLES: dict[str, tuple[Settings, str]] = {
     "crash-stop": ({"kind": "crash", "node": 0, "at": "4ms", "effect": 1}, "The sender n0 crashes after its first send."),
-    "omissions": ({"kind": "omit-send", "node": 0, "p": 1, "at": "0s"}, "The sender n0 keeps running, but all its messages are lost."),
-    "crash-recovery": ({"kind": "crash", "node": 3, "at": "12ms", "for": "18ms"}, "n3 is down from 12 ms to 30 ms."),
+    "omissions": ({"kind": "omit-send", "node": 0, "peers": [3], "p": 1, "at": "0s"},
+                  "The sender n0 keeps running, but omits its message to n3."),
+    "crash-recovery": ({"kind": "crash", "node": 0, "at": "4ms", "effect": 1, "for": "8ms"},
+                       "The sender n0 crashes after its first send, and restarts without the message."),
     "lies": ({"kind": "lie", "node": 0, "how": "twofaced", "at": "0s"}, "The sender n0 tells different nodes different things."),
     "late messages": ({"kind": "disturb", "from": [0], "one-way": True, "delay": "40ms", "at": "0s"},
                       "No node is faulty, but the messages of n0 take 40 ms longer."),
