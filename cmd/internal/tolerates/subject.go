@@ -98,7 +98,11 @@ func limitsOf(a declare.Assumptions) simtest.HuntOptions {
 	m := declared.Model(a)
 	o := simtest.HuntOptions{NeverCrash: m.NeverCrash, MaxFaulty: m.MaxFaulty, MaxDrift: m.MaxDrift}
 	o.Also = simtest.LastingFaults
-	o.Unclaimed = declared.Excluded(a).Names()
+	unclaimed := declared.Excluded(a)
+	if m.MaxFaulty > 0 && !unclaimed.Has(kinds.Lies) { // a liar may omit messages even if links must be reliable
+		unclaimed = unclaimed.Without(kinds.Omissions)
+	}
+	o.Unclaimed = unclaimed.Names()
 	if declared.Names(a, kinds.Lost) { // otherwise the bound is the lifetime of a message, which may exceed all timeouts
 		o.MaxDelay = m.MaxDelay
 	}
