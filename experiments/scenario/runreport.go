@@ -110,7 +110,7 @@ func (o *Outcome) figures(files []result.File) []report.Figure {
 func (o *Outcome) runSection() report.Section {
 	g := &report.Grid{Columns: []report.Column{{Name: "run"}, {Name: "value"}}}
 	for _, row := range [][2]string{
-		{"seed", fmt.Sprint(o.Plan.Seed)}, {"digest", Hex(o.Result.Digest)}, {"events", fmt.Sprint(o.Result.Events)},
+		{"seed", fmt.Sprint(o.Plan.Seed)}, {"digest", Hex(o.Result.Digest)}, {"handler calls and faults", fmt.Sprint(o.Result.Events)},
 		{"virtual time", time.Duration(o.Result.Now).String()}, {"version of lightcone", Version},
 	} {
 		g.Rows = append(g.Rows, []report.Cell{{Text: row[0]}, {Text: row[1]}})
