@@ -180,7 +180,12 @@ func TestBadExecutionsAreRefused(t *testing.T) {
 			"events: got 3 items, want one for each of the 2 nodes", "events[0]: got a second event named a", `events[1]: got the name "<x>"`,
 			`s.yaml:3:60: $.params.execution.messages[0]: got the unknown event "z"`, `messages[1]: got "a - b"`,
 			"messages[2]: got a and b, which are both on n0", "messages[4]: got a second message to c"}},
-		"cycle": {"vector", "execution: {events: [a b, c d], messages: [b -> c, d -> a]}", []string{"the cycle a -> b -> c -> d -> a"}},
+		"lanes": {"vector", "execution: {events: [a, b], lanes: [P, P, <b>]}", []string{
+			"lanes: got 3 names, want one for each of the 2 nodes", "lanes[1]: got a second lane named P", `lanes[2]: got the name "<b>"`}},
+		"cut": {"vector", "execution: {events: [a b, c], lanes: [P, Q], cut: [a, b, z, a c]}", []string{
+			"s.yaml:3:64: $.params.execution.cut[1]: got a and b, which are both on P", `cut[2]: got the unknown event "z"`, `cut[3]: got "a c"`}},
+		"empty cut": {"vector", "execution: {events: [a, b], cut: []}", []string{"cut: got no events"}},
+		"cycle":     {"vector", "execution: {events: [a b, c d], messages: [b -> c, d -> a]}", []string{"the cycle a -> b -> c -> d -> a"}},
 		"times": {"hlc", "execution: {events: [a@5ms b@5ms, c@4ms d], messages: [a -> c]}", []string{
 			"events[0]: got b@5ms, want a time after that of a", `events[1]: got "d", want a name and a time`, "want a time after the send, 5ms"}},
 		"script": {"vector", "load: {script: [{node: 2}, {node: 0, to: 0}, {node: 0, to: 5}]}", []string{

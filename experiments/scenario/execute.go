@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/given"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -21,8 +22,12 @@ func (p *Plan) recorder(from sim.Time) *trace.Recorder {
 	if keep == 0 {
 		keep = defaultTraceEvents
 	}
+	lanes := p.Lanes
+	if names := given.KeysOf(s.Params).Lanes(); names != nil {
+		lanes = names // exports have only the header
+	}
 	return &trace.Recorder{
-		Header: trace.Header{Scenario: s.Name, Title: s.About, Seed: p.Seed, Nodes: p.Config.Nodes, Lanes: p.Lanes, Level: level,
+		Header: trace.Header{Scenario: s.Name, Title: s.About, Seed: p.Seed, Nodes: p.Config.Nodes, Lanes: lanes, Level: level,
 			Leader: s.Declaration().LeadingRole()},
 		Keep: trace.Keep{Events: keep, From: from, Landmarks: traceLandmarks},
 	}

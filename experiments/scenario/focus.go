@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/render"
+	"lightcone/internal/given"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -23,6 +24,10 @@ func (o *Outcome) focus(x Execution, progress *meter.Progress) {
 	}
 	if hosts := o.Plan.Scenario.Hosts(); hosts != nil {
 		p.Names = hosts
+	}
+	if lanes := given.KeysOf(o.Plan.Scenario.Params).Lanes(); lanes != nil {
+		p.Names = lanes
+		p.ClientLanes = true // lanes named client and user would otherwise be merged
 	}
 	defer o.Plan.Scenario.Trace.shape(p)
 	if p.From != 0 || p.To != 0 || p.Marks != nil {

@@ -21,6 +21,9 @@ func (c *compiler) diagram(d *Diagram) {
 		want := fmt.Sprintf(`one for each of the %d nodes, such as [a b, c d e]; "" means no events`, c.nodes)
 		c.bad("execution.events", prose.Count(len(d.Events), "item"), want)
 	}
+	if d.Lanes != nil {
+		c.nameLanes(d.Lanes)
+	}
 	timed := strings.Contains(strings.Join(d.Events, ""), "@")
 	for node, text := range d.Events {
 		c.lane(sim.NodeID(node), text, timed)
@@ -33,6 +36,57 @@ func (c *compiler) diagram(d *Diagram) {
 	}
 	if !timed && len(c.Events) <= maxEvents { // increasing times already rule out cycles
 		c.schedule()
+	}
+	if d.Cut != nil {
+		c.cut(d.Cut, len(d.Events))
+	}
+}
+
+// nameLanes gives the nodes their names, if all are valid.
+func (c *compiler) nameLanes(names []string) {
+	problems := len(c.errs)
+	if len(names) != c.nodes {
+		want := fmt.Sprintf("one for each of the %d nodes, with commas between them", c.nodes)
+		c.bad("execution.lanes", prose.Count(len(names), "name"), want)
+	}
+	taken := map[string]bool{}
+	for i, name := range names {
+		key := fmt.Sprintf("execution.lanes[%d]", i)
+		switch {
+		case !validName.MatchString(name):
+			c.bad(key, "the name "+strconv.Quote(name), wantName)
+		case taken[name]:
+			c.bad(key, "a second lane named "+name, "a different name for each lane")
+		}
+		taken[name] = true
+	}
+	if len(c.errs) == problems {
+		c.lanes = names
+	}
+}
+
+// cut sets the frontier from the names of its events, which may come in any order.
+func (c *compiler) cut(names []string, lanes int) {
+	const wantFrontier = "the last event in the cut on each node, such as [b, e]"
+	if len(names) == 0 {
+		c.bad("execution.cut", "no events", wantFrontier)
+	}
+	c.Frontier = make([]*Event, lanes)
+	for i, name := range names {
+		key := fmt.Sprintf("execution.cut[%d]", i)
+		if c.isMalformed(name) {
+			c.bad(key, strconv.Quote(name), wantFrontier+"; leave out a node that has none")
+			continue
+		}
+		last := c.event(key, name)
+		if last == nil {
+			continue
+		}
+		if other := c.Frontier[last.Node]; other != nil {
+			got := fmt.Sprintf("%s and %s, which are both on %s", other.Name, last.Name, c.Lane(last.Node))
+			c.bad(key, got, "only that node's last event in the cut")
+		}
+		c.Frontier[last.Node] = last
 	}
 }
 
@@ -68,7 +122,7 @@ func (c *compiler) message(key, text string, timed bool) {
 	switch {
 	case send == nil || receive == nil:
 	case send.Node == receive.Node:
-		c.bad(key, fmt.Sprintf("%s and %s, which are both on %v", send.Name, receive.Name, send.Node), "events on different nodes")
+		c.bad(key, fmt.Sprintf("%s and %s, which are both on %v", send.Name, receive.Name, c.Lane(send.Node)), "events on different nodes")
 	case receive.From != nil:
 		c.bad(key, "a second message to "+receive.Name, "a separate receive event for each message")
 	case timed && receive.At >= 0 && receive.At <= send.At:

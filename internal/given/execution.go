@@ -16,7 +16,12 @@ const maxEvents = 200
 // Execution is a valid list of events. It is immutable, so processes share it.
 type Execution struct {
 	Events []*Event // for a Diagram, node by node in the given order
-	named  map[string]*Event
+
+	// Frontier holds each node's last event in the cut, or nil if the cut has none of its events. It is empty without a cut.
+	Frontier []*Event
+
+	lanes []string // the valid names of the nodes, or nil
+	named map[string]*Event
 }
 
 // Event is a local event, a send, a receive, or a receive that also sends.
@@ -33,6 +38,14 @@ const ByNetwork time.Duration = -1
 
 // Named returns the event with a name, or nil.
 func (x *Execution) Named(name string) *Event { return x.named[name] }
+
+// Lane returns the name of a node.
+func (x *Execution) Lane(id sim.NodeID) string {
+	if int(id) < len(x.lanes) {
+		return x.lanes[id]
+	}
+	return id.String()
+}
 
 // Delay returns how long the message that a receive event waits for is in flight, or ByNetwork.
 func (e *Event) Delay() time.Duration {
@@ -76,11 +89,13 @@ func (c *compiler) bad(key, got, want string) {
 // validName excludes the spaces and colons that separate the parts of a Stamped note.
 var validName = regexp.MustCompile(`^[\pL\pN_.']{1,16}$`)
 
+const wantName = "1 to 16 letters, digits, dots, underscores or primes"
+
 // add adds an event. It reports a bad name but keeps the event, so that the problem causes no further ones.
 func (c *compiler) add(key string, e *Event) {
 	switch {
 	case !validName.MatchString(e.Name):
-		c.bad(key, "the name "+strconv.Quote(e.Name), "1 to 16 letters, digits, dots, underscores or primes")
+		c.bad(key, "the name "+strconv.Quote(e.Name), wantName)
 	case c.named[e.Name] != nil:
 		c.bad(key, "a second event named "+e.Name, "a different name for each event")
 	}

@@ -11,10 +11,20 @@ type Keys struct {
 	Load      *Script
 }
 
+// Lanes returns the names of the nodes, or nil if the keys give none.
+func (k Keys) Lanes() []string {
+	if k.Execution == nil {
+		return nil
+	}
+	return k.Execution.Lanes
+}
+
 // Diagram gives every event, including the receives.
 type Diagram struct {
 	Events   []string `yaml:"events" jsonschema:"required,minItems=1" jsonschema_description:"for each node, the names of its events in order, such as a b c; with times, a@5ms b@20ms"`
 	Messages []string `yaml:"messages" jsonschema_description:"the send event and the receive event of each message, such as a -> e"`
+	Lanes    []string `yaml:"lanes" jsonschema_description:"a name for each node in diagrams and in the answer, such as [P, Q, R]; default: n0, n1 and so on"`
+	Cut      []string `yaml:"cut" jsonschema_description:"a cut to draw and to check for consistency, given by its last event on each node, such as [b, e]; it has no events of the other nodes"`
 }
 
 // Script gives only the events that nodes initiate. It has the form of the classics' parameter load.

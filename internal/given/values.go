@@ -7,10 +7,11 @@ import (
 	"lightcone/sim"
 )
 
-// The names of types in traces. sim/trace/viewer/textbook.js repeats StampedType.
+// The names of types in traces. sim/trace/viewer/textbook.js repeats StampedType and CutType.
 const (
 	MessageType = "given.Message"
 	StampedType = "given.Stamped"
+	CutType     = "given.Cut"
 
 	// RecordedType is the note with a node's part of a snapshot. It is not in this package, because lightcone new copies
 	// the snapshot into modules that cannot import it.
@@ -57,6 +58,12 @@ func ParseStamped(text string) Stamped {
 	label, stamp, _ := strings.Cut(text, ": ")
 	return Stamped{Label: label, Stamp: stamp}
 }
+
+// Cut is the note that marks where the cut crosses a node's lane. It does not say whether the cut is consistent, so an
+// exam can show it.
+type Cut struct{}
+
+func (Cut) String() string { return "cut" }
 
 // Network delivers each Message after its given delay, and leaves all other messages to Inner.
 type Network struct{ Inner sim.Network }

@@ -17,6 +17,8 @@ func (p *Process[S]) startGiven(env *sim.Env) {
 	var now time.Duration
 	if env.Incarnation() > 0 {
 		now = env.Elapsed()
+	} else {
+		p.noteCut(env, nil)
 	}
 	for _, e := range p.given.Events {
 		if e.Node == env.ID() && e.From == nil && e.At >= now {
@@ -51,5 +53,13 @@ func (p *Process[S]) finishGiven(env *sim.Env, e *given.Event, s S) {
 	env.Note(given.Stamped{Label: label, Stamp: text})
 	for _, receive := range e.Sends {
 		env.Send(receive.Node, given.Message{Receive: receive.Name, Delay: receive.Delay(), Stamp: s, Text: text})
+	}
+	p.noteCut(env, e)
+}
+
+// noteCut marks the cut if it crosses the lane right after the node's latest event, which is nil at the start.
+func (p *Process[S]) noteCut(env *sim.Env, latest *given.Event) {
+	if frontier := p.given.Frontier; len(frontier) > 0 && frontier[env.ID()] == latest {
+		env.Note(given.Cut{})
 	}
 }

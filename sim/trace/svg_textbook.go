@@ -100,6 +100,7 @@ func writeTextbook(t *Trace, o Options) []byte {
 		b.text("book bookname", point{b.left / 2, y + 4}, b.names.of(id))
 		b.path("bookline", point{b.left, y}, point{b.width - 12, y})
 	}
+	b.drawCut()
 	b.drawMessages()
 	for i := range b.dots {
 		b.drawEvent(&b.dots[i])
@@ -229,5 +230,6 @@ func (b *textbook) describe() string {
 			sentences = append(sentences, fmt.Sprintf("A message goes from %s to %s.", send.Name(), receive.Name()))
 		}
 	})
+	sentences = append(sentences, b.describeCut()...)
 	return strings.Join(sentences, " ")
 }

@@ -57,9 +57,10 @@ func Of(t *trace.Trace, params any) Answer {
 				pairs = append(pairs, e.Name()+"||"+other.Name())
 			}
 		}
-		a.Rows = append(a.Rows, []string{e.Label, e.node.String(), action(execution.Named(e.Name())), e.Stamp, strings.Join(concurrent, " ")})
+		a.Rows = append(a.Rows, []string{e.Label, execution.Lane(e.node), action(execution.Named(e.Name())), e.Stamp, strings.Join(concurrent, " ")})
 	}
 	a.Sentences = append(differences(execution, events), pairSentence(pairs))
+	a.Sentences = append(a.Sentences, cutSentences(execution, events)...)
 	return a
 }
 

@@ -29,6 +29,7 @@ function paint(v) {
   paintCone(v);
   paintJobs(v);
   paintLanes(v);
+  paintGivenCut(v);
   paintBands(v);
   paintWaits(v);
   if (crowded(v)) paintDensity(v);
