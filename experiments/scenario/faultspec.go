@@ -151,7 +151,7 @@ func (d *Domains) tree(nodes int) fault.Tree {
 
 // FaultBudget limits the number of simultaneous faults.
 type FaultBudget struct {
-	F      int                `yaml:"f" jsonschema:"minimum=1" jsonschema_description:"maximum number of nodes that are faulty at the same time; a node with several faults counts once, and a fault that would exceed the limit is skipped; required unless from and healed are the only keys"`
+	F      int                `yaml:"f" jsonschema:"minimum=1" jsonschema_description:"maximum number of nodes that are faulty at the same time; a node with several faults counts once, and a fault that would exceed the limit is skipped; the node's next time to failure then starts only when the skipped fault would have ended, which biases availability upward unless repairs are short; required unless from and healed are the only keys"`
 	Of     string             `yaml:"of" jsonschema:"enum=any,enum=stopped" jsonschema_description:"which faults count; any: all of them (crashed, paused, on the smaller side of a partition, and so on); stopped: only crashes and pauses; default: any"`
 	Settle document.Duration  `yaml:"settle" jsonschema_description:"how long a node still counts as faulty after its fault ends; default: 0s"`
 	From   document.Duration  `yaml:"from" jsonschema_description:"time before which no random fault and no row of a trace takes effect, so that a cluster can form first; default: 0s"`

@@ -10,6 +10,9 @@ import (
 
 // Budget limits how many nodes are faulty at once. It corresponds to f in a protocol that tolerates f failures. A node
 // with several faults counts only once.
+//
+// An outage that would exceed the limit is skipped, and the node's next time to failure starts when that outage would have
+// ended. Nodes therefore fail less often than in a model that only suspends failures at the limit, unless repairs are short.
 type Budget struct {
 	F      int           // the maximum number of faulty nodes at once; 0 means no limit
 	Of     Trouble       // which faults count; the default is AnyTrouble
