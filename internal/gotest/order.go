@@ -23,6 +23,7 @@ const withoutKnown = 3
 
 // sequence returns the tests that share a process with the nth seed, counting from 0. Most seeds have none.
 func (p *pkg) sequence(n, seed uint64, tests []string) []string {
+	// Each sequence runs the whole package again, and the first two already have every pair of tests in both orders.
 	const shuffleEvery, repeatEvery = 5, 20
 	tests = slices.Clone(tests)
 	repeats := n%repeatEvery == firstRepeat

@@ -38,7 +38,7 @@ const (
 
 // Sample returns how many times to repeat a run that passed. n is the run's index in its series, counting from 0, and
 // events is the number of events that it executed. Sample picks runs 0, 4, 16, 64 and every 256th. If runs are short,
-// it also picks up to 20 of the first runs.
+// it also picks up to 20 of the first runs. The gaps grow so that a short series is checked too, and a long one pays little.
 func Sample(n, events uint64) int {
 	switch {
 	case n < 20 && 2*(n+1)*(events+setupCost) <= sampleBudget:

@@ -63,7 +63,9 @@ const (
 // Kinds lists all kinds.
 var Kinds = []Kind{KindUniform, KindPCT, KindPOS, KindSelect, KindStalls, KindDelays}
 
-// mix is the portfolio: consecutive seeds take these kinds in turn. docs/validation.md has the measurements behind it.
+// mix is the portfolio: consecutive seeds take these kinds in turn. The shares follow from how many bugs each kind
+// found alone, among the planted ones, GoBench's blocking ones and four flaky tests of hashicorp/raft. No kind was best
+// everywhere, and only KindDelays outlasted long sleeps and timeouts.
 var mix = []Kind{
 	KindUniform, KindDelays, KindPOS, KindPCT, KindStalls, KindSelect,
 	KindStalls, KindDelays, KindPOS, KindPCT, KindStalls, KindDelays,
