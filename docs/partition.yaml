@@ -1,4 +1,4 @@
-# The scenario of the diagram in the README.
+# The scenario of the diagram in scenarios.md.
 about: A partition isolates the Raft leader n0, and the other servers elect a new one
 protocol: raft
 params: {heartbeat: 250ms, election-min: 300ms, election-max: 900ms}

@@ -109,7 +109,7 @@ var publishedTolerance = []struct {
 
 func TestTablesAgreeWithThePapers(t *testing.T) {
 	long.Only(t, "hunts twelve protocols under every fault")
-	readme, err := os.ReadFile("../../README.md")
+	manual, err := os.ReadFile("../../docs/tolerates.md")
 	require.NoError(t, err)
 	inEmptyDir(t)
 	tables := map[string]*tolerates.Subject{}
@@ -147,7 +147,7 @@ func TestTablesAgreeWithThePapers(t *testing.T) {
 	}
 	shown := tolerates.Results{Subjects: []*tolerates.Subject{tables["two-phase-commit"], tables["three-phase-commit"], tables["raft"]}}
 	if !slices.Contains(shown.Subjects, nil) { // -run may have left one out
-		requireExcerpt(t, string(readme), shown.Table())
+		requireExcerpt(t, string(manual), shown.Table())
 	}
 }
 
@@ -160,15 +160,15 @@ func requireHierarchy(t *testing.T, s *tolerates.Subject) {
 	}
 }
 
-// requireExcerpt checks the rows of a table that the README shows.
-func requireExcerpt(t *testing.T, readme string, table *report.Grid) {
+// requireExcerpt checks the rows of a table that the manual shows.
+func requireExcerpt(t *testing.T, manual string, table *report.Grid) {
 	for _, row := range table.Rows {
 		if slices.Contains([]string{"partitions", "crash-stop", "lost disks"}, row[0].Text) {
 			line := "|"
 			for _, cell := range row {
 				line += " " + cell.Text + " |"
 			}
-			require.True(t, strings.Contains(readme, line), "the README lacks %s", line)
+			require.True(t, strings.Contains(manual, line), "the manual lacks %s", line)
 		}
 	}
 }

@@ -138,7 +138,7 @@ func TestEstimateGivesTheReasonForItsUncertainty(t *testing.T) {
 	}
 }
 
-// The figures are in docs/calibration.md.
+// The figures are in docs/statistics.md.
 func TestRareSharesAreCovered(t *testing.T) {
 	const n, operations, sweeps = 30, 100_000, 1000
 	r := rand.New(rand.NewPCG(1, 2))
