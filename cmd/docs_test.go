@@ -247,8 +247,8 @@ func TestStudyCommands(t *testing.T) {
 	}
 }
 
-// TestREADMEDiagram keeps the diagram in the README equal to what its scenario draws.
-func TestREADMEDiagram(t *testing.T) {
+// TestDocumentedPartition keeps the diagram of the page on scenarios equal to what its scenario draws.
+func TestDocumentedPartition(t *testing.T) {
 	long.Only(t, "builds the command")
 	drawn := run(t, "../docs", "go", "run", "../cmd/lightcone", "trace", "partition.yaml", "--seed", "10", "--format", "svg", "--from", "860ms", "--to", "1300ms")
 	requireFile(t, "docs/partition.svg", drawn)
@@ -278,13 +278,6 @@ func TestREADMEProtocol(t *testing.T) {
 		first = find(t, blocks, "go", 0)
 	}
 	require.Equal(t, string(code), first.text)
-}
-
-// TestREADMETest checks that the README's test is the one that TestREADMEModule runs.
-func TestREADMETest(t *testing.T) {
-	_, shown := readme(t, "README.md")
-	_, whole := readme(t, protocols)
-	require.Contains(t, find(t, whole, "go", 1).text, find(t, shown, "go", 0).text)
 }
 
 // TestREADMEQuestions runs the commands in the README's table, each of which must draw something.

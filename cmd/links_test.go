@@ -87,3 +87,12 @@ func resolved(t *testing.T, name string) string {
 	}
 	return name
 }
+
+func TestIndexListsEveryPage(t *testing.T) {
+	index, _ := readme(t, "docs/README.md")
+	for _, page := range glob(t, "../docs/*.md") {
+		if name := filepath.Base(page); name != "README.md" {
+			require.Contains(t, index, "]("+name+")")
+		}
+	}
+}
