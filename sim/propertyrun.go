@@ -104,7 +104,7 @@ func (w *World) settle(p *propertyRun, err error) (violated bool) {
 		return false
 	}
 	p.held, p.event, p.at = true, w.totals.records, w.now
-	if p.Mode == Always && !gaveUp(err) {
+	if p.Mode == Always && !GaveUp(err) {
 		w.status.err = w.newError(Violation, fmt.Sprintf("invariant %q violated: %v", p.Name, err), Nobody)
 		w.status.err.Cause, w.status.ended = err, true
 		return true
@@ -114,8 +114,11 @@ func (w *World) settle(p *propertyRun, err error) (violated bool) {
 	return false
 }
 
-// gaveUp reports whether the error of an invariant's check means that it cannot decide.
-func gaveUp(err error) bool {
+// GaveUp reports whether the result of an invariant's check means that it cannot decide. See Property.Check.
+func GaveUp(err error) bool {
+	if err == nil {
+		return false // errors.As would allocate
+	}
 	var e interface{ Undecided() bool }
 	return errors.As(err, &e) && e.Undecided()
 }
@@ -167,7 +170,7 @@ func (p *propertyRun) result(w *World) PropertyResult {
 		r.Detail = p.why.Error()
 	}
 	switch {
-	case p.Mode == Always && p.held && gaveUp(p.why):
+	case p.Mode == Always && p.held && GaveUp(p.why):
 		r.Verdict = Undecided
 	case p.Mode == Always && p.held:
 		r.Verdict = Violation

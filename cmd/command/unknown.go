@@ -11,7 +11,7 @@ import (
 
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
-	"lightcone/sim/spell"
+	"lightcone/internal/nearest"
 )
 
 // The errors in this file end with a command line that works, if there is an obvious one.
@@ -49,11 +49,7 @@ func nearestWord(word string, names []string) string {
 	if i := slices.IndexFunc(names, func(name string) bool { return len(word) >= shortestPrefix && strings.HasPrefix(name, word) }); i >= 0 {
 		return names[i]
 	}
-	i := slices.IndexFunc(names, func(name string) bool { return len(word) < 40 && spell.Distance(word, name) <= max(1, len(name)/4) })
-	if i < 0 {
-		return ""
-	}
-	return names[i]
+	return nearest.Name(word, names)
 }
 
 // try returns a further line of an error, with a command to try.

@@ -328,13 +328,13 @@ func TestOtherKey(t *testing.T) {
 	var mismatch *MismatchError
 	require.ErrorAs(t, err, &mismatch)
 	require.Equal(t, []Difference{{"seeds: 1..9", "seeds: 1..10"}}, mismatch.Differences)
-	require.EqualError(t, err, "batch: "+filepath.Join(dir, "journal")+" holds the runs of a different sweep and was left unchanged; what differs:\n"+
+	require.EqualError(t, err, filepath.Join(dir, "journal")+" holds the runs of a different sweep and was left unchanged; what differs:\n"+
 		"  there:  seeds: 1..9\n  wanted: seeds: 1..10")
 	require.Equal(t, before, snapshot(t, dir))
 }
 
 func TestMismatchAnnouncesNoEmptyList(t *testing.T) {
-	require.EqualError(t, &MismatchError{Name: "out"}, "batch: out holds the runs of a different sweep and was left unchanged")
+	require.EqualError(t, &MismatchError{Name: "out"}, "out holds the runs of a different sweep and was left unchanged")
 }
 
 func TestDifferences(t *testing.T) {
@@ -428,7 +428,7 @@ func TestRunThatCannotBeMade(t *testing.T) {
 		return []byte(record(j)), nil
 	}
 	_, err := Run(t.Context(), dir, task, Options{Workers: 1})
-	require.EqualError(t, err, `batch: replication 1 of point 4: record is "two\nlines", want one line without its end`)
+	require.EqualError(t, err, `replication 1 of point 4: record is "two\nlines", want one line without its end`)
 	task.Run = func(j Job) ([]byte, error) {
 		if j.Replication == 2 {
 			return nil, errors.New("no such node")
@@ -436,7 +436,7 @@ func TestRunThatCannotBeMade(t *testing.T) {
 		return []byte(record(j)), nil
 	}
 	_, err = Run(t.Context(), dir, task, Options{Workers: 1})
-	require.EqualError(t, err, "batch: replication 2 of point 0: no such node")
+	require.EqualError(t, err, "replication 2 of point 0: no such node")
 	got, err := Run(t.Context(), dir, fixed(), Options{})
 	require.NoError(t, err)
 	require.Equal(t, lines(obvious(fixed())), lines(got))

@@ -18,7 +18,7 @@ type Difference struct{ There, Wanted string }
 
 func (e *MismatchError) Error() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "batch: %s holds the runs of a different sweep and was left unchanged", e.Name)
+	fmt.Fprintf(&b, "%s holds the runs of a different sweep and was left unchanged", e.Name)
 	if len(e.Differences) > 0 { // Task.About may abbreviate the part of the key that differs
 		b.WriteString("; what differs:")
 	}
@@ -29,28 +29,26 @@ func (e *MismatchError) Error() string {
 	return b.String()
 }
 
-// Differences compares two lists of lines. Lists of equal length are compared line by line. Otherwise it returns the
-// lines that are in only one list.
+// Differences returns the lines that are in only one of two lists, whose order may differ between versions. If both have
+// equally many such lines, it pairs them.
 func Differences(there, wanted []string) (list []Difference) {
-	if len(there) == len(wanted) {
-		for i := range there {
-			if there[i] != wanted[i] {
-				list = append(list, Difference{there[i], wanted[i]})
-			}
-		}
-	} else {
-		for _, line := range there {
-			if !slices.Contains(wanted, line) {
-				list = append(list, Difference{There: line})
-			}
-		}
-		for _, line := range wanted {
-			if !slices.Contains(there, line) {
-				list = append(list, Difference{Wanted: line})
-			}
+	onlyThere := without(there, wanted)
+	onlyWanted := without(wanted, there)
+	for _, line := range onlyThere {
+		list = append(list, Difference{There: line})
+	}
+	for i, line := range onlyWanted {
+		if len(onlyThere) == len(onlyWanted) {
+			list[i].Wanted = line
+		} else {
+			list = append(list, Difference{Wanted: line})
 		}
 	}
 	return list
+}
+
+func without(lines, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(others, line) })
 }
 
 // shownBefore is the number of runes of a long line that are displayed before the first difference. shown is the total
@@ -95,6 +93,6 @@ type ChangedError struct {
 
 func (e *ChangedError) Error() string {
 	recorded, got := Difference{e.Recorded, e.Got}.short()
-	return fmt.Sprintf("batch: %v came out differently than in %s: the program that made it was another one\n  there: %s\n  now:   %s",
+	return fmt.Sprintf("%v came out differently than in %s: the program that made it was another one\n  there: %s\n  now:   %s",
 		e.Job, e.Name, recorded, got)
 }

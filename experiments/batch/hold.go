@@ -37,7 +37,7 @@ func hold(dir string) (*holding, error) {
 		holder, _ := io.ReadAll(io.LimitReader(f, 200))
 		_ = f.Close()
 		if errors.Is(err, errHeld) {
-			return nil, fmt.Errorf("batch: %s is being worked on by another process (%s); wait for it to finish", dir, holder)
+			return nil, fmt.Errorf("%s is being worked on by another process (%s); wait for it to finish", dir, holder)
 		}
 		return nil, fileError(dir, "locked", err)
 	}
@@ -71,7 +71,7 @@ func onlyOurs(dir string) error {
 	}
 	for _, f := range files {
 		if !slices.Contains([]string{journalFile, freshFile, lockedFile}, f.Name()) || f.IsDir() {
-			return fmt.Errorf("batch: %s holds something else (%s), want a directory that is not there, or one of an interrupted batch", dir, f.Name())
+			return fmt.Errorf("%s holds something else (%s), want a directory that is not there, or one of an interrupted batch", dir, f.Name())
 		}
 	}
 	return nil

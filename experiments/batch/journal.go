@@ -38,7 +38,7 @@ func openJournal(dir string, t Task, s Shard) (*journal, runs, error) {
 	}
 	kept, err := readRuns(name)
 	if err != nil {
-		return nil, runs{}, fmt.Errorf("batch: %s cannot be read: %w; remove %s to begin anew", name, err, dir)
+		return nil, runs{}, fmt.Errorf("%s cannot be read: %w; remove %s to begin anew", name, err, dir)
 	}
 	if err := kept.header.check(name, t, s); err != nil {
 		return nil, runs{}, err

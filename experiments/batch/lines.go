@@ -216,5 +216,5 @@ func fileError(name, what string, err error) error {
 	if errors.As(err, &e) {
 		err = e.Err // the message already has the name
 	}
-	return fmt.Errorf("batch: %s cannot be %s: %w", name, what, err)
+	return fmt.Errorf("%s cannot be %s: %w", name, what, err)
 }

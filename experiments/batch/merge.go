@@ -71,7 +71,7 @@ func (m *merging) missing(list []Shard) {
 	if len(missing) == 0 {
 		return
 	}
-	text := fmt.Sprintf("batch: %s lacks parts %s of %d", m.dir, ranges(missing), m.count)
+	text := fmt.Sprintf("%s lacks parts %s of %d", m.dir, ranges(missing), m.count)
 	if len(begun) > 0 {
 		text += fmt.Sprintf(" (begun and not finished: %s)", ranges(begun))
 	}
@@ -93,13 +93,13 @@ func (m *merging) join() *grid {
 			}
 		}
 		if len(foreign) > 0 {
-			m.errs = append(m.errs, fmt.Errorf("batch: %s has %d runs that are not its own, the first %v", m.part(i), len(foreign), foreign[0]))
+			m.errs = append(m.errs, fmt.Errorf("%s has %d runs that are not its own, the first %v", m.part(i), len(foreign), foreign[0]))
 		}
 	}
 	slices.SortFunc(all, func(a, b entry) int { return a.compare(b.Job) })
 	g := newGrid(m.task, whole, all)
 	if err := g.unasked(); err != nil {
-		m.errs = append(m.errs, fmt.Errorf("batch: %s: %w", m.dir, err))
+		m.errs = append(m.errs, fmt.Errorf("%s: %w", m.dir, err))
 	}
 	lacks := map[int][]Job{}
 	for i, p := range g.points {
@@ -111,7 +111,7 @@ func (m *merging) join() *grid {
 	}
 	for i := range m.count {
 		if _, ok := m.have[i]; ok && len(lacks[i]) > 0 {
-			m.errs = append(m.errs, fmt.Errorf("batch: %s lacks %d of its runs, the first %v", m.part(i), len(lacks[i]), lacks[i][0]))
+			m.errs = append(m.errs, fmt.Errorf("%s lacks %d of its runs, the first %v", m.part(i), len(lacks[i]), lacks[i][0]))
 		}
 	}
 	return g
@@ -132,7 +132,7 @@ func oneDivision(dir string, list []Shard) error {
 	}
 	switch len(counts) {
 	case 0:
-		return fmt.Errorf("batch: %s has no parts, want the shards of one plan, such as part-0-of-2 and part-1-of-2", dir)
+		return fmt.Errorf("%s has no parts, want the shards of one plan, such as part-0-of-2 and part-1-of-2", dir)
 	case 1:
 		return nil
 	}
@@ -141,7 +141,7 @@ func oneDivision(dir string, list []Shard) error {
 	for _, count := range counts {
 		there = append(there, fmt.Sprintf("%s of %d", ranges(by[count]), count))
 	}
-	return fmt.Errorf("batch: %s has parts that overlap, %s; keep only the shards of one plan", dir, strings.Join(there, " and "))
+	return fmt.Errorf("%s has parts that overlap, %s; keep only the shards of one plan", dir, strings.Join(there, " and "))
 }
 
 // ranges formats sorted numbers as ranges, such as "0-2, 5".

@@ -57,28 +57,28 @@ func TestMergeRefuses(t *testing.T) {
 			for i := range 3 {
 				require.NoError(t, os.Remove(filepath.Join(dir, Shard{i, 3}.file())))
 			}
-		}, []string{"batch: DIR has no parts, want the shards of one plan"}},
+		}, []string{"DIR has no parts, want the shards of one plan"}},
 		{"a missing part", func(t *testing.T, dir string) {
 			require.NoError(t, os.Remove(filepath.Join(dir, "part-1-of-3")))
-		}, []string{"batch: DIR lacks parts 1 of 3"}},
+		}, []string{"DIR lacks parts 1 of 3"}},
 		{"an unfinished part", func(t *testing.T, dir string) {
 			require.NoError(t, os.Remove(filepath.Join(dir, "part-1-of-3")))
 			require.NoError(t, os.Remove(filepath.Join(dir, "part-2-of-3")))
 			ctx, cancel := context.WithCancel(t.Context())
 			cancel()
 			require.ErrorIs(t, RunShard(ctx, dir, fixed(), Shard{2, 3}, Options{}), context.Canceled)
-		}, []string{"batch: DIR lacks parts 1-2 of 3 (begun and not finished: 2)"}},
+		}, []string{"DIR lacks parts 1-2 of 3 (begun and not finished: 2)"}},
 		{"parts of two divisions", func(t *testing.T, dir string) {
 			require.NoError(t, RunShard(t.Context(), dir, fixed(), Shard{1, 2}, Options{}))
-		}, []string{"batch: DIR has parts that overlap, 1 of 2 and 0-2 of 3; keep only the shards of one plan"}},
+		}, []string{"DIR has parts that overlap, 1 of 2 and 0-2 of 3; keep only the shards of one plan"}},
 		{"the same part twice", func(t *testing.T, dir string) {
 			data, err := os.ReadFile(filepath.Join(dir, "part-0-of-3"))
 			require.NoError(t, err)
 			require.NoError(t, os.WriteFile(filepath.Join(dir, "part-1-of-3"), data, 0o644))
-		}, []string{"batch: DIR/part-1-of-3 holds the runs of a different sweep", "there:  part 0 of 3\n  wanted: part 1 of 3"}},
+		}, []string{"DIR/part-1-of-3 holds the runs of a different sweep", "there:  part 0 of 3\n  wanted: part 1 of 3"}},
 		{"runs in two parts", func(t *testing.T, dir string) {
 			forge(t, filepath.Join(dir, "part-1-of-3"), fixed(), Shard{1, 3}, Job{0, 0}, Job{0, 1})
-		}, []string{"batch: DIR/part-1-of-3 has 1 runs that are not its own, the first replication 0 of point 0", "DIR/part-1-of-3 lacks 11 of its runs, the first replication 4 of point 0"}},
+		}, []string{"DIR/part-1-of-3 has 1 runs that are not its own, the first replication 0 of point 0", "DIR/part-1-of-3 lacks 11 of its runs, the first replication 4 of point 0"}},
 		{"a part without one of its runs", func(t *testing.T, dir string) {
 			name := filepath.Join(dir, "part-1-of-3")
 			part, err := readPart(name, fixed(), Shard{1, 3})
@@ -88,34 +88,34 @@ func TestMergeRefuses(t *testing.T) {
 				jobs = append(jobs, e.Job)
 			}
 			forge(t, name, fixed(), Shard{1, 3}, jobs...)
-		}, []string{"batch: DIR/part-1-of-3 lacks 1 of its runs, the first replication 7 of point 4"}},
+		}, []string{"DIR/part-1-of-3 lacks 1 of its runs, the first replication 7 of point 4"}},
 		{"runs that nobody asks for", func(t *testing.T, dir string) {
 			forge(t, filepath.Join(dir, "part-1-of-3"), fixed(), Shard{1, 3}, Job{5, 0})
-		}, []string{"batch: DIR/part-1-of-3 has 1 runs that are not its own, the first replication 0 of point 5"}},
+		}, []string{"DIR/part-1-of-3 has 1 runs that are not its own, the first replication 0 of point 5"}},
 		{"a part of another key, and a missing one", func(t *testing.T, dir string) {
 			require.NoError(t, os.Remove(filepath.Join(dir, "part-0-of-3")))
 			require.NoError(t, os.Remove(filepath.Join(dir, "part-2-of-3")))
 			require.NoError(t, RunShard(t.Context(), dir, other, Shard{0, 3}, Options{}))
-		}, []string{"batch: DIR/part-0-of-3 holds the runs of a different sweep", "there:  seeds: 1..10\n  wanted: seeds: 1..9", "batch: DIR lacks parts 2 of 3"}},
+		}, []string{"DIR/part-0-of-3 holds the runs of a different sweep", "there:  seeds: 1..10\n  wanted: seeds: 1..9", "DIR lacks parts 2 of 3"}},
 		{"a damaged part", func(t *testing.T, dir string) {
 			replace(t, filepath.Join(dir, "part-2-of-3"), "run 0 2 ", "run 0 3 ")
-		}, []string{"batch: DIR/part-2-of-3 is damaged"}},
+		}, []string{"DIR/part-2-of-3 is damaged"}},
 		{"a part whose end is torn off", func(t *testing.T, dir string) {
 			name := filepath.Join(dir, "part-2-of-3")
 			info, err := os.Stat(name)
 			require.NoError(t, err)
 			require.NoError(t, os.Truncate(name, info.Size()-1))
-		}, []string{"batch: DIR/part-2-of-3 is damaged"}},
+		}, []string{"DIR/part-2-of-3 is damaged"}},
 		{"a part with a line too few", func(t *testing.T, dir string) {
 			name := filepath.Join(dir, "part-2-of-3")
 			data, err := os.ReadFile(name)
 			require.NoError(t, err)
 			list := strings.SplitAfter(string(data), "\n")
 			require.NoError(t, os.WriteFile(name, []byte(strings.Join(append(list[:2:2], list[3:]...), "")), 0o644))
-		}, []string{"batch: DIR/part-2-of-3 is damaged"}},
+		}, []string{"DIR/part-2-of-3 is damaged"}},
 		{"an empty part", func(t *testing.T, dir string) {
 			require.NoError(t, os.Truncate(filepath.Join(dir, "part-2-of-3"), 0))
-		}, []string{"batch: DIR/part-2-of-3 cannot be read: its first line cannot be read"}},
+		}, []string{"DIR/part-2-of-3 cannot be read: its first line cannot be read"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := parted(t, fixed(), 3)

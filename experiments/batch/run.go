@@ -58,11 +58,11 @@ func resume(name string, t Task, s Shard, kept runs) (*grid, error) {
 // again repeats a run, and returns an error if its record differs.
 func again(name string, t Task, e entry) error {
 	if e.Point >= t.Points {
-		return fmt.Errorf("batch: %s has %v, want points up to %d", name, e.Job, t.Points-1)
+		return fmt.Errorf("%s has %v, want points up to %d", name, e.Job, t.Points-1)
 	}
 	record, err := t.Run(e.Job)
 	if err != nil {
-		return fmt.Errorf("batch: %v: %w", e.Job, err)
+		return fmt.Errorf("%v: %w", e.Job, err)
 	}
 	if string(record) != string(e.record) {
 		return &ChangedError{Name: name, Job: e.Job, Recorded: string(e.record), Got: string(record)}

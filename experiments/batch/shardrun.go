@@ -47,7 +47,7 @@ func readPart(name string, t Task, s Shard) ([]entry, error) {
 		return nil, err
 	}
 	if !r.ended || r.unreadable > 0 {
-		return nil, fmt.Errorf("batch: %s is damaged: lines of it cannot be read; remove it, and make the part again", name)
+		return nil, fmt.Errorf("%s is damaged: lines of it cannot be read; remove it, and make the part again", name)
 	}
 	return ordered(name, r.entries)
 }

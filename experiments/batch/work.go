@@ -74,7 +74,7 @@ func (w *work) outcome(ctx context.Context) error {
 		return ctx.Err()
 	}
 	if err := w.grid.unasked(); err != nil {
-		return fmt.Errorf("batch: %s: %w", w.journal.name, err)
+		return fmt.Errorf("%s: %w", w.journal.name, err)
 	}
 	return nil
 }
@@ -157,7 +157,7 @@ func (t Task) make(j Job) result {
 		err = fmt.Errorf("record is %q, want one line without its end", excerpt([]rune(string(record)), 0))
 	}
 	if err != nil {
-		return result{entry{j, nil}, fmt.Errorf("batch: %v: %w", j, err)}
+		return result{entry{j, nil}, fmt.Errorf("%v: %w", j, err)}
 	}
 	return result{entry{j, append([]byte{}, record...)}, nil}
 }

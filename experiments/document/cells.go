@@ -101,13 +101,15 @@ func WhyNoInterval(e runs.SummaryEstimate) string {
 		return "some runs have no value"
 	case e.Above && e.Bounds > 0:
 		return "a lower bound in " + prose.Count(e.Bounds, "run")
+	case e.Reason == runs.ReasonLowerBounds:
+		return "a lower bound"
+	case e.Reason == runs.ReasonFewSamples:
+		return "too few samples beyond the percentile"
 	}
-	if why, ok := strings.CutPrefix(e.Method, runs.PooledMethod+", no interval: "); ok {
-		return why
-	}
-	// Without a reason, a value on which the runs disagree would look exact.
+	// A value needs no remark if all runs agree on it. Any other would look exact without one.
 	runsDiffer := e.Error != nil && *e.Error > 0
-	if runsDiffer && e.Low == nil && e.High == nil {
+	isPooled := strings.HasPrefix(e.Method, runs.PooledMethod)
+	if runsDiffer && e.Low == nil && e.High == nil || isPooled && e.Reason == runs.ReasonFewRuns {
 		return "too few runs"
 	}
 	return ""

@@ -4,32 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/sim/spell"
+	"lightcone/internal/nearest"
 )
-
-// nearest returns the first name with the smallest Damerau-Levenshtein distance from got. It returns "" if that
-// distance is more than a third of the name's length and more than 1.
-func nearest(got string, names []string) string {
-	best, least := "", 1<<30
-	for _, name := range names {
-		if len(got) > 2*len(name)+4 {
-			continue
-		}
-		if d := spell.Distance(strings.ToLower(got), strings.ToLower(name)); d < least {
-			best, least = name, d
-		}
-	}
-	if least > max(1, len(best)/3) {
-		return ""
-	}
-	return best
-}
 
 // OneOf returns the "want" part of the error for an unknown name: "one of a, b, c", and the nearest name if one is
 // close.
 func OneOf(got string, names []string) string {
 	want := listOf(names)
-	if near := nearest(got, names); near != "" && len(names) > 1 {
+	if near := nearest.Name(got, names); near != "" && len(names) > 1 {
 		want += "; nearest is " + near
 	}
 	return want

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/nearest"
 	"lightcone/sim/spell"
 )
 
@@ -144,7 +145,7 @@ func (u *unknownKey) ofKind(keys []string) []string {
 func (u *unknownKey) suggestion(keys []string) string {
 	free := slices.DeleteFunc(slices.Clone(keys), func(name string) bool { return u.parent.Key(name) != nil })
 	got := strings.ToLower(strings.ReplaceAll(u.key.Name, "_", "-"))
-	near := nearest(got, free)
+	near := nearest.Name(got, free)
 	var likely, others []string
 	if near != "" && spell.Distance(got, near) <= 1 {
 		likely = append(likely, near)

@@ -36,7 +36,7 @@ func (t *Table) Confirms(point, metric int, s Statistic, expected Range) bool {
 		}
 		low, high := t.unseenRange(point, metric, s, e.Value, share)
 		return expected.Low <= low && high <= expected.High
-	case !t.Random(point) && !t.needsMoreEvents(point, metric, s, e, expected):
+	case !t.Random(point) && !t.needsMoreEvents(metric, s, e, expected):
 		return true
 	case e.restsOnFewEvents() && e.Events >= fewestEvents && t.allowsLongerOutages(metric, e, expected):
 		return true
@@ -71,18 +71,12 @@ func (t *Table) allowsLongerOutages(metric int, e Estimate, expected Range) bool
 // needsMoreEvents reports whether an expected range needs enough events although the point has no random faults. It does
 // if the events of a few runs decide the estimate. A share of runs has an exact binomial interval, so only a bound on it
 // does.
-func (t *Table) needsMoreEvents(point, metric int, s Statistic, e Estimate, expected Range) bool {
+func (t *Table) needsMoreEvents(metric int, s Statistic, e Estimate, expected Range) bool {
 	if s == Nonzero {
 		rarer := min(e.Value, 1-e.Value)
 		return expected.isBound() && isFewRuns(rarer)
 	}
-	if e.Events > 0 {
-		return true
-	}
-	// Runs that differ give a share no confidence interval only if one of them has all of its exceptions.
-	values := t.Values(point, metric)
-	differ := slices.ContainsFunc(values, func(x float64) bool { return x != values[0] })
-	return t.Kind(metric).IsShare() && differ && !e.Known()
+	return e.Events > 0 || t.Kind(metric).IsShare() && e.Reason == ReasonFewEvents
 }
 
 // Never reports whether a range says that an event never happens: it allows nothing above 0 or, for a share, nothing

@@ -63,10 +63,10 @@ func (o *Outcome) unsettled(v sim.View) string {
 // checkWith runs a history check. A check that inspects the replicas reports missing data only if they had time to
 // receive it.
 func (o *Outcome) checkWith(c check.Check, options check.Options, v sim.View) check.Report {
-	if r := o.Plan.Instance.Replication; c.Name == "convergence" && r != nil {
+	if r := o.Plan.Instance.Replication; c.ComparesReplicas() && r != nil {
 		return meter.Convergence(r, v, o.Plan.rerunWith)
 	}
-	if c.Name == "convergence" && len(options.Replicas) == 1 && o.Plan.Scenario.NodeCount() > 1 {
+	if c.ComparesReplicas() && len(options.Replicas) == 1 && o.Plan.Scenario.NodeCount() > 1 {
 		return check.Report{Name: c.Name, Detail: "only " + options.Replicas[0].Name + " is up, so there is nothing to compare" + afterRepair}
 	}
 	// If the protocol promises effects-once, every replica has all acknowledged writes at all times.

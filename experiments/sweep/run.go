@@ -25,13 +25,9 @@ func (s *Sweep) Task() batch.Task {
 // Key returns a hash that identifies the runs. It covers the scenario with its overrides, data files and programs, and
 // scenario.Keyed.
 func (s *Sweep) Key() string {
-	study := ""
-	if s.Study != nil {
-		study = s.Study.Name()
-	}
-	inputs := []any{scenario.Keyed, study, s.Scenario.Name, s.Scenario.Source(), s.Scenario.Set(), s.Scenario.Files()}
-	for _, c := range s.code() {
-		inputs = append(inputs, c)
+	var inputs []any
+	for _, in := range s.inputs() {
+		inputs = append(inputs, in.values...)
 	}
 	text, err := json.Marshal(inputs)
 	if err != nil {
@@ -41,21 +37,46 @@ func (s *Sweep) Key() string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// about describes the inputs of Key in readable form.
-func (s *Sweep) about() []string {
-	sum := sha256.Sum256([]byte(s.Scenario.Source()))
+// input is something that decides the runs of a sweep.
+type input struct {
+	line   string // tells a user what differs between two sweeps
+	values []any  // go into the key, so released sweeps resume only if these and their order stay
+}
+
+func (s *Sweep) inputs() []input {
+	study := ""
 	name := s.Scenario.Name
 	if s.Study != nil {
-		name += ", run as the built-in study " + s.Study.Name() // a copy of a study's file differs in nothing else
+		study = s.Study.Name()
+		name += ", run as the built-in study " + study // a copy of a study's file differs in nothing else
 	}
-	lines := []string{"version " + scenario.Version, "scenario " + name, "its text " + hex.EncodeToString(sum[:8])}
-	for _, c := range s.code() {
-		lines = append(lines, c.String())
-	}
-	var files, varied []string
+	var files []string
 	for _, a := range s.Scenario.Files() {
-		sum := sha256.Sum256([]byte(a.Text))
-		files = append(files, a.Name+" "+hex.EncodeToString(sum[:8]))
+		files = append(files, a.Name+" "+shortHash(a.Text))
+	}
+	all := []input{
+		{"version " + scenario.Version, []any{scenario.Keyed}},
+		{"scenario " + name, []any{study, s.Scenario.Name}},
+		{"its text " + shortHash(s.Scenario.Source()), []any{s.Scenario.Source()}},
+		{"settings " + orNone(strings.Join(s.Scenario.Set(), " ")), []any{s.Scenario.Set()}},
+		{"files " + orNone(strings.Join(files, ", ")), []any{s.Scenario.Files()}},
+	}
+	for _, c := range s.code() {
+		all = append(all, input{c.String(), []any{c}})
+	}
+	return all
+}
+
+func shortHash(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:8])
+}
+
+// about describes the inputs, and what follows from them.
+func (s *Sweep) about() []string {
+	var lines, varied []string
+	for _, in := range s.inputs() {
+		lines = append(lines, in.line)
 	}
 	for _, f := range s.Factors {
 		varied = append(varied, fmt.Sprintf("%s (%d)", f.Name, len(f.Levels)))
@@ -64,8 +85,7 @@ func (s *Sweep) about() []string {
 	if list := s.wanted(); list != nil {
 		measures = strings.Join(list, "; ")
 	}
-	return append(lines, "files "+orNone(strings.Join(files, ", ")), "settings "+orNone(strings.Join(s.Scenario.Set(), " ")), "varies "+orNone(strings.Join(varied, ", ")),
-		"seeds "+s.Seeds().String(), "measures "+document.Shorten(measures, 500))
+	return append(lines, "varies "+orNone(strings.Join(varied, ", ")), "seeds "+s.Seeds().String(), "measures "+document.Shorten(measures, 500))
 }
 
 func orNone(s string) string {

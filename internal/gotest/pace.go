@@ -86,16 +86,14 @@ func (c *pacer) executeAt(ctx context.Context, busyTime time.Duration) (*executi
 
 // runSequence tries ever faster paces while the slowdown may be the cause of a failure. Each sequence is different, so
 // probes would double the cost.
-func (c *pacer) runSequence(ctx context.Context) (*execution, error) {
-	for _, p := range paces {
-		if p.busyTime > c.job.BusyTime {
-			continue
-		}
-		if e, err := c.executeAt(ctx, p.busyTime); err != nil || !e.Slowed || e.passed() {
-			return e, err
+func (c *pacer) runSequence(ctx context.Context) (e *execution, err error) {
+	for _, busyTime := range pacesUpTo(c.job.BusyTime) {
+		e, err = c.executeAt(ctx, busyTime)
+		if err != nil || !e.Slowed || e.passed() {
+			break
 		}
 	}
-	return c.executeAt(ctx, 0)
+	return e, err
 }
 
 // runAlone runs a job at the pace of its probes, or faster if that pace makes it fail.
@@ -123,7 +121,7 @@ func (c *pacer) withoutFailureDueToPace(ctx context.Context, failing *execution)
 	if err != nil || !allRecur(failures, slower.ownFailures()) {
 		return failing, err
 	}
-	for _, busyTime := range fasterThan(used) {
+	for _, busyTime := range pacesUpTo(used - 1) { // the faster ones
 		faster, err := c.executeAt(ctx, busyTime)
 		if err != nil || faster.passed() {
 			return faster, err
@@ -154,10 +152,10 @@ func allRecur(failures, later []*outcome) bool {
 	return len(failures) > 0
 }
 
-// fasterThan returns the values of BusyTime to try after the given one. The last is 0.
-func fasterThan(busyTime time.Duration) (faster []time.Duration) {
+// pacesUpTo returns the values of BusyTime to try that are at most the given one, slowest first. The last is 0.
+func pacesUpTo(busyTime time.Duration) (faster []time.Duration) {
 	for _, p := range paces {
-		if p.busyTime < busyTime {
+		if p.busyTime <= busyTime {
 			faster = append(faster, p.busyTime)
 		}
 	}

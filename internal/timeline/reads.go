@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lightcone/internal/search"
+	"lightcone/internal/typenames"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -23,9 +24,9 @@ type operation struct {
 func (pending reads) requestOf(e *trace.Event) *trace.Event {
 	number, _, _ := strings.Cut(strings.TrimPrefix(e.Value.Text, "asks "), " ")
 	switch e.Value.Type {
-	case "kv.Invoked":
+	case typenames.Invoked:
 		pending[operation{e.Node, number}] = e
-	case "kv.Returned":
+	case typenames.Returned:
 		return pending[operation{e.Node, number}]
 	}
 	return nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lightcone/internal/search"
+	"lightcone/internal/typenames"
 	"lightcone/sim"
 )
 
@@ -130,7 +131,7 @@ func (r *reader) readStruct(v reflect.Value) variable {
 		v = copied
 	}
 	s := variable{shape: record, parts: make([]variable, 0, v.NumField())}
-	isProtobuf := v.NumField() > 0 && v.Type().Field(0).Type.PkgPath() == protobufInternals // its other fields are caches
+	isProtobuf := v.NumField() > 0 && v.Type().Field(0).Type.PkgPath() == typenames.ProtobufInternals // its other fields are caches
 	isPlain := v.NumField() <= smallStruct
 	for i := range v.NumField() {
 		field := v.Type().Field(i)
@@ -224,8 +225,6 @@ func (v variable) String() string {
 	return "{" + strings.Join(fields, " ") + "}"
 }
 
-const protobufInternals = "google.golang.org/protobuf/internal/impl"
-
 // isInfrastructure reports whether a type holds no state of a protocol. Such values may also be shared with other goroutines.
 func isInfrastructure(t reflect.Type) bool {
 	if t == reflect.TypeFor[sim.Timer]() || t == reflect.TypeFor[time.Time]() || strings.HasSuffix(t.Name(), "Logger") {
@@ -235,7 +234,7 @@ func isInfrastructure(t reflect.Type) bool {
 		return false
 	}
 	switch t.PkgPath() {
-	case "lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2", protobufInternals:
+	case "lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2", typenames.ProtobufInternals:
 		return true
 	case "lightcone/protocols/kv":
 		if t.Name() == "Client" { // its notes say all that matters

@@ -1,7 +1,6 @@
 package untimed
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -213,7 +212,7 @@ func (c *checker) record(result *checked, i int, check func(sim.View) error, vie
 	holds := err == nil
 	c.noteReads(i, c.stage.Reads(), c.stage.ClockReads() != reads)
 	switch {
-	case p.Mode == sim.Always && GivesUp(err):
+	case p.Mode == sim.Always && sim.GaveUp(err):
 		c.table.noteBlindSpot("the check of %q gave up", p.Name)
 	case panicked, p.Mode == sim.Always && !holds:
 		result.fails = true
@@ -228,15 +227,6 @@ func (c *checker) record(result *checked, i int, check func(sim.View) error, vie
 func call(check func(sim.View) error, view sim.View) (panicked bool, err error) {
 	defer func() { panicked = recover() != nil }()
 	return false, check(view)
-}
-
-// GivesUp reports whether the error of an invariant says that it could not be checked. See sim.Property.Check.
-func GivesUp(err error) bool {
-	if err == nil {
-		return false
-	}
-	var e interface{ Undecided() bool }
-	return errors.As(err, &e) && e.Undecided()
 }
 
 // advance is the result of a check that has not failed, for one memory.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"lightcone/internal/typenames"
 	"lightcone/sim"
 )
 
@@ -52,7 +53,7 @@ func (s *scanner) refers(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Pointer:
 		// An Env leads to the whole world, and the type cache of a protobuf message to every descriptor.
-		return t != reflect.TypeFor[*sim.Env]() && t.Elem().PkgPath() != "google.golang.org/protobuf/internal/impl"
+		return t != reflect.TypeFor[*sim.Env]() && t.Elem().PkgPath() != typenames.ProtobufInternals
 	case reflect.Slice, reflect.Map, reflect.Interface:
 		return true
 	case reflect.Array:

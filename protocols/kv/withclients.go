@@ -102,7 +102,7 @@ func (c *Clients) validate() error {
 	}
 	var models []string
 	for _, model := range check.All() {
-		if model.Name != "convergence" { // it needs the replicas, not the history
+		if !model.ComparesReplicas() {
 			models = append(models, model.Name)
 		}
 	}

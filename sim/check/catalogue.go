@@ -10,7 +10,10 @@ type Check struct {
 }
 
 // InspectsReplicas reports whether the check looks at the replicas at the end of a run, and not only at the history.
-func (c Check) InspectsReplicas() bool { return c.Name == "convergence" || c.Name == "effects-once" }
+func (c Check) InspectsReplicas() bool { return c.ComparesReplicas() || c.Name == "effects-once" }
+
+// ComparesReplicas reports whether the check compares the replicas with each other, and so needs no history.
+func (c Check) ComparesReplicas() bool { return c.Name == "convergence" }
 
 // All returns all checks, strongest first.
 func All() []Check {

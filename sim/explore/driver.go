@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"lightcone/internal/untimed"
 	"lightcone/sim"
 )
 
@@ -214,7 +213,7 @@ func (d *driver) watched(i int, p sim.Property) func(sim.View) error {
 		if err == nil && !always {
 			d.held |= 1 << i
 		}
-		if always && untimed.GivesUp(err) {
+		if always && sim.GaveUp(err) {
 			d.gaveUp = true
 		}
 		d.shown = d.shown || d.remembering.has(i)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"lightcone/internal/typenames"
 	"lightcone/sim"
 	"lightcone/sim/check"
 	"lightcone/sim/trace"
@@ -55,7 +56,7 @@ func (c Clients) notesAt(t *trace.Trace, node sim.NodeID, invoked, returned sim.
 		i, _ := slices.BinarySearchFunc(events, at, func(e trace.Event, t sim.Time) int { return cmp.Compare(e.Time, t) })
 		for ; i < len(events) && events[i].Time == at; i++ {
 			e := &events[i]
-			isNote := e.Kind == sim.Note && e.Value.Type == [...]string{"kv.Invoked", "kv.Returned"}[n]
+			isNote := e.Kind == sim.Note && e.Value.Type == [...]string{typenames.Invoked, typenames.Returned}[n]
 			if e.Node == node && (isNote || c.Programs) {
 				ids = append(ids, e.ID)
 				break
