@@ -34,10 +34,10 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 		if err != nil {
 			return nil, fmt.Errorf("site: cannot find the source of %s; run the command inside its module: %w", program, err)
 		}
-		dir, builds = ".", [][]string{{"own", "-overlay", overlay, program}}
+		dir, builds = ".", [][]string{{"own", "-tags", "noviewer", "-overlay", overlay, program}}
 	}
 	for _, name := range builtInEngines {
-		builds = append(builds, []string{name, "-tags", "norafts", "lightcone/cmd/engines/" + name})
+		builds = append(builds, []string{name, "-tags", "norafts,noviewer", "lightcone/cmd/engines/" + name})
 	}
 	root, err := goIn(dir, "env", "GOROOT")
 	if err != nil {

@@ -3,7 +3,6 @@ package trace
 import (
 	"bufio"
 	"crypto/sha256"
-	"embed"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -12,13 +11,8 @@ import (
 	"strings"
 )
 
-// viewerFiles holds the viewer's HTML, CSS and JavaScript, which need no build step.
-//
-//go:embed viewer
-var viewerFiles embed.FS
-
 // viewerScripts lists the viewer's scripts in concatenation order. Each may depend on the earlier ones.
-const viewerScripts = "record time scene causality words theme place glyphs textbook bands lanes holds jobs messages events labels paint pick minimap legend table details controls viewer stage start"
+const viewerScripts = "record time scene causality words theme place glyphs textbook bands lanes holds jobs messages events labels slanted paint pick minimap legend table details controls viewer stage start"
 
 // writeHTML writes the trace as a self-contained page. Style, code and data are inline, and the content security policy
 // forbids loading anything else.

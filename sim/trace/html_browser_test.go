@@ -668,13 +668,17 @@ func labels(t *testing.T, browser context.Context) {
 			p.do(chromedp.EmulateViewport(width, 900))
 			p.await("document.getElementById('stage').width === Math.round(document.getElementById('stage').clientWidth * devicePixelRatio)")
 			list := ask[[]struct {
-				Text string
-				Box  [4]float64
-			}](p, "lightcone.redraw(), lightcone.labels()")
+				Label int // a slanted label has several boxes
+				Text  string
+				Box   [4]float64
+			}](p, "lightcone.redraw(), lightcone.labels().flatMap(({ text, boxes }, label) => boxes.map((box) => ({ label, text, box })))")
 			require.NotEmpty(t, list)
-			require.LessOrEqual(t, len(list), 40)
+			require.Less(t, list[len(list)-1].Label, 40)
 			for i, a := range list {
 				for _, b := range list[:i] {
+					if a.Label == b.Label {
+						continue
+					}
 					require.False(t, a.Box[0] < b.Box[2] && b.Box[0] < a.Box[2] && a.Box[1] < b.Box[3] && b.Box[1] < a.Box[3], "%q overlaps %q", a.Text, b.Text)
 				}
 			}

@@ -5,10 +5,12 @@ function newLabels(v) {
   const list = [], taken = [];
   return {
     list, taken,
+    arrows: [], // the segments of the messages in view
     // add asks for text at (x, y). Options: align, weight, colour, alpha, priority, box (an outline; the text wraps, and grows
     // away from the height about), clamp (keep
     // inside the stage), within (leave it out if it is wider), or (other places to try: [x, y, align]), apart (leave it
-    // out if the same text stands so near in time, on any lane).
+    // out if the same text stands so near in time, on any lane), arrow (a segment along which to write it, if there is room),
+    // contents (it says what a message carries, so it may repeat along each arrow).
     add(x, y, text, options) {
       if (text && x > v.gutter - 100 && x < v.w + 100) list.push(Object.assign({ places: [[x, y], ...(options.or || [])], text, priority: 0 }, options));
     },
@@ -26,7 +28,8 @@ function drawLabels(v, top) {
   for (const { l } of order) {
     if (!v.full && !isTextbook(v) && written.length >= v.r.limits.labels) return;
     const [x, y] = l.places[0];
-    if (l.apart && written.some((o) => o.text === l.text && Math.abs(o.x - x) < l.apart)) continue;
+    const repeats = l.apart && written.some((o) => o.text === l.text && Math.abs(o.x - x) < l.apart);
+    if (repeats && !l.contents) continue;
     c.font = `${l.weight || 400} 12px ${t.font}`;
     const forms = [l.text, ...(l.shorter || [])];
     for (const [n, form] of forms.entries()) {
@@ -41,16 +44,25 @@ function drawLabels(v, top) {
       const inside = (b) => b[1] >= (l.strip ? 0 : top - 4) && b[3] <= v.h - AXIS + 3 && b[0] >= v.gutter - 11 && b[2] <= v.w;
       const boxes = l.places.map((place) => labelBox(v, l, place, width)).filter(inside);
       const clear = (b, obstacles) => !obstacles.some((o) => (!o.owner || o.owner !== l.owner) && b[0] < o[2] && b[2] > o[0] && b[1] < o[3] && b[3] > o[1]);
-      const box = boxes.find((b) => clear(b, taken)) || ((l.must || l.box || l.owner) && boxes.find((b) => clear(b, written.map((o) => o.box))));
+      const slanted = l.arrow && writeAlong(v, l, text, (b) => inside(b) && clear(b, taken));
+      if (slanted) {
+        taken.push(...slanted);
+        written.push({ text, x, y, boxes: slanted });
+        break;
+      }
+      if (repeats) break;
+      const spaced = (b) => !l.arrow || written.every((o) => clear([b[0] - LABEL_GAP, b[1], b[2] + LABEL_GAP, b[3]], o.boxes));
+      const box = boxes.find((b) => clear(b, taken) && spaced(b)) || ((l.must || l.box || l.owner) && boxes.find((b) => clear(b, written.flatMap((o) => o.boxes))));
       if (!box) continue;
       taken.push(box);
-      written.push({ text, x, y, box });
+      written.push({ text, x, y, boxes: [box] });
       drawLabel(c, t, { ...l, text }, box);
       break;
     }
   }
 }
 
+const LABEL_GAP = 10; // pixels next to the label of a message, so that two labels do not read as one
 const CALLOUT_LINES = 8;
 const LINE = 15; // pixels
 
@@ -118,11 +130,11 @@ function labelMessage(v, m, s, inKnot) {
   const whole = text && text.length <= (chosen || v.full ? 44 : 24) && (chosen || v.full || (v.visibleMessages.count <= 40 && !v.fold.bands.length && v.w > 700));
   const places = [0.5, 0.35, 0.65, 0.2, 0.8].map(along).flatMap(([x, y]) => [[x + 7, y, 'left'], [x - 7, y, 'right']]);
   if (isRefusal(v.r, m) && !chosen && !v.full) { // without its own label, a refusal would pass for one of the grants next to it
-    v.labels.add(...places[0].slice(0, 2), name, { align: 'left', shorter: ['refused'], weight: 600, priority: 4.4, or: places.slice(1) });
+    v.labels.add(...places[0].slice(0, 2), name, { arrow: s, align: 'left', shorter: ['refused'], weight: 600, priority: 4.4, or: places.slice(1) });
     return;
   }
   v.labels.add(...places[0].slice(0, 2), whole ? text : name,
-    { align: 'left', shorter: whole ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
+    { arrow: s, contents: whole, align: 'left', shorter: whole ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
 }
 
 // labelEvent writes beside its glyph what an event says that its shape does not.

@@ -47,7 +47,8 @@ function paintMessages(v) {
     paintMessage(v, m, s, look);
     if (labelled) drawn.push([m, s]);
   });
-  const inKnot = knots(drawn.map(([, s]) => s));
+  v.labels.arrows = drawn.map(([, s]) => s);
+  const inKnot = knots(v.labels.arrows);
   for (const [m, s] of drawn) labelMessage(v, m, s, inKnot(s));
   for (const l of looks.values()) strokeArrows(v.c, l);
   v.c.globalAlpha = 1;

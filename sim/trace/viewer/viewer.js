@@ -415,7 +415,7 @@ function publish(v, started) {
     future: () => places(FUTURE),
     shown: () => [...v.shown.keys()].filter((i) => v.shown[i]),
     point: (i) => { const b = v.dom.stage.getBoundingClientRect(), [x, y] = eventPoint(v, i); return [b.left + x, b.top + y]; },
-    labels: () => v.written.map(({ text, box }) => ({ text, box })),
+    labels: () => v.written.map(({ text, boxes }) => ({ text, boxes })),
     bands: () => (v.fold?.bands ?? []).map((band) => {
       const b = v.dom.stage.getBoundingClientRect(), { left, right, top } = bandBox(v, band);
       return { text: bandWords(countBand(v, band))[0], x: b.left + (left + right) / 2, y: b.top + top + BAND_HEIGHT / 2 };
