@@ -64,6 +64,7 @@ type textbook struct {
 	top     float64 // the y position of the first lane
 	width   float64
 	dots    []bookEvent
+	crowded int // the number of labels that found no clear place
 }
 
 // bookEvent is the dot of an event.
@@ -78,7 +79,8 @@ func (e *bookEvent) width() float64 {
 	return mul(max(textWidth(e.Label), textWidth(e.Stamp)), 1.1*bookFont/labelSize) // bold text is wider
 }
 
-func writeTextbook(t *Trace, o Options) []byte {
+// drawTextbook draws a diagram that is at least o.Width wide.
+func drawTextbook(t *Trace, o Options) *textbook {
 	b := &textbook{canvas: newCanvas(), trace: t, names: o.Names}
 	b.placeEvents(float64(o.Width))
 	b.top = 56
@@ -105,7 +107,7 @@ func writeTextbook(t *Trace, o Options) []byte {
 		b.drawEvent(&b.dots[i])
 	}
 	b.Put("</svg>")
-	return b.Bytes()
+	return b
 }
 
 func (b *textbook) laneY(id sim.NodeID) float64 { return b.top + mul(bookLaneGap, float64(id)) }
@@ -177,6 +179,7 @@ func (b *textbook) drawMessages() {
 			b.path("booklost", point{end.x - 5, end.y - 5}, point{end.x + 5, end.y + 5})
 			b.path("booklost", point{end.x - 5, end.y + 5}, point{end.x + 5, end.y - 5})
 			b.canvas.trace(send.at, end)
+			b.take(end.x-5, end.y-5, 10, 10)
 			return
 		}
 		d, _ := send.at.direction(receive.at)
@@ -184,27 +187,18 @@ func (b *textbook) drawMessages() {
 		b.path("bookline", send.at, tip.along(d, -8, 0))
 		b.polygon("bookdot", tip, tip.along(d, -11, 4), tip.along(d, -11, -4))
 		b.canvas.trace(send.at, tip)
+		b.canvas.trace(tip.along(d, -11, 4), tip)
+		b.canvas.trace(tip.along(d, -11, -4), tip)
 	})
 }
 
-// drawEvent draws a dot, with its name and stamp on the side of the lane where they cover fewer arrows.
+// drawEvent draws a dot, with its name and stamp.
 func (b *textbook) drawEvent(e *bookEvent) {
 	b.circle("bookdot", e.at, bookDot)
-	height := bookLine
+	at := b.placeLabel(e)
+	b.text("book bookname", point{at.x, at.y + 12}, e.Label)
 	if e.Stamp != "" {
-		height += bookLine
-	}
-	above := e.at.y - 8 - height
-	below := e.at.y + 8
-	covers := func(y float64) int { return b.ink(e.at.x-e.width()/2, y, e.width(), height) }
-	top := above
-	lastLane := int(e.node) == b.trace.Header.Nodes-1
-	if covers(below) < covers(above) || covers(below) == covers(above) && lastLane {
-		top = below
-	}
-	b.text("book bookname", point{e.at.x, top + 12}, e.Label)
-	if e.Stamp != "" {
-		b.text("book", point{e.at.x, top + 12 + bookLine}, e.Stamp)
+		b.text("book", point{at.x, at.y + 12 + bookLine}, e.Stamp)
 	}
 }
 
