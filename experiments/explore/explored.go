@@ -112,9 +112,11 @@ func (e *Explored) ResultFiles() ([]result.File, error) {
 	if r := e.Run; r != nil {
 		files = append(files, result.File{Name: "repro.json", Data: result.Indented(e.World.repro(r))},
 			result.File{Name: "story.txt", Data: fmt.Appendf(nil, "%s\n%s: %s\n", strings.Join(r.Transcript(), "\n"), runs.CheckLabel(r.Failure.Name), r.Failure.Detail)})
+		diagram := r.Picture()
+		diagram.Roles = s.Declaration().Roles
 		for _, format := range []string{"jsonl", "svg", "html"} {
 			var b bytes.Buffer
-			if err := trace.Write(&b, r.Trace, format, r.Picture()); err != nil {
+			if err := trace.Write(&b, r.Trace, format, diagram); err != nil {
 				return nil, fmt.Errorf("explore: trace.%s: %w", format, err)
 			}
 			files = append(files, result.File{Name: "trace." + format, Data: b.Bytes()})

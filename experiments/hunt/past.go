@@ -97,7 +97,7 @@ func pastFiles(o *scenario.Outcome) ([]result.File, error) {
 	err := trace.Write(&svg, t, "svg", trace.Options{
 		Title: fmt.Sprintf("The causal past of the failure: what %v can know", viewer), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
 		From: t.Events[past[max(0, len(past)-mostDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
-		Names: o.Picture.Names, Logs: o.Picture.Logs,
+		Names: o.Picture.Names, Logs: o.Picture.Logs, Roles: o.Picture.Roles,
 	})
 	return []result.File{{Name: "past.txt", Data: []byte(text.String())}, {Name: "past.svg", Data: svg.Bytes()}}, err
 }

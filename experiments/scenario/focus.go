@@ -21,6 +21,7 @@ func (o *Outcome) focus(x Execution, progress *meter.Progress) {
 	if o.Trace == nil {
 		return
 	}
+	p.Roles = o.Plan.Scenario.Declaration().Roles
 	if hosts := o.Plan.Scenario.Hosts(); hosts != nil {
 		p.Names = hosts
 	}

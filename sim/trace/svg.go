@@ -44,6 +44,14 @@ path,line{fill:none}
 .glow{stroke:var(--mark);stroke-width:9;stroke-linecap:round}.ring{fill:var(--mark);fill-opacity:.55;stroke:var(--ink);stroke-width:1.2}.badge{fill:var(--ink)}.badgetext{font-size:9px;font-weight:700;fill:var(--bg);text-anchor:middle}
 `
 
+const (
+	roleColors       = 6 // as in the viewer's style sheet
+	commonRoleColors = 4 // those in svgStyle
+)
+
+// moreRolesStyle is added when a diagram needs the other role colors.
+const moreRolesStyle = `.role4{stroke:var(--role-5);stroke-width:6}.role5{stroke:var(--role-6);stroke-width:6}`
+
 // thinStyle is added when a diagram extends past the fully recorded span.
 const thinStyle = `.wash{fill:var(--ink);fill-opacity:.06}.thin{stroke:var(--lane);stroke-width:1.3;stroke-dasharray:7 5}`
 
@@ -212,16 +220,19 @@ func (p *picture) collectRoles() {
 	}
 }
 
-// class returns the CSS class for a role's lane. After four colors, the colors repeat with dashes.
+// class returns the CSS class for a role's lane. When the colors run out, they repeat with dashes.
 func (l look) class() string {
 	if l.Leads {
 		return "leads"
 	}
-	return fmt.Sprint("role", l.Shade%4, [...]string{"", " dash"}[l.Shade/4%2])
+	return fmt.Sprint("role", l.Shade%roleColors, [...]string{"", " dash"}[l.Shade/roleColors%2])
 }
 
 func (p *picture) begin() {
 	style := scoped(svgStyle)
+	if slices.ContainsFunc(p.looks, func(l look) bool { return l.Shade >= commonRoleColors }) {
+		style += scoped(moreRolesStyle)
+	}
 	if p.thins() {
 		style += scoped(thinStyle)
 	}
