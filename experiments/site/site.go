@@ -43,7 +43,8 @@ type contents struct {
 	Engines          map[string]string // keyed by protocol
 	Scenarios        []entry
 	Tours            []*Tour
-	OpensScenario    bool // without a fragment, the page shows the first scenario instead of the start page
+	Cover            *cover // nil if there is none
+	OpensScenario    bool   // without a fragment, the page shows the first scenario instead of the start page
 }
 
 type entry struct {
@@ -143,5 +144,6 @@ func (s *Site) contents() (*contents, error) {
 		}
 	}
 	c.Tours, c.OpensScenario = withBuiltInTours(s.Catalog, s.Tours), len(s.Scenarios) > 0
+	c.Cover = newCover(s.Catalog)
 	return c, nil
 }

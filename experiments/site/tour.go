@@ -37,6 +37,7 @@ type Tour struct {
 type Step struct {
 	Caption, Try string
 	Settings     []string  `json:",omitempty"` // the paths of the settings that the step offers to change
+	Show         []string  `json:",omitempty"` // the names of the step's pictures; if nil, all that the run has
 	Source       string    // the scenario, with the overrides of this step and all earlier ones
 	Table        *table    `json:",omitempty"` // of runs whose verdicts the reader predicts
 	At           *sim.Time `json:",omitempty"` // if nil, the page picks the moment
@@ -61,6 +62,7 @@ type stepFile struct {
 	From     *document.Duration `yaml:"from" jsonschema_description:"the time at which the diagram starts; needs at"`
 	Set      []string           `yaml:"set" jsonschema_description:"overrides, as after --set, for this step and all later ones"`
 	Settings []string           `yaml:"settings" jsonschema:"maxItems=4,uniqueItems=true" jsonschema_description:"settings of the scenario that the reader can change next to the text, such as params.heartbeat"`
+	Show     []string           `yaml:"show" jsonschema:"minItems=1,uniqueItems=true,enum=diagram,enum=overview,enum=nodes,enum=ring,enum=log" jsonschema_description:"the pictures of this step and the later ones; default: all that the run has"`
 	Table    *tableFile         `yaml:"table" jsonschema_description:"a table of runs whose verdicts the reader predicts"`
 	Expect   []string           `yaml:"expect" jsonschema_description:"texts that the narration or the headline must contain"`
 }
@@ -86,7 +88,11 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 		return nil, append(problems, bad...)
 	}
 	valid := len(problems) == 0
+	var pictures []string
 	for i, step := range f.Steps {
+		if step.Show != nil {
+			pictures = step.Show
+		}
 		if from := fmt.Sprintf("$.steps[%d].from", i); step.From != nil && (step.At == nil || *step.From >= *step.At) {
 			problems = document.Merge(problems, t.problem(from, root.Follow(from).String(), "a time before the step's at; add or change at, or remove from"))
 		}
@@ -109,6 +115,7 @@ func parseTour(catalog *scenario.Catalog, dir fs.FS, file string, data []byte) (
 				At:       (*sim.Time)(step.At),
 				From:     (*sim.Time)(step.From),
 				expect:   step.Expect,
+				Show:     pictures,
 			})
 		}
 	}

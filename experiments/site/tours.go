@@ -100,24 +100,43 @@ func (t *Tour) check(catalog *scenario.Catalog) (problems document.Problems) {
 
 // show returns the headline and the narration of a step, and the time at which the page shows it.
 func (t *Tour) show(catalog *scenario.Catalog, step Step) (text string, at sim.Time, err error) {
-	var run struct {
-		page.Run
-		page.Refusal
-	}
-	question, _ := json.Marshal(page.Question{Verb: "run", Name: t.Name, Source: step.Source, Files: t.Files, Seed: t.Seed, At: step.At}) // plain data
-	if err := json.Unmarshal(page.Engine{Catalog: catalog}.Answer(question), &run); err != nil {
+	run, err := runOnPage(catalog, page.Question{Name: t.Name, Source: step.Source, Files: t.Files, Seed: t.Seed, At: step.At})
+	if err != nil {
 		return "", 0, err
 	}
-	if run.Error != "" {
-		return "", 0, errors.New(run.Error)
+	return strings.TrimSpace(run.Headline + " " + run.narration()), run.Moment.At, nil
+}
+
+// pageRun is a run as the page receives it.
+type pageRun struct {
+	page.Run
+	page.Refusal
+	Stage json.RawMessage // the data of the diagram
+}
+
+// runOnPage runs a scenario with the page's engine.
+func runOnPage(catalog *scenario.Catalog, q page.Question) (*pageRun, error) {
+	q.Verb = "run"
+	question, _ := json.Marshal(q) // plain data
+	var run pageRun
+	if err := json.Unmarshal(page.Engine{Catalog: catalog}.Answer(question), &run); err != nil {
+		return nil, err
 	}
-	narration := run.Why
-	if run.Scene != nil {
-		for _, line := range run.Scene.Lines {
-			if line.At <= run.Moment.At {
+	if run.Error != "" {
+		return nil, errors.New(run.Error)
+	}
+	return &run, nil
+}
+
+// narration returns what the page says about the moment at which the run opens.
+func (r *pageRun) narration() string {
+	narration := r.Why
+	if r.Scene != nil {
+		for _, line := range r.Scene.Lines {
+			if line.At <= r.Moment.At {
 				narration = line.Text
 			}
 		}
 	}
-	return strings.TrimSpace(run.Headline + " " + narration), run.Moment.At, nil
+	return narration
 }

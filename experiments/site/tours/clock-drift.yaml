@@ -13,6 +13,7 @@ steps:
     from: 0s
     caption: In 1,000 ms of true time, n0's clock counts 990 and n1's counts 1,015. Their difference, the skew, grows by 25 ms each second, and reaches 5 s after 200 s. Real quartz drifts about a thousand times less.
     try: Change n1's drift to 40000 parts per million (ppm). The skew at 200 s doubles.
+    show: [overview, diagram]
     settings: ["faults[1].ppm"]
     expect: [up to 6.25s apart]
   - set: [protocol=clocks, "params={interval: 200ms, local-share: 0}", duration=4s, network.latency=40ms]

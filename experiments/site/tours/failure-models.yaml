@@ -11,6 +11,7 @@ steps:
     from: 0s
     caption: "n0 broadcasts. The promise: all honest nodes that are up end with the same message, which is n0's if n0 is one of them. With once, only n0 sends. With flood, each node relays what is new to it. With vote, the nodes compare what they heard within 30 ms, and take the majority. Only vote excuses a node that has restarted."
     try: Predict whether the promise holds in each cell. The page then shows that run. The next steps explain the faults.
+    show: [diagram, nodes]
     table:
       columns:
         - {name: once, set: [protocol=reliable-broadcast, "params={bug: best-effort, load: {script: [{node: 0, at: 5ms}]}}"]}

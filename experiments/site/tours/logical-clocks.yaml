@@ -12,6 +12,7 @@ steps:
   - at: 40ms
     caption: Each node keeps a counter, its Lamport clock, and adds 1 for each event. A message carries the time of its send. n2 sends at g, with time 1, so n1's receive d gets time 2.
     try: Step forward with › and work out each new time.
+    show: [diagram, nodes]
     expect: [n1 received a message with Lamport time 1 from n2, to 2]
   - at: 70ms
     caption: The receiver takes the larger of its own time and the message's, and adds 1. The message from f carries 4, so n2 jumps from 1 to 5 at h. An effect always has a higher time than its cause.

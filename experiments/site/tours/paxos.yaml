@@ -5,6 +5,7 @@ steps:
   - at: 25ms
     caption: n0 wants the value A. It first asked for promises to ignore lower ballots. A majority promised and reported no earlier value, so n0 now asks everyone to accept A. Its message to n1 is lost.
     try: Step back with ‹ to follow the promises.
+    show: [diagram, nodes]
     expect: [n0 proposed its own value A, n0's message to n1 is lost]
   - at: 38ms
     caption: n0 and n2 have accepted A. They are a majority, so A is chosen. But n0 crashes before n2's reply arrives, and no node knows that a value was chosen.

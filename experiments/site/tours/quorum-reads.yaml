@@ -17,6 +17,7 @@ steps:
     from: 0s
     caption: N = 3 replicas store the key x. A write goes to all three, and succeeds when W = 2 of them have it. A read waits for R = 1.
     try: Select any replica and press Read. All three have A.
+    show: [diagram, nodes]
     expect: ["2 of 3 replicas, W=2", the write x=A succeeded]
   - at: 160ms
     from: 0s

@@ -13,10 +13,12 @@ steps:
     from: 0s
     caption: In Raft, every server starts as a follower and sets a random election timer, here between 300 and 600 ms. The first timer to fire starts an election, and with it a new term. A term is a numbered period with at most one leader.
     try: Find the server whose timer has the least time left. Then press Play.
+    show: [ring, nodes]
   - at: 450ms
     from: 310ms
-    caption: n0's timer fired first. It became a candidate for term 1 and asked the others to vote. Each server votes once per term, so only one candidate can get a majority. n0 got it, and now sends heartbeats that reset the others' timers. Its first log entry is a no-op, an empty entry that each new leader adds to commit any earlier ones.
+    caption: n0's timer fired first. It became a candidate for term 1 and asked the others to vote. Each server votes once per term, so only one candidate can get a majority. n0 got it, and now sends heartbeats that reset the others' timers.
     try: Enter another seed at the top. The timers change, and often the winner too.
+    show: [diagram, ring]
     expect: [n0 became leader (term 1)]
   - at: 1600ms
     from: 970ms

@@ -15,6 +15,7 @@ steps:
     set: ["clients.requests[]={at: 700ms, to: 0, operation: put, key: x, value: A}"]
     caption: A client writes x=A. The Raft leader, n0, appends the write to its log and copies it to the followers. Once a majority has the entry, it is committed and the client gets its response. Each entry shows its term, a numbered period with at most one leader. Entry 1 is a no-op, an empty entry that each new leader adds to commit any earlier ones.
     try: Select a follower and press Write. It redirects the client to the leader.
+    show: [diagram, log]
     expect: [the write x=A succeeded]
   - at: 1450ms
     from: 600ms

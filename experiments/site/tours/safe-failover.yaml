@@ -18,6 +18,7 @@ steps:
     from: 380ms
     caption: The primary, n1, acknowledges x=A only when both backups have it. No backup may promote itself. The view service, n0, names the one primary of each numbered view.
     try: Select n1 and press Crash. The new primary already has x=A.
+    show: [overview, diagram, log]
     expect: [the write x=A succeeded, no outage]
   - at: 1400ms
     from: 550ms

@@ -10,6 +10,7 @@ scenario:
 steps:
   - caption: On average, each component runs for 90 hours and takes 10 to repair, so it is up 90 % of the time. In series, the system needs all three. Their availabilities multiply, and the system is worse than any one of them.
     try: Repair faster, with exponential(mean=1h). The formula rises to 96.74 %.
+    show: [overview, diagram]
     settings: ["faults[0].down"]
     expect: [The formula gives 72.9 %]
   - set: ["availability.works=parallel(n0, n1, n2)"]

@@ -17,6 +17,7 @@ steps:
     from: 300ms
     caption: The primary, n0, copies the write x=A to its backup, n1, before it responds. The failover rule is naive. If the backup hears no heartbeat for 200 ms, it takes over.
     try: Select n0 and press Crash. After a real crash, the rule works.
+    show: [diagram, log]
     expect: [the write x=A succeeded]
   - at: 800ms
     from: 350ms

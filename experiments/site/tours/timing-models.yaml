@@ -13,6 +13,7 @@ steps:
     from: 1500ms
     caption: n1 sends a heartbeat every 100 ms. A synchronous network delivers each message within a known bound Δ, here 100 ms. So heartbeats arrive at most 200 ms apart, and n0's timeout of 210 ms is never wrong.
     try: Set the timeout to 150ms. Now n0 suspects n1, although n1 is running.
+    show: [overview, diagram]
     settings: [params.timeout]
     expect: [The slowest message took 100ms.]
   - at: 6s

@@ -11,6 +11,7 @@ steps:
   - at: 15ms
     caption: Three sites must all commit a transaction, or all abort it. In phase one the coordinator, n0, asks for votes. A participant that votes yes gives up its right to abort on its own.
     try: Click n2's vote in the diagram and press Lose message. What does the coordinator decide?
+    show: [diagram, nodes]
     expect: [n1 and n2 voted yes and must wait]
   - at: 30ms
     caption: Every vote is yes. In phase two the coordinator logs its decision to commit, and tells the participants.

@@ -13,8 +13,9 @@ import { change, session, settled } from './session.js';
 import { showSettings } from './settings.js';
 import { leaveStartPage, onStartPage, showStartPage, wantsStartPage } from './start.js';
 import { showSystem } from './system.js';
-import { enterTour, leaveTour, showTourChange, tourQuestion, withTour } from './tour.js';
+import { enterTour, leaveTour, showTourChange, showTourMove, tourQuestion, withTour } from './tour.js';
 import { showOfferedSettings } from './toursettings.js';
+import { redrawPictures } from './tourview.js';
 
 const MOST = 4 << 20; // bytes of the files that are opened
 
@@ -65,7 +66,10 @@ function revealRun(how) { if (!how.stays) delete document.body.dataset.stale; }
 
 async function openLink() {
   const fragment = opened = location.hash;
-  if (wantsStartPage(fragment)) return showStartPage();
+  if (wantsStartPage(fragment)) {
+    leaveTour();
+    return showStartPage();
+  }
   leaveStartPage();
   hideRun();
   let link;
@@ -157,8 +161,8 @@ $('open').onchange = async ({ target }) => {
   scrollTo(0, 0);
 };
 
-session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showRuns, showOverview, showDivergence, showTourChange, showOfferedSettings, showScenario);
-player.moved.push(showNodes);
+session.shown.push(revealRun, forgetChoice, forgetOverview, showSystem, showRuns, showOverview, redrawPictures, showDivergence, showTourChange, showOfferedSettings, showScenario);
+player.moved.push(showNodes, showTourMove);
 addEventListener('hashchange', openLink);
 await openLink();
 performance.mark('ready');

@@ -19,7 +19,8 @@ const host = {
   pointed(stage, time, node) {
     play(false);
     seek(time, node);
-    if (stage.words() && stage.w > 1100 && !asked) showMore(true);
+    const touring = document.body.classList.contains('touring'); // the details would displace the step's pictures
+    if (stage.words() && stage.w > 1100 && !asked && !touring) showMore(true);
   },
   looked(stage) {
     if (following) return;

@@ -1,4 +1,4 @@
-// The start page: questions by topic, and the list of all scenarios. It needs no engine.
+// The start page: a run, questions by topic, and the list of all scenarios. It needs no engine.
 
 import { $, element, quiet } from './dom.js';
 import { contents } from './engine.js';
@@ -16,6 +16,21 @@ function scenario({ Name, About }) {
 
 const sections = (groups, item) => groups.map(([title, items]) => element('section', {}, element('h2', {}, title), element('ul', {}, ...items.map(item))));
 
+// showCover draws the run that was simulated when the page was built. It is only a picture, and a click opens the run.
+function showCover({ Stage, Narration, Link }) {
+  const frame = element('iframe', { src: 'stage.html', title: 'A space-time diagram of the run', inert: '' });
+  frame.onload = () => {
+    frame.contentDocument.body.classList.add('brief');
+    const stage = frame.contentWindow.makeStage(Stage, { pointed() {}, looked() {} });
+    stage.showTimes(0, Stage.head.end);
+    stage.seek(Stage.head.end);
+  };
+  $('cover-says').textContent = Narration;
+  $('cover-link').href = Link;
+  $('cover').prepend(element('div', { onclick: () => $('cover-link').click() }, frame));
+  $('cover').hidden = false;
+}
+
 export const onStartPage = () => !$('start').hidden;
 
 // wantsStartPage reports whether a link's fragment leads to the start page.
@@ -29,6 +44,7 @@ export function showStartPage() {
   $('run-page').hidden = true;
   $('scenario').value = '-';
   document.body.classList.add('start');
+  if (contents.Cover && $('cover').hidden) showCover(contents.Cover);
   if (returning) $('start-title').focus();
 }
 

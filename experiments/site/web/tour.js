@@ -5,6 +5,7 @@ import { contents } from './engine.js';
 import { session } from './session.js';
 import { offerSettings } from './toursettings.js';
 import { offerTable, showsCell } from './tourtable.js';
+import { presentStep } from './tourview.js';
 
 let current = null; // the tour and the index of its step
 
@@ -35,25 +36,20 @@ export const leaveTour = () => enterTour('');
 
 export const tourQuestion = () => current?.tour.Question;
 
+const opensAt = () => current.tour.Steps[current.index].At ?? session.runs[0].Moment.At;
+
 // withTour adds the current step to the link of a run. A step that the reader has not changed needs no scenario in its link.
 export function withTour(link) {
   if (!current) return link;
-  const { tour, index } = current, step = fragment(tour, index), opensAt = tour.Steps[index].At ?? session.runs[0].Moment.At;
+  const step = fragment(current.tour, current.index);
   if (!unchanged()) return `${step}&${link.slice(1)}`;
-  return session.now === opensAt ? step : `${step}&at=${session.now}`;
-}
-
-// markButtons marks the actions that a text names. On a narrow screen, they come first.
-function markButtons(text) {
-  for (const action of $('actions').querySelectorAll('[data-names]')) {
-    action.classList.toggle('named', new RegExp(`\\b(${action.dataset.names})\\b`).test(text));
-  }
+  return session.now === opensAt() ? step : `${step}&at=${session.now}`;
 }
 
 function showStep() {
   $('tour').hidden = !current;
-  document.body.classList.toggle('touring', Boolean(current));
-  if (!current) return;
+  presentStep(current && current.tour.Steps[current.index]);
+  if (!current) return offerTable(null);
   const { tour, index } = current, step = tour.Steps[index];
   $('about').textContent = tour.Question;
   $('tour-place').textContent = `Step ${index + 1} of ${tour.Steps.length}`;
@@ -62,14 +58,23 @@ function showStep() {
   $('tour-try').parentElement.hidden = !step.Try;
   offerSettings(step.Settings ?? []);
   offerTable(step.Table, stateOf(current));
-  markButtons(step.Try);
   $('tour-changed').hidden = true;
   $('tour-back').ariaDisabled = index === 0;
-  $('tour-next').textContent = index + 1 < tour.Steps.length ? 'Next' : 'More questions';
+  $('tour-next').textContent = index + 1 < tour.Steps.length ? 'Next' : 'Finish';
 }
 
 // showTourChange says when the caption no longer describes the run.
-export function showTourChange() { $('tour-changed').hidden = !current || unchanged() || showsCell(); }
+export function showTourChange() {
+  const changed = Boolean(current) && !unchanged();
+  $('tour-changed').hidden = !changed || showsCell();
+  document.body.classList.toggle('changed', changed || showsCell());
+}
+
+// showTourMove brings in the narration once the cursor has left the moment that the caption describes.
+export function showTourMove() {
+  if (!current || 'stale' in document.body.dataset) return;
+  if (session.now !== opensAt()) document.body.classList.add('moved');
+}
 
 function go(by) {
   const { tour } = current, index = current.index + by;

@@ -40,8 +40,9 @@ function fill(td, source) {
   const answer = answers.get(source);
   if (!answer) return td.replaceChildren(cellButton(HOLDS, td, source), ' ', cellButton(FAILS, td, source));
   const { predicted, outcome } = answer;
-  const result = cellButton(`${outcome} (${predicted === outcome ? 'right' : 'wrong'})`, td, source);
+  const result = cellButton(predicted === outcome ? `${outcome}, as you said` : `${outcome}; you said ${predicted}`, td, source);
   result.className = outcome === HOLDS ? 'held' : 'failed';
+  result.classList.toggle('mistaken', predicted !== outcome);
   td.replaceChildren(result);
 }
 

@@ -1,0 +1,48 @@
+// What a step of a tour shows. A brief step has one text, its pictures and the controls that it mentions.
+// In index.html, data-picture names a picture, and data-names is a pattern for the words that mention a control.
+
+import { $ } from './dom.js';
+import { player } from './player.js';
+
+const { classList } = document.body;
+
+let step = null; // null outside a tour
+
+// mentions matches whole words, so that "Crash-stop" does not mention the button Crash.
+const mentions = (text, names) => new RegExp(`(^|\\W)(${names})(?![\\w-])`).test(text);
+
+// presentStep lays the page out for a step, or for a run without a tour if the step is null.
+export function presentStep(next) {
+  step = next;
+  classList.toggle('touring', Boolean(step));
+  classList.remove('changed', 'moved');
+  for (const control of document.querySelectorAll('[data-names]')) {
+    control.classList.toggle('omitted', Boolean(step) && !mentions(`${step.Caption} ${step.Try}`, control.dataset.names));
+  }
+  arrangePictures();
+}
+
+// arrangePictures omits the pictures that a brief step does not list, unless the run has none of those that it lists.
+function arrangePictures() {
+  const brief = Boolean(step) && $('tour-all').ariaPressed !== 'true';
+  classList.toggle('brief', brief);
+  $('stage-0').contentDocument.body?.classList.toggle('brief', brief);
+
+  const pictures = [...document.querySelectorAll('[data-picture]')];
+  const existing = pictures.filter((picture) => !picture.hidden && picture.hasChildNodes());
+  const listed = existing.filter((picture) => step?.Show?.includes(picture.dataset.picture));
+  const shown = brief && listed.length ? listed : existing;
+  for (const picture of existing) picture.classList.toggle('omitted', !shown.includes(picture));
+  $('state').classList.toggle('beside', shown.some((picture) => $('state').contains(picture)));
+}
+
+// redrawPictures arranges the pictures of the current run. The plots and the log table then measure their room again.
+export function redrawPictures() {
+  arrangePictures();
+  if (step && player.stages.length) player.moved.forEach((tell) => tell());
+}
+
+$('tour-all').onclick = () => {
+  $('tour-all').ariaPressed = $('tour-all').ariaPressed !== 'true';
+  redrawPictures();
+};
