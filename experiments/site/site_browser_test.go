@@ -43,6 +43,8 @@ func TestBrowser(t *testing.T) {
 	t.Run("a stopped hunt, and its repro", s.minimized)
 	t.Run("a tour", s.tour)
 	t.Run("every Try of every tour", s.tries)
+	t.Run("mistakes in a layout are noticed", s.plantedLayouts)
+	t.Run("the start page shows a run", s.cover)
 	t.Run("first screens", s.firstScreens)
 	t.Run("a new step hides the last run", s.newStep)
 	t.Run("a first run takes one simulation", s.firstRunSpeed)

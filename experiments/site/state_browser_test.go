@@ -78,6 +78,8 @@ func (s served) termHues(t *testing.T) {
 		features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}
 		_, err := chromedp.Call(p.ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
 		require.NoError(t, err)
+		require.Equal(t, p.hue("frames[0]", "--role-1"), p.hue("window", "--up"), scheme)
+		require.Equal(t, p.hue("frames[0]", "--crash"), p.hue("window", "--down"), scheme)
 		for _, term := range []string{"--term-1", "--term-2", "--term-3", "--term-4", "--term-5"} { // term 0 is gray
 			for _, role := range []string{"--leads", "--role-1", "--role-2", "--role-3"} {
 				apart := math.Remainder(p.hue("window", term)-p.hue("frames[0]", role), 360)

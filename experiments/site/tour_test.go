@@ -76,6 +76,7 @@ func TestTourProblems(t *testing.T) {
 		"an inline scenario":  {tourHead + "scenario:\n  protocol: paxos\n  nodes: 3\n  network: {latency: fast}\nsteps: [{caption: a}]\n", []string{"t.yaml:6:22: $.scenario.network.latency"}},
 		"from without at":     {tourHead + "scenario: paxos\nsteps: [{caption: a, from: 1ms}]\n", []string{"t.yaml:4:28:", "a time before"}},
 		"an unknown setting":  {tourHead + "scenario: paxos\nsteps: [{caption: a, settings: [nodez]}]\n", []string{"t.yaml:4:33:", "a key that the scenario has"}},
+		"a picture":           {tourHead + "scenario: paxos\nsteps:\n- caption: a\n  show: [logs]\n", []string{"t.yaml:6:10: $.steps[0].show[0]"}},
 		"a table's column":    {tourHead + "scenario: paxos\nsteps:\n- caption: a\n  table:\n    rows: [{name: r}]\n    columns: [{name: c, set: [nodez=4]}]\n", []string{"t.yaml:8:15: $.steps[0].table.columns[0]"}},
 		"a table's row":       {tourHead + "scenario: paxos\nsteps:\n- caption: a\n  table:\n    rows: [{name: r, set: [nodes=0]}]\n    columns: [{name: c}]\n", []string{"t.yaml:7:12: $.steps[0].table.rows[0]"}},
 		"no steps":            {tourHead + "scenario: paxos\nsteps: []\n", []string{"t.yaml:4:8:"}},

@@ -43,6 +43,8 @@ func (s served) tour(t *testing.T) {
 	p.noBarriers()
 
 	step := p.digest()
+	require.False(t, ask[bool](p, `$('crash').checkVisibility()`), "the step does not mention it")
+	p.keys("#tour-all", kb.Enter)
 	p.keys("#node-1", " ")
 	p.keys("#crash", kb.Enter)
 	require.False(t, ask[bool](p, `$('tour-changed').hidden`))
@@ -115,6 +117,7 @@ func (s served) minimized(t *testing.T) {
 func (s served) delayedMessage(t *testing.T) {
 	r := reader{s.open(t, "#tour=vector-clocks&step=2")}
 	r.do(chromedp.EmulateViewport(1366, 768))
+	r.press("#tour-all")
 	r.drawn()
 	r.press("#delay")
 	r.sees("sentence", "Select a message first")

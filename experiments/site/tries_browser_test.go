@@ -144,36 +144,42 @@ var tries = map[string][]experiment{
 		}},
 	},
 	"failure-models": {
+		{"Step back with ‹", func(r reader) { r.stepUntil("#back", "event", "n3 receives") }},
+		{"Set m to 1", func(r reader) {
+			r.set("params.m", "1").sees("headline", "No check fails").playUntil("node-3", "lieutenant, retreat")
+			r.sees("node-1", "retreat").sees("node-2", "retreat").sees("node-3", "retreat")
+		}},
+		{"Set peers to [2, 3]", func(r reader) {
+			r.sees("node-3", "attack").set("faults[0].peers", "[2, 3]").sees("headline", "No check fails")
+			r.sees("node-1", "lieutenant, retreat").sees("node-2", "lieutenant, retreat").sees("node-3", "lieutenant, retreat")
+		}},
+		{"Select n2 and press Crash", func(r reader) { r.act("crash", 2).sees("headline", "n1 obeys retreat, but n0 ordered attack") }},
+		{"Set nodes to 3", func(r reader) {
+			slanted := ask[[]string](r.tab, `frames[0].lightcone.labels().filter((l) => l.boxes.length > 1).map((l) => l.text)`)
+			if ask[int](r.tab, `innerWidth`) > 390 {
+				require.Len(r, slanted, 3+3*2, "each order and each relay has its label along its arrow")
+			}
+			r.sees("node-1", "attack").set("nodes", "3").sees("headline", "n1 obeys retreat, but n0 ordered attack")
+		}},
+		{"press Delay message", func(r reader) {
+			r.clickArrow(0, 2, 30e6, 0.8).act("delay").sees("headline", "obeys retreat, but n0 ordered attack")
+		}},
 		{"Predict whether the promise holds", func(r reader) {
 			// By rows: once, flood and vote. The outcomes follow from the promise in the caption.
-			outcomes := []string{"fails holds holds", "fails fails fails", "fails fails holds", "fails fails holds", "holds holds fails"}
+			outcomes := []string{"fails holds holds", "fails holds holds", "fails holds holds", "fails fails holds", "holds holds fails"}
 			for row, line := range outcomes {
 				for column, outcome := range strings.Fields(line) {
 					cell := fmt.Sprintf("#tour-table tbody tr:nth-child(%d) td:nth-of-type(%d) button", row+1, column+1)
-					if !strings.Contains(ask[string](r.tab, `document.querySelector(%q).textContent`, cell), "(") {
+					if !strings.Contains(ask[string](r.tab, `document.querySelector(%q).textContent`, cell), "you said") {
 						require.Equal(r, 2, ask[int](r.tab, `document.querySelectorAll(%q).length`, cell), "the outcome is hidden")
 					}
 					r.press(cell) // the first button predicts that the promise holds
-					want := map[string]string{"holds": "holds (right)", "fails": "fails (wrong)"}[outcome]
+					want := map[string]string{"holds": "holds, as you said", "fails": "fails; you said holds"}[outcome]
 					require.Equal(r, want, ask[string](r.tab, `document.querySelector(%q).textContent`, cell), cell)
 					require.Equal(r, outcome == "holds", strings.Contains(r.text("headline"), "No check fails"), cell)
 				}
 			}
 			require.True(r, ask[bool](r.tab, `$('tour-changed').hidden && document.documentElement.scrollWidth <= innerWidth`))
-		}},
-		{"Set m to 1", func(r reader) {
-			r.set("params.m", "1").sees("headline", "No check fails").drag(70e6)
-			r.sees("node-1", "retreat").sees("node-2", "retreat").sees("node-3", "retreat")
-		}},
-		{"Set peers to [2, 3]", func(r reader) {
-			r.sees("node-3", "attack").set("faults[0].peers", "[2, 3]").sees("headline", "obeys retreat, but n0 ordered attack")
-		}},
-		{"Select n2 and press Crash", func(r reader) { r.act("crash", 2).sees("headline", "n1 obeys retreat, but n0 ordered attack") }},
-		{"Set nodes to 3", func(r reader) {
-			r.sees("node-1", "attack").set("nodes", "3").sees("headline", "n1 obeys retreat, but n0 ordered attack")
-		}},
-		{"press Delay message", func(r reader) {
-			r.clickArrow(0, 2, 20e6, 0.8).act("delay").sees("headline", "obeys retreat, but n0 ordered attack")
 		}},
 	},
 	"logical-clocks": {
@@ -247,7 +253,7 @@ var sampledTries = []string{
 	"raft-elections-6", "raft-replication-5", "split-brain-3", "two-phase-commit-2", "paxos-1", "dead-or-slow-2", "vector-clocks-2",
 }
 
-// tries follows every Try on a laptop and on a phone. LIGHTCONE_SHOTS may name a directory for screenshots.
+// tries checks the layout of every step and follows its Try, on a laptop and on a phone. LIGHTCONE_SHOTS may name a directory for screenshots.
 func (s served) tries(t *testing.T) {
 	page := s.open(t, "#start")
 	tours := ask[[]struct {
@@ -270,11 +276,11 @@ func (s served) tries(t *testing.T) {
 					r := reader{tab{t, page.ctx}}
 					r.openStep(tour.Name, i+1)
 					r.screenshot(name)
-					if tour.Name == "quorum-reads" && screen[0] > 390 {
-						clear := `$('node-2').getBoundingClientRect().bottom <= $('controls').getBoundingClientRect().top`
-						assert.True(r, ask[bool](r.tab, "%s", clear), "the buttons cover the replicas' values")
-					}
+					r.checkLayout()
 					try.follow(r)
+					if screen[0] > 390 {
+						assert.Empty(r, r.layout().CutOff, "after the Try")
+					}
 					r.screenshot(name + "-tried")
 				})
 			}
@@ -294,7 +300,7 @@ func (r reader) openStep(tour string, step int) {
 	})`, tour, step)
 	r.idle()
 	r.drawn()
-	ask[bool](r.tab, `scrollTo(0, 0), $('actions').scrollLeft = 0, true`)
+	ask[bool](r.tab, `scrollTo(0, 0), true`)
 }
 
 func (r reader) drawn() {
@@ -402,7 +408,7 @@ func (r reader) clickEvent(name string) reader {
 func (r reader) seesStamps(labels ...string) {
 	r.Helper()
 	require.Len(r, ask[[]any](r.tab, `frames[0].lightcone.labels().filter((l) => /^[a-i]: /.test(l.text))`), 9)
-	visible := ask[[]string](r.tab, `frames[0].lightcone.labels().filter(({ box }) => {
+	visible := ask[[]string](r.tab, `frames[0].lightcone.labels().filter(({ boxes: [box] }) => {
 		const top = $('stage-0').getBoundingClientRect().top + frames[0].document.getElementById('stage').getBoundingClientRect().top;
 		return top + box[3] <= $('controls').getBoundingClientRect().top;
 	}).map((l) => l.text)`)

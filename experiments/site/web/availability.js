@@ -51,7 +51,7 @@ function systemState(view, now, end) {
 }
 
 function legend(view) {
-  const sentences = [view.Components ? 'Gray bars: a component is down. Red bars: the system is down.' : 'Red bars are outages.'];
+  const sentences = [view.Components ? 'Brown bars: a component is down. Red bars: the system is down.' : 'Red bars are outages.'];
   if (view.Downtime) sentences.push('In the lane of the whole run, short outages look longer than they are.');
   if (view.From > 0) sentences.push('The blank start is not measured.');
   if (view.Compressed) sentences.push('The lanes skip the idle time between faults; the percentage includes it.');

@@ -20,7 +20,7 @@ const sections = (groups, item) => groups.map(([title, items]) => element('secti
 function showCover({ Stage, Narration, Link }) {
   const frame = element('iframe', { src: 'stage.html', title: 'A space-time diagram of the run', inert: '' });
   frame.onload = () => {
-    frame.contentDocument.body.classList.add('brief');
+    frame.contentDocument.body.classList.add('brief', 'still');
     const stage = frame.contentWindow.makeStage(Stage, { pointed() {}, looked() {} });
     stage.showTimes(0, Stage.head.end);
     stage.seek(Stage.head.end);
@@ -45,7 +45,8 @@ export function showStartPage() {
   $('scenario').value = '-';
   document.body.classList.add('start');
   if (contents.Cover && $('cover').hidden) showCover(contents.Cover);
-  if (returning) $('start-title').focus();
+  if (returning) $('start-title').focus({ preventScroll: true });
+  scrollTo(0, 0);
 }
 
 // leaveStartPage shows the run's page. If the address still leads to the start page, the Back button will return there.

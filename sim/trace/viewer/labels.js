@@ -127,14 +127,15 @@ function labelMessage(v, m, s, inKnot) {
   if (faded || (inKnot && !chosen && !v.full) || Math.hypot(s.x1 - s.x0, s.y1 - s.y0) < 30) return;
   const along = (share) => [s.x0 + (s.x1 - s.x0) * share, s.y0 + (s.y1 - s.y0) * share];
   const name = messageWords(v.r, m), text = valueText(v.r, m.end !== NONE ? m.end : m.send);
-  const whole = text && text.length <= (chosen || v.full ? 44 : 24) && (chosen || v.full || (v.visibleMessages.count <= 40 && !v.fold.bands.length && v.w > 700));
+  const unnamed = /^n\d+$/.test(name); // the first word of "n1: n0: attack" says nothing by itself
+  const whole = text && text.length <= (chosen || v.full ? 44 : 24) && (chosen || v.full || unnamed || (v.visibleMessages.count <= 40 && !v.fold.bands.length && v.w > 700));
   const places = [0.5, 0.35, 0.65, 0.2, 0.8].map(along).flatMap(([x, y]) => [[x + 7, y, 'left'], [x - 7, y, 'right']]);
   if (isRefusal(v.r, m) && !chosen && !v.full) { // without its own label, a refusal would pass for one of the grants next to it
     v.labels.add(...places[0].slice(0, 2), name, { arrow: s, align: 'left', shorter: ['refused'], weight: 600, priority: 4.4, or: places.slice(1) });
     return;
   }
   v.labels.add(...places[0].slice(0, 2), whole ? text : name,
-    { arrow: s, contents: whole, align: 'left', shorter: whole ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
+    { arrow: s, contents: whole, align: 'left', shorter: whole && !unnamed ? [name] : [], priority: chosen ? 11 : 4 - (v.r.weight[m.send] ?? 0), alpha, apart: chosen ? 0 : 160, or: places.slice(1) });
 }
 
 // labelEvent writes beside its glyph what an event says that its shape does not.
