@@ -62,7 +62,7 @@ type stepFile struct {
 	From     *document.Duration `yaml:"from" jsonschema_description:"the time at which the diagram starts; needs at"`
 	Set      []string           `yaml:"set" jsonschema_description:"overrides, as after --set, for this step and all later ones"`
 	Settings []string           `yaml:"settings" jsonschema:"maxItems=4,uniqueItems=true" jsonschema_description:"settings of the scenario that the reader can change next to the text, such as params.heartbeat"`
-	Show     []string           `yaml:"show" jsonschema:"minItems=1,uniqueItems=true,enum=diagram,enum=overview,enum=nodes,enum=ring,enum=log" jsonschema_description:"the pictures of this step and the later ones; default: all that the run has"`
+	Show     []string           `yaml:"show" jsonschema:"minItems=1,uniqueItems=true,enum=diagram,enum=overview,enum=nodes,enum=ring,enum=log,enum=graph,enum=timeline" jsonschema_description:"the pictures of this step and the later ones; default: all that the run has"`
 	Table    *tableFile         `yaml:"table" jsonschema_description:"a table of runs whose verdicts the reader predicts"`
 	Expect   []string           `yaml:"expect" jsonschema_description:"texts that the narration or the headline must contain"`
 }

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -44,7 +45,10 @@ func TestRaftToursDefineTheirWords(t *testing.T) {
 		require.Empty(t, problems)
 		opening := tour.Steps[0].Caption + tour.Steps[1].Caption
 		assert.Regexp(t, `term(,| is) a numbered period`, opening, name)
-		assert.Contains(t, opening, "no-op, an empty entry", name)
+		showsLog := func(s Step) bool { return s.Show == nil || slices.Contains(s.Show, "log") }
+		if slices.ContainsFunc(tour.Steps, showsLog) {
+			assert.Contains(t, opening, "no-op, an empty entry", name)
+		}
 	}
 }
 

@@ -30,13 +30,13 @@
   const buttons = all('#actions button, #play, #back, #step');
   const wordsOf = (button) => button.id === 'crash' ? ['Crash', 'Restart'] : [button.textContent];
   const needs = [
-    [/\bn\d/, '#stage-0, #ring, #nodes'],
+    [/\bn\d/, '#stage-0, #ring, #nodes, .component'],
     [/\b(diagram|arrow|event)\b/, '#stage-0'],
     [/\b(entry|Their logs|whole log)\b/, '#log'],
     [/\b(outage|skew|formula|GST)\b/, '#overview'],
     [/\btimers?\b/, '#ring, #nodes'],
     [/Compare/, '#nodes'],
-    [/timeline/, '#system img'],
+    [/timeline/, '#system figure:last-child img'],
     [/slider/, '#time'],
     [/\bseed\b/, '#seed'],
     [/\bselect\b/i, '#picks'],

@@ -16,7 +16,7 @@ steps:
   - at: 35ms
     from: 0s
     set: ["faults=[{kind: crash, node: 0, at: 4ms, effect: 1}]"]
-    caption: "Crash-stop: a faulty node halts for good. n0 crashes after its first send. n1 attacks while n2 and n3 retreat, which breaks the promise."
+    caption: "Crash-stop: a faulty node halts for good. n0 crashes after its first send. n1 attacks while n2 retreats, which breaks the promise."
     try: Set m to 1, and press Play. Each node now relays what it heard, and takes the majority.
     settings: [params.m]
     expect: ["n1 obeys attack, n2 obeys retreat"]
@@ -49,9 +49,10 @@ steps:
   - at: 65ms
     from: 0s
     set: [faults=null]
-    caption: "Three algorithms promise the same: the nodes that are not faulty agree, on n0's message unless n0 is faulty. With once, only n0 sends. With flood, each node relays what is new to it. Both wait forever. With vote, which you have seen, a round ends after 30 ms."
+    caption: "Three algorithms promise the same: the nodes that are not faulty agree, on n0's message unless n0 is faulty. With once, only n0 sends. With flood, each node relays what is new to it. Neither has a timeout. With vote, which you have seen, a round ends after 30 ms."
     try: Predict whether the promise holds in each cell. The diagram then shows that run.
     show: [diagram]
+    expect: [No check fails]
     table:
       columns:
         - {name: once, set: [protocol=reliable-broadcast, "params={bug: best-effort, load: {script: [{node: 0, at: 5ms}]}}"]}

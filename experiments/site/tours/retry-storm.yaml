@@ -14,6 +14,7 @@ steps:
   - caption: A service can handle 100 requests per second, and gets 70. Clients wait 500 ms for a response, and make up to four attempts. On a normal day, every operation succeeds.
     try: Raise the rate to 110/s. Most operations then fail.
     settings: [clients.workload.rate]
+    show: [timeline]
     expect: [100 % of]
   - set: ["faults[]={kind: pause, service: api, at: 5s, for: 3s}"]
     caption: The service stalls for 3 s, and never recovers. Its queue is now so long that each request times out before it is served, so the work is wasted and the client retries. Four attempts each make 280 requests per second, and the queue keeps growing.

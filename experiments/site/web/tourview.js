@@ -29,11 +29,12 @@ function arrangePictures() {
   $('stage-0').contentDocument.body?.classList.toggle('brief', brief);
 
   const pictures = [...document.querySelectorAll('[data-picture]')];
-  const existing = pictures.filter((picture) => !picture.hidden && picture.hasChildNodes());
-  const listed = existing.filter((picture) => step?.Show?.includes(picture.dataset.picture));
-  const shown = brief && listed.length ? listed : existing;
-  for (const picture of existing) picture.classList.toggle('omitted', !shown.includes(picture));
-  $('state').classList.toggle('beside', shown.some((picture) => $('state').contains(picture)));
+  const inView = (picture) => $('system').contains(picture) === classList.contains('system');
+  const exists = (picture) => !picture.hidden && picture.hasChildNodes();
+  const isListed = (picture) => step.Show?.includes(picture.dataset.picture);
+  const selects = brief && pictures.filter(inView).filter(exists).some(isListed);
+  for (const picture of pictures) picture.classList.toggle('omitted', selects && inView(picture) && !isListed(picture));
+  $('state').classList.toggle('beside', Boolean($('state').querySelector('[data-picture]:not(.omitted, [hidden])')));
 }
 
 // redrawPictures arranges the pictures of the current run. The plots and the log table then measure their room again.
