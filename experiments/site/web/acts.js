@@ -4,6 +4,7 @@ import { $, element, span } from './dom.js';
 import { player } from './player.js';
 import { change, session, undo } from './session.js';
 import { nodesNow, showState } from './state.js';
+import { stepMentions } from './tourview.js';
 
 const CHOOSE = 'Select a node first, in the row of nodes or on its lane.';
 const CHOOSE_MESSAGE = 'Select a message first: click its arrow, or step to it.';
@@ -144,8 +145,10 @@ export function showNodes(pointed) {
   nodes.forEach((n, j) => fill(row.children[j], n, chosen.includes(j)));
   showPicks();
   for (const id in ACTS) $(id).ariaDisabled = typeof plan(id) === 'string';
-  $('crash').textContent = all('down') ? 'Restart' : 'Crash';
-  $('pause').textContent = all('paused') ? 'Thaw' : 'Freeze';
+  // The reader of a tour looks for a button by its name before selecting a node.
+  const offers = (name, state) => chosen.length ? all(state) : stepMentions(name) && nodes.some((n) => n[state]);
+  $('crash').textContent = offers('Restart', 'down') ? 'Restart' : 'Crash';
+  $('pause').textContent = offers('Thaw', 'paused') ? 'Thaw' : 'Freeze';
   $('event').textContent = stage.words() && `${stage.words()}. Its possible causes have a solid border, and its possible effects a dashed one.`;
   $('requesting').hidden = !session.runs[0].Reading.Serves || !session.runs[0].Scene;
   showState(nodes, chosen, toggle);

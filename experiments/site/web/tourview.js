@@ -11,13 +11,15 @@ let step = null; // null outside a tour
 // mentions matches whole words, so that "Crash-stop" does not mention the button Crash.
 const mentions = (text, names) => new RegExp(`(^|\\W)(${names})(?![\\w-])`).test(text);
 
+export const stepMentions = (names) => Boolean(step) && mentions(`${step.Caption} ${step.Try}`, names);
+
 // presentStep lays the page out for a step, or for a run without a tour if the step is null.
 export function presentStep(next) {
   step = next;
   classList.toggle('touring', Boolean(step));
   classList.remove('changed', 'moved');
   for (const control of document.querySelectorAll('[data-names]')) {
-    control.classList.toggle('omitted', Boolean(step) && !mentions(`${step.Caption} ${step.Try}`, control.dataset.names));
+    control.classList.toggle('omitted', !stepMentions(control.dataset.names));
   }
   arrangePictures();
 }
