@@ -14,7 +14,8 @@ function table(name, columns, rows) {
 const texts = (grid) => (grid?.Rows ?? []).map((row) => row.map((c) => c.Text));
 
 function section(s) {
-  return element('div', {}, element('h2', {}, s.Heading), ...s.Table ? [table(s.Heading, s.Table.Columns ?? [], texts(s.Table))] : [], ...(s.Text ?? []).map((t) => element('p', {}, t)),
+  const heading = s.Heading ? [element('h2', {}, s.Heading)] : []; // a report's opening section has none
+  return element('div', {}, ...heading, ...s.Table ? [table(s.Heading, s.Table.Columns ?? [], texts(s.Table))] : [], ...(s.Text ?? []).map((t) => element('p', {}, t)),
     ...(s.Figures ?? []).map((f) => element('img', { src: 'data:image/svg+xml;base64,' + f.SVG, alt: f.Alt })));
 }
 
