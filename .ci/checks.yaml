@@ -150,7 +150,8 @@ checks:
         run: ^TestRecovery$
       - test: ./cmd
         tier: long
-        run: ^TestDocumentedCommands$ ^TestREADMEDiagram$ ^TestREADMEQuestions$ ^TestFlakySeedsAreSkippedOnlyWithoutVariation$
+        run: ^TestDocumentedCommands$ ^TestDocumentedPartition$
+          ^TestREADMEDiagram$ ^TestREADMEQuestions$ ^TestFlakySeedsAreSkippedOnlyWithoutVariation$
           ^TestFlakyRunHasSeveralFailures$ ^TestDeadProgramsDoNotPass$ ^TestKnownLivenessFailureHidesNoLostWrite$
           ^TestFilesOfRealCodeFromVersion04Open$
       - test: ./cmd/command
