@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"regexp"
+	"slices"
 )
 
 // Change is a place that changes a package variable, or the memory that one refers to.
@@ -23,12 +24,13 @@ func PackageChange(name string) (*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &sharing{positions: positions, file: file, refers: map[holder]string{}}
+	s := &sharing{positions: positions, file: file, refers: map[holder]string{}, isNested: map[string]bool{}}
 	// A reference may be stored below the code that writes through it.
 	for known := -1; known < len(s.refers) && s.change == nil; {
 		known = len(s.refers)
 		for _, declaration := range file.Decls {
 			s.function, _ = declaration.(*ast.FuncDecl)
+			s.replaced = map[holder]bool{}
 			ast.Inspect(declaration, s.visit)
 		}
 	}
@@ -41,12 +43,14 @@ type holder struct {
 	name     string
 }
 
-// sharing follows references to package variables through a file, regardless of the order of its statements.
+// sharing follows references to package variables through a file, regardless of the order of its functions.
 type sharing struct {
 	positions *token.FileSet
 	file      *ast.File
 	function  *ast.FuncDecl     // the one being visited, or nil
 	refers    map[holder]string // the package variable whose memory each holder may refer to
+	replaced  map[holder]bool   // the function has given the holder another value, such as a clone
+	isNested  map[string]bool   // the elements of this package variable are references too
 	change    *Change
 }
 
@@ -67,8 +71,9 @@ func (s *sharing) visit(n ast.Node) bool {
 		s.report(s.owner(n.X), n)
 	case *ast.RangeStmt:
 		s.report(cmp.Or(s.owner(n.Key), s.owner(n.Value)), n)
+		s.store(n.Value, &ast.IndexExpr{X: n.X})
 	case *ast.SendStmt:
-		s.report(s.target(n.Chan), n)
+		s.report(s.reached(n.Chan), n)
 	case *ast.KeyValueExpr:
 		if field, ok := n.Key.(*ast.Ident); ok {
 			s.hold(holder{name: field.Name}, s.target(n.Value))
@@ -96,37 +101,83 @@ func (s *sharing) hold(h holder, variable string) {
 	}
 }
 
+// held returns the package variable that a holder may refer to at the place being visited, or "".
+func (s *sharing) held(h holder) string {
+	if s.replaced[h] {
+		return ""
+	}
+	return s.refers[h]
+}
+
 // store records what a variable or a field refers to once it has a value.
 func (s *sharing) store(place, value ast.Expr) {
-	variable := s.target(value)
-	if variable == "" && allocates(value) {
-		variable = s.owner(place)
-	}
+	var h holder
 	switch place := place.(type) {
 	case *ast.Ident:
-		if place.Obj != nil {
-			s.hold(holder{variable: place.Obj}, variable)
-		}
+		h.variable = place.Obj
 	case *ast.SelectorExpr:
-		s.hold(holder{name: place.Sel.Name}, variable)
+		h.name = place.Sel.Name
+	}
+	if h == (holder{}) {
+		return
+	}
+	variable := s.target(value)
+	s.hold(h, variable)
+	if owner := s.owner(place); owner != "" {
+		s.initialize(h, value, owner)
+	} else {
+		s.replaced[h] = variable == ""
 	}
 }
 
-// allocates reports whether a value has memory that its copies share, such as that of a map.
-func allocates(value ast.Expr) (found bool) {
-	ast.Inspect(value, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.CompositeLit:
-			found = found || isReference(n.Type)
-		case *ast.UnaryExpr:
-			found = found || n.Op == token.AND
-		case *ast.CallExpr:
-			name, isLocal := n.Fun.(*ast.Ident)
-			found = found || isLocal && (name.Name == "make" || name.Name == "new")
+// initialize records the memory that copies of a package variable would share, such as that of a map.
+func (s *sharing) initialize(h holder, value ast.Expr, variable string) {
+	t := typeOf(value)
+	if isReference(t) {
+		s.hold(h, variable)
+	}
+	switch t := t.(type) {
+	case *ast.ArrayType:
+		s.isNested[variable] = isReference(t.Elt)
+	case *ast.MapType:
+		s.isNested[variable] = isReference(t.Value)
+	}
+	literal, isLiteral := value.(*ast.CompositeLit)
+	if !isLiteral {
+		return
+	}
+	for _, element := range literal.Elts {
+		if pair, ok := element.(*ast.KeyValueExpr); ok {
+			if field, ok := pair.Key.(*ast.Ident); ok {
+				s.initialize(holder{name: field.Name}, pair.Value, variable)
+			}
 		}
-		return !found
-	})
-	return found
+	}
+}
+
+// typeOf returns the type of a value as far as its syntax shows it, or nil.
+func typeOf(value ast.Expr) ast.Expr {
+	switch value := value.(type) {
+	case *ast.CompositeLit:
+		return value.Type
+	case *ast.UnaryExpr:
+		if value.Op == token.AND {
+			return &ast.StarExpr{}
+		}
+	case *ast.CallExpr:
+		switch name, isLocal := value.Fun.(*ast.Ident); {
+		case !isLocal:
+		case name.Obj != nil:
+			if f, ok := name.Obj.Decl.(*ast.FuncDecl); ok && f.Type.Results.NumFields() > 0 {
+				return f.Type.Results.List[0].Type
+			}
+		case name.Name == "new":
+			return &ast.StarExpr{}
+		case name.Name == "make" && value.Args != nil:
+			return value.Args[0]
+		}
+	}
+	return nil
 }
 
 // owner returns the package variable that an assignment to an expression would change, or "".
@@ -155,9 +206,13 @@ func (s *sharing) reached(e ast.Expr) string { return cmp.Or(s.owner(e), s.targe
 func (s *sharing) target(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
-		return s.refers[holder{variable: e.Obj}]
+		return s.held(holder{variable: e.Obj})
 	case *ast.SelectorExpr:
-		return cmp.Or(s.refers[holder{name: e.Sel.Name}], s.target(e.X))
+		return cmp.Or(s.held(holder{name: e.Sel.Name}), s.target(e.X))
+	case *ast.IndexExpr:
+		if variable := s.reached(e.X); s.isNested[variable] {
+			return variable
+		}
 	case *ast.UnaryExpr:
 		if e.Op == token.AND {
 			return s.owner(e.X)
@@ -211,7 +266,9 @@ func (s *sharing) call(call *ast.CallExpr) {
 			s.pass(f, receiver, call.Args)
 		}
 	}
-	if isOwn || !mutating.MatchString(name) {
+	isAtomic := func(i *ast.ImportSpec) bool { return i.Path.Value == `"sync/atomic"` }
+	addsToTime := name == "Add" && !slices.ContainsFunc(s.file.Imports, isAtomic)
+	if isOwn || addsToTime || !mutating.MatchString(name) {
 		return
 	}
 	qualifier, isName := receiver.(*ast.Ident)

@@ -30,6 +30,11 @@ func TestChangesOfPackageVariablesAreFound(t *testing.T) {
 		`var v T; func f() { v.set() }; func (t *T) set() { t.n = 1 }`,
 		`var v T; func get() *T { return &v }; func f() { get().n = 1 }`,
 		`var v T; type T struct{ n int }; type S struct{ *T }; func (s *S) f() { s.T = &v; s.n = 1 }`,
+		`var v = newT(); func newT() *T { return &T{} }; func (s *S) f() { s.t = v; s.t.n++ }`,
+		`var v = []*T{{}}; func f() { p := v[0]; p.n++ }`,
+		`var v = []*T{{}}; func f() { for _, p := range v { p.n++ } }`,
+		`var v = T{m: map[int]int{}}; func (s *S) f() { s.t = v; s.t.m[1] = 2 }`,
+		`import "sync/atomic"; var v atomic.Int64; func f() { v.Add(1) }`,
 		`var v sync.Map; func f() { v.Store(1, 2) }`,
 		`var v int64; func f() { atomic.AddInt64(&v, 1) }`,
 		`var v = make(chan int, 1); func f() { v <- 1 }`,
@@ -51,6 +56,10 @@ func TestUnchangedPackageVariablesAreAllowed(t *testing.T) {
 		`var v = &config{n: 1}; func (s *S) f() { s.config = v; s.tries = s.config.n; s.tries-- }`,
 		`var v T; func f() { v.next() }; func (t T) next() T { t.n++; return t }`,
 		`var v int; func f() { v := 1; v++ }; func g(v int) { v = 2 }`,
+		`var v = T{wait: 1, steps: []int{1}}; func (c *C) f() { c.t = v; c.t.wait *= 2 }`,
+		`var v = map[int]int{}; func (s *S) g() { s.m = v }; func (s *S) f() { s.m = maps.Clone(s.m); s.m[1] = 2 }`,
+		`var v = []T{{}}; func f() { for _, t := range v { t.n++ } }`,
+		`var v sim.Time; func f() sim.Time { return v.Add(1) }`,
 		`var _ sim.Process = &S{}; func f() { _ = 1 }`,
 	} {
 		require.Nil(t, changeIn(t, code), code)

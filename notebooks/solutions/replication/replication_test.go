@@ -7,5 +7,8 @@ import (
 	"lightcone/sim"
 )
 
-// The last stage has every fault and every check. With -modules, TestThePage runs all stages.
-func TestStore(t *testing.T) { raftlog.Store(t, func() sim.Process { return &Process{} }) }
+// The last stage has every fault and every check. In the long tier, TestThePage runs all stages with their own budgets.
+func TestStore(t *testing.T) {
+	t.Setenv("LIGHTCONE_RUNS", "20")
+	raftlog.Store(t, func() sim.Process { return &Process{} })
+}

@@ -18,6 +18,9 @@ func (m Module) AcceptsDesigns(t *testing.T, complete func(text string) string) 
 		for _, loss := range m.losses(t, answer, tier.Size(0, 1, 10)) {
 			require.Empty(t, loss)
 		}
+		if tier.IsFull() { // the READMEs advise this before a hand-in
+			require.Empty(t, m.firstLoss(t, "", "-sim.runs=1000"))
+		}
 	}
 	t.Run("solution", func(t *testing.T) { accepts(t, Read(t, m.lab.File)) })
 	eachAnswer(t, "testdata/correct", func(t *testing.T, text string) { accepts(t, complete(text)) })
