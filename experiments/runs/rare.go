@@ -59,6 +59,9 @@ func (t *Table) allowForRareEvents(e Estimate, point, metric int) Estimate {
 	mostLackOne := events > 0 && isFewRuns(float64(events)/float64(all))
 	isRareShare := hasGamma && (3*events <= all || !e.Known() || shares.isConcentrated())
 	if !t.Random(point) && !mostLackOne && !isRareShare {
+		if isShare && events == 1 && all > 1 && !e.Known() {
+			e.Reason = ReasonFewEvents
+		}
 		return e
 	}
 	e.Events = events

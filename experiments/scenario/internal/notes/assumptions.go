@@ -25,7 +25,7 @@ type Assumptions struct {
 	broken []Caveat            // the first breach of each assumption
 	seen   map[string]bool     // the assumptions in broken
 	faulty map[sim.NodeID]bool // the nodes that count toward MaxFaulty
-	omits  map[omitter]bool    // the omission faults and lies that have begun
+	omits  []omitter           // the active omission faults and lies
 	clocks map[sim.NodeID]reading
 	sent   map[uint64]sim.Time // the messages in flight, by the ID of their Send event
 	latest map[link]uint64     // the highest message number delivered
@@ -37,6 +37,7 @@ type link struct{ from, to sim.NodeID }
 type omitter struct {
 	node  sim.NodeID
 	sends bool
+	fault string // its name
 }
 
 // reading is a monotonic clock's value at a true time.
@@ -53,7 +54,6 @@ func NewAssumptions(protocol string, servers int, a declare.Assumptions) *Assump
 		servers:     servers,
 		seen:        map[string]bool{},
 		faulty:      map[sim.NodeID]bool{},
-		omits:       map[omitter]bool{},
 		clocks:      map[sim.NodeID]reading{},
 		sent:        map[uint64]sim.Time{},
 		latest:      map[link]uint64{},
@@ -124,10 +124,17 @@ func (a *Assumptions) onNode(e *sim.Event) {
 			a.breach("no node is Byzantine", e.Time, "%v began to lie", e.Node)
 		}
 		a.countFaulty(e.Node, e.Time)
-		a.omits[omitter{node: e.Node, sends: true}] = true
+		a.omits = append(a.omits, omitter{e.Node, true, e.Impairment.Name})
 	case e.Impairment.Starts() && e.Impairment.Type == sim.Omitting:
 		_, sends := e.Action().(sim.OmitSends)
-		a.omits[omitter{node: e.Node, sends: sends}] = true
+		a.omits = append(a.omits, omitter{e.Node, sends, e.Impairment.Name})
+	case e.Impairment.Ends():
+		for i, o := range a.omits {
+			if o.node == e.Node && o.fault == e.Impairment.Name {
+				a.omits = append(a.omits[:i], a.omits[i+1:]...)
+				break
+			}
+		}
 	}
 }
 
@@ -138,9 +145,10 @@ func (a *Assumptions) culprits(drop *sim.Event) (nodes []sim.NodeID) {
 	if !isByzantine || drop.Cause != sim.Omission {
 		return nil
 	}
-	for _, end := range []omitter{{node: drop.From, sends: true}, {node: drop.To}} {
-		if a.omits[end] && !slices.Contains(a.StayUp, end.node) {
-			nodes = append(nodes, end.node)
+	for _, o := range a.omits {
+		isAtItsEnd := o.sends && o.node == drop.From || !o.sends && o.node == drop.To
+		if isAtItsEnd && !slices.Contains(a.StayUp, o.node) {
+			nodes = append(nodes, o.node)
 		}
 	}
 	return nodes
