@@ -54,6 +54,7 @@ added:
   - experiments/runs.ReasonNoEvent
   - experiments/runs.ReasonShortRuns
   - experiments/runs.SummaryEstimate.Reason
+  - experiments/site.Step.Show
   - experiments/studies.Report.Labels
   - experiments/sweep.Comparison
   - experiments/sweep.Difference.Reason

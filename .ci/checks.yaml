@@ -36,10 +36,12 @@ checks:
   - name: long/cmd
     about: the long tier of the command, with the manual's commands and the files of released versions
     level: release
+    needs: [git, python3, node, gcc]
     steps: [{test: ./cmd/..., tier: long}]
   - name: long/experiments
     about: the long tier of scenarios, sweeps, hunts and studies
     level: release
+    needs: [python3, node]
     steps: [{test: ./experiments/..., tier: long}]
   - name: long/sim
     about: the long tier of the engine, the search and real code
@@ -57,9 +59,9 @@ checks:
     about: formatting, vet, staticcheck, and the rules of determinism
     level: release
     steps:
-      - sh: if gofmt -l . | grep .; then echo "run gofmt on these files"; exit 1; fi
+      - sh: files=$(gofmt -l . || true); [ -z "$files" ] || { echo "run gofmt on $files"; exit 1; }
       - sh: .ci/vet .
-      - sh: go vet -tags norafts ./cmd/engines/... ./experiments/page
+      - sh: go vet -tags norafts,noviewer ./cmd/engines/... ./experiments/page
         # The web page is built with -trimpath too, so all WebAssembly shares one compiled standard library.
         env: &wasm PATH="$PATH:$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$(go env GOFLAGS) -trimpath"
       - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/untimed ./models/... ./protocols/...
@@ -79,6 +81,11 @@ checks:
     level: release
     needs: [git]
     steps: [{sh: go run ./cmd/internal/apicheck -earlier}]
+  - name: api/systems
+    about: the types of all packages on macOS and Windows, and the API there
+    level: release
+    needs: [git]
+    steps: [{sh: go build -o bin/apicheck ./cmd/internal/apicheck && GOOS=darwin bin/apicheck && GOOS=windows bin/apicheck}]
   - name: notebooks/all
     about: every notebook, unsolved and solved, and the grader
     level: release
@@ -190,8 +197,11 @@ checks:
     needs: [chromium, npm]
     steps:
       - *axe
-      - {test: ./sim/trace, run: Browser$/^(keys|hostile|every_mapping), flags: -short -tags browser, env: *withAxe}
-      - {test: ./experiments/site, run: Browser$/^(size|a_crash|links_and|a_tour), flags: -short -tags browser, env: *withAxe}
+      - {test: ./sim/trace, run: Browser$/^keys Browser$/^hostile Browser$/^every_mapping, flags: -short -tags browser, env: *withAxe}
+      - test: ./experiments/site
+        run: Browser$/^size Browser$/^a_crash Browser$/^links_and Browser$/^a_tour
+        flags: -short -tags browser
+        env: *withAxe
   - name: sample/notebooks
     about: lab 7
     needs: [jupyter]
@@ -272,6 +282,13 @@ checks:
     steps:
       - {test: ./experiments/exam, tier: full, run: ^TestExam$ ^TestChord}
       - {test: ./experiments, tier: full, run: ^TestVeryWrong$}
+  - name: large-samples
+    about: the models, the protocols and the checkers against their formulas and oracles, and every planted bug in its own scenario
+    level: soak
+    minutes: 25
+    steps:
+      - {test: ./models/... ./protocols/... ./sim/check ./internal/host/simfs ./experiments/insight ./experiments/result, tier: full}
+      - {test: ./experiments, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
     level: soak

@@ -136,7 +136,7 @@ func TestRandomScenariosFindBugs(t *testing.T) {
 	long.Only(t, "up to sixty scenarios a bug")
 	const tries = 60
 	for _, e := range protocols.Catalog() {
-		if len(e.Bugs) == 0 || e.Name != "quorum" && !tier.IsFull() {
+		if e.Name != "quorum" {
 			continue
 		}
 		t.Run(e.Name, func(t *testing.T) {

@@ -24,6 +24,7 @@ func TestThroughputNeedsNoProcessor(t *testing.T) {
 }
 
 func TestASerialDiskLimitsThroughput(t *testing.T) {
+	long.Only(t, "makes many long runs")
 	const sync, trips, clients = 4e-3, 4 * 200e-6, 50
 	run := func(sets ...string) (throughput, median float64) {
 		o := input(t, "disk-never-saturates", 1, append(sets, fmt.Sprint("clients.count=", clients))...)

@@ -50,6 +50,7 @@ func TestGridNamesTheEffectOfEachFactor(t *testing.T) {
 
 // A majority of five tolerates two failures. So does one of six, which has one more node to fail.
 func TestTrendNamesTheBestPoint(t *testing.T) {
+	long.Only(t, "makes many long runs")
 	_, findings := comparisonInput(t, "trend-hides-best-point")
 	assert.Regexp(t, `the lowest value is 0\.1\d* %, at nodes=5\.`, findings)
 }

@@ -14,6 +14,7 @@ import (
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 	"lightcone/sim/check"
+	"lightcone/sim/simtest/long"
 )
 
 func metricValue(t *testing.T, o *scenario.Outcome, name string) float64 {
@@ -25,6 +26,7 @@ func allNotes(o *scenario.Outcome) string { return strings.Join(o.Notes(), "\n")
 
 // The operations that are pending at the end get the outcomes that they have in a longer run.
 func TestPendingOperationsEndAsInALongerRun(t *testing.T) {
+	long.Only(t, "makes many long runs")
 	const end = 3 * time.Second
 	for name, c := range map[string]struct {
 		input string
@@ -138,6 +140,7 @@ func TestNoFaultBeginsAfterTheEnd(t *testing.T) {
 }
 
 func TestClientsCanStartAfterTheFirstElection(t *testing.T) {
+	long.Only(t, "makes many long runs")
 	const note, offered = "swamped the first election", 4 * 500.0
 	for seed := range uint64(2) {
 		early := input(t, "load-before-first-leader", seed+1, "duration=1200ms")

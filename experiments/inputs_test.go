@@ -34,6 +34,7 @@ func percent(t *testing.T, o *scenario.Outcome, name string) float64 {
 
 // A server is dead for 50 of 60 s. Its client was served for a sixth of the time, and one operation is still unanswered.
 func TestInputsOfADeadServer(t *testing.T) {
+	long.Only(t, "makes many long runs")
 	o := input(t, "dead-server", 1)
 	require.Less(t, percent(t, o, meter.AvailabilityName), 100.0)
 	require.InDelta(t, 100.0/6, percent(t, o, meter.ServedName), 0.1)

@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenariotest"
 	"lightcone/experiments/sweep"
+	"lightcone/sim/simtest/long"
 )
 
 // wantMetric is the range in which a metric must lie, worked out from the times of the faults.
@@ -24,6 +25,7 @@ func inRange(name string, low, high float64) wantMetric { return wantMetric{name
 func moreThan(name string, x float64) wantMetric        { return wantMetric{name, x - 1e-6, x + 0.02, true} }
 
 func TestInputsOfIntervalsAndOutages(t *testing.T) {
+	long.Only(t, "makes many long runs")
 	const (
 		byTime     = result.ByTimeName
 		outages    = result.OutagesName

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/sim/simtest/long"
 )
 
 // executeInline runs seed 1 of a scenario that is given as text.
@@ -77,6 +78,7 @@ processor: {receive: 1s}`,
 
 // The time to draw a plot grows with its strokes, which the size of the SVG shows without a clock.
 func TestDayOfNTPIsDrawnAsABand(t *testing.T) {
+	long.Only(t, "simulates a day")
 	svg := plotOf(t, `
 protocol: idle
 nodes: 5

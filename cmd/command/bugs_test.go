@@ -7,9 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/hunt"
+	"lightcone/sim/simtest/long"
 )
 
 func TestBugs(t *testing.T) {
+	long.Only(t, "hunts and minimizes")
 	inEmptyDir(t)
 	code, out, errs := lightcone(t, "bugs", "kv", "--runs", "2")
 	require.Equal(t, exitPass, code, errs)

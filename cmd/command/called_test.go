@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 const duplicating = `protocol: kv
@@ -17,6 +19,7 @@ clients: {count: 3, timeout: 60ms, tokens: true, workload: {mix: {get: 1, append
 `
 
 func TestPrintedCommandsKeepAPathWhole(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
 	for _, c := range []struct {
 		args []string
 		want string

@@ -54,6 +54,7 @@ func requireInOrder(t *testing.T, out string, texts ...string) {
 }
 
 func TestARunLeadsWithItsAnswer(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
 	for name, want := range map[string][]string{
 		"first-figure": {
 			"1 server; 1 client in a closed loop; delays of 1ms; 20s\nfaults: crash of n0 at 5s for 10s\n",
@@ -79,6 +80,7 @@ func TestARunLeadsWithItsAnswer(t *testing.T) {
 }
 
 func TestASoundSetupGetsNoWarning(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
 	for _, c := range [][]string{
 		{"listed-scenario", "--set", "clients.timeout=500ms"},
 		{"same-drift", "--drift", "-100ppm..100ppm"},
@@ -96,6 +98,7 @@ func TestASoundSetupGetsNoWarning(t *testing.T) {
 }
 
 func TestLostWritesAreUnknownWithoutAFailover(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
 	out := runAnswer(t, "async-crash", "--nodes", "2")
 	require.NotContains(t, out, "writes lost")
 	require.Contains(t, out, "the number of lost writes is unknown")
@@ -210,6 +213,7 @@ func TestAReportOpensWithTheAnswerAndAPicture(t *testing.T) {
 }
 
 func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
 	inEmptyDir(t)
 	for line, want := range map[string]string{
 		"raft --duration 3s --crash leader@500ms":                                                     "a fault begins before the clients start at 1s",

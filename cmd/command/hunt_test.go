@@ -12,6 +12,7 @@ import (
 
 	"lightcone/experiments/hunt"
 	"lightcone/models/fault"
+	"lightcone/sim/simtest/long"
 )
 
 // fragile fails for some seeds.
@@ -81,6 +82,7 @@ func TestHunt(t *testing.T) {
 }
 
 func TestSwarmHuntGroupsFailuresAndSavesReprosForThem(t *testing.T) {
+	long.Only(t, "hunts and minimizes")
 	inEmptyDir(t)
 	args := []string{"hunt", "raft-hunt", "--swarm", "--runs", "300", "--set", "params.bug=local-reads", "--set", "duration=2s",
 		"--keep-going", "--shrink", "0", "--reruns", "0", "--why=false", "--out", "found"}
@@ -118,6 +120,7 @@ faults: [{kind: partition, name: heal, nodes: [0,2], at: 1s, for: 2s}]
 `
 
 func TestPartitionNamedHealIsANetworkFault(t *testing.T) {
+	long.Only(t, "hunts and minimizes")
 	inEmptyDir(t)
 	require.NoError(t, os.WriteFile("heal.yaml", []byte(partitionNamedHeal), 0o644))
 	_, out, errs := lightcone(t, "hunt", "heal.yaml", "--runs", "6", "--keep-going")

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"lightcone/sim/simtest/long"
 )
 
 var printedDigest = regexp.MustCompile(`digest [0-9a-f]{16}`)
@@ -21,6 +23,7 @@ func passes(t *testing.T, line string) string {
 }
 
 func TestShowPrintsAFileThatGivesTheSameRun(t *testing.T) {
+	long.Only(t, "writes the reports of many runs")
 	inEmptyDir(t)
 	seen := map[string]bool{}
 	for _, arguments := range []string{

@@ -39,6 +39,7 @@ func TestToleratesWritesItsResults(t *testing.T) {
 }
 
 func TestToleratesKeepsRecoveryInTheFieldLiveness(t *testing.T) {
+	long.Only(t, "hunts and minimizes")
 	inEmptyDir(t)
 	s := toleranceOf(t, "pingpong --events 5000").Subjects[0]
 	require.Equal(t, tolerates.OK, s.Rows[kinds.Partitions].Liveness.Verdict)

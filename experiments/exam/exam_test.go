@@ -73,6 +73,7 @@ func TestStrictly(t *testing.T) {
 
 // A scenario that is expected to fail says so in its first line: "# falls: agreement".
 func TestPictures(t *testing.T) {
+	long.Only(t, "draws every classic")
 	each(t, func(t *testing.T, catalog *scenario.Catalog, c classics.Classic) {
 		for _, f := range c.Files() {
 			s, _, err := catalog.Open(f.Name())

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"log"
 
-	"lightcone/experiments"
 	"lightcone/experiments/scenario"
+	"lightcone/protocols"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/raft"
 	"lightcone/sim"
@@ -49,7 +49,12 @@ faults:
 
 // Every problem is reported with its position.
 func ExampleCatalog_Read() {
-	_, err := experiments.Catalog().Read("hello.yaml", []byte(`protocol: pingpong
+	catalog, err := scenario.NewCatalog(protocols.Catalog(), nil)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	_, err = catalog.Read("hello.yaml", []byte(`protocol: pingpong
 nodes: 2
 duration: 10
 network: {los: 0.1}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	_ "lightcone/experiments/formula" // evaluates the closed forms
 	"lightcone/experiments/result"
 	"lightcone/sim/check"
 	"lightcone/sim/measure"

@@ -143,7 +143,7 @@ func (p tab) sameAsTheCommand() {
 func (p tab) noBarriers() {
 	p.Helper()
 	if os.Getenv("LIGHTCONE_AXE") == "" {
-		p.Log("barriers are not looked for: make axe")
+		p.Log("barriers are not looked for: make browser")
 		return
 	}
 	axe, err := os.ReadFile(os.Getenv("LIGHTCONE_AXE"))

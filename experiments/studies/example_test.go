@@ -3,7 +3,6 @@ package studies_test
 import (
 	"fmt"
 
-	"lightcone/experiments"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
@@ -74,7 +73,12 @@ func ExampleTrials() {
 			r.CheckAll("as many attempts as by the formula", studies.Agreeing(r.Measures...), len(points), "points")
 		},
 	}
-	s, err := experiments.Catalog().Read("attempts.yaml", study.Scenario())
+	catalog, err := scenario.NewCatalog(protocols.Catalog(), nil)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	s, err := catalog.Read("attempts.yaml", study.Scenario())
 	if err != nil {
 		fmt.Println(err)
 		return

@@ -5,14 +5,21 @@ import (
 	"fmt"
 	"os"
 
-	"lightcone/experiments"
 	"lightcone/experiments/batch"
+	_ "lightcone/experiments/formula" // evaluates the expectation
+	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/protocols"
 )
 
 // This example runs a sweep at every point of its grid, and checks its expectations.
 func Example() {
-	s, err := experiments.Catalog().Read("attempts.yaml", []byte(`
+	catalog, err := scenario.NewCatalog(protocols.Catalog(), nil)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	s, err := catalog.Read("attempts.yaml", []byte(`
 about: How many attempts does an answer take?
 protocol: pingpong
 nodes: 2

@@ -54,6 +54,13 @@ const lastRange = 1_000_000
 func (r *runner) soak(budget time.Duration) error {
 	began := r.now()
 	candidates := r.table.where(func(c *check) bool { return c.Level == soakLevel })
+	candidates = slices.DeleteFunc(candidates, func(c *check) bool {
+		packages := r.table.missing([]*check{c})
+		if packages != nil {
+			fmt.Fprintf(r.out, "%s cannot run without %s; .ci/install installs that.\n", c.Name, strings.Join(packages, " "))
+		}
+		return packages != nil
+	})
 	var failed []string
 	passed := 0
 	for {

@@ -71,6 +71,11 @@ func run(args []string, out io.Writer) error {
 	case named == nil:
 		return errors.New("name a check, or give a time to soak; make checks lists the checks")
 	}
+	for _, c := range named {
+		if *seedRange != 0 && !c.Seeded {
+			return fmt.Errorf("%s has fixed seeds; leave out RANGE", c.Name)
+		}
+	}
 	r.isVerbose = *jobs == 1
 	return r.runAll(named, *seedRange)
 }

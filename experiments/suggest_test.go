@@ -1,4 +1,4 @@
-package scenario_test
+package experiments_test
 
 import (
 	"os"
@@ -12,7 +12,7 @@ import (
 
 // A key that an error suggests makes the scenario valid.
 func TestSuggestedKeysWork(t *testing.T) {
-	file, err := os.ReadFile("testdata/duration.yaml")
+	file, err := os.ReadFile("scenario/testdata/duration.yaml")
 	require.NoError(t, err)
 	const head = "protocol: raft\nnodes: 3\nduration: 5s\n"
 	for _, c := range []struct{ text, wrong, right string }{
