@@ -152,6 +152,9 @@ var effects = map[string]func(*testing.T, userTest, harness.Entry){
 	"runs=1": func(t *testing.T, u userTest, e harness.Entry) {
 		require.Empty(t, u.run(e, even, "runs=1").errors)
 	},
+	"range=1": func(t *testing.T, u userTest, e harness.Entry) {
+		require.Contains(t, u.run(e, func(seed uint64) bool { return seed>>32 == 1 }, "range=1").errors, "unlucky")
+	},
 	"hunt=1h": func(t *testing.T, u userTest, e harness.Entry) {
 		beyondTheBudget := func(seed uint64) bool { return seed > 300 }
 		require.Empty(t, u.run(e, beyondTheBudget).errors)
@@ -184,11 +187,11 @@ var effects = map[string]func(*testing.T, userTest, harness.Entry){
 
 func TestEveryFlagIsObeyedOrNamedAsUnused(t *testing.T) {
 	for entry, obeyed := range map[harness.Entry]string{
-		harness.SimtestHunt:      " seed runs hunt repro v keep known write-known ",
-		harness.HunttestRun:      " seed runs hunt repro v keep known write-known ",
-		harness.HunttestSwarm:    "      runs hunt repro   keep known write-known ",
-		harness.SimtestRun:       " seed runs            v keep known write-known ",
-		harness.SimtestEach:      " seed runs            v ",
+		harness.SimtestHunt:      " seed runs range hunt repro v keep known write-known ",
+		harness.HunttestRun:      " seed runs range hunt repro v keep known write-known ",
+		harness.HunttestSwarm:    "      runs range hunt repro   keep known write-known ",
+		harness.SimtestRun:       " seed runs range            v keep known write-known ",
+		harness.SimtestEach:      " seed runs range            v ",
 		harness.HunttestBugs:     "",
 		harness.SimtestTolerates: "",
 	} {
