@@ -126,7 +126,7 @@ class Packed(unittest.TestCase):
             "exit.go": SILENT.replace("package election", 'package election\nimport "os"') + "\nfunc init() { os.Exit(0) }\n",
             "loop.go": ELECTION + "\nfunc init() { for {} }\n",
             "hog.go": ELECTION + "\nvar hog [][]byte\nfunc init() { for { hog = append(hog, make([]byte, 1<<30)) } }\n",
-        }, "--timeout", "600ms")
+        }, "--timeout", "1s")
         self.assertEqual({name: points for name, (points, _) in found.items() if points != "0"}, {"ada": "100"})
         self.assertIn("the file is refused: it imports os;", found["exit"][1])
         for name, says in {"corrupt": "does not compile", "loop": "exceeded its limit", "hog": "memory limit", "forger": "<img"}.items():

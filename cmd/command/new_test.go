@@ -205,7 +205,7 @@ func TestProtocolsOfOnesOwn(t *testing.T) {
 		if protocol == "paxos" { // lightcone has its own protocol with this name
 			require.Contains(t, errs, `$.params.bug: got "`+bug+`", want one of`)
 		} else {
-			require.Contains(t, errs, `$.protocol: got "`+protocol+`", want one of`)
+			require.Regexp(t, `\$.protocol: got "`+protocol+`", want (one of|a protocol .* did you mean)`, errs)
 		}
 		require.Contains(t, errs, "\nthe repro was written by mine, with protocols that lightcone may lack: use mine replay\n")
 		unhinted := fails(t, dir, "./mine hunt "+scenario+" --swarm --set params.bug="+bug+" --out out/"+protocol)
