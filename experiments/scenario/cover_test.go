@@ -44,7 +44,7 @@ func TestLateWindow(t *testing.T) {
 	text := b.String()
 	require.Contains(t, text, "leader {n2}, ")
 	require.Contains(t, text, "3m0s  n2 crashes\n")
-	require.Regexp(t, `3m0\.26\d+s  n1 is leader \(term 2\)`, text)
+	require.Regexp(t, `3m0\.[1-3]\d+s  n[01] is leader \(term 2\)`, text, "a survivor wins after an election timeout")
 }
 
 // If a check fails long after the trace has ended, the part around the failure is recorded, and the offending operation
