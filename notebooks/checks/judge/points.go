@@ -2,6 +2,8 @@ package judge
 
 import (
 	"fmt"
+	"os"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"text/tabwriter"
@@ -58,6 +60,9 @@ func (l Lab) Points() (total int) {
 // Main runs the lab's tests and then prints a table of points. Call it from TestMain. A stage earns its points only if
 // it passes with at least the default number of seeds. If no stage ran, Main prints no table.
 func (l Lab) Main(m *testing.M) {
+	if os.Getenv("GOGC") == "" { // servers copy their logs all the time, so frequent collections would slow the tests
+		debug.SetGCPercent(400)
+	}
 	m.Run()
 	var rows strings.Builder
 	w, total, anyRan := tabwriter.NewWriter(&rows, 0, 0, 2, ' ', 0), 0, false
