@@ -7,7 +7,9 @@
 releases:
   - commit: 8c0da1c
     moved: [experiments, experiments/figure, experiments/table, models/fault, protocols]
-    accepted: ['^\./cmd/lightcone\.Main: removed$'] # nobody can import a command
+    accepted:
+      - '^\./cmd/lightcone\.Main: removed$' # nobody can import a command
+      - '^\./experiments\.Max(Plan|Repro)Size: value changed from ' # these limits have grown
     programs: [cmd/lightcone]
   - commit: 665d89b
     moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault, protocols/services]
