@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
 	"lightcone/internal/deadservice"
 	"lightcone/protocols/declare"
@@ -155,6 +156,35 @@ func TestWorkingServiceGetsNoWarning(t *testing.T) {
 			require.Empty(t, warningsOf(notedRun(t, healthyStore, sets...)))
 		})
 	}
+}
+
+// lossyStore loses 64 % of the attempts, and 26 % of the operations.
+const lossyStore = `protocol: kv
+nodes: 1
+duration: 30s
+network: {latency: 5ms, loss: 0.4}
+clients: {count: 1, timeout: 200ms, retry: {policy: fixed, base: 10ms, attempts: 3}, workload: {think: 10ms, mix: {get: 1}}}
+`
+
+func lossyRun(t *testing.T, seed uint64, sets ...string) *scenario.Outcome {
+	t.Helper()
+	s, err := Catalog().Read("lossy.yaml", []byte(lossyStore), sets...)
+	require.NoError(t, err)
+	p, err := s.Plan(seed)
+	require.NoError(t, err)
+	o, err := p.Execute(scenario.Execution{Lean: true, Study: studies.OrExpecting(nil, s)})
+	require.NoError(t, err)
+	return o
+}
+
+// One run in 23 ends with seven failed attempts, by chance.
+func TestUnluckyRetriesAreNoDeadService(t *testing.T) {
+	for seed := range uint64(100) {
+		require.Empty(t, warningsOf(lossyRun(t, seed)), "seed %d", seed)
+	}
+	require.Contains(t, warningsOf(lossyRun(t, 1, "faults=[{kind: stop, node: 0, at: 28s}]")), "down at the end")
+	deafServer := "faults=[{kind: omit-receive, node: 0, p: 0.9999999, at: 24s}]"
+	require.Contains(t, warningsOf(lossyRun(t, 1, deafServer)), "almost nothing at the end")
 }
 
 // deaf is a server that ignores every request.

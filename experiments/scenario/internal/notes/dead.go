@@ -122,7 +122,7 @@ type silence struct {
 	successes   int
 	lastSuccess sim.Time      // 0 if there was none
 	meanLatency time.Duration // of the successes
-	failedEarly int           // operations that failed before the last success
+	failedEarly int           // an estimate of the attempts that failed before the last success
 
 	from, to   sim.Time // from the first of the waits to the last
 	operations int
@@ -141,6 +141,9 @@ func (s *Service) finalSilence(selects func(*check.Operation) bool) silence {
 			x.successes++
 			x.lastSuccess = max(x.lastSuccess, op.Return)
 			latencies += float64(w.Length())
+			if s.Timeout > 0 {
+				x.failedEarly += int(w.Length() / s.Timeout)
+			}
 		}
 	}
 	x.meanLatency = time.Duration(latencies / float64(max(x.successes, 1)))
@@ -149,7 +152,7 @@ func (s *Service) finalSilence(selects func(*check.Operation) bool) silence {
 			continue
 		}
 		if w.Until <= x.lastSuccess {
-			x.failedEarly++
+			x.failedEarly += s.failuresIn(w.Length(), false)
 			continue
 		}
 		from := max(w.From, x.lastSuccess)
@@ -176,7 +179,7 @@ func (s *Service) failuresIn(wait time.Duration, isPending bool) int {
 func (s *Service) isBeyondChance(x silence, least time.Duration) bool {
 	const (
 		byChance = 1e-4 // acceptable probability that a working service fails that often in a row
-		unlucky  = 0.09 // share of operations assumed to fail in any case, so that it takes four failures
+		unlucky  = 0.09 // share of attempts assumed to fail in any case, so that it takes four failures
 	)
 	if x.operations == 0 {
 		return false
