@@ -189,3 +189,14 @@ metrics: [latency_mean]
 	require.InDelta(t, 100/(1-0.4), mean.Value, 3*mean.Error)
 	require.Less(t, mean.Error, 8.0)
 }
+
+func TestAnExpectationDoesNotChangeItsMetric(t *testing.T) {
+	plain := lossyRun(t, 1)
+	require.Positive(t, metricValue(t, plain, meter.UnderWayName))
+
+	o := lossyRun(t, 1, "expect=[{metric: availability, value: 0.74}]")
+	availability := scenariotest.MeasureNamed(t, o, meter.AvailabilityName)
+	require.Equal(t, 0.74, availability.Expected)
+	require.Equal(t, metricValue(t, plain, meter.AvailabilityName), availability.Value)
+	require.InDelta(t, 1, availability.Value+metricValue(t, o, meter.ErrorRateName), 1e-12)
+}

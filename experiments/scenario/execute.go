@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -110,8 +111,11 @@ func (o *Outcome) analyse(a *Analysis, v sim.View) error {
 		return fmt.Errorf("experiments: study %s: %w", o.Plan.Scenario.Name, err)
 	}
 	for _, m := range r.Measures {
-		o.studied = append(o.studied, m.Name)
 		i := slices.IndexFunc(o.Measures, func(have declare.Measure) bool { return have.Name == m.Name })
+		onlyAddsExpected := i >= 0 && len(r.Verdicts) == 0 && isSameEstimate(o.Measures[i], m)
+		if !onlyAddsExpected {
+			o.studied = append(o.studied, m.Name)
+		}
 		if i >= 0 {
 			o.Measures[i] = m
 			continue
@@ -122,6 +126,11 @@ func (o *Outcome) analyse(a *Analysis, v sim.View) error {
 	o.Verdicts = append(o.Verdicts, r.Verdicts...)
 	o.Files, o.Picture = append(o.Files, r.Files...), r.Picture
 	return nil
+}
+
+// isSameEstimate reports whether two metrics have the same value and confidence interval. NaN equals itself.
+func isSameEstimate(a, b result.Measure) bool {
+	return cmp.Compare(a.Value, b.Value) == 0 && cmp.Compare(a.Low, b.Low) == 0 && cmp.Compare(a.High, b.High) == 0
 }
 
 // Verdict returns the worst verdict. Checks that had nothing to check are ignored, unless no client got a response.

@@ -72,6 +72,7 @@ func (o *Outcome) update(metrics []result.Measure) {
 			i = previous + 1
 			o.Measures = slices.Insert(o.Measures, i, m)
 		case !slices.Contains(o.studied, m.Name):
+			m.Expected = o.Measures[i].Expected
 			o.Measures[i] = m
 		}
 		previous = i

@@ -44,7 +44,7 @@ type Outcome struct {
 	counterexamples []counterexample
 	waits           []kv.Wait         // one per operation in History, followed past the end if possible; nil for a Quick run
 	seenAtEnd       *meter.Seen       // set only while the run is being concluded; nil without clients
-	studied         []string          // the metrics that the study returned, or whose names the protocol has taken
+	studied         []string          // the metrics that the study computed or checked, or whose names the protocol has taken
 	labels          map[string]string // the study's Report.Labels
 	listed          []int             // the indexes in History of the requests of clients.requests
 	unscripted      int               // requests of clients.requests that were never sent
