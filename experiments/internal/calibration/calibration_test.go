@@ -282,6 +282,11 @@ func TestClaimsHoldAtTheirLevel(t *testing.T) {
 	}
 	sweeps := tier.Size(15, 15, 200)
 	allowed := tier.Size(3, 3, 20) // few sweeps need more room for chance
+	allowedRefutations := 2
+	if hasNewSeeds() {
+		allowed = mostByChance(sweeps, 1-runs.Confidence)
+		allowedRefutations = mostByChance(sweeps, 0.001)
+	}
 	for _, c := range cells(t) {
 		if !tier.IsFull() && !slices.Contains(sample, c.name) {
 			continue
@@ -298,7 +303,7 @@ func TestClaimsHoldAtTheirLevel(t *testing.T) {
 					t.Errorf("%s: wrong in %d of %d sweeps", claim, y.wrong[claim], sweeps)
 				}
 			}
-			assert.LessOrEqual(t, y.wrong[refutedTruth], 2, refutedTruth)
+			assert.LessOrEqual(t, y.wrong[refutedTruth], allowedRefutations, refutedTruth)
 			for metric, truth := range c.truths() {
 				if c.decisive && !math.IsInf(truth, 0) {
 					assert.Equal(t, sweeps, y.made[metric+": interval"], "sweeps with an interval for %s", metric)

@@ -261,6 +261,7 @@ func falseClaims() []group {
 
 	either := func(c claims) bool { return c.either }
 	means := func(c claims) bool { return c.means } // where the shapes differ, so does the order of the seeds
+	crossing := func(c claims) bool { return c.crossing }
 	severalFactors := func(list ...[]design) []design {
 		return slices.DeleteFunc(slices.Concat(list...), func(d design) bool { return len(d.levels) == 1 })
 	}
@@ -274,7 +275,9 @@ func falseClaims() []group {
 		{name: "a single series, heavy tails", designs: severalFactors(tails), counted: func(c claims) bool { return c.series }, limit: percents{18, 18, 18}},
 		{name: "a single series, collapses", designs: severalFactors(collapses), counted: func(c claims) bool { return c.series }, limit: percents{18, 18, 18}},
 		{name: "a factor without effect, if another has one", designs: []design{rising}, counted: func(c claims) bool { return c.firstFactor }, limit: percents{8, 8, 8}},
-		{name: "series that cross", designs: severalFactors(ordinary, tails, collapses), counted: func(c claims) bool { return c.crossing }, limit: percents{2, 2, 2}},
+		{name: "series that cross", designs: severalFactors(ordinary, tails), counted: crossing, limit: percents{2, 2, 2}},
+		// Three seeds often all collapse at one level, and none at another. Then only the F test, at 5 %, prevents a claim.
+		{name: "series that cross, collapses", designs: severalFactors(collapses), counted: crossing, limit: percents{5, 2, 2}},
 	}
 }
 
@@ -312,11 +315,16 @@ func powers() []group {
 
 // sweepsOf returns the number of sweeps for each number of seeds, and how far a rate may miss its limit by chance.
 func (d design) sweepsOf(limit float64) (sweeps int, slack float64) {
-	switch {
-	case tier.IsFull() && len(d.levels) > 1: // such a sweep costs thirty times as much
-		return 500, 0
-	case tier.IsFull():
-		return 1000, 0
+	if tier.IsFull() {
+		sweeps = 1000
+		if len(d.levels) > 1 { // such a sweep costs thirty times as much
+			sweeps = 500
+		}
+		if hasNewSeeds() {
+			rarer := min(limit, 100-limit) // the rate of false claims, or of missed effects
+			slack = 100*float64(mostByChance(sweeps, rarer/100))/float64(sweeps) - rarer
+		}
+		return sweeps, slack
 	}
 	sweeps = 40
 	if slices.Max(d.levels) > 3 {

@@ -9,6 +9,7 @@ import (
 
 	"lightcone/experiments/internal/effect"
 	"lightcone/experiments/runs"
+	"lightcone/internal/tier"
 	"lightcone/sim/measure"
 )
 
@@ -43,7 +44,7 @@ func queueSweep(r *rand.Rand, seeds int, load, p, factor float64) *runs.Table {
 
 func TestComparisonsOfPercentilesKeepTheirRates(t *testing.T) {
 	t.Parallel()
-	r := rand.New(rand.NewPCG(1, 2))
+	r := rand.New(rand.NewPCG(1, uint64(tier.Offset()+2)))
 	rate := func(seeds int, load, p, factor, limit float64) (percent, slack float64) {
 		sweeps, slack := design{levels: layouts[3].levels}.sweepsOf(limit) // as costly as a grid
 		made := 0
