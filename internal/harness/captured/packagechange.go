@@ -24,10 +24,10 @@ func PackageChange(name string) (*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &sharing{positions: positions, file: file, refers: map[holder]string{}, isNested: map[string]bool{}}
+	s := &sharing{positions: positions, file: file, refers: map[holder]string{}, isNested: map[string]bool{}, parts: map[part]bool{}}
 	// A reference may be stored below the code that writes through it.
-	for known := -1; known < len(s.refers) && s.change == nil; {
-		known = len(s.refers)
+	for known := -1; known < len(s.refers)+len(s.parts) && s.change == nil; {
+		known = len(s.refers) + len(s.parts)
 		for _, declaration := range file.Decls {
 			s.function, _ = declaration.(*ast.FuncDecl)
 			s.replaced = map[holder]bool{}
@@ -43,6 +43,9 @@ type holder struct {
 	name     string
 }
 
+// part is a field of a package variable.
+type part struct{ variable, field string }
+
 // sharing follows references to package variables through a file, regardless of the order of its functions.
 type sharing struct {
 	positions *token.FileSet
@@ -51,6 +54,7 @@ type sharing struct {
 	refers    map[holder]string // the package variable whose memory each holder may refer to
 	replaced  map[holder]bool   // the function has given the holder another value, such as a clone
 	isNested  map[string]bool   // the elements of this package variable are references too
+	parts     map[part]bool     // the fields that are references
 	change    *Change
 }
 
@@ -76,11 +80,11 @@ func (s *sharing) visit(n ast.Node) bool {
 		s.report(s.reached(n.Chan), n)
 	case *ast.KeyValueExpr:
 		if field, ok := n.Key.(*ast.Ident); ok {
-			s.hold(holder{name: field.Name}, s.target(n.Value))
+			s.hold(holder{name: field.Name}, s.copy(n.Value))
 		}
 	case *ast.ReturnStmt:
 		if s.function != nil && n.Results != nil {
-			s.hold(holder{name: s.function.Name.Name}, s.target(n.Results[0]))
+			s.hold(holder{name: s.function.Name.Name}, s.copy(n.Results[0]))
 		}
 	case *ast.CallExpr:
 		s.call(n)
@@ -121,7 +125,7 @@ func (s *sharing) store(place, value ast.Expr) {
 	if h == (holder{}) {
 		return
 	}
-	variable := s.target(value)
+	variable := s.copy(value)
 	s.hold(h, variable)
 	if owner := s.owner(place); owner != "" {
 		s.initialize(h, value, owner)
@@ -130,11 +134,28 @@ func (s *sharing) store(place, value ast.Expr) {
 	}
 }
 
+// copy returns the target of a value that is copied. If the value is a whole package variable, the fields of the copy
+// share its references.
+func (s *sharing) copy(value ast.Expr) string {
+	if name, ok := value.(*ast.Ident); ok {
+		for p := range s.parts {
+			if p.variable == s.owner(name) {
+				s.hold(holder{name: p.field}, p.variable)
+			}
+		}
+	}
+	return s.target(value)
+}
+
 // initialize records the memory that copies of a package variable would share, such as that of a map.
 func (s *sharing) initialize(h holder, value ast.Expr, variable string) {
 	t := typeOf(value)
-	if isReference(t) {
+	switch {
+	case !isReference(t):
+	case h.variable != nil:
 		s.hold(h, variable)
+	default:
+		s.parts[part{variable, h.name}] = true
 	}
 	switch t := t.(type) {
 	case *ast.ArrayType:
@@ -208,6 +229,9 @@ func (s *sharing) target(e ast.Expr) string {
 	case *ast.Ident:
 		return s.held(holder{variable: e.Obj})
 	case *ast.SelectorExpr:
+		if variable := s.owner(e.X); s.parts[part{variable, e.Sel.Name}] {
+			return variable
+		}
 		return cmp.Or(s.held(holder{name: e.Sel.Name}), s.target(e.X))
 	case *ast.IndexExpr:
 		if variable := s.reached(e.X); s.isNested[variable] {

@@ -35,6 +35,8 @@ func TestChangesOfPackageVariablesAreFound(t *testing.T) {
 		`var v = []*T{{}}; func f() { for _, p := range v { p.n++ } }`,
 		`var v = T{m: map[int]int{}}; func (s *S) f() { s.t = v; s.t.m[1] = 2 }`,
 		`import "sync/atomic"; var v atomic.Int64; func f() { v.Add(1) }`,
+		`func (s *S) f() { s.log = v.log }; func (s *S) g() { s.log[0] = 1 }; var v = T{log: []int{0}}`,
+		`var v = T{log: []int{0}}; func f() *S { return &S{t: v} }; func (s *S) g() { s.t.log[0] = 1 }`,
 		`var v sync.Map; func f() { v.Store(1, 2) }`,
 		`var v int64; func f() { atomic.AddInt64(&v, 1) }`,
 		`var v = make(chan int, 1); func f() { v <- 1 }`,
@@ -59,6 +61,8 @@ func TestUnchangedPackageVariablesAreAllowed(t *testing.T) {
 		`var v = T{wait: 1, steps: []int{1}}; func (c *C) f() { c.t = v; c.t.wait *= 2 }`,
 		`var v = map[int]int{}; func (s *S) g() { s.m = v }; func (s *S) f() { s.m = maps.Clone(s.m); s.m[1] = 2 }`,
 		`var v = []T{{}}; func f() { for _, t := range v { t.n++ } }`,
+		`var v = T{log: []int{0}}; func (s *S) f() { s.log = slices.Clone(v.log) }; func (s *S) g() { s.log[0] = 1 }`,
+		`var v T; func init() { v.log = []int{0} }; func (s *S) f() { s.term = v.term; s.log[0] = 1 }`,
 		`var v sim.Time; func f() sim.Time { return v.Add(1) }`,
 		`var _ sim.Process = &S{}; func f() { _ = 1 }`,
 	} {
