@@ -35,7 +35,9 @@ func (s served) tour(t *testing.T) {
 
 	p.follow(`a[href*="raft-replication"]`, "#tour=raft-replication&step=1")
 	for _, step := range []string{"2", "3", "4"} {
+		ask[bool](p, `$('more').click(), true`)
 		p.follow("#tour-next", "#tour=raft-replication&step="+step)
+		require.Equal(t, "false", ask[string](p, `$('more').ariaPressed`), "the details would hide the logs")
 	}
 	require.Contains(t, p.text("narration"), "n0 overwrote its uncommitted entry 3 (x=B)")
 	require.Equal(t, 390, ask[int](p, `document.documentElement.scrollWidth`))

@@ -59,7 +59,7 @@ export async function showRuns(how) {
   seek(how.stays ? session.now : runs[0].Moment.At);
 }
 
-function showMore(on) {
+export function showMore(on) {
   $('more').ariaPressed = on;
   document.body.classList.toggle('more', on);
   for (const side of [0, 1]) $('stage-' + side).contentDocument.body.classList.toggle('plain', !on);

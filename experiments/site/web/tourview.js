@@ -2,7 +2,7 @@
 // In index.html, data-picture names a picture, and data-names is a pattern for the words that mention a control.
 
 import { $ } from './dom.js';
-import { player } from './player.js';
+import { player, showMore } from './player.js';
 
 const { classList } = document.body;
 
@@ -15,6 +15,7 @@ export const stepMentions = (names) => Boolean(step) && mentions(`${step.Caption
 
 // presentStep lays the page out for a step, or for a run without a tour if the step is null.
 export function presentStep(next) {
+  if (next && next !== step && classList.contains('more')) showMore(false); // the details would displace the step's pictures
   step = next;
   classList.toggle('touring', Boolean(step));
   classList.remove('changed', 'moved');
