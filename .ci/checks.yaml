@@ -264,6 +264,7 @@ checks:
     about: the relations between metrics of duration and of availability, for every protocol and fault
     level: soak
     minutes: 2
+    seeded: true
     steps: [{test: ./experiments, tier: full, run: Relations}]
   - name: coverage
     about: how often the confidence intervals of a queue contain the true value
@@ -274,6 +275,7 @@ checks:
     about: the checkers of transactions against brute force, on 10,000 histories of each kind
     level: soak
     minutes: 2
+    seeded: true
     steps: [{test: ./sim/check/txn, tier: full, run: BruteForce}]
   - name: large
     about: the classics with 1,000 seeds, Chord with 10,000 nodes, and scenarios with very many mistakes
@@ -282,13 +284,26 @@ checks:
     steps:
       - {test: ./experiments/exam, tier: full, run: ^TestExam$ ^TestChord}
       - {test: ./experiments, tier: full, run: ^TestVeryWrong$}
-  - name: large-samples
-    about: the models, the protocols and the checkers against their formulas and oracles, and every planted bug in its own scenario
+  - name: large-samples/models
+    about: the models and the checkers against their formulas and oracles
     level: soak
-    minutes: 25
-    steps:
-      - {test: ./models/... ./protocols/... ./sim/check ./internal/host/simfs ./experiments/insight ./experiments/result, tier: full}
-      - {test: ./experiments, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}
+    minutes: 4
+    steps: [{test: ./models/... ./sim/check ./internal/host/simfs, tier: full}]
+  - name: large-samples/protocols
+    about: the protocols against their formulas and papers
+    level: soak
+    minutes: 8
+    steps: [{test: ./protocols/..., tier: full}]
+  - name: large-samples/intervals
+    about: the coverage of the confidence intervals of latencies, at every load and length of a run
+    level: soak
+    minutes: 4
+    steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
+  - name: large-samples/studies
+    about: every planted bug in its own scenario, and a copy of every study
+    level: soak
+    minutes: 15
+    steps: [{test: ./experiments, tier: full, run: ^TestBugsAreCaught$ ^TestFigures$}]
   - name: fixes
     about: replay confirms the fixes of ten planted bugs, and rejects thirty other edits
     level: soak
@@ -548,10 +563,9 @@ checks:
     about: a rolling upgrade of etcd from 3.6 to 3.7 under load and faults, with 100 seeds
     level: soak
     minutes: 8
-    seeded: true
     steps:
-      - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml
-          --seeds $((OFFSET + 1))..$((OFFSET + 100)) --out out/etcd-upgrade
+      # Other seeds can reach the known bugs of these releases.
+      - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml --runs 100 --out out/etcd-upgrade
   - name: etcd-raft
     about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
     level: soak

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/tier"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -153,7 +154,7 @@ type faultCase struct {
 // cases returns every fault at every placement, the given number of times with random targets and seeds. They are in
 // random order, so any prefix is a sample.
 func (s measuredSystem) cases(times int) []faultCase {
-	r := rand.New(rand.NewPCG(sim.Fingerprint(s.name), 0))
+	r := rand.New(rand.NewPCG(sim.Fingerprint(s.name), uint64(tier.Offset())))
 	var list []faultCase
 	for range times {
 		for _, f := range relationFaults {

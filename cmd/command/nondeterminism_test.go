@@ -141,6 +141,7 @@ var harnesses = map[string]func(*testing.T, func(*sim.Env)) string{
 
 func TestNondeterminismIsReported(t *testing.T) {
 	inEmptyDir(t)
+	t.Setenv("TMPDIR", t.TempDir()) // hunttest keeps a directory for each failure
 	require.NoError(t, os.WriteFile("careless.yaml", []byte("{protocol: careless, nodes: 3, duration: 1s, network: {latency: 'uniform(1ms, 2ms)'}}"), 0o644))
 	for harness, run := range harnesses {
 		require.NotContains(t, run(t, func(env *sim.Env) { env.Send(1, env.Rand().Uint64()) }), "nondeterminism")

@@ -15,7 +15,7 @@ import (
 // trials returns the number of random histories that a test should try.
 func trials(usual int) int {
 	if tier.IsFull() {
-		return 100_000
+		return 25 * usual
 	}
 	if long.Brief() {
 		return usual / 10

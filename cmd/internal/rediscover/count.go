@@ -51,7 +51,7 @@ func compareCounts(bugs []*bug, variants []string) error {
 		return err
 	}
 	if os.Getenv(countVariable) != "" {
-		return count(&hunt.Hunt{Scenario: s, First: *firstFlag, Last: math.MaxUint32, KeepGoing: true, Swarm: true}, bugs)
+		return count(&hunt.Hunt{Scenario: s, First: *firstFlag, Last: *firstFlag + math.MaxUint32, KeepGoing: true, Swarm: true}, bugs)
 	}
 	var hunts []counted
 	for c := range pool.InOrder(0, slices.Values(variants), countInChild) {

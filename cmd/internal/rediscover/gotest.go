@@ -27,7 +27,7 @@ func (g goTest) command(b *builder, a attempt, version string) (*exec.Cmd, error
 	if err != nil {
 		return nil, err
 	}
-	return g.shard(dir, os.Environ(), huntshard.Request{Record: os.DevNull, First: a.first, Last: math.MaxUint32}), nil
+	return g.shard(dir, os.Environ(), huntshard.Request{Record: os.DevNull, First: a.first, Last: a.first + math.MaxUint32}), nil
 }
 
 // shard returns the command for a step of a sharded hunt. dir has the binaries.

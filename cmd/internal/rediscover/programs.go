@@ -74,7 +74,7 @@ func huntScenario(request string) error {
 	if err != nil {
 		return err
 	}
-	h := &hunt.Hunt{Scenario: s, First: r.First, Last: math.MaxUint32, KeepGoing: true, Swarm: true}
+	h := &hunt.Hunt{Scenario: s, First: r.First, Last: r.First + math.MaxUint32, KeepGoing: true, Swarm: true}
 	var causeErr error
 	printed := 0
 	h.Progress = func(d *hunt.Hunted) {

@@ -275,12 +275,12 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		t.Run(kind.name, func(t *testing.T) {
 			invalid, searched := make([]int, len(models)), make([]int, len(models))
 			for seed := range n {
-				h := randomHistory(rand.New(rand.NewPCG(uint64(seed), 1)), kind.lists, kind.final)
+				h := randomHistory(rand.New(rand.NewPCG(uint64(tier.Offset()+seed), 1)), kind.lists, kind.final)
 				starts := []store{{}}
 				if kind.preset {
 					starts = presetKeys(h)
 				} else if kind.blind {
-					h = blindHistory(rand.New(rand.NewPCG(uint64(seed), 2)))
+					h = blindHistory(rand.New(rand.NewPCG(uint64(tier.Offset()+seed), 2)))
 				}
 				for i, m := range models {
 					m.h, m.lists = h, kind.lists

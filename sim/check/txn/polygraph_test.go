@@ -59,7 +59,7 @@ func parallelSnapshot(h jepsen.History, order []int, sees [6]uint) bool {
 func TestParallelSnapshotIsolationAgreesWithBruteForce(t *testing.T) {
 	n, invalid := tier.Size(200, 3000, 10_000), 0
 	for seed := range n {
-		h := blindHistory(rand.New(rand.NewPCG(uint64(seed), 2)))
+		h := blindHistory(rand.New(rand.NewPCG(uint64(tier.Offset()+seed), 2)))
 		r := txn.Register(h, txn.Options{Models: []txn.Model{"parallel-snapshot-isolation"}})
 		valid := parallelSnapshot(h, nil, [6]uint{})
 		if valid == (r.Verdict == check.Violated) {
@@ -93,7 +93,7 @@ func TestCutBudgetNeverPassesAnInvalidHistory(t *testing.T) {
 	cut := map[txn.Model]int{}
 	for seed := range long.Size(30, 1000) {
 		h, lists := weakHistory(seed)
-		r := rand.New(rand.NewPCG(uint64(seed), 4))
+		r := rand.New(rand.NewPCG(uint64(tier.Offset()+seed), 4))
 		for _, m := range txn.Models() {
 			o := txn.Options{Models: []txn.Model{m}}
 			if checker(lists)(h, o).Verdict != check.Violated {

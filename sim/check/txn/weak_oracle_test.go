@@ -159,7 +159,7 @@ func patchyHistory(r *rand.Rand, lists bool) (h jepsen.History) {
 
 // weakHistory returns one of five kinds of random histories.
 func weakHistory(seed int) (h jepsen.History, lists bool) {
-	r := rand.New(rand.NewPCG(uint64(seed), 3))
+	r := rand.New(rand.NewPCG(uint64(tier.Offset()+seed), 3))
 	lists = seed%5 < 2
 	switch seed % 5 {
 	case 0, 2:

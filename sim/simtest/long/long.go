@@ -1,10 +1,10 @@
-// Package long divides this module's tests into two tiers. Plain go test runs the quick tier. With LIGHTCONE_LONG=1, as
-// in make long, every test runs at full size, including large samples, exhaustive searches, all studies, and tests that
-// run the go command.
+// Package long divides this module's tests into tiers. Plain go test runs the quick tier. LIGHTCONE_LONG=1, as in make
+// long, adds large samples, exhaustive searches, all studies, and tests that run the go command. LIGHTCONE_LONG=full also
+// selects the largest samples.
 //
 // Most programs need not import this package.
 //
-// Setting any flag that the tests define, such as -update or a sample size, also selects the long tier, so that the
+// Setting any flag that the tests define, such as -update, also selects the long tier, so that the
 // request is carried out in full. The -sim flags, such as -sim.seed, do not: a replay must check the same properties as
 // the run that failed. The replay command of a failure in the long tier includes -lightcone.long. The -short flag is
 // independent of the tier, and is meant for slow platforms and the race detector.
