@@ -129,7 +129,11 @@ func (c *command) pageFiles(p paging) ([]result.File, error) {
 	if terminal(c.err) && s.Compiles() {
 		defer fmt.Fprint(c.err, "\r\x1b[K")
 	}
-	return s.Files()
+	files, err := s.Files()
+	if err != nil && s.Source == "." && s.Compiled == "" {
+		err = fmt.Errorf("%w\nlightcone: keep a release archive's folders page and source next to the program, or %s", err, nameTheSource)
+	}
+	return files, err
 }
 
 // showCompiling reports how many simulators are compiled. A terminal gets one line that is rewritten.
