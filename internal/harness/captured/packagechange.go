@@ -24,7 +24,14 @@ func PackageChange(name string) (*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &sharing{positions: positions, file: file, refers: map[holder]string{}, isNested: map[string]bool{}, parts: map[part]bool{}}
+	s := &sharing{
+		positions: positions,
+		file:      file,
+		refers:    map[holder]string{},
+		isNested:  map[string]bool{},
+		parts:     map[part]bool{},
+		structs:   map[part]bool{},
+	}
 	// A reference may be stored below the code that writes through it.
 	for known := -1; known < len(s.refers)+len(s.parts) && s.change == nil; {
 		known = len(s.refers) + len(s.parts)
@@ -55,6 +62,7 @@ type sharing struct {
 	replaced  map[holder]bool   // the function has given the holder another value, such as a clone
 	isNested  map[string]bool   // the elements of this package variable are references too
 	parts     map[part]bool     // the fields that are references
+	structs   map[part]bool     // the fields that have fields of their own
 	change    *Change
 }
 
@@ -80,14 +88,23 @@ func (s *sharing) visit(n ast.Node) bool {
 		s.report(s.reached(n.Chan), n)
 	case *ast.KeyValueExpr:
 		if field, ok := n.Key.(*ast.Ident); ok {
-			s.hold(holder{name: field.Name}, s.copy(n.Value))
+			s.hold(holder{name: field.Name}, s.target(n.Value))
 		}
 	case *ast.ReturnStmt:
 		if s.function != nil && n.Results != nil {
-			s.hold(holder{name: s.function.Name.Name}, s.copy(n.Results[0]))
+			s.hold(holder{name: s.function.Name.Name}, s.target(n.Results[0]))
 		}
 	case *ast.CallExpr:
 		s.call(n)
+	case *ast.SelectorExpr:
+		if s.selectsLeaf(n) {
+			return false
+		}
+		s.shareParts(s.owner(n))
+	case *ast.Ident:
+		if n.Obj != nil && n.Obj.Pos() != n.Pos() { // a use, not the declaration
+			s.shareParts(s.owner(n))
+		}
 	}
 	return true
 }
@@ -125,7 +142,7 @@ func (s *sharing) store(place, value ast.Expr) {
 	if h == (holder{}) {
 		return
 	}
-	variable := s.copy(value)
+	variable := s.target(value)
 	s.hold(h, variable)
 	if owner := s.owner(place); owner != "" {
 		s.initialize(h, value, owner)
@@ -134,17 +151,27 @@ func (s *sharing) store(place, value ast.Expr) {
 	}
 }
 
-// copy returns the target of a value that is copied. If the value is a whole package variable, the fields of the copy
-// share its references.
-func (s *sharing) copy(value ast.Expr) string {
-	if name, ok := value.(*ast.Ident); ok {
-		for p := range s.parts {
-			if p.variable == s.owner(name) {
-				s.hold(holder{name: p.field}, p.variable)
-			}
+// shareParts records that a package variable, or a struct in it, may be copied. The copy's fields share its references.
+func (s *sharing) shareParts(variable string) {
+	for p := range s.parts {
+		if p.variable == variable {
+			s.hold(holder{name: p.field}, variable)
 		}
 	}
-	return s.target(value)
+}
+
+// selectsLeaf reports whether an expression such as v.a.b selects a field that is not known to be a struct.
+func (s *sharing) selectsLeaf(e *ast.SelectorExpr) bool {
+	for root := e.X; ; {
+		switch x := root.(type) {
+		case *ast.SelectorExpr:
+			root = x.X
+		case *ast.Ident:
+			return !s.structs[part{x.Name, e.Sel.Name}]
+		default:
+			return false
+		}
+	}
 }
 
 // initialize records the memory that copies of a package variable would share, such as that of a map.
@@ -170,6 +197,7 @@ func (s *sharing) initialize(h holder, value ast.Expr, variable string) {
 	for _, element := range literal.Elts {
 		if pair, ok := element.(*ast.KeyValueExpr); ok {
 			if field, ok := pair.Key.(*ast.Ident); ok {
+				s.structs[part{variable, h.name}] = !isReference(t)
 				s.initialize(holder{name: field.Name}, pair.Value, variable)
 			}
 		}
@@ -290,6 +318,11 @@ func (s *sharing) call(call *ast.CallExpr) {
 			s.pass(f, receiver, call.Args)
 		}
 	}
+	if name == "append" && call.Args != nil {
+		if prefix, ok := call.Args[0].(*ast.SliceExpr); ok && prefix.High != nil && !prefix.Slice3 {
+			s.report(s.reached(prefix), call) // it overwrites the elements after the prefix
+		}
+	}
 	isAtomic := func(i *ast.ImportSpec) bool { return i.Path.Value == `"sync/atomic"` }
 	addsToTime := name == "Add" && !slices.ContainsFunc(s.file.Imports, isAtomic)
 	if isOwn || addsToTime || !mutating.MatchString(name) {
@@ -308,6 +341,7 @@ func (s *sharing) call(call *ast.CallExpr) {
 func (s *sharing) pass(f *ast.FuncDecl, receiver ast.Expr, arguments []ast.Expr) {
 	for _, name := range names(f.Recv) {
 		s.store(name, receiver)
+		s.shareParts(s.owner(receiver))
 		if isReference(f.Recv.List[0].Type) { // the call may take the address
 			s.hold(holder{variable: name.Obj}, s.owner(receiver))
 		}
