@@ -187,6 +187,12 @@ func TestUnluckyRetriesAreNoDeadService(t *testing.T) {
 	require.Contains(t, warningsOf(lossyRun(t, 1, deafServer)), "almost nothing at the end")
 }
 
+func TestAnEarlierOutageHidesNoDeadService(t *testing.T) {
+	o := lossyRun(t, 1, "network.loss=0", "clients.retry.attempts=1000", "clients.workload.think=500ms",
+		"faults=[{kind: pause, node: 0, at: 2s, for: 15s}, {kind: omit-receive, node: 0, p: 0.9999999, at: 25s}]")
+	require.Contains(t, warningsOf(o), "almost nothing at the end")
+}
+
 // deaf is a server that ignores every request.
 type deaf struct{}
 

@@ -122,7 +122,8 @@ type silence struct {
 	successes   int
 	lastSuccess sim.Time      // 0 if there was none
 	meanLatency time.Duration // of the successes
-	failedEarly int           // an estimate of the attempts that failed before the last success
+	failedEarly int           // operations that failed before the last success
+	retried     int           // successes whose first attempt timed out
 
 	from, to   sim.Time // from the first of the waits to the last
 	operations int
@@ -141,8 +142,8 @@ func (s *Service) finalSilence(selects func(*check.Operation) bool) silence {
 			x.successes++
 			x.lastSuccess = max(x.lastSuccess, op.Return)
 			latencies += float64(w.Length())
-			if s.Timeout > 0 {
-				x.failedEarly += int(w.Length() / s.Timeout)
+			if s.Timeout > 0 && w.Length() >= s.Timeout {
+				x.retried++
 			}
 		}
 	}
@@ -152,7 +153,7 @@ func (s *Service) finalSilence(selects func(*check.Operation) bool) silence {
 			continue
 		}
 		if w.Until <= x.lastSuccess {
-			x.failedEarly += s.failuresIn(w.Length(), false)
+			x.failedEarly++
 			continue
 		}
 		from := max(w.From, x.lastSuccess)
@@ -190,7 +191,8 @@ func (s *Service) isBeyondChance(x silence, least time.Duration) bool {
 	if length < least || isSlowResponse || clientsFinished {
 		return false
 	}
-	failedEarly := float64(x.failedEarly) / float64(max(x.failedEarly+x.successes, 1))
+	// Only first attempts count, or the many retries during one outage would look like a lossy network.
+	failedEarly := float64(x.failedEarly+x.retried) / float64(max(x.failedEarly+x.successes, 1))
 	fails := max(unlucky, failedEarly, s.shareInaccessible())
 	return math.Pow(fails, float64(x.failures)) <= byChance
 }
