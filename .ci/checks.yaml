@@ -297,7 +297,7 @@ checks:
   - name: large-samples/intervals
     about: the coverage of the confidence intervals of latencies, at every load and length of a run
     level: soak
-    minutes: 4
+    minutes: 6
     steps: [{test: ./experiments/insight ./experiments/result, tier: full}]
   - name: large-samples/studies
     about: every planted bug in its own scenario, and a copy of every study
@@ -564,7 +564,7 @@ checks:
     level: soak
     minutes: 8
     steps:
-      # Other seeds can reach the known bugs of these releases.
+      # The seeds are fixed, since others might reach the bugs of etcd 3.7.5 in docs/bugs-found.md.
       - sh: go run ./cmd/lightcone hunt experiments/harnesses/systems/etcd-programs/upgrade.yaml --runs 100 --out out/etcd-upgrade
   - name: etcd-raft
     about: simtest.Hunt finds the stale ReadIndex of etcd's Raft library 3.1.0, and confirms that 3.2.0 has fixed it
