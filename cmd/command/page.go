@@ -130,8 +130,9 @@ func (c *command) pageFiles(p paging) ([]result.File, error) {
 		defer fmt.Fprint(c.err, "\r\x1b[K")
 	}
 	files, err := s.Files()
-	if err != nil && s.Source == "." && s.Compiled == "" {
-		err = fmt.Errorf("%w\nlightcone: keep a release archive's folders page and source next to the program, or %s", err, nameTheSource)
+	lacksSource := s.Source == "." && s.Compiled == "" && len(s.Own) == 0 // own protocols are compiled in their module
+	if err != nil && lacksSource {
+		err = fmt.Errorf("%w\nlightcone: keep the release archive's page/ and source/ next to the program, or %s", err, nameTheSource)
 	}
 	return files, err
 }

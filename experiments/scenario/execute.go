@@ -112,6 +112,7 @@ func (o *Outcome) analyse(a *Analysis, v sim.View) error {
 	}
 	for _, m := range r.Measures {
 		i := slices.IndexFunc(o.Measures, func(have declare.Measure) bool { return have.Name == m.Name })
+		// A verdict rests on the value that the study saw, so that value must stay.
 		onlyAddsExpected := i >= 0 && len(r.Verdicts) == 0 && isSameEstimate(o.Measures[i], m)
 		if !onlyAddsExpected {
 			o.studied = append(o.studied, m.Name)

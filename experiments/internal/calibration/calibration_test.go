@@ -285,7 +285,8 @@ func TestClaimsHoldAtTheirLevel(t *testing.T) {
 	allowedRefutations := 2
 	if hasNewSeeds() {
 		allowed = mostByChance(sweeps, 1-runs.Confidence)
-		allowedRefutations = mostByChance(sweeps, 0.001)
+		const falseDisagreement = 0.001 // the rate that the manual states for expect
+		allowedRefutations = mostByChance(sweeps, falseDisagreement)
 	}
 	for _, c := range cells(t) {
 		if !tier.IsFull() && !slices.Contains(sample, c.name) {
