@@ -110,7 +110,6 @@ func (b *builder) arguments(binary, overlay string) ([]string, error) {
 	switch {
 	case b.Debug:
 		compiler = "-N -l"
-	case b.Kind == Worker: // it keeps its symbols, for profilers
 	case b.Kind == Lockstep:
 		compiler = "-dwarf=false"
 		linker += " -s"
