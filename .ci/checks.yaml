@@ -61,9 +61,7 @@ checks:
     steps:
       - sh: files=$(gofmt -l . || true); [ -z "$files" ] || { echo "run gofmt on $files"; exit 1; }
       - sh: .ci/vet .
-      - sh: go vet -tags norafts,noviewer ./cmd/engines/... ./experiments/page
-        # The web page is built with -trimpath too, so all WebAssembly shares one compiled standard library.
-        env: &wasm PATH="$PATH:$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$(go env GOFLAGS) -trimpath"
+      - {test: ./experiments/site, tier: full, run: EnginesPassVet}
       - sh: go build -o bin/detvet ./cmd/detvet && go vet -vettool=bin/detvet ./sim ./internal/untimed ./models/... ./protocols/...
           ./sim/{abstract,amount,brief,check,explore,measure,notation,property,rerun,shrink,spell,trace}
   - name: lint
@@ -140,7 +138,11 @@ checks:
         run: &pinned Golden Digest Bits
         env: GODEBUG=cpu.fma=off
       - {test: *digests, run: *pinned, flags: -short -exec qemu-aarch64, env: &arm64 CGO_ENABLED=0 GOARCH=arm64}
-      - {test: *digests, run: *pinned, flags: -short, env: *wasm}
+      - test: *digests
+        run: *pinned
+        flags: -short
+        # The web page is built with -trimpath too, so all WebAssembly shares one compiled standard library.
+        env: &wasm PATH="$PATH:$(go env GOROOT)/lib/wasm" GOOS=js GOARCH=wasm GOFLAGS="$(go env GOFLAGS) -trimpath"
       - {test: ./cmd, tier: full, run: AProgramForAPage}
 
   # The samples that .ci/run adds to test, check, lint and api/latest.

@@ -20,6 +20,9 @@ import (
 // builtInEngines names the programs in cmd/engines.
 var builtInEngines = []string{"raft", "protocols", "services", "classics", "etcd"}
 
+// builtInTags are the build tags of those programs.
+const builtInTags = "norafts,noviewer"
+
 // engines compiles the built-in engines, and an engine for program if it is not empty. The engines are compressed here
 // and decompressed by the page, so that they are small whichever web server sends them.
 func engines(source, program string, progress func(done, all int)) ([]result.File, error) {
@@ -37,7 +40,7 @@ func engines(source, program string, progress func(done, all int)) ([]result.Fil
 		dir, builds = ".", [][]string{{"own", "-tags", "noviewer", "-overlay", overlay, program}}
 	}
 	for _, name := range builtInEngines {
-		builds = append(builds, []string{name, "-tags", "norafts,noviewer", "lightcone/cmd/engines/" + name})
+		builds = append(builds, []string{name, "-tags", builtInTags, "lightcone/cmd/engines/" + name})
 	}
 	root, err := goIn(dir, "env", "GOROOT")
 	if err != nil {
@@ -74,11 +77,17 @@ var rare = []string{"compress", "crypto", "encoding/csv", "encoding/json", "net"
 	"lightcone/experiments", "lightcone/models/fault", "lightcone/models/reliability", "lightcone/models/sheet",
 	"lightcone/internal/caveats", "lightcone/internal/prose", "lightcone/internal/search", "lightcone/internal/timeline"}
 
-func compile(dir, out string, args []string) ([]byte, error) {
-	build := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", out}
+// compilerFlags returns the flags of the go command with which every engine is compiled.
+func compilerFlags() []string {
+	flags := []string{"-trimpath", "-buildvcs=false"}
 	for _, path := range rare {
-		build = append(build, "-gcflags="+path+"/...=-l")
+		flags = append(flags, "-gcflags="+path+"/...=-l")
 	}
+	return flags
+}
+
+func compile(dir, out string, args []string) ([]byte, error) {
+	build := append([]string{"build", "-ldflags=-s -w", "-o", out}, compilerFlags()...)
 	if _, err := goIn(dir, append(build, args...)...); err != nil {
 		return nil, err
 	}
