@@ -31,6 +31,7 @@ func PackageChange(name string) (*Change, error) {
 		isNested:  map[string]bool{},
 		parts:     map[part]bool{},
 		structs:   map[part]bool{},
+		notCopied: map[ast.Expr]bool{},
 	}
 	// A reference may be stored below the code that writes through it.
 	for known := -1; known < len(s.refers)+len(s.parts) && s.change == nil; {
@@ -63,6 +64,7 @@ type sharing struct {
 	isNested  map[string]bool   // the elements of this package variable are references too
 	parts     map[part]bool     // the fields that are references
 	structs   map[part]bool     // the fields that have fields of their own
+	notCopied map[ast.Expr]bool // the expressions that are only assigned to, or of which a field is selected
 	change    *Change
 }
 
@@ -74,9 +76,11 @@ func (s *sharing) visit(n ast.Node) bool {
 		}
 	case *ast.AssignStmt:
 		for i, value := range n.Rhs {
+			s.report(s.reached(refilled(value)), n)
 			s.store(n.Lhs[i], value)
 		}
 		for _, target := range n.Lhs {
+			s.notCopied[target] = true
 			s.report(s.owner(target), n)
 		}
 	case *ast.IncDecStmt:
@@ -97,12 +101,13 @@ func (s *sharing) visit(n ast.Node) bool {
 	case *ast.CallExpr:
 		s.call(n)
 	case *ast.SelectorExpr:
-		if s.selectsLeaf(n) {
-			return false
+		s.notCopied[n.X] = true
+		if variable := s.owner(n); s.structs[part{variable, n.Sel.Name}] && !s.notCopied[n] {
+			s.shareParts(variable)
 		}
-		s.shareParts(s.owner(n))
 	case *ast.Ident:
-		if n.Obj != nil && n.Obj.Pos() != n.Pos() { // a use, not the declaration
+		isUse := n.Obj != nil && n.Obj.Pos() != n.Pos()
+		if isUse && !s.notCopied[n] {
 			s.shareParts(s.owner(n))
 		}
 	}
@@ -160,20 +165,6 @@ func (s *sharing) shareParts(variable string) {
 	}
 }
 
-// selectsLeaf reports whether an expression such as v.a.b selects a field that is not known to be a struct.
-func (s *sharing) selectsLeaf(e *ast.SelectorExpr) bool {
-	for root := e.X; ; {
-		switch x := root.(type) {
-		case *ast.SelectorExpr:
-			root = x.X
-		case *ast.Ident:
-			return !s.structs[part{x.Name, e.Sel.Name}]
-		default:
-			return false
-		}
-	}
-}
-
 // initialize records the memory that copies of a package variable would share, such as that of a map.
 func (s *sharing) initialize(h holder, value ast.Expr, variable string) {
 	t := typeOf(value)
@@ -202,6 +193,26 @@ func (s *sharing) initialize(h holder, value ast.Expr, variable string) {
 			}
 		}
 	}
+}
+
+// refilled returns the slice x that append(x[:0], ...) overwrites, or nil for any other value. A longer prefix does not
+// count, since append copies a slice that is full.
+func refilled(value ast.Expr) ast.Expr {
+	call, ok := value.(*ast.CallExpr)
+	if !ok {
+		return nil
+	}
+	if name, _ := callee(call); name != "append" || call.Args == nil {
+		return nil
+	}
+	prefix, ok := call.Args[0].(*ast.SliceExpr)
+	if !ok || prefix.Slice3 {
+		return nil
+	}
+	if length, ok := prefix.High.(*ast.BasicLit); !ok || length.Value != "0" {
+		return nil
+	}
+	return prefix.X
 }
 
 // typeOf returns the type of a value as far as its syntax shows it, or nil.
@@ -316,11 +327,6 @@ func (s *sharing) call(call *ast.CallExpr) {
 		if f, ok := declaration.(*ast.FuncDecl); ok && f.Name.Name == name && (f.Recv == nil) == (receiver == nil) {
 			isOwn = true
 			s.pass(f, receiver, call.Args)
-		}
-	}
-	if name == "append" && call.Args != nil {
-		if prefix, ok := call.Args[0].(*ast.SliceExpr); ok && prefix.High != nil && !prefix.Slice3 {
-			s.report(s.reached(prefix), call) // it overwrites the elements after the prefix
 		}
 	}
 	isAtomic := func(i *ast.ImportSpec) bool { return i.Path.Value == `"sync/atomic"` }

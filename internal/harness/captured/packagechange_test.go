@@ -45,6 +45,7 @@ func TestChangesOfPackageVariablesAreFound(t *testing.T) {
 		`var v = T{log: []int{0}}; func (s *S) f() { s.log = append(v.log[:0], 1) }; func (s *S) g() { s.log[0] = 1 }`,
 		`var v = T{log: []int{0}}; func (s *S) f() { p := &v; s.t = *p }; func (s *S) g() { s.t.log[0] = 1 }`,
 		`var v = T{log: []int{0}}; func (t T) g() { t.log[0] = 1 }; func f() { v.g() }`,
+		`var v = []int{0}; func (s *S) f() { s.log = v }; func (s *S) g() { s.log = append(s.log[:0], 1) }`,
 		`var v sync.Map; func f() { v.Store(1, 2) }`,
 		`var v int64; func f() { atomic.AddInt64(&v, 1) }`,
 		`var v = make(chan int, 1); func f() { v <- 1 }`,
@@ -73,6 +74,9 @@ func TestUnchangedPackageVariablesAreAllowed(t *testing.T) {
 		`var v T; func init() { v.log = []int{0} }; func (s *S) f() { s.term = v.term; s.log[0] = 1 }`,
 		`var v = T{in: U{log: []int{0}}}; func (s *S) f() { s.log = slices.Clone(v.in.log) }; func (s *S) g() { s.log[0] = 1 }`,
 		`var v = []int{0}; func (s *S) f() { s.log = append(v[:0:0], v...); s.log[0] = 1 }`,
+		`var v = T{log: []Entry{{}}}; func (s *S) f() { s.term = v.log[0].Term; s.log[0] = Entry{} }`,
+		`var v T; func init() { v = T{log: []int{0}} }; func (s *S) g() { s.log[0] = 1 }`,
+		`var v = []int{0}; func (s *S) f() { s.log = append(v[:1], 2) }`,
 		`var v sim.Time; func f() sim.Time { return v.Add(1) }`,
 		`var _ sim.Process = &S{}; func f() { _ = 1 }`,
 	} {
