@@ -206,7 +206,7 @@ func TestMissingMeasure(t *testing.T) {
 	task.Run = func(j batch.Job) ([]byte, error) { runs.Add(1); return run(j) }
 	_, err := batch.Run(context.Background(), t.TempDir(), task, batch.Options{Workers: 2})
 	require.ErrorContains(t, err, `--metric pings per ruond: $.metrics[0]: got "pings per ruond", which no run measures, want one of rounds, pings per round; nearest is pings per round`)
-	require.LessOrEqual(t, runs.Load(), int64(2), "one for each worker, and all but one of them wait")
+	require.LessOrEqual(t, runs.Load(), int64(4), "for each worker, one buffered result and one run in flight")
 }
 
 func TestAMetricMayBeMissingAtTheFirstPoint(t *testing.T) {
