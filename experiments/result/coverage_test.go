@@ -86,7 +86,9 @@ func TestIntervalsWithinARunCover(t *testing.T) {
 // run is far too short for its own interval.
 func TestIntervalsOverASweepCover(t *testing.T) {
 	trials := tier.Size(100, 400, 2000) // the full tier has so many counts that a small sample would fail by chance
-	loads, lengths, seeds := []float64{0.6}, []float64{4}, []int{100}
+	loads := []float64{0.6}
+	lengths := []float64{4}
+	seeds := []int{100}
 	if tier.IsFull() {
 		loads = []float64{0.6, 0.9, 0.95}
 		lengths = []float64{3, 30}
