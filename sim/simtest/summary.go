@@ -1,0 +1,99 @@
+package simtest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lightcone/internal/harness"
+	"lightcone/internal/search"
+	"lightcone/internal/timeline"
+	"lightcone/sim"
+)
+
+// explain completes the summary of a failure, and stores it as text.
+func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary) error {
+	if f.IsSaved { // minimizing has confirmed any other run
+		if err := s.search().Confirm(ctx, f.Run); err != nil && !errors.Is(err, ctx.Err()) {
+			return err
+		}
+	}
+	summary.Failure = cmp.Or(summary.Failure, attemptOf(f.Run.Outcome).failure())
+	best := attemptOf(f.Best.Outcome)
+	if best.headline() != attemptOf(f.Run.Outcome).headline() { // the steps are those of the minimized run
+		summary.Failure += "\nonce minimized: " + best.headline()
+	}
+	summary.Failure += settingsLine(best) + "\n" + s.timeline(f)
+	if s.request.Verbose {
+		summary.Minimized = f.particulars()
+	}
+	summary.Evidence = timeline.Wrap(summary.Evidence)
+	summary.Details = timeline.Wrap(summary.Details)
+	summary.Next = slices.Concat([]string{f.Rate, s.otherSeedLine(f)}, s.saveLog(f.Best), summary.Next)
+	f.Summary = harness.Report(summary)
+	return nil
+}
+
+// particulars returns the lines that a summary does without: the work of minimizing, and the end of the minimized run.
+func (f *finding) particulars() string {
+	res := attemptOf(f.Best.Outcome).res
+	text := fmt.Sprintf("event %d, virtual time %v, digest %016x\n", res.Records, res.Now, res.Digest)
+	if r := f.Reduction(); !f.IsSaved && r.Before != (search.Size{}) {
+		return r.String() + text
+	}
+	return text
+}
+
+// otherSeedLine says why a summary is not about the first seed that has failed. It returns "" if it is.
+func (s *swarm) otherSeedLine(f *finding) string {
+	if f.Bug == nil {
+		return ""
+	}
+	first := s.driver.Triage.Failures()[0].Seed
+	if first == f.Seed {
+		return ""
+	}
+	why := cmp.Or(f.whyChosen, "it is more typical of the failures")
+	if !slices.Contains(f.Bug.Seeds(), first) {
+		why = "safety failures come first"
+	}
+	return fmt.Sprintf("seed %d failed first; seed %d is shown because %s", first, f.Seed, why)
+}
+
+// timeline tells the minimized run of a finding.
+func (s *swarm) timeline(f *finding) string {
+	failed := f.Best
+	a := attemptOf(failed.Outcome)
+	watcher := timeline.NewWatcher(a.res.Records - min(a.res.Records, timelineEvents))
+	recorded, err := s.record(failed, timelineEvents, watch{observers: []sim.Observer{watcher}, properties: []sim.Property{watcher.Property()}})
+	if err != nil {
+		return "" // the line about the diagram has the error
+	}
+	run := timeline.Run{
+		Trace:     recorded,
+		Watcher:   watcher,
+		Faults:    a.faults,
+		Minimized: f.IsSaved || f.IsFinished,
+		Failure:   a.headline(),
+		Panicked:  a.res.Verdict == sim.Panicked,
+		Stalled:   a.res.Verdict == sim.Liveness,
+		End:       a.res.Now,
+	}
+	for _, m := range a.messageFaults {
+		run.MessageFaults = append(run.MessageFaults, m.Name)
+	}
+	if a.res.Verdict >= sim.Violation {
+		run.Last = a.res.Records
+	}
+	run.More = conditionLines(failed)
+	if f.reordered && run.Last > 0 { // the last ones before a liveness failure are long after its cause
+		run.More = append(run.More, run.Overtakings()...)
+	}
+	return strings.Join(run.Lines(), "\n")
+}
+
+// timelineEvents is the number of events before a failure that its timeline covers.
+const timelineEvents = 200_000
