@@ -25,6 +25,7 @@ releases:
   - commit: 946f2b96
     moved: [experiments, experiments/availability-raft, experiments/detectors, models/fault]
   - commit: c5f72838
+  - commit: 890c4089
 
 # These are accepted for every release.
 accepted:
@@ -33,38 +34,4 @@ accepted:
 
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
-added:
-  - experiments/classics.Classic.Starter
-  - experiments/document.DriftLaw.ByNode
-  - experiments/document.Formula.Scale
-  - experiments/document.Synonyms
-  - experiments/hunt.Timeline
-  - experiments/report.Section.Beside
-  - experiments/report.Section.Folded
-  - experiments/result.OfAvailability
-  - experiments/result.Tallies
-  - experiments/runs.Compared.Reason
-  - experiments/runs.Difference.Reason
-  - experiments/runs.Estimate.Reason
-  - experiments/runs.Reason
-  - experiments/runs.ReasonFewEvents
-  - experiments/runs.ReasonFewRuns
-  - experiments/runs.ReasonFewSamples
-  - experiments/runs.ReasonLightTail
-  - experiments/runs.ReasonLowerBounds
-  - experiments/runs.ReasonMissingValues
-  - experiments/runs.ReasonNoEvent
-  - experiments/runs.ReasonShortRuns
-  - experiments/runs.SummaryEstimate.Reason
-  - experiments/site.Step.Show
-  - experiments/studies.Report.Labels
-  - experiments/sweep.Comparison
-  - experiments/sweep.Difference.Reason
-  - experiments/sweep.From
-  - experiments/sweep.Summary.Comparison
-  - experiments/sweep.Summary.Derived
-  - experiments/sweep.Summary.Setup
-  - experiments/sweep.Sweep.Derived
-  - protocols/meter.ReadsName
-  - protocols/meter.Seen.ReadsAndWrites
-  - protocols/meter.WritesName
+added: []

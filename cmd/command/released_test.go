@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,7 +50,9 @@ func TestReleasedFilesOpen(t *testing.T) {
 
 			code, out, errs = lightcone(t, "sweep", "half.yaml", "--out", "half")
 			require.Zero(t, code, "%s%s", out, errs)
-			require.Contains(t, errs, "its runs are repeated")
+			if filepath.Base(dir) != "0.8.0" { // no metric has been corrected since, so its journal is resumed
+				require.Contains(t, errs, "its runs are repeated")
+			}
 			code, anew, _ := lightcone(t, "sweep", "half.yaml", "--out", "anew")
 			require.Zero(t, code)
 			require.Equal(t, strings.ReplaceAll(anew, "open: anew", "open: half"), out)
@@ -65,7 +68,7 @@ func inRelease(t *testing.T, version string) {
 }
 
 func TestReleasedExploreReproReplays(t *testing.T) {
-	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
+	for _, version := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "explored.json")
@@ -77,7 +80,7 @@ func TestReleasedExploreReproReplays(t *testing.T) {
 }
 
 func TestReleasedUntimedReproReplays(t *testing.T) {
-	for _, version := range []string{"0.6.0", "0.7.0"} {
+	for _, version := range []string{"0.6.0", "0.7.0", "0.8.0"} {
 		t.Run(version, func(t *testing.T) {
 			inRelease(t, version)
 			code, out, errs := lightcone(t, "replay", "untimed.json")
@@ -193,4 +196,76 @@ func TestOldAndCorrectedValuesAreNeverMixedSilently(t *testing.T) {
 	succeeds("run parts --shard 0/2")
 	require.Contains(t, succeeds("merge parts --out mixed"), "An earlier version made 3 of 6 runs")
 	require.Contains(t, compares("mixed new"), "An earlier version made 3 of the runs in mixed")
+}
+
+func TestReleasedReproWithShortFormsReplays(t *testing.T) {
+	inRelease(t, "0.8.0")
+	code, out, errs := lightcone(t, "replay", "short/repro.json")
+	require.Equal(t, exitFailed, code, "%s%s", out, errs)
+	require.Contains(t, out, "violation: leader completeness")
+	require.Contains(t, out, "the digest matches the recorded one")
+}
+
+func TestReleasedHuntWithShortFormsMerges(t *testing.T) {
+	inRelease(t, "0.8.0")
+	require.Contains(t, passes(t, "merge short/hunt"), "seeds 1..2  2 pass")
+}
+
+// notePattern matches a labeled paragraph of the output, with its continuation lines.
+var notePattern = regexp.MustCompile(`(?m)^(damage|warning|note|derived): .*(\n  .*)*`)
+
+// requireReleasedNotes requires that out has the same notes, with the same labels and order, as a release's output in a file.
+func requireReleasedNotes(t *testing.T, file, out string) {
+	t.Helper()
+	released, err := os.ReadFile(file)
+	require.NoError(t, err)
+	want := notePattern.FindAllString(string(released), -1)
+	require.NotEmpty(t, want)
+	require.Equal(t, want, notePattern.FindAllString(out, -1))
+}
+
+// The files in 0.8.0/printed hold the output of that version for the same commands.
+func TestReleasedSweepsPrintTheirNotesAsBefore(t *testing.T) {
+	const short = "sweep quorum --network wan --duration 8s --crash 1 --vary params.read=1,2 --seeds 2 --metric availability"
+	for name, command := range map[string]string{
+		"short-sweep":         short + " --out short/swept",
+		"notes-sweep":         "sweep notes/notes.yaml --out notes/swept",
+		"notes-sweep-verbose": "sweep notes/notes.yaml --out notes/swept --verbose",
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRelease(t, "0.8.0")
+			out := passes(t, command)
+			require.Contains(t, out, "version 0.8.0 wrote these results")
+			requireReleasedNotes(t, "printed/"+name+".txt", out)
+		})
+	}
+}
+
+func TestReleasedComparisonOfProtocolsPrintsAsBefore(t *testing.T) {
+	inRelease(t, "0.8.0")
+	args := strings.Fields("compare primary-backup raft --duration 4s --crash leader@2s+1s --seeds 2 --out short/compared")
+	code, out, errs := lightcone(t, append(args, "--metric", "messages per operation")...)
+	require.Zero(t, code, "%s%s", out, errs)
+	require.Contains(t, out, "version 0.8.0 wrote these results")
+	require.Regexp(t, `messages per operation +13 \(6\.2\.\.29\) +7\.9 \(3\.1\.\.20\)`, out)
+	require.Contains(t, out, "are higher with primary-backup than with raft")
+	requireReleasedNotes(t, "printed/comparison.txt", out)
+}
+
+func TestReleasedRunsReplayWithTheirNotes(t *testing.T) {
+	for _, name := range []string{"damage", "saturated", "dead"} {
+		t.Run(name, func(t *testing.T) {
+			inRelease(t, "0.8.0")
+			out := passes(t, "replay notes/"+name+"/repro.json")
+			require.Contains(t, out, "the digest matches the recorded one")
+			requireReleasedNotes(t, "printed/"+name+".txt", out)
+		})
+	}
+}
+
+func TestReleasedResultsCanBeCompared(t *testing.T) {
+	inRelease(t, "0.8.0")
+	for _, dir := range []string{"short/swept", "short/compared", "notes/swept", "notes/damage", "notes/saturated", "notes/dead"} {
+		require.Contains(t, passes(t, "compare "+dir+" "+dir), "Version 0.8.0 wrote "+dir)
+	}
 }

@@ -34,7 +34,7 @@ spec:
       restartPolicy: OnFailure
       containers:
         - name: part
-          image: lightcone:0.8.0
+          image: lightcone:0.9.0
           command: [lightcone]
           args: [run, /sweep, --shard, $(JOB_COMPLETION_INDEX)/$(PARTS), --workers, "2"]
           env:
@@ -67,7 +67,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: merge
-          image: lightcone:0.8.0
+          image: lightcone:0.9.0
           command: [lightcone]
           args: [merge, /sweep, --out, /sweep/results]
           volumeMounts:

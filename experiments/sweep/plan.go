@@ -79,7 +79,7 @@ func isPlan(name string, root *document.Value) error {
 		v := root.Get(key)
 		return v != nil && v.Shape == document.Text && v.Raw == want
 	}
-	releases := []string{scenario.Keyed, "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", scenario.Version}
+	releases := []string{scenario.Keyed, "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", scenario.Version}
 	switch {
 	case !is("format", planFormat):
 		return fmt.Errorf("experiments: %s is not a sweep's plan, want a file written by lightcone plan", name)

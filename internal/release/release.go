@@ -2,4 +2,4 @@
 package release
 
 // Version is the version of lightcone.
-const Version = "0.8.0"
+const Version = "0.9.0"

@@ -3,6 +3,7 @@ package simtest
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -41,18 +42,25 @@ func huntDepositors(isFixed bool, r harness.Request) string {
 }
 
 func TestFilesOfAReleasedHuntStillWork(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/0.6.0")))
-	harness.MovePackage(t, dir)
-
-	repro := harness.Request{Repro: "repro.json"}
-	require.Regexp(t, `(?s)^still failing.*exact run.*applied twice`, huntDepositors(false, repro))
-	require.Empty(t, huntDepositors(true, repro))
-
-	require.Regexp(t, `(?s)^kept case.*applied twice`, huntDepositors(false, harness.Request{}))
-	require.Empty(t, huntDepositors(true, harness.Request{}))
-
-	list, err := known.Read("known.txt")
+	versions, err := filepath.Glob("testdata/released/*")
 	require.NoError(t, err)
-	require.Empty(t, huntDepositors(false, harness.Request{Known: list}))
+	require.NotEmpty(t, versions)
+	for _, released := range versions {
+		t.Run(filepath.Base(released), func(t *testing.T) {
+			dir := t.TempDir()
+			require.NoError(t, os.CopyFS(dir, os.DirFS(released)))
+			harness.MovePackage(t, dir)
+
+			repro := harness.Request{Repro: "repro.json"}
+			require.Regexp(t, `(?s)^still failing.*exact run.*applied twice`, huntDepositors(false, repro))
+			require.Empty(t, huntDepositors(true, repro))
+
+			require.Regexp(t, `(?s)^kept case.*applied twice`, huntDepositors(false, harness.Request{}))
+			require.Empty(t, huntDepositors(true, harness.Request{}))
+
+			list, err := known.Read("known.txt")
+			require.NoError(t, err)
+			require.Empty(t, huntDepositors(false, harness.Request{Known: list}))
+		})
+	}
 }

@@ -1,0 +1,6 @@
+protocol: quorum
+nodes: 3
+duration: 1m
+network: lan
+timers: auto
+clients: 3
