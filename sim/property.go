@@ -44,6 +44,11 @@ type Property struct {
 	// flight. It changes no run and no verdict, but simtest.Tolerates reports the property under liveness.
 	Liveness bool
 
+	// Sampled lets simtest.Hunt skip most checks late in a long run, for a property that reads a whole log. The seed decides
+	// which checks are skipped. The last state is checked, unless a property with Ends stops the run, but a brief violation
+	// may be missed. A check that needs to see every step, such as one that uses View.Touched, must not set Sampled.
+	Sampled bool
+
 	joint  joint
 	memory memorySource
 }

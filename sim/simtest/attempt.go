@@ -40,7 +40,6 @@ type attempt struct {
 	lasting   []sim.Action        // the faults that have not ended with the others
 	seen      adversary.Faults    // see adversary.Guard.Seen
 	told      *hunted.Run         // what the ready-made properties have told the hunt
-	thinned   []string            // a caveat for each property that was not checked after every step
 	settings  []adversary.Setting // all that the run has asked for
 	activity  *activity           // nil in most runs
 	process   reflect.Type        // of n0; nil if that is down

@@ -35,6 +35,9 @@ const DefaultHuntEvents = 16_000_000
 // The runs have the seeds 1, 2 and so on, or those of another range if cfg.Seed is not 0. Hunt injects no fault after
 // cfg.Until, unless that is 0. A few runs last that long or, without it, twice as long as the longest timer, but for at
 // most a million events. One run in 16, and every run that fails, is in strict mode.
+//
+// Hunt checks every property after every step, unless the property sets Sampled. The long runs get half of the time until go
+// test -timeout. If only they are cut short, the hunt passes and says so.
 func Hunt(t testing.TB, cfg sim.Config, o HuntOptions) {
 	t.Helper()
 	runHunt(t, cfg, o, harness.SimtestHunt.Read(t))
@@ -68,6 +71,7 @@ func runHunt(t testing.TB, cfg sim.Config, o HuntOptions, r harness.Request) {
 	if err == nil {
 		h.id = id
 		defer h.hazards.log(t)
+		defer h.logSlowProperties()
 		defer h.logDropped()
 		err = h.run()
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
-	"sync"
 	"time"
 
 	"lightcone/internal/adversary"
@@ -27,13 +26,12 @@ type hunter struct {
 	scheduled sim.Time    // when the last action of a sim.Schedule in cfg.Faults is due
 	storm     *sim.Result // a run without faults whose messages keep multiplying, or nil
 
-	// failedSeeds has the seeds whose long runs have failed, since a rerun must not skip the check that saw the failure.
-	failedSeeds sync.Map
-	clock       func() time.Duration // times the checks
+	checkTimes *checkTimes
 }
 
 func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
-	h := &hunter{cfg: cfg, model: o.model(), patience: adversary.Patience{Usual: o.Settle}, clock: realTime}
+	h := &hunter{cfg: cfg, model: o.model(), patience: adversary.Patience{Usual: o.Settle}}
+	h.checkTimes = newCheckTimes(cfg.Properties)
 	h.model.Servers = cfg.Servers
 	h.cfg.Observers = nil
 	for _, observer := range cfg.Observers {
@@ -54,9 +52,7 @@ func newHunter(cfg sim.Config, o HuntOptions) (*hunter, error) {
 	h.storm = h.profile.Storm(cfg)
 	h.scheduled = adversary.LastScheduled(cfg)
 	if o.Settle == 0 {
-		thin := h.newThinning(mostHuntEvents) // the run is long if a liveness property never holds
-		thin.isSettling = true
-		cfg.Properties = thin.apply(cfg.Properties, cfg.Seed)
+		cfg.Properties = forPilot(cfg.Properties)
 		h.patience = h.profile.Patience(cfg)
 	}
 	return h, nil
@@ -150,11 +146,6 @@ func (h *hunter) restore(seed uint64, run *savedRun) (search.Settings, bool) {
 const mostHuntEvents = 2_000_000
 
 func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
-	if w.mayThin && !t.Edited && t.Settings.(*styled).Events > thinnedRun {
-		if _, hasFailed := h.failedSeeds.Load(t.Seed); !hasFailed {
-			return h.runThinned(t, w)
-		}
-	}
 	a, err := h.run(t, w)
 	if err != nil {
 		return nil, err
@@ -165,22 +156,6 @@ func (h *hunter) execute(t search.Trial, w watch) (*attempt, error) {
 		a.invalid = h.lacksNeededAction(t, a, watch{strict: w.strict, observers: w.probes})
 	}
 	return a, nil
-}
-
-// runThinned makes a long run of a search. The result has a failure only if no check was skipped before it.
-func (h *hunter) runThinned(t search.Trial, w watch) (*attempt, error) {
-	w.thin = h.newThinning(t.Settings.(*styled).ExpectedEvents())
-	for {
-		a, err := h.run(t, w)
-		if err != nil || !a.failed() {
-			return a, err
-		}
-		if a.thinned == nil {
-			h.failedSeeds.Store(t.Seed, longFailure{isSlow: w.thin.isSlow()})
-			return a, nil
-		}
-		w.thin = w.thin.forRerun(a.res)
-	}
 }
 
 // run makes the run of a trial.
@@ -211,10 +186,10 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 		a.activity = newActivity()
 		cfg.Observers = append(cfg.Observers, a.activity)
 	}
-	thin := cmp.Or(w.thin, &thinning{})
-	if w.thin != nil {
-		cfg.Properties = thin.apply(cfg.Properties, t.Seed)
+	if style.ExpectedEvents() > denseSteps {
+		cfg.Properties = h.checkTimes.timed(cfg.Properties)
 	}
+	cfg.Properties = withSampling(cfg.Properties)
 	if w.properties != nil {
 		cfg.Properties = slices.Concat(w.properties, cfg.Properties)
 	}
@@ -242,12 +217,9 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	liveness.StopsStorms = (h.profile.CountsTicks || h.model.TimeScale > 0) && h.cfg.Limits.Events == 0
 	patience := cmp.Or(adversary.Patience{Usual: style.settle}, h.patience)
 	patience.Notice = h.profile.Notice()
-	thin.isSettling = true
 	liveness.Settle(world, patience)
 	events := world.View().Events()
-	a.thinned = thin.caveats()
-	if a.thinned != nil || a.told.WantsLastCheck {
-		thin.isOver = true
+	if a.told.WantsLastCheck {
 		a.told.IsLastCheck = true
 		adversary.Check(world)
 	}
@@ -265,7 +237,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	a.process = reflect.TypeOf(world.View().Process(0))
 	world.Close()
 	a.res = world.Result()
-	a.res.Events = events                                  // the budget must not depend on whether this machine needed a last check
+	a.res.Events = events                                  // the last check is no step of the protocol
 	if liveness.Stormed && a.res.Verdict == sim.Liveness { // the properties might still have held
 		a.res.Verdict = sim.LimitReached
 		a.res.Err = errStorm
@@ -275,6 +247,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	a.refused = guard.Refused
 	a.endedBy = endingProperty(cfg.Properties, a.res)
 	a.unchecked = liveness.Unchecked(a.res)
+	a.warnings = samplingWarnings(a.res, a.told)
 	return a, nil
 }
 

@@ -28,15 +28,13 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	var best *search.Minimized
 	for _, failure := range failures[:min(len(failures), mostMinimized)] {
 		f.Seed = failure.Seed
-		limited, cancel := h.affordable(ctx, f.Seed)
-		defer cancel()
-		if err := h.minimize(limited, f); err != nil && !errors.Is(err, limited.Err()) {
+		if err := h.minimize(ctx, f); err != nil && !errors.Is(err, ctx.Err()) {
 			return err
 		}
 		if best == nil || faultsLeft(f.Minimized) < faultsLeft(best) {
 			best = f.Minimized
 		}
-		if faultsLeft(best) <= smallFailure || limited.Err() != nil {
+		if faultsLeft(best) <= smallFailure || ctx.Err() != nil {
 			break
 		}
 	}
@@ -66,8 +64,6 @@ func (h *hunt) measure(ctx context.Context, f *finding) error {
 	}
 	steps := h.cheapFreshSteps(f.Best.Trial, search.DefaultReruns)
 	budget := search.Budget{Runs: math.MaxInt32, Work: search.Work(h.budget / 3)}
-	ctx, cancel := h.affordable(ctx, f.Seed)
-	defer cancel()
 	_, err := h.describing.Measure(ctx, f.Recurrence, f.Best.Outcome.Facts, steps, budget)
 	if errors.Is(err, ctx.Err()) {
 		return nil

@@ -32,7 +32,11 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 	if doubts := h.doubts(); doubts != nil {
 		return fmt.Errorf("undecided: %s\n    %s", strings.Join(doubts, "\n    "), text)
 	}
-	if h.request.Hunt == 0 && !h.request.OneSeed {
+	if cut := h.coverage.cut; len(cut) > 0 {
+		text += "; go test -timeout left no time for " + prose.Count(len(cut), "long run")
+		// Without -v, go test would not show the log of a test that passes.
+		harness.Notify(h.t, fmt.Sprintf("%s, from seed %d on; add -timeout 0 for the whole hunt", text, cut[0]))
+	} else if h.request.Hunt == 0 && !h.request.OneSeed {
 		text += "; --sim.hunt=5m searches for longer"
 	}
 	harness.LogPass(h.t, text, h.extent(tally))

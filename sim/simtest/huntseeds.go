@@ -25,6 +25,9 @@ type hunt struct {
 	hunter *hunter
 	budget uint64 // in events, for the search; the other steps get shares of it
 
+	longTime   *allowance // for the long runs of the search; nil if they have no limit
+	lackedTime bool       // go test -timeout has ended some run of the search
+
 	coverage coverage // of the seeds that were searched
 }
 
@@ -93,7 +96,14 @@ func (h *hunt) searchSeeds(ctx context.Context) error {
 	h.driver.Step("running seeds")
 	searching, cancel := harness.WithinTimeout(ctx, h.t, harness.SearchShare)
 	defer cancel()
+	if !h.request.OneSeed { // without its run, the test would show nothing
+		h.longTime = &allowance{left: longRunTime(harness.TimeLeft(h.t), shortOfTime.Load())}
+	}
 	tally, storm, err := h.runSeeds(searching, enoughFailures)
+	h.lackedTime = len(h.coverage.cut) > 0 || errors.Is(searching.Err(), context.DeadlineExceeded)
+	if h.lackedTime {
+		shortOfTime.Store(true)
+	}
 	if err != nil {
 		return err
 	}
@@ -117,9 +127,15 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 		budget = math.MaxUint64
 	}
 	tally = &search.Tally{}
+	var cutWork uint64 // counts toward the budget, so that a slow machine does not go on to seeds that a fast one never runs
 	for tried := range h.tried(ctx) {
 		if errors.Is(tried.Err, errOutOfTime) {
 			h.coverage.unfinished = append(h.coverage.unfinished, tried.Seed)
+			continue
+		}
+		if errors.Is(tried.Err, errShareUsed) {
+			h.coverage.cut = append(h.coverage.cut, tried.Seed)
+			cutWork += h.hunter.styleOf(tried.Seed).ExpectedEvents()
 			continue
 		}
 		if tried.Err != nil {
@@ -141,9 +157,9 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 			return nil, nil, err
 		}
 		if isNew && h.driver.Triage.Failed() == 1 {
-			budget = max(budget, work(tally)+h.budget/2)
+			budget = max(budget, work(tally)+cutWork+h.budget/2)
 		}
-		isSpent := work(tally) >= budget && tally.Runs >= adversary.SeedsForLongRuns
+		isSpent := work(tally)+cutWork >= budget && tally.Runs >= adversary.SeedsForLongRuns
 		hasRate := h.driver.Triage.Failed() >= failures && h.request.WriteKnown == "" // the entries must cover all seeds
 		if isSpent || hasRate {
 			break

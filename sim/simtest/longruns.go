@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"lightcone/internal/search"
@@ -16,9 +18,8 @@ import (
 func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 	return func(yield func(search.Tried) bool) {
 		s := h.search()
-		if h.request.Hunt > 0 && !h.request.OneSeed {
-			const grace = time.Second
-			s.System = timed{h, time.Now().Add(h.request.Hunt + grace)}
+		if h.longTime != nil {
+			s.System = h.newTimed()
 		}
 		seeds := h.seeds()
 		var failed *search.Tried
@@ -37,8 +38,6 @@ func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 		longest := max(h.hunter.longRun(), 2*h.hunter.styleOf(failed.Seed).ExpectedEvents())
 		seeds.Skip = failed.Seed - seeds.First + 1
 		seeds.Omit = func(seed uint64) bool { return h.hunter.styleOf(seed).ExpectedEvents() > longest }
-		ctx, cancel := h.affordable(ctx, failed.Seed)
-		defer cancel()
 		s.Seeds(ctx, seeds)(yield)
 	}
 }
@@ -46,40 +45,92 @@ func (h *hunt) tried(ctx context.Context) iter.Seq[search.Tried] {
 // longRun returns the number of events above which a run counts as long.
 func (h *hunter) longRun() uint64 { return 2 * h.profile.UsualEvents() }
 
-// timed is a system whose long runs end with the time of -sim.hunt. Any other run may be slow because of a bug, and so must
-// reach its verdict.
-type timed struct {
-	*hunt
-	end time.Time
+// isLong reports whether a trial is planned as a long run.
+func (h *hunter) isLong(t search.Trial) bool {
+	return t.Settings.(*styled).ExpectedEvents() > h.longRun()
 }
 
-var errOutOfTime = errors.New("the time of the hunt has ended")
+// timed is a system whose long runs end with the time of -sim.hunt, or once they have used their share of go test -timeout. Any
+// other run may be slow because of a bug, and so must reach its verdict.
+type timed struct {
+	*hunt
+	end time.Time // zero without -sim.hunt
+}
+
+func (h *hunt) newTimed() timed {
+	const grace = time.Second
+	s := timed{hunt: h}
+	if h.request.Hunt > 0 {
+		s.end = time.Now().Add(h.request.Hunt + grace)
+	}
+	return s
+}
+
+// The reasons why a long run has no verdict.
+var (
+	errOutOfTime = errors.New("the time of the hunt has ended")
+	errShareUsed = errors.New("the long runs have used their share of the timeout")
+)
 
 // Run implements search.System.
 func (s timed) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
-	if t.Settings.(*styled).ExpectedEvents() <= s.hunter.longRun() {
+	if !s.hunter.isLong(t) {
 		return s.swarm.Run(ctx, t)
 	}
-	limited, cancel := context.WithDeadlineCause(ctx, s.end, errOutOfTime)
+	deadline := s.longTime.begin()
+	defer s.longTime.end()
+	cause := errShareUsed
+	if !s.end.IsZero() && s.end.Before(deadline) {
+		deadline = s.end
+		cause = errOutOfTime
+	}
+	limited, cancel := context.WithDeadlineCause(ctx, deadline, cause)
 	defer cancel()
-	o, err := s.swarm.Run(limited, t)
+	o, err := s.runWith(t, watch{ctx: ctx, untilFailure: limited})
 	if err != nil && errors.Is(err, limited.Err()) {
 		err = context.Cause(limited)
 	}
 	return o, err
 }
 
-// longFailure is the value of hunter.failedSeeds.
-type longFailure struct {
-	isSlow bool // some check had become slow
+// allowance is an amount of real time, which passes only while some run is using it. It is safe for concurrent use.
+type allowance struct {
+	mu      sync.Mutex
+	left    time.Duration // when running was last 0
+	running int
+	since   time.Time // when running last rose from 0
 }
 
-// affordable returns the context for a step that repeats a failing seed many times. The budgets of those steps count events,
-// and would allow hours if each run takes seconds to check.
-func (h *hunt) affordable(ctx context.Context, seed uint64) (context.Context, func()) {
-	const slowStep = 10 * time.Second
-	if failure, ok := h.hunter.failedSeeds.Load(seed); ok && failure.(longFailure).isSlow {
-		return context.WithTimeout(ctx, max(slowStep, h.request.Hunt))
+// begin adds a run, and returns the time at which that run must stop.
+func (a *allowance) begin() (deadline time.Time) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.running == 0 {
+		a.since = time.Now()
 	}
-	return ctx, func() {}
+	a.running++
+	return a.since.Add(a.left)
+}
+
+// end removes a run.
+func (a *allowance) end() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.running--
+	if a.running == 0 {
+		a.left -= time.Since(a.since)
+	}
+}
+
+// shortOfTime is set once go test -timeout has ended a run of some hunt in this process.
+var shortOfTime atomic.Bool
+
+// longRunTime returns the real time for the long runs of a hunt that begins now: half of the time until go test -timeout. If
+// every slow hunt of a package took half, the fifth would have no time for its short runs. So once one has done that, the
+// later hunts get a tenth.
+func longRunTime(untilTimeout time.Duration, isShortOfTime bool) time.Duration {
+	if isShortOfTime {
+		return untilTimeout / 10
+	}
+	return untilTimeout / 2
 }

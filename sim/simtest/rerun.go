@@ -14,7 +14,7 @@ func (s *swarm) Repeat(ctx context.Context, t search.Trial, first *search.Outcom
 	// Options.Check is called again only if it caused the failure.
 	w := watch{ctx: ctx, strict: a.strict, withoutCheck: a.check == nil}
 	switch {
-	case a.endless, a.thinned != nil:
+	case a.endless:
 		return nil // too slow to repeat
 	case first.Symptom != "":
 		return s.repeat(t, a, times, w)

@@ -65,9 +65,10 @@ type watch struct {
 	probes     []sim.Observer // those of the observers that must also see any control run
 	output     *runLog        // receives what the run writes to Log; may be nil
 
-	ctx     context.Context // ends the run early; may be nil
-	thin    *thinning       // may be nil
-	mayThin bool            // the run is one of many in a search, and its observers may see it twice
+	ctx context.Context // ends the run early; may be nil
+	// untilFailure, if not nil, replaces ctx until the run has failed. The rerun in strict mode must not be cut short by a
+	// limit that lets the test pass.
+	untilFailure context.Context
 
 	withoutOwnObservers bool // leave out Config.Observers
 	withoutCheck        bool // leave out Options.Check
@@ -100,7 +101,11 @@ func (s *swarm) firstSeed() uint64 {
 
 // Run implements search.System.
 func (s *swarm) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
-	w := watch{ctx: ctx}
+	return s.runWith(t, watch{ctx: ctx})
+}
+
+// runWith is Run for a watch that has only contexts.
+func (s *swarm) runWith(t search.Trial, w watch) (*search.Outcome, error) {
 	var log *rerun.Log
 	if !t.Edited && t.Seed == s.firstSeed() { // state that outlives a run may make only the very first run differ
 		log = rerun.NewLog()
@@ -110,7 +115,6 @@ func (s *swarm) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 		w.observers = append(w.observers, s.logger(t.Seed))
 	}
 	w.strict = w.observers != nil // they must not see a run twice
-	w.mayThin = w.observers == nil
 	a, err := s.attempt(t, w)
 	if err != nil {
 		return nil, err
@@ -123,7 +127,11 @@ func (s *swarm) Run(ctx context.Context, t search.Trial) (*search.Outcome, error
 // message or value can make a correct protocol fail.
 func (s *swarm) attempt(t search.Trial, w watch) (*attempt, error) {
 	w.strict = !s.lenient && (w.strict || s.isStrict(t))
-	a, err := s.execute(t, w)
+	first := w
+	if w.untilFailure != nil {
+		first.ctx = w.untilFailure
+	}
+	a, err := s.execute(t, first)
 	if err != nil || s.lenient || w.strict || !a.failed() {
 		return a, err
 	}
@@ -141,7 +149,7 @@ type described struct{ *swarm }
 // Run implements search.System.
 func (d described) Run(ctx context.Context, t search.Trial) (*search.Outcome, error) {
 	facts := search.Facts{}
-	a, err := d.attempt(t, watch{ctx: ctx, mayThin: !d.request.OneSeed, describe: true, observers: []sim.Observer{search.FactObserver(facts)}})
+	a, err := d.attempt(t, watch{ctx: ctx, describe: true, observers: []sim.Observer{search.FactObserver(facts)}})
 	if err != nil {
 		return nil, err
 	}

@@ -2,8 +2,6 @@ package simtest
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -171,64 +169,4 @@ func TestNoLongRunFollowsAFailure(t *testing.T) {
 	require.NoError(t, err)
 	require.Greater(t, tally.Runs, uint64(calmSeed))
 	require.Less(t, h.coverage.longest.Events, h.hunter.styleOf(calmSeed).Events/4)
-}
-
-// pricedCheck is an invariant whose calls advance a fake clock.
-type pricedCheck struct {
-	price          func(events uint64) time.Duration
-	failsFrom      uint64 // 0 means never
-	needsEveryStep bool
-
-	now   time.Duration
-	calls uint64
-}
-
-// run makes the run of calmSeed as a search does.
-func (c *pricedCheck) run(t *testing.T) *attempt {
-	fresh := func() func(sim.View) error {
-		var seen uint64
-		return func(v sim.View) error {
-			events := v.Events()
-			c.calls++
-			c.now += c.price(events)
-			if c.needsEveryStep && events > seen+2 { // the adversary's planning is an event without a check
-				return errors.New("a step is missing")
-			}
-			seen = events
-			if c.failsFrom > 0 && events >= c.failsFrom {
-				return fmt.Errorf("broken at %d", events)
-			}
-			return nil
-		}
-	}
-	h, err := newHunter(rereaders(sim.Property{Name: "priced", Fresh: fresh}), HuntOptions{})
-	require.NoError(t, err)
-	h.clock = func() time.Duration { return c.now }
-	a, err := h.execute(h.trialOf(calmSeed), watch{mayThin: true})
-	require.NoError(t, err)
-	return a
-}
-
-func TestOnlyChecksThatSlowDownAreSkipped(t *testing.T) {
-	growing := func(events uint64) time.Duration { return time.Duration(events) * 10 }
-	constant := &pricedCheck{price: func(uint64) time.Duration { return time.Millisecond }}
-	whole := constant.run(t)
-	require.Empty(t, whole.thinned)
-
-	slow := &pricedCheck{price: growing}
-	a := slow.run(t)
-	require.Contains(t, fmt.Sprint(a.thinned), "not checked after every step")
-	require.Less(t, slow.calls, constant.calls/2)
-	require.Equal(t, whole.res.Digest, a.res.Digest)
-	require.Equal(t, whole.res.Events, a.res.Events)
-
-	for _, from := range []uint64{20_000, whole.res.Events} {
-		a = (&pricedCheck{price: growing, failsFrom: from}).run(t)
-		require.Equal(t, fmt.Sprint("broken at ", from), a.headline())
-	}
-
-	a = (&pricedCheck{price: growing, needsEveryStep: true}).run(t)
-	require.False(t, a.failed(), "skipping must not cause a failure")
-	require.Contains(t, fmt.Sprint(a.thinned), "checked only the start")
-	require.Equal(t, whole.res.Digest, a.res.Digest)
 }

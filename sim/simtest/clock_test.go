@@ -1,0 +1,114 @@
+package simtest
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// searchFolders hold the code that takes a hunt from its seeds to its summary. Their subfolders count too.
+var searchFolders = []string{
+	"internal/adversary",
+	"internal/harness",
+	"internal/hunted",
+	"internal/progress",
+	"internal/search",
+	"internal/timeline",
+	"sim/property",
+	"sim/rerun",
+	"sim/shrink",
+	"sim/simtest",
+}
+
+// clockReaders lists the files of the search that may read the real clock, each with its reason. Real time may only give advice,
+// stop a call that hangs, and obey -sim.hunt and -timeout. Any other use lets one seed have two verdicts.
+var clockReaders = map[string]string{
+	"internal/harness/deadline.go":             "finds the time until -timeout",
+	"internal/harness/driver.go":               "makes the contexts that end before -timeout",
+	"internal/harness/front.go":                "ends repros and kept cases before -timeout",
+	"internal/harness/supervise/supervisor.go": "starts the watchdog",
+	"internal/harness/supervise/watchdog.go":   "stops a call that hangs",
+	"internal/progress/progress.go":            "prints progress at intervals",
+	"internal/search/driver/driver.go":         "divides the time until -timeout between minimizing and measuring",
+	"internal/search/driver/explain.go":        "divides the time until -timeout among the failures",
+	"internal/search/recheck.go":               "ends a confirmation with -sim.hunt",
+	"internal/search/recurrence.go":            "divides the time until -timeout among the steps that measure a rate",
+	"internal/search/run.go":                   "finds a share of the time until a deadline",
+	"sim/simtest/found.go":                     "ends a report before -timeout",
+	"sim/simtest/huntseeds.go":                 "ends the search with -sim.hunt, or before -timeout",
+	"sim/simtest/longruns.go":                  "ends long runs with -sim.hunt, or after their share of -timeout",
+	"sim/simtest/newprocess.go":                "ends the replay in a new process before -timeout",
+	"sim/simtest/picture.go":                   "ends the recording of a diagram before -timeout",
+	"sim/simtest/slowchecks.go":                "times the properties, only for advice",
+	"sim/simtest/storm.go":                     "ends the report of a storm before -timeout",
+	"sim/simtest/supervised.go":                "ends the pilot runs before -timeout",
+}
+
+// clockFunctions lists, by import path, the functions that read the clock or wait for it.
+var clockFunctions = map[string][]string{
+	"time":                       {"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "Tick", "NewTimer", "NewTicker"},
+	"context":                    {"WithTimeout", "WithTimeoutCause", "WithDeadline", "WithDeadlineCause"},
+	"syscall":                    {"Gettimeofday", "Getrusage", "Time", "Times"},
+	"lightcone/internal/harness": {"TimeLeft", "WithinTimeout"},
+	"lightcone/internal/search":  {"Share"},
+	"lightcone/sim/simtest":      {"realTime"},
+}
+
+func TestOnlyListedFilesReadTheClock(t *testing.T) {
+	module := os.DirFS("../..")
+	var readers []string
+	for _, folder := range searchFolders {
+		err := fs.WalkDir(module, folder, func(name string, _ fs.DirEntry, err error) error {
+			isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
+			if isSource && !strings.Contains(name, "/testdata/") && readsClock(t, module, name) {
+				readers = append(readers, name)
+			}
+			return err
+		})
+		require.NoError(t, err)
+	}
+	require.ElementsMatch(t, slices.Sorted(maps.Keys(clockReaders)), readers)
+}
+
+// readsClock reports whether a file mentions one of clockFunctions.
+func readsClock(t *testing.T, module fs.FS, name string) bool {
+	source, err := fs.ReadFile(module, name)
+	require.NoError(t, err)
+	file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
+	require.NoError(t, err)
+
+	imported := map[string][]string{} // by the file's name for each package
+	for _, spec := range file.Imports {
+		importPath, err := strconv.Unquote(spec.Path.Value)
+		require.NoError(t, err)
+		local := path.Base(importPath)
+		if spec.Name != nil {
+			local = spec.Name.Name
+		}
+		imported[local] = clockFunctions[importPath]
+	}
+	own := clockFunctions["lightcone/"+path.Dir(name)]
+	for node := range ast.Preorder(file) {
+		switch node := node.(type) {
+		case *ast.SelectorExpr:
+			if pkg, ok := node.X.(*ast.Ident); ok && slices.Contains(imported[pkg.Name], node.Sel.Name) {
+				return true
+			}
+		case *ast.Ident:
+			if slices.Contains(own, node.Name) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,127 @@
+package simtest
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"lightcone/internal/harness"
+	"lightcone/sim"
+)
+
+// The tests of this file pass time on the fake clock of package synctest.
+
+func TestAllowancePassesOnlyWhileItIsUsed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := &allowance{left: 10 * time.Second}
+		time.Sleep(time.Hour)
+		first := a.begin()
+		require.Equal(t, 10*time.Second, time.Until(first))
+		time.Sleep(time.Second)
+		require.Equal(t, first, a.begin(), "runs at the same time share it")
+		a.end()
+		time.Sleep(2 * time.Second)
+		a.end()
+		time.Sleep(time.Hour)
+		require.Equal(t, 7*time.Second, time.Until(a.begin()))
+	})
+}
+
+// The short runs of a hunt take about 15 s, and longer on a busy machine.
+func TestFiveSlowHuntsFitInTheDefaultTimeout(t *testing.T) {
+	const shortRuns = 40 * time.Second
+	left := 10 * time.Minute
+	require.Equal(t, left/2, longRunTime(left, false))
+	for i := range 5 {
+		took := longRunTime(left, i > 0) + shortRuns
+		require.Less(t, took, left/10*harness.SearchShare, "hunt %d", i)
+		left -= took
+	}
+}
+
+// slowingHunt returns a hunt with a second property, whose check takes a millisecond late in a run.
+func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request) (*hunt, *fakeT) {
+	slowing := invariant(func(v sim.View) bool {
+		if v.Events() > denseSteps {
+			time.Sleep(time.Millisecond)
+		}
+		return true
+	})
+	slowing.Name = "slowing"
+	o.Serial = true
+	f := &fakeT{name: "TestHunt"}
+	h, err := newHunt(f, rereaders(p, slowing), o, r)
+	require.NoError(t, err)
+	start := time.Now()
+	h.hunter.checkTimes.clock = func() time.Duration { return time.Since(start) }
+	return h, f
+}
+
+func alwaysHolds() sim.Property { return invariant(func(sim.View) bool { return true }) }
+
+func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, f := slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
+		whole, _, err := h.runSeeds(t.Context(), 1)
+		require.NoError(t, err)
+		require.NoError(t, h.pass(whole, false))
+		require.NotContains(t, f.logs[0], "-timeout")
+
+		h, f = slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
+		h.longTime = &allowance{left: time.Second}
+		start := time.Now()
+		tally, _, err := h.runSeeds(t.Context(), 1)
+		require.NoError(t, err)
+		require.InDelta(t, 1, time.Since(start).Seconds(), 0.01)
+		require.EqualValues(t, calmSeed, h.coverage.cut[0])
+		require.InDelta(t, whole.Runs, int(tally.Runs)+len(h.coverage.cut), 2, "it does not go on to other seeds")
+		require.NoError(t, h.pass(tally, false))
+		require.Regexp(t, `^no failure .* go test -timeout left no time for \d+ long runs`, f.logs[0])
+	})
+}
+
+func TestFailureOfALongRunOutlastsItsAllowance(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const failsAt = denseSteps + 1000 // after a second
+		p := invariant(func(v sim.View) bool { return v.Events() < failsAt })
+		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: calmSeed})
+		h.longTime = &allowance{left: 1500 * time.Millisecond} // too little for the rerun in strict mode
+		_, _, err := h.runSeeds(t.Context(), 1)
+		require.NoError(t, err)
+		require.Equal(t, 1, h.driver.Triage.Failed())
+	})
+}
+
+func TestSlowHuntNamesItsProperty(t *testing.T) {
+	const advice = `^property "slowing" gets slower as a run goes on, .* set its field Sampled$`
+	t.Run("pass", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			h, f := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed - 1})
+			require.NoError(t, h.searchSeeds(t.Context()))
+			h.logSlowProperties()
+			require.NotContains(t, strings.Join(f.logs, "\n"), "slower", "short runs are not slow")
+
+			h, f = slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{Runs: calmSeed})
+			require.NoError(t, h.searchSeeds(t.Context()))
+			h.logSlowProperties()
+			require.Len(t, f.logs, 2)
+			require.Regexp(t, advice, f.logs[1])
+		})
+	})
+	t.Run("undecided", func(t *testing.T) {
+		defer shortOfTime.Store(shortOfTime.Load())
+		synctest.Test(t, func(t *testing.T) {
+			h, f := slowingHunt(t, alwaysHolds(), HuntOptions{}, harness.Request{OneSeed: true, Seed: calmSeed})
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			require.ErrorContains(t, h.searchSeeds(ctx), "undecided")
+			h.logSlowProperties()
+			require.Len(t, f.logs, 1)
+			require.Regexp(t, advice, f.logs[0])
+		})
+	})
+}
