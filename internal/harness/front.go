@@ -126,7 +126,7 @@ func LeaveRepro(t testing.TB, owner string) {
 }
 
 // ConfirmFix returns nil only if the runs rule out the failure of a repro, and have no new failure. The advice follows an
-// undecided answer.
+// undecided answer, unless more runs would decide it.
 func ConfirmFix(ctx context.Context, t testing.TB, d *driver.Driver, saved driver.Case, advice string) error {
 	result, err := d.Confirm(ctx, saved)
 	switch {
@@ -134,6 +134,9 @@ func ConfirmFix(ctx context.Context, t testing.TB, d *driver.Driver, saved drive
 		return err
 	case result.Lead != nil:
 		return errors.New(result.String())
+	case result.NeededRuns > 0:
+		return fmt.Errorf("%v\nconfirming the fix needs %d runs: add --sim.runs=%[2]d, and leave out --sim.hunt; "+
+			"if they take long, add -timeout 0", result, result.NeededRuns)
 	case result.Verdict() != sim.Pass:
 		return fmt.Errorf("%v\n%s", result, advice)
 	}

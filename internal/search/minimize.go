@@ -15,6 +15,8 @@ const DefaultBudget = 3000
 type Limits struct {
 	// Budget is the number of runs, in which a long run counts as several. Zero means DefaultBudget.
 	Budget int
+	// Events, if not 0, also limits the events of all runs together. The run that reaches the limit still counts.
+	Events uint64
 	// Progress is called after each run, with the number of runs so far. If a smaller failing run has just been found,
 	// best is the result so far; otherwise best is nil. Calls are never concurrent. It may be nil.
 	Progress func(runs int, best *Minimized)
@@ -26,7 +28,8 @@ type Limits struct {
 type Minimized struct {
 	First, Best  Run // the run before and after
 	Runs, Budget int
-	IsFinished   bool // neither the context nor the budget has ended minimizing
+	Events       uint64 // of those runs
+	IsFinished   bool   // neither the context nor the budget has ended minimizing
 }
 
 // ErrNotReproduced means that a failure does not occur once its faults are a fixed list. A fault that reacts to the run
@@ -39,6 +42,9 @@ var ErrNotReproduced = errors.New("search: the failure does not occur with a fix
 func (s *Search) Minimize(ctx context.Context, t Trial, symptom string, l Limits) (*Minimized, error) {
 	budget := cmp.Or(l.Budget, DefaultBudget)
 	m := &minimizer{Search: s, ctx: ctx, symptom: symptom, limit: budget, luck: 1}
+	if l.Events > 0 {
+		m.eventsPerUnit = max(l.Events/uint64(budget), 1)
+	}
 	t.Edited = true
 	if !m.tryEach(change{Trial: t}) {
 		return nil, cmp.Or(m.err, ctx.Err(), ErrNotReproduced)
@@ -46,7 +52,7 @@ func (s *Search) Minimize(ctx context.Context, t Trial, symptom string, l Limits
 	first := Run{t, m.outcome}
 	m.keep = l.Keep
 	result := func() *Minimized {
-		return &Minimized{First: first, Best: Run{m.best, m.outcome}, Runs: m.runs, Budget: budget}
+		return &Minimized{First: first, Best: Run{m.best, m.outcome}, Runs: m.runs, Budget: budget, Events: m.events}
 	}
 	if l.Progress != nil {
 		reported := 0

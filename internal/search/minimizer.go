@@ -25,6 +25,9 @@ type minimizer struct {
 	maxEvents uint64 // for one run
 	luck      int    // runs per candidate: the first keeps the random choices, and the others are reseeded
 
+	events        uint64 // of the runs so far
+	eventsPerUnit uint64 // the most that a unit of the budget buys under Limits.Events, or 0
+
 	passed map[string]bool // the candidates that did not fail; nil if they are not remembered
 	report func()          // called after each run and each accepted change; may be nil
 	err    error           // once set, no further run starts
@@ -124,7 +127,12 @@ const mostEventsPerRun = 25_000
 func (m *minimizer) count(o *Outcome) {
 	m.runs++
 	usual := 1 + min(o.Events/5000, 19)
-	m.spent += int(max(usual, o.Events/mostEventsPerRun))
+	cost := max(usual, o.Events/mostEventsPerRun)
+	if m.eventsPerUnit > 0 { // through the budget, the limit leaves each pass its share
+		cost = max(cost, o.Events/m.eventsPerUnit+1)
+	}
+	m.spent += int(cost)
+	m.events += o.Events
 	if m.report != nil {
 		m.report()
 	}

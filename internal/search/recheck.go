@@ -30,6 +30,8 @@ type Rechecked struct {
 	Others []OtherFailure `json:"other_failures,omitempty"`
 	// Skipped has the old rates of the steps that were left out, since they never had the failure.
 	Skipped []Rate `json:"skipped,omitempty"`
+	// NeededRuns is a value of Effort.Runs that allows a verdict, if the failure was too rare for these runs. Otherwise it is 0.
+	NeededRuns int `json:"-"`
 
 	// NeedsMore says what a failure that remains needs now, if that is much more than before. The caller fills it in.
 	NeedsMore string `json:"needs_more,omitempty"`

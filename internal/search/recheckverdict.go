@@ -4,6 +4,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"sort"
 	"strconv"
 
 	"lightcone/internal/prose"
@@ -41,7 +42,51 @@ func (c *rechecker) result() *Rechecked {
 	if r.Reason != "" {
 		r.Answer = Inconclusive
 	}
+	if r.Reason == tooRare {
+		r.NeededRuns = c.neededRuns()
+	}
 	return &r
+}
+
+const tooRare = "the failure was too rare for this number of runs"
+
+// neededRuns returns the value of Rechecked.NeededRuns. Only the last step makes up for the others, so it is 0 if that step
+// never had the failure.
+func (c *rechecker) neededRuns() int {
+	last := c.Steps[len(c.Steps)-1]
+	if !last.Now.Step.isSample() || last.Before.Failed == 0 {
+		return 0
+	}
+	ofOthers := c.missChance(leastRuledOut) / missChance(last.Before, last.tested(), leastRuledOut)
+	runs := float64(runsFor(last.Before, leastRuledOut, significance/ofOthers))
+	if last.tested() > 0 { // the same share of the further runs will be untested
+		runs *= float64(last.Now.Runs) / float64(last.tested())
+	}
+	return roundedUp(runs)
+}
+
+// RunsToConfirm estimates how many runs of each step would confirm a fix. It returns 0 if the failure has never recurred.
+func (r *Recurrence) RunsToConfirm() int {
+	if !slices.ContainsFunc(r.Rates, func(rate Rate) bool { return rate.Failed > 0 }) {
+		return 0
+	}
+	confirms := func(runs int) bool {
+		chance := 1.0
+		for _, rate := range r.Rates {
+			chance *= missChance(rate, runs, leastRuledOut)
+		}
+		return chance <= significance
+	}
+	return roundedUp(float64(sort.Search(math.MaxInt32, confirms)))
+}
+
+// roundedUp rounds a number of runs up to two significant digits.
+func roundedUp(runs float64) int {
+	unit := 1.0
+	for runs > 100*unit {
+		unit *= 10
+	}
+	return int(min(math.Ceil(runs/unit)*unit, math.MaxInt32))
 }
 
 func (c *rechecker) soFar() *Rechecked {
@@ -88,7 +133,7 @@ func (c *rechecker) doubt() string {
 	case len(c.recorded.Rates) == 0:
 		return "the repro does not record how often the failure recurred"
 	case c.missChance(leastRuledOut) > significance:
-		return "the failure was too rare for this number of runs"
+		return tooRare
 	case len(wide) == 0 || slices.ContainsFunc(wide, isShort):
 		return "too few runs went beyond the minimized one"
 	}

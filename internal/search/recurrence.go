@@ -220,10 +220,20 @@ func (r *Recurrence) reaches(facts Facts) bool {
 // DefaultReruns is the usual limit on the runs of each step of [Search.Measure].
 const DefaultReruns = 60
 
-// Budget limits each step of [Search.Measure].
+// Budget limits [Search.Measure]. The run that reaches a limit on work still counts.
 type Budget struct {
-	Runs int
-	Work Work
+	Runs  int  // of each step
+	Work  Work // of each step
+	Total Work // of all steps together; 0 means no limit
+}
+
+// workOfStep returns the limit of the next step. It gets an equal share of what the earlier steps have left.
+func (b Budget) workOfStep(used Work, stepsLeft int) Work {
+	if b.Total == 0 {
+		return b.Work
+	}
+	left := b.Total - min(used, b.Total)
+	return min(b.Work, left/Work(stepsLeft))
 }
 
 // Reruns returns the usual budget for a number of runs. Only very long runs reach its limit on work.
@@ -242,9 +252,14 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 	var failing, passing Census
 	facts := make([][]Facts, len(steps))
 	rates := make([]Rate, len(steps))
+	var used Work
 	for i, step := range steps {
 		rate := &rates[i]
 		rate.Step = step.Kind
+		limit := b.workOfStep(used, len(steps)-i)
+		if b.Total > 0 && limit == 0 {
+			continue
+		}
 		ctx, cancel := Share(ctx, 1/float64(len(steps)-i))
 		defer cancel()
 		var done Work
@@ -266,10 +281,11 @@ func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, step
 				passing.Add(o.Facts)
 			}
 			done += WorkOf(o)
-			if done >= b.Work || rate.Failed >= enoughFailures && rate.Runs >= enoughRuns {
+			if done >= limit || rate.Failed >= enoughFailures && rate.Runs >= enoughRuns {
 				break
 			}
 		}
+		used += done
 	}
 	r.Situation = commonMilestones(example, &failing)
 	for i, rate := range rates {

@@ -101,6 +101,20 @@ func TestMinimizingKeepsToItsBudget(t *testing.T) {
 	require.True(t, m.Best.Outcome.Shows("broken"))
 }
 
+func TestMinimizingKeepsToItsLimitOnEvents(t *testing.T) {
+	const eventsPerRun = 100_000
+	system := fake{run: func(trial Trial) *Outcome {
+		o := failsWith(3, 17, 30).run(trial)
+		o.Events = eventsPerRun
+		return o
+	}}
+	m, err := (&Search{System: system}).Minimize(t.Context(), crashes(40), "broken", Limits{Events: 10 * eventsPerRun})
+	require.NoError(t, err)
+	require.Equal(t, 10, m.Runs)
+	require.EqualValues(t, 10*eventsPerRun, m.Events)
+	require.False(t, m.IsFinished)
+}
+
 func TestInterruptedMinimizingReturnsTheBestSoFar(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

@@ -20,6 +20,8 @@ type finding struct {
 
 	reordered bool   // the minimized run passes with FIFO links
 	whyChosen string // why this seed is shown, if another has failed first; see otherSeedLine
+
+	mostEvents uint64 // if not 0, it limits the work of minimizing
 }
 
 func findingOf(f *driver.Finding) *finding {
@@ -112,7 +114,8 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 		t.Settings = &style
 	}
 	symptom, _ := o.Find(f.Recurrence.Failure)
-	m, err := s.describing.Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), search.Limits{Budget: budget, Keep: f.Recurrence})
+	limits := search.Limits{Budget: budget, Events: f.mostEvents, Keep: f.Recurrence}
+	m, err := s.describing.Minimize(ctx, t, cmp.Or(symptom.String(), o.Symptom), limits)
 	switch {
 	case err == nil:
 		f.Minimized = m
@@ -122,10 +125,13 @@ func (s *swarm) minimize(ctx context.Context, f *finding) error {
 	return nil
 }
 
+// shortRun is the number of events up to which a run is cheap to minimize.
+const shortRun = 5_000
+
 // shrinkBudget returns the budget for minimizing a run with some number of events. Short runs are cheap, and a hunt's run
 // has many faults to remove.
 func shrinkBudget(events uint64) int {
-	const shortRun, longRun = 5_000, 200_000
+	const longRun = 200_000
 	switch {
 	case events <= shortRun:
 		return 10_000

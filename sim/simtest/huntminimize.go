@@ -3,7 +3,6 @@ package simtest
 import (
 	"context"
 	"errors"
-	"math"
 	"slices"
 	"sort"
 
@@ -16,9 +15,23 @@ const (
 	smallFailure  = 5 // faults and message faults
 )
 
+// Long runs share one limit on the work of minimizing, since their steps are the slowest if a property reads a whole log.
+const (
+	mostLongEvents = DefaultHuntEvents / 2
+	fewestLongRuns = 20 // a further failure is tried only if the rest pays for so many of its runs
+)
+
+// isCostly reports whether a run that has failed after some events falls under mostLongEvents.
+func (h *hunt) isCostly(t search.Trial, events uint64) bool {
+	return events > shortRun && h.hunter.isLong(t)
+}
+
 // shortest makes a finding the failure of its bug that minimizes best. It starts with the shortest run.
 func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	if f.Bug == nil {
+		if h.isCostly(f.Run.Trial, f.Run.Outcome.Events) {
+			f.mostEvents = mostLongEvents
+		}
 		err := h.minimize(ctx, f)
 		f.Run = f.Best
 		return err
@@ -26,10 +39,21 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 	failures := slices.Clone(f.Bug.Failures)
 	sort.SliceStable(failures, func(i, k int) bool { return failures[i].Events < failures[k].Events })
 	var best *search.Minimized
+	left := uint64(mostLongEvents)
 	for _, failure := range failures[:min(len(failures), mostMinimized)] {
+		f.mostEvents = 0
+		if h.isCostly(h.trialOf(failure.Seed), failure.Events) {
+			if best != nil && left < fewestLongRuns*failure.Events {
+				break
+			}
+			f.mostEvents = left
+		}
 		f.Seed = failure.Seed
 		if err := h.minimize(ctx, f); err != nil && !errors.Is(err, ctx.Err()) {
 			return err
+		}
+		if f.mostEvents > 0 {
+			left -= min(f.Minimized.Events, left)
 		}
 		if best == nil || faultsLeft(f.Minimized) < faultsLeft(best) {
 			best = f.Minimized
@@ -52,33 +76,4 @@ func (h *hunt) shortest(ctx context.Context, f *finding) error {
 func faultsLeft(m *search.Minimized) int {
 	s := search.SizeOf(m.Best.Outcome)
 	return s.Faults + s.MessageFaults
-}
-
-// measure records how often a failure recurs with fresh seeds. The style of a failing run often exposes its bug far more
-// often than the whole hunt does, so only its work limits that step.
-func (h *hunt) measure(ctx context.Context, f *finding) error {
-	// The replay of a seed writes the same repro again, and one seed cannot tell how often the failure recurs.
-	if earlier, err := h.readCase(h.reproName(f)); h.request.OneSeed && err == nil && earlier.Recurrence != nil {
-		f.Recurrence = earlier.Recurrence
-		return nil
-	}
-	steps := h.cheapFreshSteps(f.Best.Trial, search.DefaultReruns)
-	budget := search.Budget{Runs: math.MaxInt32, Work: search.Work(h.budget / 3)}
-	_, err := h.describing.Measure(ctx, f.Recurrence, f.Best.Outcome.Facts, steps, budget)
-	if errors.Is(err, ctx.Err()) {
-		return nil
-	}
-	return err
-}
-
-// cheapFreshSteps is like freshSteps, with a limit on the runs that have the minimized faults. Those faults fit the timing
-// of one seed, and seldom fail with another.
-func (h *hunt) cheapFreshSteps(minimized search.Trial, most int) []search.Step {
-	steps := h.freshSteps(minimized)
-	for i, step := range steps {
-		if step.Kind == search.SameFaults {
-			steps[i].Runs = step.Runs.AtMost(most)
-		}
-	}
-	return steps
 }

@@ -33,7 +33,7 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 		summary.Next = append(summary.Next, h.keep(f))
 	}
 	if f.Bug != nil && f.Recurrence.IsRare() && !h.request.OneSeed {
-		summary.Next = slices.Insert(summary.Next, 0, "too few failures to confirm a fix; to measure for longer, raise --sim.hunt, as in --sim.hunt=5m")
+		summary.Next = slices.Insert(summary.Next, 0, rareAdvice(f.Recurrence))
 	}
 	return h.explain(ctx, f, summary)
 }

@@ -11,6 +11,7 @@ func (h *hunt) run() error {
 	h.t.Helper()
 	defer runtime.KeepAlive(ballast())
 	defer h.driver.Progress.Start()()
+	h.rateBudget = h.newRateBudget()
 	front := harness.Front{Replay: h.replayRepro, Kept: h.keptCases(), Search: h.searchSeeds}
 	return front.Run(h.t, h.request)
 }

@@ -25,8 +25,9 @@ type hunt struct {
 	hunter *hunter
 	budget uint64 // in events, for the search; the other steps get shares of it
 
-	longTime   *allowance // for the long runs of the search; nil if they have no limit
-	lackedTime bool       // go test -timeout has ended some run of the search
+	rateBudget *rateBudget // nil if only the budget of the hunt limits measuring
+	longTime   *allowance  // for the long runs of the search; nil if they have no limit
+	lackedTime bool        // go test -timeout has ended some run of the search
 
 	coverage coverage // of the seeds that were searched
 }
@@ -156,10 +157,14 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 		if err != nil {
 			return nil, nil, err
 		}
+		spent := work(tally) + cutWork
 		if isNew && h.driver.Triage.Failed() == 1 {
-			budget = max(budget, work(tally)+cutWork+h.budget/2)
+			budget = max(budget, spent+h.budget/2)
 		}
-		isSpent := work(tally)+cutWork >= budget && tally.Runs >= adversary.SeedsForLongRuns
+		isSpent := spent >= budget && tally.Runs >= adversary.SeedsForLongRuns
+		if h.rateBudget != nil && h.driver.Triage.Failed() > 0 {
+			isSpent = h.rateBudget.countSeeds(spent) || isSpent
+		}
 		hasRate := h.driver.Triage.Failed() >= failures && h.request.WriteKnown == "" // the entries must cover all seeds
 		if isSpent || hasRate {
 			break

@@ -165,7 +165,10 @@ func (d *Driver) checkpoint(c Case, r *search.Rechecked) {
 func (d *Driver) conclude(c Case, r search.Rechecked) *Confirmation {
 	result := &Confirmation{Rechecked: &r}
 	if r.Found == nil && c.Doubt != nil {
-		r.Reason = cmp.Or(c.Doubt(&r), r.Reason)
+		if doubt := c.Doubt(&r); doubt != "" {
+			r.Reason = doubt
+			r.NeededRuns = 0 // more runs would not remove this doubt
+		}
 	}
 	if r.Reason != "" {
 		r.Answer = search.Inconclusive
