@@ -231,5 +231,10 @@ func (r StepResult) tested() int {
 
 // missesSituation reports whether the runs reach the situation less than half as often as before.
 func (r StepResult) missesSituation() bool {
-	return 2*r.Now.Reached*r.Before.Runs < r.Before.Reached*r.Now.Runs
+	isHalved := 2*r.Now.Reached*r.Before.Runs < r.Before.Reached*r.Now.Runs
+	if !isHalved || r.Before.Runs >= enoughRuns || r.Now.Reached == 0 {
+		return isHalved
+	}
+	// A small budget has left few old runs, so chance alone often halves their share.
+	return surprise(r.Before.Reached, r.Before.Runs, r.Now.Reached, r.Now.Runs) >= -math.Log10(significance)
 }

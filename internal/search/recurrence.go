@@ -242,13 +242,15 @@ func Reruns(runs int) Budget {
 	return Budget{Runs: runs, Work: Work(runs) * workPerRun}
 }
 
+// enoughRuns is the size of a step that nearly always has passing runs to compare with the failing ones.
+const enoughRuns = 30
+
 // Measure runs steps with fresh seeds, and records their rates in r. example describes the minimized run.
 // The result compares the failing and the passing runs of those steps.
 //
 // If the context is canceled, the rates are those of the runs so far.
 func (s *Search) Measure(ctx context.Context, r *Recurrence, example Facts, steps []Step, b Budget) ([]Clue, error) {
-	// So many failures give a rate to within about a half, and nearly always leave passing runs to compare.
-	const enoughFailures, enoughRuns = 15, 30
+	const enoughFailures = 15 // gives a rate to within about a half
 	var failing, passing Census
 	facts := make([][]Facts, len(steps))
 	rates := make([]Rate, len(steps))

@@ -39,3 +39,17 @@ func TestPlannedRunsAllowForTheErrorOfTheRate(t *testing.T) {
 		require.Less(t, missed/measurements, significance, rate)
 	}
 }
+
+func TestFewOldRunsDoNotLoseTheSituationByChance(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, now Rate
+		misses      bool
+	}{
+		"halved by chance":       {Rate{Runs: 10, Reached: 2}, Rate{Runs: 100, Reached: 9}, false},
+		"far less often":         {Rate{Runs: 10, Reached: 9}, Rate{Runs: 100, Reached: 9}, true},
+		"never":                  {Rate{Runs: 10, Reached: 1}, Rate{Runs: 100}, true},
+		"halved after many runs": {Rate{Runs: 30, Reached: 6}, Rate{Runs: 100, Reached: 9}, true},
+	} {
+		require.Equal(t, c.misses, StepResult{Before: c.before, Now: c.now}.missesSituation(), name)
+	}
+}
