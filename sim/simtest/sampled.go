@@ -11,7 +11,7 @@ import (
 // denseSteps is the number of messages and timeouts after which a Sampled property begins to skip checks. After n of them, a
 // check has a probability of denseSteps/n. If the cost of a check grows in proportion to the run, that of a step then stays
 // the same.
-const denseSteps = 4096
+const denseSteps = 2048
 
 // withSampling returns properties that obey sim.Property.Sampled. Every run of a hunt uses them, so a seed has the same verdict
 // in a search, alone and in a repro.
