@@ -43,10 +43,13 @@ func TestFiveSlowHuntsFitInTheDefaultTimeout(t *testing.T) {
 	}
 }
 
+// slowFrom is a number of events that no short run of rereaders reaches.
+const slowFrom = 5000
+
 // slowingHunt returns a hunt with a second property, whose check takes a millisecond late in a run.
 func slowingHunt(t *testing.T, p sim.Property, o HuntOptions, r harness.Request) (*hunt, *fakeT) {
 	slowing := invariant(func(v sim.View) bool {
-		if v.Events() > denseSteps {
+		if v.Events() > slowFrom {
 			time.Sleep(time.Millisecond)
 		}
 		return true
@@ -86,7 +89,7 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 
 func TestFailureOfALongRunOutlastsItsAllowance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const failsAt = denseSteps + 1000 // after a second
+		const failsAt = slowFrom + 1000 // after a second
 		p := invariant(func(v sim.View) bool { return v.Events() < failsAt })
 		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: calmSeed})
 		h.longTime = &allowance{left: 1500 * time.Millisecond} // too little for the rerun in strict mode
