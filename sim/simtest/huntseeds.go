@@ -98,7 +98,7 @@ func (h *hunt) searchSeeds(ctx context.Context) error {
 	searching, cancel := harness.WithinTimeout(ctx, h.t, harness.SearchShare)
 	defer cancel()
 	if !h.request.OneSeed { // without its run, the test would show nothing
-		h.longTime = &allowance{left: longRunTime(harness.TimeLeft(h.t), shortOfTime.Load())}
+		h.longTime = newAllowance(harness.TimeLeft(h.t), shortOfTime.Load())
 	}
 	tally, storm, err := h.runSeeds(searching, enoughFailures)
 	h.lackedTime = len(h.coverage.cut) > 0 || errors.Is(searching.Err(), context.DeadlineExceeded)
@@ -158,6 +158,9 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 			return nil, nil, err
 		}
 		spent := work(tally) + cutWork
+		if h.longTime != nil && h.request.Hunt == 0 { // a timed hunt passes even if -timeout ends it
+			h.longTime.leaveRoom(h.shareDone(tally.Runs, spent))
+		}
 		if isNew && h.driver.Triage.Failed() == 1 {
 			budget = max(budget, spent+h.budget/2)
 		}
@@ -171,6 +174,14 @@ func (h *hunt) runSeeds(ctx context.Context, failures int) (tally *search.Tally,
 		}
 	}
 	return tally, nil, nil
+}
+
+// shareDone returns how much of a hunt without -sim.hunt is over after some runs, which have taken some work.
+func (h *hunt) shareDone(runs, work uint64) float64 {
+	if h.request.Runs > 0 {
+		return float64(runs) / float64(h.request.Runs)
+	}
+	return float64(work) / float64(h.budget)
 }
 
 // group sorts the failures into bugs. The adversary reaches most bugs through several classes of faults, which would split one

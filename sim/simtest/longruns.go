@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"iter"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"lightcone/internal/search"
@@ -91,46 +89,4 @@ func (s timed) Run(ctx context.Context, t search.Trial) (*search.Outcome, error)
 		err = context.Cause(limited)
 	}
 	return o, err
-}
-
-// allowance is an amount of real time, which passes only while some run is using it. It is safe for concurrent use.
-type allowance struct {
-	mu      sync.Mutex
-	left    time.Duration // when running was last 0
-	running int
-	since   time.Time // when running last rose from 0
-}
-
-// begin adds a run, and returns the time at which that run must stop.
-func (a *allowance) begin() (deadline time.Time) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.running == 0 {
-		a.since = time.Now()
-	}
-	a.running++
-	return a.since.Add(a.left)
-}
-
-// end removes a run.
-func (a *allowance) end() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.running--
-	if a.running == 0 {
-		a.left -= time.Since(a.since)
-	}
-}
-
-// shortOfTime is set once go test -timeout has ended a run of some hunt in this process.
-var shortOfTime atomic.Bool
-
-// longRunTime returns the real time for the long runs of a hunt that begins now: half of the time until go test -timeout. If
-// every slow hunt of a package took half, the fifth would have no time for its short runs. So once one has done that, the
-// later hunts get a tenth.
-func longRunTime(untilTimeout time.Duration, isShortOfTime bool) time.Duration {
-	if isShortOfTime {
-		return untilTimeout / 10
-	}
-	return untilTimeout / 2
 }

@@ -17,7 +17,7 @@ import (
 
 func TestAllowancePassesOnlyWhileItIsUsed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := &allowance{left: 10 * time.Second}
+		a := newAllowance(20*time.Second, false)
 		time.Sleep(time.Hour)
 		first := a.begin()
 		require.Equal(t, 10*time.Second, time.Until(first))
@@ -35,9 +35,8 @@ func TestAllowancePassesOnlyWhileItIsUsed(t *testing.T) {
 func TestFiveSlowHuntsFitInTheDefaultTimeout(t *testing.T) {
 	const shortRuns = 40 * time.Second
 	left := 10 * time.Minute
-	require.Equal(t, left/2, longRunTime(left, false))
 	for i := range 5 {
-		took := longRunTime(left, i > 0) + shortRuns
+		took := newAllowance(left, i > 0).total + shortRuns
 		require.Less(t, took, left/10*harness.SearchShare, "hunt %d", i)
 		left -= took
 	}
@@ -75,7 +74,7 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 		require.NotContains(t, f.logs[0], "-timeout")
 
 		h, f = slowingHunt(t, alwaysHolds(), HuntOptions{Events: 80_000}, harness.Request{})
-		h.longTime = &allowance{left: time.Second}
+		h.longTime = newAllowance(2*time.Second, false)
 		start := time.Now()
 		tally, _, err := h.runSeeds(t.Context(), 1)
 		require.NoError(t, err)
@@ -87,12 +86,36 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 	})
 }
 
+func TestLongRunsLeaveTimeForTheShortOnes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const (
+			timeout = 10 * time.Second
+			runs    = 100
+		)
+		var seed uint64
+		p := invariant(func(v sim.View) bool { // the short runs take over half of the timeout
+			if v.Seed() != seed {
+				seed = v.Seed()
+				time.Sleep(timeout * 55 / 100 / runs)
+			}
+			return true
+		})
+		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: runs})
+		h.longTime = newAllowance(timeout, false)
+		start := time.Now()
+		_, _, err := h.runSeeds(t.Context(), 1)
+		require.NoError(t, err)
+		require.NotEmpty(t, h.coverage.cut)
+		require.Less(t, time.Since(start), timeout/10*harness.SearchShare)
+	})
+}
+
 func TestFailureOfALongRunOutlastsItsAllowance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const failsAt = slowFrom + 1000 // after a second
 		p := invariant(func(v sim.View) bool { return v.Events() < failsAt })
 		h, _ := slowingHunt(t, p, HuntOptions{}, harness.Request{Runs: calmSeed})
-		h.longTime = &allowance{left: 1500 * time.Millisecond} // too little for the rerun in strict mode
+		h.longTime = newAllowance(3*time.Second, false) // half of that is too little for the rerun in strict mode
 		_, _, err := h.runSeeds(t.Context(), 1)
 		require.NoError(t, err)
 		require.Equal(t, 1, h.driver.Triage.Failed())
