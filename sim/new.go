@@ -39,6 +39,9 @@ func New(cfg Config) (*World, error) {
 	w.makeShortcuts()
 	for _, o := range cfg.Observers {
 		w.observers.all = append(w.observers.all, newWatcher(o))
+		if r, ok := o.(rehearser); ok {
+			r.SetRehearsal(rehearsal{w})
+		}
 	}
 	for i, f := range cfg.Faults {
 		f = cloneFault(f)

@@ -12,6 +12,9 @@ type checkState struct {
 	versions     []version // by node, at the last check; nil unless a property sets OnChange
 	hasVersioned bool      // some process has been Versioned
 
+	// running is the property that is being checked. It is nil between steps, unless that check has ended the run.
+	running *propertyRun
+
 	touched     NodeID   // see View.Touched
 	rounds      uint64   // see View.Round
 	shared      []shared // see View.Shared
@@ -78,6 +81,7 @@ func (w *World) check(touched NodeID) {
 	}
 	for ; i < len(w.checks.properties); i++ {
 		p := &w.checks.properties[i]
+		w.checks.running = p
 		if p.held || !changed && p.OnChange {
 			if len(p.awaited) > 0 {
 				p.checkAwaited(View{w}, touched)
@@ -92,6 +96,7 @@ func (w *World) check(touched NodeID) {
 			return
 		}
 	}
+	w.checks.running = nil
 }
 
 // settle records the result of a property's check, and reports whether an invariant was violated.

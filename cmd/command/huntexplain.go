@@ -45,6 +45,9 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	h.Progress = onBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
 	t := found.Ungrouped()
 	d, s := t.Driver(h, c.line(), func(ctx context.Context, first *driver.Finding) error {
+		if err := saveBeforeSummary(first, e.dir, f); err != nil {
+			return err
+		}
 		return e.setFirst(first, h.WithContext(ctx), f)
 	})
 	s.WriteKnown = f.writeKnown
@@ -71,6 +74,20 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	}
 	e.alsoFound = found.AlsoFound("")
 	return e, result.Findings[0].Err
+}
+
+// saveBeforeSummary saves the minimized run of a protocol. Its summary runs handlers in states that never occurred, which may end
+// the process. The command run has already saved its own repro, in the same directory.
+func saveBeforeSummary(first *driver.Finding, dir string, f hunting) error {
+	shrunk, isMinimized := first.Detail.(*hunt.Shrunk)
+	if !isMinimized || f.brief || shrunk.Outcome.Plan.Scenario.System() != nil {
+		return nil
+	}
+	files, err := shrunk.Outcome.DataFiles()
+	if err != nil {
+		return err
+	}
+	return uninterrupted(func() error { return result.Save(dir, files) })
 }
 
 // setFirst adds the first failure, if it has been minimized, and finds its critical event.

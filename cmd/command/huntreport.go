@@ -67,7 +67,7 @@ func (c *command) firstFailure(d *hunt.Hunted, e explained, notes []string) {
 	var summary search.Summary
 	if e.shrunk != nil {
 		fmt.Fprintln(c.out)
-		summary = search.Summary{Failure: e.shrunk.Story(), Next: []string{e.rarity, "replay: " + e.replay}}
+		summary = search.Summary{Failure: e.shrunk.Story(), Next: []string{e.rarity, "replay: " + e.replay, everyStep(d.Scenario, e.replay)}}
 	} else if e.groups.first != nil {
 		summary.Next = []string{"replay, not minimized: " + e.replay}
 	}

@@ -2,6 +2,7 @@ package command
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -31,6 +32,7 @@ type replayFlags struct {
 	known   string
 	budget  time.Duration
 	json    bool
+	steps   bool
 	strict  bool
 	verbose bool
 	workers int
@@ -56,6 +58,9 @@ occurs or the change has brought a new safety failure, and 4 if the runs cannot 
 			if f.budget <= 0 {
 				return usage(cmd, fmt.Errorf("lightcone: --budget is %v, want more than 0s", f.budget))
 			}
+			if f.steps && f.json {
+				return usage(cmd, errors.New("lightcone: --steps prints text, so leave out --json"))
+			}
 			if f.workers < 0 {
 				return usage(cmd, fmt.Errorf("lightcone: --workers is %d, want 1 or more", f.workers))
 			}
@@ -69,6 +74,7 @@ occurs or the change has brought a new safety failure, and 4 if the runs cannot 
 	flags.IntVar(&f.workers, "workers", 0, "number of concurrent runs (default: the number of cores)")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print every check and every metric, with its id")
+	flags.BoolVar(&f.steps, "steps", false, "first print every fault and every step of a protocol's run, with its variables and messages")
 	flags.BoolVar(&f.strict, "strict", false, "check that processes follow the simulator's rules (slower, same digest)")
 	f.flags(cmd)
 	return cmd
@@ -101,6 +107,9 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
+	if f.steps && p.Scenario.System() != nil {
+		return fmt.Errorf("lightcone: %s has programs or services, which have no handlers to show; leave out --steps", name)
+	}
 	change := whatChanged(r, p.Scenario, f.set)
 	var budget time.Duration // a replay that confirms no fix is a single run, which may take as long as it does
 	if change != "" && r.Property != "" && f.at == 0 {
@@ -117,6 +126,9 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	c.stage("")
 	if err != nil {
 		return err
+	}
+	if f.steps {
+		fmt.Fprint(c.out, strings.Join(hunt.Transcript(o), "\n"), "\n\n")
 	}
 	if f.at > 0 {
 		return c.inspect(f.inspectFlags, r, o)
@@ -143,6 +155,14 @@ func (c *command) replayFile(name string, f replayFlags) error {
 	c.report(runReport{Outcome: o, verbose: f.verbose})
 	c.printSaved(f.inspectFlags, o, name)
 	return nil
+}
+
+// everyStep returns the line of a failure summary that says how to read the whole run. It returns "" for programs and services.
+func everyStep(s *scenario.Scenario, replay string) string {
+	if s.System() != nil {
+		return ""
+	}
+	return "every step: " + replay + " --steps"
 }
 
 // replayOfTest returns the command that replays the repro of a Go test, or "" for any other file.

@@ -152,7 +152,7 @@ func (c *command) failure(r runReport) {
 			summary.Minimized = e.shrunk.Minimized()
 			summary.Critical = e.critical()
 		}
-		summary.Next = []string{"replay minimized: " + e.replay}
+		summary.Next = []string{"replay minimized: " + e.replay, everyStep(r.Plan.Scenario, e.replay)}
 		fmt.Fprint(c.out, summary, e.alsoFound.Text)
 		open = cmp.Or(e.diagram, open)
 	} else {

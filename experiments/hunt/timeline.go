@@ -26,6 +26,15 @@ func Timeline(o *scenario.Outcome) []string {
 	return append(stackLines(o), run.Lines()...)
 }
 
+// Transcript is like [Timeline], but returns every fault and every step, with all its variables and messages. It also takes a
+// run that has not failed.
+func Transcript(o *scenario.Outcome) []string {
+	if o.Trace == nil || o.Plan.Scenario.System() != nil {
+		return nil
+	}
+	return watched(o, scenario.FirstFailed(o.Verdicts, sim.Liveness).Name).Transcript()
+}
+
 // stackLines returns the calls that have led to a panic, if there was one.
 func stackLines(o *scenario.Outcome) []string {
 	if e, ok := o.Result.Err.(*sim.Error); ok && e.Stack != "" {
@@ -36,12 +45,19 @@ func stackLines(o *scenario.Outcome) []string {
 
 // timelineOf describes a run that fails a check, except for its message faults. A run without a trace has no steps.
 func timelineOf(o *scenario.Outcome, check string) *timeline.Run {
+	run := watched(o, check)
+	run.Trace = withoutRoutineOperations(o.Plan.Scenario, run.Trace, run.Marked)
+	return run
+}
+
+// watched is like timelineOf, but keeps the notes of the clients.
+func watched(o *scenario.Outcome, check string) *timeline.Run {
 	run := &timeline.Run{
-		Trace:    &trace.Trace{},
-		Faults:   happened(o),
-		Panicked: o.Result.Verdict == sim.Panicked,
-		Stalled:  verdictOf(o, check).Verdict == sim.Liveness,
-		Rename:   func(text string) string { return namingClients(o.Plan.Scenario, text) },
+		Trace:   &trace.Trace{},
+		Faults:  happened(o),
+		Panic:   timeline.PanicOf(o.Result),
+		Stalled: verdictOf(o, check).Verdict == sim.Liveness,
+		Rename:  func(text string) string { return namingClients(o.Plan.Scenario, text) },
 	}
 	if o.Trace == nil {
 		return run
@@ -52,37 +68,40 @@ func timelineOf(o *scenario.Outcome, check string) *timeline.Run {
 	if event := culprit(o); event >= 0 && !run.Stalled {
 		run.Last = o.Trace.Events[event].ID
 	}
-	run.Trace, run.Watcher = watch(o, cmp.Or(run.Last, o.Result.Records))
-	run.Trace = withoutRoutineOperations(o.Plan.Scenario, run.Trace, run.Marked)
+	run.Repeat = func(p sim.Property) { repeat(o, p) }
+	run.Trace, run.Watcher = watch(o, run.Last)
 	return run
 }
 
-// watch repeats a run, and records the events and the variables on the way to an event. If the run cannot be repeated, watch
-// returns its own trace.
-func watch(o *scenario.Outcome, last uint64) (*trace.Trace, *timeline.Watcher) {
-	const (
-		before = 100_000
-		after  = 1000 // for the other effects of the last handler
-	)
-	p, err := o.Plan.Again()
-	if err != nil || o.Stopped() != nil {
-		return o.Trace, nil
-	}
-	watcher := timeline.NewWatcher(last - min(last, before))
-	recorder := &trace.Recorder{Header: trace.Header{Nodes: p.Config.Nodes}, Keep: trace.Keep{Last: before, Landmarks: before}}
-	p.Config.Observers = append(slices.Clip(p.Config.Observers), sim.ObserverFunc(func(e *sim.Event) {
-		if e.ID <= last+after {
+// watch repeats a run, and records the events and the variables on the way to the event at which it fails, or to its end if
+// that is 0. If the run cannot be repeated, watch returns its own trace.
+func watch(o *scenario.Outcome, failure uint64) (*trace.Trace, *timeline.Watcher) {
+	const before = 100_000
+	last := cmp.Or(failure, o.Result.Records)
+	watcher := timeline.NewWatcher(last-min(last, before), failure)
+	recorder := &trace.Recorder{Header: trace.Header{Nodes: o.Plan.Config.Nodes}, Keep: trace.Keep{Last: before, Landmarks: before}}
+	upToFailure := sim.ObserverFunc(func(e *sim.Event) {
+		if e.ID <= last+timeline.Aftermath {
 			recorder.Observe(e)
-			watcher.Observe(e)
 		}
-	}))
-	p.Config.Properties = slices.Concat([]sim.Property{watcher.Property()}, p.Config.Properties)
-	// Only strict mode ends a run that breaks the simulator's rules.
-	again, err := p.Execute(scenario.Execution{Quick: true, Strict: o.Result.Verdict > sim.Violation})
-	if err != nil || again.Result.Digest != o.Result.Digest {
+	})
+	if !repeat(o, watcher.Property(), watcher, upToFailure) {
 		return o.Trace, nil
 	}
 	return recorder.Trace(), watcher
+}
+
+// repeat executes a run again, with a further property that is checked first. It reports whether the run was the same.
+func repeat(o *scenario.Outcome, first sim.Property, observers ...sim.Observer) bool {
+	p, err := o.Plan.Again()
+	if err != nil || o.Stopped() != nil {
+		return false
+	}
+	p.Config.Observers = slices.Concat(p.Config.Observers, observers)
+	p.Config.Properties = slices.Concat([]sim.Property{first}, p.Config.Properties)
+	// Only strict mode ends a run that breaks the simulator's rules.
+	again, err := p.Execute(scenario.Execution{Quick: true, Strict: o.Result.Verdict > sim.Violation})
+	return err == nil && again.Result.Digest == o.Result.Digest
 }
 
 // verdictOf returns the verdict of a check. An invariant's detail lacks the time and the event, which the steps show.

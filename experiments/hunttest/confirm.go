@@ -46,5 +46,9 @@ func protocolOf(source string) string {
 
 // confirmLine returns the line of a report that says how to confirm a fix.
 func confirmLine(t testing.TB, repro string) string {
-	return "confirm a fix: " + harness.ReplayFlags(t, harness.ShellWord("--sim.repro="+repro))
+	return "confirm a fix: " + reproFlags(t, repro)
+}
+
+func reproFlags(t testing.TB, repro string) string {
+	return harness.ReplayFlags(t, harness.ShellWord("--sim.repro="+repro))
 }

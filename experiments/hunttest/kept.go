@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"lightcone/experiments/hunt"
@@ -79,6 +80,9 @@ func (c *call) recheck(ctx context.Context, r *scenario.Repro, effort search.Eff
 		}
 		if err := record(ctx, f); err != nil {
 			return err
+		}
+		if c.request.Verbose {
+			c.t.Logf("%s", strings.Join(hunt.Transcript(f.Detail.(*scenario.Outcome)), "\n"))
 		}
 		return c.saveRun(f)
 	}

@@ -70,6 +70,11 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 	if err != nil {
 		return err
 	}
+	// The summary runs handlers in states that never occurred, which may end the process.
+	files, err := shrunk.Outcome.DataFiles()
+	if err := errors.Join(err, result.Save(r.dir, files)); err != nil {
+		return err
+	}
 	summary := search.Summary{Failure: shrunk.Story(), Next: []string{f.Rate}}
 	if r.request.Verbose {
 		summary.Minimized, _, _ = strings.Cut(shrunk.Minimized(), "\n")
@@ -100,6 +105,9 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 		summary.Next = append(summary.Next, "kept: "+file)
 	default:
 		summary.Next = append(summary.Next, "keep: "+replay+" --sim.keep")
+	}
+	if r.found.Scenario.System() == nil {
+		summary.Next = append(summary.Next, "every step: "+reproFlags(r.t, repro)+" --sim.v")
 	}
 	summary.Next = append(summary.Next, confirmLine(r.t, repro))
 	f.Summary = strings.TrimSpace(summary.String())

@@ -35,7 +35,7 @@ var obeyed = map[Entry][]string{
 	SimtestHunt:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
 	SimtestEach:   {"seed", "runs", "range", "v"},
 	HunttestRun:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
-	HunttestSwarm: {"runs", "range", "keep", "known", "write-known", "stall", "hunt", "repro"},
+	HunttestSwarm: {"runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
 	HunttestBugs:  {"stall"},
 }
 
@@ -90,7 +90,7 @@ func (e Entry) unused(r Request) (texts []string) {
 		case given == "":
 		case !e.obeys(name):
 			texts = append(texts, fmt.Sprintf("%s does not use %s", e, given))
-		case r.Repro != "" && slices.Contains([]string{"seed", "v", "keep", "write-known"}, name):
+		case r.Repro != "" && slices.Contains([]string{"seed", "keep", "write-known"}, name):
 			texts = append(texts, fmt.Sprintf("%s does not use %s with a repro", e, given))
 		case r.OneSeed && (name == "runs" || name == "range" || name == "hunt"):
 			texts = append(texts, fmt.Sprintf("%s does not use %s with a single seed", e, given))

@@ -24,7 +24,7 @@ var (
 	seedFlag    = flag.String("sim.seed", "", "run this seed only (LIGHTCONE_SEED)")
 	runsFlag    = flag.String("sim.runs", "", "run seeds 1 to N (LIGHTCONE_RUNS)")
 	rangeFlag   = flag.String("sim.range", "", "use other seeds, from N<<32 + 1 on (LIGHTCONE_RANGE)")
-	verboseFlag = bare("sim.v", "log every event (LIGHTCONE_V)")
+	verboseFlag = bare("sim.v", "log every event of each seed, and every step of a minimized run or a repro (LIGHTCONE_V)")
 	keepFlag    = bare("sim.keep", "save the first failure in testdata/kept as a regression test (LIGHTCONE_KEEP)")
 
 	knownFlag      = flag.String("sim.known", "", "count the failures that this `file` lists, but do not fail on them (LIGHTCONE_KNOWN)")

@@ -22,7 +22,12 @@ func (r *Run) markConflict(all []*handler) {
 			isNamed = true
 		}
 	}
-	if isNamed || r.Panicked {
+	if h := r.remembered(all); h != nil && h != last {
+		h.conflictWith(last)
+		h.remembered = true
+		return
+	}
+	if isNamed || r.Panic != nil {
 		return
 	}
 	if other := r.counterpart(all, last); other != nil {
@@ -45,7 +50,7 @@ func (h *handler) conflictWith(last *handler) {
 func (r *Run) failing(all []*handler) *handler {
 	last := all[len(all)-1]
 	involved := r.involved()
-	if r.Panicked || involved == nil {
+	if r.Panic != nil || involved == nil {
 		return last
 	}
 	// A property may see a change only once its write is durable, and other handlers may have run by then.
@@ -63,6 +68,10 @@ func (r *Run) pointsTo(h *handler, failure []string) bool {
 		return true
 	}
 	if !h.changesState() || h.Time == 0 || !slices.Contains(failure, h.Node.String()) {
+		return false
+	}
+	// A client may finish an operation on another key within the precision of the failure's times.
+	if slices.ContainsFunc(h.effects, func(s step) bool { return s.request != nil && !strings.Contains(r.Failure, keyOf(s.request)) }) {
 		return false
 	}
 	return slices.Contains(failure, search.Briefly(h.Time).String()) || slices.Contains(failure, h.Time.String())

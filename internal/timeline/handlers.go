@@ -17,18 +17,21 @@ type handler struct {
 	concurrent  bool     // it is outside the causal past of the failure, though a property may remember it
 	disturbed   bool     // a fault has delayed or duplicated its message
 	interrupted bool     // its node has crashed at the same instant
+	cue         *cue     // may be nil
 
 	effects []step // its notes, its new badge, and the writes that change a value
 	sends   []*trace.Event
 	changes []change
 	ticks   []change // of the variables that only count ticks
 
-	outcomes []string // the ways in which it has changed its node, without their values
-	pattern  string   // equal for handlers that differ only in their numbers
-	weight   float64
-	marked   bool     // it is a part of the violation, or the last progress of a node that is stuck
-	quoted   bool     // it has set a value that the failure's message recalls
-	decisive []string // the paths of the changes for which it is shown
+	outcomes   []string // the ways in which it has changed its node, without their values
+	pattern    string   // equal for handlers that differ only in their numbers
+	weight     float64
+	marked     bool     // it is a part of the violation, or the last progress of a node that is stuck
+	remembered bool     // an invariant with a memory fails only if it has seen this step
+	quoted     bool     // it has set a value that the failure's message recalls
+	decisive   []string // the paths of the changes for which it is shown
+	share      share    // zero outside a slice
 }
 
 // handlers returns the handlers of the run, in order.
@@ -57,6 +60,7 @@ func (r *Run) handlers() (all []*handler) {
 		case e.Kind.Handler():
 			h = &handler{Event: e, cause: senders[e.Link], concurrent: i > lastKnown[e.Node], changes: r.Watcher.changes[e.ID]}
 			h.disturbed = e.Kind == sim.Deliver && isDisturbed[e.Name()]
+			h.cue = r.Watcher.cues.byHandler[e.ID]
 			latest[e.Node] = h
 			all = append(all, h)
 		case h == nil:

@@ -22,7 +22,7 @@ func (p *counter) Badge() (role, text string)                { return "replica",
 
 func watchedRun(t *testing.T) *Run {
 	recorder := &trace.Recorder{Header: trace.Header{Nodes: 3}}
-	watcher := NewWatcher(0)
+	watcher := NewWatcher(0, 0)
 	w, err := sim.New(sim.Config{
 		Nodes:      3,
 		New:        func(sim.NodeID) sim.Process { return &counter{} },

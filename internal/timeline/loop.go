@@ -115,7 +115,7 @@ func (r *Run) loopLines(l loop, usual habits) []string {
 		}
 	}
 	for _, h := range kinds[:min(len(kinds), mostKinds)] {
-		text := r.stepText(h, usual)
+		text := r.stepText(h, nil, usual)
 		if h.sends == nil && !h.changesState() && len(h.ticks) == 0 {
 			text += ": no visible change" // snapshots leave some variables out
 		}

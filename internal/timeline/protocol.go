@@ -47,6 +47,8 @@ func (r *Run) effects() map[*trace.Event]step {
 		case e.Kind == sim.Crashed:
 			delete(roles, e.Node)
 			continue
+		case e.Kind == sim.BadgeSet && r.Watcher.isStoreClient(e.Node): // it only says whether a request is pending
+			continue
 		case e.Kind == sim.Persist && written[stored{e.Node, e.Text}] != e.Value:
 			written[stored{e.Node, e.Text}] = e.Value
 			s.detail = write

@@ -32,6 +32,15 @@ func (pending reads) requestOf(e *trace.Event) *trace.Event {
 	return nil
 }
 
+// keyOf returns the key in the note of a request, such as "asks #2 put x 1".
+func keyOf(request *trace.Event) string {
+	const position = 3
+	if words := strings.Fields(request.Value.Text); len(words) > position {
+		return words[position]
+	}
+	return ""
+}
+
 // responseText describes a whole operation, so that its request needs no line.
 func responseText(request, response *trace.Event) string {
 	_, asked, _ := strings.Cut(strings.TrimPrefix(request.Value.Text, "asks "), " ")

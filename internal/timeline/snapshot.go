@@ -126,9 +126,7 @@ func (v *variable) add(label string, part variable) {
 
 func (r *reader) readStruct(v reflect.Value) variable {
 	if !v.CanAddr() {
-		copied := reflect.New(v.Type()).Elem()
-		copied.Set(v)
-		v = copied
+		v = addressable(v)
 	}
 	s := variable{shape: record, parts: make([]variable, 0, v.NumField())}
 	isProtobuf := v.NumField() > 0 && v.Type().Field(0).Type.PkgPath() == typenames.ProtobufInternals // its other fields are caches
@@ -137,8 +135,7 @@ func (r *reader) readStruct(v reflect.Value) variable {
 		field := v.Type().Field(i)
 		part := variable{shape: hidden}
 		if field.Tag.Get("summary") != "-" && (field.IsExported() || !isProtobuf) {
-			// Only through its address can the String method of an unexported field be called.
-			part = r.read(reflect.NewAt(field.Type, v.Field(i).Addr().UnsafePointer()).Elem())
+			part = r.read(openField(v, i))
 		}
 		label := "." + field.Name
 		if field.Anonymous && (part.shape == record && part.text == "" || part.shape == absent) {
@@ -156,6 +153,25 @@ func (r *reader) readStruct(v reflect.Value) variable {
 	return s
 }
 
+// addressable returns a shallow copy of a value.
+func addressable(v reflect.Value) reflect.Value {
+	copied := reflect.New(v.Type()).Elem()
+	copied.Set(v)
+	return copied
+}
+
+// openField returns a field of an addressable struct. Even if it is unexported, it can be set and its methods can be called.
+func openField(v reflect.Value, i int) reflect.Value {
+	field := v.Field(i)
+	return reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem()
+}
+
+// keyText returns the key of a map as it appears in a path.
+func keyText(key reflect.Value) string {
+	r := reader{isKey: true} // a new reader, since the order of a map must not decide which values are read
+	return r.read(key).String()
+}
+
 func (r *reader) readMap(v reflect.Value) variable {
 	onlyLength := variable{shape: list, size: int64(v.Len()), isSet: v.Len() > 0}
 	if v.Len() > mostElements {
@@ -164,8 +180,7 @@ func (r *reader) readMap(v reflect.Value) variable {
 	entries := map[string]reflect.Value{}
 	var keys []string
 	for pair := v.MapRange(); pair.Next(); {
-		keyReader := reader{isKey: true} // the order of a map must not decide which values are read
-		key := keyReader.read(pair.Key()).String()
+		key := keyText(pair.Key())
 		entries[key] = pair.Value()
 		keys = append(keys, key)
 	}
@@ -236,10 +251,16 @@ func isInfrastructure(t reflect.Type) bool {
 	switch t.PkgPath() {
 	case "lightcone/sim", "testing", "context", "sync", "os", "io", "log/slog", "math/rand", "math/rand/v2", typenames.ProtobufInternals:
 		return true
-	case "lightcone/protocols/kv":
-		if t.Name() == "Client" { // its notes say all that matters
-			return true
-		}
 	}
-	return t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[sim.InspectOnly]()
+	return isStoreClientType(t) || t.NumField() > 0 && t.Field(0).Type == reflect.TypeFor[sim.InspectOnly]()
 }
+
+// isStoreClientType reports whether a type is the client of package kv, whose notes say all that matters.
+func isStoreClientType(t reflect.Type) bool {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.PkgPath() == "lightcone/protocols/kv" && t.Name() == "Client"
+}
+
+func isStoreClient(p sim.Process) bool { return p != nil && isStoreClientType(reflect.TypeOf(p)) }

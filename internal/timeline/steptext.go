@@ -14,37 +14,54 @@ import (
 )
 
 // stepText says what a handler has done: its trigger, the protocol's own words, its variables and its messages. It has as
-// many variables as fit on the line. Only what cannot be left out goes on to a second line.
-func (r *Run) stepText(h *handler, usual habits) string {
+// many variables as fit on the line. Only what cannot be left out goes on to a second line. shown lists the other steps of the
+// summary.
+func (r *Run) stepText(h *handler, shown []*handler, usual habits) string {
 	const mostChanges = 3
 	said := h.said()
-	changed := r.changed(h, usual, said)
+	changed, deciding := r.changed(h, usual, said)
 	compose := func(changes int, sent string) string {
 		parts := slices.Concat(said, []string{strings.Join(changed[:changes], ", "), sent})
 		parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
 		return r.rename(strings.TrimSuffix(h.trigger()+": "+strings.Join(parts, "; "), ": "))
 	}
 	most := min(len(changed), mostChanges)
-	fewest := min(most, 1)
+	fewest := max(min(most, 1), min(deciding, fewestDeciding))
 	hasNote := slices.ContainsFunc(h.effects, func(s step) bool { return s.Kind == sim.Note })
 	isLoss := h.Kind == sim.Init || !hasNote && slices.ContainsFunc(h.changes, usual.isSetback)
-	if said != nil && !h.marked && !isLoss {
+	if said != nil && !h.marked && !isLoss && deciding == 0 {
 		fewest = 0
 	}
-	inFull, byType := r.sent(h)
+	sentTexts := r.sent(h, shown)
 	for _, room := range []int{textWidth, 2*textWidth - longestValue} {
 		for changes := most; changes >= fewest; changes-- {
-			for _, sent := range []string{inFull, byType} {
+			for _, sent := range sentTexts {
 				if text := compose(changes, sent); prose.AtMost(room)(text) {
 					return text
 				}
 			}
 		}
-		if text := compose(fewest, ""); h.changesState() && prose.AtMost(room)(text) {
+		maySkipMessages := h.changesState() && h.decidingMessage(shown) == nil
+		if text := compose(fewest, ""); maySkipMessages && prose.AtMost(room)(text) {
 			return text
 		}
 	}
-	return compose(fewest, "")
+	return compose(fewest, sentTexts[len(sentTexts)-1])
+}
+
+// fewestDeciding is how many of its deciding variables a step prints even if they need a second line.
+const fewestDeciding = 2
+
+// decidingMessage returns the message for which a step was chosen, if no other step shows it. It may return nil.
+func (h *handler) decidingMessage(shown []*handler) *trace.Event {
+	if len(h.share.messages) == 0 {
+		return nil
+	}
+	receiver := h.share.messages[0]
+	if slices.ContainsFunc(shown, func(other *handler) bool { return other.cause == h && other.Value == receiver.Value }) {
+		return nil
+	}
+	return receiver.Event
 }
 
 func (h *handler) trigger() string {
@@ -76,10 +93,14 @@ func (h *handler) said() (texts []string) {
 }
 
 // changed returns a handler's changes, the most telling first, or else its writes. It leaves out what the handler has said.
-func (r *Run) changed(h *handler, usual habits, said []string) (texts []string) {
+// The first of them, as many as deciding says, are those that the failure depends on.
+func (r *Run) changed(h *handler, usual habits, said []string) (texts []string, deciding int) {
 	failure := wordsOf(r.Failure)
 	changes := slices.Clone(h.changes)
 	sort.SliceStable(changes, func(i, k int) bool {
+		if a, b := h.isDeciding(changes[i]), h.isDeciding(changes[k]); a != b {
+			return a
+		}
 		return h.interest(changes[i], usual, failure) > h.interest(changes[k], usual, failure)
 	})
 	if h.marked && len(changes) <= 1 || !h.changesState() && h.sends == nil { // the property may be about a counter
@@ -89,14 +110,34 @@ func (r *Run) changed(h *handler, usual habits, said []string) (texts []string) 
 		isLoss := c.undoes && hasDigit(c.value) // a badge lacks the old value
 		if !slices.ContainsFunc(changes[:i], c.repeats) && (isLoss || !slices.ContainsFunc(said, c.isIn)) {
 			texts = append(texts, c.String())
+			if h.isDeciding(c) {
+				deciding++
+			}
 		}
 	}
 	for _, s := range h.effects {
-		if s.detail == write && len(changes) == 0 {
+		switch {
+		case s.detail != write:
+		case deciding == 0 && slices.Contains(h.share.keys, s.Text):
+			texts = slices.Insert(texts, 0, s.String())
+			deciding++
+		case len(changes) == 0:
 			texts = append(texts, s.String())
 		}
 	}
-	return texts
+	return texts, deciding
+}
+
+func (h *handler) isDeciding(c change) bool {
+	return slices.ContainsFunc(h.share.paths, func(path string) bool { return overlaps(c.path, path) })
+}
+
+// isSent reports whether a message that the failure depends on seems to carry a variable.
+func (h *handler) isSent(c change) bool {
+	field := strings.ToLower(c.lastField()) + ":"
+	return slices.ContainsFunc(h.share.messages, func(receiver *handler) bool {
+		return strings.Contains(strings.ToLower(receiver.Value.Text), field)
+	})
 }
 
 // isIn reports whether a badge such as "is leader (term 2)" already has the new value of a variable.
@@ -120,6 +161,7 @@ func (h *handler) interest(c change, usual habits, failure []string) float64 {
 	add(4, c.undoes && h.Kind == sim.Init || usual.isSetback(c))
 	add(3, c.isList && usual.grows(c) && !c.isInEntry())
 	add(4, slices.Contains(h.decisive, c.path))
+	add(3, h.isSent(c))
 	add(2, c.isNamedIn(failure))
 	add(1, usual.grows(c))
 	add(1, !c.undoes)
@@ -127,20 +169,23 @@ func (h *handler) interest(c change, usual habits, failure []string) float64 {
 	return score
 }
 
-// sent describes a handler's messages in two lengths.
-func (r *Run) sent(h *handler) (inFull, byType string) {
+// sent returns the ways to describe a handler's messages, the longest first.
+func (r *Run) sent(h *handler, shown []*handler) []string {
 	const mostTypes = 2
 	if h.sends == nil {
-		return "", ""
+		return []string{""}
+	}
+	if message := h.decidingMessage(shown); message != nil {
+		return []string{"sends " + content(message)}
 	}
 	// A message to the node itself often just waits for a write.
 	sends := slices.DeleteFunc(slices.Clone(h.sends), func(e *trace.Event) bool { return e.To == h.Node })
 	if len(sends) == 0 {
 		sends = h.sends
 	}
-	byType = "sends " + prose.First(distinct(prose.Strings(sends, r.typeOf)), mostTypes)
+	byType := "sends " + prose.First(distinct(prose.Strings(sends, r.typeOf)), mostTypes)
 	if contents := distinct(prose.Strings(sends, content)); len(contents) == 1 {
-		return "sends " + contents[0], byType
+		return []string{"sends " + contents[0], byType}
 	}
-	return byType, byType
+	return []string{byType}
 }

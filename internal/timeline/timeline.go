@@ -1,8 +1,9 @@
 // Package timeline tells a failing run in a few lines: the faults that it needs, and the steps that lead to the failure.
 //
 // A step is one handler, with its message and the variables that it has changed. conflict.go marks the steps that violate an
-// invariant, and loop.go finds what a run without progress keeps doing. weights.go chooses the other steps. All of them go by
-// what is unusual in the run, and know nothing of any protocol.
+// invariant, and slice.go follows their causes backward, by repeating handlers on copies of their processes. loop.go finds what a
+// run without progress keeps doing. For such a run, and for processes that cannot be copied, weights.go chooses the steps that
+// are unusual. None of them knows any protocol.
 package timeline
 
 import (
@@ -28,14 +29,21 @@ type Run struct {
 	Unlisted      int           // the number of faults that the caller has left out
 	Minimized     bool          // so the failure needs its faults
 
-	Failure  string   // its message; the nodes that it names count as involved
-	Last     uint64   // the ID of the event at which the failure shows; 0 if it has none, as for liveness
-	Marked   []uint64 // the IDs of the notes in a counterexample
-	Panicked bool
-	Stalled  bool // a liveness property is violated
-	End      sim.Time
+	Failure string     // its message; the nodes that it names count as involved
+	Last    uint64     // the ID of the event at which the failure shows; 0 if it has none, as for liveness
+	Marked  []uint64   // the IDs of the notes in a counterexample
+	Panic   *sim.Error // nil unless the run has panicked
+	Stalled bool       // a liveness property is violated
+	End     sim.Time
 
 	Rename func(text string) string // replaces the IDs of nodes; may be nil
+
+	// Repeat executes the run again, with a further property that is checked first and always holds. It may be nil.
+	Repeat func(sim.Property)
+	// SparesProperties keeps properties from seeing states that never occurred, in which they might fail a test that must pass.
+	SparesProperties bool
+
+	calls riskyCalls
 }
 
 // Width is the length of a summary's lines. With the margins of a subtest's log, they have 140 characters.
@@ -47,12 +55,16 @@ const (
 	mostFaults        = 8
 	mostMessageFaults = 4
 	mostSteps         = 18
-	mostStepLines     = 21 // with their heading
+	mostStepLines     = 20
+
+	// A slice finds more steps that matter than a reader needs.
+	mostSliceSteps = 15
+	mostSliceLines = 17
 )
 
 // Lines returns the faults and then the steps, each under a heading and in time order.
 func (r *Run) Lines() []string {
-	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0))
+	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0, 0))
 	return append(r.needs(), r.steps()...)
 }
 
@@ -91,36 +103,64 @@ func (r *Run) steps() []string {
 	}
 	usual := habitsOf(all)
 	if r.Last > 0 {
-		r.markConflict(all)
-		r.weigh(all, usual)
-		return r.stepLines(all, mostSteps, usual)
+		return append(r.causes(all, usual), r.outsidePanic()...)
 	}
 	l := r.loopOf(all)
 	progress := l.progress(all)
 	r.markStuck(progress, l)
 	r.weigh(progress, usual)
-	lines := append(r.stepLines(progress, mostSteps/2, usual), r.loopLines(l, usual)...)
+	lines := append(r.stepLines(progress, mostSteps/2, mostStepLines, usual), r.loopLines(l, usual)...)
 	return append(lines, r.lastState(all[len(all)-1], l)...)
 }
 
-// stepLines tells at most some number of the handlers, or fewer if many take two lines.
-func (r *Run) stepLines(all []*handler, most int, usual habits) []string {
-	chosen := choose(all, most)
+// causes tells the steps that lead to a failure with an event.
+func (r *Run) causes(all []*handler, usual habits) []string {
+	r.markConflict(all)
+	if r.slice(all) {
+		weighSlice(all, usual)
+		return r.stepLines(all, mostSliceSteps, mostSliceLines, usual)
+	}
+	r.weigh(all, usual)
+	lines := r.stepLines(all, mostSteps, mostStepLines, usual)
+	if r.calls.hasHung {
+		lines = append(lines, "  (these steps are a rougher choice, since a call did not return in a state that was tried)")
+	}
+	return lines
+}
+
+// stepLines tells at most some number of the handlers, or fewer if they would take too many lines.
+func (r *Run) stepLines(all []*handler, most, mostLines int, usual habits) []string {
+	chosen := choose(r.withoutClientTimers(all), most)
 	if len(chosen) == 0 {
 		return nil
 	}
 	lines := []string{"steps:"}
 	for _, h := range chosen {
-		text := r.stepText(h, usual)
-		if r.Panicked && h == r.failing(all) {
+		text := r.stepText(h, chosen, usual)
+		if r.isPanicOfNode() && h == r.failing(all) {
 			text += ", and panics"
 		}
 		lines = append(lines, format(search.Line{At: h.Time, Text: text}, h.marked)...)
 	}
-	if len(lines) > mostStepLines {
-		return r.stepLines(all, len(chosen)-1, usual)
+	if len(lines)-1 > mostLines {
+		return r.stepLines(all, len(chosen)-1, mostLines, usual)
 	}
 	return lines
+}
+
+// withoutClientTimers leaves out the timeouts that only issue requests, which the steps of the servers show too. A client that
+// is a part of the protocol, such as the holder of a lease, keeps those whose variables matter.
+func (r *Run) withoutClientTimers(all []*handler) []*handler {
+	w := r.Watcher
+	return slices.DeleteFunc(slices.Clone(all), func(h *handler) bool {
+		switch {
+		case h.Kind != sim.Timeout:
+			return false
+		case w.isStoreClient(h.Node):
+			return !r.isPanicOfNode() || h != r.failing(all)
+		}
+		return w.isClient(h.Node) && !h.marked && h.share.paths == nil
+	})
 }
 
 // lastState says how a run has ended whose failure has no event.

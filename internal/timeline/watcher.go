@@ -18,12 +18,20 @@ type Watcher struct {
 	badges    map[sim.NodeID]trace.Event
 	down      map[sim.NodeID]bool
 	running   []sim.Event // the handlers since the last check
+
+	world rehearsal // nil until the world exists
+	cues  cues
 }
 
-// NewWatcher returns a Watcher for the events from an ID on.
-func NewWatcher(from uint64) *Watcher {
+// Aftermath is the number of events after a failure that a trace needs, for the other effects of the last handler.
+const Aftermath = 1000
+
+// NewWatcher returns a Watcher for the events from an ID up to the last, at which the failure shows. last is 0 if the failure has
+// no event, as for liveness.
+func NewWatcher(from, last uint64) *Watcher {
 	return &Watcher{
 		from:      from,
+		cues:      newCues(last),
 		processes: map[sim.NodeID]sim.Process{},
 		states:    map[sim.NodeID]variable{},
 		changes:   map[uint64][]change{},
@@ -33,8 +41,14 @@ func NewWatcher(from uint64) *Watcher {
 	}
 }
 
+// SetRehearsal is called by the world that the Watcher observes.
+func (w *Watcher) SetRehearsal(r any) { w.world = r.(rehearsal) }
+
 // Observe implements sim.Observer.
 func (w *Watcher) Observe(e *sim.Event) {
+	if w.cues.last > 0 && e.ID > w.cues.last+Aftermath {
+		return
+	}
 	switch e.Kind {
 	case sim.BadgeSet:
 		w.badges[e.Node] = trace.Event{Kind: e.Kind, Role: e.Role, Text: e.Text}
@@ -43,6 +57,9 @@ func (w *Watcher) Observe(e *sim.Event) {
 	}
 	if e.ID < w.from {
 		return
+	}
+	if w.world != nil {
+		w.cues.observe(e, w)
 	}
 	if e.Kind.Handler() {
 		w.running = append(w.running, *e)
@@ -69,6 +86,14 @@ func (w *Watcher) Property() sim.Property {
 		return nil
 	}}
 }
+
+// isClient reports whether a node is none of the servers.
+func (w *Watcher) isClient(id sim.NodeID) bool {
+	return w.world != nil && w.world.Servers() > 0 && int(id) >= w.world.Servers()
+}
+
+// isStoreClient reports whether a node runs the client of package kv.
+func (w *Watcher) isStoreClient(id sim.NodeID) bool { return isStoreClient(w.processes[id]) }
 
 // lastBadges gives the last badge of each node, or returns "". Nodes with the same badge are listed together.
 func (w *Watcher) lastBadges(nodes int) string {

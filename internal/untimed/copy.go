@@ -2,6 +2,7 @@ package untimed
 
 import (
 	"reflect"
+	"strings"
 
 	"lightcone/sim"
 )
@@ -9,8 +10,10 @@ import (
 // copier makes a deep copy of plain data, including its unexported fields. The copy's slices have no spare capacity, so two
 // holders of one copy can both append to them.
 type copier struct {
-	rename permutation // applied to every sim.NodeID; may be nil
+	rename      permutation // applied to every sim.NodeID; may be nil
+	isIsolating bool        // see Copy
 
+	values       int                         // read so far
 	copies       map[reference]reflect.Value // of the pointers and maps so far, which keeps cycles and shared parts
 	hasContainer bool                        // the value holds a slice or a map
 	hasFunction  bool                        // the value holds a function or a channel, which the copy shares
@@ -24,6 +27,30 @@ type reference struct {
 // deepCopy returns a copy of v.
 func deepCopy(v any) any { return new(copier).copy(v) }
 
+// Copy returns a deep copy of a process, and the number of values that it has read. The copy shares the loggers of the process.
+// It is nil if the process holds a function, a channel, or a part of a test or of the operating system.
+func Copy(p sim.Process) (copied sim.Process, values int) {
+	c := copier{isIsolating: true}
+	copied, _ = c.copy(p).(sim.Process)
+	if c.hasFunction {
+		return nil, c.values
+	}
+	return copied, c.values
+}
+
+// skips reports whether an isolating copier must not read a value, which other goroutines may be using.
+func (c *copier) skips(v reflect.Value) bool {
+	if v.Kind() != reflect.Pointer || v.IsNil() {
+		return c.hasFunction
+	}
+	t := v.Type().Elem()
+	switch t.PkgPath() {
+	case "testing", "os", "context":
+		c.hasFunction = true
+	}
+	return c.hasFunction || strings.HasSuffix(t.Name(), "Logger")
+}
+
 func (c *copier) copy(v any) any {
 	c.detach(reflect.ValueOf(&v).Elem())
 	return v
@@ -31,6 +58,10 @@ func (c *copier) copy(v any) any {
 
 // detach turns the shallow copy v, which must be settable, into a deep one.
 func (c *copier) detach(v reflect.Value) {
+	c.values++
+	if c.isIsolating && c.skips(v) {
+		return
+	}
 	switch v.Kind() {
 	case reflect.Int32:
 		if v.Type() == reflect.TypeFor[sim.NodeID]() {

@@ -20,13 +20,17 @@ func (h *hunt) report(ctx context.Context, f *finding) error {
 	summary.Details = strings.TrimSpace(h.settleAdvice(ctx, f.Best) + "\n" + lastingAdvice(attemptOf(f.Best.Outcome)))
 	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.slowWriteAdvice(ctx, f.Best))
 	if f.IsSaved {
+		if !h.request.Verbose {
+			summary.Next = append(summary.Next, "every step: add --sim.v")
+		}
 		return h.explain(ctx, f, summary)
 	}
 	summary.Details = strings.TrimSpace(summary.Details + "\n" + h.assumptions(ctx, f))
 	if err := h.saveRepro(f); err != nil {
 		summary.Next = append(summary.Next, fmt.Sprint("repro: not written: ", err))
 	} else {
-		summary.Next = append(summary.Next, "confirm a fix: "+harness.ReplayFlags(h.t, f.Repro))
+		replay := harness.ReplayFlags(h.t, f.Repro)
+		summary.Next = append(summary.Next, "every step: "+replay+" --sim.v", "confirm a fix: "+replay)
 	}
 	if f.Bug != nil { // the run is that of a seed
 		summary.Next = slices.Insert(summary.Next, 0, "replay: "+harness.ReplayLine(h.t, f.Seed))

@@ -12,6 +12,7 @@ import (
 	"lightcone/internal/search"
 	"lightcone/internal/timeline"
 	"lightcone/sim"
+	"lightcone/sim/trace"
 )
 
 // explain completes the summary of a failure, and stores it as text.
@@ -26,13 +27,20 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 	if best.headline() != attemptOf(f.Run.Outcome).headline() { // the steps are those of the minimized run
 		summary.Failure += "\nonce minimized: " + best.headline()
 	}
-	summary.Failure += settingsLine(best) + "\n" + s.timeline(f)
-	if s.request.Verbose {
-		summary.Minimized = f.particulars()
-	}
 	summary.Evidence = timeline.Wrap(summary.Evidence)
 	summary.Details = timeline.Wrap(summary.Details)
 	summary.Next = slices.Concat([]string{f.Rate, s.otherSeedLine(f)}, s.saveLog(f.Best), summary.Next)
+	run := s.timeline(f)
+	if s.request.Verbose {
+		summary.Minimized = f.particulars()
+		s.t.Logf("%s", strings.Join(run.Transcript(), "\n"))
+	}
+	// Choosing the steps runs handlers in states that never occurred. That may change package variables or end the process,
+	// so it comes after all runs, and after a line from which the user can go on.
+	if f.Repro != "" {
+		s.driver.Progress.PrintOnce(f.Repro, fmt.Sprintf("%s: seed %d is saved: %s", s.t.Name(), f.Seed, f.Repro))
+	}
+	summary.Failure += settingsLine(best) + "\n" + strings.Join(run.Lines(), "\n")
 	f.Summary = harness.Report(summary)
 	return nil
 }
@@ -63,36 +71,41 @@ func (s *swarm) otherSeedLine(f *finding) string {
 	return fmt.Sprintf("seed %d failed first; seed %d is shown because %s", first, f.Seed, why)
 }
 
-// timeline tells the minimized run of a finding.
-func (s *swarm) timeline(f *finding) string {
+// timeline repeats the minimized run of a finding. If that fails, the result has no lines.
+func (s *swarm) timeline(f *finding) *timeline.Run {
 	failed := f.Best
 	a := attemptOf(failed.Outcome)
-	watcher := timeline.NewWatcher(a.res.Records - min(a.res.Records, timelineEvents))
+	var last uint64
+	if a.res.Verdict >= sim.Violation {
+		last = a.res.Records
+	}
+	watcher := timeline.NewWatcher(a.res.Records-min(a.res.Records, timelineEvents), last)
 	recorded, err := s.record(failed, timelineEvents, watch{observers: []sim.Observer{watcher}, properties: []sim.Property{watcher.Property()}})
 	if err != nil {
-		return "" // the line about the diagram has the error
+		return &timeline.Run{Trace: &trace.Trace{}} // the line about the diagram has the error
 	}
-	run := timeline.Run{
+	run := &timeline.Run{
 		Trace:     recorded,
 		Watcher:   watcher,
 		Faults:    a.faults,
 		Minimized: f.IsSaved || f.IsFinished,
 		Failure:   a.headline(),
-		Panicked:  a.res.Verdict == sim.Panicked,
+		Last:      last,
+		Panic:     timeline.PanicOf(a.res),
 		Stalled:   a.res.Verdict == sim.Liveness,
 		End:       a.res.Now,
 	}
+	run.Repeat = func(p sim.Property) {
+		_, _ = s.record(failed, 1, watch{properties: []sim.Property{p}}) // without the run, a step loses only its mark
+	}
 	for _, m := range a.messageFaults {
 		run.MessageFaults = append(run.MessageFaults, m.Name)
-	}
-	if a.res.Verdict >= sim.Violation {
-		run.Last = a.res.Records
 	}
 	run.More = conditionLines(failed)
 	if f.reordered && run.Last > 0 { // the last ones before a liveness failure are long after its cause
 		run.More = append(run.More, run.Overtakings()...)
 	}
-	return strings.Join(run.Lines(), "\n")
+	return run
 }
 
 // timelineEvents is the number of events before a failure that its timeline covers.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"lightcone/internal/adversary"
@@ -175,7 +176,9 @@ func (r *rowHunt) recordFinding(h *hunt, found *driver.Finding, runs uint64) err
 	}
 	a := attemptOf(f.Best.Outcome)
 	f.reordered = r.kind == kinds.Reordered
-	summary := search.Summary{Failure: a.failure() + settingsLine(a) + "\n" + h.timeline(f)}
+	run := h.timeline(f)
+	run.SparesProperties = true // a failing cell does not fail the test
+	summary := search.Summary{Failure: a.failure() + settingsLine(a) + "\n" + strings.Join(run.Lines(), "\n")}
 	property := h.failedProperty(a.res)
 	*r.cellOf(property) = ToleranceCell{
 		Verdict:  cellFails,

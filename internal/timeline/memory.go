@@ -1,0 +1,64 @@
+package timeline
+
+import (
+	"slices"
+	"sort"
+
+	"lightcone/sim"
+)
+
+// remembered returns the earlier step that an invariant with a memory holds against the last one, or nil. A new check of the
+// invariant sees the run up to some event, and then only the final state. The step is the first that it must have seen to fail.
+func (r *Run) remembered(all []*handler) *handler {
+	if r.Repeat == nil || r.SparesProperties || r.Watcher.world == nil || r.Panic != nil {
+		return nil
+	}
+	invariant, found := r.Watcher.world.FailedProperty()
+	if !found || invariant.Fresh == nil {
+		return nil
+	}
+	failsAfter := func(event uint64) bool { return r.failsAfter(invariant, event) }
+	first := all[0].ID
+	if failsAfter(first - 1) {
+		return nil
+	}
+	needed := first + uint64(sort.Search(int(r.Last-first), func(i int) bool { return failsAfter(first + uint64(i)) }))
+	if needed >= r.Last || r.calls.hasHung {
+		return nil
+	}
+	return r.handlerOf(needed, all)
+}
+
+// failsAfter reports whether an invariant is violated at the end of the run if it has missed the steps after an event.
+func (r *Run) failsAfter(invariant sim.Property, event uint64) (fails bool) {
+	if r.calls.hasHung {
+		return false
+	}
+	check := invariant.Fresh()
+	var view sim.View
+	r.Repeat(sim.Property{Name: "(timeline)", Check: func(v sim.View) error {
+		view = v
+		if v.Records() <= event {
+			_ = check(v) // the run has passed these steps
+		}
+		return nil
+	}})
+	hasReturned := r.calls.make(func() {
+		defer func() { _ = recover() }() // the check may rely on seeing every step
+		fails = check(view) != nil
+	})
+	return hasReturned && fails
+}
+
+// handlerOf returns the handler to which an event belongs, or nil. A write belongs to its handler even when it becomes durable.
+func (r *Run) handlerOf(event uint64, all []*handler) *handler {
+	if i, found := r.Trace.Index(event); found && r.Trace.Events[i].Kind == sim.Durable {
+		event = r.Trace.Events[i].Link
+	}
+	for _, h := range slices.Backward(all) {
+		if h.ID <= event {
+			return h
+		}
+	}
+	return nil
+}
