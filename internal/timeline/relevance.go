@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"math"
 	"slices"
 
 	"lightcone/sim"
@@ -19,9 +20,11 @@ func weighSlice(all []*handler, usual habits) {
 		alike[h.pattern]++
 	}
 	for i, h := range all {
-		hasNews := h.changes != nil || h.share.keys != nil || slices.ContainsFunc(h.effects, func(s step) bool { return s.detail == essential })
+		hasNoteOrRole := slices.ContainsFunc(h.effects, func(s step) bool { return s.detail == essential })
+		hasNews := hasNoteOrRole || h.changes != nil || h.share.keys != nil
 		relevance := h.share.relevance
-		if !h.concurrent && hasNews && (h.Kind == sim.Init || slices.ContainsFunc(h.changes, usual.isSetback)) {
+		isLoss := h.Kind == sim.Init || h.interrupted || slices.ContainsFunc(h.changes, usual.isSetback)
+		if isLoss && hasNews && !h.concurrent {
 			relevance = max(relevance, relevanceOfLoss)
 		}
 		switch {
@@ -33,7 +36,11 @@ func weighSlice(all []*handler, usual habits) {
 		case h.Kind == sim.Init && h.Time == 0:
 		case hasNews || h.Kind == sim.Deliver && !h.marked:
 			lateness := float64(len(all)+i) / float64(2*len(all)) // all is new at the start of a run
-			h.weight = mostAlike * enough * relevance * lateness / alike[h.pattern]
+			similar := alike[h.pattern]
+			if h.disturbed { // minimizing has left the fault of its message, which sets it apart
+				similar = math.Sqrt(similar)
+			}
+			h.weight = mostAlike * enough * relevance * lateness / similar
 		}
 	}
 }

@@ -41,6 +41,7 @@ type share struct {
 // that the setter has replaced.
 type slicer struct {
 	*Watcher
+	usual    habits
 	lanes    map[sim.NodeID][]*handler
 	byID     map[uint64]*handler
 	starters map[nodeVariable]map[uint64]bool // the handlers that have started a timer, by its tag
@@ -56,12 +57,13 @@ type slicer struct {
 
 // slice sets each handler's share in the failure, once some are marked. It reports whether enough of the handlers could be
 // repeated, and otherwise changes nothing.
-func (r *Run) slice(all []*handler) bool {
+func (r *Run) slice(all []*handler, usual habits) bool {
 	if len(r.Watcher.cues.byHandler) == 0 {
 		return false
 	}
 	s := newSlicer(r.Watcher, all)
 	s.calls = &r.calls
+	s.usual = usual
 	for _, h := range all {
 		if h.marked {
 			s.add(goal{handler: h}, 1)
@@ -163,9 +165,7 @@ func (s *slicer) follow(g goal) {
 	lane := s.lanes[g.Node]
 	earlier := lane[:slices.Index(lane, g.handler)]
 	s.followTimer(g, relevance)
-	if g.Kind == sim.Init {
-		s.followLoss(g, earlier, relevance)
-	}
+	s.followLoss(g, earlier, relevance)
 	if len(earlier) == 0 || g.tag != "" || s.isSpent() {
 		return
 	}
@@ -195,9 +195,11 @@ func (s *slicer) followTimer(g goal, relevance float64) {
 	}
 }
 
-// followLoss adds the last setter of a variable that a restart has changed. A loss means little without what was lost.
+// followLoss adds the last setter of a variable that a restart has changed, or that a step has taken back. A loss means little
+// without what was lost.
 func (s *slicer) followLoss(g goal, earlier []*handler, relevance float64) {
-	if g.path == "" {
+	isSetback := slices.ContainsFunc(g.changes, func(c change) bool { return c.path == g.path && s.usual.isSetback(c) })
+	if g.path == "" || g.Kind != sim.Init && !isSetback {
 		return
 	}
 	for _, h := range slices.Backward(earlier) {

@@ -56,10 +56,7 @@ const (
 	mostMessageFaults = 4
 	mostSteps         = 18
 	mostStepLines     = 20
-
-	// A slice finds more steps that matter than a reader needs.
-	mostSliceSteps = 15
-	mostSliceLines = 17
+	mostSliceLines    = 15 // a slice finds more steps that matter than a reader needs
 )
 
 // Lines returns the faults and then the steps, each under a heading and in time order.
@@ -116,9 +113,9 @@ func (r *Run) steps() []string {
 // causes tells the steps that lead to a failure with an event.
 func (r *Run) causes(all []*handler, usual habits) []string {
 	r.markConflict(all)
-	if r.slice(all) {
+	if r.slice(all, usual) {
 		weighSlice(all, usual)
-		return r.stepLines(all, mostSliceSteps, mostSliceLines, usual)
+		return r.stepLines(all, mostSliceLines, mostSliceLines, usual)
 	}
 	r.weigh(all, usual)
 	lines := r.stepLines(all, mostSteps, mostStepLines, usual)
@@ -148,8 +145,8 @@ func (r *Run) stepLines(all []*handler, most, mostLines int, usual habits) []str
 	return lines
 }
 
-// withoutClientTimers leaves out the timeouts that only issue requests, which the steps of the servers show too. A client that
-// is a part of the protocol, such as the holder of a lease, keeps those whose variables matter.
+// withoutClientTimers leaves out the timeouts that issue requests, which the steps of the servers show too. A client that is a
+// part of the protocol, such as the holder of a lease, keeps those that are marked, or that only set a deciding variable.
 func (r *Run) withoutClientTimers(all []*handler) []*handler {
 	w := r.Watcher
 	return slices.DeleteFunc(slices.Clone(all), func(h *handler) bool {
@@ -159,7 +156,7 @@ func (r *Run) withoutClientTimers(all []*handler) []*handler {
 		case w.isStoreClient(h.Node):
 			return !r.isPanicOfNode() || h != r.failing(all)
 		}
-		return w.isClient(h.Node) && !h.marked && h.share.paths == nil
+		return w.isClient(h.Node) && !h.marked && (h.sends != nil || h.share.paths == nil)
 	})
 }
 
