@@ -92,8 +92,8 @@ func (r rehearsal) FailedProperty() (p Property, found bool) {
 	return r.w.checks.running.Property, true
 }
 
-// StillFails reports whether that check also fails if a node has another process. It may change the property's memory.
-func (r rehearsal) StillFails(id NodeID, p Process) (fails bool) {
+// Fails reports whether a check returns an error or panics in the final state of the run, if a node has another process.
+func (r rehearsal) Fails(check func(View) error, id NodeID, p Process) (fails bool) {
 	w := r.w
 	n := &w.nodes[id]
 	original := *n
@@ -107,5 +107,5 @@ func (r rehearsal) StillFails(id NodeID, p Process) (fails bool) {
 	n.wrapped = false
 	w.checks.touched = id
 	w.checks.rounds++
-	return w.checks.running.Check(View{w}) != nil
+	return check(View{w}) != nil
 }

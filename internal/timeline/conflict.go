@@ -32,6 +32,7 @@ func (r *Run) markConflict(all []*handler) {
 	}
 	if other := r.counterpart(all, last); other != nil {
 		other.conflictWith(last)
+		other.guessed = true
 	}
 }
 

@@ -14,7 +14,7 @@ type rehearsal interface {
 	Disk(sim.NodeID) []sim.Stored
 	Servers() int
 	FailedProperty() (p sim.Property, found bool)
-	StillFails(sim.NodeID, sim.Process) bool
+	Fails(func(sim.View) error, sim.NodeID, sim.Process) bool
 }
 
 // cue has all that is needed to repeat one handler.

@@ -28,6 +28,7 @@ type handler struct {
 	pattern    string   // equal for handlers that differ only in their numbers
 	weight     float64
 	marked     bool     // it is a part of the violation, or the last progress of a node that is stuck
+	guessed    bool     // only its words or its changes suggest that it should be marked
 	remembered bool     // an invariant with a memory fails only if it has seen this step
 	quoted     bool     // it has set a value that the failure's message recalls
 	decisive   []string // the paths of the changes for which it is shown

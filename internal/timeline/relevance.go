@@ -1,46 +1,59 @@
 package timeline
 
 import (
-	"math"
 	"slices"
 
 	"lightcone/sim"
 )
 
+const (
+	// fullWeight is that of a unique step of full relevance. Such a step is still shown if the run has 20 similar ones.
+	fullWeight = 20 * enough
+	// A slice cannot follow what is missing, so restarts and other losses are always somewhat relevant.
+	relevanceOfLoss = 0.4
+)
+
+// likeness is equal for similar steps. A fault that minimizing has left sets a step apart from the routine.
+type likeness struct {
+	pattern   string
+	disturbed bool
+}
+
+func (h *handler) likeness() likeness { return likeness{h.pattern, h.disturbed} }
+
 // weighSlice sets the weights from a slice. A step counts for its relevance, divided by the number of similar steps in the run.
 func weighSlice(all []*handler, usual habits) {
-	const (
-		// A step of full relevance is shown even if the run has that many similar ones.
-		mostAlike = 20
-		// A slice cannot follow what is missing, so restarts and other losses are always somewhat relevant.
-		relevanceOfLoss = 0.4
-	)
-	alike := map[string]float64{}
+	similar := map[likeness]float64{}
 	for _, h := range all {
-		alike[h.pattern]++
+		similar[h.likeness()]++
 	}
 	for i, h := range all {
 		hasNoteOrRole := slices.ContainsFunc(h.effects, func(s step) bool { return s.detail == essential })
 		hasNews := hasNoteOrRole || h.changes != nil || h.share.keys != nil
-		relevance := h.share.relevance
 		isLoss := h.Kind == sim.Init || h.interrupted || slices.ContainsFunc(h.changes, usual.isSetback)
+		relevance := h.share.relevance
 		if isLoss && hasNews && !h.concurrent {
 			relevance = max(relevance, relevanceOfLoss)
 		}
 		switch {
 		case h.marked && (hasNews || h.remembered || i == len(all)-1):
 			h.weight = conflicting
-			if h.cause != nil && h.cause.Kind == sim.Deliver {
-				h.cause.weight = max(h.cause.weight, mostAlike*enough)
-			}
+			h.stressMessages()
 		case h.Kind == sim.Init && h.Time == 0:
 		case hasNews || h.Kind == sim.Deliver && !h.marked:
 			lateness := float64(len(all)+i) / float64(2*len(all)) // all is new at the start of a run
-			similar := alike[h.pattern]
-			if h.disturbed { // minimizing has left the fault of its message, which sets it apart
-				similar = math.Sqrt(similar)
-			}
-			h.weight = mostAlike * enough * relevance * lateness / similar
+			h.weight = fullWeight * relevance * lateness / similar[h.likeness()]
 		}
+	}
+}
+
+// stressMessages adds to the weight of the steps that have passed on a marked step's message, however routine they are. For a
+// store, these are the server that has responded and the replica that has answered the server.
+func (h *handler) stressMessages() {
+	const perHop = 5
+	weight := float64(fullWeight)
+	for cause := h.cause; cause != nil && cause.Kind == sim.Deliver; cause = cause.cause {
+		cause.weight = max(cause.weight, weight)
+		weight /= perHop
 	}
 }

@@ -42,7 +42,7 @@ func (s *slicer) testOf(g goal) test {
 }
 
 func (s *slicer) repeat(h *handler, p sim.Process, disk []sim.Stored) repetition {
-	s.cues.copied += len(disk) + len(s.lanes) // each repetition has a world of its own
+	s.cues.copied += len(disk) + s.nodes // each repetition has a world of its own
 	var handled sim.Handled
 	if !s.calls.make(func() { handled = h.cue.repeat(p, disk) }) {
 		return repetition{}

@@ -42,6 +42,7 @@ type share struct {
 type slicer struct {
 	*Watcher
 	usual    habits
+	nodes    int
 	lanes    map[sim.NodeID][]*handler
 	byID     map[uint64]*handler
 	starters map[nodeVariable]map[uint64]bool // the handlers that have started a timer, by its tag
@@ -64,14 +65,13 @@ func (r *Run) slice(all []*handler, usual habits) bool {
 	s := newSlicer(r.Watcher, all)
 	s.calls = &r.calls
 	s.usual = usual
+	s.nodes = r.Trace.Header.Nodes
+	readsOnlyVariables := !r.SparesProperties && s.followProperty()
+	setters := slices.DeleteFunc(slices.Clone(all), func(h *handler) bool { return s.shares[h] == nil })
+	needsGuess := !readsOnlyVariables || len(setters) == 0
 	for _, h := range all {
-		if h.marked {
+		if h.marked && (needsGuess || !h.guessed) {
 			s.add(goal{handler: h}, 1)
-		}
-	}
-	if _, found := s.world.FailedProperty(); found && !r.SparesProperties {
-		for id := range sim.NodeID(r.Trace.Header.Nodes) {
-			s.followProperty(id)
 		}
 	}
 	for range mostGoals {
@@ -85,6 +85,9 @@ func (r *Run) slice(all []*handler, usual habits) bool {
 	}
 	for h, part := range s.shares {
 		h.share = *part
+	}
+	if !needsGuess {
+		correctGuess(all, setters)
 	}
 	return true
 }
@@ -208,28 +211,6 @@ func (s *slicer) followLoss(g goal, earlier []*handler, relevance float64) {
 			return
 		}
 	}
-}
-
-// followProperty adds the setters of those variables of a node without which the property would not have failed.
-func (s *slicer) followProperty(id sim.NodeID) {
-	last := s.world.Process(id)
-	if last == nil || isStoreClient(last) || s.cues.copy(last) == nil {
-		return
-	}
-	stillFails := func(p sim.Process) bool {
-		fails := true
-		return !s.calls.make(func() { fails = s.world.StillFails(id, p) }) || fails
-	}
-	isConfused := !stillFails(last)
-	s.followVariables(last, s.lanes[id], 1, func(p sim.Process) bool {
-		if isConfused || stillFails(p) {
-			return true
-		}
-		// A property with a memory has now seen a state that never occurred. Its answer counts only if it still finds the
-		// failure in the true state.
-		isConfused = !stillFails(last)
-		return isConfused
-	})
 }
 
 // versions limits how far the history of each variable is searched.

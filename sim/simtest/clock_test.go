@@ -45,6 +45,7 @@ var clockReaders = map[string]string{
 	"internal/search/recurrence.go":            "divides the time until -timeout among the steps that measure a rate",
 	"internal/search/run.go":                   "finds a share of the time until a deadline",
 	"sim/simtest/allowance.go":                 "counts the share of -timeout that the long runs have used",
+	"internal/timeline/hang.go":                "stops a call that hangs in a state that never occurred",
 	"sim/simtest/found.go":                     "ends a report before -timeout",
 	"sim/simtest/huntseeds.go":                 "ends the search with -sim.hunt, or before -timeout",
 	"sim/simtest/longruns.go":                  "ends long runs with -sim.hunt, or after their share of -timeout",

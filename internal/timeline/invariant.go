@@ -1,0 +1,75 @@
+package timeline
+
+import (
+	"slices"
+
+	"lightcone/sim"
+)
+
+// followProperty adds the setters of the variables without which the failed property would hold. It reports whether the
+// property fails because of the variables alone, and not because of what it remembers.
+func (s *slicer) followProperty() (readsOnlyVariables bool) {
+	property, found := s.world.FailedProperty()
+	if !found {
+		return false
+	}
+	check := property.Check
+	readsOnlyVariables = property.Fresh == nil
+	if property.Fresh != nil {
+		forgetful := func(v sim.View) error { return property.Fresh()(v) }
+		if readsOnlyVariables = s.fails(forgetful, 0, s.world.Process(0)); readsOnlyVariables {
+			check = forgetful
+		}
+	}
+	for id := range sim.NodeID(s.nodes) {
+		s.followCheck(check, id)
+	}
+	return readsOnlyVariables
+}
+
+// followCheck adds the setters of those variables of a node without which a check would not fail.
+func (s *slicer) followCheck(check func(sim.View) error, id sim.NodeID) {
+	last := s.world.Process(id)
+	if last == nil || isStoreClient(last) || s.cues.copy(last) == nil {
+		return
+	}
+	isConfused := !s.fails(check, id, last)
+	s.followVariables(last, s.lanes[id], 1, func(p sim.Process) bool {
+		if isConfused || s.fails(check, id, p) {
+			return true
+		}
+		// A check with a memory has now seen a state that never occurred. Its answer counts only if it still finds the
+		// failure in the true state.
+		isConfused = !s.fails(check, id, last)
+		return isConfused
+	})
+}
+
+// fails calls a check in the final state, with another process on one node. A call that hangs counts as a failure.
+func (s *slicer) fails(check func(sim.View) error, id sim.NodeID, p sim.Process) bool {
+	fails := false
+	hasReturned := s.calls.make(func() { fails = s.world.Fails(check, id, p) })
+	return !hasReturned || fails
+}
+
+// correctGuess keeps a guessed mark only on a step that has set a variable which the invariant reads. Otherwise it moves the
+// mark to the last of the setters, which have given those variables their final values.
+func correctGuess(all, setters []*handler) {
+	i := slices.IndexFunc(all, func(h *handler) bool { return h.guessed })
+	if i < 0 {
+		return
+	}
+	guess := all[i]
+	for _, h := range setters {
+		if h.Node == guess.Node && slices.ContainsFunc(guess.share.paths, h.sets) {
+			return
+		}
+	}
+	guess.marked = false
+	for _, h := range slices.Backward(setters) {
+		if !h.marked {
+			h.marked = true
+			return
+		}
+	}
+}
