@@ -92,6 +92,22 @@ func (r rehearsal) FailedProperty() (p Property, found bool) {
 	return r.w.checks.running.Property, true
 }
 
+// NewCheck returns a check of a property with Fresh that remembers nothing yet, not even through View.Shared. It can be called in
+// any world.
+func (rehearsal) NewCheck(p Property) func(View) error {
+	check := p.Fresh()
+	var own []shared
+	return func(v View) error {
+		others := v.w.checks.shared
+		v.w.checks.shared = own
+		defer func() {
+			own = v.w.checks.shared
+			v.w.checks.shared = others
+		}()
+		return check(v)
+	}
+}
+
 // Fails reports whether a check returns an error or panics in the final state of the run, if a node has another process.
 func (r rehearsal) Fails(check func(View) error, id NodeID, p Process) (fails bool) {
 	w := r.w

@@ -14,6 +14,7 @@ type rehearsal interface {
 	Disk(sim.NodeID) []sim.Stored
 	Servers() int
 	FailedProperty() (p sim.Property, found bool)
+	NewCheck(sim.Property) func(sim.View) error
 	Fails(func(sim.View) error, sim.NodeID, sim.Process) bool
 }
 

@@ -16,7 +16,7 @@ func (s *slicer) followProperty() (readsOnlyVariables bool) {
 	check := property.Check
 	readsOnlyVariables = property.Fresh == nil
 	if property.Fresh != nil {
-		forgetful := func(v sim.View) error { return property.Fresh()(v) }
+		forgetful := func(v sim.View) error { return s.world.NewCheck(property)(v) }
 		if readsOnlyVariables = s.fails(forgetful, 0, s.world.Process(0)); readsOnlyVariables {
 			check = forgetful
 		}
@@ -52,24 +52,17 @@ func (s *slicer) fails(check func(sim.View) error, id sim.NodeID, p sim.Process)
 	return !hasReturned || fails
 }
 
-// correctGuess keeps a guessed mark only on a step that has set a variable which the invariant reads. Otherwise it moves the
-// mark to the last of the setters, which have given those variables their final values.
-func correctGuess(all, setters []*handler) {
-	i := slices.IndexFunc(all, func(h *handler) bool { return h.guessed })
-	if i < 0 {
+// markSetter replaces a guessed mark. The other half of a conflict is the last step on another node that has set a variable
+// which the invariant reads. There is none if several nodes each suffice for the violation.
+func (s *slicer) markSetter(all []*handler, last *handler) {
+	for _, setter := range slices.Backward(all) {
+		if s.shares[setter] == nil || setter.Node == last.Node {
+			continue
+		}
+		for _, h := range all {
+			h.marked = h.marked && !h.guessed
+		}
+		setter.marked = true
 		return
-	}
-	guess := all[i]
-	for _, h := range setters {
-		if h.Node == guess.Node && slices.ContainsFunc(guess.share.paths, h.sets) {
-			return
-		}
-	}
-	guess.marked = false
-	for _, h := range slices.Backward(setters) {
-		if !h.marked {
-			h.marked = true
-			return
-		}
 	}
 }

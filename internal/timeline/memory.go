@@ -26,7 +26,11 @@ func (r *Run) remembered(all []*handler) *handler {
 	if needed >= r.Last || r.calls.hasHung {
 		return nil
 	}
-	return r.handlerOf(needed, all)
+	h := r.handlerOf(needed, all)
+	if h == nil || h.Kind == sim.Init && h.Time == 0 { // the check only needs to know how the run began
+		return nil
+	}
+	return h
 }
 
 // failsAfter reports whether an invariant is violated at the end of the run if it has missed the steps after an event.
@@ -34,7 +38,7 @@ func (r *Run) failsAfter(invariant sim.Property, event uint64) (fails bool) {
 	if r.calls.hasHung {
 		return false
 	}
-	check := invariant.Fresh()
+	check := r.Watcher.world.NewCheck(invariant)
 	var view sim.View
 	r.Repeat(sim.Property{Name: "(timeline)", Check: func(v sim.View) error {
 		view = v

@@ -57,7 +57,7 @@ type slicer struct {
 }
 
 // slice sets each handler's share in the failure, once some are marked. It reports whether enough of the handlers could be
-// repeated, and otherwise changes nothing.
+// repeated, and otherwise sets none.
 func (r *Run) slice(all []*handler, usual habits) bool {
 	if len(r.Watcher.cues.byHandler) == 0 {
 		return false
@@ -66,11 +66,11 @@ func (r *Run) slice(all []*handler, usual habits) bool {
 	s.calls = &r.calls
 	s.usual = usual
 	s.nodes = r.Trace.Header.Nodes
-	readsOnlyVariables := !r.SparesProperties && s.followProperty()
-	setters := slices.DeleteFunc(slices.Clone(all), func(h *handler) bool { return s.shares[h] == nil })
-	needsGuess := !readsOnlyVariables || len(setters) == 0
+	if !r.SparesProperties && s.followProperty() {
+		s.markSetter(all, r.failing(all))
+	}
 	for _, h := range all {
-		if h.marked && (needsGuess || !h.guessed) {
+		if h.marked {
 			s.add(goal{handler: h}, 1)
 		}
 	}
@@ -85,9 +85,6 @@ func (r *Run) slice(all []*handler, usual habits) bool {
 	}
 	for h, part := range s.shares {
 		h.share = *part
-	}
-	if !needsGuess {
-		correctGuess(all, setters)
 	}
 	return true
 }

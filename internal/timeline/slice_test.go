@@ -203,29 +203,40 @@ func colors() sim.Config {
 	return cfg
 }
 
-func TestInvariantWithAMemoryMarksTheStepThatItRemembers(t *testing.T) {
-	cfg := colors()
-	// This check remembers every color, so that skipped steps do not confuse it.
-	cfg.Properties[0].Fresh = func() func(sim.View) error {
-		first := map[int]sim.Time{}
-		return func(v sim.View) error {
-			c, isUp := v.Process(1).(*clerk)
-			if !isUp {
-				return nil
-			}
-			at, isKnown := first[c.color]
-			if !isKnown {
-				first[c.color] = v.Now()
-			}
-			if isKnown && c.color > 0 && v.Now() > at+ms(15) {
-				return errors.New("a color has returned")
-			}
-			return nil
-		}
+// firstSeen is the memory of an invariant like unchanging, which skipped steps do not confuse.
+type firstSeen map[int]sim.Time
+
+func (first firstSeen) Check(v sim.View) error {
+	c, isUp := v.Process(1).(*clerk)
+	if !isUp {
+		return nil
 	}
-	text := summary(t, cfg)
-	require.Regexp(t, `> 21ms .*color 4→5`, text)
-	require.Equal(t, 2, strings.Count(text, "\n>"))
+	at, isKnown := first[c.color]
+	if !isKnown {
+		first[c.color] = v.Now()
+	}
+	if isKnown && c.color > 0 && v.Now() > at+ms(15) {
+		return errors.New("a color has returned")
+	}
+	return nil
+}
+
+func TestInvariantWithAMemoryMarksTheStepThatItRemembers(t *testing.T) {
+	inWorld := func(v sim.View) error {
+		return v.Shared("key", func() any { return firstSeen{} }).(firstSeen).Check(v)
+	}
+	for name, invariant := range map[string]sim.Property{
+		"its own":      sim.Remembering("no return", func() sim.Memory { return firstSeen{} }),
+		"in the world": {Name: "no return", Fresh: func() func(sim.View) error { return inWorld }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := colors()
+			cfg.Properties = []sim.Property{invariant}
+			text := summary(t, cfg)
+			require.Regexp(t, `> 21ms .*color 4→5`, text)
+			require.Equal(t, 2, strings.Count(text, "\n>"))
+		})
+	}
 }
 
 func TestSparedPropertiesSeeOnlyTrueStates(t *testing.T) {

@@ -50,6 +50,20 @@ func requireShort(t *testing.T, report string) {
 	require.LessOrEqual(t, remaining(t, report), 12, report)
 }
 
+// keySteps has a pattern for the step at which each safety bug takes effect, according to its source.
+var keySteps = map[string]string{
+	"paxos":       `gets Accept.* last.N \d+→\d+, last.V "v\d"→"v\d"`, // an acceptor replaces a proposal
+	"vr-transfer": `cuts its log`,
+	"vr-recovery": `restarts: is recovering .* view [1-9]\d*→0`,
+	"kip-101":     `truncates its log`,
+	"kip-279":     `gets End{.* truncating true→false`,
+	"kafka-7128":  `gets Fetch{.*requestedISR`,
+	"snowflake":   `the clock is .* behind; sequence \d+→0`,
+	"wal":         `refuses to start`,
+	"riak":        `restarts: has no object`,
+	"prevote":     `gets PreVote{.* no visible change`,
+}
+
 // requireConfirmsOnlyTheFix checks what the repro of a report says about the fix of a bug, and about a longer timeout.
 func requireConfirmsOnlyTheFix(t *testing.T, b published.Bug, o HuntOptions, report string) {
 	t.Helper()
@@ -71,6 +85,7 @@ func TestHuntFindsPublishedBugsByDefault(t *testing.T) {
 			report, _ := huntWith(b.Broken, o, harness.Request{})
 			require.Contains(t, report, "violation")
 			requireShort(t, report)
+			require.Regexp(t, keySteps[b.Name], report)
 			requireConfirmsOnlyTheFix(t, b, o, report)
 		})
 	}

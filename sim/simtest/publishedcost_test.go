@@ -92,6 +92,7 @@ func TestPublishedRareBugs(t *testing.T) {
 			report, _ := huntWith(b.Broken, HuntOptions{}, harness.Request{Runs: 150_000})
 			t.Log(report)
 			requireShort(t, report)
+			require.Regexp(t, keySteps[b.Name], report)
 			requireConfirmsOnlyTheFix(t, b, HuntOptions{}, report)
 		})
 	}
@@ -120,6 +121,7 @@ func TestPublishedFaultBugsCost(t *testing.T) {
 			report, _ := huntWith(b.config(false), b.options(), harness.Request{})
 			t.Log(report)
 			requireShort(t, report)
+			require.Regexp(t, keySteps[b.name], report)
 			fixed, _ := huntWith(b.config(true), b.options(), reproOf(t, report))
 			require.Empty(t, fixed)
 		})

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"errors"
+	"fmt"
 	"regexp"
 	"testing"
 	"time"
@@ -145,4 +146,27 @@ func TestSummaryNamesTypedMessages(t *testing.T) {
 	t.Log(report)
 	require.NotContains(t, report, "envelope messages")
 	require.Regexp(t, `Beat, Data, Gossip(,| and) Status messages`, report)
+}
+
+func TestVerboseReproLogsEveryStep(t *testing.T) {
+	cfg := sim.Config{Nodes: 2, New: func(sim.NodeID) sim.Process { return &listener{} }}
+	cfg.Properties = []sim.Property{{Name: "heard", Check: func(v sim.View) error {
+		if p, ok := v.Process(1).(*listener); ok && p.silent > 20 {
+			return errors.New("n1 heard nothing")
+		}
+		return nil
+	}}}
+	o := HuntOptions{NoCrashes: true, BoundedClocks: true, Events: smallBudget}
+	report, _ := huntWith(cfg, o, harness.Request{})
+	repro := reproOf(t, report)
+	brief, log := huntWith(cfg, o, repro)
+	require.Contains(t, brief, "every step: add --sim.v")
+	require.NotContains(t, log, "every step")
+
+	repro.Verbose = true
+	_, log = huntWith(cfg, o, repro)
+	require.Contains(t, log, "every step:\n  0s       n0 starts")
+	for silent := 1; silent <= 20; silent++ {
+		require.Contains(t, log, fmt.Sprintf("n1's timer tick fires: silent %d→%d", silent, silent+1))
+	}
 }
