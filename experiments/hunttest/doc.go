@@ -8,8 +8,8 @@
 //	}
 //
 // [Run] has the test flags of simtest.Hunt: -sim.hunt searches for some time, -sim.repro replays a failure or confirms its
-// fix, and -sim.keep saves the repro in testdata/repros. [Swarm] has them too, except -sim.seed. Each function
-// names the flags that it does not use. A test that would exceed go test -timeout fails as undecided.
+// fix, and -sim.keep saves the repro in testdata/repros. [Swarm] has them too, except -sim.seed, and takes -sim.v only with a
+// repro. Each function names the flags that it does not use. A test that would exceed go test -timeout fails as undecided.
 //
 // The command uses the same seeds and the same search, so a failure here is minimized to the same result by `lightcone hunt`.
 package hunttest

@@ -35,7 +35,7 @@ var obeyed = map[Entry][]string{
 	SimtestHunt:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
 	SimtestEach:   {"seed", "runs", "range", "v"},
 	HunttestRun:   {"seed", "runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
-	HunttestSwarm: {"runs", "range", "v", "keep", "known", "write-known", "stall", "hunt", "repro"},
+	HunttestSwarm: {"runs", "range", "keep", "known", "write-known", "stall", "hunt", "repro"},
 	HunttestBugs:  {"stall"},
 }
 
@@ -88,6 +88,7 @@ func (e Entry) unused(r Request) (texts []string) {
 		}
 		switch given := givenAs(f); {
 		case given == "":
+		case name == "v" && r.Repro != "": // it logs the steps of the repro
 		case !e.obeys(name):
 			texts = append(texts, fmt.Sprintf("%s does not use %s", e, given))
 		case r.Repro != "" && slices.Contains([]string{"seed", "keep", "write-known"}, name):

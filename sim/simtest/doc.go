@@ -16,12 +16,13 @@
 // to 20 with exactly the network and the faults of the Config, and also fails if a Sometimes property held in none of
 // them.
 //
-// A failure shows what was violated, and then the minimized run: its faults, merged with the role changes and notes that
-// led to the failure. The last lines have commands:
+// A failure shows what was violated, and then the minimized run: its faults, and the steps that the failure depends on,
+// with their variables. The last lines have commands:
 //
 //   - replay runs the seed with all of its faults, and minimizes it again.
 //   - diagram names a space-time diagram of the minimized run. The same directory has it as an .svg file, and the
 //     minimized faults as a .txt file. With go test -artifacts, these files go to the artifact directory.
+//   - every step, which only Hunt prints, logs the whole minimized run.
 //   - confirm a fix, which only Hunt prints, replays the minimized run. If that passes, it looks for the same failure in
 //     enough other runs to rule it out.
 //   - keep saves the minimized run in testdata/kept as a regression test. Until the file is deleted, the test replays
@@ -42,7 +43,7 @@
 //	-sim.hunt=D   let Hunt search for this long    LIGHTCONE_HUNT
 //	-sim.repro=F  let Hunt replay or confirm a repro
 //	-sim.keep     keep the first failure           LIGHTCONE_KEEP
-//	-sim.v        log every event                  LIGHTCONE_V
+//	-sim.v        log every event or step          LIGHTCONE_V
 //	-update       rewrite the transcripts of Scripts; see [Updating]
 //
 // A flag overrides its environment variable, and must come after the package: go test ./raft -sim.seed=7. Packages
