@@ -2,6 +2,7 @@ package experiments
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,7 +11,7 @@ import (
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
 	"lightcone/experiments/sweep"
-	"lightcone/internal/deadservice"
+	"lightcone/internal/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -30,8 +31,8 @@ const (
 )
 
 func warningsOf(o *scenario.Outcome) string {
-	warnings, _ := deadservice.Split(o.Notes())
-	return strings.Join(warnings, "\n")
+	warnings := slices.DeleteFunc(o.Summary(nil).ClassifiedNotes, func(n caveats.Note) bool { return n.Class != caveats.Dead })
+	return strings.Join(caveats.Texts(warnings), "\n")
 }
 
 func progressOf(t *testing.T, o *scenario.Outcome) sim.Verdict {

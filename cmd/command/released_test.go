@@ -253,7 +253,7 @@ func TestReleasedComparisonOfProtocolsPrintsAsBefore(t *testing.T) {
 }
 
 func TestReleasedRunsReplayWithTheirNotes(t *testing.T) {
-	for _, name := range []string{"damage", "saturated", "dead"} {
+	for _, name := range []string{"damage", "saturated"} {
 		t.Run(name, func(t *testing.T) {
 			inRelease(t, "0.8.0")
 			out := passes(t, "replay notes/"+name+"/repro.json")
@@ -261,6 +261,18 @@ func TestReleasedRunsReplayWithTheirNotes(t *testing.T) {
 			requireReleasedNotes(t, "printed/"+name+".txt", out)
 		})
 	}
+}
+
+// The other notes of this run have since been corrected.
+func TestReleasedRunReplaysWithItsWarning(t *testing.T) {
+	inRelease(t, "0.8.0")
+	released, err := os.ReadFile("printed/dead.txt")
+	require.NoError(t, err)
+	warning := notePattern.FindString(string(released))
+	require.Contains(t, warning, "warning: ")
+	out := passes(t, "replay notes/dead/repro.json")
+	require.Contains(t, out, "the digest matches the recorded one")
+	require.Equal(t, warning, notePattern.FindString(out))
 }
 
 func TestReleasedResultsCanBeCompared(t *testing.T) {

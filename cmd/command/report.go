@@ -78,34 +78,30 @@ func (c *command) notes(list []string) {
 	}
 }
 
-// warnings prints the notes that come before the figures.
-func (c *command) warnings(notes shownNotes) {
-	for _, damage := range notes.damage {
-		fmt.Fprintln(c.out, wrapped("damage: "+damage))
-	}
-	for _, warning := range notes.warnings {
-		fmt.Fprintln(c.out, wrapped("warning: "+warning))
+// paragraphs prints each text, wrapped.
+func (c *command) paragraphs(texts []string) {
+	for _, text := range texts {
+		fmt.Fprintln(c.out, wrapped(text))
 	}
 }
 
 // shownNotes holds the notes of a run or a sweep, by where they are printed.
 type shownNotes struct {
-	damage   []string // they come first
-	warnings []string // they follow the damage
-	others   []string // they follow the results
-	hidden   int      // the number that only --verbose prints
+	caveats.Sorted
+	others []string // what is printed of Others
+	hidden int      // the number that only --verbose prints
 }
 
 // chooseNotes shows all notes with verbose, and otherwise the few that change how the results read.
-func chooseNotes(notes []string, verbose bool) shownNotes {
+func chooseNotes(notes []caveats.Note, verbose bool) shownNotes {
 	const mostWarnings = 3
-	sorted := caveats.Sort(notes)
-	shown := shownNotes{damage: sorted.Damage, warnings: sorted.Warnings, others: sorted.Others}
+	shown := shownNotes{Sorted: caveats.Sort(notes)}
+	shown.others = caveats.Texts(shown.Others)
 	if !verbose {
-		shown.warnings = shown.warnings[:min(len(shown.warnings), mostWarnings)]
-		shown.others = caveats.Brief(shown.others, lineWidth-len("note: "))
+		shown.Warnings = shown.Warnings[:min(len(shown.Warnings), mostWarnings)]
+		shown.others = caveats.Brief(shown.Others)
 	}
-	shown.hidden = len(notes) - len(shown.damage) - len(shown.warnings) - len(shown.others)
+	shown.hidden = len(notes) - len(shown.Explanations) - len(shown.Damage) - len(shown.Warnings) - len(shown.others)
 	return shown
 }
 

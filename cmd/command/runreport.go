@@ -42,21 +42,24 @@ type runReport struct {
 	replay, hunt string // commands to copy; hunt is "" if a hunt cannot minimize the failure
 }
 
+func (r runReport) notes() shownNotes { return chooseNotes(r.Summary(nil).ClassifiedNotes, r.verbose) }
+
 // report prints the result of a run: the verdict, what was simulated, any failure, damage or warning, the figures, the
 // checks, and where to find more.
 func (c *command) report(r runReport) {
 	paint := painter(colors(c.out))
 	overview := r.Overview()
+	notes := r.notes()
 	failure := c.captured(func(c *command) { c.failure(r) })
 	head := c.captured(func(c *command) {
-		c.headline(r, paint)
+		c.headline(r, notes, paint)
 		fmt.Fprint(c.out, failure)
 		c.givenExecution(answer.Of(r.Trace, r.Plan.Scenario.Params))
 		c.overview(overview.Requests)
 	})
 	tail := c.captured(func(c *command) {
-		c.notes(chooseNotes(r.Notes(), r.verbose).others)
-		c.checks(r, paint)
+		c.notes(notes.others)
+		c.checks(r, notes, paint)
 		fmt.Fprint(c.out, derivedLines(r.Plan.Scenario.Derived()))
 	})
 	unprinted := strings.TrimPrefix(head, r.announced) // all of it, if minimizing changed the verdict
@@ -66,10 +69,10 @@ func (c *command) report(r runReport) {
 		c.metricTable(r, r.Listed(), nil, paint)
 		c.account(&r.Account)
 		fmt.Fprintln(c.out)
-		c.footer(r)
+		c.footer(r, notes.hidden)
 		return
 	}
-	foot := c.captured(func(c *command) { c.footer(r) })
+	foot := c.captured(func(c *command) { c.footer(r, notes.hidden) })
 	room := briefLines - lineCount(head+tail+foot)
 	if r.Plan.Scenario.System() == nil { // the steps of a failure must not crowd out the metrics
 		room += strings.Count(failure, "\n  ")
@@ -99,26 +102,20 @@ func (c *command) captured(print func(*command)) string {
 // announce prints the start of a failed run's report, so that the user need not wait for minimization, and returns it.
 func (c *command) announce(r runReport) string {
 	paint := painter(colors(c.out))
-	text := c.captured(func(c *command) { c.headline(r, paint) })
+	text := c.captured(func(c *command) { c.headline(r, r.notes(), paint) })
 	fmt.Fprint(c.out, text)
 	return text
 }
 
-// headline prints the verdict of a run, what was simulated, any damage or warning, and the checks that failed.
-func (c *command) headline(r runReport, paint painter) {
-	notes := chooseNotes(r.Reservations(), r.verbose)
-	suffix := reserved(notes.others)
-	switch {
-	case len(notes.damage) > 0 && r.Overall() == sim.Pass:
-		suffix = ", with damage"
-	case len(notes.warnings) > 0:
-		suffix = ", with a warning"
-	}
+// headline prints the verdict of a run, what was simulated, any damage or warning, and the checks that failed with
+// the notes that may explain why.
+func (c *command) headline(r runReport, notes shownNotes, paint painter) {
+	suffix := notes.Suffix(r.Overall() == sim.Pass)
 	fmt.Fprintf(c.out, "%s  seed %d  %s%s\n", r.Plan.Scenario.Name, r.Plan.Seed, r.Headline(paint.verdict), suffix)
 	for _, line := range scenario.SetupLines(r.Plan.Scenario.Setup()) {
 		fmt.Fprintln(c.out, wrapped(line))
 	}
-	c.warnings(notes)
+	c.paragraphs(notes.Opening())
 	if exitCode(r.Overall()) == exitPass {
 		return
 	}
@@ -138,6 +135,7 @@ func (c *command) headline(r runReport, paint painter) {
 			fmt.Fprintln(c.out, claim)
 		}
 	}
+	c.paragraphs(caveats.Labeled("note", notes.Explanations))
 }
 
 // failure prints the faults and the steps of a failed run, and how to replay and inspect it.
@@ -215,7 +213,7 @@ func (c *command) faults(o *scenario.Outcome) {
 }
 
 // checks prints the checks that did not fail: one line for each verdict or, with verbose, for each check.
-func (c *command) checks(r runReport, paint painter) {
+func (c *command) checks(r runReport, notes shownNotes, paint painter) {
 	var t table
 	names := map[sim.Verdict][]string{}
 	for _, v := range r.ShownVerdicts() {
@@ -234,7 +232,7 @@ func (c *command) checks(r runReport, paint painter) {
 	}
 	fmt.Fprintln(c.out)
 	if passed := names[sim.Pass]; len(passed) > 0 {
-		fmt.Fprintln(c.out, passedLine(r.Outcome, passed))
+		fmt.Fprintln(c.out, passedLine(r.Outcome, notes, passed))
 	}
 	for _, v := range r.Verdicts {
 		if v.Name == checkReplay && v.Verdict == sim.Pass {
@@ -248,9 +246,9 @@ func (c *command) checks(r runReport, paint painter) {
 
 // passedLine counts the checks that passed, and names the consistency that was checked, or else the first. After damage, a
 // name could seem to deny it.
-func passedLine(o *scenario.Outcome, passed []string) string {
+func passedLine(o *scenario.Outcome, notes shownNotes, passed []string) string {
 	line := prose.Count(len(passed), "check") + " passed"
-	if len(caveats.Sort(o.Reservations()).Damage) > 0 {
+	if len(notes.Damage) > 0 {
 		return line
 	}
 	name := passed[0]
@@ -367,10 +365,9 @@ func briefFindings(a *scenario.Account, lines int) (list []string) {
 	return list
 }
 
-// footer prints what identifies the run, and where to find the rest of its results.
-func (c *command) footer(r runReport) {
+// footer prints what identifies the run, and where to find the rest of its results, such as the hidden notes.
+func (c *command) footer(r runReport, hidden int) {
 	fmt.Fprintf(c.out, "digest %s  events %d  virtual time %v\n", scenario.Hex(r.Result.Digest), r.Result.Events, briefTime(r.Result.Now))
-	hidden := chooseNotes(r.Notes(), r.verbose).hidden
 	switch {
 	case r.verbose:
 		c.recorded(r.Trace)

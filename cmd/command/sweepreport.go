@@ -10,6 +10,7 @@ import (
 
 	tables "lightcone/experiments/runs"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/internal/readable"
 	"lightcone/sim"
@@ -30,15 +31,16 @@ func (c *command) swept(out string, s *sweep.Summary, verbose bool) {
 	if !verbose && s.BriefFindings != nil {
 		sentences = s.BriefFindings
 	}
+	notes := chooseNotes(caveats.Stored(s.ClassifiedNotes, s.Notes), verbose)
 	findings := c.captured(func(c *command) { c.findings(sentences) })
 	overview := c.captured(func(c *command) { c.overview(s.Overview) })
-	failures := c.captured(func(c *command) { c.sweptFailures(paint, out, s) })
-	foot := c.captured(func(c *command) { c.sweptFooter(paint, out, s, verbose) })
+	failures := c.captured(func(c *command) { c.sweptFailures(paint, out, s, notes) })
+	foot := c.captured(func(c *command) { c.sweptFooter(paint, out, s, notes, verbose) })
 	opening := c.captured(func(c *command) {
 		for _, line := range s.Setup {
 			fmt.Fprintln(c.out, wrapped(line))
 		}
-		c.warnings(chooseNotes(s.Notes, verbose))
+		c.paragraphs(notes.Opening())
 	})
 	fmt.Fprint(c.out, opening)
 	if s.Comparison != nil {
@@ -121,13 +123,12 @@ func (c *command) otherMetrics(s *sweep.Summary, shown []statistic) {
 }
 
 // sweptFooter prints the verdicts of a sweep, its notes, and where to find the rest of its results.
-func (c *command) sweptFooter(paint painter, out string, s *sweep.Summary, verbose bool) {
+func (c *command) sweptFooter(paint painter, out string, s *sweep.Summary, notes shownNotes, verbose bool) {
 	fmt.Fprintf(c.out, "\n%s: %s", prose.Count(s.Runs, "run"), counted(paint, overallVerdicts(s)))
 	if n := len(s.Expectations); n > 0 {
 		fmt.Fprintf(c.out, "  %d of %d as expected", s.AsExpected, n)
 	}
 	fmt.Fprintf(c.out, "\ndigest %s  events %d  virtual time %v\n", s.Digest, s.Events, virtual(s.VirtualTime))
-	notes := chooseNotes(s.Notes, verbose)
 	for _, note := range notes.others {
 		fmt.Fprintf(c.out, "note: %s\n", note)
 	}
@@ -160,8 +161,8 @@ func wrapped(text string) string {
 	return strings.Join(prose.Wrap(text, "  ", prose.AtMost(lineWidth)), "\n")
 }
 
-// sweptFailures prints the first runs that failed.
-func (c *command) sweptFailures(paint painter, out string, s *sweep.Summary) {
+// sweptFailures prints the first runs that failed, and the notes that may explain why.
+func (c *command) sweptFailures(paint painter, out string, s *sweep.Summary, notes shownNotes) {
 	if s.Failed == 0 {
 		return
 	}
@@ -174,6 +175,7 @@ func (c *command) sweptFailures(paint painter, out string, s *sweep.Summary) {
 	if more := s.Failed - min(len(s.Failures), maxFailures); more > 0 {
 		fmt.Fprintf(c.out, "  and %d more (runs.csv)\n", more)
 	}
+	c.paragraphs(caveats.Labeled("note", notes.Explanations))
 	if len(s.Failures) > 0 {
 		fmt.Fprintf(c.out, "replay: %s\n", c.commandOn("replay", filepath.Join(out, s.Failures[0].Repro)))
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/caveats"
 	"lightcone/internal/host/build"
 	hosted "lightcone/internal/host/program"
 	"lightcone/internal/prose"
@@ -49,7 +50,7 @@ func (e evidence) noteUncheckedWaits() {
 			if target := e.nodes[d.Node]; d.Condition == hosted.Ready && target.ready.Group == nil && target.ready.Reported == "" {
 				text := fmt.Sprintf("%s waits only until %s has started, since %[2]s has no key ready; add one, such as ready: {port: 8080}",
 					n.program.name, target.program.name)
-				e.o.Note(text, text)
+				e.o.AddNote(caveats.New(caveats.Ordinary, text))
 				return
 			}
 		}
@@ -124,7 +125,7 @@ func (e evidence) judgeExits(n *node) result.Verdict {
 		v.Symptom = n.program.name + ": crash loop during faults"
 		v.Detail = count + "; to tell whether the faults are why, end them sooner with budget.healed"
 	case len(exits) > 1:
-		e.o.Note("a server exited and was restarted several times", count)
+		e.o.AddNote(caveats.New(caveats.Ordinary, count).CountedAs("a server exited and was restarted several times"))
 	}
 	return v
 }
@@ -167,7 +168,7 @@ func (e evidence) checkAssertions(sdks map[string]build.SDK) {
 		sdk := sdks[name]
 		if sdk.Version != "" && !sdk.Enabled {
 			text := fmt.Sprintf("the assertions of %s are off, since %s of the Antithesis SDK needs cgo", name, sdk.Version)
-			e.o.Note(text, text)
+			e.o.AddNote(caveats.New(caveats.Ordinary, text))
 		}
 		for _, a := range sdk.Expected {
 			places[a.Message] = "at " + a.Place

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/caveats"
 	"lightcone/internal/host/workload"
 	"lightcone/internal/search"
 	"lightcone/sim"
@@ -195,7 +196,7 @@ func (e evidence) noteUnwritten(f finalReads) {
 		if e.hasResponse(failed[0]) {
 			summary += "; set workload.missing to match their response"
 		}
-		e.o.Note(summary, summary+": "+readable(e.problemOf(failed[0])))
+		e.o.AddNote(caveats.New(caveats.Ordinary, summary).Detail(": %s", readable(e.problemOf(failed[0]))))
 		return
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"lightcone/experiments/runs"
+	"lightcone/internal/caveats"
 )
 
 // Summary is the JSON form of the results of a run. Its keys are stable.
@@ -23,6 +24,8 @@ type Summary struct {
 	Notes       []string         `json:"notes,omitempty"`    // caveats on the verdicts; see Outcome.Notes
 	Headline    string           `json:"headline,omitempty"` // for a system of services: what users saw
 	Findings    []string         `json:"findings,omitempty"` // for a system of services: the printed findings
+
+	ClassifiedNotes []caveats.Note `json:"classified_notes,omitempty"` // Notes with their classes; versions up to 0.8.0 wrote none
 }
 
 // SummaryVerdict is one verdict of a Summary.

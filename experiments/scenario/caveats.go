@@ -7,6 +7,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
@@ -80,7 +81,7 @@ func (o *Outcome) collectCaveats(sources []notes.Source, study *Analysis, end si
 	}
 	for _, w := range o.Plan.Instance.Warnings {
 		if o.Plan.Scenario.setsParam(w.Param) {
-			o.caveats = append(o.caveats, notes.Plain("params."+w.Param+" "+w.Text))
+			o.caveats = append(o.caveats, caveats.New(caveats.Untested, "params."+w.Param+" "+w.Text))
 		}
 	}
 }
@@ -95,7 +96,7 @@ func (s *Scenario) setsParam(name string) bool {
 }
 
 // damage returns caveats on lost writes, two primaries and stale reads, whether or not the protocol allows them.
-func (o *Outcome) damage(run notes.Run) []notes.Caveat {
+func (o *Outcome) damage(run notes.Run) []caveats.Note {
 	p := o.Plan
 	list := notes.Damage(o.Measures...)
 	if len(o.History) == 0 || p.open != nil {

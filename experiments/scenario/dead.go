@@ -1,10 +1,8 @@
 package scenario
 
 import (
-	"slices"
-
-	"lightcone/experiments/scenario/internal/hardware"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
 	"lightcone/sim"
 )
 
@@ -20,7 +18,7 @@ func (p *Plan) watchLinks(cfg *sim.Config) *notes.Links {
 
 // deadService returns a warning if the clients got almost nothing, or the service is down at the end. It needs the
 // run's other caveats. A system of services keeps no history, and adds its own warning.
-func (o *Outcome) deadService(links *notes.Links, end sim.View) []notes.Caveat {
+func (o *Outcome) deadService(links *notes.Links, end sim.View) []caveats.Note {
 	p, s := o.Plan, o.Plan.Scenario
 	isCutShort := o.Result.Err != nil && o.Result.Now < p.Config.Until
 	if isCutShort || o.Result.Now <= sim.Time(s.WarmUp) || !s.hasServiceToWatch() {
@@ -33,7 +31,7 @@ func (o *Outcome) deadService(links *notes.Links, end sim.View) []notes.Caveat {
 		Network:   p.unthrottled(),
 		Links:     links,
 		Limit:     "clients.timeout",
-		Saturated: slices.ContainsFunc(o.caveats, func(c notes.Caveat) bool { return c.Kind == hardware.SaturatedKind }),
+		Saturated: caveats.Has(o.caveats, caveats.Saturated),
 	}
 	if !s.IsExternal() {
 		service.View = &end

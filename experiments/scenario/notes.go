@@ -3,11 +3,13 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
 	"lightcone/models/fault"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -29,7 +31,7 @@ func (o *Outcome) clients() notes.Clients {
 }
 
 // unanswered returns a caveat if no client got a response, either at all or during a fault.
-func (o *Outcome) unanswered() []notes.Caveat {
+func (o *Outcome) unanswered() []caveats.Note {
 	if o.Silent() {
 		return notes.Silent(o.Asked())
 	}
@@ -40,9 +42,10 @@ func (o *Outcome) unanswered() []notes.Caveat {
 }
 
 // Note adds a caveat to a run. kind is the text without the details of the run, by which hunts and sweeps count it.
-func (o *Outcome) Note(kind, text string) {
-	o.caveats = append(o.caveats, notes.Caveat{Kind: kind, Text: text})
-}
+func (o *Outcome) Note(kind, text string) { o.AddNote(caveats.FromText(text).CountedAs(kind)) }
+
+// AddNote is like [Outcome.Note] for lightcone's own packages, whose notes state their class.
+func (o *Outcome) AddNote(note caveats.Note) { o.caveats = append(o.caveats, note) }
 
 // Silent reports whether clients sent requests and got no successful response at all, or did nothing.
 func (o *Outcome) Silent() bool {
@@ -83,10 +86,15 @@ func (o *Outcome) Covered(m result.Measure) result.Measure {
 }
 
 // metricCaveats returns what the run's metrics leave out or cannot tell.
-func (o *Outcome) metricCaveats() (list []notes.Caveat) {
+func (o *Outcome) metricCaveats() (list []caveats.Note) {
 	for _, m := range o.Measures {
-		if m.Note != "" {
-			list = append(list, notes.Plain(m.Note))
+		if m.Note == "" {
+			continue
+		}
+		note := caveats.FromText(m.Note)
+		hasClass := slices.ContainsFunc(o.caveats, func(added caveats.Note) bool { return added.Text == note.Text })
+		if !hasClass {
+			list = append(list, note)
 		}
 	}
 	s := o.Plan.Scenario

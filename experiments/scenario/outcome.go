@@ -10,7 +10,7 @@ import (
 
 	"lightcone/experiments/internal/origin"
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
@@ -36,7 +36,7 @@ type Outcome struct {
 
 	Account Account // empty without a System
 
-	caveats []notes.Caveat // damage, broken assumptions and settings without effect; nil for a Quick run
+	caveats []caveats.Note // damage, broken assumptions and settings without effect; nil for a Quick run
 
 	plots []func() ([]result.File, error) // slow, so only ResultFiles calls them
 
@@ -131,8 +131,10 @@ func (o *Outcome) Summary(files []string) *result.Summary {
 	s := &result.Summary{
 		Scenario: o.Plan.Scenario.Name, Seed: o.Plan.Seed, Version: Version, Digest: Hex(o.Result.Digest), Events: o.Result.Events,
 		VirtualTime: float64(o.Result.Now) / 1e9, Verdicts: []result.SummaryVerdict{}, Measures: []result.SummaryMeasure{}, Files: append([]string{}, files...),
-		Notes: o.Notes(), Headline: o.Account.Headline, Findings: o.Account.Findings,
+		Headline: o.Account.Headline, Findings: o.Account.Findings,
 	}
+	s.ClassifiedNotes = o.notes()
+	s.Notes = caveats.Texts(s.ClassifiedNotes)
 	for _, v := range o.Verdicts {
 		s.Verdicts = append(s.Verdicts, result.SummaryVerdict{Name: v.Name, Verdict: v.Verdict.String(), Detail: v.Detail})
 	}

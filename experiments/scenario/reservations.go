@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/models/fault"
 	"lightcone/models/workload"
@@ -16,7 +17,7 @@ import (
 )
 
 // reservations returns the caveats that are specific to this run, as opposed to its scenario.
-func (o *Outcome) reservations() []notes.Caveat {
+func (o *Outcome) reservations() []caveats.Note {
 	list := slices.Concat(
 		o.unanswered(),
 		o.caveats,
@@ -24,15 +25,16 @@ func (o *Outcome) reservations() []notes.Caveat {
 		o.metricCaveats(),
 		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),
 		notes.Unsent(o.unscripted, "clients.requests", "the client was down, or the run had ended"),
+		o.clients().Backlog(),
 	)
-	if text := o.clients().Backlog(); text != "" {
-		list = append(list, notes.Plain(text))
-	}
 	if o.Plan.window == nil {
 		list = append(list, notes.MissedRoles(o.Plan.Faults, o.Plan.hits, o.Result.Now)...)
-		for _, text := range o.Plan.endings.Notes(o.Result.Now) {
-			text = prose.ReplaceIDs(prose.NodeID, text, o.Plan.Scenario.Hosts())
-			list = append(list, notes.Plain(text))
+		list = append(list, o.Plan.Scenario.faultNotes(o.Plan.endings.Notes(o.Result.Now))...)
+	}
+	nothingFailed := o.Overall() == sim.Pass || o.Overall() == sim.Undecided
+	for i := range list {
+		if list[i].Class == caveats.Explanation && nothingFailed {
+			list[i].Class = caveats.Doubtful
 		}
 	}
 	return list
@@ -58,17 +60,30 @@ func (p *Plan) unsent(end sim.View, issued int) int {
 }
 
 // Reservations returns the caveats that apply to every run of the scenario.
-func (s *Scenario) Reservations() []string {
-	notes := s.agenda().Notes()
-	for i := range notes {
-		notes[i] = prose.ReplaceIDs(prose.NodeID, notes[i], s.Hosts())
+func (s *Scenario) Reservations() []string { return caveats.Texts(s.ClassifiedReservations()) }
+
+// ClassifiedReservations is like [Scenario.Reservations], with the class of each note.
+func (s *Scenario) ClassifiedReservations() []caveats.Note {
+	return slices.Concat(
+		s.faultNotes(s.agenda().Notes()),
+		caveats.All(caveats.Ordinary, s.Clients.TraceNotes()...),
+		caveats.All(caveats.Ordinary, s.askedTooLate()...),
+		caveats.All(caveats.Ordinary, s.refused()...),
+		s.assumedLatencies(),
+	)
+}
+
+// faultNotes returns the notes about faults that do not do what their author meant, with the names of the hosts.
+func (s *Scenario) faultNotes(texts []string) (list []caveats.Note) {
+	for _, text := range texts {
+		list = append(list, caveats.New(caveats.Untested, prose.ReplaceIDs(prose.NodeID, text, s.Hosts())))
 	}
-	return slices.Concat(notes, s.Clients.TraceNotes(), s.askedTooLate(), s.refused(), s.assumedLatencies())
+	return list
 }
 
 // assumedLatencies returns a note on the regions with several nodes for which the latency matrix has no time. A misspelled
 // row has that effect, since rows of unused places are ignored.
-func (s *Scenario) assumedLatencies() []string {
+func (s *Scenario) assumedLatencies() []caveats.Note {
 	if s.own == nil {
 		return nil
 	}
@@ -84,7 +99,8 @@ func (s *Scenario) assumedLatencies() []string {
 		return nil
 	}
 	rtt, _ := s.own.RTT(regions[0], regions[0])
-	return []string{fmt.Sprintf("network.matrix has no time within %s, so a round trip of %g ms is assumed", prose.Few(regions, 3), rtt.Seconds()*1000)}
+	return []caveats.Note{caveats.New(caveats.Untested, "network.matrix has no time within "+prose.Few(regions, 3)).
+		More(fmt.Sprintf(", so a round trip of %g ms is assumed", rtt.Seconds()*1000))}
 }
 
 // askedTooLate returns a note on the rows of the request trace that come after the end of the run.
@@ -103,10 +119,13 @@ func (s *Scenario) askedTooLate() []string {
 
 // ReservationKinds returns the run's caveats without their run-specific details, so that a sweep or hunt can count how
 // many runs had each one.
-func (o *Outcome) ReservationKinds() (kinds []string) {
+func (o *Outcome) ReservationKinds() []string { return caveats.Texts(o.ClassifiedKinds()) }
+
+// ClassifiedKinds is like [Outcome.ReservationKinds], with the class of each note.
+func (o *Outcome) ClassifiedKinds() (kinds []caveats.Note) {
 	for _, r := range o.reservations() {
-		if !slices.Contains(kinds, r.Kind) {
-			kinds = append(kinds, r.Kind)
+		if !slices.ContainsFunc(kinds, func(n caveats.Note) bool { return n.Kind == r.Kind }) {
+			kinds = append(kinds, r.Generic())
 		}
 	}
 	return kinds
@@ -130,25 +149,23 @@ func (s *Scenario) SetInVain() (notes []string) {
 }
 
 // Reservations returns the caveats that qualify the run's verdict. Unlike Notes, it does not include advice.
-func (o *Outcome) Reservations() []string {
-	var notes []string
-	for _, r := range o.reservations() {
-		notes = append(notes, r.Text)
-	}
-	if text := o.clients().PendingFromWarmUp(); text != "" {
-		notes = append(notes, text)
-	}
-	return append(notes, o.Plan.Scenario.Reservations()...)
+func (o *Outcome) Reservations() []string { return caveats.Texts(o.allReservations()) }
+
+func (o *Outcome) allReservations() []caveats.Note {
+	return slices.Concat(o.reservations(), o.clients().PendingFromWarmUp(), o.Plan.Scenario.ClassifiedReservations())
 }
 
 // Notes returns caveats and advice on the verdicts, for example that the situation under test never arose, or that the
 // scenario probably does not do what its author meant. Each is a sentence without a final period. Most runs have none.
-func (o *Outcome) Notes() []string {
-	all := o.Reservations()
-	for _, advice := range []string{o.Account.Unrepeatable, o.Account.Assumed, o.Account.BusyLoop, o.clients().SlowAnswers(o.Measures), o.astray()} {
-		if advice != "" {
-			all = append(all, advice)
-		}
-	}
-	return append(all, notes.Exemptions(o.Result, o.Plan.Instance.AtRest)...)
+func (o *Outcome) Notes() []string { return caveats.Texts(o.notes()) }
+
+func (o *Outcome) notes() []caveats.Note {
+	all := slices.Concat(
+		o.allReservations(),
+		caveats.All(caveats.Advice, o.Account.Unrepeatable, o.Account.Assumed, o.Account.BusyLoop),
+		o.clients().SlowAnswers(o.Measures),
+		caveats.All(caveats.Advice, o.astray()),
+		notes.Exemptions(o.Result, o.Plan.Instance.AtRest),
+	)
+	return slices.DeleteFunc(all, func(n caveats.Note) bool { return n.Text == "" })
 }

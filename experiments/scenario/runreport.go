@@ -17,7 +17,9 @@ import (
 // passed, the other metrics, the scenario and how to replay the run are folded.
 func (o *Outcome) Report(files []result.File) *report.Document {
 	s := o.Plan.Scenario
-	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, o.Headline(sim.Verdict.String)), Lead: s.About}
+	notes := caveats.Sort(o.notes())
+	verdict := o.Headline(sim.Verdict.String) + notes.Suffix(o.Overall() == sim.Pass)
+	d := &report.Document{Title: fmt.Sprintf("%s, seed %d: %s", s.Name, o.Plan.Seed, verdict), Lead: s.About}
 	add := func(section report.Section, there bool) {
 		if there {
 			d.Sections = append(d.Sections, section)
@@ -27,7 +29,6 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 		section.Folded = true
 		add(section, there)
 	}
-	notes := caveats.Sort(o.Notes())
 	figures := o.figures(files)
 	opening := o.opening(notes)
 	if len(figures) > 0 {
@@ -37,7 +38,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 	add(opening, true)
 	given := answer.Of(o.Trace, s.Params)
 	add(render.Answer(given), len(given.Sentences) > 0)
-	add(report.Section{Heading: "Notes", Text: result.Sentences(notes.Others)}, len(notes.Others) > 0)
+	add(report.Section{Heading: "Notes", Text: result.Sentences(caveats.Texts(notes.Others))}, len(notes.Others) > 0)
 	add(report.Section{Heading: "Services", Text: o.Account.Findings, Table: o.Account.Table}, o.Account.Table != nil)
 	add(report.Section{Heading: "Plots and diagrams", Figures: figures}, len(figures) > 0)
 	fold(report.Section{Heading: "Verdicts", Table: result.VerdictGrid(o.ShownVerdicts())}, len(o.ShownVerdicts()) > 0)
@@ -52,7 +53,7 @@ func (o *Outcome) Report(files []result.File) *report.Document {
 func (o *Outcome) opening(notes caveats.Sorted) report.Section {
 	v := o.Overview()
 	section := report.Section{Beside: true}
-	section.Text = result.Sentences(slices.Concat(v.Setup, labeled("damage", notes.Damage), labeled("warning", notes.Warnings)))
+	section.Text = result.Sentences(slices.Concat(v.Setup, notes.Opening(), caveats.Labeled("note", notes.Explanations)))
 	failed := slices.DeleteFunc(slices.Clone(o.Verdicts), func(v result.Verdict) bool { return !Failed(v.Verdict) })
 	if len(failed) > 0 {
 		section.More = append(section.More, result.VerdictGrid(failed))
@@ -64,13 +65,6 @@ func (o *Outcome) opening(notes caveats.Sorted) report.Section {
 		section.More = append(section.More, render.Leading(v.Metrics, v.Details, o.Covered))
 	}
 	return section
-}
-
-func labeled(label string, notes []string) (list []string) {
-	for _, note := range notes {
-		list = append(list, label+": "+note)
-	}
-	return list
 }
 
 // figures returns the pictures among the files, starting with the one that best shows the answer.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"lightcone/experiments/result"
-	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/experiments/scenario/internal/uptime"
+	"lightcone/internal/caveats"
 	"lightcone/models/fault"
 )
 
@@ -45,7 +45,8 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 	served := t.conclude(o.Plan, o.Result.Now)
 	endedWhileStarting := served.Up() == 0 && len(o.Plan.Faults) == 0 && o.Result.Now.Sub(0) <= o.Plan.firstElections()
 	if endedWhileStarting && o.Plan.Scenario.Availability == nil {
-		o.caveats = append(o.caveats, notes.Plain("the run ended before the service first came up, so it is too short to measure availability by time"))
+		o.caveats = append(o.caveats, caveats.New(caveats.Ordinary, "the run ended before the service first came up").
+			More(", so it is too short to measure availability by time"))
 		return nil
 	}
 	o.Served = served

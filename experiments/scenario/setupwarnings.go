@@ -9,7 +9,6 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/caveats"
-	"lightcone/internal/deadservice"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
@@ -18,14 +17,14 @@ import (
 
 // setupCaveats says where the setup, and not the protocol, decides the result. It also explains a large difference
 // between what the service could serve and what its clients got.
-func (o *Outcome) setupCaveats() []notes.Caveat {
+func (o *Outcome) setupCaveats() []caveats.Note {
 	if o.Plan.Scenario.system != nil || len(o.Measures) == 0 {
 		return nil
 	}
 	list := slices.Concat(o.Plan.Scenario.equalClocks(), o.Plan.loneReplica(), o.Plan.misplacedFaults(), o.mixedPhases(), o.repeatedWrites())
 	if unshown := o.Plan.Instance.Unshown; unshown != nil {
 		if text := unshown(o.value); text != "" {
-			list = append(list, notes.Plain(caveats.HiddenRisk+": "+text))
+			list = append(list, caveats.New(caveats.Setup, "the setup hides a risk").More(": "+text).About(caveats.HiddenRisk))
 		}
 	}
 	return append(list, o.clientCaveats()...)
@@ -40,64 +39,68 @@ func (o *Outcome) value(name string) float64 {
 }
 
 // equalClocks warns about a constant drift or offset, which textbooks use for a bound.
-func (s *Scenario) equalClocks() (list []notes.Caveat) {
+func (s *Scenario) equalClocks() (list []caveats.Note) {
 	c := s.Clocks
 	if s.Population() < 2 || c.Walk != nil || slices.ContainsFunc(s.Faults, isClockFault) {
 		return nil
 	}
 	if d := c.Drift; d != nil && d.Dist != nil && d.ByNode() == nil && d.Dist.Quantile(0) == d.Dist.Quantile(1) && d.Dist.Quantile(0) != 0 {
-		text := fmt.Sprintf("%s, so they never drift apart; for a bound, write drift: -%[2]vppm..%[2]vppm", caveats.SameDrift, math.Abs(d.Dist.Quantile(0)))
-		list = append(list, notes.Plain(text))
+		advice := fmt.Sprintf(", so they never drift apart; for a bound, write drift: -%[1]vppm..%[1]vppm", math.Abs(d.Dist.Quantile(0)))
+		list = append(list, caveats.New(caveats.Setup, "every clock has the same drift").More(advice))
 	}
 	if c.Offset != nil && c.Offset.Dist != nil && c.Offset.Constant() && c.Offset.Duration() != 0 {
-		text := fmt.Sprintf("%s, so they start out equal; for a bound, write offset: -%[2]v..%[2]v", caveats.SameOffset, c.Offset.Duration().Abs())
-		list = append(list, notes.Plain(text))
+		advice := fmt.Sprintf(", so they start out equal; for a bound, write offset: -%[1]v..%[1]v", c.Offset.Duration().Abs())
+		list = append(list, caveats.New(caveats.Setup, "every clock has the same offset").More(advice))
 	}
 	return list
 }
 
 // loneReplica warns if helpers leave one replica to face the faults, since the number of nodes suggests a backup.
-func (p *Plan) loneReplica() []notes.Caveat {
+func (p *Plan) loneReplica() []caveats.Note {
 	helpers := p.Instance.Helpers
 	if len(helpers) == 0 || p.Scenario.NodeCount()-len(helpers) != 1 || len(p.Faults) == 0 {
 		return nil
 	}
-	return []notes.Caveat{notes.Plain(fmt.Sprintf("%s, so nothing can take over: nodes: %d includes %s", caveats.NoBackup, p.Scenario.NodeCount(), helpersText(helpers)))}
+	return []caveats.Note{caveats.New(caveats.Setup, "there is only one replica").
+		More(fmt.Sprintf(", so nothing can take over: nodes: %d includes %s", p.Scenario.NodeCount(), helpersText(helpers)))}
 }
 
 // misplacedFaults warns about faults that miss what a user of short forms is likely to mean. A scenario that is written in
 // full has spelled out its warm-up and its nodes.
-func (p *Plan) misplacedFaults() (list []notes.Caveat) {
+func (p *Plan) misplacedFaults() (list []caveats.Note) {
 	s := p.Scenario
 	if !s.expansion.Used {
 		return nil
 	}
 	isEarly := func(f Fault) bool { return f.At != nil && *f.At > 0 && s.Clients != nil && *f.At < s.Clients.Start }
 	if slices.ContainsFunc(s.Faults, isEarly) {
-		list = append(list, notes.Plain(fmt.Sprintf("%s at %s, so the figures miss its effect; give it a later time", caveats.EarlyFault, spelled(s.Clients.Start))))
+		list = append(list, caveats.New(caveats.Setup, "a fault begins before the clients start at "+spelled(s.Clients.Start)).
+			More(", so the figures miss its effect; give it a later time"))
 	}
 	for _, h := range p.Instance.Helpers {
 		if slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(f.targets(), sim.NodeID(h.Node)) }) {
-			return append(list, notes.Plain(fmt.Sprintf("%s: n%d is the %s; for a replica, name another node, or leader", caveats.HelperFault, h.Node, h.Name)))
+			return append(list, caveats.New(caveats.Setup, "a fault hits a node that is no replica").
+				More(fmt.Sprintf(": n%d is the %s; for a replica, name another node, or leader", h.Node, h.Name)))
 		}
 	}
 	return list
 }
 
 // repeatedWrites warns if the clients may be the cause of the damage.
-func (o *Outcome) repeatedWrites() []notes.Caveat {
+func (o *Outcome) repeatedWrites() []caveats.Note {
 	c := o.Plan.Scenario.Clients
-	isDamage := func(c notes.Caveat) bool { return c.Kind == caveats.StaleReads || c.Kind == caveats.LostWrites }
+	damaged := caveats.Has(o.caveats, caveats.StaleReads) || caveats.Has(o.caveats, caveats.LostWrites)
 	repeated := func(w kv.Wait) bool { return w.Length() > time.Duration(c.Timeout) }
-	if c == nil || !c.Repeat || !slices.ContainsFunc(o.caveats, isDamage) || !slices.ContainsFunc(o.waits, repeated) {
+	if c == nil || !c.Repeat || !damaged || !slices.ContainsFunc(o.waits, repeated) {
 		return nil
 	}
-	return []notes.Caveat{notes.Plain(caveats.RepeatedWrites + ", and a second copy can overwrite a newer value; to rule that out, set clients.repeat=false")}
+	return []caveats.Note{caveats.New(caveats.Setup, "clients repeat writes").
+		More(", and a second copy can overwrite a newer value; to rule that out, set clients.repeat=false")}
 }
 
 // mixedPhases warns if the metrics average over the time before and after the network stabilizes. The outages of a service
 // have their own times, and an expectation shows that the author has thought about the figures.
-func (o *Outcome) mixedPhases() []notes.Caveat {
+func (o *Outcome) mixedPhases() []caveats.Note {
 	s := o.Plan.Scenario
 	if s.Network.Timing == nil || s.Network.Timing.GST == nil || !s.Network.Timing.GST.Constant() || o.Served != nil || s.Until != "" {
 		return nil
@@ -106,13 +109,14 @@ func (o *Outcome) mixedPhases() []notes.Caveat {
 	if gst <= sim.Time(s.WarmUp) || gst >= o.Result.Now || s.Duration == 0 || len(s.Expect) > 0 {
 		return nil
 	}
-	return []notes.Caveat{notes.Plain(caveats.BeforeGST + "; to measure only the stable period, set warm-up a little beyond gst")}
+	return []caveats.Note{caveats.New(caveats.Setup, "the figures include the time before gst").
+		More("; to measure only the stable period, set warm-up a little beyond gst")}
 }
 
 // clientCaveats returns at most one caveat on what the clients got. The warning about a dead service has its own cause.
-func (o *Outcome) clientCaveats() []notes.Caveat {
+func (o *Outcome) clientCaveats() []caveats.Note {
 	s := o.Plan.Scenario
-	if s.Clients == nil || len(o.waits) == 0 || o.Silent() || o.isDead(deadservice.AlmostNothing) {
+	if s.Clients == nil || len(o.waits) == 0 || o.Silent() || caveats.Has(o.caveats, caveats.AlmostNothing) {
 		return nil
 	}
 	c := s.Clients
@@ -134,17 +138,12 @@ func (o *Outcome) clientCaveats() []notes.Caveat {
 	return g.Caveats()
 }
 
-// isDead reports whether the run has a warning about a dead service with the given symptom.
-func (o *Outcome) isDead(symptom deadservice.Symptom) bool {
-	return slices.ContainsFunc(o.caveats, func(c notes.Caveat) bool { return deadservice.Has(c.Kind, symptom) })
-}
-
 // withholdLostWrites removes a count of 0 lost writes if no primary is left to be compared with, since a failover could
 // still lose some. Under random faults, the run has merely ended in one of many outages.
 func (o *Outcome) withholdLostWrites() {
 	p := o.Plan
 	mayLose := p.Instance.MeasuresDamage && len(p.Instance.Promises) == 0
-	if !mayLose || !o.isDead(deadservice.Down) || p.Scenario.FailsByChance() {
+	if !mayLose || !caveats.Has(o.caveats, caveats.Down) || p.Scenario.FailsByChance() {
 		return
 	}
 	for i := range o.Measures {

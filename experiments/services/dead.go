@@ -31,7 +31,7 @@ func warnIfDead(o *scenario.Outcome, r *model.Record) {
 	if w.Symptom == deadservice.NothingAtEnd {
 		w.Facts += fmt.Sprintf(" after %v", brief.Time(periods[0].From))
 	}
-	o.Note(w.Kind(), w.Text())
+	o.AddNote(w.Note())
 }
 
 // finalPeriods returns the periods of the last tenth of the time, or of the last two seconds if those are longer, since a

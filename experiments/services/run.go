@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/internal/followup"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	model "lightcone/protocols/services"
 	"lightcone/sim"
 	"lightcone/sim/trace"
@@ -146,6 +147,7 @@ func (b *runStats) Close(o *scenario.Outcome) error {
 	for _, m := range measures() {
 		if o.Plan.Scenario.Clients != nil || ofService(m) {
 			o.Measures = append(o.Measures, m)
+			addNoteOf(o, m)
 		}
 	}
 	assumptions := marksOf(o.Plan.Scenario)
@@ -201,5 +203,16 @@ func addVerdicts(o *scenario.Outcome, checks []model.Check) {
 			o.Account.Fell.From = 0 // also show the events that led up to it
 		}
 		o.Verdicts = append(o.Verdicts, v)
+	}
+}
+
+// addNoteOf gives the note of a metric its class, on which the name of a service must have no effect.
+func addNoteOf(o *scenario.Outcome, m result.Measure) {
+	switch {
+	case m.Note == "":
+	case strings.HasSuffix(m.Name, "message age"): // it has a note only if the service ends with a backlog
+		o.AddNote(caveats.New(caveats.Overload, m.Note))
+	default:
+		o.AddNote(caveats.New(caveats.Ordinary, m.Note))
 	}
 }

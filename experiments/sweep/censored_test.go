@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/runs"
+	"lightcone/internal/caveats"
 )
 
 // fallingDowntime returns ten runs each with a downtime of 9 s, 8 s and 4 s. It applies change to three of the last.
@@ -48,7 +49,7 @@ func TestIncompleteRunsAreCountedAndGiveNoTrend(t *testing.T) {
 		t.Run(c.count, func(t *testing.T) {
 			w := fallingDowntime(c.change)
 			told(t, w, `Downtime falls from 9 s to 8 s as outage goes from 1 to 4, .*; it is `+c.value+` at 20\.`)
-			require.Equal(t, []string{"Downtime is " + c.count + "."}, w.metricNotes())
+			require.Equal(t, []string{"Downtime is " + c.count + "."}, caveats.Texts(w.metricNotes()))
 			require.Equal(t, c.row, texts(w.measuredGrid(0, document.Unit{Scale: 1}))[3][:len(c.row)])
 
 			for _, kind := range []string{"lines", "points", "bars", "box", "violin"} {

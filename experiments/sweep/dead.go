@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/report"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	"lightcone/internal/deadservice"
 	"lightcone/internal/prose"
 )
@@ -17,22 +18,32 @@ const deadRevision = 6
 // mostDead is the number of points that one warning names. The report has a table of all.
 const mostDead = 4
 
-// noteDead counts a run's warning about a dead service, and returns its other caveats. Runs must be passed in point order.
-func (w *Swept) noteDead(point int, rec record) (others []string) {
-	kinds, others := deadservice.Split(rec.Reserved)
-	if rec.Revision < deadRevision && slices.Contains(others, scenario.NoAnswer) {
-		kinds = []string{string(deadservice.AlmostNothing)}
+// countNotes counts the notes of a run. Runs must be passed in point order.
+func (w *Swept) countNotes(point int, notes []caveats.Note) {
+	for _, note := range notes {
+		if note.Class == caveats.Dead {
+			w.dead.addNote(point, note)
+		} else {
+			w.caveats.addNote(point, note)
+		}
 	}
-	w.dead.add(point, kinds)
-	return others
+}
+
+// notes returns the kinds of a run's caveats, also if an earlier version wrote the record.
+func (r *record) notes() []caveats.Note {
+	notes := caveats.Stored(r.Notes, r.Reserved)
+	if r.Revision < deadRevision && slices.Contains(r.Reserved, scenario.NoAnswer) {
+		notes = append(notes, deadservice.Warning{Symptom: deadservice.AlmostNothing}.Note().Generic())
+	}
+	return notes
 }
 
 // deadWarnings returns a sentence for each kind of dead service, the most frequent first.
-func (w *Swept) deadWarnings() (sentences []string) {
+func (w *Swept) deadWarnings() (warnings []caveats.Note) {
 	for _, d := range w.dead.mostFrequentFirst() {
-		sentences = append(sentences, strings.ToUpper(d.kind[:1])+d.kind[1:]+" "+w.deadPlaces(d)+".")
+		warnings = append(warnings, d.note.Detail(" %s", w.deadPlaces(d)).Sentence())
 	}
-	return sentences
+	return warnings
 }
 
 // deadPlaces says at which points, and in how many of their runs, the service was dead. It does not repeat a count.

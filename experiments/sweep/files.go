@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/table"
+	"lightcone/internal/caveats"
 	"lightcone/sim/measure"
 )
 
@@ -60,7 +61,8 @@ func (w *Swept) ResultFiles() ([]result.File, error) {
 		}
 	}
 	figures, undrawn := w.figures()
-	w.notes = slices.Concat(w.reservations(), w.metricNotes(), w.warmUpNotes(), w.olderRuns(), w.Sweep.trialNotes(), undrawn, unshown(figures))
+	w.notes = slices.Concat(w.reservations(), w.metricNotes(), w.warmUpNotes(), w.olderRuns(), w.Sweep.trialNotes())
+	w.notes = append(w.notes, caveats.All(caveats.Ordinary, slices.Concat(undrawn, unshown(figures))...)...)
 	document := w.document(figures, w.notes)
 	files = append(files, result.File{Name: "report.html", Data: document.HTML()}, result.File{Name: "report.md", Data: document.Markdown()})
 	for _, f := range figures {

@@ -7,12 +7,13 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/report"
 	"lightcone/experiments/runs"
+	"lightcone/internal/caveats"
 	"lightcone/internal/readable"
 	"lightcone/sim/measure"
 )
 
 // warmUpNotes returns a note on the points at which latency is still rising after the warm-up.
-func (w *Swept) warmUpNotes() []string {
+func (w *Swept) warmUpNotes() []caveats.Note {
 	var first string
 	points := 0
 	for p := range w.Table.Points {
@@ -31,8 +32,9 @@ func (w *Swept) warmUpNotes() []string {
 	if points > 1 {
 		first += ", and at " + document.Counting(points-1, "other point")
 	}
-	return []string{"Mean latency is still rising after the warm-up (" + first + "), so the confidence intervals describe runs of this length, " +
-		"not a steady state. If the load is constant and below capacity, raise warm-up."}
+	return []caveats.Note{caveats.New(caveats.Ordinary, "Mean latency is still rising after the warm-up ("+first+")").
+		More(", so the confidence intervals describe runs of this length, not a steady state.").
+		More(" If the load is constant and below capacity, raise warm-up.")}
 }
 
 // at names a point in a sentence; it is empty if nothing is varied.
@@ -44,8 +46,8 @@ func (w *Swept) at(point int) string {
 }
 
 // unpooled returns a note that lists the percentiles computed by averaging per-run percentiles instead of pooling the
-// samples. It returns "" if there are none.
-func unpooled(t *runs.Table) string {
+// samples, if there are any.
+func unpooled(t *runs.Table) []caveats.Note {
 	var names []string
 	for m, metric := range t.Measures {
 		for p := range t.Points {
@@ -56,23 +58,23 @@ func unpooled(t *runs.Table) string {
 		}
 	}
 	if names == nil {
-		return ""
+		return nil
 	}
-	return "These are means of each run's own percentile, which can be far from the percentile of all samples: " + strings.Join(names, "; ") +
-		". The runs have no histograms, which versions before 0.3.0 did not keep; run the sweep again to pool them."
+	return []caveats.Note{caveats.New(caveats.Ordinary, "These are means of each run's own percentile, which can be far from the percentile of all samples").
+		More(": " + strings.Join(names, "; ") + ".").
+		More(" The runs have no histograms, which versions before 0.3.0 did not keep; run the sweep again to pool them.")}
 }
 
 // olderRuns returns warnings about runs in the sweep that were executed by an earlier version of lightcone.
-func (w *Swept) olderRuns() (notes []string) {
+func (w *Swept) olderRuns() (notes []caveats.Note) {
 	if w.older > 0 && w.older < len(w.Table.Rows) {
-		notes = append(notes, fmt.Sprintf("An earlier version made %d of %s, and may have measured differently: delete its shards and run them again.",
-			w.older, document.Counting(len(w.Table.Rows), "run")))
+		text := fmt.Sprintf("An earlier version made %d of %s, and may have measured differently", w.older, document.Counting(len(w.Table.Rows), "run"))
+		notes = append(notes, caveats.New(caveats.Ordinary, text).More(": delete its shards and run them again."))
 	}
-	if text := unpooled(w.Table); text != "" {
-		notes = append(notes, text)
-	}
+	notes = append(notes, unpooled(w.Table)...)
 	if w.older > 0 && w.older == len(w.Table.Rows) {
-		notes = append(notes, "An earlier version made these runs. The changelog lists the results that have been corrected since.")
+		notes = append(notes, caveats.New(caveats.Ordinary, "An earlier version made these runs.").
+			More(" The changelog lists the results that have been corrected since."))
 	}
 	return notes
 }

@@ -11,7 +11,7 @@ import (
 
 // document returns the sweep's report. It opens with the answer and the first plot. The tables of the metrics, the
 // scenario and how to repeat the sweep are folded.
-func (w *Swept) document(figures []illustration, notes []string) *report.Document {
+func (w *Swept) document(figures []illustration, notes []caveats.Note) *report.Document {
 	s := w.Sweep.Scenario
 	d := &report.Document{Title: s.Name, Lead: s.About}
 	add := func(section report.Section, there bool) {
@@ -38,8 +38,10 @@ func (w *Swept) document(figures []illustration, notes []string) *report.Documen
 	add(opening, true)
 	dead := w.deadSection()
 	add(dead, dead.Table != nil)
-	add(w.failureSection(), len(w.Failures) > 0)
-	add(report.Section{Heading: "Notes", Text: sorted.Others}, len(sorted.Others) > 0)
+	failures := w.failureSection()
+	failures.Text = append(failures.Text, caveats.Texts(sorted.Explanations)...)
+	add(failures, len(w.Failures) > 0)
+	add(report.Section{Heading: "Notes", Text: caveats.Texts(sorted.Others)}, len(sorted.Others) > 0)
 	add(pictures, len(pictures.Figures) > 0)
 	fold(w.measureSections()...)
 	fold(report.Section{Heading: "Scenario", Text: slices.Concat(result.OverridesText(s.Set()), result.Sentences(w.Sweep.Derived())), Code: s.Source()})
@@ -51,13 +53,7 @@ func (w *Swept) document(figures []illustration, notes []string) *report.Documen
 func (w *Swept) opening(notes caveats.Sorted) report.Section {
 	section := report.Section{Heading: "Result", Beside: true}
 	c := w.comparison()
-	section.Text = result.Sentences(w.Sweep.setupLines())
-	for _, damage := range notes.Damage {
-		section.Text = append(section.Text, "Damage: "+damage)
-	}
-	for _, warning := range notes.Warnings {
-		section.Text = append(section.Text, "Warning: "+warning)
-	}
+	section.Text = slices.Concat(result.Sentences(w.Sweep.setupLines()), caveats.Labeled("Damage", notes.Damage), caveats.Labeled("Warning", notes.Warnings))
 	if c == nil {
 		section.Text = slices.Concat(section.Text, w.findings(), w.result())
 		section.Table = w.overview()

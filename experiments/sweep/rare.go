@@ -3,12 +3,14 @@ package sweep
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/internal/readable"
 	"lightcone/models/reliability"
@@ -92,8 +94,8 @@ func (w *Swept) uptimePerOutage(metric int, points []int) []string {
 
 // metricNotes returns the caveats on the leading metrics: the runs without an exact value, and the means without an
 // interval.
-func (w *Swept) metricNotes() []string {
-	var notes []string
+func (w *Swept) metricNotes() []caveats.Note {
+	var notes []caveats.Note
 	all := w.pointsWhere(func(int) bool { return true })
 	for _, metric := range w.important() {
 		t := w.telling(metric)
@@ -107,25 +109,39 @@ func (w *Swept) metricNotes() []string {
 			if w.Table.Measures[metric].Name == result.MTTRName {
 				text = strings.Replace(text, "no such event", "no outage", 1)
 			}
-			notes = append(notes, text)
+			class := caveats.Ordinary
+			if w.hasEventlessRuns(metric, t.means) { // leaving such runs out biases nothing
+				class = caveats.Routine
+			}
+			notes = append(notes, caveats.New(class, text))
 		}
 		if few := t.where(func(p int) bool { return t.means[p].Rare && t.means[p].Events > 0 }); len(few) > 0 {
-			notes = append(notes, name+" "+t.verb("have")+" too few events for a confidence interval"+w.where(few)+"; use more seeds or longer runs.")
+			notes = append(notes, caveats.New(caveats.Ordinary, name+" "+t.verb("have")+" too few events for a confidence interval"+w.where(few)).
+				More("; use more seeds or longer runs."))
 		}
 		if few := t.where(func(p int) bool { return t.means[p].Reason == runs.ReasonFewEvents && t.means[p].Known() }); len(few) > 0 {
-			notes = append(notes, "The confidence interval of "+t.name+" rests on the events of a few runs"+w.where(few)+
-				", and does not allow for a rare, much larger one; use more seeds or longer runs.")
+			notes = append(notes, caveats.New(caveats.Ordinary, "The confidence interval of "+t.name+" rests on the events of a few runs"+w.where(few)).
+				More(", and does not allow for a rare, much larger one; use more seeds or longer runs."))
 		}
 		if assumed := t.where(func(p int) bool { return t.means[p].LightTail }); len(assumed) > 0 && len(all) > 1 {
-			notes = append(notes, "The upper limit of "+t.name+" assumes a light tail"+w.where(assumed)+".")
+			notes = append(notes, caveats.New(caveats.Ordinary, "The upper limit of "+t.name+" assumes a light tail"+w.where(assumed)+"."))
 		}
 		s := w.Sweep.Scenario
 		const negligible = 100 // a warm-up of one part in so many adds nothing to the age of a node
 		if w.Table.Measures[metric].Name == result.MTTFName && s.FailsByChance() && s.WarmUp > s.Duration/negligible {
-			notes = append(notes, "The first time to failure of each run counts from the end of the warm-up.")
+			notes = append(notes, caveats.New(caveats.Ordinary, "The first time to failure of each run counts from the end of the warm-up."))
 		}
 	}
 	return notes
+}
+
+// hasEventlessRuns reports whether some runs lack a metric only because they had none of the events that it describes.
+// means has the metric's mean at each point.
+func (w *Swept) hasEventlessRuns(metric int, means []runs.Estimate) bool {
+	describesEvents := slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool {
+		return !math.IsNaN(r.Wholes[metric]) || metric < len(r.Percentiles) && r.Percentiles[metric].Samples != ""
+	})
+	return describesEvents && slices.ContainsFunc(means, func(e runs.Estimate) bool { return e.Missing > 0 && !e.Partial })
 }
 
 // longerRuns advises a duration, given a rough one in seconds and the number of intervals that ended.

@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
+	"lightcone/internal/caveats"
 	"lightcone/sim/measure"
 )
 
@@ -36,6 +37,8 @@ type record struct {
 	Histograms []runs.Histogram `json:"histograms,omitempty"` // the samples behind the values that are percentiles
 	Startup    *startup         `json:"startup,omitempty"`
 	Unchecked  []string         `json:"unchecked,omitempty"` // the history checks that had nothing to check
+
+	Notes []caveats.Note `json:"notes,omitempty"` // Reserved with the classes; versions up to 0.8.0 wrote none
 
 	// Only the runs of a comparison have these.
 	Consistency []string  `json:"consistency,omitempty"` // the history checks that passed

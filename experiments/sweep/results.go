@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 )
@@ -48,12 +49,13 @@ func (s *Sweep) Results(r batch.Records) (*Swept, error) {
 				w.older++
 			}
 			poolable = poolable && rec.Revision > 0
-			w.caveats.add(point, w.noteDead(point, rec))
+			notes := rec.notes()
+			w.countNotes(point, notes)
 			w.consistency.add(point, rec.Consistency)
 			if rec.Timeline != nil {
 				w.timelines = append(w.timelines, rec.Timeline)
 			}
-			if slices.Contains(rec.Reserved, scenario.NoAnswer) || slices.Contains(rec.Reserved, scenario.NoOperation) {
+			if caveats.Has(notes, caveats.Silent) {
 				w.silent++
 				w.Table.Rows[len(w.Table.Rows)-1].Silent = true
 				if rec.Failed == "" {
@@ -197,13 +199,17 @@ func (w *Swept) Runs() (all, failed int) {
 
 // reservations returns the caveats on the runs' verdicts. It includes the scenario's caveats only if they apply at
 // every point.
-func (w *Swept) reservations() []string {
-	notes := slices.Concat(w.caveatNotes(), w.ofEveryPoint(), w.Sweep.Scenario.SetInVain())
+func (w *Swept) reservations() []caveats.Note {
+	notes := slices.Concat(w.caveatNotes(), w.ofEveryPoint(), caveats.All(caveats.Untested, w.Sweep.Scenario.SetInVain()...))
 	if len(w.unchecked) > 0 { // a reader would take "pass" to cover these checks
-		notes = append(notes, "nothing to check in any run: "+strings.Join(runs.CheckLabels(w.unchecked), "; "))
+		class := caveats.Ordinary
+		if slices.Equal(w.unchecked, []string{"effects-once"}) { // most workloads have no appends
+			class = caveats.Routine
+		}
+		notes = append(notes, caveats.New(class, "nothing to check in any run: "+strings.Join(runs.CheckLabels(w.unchecked), "; ")))
 	}
-	for i, text := range notes {
-		notes[i] = strings.ToUpper(text[:1]) + text[1:] + "."
+	for i := range notes {
+		notes[i] = notes[i].Sentence()
 	}
 	return notes
 }
@@ -213,18 +219,18 @@ const mostAsked = 64
 
 // ofEveryPoint returns the warnings about the scenario that apply at every point of the grid. It examines only the
 // first mostAsked points.
-func (w *Swept) ofEveryPoint() []string {
-	var common []string
+func (w *Swept) ofEveryPoint() []caveats.Note {
+	var common []caveats.Note
 	for point := range min(len(w.Table.Points), mostAsked) {
 		at, err := w.Sweep.cache.get(w.Sweep, point)
 		if err != nil {
 			return nil
 		}
-		notes := at.Reservations()
+		notes := at.ClassifiedReservations()
 		if point == 0 {
 			common = notes
 		}
-		common = slices.DeleteFunc(common, func(text string) bool { return !slices.Contains(notes, text) })
+		common = slices.DeleteFunc(common, func(n caveats.Note) bool { return !slices.Contains(notes, n) })
 	}
 	return common
 }

@@ -13,6 +13,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 )
@@ -295,7 +296,9 @@ func (s *Sweep) labelOf(point int) string {
 // record encodes the record of a run.
 func (s *Sweep) record(point int, o *scenario.Outcome) ([]byte, error) {
 	r := record{Revision: recordRevision, Seed: o.Plan.Seed, Verdict: o.InAll().String(), Digest: scenario.Hex(o.Result.Digest), Events: o.Result.Events,
-		VirtualTime: float64(o.Result.Now) / 1e9, Values: []recordValue{}, Reserved: o.ReservationKinds(), Stuck: whyStuck(o)}
+		VirtualTime: float64(o.Result.Now) / 1e9, Values: []recordValue{}, Stuck: whyStuck(o)}
+	r.Notes = o.ClassifiedKinds()
+	r.Reserved = caveats.Texts(r.Notes)
 	r.Random = o.Plan.Scenario.FailsByChance()
 	r.Spared = o.Spared()
 	r.Lengths = map[string]*measure.Lengths{}

@@ -7,6 +7,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 )
 
 // Summary returns the JSON form of the results. files lists the files that were written.
@@ -14,7 +15,9 @@ func (w *Swept) Summary(files []string) *Summary {
 	s := w.Sweep
 	sum := &Summary{Scenario: s.Scenario.Name, Question: s.Scenario.About, Version: scenario.Version, Key: s.Key(), Set: append([]string{}, s.Scenario.Set()...),
 		Seeds: s.Seeds().String(), Digest: w.Digest(), Verdicts: w.verdicts(), Baseline: s.Scenario.Baseline.String(), Expectations: []SummaryExpectation{}, Differences: []SummaryDifference{},
-		Failures: []SummaryFailure{}, Summary: w.Table.Summary(), Files: append([]string{}, files...), Notes: slices.Concat(w.deadWarnings(), w.notes), Findings: w.findings()}
+		Failures: []SummaryFailure{}, Summary: w.Table.Summary(), Files: append([]string{}, files...), Findings: w.findings()}
+	sum.ClassifiedNotes = slices.Concat(w.deadWarnings(), w.notes)
+	sum.Notes = caveats.Texts(sum.ClassifiedNotes)
 	sum.Overview = texts(w.overview())
 	sum.Setup = s.setupLines()
 	sum.Comparison = w.comparison()

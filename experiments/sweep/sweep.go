@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 )
 
 // Sweep runs a scenario over a grid of settings and seeds.
@@ -210,11 +211,11 @@ type Swept struct {
 	older       int                // runs that an earlier version made
 	startups    map[int][]*startup // by point
 	stuck       []stuckPoint
-	dead        tallies     // the warnings about a dead service
-	caveats     tallies     // the other notes
-	consistency tallies     // the checks of the clients' history that passed
-	timelines   []*timeline // of a comparison, by point
-	notes       []string    // caveats on the metrics and, once they are drawn, the plots
+	dead        tallies        // the warnings about a dead service
+	caveats     tallies        // the other notes
+	consistency tallies        // the checks of the clients' history that passed
+	timelines   []*timeline    // of a comparison, by point
+	notes       []caveats.Note // caveats on the metrics and, once they are drawn, the plots
 }
 
 // Failure is a run of a sweep that failed.

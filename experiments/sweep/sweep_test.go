@@ -19,6 +19,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/scenariotest"
+	"lightcone/internal/caveats"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
 )
@@ -377,7 +378,7 @@ vary:
 `
 	w := swept(t, text, Options{Set: []string{"network.loss=0.2", "network.latency=3ms", "clients.timeout=70ms", "duration=1s"}})
 	var vain []string
-	for _, note := range w.reservations() {
+	for _, note := range caveats.Texts(w.reservations()) {
 		if strings.Contains(note, "has no effect") {
 			vain = append(vain, note)
 		}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 
 	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
@@ -16,6 +15,9 @@ type tally struct {
 	points []int       // in order
 	runs   map[int]int // by point
 	total  int
+
+	note      caveats.Note // if kind is the text of a note
+	explained int          // the runs that failed, and for which the note may be the reason
 }
 
 // tallies holds a tally for each kind, in order of first appearance.
@@ -24,18 +26,42 @@ type tallies []tally
 // add counts one run. Runs must be passed in point order.
 func (list *tallies) add(point int, kinds []string) {
 	for _, kind := range kinds {
-		i := slices.IndexFunc(*list, func(t tally) bool { return t.kind == kind })
-		if i < 0 {
-			i = len(*list)
-			*list = append(*list, tally{kind: kind, runs: map[int]int{}})
-		}
-		t := &(*list)[i]
-		if t.runs[point] == 0 {
-			t.points = append(t.points, point)
-		}
-		t.runs[point]++
-		t.total++
+		list.count(point, kind)
 	}
+}
+
+// addNote is like add for one note.
+func (list *tallies) addNote(point int, note caveats.Note) {
+	t := list.count(point, note.Text)
+	if t.explained == 0 { // a note that explains any failure keeps that class
+		t.note = note
+	}
+	if note.Class == caveats.Explanation {
+		t.explained++
+	}
+}
+
+func (list *tallies) count(point int, kind string) *tally {
+	i := slices.IndexFunc(*list, func(t tally) bool { return t.kind == kind })
+	if i < 0 {
+		i = len(*list)
+		*list = append(*list, tally{kind: kind, runs: map[int]int{}})
+	}
+	t := &(*list)[i]
+	if t.runs[point] == 0 {
+		t.points = append(t.points, point)
+	}
+	t.runs[point]++
+	t.total++
+	return t
+}
+
+// about returns the number of a point's runs that had the note with a topic.
+func (list tallies) about(topic caveats.Topic, point int) int {
+	if i := slices.IndexFunc(list, func(t tally) bool { return t.note.Topic == topic }); i >= 0 {
+		return list[i].runs[point]
+	}
+	return 0
 }
 
 // at returns the number of a point's runs that had a kind.
@@ -53,32 +79,46 @@ func (list tallies) mostFrequentFirst() tallies {
 }
 
 // caveatNotes returns the runs' caveats, each with the runs and the points that had it.
-func (w *Swept) caveatNotes() (notes []string) {
+func (w *Swept) caveatNotes() (notes []caveats.Note) {
 	const mostOthers = 8
 	others := 0
 	for _, t := range w.caveats.mostFrequentFirst() {
-		if strings.HasPrefix(t.kind, caveats.HiddenRisk) {
+		if t.note.Topic == caveats.HiddenRisk {
 			t = w.ofWholePoints(t) // the other points do show the damage
 		}
-		if len(caveats.Sort([]string{t.kind}).Others) > 0 {
+		if t.note.Class.FollowsFigures() {
 			others++
 			if others > mostOthers {
 				continue
 			}
 		}
 		if t.total > 0 {
-			notes = append(notes, fmt.Sprintf("in %d of %s%s: %s", t.total, prose.Count(len(w.Table.Rows), "run"), w.places(t.points), t.kind))
+			notes = append(notes, t.note.After(w.inRuns(t)+w.places(t.points)+": "))
 		}
 	}
 	if others > mostOthers {
-		notes = append(notes, fmt.Sprintf("and %s that apply to fewer runs: lightcone run --seed shows the notes of one run", prose.Count(others-mostOthers, "note")))
+		notes = append(notes, caveats.New(caveats.Ordinary, "and "+prose.Count(others-mostOthers, "note")+" that apply to fewer runs").
+			More(": lightcone run --seed shows the notes of one run"))
 	}
 	return notes
 }
 
+// inRuns says how many runs had a note. For an explanation, it shows whether any failures are left unexplained.
+func (w *Swept) inRuns(t tally) string {
+	all, failed := w.Runs()
+	if t.explained == 0 {
+		return fmt.Sprintf("in %d of %s", t.total, prose.Count(all, "run"))
+	}
+	text := fmt.Sprintf("in %d of %s that failed", t.explained, prose.Count(failed, "run"))
+	if t.total > t.explained {
+		text += " and in " + prose.Count(t.total-t.explained, "other run")
+	}
+	return text
+}
+
 // ofWholePoints returns a tally without the points at which some runs lack its kind.
 func (w *Swept) ofWholePoints(t tally) tally {
-	whole := tally{kind: t.kind, runs: t.runs}
+	whole := tally{kind: t.kind, note: t.note, runs: t.runs}
 	for _, p := range t.points {
 		if t.runs[p] == len(w.Table.At(p)) {
 			whole.points = append(whole.points, p)

@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/caveats"
 )
 
 // trialStudy is a study that makes many runs of its own for each run of its scenario, as studies.Trials does. A sweep
@@ -64,12 +65,12 @@ func (s *Sweep) unsupportedPoint() error {
 }
 
 // trialNotes says why the sweep may lack metrics that a single run has.
-func (s *Sweep) trialNotes() []string {
+func (s *Sweep) trialNotes() []caveats.Note {
 	if err := s.unsupportedPoint(); err != nil {
-		return []string{"The " + strings.ReplaceAll(err.Error(), "\n", "; ") + "."}
+		return caveats.All(caveats.Ordinary, "The "+strings.ReplaceAll(err.Error(), "\n", "; ")+".")
 	}
 	if _, ok := s.Study.(trialStudy); ok && s.Scenario.Measure == nil {
-		return []string{"Metrics that need a study's own trials are measured only if you name them with --metric; run --verbose lists their ids."}
+		return caveats.All(caveats.Routine, "Metrics that need a study's own trials are measured only if you name them with --metric; run --verbose lists their ids.")
 	}
 	return nil
 }

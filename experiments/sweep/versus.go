@@ -212,7 +212,7 @@ func (t *telling) cell(point int) string {
 
 // damageRow returns a kind of damage at each point. Only some protocols have a metric for it. For the others, it counts
 // the runs with the note. needs is a metric that only runs with the operations in question have.
-func (w *Swept) damageRow(heading, metric, kind, needs string) []string {
+func (w *Swept) damageRow(heading, metric string, topic caveats.Topic, needs string) []string {
 	if len(w.measured([]string{needs})) == 0 {
 		return w.tableRow(heading, func(int) string { return "-" })
 	}
@@ -221,13 +221,13 @@ func (w *Swept) damageRow(heading, metric, kind, needs string) []string {
 		t = w.telling(found[0])
 	}
 	return w.tableRow(heading, func(p int) string {
-		damaged := w.caveats.at(kind, p)
+		damaged := w.caveats.about(topic, p)
 		switch {
 		case damaged > 0 && t != nil && slices.Contains(t.points, p):
 			return t.cell(p)
 		case damaged > 0:
 			return fmt.Sprintf("in %d of %d runs", damaged, len(w.Table.At(p)))
-		case kind == caveats.LostWrites && slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
+		case topic == caveats.LostWrites && slices.ContainsFunc(w.dead, func(d tally) bool { return d.runs[p] > 0 }):
 			return "unknown" // only a working service shows what has survived
 		}
 		return "none seen"

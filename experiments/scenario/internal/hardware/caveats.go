@@ -6,14 +6,12 @@ import (
 	"time"
 
 	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/internal/stats"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
-
-// SaturatedKind is the kind of the caveat on a saturated processor.
-const SaturatedKind = "a processor is saturated"
 
 const (
 	// windowSlices is the length of the windows in which saturation is looked for. In a single slice, a processor with
@@ -27,7 +25,7 @@ const (
 )
 
 // Caveats reports a swamped election, a saturated processor, and the exceptions that matched no message.
-func (w *Watch) Caveats(notes.Run) []notes.Caveat {
+func (w *Watch) Caveats(notes.Run) []caveats.Note {
 	return slices.Concat(w.swampedElection(), w.saturation(), w.idleExceptions())
 }
 
@@ -42,20 +40,20 @@ func (w *Watch) swampedNow() bool {
 
 // swampedElection returns a caveat if requests piled up before the first leader was elected, and a processor was still
 // saturated when the measurement began.
-func (w *Watch) swampedElection() []notes.Caveat {
+func (w *Watch) swampedElection() []caveats.Note {
 	swamped := w.swamped || w.leader == sim.Nobody && w.swampedNow()
 	windows := w.windows()
 	hasClients := w.view.Nodes() > w.servers
 	if !swamped || !hasClients || len(windows) == 0 || !windows[0].isSaturated() {
 		return nil
 	}
-	return []notes.Caveat{notes.Plain("the clients' load swamped the first election; set clients.start to delay it")}
+	return []caveats.Note{caveats.New(caveats.Overload, "the clients' load swamped the first election").More("; set clients.start to delay it")}
 }
 
 // saturation returns a caveat if one processor was saturated on average, or if some processor was for much of the time.
-func (w *Watch) saturation() []notes.Caveat {
+func (w *Watch) saturation() []caveats.Note {
 	if l := busiest(w.loads()); l.isSaturated() {
-		return []notes.Caveat{{Kind: SaturatedKind, Text: l.describe(w.view)}}
+		return saturated(l.describe(w.view))
 	}
 	var nodes []string
 	var full, all time.Duration
@@ -70,11 +68,16 @@ func (w *Watch) saturation() []notes.Caveat {
 	if share < mostlySaturated {
 		return nil
 	}
-	text := fmt.Sprintf("%s is the bottleneck: its processor was saturated for %.0f%% of the time", nodes[0], float64(100*share))
+	how := fmt.Sprintf("processor was saturated for %.0f%% of the time", float64(100*share))
 	if len(nodes) > 1 {
-		text = fmt.Sprintf("the bottleneck moves between %s: a processor was saturated for %.0f%% of the time", prose.Few(nodes, 3), float64(100*share))
+		return saturated("the bottleneck moves between "+prose.Few(nodes, 3), "a "+how)
 	}
-	return []notes.Caveat{{Kind: SaturatedKind, Text: text}}
+	return saturated(nodes[0]+" is the bottleneck", "its "+how)
+}
+
+func saturated(where, how string) []caveats.Note {
+	note := caveats.New(caveats.Overload, where).Detail(": %s", how)
+	return []caveats.Note{note.CountedAs("a processor is saturated").About(caveats.Saturated)}
 }
 
 // windows returns the load of the busiest processor in each window of the measured time.
@@ -93,32 +96,32 @@ func (l load) isSaturated() bool { return l.share() >= stats.Saturated }
 // share returns the utilization, or 0 for an empty period.
 func (l load) share() float64 { return float64(l.Busy) / float64(max(l.period, 1)) }
 
-// describe says how busy a bottleneck was.
-func (l load) describe(end sim.View) string {
+// describe names a bottleneck, and says how busy it was.
+func (l load) describe(end sim.View) (where, how string) {
 	name := l.node.String()
 	if p, ok := end.Process(l.node).(sim.StatusReporter); ok {
 		if role, _ := p.Badge(); role != "" {
 			name += " (" + role + ")"
 		}
 	}
-	text := fmt.Sprintf("%s is the bottleneck: its processor was busy %.0f%% of the time", name, float64(100*l.share()))
+	how = fmt.Sprintf("its processor was busy %.0f%% of the time", float64(100*l.share()))
 	if l.Handled > 0 {
-		text += fmt.Sprintf(", and events waited %v on average", brief.Time(time.Duration(l.Waited/float64(l.Handled))))
+		how += fmt.Sprintf(", and events waited %v on average", brief.Time(time.Duration(l.Waited/float64(l.Handled))))
 	}
-	return text
+	return name + " is the bottleneck", how
 }
 
 // idleExceptions returns a caveat for each exception that matched no message.
-func (w *Watch) idleExceptions() (list []notes.Caveat) {
+func (w *Watch) idleExceptions() (list []caveats.Note) {
 	for i, x := range w.section.Exceptions {
 		noEffect := fmt.Sprintf("processor.exceptions[%d] had no effect, since ", i)
 		switch {
 		case x.Operation != "" && !slices.Contains(w.operations, x.Operation):
-			list = append(list, notes.Plain(noEffect+"no client sent a "+x.Operation))
+			list = append(list, caveats.New(caveats.Untested, noEffect+"no client sent a "+x.Operation))
 		case x.Message != "" && !slices.Contains(w.types, x.Message):
-			caveat := notes.Plain(noEffect + "no message has the type " + x.Message)
+			caveat := caveats.New(caveats.Untested, noEffect+"no message has the type "+x.Message)
 			if len(w.types) > 0 {
-				caveat.Text += "; the nodes sent " + prose.Few(w.types, 20)
+				caveat = caveat.Detail("; the nodes sent %s", prose.Few(w.types, 20))
 			}
 			list = append(list, caveat)
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/models/clock"
 	"lightcone/models/fault"
@@ -22,7 +23,7 @@ type Assumptions struct {
 	protocol string
 	servers  int
 
-	broken []Caveat            // the first breach of each assumption
+	broken []caveats.Note      // the first breach of each assumption
 	seen   map[string]bool     // the assumptions in broken
 	faulty map[sim.NodeID]bool // the nodes that count toward MaxFaulty
 	omits  []omitter           // the active omission faults and lies
@@ -71,7 +72,7 @@ func (a *Assumptions) breach(assumption string, at sim.Time, format string, args
 	}
 	a.seen[assumption] = true
 	kind := fmt.Sprintf("the run is outside the assumptions of %s (%s)", a.protocol, assumption)
-	a.broken = append(a.broken, detailed(kind, "at %v, %s", brief.Time(at), fmt.Sprintf(format, args...)))
+	a.broken = append(a.broken, caveats.New(caveats.Explanation, kind).Detail(": at %v, %s", brief.Time(at), fmt.Sprintf(format, args...)))
 }
 
 // Wants selects frequent events only if an assumption needs them, since observing them slows a run.
@@ -232,7 +233,7 @@ func (a *Assumptions) checkRate(e *sim.Event) {
 }
 
 // Caveats returns one caveat for each assumption that the run broke.
-func (a *Assumptions) Caveats(r Run) []Caveat {
+func (a *Assumptions) Caveats(r Run) []caveats.Note {
 	end := r.End.Now()
 	usesDisk := r.End.Stats().Writes > 0
 	for _, f := range r.Faults {

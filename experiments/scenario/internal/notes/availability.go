@@ -1,13 +1,13 @@
 package notes
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"sort"
 	"time"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -16,17 +16,17 @@ import (
 )
 
 // LateStart returns a note if availability leaves out a start that outlasted the warm-up, or a tenth of the run.
-func LateStart(r *measure.Report, warmUp sim.Time) []Caveat {
+func LateStart(r *measure.Report, warmUp sim.Time) []caveats.Note {
 	if r.From <= warmUp || warmUp == 0 && r.From <= r.To/10 {
 		return nil
 	}
 	const kind = "availability by time leaves out the time until the service first came up or had a fault"
-	return []Caveat{{Kind: kind, Text: fmt.Sprintf("%s, at %v", kind, r.From.Sub(0).Round(time.Millisecond))}}
+	return []caveats.Note{caveats.New(caveats.Ordinary, kind).Detail(", at %v", r.From.Sub(0).Round(time.Millisecond))}
 }
 
 // Omissions returns a note if availability by time may have missed downtime, or if the clients saw something else. lossy
 // says that the network loses messages even without faults.
-func (c Clients) Omissions(r *measure.Report, lossy bool, metrics []result.Measure) []Caveat {
+func (c Clients) Omissions(r *measure.Report, lossy bool, metrics []result.Measure) []caveats.Note {
 	left := r.Degradations
 	if lossy {
 		left = append([]string{"the network's message loss"}, left...)
@@ -46,9 +46,12 @@ func (c Clients) Omissions(r *measure.Report, lossy bool, metrics []result.Measu
 		return nil
 	}
 	if math.IsNaN(seen) {
-		return []Caveat{Plain(kind + "; add clients to measure the uptime that they see")}
+		return []caveats.Note{caveats.New(caveats.Ordinary, kind).More("; add clients to measure the uptime that they see")}
 	}
-	return []Caveat{Plain(kind + "; see " + metric)}
+	if metric == meter.ServedName { // only --verbose prints that metric
+		return []caveats.Note{caveats.New(caveats.Routine, kind).More("; see the uptime seen by clients")}
+	}
+	return []caveats.Note{caveats.New(caveats.Ordinary, kind).More("; see the share of operations that succeeded")}
 }
 
 // unnoticed describes the downtime that clients did not notice, by the reason that covers most of it.
@@ -91,14 +94,14 @@ func (c Clients) unnoticed(r *measure.Report) string {
 }
 
 // PartialOutages returns a note if a store could serve some of the clients' keys or operations during its outages.
-func PartialOutages(r *measure.Report, metrics []result.Measure) []Caveat {
+func PartialOutages(r *measure.Report, metrics []result.Measure) []caveats.Note {
 	const noticeable = 0.1 // of the downtime
 	i := slices.IndexFunc(metrics, func(m result.Measure) bool { return m.Name == result.ByOperationName })
 	if i < 0 || !(1-metrics[i].Value < (1-noticeable)*r.Unavailability()) {
 		return nil
 	}
-	return []Caveat{Plain("availability by time counts an outage while any key or kind of operation in use is unavailable; " +
-		"for a random operation, see " + result.ByOperationName)}
+	return []caveats.Note{caveats.New(caveats.Routine, "availability by time counts an outage while any key or kind of operation in use is unavailable").
+		More("; for a random operation, see " + result.ByOperationName)}
 }
 
 // seenByClients returns the metric that best shows the clients' view. Its value is NaN if the run has no clients.
@@ -107,9 +110,9 @@ func seenByClients(metrics []result.Measure) (name string, share float64) {
 	for _, m := range metrics {
 		switch m.Name {
 		case meter.ServedName:
-			return "the uptime seen by clients", m.Value
+			return m.Name, m.Value
 		case meter.AvailabilityName:
-			name = "the share of operations that succeeded"
+			name = m.Name
 			share = m.Value
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/result"
+	"lightcone/internal/caveats"
 	"lightcone/models/fault"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
@@ -15,12 +16,10 @@ import (
 	"lightcone/sim/check"
 )
 
-// Notes for runs whose client history has too little in it to check.
+// The kinds of the notes for runs whose client history is empty. Package scenario exports them, so they keep their words.
 const (
-	NoAnswer     = "no client had an answer: what clients saw could not be judged"
-	NoOperation  = "no operation was reported and no client reached a server or changed a file, so nothing was tested"
-	noneAsked    = "no operation was started during a fault, so the client history says nothing about the faults"
-	noneAnswered = "no operation both started and completed during a fault, so the client history tests only the time before and after"
+	NoAnswer    = "no client had an answer: what clients saw could not be judged"
+	NoOperation = "no operation was reported and no client reached a server or changed a file, so nothing was tested"
 )
 
 // Clients holds what the clients of a finished run saw.
@@ -33,32 +32,30 @@ type Clients struct {
 }
 
 // Silent returns the caveat for a run in which none of the operations got a response.
-func Silent(operations int) []Caveat {
+func Silent(operations int) []caveats.Note {
 	if operations == 0 {
-		return []Caveat{Plain(NoOperation)}
+		return []caveats.Note{caveats.New(caveats.Untested, NoOperation).About(caveats.Silent)}
 	}
-	text := fmt.Sprintf("0 of %s got a response, so the client history could not be checked", document.Counting(operations, "operation"))
-	return []Caveat{{NoAnswer, text}}
+	note := caveats.New(caveats.Untested, fmt.Sprintf("0 of %s got a response", document.Counting(operations, "operation")))
+	return []caveats.Note{note.More(", so the client history could not be checked").CountedAs(NoAnswer).About(caveats.Silent)}
 }
 
 // Unsent returns a caveat if any requests under a key of the scenario were not sent.
-func Unsent(requests int, key, why string) []Caveat {
+func Unsent(requests int, key, why string) []caveats.Note {
 	if requests <= 0 {
 		return nil
 	}
-	return []Caveat{{
-		Kind: fmt.Sprintf("requests of %s were not sent: %s", key, why),
-		Text: fmt.Sprintf("%s of %s could not be sent: %s", document.Counting(requests, "request"), key, why),
-	}}
+	note := caveats.New(caveats.Ordinary, fmt.Sprintf("%s of %s could not be sent", document.Counting(requests, "request"), key))
+	return []caveats.Note{note.More(": " + why).CountedAs(fmt.Sprintf("requests of %s were not sent: %s", key, why))}
 }
 
 // Untested returns a caveat if no client got a response during a fault. A response that was in flight when the fault
 // began does not count.
-func (c Clients) Untested(faulty fault.Spans) []Caveat {
+func (c Clients) Untested(faulty fault.Spans) []caveats.Note {
 	if faulty.Total() == 0 {
 		return nil
 	}
-	text := noneAsked
+	started := false
 	for i := range c.History {
 		op := &c.History[i]
 		if !faulty.Contains(op.Invoke) {
@@ -67,9 +64,14 @@ func (c Clients) Untested(faulty fault.Spans) []Caveat {
 		if op.Outcome == check.OK && faulty.Contains(op.Return) {
 			return nil
 		}
-		text = noneAnswered
+		started = true
 	}
-	return []Caveat{Plain(text)}
+	if started {
+		return []caveats.Note{caveats.New(caveats.Untested, "no operation both started and completed during a fault").
+			More(", so the client history tests only the time before and after")}
+	}
+	return []caveats.Note{caveats.New(caveats.Untested, "no operation was started during a fault").
+		More(", so the client history says nothing about the faults")}
 }
 
 // NothingFor says which kind of operation a check needs that the history lacks. It returns "" if the check had
@@ -100,10 +102,10 @@ func tells(op *check.Operation) bool {
 }
 
 // PendingFromWarmUp returns a note on operations from the warm-up that are still pending, since no metric counts them.
-func (c Clients) PendingFromWarmUp() string {
+func (c Clients) PendingFromWarmUp() []caveats.Note {
 	n, from := 0, c.From
 	if from == 0 || len(c.Waits) == 0 {
-		return ""
+		return nil
 	}
 	soon := min(c.Timeout, meter.AnswersTake(c.History, c.Waits))
 	for i, w := range c.Waits {
@@ -112,14 +114,14 @@ func (c Clients) PendingFromWarmUp() string {
 		}
 	}
 	if n == 0 {
-		return ""
+		return nil
 	}
-	return document.Counting(n, "operation") + " from the warm-up got no response, which the availability does not count"
+	return caveats.All(caveats.Ordinary, document.Counting(n, "operation")+" from the warm-up got no response, which the availability does not count")
 }
 
 // SlowAnswers returns an explanatory note if the uptime seen by clients is much lower than the success rate of their
 // operations.
-func (c Clients) SlowAnswers(metrics []result.Measure) string {
+func (c Clients) SlowAnswers(metrics []result.Measure) []caveats.Note {
 	value := func(name string) float64 {
 		if i := slices.IndexFunc(metrics, func(m result.Measure) bool { return m.Name == name }); i >= 0 {
 			return metrics[i].Value
@@ -129,7 +131,7 @@ func (c Clients) SlowAnswers(metrics []result.Measure) string {
 	const gap = 0.05
 	available, served := value(meter.AvailabilityName), value(meter.ServedName)
 	if !(available-served > gap) {
-		return ""
+		return nil
 	}
 	slow, patience := 0, c.Timeout
 	for i, w := range c.Waits {
@@ -141,13 +143,14 @@ func (c Clients) SlowAnswers(metrics []result.Measure) string {
 	if slow > 0 {
 		why = fmt.Sprintf("%s took longer than the clients' timeout of %v to succeed, and that waiting counts as not served", document.Counting(slow, "operation"), patience)
 	}
-	return fmt.Sprintf("%.1f %% of operations succeeded, but clients were served for %.1f %% of the time: %s", 100*available, 100*served, why)
+	text := fmt.Sprintf("%.1f %% of operations succeeded, but clients were served for %.1f %% of the time: %s", 100*available, 100*served, why)
+	return caveats.All(caveats.Routine, text) // only --verbose prints the second metric
 }
 
 // Backlog returns a note if a backlog has grown throughout the run.
-func (c Clients) Backlog() string {
+func (c Clients) Backlog() []caveats.Note {
 	if !meter.Backlogged(c.Waits) {
-		return ""
+		return nil
 	}
-	return "the backlog keeps growing, so operations pending at the end count as unanswered"
+	return []caveats.Note{caveats.New(caveats.Overload, "the backlog keeps growing").More(", so operations pending at the end count as unanswered")}
 }

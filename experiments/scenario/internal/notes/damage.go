@@ -14,26 +14,33 @@ import (
 )
 
 // Damage returns a caveat for each metric that shows lost writes, two primaries or stale reads.
-func Damage(metrics ...declare.Measure) (list []Caveat) {
+func Damage(metrics ...declare.Measure) (list []caveats.Note) {
 	for _, m := range metrics {
 		if !(m.Value > 0) {
 			continue
 		}
 		switch m.Name {
 		case declare.WritesLost:
-			list = append(list, detailed(caveats.LostWrites, "the latest primary lacks %s", prose.Count(int(m.Value), "write")))
+			list = append(list, lostWrites().Detail(": the latest primary lacks %s", prose.Count(int(m.Value), "write")))
 		case declare.TwoPrimaries:
 			overlap := time.Duration(m.Value * float64(time.Second))
 			if isHarmless(metrics) {
-				list = append(list, detailed("two nodes claimed to be primary at once", "the old one acknowledged no write in those %v", brief.Time(overlap)))
+				list = append(list, caveats.New(caveats.Doubtful, "two nodes claimed to be primary at once").
+					Detail(": the old one acknowledged no write in those %v", brief.Time(overlap)))
 			} else {
-				list = append(list, detailed(caveats.TwoPrimaries, "both claimed the role for %v", brief.Time(overlap)))
+				list = append(list, caveats.New(caveats.Damage, "there were two primaries at once").
+					Detail(": both claimed the role for %v", brief.Time(overlap)))
 			}
 		case meter.StaleName:
-			list = append(list, detailed(caveats.StaleReads, "%.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
+			list = append(list, caveats.New(caveats.Damage, "clients read stale data").About(caveats.StaleReads).
+				Detail(": %.0f of %s missed an acknowledged write", m.Part, prose.Count(int(m.Whole), "read")))
 		}
 	}
 	return list
+}
+
+func lostWrites() caveats.Note {
+	return caveats.New(caveats.Damage, "acknowledged writes were lost").About(caveats.LostWrites)
 }
 
 // isHarmless reports whether a replaced primary is known to have acknowledged no write. Any stale read has its own caveat.
@@ -45,7 +52,7 @@ func isHarmless(metrics []declare.Measure) bool {
 
 // LostWrites returns a caveat if, for some key, every replica ends with an older value than an acknowledged write gave
 // it. It misses a lost write whose key was written again.
-func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []Caveat {
+func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []caveats.Note {
 	writes := map[string]check.History{}
 	for _, op := range h {
 		if op.Op.Kind.Writes() {
@@ -61,7 +68,7 @@ func LostWrites(h check.History, replicas []check.Replica, end sim.Time) []Cavea
 	if keys == 0 {
 		return nil
 	}
-	return []Caveat{detailed(caveats.LostWrites, "for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
+	return []caveats.Note{lostWrites().Detail(": for %s, no replica that is up ends with the latest write", prose.Count(keys, "key"))}
 }
 
 // staleEverywhere reports whether a read of a key after the run would be stale at every replica.

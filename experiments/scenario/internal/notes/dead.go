@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"lightcone/internal/caveats"
 	"lightcone/internal/deadservice"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
@@ -31,7 +32,7 @@ type Service struct {
 }
 
 // Dead returns a warning if the clients got almost nothing, or the service is down at the end.
-func (s *Service) Dead() []Caveat {
+func (s *Service) Dead() []caveats.Note {
 	w, isDead := s.symptom(s.recovery())
 	if isDead {
 		w.Cause = s.cause()
@@ -43,7 +44,7 @@ func (s *Service) Dead() []Caveat {
 	if !isDead {
 		return nil
 	}
-	return []Caveat{{Kind: w.Kind(), Text: w.Text()}}
+	return []caveats.Note{w.Note()}
 }
 
 // recovery returns the time that an ordinary start or failover may take.

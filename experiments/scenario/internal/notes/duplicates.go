@@ -1,6 +1,7 @@
 package notes
 
 import (
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
@@ -20,10 +21,10 @@ func (d *DuplicateWrites) Observe(e *sim.Event) {
 }
 
 // Caveats returns a caveat if any duplicate arrived.
-func (d *DuplicateWrites) Caveats(Run) []Caveat {
+func (d *DuplicateWrites) Caveats(Run) []caveats.Note {
 	if d.count == 0 {
 		return nil
 	}
 	const kind = "without clients.tokens, a duplicated write can take effect twice"
-	return []Caveat{detailed(kind, "%s arrived", prose.Count(d.count, "duplicate"))}
+	return []caveats.Note{caveats.New(caveats.Explanation, kind).Detail(": %s arrived", prose.Count(d.count, "duplicate"))}
 }

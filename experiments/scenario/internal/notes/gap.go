@@ -32,9 +32,10 @@ type Gap struct {
 const largeGap = 0.05
 
 // Caveats returns the reason for a large difference, or nothing.
-func (g Gap) Caveats() []Caveat {
+func (g Gap) Caveats() []caveats.Note {
 	if typical := g.medianSuccess(); typical > g.Timeout && !g.Queues && g.Succeeded < 1-largeGap && !g.Disturbed {
-		return []Caveat{detailed(caveats.ShortTimeout, "an operation takes %v, and they wait for %v; raise clients.timeout", brief.Time(typical), g.Timeout)}
+		return []caveats.Note{caveats.New(caveats.Setup, "the clients' timeout is too short").
+			Detail(": an operation takes %v, and they wait for %v; raise clients.timeout", brief.Time(typical), g.Timeout)}
 	}
 	switch {
 	case g.Report == nil:
@@ -42,7 +43,7 @@ func (g Gap) Caveats() []Caveat {
 	case g.Succeeded < g.ByTime-largeGap, g.Served < g.ByTime-largeGap && g.Disturbed && !g.Retries:
 		return g.whyLess()
 	case g.Succeeded > g.ByTime+largeGap:
-		return []Caveat{Plain(caveats.ClientsGotMore + ": " + g.whyMore())}
+		return []caveats.Note{caveats.New(caveats.Gap, "few operations failed despite the outages").More(": " + g.whyMore())}
 	}
 	return nil
 }
@@ -73,7 +74,7 @@ func (g Gap) outageAt(t sim.Time) *measure.Outage {
 }
 
 // whyLess names the cause of most failures outside of the outages, if there are any.
-func (g Gap) whyLess() []Caveat {
+func (g Gap) whyLess() []caveats.Note {
 	var failed, early, writes int
 	for i, w := range g.Waits {
 		op := &g.History[i]
@@ -88,26 +89,29 @@ func (g Gap) whyLess() []Caveat {
 			writes++
 		}
 	}
-	var text string
+	neverRetry := caveats.New(caveats.Setup, "clients never retry")
+	gotLess := caveats.New(caveats.Gap, "operations failed while the service could serve")
+	var note caveats.Note
 	switch {
 	case failed == 0 && g.Succeeded >= g.ByTime-largeGap:
 		return nil
 	case failed == 0:
-		text = caveats.ClientsGotLess + ": they were still pending at the end"
+		note = gotLess.More(": they were still pending at the end")
 	case g.Disturbed && !g.Retries && failed > early:
-		text = caveats.NoRetry + ", so operations failed even while the service could serve; set clients.retry, or write clients: 3"
+		note = neverRetry.More(", so operations failed even while the service could serve; set clients.retry, or write clients: 3")
 	case g.Disturbed && g.Outlasted && failed > early:
-		text = caveats.NoRetry + ", since clients.deadline is no longer than clients.timeout"
+		note = neverRetry.More(", since clients.deadline is no longer than clients.timeout")
 	case 2*early > failed:
-		text = caveats.ClientsGotLess + ": the clients began before it first came up; clients.start delays them"
+		note = gotLess.More(": the clients began before it first came up; clients.start delays them")
 	case g.Disturbed && !g.RetriesWrites && 10*writes >= 9*failed:
-		text = caveats.NoWriteRetry + ": without clients.tokens or clients.repeat, one lost message fails a write"
+		note = caveats.New(caveats.Setup, "clients do not retry writes").
+			More(": without clients.tokens or clients.repeat, one lost message fails a write")
 	case g.Disturbed:
-		text = caveats.ClientsGotLess + ": messages were lost or slow, or went to servers that were down or cut off"
+		note = gotLess.More(": messages were lost or slow, or went to servers that were down or cut off")
 	default:
-		text = caveats.ClientsGotLess + ": responses came too late, or requests were rejected"
+		note = gotLess.More(": responses came too late, or requests were rejected")
 	}
-	return []Caveat{Plain(text)}
+	return []caveats.Note{note}
 }
 
 // whyMore says why few operations failed in the outages.

@@ -22,9 +22,10 @@ func (l *LateFaults) Observe(e *sim.Event) {
 }
 
 // Caveats returns the warning, if it applies.
-func (l *LateFaults) Caveats(r Run) []Caveat {
+func (l *LateFaults) Caveats(r Run) []caveats.Note {
 	if !l.sent || len(r.Faults) == 0 || r.Faults[0].Time/2 <= l.last { // a fault may itself silence the nodes
 		return nil
 	}
-	return []Caveat{detailed(caveats.LateFault, "the last message was at %v; give an earlier time, as in --crash 0@%v", brief.Time(l.last), brief.Time(l.last/2))}
+	return []caveats.Note{caveats.New(caveats.Setup, "the faults come too late to matter").
+		Detail(": the last message was at %v; give an earlier time, as in --crash 0@%v", brief.Time(l.last), brief.Time(l.last/2))}
 }

@@ -3,6 +3,7 @@ package notes
 import (
 	"time"
 
+	"lightcone/internal/caveats"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 )
@@ -64,11 +65,11 @@ func (l *Leaders) advance(now sim.Time) {
 }
 
 // Caveats returns a caveat if an overlap outlasted a handover.
-func (l *Leaders) Caveats(r Run) []Caveat {
+func (l *Leaders) Caveats(r Run) []caveats.Note {
 	l.advance(r.End.Now())
 	if l.longest <= handover {
 		return nil
 	}
 	kind := "two nodes claimed to be " + l.role + " at once"
-	return []Caveat{detailed(kind, "the longest overlap was %v, from %v", brief.Time(l.longest), brief.Time(l.start))}
+	return []caveats.Note{caveats.New(caveats.Doubtful, kind).Detail(": the longest overlap was %v, from %v", brief.Time(l.longest), brief.Time(l.start))}
 }

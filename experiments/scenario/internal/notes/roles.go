@@ -6,13 +6,14 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/internal/caveats"
 	"lightcone/models/fault"
 	"lightcone/sim"
 )
 
 // MissedRoles returns a caveat for each role that a fault targets but that no node ever took. The fault's time is left out
 // of the caveat's kind, so that runs with different seeds are counted together.
-func MissedRoles(plan fault.Plan, hits *fault.Hits, end sim.Time) (list []Caveat) {
+func MissedRoles(plan fault.Plan, hits *fault.Hits, end sim.Time) (list []caveats.Note) {
 	aimed := map[string]fault.Plan{}
 	for _, e := range plan {
 		if a, ok := e.Action.(fault.ByRole); ok {
@@ -26,7 +27,8 @@ func MissedRoles(plan fault.Plan, hits *fault.Hits, end sim.Time) (list []Caveat
 			notes[0] += fmt.Sprintf(" (the first of %d such faults)", len(notes))
 		}
 		if len(notes) > 0 {
-			list = append(list, Caveat{fmt.Sprintf("a fault on %s was not injected, since no node had the role from then on", role), notes[0]})
+			kind := fmt.Sprintf("a fault on %s was not injected, since no node had the role from then on", role)
+			list = append(list, caveats.New(caveats.Setup, notes[0]).CountedAs(kind))
 		}
 	}
 	return list

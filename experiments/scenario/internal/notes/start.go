@@ -3,6 +3,7 @@ package notes
 import (
 	"slices"
 
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/models/fault"
 	"lightcone/sim"
@@ -82,10 +83,10 @@ func affects(action sim.Action, send *sim.Event) bool {
 }
 
 // Caveats returns a caveat if any message escaped.
-func (h *HeadStart) Caveats(Run) []Caveat {
+func (h *HeadStart) Caveats(Run) []caveats.Note {
 	if h.escaped == 0 {
 		return nil
 	}
-	return []Caveat{detailed("nodes start before the faults at 0s",
-		"%s had already been sent; network.drop can drop such messages", prose.Count(h.escaped, "message"))}
+	return []caveats.Note{caveats.New(caveats.Ordinary, "nodes start before the faults at 0s").
+		Detail(": %s had already been sent; network.drop can drop such messages", prose.Count(h.escaped, "message"))}
 }

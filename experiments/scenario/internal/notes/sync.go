@@ -3,6 +3,7 @@ package notes
 import (
 	"fmt"
 
+	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
 	"lightcone/models/clock"
 	"lightcone/sim"
@@ -35,7 +36,7 @@ func (c *ClockSync) Observe(e *sim.Event) {
 }
 
 // Caveats names the uncorrected nodes, with the reason.
-func (c *ClockSync) Caveats(Run) []Caveat {
+func (c *ClockSync) Caveats(Run) []caveats.Note {
 	var late, unanswered []string
 	for id := range sim.NodeID(len(c.corrected)) {
 		switch {
@@ -51,13 +52,11 @@ func (c *ClockSync) Caveats(Run) []Caveat {
 	return append(uncorrected(late, timeout), uncorrected(unanswered, silence)...)
 }
 
-func uncorrected(nodes []string, why string) []Caveat {
+func uncorrected(nodes []string, why string) []caveats.Note {
 	const mostNamed = 3
 	if len(nodes) == 0 {
 		return nil
 	}
-	return []Caveat{{
-		Kind: "clocks.sync never corrected some clocks: " + why,
-		Text: fmt.Sprintf("clocks.sync never corrected the clock of %s: %s", prose.First(nodes, mostNamed), why),
-	}}
+	note := caveats.New(caveats.Ordinary, "clocks.sync never corrected the clock of "+prose.First(nodes, mostNamed))
+	return []caveats.Note{note.More(": " + why).CountedAs("clocks.sync never corrected some clocks: " + why)}
 }

@@ -90,26 +90,26 @@ func (t *Timing) count(p *sim.Packet, copies []sim.Copy) {
 }
 
 // Caveats says what the model overrode, or why it had no effect.
-func (t *Timing) Caveats(r Run) (list []Caveat) {
+func (t *Timing) Caveats(r Run) (list []caveats.Note) {
 	all := prose.Count(t.messages, "message")
 	if t.hastened > 0 {
-		kind := "network.timing shortened delays"
+		note := caveats.New(caveats.Routine, "network.timing shortened delays")
 		if 2*t.hastened > t.messages && t.claim.GST == 0 { // with a gst, long delays are there for the time before it
-			kind = caveats.Overridden
+			note = caveats.New(caveats.Setup, "network.timing shortened most delays")
 		}
-		list = append(list, detailed(kind,
-			"%d of %s would have taken up to %v, but delta is %v", t.hastened, all, brief.Time(t.longest), brief.Time(t.claim.Delta)))
+		list = append(list, note.Detail(
+			": %d of %s would have taken up to %v, but delta is %v", t.hastened, all, brief.Time(t.longest), brief.Time(t.claim.Delta)))
 	}
 	if t.rescued > 0 {
-		list = append(list, detailed("network.timing prevented message loss",
-			"%d of %s would have been lost, but the model's links are reliable", t.rescued, all))
+		list = append(list, caveats.New(caveats.Routine, "network.timing prevented message loss").
+			Detail(": %d of %s would have been lost, but the model's links are reliable", t.rescued, all))
 	}
 	// Delays that come close to the bound test it, although the model never has to shorten one.
 	reachesBound := t.claim.Delta > 0 && t.claim.GST == 0 && t.longest >= t.claim.Delta/10*9
 	if list != nil || t.adversary || reachesBound || t.messages == 0 {
 		return list
 	}
-	return []Caveat{detailed(caveats.IdleTiming, "%s", t.whyIdle(r.End.Now()))}
+	return []caveats.Note{caveats.New(caveats.Setup, "network.timing had no effect").Detail(": %s", t.whyIdle(r.End.Now()))}
 }
 
 func (t *Timing) whyIdle(end sim.Time) string {

@@ -3,6 +3,7 @@ package notes
 import (
 	"slices"
 
+	"lightcone/internal/caveats"
 	"lightcone/protocols/declare"
 	"lightcone/sim"
 )
@@ -12,7 +13,7 @@ import (
 type Unsuspected struct{ Servers int }
 
 // Caveats names the servers that are down and that no live node suspects.
-func (u Unsuspected) Caveats(run Run) []Caveat {
+func (u Unsuspected) Caveats(run Run) []caveats.Note {
 	var down []sim.NodeID
 	suspected := map[sim.NodeID]bool{}
 	detects := false
@@ -30,5 +31,6 @@ func (u Unsuspected) Caveats(run Run) []Caveat {
 	if !detects || len(missed) == 0 {
 		return nil
 	}
-	return []Caveat{detailed("a crash is undetected at the end of the run", "no live node suspects %s", declare.NodeList(missed))}
+	return []caveats.Note{caveats.New(caveats.Ordinary, "a crash is undetected at the end of the run").
+		Detail(": no live node suspects %s", declare.NodeList(missed))}
 }
