@@ -36,3 +36,5 @@ accepted:
 # release. Each is permanent, so prefer a package under internal.
 added:
   - experiments/hunt.Transcript
+  - protocols/meter.Latencies.MedianAndTail
+  - protocols/meter.Seen.LatenciesByKind

@@ -18,6 +18,7 @@ const mostPlots = 3
 func DefaultPlots(t *runs.Table) []PlotSpec { return PlotsFor(t, nil, nil) }
 
 // PlotsFor is like DefaultPlots, but begins with the statistics that have expected values, and then the listed metrics.
+// It plots other metrics only if none is listed.
 func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec {
 	var list []PlotSpec
 	x, by, where := defaultAxes(t.Factors)
@@ -45,7 +46,7 @@ func PlotsFor(t *runs.Table, expected []Expectation, listed []string) []PlotSpec
 		}
 	}
 	for _, m := range result.InOrder(t, result.Leading(t)) {
-		if varies(t, m) {
+		if len(listed) == 0 && varies(t, m) {
 			add(t.Measures[m].Name, "")
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/meter"
@@ -129,7 +130,24 @@ func (r *run) ofUsers() []result.Measure {
 	if slices.ContainsFunc(r.System.Services, func(s services.Service) bool { return s.Store }) {
 		list = append(list, r.share(meter.StaleName, "of reads", func(p *period) (int, int) { return p.Users.Stale, p.Users.Reads }))
 	}
-	return list
+	return append(list, r.ofReadsAndWrites()...)
+}
+
+// ofReadsAndWrites returns the availability and the latencies of each kind of operation, if the users issue both.
+func (r *run) ofReadsAndWrites() []result.Measure {
+	reads := r.ByAccess[services.Reads]
+	writes := r.ByAccess[services.Writes]
+	if reads == nil || reads.Ended.All()+reads.Waiting.N == 0 || writes.Ended.All()+writes.Waiting.N == 0 {
+		return nil
+	}
+	of := func(kind *services.EntryCounts, availability, unit, median, tail string) []result.Measure {
+		w := waitsOfUsers(r.Record, &kind.UserCounts, &kind.Waiting, kind.Overdue)
+		share := declare.Share(availability, unit, float64(kind.Ended.Good()), float64(kind.Ended.All()+w.overdue))
+		return []result.Measure{share.As(measure.KindShare), w.percentile(median, 0.5), w.percentile(tail, 0.99)}
+	}
+	return slices.Concat(
+		of(reads, meter.ReadsName, "of reads", metrics.ReadMedian, metrics.ReadTail),
+		of(writes, meter.WritesName, "of writes", metrics.WriteMedian, metrics.WriteTail))
 }
 
 // due returns the number of operations that ended in a period. The last period also includes those that are overdue.

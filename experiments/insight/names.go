@@ -1,19 +1,22 @@
 package insight
 
-import "lightcone/protocols/meter"
+import (
+	"lightcone/experiments/internal/metrics"
+	"lightcone/protocols/meter"
+)
 
 // Names of the system-wide metrics, in addition to those in package meter.
 const (
-	ThroughputName    = "throughput"
+	ThroughputName    = metrics.Throughput
 	DegradedName      = "degraded answers"
 	GoodMedianName    = meter.OKMedianName
 	GoodTailName      = meter.OKTailName
 	RecoveredName     = "recovered"
-	RecoveryName      = "time to recover"
+	RecoveryName      = metrics.Recovery
 	AmplificationName = "load amplification"
 	FaultsName        = "faults"
 	WorstMomentName   = "worst moment"
-	HeadroomName      = "headroom"
+	HeadroomName      = metrics.Headroom
 	CapacityName      = "capacity"
 	PeakLoadName      = "peak load"
 	HoldTimeName      = "hold time at the bottleneck"

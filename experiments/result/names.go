@@ -4,59 +4,46 @@ import (
 	"cmp"
 	"slices"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/runs"
-	"lightcone/protocols/meter"
 )
 
 // The names of the availability metrics.
 const (
-	ByTimeName    = "availability by time"
-	ByProbesName  = "availability by probes"
-	ByRequestName = "availability by requests"
-	OutagesName   = "outages"
-	MTTFName      = "mean time to failure"
-	MTTRName      = "mean time to repair"
-	NinesName     = "nines"
-	LongestName   = "longest outage"
-	ExcusedName   = "excused downtime"
+	ByTimeName    = metrics.ByTime
+	ByProbesName  = metrics.ByProbes
+	ByRequestName = metrics.ByRequest
+	OutagesName   = metrics.Outages
+	MTTFName      = metrics.MTTF
+	MTTRName      = metrics.MTTR
+	NinesName     = metrics.Nines
+	LongestName   = metrics.Longest
+	ExcusedName   = metrics.Excused
 
-	ByOperationName = "availability by key and operation"
-	NodesDownName   = "mean nodes down"
-	BottleneckName  = "bottleneck utilization"
+	ByOperationName = metrics.ByOperation
+	NodesDownName   = metrics.NodesDown
+	BottleneckName  = metrics.Bottleneck
 
-	UnavailabilityName = "unavailability"
+	UnavailabilityName = metrics.Unavailability
 )
 
 // SyncedSkewName names the largest clock skew after the first correction of every clock.
-const SyncedSkewName = "max clock skew once synchronized"
+const SyncedSkewName = metrics.SyncedSkew
 
 // OfOutages lists the metrics that show nothing but success until there is an outage.
-var OfOutages = []string{ByTimeName, ByProbesName, ByRequestName, UnavailabilityName, OutagesName, LongestName, meter.AvailabilityName, meter.ServedName,
-	meter.ReadsName, meter.WritesName}
+var OfOutages = metrics.With(metrics.Spotless)
 
 // OfAvailability lists the metrics for which a run must follow its service's outages.
-var OfAvailability = []string{ByTimeName, ByProbesName, ByRequestName, ByOperationName, UnavailabilityName, NinesName, OutagesName, LongestName, MTTFName, MTTRName}
+var OfAvailability = metrics.With(metrics.Tracked)
 
-// Tallies lists the metrics that count a run's activity, and say nothing about its outcome.
-var Tallies = []string{
-	"nodes that were up", NodesDownName, "local events", "messages sent", "messages received", "heartbeats sent", "heartbeats received",
-	"commands", "terms", "views", meter.AskedName, meter.OKName, meter.FailedName, meter.UnknownName, meter.UnderWayName,
-}
+// Tallies lists the general metrics that count a run's activity, and say nothing about its outcome.
+var Tallies = metrics.With(metrics.Tally)
 
 // ClientsSee lists the metrics that describe the clients' experience, the most important first.
-var ClientsSee = []string{meter.AvailabilityName, meter.ServedName, ByTimeName, meter.MedianName, meter.TailName, meter.ReadsName, meter.WritesName, meter.MeanName, meter.P95Name, meter.P999Name, meter.MaximumName, meter.ErrorRateName, meter.StaleName, meter.EndedName, ByRequestName,
-	LongestName, OutagesName, MTTFName, MTTRName, NinesName, UnavailabilityName, ByProbesName, ExcusedName, ByOperationName,
-	meter.AskedName, meter.OKName, meter.FailedName, meter.UnknownName, meter.UnderWayName, meter.AttemptsPerName, meter.MessagesName, meter.BetweenName,
-	meter.OKMeanName, meter.OKMedianName, meter.OKP95Name, meter.OKTailName, meter.OKP999Name}
+var ClientsSee = metrics.With(metrics.OfClients)
 
-// Leading returns the metrics that a sweep shows first, unless it names others. The protocols of logical clocks only count
-// their events, so the clocks' metrics come before those counts.
-func Leading(t *runs.Table) []string {
-	if _, err := t.Measure("local events"); err != nil {
-		return ClientsSee
-	}
-	return slices.Concat(ClientsSee, []string{"messages that the wall clock inverts", SyncedSkewName, "max clock skew", "max clock error"})
-}
+// Leading returns the metrics that come first in a table whose scenario is unknown.
+func Leading(*runs.Table) []string { return ClientsSee }
 
 // MetricIDs returns the unique id of each metric of a run, by name.
 func MetricIDs(metrics []Measure) map[string]string {

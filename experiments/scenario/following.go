@@ -53,7 +53,7 @@ func (r *running) follow(w *sim.World, o *Outcome) {
 	measured := measure.Span{From: sim.Time(p.Scenario.WarmUp), To: o.Result.Now}
 	seen := meter.SeenUntil(h, waits, p.Config.Nodes, measured, p.patience())
 	all, successes, _ := clientMetrics(seen)
-	updated := p.withinRun(slices.Concat(all, successes, seen.ReadsAndWrites()))
+	updated := append(p.withinRun(slices.Concat(all, successes)), p.readsAndWrites(seen)...)
 	if o.Has(result.ByRequestName) && o.Served != nil {
 		updated = append(updated, result.Requested(o.Served, uptime.Requests(h, seen)))
 	}

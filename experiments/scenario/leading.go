@@ -3,113 +3,95 @@ package scenario
 import (
 	"math"
 	"slices"
-	"sort"
-	"strings"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
-	"lightcone/protocols/declare"
-	"lightcone/protocols/meter"
 )
 
 // mostLeading is the number of metrics in a run's overview.
 const mostLeading = 6
 
-// availabilityFigures are the share of time in which a service could serve, and what its clients got.
-var availabilityFigures = []string{result.ByTimeName, meter.ReadsName, meter.WritesName}
-
-// costMetrics show what faults cost. They lead if the run has faults, unless the cost is nothing.
-var costMetrics = []string{"detection time", "overall query accuracy"}
-
-// clockMetrics follow the protocol's own metrics.
-var clockMetrics = []string{
-	"time to skew limit", result.SyncedSkewName, "max clock skew", "final clock skew",
-	"max clock error once synchronized", "max clock error", "mean clock skew", "messages that the wall clock inverts",
-}
-
-// isRoutine reports whether a metric should lead only if it is asked for. Such a metric counts activity, or is one of the
-// many that describe clients and downtime.
-func isRoutine(name string) bool {
-	return slices.Contains(result.Tallies, name) || slices.Contains(result.ClientsSee, name) || name == throughputName || strings.HasPrefix(name, "downtime")
-}
-
-// preferredMetrics returns the general metrics that a run's overview prefers, the most important first.
-func (o *Outcome) preferredMetrics() []string {
-	if o.Plan.Scenario.system != nil {
-		return []string{meter.AvailabilityName, result.ByTimeName, throughputName, meter.MedianName, meter.TailName,
-			result.BottleneckName, "time to recover", "headroom", meter.ServedName, result.OutagesName, result.MTTRName, meter.AskedName}
-	}
-	s := o.Plan.Scenario
-	first := slices.Clone(availabilityFigures)
-	if o.Plan.Instance.Stale {
-		first = append(first, meter.StaleName)
-	}
-	if len(o.Plan.Faults) > 0 {
-		first = append(first, declare.WritesLost)
-		for _, name := range costMetrics {
-			if o.value(name) > 0 {
-				first = append(first, name)
-			}
+// Question returns what decides which of the scenario's metrics lead. It is for package sweep.
+func (s *Scenario) Question() metrics.Question {
+	q := metrics.Question{Own: s.Declaration().Leading}
+	note := func(fact metrics.Facts, isTrue bool) {
+		if isTrue {
+			q.Facts |= fact
 		}
 	}
-	if s.Processor != nil || s.Disk.Sync != "" { // otherwise the throughput only repeats the clients' load
-		first = append(first, throughputName)
-	}
-	const mostSucceed = 0.9
-	if o.value(meter.AvailabilityName) < mostSucceed && o.value(meter.OKMedianName) > 0 { // quick failures would look like quick responses
-		first = append(first, meter.OKMedianName, meter.OKTailName)
-	} else {
-		first = append(first, meter.MedianName, meter.TailName)
-	}
-	first = append(first, result.BottleneckName, "mistakes")
-	if s.faultsRecur() {
-		first = append(first, result.MTTFName, result.MTTRName)
-	}
-	if s.Clients != nil {
-		first = append(first, "terms") // one says that the first leader stayed
-	}
-	return first
+	note(metrics.System, s.system != nil)
+	note(metrics.Store, s.system == nil && s.Clients != nil)
+	note(metrics.HasFaults, len(s.Faults) > 0 || s.Domains != nil)
+	note(metrics.MayBeDown, s.mayHaveOutages() || s.strainsService() || s.Availability != nil)
+	note(metrics.FaultsRecur, s.faultsRecur())
+	note(metrics.HasDiagram, s.availability().Works != "")
+	note(metrics.LimitedSpeed, s.hasLimitedSpeed())
+	return q
+}
+
+// hasLimitedSpeed reports whether work can queue at a processor, a disk or a link.
+func (s *Scenario) hasLimitedSpeed() bool {
+	return s.Processor != nil || s.Disk.Sync != "" || s.Network.Bandwidth != nil
+}
+
+// strainsService reports whether lost messages or queues may keep a store from serving its clients, even without a fault.
+func (s *Scenario) strainsService() bool {
+	isLossy := uncertain(s.Network.Loss) || s.Network.Bursts != nil
+	return s.Clients != nil && (isLossy || s.hasLimitedSpeed())
 }
 
 // leadingMetrics returns the few metrics of a run that matter most.
-func (o *Outcome) leadingMetrics() []result.Measure {
-	s := o.Plan.Scenario
-	named := s.NamedMetrics()
-	if s.Until != "" {
-		named = append(named, "time until "+s.Until)
-	}
-	preferred := o.preferredMetrics()
-	// The ranks before and after those of the preferred metrics.
-	const differs, underFaults, isNamed, hasExpectation = -4, -3, -2, -1
-	hasFaultyService := s.system == nil && len(o.Plan.Faults) > 0 && s.Declaration().Serves
-	own := len(preferred)
-	clocks := own + 1
-	other := clocks + len(clockMetrics)
-	rank := func(m result.Measure) int {
-		switch {
-		case result.Agree(m) == result.Differs:
-			return differs
-		case hasFaultyService && slices.Contains(availabilityFigures, m.Name):
-			return underFaults
-		case hasFaultyService && m.Name == meter.AvailabilityName && len(s.Vary) > 0: // it is named for the sweep
-			return other
-		case runs.AnyRefersTo(named, m.Name):
-			return isNamed
-		case !math.IsNaN(m.Expected) && m.Name != result.ByProbesName:
-			return hasExpectation
-		case slices.Contains(preferred, m.Name):
-			return slices.Index(preferred, m.Name)
-		case slices.Contains(clockMetrics, m.Name):
-			return clocks + slices.Index(clockMetrics, m.Name)
-		case isRoutine(m.Name) || o.Account.Tabled[m.Name]:
-			return other
+func (o *Outcome) leadingMetrics() (list []result.Measure) {
+	byName := map[string]result.Measure{}
+	values := metrics.Values{Points: 1}
+	for _, m := range o.Measures {
+		byName[m.Name] = m
+		if !math.IsNaN(m.Value) && !o.Account.Tabled[m.Name] {
+			values.Names = append(values.Names, m.Name)
 		}
-		return own
 	}
-	list := slices.DeleteFunc(slices.Clone(o.Measures), func(m result.Measure) bool { return math.IsNaN(m.Value) })
-	sort.SliceStable(list, func(i, j int) bool { return rank(list[i]) < rank(list[j]) })
-	if i := slices.IndexFunc(list, func(m result.Measure) bool { return rank(m) == other }); i > 0 && s.system == nil {
-		list = list[:i]
+	values.Mean = func(_ int, name string) (float64, bool) {
+		if m, found := byName[name]; found {
+			return m.Value, m.Above
+		}
+		return math.NaN(), false
 	}
-	return list[:min(len(list), mostLeading)]
+	q := o.Plan.Scenario.Question()
+	q.Named = o.namedMetrics()
+	if q.Own != nil {
+		q.Own = slices.Concat(o.studied, q.Own)
+	}
+	for _, name := range metrics.Order(q, values).First(mostLeading) {
+		list = append(list, byName[name])
+	}
+	return list
+}
+
+// namedMetrics returns the metrics with a value that the scenario refers to or its study expects. Those that differ from their
+// expectations come first.
+func (o *Outcome) namedMetrics() []string {
+	s := o.Plan.Scenario
+	refs := s.NamedMetrics()
+	if s.Until != "" {
+		refs = append(refs, "time until "+s.Until)
+	}
+	var differing, named, expected []string
+	for _, ref := range refs {
+		for _, m := range o.Measures {
+			if !math.IsNaN(m.Value) && runs.RefersTo(ref, m.Name) {
+				named = append(named, m.Name)
+			}
+		}
+	}
+	for _, m := range o.Measures {
+		switch {
+		case math.IsNaN(m.Value):
+		case result.Agree(m) == result.Differs:
+			differing = append(differing, m.Name)
+		case !math.IsNaN(m.Expected) && m.Name != result.ByProbesName: // the probes are always compared with the time
+			expected = append(expected, m.Name)
+		}
+	}
+	return slices.Concat(differing, named, expected)
 }

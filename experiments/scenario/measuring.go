@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario/internal/hardware"
@@ -152,17 +153,33 @@ func (o *Outcome) throughput() result.Measure {
 		}
 	}
 	measured := max(o.Result.Now.Sub(from), 0)
-	return declare.Ratio(throughputName, "1/s", float64(successes), measured.Seconds()).As(measure.KindThroughput)
+	return declare.Ratio(metrics.Throughput, "1/s", float64(successes), measured.Seconds()).As(measure.KindThroughput)
 }
 
-const throughputName = "throughput"
+// readsAndWrites returns the availability and the latencies of each kind of operation that has occurred.
+func (p *Plan) readsAndWrites(s *meter.Seen) []result.Measure {
+	list := s.ReadsAndWrites()
+	add := func(l meter.Latencies, median, tail string) {
+		if len(l.InOrder) == 0 {
+			return
+		}
+		dependence := l.Dependence()
+		for _, m := range l.MedianAndTail(median, tail) {
+			list = append(list, result.LatencyWithin(m, &l, dependence))
+		}
+	}
+	reads, writes := s.LatenciesByKind()
+	add(reads, metrics.ReadMedian, metrics.ReadTail)
+	add(writes, metrics.WriteMedian, metrics.WriteTail)
+	return p.withinRun(list)
+}
 
-// addReadsAndWrites adds the availability of reads and that of writes, unless the protocol has metrics of those names.
+// addReadsAndWrites adds the metrics of reads and those of writes, unless the protocol has metrics of those names.
 func (o *Outcome) addReadsAndWrites() {
 	if o.seenAtEnd == nil {
 		return
 	}
-	for _, m := range o.seenAtEnd.ReadsAndWrites() {
+	for _, m := range o.Plan.readsAndWrites(o.seenAtEnd) {
 		if o.Has(m.Name) {
 			o.studied = append(o.studied, m.Name)
 		} else {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/protocols/kv"
@@ -228,7 +229,7 @@ func (r *running) conclude(end sim.View, res *sim.Result) (*Outcome, error) {
 		o.Measures = append(o.Measures, down.Mean(result.NodesDownName, "nodes", res.Now))
 	}
 	r.measuring.reportClocks(o, end, r.Execution)
-	if o.seenAtEnd != nil && !o.Has(throughputName) { // a user's protocol may have a metric of the same name
+	if o.seenAtEnd != nil && !o.Has(metrics.Throughput) { // a user's protocol may have a metric of the same name
 		o.Measures = append(o.Measures, o.throughput())
 	}
 	r.measuring.reportLoad(o, r.Execution)

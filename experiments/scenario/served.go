@@ -292,7 +292,7 @@ func (p *Plan) needsAvailability(x Execution) bool {
 	case x.Sweep.Measure != nil: // the sweep would discard the metrics
 		return false
 	}
-	return s.mayHaveOutages() || x.Sweep.variesOutages()
+	return s.mayHaveOutages() || s.strainsService() || x.Sweep.variesOutages()
 }
 
 func (s *Scenario) mayHaveOutages() bool {
@@ -305,7 +305,12 @@ func (s *Scenario) mayHaveOutages() bool {
 func (s *Scenario) variesOutages() bool {
 	for _, f := range s.Vary {
 		for _, o := range f.Paths() {
-			if slices.Contains([]string{"protocol", "faults", "domains"}, o.Steps[0].Name) || o.Path == "network" || o.Path == "network.timing" {
+			isWholeSection := slices.Contains([]string{"protocol", "faults", "domains"}, o.Steps[0].Name)
+			if isWholeSection || o.Path == "network" || o.Path == "network.timing" {
+				return true
+			}
+			strains := slices.Contains([]string{"network.loss", "network.bursts", "network.bandwidth", "disk", "disk.sync"}, o.Path)
+			if s.Clients != nil && (strains || o.Steps[0].Name == "processor") {
 				return true
 			}
 		}

@@ -2,8 +2,10 @@ package sweep
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
+	"lightcone/experiments/internal/metrics"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 )
@@ -17,33 +19,88 @@ func (w *Swept) first() []string {
 	return slices.Concat(w.names(w.leading()), w.names(w.asked()), w.names(w.find(w.Sweep.Scenario.Measure)), result.Leading(w.Table))
 }
 
+// The numbers of metrics that a report describes in sentences.
+const (
+	mostImportant = 6
+	mostSuggested = 3 // if a setting is varied, and the scenario names no metric
+)
+
+// important returns the few metrics that answer the sweep's question, the most important first.
+func (w *Swept) important() []int { return w.start(mostImportant) }
+
 // leading returns as many of the important metrics as fit on a screen.
-func (w *Swept) leading() []int {
-	list := w.important()
-	return list[:min(len(list), w.mostLeading())]
+func (w *Swept) leading() []int { return w.start(w.mostLeading()) }
+
+// start returns the start of the metrics that lead, given the room for them.
+func (w *Swept) start(room int) []int {
+	q := w.question()
+	list := metrics.Order(q, w.values())
+	switch {
+	case len(w.asked()) > 0 || w.Sweep.Scenario.Measure != nil:
+		return w.find(list.Asked(room))
+	case q.Varied != nil:
+		room = min(room, mostSuggested)
+	}
+	return w.find(list.First(room))
 }
 
-// mostImportant is the number of metrics that a report describes in sentences.
-const mostImportant = 6
-
-// important returns the few metrics that answer the sweep's question, the most important first. Those are the metrics
-// with plots or expectations, or else those that the scenario lists, or else those that its settings suggest.
-func (w *Swept) important() []int {
+// question returns what the sweep asks, at any of its first points.
+func (w *Swept) question() metrics.Question {
 	s := w.Sweep.Scenario
-	var until []string
-	if s.Until != "" {
-		until = []string{"time until " + s.Until}
+	q := s.Question()
+	for point := range min(len(w.Table.Points), mostAsked) {
+		if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil {
+			q.Facts |= at.Question().Facts
+		}
 	}
-	list := w.asked()
-	if len(list) == 0 {
-		list = w.find(s.Measure)
+	if w.Sweep.Study != nil {
+		q.Own = nil // the records do not say which metrics are those of the study
 	}
-	if len(list) > 0 {
-		list = w.find(append(w.names(list), until...))
-	} else {
-		list = w.suggested(until)
+	q.Named = w.names(w.asked())
+	if q.Named == nil {
+		q.Named = w.names(w.find(s.Measure))
 	}
-	return list[:min(len(list), mostImportant)]
+	q.Named = append(q.Named, w.names(w.find([]string{"time until " + s.Until}))...)
+	switch {
+	case w.Sweep.isComparison():
+		q.Facts |= metrics.Compared
+	case len(w.Table.Points) > 1:
+		q.Varied = []string{}
+		for _, f := range s.Vary {
+			for _, set := range f.Paths() {
+				q.Varied = append(q.Varied, set.Path)
+			}
+		}
+	}
+	return q
+}
+
+// values returns the results in the form that package metrics takes.
+func (w *Swept) values() metrics.Values {
+	t := w.Table
+	v := metrics.Values{Points: len(t.Points)}
+	columns := map[string]int{}
+	for m, metric := range t.Measures {
+		measured := w.pointsWhere(func(p int) bool { return len(t.Values(p, m)) > 0 })
+		// A row that only some of the protocols have would compare nothing.
+		if len(measured) == len(t.Points) || len(measured) > 0 && !w.Sweep.isComparison() {
+			v.Names = append(v.Names, metric.Name)
+			columns[metric.Name] = m
+		}
+	}
+	v.Mean = func(point int, name string) (float64, bool) {
+		m, found := columns[name]
+		if !found {
+			return math.NaN(), false
+		}
+		e := t.Estimate(point, m, runs.Mean, runs.Confidence)
+		return e.Value, e.Above
+	}
+	v.Changes = func(name string) bool {
+		first := t.Values(0, columns[name])
+		return len(w.pointsWhere(func(p int) bool { return !slices.Equal(t.Values(p, columns[name]), first) })) > 0
+	}
+	return v
 }
 
 // mostLeading returns the number of metrics whose sentences fit on a screen. Each varied setting takes a sentence.
@@ -79,18 +136,18 @@ func (w *Swept) asked() []int {
 
 // find returns the metrics that the ids or names refer to, each once. It skips those that the runs do not have.
 func (w *Swept) find(refs []string) []int {
-	var metrics []int
+	var found []int
 	for _, ref := range refs {
-		if m, err := w.Table.Measure(ref); err == nil && !slices.Contains(metrics, m) {
-			metrics = append(metrics, m)
+		if m, err := w.Table.Measure(ref); err == nil && !slices.Contains(found, m) {
+			found = append(found, m)
 		}
 	}
-	return metrics
+	return found
 }
 
-func (w *Swept) names(metrics []int) []string {
+func (w *Swept) names(list []int) []string {
 	var names []string
-	for _, m := range metrics {
+	for _, m := range list {
 		names = append(names, w.Table.Measures[m].Name)
 	}
 	return names
@@ -107,4 +164,16 @@ func (w *Swept) arrange(s *Summary) {
 	slices.SortStableFunc(s.Differences, func(a, b SummaryDifference) int {
 		return cmp.Compare(result.Rank(first, a.Measure), result.Rank(first, b.Measure))
 	})
+}
+
+// measured returns the metrics of exactly the given names that have a value in some run.
+func (w *Swept) measured(names []string) []int {
+	var found []int
+	for _, name := range names {
+		m := slices.IndexFunc(w.Table.Measures, func(m runs.Measure) bool { return m.Name == name })
+		if m >= 0 && slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool { return !math.IsNaN(r.Values[m]) }) {
+			found = append(found, m)
+		}
+	}
+	return found
 }

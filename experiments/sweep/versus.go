@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"lightcone/experiments/insight"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
@@ -54,16 +53,8 @@ func (w *Swept) comparison() *Comparison {
 	if _, failed := w.Runs(); failed > 0 {
 		c.Table = append(c.Table, w.tableRow("runs that failed a check", w.failedAt))
 	}
-	metrics := w.comparedMetrics(areStores)
-	for _, m := range metrics {
-		c.Table = append(c.Table, w.metricRow(m))
-		name := w.Table.Measures[m].Name
-		if areStores && w.Sweep.Scenario.Measure == nil && (name == meter.MedianName || name == meter.OKMedianName) {
-			c.Table = slices.Insert(c.Table, len(c.Table)-1,
-				w.damageRow("lost writes", declare.WritesLost, caveats.LostWrites, meter.WritesName),
-				w.damageRow("stale reads", meter.StaleName, caveats.StaleReads, meter.ReadsName))
-		}
-	}
+	metrics := w.important()
+	c.Table = append(c.Table, w.metricRows(metrics, areStores && w.Sweep.Scenario.Measure == nil)...)
 	c.Table = append(c.Table, differences...)
 	if len(metrics) == 0 {
 		c.Conclusions = []string{"They have no metric in common; --verbose prints those of each."}
@@ -136,35 +127,26 @@ func (w *Swept) failedAt(point int) string {
 	return fmt.Sprintf("%d of %d", len(rows)-len(passed), len(rows))
 }
 
-// comparedMetrics returns the metrics that get a row.
-func (w *Swept) comparedMetrics(areStores bool) []int {
-	s := w.Sweep.Scenario
-	if s.Measure != nil {
-		return w.important()
+// metricRows returns a row for each metric. The rows about damage follow the availability, even if some protocol does not measure
+// that damage.
+func (w *Swept) metricRows(metrics []int, withDamage bool) (rows [][]string) {
+	afterAvailability := 0
+	for _, m := range metrics {
+		name := w.Table.Measures[m].Name
+		if withDamage && (name == declare.WritesLost || name == meter.StaleName) {
+			continue
+		}
+		rows = append(rows, w.metricRow(m))
+		if w.Table.Kind(m).IsShare() && afterAvailability == len(rows)-1 {
+			afterAvailability = len(rows)
+		}
 	}
-	if !areStores {
-		return slices.DeleteFunc(w.important(), func(m int) bool { return len(w.telling(m).points) < 2 })
+	if !withDamage {
+		return rows
 	}
-	names := []string{result.ByTimeName, result.LongestName, meter.ReadsName, meter.WritesName}
-	if w.failsOften() { // a quick failure and a timeout would pass for latencies
-		names = append(names, meter.OKMedianName, meter.OKTailName)
-	} else {
-		names = append(names, meter.MedianName, meter.TailName)
-	}
-	if s.Processor != nil || s.Disk.Sync != "" {
-		names = append(names, insight.ThroughputName)
-	}
-	return w.measured(append(names, meter.MessagesName))
-}
-
-// failsOften reports whether over a tenth of the operations fail at some point, and some succeed.
-func (w *Swept) failsOften() bool {
-	found := w.measured([]string{meter.AvailabilityName, meter.OKMedianName})
-	if len(found) < 2 {
-		return false
-	}
-	const mostSucceed = 0.9
-	return slices.ContainsFunc(w.telling(found[0]).means, func(e runs.Estimate) bool { return e.Value < mostSucceed })
+	return slices.Insert(rows, afterAvailability,
+		w.damageRow("lost writes", declare.WritesLost, caveats.LostWrites, meter.WritesName),
+		w.damageRow("stale reads", meter.StaleName, caveats.StaleReads, meter.ReadsName))
 }
 
 // metricRow returns a metric's mean at each point, with its confidence interval.

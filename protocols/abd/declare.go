@@ -58,6 +58,7 @@ func Protocol() declare.Protocol {
 		Quorums: "majority", Columns: 1, Writers: "multi", WriteBack: true, Resend: 100 * time.Millisecond, Timeout: time.Second,
 	}, build, declare.Protocol{
 		Name:     "abd",
+		Leading:  []string{},
 		About:    "Atomic registers over quorums, without consensus (Attiya, Bar-Noy and Dolev; multiple writers after Lynch and Shvartsman)",
 		Starter:  declare.Starter{Timers: []string{"resend", "timeout"}},
 		Features: []declare.Feature{declare.OneOf("params.writers", "multi", "single"), declare.OneOf("params.quorums", "majority", "read-one-write-all")},

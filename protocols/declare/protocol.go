@@ -44,6 +44,9 @@ type Protocol struct {
 	Operations []string
 	// Features lists the options that a hunt may vary on top of the scenario's settings.
 	Features []Feature
+	// Leading names the protocol's own metrics that runs and sweeps show first, the most important first. They follow the
+	// metrics of any clients. If Leading is nil, all of its metrics lead, in their order.
+	Leading []string
 	// Terms summarizes the protocol for the table that compares protocols.
 	Terms Terms
 	// Starter adjusts the scenario that runs the protocol by its name.

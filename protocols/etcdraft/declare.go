@@ -44,6 +44,7 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{ElectionMin: 150 * time.Millisecond, Heartbeat: 50 * time.Millisecond, Tick: 5 * time.Millisecond,
 		MaxMessage: 64 << 10, Window: 16, Reads: "log"}, build, declare.Protocol{
 		Name:     "etcdraft",
+		Leading:  []string{"terms", "commit latency", "committed entries", "messages per entry", "elections stood for", "elections won"},
 		About:    "etcd's Raft library, go.etcd.io/raft, unmodified, with a key-value store on top",
 		Starter:  declare.Starter{Timers: []string{"election-min", "heartbeat", "tick"}},
 		Features: features(),

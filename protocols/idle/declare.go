@@ -14,6 +14,7 @@ type Params struct{}
 func Protocol() declare.Protocol {
 	return declare.Of(Params{}, build, declare.Protocol{
 		Name:    "idle",
+		Leading: []string{},
 		About:   "Nodes that only crash and recover, for studies of availability or of clocks alone",
 		Starter: declare.Starter{Set: []string{"duration=1h", "clocks.drift=-50ppm..50ppm"}},
 	})

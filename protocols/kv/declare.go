@@ -18,8 +18,9 @@ type Params struct {
 // Protocol declares "kv" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Expiry: time.Hour, Snapshot: 100}, build, declare.Protocol{
-		Name:  "kv",
-		About: "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",
+		Name:    "kv",
+		Leading: []string{},
+		About:   "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",
 		Starter: declare.Starter{
 			Set:      []string{"nodes=1"},
 			Replicas: func(int) []string { return nil }, // it has one server

@@ -47,11 +47,18 @@ func LatenciesOf(waited []time.Duration) Latencies {
 	return l
 }
 
-func (s *Seen) latencies() Latencies {
+// LatenciesByKind returns the latencies of the reads, and those of the other operations.
+func (s *Seen) LatenciesByKind() (reads, writes Latencies) {
+	reads = s.latencies(func(k check.Kind) bool { return !k.Writes() })
+	writes = s.latencies(check.Kind.Writes)
+	return reads, writes
+}
+
+func (s *Seen) latencies(counts func(check.Kind) bool) Latencies {
 	waited, least, unanswered := make([]time.Duration, 0, s.ended+s.overdue), time.Duration(math.MaxInt64), 0
 	for i := s.first; i < len(s.history); i++ {
 		w, outcome := s.waits[i], s.history[i].Outcome
-		if outcome == check.Failed || s.InFlight(i) {
+		if outcome == check.Failed || s.InFlight(i) || !counts(s.history[i].Op.Kind) {
 			continue
 		}
 		waited = append(waited, w.Length())
@@ -90,14 +97,25 @@ func (l *Latencies) measures() []declare.Measure {
 
 // summary returns the mean and the percentiles, under the given names.
 func (l *Latencies) summary(meanName, median, p95, p99, p999 string) []declare.Measure {
-	samples := &measure.Samples{Censored: l.unanswered, Least: l.Least}
-	for _, d := range l.Sorted {
-		samples.Add(d)
-	}
+	samples := l.samples()
 	percentile := func(name string, p float64) declare.Measure { return l.exact(declare.Percentile(name, p, samples), p) }
 	mean := l.Mean()
 	mean.Name = meanName
 	return []declare.Measure{mean, percentile(median, 0.5), percentile(p95, 0.95), percentile(p99, 0.99), percentile(p999, 0.999)}
+}
+
+// MedianAndTail returns the median and the 99th percentile, under the given names.
+func (l *Latencies) MedianAndTail(median, p99 string) []declare.Measure {
+	samples := l.samples()
+	return []declare.Measure{l.exact(declare.Percentile(median, 0.5, samples), 0.5), l.exact(declare.Percentile(p99, 0.99, samples), 0.99)}
+}
+
+func (l *Latencies) samples() *measure.Samples {
+	samples := &measure.Samples{Censored: l.unanswered, Least: l.Least}
+	for _, d := range l.Sorted {
+		samples.Add(d)
+	}
+	return samples
 }
 
 // Dependence measures the autocorrelation of successive latencies.

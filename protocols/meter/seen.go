@@ -99,7 +99,7 @@ func (s *Seen) count() {
 			s.overdue++
 		}
 	}
-	s.Latencies = s.latencies()
+	s.Latencies = s.latencies(func(check.Kind) bool { return true })
 }
 
 // InFlight reports whether the operation with the given index in the history is merely in progress, so that the

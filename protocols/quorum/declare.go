@@ -49,6 +49,7 @@ func Protocol() declare.Protocol {
 		HintEvery: 500 * time.Millisecond, Timeout: time.Second,
 	}, build, declare.Protocol{
 		Name:     "quorum",
+		Leading:  []string{},
 		About:    "A Dynamo-style key-value store: any R of N replicas to read, any W to write",
 		Starter:  declare.Starter{Timers: []string{"timeout"}, Replicas: majorities},
 		Features: features(),

@@ -56,6 +56,7 @@ func (p Params) config(servers int) Config {
 func Protocol() declare.Protocol {
 	return declare.Of(defaults(), build, declare.Protocol{
 		Name:       "raft",
+		Leading:    []string{"terms", "commit latency", "committed entries", "messages per entry", "elections stood for", "elections won"},
 		About:      "A leader-based replicated log with a key-value store on top (Ongaro and Ousterhout, 2014)",
 		Starter:    declare.Starter{Timers: []string{"election-min", "election-max", "heartbeat"}},
 		Features:   features(),

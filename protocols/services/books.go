@@ -35,6 +35,7 @@ type Books struct {
 	// ends of the measurement, so Follow starts from the operations that began within it.
 	measuredFrom sim.Time
 	measured     []EntryCounts
+	byAccess     accessCounts // of the same operations
 
 	waiting, holding []int                // by service: queued requests, and stored messages
 	written          map[uint32]*versions // by key: the latest versions acknowledged to a writer
@@ -142,6 +143,7 @@ func (b *Books) Begin() {
 	clear(r.Entries)
 	b.measuredFrom = b.now
 	clear(b.measured)
+	b.byAccess = accessCounts{}
 	for i := range b.recorders {
 		b.recorders[i].load, b.recorders[i].reservedBy = Load{}, nil
 	}
@@ -152,6 +154,7 @@ func (b *Books) Record() *Record {
 	b.turnTo(max(b.view.Now(), b.now))
 	b.turn(b.now)
 	r := &b.record
+	r.ByAccess = b.byAccess.finished()
 	b.countPending()
 	b.finishEntries()
 	r.Unfinished = nil
@@ -176,7 +179,9 @@ func (b *Books) countPending() {
 		if p := b.recorders[id].process; p != nil {
 			for c := range p.calls.all() {
 				lasted, entry := b.now.Sub(c.is.stamps.began), &r.Entries[c.is.edge.index]
+				kind := r.ByAccess[accessOf(c.is.flags)]
 				r.Waiting.Add(lasted)
+				kind.Waiting.Add(lasted)
 				entry.Waiting.Add(lasted)
 				if b.Operations != nil {
 					b.Operations(Operation{Entry: c.is.edge.index, From: c.is.stamps.began, To: b.now, Pending: true})
@@ -184,6 +189,7 @@ func (b *Books) countPending() {
 				if patience > 0 && lasted >= patience {
 					r.Overdue++
 					entry.Overdue++
+					kind.Overdue++
 				}
 			}
 		}

@@ -20,7 +20,7 @@ func (r *Record) Backlogged() bool {
 // return false if the outcomes are not to be used. Its argument counts the users' operations in flight: those from before
 // the end, and all of them.
 func (b *Books) Follow(fork sim.View, run func(pending func() (followed, all int)) bool) {
-	f := &following{view: fork, users: b.model.users.nodes, entries: b.measured}
+	f := &following{view: fork, users: b.model.users.nodes, entries: b.measured, byAccess: b.byAccess}
 	for _, id := range f.users {
 		if p, up := fork.Process(id).(*instance); up {
 			p.user.following = f
@@ -41,13 +41,15 @@ func (b *Books) Follow(fork sim.View, run func(pending func() (followed, all int
 		f.entries[i].Latency.Merge(&f.entries[i].Good) // until now Latency held only the errors
 	}
 	b.record.Followed = f.entries
+	b.record.ByAccess = f.byAccess.finished()
 }
 
 // following collects the outcomes of the operations that were in flight at the end of a run.
 type following struct {
-	view    sim.View // of the fork
-	users   []sim.NodeID
-	entries []EntryCounts
+	view     sim.View // of the fork
+	users    []sim.NodeID
+	entries  []EntryCounts
+	byAccess accessCounts
 }
 
 // pending counts the users' operations in flight.
@@ -69,14 +71,18 @@ func (f *following) pending() (followed, all int) {
 
 // told records the end of a followed operation.
 func (f *following) told(c *callState, r result) {
-	f.entries[c.edge.index].count(r, f.view.Now().Sub(c.stamps.began))
+	took := f.view.Now().Sub(c.stamps.began)
+	f.entries[c.edge.index].count(r, took)
+	f.byAccess.of(c.flags).count(r, took)
 }
 
 // recordAges records the ages of a user's followed operations that have not ended.
 func (f *following) recordAges(p *instance) {
 	for c := range p.calls.all() {
 		if c.is.stamps.followed {
-			f.entries[c.is.edge.index].Waiting.Add(f.view.Now().Sub(c.is.stamps.began))
+			age := f.view.Now().Sub(c.is.stamps.began)
+			f.entries[c.is.edge.index].Waiting.Add(age)
+			f.byAccess.of(c.is.flags).Waiting.Add(age)
 		}
 	}
 }

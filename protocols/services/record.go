@@ -27,6 +27,8 @@ type Record struct {
 	// even if they ended after the run. Its Waiting histograms have those that never ended. It is nil unless
 	// [Books.Follow] has filled it in.
 	Followed []EntryCounts
+	// ByAccess has the outcomes of the reads and of the writes that began after the warm-up. [Books.Follow] updates them.
+	ByAccess map[Access]*EntryCounts
 
 	Unfinished []Unfinished // by service
 

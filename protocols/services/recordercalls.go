@@ -120,6 +120,7 @@ func (d *recorder) told(c *callState, r result) {
 	users.count(r, took)
 	if c.stamps.began >= b.measuredFrom {
 		b.measured[c.edge.index].count(r, took)
+		b.byAccess.of(c.flags).count(r, took)
 	}
 	if b.Operations != nil {
 		b.Operations(Operation{Entry: c.edge.index, From: c.stamps.began, To: b.now, Outcome: r.outcome})

@@ -22,6 +22,14 @@ type severalClocks[S any] interface {
 	Orders() (names []string, before []func(a, b S) bool)
 }
 
+// The names of the metrics of pairs.
+const (
+	concurrentPairs = "concurrent pairs"
+	oneClockOrders  = "concurrent pairs that the clock orders"
+)
+
+func clocksOrder(kind string) string { return "concurrent pairs that " + kind + " order" }
+
 // order is a clock's order of stamps.
 type order[S any] struct {
 	metric string
@@ -32,12 +40,12 @@ type order[S any] struct {
 func ordersOf[S any](p *Process[S]) []order[S] {
 	several, ok := p.Clock.(severalClocks[S])
 	if !ok {
-		return []order[S]{{metric: "concurrent pairs that the clock orders", before: p.Before}}
+		return []order[S]{{metric: oneClockOrders, before: p.Before}}
 	}
 	names, before := several.Orders()
 	orders := make([]order[S], len(names))
 	for i, name := range names {
-		orders[i] = order[S]{metric: "concurrent pairs that " + name + " order", before: before[i]}
+		orders[i] = order[S]{metric: clocksOrder(name), before: before[i]}
 	}
 	return orders
 }
@@ -236,7 +244,7 @@ func (w *pairs[S]) compare(stamp S, events *chunked[event[S]], first int) {
 
 // Measures implements declare.Watcher.
 func (w *pairs[S]) Measures(sim.View) []declare.Measure {
-	count := declare.Count("concurrent pairs", "pairs", w.concurrent)
+	count := declare.Count(concurrentPairs, "pairs", w.concurrent)
 	if w.truncated {
 		count.Above = true
 		count.Note = fmt.Sprintf("The metrics of concurrent pairs cover only the first %d events", w.events)

@@ -1,0 +1,194 @@
+// Package metrics decides which metrics lead. A run, a sweep and a comparison all take the start of the list that [Order] returns,
+// for their tables, sentences, notes and plots.
+//
+// The table has the metrics that any protocol can have. A protocol names its own in declare.Protocol.Leading.
+package metrics
+
+import (
+	"slices"
+
+	"lightcone/protocols/declare"
+	"lightcone/protocols/meter"
+)
+
+// The names that packages result and insight export.
+const (
+	ByTime         = "availability by time"
+	ByProbes       = "availability by probes"
+	ByRequest      = "availability by requests"
+	ByOperation    = "availability by key and operation"
+	Unavailability = "unavailability"
+	Nines          = "nines"
+	Outages        = "outages"
+	Longest        = "longest outage"
+	MTTF           = "mean time to failure"
+	MTTR           = "mean time to repair"
+	Excused        = "excused downtime"
+	NodesDown      = "mean nodes down"
+	Bottleneck     = "bottleneck utilization"
+	SyncedSkew     = "max clock skew once synchronized"
+	Throughput     = "throughput"
+	Recovery       = "time to recover"
+	Headroom       = "headroom"
+)
+
+// The names of the latencies of one kind of operation.
+const (
+	ReadMedian  = "read latency, median"
+	WriteMedian = "write latency, median"
+	ReadTail    = "read latency, 99th percentile"
+	WriteTail   = "write latency, 99th percentile"
+)
+
+// Facts is a set of facts about a scenario, or about any point of a sweep.
+type Facts uint
+
+// The facts.
+const (
+	Any          Facts = 1 << iota // true of every scenario
+	Store                          // it has a protocol with clients
+	System                         // it has services or programs
+	HasFaults                      // whether or not they strike
+	MayBeDown                      // faults, the network or a limited capacity can stop the service
+	FaultsRecur                    // so its outages are a sample
+	HasDiagram                     // a block diagram says when the service works
+	LimitedSpeed                   // of a processor, a disk or a link; otherwise the throughput only repeats the load
+	Compared                       // it is a comparison of protocols or of a few cases
+)
+
+// topics is a set of the questions that a sweep can ask by varying a setting.
+type topics uint
+
+const (
+	load topics = 1 << iota
+	delay
+	loss
+	clocks
+	faults
+)
+
+// Roles is a set of the purposes of a metric.
+type Roles uint
+
+// The roles.
+const (
+	OfClients Roles = 1 << iota // it describes what clients get from the service
+	Tracked                     // a run must follow the service's outages to compute it
+	Spotless                    // it shows nothing but success until there is an outage
+	Tally                       // it counts activity, and says nothing about the outcome
+	ofClocks                    // it describes the clocks, and follows the metrics of the protocol
+	detail                      // it leads only under its facts or if it is named, however much it changes
+	essential                   // if it leads, it is shown however little room there is
+)
+
+// row describes a metric.
+type row struct {
+	name    string
+	leads   Facts  // any of these makes it lead
+	answers topics // it comes first if one of these is varied
+	roles   Roles
+
+	successes     string // the same statistic of the successful operations
+	reads, writes string // the same statistic of each kind of operation
+}
+
+// table lists the general metrics, the most important first.
+var table = []row{
+	{name: ByTime, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless | essential},
+	{name: meter.AvailabilityName, leads: Any, answers: loss, roles: OfClients | Spotless | essential,
+		reads: meter.ReadsName, writes: meter.WritesName},
+	{name: declare.WritesLost, leads: HasFaults, answers: faults, roles: essential},
+	{name: meter.StaleName, leads: Store, answers: clocks, roles: OfClients | essential},
+	{name: Throughput, leads: LimitedSpeed | System, answers: load},
+	{name: meter.MedianName, leads: Any, answers: load | delay, roles: OfClients | essential,
+		successes: meter.OKMedianName, reads: ReadMedian, writes: WriteMedian},
+	{name: meter.TailName, leads: Any, answers: delay | loss, roles: OfClients,
+		successes: meter.OKTailName, reads: ReadTail, writes: WriteTail},
+	{name: Bottleneck, leads: Any, answers: load},
+	{name: Recovery, leads: Any, answers: faults},
+	{name: Headroom, leads: Any},
+	{name: MTTF, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
+	{name: MTTR, leads: FaultsRecur | HasDiagram, roles: OfClients | Tracked},
+	{name: Longest, leads: Compared, answers: faults, roles: OfClients | Tracked | Spotless},
+	{name: meter.MessagesName, leads: Compared, roles: OfClients},
+	{name: meter.ServedName, leads: System, roles: OfClients | Spotless | detail},
+	{name: Outages, leads: System, roles: OfClients | Tracked | Spotless},
+	{name: meter.AskedName, leads: System, roles: OfClients | Tally | detail},
+
+	{name: "time to skew limit", leads: Any, answers: clocks, roles: ofClocks},
+	{name: "messages that the wall clock inverts", leads: Any, answers: clocks, roles: ofClocks},
+	{name: SyncedSkew, leads: Any, answers: clocks, roles: ofClocks},
+	{name: "max clock skew", leads: Any, answers: clocks, roles: ofClocks},
+	{name: "final clock skew", leads: Any, roles: ofClocks},
+	{name: "max clock error once synchronized", leads: Any, roles: ofClocks},
+	{name: "max clock error", leads: Any, roles: ofClocks},
+	{name: "mean clock skew", leads: Any, roles: ofClocks},
+
+	{name: meter.ReadsName, roles: OfClients | Spotless | detail},
+	{name: meter.WritesName, roles: OfClients | Spotless | detail},
+	{name: ReadMedian, roles: OfClients | detail},
+	{name: WriteMedian, roles: OfClients | detail},
+	{name: ReadTail, roles: OfClients | detail},
+	{name: WriteTail, roles: OfClients | detail},
+	{name: meter.MeanName, roles: OfClients | detail},
+	{name: meter.P95Name, roles: OfClients | detail},
+	{name: meter.P999Name, roles: OfClients | detail},
+	{name: meter.MaximumName, roles: OfClients | detail},
+	{name: meter.ErrorRateName, roles: OfClients | detail},
+	{name: meter.EndedName, roles: OfClients | detail},
+	{name: ByRequest, roles: OfClients | Tracked | Spotless | detail},
+	{name: Nines, roles: OfClients | Tracked | detail},
+	{name: Unavailability, roles: OfClients | Tracked | Spotless | detail},
+	{name: ByProbes, roles: OfClients | Tracked | Spotless | detail},
+	{name: Excused, roles: OfClients | detail},
+	{name: ByOperation, roles: OfClients | Tracked | detail},
+	{name: meter.OKName, roles: OfClients | Tally | detail},
+	{name: meter.FailedName, roles: OfClients | Tally | detail},
+	{name: meter.UnknownName, roles: OfClients | Tally | detail},
+	{name: meter.UnderWayName, roles: OfClients | Tally | detail},
+	{name: meter.AttemptsPerName, roles: OfClients},
+	{name: meter.BetweenName, roles: OfClients | detail},
+	{name: meter.OKMeanName, roles: OfClients | detail},
+	{name: meter.OKMedianName, roles: OfClients | detail},
+	{name: meter.OKP95Name, roles: OfClients | detail},
+	{name: meter.OKTailName, roles: OfClients | detail},
+	{name: meter.OKP999Name, roles: OfClients | detail},
+	{name: NodesDown, roles: Tally | detail},
+	{name: "downtime by quorum", roles: detail},
+	{name: "downtime by correlation", roles: detail},
+	{name: "downtime by partition", roles: detail},
+	{name: "downtime by failover", roles: detail},
+	{name: "downtime by restart and catch-up", roles: detail},
+	{name: "downtime by impaired leader", roles: detail},
+}
+
+// With returns the general metrics that have all of some roles, the most important first.
+func With(roles Roles) (names []string) {
+	for _, r := range table {
+		if r.roles&roles == roles {
+			names = append(names, r.name)
+		}
+	}
+	return names
+}
+
+// rowOf returns the row of a metric. That of a protocol's own metric has only a name.
+func rowOf(name string) (r row, isGeneral bool) {
+	i := slices.IndexFunc(table, func(r row) bool { return r.name == name })
+	if i < 0 {
+		return row{name: name}, false
+	}
+	return table[i], true
+}
+
+// questions says what a sweep asks by varying a key, or a key below it. The first match counts.
+var questions = []struct {
+	keys  []string
+	topic topics
+}{
+	{[]string{"processor", "disk.sync", "clients.count", "clients.rate", "clients.workload.rate", "clients.workload.think"}, load},
+	{[]string{"network.loss", "network.bursts"}, loss},
+	{[]string{"network", "regions", "disk"}, delay},
+	{[]string{"clocks"}, clocks},
+	{[]string{"faults", "domains", "budget"}, faults},
+}
