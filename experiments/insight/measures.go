@@ -133,11 +133,18 @@ func (r *run) ofUsers() []result.Measure {
 	return append(list, r.ofReadsAndWrites()...)
 }
 
-// ofReadsAndWrites returns the availability and the latencies of each kind of operation, if the users issue both.
+// ofReadsAndWrites returns the availability and the latencies of each kind of operation, if the users issue both and the
+// system treats them differently.
 func (r *run) ofReadsAndWrites() []result.Measure {
+	keepsData := func(s services.Service) bool { return s.Store || s.Cache != nil }
+	isForOneKind := func(e services.Edge) bool { return e.Call.On != "" }
+	if !slices.ContainsFunc(r.System.Services, keepsData) && !slices.ContainsFunc(r.Edges, isForOneKind) {
+		return nil
+	}
 	reads := r.ByAccess[services.Reads]
 	writes := r.ByAccess[services.Writes]
-	if reads == nil || reads.Ended.All()+reads.Waiting.N == 0 || writes.Ended.All()+writes.Waiting.N == 0 {
+	occurs := func(kind *services.EntryCounts) bool { return kind != nil && kind.Ended.All()+kind.Waiting.N > 0 }
+	if !occurs(reads) || !occurs(writes) {
 		return nil
 	}
 	of := func(kind *services.EntryCounts, availability, unit, median, tail string) []result.Measure {
