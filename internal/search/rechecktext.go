@@ -152,7 +152,7 @@ func (r StepResult) remark() string {
 	if r.Untested > 0 {
 		remarks = append(remarks, fmt.Sprintf("%d failed differently or went unchecked", r.Untested))
 	}
-	if r.missesSituation() {
+	if r.isReachHalved() {
 		remarks = append(remarks, fmt.Sprintf("only %d reached the situation", r.Now.Reached))
 	}
 	if r.Now.Step == WholeHunt && r.Now.Failed == 0 && r.Now.Runs < r.Before.Runs {

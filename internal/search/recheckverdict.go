@@ -223,15 +223,20 @@ func (c *Rechecked) missChance(share float64) float64 {
 // tested returns the number of runs that count against the failure.
 func (r StepResult) tested() int {
 	tested := r.Now.Runs - r.Untested
-	if r.missesSituation() {
+	if r.isReachHalved() { // even if that may be chance, since counting the other runs would overstate the confidence
 		return min(tested, r.Now.Reached)
 	}
 	return tested
 }
 
-// missesSituation reports whether the runs reach the situation less than half as often as before.
+// isReachHalved reports whether the runs reach the situation less than half as often as before.
+func (r StepResult) isReachHalved() bool {
+	return 2*r.Now.Reached*r.Before.Runs < r.Before.Reached*r.Now.Runs
+}
+
+// missesSituation is like isReachHalved, but allows for chance.
 func (r StepResult) missesSituation() bool {
-	isHalved := 2*r.Now.Reached*r.Before.Runs < r.Before.Reached*r.Now.Runs
+	isHalved := r.isReachHalved()
 	if !isHalved || r.Before.Runs >= enoughRuns || r.Now.Reached == 0 {
 		return isHalved
 	}

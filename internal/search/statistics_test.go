@@ -53,3 +53,12 @@ func TestFewOldRunsDoNotLoseTheSituationByChance(t *testing.T) {
 		require.Equal(t, c.misses, StepResult{Before: c.before, Now: c.now}.missesSituation(), name)
 	}
 }
+
+func TestOnlyRunsInTheSituationCountOnceTheirShareHasHalved(t *testing.T) {
+	step := StepResult{Before: Rate{Runs: 5, Reached: 2}, Now: Rate{Runs: 100, Reached: 10}}
+	require.Equal(t, 10, step.tested())
+	require.Contains(t, step.remark(), "only 10 reached the situation")
+
+	step.Now.Reached = 20
+	require.Equal(t, 100, step.tested())
+}
