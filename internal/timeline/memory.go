@@ -10,7 +10,7 @@ import (
 // remembered returns the earlier step that an invariant with a memory holds against the last one, or nil. A new check of the
 // invariant sees the run up to some event, and then only the final state. The step is the first that it must have seen to fail.
 func (r *Run) remembered(all []*handler) *handler {
-	if r.Repeat == nil || r.SparesProperties || r.Watcher.world == nil || r.Panic != nil {
+	if r.Repeat == nil || !r.Repeats() || r.Panic != nil {
 		return nil
 	}
 	invariant, found := r.Watcher.world.FailedProperty()

@@ -66,7 +66,7 @@ func (r *Run) slice(all []*handler, usual habits) bool {
 	s.calls = &r.calls
 	s.usual = usual
 	s.nodes = r.Trace.Header.Nodes
-	if !r.SparesProperties && s.followProperty() {
+	if s.followProperty() {
 		s.markSetter(all, r.failing(all))
 	}
 	for _, h := range all {

@@ -18,6 +18,11 @@ import (
 // failingRun runs a configuration until it fails.
 func failingRun(t *testing.T, cfg sim.Config) *Run {
 	t.Helper()
+	return failingRunWith(t, cfg, NewWatcher)
+}
+
+func failingRunWith(t *testing.T, cfg sim.Config, newWatcher func(from, last uint64) *Watcher) *Run {
+	t.Helper()
 	cfg.Until = ms(2000)
 	run := func(first sim.Property, observers ...sim.Observer) *sim.Result {
 		own := cfg
@@ -30,7 +35,7 @@ func failingRun(t *testing.T, cfg sim.Config) *Run {
 	result := run(sim.Property{Name: "true", Check: func(sim.View) error { return nil }})
 	require.True(t, result.Failed())
 	recorder := &trace.Recorder{Header: trace.Header{Nodes: cfg.Nodes}}
-	watcher := NewWatcher(0, result.Records)
+	watcher := newWatcher(0, result.Records)
 	require.Equal(t, result.Digest, run(watcher.Property(), recorder, watcher).Digest)
 	return &Run{
 		Trace:   recorder.Trace(),
@@ -239,23 +244,21 @@ func TestInvariantWithAMemoryMarksTheStepThatItRemembers(t *testing.T) {
 	}
 }
 
-func TestSparedPropertiesSeeOnlyTrueStates(t *testing.T) {
-	for _, isSpared := range []bool{false, true} {
-		calls := 0
-		cfg := colors()
-		cfg.Properties[0].Fresh = func() func(sim.View) error {
-			check := unchanging()
-			return func(v sim.View) error {
-				calls++
-				return check(v)
-			}
+func TestPassiveWatcherRepeatsNothing(t *testing.T) {
+	calls := 0
+	cfg := colors()
+	cfg.Properties[0].Fresh = func() func(sim.View) error {
+		check := unchanging()
+		return func(v sim.View) error {
+			calls++
+			return check(v)
 		}
-		r := failingRun(t, cfg)
-		r.SparesProperties = isSpared
-		calls = 0
-		require.NotEmpty(t, r.Lines())
-		require.Equal(t, isSpared, calls == 0)
 	}
+	r := failingRunWith(t, cfg, NewPassiveWatcher)
+	calls = 0
+	require.Contains(t, strings.Join(r.Lines(), "\n"), "color 7→5")
+	require.Zero(t, calls)
+	require.Zero(t, r.Watcher.cues.copied)
 }
 
 // hooked is a process that cannot be copied.

@@ -40,8 +40,6 @@ type Run struct {
 
 	// Repeat executes the run again, with a further property that is checked first and always holds. It may be nil.
 	Repeat func(sim.Property)
-	// SparesProperties keeps properties from seeing states that never occurred, in which they might fail a test that must pass.
-	SparesProperties bool
 
 	calls riskyCalls
 }
@@ -63,6 +61,12 @@ const (
 func (r *Run) Lines() []string {
 	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0, 0))
 	return append(r.needs(), r.steps()...)
+}
+
+// Repeats reports whether Lines may run handlers or properties in states that never occurred.
+func (r *Run) Repeats() bool {
+	w := r.Watcher
+	return r.Last > 0 && w != nil && w.world != nil && !w.isPassive
 }
 
 func (r *Run) needs() []string {

@@ -19,8 +19,9 @@ type Watcher struct {
 	down      map[sim.NodeID]bool
 	running   []sim.Event // the handlers since the last check
 
-	world rehearsal // nil until the world exists
-	cues  cues
+	world     rehearsal // nil until the world exists
+	cues      cues
+	isPassive bool // see NewPassiveWatcher
 }
 
 // Aftermath is the number of events after a failure that a trace needs, for the other effects of the last handler.
@@ -41,6 +42,14 @@ func NewWatcher(from, last uint64) *Watcher {
 	}
 }
 
+// NewPassiveWatcher is like NewWatcher, but the summary copies no process, and repeats no handler and no property. It is for a
+// test that must pass despite the failure, since code that runs in a state that never occurred may fail the test or exit.
+func NewPassiveWatcher(from, last uint64) *Watcher {
+	w := NewWatcher(from, last)
+	w.isPassive = true
+	return w
+}
+
 // SetRehearsal is called by the world that the Watcher observes.
 func (w *Watcher) SetRehearsal(r any) { w.world = r.(rehearsal) }
 
@@ -58,7 +67,7 @@ func (w *Watcher) Observe(e *sim.Event) {
 	if e.ID < w.from {
 		return
 	}
-	if w.world != nil {
+	if w.world != nil && !w.isPassive {
 		w.cues.observe(e, w)
 	}
 	if e.Kind.Handler() {

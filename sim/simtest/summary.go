@@ -30,7 +30,7 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 	summary.Evidence = timeline.Wrap(summary.Evidence)
 	summary.Details = timeline.Wrap(summary.Details)
 	summary.Next = slices.Concat([]string{f.Rate, s.otherSeedLine(f)}, s.saveLog(f.Best), summary.Next)
-	run := s.timeline(f)
+	run := s.timeline(f, timeline.NewWatcher)
 	if s.request.Verbose {
 		summary.Minimized = f.particulars()
 		s.t.Logf("%s", strings.Join(run.Transcript(), "\n"))
@@ -72,14 +72,14 @@ func (s *swarm) otherSeedLine(f *finding) string {
 }
 
 // timeline repeats the minimized run of a finding. If that fails, the result has no lines.
-func (s *swarm) timeline(f *finding) *timeline.Run {
+func (s *swarm) timeline(f *finding, newWatcher func(from, last uint64) *timeline.Watcher) *timeline.Run {
 	failed := f.Best
 	a := attemptOf(failed.Outcome)
 	var last uint64
 	if a.res.Verdict >= sim.Violation {
 		last = a.res.Records
 	}
-	watcher := timeline.NewWatcher(a.res.Records-min(a.res.Records, timelineEvents), last)
+	watcher := newWatcher(a.res.Records-min(a.res.Records, timelineEvents), last)
 	recorded, err := s.record(failed, timelineEvents, watch{observers: []sim.Observer{watcher}, properties: []sim.Property{watcher.Property()}})
 	if err != nil {
 		return &timeline.Run{Trace: &trace.Trace{}} // the line about the diagram has the error

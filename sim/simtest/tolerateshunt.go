@@ -13,6 +13,7 @@ import (
 	"lightcone/internal/harness"
 	"lightcone/internal/search"
 	"lightcone/internal/search/driver"
+	"lightcone/internal/timeline"
 	"lightcone/sim"
 	"lightcone/sim/brief"
 	"lightcone/sim/trace"
@@ -176,8 +177,7 @@ func (r *rowHunt) recordFinding(h *hunt, found *driver.Finding, runs uint64) err
 	}
 	a := attemptOf(f.Best.Outcome)
 	f.reordered = r.kind == kinds.Reordered
-	run := h.timeline(f)
-	run.SparesProperties = true // a failing cell does not fail the test
+	run := h.timeline(f, timeline.NewPassiveWatcher) // a failing cell does not fail the test
 	summary := search.Summary{Failure: a.failure() + settingsLine(a) + "\n" + strings.Join(run.Lines(), "\n")}
 	property := h.failedProperty(a.res)
 	*r.cellOf(property) = ToleranceCell{
