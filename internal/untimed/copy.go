@@ -1,8 +1,9 @@
 package untimed
 
 import (
+	"log"
+	"log/slog"
 	"reflect"
-	"strings"
 
 	"lightcone/sim"
 )
@@ -17,6 +18,8 @@ type copier struct {
 	copies       map[reference]reflect.Value // of the pointers and maps so far, which keeps cycles and shared parts
 	hasContainer bool                        // the value holds a slice or a map
 	hasFunction  bool                        // the value holds a function or a channel, which the copy shares
+	depth        int                         // of the value that is being read
+	isTooDeep    bool                        // the depth has exceeded mostDepth
 }
 
 type reference struct {
@@ -27,28 +30,37 @@ type reference struct {
 // deepCopy returns a copy of v.
 func deepCopy(v any) any { return new(copier).copy(v) }
 
-// Copy returns a deep copy of a process, and the number of values that it has read. The copy shares the loggers of the process.
-// It is nil if the process holds a function, a channel, or a part of a test or of the operating system.
+// mostDepth bounds the nesting of values in Copy. A slice that contains itself has no end, since only pointers and maps are
+// recognized when they recur.
+const mostDepth = 10_000
+
+// Copy returns a deep copy of a process, and the number of values that it has read. The copy shares errors, the loggers of
+// packages log and log/slog, and functions with the tag explore:"-". It is nil if the process holds any other function, a
+// channel, or a part of a test or of the operating system, or if it is nested too deeply.
 func Copy(p sim.Process) (copied sim.Process, values int) {
 	c := copier{isIsolating: true}
 	copied, _ = c.copy(p).(sim.Process)
-	if c.hasFunction {
+	if c.hasFailed() {
 		return nil, c.values
 	}
 	return copied, c.values
 }
 
+// hasFailed reports whether an isolating copier has met a value that it cannot copy.
+func (c *copier) hasFailed() bool { return c.hasFunction || c.isTooDeep }
+
 // skips reports whether an isolating copier must not read a value, which other goroutines may be using.
 func (c *copier) skips(v reflect.Value) bool {
 	if v.Kind() != reflect.Pointer || v.IsNil() {
-		return c.hasFunction
+		return c.hasFailed()
 	}
 	t := v.Type().Elem()
 	switch t.PkgPath() {
 	case "testing", "os", "context":
 		c.hasFunction = true
 	}
-	return c.hasFunction || strings.HasSuffix(t.Name(), "Logger")
+	isLogger := t == reflect.TypeFor[log.Logger]() || t == reflect.TypeFor[slog.Logger]()
+	return c.hasFailed() || isLogger
 }
 
 func (c *copier) copy(v any) any {
@@ -59,9 +71,11 @@ func (c *copier) copy(v any) any {
 // detach turns the shallow copy v, which must be settable, into a deep one.
 func (c *copier) detach(v reflect.Value) {
 	c.values++
+	c.isTooDeep = c.isTooDeep || c.depth > mostDepth
 	if c.isIsolating && c.skips(v) {
 		return
 	}
+	c.depth++
 	switch v.Kind() {
 	case reflect.Int32:
 		if v.Type() == reflect.TypeFor[sim.NodeID]() {
@@ -91,6 +105,7 @@ func (c *copier) detach(v reflect.Value) {
 	case reflect.Func, reflect.Chan, reflect.UnsafePointer:
 		c.hasFunction = c.hasFunction || !v.IsNil()
 	}
+	c.depth--
 }
 
 func (c *copier) copyOf(v reflect.Value) reflect.Value {
