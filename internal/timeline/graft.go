@@ -62,15 +62,44 @@ func graft(to, from reflect.Value, path string) bool {
 	return true
 }
 
+// mostEmbeddings bounds the search through embedded structs, which may point to each other.
+const mostEmbeddings = 8
+
 func graftField(to, from reflect.Value, path string) bool {
 	for i := range to.NumField() {
-		rest, isNamed := within(path, "."+to.Type().Field(i).Name)
-		if isNamed && graft(openField(to, i), openField(from, i), rest) {
-			return true
+		if rest, isNamed := within(path, "."+to.Type().Field(i).Name); isNamed {
+			return graft(openField(to, i), openField(from, i), rest)
 		}
 	}
-	for i := range to.NumField() { // a path leaves out the names of embedded structs
-		if to.Type().Field(i).Anonymous && graft(openField(to, i), openField(from, i), path) {
+	// A path leaves out the names of embedded structs. As in Go, the shallowest field wins, so each step gets closer to it.
+	for levels := range mostEmbeddings {
+		for i := range to.NumField() {
+			if !to.Type().Field(i).Anonymous {
+				continue
+			}
+			if hasFirstField(to.Field(i), path, levels) || hasFirstField(from.Field(i), path, levels) {
+				return graft(openField(to, i), openField(from, i), path)
+			}
+		}
+	}
+	return false
+}
+
+// hasFirstField reports whether the first field of a path is in a value, or within some levels of the structs that it embeds.
+func hasFirstField(v reflect.Value, path string, levels int) bool {
+	if v.Kind() == reflect.Interface {
+		v = v.Elem()
+	}
+	v = reflect.Indirect(v)
+	if v.Kind() != reflect.Struct {
+		return false
+	}
+	for i := range v.NumField() {
+		field := v.Type().Field(i)
+		if _, isNamed := within(path, "."+field.Name); isNamed {
+			return true
+		}
+		if field.Anonymous && levels > 0 && hasFirstField(v.Field(i), path, levels-1) {
 			return true
 		}
 	}
