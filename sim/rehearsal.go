@@ -81,6 +81,9 @@ func (r rehearsal) Disk(id NodeID) []Stored {
 // Process is View.Process.
 func (r rehearsal) Process(id NodeID) Process { return View{r.w}.Process(id) }
 
+// Outermost is like Process, but removes no Wrapper. It returns the process whose handlers the world calls.
+func (r rehearsal) Outermost(id NodeID) Process { return r.w.nodes[id].proc }
+
 // Servers returns Config.Servers.
 func (r rehearsal) Servers() int { return r.w.cfg.Servers }
 

@@ -11,6 +11,7 @@ import (
 type rehearsal interface {
 	Cue(*sim.Event) func(sim.Process, []sim.Stored) sim.Handled
 	Process(sim.NodeID) sim.Process
+	Outermost(sim.NodeID) sim.Process
 	Disk(sim.NodeID) []sim.Stored
 	Servers() int
 	FailedProperty() (p sim.Property, found bool)
@@ -21,7 +22,7 @@ type rehearsal interface {
 // cue has all that is needed to repeat one handler.
 type cue struct {
 	repeat  func(sim.Process, []sim.Stored) sim.Handled
-	process sim.Process  // a copy from before the handler; nil if the process cannot be copied
+	process sim.Process  // a copy from before the handler, with its wrappers; nil if the process cannot be copied
 	disk    []sim.Stored // from before the handler
 	input   any          // the message, or the tag of the timer
 
@@ -96,8 +97,8 @@ func (c *cues) add(e *sim.Event, w *Watcher) {
 		c.copied += len(disk)
 	}
 	added := &cue{disk: disk, input: e.Value}
-	if p := w.world.Process(e.Node); !isStoreClient(p) {
-		added.process = c.copy(p)
+	if p := w.world.Process(e.Node); p != nil && !isStoreClient(p) {
+		added.process = c.copy(w.world.Outermost(e.Node)) // a wrapper's messages may mean nothing to the inner process
 		added.repeat = w.world.Cue(e)
 	}
 	added.previous = added.process
@@ -119,6 +120,17 @@ func (c *cues) copy(p sim.Process) sim.Process {
 	copied, values := untimed.Copy(p)
 	c.copied += values
 	return copied
+}
+
+// unwrapped returns a process without its wrappers. The paths of variables begin there.
+func unwrapped(p sim.Process) sim.Process {
+	for {
+		wrapper, isWrapper := p.(sim.Wrapper)
+		if !isWrapper {
+			return p
+		}
+		p = wrapper.Inner()
+	}
 }
 
 // tagOf returns a text that is equal for equal tags of timers.

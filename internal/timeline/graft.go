@@ -12,8 +12,14 @@ import (
 // grafted returns a process in which the variable at a path has the value that it has in another process. It modifies the
 // first process, which then shares that value with the second.
 func grafted(to, from sim.Process, path string) sim.Process {
-	graft(reflect.ValueOf(&to).Elem(), reflect.ValueOf(from), path)
-	return to
+	inner := unwrapped(to)
+	if source := unwrapped(from); source != nil {
+		graft(reflect.ValueOf(&inner).Elem(), reflect.ValueOf(source), path)
+	}
+	if _, isWrapper := to.(sim.Wrapper); isWrapper { // it points to the inner process, which has changed in place
+		return to
+	}
+	return inner
 }
 
 // graft is like grafted, for parts of processes. It reports whether the path names a variable. If only one side has a part of

@@ -64,7 +64,7 @@ func (g goal) isIn(r repetition) bool {
 			return e.Kind == sim.Persist && e.Key == g.key && reflect.DeepEqual(e.Value, valueOf(g.cue.writes, g.key))
 		})
 	case g.path != "":
-		changes := snapshotOf(r.process).changesFrom(snapshotOf(g.cue.previous))
+		changes := snapshotOf(unwrapped(r.process)).changesFrom(snapshotOf(unwrapped(g.cue.previous)))
 		return slices.ContainsFunc(changes, func(c change) bool { return overlaps(c.path, g.path) })
 	}
 	return true

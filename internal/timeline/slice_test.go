@@ -152,6 +152,26 @@ func TestSliceShowsTheDecidingVariableFirst(t *testing.T) {
 	require.Regexp(t, `> 901ms .*, and panics$`, text)
 }
 
+// courier is a wrapper whose messages are not those of its inner process.
+type courier struct{ sim.Process }
+
+func (c *courier) Inner() sim.Process { return c.Process }
+
+func (c *courier) Receive(env *sim.Env, from sim.NodeID, m sim.Message) {
+	o := m.(order)
+	o.Verb = strings.TrimPrefix(o.Verb, "do ")
+	c.Process.Receive(env, from, o)
+}
+
+func TestSliceRepeatsAProcessWithItsWrapper(t *testing.T) {
+	cfg := office(map[int]order{10: {"color", 7}, 20: {"do limit", 9}, 30: {"color", 3}, 900: {Verb: "do check"}})
+	create := cfg.New
+	cfg.New = func(id sim.NodeID) sim.Process { return &courier{create(id)} }
+	text := summary(t, cfg)
+	require.Regexp(t, `21ms .*from n0: limit 0→9`, text)
+	require.NotContains(t, text, "color 0→7")
+}
+
 func TestSliceFollowsTheDisk(t *testing.T) {
 	text := summary(t, office(map[int]order{10: {"store", 1}, 20: {"store", 2}, 30: {"store", 3}, 900: {Verb: "check disk"}}))
 	require.Contains(t, text, "writes key 2 = 2")
