@@ -68,7 +68,7 @@ func watched(o *scenario.Outcome, check string) *timeline.Run {
 	if event := culprit(o); event >= 0 && !run.Stalled {
 		run.Last = o.Trace.Events[event].ID
 	}
-	run.Repeat = func(p sim.Property) { repeat(o, p) }
+	run.Repeat = func(p sim.Property) bool { return repeat(o, p) }
 	run.Trace, run.Watcher = watch(o, run.Last)
 	return run
 }

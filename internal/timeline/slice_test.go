@@ -42,7 +42,7 @@ func failingRunWith(t *testing.T, cfg sim.Config, newWatcher func(from, last uin
 		Watcher: watcher,
 		Last:    result.Records,
 		Panic:   PanicOf(result),
-		Repeat:  func(p sim.Property) { run(p) },
+		Repeat:  func(p sim.Property) bool { return run(p).Digest == result.Digest },
 	}
 }
 
@@ -262,6 +262,31 @@ func TestInvariantWithAMemoryMarksTheStepThatItRemembers(t *testing.T) {
 			require.Equal(t, 2, strings.Count(text, "\n>"))
 		})
 	}
+}
+
+func TestSearchOfAMemoryGivesUpIfARunIsCutShort(t *testing.T) {
+	cfg := colors()
+	cfg.Properties = []sim.Property{sim.Remembering("no return", func() sim.Memory { return firstSeen{} })}
+	r := failingRun(t, cfg)
+	whole := r.Repeat
+	runs := 0
+	r.Repeat = func(p sim.Property) bool {
+		runs++
+		return whole(p) && runs < 3
+	}
+	require.Nil(t, r.remembered(r.handlers()))
+	require.Equal(t, 3, runs)
+}
+
+func TestMemoryOfALongRunIsNotSearched(t *testing.T) {
+	r := failingRun(t, colors())
+	all := r.handlers()
+	r.Last = mostRemembered + 1
+	r.Repeat = func(sim.Property) bool {
+		t.Error("the run was repeated")
+		return false
+	}
+	require.Nil(t, r.remembered(all))
 }
 
 func TestPassiveWatcherRepeatsNothing(t *testing.T) {

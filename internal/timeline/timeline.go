@@ -38,8 +38,9 @@ type Run struct {
 
 	Rename func(text string) string // replaces the IDs of nodes; may be nil
 
-	// Repeat executes the run again, with a further property that is checked first and always holds. It may be nil.
-	Repeat func(sim.Property)
+	// Repeat executes the run again, with a further property that is checked first and always holds. It reports whether the run
+	// has reached its end. It may be nil.
+	Repeat func(sim.Property) bool
 
 	calls riskyCalls
 }

@@ -34,7 +34,7 @@ func (s *swarm) record(failed search.Run, events int, w watch) (*trace.Trace, er
 		Header: trace.Header{Title: title, Seed: a.res.Seed, Nodes: a.nodes},
 		Keep:   trace.Keep{Last: events, Landmarks: events},
 	}
-	const share = 4 // the report needs two such runs, and can do without them
+	const share = 4 // a report makes several such runs, and can do without any of them
 	ctx, cancel := harness.WithinTimeout(context.Background(), s.t, share)
 	defer cancel()
 	w.ctx = ctx

@@ -95,8 +95,9 @@ func (s *swarm) timeline(f *finding, newWatcher func(from, last uint64) *timelin
 		Stalled:   a.res.Verdict == sim.Liveness,
 		End:       a.res.Now,
 	}
-	run.Repeat = func(p sim.Property) {
-		_, _ = s.record(failed, 1, watch{properties: []sim.Property{p}}) // without the run, a step loses only its mark
+	run.Repeat = func(p sim.Property) bool {
+		_, err := s.record(failed, 1, watch{properties: []sim.Property{p}})
+		return err == nil // without the run, a step loses only its mark
 	}
 	for _, m := range a.messageFaults {
 		run.MessageFaults = append(run.MessageFaults, m.Name)
