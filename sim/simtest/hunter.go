@@ -189,7 +189,7 @@ func (h *hunter) run(t search.Trial, w watch) (*attempt, error) {
 	if style.ExpectedEvents() > denseSteps {
 		cfg.Properties = h.checkTimes.timed(cfg.Properties)
 	}
-	cfg.Properties = withSampling(cfg.Properties)
+	cfg.Properties = withSampling(cfg.Properties, false)
 	if w.properties != nil {
 		cfg.Properties = slices.Concat(w.properties, cfg.Properties)
 	}

@@ -15,7 +15,7 @@ const denseSteps = 2048
 
 // withSampling returns properties that obey sim.Property.Sampled. Every run of a hunt uses them, so a seed has the same verdict
 // in a search, alone and in a repro.
-func withSampling(properties []sim.Property) []sim.Property {
+func withSampling(properties []sim.Property, isPilot bool) []sim.Property {
 	if !slices.ContainsFunc(properties, func(p sim.Property) bool { return p.Sampled }) {
 		return properties // a hunt makes many runs, and most have no such property
 	}
@@ -25,7 +25,7 @@ func withSampling(properties []sim.Property) []sim.Property {
 			continue
 		}
 		properties[i] = wrapCheck(p, func(check checkFunc) checkFunc {
-			s := &sampler{name: p.Name, mode: p.Mode, inner: check}
+			s := &sampler{name: p.Name, mode: p.Mode, isPilot: isPilot, inner: check}
 			return s.check
 		})
 	}
@@ -50,9 +50,10 @@ func wrapCheck(p sim.Property, wrap func(checkFunc) checkFunc) sim.Property {
 
 // sampler checks a Sampled property in one run.
 type sampler struct {
-	name  string
-	mode  sim.Mode
-	inner checkFunc
+	name    string
+	mode    sim.Mode
+	isPilot bool // the run measures liveness, and has no hunted.Phase
+	inner   checkFunc
 
 	latest     error // the result of the latest check that was made
 	hasSkipped bool
@@ -82,6 +83,9 @@ func (s *sampler) skips(v sim.View) bool {
 	}
 	run := hunted.Of(v)
 	if run.IsLastCheck {
+		return false
+	}
+	if run.Phase == hunted.NoHunt && !s.isPilot { // a failure summary is calling, and needs the property's own result
 		return false
 	}
 	if s.mode == sim.Eventually && run.Phase != hunted.Faulty { // its result now decides when the run ends
@@ -126,7 +130,7 @@ func forPilot(properties []sim.Property) []sim.Property {
 			return check(v)
 		}
 	}
-	properties = slices.Clone(withSampling(properties))
+	properties = slices.Clone(withSampling(properties, true))
 	for i, p := range properties {
 		if p.Mode == sim.Always && !mayBeJoint(p) {
 			properties[i] = wrapCheck(p, onlyAtFirst)

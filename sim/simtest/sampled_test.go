@@ -89,6 +89,21 @@ func TestReproSkipsTheSameChecksAsItsSeed(t *testing.T) {
 	require.Equal(t, slices.Compact(ofSeed), slices.Compact(times))
 }
 
+// The checks that a failure summary creates share nothing with the hunt, like those of a world outside any hunt.
+func TestOutsideAHuntOnlyPilotRunsSkipChecks(t *testing.T) {
+	const steps = 4 * denseSteps
+	for _, isPilot := range []bool{false, true} {
+		var times []sim.Time
+		p := checkedTimes(&times)
+		p.Sampled = true
+		w, err := sim.New(rereaders(withSampling([]sim.Property{p}, isPilot)...))
+		require.NoError(t, err)
+		w.Steps(steps)
+		w.Close()
+		require.Equal(t, isPilot, len(times) < steps)
+	}
+}
+
 func TestPilotRunStopsCheckingInvariants(t *testing.T) {
 	var checked, ran uint64
 	safe := invariant(func(v sim.View) bool {
