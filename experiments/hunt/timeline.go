@@ -26,7 +26,7 @@ func Timeline(o *scenario.Outcome) []string {
 	return append(stackLines(o), run.Lines()...)
 }
 
-// Transcript is like [Timeline], but returns every fault and every step, with all its variables and messages. It also takes a
+// Transcript is like [Timeline], but returns every fault and every step, with its changes and messages. It also takes a
 // run that has not failed.
 func Transcript(o *scenario.Outcome) []string {
 	if o.Trace == nil || o.Plan.Scenario.System() != nil {

@@ -5,7 +5,7 @@ import "time"
 // A call hangs once it has lasted for some ticks. They are counted, since a debugger or the system may stop the process for longer.
 const (
 	tick        = 100 * time.Millisecond
-	ticksOfHang = 30
+	ticksOfHang = 100 // 10 s, the default of -sim.stall
 )
 
 // riskyCalls makes the calls of a protocol's code in states that never occurred, where an endless loop need not be a bug.

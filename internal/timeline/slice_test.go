@@ -198,6 +198,13 @@ func TestSummarySurvivesACallThatDoesNotReturn(t *testing.T) {
 	}
 }
 
+func TestSlowCallIsNotAbandoned(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var calls riskyCalls
+		require.True(t, calls.make(func() { time.Sleep(9 * time.Second) }))
+	})
+}
+
 func TestEndlessSendingNeedsNoClock(t *testing.T) {
 	text := summary(t, limitThen("check or flood"))
 	require.Contains(t, text, "limit 0→9")

@@ -13,7 +13,7 @@ import (
 	"lightcone/sim/trace"
 )
 
-// Transcript returns the whole run: every fault, and every step with all its variables, writes and messages.
+// Transcript returns the whole run: every fault, and every step with its changes, writes and messages.
 func (r *Run) Transcript() []string {
 	r.Watcher = cmp.Or(r.Watcher, NewWatcher(0, 0))
 	all := r.handlers()
