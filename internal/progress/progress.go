@@ -98,6 +98,12 @@ func (l *Line) PrintOnce(topic, text string) {
 	})
 }
 
+// HasPrinted reports whether PrintOnce has printed a line about a topic.
+func (l *Line) HasPrinted(topic string) (hasPrinted bool) {
+	l.locked(func() { hasPrinted = slices.Contains(l.topics, topic) })
+	return hasPrinted
+}
+
 // locked calls f with the lock held. Work that was abandoned may still use a Line that has stopped, which has no effect.
 func (l *Line) locked(f func()) {
 	if l == nil {

@@ -1,14 +1,18 @@
 package simtest
 
 import (
+	"cmp"
 	"errors"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"lightcone/internal/harness"
+	"lightcone/internal/progress"
 	"lightcone/sim"
 )
 
@@ -67,4 +71,31 @@ func TestToleratesRunsHandlersOnlyInTrueStates(t *testing.T) {
 	table := tableOf(t, ledgers(func() { corruptions.Add(1) }), false)
 	require.True(t, slices.ContainsFunc(table.Rows, func(r ToleranceRow) bool { return r.Safety.Verdict == cellFails }))
 	require.Zero(t, corruptions.Load())
+}
+
+// printedBeforeRepeating returns what a hunt of ledgers has printed when a handler first runs in a state that never occurred.
+func printedBeforeRepeating(t *testing.T, r harness.Request) (printed string, repro harness.Request) {
+	var out strings.Builder
+	cfg := ledgers(func() { printed = cmp.Or(printed, out.String()) })
+	h, err := newHunt(&fakeT{name: "TestHunt"}, cfg, HuntOptions{Events: smallBudget}, r)
+	require.NoError(t, err)
+	h.driver.Progress = &progress.Line{Out: &out}
+	err = h.run()
+	require.Error(t, err)
+	if r.Repro != "" {
+		return printed, r
+	}
+	return printed, reproOf(t, err.Error())
+}
+
+func TestHuntWarnsBeforeItRepeatsHandlers(t *testing.T) {
+	const warning = `now repeating handlers of seed \d+ in states that never occurred`
+	printed, repro := printedBeforeRepeating(t, harness.Request{})
+	require.Regexp(t, `(?m)^TestHunt: `+warning+`; saved: --sim.repro=`, printed)
+	require.Equal(t, 1, strings.Count(printed, "there twice"), printed)
+
+	repro.Verbose = true
+	printed, _ = printedBeforeRepeating(t, repro)
+	require.Regexp(t, `(?m)^TestHunt: .*there twice; `+warning, printed)
+	require.Contains(t, printed, "every step:\n  0s       n0 starts")
 }

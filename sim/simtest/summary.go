@@ -33,16 +33,42 @@ func (s *swarm) explain(ctx context.Context, f *finding, summary search.Summary)
 	run := s.timeline(f, timeline.NewWatcher)
 	if s.request.Verbose {
 		summary.Minimized = f.particulars()
-		s.t.Logf("%s", strings.Join(run.Transcript(), "\n"))
+		s.logAtOnce(strings.Join(run.Transcript(), "\n"))
 	}
 	// Choosing the steps runs handlers in states that never occurred. That may change package variables or end the process,
 	// so it comes after all runs, and after a line from which the user can go on.
-	if f.Repro != "" {
-		s.driver.Progress.PrintOnce(f.Repro, fmt.Sprintf("%s: seed %d is saved: %s", s.t.Name(), f.Seed, f.Repro))
+	if run.Repeats() {
+		s.warnOfRepeating(f)
 	}
 	summary.Failure += settingsLine(best) + "\n" + strings.Join(run.Lines(), "\n")
 	f.Summary = harness.Report(summary)
 	return nil
+}
+
+// logAtOnce prints a text where it survives an exit of the process, which the log of a test does not.
+func (s *swarm) logAtOnce(text string) {
+	line := s.driver.Progress
+	if line == nil { // a wrapper of the test may need standard output for itself
+		s.t.Logf("%s", text)
+		return
+	}
+	line.Print(line.Out, fmt.Sprintf("%s: %s\n", s.t.Name(), text))
+}
+
+// warnOfRepeating prints the line that a user needs if a repeated handler ends the process before the report.
+func (s *swarm) warnOfRepeating(f *finding) {
+	line := s.driver.Progress
+	if line == nil {
+		return
+	}
+	text := fmt.Sprintf("now repeating handlers of seed %d in states that never occurred", f.Seed)
+	if symptom := attemptOf(f.Run.Outcome).symptoms()[0]; !line.HasPrinted(symptom.Identity()) {
+		text = symptom.Describe() + "; " + text
+	}
+	if f.Repro != "" {
+		text += "; saved: " + f.Repro
+	}
+	s.logAtOnce(text)
 }
 
 // particulars returns the lines that a summary does without: the work of minimizing, and the end of the minimized run.
