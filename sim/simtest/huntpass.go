@@ -36,6 +36,11 @@ func (h *hunt) pass(tally *search.Tally, timedOut bool) error {
 		text += "; go test -timeout left no time for " + prose.Count(len(cut), "long run")
 		// Without -v, go test would not show the log of a test that passes.
 		harness.Notify(h.t, fmt.Sprintf("%s, from seed %d on; add -timeout 0 for the whole hunt", text, cut[0]))
+		for _, line := range h.unexercised() {
+			note := "without those long runs, " + line
+			harness.Notify(h.t, note)
+			text += "\n" + note
+		}
 	} else if h.request.Hunt == 0 && !h.request.OneSeed {
 		text += "; --sim.hunt=5m searches for longer"
 	}
@@ -58,7 +63,10 @@ func (h *hunt) doubts() []string {
 	case c.isNearlyAll(c.idle):
 		return []string{fmt.Sprintf("no message or timer was handled in %d of %s; %s", c.idle, prose.Count(c.runs, "run"), h.idleAdvice())}
 	}
-	doubts := append(c.missedGoals(), h.unusedOperations()...)
+	var doubts []string
+	if len(c.cut) == 0 { // otherwise the long runs might have removed these doubts, and lack of time must not fail a test
+		doubts = h.unexercised()
+	}
 	for _, p := range h.hunter.cfg.Properties {
 		if c.unchecked[p.Name] == c.runs {
 			doubts = append(doubts, fmt.Sprintf("liveness property %q never held, but a property with Ends stopped every run first; remove Ends", p.Name))
@@ -72,6 +80,11 @@ func (h *hunt) doubts() []string {
 			"look for a handler that answers each message with several", storm.Stats.InFlight, storm.Events, brief.Time(storm.Now)))
 	}
 	return doubts
+}
+
+// unexercised returns a line for each goal and each operation that no run has reached.
+func (h *hunt) unexercised() []string {
+	return append(h.coverage.missedGoals(), h.unusedOperations()...)
 }
 
 // idleAdvice returns the likely fix for runs in which nothing happens.

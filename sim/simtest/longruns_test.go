@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/internal/harness"
+	"lightcone/internal/hunted"
 	"lightcone/sim"
 )
 
@@ -83,6 +84,32 @@ func TestHuntPassesIfOnlyLongRunsAreCut(t *testing.T) {
 		require.InDelta(t, whole.Runs, int(tally.Runs)+len(h.coverage.cut), 2, "it does not go on to other seeds")
 		require.NoError(t, h.pass(tally, false))
 		require.Regexp(t, `^no failure .* go test -timeout left no time for \d+ long runs`, f.logs[0])
+	})
+}
+
+func TestGoalOfLongRunsIsOnlyANoteIfTheyAreCut(t *testing.T) {
+	late := sim.Property{Name: "late", Fresh: func() func(sim.View) error {
+		var goal *hunted.Goal
+		return func(v sim.View) error {
+			if goal == nil {
+				goal = hunted.Of(v).Goal("no run was long")
+			}
+			goal.Reached = v.Events() > slowFrom
+			return nil
+		}
+	}}
+	synctest.Test(t, func(t *testing.T) {
+		h, _ := slowingHunt(t, late, HuntOptions{}, harness.Request{Runs: calmSeed - 1})
+		tally, _, err := h.runSeeds(t.Context(), 1)
+		require.NoError(t, err)
+		require.ErrorContains(t, h.pass(tally, false), "undecided: no run was long")
+
+		h, f := slowingHunt(t, late, HuntOptions{}, harness.Request{Runs: calmSeed})
+		h.longTime = newAllowance(time.Second, false)
+		tally, _, err = h.runSeeds(t.Context(), 1)
+		require.NoError(t, err)
+		require.NoError(t, h.pass(tally, false))
+		require.Contains(t, f.logs[0], "without those long runs, no run was long")
 	})
 }
 
