@@ -17,7 +17,7 @@ import (
 
 // Fact is one part of what a run simulates.
 type Fact struct {
-	Topic string // nodes, mode, service, clients, network, clocks, duration or faults
+	Topic string // nodes, mode, service, clients, workload, network, bandwidth, clocks, disk, processor, duration, fault budget or faults
 	Text  string // a few words; "" if the scenario has nothing of the kind
 }
 
@@ -30,20 +30,26 @@ func (s *Scenario) Setup() []Fact {
 	if err != nil { // the scenario was built in code, and cannot run
 		return nil
 	}
-	duration := ""
-	if s.Duration > 0 {
-		duration = spelled(s.Duration)
+	var facts []Fact
+	for _, topic := range setupTopics {
+		var parts []string
+		for _, row := range topic.rows {
+			if row.words == nil {
+				continue
+			}
+			if text := row.words(setup{s, in}); text != "" {
+				parts = append(parts, text)
+			}
+		}
+		facts = append(facts, Fact{Topic: topic.name, Text: strings.Join(parts, ", ")})
 	}
-	return []Fact{
-		{"nodes", s.nodesText(in.Helpers)},
-		{"mode", in.Mode},
-		{"service", s.availability().text()},
-		{"clients", s.Clients.text()},
-		{"network", s.networkText()},
-		{"clocks", s.Clocks.text()},
-		{"duration", duration},
-		{"faults", s.faultsText(in.Helpers)},
-	}
+	return facts
+}
+
+// setup is a scenario with its protocol built. Its methods word the rows of setupTopics that combine several keys.
+type setup struct {
+	*Scenario
+	instance declare.Instance
 }
 
 // SetupLines joins facts into a line, followed by one for the faults if there are any.
@@ -67,7 +73,8 @@ func SetupLines(facts []Fact) (lines []string) {
 // spelled returns a duration as a scenario would have it.
 func spelled(d document.Duration) string { return amount.Short(time.Duration(d)) }
 
-func (s *Scenario) nodesText(helpers []declare.Helper) string {
+func (s setup) nodesText() string {
+	helpers := s.instance.Helpers
 	noun := "node"
 	switch {
 	case len(helpers) > 0:
@@ -94,14 +101,18 @@ func helpersText(helpers []declare.Helper) string {
 	return prose.Count(len(helpers), first.Name)
 }
 
-func (a *Availability) text() string {
+func (s setup) modeText() string { return s.instance.Mode }
+
+func (s setup) serviceText() string {
+	a := s.availability()
 	if a.Works == "" {
 		return ""
 	}
 	return "up while " + document.Shorten(strings.Join(strings.Fields(a.Works), " "), 60)
 }
 
-func (c *Clients) text() string {
+func (s setup) clientsText() string {
+	c := s.Clients
 	if c == nil {
 		return ""
 	}
@@ -120,7 +131,26 @@ func (c *Clients) text() string {
 	return fmt.Sprintf("%s, %v operations/s", text, readable.Round(rate, 4))
 }
 
-func (s *Scenario) networkText() string {
+// readsText gives the share of reads, if the mix is set and decides what the clients request.
+func (s setup) readsText() string {
+	c := s.Clients
+	if c == nil || c.Workload.Mix == nil || c.Workload.Loop == "none" || c.requests != nil {
+		return ""
+	}
+	m := c.Workload.Mix
+	writes := m.Put + m.Append + m.CAS + m.Delete
+	switch {
+	case m.Get == 0:
+		return "only writes"
+	case writes == 0:
+		return "only reads"
+	}
+	return percent(m.Get/(m.Get+writes)) + " reads"
+}
+
+func percent(share float64) string { return fmt.Sprintf("%v %%", readable.Round(100*share, 4)) }
+
+func (s setup) delaysText() string {
 	n := s.Network
 	if n == (Network{}) && s.availability().Works != "" { // the diagram decides, whatever the messages do
 		return ""
@@ -145,12 +175,6 @@ func (s *Scenario) networkText() string {
 			text += ", gst " + durationsText(t.GST)
 		}
 	}
-	if n.Loss != nil && *n.Loss > 0 {
-		text += fmt.Sprintf(", %v %% loss", readable.Round(100*float64(*n.Loss), 4))
-	}
-	if n.Bursts != nil {
-		text += ", loss in bursts"
-	}
 	return text
 }
 
@@ -163,27 +187,51 @@ func durationsText(l *document.Law) string {
 	return document.Shorten(l.Text, longest)
 }
 
-func (c *Clocks) text() string {
-	var parts []string
-	if c.Drift != nil {
-		text := document.Shorten(c.Drift.Text, 40)
-		if u, ok := c.Drift.Dist.(dist.Uniform); ok {
-			text = fmt.Sprintf("%vppm..%vppm", u.Lo, u.Hi)
-		}
-		parts = append(parts, "clock drift of "+text)
+func (s setup) driftText() string {
+	drift := s.Clocks.Drift
+	if drift == nil {
+		return ""
 	}
-	if c.Offset != nil {
-		parts = append(parts, "clock offsets of "+durationsText(&document.Law{Text: c.Offset.Text, Dist: c.Offset.Dist}))
+	if u, ok := drift.Dist.(dist.Uniform); ok {
+		return fmt.Sprintf("clock drift of %vppm..%vppm", u.Lo, u.Hi)
 	}
-	if c.Sync != nil && c.Sync.Every > 0 {
-		parts = append(parts, "synchronized every "+spelled(c.Sync.Every))
-	} else if c.Sync != nil {
-		parts = append(parts, "synchronized")
-	}
-	return strings.Join(parts, ", ")
+	return "clock drift of " + document.Shorten(drift.Text, 40)
 }
 
-func (s *Scenario) faultsText(helpers []declare.Helper) string {
+func (s setup) syncText() string {
+	switch sync := s.Clocks.Sync; {
+	case sync == nil:
+		return ""
+	case sync.Every > 0:
+		return "synchronized every " + spelled(sync.Every)
+	}
+	return "synchronized"
+}
+
+// processorText lists the costs of the processor, as in "processor time of 50µs to receive and 10µs to send".
+func (s setup) processorText() string {
+	p := s.Processor
+	if p == nil {
+		return ""
+	}
+	var costs []string
+	add := func(cost *document.Law, purpose string) {
+		if cost != nil {
+			costs = append(costs, durationsText(cost)+" "+purpose)
+		}
+	}
+	add(p.Receive, "to receive")
+	add(p.Send, "to send")
+	add(p.Timer, "per timer")
+	add(p.Byte, "per byte")
+	if len(costs) == 0 {
+		return "a processor"
+	}
+	return "processor time of " + prose.And(costs)
+}
+
+func (s setup) faultsText() string {
+	helpers := s.instance.Helpers
 	const mostNamed = 2
 	var list []string
 	for i := range s.Faults {
@@ -212,7 +260,7 @@ func (f *Fault) what(helpers []declare.Helper) string {
 	case f.Delay > 0 && f.Loss == 0:
 		kind = spelled(f.Delay) + " delay"
 	case f.Loss > 0 && f.Delay == 0:
-		kind = fmt.Sprintf("%v %% loss", readable.Round(100*float64(f.Loss), 4))
+		kind = percent(float64(f.Loss)) + " loss"
 	}
 	switch {
 	case f.Node != nil:
