@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/chart"
 	"lightcone/experiments/document"
+	"lightcone/experiments/internal/survival"
 	"lightcone/experiments/runs"
 	"lightcone/sim/measure"
 )
@@ -42,11 +43,10 @@ func (r *plotting) tailAt(point int) tail {
 	pooled := all.Pack()
 	d.n = sampleCount(pooled)
 	d.open, _ = pooled.Censored()
-	left := d.n
-	for seconds, n := range pooled.Counts() {
-		left -= n
-		d.times = append(d.times, 1000*seconds) // percentiles are in milliseconds
-		d.longer = append(d.longer, float64(left)/float64(d.n))
+	// Without open intervals, the Kaplan-Meier curve is the empirical distribution.
+	d.times, d.longer = survival.Pool([]*measure.Lengths{{Ended: pooled}}).Steps()
+	for i := range d.times {
+		d.times[i] *= 1000 // percentiles are in milliseconds
 	}
 	return d
 }

@@ -114,3 +114,29 @@ func TestRareValueIsMarkedAndHasNoErrorBar(t *testing.T) {
 	require.Equal(t, []chart.XY{{X: 2}}, f.Layers[1].(chart.Caveats).NoInterval)
 	require.Contains(t, f.Caption, "too few events at 1 point")
 }
+
+// The durations are uniform from 64 to 70 ms, which only four buckets of a histogram cover.
+func TestPooledDistributionsAreSmooth(t *testing.T) {
+	const n, shortest, width = 6000, 64, 6
+	var microseconds []int
+	for i := range n {
+		microseconds = append(microseconds, 1000*shortest+i*1000*width/n)
+	}
+	samples := packed(time.Microsecond, microseconds...)
+	for y, table := range map[string]*runs.Table{
+		"latency_p99": onePoint(runs.Measure{Name: "latency, 99th percentile", Unit: "ms"},
+			runs.Row{Values: []float64{70}, Percentiles: []runs.Percentile{{Quantile: 0.99, Samples: samples}}}),
+		"mttr": onePoint(runs.Measure{Name: "mean time to repair", Unit: "ms"},
+			runs.Row{Values: []float64{67}, Lengths: []*measure.Lengths{{Ended: samples, Open: packed(time.Second)}}}),
+	} {
+		f := drawPlot(t, PlotSpec{Y: y, Pooled: true, Kind: "cdf"}, table)
+		require.Contains(t, f.X.Label, "(ms)")
+		before := 0.0
+		for _, p := range f.Layers[0].(chart.Steps).Data {
+			require.InDelta(t, max(0, (p.X-shortest)/width), p.Y, 0.001, "%s at %v ms", y, p.X)
+			require.Less(t, p.Y-before, 0.005, "%s at %v ms", y, p.X)
+			before = p.Y
+		}
+		require.Equal(t, 1.0, before)
+	}
+}

@@ -10,6 +10,7 @@ package survival
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"sort"
 
@@ -41,17 +42,20 @@ type Curve struct {
 }
 
 // Pool returns the curve of some runs.
-func Pool(runs []*measure.Lengths) *Curve {
+func Pool(runs []*measure.Lengths) *Curve { return pool(runs, measure.Packed.Counts) }
+
+// pool is like Pool, with a choice of how to read the lengths from a histogram.
+func pool(runs []*measure.Lengths, counts func(measure.Packed) iter.Seq2[float64, int]) *Curve {
 	c := &Curve{runs: runs}
 	for run, lengths := range runs {
-		for seconds, n := range lengths.Ended.Counts() {
+		for seconds, n := range counts(lengths.Ended) {
 			c.observations = append(c.observations, observation{seconds: seconds, count: float64(n), run: run})
 			c.ended += float64(n)
 		}
 	}
 	c.all = c.ended
 	for run, lengths := range runs {
-		for seconds, n := range lengths.Open.Counts() {
+		for seconds, n := range counts(lengths.Open) {
 			c.observations = append(c.observations, observation{seconds: seconds, count: float64(n), run: run, open: true})
 			c.all += float64(n)
 		}
@@ -91,20 +95,6 @@ func (c *Curve) findSteps() {
 		survival *= 1 - s.ended/s.atRisk
 		s.survival = survival
 	}
-}
-
-// Steps returns the times at which the curve drops, in seconds, and the share of intervals that last longer than each.
-// If the longest interval is open, a last step without a drop shows how far the curve is known.
-func (c *Curve) Steps() (seconds, survival []float64) {
-	for _, s := range c.steps {
-		seconds = append(seconds, s.seconds)
-		survival = append(survival, s.survival)
-	}
-	if longest := c.longest(); c.all > 0 && c.at(longest) > 0 {
-		seconds = append(seconds, longest)
-		survival = append(survival, c.at(longest))
-	}
-	return seconds, survival
 }
 
 // at returns the share of intervals that last longer than a time.
