@@ -20,6 +20,7 @@ type plotting struct {
 	where []string
 	out   string
 
+	noTitle   bool
 	noCaption bool
 }
 
@@ -40,7 +41,12 @@ latency_p99, and outage lengths for mttr.
 --by draws one series for each level of a factor, and --where holds a factor at one level. Any factor that you do not name gets
 one panel per level. You can shorten a factor's name if it stays unambiguous: loss for network.loss.`,
 		Args: exactly(1, "1: a directory written by lightcone sweep"),
-		RunE: func(_ *cobra.Command, args []string) error { return c.plotResults(args[0], f) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("title") && f.spec.Title == "" {
+				f.noTitle = true
+			}
+			return c.plotResults(args[0], f)
+		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.spec.X, "x", "", "factor on the horizontal axis (default: the only factor not otherwise used)")
@@ -60,6 +66,7 @@ one panel per level. You can shorten a factor's name if it stays unambiguous: lo
 	flags.StringVar(&f.spec.YRange, "y-range", "", "range of the vertical axis, written like --x-range")
 	flags.StringVar(&f.spec.Width, "width", "", "width in cm, mm, in or pt, such as 8.5cm; text keeps its size (default 14cm)")
 	flags.StringVar(&f.spec.Height, "height", "", "height, written like --width (default: as high as the contents need)")
+	flags.BoolVar(&f.noTitle, "no-title", false, "leave the title out of the image, as --title '' does")
 	flags.BoolVar(&f.noCaption, "no-caption", false, "leave the caption out of the image; it is still printed")
 	flags.StringVarP(&f.out, "out", "o", "", "output file, .svg, .png or .pdf (default: an SVG in the current directory, named after the metric and the factors)")
 	return cmd
@@ -80,7 +87,10 @@ func (c *command) plotResults(dir string, f plotting) error {
 	if note := results.VersionNote(); note != "" {
 		fmt.Fprintf(c.err, "note: %s\n", note)
 	}
-	description := drawn.Alt() // with the caption, which the user may want to put elsewhere
+	description := drawn.Alt() // with the title and the caption, which the user may want to put elsewhere
+	if f.noTitle {
+		drawn.Title = ""
+	}
 	if f.noCaption {
 		drawn.Caption = ""
 	}

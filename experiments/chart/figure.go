@@ -2,7 +2,7 @@ package chart
 
 // Figure is a plot: either layers on one pair of axes, or several Panels.
 type Figure struct {
-	Title   string
+	Title   string // may be empty
 	Caption string // should state the sample size and the kind of confidence interval
 	X, Y    Axis
 	Layers  []Layer

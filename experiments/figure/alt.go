@@ -11,7 +11,9 @@ import (
 // alt returns a text alternative for the figure: its axes, its series, and where they start, end and turn.
 func alt(f *Figure) string {
 	var b strings.Builder
-	b.WriteString(f.Title + ".")
+	if hasTitle(f) {
+		b.WriteString(f.Title + ".")
+	}
 	for i := range panelsOf(f) {
 		p := &panelsOf(f)[i]
 		if p.Title != "" {
@@ -22,7 +24,7 @@ func alt(f *Figure) string {
 	if f.Caption != "" {
 		b.WriteString(" " + strings.ReplaceAll(f.Caption, "\n", " ") + ".")
 	}
-	return b.String()
+	return strings.TrimPrefix(b.String(), " ")
 }
 
 func altOf(p *Panel) string {

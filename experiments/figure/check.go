@@ -11,9 +11,6 @@ import (
 func check(f *Figure) error {
 	var errs []error
 	say := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
-	if strings.TrimSpace(f.Title) == "" {
-		say("title is empty, want one")
-	}
 	if len(f.Panels) > 0 && len(f.Layers) > 0 {
 		say("it has both %d layers and %d panels, want only layers or only panels", len(f.Layers), len(f.Panels))
 	}
@@ -44,9 +41,20 @@ func check(f *Figure) error {
 		say("it has %d series, want at most %d so that they can be told apart", n, mostSeries)
 	}
 	for i, err := range errs {
-		errs[i] = fmt.Errorf("figure: %s: %w", f.Title, err)
+		errs[i] = errorIn(f, err)
 	}
 	return errors.Join(errs...)
+}
+
+// hasTitle reports whether the figure has a title that can be seen.
+func hasTitle(f *Figure) bool { return strings.TrimSpace(f.Title) != "" }
+
+// errorIn adds the figure's title to an error.
+func errorIn(f *Figure, err error) error {
+	if !hasTitle(f) {
+		return fmt.Errorf("figure: %w", err)
+	}
+	return fmt.Errorf("figure: %s: %w", f.Title, err)
 }
 
 // alike reports whether the panels can share their ranges.

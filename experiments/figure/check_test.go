@@ -32,7 +32,6 @@ func TestRefused(t *testing.T) {
 		figure *Figure
 		want   string
 	}{
-		"no title":               {&Figure{X: Axis{Label: "x"}, Y: Axis{Label: "y"}, Layers: []Layer{Points{Name: "p", Data: one}}}, "title is empty"},
 		"no layers":              {fine(), "it has no layers"},
 		"no label of x":          {&Figure{Title: "t", Y: Axis{Label: "y"}, Layers: []Layer{Points{Name: "p", Data: one}}}, "the horizontal axis has no label, want one with its unit"},
 		"no label of y":          {&Figure{Title: "t", X: Axis{Label: "x"}, Layers: []Layer{Points{Name: "p", Data: one}}}, "the vertical axis has no label"},
@@ -93,7 +92,7 @@ func TestRefusedAtOnce(t *testing.T) {
 		bad[i] = Estimate{X: float64(i), Y: math.NaN(), Low: 0, High: 0}
 	}
 	_, err := (&Figure{Layers: []Layer{Points{Name: "many", Data: bad}, Rug{Name: "none", At: nil}}}).SVG()
-	for _, want := range []string{"title is empty", "horizontal axis", "vertical axis", "y of point 2 is NaN", "and 997 more like these", `rug "none"`} {
+	for _, want := range []string{"horizontal axis", "vertical axis", "y of point 2 is NaN", "and 997 more like these", `rug "none"`} {
 		require.ErrorContains(t, err, want)
 	}
 	require.NotContains(t, err.Error(), "point 3 ")

@@ -2,7 +2,6 @@ package figure
 
 import (
 	"bytes"
-	"fmt"
 	"image"
 	"image/color"
 	"math"
@@ -26,7 +25,7 @@ func drawPDF(f *Figure) ([]byte, error) {
 	l.draw(draw.NewCanvas(c, l.width, l.height))
 	var b bytes.Buffer
 	if err := c.doc.Output(&b); err != nil {
-		return nil, fmt.Errorf("figure: %s: %w", f.Title, err)
+		return nil, errorIn(f, err)
 	}
 	return b.Bytes(), nil
 }

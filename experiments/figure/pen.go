@@ -2,7 +2,6 @@ package figure
 
 import (
 	"bytes"
-	"fmt"
 	"html"
 	"image/png"
 	"strings"
@@ -28,12 +27,15 @@ func drawSVG(f *Figure) ([]byte, error) {
 	l.draw(draw.New(c))
 	var b bytes.Buffer
 	if _, err := c.WriteTo(&b); err != nil {
-		return nil, fmt.Errorf("figure: %s: %w", f.Title, err)
+		return nil, errorIn(f, err)
 	}
 	text := strings.ReplaceAll(fitted(b.String()), "font-family:Liberation Sans;font-variant:normal;", "font-family:'Liberation Sans',Arial,Helvetica,sans-serif;")
 	head := strings.Index(text, "<svg")
 	end := head + strings.Index(text[head:], ">")
-	described := "\n<title>" + html.EscapeString(f.Title) + "</title>\n<desc>" + html.EscapeString(alt(f)) + "</desc>"
+	described := "\n<desc>" + html.EscapeString(alt(f)) + "</desc>"
+	if hasTitle(f) {
+		described = "\n<title>" + html.EscapeString(f.Title) + "</title>" + described
+	}
 	return []byte(svg.Clean(text[:end] + ` role="img">` + described + text[end+1:])), nil
 }
 
@@ -47,7 +49,7 @@ func drawPNG(f *Figure) ([]byte, error) {
 	l.draw(draw.New(c))
 	var b bytes.Buffer
 	if err := png.Encode(&b, paletted(c.Image())); err != nil {
-		return nil, fmt.Errorf("figure: %s: %w", f.Title, err)
+		return nil, errorIn(f, err)
 	}
 	return b.Bytes(), nil
 }

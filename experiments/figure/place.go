@@ -25,7 +25,9 @@ func layStretched(f *Figure, stretch float64) *layout {
 		l.width = vg.Length(f.Width) * vg.Centimeter
 	}
 	inner := l.width - 2*margin
-	l.title = wrap(bold(titleSize), f.Title, inner)
+	if hasTitle(f) {
+		l.title = wrap(bold(titleSize), f.Title, inner)
+	}
 	l.caption = wrap(typeface(smallSize), f.Caption, inner)
 	looks := &look{}
 	for i := range panelsOf(f) {

@@ -29,10 +29,10 @@ func (l *layout) checkRoom() error {
 	f := l.figure
 	for _, c := range l.cells {
 		if f.Height > 0 && c.data < leastData {
-			return fmt.Errorf("figure: %s: a height of %.3g cm leaves no room for the data, want more height or width, or no caption", f.Title, f.Height)
+			return errorIn(f, fmt.Errorf("a height of %.3g cm leaves no room for the data, want more height or width, or no caption", f.Height))
 		}
 		if f.Width > 0 && c.wide < leastData {
-			return fmt.Errorf("figure: %s: a width of %.3g cm leaves no room for the data, want more width, or fewer panels", f.Title, f.Width)
+			return errorIn(f, fmt.Errorf("a width of %.3g cm leaves no room for the data, want more width, or fewer panels", f.Width))
 		}
 	}
 	return nil

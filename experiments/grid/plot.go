@@ -44,11 +44,11 @@ func (p PlotSpec) Figure(t *runs.Table, expected []Expectation) (*chart.Figure, 
 	if p.Kind == "" && r.kind == "bars" && (r.nearlyAll() || p.Log == "" && r.log[1]) {
 		r.kind = "points"
 	}
-	f := &chart.Figure{Title: p.Title, Shared: len(r.panels) > 1, Columns: min(len(r.panels), 2)}
+	f := &chart.Figure{Shared: len(r.panels) > 1, Columns: min(len(r.panels), 2)}
 	f.Width = r.frame.width
 	f.Height = r.frame.height
-	if f.Title == "" {
-		f.Title = r.title()
+	if !p.NoTitle {
+		f.Title = cmp.Or(p.Title, r.title())
 	}
 	for _, levels := range r.panels {
 		panel := chart.Panel{X: r.axisX(), Y: r.axisY(), Layers: r.layers(levels)}

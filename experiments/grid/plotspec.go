@@ -34,6 +34,7 @@ type PlotSpec struct {
 	YRange    string `yaml:"y-range" jsonschema_description:"range of the vertical axis, written like 'x-range', such as 0..500"`
 	Width     string `yaml:"width" jsonschema_description:"width in cm, mm, in or pt, such as 8.5cm; text keeps its size; default: 14cm"`
 	Height    string `yaml:"height" jsonschema_description:"height, written like 'width'; default: as high as the contents need"`
+	NoTitle   bool   `yaml:"no-title" jsonschema_description:"leave out the title, as for a figure in a paper"`
 	NoCaption bool   `yaml:"no-caption" jsonschema_description:"leave out the caption, which gives the number of runs and explains the confidence intervals"`
 }
 
