@@ -158,7 +158,7 @@ func (c *command) answer(source availability.DiagramText, out string, asJSON boo
 		if files, err = r.ResultFiles(source); err != nil {
 			return err
 		}
-		if err := uninterrupted(func() error { return result.Save(out, files) }); err != nil {
+		if err := c.save(out, files); err != nil {
 			return err
 		}
 		r.Files = paths(out, files)

@@ -93,7 +93,7 @@ func (c *command) huntBugs(h *hunt.BugHunt, out string, asJSON bool) error {
 			fmt.Fprintf(c.err, "%s: %s\n", f.Protocol, f.Fell.Detail)
 		}
 		if out != "" && f.Shrunk != nil {
-			if _, err := saveResults(filepath.Join(out, scenario.NameOf(f.Protocol+"-"+cmp.Or(f.Bug.Name, "none")+".")), f.Shrunk); err != nil {
+			if _, err := c.saveResults(filepath.Join(out, scenario.NameOf(f.Protocol+"-"+cmp.Or(f.Bug.Name, "none")+".")), f.Shrunk); err != nil {
 				return err
 			}
 		}

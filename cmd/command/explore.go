@@ -150,7 +150,7 @@ func (c *command) exploreScenario(cmd *cobra.Command, arg string, x exploring) e
 		if files, err = found.ResultFiles(); err != nil {
 			return err
 		}
-		if err := uninterrupted(func() error { return result.Save(dir, files) }); err != nil {
+		if err := c.save(dir, files); err != nil {
 			return err
 		}
 	}

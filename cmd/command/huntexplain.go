@@ -128,12 +128,12 @@ func (f *hunting) dir(found *hunt.Hunted) string {
 }
 
 // saveResults writes the files of a result to dir and returns them.
-func saveResults(dir string, s interface{ ResultFiles() ([]result.File, error) }) ([]result.File, error) {
+func (c *command) saveResults(dir string, s interface{ ResultFiles() ([]result.File, error) }) ([]result.File, error) {
 	files, err := s.ResultFiles()
 	if err != nil {
 		return nil, err
 	}
-	return files, uninterrupted(func() error { return result.Save(dir, files) })
+	return files, c.save(dir, files)
 }
 
 // critical describes the event that made the failure likely. It returns "" if none was searched for.

@@ -84,6 +84,7 @@ type command struct {
 	protocol string   // the value of --protocol
 	typedAs  []string // pairs of the place of an override in an error, and of the flag that the user typed for it
 
+	undrawn      []string      // the notes on missing pictures that were printed; a run is saved again once it is minimized
 	interruption *interruption // nil unless the command is interruptible
 }
 

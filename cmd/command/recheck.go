@@ -86,7 +86,7 @@ func (c *command) recheck(ctx context.Context, r rechecking, written []string) e
 func (c *command) reportRecheck(r rechecking, confirmed *driver.Confirmation, dir string, written []string) error {
 	rechecked := confirmed.Rechecked
 	c.code = exitCode(rechecked.Verdict())
-	repros, err := saveFinds(confirmed, dir)
+	repros, err := c.saveFinds(confirmed, dir)
 	if err != nil { // the answer stands
 		c.note("no new repro was written: %v", err)
 	}
@@ -127,15 +127,15 @@ func (r rechecking) advice(rechecked *search.Rechecked) string {
 
 // saveFinds writes the files of the leading failure and a repro of each other one. It returns the repro of the failure that
 // remains, and then those of the different ones.
-func saveFinds(c *driver.Confirmation, dir string) (repros []string, err error) {
-	finds := c.Different
-	if c.Found != nil {
-		finds = append([]*driver.Finding{c.Lead}, finds...)
+func (c *command) saveFinds(confirmed *driver.Confirmation, dir string) (repros []string, err error) {
+	finds := confirmed.Different
+	if confirmed.Found != nil {
+		finds = append([]*driver.Finding{confirmed.Lead}, finds...)
 	}
 	if finds == nil {
 		return nil, nil
 	}
-	lead := cmp.Or(c.Lead, finds[0])
+	lead := cmp.Or(confirmed.Lead, finds[0])
 	var others []result.File
 	for _, f := range finds {
 		name := "repro.json"
@@ -155,11 +155,11 @@ func saveFinds(c *driver.Confirmation, dir string) (repros []string, err error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := result.Save(dir, files); err != nil {
+	if err := c.save(dir, files); err != nil {
 		return nil, err
 	}
-	for i, f := range c.Different {
-		c.Others[i].Repro = f.Repro
+	for i, f := range confirmed.Different {
+		confirmed.Others[i].Repro = f.Repro
 	}
 	return repros, nil
 }

@@ -138,7 +138,7 @@ func (c *command) replayFile(name string, f replayFlags) error {
 		r.Hunt.Check = r.Property
 		o.Hunt = r.Hunt
 	}
-	saved, err := f.save(o) // before the comparison, whose verdict is not about this run
+	saved, err := c.saveReplayed(f.inspectFlags, o) // before the comparison, whose verdict is not about this run
 	if err != nil {
 		return err
 	}

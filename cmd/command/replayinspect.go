@@ -55,8 +55,8 @@ func sameFolder(a, b string) bool {
 	return errFirst == nil && errSecond == nil && os.SameFile(first, second)
 }
 
-// save writes the files of a replayed run if --out asks for them, and returns their paths.
-func (f *inspectFlags) save(o *scenario.Outcome) ([]string, error) {
+// saveReplayed writes the files of a replayed run if --out asks for them, and returns their paths.
+func (c *command) saveReplayed(f inspectFlags, o *scenario.Outcome) ([]string, error) {
 	if f.out == "" {
 		return nil, nil
 	}
@@ -64,7 +64,7 @@ func (f *inspectFlags) save(o *scenario.Outcome) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return paths(f.out, files), uninterrupted(func() error { return result.Save(f.out, files) })
+	return paths(f.out, files), c.save(f.out, files)
 }
 
 // replayedFiles returns the files of a run. The transcript serves as the timeline of a run without programs.
@@ -106,7 +106,7 @@ func (c *command) inspect(f inspectFlags, r *scenario.Repro, o *scenario.Outcome
 	if files, err = result.Extend(files, state); err != nil {
 		return err
 	}
-	if err := uninterrupted(func() error { return result.Save(dir, files) }); err != nil {
+	if err := c.save(dir, files); err != nil {
 		return err
 	}
 	c.noteOtherRun(r, o)

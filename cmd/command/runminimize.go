@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/sweep"
+	"lightcone/internal/undrawn"
 	"lightcone/sim"
 	"lightcone/sim/check"
 )
@@ -85,6 +86,7 @@ func (c *command) minimize(r runReport, f runFlags, strict bool) (runReport, err
 // addMinimized adds the files of a minimized run to those of the original run.
 func addMinimized(o *scenario.Outcome, shrunk *hunt.Shrunk) error {
 	names := map[string]string{"repro.json": minimizedRepro, "trace.html": minimizedDiagram, "story.txt": "story.txt"}
+	names["trace.html"+undrawn.Suffix] = minimizedDiagram + undrawn.Suffix
 	files, err := shrunk.ResultFiles()
 	for _, f := range files {
 		if name, ok := names[f.Name]; ok {
@@ -99,12 +101,12 @@ func addMinimized(o *scenario.Outcome, shrunk *hunt.Shrunk) error {
 func (c *command) concludeRun(r runReport, f runFlags, best *hunt.Shrunk) error {
 	o := *r.Outcome
 	r.Outcome = &o
-	undrawn, err := o.DataFiles()
+	data, err := o.DataFiles()
 	if err != nil {
 		return err
 	}
 	for _, file := range r.files {
-		if !slices.Contains(result.Names(undrawn), file.Name) {
+		if !slices.Contains(result.Names(data), file.Name) {
 			o.Files = append(slices.Clip(o.Files), file)
 		}
 	}

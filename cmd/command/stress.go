@@ -154,7 +154,7 @@ func (c *command) stressScenario(arg string, f stressFlags) error {
 	if err != nil {
 		return err
 	}
-	files, err := saveResults(out, r)
+	files, err := c.saveResults(out, r)
 	if err = errors.Join(err, batch.Remove(journal)); err != nil {
 		return err
 	}

@@ -133,7 +133,7 @@ func (c *command) tabulate(r *tolerates.Results, f toleratesFlags) error {
 		}
 	}
 	c.ifInterrupted(nil)
-	files, err := saveResults(out, r)
+	files, err := c.saveResults(out, r)
 	if err != nil {
 		return err
 	}

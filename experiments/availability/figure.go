@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/undrawn"
 	"lightcone/models/reliability"
 )
 
@@ -21,17 +22,13 @@ const mostBars = 12
 // ResultFiles returns the report as files: the diagram's text, tables, figures, the summary and the manifest, which
 // comes last.
 func (r *Report) ResultFiles(source DiagramText) ([]result.File, error) {
-	files := []result.File{{Name: "diagram.rbd", Data: []byte(source.Text)}, {Name: "parts.csv", Data: r.partsTable()}, {Name: "cuts.csv", Data: r.cutsTable()}}
-	figures := []func() ([]result.File, error){r.ladderFigure, r.importanceFigure, r.convergenceFigure, r.againstFigure}
-	if r.Estimated { // the tables and figures show exact results
-		files, figures = files[:1], nil
-	}
-	for _, draw := range figures {
-		figure, err := draw()
-		if err != nil {
-			return nil, err
-		}
-		files = append(files, figure...)
+	files := []result.File{{Name: "diagram.rbd", Data: []byte(source.Text)}}
+	if !r.Estimated { // the tables and figures show exact results
+		files = append(files, result.File{Name: "parts.csv", Data: r.partsTable()}, result.File{Name: "cuts.csv", Data: r.cutsTable()})
+		files = append(files, undrawn.Or("nines", r.ladderFigure)...)
+		files = append(files, undrawn.Or("importance", r.importanceFigure)...)
+		files = append(files, undrawn.Or("convergence", r.convergenceFigure)...)
+		files = append(files, undrawn.Or("simulated", r.againstFigure)...)
 	}
 	files = append(files, result.File{Name: "summary.json", Data: nil})
 	r.Files = result.Names(append(files, result.File{Name: result.ManifestName}))

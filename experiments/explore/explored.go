@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/undrawn"
 	"lightcone/sim"
 	search "lightcone/sim/explore"
 	"lightcone/sim/trace"
@@ -114,12 +115,18 @@ func (e *Explored) ResultFiles() ([]result.File, error) {
 			result.File{Name: "story.txt", Data: fmt.Appendf(nil, "%s\n%s: %s\n", strings.Join(r.Transcript(), "\n"), runs.CheckLabel(r.Failure.Name), r.Failure.Detail)})
 		diagram := r.Picture()
 		diagram.Roles = s.Declaration().Roles
-		for _, format := range []string{"jsonl", "svg", "html"} {
+		write := func(format string) ([]result.File, error) {
 			var b bytes.Buffer
-			if err := trace.Write(&b, r.Trace, format, diagram); err != nil {
-				return nil, fmt.Errorf("explore: trace.%s: %w", format, err)
-			}
-			files = append(files, result.File{Name: "trace." + format, Data: b.Bytes()})
+			err := trace.Write(&b, r.Trace, format, diagram)
+			return []result.File{{Name: "trace." + format, Data: b.Bytes()}}, err
+		}
+		events, err := write("jsonl")
+		if err != nil {
+			return nil, fmt.Errorf("explore: trace.jsonl: %w", err)
+		}
+		files = append(files, events...)
+		for _, format := range []string{"svg", "html"} {
+			files = append(files, undrawn.Or("trace."+format, func() ([]result.File, error) { return write(format) })...)
 		}
 	}
 	summary := e.Summary(append(result.Names(files), "summary.json", result.ManifestName))

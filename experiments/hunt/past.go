@@ -8,6 +8,7 @@ import (
 
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/undrawn"
 	"lightcone/sim"
 	"lightcone/sim/trace"
 )
@@ -58,7 +59,7 @@ const (
 
 // pastFiles renders the causal past of a failure as a list and as a space-time diagram. The failure must be tied to an
 // event on some node, so culprit(o) must not be -1.
-func pastFiles(o *scenario.Outcome) ([]result.File, error) {
+func pastFiles(o *scenario.Outcome) []result.File {
 	causes := pastOfFailure(o)
 	t, order, event := o.Trace, causes.order, causes.last
 	var past []int
@@ -93,11 +94,15 @@ func pastFiles(o *scenario.Outcome) ([]result.File, error) {
 	if int(last.Node) < len(o.Picture.Names) {
 		viewer = o.Picture.Names[last.Node]
 	}
-	var svg bytes.Buffer
-	err := trace.Write(&svg, t, "svg", trace.Options{
+	options := trace.Options{
 		Title: fmt.Sprintf("The causal past of the failure: what %v can know", viewer), View: trace.AsNode, As: last.Node, Mapping: trace.Compressed,
 		From: t.Events[past[max(0, len(past)-mostDrawn)]].Time, To: max(last.Time, 1), Marks: o.Picture.Marks[:1],
 		Names: o.Picture.Names, Logs: o.Picture.Logs, Roles: o.Picture.Roles,
+	}
+	diagram := undrawn.Or("past", func() ([]result.File, error) {
+		var svg bytes.Buffer
+		err := trace.Write(&svg, t, "svg", options)
+		return []result.File{{Name: "past.svg", Data: svg.Bytes()}}, err
 	})
-	return []result.File{{Name: "past.txt", Data: []byte(text.String())}, {Name: "past.svg", Data: svg.Bytes()}}, err
+	return append([]result.File{{Name: "past.txt", Data: []byte(text.String())}}, diagram...)
 }

@@ -6,6 +6,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/search"
 	"lightcone/internal/timeline"
+	"lightcone/internal/undrawn"
 	"lightcone/sim"
 )
 
@@ -29,11 +30,7 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	}
 	w := &Why{Odds: []Odds{}}
 	if culprit(o) >= 0 {
-		files, err := pastFiles(o)
-		if err != nil {
-			return nil, err
-		}
-		o.Files = append(o.Files, files...)
+		o.Files = append(o.Files, pastFiles(o)...)
 	}
 	system := editing{runner{h.Execution}}
 	if s.rest == nil || s.rest.edited == nil || !system.Traits(s.rest.edited.Trial).Reseed {
@@ -63,7 +60,9 @@ func (h Shrinker) Why(s *Shrunk) (*Why, error) {
 	if len(w.Odds) == 0 {
 		return w, nil
 	}
-	files, err := result.FigureFiles(oddsFigure(s.Check, w.Odds, curve.Step, w.Event), "likely")
-	o.Files = append(o.Files, files...)
-	return w, err
+	plot := undrawn.Or("likely", func() ([]result.File, error) {
+		return result.FigureFiles(oddsFigure(s.Check, w.Odds, curve.Step, w.Event), "likely")
+	})
+	o.Files = append(o.Files, plot...)
+	return w, nil
 }

@@ -9,9 +9,11 @@ import (
 	"strings"
 
 	"lightcone/experiments/internal/origin"
+	"lightcone/experiments/report"
 	"lightcone/experiments/result"
 	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
+	"lightcone/internal/undrawn"
 	"lightcone/protocols/kv"
 	"lightcone/protocols/meter"
 	"lightcone/sim"
@@ -38,7 +40,7 @@ type Outcome struct {
 
 	caveats []caveats.Note // damage, broken assumptions and settings without effect; nil for a Quick run
 
-	plots []func() ([]result.File, error) // slow, so only ResultFiles calls them
+	plots []func() []result.File // slow, so only ResultFiles calls them
 
 	Simulated       *measure.Report // like Served, but in simulated time if that is compressed
 	counterexamples []counterexample
@@ -61,7 +63,7 @@ type counterexample struct {
 func (o *Outcome) Asked() int { return len(o.History) + o.Account.Asked }
 
 // ResultFiles returns the files of the run, in manifest order with the manifest last. The same inputs give the same
-// bytes.
+// bytes. A plot or diagram that cannot be drawn is no error: NAME.not-drawn.txt takes its place, and says why.
 func (o *Outcome) ResultFiles() ([]result.File, error) { return o.resultFiles(true) }
 
 // DataFiles is like [Outcome.ResultFiles], but omits the space-time diagrams and the report, which are slow to draw.
@@ -77,15 +79,13 @@ func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 		files = append(files, result.File{Name: "faults.txt", Data: []byte(o.faultText())})
 	}
 	if o.Trace != nil {
-		for _, f := range []struct{ name, format string }{{"trace.jsonl", "jsonl"}, {"trace.svg", "svg"}, {"trace.html", "html"}} {
-			if !drawn && f.format != "jsonl" {
-				continue
-			}
-			var b bytes.Buffer
-			if err := trace.Write(&b, o.Trace, f.format, o.picture(f.format)); err != nil {
-				return nil, fmt.Errorf("experiments: %s: %w", f.name, err)
-			}
-			files = append(files, result.File{Name: f.name, Data: b.Bytes()})
+		events, err := o.traceFile("jsonl", trace.Options{})
+		if err != nil {
+			return nil, fmt.Errorf("experiments: trace.jsonl: %w", err)
+		}
+		files = append(files, events...)
+		if drawn {
+			files = slices.Concat(files, o.diagram("svg"), o.diagram("html"))
 		}
 	}
 	history, err := o.historyFiles()
@@ -95,18 +95,29 @@ func (o *Outcome) resultFiles(drawn bool) ([]result.File, error) {
 	files = append(append(files, history...), o.Files...)
 	if drawn {
 		for _, draw := range o.plots {
-			plot, err := draw()
-			if err != nil {
-				return nil, err
-			}
-			files = append(files, plot...)
+			files = append(files, draw()...)
 		}
 		d := o.Report(files)
+		if missing := undrawn.Notes(files); len(missing) > 0 {
+			d.Sections = append(d.Sections, report.Section{Heading: "Missing pictures", Text: result.Sentences(missing)})
+		}
 		files = append(files, result.File{Name: "report.html", Data: d.HTML()}, result.File{Name: "report.md", Data: d.Markdown()})
 	}
 	files = append(files, result.File{Name: "summary.json"})
 	files[len(files)-1].Data = o.Summary(result.Names(append(files, result.File{Name: result.ManifestName}))).JSON()
 	return append(files, result.File{Name: result.ManifestName, Data: result.Indented(o.manifest(files))}), result.Unique(files)
+}
+
+// traceFile writes the trace in one format.
+func (o *Outcome) traceFile(format string, options trace.Options) ([]result.File, error) {
+	var b bytes.Buffer
+	err := trace.Write(&b, o.Trace, format, options)
+	return []result.File{{Name: "trace." + format, Data: b.Bytes()}}, err
+}
+
+// diagram draws the space-time diagram in one format.
+func (o *Outcome) diagram(format string) []result.File {
+	return undrawn.Or("trace."+format, func() ([]result.File, error) { return o.traceFile(format, o.picture(format)) })
 }
 
 // picture returns the options for drawing the space-time diagram in the given file format. A system of services has its

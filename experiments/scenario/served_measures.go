@@ -77,16 +77,15 @@ func (o *Outcome) report(t *tracker, stats Books, x Execution) error {
 		return nil
 	}
 	p := o.Plan
-	draw := func() ([]result.File, error) {
+	draw := func() []result.File {
 		return run.Figures(fmt.Sprintf("%s, seed %d", p.Scenario.Name, p.Seed), p.RealFaults(), p.nodeNames())
 	}
 	if p.Scenario.Availability == nil { // only the report needs plots that the scenario did not ask for
 		o.plots = append(o.plots, draw)
 		return nil
 	}
-	files, err := draw()
-	o.Files = append(o.Files, files...)
-	return err
+	o.Files = append(o.Files, draw()...)
+	return nil
 }
 
 // defaultProbes is the default number of probes per second.

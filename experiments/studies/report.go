@@ -8,6 +8,7 @@ import (
 	"lightcone/experiments/figure"
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/undrawn"
 	"lightcone/sim"
 	"lightcone/sim/measure"
 	"lightcone/sim/trace"
@@ -69,10 +70,10 @@ func (r *Report) Add(files []result.File, err error) {
 	r.Fail(err)
 }
 
-// Figure renders a figure and adds its files.
+// Figure renders a figure and adds its files. A figure that cannot be drawn does not fail the study: a file says why.
 func (r *Report) Figure(name string, f *figure.Figure) {
 	if !r.MetricsOnly {
-		r.Add(result.FigureFiles(f, name))
+		r.Add(undrawn.Or(name, func() ([]result.File, error) { return result.FigureFiles(f, name) }), nil)
 	}
 }
 

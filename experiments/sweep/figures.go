@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/report"
 	"lightcone/experiments/result"
+	"lightcone/internal/undrawn"
 )
 
 // illustration is a rendered plot: its entry in the report, and its files.
@@ -19,15 +20,29 @@ type illustration struct {
 }
 
 // figures draws the scenario's plots and then the study's, or default plots if there are neither. A plot that cannot be
-// drawn, for example because its metric was not kept, does not fail the sweep: undrawn gives the reason.
-func (w *Swept) figures() (drawn []illustration, undrawn []string) {
+// drawn, for example because its metric was not kept, does not fail the sweep: missing gives the reason.
+func (w *Swept) figures() (drawn []illustration, missing []string) {
 	failed := func(name string, err error) {
-		undrawn = append(undrawn, fmt.Sprintf("%s could not be drawn: %s.", name, strings.ReplaceAll(err.Error(), "\n", "; ")))
+		missing = append(missing, fmt.Sprintf("%s could not be drawn: %s.", name, strings.ReplaceAll(err.Error(), "\n", "; ")))
+	}
+	add := func(name string, build func() (*figure.Figure, error)) {
+		i, err := undrawn.Try(func() (illustration, error) {
+			f, err := build()
+			if err != nil {
+				return illustration{}, err
+			}
+			return illustrated(Figure{name, f})
+		})
+		if err != nil {
+			failed("The plot "+name, err)
+			return
+		}
+		drawn = append(drawn, i)
 	}
 	var own []Figure
 	if study, ok := w.Sweep.Study.(Study); ok {
 		var err error
-		if own, err = study.Figures(w); err != nil {
+		if own, err = undrawn.Try(func() ([]Figure, error) { return study.Figures(w) }); err != nil {
 			failed("The study's plots", err)
 		}
 	}
@@ -36,33 +51,15 @@ func (w *Swept) figures() (drawn []illustration, undrawn []string) {
 		plots = grid.PlotsFor(w.Table, w.Expectations, w.names(w.leading()))
 	}
 	if f, ok := w.timelineFigure(); ok && len(own) == 0 {
-		if i, err := illustrated(f); err != nil {
-			failed("The plot "+f.Name, err)
-		} else {
-			drawn = append(drawn, i)
-		}
+		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
 	}
 	for _, p := range plots {
-		f, err := p.Figure(w.Table, w.Expectations)
-		var i illustration
-		if err == nil {
-			i, err = illustrated(Figure{p.FileName(), f})
-		}
-		if err != nil {
-			failed("The plot "+p.FileName(), err)
-			continue
-		}
-		drawn = append(drawn, i)
+		add(p.FileName(), func() (*figure.Figure, error) { return p.Figure(w.Table, w.Expectations) })
 	}
 	for _, f := range own {
-		i, err := illustrated(f)
-		if err != nil {
-			failed("The plot "+f.Name, err)
-			continue
-		}
-		drawn = append(drawn, i)
+		add(f.Name, func() (*figure.Figure, error) { return f.Figure, nil })
 	}
-	return drawn, undrawn
+	return drawn, missing
 }
 
 // illustrated renders a figure. The caption is part of the image.

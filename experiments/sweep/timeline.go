@@ -92,7 +92,8 @@ func (w *Swept) timelineFigure() (f Figure, ok bool) {
 	}
 	service.Layers = []chart.Layer{faults, lanes}
 	panels := []chart.Panel{service}
-	if len(latency.Layers) > 1 {
+	const mostDotted = 8 // the series that a figure can tell apart
+	if dotted := len(latency.Layers) - 1; 0 < dotted && dotted <= mostDotted {
 		panels = append(panels, latency)
 	}
 	caption := fmt.Sprintf("seed %d of each", w.Sweep.Seeds().First)

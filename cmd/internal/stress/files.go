@@ -10,17 +10,15 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/undrawn"
 )
 
 // ResultFiles returns the table, the plot, the report, and the baseline scenario with its data files.
 func (r *Results) ResultFiles() ([]result.File, error) {
 	plot := r.plot()
-	files, err := result.FigureFiles(plot, plotName)
-	if err != nil {
-		return nil, err
-	}
+	files := undrawn.Or(plotName, func() ([]result.File, error) { return result.FigureFiles(plot, plotName) })
 	var figures []report.Figure
-	if len(files) > 0 {
+	if len(files) > 0 && files[0].Name == plotName+".svg" {
 		figures = append(figures, report.Figure{Name: plotName, Caption: plot.Title, Alt: plot.Alt(), SVG: files[0].Data})
 	}
 	baseline := r.test.Baseline

@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/experiments/scenario"
 	"lightcone/experiments/studies"
+	"lightcone/internal/undrawn"
 	"lightcone/protocols/consensus"
 	"lightcone/protocols/declare"
 	"lightcone/protocols/quorum"
@@ -171,7 +172,7 @@ func (d *division) report(r *studies.Report, others []store) {
 		if i == 0 {
 			l.Reigns, l.Role = d.leaders.Settle(r.Own.Result.Now), "leader"
 		}
-		r.Add(l.Files(s.name))
+		r.Add(undrawn.Or(s.name, func() ([]result.File, error) { return l.Files(s.name) }), nil)
 	}
 	r.Show(d.from-sim.Time(40*time.Millisecond), d.from+sim.Time(120*time.Millisecond))
 }

@@ -12,6 +12,7 @@ import (
 	"lightcone/experiments/result"
 	"lightcone/internal/readable"
 	"lightcone/internal/stats"
+	"lightcone/internal/undrawn"
 	"lightcone/protocols/kv"
 	"lightcone/sim"
 	"lightcone/sim/check"
@@ -19,7 +20,10 @@ import (
 
 const (
 	fileName = "load"
-	maxLines = 6 // the most processors that a plot can tell apart
+
+	// maxLines is the most processors that get a line each. A figure can tell eight series apart, and the throughput and the
+	// two latencies take three.
+	maxLines = 5
 
 	// responsesPerPeriod is how many responses a period of the plot should have on average, so that the lines are not noise.
 	responsesPerPeriod = 20
@@ -122,7 +126,9 @@ func (c *Course) Table() result.File {
 }
 
 // Plot draws the course.
-func (c *Course) Plot() ([]result.File, error) {
+func (c *Course) Plot() []result.File { return undrawn.Or(fileName, c.plot) }
+
+func (c *Course) plot() ([]result.File, error) {
 	f := &chart.Figure{Title: "Utilization over time"}
 	if c.hasClients {
 		f.Title = "Throughput, latency and utilization over time"

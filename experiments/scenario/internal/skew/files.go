@@ -10,6 +10,7 @@ import (
 	"lightcone/experiments/chart"
 	"lightcone/experiments/result"
 	"lightcone/internal/readable"
+	"lightcone/internal/undrawn"
 	"lightcone/sim"
 )
 
@@ -37,7 +38,9 @@ func (w *Watch) Table() result.File {
 }
 
 // Plot draws the errors and the skew over time. It needs Config.Series, and draws nothing if no time passed.
-func (w *Watch) Plot() ([]result.File, error) {
+func (w *Watch) Plot() []result.File { return undrawn.Or(fileName, w.plot) }
+
+func (w *Watch) plot() ([]result.File, error) {
 	if w.at == 0 {
 		return nil, nil
 	}

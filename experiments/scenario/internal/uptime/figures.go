@@ -2,6 +2,7 @@ package uptime
 
 import (
 	"lightcone/experiments/result"
+	"lightcone/internal/undrawn"
 	"lightcone/models/fault"
 )
 
@@ -15,16 +16,12 @@ func (p *Run) Tables() []result.File {
 }
 
 // Figures plots the distribution of outage lengths, and a timeline of the outages and their causes.
-func (p *Run) Figures(caption string, faults fault.Plan, nodeNames []string) ([]result.File, error) {
+func (p *Run) Figures(caption string, faults fault.Plan, nodeNames []string) []result.File {
 	var files []result.File
 	if len(p.Report.Outages) > 0 {
-		list, err := result.OutageFigure(p.Report, caption)
-		if err != nil {
-			return nil, err
-		}
-		files = list
+		files = undrawn.Or("outages", func() ([]result.File, error) { return result.OutageFigure(p.Report, caption) })
 	}
 	l := &result.Lanes{Title: "When the service was available", Caption: caption, Report: p.Report, Faults: faults, Names: nodeNames}
-	list, err := l.Files("lanes")
-	return append(files, list...), err
+	lanes := undrawn.Or("lanes", func() ([]result.File, error) { return l.Files("lanes") })
+	return append(files, lanes...)
 }

@@ -1,0 +1,48 @@
+// Package undrawn keeps a plot or diagram that cannot be drawn from costing the result that it illustrates. A text file
+// takes the picture's place among the result files, and says what went wrong.
+package undrawn
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Suffix follows the name of a picture in the name of the file that replaces it.
+const Suffix = ".not-drawn.txt"
+
+// file is the underlying type of result.File, which is in a higher layer.
+type file = struct {
+	Name string
+	Data []byte
+}
+
+// Try calls draw, and turns a panic into an error. The plotting library panics on some data.
+func Try[T any](draw func() (T, error)) (drawn T, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v", cause)
+		}
+	}()
+	return draw()
+}
+
+// Or returns the files that draw returns or, if draw fails, a file that says why the named picture is missing.
+func Or[F ~file](name string, draw func() ([]F, error)) []F {
+	files, err := Try(draw)
+	if err == nil {
+		return files
+	}
+	reason := strings.ReplaceAll(err.Error(), "\n", "; ")
+	note := fmt.Sprintf("the picture %s could not be drawn: %s\n", name, reason)
+	return []F{{Name: name + Suffix, Data: []byte(note)}}
+}
+
+// Notes returns a sentence, without a final period, for each picture that is missing from the files.
+func Notes[F ~file](files []F) (notes []string) {
+	for _, f := range files {
+		if f := file(f); strings.HasSuffix(f.Name, Suffix) {
+			notes = append(notes, strings.TrimSpace(string(f.Data)))
+		}
+	}
+	return notes
+}
