@@ -181,3 +181,18 @@ func TestBrowserAxe(t *testing.T) {
 		}
 	}
 }
+
+func TestBrowserShowsAWholeTableBesideAWideFigure(t *testing.T) {
+	const wide = `<svg xmlns="http://www.w3.org/2000/svg" width="2000" height="300" viewBox="0 0 2000 300"></svg>`
+	table := &report.Grid{Rows: [][]report.Cell{nil}}
+	for range 4 {
+		table.Columns = append(table.Columns, report.Column{Name: "value", Numeric: true})
+		table.Rows[0] = append(table.Rows[0], report.Cell{Text: "1234567890123456"})
+	}
+	d := report.Document{Title: "Run", Sections: []report.Section{
+		{Beside: true, Table: table, Figures: []report.Figure{{Name: "trace", SVG: []byte(wide)}}},
+	}}
+	p := openPage(t, openBrowser(t), d.HTML())
+	const overflow = `['.beside .scroll', 'html'].map(s => document.querySelector(s)).map(e => e.scrollWidth - e.clientWidth)`
+	require.Equal(t, []int{0, 0}, ask[[]int](p, overflow))
+}

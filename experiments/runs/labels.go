@@ -235,7 +235,7 @@ var checkLabels = labels{
 	"a question is answered":                           "a probe is answered",
 	"the queue keeps its bound":                        "the queue stays within its limit",
 	"versions never go backwards":                      "versions never decrease",
-	"two writes of a key at once":                      "a key has concurrent writes",
+	"two writes of a key at once":                      "two writes of a key overlap in time",
 	"of two versions one wins":                         "every version conflict has a winner",
 	"no two writes have the same stamp":                "write timestamps are unique",
 	"a write comes after those acknowledged before it": "timestamps respect real-time write order",

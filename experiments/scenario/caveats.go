@@ -43,6 +43,9 @@ func (p *Plan) watchCaveats(cfg *sim.Config, load *hardware.Watch) (sources []no
 	if role := s.Declaration().LeadingRole(); role != "" && !p.Instance.MeasuresDamage && p.disturbed() {
 		add(notes.NewLeaders(role, cfg.Nodes))
 	}
+	if s.Clients != nil && len(s.Clients.Script) > 0 { // only such a run prints what its reads returned
+		add(&notes.Siblings{})
+	}
 	if s.Clocks.Sync != nil {
 		add(notes.NewClockSync(s.Clocks.Sync.model(), cfg.Nodes))
 	}

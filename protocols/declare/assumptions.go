@@ -22,6 +22,9 @@ type Assumptions struct {
 	MaxOutage  time.Duration // the longest time for which a node may be faulty; 0 means no bound
 	MaxDelay   time.Duration // the longest message delay; 0 means no bound
 	StableFrom sim.Time      // MaxDelay and Loss apply only from this time on
+
+	// DelayParam is the key under params that determines MaxDelay, if there is one. The note on a late message names it.
+	DelayParam string
 }
 
 // Failures is a set of failure types.

@@ -13,6 +13,7 @@ func (p Params) assumptions() declare.Assumptions {
 		return declare.Benign()
 	}
 	a := declare.Benign().WithMaxDelay(p.DelayBound).WithMaxDrift(p.DriftBound)
+	a.DelayParam = "delay-bound"
 	a.StableFrom = sim.Time(p.StableFrom)
 	return a
 }

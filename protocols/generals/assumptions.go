@@ -8,5 +8,7 @@ func (p Params) assumptions(nodes int) declare.Assumptions {
 	if !p.Signatures {
 		traitors = min(traitors, (nodes-1)/3)
 	}
-	return declare.Assumptions{}.WithMaxDelay(p.Round).WithMaxFaulty(traitors)
+	a := declare.Assumptions{}.WithMaxDelay(p.Round).WithMaxFaulty(traitors)
+	a.DelayParam = "round"
+	return a
 }

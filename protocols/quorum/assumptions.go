@@ -6,6 +6,7 @@ import "lightcone/protocols/declare"
 func (p Params) assumptions() declare.Assumptions {
 	a := declare.Benign()
 	a.MaxDelay = p.Grace
+	a.DelayParam = "grace"
 	a.MaxOutage = p.Grace
 	return a
 }

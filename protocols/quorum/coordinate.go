@@ -196,4 +196,16 @@ type Siblings struct {
 	Versions []Version
 }
 
+// Values returns the key and the quoted value of each version, or "(deleted)". A run shows them in a note.
+func (s Siblings) Values() (key string, values []string) {
+	for _, v := range s.Versions {
+		if v.Deleted {
+			values = append(values, "(deleted)")
+		} else {
+			values = append(values, fmt.Sprintf("%q", v.Value))
+		}
+	}
+	return s.Key, values
+}
+
 func (s Siblings) String() string { return fmt.Sprintf("siblings of %s: %v", s.Key, s.Versions) }

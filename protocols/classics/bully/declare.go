@@ -45,7 +45,7 @@ func build(p Params, nodes int) (declare.Instance, error) {
 			kit.Somebody("a lower node stands in", func(p *Process) bool { return p.Normal() && int(p.C) < nodes-1 }),
 		},
 		Watch:   kit.CostOf("the messages of elections", func(m sim.Message) bool { return m != AreYouNormal && m != No }),
-		Assumes: declare.Benign().WithMaxDelay(p.T / 2),
+		Assumes: p.assumptions(),
 	}, errors.Join(declare.AtLeast("bully", 2, nodes), kit.Lasts("timeout", p.T))
 }
 
@@ -77,4 +77,11 @@ func (p Params) settled() func(sim.View) error {
 		}
 		return nil
 	}
+}
+
+// assumptions returns the failure model. A round trip must fit in the timeout.
+func (p Params) assumptions() declare.Assumptions {
+	a := declare.Benign().WithMaxDelay(p.T / 2)
+	a.DelayParam = "timeout"
+	return a
 }

@@ -45,5 +45,6 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		nonBlocking,
 		kit.Somebody("a new coordinator precommits", func(p *Process) bool { return p.ticks > 3 && p.asked == PreCommit }))
 	in.Assumes = in.Assumes.WithMaxDelay(p.Patience / 2)
+	in.Assumes.DelayParam = "timeout"
 	return in, err
 }

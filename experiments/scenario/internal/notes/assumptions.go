@@ -2,6 +2,7 @@ package notes
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -28,8 +29,26 @@ type Assumptions struct {
 	faulty map[sim.NodeID]bool // the nodes that count toward MaxFaulty
 	omits  []omitter           // the active omission faults and lies
 	clocks map[sim.NodeID]reading
-	sent   map[uint64]sim.Time // the messages in flight, by the ID of their Send event
-	latest map[link]uint64     // the highest message number delivered
+	sent   map[uint64]flight            // the messages in flight, by the ID of their Send event
+	late   map[sim.NodeID]time.Duration // how long a node's latest handler waited for the processor, if it was a timer's
+	latest map[link]uint64              // the highest message number delivered
+}
+
+// flight is a message on its way. A timer that fires late delays its heartbeat just as a slow network does, so that time
+// counts toward the delay.
+type flight struct {
+	sent  sim.Time
+	timer time.Duration // how late the timer was that sent the message
+}
+
+func (f flight) delay(now sim.Time) time.Duration { return now.Sub(f.sent) + f.timer }
+
+// describe returns the delay of the message, with its timer's share.
+func (f flight) describe(now sim.Time) string {
+	if f.timer == 0 {
+		return brief.Time(f.delay(now)).String()
+	}
+	return fmt.Sprintf("%v, including %v for which its timer waited for the processor", brief.Time(f.delay(now)), brief.Time(f.timer))
 }
 
 type link struct{ from, to sim.NodeID }
@@ -56,7 +75,8 @@ func NewAssumptions(protocol string, servers int, a declare.Assumptions) *Assump
 		seen:        map[string]bool{},
 		faulty:      map[sim.NodeID]bool{},
 		clocks:      map[sim.NodeID]reading{},
-		sent:        map[uint64]sim.Time{},
+		sent:        map[uint64]flight{},
+		late:        map[sim.NodeID]time.Duration{},
 		latest:      map[link]uint64{},
 	}
 }
@@ -81,7 +101,7 @@ func (a *Assumptions) Wants(k sim.Kind) bool {
 	case sim.Crashed, sim.Recovered, sim.Paused, sim.Custom:
 		return true
 	case sim.Timeout:
-		return a.excludes(declare.Drift)
+		return a.MaxDelay > 0 || a.excludes(declare.Drift)
 	case sim.Send:
 		return a.MaxDelay > 0
 	case sim.Drop:
@@ -94,6 +114,12 @@ func (a *Assumptions) Wants(k sim.Kind) bool {
 
 // Observe checks an event against the assumptions.
 func (a *Assumptions) Observe(e *sim.Event) {
+	switch e.Kind {
+	case sim.Timeout:
+		a.late[e.Node] = e.Waited
+	case sim.Deliver, sim.Crashed:
+		delete(a.late, e.Node)
+	}
 	switch e.Kind {
 	case sim.Send, sim.Drop, sim.Deliver:
 		if e.From != e.To && a.isServer(e.From) && a.isServer(e.To) && !clock.Synchronises(e.Value) {
@@ -108,7 +134,7 @@ func (a *Assumptions) Observe(e *sim.Event) {
 
 func (a *Assumptions) onNode(e *sim.Event) {
 	switch {
-	case e.Kind == sim.Timeout:
+	case e.Kind == sim.Timeout && a.excludes(declare.Drift):
 		a.checkRate(e)
 	case e.Kind == sim.Crashed && a.excludes(declare.Crashes):
 		a.breach("no node crashes", e.Time, "%v crashed", e.Node)
@@ -170,7 +196,7 @@ func (a *Assumptions) onMessage(e *sim.Event) {
 	stable := e.Time >= a.StableFrom
 	switch {
 	case e.Kind == sim.Send && stable:
-		a.sent[e.ID] = e.Time
+		a.sent[e.ID] = flight{sent: e.Time, timer: a.late[e.From]}
 	case e.Kind == sim.Deliver:
 		a.onDeliver(e)
 	case e.Kind == sim.Drop:
@@ -186,10 +212,10 @@ func (a *Assumptions) onMessage(e *sim.Event) {
 }
 
 func (a *Assumptions) onDeliver(e *sim.Event) {
-	if at, ok := a.sent[e.Link]; ok {
+	if f, ok := a.sent[e.Link]; ok {
 		delete(a.sent, e.Link)
-		if delay := e.Time.Sub(at); delay > a.MaxDelay {
-			a.breach(a.delayBound(), e.Time, "%v arrived after %v", e.Name(), brief.Time(delay))
+		if f.delay(e.Time) > a.MaxDelay {
+			a.breach(a.delayBound(), e.Time, "%v arrived after %v", e.Name(), f.describe(e.Time))
 		}
 	}
 	if e.Copy > 0 && a.excludes(declare.Duplicates) {
@@ -204,7 +230,12 @@ func (a *Assumptions) onDeliver(e *sim.Event) {
 	}
 }
 
-func (a *Assumptions) delayBound() string { return fmt.Sprintf("messages take at most %v", a.MaxDelay) }
+func (a *Assumptions) delayBound() string {
+	if a.DelayParam == "" {
+		return fmt.Sprintf("messages take at most %v", a.MaxDelay)
+	}
+	return fmt.Sprintf("messages take at most %v; raise params.%s to allow more", a.MaxDelay, a.DelayParam)
+}
 
 func (a *Assumptions) driftBound() string {
 	if a.MaxDrift == 0 {
@@ -246,12 +277,14 @@ func (a *Assumptions) Caveats(r Run) []caveats.Note {
 		}
 	}
 	// A late message can cause a violation, which ends the run before the message arrives.
-	oldest := end
-	for _, at := range a.sent {
-		oldest = min(oldest, at)
+	slowest := flight{sent: end}
+	for _, id := range slices.Sorted(maps.Keys(a.sent)) {
+		if f := a.sent[id]; f.delay(end) > slowest.delay(end) {
+			slowest = f
+		}
 	}
-	if wait := end.Sub(oldest); wait > a.MaxDelay {
-		a.breach(a.delayBound(), end, "a message had been in flight for %v", brief.Time(wait))
+	if slowest.delay(end) > a.MaxDelay {
+		a.breach(a.delayBound(), end, "a message had been in flight for %v", slowest.describe(end))
 	}
 	a.checkOutages(r)
 	return a.broken

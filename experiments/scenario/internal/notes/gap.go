@@ -43,7 +43,7 @@ func (g Gap) Caveats() []caveats.Note {
 	case g.Succeeded < g.ByTime-largeGap, g.Served < g.ByTime-largeGap && g.Disturbed && !g.Retries:
 		return g.whyLess()
 	case g.Succeeded > g.ByTime+largeGap:
-		return []caveats.Note{caveats.New(caveats.Gap, "few operations failed despite the outages").More(": " + g.whyMore())}
+		return []caveats.Note{caveats.New(caveats.Gap, g.gotMore()).More(": " + g.whyMore())}
 	}
 	return nil
 }
@@ -114,7 +114,16 @@ func (g Gap) whyLess() []caveats.Note {
 	return []caveats.Note{note}
 }
 
-// whyMore says why few operations failed in the outages.
+// gotMore says that the clients fared better than the outages suggest, which need not mean that they fared well.
+func (g Gap) gotMore() string {
+	const few = 0.1
+	if 1-g.Succeeded <= few {
+		return "few operations failed despite the outages"
+	}
+	return "more operations succeeded than the outages suggest"
+}
+
+// whyMore says why operations did not fail in the outages.
 func (g Gap) whyMore() string {
 	var all, during, servedDuring float64
 	for i := range g.History {
