@@ -38,3 +38,5 @@ added:
   - experiments/hunt.Transcript
   - protocols/meter.Latencies.MedianAndTail
   - protocols/meter.Seen.LatenciesByKind
+  - experiments/result.Summary.ClassifiedNotes
+  - experiments/sweep.Summary.ClassifiedNotes
