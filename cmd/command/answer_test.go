@@ -73,7 +73,8 @@ func TestProcessorMakesThroughputLeadInAGrid(t *testing.T) {
 	// A write takes six messages of 200 µs at the primary, so it serves a little less than 833 per second.
 	require.Regexp(t, `columns: clients.count +throughput, 1/s.*\n +params.replication +1 +4 +16\b.*\n +async .* 8[0-3]\d\b.*\n +semi-sync .*\n +sync `, firstTwelveLines(out))
 	require.Regexp(t, `[Tt]hroughput\s+(is|rises)`, out)
-	require.NotRegexp(t, `[Aa]vailability\s+is`, out)
+	require.Contains(t, out, "Write availability is 100 % at all 9 points.")
+	require.NotContains(t, out, "% of writes", "a table of equal values")
 	require.NotRegexp(t, `\d 1/s`, out)
 	require.Regexp(t, `\nnote: .*saturated`, out)
 	require.LessOrEqual(t, lineCount(out), screenLines)

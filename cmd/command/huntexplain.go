@@ -3,7 +3,10 @@ package command
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strconv"
 
@@ -45,9 +48,7 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 	h.Progress = onBest(func(best *hunt.Shrunk) { keep(explained{shrunk: best, groups: e.groups, known: e.known}) })
 	t := found.Ungrouped()
 	d, s := t.Driver(h, c.line(), func(ctx context.Context, first *driver.Finding) error {
-		if err := saveBeforeSummary(first, e.dir, f); err != nil {
-			return err
-		}
+		saveBeforeSummary(first, e.dir)
 		return e.setFirst(first, h.WithContext(ctx), f)
 	})
 	s.WriteKnown = f.writeKnown
@@ -77,17 +78,18 @@ func (c *command) explain(ctx context.Context, found *hunt.Hunted, f hunting, re
 }
 
 // saveBeforeSummary saves the minimized run of a protocol. Its summary runs handlers in states that never occurred, which may end
-// the process. The command run has already saved its own repro, in the same directory.
-func saveBeforeSummary(first *driver.Finding, dir string, f hunting) error {
+// the process. A directory that exists is left alone, since its repros must be kept. The final save reports any error.
+func saveBeforeSummary(first *driver.Finding, dir string) {
 	shrunk, isMinimized := first.Detail.(*hunt.Shrunk)
-	if !isMinimized || f.brief || shrunk.Outcome.Plan.Scenario.System() != nil {
-		return nil
+	if !isMinimized || shrunk.Outcome.Plan.Scenario.System() != nil {
+		return
 	}
-	files, err := shrunk.Outcome.DataFiles()
-	if err != nil {
-		return err
+	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+		return
 	}
-	return uninterrupted(func() error { return result.Save(dir, files) })
+	if files, err := shrunk.Outcome.DataFiles(); err == nil {
+		_ = uninterrupted(func() error { return result.Save(dir, files) })
+	}
 }
 
 // setFirst adds the first failure, if it has been minimized, and finds its critical event.

@@ -58,6 +58,7 @@ func briefStatistics(s *sweep.Summary) []statistic {
 		switch {
 		case choose && !slices.Contains(s.Leading, st.metric.Name):
 		case !st.isEverywhere(s):
+		case len(list) > 0 && st.isConstant(s) && !slices.ContainsFunc(s.Expectations, st.has): // its sentence says it all
 		case st.name == mean && slices.ContainsFunc(all, replaces) && !slices.ContainsFunc(s.Expectations, st.has):
 		default:
 			list = append(list, st)
@@ -74,6 +75,18 @@ func (s statistic) isEverywhere(sum *sweep.Summary) bool {
 		}
 	}
 	return true
+}
+
+// isConstant reports whether a statistic has the same exact value at each of several points.
+func (s statistic) isConstant(sum *sweep.Summary) bool {
+	first, _ := s.at(sum, 0)
+	for point := range sum.Points {
+		e, _ := s.at(sum, point)
+		if e.Value == nil || first.Value == nil || *e.Value != *first.Value || e.Above {
+			return false
+		}
+	}
+	return len(sum.Points) > 1
 }
 
 // disagreements prints the first expectations that differ, are undecided or were declared to differ, except those

@@ -71,9 +71,8 @@ func (r *reporter) tell(ctx context.Context, f *driver.Finding) error {
 		return err
 	}
 	// The summary runs handlers in states that never occurred, which may end the process.
-	files, err := shrunk.Outcome.DataFiles()
-	if err := errors.Join(err, result.Save(r.dir, files)); err != nil {
-		return err
+	if files, err := shrunk.Outcome.DataFiles(); err == nil {
+		_ = result.Save(r.dir, files) // the final save reports any error
 	}
 	summary := search.Summary{Failure: shrunk.Story(), Next: []string{f.Rate}}
 	if r.request.Verbose {

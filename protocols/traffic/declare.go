@@ -40,8 +40,8 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 	return declare.Of(ScenarioParams{Interval: 20 * time.Millisecond, LocalShare: 0.2}, build, declare.Protocol{
 		Name: name, About: about, Roles: []string{"traffic"},
 		Leading: []string{
-			oneClockOrders, clocksOrder("Lamport clocks"), clocksOrder("vector clocks"), clocksOrder("hybrid clocks"),
-			clocksOrder("wall clocks"), concurrentPairs,
+			concurrentPairs, oneClockOrders,
+			clocksOrder("Lamport clocks"), clocksOrder("vector clocks"), clocksOrder("hybrid clocks"), clocksOrder("wall clocks"),
 		},
 		// Few events fit in one diagram, and these delays make many of them concurrent.
 		Starter: declare.Starter{Set: []string{"duration=200ms", "network=1ms..20ms"}},

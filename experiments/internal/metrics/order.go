@@ -50,7 +50,7 @@ func Order(q Question, v Values) List {
 		o.addAnswers(candidates)
 	}
 	for _, r := range candidates {
-		if q.Varied == nil || len(o.list) == 0 || r.roles&essential != 0 {
+		if q.Varied == nil || len(o.list) == 0 || o.isEssential(r) {
 			o.add(o.entryOf(r))
 		}
 	}
@@ -98,7 +98,7 @@ func (o *ordering) candidates() []row {
 	return slices.Concat(general, own, clocks)
 }
 
-// showsOutage reports whether the service was down although nothing in the scenario suggests that.
+// showsOutage reports whether a metric is the availability by time, and the service was down at some point.
 func (o *ordering) showsOutage(r row) bool {
 	return r.name == ByTime && o.anyPoint(func(p int) bool { return o.mean(p, ByTime) < 1 })
 }
@@ -158,13 +158,7 @@ func topicOf(path string) topics {
 
 // entryOf returns the form in which a metric leads.
 func (o *ordering) entryOf(r row) entry {
-	e := entry{names: []string{r.name}}
-	// If the user has named metrics, only a store adds to them.
-	mayAdd := len(o.Named) == 0 || o.Facts&Store != 0
-	isOfDiagram := o.Facts&HasDiagram != 0 && r.leads&HasDiagram != 0
-	// A comparison has a line for each figure, where a sweep has a table.
-	isOfComparison := o.Facts&Compared != 0 && o.Facts&Store != 0 && r.leads != 0 && r.roles&ofClocks == 0
-	e.isEssential = mayAdd && r.roles&essential != 0 || isOfDiagram || isOfComparison
+	e := entry{names: []string{r.name}, isEssential: o.isEssential(r)}
 	kinds := slices.DeleteFunc([]string{r.reads, r.writes}, func(name string) bool { return !o.has(name) })
 	switch {
 	case o.hasQuickFailures(r):
@@ -173,6 +167,22 @@ func (o *ordering) entryOf(r row) entry {
 		e.names = kinds
 	}
 	return e
+}
+
+// isEssential reports whether a metric that leads is shown however little room there is.
+func (o *ordering) isEssential(r row) bool {
+	isStore := o.Facts&Store != 0
+	switch {
+	case o.Facts&r.leads&HasDiagram != 0:
+		return true
+	case o.Facts&Compared != 0 && isStore: // a comparison has a line for each figure, where a sweep has a table
+		return r.leads != 0 && r.roles&ofClocks == 0
+	case len(o.Named) > 0 && !isStore: // the user has chosen
+		return false
+	case r.name == ByTime:
+		return o.Facts&HasFaults != 0 || o.showsOutage(r)
+	}
+	return r.roles&essential != 0
 }
 
 // hasQuickFailures reports whether failures lower a latency by over a tenth at some point, and raise it at none. A service that

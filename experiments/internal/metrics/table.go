@@ -65,6 +65,7 @@ const (
 	loss
 	clocks
 	faults
+	quorums
 )
 
 // Roles is a set of the purposes of a metric.
@@ -94,13 +95,14 @@ type row struct {
 
 // table lists the general metrics, the most important first.
 var table = []row{
-	{name: ByTime, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless | essential},
+	// Availability by time is essential only with faults; see isEssential.
+	{name: ByTime, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless},
 	{name: meter.AvailabilityName, leads: Any, answers: loss, roles: OfClients | Spotless | essential,
 		reads: meter.ReadsName, writes: meter.WritesName},
 	{name: declare.WritesLost, leads: HasFaults, answers: faults, roles: essential},
-	{name: meter.StaleName, leads: Store, answers: clocks, roles: OfClients | essential},
+	{name: meter.StaleName, leads: Store, answers: clocks | quorums, roles: OfClients | essential},
 	{name: Throughput, leads: LimitedSpeed | System, answers: load},
-	{name: meter.MedianName, leads: Any, answers: load | delay, roles: OfClients | essential,
+	{name: meter.MedianName, leads: Any, answers: load | delay | quorums, roles: OfClients | essential,
 		successes: meter.OKMedianName, reads: ReadMedian, writes: WriteMedian},
 	{name: meter.TailName, leads: Any, answers: delay | loss, roles: OfClients,
 		successes: meter.OKTailName, reads: ReadTail, writes: WriteTail},
@@ -191,4 +193,5 @@ var questions = []struct {
 	{[]string{"network", "regions", "disk"}, delay},
 	{[]string{"clocks"}, clocks},
 	{[]string{"faults", "domains", "budget"}, faults},
+	{[]string{"params.read", "params.write"}, quorums},
 }
