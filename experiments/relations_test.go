@@ -202,5 +202,6 @@ func metricOf(o *scenario.Outcome, name string) result.Measure {
 
 // isClientLatency reports whether a metric covers the operations that are followed past the end of the run.
 func isClientLatency(m result.Measure) bool {
-	return strings.HasPrefix(m.Name, "latency, ") || strings.HasPrefix(m.Name, "latency of good answers, ")
+	family, _, hasStatistic := strings.Cut(m.Name, ", ")
+	return hasStatistic && slices.Contains([]string{"latency", "latency of good answers", "read latency", "write latency"}, family)
 }

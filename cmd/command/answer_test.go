@@ -233,7 +233,7 @@ faults: [{kind: pause, node: 0, at: 500ms, for: 1ms}]`), 0o644))
 		screen += (width(note) + lineWidth - 1) / lineWidth
 	}
 	require.LessOrEqual(t, screen, 3, out)
-	require.Contains(t, brief[0], "had no effect")
+	require.Regexp(t, "no operation was started during a fault.* had no effect", brief[:2], "what was not tested comes first")
 	require.Regexp(t, "bottleneck|saturated", brief)
 	require.Contains(t, out, andNotes(len(all)-len(brief)))
 	for _, hidden := range []string{"shortened delays", "No confidence interval", "marks a lower bound"} {

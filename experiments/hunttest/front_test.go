@@ -178,7 +178,7 @@ var effects = map[string]func(*testing.T, userTest, harness.Entry){
 		repro := u.run(e, even).repro()
 		require.Regexp(t, `^still failing`, u.run(e, even, repro).errors)
 		verbose := u.run(e, even, repro, "v=true")
-		require.Contains(t, verbose.logs, "every step:")
+		require.Contains(t, verbose.log, "every step:")
 		require.NotContains(t, verbose.printed, "does not use")
 		require.Regexp(t, `^undecided`, u.run(e, never, repro, "runs=1").errors)
 		fixed := u.run(e, never, repro, "runs=60", "seed=1")

@@ -48,7 +48,7 @@ func (w *Swept) start(room int) []int {
 func (w *Swept) question() metrics.Question {
 	s := w.Sweep.Scenario
 	q := s.Question()
-	for point := range min(len(w.Table.Points), mostAsked) {
+	for point := 0; len(s.Vary) > 0 && point < min(len(w.Table.Points), mostAsked); point++ {
 		if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil {
 			q.Facts |= at.Question().Facts
 		}
