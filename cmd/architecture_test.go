@@ -92,9 +92,9 @@ var parts = map[string][]string{"abd": {"quorum"}, "clocks": {"hlc", "lamport", 
 // floors lists the layers of experiments, lowest first. Packages in one layer do not import each other, except for
 // studies. A package that is not listed is a study's code, or forwards to it.
 var floors = [][]string{
-	{"internal/metrics", "internal/survival"},
+	{"internal/survival"},
 	{"batch", "chart", "internal/followup", "internal/origin", "report", "runs"},
-	{"document/internal/promtext", "internal/effect"},
+	{"document/internal/promtext", "internal/effect", "internal/metrics"},
 	{"document", "figure", "table"},
 	{"assumed", "formula", "result", "schematest"},
 	{"grid", "insight", "scenario/internal/skew", "scenario/internal/uptime"},

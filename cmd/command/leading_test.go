@@ -48,16 +48,12 @@ func labelsOf(names []string) (labels []string) {
 	return labels
 }
 
-// upToLatency returns the start of a list, up to its last median latency. The commands differ in their room for the rest.
-func upToLatency(t *testing.T, labels []string) []string {
+// requireSameStart checks that two lists agree as far as both go, which is at least to the median latency.
+func requireSameStart(t *testing.T, want, got []string) {
 	t.Helper()
-	for i, label := range slices.Backward(labels) {
-		if strings.HasSuffix(label, "latency, median") {
-			return labels[:i+1]
-		}
-	}
-	require.Fail(t, "no median latency", labels)
-	return nil
+	n := min(len(want), len(got))
+	require.Equal(t, want[:n], got[:n])
+	require.Regexp(t, "latency, median", got[:n])
 }
 
 func TestThreeCommandsLeadWithTheSameMetrics(t *testing.T) {
@@ -82,13 +78,16 @@ func TestThreeCommandsLeadWithTheSameMetrics(t *testing.T) {
 			t.Run(store+"/"+name, func(t *testing.T) {
 				inEmptyDir(t)
 				args := slices.Concat([]string{store, "--duration", "15s"}, flags)
-				want := upToLatency(t, rowsOfRun(t, args...))
+				want := rowsOfRun(t, args...)
 				onePoint := slices.Concat([]string{"sweep", "--seeds", "2"}, args)
-				require.Equal(t, want, upToLatency(t, labelsOf(summaryOfSweep(t, onePoint...).Leading)))
+				requireSameStart(t, want, labelsOf(summaryOfSweep(t, onePoint...).Leading))
 				twoCases := append(onePoint, "--set", "vary={case: {cases: {a: {warm-up: 0s}, b: {warm-up: 1ms}}}}")
 				compared := summaryOfSweep(t, twoCases...)
 				require.NotNil(t, compared.Comparison)
-				require.Equal(t, want, upToLatency(t, labelsOf(compared.Leading)))
+				// Only a comparison has room for these two, which come before the protocol's own metrics.
+				general := labelsOf(compared.Leading)
+				end := slices.IndexFunc(general, func(label string) bool { return label == "longest outage" || label == "messages per operation" })
+				requireSameStart(t, want, general[:end])
 			})
 		}
 	}

@@ -14,7 +14,20 @@ const mostLeading = 6
 
 // Question returns what decides which of the scenario's metrics lead. It is for package sweep.
 func (s *Scenario) Question() metrics.Question {
-	q := metrics.Question{Own: s.Declaration().Leading}
+	own := s.Declaration().Leading
+	q := metrics.Question{Listed: s.Measure, Own: own, OnlyOwn: own != nil}
+	for _, e := range s.Expect {
+		q.Asked = append(q.Asked, e.Measure)
+	}
+	for _, p := range s.Plot {
+		q.Asked = append(q.Asked, p.Metrics()...)
+	}
+	if s.Seeds != nil && s.Seeds.Of != "" {
+		q.Asked = append(q.Asked, s.Seeds.Of)
+	}
+	if s.Until != "" {
+		q.Until = "time until " + s.Until
+	}
 	note := func(fact metrics.Facts, isTrue bool) {
 		if isTrue {
 			q.Facts |= fact
@@ -43,13 +56,26 @@ func (s *Scenario) strainsService() bool {
 
 // leadingMetrics returns the few metrics of a run that matter most.
 func (o *Outcome) leadingMetrics() (list []result.Measure) {
+	q := o.Plan.Scenario.Question()
+	q.Own = slices.Concat(o.studied, q.Own)
+	named := o.Plan.Scenario.NamedMetrics()
 	byName := map[string]result.Measure{}
 	values := metrics.Values{Points: 1}
 	for _, m := range o.Measures {
-		byName[m.Name] = m
-		if !math.IsNaN(m.Value) && !o.Account.Tabled[m.Name] {
-			values.Names = append(values.Names, m.Name)
+		if math.IsNaN(m.Value) {
+			continue
 		}
+		byName[m.Name] = m
+		isExpected := !math.IsNaN(m.Expected) && m.Name != result.ByProbesName // the probes are always compared with the time
+		switch {
+		case result.Agree(m) == result.Differs:
+			q.Surprising = append(q.Surprising, m.Name)
+		case isExpected:
+			q.Listed = append(slices.Clip(q.Listed), m.Name)
+		case o.Account.Tabled[m.Name] && !runs.AnyRefersTo(named, m.Name):
+			continue
+		}
+		values.Names = append(values.Names, m.Name)
 	}
 	values.Mean = func(_ int, name string) (float64, bool) {
 		if m, found := byName[name]; found {
@@ -57,41 +83,8 @@ func (o *Outcome) leadingMetrics() (list []result.Measure) {
 		}
 		return math.NaN(), false
 	}
-	q := o.Plan.Scenario.Question()
-	q.Named = o.namedMetrics()
-	if q.Own != nil {
-		q.Own = slices.Concat(o.studied, q.Own)
-	}
 	for _, name := range metrics.Order(q, values).First(mostLeading) {
 		list = append(list, byName[name])
 	}
 	return list
-}
-
-// namedMetrics returns the metrics with a value that the scenario refers to or its study expects. Those that differ from their
-// expectations come first.
-func (o *Outcome) namedMetrics() []string {
-	s := o.Plan.Scenario
-	refs := s.NamedMetrics()
-	if s.Until != "" {
-		refs = append(refs, "time until "+s.Until)
-	}
-	var differing, named, expected []string
-	for _, ref := range refs {
-		for _, m := range o.Measures {
-			if !math.IsNaN(m.Value) && runs.RefersTo(ref, m.Name) {
-				named = append(named, m.Name)
-			}
-		}
-	}
-	for _, m := range o.Measures {
-		switch {
-		case math.IsNaN(m.Value):
-		case result.Agree(m) == result.Differs:
-			differing = append(differing, m.Name)
-		case !math.IsNaN(m.Expected) && m.Name != result.ByProbesName: // the probes are always compared with the time
-			expected = append(expected, m.Name)
-		}
-	}
-	return slices.Concat(differing, named, expected)
 }

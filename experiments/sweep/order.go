@@ -16,7 +16,8 @@ func (w *Swept) order() []int { return result.InOrder(w.Table, w.first()) }
 
 // first returns the names of the metrics to show first.
 func (w *Swept) first() []string {
-	return slices.Concat(w.names(w.leading()), w.names(w.asked()), w.names(w.find(w.Sweep.Scenario.Measure)), result.Leading(w.Table))
+	all := metrics.Order(w.question(), w.values()).All()
+	return slices.Concat(w.names(w.leading()), all, result.Leading(w.Table))
 }
 
 // The numbers of metrics that a report describes in sentences.
@@ -36,7 +37,7 @@ func (w *Swept) start(room int) []int {
 	q := w.question()
 	list := metrics.Order(q, w.values())
 	switch {
-	case len(w.asked()) > 0 || w.Sweep.Scenario.Measure != nil:
+	case q.NamesMetrics():
 		return w.find(list.Asked(room))
 	case q.Varied != nil:
 		room = min(room, mostSuggested)
@@ -50,17 +51,20 @@ func (w *Swept) question() metrics.Question {
 	q := s.Question()
 	for point := 0; len(s.Vary) > 0 && point < min(len(w.Table.Points), mostAsked); point++ {
 		if at, err := w.Sweep.cache.get(w.Sweep, point); err == nil {
-			q.Facts |= at.Question().Facts
+			atPoint := at.Question()
+			q.Facts |= atPoint.Facts
+			q.Own = slices.Concat(q.Own, atPoint.Own)
+			q.OnlyOwn = q.OnlyOwn && atPoint.OnlyOwn
 		}
 	}
-	if w.Sweep.Study != nil {
-		q.Own = nil // the records do not say which metrics are those of the study
+	if w.Sweep.Study != nil { // the records do not say which metrics are those of the study
+		q.OnlyOwn = false
 	}
-	q.Named = w.names(w.asked())
-	if q.Named == nil {
-		q.Named = w.names(w.find(s.Measure))
+	var expected []string
+	for _, e := range w.Expectations {
+		expected = append(expected, e.Measure)
 	}
-	q.Named = append(q.Named, w.names(w.find([]string{"time until " + s.Until}))...)
+	q.Asked = append(slices.Compact(expected), q.Asked...)
 	switch {
 	case w.Sweep.isComparison():
 		q.Facts |= metrics.Compared
@@ -82,10 +86,13 @@ func (w *Swept) values() metrics.Values {
 	columns := map[string]int{}
 	for m, metric := range t.Measures {
 		measured := w.pointsWhere(func(p int) bool { return len(t.Values(p, m)) > 0 })
-		// A row that only some of the protocols have would compare nothing.
-		if len(measured) == len(t.Points) || len(measured) > 0 && !w.Sweep.isComparison() {
-			v.Names = append(v.Names, metric.Name)
-			columns[metric.Name] = m
+		if len(measured) == 0 {
+			continue
+		}
+		v.Names = append(v.Names, metric.Name)
+		columns[metric.Name] = m
+		if len(measured) < len(t.Points) {
+			v.Partial = append(v.Partial, metric.Name)
 		}
 	}
 	v.Mean = func(point int, name string) (float64, bool) {
@@ -118,20 +125,6 @@ func (w *Swept) mostLeading() int {
 		return 3
 	}
 	return 2
-}
-
-// asked returns the metrics that have plots, expectations or a precision, in the order of the scenario's list.
-func (w *Swept) asked() []int {
-	var names []string
-	for _, e := range w.Expectations {
-		names = append(names, e.Measure)
-	}
-	asked := w.find(append(names, mentioned(w.Sweep.Scenario)...))
-	listed := w.names(w.find(w.Sweep.Scenario.Measure))
-	slices.SortStableFunc(asked, func(a, b int) int {
-		return cmp.Compare(result.Rank(listed, w.Table.Measures[a].Name), result.Rank(listed, w.Table.Measures[b].Name))
-	})
-	return asked
 }
 
 // find returns the metrics that the ids or names refer to, each once. It skips those that the runs do not have.

@@ -139,7 +139,9 @@ func (w *Swept) metricNotes() []caveats.Note {
 // means has the metric's mean at each point.
 func (w *Swept) hasEventlessRuns(metric int, means []runs.Estimate) bool {
 	describesEvents := slices.ContainsFunc(w.Table.Rows, func(r runs.Row) bool {
-		return !math.IsNaN(r.Wholes[metric]) || metric < len(r.Percentiles) && r.Percentiles[metric].Samples != ""
+		isRatio := metric < len(r.Wholes) && !math.IsNaN(r.Wholes[metric])
+		isPooled := metric < len(r.Percentiles) && r.Percentiles[metric].Samples != ""
+		return isRatio || isPooled
 	})
 	return describesEvents && slices.ContainsFunc(means, func(e runs.Estimate) bool { return e.Missing > 0 && !e.Partial })
 }

@@ -134,20 +134,6 @@ func (s *Sweep) wanted() []string {
 	return s.Scenario.NamedMetrics()
 }
 
-// mentioned returns the metrics that the sections expect, plot and seeds refer to.
-func mentioned(s *scenario.Scenario) (names []string) {
-	for _, e := range s.Expect {
-		names = append(names, e.Measure)
-	}
-	for _, p := range s.Plot {
-		names = append(names, p.Metrics()...)
-	}
-	if s.Seeds != nil && s.Seeds.Of != "" {
-		names = append(names, s.Seeds.Of)
-	}
-	return names
-}
-
 // tooLarge returns the error for a grid with too many points.
 func (s *Sweep) tooLarge(n int) error {
 	var of []string

@@ -31,8 +31,8 @@ var phrases = []struct {
 	{Routine, "", regexp.MustCompile(`the uptime seen by clients|but clients were served for|for a random operation, see`)},
 }
 
-// FromText classifies a note by its words. It is only for the notes of users' code, and for results that were saved
-// without classes.
+// FromText classifies a note by its words. It is only for notes that come as plain text: those of users' code, those
+// in Measure.Note, and results that were saved without classes.
 func FromText(text string) Note {
 	n := New(Ordinary, text)
 	n.Head = headOf(n.Text)

@@ -3,25 +3,36 @@ package metrics
 import (
 	"math"
 	"slices"
+	"sort"
 	"strings"
 
+	"lightcone/experiments/runs"
 	"lightcone/protocols/meter"
 )
 
-// Question is what a scenario asks.
+// Question is what a scenario asks. It refers to metrics by their ids, names or labels.
 type Question struct {
 	Facts  Facts
-	Named  []string // the metrics that the user has asked for, the most important first
 	Varied []string // the keys that a sweep varies; nil for one point, and for a comparison
 
-	// Own lists the metrics of the protocol and of its study that lead. If it is nil, all of them do, in their order.
-	Own []string
+	Surprising []string // the metrics that differ from their expectations in a run
+	Asked      []string // those with a plot, an expectation or a precision
+	Listed     []string // those under the key metrics
+	Until      string   // the time until the property that ends a run, or ""
+
+	Own     []string // the metrics of the protocol and of its study that lead
+	OnlyOwn bool     // their others do not
 }
+
+// NamesMetrics reports whether the user has chosen metrics.
+func (q Question) NamesMetrics() bool { return len(q.Asked)+len(q.Listed) > 0 }
 
 // Values has the results of a sweep. A run is a sweep of one point.
 type Values struct {
 	Names  []string // of the metrics that have a value, in the order of a run
 	Points int
+	// Partial lists those of Names that some point lacks.
+	Partial []string
 	// Mean returns NaN if a point lacks the metric.
 	Mean func(point int, name string) (mean float64, isLowerBound bool)
 	// Changes reports whether a metric differs between the points. It is called only if a key is varied.
@@ -42,9 +53,7 @@ type entry struct {
 // apply, and those of the protocol.
 func Order(q Question, v Values) List {
 	o := ordering{Question: q, Values: v}
-	for _, name := range q.Named {
-		o.add(entry{names: []string{name}, isNamed: true})
-	}
+	o.addNamed()
 	candidates := o.candidates()
 	if q.Varied != nil {
 		o.addAnswers(candidates)
@@ -72,35 +81,86 @@ func (o *ordering) add(e entry) {
 	}
 }
 
-func (o *ordering) has(name string) bool { return slices.Contains(o.Names, name) }
+// addNamed adds the metrics that the user has named. If some have a plot or an expectation, the others are only kept for the files,
+// and get any room that is left.
+func (o *ordering) addNamed() {
+	listed := o.resolve(o.Listed...)
+	chosen := o.resolve(o.Asked...)
+	rank := func(name string) int {
+		if i := slices.Index(listed, name); i >= 0 {
+			return i
+		}
+		return len(listed)
+	}
+	sort.SliceStable(chosen, func(i, k int) bool { return rank(chosen[i]) < rank(chosen[k]) })
+	if len(chosen) == 0 {
+		chosen = listed
+	}
+	for _, name := range slices.Concat(o.resolve(o.Surprising...), chosen, o.resolve(o.Until)) {
+		o.add(entry{names: []string{name}, isNamed: true})
+	}
+	for _, name := range listed {
+		r, _ := rowOf(name)
+		o.add(entry{names: []string{name}, isEssential: o.isEssential(r)})
+	}
+}
+
+// resolve returns the names of the metrics with a value that some references mean.
+func (o *ordering) resolve(refs ...string) (names []string) {
+	for _, ref := range refs {
+		if slices.Contains(o.Names, ref) {
+			names = append(names, ref)
+		} else if i := slices.IndexFunc(o.Names, func(name string) bool { return runs.RefersTo(ref, name) }); i >= 0 {
+			names = append(names, o.Names[i])
+		}
+	}
+	return names
+}
+
+// has reports whether a metric can lead. A comparison has no use for a metric that only some of its protocols measure.
+func (o *ordering) has(name string) bool {
+	r, isGeneral := rowOf(name)
+	dependsOnProtocol := !isGeneral || r.roles&optional != 0
+	if o.Facts&Compared != 0 && dependsOnProtocol && slices.Contains(o.Partial, name) {
+		return false
+	}
+	return slices.Contains(o.Names, name)
+}
 
 // candidates returns the metrics that lead in a single run, in order.
 func (o *ordering) candidates() []row {
 	var general, clocks, own []row
 	for _, r := range table {
 		switch {
-		case !o.has(r.name) || r.leads&(o.Facts|Any) == 0 && !o.showsOutage(r):
+		case !o.has(r.name) || r.leads&(o.Facts|Any) == 0 && !o.showsDamage(r):
 		case r.roles&ofClocks != 0:
 			clocks = append(clocks, r)
 		default:
 			general = append(general, r)
 		}
 	}
-	names := o.Own
-	if names == nil {
-		names = o.Names
+	for _, name := range o.Own {
+		if r, _ := rowOf(name); o.has(name) {
+			own = append(own, r)
+		}
 	}
-	for _, name := range names {
-		if r, isGeneral := rowOf(name); !isGeneral && o.has(name) {
+	for _, name := range o.Names {
+		if r, isGeneral := rowOf(name); !isGeneral && !o.OnlyOwn && o.has(name) {
 			own = append(own, r)
 		}
 	}
 	return slices.Concat(general, own, clocks)
 }
 
-// showsOutage reports whether a metric is the availability by time, and the service was down at some point.
-func (o *ordering) showsOutage(r row) bool {
-	return r.name == ByTime && o.anyPoint(func(p int) bool { return o.mean(p, ByTime) < 1 })
+// showsDamage reports whether a metric shows an outage or stale reads at some point, which lead whatever the scenario says.
+func (o *ordering) showsDamage(r row) bool {
+	switch r.name {
+	case ByTime:
+		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) < 1 })
+	case meter.StaleName:
+		return o.anyPoint(func(p int) bool { return o.mean(p, r.name) > 0 })
+	}
+	return false
 }
 
 // addAnswers adds what the varied keys affect.
@@ -177,10 +237,10 @@ func (o *ordering) isEssential(r row) bool {
 		return true
 	case o.Facts&Compared != 0 && isStore: // a comparison has a line for each figure, where a sweep has a table
 		return r.leads != 0 && r.roles&ofClocks == 0
-	case len(o.Named) > 0 && !isStore: // the user has chosen
+	case o.NamesMetrics() && !isStore: // the user has chosen
 		return false
 	case r.name == ByTime:
-		return o.Facts&HasFaults != 0 || o.showsOutage(r)
+		return o.Facts&HasFaults != 0 || o.showsDamage(r)
 	}
 	return r.roles&essential != 0
 }
@@ -214,13 +274,14 @@ func (o *ordering) separates(r row, kinds []string) bool {
 	return o.anyPoint(func(p int) bool { return math.Abs(o.mean(p, r.reads)-o.mean(p, r.writes)) > much })
 }
 
-// mediansDiffer reports whether one kind of operation is much slower than the other at a point. If many operations fail, a
-// median only says how often one was retried.
+// mediansDiffer reports whether one kind of operation is much slower than the other at a point. If many of both kinds fail,
+// a median only says how often one was retried.
 func (o *ordering) mediansDiffer(point int) bool {
 	const much, mostSucceed = 1.3, 0.9
 	reads := o.mean(point, ReadMedian)
 	writes := o.mean(point, WriteMedian)
-	return max(reads, writes) > much*min(reads, writes) && o.mean(point, meter.AvailabilityName) > mostSucceed
+	oneKindWorks := o.mean(point, meter.ReadsName) > mostSucceed || o.mean(point, meter.WritesName) > mostSucceed
+	return oneKindWorks && max(reads, writes) > much*min(reads, writes)
 }
 
 func (o *ordering) mean(point int, name string) float64 {

@@ -67,17 +67,28 @@ func TestOrder(t *testing.T) {
 			Question{Facts: Store, Varied: []string{"nodes"}}, healthy(means{meter.MessagesName: {5, 9}}), 3,
 			[]string{meter.MessagesName, reads, writes, median}},
 		"what is named comes before that": {
-			Question{Facts: Store, Named: []string{tail}, Varied: []string{"clients.count"}}, healthy(nil), 3,
+			Question{Facts: Store, Asked: []string{tail}, Varied: []string{"clients.count"}}, healthy(nil), 3,
 			[]string{tail, Throughput, reads, writes, median}},
 		"a diagram has its MTTF and MTTR": {
-			Question{Facts: HasDiagram, Named: []string{Nines}}, means{Nines: {3}, ByTime: {0.999}, MTTF: {999}, MTTR: {1}}, 1,
+			Question{Facts: HasDiagram, Asked: []string{Nines}}, means{Nines: {3}, ByTime: {0.999}, MTTF: {999}, MTTR: {1}}, 1,
 			[]string{Nines, ByTime, MTTF, MTTR}},
 		"a protocol chooses its own": {
-			Question{Own: []string{"c", "a"}}, means{"a": {1}, "b": {1}, "c": {1}, "max clock skew": {1}}, 6, []string{"c", "a", "max clock skew"}},
+			Question{Own: []string{"c", "a"}, OnlyOwn: true}, means{"a": {1}, "b": {1}, "c": {1}, "max clock skew": {1}}, 6, []string{"c", "a", "max clock skew"}},
+		"even one with a general name": {
+			Question{Own: []string{Throughput}, OnlyOwn: true}, means{"a": {1}, Throughput: {1}}, 6, []string{Throughput}},
+		"a plot comes before the list of metrics": {
+			Question{Asked: []string{"b"}, Listed: []string{"a", "b"}}, means{"a": {1}, "b": {1}}, 6, []string{"b", "a"}},
 		"or else all of them lead": {Question{}, means{"a": {1}, "b": {1}, NodesDown: {1}}, 6, []string{"a", "b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, Order(c.q, c.results.values()).First(c.room))
 		})
 	}
+}
+
+func TestComparisonKeepsWhatOnlySomeClientsGot(t *testing.T) {
+	v := healthy(means{"terms": {1, 1}, meter.StaleName: {0, 0}}).values()
+	v.Partial = []string{meter.WritesName, meter.MedianName, meter.StaleName, "terms"}
+	want := []string{meter.ReadsName, meter.WritesName, meter.MedianName, meter.TailName, meter.MessagesName}
+	require.Equal(t, want, Order(Question{Facts: Store | Compared}, v).All())
 }

@@ -78,6 +78,7 @@ const (
 	Spotless                    // it shows nothing but success until there is an outage
 	Tally                       // it counts activity, and says nothing about the outcome
 	ofClocks                    // it describes the clocks, and follows the metrics of the protocol
+	optional                    // only some protocols measure it
 	detail                      // it leads only under its facts or if it is named, however much it changes
 	essential                   // if it leads, it is shown however little room there is
 )
@@ -99,8 +100,8 @@ var table = []row{
 	{name: ByTime, leads: MayBeDown | HasDiagram | System, answers: faults, roles: OfClients | Tracked | Spotless},
 	{name: meter.AvailabilityName, leads: Any, answers: loss, roles: OfClients | Spotless | essential,
 		reads: meter.ReadsName, writes: meter.WritesName},
-	{name: declare.WritesLost, leads: HasFaults, answers: faults, roles: essential},
-	{name: meter.StaleName, leads: Store, answers: clocks | quorums, roles: OfClients | essential},
+	{name: declare.WritesLost, leads: HasFaults, answers: faults, roles: essential | optional},
+	{name: meter.StaleName, leads: Store, answers: clocks | quorums, roles: OfClients | essential | optional},
 	{name: Throughput, leads: LimitedSpeed | System, answers: load},
 	{name: meter.MedianName, leads: Any, answers: load | delay | quorums, roles: OfClients | essential,
 		successes: meter.OKMedianName, reads: ReadMedian, writes: WriteMedian},
