@@ -198,7 +198,7 @@ func TestFindingsOfLowerBounds(t *testing.T) {
 func TestFindingsOfWhatIsMeasured(t *testing.T) {
 	const text = "protocol: kv\nnodes: 1\nduration: 2s\nclients: {count: 1, timeout: 100ms}\nseeds: 2\n"
 	require.Len(t, swept(t, text+"measure: [error rate, availability, commands, attempts per operation]\n", Options{}).findings(), 4)
-	require.Len(t, swept(t, text, Options{}).findings(), mostSuggested)
+	require.Regexp(t, "Read availability.* Write availability.* Latency .median.", swept(t, text, Options{}).findings())
 }
 
 // Findings compare the other levels with the baseline.
@@ -242,9 +242,9 @@ vary: {nodes: [3, 5]}
 	for _, m := range s.Points[0].Measures {
 		list = append(list, m.Name)
 	}
-	require.Equal(t, []string{"terms", "elections won", "availability"}, list[:3])
-	require.Less(t, indexOf(list, "operations"), indexOf(list, "committed entries"))
-	require.Len(t, s.Findings, 2)
+	require.Equal(t, []string{"terms", "elections won"}, list[:2])
+	require.Less(t, indexOf(list, "latency, median"), indexOf(list, "committed entries"))
+	require.Len(t, s.Findings, 5, "a store also has two availabilities and its latency")
 	page := string(w.document(nil, nil).Markdown())
 	for _, name := range list {
 		require.Len(t, regexp.MustCompile(`(?m)^## `+regexp.QuoteMeta(runs.MetricLabel(name))+`( \\\(.*| \(.*)?$`).FindAllString(page, -1), 1, name)
