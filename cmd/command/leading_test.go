@@ -59,7 +59,7 @@ func requireSameStart(t *testing.T, want, got []string) {
 func TestThreeCommandsLeadWithTheSameMetrics(t *testing.T) {
 	var stores []string
 	for _, p := range experiments.Catalog().Protocols() {
-		if p.Serves {
+		if p.Serves && p.Name != "services" { // services are no store, and only a single run tests their headroom
 			stores = append(stores, p.Name)
 		}
 	}
@@ -79,7 +79,8 @@ func TestThreeCommandsLeadWithTheSameMetrics(t *testing.T) {
 				inEmptyDir(t)
 				args := slices.Concat([]string{store, "--duration", "15s"}, flags)
 				want := rowsOfRun(t, args...)
-				onePoint := slices.Concat([]string{"sweep", "--seeds", "2"}, args)
+				// The values decide whether reads and writes are separated, so all commands must see the same seed.
+				onePoint := slices.Concat([]string{"sweep", "--seeds", "1"}, args)
 				requireSameStart(t, want, labelsOf(summaryOfSweep(t, onePoint...).Leading))
 				twoCases := append(onePoint, "--set", "vary={case: {cases: {a: {warm-up: 0s}, b: {warm-up: 1ms}}}}")
 				compared := summaryOfSweep(t, twoCases...)
