@@ -86,13 +86,14 @@ func (DriftLaw) JSONSchema() *jsonschema.Schema {
 	text := &jsonschema.Schema{Type: "string"}
 	return &jsonschema.Schema{
 		AnyOf:       []*jsonschema.Schema{text, {Type: "array", Items: text}},
-		Description: "a distribution of clock rate errors in ppm: 20ppm, -50ppm..50ppm, normal(mean=0ppm, sd=20ppm)",
+		Description: "a distribution of clock rate errors in ppm, % or ms/s: 20ppm, -50ppm..50ppm, normal(mean=0ppm, sd=20ppm)",
 		Examples:    []any{"20ppm", "-50ppm..50ppm"},
 	}
 }
 
 // Set parses a distribution of clock rate errors, or a list with the error of each node.
 func (l *DriftLaw) Set(v *Value) *Complaint {
+	v.Each(respellInPPM)
 	if v.Shape != Sequence {
 		return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or -50ppm..50ppm")
 	}
