@@ -129,7 +129,9 @@ func TestParallel(t *testing.T) {
 		t.Skip("no GNU parallel: apt-get install parallel")
 	}
 	dir := swept(t)
-	shell(t, dir, script(t, "parallel.sh"), "plan", "3", "results", "--jobs", "2")
+	const plan = "my plan; $HOME" // parallel passes its command to a shell
+	require.NoError(t, os.Rename(filepath.Join(dir, "plan"), filepath.Join(dir, plan)))
+	shell(t, dir, script(t, "parallel.sh"), plan, "3", "results", "--jobs", "2")
 	same(t, filepath.Join(dir, "whole"), filepath.Join(dir, "results"))
 }
 

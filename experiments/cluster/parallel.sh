@@ -14,5 +14,5 @@ shift 3
 lightcone=$(command -v "${LIGHTCONE:-lightcone}") || { echo "parallel.sh: no ${LIGHTCONE:-lightcone}: put it on PATH, or set LIGHTCONE" >&2; exit 2; }
 [[ $parts =~ ^[1-9][0-9]*$ ]] || { echo "parallel.sh: number of parts is $parts, want 1 or more" >&2; exit 2; }
 
-seq 0 $((parts - 1)) | parallel --will-cite --halt soon,fail=1 "$@" "$lightcone" run "$plan" --workers 1 --shard "{}/$parts"
+seq 0 $((parts - 1)) | parallel --will-cite --quote --halt soon,fail=1 "$@" "$lightcone" run "$plan" --workers 1 --shard "{}/$parts"
 "$lightcone" merge "$plan" --out "$out"
