@@ -77,12 +77,25 @@ func (o *Outcome) judge(view sim.View) {
 	o.checkHistory(view)
 	o.markNothingToCheck()
 	o.checkEffects()
-	if c := o.Plan.certifier; c != nil {
-		o.Verdicts = append(o.Verdicts, result.VerdictOf(CheckTiming, notes.ExplainBreach(c.Err(o.Result.Now))))
+	if o.Plan.certifier != nil {
+		o.checkTiming()
 	}
 	if o.Trace != nil && o.Plan.Scenario.Enables(CheckRecord) {
 		o.checkRecord()
 	}
+}
+
+// checkTiming checks that the network obeyed its timing model. A breach by the scenario's own faults says nothing against
+// the protocol, so it is only a note, unless the scenario asks for this check.
+func (o *Outcome) checkTiming() {
+	s := o.Plan.Scenario
+	err := o.Plan.certifier.Err(o.Result.Now)
+	hasOwnFaults := len(s.Faults) > 0 || s.Domains != nil || len(o.Plan.Config.Drop) > 0
+	if note, isOverridden := notes.Overridden(err); isOverridden && hasOwnFaults && s.Checks == nil {
+		o.AddNote(note)
+		return
+	}
+	o.Verdicts = append(o.Verdicts, result.VerdictOf(CheckTiming, notes.ExplainBreach(err)))
 }
 
 // checkRecord checks the trace if it is complete. If it is not, and the scenario asks for this check, the verdict is

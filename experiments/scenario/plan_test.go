@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"lightcone/experiments/result"
+	"lightcone/internal/caveats"
 	"lightcone/models/fault"
 	"lightcone/models/network"
 	"lightcone/sim"
@@ -178,9 +180,29 @@ func TestTimingModels(t *testing.T) {
 		o := executed(t, planned(t, chatter, "network={timing: "+c.timing+", "+slow+"}"))
 		require.Equal(t, c.verdict, verdictNamed(t, o, CheckTiming).Verdict.String(), c.timing)
 	}
-	o := executed(t, planned(t, chatter, "network={timing: {model: synchronous, delta: 10ms}}", "faults=[{kind: partition, at: 1s, nodes: [0]}]"))
-	require.Equal(t, sim.Violation, verdictNamed(t, o, CheckTiming).Verdict, "a partition is no part of the synchronous model")
-	require.Contains(t, verdictNamed(t, o, CheckTiming).Detail, "was lost (partition)")
+}
+
+func TestOwnFaultViolatesTheTimingModelOnlyIfTheCheckIsNamed(t *testing.T) {
+	const synchronous = "network={timing: {model: synchronous, delta: 10ms}}"
+	for fault, breach := range map[string]string{
+		"faults=[{kind: partition, at: 1s, nodes: [0]}]":           "was lost (partition)",
+		"faults=[{kind: disturb, at: 1s, from: [0], delay: 50ms}]": "arrived at",
+	} {
+		o := executed(t, planned(t, chatter, synchronous, fault))
+		for _, v := range o.Verdicts {
+			require.Equal(t, sim.Pass, v.Verdict, v.Name)
+			require.NotEqual(t, CheckTiming, v.Name, "the check did not hold, so it must not be listed as passed")
+		}
+		isAboutBreach := func(n caveats.Note) bool { return n.Class == caveats.Explanation && strings.Contains(n.Text, breach) }
+		require.True(t, slices.ContainsFunc(o.caveats, isAboutBreach), o.caveats)
+
+		o = executed(t, planned(t, chatter, synchronous, fault, "checks=[timing]"))
+		require.Equal(t, sim.Violation, verdictNamed(t, o, CheckTiming).Verdict)
+		require.Contains(t, verdictNamed(t, o, CheckTiming).Detail, breach)
+	}
+
+	o := executed(t, planned(t, chatter, synchronous, "faults=[{kind: crash, at: 1s, node: 0}]"))
+	require.Equal(t, sim.Pass, verdictNamed(t, o, CheckTiming).Verdict, "a crash is part of the model")
 }
 
 func verdictNamed(t testing.TB, o *Outcome, name string) result.Verdict {

@@ -3,6 +3,7 @@ package notes
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"lightcone/internal/caveats"
@@ -124,10 +125,30 @@ func (t *Timing) whyIdle(end sim.Time) string {
 	return fmt.Sprintf("the longest delay was %v, and delta is %v", brief.Time(t.longest), brief.Time(t.claim.Delta))
 }
 
-// ExplainBreach adds the cause and the remedy to a violation of the timing model. It returns nil for nil.
-func ExplainBreach(err error) error {
+// lateOrLost returns the breach in err if it is of a kind that a fault can cause, and otherwise nil.
+func lateOrLost(err error) *network.Breach {
 	var b *network.Breach
 	if !errors.As(err, &b) || b.Overtaker != 0 {
+		return nil
+	}
+	return b
+}
+
+// Overridden returns the note for a breach of the timing model that a fault can cause. ok is false for any other err.
+func Overridden(err error) (note caveats.Note, ok bool) {
+	b := lateOrLost(err)
+	if b == nil {
+		return caveats.Note{}, false
+	}
+	return caveats.New(caveats.Explanation, "a fault overrode the timing model").
+		More(", so guarantees that rest on the model need not hold").
+		Detail(" (%s)", strings.TrimPrefix(b.Error(), "network: ")), true
+}
+
+// ExplainBreach adds the cause and the remedy to a violation of the timing model. It returns nil for nil.
+func ExplainBreach(err error) error {
+	b := lateOrLost(err)
+	if b == nil {
 		return err
 	}
 	const cause = "faults and network.drop override the timing model"
