@@ -3,10 +3,8 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/notes"
 	"lightcone/internal/caveats"
 	"lightcone/internal/prose"
@@ -129,23 +127,6 @@ func (o *Outcome) ClassifiedKinds() (kinds []caveats.Note) {
 		}
 	}
 	return kinds
-}
-
-// SetInVain returns a note for each --set override that has no effect because the sweep sets the same key at every
-// point.
-func (s *Scenario) SetInVain() (notes []string) {
-	for _, set := range s.set {
-		path, _, _ := strings.Cut(set, "=")
-		for _, f := range s.Vary {
-			switch text := document.Shorten(set, 80); {
-			case f.Name == s.document.FactorName(path) && !f.Cases:
-				notes = append(notes, fmt.Sprintf("the override %s has no effect, since %s is varied: use --vary %[1]s to run only this value", text, path))
-			case f.Sets(path):
-				notes = append(notes, fmt.Sprintf("the override %s has no effect, since every case of %s sets %s", text, f.Name, path))
-			}
-		}
-	}
-	return notes
 }
 
 // Reservations returns the caveats that qualify the run's verdict. Unlike Notes, it does not include advice.

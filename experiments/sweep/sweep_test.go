@@ -388,6 +388,29 @@ vary:
 	require.Contains(t, vain[1], "clients.timeout=70ms has no effect, since every case of case sets clients.timeout")
 }
 
+// The warning appears if and only if the override changes no run.
+func TestOverrideInsideAReplacedKeyGetsAWarning(t *testing.T) {
+	const base = "protocol: raft\nnodes: 3\nduration: 2s\nclients: 1\nseeds: 1\n"
+	for _, c := range []struct {
+		vary, set string
+		isInVain  bool
+	}{
+		{"{network: [1ms, 2ms]}", "network.loss=20%", true},
+		{"{clients: [1, 2]}", "clients.timeout=1ms", true},
+		{"{c: {cases: {a: {faults: [{pause: 0}]}, b: {faults: [{pause: 1}]}}}}", "faults[]={crash: 2}", true},
+		{"{c: {cases: {a: {'faults[]': {pause: 0}}, b: {'faults[]': {pause: 1}}}}}", "faults[]={crash: 2}", false},
+		{"{network.latency: [1ms, 2ms]}", "network.loss=20%", false},
+	} {
+		text := base + "vary: " + c.vary
+		without := swept(t, text, Options{})
+		with := swept(t, text, Options{Set: []string{c.set}})
+		require.Equal(t, c.isInVain, without.Summary(nil).Digest == with.Summary(nil).Digest, c)
+
+		isWarning := func(n caveats.Note) bool { return n.Class == caveats.Setup && strings.Contains(n.Text, c.set) }
+		require.Equal(t, c.isInVain, slices.ContainsFunc(with.reservations(), isWarning), c)
+	}
+}
+
 // Every run of a sweep has the metric for completed operations, including runs with no pending operation at the end.
 func TestOfThoseThatEndedInASweep(t *testing.T) {
 	const text = `protocol: kv
