@@ -217,6 +217,8 @@ func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
 	inEmptyDir(t)
 	for line, want := range map[string]string{
 		"raft --duration 3s --crash leader@500ms":                                                     "a fault begins before the clients start at 1s",
+		"raft --duration 6s --crash leader@2s --set warm-up=4s":                                       "a fault begins before the warm-up ends at 4s",
+		"raft --duration 3s --crash 3":                                                                "n3 is a client",
 		"primary-backup --duration 3s --crash 0":                                                      "n0 is the view service",
 		"--protocol paxos --crash leader":                                                             "the faults come too late to matter",
 		"raft --duration 3s --network sync --latency 200ms":                                           "network.timing shortened most delays",
@@ -225,7 +227,8 @@ func TestMisplacedFaultsAndSettingsGetAWarning(t *testing.T) {
 	} {
 		require.Regexp(t, "warning: .*"+want, unwrapped(passes(t, "run "+line)))
 	}
-	for _, line := range []string{"raft --network wan --duration 10s --crash leader", "primary-backup --duration 3s --partition leader"} {
+	for _, line := range []string{"raft --network wan --duration 10s --crash leader", "primary-backup --duration 3s --partition leader",
+		"raft --duration 6s --crash leader --set warm-up=3s"} {
 		out := passes(t, "run "+line)
 		require.Contains(t, out, "(1 outage of ")
 		require.NotRegexp(t, "warning|damage", out)

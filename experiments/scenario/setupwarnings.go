@@ -72,11 +72,7 @@ func (p *Plan) misplacedFaults() (list []caveats.Note) {
 	if !s.expansion.Used {
 		return nil
 	}
-	isEarly := func(f Fault) bool { return f.At != nil && *f.At > 0 && s.Clients != nil && *f.At < s.Clients.Start }
-	if slices.ContainsFunc(s.Faults, isEarly) {
-		list = append(list, caveats.New(caveats.Setup, "a fault begins before the clients start at "+spelled(s.Clients.Start)).
-			More(", so the figures miss its effect; give it a later time"))
-	}
+	list = append(s.earlyFaults(), s.faultsOfClients()...)
 	for _, h := range p.Instance.Helpers {
 		if slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(f.targets(), sim.NodeID(h.Node)) }) {
 			return append(list, caveats.New(caveats.Setup, "a fault hits a node that is no replica").
@@ -84,6 +80,42 @@ func (p *Plan) misplacedFaults() (list []caveats.Note) {
 		}
 	}
 	return list
+}
+
+// earlyFaults warns about a fault that begins before the measured time. One at time 0 is a condition of the whole run.
+func (s *Scenario) earlyFaults() []caveats.Note {
+	isEarly := func(f Fault) bool { return f.At != nil && *f.At > 0 && *f.At < s.WarmUp }
+	if !slices.ContainsFunc(s.Faults, isEarly) {
+		return nil
+	}
+	beginning := "the warm-up ends"
+	if s.Clients != nil && s.Clients.Start == s.WarmUp {
+		beginning = "the clients start"
+	}
+	return []caveats.Note{caveats.New(caveats.Setup, "a fault begins before "+beginning+" at "+spelled(s.WarmUp)).
+		More(", so the figures miss its effect; give it a later time")}
+}
+
+// faultsOfClients warns about a fault that names a client, whose number is easily taken for that of the last server. A
+// fault with two sides says where the clients are, so it may name them.
+func (s *Scenario) faultsOfClients() []caveats.Note {
+	if s.Clients == nil {
+		return nil
+	}
+	servers := s.NodeCount()
+	for _, f := range s.Faults {
+		if f.Kind == "partition" || f.To != nil {
+			continue
+		}
+		for _, node := range f.targets() {
+			// A role stands for a number beyond all nodes.
+			if int(node) >= servers && int(node) < s.Population() {
+				return []caveats.Note{caveats.New(caveats.Setup, "a fault hits a client").
+					More(fmt.Sprintf(": n%d is a client, since the servers count from n0 and the last is n%d", node, servers-1))}
+			}
+		}
+	}
+	return nil
 }
 
 // repeatedWrites warns if the clients may be the cause of the damage.

@@ -117,6 +117,23 @@ func (x *expander) clientsStart() time.Duration {
 	return start
 }
 
+// actualClientsStart returns when the clients start, whether they are short, overridden or written in full.
+func (x *expander) actualClientsStart() time.Duration {
+	if x.shortClients() == nil {
+		if clients := x.root.Get("clients"); clients != nil {
+			return durationOf(clients.Get("start"))
+		}
+		return 0
+	}
+	start := x.clientsStart()
+	for _, o := range x.ofClients {
+		if o.Path == "clients.start" {
+			start = durationOf(o.Value)
+		}
+	}
+	return start
+}
+
 // hasUnboundedDelays reports whether the network, at any point of a sweep, can hold a message for longer than any timeout.
 func (x *expander) hasUnboundedDelays() bool {
 	networks := []*document.Value{x.root.Get("network")}

@@ -126,7 +126,8 @@ func (x *expander) loneServersClients() string {
 	return "[" + strings.Join(ids, ", ") + "]"
 }
 
-// start gives a fault without a time the first third of the run to show normal operation.
+// start gives a fault without a time the first third of the run to show normal operation. If the figures leave out that
+// third, it gets the first third of what they measure.
 func (x *expander) start(fault *document.Value, path string, k *document.Key) {
 	hasTime := slices.ContainsFunc([]string{"at", "up", "every", "trace"}, func(key string) bool { return fault.Key(key) != nil })
 	if hasTime {
@@ -136,32 +137,47 @@ func (x *expander) start(fault *document.Value, path string, k *document.Key) {
 	if duration == 0 {
 		return
 	}
-	var from time.Duration // the figures leave out what comes before
-	if x.shortClients() != nil && x.clientsStart() >= duration/3 {
-		from = x.clientsStart()
+	from := x.measuredFrom()
+	isMeasured := from < duration/3
+	isInvalid := from >= duration // validation reports that
+	if isMeasured || isInvalid {
+		from = 0
 	}
 	at := amount.Short(rounded(from + (duration-from)/3))
 	add(fault, "at", generated(at, k.Value))
 	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s", strings.TrimPrefix(path, "$."), at))
 }
 
+// measuredFrom returns when the figures begin: after the warm-up, and once the clients have started. In a sweep it is the
+// latest such time, so that a fault comes at the same time at every point.
+func (x *expander) measuredFrom() time.Duration {
+	warmUps := x.durationsOf("warm-up", durationOf(x.root.Get("warm-up")))
+	starts := x.durationsOf("clients.start", x.actualClientsStart())
+	return max(slices.Max(warmUps), slices.Max(starts))
+}
+
 // shortestDuration returns the duration of the run or, if a sweep varies that, of its shortest run. A fault would otherwise
 // move along with the duration.
 func (x *expander) shortestDuration() time.Duration {
+	return slices.Min(x.durationsOf("duration", durationOf(x.root.Get("duration"))))
+}
+
+// durationsOf returns the positive durations that a sweep gives a key. If there are none, it returns only current.
+func (x *expander) durationsOf(path string, current time.Duration) []time.Duration {
 	var durations []time.Duration
 	for _, f := range factors(x.root) {
 		for _, l := range f.Levels {
 			for _, o := range l.Overrides {
-				if d := durationOf(o.Value); o.Path == "duration" && d > 0 {
+				if d := durationOf(o.Value); o.Path == path && d > 0 {
 					durations = append(durations, d)
 				}
 			}
 		}
 	}
 	if len(durations) == 0 {
-		return durationOf(x.root.Get("duration"))
+		return []time.Duration{current}
 	}
-	return slices.Min(durations)
+	return durations
 }
 
 // leader replaces the target "leader" if the protocol has no role of that name.
