@@ -25,10 +25,11 @@ func (s *Scenario) SetInVain() (notes []string) {
 
 // whyInVain returns the rest of the note if a factor undoes the override set of a path, and otherwise "".
 func (s *Scenario) whyInVain(f grid.Variable, path, set string) string {
-	if f.Name == s.document.FactorName(path) && !f.Cases {
+	switch {
+	case appends(path): // a second item does not undo the first
+	case f.Name == s.document.FactorName(path) && !f.Cases:
 		return fmt.Sprintf(", since %s is varied: use --vary %s to run only this value", path, document.Shorten(set, 80))
-	}
-	if f.Sets(path) {
+	case f.Sets(path):
 		return fmt.Sprintf(", since every case of %s sets %s", f.Name, path)
 	}
 
@@ -54,8 +55,8 @@ func (s *Scenario) whyInVain(f grid.Variable, path, set string) string {
 
 // isInside reports whether a path names a part of what another names.
 func isInside(path, outer string) bool {
-	if strings.Contains(outer, "[]") { // it appends an item, and so replaces nothing
-		return false
-	}
-	return strings.HasPrefix(path, outer+".") || strings.HasPrefix(path, outer+"[")
+	return !appends(outer) && (strings.HasPrefix(path, outer+".") || strings.HasPrefix(path, outer+"["))
 }
+
+// appends reports whether an override of a path adds an item to a list.
+func appends(path string) bool { return strings.Contains(path, "[]") }
