@@ -21,7 +21,7 @@ const (
 	fewestLongRuns = 20 // a further failure is tried only if the rest pays for so many of its runs
 )
 
-// isCostly reports whether a run that has failed after some events falls under mostLongEvents.
+// isCostly reports whether a run that has failed after some events counts toward mostLongEvents.
 func (h *hunt) isCostly(t search.Trial, events uint64) bool {
 	return events > shortRun && h.hunter.isLong(t)
 }
