@@ -22,6 +22,17 @@ func TestDefaultTimeOfAFaultIsMeasured(t *testing.T) {
 	}
 }
 
+func TestDefaultTimeOfAFaultFollowsTheWarmUpOfEachCase(t *testing.T) {
+	long.Only(t, "writes a report")
+	inEmptyDir(t)
+	const text = `{protocol: raft, nodes: 3, clients: 3, duration: 6s, warm-up: 4s, seeds: 1, faults: [{crash: leader}],
+  vary: {setup: {cases: {short: {warm-up: 1s}, long: {nodes: 5}}}}}`
+	require.NoError(t, os.WriteFile("cases.yaml", []byte(text), 0o644))
+	out := unwrapped(passes(t, "sweep cases.yaml"))
+	require.Contains(t, out, "faults[0].at is 4.67s")
+	require.NotContains(t, out, "a fault begins before")
+}
+
 func TestShownScenarioKeepsTheTimeOfAFault(t *testing.T) {
 	long.Only(t, "writes reports")
 	inEmptyDir(t)
@@ -38,5 +49,11 @@ func TestOwnPartitionOfAnAsynchronousNetworkPasses(t *testing.T) {
 	long.Only(t, "writes a report")
 	inEmptyDir(t)
 	out := passes(t, "run raft --network async --partition leader --duration 15s")
-	require.Contains(t, unwrapped(out), "note: a fault overrode the timing model")
+	require.Contains(t, unwrapped(out), "note: a fault delayed or lost a message that the timing model promises")
+}
+
+func TestPlanWarnsAboutAFlagWithoutEffect(t *testing.T) {
+	inEmptyDir(t)
+	out := passes(t, "plan raft --loss 20% --vary network=lan,wan --duration 3s --seeds 1 --out plan")
+	require.Contains(t, out, "warning: the override network.loss=20% has no effect")
 }

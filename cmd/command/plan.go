@@ -80,6 +80,9 @@ func (c *command) planSweep(arg string, g gridFlags, dir string) error {
 	if err := c.checkPlanDir(dir, s.Key(), s.Task().About); err != nil {
 		return err
 	}
+	for _, warning := range s.Scenario.SetInVain() {
+		fmt.Fprintln(c.out, wrapped("warning: "+warning))
+	}
 	fmt.Fprint(c.out, derivedLines(s.Derived()))
 	e := s.Extent()
 	cost, err := estimate(s.Task(), e)

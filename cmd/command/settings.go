@@ -27,7 +27,7 @@ var settingFlags = []settingFlag{
 	{name: "network", usage: "`network`: lan, wan, 'sync(delta=10ms)', 'partial(gst=20s)' or async", override: setsKey("network")},
 	{name: "latency", usage: "one-way `delay` of messages, such as 5ms or 10ms..50ms", override: setsKey("network.latency")},
 	{name: "loss", usage: "`share` of messages that are lost, such as 1%", override: setsKey("network.loss")},
-	{name: "drift", usage: "`drift` of the clocks: a range such as -50ppm..50ppm, or one for each node, such as 50ppm,-50ppm", override: setsDrift},
+	{name: "drift", usage: "`drift` of the clocks in ppm, % or ms/s: a range such as -50ppm..50ppm, or one for each node, such as 50ppm,-50ppm", override: setsDrift},
 	{name: "crash", usage: "crash `NODES[@AT[+FOR]]`, such as leader, 2@10s or 0,1@10s+5s; by default at a third of the run, for good", repeatable: true, override: addsFault("crash")},
 	{name: "partition", usage: "cut off `NODES[@AT[+FOR]]`, as for --crash; 0,1/2,3,4 names both sides", repeatable: true, override: addsFault("partition")},
 }

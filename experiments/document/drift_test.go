@@ -39,3 +39,10 @@ func TestDriftInOtherUnits(t *testing.T) {
 		require.NotNil(t, complaint, text)
 	}
 }
+
+func TestLargestDriftInOtherUnits(t *testing.T) {
+	var largest Drift
+	require.Nil(t, largest.Set(&Value{Shape: Text, Raw: "1%"}))
+	require.Equal(t, Drift(10_000), largest)
+	require.NotNil(t, largest.Set(&Value{Shape: Text, Raw: "1%..2%"}))
+}

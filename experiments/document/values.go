@@ -273,7 +273,7 @@ const wantDrift = "a rate error in ppm, such as 50ppm"
 
 // JSONSchema returns the schema of the type's text form.
 func (Drift) JSONSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *ppm *$`, Description: "a rate error in ppm: 50ppm", Examples: []any{"50ppm"}}
+	return &jsonschema.Schema{Type: "string", Pattern: `^ *` + FigurePattern + ` *(ppm|%|[muµ]s/s) *$`, Description: "a rate error in ppm: 50ppm", Examples: []any{"50ppm"}}
 }
 
 // Set reads a rate error.
@@ -281,6 +281,7 @@ func (d *Drift) Set(v *Value) *Complaint {
 	if v.Shape == Number {
 		return Wrong(v.String()+", a number without a unit", wantDrift)
 	}
+	respellInPPM(v)
 	figure, unit, _ := amount.Split(v.Raw)
 	f, err := strconv.ParseFloat(figure, 64)
 	switch {

@@ -46,7 +46,7 @@ func (s *Scenario) whyInVain(f grid.Variable, path, set string) string {
 	case labels == nil:
 		return ""
 	case !f.Cases:
-		return fmt.Sprintf(", since each value of %s replaces all of it: write the setting into those values", f.Name)
+		return fmt.Sprintf(", since each value of %[1]s replaces all keys of %[1]s: vary one of those keys instead", f.Name)
 	case len(labels) < len(f.Levels):
 		return fmt.Sprintf(" at %s=%s, where all of %s is replaced: write the setting into each case", f.Name, strings.Join(labels, ", "), replaced)
 	}

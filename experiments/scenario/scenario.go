@@ -42,7 +42,7 @@ type Scenario struct {
 	Domains      *Domains          `yaml:"domains" jsonschema_description:"failure domains, such as zones and racks, and how they fail; default: none"`
 	Budget       *FaultBudget      `yaml:"budget" jsonschema_description:"limit on simultaneous faults, and the time at which all faults end; default: no limit"`
 	Limits       Limits            `yaml:"limits" jsonschema_description:"limits that end the run with the verdict 'limit reached'"`
-	Checks       []string          `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); trace integrity (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises"`
+	Checks       []string          `yaml:"checks" jsonschema:"uniqueItems=true" jsonschema_description:"checks to run (lightcone list checks): the protocol's properties; timing (the network obeyed its timing model); trace integrity (every message is accounted for, and no node runs while down); and checks of the client history such as linearizable, sequential and causal. Default: all that apply, and the history checks that the protocol promises; timing then gives only a note if the scenario's own faults break it"`
 	Availability *Availability     `yaml:"availability" jsonschema_description:"how to measure the availability of the service; default: not measured"`
 	Trace        Tracing           `yaml:"trace" jsonschema_description:"how much of the run to record, and how to draw it"`
 
@@ -228,7 +228,7 @@ type Corrupt struct {
 // Clocks is the model of the nodes' clocks.
 type Clocks struct {
 	Offset *document.SignedLaw `yaml:"offset" jsonschema_description:"initial error of the wall clock, sampled for each node"`
-	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, sampled for each node; a list gives each node its own"`
+	Drift  *document.DriftLaw  `yaml:"drift" jsonschema_description:"clock rate error in ppm, % or ms/s, sampled for each node; a list gives each node its own"`
 	Walk   *Walk               `yaml:"walk" jsonschema_description:"vary the rate error over time, as a bounded random walk"`
 	Steps  []ClockStep         `yaml:"steps" jsonschema_description:"jumps of wall clocks at given times"`
 	Sync   *Sync               `yaml:"sync" jsonschema_description:"synchronize wall clocks by exchanging messages over the network"`

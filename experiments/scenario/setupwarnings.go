@@ -93,18 +93,18 @@ func (s *Scenario) earlyFaults() []caveats.Note {
 		beginning = "the clients start"
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "a fault begins before "+beginning+" at "+spelled(s.WarmUp)).
-		More(", so the figures miss its effect; give it a later time")}
+		More(", so the figures miss its first effects; to measure those, give it a later time")}
 }
 
 // faultsOfClients warns about a fault that names a client, whose number is easily taken for that of the last server. A
-// fault with two sides says where the clients are, so it may name them.
+// fault with two sides says where the clients are, so it may name them. So may a clock fault, since clients can stamp writes.
 func (s *Scenario) faultsOfClients() []caveats.Note {
 	if s.Clients == nil {
 		return nil
 	}
 	servers := s.NodeCount()
 	for _, f := range s.Faults {
-		if f.Kind == "partition" || f.To != nil {
+		if f.Kind == "partition" || f.To != nil || isClockFault(f) {
 			continue
 		}
 		for _, node := range f.targets() {

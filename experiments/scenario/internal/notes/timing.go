@@ -134,15 +134,23 @@ func lateOrLost(err error) *network.Breach {
 	return b
 }
 
+const allowEarlyLoss = "to allow loss before gst, set network.timing.early-loss: true"
+
+func isEarlyLoss(b *network.Breach) bool { return b.Cause != sim.Delivered && b.Sent < b.Claim.GST }
+
 // Overridden returns the note for a breach of the timing model that a fault can cause. ok is false for any other err.
 func Overridden(err error) (note caveats.Note, ok bool) {
 	b := lateOrLost(err)
 	if b == nil {
 		return caveats.Note{}, false
 	}
-	return caveats.New(caveats.Explanation, "a fault overrode the timing model").
+	note = caveats.New(caveats.Explanation, "a fault delayed or lost a message that the timing model promises to deliver").
 		More(", so guarantees that rest on the model need not hold").
-		Detail(" (%s)", strings.TrimPrefix(b.Error(), "network: ")), true
+		Detail(" (%s)", strings.TrimPrefix(b.Error(), "network: "))
+	if isEarlyLoss(b) {
+		note = note.Detail("; %s", allowEarlyLoss)
+	}
+	return note, true
 }
 
 // ExplainBreach adds the cause and the remedy to a violation of the timing model. It returns nil for nil.
@@ -152,8 +160,8 @@ func ExplainBreach(err error) error {
 		return err
 	}
 	const cause = "faults and network.drop override the timing model"
-	if b.Cause != sim.Delivered && b.Sent < b.Claim.GST {
-		return fmt.Errorf("%w; %s: to allow loss before gst, set network.timing.early-loss: true", err, cause)
+	if isEarlyLoss(b) {
+		return fmt.Errorf("%w; %s: %s", err, cause, allowEarlyLoss)
 	}
 	return fmt.Errorf("%w; %s: to allow that, list the checks without timing", err, cause)
 }

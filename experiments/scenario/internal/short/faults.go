@@ -148,23 +148,25 @@ func (x *expander) start(fault *document.Value, path string, k *document.Key) {
 	x.Derived = append(x.Derived, fmt.Sprintf("%s.at is %s", strings.TrimPrefix(path, "$."), at))
 }
 
-// measuredFrom returns when the figures begin: after the warm-up, and once the clients have started. In a sweep it is the
-// latest such time, so that a fault comes at the same time at every point.
+// measuredFrom returns when the figures begin: after the warm-up, and once the clients have started. It is no earlier than
+// any such time that a sweep varies, so that a fault does not move along with the factor.
 func (x *expander) measuredFrom() time.Duration {
-	warmUps := x.durationsOf("warm-up", durationOf(x.root.Get("warm-up")))
-	starts := x.durationsOf("clients.start", x.actualClientsStart())
+	warmUps := append(x.variedDurations("warm-up"), durationOf(x.root.Get("warm-up")))
+	starts := append(x.variedDurations("clients.start"), x.actualClientsStart())
 	return max(slices.Max(warmUps), slices.Max(starts))
 }
 
 // shortestDuration returns the duration of the run or, if a sweep varies that, of its shortest run. A fault would otherwise
 // move along with the duration.
 func (x *expander) shortestDuration() time.Duration {
-	return slices.Min(x.durationsOf("duration", durationOf(x.root.Get("duration"))))
+	if durations := x.variedDurations("duration"); durations != nil {
+		return slices.Min(durations)
+	}
+	return durationOf(x.root.Get("duration"))
 }
 
-// durationsOf returns the positive durations that a sweep gives a key. If there are none, it returns only current.
-func (x *expander) durationsOf(path string, current time.Duration) []time.Duration {
-	var durations []time.Duration
+// variedDurations returns the positive durations that a sweep gives a key.
+func (x *expander) variedDurations(path string) (durations []time.Duration) {
 	for _, f := range factors(x.root) {
 		for _, l := range f.Levels {
 			for _, o := range l.Overrides {
@@ -173,9 +175,6 @@ func (x *expander) durationsOf(path string, current time.Duration) []time.Durati
 				}
 			}
 		}
-	}
-	if len(durations) == 0 {
-		return []time.Duration{current}
 	}
 	return durations
 }
