@@ -131,8 +131,11 @@ nodes: 3
 duration: 5s
 network: {timing: {model: partially-synchronous, gst: 3s, delta: 50ms}}
 faults: [{kind: partition, nodes: [0], at: 1s, for: 1s}]`
+	require.Regexp(t, "network.timing.early-loss", notedRun(t, text).Notes())
+	require.NotRegexp(t, "timing model promises", notedRun(t, text, "network.timing.early-loss=true").Notes())
+
 	failure := func(sets ...string) string {
-		return scenario.FirstFailed(notedRun(t, text, sets...).Verdicts, sim.Violation).Detail
+		return scenario.FirstFailed(notedRun(t, text+"\nchecks: [timing]", sets...).Verdicts, sim.Violation).Detail
 	}
 	require.Contains(t, failure(), "network.timing.early-loss")
 	require.Empty(t, failure("network.timing.early-loss=true"))
