@@ -79,7 +79,7 @@ func (r rehearsal) Disk(id NodeID) []Stored {
 }
 
 // Process is View.Process.
-func (r rehearsal) Process(id NodeID) Process { return View{r.w}.Process(id) }
+func (r rehearsal) Process(id NodeID) Process { return View(r).Process(id) }
 
 // Outermost is like Process, but removes no Wrapper. It returns the process whose handlers the world calls.
 func (r rehearsal) Outermost(id NodeID) Process { return r.w.nodes[id].proc }
