@@ -35,9 +35,11 @@ accepted:
 # A package whose comment says that most programs need not import it may gain only the exports listed here, since the latest
 # release. Each is permanent, so prefer a package under internal.
 added:
+  - experiments/classics.Classic.Leading
   - experiments/grid.PlotSpec.NoTitle
   - experiments/hunt.Transcript
   - protocols/meter.Latencies.MedianAndTail
   - protocols/meter.Seen.LatenciesByKind
+  - protocols/services.Record.ByAccess
   - experiments/result.Summary.ClassifiedNotes
   - experiments/sweep.Summary.ClassifiedNotes
