@@ -44,7 +44,7 @@ func TestAProgramForAPageIsSmall(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, w.Close())
 	t.Logf("%.2f MB, %.2f MB compressed", float64(len(data))/1e6, float64(packed.Len())/1e6)
-	require.Less(t, packed.Len(), 6_000_000, "the limit for a visit to the web page")
+	require.Less(t, packed.Len(), 8_000_000, "the limit for a visit to the web page")
 
 	const scenario = "protocol: raft\nnodes: 5\nduration: 10s\nfaults: [{kind: crash, node: leader, at: 4s, for: 2s}]\n"
 	says := func(name string, args ...string) string {

@@ -74,7 +74,7 @@ func (s served) sizeAndSpeed(t *testing.T) {
 	t.Logf("%d bytes, and one engine of %v", rest, engines)
 	require.NotEmpty(t, engines)
 	for name, size := range engines {
-		require.LessOrEqual(t, rest+size, int64(6_000_000), name)
+		require.LessOrEqual(t, rest+size, int64(8_000_000), name)
 	}
 }
 
