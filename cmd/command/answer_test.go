@@ -55,7 +55,7 @@ func TestTeachingCommandsFitOnAScreen(t *testing.T) {
 		"run clocks-wan":           `(?s)wall clocks +[1-9].*Lamport clocks +0 .*vector timestamps.* 0 `,
 		"sweep last-write-wins":    `Stale reads `,
 		"sweep failover-timeout":   `\n\nDowntime `,
-		"run raft-wan --seed 7":    `(?s)availability .*latency, median .*99th percentile +> 3000 +ms`, // the clients' deadline
+		"run raft-wan --seed 7":    `(?s)availability .*99th percentile +> 3000 +ms`, // the clients' deadline
 		"sweep latency-throughput": `(?s)throughput.*\| +latency, mean.* 3 .* 5 .* 9 `,
 		"run series-parallel":      `(?s)in series.*in parallel`,
 	}

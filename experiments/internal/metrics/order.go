@@ -47,6 +47,7 @@ type entry struct {
 	names       []string
 	isNamed     bool
 	isEssential bool
+	isFlat      bool // it is the same at all points of a sweep, which takes one short sentence to say
 }
 
 // Order returns the metrics that lead: those that the user has named, those that answer what is varied, the general ones that
@@ -60,7 +61,9 @@ func Order(q Question, v Values) List {
 	}
 	for _, r := range candidates {
 		if q.Varied == nil || len(o.list) == 0 || o.isEssential(r) {
-			o.add(o.entryOf(r))
+			e := o.entryOf(r)
+			e.isFlat = q.Varied != nil && !slices.ContainsFunc(e.names, o.Changes)
+			o.add(e)
 		}
 	}
 	return o.list
@@ -302,13 +305,13 @@ func (o *ordering) anyPoint(is func(point int) bool) bool {
 const fewest = 2
 
 // First returns the start of a list that has room for some number of metrics. The essential ones are always there, and take the
-// place of any but the first few and those that the user has named.
+// place of any but the first few and those that the user has named. Those that do not change take no room.
 func (l List) First(room int) []string {
 	isKept := make([]bool, len(l))
 	kept := 0
 	for i, e := range l {
 		isKept[i] = e.isEssential || i < room && (e.isNamed || i < fewest)
-		if isKept[i] {
+		if isKept[i] && !e.isFlat {
 			kept += len(e.names)
 		}
 	}
