@@ -28,7 +28,9 @@ func respellInPPM(v *Value) {
 // inPPM converts a match of otherDrift. It moves the decimal point, since multiplying would round.
 func inPPM(match string) string {
 	groups := otherDrift.FindStringSubmatch(match)
-	before, number, unit := groups[1], groups[2], groups[3]
+	before := groups[1]
+	number := groups[2]
+	unit := groups[3]
 	ppm, err := strconv.ParseFloat(number+ppmExponent[unit], 64)
 	if err != nil {
 		return match
