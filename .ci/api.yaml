@@ -43,3 +43,5 @@ added:
   - protocols/services.Record.ByAccess
   - experiments/result.Summary.ClassifiedNotes
   - experiments/sweep.Summary.ClassifiedNotes
+  - experiments/sweep.Sweep.Rewritten
+  - experiments/sweep.Manifest.Rewritten

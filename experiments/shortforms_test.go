@@ -17,6 +17,7 @@ import (
 
 const (
 	shortRaft  = "protocol: raft\nnodes: 3\nduration: 3s\n"
+	shortKeys  = "start: 1s, timeout: 250ms, deadline: 1s, tokens: true, sticky: true, retry: {policy: fixed, base: 20ms}"
 	longClient = "sticky: true, workload: {loop: open, rate: 10/s}"
 )
 
@@ -38,6 +39,16 @@ var shortForms = []struct{ name, short, long string }{
 		"{protocol: primary-backup, nodes: 3, duration: 3s, faults: [{kind: crash, node: primary, at: 1s}]}"},
 	{"clients", shortRaft + "clients: 2",
 		shortRaft + "clients: {count: 2, start: 1s, timeout: 250ms, deadline: 1s, tokens: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
+	{"rate and reads", shortRaft + "clients: {count: 2, rate: 100/s, reads: 90%}",
+		shortRaft + "clients: {count: 2, " + shortKeys + ", workload: {loop: open, rate: 50/s, mix: {get: 90, put: 10}}}"},
+	{"rate with a timeout", shortRaft + "clients: {rate: 30/s, timeout: 250ms}", shortRaft + "clients: 3"},
+	{"mapping without a timeout", shortRaft + "clients: {count: 2, workload: {keys: {count: 1}}}",
+		shortRaft + "clients: {count: 2, " + shortKeys + ", workload: {loop: open, rate: 10/s, keys: {count: 1}}}"},
+	{"mapping with a closed loop", shortRaft + "clients: {workload: {think: 50ms}}",
+		shortRaft + "clients: {count: 3, " + shortKeys + ", workload: {think: 50ms}}"},
+	{"replicas", "{protocol: quorum, nodes: 5 replicas, duration: 3s, clients: 1, params: {read: 1}}",
+		"{protocol: quorum, nodes: 5, duration: 3s, clients: 1, params: {replicas: 5, read: 1, write: 3}}"},
+	{"replicas and a helper", "{protocol: primary-backup, nodes: 2 replicas, duration: 3s}", "{protocol: primary-backup, nodes: 3, duration: 3s}"},
 	{"slow network", "{protocol: raft, nodes: 3, duration: 12s, network: wan, timers: auto, params: {heartbeat: 60ms}, clients: 2}",
 		`{protocol: raft, nodes: 3, duration: 12s, network: {latency: "uniform(50ms, 100ms)", fifo: true}, ` +
 			"params: {heartbeat: 60ms, election-min: 750ms, election-max: 1500ms}, " +
@@ -200,4 +211,49 @@ func TestAFaultWithoutATimeDoesNotMoveInASweep(t *testing.T) {
 		require.NoError(t, err)
 		require.EqualValues(t, 2*time.Second, *at.Faults[0].At)
 	}
+}
+
+func TestOverridesChangeAMappingOfShortClients(t *testing.T) {
+	const closed = "clients: {count: 2, timeout: 1s, workload: {think: 5ms}}"
+	for _, c := range []struct {
+		clients string
+		sets    []string
+		want    string // the workload, or a part of the error
+	}{
+		{"clients: 2", []string{"clients.rate=100/s"}, "{loop: open, rate: 50/s}"},
+		{"clients: {rate: 100/s}", []string{"clients.count=4"}, "{loop: open, rate: 25/s}"},
+		{"clients: {rate: 100/s}", []string{"clients.workload.rate=7/s"}, "{loop: open, rate: 7/s}"},
+		{"clients: {rate: 100/s}", []string{"clients.rate=null"}, "{loop: open, rate: 10/s}"},
+		{"clients: {reads: 90%}", []string{"clients.workload.mix.put=30"}, "{loop: open, rate: 10/s, mix: {get: 90, put: 30}}"},
+		{closed, []string{"clients.rate=100/s"}, "{loop: open, rate: 50/s}"},
+		{closed, []string{"clients.reads=25%"}, "{think: 5ms, mix: {get: 25, put: 75}}"},
+		{"clients: {rate: 9/s, workload: {rate: 3/s}}", nil, "both clients.rate and clients.workload.rate"},
+		{"clients: 2", []string{"clients.reads=1%", "clients.workload.mix.get=1"}, "both clients.reads and clients.workload.mix"},
+		{"clients: {rate: 100}", nil, "such as 100/s"},
+		{"clients: {reads: 90}", nil, "from 0% to 100%"},
+		{"clients: {count: 2, timeot: 1s}", nil, "timeout"},
+	} {
+		s, err := Catalog().Read("load.yaml", []byte(shortRaft+c.clients), c.sets...)
+		if !strings.HasPrefix(c.want, "{") {
+			require.ErrorContains(t, err, c.want)
+			continue
+		}
+		require.NoError(t, err)
+		require.Equal(t, c.want, s.Document().Follow("$.clients.workload").Typable(), c)
+	}
+}
+
+func TestRemovedDefaultOfShortClientsStaysRemoved(t *testing.T) {
+	s, err := Catalog().Read("load.yaml", []byte(shortRaft+"clients: {rate: 9/s}"), "clients.retry=null", "clients.deadline=null")
+	require.NoError(t, err)
+	require.Nil(t, s.Clients.Retry)
+	require.Zero(t, s.Clients.Deadline)
+	require.True(t, s.Clients.Tokens)
+}
+
+func TestMappingWithATimeoutHasOnlyItsOwnKeys(t *testing.T) {
+	s, err := Catalog().Read("load.yaml", []byte(shortRaft+"clients: {count: 2}"), "clients.timeout=1s")
+	require.NoError(t, err)
+	require.Equal(t, "{count: 2, timeout: 1s}", s.Document().Get("clients").Typable())
+	require.NotEmpty(t, s.Derived())
 }

@@ -12,7 +12,6 @@ import (
 
 	"lightcone/cmd/internal/lineup"
 	"lightcone/experiments/result"
-	"lightcone/experiments/sweep"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 )
@@ -39,25 +38,21 @@ func (c *command) compareProtocols(cmd *cobra.Command, names []string, f compari
 	if f.only {
 		return usage(cmd, errors.New("lightcone: --only-differences is for folders of results, and cannot be used with protocols"))
 	}
-	request := lineup.Request{Protocols: names, Set: f.options.Set}
+	request := lineup.Request{Protocols: names, Options: f.options}
 	if given, _ := cmd.Flags().GetStringArray("nodes"); len(given) > 0 { // the flag is a string array
 		replicas, err := strconv.Atoi(given[0])
 		if err != nil || replicas < 1 {
 			return usage(cmd, fmt.Errorf("lightcone: --nodes is %q, want the number of replicas, from 1", given[0]))
 		}
 		request.Replicas = replicas
-		request.Set = request.Set[1:] // --nodes comes first
+		flag := slices.Index(f.options.Set, "nodes="+given[0])
+		request.Options.Set = slices.Delete(f.options.Set, flag, flag+1)
 	}
-	s, err := lineup.Scenario(c.catalog, request)
+	w, err := lineup.Sweep(c.catalog, request)
 	if err != nil {
 		return err
 	}
-	f.options.Set = s.Set()
-	w, err := sweep.From(s, nil, f.options)
-	if err != nil {
-		return err
-	}
-	if err := possible(s.Name, w.Extent()); err != nil {
+	if err := possible(w.Scenario.Name, w.Extent()); err != nil {
 		return err
 	}
 	f.anyFolder = true

@@ -51,9 +51,3 @@ func TestOwnPartitionOfAnAsynchronousNetworkPasses(t *testing.T) {
 	out := passes(t, "run raft --network async --partition leader --duration 15s")
 	require.Contains(t, unwrapped(out), "note: a fault delayed or lost a message that the timing model promises")
 }
-
-func TestPlanWarnsAboutAFlagWithoutEffect(t *testing.T) {
-	inEmptyDir(t)
-	out := passes(t, "plan raft --loss 20% --vary network=lan,wan --duration 3s --seeds 1 --out plan")
-	require.Contains(t, out, "warning: the override network.loss=20% has no effect")
-}

@@ -10,6 +10,7 @@ import (
 
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/precedence"
 )
 
 func addAlsoFlag(cmd *cobra.Command, also *[]string) {
@@ -52,7 +53,14 @@ func (c *command) openHunt(cmd *cobra.Command, arg string, sets, also []string) 
 	for _, set := range sets {
 		show += " --set " + pathArgument(set)
 	}
+	// The file has these values too, but only an override keeps a swarm from varying one.
+	again := c.commandOn("hunt", "hunt.yaml") + " --swarm"
+	for _, set := range s.Set() {
+		if !precedence.Appends(precedence.Path(set)) {
+			again += " --set " + pathArgument(set)
+		}
+	}
 	fmt.Fprintln(c.err, wrapped(fmt.Sprintf("%s: a swarm hunt that adds %v", arg, faults)))
-	fmt.Fprintf(c.err, "as a file: %s > hunt.yaml; %s --swarm\n", show, c.commandOn("hunt", "hunt.yaml"))
+	fmt.Fprintf(c.err, "as a file: %s > hunt.yaml; %s\n", show, again)
 	return s, true, nil
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"lightcone/experiments/scenario"
+	"lightcone/internal/precedence"
+	"lightcone/internal/prose"
 )
 
 // A settingFlag is a flag that stands for --set with a common key.
@@ -20,7 +22,7 @@ type settingFlag struct {
 	override func(value string) (string, error)
 }
 
-// settingFlags apply in this order, and before --set, so that --latency changes the network that --network selects.
+// settingFlags come before --set, in this order.
 var settingFlags = []settingFlag{
 	{name: "nodes", usage: "`number` of nodes", override: setsKey("nodes")},
 	{name: "duration", usage: "virtual `time` to simulate, such as 30s", override: setsKey("duration")},
@@ -70,35 +72,73 @@ func addsFault(kind string) func(string) (string, error) {
 	}
 }
 
-// addSettingFlags gives a command the settingFlags. Before the command runs, their overrides are put in front of those of
-// its flag --set.
-func (c *command) addSettingFlags(cmd *cobra.Command) {
-	values := make([][]string, len(settingFlags))
-	for i, f := range settingFlags {
-		cmd.Flags().StringArrayVar(&values[i], f.name, nil, f.usage)
+// addSettingFlags gives a command the settingFlags.
+func addSettingFlags(cmd *cobra.Command) {
+	for _, f := range settingFlags {
+		cmd.Flags().StringArray(f.name, nil, f.usage)
 	}
-	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
-		var overrides []string
-		for i, f := range settingFlags {
-			if len(values[i]) > 1 && !f.repeatable {
-				return usage(cmd, fmt.Errorf("lightcone: got --%s %d times, want it once; a sweep can compare values with --vary", f.name, len(values[i])))
+}
+
+// A setting is an override, with the flag and the value that the user typed for it.
+type setting struct{ override, typed string }
+
+// gatherSettings replaces the values of --set by all the settings of the command line, in the order of precedence.
+func (c *command) gatherSettings(cmd *cobra.Command, hasSettingFlags bool) error {
+	var settings []setting
+	if hasSettingFlags {
+		var err error
+		if settings, err = flagSettings(cmd); err != nil {
+			return usage(cmd, err)
+		}
+	}
+	for _, s := range settings {
+		c.typedAs = append(c.typedAs, "--set "+s.override+": ", s.typed+": ")
+	}
+	set := cmd.Flags().Lookup("set")
+	list := set.Value.(pflag.SliceValue)
+	for _, override := range list.GetSlice() {
+		settings = append(settings, setting{override, "--set " + override})
+	}
+	if settings == nil {
+		return nil
+	}
+	c.warnOfRepeatedKeys(settings)
+	set.Changed = true
+	return list.Replace(precedence.Sets(prose.Strings(settings, func(s setting) string { return s.override })))
+}
+
+// flagSettings returns the settings that the settingFlags of a command line stand for.
+func flagSettings(cmd *cobra.Command) (settings []setting, err error) {
+	for _, f := range settingFlags {
+		values := cmd.Flags().Lookup(f.name).Value.(pflag.SliceValue).GetSlice()
+		if len(values) > 1 && !f.repeatable {
+			return nil, fmt.Errorf("lightcone: got --%s %d times, want it once; a sweep can compare values with --vary", f.name, len(values))
+		}
+		for _, value := range values {
+			override, err := f.override(value)
+			if err != nil {
+				return nil, fmt.Errorf("lightcone: --%s is %q, want %w", f.name, value, err)
 			}
-			for _, value := range values[i] {
-				override, err := f.override(value)
-				if err != nil {
-					return usage(cmd, fmt.Errorf("lightcone: --%s is %q, want %w", f.name, value, err))
-				}
-				overrides = append(overrides, override)
-				c.typedAs = append(c.typedAs, "--set "+override+": ", "--"+f.name+" "+value+": ")
+			settings = append(settings, setting{override, "--" + f.name + " " + value})
+		}
+	}
+	return settings, nil
+}
+
+// warnOfRepeatedKeys names each setting that a later one of the same key replaces. Items of lists are left out, since a
+// path such as faults[-1].at can name another item each time.
+func (c *command) warnOfRepeatedKeys(settings []setting) {
+	for i, s := range settings {
+		path := precedence.Path(s.override)
+		last := s
+		for _, later := range settings[i+1:] {
+			if precedence.Path(later.override) == path {
+				last = later
 			}
 		}
-		if overrides == nil {
-			return nil
+		if last.override != s.override && !strings.ContainsAny(path, "[+") {
+			fmt.Fprintln(c.err, wrapped(fmt.Sprintf("warning: %s has no effect, since %s sets %s too", s.typed, last.typed, path)))
 		}
-		set := cmd.Flags().Lookup("set")
-		set.Changed = true
-		list := set.Value.(pflag.SliceValue)
-		return list.Replace(slices.Concat(overrides, list.GetSlice()))
 	}
 }
 
@@ -132,8 +172,12 @@ func (c *command) addScenarioFlags(root *cobra.Command) {
 	for _, cmd := range root.Commands() {
 		name := cmd.Name()
 		takesSettings := slices.Contains([]string{"run", "sweep", "hunt", "trace", "plan", "show"}, name)
-		if takesSettings || name == "compare" {
-			c.addSettingFlags(cmd)
+		hasSettingFlags := takesSettings || name == "compare"
+		if hasSettingFlags {
+			addSettingFlags(cmd)
+		}
+		if cmd.Flags().Lookup("set") != nil {
+			cmd.PreRunE = func(cmd *cobra.Command, _ []string) error { return c.gatherSettings(cmd, hasSettingFlags) }
 		}
 		if takesSettings || name == "explore" {
 			c.addProtocolFlag(cmd)

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"testing/fstest"
 
 	"github.com/spf13/cobra"
 
+	"lightcone/cmd/internal/asfile"
 	"lightcone/cmd/internal/starterhunt"
 	"lightcone/experiments/scenario"
 )
@@ -89,11 +89,7 @@ func (c *command) shown(name string, f showing) (text string, data []scenario.At
 			return "", nil, err
 		}
 	}
-	dir := fstest.MapFS{}
-	for _, file := range s.Files() {
-		dir[file.Name] = &fstest.MapFile{Data: []byte(file.Text)}
-	}
-	text, err = c.catalog.Rewritten(dir, s.Name+".yaml", s.Source(), s.Set(), f.expand)
+	text, err = asfile.Text(s, f.expand)
 	return text, s.Files(), err
 }
 

@@ -46,6 +46,7 @@ type resultsManifest struct {
 	Files    []result.ManifestFile `json:"files"`
 
 	OlderRuns int                     `json:"older_runs"`
+	Rewritten bool                    `json:"rewritten"`
 	Kinds     map[string]measure.Kind `json:"kinds"`
 }
 
@@ -61,6 +62,9 @@ func ReadResults(dir string) (*Results, error) {
 	}
 	r := &Results{Dir: dir, Scenario: m.Scenario, Version: m.Version, Seeds: m.Seeds, Digest: m.Digest, Set: m.Set}
 	r.olderRuns = m.OlderRuns
+	if m.Rewritten { // a further fault would otherwise count twice
+		r.Set = nil
+	}
 	source := sweep.StudyFile
 	if m.Format == result.ManifestFormat {
 		r.Seeds, source = fmt.Sprint(m.Seed), "scenario.yaml"

@@ -56,12 +56,25 @@ func (k *Key) block() string {
 		text += "\n  - " + item.Typable()
 	}
 	for _, part := range k.Value.Keys {
-		text += "\n  " + part.spelled() + ": " + part.Value.Typable()
+		text += "\n  " + part.spelled() + ":" + part.Value.indented()
 	}
 	if len(k.Value.Items)+len(k.Value.Keys) == 0 {
 		text += " " + k.Value.Typable()
 	}
 	return text + "\n"
+}
+
+// indented formats the value of a subkey. The cases of a factor get one line each.
+func (v *Value) indented() string {
+	cases := v.Get("cases")
+	if cases == nil || len(v.Keys) > 1 || len(cases.Keys) == 0 {
+		return " " + v.Typable()
+	}
+	text := "\n    cases:"
+	for _, k := range cases.Keys {
+		text += "\n      " + k.spelled() + ": " + k.Value.Typable()
+	}
+	return text
 }
 
 // Typable is like Flow, without the quotes that a person would not type.

@@ -117,7 +117,8 @@ type renaming struct {
 
 func (u *unknownKey) rename(name string) (r renaming) {
 	edited := u.root.Clone()
-	_, _, key := findKey(edited, "$", Member(u.parentPath, u.key.Name))
+	parent, _, key := findKey(edited, "$", Member(u.parentPath, u.key.Name))
+	parent.Keys = slices.DeleteFunc(parent.Keys, func(k *Key) bool { return k.Name == name }) // a default
 	key.Name = name
 	path := Member(u.parentPath, name)
 	for _, p := range u.check(edited) {
@@ -141,9 +142,20 @@ func (u *unknownKey) ofKind(keys []string) []string {
 	return slices.DeleteFunc(slices.Clone(keys), func(name string) bool { return u.parent.Key(name) == nil && u.rename(name).refused })
 }
 
+// isTaken reports whether the user has given the mapping a key. The short clients have further keys, whose values are at
+// the position of the key itself.
+func (u *unknownKey) isTaken(name string) bool {
+	k := u.parent.Key(name)
+	if k == nil {
+		return false
+	}
+	isDefault := k.Line == k.Value.Line && k.Column == k.Value.Column && !k.grafted
+	return !isDefault || !strings.HasPrefix(u.parentPath, "$.clients")
+}
+
 // suggestion returns the advice to append to the list of keys, or "" if no key would work.
 func (u *unknownKey) suggestion(keys []string) string {
-	free := slices.DeleteFunc(slices.Clone(keys), func(name string) bool { return u.parent.Key(name) != nil })
+	free := slices.DeleteFunc(slices.Clone(keys), u.isTaken)
 	got := strings.ToLower(strings.ReplaceAll(u.key.Name, "_", "-"))
 	near := nearest.Name(got, free)
 	var likely, others []string

@@ -100,13 +100,13 @@ func (y Vary) Clashes(root *document.Value, p Point) (problems document.Problems
 	for f, l := range p.Levels {
 		mine := len(taken)
 		for _, o := range y[f].Levels[l].Overrides {
-			steps, _ := document.Settled(root, o.Steps)
+			o.Steps, _ = document.Settled(root, o.Steps)
 			for _, other := range taken[:mine] {
-				if document.Overlaps(steps, other.Steps) {
+				if clash(o, other) {
 					problems = append(problems, o.Value.Problem(o.Path, o.Path+", which "+other.Path+" sets too", "factors that set different values"))
 				}
 			}
-			taken = append(taken, document.Override{Path: o.Path, Steps: steps, Value: o.Value})
+			taken = append(taken, o)
 		}
 	}
 	return problems

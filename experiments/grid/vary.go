@@ -11,6 +11,7 @@ import (
 	"github.com/invopop/jsonschema"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/precedence"
 )
 
 // Vary lists the factors of a sweep. The first varies slowest.
@@ -303,12 +304,18 @@ func (y Vary) disjoint(d *document.Decoder, path string) {
 func (f Variable) meets(g Variable) (path string, taken bool) {
 	for _, a := range f.Paths() {
 		for _, b := range g.Paths() {
-			if document.Overlaps(a.Steps, b.Steps) {
+			if clash(a, b) {
 				return a.Path, true
 			}
 		}
 	}
 	return "", false
+}
+
+// clash reports whether two overrides set the same value, and the rule of precedence does not say which applies first.
+func clash(a, b document.Override) bool {
+	isOrdered := precedence.Contains(a.Path, b.Path) || precedence.Contains(b.Path, a.Path)
+	return document.Overlaps(a.Steps, b.Steps) && !isOrdered
 }
 
 // Replaced reports whether an override has replaced the levels in the file.

@@ -7,56 +7,87 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
+	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/precedence"
 )
 
-// SetInVain returns a note for each --set override that a sweep undoes, because it sets the same key at every point, or
-// replaces a key that contains it.
+// SetInVain returns a note for each --set override that a sweep undoes by setting the same key, and for each factor whose
+// levels a narrower setting makes equal.
 func (s *Scenario) SetInVain() (notes []string) {
-	for _, set := range s.set {
-		path, _, _ := strings.Cut(set, "=")
-		for _, f := range s.Vary {
-			if why := s.whyInVain(f, path, set); why != "" {
+	for _, f := range s.Vary {
+		for _, set := range s.set {
+			if why := s.whyInVain(f, set); why != "" {
 				notes = append(notes, "the override "+document.Shorten(set, 80)+" has no effect"+why)
 			}
+		}
+		if note := s.equalLevels(f); note != "" {
+			notes = append(notes, note)
 		}
 	}
 	return notes
 }
 
-// whyInVain returns the rest of the note if a factor undoes the override set of a path, and otherwise "".
-func (s *Scenario) whyInVain(f grid.Variable, path, set string) string {
-	switch {
-	case appends(path): // a second item does not undo the first
-	case f.Name == s.document.FactorName(path) && !f.Cases:
-		return fmt.Sprintf(", since %s is varied: use --vary %s to run only this value", path, document.Shorten(set, 80))
-	case f.Sets(path):
-		return fmt.Sprintf(", since every case of %s sets %s", f.Name, path)
-	}
-
-	var replaced string
+// whyInVain returns the rest of the note if a factor sets the key of an override, and otherwise "".
+func (s *Scenario) whyInVain(f grid.Variable, set string) string {
+	path := precedence.Path(set)
 	var labels []string
 	for _, level := range f.Levels {
-		i := slices.IndexFunc(level.Overrides, func(o document.Override) bool { return isInside(path, o.Path) })
-		if i >= 0 {
-			replaced = level.Overrides[i].Path
+		if slices.ContainsFunc(level.Overrides, func(o document.Override) bool { return o.Path == path }) {
 			labels = append(labels, level.Label)
 		}
 	}
 	switch {
+	case precedence.Appends(path): // a second item does not undo the first
+		return ""
+	case f.Name == s.document.FactorName(path) && !f.Cases:
+		return fmt.Sprintf(", since %s is varied: use --vary %s to run only this value", path, document.Shorten(set, 80))
 	case labels == nil:
 		return ""
-	case !f.Cases:
-		return fmt.Sprintf(", since each value of %[1]s replaces all keys of %[1]s: vary one of those keys instead", f.Name)
 	case len(labels) < len(f.Levels):
-		return fmt.Sprintf(" at %s=%s, where all of %s is replaced: write the setting into each case", f.Name, strings.Join(labels, ", "), replaced)
+		return fmt.Sprintf(" at %s=%s, since a case sets %s itself", f.Name, strings.Join(labels, ", "), path)
 	}
-	return fmt.Sprintf(", since every case of %s replaces all of %s: write the setting into each case", f.Name, replaced)
+	return fmt.Sprintf(", since every case of %s sets %s", f.Name, path)
 }
 
-// isInside reports whether a path names a part of what another names.
-func isInside(path, outer string) bool {
-	return !appends(outer) && (strings.HasPrefix(path, outer+".") || strings.HasPrefix(path, outer+"["))
+// mostLevelsCompared limits the work for a note.
+const mostLevelsCompared = 100
+
+// equalLevels returns a note if narrower settings replace all that two levels of a factor differ in, and otherwise "". For
+// example, lan and wan differ only in network.latency.
+func (s *Scenario) equalLevels(f grid.Variable) string {
+	var others []short.Override
+	for _, g := range s.Vary {
+		if g.Name != f.Name {
+			others = append(others, short.Levels(g.Levels[0].Overrides)...)
+		}
+	}
+	others = slices.Concat(s.overrides, others)
+	narrower := narrowerPaths(f, others)
+	if narrower == nil {
+		return ""
+	}
+
+	labels := map[string]string{} // by the scenario that the level gives
+	for _, level := range f.Levels[:min(len(f.Levels), mostLevelsCompared)] {
+		all := short.Ordered(slices.Concat(others, short.Levels(level.Overrides)))
+		at, _ := s.grafted(all, nil, s.expansion.SweepDelay) // the sweep reports any problem
+		settings := fmt.Sprint(at.document.Plain())
+		if earlier, isEqual := labels[settings]; isEqual {
+			return fmt.Sprintf("the levels %s and %s of %s are the same, because of the setting of %s", earlier, level.Label, f.Name, strings.Join(narrower, " and "))
+		}
+		labels[settings] = level.Label
+	}
+	return ""
 }
 
-// appends reports whether an override of a path adds an item to a list.
-func appends(path string) bool { return strings.Contains(path, "[]") }
+// narrowerPaths returns the paths of the overrides that change a part of what a factor sets.
+func narrowerPaths(f grid.Variable, overrides []short.Override) (paths []string) {
+	wide := f.Paths()
+	for _, o := range overrides {
+		contains := func(w document.Override) bool { return precedence.Contains(w.Path, o.Path) }
+		if slices.ContainsFunc(wide, contains) && !precedence.Appends(o.Path) && !slices.Contains(paths, o.Path) {
+			paths = append(paths, o.Path)
+		}
+	}
+	return paths
+}

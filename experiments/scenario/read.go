@@ -12,6 +12,8 @@ import (
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario/internal/datafile"
 	"lightcone/experiments/scenario/internal/hardware"
+	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/precedence"
 )
 
 // Read parses a scenario from YAML or JSON. name is the file name used in errors. Each element of sets is an override
@@ -39,11 +41,8 @@ func (c *Catalog) read(files *datafile.Set, name string, data []byte, sets []str
 	}
 	overrides, wrong := parseOverrides(sets)
 	s := &Scenario{Name: NameOf(name), source: string(data), set: append([]string(nil), sets...), files: files, catalog: c.or()}
-	problems = slices.Concat(problems, wrong, s.expand(root, overrides, nil, 0))
+	problems = slices.Concat(problems, wrong, s.expand(root, overrides, 0))
 	root = s.document
-	if files.Saved {
-		root.AsSaved()
-	}
 	problems = append(problems, s.interpret(root)...)
 	if len(problems) > 0 {
 		return nil, problems.Sorted()
@@ -134,13 +133,18 @@ func NameOf(file string) string {
 }
 
 // At returns the scenario at one point of its sweep. The error lists the problems at that point.
+//
+// A narrower setting applies after a wider one, whether it is an override or a level: an override of network.loss holds at
+// every level of the factor network.
 func (s *Scenario) At(p grid.Point) (*Scenario, error) {
-	var all document.Overrides
+	all := slices.Clone(s.overrides)
 	for f, l := range p.Levels {
-		all = append(all, s.Vary[f].Levels[l].Overrides...)
+		all = append(all, short.Levels(s.Vary[f].Levels[l].Overrides)...)
 	}
 	problems := s.Vary.Clashes(s.document, p)
-	at, more := s.grafted(all, p.Set, s.expansion.SweepDelay)
+	at, more := s.grafted(short.Ordered(all), p.Set, s.expansion.SweepDelay)
+	at.set = precedence.Sets(at.set)
+	at.plain.set = precedence.Sets(at.plain.set)
 	problems = append(problems, more...)
 	for i := range problems {
 		problems[i].Point = p.Label
@@ -151,16 +155,17 @@ func (s *Scenario) At(p grid.Point) (*Scenario, error) {
 // Overridden is like With, but faster, for overrides that are already parsed. sets holds the same overrides as
 // key=value text.
 func (s *Scenario) Overridden(overrides document.Overrides, sets []string) (*Scenario, error) {
-	with, problems := s.grafted(overrides, sets, 0)
+	with, problems := s.grafted(slices.Concat(s.overrides, short.Levels(overrides)), sets, 0)
 	return with, problems.Sorted()
 }
 
-// grafted returns the scenario of one run with further overrides. It lacks the sections for sweeps and hunts.
-func (s *Scenario) grafted(overrides document.Overrides, sets []string, sweepDelay time.Duration) (*Scenario, document.Problems) {
-	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, sets), files: s.files.Clone(), catalog: s.catalog}
-	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, sets)}
+// grafted returns the scenario of one run, from the file of s and all the overrides of that run. added has the text of those
+// that s lacks. The result lacks the sections for sweeps and hunts.
+func (s *Scenario) grafted(all []short.Override, added []string, sweepDelay time.Duration) (*Scenario, document.Problems) {
+	at := &Scenario{Name: s.Name, source: s.source, set: slices.Concat(s.set, added), files: s.files.Clone(), catalog: s.catalog}
+	at.plain = spelling{s.plain.source, slices.Concat(s.plain.set, added)}
 	// What a short form stands for can depend on the new values, so it is expanded again.
-	problems := at.expand(cmp.Or(s.written, s.document), s.overrides, overrides, sweepDelay)
+	problems := at.expand(cmp.Or(s.written, s.document), all, sweepDelay)
 	at.document.Keys = slices.DeleteFunc(at.document.Keys, func(k *document.Key) bool {
 		return slices.Contains(document.Sections(), k.Name) && k.Name != "name" && k.Name != "about"
 	})

@@ -19,6 +19,8 @@ func (o *Outcome) reservations() []caveats.Note {
 	list := slices.Concat(
 		o.unanswered(),
 		o.caveats,
+		o.Plan.Scenario.oneSidedMix(),
+		o.Plan.Scenario.addedDrifts(),
 		o.setupCaveats(),
 		o.metricCaveats(),
 		notes.Unsent(o.unsent, "clients.trace", "due while the client was down"),

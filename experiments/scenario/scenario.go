@@ -63,8 +63,8 @@ type Scenario struct {
 	document *document.Value // the parsed file, with positions; its overrides are applied and its short forms expanded
 
 	expansion short.Expansion
-	written   *document.Value    // the file as parsed; nil unless the expansion was used
-	overrides document.Overrides // those in set; nil unless the expansion was used
+	written   *document.Value  // the file as parsed
+	overrides []short.Override // those in set
 
 	catalog *Catalog        // the protocols and studies that it may refer to
 	files   *datafile.Set   // its data files

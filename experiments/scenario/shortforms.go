@@ -2,7 +2,9 @@ package scenario
 
 import (
 	"io/fs"
+	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"lightcone/experiments/document"
@@ -12,29 +14,31 @@ import (
 )
 
 // parseOverrides parses each key=value, and leaves out those with a problem.
-func parseOverrides(sets []string) (overrides document.Overrides, problems document.Problems) {
+func parseOverrides(sets []string) (overrides []short.Override, problems document.Problems) {
 	for _, set := range sets {
 		o, wrong := document.ParseOverride(set)
 		problems = append(problems, wrong...)
 		if o.Value != nil {
-			overrides = append(overrides, o)
+			overrides = append(overrides, short.Override{Override: o})
 		}
 	}
 	return overrides, problems
 }
 
-// expand sets the scenario's document, from the parsed file and the overrides.
-func (s *Scenario) expand(written *document.Value, sets, levels document.Overrides, sweepDelay time.Duration) document.Problems {
-	s.document, s.expansion = short.Expand(written, sets, levels, short.Context{
+// expand sets the scenario's document, from the parsed file and the overrides, which apply in order.
+func (s *Scenario) expand(written *document.Value, overrides []short.Override, sweepDelay time.Duration) document.Problems {
+	s.written = written
+	s.overrides = overrides
+	s.document, s.expansion = short.Expand(written, overrides, short.Context{
 		Protocol:   s.catalog.handlersOf,
+		HasParam:   s.catalog.hasParam,
 		HasSection: s.catalog.hasSection,
 		Duration:   s.catalog.starterDuration,
 		Delay:      s.delayOf,
 		SweepDelay: sweepDelay,
 	})
-	if s.expansion.Used {
-		s.written = written
-		s.overrides = slices.Concat(sets, levels)
+	if s.files.Saved {
+		s.document.AsSaved()
 	}
 	return s.expansion.Problems
 }
@@ -50,6 +54,23 @@ func (c *Catalog) handlersOf(root *document.Value) (declare.Protocol, bool) {
 		return declare.Protocol{}, false
 	}
 	return p, true
+}
+
+// hasParam reports whether a protocol has a parameter, by its current or its former name.
+func (c *Catalog) hasParam(protocol, name string) bool {
+	p, ok := c.protocol(protocol)
+	if !ok {
+		return false
+	}
+	params := reflect.Indirect(reflect.ValueOf(p.Params()))
+	if params.Kind() != reflect.Struct {
+		return false
+	}
+	paths := append(document.OtherNames("params."+name), "params."+name)
+	return slices.ContainsFunc(reflect.VisibleFields(params.Type()), func(field reflect.StructField) bool {
+		key, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+		return slices.Contains(paths, "params."+key)
+	})
 }
 
 func (c *Catalog) hasSection(root *document.Value) bool { return c.described(root) != "" }
@@ -124,13 +145,16 @@ func (c *Catalog) Rewritten(dir fs.FS, name, text string, sets []string, expande
 		return "", slices.Concat(problems, wrong).Sorted()
 	}
 	s := &Scenario{files: &datafile.Set{Dir: dir}, catalog: c.or()}
-	if err := s.expand(root, overrides, nil, 0).Sorted(); err != nil {
+	if err := s.expand(root, overrides, 0).Sorted(); err != nil {
 		return "", err
 	}
 	inFull := s.expansion.Opened
 	if expanded {
 		s.interpret(s.document) // it turns ranges into distributions
-		inFull = []string{"params", "duration", "network", "timers", "clocks", "disk", "clients", "faults"}
+		inFull = []string{"nodes", "params", "duration", "network", "timers", "clocks", "disk", "clients", "faults"}
+	} else if clients := s.expansion.ShortClients; clients != nil {
+		s.document.Key("clients").Value = clients
+		inFull = append(inFull, "clients")
 	}
 	var edits []string
 	for i, o := range overrides {

@@ -224,6 +224,10 @@ func (x *Space) at(picks []int) (Settings, error) {
 	picks = slices.Clone(picks)
 	var overrides document.Overrides
 	sets := x.firstSets()
+	for _, set := range sets {
+		o, _ := document.ParseOverride(set) // the scenario has these values
+		overrides = append(overrides, o)
+	}
 	attacked := x.attacks(picks)
 	for i, k := range picks {
 		if attacked && x.choices[i].replaced {

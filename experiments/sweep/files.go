@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -27,6 +28,8 @@ type Manifest struct {
 	Digest   string                `json:"digest"`
 	Files    []result.ManifestFile `json:"files"`
 
+	// Rewritten is set if study.yaml already has the overrides in Set.
+	Rewritten bool `json:"rewritten,omitempty"`
 	// OlderRuns is the number of runs that were merged from the shards of an earlier version.
 	OlderRuns int `json:"older_runs,omitempty"`
 	// Kinds gives the kind of each metric, by name. Versions before 0.7.0 wrote none.
@@ -38,7 +41,7 @@ type Manifest struct {
 // last, the manifest. The same inputs give the same bytes.
 func (w *Swept) ResultFiles() ([]result.File, error) {
 	s := w.Sweep.Scenario
-	files := []result.File{{Name: StudyFile, Data: []byte(s.Source())}}
+	files := []result.File{{Name: StudyFile, Data: []byte(cmp.Or(w.Sweep.Rewritten, s.Source()))}}
 	for _, a := range s.Files() {
 		files = append(files, result.File{Name: a.Name, Data: []byte(a.Text)})
 	}
@@ -85,6 +88,7 @@ func (w *Swept) manifest(files []result.File) Manifest {
 		}
 		m.Vary = append(m.Vary, text)
 	}
+	m.Rewritten = s.Rewritten != ""
 	m.OlderRuns = w.older
 	m.Kinds = map[string]measure.Kind{}
 	for i, metric := range w.Table.Measures {

@@ -9,6 +9,7 @@ import (
 	"lightcone/experiments/document"
 	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
+	"lightcone/internal/precedence"
 )
 
 // overrides converts the options to overrides of the scenario, in the order in which they apply: the full section,
@@ -25,7 +26,7 @@ func (o Options) overrides(s *scenario.Scenario) ([]string, error) {
 			sets = append(sets, f.String())
 		}
 	}
-	sets = append(sets, o.Set...)
+	sets = precedence.Sets(append(sets, o.Set...))
 	for _, text := range o.Vary {
 		set, err := varying(s, text)
 		sets, errs = append(sets, set), append(errs, err)

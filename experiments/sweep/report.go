@@ -144,6 +144,9 @@ func virtualTime(seconds float64) string {
 // Command returns the command line that repeats the sweep when it is run in the results directory.
 func (s *Sweep) Command() string {
 	words := []string{s.Scenario.Catalog().Program(), "sweep", StudyFile}
+	if s.Rewritten != "" {
+		return strings.Join(words, " ")
+	}
 	if s.Study != nil && string(s.Study.Scenario()) == s.Scenario.Source() {
 		words[2] = s.Study.Name()
 	}

@@ -11,6 +11,7 @@ import (
 	"lightcone/experiments/runs"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/caveats"
+	"lightcone/internal/precedence"
 	"lightcone/protocols/meter"
 	"lightcone/sim/measure"
 )
@@ -178,7 +179,7 @@ func (w *Swept) fail(point int, rec record) {
 	s := w.Sweep.Scenario
 	f := Failure{Point: point, Seed: rec.Seed, Check: rec.Failed, Detail: rec.Detail, Repro: fmt.Sprintf("repro-%d-%d.json", point, rec.Seed)}
 	r := &scenario.Repro{Format: scenario.ReproFormat, Version: scenario.Version, Scenario: s.Name, Source: s.Source(), Files: s.Files(),
-		Set: append([]string{}, slices.Concat(s.Set(), w.Sweep.Point(point).Set)...), Seed: rec.Seed, Drop: []string{}, Without: []string{},
+		Set: append([]string{}, precedence.Sets(slices.Concat(s.Set(), w.Sweep.Point(point).Set))...), Seed: rec.Seed, Drop: []string{}, Without: []string{},
 		Property: rec.Failed, Digest: rec.Digest, Every: 1}
 	if t := rec.Trail; t != nil {
 		r.Records, r.Every, r.Trail = t.Records, t.Every, t.Steps

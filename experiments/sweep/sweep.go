@@ -24,6 +24,8 @@ type Sweep struct {
 	Study    scenario.Study     // may be nil
 	Factors  []runs.Factor
 	Watch    scenario.Watch // monitors runs in progress; may be nil
+	// Rewritten is the scenario's text with its overrides written in, or "". The results have it in place of the source.
+	Rewritten string
 
 	once     sync.Once // guards the first run, which validates the metric names
 	first    []byte

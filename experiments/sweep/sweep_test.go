@@ -383,21 +383,23 @@ vary:
 			vain = append(vain, note)
 		}
 	}
-	require.Len(t, vain, 2)
+	require.Len(t, vain, 3)
 	require.Contains(t, vain[0], "The override network.loss=0.2 has no effect, since network.loss is varied: use --vary network.loss=0.2")
-	require.Contains(t, vain[1], "clients.timeout=70ms has no effect, since every case of case sets clients.timeout")
+	require.Contains(t, vain[1], "network.latency=3ms has no effect at case=a,")
+	require.Contains(t, vain[2], "clients.timeout=70ms has no effect, since every case of case sets clients.timeout")
 }
 
 // The warning appears if and only if the override changes no run.
-func TestOverrideInsideAReplacedKeyGetsAWarning(t *testing.T) {
+func TestOnlyAnOverrideWithoutEffectGetsAWarning(t *testing.T) {
 	const base = "protocol: raft\nnodes: 3\nduration: 2s\nclients: 1\nseeds: 1\n"
 	for _, c := range []struct {
 		vary, set string
 		isInVain  bool
 	}{
-		{"{network: [1ms, 2ms]}", "network.loss=20%", true},
-		{"{clients: [1, 2]}", "clients.timeout=1ms", true},
-		{"{c: {cases: {a: {faults: [{pause: 0}]}, b: {faults: [{pause: 1}]}}}}", "faults[]={crash: 2}", true},
+		{"{network: [1ms, 2ms]}", "network.loss=20%", false},
+		{"{network: [1ms, 2ms]}", "network=5ms", true},
+		{"{clients: [1, 2]}", "clients.timeout=1ms", false},
+		{"{c: {cases: {a: {faults: [{pause: 0}]}, b: {faults: [{pause: 1}]}}}}", "faults[]={crash: 2}", false},
 		{"{c: {cases: {a: {'faults[]': {pause: 0}}, b: {'faults[]': {pause: 1}}}}}", "faults[]={crash: 2}", false},
 		{"{network.latency: [1ms, 2ms]}", "network.loss=20%", false},
 	} {

@@ -5,18 +5,24 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
+	"lightcone/cmd/internal/asfile"
 	"lightcone/experiments/document"
+	"lightcone/experiments/grid"
 	"lightcone/experiments/scenario"
+	"lightcone/experiments/sweep"
+	"lightcone/internal/precedence"
 	"lightcone/protocols/declare"
 )
 
 // Request says what to compare.
 type Request struct {
 	Protocols []string
-	Replicas  int      // 0 for the usual number
-	Set       []string // overrides; a parameter applies to the protocols that have it
+	Replicas  int // 0 for the usual number
+	// Options are those of any sweep. A parameter applies to the protocols that have it, and a factor nodes counts replicas.
+	Options sweep.Options
 }
 
 // seeds is enough for a confidence interval, and takes a few seconds.
@@ -25,28 +31,56 @@ const seeds = 10
 // ownKeys are the keys that each protocol has to itself. All protocols get the other keys of the first one's starter.
 var ownKeys = []string{"protocol", "nodes", "timers", "params"}
 
-// Scenario returns the sweep, which has one case for each protocol.
-func Scenario(c *scenario.Catalog, r Request) (*scenario.Scenario, error) {
-	protocols, err := lookUp(c, r.Protocols)
+// Sweep returns the sweep, which has one case for each protocol. The file that it saves has the options written in.
+func Sweep(c *scenario.Catalog, r Request) (*sweep.Sweep, error) {
+	text, options, err := write(c, r)
 	if err != nil {
 		return nil, err
 	}
-	var shared, own []string
-	for _, set := range r.Set {
-		if topKey(set) == "protocol" {
-			return nil, fmt.Errorf("lightcone: got --set %s, want the protocols of a comparison as its arguments", set)
-		}
+	name := scenario.NameOf(strings.Join(r.Protocols, "-") + ".yaml")
+	s, err := c.Read(name+".yaml", []byte(text), options.Set...)
+	if err != nil {
+		return nil, err
+	}
+	w, err := sweep.From(s, nil, options)
+	if err != nil {
+		return nil, err
+	}
+	// If no file has the same points, the report gives the overrides in its command, as for any sweep.
+	w.Rewritten, _ = asfile.Text(w.Scenario, false)
+	return w, nil
+}
+
+// write returns the text of the sweep, and the options that are not written into it.
+func write(c *scenario.Catalog, r Request) (string, sweep.Options, error) {
+	options := r.Options
+	protocols, err := lookUp(c, r.Protocols)
+	if err != nil {
+		return "", options, err
+	}
+	var own []string
+	options.Set = nil
+	for _, set := range r.Options.Set {
 		if slices.Contains(ownKeys, topKey(set)) {
 			own = append(own, set)
 		} else {
-			shared = append(shared, set)
+			options.Set = append(options.Set, set)
 		}
 	}
+	options.Vary, err = factors(r, own)
+	if err != nil {
+		return "", options, err
+	}
+	keys := slices.DeleteFunc(slices.Clone(ownKeys), func(key string) bool { return key != "protocol" && isVaried(r, key) })
 
 	var first, cases string
 	var errs []error
 	for _, p := range protocols {
-		text, err := starter(c, p, slices.Concat(sized(p, r.Replicas), applicable(c, own, p, protocols)), shared)
+		size := sized(p, r.Replicas)
+		if isVaried(r, "nodes") {
+			size = unsized(p)
+		}
+		text, err := starter(c, p, slices.Concat(size, applicable(c, own, p, protocols)), options.Set)
 		if err != nil {
 			errs = append(errs, err)
 			continue
@@ -54,14 +88,65 @@ func Scenario(c *scenario.Catalog, r Request) (*scenario.Scenario, error) {
 		if first == "" {
 			first = text
 		}
-		cases += fmt.Sprintf("      %s: %s\n", p.Name, caseOf(text))
+		cases += fmt.Sprintf("      %s: %s\n", p.Name, caseOf(text, keys))
 	}
-	if err := document.Distinct(errs...); err != nil {
-		return nil, err
+	return fmt.Sprintf("%sseeds: %d\nvary:\n  protocol:\n    cases:\n%s", first, seeds, cases), options, document.Distinct(errs...)
+}
+
+func isVaried(r Request, path string) bool {
+	return slices.ContainsFunc(r.Options.Vary, func(factor string) bool { return precedence.Path(factor) == path })
+}
+
+// factors returns the further factors of the sweep, as for --vary. own has the overrides that are written into the cases.
+func factors(r Request, own []string) (vary []string, err error) {
+	for _, set := range own {
+		switch path := precedence.Path(set); {
+		case topKey(set) == "protocol":
+			return nil, fmt.Errorf("lightcone: got --set %s, want the protocols of a comparison as its arguments", set)
+		case isVaried(r, path):
+			return nil, fmt.Errorf("lightcone: got both --set %s and --vary %s, want one of them", set, path)
+		}
 	}
-	name := scenario.NameOf(strings.Join(r.Protocols, "-") + ".yaml")
-	text := fmt.Sprintf("%sseeds: %d\nvary:\n  protocol:\n    cases:\n%s", first, seeds, cases)
-	return c.Read(name+".yaml", []byte(text), shared...)
+	for _, factor := range r.Options.Vary {
+		path, levels, _ := strings.Cut(factor, "=")
+		switch {
+		case path == "nodes" && r.Replicas > 0:
+			return nil, errors.New("lightcone: got both --nodes and --vary nodes, want one of them")
+		case path == "nodes":
+			if factor, err = replicasFactor(levels); err != nil {
+				return nil, err
+			}
+		}
+		vary = append(vary, factor)
+	}
+	return vary, nil
+}
+
+// replicasFactor returns the factor nodes, with levels that count replicas.
+func replicasFactor(levels string) (string, error) {
+	invalid := fmt.Errorf("lightcone: --vary nodes is %q, want different numbers of replicas, as in --vary nodes=3,5", document.Shorten(levels, 80))
+	if !strings.ContainsAny(levels, "[{") {
+		levels = "[" + levels + "]"
+	}
+	root, problems := document.Parse("", []byte("nodes: "+levels))
+	if len(problems) > 0 {
+		return "", invalid
+	}
+	var vary grid.Vary
+	var d document.Decoder
+	vary.Fill(&d, root, "$")
+	if len(d.Problems) > 0 || vary[0].Cases {
+		return "", invalid
+	}
+	var cases []string
+	for _, level := range vary[0].Levels {
+		replicas, err := strconv.Atoi(level.Label)
+		if err != nil || replicas < 1 {
+			return "", invalid
+		}
+		cases = append(cases, fmt.Sprintf(`"%[1]d": {nodes: %[1]d replicas}`, replicas))
+	}
+	return "nodes={cases: {" + strings.Join(cases, ", ") + "}}", nil
 }
 
 // lookUp returns the named protocols, or says why they cannot be compared.
@@ -121,6 +206,19 @@ func sized(p declare.Protocol, replicas int) []string {
 	return p.Starter.Replicas(replicas)
 }
 
+// unsized returns the overrides that leave the size of a protocol to a factor. The starter's parameters would otherwise keep
+// their values.
+func unsized(p declare.Protocol) (sets []string) {
+	for _, set := range sized(p, 0) {
+		path := precedence.Path(set)
+		isInStarter := slices.ContainsFunc(p.Starter.Set, func(own string) bool { return precedence.Path(own) == path })
+		if path != "nodes" && isInStarter {
+			sets = append(sets, path+"=null")
+		}
+	}
+	return sets
+}
+
 // applicable leaves out the overrides of parameters that p lacks and another protocol has. One that no protocol has stays,
 // so that it is reported.
 func applicable(c *scenario.Catalog, sets []string, p declare.Protocol, all []declare.Protocol) []string {
@@ -141,11 +239,11 @@ func starter(c *scenario.Catalog, p declare.Protocol, own, shared []string) (str
 	return c.Rewritten(nil, p.Name+".yaml", s.Source(), own, false)
 }
 
-// caseOf returns the overrides that turn another protocol's starter into this one.
-func caseOf(starter string) string {
+// caseOf returns the overrides that give another protocol's starter some keys of this one.
+func caseOf(starter string, names []string) string {
 	root, _ := document.Parse("", []byte(starter)) // it has been read
 	var keys []string
-	for _, key := range ownKeys {
+	for _, key := range names {
 		value := "null"
 		if v := root.Get(key); v != nil {
 			value = v.Typable()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lightcone/experiments/document"
 	"lightcone/experiments/scenario"
 	"lightcone/internal/adversary"
 	"lightcone/internal/adversary/declared"
@@ -54,11 +55,13 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 		w.allowed = append(w.allowed, onRequest[i])
 	}
 
-	// An override of the whole network would remove the message faults, so it comes before them. The others come last, and win.
+	// The message faults are narrower than an override of the whole network, so they apply after it. The other overrides come
+	// last, win, and keep a swarm from varying their keys.
 	var later []string
 	for _, set := range starter.Set() {
 		if strings.HasPrefix(set, "network=") {
 			w.sets = append(w.sets, set)
+			later = append(later, networkKeys(starter)...)
 		} else {
 			later = append(later, set)
 		}
@@ -78,6 +81,21 @@ func Of(starter *scenario.Scenario, also []string) (*scenario.Scenario, kinds.Li
 	}
 	s, err := starter.Catalog().ReadIn(os.DirFS("."), name, []byte(text), later...)
 	return s, kinds.All().Where(w.added.Has), err
+}
+
+// networkKeys returns an override for each key of a starter's network that has none, so that a swarm leaves it as it is.
+func networkKeys(starter *scenario.Scenario) (sets []string) {
+	network := starter.Document().Get("network")
+	if network == nil {
+		return nil
+	}
+	for _, k := range network.Keys {
+		path := "network." + k.Name
+		if !overrides(starter.Set(), path) {
+			sets = append(sets, document.Override{Path: path, Value: k.Value}.String())
+		}
+	}
+	return sets
 }
 
 // writer collects the overrides that turn a starter into a hunt. Its rates are rough, since a swarm varies them widely.

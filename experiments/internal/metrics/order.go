@@ -4,9 +4,9 @@ import (
 	"math"
 	"slices"
 	"sort"
-	"strings"
 
 	"lightcone/experiments/runs"
+	"lightcone/internal/precedence"
 	"lightcone/protocols/meter"
 )
 
@@ -211,7 +211,7 @@ func (o *ordering) topics() (list []topics) {
 func topicOf(path string) topics {
 	for _, q := range questions {
 		for _, key := range q.keys {
-			if path == key || strings.HasPrefix(path, key+".") || strings.HasPrefix(path, key+"[") {
+			if path == key || precedence.Contains(key, path) {
 				return q.topic
 			}
 		}

@@ -37,8 +37,6 @@ func (a Advisor) Improve(p *document.Problem) {
 	switch {
 	case strings.HasPrefix(p.Got, "the unknown key "):
 		a.unknownKey(p, v)
-	case p.Path == "$.clients.timeout" && p.Got == "nothing" && a.onlyCount():
-		p.Want = fmt.Sprintf("a timeout; or write clients: %s for clients with all settings", a.Root.Follow("$.clients.count").Raw)
 	case examples[p.Path] == "":
 	case p.Got == "nothing", p.Want == "a mapping", p.Want == "a list":
 		word := "1m"
@@ -47,11 +45,6 @@ func (a Advisor) Improve(p *document.Problem) {
 		}
 		p.Want += "; write " + line(p, strings.TrimPrefix(p.Path, "$."), strings.ReplaceAll(examples[p.Path], "$", word))
 	}
-}
-
-func (a Advisor) onlyCount() bool {
-	clients := a.Root.Get("clients")
-	return len(clients.Keys) == 1 && clients.Get("count") != nil
 }
 
 // line returns a key with its value as the user must write it: in an override, or in the mapping that the problem is in.

@@ -8,19 +8,60 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/precedence"
 	"lightcone/protocols/declare"
 	"lightcone/sim/amount"
 )
 
-// shortClients returns the value of "clients: N", or nil if the document has no such clients. Services and
-// programs have clients of their own.
+// usualCount is the number of clients in a short mapping that lacks one. The starters have as many.
+const usualCount = "3"
+
+// recordOfClients prepares the document for an override of the clients, and keeps what is needed to apply it again. The
+// clients can be expanded only after all overrides, since their timeouts depend on the network.
+func (x *expander) recordOfClients(o Override) {
+	if len(o.Steps) == 1 {
+		x.wholeClients = nil
+		x.ofClients = nil
+		return
+	}
+	if current := x.root.Get("clients"); current != nil && x.ofClients == nil {
+		x.wholeClients = current.Clone()
+		if isCount(current) && !x.HasSection(x.root) {
+			*current = *withCount(current)
+		}
+	}
+	x.ofClients = append(x.ofClients, o)
+}
+
+// isCount reports whether a value is the N of "clients: N". v may be nil.
+func isCount(v *document.Value) bool {
+	if v == nil {
+		return false
+	}
+	_, err := strconv.Atoi(v.Raw)
+	return v.Shape == document.Number || v.Shape == document.Text && err == nil // a number may be quoted
+}
+
+// withCount returns the mapping {count: N} for the N of "clients: N".
+func withCount(count *document.Value) *document.Value {
+	mapping := generated("{}", count)
+	add(mapping, "count", count.Clone())
+	return mapping
+}
+
+// shortClients returns the value of clients if it starts from the short clients, and otherwise nil. Services and programs
+// have clients of their own.
 func (x *expander) shortClients() *document.Value {
 	v := x.root.Get("clients")
-	if v == nil || x.HasSection(x.root) {
+	switch {
+	case v == nil || x.HasSection(x.root):
 		return nil
-	}
-	if _, err := strconv.Atoi(v.Raw); v.Shape == document.Number || v.Shape == document.Text && err == nil { // a number may be quoted
+	case isCount(v) || isCount(x.wholeClients):
 		return v
+	case v.Shape != document.Mapping:
+		return nil
+	case hasLoadKey(v) || v.Key("timeout") == nil:
+		return v // the long syntax refuses each of these
 	}
 	return nil
 }
@@ -30,10 +71,8 @@ func (x *expander) clientCount() int {
 	v := x.root.Get("clients")
 	if v != nil && v.Shape == document.Mapping {
 		v = v.Get("count")
-	}
-	for _, o := range x.ofClients {
-		if o.Path == "clients.count" {
-			v = o.Value
+		if v == nil && x.shortClients() != nil {
+			v = generated(usualCount, x.root)
 		}
 	}
 	if v == nil {
@@ -43,30 +82,102 @@ func (x *expander) clientCount() int {
 	return int(count)
 }
 
-// duration gives a scenario with "clients: N" the duration of its protocol's starter, since those clients never stop.
+// duration gives a scenario with short clients the duration of its protocol's starter, since those clients never stop.
 func (x *expander) duration() {
-	count := x.shortClients()
-	if count == nil || x.root.Key("duration") != nil {
+	clients := x.shortClients()
+	if clients == nil || x.root.Key("duration") != nil {
 		return
 	}
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
 	duration := x.Duration(p)
-	add(x.root, "duration", generated(duration, count))
-	x.Derived = append(x.Derived, fmt.Sprintf("duration is %s, the default with clients: %s", duration, count.Raw))
-	if len(x.ofClients) > 0 {
-		x.open("duration") // clients that are written in full have no default
-	}
+	add(x.root, "duration", generated(duration, clients))
+	x.Derived = append(x.Derived, fmt.Sprintf("duration is %s, the default with clients: %d", duration, x.clientCount()))
+	x.hasDefaultDuration = true
 }
 
-// clients expands "clients: N" into clients that behave like those of a production store. They send a steady load, stay with
-// a server that responds, and retry until a deadline.
+// clients expands "clients: N", or a mapping that starts from it, into clients that behave like those of a production
+// store. They send a steady load, stay with a server that responds, and retry until a deadline.
 func (x *expander) clients() {
 	v := x.shortClients()
 	if v == nil {
+		x.noteLongClients()
 		return
 	}
 	x.Used = true
-	count := *v
+	given := v.Clone()
+	count := x.clientCount()
+	written := x.writtenClients(given)
+
+	defaults := x.defaultClients(given, written)
+	x.reportClients(given, defaults)
+	*v = *defaults
+	x.expandLoad(written, count)
+	overlay(v, written)
+	for _, o := range x.ofClients {
+		x.graft(o)
+	}
+	x.root.Prune()
+	x.refuseTwoLoads()
+	x.expandLoad(v, count)
+
+	switch {
+	case x.ofClients == nil:
+	case x.staysShort(given):
+		x.ShortClients = given
+	default:
+		x.open("clients")
+		if x.hasDefaultDuration {
+			x.open("duration") // clients that are written in full have no default
+		}
+	}
+}
+
+// staysShort reports whether the clients that the overrides give would expand alike if a file had them. That needs a key of
+// the short form, and fails if an override removes or replaces a default.
+func (x *expander) staysShort(given *document.Value) bool {
+	changesDefaults := func(o Override) bool { return o.Value.Shape == document.Null || o.Value.Shape == document.Mapping }
+	return hasLoadKey(given) && given.Key("workload") == nil && !slices.ContainsFunc(x.ofClients, changesDefaults)
+}
+
+func hasLoadKey(clients *document.Value) bool {
+	return slices.ContainsFunc(loadKeys, func(l loadKey) bool { return clients.Key(l.short) != nil })
+}
+
+// writtenClients returns the keys of the clients before the overrides inside them, as a mapping. It leaves out the keys that
+// an override of the load replaces. given is the value after the overrides.
+func (x *expander) writtenClients(given *document.Value) *document.Value {
+	whole := given
+	if x.ofClients != nil {
+		whole = x.wholeClients
+	}
+	switch {
+	case isCount(whole):
+		return withCount(whole)
+	case whole == nil || whole.Shape != document.Mapping:
+		return generated("{}", given)
+	}
+	written := whole.Clone()
+	workload := written.Get("workload")
+	for _, l := range loadKeys {
+		if !x.overridesClients(l.short) {
+			continue
+		}
+		remove(written, l.short)
+		if workload != nil {
+			remove(workload, l.replaces...)
+		}
+	}
+	return written
+}
+
+// overridesClients reports whether an override sets a key of the clients, or a part of it.
+func (x *expander) overridesClients(key string) bool {
+	path := "clients." + key
+	return slices.ContainsFunc(x.ofClients, func(o Override) bool { return o.Path == path || precedence.Contains(path, o.Path) })
+}
+
+// defaultClients returns the short clients, without the keys that do not fit what the user has given and written.
+func (x *expander) defaultClients(given, written *document.Value) *document.Value {
 	p, _ := x.Protocol(x.root) // validation reports an unknown protocol
 
 	timeout, deadline := 250*time.Millisecond, time.Second
@@ -83,28 +194,78 @@ func (x *expander) clients() {
 	default: // a repeated write may take effect twice, which breaks the store's promise
 		retries = ""
 	}
-	keys := fmt.Sprintf("{start: %s, timeout: %s, deadline: %s, sticky: true, retry: {policy: fixed, base: %s}, %s workload: {loop: open, rate: 10/s}}",
+	keys := fmt.Sprintf("{count: %s, start: %s, timeout: %s, deadline: %s, sticky: true, retry: {policy: fixed, base: %s}, %s workload: {loop: open, rate: 10/s}}",
+		usualCount,
 		amount.Short(x.clientsStart()),
 		amount.Short(x.scaled(timeout)),
 		amount.Short(x.scaled(deadline)),
 		amount.Short(x.scaled(20*time.Millisecond)),
 		retries)
-	*v = *generated(keys, &count)
-	v.Keys = slices.Insert(v.Keys, 0, keyAt("count", &count, &count))
+	defaults := generated(keys, given)
 
-	for _, o := range x.ofClients {
-		x.graft(o)
-		x.open("clients")
+	loop := given.Given("workload.loop")
+	isClosed := loop != nil && loop.Raw == "closed" || loop == nil && workloadKey(written, "think") != nil
+	switch {
+	case hasOwnTimes(given):
+		remove(defaults, "start", "workload")
+	case isClosed:
+		remove(defaults, "workload")
 	}
-	x.root.Prune()
-	var timeouts []string
-	for _, name := range []string{"start", "timeout", "deadline"} {
-		isSet := slices.ContainsFunc(x.ofClients, func(o override) bool { return strings.HasPrefix(o.Path, "clients."+name) })
-		if !isSet {
-			timeouts = append(timeouts, fmt.Sprintf("clients.%s %s", name, v.Get(name).Raw))
+	if policy := written.Given("retry.policy"); policy != nil && policy.Raw == "none" {
+		remove(defaults, "retry")
+	}
+	return defaults
+}
+
+// hasOwnTimes reports whether clients send their requests at times that a trace or a list gives.
+func hasOwnTimes(clients *document.Value) bool {
+	loop := clients.Given("workload.loop")
+	return clients.Key("trace") != nil || loop != nil && loop.Raw == "none"
+}
+
+// overlay gives a mapping the keys of another. Mappings inside them are merged likewise.
+func overlay(mapping, own *document.Value) {
+	for _, k := range own.Keys {
+		under := mapping.Key(k.Name)
+		switch {
+		case under == nil:
+			mapping.Keys = append(mapping.Keys, k)
+		case under.Value.Shape == document.Mapping && k.Value.Shape == document.Mapping:
+			overlay(under.Value, k.Value)
+		default:
+			*under = *k
+		}
+	}
+}
+
+// reportClients says which defaults the given clients get. The manual lists those of "clients: N" that are always the same.
+func (x *expander) reportClients(given, defaults *document.Value) {
+	var timeouts, others []string
+	for _, k := range defaults.Keys {
+		isTimeout := slices.Contains([]string{"start", "timeout", "deadline"}, k.Name)
+		switch {
+		case given.Key(k.Name) != nil || x.overridesClients(k.Name):
+		case k.Name == "workload" && given.Key("rate") != nil:
+		case isTimeout:
+			timeouts = append(timeouts, fmt.Sprintf("clients.%s %s", k.Name, k.Value.Raw))
+		default:
+			others = append(others, k.Name+": "+k.Value.Typable())
 		}
 	}
 	x.derive(timeouts)
+	if others != nil && !isCount(given) && !isCount(x.wholeClients) {
+		x.Derived = append(x.Derived, "the clients also have "+strings.Join(others, ", "))
+	}
+}
+
+// noteLongClients says so if an override of the timeout keeps a mapping from starting from the short clients. The same
+// file without the override would have them.
+func (x *expander) noteLongClients() {
+	whole := x.wholeClients
+	isShortAsWritten := whole != nil && whole.Shape == document.Mapping && whole.Key("timeout") == nil
+	if isShortAsWritten && !x.HasSection(x.root) {
+		x.Derived = append(x.Derived, "with a timeout, and without rate or reads, the clients have only the keys that are given")
+	}
 }
 
 // clientsStart returns when the clients of "clients: N" start, and with them the measurement. The first election is over by
@@ -119,19 +280,15 @@ func (x *expander) clientsStart() time.Duration {
 
 // actualClientsStart returns when the clients start, whether they are short, overridden or written in full.
 func (x *expander) actualClientsStart() time.Duration {
-	if x.shortClients() == nil {
-		if clients := x.root.Get("clients"); clients != nil {
-			return durationOf(clients.Get("start"))
-		}
+	clients := x.root.Get("clients")
+	if clients == nil {
 		return 0
 	}
-	start := x.clientsStart()
-	for _, o := range x.ofClients {
-		if o.Path == "clients.start" {
-			start = durationOf(o.Value)
-		}
+	isGiven := clients.Key("start") != nil || x.overridesClients("start")
+	if isGiven || x.shortClients() == nil || hasOwnTimes(clients) {
+		return durationOf(clients.Get("start"))
 	}
-	return start
+	return x.clientsStart()
 }
 
 // hasUnboundedDelays reports whether the network, at any point of a sweep, can hold a message for longer than any timeout.

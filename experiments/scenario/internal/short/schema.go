@@ -10,6 +10,14 @@ import (
 // expansions.
 func Allow(root *jsonschema.Schema) {
 	orElse(root, "network", &jsonschema.Schema{Type: "string", Description: Networks, Examples: []any{"lan", "wan", "async", "5ms..20ms"}})
+	orElse(root, "nodes", &jsonschema.Schema{Type: "string", Pattern: replicaCount.String(), Description: "the nodes and parameters for a number of copies of the data", Examples: []any{"5 replicas"}})
+	AllowLoad(root)
+	root.Definitions["Clients"].Required = nil
+	for without := root.Else; without != nil; without = without.Else { // the scenarios without a section such as services
+		if without.Properties != nil {
+			without.Properties.Delete("clients")
+		}
+	}
 	orElse(root, "clients", &jsonschema.Schema{Type: "integer", Minimum: "1", Description: "a number of clients that send a steady load and retry"})
 
 	fault := root.Definitions["Fault"]
@@ -31,6 +39,17 @@ func Allow(root *jsonschema.Schema) {
 		mean.Description = "short for " + keys[1] + ": exponential(mean=...)"
 		fault.Properties.Set(keys[0], mean)
 	}
+}
+
+// AllowLoad adds the keys rate and reads of the clients to the schema of a scenario.
+func AllowLoad(root *jsonschema.Schema) {
+	clients := root.Definitions["Clients"]
+	rate := document.Frequency(0).JSONSchema()
+	rate.Description = "operations of all clients together, such as 100/s; the other keys then default to those of clients: 3"
+	clients.Properties.Set("rate", rate)
+	reads := document.Probability(0).JSONSchema()
+	reads.Description = "share of operations that are reads, such as 90%; the other keys then default to those of clients: 3"
+	clients.Properties.Set("reads", reads)
 }
 
 // orElse makes a key of a mapping accept a second form.

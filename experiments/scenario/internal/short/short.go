@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/precedence"
 	"lightcone/protocols/declare"
 )
 
@@ -24,6 +25,8 @@ type section struct {
 
 // sections is the table of short forms. An expansion may depend on the sections before it.
 var sections = []section{
+	{"nodes", (*expander).replicas},
+	{"params", (*expander).foreignParams},
 	{"network", (*expander).network},
 	{"duration", (*expander).duration},
 	{"faults", (*expander).faults},
@@ -36,6 +39,8 @@ type Context struct {
 	// Protocol returns the declaration of the protocol that a document names. ok is false if the protocol is unknown, or
 	// has a section of its own, like services.
 	Protocol func(root *document.Value) (p declare.Protocol, ok bool)
+	// HasParam reports whether the protocol with a name has a parameter.
+	HasParam func(protocol, name string) bool
 	// HasSection reports whether a document has such a section.
 	HasSection func(root *document.Value) bool
 	// Duration returns the duration of a protocol's starter, or the usual one for the zero Protocol.
@@ -53,6 +58,8 @@ type Expansion struct {
 	Used bool
 	// Opened lists the sections whose short forms an override has changed, which can then only be written in full.
 	Opened []string
+	// ShortClients is the mapping that short clients and the overrides inside them can be written as, or nil.
+	ShortClients *document.Value
 	// Derived has a sentence for each value that the user did not write, and that depends on other keys.
 	Derived []string
 	// SweepDelay is the longest delay at any point of the document's sweep. It is 0 unless a timeout depends on it.
@@ -65,31 +72,44 @@ type expander struct {
 	Expansion
 	Context
 	root    *document.Value
-	written *document.Value    // root before the overrides
-	applied document.Overrides // all overrides, in order
+	written *document.Value // root before the overrides
+	applied []Override      // all overrides, in order
 
-	// ofClients holds the overrides of keys inside "clients: N". They wait until that is expanded, which needs the network.
-	ofClients []override
+	// wholeClients is the value of clients before the overrides inside it, which ofClients holds. Those apply again once the
+	// clients are expanded. It is nil if only they have created the key.
+	wholeClients *document.Value
+	ofClients    []Override
+	// hasDefaultDuration is set if the short clients have given the document its duration.
+	hasDefaultDuration bool
 	// shortLatency is the latency that a short form of the network has added, if any.
 	shortLatency *document.Value
 	pace         pace
 	timeouts     []string // those that were chosen, each as a key and its value
 }
 
-// override is a change to the document.
-type override struct {
+// Override is a change to the document.
+type Override struct {
 	document.Override
-	isLevel bool // it comes from a section such as vary, and not from --set
+	IsLevel bool // it comes from a section such as vary, and not from --set
 }
 
-// Expand returns a copy of a document, with the overrides applied and the short forms expanded. An override may name any
-// key of an expansion. levels are further overrides, from a point of a sweep.
-func Expand(written *document.Value, sets, levels document.Overrides, c Context) (*document.Value, Expansion) {
-	x := &expander{Context: c, root: written.Clone(), written: written, applied: slices.Concat(sets, levels)}
-	for i, o := range x.applied {
-		x.apply(override{o, i >= len(sets)})
+// Levels marks overrides as those of a section such as vary.
+func Levels(overrides document.Overrides) (levels []Override) {
+	for _, o := range overrides {
+		levels = append(levels, Override{o, true})
 	}
-	x.root.Prune()
+	return levels
+}
+
+// Ordered returns overrides in the order of precedence.
+func Ordered(overrides []Override) []Override {
+	return precedence.Order(overrides, func(o Override) string { return o.Path })
+}
+
+// Expand returns a copy of a document, with the overrides applied in order and the short forms expanded. An override may
+// name any key of an expansion.
+func Expand(written *document.Value, overrides []Override, c Context) (*document.Value, Expansion) {
+	x := overridden(written, overrides, c)
 	if x.root.Shape == document.Mapping {
 		for _, s := range sections {
 			s.expand(x)
@@ -99,18 +119,24 @@ func Expand(written *document.Value, sets, levels document.Overrides, c Context)
 	return x.root, x.Expansion
 }
 
+// overridden returns an expansion that has applied its overrides.
+func overridden(written *document.Value, overrides []Override, c Context) *expander {
+	x := &expander{Context: c, root: written.Clone(), written: written, applied: overrides}
+	for _, o := range overrides {
+		x.apply(o)
+	}
+	x.root.Prune()
+	return x
+}
+
 // apply makes one change. If the change is inside a short form, that is expanded first.
-func (x *expander) apply(o override) {
+func (x *expander) apply(o Override) {
 	key := o.Steps[0].Name
-	isInside := len(o.Steps) > 1
 	current := x.root.Get(key)
 	switch {
-	case key == "clients" && !isInside:
-		x.ofClients = nil
-	case !isInside || current == nil:
-	case key == "clients" && x.shortClients() != nil:
-		x.ofClients = append(x.ofClients, o)
-		return
+	case key == "clients":
+		x.recordOfClients(o)
+	case len(o.Steps) == 1 || current == nil:
 	case key == "network" && x.expandNetwork(current):
 		x.open(key)
 	case key == "faults" && o.Steps[1].More == document.Nothing && slices.ContainsFunc(current.Items, isShortFault):
@@ -119,15 +145,15 @@ func (x *expander) apply(o override) {
 	x.graft(o)
 }
 
-func (x *expander) graft(o override) {
+func (x *expander) graft(o Override) {
 	v := o.Value.Clone()
-	if o.isLevel && v.Shape == document.Null {
+	if o.IsLevel && v.Shape == document.Null {
 		v = v.Removal()
 	}
 	bad := document.Graft(x.root, o.Steps, v)
 	switch {
 	case bad == nil:
-	case o.isLevel:
+	case o.IsLevel:
 		x.Problems = append(x.Problems, o.Value.Problem(bad.Path, bad.Got, bad.Want))
 	default:
 		x.Problems = append(x.Problems, *bad)

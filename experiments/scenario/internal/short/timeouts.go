@@ -51,7 +51,7 @@ func (x *expander) derive(timeouts []string) {
 // longestDelay returns the delay that timeouts must allow for. If a sweep varies the delay, that is the delay of its
 // slowest point, since the sweep would otherwise vary the timeouts too.
 func (x *expander) longestDelay() time.Duration {
-	own := x.delayOf(x.root, x.ofClients)
+	own := x.Delay(x.root)
 	factors := delayFactors(x.root)
 	if len(factors) == 0 {
 		return own
@@ -65,7 +65,7 @@ func (x *expander) longestDelay() time.Duration {
 			}
 		}
 	}
-	common := slices.DeleteFunc(slices.Clone(x.applied), func(o document.Override) bool { return levels[o.String()] })
+	common := slices.DeleteFunc(slices.Clone(x.applied), func(o Override) bool { return levels[o.String()] })
 	x.Expansion.SweepDelay = x.Context.SweepDelay
 	if x.Expansion.SweepDelay == 0 {
 		x.Expansion.SweepDelay = x.slowestPoint(common, factors)
@@ -94,43 +94,28 @@ func delayFactors(root *document.Value) grid.Vary {
 }
 
 // slowestPoint returns the longest delay of a sweep. It takes the slowest level of one factor after the other.
-func (x *expander) slowestPoint(common document.Overrides, factors grid.Vary) time.Duration {
+func (x *expander) slowestPoint(common []Override, factors grid.Vary) time.Duration {
+	// The factors may be long, and the document is copied for each level.
 	written := x.written.Clone()
-	remove(written, "vary") // it may be long, and is copied for each level
+	remove(written, "vary")
+	common = slices.DeleteFunc(slices.Clone(common), func(o Override) bool { return o.Steps[0].Name == "vary" })
+
 	var longest time.Duration
 	for _, f := range factors {
-		var slowest document.Overrides
+		var slowest []Override
 		longest = -1
 		for _, l := range f.Levels {
-			trial := &expander{Context: x.Context, root: written.Clone()}
-			for _, o := range slices.Concat(common, l.Overrides) {
-				if o.Steps[0].Name != "vary" {
-					trial.apply(override{o, true})
-				}
-			}
-			trial.root.Prune()
+			overrides := Ordered(slices.Concat(common, Levels(l.Overrides)))
+			trial := overridden(written, overrides, x.Context)
 			trial.network()
-			if delay := x.delayOf(trial.root, trial.ofClients); delay > longest {
+			if delay := x.Delay(trial.root); delay > longest {
 				longest = delay
-				slowest = l.Overrides
+				slowest = overrides
 			}
 		}
-		common = slices.Concat(common, slowest)
+		common = slowest
 	}
 	return max(longest, 0)
-}
-
-// delayOf returns the delay of a document whose clients may not be expanded yet. They can be in regions of their own.
-func (x *expander) delayOf(root *document.Value, ofClients []override) time.Duration {
-	if len(ofClients) == 0 {
-		return x.Delay(root)
-	}
-	trial := &expander{root: root.Clone()}
-	remove(trial.root, "clients")
-	for _, o := range ofClients {
-		trial.graft(o)
-	}
-	return x.Delay(trial.root)
 }
 
 // timers expands "timers: auto", which scales the protocol's timers that params does not set.

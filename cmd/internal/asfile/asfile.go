@@ -1,0 +1,217 @@
+// Package asfile writes a scenario and its overrides as one file that gives the same runs.
+//
+// For a single run, the overrides are simply written into the text. In a sweep, a level may replace the key that an override
+// changes, and a short form may stand for other values at each point. Such overrides are also written into the levels.
+package asfile
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing/fstest"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/grid"
+	"lightcone/experiments/scenario"
+	"lightcone/internal/precedence"
+)
+
+// Text returns the text of a scenario with its overrides written in. With expanded, short forms are written in full. It is
+// an error if the text would not give the same scenario at every point of the sweep.
+func Text(s *scenario.Scenario, expanded bool) (string, error) {
+	text, err := rewritten(s, nil, expanded)
+	if err != nil || len(s.Vary) == 0 {
+		return text, err
+	}
+	point, isSame := compare(s, text)
+	if isSame {
+		return text, nil
+	}
+	for _, restored := range [][]string{nil, {"clients", "faults"}} {
+		text, err := rewritten(s, levelEdits(s, restored), expanded)
+		if _, isSame := compare(s, text); err == nil && isSame {
+			return text, nil
+		}
+	}
+	if expanded {
+		return "", fmt.Errorf("lightcone: a short form of %s stands for other values at %s, so one expansion does not fit its sweep; "+
+			"omit --expand, or add --set vary=null", s.Name, point)
+	}
+	return "", fmt.Errorf("lightcone: the settings cannot be written into the sweep of %s without changing it at %s; "+
+		"give them to sweep instead, or add --set vary=null", s.Name, point)
+}
+
+func rewritten(s *scenario.Scenario, edits []string, expanded bool) (string, error) {
+	return s.Catalog().Rewritten(dataFiles(s), s.Name+".yaml", s.Source(), slices.Concat(s.Set(), edits), expanded)
+}
+
+func dataFiles(s *scenario.Scenario) fstest.MapFS {
+	dir := fstest.MapFS{}
+	for _, file := range s.Files() {
+		dir[file.Name] = &fstest.MapFile{Data: []byte(file.Text)}
+	}
+	return dir
+}
+
+// mostCompared keeps a grid of a million points from being expanded twice.
+const mostCompared = 1000
+
+// compare reports whether a text gives the same scenario as s, by itself and at each point. If not, it names a point that
+// differs.
+func compare(s *scenario.Scenario, text string) (point string, isSame bool) {
+	copied, err := s.Catalog().ReadIn(dataFiles(s), s.Name+".yaml", []byte(text))
+	if err != nil || !haveSameSettings(s, copied) {
+		return s.Vary.Point(0).Label, false
+	}
+	for _, i := range somePoints(s.Vary) {
+		p := s.Vary.Point(i)
+		want, err := s.At(p)
+		if err != nil {
+			continue // the sweep refuses it either way
+		}
+		got, err := copied.At(copied.Vary.Point(i))
+		if err != nil || !haveSameSettings(want, got) {
+			return p.Label, false
+		}
+	}
+	return "", true
+}
+
+// somePoints returns all points of a small grid. Of a large one, it returns those that differ from the first in one level.
+func somePoints(vary grid.Vary) (points []int) {
+	if vary.Size() <= mostCompared {
+		for i := range vary.Size() {
+			points = append(points, i)
+		}
+		return points
+	}
+	step := 1
+	for _, f := range slices.Backward(vary) {
+		for level := range min(len(f.Levels), mostCompared) {
+			points = append(points, level*step)
+		}
+		if step > grid.MaxPoints {
+			break // no sweep takes such a grid, and the step would overflow
+		}
+		step *= len(f.Levels)
+	}
+	return points
+}
+
+func haveSameSettings(a, b *scenario.Scenario) bool {
+	return reflect.DeepEqual(settings(a), settings(b))
+}
+
+// settings returns the keys of an expanded scenario that decide its runs.
+func settings(s *scenario.Scenario) map[string]any {
+	all := map[string]any{}
+	for _, k := range s.Document().Keys {
+		isEmpty := k.Value.Raw == "" && len(k.Value.Keys)+len(k.Value.Items) == 0
+		if !isEmpty && !slices.Contains(document.Sections(), k.Name) {
+			all[k.Name] = k.Value.Plain()
+		}
+	}
+	return all
+}
+
+// levelEdits returns the overrides that write the scenario's overrides into each level that would replace them. The levels
+// of the first factor also get the keys in restored as they were before any override inside them, which is their short form.
+func levelEdits(s *scenario.Scenario, restored []string) (edits []string) {
+	overrides := effective(s)
+	for i, f := range s.Vary {
+		var cases []string
+		isChanged := false
+		for _, level := range f.Levels {
+			own := level.Overrides
+			if i == 0 {
+				own = slices.Concat(shortForms(s, overrides, restored), own)
+			}
+			inside := slices.DeleteFunc(slices.Clone(overrides), func(o document.Override) bool { return !isReplaced(o, own) })
+			all := slices.Concat(joinAppends(inside), own)
+			isChanged = isChanged || len(all) > len(level.Overrides)
+			cases = append(cases, document.Quoted(level.Label)+": "+mapping(all))
+		}
+		if isChanged {
+			edits = append(edits, "vary."+f.Name+"={cases: {"+strings.Join(cases, ", ")+"}}")
+		}
+	}
+	return edits
+}
+
+// effective returns the overrides of a scenario, without those that a later one or a factor sets again.
+func effective(s *scenario.Scenario) (overrides document.Overrides) {
+	for _, set := range s.Set() {
+		o, _ := document.ParseOverride(set) // the scenario has been read
+		if !precedence.Appends(o.Path) {
+			overrides = slices.DeleteFunc(overrides, func(earlier document.Override) bool { return earlier.Path == o.Path })
+		}
+		if precedence.Appends(o.Path) || !isVaried(s, o.Path) {
+			overrides = append(overrides, o)
+		}
+	}
+	return overrides
+}
+
+func isVaried(s *scenario.Scenario, path string) bool {
+	return slices.ContainsFunc(s.Vary, func(f grid.Variable) bool { return f.Sets(path) })
+}
+
+// isReplaced reports whether a level replaces a key that contains the key of an override, and does not set that key itself.
+func isReplaced(o document.Override, level document.Overrides) bool {
+	contains := func(other document.Override) bool { return precedence.Contains(other.Path, o.Path) }
+	setsAgain := func(other document.Override) bool { return other.Path == o.Path && !precedence.Appends(o.Path) }
+	return slices.ContainsFunc(level, contains) && !slices.ContainsFunc(level, setsAgain)
+}
+
+// shortForms returns the values of top-level keys without the overrides inside them. It leaves out the keys that have no
+// such override, and those that a factor sets.
+func shortForms(s *scenario.Scenario, overrides document.Overrides, keys []string) (forms document.Overrides) {
+	root, _ := document.Parse("", []byte(s.Source())) // the scenario has been read
+	for _, key := range keys {
+		value := root.Get(key)
+		isOpened := false
+		for _, o := range overrides {
+			if o.Path == key {
+				value = o.Value
+			}
+			isOpened = isOpened || precedence.Contains(key, o.Path)
+		}
+		if value == nil {
+			value = &document.Value{Shape: document.Null}
+		}
+		if isOpened && !isVaried(s, key) {
+			forms = append(forms, document.Override{Path: key, Value: value})
+		}
+	}
+	return forms
+}
+
+// joinAppends turns the overrides that each append an item to a list into one, since a case has each key only once.
+func joinAppends(overrides document.Overrides) (joined document.Overrides) {
+	for _, o := range overrides {
+		list, isItem := strings.CutSuffix(o.Path, "[]")
+		if !isItem {
+			joined = append(joined, o)
+			continue
+		}
+		i := slices.IndexFunc(joined, func(other document.Override) bool { return other.Path == list+"+" })
+		if i < 0 {
+			i = len(joined)
+			joined = append(joined, document.Override{Path: list + "+", Value: &document.Value{Shape: document.Sequence}})
+		}
+		items := joined[i].Value.Clone()
+		items.Items = append(items.Items, o.Value)
+		joined[i].Value = items
+	}
+	return joined
+}
+
+// mapping returns overrides as a case in YAML, in the order in which they apply.
+func mapping(overrides document.Overrides) string {
+	var keys []string
+	for _, o := range precedence.Order(overrides, func(o document.Override) string { return o.Path }) {
+		keys = append(keys, document.Quoted(o.Path)+": "+o.Value.Typable())
+	}
+	return "{" + strings.Join(keys, ", ") + "}"
+}

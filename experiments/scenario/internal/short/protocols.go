@@ -1,0 +1,80 @@
+package short
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"lightcone/experiments/document"
+)
+
+// This file has the forms that let one sweep run several protocols.
+
+// replicaCount matches a value of nodes such as "5 replicas".
+var replicaCount = regexp.MustCompile(`^([1-9][0-9]{0,8}) replicas?$`)
+
+// replicas expands "nodes: N replicas" into the nodes and parameters that give the protocol N copies of its data.
+// Parameters that are given keep their values.
+func (x *expander) replicas() {
+	nodes := x.root.Get("nodes")
+	p, ok := x.Protocol(x.root)
+	if nodes == nil || !ok {
+		return
+	}
+	parts := replicaCount.FindStringSubmatch(nodes.Raw)
+	if parts == nil {
+		return
+	}
+	x.Used = true
+	short := *nodes
+	*nodes = *generated(parts[1], &short)
+	if p.Starter.Replicas == nil {
+		return
+	}
+
+	_, fixed := Smallest(p)
+	*nodes = *generated(strconv.Itoa(fixed), &short) // a protocol with one server sets nothing
+	count, _ := strconv.Atoi(parts[1])
+	for _, set := range p.Starter.Replicas(count) {
+		o, problems := document.ParseOverride(set)
+		x.Problems = append(x.Problems, problems...)
+		if o.Value != nil && (o.Path == "nodes" || x.root.Reach(o.Steps) == nil) {
+			o.Value = generated(o.Value.Flow(), &short)
+			x.graft(Override{Override: o})
+		}
+	}
+}
+
+// foreignParams removes the parameters that only other protocols of the document's sweep have. One that no protocol has
+// stays, so that validation reports it.
+func (x *expander) foreignParams() {
+	params := x.root.Get("params")
+	p, ok := x.Protocol(x.root)
+	if params == nil || !ok {
+		return
+	}
+	varied := x.variedProtocols()
+	for _, k := range slices.Clone(params.Keys) {
+		hasIt := func(protocol string) bool { return x.HasParam(protocol, k.Name) }
+		if slices.ContainsFunc(varied, hasIt) && !hasIt(p.Name) {
+			x.Used = true
+			remove(params, k.Name)
+			x.Derived = append(x.Derived, fmt.Sprintf("params.%s does not apply to %s", k.Name, p.Name))
+		}
+	}
+}
+
+// variedProtocols returns the names of the protocols that the document's sweep selects.
+func (x *expander) variedProtocols() (names []string) {
+	for _, f := range factors(x.root) {
+		for _, l := range f.Levels {
+			for _, o := range l.Overrides {
+				if o.Path == "protocol" {
+					names = append(names, o.Value.Raw)
+				}
+			}
+		}
+	}
+	return names
+}
