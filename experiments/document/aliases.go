@@ -6,18 +6,22 @@ import (
 	"strings"
 )
 
-// keyAlias is a scenario key that was renamed. The former name stays valid as input.
+// keyAlias is a scenario key that has a second name, which is valid as input. Most such keys were renamed.
 type keyAlias struct {
 	parent       string // the path of the mapping that holds the key, with [] for any list item
 	name, former string
 	protocol     string // if set, the alias applies only to scenarios of this protocol
+	isSymbol     bool   // former is no old name, but the key's symbol in the literature and in our output
 }
 
 var keyAliases = []keyAlias{
-	{"$", "metrics", "measure", ""},
-	{"$.expect[]", "metric", "measure", ""},
-	{"$.clients.workload.keys", "distribution", "law", ""},
-	{"$.params", "distribution", "law", "overload"},
+	{parent: "$", name: "metrics", former: "measure"},
+	{parent: "$.expect[]", name: "metric", former: "measure"},
+	{parent: "$.clients.workload.keys", name: "distribution", former: "law"},
+	{parent: "$.params", name: "distribution", former: "law", protocol: "overload"},
+	{parent: "$.params", name: "replicas", former: "n", protocol: "quorum", isSymbol: true},
+	{parent: "$.params", name: "read", former: "r", protocol: "quorum", isSymbol: true},
+	{parent: "$.params", name: "write", former: "w", protocol: "quorum", isSymbol: true},
 }
 
 // aliasesAt returns the renamed keys that may appear in the mapping at the given path in the scenario v.
@@ -102,7 +106,11 @@ func (v *Value) RenameFormerKeys() (problems Problems) {
 		case mapping.Key(a.name) == nil:
 			old.Name = a.name
 		default:
-			problems = append(problems, old.Problem(Member(path, a.former), "both "+a.name+" and its former name "+a.former, "only "+a.name))
+			got := "both " + a.name + " and its former name " + a.former
+			if a.isSymbol {
+				got = "both " + a.name + " and its short name " + a.former
+			}
+			problems = append(problems, old.Problem(Member(path, a.former), got, "only "+a.name))
 			mapping.Keys = slices.DeleteFunc(mapping.Keys, func(k *Key) bool { return k == old })
 		}
 	})

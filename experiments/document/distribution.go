@@ -95,9 +95,9 @@ func (DriftLaw) JSONSchema() *jsonschema.Schema {
 func (l *DriftLaw) Set(v *Value) *Complaint {
 	v.Each(respellInPPM)
 	if v.Shape != Sequence {
-		return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, such as 20ppm or -50ppm..50ppm")
+		return (*Law)(l).set(v, dist.PPM, "a clock rate error or a distribution of them, in ppm, % or ms/s, such as 20ppm or -50ppm..50ppm")
 	}
-	const want = "a rate error in ppm for each node, such as [50ppm, -50ppm]"
+	const want = "a rate error in ppm, % or ms/s for each node, such as [50ppm, -50ppm]"
 	var drifts []float64
 	for _, item := range v.Items {
 		d, c := Distribution(item, dist.PPM, want)

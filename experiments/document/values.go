@@ -269,7 +269,7 @@ func (s *Size) Set(v *Value) *Complaint {
 // Drift is a clock rate error in ppm, at least 0.
 type Drift float64
 
-const wantDrift = "a rate error in ppm, such as 50ppm"
+const wantDrift = "a rate error in ppm, % or ms/s, such as 50ppm"
 
 // JSONSchema returns the schema of the type's text form.
 func (Drift) JSONSchema() *jsonschema.Schema {
@@ -288,7 +288,7 @@ func (d *Drift) Set(v *Value) *Complaint {
 	case unit != "ppm" || v.Shape != Text || err != nil:
 		return Wrong("", wantDrift)
 	case !(f >= 0 && f <= 1e5):
-		return Wrong("", "a rate error from 0ppm to 100000ppm")
+		return Wrong("", "a rate error from 0ppm to 100000ppm, which is 10% or 100ms/s")
 	}
 	*d = Drift(f)
 	v.RespellQuantity(figure, unit)

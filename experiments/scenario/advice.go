@@ -7,6 +7,7 @@ import (
 
 	"lightcone/experiments/document"
 	"lightcone/experiments/scenario/internal/advice"
+	"lightcone/experiments/scenario/internal/short"
 	"lightcone/internal/prose"
 	"lightcone/protocols/declare"
 )
@@ -53,7 +54,11 @@ func (s *Scenario) accepts(key string, v *document.Value) bool {
 }
 
 // keysFor returns the paths of the keys that a scenario of a protocol can have outside of lists, shallow ones first.
-func (c *Catalog) keysFor(protocol string) []string { return advice.Paths(c.or().Describe(), protocol) }
+func (c *Catalog) keysFor(protocol string) []string {
+	schema := c.or().Describe()
+	short.AllowParams(schema, c.or().protocols)
+	return advice.Paths(schema, protocol)
+}
 
 // KeysLike returns the paths of the keys that a word may mean in a scenario of a protocol, the likeliest first. For
 // timeout, these may be params.timeout and clients.timeout. protocol may be "".

@@ -188,6 +188,7 @@ func (c *Catalog) Schema() []byte {
 	allowFormerKey(s.Definitions["params-of-overload"], "distribution", "law")
 	document.CopyDescribedDefaults(s)
 	short.Allow(s)
+	short.AllowParams(s, c.or().protocols)
 	document.Typed(s)
 	return document.Compile(s).Text()
 }

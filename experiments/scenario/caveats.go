@@ -49,8 +49,8 @@ func (p *Plan) watchCaveats(cfg *sim.Config, load *hardware.Watch) (sources []no
 	if s.Clocks.Sync != nil {
 		add(notes.NewClockSync(s.Clocks.Sync.model(), cfg.Nodes))
 	}
-	if s.expansion.Used && len(p.Faults) > 0 && !s.Declaration().Serves { // a short form may have chosen their time
-		add(&notes.LateFaults{})
+	if missed := p.watchMissedFaults(); missed != nil {
+		add(missed)
 	}
 	if start := notes.NewHeadStart(p.Faults); start != nil {
 		add(start)

@@ -21,7 +21,7 @@ func (o *Outcome) setupCaveats() []caveats.Note {
 	if o.Plan.Scenario.system != nil || len(o.Measures) == 0 {
 		return nil
 	}
-	list := slices.Concat(o.Plan.Scenario.equalClocks(), o.Plan.loneReplica(), o.Plan.misplacedFaults(), o.mixedPhases(), o.repeatedWrites())
+	list := slices.Concat(o.Plan.Scenario.equalClocks(), o.Plan.loneReplica(), o.mixedPhases(), o.repeatedWrites())
 	if unshown := o.Plan.Instance.Unshown; unshown != nil {
 		if text := unshown(o.value); text != "" {
 			list = append(list, caveats.New(caveats.Setup, "the setup hides a risk").More(": "+text).About(caveats.HiddenRisk))
@@ -63,59 +63,6 @@ func (p *Plan) loneReplica() []caveats.Note {
 	}
 	return []caveats.Note{caveats.New(caveats.Setup, "there is only one replica").
 		More(fmt.Sprintf(", so nothing can take over: nodes: %d includes %s", p.Scenario.NodeCount(), helpersText(helpers)))}
-}
-
-// misplacedFaults warns about faults that miss what a user of short forms is likely to mean. A scenario that is written in
-// full has spelled out its warm-up and its nodes.
-func (p *Plan) misplacedFaults() (list []caveats.Note) {
-	s := p.Scenario
-	if !s.expansion.Used {
-		return nil
-	}
-	list = append(s.earlyFaults(), s.faultsOfClients()...)
-	for _, h := range p.Instance.Helpers {
-		if slices.ContainsFunc(s.Faults, func(f Fault) bool { return slices.Contains(f.targets(), sim.NodeID(h.Node)) }) {
-			return append(list, caveats.New(caveats.Setup, "a fault hits a node that is no replica").
-				More(fmt.Sprintf(": n%d is the %s; for a replica, name another node, or leader", h.Node, h.Name)))
-		}
-	}
-	return list
-}
-
-// earlyFaults warns about a fault that begins before the measured time. One at time 0 is a condition of the whole run.
-func (s *Scenario) earlyFaults() []caveats.Note {
-	isEarly := func(f Fault) bool { return f.At != nil && *f.At > 0 && *f.At < s.WarmUp }
-	if !slices.ContainsFunc(s.Faults, isEarly) {
-		return nil
-	}
-	beginning := "the warm-up ends"
-	if s.Clients != nil && s.Clients.Start == s.WarmUp {
-		beginning = "the clients start"
-	}
-	return []caveats.Note{caveats.New(caveats.Setup, "a fault begins before "+beginning+" at "+spelled(s.WarmUp)).
-		More(", so the figures miss its first effects; to measure those, give it a later time")}
-}
-
-// faultsOfClients warns about a fault that names a client, whose number is easily taken for that of the last server. A
-// fault with two sides says where the clients are, so it may name them. So may a clock fault, since clients can stamp writes.
-func (s *Scenario) faultsOfClients() []caveats.Note {
-	if s.Clients == nil {
-		return nil
-	}
-	servers := s.NodeCount()
-	for _, f := range s.Faults {
-		if f.Kind == "partition" || f.To != nil || isClockFault(f) {
-			continue
-		}
-		for _, node := range f.targets() {
-			// A role stands for a number beyond all nodes.
-			if int(node) >= servers && int(node) < s.Population() {
-				return []caveats.Note{caveats.New(caveats.Setup, "a fault hits a client").
-					More(fmt.Sprintf(": n%d is a client, since the servers count from n0 and the last is n%d", node, servers-1))}
-			}
-		}
-	}
-	return nil
 }
 
 // repeatedWrites warns if the clients may be the cause of the damage.

@@ -49,8 +49,8 @@ func (x *expander) faults() {
 			x.target(fault, k)
 			x.start(fault, path, k)
 		}
-		x.leader(fault)
 	}
+	x.leaders(faults.Items)
 }
 
 // meanTime replaces a mean, such as mtbf, by an exponential distribution under the long key.
@@ -100,6 +100,13 @@ func (x *expander) target(fault *document.Value, k *document.Key) {
 		at := &document.Value{Src: k.Src, Line: k.Line, Column: k.Column}
 		fault.Keys = slices.Insert(fault.Keys, 0, keyAt("kind", generated(kind, at), at))
 	}
+}
+
+// WasShort reports whether an expanded fault was written as in {crash: leader}. Only then does its kind have the same
+// position as the key "kind".
+func WasShort(fault *document.Value) bool {
+	k := fault.Key("kind")
+	return k != nil && k.Src == k.Value.Src && k.Line == k.Value.Line && k.Column == k.Value.Column
 }
 
 // setTarget adds a key that names nodes. A second target that the user wrote is kept, so that validation reports it.
@@ -177,31 +184,4 @@ func (x *expander) variedDurations(path string) (durations []time.Duration) {
 		}
 	}
 	return durations
-}
-
-// leader replaces the target "leader" if the protocol has no role of that name.
-func (x *expander) leader(fault *document.Value) {
-	p, ok := x.Protocol(x.root)
-	if !ok || slices.Contains(p.Roles, "leader") {
-		return
-	}
-	replace := func(v *document.Value) {
-		if v.Shape != document.Text || v.Raw != "leader" {
-			return
-		}
-		x.Used = true
-		if role := p.LeadingRole(); role != "" {
-			*v = *generated(document.Quoted(role), v)
-			return
-		}
-		*v = *generated("0", v)
-		if note := p.Name + " has no leader, so the fault takes n0"; !slices.Contains(x.Derived, note) {
-			x.Derived = append(x.Derived, note)
-		}
-	}
-	for _, key := range targetKeys {
-		if nodes := fault.Get(key); nodes != nil {
-			nodes.Each(replace)
-		}
-	}
 }

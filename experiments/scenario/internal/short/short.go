@@ -27,6 +27,7 @@ var sections = []section{
 	{"network", (*expander).network},
 	{"duration", (*expander).duration},
 	{"faults", (*expander).faults},
+	{"params", (*expander).params},
 	{"timers", (*expander).timers},
 	{"clients", (*expander).clients},
 }

@@ -1,0 +1,127 @@
+package short
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/invopop/jsonschema"
+
+	"lightcone/experiments/document"
+	"lightcone/protocols/declare"
+	"lightcone/sim/amount"
+)
+
+// electionTimeout is the parameter that stands for all timers of a Raft.
+const electionTimeout = "election-timeout"
+
+// takesElectionTimeout reports whether a protocol declares the timers that electionTimeout stands for, and has no parameter
+// of that name itself.
+func takesElectionTimeout(p declare.Protocol) bool {
+	if !slices.Contains(p.Starter.Timers, "election-min") {
+		return false
+	}
+	_, isOwn := document.ParamsFormulaic(p.Params())[document.Identifier(electionTimeout)]
+	return !isOwn
+}
+
+// params expands params.election-timeout. It runs before "timers: auto", which leaves the timers alone that it sets.
+func (x *expander) params() {
+	p, ok := x.Protocol(x.root)
+	params := x.root.Get("params")
+	if !ok || params == nil || params.Get(electionTimeout) == nil || !takesElectionTimeout(p) {
+		return
+	}
+	x.Used = true
+	v := params.Get(electionTimeout)
+	remove(params, electionTimeout)
+	timeout := durationOf(v)
+	const longest = 365 * 24 * time.Hour // keeps twice the timeout from overflowing
+	if timeout < time.Microsecond || timeout > longest {
+		x.bad(v, "$.params."+electionTimeout, "one duration from 1us to a year, such as 300ms; for another range than up to twice that, use election-min and election-max")
+		return
+	}
+	x.settleBounds(params, v)
+
+	var chosen []string
+	choose := func(name string, d time.Duration) {
+		if slices.Contains(p.Starter.Timers, name) && params.Key(name) == nil {
+			add(params, name, generated(amount.Short(d), v))
+			chosen = append(chosen, fmt.Sprintf("params.%s %s", name, amount.Short(d)))
+		}
+	}
+	// The proportions are those of the defaults, so 150ms changes nothing.
+	choose("election-min", timeout)
+	choose("election-max", 2*timeout)
+	choose("heartbeat", truncated(timeout/3))
+	choose("tick", tickFor(timeout, durationOf(params.Get("heartbeat"))))
+	if chosen != nil {
+		x.Derived = append(x.Derived, fmt.Sprintf("for an election timeout of %s, %s", amount.Short(timeout), strings.Join(chosen, ", ")))
+	}
+}
+
+// settleBounds decides between the election timeout and a bound of its range that params also has. An override wins over
+// the file. If both come from the file, or both from overrides, the user must decide.
+func (x *expander) settleBounds(params, timeout *document.Value) {
+	for _, bound := range []string{"election-min", "election-max"} {
+		switch {
+		case params.Key(bound) == nil:
+			continue
+		case x.overridesParam(bound) == x.overridesParam(electionTimeout):
+			x.Problems = append(x.Problems, timeout.Problem("$.params."+electionTimeout, "both "+electionTimeout+" and "+bound, "only one of them"))
+			remove(params, bound) // one error is enough
+		case x.overridesParam(electionTimeout):
+			remove(params, bound)
+		}
+		x.open("params") // a file cannot have both keys
+	}
+}
+
+// overridesParam reports whether an override sets a parameter, by itself or along with all of params.
+func (x *expander) overridesParam(name string) bool {
+	return slices.ContainsFunc(x.applied, func(o document.Override) bool {
+		return o.Path == "params."+name || o.Path == "params" && o.Value.Key(name) != nil
+	})
+}
+
+// tickFor returns a tick of at most a thirtieth of the election timeout. It divides the heartbeat, which the protocol would
+// otherwise shorten to a whole number of ticks.
+func tickFor(timeout, heartbeat time.Duration) time.Duration {
+	longest := truncated(timeout / 30)
+	if heartbeat <= 0 {
+		return longest
+	}
+	ticks := (heartbeat-1)/longest + 1
+	return heartbeat / ticks
+}
+
+// truncated rounds a duration down to three significant digits.
+func truncated(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 1000 {
+		unit *= 10
+	}
+	return d.Truncate(unit)
+}
+
+// AllowParams adds the short forms of the protocols' parameters to the schema of a scenario.
+func AllowParams(root *jsonschema.Schema, protocols []declare.Protocol) {
+	for _, p := range protocols {
+		params := root.Definitions["params-of-"+p.Name].Properties
+		if takesElectionTimeout(p) {
+			timeout := document.Duration(0).JSONSchema()
+			timeout.Description = "short for election timeouts from this value to twice it, and a heartbeat of a third of it unless one is given"
+			params.Set(electionTimeout, timeout)
+		}
+		if p.Name != "quorum" {
+			continue
+		}
+		// Package document resolves these symbols, as it does for renamed keys.
+		for _, name := range []string{"replicas", "read", "write"} {
+			for _, path := range document.OtherNames("params." + name) {
+				params.Set(strings.TrimPrefix(path, "params."), &jsonschema.Schema{Type: "integer", Minimum: "1", Description: "short for " + name})
+			}
+		}
+	}
+}

@@ -1,0 +1,219 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lightcone/experiments/document"
+	"lightcone/experiments/scenario/internal/notes"
+	"lightcone/experiments/scenario/internal/short"
+	"lightcone/internal/caveats"
+	"lightcone/models/fault"
+	"lightcone/sim"
+	"lightcone/sim/brief"
+)
+
+// missedFaults is a notes.Source that names each fault that changed no server in the measured time, or that hit another
+// node in place of a server. It tests only faults with a fixed time, since a random fault may miss by chance.
+type missedFaults struct {
+	plan        *Plan
+	hasMessages bool
+	lastMessage sim.Time
+}
+
+// watchMissedFaults returns nil if the run needs no such test. A scenario that is written in full has spelled out its
+// warm-up and its nodes, and the faults of an edited run are no longer those of the scenario.
+func (p *Plan) watchMissedFaults() *missedFaults {
+	s := p.Scenario
+	hasFixedFault := slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.At != nil })
+	if !hasFixedFault || !s.expansion.Used || s.system != nil || p.edits != nil || p.window != nil {
+		return nil
+	}
+	return &missedFaults{plan: p}
+}
+
+// Wants selects the events of messages, unless clients keep the protocol busy.
+func (m *missedFaults) Wants(k sim.Kind) bool {
+	return (k == sim.Send || k == sim.Deliver) && !m.plan.Scenario.Declaration().Serves
+}
+
+// Observe records the time of a message.
+func (m *missedFaults) Observe(e *sim.Event) {
+	m.hasMessages = true
+	m.lastMessage = e.Time
+}
+
+// Caveats returns at most one warning for each fault.
+func (m *missedFaults) Caveats(run notes.Run) (list []caveats.Note) {
+	if m.plan.without != nil {
+		return nil
+	}
+	if m.hasMessages && len(run.Faults) > 0 && run.Faults[0].Time/2 > m.lastMessage { // a fault may itself silence the nodes
+		return []caveats.Note{caveats.New(caveats.Setup, "the faults come too late to matter").
+			Detail(": the last message was at %v; give an earlier time, as in --crash 0@%v", brief.Time(m.lastMessage), brief.Time(m.lastMessage/2))}
+	}
+	for i, f := range m.plan.Scenario.Faults {
+		if f.At == nil {
+			continue
+		}
+		reasons := slices.Concat(m.wrongNode(i), m.wrongTime(i, run), m.alreadyDown(i, run.Faults))
+		if len(reasons) > 0 && !slices.Contains(list, reasons[0]) {
+			list = append(list, reasons[0])
+		}
+	}
+	return list
+}
+
+// wrongNode warns if the i-th fault names a helper or a client.
+func (m *missedFaults) wrongNode(i int) []caveats.Note {
+	s := m.plan.Scenario
+	targets := s.Faults[i].targets()
+	for _, h := range m.plan.Instance.Helpers {
+		if slices.Contains(targets, sim.NodeID(h.Node)) {
+			return []caveats.Note{caveats.New(caveats.Setup, "a fault hits a node that is no replica").
+				More(fmt.Sprintf(": n%d is the %s; for a replica, name another node, or leader", h.Node, h.Name))}
+		}
+	}
+	servers := s.NodeCount()
+	for _, node := range targets {
+		isClient := int(node) >= servers && !fault.IsRole(node)
+		if isClient && !s.mayMeanClient(i) {
+			return []caveats.Note{caveats.New(caveats.Setup, "a fault hits a client").
+				More(fmt.Sprintf(": n%d is a client, since the servers count from n0 and the last is n%d", node, servers-1))}
+		}
+	}
+	return nil
+}
+
+// mayMeanClient reports whether the author of the i-th fault has shown that they know which nodes are clients. A fault with
+// two sides says where the clients are. A clock fault suits a client, since clients can stamp writes.
+func (s *Scenario) mayMeanClient(i int) bool {
+	f := s.Faults[i]
+	if f.Kind == "partition" || f.To != nil || isClockFault(f) {
+		return true
+	}
+	clients := s.written.Get("clients")
+	return s.spellsOutFault(i) && (clients == nil || clients.Shape == document.Mapping)
+}
+
+// spellsOutFault reports whether the i-th fault was written with the key "kind".
+func (s *Scenario) spellsOutFault(i int) bool {
+	return !short.WasShort(s.document.Follow(document.Element("$.faults", i)))
+}
+
+// wrongTime warns if the i-th fault did not begin in the measured time.
+func (m *missedFaults) wrongTime(i int, run notes.Run) []caveats.Note {
+	s := m.plan.Scenario
+	f := &s.Faults[i]
+	if sim.Time(*f.At) > run.End.Now() && s.Until != "" {
+		return []caveats.Note{caveats.New(caveats.Setup, "the run ends before a fault").
+			More(fmt.Sprintf(": faults[%d] is due at %s; give it an earlier time, or remove until", i, spelled(*f.At)))}
+	}
+	start := m.startOf(f)
+	measured := sim.Time(s.WarmUp)
+	if start >= measured {
+		return nil
+	}
+	beginning := "the warm-up ends at " + spelled(s.WarmUp)
+	if s.Clients != nil && s.Clients.Start == s.WarmUp {
+		beginning = "the clients start at " + spelled(s.WarmUp)
+	}
+	isRepair := slices.Contains([]string{"recover", "resume", "heal"}, f.Kind)
+	if isRepair || endOf(f, start) <= measured {
+		return []caveats.Note{caveats.New(caveats.Setup, "a fault is over before "+beginning).
+			More(fmt.Sprintf(", so the figures leave it out; give faults[%d] a later time", i))}
+	}
+	// Both of these set up a degraded system, to measure its steady state.
+	isFromStart := *f.At == 0
+	isSettled := f.For == nil && s.spellsOutFault(i) && s.document.Get("warm-up") != nil
+	if isFromStart || isSettled {
+		return nil
+	}
+	return []caveats.Note{caveats.New(caveats.Setup, "a fault begins before "+beginning).
+		More(fmt.Sprintf(", so the figures miss its first effects; give faults[%d] a later time, or 0s to measure a degraded system", i))}
+}
+
+// startOf returns when a fault began. A fault on a role waits until a node has the role. If no node ever did, startOf
+// returns sim.Never, and notes.MissedRoles has the warning.
+func (m *missedFaults) startOf(f *Fault) sim.Time {
+	due := sim.Time(*f.At)
+	if len(f.roles) == 0 {
+		return due
+	}
+	hitOf := m.plan.hits.Of()
+	for _, e := range m.plan.Faults {
+		a, isByRole := e.Action.(fault.ByRole)
+		if !isByRole {
+			continue
+		}
+		hit, ok := hitOf(e) // it must see every entry, in order
+		if ok && e.Time == due && slices.Contains(a.Roles(), f.roles[0]) {
+			return hit.Time
+		}
+	}
+	return sim.Never
+}
+
+// endOf returns when a fault that began at start ends by itself, or sim.Never.
+func endOf(f *Fault, start sim.Time) sim.Time {
+	if f.For == nil {
+		return sim.Never
+	}
+	return start.Add(time.Duration(*f.For))
+}
+
+// needProcess lists the kinds of fault that do nothing while their node is down. A disk or a clock outlives a crash.
+var needProcess = []string{"pause", "isolate", "mute", "deafen", "omit-send", "omit-receive", "slow", "lie", "errors"}
+
+// alreadyDown warns if the i-th fault names a node that another fault has crashed. A role never stands for such a node.
+func (m *missedFaults) alreadyDown(i int, happened fault.Plan) []caveats.Note {
+	f := &m.plan.Scenario.Faults[i]
+	start := sim.Time(*f.At)
+	isCrash := f.Kind == "crash" || f.Kind == "stop"
+	for _, node := range f.targets() {
+		isInVain := false
+		switch {
+		case isCrash: // one that ends also restarts the node, which may be its purpose
+			isInVain = f.For == nil && crashesAgain(happened, node, start)
+		case slices.Contains(needProcess, f.Kind):
+			isInVain = staysDown(happened, node, start, endOf(f, start))
+		}
+		if isInVain {
+			return []caveats.Note{caveats.New(caveats.Setup, "a fault hits a node that is already down").
+				More(fmt.Sprintf(": the %s of %v at %s changes nothing", f.Kind, node, spelled(*f.At)))}
+		}
+	}
+	return nil
+}
+
+// crashesAgain reports whether a plan crashes a node at the given time while the node is down.
+func crashesAgain(plan fault.Plan, node sim.NodeID, at sim.Time) bool {
+	isDown := false
+	for _, e := range plan {
+		switch e.Action {
+		case sim.Crash{Node: node}:
+			if isDown && e.Time == at {
+				return true
+			}
+			isDown = true
+		case sim.Recover{Node: node}:
+			isDown = false
+		}
+	}
+	return false
+}
+
+// staysDown reports whether a plan keeps a node down from start until end.
+func staysDown(plan fault.Plan, node sim.NodeID, start, end sim.Time) bool {
+	isDown := false
+	for _, e := range plan {
+		switch {
+		case e.Action == sim.Crash{Node: node} && e.Time <= start:
+			isDown = true
+		case e.Action == sim.Recover{Node: node} && e.Time < end:
+			isDown = false
+		}
+	}
+	return isDown
+}
