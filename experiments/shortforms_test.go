@@ -36,6 +36,17 @@ var shortForms = []struct{ name, short, long string }{
 		shortRaft + "faults: [{kind: crash, up: exponential(mean=1s), down: exponential(mean=100ms)}]"},
 	{"leader as primary", "{protocol: primary-backup, nodes: 3, duration: 3s, faults: [{crash: leader}]}",
 		"{protocol: primary-backup, nodes: 3, duration: 3s, faults: [{kind: crash, node: primary, at: 1s}]}"},
+	{"two leaders without a role", shortQuorum + "faults: [{crash: leader, at: 2s}, {crash: leader, at: 1s}]",
+		shortQuorum + "faults: [{kind: crash, node: 1, at: 2s}, {kind: crash, node: 0, at: 1s}]"},
+	{"n, r and w", shortQuorum + "params: {n: 2, r: 1, w: 1}", shortQuorum + "params: {replicas: 2, read: 1, write: 1}"},
+	{"election timeout", shortRaft + "params: {election-timeout: 600ms}",
+		shortRaft + "params: {election-min: 600ms, election-max: 1200ms, heartbeat: 200ms}"},
+	{"election timeout with timers", shortRaft + "network: wan\ntimers: auto\nparams: {election-timeout: 600ms, heartbeat: 70ms}",
+		shortRaft + "network: wan\nparams: {election-min: 600ms, election-max: 1200ms, heartbeat: 70ms}"},
+	{"election timeout in ticks", "{protocol: etcdraft, nodes: 3, duration: 3s, params: {election-timeout: 900ms, heartbeat: 50ms}}",
+		"{protocol: etcdraft, nodes: 3, duration: 3s, params: {election-min: 900ms, heartbeat: 50ms, tick: 25ms}}"},
+	{"drift in percent", shortRaft + "clocks: {drift: -1%..1%}", shortRaft + `clocks: {drift: "uniform(-10000ppm, 10000ppm)"}`},
+	{"drift in ms/s", shortRaft + "clocks: {drift: [2ms/s, -2ms/s, 0.1%]}", shortRaft + "clocks: {drift: [2000ppm, -2000ppm, 1000ppm]}"},
 	{"clients", shortRaft + "clients: 2",
 		shortRaft + "clients: {count: 2, start: 1s, timeout: 250ms, deadline: 1s, tokens: true, retry: {policy: fixed, base: 20ms}, " + longClient + "}"},
 	{"slow network", "{protocol: raft, nodes: 3, duration: 12s, network: wan, timers: auto, params: {heartbeat: 60ms}, clients: 2}",
@@ -43,6 +54,8 @@ var shortForms = []struct{ name, short, long string }{
 			"params: {heartbeat: 60ms, election-min: 750ms, election-max: 1500ms}, " +
 			"clients: {count: 2, start: 5s, timeout: 1250ms, deadline: 5s, tokens: true, retry: {policy: fixed, base: 100ms}, " + longClient + "}}"},
 }
+
+const shortQuorum = "protocol: quorum\nnodes: 3\nduration: 3s\nclients: 2\n"
 
 func digestOfText(t *testing.T, text string, sets ...string) uint64 {
 	t.Helper()

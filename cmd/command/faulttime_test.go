@@ -57,3 +57,23 @@ func TestPlanWarnsAboutAFlagWithoutEffect(t *testing.T) {
 	out := passes(t, "plan raft --loss 20% --vary network=lan,wan --duration 3s --seeds 1 --out plan")
 	require.Contains(t, out, "warning: the override network.loss=20% has no effect")
 }
+
+func TestMissedFaultIsNamedByEveryCommand(t *testing.T) {
+	long.Only(t, "writes reports")
+	inEmptyDir(t)
+	for _, command := range []string{"run raft", "sweep raft --seeds 2", "compare raft quorum --seeds 2"} {
+		require.Regexp(t, "warning: .*n3 is a client", unwrapped(passes(t, command+" --duration 12s --crash 3")))
+		require.Regexp(t, "warning: .*a fault begins before", unwrapped(passes(t, command+" --duration 6s --crash leader@2s --set warm-up=3s")))
+	}
+	out := passes(t, "run raft --crash leader --set warm-up=30s")
+	require.Contains(t, out, "(1 outage of ")
+	require.NotContains(t, out, "warning")
+}
+
+func TestTwoLeaderCrashesStopBothStores(t *testing.T) {
+	long.Only(t, "writes a report")
+	inEmptyDir(t)
+	out := unwrapped(passes(t, "compare raft quorum --duration 10s --seeds 5 --crash leader@3s --crash leader@6s"))
+	require.Contains(t, out, "down at the end (no quorum) in every run at each of the 2 points")
+	require.Contains(t, out, "crash of n1 at 6s")
+}

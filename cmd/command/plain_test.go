@@ -85,7 +85,7 @@ func TestARefusalGivesTheLineThatWorks(t *testing.T) {
 		"rnu raft --duration 1s":                   "run raft --duration 1s",
 		"run raft --durtion 1s":                    "run raft --duration 1s",
 		"run raft --duration 1s --heartbeat 20ms":  "run raft --duration 1s --set params.heartbeat=20ms",
-		"run quorum --duration 1s --r 1 --write 3": "run quorum --duration 1s --set params.read=1 --set params.write=3",
+		"run quorum --duration 1s --r 1 --write 3": "run quorum --duration 1s --set params.r=1 --set params.write=3",
 		"run raft --duration 1s --clients 5":       "run raft --duration 1s --set clients=5",
 	} {
 		code, _, errs := lightcone(t, strings.Fields(typed)...)
@@ -96,7 +96,7 @@ func TestARefusalGivesTheLineThatWorks(t *testing.T) {
 	for typed, want := range map[string]string{
 		"run rafft":                 "did you mean raft",
 		"run heartbeat":             "did you mean detector",
-		"run quorum --set r=1":      "--set params.read=1",
+		"run quorum --set r=1":      "--set params.r=1",
 		"run raft --network lna":    `--network lna: `,
 		"run raft --crash leader@":  "as in --crash leader",
 		"run maelstrom":             "maelstrom needs a program of yours",

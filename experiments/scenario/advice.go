@@ -20,7 +20,8 @@ func (s *Scenario) advised(problems document.Problems) document.Problems {
 	if len(problems) == 0 || s.document.Shape != document.Mapping {
 		return problems
 	}
-	a := advice.Advisor{Root: s.document, Keys: s.catalog.keysFor(s.Protocol), Accepts: s.accepts}
+	accepts := func(key string, v *document.Value) bool { return s.accepts(key, v, problems) }
+	a := advice.Advisor{Root: s.document, Keys: s.catalog.keysFor(s.Protocol), Accepts: accepts}
 	for i := range problems[:min(len(problems), mostAdvised)] {
 		p := &problems[i]
 		switch {
@@ -41,8 +42,9 @@ func (s *Scenario) advised(problems document.Problems) document.Problems {
 	return problems
 }
 
-// accepts reports whether a value is valid under a key that the scenario does not have yet.
-func (s *Scenario) accepts(key string, v *document.Value) bool {
+// accepts reports whether a value is valid under a key that the scenario does not have yet. known holds the
+// problems that the scenario has without that key.
+func (s *Scenario) accepts(key string, v *document.Value, known document.Problems) bool {
 	o, wrong := document.ParseOverride(key + "=" + v.Flow())
 	if len(wrong) > 0 {
 		return false
@@ -50,7 +52,15 @@ func (s *Scenario) accepts(key string, v *document.Value) bool {
 	trial := &Scenario{Name: s.Name, files: s.files.Clone(), catalog: s.catalog}
 	problems := trial.expand(s.document, document.Overrides{o}, nil, 0)
 	ofValues, ofWhole := trial.fill(trial.document)
-	return !concerns(slices.Concat(problems, ofValues, ofWhole), "$."+key)
+	problems = slices.Concat(problems, ofValues, ofWhole)
+	isNew := func(p document.Problem) bool {
+		return !slices.ContainsFunc(known, func(k document.Problem) bool { return k.Path == p.Path })
+	}
+	// An override is offered as part of a command, so it must not need further keys. A file may have those elsewhere.
+	if v.Src.File == document.SetFile && slices.ContainsFunc(problems, isNew) {
+		return false
+	}
+	return !concerns(problems, "$."+key)
 }
 
 // keysFor returns the paths of the keys that a scenario of a protocol can have outside of lists, shallow ones first.

@@ -239,8 +239,8 @@ type Clocks struct {
 // Walk is a random walk of a clock's rate.
 type Walk struct {
 	Every document.Duration `yaml:"every" jsonschema:"required" jsonschema_description:"time between changes of the rate"`
-	Step  document.DriftLaw `yaml:"step" jsonschema:"required" jsonschema_description:"change of the rate at each step, in ppm"`
-	Max   document.Drift    `yaml:"max" jsonschema:"required" jsonschema_description:"maximum rate error in either direction, in ppm"`
+	Step  document.DriftLaw `yaml:"step" jsonschema:"required" jsonschema_description:"change of the rate at each step, in ppm, % or ms/s"`
+	Max   document.Drift    `yaml:"max" jsonschema:"required" jsonschema_description:"maximum rate error in either direction, in ppm, % or ms/s"`
 }
 
 // ClockStep is one jump of the wall clocks.

@@ -20,23 +20,29 @@ type written struct {
 
 func writtenOf(s *scenario.Scenario) written {
 	w := written{Scenario: s}
-	path := func(o document.Override) []document.Step {
+	paths := func(o document.Override) [][]document.Step {
 		steps, _ := document.Settled(s.Document(), o.Steps)
-		return steps
+		all := [][]document.Step{steps}
+		if o.Path == "params.election-timeout" { // it is short for the protocol's timers
+			for _, timer := range s.Declaration().Starter.Timers {
+				all = append(all, []document.Step{{Name: "params"}, {Name: timer}})
+			}
+		}
+		return all
 	}
 	for _, set := range s.Set() {
 		o, _ := document.ParseOverride(set) // already validated by the scenario
 		if len(o.Steps) == 2 && o.Steps[0].Name == "faults" && o.Value.Shape == document.Null {
 			w.gap = len(s.Faults) > 0
 		} else {
-			w.set = append(w.set, path(o))
+			w.set = append(w.set, paths(o)...)
 		}
 	}
 	w.held = slices.Clone(w.set)
 	for _, c := range w.section() {
 		for _, o := range c.options {
 			for _, override := range o.overrides {
-				w.held = append(w.held, path(override))
+				w.held = append(w.held, paths(override)...)
 			}
 		}
 	}

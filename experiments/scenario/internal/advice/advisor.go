@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lightcone/experiments/document"
+	"lightcone/internal/prose"
 )
 
 // Advisor improves the problems of one scenario.
@@ -28,7 +29,7 @@ var examples = map[string]string{
 	"$.clocks.sync":     "{method: cristian, every: $}",
 	"$.disk":            "{latency: $}",
 	"$.availability":    "{}",
-	"$.faults":          "[{crash: leader, at: 10s}]",
+	"$.faults":          "[{crash: leader}]",
 }
 
 // Improve adds the line that works to a problem, if there is an obvious one.
@@ -57,7 +58,7 @@ func (a Advisor) onlyCount() bool {
 // line returns a key with its value as the user must write it: in an override, or in the mapping that the problem is in.
 func line(p *document.Problem, key, value string) string {
 	if p.File == document.SetFile {
-		return fmt.Sprintf("%s, as in --set %s", key, shellQuoted(key+"="+value)) // the override may come from --vary
+		return fmt.Sprintf("%s, as in --set %s", key, shellQuoted(key+"="+value))
 	}
 	return key[strings.LastIndexByte(key, '.')+1:] + ": " + value
 }
@@ -84,6 +85,10 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 		if key == path || a.has(key) && p.File != document.SetFile || !a.Accepts(key, v) {
 			continue
 		}
+		if levels, isFactor := strings.CutPrefix(p.Text, "vary."+path+"="); isFactor && p.File == document.SetFile {
+			p.Want = fmt.Sprintf("%s, as in --vary %s", key, shellQuoted(key+"="+asTyped(levels)))
+			return
+		}
 		if p.File == document.SetFile {
 			p.Want = line(p, key, v.Typable())
 			return
@@ -91,6 +96,15 @@ func (a Advisor) unknownKey(p *document.Problem, v *document.Value) {
 		p.Want = fmt.Sprintf("it under another key; write %s", nested(key, v.Typable()))
 		return
 	}
+}
+
+// asTyped returns the levels of a factor as --vary takes them.
+func asTyped(levels string) string {
+	list, _ := document.Parse(document.SetFile, []byte(levels))
+	if list == nil || len(list.Items) < 2 {
+		return levels
+	}
+	return strings.Join(prose.Strings(list.Items, (*document.Value).Typable), ",")
 }
 
 // has reports whether the scenario has a key.

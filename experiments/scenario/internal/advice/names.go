@@ -64,7 +64,8 @@ func Paths(root *jsonschema.Schema, protocol string) []string {
 		}
 		for p := s.Properties.Oldest(); p != nil; p = p.Next() {
 			paths = append(paths, above+p.Key)
-			if !slices.Contains(document.Sections(), above+p.Key) && root.Definitions["params-of-"+p.Key] == nil {
+			isSystem := root.Definitions["params-of-"+p.Key] != nil && p.Key != "clocks" // a protocol has that name too
+			if !slices.Contains(document.Sections(), above+p.Key) && !isSystem {
 				walk(p.Value, above+p.Key+".", depth+1)
 			}
 		}
