@@ -2,9 +2,7 @@ package scenario
 
 import (
 	"io/fs"
-	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"lightcone/experiments/document"
@@ -31,7 +29,7 @@ func (s *Scenario) expand(written *document.Value, overrides []short.Override, s
 	s.overrides = overrides
 	s.document, s.expansion = short.Expand(written, overrides, short.Context{
 		Protocol:   s.catalog.handlersOf,
-		HasParam:   s.catalog.hasParam,
+		Named:      s.catalog.protocol,
 		HasSection: s.catalog.hasSection,
 		Duration:   s.catalog.starterDuration,
 		Delay:      s.delayOf,
@@ -54,23 +52,6 @@ func (c *Catalog) handlersOf(root *document.Value) (declare.Protocol, bool) {
 		return declare.Protocol{}, false
 	}
 	return p, true
-}
-
-// hasParam reports whether a protocol has a parameter, by its current or its former name.
-func (c *Catalog) hasParam(protocol, name string) bool {
-	p, ok := c.protocol(protocol)
-	if !ok {
-		return false
-	}
-	params := reflect.Indirect(reflect.ValueOf(p.Params()))
-	if params.Kind() != reflect.Struct {
-		return false
-	}
-	paths := append(document.OtherNames("params."+name), "params."+name)
-	return slices.ContainsFunc(reflect.VisibleFields(params.Type()), func(field reflect.StructField) bool {
-		key, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
-		return slices.Contains(paths, "params."+key)
-	})
 }
 
 func (c *Catalog) hasSection(root *document.Value) bool { return c.described(root) != "" }

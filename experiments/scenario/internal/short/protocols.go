@@ -2,9 +2,11 @@ package short
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"lightcone/experiments/document"
 )
@@ -56,13 +58,33 @@ func (x *expander) foreignParams() {
 	}
 	varied := x.variedProtocols()
 	for _, k := range slices.Clone(params.Keys) {
-		hasIt := func(protocol string) bool { return x.HasParam(protocol, k.Name) }
+		hasIt := func(protocol string) bool { return x.hasParam(protocol, k.Name) }
 		if slices.ContainsFunc(varied, hasIt) && !hasIt(p.Name) {
 			x.Used = true
 			remove(params, k.Name)
 			x.Derived = append(x.Derived, fmt.Sprintf("params.%s does not apply to %s", k.Name, p.Name))
 		}
 	}
+}
+
+// hasParam reports whether a protocol has a parameter, by any of its names or as a short form.
+func (x *expander) hasParam(protocol, name string) bool {
+	p, ok := x.Named(protocol)
+	if !ok {
+		return false
+	}
+	if name == electionTimeout && takesElectionTimeout(p) {
+		return true
+	}
+	params := reflect.Indirect(reflect.ValueOf(p.Params()))
+	if params.Kind() != reflect.Struct {
+		return false
+	}
+	paths := append(document.OtherNames("params."+name), "params."+name)
+	return slices.ContainsFunc(reflect.VisibleFields(params.Type()), func(field reflect.StructField) bool {
+		key, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+		return slices.Contains(paths, "params."+key)
+	})
 }
 
 // variedProtocols returns the names of the protocols that the document's sweep selects.

@@ -30,6 +30,7 @@ var sections = []section{
 	{"network", (*expander).network},
 	{"duration", (*expander).duration},
 	{"faults", (*expander).faults},
+	{"params", (*expander).params},
 	{"timers", (*expander).timers},
 	{"clients", (*expander).clients},
 }
@@ -39,8 +40,8 @@ type Context struct {
 	// Protocol returns the declaration of the protocol that a document names. ok is false if the protocol is unknown, or
 	// has a section of its own, like services.
 	Protocol func(root *document.Value) (p declare.Protocol, ok bool)
-	// HasParam reports whether the protocol with a name has a parameter.
-	HasParam func(protocol, name string) bool
+	// Named returns the declaration of the protocol with a name.
+	Named func(name string) (p declare.Protocol, ok bool)
 	// HasSection reports whether a document has such a section.
 	HasSection func(root *document.Value) bool
 	// Duration returns the duration of a protocol's starter, or the usual one for the zero Protocol.
