@@ -395,11 +395,13 @@ checks:
       - {test: ./experiments, tier: long, run: Digests, flags: -exec qemu-aarch64, env: *arm64}
       - {test: ./experiments, tier: long, run: Digests, env: *wasm}
   - name: cluster
-    about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine
+    about: sharded sweeps and hunts with Slurm and with GNU parallel, on this machine, and the Kubernetes template against its schema
     level: soak
     needs: [slurm, parallel]
     minutes: 4
-    steps: [{test: ./experiments/cluster, tier: long, flags: -tags slurm}]
+    steps:
+      - {test: ., dir: experiments/cluster/testdata/schema}
+      - {test: ./experiments/cluster, tier: long, flags: -tags slurm}
   - name: debugger
     about: Delve starts with the commands that --debug and -sim.debug print
     level: soak

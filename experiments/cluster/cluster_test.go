@@ -1,24 +1,18 @@
 package cluster
 
 import (
-	"bytes"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"sync"
 	"testing"
 
-	"github.com/goccy/go-yaml"
 	"github.com/stretchr/testify/require"
 
-	scenarios "lightcone/experiments/scenario"
 	"lightcone/sim/simtest/long"
 )
 
@@ -37,6 +31,9 @@ vary:
 var bin string
 
 func TestMain(m *testing.M) {
+	if filepath.Base(os.Args[0]) == "kubectl" {
+		os.Exit(kubectlMain(os.Args[1:]))
+	}
 	code, err := withCommand(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -153,85 +150,4 @@ func TestScriptsRefuse(t *testing.T) {
 			require.Equal(t, name+": "+c.says+"\n", string(out))
 		}
 	}
-}
-
-// job holds the fields of a Kubernetes Job that the test reads.
-type job struct {
-	Kind string
-	Spec struct {
-		CompletionMode           string `yaml:"completionMode"`
-		Completions, Parallelism int
-		Template                 struct {
-			Spec struct {
-				RestartPolicy string `yaml:"restartPolicy"`
-				Containers    []struct {
-					Command, Args []string
-					Env           []struct{ Name, Value string }
-					VolumeMounts  []struct {
-						Name      string
-						MountPath string `yaml:"mountPath"`
-					} `yaml:"volumeMounts"`
-				}
-				Volumes []struct{ Name string }
-			}
-		}
-	}
-}
-
-func TestKubernetesNamesTheCurrentVersion(t *testing.T) {
-	data, err := os.ReadFile("kubernetes.yaml")
-	require.NoError(t, err)
-	require.Equal(t, 2, strings.Count(string(data), "image: lightcone:"+scenarios.Version+"\n"))
-	require.Equal(t, 2, strings.Count(string(data), "image:"))
-}
-
-// Running the Jobs' commands, with the index that Kubernetes would give each pod, completes the sweep.
-func TestKubernetes(t *testing.T) {
-	long.Only(t, "builds the command")
-	dir := swept(t)
-	data, err := os.ReadFile("kubernetes.yaml")
-	require.NoError(t, err)
-	var jobs []job
-	for d := yaml.NewDecoder(bytes.NewReader(data)); ; {
-		var j job
-		err := d.Decode(&j)
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		require.NoError(t, err)
-		if j.Kind == "Job" {
-			jobs = append(jobs, j)
-		}
-	}
-	require.Len(t, jobs, 2)
-	parts, merge := jobs[0].Spec, jobs[1].Spec
-	require.Equal(t, "Indexed", parts.CompletionMode)
-	require.Equal(t, parts.Completions, parts.Parallelism)
-	run := func(j job, values map[string]string) {
-		c := j.Spec.Template.Spec.Containers[0]
-		require.Equal(t, "/sweep", c.VolumeMounts[0].MountPath)
-		require.Equal(t, "/sweep/plan.json", c.VolumeMounts[1].MountPath)
-		for i, v := range j.Spec.Template.Spec.Volumes {
-			require.Equal(t, v.Name, c.VolumeMounts[i].Name)
-		}
-		for _, e := range c.Env {
-			if e.Value != "" {
-				values[e.Name] = e.Value
-			}
-		}
-		var args []string
-		for _, a := range c.Args {
-			for name, value := range values {
-				a = strings.ReplaceAll(a, "$("+name+")", value)
-			}
-			args = append(args, strings.Replace(a, "/sweep", filepath.Join(dir, "plan"), 1))
-		}
-		shell(t, dir, c.Command[0], args...)
-	}
-	for i := range parts.Completions {
-		run(jobs[0], map[string]string{"JOB_COMPLETION_INDEX": strconv.Itoa(i)})
-	}
-	require.Equal(t, "Never", merge.Template.Spec.RestartPolicy)
-	run(jobs[1], map[string]string{})
-	same(t, filepath.Join(dir, "whole"), filepath.Join(dir, "plan", "results"))
 }

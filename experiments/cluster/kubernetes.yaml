@@ -1,23 +1,35 @@
-# A planned sweep as a Kubernetes Indexed Job, and a Job that merges its shards.
+# A planned sweep or hunt on Kubernetes: a volume, a pod through which files are copied, an Indexed Job that runs the
+# shards, and a Job that merges them. kubernetes.sh applies these in order. This template has not run on a cluster.
 #
-#   lightcone plan raft-elections --seeds 10000 --out sweep
-#   kubectl create configmap lightcone-plan --from-file=sweep/plan.json
-#   kubectl apply -f kubernetes.yaml -l step=parts
-#   kubectl wait --for=condition=complete --timeout=-1s job/lightcone-parts
-#   kubectl apply -f kubernetes.yaml -l step=merge
-#
-# The results are in the results directory of the volume. To change the number of shards, change completions, parallelism
-# and PARTS together. Use your own image that contains the lightcone command. An evicted pod restarts and resumes where
-# it stopped.
+# Use your own image that contains the lightcone command, mkdir, sleep and tar. To change the number of shards, change
+# completions, parallelism and PARTS together.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: lightcone
-  labels: {step: parts}
+  labels: {step: files}
 spec:
   accessModes: [ReadWriteMany]
   resources:
     requests: {storage: 10Gi}
+---
+# The plan goes onto the volume, since it may be larger than the 1 MiB that a ConfigMap holds.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: lightcone-files
+  labels: {step: files}
+spec:
+  terminationGracePeriodSeconds: 1
+  containers:
+    - name: files
+      image: lightcone:0.9.0
+      command: [sleep, infinity]
+      volumeMounts:
+        - {name: data, mountPath: /data}
+  volumes:
+    - name: data
+      persistentVolumeClaim: {claimName: lightcone}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -28,15 +40,24 @@ spec:
   completionMode: Indexed
   completions: 4
   parallelism: 4
-  backoffLimit: 100
+  backoffLimit: 10
+  podFailurePolicy:
+    rules:
+      # An evicted pod is replaced, and its shard resumes where it stopped.
+      - action: Ignore
+        onPodConditions:
+          - {type: DisruptionTarget, status: "True"}
+      # Exit code 2 means that the shard was refused, and another attempt would be refused too.
+      - action: FailJob
+        onExitCodes: {containerName: part, operator: In, values: [2]}
   template:
     spec:
-      restartPolicy: OnFailure
+      restartPolicy: Never
       containers:
         - name: part
           image: lightcone:0.9.0
           command: [lightcone]
-          args: [run, /sweep, --shard, $(JOB_COMPLETION_INDEX)/$(PARTS), --workers, "2"]
+          args: [run, /data/plan, --shard, $(JOB_COMPLETION_INDEX)/$(PARTS), --workers, "2"]
           env:
             - name: PARTS
               value: "4"
@@ -47,13 +68,10 @@ spec:
           resources:
             requests: {cpu: "2", memory: 1Gi}
           volumeMounts:
-            - {name: sweep, mountPath: /sweep}
-            - {name: plan, mountPath: /sweep/plan.json, subPath: plan.json}
+            - {name: data, mountPath: /data}
       volumes:
-        - name: sweep
+        - name: data
           persistentVolumeClaim: {claimName: lightcone}
-        - name: plan
-          configMap: {name: lightcone-plan}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -69,12 +87,9 @@ spec:
         - name: merge
           image: lightcone:0.9.0
           command: [lightcone]
-          args: [merge, /sweep, --out, /sweep/results]
+          args: [merge, /data/plan, --out, /data/results]
           volumeMounts:
-            - {name: sweep, mountPath: /sweep}
-            - {name: plan, mountPath: /sweep/plan.json, subPath: plan.json}
+            - {name: data, mountPath: /data}
       volumes:
-        - name: sweep
+        - name: data
           persistentVolumeClaim: {claimName: lightcone}
-        - name: plan
-          configMap: {name: lightcone-plan}

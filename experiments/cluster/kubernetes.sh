@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# A planned sweep or hunt on Kubernetes, with the objects of kubernetes.yaml. This script has not run on a cluster.
+#
+#   lightcone plan raft-elections --seeds 10000 --out DIR
+#   ./kubernetes.sh DIR OUT [options for kubectl, such as --namespace mine]
+#
+# Run it again to resume. Before another plan, delete the volume: kubectl delete -f kubernetes.yaml
+set -euo pipefail
+
+(($# >= 2)) || { echo "kubernetes.sh: $# arguments, want a directory with a plan and a directory for results" >&2; exit 2; }
+plan=$1
+out=$2
+shift 2
+options=("$@")
+template=$(dirname "$0")/kubernetes.yaml
+[[ -f $plan/plan.json ]] || { echo "kubernetes.sh: $plan has no plan.json, want a directory that lightcone plan wrote" >&2; exit 2; }
+
+kube() { kubectl ${options[@]+"${options[@]}"} "$@"; }
+
+# run_job starts a Job, and prints Complete or Failed when it has ended. It polls, because kubectl wait would wait for
+# only one of the two.
+run_job() {
+	local conditions
+	kube apply -f "$template" -l "step=$1" >&2 || return
+	while conditions=$(kube get "job/lightcone-$1" -o 'jsonpath={.status.conditions[?(@.status=="True")].type}'); do
+		case " $conditions " in
+		*" Complete "*) echo Complete; return ;;
+		*" Failed "*) echo Failed; return ;;
+		esac
+		sleep 10
+	done
+	return 1
+}
+
+# A Job that has ended does not start again when it is applied.
+kube delete job lightcone-parts lightcone-merge --ignore-not-found --cascade=foreground
+
+kube apply -f "$template" -l step=files
+kube wait --for=condition=Ready --timeout=10m pod/lightcone-files
+kube exec lightcone-files -- mkdir -p /data/plan
+tar -C "$plan" -cf - . | kube exec -i lightcone-files -- tar -C /data/plan -xof -
+
+ended=$(run_job parts)
+if [[ $ended == Failed ]]; then
+	kube logs -l job-name=lightcone-parts --prefix --tail=20 >&2 || true
+	echo "kubernetes.sh: the Job lightcone-parts failed, so nothing was merged" >&2
+	exit 2
+fi
+
+# The merge also fails if a run failed, and has then written its results. Its exit code tells the cases apart.
+run_job merge >/dev/null
+kube logs job/lightcone-merge
+code=$(kube get pods -l job-name=lightcone-merge -o 'jsonpath={.items[0].status.containerStatuses[0].state.terminated.exitCode}')
+[[ $code == [0134] ]] || { echo "kubernetes.sh: the Job lightcone-merge wrote no results" >&2; exit 2; }
+mkdir -p "$out"
+kube exec lightcone-files -- tar -C /data/results -cf - . | tar -C "$out" -xof -
+exit "$code"
