@@ -36,6 +36,7 @@ accepted:
 # release. Each is permanent, so prefer a package under internal.
 added:
   - experiments/classics.Classic.Leading
+  - experiments/classics.Classic.MaxNodes
   - experiments/grid.PlotSpec.NoTitle
   - experiments/hunt.Transcript
   - protocols/meter.Latencies.MedianAndTail

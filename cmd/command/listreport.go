@@ -125,6 +125,9 @@ func (c *command) listProtocol(p describe.Protocol) {
 	c.printSection("Checks", checks)
 	c.printMetricsOf(p)
 	c.printSection("Planted bugs (params.bug)", bugs)
+	if p.MaxNodes > 0 {
+		fmt.Fprintln(c.out, "\nLargest number of nodes:", p.MaxNodes)
+	}
 	if len(p.Roles) > 0 {
 		fmt.Fprintln(c.out, "\nRoles that a fault can name as its node:", strings.Join(p.Roles, ", "))
 	}

@@ -104,8 +104,9 @@ var _ scenario.External = (*section)(nil)
 // Protocol returns the entry that a catalog needs in order to read scenarios with a maelstrom section.
 func Protocol() declare.Protocol {
 	return declare.Of(section{}, func(section, int) (declare.Instance, error) { return declare.Instance{}, nil }, declare.Protocol{
-		Name:  Name,
-		About: "Your own program in any language, which speaks Maelstrom's protocol, as described in a scenario's maelstrom section",
+		Name:     Name,
+		About:    "Your own program in any language, which speaks Maelstrom's protocol, as described in a scenario's maelstrom section",
+		MaxNodes: maxNodes,
 		Starter: declare.Starter{
 			Set:   []string{"nodes=1", "maelstrom={workload: echo, bin: ./node.py}"},
 			Needs: "a program of yours that speaks Maelstrom's protocol",

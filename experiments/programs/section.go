@@ -119,8 +119,9 @@ var _ scenario.Hosted = (*section)(nil)
 func Protocol() declare.Protocol {
 	build := func(section, int) (declare.Instance, error) { return declare.Instance{}, nil }
 	return declare.Of(section{}, build, declare.Protocol{
-		Name:  Name,
-		About: "Ordinary Go programs, each in its own process on a simulated Linux, as described in a scenario's programs section",
+		Name:     Name,
+		About:    "Ordinary Go programs, each in its own process on a simulated Linux, as described in a scenario's programs section",
+		MaxNodes: maxNodes,
 		Starter: declare.Starter{
 			Set:   []string{"programs={server: {package: ./server, nodes: [a, b, c]}}"},
 			Needs: "a Go program of yours",

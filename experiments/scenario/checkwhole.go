@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,6 +118,7 @@ func (c *checker) selection() {
 		c.refused(entry, err)
 		return
 	}
+	c.maxNodes(entry)
 	names := []string{CheckTiming, CheckRecord, CheckProgress}
 	for _, p := range slices.Concat(instance.Properties, instance.Moments) {
 		names = append(names, p.Name)
@@ -143,6 +145,18 @@ func (c *checker) selection() {
 	if c.Checks != nil && slices.Contains(c.Checks, CheckTiming) && c.Network.Timing == nil {
 		c.bad("$.checks", "timing without a timing model", "a model in network.timing")
 	}
+}
+
+// maxNodes checks the protocol's limit on nodes. A system checks its own, under the keys of its section.
+func (c *checker) maxNodes(entry declare.Protocol) {
+	if c.system != nil || entry.MaxNodes == 0 || c.nodes <= entry.MaxNodes {
+		return
+	}
+	path := "$.nodes"
+	if !c.has("nodes") {
+		path = "$.regions"
+	}
+	c.bad(path, fmt.Sprint(c.nodes, " nodes"), fmt.Sprintf("at most %d, the limit of %s", entry.MaxNodes, entry.Name))
 }
 
 // unknownBug reports a params.bug that the protocol does not declare, along with any other errors from Build.

@@ -13,9 +13,10 @@ func Protocol() declare.Protocol {
 		return declare.Bug{Name: string(name), About: about, Property: check, Scenario: "services-hunt"}
 	}
 	return declare.Of(section{}, build, declare.Protocol{
-		Name:   key,
-		About:  "Services that queue requests, process them and call each other, as described in a scenario's services section",
-		Serves: true, ReturnsErrors: true,
+		Name:     key,
+		About:    "Services that queue requests, process them and call each other, as described in a scenario's services section",
+		MaxNodes: model.MaxNodes,
+		Serves:   true, ReturnsErrors: true,
 		Starter: declare.Starter{Set: []string{
 			"duration=5s",
 			"services={api: {time: 2ms, calls: [{to: db, timeout: 50ms}]}, db: {time: 5ms}}",

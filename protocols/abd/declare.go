@@ -60,6 +60,7 @@ func Protocol() declare.Protocol {
 		Name:     "abd",
 		Leading:  []string{},
 		About:    "Atomic registers over quorums, without consensus (Attiya, Bar-Noy and Dolev; multiple writers after Lynch and Shvartsman)",
+		MaxNodes: 63, // the limit of package quorum
 		Starter:  declare.Starter{Timers: []string{"resend", "timeout"}},
 		Features: []declare.Feature{declare.OneOf("params.writers", "multi", "single"), declare.OneOf("params.quorums", "majority", "read-one-write-all")},
 		Roles:    []string{"replica", "reader", "writer"},

@@ -21,10 +21,11 @@ type Params struct {
 // Protocol declares "checkpoint" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Work: time.Second, Every: 100 * time.Millisecond, Cost: 5 * time.Millisecond, Restart: 10 * time.Millisecond}, build, declare.Protocol{
-		Name:    "checkpoint",
-		About:   "Long jobs that checkpoint their progress and resume from the last checkpoint after a crash",
-		Starter: declare.Starter{Set: []string{"faults=[{kind: crash, mtbf: 1s, mttr: 100ms}]"}},
-		Roles:   []string{"works", "saves", "restarts", "done"},
+		Name:     "checkpoint",
+		About:    "Long jobs that checkpoint their progress and resume from the last checkpoint after a crash",
+		MaxNodes: 1_000_000,
+		Starter:  declare.Starter{Set: []string{"faults=[{kind: crash, mtbf: 1s, mttr: 100ms}]"}},
+		Roles:    []string{"works", "saves", "restarts", "done"},
 	})
 }
 

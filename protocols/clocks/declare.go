@@ -7,5 +7,7 @@ import (
 
 // Protocol declares "clocks" for use in scenarios.
 func Protocol() declare.Protocol {
-	return traffic.Protocol("clocks", "Random traffic, each event stamped by wall, Lamport, vector and hybrid clocks", New, traffic.Properties[Stamp]())
+	p := traffic.Protocol("clocks", "Random traffic, each event stamped by wall, Lamport, vector and hybrid clocks", New, traffic.Properties[Stamp]())
+	p.MaxNodes = 50_000 // each vector clock has an entry for every node
+	return p
 }

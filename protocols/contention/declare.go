@@ -22,9 +22,10 @@ type Params struct {
 // Protocol declares "contention" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Policy: string(FullJitter), Base: 5 * time.Millisecond, Cap: 2 * time.Second}, build, declare.Protocol{
-		Name:    "contention",
-		About:   "Clients contend to write one row, under optimistic concurrency control with backoff; node 0 is the row",
-		Starter: declare.Starter{Set: []string{"nodes=10"}},
+		Name:     "contention",
+		About:    "Clients contend to write one row, under optimistic concurrency control with backoff; node 0 is the row",
+		MaxNodes: 1_000_000,
+		Starter:  declare.Starter{Set: []string{"nodes=10"}},
 		Features: []declare.Feature{
 			declare.OneOf("params.policy", "full-jitter", "none", "equal-jitter", "decorrelated"),
 			{Name: "an end", Cases: []declare.Case{{Set: []string{"duration=10m"}, Unless: []string{"duration"}}}}, // for a run in which a client never succeeds

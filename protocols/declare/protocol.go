@@ -16,6 +16,9 @@ type Protocol struct {
 	// Build creates the protocol for the given number of nodes. params is the result of Params with the user's settings
 	// applied. Build reports every problem with either argument.
 	Build func(params any, nodes int) (Instance, error)
+	// MaxNodes is the largest number of nodes, not counting a scenario's clients. A scenario with more is refused before
+	// it runs. Set it if memory grows with the square of the nodes. If it is 0, only the limit of all scenarios applies.
+	MaxNodes int
 
 	// Serves indicates that the nodes respond to kv.Request, so a scenario can add clients. Clients are extra nodes,
 	// numbered after the protocol's own.

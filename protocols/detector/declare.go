@@ -99,11 +99,12 @@ func Protocol() declare.Protocol {
 	return declare.Of(Params{Algorithm: "timeout", Pairs: "all", Interval: 100 * time.Millisecond, Timeout: 300 * time.Millisecond,
 		Step: 50 * time.Millisecond, Delta: 200 * time.Millisecond, Alpha: 200 * time.Millisecond, Threshold: 3, Window: DefaultWindow,
 		MinSD: 10 * time.Millisecond, Helpers: 1}, build, declare.Protocol{
-		Name:    "detector",
-		Leading: []string{"detection time", "overall query accuracy", "mistakes", "crashes not detected", "mistake recurrence", "mistake duration"},
-		About:   "Failure detectors: heartbeats with a timeout, NFD-S and NFD-E (Chen, Toueg and Aguilera, 2002), phi-accrual (Hayashibara et al., 2004), SWIM without gossip",
-		Starter: declare.Starter{Set: []string{"duration=1m", "faults=[{kind: stop, node: 1, up: 5s..6s}]"}}, // at any phase of the heartbeats
-		Roles:   []string{"trusting", "suspecting"},
+		Name:     "detector",
+		Leading:  []string{"detection time", "overall query accuracy", "mistakes", "crashes not detected", "mistake recurrence", "mistake duration"},
+		About:    "Failure detectors: heartbeats with a timeout, NFD-S and NFD-E (Chen, Toueg and Aguilera, 2002), phi-accrual (Hayashibara et al., 2004), SWIM without gossip",
+		MaxNodes: 50_000,                                                                                      // each node keeps state for every other
+		Starter:  declare.Starter{Set: []string{"duration=1m", "faults=[{kind: stop, node: 1, up: 5s..6s}]"}}, // at any phase of the heartbeats
+		Roles:    []string{"trusting", "suspecting"},
 	})
 }
 

@@ -46,6 +46,7 @@ func Protocol() declare.Protocol {
 		Name:     "etcdraft",
 		Leading:  []string{"terms", "commit latency", "committed entries", "messages per entry", "elections stood for", "elections won"},
 		About:    "etcd's Raft library, go.etcd.io/raft, unmodified, with a key-value store on top",
+		MaxNodes: 10_000, // each server tracks the progress of every other
 		Starter:  declare.Starter{Timers: []string{"election-min", "heartbeat", "tick"}},
 		Features: features(),
 		Roles:    []string{"leader", "follower", "candidate", "precandidate"},

@@ -32,8 +32,9 @@ func (p Params) config(nodes int) (Config, error) {
 // Protocol declares "generals" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{M: 1, Order: Attack.String(), Start: time.Millisecond, Round: 100 * time.Millisecond}, build, declare.Protocol{
-		Name:  "generals",
-		About: "Byzantine generals: OM(m) with oral messages, SM(m) with signed messages; n0 is the commander",
+		Name:     "generals",
+		About:    "Byzantine generals: OM(m) with oral messages, SM(m) with signed messages; n0 is the commander",
+		MaxNodes: maxGenerals,
 		Starter: declare.Starter{
 			Set:    []string{"nodes=4", "faults=[{kind: lie, node: 3, how: twofaced, at: 0s}]"},
 			Timers: []string{"round"},

@@ -37,6 +37,7 @@ func Protocol() declare.Protocol {
 		Stop: string(Never), K: 1, Sources: 1}, build, declare.Protocol{
 		Name:     "gossip",
 		About:    "A rumor spreads through calls to random nodes: push, pull, or both",
+		MaxNodes: 1_000_000,
 		Starter:  declare.Starter{Set: []string{"nodes=30"}, Timers: []string{"round"}},
 		Features: []declare.Feature{declare.OneOf("params.mode", "push-pull", "push", "pull"), declare.OneOf("params.fanout", "1", "3")},
 		Roles:    []string{"spreads", "knows"},

@@ -13,10 +13,11 @@ type Params struct{}
 // Protocol declares "idle" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{}, build, declare.Protocol{
-		Name:    "idle",
-		Leading: []string{},
-		About:   "Nodes that only crash and recover, for studies of availability or of clocks alone",
-		Starter: declare.Starter{Set: []string{"duration=1h", "clocks.drift=-50ppm..50ppm"}},
+		Name:     "idle",
+		Leading:  []string{},
+		About:    "Nodes that only crash and recover, for studies of availability or of clocks alone",
+		MaxNodes: 1_000_000,
+		Starter:  declare.Starter{Set: []string{"duration=1h", "clocks.drift=-50ppm..50ppm"}},
 	})
 }
 

@@ -18,9 +18,10 @@ type Params struct {
 // Protocol declares "kv" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Expiry: time.Hour, Snapshot: 100}, build, declare.Protocol{
-		Name:    "kv",
-		Leading: []string{},
-		About:   "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",
+		Name:     "kv",
+		Leading:  []string{},
+		About:    "A single-server key-value store with a durable log and sessions; other nodes redirect clients to the server",
+		MaxNodes: 50_000, // the progress check keeps a time for each pair of servers
 		Starter: declare.Starter{
 			Set:      []string{"nodes=1"},
 			Replicas: func(int) []string { return nil }, // it has one server

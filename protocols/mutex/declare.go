@@ -19,9 +19,10 @@ type Params struct {
 // Protocol declares "lamport-mutex" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Entries: 5, Think: 50 * time.Millisecond, Hold: 5 * time.Millisecond}, build, declare.Protocol{
-		Name:  "lamport-mutex",
-		About: "Mutual exclusion in request order, using Lamport clocks; needs FIFO links and no faults",
-		Roles: []string{"thinking", "waiting", "holding"},
+		Name:     "lamport-mutex",
+		About:    "Mutual exclusion in request order, using Lamport clocks; needs FIFO links and no faults",
+		MaxNodes: 50_000, // every node sends to every other
+		Roles:    []string{"thinking", "waiting", "holding"},
 	})
 }
 

@@ -41,9 +41,10 @@ func (p Params) validate() error {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Service: 10 * time.Millisecond, Law: string(Exponential), Workers: 1,
 		Discipline: string(FIFO), Good: 2 * time.Second}, build, declare.Protocol{
-		Name:    "overload",
-		Leading: []string{"served after the outage", "utilisation", "queue length", "work in vain"},
-		About:   "A key-value server with finite capacity and a queue; other nodes redirect clients to it",
+		Name:     "overload",
+		Leading:  []string{"served after the outage", "utilisation", "queue length", "work in vain"},
+		About:    "A key-value server with finite capacity and a queue; other nodes redirect clients to it",
+		MaxNodes: 1_000_000,
 		Starter: declare.Starter{
 			Set:      []string{"nodes=1", "clients=5"},  // half of the capacity, which retries can exceed
 			Replicas: func(int) []string { return nil }, // it has one server

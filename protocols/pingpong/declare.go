@@ -30,10 +30,11 @@ func (p Params) validate() error {
 // Protocol declares "pingpong" for use in scenarios.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Rounds: 10, Retry: 100 * time.Millisecond}, build, declare.Protocol{
-		Name:    "pingpong",
-		About:   "Node 0 pings node 1 and retries when a message is lost",
-		Starter: declare.Starter{Set: []string{"nodes=2", "network.loss=10%"}, Timers: []string{"retry"}},
-		Roles:   []string{"asking"},
+		Name:     "pingpong",
+		About:    "Node 0 pings node 1 and retries when a message is lost",
+		MaxNodes: 1_000_000,
+		Starter:  declare.Starter{Set: []string{"nodes=2", "network.loss=10%"}, Timers: []string{"retry"}},
+		Roles:    []string{"asking"},
 	})
 }
 

@@ -44,9 +44,10 @@ func (p Params) config(servers int) Config {
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Replication: "sync", Acks: 1, Failover: "view-service", Fencing: true, DriftBound: 200, Reads: "replicated",
 		Ping: 50 * time.Millisecond, Timeout: 200 * time.Millisecond, SnapshotChunk: 16384, MaxBatch: 64}, build, declare.Protocol{
-		Name:    "primary-backup",
-		Leading: []string{"promotions", "takeover", "recovery point"},
-		About:   "A key-value store with a primary, backups and a view service (Alsberg and Day, 1976; Budhiraja et al., 1993)",
+		Name:     "primary-backup",
+		Leading:  []string{"promotions", "takeover", "recovery point"},
+		About:    "A key-value store with a primary, backups and a view service (Alsberg and Day, 1976; Budhiraja et al., 1993)",
+		MaxNodes: 50_000, // the progress check keeps a time for each pair of servers
 		Starter: declare.Starter{
 			Set:      []string{"params.lag=500ms"}, // only asynchronous replication lags, and then a crash loses writes
 			Timers:   []string{"ping", "timeout"},

@@ -51,6 +51,7 @@ func Protocol() declare.Protocol {
 		Name:     "quorum",
 		Leading:  []string{},
 		About:    "A Dynamo-style key-value store: any R of N replicas to read, any W to write",
+		MaxNodes: maxReplicas,
 		Starter:  declare.Starter{Timers: []string{"timeout"}, Replicas: majorities},
 		Features: features(),
 		Roles:    []string{"replica", "coordinator"},

@@ -58,6 +58,7 @@ func Protocol() declare.Protocol {
 		Name:       "raft",
 		Leading:    []string{"terms", "commit latency", "committed entries", "messages per entry", "elections stood for", "elections won"},
 		About:      "A leader-based replicated log with a key-value store on top (Ongaro and Ousterhout, 2014)",
+		MaxNodes:   maxServers,
 		Starter:    declare.Starter{Timers: []string{"election-min", "election-max", "heartbeat"}},
 		Features:   features(),
 		Operations: []string{AddServer, RemoveServer, AddLearner, ReplaceServer, Transfer},

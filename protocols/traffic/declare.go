@@ -39,6 +39,7 @@ func Protocol[S any](name, about string, newProcess func(sim.NodeID, int, Params
 	}
 	return declare.Of(ScenarioParams{Interval: 20 * time.Millisecond, LocalShare: 0.2}, build, declare.Protocol{
 		Name: name, About: about, Roles: []string{"traffic"},
+		MaxNodes: 1_000_000,
 		Leading: []string{
 			concurrentPairs, oneClockOrders,
 			clocksOrder("Lamport clocks"), clocksOrder("vector clocks"), clocksOrder("hybrid clocks"), clocksOrder("wall clocks"),

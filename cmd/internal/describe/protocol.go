@@ -17,6 +17,7 @@ type Protocol struct {
 	About      string        `json:"about"`
 	Section    string        `json:"section"` // the section of a scenario that holds Params
 	Params     []Key         `json:"params"`
+	MaxNodes   int           `json:"max_nodes,omitempty"`
 	Roles      []string      `json:"roles,omitempty"`
 	Operations []string      `json:"operations,omitempty"`
 	Checks     []topics.Item `json:"checks"`
@@ -37,7 +38,7 @@ func ProtocolOf(c *scenario.Catalog, p declare.Protocol) Protocol {
 	for _, t := range topics.Of(c) {
 		all[t.Name] = t.Items
 	}
-	d := Protocol{Name: p.Name, About: p.About, Roles: p.Roles, Operations: p.Operations}
+	d := Protocol{Name: p.Name, About: p.About, MaxNodes: p.MaxNodes, Roles: p.Roles, Operations: p.Operations}
 	d.Checks = itemsOf(p, all["checks"])
 	d.Bugs = itemsOf(p, all["bugs"])
 	d.Scenario, _ = c.Starter(p.Name) // running the starter reports a mistake in it

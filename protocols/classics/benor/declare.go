@@ -40,10 +40,11 @@ const (
 // Protocol declares Ben-Or's agreement protocol.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Inputs: "split", Coin: "random"}, build, declare.Protocol{
-		Name:  "ben-or",
-		About: "Processes that see no majority toss coins, and agree with probability one under any message order",
-		Terms: declare.Terms{Source: "Ben-Or 1983", Guarantees: "one bit, decided with probability one", Timing: "asynchronous", Failures: "crashes of a minority"},
-		Roles: []string{"holds", "tossed", "decided"},
+		Name:     "ben-or",
+		About:    "Processes that see no majority toss coins, and agree with probability one under any message order",
+		MaxNodes: 64, // the size of kit.Voters
+		Terms:    declare.Terms{Source: "Ben-Or 1983", Guarantees: "one bit, decided with probability one", Timing: "asynchronous", Failures: "crashes of a minority"},
+		Roles:    []string{"holds", "tossed", "decided"},
 		Bugs: []declare.Bug{
 			{Name: "stops-silently", Property: termination, About: "a process that has decided just stops, and the others wait for its votes"},
 			{Name: "majority-of-heard", Property: agreement, Set: []string{"nodes=4"}, About: "a process proposes a value that has a majority of the votes received, instead of a majority of all processes"},

@@ -24,10 +24,11 @@ const (
 // Protocol declares the election.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{T: 25 * time.Millisecond}, build, declare.Protocol{
-		Name:  "bully",
-		About: "A node that gets no reply from any higher node halts all lower nodes and becomes their coordinator",
-		Terms: declare.Terms{Source: "Garcia-Molina 1982", Guarantees: "the highest live node is the only coordinator", Timing: "synchronous", Failures: "crash-recovery of any number of nodes"},
-		Roles: []string{"leader", "follower", "asking", "halting", "waiting"},
+		Name:     "bully",
+		About:    "A node that gets no reply from any higher node halts all lower nodes and becomes their coordinator",
+		MaxNodes: 50_000, // every node sends to every other
+		Terms:    declare.Terms{Source: "Garcia-Molina 1982", Guarantees: "the highest live node is the only coordinator", Timing: "synchronous", Failures: "crash-recovery of any number of nodes"},
+		Roles:    []string{"leader", "follower", "asking", "halting", "waiting"},
 		Bugs: []declare.Bug{
 			{Name: "no-halt", Property: agreement, About: "the winner becomes coordinator without halting the others first"},
 			{Name: "one-way-timeout", Property: agreement, About: "the timeout for higher nodes covers only the request, not the reply"},

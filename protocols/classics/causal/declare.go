@@ -15,11 +15,12 @@ type Params struct {
 // Protocol declares the broadcast.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
-		Name:  "causal-broadcast",
-		About: "A message is held until everything that its sender had delivered is delivered",
-		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "FIFO, and no effect before its cause", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
-		Roles: broadcast.Roles(),
-		Lies:  true,
+		Name:     "causal-broadcast",
+		About:    "A message is held until everything that its sender had delivered is delivered",
+		MaxNodes: 50_000, // each node keeps state for every other
+		Terms:    declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "FIFO, and no effect before its cause", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
+		Roles:    broadcast.Roles(),
+		Lies:     true,
 		Bugs: []declare.Bug{
 			{Name: "only-fifo", Property: broadcast.CausalOrder, About: "FIFO broadcast is assumed to keep a reply behind the message that it answers"},
 			{Name: "one-ahead", Property: broadcast.CausalOrder, About: "a message is delivered if any entries of its vector clock are one ahead, though only the sender's entry may be"},

@@ -27,8 +27,9 @@ const (
 // Protocol declares the service.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Beat: 50 * time.Millisecond}, build, declare.Protocol{
-		Name:  "chain-replication",
-		About: "Updates pass down a chain of servers, and the tail responds to updates and queries",
+		Name:     "chain-replication",
+		About:    "Updates pass down a chain of servers, and the tail responds to updates and queries",
+		MaxNodes: 50_000, // the progress check keeps a time for each pair of servers
 		Starter: declare.Starter{
 			Set:      []string{"nodes=4"},
 			Timers:   []string{"beat"},

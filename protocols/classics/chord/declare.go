@@ -20,8 +20,9 @@ func Protocol() declare.Protocol {
 		Load:       kit.Load{Each: 3, Within: time.Second},
 	}
 	return declare.Of(defaults, build, declare.Protocol{
-		Name:  "chord",
-		About: "Nodes on a circle of identifiers find any key in about (log2 N)/2 hops, and repair their ring as nodes join and fail",
+		Name:     "chord",
+		About:    "Nodes on a circle of identifiers find any key in about (log2 N)/2 hops, and repair their ring as nodes join and fail",
+		MaxNodes: 1_000_000,
 		Terms: declare.Terms{
 			Source:     "Stoica et al. 2001; Zave 2017",
 			Guarantees: "one ordered ring, which becomes ideal; lookups in O(log N) hops",

@@ -23,9 +23,10 @@ const counts = "every update counts once"
 // Protocol declares the counter.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: crdt.Edits(), Every: 200 * time.Millisecond}, build, declare.Protocol{
-		Name:  "crdt-counter",
-		About: "Each replica counts its own increments and decrements, and a merge takes the maximum of each count",
-		Terms: crdt.Terms("Shapiro et al. 2011", "converges to the sum of all updates"),
+		Name:     "crdt-counter",
+		About:    "Each replica counts its own increments and decrements, and a merge takes the maximum of each count",
+		MaxNodes: 50_000, // each node keeps state for every other
+		Terms:    crdt.Terms("Shapiro et al. 2011", "converges to the sum of all updates"),
 		Bugs: []declare.Bug{
 			{Name: "one-entry", Property: counts, About: "all replicas share one counter entry, and a merge keeps the larger total"},
 			{Name: "one-vector", Property: counts, About: "a decrement lowers an entry, which the next merge raises again"},

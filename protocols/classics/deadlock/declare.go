@@ -35,10 +35,11 @@ const (
 func Protocol() declare.Protocol {
 	defaults := Params{Load: kit.Load{Each: 6, Within: 600 * time.Millisecond}, Whom: "random", Service: 2 * time.Millisecond, Patience: 10 * time.Millisecond}
 	return declare.Of(defaults, build, declare.Protocol{
-		Name:  "deadlock-detection",
-		About: "A probe follows the wait-for edges, and returns to its initiator only if there is a cycle",
-		Terms: declare.Terms{Source: "Chandy and Misra 1982", Guarantees: "every deadlock is found, with no phantoms", Timing: "asynchronous; FIFO links", Failures: "none"},
-		Roles: []string{"waiting", "deadlocked", "active"},
+		Name:     "deadlock-detection",
+		About:    "A probe follows the wait-for edges, and returns to its initiator only if there is a cycle",
+		MaxNodes: 50_000, // each node keeps state for every other
+		Terms:    declare.Terms{Source: "Chandy and Misra 1982", Guarantees: "every deadlock is found, with no phantoms", Timing: "asynchronous; FIFO links", Failures: "none"},
+		Roles:    []string{"waiting", "deadlocked", "active"},
 		Bugs: []declare.Bug{
 			{Name: "twice-is-a-cycle", Property: sound, About: "a probe that arrives by two paths is mistaken for a cycle"},
 			{Name: "stale-edges", Property: sound, About: "a probe is forwarded even though the reply to its sender is in flight"},

@@ -15,11 +15,12 @@ type Params struct {
 // Protocol declares the broadcast.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
-		Name:  "fifo-broadcast",
-		About: "A message is held until its sender's earlier messages are delivered",
-		Terms: declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "reliable, and in each sender's order", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
-		Roles: broadcast.Roles(),
-		Lies:  true,
+		Name:     "fifo-broadcast",
+		About:    "A message is held until its sender's earlier messages are delivered",
+		MaxNodes: 50_000, // every node sends to every other
+		Terms:    declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "reliable, and in each sender's order", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
+		Roles:    broadcast.Roles(),
+		Lies:     true,
 		Bugs: []declare.Bug{
 			{Name: "only-reliable", Property: broadcast.FIFOOrder, About: "reliable broadcast is assumed to preserve each sender's order"},
 			{Name: "gaps-skipped", Property: broadcast.FIFOOrder, About: "any sequence number above the last one is delivered"},

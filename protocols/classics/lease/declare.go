@@ -26,10 +26,11 @@ const (
 // Protocol declares the lock service, the storage and the clients.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Term: 100 * time.Millisecond, Work: 20 * time.Millisecond, Rounds: 5}, build, declare.Protocol{
-		Name:  "lease-lock",
-		About: "A lock is granted for a limited term, and the storage rejects the fencing tokens of earlier holders",
-		Terms: declare.Terms{Source: "Gray and Cheriton 1989; Burrows 2006", Guarantees: "a former holder cannot overwrite a later holder's writes", Timing: "asynchronous; leases need bounded drift", Failures: "crash-recovery, pauses, lost messages"},
-		Roles: []string{"holder", "client", "lock", "storage"},
+		Name:     "lease-lock",
+		About:    "A lock is granted for a limited term, and the storage rejects the fencing tokens of earlier holders",
+		MaxNodes: 1_000_000,
+		Terms:    declare.Terms{Source: "Gray and Cheriton 1989; Burrows 2006", Guarantees: "a former holder cannot overwrite a later holder's writes", Timing: "asynchronous; leases need bounded drift", Failures: "crash-recovery, pauses, lost messages"},
+		Roles:    []string{"holder", "client", "lock", "storage"},
 		Bugs: []declare.Bug{
 			{Name: "no-fencing", Property: noLoss, About: "the storage assumes that any writer still holds the lock"},
 			{Name: "reads-unfenced", Property: noLoss, About: "only writes raise the fence, so the old holder can write after the new one has read"},

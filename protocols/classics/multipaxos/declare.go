@@ -37,11 +37,12 @@ const noGap = "a leader leaves no gap"
 // Protocol declares Multi-Paxos.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Sources: 1, Commands: 3, Alpha: 3, Beat: 50 * time.Millisecond}, build, declare.Protocol{
-		Name:    "multi-paxos",
-		About:   "A leader runs phase 1 once for all slots of a log, and then phase 2 for each command",
-		Starter: declare.Starter{Timers: []string{"heartbeat"}},
-		Terms:   declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one log of commands", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
-		Roles:   []string{"leader", "follower", "candidate"},
+		Name:     "multi-paxos",
+		About:    "A leader runs phase 1 once for all slots of a log, and then phase 2 for each command",
+		MaxNodes: 64, // the size of kit.Voters
+		Starter:  declare.Starter{Timers: []string{"heartbeat"}},
+		Terms:    declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one log of commands", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
+		Roles:    []string{"leader", "follower", "candidate"},
 		Bugs: []declare.Bug{
 			{Name: "own-ledger-only", Property: synod.Agreement, About: "a new leader uses only its own log and ignores the promises, which is safe only with Raft's election rule"},
 			{Name: "learns-own-vote", Property: synod.Agreement, About: "on hearing that a slot is chosen, a node learns the value that it accepted for that slot, even from a different ballot"},

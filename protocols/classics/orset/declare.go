@@ -24,9 +24,10 @@ const addWins = "a remove undoes the adds it saw"
 // Protocol declares the set.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: crdt.Edits(), Every: 200 * time.Millisecond}, build, declare.Protocol{
-		Name:  "crdt-set",
-		About: "Every add has a unique tag, and a remove deletes only the tags that it has observed",
-		Terms: crdt.Terms("Shapiro et al. 2011", "converges; an add wins over a concurrent remove"),
+		Name:     "crdt-set",
+		About:    "Every add has a unique tag, and a remove deletes only the tags that it has observed",
+		MaxNodes: 50_000, // each node keeps state for every other
+		Terms:    crdt.Terms("Shapiro et al. 2011", "converges; an add wins over a concurrent remove"),
 		Bugs: []declare.Bug{
 			{Name: "no-tombstones", Property: addWins, About: "a remove leaves no tombstone, so the next merge brings the element back"},
 			{Name: "no-tags", Property: addWins, About: "the tombstone covers the element itself, so it can never be added again"},

@@ -27,10 +27,11 @@ type Params struct {
 // Protocol declares single-decree Paxos.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Proposers: 2, Patience: 150 * time.Millisecond, Backoff: 100 * time.Millisecond}, build, declare.Protocol{
-		Name:  "paxos",
-		About: "Consensus on one value: a proposer asks a majority which value may already be chosen, and proposes that value if there is one",
-		Terms: declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one value is chosen", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
-		Roles: []string{"proposer", "acceptor", "learnt"},
+		Name:     "paxos",
+		About:    "Consensus on one value: a proposer asks a majority which value may already be chosen, and proposes that value if there is one",
+		MaxNodes: 64, // the size of kit.Voters
+		Terms:    declare.Terms{Source: "Lamport 1998, 2001", Guarantees: "one value is chosen", Timing: "asynchronous; liveness needs timely messages", Failures: "crash and recovery, loss, partitions; needs a majority"},
+		Roles:    []string{"proposer", "acceptor", "learnt"},
 		Bugs: []declare.Bug{
 			{Name: "own-value", Property: synod.Agreement, About: "a proposer proposes its own value, ignoring the values reported in promises"},
 			{Name: "last-promise-wins", Property: synod.Agreement, About: "a proposer uses the promise that arrived last instead of the highest proposal"},

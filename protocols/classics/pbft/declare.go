@@ -41,13 +41,14 @@ const (
 // Protocol declares PBFT.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Replicas: 4, F: 1, Requests: 1, K: 3, Patience: 80 * time.Millisecond}, build, declare.Protocol{
-		Name:    "pbft",
-		About:   "3f+1 replicas order requests in three phases despite f Byzantine replicas, and replace a faulty primary",
-		Starter: declare.Starter{Timers: []string{"timeout"}},
-		Terms:   declare.Terms{Source: "Castro and Liskov 1999", Guarantees: "one order of requests, correct results", Timing: "asynchronous; liveness needs timely messages", Failures: "f of 3f+1 Byzantine"},
-		Roles:   []string{"primary", "backup", "view-change", "client", "served"},
-		Lies:    true,
-		Censors: true,
+		Name:     "pbft",
+		About:    "3f+1 replicas order requests in three phases despite f Byzantine replicas, and replace a faulty primary",
+		MaxNodes: 90, // 64 replicas and 26 clients
+		Starter:  declare.Starter{Timers: []string{"timeout"}},
+		Terms:    declare.Terms{Source: "Castro and Liskov 1999", Guarantees: "one order of requests, correct results", Timing: "asynchronous; liveness needs timely messages", Failures: "f of 3f+1 Byzantine"},
+		Roles:    []string{"primary", "backup", "view-change", "client", "served"},
+		Lies:     true,
+		Censors:  true,
 		Bugs: []declare.Bug{
 			{Name: "first-reply", Property: truth, About: "a client trusts a single reply"},
 			{Name: "digest-ignored", Property: agreement, About: "votes are counted by view and sequence number, ignoring which request they are for"},

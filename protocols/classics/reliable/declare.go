@@ -15,11 +15,12 @@ type Params struct {
 // Protocol declares the broadcast.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
-		Name:  "reliable-broadcast",
-		About: "Every process relays new messages, so a message reaches either all processes or none, even if its sender crashes",
-		Terms: declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "all correct processes deliver the same messages", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
-		Roles: broadcast.Roles(),
-		Lies:  true,
+		Name:     "reliable-broadcast",
+		About:    "Every process relays new messages, so a message reaches either all processes or none, even if its sender crashes",
+		MaxNodes: 50_000, // every node sends to every other
+		Terms:    declare.Terms{Source: "Hadzilacos and Toueg 1994", Guarantees: "all correct processes deliver the same messages", Timing: "asynchronous", Failures: "crash-stop of any number of nodes"},
+		Roles:    broadcast.Roles(),
+		Lies:     true,
 		Bugs: []declare.Bug{
 			{Name: "best-effort", Property: broadcast.Agreement, About: "the sender sends to all, and no process relays"},
 			{Name: "high-water-mark", Property: broadcast.Agreement, About: "a message numbered below its sender's highest is mistaken for a duplicate"},

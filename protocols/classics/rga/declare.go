@@ -24,9 +24,10 @@ const intention = "edits do what was meant"
 // Protocol declares the sequence.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: crdt.Edits(), Every: 200 * time.Millisecond}, build, declare.Protocol{
-		Name:  "crdt-sequence",
-		About: "A letter is inserted next to another letter, not at an index, and timestamps order concurrent insertions",
-		Terms: crdt.Terms("Roh et al. 2011", "converges to one text with all edits"),
+		Name:     "crdt-sequence",
+		About:    "A letter is inserted next to another letter, not at an index, and timestamps order concurrent insertions",
+		MaxNodes: 50_000, // each node keeps state for every other
+		Terms:    crdt.Terms("Roh et al. 2011", "converges to one text with all edits"),
 		Bugs: []declare.Bug{
 			{Name: "no-tie-break", Property: crdt.Convergence, About: "insertions with equal timestamps stay in arrival order"},
 			{Name: "own-counter", Property: intention, About: "a replica's timestamps ignore the insertions that it has seen"},

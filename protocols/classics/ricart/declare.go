@@ -1,6 +1,8 @@
 package ricart
 
 import (
+	"errors"
+	"fmt"
 	"time"
 
 	"lightcone/protocols/classics/kit"
@@ -23,10 +25,11 @@ const (
 // Protocol declares the algorithm.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: kit.Load{Each: 3, Within: 300 * time.Millisecond}, Hold: 20 * time.Millisecond}, build, declare.Protocol{
-		Name:  "ricart-agrawala",
-		About: "A process enters the critical section once all others have replied; a process with an earlier request defers its reply",
-		Terms: declare.Terms{Source: "Ricart and Agrawala 1981", Guarantees: "mutual exclusion without starvation", Timing: "asynchronous", Failures: "none"},
-		Roles: []string{"inside", "waiting", "outside"},
+		Name:     "ricart-agrawala",
+		About:    "A process enters the critical section once all others have replied; a process with an earlier request defers its reply",
+		MaxNodes: 1_000_000,
+		Terms:    declare.Terms{Source: "Ricart and Agrawala 1981", Guarantees: "mutual exclusion without starvation", Timing: "asynchronous", Failures: "none"},
+		Roles:    []string{"inside", "waiting", "outside"},
 		Bugs: []declare.Bug{
 			{Name: "ties-granted", Property: exclusion, About: "when two requests have the same number, each yields to the other"},
 			{Name: "own-counter", Property: exclusion, About: "a process's request numbers ignore the requests that it has seen"},
@@ -36,7 +39,14 @@ func Protocol() declare.Protocol {
 	})
 }
 
+// maxRequesters limits the processes if all of them make requests, since each sends to every other.
+const maxRequesters = 50_000
+
 func build(p Params, nodes int) (declare.Instance, error) {
+	err := p.Load.FitsOneAction("ricart-agrawala", nodes)
+	if nodes > maxRequesters && len(p.Load.Script) == 0 && p.Load.Each > 0 {
+		err = errors.Join(err, fmt.Errorf("protocols: ricart-agrawala has %d nodes that all make requests, want at most %d", nodes, maxRequesters))
+	}
 	return declare.Instance{
 		New: func(sim.NodeID) sim.Process { return &Process{Params: p} },
 		Properties: []sim.Property{
@@ -46,5 +56,5 @@ func build(p Params, nodes int) (declare.Instance, error) {
 		},
 		Watch:   p.Load.Watch(kit.Cost(nil)),
 		Assumes: declare.Benign(declare.Crashes, declare.Loss, declare.Duplicates),
-	}, p.Load.FitsOneAction("ricart-agrawala", nodes)
+	}, err
 }

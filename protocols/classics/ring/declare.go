@@ -30,10 +30,11 @@ const onlyTheHighest = "only the highest is elected"
 // Protocol declares the election.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Order: "random"}, build, declare.Protocol{
-		Name:  "ring-election",
-		About: "The highest ID travels around the ring and wins; all other IDs are dropped on the way",
-		Terms: declare.Terms{Source: "Chang and Roberts 1979", Guarantees: "one leader, known to all", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
-		Roles: []string{"candidate", "beaten", "leader", "follower"},
+		Name:     "ring-election",
+		About:    "The highest ID travels around the ring and wins; all other IDs are dropped on the way",
+		MaxNodes: 1_000_000,
+		Terms:    declare.Terms{Source: "Chang and Roberts 1979", Guarantees: "one leader, known to all", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
+		Roles:    []string{"candidate", "beaten", "leader", "follower"},
 		Bugs: []declare.Bug{
 			{Name: "nothing-extinguished", Property: onlyTheHighest, About: "lower IDs are forwarded too, and the first ID to return wins"},
 			{Name: "seen-is-own", Property: onlyTheHighest, About: "a process that sees the highest ID twice mistakes it for its own"},

@@ -26,10 +26,11 @@ const (
 // Protocol declares the snapshot.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: kit.Load{Each: 12, Within: 120 * time.Millisecond}, At: 50 * time.Millisecond, Initiators: 1}, build, declare.Protocol{
-		Name:  "chandy-lamport",
-		About: "Marker messages take a consistent snapshot of a running system, including the messages in flight",
-		Terms: declare.Terms{Source: "Chandy and Lamport 1985", Guarantees: "a consistent global state, channels included", Timing: "asynchronous; FIFO links", Failures: "none"},
-		Roles: []string{"recording", "snapshot", "balance"},
+		Name:     "chandy-lamport",
+		About:    "Marker messages take a consistent snapshot of a running system, including the messages in flight",
+		MaxNodes: 50_000, // each node keeps state for every other
+		Terms:    declare.Terms{Source: "Chandy and Lamport 1985", Guarantees: "a consistent global state, channels included", Timing: "asynchronous; FIFO links", Failures: "none"},
+		Roles:    []string{"recording", "snapshot", "balance"},
 		Bugs: []declare.Bug{
 			{Name: "no-channels", Property: conserved, About: "only process states are recorded, not channels"},
 			{Name: "late-markers", Property: consistent, About: "markers are sent only after the state is saved, and the process keeps working meanwhile"},

@@ -21,10 +21,11 @@ const truly = "announced only when all is over"
 // Protocol declares the detection.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Jobs: 12, Job: 10 * time.Millisecond}, build, declare.Protocol{
-		Name:  "termination-detection",
-		About: "A token sums the messages sent and received, and colors show whether the sum can be trusted",
-		Terms: declare.Terms{Source: "Safra, in Dijkstra 1987", Guarantees: "termination is announced, and never early", Timing: "asynchronous", Failures: "none"},
-		Roles: []string{"active", "passive", "terminated"},
+		Name:     "termination-detection",
+		About:    "A token sums the messages sent and received, and colors show whether the sum can be trusted",
+		MaxNodes: 1_000_000,
+		Terms:    declare.Terms{Source: "Safra, in Dijkstra 1987", Guarantees: "termination is announced, and never early", Timing: "asynchronous", Failures: "none"},
+		Roles:    []string{"active", "passive", "terminated"},
 		Bugs: []declare.Bug{
 			{Name: "no-counts", Property: truly, About: "a white token is taken to prove termination, ignoring messages in flight"},
 			{Name: "no-colours", Property: truly, About: "a sum of 0 is taken to prove termination, even though the counts were read at different times"},

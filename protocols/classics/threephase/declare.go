@@ -20,10 +20,11 @@ type Params struct {
 // Protocol declares three-phase commit.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Patience: 25 * time.Millisecond}, build, declare.Protocol{
-		Name:  "three-phase-commit",
-		About: "No site commits while a running site is uncertain, so the survivors can decide without the crashed sites",
-		Terms: declare.Terms{Source: "Skeen 1981", Guarantees: "all sites commit or none does; running sites do not block", Timing: "synchronous", Failures: "crash and recovery; no loss, no partition"},
-		Roles: []string{"uncertain", "working", "committed", "aborted", "precommitted"},
+		Name:     "three-phase-commit",
+		About:    "No site commits while a running site is uncertain, so the survivors can decide without the crashed sites",
+		MaxNodes: 64, // the size of kit.Voters
+		Terms:    declare.Terms{Source: "Skeen 1981", Guarantees: "all sites commit or none does; running sites do not block", Timing: "synchronous", Failures: "crash and recovery; no loss, no partition"},
+		Roles:    []string{"uncertain", "working", "committed", "aborted", "precommitted"},
 		Bugs: []declare.Bug{
 			{Name: "recovers-alone", Property: commit.Agreement, About: "a site that finds no decision in its log aborts without asking the other sites"},
 			{Name: "timeout-decides", Property: commit.Agreement, About: "there is no termination protocol: on a timeout, precommitted sites commit and uncertain sites abort"},

@@ -22,10 +22,11 @@ const exclusion = "mutual exclusion"
 // Protocol declares the ring.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Laps: 8, Hold: 20 * time.Millisecond, Patience: 200 * time.Millisecond}, build, declare.Protocol{
-		Name:  "token-ring",
-		About: "The token holder may enter the critical section; a lost token is replaced once the ring is purged",
-		Terms: declare.Terms{Source: "Le Lann 1977; IEEE 802.5", Guarantees: "mutual exclusion, in ring order", Timing: "asynchronous; a timeout for progress", Failures: "lost and duplicated messages"},
-		Roles: []string{"inside", "outside", "purged"},
+		Name:     "token-ring",
+		About:    "The token holder may enter the critical section; a lost token is replaced once the ring is purged",
+		MaxNodes: 1_000_000,
+		Terms:    declare.Terms{Source: "Le Lann 1977; IEEE 802.5", Guarantees: "mutual exclusion, in ring order", Timing: "asynchronous; a timeout for progress", Failures: "lost and duplicated messages"},
+		Roles:    []string{"inside", "outside", "purged"},
 		Bugs: []declare.Bug{
 			{Name: "no-purge", Property: exclusion, About: "the monitor mistakes a late token for a lost one and issues another immediately"},
 			{Name: "old-token-honoured", Property: exclusion, About: "stations ignore the token's number"},

@@ -16,11 +16,12 @@ type Params struct {
 // Protocol declares the broadcast.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Load: broadcast.Chatter()}, build, declare.Protocol{
-		Name:  "total-order-broadcast",
-		About: "A message is held until a sequencer has assigned its position",
-		Terms: declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "causal, and one order for all", Timing: "asynchronous", Failures: "crash-stop of any node except the sequencer"},
-		Roles: broadcast.Roles(),
-		Lies:  true,
+		Name:     "total-order-broadcast",
+		About:    "A message is held until a sequencer has assigned its position",
+		MaxNodes: 50_000, // every node sends to every other
+		Terms:    declare.Terms{Source: "Birman, Schiper and Stephenson 1991", Guarantees: "causal, and one order for all", Timing: "asynchronous", Failures: "crash-stop of any node except the sequencer"},
+		Roles:    broadcast.Roles(),
+		Lies:     true,
 		Bugs: []declare.Bug{
 			{Name: "only-causal", Property: broadcast.TotalOrder, About: "causal broadcast is assumed to order concurrent messages"},
 			{Name: "own-at-once", Property: broadcast.TotalOrder, About: "a sender delivers its own message without waiting for the sequencer"},

@@ -41,10 +41,11 @@ const (
 // Protocol declares the transactions.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Each: 1, Operations: 3}, build, declare.Protocol{
-		Name:  "transactions",
-		About: "Strict two-phase locking across two shards, with a deadlock detector",
-		Terms: declare.Terms{Source: "Eswaran, Gray, Lorie and Traiger 1976", Guarantees: "serializable; every deadlock is broken", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
-		Roles: []string{"running", "shard", "committed", "queue"},
+		Name:     "transactions",
+		About:    "Strict two-phase locking across two shards, with a deadlock detector",
+		MaxNodes: 1_000_000,
+		Terms:    declare.Terms{Source: "Eswaran, Gray, Lorie and Traiger 1976", Guarantees: "serializable; every deadlock is broken", Timing: "asynchronous", Failures: "none; messages may be duplicated"},
+		Roles:    []string{"running", "shard", "committed", "queue"},
 		Bugs: []declare.Bug{
 			{Name: "short-read-locks", Property: serializable, About: "a read releases its lock immediately (read committed), which allows lost updates"},
 			{Name: "locks-what-it-writes", Property: serializable, About: "only keys that will be written stay locked (select for update), which allows write skew"},

@@ -19,10 +19,11 @@ type Params struct {
 // Protocol declares two-phase commit.
 func Protocol() declare.Protocol {
 	return declare.Of(Params{Patience: 50 * time.Millisecond}, build, declare.Protocol{
-		Name:  "two-phase-commit",
-		About: "All sites vote, the coordinator decides, and sites that voted yes wait for the decision",
-		Terms: declare.Terms{Source: "Gray 1978", Guarantees: "all sites commit or none does; blocks while the coordinator is down", Timing: "asynchronous", Failures: "crash and recovery, loss, partitions"},
-		Roles: []string{"uncertain", "working", "committed", "aborted"},
+		Name:     "two-phase-commit",
+		About:    "All sites vote, the coordinator decides, and sites that voted yes wait for the decision",
+		MaxNodes: 64, // the size of kit.Voters
+		Terms:    declare.Terms{Source: "Gray 1978", Guarantees: "all sites commit or none does; blocks while the coordinator is down", Timing: "asynchronous", Failures: "crash and recovery, loss, partitions"},
+		Roles:    []string{"uncertain", "working", "committed", "aborted"},
 		Bugs: []declare.Bug{
 			{Name: "silence-is-yes", Property: commit.Validity, About: "the coordinator commits if no site has voted no by the timeout"},
 			{Name: "uncertain-aborts", Property: commit.Agreement, About: "a participant that has voted yes aborts when the decision is late"},
